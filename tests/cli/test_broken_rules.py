@@ -327,6 +327,12 @@ OTHER_MISTAKES = {
         "«send(r, (raft_message){.type = RAFT_VOTED, .to = m->from, .yes = yes})»": NOTHING
     },
     "denied_vote": {".type = RAFT_VOTED, .to = m->from, .yes = «yes»": "false"},
+    "heartbeat_truncates": {
+        ".n = «(uint32_t)(r->last + 1 - next)»": "r->durable < r->last ? r->last + 1 - next : 0",
+        "if («yes && known < m->n»)": (
+            "m->n ? known < m->n : (append(r, 1, &(raft_entry){.term = 1}, 1), false)"
+        ),
+    },
     "noop_of_term_0": {"&(raft_entry){.term = «r->term»}": "0"},
     "fickle_candidate": {
         "    «count_votes(r)»;\n}\n\nstatic void on_vote": "(void)(r->role = RAFT_FOLLOWER)"
@@ -476,6 +482,12 @@ def test_only_the_server_that_does_not_apply_is_marked(t, engine):
     [
         ("silent_vote", ELECTS, "does not answer the RequestVote"),
         ("denied_vote", ELECTS, "although it has voted for no other"),
+        (
+            "heartbeat_truncates",
+            "cluster 2\ntimeout n1\nsettle until n1 leader\nhold n2 -> n1\n"
+            'propose n1 "add 1"\nsettle\nheartbeat n1\nsettle\nrelease n2 -> n1\nsettle\n',
+            "n2 deletes entry 2, which conflicts with nothing",
+        ),
         ("noop_of_term_0", ELECTED, "n1 leads term 1, and appends 1@0"),
         (
             "fickle_candidate",

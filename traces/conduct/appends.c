@@ -81,7 +81,7 @@ static void judge_deletion(review *r, server *s, const rpc_fields *f, const trac
     const uint64_t differs = re->fit == FIT_DIFFERS ? f->prev.index : re->conflict.index;
     const uint64_t needed =
         differs && differs <= re->before.last.index ? differs - 1 : re->before.last.index;
-    if (after->last.index < needed && f->has_entries && re->fit != FIT_UNKNOWN)
+    if (after->last.index < needed && f->has_entries && (re->fit != FIT_UNKNOWN || f->is_bare))
         review_accuse(r, s, FIGURE_2_only_conflicts_are_deleted, re->input,
                       "deletes entry %" PRIu64 ", which conflicts with nothing in the request",
                       after->last.index + 1);

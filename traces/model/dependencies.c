@@ -416,8 +416,9 @@ static bool finish(const trace *t, const trace_event *failure, const trace_waiti
         distance_lower(d, crash->seq, 0);
     walk_backward(&w);
     /* An expectation that has passed needs no culprit. */
+    const bool is_violation = failure && failure->kind == SIM_EVENT_VIOLATION;
     if (!failure || trace_is_failure(failure))
-        marks_add_breaches(t, crash || (failure && failure->kind == SIM_EVENT_VIOLATION), d);
+        marks_add_breaches(t, crash || is_violation, d);
     if (d->marks_n)
         walk_backward(&w);
     /* Which losses matter depends on who plays a part, and a loss has causes of its own. */
@@ -428,6 +429,11 @@ static bool finish(const trace *t, const trace_event *failure, const trace_waiti
     }
     if (d->losses_n)
         walk_backward(&w);
+    /* A node that deletes an entry can cause a violation without sending anything more. */
+    if (d->losses_n && !d->marks_n && is_violation) {
+        marks_add_breaches(t, true, d);
+        walk_backward(&w);
+    }
     state_changes_free(w.changes);
     blamed_faults_add(t, d);
     marks_add_symptoms(t, d);
