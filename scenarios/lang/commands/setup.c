@@ -253,7 +253,7 @@ const scenario_command_info lang_setup_commands[] = {
      .summary = "Selects the state machine that the nodes run.",
      .text = "The default is `counter`. `expect NAME ok \"…\"` checks the application's "
              "answer to a command, and `expect NODE state \"…\"` checks its state. "
-             "\"Applications\" lists the commands and their answers.",
+             "`wavetank help kv`, for example, lists an application's commands.",
      .example = "cluster 3\n"
                 "app counter\n"
                 "elect n1\n"
