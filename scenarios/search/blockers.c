@@ -79,46 +79,52 @@ const search_blocker_info search_state_machine_lags = {
     "the library's state machine never gets a committed command"};
 /* clang-format on */
 
-static void count_entries(void *entries, const sim_field *field)
-{
-    *(uint64_t *)entries += field->kind == SIM_FIELD_ENTRIES ? field->n : 0;
-}
-
 static bool is_candidate(const sim *t, sim_id id)
 {
     const sim_role role = sim_view_of(t, id)->role;
     return role == SIM_CANDIDATE || role == SIM_PRE_CANDIDATE;
 }
 
-typedef struct append_reply {
-    bool has_match, refused;
-    uint64_t match;
-} append_reply;
+typedef struct search_type_traffic type_traffic;
 
-static void read_reply_field(void *self, const sim_field *field)
+/* A search with --known watches every message, so sim_message_describe() is too slow here. */
+static void look_up_type(const sim_engine *engine, uint8_t number, type_traffic *type)
 {
-    append_reply *reply = self;
-    if (field->kind == SIM_FIELD_YESNO && strcmp(field->name, "ok") == 0) {
-        reply->refused = !field->number;
-    } else if (field->kind == SIM_FIELD_NUMBER && strcmp(field->name, "match") == 0) {
-        reply->has_match = true;
-        reply->match = field->number;
+    *type = (type_traffic){.number_plus_1 = (uint16_t)(number + 1),
+                           .kind = sim_message_kind_of(engine, number)};
+    for (const sim_message_value *v = engine->types[number].values; v->name; v++) {
+        if (v->kind == SIM_VALUE_ENTRIES) {
+            type->entries = v->offset;
+        } else if (v->kind == SIM_VALUE_YESNO && strcmp(v->name, "ok") == 0) {
+            type->ok = v->optional ? 0 : v->offset; /* an optional one never says no */
+        } else if (v->kind == SIM_VALUE_NUMBER && strcmp(v->name, "match") == 0) {
+            type->match = v->offset;
+            type->is_match_optional = v->optional;
+        }
     }
 }
 
-static void note_reply(struct search_node_traffic *node, const sim_engine *engine,
+static bool has_entries(const type_traffic *type, const sim_message *m)
+{
+    uint32_t n;
+    memcpy(&n, (const char *)m + type->entries, sizeof n);
+    return type->entries && n;
+}
+
+static void note_reply(struct search_node_traffic *node, const type_traffic *type,
                        const sim_message *m, sim_us now)
 {
-    append_reply reply = {0};
     const sim_entry_id highest = node->acknowledged;
-    sim_message_describe(engine, m, read_reply_field, &reply);
+    const bool is_refused = type->ok && !((const char *)m)[type->ok];
+    uint64_t match;
+    memcpy(&match, (const char *)m + type->match, sizeof match);
     node->answered = now;
-    node->refused = reply.refused ? now : node->refused;
-    if (!reply.has_match || reply.refused)
+    node->refused = is_refused ? now : node->refused;
+    if (is_refused || !type->match || (type->is_match_optional && !match))
         return;
     node->accepted = now;
-    if (m->term > highest.term || (m->term == highest.term && reply.match > highest.index))
-        node->acknowledged = (sim_entry_id){reply.match, m->term};
+    if (m->term > highest.term || (m->term == highest.term && match > highest.index))
+        node->acknowledged = (sim_entry_id){match, m->term};
 }
 
 void search_traffic_observe(search_traffic *traffic, const sim *cluster, const sim_event *e)
@@ -128,18 +134,17 @@ void search_traffic_observe(search_traffic *traffic, const sim *cluster, const s
     if (e->kind != SIM_EVENT_SEND)
         return;
     const sim_message *m = e->as.message.message;
-    const sim_engine *engine = sim_engine_of(cluster);
+    type_traffic *type = &traffic->types[m->type % (sizeof traffic->types / sizeof *type)];
+    if (type->number_plus_1 != m->type + 1)
+        look_up_type(sim_engine_of(cluster), m->type, type);
     struct search_node_traffic *to = &traffic->nodes[m->to];
-    uint64_t entries = 0;
     if (sim_view_of(cluster, m->from)->role == SIM_LEADER) {
-        sim_message_describe(engine, m, count_entries, &entries);
-        *(sim_message_kind_of(engine, m->type).topic == SIM_RPC_SNAPSHOT ? &to->snapshot
-          : entries                                                      ? &to->entries
-                    : &to->heartbeat) = e->at;
+        *(type->kind.topic == SIM_RPC_SNAPSHOT ? &to->snapshot
+          : has_entries(type, m)               ? &to->entries
+                                               : &to->heartbeat) = e->at;
     } else if (sim_view_of(cluster, m->to)->role == SIM_LEADER) {
-        note_reply(&traffic->nodes[m->from], engine, m, e->at);
-    } else if (sim_message_kind_of(engine, m->type).seems_reply ||
-               !is_candidate(cluster, m->from)) {
+        note_reply(&traffic->nodes[m->from], type, m, e->at);
+    } else if (type->kind.seems_reply || !is_candidate(cluster, m->from)) {
         traffic->answered_candidate = e->at;
     } else {
         traffic->asked_for_votes = e->at;

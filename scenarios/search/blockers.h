@@ -7,6 +7,7 @@
 #ifndef SCENARIOS_SEARCH_BLOCKERS_H
 #define SCENARIOS_SEARCH_BLOCKERS_H
 #include "scenarios/search/probes.h"
+#include "sim/message_kind.h"
 
 /* When each thing last happened; 0: never.  Start with all zero. */
 typedef struct search_traffic {
@@ -18,6 +19,14 @@ typedef struct search_traffic {
         sim_us accepted;                     /* it answered ok, with a `match` */
         sim_entry_id acknowledged;           /* its highest index, in the latest such term */
     } nodes[SIM_NODES_MAX + 1];
+    /* What the engine's table says of each type, which is looked up at its first message.
+     * Types whose numbers are equal modulo the size take turns in one place. */
+    struct search_type_traffic {
+        uint16_t number_plus_1; /* 0: the place is empty */
+        sim_message_kind kind;
+        uint16_t entries, ok, match; /* the offsets of these values; 0: the type lacks one */
+        bool is_match_optional;
+    } types[32];
 } search_traffic;
 
 typedef struct search_blocker_info {

@@ -166,6 +166,12 @@ static void follow_writes(run_state *w, const sim_event *e)
         w->written = e->as.request.point.index;
 }
 
+/* The kinds of event that follow_causes() reads. */
+#define KIND(name) (UINT64_C(1) << SIM_EVENT_##name)
+#define CAUSAL_KINDS                                                                           \
+    (KIND(SEND) | KIND(DELIVER) | KIND(TIMER) | KIND(REQUEST) | KIND(RESPONSE) |               \
+     KIND(RESTART) | KIND(VOTE) | KIND(ROLE) | KIND(VIOLATION))
+
 /* All that the cause of a failure depends on, apart from the probe that has failed. */
 static void follow_causes(void *self, const sim_event *e)
 {
@@ -437,6 +443,9 @@ struct search_witness {
     search_verdict verdict;
     search_is_known_fn *is_known;
     const void *self;
+    /* Skipped timers excuse only a stale read under a lease, and following them needs every
+     * event.  So that begins after the first such read, which is left to search_judge(). */
+    bool follows_timers;
 };
 
 search_witness *search_witness_new(search_is_known_fn *is_known, const void *self)
@@ -449,10 +458,10 @@ search_witness *search_witness_new(search_is_known_fn *is_known, const void *sel
 
 /* Waiting on tells a slow recovery from no progress, but can take longer than the run itself.
  * If "no progress" with this blocker is known, only a sample of the runs waits on, so that
- * these waits add a sixth to the steps.  The sample depends on the seed alone. */
+ * these waits add a sixteenth to the steps.  The sample depends on the seed alone. */
 static void witness_stuck(search_witness *witness, const search_wait *missed)
 {
-    enum { SHARE = 6 };
+    enum { SHARE = 16 };
     run_state *w = &witness->state;
     const sim *t = w->cluster;
     const search_symptom *symptom = search_stall_of(t, missed).symptom;
@@ -480,9 +489,11 @@ void search_witness_begin(search_witness *witness, sim *cluster)
 {
     witness->state = (run_state){.verdict = &witness->verdict, .cluster = cluster};
     witness->verdict.result = VERDICT_INVALID;
-    sim_observe(cluster, (sim_observer){search_uses_leases(cluster) ? follow_causes_and_timers
-                                                                    : follow_causes,
-                                        &witness->state});
+    if (witness->follows_timers && search_uses_leases(cluster))
+        sim_sample(cluster, (sim_observer){follow_causes_and_timers, &witness->state},
+                   UINT64_MAX);
+    else
+        sim_sample(cluster, (sim_observer){follow_causes, &witness->state}, CAUSAL_KINDS);
 }
 
 void search_witness_end(search_witness *witness, const search_wait *missed)
@@ -490,6 +501,11 @@ void search_witness_end(search_witness *witness, const search_wait *missed)
     run_state *w = &witness->state;
     search_verdict *v = &witness->verdict;
     const sim *t = w->cluster;
+    if (!witness->follows_timers && sim_violation(t) && !sim_failure(t) &&
+        is_about_leases(w, sim_violation(t))) {
+        witness->follows_timers = true;
+        return;
+    }
     *v = (search_verdict){0};
     if (sim_failure(t)) {
         search_describe_crash(t, w->inputs, v);

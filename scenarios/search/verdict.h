@@ -103,7 +103,7 @@ search_judge_fn search_judge;
  * search_judge() needs the run's text, and runs it a second time.  With a known bug that ends
  * nine runs in ten, half of a search would go into that.  A witness watches the first run, and
  * follows only what a cause depends on.  Its verdict serves to recognize a known cause; any
- * other run still gets search_judge(). */
+ * other run still gets search_judge(), and so does one for which the verdict is no finding. */
 typedef struct search_witness search_witness;
 struct search_wait;
 typedef bool search_is_known_fn(const void *self, const search_verdict *failure);

@@ -120,6 +120,10 @@ uint64_t sim_digest(const sim *t)
 
 void sim_notify_observers(sim *t, sim_event *n)
 {
+    if (t->sampled_kinds >> n->kind & 1)
+        t->sampler.event(t->sampler.self, n);
+    if (!t->observers_n)
+        return;
     sim_annotate(t, n);
     for (uint32_t i = 0; i < t->observers_n; i++)
         t->observers[i].event(t->observers[i].self, n);

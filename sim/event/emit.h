@@ -215,7 +215,7 @@ SIM_INLINE uint64_t sim_emit(sim *t, sim_event *n)
     n->seq = seq;
     n->at = t->now;
     sim_fold_event(t, n);
-    if (t->observers_n) {
+    if (t->shown_kinds >> n->kind & 1) {
         sim_event shown = *n; /* so that nobody else needs it in memory */
         shown.section = t->section;
         shown.line = t->line;

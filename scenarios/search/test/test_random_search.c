@@ -211,6 +211,8 @@ START_TEST(a_witness_names_the_same_cause_as_the_judge)
     for (uint64_t seed = 1; *bugs && compared < 3; seed++) {
         if (!search_is_finding(search_run_seed(&space, seed, NULL, &run)))
             continue;
+        if (!search_is_finding(search_witness_verdict(space.witness)->result))
+            search_run_seed(&space, seed, NULL, &run); /* its first stale read under a lease */
         sim_text text = {0};
         search_verdict judged;
         search_run_write(&space, &run, &text);
