@@ -38,6 +38,11 @@ void search_append_line(char *to, const char *text)
 {
     size_t used = strlen(to);
     for (size_t left = strcspn(text, "\n"); left && used + 5 < SEARCH_CAUSE_BYTES;) {
+        if (*text >= ' ' && *text <= '~') { /* each run of a known cause comes here */
+            to[used++] = *text++;
+            left--;
+            continue;
+        }
         bool printable;
         const size_t len = sim_text_next(text, left, &printable);
         memcpy(to + used, printable ? text : "?", printable ? len : 1);
