@@ -5,8 +5,11 @@
  * The same holds after a contradiction in the engine's reports, because the later trials would
  * only accuse the library of it. */
 #include "tools/check_engine.h"
+#include "sim/base/shell.h"
+#include "sim/engines/outside/correction.h"
 #include "sim/engines/outside/outside.h"
 #include "tools/cmd.h"
+#include "tools/io/write_scenario.h"
 #include "tools/trials/trials.h"
 
 #include <string.h>
@@ -133,9 +136,10 @@ static void print_below(const char *lines)
  */
 static void tell_wrong(trial *a, size_t i)
 {
-    char *first = a->contradiction.at;
+    const sim_text *told = a->contradiction.len ? &a->contradiction : &a->broken_rule;
+    char *first = told->at;
     const bool says_more = a->wrong.len && !(first && strstr(first, a->wrong.at));
-    if (a->contradiction.len && (a->breaks_rule || !says_more)) {
+    if (told->len && (a->breaks_rule || !says_more)) {
         char *second = strchr(first, '\n');
         *second = '\0';
         tell("wrong", i, first);
@@ -145,17 +149,51 @@ static void tell_wrong(trial *a, size_t i)
             printf("%*sit leads to: %s\n", SAYS_COLUMN, "", a->wrong.at);
         return;
     }
+    char *details = strchr(a->wrong.at, '\n'); /* of an engine that has failed */
+    if (details)
+        *details = '\0';
     tell("wrong", i, a->wrong.at);
-    if (a->contradiction.len)
+    if (told->len)
         print_below(first);
-    else if (!strchr(a->wrong.at, '\n')) /* else the engine itself has failed */
+    else if (!details)
         printf("%*sexpected: %s\n", SAYS_COLUMN, "", trials[i].says);
+    if (details) {
+        *details = '\n';
+        puts(details + 1);
+    }
+}
+
+/* Where the trial has only missed what it expects, the scenario passes.  It then helps to see
+ * the effect of each line. */
+static void tell_replay(const trial *a, size_t i)
+{
+    sim_text path = {0}, text = {0};
+    files_error error;
+    sim_text_put(&path, "out/check/");
+    for (const char *c = trials[i].name; *c; c++)
+        if (*c != ',')
+            sim_text_char(&path, *c == ' ' ? '_' : *c);
+    sim_text_put(&path, ".scenario");
+    sim_text_format(&text, "# The trial '%s' of `wavetank check --engine` expects: %s.\n%s",
+                    trials[i].name, trials[i].says, a->script.at);
+    if (files_write_scenario(path.at, text.at, false, &error)) {
+        sim_text_clear(&text);
+        sim_shell_word(a->session->command, &text);
+        printf("%*sreplay: wavetank run %s--engine %s %s\n", SAYS_COLUMN, "",
+               a->script_fails ? "" : "--annotate ", text.at, path.at);
+    } else {
+        cmd_message("%s", error.text);
+    }
+    sim_text_free(&path);
+    sim_text_free(&text);
 }
 
 static void trial_free(trial *a)
 {
     sim_text_free(&a->wrong);
     sim_text_free(&a->contradiction);
+    sim_text_free(&a->broken_rule);
+    sim_text_free(&a->script);
     sim_text_free(&a->remark);
 }
 
@@ -165,7 +203,7 @@ static bool attempt(session *s, size_t i, trial *a)
     outside_reuse(s->reuses);
     const bool passes = trials[i].try(a);
     trial_end_run(a, !passes);
-    return passes && !a->contradiction.len;
+    return passes && !a->contradiction.len && !a->broken_rule.len;
 }
 
 /* An earlier trial may have left something in the process, so a failure counts only in a new
@@ -185,6 +223,29 @@ static bool attempt_twice(session *s, size_t i, trial *a)
     return passes_alone;
 }
 
+static bool is_long(size_t i)
+{
+    return trials[i].try == try_time || trials[i].try == try_modes ||
+           trials[i].try == try_random_runs || trials[i].try == try_random_runs_again;
+}
+
+/* The experiment of correction.h, after the trial `wrong`.  An election shows every offset.  A
+ * library whose own number is wrong may need a restart to fail in spite of the correction. */
+static void try_correction(session *s, size_t wrong, sim_text *contradiction)
+{
+    bool passes = true, has_restarted = false;
+    s->has_tried_correction = true;
+    outside_correction_begin();
+    for (size_t i = 0; passes && (i <= wrong || !has_restarted); i++) {
+        trial a = {0};
+        passes = !cmd_interrupted && (!is_offered(s->engine, i) || attempt(s, i, &a));
+        passes &= trials[i].try != try_votes || outside_correction_has_offset();
+        has_restarted |= trials[i].try == try_crash;
+        trial_free(&a);
+    }
+    outside_correction_end(passes ? contradiction : NULL);
+}
+
 /* Returns whether the later trials can be made. */
 static bool play(session *s, size_t i)
 {
@@ -193,6 +254,9 @@ static bool play(session *s, size_t i)
     const bool passes = offered && attempt_twice(s, i, &a);
     const bool is_wrong = offered && !passes && !a.is_unsupported;
     ++*(passes ? &s->right : is_wrong ? &s->wrong : &s->left_out);
+    if (is_wrong && !a.contradiction.len && !a.has_hung && !s->has_tried_correction &&
+        !is_long(i) && outside_is_process(s->engine))
+        try_correction(s, i, &a.contradiction);
     if (is_wrong && a.contradiction.len)
         sim_text_put(&s->contradiction, a.contradiction.at);
     sim_text says = {0};
@@ -205,16 +269,12 @@ static bool play(session *s, size_t i)
         tell_wrong(&a, i);
     else if (!s->quiet)
         tell(passes ? "ok" : "-", i, says.at);
+    if (is_wrong && !s->is_short && a.script.len)
+        tell_replay(&a, i);
     sim_text_free(&says);
     const bool ends = trials[i].is_basic || a.contradiction.len || (a.has_hung && s->is_short);
     trial_free(&a);
     return !is_wrong || !ends;
-}
-
-static bool is_long(size_t i)
-{
-    return trials[i].try == try_time || trials[i].try == try_modes ||
-           trials[i].try == try_random_runs || trials[i].try == try_random_runs_again;
 }
 
 /* Returns false if a trial has ended them early. */
@@ -229,9 +289,9 @@ static bool play_all(session *s)
     return goes_on;
 }
 
-int check_engine(const sim_engine *e, bool quiet)
+int check_engine(const sim_engine *e, const char *command, bool quiet)
 {
-    session s = {.engine = e, .quiet = quiet};
+    session s = {.engine = e, .command = command, .quiet = quiet};
     const bool is_complete = play_all(&s);
     if (!quiet)
         printf("%s%s%s: %zu right, %zu wrong, %zu not offered%s\n", e->name,

@@ -124,8 +124,10 @@ static void record_runs(random_runs *all)
         outside_audit_end(search_is_finding(result), &all->contradiction);
         if (result == VERDICT_CRASH)
             describe_crash(h, &all->crash);
-        if (all->crash.len || all->contradiction.len)
+        if (all->crash.len || all->contradiction.len) {
+            search_run_write(&h->space, &h->run, &all->script);
             break;
+        }
         if (result == VERDICT_VIOLATION && !all->violation.len)
             describe_violation(h, &all->violation);
         h->ends[h->runs] = h->n;
@@ -175,6 +177,8 @@ bool check_repeatable(random_runs *runs, sim_text *difference)
     use_new_process();
     const bool same = repeat_runs(runs->history, difference);
     outside_reuse(false);
+    if (!same)
+        search_run_write(&runs->history->space, &runs->history->run, &runs->script);
     return same;
 }
 
@@ -186,6 +190,7 @@ void random_runs_free(random_runs *runs)
     free(h ? h->hashes : NULL);
     free(h);
     sim_text_free(&runs->crash);
+    sim_text_free(&runs->script);
     sim_text_free(&runs->violation);
     sim_text_free(&runs->contradiction);
 }

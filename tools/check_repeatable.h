@@ -13,6 +13,7 @@ typedef struct random_runs {
     /* The runs end at the first of these two. */
     sim_text crash;         /* or a hang */
     sim_text contradiction; /* as from outside_audit_end() */
+    sim_text script;        /* of the run that has shown either, or that differs */
     /* The first one.  It fails no check, because the rare bugs of a library are left to `fuzz`.
      */
     sim_text violation;

@@ -138,7 +138,8 @@ static int action(const cmd_args *args)
                            "check: name files or folders");
     const int given = outside_given("check", args, ENGINE);
     if (given != CMD_OK || args->rest_n == 0)
-        return given ? given : check_engine(sim_engine_used(), args->value[QUIET]);
+        return given ? given
+                     : check_engine(sim_engine_used(), args->value[ENGINE], args->value[QUIET]);
     files_error error;
     checks c = {.registry = load_registry_on_demand(args->value[FEATURES], NULL, &error),
                 .quiet = args->value[QUIET] != NULL};

@@ -130,10 +130,9 @@ def draw(name: str, part: str, seed: int) -> list[Mutant]:
     return mutants.draw(TEMPLATES, [f"{name}/{getattr(LANGUAGES[name], part)}"], seed, by_line)
 
 
-def all_mutants(name: str, part: str) -> list[Mutant]:
-    """Every mutant of a template's "adapter" or "raft"."""
-    path = f"{name}/{getattr(LANGUAGES[name], part)}"
-    return [mutant for line in by_line(path, (TEMPLATES / path).read_text()) for mutant in line]
+def fingerprint(mutant: Mutant) -> str:
+    """It stays the same when the line moves."""
+    return f"{zlib.crc32(f'{mutant.path} {mutant.old} {mutant.new}'.encode()):08x}"
 
 
 def name_of(mutant: Mutant) -> str:

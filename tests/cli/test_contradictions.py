@@ -90,22 +90,10 @@ IN_C = {
         "n1 restores the right snapshot at index 2, but reports another digest",
         "the-apply-path",
     ),
-    "append too high": (
-        "sim_outbox_append(&s->out, index,",
-        "sim_outbox_append(&s->out, index + 1,",
-        "n1 appends at index 2, but its log goes on at 1",
-        "write-the-adapter",
-    ),
     "accept": (
         "ticket, index, s->raft->term",
         "ticket, index - 1, s->raft->term",
         "n1 accepts a command as 1@1, but appends it as 2@1",
-        "write-the-adapter",
-    ),
-    "refusal": (
-        "raft_propose(s->raft, entry, sizeof *entry)",
-        "0",
-        "n1 refuses a command with not_leader, but reports that it is the leader",
         "write-the-adapter",
     ),
     "timer": (
@@ -132,12 +120,6 @@ IN_C = {
         "the engine 'my_raft' reports as its leader node 255",
         "write-the-adapter",
     ),
-    "vote as leader": (
-        "role, (sim_id)s->raft->leader,",
-        "role, (sim_id)s->raft->vote,",
-        "n1 and its voter n2 report n1 as the leader, but its role is candidate",
-        "write-the-adapter",
-    ),
     "old commit": (
         "up_to.index, up_to.term);\n    end(s);",
         "up_to.index, up_to.term);",
@@ -148,12 +130,6 @@ IN_C = {
         "    if (index)\n",
         "    if (false)\n",
         "n1 refuses a command with not_leader, but appends it as 2@1",
-        "write-the-adapter",
-    ),
-    "command lost": (
-        "entries[i].kind == SIM_ENTRY_NOOP",
-        "true",
-        "n2 gets the entry 2@1 in a message, but appends it without its command",
         "write-the-adapter",
     ),
     "vote claimed for itself": (
@@ -186,30 +162,24 @@ IN_C = {
         "died in snapshot(): Aborted",
         "contradictions",
     ),
-    "commit of minus one": (
-        "s->raft->leader, s->raft->commit);",
-        "s->raft->leader, s->raft->commit - 1);",
-        "n1 starts with an empty log, whose commit index is 0, but reports -1",
-        "values",
-    ),
     "accepted by a follower": (
         "    if (index)\n",
         "    if (true)\n",
         "n2 accepts a command at index 0, but does not append it",
         "write-the-adapter",
     ),
-    "synchronous": (
-        "    if (index)\n",
-        "    raft_written(s->raft, index, s->raft->term);\n    if (index)\n",
-        "the sole voter n1 commits entry 2 in the call that appends it",
-        "synchronous-storage",
+    "never applied": (
+        "    sim_outbox_applied(&s->out, index, command);\n",
+        "",
+        "the digest in the snapshots changes between the indexes 4 and 5, but no node has reported",
+        "the-apply-path",
     ),
 }
 FAST_IN_C = [
-    *list(IN_C)[:10],
+    *list(IN_C)[:8],
     "crash in the first boot",
     "extra without a write",
-    "commit of minus one",
+    "never applied",
     "accepted by a follower",
 ]
 IN_PYTHON = {
@@ -228,14 +198,26 @@ IN_PYTHON = {
     "append too high": (
         "answer.append(ready.save_from,",
         "answer.append(ready.save_from + 1,",
-        "appends at index 2, and the log of n1 goes on at 1",
-        "write-the-adapter",
+        "the `index` of an `append` is 2 at first, where it must be 1",
+        "values",
     ),
-    "other data applied": (
-        "answer.applied(index, entry.data,",
-        "answer.applied(index, entry.data[1:],",
-        "as applied at index 2, but has not appended that command",
-        "the-apply-path",
+    "acknowledges too much": (
+        '"match": message.index',
+        '"match": message.index + 1',
+        "the `match` of a message is 2 at first, where it must be 1",
+        "values",
+    ),
+    "to its sender": (
+        "answer.send(message.to,",
+        "answer.send(message.sender,",
+        "n1 addresses each RequestVote of one election to itself, but their raw bytes differ",
+        "answers",
+    ),
+    "crash in the first boot": (
+        "        disk = node.disk\n",
+        "        disk = node.disk.snapshot.data\n",
+        "n1 is asked to boot from an empty disk, but crashes in the source file of the adapter",
+        "write-the-adapter",
     ),
     "vote not in the save": (
         "answer.save(library.term, library.vote)",
@@ -273,33 +255,11 @@ IN_PYTHON = {
         "n1 reports that it still leads, but stops its heartbeat timer",
         "write-the-adapter",
     ),
-    "synchronous": (
-        "        library, ready = self.raft,",
-        (
-            "        for _ in 1, 2:\n"
-            "            self.raft.on_saved(len(self.raft.log) - 1, self.raft.log[-1].term)\n"
-            "        library, ready = self.raft,"
-        ),
-        "the sole voter n1 commits entry 1 in the call that appends it",
-        "synchronous-storage",
-    ),
     "commit of minus one": (
         "library.leader, library.commit)",
         "library.leader, library.commit - 1)",
-        "answered with a 'commit' that is no whole number",
+        "the `commit` of the state is -1 at first, where it must be 0",
         "values",
-    ),
-    "saves in every answer": (
-        "if ready.save_state:",
-        "if True:",
-        "n1 is told that its term 0 is durable, and reports no change, but saves it again",
-        "write-the-adapter",
-    ),
-    "no timers": (
-        "if ready.restart_timer:",
-        "if False:",
-        "starts the election timer of these roles in neither answer",
-        "write-the-adapter",
     ),
     "install at the start": (
         "if ready.save_snapshot:",
@@ -324,7 +284,7 @@ IN_PYTHON = {
     ),
 }
 
-FAST_IN_PYTHON = ["append too high", "described prev", "no timers", "saves in every answer"]
+FAST_IN_PYTHON = ["append too high", "described prev", "to its sender", "crash in the first boot"]
 
 
 def expect_contradiction(t, engine, says, place):
@@ -382,6 +342,12 @@ LIBRARY_BUGS = {
         "r->applied, &r->log[r->applied])",
         "r->applied, &r->log[r->applied == r->commit ? r->last : r->applied])",
     ),
+    "starts with commit -1": ("    r->id = id;\n", "    r->id = id;\n    r->commit = -1;\n"),
+    "gives its storage a wrong index": (
+        "append(r->program, index,",
+        "append(r->program, index + 1,",
+    ),
+    "refuses as leader": ("    if (r->role != RAFT_LEADER)\n        return 0;", "    return 0;"),
     "asks for no timer": ("    r->durable = r->last;\n    r->io->wait(r->program);\n", ""),
 }
 
@@ -390,6 +356,97 @@ LIBRARY_BUGS = {
 def test_a_bug_of_the_library_is_no_contradiction(t, old, new):
     engine = c_engine(t, (old, new))
     t.wavetank("check", "--engine", engine).expect(1, not_out="contradiction")
+
+
+# An adapter often does this, but a library can do it too.
+BROKEN_RULES = {
+    "hole": (
+        "sim_outbox_append(&s->out, index,",
+        "sim_outbox_append(&s->out, index + 1,",
+        "n1 appends at index 2, but its log goes on at 1",
+    ),
+    "refusal": (
+        "raft_propose(s->raft, entry, sizeof *entry)",
+        "0",
+        "n1 refuses a command with not_leader, but reports that it is the leader",
+    ),
+    "vote as leader": (
+        "role, (sim_id)s->raft->leader,",
+        "role, (sim_id)s->raft->vote,",
+        "n1 and its voter n2 report n1 as the leader, but its role is candidate",
+    ),
+    "commit of minus one": (
+        "s->raft->leader, s->raft->commit);",
+        "s->raft->leader, s->raft->commit - 1);",
+        "n1 starts with an empty log, whose commit index is 0, but reports -1",
+    ),
+    "synchronous": (
+        "    if (index)\n",
+        "    raft_written(s->raft, index, s->raft->term);\n    if (index)\n",
+        "the sole voter n1 commits entry 2 in the call that appends it",
+    ),
+}
+
+
+@pytest.mark.parametrize(
+    ("old", "new", "says"), rows(BROKEN_RULES, fast=["vote as leader", "hole"])
+)
+def test_a_broken_rule_is_named_without_blaming_the_adapter(t, old, new, says):
+    t.wavetank("check", "--engine", c_engine(t, (old, new))).expect(
+        1, out=[says, "the adapter or the library is wrong about"], not_out="contradiction"
+    )
+
+
+def test_saving_in_every_answer_is_a_broken_rule(t):
+    t.wavetank("check", "--engine", python_engine(t, ("if ready.save_state:", "if True:"))).expect(
+        1, out="n1 is told that its term 0 is durable, and reports no", not_out="contradiction"
+    )
+
+
+# The first report is that of a mistake above, but correcting it does not help.
+PROGRAM_BUGS = {
+    "starts with commit -1": (
+        "        self._restore(snapshot or Snapshot())\n",
+        "        self._restore(snapshot or Snapshot())\n        self.commit -= 1\n",
+    ),
+    "acknowledges too much": ("yes=True, index=match)", "yes=True, index=match + 1)"),
+    "sends too low a commit": ("commit=self.commit, entries", "commit=self.commit - 1, entries"),
+    "writes from too high an index": (
+        "save_from or index, index)",
+        "save_from or index, index) + 1",
+    ),
+    "asks itself": ('self._send(to, "RequestVote"', 'self._send(self.name, "RequestVote"'),
+}
+
+
+@pytest.mark.parametrize(("old", "new"), rows(PROGRAM_BUGS, fast=["starts with commit -1"]))
+def test_a_bug_of_a_programs_library_is_no_contradiction(t, old, new):
+    t.wavetank("check", "--engine", python_engine(t, (old, new))).expect(1, not_out="contradiction")
+
+
+def replay_of(t, done):
+    """Runs the first command that `check` has printed for a replay."""
+    words = shlex.split(re.search(r"replay: wavetank (.*)", done.out)[1])
+    return t.wavetank(*words)
+
+
+def test_a_wrong_trial_can_be_replayed(t):
+    done = t.wavetank("check", "--engine", c_engine(t, VOTES_TWICE)).expect(1)
+    violation = re.search(r"wrong +second vote .*: (n2 voted for n1 in term 1)", done.out)[1]
+    replay_of(t, done).expect(1, out=["Election Safety", violation])
+
+
+def test_a_trial_that_only_misses_its_goal_is_replayed_with_annotations(t):
+    done = t.wavetank("check", "--engine", c_engine(t, ("raft_elect(s->raft);", ";"))).expect(1)
+    replay_of(t, done).expect(0, out="timeout n1")
+
+
+def test_an_exception_precedes_the_protocol(t):
+    timeout = '        """No leader was heard for an election timeout."""\n'
+    engine = python_engine(t, (timeout, "        1 / 0\n"))
+    done = t.wavetank("check", "--engine", engine).expect(1, not_out="contradiction")
+    assert done.out.index("ZeroDivisionError") < done.out.index('> {"call"')
+    replay_of(t, done).expect(1, out="ZeroDivisionError")
 
 
 @pytest.mark.slow
@@ -410,7 +467,7 @@ def test_a_contradiction_is_told_before_the_findings(t):
     told = "contradiction: n1 reports a command as applied at index 1, but has appended it at 2\n"
     manual = Path(ROOT, "docs/engines.md").read_text()
     for line in t.wavetank("check", "--quiet", "--engine", engine).expect(1).out.splitlines():
-        assert line.split(" (Raft")[0] in manual
+        assert line.split(" (Raft")[0] in manual, line
     t.scenario("a.scenario", ONE_WRITE)
     search = ["fuzz", "--engine", engine, "--seeds", "1..2", "-j1"]
     conformance = ["conformance", engine, "--scenarios", "a.scenario", "--seeds", "none", "-j1"]
@@ -443,7 +500,7 @@ def test_a_message_is_described_with_an_entry_that_its_sender_lacks(t):
     engine = python_engine(t, ("entry_of(e) for e in message.entries", blank))
     t.scenario("a.scenario", ONE_WRITE + "expect n1 follower\n")
     t.wavetank("run", "--engine", engine, "a.scenario").expect(
-        1, out="the AppendEntries of n1 has an entry 1@0 that n1 has not appended"
+        1, out="with another entry than its sender has at 1@1, but n2 appends that of the sender"
     )
 
 

@@ -114,12 +114,29 @@ def test_the_templates_adapter_has_at_most_seventy_ordinary_lines(t):
      "start() was given a disk with term 1 and a vote for n1, which storage() does not show"),
     ("self.raft.compact(index,", "self.raft.compact(index - 1,",
      "storage() shows a snapshot at 1@1, but its state was saved for 2@1"),
-], ids=["vote", "snapshot"])
+    ("self.raft.receive(sender, message)", "pass",
+     "receive() is empty, so the library never gets this input"),
+], ids=["vote", "snapshot", "empty"])
 def test_a_broken_rule_of_the_binding_is_the_adapters_mistake(t, old, new_text, says):
     new(t)
     edit(t, "mine/main.py", old, new_text)
     t.wavetank("check", "--quiet", "--engine", f"{PYTHON} mine/main.py").expect(
         1, out=[f"has a mistake in its adapter: {says}", "contradiction: "], not_out="is violated")
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(("old", "new_text"), [
+    ("self.commit = self._base()", "self.commit = -1"),
+    ("self.commit = self._base()", "pass"),
+    ("self.store.term, self.store.vote = term, vote",
+     "self.store.term, self.store.vote = term + 1, vote"),
+    ("prev = self.next[to] - 1", "prev = self.next[to] - 2"),
+], ids=["commit -1", "no commit", "stores another term", "prev -1"])
+def test_a_bug_of_the_library_is_not_the_adapters_mistake(t, old, new_text):
+    new(t)
+    edit(t, "mine/raft.py", old, new_text)
+    t.wavetank("check", "--quiet", "--engine", f"{PYTHON} mine/main.py").expect(
+        1, not_out=["mistake in its adapter", "contradiction"])
 
 
 @pytest.mark.slow

@@ -1,6 +1,7 @@
 /* optional.c - the trials of what an engine may offer. */
 #include "tools/trials/trials.h"
 
+#include <assert.h>
 #include <inttypes.h>
 #include <string.h>
 
@@ -8,7 +9,7 @@ bool try_campaign(trial *a)
 {
     if (!trial_boot(a, NULL))
         return false;
-    const bool good = sim_campaign(a->t, 1, &a->error) && trial_settle(a);
+    const bool good = trial_do(a, DO_CAMPAIGN, 1) && trial_settle(a);
     return trial_expect(a, good && trial_view(a, 1)->role == SIM_LEADER,
                         "n1 was told to stand for election, and is %s of term %" PRIu64,
                         sim_role_name(trial_view(a, 1)->role), trial_view(a, 1)->term);
@@ -17,7 +18,7 @@ bool try_campaign(trial *a)
 bool try_step_down(trial *a)
 {
     return trial_lead(a) &&
-           trial_expect(a, sim_step_down(a->t, 1, &a->error), "%s", a->error.text) &&
+           trial_expect(a, trial_do(a, DO_STEP_DOWN, 1), "%s", a->error.text) &&
            trial_expect(a, trial_view(a, 1)->role != SIM_LEADER,
                         "n1 was told to step down, and leads on");
 }
@@ -27,6 +28,7 @@ bool try_transfer(trial *a)
     if (!trial_lead(a))
         return false;
     const uint64_t id = sim_transfer(a->t, 1, 2, "it", &a->error);
+    trial_record(a, id, "transfer n1 -> n2");
     return trial_settle(a) &&
            trial_expect(a, trial_view(a, 2)->role == SIM_LEADER,
                         "n1 was told to hand leadership over to n2, which is %s",
@@ -39,6 +41,7 @@ static bool read_value(trial *a, sim_read_mode mode, const char *what)
     if (!trial_propose(a, 1, "add 5"))
         return false;
     const uint64_t id = sim_read(a->t, 1, "get", 3, mode, "read", &a->error);
+    trial_record(a, id, "read n1 \"get\" %s", mode == SIM_READ_LEASE ? "lease" : "index");
     if (!trial_settle(a) || !trial_heartbeat(a, 1) || !trial_answered(a, id, what))
         return false;
     sim_request r;
@@ -61,7 +64,14 @@ bool try_lease_read(trial *a)
 static bool change(trial *a, sim_change what, sim_id who, const sim_membership *wanted,
                    const char *words)
 {
+    static const char *const lines[] = {
+        [SIM_CHANGE_ADD_VOTER] = "add n4",   [SIM_CHANGE_ADD_LEARNER] = "add n4 learner",
+        [SIM_CHANGE_PROMOTE] = "promote n4", [SIM_CHANGE_REMOVE] = "remove n4",
+        [SIM_CHANGE_DEMOTE] = "demote n4",   [SIM_CHANGE_RECONFIGURE] = "reconfigure n1 n2 n4",
+    };
+    assert(wanted ? wanted->voters == (sim_one(1) | sim_one(2) | sim_one(4)) : who == 4);
     const uint64_t id = sim_change_members(a->t, 1, what, who, wanted, "change", &a->error);
+    trial_record(a, id, "%s at n1", lines[what]);
     return trial_settle(a) && trial_heartbeat(a, 1) && trial_answered(a, id, words);
 }
 
@@ -117,24 +127,22 @@ bool try_snapshot(trial *a)
 {
     if (!trial_lead(a))
         return false;
-    sim_isolate(a->t, sim_one(3));
+    trial_do(a, DO_ISOLATE, 3);
     if (!trial_propose(a, 1, "add 5"))
         return false;
-    const uint64_t id = sim_snapshot_now(a->t, 1, "snapshot", &a->error);
+    const uint64_t id = trial_snapshot(a, 1);
     if (!trial_settle(a) ||
         !trial_answered(a, id, "a snapshot of n1 (`compact` in the answer to it)"))
         return false;
-    sim_heal(a->t);
+    trial_heal(a);
     if (!catch_up(a, 1) ||
         !trial_expect(
             a, trial_view(a, 3)->last.index >= trial_view(a, 1)->snapshot.index,
             "n3 lacks what n1 has only in its snapshot, and does not get that: `install`") ||
         !trial_shows(a, 3, "5"))
         return false;
-    return trial_expect(a,
-                        sim_crash(a->t, 1, false, &a->error) &&
-                            sim_restart(a->t, 1, false, &a->error),
-                        "%s", a->error.text) &&
+    return trial_expect(a, trial_do(a, DO_CRASH, 1) && trial_do(a, DO_RESTART, 1), "%s",
+                        a->error.text) &&
            trial_expect(
                a, trial_view(a, 1)->commit >= trial_view(a, 1)->snapshot.index,
                "n1 comes back with a snapshot, and says that less than it is committed") &&
@@ -148,9 +156,9 @@ bool try_snapshot_kept(trial *a)
     if (!try_snapshot(a) || !trial_propose(a, 2, "add 2") || !trial_heartbeat(a, 2))
         return false;
     for (sim_id id = 1; id <= 3; id++)
-        sim_crash(a->t, id, false, NULL);
+        trial_do(a, DO_CRASH, id);
     for (sim_id id = 1; id <= 3; id++)
-        sim_restart(a->t, id, false, NULL);
+        trial_do(a, DO_RESTART, id);
     return trial_elect(a, 3, 2) && trial_propose(a, 3, "add 1") && trial_heartbeat(a, 3) &&
            trial_shows(a, 1, "8") && trial_shows(a, 3, "8");
 }
@@ -161,14 +169,14 @@ bool try_late_snapshot(trial *a)
 {
     if (!trial_lead(a) || !trial_propose(a, 1, "add 5") || !trial_heartbeat(a, 1))
         return false;
-    sim_app_fail(a->t, 2, true, NULL);
+    trial_do(a, DO_FAIL_APP, 2);
     if (!trial_propose(a, 1, "add 2") || !trial_heartbeat(a, 1))
         return false;
-    sim_snapshot_now(a->t, 2, NULL, NULL);
+    trial_snapshot(a, 2);
     if (!trial_settle(a))
         return false;
-    sim_crash(a->t, 2, false, NULL);
-    sim_restart(a->t, 2, false, NULL);
+    trial_do(a, DO_CRASH, 2);
+    trial_do(a, DO_RESTART, 2);
     return catch_up(a, 1) && trial_shows(a, 2, "7");
 }
 
@@ -182,7 +190,10 @@ static bool has_got_all(void *self)
 /* A library may apply in a task of its own, which needs time. */
 static bool applies_all(trial *a, const char *when)
 {
+    const sim_us began = sim_now(a->t);
     sim_await(a->t, 2000000, has_got_all, a, &a->error);
+    if (sim_now(a->t) > began)
+        trial_record(a, true, "advance %" PRIu64 "us", sim_now(a->t) - began);
     for (sim_id id = 1; id <= 3; id++)
         if (!trial_expect(a, !sim_library_unapplied(a->t, id),
                           "%s, n%d has committed the command at index %" PRIu64
@@ -192,13 +203,27 @@ static bool applies_all(trial *a, const char *when)
     return true;
 }
 
+/* The audit sees in two snapshots whether the state machine has got commands that nobody has
+ * reported.  Returns false. */
+static bool restore_two_snapshots(trial *a)
+{
+    for (int i = 0; i < 2 && a->engine->snapshot && !sim_violation(a->t); i++)
+        if (!trial_propose(a, 1, "add 1") || !trial_heartbeat(a, 1) || !trial_snapshot(a, 2) ||
+            !trial_settle(a) || !trial_do(a, DO_CRASH, 2) || !trial_do(a, DO_RESTART, 2) ||
+            !trial_heartbeat(a, 1))
+            break;
+    return false;
+}
+
 bool try_applied(trial *a)
 {
     if (!trial_lead(a) || !trial_propose(a, 1, "add 5") || !trial_propose(a, 1, "add 2") ||
-        !trial_heartbeat(a, 1) || !applies_all(a, "after two commands"))
+        !trial_heartbeat(a, 1))
         return false;
-    sim_crash(a->t, 2, false, &a->error);
-    sim_restart(a->t, 2, false, &a->error);
+    if (!applies_all(a, "after two commands"))
+        return restore_two_snapshots(a);
+    trial_do(a, DO_CRASH, 2);
+    trial_do(a, DO_RESTART, 2);
     if (!trial_heartbeat(a, 1) || !applies_all(a, "after a restart"))
         return false;
     if (!a->engine->snapshot)
@@ -213,7 +238,7 @@ bool try_match(trial *a)
     if (!trial_lead(a))
         return false;
     const uint64_t before = trial_view(a, 1)->last.index;
-    sim_isolate(a->t, sim_one(3));
+    trial_do(a, DO_ISOLATE, 3);
     return trial_propose(a, 1, "add 5") &&
            trial_expect(a,
                         sim_match(a->t, 1, 2) == trial_view(a, 1)->last.index &&
@@ -227,7 +252,7 @@ bool try_match(trial *a)
 bool try_pre_vote(trial *a)
 {
     if (!trial_boot(a, "pre_vote") ||
-        !trial_expect(a, sim_timeout(a->t, 1, &a->error), "%s", a->error.text))
+        !trial_expect(a, trial_do(a, DO_TIMEOUT, 1), "%s", a->error.text))
         return false;
     if (trial_view(a, 1)->role == SIM_CANDIDATE && trial_view(a, 1)->term > a->booted.term)
         trial_refute(
@@ -251,8 +276,8 @@ bool try_check_quorum(trial *a)
 {
     if (!trial_boot(a, "check_quorum") || !trial_elect(a, 1, 2))
         return false;
-    sim_isolate(a->t, sim_one(1));
-    return trial_expect(a, sim_advance(a->t, 2000000, &a->error), "%s", a->error.text) &&
+    trial_do(a, DO_ISOLATE, 1);
+    return trial_expect(a, trial_advance(a, 2000000), "%s", a->error.text) &&
            trial_expect(a, trial_view(a, 1)->role != SIM_LEADER,
                         "n1 has heard nobody for two seconds with check_quorum, and leads on");
 }
@@ -261,12 +286,12 @@ bool try_busy(trial *a)
 {
     if (!trial_lead(a))
         return false;
-    sim_propose(a->t, 1, "add 5", 5, NULL, NULL);
-    sim_propose(a->t, 1, "add 2", 5, NULL, NULL);
-    sim_heartbeat(a->t, 1, NULL);
-    return trial_expect(a, sim_busy(a->t, 2, &a->error), "%s", a->error.text) &&
+    trial_submit(a, 1, "add 5");
+    trial_submit(a, 1, "add 2");
+    trial_do(a, DO_HEARTBEAT, 1);
+    return trial_expect(a, trial_do(a, DO_BUSY, 2), "%s", a->error.text) &&
            trial_expect(
-               a, sim_busy(a->t, 1, &a->error),
+               a, trial_do(a, DO_BUSY, 1),
                "n2 does not reply after its last message, which came without `more`") &&
            trial_heartbeat(a, 1) && trial_shows(a, 2, "7");
 }
@@ -276,10 +301,10 @@ bool try_shutdown(trial *a)
     if (!trial_lead(a) || !trial_propose(a, 1, "add 5"))
         return false;
     for (sim_id id = 1; id <= 3; id++)
-        sim_shutdown(a->t, id, NULL);
+        trial_do(a, DO_SHUTDOWN, id);
     if (!trial_settle(a))
         return false;
     for (sim_id id = 1; id <= 3; id++)
-        sim_restart(a->t, id, false, NULL);
+        trial_do(a, DO_RESTART, id);
     return trial_elect(a, 1, 2) && trial_shows(a, 1, "5") && trial_shows(a, 3, "5");
 }

@@ -10,6 +10,9 @@ bool try_random_runs(trial *a)
         sim_text_put(&a->contradiction, runs->contradiction.at);
     if (runs->crash.len)
         sim_text_put(&a->wrong, runs->crash.at);
+    a->script_fails = true;
+    if (runs->script.len)
+        sim_text_put(&a->script, runs->script.at);
     if (runs->violation.len)
         sim_text_format(&a->remark, "; %s, so run `wavetank fuzz`", runs->violation.at);
     return !runs->crash.len;
@@ -22,6 +25,12 @@ static bool differs(trial *a, const char *how)
         "%s the second time: it looks at a clock, rolls dice of its own, or walks a "
         "table in no order (or greet with \"deterministic\": false)",
         how);
+    a->script_fails = true;
+    /* The library of a plug-in that has gone wrong before may read memory that it has not set.
+     */
+    const session *s = a->session;
+    if (!outside_is_process(a->engine) && (s->wrong || s->random.violation.len))
+        return false;
     return trial_refute(
         a, CONTRADICTS_REPEATABLE,
         "the engine declares that it is deterministic, but answers the same calls "
@@ -35,9 +44,9 @@ static uint64_t take_turns(trial *a)
     if (!trial_boot(a, NULL))
         return 0;
     for (sim_id id = 1; id <= 3; id++) {
-        sim_elect(a->t, id, NULL);
-        sim_propose(a->t, id, "add 1", 5, NULL, NULL);
-        sim_advance(a->t, 200000, NULL);
+        trial_record(a, sim_elect(a->t, id, &a->error), "elect n%d", id);
+        trial_submit(a, id, "add 1");
+        trial_advance(a, 200000);
     }
     return sim_digest(a->t);
 }
@@ -54,7 +63,9 @@ bool try_turns_again(trial *a)
     outside_reuse(true);
     if (take_turns(a) != first)
         return differs(a, "the same run took another course");
-    return !outside_resets(a->engine) || take_turns(a) == first ||
+    const bool is_same = !outside_resets(a->engine) || take_turns(a) == first;
+    sim_text_clear(&a->script); /* no single run shows it */
+    return is_same ||
            trial_refute(
                a, CONTRADICTS_RESET,
                "the engine declares `reset`, but a run takes another course after a reset "
@@ -66,6 +77,8 @@ bool try_random_runs_again(trial *a)
     sim_text difference = {0};
     const bool same =
         check_repeatable(&a->session->random, &difference) || differs(a, difference.at);
+    if (!same)
+        sim_text_put(&a->script, a->session->random.script.at);
     sim_text_free(&difference);
     return same;
 }
@@ -82,6 +95,7 @@ bool try_independent(trial *a)
         sim_propose(a->t, id, "add 2", 5, NULL, NULL);
     const bool is_dependent = outside_remembered_wrongly();
     trial_end_run(a, false);
+    sim_text_clear(&a->script); /* no single run shows it */
     outside_remember(false);
     return !is_dependent ||
            trial_refute(

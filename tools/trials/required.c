@@ -3,19 +3,6 @@
 
 #include <inttypes.h>
 
-/* A library may fail to ask for its timer at the start.  If none runs in an election either,
- * the adapter has left out the timers, which are its own duty.  Returns false. */
-static bool look_for_timers(trial *a, sim_id id)
-{
-    if (a->engine->campaign && !sim_violation(a->t) && sim_campaign(a->t, id, NULL) &&
-        trial_view(a, id)->role == SIM_CANDIDATE && !trial_is_armed(a, id, SIM_TIMER_ELECTION))
-        trial_refute(
-            a, CONTRADICTS_TIMER,
-            "a node reports the role follower, and after `campaign` the role candidate, "
-            "but starts the election timer of these roles in neither answer");
-    return false;
-}
-
 bool try_start(trial *a)
 {
     if (!trial_boot(a, NULL))
@@ -30,7 +17,7 @@ bool try_start(trial *a)
                 "after `start` n%d has not started its election timer: nobody would ever "
                 "stand for election",
                 id))
-            return look_for_timers(a, id);
+            return false;
     }
     return true;
 }
@@ -38,7 +25,7 @@ bool try_start(trial *a)
 bool try_timeout(trial *a)
 {
     if (!trial_boot(a, NULL) ||
-        !trial_expect(a, sim_timeout(a->t, 1, &a->error), "%s", a->error.text))
+        !trial_expect(a, trial_do(a, DO_TIMEOUT, 1), "%s", a->error.text))
         return false;
     const sim_view *v = trial_view(a, 1);
     if (a->engine->always_pre_vote && v->role == SIM_CANDIDATE && v->term > a->booted.term)
@@ -69,7 +56,7 @@ bool try_timeout(trial *a)
 
 bool try_votes(trial *a)
 {
-    if (!trial_boot(a, NULL) || !sim_timeout(a->t, 1, &a->error) || !trial_settle(a))
+    if (!trial_boot(a, NULL) || !trial_do(a, DO_TIMEOUT, 1) || !trial_settle(a))
         return trial_expect(a, false, "%s", a->error.text);
     const sim_view *v = trial_view(a, 1);
     const bool no_op = !(a->engine->lacks & SIM_LACKS_NO_OP);
@@ -101,21 +88,18 @@ bool try_votes(trial *a)
 /* The node asks for votes.  If it must pass a pre-vote first, n2 supports it. */
 static bool stand(trial *a, sim_id id)
 {
-    return sim_timeout(a->t, id, &a->error) &&
+    return trial_do(a, DO_TIMEOUT, id) &&
            (trial_view(a, id)->role != SIM_PRE_CANDIDATE ||
-            (sim_deliver(a->t, &(sim_filter){.from = id, .to = 2}, &a->error) &&
-             sim_deliver(a->t, &(sim_filter){.from = 2, .to = id}, &a->error)));
+            (trial_deliver(a, id, 2) && trial_deliver(a, 2, id)));
 }
 
 /* n2 has voted for n1 when n3 asks it in the same term.  The checkers see a second vote. */
 static bool two_candidates(trial *a, bool crash)
 {
-    const sim_filter request = {.from = 1, .to = 2};
     if (!trial_boot(a, NULL) ||
         !trial_expect(a,
-                      stand(a, 1) && stand(a, 3) && sim_deliver(a->t, &request, &a->error) &&
-                          (!crash || (sim_crash(a->t, 2, false, &a->error) &&
-                                      sim_restart(a->t, 2, false, &a->error))),
+                      stand(a, 1) && stand(a, 3) && trial_deliver(a, 1, 2) &&
+                          (!crash || (trial_do(a, DO_CRASH, 2) && trial_do(a, DO_RESTART, 2))),
                       "%s", a->error.text))
         return false;
     return trial_settle(a);
@@ -138,9 +122,9 @@ bool try_sole_voter(trial *a)
     if (!trial_boot_cluster(a, 1, 0, NULL))
         return false;
     if (trial_view(a, 1)->role != SIM_LEADER)
-        sim_timeout(a->t, 1, NULL);
-    sim_settle(a->t, 0, NULL, NULL, NULL);
-    sim_propose(a->t, 1, "add 5", 5, NULL, NULL);
+        trial_do(a, DO_TIMEOUT, 1);
+    trial_deliver_all(a);
+    trial_submit(a, 1, "add 5");
     return trial_settle(a);
 }
 
@@ -149,20 +133,19 @@ bool try_slow_disk(trial *a)
 {
     if (!trial_boot(a, NULL))
         return false;
-    sim_isolate(a->t, sim_one(3));
-    sim_disk_hold(a->t, 2, &a->error);
-    if (!trial_expect(a, sim_timeout(a->t, 1, &a->error), "%s", a->error.text) ||
-        !trial_settle(a) ||
+    trial_do(a, DO_ISOLATE, 3);
+    trial_do(a, DO_HOLD_DISK, 2);
+    if (!trial_expect(a, trial_do(a, DO_TIMEOUT, 1), "%s", a->error.text) || !trial_settle(a) ||
         !trial_expect(
             a, trial_view(a, 1)->role != SIM_LEADER,
             "n2 tells n1 of its vote before its disk has it: after a crash it would vote "
             "again. Save first, and send when that is written"))
         return false;
-    sim_disk_release(a->t, 2, &a->error);
+    trial_do(a, DO_RELEASE_DISK, 2);
     if (!trial_settle(a) || !trial_elect(a, 1, 2))
         return false;
-    sim_disk_hold(a->t, 2, &a->error);
-    sim_propose(a->t, 1, "add 5", 5, NULL, &a->error);
+    trial_do(a, DO_HOLD_DISK, 2);
+    trial_submit(a, 1, "add 5");
     return trial_settle(a) && trial_heartbeat(a, 1);
 }
 
@@ -176,7 +159,7 @@ bool try_heartbeat(trial *a)
                           id))
             return false;
     const uint64_t term = trial_view(a, 1)->term;
-    return trial_expect(a, sim_advance(a->t, 2000000, &a->error), "%s", a->error.text) &&
+    return trial_expect(a, trial_advance(a, 2000000), "%s", a->error.text) &&
            trial_expect(a,
                         trial_view(a, 1)->role == SIM_LEADER && trial_view(a, 1)->term == term,
                         "n1 leads and is heard, and within two seconds another node stood for "
@@ -191,7 +174,7 @@ bool try_propose(trial *a)
         if (!trial_shows(a, id, "5"))
             return false;
     sim_request r = {0};
-    const uint64_t id = sim_propose(a->t, 2, "add 1", 5, "other", &a->error);
+    const uint64_t id = trial_submit(a, 2, "add 1");
     return trial_settle(a) && sim_request_of(a->t, id, &r) &&
            trial_expect(
                a, r.status != SIM_STATUS_PENDING,
@@ -203,7 +186,7 @@ bool try_crash(trial *a)
     if (!trial_lead(a) || !trial_propose(a, 1, "add 5"))
         return false;
     const sim_view before = *trial_view(a, 1);
-    sim_crash(a->t, 1, false, &a->error);
+    trial_do(a, DO_CRASH, 1);
     if (!trial_expect(
             a, trial_view(a, 1)->term == before.term && trial_view(a, 1)->vote == before.vote,
             "n1 was in term %" PRIu64 " with a vote, and its disk has term %" PRIu64
@@ -211,16 +194,16 @@ bool try_crash(trial *a)
             before.term, trial_view(a, 1)->term) ||
         !trial_elect(a, 2, 3) || !trial_propose(a, 2, "add 2"))
         return false;
-    sim_restart(a->t, 1, false, &a->error);
+    trial_do(a, DO_RESTART, 1);
     if (!trial_expect(a, trial_view(a, 1)->term >= before.term,
                       "n1 comes back in term %" PRIu64 ", and its disk had %" PRIu64,
                       trial_view(a, 1)->term, before.term) ||
         !trial_heartbeat(a, 2) || !trial_shows(a, 1, "7") || !trial_shows(a, 3, "7"))
         return false;
     for (sim_id id = 1; id <= 3; id++) /* only the disks know now */
-        sim_crash(a->t, id, false, &a->error);
+        trial_do(a, DO_CRASH, id);
     for (sim_id id = 1; id <= 3; id++)
-        sim_restart(a->t, id, false, &a->error);
+        trial_do(a, DO_RESTART, id);
     return trial_elect(a, 1, 2) && trial_shows(a, 1, "7") && trial_shows(a, 3, "7");
 }
 
@@ -229,23 +212,22 @@ bool try_missed_entry(trial *a)
 {
     if (!trial_lead(a))
         return false;
-    sim_isolate(a->t, sim_one(3));
+    trial_do(a, DO_ISOLATE, 3);
     if (!trial_propose(a, 1, "add 5"))
         return false;
-    sim_heal(a->t);
-    return trial_expect(a, sim_timeout(a->t, 3, &a->error), "%s", a->error.text) &&
-           trial_settle(a);
+    trial_heal(a);
+    return trial_expect(a, trial_do(a, DO_TIMEOUT, 3), "%s", a->error.text) && trial_settle(a);
 }
 
 bool try_conflict(trial *a)
 {
     if (!trial_lead(a))
         return false;
-    sim_isolate(a->t, sim_one(1));
-    sim_propose(a->t, 1, "add 100", 7, NULL, &a->error);
+    trial_do(a, DO_ISOLATE, 1);
+    trial_submit(a, 1, "add 100");
     if (!trial_settle(a) || !trial_elect(a, 2, 3) || !trial_propose(a, 2, "add 2"))
         return false;
-    sim_heal(a->t);
+    trial_heal(a);
     return trial_heartbeat(a, 2) && trial_shows(a, 1, "2");
 }
 
@@ -257,20 +239,20 @@ bool try_time(trial *a)
     for (int i = 0; i < 6; i++) {
         const sim_id who = (sim_id)(i % 3 + 1);
         if (i % 2)
-            sim_isolate(a->t, sim_one(who));
+            trial_do(a, DO_ISOLATE, who);
         else
-            sim_crash(a->t, who, false, &a->error);
+            trial_do(a, DO_CRASH, who);
         for (int k = 0; k < 2; k++) {
-            if (!sim_advance(a->t, 1000000, &a->error))
+            if (!trial_advance(a, 1000000))
                 return trial_expect(a, false, "%s", a->error.text);
             for (sim_id id = 1; id <= 3; id++)
-                sim_propose(a->t, id, "add 1", 5, NULL, NULL);
+                trial_submit(a, id, "add 1");
         }
-        sim_heal(a->t);
+        trial_heal(a);
         if (i % 2 == 0)
-            sim_restart(a->t, who, false, &a->error);
+            trial_do(a, DO_RESTART, who);
     }
-    const bool good = sim_advance(a->t, 2000000, &a->error);
+    const bool good = trial_advance(a, 2000000);
     return trial_expect(a, good, "%s", a->error.text) &&
            trial_expect(
                a,

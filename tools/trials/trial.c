@@ -58,10 +58,13 @@ void trial_end_run(trial *a, bool has_failed)
         a->is_unsupported = true;
         sim_text_put(&a->remark, sim_unsupported(a->t));
     }
+    a->script_fails |= a->t && sim_violation(a->t);
     a->has_hung |= a->t && sim_engine_hung(a->t);
     sim_free(a->t);
     a->t = NULL;
     sim_text later = {0};
+    if (!a->broken_rule.len)
+        outside_audit_broken_rule(has_failed, &a->broken_rule);
     outside_audit_end(has_failed, a->contradiction.len ? &later : &a->contradiction);
     sim_text_free(&later);
 }
@@ -71,13 +74,24 @@ bool trial_boot_cluster(trial *a, uint32_t nodes, sim_set spares, const char *op
     sim_options options;
     sim_options_default(&options);
     /* Far below the defaults, so that messages that circle forever cost little time. */
-    options.settle_limit = 1000;
-    options.advance_limit = 20000;
+    enum { SETTLE_LIMIT = 1000, ADVANCE_LIMIT = 20000 };
+    options.settle_limit = SETTLE_LIMIT;
+    options.advance_limit = ADVANCE_LIMIT;
     if (option)
         sim_options_set(&options, option, "on", NULL);
     if (a->mode)
         sim_options_set(&options, "modes", a->mode, NULL);
     trial_end_run(a, false);
+    sim_text_clear(&a->script);
+    sim_text_format(&a->script, "cluster %" PRIu32 "\n", nodes);
+    if (spares)
+        sim_text_format(&a->script, "spare n%d\n", sim_next(spares, 0));
+    sim_text_format(&a->script, "seed 1\noption settle_limit %d\noption advance_limit %d\n",
+                    SETTLE_LIMIT, ADVANCE_LIMIT);
+    if (option)
+        sim_text_format(&a->script, "option %s on\n", option);
+    if (a->mode)
+        sim_text_format(&a->script, "option modes \"%s\"\n", a->mode);
     outside_audit_begin(a->engine);
     a->t = sim_new(&(sim_config){.nodes = nodes,
                                  .seed = 1,
@@ -111,15 +125,15 @@ static bool await_wake_ups(trial *a)
         if (left <= MOMENT_US && left > wait)
             wait = left;
     }
-    return wait && sim_advance(a->t, wait, NULL) && sim_steps(a->t) > steps;
+    return wait && trial_advance(a, wait) && sim_steps(a->t) > steps;
 }
 
 bool trial_settle(trial *a)
 {
     enum { WAKE_UP_ROUNDS = 4 };
-    bool good = sim_settle(a->t, 0, NULL, NULL, &a->error);
+    bool good = trial_deliver_all(a);
     for (int i = 0; good && i < WAKE_UP_ROUNDS && await_wake_ups(a); i++)
-        good = sim_settle(a->t, 0, NULL, NULL, &a->error);
+        good = trial_deliver_all(a);
     return trial_expect(a, good, "messages go to and fro without an end: %s", a->error.text);
 }
 
@@ -127,7 +141,7 @@ bool trial_heartbeat(trial *a, sim_id leader)
 {
     for (int i = 0; i < 3; i++)
         if (!trial_expect(
-                a, sim_heartbeat(a->t, leader, &a->error),
+                a, trial_do(a, DO_HEARTBEAT, leader),
                 "n%d leads, and its heartbeat timer does not run: start it anew in each "
                 "answer to `timer heartbeat`",
                 leader) ||
@@ -140,17 +154,18 @@ bool trial_heartbeat(trial *a, sim_id leader)
  * pre-vote is dropped: that would succeed, and elect this node instead of the intended one. */
 static bool forget_leader(trial *a, sim_id id)
 {
-    if (!sim_timeout(a->t, id, &a->error))
+    if (!trial_do(a, DO_TIMEOUT, id))
         return false;
     if (trial_view(a, id)->role == SIM_PRE_CANDIDATE)
-        sim_drop_message(a->t, &(sim_filter){.from = id}, true, &a->error);
+        trial_record(a, sim_drop_message(a->t, &(sim_filter){.from = id}, true, &a->error),
+                     "drop all n%d -> all", id);
     return true;
 }
 
 bool trial_elect(trial *a, sim_id id, sim_id other)
 {
     for (int i = 0; i < 4 && trial_view(a, id)->role != SIM_LEADER; i++)
-        if (!(i % 2 ? forget_leader(a, other) : sim_timeout(a->t, id, &a->error)) ||
+        if (!(i % 2 ? forget_leader(a, other) : trial_do(a, DO_TIMEOUT, id)) ||
             !trial_settle(a))
             break;
     return trial_expect(
@@ -184,7 +199,7 @@ static bool await_append(trial *a, sim_id leader, uint64_t last, uint64_t reques
     sim_request r;
     for (int i = 0; i < STEPS_MAX && trial_view(a, leader)->last.index <= last; i++)
         if (!sim_request_of(a->t, request, &r) || r.status != SIM_STATUS_PENDING ||
-            !sim_advance(a->t, STEP_US, NULL))
+            !trial_advance(a, STEP_US))
             break;
     return trial_view(a, leader)->last.index > last ||
            (sim_request_of(a->t, request, &r) && r.status != SIM_STATUS_PENDING &&
@@ -194,7 +209,7 @@ static bool await_append(trial *a, sim_id leader, uint64_t last, uint64_t reques
 bool trial_propose(trial *a, sim_id to, const char *command)
 {
     const uint64_t last = trial_view(a, to)->last.index;
-    const uint64_t id = sim_propose(a->t, to, command, strlen(command), "it", &a->error);
+    const uint64_t id = trial_submit(a, to, command);
     sim_request r;
     if (!trial_settle(a))
         return false;

@@ -14,11 +14,13 @@
 /* What the trials of one engine share. */
 typedef struct session {
     const sim_engine *engine;
-    bool is_short; /* it only looks for a contradiction, and prints nothing */
-    bool quiet;    /* it prints only what is wrong */
-    bool reuses;   /* a program serves one trial after another, if it offers `reset` */
+    const char *command; /* the value of --engine; NULL in a short session */
+    bool is_short;       /* it only looks for a contradiction, and prints nothing */
+    bool quiet;          /* it prints only what is wrong */
+    bool reuses;         /* a program serves one trial after another, if it offers `reset` */
     random_runs random;
     size_t right, wrong, left_out;
+    bool has_tried_correction;
     sim_text contradiction;
 } session;
 
@@ -29,8 +31,11 @@ typedef struct trial {
     sim_error error; /* of the last thing that was tried */
     sim_text wrong;
     sim_text contradiction; /* as from outside_audit_end() */
+    sim_text broken_rule;   /* as from outside_audit_broken_rule() */
+    sim_text script;        /* a scenario with the steps of the latest run, or nothing */
     sim_text remark;        /* on a trial that is passed, or the reason why it is not offered */
     bool breaks_rule;       /* `wrong` is a violation */
+    bool script_fails;      /* by a violation, a failure of the engine or a difference */
     bool is_unsupported, has_hung;
     const char *mode; /* that is on, or NULL */
     sim_view booted;  /* of n1: its log may begin with the first configuration */
@@ -61,5 +66,35 @@ bool trial_lead(trial *a);
 bool trial_answered(trial *a, uint64_t id, const char *what);
 bool trial_propose(trial *a, sim_id to, const char *command);
 bool trial_shows(trial *a, sim_id id, const char *state);
+
+/* ---- steps.c ----------------------------------------------------------------------------- */
+
+/* Each of these gives the cluster one command, and adds its line to the trial's script.  It
+ * judges nothing, and leaves a failure in the trial's `error`. */
+typedef enum trial_verb {
+    DO_TIMEOUT,
+    DO_HEARTBEAT,
+    DO_CAMPAIGN,
+    DO_STEP_DOWN,
+    DO_CRASH,
+    DO_RESTART,
+    DO_SHUTDOWN,
+    DO_BUSY,
+    DO_HOLD_DISK,
+    DO_RELEASE_DISK,
+    DO_FAIL_APP,
+    DO_ISOLATE,
+} trial_verb;
+bool trial_do(trial *a, trial_verb verb, sim_id id);
+void trial_heal(trial *a);
+bool trial_advance(trial *a, sim_us by);
+bool trial_deliver(trial *a, sim_id from, sim_id to);
+bool trial_deliver_all(trial *a);
+/* These two return the request's ID, or 0. */
+uint64_t trial_submit(trial *a, sim_id to, const char *command);
+uint64_t trial_snapshot(trial *a, sim_id id);
+/* Adds the line of a command that the caller has given itself.  Returns `is_done`. */
+bool trial_record(trial *a, bool is_done, const char *format, ...)
+    __attribute__((format(printf, 3, 4)));
 
 #endif

@@ -164,10 +164,8 @@ static void append(outside_node *n, const sim_json *a)
     const uint64_t last = n->out.view.last.index;
     if (index < n->out.view.first || index > last + 1) {
         const bool is_behind = index > last;
-        /* A library can misplace entries too, but hardly the first one of an empty log. */
-        outside_child_contradict(
-            n->child, last ? CONTRADICTS_NOTHING : CONTRADICTS_APPEND,
-            "appends at index %" PRIu64 ", and the log of %s %s at %" PRIu64, index,
+        outside_child_blame(
+            n->child, "appends at index %" PRIu64 ", and the log of %s %s at %" PRIu64, index,
             n->cluster->names[n->config.id], is_behind ? "goes on" : "begins",
             is_behind ? last + 1 : n->out.view.first);
         return;
@@ -473,8 +471,10 @@ static sim_role role_of(outside_node *n, const char *name)
     for (sim_role r = 0; r < SIM_ROLE_COUNT; r++)
         if (sim_json_same(sim_role_name(r), name))
             return r;
+    /* An adapter that does not translate the roles fails at the start.  Later, the library may
+     * have entered a role that it should not have. */
     outside_child_contradict(
-        n->child, CONTRADICTS_ANSWER,
+        n->child, sim_json_same(n->call, "start") ? CONTRADICTS_ANSWER : CONTRADICTS_NOTHING,
         "says that %s is a '%s': known are follower, pre_candidate, candidate, "
         "leader and learner",
         n->cluster->names[n->config.id], name);
@@ -494,10 +494,7 @@ static void read_state(outside_node *n, const sim_json *a, sim_view *v)
     if (sim_json_get(a, "leader")->kind)
         v->leader = outside_name(n->child, sim_json_get(a, "leader"), n->cluster->names);
     if (sim_json_get(a, "commit")->kind)
-        v->commit = outside_number_or(n->child, a, "commit",
-                                      !v->last.index && sim_json_same(n->call, "start")
-                                          ? CONTRADICTS_FIRST_COMMIT
-                                          : CONTRADICTS_NOTHING);
+        v->commit = outside_number(n->child, a, "commit");
     if (sim_json_get(a, "transferring")->kind)
         v->transferring_to =
             outside_name(n->child, sim_json_get(a, "transferring"), n->cluster->names);
@@ -740,6 +737,7 @@ void outside_ask(outside_node *n)
         add_unsupported(n, unsupported);
     } else if (answer) {
         check_answer(n, answer);
+        outside_correct(n, answer);
         read_answer(n, answer);
     }
     if (!outside_child_is_well(n->child))

@@ -1,6 +1,8 @@
 /* audit.c - follows an engine's calls and writes, and keeps what was found (see audit.h). */
 #include "sim/base/memory.h"
 #include "sim/engines/outside/audit_state.h"
+#include "sim/engines/outside/outside.h"
+#include "sim/engines/outside/program_stack.h"
 
 #include <assert.h>
 #include <stdlib.h>
@@ -12,21 +14,27 @@ static audit running;
 
 enum { CLUE, FAULT };
 
-#define ROW(name, weight, report, place)                                                       \
-    [CONTRADICTS_##name] = {(weight) == FAULT, report, place},
+#define CONTRADICTION(name, weight, report, place)                                             \
+    [CONTRADICTS_##name] = {(weight) == FAULT, false, report, place},
+#define BROKEN_RULE(name, weight, report, place)                                               \
+    [BREAKS_##name] = {(weight) == FAULT, true, report, place},
 static const struct {
-    bool is_fault;
+    bool is_fault, is_rule;
     const char *report, *place;
-} rows[CONTRADICTS_COUNT] = {OUTSIDE_CONTRADICTIONS(ROW)};
-#undef ROW
+} rows[CONTRADICTS_COUNT] = {OUTSIDE_CONTRADICTIONS(CONTRADICTION)
+                                 OUTSIDE_BROKEN_RULES(BROKEN_RULE)};
+#undef CONTRADICTION
+#undef BROKEN_RULE
 
 void outside_contradiction_put(outside_contradiction kind, const char *facts, sim_text *out)
 {
     assert(kind > CONTRADICTS_NOTHING && kind < CONTRADICTS_COUNT);
-    sim_text_put(out, "contradiction: ");
+    sim_text_put(out, rows[kind].is_rule ? "" : "contradiction: ");
     sim_text_plain(out, facts, strcspn(facts, "\n"));
-    sim_text_format(out, "\nthe wrong report is %s; see %s\n", rows[kind].report,
-                    rows[kind].place);
+    sim_text_format(out, "\n%s %s; see %s\n",
+                    rows[kind].is_rule ? "the adapter or the library is wrong about"
+                                       : "the wrong report is",
+                    rows[kind].report, rows[kind].place);
 }
 
 /* ---- the log ----------------------------------------------------------------------------- */
@@ -101,6 +109,14 @@ static audit_node *node_of(const void *self)
     return n;
 }
 
+/* guard.c does the same for a plug-in, and says why it must be the first boot. */
+static bool crashes_in_first_boot(const audit_call *call, const sim_action *failed)
+{
+    return call->starts && !running.has_booted && !failed->index && !failed->n &&
+           outside_is_process(running.table) && strstr(failed->text, "' ended with code ") &&
+           outside_stack_stays_in_adapter(failed->text);
+}
+
 /* The hosts have validated the actions, and replace those of a broken call by a failure. */
 static void follow_call(void *self, audit_call call)
 {
@@ -114,7 +130,7 @@ static void follow_call(void *self, audit_call call)
         running.has_stopped_thread |= action->kind == SIM_DO_PREEMPTED;
         if (action->kind != SIM_DO_FAILED)
             continue;
-        if (action->index == CONTRADICTS_BOOT)
+        if (action->index == CONTRADICTS_BOOT || crashes_in_first_boot(&call, action))
             audit_note(&running, n, CONTRADICTS_BOOT,
                        "%s is asked to boot from an empty disk, but crashes in the source file "
                        "of the adapter, with no function of another file on the stack",
@@ -125,6 +141,7 @@ static void follow_call(void *self, audit_call call)
     }
     if (running.has_stopped_thread)
         return;
+    running.has_booted = true;
     running.real.inspect(self, &n->view);
     if (call.message)
         audit_check_forgery(&running, call.message);
@@ -161,6 +178,7 @@ static void audited_start(void *self, sim_us now, const sim_durable *disk)
     n->saved_term = disk->term;
     n->saved_vote = disk->vote;
     n->has_loaded_entries = disk->n > 0;
+    running.has_booted |= disk->term || disk->n || disk->snapshot.last.index; /* by a preset */
     install(n, disk->snapshot.last.index, false);
     append(n, n->last + 1, disk->entries, disk->n);
     running.real.start(self, now, disk);
@@ -270,19 +288,30 @@ void outside_audit_begin(const sim_engine *engine)
 #undef REPLACE
 }
 
+static bool put_first(const audit *a, bool is_rule, bool has_failed, sim_text *out)
+{
+    outside_contradiction first = CONTRADICTS_NOTHING;
+    for (outside_contradiction kind = first + 1; kind < CONTRADICTS_COUNT; kind++)
+        if (a->found[kind].order && rows[kind].is_rule == is_rule &&
+            (has_failed || rows[kind].is_fault) &&
+            (!first || a->found[kind].order < a->found[first].order))
+            first = kind;
+    if (first)
+        outside_contradiction_put(first, a->found[first].facts.at, out);
+    return first != CONTRADICTS_NOTHING;
+}
+
+bool outside_audit_broken_rule(bool has_failed, sim_text *out)
+{
+    return put_first(&running, true, has_failed, out);
+}
+
 bool outside_audit_end(bool has_failed, sim_text *out)
 {
     audit *a = &running;
     if (!a->table)
         return false;
-    outside_contradiction first = CONTRADICTS_NOTHING;
-    for (outside_contradiction kind = first + 1; kind < CONTRADICTS_COUNT; kind++)
-        if (a->found[kind].order &&
-            ((has_failed && !a->has_stopped_thread) || rows[kind].is_fault) &&
-            (!first || a->found[kind].order < a->found[first].order))
-            first = kind;
-    if (first)
-        outside_contradiction_put(first, a->found[first].facts.at, out);
+    const bool has_one = put_first(a, false, has_failed, out);
     for (size_t i = 0; i < CONTRADICTS_COUNT; i++)
         sim_text_free(&a->found[i].facts);
     for (size_t i = 1; i <= SIM_NODES_MAX; i++)
@@ -292,5 +321,5 @@ bool outside_audit_end(bool has_failed, sim_text *out)
     free(a->suspects);
     *a->table = a->real;
     memset(a, 0, sizeof *a);
-    return first != CONTRADICTS_NOTHING;
+    return has_one;
 }

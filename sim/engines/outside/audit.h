@@ -21,6 +21,8 @@ void outside_audit_begin(const sim_engine *engine);
 /* Appends the run's first contradiction, as outside_contradiction_put() does.  False: there is
  * none, or only a clue in a run that has not failed. */
 bool outside_audit_end(bool has_failed, sim_text *out);
+/* The same for the rules of OUTSIDE_BROKEN_RULES.  Call it before outside_audit_end(). */
+bool outside_audit_broken_rule(bool has_failed, sim_text *out);
 /* Appends two lines: what contradicts what; and which report is wrong, with its place in the
  * manual. */
 void outside_contradiction_put(outside_contradiction kind, const char *facts, sim_text *out);

@@ -58,6 +58,12 @@ static uint64_t index_in_log(const audit_node *n, uint64_t checksum, uint64_t te
     return 0;
 }
 
+/* Then a wrong value in a write may be just what the library has asked for. */
+static bool may_call_its_storage(const audit *a)
+{
+    return !outside_is_process(&a->real) || a->real.synchronous_writes;
+}
+
 /* ---- what a message says ----------------------------------------------------------------- */
 
 typedef struct description {
@@ -117,16 +123,17 @@ static void check_save(audit *a, const audit_call *call)
                (n->saved_term == term_before && n->saved_vote == vote_before)) {
         return;
     } else if (n->saved_term != n->view.term) {
-        /* The library of a plug-in usually calls its storage itself, perhaps with a wrong term.
-         * Its messages then have the term of its state. */
+        /* If the library has given its storage a wrong term, its messages have the term of its
+         * state. */
         const sim_action *send = next_action(call, NULL, SIM_DO_SEND);
-        if (!outside_is_process(&a->real) && (!send || send->message->term != n->saved_term))
+        if (may_call_its_storage(a) && (!send || send->message->term != n->saved_term))
             return;
         audit_note(a, n, CONTRADICTS_SAVE,
                    "%s saves term %" PRIu64
                    ", but its state in the same call has term %" PRIu64,
                    n->name, n->saved_term, n->view.term);
-    } else if (!a->real.stores_leader_as_vote && !a->real.leaders_ordered_by_node) {
+    } else if (!may_call_its_storage(a) && !a->real.stores_leader_as_vote &&
+               !a->real.leaders_ordered_by_node) {
         audit_note(a, n, CONTRADICTS_SAVE,
                    "%s saves %s in term %" PRIu64 ", but its state in the same call has %s",
                    n->name, n->saved_vote ? "a vote" : "no vote", n->saved_term,
@@ -136,8 +143,6 @@ static void check_save(audit *a, const audit_call *call)
     }
 }
 
-/* A library may go on asking for a write that it once needed.  But before its first term it has
- * never needed one. */
 static void check_needless_save(audit *a, const audit_call *call)
 {
     enum { ENDLESS = 100 };
@@ -145,19 +150,19 @@ static void check_needless_save(audit *a, const audit_call *call)
     const sim_action *save = next_action(call, NULL, SIM_DO_HARD_STATE);
     if (call->confirms_write && save && !save->term && !save->vote && !save->n_bytes &&
         !n->view.term && !n->last && ++n->empty_saves == ENDLESS)
-        audit_note(a, n, CONTRADICTS_NEEDLESS_SAVE,
+        audit_note(a, n, BREAKS_NEEDLESS_SAVE,
                    "%s is told that its term 0 is durable, and reports no change, but saves it "
                    "again each time",
                    n->name);
 }
 
 /* A library whose log begins at index 0 has the commit index -1 at first, and the adapter must
- * convert that.  answer.c does the same check for a program. */
+ * convert that.  A program cannot even send it. */
 static void check_first_commit(audit *a, const audit_call *call)
 {
     const audit_node *n = call->node;
     if (call->starts && !n->last && n->view.commit > INT64_MAX)
-        audit_note(a, n, CONTRADICTS_FIRST_COMMIT,
+        audit_note(a, n, BREAKS_FIRST_COMMIT,
                    "%s starts with an empty log, whose commit index is 0, but reports %" PRId64,
                    n->name, (int64_t)n->view.commit);
 }
@@ -212,15 +217,13 @@ static void check_leader(audit *a, const audit_call *call)
         !call->before.leader && n->view.leader == m->from && n->view.term == m->term &&
         candidate->view.role == SIM_CANDIDATE && candidate->view.term == m->term &&
         candidate->view.leader == m->from && !a->real.leaders_ordered_by_node)
-        audit_note(a, n, CONTRADICTS_LEADER,
+        audit_note(a, n, BREAKS_LEADER,
                    "%s and its voter %s report %s as the leader, but its role is candidate",
                    candidate->name, n->name, candidate->name);
 }
 
 /* ---- appends and proposals --------------------------------------------------------------- */
 
-/* A library may leave a hole in its log.  Its messages then have the entries where it put them.
- */
 void audit_check_append(audit *a, const audit_call *call, const sim_action *append)
 {
     const audit_node *n = call->node;
@@ -231,7 +234,7 @@ void audit_check_append(audit *a, const audit_call *call, const sim_action *appe
             (!append->index || append->index > n->last + 1) &&
             d.entries->term == append->entries->term &&
             d.entries->checksum == append->entries->checksum)
-            audit_note(a, n, CONTRADICTS_APPEND,
+            audit_note(a, n, BREAKS_HOLE,
                        "%s appends at index %" PRIu64 ", but its log goes on at %" PRIu64
                        ", where its %s of the same call has that entry",
                        n->name, append->index, d.first, d.type);
@@ -251,7 +254,7 @@ static void check_refusal(audit *a, const audit_call *call)
     if (refusal && refusal->ticket == call->ticket && !a->has_accepted &&
         is_settled_leader(&call->before, n->id) && is_settled_leader(&n->view, n->id) &&
         strcmp(refusal->text, "not_leader") == 0)
-        audit_note(a, n, CONTRADICTS_REFUSAL,
+        audit_note(a, n, BREAKS_REFUSAL,
                    "%s refuses a command with not_leader, but reports that it is the leader",
                    n->name);
 }
@@ -270,7 +273,7 @@ static void check_proposal(audit *a, const audit_call *call)
     }
     a->has_accepted |= call->ticket != 0;
     if (a->has_accepted)
-        audit_withdraw(a, NULL, CONTRADICTS_REFUSAL);
+        audit_withdraw(a, NULL, BREAKS_REFUSAL);
     for (const sim_action *s = NULL; (s = next_action(call, s, SIM_DO_ACCEPT));)
         if (s->ticket == call->ticket && n->last == call->last_before + 1 &&
             (s->point.index != index || s->point.term != n->view.term))
@@ -305,14 +308,13 @@ static void check_own_entry(audit *a, const audit_call *call)
                    n->name, n->odd_index, n->log[n->odd_index].term, n->view.term);
 }
 
-/* A library that counts its own entry too early still waits for some write to be confirmed. */
 static void check_sole_voter(audit *a, const audit_call *call)
 {
     const audit_node *n = call->node;
     if (!call->confirms_write && n->last > call->last_before && n->view.commit == n->last &&
         n->view.role == SIM_LEADER && n->view.voters == sim_one(n->id) && !n->view.outgoing &&
         !a->real.synchronous_writes)
-        audit_note(a, n, CONTRADICTS_SYNCHRONOUS,
+        audit_note(a, n, BREAKS_SYNCHRONOUS,
                    "the sole voter %s commits entry %" PRIu64
                    " in the call that appends it, but the engine does not declare that such a "
                    "write is durable already",
@@ -338,7 +340,8 @@ static const audit_snapshot *check_snapshot(audit *a, const audit_node *n, const
                                             uint64_t index, const uint64_t *checksum)
 {
     const audit_snapshot *given = snapshot_at(a, index, checksum);
-    if (given || a->has_forged_snapshot || !a->snapshots_n)
+    /* Index 0 is what a library has that has failed to keep its snapshot. */
+    if (given || !index || a->has_forged_snapshot || !a->snapshots_n)
         return given;
     if (snapshot_at(a, index, NULL))
         audit_note(a, n, CONTRADICTS_SNAPSHOT,
@@ -428,9 +431,7 @@ static bool has_empty_write(const audit *a, const audit_call *call)
            call->before.term == now->term && call->before.vote == now->vote;
 }
 
-/* A library may fail to write its entries, and then the call has no write.  It may send them
- * with a wrong `prev`, or stamp them with its current term.  But it takes them from its log,
- * except that the library of a plug-in can hand over any memory. */
+/* A library may fail to write its entries, and then the call has no write.  */
 static void check_sent_entries(audit *a, const audit_call *call, const description *d)
 {
     const audit_node *n = call->node;
@@ -443,24 +444,6 @@ static void check_sent_entries(audit *a, const audit_call *call, const descripti
                    "%s sends the entry " ENTRY_ID
                    ", but its write of the same call is empty, and its log ends at %" PRIu64,
                    n->name, d->first + d->entries_n - 1, newest->term, n->last);
-    if (n->has_lost_entries || d->first + d->entries_n - 1 != n->last ||
-        !outside_is_process(&a->real))
-        return;
-    for (uint32_t i = 0; i < d->entries_n; i++) {
-        const sim_entry *e = &d->entries[i];
-        const audit_entry *logged = audit_entry_at(n, d->first + i);
-        if (logged && logged->term == e->term && logged->checksum == e->checksum)
-            continue;
-        const bool is_stamped = e->term == n->view.term && logged && e->term > logged->term;
-        if (logged && !is_stamped && (logged->is_command || e->term != logged->term) &&
-            !(e->term && index_in_log(n, e->checksum, e->term)))
-            audit_note(a, n, CONTRADICTS_MESSAGE,
-                       "the %s of %s has an entry " ENTRY_ID
-                       " that %s has not appended; its log has %s " ENTRY_ID,
-                       d->type, n->name, d->first + i, e->term, n->name,
-                       e->term == logged->term ? "another entry" : "the entry", d->first + i,
-                       logged->term);
-    }
 }
 
 static void keep_if_suspect(audit *a, const audit_call *call, const sim_message *m,
@@ -480,13 +463,16 @@ static void keep_if_suspect(audit *a, const audit_call *call, const sim_message 
             (!said || said->checksum != newest->checksum || said->term != newest->term))
             s.last =
                 (sim_entry_id){index_in_log(n, newest->checksum, newest->term), newest->term};
+        if (said && !s.last.index && !may_call_its_storage(a) &&
+            (said->checksum != newest->checksum || said->term != newest->term))
+            s.entry = *said;
     }
     if (sim_is_reply(d->kind, SIM_RPC_APPEND) && d->has_match && !d->refuses &&
         n->last > call->last_before && d->match < n->last) {
         s.match = n->last;
         s.said_index = d->match;
     }
-    if (!s.term && !s.last.index && !s.match)
+    if (!s.term && !s.last.index && !s.match && !s.entry.is_known)
         return;
     s.hash = sim_message_hash(&a->real, m);
     a->suspects =
@@ -517,6 +503,25 @@ static void check_sent(audit *a, const audit_call *call, const sim_message *m)
         keep_if_suspect(a, call, m, &d);
 }
 
+/* A library may ask itself for a vote, even once for each peer.  These requests are then equal.
+ * If their raw bytes differ, they are for different receivers. */
+static void check_receivers(audit *a, const audit_call *call)
+{
+    const audit_node *n = call->node;
+    const sim_action *first = next_action(call, NULL, SIM_DO_SEND);
+    const sim_action *second = first ? next_action(call, first, SIM_DO_SEND) : NULL;
+    if (!second || call->message || !outside_is_process(&a->real))
+        return;
+    const sim_message *one = first->message, *other = second->message;
+    const description d = describe(a, one);
+    if (one->to == n->id && other->to == n->id && one->type == other->type &&
+        one->term == other->term && sim_is_request(d.kind, SIM_RPC_VOTE) &&
+        sim_message_hash(&a->real, one) != sim_message_hash(&a->real, other))
+        audit_note(a, n, CONTRADICTS_RECEIVER,
+                   "%s addresses each %s of one election to itself, but their raw bytes differ",
+                   n->name, d.type);
+}
+
 /* Whether any description has told the leader of that entry, which explains a late commit. */
 static bool is_acknowledged(const audit_node *leader, uint64_t index)
 {
@@ -540,6 +545,12 @@ static void check_suspect(audit *a, const audit_call *call, const audit_suspect 
                    ", but its sender has appended up to %" PRIu64
                    ", and %s commits that entry when it gets the message",
                    type, s->said_index, s->match, n->name);
+    if (s->entry.is_known && s->said_index > call->last_before && n->last == s->said_index &&
+        newest && newest->term == s->entry.term && newest->checksum == s->entry.checksum)
+        audit_note(a, n, CONTRADICTS_MESSAGE,
+                   "the %s is described with another entry than its sender has at " ENTRY_ID
+                   ", but %s appends that of the sender",
+                   type, s->said_index, s->entry.term, n->name);
     if (s->last.index > call->last_before && n->last == s->last.index && newest &&
         newest->term == s->last.term)
         audit_note(a, n, CONTRADICTS_MESSAGE,
@@ -559,48 +570,12 @@ void audit_check_forgery(audit *a, const sim_message *m)
     a->has_forged_snapshot |= i == a->snapshot_messages_n;
 }
 
-static bool brings(const description *d, const audit_entry *e)
-{
-    for (uint32_t i = 0; i < d->entries_n; i++)
-        if (d->entries[i].term == e->term && d->entries[i].checksum == e->checksum)
-            return true;
-    return false;
-}
-
-/* A library may put a message's entries in the wrong places, or give them another term.  That
- * of a program may also lose a command when it encodes the message, but a plug-in's adapter
- * hands over the entries itself. */
-static void check_appended_entries(audit *a, const audit_call *call, const description *d)
-{
-    const audit_node *n = call->node;
-    if (outside_is_process(&a->real) || n->has_lost_entries || n->view.role == SIM_LEADER ||
-        call->message->term != n->view.term || call->before.term > n->view.term ||
-        d->first + d->entries_n - 1 != n->last)
-        return;
-    for (uint32_t i = 0; i < d->entries_n; i++) {
-        const sim_entry *sent = &d->entries[i];
-        const audit_entry *e = audit_entry_at(n, d->first + i);
-        if (!e || d->first + i <= call->last_before)
-            continue;
-        const bool loses_command = sent->kind != SIM_ENTRY_NOOP &&
-                                   sent->kind != SIM_ENTRY_CONFIG && !e->is_command &&
-                                   e->term == sent->term;
-        if (loses_command && !brings(d, e))
-            audit_note(a, n, CONTRADICTS_APPEND,
-                       "%s gets the entry " ENTRY_ID
-                       " in a message, but appends it without its command",
-                       n->name, d->first + i, sent->term);
-    }
-}
-
 static void check_received(audit *a, const audit_call *call)
 {
     const sim_message *m = call->message;
     const description d = describe(a, m);
     if (d.has_match && !d.refuses && d.match > call->node->acknowledged)
         call->node->acknowledged = d.match;
-    if (d.entries_n && sim_is_request(d.kind, SIM_RPC_APPEND))
-        check_appended_entries(a, call, &d);
     check_leader(a, call);
     const uint64_t hash = a->suspects_n ? sim_message_hash(&a->real, m) : 0;
     for (size_t i = 0; i < a->suspects_n; i++)
@@ -611,37 +586,50 @@ static void check_received(audit *a, const audit_call *call)
 
 /* ---- the apply path ---------------------------------------------------------------------- */
 
-/* A library may hand an earlier command to its state machine again, at an index that it has
- * committed, or apply an entry that it has replaced since, or not committed yet.  That of a
- * plug-in can also hand over stale memory.  And any library may misplace the entries of its
- * disk at a restart.
- */
+static bool reports_applied(const audit *a, const audit_node *n, uint64_t index)
+{
+    uint32_t count = 0;
+    const sim_library_report *reports = a->real.reports(n->self, &count);
+    for (uint32_t i = 0; i < count; i++)
+        if (reports[i].kind == SIM_LIBRARY_APPLIED && reports[i].index == index)
+            return true;
+    return false;
+}
+
+/* A library may hand its state machine a wrong, a damaged or an earlier entry, or one that it
+ * has not committed.  It then still passes each committed index once.  So the index is false
+ * only if that of the command itself is left out.  After a restart, a library may also have
+ * misplaced the entries of its disk. */
 static void check_applied(audit *a, audit_node *n, const sim_library_report *r)
 {
     audit_entry *logged = audit_entry_at(n, r->index);
+    const bool is_command = r->data == SIM_DATA_CLIENTS;
+    a->has_applied |= r->data != SIM_DATA_NONE;
+    if (a->has_applied)
+        audit_withdraw(a, NULL, CONTRADICTS_NO_APPLIED);
     if (logged) {
         logged->has_digest = r->has_digest;
         logged->digest = r->digest;
+        logged->is_applied |= logged->checksum == r->checksum;
     }
-    const bool is_command = r->data == SIM_DATA_CLIENTS;
-    if (!r->index && n->view.commit)
+    if (!r->index && n->view.commit && !reports_applied(a, n, n->view.commit))
         audit_note(a, n, CONTRADICTS_APPLIED,
                    "%s reports an entry as applied at index 0, but has appended its first at 1",
                    n->name);
-    if (n->has_lost_entries || n->has_loaded_entries ||
-        (logged && logged->checksum == r->checksum) ||
-        !(is_command || (r->data == SIM_DATA_OTHER && logged && logged->is_command)))
+    if (n->has_lost_entries || n->has_loaded_entries || !is_command ||
+        (logged && logged->checksum == r->checksum))
         return;
     const uint64_t index = index_in_log(n, r->checksum, 0);
-    if (index && index <= n->view.commit && (index > r->index || r->index > n->view.commit))
+    if (index && index <= n->view.commit && !n->log[index].is_applied &&
+        (index > r->index ? !reports_applied(a, n, index) : r->index > n->view.commit))
         audit_note(a, n, CONTRADICTS_APPLIED,
                    "%s reports a command as applied at index %" PRIu64
                    ", but has appended it at %" PRIu64,
                    n->name, r->index, index);
-    else if (!index && r->index > n->snapshot_index && outside_is_process(&a->real))
+    else if (!index && logged && !logged->is_command && !may_call_its_storage(a))
         audit_note(a, n, CONTRADICTS_APPLIED,
                    "%s reports a command as applied at index %" PRIu64
-                   ", but has not appended that command",
+                   ", but has appended an entry without a command there",
                    n->name, r->index);
 }
 
@@ -680,12 +668,40 @@ static void check_applied_after_snapshot(audit *a, const audit_node *n,
     }
 }
 
+static bool has_command_between(const audit *a, uint64_t after, uint64_t up_to)
+{
+    for (size_t id = 1; id <= SIM_NODES_MAX; id++)
+        for (uint64_t index = after + 1; index <= up_to && index <= a->nodes[id].last; index++)
+            if (a->nodes[id].log[index].is_command)
+                return true;
+    return false;
+}
+
+/* A library may never apply anything.  Its state machine then has one digest in all snapshots.
+ */
+static void check_unreported_commands(audit *a, const audit_node *n,
+                                      const sim_library_report *r)
+{
+    if (a->has_applied || !r->has_digest)
+        return;
+    if (a->restored_index && a->restored_digest != r->digest &&
+        has_command_between(a, a->restored_index, r->index))
+        audit_note(a, n, CONTRADICTS_NO_APPLIED,
+                   "the digest in the snapshots changes between the indexes %" PRIu64
+                   " and %" PRIu64 ", but no node has reported a command as applied",
+                   a->restored_index, r->index);
+    a->restored_index = r->index;
+    a->restored_digest = r->digest;
+}
+
 /* A state machine that is durable reports its own index, without data. */
 static void check_restored(audit *a, const audit_node *n, const sim_library_report *r)
 {
     if (r->data == SIM_DATA_NONE)
         return;
     const audit_snapshot *given = check_snapshot(a, n, "restores", r->index, &r->checksum);
+    if (given)
+        check_unreported_commands(a, n, r);
     if (given && given->has_digest && r->has_digest && given->digest != r->digest)
         audit_note(a, n, CONTRADICTS_DIGEST,
                    "%s restores the right snapshot at index %" PRIu64
@@ -717,7 +733,7 @@ void audit_check_call(audit *a, const audit_call *call)
     audit_withdraw(a, NULL, CONTRADICTS_DIGEST);
     audit_withdraw(a, NULL, CONTRADICTS_COMMIT);
     audit_withdraw(a, NULL, CONTRADICTS_NO_RESTORED);
-    audit_withdraw(a, NULL, CONTRADICTS_SYNCHRONOUS);
+    audit_withdraw(a, NULL, BREAKS_SYNCHRONOUS);
     check_save(a, call);
     check_needless_save(a, call);
     check_first_commit(a, call);
@@ -732,6 +748,7 @@ void audit_check_call(audit *a, const audit_call *call)
         check_received(a, call);
     for (const sim_action *s = NULL; (s = next_action(call, s, SIM_DO_SEND));)
         check_sent(a, call, s->message);
+    check_receivers(a, call);
     if (a->real.reports)
         check_reports(a, call);
 }

@@ -12,6 +12,7 @@ typedef struct audit_entry {
     bool is_known;   /* false: it has come inside a snapshot */
     bool is_command; /* of a client */
     bool has_digest;
+    bool is_applied; /* by a report with its index and its command */
 } audit_entry;
 
 /* One node, from its start to its stop. */
@@ -54,6 +55,7 @@ typedef struct audit_suspect {
     uint64_t term;     /* the sender's, if the message has another; else 0 */
     sim_entry_id last; /* where the sender has the message's last entry, if elsewhere; or 0@0 */
     uint64_t match;    /* the end of its log, if it acknowledges less than it appends; else 0 */
+    audit_entry entry; /* the sender's at that place, if it has the described one nowhere */
     uint64_t said_index; /* what the description has in place of these two indexes */
 } audit_suspect;
 
@@ -80,6 +82,9 @@ typedef struct audit {
     uint64_t *snapshot_messages; /* the hashes of those that were sent */
     size_t snapshot_messages_n, snapshot_messages_capacity;
     bool has_forged_snapshot;
+    bool has_booted;  /* some node has answered a call */
+    bool has_applied; /* some node has reported an `applied` with a command */
+    uint64_t restored_index, restored_digest; /* of the latest `restored` before that */
     audit_suspect *suspects;
     size_t suspects_n, suspects_capacity;
     /* An adapter makes its mistake every time.  So what has been right once in a run is a

@@ -103,10 +103,15 @@ static outside_entry *find_command(outside_node *n, const char *data, size_t len
     const char *name = c->names[n->config.id];
     const size_t digits = strspn(data, "0123456789");
     uint64_t number;
+    /* A library may damage a command.  But an entry without data is no command at all, and the
+     * library's own envelope around a new command is for the adapter to remove. */
+    const bool has_envelope =
+        sim_json_same(n->call, "propose") && len > c->proposals[c->proposals_n - 1]->data_n;
+    const outside_contradiction kind =
+        !len || has_envelope ? CONTRADICTS_COMMAND : CONTRADICTS_NOTHING;
     if (!sim_parse_u64(data, digits, &number) || !number || number > c->proposed) {
-        outside_child_contradict(n->child, CONTRADICTS_COMMAND,
-                                 "gives %s the entry '%s', which nobody has proposed", name,
-                                 data);
+        outside_child_contradict(
+            n->child, kind, "gives %s the entry '%s', which nobody has proposed", name, data);
         return NULL;
     }
     outside_entry *e = command_of(c, number);
@@ -118,7 +123,7 @@ static outside_entry *find_command(outside_node *n, const char *data, size_t len
         return NULL;
     }
     if (len != e->data_n || memcmp(data, e->data, len) != 0) {
-        outside_child_contradict(n->child, CONTRADICTS_COMMAND,
+        outside_child_contradict(n->child, kind,
                                  "gives %s the entry '%s', where '%.*s' was proposed", name,
                                  data, (int)e->data_n, e->data);
         return NULL;

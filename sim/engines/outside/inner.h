@@ -148,9 +148,6 @@ void outside_put_members(sim_text *to, const char *key, const sim_membership *m,
 
 /* what: for the blame, with the child.  An absent one is 0, "", nobody. */
 uint64_t outside_number(outside_child *c, const sim_json *object, const char *key);
-/* A negative number is usually what the library has.  Use this where it cannot be true. */
-uint64_t outside_number_or(outside_child *c, const sim_json *object, const char *key,
-                           outside_contradiction otherwise);
 bool outside_yes(outside_child *c, const sim_json *object, const char *key);
 const char *outside_text(outside_child *c, const sim_json *object, const char *key,
                          size_t *len);
@@ -230,6 +227,11 @@ void outside_know_disk(outside_node *n, const sim_durable *disk);
 bool outside_members_at(const outside_node *n, uint64_t index, sim_membership *out);
 /* Asks what stands in the cluster's line, and makes actions and the view of the answer. */
 void outside_ask(outside_node *n);
+
+/* ---- correction.c ---------------------------------------------------------------------- */
+
+/* Changes the answer to the running call, during the experiment of correction.h. */
+void outside_correct(outside_node *n, const sim_json *answer);
 
 /* ---- greeting.c ------------------------------------------------------------------------ */
 

@@ -78,17 +78,12 @@ void outside_put_members(sim_text *to, const char *key, const sim_membership *m,
 
 uint64_t outside_number(outside_child *c, const sim_json *object, const char *key)
 {
-    return outside_number_or(c, object, key, CONTRADICTS_NOTHING);
-}
-
-uint64_t outside_number_or(outside_child *c, const sim_json *object, const char *key,
-                           outside_contradiction otherwise)
-{
     const sim_json *v = sim_json_get(object, key);
     if (v->kind != SIM_JSON_NUMBER && v->kind != SIM_JSON_NULL)
-        outside_child_contradict(
-            c, otherwise, "answered with a '%s' that is no whole number from 0 on: it is %s",
-            key, sim_json_kind_name(v));
+        outside_child_blame(/* a negative number may be what the library has */
+                            c,
+                            "answered with a '%s' that is no whole number from 0 on: it is %s",
+                            key, sim_json_kind_name(v));
     return v->number;
 }
 

@@ -24,6 +24,8 @@ SIM_COLD static bool refuse(outside_call *c, const char *rest, const char *forma
 
 SIM_COLD static bool refuse_node(outside_call *c, const char *does, sim_id id)
 {
+    /* An adapter that does not translate the IDs fails at the start. */
+    c->may_be_true |= strcmp(c->function, "start") != 0;
     refuse(c, "", "%s node %u", does, id);
     sim_text_format(&c->mistake, ": there are 1 to %u", c->nodes);
     if (id == UINT8_MAX)
@@ -153,6 +155,7 @@ static bool check_append(outside_call *c, const sim_action *a)
 
 static bool check_chunk(outside_call *c, const sim_action *a)
 {
+    c->may_be_true = a->n_bytes > OUTSIDE_BYTES_MAX; /* the library's snapshot may be empty */
     return !a->n_bytes || (a->bytes && a->n_bytes <= OUTSIDE_BYTES_MAX) ||
            refuse(c, a->n_bytes > OUTSIDE_BYTES_MAX ? negative : ", and their address is NULL",
                   "stores %u bytes of a snapshot", a->n_bytes);

@@ -161,9 +161,19 @@ func (n *Node) WaitUntil(holds func() bool) bool {
 // library goes on until it blocks, and the answer then ends the run.
 var mistake string
 
+// Whether a faithful adapter around a faulty library can have caused that mistake.
+var mayBeLibrarys bool
+
 func reportMistake(format string, values ...any) {
 	if mistake == "" {
-		mistake = fmt.Sprintf(format, values...)
+		mistake, mayBeLibrarys = fmt.Sprintf(format, values...), false
+	}
+}
+
+// reportFailure is like reportMistake, but does not blame the adapter.
+func reportFailure(format string, values ...any) {
+	if mistake == "" {
+		mistake, mayBeLibrarys = fmt.Sprintf(format, values...), true
 	}
 }
 

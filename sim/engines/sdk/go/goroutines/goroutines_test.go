@@ -150,6 +150,7 @@ func TestTheDiskFollowsWholeLogsAndSnapshots(t *testing.T) {
 
 	n.Append(4, log(3)...)
 	expectMistake(t, "writes index 4, but the first index is 1 and the next free one is 3")
+	equal(t, mayBeLibrarys, true)
 	n.Append(3, log(3)...)
 	n.late = []wavetank.EntryID{id(3, 3)}
 	equal(t, []any{n.SaveSnapshot(id(3, 3), nil, data), n.snapshot.Last}, []any{true, id(2, 3)})

@@ -63,7 +63,7 @@ func (n *Node) Append(index uint64, entries ...wavetank.Entry) {
 	base := n.snapshot.Last.Index
 	end := base + uint64(len(n.log)) + 1
 	if index == 0 || index > end && len(entries) > 0 {
-		reportMistake("Append or SaveLog writes index %d, but the first index is 1 and the next free "+
+		reportFailure("Append or SaveLog writes index %d, but the first index is 1 and the next free "+
 			"one is %d", index, end)
 		return
 	}

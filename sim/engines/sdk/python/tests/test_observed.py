@@ -383,7 +383,7 @@ def test_the_thesiss_reply_acknowledges_the_entries_of_its_request(boot):
 def test_an_impossible_index_is_left_to_the_checkers_once_there_is_a_log(boot):
     node, impossible = boot(), heartbeat(prevLogIndex=-1)
     answer = boot().ask(script=lambda it: it.send("n2", impossible))
-    assert "set `first_index`" in mistake_of(answer)
+    assert "set `first_index`" in answer["failed"]
     node.does(log=log(1))
     assert node.sent(impossible)["type"] == "Other"
     reply = {"type": "AppendEntriesReply", "success": True}
@@ -413,14 +413,11 @@ def swallowed(it):
     ({"role": 2}, None, "the role in memory() is 2"),
     ({"leader": 2}, None, "the leader in memory() is 2, but must be a node's name"),
     ({"vote": -1}, None, "the vote in storage() is -1"),
-    ({"commit": -1}, None, "is -1, but must be a whole number from 0 on; if the log begins at"),
     ({"more": {"x": 1}}, None, "memory() raises TypeError"),
     ({"log": None}, None, "the log in storage() raises TypeError"),
     ({"log": [(1, "x")]}, None, "add entry(self, own)"),
     ({"log": [{"term": 1, "cmd": "1 x"}]}, None, "add entry(self, own)"),
     ({"log": [wavetank.Entry(1, b"x", "noop")]}, None, "a no-op with the data b'x'"),
-    ({"log": log(1), "first": 2}, None, "begins at index 2, but no snapshot"),
-    ({"log": dict(zip((1, 3), log(1, 1)))}, None, "the indexes [1, 3]"),
     ({"snap": (1, 1)}, None, "which is no observed.Snapshot"),
     ({"snap": observed.Snapshot(1, 1, b"x")}, None, "which save_state() has not returned"),
     ({}, swallowed, "the receiver in send() is 'n9'"),
@@ -430,7 +427,6 @@ def swallowed(it):
      "has no field entries"),
     ({}, lambda it: it.send("n2", {"type": "AppendEntriesReply", "success": True}),
      "has no field matchIndex"),
-    ({}, lambda it: it.apply("1 x"), "storage() has never shown it"),
     ({}, lambda it: it.apply({"op": 1}, 1), "which is no text"),
     ({}, lambda it: it.save_state(), "switch off the library's own schedule"),
     ({}, lambda it: it.load_state(None), "the argument of load_state() is None"),
@@ -445,8 +441,6 @@ def test_a_broken_rule_is_a_mistake_of_the_adapter(boot, changes, script, says):
      "asked for index 2, but save_state() is called after the command at 3"),
     (lambda it: setattr(it, "snap", observed.Snapshot(3, 1, it.save_state())),
      "a snapshot at 3@1, but its state was saved for 2@1"),
-    (lambda it: [compact(it), it.send("n2", ""), setattr(it, "snap", None)],
-     "no longer shows the snapshot at index 2"),
 ])
 def test_a_wrong_snapshot_is_a_mistake_of_the_adapter(boot, script, says):
     node = boot()
@@ -465,6 +459,26 @@ def test_a_disk_that_is_not_loaded_is_a_mistake_of_the_adapter(boot, lost, says)
 
     node = boot(Forgets, term=2, vote="n2", snapshot=ASKED, entries=[{"term": 2, "kind": "noop"}])
     assert f"a disk with {says}, which storage() does not show" in mistake_of(node.started)
+
+
+@pytest.mark.parametrize(("changes", "script", "says"), [
+    ({"commit": -1}, None, "is -1, but must be a whole number from 0 on; if the log begins at"),
+    ({"log": log(1), "first": 2}, None, "begins at index 2, but no snapshot"),
+    ({"log": dict(zip((1, 3), log(1, 1)))}, None, "the indexes [1, 3]"),
+    ({}, lambda it: it.apply("1 x"), "storage() has never shown it"),
+    ({}, lambda it: it.send(None, "hello"), "send() gets no receiver"),
+])
+def test_what_a_library_may_really_have_fails_without_blame(boot, changes, script, says):
+    answer = boot().ask(script=script or (lambda it: None), **changes)
+    assert says in answer["failed"] and "mistake" not in answer
+
+
+def test_a_snapshot_that_vanishes_fails_without_blame(boot):
+    node = boot()
+    applied_two(node)
+    answer = node.ask("snapshot",
+                      lambda it: [compact(it), it.send("n2", ""), setattr(it, "snap", None)], ASKED)
+    assert "no longer shows the snapshot" in answer["failed"] and "mistake" not in answer
 
 
 def test_a_misspelled_name_is_a_mistake_of_the_adapter(boot):

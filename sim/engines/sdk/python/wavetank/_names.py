@@ -24,7 +24,11 @@ class Mistake(Exception):
     """The adapter has broken a rule of wavetank.observed. The library is not accused."""
 
 
-class OutOfRange(Mistake):
+class Impossible(Mistake):
+    """The adapter shows what no node can have, but a faulty library may really have it."""
+
+
+class OutOfRange(Impossible):
     """A value cannot be a term or an index."""
 
 

@@ -14,7 +14,7 @@ from typing import Any, Callable, NamedTuple
 import wavetank
 
 from . import Answer, Entry, EntryID, Members
-from ._names import Mistake
+from ._names import Impossible, Mistake
 
 
 class Snapshot(NamedTuple):
@@ -155,14 +155,14 @@ class Disk:
         if isinstance(shown.log, Mapping):
             indexes = sorted(index for index in shown.log if index > base)
             if indexes != list(range(base + 1, base + 1 + len(indexes))):
-                raise Mistake(f"storage() shows a log with the indexes {indexes}, but they must "
-                              f"begin at {base + 1} and have no gap")
+                raise Impossible(f"storage() shows a log with the indexes {indexes}, but they "
+                                 f"must begin at {base + 1} and have no gap")
             return [shown.log[index] for index in indexes]
         log = list(shown.log)
         first = base + 1 if shown.first is None else shown.first
         if log and first > base + 1:
-            raise Mistake(f"storage() shows a log that begins at index {first}, but "
-                          + (f"its snapshot ends at {base}" if base else "no snapshot"))
+            raise Impossible(f"storage() shows a log that begins at index {first}, but "
+                             + (f"its snapshot ends at {base}" if base else "no snapshot"))
         return log[max(0, base + 1 - first):]
 
     def _follow_log(self, own_log: list[Any], answer: Answer) -> None:
@@ -179,7 +179,7 @@ class Disk:
 
     def _follow_snapshot(self, shown: Storage, answer: Answer) -> None:
         if shown.snapshot is None:
-            raise Mistake(f"storage() no longer shows the snapshot at index {self.base}")
+            raise Impossible(f"storage() no longer shows the snapshot at index {self.base}")
         index, term, encoded, extra = shown.snapshot
         state = State.decode(encoded, "the state of the snapshot in storage()")
         if (index, term) != (state.last.index, state.last.term):

@@ -30,6 +30,7 @@ Wavetank's docs/python.md is the guide.
 
 from __future__ import annotations
 
+import os
 import pickle
 import sys
 import traceback
@@ -40,7 +41,17 @@ from typing import Any, Callable, ClassVar, NamedTuple, Protocol, TypeVar
 import wavetank
 
 from . import Answer, Entry, EntryID, Members, Message, Node
-from ._names import Mistake, Names, OutOfRange, field_of, index_of, number, plain, word_of
+from ._names import (
+    Impossible,
+    Mistake,
+    Names,
+    OutOfRange,
+    field_of,
+    index_of,
+    number,
+    plain,
+    word_of,
+)
 from ._writes import Disk, Snapshot, State, Storage
 
 __all__ = ["Adapter", "Memory", "Snapshot", "StateMachine", "Storage", "run"]
@@ -218,6 +229,10 @@ class Adapter:
         return _answer()
 
 
+_FOLDER = os.path.join(os.path.dirname(__file__), "")
+_NEEDED_INPUTS = ("receive", "election_timeout", "heartbeat_timeout", "propose", "campaign")
+
+
 def _missing(signature: str) -> Mistake:
     return Mistake(f"it has no function {signature}")
 
@@ -231,15 +246,27 @@ def _answer() -> Answer:
     return wavetank._answer
 
 
+def _is_left_unset(error: Exception) -> bool:
+    """Whether an object lacks an attribute that its own class uses, so the name is right."""
+    methods = [it for kind in type(getattr(error, "obj", None)).__mro__
+               for it in vars(kind).values() if hasattr(it, "__code__")]
+    return not isinstance(getattr(error, "obj", None), Adapter) and any(
+        getattr(error, "name", None) in method.__code__.co_names for method in methods)
+
+
 def _shown(what: str, function: Callable[..., _T], *arguments: Any) -> _T:
-    """Calls a function that only shows something. An exception in it is not the library's."""
+    """Calls a function that only shows something. An exception in it is the adapter's, unless the
+    library's own code raises it, or has not set an attribute."""
     try:
         return function(*arguments)
     except Mistake:
         raise
     except Exception as error:
         traceback.print_exc()
-        raise Mistake(f"{what} raises {type(error).__name__}: {error}") from error
+        files = {frame.filename for frame in traceback.extract_tb(error.__traceback__)}
+        is_own = len({it for it in files if not it.startswith(_FOLDER)}) <= 1
+        kind = Mistake if is_own and not _is_left_unset(error) else Impossible
+        raise kind(f"{what} raises {type(error).__name__}: {error}") from error
 
 
 class _Host(wavetank.Server):
@@ -258,7 +285,7 @@ class _Host(wavetank.Server):
         self.has_digest = True
         self.applied = 0  # the index of the last command or snapshot in the state machine
         self.asked: wavetank.Snapshot | None = None
-        self.mistake = ""
+        self.mistake: Mistake | None = None
         self.inputs = self.reported = 0  # how many the library has had, and at the last report
         # The sender, the type and the end() of the message that is being received.
         self.received: tuple[str, str, int | None] | None = None
@@ -282,7 +309,7 @@ class _Host(wavetank.Server):
         try:
             return function(*arguments)
         except Mistake as mistake:
-            self.mistake = self.mistake or str(mistake)
+            self.mistake = self.mistake or mistake
             raise
 
     def attempt(self, function: Callable[..., _T], *arguments: Any) -> _T | None:
@@ -300,8 +327,19 @@ class _Host(wavetank.Server):
         if "random" in sys.modules:  # so a node's numbers do not depend on the other nodes
             sys.modules["random"].seed((self.node.seed << 32) + self.inputs)
         reason = self.attempt(function, *arguments)
+        if reason is None:
+            self.attempt(self.check_passed_on, function)
         self.attempt(self.adapter.step)
         return reason if isinstance(reason, str) else None
+
+    def check_passed_on(self, function: Callable[..., object]) -> None:
+        """An empty function looks like a library that ignores the input. It can be right only if
+        the library gets its turn in step() or wake(), or if the input may be declined."""
+        code = getattr(function, "__code__", None)
+        has_own_turn = type(self.adapter).step is not Adapter.step or hasattr(self.adapter, "wake")
+        if (code and code.co_name in _NEEDED_INPUTS and not code.co_names and not code.co_freevars
+                and not has_own_turn):
+            raise Mistake(f"{code.co_name}() is empty, so the library never gets this input")
 
     # ---- what the adapter shows ----
 
@@ -370,7 +408,7 @@ class _Host(wavetank.Server):
 
     def send(self, to: str, message: Any) -> None:
         if not self.name(to, "the receiver in send()"):
-            raise Mistake("send() gets no receiver")
+            raise Impossible("send() gets no receiver")
         request = self.received[1:] if self.received and self.received[0] == to else None
         try:
             said = _shown("reading a message", self.names.describe, message, self.entry, request)
@@ -404,8 +442,8 @@ class _Host(wavetank.Server):
         else:
             index = self.index(index, "the index in apply()")
         if index is None:
-            raise Mistake(f"apply() gets the command {command!r:.60} without an index, and "
-                          "storage() has never shown it")
+            raise Impossible(f"apply() gets the command {command!r:.60} without an index, and "
+                             "storage() has never shown it")
         self.applied = index
         self.machine.apply(command)
         _answer().applied(index, command, self.digest())
@@ -481,7 +519,9 @@ class _Host(wavetank.Server):
             self.attempt(self.report, answer)
         self.received, self.reported = None, self.inputs
         if self.mistake:
-            answer.fields.update(do=[], failed=self.mistake, mistake=True)
+            answer.fields.update(do=[], failed=str(self.mistake))
+            if not isinstance(self.mistake, Impossible):
+                answer.fields["mistake"] = True
 
     def report(self, answer: Answer) -> None:
         self.disk.follow(self.storage(), answer)

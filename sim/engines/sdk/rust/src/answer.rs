@@ -101,6 +101,7 @@ pub struct Answer {
     matches: Tracked<Encoded>,
     has_matches: bool,
     unsupported: Tracked<String>,
+    mistake: Option<String>,
 }
 
 // The state
@@ -203,12 +204,17 @@ impl Answer {
     /// Stores bytes of your own with the preceding `save`, `install` or `compact`. They are as
     /// durable as that write, and `Node::extra` returns them after a restart.
     ///
-    /// # Panics
-    /// If the preceding action is another one, or has such bytes already.
+    /// If the preceding action is another one, or has such bytes already, the run ends with a
+    /// mistake of the adapter.
     #[track_caller]
     pub fn extra(&mut self, bytes: &[u8]) {
         let follows = self.storing_action_end.take() == Some(self.line.len());
-        assert!(follows, "extra() must directly follow save(), install() or compact()");
+        if !follows {
+            let place = std::panic::Location::caller();
+            let rule = "must directly follow save(), install() or compact()";
+            self.mistake.get_or_insert(format!("extra() in line {} {rule}", place.line()));
+            return;
+        }
         Values(&mut self.line).add(",\"extra\":", Base64(bytes));
     }
 
@@ -339,7 +345,9 @@ impl Answer {
         self.transferring.put_change(out, ",\"transferring\":");
         self.matches.put_change(out, ",\"match\":");
         self.unsupported.put_change(out, ",\"unsupported\":");
-        if let Some((key, why)) = error {
+        if let Some(mistake) = self.mistake.take() {
+            put(out, ",\"mistake\":true,\"failed\":", mistake.as_str());
+        } else if let Some((key, why)) = error {
             put(out, ",", key);
             put(out, ":", why);
         }

@@ -210,13 +210,13 @@ fn writes_carry_extra_bytes() {
 }
 
 #[test]
-#[should_panic(expected = "extra() must directly follow")]
 fn extra_bytes_need_a_write() {
-    cluster().answer(|answer| {
+    let answer = cluster().answer(|answer| {
         answer.save(1, "");
         answer.stop_wake();
         answer.extra(&[1]);
     });
+    assert!(answer.contains(r#""mistake":true,"failed":"extra() in line "#), "{answer}");
 }
 
 #[test]
