@@ -150,6 +150,16 @@ def test_the_seed_orders_goroutines_only_in_the_mode_shuffle(t):
     assert shuffled == orders('option modes "shuffle"')
 
 
+def test_a_package_may_run_a_file_before_it_has_initialized_that(t):
+    """Go does not see that a call through an interface depends on the file's variables."""
+    template(t, (REPLICATION, "// follows accepts", """type first struct{}
+        func (first) Error() string { return "first" }
+        // follows accepts"""))
+    t.write("mine/raft/a.go", "package raft\nvar _ = error(first{}).Error()\n")
+    go(t, "mine", *BUILD)
+    run(t, "cluster 3; elect n1").expect(0)
+
+
 def test_a_start_that_enters_its_clock_never_waits_for_the_garbage_collector(t):
     engine(t, (MAIN, "\ts := &server{node: n}\n", """s := &server{node: n}
         for range 2000 {

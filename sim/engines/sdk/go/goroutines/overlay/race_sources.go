@@ -53,6 +53,9 @@ func WavetankRegister(count int, table string) WavetankPoints {
 //go:noinline
 func (first WavetankPoints) At(offset int) {
 	n, point := wavetankNode, int(first)+offset
+	if uint(point) >= uint(len(n.Visits)) {
+		return // a package's initialization has called this file before it was registered
+	}
 	n.Visits[point]++
 	if n.Reach != nil {
 		n.Reach(point)

@@ -117,7 +117,7 @@ package runtime
 import _ "unsafe" // for go:linkname
 
 // WavetankState is the state of the running node's random generator. If it is nil, random numbers
-// are 0, and a select takes the first case that is ready.
+// are 0, and a select tries its cases in a fixed order.
 var WavetankState = &wavetankInitialState
 
 var wavetankInitialState uint64
