@@ -64,6 +64,8 @@ func (s *server) readApplyChannel(channel reflect.Value) {
 		if s.raft.IsValid() { // Make has returned
 			s.getState()
 		}
+		s.turn <- struct{}{} // a Snapshot that has begun meanwhile returns before the next read
+		<-s.turn
 	}
 }
 
