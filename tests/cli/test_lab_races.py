@@ -11,7 +11,7 @@ from harness import ROOT, check
 from lab_variants import FIRST, build, judge, replaced, write
 
 SOLUTION = Path(ROOT, "tests/engines/lab_with_locks")
-GAP = "rf.mu.Unlock(); rf.mu.Lock()\n"
+BENCHMARK = Path(ROOT, "bench/library_bugs")
 
 
 def solution(*mistakes):
@@ -22,9 +22,7 @@ def solution(*mistakes):
 
     files = {str(p.relative_to(SOLUTION)): p.read_text() for p in SOLUTION.rglob("*.*")}
     for name in mistakes:
-        edits = tomllib.loads(
-            Path(ROOT, f"bench/library_bugs/lab_mistakes/{name}.toml").read_text()
-        )["edits"]
+        edits = tomllib.loads((BENCHMARK / f"lab_mistakes/{name}.toml").read_text())["edits"]
         files = replaced(files, *((edit["old"], edit["new"]) for edit in edits))
     return files
 
@@ -260,3 +258,21 @@ def test_conformance_finds_a_race_and_tells_it_as_the_manual_says(t):
     sentences = [line for cause in result["causes"] for line in cause.get("race", [])]
     check(any(re.fullmatch(pattern, line) for line in sentences), result)
     check(result["parts"][1]["verdict"] == "unsafe", result)
+
+
+def test_the_benchmarks_mistakes_fit_the_solution_and_a_wrong_edit_is_refused(t):
+    files = {name: text.encode() for name, text in solution().items()}
+    sys.path.insert(0, str(BENCHMARK))
+    import race_engines
+
+    mistakes = race_engines.read_mistakes(BENCHMARK / "lab_mistakes").values()
+    edited = {race_engines.replaced(files, m.edits)["raft/raft.go"] for m in mistakes}
+    assert len(edited - {files["raft/raft.go"]}) == 7
+    edit = '[[edits]]\nfile = "raft/raft.go"\nold = "rf.persist()"\nnew = ""\n'
+    t.write("more/vague.toml", f'summary = "Which one?"\n{edit}')
+    [vague] = race_engines.read_mistakes(Path(t.path("more"))).values()
+    with pytest.raises(race_engines.BenchmarkError, match="times, not once"):
+        race_engines.replaced(files, vague.edits)
+    t.write("more/nameless.toml", edit)
+    with pytest.raises(race_engines.BenchmarkError, match=r"nameless\.toml needs `summary`"):
+        race_engines.read_mistakes(Path(t.path("more")))
