@@ -1,6 +1,5 @@
 """Races in a lab solution with locks. bench/library_bugs/races.py searches for them."""
 
-import re
 import shutil
 import subprocess
 import sys
@@ -252,11 +251,12 @@ def test_a_solution_without_a_mutex_is_not_accused_of_half_finished_state(t):
 @pytest.mark.long
 def test_conformance_finds_a_race_and_tells_it_as_the_manual_says(t):
     engine = build(t, write(t, "lab", solution("start_without_rechecking")), "x")
+    [told] = judge(t, [engine], [t.scenario("race.scenario", START_IS_DEPOSED)], code=1)
+    manual = " ".join(Path(ROOT, "docs/lab.md").read_text("utf-8").split())
+    check(told["causes"][0]["race"][0] in manual, told)
     [result] = judge(t, [engine], [FIRST], code=1, seeds="1..100")
-    shown = re.search(r"On n….*", Path(ROOT, "docs/lab.md").read_text("utf-8"))[0]
-    pattern = ".*".join(map(re.escape, shown.split("…")))
     sentences = [line for cause in result["causes"] for line in cause.get("race", [])]
-    check(any(re.fullmatch(pattern, line) for line in sentences), result)
+    check(any("runs Raft.Start stopped at raft.go" in line for line in sentences), result)
     check(result["parts"][1]["verdict"] == "unsafe", result)
 
 
