@@ -83,7 +83,8 @@ def test_waiting_for_a_stopped_goroutine_is_no_deadlock(t):
     engine(t, (RAFT, "\tstopped chan struct{}\n", "\tstopped chan struct{}\n\ttokens chan int\n"),
            (RAFT, "\tgo r.timerLoop()\n", "\tr.tokens = make(chan int)\n\tgo r.timerLoop()\n"
             "\tgo func() {\nfor range r.tokens {\n_ = r.peers\n}\n}()\n"),
-           (REPLICATION, "\tr.advanceCommit()\n\tr.repl", "\tr.tokens <- 1\n\tr.advanceCommit()\n\tr.repl"))
+           (REPLICATION, "\tr.advanceCommit()\n\tr.repl",
+            "\tr.tokens <- 1\n\tr.advanceCommit()\n\tr.repl"))
     run(t, """cluster 3; preempt n1 at "raft.go:1" in "Start" before "_ = r.peers"; elect n1
         propose n1 "add 1" as write; heartbeat n1; settle; expect write pending
         proceed n1; await write ok within 1s""").expect(0)
@@ -128,7 +129,8 @@ def test_a_snapshot_that_a_stop_delays_is_no_fault(t):
         expect all state "3" """
     engine(t)
     run(t, stopped).expect(0, out="1 passed")
-    replace(t, RAFT, "Snapshot{index, r.termAt(index), data}", "Snapshot{r.commit, r.termAt(r.commit), data}")
+    replace(t, RAFT, "Snapshot{index, r.termAt(index), data}",
+            "Snapshot{r.commit, r.termAt(r.commit), data}")
     go(t, "mine", *BUILD)
     run(t, stopped).expect(0, out=["not applicable", "while a goroutine is preempted"])
 
@@ -142,7 +144,8 @@ def test_the_seed_orders_goroutines_only_in_the_mode_shuffle(t):
         found = []
         for seed in range(1, 7):
             run(t, f"cluster 3; seed {seed}; {option}; timeout n1").expect(0)
-            found += re.findall(r'"library_output":"([a-d]{4})', t.read("out/json/case.trace.jsonl"))
+            trace = t.read("out/json/case.trace.jsonl")
+            found += re.findall(r'"library_output":"([a-d]{4})', trace)
         return found
 
     shuffled = orders('option modes "shuffle"')
@@ -174,7 +177,8 @@ def test_a_start_that_enters_its_clock_never_waits_for_the_garbage_collector(t):
 def test_go_test_runs_a_stored_race(t, flags):
     template(t, RACE)
     t.write("mine/found/race.scenario", 'scenario "A race"\n' + LATE_PROPOSAL.replace(";", "\n"))
-    assert "--- FAIL: TestRaft/found/race" in go(t, "mine", "test", *flags, code=1, WAVETANK_SEEDS="1")
+    out = go(t, "mine", "test", *flags, code=1, WAVETANK_SEEDS="1")
+    assert "--- FAIL: TestRaft/found/race" in out
 
 
 @pytest.mark.parametrize("where", ["replace", "vendor", "workspace"])
@@ -186,9 +190,11 @@ def test_a_library_in_a_module_of_its_own_gets_points(t, where):
     if where == "workspace":
         go(t, ".", "work", "init", "mine", "raft")
     else:
-        go(t, "mine", "mod", "edit", "-require=example.com/raft@v1.0.0", "-replace=example.com/raft=../raft")
+        go(t, "mine", "mod", "edit", "-require=example.com/raft@v1.0.0",
+           "-replace=example.com/raft=../raft")
     if where == "vendor":
-        t.write("mine/tools.go", '//go:build tools\n\npackage main\n\nimport _ "wavetank/goroutines/builder"\n')
+        t.write("mine/tools.go",
+                '//go:build tools\n\npackage main\n\nimport _ "wavetank/goroutines/builder"\n')
         go(t, "mine", "mod", "vendor")
     go(t, "mine", *BUILD)
     run(t, LATE_PROPOSAL).expect(1, out="Raft.Propose")
@@ -210,4 +216,5 @@ def test_campaign_and_step_down_reach_the_library(t):
         func (s *server) StepDown() error { s.raft.StepDown(); return nil }
         func (s *server) Stop()"""))
     run(t, """cluster 3; campaign n2; expect n2 candidate term 1; settle; expect n2 leader
-        step_down n2; expect n2 follower term 1; await leader within 2s""").expect(0, out="1 passed")
+        step_down n2; expect n2 follower term 1; await leader within 2s
+        """).expect(0, out="1 passed")
