@@ -368,8 +368,9 @@ func valueIf[T any](isKnown bool, value T) any {
 func (n *Node) asSaved(s *summary) []wavetank.Entry {
 	for i := range s.entries {
 		e := &s.entries[i]
-		if saved := n.entryAt(s.at.Index + uint64(i) + 1); saved != nil && saved.Term == e.Term {
-			*e = *saved
+		id := wavetank.EntryID{Index: s.at.Index + uint64(i) + 1, Term: e.Term}
+		if saved, exists := n.savedEntry(id); exists {
+			*e = saved
 			e.Extra = nil
 		} else {
 			e.Kind, e.Data = kindOf(e), slices.Clone(e.Data)

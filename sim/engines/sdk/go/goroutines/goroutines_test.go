@@ -159,6 +159,15 @@ func TestTheDiskFollowsWholeLogsAndSnapshots(t *testing.T) {
 	expectMistake(t, "asked for one at 3@3, but SaveSnapshot gets one at 4@3")
 }
 
+func TestAConfigurationThatIsSentAfterItsCompactionKeepsItsKind(t *testing.T) {
+	n := newNode("n1")
+	config := wavetank.Entry{Term: 1, Kind: wavetank.Config, Data: []byte{0}, Members: &n.Members}
+	n.Append(1, config)
+	n.SaveSnapshot(id(1, 1), nil, wavetank.JoinSnapshot(nil, "7"))
+	equal(t, n.asSaved(&summary{entries: []wavetank.Entry{{Term: 1, Data: []byte{0}}}}),
+		[]wavetank.Entry{config})
+}
+
 func TestASnapshotMayEndAtANoOpButNotBeyondTheAppliedCommands(t *testing.T) {
 	n := newNode("n1")
 	n.Append(1, wavetank.Entry{Term: 1, Data: []byte("a")}, wavetank.Entry{Term: 1},

@@ -15,6 +15,8 @@ type disk struct {
 	vote     string
 	snapshot wavetank.Snapshot // at 0@0 if there is none
 	log      []wavetank.Entry  // after the snapshot
+	// Also those that have left the log. A goroutine may have read one before that, and send it.
+	configs map[wavetank.EntryID]wavetank.Entry
 
 	isRequestOpen bool               // the simulator waits for a snapshot
 	requested     wavetank.EntryID   // its last entry
@@ -27,7 +29,19 @@ func newDisk(stored *wavetank.Disk) disk {
 	if stored.Snapshot != nil {
 		d.snapshot = *stored.Snapshot
 	}
+	d.noteConfigs(d.snapshot.Last.Index+1, d.log)
 	return d
+}
+
+func (d *disk) noteConfigs(first uint64, entries []wavetank.Entry) {
+	for i, e := range entries {
+		if e.Kind == wavetank.Config {
+			if d.configs == nil {
+				d.configs = map[wavetank.EntryID]wavetank.Entry{}
+			}
+			d.configs[wavetank.EntryID{Index: first + uint64(i), Term: e.Term}] = e
+		}
+	}
 }
 
 // entryAt returns nil for an index outside the log.
@@ -36,6 +50,15 @@ func (d *disk) entryAt(index uint64) *wavetank.Entry {
 		return &d.log[index-base-1]
 	}
 	return nil
+}
+
+// savedEntry returns the entry with this ID if it is in the log, or a configuration that was.
+func (d *disk) savedEntry(id wavetank.EntryID) (e wavetank.Entry, exists bool) {
+	if saved := d.entryAt(id.Index); saved != nil && saved.Term == id.Term {
+		return *saved, true
+	}
+	e, exists = d.configs[id]
+	return e, exists
 }
 
 // TermAt returns the term of a saved entry or of the snapshot's last one, and otherwise 0.
@@ -81,6 +104,7 @@ func (n *Node) Append(index uint64, entries ...wavetank.Entry) {
 		e.Kind, e.Data = kindOf(&e), bytes.Clone(e.Data)
 		n.log = append(n.log, e)
 	}
+	n.noteConfigs(index, n.log[index-base-1:])
 	n.Answer.Append(index, n.log[index-base-1:]...)
 }
 
