@@ -127,7 +127,8 @@ def test_new_rows_reach_the_schema_and_the_manual(extended):
     assert greeting["sleeps_lightly"] == {"type": "boolean", "description": "true: It wakes early."}
     assert "take_nap" in greeting["can"]["items"]["enum"]
     assert {"$ref": "#/$defs/call_take_nap"} in schema["$defs"]["call"]["oneOf"]
-    assert "| `punctual: false` (in C, `late`) |" in (extended / "docs/engines.md").read_text("utf-8")
+    declarations = (extended / "docs/engines.md").read_text("utf-8")
+    assert "| `punctual: false` (in C, `late`) |" in declarations
     assert "| `take_nap` | Rest" in (extended / "docs/engine_protocol.md").read_text("utf-8")
 
 

@@ -2,7 +2,8 @@
 
 The file has additions to the `greeting`, and `answers`. Each timeout and request takes
 the next answer; a read does so only if that answer's `call` is "read".
-A snapshot is compacted unless it takes an answer in the same way, and `install` gets the newest one's data.
+A snapshot is compacted unless it takes an answer in the same way, and `install` gets the newest
+one's data.
 A number as the data of `restored` is the position of a snapshot among all so far.
 An answer's `prints` is a list of texts and counts for standard error, in Latin-1.
 """

@@ -37,11 +37,10 @@ static const struct {
 void trace_notation_legend(sim_text *out)
 {
     enum { EXAMPLE_COLUMNS = 18 };
-    sim_text_put(out,
-                 "notation - how reports, the debugger and tables write things\n\n"
-                 "An event is one line: its number, the virtual time, the node, and what "
-                 "happened.\nA step is all that one node did for one message, timer, "
-                 "request or command.\n\n");
+    sim_text_put(out, "notation - how reports, the debugger and tables write things\n\n"
+                      "An event is one line: its number, the virtual time, the node, and what "
+                      "happened.\nA step is all that one node did for one message, timer, "
+                      "request or command.\n\n");
     for (size_t i = 0; i < sizeof legend / sizeof *legend; i++) {
         const size_t start = out->len;
         sim_text_format(out, "  %s", legend[i].example);
