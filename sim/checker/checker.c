@@ -135,7 +135,12 @@ bool sim_check_rare(sim_check *c, const sim_event *n)
         check_crash(c, n->node);
         return true;
     case SIM_EVENT_RESTART:
+        c->at[n->node].has_stopped_thread = false;
         return check_restart(c, n);
+    case SIM_EVENT_PREEMPT:
+    case SIM_EVENT_PROCEED:
+        c->at[n->node].has_stopped_thread = n->kind == SIM_EVENT_PREEMPT;
+        return true;
     case SIM_EVENT_REQUEST:
         check_request(c, n);
         return true;

@@ -178,6 +178,8 @@ SIM_INLINE bool sim_check_event(sim_check *c, const sim_event *n)
     case SIM_EVENT_CRASH:
     case SIM_EVENT_RESTART:
     case SIM_EVENT_NOTE:
+    case SIM_EVENT_PREEMPT:
+    case SIM_EVENT_PROCEED:
         break;
     case SIM_EVENT_SECTION:
     case SIM_EVENT_COMMAND:
@@ -192,8 +194,6 @@ SIM_INLINE bool sim_check_event(sim_check *c, const sim_event *n)
     case SIM_EVENT_HEAL:
     case SIM_EVENT_EXPECT:
     case SIM_EVENT_VIOLATION:
-    case SIM_EVENT_PREEMPT:
-    case SIM_EVENT_PROCEED:
     case SIM_EVENT_COUNT:
         return true; /* nothing that an invariant speaks of */
     }

@@ -121,6 +121,7 @@ typedef struct check_node {
     sim_entry_id lost;
     bool disk_damaged; /* since it started last */
     bool crashed;
+    bool has_stopped_thread;
     /* Its state. */
     sim_role role;
     uint64_t role_term, role_seq;

@@ -25,8 +25,9 @@ static void remember(sim_check *c, const check_node *leader, uint64_t last)
 
 void check_membership_ends(sim_check *c, const check_node *n, uint64_t config_index)
 {
-    /* A configuration that counts when it is appended already counts for its own entry. */
-    const bool at_append = !c->members_from_events && config_index;
+    /* A configuration that counts when it is appended already counts for its own entry.  But a
+     * thread may have stopped between the append and the leader's change of its members. */
+    const bool at_append = !c->members_from_events && config_index && !n->has_stopped_thread;
     remember(c, n, at_append ? config_index - 1 : n->last);
 }
 

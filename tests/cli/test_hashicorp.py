@@ -34,6 +34,20 @@ def test_a_repeated_snapshot_takes_no_entry_from_the_log(t):
     check("only its log keeps the later entries" in report and "loses" not in report, report)
 
 
+def test_a_leader_that_stops_inside_a_change_may_commit_it_with_the_old_members(t):
+    t.scenario("change.scenario", """
+cluster 3
+preset elected n1
+preempt n1 at "commitment.go:54"
+remove n3 at n1
+deliver n1 -> n3 AppendEntries
+deliver n3 -> n1 AppendEntriesReply
+proceed n1
+expect n1 commit 2 and n2 last 1
+""")
+    t.wavetank("run", "--engine", engine(), "change.scenario").expect(0)
+
+
 def test_the_adapter_times_and_ends_the_librarys_calls(t):
     check_cases(t, engine(), {
         "round_trip_is_longer_than_a_heartbeat": """
