@@ -276,6 +276,7 @@ def test_wider_damage_is_not_taken_for_a_torn_record(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_a_journal_of_any_length_loses_only_its_torn_last_record(t):
     whole, term, index = 0, 0, 0
     for data, next_term, next_index in [*RECORDS, (b"?", None, None)]:

@@ -51,6 +51,7 @@ def end_of_step(events, seq):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_saved_branches_reproduce_their_state(t):
     rng = random.Random(SEED)
     traces = sample_traces(t, rng)
@@ -87,6 +88,7 @@ def test_saved_branches_reproduce_their_state(t):
             check(of_cluster(resumed) == of_cluster(events), f"resumed otherwise: {where}")
 
 
+@pytest.mark.slow
 def test_conditions_on_a_trace_agree_with_the_simulator(t):
     wrong, asked = [], 0
     for path, events in sample_traces(t, random.Random(SEED)).items():

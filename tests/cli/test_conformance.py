@@ -209,6 +209,7 @@ def test_a_failure_in_the_progress_probe_is_a_cause_but_the_scenario_is_safe(t):
     judge(t, "native", "--bug", "vote_twice", *own(t, a=intended), code=0)
 
 
+@pytest.mark.slow
 def test_endless_messages_are_stuck(t):
     echo = "if self.raft.role == 'leader': self.raft.heartbeat()"
     engine = program(t, "echo", "def receive(self, sender, message):", echo)
@@ -257,6 +258,7 @@ def test_an_engine_that_always_hangs_is_given_up(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_an_engine_that_hangs_after_each_run_is_given_up(t):
     options = ("--engine-timeout", "1", "-j3", *own(t, **dict.fromkeys("abcde", ELECTION)))
     for call in ("stop", "reset"):

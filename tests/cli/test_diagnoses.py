@@ -228,6 +228,7 @@ def in_short(diagnosis):
     return f"{diagnosis['cause']} {diagnosis['server']}{'!' * diagnosis['proven']}"
 
 
+@pytest.mark.slow
 def test_each_cause_needs_its_evidence(t):
     wrong = []
     for row in EXPECTED.strip().splitlines():

@@ -51,6 +51,7 @@ def plugin(t, name, statement):
     return "--engine", f"{name}/{name}.so"
 
 
+@pytest.mark.slow
 def test_the_correct_core_has_no_finding(t):
     t.wavetank("fuzz", "--seeds", "1..3000").expect(
         0, out=["3000 runs", "0 new findings", "never reached: none"], not_out="\x1b"

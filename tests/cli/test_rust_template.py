@@ -50,6 +50,7 @@ def failure(t, engine, fault):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_program_and_library_report_a_panic_alike(t):
     program, library = shared_template(t)
     for fault, thread in (("panic", "main"), ("caught_panic", "main"), ("thread_panic", "helper")):

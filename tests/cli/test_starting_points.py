@@ -108,6 +108,7 @@ def test_c_can_what_the_others_can(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_python_from_nothing_to_an_election(t):
     engine = page(t, "python", "python3")
     live(t, engine, [name for name in SCENARIOS if name not in PENDING_WRITES])
@@ -149,6 +150,7 @@ print(woke)
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_rust_from_nothing_to_an_election(t):
     engine = page(t, "rust", "cargo")
     live(t, engine)

@@ -27,6 +27,7 @@ def run(t, script, *args, **options):
     return t.wavetank("run", "x.scenario", *args, **options)
 
 
+@pytest.mark.slow
 def test_each_case_has_its_explanation(t):
     text = ""
     for name, script in CASES.items():

@@ -67,6 +67,7 @@ def commands(t, engine, timeout):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_a_plugin_that_blocks_signals_and_waits_is_a_hang(t):
     engine = plugin(t, f'fputs("last words\\n", stderr); {BLOCK} {WAIT}')
     all_four = commands(t, engine, 1)
