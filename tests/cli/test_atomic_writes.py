@@ -8,6 +8,7 @@ import time
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
+import pytest
 from harness import PROGRAM, check, needs_bugs, seed_that_finds
 
 SHORT = 'cluster 3\nsection "s"\nelect n1\n'
@@ -46,6 +47,7 @@ def together(t, code, command):
     check(not hidden(t), hidden(t))
 
 
+@pytest.mark.slow
 def test_commands_can_share_their_folders(t):
     needs_bugs(t)
     for i in range(12):

@@ -5,6 +5,7 @@ import os
 import random
 from datetime import timedelta, timezone
 
+import pytest
 from harness import check
 from invented_logs import (
     IDS,
@@ -184,6 +185,7 @@ def scatter(t, rng, lines):
     return name, files
 
 
+@pytest.mark.slow
 def test_leaders_and_split_brains_survive_any_shape(t):
     for seed in range(int(os.environ.get("IMPORT_SEEDS", "30"))):
         rng = random.Random(seed)

@@ -12,6 +12,7 @@ import time
 from pathlib import Path
 from xml.etree import ElementTree
 
+import pytest
 from harness import PROGRAM, ROOT, check, needs_bugs
 
 BUGS = ("--bug", "reply_before_durable", "--bug", "vote_twice", "--bug", "commit_regresses")
@@ -41,6 +42,7 @@ def merge(t, *options):
     return {Path(finding["file"]).name for finding in findings}, summary
 
 
+@pytest.mark.slow
 def test_a_search_that_is_killed_at_random_moments_loses_no_finding(t):
     draw = random.Random(1)
     for _ in range(12):
