@@ -113,7 +113,7 @@ static audit_node *node_of(const void *self)
 static bool crashes_in_first_boot(const audit_call *call, const sim_action *failed)
 {
     return call->starts && !running.has_booted && !failed->index && !failed->n &&
-           outside_is_process(running.table) && strstr(failed->text, "' ended with code ") &&
+           outside_is_process(running.table) && outside_process_exited(call->node->self) &&
            outside_stack_stays_in_adapter(failed->text);
 }
 
