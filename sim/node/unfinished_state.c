@@ -2,8 +2,8 @@
  *
  * A correct library may learn of term 5, save it, and only in its next statement give up its
  * role.  If that thread stops in between, the engine reports "leader, term 5", and the checkers
- * would see a second leader of term 5.  But nobody else can tell, as long as the node sends
- * nothing as that leader.
+ * would see a second leader of term 5.  But the other nodes cannot see that role, as long as
+ * this node sends nothing as the leader of term 5.
  *
  * So while a thread is stopped, all that leaves the node is judged as usual: its writes, its
  * messages, its replies and what it applies.  What the engine says about its memory is shown

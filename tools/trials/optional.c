@@ -203,8 +203,8 @@ static bool applies_all(trial *a, const char *when)
     return true;
 }
 
-/* The audit sees in two snapshots whether the state machine has got commands that nobody has
- * reported.  Returns false. */
+/* Lets n2 take and restore a snapshot twice, with a write in between.  If the two states
+ * differ, the state machine got a command that the adapter did not report.  Returns false. */
 static bool restore_two_snapshots(trial *a)
 {
     for (int i = 0; i < 2 && a->engine->snapshot && !sim_violation(a->t); i++)
