@@ -3,6 +3,7 @@
 import shutil
 import subprocess
 import sys
+from pathlib import Path
 
 import pytest
 from harness import ROOT, check
@@ -53,3 +54,25 @@ def test_a_warning_fails_unless_an_old_header_causes_it(t):
                                 ("script", "#!/bin/sh\nls $1\n", "SC2086")]:
         done = lint(t, t.write(name, text))
         check(done.returncode == 1 and finding in done.stdout, done.stdout)
+
+
+@pytest.mark.slow
+def test_only_the_wrong_file_of_a_folder_fails(t):
+    release(t, "clang-tidy", "clang-format")
+    t.write("a.c", "int a;\n")
+    t.write("b.c", "int   b;\n")
+    done = lint(t)
+    assert "3 passed, 1 failed" in done.stdout, done.stdout
+
+
+@pytest.mark.slow
+def test_the_analyzer_looks_again_after_a_header_has_changed(t):
+    release(t, "clang", "clang-tidy", "clang-format")
+    t.write("old.h", "enum { PARTS = 2 };\n")
+    body = "  int n = PARTS;\n  return all / n;\n"
+    t.write("a.c", '#include "old.h"\n\nint part(int all) {\n' + body + "}\n")
+    assert lint(t, "--analyze").returncode == 0
+    assert len(list(Path(t.path("build-lint/analyzed")).iterdir())) == 1
+    t.write("old.h", "enum { PARTS = 0 };\n")
+    for _ in range(2):
+        assert "Division by zero" in lint(t, "--analyze").stdout

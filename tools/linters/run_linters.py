@@ -9,10 +9,11 @@ import sys
 import threading
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from itertools import chain
 from pathlib import Path
 
+from analyzed import mark_of
 from new_files import new_files
 
 LANGUAGES = {
@@ -23,9 +24,12 @@ LANGUAGES = {
 }
 # Toolchains that the project does not install. Without one, its checks are reported as skipped.
 OPTIONAL = {"go", "gofmt", "cargo"}
+# These take longer to start than to check a file. The file is the last word of their commands.
+SLOW_STARTERS = {"checkstyle", "clang-format", "mypy", "ruff"}
 # Meson defines these paths for some tests.
 C_FLAGS = ["-I.", "-D_GNU_SOURCE", '-DGOLDEN=""', '-DSCENARIOS=""', "-Wall", "-Wextra",
            "-Wno-missing-field-initializers"]
+NO_ANALYZER = "--checks=-clang-analyzer-*"
 
 
 @dataclass
@@ -36,6 +40,7 @@ class Check:
     command: list[str]
     folder: Path = Path()
     fails_on: str = ""
+    analyzes: bool = False
 
 
 def language_of(path: str) -> str:
@@ -68,7 +73,8 @@ def checks_of(path: str, tidy: list[str]) -> Iterator[Check]:
     if language in ("c", "c++"):
         header = ["-Wno-unused-function", "-Wno-unused-const-variable"] * path.endswith(".h")
         yield Check(["clang-format", "--dry-run", "--Werror", path])
-        yield Check([*tidy, path, "--", "-x", language, f"-std={language}17", *C_FLAGS, *header])
+        yield Check([*tidy, path, "--", "-x", language, f"-std={language}17", *C_FLAGS, *header],
+                    analyzes=NO_ANALYZER not in tidy)
     elif language == "python":
         yield Check(["ruff", "check", "--quiet", "--no-cache", path])
         if is_source(path):
@@ -104,6 +110,9 @@ def run(checks: list[Check]) -> list[tuple[str, str]]:
     if not shutil.which(tool):
         verdict = "skipped" if tool in OPTIONAL else "failed"
         return [(verdict, f"lint: {tool} is not installed\n")] * len(checks)
+    mark = mark_of(command) if checks[0].analyzes else None
+    if mark and mark.exists():
+        return [("passed", "")] * len(checks)
     # A cache saves mypy most of its time, but two of its processes cannot share one.
     env = {**os.environ, "MYPY_CACHE_DIR": f"build-lint/mypy/{threading.current_thread().name}"}
     if "examples/python" in command[-1]:  # its wavetank.py only loads the binding at run time
@@ -112,14 +121,30 @@ def run(checks: list[Check]) -> list[tuple[str, str]]:
                           stderr=subprocess.STDOUT, text=True, errors="replace", check=False)
     failures = [re.search(check.fails_on, done.stdout, re.M) if check.fails_on else done.returncode
                 for check in checks]
+    if mark and not any(failures):
+        mark.touch()
     return [("failed", f"== {tool}\n{done.stdout}") if failed else ("passed", "")
             for failed in failures]
 
 
-def by_command(checks: list[Check]) -> list[list[Check]]:
+def run_group(checks: list[Check]) -> list[tuple[str, str]]:
+    """A slow starter gets all files at once. Only if that fails, each is checked alone."""
+    first = checks[0]
+    if first.command[0] not in SLOW_STARTERS:
+        return run(checks)
+    together = replace(first, command=[*first.command[:-1], *(c.command[-1] for c in checks)])
+    if len(checks) > 1 and run([together]) == [("passed", "")]:
+        return [("passed", "")] * len(checks)
+    return [result for check in checks for result in run([check])]
+
+
+def in_groups(checks: list[Check]) -> list[list[Check]]:
+    """A group has the same command, or a slow starter's for the files of one folder."""
     groups: dict[tuple[str, ...], list[Check]] = {}
     for check in checks:
-        groups.setdefault((str(check.folder), *check.command), []).append(check)
+        *words, last = check.command
+        where = str(Path(last).parent) if words[0] in SLOW_STARTERS else last
+        groups.setdefault((str(check.folder), *words, where), []).append(check)
     return list(groups.values())
 
 
@@ -147,11 +172,11 @@ def main() -> int:
     tidy = ["clang-tidy", "--quiet", "--warnings-as-errors=*",
             f"--header-filter=(^|/)({headers})$" if headers else "--header-filter=^$"]
     if not args.analyze:
-        tidy.append("--checks=-clang-analyzer-*")
+        tidy.append(NO_ANALYZER)
     counts = {"passed": 0, "failed": 0, "skipped": 0}
     with ThreadPoolExecutor(os.cpu_count()) as pool:
-        groups = by_command([check for file in files for check in checks_of(file, tidy)])
-        for verdict, text in chain.from_iterable(pool.map(run, groups)):
+        groups = in_groups([check for file in files for check in checks_of(file, tidy)])
+        for verdict, text in chain.from_iterable(pool.map(run_group, groups)):
             counts[verdict] += 1
             print(text, end="", flush=True)
     print(f"Checks of {len(files)} new files:", ", ".join(f"{n} {v}" for v, n in counts.items()))
