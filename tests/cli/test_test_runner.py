@@ -13,7 +13,7 @@ from harness import PROGRAM, ROOT, Result, check
 GOOD = "test('good', find_program('true'), suite: 'some')\n"
 MESON_BUILD = Path(ROOT, "meson.build").read_text(encoding="utf-8")
 SETUPS = "".join(re.findall(r"add_test_setup\(.*?\)\n", MESON_BUILD, re.S))
-CI_TOOLS = ("lint", "determinism", "instructions", "docs")
+CI_TOOLS = ("lint", "coverage", "determinism", "instructions", "docs")
 
 
 def shell_test(name, script, protocol="tap", more=""):

@@ -119,14 +119,16 @@ def test_equal_builds_pass_and_a_second_run_takes_the_folders_that_are_there(t):
         assert calls.read().splitlines()[-1] == "configure x -Da=b"
 
 
-def test_a_release_build_that_exists_is_compared_instead_of_a_new_one(t):
+@pytest.mark.parametrize(("variable", "name"), [("WAVETANK_RELEASE_BUILD", "gcc-O3"),
+                                                ("WAVETANK_DEBUG_BUILD", "gcc-O0")])
+def test_a_build_that_exists_is_compared_instead_of_a_new_one(t, variable, name):
     stage = Stage(t.folder, ("gcc",))
     t.write("mine/ninja.log", "")
     subprocess.run([t.path("bin/ninja"), "-C", "mine"], cwd=t.folder, env={"DIFFERS": "mine"},
                    check=True)
-    code, out = stage.run("--quick", WAVETANK_RELEASE_BUILD="mine")
+    code, out = stage.run("--quick", **{variable: "mine"})
     expect(code, out, 1, "DIFFERS   gcc-O3")
-    assert "gcc-O3" not in t.read("meson.calls")
+    assert name not in t.read("meson.calls")
 
 
 def test_apt_is_locked_while_it_runs(t):
