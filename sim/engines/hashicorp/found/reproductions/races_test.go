@@ -33,10 +33,10 @@ func (s *lonely) reach(what any) {
 
 type slowLogger struct {
 	hclog.Logger
-	s *lonely
+	reach func(any)
 }
 
-func (l slowLogger) Info(message string, _ ...any) { l.s.reach(message) }
+func (l slowLogger) Info(message string, _ ...any) { l.reach(message) }
 
 type slowStable struct {
 	raft.StableStore
@@ -103,7 +103,7 @@ func race(t *testing.T, slowAt any, test func(*testing.T, *lonely)) {
 				_, inner := raft.NewInmemTransport("n1")
 				peers, snapshots := playedPeers{inner, s, name != "control"}, raft.NewInmemSnapshotStore()
 				config := raft.DefaultConfig()
-				config.LocalID, config.Logger, config.PreVoteDisabled = "n1", slowLogger{hclog.NewNullLogger(), s}, true
+				config.LocalID, config.Logger, config.PreVoteDisabled = "n1", slowLogger{hclog.NewNullLogger(), s.reach}, true
 				members := []raft.Server{{ID: "n1", Address: "n1"}, {ID: "n2", Address: "n2"}, {ID: "n3", Address: "n3"}}
 				err := raft.BootstrapCluster(config, s.store, s.store, snapshots, peers, raft.Configuration{Servers: members})
 				if err == nil {
