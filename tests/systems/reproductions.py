@@ -54,6 +54,7 @@ FINDINGS = {
     "openraft": {
         "log_id_is_used_once": 'the nodes applied ["B"], ["A"] and ["B"]',
         "leader_has_committed_entry": "a linearizable read on the leader lacks it",
+        "acknowledged_snapshot_is_durable": "acknowledged index 2, but its disk ends at 1",
         "lease_and_restart": ANSWERED,
     },
     "craft": {"ack": "B was acknowledged", "vote": "both leaders"},

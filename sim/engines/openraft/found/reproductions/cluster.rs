@@ -161,11 +161,13 @@ impl RaftNetworkV2<C> for Link {
     }
     async fn full_snapshot(
         &mut self,
-        _: VoteOf<C>,
-        _: SnapshotOf<C, Commands>,
+        vote: VoteOf<C>,
+        snapshot: SnapshotOf<C, Commands>,
         _: impl Future<Output = ReplicationClosed> + Send + 'static,
         _: RPCOption,
     ) -> Result<SnapshotResponse<C>, StreamingError<C>> {
-        unreachable!("setup: no test writes enough entries for a snapshot")
+        Ok(self
+            .call(|raft| async move { raft.install_full_snapshot(vote, snapshot).await })
+            .await?)
     }
 }

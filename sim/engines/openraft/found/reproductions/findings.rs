@@ -4,6 +4,7 @@ mod cluster;
 mod store;
 
 use cluster::{sleep, until, Cluster};
+use openraft::async_runtime::WatchReceiver;
 use openraft::testing::log::{StoreBuilder, Suite};
 use openraft::{Config, ReadPolicy, StorageError};
 use store::Store;
@@ -82,6 +83,30 @@ async fn read_on_old_leader(policy: ReadPolicy, restart: bool) {
     }
 }
 
+/// The disk of node 3 stalls, so it acknowledges no append, but it hears that A is committed. Node 1
+/// keeps no entries behind its snapshot, so it sends that snapshot instead of repeating A.
+async fn acknowledgment_before_flush(stall: bool, snapshot: bool) {
+    let cluster =
+        Cluster::new(Config { max_in_snapshot_log_to_keep: 0, ..Config::default() }).await;
+    cluster.store(3).skip_committed();
+    if stall {
+        cluster.store(3).stall();
+    }
+    cluster.raft(1).client_write("A".into()).await.expect("setup");
+    until("node 3 applies A", || cluster.store(3).commands() == ["A"]).await;
+    if snapshot {
+        cluster.raft(1).trigger().snapshot().await.expect("setup");
+    }
+    sleep(2000).await;
+    let progress = cluster.raft(1).metrics().borrow_watched().replication.clone();
+    let counted = progress.expect("setup: node 1 does not lead")[&3].expect("setup").index;
+    let durable = cluster.store(3).last_durable_index().expect("setup");
+    assert!(
+        counted <= durable,
+        "node 3 acknowledged index {counted}, but its disk ends at {durable}"
+    );
+}
+
 struct EmptyStores;
 
 impl StoreBuilder<C, Store, Store> for EmptyStores {
@@ -105,5 +130,8 @@ tests! {
     lease_and_restart: read_on_old_leader(ReadPolicy::LeaseRead, true);
     control_lease_without_restart: read_on_old_leader(ReadPolicy::LeaseRead, false);
     control_read_index_and_restart: read_on_old_leader(ReadPolicy::ReadIndex, true);
+    acknowledged_snapshot_is_durable: acknowledgment_before_flush(true, true);
+    control_snapshot_after_flush: acknowledgment_before_flush(false, true);
+    control_stall_without_snapshot: acknowledgment_before_flush(true, false);
     control_store_passes_the_library_suite: async { Suite::test_all(EmptyStores).await.unwrap() };
 }

@@ -2,7 +2,8 @@
 //!
 //! As the documentation of `RaftLogStorage` asks, `append` returns once the entries are readable,
 //! and calls back once they are durable. Every other write returns only when it is durable, and no
-//! write overtakes another. The commit index is saved. A crash keeps exactly what is durable.
+//! write overtakes another. The commit index is saved, unless a test turns that off. A crash keeps
+//! exactly what is durable.
 use crate::C;
 
 use futures_util::{Stream, StreamExt};
@@ -31,6 +32,7 @@ struct Memory {
     readable: Files,
     durable: Files,
     stalled: bool,
+    skips_committed: bool,
     /// The callbacks of the appends that the stalled disk has not completed.
     unflushed: Vec<IOFlushed<C>>,
     applied: SnapshotMetaOf<C>,
@@ -48,6 +50,17 @@ impl Store {
     /// From now until the crash, no write completes.
     pub fn stall(&self) {
         self.memory().stalled = true;
+    }
+
+    /// From now until the crash, `save_committed` does nothing, like the trait's default method.
+    pub fn skip_committed(&self) {
+        self.memory().skips_committed = true;
+    }
+
+    pub fn last_durable_index(&self) -> Option<u64> {
+        let files = &self.memory().durable;
+        let in_snapshot = files.snapshot.as_ref().and_then(|snapshot| snapshot.meta.last_log_id);
+        files.log.keys().last().copied().max(in_snapshot.map(|id| id.index))
     }
 
     pub fn after_crash(&self) -> Store {
@@ -105,6 +118,9 @@ impl RaftLogStorage<C> for Store {
         self.write_and_wait(|files| files.vote = Some(*vote)).await
     }
     async fn save_committed(&mut self, committed: Option<LogIdOf<C>>) -> io::Result<()> {
+        if self.memory().skips_committed {
+            return Ok(());
+        }
         self.write_and_wait(|files| files.committed = committed).await
     }
     async fn read_committed(&mut self) -> io::Result<Option<LogIdOf<C>>> {
