@@ -32,13 +32,13 @@ typedef enum sim_trait_call {
 typedef struct sim_trait {
     const char *key; /* in the protocol; NULL behind the last row */
     sim_trait_kind kind;
+    uint32_t lacks;        /* a sim_lack, or 0 */
     const char *member;    /* its name for a plug-in */
     size_t flag, function; /* an offset in sim_engine, or 0 */
-    uint32_t lacks;        /* a sim_lack, or 0 */
     uint64_t can;          /* a sim_ability, or 0 */
-    bool negated;          /* the deviation is declared by the value false */
     const char *meaning;   /* of a key or a plain call, as Markdown */
     sim_trait_call call;
+    bool negated; /* the deviation is declared by the value false */
 } sim_trait;
 
 extern const sim_trait sim_traits[];

@@ -192,16 +192,16 @@ static void observe_disk(search_outliner *w, const sim_event *e)
 {
     static const struct {
         sim_disk_op op;
-        const char *words, *persisted_words;
         search_context context;
+        const char *words, *persisted_words;
     } faults[] = {
-        {SIM_DISK_OP_HELD, " stalls", " reports its writes late", CONTEXT_DISK_STALL},
-        {SIM_DISK_OP_RELEASED, " goes on", " reports its writes", CONTEXT_NONE},
-        {SIM_DISK_OP_SLOW, " is slow", NULL, CONTEXT_DISK_STALL},
-        {SIM_DISK_OP_FAIL, " fails", NULL, CONTEXT_DISK_FAULT},
-        {SIM_DISK_OP_FULL, " is full", NULL, CONTEXT_DISK_FAULT},
-        {SIM_DISK_OP_DAMAGED, " is damaged", NULL, CONTEXT_DISK_FAULT},
-        {SIM_DISK_OP_OK, " works again", NULL, CONTEXT_NONE},
+        {SIM_DISK_OP_HELD, CONTEXT_DISK_STALL, " stalls", " reports its writes late"},
+        {SIM_DISK_OP_RELEASED, CONTEXT_NONE, " goes on", " reports its writes"},
+        {SIM_DISK_OP_SLOW, CONTEXT_DISK_STALL, " is slow", NULL},
+        {SIM_DISK_OP_FAIL, CONTEXT_DISK_FAULT, " fails", NULL},
+        {SIM_DISK_OP_FULL, CONTEXT_DISK_FAULT, " is full", NULL},
+        {SIM_DISK_OP_DAMAGED, CONTEXT_DISK_FAULT, " is damaged", NULL},
+        {SIM_DISK_OP_OK, CONTEXT_NONE, " works again", NULL},
     };
     for (size_t i = 0; !e->as.disk.write && i < sizeof faults / sizeof *faults; i++)
         if (e->as.disk.op_id == faults[i].op)

@@ -29,6 +29,7 @@ static inline bool maybe(search_generator *g, uint32_t one_in, search_verb verb,
 
 static inline sim_id another_node(search_generator *g, sim_id id)
 {
+    assert(g->nodes > 0);
     return (sim_id)((id + search_below(g, g->nodes - 1U)) % g->nodes + 1);
 }
 

@@ -425,7 +425,7 @@ static void check_clause(oracle *o, words word)
         check_request(o, is(*word, "r"), word + 1);
     } else if (is(*word, "nothing")) {
         check_idle(o);
-    } else if (**word == '+') {
+    } else if (*word && **word == '+') {
         sim_us us = 0;
         REQUIRE(o, sim_parse_us(*word + 1, strlen(*word + 1), &us) &&
                        us == o->after.now - o->before.now);
