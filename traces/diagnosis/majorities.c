@@ -6,6 +6,8 @@
  */
 #include "traces/diagnosis/investigation.h"
 
+#include <assert.h>
+
 enum {
     ELECTIONS_AFTER_START = 3, /* the third begins when two have failed */
     LOOK_AHEAD_MAX = 256,      /* events of one server */
@@ -101,6 +103,7 @@ static void offer_down_servers(investigation *in, const candidacy *c, const trac
 {
     const sim_set down = down_during(in, c, now);
     const sim_set silent = down & ~in->stopped;
+    assert(c || !silent);
     const bool were_refused = c && !(silent & ~in->servers[c->campaign->node_id].refusing);
     bool is_unknown = silent && !were_refused && now->kind != SIM_EVENT_RESTART;
     if (!leaves_no_majority(in, down) || (silent && !were_refused && !is_unknown &&
