@@ -132,7 +132,8 @@ typedef struct inquiry {
     const trace_node *nodes; /* [id - 1] */
     wait_server *servers;
     sim_set all, running;
-    sim_id leader; /* the running leader of the highest term, or 0 */
+    sim_id leader;  /* the running leader of the highest term, or 0 */
+    sim_id lagging; /* the follower that the text is about, or 0 */
     bool timers_run;
     bool endless; /* time stands still, and the run gave up delivering messages */
     const trace_event *command, *step_down, *request; /* the latest of each */
@@ -143,11 +144,10 @@ typedef struct inquiry {
     const trace_event *named_request; /* the attempt that the text is about */
     const trace_event *awaited;       /* see trace_waiting.request */
     const trace_event *stuck_append;  /* see trace_waiting.append */
-    sim_id lagging;                   /* the follower that the text is about, or 0 */
 
     sim_set blamed[WAIT_FAULTS];
-    bool explained;  /* a cause was found */
     sim_set counted; /* the subjects of WAIT_COUNTED sentences */
+    bool explained;  /* a cause was found */
     bool named;      /* an omission was found */
     bool blocked;    /* that cause is more than work in progress */
     trace_waiting_line sentences[WAIT_SENTENCES_MAX], draft;
