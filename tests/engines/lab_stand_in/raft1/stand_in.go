@@ -189,6 +189,9 @@ func (r *Raft) Start(command interface{}) (int, int, bool) {
 
 func (r *Raft) Snapshot(index int, image []byte) {
 	defer withoutStops()()
+	if index < r.Base { // a newer one has come from the leader while this call was on its way
+		return
+	}
 	r.History = History{index, r.Log[index-r.Base:], image}
 	r.save()
 }
