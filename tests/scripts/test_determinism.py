@@ -5,6 +5,7 @@ import os
 import shutil
 import subprocess
 
+import pytest
 from harness import ROOT
 
 COMPILERS = ("gcc", "clang", "i686-linux-gnu-gcc", "aarch64-linux-gnu-gcc", "s390x-linux-gnu-gcc")
