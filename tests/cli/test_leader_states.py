@@ -175,6 +175,17 @@ def test_a_change_of_leader_shows_the_former_one(t):
     check(sorted(leaders(report)) == [("b", 8), ("c", 12)] and not report["why_it_waits"], report)
 
 
+@pytest.mark.parametrize("lines", [
+    ["a [logterm: 5, index: 6, vote: a] rejected MsgVote from c [logterm: 5, index: 6] at term 6",
+     "a [term: 6] ignored a MsgHeartbeat message with lower term from d [term: 5]"],
+    ["a [logterm: 5, index: 6, vote: 0] cast MsgVote for c [logterm: 5, index: 6] at term 6"],
+], ids=["refuses", "grants"])
+def test_a_log_that_begins_in_a_higher_term_does_not_show_who_brought_it(t, lines):
+    seen = log(t, "b.log", (1, "raft.node: b elected leader a at term 4"))
+    report = imported(t, seen, log(t, "a.log", *((3, line) for line in lines)))
+    assert report["leaderships"][0]["ended"] == "a was in the higher term 6", report
+
+
 def test_an_ending_says_no_more_than_its_line(t):
     seen = log(t, "b.log", (1, "raft.node: b elected leader a at term 4"))
     for lines, ending in (

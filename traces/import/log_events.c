@@ -30,6 +30,7 @@ typedef struct server {
     bool follows;                    /* it has not lost seen_leader */
     bool stopping;                   /* it has announced its stop */
     bool wins;                       /* its own log has a won election */
+    bool has_own_term;               /* its own log has shown a term */
     bool has_term, campaign_open;    /* open: it has not yet entered the campaign's term */
 } server;
 
@@ -77,6 +78,7 @@ static void begin_input(narrator *n, const char *kind, uint32_t id, uint64_t cau
 static bool enter_term(narrator *n, uint32_t id, uint64_t term)
 {
     server *s = &n->servers[id];
+    s->has_own_term |= n->w->fact->server == id;
     if (s->has_term && s->term == term)
         return false;
     begin(n, "term", id);
@@ -126,10 +128,17 @@ static bool can_be_in(const narrator *n, uint32_t id, uint64_t term)
             s->next->kind == FACT_START);
 }
 
+/* If only other logs have shown a leader's term, its own log may begin long after it has left
+ * that term. So the first term that it mentions is not caused by the input before that line. */
 static void follow_in(narrator *n, uint32_t id, uint64_t term)
 {
-    if (enter_term(n, id, term) && n->servers[id].role != FOLLOWER)
+    server *s = &n->servers[id];
+    const uint64_t input = s->input;
+    if (s->role == LEADER && n->w->fact->server == id && !s->has_own_term)
+        s->input = 0;
+    if (enter_term(n, id, term) && s->role != FOLLOWER)
         take_role(n, id, FOLLOWER, "");
+    s->input = input;
 }
 
 static void vote(narrator *n, uint32_t id, uint32_t candidate)
@@ -195,6 +204,7 @@ static void start(narrator *n, const log_fact *fact, bool has_term)
                   .term_source = fact,
                   .previous = fact,
                   .next = s->next,
+                  .has_own_term = has_term,
                   .has_term = has_term};
 }
 
