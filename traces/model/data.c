@@ -257,6 +257,8 @@ trace *trace_new(void)
 {
     trace *t = sim_alloc(sizeof *t);
     t->index = sim_alloc(sizeof *t->index);
+    /* Loops add events_n to this pointer, and C does not allow NULL + 0. */
+    t->events = sim_grow(NULL, &t->index->events_capacity, 1, sizeof *t->events);
     t->footer.result = t->footer.why = t->names[0] = "";
     return t;
 }

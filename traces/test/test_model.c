@@ -433,12 +433,23 @@ START_TEST(jumping_there_is_the_same_as_stepping_there)
 }
 END_TEST
 
+START_TEST(a_trace_without_events_has_a_pointer_to_loop_over)
+{
+    told *d = told_new();
+    told_model(d);
+    ck_assert_uint_eq(d->t->events_n, 0);
+    ck_assert_ptr_nonnull(d->t->events);
+    told_free(d);
+}
+END_TEST
+
 int main(void)
 {
     Suite *s = suite_create("model");
     TCase *c = tcase_create("model");
     tcase_add_test(c, a_model_begins_with_followers_that_know_nothing);
     tcase_add_test(c, deltas_add_up_and_the_last_change_is_marked);
+    tcase_add_test(c, a_trace_without_events_has_a_pointer_to_loop_over);
     tcase_add_test(c, entries_have_their_text);
     tcase_add_test(c, the_queue_holds_what_is_in_flight_oldest_first);
     tcase_add_test(c, a_delay_ends_with_its_time_and_a_hold_when_the_link_is_released);
