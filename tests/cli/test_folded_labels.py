@@ -21,6 +21,7 @@ from label_claims import in_flight_claims, node_claims, of_kind, page_claims, wo
 from svg_checks import SVG
 
 FIRST_SEED, LAST_SEED = map(int, os.environ.get("LABEL_SEEDS", "1..25").split(".."))
+ONCE_FALSE = (404, 742, 972, 1483, 1639, 1992)  # seeds with a rare kind of fold or silence
 EXAMPLES = Path(__file__).parent / "pictures"
 FIRING = ("heartbeat", "timeout", "elect", "campaign")  # commands that fire a timer
 LIFECYCLE = {
@@ -214,6 +215,20 @@ def count_turns(run, events):
     return len(turns)
 
 
+def idle_turns_after(run, events):
+    """The further turns whose only event is a timer without an effect, which no moment shows."""
+    turns, turn = set(), 0
+    line = of_kind(run.events[: events[-1]["seq"]], "command")[-1]["line"]
+    for e in run.events[events[-1]["seq"] :]:
+        if e["kind"] == "command":
+            turn, line = turn + (e["line"] <= line), e["line"]
+        elif e["kind"] == "timer" and not run.moment[e["seq"] - 1]:
+            turns.add(turn)
+        elif e["kind"] != "expect":
+            break
+    return len(turns - {0})
+
+
 def decisive_among(run, events):
     """The deliveries whose answer changes a role or a term."""
     return [
@@ -241,16 +256,22 @@ def fold_claims(run, words, events):
             yield "links", found[2], links
     yield from rounds_claims(run, words, events)
     sent = {e["seq"]: of_kind(run.descendants(e), "send") for e in of_kind(events, "timer")}
+    # A crash can come between a vote for itself and the requests, which wait for the disk.
+    unsent = [
+        e
+        for e in of_kind(events, "timer")
+        if not sent[e["seq"]] and of_kind(run.descendants(e), "vote")
+    ]
     timers = [e for e in of_kind(events, "timer") if sent[e["seq"]]]
     delivered = [run.sends[e["id"]] for e in of_kind(events, "deliver")]
     commits = of_kind(events, "commit")
     campaigns = [e for e in timers if "Vote" in sent[e["seq"]][0]["type"]]
     pre_votes = [e for e in campaigns if run.is_pre_vote_without_election(e)]
+    campaigns, timers = campaigns + unsent, timers + unsent
     for name, pattern, value in (
         ("elections", r"(\d+) more election", lambda: len(campaigns) - len(pre_votes)),
         ("pre-votes", r"(\d+) more (?:failed )?pre-vote", lambda: len(pre_votes)),
         ("attempts", r"(\d+) more attempt", lambda: len(of_kind(events, "request"))),
-        ("turns", r"(\d+) times more", lambda: count_turns(run, events)),
         ("term", r"up to T(\d+)", lambda: max(e["to"] for e in of_kind(events, "term"))),
         ("traffic", r"(\d+) more appends and answers", lambda: len(delivered)),
         (
@@ -267,6 +288,9 @@ def fold_claims(run, words, events):
     ):
         if found := re.search(pattern, words):
             yield name, int(found[1]), value()
+    if found := re.search(r"(\d+) times more", words):
+        said, shown = int(found[1]), count_turns(run, events)
+        yield "turns", said, min(max(said, shown), shown + idle_turns_after(run, events))
     if re.search(r"\d+ (times more|more election|more attempt|more failed|more pre-vote)", words):
         timed = Counter(e["timer"] for e in timers if not run.is_commanded(e))
         included = {
@@ -357,7 +381,7 @@ def random_scenario(seed):
 
 @pytest.mark.slow
 def test_in_random_runs(t):
-    for seed in range(FIRST_SEED, LAST_SEED + 1):
+    for seed in {*range(FIRST_SEED, LAST_SEED + 1), *ONCE_FALSE}:
         t.write(f"runs/{seed}.scenario", random_scenario(seed))
     wanted = (
         "rounds, no answer, in flight, elections, attempts, turns, included heartbeats, entries, "

@@ -162,6 +162,7 @@ typedef struct turn {
     trace_cycle_kind kind;
     const trace_event *first;
     bool is_new;
+    bool has_work; /* it has a step, or at least ends one of an earlier turn */
     uint64_t steps;
     uint64_t to_clients, to_servers; /* its answers, as a hash and as a set */
 } turn;
@@ -222,9 +223,9 @@ static void end_turn(finder *f, turn_reader *r)
     const uint64_t answers = now->to_clients + now->to_servers;
     if (now->is_new || now->kind != r->repeats.kind)
         end_repeats(f, r, now->first->seq);
-    if (!now->is_new && now->steps) {
+    if (!now->is_new && now->has_work) {
         r->repeats.kind = now->kind;
-        r->repeats.answers_differ |= answers != r->previous_answers;
+        r->repeats.answers_differ |= now->steps && answers != r->previous_answers;
         trace_rhythm_add(&r->repeats.rounds, now->first);
         r->repeated_steps += now->steps;
     }
@@ -317,6 +318,7 @@ static void read_in_turn(const finder *f, forms *seen, turn *now, const trace_ev
                   e->kind == SIM_EVENT_TIMER || e->kind == SIM_EVENT_REQUEST ||
                   (e->kind >= SIM_EVENT_CRASH && e->kind <= SIM_EVENT_HEAL) ||
                   (detail && f->t->foreign);
+    now->has_work |= now->steps || e->kind == SIM_EVENT_DISK;
     read_answer(seen, now, e);
     if (!detail)
         return;
@@ -620,9 +622,10 @@ static bool is_repeat(const exchange *x)
 static bool belongs_to(const trace_cycle *c, const exchange *x)
 {
     const trace_event *first = c->rounds.first;
-    if (c->kind != kind_of(x) || c->node != x->first->node_id || c->types != x->types)
+    if (c->kind != kind_of(x) || c->node != x->first->node_id || c->types != x->types ||
+        first->kind != x->first->kind)
         return false;
-    return c->types || (first->kind == SIM_EVENT_TIMER && x->first->kind == SIM_EVENT_TIMER &&
+    return c->types || (first->kind == SIM_EVENT_TIMER &&
                         first->as->timer.timer == x->first->as->timer.timer &&
                         strcmp(trace_or_empty(first->as->timer.ignored),
                                trace_or_empty(x->first->as->timer.ignored)) == 0);

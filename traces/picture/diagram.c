@@ -139,14 +139,18 @@ static void add_all_lines(excerpt *s)
 
 /* ---- the whole ---- */
 
-/* The time that a fold covers is no silence. */
+/* The time of a fold is no silence, nor is that of several requests in one row. */
 static void add_cuts_and_silences(excerpt *s)
 {
     const server_cuts *cuts = s->cuts;
-    uint64_t until_us = s->t->events[s->first - 1].at_us;
+    const trace_event *e = &s->t->events[s->first - 1];
+    uint64_t until_us = e->at_us;
     for (size_t i = 0; i < s->moments.n; i++) {
         moment *m = s->moments.at[i];
         m->cuts = cuts = m->kind == MOMENT_LINKS || m->fold.has_links ? m->cuts : cuts;
+        for (; e->seq < m->seq && e->seq < s->t->events_n; e++)
+            if (e->kind == SIM_EVENT_REQUEST && e->at_us > until_us)
+                until_us = e->at_us;
         const bool begins_row = !i || s->moments.at[i - 1]->row != m->row;
         if (begins_row && m->at_us > until_us && m->at_us - until_us >= SILENCE_US)
             m->silence_us = m->at_us - until_us;
