@@ -2,6 +2,7 @@
 #include "sim/base/random.h"
 #include "sim/base/ring.h"
 #include "sim/devices/disk.h"
+#include "sim/devices/extras.h"
 #include "sim/devices/network.h"
 #include "sim/devices/schedule.h"
 #include "tests/suite.h"
@@ -319,6 +320,30 @@ START_TEST(what_is_written_can_be_read_before_it_is_durable)
 }
 END_TEST
 
+/* Of a disk with one extra in the write `write`, whose writes are durable up to `done`. */
+static uint64_t extra_fingerprint(sim_extra_owner owner, uint8_t byte, uint64_t write,
+                                  uint64_t done)
+{
+    sim_extras x = {.pool = sim_pool_new(NULL)};
+    sim_extras_put(&x, (sim_pending_extra){write, owner, 1, {.bytes = &byte, .n = 1}});
+    sim_extras_complete(&x, done);
+    const uint64_t fingerprint = sim_extras_fingerprint(&x, done);
+    sim_pool_free(x.pool);
+    return fingerprint;
+}
+
+START_TEST(disks_differ_by_their_extras_but_not_by_the_number_of_earlier_writes)
+{
+    const sim_extra_owner owner = (sim_extra_owner)_i;
+    for (uint64_t done = 0; done <= 1; done++) {
+        const uint64_t first = extra_fingerprint(owner, 'a', 1, done);
+        ck_assert_uint_ne(first, extra_fingerprint(owner, 'b', 1, done));
+        ck_assert_uint_ne(first, extra_fingerprint(owner, 'a', 1, !done));
+        ck_assert_uint_eq(first, extra_fingerprint(owner, 'a', 8, done + 7));
+    }
+}
+END_TEST
+
 int main(void)
 {
     Suite *suite = suite_create("sim parts");
@@ -333,6 +358,9 @@ int main(void)
     tcase_add_test(tc, a_torn_write_is_found_by_its_checksum);
     tcase_add_test(tc, damage_shows_whatever_the_entry);
     tcase_add_test(tc, what_is_written_can_be_read_before_it_is_durable);
+    tcase_add_loop_test(tc,
+                        disks_differ_by_their_extras_but_not_by_the_number_of_earlier_writes,
+                        SIM_EXTRA_VOTE, SIM_EXTRA_SNAPSHOT + 1);
     suite_add_tcase(suite, tc);
     return suite_main(suite);
 }
