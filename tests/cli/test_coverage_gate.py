@@ -78,3 +78,13 @@ def test_blessing_sets_each_threshold_a_little_below_its_figure(t):
     rows = [" ".join(line.split()) for line in t.lines("tests/coverage-thresholds.cfg")]
     check(rows == ["# Heading.", "", "core branches 49", "core lines 89", "core/small lines 50",
                    "plugin lines 70 optional", "total lines 88"], rows)
+
+
+def test_each_folder_of_this_tree_has_a_threshold(t):
+    """Otherwise only tools/coverage would tell, at the end of its run."""
+    done = subprocess.run(
+        [sys.executable, "-B", "tools/testing/coverage_gate.py",
+         t.path(summary(t, "summary.json", {}))],
+        cwd=ROOT, env={}, capture_output=True, text=True, check=False)
+    assert "not measured, wanted" in done.stdout, done.stderr
+    assert "has no threshold" not in done.stdout
