@@ -18,7 +18,7 @@ ETCD = Subject(
         "confchange/confchange.go", "confchange/restore.go",
     ],
     labels="labels.toml",
-    seed=6,
+    seed=7,
     count=70,
     seconds=20,
     required_percent=95,
