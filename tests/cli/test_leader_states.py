@@ -186,6 +186,29 @@ def test_a_log_that_begins_in_a_higher_term_does_not_show_who_brought_it(t, line
     assert report["leaderships"][0]["ended"] == "a was in the higher term 6", report
 
 
+def test_a_candidate_may_follow_its_old_leader_before_it_logs_that(t):
+    voters = " ".join(f"{{Suffrage:Voter ID:{name} Address:{name}}}" for name in "abc")
+    for leader, outages in (("a", 0), ("", 1)):
+        files = [
+            log(t, f"{name}.log",
+                (0, f'initial configuration: index=1 servers="[{voters}]"'),
+                (1, f'entering candidate state: node="Node at {name} [Candidate]" term=2'),
+                (1.08, f'entering follower state: follower="Node at {name} [Follower]" '
+                       f"leader-address={leader} leader-id={leader}"))
+            for name in "bc"
+        ]
+        assert len(imported(t, *files)["without_leader"]) == outages
+
+
+def test_a_line_that_a_former_leader_also_logs_is_no_reason(t):
+    newer = (1, 'peer has newer term, stopping replication: peer="{Voter c c}"')
+    follows = (1, 'entering follower state: follower="Node at a [Follower]" leader-address=')
+    for lines, ending in (([newer], "was no longer the leader"),
+                          ([newer, follows], "saw a newer term in a message from c")):
+        report = imported(t, log(t, "a.log", *lines))
+        assert report["leaderships"][0]["ended"] == f"a {ending}", report
+
+
 def test_an_ending_says_no_more_than_its_line(t):
     seen = log(t, "b.log", (1, "raft.node: b elected leader a at term 4"))
     for lines, ending in (

@@ -134,8 +134,7 @@ static void follow_in(narrator *n, uint32_t id, uint64_t term)
 {
     server *s = &n->servers[id];
     const uint64_t input = s->input;
-    if (s->role == LEADER && n->w->fact->server == id && !s->has_own_term)
-        s->input = 0;
+    s->input = s->role == LEADER && n->w->fact->server == id && !s->has_own_term ? 0 : input;
     if (enter_term(n, id, term) && s->role != FOLLOWER)
         take_role(n, id, FOLLOWER, "");
     s->input = input;
@@ -347,23 +346,13 @@ static void note(narrator *n, const log_fact *fact, const char *observed, const 
     event_node(n->w, "peer", fact->peer);
 }
 
-/* The first topic whose pattern matches the fact's text or its line, or NULL. */
-static const log_rule *topic_of(const log_format *format, const log_fact *fact)
-{
-    const log_span text = {fact->text, strlen(fact->text)};
-    const log_span line = {fact->quote, strlen(fact->quote)};
-    for (const log_rule *rule = format->rules; rule < format->rules + format->rules_n; rule++)
-        if (rule->topic && (log_pattern_match(rule->pattern, text, 0) == LOG_MATCH ||
-                            log_pattern_match(rule->pattern, line, 0) == LOG_MATCH))
-            return rule;
-    return NULL;
-}
-
 static void note_obstacle(narrator *n, const log_fact *fact, const char *observed,
                           const char *sentence)
 {
     note(n, fact, observed, sentence);
-    const log_rule *topic = n->w->muted ? NULL : topic_of(n->w->import->result.format, fact);
+    const log_rule *topic =
+        n->w->muted ? NULL
+                    : log_format_topic(n->w->import->result.format, fact->text, fact->quote);
     if (topic)
         event_text(n->w, "topic", topic->topic);
     if (topic && topic->suggests)
@@ -600,6 +589,7 @@ static void tell(narrator *n, const log_fact *fact)
             take_role(n, id, FOLLOWER, "lost its quorum");
         break;
     case FACT_STEPS_DOWN:
+        s->input = fact->already ? 0 : s->input;
         if (s->role == LEADER)
             take_role(n, id, FOLLOWER, fact->text);
         break;

@@ -434,3 +434,14 @@ void log_format_free(log_format *format)
     sim_arena_free(&format->arena);
     free(format);
 }
+
+const log_rule *log_format_topic(const log_format *format, const char *text, const char *line)
+{
+    const log_span first = {text, strlen(text)};
+    const log_span second = {line, strlen(line)};
+    for (const log_rule *rule = format->rules; rule < format->rules + format->rules_n; rule++)
+        if (rule->topic && (log_pattern_match(rule->pattern, first, 0) == LOG_MATCH ||
+                            log_pattern_match(rule->pattern, second, 0) == LOG_MATCH))
+            return rule;
+    return NULL;
+}

@@ -21,7 +21,7 @@ enum {
     X(TERM, "term", "term", "")                                                                \
     X(CAMPAIGN, "campaign", "", "term")                                                        \
     X(LEADING, "leading", "", "term")                                                          \
-    X(STEPS_DOWN, "steps-down", "why", "")                                                     \
+    X(STEPS_DOWN, "steps-down", "why", "already")                                              \
     X(HAS_LED, "has-led", "why", "")                                                           \
     X(LOST_QUORUM, "lost-quorum", "", "")                                                      \
     X(TRANSFERS, "transfers", "", "peer")                                                      \
@@ -130,6 +130,8 @@ log_format *log_format_read(const char *path, const char *bytes, size_t len, sim
 log_format *log_format_built_in(uint32_t index);
 /* NULL is fine. */
 void log_format_free(log_format *format);
+/* The first topic whose pattern matches a fact's text or its line, or NULL. */
+const log_rule *log_format_topic(const log_format *format, const char *text, const char *line);
 /* Copies the group name at the start of the text, and returns its length. */
 size_t log_group_name(const char *text, char name[LOG_GROUP_NAME_BYTES]);
 /* The word for a sign, in format files and in recordings. */

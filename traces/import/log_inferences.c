@@ -1,5 +1,5 @@
 /* log_inferences.c - marks what several lines of one server show together: the term of a lost
- * leader, a log that has grown between two campaigns, and the size of a quorum. */
+ * leader, a log that has grown between two campaigns, the size of a quorum, and a step-down. */
 #include "traces/import/log_facts.h"
 
 #define STEP_US LOG_SECOND /* between the lines about one message or timeout */
@@ -101,11 +101,32 @@ static void count_requests(log_facts history)
     }
 }
 
+/* A step-down with `already` may be logged long after the leadership has ended. Its reason
+ * holds if the server's last role is that of a leader, or if it becomes a follower at once. */
+static void confirm_step_downs(log_facts history)
+{
+    log_fact *const end = history.at + history.n;
+    const log_fact *last = NULL, *next = history.at;
+    for (log_fact *fact = history.at; fact < end; fact++) {
+        last = is_role(fact) ? fact : last;
+        if (fact->kind != FACT_STEPS_DOWN || !fact->already)
+            continue;
+        while (next < end && (next < fact || !is_role(next)))
+            next++;
+        if ((last && last->kind == FACT_LEADER) ||
+            (next < end && next->kind == FACT_FOLLOWER && is_same_step(fact, next)))
+            fact->already = false;
+        else
+            fact->text = "was no longer the leader";
+    }
+}
+
 void log_draw_inferences(log_import *import)
 {
     for (log_facts history = {0}; log_next_server(import->facts, &history);) {
         date_lost_leaders(history);
         find_growth(history);
         count_requests(history);
+        confirm_step_downs(history);
     }
 }

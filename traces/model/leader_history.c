@@ -3,7 +3,8 @@
  * A server's state is known only between two of its own lines. After its last line it may do
  * anything, unless that line is a recent stop. Within its log, it follows no leader while
  *
- *   - it campaigns or is down, because every format logs the end of these states;
+ *   - it campaigns or is down, because every format logs the end of these states, unless that
+ *     line may be late (see returns_unseen);
  *   - it has lost its leader, in a format that logs each new one;
  *   - it is in a term whose winner has not won yet;
  *   - the logs of all voters show that only servers of lower terms lead, or none.
@@ -53,6 +54,7 @@ typedef struct sweep {
     sim_set exact_term;
     sim_set awaiting; /* have no leader until their log names one */
     sim_set refused;  /* in their latest campaign */
+    sim_set unsure;   /* their campaign may have ended before the line that says so */
     sim_set deserted; /* do not show that the current leader still leads */
     sim_set outdated; /* have not given up the current leader since its election */
     sim_set without;  /* of the state after the previous line */
@@ -102,6 +104,41 @@ static void set_role(sweep *s, sim_set server, sim_set *role)
         *role |= server;
 }
 
+/* The next leadership, if its own log shows its election. */
+static const trace_leadership *next_election(const sweep *s)
+{
+    if (s->begun == s->history->leaderships_n)
+        return NULL;
+    const trace_leadership *l = &s->history->leaderships[s->begun];
+    const bool is_newer = !s->current || !l->term || l->term > s->current->term;
+    return l->began < s->end && trace_was_elected(l) && is_newer ? l : NULL;
+}
+
+static bool ends_line(const trace_event *e)
+{
+    return e[1].at_us != e->at_us || !e->origin || !e[1].origin ||
+           strcmp(e[1].origin->source, e->origin->source) != 0;
+}
+
+/* hashicorp/raft handles a heartbeat beside its main goroutine. A candidate then follows the
+ * sender at once, but logs that only when the main goroutine wakes up, in a line that already
+ * names the leader. Returns whether this campaign ends in such a line. If that leader has
+ * logged its election meanwhile, the election bounds the time instead. */
+static bool returns_unseen(const sweep *s, const trace_event *campaign)
+{
+    const trace_event *role = next_own(s, campaign + 1, campaign->node_id);
+    while (role && role->kind != SIM_EVENT_ROLE && role->kind != SIM_EVENT_RESTART)
+        role = next_own(s, role + 1, campaign->node_id);
+    if (!role || role->kind != SIM_EVENT_ROLE || role->as->role.to != SIM_FOLLOWER)
+        return false;
+    const trace_leadership *next = next_election(s);
+    for (const trace_event *e = role; e + 1 < s->end && !ends_line(e); e++)
+        if (e[1].node_id == role->node_id && e[1].delta->changed & SIM_STATE_LEADER &&
+            e[1].delta->leader)
+            return !next || next->began > role || next->leader != e[1].delta->leader;
+    return false;
+}
+
 static void begin_campaign(sweep *s, const trace_event *e)
 {
     const sim_set own = sim_one(e->node_id);
@@ -114,6 +151,7 @@ static void begin_campaign(sweep *s, const trace_event *e)
     s->deserted |= own;
     s->refused &= ~own;
     s->outdated &= ~own;
+    put_in(&s->unsure, own, e->kind == SIM_EVENT_ROLE && returns_unseen(s, e));
 }
 
 static void read_role(sweep *s, const trace_event *e)
@@ -243,21 +281,11 @@ static bool has_leadership(const sweep *s, const trace_event *now)
                           s->current->reason == TRACE_CLUSTER_ENDED);
 }
 
-/* The next leadership, if its own log shows its election. */
-static const trace_leadership *next_election(const sweep *s)
-{
-    if (s->begun == s->history->leaderships_n)
-        return NULL;
-    const trace_leadership *l = &s->history->leaderships[s->begun];
-    const bool is_newer = !s->current || !l->term || l->term > s->current->term;
-    return l->began < s->end && trace_was_elected(l) && is_newer ? l : NULL;
-}
-
 /* The servers whose own logs show that they follow no leader. */
 static sim_set following_none(const sweep *s, const trace_event *now, sim_set covered)
 {
     const trace_leadership *next = next_election(s);
-    sim_set none = s->campaigning | s->awaiting;
+    sim_set none = (s->campaigning | s->awaiting) & ~(s->campaigning & s->unsure);
     if (next && next->term && sim_has(s->campaigning, next->leader))
         for (sim_id id = 0; (id = sim_next(s->following & s->exact_term & covered, id));)
             none |= s->servers[id].term == next->term ? sim_one(id) : 0;
@@ -454,12 +482,6 @@ static void describe_end(const sweep *s)
         h->ended_logs |= s->servers[id].last->at_us < s->end[-1].at_us ? sim_one(id) : 0;
     for (size_t i = s->first_period; i < h->periods_n; i++)
         h->voters_assumed |= h->periods[i].proven && !voters_are_known(&s->voters);
-}
-
-static bool ends_line(const trace_event *e)
-{
-    return e[1].at_us != e->at_us || !e->origin || !e[1].origin ||
-           strcmp(e[1].origin->source, e->origin->source) != 0;
 }
 
 static void read_cluster(sweep *s, const trace *t, const trace_event *first)
