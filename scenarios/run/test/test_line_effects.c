@@ -6,6 +6,7 @@
 #include "sim/membership.h"
 #include "tests/suite.h"
 
+#include <assert.h>
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -402,6 +403,7 @@ static void check_quality(oracle *o, words word)
 
 static void check_clause(oracle *o, words word)
 {
+    assert(*word);
     sim_set nodes;
     const words rest = take_nodes(word, &nodes);
     if (is(*rest, "->") || is(*rest, "<->")) {
@@ -425,7 +427,7 @@ static void check_clause(oracle *o, words word)
         check_request(o, is(*word, "r"), word + 1);
     } else if (is(*word, "nothing")) {
         check_idle(o);
-    } else if (*word && **word == '+') {
+    } else if (**word == '+') {
         sim_us us = 0;
         REQUIRE(o, sim_parse_us(*word + 1, strlen(*word + 1), &us) &&
                        us == o->after.now - o->before.now);
