@@ -23,8 +23,8 @@ os.environ["PYTHONDONTWRITEBYTECODE"] = "1"
 for name in ("COLUMNS", "LINES"):
     os.environ.pop(name, None)
     os.unsetenv(name)
-# nohup, or a script that starts the tests in the background, ignores these signals.  A program would
-# inherit that, and a test that sends it one would wait forever.  A handler is not inherited.
+# nohup, or a script that starts the tests in the background, ignores these signals.  A program
+# would inherit that, and a test that sends it one would wait forever.  A handler is not inherited.
 for number in (signal.SIGHUP, signal.SIGINT, signal.SIGQUIT):
     if signal.getsignal(number) == signal.SIG_IGN:
         signal.signal(number, lambda *_: None)
