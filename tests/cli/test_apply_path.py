@@ -93,6 +93,7 @@ def test_each_break_is_a_safety_cause_of_conformance(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_a_search_shrinks_each_break_and_the_repair_passes(t):
     right = plugin(t, "right")
     for name in ("twice", "skips", "loses_state"):

@@ -112,6 +112,7 @@ def test_binary_junk_is_no_scenario_and_no_trace(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_a_line_of_100_megabytes_is_refused_quickly(t):
     with open(t.path("long.scenario"), "wb") as f:
         f.write(b"# " + b"x" * 1_000_000)
@@ -348,6 +349,7 @@ def test_a_golden_trace_that_cannot_be_rewritten_is_not_said_to_be(t):
     check(os.listdir(t.path("golden")) == [], "something is left of it")
 
 
+@pytest.mark.slow
 def test_no_memory_is_told(t):
     if sanitizers():
         pytest.skip("the address sanitizer wants all the memory there is")

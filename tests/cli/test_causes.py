@@ -109,6 +109,7 @@ def test_circling_messages_are_a_shrunk_finding(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_a_known_circle_hides_no_circle_of_other_messages(t):
     echo = (ACKNOWLEDGED, "if (r->last == 3 && m->index == 3) replicate(r, m->from);")
     again = (

@@ -47,6 +47,7 @@ def test_messages_in_random_order_are_noticed(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_a_difference_that_only_random_runs_reach_is_noticed(t):
     for number in ("random.getrandbits(64)", "PROCESS_SEED"):
         checked(t, shutdown=raise_term(number)).expect(

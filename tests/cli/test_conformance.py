@@ -210,6 +210,7 @@ def test_a_failure_in_the_progress_probe_is_a_cause_but_the_scenario_is_safe(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_endless_messages_are_stuck(t):
     echo = "if self.raft.role == 'leader': self.raft.heartbeat()"
     engine = program(t, "echo", "def receive(self, sender, message):", echo)
@@ -249,6 +250,7 @@ def test_each_run_of_a_plugin_has_its_own_process(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_an_engine_that_always_hangs_is_given_up(t):
     engines = program(t, "one", TIMER, "signal.pause()"), plugin(t, "two", "for (;;) pause();")
     options = own(t, seeds="1..500", **dict.fromkeys("abcde", ELECTION))
@@ -294,6 +296,7 @@ def test_a_signal_leaves_no_process_and_keeps_finished_engines(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_a_failure_that_does_not_recur_says_so(t):
     once = "if not os.path.exists('mark'): os.mkdir('mark'); os._exit(3)"
     engine = program(t, "mine", START, once)

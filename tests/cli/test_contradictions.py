@@ -177,7 +177,6 @@ IN_C = {
 }
 FAST_IN_C = [
     *list(IN_C)[:8],
-    "crash in the first boot",
     "extra without a write",
     "never applied",
     "accepted by a follower",

@@ -52,6 +52,7 @@ def test_a_long_expectation_or_one_of_many_is_not_cut_off(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_the_catalogue_takes_few_slides_with_whole_expectations_and_clear_crosses(t):
     t.wavetank("run", "-q", CATALOGUE)
     check_expectations(t, 1500, SIZES if WHOLE else ["svg", "slide"])

@@ -54,6 +54,7 @@ NEEDS_ASYNCHRONOUS_WRITES = {
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_the_catalogue_also_passes_with_advance(t, engine):
     paths = [path for path in pass_list(t, engine, "sim/engines/etcd/passes.txt")
              if Path(path).stem not in NEEDS_ASYNCHRONOUS_WRITES]

@@ -380,6 +380,7 @@ def random_scenario(seed):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_in_random_runs(t):
     for seed in {*range(FIRST_SEED, LAST_SEED + 1), *ONCE_FALSE}:
         t.write(f"runs/{seed}.scenario", random_scenario(seed))

@@ -196,6 +196,7 @@ def in_java(t, sdk):
     return ["java", "-cp", "classes", "Main"]
 
 
+@pytest.mark.long
 @pytest.mark.parametrize(
     "build",
     [in_python, *(pytest.param(it, marks=pytest.mark.slow) for it in (in_go, in_rust, in_java))],

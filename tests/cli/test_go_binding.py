@@ -72,6 +72,7 @@ def test_scenarios_are_subtests_and_measure_the_library(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_three_breaks_of_the_apply_path_are_safety_causes(t):
     mine, engines = template(t), []
     t.scenario("snapshot.scenario", SNAPSHOT)

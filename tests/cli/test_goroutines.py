@@ -81,6 +81,7 @@ def test_a_place_that_go_refuses_or_skips_is_named(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_go_test_at_the_root_of_an_old_module_runs_an_internal_library(t):
     t.write("lib/go.mod", GO_MOD.replace("1.22", "1.15"))
     t.wavetank("new", "--engine", "goroutines", "lib/sim").expect(0)

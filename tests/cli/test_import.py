@@ -168,6 +168,7 @@ def test_a_terminal_shows_progress(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_limits_are_named(t):
     t.write("long.log", "raft" * 100_000 + "\n" + text_of(LINES))
     t.wavetank("import", "long.log").expect(

@@ -204,6 +204,7 @@ def python_engine(t, *changes):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_a_cause_names_the_mode_that_it_needs(t):
     """In the mode `lazy`, the adapter reports each command twice. `eager` does nothing."""
     engine = python_engine(

@@ -60,6 +60,7 @@ def test_a_yes_without_the_entries_is_reported_when_it_is_sent(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_a_reply_without_a_boolean_and_a_debug_file_do_not_prevent_judging(t):
     files = replaced(
         layout(2025),
@@ -92,6 +93,7 @@ def test_a_reply_without_a_boolean_and_a_debug_file_do_not_prevent_judging(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_a_follower_that_gets_only_snapshots_times_out_if_the_solution_would(t):
     heartbeat, tick = 'r.ask("Raft.AppendEntries"', "func (r *Raft) tick"
     files = replaced(
@@ -112,6 +114,7 @@ def test_a_follower_that_gets_only_snapshots_times_out_if_the_solution_would(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_a_solution_that_does_not_build_is_not_judged(t):
     done = paste(t, new(t, write(t, "lab", replaced(layout(2025), ("r.Log[7]", "typo"))), "x"), 2)
     check(done.returncode, done)
@@ -153,6 +156,7 @@ restart n2
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_a_persister_with_a_newer_snapshot_than_the_simulators_disk_is_not_accused(t):
     engine = build(t, write(t, "lab", replaced(layout(2025), ("leads", "Leads"))), "x")
     for text, reason in [

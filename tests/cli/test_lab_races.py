@@ -175,6 +175,7 @@ def test_the_solution_with_locks_cannot_pass_the_lab(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_calls_that_a_stop_leaves_unfinished_get_no_verdict(t):
     engine = build(t, write(t, "lab", replaced(solution(), START_RETURNS_AFTER_THE_UNLOCK)), "x")
     for scenario in UNFINISHED_CALLS:

@@ -72,6 +72,7 @@ def test_failures_are_reported_as_for_a_program(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_a_hang_is_reported(t):
     build(t)
     ran = call(t, "fuzz", "--engine", LIBRARY, "--engine-timeout", "1", "--seeds", "1..1", "--for",
@@ -80,6 +81,7 @@ def test_a_hang_is_reported(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_a_failure_that_does_not_recur_is_not_lost(t):
     build(t)
     search(t, LIBRARY, "out", fault="panic once")[0].expect(1, out="not repeatable")

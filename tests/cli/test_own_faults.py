@@ -97,6 +97,7 @@ def test_a_fault_in_the_words_for_a_violation_is_wavetanks_own(t, fault, command
     assert not list(Path(t.folder).glob("found/*crash*"))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("command", ["run", "fuzz", "check"])
 def test_a_crash_beside_a_program_is_wavetanks_own(t, command):
     skip_if_a_sanitizer_handles_segv()
@@ -104,6 +105,7 @@ def test_a_crash_beside_a_program_is_wavetanks_own(t, command):
     assert_no_blame(t, result, OWN)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("command", COMMANDS)
 def test_a_crash_beside_a_plug_in_has_an_unknown_cause(t, command):
     skip_if_a_sanitizer_handles_segv()

@@ -147,6 +147,7 @@ def test_a_page_is_written_without_gzip(t):
     check(os.path.getsize(t.path("a.html")) > os.path.getsize(t.path("b.html")), "it was packed")
 
 
+@pytest.mark.slow
 def test_the_catalogue_fits_into_a_small_page(t):
     needs_wasm()
     t.wavetank("page", "--quiet", "--out", "page.html").expect(0)
@@ -403,6 +404,7 @@ def test_a_run_that_takes_long_waits_for_a_pause(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_a_stored_run_that_is_long_can_be_changed(t):
     needs_wasm()
     t.scenario("a.scenario", 'cluster 5\nelect n1\nrepeat 1200\npropose n1 "add 1"\nsettle\nend\n')
@@ -652,6 +654,7 @@ def test_of_a_long_run_only_what_is_seen_is_there(t):
     check(b.value("document.querySelectorAll('#list .event').length") < 100, "it has all rows")
 
 
+@pytest.mark.slow
 def test_only_the_page_of_a_failed_run_carries_its_trace(t):
     needs_wasm()
     t.scenario("a.scenario", NEW_WORDS + "expect n2 up\n")

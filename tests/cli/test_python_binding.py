@@ -186,6 +186,7 @@ def test_timers_in_a_loop_fire_only_when_the_scenario_says(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_an_asyncio_raft_is_repeatable_and_safe(t):
     t.wavetank("run", "--no-trace", "--engine", ASYNCIO_RAFT, t.scenario("x.scenario", TIMERS),
                t.scenario("y.scenario", "cluster 2\nelect n1\nexpect n1 sees n2 match 1\n")

@@ -53,6 +53,7 @@ def test_the_search_stops_threads_of_a_correct_engine(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_a_deadlock_is_a_cause_of_its_own(t):
     _, done = search_until_found(t, "deadlock")
     done.expect(1, out="found  deadlock: ", not_out="not repeatable")

@@ -57,6 +57,7 @@ def test_raft_rs_is_not_blamed(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_a_finding_of_etcd_ends_when_the_library_is_repaired(t):
     module, finding = "go.etcd.io/raft/v3", str(ETCD / "found/etcd_higher_term_unheard.scenario")
     t.wavetank("run", "--no-trace", "--engine", etcd(t), finding).expect(0)

@@ -237,6 +237,7 @@ def test_a_search_ends_when_junits_timeout_interrupts_its_thread(t, project, fin
     cut_a_search(t, project, finding, lambda pid: os.kill(pid, signal.SIGTERM), TIMES_OUT="1")
 
 
+@pytest.mark.long
 @only_for(Rust)
 def test_the_options_of_rusts_harness(project):
     def harness(*words, code=0):

@@ -67,6 +67,7 @@ def test_program_and_library_report_a_panic_alike(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_a_deep_stack_does_not_hide_the_message(t):
     report = failure(t, shared_template(t)[0], "deep_panic")
     check("no such vote" in report and "    ...\n" in report, report)

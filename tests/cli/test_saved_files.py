@@ -116,6 +116,7 @@ def test_a_wrong_line_of_a_map_is_named(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_sphinx_finds_pictures_and_pages_with_blanks(t):
     place(t, '* "my docs"\n').expect(0, out="site/my docs/ops/ops-my case_1.svg")
     check("my\\ case_1.svg" in t.read("out/rst/ops/my case.rst"), "the blank is escaped")

@@ -201,6 +201,7 @@ def test_diagrams_escape_what_their_parsers_misread(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_a_table_past_its_limit_is_an_error(t):
     t.scenario("x.scenario", "cluster 9\nadvance 110min\n")
     os.makedirs(t.path("out/json"))

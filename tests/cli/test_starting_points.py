@@ -166,6 +166,7 @@ def test_rust_from_nothing_to_an_election(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_go_from_nothing_to_an_election(t):
     engine = page(t, "go", "go")
     live(t, engine)

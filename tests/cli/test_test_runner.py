@@ -143,6 +143,7 @@ def test_ci_prints_the_time_of_each_stage_and_counts_failed_ones(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_too_many_instructions_alone_fail_ci(t):
     ci_checkout(t, instructions="exit 1")
     expect_end(run(t, ".ci/run"), 1, "2 passed, 1 failed, 0 skipped")
@@ -185,6 +186,7 @@ def test_plant():
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_the_long_check_builds_each_engine_that_a_test_asks_for(t):
     wanted = {name for path in Path(ROOT, "tests/cli").glob("test_*.py")
               for name in re.findall(r'built_engine\("(\w+)"', path.read_text(encoding="utf-8"))}
@@ -195,12 +197,14 @@ def test_the_long_check_builds_each_engine_that_a_test_asks_for(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_the_long_check_fails_for_any_case_that_never_runs(t):
     every_case(t, tap("new test", "1..2", "ok 1 - one", "ok 2 - two # SKIP no Zig")).expect(
         1, out=["never ran: new test: two: no Zig", "1 never ran"])
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_the_long_check_fails_for_a_failed_case(t):
     every_case(t, tap("new test", "1..1", "not ok 1 - one")).expect(1, out=", 0 never ran")
 
@@ -216,6 +220,9 @@ import pytest
 def test_fast(t): t.write("note.txt", "fast")
 @pytest.mark.slow
 def test_slow(): pass
+@pytest.mark.slow
+@pytest.mark.long
+def test_long(): assert False
 def test_lazy(): pytest.skip("no Go")
 """
 UNIT_TEST = """
@@ -252,7 +259,7 @@ def python_tests(t, cases, name="test_example.py"):
     ([], "2 passed, 0 failed, 1 skipped", "The cases that are marked slow, and sanitizers"),
     (["--quick"], "4 passed, 0 failed, 1 skipped", "Sanitizers"),
     (["--mermaid"], "4 passed, 0 failed, 1 skipped", "Sanitizers"),
-    (["--all"], "6 passed, 0 failed, 2 skipped", None),
+    (["--all"], "5 passed, 0 failed, 1 skipped", None),
 ], ids=["default", "quick", "mermaid", "all"])
 def test_the_options_choose_the_cases_and_what_is_left_out_is_named(t, options, counts, left_out):
     if subprocess.run(["pkg-config", "--exists", "check"], check=False).returncode:
@@ -268,6 +275,7 @@ def test_the_options_choose_the_cases_and_what_is_left_out_is_named(t, options, 
     sentences = [f"{left_out}. To run them: ./tools/test --all"] if left_out else []
     assert section(r, "Left out") == sentences
     assert section(r, "Skipped")[0].startswith("tests/cli/test_example.py::test_lazy: no Go [")
+    assert section(r, "Skipped")[0].endswith("[build-test]" if left_out else "[build-sanitize]")
 
 
 @pytest.mark.slow

@@ -88,6 +88,7 @@ def test_a_hold_by_selector_is_named_as_the_cause(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_a_trace_without_them_has_the_same_explanation(t):
     cases = Path(ROOT, "tests/golden/waiting.txt").read_text("utf-8")
     for script in re.findall(r"^\w+: (.*(?:expect|await|until) .*)$", cases, re.MULTILINE):

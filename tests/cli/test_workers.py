@@ -97,6 +97,7 @@ def test_a_long_run_of_calls_within_the_timeout_is_no_hang(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_a_plugin_that_hangs_or_dies_while_loading_is_refused(t):
     loading = "__attribute__((constructor)) static void load(void) { %s }\n"
     hangs = plugin(t, "", loading % (BLOCK + WAIT), "hangs")
@@ -107,6 +108,7 @@ def test_a_plugin_that_hangs_or_dies_while_loading_is_refused(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_a_plugin_that_hangs_at_the_exit_is_a_hang(t):
     engine = plugin(t, "", f"__attribute__((destructor)) static void end(void) {{ {WAIT} }}\n")
     t.wavetank(*commands(t, engine, 1)["run"]).expect(1, out="1 passed", err="engine hang")

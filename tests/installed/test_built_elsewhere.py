@@ -53,6 +53,7 @@ def test_without_its_checkout_the_program_says_what_it_lacks(t, note):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 @pytest.mark.parametrize("source", [ROOT, "parent"], ids=["alone", "as a subproject"])
 def test_meson_prepares_a_build_folder_anywhere(t, source):
     """The program of this build stands in for the one that would take minutes to compile there."""
