@@ -161,6 +161,18 @@ def test_no_snapshot_is_taken_while_the_library_has_not_applied_its_members(t):
     t.wavetank("run", "--engine", engine("program"), scenario, env=styles).expect(0)
 
 
+def test_a_snapshot_has_the_members_of_the_durable_change_not_of_one_appended_with_it(t):
+    """Entries have no members here. When the joint entry is durable, n2 reports its members and
+    appends the final one in the same answer. Later, n3 takes a snapshot below a newer change."""
+    text = (
+        "cluster 3\noption snapshot_every 2\nelect n2\nreconfigure n2\nsettle\n"
+        "reconfigure n1 n3\nsettle\nelect n1\nremove n3 at n1\nsettle\n"
+    )
+    scenario = t.scenario("x.scenario", text)
+    styles = {"STYLE": "1012", "STYLES": ""}
+    t.wavetank("run", "--engine", engine("program"), scenario, env=styles).expect(0)
+
+
 def test_no_snapshot_is_taken_before_a_committed_change_is_durable(t):
     text = (
         "cluster 3\nelect n1\nhold disk n1\nremove n3 at n1\nsettle\nexpect n1 commit 2\n"

@@ -80,10 +80,11 @@ static void set_last(outside_node *n, uint64_t index)
         n->out.view.last = (sim_entry_id){index, place(n, index)->term};
 }
 
-static void know_entry(outside_node *n, uint64_t index, const sim_entry *e, uint64_t extra)
+static void know_entry(outside_node *n, uint64_t index, const sim_entry *e, uint64_t extra,
+                       uint64_t write)
 {
-    *place(n, index) = (outside_place){
-        e->term, e->checksum, e->kind == SIM_ENTRY_CONFIG ? outside_entry_of(e) : NULL, extra};
+    const outside_entry *change = e->kind == SIM_ENTRY_CONFIG ? outside_entry_of(e) : NULL;
+    *place(n, index) = (outside_place){e->term, e->checksum, change, extra, write};
 }
 
 static uint64_t extra_hash(const sim_extra *extras, uint64_t i)
@@ -141,7 +142,7 @@ static void append_entries(outside_node *n, uint64_t index, const sim_entry *e,
     sim_outbox_append(&n->out, index, e, count);
     sim_outbox_entry_extras(&n->out, extras);
     for (uint32_t i = 0; i < count; i++)
-        know_entry(n, index + i, &e[i], extra_hash(extras, i));
+        know_entry(n, index + i, &e[i], extra_hash(extras, i), n->asked);
     for (uint32_t i = 0; i < count; i++) {
         if (e[i].kind == SIM_ENTRY_CONFIG && strcmp(n->call, "change") == 0)
             sim_outbox_accept(&n->out, n->ticket, index + i, e[i].term);
@@ -202,7 +203,7 @@ void outside_know_disk(outside_node *n, const sim_durable *disk)
         sim_pool_grow(n->config.memory, n->log, &n->log_capacity, disk->n + 1, sizeof *n->log);
     for (uint64_t i = 0; i < disk->n; i++)
         know_entry(n, n->out.view.first + i, &disk->entries[i],
-                   extra_hash(n->details.entry_extras, i));
+                   extra_hash(n->details.entry_extras, i), 0);
 }
 
 /* ---- snapshots --------------------------------------------------------------------------- */
@@ -229,8 +230,14 @@ static uint64_t last_change(const outside_node *n, uint64_t index)
 /* The entry of the membership that the node uses with this commit index; 0: the snapshot's. */
 static uint64_t change_in_force(const outside_node *n, uint64_t commit)
 {
-    const bool applies = n->config.engine->members_count == SIM_MEMBERS_FROM_APPLY;
-    return last_change(n, applies ? commit : n->out.view.last.index);
+    const sim_engine *engine = n->config.engine;
+    if (engine->members_count == SIM_MEMBERS_FROM_APPLY)
+        return last_change(n, commit);
+    uint64_t index = last_change(n, n->out.view.last.index);
+    if (engine->members_count == SIM_MEMBERS_FROM_DURABLE && !engine->synchronous_writes)
+        while (index && place(n, index)->write > n->confirmed)
+            index = last_change(n, index - 1);
+    return index;
 }
 
 /* An application can lag behind its library, so later changes may be in force already. */

@@ -90,6 +90,7 @@ typedef struct outside_place {
     uint64_t term, checksum;
     const outside_entry *change; /* of the members; or NULL */
     uint64_t extra;              /* a hash of it; 0: none */
+    uint64_t write;              /* the number of the write that has it; 0: it is from the disk */
 } outside_place;
 
 typedef struct outside_node {
@@ -107,8 +108,9 @@ typedef struct outside_node {
     sim_membership snapshot_members;     /* at that entry */
     outside_snapshot *given, *stands_on; /* its bytes; and those that the log begins behind */
     /* Its writes: the disk does some answers in several.  asked: the number of the last one,
-     * with the last vote: save.  last_of: the last of each answer that is not durable. */
-    uint64_t asked, save, durable;
+     * with the last vote: save.  last_of: the last of each answer that is not durable.
+     * confirmed: the last one that the library knows to be durable. */
+    uint64_t asked, save, durable, confirmed;
     struct {
         uint64_t *at;
         uint64_t first, last;
