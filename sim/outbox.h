@@ -208,6 +208,7 @@ static inline void sim_outbox_truncate(sim_outbox *o, sim_entry_id last)
 static inline void *sim_outbox_send(sim_outbox *o, uint8_t type, sim_id to, uint64_t term,
                                     size_t bytes)
 {
+    assert(o->config && "start() must call sim_outbox_start()");
     sim_message *m = (sim_message *)o->config->take_message(o->config->pool, bytes);
     memset(m, 0, bytes);
     m->type = type;
@@ -511,6 +512,7 @@ static inline void sim_outbox_end(sim_outbox *o, sim_role role, sim_id leader, u
 
 static inline const sim_actions *sim_outbox_todo(sim_outbox *o)
 {
+    
     if (o->reports_n && !o->config->engine->reports) { /* they would be lost unnoticed */
         o->reports_n = 0;
         sim_outbox_failed(o,

@@ -126,7 +126,7 @@ def report_rafts(results: list[Result]) -> bool:
 def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--work", type=Path, required=True, help="the folder for the mutants")
-    parser.add_argument("--seed", type=int, default=6, help="of the sample")
+    parser.add_argument("--seed", type=int, default=7, help="of the sample")
     parser.add_argument("--scale", type=float, default=1, help="multiplies the sample's size")
     parser.add_argument("--jobs", type=int, default=1, help="how many templates are done at once")
     parser.add_argument("--languages", nargs="+", choices=LANGUAGES, default=list(LANGUAGES))

@@ -154,7 +154,7 @@ def compile_in(name: str, project: Path, file: str, out: Path) -> str | None:
         built = succeeds(project, "go", *GO_BUILDS[name], "-ldflags=-w", "-o", engine)
         return str(engine) if built else None
     if name == "rust":
-        flags = ["--offline", "--bins", "--config", "profile.dev.debug=false"]
+        flags = ["--offline", "--bins", "--config", "profile.dev.debug=1"]
         built = succeeds(project, "cargo", "build", *flags)
         return str(shutil.copy(project / "target/debug/my_raft", engine)) if built else None
     if name == "java":

@@ -41,6 +41,7 @@ fn panic_if_wanted() {
 # Each fault changes one line of the library.
 PLANTED = {
     "let complete = ": "if self.id == 2 { panic_if_wanted(); } let complete = ",
+    "let mut raft = Raft {": 'assert!(!fault("library_boot")); let mut raft = Raft {',
     "self.applied += 1;": """self.applied += 1;
         if fault("skips") && self.applied == 2 { continue; }""",
     "self.ready.apply.push(Apply::Entry(": """
@@ -84,5 +85,7 @@ def shared_template(t):
         for old, new in PLANTED.items():
             replace(source, old, new)
         source.write_text(source.read_text(encoding="utf-8") + FAULTS, encoding="utf-8")
+        boot = "let disk = &node.disk;"
+        replace(folder / "src/lib.rs", boot, f'assert!(!raft::fault("adapter_boot")); {boot}')
         cargo(folder, "build")
     return folder / "target/debug/mine", next(folder.glob("target/debug/libengine.[sd][oy]*"))

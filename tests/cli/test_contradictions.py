@@ -162,6 +162,24 @@ IN_C = {
         "died in snapshot(): Aborted",
         "contradictions",
     ),
+    "outbox not started": (
+        "    sim_outbox_start(&s->out, &s->config, disk);\n",
+        "",
+        "died in timer(): Aborted",
+        "contradictions",
+    ),
+    "entries copied in part into the message": (
+        "m->n), m->n * sizeof(sim_entry));",
+        "m->n), m->n * 2 * sizeof(uint64_t));",
+        "n1 sends 2@1 as a no-op, but its checksum is not that of a no-op",
+        "write-the-adapter",
+    ),
+    "entry copied in part": (
+        "entries[i].data, sizeof *s->to);",
+        "entries[i].data, sizeof *s->from);",
+        "n1 appends 2@1 as a no-op, but its checksum is not that of a no-op",
+        "write-the-adapter",
+    ),
     "accepted by a follower": (
         "    if (index)\n",
         "    if (true)\n",
@@ -179,6 +197,7 @@ FAST_IN_C = [
     *list(IN_C)[:8],
     "extra without a write",
     "never applied",
+    "entry copied in part",
     "accepted by a follower",
 ]
 IN_PYTHON = {
@@ -216,6 +235,12 @@ IN_PYTHON = {
         "        disk = node.disk\n",
         "        disk = node.disk.snapshot.data\n",
         "n1 is asked to boot from an empty disk, but crashes in the source file of the adapter",
+        "write-the-adapter",
+    ),
+    "no-op of a later term": (
+        "wavetank.Entry(entry.term, entry.data,",
+        "wavetank.Entry(entry.term + (not entry.data), entry.data,",
+        "n1 appends an entry as 1@2, but has taken and committed it as the leader of term 1",
         "write-the-adapter",
     ),
     "vote not in the save": (
@@ -283,7 +308,8 @@ IN_PYTHON = {
     ),
 }
 
-FAST_IN_PYTHON = ["append too high", "described prev", "to its sender", "crash in the first boot"]
+FAST_IN_PYTHON = ["append too high", "described prev", "to its sender", "crash in the first boot",
+                  "no-op of a later term"]
 
 
 def expect_contradiction(t, engine, says, place):
@@ -414,6 +440,7 @@ PROGRAM_BUGS = {
         "save_from or index, index)",
         "save_from or index, index) + 1",
     ),
+    "gives its entries a later term": ("[Entry(self.term, data)]", "[Entry(self.term + 1, data)]"),
     "asks itself": ('self._send(to, "RequestVote"', 'self._send(self.name, "RequestVote"'),
 }
 

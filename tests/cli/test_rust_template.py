@@ -74,6 +74,17 @@ def test_a_deep_stack_does_not_hide_the_message(t):
 
 
 @pytest.mark.slow
+def test_a_panic_in_the_first_boot_is_a_contradiction_only_in_the_adapter_alone(t):
+    command = ["check", "--quiet", "--engine", str(shared_template(t)[0])]
+    t.wavetank(*command, env={"FAULT": "adapter_boot"}).expect(
+        1, out="contradiction: n1 is asked to boot from an empty disk, but crashes in the source"
+    )
+    t.wavetank(*command, env={"FAULT": "library_boot"}).expect(
+        1, out="src/raft.rs", not_out="contradiction"
+    )
+
+
+@pytest.mark.slow
 def test_program_and_library_give_the_same_traces_and_findings(t):
     results = []
     for engine in shared_template(t):

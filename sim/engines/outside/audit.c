@@ -179,6 +179,7 @@ static void audited_start(void *self, sim_us now, const sim_durable *disk)
     n->saved_vote = disk->vote;
     n->has_loaded_entries = disk->n > 0;
     running.has_booted |= disk->term || disk->n || disk->snapshot.last.index; /* by a preset */
+    audit_check_input(&running, disk->entries, disk->n);
     install(n, disk->snapshot.last.index, false);
     append(n, n->last + 1, disk->entries, disk->n);
     running.real.start(self, now, disk);

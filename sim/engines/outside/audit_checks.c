@@ -224,9 +224,38 @@ static void check_leader(audit *a, const audit_call *call)
 
 /* ---- appends and proposals --------------------------------------------------------------- */
 
+static bool is_damaged_noop(const sim_entry *e)
+{
+    return e->kind == SIM_ENTRY_NOOP && !e->bytes &&
+           e->checksum != sim_entry_checksum(e->kind, NULL, 0);
+}
+
+void audit_check_input(audit *a, const sim_entry *entries, uint64_t count)
+{
+    for (uint64_t i = 0; i < count; i++)
+        a->has_damaged_input |= is_damaged_noop(&entries[i]);
+}
+
+/* An entry that a plug-in has copied only in part often has the kind 0, which is a no-op.
+ * A plug-in may give its own no-ops any checksum, but then it always does.  does: "appends". */
+static void check_checksums(audit *a, const audit_node *n, const char *does, uint64_t first,
+                            const sim_entry *entries, uint32_t count)
+{
+    for (uint32_t i = 0; i < count && !a->has_damaged_input; i++) {
+        const sim_entry *e = &entries[i];
+        if (!is_damaged_noop(e))
+            a->has_whole_noop |= e->kind == SIM_ENTRY_NOOP;
+        else if (a->has_whole_noop)
+            audit_note(a, n, CONTRADICTS_CHECKSUM,
+                       "%s %s " ENTRY_ID " as a no-op, but its checksum is not that of a no-op",
+                       n->name, does, first + i, e->term);
+    }
+}
+
 void audit_check_append(audit *a, const audit_call *call, const sim_action *append)
 {
     const audit_node *n = call->node;
+    check_checksums(a, n, "appends", append->index, append->entries, append->n);
     audit_withdraw(a, n, CONTRADICTS_NO_APPEND);
     for (const sim_action *s = NULL; (s = next_action(call, s, SIM_DO_SEND));) {
         const description d = describe(a, s->message);
@@ -289,6 +318,15 @@ static void check_proposal(audit *a, const audit_call *call)
                    index, n->view.term);
 }
 
+/* Whether the entry that a leader has just appended is the proposed one, or has no command. */
+static bool is_own_entry(const audit *a, const audit_call *call)
+{
+    const audit_entry *e = &call->node->log[call->node->last];
+    if (call->proposal)
+        return e->checksum == call->proposal->checksum;
+    return e->is_known && !e->is_command && !may_call_its_storage(a);
+}
+
 /* A library may give its new entry a wrong term.  It then does not commit it, because a leader
  * counts the copies only of an entry of its own term (thesis 3.6.2). */
 static void check_own_entry(audit *a, const audit_call *call)
@@ -296,16 +334,18 @@ static void check_own_entry(audit *a, const audit_call *call)
     audit_node *n = call->node;
     if (n->view.role != SIM_LEADER || n->view.term != call->before.term)
         n->odd_index = 0;
-    else if (call->proposal && n->last == call->last_before + 1 && !n->odd_index &&
-             n->log[n->last].checksum == call->proposal->checksum &&
+    else if (n->last == call->last_before + 1 && !n->odd_index && is_own_entry(a, call) &&
              n->log[n->last].term != n->view.term)
         n->odd_index = n->last;
-    if (n->odd_index && n->view.commit == n->odd_index)
-        audit_note(a, n, CONTRADICTS_APPEND,
-                   "%s appends a command as " ENTRY_ID
-                   ", but has taken and committed it as the "
-                   "leader of term %" PRIu64,
-                   n->name, n->odd_index, n->log[n->odd_index].term, n->view.term);
+    const audit_entry *odd = audit_entry_at(n, n->odd_index);
+    if (!odd || n->view.commit != n->odd_index)
+        return;
+    const bool is_later = odd->term > n->view.term && !may_call_its_storage(a);
+    audit_note(a, n, is_later ? CONTRADICTS_LATER_TERM : CONTRADICTS_APPEND,
+               "%s appends %s as " ENTRY_ID
+               ", but has taken and committed it as the leader of term %" PRIu64,
+               n->name, odd->is_command ? "a command" : "an entry", n->odd_index, odd->term,
+               n->view.term);
 }
 
 static void check_sole_voter(audit *a, const audit_call *call)
@@ -486,6 +526,7 @@ static void check_sent(audit *a, const audit_call *call, const sim_message *m)
     const description d = describe(a, m);
     if (a->real.message_claim)
         check_claim(a, n, m, &d);
+    check_checksums(a, n, "sends", d.first, d.entries, d.entries_n);
     if (d.kind.topic == SIM_RPC_SNAPSHOT) {
         a->snapshot_messages =
             sim_grow(a->snapshot_messages, &a->snapshot_messages_capacity,
@@ -561,7 +602,9 @@ static void check_suspect(audit *a, const audit_call *call, const audit_suspect 
 
 void audit_check_forgery(audit *a, const sim_message *m)
 {
-    if (sim_message_kind_of(&a->real, m->type).topic != SIM_RPC_SNAPSHOT)
+    const description d = describe(a, m);
+    audit_check_input(a, d.entries, d.entries_n);
+    if (d.kind.topic != SIM_RPC_SNAPSHOT)
         return;
     const uint64_t hash = sim_message_hash(&a->real, m);
     size_t i = 0;

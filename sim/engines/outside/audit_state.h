@@ -31,7 +31,7 @@ typedef struct audit_node {
     bool owes_restored; /* it has a snapshot from its disk or its leader, and has not reported
                            `restored` */
     uint64_t durable;   /* as persisted() last said */
-    uint64_t odd_index; /* of a command that it has appended, as leader, with another term */
+    uint64_t odd_index; /* of an entry that it has appended, as leader, with another term */
     uint64_t saved_term;
     sim_id saved_vote;
     uint32_t empty_saves;  /* of term 0, in answer to persisted() */
@@ -82,8 +82,10 @@ typedef struct audit {
     uint64_t *snapshot_messages; /* the hashes of those that were sent */
     size_t snapshot_messages_n, snapshot_messages_capacity;
     bool has_forged_snapshot;
-    bool has_booted;  /* some node has answered a call */
-    bool has_applied; /* some node has reported an `applied` with a command */
+    bool has_whole_noop;    /* the engine has reported a no-op with the right checksum */
+    bool has_damaged_input; /* a disk or a script has given it one with another */
+    bool has_booted;        /* some node has answered a call */
+    bool has_applied;       /* some node has reported an `applied` with a command */
     uint64_t restored_index, restored_digest; /* of the latest `restored` before that */
     audit_suspect *suspects;
     size_t suspects_n, suspects_capacity;
@@ -118,6 +120,8 @@ audit_entry *audit_entry_at(const audit_node *n, uint64_t index);
 void audit_check_call(audit *a, const audit_call *call);
 /* Call this first for a message that arrives: a script may have made it. */
 void audit_check_forgery(audit *a, const sim_message *m);
+/* Call this first for the entries that a node loads or receives. */
+void audit_check_input(audit *a, const sim_entry *entries, uint64_t count);
 /* Call this before an append at that index is followed. */
 void audit_check_append(audit *a, const audit_call *call, const sim_action *append);
 /* Call this when the node's chunks are complete. */

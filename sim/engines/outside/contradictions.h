@@ -13,6 +13,7 @@
  *   the library has.
  * - A message's description says what the receiver gets.
  * - A snapshot has the data and the state of the entry that it names.
+ * - An entry has the checksum of its kind and data.
  * - The greeting's declarations hold, and each answer has the protocol's form.
  *
  * With true reports, a library can still have any wrong number in its memory, misread its disk,
@@ -35,6 +36,7 @@
     X(VALUE,       FAULT, "a value that the plug-in gives",    "docs/engines.md#write-the-adapter") \
     X(GREETING,    FAULT, "the message, or the greeting",      "docs/engine_protocol.md#the-greeting") \
     X(COMMAND,     FAULT, "the entry's kind or data",          "docs/engines.md#write-the-adapter") \
+    X(LATER_TERM,  FAULT, "the entry's term in `append`",      "docs/engines.md#write-the-adapter") \
     X(BINDING,     FAULT, "what the adapter gives its binding", "docs/engines.md#contradictions") \
     X(BOOT,        FAULT, "the missing answer to `start`",     "docs/engines.md#write-the-adapter") \
     X(COMPACT,     FAULT, "`compact`",                         "docs/engines.md#snapshots") \
@@ -47,6 +49,7 @@
     X(SAVE,        CLUE,  "`save`, or the state",              "docs/engines.md#write-the-adapter") \
     X(APPEND,      CLUE,  "`append`",                          "docs/engines.md#write-the-adapter") \
     X(NO_APPEND,   CLUE,  "`append`, which lacks its entries", "docs/engines.md#write-the-adapter") \
+    X(CHECKSUM,    CLUE,  "the entry, which must be passed on whole", "docs/engines.md#write-the-adapter") \
     X(ACCEPT,      CLUE,  "the answer to the command",         "docs/engines.md#write-the-adapter") \
     X(TIMER,       CLUE,  "the timer, or the role",            "docs/engines.md#write-the-adapter") \
     X(FOLLOWER_TIMERS, CLUE, "the timer, or the role",         "docs/engines.md#write-the-adapter") \

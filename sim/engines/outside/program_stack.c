@@ -6,7 +6,7 @@
 
 enum { LINE_BYTES = 512 };
 
-typedef enum frame_kind { NO_FRAME, OF_RUNTIME, OF_BINDING, OF_USER } frame_kind;
+typedef enum frame_kind { NO_FRAME, OF_RUNTIME, OF_BINDING, OF_USER, UNKNOWN } frame_kind;
 
 static bool starts_with(const char *text, const char *start)
 {
@@ -23,6 +23,21 @@ static frame_kind read_python_frame(char *line, char **file)
     const bool is_in_folder =
         (size_t)(name - *file) >= folder && starts_with(name - folder, "wavetank/");
     return is_in_folder || starts_with(name, "wavetank") ? OF_BINDING : OF_USER;
+}
+
+/* "at a::f (src/a.rs:7:1)".  The Rust binding leaves out its own frames below the adapter, and
+ * writes "..." if it leaves out others.  Without debug information, a frame has no file. */
+static frame_kind read_rust_frame(char *line, char **file)
+{
+    line += strspn(line, " ");
+    if (!starts_with(line, "at "))
+        return strcmp(line, "...") == 0 ? UNKNOWN : NO_FRAME;
+    char *open = strrchr(line, '(');
+    if (!open || !strstr(open, ".rs:"))
+        return UNKNOWN;
+    *file = open + 1;
+    (*file)[strcspn(*file, ":")] = '\0';
+    return starts_with(line, "at wavetank::") ? OF_BINDING : OF_USER;
 }
 
 /* "at a.B.f(B.java:7)", or "a.f (/x/a.go:7)" of the Go binding.  Cuts the line after *file. */
@@ -47,12 +62,16 @@ bool outside_stack_stays_in_adapter(const char *text)
 {
     char adapter[LINE_BYTES] = "";
     size_t user_frames = 0;
-    bool has_binding = false;
+    const bool is_rust = strstr(text, "thread 'main' panicked at ") != NULL;
+    bool has_binding = is_rust;
     for (size_t len; *text; text += len + (text[len] == '\n')) {
         char line[LINE_BYTES], *file = NULL;
         len = strcspn(text, "\n");
         snprintf(line, sizeof line, "%.*s", (int)len, text);
-        const frame_kind kind = read_frame(line, &file);
+        const frame_kind kind =
+            is_rust ? read_rust_frame(line, &file) : read_frame(line, &file);
+        if (kind == UNKNOWN)
+            return false;
         has_binding |= kind == OF_BINDING;
         if (kind != OF_USER)
             continue;

@@ -28,7 +28,9 @@ pub fn end_engine_at_panic() {
         let message = payload.downcast_ref::<String>().map(String::as_str);
         let message = message.or_else(|| payload.downcast_ref::<&str>().copied());
         // Naming the frames takes as long as many runs, and a search replays what it reports.
-        let printed = if current::logs() { backtrace(|| default_hook(info)) } else { None };
+        // In `start`, they tell Wavetank whether the adapter alone has failed.
+        let needs_stack = current::logs() || current::latest().1 == "start";
+        let printed = if needs_stack { backtrace(|| default_hook(info)) } else { None };
         fail(&format!(
             "\nthread '{}' panicked at {place}:\n{}\n{}",
             name.unwrap_or("<unnamed>"),
