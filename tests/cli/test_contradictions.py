@@ -377,8 +377,18 @@ LIBRARY_BUGS = {
 }
 
 
+BAD_ACCESSES = {
+    "hole in the log",
+    "keeps no copy of a command",
+    "crashes in the first boot",
+    "calls the adapter with a bad pointer at once",
+}
+
+
 @pytest.mark.parametrize(("old", "new"), rows(LIBRARY_BUGS, fast=["wrong prev"]))
-def test_a_bug_of_the_library_is_no_contradiction(t, old, new):
+def test_a_bug_of_the_library_is_no_contradiction(t, request, old, new):
+    if sanitizers() and request.node.callspec.id in BAD_ACCESSES:
+        pytest.skip("a build with ASan leaves a bad access to ASan")
     engine = c_engine(t, (old, new))
     t.wavetank("check", "--engine", engine).expect(1, not_out="contradiction")
 
