@@ -17,8 +17,10 @@ ETCD = Subject(
         "quorum/joint.go", "quorum/majority.go",
         "confchange/confchange.go", "confchange/restore.go",
     ],
+    # Neither the library nor the adapter calls these.
+    left_out=r"^(LearnerNodes|TickQuiesced|newLog):",
     labels="labels.toml",
-    seed=7,
+    seed=8,
     count=70,
     seconds=20,
     required_percent=95,

@@ -8,6 +8,7 @@ import (
 
 	"go.etcd.io/raft/v3"
 	pb "go.etcd.io/raft/v3/raftpb"
+	"go.etcd.io/raft/v3/tracker"
 	"google.golang.org/protobuf/proto"
 )
 
@@ -94,6 +95,8 @@ func checkTermInRange(err error) {
 
 func checkProgress(p *progress) {
 	wavetank.Always("in each Progress, Match is less than Next", p.Match < p.Next)
+	wavetank.Always("a Progress has a PendingSnapshot only in StateSnapshot",
+		p.PendingSnapshot == 0 || p.State == tracker.StateSnapshot)
 }
 
 func checkOrder(applied uint64, next *pb.Entry) {
@@ -151,6 +154,9 @@ func (s *server) checkCampaign(status *raft.BasicStatus) {
 
 // checkApplied compares the result of ApplyConfChange with the change.
 func checkApplied(change *pb.ConfChangeV2, before, after *pb.ConfState) {
+	// Otherwise they would have the order of a map, and equal inputs would give different outputs.
+	wavetank.Always("the voters of a ConfState are sorted",
+		slices.IsSorted(after.Voters) && slices.IsSorted(after.VotersOutgoing))
 	wanted := rolesIn(before)
 	for _, c := range change.Changes {
 		wanted[c.GetNodeId()] = c.GetType()
