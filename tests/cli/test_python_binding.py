@@ -121,7 +121,7 @@ def test_a_broken_rule_of_the_binding_is_the_adapters_mistake(t, old, new_text, 
     new(t)
     edit(t, "mine/main.py", old, new_text)
     t.wavetank("check", "--quiet", "--engine", f"{PYTHON} mine/main.py").expect(
-        1, out=[f"has a mistake in its adapter: {says}", "contradiction: "], not_out="is violated")
+        1, out=[f"breaks a rule of its binding: {says}", "contradiction: "], not_out="is violated")
 
 
 @pytest.mark.slow
@@ -136,7 +136,7 @@ def test_a_bug_of_the_library_is_not_the_adapters_mistake(t, old, new_text):
     new(t)
     edit(t, "mine/raft.py", old, new_text)
     t.wavetank("check", "--quiet", "--engine", f"{PYTHON} mine/main.py").expect(
-        1, not_out=["mistake in its adapter", "contradiction"])
+        1, not_out=["rule of its binding", "contradiction"])
 
 
 @pytest.mark.slow

@@ -708,7 +708,7 @@ static void check_answer(outside_node *n, const sim_json *a)
     const sim_id node = outside_name(n->child, sim_json_get(a, "node"), names);
     if (*failed && outside_yes(n->child, a, "mistake"))
         outside_child_contradict(n->child, CONTRADICTS_BINDING,
-                                 "has a mistake in its adapter: %s", failed);
+                                 "breaks a rule of its binding: %s", failed);
     else if (reports_deadlock(n, a))
         outside_child_blame(n->child, "has a deadlock: %s", failed);
     else if (*failed)
