@@ -108,13 +108,18 @@ def test_a_lock_that_is_held_during_a_call_blocks_only_until_the_reply(t):
         if r.config.Call(peer, &args, &reply) != nil {""")), seeds=30)
 
 
-def test_a_leader_that_always_holds_its_lock_during_a_call_is_not_accused(t):
+def test_a_leader_that_always_holds_its_lock_during_a_call_is_only_too_slow(t):
+    """It calls one follower at a time. With seven servers and 40 ms for each message, a round takes
+    longer than the election timeout, so no leader lasts. Any other cause would be false."""
     built = engine(t, (REPLICATION, "\tif r.config.Call(peer, args, reply) != nil {", """
         r.mu.Lock()
         err := r.config.Call(peer, args, reply)
         r.mu.Unlock()
         if err != nil {"""))
-    t.wavetank("fuzz", "--jobs", "1", "--engine", built, "--seeds", "1..150").expect(0)
+    t.wavetank("fuzz", "--jobs", "1", "--engine", built, "--seeds", "1..150").expect(
+        1, out=["no leader lasts: leaders keep changing", "1 new finding\n"])
+    (found,) = Path(t.path("found")).glob("*.scenario")
+    assert re.search(r"cluster [5-7]\n(.*\n)*option latency", found.read_text(encoding="utf-8"))
 
 
 def test_a_deadlock_on_a_mutex_is_reported_with_its_place(t):
