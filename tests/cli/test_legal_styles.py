@@ -173,6 +173,15 @@ def test_a_snapshot_has_the_members_of_the_durable_change_not_of_one_appended_wi
     t.wavetank("run", "--engine", engine("program"), scenario, env=styles).expect(0)
 
 
+def test_a_commit_by_the_members_of_a_change_in_the_same_call_breaks_no_rule(t):
+    """n4 takes up the removal when n1's acknowledgment comes, and the two are then a majority."""
+    text = 'cluster 4\nseed 4\nelect n4\npropose n4 "add 1"\nremove n3 at n4\nsettle\n'
+    scenario = t.scenario("x.scenario", text + "expect n4 commit 0\n")
+    styles = {"STYLE": "21", "STYLES": "LATE_REQUESTS"}
+    result = t.wavetank("run", "--engine", engine("plugin"), scenario, env=styles)
+    result.expect(1, out="expected n4 commit 0", not_out="knows to be only on")
+
+
 def test_no_snapshot_is_taken_before_a_committed_change_is_durable(t):
     text = (
         "cluster 3\nelect n1\nhold disk n1\nremove n3 at n1\nsettle\nexpect n1 commit 2\n"

@@ -24,13 +24,27 @@ static sim_set holders(const review *r, const server *s, uint64_t index, bool is
     return set & ~sim_one(s->id);
 }
 
+/* The order within one call means nothing, so a change that follows a commit may count for it.
+ */
+static bool call_changes_members(const review *r, const trace_event *commit)
+{
+    const trace_event *end = r->t->events + r->t->events_n;
+    for (const trace_event *e = commit + 1; e < end && e->at_us == commit->at_us; e++) {
+        if (e->kind == SIM_EVENT_DELIVER || e->kind == SIM_EVENT_COMMAND)
+            break;
+        if (e->kind == SIM_EVENT_CONFIG && e->node_id == commit->node_id)
+            return true;
+    }
+    return false;
+}
+
 /* An entry that every voter has can never be replaced, whatever its term. */
 static void judge_leaders_commit(review *r, server *s, const trace_event *e)
 {
     const trace_node *n = review_node(r, s->id);
     sim_entry_id entry = {.index = e->as->range.to};
     if (entry.index <= s->heard_commit || entry.index <= r->committed || r->changes_members ||
-        !review_term_at(r, s->id, entry.index, &entry.term))
+        call_changes_members(r, e) || !review_term_at(r, s->id, entry.index, &entry.term))
         return;
     const sim_set others = holders(r, s, entry.index, false), all = others | sim_one(s->id);
     if (!is_quorum(r, n, all, true))
