@@ -182,6 +182,17 @@ def test_a_commit_by_the_members_of_a_change_in_the_same_call_breaks_no_rule(t):
     result.expect(1, out="expected n4 commit 0", not_out="knows to be only on")
 
 
+def test_pre_votes_of_rounds_that_left_together_break_no_rule(t):
+    """Three rounds of n2 wait for its disk. The answers to the first two count for nothing."""
+    text = (
+        'cluster 3\nelect n1\nhold disk n2\npropose n1 "add 1"\nsettle\ncrash n1\ntimeout n3\n'
+        "drop all\ntimeout n2\ntimeout n2\ntimeout n2\nrelease disk n2\nsettle\nexpect n2 term 0\n"
+    )
+    scenario = t.scenario("x.scenario", text)
+    result = t.wavetank("run", "--engine", engine("plugin"), scenario, env={"STYLE": "40"})
+    result.expect(1, out="expected n2 term 0", not_out="starts no election")
+
+
 def test_no_snapshot_is_taken_before_a_committed_change_is_durable(t):
     text = (
         "cluster 3\nelect n1\nhold disk n1\nremove n3 at n1\nsettle\nexpect n1 commit 2\n"

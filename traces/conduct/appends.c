@@ -130,7 +130,8 @@ static void judge_log_end(review *r, server *s, const rpc_fields *f, const trace
 
 /* A server may acknowledge more than the request has if it knows that the leader has it: what
  * is committed, and entries of the leader's own term.  It may take only a part of the entries.
- */
+ * If the request begins below its commit index, it may answer with that index, which it can
+ * have reached before it reports it. */
 static void judge_match(review *r, server *s, const rpc_fields *f, uint64_t match)
 {
     const reaction *re = &s->reaction;
@@ -139,9 +140,10 @@ static void judge_match(review *r, server *s, const rpc_fields *f, uint64_t matc
     const bool is_verified =
         match <= after->commit || match <= after->snapshot.index ||
         (review_term_at(r, s->id, match, &term) && term == re->message->head.term);
+    const bool names_commit = match == after->commit && f->prev.index < match;
     const bool has_all =
-        f->prev.index >= re->before.commit && f->prev.index >= re->before.snapshot.index &&
-        review_term_at(r, s->id, f->end, &term) &&
+        !names_commit && f->prev.index >= re->before.commit &&
+        f->prev.index >= re->before.snapshot.index && review_term_at(r, s->id, f->end, &term) &&
         term == (f->end > f->prev.index ? rpc_entry_term(f, f->end) : f->prev.term);
     if (match > f->end ? !is_verified : match < f->end && has_all)
         review_accuse(r, s, FIGURE_2_reply_names_the_match, re->input,

@@ -1,4 +1,5 @@
 /* campaigns.c - the rules for candidates: how a campaign begins, and how it is won. */
+#include "sim/message_kind.h"
 #include "sim/quorum.h"
 #include "traces/conduct/review.h"
 
@@ -14,12 +15,14 @@ static void count_vote(server *s, const trace_event *e)
     /* A library may tell a reply's term by the call that it answers. */
     const uint64_t asked_in = re->request ? trace_envelope_of(re->request)->head.term : 0;
     const uint64_t term = asked_in > m->head.term ? asked_in : m->head.term;
-    if (term > s->votes_term) {
-        s->votes_term = term;
-        s->votes_min = s->votes_max = 0;
-    }
-    if (term != s->votes_term || m->answer == TRACE_NO)
+    /* A library may ignore a late refusal with a higher term, and then win a lower one. */
+    if (term > s->votes_term)
+        s->votes_min = 0;
+    if (term < s->votes_term || m->answer == TRACE_NO)
         return;
+    if (term > s->votes_term)
+        s->votes_max = 0;
+    s->votes_term = term;
     s->votes_max |= sim_one(m->head.from);
     if (m->answer == TRACE_YES && re->is_awaited && m->head.term == asked_in &&
         !e->as->message.ignored)
@@ -51,8 +54,12 @@ static void on_event(review *r, server *s, const trace_event *e)
         s->sent_term = m->head.term;
     if (e->kind == SIM_EVENT_SEND && m->rpc == TRACE_RPC_PRE_VOTE && !m->reply) {
         s->pre_vote_round = s->reaction.input ? s->reaction.input : e;
+        s->pre_vote_requests[m->head.to] = e;
         s->pre_votes = 0;
     }
+    if (e->kind == SIM_EVENT_DELIVER &&
+        sim_is_request(sim_message_classify(m->type), SIM_RPC_TIMEOUT_NOW))
+        s->transfer = e;
     if (e->kind == SIM_EVENT_VOTE && e->as->vote.candidate == s->id)
         s->campaign = s->reaction.is_alone ? s->reaction.input : NULL;
     if (e->kind == SIM_EVENT_RESTART)
@@ -124,12 +131,13 @@ static void judge_count(review *r, server *s, const trace_node *after)
 }
 
 /* With pre-vote (thesis 9.6), the election that a timeout starts begins at a quorum of these.
- */
+ * The requests of several rounds can wait for one write, and then leave together. */
 static void judge_pre_votes(review *r, server *s, const trace_node *after)
 {
     const reaction *re = &s->reaction;
     if (!reaction_takes(re, TRACE_RPC_PRE_VOTE, true) || !is_yes(re->input) || !re->request ||
         re->request->seq < s->calls[re->message->head.from].given_up_at ||
+        re->request != s->pre_vote_requests[re->message->head.from] ||
         re->request < s->pre_vote_round || re->input->as->message.ignored)
         return;
     s->pre_votes |= sim_one(re->message->head.from) | sim_one(s->id);
@@ -140,7 +148,7 @@ static void judge_pre_votes(review *r, server *s, const trace_node *after)
                       review_names(r, s->pre_votes));
 }
 
-/* A campaign that a transfer has ordered may go on although the old leader is still heard. */
+/* A campaign may go on although a leader is heard if a transfer orders it, also afterwards. */
 static void judge_leader_heard(review *r, server *s, const trace_node *after)
 {
     const reaction *re = &s->reaction;
@@ -151,7 +159,7 @@ static void judge_leader_heard(review *r, server *s, const trace_node *after)
     const bool is_own_idea = is_timer(s->campaign, SIM_TIMER_ELECTION) ||
                              (s->campaign->kind == SIM_EVENT_DELIVER &&
                               trace_envelope_of(s->campaign)->rpc == TRACE_RPC_PRE_VOTE);
-    if (is_own_idea)
+    if (is_own_idea && (!s->transfer || s->transfer < s->campaign))
         review_accuse(r, s, FIGURE_2_candidate_follows_leader, re->input,
                       "gets %s from %s, the leader of its term %" PRIu64
                       ", and stays candidate",

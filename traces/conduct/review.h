@@ -117,7 +117,9 @@ typedef struct server {
     uint64_t sent_term, votes_term;
     sim_set votes_min, votes_max;      /* that it has certainly and possibly counted */
     const trace_event *pre_vote_round; /* the input that began its latest one */
-    sim_set pre_votes;                 /* that it has certainly counted in that round */
+    const trace_event *pre_vote_requests[SIM_NODES_MAX + 1]; /* the latest to each server */
+    const trace_event *transfer; /* the latest TimeoutNow that it has got */
+    sim_set pre_votes;           /* that it has certainly counted in that round */
     duty election;
     const trace_event *ignored_timer; /* the first since that duty */
 
