@@ -28,7 +28,7 @@ static void fail_if_asked(const char *place)
         (void)raise(SIGKILL);
     if (strcmp(how, " memory") == 0)
         sim_more(0, SIZE_MAX, 2);
-    assert(!"a planted fault");
+    assert(false && "a planted fault");
 }
 
 /* NOLINTBEGIN(bugprone-reserved-identifier,cert-dcl37-c,cert-dcl51-cpp): the linker's names */
