@@ -3,7 +3,7 @@
 
 The truth is the first call in which the mutant answers otherwise than the unchanged library, in
 the mutant's shrunk finding.  It should be marked and not pale, and no rule may be called broken in
-a step in which the unchanged library, given the same calls, does the same.
+a step in which the unchanged library, given the same calls, does the same, except for its own bug.
 
 A second call uses the mutants and findings of the first, and takes a few seconds.
 The program is $WAVETANK, by default build-release/wavetank.  Needs Linux and Go.
@@ -32,6 +32,8 @@ from tools.testing.mutants import Mutant
 MARKED_PERCENT, PALE_PERCENT, MARKS_MAX = 75, 5, 3
 # The rules were developed on the first mutants of these seeds.  Later samples leave them out.
 DEVELOPMENT_DRAWS = {"template": {1: 43, 2: 40}, "hashicorp": {1: 30, 2: 38}}
+# The unchanged hashicorp/raft really breaks this rule (found/deposed_leader_appends.scenario).
+TRUE_DEEDS = {"hashicorp": r"is follower, and appends \S+ for a client"}
 MARKED_STEP = re.compile(
     r"^  > E(\d+) .*\n(?: {10}.*\n)*( {8}! .*(?=\n {8}! |same rule))?", re.MULTILINE
 )
@@ -82,7 +84,7 @@ def false_rules(marks: dict[int, str], calls: list[Call]) -> list[str]:
     return found
 
 
-def measure(program: Path, folder: Path, unchanged: Path) -> Outcome:
+def measure(program: Path, folder: Path, unchanged: Path, true_deed: str | None) -> Outcome:
     engine = ["--engine=./engine", "--engine-log=calls", "--engine-timeout=3"]
     report = wavetank(program, folder, "run", *engine, "finding.scenario")
     (folder / "report.txt").write_text(report, "utf-8")
@@ -101,7 +103,11 @@ def measure(program: Path, folder: Path, unchanged: Path) -> Outcome:
         states_rule=any(marks.get(seq) for seq in truth),
         is_pale=bool(strong and own and not own & strong),
         has_pale_steps=bool(strong and inputs - strong),
-        false_rules=false_rules(marks, calls),
+        false_rules=[
+            rule
+            for rule in false_rules(marks, calls)
+            if not (true_deed and re.search(true_deed, rule))
+        ],
     )
 
 
@@ -146,7 +152,8 @@ def main() -> bool:
         if options.names:
             drawn = [mutant for mutant in drawn if go_mutants.name_of(mutant) in options.names]
         for _, folder in findings.sample(drawn, count):
-            outcomes.append(measure(options.program, folder, findings.unchanged))
+            true_deed = TRUE_DEEDS.get(name)
+            outcomes.append(measure(options.program, folder, findings.unchanged, true_deed))
             print(f"{name:10}{folder.name:28}{outcomes[-1]}", flush=True)
     return print_figures(outcomes)
 
