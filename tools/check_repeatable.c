@@ -48,6 +48,8 @@ static search_start start_with(bool options)
     for (size_t i = 0; options && i < sizeof offered / sizeof *offered; i++)
         if (!sim_engine_cannot(engine, offered[i].need))
             sim_text_put(&start.text, offered[i].lines);
+    /* A random run goes on after a line that has no effect, so its scenario must, too. */
+    sim_text_put(&start.text, "tolerant\n");
     start.setup_end = start.fair_end = start.text.len;
     return start;
 }

@@ -466,6 +466,12 @@ def replay_of(t, done):
     return t.wavetank(*words)
 
 
+def test_a_follower_that_appends_a_command_is_not_said_to_append_nothing(t):
+    guard = "size_t bytes)\n{\n    if (r->role != RAFT_LEADER)"
+    engine = c_engine(t, (guard, guard.replace("!= RAFT_LEADER", "== RAFT_CANDIDATE")))
+    t.wavetank("check", "--quiet", "--engine", engine).expect(1, out="committed through n1")
+
+
 def test_a_wrong_trial_can_be_replayed(t):
     done = t.wavetank("check", "--engine", c_engine(t, VOTES_TWICE)).expect(1)
     violation = re.search(r"wrong +second vote .*: (n2 voted for n1 in term 1)", done.out)[1]

@@ -110,18 +110,27 @@ def test_the_templates_adapter_has_at_most_seventy_ordinary_lines(t):
 
 
 @pytest.mark.parametrize(("old", "new_text", "says"), [
-    ("store = raft.Store(disk.term, disk.vote)", "store = raft.Store(disk.term)",
-     "start() was given a disk with term 1 and a vote for n1, which storage() does not show"),
     ("self.raft.compact(index,", "self.raft.compact(index - 1,",
      "storage() shows a snapshot at 1@1, but its state was saved for 2@1"),
     ("self.raft.receive(sender, message)", "pass",
      "receive() is empty, so the library never gets this input"),
-], ids=["vote", "snapshot", "empty"])
+], ids=["snapshot", "empty"])
 def test_a_broken_rule_of_the_binding_is_the_adapters_mistake(t, old, new_text, says):
     new(t)
     edit(t, "mine/main.py", old, new_text)
     t.wavetank("check", "--quiet", "--engine", f"{PYTHON} mine/main.py").expect(
         1, out=[f"breaks a rule of its binding: {says}", "contradiction: "], not_out="is violated")
+
+
+@pytest.mark.slow
+def test_a_failure_late_in_a_random_run_of_check_is_named_and_replayed(t):
+    """Before the failure, the run has a `settle … until` that is not fulfilled."""
+    new(t)
+    edit(t, "mine/raft.py", "self.store.log[index - self._base() - 1:] = [entry]",
+         "self.store.log.append(entry)")
+    engine = ["--engine", f"{PYTHON} mine/main.py"]
+    t.wavetank("check", "--quiet", *engine).expect(1, out="random run ", not_out="was repeated")
+    t.wavetank("run", *engine, "out/check/random_runs.scenario").expect(1, out="gives n")
 
 
 @pytest.mark.slow
@@ -131,7 +140,8 @@ def test_a_broken_rule_of_the_binding_is_the_adapters_mistake(t, old, new_text, 
     ("self.store.term, self.store.vote = term, vote",
      "self.store.term, self.store.vote = term + 1, vote"),
     ("prev = self.next[to] - 1", "prev = self.next[to] - 2"),
-], ids=["commit -1", "no commit", "stores another term", "prev -1"])
+("self.commit = self._base()", "self.commit = self._base(); store.vote = self.vote = None"),
+], ids=["commit -1", "no commit", "stores another term", "prev -1", "erases its vote"])
 def test_a_bug_of_the_library_is_not_the_adapters_mistake(t, old, new_text):
     new(t)
     edit(t, "mine/raft.py", old, new_text)

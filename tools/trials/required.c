@@ -64,9 +64,9 @@ bool try_votes(trial *a)
         trial_refute(
             a, CONTRADICTS_DEVIATION,
             "the engine declares that it has no `no_op`, but a new leader appends one");
-    return trial_expect(a, trial_view(a, 2)->vote == 1 || trial_view(a, 3)->vote == 1,
-                        "n1 has asked n2 and n3, and neither has voted for it (`vote` in their "
-                        "answers)") &&
+    return trial_expect(
+               a, trial_view(a, 2)->vote == 1 || trial_view(a, 3)->vote == 1,
+               "n1 has asked n2 and n3, and neither reports a vote for it in its state") &&
            trial_expect(a, v->role == SIM_LEADER,
                         "n1 got the votes of all, and is %s of term %" PRIu64,
                         sim_role_name(v->role), v->term) &&
@@ -178,7 +178,8 @@ bool try_propose(trial *a)
     return trial_settle(a) && sim_request_of(a->t, id, &r) &&
            trial_expect(
                a, r.status != SIM_STATUS_PENDING,
-               "n2 follows n1, and neither refuses a command (not_leader) nor has it appended");
+               "n2 follows n1, and gets a command, but neither refuses it (not_leader) "
+               "nor gets it committed through n1");
 }
 
 bool try_crash(trial *a)

@@ -452,13 +452,14 @@ def test_a_wrong_snapshot_is_a_mistake_of_the_adapter(boot, script, says):
     ({"term": 0}, "term 2 and a vote for n2"), ({"vote": None}, "term 2 and a vote for n2"),
     ({"log": []}, "the entry 3@2"), ({"snapshot": None}, "a snapshot at 2@1"),
 ])
-def test_a_disk_that_is_not_loaded_is_a_mistake_of_the_adapter(boot, lost, says):
+def test_a_disk_that_is_not_loaded_is_named_without_blaming_the_adapter(boot, lost, says):
     class Forgets(Puppet):
         def start(self, node, disk):
             super().start(node, disk._replace(**lost))
 
     node = boot(Forgets, term=2, vote="n2", snapshot=ASKED, entries=[{"term": 2, "kind": "noop"}])
-    assert f"a disk with {says}, which storage() does not show" in mistake_of(node.started)
+    assert f"a disk with {says}, which storage() does not show" in node.started["failed"]
+    assert not node.started.get("mistake")
 
 
 @pytest.mark.parametrize(("changes", "script", "says"), [

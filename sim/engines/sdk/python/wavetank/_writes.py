@@ -117,7 +117,7 @@ class Disk:
                        commit + first_index - 1, extra)
 
     def check_loaded(self, shown: Storage) -> None:
-        """Otherwise an adapter that forgets to load the disk looks like a library that erases it.
+        """An adapter that forgets to load the disk looks like a library that erases it.
         A library may add to its storage while it starts."""
         term, vote = self.saved[:2]
         if shown.term < term or (shown.term == term and vote and shown.vote != vote):
@@ -131,8 +131,8 @@ class Disk:
             if same == len(self.log):
                 return
             has = f"the entry {self.base + same + 1}@{self.log[same].term}"
-        raise Mistake(f"start() was given a disk with {has}, which storage() does not show "
-                      "afterwards (unless the library itself erases it)")
+        raise Impossible(f"start() was given a disk with {has}, which storage() does not show "
+                         "afterwards: the adapter does not load it, or the library erases it")
 
     def follow(self, shown: Storage, answer: Answer) -> None:
         """Adds the writes that make the disk equal to the storage. A new term precedes the entries
