@@ -512,7 +512,6 @@ static inline void sim_outbox_end(sim_outbox *o, sim_role role, sim_id leader, u
 
 static inline const sim_actions *sim_outbox_todo(sim_outbox *o)
 {
-    
     if (o->reports_n && !o->config->engine->reports) { /* they would be lost unnoticed */
         o->reports_n = 0;
         sim_outbox_failed(o,
