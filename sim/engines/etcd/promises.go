@@ -154,7 +154,7 @@ func (s *server) checkCampaign(status *raft.BasicStatus) {
 
 // checkApplied compares the result of ApplyConfChange with the change.
 func checkApplied(change *pb.ConfChangeV2, before, after *pb.ConfState) {
-	// Otherwise they would have the order of a map, and equal inputs would give different outputs.
+	// Unsorted voters would have the random order of a map, so equal inputs would give different outputs.
 	wavetank.Always("the voters of a ConfState are sorted",
 		slices.IsSorted(after.Voters) && slices.IsSorted(after.VotersOutgoing))
 	wanted := rolesIn(before)

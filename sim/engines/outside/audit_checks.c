@@ -237,7 +237,7 @@ void audit_check_input(audit *a, const sim_entry *entries, uint64_t count)
 }
 
 /* An entry that a plug-in has copied only in part often has the kind 0, which is a no-op.
- * A plug-in may give its own no-ops any checksum, but then it always does.  does: "appends". */
+ * A plug-in that never gives a no-op the right checksum is left alone.  `does` is a verb. */
 static void check_checksums(audit *a, const audit_node *n, const char *does, uint64_t first,
                             const sim_entry *entries, uint32_t count)
 {

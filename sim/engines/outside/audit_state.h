@@ -83,7 +83,7 @@ typedef struct audit {
     size_t snapshot_messages_n, snapshot_messages_capacity;
     bool has_forged_snapshot;
     bool has_whole_noop;    /* the engine has reported a no-op with the right checksum */
-    bool has_damaged_input; /* a disk or a script has given it one with another */
+    bool has_damaged_input; /* it was given a no-op with a wrong checksum */
     bool has_booted;        /* some node has answered a call */
     bool has_applied;       /* some node has reported an `applied` with a command */
     uint64_t restored_index, restored_digest; /* of the latest `restored` before that */

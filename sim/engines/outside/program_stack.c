@@ -62,6 +62,7 @@ bool outside_stack_stays_in_adapter(const char *text)
 {
     char adapter[LINE_BYTES] = "";
     size_t user_frames = 0;
+    /* The program has died, so there is no answer with a field; this is the panic's header. */
     const bool is_rust = strstr(text, "thread 'main' panicked at ") != NULL;
     bool has_binding = is_rust;
     for (size_t len; *text; text += len + (text[len] == '\n')) {
