@@ -16,7 +16,7 @@ HASHICORP = Subject(
         r"|[pP]rotocolVersion|\.observe\(|[mM]etrics\.|[sS]aturation|[sS]tats\(|didWarn"
     ),
     labels="hashicorp_labels.toml",
-    seed=6,
+    seed=7,
     count=60,
     seconds=20,
     required_percent=50,
