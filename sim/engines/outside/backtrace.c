@@ -170,24 +170,40 @@ bool outside_backtrace_enters(const void *library)
     return false;
 }
 
+static bool is_in_function(int frame, const char *name)
+{
+    Dl_info info;
+    return look_up_caller(frame, &info) && info.dli_sname && strcmp(info.dli_sname, name) == 0;
+}
+
+/* In glibc 2.41, __assert_fail has no frame: it jumps to a function without a symbol, which
+ * calls abort().  A fault that malloc detects has more frames below its caller. */
+static bool has_failed_assertion(int frame)
+{
+    Dl_info callee;
+    if (is_in_function(frame - 1, "__assert_fail"))
+        return true;
+    return frame >= 2 && is_in_function(frame - 2, "abort") &&
+           look_up_caller(frame - 1, &callee) && is_runtime(callee.dli_fname);
+}
+
 bool outside_backtrace_shows_own_abort(void)
 {
-    Dl_info program = {0}, callee, caller;
+    Dl_info program = {0}, caller;
     dladdr(frames, &program);
     for (int i = 1; i < frames_n; i++)
         if (look_up_caller(i, &caller) && caller.dli_fbase == program.dli_fbase &&
-            look_up_caller(i - 1, &callee) && callee.dli_sname &&
-            (!strcmp(callee.dli_sname, "abort") || !strcmp(callee.dli_sname, "__assert_fail")))
+            (is_in_function(i - 1, "abort") || has_failed_assertion(i)))
             return true;
     return false;
 }
 
 bool outside_backtrace_shows_outbox_assertion(void)
 {
-    Dl_info callee;
+    Dl_info caller;
     for (int i = 1; i < frames_n; i++)
-        if (look_up_caller(i - 1, &callee) && callee.dli_sname &&
-            !strcmp(callee.dli_sname, "__assert_fail"))
+        if (look_up_caller(i, &caller) && !is_runtime(caller.dli_fname) &&
+            has_failed_assertion(i))
             return source_of((const char *)frames[i] - 1)->is_in_outbox;
     return false;
 }
