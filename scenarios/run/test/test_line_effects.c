@@ -201,6 +201,7 @@ static words take_nodes(words word, sim_set *out)
 
 static uint64_t number_of(const char *word)
 {
+    assert(word);
     return strtoull(word, NULL, 10);
 }
 
@@ -403,7 +404,8 @@ static void check_quality(oracle *o, words word)
 
 static void check_clause(oracle *o, words word)
 {
-    assert(*word);
+    const char *const first = *word;
+    assert(first);
     sim_set nodes;
     const words rest = take_nodes(word, &nodes);
     if (is(*rest, "->") || is(*rest, "<->")) {
@@ -427,11 +429,11 @@ static void check_clause(oracle *o, words word)
         check_request(o, is(*word, "r"), word + 1);
     } else if (is(*word, "nothing")) {
         check_idle(o);
-    } else if (**word == '+') {
+    } else if (*first == '+') {
         sim_us us = 0;
-        REQUIRE(o, sim_parse_us(*word + 1, strlen(*word + 1), &us) &&
+        REQUIRE(o, sim_parse_us(first + 1, strlen(first + 1), &us) &&
                        us == o->after.now - o->before.now);
-    } else if (**word >= '0' && **word <= '9') {
+    } else if (*first >= '0' && *first <= '9') {
         check_counts(o, word);
     }
 }
