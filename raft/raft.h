@@ -32,6 +32,7 @@
 #ifndef RAFT_H
 #define RAFT_H
 
+#include <stdalign.h>
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
@@ -162,7 +163,9 @@ typedef struct raft_entry {
 typedef struct raft_msg {
     uint8_t kind; /* raft_msg_kind */
     raft_id from, to;
-    raft_term term; /* of the sender; of the election that would follow, for PRE_VOTE */
+    /* Of the sender; of the election that would follow, for PRE_VOTE.  The alignment keeps its
+     * offset the same on 32-bit x86, where a host also lays its own header over these fields. */
+    alignas(8) raft_term term;
     union {
         struct { /* REQUEST_VOTE, PRE_VOTE (thesis 3.4, 9.6) */
             raft_entry_id last;

@@ -125,8 +125,10 @@ typedef struct native_message {
         raft_msg body; /* append.entries and snapshot.bytes are not used */
     };
     const char *text; /* INSTALL_SNAPSHOT: the configuration, in the arena; else send.why */
-    sim_entry entries[];
+    alignas(raft_msg) sim_entry entries[];
 } native_message;
+static_assert(offsetof(native_message, entries) == sizeof(native_message),
+              "the cluster finds the entries behind the message");
 
 static inline const native_message *native_message_of(const sim_message *m)
 {
