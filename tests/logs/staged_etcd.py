@@ -84,7 +84,9 @@ def stage(kind: str, variant: int, cluster: Cluster, network: Network) -> Incide
     )
     culprits = {"leader_stalled": [leader]}.get(kind, killed or [one])
     is_clean = kind == "leader_stopped" and variant == 1
-    incident = Incident(kind, leader, set(culprits), time.time_ns() // 1000, is_clean)
+    # A log's times are whole milliseconds, and a handover can begin in the same one as its signal.
+    begin = time.time_ns() // 1_000_000 * 1000
+    incident = Incident(kind, leader, set(culprits), begin, is_clean)
     for name in killed:
         cluster.processes[name].send_signal(signal.SIGTERM if is_clean else signal.SIGKILL)
     if kind == "leader_stalled":
