@@ -163,8 +163,8 @@ typedef struct raft_entry {
 typedef struct raft_msg {
     uint8_t kind; /* raft_msg_kind */
     raft_id from, to;
-    /* Of the sender; of the election that would follow, for PRE_VOTE.  The alignment keeps its
-     * offset the same on 32-bit x86, where a host also lays its own header over these fields. */
+    /* Of the sender; of the election that would follow, for PRE_VOTE.  The simulator reads it at
+     * offset 8 (sim_message), and without alignas, 32-bit x86 would put it at offset 4. */
     alignas(8) raft_term term;
     union {
         struct { /* REQUEST_VOTE, PRE_VOTE (thesis 3.4, 9.6) */

@@ -177,7 +177,7 @@ static bool is_in_function(int frame, const char *name)
 }
 
 /* In glibc 2.41, __assert_fail has no frame: it jumps to a function without a symbol, which
- * calls abort().  A fault that malloc detects has more frames below its caller. */
+ * calls abort().  If malloc() aborts instead, libc has several frames before abort(). */
 static bool has_failed_assertion(int frame)
 {
     Dl_info callee;
