@@ -2,6 +2,6 @@ module lab
 
 go 1.22
 
-require wavetank v0.4.0
+require wavetank v0.5.0
 
 replace wavetank => ../sdk/go
