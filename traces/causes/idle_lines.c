@@ -1,6 +1,6 @@
 /* idle_lines.c - see idle_lines.h. One pass goes backward and collects the servers whose state
  * can still influence the failure, or decide whether a later line can be carried out. */
-#include "traces/model/idle_lines.h"
+#include "traces/causes/idle_lines.h"
 #include "sim/base/memory.h"
 #include "traces/typed_fields.h"
 

@@ -1,5 +1,5 @@
 /* blamed_faults.c - see blamed_faults.h. One pass goes forward with the model. */
-#include "traces/model/blamed_faults.h"
+#include "traces/causes/blamed_faults.h"
 #include "sim/base/memory.h"
 #include "traces/faults.h"
 #include "traces/model/rules.h"

@@ -1,6 +1,6 @@
 /* marks.c - see marks.h. */
-#include "traces/model/marks.h"
-#include "traces/model/blamed_faults.h"
+#include "traces/causes/marks.h"
+#include "traces/causes/blamed_faults.h"
 #include "traces/typed_fields.h"
 
 #include <stdio.h>

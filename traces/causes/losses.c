@@ -3,7 +3,7 @@
  * Two models show a server before and after each event that can take something from it. Most
  * losses are harmless, such as the truncation of a conflicting entry, so only those are kept
  * that concern the failure. */
-#include "traces/model/losses.h"
+#include "traces/causes/losses.h"
 #include "sim/base/memory.h"
 #include "traces/faults.h"
 
