@@ -106,9 +106,48 @@ def test_a_result_outlasts_only_changes_to_the_manuals_text(t):
     assert c.started() == ["a"]
     c.commit("git mv docs/examples/a.scenario docs/a.md")
     assert c.status(1) == {
-        "a": ("stale", f"passed on {c.first}; docs/examples/a.scenario changed since")}
+        "a": ("ancestor",
+              f"passed on {c.first}, 2 commits ago; docs/examples/a.scenario changed since")}
     c.long().expect(0)
     assert c.started() == ["a"]
+
+
+def test_after_a_fix_the_status_tells_this_commit_from_its_ancestors(t):
+    c = Checkout(t, again="", before="", broken="exit 3", new="", unable="exit 77")
+    c.long("again", "before", "broken", "unable").expect(1)
+    c.commit("echo fix >a.c")
+    c.long("again").expect(0)
+    since = f"on {c.first}, 1 commit ago; a.c changed since"
+    assert c.status(1) == {"again": ("passed", ""), "before": ("ancestor", f"passed {since}"),
+                           "broken": ("failed", f"failed {since}; exit code 3"),
+                           "unable": ("skipped", f"skipped {since}"), "new": ("never run", "")}
+    c.long("--status").expect(1, out=["1 passed, 1 ancestor, 1 failed, 1 skipped, 1 never run\n",
+                                      "The release is not checked: 3 of 5 have not passed."])
+
+
+def test_passes_on_an_ancestor_do_not_give_the_exit_code_of_a_complete_run(t):
+    c = Checkout(t, a="", b="")
+    c.long().expect(0)
+    c.commit("echo fix >a.c")
+    c.long("a").expect(0)
+    c.long("--status").expect(1, out="1 of 2 have passed only on an ancestor. Run those that",
+                              not_out="not checked")
+    c.long("b").expect(0)
+    c.status(0)
+
+
+def test_the_nearest_ancestor_decides_and_another_branch_is_none(t):
+    c = Checkout(t, a="test ! -e bug.c", b="")
+    second, third = c.commit("echo >bug.c"), c.commit("echo >other.c")
+    for commit in second, c.first:  # as in a bisection, the older commit runs last
+        c.shell(f"git checkout -q {commit}")
+        c.long("a")
+    branch = c.commit("echo >branch.c")
+    c.long().expect(0)
+    c.shell(f"git checkout -q {third}")
+    assert c.status(1) == {
+        "a": ("failed", f"failed on {second}, 1 commit ago; other.c changed since; exit code 1"),
+        "b": ("stale", f"passed on {branch}, which is no ancestor")}
 
 
 def test_a_variable_that_changes_a_check_keeps_it_from_counting(t):

@@ -5,6 +5,10 @@ on one day, and the others on the next. The last exit code of `lab` would not pr
 stem from another commit, from an edited tree, or from a run with RUNS=10. So each result is stored
 with its commit and with the reason why it does not count, if there is one. The file only grows, and
 a result that does not count never hides one that does.
+
+A fix after a complete run needs only the checks that it can affect. Which ones those are is the
+developer's decision, and nothing here tracks dependencies. So a pass on an ancestor is shown with
+its commit, and is never taken for a pass on this one.
 """
 
 import functools
@@ -26,6 +30,10 @@ VARIABLES = re.compile(
     r"WAVETANK(?!_CACHE$|_LONG_).*|(PYTEST|CK)_.*|(.*_)?(SEEDS?|RUNS)|BLESS|ROOT|ENGINES|POINTS"
     r"|STYLES?|CC|(C|CPP|LD)FLAGS|(A|L|UB)SAN_OPTIONS"
 )
+# In the order of the listing. The help of .ci/long explains them.
+STATES = (
+    "passed", "ancestor", "failed", "skipped", "unfinished", "not counted", "stale", "never run",
+)  # fmt: skip
 DEFAULTED_VARIABLE = re.compile(r"\$\{(?!WAVETANK)([A-Z_]+):?-")  # such as ${SIZE:-100}
 
 
@@ -122,12 +130,20 @@ def difference(earlier: str, commit: str) -> tuple[bool, str]:
     return True, f"{what} has changed since"
 
 
+@functools.cache
+def commits_between(earlier: str, commit: str) -> int:
+    """How many commits were added since the earlier one; 0 if that is no ancestor."""
+    if git("merge-base", "--is-ancestor", earlier, commit) is None:
+        return 0
+    return int(git("rev-list", "--count", f"{earlier}..{commit}") or 0)
+
+
 @dataclass(frozen=True)
 class Status:
     """What is known about one check on one commit."""
 
     name: str
-    state: str  # a verdict, or: stale, not counted, never run
+    state: str  # one of STATES
     result: Result | None = None
     remarks: str = ""
 
@@ -138,6 +154,18 @@ class Status:
 
 def joined(*remarks: str) -> str:
     return "; ".join(filter(None, remarks))
+
+
+def status_on_ancestor(name: str, commit: str, valid: Sequence[Result]) -> Status | None:
+    """The last result on the nearest ancestor that has one. Only a pass gets a state of its own,
+    because a failure needs another run, whatever has changed since."""
+    inherited = [(n, r) for r in reversed(valid) if (n := commits_between(r.commit, commit))]
+    if not inherited:
+        return None
+    distance, last = min(inherited, key=lambda pair: pair[0])
+    where = f"{last.verdict} on {last.commit[:8]}, {distance} commit{'s' * (distance > 1)} ago"
+    remarks = joined(where, difference(last.commit, commit)[1], last.reason)
+    return Status(name, "ancestor" if last.verdict == "passed" else last.verdict, last, remarks)
 
 
 def status_of(name: str, commit: str, results: Iterable[Result]) -> Status:
@@ -155,14 +183,15 @@ def status_of(name: str, commit: str, results: Iterable[Result]) -> Status:
         if counts:
             remarks = joined(f"on {last.commit[:8]}", change, last.reason)
             return Status(name, last.verdict, last, remarks)
+    if inherited := status_on_ancestor(name, commit, valid):
+        return inherited
     last = own[-1]
     where = f" on {last.commit[:8]}" if last.commit else ""
     if last.verdict == "unfinished":
         return Status(name, "unfinished", last, f"started{where}, and was stopped or still runs")
     if last.objection:
         return Status(name, "not counted", last, f"{last.verdict}{where}, but {last.objection}")
-    change = difference(last.commit, commit)[1]
-    return Status(name, "stale", last, joined(f"{last.verdict}{where}", change))
+    return Status(name, "stale", last, f"{last.verdict}{where}, which is no ancestor")
 
 
 def duration(seconds: float) -> str:
@@ -184,18 +213,26 @@ def print_status(names: Sequence[str]) -> bool:
     """Returns whether the checkout is a commit on which every check has passed."""
     tree, results = Tree.now(), stored()
     statuses = [status_of(name, tree.commit, results) for name in names]
-    states = ("passed", "failed", "skipped", "unfinished", "not counted", "stale", "never run")
     print(f"Long checks on {tree.commit[:8] or 'no commit'}")
-    print(*sorted(statuses, key=lambda status: states.index(status.state)), sep="\n")
+    print(*sorted(statuses, key=lambda status: STATES.index(status.state)), sep="\n")
     passed = [status.result for status in statuses if status.result and status.state == "passed"]
     print(
         f"\nThe times of the passed checks add up to {duration(sum(r.seconds for r in passed))}. "
         f"Side by side they took {duration(elapsed_seconds(passed))}, "
         f"with {duration(sum(r.cpu_seconds for r in passed))} of CPU time."
     )
-    counts = [(sum(status.state == state for status in statuses), state) for state in states]
+    counts = [(sum(status.state == state for status in statuses), state) for state in STATES]
     print(", ".join(f"{count} {state}" for count, state in counts if count))
-    missing = len(names) - len(passed)
+    inherited = sum(status.state == "ancestor" for status in statuses)
+    missing = len(names) - len(passed) - inherited
     problem = joined(f"{missing} of {len(names)} have not passed" * bool(missing), tree.objection())
-    print(f"The release is not checked: {problem}." if problem else "Every long check has passed.")
-    return not problem
+    if problem:
+        print(f"The release is not checked: {problem}.")
+    elif inherited:
+        print(
+            f"{inherited} of {len(names)} have passed only on an ancestor. Run those that the "
+            "changes since then can affect: .ci/long NAME…"
+        )
+    else:
+        print("Every long check has passed.")
+    return len(passed) == len(names) and not problem
