@@ -77,8 +77,7 @@ static void tell_adapter_mistake(const campaign *c)
     for (size_t i = 0; i < c->findings.n; i++) {
         const finding *f = &c->findings.at[i];
         if (!f->known)
-            adapter_findings_add(&all, finding_best_example(f)->text.at,
-                                 strcmp(f->title.at, "engine hang") == 0);
+            adapter_findings_add(&all, finding_best_example(f)->text.at, f->is_hang);
     }
     sim_text paragraph = {0};
     adapter_mistake_find(&all, &paragraph);

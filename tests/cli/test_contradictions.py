@@ -528,6 +528,22 @@ def test_a_contradiction_is_told_before_the_findings(t):
     t.wavetank(*search, "--json").expect(1, err=told, not_out="contradiction")
 
 
+@pytest.mark.slow
+def test_a_search_that_has_found_a_hang_makes_no_further_trials(t):
+    """They would wait for the timeout again. Here they would also show the contradiction."""
+    boot = re.search(r"\braft_new\(.*\n\{", (TEMPLATES / "c/raft.c").read_text())[0]
+    hangs = (boot, f"{boot}extern int pause(void); while (id == 7) pause();")
+    search = ["fuzz", "--engine", c_engine(t, APPLIED_TOO_LOW, hangs), "--engine-timeout=1", "-j1"]
+    told = {}
+    for seed in range(1, 200):
+        done = t.wavetank(*search, f"--seeds={seed}..{seed}")
+        if done.code == 1:
+            told["engine hang" in done.out] = "contradiction:" in done.out
+        if len(told) == 2:
+            break
+    assert told == {True: False, False: True}
+
+
 def test_a_clue_is_told_only_if_its_run_fails(t):
     engine = python_engine(t, ('"match": message.index', '"match": message.term'))
     words = ["run", "--engine", engine, "a.scenario"]

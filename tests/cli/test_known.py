@@ -235,12 +235,12 @@ def test_a_wrong_prev_is_one_cause_for_all_commands(t):
 
 
 def test_no_recorded_cause_is_reworded():
-    """A user's file would no longer match. Only add lines to the golden file, with BLESS."""
+    """A user's file would no longer match. Only add lines to the golden file, with BLESS.
+    test_stored_blockers.py has the causes of stuck runs."""
     string = r'((?:"[^"]*"[\s\\]*)+),'
     causes = set()
     for file, before in (
         ("sim/checker/rules.h", r"\bX\(\w+, [A-Z_]+,[\s\\]*"),
-        ("scenarios/search/blockers.c", r"search_blocker_info \w+ = \{\s*"),
         ("scenarios/search/probes.c", r'search_symptom \w+ = \{"[^"]*",\s*'),
     ):
         found = re.findall(before + string, Path(ROOT, file).read_text("utf-8"))

@@ -51,7 +51,7 @@ static const char *next_text(const conformance *c, const task_queue *q)
     if (cause->known)
         return NULL;
     if (q->phase == TASK_REPLAY) /* one replay cannot show that runs differ */
-        return strcmp(cause->result.title, CONFORMANCE_NOT_DETERMINISTIC) ? cause->path : NULL;
+        return cause->result.took_another_course ? NULL : cause->path;
     return needs_shrinking(cause) && script ? script->text.at : NULL;
 }
 
@@ -224,7 +224,7 @@ static void receive(void *self, pool_worker *w, pool_message *reply)
                   &reply->texts[2]};
     /* A replay runs a plug-in in the worker's own process. */
     if ((j->queue->phase == TASK_REPLAY && outside_names_plugin(j->queue->engine->command)) ||
-        strcmp(got.result.title, CONFORMANCE_NO_START) == 0)
+        got.result.did_not_start)
         pool_stop(w);
     record(d, j->queue, j->index, &got);
 }

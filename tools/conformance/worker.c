@@ -74,6 +74,7 @@ static void report_nondeterminism(task_state *x)
         VERDICT_CRASH, CONFORMANCE_NOT_DETERMINISTIC,
         "the same run took another course; the engine may use a clock, its own random numbers, "
         "the order of a hash table, or state from an earlier run");
+    x->result.took_another_course = true;
 }
 
 /* ---- scenarios --------------------------------------------------------------------------- */
@@ -388,6 +389,7 @@ static bool start_engine(task_state *x, const char *command)
         sim_text text = {0};
         sim_text_format(&text, "%s\n%s", error.text, error.hint);
         x->result = conformance_result_of(VERDICT_CRASH, CONFORMANCE_NO_START, text.at);
+        x->result.did_not_start = true;
         sim_text_free(&text);
         return false;
     }

@@ -31,6 +31,7 @@ typedef struct finding {
     sim_text usual_path; /* `path` before the first write, which may have gone beside it */
     bool known;          /* the file is one of --known */
     bool is_violation;   /* of an invariant */
+    bool is_hang;        /* a call of the engine did not return; a merge does not know this */
     sim_text surprise;   /* a file of --known that records another cause and has this one */
     uint64_t runs;       /* that failed with this cause */
     sim_text modes;      /* that were on in every failure; `at` is NULL before the first */
