@@ -32,6 +32,7 @@ scenario_files = files(
   'lang/conditions/replication.c',
   'lang/conditions/requests.c',
   'lang/diagnostics.c',
+  'lang/edits.c',
   'lang/help.c',
   'lang/interpreter.c',
   'lang/let_names.c',

@@ -98,6 +98,7 @@ typedef struct progress {
     int code;
     size_t counts[RUN_VERDICT_COUNT];
     uint64_t expects;
+    size_t without_reruns; /* failures that came after the budget was spent */
 } progress;
 
 /* ---- printing ---------------------------------------------------------------------- */
@@ -128,6 +129,7 @@ static void print_result(void *self, size_t i, const run_result *r)
     progress *t = self;
     t->counts[r->verdict]++;
     t->expects += r->expects;
+    t->without_reruns += r->lacks_reruns;
     cmd_worsen(&t->code, r->code);
     if (t->tap || t->annotate)
         return;
@@ -164,6 +166,11 @@ static void print_summary(const progress *t, uint64_t us)
 {
     if (t->tap)
         return;
+    if (t->without_reruns)
+        printf(
+            "The budget for reruns was spent before the last %zu failure%s. Run one alone to "
+            "see what would make it hold.\n",
+            t->without_reruns, sim_plural(t->without_reruns));
     printf("%zu passed, %zu failed", t->counts[RUN_PASSED], t->counts[RUN_FAILED]);
     add_count(t, RUN_NOT_APPLICABLE, "not applicable");
     add_count(t, RUN_NO_PROGRESS, "without progress");

@@ -208,6 +208,7 @@ typedef struct trace {
     bool imported;          /* from logs, which omit most messages and all entries */
     sim_set logged;         /* header.logs */
     const char *source_folder; /* citations omit it, because a report has named it; or NULL */
+    const struct trace_reruns *reruns; /* lent while a report is written (reruns.h); or NULL */
 } trace;
 
 enum { /* of one line of the file; the header holds the scenario's whole text */

@@ -21,6 +21,7 @@ struct lang_parser {
     const scenario_features *features;
     const scenario_source *source; /* of a scenario_query, else NULL */
     bool any_fields;               /* the fields of messages are unknown, so none is refused */
+    bool is_edited; /* the combination may name a `with` line that an edit has removed */
     /* The line at hand */
     const lang_line *line;
     const lang_frame *frame;

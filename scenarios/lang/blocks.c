@@ -206,6 +206,10 @@ static void include(unroller *x, const lang_line *l)
                      "%s cannot be included", lang_q(p, name));
         return;
     }
+    lang_include *known = sim_arena_take(p->arena, sizeof *known);
+    *known = (lang_include){l->file->path, name->text,
+                            sim_arena_text(p->arena, path, strlen(path)), p->s->includes};
+    p->s->includes = known;
     uint32_t depth = 0;
     bool loop = !strcmp(p->s->files[0].path, path);
     for (const lang_frame *f = frame; f; f = f->up, depth++)

@@ -253,6 +253,12 @@ typedef struct lang_axis {
     uint32_t n, chosen;
 } lang_axis;
 
+/* An `include` line, so that the scenario can be parsed again without its loader. */
+typedef struct lang_include {
+    const char *from, *written, *resolved; /* paths, as the loader has got and given them */
+    const struct lang_include *next;
+} lang_include;
+
 struct scenario {
     sim_arena arena;
     const char *title, *about;
@@ -264,6 +270,7 @@ struct scenario {
     scenario_file *files; /* allocated once: lines point at them */
     uint32_t files_n;
     lang_lines lines[SCENARIO_INCLUDE_DEPTH_MAX * 4]; /* one for each file */
+    const lang_include *includes;
     lang_step *steps;
     size_t steps_n, steps_capacity;
     const char **names; /* of requests */

@@ -84,22 +84,27 @@ lang_parser *lang_parser_new(const char *path, const char *text, size_t len,
     return p;
 }
 
+scenario *lang_parse_all(lang_parser *p, const char *combination)
+{
+    scenario *s = p->s;
+    s->combination = sim_arena_text(p->arena, combination, strlen(combination));
+    const uint32_t before = p->diags->n;
+    lang_unroll(p);
+    finish(p, s->files[0].path);
+    lang_sort_diagnostics(p->diags, before, s);
+    free(p);
+    return s;
+}
+
 scenario *scenario_parse_combination(const char *path, const char *name, const char *text,
                                      size_t len, const scenario_loader *loader,
                                      const scenario_features *features,
                                      scenario_diagnostics *diags)
 {
     lang_parser *p = lang_parser_new(path, text, len, diags);
-    scenario *s = p->s;
     p->loader = loader;
     p->features = features;
-    s->combination = sim_arena_text(p->arena, name, strlen(name));
-    uint32_t before = diags->n;
-    lang_unroll(p);
-    finish(p, path);
-    lang_sort_diagnostics(diags, before, s);
-    free(p);
-    return s;
+    return lang_parse_all(p, name);
 }
 
 scenario *scenario_parse(const char *path, const char *text, size_t len,

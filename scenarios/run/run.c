@@ -5,6 +5,7 @@
 #include "sim/base/memory.h"
 #include "traces/library_log.h"
 #include "traces/library_text.h"
+#include "traces/reruns.h"
 #include "traces/short_report.h"
 #include "traces/waiting.h"
 
@@ -165,6 +166,7 @@ static void explain_elect(const run *r, bool colour, sim_text *out)
     if (!r->outcome.engine_failed && !r->outcome.not_applicable &&
         trace_why_command_waits(r->trace, SIM_VERB_ELECT, &why) && !why.unknown)
         trace_waiting_print(&why, colour, out);
+    trace_reruns_print(r->trace->reruns, colour, out);
 }
 
 /* The facts and the citation of a violation follow in a paragraph of their own. */

@@ -10,7 +10,17 @@
 #include <string.h>
 #include <sys/wait.h>
 
-enum { JOBS_MAX = 64 };
+enum {
+    JOBS_MAX = 64,
+    /* The budget of the whole command, in budgets for one failure.  Most failures need a
+     * quarter of the runs, and far fewer events. */
+    RERUN_BUDGETS = 25,
+};
+
+typedef struct task {
+    size_t scenario;
+    bool skips_reruns;
+} task;
 
 typedef struct batch {
     const run_settings *settings;
@@ -22,13 +32,42 @@ typedef struct batch {
     size_t next, reported;
     size_t running[JOBS_MAX]; /* the scenario of each worker */
     bool full;                /* nothing can be written any more, so no other one begins */
+    rerun_cost finished_cost, reported_cost; /* of the reruns of those scenarios */
 } batch;
+
+static bool is_spent(rerun_cost cost)
+{
+    return cost.runs >= (uint64_t)RERUN_BUDGETS * RERUN_RUNS_MAX ||
+           cost.events >= (uint64_t)RERUN_BUDGETS * RERUN_EVENTS_MAX;
+}
+
+static void add_cost(rerun_cost *sum, rerun_cost cost)
+{
+    sum->runs += cost.runs;
+    sum->events += cost.events;
+}
+
+/* A failure gets its reruns if those before it in the list have not spent the budget.  That
+ * does not depend on the number of jobs.  All finished scenarios stand before the next one, so
+ * they can only show that it gets none.  Otherwise finish() decides. */
+static task next_task(const batch *b)
+{
+    return (task){.scenario = b->next, .skips_reruns = is_spent(b->finished_cost)};
+}
+
+static void run_task(const batch *b, task t, run_result *out)
+{
+    run_settings settings = *b->settings;
+    settings.skips_reruns = t.skips_reruns;
+    run_one(&settings, &b->list->at[t.scenario], out);
+}
 
 /* Moves the texts of a result to a message, or back. */
 static void swap_texts(run_result *r, pool_message *m)
 {
-    sim_text *const texts[POOL_TEXTS] = {&r->report, &r->mistakes,  &r->why, &r->trace,
-                                         &r->files,  &r->annotated, &r->full};
+    sim_text *const texts[POOL_TEXTS] = {&r->report, &r->mistakes, &r->why,
+                                         &r->trace,  &r->files,    &r->annotated,
+                                         &r->full,   &r->plain,    &r->plain_full};
     for (int i = 0; i < POOL_TEXTS; i++) {
         const sim_text text = *texts[i];
         *texts[i] = m->texts[i];
@@ -48,11 +87,11 @@ static void add_output(const run_settings *s, const sim_text *printed, run_resul
     sim_text_plain(reported ? &r->report : &r->mistakes, printed->at, printed->len);
 }
 
-static void work(void *self, pool_message *task)
+static void work(void *self, pool_message *message)
 {
     const batch *b = self;
     run_result r;
-    run_one(b->settings, &b->list->at[*(size_t *)task->head], &r);
+    run_task(b, *(const task *)message->head, &r);
     pool_take_output(&r.printed);
     add_output(b->settings, &r.printed, &r);
     sim_text_free(&r.printed);
@@ -76,9 +115,9 @@ static void schedule(void *self, pool_worker *w)
     if (!has_more(b)) {
         pool_stop(w);
     } else if (pool_start(w, b->settings->foreign)) {
+        task t = next_task(b);
         b->running[w->index] = b->next++;
-        pool_assign(
-            w, &(pool_message){.head = &b->running[w->index], .head_bytes = sizeof(size_t)}, 0);
+        pool_assign(w, &(pool_message){.head = &t, .head_bytes = sizeof t}, 0);
     }
 }
 
@@ -86,8 +125,14 @@ static void finish(batch *b, size_t i)
 {
     b->finished[i] = true;
     b->full |= b->results[i].fatal;
-    for (; b->reported < b->list->n && b->finished[b->reported]; b->reported++)
-        b->done(b->self, b->reported, &b->results[b->reported]);
+    add_cost(&b->finished_cost, b->results[i].rerun_cost);
+    for (; b->reported < b->list->n && b->finished[b->reported]; b->reported++) {
+        run_result *r = &b->results[b->reported];
+        if (is_spent(b->reported_cost))
+            run_result_drop_reruns(r);
+        add_cost(&b->reported_cost, r->rerun_cost);
+        b->done(b->self, b->reported, r);
+    }
 }
 
 static void receive(void *self, pool_worker *w, pool_message *reply)
@@ -155,6 +200,6 @@ void run_all(const run_settings *s, const load_list *list, unsigned jobs, run_re
     /* If no process can be started, the rest runs here.  What never ran is reported, too. */
     for (; b.next < list->n; finish(&b, b.next++))
         if (has_more(&b))
-            run_one(s, &list->at[b.next], &results[b.next]);
+            run_task(&b, next_task(&b), &results[b.next]);
     free(b.finished);
 }

@@ -3,6 +3,7 @@
  * Ownership: a result owns its texts until run_result_free(). */
 #ifndef TOOLS_RUN_JOBS_H
 #define TOOLS_RUN_JOBS_H
+#include "scenarios/run/reruns/reruns.h"
 #include "tools/cmd.h"
 #include "tools/load.h"
 #include "tools/run/outputs.h"
@@ -30,6 +31,7 @@ typedef struct run_settings {
     run_loaded_fn *vary; /* from variations.h; NULL: each scenario runs once */
     const struct run_variations *variations;
     bool annotate;         /* the annotated scenario takes the place of the report */
+    bool skips_reruns;     /* the command's budget for them is spent */
     const load_list *list; /* all scenarios of the command, or NULL */
 } run_settings;
 
@@ -60,6 +62,10 @@ typedef struct run_result {
     /* With keeps_full: the full form of the short_len bytes at short_at in `report`. */
     sim_text full;
     size_t short_at, short_len;
+    /* The same bytes, and `full`, without what reruns have found; empty if that is nothing. */
+    sim_text plain, plain_full;
+    rerun_cost rerun_cost;
+    bool wants_reruns, lacks_reruns; /* it has a failed line; the budget was spent before it */
 } run_result;
 
 void run_result_set(run_result *out, run_verdict verdict, int code);
@@ -67,6 +73,8 @@ void run_result_system_failed(run_result *out, const load_name *name, const char
 /* A refusal concerns only this scenario; any other failure is the system's. */
 void run_result_write_failed(run_result *out, const load_name *name, const files_error *error);
 void run_result_free(run_result *r);
+/* Makes it the result that it would be with run_settings.skips_reruns. */
+void run_result_drop_reruns(run_result *r);
 /* Adds the files that were made of its trace to those of all. */
 void run_result_files(const run_result *r, outputs *all);
 /* Of a scenario whose files an interrupt cut short. */

@@ -6,6 +6,7 @@ tools_files += files(
   'finding_harm.c',
   'finding_report.c',
   'golden.c',
+  'isolated_reruns.c',
   'jobs.c',
   'machine_paths.c',
   'one.c',

@@ -4,6 +4,7 @@
 #include "tools/io/worker_pool.h"
 #include "tools/run/annotations.h"
 #include "tools/run/finding_report.h"
+#include "tools/run/isolated_reruns.h"
 #include "tools/run/jobs.h"
 #include "tools/run/repeat.h"
 #include <assert.h>
@@ -37,7 +38,29 @@ void run_result_free(run_result *r)
     sim_text_free(&r->files);
     sim_text_free(&r->annotated);
     sim_text_free(&r->full);
+    sim_text_free(&r->plain);
+    sim_text_free(&r->plain_full);
     *r = (run_result){0};
+}
+
+void run_result_drop_reruns(run_result *r)
+{
+    r->lacks_reruns = r->wants_reruns;
+    if (!r->plain.len)
+        return;
+    const size_t end = r->short_at + r->short_len;
+    assert(end <= r->report.len);
+    sim_text report = {0};
+    sim_text_add(&report, r->report.at, r->short_at);
+    sim_text_add(&report, r->plain.at, r->plain.len);
+    sim_text_add(&report, r->report.at + end, r->report.len - end);
+    sim_text_free(&r->report);
+    sim_text_free(&r->full);
+    r->report = report;
+    r->short_len = r->plain.len;
+    r->full = r->plain_full;
+    r->plain_full = (sim_text){0};
+    sim_text_free(&r->plain);
 }
 
 void run_result_files(const run_result *r, outputs *all)
@@ -259,15 +282,33 @@ static void add_report(const run_settings *s, const load_name *name, const run *
     add_commands(s, name, trace_path, run_failing_seq(ran), is_short, out);
 }
 
-static void report(const run_settings *s, const load_name *name, const run *ran,
+static void add_reports(const run_settings *s, const load_name *name, const run *ran,
+                        const sim_text *trace_path, sim_text *shown, sim_text *full)
+{
+    const char *path = trace_path->len ? trace_path->at : NULL;
+    add_report(s, name, ran, path, !s->verbose, shown);
+    if (s->keeps_full && !s->verbose)
+        add_report(s, name, ran, path, false, full);
+}
+
+/* Only the parent knows whether the scenarios before this one have left a budget for its
+ * reruns, and only when they have ended.  So it gets the report in both forms. */
+static void report(const run_settings *s, const load_name *name, const load *l, const run *ran,
                    run_result *out)
 {
-    out->short_at = out->report.len;
-    add_report(s, name, ran, out->trace.len ? out->trace.at : NULL, !s->verbose, &out->report);
-    if (s->keeps_full && !s->verbose) {
-        out->short_len = out->report.len - out->short_at;
-        add_report(s, name, ran, out->trace.len ? out->trace.at : NULL, false, &out->full);
+    rerun_result found = {0};
+    out->wants_reruns = rerun_applies(&ran->outcome);
+    if (out->wants_reruns && !s->skips_reruns)
+        rerun_find_isolated(l->scenario, &s->over, &found);
+    out->rerun_cost = found.cost;
+    if (found.has_failed_line) {
+        add_reports(s, name, ran, &out->trace, &out->plain, &out->plain_full);
+        ran->trace->reruns = &found.report;
     }
+    out->short_at = out->report.len;
+    add_reports(s, name, ran, &out->trace, &out->report, &out->full);
+    out->short_len = out->report.len - out->short_at;
+    ran->trace->reruns = NULL;
     pool_take_output(NULL); /* the report shows the part that matters */
     sim_text_clear(&out->printed);
 }
@@ -339,7 +380,7 @@ static void after_run(const run_settings *s, const load_name *name, const load *
     if (s->annotate && is_whole)
         annotations_make(l->scenario, ran, out);
     else if (failed && is_whole)
-        report(s, name, ran, out);
+        report(s, name, l, ran, out);
     else if (failed)
         scenario_diagnostic_show(&ran->outcome.where, s->colour, &out->report);
     if (s->out && !write_outputs(s, name, l, ran, is_whole, out, &error))

@@ -22,7 +22,7 @@ static void add_reason(const run_result *r, sim_text *out)
 
 static void add_full_report(const run_result *r, sim_text *out)
 {
-    const size_t end = r->short_at + r->short_len;
+    const size_t end = r->short_at + (r->full.len ? r->short_len : 0);
     assert(end <= r->report.len);
     sim_text_add(out, r->report.at, r->short_at);
     sim_text_add(out, r->full.at, r->full.len);

@@ -5,6 +5,7 @@
 #include "traces/harm.h"
 #include "traces/origin.h"
 #include "traces/reason.h"
+#include "traces/reruns.h"
 #include "traces/short_report.h"
 #include "traces/stopped_threads.h"
 #include "traces/text/few_steps.h"
@@ -122,6 +123,7 @@ static void add_failure(const trace *t, const trace_event *e, bool is_short, boo
         trace_waiting_drop_doubt(&why);
     if (waits && why.lines_n)
         trace_waiting_print(&why, colour, out);
+    trace_reruns_print(t->reruns, colour, out);
     trace_stops_report(t, e->seq, !is_short, colour, out);
     if (!d.distance)
         return;

@@ -126,7 +126,7 @@ void lang_combination_finish(lang_parser *p)
     for (const lang_axis *axis = s->axes; axis < s->axes + s->axes_n; axis++)
         if (has_label(s->combination, axis->labels[axis->chosen]))
             matched_bytes += strlen(axis->labels[axis->chosen]) + 1;
-    if (matched_bytes != strlen(s->combination) + 1)
+    if (matched_bytes != strlen(s->combination) + 1 && !p->is_edited)
         lang_mistake_line(p, s->setup_last, NULL, "use values from the 'with' lines",
                           "there is no combination %s",
                           lang_quote(p->arena, s->combination, strlen(s->combination)));

@@ -21,6 +21,8 @@ const sim_engine *outside_line_library(const char *path, sim_error *error);
  * take. False: the file cannot be written. */
 enum { OUTSIDE_TIMEOUT_S = 10, OUTSIDE_REPEATED_HANG_S = 1 };
 bool outside_set(const char *log, int seconds, sim_error *error);
+/* This process writes nothing more to that log. */
+void outside_close_log(void);
 
 /* While on, a program that offers the call "reset" serves one run after another.  Turning it
  * off ends the waiting program.  Turn it on after fork(), not before.  It is off by default,

@@ -1,0 +1,71 @@
+/* reruns.h - runs a scenario again with one change, to find what makes its failed line hold.
+ *
+ *     rerun_result found;
+ *     if (rerun_applies(&ran.outcome))
+ *         rerun_find(s, &options.over, &found);    // found.report is for traces/reruns.h
+ *
+ * "The line holds" means that the run passes the last execution of that line, and everything
+ * before it.  The result depends only on the scenario, the overrides and the engine.
+ *
+ * Many changes make a line hold without being its reason, so there are guards:
+ *
+ * - If the line holds without a planted bug, or on the built-in core, no edit is tried.  Any
+ *   edit that helped would only hide the engine's bug.
+ * - An election, a request or a wait is never removed.  They are what the scenario is about.
+ * - An edit must also work with other seeds with which the line fails.  Almost every edit
+ *   changes the random delays, and so can help by luck.
+ *
+ * The engine runs in the caller's process.  tools/run/isolated_reruns.h survives its crash. */
+#ifndef SCENARIOS_RUN_RERUNS_RERUNS_H
+#define SCENARIOS_RUN_RERUNS_RERUNS_H
+#include "scenarios/lang/edits.h"
+#include "traces/reruns.h"
+
+/* The budget for one failure. */
+enum {
+    RERUN_RUNS_MAX = 200,
+    RERUN_EVENTS_MAX = 1000000,
+    RERUN_LIBRARY_EVENT_COST = 10, /* an event of a library counts as so many */
+    RERUN_HANG_COST = 5,           /* a hang counts as so many whole budgets of events */
+    RERUN_SEEDS_MAX = 6,           /* with which a change is confirmed */
+};
+
+typedef struct rerun_cost {
+    uint64_t runs, events;
+} rerun_cost;
+
+/* One change, in a form that can be applied. */
+typedef struct rerun_change {
+    trace_remedy_kind kind;
+    scenario_edit edits[2]; /* the second removes the repair of a removed fault */
+    uint32_t edits_n;
+    char commands[2][32];    /* the first word of the line at each edit */
+    uint32_t override;       /* 1 + the index of an overridden option that is left out, or 0 */
+    bool is_for_failed_line; /* the first edit is at the failed line */
+    uint64_t seed;           /* of TRACE_REMEDY_SEED */
+    uint64_t seeds[RERUN_SEEDS_MAX]; /* other seeds with which it has worked too */
+    uint32_t seeds_n;
+} rerun_change;
+
+typedef struct rerun_result { /* plain data */
+    trace_reruns report;
+    rerun_change changes[TRACE_REMEDIES_MAX]; /* parallel to those of the report */
+    rerun_cost cost;
+    bool has_failed_line; /* the unchanged scenario has failed at a line that has reruns */
+} rerun_result;
+
+/* False if the run has not ended at a failed line: it has passed, has violated an invariant, or
+ * its engine has broken. */
+bool rerun_applies(const scenario_outcome *outcome);
+/* Finds the changes for the first failed `expect`, `await`, `never`, `settle until`, `converge`
+ * or `elect`.  It finds none for another failure, or if the engine is not deterministic.  *out
+ * is valid whenever the engine is called, so in shared memory it outlives a crash. */
+void rerun_find(const scenario *s, const scenario_overrides *over, rerun_result *out);
+/* Spends the budget, because each hang takes the engine's whole timeout. */
+void rerun_charge_hang(rerun_cost *cost);
+/* Whether each change that was found for a longer scenario also makes the failed line of this
+ * one hold.  An edit may apply to any line with the same command.  Adds to *cost. */
+bool rerun_still_hold(const scenario *s, const scenario_overrides *over,
+                      const rerun_result *original, rerun_cost *cost);
+
+#endif

@@ -1,0 +1,264 @@
+/* trial.c - runs a changed scenario up to the line that had failed, within the budget. */
+#include "scenarios/run/reruns/trial.h"
+#include "scenarios/lang/stepper.h"
+#include "sim/base/hash.h"
+#include "sim/base/memory.h"
+
+#include <assert.h>
+#include <stdlib.h>
+#include <string.h>
+
+enum {
+    FIRST_RUN_SHARE = 4,    /* of the budget: a longer scenario leaves room for no change */
+    RUN_EVENTS_FACTOR = 12, /* a wait may become ten times as long */
+    RUN_EVENTS_EXTRA = 20000,
+    SOURCE_BYTES_PER_EVENT = 64, /* parsing is charged too */
+};
+
+/* ---- one run ----------------------------------------------------------------------------- */
+
+typedef struct watcher {
+    uint64_t events, events_max;
+    volatile bool stop;
+    rerun_observation seen;
+    uint32_t winners_n;
+} watcher;
+
+static void watch(void *self, const sim_event *e)
+{
+    watcher *w = self;
+    w->stop = ++w->events >= w->events_max;
+    if (e->kind == SIM_EVENT_ROLE && e->as.role.to == SIM_LEADER &&
+        w->winners_n < RERUN_WINNERS_MAX)
+        w->seen.winners[w->winners_n++] = e->node;
+}
+
+/* How a run of the first steps has ended. */
+typedef struct ending {
+    bool is_known, has_passed;
+    bool has_failed_line; /* see rerun_applies() */
+    size_t step;          /* then the step, */
+    uint64_t failure;     /* and a hash of what it has found */
+} ending;
+
+static uint64_t event_cost(const scenario *s)
+{
+    return scenario_config(s)->engine == &sim_engine_native ? 1 : RERUN_LIBRARY_EVENT_COST;
+}
+
+bool rerun_has_budget(const rerun_subject *x)
+{
+    return x->cost->runs < RERUN_RUNS_MAX && x->cost->events < RERUN_EVENTS_MAX;
+}
+
+bool rerun_applies(const scenario_outcome *outcome)
+{
+    if (outcome->failures_n)
+        return outcome->ending == SCENARIO_PASSED;
+    return outcome->result == SCENARIO_FAILED && !outcome->engine_failed &&
+           !outcome->not_applicable;
+}
+
+static void run_steps(const scenario *s, sim *cluster, size_t steps_n, watcher *w, ending *out)
+{
+    scenario_outcome outcome;
+    scenario_stepper *stepper = scenario_stepper_new(s, cluster, &w->stop, false, &outcome);
+    while (stepper && out->step < steps_n && scenario_stepper_run(stepper, out->step))
+        out->step++;
+    out->is_known =
+        outcome.result != SCENARIO_STOPPED && !outcome.engine_failed && !outcome.not_applicable;
+    /* An expected violation ends the run early, and only the scenario's last line expects it.
+     */
+    out->has_passed = outcome.result == SCENARIO_PASSED &&
+                      (out->step == steps_n || steps_n == scenario_steps_n(s));
+    out->has_failed_line = stepper && rerun_applies(&outcome);
+    if (out->has_failed_line) {
+        const char *found = outcome.actual ? outcome.actual : outcome.where.text;
+        out->failure = sim_hash_bytes(0, found, strlen(found));
+    }
+    scenario_outcome_free(&outcome);
+}
+
+static ending run_charged(rerun_subject *x, const scenario *s, scenario_overrides over,
+                          size_t steps_n, watcher *w)
+{
+    assert(rerun_has_budget(x));
+    const uint64_t left = (RERUN_EVENTS_MAX - x->cost->events) / event_cost(s) + 1;
+    const sim_observer observer = {watch, w};
+    w->events_max = left < x->run_events_max ? left : x->run_events_max;
+    over.observers = &observer;
+    over.observers_n = 1;
+    x->cost->runs++;
+    ending end = {0};
+    scenario_diagnostics mistakes = {0};
+    sim *cluster = scenario_cluster(s, &over, &mistakes);
+    if (cluster) {
+        run_steps(s, cluster, steps_n, w, &end);
+        if (sim_engine_hung(cluster)) /* it has taken the engine's whole timeout */
+            rerun_charge_hang(x->cost);
+        sim_free(cluster);
+    }
+    scenario_diagnostics_free(&mistakes);
+    x->cost->events += w->events * event_cost(s);
+    return end;
+}
+
+void rerun_charge_hang(rerun_cost *cost)
+{
+    cost->events += (uint64_t)RERUN_HANG_COST * RERUN_EVENTS_MAX;
+}
+
+/* ---- the unchanged scenario -------------------------------------------------------------- */
+
+static scenario_place place_of_step(const scenario *s, size_t step)
+{
+    scenario_origin origin;
+    scenario_origin_of(s, step, &origin);
+    return origin.lines[0].at;
+}
+
+bool rerun_begin(rerun_subject *out, const scenario *s, const scenario_overrides *over,
+                 rerun_cost *cost)
+{
+    *out = (rerun_subject){.s = s,
+                           .over = *over,
+                           .seed = over->seed ? *over->seed : scenario_config(s)->seed,
+                           .run_events_max = RERUN_EVENTS_MAX / FIRST_RUN_SHARE / event_cost(s),
+                           .cost = cost};
+    out->over.library_observer = (sim_library_observer){0};
+    if (scenario_config(s)->engine->unrepeatable)
+        return false;
+    watcher w = {.seen.end = RERUN_SAME};
+    const ending end = run_charged(out, s, out->over, scenario_steps_n(s), &w);
+    if (!end.has_failed_line)
+        return false;
+    out->step = end.step;
+    out->line = place_of_step(s, end.step);
+    out->failure = end.failure;
+    out->unchanged = w.seen;
+    out->run_events_max = RUN_EVENTS_FACTOR * w.events + RUN_EVENTS_EXTRA;
+    const scenario_step step = scenario_step_at(s, end.step);
+    return step.has_condition || step.kind == SCENARIO_STEP_ELECT ||
+           step.kind == SCENARIO_STEP_CONVERGE;
+}
+
+bool rerun_has_planted_bugs(const rerun_subject *x)
+{
+    const char *const *own = scenario_config(x->s)->bugs;
+    return x->over.bugs_n || (own && *own);
+}
+
+/* ---- changed scenarios ------------------------------------------------------------------- */
+
+/* How often the line is executed in the steps before this one. */
+static size_t count_rounds(const scenario *s, scenario_place line, size_t step)
+{
+    size_t rounds = 0;
+    for (size_t i = 0; i < step; i++)
+        rounds += scenario_same_place(place_of_step(s, i), line);
+    return rounds;
+}
+
+static void judge_ending(const rerun_subject *x, const scenario *s, scenario_place line,
+                         const ending *end, rerun_observation *out)
+{
+    out->end = !end->is_known ? RERUN_UNKNOWN : end->has_passed ? RERUN_HOLDS : RERUN_ELSEWHERE;
+    if (!end->has_failed_line)
+        return;
+    scenario_origin origin;
+    scenario_origin_of(s, end->step, &origin);
+    if (origin.role == SCENARIO_ROLE_REPAIR)
+        out->failed_repair = origin.lines[0].at;
+    if (!scenario_same_place(origin.lines[0].at, line))
+        return;
+    const bool is_same = end->failure == x->failure && count_rounds(s, line, end->step) ==
+                                                           count_rounds(x->s, x->line, x->step);
+    out->end = is_same ? RERUN_SAME : RERUN_AT_LINE;
+}
+
+static uint64_t parsing_cost(const scenario *s)
+{
+    uint32_t files_n;
+    const scenario_file *files = scenario_files(s, &files_n);
+    uint64_t cost = scenario_steps_n(s);
+    for (uint32_t i = 0; i < files_n; i++)
+        cost += files[i].len / SOURCE_BYTES_PER_EVENT;
+    return cost;
+}
+
+static rerun_observation run_edited(rerun_subject *x, const scenario_edit *edits, size_t n,
+                                    const sim_engine *engine, const scenario_overrides *over)
+{
+    watcher w = {.seen.end = RERUN_UNKNOWN};
+    x->cost->events += rerun_has_budget(x) ? parsing_cost(x->s) : 0;
+    scenario *s = rerun_has_budget(x) ? scenario_edited(x->s, edits, n, engine) : NULL;
+    const scenario_place line = scenario_place_after(x->line, edits, n);
+    size_t steps_n = s ? scenario_steps_n(s) : 0;
+    while (steps_n && !scenario_same_place(place_of_step(s, steps_n - 1), line))
+        steps_n--;
+    if (steps_n) {
+        const ending end = run_charged(x, s, *over, steps_n, &w);
+        judge_ending(x, s, line, &end, &w.seen);
+    }
+    scenario_free(s);
+    return w.seen;
+}
+
+rerun_end rerun_try_edits(rerun_subject *x, const scenario_edit *edits, size_t n)
+{
+    return run_edited(x, edits, n, scenario_config(x->s)->engine, &x->over).end;
+}
+
+/* The built-in core has neither a library's name nor its modes. */
+static bool must_go(const scenario *s, scenario_place at, trace_remedy_kind kind)
+{
+    const char *command = scenario_written_word(s, at, 0);
+    if (kind == TRACE_REMEDY_BUGS || strcmp(command, "bug") == 0)
+        return strcmp(command, "bug") == 0;
+    return strcmp(command, "engine") == 0 ||
+           ((strcmp(command, "option") == 0 || strcmp(command, "with") == 0) &&
+            strcmp(scenario_written_word(s, at, 1), "modes") == 0);
+}
+
+static rerun_observation run_other_engine(rerun_subject *x, trace_remedy_kind kind,
+                                          scenario_overrides over)
+{
+    scenario_edit *edits = NULL;
+    size_t n = 0;
+    size_t capacity = 0;
+    for (scenario_place at = {0}; scenario_next_place(x->s, &at);) {
+        if (must_go(x->s, at, kind)) {
+            edits = sim_grow(edits, &capacity, n + 1, sizeof *edits);
+            edits[n++] = (scenario_edit){.op = SCENARIO_REMOVE, .at = at};
+        }
+    }
+    over.bugs_n = 0;
+    const sim_engine *engine =
+        kind == TRACE_REMEDY_ENGINE ? &sim_engine_native : scenario_config(x->s)->engine;
+    const rerun_observation seen =
+        run_edited(x, edits ? edits : &(scenario_edit){0}, n, engine, &over);
+    free(edits);
+    return seen;
+}
+
+rerun_observation rerun_try(rerun_subject *x, const rerun_change *change, uint64_t seed)
+{
+    assert(change->override <= x->over.options_n);
+    const char **options = sim_alloc((x->over.options_n + 1) * sizeof *options);
+    scenario_overrides over = x->over;
+    over.seed = &seed;
+    over.options = options;
+    over.options_n = 0;
+    for (uint32_t i = 0; i < x->over.options_n; i++) {
+        const bool is_mode = strncmp(x->over.options[i], "modes=", strlen("modes=")) == 0;
+        if (i + 1 != change->override && !(is_mode && change->kind == TRACE_REMEDY_ENGINE))
+            options[over.options_n++] = x->over.options[i];
+    }
+    const rerun_observation seen =
+        change->kind == TRACE_REMEDY_ENGINE || change->kind == TRACE_REMEDY_BUGS
+            ? run_other_engine(x, change->kind, over)
+            : run_edited(x, change->edits, change->edits_n, scenario_config(x->s)->engine,
+                         &over);
+    free((void *)options);
+    return seen;
+}

@@ -1,0 +1,106 @@
+/* words.c - says a change in one line, such that its reader can make it. */
+#include "scenarios/run/reruns/trial.h"
+
+#include <assert.h>
+#include <inttypes.h>
+#include <string.h>
+
+enum { QUOTED_BYTES_MAX = 100 };
+
+/* Shortens the text to whole characters, and marks that. */
+static void shorten(sim_text *text, size_t bytes_max)
+{
+    if (text->len <= bytes_max)
+        return;
+    text->len = bytes_max - strlen("…");
+    while (((unsigned char)text->at[text->len] & 0xC0) == 0x80)
+        text->len--;
+    sim_text_put(text, "…");
+}
+
+static void put_place(const scenario *s, scenario_place at, sim_text *out)
+{
+    uint32_t files_n;
+    const scenario_file *files = scenario_files(s, &files_n);
+    sim_text_format(out, "line %" PRIu32, at.line);
+    if (at.file)
+        sim_text_format(out, " of %s", files[at.file].path);
+}
+
+static void put_removal(const scenario *s, scenario_place at, sim_text *out)
+{
+    sim_text line = {0};
+    scenario_write_line(s, at, &line);
+    shorten(&line, QUOTED_BYTES_MAX);
+    sim_text_put(out, "without ");
+    put_place(s, at, out);
+    sim_text_format(out, ": %s", line.at);
+    sim_text_free(&line);
+}
+
+static void put_edit(const scenario *s, trace_remedy_kind kind, const scenario_edit *edit,
+                     sim_text *out)
+{
+    if (edit->op == SCENARIO_REMOVE) {
+        put_removal(s, edit->at, out);
+        return;
+    }
+    sim_text_format(out, "with `%s`", edit->text);
+    if (edit->op == SCENARIO_INSERT && kind == TRACE_REMEDY_OPTION)
+        return; /* it may stand anywhere in the set-up */
+    sim_text_put(out, edit->op == SCENARIO_INSERT ? " before " : " in place of ");
+    put_place(s, edit->at, out);
+}
+
+static void put_engine(const rerun_seed_tally *seeds, sim_text *out)
+{
+    sim_text_put(out, "on the built-in core: the engines differ");
+    if (seeds->held < seeds->tried)
+        sim_text_put(out, ", but there the result depends on the seed");
+}
+
+static void put_seed(uint64_t seed, const rerun_seed_tally *seeds, sim_text *out)
+{
+    sim_text_format(out,
+                    "with seed %" PRIu64 " (%" PRIu32 " of %" PRIu32 " others work): ", seed,
+                    seeds->held, seeds->tried);
+    sim_text_put(out, seeds->follows_winner
+                          ? "the winner depends on the seed; name it with `let NAME = leader`"
+                          : "the result depends on the seed");
+}
+
+static void put_change(const rerun_subject *x, const rerun_change *change,
+                       const rerun_seed_tally *seeds, sim_text *out)
+{
+    if (change->kind == TRACE_REMEDY_ENGINE)
+        put_engine(seeds, out);
+    else if (change->kind == TRACE_REMEDY_BUGS)
+        sim_text_put(out, "with no planted bug");
+    else if (change->kind == TRACE_REMEDY_SEED)
+        put_seed(change->seed, seeds, out);
+    else if (change->override)
+        sim_text_format(out, "without `--option %s`", x->over.options[change->override - 1]);
+    for (uint32_t i = 0; i < change->edits_n; i++) {
+        sim_text_put(out, i ? ", and " : "");
+        put_edit(x->s, change->kind, &change->edits[i], out);
+    }
+}
+
+void rerun_describe(const rerun_subject *x, const rerun_change *change,
+                    const rerun_seed_tally *seeds, trace_remedy *out)
+{
+    sim_text words = {0};
+    sim_text plain = {0};
+    put_change(x, change, seeds, &words);
+    assert(words.len);
+    for (size_t i = 0; i < words.len; i++)
+        if (words.at[i] == '\n') /* in a file's name */
+            words.at[i] = ' ';
+    sim_text_plain(&plain, words.at, words.len);
+    plain.len -= plain.at[plain.len - 1] == '\n';
+    shorten(&plain, sizeof out->text - 1);
+    *out = (trace_remedy){.kind = change->kind};
+    memcpy(out->text, plain.at, plain.len);
+    sim_text_free(&words);
+    sim_text_free(&plain);
+}

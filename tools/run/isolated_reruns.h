@@ -1,0 +1,13 @@
+/* isolated_reruns.h - reruns in a process of their own, for `run` and the debugger.
+ *
+ * A changed scenario can make an engine crash or hang where the original did not.  That ends
+ * only the reruns, and the changes that were found until then are kept.  What the engine prints
+ * there is discarded, and --engine-log gets none of it. */
+#ifndef TOOLS_RUN_ISOLATED_RERUNS_H
+#define TOOLS_RUN_ISOLATED_RERUNS_H
+#include "scenarios/run/reruns/reruns.h"
+
+/* Like rerun_find().  It finds nothing if no process can be started. */
+void rerun_find_isolated(const scenario *s, const scenario_overrides *over, rerun_result *out);
+
+#endif

@@ -1,0 +1,31 @@
+/* reruns.c - the paragraph "What would make it hold", and questions about the reruns. */
+#include "traces/reruns.h"
+
+#include <assert.h>
+
+bool trace_reruns_found(const trace *t, trace_remedy_kind kind)
+{
+    for (uint32_t i = 0; t->reruns && i < t->reruns->changes_n; i++)
+        if (t->reruns->changes[i].kind == kind)
+            return true;
+    return false;
+}
+
+bool trace_fault_is_idle(const trace *t, uint32_t line)
+{
+    for (uint32_t i = 0; t->reruns && i < t->reruns->idle_faults_n; i++)
+        if (t->reruns->idle_faults[i] == line)
+            return true;
+    return false;
+}
+
+void trace_reruns_print(const trace_reruns *reruns, bool colour, sim_text *out)
+{
+    if (!reruns || !reruns->changes_n)
+        return;
+    assert(reruns->changes_n <= TRACE_REMEDIES_MAX);
+    sim_text_format(out, "\n%sWhat would make it hold%s\n", colour ? "\033[1m" : "",
+                    colour ? "\033[0m" : "");
+    for (uint32_t i = 0; i < reruns->changes_n; i++)
+        sim_text_format(out, "  %s\n", reruns->changes[i].text);
+}
