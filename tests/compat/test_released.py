@@ -44,6 +44,13 @@ SLOW = {
     "a45fecb: the Java folder, as it is and upgraded",
     "a45fecb: a Java adapter with the current binding",
     "a45fecb: the lab folder, as it is and upgraded",
+    "2c681fd: recorded causes are recognized",
+    "2c681fd: the JSON of a search",
+    "2c681fd: the recorded site of a crash, and a contradiction",
+    "2c681fd: a plug-in that stops a thread, with the frozen headers and with the current ones",
+    "2c681fd: adapters on observed, as they are and upgraded",
+    "2c681fd: an adapter on goroutines, as it is",
+    "2c681fd: an adapter on goroutines, upgraded",
 }
 FUNCTIONS = """
 exits() { local wanted=$1; shift; "$@"; test $? = "$wanted"; }

@@ -1,0 +1,48 @@
+package goroutines
+
+import (
+	"regexp"
+	"runtime"
+	"slices"
+	"strings"
+)
+
+// Blocked explains a deadlock. It has a line for each place where a goroutine waits for a lock or
+// for a channel's receiver:
+//
+//	sync.Mutex.Lock blocks persist (raft.go:88), called by Start (raft.go:130)
+//
+// It leaves out the goroutines of other nodes, if each has a [Scheduler]. It shows only
+// functions whose full name, such as "engine/raft.(*Raft).Start", isShown accepts.
+func Blocked(isShown func(function string) bool) string {
+	const callsMax, stackBytesMax = 4, 4 << 20
+	waits := regexp.MustCompile(
+		`^goroutine (\d+) \[(sync\.\w*Mutex\.\w+|sync.WaitGroup.Wait|semacquire|chan send)`)
+	frame := regexp.MustCompile(
+		`(?m)^((?:\S*/)?[^\s./]+\.(?:\(.*?\)\.)?([\w.]+))\(.*\n\t.*/(.*\.go:\d+)`)
+	stacks := make([]byte, stackBytesMax)
+	var lines []string
+	for _, stack := range strings.Split(string(stacks[:runtime.Stack(stacks, true)]), "\n\n") {
+		wait := waits.FindStringSubmatch(stack)
+		if wait == nil || !belongsToNode(wait[1]) {
+			continue
+		}
+		var calls []string
+		for _, match := range frame.FindAllStringSubmatch(stack, -1) {
+			if isShown(match[1]) && len(calls) < callsMax {
+				calls = append(calls, match[2]+" ("+match[3]+")")
+			}
+		}
+		if calls != nil {
+			lines = append(lines, wait[2]+" blocks "+strings.Join(calls, ", called by "))
+		}
+	}
+	slices.Sort(lines)
+	return strings.Join(slices.Compact(lines), "\n")
+}
+
+// isUsersFunction is false for the standard library's locks and for this package.
+func isUsersFunction(function string) bool {
+	return !strings.HasPrefix(function, "sync.") && !strings.HasPrefix(function, "internal/") &&
+		!strings.HasPrefix(function, "runtime.") && !strings.Contains(function, "/goroutines.")
+}
