@@ -76,3 +76,75 @@ def test_the_analyzer_looks_again_after_a_header_has_changed(t):
     t.write("old.h", "enum { PARTS = 0 };\n")
     for _ in range(2):
         assert "Division by zero" in lint(t, "--analyze").stdout
+
+
+GO_TYPE_ERROR = '\nvar _ int = "planted"\n'
+RUST_TYPE_ERROR = '\npub const PLANTED: u8 = "planted";\n'
+
+
+def copy_sources(t, *folders):
+    for folder in folders:
+        shutil.copytree(Path(ROOT, folder), t.path(folder), ignore=shutil.ignore_patterns("target"))
+
+
+def expect_planted_error(t, path, error):
+    done = lint(t, path)
+    assert done.returncode == 0 and "2 passed, 0 failed, 0 skipped" in done.stdout, done.stdout
+    t.write(path, t.read(path) + error)
+    done = lint(t, path)
+    assert done.returncode == 1 and "1 passed, 1 failed" in done.stdout, done.stdout
+    assert '"planted"' in done.stdout, done.stdout
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("tags", ["wavetank_library", "wavetank_goroutines && !faketime"])
+def test_a_type_error_behind_a_build_tag_fails(t, tags):
+    release(t, "go", "gofmt")
+    t.write("go.mod", "module mine\n\ngo 1.22\n")
+    t.write("plain.go", "package mine\n")
+    path = t.write("tagged.go", f"//go:build {tags}\n\npackage mine\n")
+    expect_planted_error(t, path, GO_TYPE_ERROR)
+
+
+@pytest.mark.long
+def test_a_type_error_in_each_tagged_file_of_the_go_binding_fails(t):
+    release(t, "go", "gofmt")
+    copy_sources(t, "sim/engines/sdk/go")
+    tagged = [path for path in Path(t.folder).rglob("*.go")
+              if path.read_text("utf-8").startswith("//go:build")]
+    assert len(tagged) >= 8
+    for path in tagged:
+        text = path.read_bytes()
+        expect_planted_error(t, str(path.relative_to(t.folder)), GO_TYPE_ERROR)
+        path.write_bytes(text)
+
+
+@pytest.mark.slow
+def test_a_go_file_that_was_not_checked_is_skipped(t):
+    release(t, "go", "gofmt")
+    t.write("go.mod", "module mine\n\ngo 1.22\n")
+    t.write("plain.go", "package mine\n")
+    done = lint(t, t.write("other.go", "//go:build unknown\n\npackage mine\n"))
+    assert "no known build tags include other.go" in done.stdout, done.stdout
+    assert "1 passed, 0 failed, 1 skipped" in done.stdout, done.stdout
+    t.write("broken.go", "package mine\n" + GO_TYPE_ERROR)
+    done = lint(t, "plain.go")
+    assert "1 passed, 0 failed, 1 skipped" in done.stdout, done.stdout
+
+
+@pytest.mark.slow
+def test_a_type_error_in_a_crate_with_own_flags_or_behind_a_feature_fails(t):
+    release(t, "cargo", "cargo-clippy", "cargo-fmt")
+    t.write("mine/Cargo.toml", '[package]\nname = "mine"\nversion = "0.1.0"\nedition = "2021"\n'
+                               "[features]\nextra = []\n")
+    t.write("mine/.cargo/config.toml", '[build]\nrustflags = ["--cfg", "tokio_unstable"]\n')
+    t.write("mine/src/lib.rs", '#[cfg(feature = "extra")]\npub mod extra;\n')
+    path = t.write("mine/src/extra.rs", "pub const FINE: u8 = 1;\n")
+    expect_planted_error(t, path, RUST_TYPE_ERROR)
+
+
+@pytest.mark.long
+def test_a_type_error_in_the_adapter_of_openraft_fails(t):
+    release(t, "cargo", "cargo-clippy", "cargo-fmt")
+    copy_sources(t, "sim/engines/openraft", "sim/engines/sdk/rust")
+    expect_planted_error(t, "sim/engines/openraft/src/lib.rs", RUST_TYPE_ERROR)

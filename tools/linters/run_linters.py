@@ -1,6 +1,7 @@
 """Runs the linters of each language on the new files. tools/lint installs them and calls this."""
 
 import argparse
+import functools
 import os
 import re
 import shutil
@@ -29,18 +30,28 @@ SLOW_STARTERS = {"checkstyle", "clang-format", "mypy", "ruff"}
 # Meson defines these paths for some tests.
 C_FLAGS = ["-I.", "-D_GNU_SOURCE", '-DGOLDEN=""', '-DSCENARIOS=""', "-Wall", "-Wextra",
            "-Wno-missing-field-initializers"]
+# A Go file is checked with the first of these build tags that includes it.
+GO_TAGS = ("", "wavetank_library", "wavetank_goroutines", "wavetank_goroutines,faketime")
+OVERLAY_VET = Path(__file__).resolve().with_name("overlay_vet")
+# The adapter of openraft needs this flag. All crates get it, so that they share what is compiled.
+RUST_FLAGS = "--cfg tokio_unstable"
 NO_ANALYZER = "--checks=-clang-analyzer-*"
 
 
 @dataclass
 class Check:
     """One command. A tool that reads a whole package also reports on old files, so the check
-    of such a tool fails when its output matches `fails_on`, whatever its exit code is."""
+    of such a tool fails when its output matches `fails_on`, whatever its exit code is.
+
+    A compiler stops at an error, perhaps before it has read the check's file. So if such a tool
+    `stops_at_errors` and reports only other files, the check is skipped and has not passed."""
 
     command: list[str]
     folder: Path = Path()
     fails_on: str = ""
     analyzes: bool = False
+    stops_at_errors: bool = False
+    impossible: str = ""  # why the command would not check the file
 
 
 def language_of(path: str) -> str:
@@ -63,9 +74,29 @@ def rust_checks(path: str) -> Iterator[Check]:
     target = str(Path("build-lint/cargo").resolve())
     named = re.escape(str(Path(path).relative_to(crate))) + "|^error"
     yield Check(["cargo", "fmt", "--check"], crate, named)
-    if (crate / ".cargo").exists():
-        return  # its own compiler flags would rebuild all dependencies, which takes minutes
-    yield Check(["cargo", "clippy", "-q", "--all-targets", "--target-dir", target], crate, named)
+    yield Check(["cargo", "clippy", "-q", "--all-targets", "--all-features",
+                 "--target-dir", target], crate, named, stops_at_errors=True)
+
+
+@functools.cache
+def go_files_left_out(folder: Path, tags: str) -> list[str]:
+    """The files that `go vet` would pass over in silence."""
+    if not shutil.which("go"):
+        return []
+    command = ["go", "list", "-e", "-find", f"-tags={tags}", "-f", '{{join .IgnoredGoFiles " "}}']
+    done = subprocess.run(command, cwd=folder, capture_output=True, text=True, check=False)
+    return done.stdout.split()
+
+
+def go_vet(path: Path) -> Check:
+    tags = next((t for t in GO_TAGS if path.name not in go_files_left_out(path.parent, t)), None)
+    if tags is None:
+        return Check(["go", "vet", str(path)], impossible=f"no known build tags include {path}")
+    command = ["go", "vet"]
+    if "wavetank_goroutines" in tags:
+        command = ["go", "run", "-C", str(OVERLAY_VET), ".", str(path.parent.resolve())]
+    return Check([*command, f"-tags={tags}", "."], path.parent,
+                 rf"\b{re.escape(path.name)}:|^go: (?!downloading)", stops_at_errors=True)
 
 
 def checks_of(path: str, tidy: list[str]) -> Iterator[Check]:
@@ -90,16 +121,24 @@ def checks_of(path: str, tidy: list[str]) -> Iterator[Check]:
                         fails_on=f"^({re.escape(path)}|error)")
     elif language == "go":
         yield Check(["gofmt", "-d", path], fails_on=".")
-        yield Check(["go", "vet", "."], Path(path).parent,
-                    rf"\b{re.escape(Path(path).name)}:|^go: (?!downloading)")
+        yield go_vet(Path(path))
     elif language == "rust":
         yield from rust_checks(path)
     elif language == "java":
         yield Check(["checkstyle", "-c", "/google_checks.xml", path],
-                    fails_on=r"^\[(WARN|ERROR)\]|Exception")
+                    fails_on=r"^\[(WARN|ERROR)\]|Exception", stops_at_errors=True)
     elif language == "yaml":
         yield Check(["yamllint", "--strict", "-d",
                      "{extends: relaxed, rules: {line-length: {max: 100}}}", path])
+
+
+def verdict_of(check: Check, code: int, output: str) -> tuple[str, str]:
+    tool = check.command[0]
+    if re.search(check.fails_on, output, re.M) if check.fails_on else code:
+        return "failed", f"== {tool}\n{output}"
+    if code and check.stops_at_errors:
+        return "skipped", f"lint: {tool} has not finished in {check.folder}\n{output}"
+    return "passed", ""
 
 
 def run(checks: list[Check]) -> list[tuple[str, str]]:
@@ -110,21 +149,22 @@ def run(checks: list[Check]) -> list[tuple[str, str]]:
     if not shutil.which(tool):
         verdict = "skipped" if tool in OPTIONAL else "failed"
         return [(verdict, f"lint: {tool} is not installed\n")] * len(checks)
+    if checks[0].impossible:
+        return [("skipped", f"lint: {checks[0].impossible}\n")] * len(checks)
     mark = mark_of(command) if checks[0].analyzes else None
     if mark and mark.exists():
         return [("passed", "")] * len(checks)
     # A cache saves mypy most of its time, but two of its processes cannot share one.
     env = {**os.environ, "MYPY_CACHE_DIR": f"build-lint/mypy/{threading.current_thread().name}"}
+    env["RUSTFLAGS"] = RUST_FLAGS
     if "examples/python" in command[-1]:  # its wavetank.py only loads the binding at run time
         env["MYPYPATH"] = "sim/engines/sdk/python"
     done = subprocess.run(command, cwd=folder, env=env, stdout=subprocess.PIPE,
                           stderr=subprocess.STDOUT, text=True, errors="replace", check=False)
-    failures = [re.search(check.fails_on, done.stdout, re.M) if check.fails_on else done.returncode
-                for check in checks]
-    if mark and not any(failures):
+    results = [verdict_of(check, done.returncode, done.stdout) for check in checks]
+    if mark and all(verdict == "passed" for verdict, _ in results):
         mark.touch()
-    return [("failed", f"== {tool}\n{done.stdout}") if failed else ("passed", "")
-            for failed in failures]
+    return results
 
 
 def run_group(checks: list[Check]) -> list[tuple[str, str]]:
@@ -174,11 +214,14 @@ def main() -> int:
     if not args.analyze:
         tidy.append(NO_ANALYZER)
     counts = {"passed": 0, "failed": 0, "skipped": 0}
+    printed: set[str] = set()
     with ThreadPoolExecutor(os.cpu_count()) as pool:
         groups = in_groups([check for file in files for check in checks_of(file, tidy)])
         for verdict, text in chain.from_iterable(pool.map(run_group, groups)):
             counts[verdict] += 1
-            print(text, end="", flush=True)
+            if text not in printed:  # the files of a package share one output
+                print(text, end="", flush=True)
+                printed.add(text)
     print(f"Checks of {len(files)} new files:", ", ".join(f"{n} {v}" for v, n in counts.items()))
     return 1 if counts["failed"] else 0
 

@@ -1,0 +1,7 @@
+module overlay_vet
+
+go 1.22
+
+require wavetank v0.0.0
+
+replace wavetank => ../../../sim/engines/sdk/go
