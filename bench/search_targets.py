@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Measures `wavetank fuzz` against its targets, and exits with 1 if it misses one.
 
-    bench/search_targets.py bugs [NAME...]   time to find each planted bug, length after shrinking
+    bench/search_targets.py bugs [NAME...]   runs to find each planted bug, length after shrinking
     bench/search_targets.py known [LIBRARY...]  whether it finds the known bugs of real libraries
     bench/search_targets.py clean [RUNS]     no finding and flat memory on the correct core
     bench/search_targets.py documented [RUNS]  no new cause on etcd raft and raft-rs
@@ -10,8 +10,9 @@
 The program is $WAVETANK, by default build-release/wavetank.  `known` and `documented` need the
 adapters that tools/engines builds, in $ENGINES, by default build/engines.
 
-`bugs` gives each bug a minute.  It misses match_regresses, which only delays a commit, and
-rolls_back_committed, which needs a forged message.
+Each search gets a number of runs, so that a slower machine gives the same verdict.  CPU time is
+only reported.  `bugs` misses match_regresses, which only delays a commit, and rolls_back_committed,
+which needs a forged message.
 """
 
 import json
@@ -38,13 +39,13 @@ LEASES = {
     "lease_during_transfer": "linearizable, with a lease during a transfer",
     "lease_lost_in_restart": "linearizable, with a lease forgotten in a restart",
 }
-# For each library: its adapter, whether its budget is in seeds, and its violations and crashes in
+# For each library: its adapter, the runs that it gets, and its violations and crashes in
 # sim/engines/*/found.  Each pattern is searched in a finding's title, message and scenario.  The
 # patterns are model-labelled: they come from reading findings that show these bugs.
 KNOWN = {
     "craft": (
         "{}/craft.so",
-        True,
+        50_000,
         {
             "old_term_counted": "by counting replicas",
             "open_change_forgotten": "after a restart.*began another change",
@@ -57,7 +58,7 @@ KNOWN = {
     ),
     "etcd": (
         "{}/etcd.so",
-        True,
+        50_000,
         {
             **LEASES,
             "led_twice": "equal state.*hold disk.*restart",
@@ -66,7 +67,7 @@ KNOWN = {
     ),
     "tikv": (
         "{}/tikv.so",
-        True,
+        50_000,
         {
             **LEASES,
             "repeated_read_request": r"^linearizable\n.*duplicate",
@@ -77,7 +78,7 @@ KNOWN = {
     ),
     "hashicorp": (
         "{}/hashicorp",
-        False,
+        22_500,
         {
             "read_confirmed_by_nonvoter": "linearizable, after a learner's reply",
             "read_confirmed_by_old_reply": r"^linearizable\n.*(hold|pause) n",
@@ -88,7 +89,7 @@ KNOWN = {
     ),
     "microraft": (
         "java @{}/microraft/engine",
-        False,
+        27_500,
         {
             # A leader that removes itself can lose an entry through the next bug.
             "half_quorum_misses_a_change": r"^Leader Completeness(?!.*remove (\w+) at \1\b)"
@@ -97,7 +98,8 @@ KNOWN = {
         },
     ),
 }
-KNOWN_SEEDS, KNOWN_SECONDS, KNOWN_MISSES = 50000, 600, 2
+KNOWN_BATCH_RUNS, KNOWN_MISSES = 2500, 2
+PLANTED_RUNS, PLANTED_QUICK_RUNS = 750_000, 60_000
 
 
 @dataclass
@@ -133,10 +135,10 @@ def exit_code(*arguments: str) -> int:
 
 
 def find(folder: str, bug: str) -> tuple[list[Json], float]:
-    """Runs growing batches of seeds until one has a finding, for at most a minute of CPU time."""
+    """Runs growing batches of seeds until one has a finding, or PLANTED_RUNS are made."""
     done, seconds = 0, 0.0
-    while seconds < 60:
-        batch = min(2000 + done, 50000)
+    while done < PLANTED_RUNS:
+        batch = min(2000 + done, 50000, PLANTED_RUNS - done)
         search = fuzz(folder, "--bug", bug, "--seeds", f"{done + 1}..{done + batch}")
         done += batch
         seconds += search.cpu_seconds
@@ -149,25 +151,25 @@ def bugs(folder: str, *names: str) -> list[bool]:
     """The times include shrinking.  The lengths are those of all findings."""
     page = subprocess.check_output([PROGRAM, "help", "language"], text=True)
     planted = re.findall(r"^  (\w+) ", page.split("Bugs that can be planted")[1], re.MULTILINE)
-    times, lengths, wrong = [], [], []
+    first_seeds, lengths, wrong = [], [], []
     print(f"{'bug':28}{'CPU s':>6}{'first seed':>12}  commands")
     for bug in names or planted:
         findings, seconds = find(folder, bug)
         commands = [finding["commands"] for finding in findings]
         seed = findings[0]["first_seed"] if findings else "not found"
         print(f"{bug:28}{seconds:6.2f}{seed:>12} ", *commands, flush=True)
-        times += [seconds] if findings else []
+        first_seeds += [min(int(finding["first_seed"]) for finding in findings)] if findings else []
         lengths += commands
         files = [finding["file"] for finding in findings]
         wrong += [bug for file in files if exit_code("--bug", bug, file) != 1 or exit_code(file)]
-    minute, quick = (sum(seconds <= limit for seconds in times) for limit in (60, 5))
+    found, quick = len(first_seeds), sum(seed <= PLANTED_QUICK_RUNS for seed in first_seeds)
     total, median = len(names or planted), statistics.median(lengths or [0])
     short = sum(length <= 12 for length in lengths)
     if not names:
-        record("bugs.planted", f"{minute} of {total}")
+        record("bugs.planted", f"{found} of {total}")
     return [
-        target(minute >= total * 62 / 64, f"{minute} of {total} bugs found within a minute"),
-        target(quick >= total * 50 / 64, f"{quick} of {total} bugs found within 5 s"),
+        target(found >= total * 62 / 64, f"{found} of {total} found in {PLANTED_RUNS:,} runs"),
+        target(quick >= total * 50 / 64, f"{quick} of {total} in {PLANTED_QUICK_RUNS:,} runs"),
         target(median <= 6, f"the median finding has {median:g} commands"),
         target(short >= 0.9 * len(lengths), f"{short} of {len(lengths)} have at most 12"),
         target(not wrong, f"findings fail with the bug and pass without {' '.join(wrong)}"),
@@ -176,14 +178,14 @@ def bugs(folder: str, *names: str) -> list[bool]:
 
 def find_known(folder: str, library: str) -> int:
     """Searches in batches until all bugs are found or the budget is spent.  Returns the misses."""
-    adapter, counts_seeds, patterns = KNOWN[library]
+    adapter, runs, patterns = KNOWN[library]
     missing, done, seconds = dict(patterns), 0, 0.0
     folder = os.path.join(folder, library)
-    while missing and (done < KNOWN_SEEDS if counts_seeds else seconds < KNOWN_SECONDS):
+    while missing and done < runs:
         options = ["--engine", adapter.format(ENGINES)]
         options += ["--known", folder] if os.path.isdir(folder) else []  # no second shrinking
-        options += [] if counts_seeds else ["--for", "1min", "--engine-timeout", "60"]
-        last = done + (2500 if counts_seeds else KNOWN_SEEDS)
+        options += [] if adapter.endswith(".so") else ["--engine-timeout", "60"]
+        last = min(done + KNOWN_BATCH_RUNS, runs)
         search = fuzz(folder, *options, "--seeds", f"{done + 1}..{last}")
         done += search.summary["runs"]
         seconds += search.cpu_seconds

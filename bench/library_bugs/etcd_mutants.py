@@ -22,7 +22,6 @@ ETCD = Subject(
     labels="labels.toml",
     seed=8,
     count=70,
-    seconds=20,
     required_percent=95,
 )  # fmt: skip
 

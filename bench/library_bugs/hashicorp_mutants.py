@@ -18,7 +18,6 @@ HASHICORP = Subject(
     labels="hashicorp_labels.toml",
     seed=7,
     count=60,
-    seconds=20,
     required_percent=50,
 )  # fmt: skip
 

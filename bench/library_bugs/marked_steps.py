@@ -9,7 +9,7 @@ A second call uses the mutants and findings of the first, and takes a few second
 The program is $WAVETANK, by default build-release/wavetank.  Needs Linux and Go.
 
 The mutants are in the Go template's Raft, and in the election, replication and commit functions of
-hashicorp/raft.  One is kept if a search of one CPU second has a finding for it.
+hashicorp/raft.  One is kept if a very short search has a finding for it.
 """
 
 import base64
@@ -30,6 +30,7 @@ from bench.figure_record import record
 from tools.testing.mutants import Mutant
 
 MARKED_PERCENT, PALE_PERCENT, MARKS_MAX = 75, 5, 3
+RUNS = {"template": 180, "hashicorp": 20}
 # The rules were developed on the first mutants of these seeds.  Later samples leave them out.
 DEVELOPMENT_DRAWS = {"template": {1: 43, 2: 40}, "hashicorp": {1: 30, 2: 38}}
 # The unchanged hashicorp/raft really breaks this rule (found/deposed_leader_appends.scenario).
@@ -137,7 +138,7 @@ def print_figures(outcomes: list[Outcome]) -> bool:
 
 
 def main() -> bool:
-    parser = argument_parser(__doc__, seconds=1)
+    parser = argument_parser(__doc__, RUNS)
     parser.add_argument("--seed", type=int, default=9, help="chooses the sample (default: 9)")
     parser.add_argument("--template", type=int, default=36, help="mutants of the Go template")
     parser.add_argument("--hashicorp", type=int, default=10, help="mutants of hashicorp/raft")
@@ -147,7 +148,8 @@ def main() -> bool:
         if not count:
             continue
         library = mutant_findings.open_library(name, options.work)
-        findings = mutant_findings.Findings(library, options.program, options.seconds)
+        runs = options.search_runs or RUNS[name]
+        findings = mutant_findings.Findings(library, options.program, runs)
         drawn = draw_unused(library, options.seed)
         if options.names:
             drawn = [mutant for mutant in drawn if go_mutants.name_of(mutant) in options.names]

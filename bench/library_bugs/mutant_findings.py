@@ -59,18 +59,17 @@ def draw(library: Source, seed: int) -> list[Mutant]:
 class Findings:
     """A mutant's folder has `mutant.json`; if it was found, `engine` and `finding.scenario`."""
 
-    def __init__(self, library: Source, program: Path, seconds: float) -> None:
-        self.library, self.seconds = library, seconds
+    def __init__(self, library: Source, program: Path, runs: int) -> None:
+        self.library, self.runs = library, runs
         self.unchanged = library.build()
-        self.detector = Detector(program, ["--engine", str(self.unchanged)], library.work)
-        self.detector.unchanged_cpu_s = 2 * seconds
+        self.detector = Detector(program, ["--engine", str(self.unchanged)], library.work, 2 * runs)
 
     def search(self, mutant: Mutant, folder: Path) -> None:
         try:
             built = self.library.build([go_mutants.edit_of(mutant)])
         except DoesNotCompile:
             return
-        result = self.detector.fuzz(folder.name, ["--engine", str(built)], self.seconds)
+        result = self.detector.fuzz(folder.name, ["--engine", str(built)], self.runs)
         if result.finding:
             shutil.copy(result.finding, folder / "finding.scenario")
             shutil.move(built, folder / "engine")

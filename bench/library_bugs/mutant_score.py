@@ -27,7 +27,7 @@ from typing import Any
 
 import go_mutants
 import tomllib
-from detection import Detector, Result, Results, argument_parser, target
+from detection import SHORT_SEARCH_RUNS, Detector, Result, Results, argument_parser, target
 from edited_library import DoesNotCompile, Edit, Library
 from mutant_findings import function_of
 
@@ -48,7 +48,6 @@ class Subject:
     labels: str
     seed: int
     count: int
-    seconds: int
     required_percent: int
     left_out: str = ""  # is searched in "FUNCTION: LINE"
 
@@ -75,14 +74,14 @@ def is_harmful(name: str, labels: Labels) -> bool:
     return name not in labels or bool(labels[name]["harmful"])
 
 
-def measure(name: str, edit: Edit, library: Library, detector: Detector, seconds: float) -> Result:
+def measure(name: str, edit: Edit, library: Library, detector: Detector, runs: int) -> Result:
     try:
         built = library.build([edit])
     except DoesNotCompile:
         return Result(NOT_COMPILED, 0, detector.build)
     engine = ["--engine", str(built)]
     # The search comes first, because it can stop at the first finding.
-    result = detector.fuzz(name, engine, seconds)
+    result = detector.fuzz(name, engine, runs)
     if not result.finding:
         second = detector.conformance(name, engine, [str(built)])
         result = second if second.finding else result
@@ -98,7 +97,8 @@ def score(results: Mapping[str, Result], labels: Labels) -> tuple[int, int]:
 
 
 def main(subject: Subject, description: str) -> bool:
-    parser = argument_parser(f"{description.strip()}\n\n{__doc__}", subject.seconds)
+    usual_runs = SHORT_SEARCH_RUNS[subject.library]
+    parser = argument_parser(f"{description.strip()}\n\n{__doc__}", {subject.library: usual_runs})
     parser.add_argument("--seed", type=int, default=subject.seed, help="default: %(default)s")
     parser.add_argument("--count", type=int, default=subject.count, help="default: %(default)s")
     parser.add_argument("--list", action="store_true", help="print the sample, and run nothing")
@@ -112,13 +112,14 @@ def main(subject: Subject, description: str) -> bool:
         for name in names:
             print(f"{name}{'' if name in labels else ' (no label)'}: {drawn[name]}")
         return True
-    detector = Detector(options.program, ["--engine", str(library.build())], library.work)
-    results = Results(library.work / f"mutants-{options.seconds:g}s.json")
+    unchanged, runs = ["--engine", str(library.build())], options.search_runs or usual_runs
+    detector = Detector(options.program, unchanged, library.work, usual_runs)
+    results = Results(library.work / f"mutants-{runs}-runs.json")
     sample: dict[str, Result] = {}
     to_run = options.names or [name for name in names if is_harmful(name, labels)]
     for name in to_run:
         edit = go_mutants.edit_of(drawn[name])
-        work = functools.partial(measure, name, edit, library, detector, options.seconds)
+        work = functools.partial(measure, name, edit, library, detector, runs)
         result = results.get(name, bool(options.names), work)
         if result.by == NOT_COMPILED:
             continue

@@ -30,7 +30,15 @@ import subprocess
 from collections.abc import Callable
 from pathlib import Path
 
-from detection import Detector, Result, Results, argument_parser, exit_with
+from detection import (
+    LONG_SEARCH_RUNS,
+    Detector,
+    Result,
+    Results,
+    argument_parser,
+    exit_with,
+    first_seeds,
+)
 from edited_library import ENGINES, ROOT, BenchmarkError, digest
 from race_engines import CORRECT, Builder, Mistake, read_mistakes
 
@@ -40,6 +48,7 @@ HERE = Path(__file__).resolve().parent
 TRUE_CAUSES = ENGINES / "hashicorp/found"
 ISSUE_695 = TRUE_CAUSES / "deposed_leader_appends.scenario"
 COMMANDS_MAX = 10
+RUNS = {name: LONG_SEARCH_RUNS[name] for name in ("lab", "hashicorp")}
 RATE_PERCENT, RATE_SEEDS = 80, 300
 # A result is stored after so many runs, so that an interruption loses no more.
 RUNS_AT_A_TIME = 2000
@@ -76,14 +85,16 @@ class Benchmark:
         return self.results.get(f"{key} {self.builder.build}", again, measure)
 
     def mistake(self, mistake: Mistake, again: bool) -> bool:
+        runs = self.options.search_runs or RUNS["lab"]
+
         def measure() -> Result:
             correct = ["--engine", str(self.builder.engine("lab"))]
-            detector = Detector(self.options.program, correct, self.options.work / "lab")
-            detector.unchanged_cpu_s = 0  # the row false:lab shows that it has no causes
+            # The row false:lab shows that the correct solution has no causes.
+            detector = Detector(self.options.program, correct, self.options.work / "lab", 0)
             engine = ["--engine", str(self.builder.engine("lab", mistake.edits))]
-            return detector.fuzz(mistake.name, engine, self.options.seconds)
+            return detector.fuzz(mistake.name, engine, runs)
 
-        key = f"{mistake.name} {digest(mistake, self.options.seconds)}"
+        key = f"{mistake.name} {digest(mistake, runs)}"
         result = self.stored(key, again, measure)
         print(f"{mistake.name:38}{result.describe(result.build)}", flush=True)
         return bool(result.finding)
@@ -103,9 +114,11 @@ class Benchmark:
         )
 
     def hashicorp(self, _name: str) -> bool:
+        runs = self.options.search_runs or RUNS["hashicorp"]
+
         def measure() -> Result:
             engine = ["--engine", str(self.builder.engine("hashicorp"))]
-            detector = Detector(self.options.program, engine, self.options.work / "hashicorp")
+            detector = Detector(self.options.program, engine, self.options.work / "hashicorp", 0)
             folder, known = detector.empty_folder("695"), detector.work / ISSUE_695.name
             known.write_text(re.sub(r"(?m)^ *expect .*", "", ISSUE_695.read_text("utf-8")))
             if not (wanted := cause_of(detector.shrunk(engine, known))):
@@ -118,15 +131,15 @@ class Benchmark:
                         result.finding = str(path)
                 return bool(result.finding)
 
-            result.cpu_s = detector.search(engine, folder, self.options.seconds, is_found)
+            result.cpu_s = detector.search(engine, folder, first_seeds(runs), is_found)
             is_found()
             return result
 
-        result = self.stored(f"695 {self.options.seconds}", False, measure)
+        result = self.stored(f"695 {runs} runs", False, measure)
         outcome = f"is found in {result.finding}" if result.finding else "is not found"
         return report(
             bool(result.finding),
-            f"after {result.cpu_s:.0f} CPU s, hashicorp/raft#695 {outcome} "
+            f"within {runs} runs, hashicorp/raft#695 {outcome} "
             f"(with at most {COMMANDS_MAX} commands)",
         )
 
@@ -188,7 +201,7 @@ class Benchmark:
 
 
 def main() -> bool:
-    parser = argument_parser(__doc__, seconds=60, names="measure only these rows")
+    parser = argument_parser(__doc__, RUNS, names="measure only these rows")
 
     def folder(path: str) -> Path:
         return Path(path).resolve()

@@ -5,8 +5,8 @@ Each bug of bugs.toml is put back into the current release.  Its own scenario mu
 pass without it.  The search does not see that scenario.  A second call continues the first.
 The program is $WAVETANK, by default build-release/wavetank.  Needs Linux, Go and Cargo.
 
-A bug is found if a finding fails with it and passes without it, within 60 s of CPU time for one
-job, with the engine and shrinking.  The search was developed on these bugs.
+A bug is found if a finding fails with it and passes without it, within a fixed number of runs
+for its library.  The search was developed on these bugs.
 """
 
 import functools
@@ -14,13 +14,23 @@ from dataclasses import dataclass
 from pathlib import Path
 
 import tomllib
-from detection import Detector, Result, Results, argument_parser, exit_with, target
+from detection import (
+    LONG_SEARCH_RUNS,
+    SHORT_SEARCH_RUNS,
+    Detector,
+    Result,
+    Results,
+    argument_parser,
+    exit_with,
+    target,
+)
 from edited_library import BenchmarkError, Edit, Library
 
 from bench.figure_record import record
 
 HERE = Path(__file__).resolve().parent
 REQUIRED_PERCENT = 85
+RUNS = {library: LONG_SEARCH_RUNS[library] for library in ("etcd", "hashicorp", "tikv")}
 
 
 @dataclass
@@ -59,7 +69,7 @@ def put_back(bug: Bug, library: Library, detector: Detector) -> list[str]:
 
 
 def main() -> bool:
-    parser = argument_parser(__doc__, seconds=60)
+    parser = argument_parser(__doc__, RUNS)
     parser.add_argument("--no-search", action="store_true", help="only run each bug's scenario")
     options, bugs = parser.parse_args(), read_bugs()
     if unknown := set(options.names) - bugs.keys():
@@ -68,13 +78,15 @@ def main() -> bool:
     @functools.cache
     def prepare(name: str) -> tuple[Library, Detector]:
         library = Library(name, options.work)
-        return library, Detector(options.program, ["--engine", str(library.build())], library.work)
+        unchanged = ["--engine", str(library.build())]
+        return library, Detector(options.program, unchanged, library.work, SHORT_SEARCH_RUNS[name])
 
     def measure(bug: Bug) -> Result:
         library, detector = prepare(bug.library)
-        return detector.fuzz(bug.name, put_back(bug, library, detector), options.seconds)
+        runs = options.search_runs or RUNS[bug.library]
+        return detector.fuzz(bug.name, put_back(bug, library, detector), runs)
 
-    results = Results(options.work / f"bugs-{options.seconds:g}s.json")
+    results = Results(options.work / f"bugs-{options.search_runs or 'usual'}-runs.json")
     found = 0
     for bug in map(bugs.__getitem__, options.names or bugs):
         library, detector = prepare(bug.library)

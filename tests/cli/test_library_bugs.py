@@ -1,8 +1,8 @@
 """The logic of the benchmarks in bench/library_bugs. Planted bugs stand in for edited libraries."""
 
+import json
 import os
 import re
-import signal
 import sys
 from pathlib import Path
 
@@ -40,13 +40,11 @@ def needs_tomllib():
         pytest.skip("the benchmarks need Python 3.11")
 
 
-def detector(t, unchanged=()):
+def detector(t, unchanged=(), work="work"):
     if not Path("/proc/self/stat").exists():
         pytest.skip("there is no /proc")
     detection.limit_memory = lambda: None  # a sanitizer reserves more than the limit
-    made = Detector(Path(PROGRAM).resolve(), unchanged, Path(t.folder, "work"))
-    made.unchanged_cpu_s = 0.1
-    return made
+    return Detector(Path(PROGRAM).resolve(), unchanged, Path(t.folder, work), unchanged_runs=20)
 
 
 def refusal(function, *arguments):
@@ -117,17 +115,42 @@ def test_a_scenario_counts_only_if_the_edit_makes_it_fail(t):
 
 
 def test_a_search_stops_at_the_first_finding_that_counts(t):
-    result = detector(t).fuzz("bug", BUG, 100)
-    check(result.finding and result.cpu_s < 100 and not result.shared_cause, result)
+    result = detector(t).fuzz("bug", BUG, 10**12)
+    check(result.finding and not result.shared_cause, result)
     check(result.finding.endswith("-shrunk.scenario"), result)
     t.wavetank("run", "--no-trace", *BUG, result.finding).expect(1)
 
 
 @pytest.mark.slow
 def test_findings_of_the_unchanged_library_do_not_count(t):
-    result = detector(t, unchanged=BUG).fuzz("same", BUG, 1)
+    result = detector(t, unchanged=BUG).fuzz("same", BUG, 30)
     check(list(Path(t.folder, "work/fuzz/same").glob("*.scenario")), "the search found nothing")
-    check(not result.finding and result.cpu_s >= 1, result)
+    record = json.loads(t.read("work/fuzz/same/shard-1-of-1.json"))
+    check(not result.finding and record["runs"] > 30, result)
+
+
+@pytest.mark.slow
+def test_the_number_of_runs_decides_and_not_the_speed(t, monkeypatch):
+    bug = ["--bug", "vote_not_durable"]
+    lines = t.wavetank("fuzz", "--json", "--seeds=1..150", *bug).expect(1).out.splitlines()
+    first = min(int(json.loads(line)["first_seed"]) for line in lines[:-1])
+    findings = set()
+    # To the benchmark, a machine is slow if the search gets little done between two looks.
+    for poll_s in 0.001, 1000:
+        monkeypatch.setattr(detection, "POLL_S", poll_s)
+        judge = detector(t, work=f"work-{poll_s}")
+        assert not judge.fuzz("too_few", bug, first - 1).finding
+        for runs in first, 150:
+            findings.add(Path(judge.fuzz("enough", bug, runs).finding).read_text())
+    assert len(findings) == 1
+
+
+@pytest.mark.slow
+def test_a_cause_of_the_unchanged_library_counts_last_and_is_marked(t):
+    judge = detector(t)
+    judge.search(BUG, judge.unchanged_findings(), range(101, 131))  # as if it had these causes
+    result = judge.fuzz("shared", BUG, 30)
+    check(result.finding and result.shared_cause, result)
 
 
 def test_conformance_counts_a_violation_but_no_difference(t):
@@ -143,10 +166,11 @@ def test_conformance_counts_a_violation_but_no_difference(t):
         check(bool(result.finding) == counts, result)
 
 
-def test_the_time_of_an_engine_counts(t):
+def test_an_endless_engine_gives_no_result_instead_of_a_miss(t, monkeypatch):
     detector(t)
-    process = detection.run(["sh", "-c", "(while :; do :; done) & wait"], Path(t.folder), 0.2)
-    check(process.code == -signal.SIGKILL and process.cpu_s >= 0.2, process)
+    monkeypatch.setattr(detection, "ENDLESS_CPU_S", 0.2)
+    command = ["sh", "-c", "(while :; do :; done) & wait"]
+    assert "has not ended" in refusal(detection.run, command, Path(t.folder))
 
 
 def test_a_measurement_is_resumed_and_a_name_is_measured_anew(t):
