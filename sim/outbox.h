@@ -141,9 +141,10 @@ static inline uint64_t sim_outbox_number(const sim_outbox *o, const sim_entry *e
         *c->shared = all = (sim_outbox_entries *)c->take_lasting(c->arena, sizeof *all);
     if (all->n == all->capacity) {
         all->capacity = 2 * all->capacity + 64;
-        sim_entry *more = (sim_entry *)c->take_lasting(c->arena, all->capacity * sizeof *more);
+        sim_entry *more =
+            (sim_entry *)c->take_lasting(c->arena, (size_t)all->capacity * sizeof *more);
         if (all->n)
-            memcpy(more, all->at, all->n * sizeof *more);
+            memcpy(more, all->at, (size_t)all->n * sizeof *more);
         all->at = more;
     }
     all->at[all->n] = *e;

@@ -82,7 +82,7 @@ static inline uint32_t slot_of(size_t bytes)
 {
     if (SIM_LIKELY(bytes <= SMALL * UNIT - GAP))
         return (uint32_t)(bytes + GAP + UNIT - 1) / UNIT;
-    assert((uint64_t)bytes <= UINT64_C(1) << 40);
+    assert(bytes >> 20 <= 1U << 20); /* about 2^40; size_t may have only 32 bits */
     const size_t units = (bytes + GAP + UNIT - 1) / UNIT;
     const uint32_t shift = 61 - (uint32_t)__builtin_clzll(units - 1); /* at least STEP */
     return SMALL + 4 * (shift - STEP) + (uint32_t)((units - 1) >> shift) - 3;

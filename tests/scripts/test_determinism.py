@@ -154,3 +154,12 @@ echo "$*" >>apt-get.calls
         calls = calls.read()
     for package in ("clang", "qemu-user", "libjansson-dev:i386", "gcc-aarch64-linux-gnu"):
         assert package in calls, f"{package} was not installed:\n{calls}"
+
+
+def test_a_warning_fails_the_build_for_i686(t):
+    stage = Stage(t.folder, ("gcc", "i686-linux-gnu-gcc"))
+    t.write("lib/i386-linux-gnu/libjansson.a", "")
+    t.write("tools/determinism", t.read("tools/determinism").replace("=/usr/lib/", "=lib/"))
+    stage.run()
+    (call,) = (line for line in t.lines("meson.calls") if "i686.ini" in line)
+    assert "-Dwerror=true" in call

@@ -156,7 +156,8 @@ static void read_cluster(investigation *in)
 /* The rules ask what a server logs next, which may be thousands of events later. */
 static uint32_t *link_own_events(const trace *t, uint64_t n)
 {
-    uint32_t *next_own = sim_alloc((n + 1) * sizeof *next_own), later[SIM_NODES_MAX + 1] = {0};
+    uint32_t *next_own = sim_alloc((size_t)(n + 1) * sizeof *next_own);
+    uint32_t later[SIM_NODES_MAX + 1] = {0};
     assert(n < UINT32_MAX);
     for (uint32_t i = (uint32_t)n; i; i--) {
         const trace_event *e = &t->events[i - 1];

@@ -479,8 +479,8 @@ bool trace_export_page(const trace *t, uint32_t width, trace_sink sink)
     trace_out *o = trace_out_new(sink);
     sim_text source = {0};
     trace_source_alone(&t->header, &source);
-    uint64_t *moments = sim_alloc((t->events_n + 1) * sizeof *moments);
-    memset(moments, 0, (t->events_n + 1) * sizeof *moments);
+    uint64_t *moments = sim_alloc((size_t)(t->events_n + 1) * sizeof *moments);
+    memset(moments, 0, (size_t)(t->events_n + 1) * sizeof *moments);
     trace_out_char(o, '{');
     put_text(o, "path", t->header.scenario);
     put_text(o, "title", t->header.title);

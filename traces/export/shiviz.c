@@ -60,8 +60,9 @@ bool trace_export_shiviz(const trace *t, trace_sink sink)
     sim_arena arena = {0};
     sim_text words = {0};
     trace_out *o = trace_out_new(sink);
-    uint64_t *now = sim_alloc(hosts * bytes);                  /* each host's clock */
-    uint64_t **at = sim_alloc((t->events_n + 1) * sizeof *at); /* of events with far effects */
+    uint64_t *now = sim_alloc(hosts * bytes); /* each host's clock */
+    /* The clocks of events with far effects. */
+    uint64_t **at = sim_alloc((size_t)(t->events_n + 1) * sizeof *at);
     for (uint64_t i = 0; i < t->events_n; i++) {
         const trace_event *e = &t->events[i];
         if (e->cause && !at[e->cause] && host_of(t, e) != host_of(t, &t->events[e->cause - 1]))

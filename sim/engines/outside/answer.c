@@ -137,7 +137,7 @@ static void append_entries(outside_node *n, uint64_t index, const sim_entry *e,
 {
     const uint64_t last = index + count - 1;
     n->log = sim_pool_grow(n->config.memory, n->log, &n->log_capacity,
-                           last - n->out.view.snapshot.index, sizeof *n->log);
+                           (size_t)(last - n->out.view.snapshot.index), sizeof *n->log);
     begin_write(n, SIM_DO_APPEND);
     sim_outbox_append(&n->out, index, e, count);
     sim_outbox_entry_extras(&n->out, extras);
@@ -199,8 +199,8 @@ void outside_know_disk(outside_node *n, const sim_durable *disk)
     n->saved_commit = disk->commit;
     remember_saved_extra(n, n->details.vote_extra);
     sim_outbox_start(&n->out, &n->config, disk);
-    n->log =
-        sim_pool_grow(n->config.memory, n->log, &n->log_capacity, disk->n + 1, sizeof *n->log);
+    n->log = sim_pool_grow(n->config.memory, n->log, &n->log_capacity, (size_t)disk->n + 1,
+                           sizeof *n->log);
     for (uint64_t i = 0; i < disk->n; i++)
         know_entry(n, n->out.view.first + i, &disk->entries[i],
                    extra_hash(n->details.entry_extras, i), 0);
@@ -280,7 +280,7 @@ static void drop_log(outside_node *n, sim_entry_id last, const sim_membership *m
     const uint64_t left =
         n->out.view.last.index > last.index ? n->out.view.last.index - last.index : 0;
     if (left)
-        memmove(n->log, n->log + gone, left * sizeof *n->log);
+        memmove(n->log, n->log + gone, (size_t)left * sizeof *n->log);
     n->out.view.snapshot = last;
     n->out.view.first = last.index + 1;
     n->base_members = *members;

@@ -286,14 +286,14 @@ static outside_snapshot **place_of(outside_cluster *c, uint64_t hash)
 outside_snapshot *outside_put_snapshot(outside_cluster *c, uint64_t index, const uint8_t *bytes,
                                        uint64_t n)
 {
-    const uint64_t hash = sim_hash_bytes(n, bytes, n);
+    const uint64_t hash = sim_hash_bytes(n, bytes, (size_t)n);
     outside_snapshot **place = place_of(c, hash), *s = *place;
     if (!s) {
-        s = *place = sim_pool_alloc(c->pool, sizeof *s + n);
+        s = *place = sim_pool_alloc(c->pool, sizeof *s + (size_t)n);
         s->hash = hash;
         s->n = n;
         if (n)
-            memcpy(s->bytes, bytes, n);
+            memcpy(s->bytes, bytes, (size_t)n);
     }
     if (s->index < index)
         s->index = index;
@@ -356,6 +356,6 @@ void outside_forget(void *shared, uint64_t first, uint64_t last)
                 continue;
             }
             *at = s->next;
-            sim_pool_give(c->pool, s, sizeof *s + s->n);
+            sim_pool_give(c->pool, s, sizeof *s + (size_t)s->n);
         }
 }
