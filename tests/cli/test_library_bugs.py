@@ -148,8 +148,11 @@ def test_the_number_of_runs_decides_and_not_the_speed(t, monkeypatch):
 @pytest.mark.slow
 def test_a_cause_of_the_unchanged_library_counts_last_and_is_marked(t):
     judge = detector(t)
-    judge.search(BUG, judge.unchanged_findings(), range(101, 131))  # as if it had these causes
-    result = judge.fuzz("shared", BUG, 30)
+    judge.search(BUG, judge.unchanged_findings(), range(1, 6))  # as if it had these causes
+    assert not judge.fuzz("same_seeds", BUG, 2).finding
+    record = judge.unchanged_findings() / "shard-1-of-1.json"
+    record.write_text(record.read_text().replace('"seed": "', '"seed": "99'))
+    result = judge.fuzz("other_seeds", BUG, 2)
     check(result.finding and result.shared_cause, result)
 
 
