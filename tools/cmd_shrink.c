@@ -75,7 +75,10 @@ const cmd cmd_shrink = {
     .text =
         "Removes and simplifies commands, options and nodes as long as the scenario fails "
         "with the same cause. A failed expectation keeps its expected and its actual "
-        "value. The result is NAME-shrunk.scenario below --found, and records its cause for "
+        "value, and its reason: what makes the original line hold must still make it hold. If "
+        "nothing is known to, shrink keeps the reasons of 'Why it waits', and says that the "
+        "reason could not be verified. The result is NAME-shrunk.scenario below --found, and "
+        "records its cause for "
         "--known. The original is not changed. If shrinking reaches its limit of effort, it "
         "says so.\n\n"
         "As with fuzz, the exit code is 1 when a failing scenario was written. It is 2 if "

@@ -1,5 +1,6 @@
 /* edits.c - see edits.h. */
 #include "scenarios/lang/edits.h"
+#include "scenarios/lang/commands/commands.h"
 #include "scenarios/lang/parser.h"
 
 #include <assert.h>
@@ -103,10 +104,34 @@ bool scenario_next_place(const scenario *s, scenario_place *at)
     return false;
 }
 
-const char *scenario_written_word(const scenario *s, scenario_place at, uint32_t word)
+const char *scenario_first_word(const scenario *s, scenario_place at)
+{
+    return line_at(s, at)->tokens[0].text;
+}
+
+static bool has_word(const lang_line *line, uint32_t index, const char *word)
+{
+    return index < line->n && lang_is_word(&line->tokens[index], word);
+}
+
+bool scenario_sets_option(const scenario *s, scenario_place at, const char *name)
 {
     const lang_line *line = line_at(s, at);
-    return word < line->n ? line->tokens[word].text : "";
+    return (has_word(line, 0, "option") || has_word(line, 0, "with")) &&
+           has_word(line, 1, name);
+}
+
+scenario_setting scenario_setting_at(const scenario *s, scenario_place at)
+{
+    const lang_line *line = line_at(s, at);
+    if (scenario_sets_option(s, at, "modes"))
+        return SCENARIO_SETS_MODES;
+    if (has_word(line, 0, "option") ||
+        (has_word(line, 0, "with") && line->n > 1 && lang_is_option(&line->tokens[1])))
+        return SCENARIO_SETS_OPTION;
+    if (has_word(line, 0, "engine"))
+        return SCENARIO_SETS_ENGINE;
+    return has_word(line, 0, "bug") ? SCENARIO_SETS_BUG : SCENARIO_SETS_OTHER;
 }
 
 bool scenario_write_line(const scenario *s, scenario_place at, sim_text *out)
@@ -118,6 +143,56 @@ bool scenario_write_line(const scenario *s, scenario_place at, sim_text *out)
     sim_text_add(out, start, (size_t)((is_whole ? line->end : row_end) - start));
     sim_text_put(out, is_whole ? "" : "…");
     return is_whole;
+}
+
+/* Appends the line without its last word, which has no blanks, and without the blanks before.
+ */
+static bool write_stem(const scenario *s, scenario_place at, sim_text *out)
+{
+    const lang_line *line = line_at(s, at);
+    const size_t start = out->len;
+    if (line->n < 2 || line->tokens[line->n - 1].quoted || !scenario_write_line(s, at, out))
+        return false;
+    while (out->len > start && !strchr(" \t", out->at[out->len - 1]))
+        out->len--;
+    while (out->len > start && strchr(" \t", out->at[out->len - 1]))
+        out->len--;
+    out->at[out->len] = '\0';
+    return out->len > start;
+}
+
+bool scenario_write_with_duration(const scenario *s, scenario_place at, sim_us us,
+                                  sim_text *out)
+{
+    const lang_line *line = line_at(s, at);
+    if (!(has_word(line, 0, "advance") || has_word(line, 0, "await")) ||
+        !write_stem(s, at, out))
+        return false;
+    sim_text_char(out, ' ');
+    sim_text_us(out, us);
+    return true;
+}
+
+bool scenario_write_as_await(const scenario *s, scenario_place at, sim_us us, sim_text *out)
+{
+    static const char expect[] = "expect";
+    sim_text line = {0};
+    const bool is_expect = has_word(line_at(s, at), 0, expect) &&
+                           scenario_write_line(s, at, &line) &&
+                           strncmp(line.at, expect, strlen(expect)) == 0;
+    if (is_expect) {
+        sim_text_format(out, "await%s within ", line.at + strlen(expect));
+        sim_text_us(out, us);
+    }
+    sim_text_free(&line);
+    return is_expect;
+}
+
+bool scenario_write_without_wiping(const scenario *s, scenario_place at, sim_text *out)
+{
+    const lang_line *line = line_at(s, at);
+    return has_word(line, 0, "restart") && has_word(line, line->n - 1, "wiped") &&
+           write_stem(s, at, out);
 }
 
 /* ---- edits ------------------------------------------------------------------------------- */
@@ -165,6 +240,8 @@ static void write_edited_file(const scenario *s, uint32_t file, const scenario_e
     sim_text_put(out, copied);
 }
 
+static const scenario_edit no_edit;
+
 typedef struct edited_files {
     const scenario *original;
     sim_text texts[LANG_FILES_MAX];
@@ -194,7 +271,8 @@ static bool read_edited(void *self, const char *from, const char *path, const ch
 scenario *scenario_edited(const scenario *s, const scenario_edit *edits, size_t n,
                           const sim_engine *engine)
 {
-    assert(engine);
+    assert(engine && (edits || !n));
+    edits = edits ? edits : &no_edit;
     edited_files files = {.original = s};
     for (uint32_t i = 0; i < s->files_n; i++)
         write_edited_file(s, i, edits, n, &files.texts[i]);
@@ -219,8 +297,8 @@ scenario *scenario_edited(const scenario *s, const scenario_edit *edits, size_t 
 scenario_place scenario_place_after(scenario_place at, const scenario_edit *edits, size_t n)
 {
     scenario_place after = at;
-    for (const scenario_edit *edit = edits; edit < edits + n; edit++)
-        after.line +=
-            edit->op == SCENARIO_INSERT && edit->at.file == at.file && edit->at.line <= at.line;
+    for (size_t i = 0; i < n; i++)
+        after.line += edits[i].op == SCENARIO_INSERT && edits[i].at.file == at.file &&
+                      edits[i].at.line <= at.line;
     return after;
 }

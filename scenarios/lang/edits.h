@@ -50,11 +50,29 @@ bool scenario_origin_has(const scenario_origin *origin, scenario_place place);
 /* Moves *at to the next line that has words, in any file.  Begin with zero.  False: there is
  * none. */
 bool scenario_next_place(const scenario *s, scenario_place *at);
-/* A word of that line as it is written, without its quotes; "" after the last. */
-const char *scenario_written_word(const scenario *s, scenario_place at, uint32_t word);
+/* The first word of that line as it is written: a command, or the name of a definition. */
+const char *scenario_first_word(const scenario *s, scenario_place at);
+
+typedef enum scenario_setting {
+    SCENARIO_SETS_OTHER,
+    SCENARIO_SETS_OPTION, /* with `option` or `with`, for the cluster or for some nodes */
+    SCENARIO_SETS_MODES,  /* the option of that name, which belongs to one library */
+    SCENARIO_SETS_ENGINE,
+    SCENARIO_SETS_BUG,
+} scenario_setting;
+
+scenario_setting scenario_setting_at(const scenario *s, scenario_place at);
+/* Whether the line sets this option for the whole cluster. */
+bool scenario_sets_option(const scenario *s, scenario_place at, const char *name);
 /* Appends the line as it is written, without its indentation and its comment.  A line with a
  * long text ends with "…" after its first row, and the result is then false. */
 bool scenario_write_line(const scenario *s, scenario_place at, sim_text *out);
+/* Each of these appends a variant of the line, or returns false if it has none.  The first is
+ * for `advance` and `await`, the second for `expect`, and the third for `restart … wiped`. */
+bool scenario_write_with_duration(const scenario *s, scenario_place at, sim_us us,
+                                  sim_text *out);
+bool scenario_write_as_await(const scenario *s, scenario_place at, sim_us us, sim_text *out);
+bool scenario_write_without_wiping(const scenario *s, scenario_place at, sim_text *out);
 
 /* ---- edits ------------------------------------------------------------------------------- */
 

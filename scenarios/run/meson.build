@@ -9,6 +9,8 @@ run_dep = declare_dependency(link_with: run_lib, include_directories: root)
 if check.found()
   test('run', executable('test_run', 'test/test_run.c', dependencies: [run_dep, check]),
     protocol: 'tap', env: tap, suite: 'run')
+  test('reruns', executable('test_reruns', 'test/test_reruns.c',
+    dependencies: [run_dep, check]), protocol: 'tap', env: tap, suite: 'run')
   test('line effects', executable('test_line_effects', 'test/test_line_effects.c',
     dependencies: [run_dep, check]), protocol: 'tap', env: tap, suite: ['run', 'once'])
   test('model faults', executable('test_model_faults', 'test/test_model_faults.c',

@@ -5,7 +5,9 @@
 #include "scenarios/search/shrinker.h"
 #include "scenarios/search/flat_text.h"
 #include "scenarios/search/moves.h"
+#include "scenarios/search/reason.h"
 #include "scenarios/search/story.h"
+#include "scenarios/search/text_cost.h"
 
 #include <assert.h>
 #include <stdio.h>
@@ -13,17 +15,6 @@
 #include <string.h>
 
 enum {
-    COST_COMMAND = 100,
-    COST_WAIT = 200,
-    COST_STOP = 1000, /* a reader must understand the code around each one */
-    COST_PICK = 500,
-    COST_HIDDEN_STEPS = 400, /* of an `advance` in a result */
-    COST_HIDDEN_HARM = 400,  /* of a stale read that no client would notice */
-    COST_SETUP = 30,
-    COST_NODE = 20,
-    COST_SKIPPED = 40,
-    COST_SKIPPED_WHEN_FIXED = 120,
-    COST_FAILS_WHEN_FIXED = 1000000,
     EVENTS_PER_TRIAL = 50,  /* charged for parsing and booting */
     HANGS_MAX = 20,         /* each takes the engine's whole timeout */
     ENDLESS_DISCOUNT = 8,   /* each trial that still circles runs up to the limit of events */
@@ -44,42 +35,26 @@ typedef struct shrinker {
     bool keeps_sections;
     bool spells_out; /* best is tentative, and must not get an `advance` again */
     bool shows_harm; /* a stale read must miss a write */
-    bool planted;    /* there are planted bugs, so the fixed engine can be tried, too */
+    /* There are planted bugs, and no reason is kept.  A run without them then steers a finding,
+     * whose original may fail there too, toward a text that passes once the bug is fixed. */
+    bool planted;
+    search_reason_proof proof; /* of `reason`; REASON_NONE: none is kept */
+    search_reason reason;
 } shrinker;
 
 /* ---- trials ------------------------------------------------------------------------------ */
 
-static uint64_t text_cost(const char *text)
-{
-    uint64_t cost = (uint64_t)COST_NODE * search_count_nodes(text);
-    for (; *text; text++) {
-        if (search_line_is(text, "scenario")) {
-            text = strchr(text, '\n');
-            continue;
-        }
-        if (search_line_is(text, "preempt")) { /* the length of a place does not count */
-            const size_t len = strcspn(text, "\n");
-            cost += memchr(text, '"', len) ? COST_STOP : COST_STOP + COST_PICK;
-            text += len;
-            continue;
-        }
-        if (!search_line_is(text, "tolerant"))
-            cost += search_line_is_setup(text) ? COST_SETUP : COST_COMMAND;
-        if (search_line_is(text, "advance inject")) /* harder to follow than other commands */
-            cost += COST_COMMAND;
-        if (search_line_is(text, "await never")) /* may still fail after the fix */
-            cost += COST_WAIT;
-        if (search_line_is(text, "repeat"))
-            cost += strtoul(text + strlen("repeat"), NULL, 10);
-        for (; *text != '\n'; text++)
-            cost += *text == ' ';
-    }
-    return cost;
-}
-
 static bool has_budget(const shrinker *s)
 {
     return s->spent < s->effort;
+}
+
+static void run_trial(shrinker *s, const search_trial *trial, search_verdict *out)
+{
+    s->job->judge(trial, out);
+    s->spent += out->hung
+                    ? s->job->effort / HANGS_MAX
+                    : out->events / (out->endless ? ENDLESS_DISCOUNT : 1) + EVENTS_PER_TRIAL;
 }
 
 /* Without an outline, it runs the fixed engine. */
@@ -92,10 +67,19 @@ static void judge(shrinker *s, search_outline *outline, search_verdict *out)
                                 .outline = outline};
     if (outline)
         search_outline_clear(outline);
-    s->job->judge(&trial, out);
-    s->spent += out->hung
-                    ? s->job->effort / HANGS_MAX
-                    : out->events / (out->endless ? ENDLESS_DISCOUNT : 1) + EVENTS_PER_TRIAL;
+    run_trial(s, &trial, out);
+}
+
+static bool candidate_keeps_reason(shrinker *s)
+{
+    search_verdict verdict = {0};
+    if (s->proof)
+        run_trial(s,
+                  &(search_trial){.text = s->candidate.at,
+                                  .bugs = s->job->bugs,
+                                  .keeps_reason = &s->reason},
+                  &verdict);
+    return verdict.reason == s->proof;
 }
 
 /* Makes the candidate the best. */
@@ -129,6 +113,7 @@ static void report(shrinker *s)
         sim_text_clear(s->job->story);
         search_write_story(s->best.at, &outline, s->job->story);
     }
+    s->verdict.reason = s->proof;
     s->job->improved(s->job->self, s->best.at, &s->verdict, result_cost(s));
 }
 
@@ -148,10 +133,11 @@ static bool adopt_below(shrinker *s, uint64_t limit)
     /* An `elect` whose candidate is stopped fails and is skipped, although it has done its
      * part. `timeout` and `settle` tell the reader the truth. */
     const uint64_t skipping = outline.stops_n ? COST_SKIPPED + COST_COMMAND : COST_SKIPPED;
-    const uint64_t cost = text_cost(s->candidate.at) + (verdict.skipped_n ? skipping : 0) +
+    const uint64_t cost = search_text_cost(s->candidate.at) +
+                          (verdict.skipped_n ? skipping : 0) +
                           (fixed.skipped_n > verdict.skipped_n ? COST_SKIPPED_WHEN_FIXED : 0) +
                           (fixed.result == VERDICT_PASSED ? 0 : COST_FAILS_WHEN_FIXED);
-    if (cost >= limit)
+    if (cost >= limit || !candidate_keeps_reason(s))
         return false;
     take_candidate(s);
     s->verdict = verdict;
@@ -166,7 +152,8 @@ static bool try_candidate(shrinker *s)
 {
     if (s->keeps_sections)
         search_drop_empty_sections(&s->candidate);
-    return has_budget(s) && text_cost(s->candidate.at) < s->cost && adopt_below(s, s->cost);
+    return has_budget(s) && search_text_cost(s->candidate.at) < s->cost &&
+           adopt_below(s, s->cost);
 }
 
 /* For an edit that only saves time. */
@@ -735,6 +722,29 @@ static void add_guilty_step(shrinker *s)
     report(s);
 }
 
+/* A violation or a crash is its own reason. */
+static void find_reason(shrinker *s)
+{
+    const search_result result = s->verdict.result;
+    if (!s->job->keeps_reason || s->verdict.endless ||
+        (result != VERDICT_UNMET && result != VERDICT_STUCK))
+        return;
+    search_verdict verdict;
+    s->job->judge(
+        &(search_trial){.text = s->best.at, .bugs = s->job->bugs, .finds_reason = &s->reason},
+        &verdict);
+    /* If a rerun has ended its process, "Why it waits" is still to be had. */
+    if (!verdict.reason)
+        s->job->judge(&(search_trial){.text = s->best.at,
+                                      .bugs = s->job->bugs,
+                                      .finds_reason = &s->reason,
+                                      .spares_reruns = true},
+                      &verdict);
+    s->proof = verdict.reason;
+    s->planted &= s->proof != REASON_VERIFIED;
+    adopt_below(s, UINT64_MAX); /* the same text, for its cost and its report */
+}
+
 search_shrink_end search_shrink(const search_shrink_job *job)
 {
     static const char tolerant[] = "\ntolerant\n";
@@ -747,6 +757,7 @@ search_shrink_end search_shrink(const search_shrink_job *job)
     sim_text_put(&s.candidate, job->text);
     if (adopt_below(&s, UINT64_MAX)) {
         s.events_max = 4 * s.verdict.events + 20000;
+        find_reason(&s);
         remove_generated_title(&s);
         if (!strstr(s.best.at, tolerant)) {
             splice(&s, s.lines.at[s.setup_n], s.lines.at[s.setup_n], tolerant + 1);
@@ -764,8 +775,8 @@ search_shrink_end search_shrink(const search_shrink_job *job)
         spell_out_failing_preset(&s);
         remove_needless_modes(&s);
         const char *line = strstr(s.best.at, tolerant);
-        if (line &&
-            (s.planted || s.verdict.result == VERDICT_UNMET || !depends_on_engine(&s))) {
+        if (line && (s.planted || s.proof == REASON_VERIFIED ||
+                     s.verdict.result == VERDICT_UNMET || !depends_on_engine(&s))) {
             splice(&s, line, line + strlen(tolerant), "\n");
             adopt_below(&s, s.cost + 1);
         }

@@ -7,6 +7,7 @@
 #include "scenarios/search/crash_cause.h"
 #include "scenarios/search/outline.h"
 #include "scenarios/search/probe_matcher.h"
+#include "scenarios/search/reason.h"
 #include "sim/base/hash.h"
 #include "sim/base/memory.h"
 #include "sim/checker/rules.h"
@@ -588,6 +589,10 @@ static bool fails_without_lease_faults(const search_trial *trial, const search_v
 
 void search_judge(const search_trial *trial, search_verdict *out)
 {
+    if (trial->finds_reason || trial->keeps_reason) {
+        search_judge_reason(trial, out);
+        return;
+    }
     if (trial->outline)
         search_outline_clear(trial->outline);
     judge_once(trial, out);

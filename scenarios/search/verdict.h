@@ -14,6 +14,10 @@ typedef struct search_trial {
     bool keep_going;         /* past failed expectations; VERDICT_UNMET describes the first */
     struct search_outline *outline; /* gets what happened in the run (outline.h); or NULL */
     bool finds_guilty_step;         /* it takes a second run */
+    /* With one of these, the trial is only about the reason of a failed line (reason.h). */
+    struct search_reason *finds_reason;
+    const struct search_reason *keeps_reason;
+    bool spares_reruns; /* with finds_reason: as if they had found nothing */
 } search_trial;
 
 /* How a run ended, in rising order of urgency. */
@@ -46,6 +50,13 @@ typedef enum search_excuse {
     EXCUSE_DOCUMENTED, /* no fault: the engine declares stale_lease_reads */
     EXCUSE_TIMING,     /* the nodes differed in an option on which leases rely */
 } search_excuse;
+
+/* How a shrunk scenario is known to fail for the reason of the original. */
+typedef enum search_reason_proof {
+    REASON_NONE,       /* that was not asked, or it fails for another one */
+    REASON_UNVERIFIED, /* "Why it waits" rests on the same kinds of events */
+    REASON_VERIFIED,   /* the same changes make its line hold */
+} search_reason_proof;
 
 enum { SEARCH_CAUSE_BYTES = 512, SEARCH_SUBJECT_BYTES = 24, SEARCH_SKIPPED_MAX = 64 };
 
@@ -88,11 +99,12 @@ typedef struct search_verdict {
     char library[SEARCH_CAUSE_BYTES];
     char modes[SIM_MODES_BYTES]; /* of a failure: the engine's modes that were on */
     search_crash_site site;
-    search_guilty_step guilty; /* only if the trial asks for it */
-    bool judges_apply_path;    /* for `conformance`, when an engine has started */
-    bool did_not_start;        /* for `conformance`: the engine could not be started */
-    bool took_another_course;  /* for `conformance`: a repetition of the run differed */
-    bool may_wait_longer;      /* VERDICT_STUCK: its `await` allows less than a minute */
+    search_guilty_step guilty;  /* only if the trial asks for it */
+    search_reason_proof reason; /* the same */
+    bool judges_apply_path;     /* for `conformance`, when an engine has started */
+    bool did_not_start;         /* for `conformance`: the engine could not be started */
+    bool took_another_course;   /* for `conformance`: a repetition of the run differed */
+    bool may_wait_longer;       /* VERDICT_STUCK: its `await` allows less than a minute */
     bool misses_no_write; /* a stale read lacks no write that a client saw succeed before it */
 } search_verdict;
 

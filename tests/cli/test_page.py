@@ -527,6 +527,22 @@ def test_debugger_commands_are_about_the_run_that_is_shown(t):
 
 
 @pytest.mark.slow
+def test_a_failed_line_says_what_would_make_it_hold(t):
+    b = playground(t, "cluster 3\nelect n1\ncrash n1\nexpect n1 leader\n")
+    change = "without line 4: crash n1"  # after the title
+    b.wait("!$('changes').hidden")
+    check(b.value("$('changes_text').textContent") == change, "in the stored run")
+    b.value("$('text').value = 'cluster 3\\ntimeout n1\\nexpect n1 leader\\n'; run()")
+    change = "with `settle` before line 3"
+    b.wait(f"$('changes_text').textContent === '{change}'")
+    check(change in b.value("$('report').textContent"), "in the full report")
+    check(change in ask(b, "why"), "in the debugger")
+    b.value(f"$('text').value = {ELECTS!r}; run()")
+    b.wait(f"{RESULT} === 'passed'")
+    check(b.value("$('changes').hidden") and not b.problems, b.problems)
+
+
+@pytest.mark.slow
 def test_a_failure_can_be_read_to_its_end(t):
     b = window()
     t.wavetank("run", "--quiet", "--html", os.path.join(ROOT, "scenarios/bugs/learner_counts.scenario")).expect(0)

@@ -24,6 +24,7 @@ READERS = {
     "scenarios/lang/": "the language",
     "traces/model/typed_fields.c": "the fallback for what a trace has only as text",
     "scenarios/search/shrinker.c": "edits lines",
+    "scenarios/search/text_cost.c": "weighs lines for the shrinker",
     "scenarios/search/flat_text.c": "edits lines for the shrinker",
     "scenarios/search/story.c": "divides lines into sections",
     "scenarios/search/crash_cause.c": "reads the stack traces that engines print",

@@ -1,6 +1,7 @@
 /* analysis.c - see analysis.h. */
 #include "tools/lsp/analysis.h"
 #include "scenarios/run/line_effects.h"
+#include "scenarios/run/reruns/reruns.h"
 #include "sim/base/hash.h"
 #include "tools/load.h"
 #include "tools/lsp/transport.h"
@@ -19,6 +20,8 @@ typedef struct analysis {
     files_error error;
     uint64_t events;
     volatile bool exhausted;
+    scenario *failed; /* a copy of the combination that has a failed line, or NULL */
+    json_t *failure;  /* the diagnostic of that line */
 } analysis;
 
 /* ---- includes -----------------------------------------------------------------------------
@@ -231,6 +234,10 @@ static bool run_combination(analysis *a, const scenario *s, const char *name, bo
     const scenario_result result = r.outcome.result;
     if (result != SCENARIO_PASSED)
         report_outcome(a, &r.outcome, name);
+    if (rerun_applies(&r.outcome)) {
+        a->failed = scenario_edited(s, NULL, 0, scenario_config(s)->engine);
+        a->failure = json_array_get(a->diagnostics, json_array_size(a->diagnostics) - 1);
+    }
     bool recorded = is_first;
     if (!is_first && result != SCENARIO_PASSED && result != SCENARIO_STOPPED) {
         run_free(&r);
@@ -326,7 +333,21 @@ static void analyze(analysis *a)
     sim_text_free(&includer);
 }
 
-json_t *lsp_analyze(const lsp_document *document, const lsp_document *all)
+static void add_reruns(const analysis *a)
+{
+    rerun_result found;
+    sim_text message = {0};
+    rerun_find(a->failed, &(scenario_overrides){0}, RERUN_EVENTS_MAX, &found);
+    sim_text_put(&message, json_string_value(json_object_get(a->failure, "message")));
+    trace_reruns_print(&found.report, false, &message);
+    if (found.report.changes_n) {
+        message.at[--message.len] = '\0'; /* its last newline */
+        json_object_set_new(a->failure, "message", lsp_string(message.at));
+    }
+    sim_text_free(&message);
+}
+
+json_t *lsp_analyze(const lsp_document *document, const lsp_document *all, lsp_draft_fn *draft)
 {
     analysis a = {.document = document,
                   .all = all,
@@ -346,6 +367,12 @@ json_t *lsp_analyze(const lsp_document *document, const lsp_document *all)
     sim_text_free(&folder);
     sim_text_free(&a.resolved);
     sim_text_free(&a.text);
-    return json_pack("{sososososo}", "diagnostics", a.diagnostics, "hints", a.hints, "names",
-                     a.names, "includes", a.includes, "on_disk", a.on_disk);
+    json_t *result = json_pack("{sososososo}", "diagnostics", a.diagnostics, "hints", a.hints,
+                               "names", a.names, "includes", a.includes, "on_disk", a.on_disk);
+    if (a.failed) {
+        draft(result);
+        add_reruns(&a);
+        scenario_free(a.failed);
+    }
+    return result;
 }

@@ -12,8 +12,11 @@
 enum { LSP_EVENTS_MAX = 100000 }; /* of all combinations together */
 typedef enum lsp_severity { LSP_ERROR = 1, LSP_WARNING, LSP_INFORMATION } lsp_severity;
 
+/* Gets the whole result before the reruns of a failed line begin, which may end the process.
+ * They only add to the message of that line's diagnostic. */
+typedef void lsp_draft_fn(const json_t *result);
 /* all: the first open document.  An include that is open is read from there. */
-json_t *lsp_analyze(const lsp_document *document, const lsp_document *all);
+json_t *lsp_analyze(const lsp_document *document, const lsp_document *all, lsp_draft_fn *draft);
 /* The same in a child process with limits of time and memory (isolation.c).  A text can make
  * the parser or a single event arbitrarily expensive, which the budget of events does not
  * bound. */

@@ -32,6 +32,18 @@ static void schedule(void *self, pool_worker *w)
     }
 }
 
+static void send_result(const json_t *result, bool more)
+{
+    char *text = json_dumps(result, JSON_COMPACT);
+    pool_reply(&(pool_message){.texts = {pool_text(text ? text : "")}, .more = more});
+    free(text);
+}
+
+static void send_draft(const json_t *result)
+{
+    send_result(result, true);
+}
+
 static void work(void *self, pool_message *task)
 {
     const job *j = self;
@@ -41,10 +53,8 @@ static void work(void *self, pool_message *task)
     const rlim_t bytes = (rlim_t)MEMORY_MIB_MAX << 20;
     setrlimit(RLIMIT_AS, &(struct rlimit){bytes, bytes});
 #endif
-    json_t *result = lsp_analyze(j->document, j->all);
-    char *text = json_dumps(result, JSON_COMPACT);
-    pool_reply(&(pool_message){.texts = {pool_text(text ? text : "")}});
-    free(text);
+    json_t *result = lsp_analyze(j->document, j->all, send_draft);
+    send_result(result, false);
     json_decref(result);
 }
 
@@ -52,6 +62,7 @@ static void receive(void *self, pool_worker *w, pool_message *reply)
 {
     job *j = self;
     (void)w;
+    json_decref(j->result);
     j->result = json_loadb(reply->texts[0].at, reply->texts[0].len, 0, NULL);
 }
 

@@ -4,6 +4,7 @@
 #include "tools/cmd.h"
 #include "tools/replay/branch_point.h"
 #include "tools/replay/compare.h"
+#include "tools/run/isolated_reruns.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -31,6 +32,22 @@ const branch_run *branches_run(branches *b, sim_text *error)
         return &b->top->run;
     return b->rerun.scenario || branch_run_again(b->original, &b->rerun, error) ? &b->rerun
                                                                                 : NULL;
+}
+
+bool branches_find_reruns(const branches *b, rerun_result *out)
+{
+    const trace *t = branches_trace(b);
+    branch_run prepared = {0};
+    sim_text ignored = {0};
+    const branch_run *source = b->top ? &b->top->run : &prepared;
+    out->has_failed_line = false;
+    if (b->top || branch_run_prepare(t, &prepared, &ignored))
+        rerun_find_isolated(source->scenario, &source->options.over, out);
+    branch_run_free(&prepared);
+    sim_text_free(&ignored);
+    /* The digest of a run that has kept going covers its later events too. */
+    return out->has_failed_line && (t->header.keep_going ? out->events == trace_failing_seq(t)
+                                                         : out->digest == t->footer.digest);
 }
 
 static bool find_point(branches *b, uint64_t seq, branch_point *point, sim_text *error)

@@ -3,6 +3,7 @@
  * A function that returns false has changed nothing and appends the reason to its text. */
 #ifndef TOOLS_REPLAY_BRANCHES_H
 #define TOOLS_REPLAY_BRANCHES_H
+#include "scenarios/run/reruns/reruns.h"
 #include "tools/replay/branch_run.h"
 
 typedef struct branch_step {
@@ -27,6 +28,9 @@ typedef struct branches {
 const trace *branches_trace(const branches *b);
 /* The run that produces that trace. NULL if the original cannot be rerun. */
 const branch_run *branches_run(branches *b, sim_text *error);
+/* Finds what would make the first failed line of the newest trace hold. False if there is no
+ * such line, if the engine is missing, or if the scenario no longer runs as the trace shows. */
+bool branches_find_reruns(const branches *b, rerun_result *out);
 /* Adds a command after the step of event seq. */
 bool branches_do(branches *b, uint64_t seq, const char *command, sim_text *error);
 /* Runs the rest of the scenario, as one more step. */

@@ -144,12 +144,17 @@ static void add_waiting(debugger *d, const trace_waiting *why)
     sim_text_free(&paragraph);
 }
 
+/* A failed `elect` leaves no failed expectation in the trace. */
+static bool elect_waits(const trace *t, trace_waiting *why)
+{
+    return debugger_has_failure(t) && !t->first_failure &&
+           trace_why_command_waits(t, SIM_VERB_ELECT, why);
+}
+
 bool debugger_explain_wait(debugger *d)
 {
     trace_waiting why;
-    const bool stuck = trace_ends_stuck(d->trace, &why) ||
-                       (debugger_has_failure(d->trace) && !d->trace->first_failure &&
-                        trace_why_command_waits(d->trace, SIM_VERB_ELECT, &why));
+    const bool stuck = trace_ends_stuck(d->trace, &why) || elect_waits(d->trace, &why);
     if (stuck)
         add_waiting(d, &why);
     return stuck;
@@ -169,19 +174,31 @@ static void focus_on_event(debugger *d, const trace_event *e)
     sim_text_free(&line);
 }
 
-static bool command_why(debugger *d, const char *unused)
+static void add_reruns(debugger *d, const trace_reruns *reruns)
 {
-    (void)unused;
-    const trace *t = d->trace;
+    sim_text paragraph = {0};
+    trace_reruns_print(reruns, d->colour, &paragraph);
+    if (paragraph.len)
+        sim_text_put(&d->answer, paragraph.at + (d->answer.len ? 0 : strlen("\n")));
+    sim_text_free(&paragraph);
+}
+
+/* reruns: about the failure at this event, or NULL. */
+static void explain_event(debugger *d, const trace_reruns *reruns)
+{
+    trace lent = *d->trace;
+    lent.reruns = reruns;
+    const trace *t = &lent;
     const trace_event *e = &t->events[d->seq - 1];
     trace_waiting why;
     const bool at_failure = trace_is_failure(e) || d->seq == t->events_n;
     const bool waits = trace_is_failure(e) && e->kind == SIM_EVENT_EXPECT
                            ? trace_why_waiting(t, d->seq, &why)
-                           : trace_ends_stuck(t, &why);
+                           : trace_ends_stuck(t, &why) || (at_failure && elect_waits(t, &why));
     const bool is_view = !waits && t->imported && why.lines_n; /* of servers without a leader */
     if ((waits || is_view) && at_failure)
         add_waiting(d, &why);
+    add_reruns(d, reruns);
     sim_text_put(&d->answer, "Causes\n");
     cause_tree_print(t, d->seq, d->colour, &d->answer);
     if (trace_is_failure(e) && !waits && !is_view)
@@ -194,6 +211,17 @@ static bool command_why(debugger *d, const char *unused)
         sim_text_put(&d->answer, "\nAt the end of the logs:\n");
         add_waiting(d, &why);
     }
+}
+
+static bool command_why(debugger *d, const char *unused)
+{
+    (void)unused;
+    rerun_result found;
+    const bool has_reruns = debugger_has_failure(d->trace) &&
+                            d->trace->events[d->seq - 1].kind != SIM_EVENT_VIOLATION &&
+                            d->seq == trace_failing_seq(d->trace) &&
+                            branches_find_reruns(&d->branches, &found);
+    explain_event(d, has_reruns ? &found.report : NULL);
     return true;
 }
 

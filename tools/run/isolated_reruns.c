@@ -29,7 +29,7 @@ static void work(void *self, pool_message *task)
     (void)task;
     outside_close_log();
     outside_reuse(true);
-    rerun_find(j->scenario, j->over, j->shared);
+    rerun_find(j->scenario, j->over, RERUN_EVENTS_MAX, j->shared);
     pool_reply(&(pool_message){0});
 }
 
@@ -60,7 +60,6 @@ void rerun_find_isolated(const scenario *s, const scenario_overrides *over, reru
                             .lose = lose});
     if (!cmd_interrupted) /* that may have come while the child was writing */
         *out = *j.shared;
-    if (j.hung)
-        rerun_charge_hang(&out->cost);
+    out->cost.hung |= j.hung;
     munmap(j.shared, sizeof *j.shared);
 }

@@ -15,6 +15,7 @@ enum {
     /* The budget of the whole command, in budgets for one failure.  Most failures need a
      * quarter of the runs, and far fewer events. */
     RERUN_BUDGETS = 25,
+    HANG_BUDGETS = 9, /* so a command waits for three hangs at most */
 };
 
 typedef struct task {
@@ -43,7 +44,7 @@ static bool is_spent(rerun_cost cost)
 
 static void add_cost(rerun_cost *sum, rerun_cost cost)
 {
-    sum->runs += cost.runs;
+    sum->runs += cost.runs + (cost.hung ? HANG_BUDGETS * RERUN_RUNS_MAX : 0);
     sum->events += cost.events;
 }
 

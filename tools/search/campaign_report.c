@@ -10,6 +10,10 @@
 #include <stdlib.h>
 #include <string.h>
 
+static const char unverified[] =
+    "The reason could not be verified: no change is known that makes the line hold.\n"
+    "Shrinking has kept only the reasons of \"Why it waits\".";
+
 static size_t count_findings(const campaign *c, bool known)
 {
     size_t n = 0;
@@ -46,6 +50,8 @@ int campaign_write_finding(const campaign *c, finding *f)
                         c->searches ? "; wavetank shrink has a higher one" : "");
     else if (!e->shrunk)
         sim_text_put(&remarks, "\nShrinking was cut short; wavetank shrink continues it.");
+    if (e->reason == REASON_UNVERIFIED)
+        sim_text_format(&remarks, "\n%s", unverified);
     const int code = finding_write(f, c->folder, remarks.at, &c->known_files);
     sim_text_free(&remarks);
     if (code != CMD_OK && c->searches && !e->is_from_file)
@@ -94,6 +100,8 @@ static void put_circumstances(const finding *f, const char *before, sim_text *ou
     }
     if (e->library.len)
         sim_text_format(&lines, "%s\n", e->library.at);
+    if (e->reason == REASON_UNVERIFIED)
+        sim_text_format(&lines, "%s\n", unverified);
     sim_text_put(out, "");
     if (lines.len)
         sim_text_lines(out, lines.at, before);
@@ -196,6 +204,9 @@ static void print_json_finding(const campaign *c, const finding *f)
         json_object_set_new(line, "modes", modes);
     if (*e->guilty.rule)
         json_object_set_new(line, "guilty_step", finding_guilty_step_as_json(e));
+    if (e->reason)
+        json_object_set_new(line, "reason_verified",
+                            json_boolean(e->reason == REASON_VERIFIED));
     if (f->surprise.len)
         json_object_set_new(line, "shown_by", json_string(f->surprise.at));
     print_line(line);

@@ -91,6 +91,7 @@ void finding_improve(finding_example *e, const char *text, const search_verdict 
     memcpy(e->modes, verdict->modes, sizeof e->modes);
     e->site = verdict->site;
     e->guilty = verdict->guilty;
+    e->reason = verdict->reason;
 }
 
 json_t *finding_guilty_step_as_json(const finding_example *e)

@@ -18,6 +18,7 @@ typedef struct finding_example {
     char modes[SIM_MODES_BYTES];
     search_crash_site site;
     search_guilty_step guilty;
+    search_reason_proof reason;
     bool is_from_file; /* it is a file of --known, and no run of a seed */
     bool taken;        /* a worker has begun to shrink it */
     bool shrunk;       /* and has finished */

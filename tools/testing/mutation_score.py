@@ -78,7 +78,12 @@ PARTS = [
         "cli/test_verdicts.py",
         "cli/test_conformance.py",
     ),
-    Part("scenarios/search/shrinker.c", "shrinker", "search shrinker", "cli/test_shrink.py"),
+    Part(
+        "scenarios/search/shrinker.c",
+        "shrinker",
+        "search shrinker",
+        "cli/test_shrink.py,cli/test_shrink_reason.py",
+    ),
     Part(
         "traces/waiting/*.c",
         "waiting",

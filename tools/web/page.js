@@ -67,6 +67,8 @@ let pausing;
 let started = 0; // when the run at hand began; 0: there is none
 let lasted = 0; // the last one, in ms
 let inWorker = null; // the stored run that the worker has read, if it has run nothing since
+let wantsReruns = false; // of the failed run that is shown
+let isRerunning = false;
 let words = new Map();
 let commands = []; // of the language
 
@@ -81,6 +83,7 @@ function startWorker() {
         if (data.words) learn(data.words);
         else if (data.trap) restart('crashed', data.trap);
         else if (data.id === id && data.reply) showReply(data.reply);
+        else if (data.id === id && data.reruns) showReruns(data.reruns);
         else if (data.id === id && data.drawn) showRedrawn(data.drawn);
         else if (data.id === id) show(data.answer);
         runNext();
@@ -88,6 +91,7 @@ function startWorker() {
     busy = true;
     started = 0;
     inWorker = null;
+    isRerunning = false;
     worker.postMessage({ module });
 }
 function restartWorker() {
@@ -96,7 +100,7 @@ function restartWorker() {
     startWorker();
 }
 function restart(result, why) {
-    say(result, why, 'bad');
+    if (!isRerunning) say(result, why, 'bad'); // the result that is shown stays true
     restartWorker();
 }
 // After a key: at once, or when runs take long after a pause; what runs now is out of date then.
@@ -111,6 +115,7 @@ function runSoon() {
 function run() {
     if (!module) return;
     clearTimeout(pausing);
+    wantsReruns = false;
     const text = $('text').value;
     const seed = /^\s*(with\s+)?seed\s/m.test(text) ? '' : (subject.seed ?? '');
     const bugs = [...(subject.bugs ?? []), ...hiddenBug(text)].join(' ');
@@ -140,11 +145,12 @@ function showRedrawn({ pictures, moment }) {
 }
 function runNext() {
     if (busy) return;
-    waiting ??= nextCommand();
+    waiting ??= nextCommand() ?? nextReruns();
     if (!waiting) return;
     busy = true;
     started = performance.now();
-    if (!waiting.command) inWorker = null;
+    isRerunning = !!waiting.reruns;
+    if (!waiting.command && !isRerunning) inWorker = null;
     worker.postMessage(waiting);
     waiting = null;
     timer = setTimeout(
@@ -183,6 +189,7 @@ function open(chosen) {
     marks = new Map();
     id++; // an answer that is on its way belongs to the previous scenario
     withheld = playFrom = null;
+    wantsReruns = false;
     typingLine = 0;
     earlierTexts = [];
     typedCommands = [];
@@ -192,7 +199,7 @@ function open(chosen) {
     clearRun();
     findGap();
     showGoal(false);
-    for (const name of ['reported', 'combination', 'harm', 'command', 'reply']) $(name).hidden = true;
+    for (const name of ['reported', 'combination', 'harm', 'changes', 'command', 'reply']) $(name).hidden = true;
     $('moves').hidden = !module || !subject.text;
     $('plant').hidden = $('moves').hidden || !!gap;
     const start = gap ? gap.before.length : 0;
@@ -206,6 +213,7 @@ function open(chosen) {
     if (subject.events) show({ mistakes: [], run: subject, effects: subject.effects, text: $('text').value });
     else run();
     if (subject.events) redrawStored();
+    runNext();
     help();
 }
 function say(result, why, css) {
@@ -230,6 +238,8 @@ function show(answer) {
     $('reply').hidden = true;
     $('harm').hidden = !run?.harm;
     $('harm_text').textContent = run?.harm ?? '';
+    $('changes').hidden = true;
+    wantsReruns = run?.result === 'failed' && !gap && (run !== subject || !!subject.trace);
     marks = new Map();
     for (const m of mistakes)
         mark(m.line, {
@@ -272,6 +282,25 @@ function show(answer) {
             if (start) performance.measure('from key to picture', { start });
         }),
     );
+}
+// The stored run, if it is shown and the worker has to read it first.
+function storedForWorker() {
+    const stored = shown === subject && inWorker !== subject ? subject.trace : undefined;
+    if (stored) inWorker = subject;
+    return stored;
+}
+function nextReruns() {
+    if (!wantsReruns) return null;
+    wantsReruns = false;
+    return { id, reruns: true, stored: storedForWorker(), combination };
+}
+function showReruns({ changes = [], report, isUnread }) {
+    if (isUnread) inWorker = null;
+    $('changes_text').textContent = changes.join('\n');
+    $('changes').hidden = !changes.length;
+    if (report) $('report').textContent = report;
+    const moment = shown.events.moment[at - 1];
+    if (changes.length && moment) reveal(moment); // the pictures have less room now
 }
 function showCombinations(answer) {
     const names = [...new Set(answer.combinations ?? [])];
@@ -322,9 +351,7 @@ function runCommand(command) {
 function nextCommand() {
     if (shownText !== $('text').value) typedCommands = [];
     if (!typedCommands.length) return null;
-    const stored = shown === subject && inWorker !== subject ? subject.trace : undefined;
-    if (stored) inWorker = subject;
-    return { id, command: typedCommands.shift(), seq: at, session, stored, combination };
+    return { id, command: typedCommands.shift(), seq: at, session, stored: storedForWorker(), combination };
 }
 function showReply({ text, seq, focus, isUnread }) {
     const lines = text.trimEnd().replace(/^ {2}= 'wavetank (help \w+)'/gm, '  = :$1').split(/(?<=\n)/);

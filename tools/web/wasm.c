@@ -204,6 +204,30 @@ EXPORT(void, page_run, const char *text, size_t len, const char *seed, char *bug
     scenario_diagnostics_free(&mistakes);
 }
 
+/* The last run's report with what reruns have shown: {"report": its text, "changes": those that
+ * make the failed line hold}, or else {}.  This is a call of its own, so that the page has
+ * shown the run before, whatever happens in a rerun. */
+EXPORT(void, page_reruns, void)
+{
+    rerun_result found;
+    const run *r = wasm_debugger_rerun(&found);
+    trace_out *o = trace_out_new(start_answer());
+    trace_out_char(o, '{');
+    if (r) {
+        const char *changes[TRACE_REMEDIES_MAX];
+        for (uint32_t i = 0; i < found.report.changes_n; i++)
+            changes[i] = found.report.changes[i].text;
+        trace_out_put(o, "\"changes\":");
+        trace_out_json_texts(o, changes, found.report.changes_n);
+        r->trace->reruns = &found.report;
+        put_report(o, r);
+        r->trace->reruns = NULL;
+    }
+    trace_out_char(o, '}');
+    trace_out_flush(o);
+    trace_out_free(o);
+}
+
 /* Makes a stored trace the last run: {"problem": why that is impossible}, or else {}.  With a
  * width, the answer has the "run" with pictures of that width. */
 EXPORT(void, page_open, const char *bytes, size_t len, const char *combination, uint32_t width)

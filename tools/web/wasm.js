@@ -45,6 +45,10 @@ async function openWavetank(module) {
             );
             return JSON.parse(answer());
         },
+        reruns() {
+            c.page_reruns();
+            return JSON.parse(answer());
+        },
         open(trace, combination, width) {
             withTexts([trace, combination], (at, len, chosen) => c.page_open(at, len, chosen, width));
             return JSON.parse(answer());

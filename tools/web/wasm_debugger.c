@@ -3,6 +3,7 @@
 #include "tools/cmd.h"
 #include "tools/load.h"
 #include "tools/replay/debugger_commands.h"
+#include "tools/run/isolated_reruns.h"
 
 #include <string.h>
 
@@ -69,6 +70,12 @@ void load_free(load *l)
     scenario_diagnostics_free(&l->diags);
 }
 
+/* The page isolates a whole call: after a trap, it starts another worker. */
+void rerun_find_isolated(const scenario *s, const scenario_overrides *over, rerun_result *out)
+{
+    rerun_find(s, over, RERUN_EVENTS_MAX, out);
+}
+
 /* ---- the session ------------------------------------------------------------------------ */
 
 static bool has_same_nodes(const trace_header *a, const trace_header *b)
@@ -90,6 +97,14 @@ void wasm_debugger_take(run *r, const char *combination)
     last_run = *r;
     sim_text_clear(&last_combination);
     sim_text_put(&last_combination, trace_or_empty(combination));
+}
+
+const run *wasm_debugger_rerun(rerun_result *found)
+{
+    return last_run.trace && last_run.outcome.result != SCENARIO_STOPPED &&
+                   branches_find_reruns(&session.branches, found)
+               ? &last_run
+               : NULL;
 }
 
 const char *wasm_debugger_command(char *line, uint64_t *seq, uint32_t *focus)

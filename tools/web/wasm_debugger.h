@@ -1,6 +1,7 @@
 /* wasm_debugger.h - the commands of `replay --step`, on the web page's last run. */
 #ifndef TOOLS_WEB_WASM_DEBUGGER_H
 #define TOOLS_WEB_WASM_DEBUGGER_H
+#include "scenarios/run/reruns/reruns.h"
 #include "scenarios/run/run.h"
 
 /* Takes over the run, and frees the previous one.  Breakpoints and watches stay if both have
@@ -9,5 +10,8 @@ void wasm_debugger_take(run *r, const char *combination);
 /* Runs a command at event *seq, and updates *seq.  The answer is valid until the next call.
  * *focus becomes its line, from 1, that should be in view, or 0. */
 const char *wasm_debugger_command(char *line, uint64_t *seq, uint32_t *focus);
+/* Finds what would make the failed line of that run hold, and returns the run.  NULL: it has
+ * no such line. */
+const run *wasm_debugger_rerun(rerun_result *found);
 
 #endif

@@ -33,6 +33,9 @@ function redraw(wavetank, { stored, combination, width }) {
     const { run } = wavetank.open(stored, combination, width);
     return run ? { pictures: run.pictures, moment: run.events.moment } : {};
 }
+function findReruns(wavetank, { stored, combination }) {
+    return stored && wavetank.open(stored, combination, 0).problem ? { isUnread: true } : wavetank.reruns();
+}
 function runCommand(wavetank, job) {
     const { problem } = job.stored ? wavetank.open(job.stored, job.combination, 0) : {};
     const text = `the page cannot read this trace: ${problem}\n  = use wavetank replay --step`;
@@ -54,6 +57,7 @@ onmessage = async ({ data }) => {
     } else {
         try {
             if (data.command) postMessage({ id: data.id, reply: runCommand(wavetank, data) });
+            else if (data.reruns) postMessage({ id: data.id, reruns: findReruns(wavetank, data) });
             else if (data.stored) postMessage({ id: data.id, drawn: redraw(wavetank, data) });
             else postMessage({ id: data.id, answer: runScenario(wavetank, data) });
         } catch (problem) {

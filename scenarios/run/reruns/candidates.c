@@ -15,7 +15,7 @@ bool rerun_add_edit(const scenario *s, scenario_edit_op op, scenario_place at, c
     if (strlen(text) >= SCENARIO_EDIT_BYTES)
         return false;
     (void)snprintf(change->commands[change->edits_n], sizeof *change->commands, "%s",
-                   scenario_written_word(s, at, 0));
+                   scenario_first_word(s, at));
     scenario_edit *edit = &change->edits[change->edits_n++];
     *edit = (scenario_edit){.op = op, .at = at};
     memcpy(edit->text, text, strlen(text) + 1);
@@ -42,11 +42,6 @@ static void add(const rerun_subject *x, trace_remedy_kind kind, scenario_edit_op
         out->at[out->n++] = change;
 }
 
-static bool starts_with(const scenario *s, scenario_place at, const char *command)
-{
-    return strcmp(scenario_written_word(s, at, 0), command) == 0;
-}
-
 /* ---- waits ------------------------------------------------------------------------------- */
 
 static bool moves_cluster(const scenario *s, size_t step)
@@ -63,11 +58,14 @@ static size_t after_last_move(const scenario *s, size_t step)
 }
 
 /* Before a call or a loop is better than inside, where it would apply to every round. */
-static void add_insertions(const rerun_subject *x, size_t step, const char *command,
+static void add_insertions(const rerun_subject *x, size_t step, sim_verb verb,
                            rerun_candidates *out)
 {
+    assert(verb == SIM_VERB_SETTLE || verb == SIM_VERB_CONVERGE);
+    const char *command = verb == SIM_VERB_SETTLE ? "settle" : "converge";
     const size_t moved = after_last_move(x->s, step);
-    if (moved && strcmp(scenario_step_at(x->s, moved - 1).text, command) == 0)
+    const scenario_step last = moved ? scenario_step_at(x->s, moved - 1) : (scenario_step){0};
+    if (last.verb == verb && strlen(last.text) == strlen(command)) /* it has no arguments */
         return;
     scenario_origin origin;
     scenario_origin before = {0};
@@ -89,13 +87,10 @@ static void add_longer_waits(const rerun_subject *x, size_t step, rerun_candidat
     const uint64_t durations[] = {3 * wait.amount, 10 * wait.amount,
                                   10 * wait.amount < AMPLE_US ? AMPLE_US : 0};
     sim_text line = {0};
-    const char *last_blank =
-        scenario_write_line(x->s, origin.lines[0].at, &line) ? strrchr(line.at, ' ') : NULL;
-    const size_t stem_len = last_blank ? (size_t)(last_blank + 1 - line.at) : 0;
-    for (size_t i = 0; stem_len && i < sizeof durations / sizeof *durations; i++) {
-        line.len = stem_len;
-        sim_text_us(&line, durations[i]);
-        if (durations[i] > wait.amount)
+    for (size_t i = 0; i < sizeof durations / sizeof *durations; i++) {
+        sim_text_clear(&line);
+        if (durations[i] > wait.amount &&
+            scenario_write_with_duration(x->s, origin.lines[0].at, durations[i], &line))
             add(x, TRACE_REMEDY_WAIT, SCENARIO_REPLACE, origin.lines[0].at, line.at, out);
     }
     sim_text_free(&line);
@@ -109,8 +104,8 @@ void rerun_list_near_waits(const rerun_subject *x, rerun_candidates *out)
     /* An `await` that has succeeded would not use more time. */
     if (moved && scenario_step_at(x->s, moved - 1).verb == SIM_VERB_ADVANCE)
         add_longer_waits(x, moved - 1, out);
-    add_insertions(x, x->step, "settle", out);
-    add_insertions(x, x->step, "converge", out);
+    add_insertions(x, x->step, SIM_VERB_SETTLE, out);
+    add_insertions(x, x->step, SIM_VERB_CONVERGE, out);
 }
 
 void rerun_list_far_waits(const rerun_subject *x, rerun_candidates *out)
@@ -124,25 +119,18 @@ void rerun_list_far_waits(const rerun_subject *x, rerun_candidates *out)
         if (!step || !moves_cluster(x->s, step) || verb == SIM_VERB_CONVERGE)
             continue;
         if (verb != SIM_VERB_SETTLE)
-            add_insertions(x, step, "settle", out);
-        add_insertions(x, step, "converge", out);
+            add_insertions(x, step, SIM_VERB_SETTLE, out);
+        add_insertions(x, step, SIM_VERB_CONVERGE, out);
     }
 }
 
 bool rerun_await_instead(const rerun_subject *x, rerun_change *out)
 {
     sim_text line = {0};
-    sim_text await = {0};
     *out = (rerun_change){.kind = TRACE_REMEDY_WAIT, .is_for_failed_line = true};
-    if (scenario_write_line(x->s, x->line, &line) &&
-        strncmp(line.at, "expect", strlen("expect")) == 0) {
-        sim_text_format(&await, "await%s within ", line.at + strlen("expect"));
-        sim_text_us(&await, AMPLE_US);
-    }
-    const bool exists =
-        await.len && rerun_add_edit(x->s, SCENARIO_REPLACE, x->line, await.at, out);
+    const bool exists = scenario_write_as_await(x->s, x->line, AMPLE_US, &line) &&
+                        rerun_add_edit(x->s, SCENARIO_REPLACE, x->line, line.at, out);
     sim_text_free(&line);
-    sim_text_free(&await);
     return exists;
 }
 
@@ -177,13 +165,9 @@ static bool is_listed(const rerun_candidates *list, scenario_place at)
 /* The fault of `restart n2 wiped` is its last word. */
 static void add_plain_restart(const rerun_subject *x, scenario_place at, rerun_candidates *out)
 {
-    static const char wiped[] = " wiped";
     sim_text line = {0};
-    if (starts_with(x->s, at, "restart") && scenario_write_line(x->s, at, &line) &&
-        line.len > strlen(wiped) && strcmp(line.at + line.len - strlen(wiped), wiped) == 0) {
-        line.at[line.len - strlen(wiped)] = '\0';
+    if (scenario_write_without_wiping(x->s, at, &line))
         add(x, TRACE_REMEDY_COMMAND, SCENARIO_REPLACE, at, line.at, out);
-    }
     sim_text_free(&line);
 }
 
@@ -210,27 +194,13 @@ void rerun_list_removals(const rerun_subject *x, rerun_candidates *out)
 
 /* ---- options ----------------------------------------------------------------------------- */
 
-static bool sets_option(const scenario *s, scenario_place at, const char *name)
-{
-    return (starts_with(s, at, "option") || starts_with(s, at, "with")) &&
-           strcmp(scenario_written_word(s, at, 1), name) == 0;
-}
-
-static bool varies_option(const scenario *s, scenario_place at)
-{
-    for (const sim_option_info *option = sim_option_table; option->name; option++)
-        if (sets_option(s, at, option->name))
-            return true;
-    return false;
-}
-
 void rerun_list_fewer_options(const rerun_subject *x, rerun_candidates *out)
 {
     out->n = 0;
     for (uint32_t i = 0; i < x->over.options_n && !is_full(out); i++)
         out->at[out->n++] = (rerun_change){.kind = TRACE_REMEDY_OPTION, .override = i + 1};
     for (scenario_place at = {0}; !is_full(out) && scenario_next_place(x->s, &at);)
-        if (starts_with(x->s, at, "option") || varies_option(x->s, at))
+        if (scenario_setting_at(x->s, at) == SCENARIO_SETS_OPTION)
             add(x, TRACE_REMEDY_OPTION, SCENARIO_REMOVE, at, "", out);
 }
 
@@ -241,7 +211,7 @@ static void add_option(const rerun_subject *x, const char *name, const char *val
     (void)snprintf(line, sizeof line, "option %s %s", name, value);
     scenario_place at = {0};
     while (scenario_next_place(x->s, &at)) {
-        if (sets_option(x->s, at, name)) {
+        if (scenario_sets_option(x->s, at, name)) {
             add(x, TRACE_REMEDY_OPTION, SCENARIO_REPLACE, at, line, out);
             return;
         }

@@ -2,7 +2,7 @@
  *
  *     rerun_result found;
  *     if (rerun_applies(&ran.outcome))
- *         rerun_find(s, &options.over, &found);    // found.report is for traces/reruns.h
+ *         rerun_find(s, &options.over, RERUN_EVENTS_MAX, &found);
  *
  * "The line holds" means that the run passes the last execution of that line, and everything
  * before it.  The result depends only on the scenario, the overrides and the engine.
@@ -26,12 +26,12 @@ enum {
     RERUN_RUNS_MAX = 200,
     RERUN_EVENTS_MAX = 1000000,
     RERUN_LIBRARY_EVENT_COST = 10, /* an event of a library counts as so many */
-    RERUN_HANG_COST = 5,           /* a hang counts as so many whole budgets of events */
     RERUN_SEEDS_MAX = 6,           /* with which a change is confirmed */
 };
 
 typedef struct rerun_cost {
     uint64_t runs, events;
+    bool hung; /* that takes the engine's whole timeout, so no further rerun begins */
 } rerun_cost;
 
 /* One change, in a form that can be applied. */
@@ -52,6 +52,8 @@ typedef struct rerun_result { /* plain data */
     rerun_change changes[TRACE_REMEDIES_MAX]; /* parallel to those of the report */
     rerun_cost cost;
     bool has_failed_line; /* the unchanged scenario has failed at a line that has reruns */
+    uint64_t digest;      /* then of that run, as in a trace's footer, */
+    uint64_t events;      /* and the number of its events */
 } rerun_result;
 
 /* False if the run has not ended at a failed line: it has passed, has violated an invariant, or
@@ -60,12 +62,11 @@ bool rerun_applies(const scenario_outcome *outcome);
 /* Finds the changes for the first failed `expect`, `await`, `never`, `settle until`, `converge`
  * or `elect`.  It finds none for another failure, or if the engine is not deterministic.  *out
  * is valid whenever the engine is called, so in shared memory it outlives a crash. */
-void rerun_find(const scenario *s, const scenario_overrides *over, rerun_result *out);
-/* Spends the budget, because each hang takes the engine's whole timeout. */
-void rerun_charge_hang(rerun_cost *cost);
+void rerun_find(const scenario *s, const scenario_overrides *over, uint64_t events_max,
+                rerun_result *out);
 /* Whether each change that was found for a longer scenario also makes the failed line of this
- * one hold.  An edit may apply to any line with the same command.  Adds to *cost. */
+ * one hold.  An edit may apply to any line with the same command.  Sets *cost. */
 bool rerun_still_hold(const scenario *s, const scenario_overrides *over,
-                      const rerun_result *original, rerun_cost *cost);
+                      const rerun_result *original, uint64_t events_max, rerun_cost *cost);
 
 #endif

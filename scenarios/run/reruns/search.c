@@ -111,7 +111,7 @@ static void add_winners(const rerun_observation *seen, sim_set winners[RERUN_WIN
 static void try_seeds(search *s)
 {
     rerun_subject *x = &s->subject;
-    const uint64_t events_max = x->cost->events + RERUN_EVENTS_MAX / SEEDS_SHARE;
+    const uint64_t events_max = x->cost->events + x->events_max / SEEDS_SHARE;
     rerun_change change = {.kind = TRACE_REMEDY_SEED};
     rerun_seed_tally tally = {0};
     sim_set holding[RERUN_WINNERS_MAX] = {0};
@@ -324,12 +324,15 @@ static void try_all(search *s)
     report_idle_faults(s);
 }
 
-void rerun_find(const scenario *s, const scenario_overrides *over, rerun_result *out)
+void rerun_find(const scenario *s, const scenario_overrides *over, uint64_t events_max,
+                rerun_result *out)
 {
     memset(out, 0, sizeof *out);
     search *state = sim_alloc(sizeof *state);
     state->out = out;
-    out->has_failed_line = rerun_begin(&state->subject, s, over, &out->cost);
+    out->has_failed_line = rerun_begin(&state->subject, s, over, events_max, &out->cost);
+    out->digest = state->subject.digest;
+    out->events = state->subject.events;
     if (out->has_failed_line)
         try_all(state);
     free(state);

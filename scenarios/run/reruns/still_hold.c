@@ -59,7 +59,7 @@ static bool is_counterpart(const rerun_subject *x, const rerun_change *original,
         return scenario_same_place(at, x->line);
     if (original->kind == TRACE_REMEDY_OPTION && original->edits[0].op == SCENARIO_INSERT)
         return true;
-    return strcmp(scenario_written_word(x->s, at, 0), original->commands[0]) == 0;
+    return strcmp(scenario_first_word(x->s, at), original->commands[0]) == 0;
 }
 
 static bool still_holds(rerun_subject *x, const rerun_change *original)
@@ -86,14 +86,12 @@ static bool still_holds(rerun_subject *x, const rerun_change *original)
 }
 
 bool rerun_still_hold(const scenario *s, const scenario_overrides *over,
-                      const rerun_result *original, rerun_cost *cost)
+                      const rerun_result *original, uint64_t events_max, rerun_cost *cost)
 {
     rerun_subject x;
-    rerun_cost own = {0};
-    bool all = rerun_begin(&x, s, over, &own);
+    *cost = (rerun_cost){0};
+    bool all = rerun_begin(&x, s, over, events_max, cost);
     for (uint32_t i = 0; all && i < original->report.changes_n; i++)
         all = still_holds(&x, &original->changes[i]);
-    cost->runs += own.runs;
-    cost->events += own.events;
     return all;
 }

@@ -35,6 +35,7 @@ static void watch(void *self, const sim_event *e)
 
 /* How a run of the first steps has ended. */
 typedef struct ending {
+    uint64_t digest;
     bool is_known, has_passed;
     bool has_failed_line; /* see rerun_applies() */
     size_t step;          /* then the step, */
@@ -48,7 +49,7 @@ static uint64_t event_cost(const scenario *s)
 
 bool rerun_has_budget(const rerun_subject *x)
 {
-    return x->cost->runs < RERUN_RUNS_MAX && x->cost->events < RERUN_EVENTS_MAX;
+    return x->cost->runs < RERUN_RUNS_MAX && x->cost->events < x->events_max && !x->cost->hung;
 }
 
 bool rerun_applies(const scenario_outcome *outcome)
@@ -83,7 +84,7 @@ static ending run_charged(rerun_subject *x, const scenario *s, scenario_override
                           size_t steps_n, watcher *w)
 {
     assert(rerun_has_budget(x));
-    const uint64_t left = (RERUN_EVENTS_MAX - x->cost->events) / event_cost(s) + 1;
+    const uint64_t left = (x->events_max - x->cost->events) / event_cost(s) + 1;
     const sim_observer observer = {watch, w};
     w->events_max = left < x->run_events_max ? left : x->run_events_max;
     over.observers = &observer;
@@ -94,18 +95,13 @@ static ending run_charged(rerun_subject *x, const scenario *s, scenario_override
     sim *cluster = scenario_cluster(s, &over, &mistakes);
     if (cluster) {
         run_steps(s, cluster, steps_n, w, &end);
-        if (sim_engine_hung(cluster)) /* it has taken the engine's whole timeout */
-            rerun_charge_hang(x->cost);
+        x->cost->hung = sim_engine_hung(cluster);
+        end.digest = sim_digest(cluster);
         sim_free(cluster);
     }
     scenario_diagnostics_free(&mistakes);
     x->cost->events += w->events * event_cost(s);
     return end;
-}
-
-void rerun_charge_hang(rerun_cost *cost)
-{
-    cost->events += (uint64_t)RERUN_HANG_COST * RERUN_EVENTS_MAX;
 }
 
 /* ---- the unchanged scenario -------------------------------------------------------------- */
@@ -118,12 +114,13 @@ static scenario_place place_of_step(const scenario *s, size_t step)
 }
 
 bool rerun_begin(rerun_subject *out, const scenario *s, const scenario_overrides *over,
-                 rerun_cost *cost)
+                 uint64_t events_max, rerun_cost *cost)
 {
     *out = (rerun_subject){.s = s,
                            .over = *over,
                            .seed = over->seed ? *over->seed : scenario_config(s)->seed,
-                           .run_events_max = RERUN_EVENTS_MAX / FIRST_RUN_SHARE / event_cost(s),
+                           .events_max = events_max,
+                           .run_events_max = events_max / FIRST_RUN_SHARE / event_cost(s),
                            .cost = cost};
     out->over.library_observer = (sim_library_observer){0};
     if (scenario_config(s)->engine->unrepeatable)
@@ -136,6 +133,8 @@ bool rerun_begin(rerun_subject *out, const scenario *s, const scenario_overrides
     out->line = place_of_step(s, end.step);
     out->failure = end.failure;
     out->unchanged = w.seen;
+    out->digest = end.digest;
+    out->events = w.events;
     out->run_events_max = RUN_EVENTS_FACTOR * w.events + RUN_EVENTS_EXTRA;
     const scenario_step step = scenario_step_at(s, end.step);
     return step.has_condition || step.kind == SCENARIO_STEP_ELECT ||
@@ -212,12 +211,10 @@ rerun_end rerun_try_edits(rerun_subject *x, const scenario_edit *edits, size_t n
 /* The built-in core has neither a library's name nor its modes. */
 static bool must_go(const scenario *s, scenario_place at, trace_remedy_kind kind)
 {
-    const char *command = scenario_written_word(s, at, 0);
-    if (kind == TRACE_REMEDY_BUGS || strcmp(command, "bug") == 0)
-        return strcmp(command, "bug") == 0;
-    return strcmp(command, "engine") == 0 ||
-           ((strcmp(command, "option") == 0 || strcmp(command, "with") == 0) &&
-            strcmp(scenario_written_word(s, at, 1), "modes") == 0);
+    const scenario_setting setting = scenario_setting_at(s, at);
+    return setting == SCENARIO_SETS_BUG ||
+           (kind == TRACE_REMEDY_ENGINE &&
+            (setting == SCENARIO_SETS_ENGINE || setting == SCENARIO_SETS_MODES));
 }
 
 static rerun_observation run_other_engine(rerun_subject *x, trace_remedy_kind kind,
@@ -235,8 +232,7 @@ static rerun_observation run_other_engine(rerun_subject *x, trace_remedy_kind ki
     over.bugs_n = 0;
     const sim_engine *engine =
         kind == TRACE_REMEDY_ENGINE ? &sim_engine_native : scenario_config(x->s)->engine;
-    const rerun_observation seen =
-        run_edited(x, edits ? edits : &(scenario_edit){0}, n, engine, &over);
+    const rerun_observation seen = run_edited(x, edits, n, engine, &over);
     free(edits);
     return seen;
 }

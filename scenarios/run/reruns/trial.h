@@ -35,13 +35,14 @@ typedef struct rerun_subject {
     scenario_place line; /* of that step */
     uint64_t failure;    /* a hash of how it fails */
     rerun_observation unchanged;
-    uint64_t run_events_max; /* of a single rerun */
+    uint64_t digest, events;             /* of the unchanged run */
+    uint64_t events_max, run_events_max; /* of all reruns, and of a single one */
     rerun_cost *cost;
 } rerun_subject;
 
 /* Runs the scenario unchanged.  False: it does not fail at a line that has reruns. */
 bool rerun_begin(rerun_subject *out, const scenario *s, const scenario_overrides *over,
-                 rerun_cost *cost);
+                 uint64_t events_max, rerun_cost *cost);
 bool rerun_has_budget(const rerun_subject *x);
 bool rerun_has_planted_bugs(const rerun_subject *x);
 /* Runs it with a change and a seed.  A change of the kind TRACE_REMEDY_SEED changes nothing

@@ -1,0 +1,302 @@
+"""What the reruns of a failed line print, where they print it, and what they must not cost."""
+
+import re
+import subprocess
+import sys
+
+import pytest
+from harness import Case
+from lsp_session import opened, session
+from rerun_changes import HEADING, changes_in, reports_in
+
+DISRUPTION = """\
+cluster 3
+elect n1
+isolate n3
+advance 2s
+heal
+advance 1s
+expect n1 leader term 1
+"""
+ITS_CHANGES = ["without line 3: isolate n3", "with `option pre_vote on`"]
+WRITE = 'cluster 3\nelect n1\npropose n1 "add 1" as w\n'
+DEAF_LEADER = "cluster 3\nelect n1\ncut n2 n3 -> n1\nawait leader other than n1 within 3s\n"
+NEVER_DEPOSED = "cluster 3\nelect n1\nisolate n1\nnever n1 follower within 1s\n"
+# It fails on every engine, and n3 learns of the second commit only in a rerun.
+CUT_OFF = 'cluster 3\nelect n1\nisolate n3\npropose n1 "add 1"\nconverge\nexpect n3 commit 2\n'
+
+
+def changes(t: Case, text: str, *arguments: str) -> list[str]:
+    t.write("x.scenario", text)
+    return changes_in(t.wavetank("run", *arguments, "x.scenario").expect(1).out)
+
+
+CASES = {
+    "a fault and an option": (DISRUPTION, ITS_CHANGES),
+    "a leader that hears nobody": (DEAF_LEADER, ["with `option check_quorum on`"]),
+    "a missing settle": (WRITE + "expect w ok\n", ["with `settle` before line 4"]),
+    "a late commit": (WRITE + "settle\nexpect n2 commit 2\n", ["with `converge` before line 5"]),
+    "a wait at an earlier line": (
+        "cluster 3\nspare n4 n5\nelect n1\nadd n4 as a\nadd n5 as b\nsettle\nexpect b ok\n",
+        ["with `settle` before line 5", "without line 4: add n4 as a"],
+    ),
+    "a short await": (
+        "cluster 3\n  await leader within 100ms  # too soon\n",
+        ["with `await leader within 300ms` in place of line 2"],
+    ),
+    "a short advance": (
+        "cluster 3\nadvance 10ms\nexpect leader\n", ["with `advance 2s` in place of line 2"]
+    ),
+    "no time passes": (
+        "cluster 3\nexpect leader\n", ["with `await leader within 2s` in place of line 2"]
+    ),
+    "a fault with its repair": (
+        WRITE + 'converge\ncrash n2\nrestart n2\nexpect n2 state "1"\n',
+        ["with `converge` before line 7",
+         "without line 5: crash n2, and without line 6: restart n2"],
+    ),
+    "a wiped disk": (
+        WRITE + "converge\ncrash n2\nisolate n1\nrestart n2 wiped\nexpect n2 last 2@1\n",
+        ["with `restart n2` in place of line 7",
+         "without line 5: crash n2, and without line 7: restart n2 wiped"],
+    ),
+    "elect": (
+        "cluster 3\ncrash n3\nhold disk n2\nelect n1\n",
+        ["without line 3: hold disk n2", "without line 2: crash n3"],
+    ),
+    "converge": ("cluster 3\nelect n1\npause n1\nconverge\n", ["without line 3: pause n1"]),
+    "never": (
+        "option check_quorum on\n" + NEVER_DEPOSED,
+        ["without line 4: isolate n1", "without line 1: option check_quorum on"],
+    ),
+    "an option that is turned off": (
+        "option check_quorum off\n" + DEAF_LEADER,
+        ["with `option check_quorum on` in place of line 1"],
+    ),
+    "a combination": (
+        "with check_quorum on off\n" + DEAF_LEADER,
+        ["with `option check_quorum on` in place of line 1"],
+    ),
+    "every round of a loop": (
+        'cluster 3\nelect n1\nfor i in 2..4\n  propose n1 "add 1"\n  expect n1 commit $i\nend\n',
+        ["with `settle` before line 5"],
+    ),
+    "a line that fails again in a later round": (
+        WRITE + "for i in 2 9\n  expect n1 commit $i\nend\n", []
+    ),
+    "a later line may still fail": (
+        WRITE + "expect w ok\nexpect n1 term 7\n", ["with `settle` before line 4"]
+    ),
+    "an earlier line must still hold": (
+        "cluster 3\nelect n1\ncrash n1\nexpect no leader\nexpect n1 leader\n", []
+    ),
+    "a wrong value": (WRITE + 'converge\nexpect n1 state "2"\n', []),
+    "a request is never removed": (WRITE + 'converge\nexpect n1 state "0"\n', []),
+}  # fmt: skip
+
+
+@pytest.mark.parametrize("name", CASES)
+def test_the_changes(t: Case, name: str) -> None:
+    text, wanted = CASES[name]
+    assert changes(t, text) == wanted
+
+
+def test_the_paragraph_follows_why_it_waits_and_is_left_out_when_empty(t: Case) -> None:
+    t.write("x.scenario", DISRUPTION)
+    t.write("wrong.scenario", CASES["a wrong value"][0])
+    for arguments in [], ["--verbose"], ["--keep-going"], ["--junit", "x.xml"]:
+        out = t.wavetank("run", *arguments, "x.scenario").expect(1).out
+        assert re.search(rf"\nWhy it waits\n(  .*\n)+\n{HEADING}\n", out), out
+    assert ITS_CHANGES[0] in t.read("x.xml")
+    t.wavetank("run", "wrong.scenario").expect(1, not_out=HEADING)
+
+
+def test_at_most_three_changes(t: Case) -> None:
+    text = "cluster 7\nelect n1\ncrash n4\ncrash n5\ncrash n6\ncrash n7\n"
+    text += 'propose n1 "add 1" as w\nsettle\nexpect w ok\n'
+    assert changes(t, text) == [f"without line {n - 1}: crash n{n}" for n in (7, 6, 5)]
+
+
+def test_lines_of_includes_and_calls_are_cited(t: Case) -> None:
+    t.write("lib/faults.inc", "define lose n\n  isolate $n\nend\ndefine wait_without n\n"
+            "  lose $n\n  advance 2s\n  heal\nend\n")  # fmt: skip
+    start = 'include "lib/faults.inc"\ncluster 3\nelect n1\n'
+    end = "advance 1s\nexpect n1 leader term 1\n"
+    assert changes(t, f"{start}lose n3\nadvance 2s\nheal\n{end}")[0] == "without line 4: lose n3"
+    wanted = "without line 5 of lib/faults.inc: lose $n"
+    assert changes(t, f"{start}wait_without n3\n{end}")[0] == wanted
+
+
+def test_options_of_the_command_line_count(t: Case) -> None:
+    found = changes(t, NEVER_DEPOSED, "--option", "check_quorum=on")
+    assert found == ["without line 3: isolate n1", "without `--option check_quorum=on`"]
+    assert not changes(t, DEAF_LEADER, "--option", "check_quorum=off")
+
+
+def test_a_users_text_stays_plain(t: Case) -> None:
+    t.write("a\x1b]0;b/link.inc", "define lose\n  isolate n3\n  advance 2s\nend\n")
+    text = DISRUPTION.replace("isolate n3\nadvance 2s", "lose") + 'include "link.inc"\n'
+    t.write("a\x1b]0;b/x.scenario", text)
+    found = changes_in(t.wavetank("run", "--no-trace", "a\x1b]0;b/x.scenario").expect(1).out)
+    assert found[0] == r"without line 2 of a\x1b]0;b/link.inc: isolate n3"
+
+
+# ---- luck ----------------------------------------------------------------------------------------
+
+
+def test_a_winner_by_luck_points_to_let(t: Case) -> None:
+    [found] = changes(t, "cluster 5\nelect n1\ncrash n1\nawait n2 leader within 2s\n")
+    seed = re.fullmatch(r"with seed (\d+) .*: the winner depends on the seed; .*`let .*", found)
+    assert seed, found
+    t.wavetank("run", "--seed", seed[1], "x.scenario").expect(0)
+
+
+def test_a_time_by_luck_does_not_point_to_let(t: Case) -> None:
+    t.write("x.scenario", "cluster 3\nawait leader within 190ms\n")
+    seed, wait = changes_in(t.wavetank("run", "--seeds", "1..20", "x.scenario").expect(1).out)
+    assert seed.endswith(": the result depends on the seed"), seed
+    assert wait == "with `await leader within 570ms` in place of line 2"
+
+
+# ---- faults without an effect --------------------------------------------------------------------
+
+
+def test_a_fault_without_an_effect_is_no_change(t: Case) -> None:
+    text = 'cluster 5\nelect n1\npartition n1 n2 | others\npropose n1 "add 5" as w\nsettle\n'
+    assert not changes(t, text + 'crash n1\nheal\nelect n2\nconverge\nexpect n3 state "0"\n')
+
+
+# ---- other engines -------------------------------------------------------------------------------
+
+WAITS_FOR_ALL = """
+_count_matches = Raft._count_matches
+Raft._count_matches = lambda self: (
+    _count_matches(self) if all(m == self._last() for m in self.match.values()) else None)
+"""
+ONE_IS_MISSING = 'cluster 3\nelect n1\nisolate n3\npropose n1 "add 5" as w\nsettle\nexpect w ok\n'
+
+
+def python_library(t: Case, name: str, more: str) -> list[str]:
+    t.wavetank("new", "--engine", "python", name).expect(0)
+    t.write(f"{name}/raft.py", t.read(f"{name}/raft.py") + more)
+    return ["--engine", f"{sys.executable} -S {name}/main.py"]
+
+
+@pytest.mark.slow
+def test_no_edit_hides_the_bug_of_a_library(t: Case) -> None:
+    engine = python_library(t, "mine", WAITS_FOR_ALL)
+    for text in ONE_IS_MISSING, "engine mine\n" + ONE_IS_MISSING:
+        assert changes(t, text, *engine) == ["on the built-in core: the engines differ"]
+
+
+@pytest.mark.usefixtures("planted_bugs")
+def test_no_edit_hides_a_planted_bug(t: Case) -> None:
+    text = "cluster 3\nelect n1\nexpect n1 commit 1\n"
+    assert changes(t, text, "--bug", "no_noop") == ["with no planted bug"]
+    assert changes(t, f"bug no_noop\n{text}") == ["with no planted bug"]
+    assert changes(t, DISRUPTION, "--bug", "vote_twice") == ITS_CHANGES
+
+
+@pytest.mark.slow
+def test_reruns_add_nothing_to_the_trace_or_the_engine_log(t: Case) -> None:
+    engine = python_library(t, "mine", "")
+    assert changes(t, CUT_OFF, *engine, "--engine-log", "with.log") == [
+        "without line 3: isolate n3"
+    ]
+    trace = t.read("out/json/x.trace.jsonl")
+    t.wavetank("run", *engine, "--engine-log", "without.log", "--annotate", "x.scenario").expect(1)
+    assert t.read("out/json/x.trace.jsonl") == trace
+    assert t.read("with.log") == t.read("without.log")
+
+
+@pytest.mark.slow
+@pytest.mark.usefixtures("plugin_crashes")
+@pytest.mark.parametrize("deed", ["abort()", "raise(SIGKILL)", "for (;;) pause()"])
+def test_a_rerun_that_crashes_or_hangs_does_not_cost_the_report(t: Case, deed: str) -> None:
+    t.wavetank("new", "--engine", "c", "mine").expect(0)
+    head = "void raft_receive(raft *r, const raft_message *m)\n{"
+    signs = 'puts("trapped"); fclose(fopen("met", "w"));'
+    trap = f"if (r->id == 3 && m->commit == 2) {{ {signs} {deed}; }}"
+    includes = "".join(f"#include <{name}.h>\n" for name in ("signal", "stdio", "stdlib", "unistd"))
+    t.write("mine/raft.c", includes + t.read("mine/raft.c").replace(head, head + trap))
+    subprocess.run(["make", "-C", t.path("mine"), "CFLAGS=-O0"], check=True, capture_output=True)
+    t.write("x.scenario", CUT_OFF)
+    r = t.wavetank("run", "--engine", "mine/mine.so", "--engine-timeout", "1", "x.scenario")
+    r.expect(1, out=["expected n3 commit 2", "Why it waits", "What next"], not_out="trapped")
+    assert t.exists("met")
+    assert not changes_in(r.out)
+    assert not r.err
+
+
+# ---- budgets -------------------------------------------------------------------------------------
+
+
+@pytest.mark.slow
+def test_a_long_scenario_gets_its_report_without_reruns(t: Case) -> None:
+    text = DISRUPTION.replace("advance 2s", "advance 2s\nrepeat 260000\n  expect n1 leader\nend")
+    assert not changes(t, text, "--no-trace")
+
+
+@pytest.mark.slow
+def test_the_budget_of_the_command_does_not_depend_on_the_jobs(t: Case) -> None:
+    faults = "".join(f"skew n2 +{i}us\n" for i in range(1, 33))
+    for i in range(70):
+        t.write(f"all/{i:02}.scenario", f"cluster 3\n{faults}crash n2\nexpect n2 up\n")
+    outs = []
+    for jobs in "1", "7":
+        r = t.wavetank("run", "--no-trace", "--jobs", jobs, "--junit", "x.xml", "all").expect(1)
+        outs.append(r.out.rsplit("(", 1)[0])
+        assert t.read("x.xml").count(HEADING) == r.out.count(HEADING)
+    assert outs[0] == outs[1]
+    served = [bool(changes_in(report)) for report in reports_in(outs[0]).values()]
+    assert served == sorted(served, reverse=True)
+    assert 25 <= sum(served) < len(served)
+    assert f"spent before the last {served.count(False)} failures" in outs[0]
+
+
+# ---- the debugger and the editor -----------------------------------------------------------------
+
+
+def why(t: Case, keys: str, *arguments: str) -> str:
+    path = "out/json/x.trace.jsonl"
+    return t.wavetank("replay", "--step", *arguments, path, stdin=f"{keys}\n:why\n").expect(0).out
+
+
+@pytest.mark.parametrize("name", ["a fault and an option", "elect", "never"])
+def test_the_debugger_shows_them_at_the_failure(t: Case, name: str) -> None:
+    text, wanted = CASES[name]
+    changes(t, text)
+    assert changes_in(why(t, "f")) == wanted
+    assert name == "never" or "Why it waits" in why(t, "f")
+    assert HEADING not in why(t, "g 5")
+
+
+def test_the_debugger_reruns_the_stored_scenario_with_its_settings(t: Case) -> None:
+    wanted = changes(t, NEVER_DEPOSED + "note \"on\"\n", "-k", "--option", "check_quorum=on")
+    t.write("x.scenario", "")
+    assert changes_in(why(t, "f")) == wanted
+
+
+def test_the_debugger_is_silent_if_the_scenario_runs_differently_now(t: Case) -> None:
+    changes(t, DISRUPTION)
+    path = "out/json/x.trace.jsonl"
+    t.write(path, t.read(path).replace("advance 1s\\n", "advance 3s\\n", 1))
+    assert HEADING not in why(t, "f")
+
+
+@pytest.mark.slow
+def test_the_debugger_needs_the_engine(t: Case) -> None:
+    engine = python_library(t, "mine", WAITS_FOR_ALL)
+    wanted = changes(t, ONE_IS_MISSING, *engine)
+    assert changes_in(why(t, "f", *engine)) == wanted
+    out = why(t, "f")
+    assert "Why it waits" in out
+    assert HEADING not in out
+
+
+def test_the_editor_shows_them_at_the_failed_line(t: Case) -> None:
+    for text, wanted in (CASES["a fault and an option"], CASES["a combination"]):
+        [reply] = session(t, opened(t, text))
+        [diagnostic] = reply["params"]["diagnostics"]
+        assert diagnostic["range"]["start"]["line"] == text.count("\n") - 1
+        assert changes_in(diagnostic["message"]) == wanted

@@ -1,0 +1,62 @@
+"""`shrink` keeps the reason of a failed line, and not only its symptom."""
+
+import json
+
+import pytest
+from harness import Case
+from rerun_changes import changes_in
+from test_reruns import CASES, ONE_IS_MISSING, WAITS_FOR_ALL, python_library
+
+RESULT = "found/x-shrunk.scenario"
+UNVERIFIED = "The reason could not be verified"
+MINORITY = 'cluster 5\nelect n1\npartition n1 n2 | n3 n4 n5\npropose n1 "add 1" as w\n'
+
+
+def shrink(t: Case, text: str, *arguments: str) -> str:
+    t.write("x.scenario", text)
+    return t.wavetank("shrink", *arguments, "x.scenario").expect(1).out
+
+
+def test_a_leader_in_a_minority_stays_there(t: Case) -> None:
+    assert UNVERIFIED not in shrink(t, MINORITY + "snapshot n3\nsettle\nexpect w ok\n")
+    assert "snapshot" not in t.read(RESULT)
+    [change] = changes_in(t.wavetank("run", RESULT).expect(1).out)
+    assert change.startswith("without line ")
+    assert ": partition " in change
+
+
+def kind_of(change: str) -> str:
+    """Its first word and its command, such as "without crash"."""
+    command = change.split("`")[1] if "`" in change else change.split(": ")[1]
+    return f"{change.split()[0]} {command.split()[0]}"
+
+
+@pytest.mark.parametrize("name", [name for name, (_, changes) in CASES.items() if changes])
+def test_what_made_the_original_hold_still_does(t: Case, name: str) -> None:
+    text, changes = CASES[name]
+    assert json.loads(shrink(t, text, "--json"))["reason_verified"]
+    kept = changes_in(t.wavetank("run", RESULT).expect(1).out)
+    assert set(map(kind_of, changes)) <= set(map(kind_of, kept)), t.read(RESULT)
+
+
+def test_luck_stays_luck(t: Case) -> None:
+    shrink(t, "cluster 5\nelect n1\ncrash n1\nawait n2 leader within 2s\n")
+    t.wavetank("run", RESULT).expect(1, out="the winner depends on the seed")
+
+
+def test_without_a_known_change_the_reasons_of_waiting_stay(t: Case) -> None:
+    """Neither a majority nor more time is enough alone."""
+    text = MINORITY + "crash n3\ncrash n4\ncrash n5\nnote \"all is lost\"\nsettle\nexpect w ok\n"
+    assert UNVERIFIED in shrink(t, text)
+    assert UNVERIFIED in t.read(RESULT)
+    assert "all is lost" not in t.read(RESULT)
+    t.wavetank("run", RESULT).expect(1, out="a quorum is", not_out="with `settle`")
+    assert json.loads(shrink(t, text, "--json"))["reason_verified"] is False
+
+
+@pytest.mark.slow
+def test_the_result_passes_without_the_bug_of_a_library(t: Case) -> None:
+    broken = python_library(t, "broken", WAITS_FOR_ALL)
+    assert UNVERIFIED not in shrink(t, ONE_IS_MISSING, *broken)
+    t.wavetank("run", *broken, RESULT).expect(1, out="expected w ok")
+    t.wavetank("run", *python_library(t, "fixed", ""), RESULT).expect(0)
