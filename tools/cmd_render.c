@@ -15,7 +15,7 @@ static const cmd_option options[] = {
                "picture width; wider if the text needs it (default: 900)"},
     [SECTION] = {"section", 0, "N", "draw only this section"},
     [EVENTS] = {"events", 0, "A..B", "draw only these events, by their numbers"},
-    [NODES] = {"nodes", 0, "LIST", "draw only these nodes: n1,n2"},
+    [NODES] = {"nodes", 0, "LIST", "draw only these nodes, in this order: n3,n1,n2"},
     [PREPARE] = {"prepare", 0, NULL, "also draw 'prepare' sections"},
     [JAR] = {"jar", 0, "FILE",
              "PlantUML's jar (default: $WAVETANK_PLANTUML_JAR, else Debian's)"},
@@ -63,9 +63,11 @@ static void print_unwritten(render *r, const files_error *error)
 }
 
 /* The nodes that were asked for, in this trace. */
-static bool find_nodes(const trace *t, const char *path, const char *asked, sim_set *nodes)
+static bool find_nodes(const trace *t, const char *path, const char *asked,
+                       trace_picture_options *picture)
 {
-    *nodes = 0;
+    picture->nodes = 0;
+    picture->order.n = 0;
     for (const char *at = asked; at && *at;) {
         const size_t len = strcspn(at, ", ");
         const int node = trace_node_index(&t->header, at, len);
@@ -77,7 +79,11 @@ static bool find_nodes(const trace *t, const char *path, const char *asked, sim_
             sim_text_free(&names);
             return false;
         }
-        *nodes |= len ? sim_one((sim_id)(node + 1)) : 0;
+        const sim_id id = (sim_id)(node + 1);
+        if (len && !sim_has(picture->nodes, id)) {
+            picture->nodes |= sim_one(id);
+            picture->order.at[picture->order.n++] = id;
+        }
         at += len + (at[len] != '\0');
     }
     return true;
@@ -100,7 +106,7 @@ static void draw_pictures(render *r, const trace *t, const char *path, const cha
 {
     files_error error;
     const size_t before = written->n;
-    if (!find_nodes(t, path, r->nodes, &r->made.picture.nodes)) {
+    if (!find_nodes(t, path, r->nodes, &r->made.picture)) {
         cmd_worsen(&r->code, CMD_USAGE);
     } else if (!outputs_write_with(r->out, name, t, is, &r->made.picture, written, &error)) {
         print_unwritten(r, &error);
@@ -118,8 +124,8 @@ static void write_outputs(render *r, const trace *t, const char *path, const cha
         const outputs_export *is = r->made.wanted[i];
         if (is->draw)
             draw_pictures(r, t, path, name, is, &r->made.written[i]);
-        else if (in_part && is->from == &outputs_svg)
-            continue; /* PNG of the other sections stay, as their pictures do */
+        else if (in_part && is->from)
+            continue; /* what was converted from the other sections stays, as they do */
         else if (!outputs_write(r->out, name, t, is, &r->made.written[i], &error))
             print_unwritten(r, &error);
     }
@@ -253,6 +259,7 @@ const cmd cmd_render = {
     .examples =
         "wavetank render out/json/partitions/x.trace.jsonl\tone scenario's pictures\n"
         "wavetank render --png --for slide --section 3 x.trace.jsonl\tone of them, as slides\n"
+        "wavetank render --nodes n3,n1,n2 x.trace.jsonl\tthese columns, in this order\n"
         "wavetank render --logs --timeline x.trace.jsonl\ttwo overviews of the whole run\n"
         "wavetank render --mermaid out/json\tdiagrams for a code hosting site\n",
     .options = options,

@@ -69,6 +69,7 @@ typedef struct trace_header {
     const char *const *option_lines; /* "NAME=LINE" of each `option` for the whole cluster */
     uint32_t option_lines_n;
     bool leaders_ordered_by_node, stores_leader_as_vote, leader_resumes; /* see sim_engine */
+    uint32_t section_count; /* of the scenario, reached or not; 0: at most one, or unknown */
 } trace_header;
 
 /* The last line. */

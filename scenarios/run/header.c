@@ -144,6 +144,9 @@ void run_header(const scenario *s, const run_options *o, sim_arena *arena, trace
         .keep_going = o->over.keep_going,
     };
     out->cites = scenario_cites(s, &out->cites_n);
+    uint32_t sections_n;
+    scenario_sections(s, &sections_n);
+    out->section_count = sections_n > 1 ? sections_n : 0;
     header_members(config, arena, out);
     header_options(config, &o->over, arena, out);
     header_option_lines(s, arena, out);

@@ -91,6 +91,8 @@ class Picture:
         self.lifelines = sorted({float(bar.attrib["d"][1:].split()[0]) for bar in bars})
 
     def labels(self, servers: list[str], widths: dict[object, float]) -> Iterator[Label]:
+        heads = [x.text for x in self.root.findall(SVG + "text[@class='n']")]
+        servers = sorted(servers, key=heads.index)  # the columns follow the partitions
         for group in self.root.findall(SVG + "g[@data-node]"):
             script = {x for line in group.findall(SVG + "g[@data-line]") for x in line}
             texts = [

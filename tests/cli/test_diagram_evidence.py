@@ -6,7 +6,8 @@ from pathlib import Path
 
 from harness import ROOT, check, needs_bugs
 from hosted_library import built_engine
-from svg_checks import SVG, look_at, pictures, words_of
+from partition_geometry import Sheet
+from svg_checks import look_at, pictures, words_of
 
 FORMATS = ("--svg", "--plantuml", "--mermaid")
 
@@ -182,14 +183,10 @@ def test_a_slide_draws_every_cut(t):
         "run", "-q", "--for", "slide", f"{ROOT}/scenarios/partitions/two_against_two.scenario"
     ).expect(0)
     path = t.path("out/svg/partitions/two_against_two_4-2.svg")
-    root = look_at([path], compact=True)[path]
-    lifelines = sorted(
-        {x.get("d")[1:].split()[0] for x in root.findall(SVG + "path[@data-seq]")}, key=float
-    )
-    cuts = [
-        re.findall(r"[\d.]+", x.get("d"))[::2] for x in root.findall(SVG + "path[@class='r y']")
-    ]
-    check([[lifelines.index(x) + 1 for x in cut] for cut in cuts] == [[1, 3], [2, 3], [2, 4]], cuts)
+    look_at([path], compact=True)
+    sheet = Sheet.read(Path(path))
+    cuts = {("n1", "n3"), ("n2", "n3"), ("n2", "n4")}
+    assert sheet.cut_links(sheet.end()) == cuts | {(b, a) for a, b in cuts}
 
 
 def test_an_attempt_that_only_opens_a_session_says_so(t):

@@ -75,6 +75,9 @@ class Run:
                 if g.get("data-from") or int(g.get("data-seq", -1)) not in shown:
                     continue
                 script = {x for line in g.findall(SVG + "g[@data-line]") for x in line}
+                # The signs of cuts have their own check, in test_label_geometry.py.
+                signs = [x for x in g.iter(SVG + "g") if x.get("class") in ("cuts", "split")]
+                script |= {x for sign in signs for x in sign}
                 texts = [
                     x for x in g.iter(SVG + "text") if x not in script and x.get("class") != "z"
                 ]
@@ -245,15 +248,27 @@ def no_claims(*_):
     return []
 
 
+def single_links(words):
+    """Reads "n1 n2 ↔ n3" as four pairs of sender and receiver. Other words stay as they are."""
+    found = set()
+    for part in words.split(", "):
+        if not (sides := re.fullmatch(r"(.*) ([→↔]) (.*)", part)):
+            found.add(part)
+            continue
+        pairs = {(a, b) for a in sides[1].split() for b in sides[3].split()}
+        found |= pairs | {(b, a) for a, b in pairs if sides[2] == "↔"}
+    return found
+
+
 def fold_claims(run, words, events):
     """Each claim has a name, what the label says, and what the events say."""
     if events[0]["kind"] in ("note", "expect", "violation"):
         return
     if found := re.fullmatch(r"(cut|healed) (.*?)(; still cut .*)?", words):
-        links = events[0]["links"].replace("<->", "↔").replace("->", "→")
+        links = [e["links"].replace("<->", "↔").replace("->", "→") for e in events]
         yield "kind of links", found[1] == "cut", events[0]["kind"] == "partition"
         if len(run.nodes) < 6 and not found[2].endswith("…"):  # more are told as a range
-            yield "links", found[2], links
+            yield "links", single_links(found[2]), single_links(", ".join(links))
     yield from rounds_claims(run, words, events)
     sent = {e["seq"]: of_kind(run.descendants(e), "send") for e in of_kind(events, "timer")}
     # A crash can come between a vote for itself and the requests, which wait for the disk.

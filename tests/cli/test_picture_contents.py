@@ -114,12 +114,12 @@ def test_a_stuck_run_says_why_even_in_its_preparation(t):
     check("down" in says(t, "svg/a_2", "Why it waits").split("Why it waits")[1][:200], "no reason")
 
 
-def test_frames_and_arrows_show_the_cuts_of_earlier_sections(t):
-    for cut, caption, groups, arrows in (
+def test_frames_and_signs_show_the_cuts_of_earlier_sections(t):
+    for cut, caption, groups, signs in (
         ("partition n1 n2 | n3 n4", "n1 n2 | n3 n4", ["n1 n2", "n3 n4"], 0),
-        ("isolate n2", "n1 n3 n4 | n2 group n1 n3 n4", ["n1", "n2", "n3 n4"], 0),
-        ("cut n3 -> n1", "n3 → n1", [], 1),
-        ("isolate n4\ncut n1 <-> n2", "n1 n2 n3 | n4, n1 ↔ n2", ["n1 n2 n3", "n4"], 1),
+        ("isolate n2", "n1 n3 n4 | n2", ["n1 n3 n4", "n2"], 0),
+        ("cut n3 -> n1", "n3 → n1", [], 2),
+        ("isolate n4\ncut n1 <-> n2", "n1 n2 n3 | n4, n1 ↔ n2", ["n1 n2 n3", "n4"], 2),
     ):
         run_text(t, "--svg", f'cluster 4\nprepare "a"\n{cut}\nsection "b"\nexpect no leader\n')
         root = load(t, "svg/a_2")
@@ -128,7 +128,7 @@ def test_frames_and_arrows_show_the_cuts_of_earlier_sections(t):
             " ".join(n.text for n in having(root, "n") if left < float(n.get("x")) < right)
             for left, right in map(span, having(root, "cut"))
         ]
-        check(framed == groups and len(having(root, "y")) == arrows, f"{cut}: {framed}")
+        check(framed == groups and len(having(root, "sign")) == signs, f"{cut}: {framed}")
 
 
 def test_a_configuration_is_shown_once(t):

@@ -132,9 +132,7 @@ def test_a_cut_link_ends_at_its_nodes_whatever_they_are_called(t):
     drawn(t, f"cluster {' '.join(nodes)}\npreset elected db-1\ncut db-2 -> db-3\nisolate db-4\nheartbeat db-1\nsettle\n")
     root = ElementTree.parse(t.path("o/svg/a_1.svg")).getroot()
     at = {x.text: float(x.get("x")) for x in root.iter(SVG + "text")}
-    lines = [re.findall(r"[\d.]+", x.get("d")) for x in root.iter(SVG + "path")
-             if x.get("class") == "r y" and x.get("data-seq") is None]
-    check([at["db-2"], at["db-3"]] in [[float(d[0]), float(d[2])] for d in lines], f"{lines} {at}")
+    check([at["db-2"], at["db-3"]] == [at["cannot send to db-3"], at["cannot hear db-2"]], at)
     check(at["db-3"] < at["cut  db-4 | db-1 db-2 db-3"] < at["db-4"] - 9, "its words stand on a lifeline")
 
 

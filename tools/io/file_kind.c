@@ -209,6 +209,8 @@ static const struct {
     [FILE_PLANTUML_SVG] = {"PlantUML picture", .recognize = is_plantuml_svg},
     [FILE_MERMAID] = {"Mermaid diagram",
                       .patterns = {"%%{init: {\"sequence\": {\"mirrorActors\": false}}}%%\n"
+                                   "sequenceDiagram\nparticipant ",
+                                   "%%{init: {\"sequence\": {\"mirrorActors\": true}}}%%\n"
                                    "sequenceDiagram\nparticipant "}},
     [FILE_PAGE] = {"page", .patterns = {"<!doctype html>\n" ANY "\n<meta http-equiv=\"Content-"
                                         "Security-Policy\"" ANY "\n" ANY

@@ -35,6 +35,15 @@ section "n3 still accepts a command, but only n1 can commit"
   expect n1 leader term 2
   expect n3 commit 1
 """
+ONE_WAY = """scenario "A leader that can send but not receive"
+cluster 3
+preset elected n1
+section "The followers get the entry, but n1 cannot commit it"
+  cut n2 n3 -> n1
+  propose n1 "add 1"
+  settle
+  expect n1 commit 1
+"""
 DEBUGGER_SIZE, EDITOR_SIZE = (100, 28), (90, 19)
 
 
@@ -157,6 +166,7 @@ IMAGES = [
     Image(
         "pictures/sequence.svg", lambda shop: drawn(shop, example("split"), "svg/x_3.svg", "--svg")
     ),
+    Image("pictures/one_way.svg", lambda shop: drawn(shop, ONE_WAY, "svg/x_1.svg", "--svg")),
     Image("pictures/logs.svg", lambda shop: drawn(shop, example("split"), "logs/x.svg", "--logs")),
     Image(
         "pictures/timeline.svg",

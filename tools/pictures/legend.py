@@ -15,8 +15,8 @@ from xml.etree.ElementTree import Element
 
 from workshop import Workshop
 
-PICTURE_WIDTH, MARGIN_WIDTH = 560, 152
-STRIP_WIDTH, WIDTH, GAP = PICTURE_WIDTH - MARGIN_WIDTH, 760, 10
+PICTURE_WIDTH, MARGIN_WIDTH = 592, 152
+STRIP_WIDTH, WIDTH, GAP = PICTURE_WIDTH - MARGIN_WIDTH, 792, 10
 MARGIN_TEXT_X = 52  # where the lines of the scenario begin
 CAPTION_COLUMNS, LINE_HEIGHT = 46, 16
 LABEL, ARROW = 14, 34  # the height above a label's baseline, without and with its arrow
@@ -54,6 +54,10 @@ SIGNS = [
     Sign("Partition and lost message", "partition", "cut ", "healed",
          "A dashed frame surrounds each side of a partition. A lost message is red and ends in a "
          "cross. Its label gives the reason.", above=20),
+    Sign("One-way cut", "one way", "cut ", "healed",
+         "A ribbon marks both ends of a cut that is no partition, and a sign names the other end. "
+         "Chevrons point the way that still works. Crosses mean that both ways are cut.",
+         above=20),
     Sign("Refusal", "refusal", "refused", "refused",
          "When a follower refuses entries, the label says what it found.", above=ARROW, below=18),
     Sign("Message in flight", "in flight", "heartbeat", "heartbeat",
@@ -107,7 +111,7 @@ def heights(shape: Element) -> list[float]:
                 float(part.attrib["y"]),
                 float(part.attrib["y"]) + float(part.get("height", 0)),
             ]
-        found += map(float, re.findall(r"(?:[ML][\d.]+ |V)([\d.]+)", part.get("d", "")))
+        found += map(float, re.findall(r"(?:[MLQ][\d.]+ |V)([\d.]+)", part.get("d", "")))
     return found
 
 

@@ -19,7 +19,7 @@ const outputs_export outputs_metadata = {"metadata", ".json", FILE_METADATA,
                                      FILE_SVG,      .draw = trace_export_logs,
                                      .paged = true, .typed = true},
                      outputs_plantuml = {"plantuml", ".puml", FILE_PLANTUML,
-                                         .sections = trace_export_plantuml, .typed = true};
+                                         .draw = trace_export_plantuml_with, .typed = true};
 static const outputs_export
     png = {"png", ".png", FILE_PNG, .convert = png_draw, .from = &outputs_svg},
     timeline = {"timeline",    ".svg",       FILE_SVG, .draw = trace_export_timeline,
@@ -30,7 +30,7 @@ static const outputs_export
                   .typed = true},
     plantuml_svg = {"plantuml", ".svg", FILE_PLANTUML_SVG, .convert = plantuml_draw,
                     .from = &outputs_plantuml},
-    mermaid = {"mermaid", ".mmd", FILE_MERMAID, .sections = trace_export_mermaid,
+    mermaid = {"mermaid", ".mmd", FILE_MERMAID, .draw = trace_export_mermaid_with,
                .typed = true},
     shiviz = {"shiviz", ".log", FILE_SHIVIZ, .whole = trace_export_shiviz, .typed = true},
     chrome = {"chrome", ".json", FILE_CHROME, .whole = trace_export_chrome, .typed = true};
@@ -349,12 +349,12 @@ static bool write_sections(const char *out, const char *name, const trace *t,
     diagrams d = {.out = out, .name = name, .is = is, .written = written};
     const trace_files files = {diagram_open, diagram_close, &d};
     ticker_start("drawing", name, NULL);
-    const bool good = is->draw ? is->draw(t, options, files) : is->sections(t, files);
+    const bool good = is->draw(t, options, files);
     ticker_stop();
     const size_t n = written->n - before;
     if (good && is->paged)
         remove_pages_from(out, name, is, n ? n + 1 : 2);
-    else if (good && (!is->draw || !options || (!options->section && !options->first)))
+    else if (good && (!options || (!options->section && !options->first)))
         remove_old(out, name, is, &(files_list){.at = n ? &written->at[before] : NULL, .n = n});
     *error = d.error;
     sim_text_free(&d.path);
@@ -379,7 +379,7 @@ bool outputs_write_with(const char *out, const char *name, const trace *t,
         return true; /* its turn comes with outputs_finish() */
     if (!is->typed)
         trace_name_values((trace *)t); /* only adds a view of the same values */
-    if (is->sections || is->draw)
+    if (is->draw)
         return write_sections(out, name, t, is, options, written, error);
     sim_text path = {0};
     outputs_path(out, is->kind, name, is->ending, &path);

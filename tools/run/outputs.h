@@ -22,12 +22,10 @@ typedef struct outputs_export {
     /* One of these makes it: a file for the whole trace; one for each section, NAME_N + ending;
      * or another program, when all is there, of the files of another export. */
     bool (*whole)(const trace *t, trace_sink sink);
-    bool (*sections)(const trace *t, trace_files files);
+    bool (*draw)(const trace *t, const trace_picture_options *options, trace_files files);
     int (*convert)(const char *out, const files_list *from, files_list *written);
     const struct outputs_export *from; /* of convert */
     bool typed; /* it looks no value up by name, so TRACE_TYPED is enough */
-    /* Instead of the three above: pictures, which take options. */
-    bool (*draw)(const trace *t, const trace_picture_options *options, trace_files files);
     bool paged; /* of draw: its files are NAME + ending, NAME.page2 + ending, … */
 } outputs_export;
 

@@ -124,17 +124,21 @@ uint32_t markup_log(const markup *is, excerpt *s, const node_state *n, int32_t p
 
 /* ---- sections ---- */
 
-static excerpt *start_text(const trace *t, uint32_t section)
+static excerpt *start_text(const trace *t, trace_picture_options options)
 {
     excerpt *s = sim_alloc(sizeof *s);
-    excerpt_start(s, t, &(trace_picture_options){.prepare = true, .section = section});
+    options.prepare = true;
+    options.width = 0;
+    options.medium = TRACE_PICTURE_SCREEN;
+    excerpt_start(s, t, &options);
     s->as_text = true;
     return s;
 }
 
-bool markup_export(const trace *t, markup_writer *write, trace_files files)
+bool markup_export(const trace *t, markup_writer *write, const trace_picture_options *options,
+                   trace_files files)
 {
-    excerpt *s = start_text(t, 0);
+    excerpt *s = start_text(t, options ? *options : (trace_picture_options){0});
     sim_text text = {0};
     bool good = true;
     while (good && diagram_next(s)) {
@@ -158,7 +162,8 @@ bool markup_section(const trace *t, markup_writer *write, uint32_t section,
 {
     if (!t->events_n)
         return false;
-    excerpt *s = start_text(t, section ? section : t->events[trace_failing_seq(t) - 1].section);
+    section = section ? section : t->events[trace_failing_seq(t) - 1].section;
+    excerpt *s = start_text(t, (trace_picture_options){.section = section});
     s->filter = filter;
     /* With section 0, a failure before the first section is the first thing that is drawn. */
     const bool found = diagram_next(s);

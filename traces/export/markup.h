@@ -28,8 +28,9 @@ uint32_t markup_log(const markup *is, excerpt *s, const node_state *n, int32_t p
 
 /* Writes the section that diagram_next() has built. */
 typedef void markup_writer(excerpt *s, sim_text *out);
-/* One file for each section. */
-bool markup_export(const trace *t, markup_writer *write, trace_files files);
+/* One file for each section that the options select. They may be NULL. */
+bool markup_export(const trace *t, markup_writer *write, const trace_picture_options *options,
+                   trace_files files);
 /* Appends one section, or for 0 that of trace_failing_seq(). False if there is no such section.
  */
 bool markup_section(const trace *t, markup_writer *write, uint32_t section,

@@ -306,8 +306,9 @@ static void write_section(excerpt *s, const size_limit *limit, sim_text *out)
     const size_t columns = (size_t)length_min(
         length_max((s->columns_n - 1) * LANE_COLUMNS + 6, BAND_COLUMNS_MIN), BAND_COLUMNS_MAX);
     statements_make(s, (statement_limits){.band_columns = columns}, &w.all);
+    /* Without the names at the bottom, Mermaid ends every lifeline at 2,000 pixels. */
     sim_text_put(out,
-                 "%%{init: {\"sequence\": {\"mirrorActors\": false}}}%%\nsequenceDiagram\n");
+                 "%%{init: {\"sequence\": {\"mirrorActors\": true}}}%%\nsequenceDiagram\n");
     for (int32_t i = 0; i < s->columns_n; i++) {
         sim_text_put(out, "participant ");
         markup_participant(s, i, out);
@@ -315,7 +316,7 @@ static void write_section(excerpt *s, const size_limit *limit, sim_text *out)
         markup_text(&mermaid, statements_column_name(s, i), "", "", out);
         sim_text_put(out, "<br/>");
         sim_text_put(out, statements_role(s, &w.all.at[0].logs[i]));
-        sim_text_char(out, '\n');
+        sim_text_put(out, "<br/>at the start\n"); /* the box is repeated at the bottom */
     }
     begin_note(&w, "", EVERYWHERE); /* a title would be cut off */
     markup_text(&mermaid, statements_title(s, columns), "", "", out);
@@ -342,7 +343,13 @@ static void write_outline(excerpt *s, sim_text *out)
 
 bool trace_export_mermaid(const trace *t, trace_files files)
 {
-    return markup_export(t, write_for_file, files);
+    return markup_export(t, write_for_file, NULL, files);
+}
+
+bool trace_export_mermaid_with(const trace *t, const trace_picture_options *options,
+                               trace_files files)
+{
+    return markup_export(t, write_for_file, options, files);
 }
 
 bool trace_mermaid_section(const trace *t, uint32_t section, const trace_text_filter *filter,

@@ -252,5 +252,11 @@ static void write_section(excerpt *s, sim_text *out)
 
 bool trace_export_plantuml(const trace *t, trace_files files)
 {
-    return markup_export(t, write_section, files);
+    return markup_export(t, write_section, NULL, files);
+}
+
+bool trace_export_plantuml_with(const trace *t, const trace_picture_options *options,
+                                trace_files files)
+{
+    return markup_export(t, write_section, options, files);
 }

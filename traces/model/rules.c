@@ -36,6 +36,8 @@ const sim_event_value trace_header_rows[] = {
     FIELD(overrides, TEXTS, "each NAME=VALUE of `run --option`", COUNT(overrides_n), IF(overrides_n)),
     FIELD(option_lines, TEXTS, "NAME=LINE for each option that the scenario sets for all nodes",
           COUNT(option_lines_n), IF(option_lines_n)),
+    FIELD(section_count, NUMBER, "how many sections the scenario has, if it has several",
+          IF(section_count)),
     FIELD(keep_going, YESNO, "failed expectations did not end the run", IF(keep_going)),
     FIELD(commits_with_half, YESNO, "half of an even number of voters can commit",
           IF(commits_with_half)),

@@ -155,9 +155,10 @@ static void add_links(excerpt *s, moment *m)
 {
     sim_arena *a = &s->arena;
     const bool cut = m->head.first->kind == SIM_EVENT_PARTITION;
-    const char *words =
-        words_join(a, cut ? "cut  " : "healed  ",
-                   names_short(s, links_words(a, m->head.first->as->links.text)), NULL);
+    const char *links = m->links
+                            ? trace_links_words(a, s->t, m->links)
+                            : names_short(s, links_words(a, m->head.first->as->links.text));
+    const char *words = words_join(a, cut ? "cut  " : "healed  ", links, NULL);
     if (!cut && m->cuts)
         words = words_join(a, words, "; still cut  ", trace_cuts_words(a, s->t, m->cuts), NULL);
     moment_add_text(s, m, cut ? LOOK_TROUBLE : LOOK_COMMIT, NULL, words);

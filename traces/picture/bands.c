@@ -71,7 +71,8 @@ int32_t band_place(layout *l, moment *m)
         add_list(l, m);
     for (const paragraph *p = m->text; p && !is_list(m); p = p->next)
         add_paragraph(l, m, p->look, p->number, p->text);
-    return count_lines(m);
+    const int32_t signs = m->fold.has_links ? partition_after(l, NULL, m, 0) : 0;
+    return count_lines(m) + (signs + LINE - 1) / LINE;
 }
 
 static int32_t text_width(const layout *l, const moment *m)
@@ -83,21 +84,30 @@ static int32_t text_width(const layout *l, const moment *m)
     return widest;
 }
 
-static void draw_text(const layout *l, sim_text *o, const moment *m, int32_t y)
+static void draw_ground(page *p, const char *css, int32_t x, int32_t y, int32_t width,
+                        int32_t height, int32_t round)
 {
+    svg_rect(&p->sheet.body, css, x, y, width, height, round);
+    page_cover(p, x, y, width, height);
+}
+
+static void draw_text(page *p, const moment *m, int32_t y)
+{
+    const layout *l = p->l;
+    sim_text *o = &p->sheet.body;
     const int32_t height = count_lines(m) * LINE, middle = (l->margin + l->width) / 2;
     const bool fold = m->kind == MOMENT_FOLD, note = m->kind == MOMENT_NOTE;
     const int32_t width = text_width(l, m) + BAND_PADDING;
     if (fold) {
         svg_line(o, "ln", l->margin, y + 7 * PX, l->width - EDGE, y + 7 * PX);
-        svg_rect(o, "bg ln", middle - width / 2, y, width, height + PX, 7 * PX);
+        draw_ground(p, "bg ln", middle - width / 2, y, width, height + PX, 7 * PX);
     } else if (is_list(m)) {
-        svg_rect(o, m->kind == MOMENT_PASSED ? "pass" : "bg ln", l->margin, y,
-                 length_min(width, full_width(l)), height + 2 * PX, 3 * PX);
+        draw_ground(p, m->kind == MOMENT_PASSED ? "pass" : "bg ln", l->margin, y,
+                    length_min(width, full_width(l)), height + 2 * PX, 3 * PX);
     } else {
-        svg_rect(o, note ? "note" : "bad", l->margin, y - 3 * PX,
-                 length_min(full_width(l), note ? width + BAND_PADDING : INT32_MAX),
-                 height + 8 * PX, 4 * PX);
+        draw_ground(p, note ? "note" : "bad", l->margin, y - 3 * PX,
+                    length_min(full_width(l), note ? width + BAND_PADDING : INT32_MAX),
+                    height + 8 * PX, 4 * PX);
     }
     for (const label *line = m->labels; line; line = line->next)
         if (line->side)
@@ -107,12 +117,16 @@ static void draw_text(const layout *l, sim_text *o, const moment *m, int32_t y)
                 line->at, line->n);
 }
 
-void band_draw(const layout *l, sim_text *o, const moment *m, int32_t y)
+void band_draw(page *p, const moment *m, int32_t y)
 {
+    const layout *l = p->l;
     if (m->kind == MOMENT_LINKS)
-        partition_change(l, o, m, y);
+        partition_change(l, p, m, y);
     else if (m->kind == MOMENT_CLIENTS)
-        operations_draw(l, o, m, y);
+        page_cover(p, l->margin, y - 3 * PX, full_width(l),
+                   operations_draw(l, &p->sheet.body, m, y) + 8 * PX);
     else
-        draw_text(l, o, m, y);
+        draw_text(p, m, y);
+    if (m->fold.has_links)
+        partition_after(l, p, m, y + count_lines(m) * LINE + PX);
 }

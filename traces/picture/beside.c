@@ -5,17 +5,18 @@
  * moment first claims a strip on one side for the whole height of the row, and the strips keep
  * apart. That is always possible, because n lifelines have n + 1 lanes. A moment uses its other
  * side too only if nobody has claimed that. */
+#include "traces/picture/page.h"
 #include "traces/picture/phrases.h"
 
 #include <assert.h>
 
 enum {
     STRIPS_APART = 18 * PX,
-    FAR_CLEAR = 8 * PX, /* before the next lifeline, besides the space after the last word */
-    BAR_HALF = 7 * PX,  /* of the widest lifeline */
+    FAR_CLEAR = 8 * PX,  /* before the next lifeline, besides the space after the last word */
+    BAR_HALF = 7 * PX,   /* of the widest lifeline */
+    WORD_ROOM = 95 * PX, /* for "AppendEntries" */
     COST_CROSSED = 25,
     COST_SIDE = 5,
-    COST_SHADE = 12,
     COST_AWAY_FROM_CROSS = 200,
     COST_IMPOSSIBLE = INT32_MAX / 4,
 };
@@ -33,10 +34,17 @@ typedef struct tenant { /* a moment of the row */
     block home, annex;
 } tenant;
 
+/* Words stay within the box of their group. */
 static int32_t room_on(const layout *l, const moment *m, int32_t side)
 {
-    const int32_t x = l->x[m->column], edge = side > 0 ? l->width - EDGE - x : x - l->margin;
-    return length_min(l->lane - FAR_CLEAR, edge) - BESIDE;
+    const int32_t x = l->x[m->column], next = m->column + side;
+    const int32_t edge = (groups_edge(l, m->column, side) - x) * side - l->beside;
+    if (groups_has_border(l, m, side))
+        return edge;
+    const int32_t clear = FAR_CLEAR + l->beside - BESIDE + l->beside;
+    if (next < 0 || next >= l->s->columns_n)
+        return length_min(length_max(l->lane - clear, WORD_ROOM), edge);
+    return (l->x[next] - x) * side - clear;
 }
 
 /* How many arrows would run through this place if they were straight. */
@@ -55,17 +63,6 @@ static int32_t count_crossings(const layout_row *r, int32_t index, int32_t left,
     return n;
 }
 
-/* Would it reach into the shade of a neighbour, or out of its own? */
-static bool crosses_shade(const layout *l, const moment *m, int32_t side, int32_t width)
-{
-    const int32_t next = m->column + side;
-    if (width + BESIDE <= l->lane / 2 || next < 0 || next >= l->s->columns_n)
-        return false;
-    const server_cuts *cuts = l->rows[m->row].cuts;
-    return cuts &&
-           !sim_has(cuts[l->s->columns[next].first].group, l->s->columns[m->column].first);
-}
-
 /* The phrases from `first` up to `end`, which may be NULL. The cost omits their lines. */
 static block measure(layout *l, const moment *m, const phrase *first, const phrase *end,
                      int32_t side)
@@ -79,10 +76,9 @@ static block measure(layout *l, const moment *m, const phrase *first, const phra
         b.lines += text.lines;
         b.cost = length_min(b.cost + text.penalty, 100 * COST_CUT);
     }
-    b.left = side > 0 ? l->x[m->column] + BESIDE : l->x[m->column] - BESIDE - width;
+    b.left = side > 0 ? l->x[m->column] + l->beside : l->x[m->column] - l->beside - width;
     b.right = b.left + width;
     b.cost += COST_CROSSED * count_crossings(&l->rows[m->row], m->row, b.left, b.right);
-    b.cost += crosses_shade(l, m, side, width) ? COST_SHADE : 0;
     return b;
 }
 
@@ -134,7 +130,7 @@ static void put(layout *l, moment *m, const phrase *first, const phrase *end, in
         wrapped text;
         phrase_wrap(l, p, room_on(l, m, side), &text);
         wrapped_add(l, m, &text, side, line);
-        const int32_t far = x + ((BESIDE + text.width - (3 * PX)) * side),
+        const int32_t far = x + ((l->beside + text.width - (3 * PX)) * side),
                       near = x - (BAR_HALF * side);
         layout_occupy(l, &l->rows[m->row],
                       (occupied){NULL, length_min(near, far), length_max(near, far),

@@ -5,6 +5,7 @@
  * framed card on its own lifeline, which may reach into both lanes but touches no other
  * lifeline. Neighbours in a row keep to their halves of the lane. If their words are too long
  * for that, the cards stay wide, and one stands lower than the other. */
+#include "traces/picture/page.h"
 #include "traces/picture/phrases.h"
 
 #include <assert.h>
@@ -75,6 +76,24 @@ static int32_t measure(layout *l, card *c, int32_t to_left, int32_t to_right)
     return penalty;
 }
 
+static int32_t reach_in_box(const layout *l, const moment *m, int32_t side, int32_t most)
+{
+    const int32_t edge = (groups_edge(l, m->column, side) - l->x[m->column]) * side;
+    return groups_has_border(l, m, side) ? length_min(most, edge - (2 * PX)) : most;
+}
+
+/* A card stays within the box of its group, unless that breaks more of its words. */
+static int32_t measure_in_box(layout *l, card *c, int32_t to_left, int32_t to_right)
+{
+    const int32_t penalty = measure(l, c, to_left, to_right);
+    const int32_t left = reach_in_box(l, c->m, -1, to_left),
+                  right = reach_in_box(l, c->m, 1, to_right);
+    card inside = *c;
+    if ((left < to_left || right < to_right) && measure(l, &inside, left, right) <= penalty)
+        *c = inside;
+    return penalty;
+}
+
 /* Moves the card down until it is clear of those before it. */
 static void lower(card *c, const card *first)
 {
@@ -96,8 +115,8 @@ static void arrange(layout *l, arrangement *all, bool staggered)
     int32_t height = 0;
     all->cost = 0;
     for (card *c = all->at; c < all->at + all->n; c++) {
-        all->cost += measure(l, c, reach(l, all, c->m->column, -1, staggered),
-                             reach(l, all, c->m->column, 1, staggered));
+        all->cost += measure_in_box(l, c, reach(l, all, c->m->column, -1, staggered),
+                                    reach(l, all, c->m->column, 1, staggered));
         lower(c, all->at);
         height = length_max(height, c->bottom);
         all->cost += is_lowered(c) ? COST_LOWERED : 0;

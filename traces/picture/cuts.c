@@ -2,6 +2,8 @@
 #include "traces/picture/cuts.h"
 #include "traces/picture/words.h"
 
+#include <assert.h>
+
 static sim_set group_of(const trace_node *nodes, uint32_t n, sim_id first)
 {
     sim_set group = sim_one(first), visited = 0;
@@ -51,6 +53,40 @@ const char *trace_servers_words(sim_arena *a, const trace *t, sim_set servers)
     return words;
 }
 
+/* Senders with the same receivers are named together. Takes the links out of `to`. */
+static const char *take_links(sim_arena *a, const trace *t, sim_set *to, sim_id first,
+                              bool both)
+{
+    const sim_set receivers = to[first - 1];
+    sim_set senders = 0;
+    assert(receivers);
+    for (sim_id id = 0; (id = sim_next(sim_first_nodes(t->header.nodes_n), id));)
+        senders |= to[id - 1] == receivers ? sim_one(id) : 0;
+    for (sim_id id = 0; (id = sim_next(sim_first_nodes(t->header.nodes_n), id));) {
+        to[id - 1] &= sim_has(senders, id) ? ~receivers : ~(sim_set)0;
+        to[id - 1] &= both && sim_has(receivers, id) ? ~senders : ~(sim_set)0;
+    }
+    return words_join(a, trace_servers_words(a, t, senders), both ? " ↔ " : " → ",
+                      trace_servers_words(a, t, receivers), NULL);
+}
+
+const char *trace_links_words(sim_arena *a, const trace *t, const sim_set *to)
+{
+    const uint32_t n = t->header.nodes_n;
+    sim_set rest[2][SIM_NODES_MAX] = {{0}}; /* in both directions, and in one */
+    for (sim_id id = 0; (id = sim_next(sim_first_nodes(n), id));)
+        for (sim_id other = 0; (other = sim_next(sim_first_nodes(n), other));)
+            if (other != id && sim_has(to[id - 1], other))
+                rest[!sim_has(to[other - 1], id)][id - 1] |= sim_one(other);
+    const char *words = "";
+    for (sim_id id = 0; (id = sim_next(sim_first_nodes(n), id));)
+        for (int one_way = 0; one_way < 2; one_way++)
+            if (rest[one_way][id - 1])
+                words = words_join(a, words, *words ? ", " : "",
+                                   take_links(a, t, rest[one_way], id, !one_way), NULL);
+    return words;
+}
+
 const char *trace_cuts_words(sim_arena *a, const trace *t, const server_cuts *cuts)
 {
     const uint32_t n = t->header.nodes_n;
@@ -59,15 +95,9 @@ const char *trace_cuts_words(sim_arena *a, const trace *t, const server_cuts *cu
         if (sim_next(cuts[id].group, 0) == id)
             words = words_join(a, words, *words ? " | " : "",
                                trace_servers_words(a, t, cuts[id].group), NULL);
-    for (sim_id id = 0; (id = sim_next(sim_first_nodes(n), id));) {
-        sim_set both = 0;
-        for (sim_id to = 0; (to = sim_next(cuts[id].inside, to));)
-            both |= sim_has(cuts[to].inside, id) ? sim_one(to) : 0;
-        const sim_set ends[] = {both & ~sim_first_nodes(id), cuts[id].inside & ~both};
-        for (int i = 0; i < 2; i++)
-            if (ends[i])
-                words = words_join(a, words, *words ? ", " : "", t->names[id],
-                                   i ? " → " : " ↔ ", trace_servers_words(a, t, ends[i]), NULL);
-    }
-    return words;
+    sim_set inside[SIM_NODES_MAX];
+    for (sim_id id = 0; (id = sim_next(sim_first_nodes(n), id));)
+        inside[id - 1] = cuts[id].inside;
+    const char *links = trace_links_words(a, t, inside);
+    return words_join(a, words, *words && *links ? ", " : "", links, NULL);
 }

@@ -12,6 +12,8 @@ typedef struct server_cuts {
 const server_cuts *trace_cuts_of(sim_arena *a, const trace_model *model);
 /* "n1 n2 | n3", "n1 → n2 n3, n4 ↔ n5". The cuts must not be NULL. */
 const char *trace_cuts_words(sim_arena *a, const trace *t, const server_cuts *cuts);
+/* "n2 n3 → n1, n4 ↔ n5". to[id - 1] has the receivers of that sender. */
+const char *trace_links_words(sim_arena *a, const trace *t, const sim_set *to);
 /* "n1 n2". Five or more numbered names in a row become a range: "n1 n3–n64". */
 const char *trace_servers_words(sim_arena *a, const trace *t, sim_set servers);
 

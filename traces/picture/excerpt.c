@@ -2,7 +2,6 @@
  *
  * Of sections that are not drawn, only what outlasts them is read. */
 #include "traces/picture/excerpt.h"
-#include "sim/base/hash.h"
 #include "sim/base/memory.h"
 #include "traces/harm.h"
 #include "traces/model/written.h"
@@ -153,102 +152,6 @@ void excerpt_catch_up(const excerpt *s, node_state *columns, uint64_t seq, size_
     }
 }
 
-/* ---- columns --------------------------------------------------------------------------- */
-
-enum { COLUMNS = 9, COLUMN_MIN = 80 /* pixels; a wide page has room for more */ };
-
-static bool distinguishes_nodes(sim_event_kind kind)
-{
-    return kind == SIM_EVENT_ROLE || kind == SIM_EVENT_CRASH || kind == SIM_EVENT_RESTART ||
-           kind == SIM_EVENT_PAUSE || kind == SIM_EVENT_REQUEST || kind == SIM_EVENT_PREEMPT;
-}
-
-/* Whom each node hears from now on; all that hear nobody share a history. */
-static void add_links(const trace_model *m, uint64_t *histories)
-{
-    uint32_t n;
-    const trace_node *nodes = trace_model_nodes(m, &n);
-    for (sim_id id = 1; id <= n; id++) {
-        const sim_set heard = sim_first_nodes(n) & ~nodes[id - 1].cut_to;
-        histories[id] = sim_hash_mix(histories[id], heard == sim_one(id) ? 0 : heard);
-    }
-}
-
-static void find_links(const excerpt *s, uint64_t *histories)
-{
-    trace_model *m = trace_model_new(s->t);
-    while (trace_model_step(m)) {
-        const sim_event_kind kind = s->t->events[trace_model_seq(m) - 1].kind;
-        if (kind == SIM_EVENT_PARTITION || kind == SIM_EVENT_HEAL)
-            add_links(m, histories);
-    }
-    trace_model_free(m);
-}
-
-/* A hash of what each node did, so that nodes with the same history can share a column. */
-static void find_histories(const excerpt *s, uint64_t *histories)
-{
-    for (uint64_t i = 0; i < s->t->events_n; i++) {
-        const trace_event *e = &s->t->events[i];
-        const sim_id node = distinguishes_nodes(e->kind) ? e->node_id : 0;
-        if (!node)
-            continue;
-        const char *to = e->kind == SIM_EVENT_ROLE ? sim_role_name(e->as->role.to) : "";
-        histories[node] =
-            sim_hash_mix(sim_hash_mix(histories[node], e->section), (uint64_t)e->kind);
-        histories[node] = sim_hash_bytes(histories[node], to, strlen(to));
-    }
-}
-
-static void add_to_column(excerpt *s, int32_t i, sim_id node)
-{
-    excerpt_column *c = &s->columns[i];
-    c->first = c->n ? c->first : node;
-    c->last = node;
-    c->nodes |= sim_one(node);
-    c->n++;
-    s->column_of[node] = i;
-}
-
-static int32_t count_histories(const uint64_t *histories, sim_set shown)
-{
-    int32_t n = 0;
-    for (sim_id node = 0, other; (node = sim_next(shown, node)); n += other == node) {
-        other = sim_next(shown, 0);
-        while (histories[other] != histories[node])
-            other = sim_next(shown, other);
-    }
-    return n;
-}
-
-/* Few nodes have a column each; of many, those that share a history share one: also those that
- * were cut off together, if there is room to tell. */
-static void find_columns(excerpt *s)
-{
-    const sim_set all = sim_first_nodes(s->t->header.nodes_n);
-    const sim_set shown = s->options.nodes & all ? s->options.nodes & all : all;
-    const int32_t fit = (int32_t)s->options.width / COLUMN_MIN - 2;
-    const int32_t most = fit > COLUMNS ? fit : COLUMNS;
-    const bool alone = (int32_t)sim_count(shown) <= most;
-    uint64_t histories[SIM_NODES_MAX + 1] = {0};
-    if (!alone)
-        find_links(s, histories);
-    if (!alone)
-        find_histories(s, histories);
-    if (!alone && count_histories(histories, shown) > most) {
-        memset(histories, 0, sizeof histories);
-        find_histories(s, histories);
-    }
-    for (sim_id node = 0; (node = sim_next(shown, node));) {
-        int32_t i = alone ? s->columns_n : 0;
-        while (i < s->columns_n && histories[s->columns[i].first] != histories[node])
-            i++;
-        i = i < most ? i : most - 1;
-        s->columns_n = i < s->columns_n ? s->columns_n : i + 1;
-        add_to_column(s, i, node);
-    }
-}
-
 /* ---- messages -------------------------------------------------------------------------- */
 
 static message *add_message(excerpt *s, uint64_t id, const trace_event *send, moment *from)
@@ -396,10 +299,29 @@ static moment *read_failure(excerpt *s, const trace_event *e)
     return m;
 }
 
+static bool is_single_link(const excerpt *s, const trace_event *e)
+{
+    sim_set ends = 0;
+    for (sim_id id = 1; id <= s->t->header.nodes_n; id++)
+        ends |= e->as->links.to[id - 1] ? e->as->links.to[id - 1] | sim_one(id) : 0;
+    return sim_count(ends) == 2;
+}
+
+/* `cut n1 n2 -> n3 n4` has an event for each link, but it is one change. */
 static moment *read_links(excerpt *s, const trace_event *e)
 {
-    moment *m = new_moment(s, MOMENT_LINKS, EVERYWHERE, e);
+    moment *m = s->open_links;
+    const uint32_t n = s->t->header.nodes_n;
+    const bool is_single = is_single_link(s, e);
+    if (m && is_single && m->head.first->kind == e->kind && m->at_us == e->at_us) {
+        m->links = m->links ? m->links : sim_arena_take(&s->arena, n * sizeof *m->links);
+        for (uint32_t i = 0; i < n; i++)
+            m->links[i] |= m->head.first->as->links.to[i] | e->as->links.to[i];
+    } else {
+        m = new_moment(s, MOMENT_LINKS, EVERYWHERE, e);
+    }
     m->cuts = trace_cuts_of(&s->arena, s->model);
+    s->open_links = is_single ? m : NULL;
     return m;
 }
 
@@ -586,6 +508,8 @@ static void read_name(excerpt *s, const trace_event *e)
 static moment *read_event(excerpt *s, const trace_event *e, sim_id node,
                           const node_state *before)
 {
+    if (e->kind != SIM_EVENT_PARTITION && e->kind != SIM_EVENT_HEAL && e->kind != SIM_EVENT_DROP)
+        s->open_links = NULL;
     switch ((int)e->kind) {
     case SIM_EVENT_COMMAND:
         read_script(s, e);
@@ -623,6 +547,7 @@ static void begin_view(excerpt *s, uint64_t first)
     s->first = first;
     s->moments.n = s->silent_n = 0;
     s->names_at_start = s->names;
+    s->open_links = NULL;
     s->script = s->script_last = NULL;
     s->index = (moment_index){first, .of = s->index.of, .capacity = s->index.capacity};
     memcpy(s->start, s->now, sizeof s->start);
@@ -774,7 +699,7 @@ void excerpt_start(excerpt *s, const trace *t, const trace_picture_options *opti
     trace_dependencies_find(t, &s->focus);
     entry_variants_find(t, &s->variants);
     s->engine_failure = trace_engine_failure(t);
-    find_columns(s);
+    excerpt_find_columns(s);
 }
 
 void excerpt_free(excerpt *s)

@@ -150,6 +150,7 @@ typedef struct moment {
         struct moment *all, *all_last; /* by next_folded */
     } fold;
     const server_cuts *cuts; /* in force after it */
+    sim_set *links; /* of a LINKS that joins several events: the receivers of each sender */
     bool led;                /* one of its events led to the failure, or the run did not fail */
     sim_set absent_senders;  /* of its messages that were sent on an earlier page */
     struct moment *shown_in; /* it was folded into this one */
@@ -202,6 +203,7 @@ typedef struct excerpt {
     const server_cuts *cuts;                  /* at its start */
     const trace_event *configs[CONFIGS_KEPT]; /* the latest that it shows, by index */
     moment_index index;
+    moment *open_links; /* a LINKS that the next event of its command may join, or NULL */
     script_line *script, *script_last; /* waiting for their moment */
     moment_list moments;
     silent_change *silent; /* by seq */
@@ -220,6 +222,8 @@ static inline bool excerpt_is_pale(const excerpt *s, bool led)
 }
 void excerpt_start(excerpt *s, const trace *t, const trace_picture_options *options);
 void excerpt_free(excerpt *s);
+/* Sets `columns` and `column_of`, for the whole run. */
+void excerpt_find_columns(excerpt *s);
 /* Reads on until the end of the next section that is to be drawn.  False: there is none. */
 bool excerpt_next(excerpt *s);
 static inline moment *moment_shown_in(moment *m)

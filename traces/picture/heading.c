@@ -11,14 +11,27 @@ static int32_t planted_height(const layout *l)
     return sheet_planted(NULL, &l->s->arena, l->s->t, 0, 0, l->width - 2 * SHEET_EDGE);
 }
 
+/* "section 2 of 3 · ". A run that ends early does not show how many sections would have
+ * followed, so without the header's count the total is left out. */
+static const char *section_words(excerpt *s)
+{
+    const trace *t = s->t;
+    const bool reached_all =
+        trace_is_recording(t) || (t->complete && !t->first_failure && !*t->footer.why);
+    const uint32_t known = t->header.section_count >= s->sections ? t->header.section_count : 0;
+    const uint32_t total = known || !reached_all ? known : s->sections;
+    if ((total ? total : s->sections) < 2 || !s->section->section)
+        return "";
+    return words_join(&s->arena, "section ", words_number(&s->arena, s->section->section),
+                      total ? " of " : "", total ? words_number(&s->arena, total) : "", " · ",
+                      NULL);
+}
+
 static const char *place_words(const page *p)
 {
     excerpt *s = p->l->s;
     sim_arena *a = &s->arena;
-    const char *section = "", *number = "";
-    if (s->sections > 1 && s->section->section)
-        section = words_join(a, "section ", words_number(a, s->section->section), " of ",
-                             words_number(a, s->sections), " · ", NULL);
+    const char *section = section_words(s), *number = "";
     if (p->count > 1)
         number = words_join(a, "page ", words_number(a, p->number), " of ",
                             words_number(a, p->count), " · ", NULL);
@@ -227,6 +240,9 @@ static void draw_legend(page *p, int32_t y)
         p->legend & LOG_SHOWS_UNWRITTEN ? "dashed with *: not on disk" : NULL,
         p->legend & LOG_SHOWS_EVIDENCE ? "framed entry: evidence" : NULL,
         p->shades_n ? "dashed: sides of a partition" : NULL,
+        p->legend & LINKS_SHOW_SPLIT_GROUP ? "boxes of one color: one side" : NULL,
+        p->legend & LINKS_SHOW_ONE_WAY ? "ribbon ››: only this way works" : NULL,
+        p->legend & LINKS_SHOW_BOTH_WAYS ? "ribbon ××: cut both ways" : NULL,
         p->has_pale ? "pale: did not lead to the failure" : NULL,
     };
     for (size_t i = 0; i < sizeof lines / sizeof *lines; i++)

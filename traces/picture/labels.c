@@ -10,31 +10,67 @@
 
 enum { LANE_MIN = 112 * PX, LANE_MAX = 250 * PX, SMALL_BELOW = 125 * PX, OUTSIDE = 106 * PX };
 
+/* Returns the lanes in which a border runs at some time, as groups_borders() does. Also makes
+ * room for ribbons, if the section has any. */
+static sim_set survey_cuts(layout *l)
+{
+    const server_cuts *cuts = l->s->cuts;
+    sim_set borders = groups_borders(l, cuts);
+    l->has_ribbons = partial_cuts_exist(l, cuts);
+    for (size_t i = 0; i < l->s->moments.n; i++) {
+        if (l->s->moments.at[i]->cuts == cuts)
+            continue;
+        cuts = l->s->moments.at[i]->cuts;
+        borders |= groups_borders(l, cuts);
+        l->has_ribbons |= partial_cuts_exist(l, cuts);
+    }
+    l->beside = l->has_ribbons ? RIBBON + 2 * PX : BESIDE;
+    return borders;
+}
+
+/* A lane with a border has room for "AppendEntries" on each side of it. */
+static int32_t border_lane(const layout *l, bool small)
+{
+    return 2 * (l->beside + BORDER_INSET + words_width("AppendEntries", small ? 10 : 11, true) +
+                4 * PX);
+}
+
+static void place_columns(layout *l, int32_t first, sim_set borders)
+{
+    const int32_t wide = length_max(l->lane, border_lane(l, l->small));
+    l->x[0] = first;
+    for (int32_t i = 1; i < l->s->columns_n; i++)
+        l->x[i] = l->x[i - 1] + (sim_has(borders, (sim_id)i) ? wide : l->lane);
+}
+
 /* Two lifelines share the room between them; the first and the last one have as much outside.
  * A page becomes wider than was asked for when its words would have no room. */
-static void find_columns(layout *l)
+static void find_columns(layout *l, sim_set borders)
 {
     const int32_t n = l->s->columns_n, asked = (int32_t)l->s->options.width * PX;
     const int32_t room = (asked ? asked : TRACE_PICTURE_WIDTH * PX) - MARGIN - EDGE;
-    int32_t lane = room / n, outside = lane / 2;
-    if (outside < OUTSIDE) {
-        outside = OUTSIDE;
-        lane = n > 1 ? (room - 2 * outside) / (n - 1) : 2 * OUTSIDE;
-        lane = lane > LANE_MIN ? lane : LANE_MIN;
+    const int32_t ribbon = l->beside - BESIDE, wide = border_lane(l, false);
+    const int32_t wide_n = room / n < wide ? (int32_t)sim_count(borders) : 0;
+    int32_t lane = (room - wide_n * wide) / (n - wide_n), outside = lane / 2;
+    if (outside < OUTSIDE + ribbon) {
+        const int32_t others = n - 1 - wide_n;
+        outside = OUTSIDE + ribbon;
+        lane = others ? (room - 2 * outside - wide_n * wide) / others : 2 * outside;
+        lane = length_max(lane, LANE_MIN + 2 * ribbon);
     } else if (lane > LANE_MAX && !asked) {
         lane = LANE_MAX;
         outside = LANE_MAX / 2;
     }
+    l->lane = lane;
+    l->small = lane - 2 * ribbon < SMALL_BELOW;
+    place_columns(l, 0, borders);
     /* With one or two nodes the title may need more than they do. */
     const int32_t title = words_width(l->s->t->header.title, 16, true) + 24 * PX;
-    const int32_t spare = (title < room ? title : room) - (lane * (n - 1) + 2 * outside);
-    outside += spare > 0 ? spare / 2 : 0;
-    for (int32_t i = 0; i < n; i++)
-        l->x[i] = MARGIN + outside + lane * i;
+    const int32_t least = wide_n || title > room ? room : title;
+    outside += length_max(least - (l->x[n - 1] + 2 * outside), 0) / 2;
+    place_columns(l, MARGIN + outside, borders);
     l->width = (l->x[n - 1] + outside + EDGE + PX - 1) / PX * PX;
     l->margin = MARGIN;
-    l->lane = lane;
-    l->small = lane < SMALL_BELOW;
 }
 
 enum {
@@ -43,18 +79,21 @@ enum {
 };
 
 /* A slide or a paper has a fixed width, however many columns share it. */
-static void find_compact_columns(layout *l)
+static void find_compact_columns(layout *l, sim_set borders)
 {
     l->compact = l->small = true;
     l->width = sheet_width(&(sheet){.options = &l->s->options}, 0);
     l->margin = EDGE;
     l->lane = (l->width - l->margin - EDGE) / l->s->columns_n;
     l->cards = l->lane < CARDS_BELOW;
+    const int32_t wide = border_lane(l, true), wide_n = (int32_t)sim_count(borders);
+    const bool widens = !l->cards && l->lane < wide;
+    if (widens)
+        l->lane = (l->width - l->margin - EDGE - wide_n * wide) / (l->s->columns_n - wide_n);
     const int32_t outside = length_max(l->margin + l->lane / 2, COMPACT_OUTSIDE_MIN);
     if (outside == COMPACT_OUTSIDE_MIN && l->s->columns_n > 1)
         l->lane = (l->width - 2 * outside) / (l->s->columns_n - 1);
-    for (int32_t i = 0; i < l->s->columns_n; i++)
-        l->x[i] = outside + l->lane * i;
+    place_columns(l, outside, widens ? borders : 0);
 }
 
 int32_t layout_stub(const layout *l)
@@ -301,6 +340,22 @@ static void find_space(const layout *l, layout_row *r)
     r->above += silent && (has_frame(r) || has_frame(before)) ? 3 * PX : 0;
 }
 
+/* Repeats the signs of the cuts after a long stretch, at a place that no arrow passes. */
+static void add_reminders(layout *l)
+{
+    enum { STRETCH = 420 * PX, ROWS_AFTER_MIN = 3 };
+    int32_t since = 0;
+    for (int32_t i = 1; i + ROWS_AFTER_MIN < l->rows_n && !layout_is_slide(l); i++) {
+        layout_row *r = &l->rows[i];
+        since = r->cuts == r[-1].cuts ? since + r[-1].above + r[-1].height : 0;
+        if (since < STRETCH || r->through || r[1].cuts != r->cuts)
+            continue;
+        r->reminder = partition_standing(l, NULL, i, 0);
+        r->above += r->reminder;
+        since = 0;
+    }
+}
+
 static void place_rows(layout *l)
 {
     int32_t through = 0, replies = 0;
@@ -327,10 +382,12 @@ void layout_make(layout *l, excerpt *s)
 {
     *l = (layout){.s = s, .rows_n = s->moments.at[s->moments.n - 1]->row + 1};
     l->rows = sim_arena_take(&s->arena, ((size_t)l->rows_n + 1) * sizeof *l->rows);
+    const sim_set borders = survey_cuts(l);
     if (s->options.medium)
-        find_compact_columns(l);
+        find_compact_columns(l, borders);
     else
-        find_columns(l);
+        find_columns(l, borders);
     fill_rows(l);
     place_rows(l);
+    add_reminders(l);
 }

@@ -10,11 +10,13 @@ enum {
     MARGIN = 158 * PX, /* at the left: time and script */
     EDGE = 6 * PX,     /* at the right */
     LINE = 13 * PX,    /* a line of text */
-    BESIDE = 9 * PX,   /* from a lifeline to its words */
+    BESIDE = 9 * PX,   /* from a lifeline without a ribbon to its words */
     LOGS = 32 * PX,    /* the height of the row of logs */
     PAGE_HEIGHT_MAX = 1250 * PX,
     BAND_PADDING = 12 * PX,
     LOSS_ASIDE = 16 * PX, /* from a lifeline to the cross of a message that did not reach it */
+    BORDER_INSET = 3 * PX, /* from the middle of a lane to the border of a group */
+    RIBBON = 15 * PX,      /* from a lifeline to the far edge of the ribbon of a partial cut */
 };
 
 typedef struct label { /* one line of words beside a lifeline */
@@ -48,6 +50,7 @@ typedef struct crossing { /* an arrow runs through a row */
 typedef struct layout_row {
     int32_t top, height;
     int32_t above, lead; /* the space above it, after another row and at the top of a page */
+    int32_t reminder;    /* the upper part of `above`, where the signs of cuts are repeated */
     int32_t script_lines;
     uint64_t at_us, before_us;
     const server_cuts *cuts; /* in force after it */
@@ -68,7 +71,9 @@ typedef struct layout {
     bool cards;                 /* labels stand on their lifelines, not beside them */
     bool flat_heads;            /* a role stands beside its node's name, not below it */
     int32_t x[SIM_NODES_MAX];   /* of the lifelines */
-    int32_t lane;               /* from one to the next */
+    int32_t lane;               /* from one to the next; a lane with a border can be wider */
+    int32_t beside;             /* from a lifeline to its words */
+    bool has_ribbons;           /* the section has a partial cut */
     bool small;                 /* narrow columns have smaller letters */
     layout_row *rows;
     int32_t rows_n;
@@ -77,6 +82,11 @@ typedef struct layout {
 static inline bool layout_is_slide(const layout *l)
 {
     return l->s->options.medium == TRACE_PICTURE_SLIDE;
+}
+
+static inline const server_cuts *layout_cuts_before(const layout *l, int32_t row)
+{
+    return row ? l->rows[row - 1].cuts : l->s->cuts;
 }
 
 void layout_make(layout *l, excerpt *s); /* lives in the excerpt's arena */

@@ -1,6 +1,6 @@
 /* page.c - rows become pixels.
  *
- * From the back to the front: shade, lifelines, arrows, words. */
+ * From the back to the front: shade, lifelines, arrows, words, borders. */
 #include "traces/origin.h"
 #include "traces/picture/page.h"
 #include "sim/base/memory.h"
@@ -350,7 +350,7 @@ static void draw_beside(const page *p, sim_text *o, const moment *m, int32_t top
     for (const label *line = m->labels; line; line = line->next) {
         if (!line->side)
             continue;
-        const int32_t at = p->l->x[m->column] + BESIDE * line->side,
+        const int32_t at = p->l->x[m->column] + p->l->beside * line->side,
                       y = top + line->line * LINE, width = width_of(p->l, line);
         draw_ground(p, o, line->side > 0 ? at - 2 * PX : at - width + 2 * PX, y, width);
         draw_label(p->l, o, line, at, y);
@@ -364,7 +364,7 @@ static void draw_card_shape(sim_text *o, const char *css, const moment *m, int32
 }
 
 /* A card hides its lifeline, so its frame has the color of the role. */
-static void draw_card(const page *p, sim_text *o, const moment *m, int32_t top)
+static void draw_card(page *p, sim_text *o, const moment *m, int32_t top)
 {
     const look role = m->after.down ? LOOK_FOLLOWER : look_of_role(m->after.role_id);
     const char *css = m->kind == MOMENT_LOSS ? (is_lost(m) ? "card lost" : "card")
@@ -373,6 +373,8 @@ static void draw_card(const page *p, sim_text *o, const moment *m, int32_t top)
                                                                              : "card";
     const int32_t middle = (m->card.left + m->card.right) / 2;
     draw_card_shape(o, css, m, top);
+    page_cover(p, m->card.left, top + m->card.top, m->card.right - m->card.left,
+               m->card.bottom - m->card.top);
     for (const label *line = m->labels; line; line = line->next) {
         const int32_t y = top + m->card.top + line->line * LINE + PX / 2;
         if (look_is_box(line->at->look))
@@ -432,7 +434,7 @@ static int32_t silence_x(const page *p, int32_t y, int32_t width)
     return best;
 }
 
-static void draw_time(const page *p, sim_text *o, const layout_row *r, int32_t row_at,
+static void draw_time(page *p, sim_text *o, const layout_row *r, int32_t row_at,
                       int32_t y)
 {
     sim_arena *a = &p->l->s->arena;
@@ -454,6 +456,7 @@ static void draw_time(const page *p, sim_text *o, const layout_row *r, int32_t r
     if (p->l->compact)
         svg_rect(o, is_shaded(p, x, line, width) ? "in" : "bg", x - PX, line - 6 * PX,
                  width + 2 * PX, 12 * PX, 0);
+    page_cover(p, x, line - 5 * PX, width, 11 * PX);
     svg_text(o, "d", x, line + 4 * PX, SVG_START, silence);
 }
 
@@ -513,7 +516,7 @@ static void draw_moment(page *p, sim_text *o, const moment *m, int32_t y, int32_
     if (m->kind == MOMENT_NODE)
         draw_node(p, o, m, y, height);
     else if (m->column < 0)
-        band_draw(p->l, o, m, y);
+        band_draw(p, m, y);
     sim_text_put(o, pale ? "</g></g>\n" : "</g>\n");
 }
 
@@ -521,6 +524,8 @@ static void draw_rows(page *p, sim_text *o)
 {
     for (int32_t i = p->from; i < p->to; i++) {
         const layout_row *r = &p->l->rows[i];
+        if (r->reminder && i > p->from)
+            partition_standing(p->l, p, i, y_of(p, i) - r->above + 4 * PX);
         draw_time(p, o, r, i, y_of(p, i));
         for (const moment *m = r->moments; m; m = m->next_in_row)
             draw_moment(p, o, m, y_of(p, i), r->height);
@@ -534,7 +539,7 @@ void page_draw(page *p)
     node_state first[SIM_NODES_MAX];
     memcpy(first, p->now, (size_t)l->s->columns_n * sizeof *first);
     p->strokes_n = p->shades_n = 0;
-    p->bends = NULL;
+    p->bends = p->covers = NULL;
     p->has_pale = p->has_failure = false;
     p->legend = 0;
     p->start = heading_height(l, first) + partition_caption(l, NULL, p->from, 0);
@@ -544,16 +549,19 @@ void page_draw(page *p)
     if (layout_is_slide(l)) /* the logs stay in place between slides */
         p->end = length_max(p->end, SLIDE_HEIGHT - LOGS);
 
-    partition_draw_groups(p, o);
+    groups_shade(p);
+    partial_cuts_shade(p);
     draw_lifelines(p, o);
     partition_caption(l, o, p->from, heading_height(l, first));
-    partition_standing(l, o, p->from, p->start);
+    partition_standing(l, p, p->from, p->start);
     sim_text_char(o, '\n');
     p->first_arrow = p->strokes_n;
     draw_arrows(p, o, false);
     p->first_lost = p->strokes_n;
     draw_arrows(p, o, true);
     draw_rows(p, o);
+    groups_draw_borders(p);
+    partial_cuts_mark(p);
     excerpt_catch_up(l->s, p->now, l->rows[p->to].first_seq, &p->silent_changes);
     for (int32_t i = 0; p->to == l->rows_n && i < l->s->columns_n; i++)
         p->now[i] = l->s->end[l->s->columns[i].first];

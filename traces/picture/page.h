@@ -15,18 +15,25 @@ typedef struct page {
     node_state *now;        /* of each column, before the first row; then behind the last */
     sheet sheet;
     bool has_pale, has_failure;
-    uint32_t legend;          /* LOG_SHOWS_ bits */
+    uint32_t legend;          /* LOG_SHOWS_ and LINKS_SHOW_ bits */
     int32_t start, end;       /* of the lifelines */
     int32_t shift;            /* from a row's top to its place on the page */
     stroke *strokes, *shades; /* lines that may run through a label, and corners of shade */
     size_t strokes_n, strokes_capacity, shades_n, shades_capacity;
     size_t first_arrow, first_lost; /* among the strokes: those between are not lost */
     occupied *bends;                /* of the arrows so far, in the page's coordinates */
+    occupied *covers;               /* cards, bands and signs, which interrupt a border */
     size_t silent_changes;          /* the cursor of excerpt_catch_up() */
 } page;
 
 /* Draws it on p->sheet, and moves p->now on to its end. */
 void page_draw(page *p);
+
+/* Where the links change, if this row changes them. */
+static inline int32_t page_change_y(const page *p, int32_t row)
+{
+    return p->l->rows[row].top + p->shift - 4 * PX;
+}
 
 /* strokes.c */
 int32_t stroke_length(int32_t dx, int32_t dy);              /* at least 1 */
@@ -36,6 +43,8 @@ int32_t stroke_distance(const stroke *s, int32_t x, int32_t y, int32_t most);
 /* Whether the stroke runs through the box. */
 bool stroke_meets(const stroke *s, const occupied *box);
 void page_add_stroke(page *p, int32_t x0, int32_t y0, int32_t x1, int32_t y1);
+/* Keeps borders and the marks of ribbons out of this rectangle. */
+void page_cover(page *p, int32_t x, int32_t y, int32_t width, int32_t height);
 void page_draw_tip(sim_text *o, const char *css, const stroke *s);
 
 /* routes.c */
@@ -59,25 +68,52 @@ bool heading_can_be_flat(const layout *l);
 
 /* bands.c: moments across all columns. band_place() returns the number of lines. */
 int32_t band_place(layout *l, moment *m);
-void band_draw(const layout *l, sim_text *o, const moment *m, int32_t y);
+void band_draw(page *p, const moment *m, int32_t y);
 
-/* The next four draw below y and return their height. With o == NULL they only measure. */
+/* The next seven draw below y and return their height. If `o` or `p` is NULL, they only
+ * measure. */
 
-/* The links that are cut before a row: in words, with the names that `let` has given, and on
- * the lifelines. */
+/* The links that are cut before a row: in words, with the names that `let` has given, and as
+ * signs on the lifelines. */
 int32_t partition_caption(const layout *l, sim_text *o, int32_t row, int32_t y);
-int32_t partition_standing(const layout *l, sim_text *o, int32_t row, int32_t y);
+int32_t partition_standing(const layout *l, page *p, int32_t row, int32_t y);
+/* The signs after a moment that changes links. */
+int32_t partition_after(const layout *l, page *p, const moment *m, int32_t y);
 /* A MOMENT_LINKS and a MOMENT_CLIENTS. */
-int32_t partition_change(const layout *l, sim_text *o, const moment *m, int32_t y);
+int32_t partition_change(const layout *l, page *p, const moment *m, int32_t y);
 int32_t operations_draw(const layout *l, sim_text *o, const moment *m, int32_t y);
+/* The two kinds of signs: the names of split groups, and the other ends of partial cuts. */
+int32_t groups_names(const layout *l, page *p, const server_cuts *cuts, int32_t y);
+int32_t partial_cuts_signs(const layout *l, page *p, const server_cuts *cuts, int32_t y);
 
-void partition_draw_groups(page *p, sim_text *o);
+/* groups.c */
+/* Has i if a border runs between the columns i - 1 and i. `cuts` may be NULL. */
+sim_set groups_borders(const layout *l, const server_cuts *cuts);
+/* Where a box would end on this side of the column: -1 left, 1 right. */
+int32_t groups_edge(const layout *l, int32_t column, int32_t side);
+void groups_shade(page *p);
+void groups_draw_borders(page *p); /* after everything that covers them */
+
+static inline bool groups_has_border(const layout *l, const moment *m, int32_t side)
+{
+    const int32_t lane = m->column + (side > 0);
+    return lane > 0 && lane < l->s->columns_n &&
+           sim_has(groups_borders(l, l->rows[m->row].cuts), (sim_id)lane);
+}
+
+/* partial_cuts.c */
+bool partial_cuts_exist(const layout *l, const server_cuts *cuts);
+void partial_cuts_shade(page *p);
+void partial_cuts_mark(page *p); /* after the arrows, and everything that covers a ribbon */
 
 enum {
     LOG_SHOWS_ENTRIES = 1,
     LOG_SHOWS_CONFIG = 2,
     LOG_SHOWS_EVIDENCE = 4,
-    LOG_SHOWS_UNWRITTEN = 8
+    LOG_SHOWS_UNWRITTEN = 8,
+    LINKS_SHOW_SPLIT_GROUP = 16,
+    LINKS_SHOW_ONE_WAY = 32,
+    LINKS_SHOW_BOTH_WAYS = 64,
 };
 /* A log as a row of boxes with terms, around x. Returns LOG_SHOWS_ bits. */
 uint32_t log_draw(sim_text *o, const layout *l, const node_state *n, int32_t x, int32_t y);

@@ -14,6 +14,7 @@
  *     rows.c     each moment gets a row      band_text.c  failures, folds and links in words
  *     diagram.c  joins these steps           entries.c    entries and logs; variants.c
  *     script.c   the scenario's lines        refusals.c   the reasons of refusals
+ *     columns.c  the nodes that are shown    order.c      their order
  *
  * Its SVG:
  *
@@ -23,14 +24,16 @@
  * become pixels          svg.c        elements; style.c  their one style picture.c  sections,
  * and long ones in pages
  *
- * Parts of a page have their own files: heading.c, log.c, bands.c, partition.c, operations.c.
- * strip.c and timeline.c draw a whole run.
+ * Parts of a page have their own files: heading.c, log.c, bands.c and operations.c. Cut links
+ * are drawn by partition.c, with groups.c and partial_cuts.c. strip.c and timeline.c draw a
+ * whole run.
  *
  * All lengths are whole tenths of a pixel, and ties are broken by the order in the trace: the
  * same trace gives the same bytes on every machine.  A picture needs no font, script or file
  * beside it.  Texts of a trace are never markup. */
 #ifndef TRACES_PICTURE_PICTURE_H
 #define TRACES_PICTURE_PICTURE_H
+#include "traces/picture/order.h"
 #include "traces/trace.h"
 
 typedef enum trace_picture_theme {
@@ -63,12 +66,20 @@ typedef struct trace_picture_options { /* zero-initialised: the usual */
                              it is put there, 0 when none does */
     bool all;             /* events that did not lead to the failure are not pale */
     trace_picture_medium medium; /* a slide or paper overrides the width */
+    node_order order; /* each of `nodes` once; empty: columns follow the partitions */
 } trace_picture_options;
 
 /* One file for each section; the name of a further page has its number behind: "2", "2_2".
  * options: NULL for the usual.  False when a file could not be written. */
 bool trace_export_pictures(const trace *t, const trace_picture_options *options,
                            trace_files files);
+
+/* The same as PlantUML or Mermaid, always with the sections that only prepare. Of the options,
+ * those that select sections, events and nodes apply, and `order` and `all`. */
+bool trace_export_plantuml_with(const trace *t, const trace_picture_options *options,
+                                trace_files files);
+bool trace_export_mermaid_with(const trace *t, const trace_picture_options *options,
+                               trace_files files);
 
 /* Pictures of the whole run: the logs after each section, and roles and commit index over time.
  * The suffix of a file is its page number. Only slides and papers can have more than one page.

@@ -23,6 +23,14 @@ sim_set sheet_servers(const sheet *s)
     return s->options->nodes & all ? s->options->nodes & all : all;
 }
 
+sim_id sheet_first_node(const sheet *s, sim_set nodes)
+{
+    for (uint32_t i = 0; i < s->options->order.n; i++)
+        if (sim_has(nodes, s->options->order.at[i]))
+            return s->options->order.at[i];
+    return sim_next(nodes, 0);
+}
+
 int32_t sheet_names_width(const sheet *s)
 {
     int32_t width = 0;

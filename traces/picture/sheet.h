@@ -48,6 +48,9 @@ bool sheet_write(sheet *s, trace_files files, const char *suffix);
 
 /* The servers that the options select. */
 sim_set sheet_servers(const sheet *s);
+/* The first of these nodes in the order that the options give, else by id. 0 if there is none.
+ */
+sim_id sheet_first_node(const sheet *s, sim_set nodes);
 /* The room for their names, at most a third of the sheet. */
 int32_t sheet_names_width(const sheet *s);
 /* Whether the options select the event. */

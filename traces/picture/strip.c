@@ -322,8 +322,10 @@ static void draw_panel(strip *s, const panel *p, sim_set servers, int32_t x, int
     trace_model_seek(s->before, p->before);
     draw_title(s, o, p, x, s->y);
     int32_t y = top;
-    for (sim_id id = 0; (id = sim_next(servers, id)); y += ROW)
+    for (sim_id id; (id = sheet_first_node(&s->sheet, servers)); y += ROW) {
         draw_server(s, p, id, x, y);
+        servers &= ~sim_one(id);
+    }
     for (int32_t i = 0; i < p->slots; i++) {
         const uint64_t index = p->indexes[i];
         svg_text(o, "d", x + p->x[i] + p->box / 2 - PX, top - 3 * PX, SVG_MIDDLE,
@@ -359,7 +361,8 @@ static bool draw_panels(strip *s, const panel *first, const panel *end, trace_fi
         s->y = s->y ? s->y : sheet_title(&s->sheet, &s->arena, s->sheet.t->header.title);
         int32_t x = s->left, y = s->y + above;
         sim_set servers = 0;
-        for (sim_id id = 0; (id = sim_next(rest, id)) && (!servers || y + ROW <= limit);
+        for (sim_id id; (id = sheet_first_node(&s->sheet, rest & ~servers)) &&
+                        (!servers || y + ROW <= limit);
              y += ROW) {
             servers |= sim_one(id);
             svg_text(&s->sheet.body, "b", SHEET_EDGE, y + 145, SVG_START,

@@ -1,4 +1,4 @@
-/* strokes.c - straight lines of a page and their arrowheads, for messages and for cut links. */
+/* strokes.c - straight lines of a page, their arrowheads, and the places that cover them. */
 #include "sim/base/memory.h"
 #include "traces/picture/page.h"
 
@@ -7,6 +7,13 @@ void page_add_stroke(page *p, int32_t x0, int32_t y0, int32_t x1, int32_t y1)
     p->strokes =
         sim_grow(p->strokes, &p->strokes_capacity, p->strokes_n + 1, sizeof *p->strokes);
     p->strokes[p->strokes_n++] = (stroke){x0, y0, x1, y1};
+}
+
+void page_cover(page *p, int32_t x, int32_t y, int32_t width, int32_t height)
+{
+    occupied *cover = sim_arena_take(&p->l->s->arena, sizeof *cover);
+    *cover = (occupied){p->covers, x - PX, x + width + PX, y - PX, y + height + PX};
+    p->covers = cover;
 }
 
 enum { TIP = 8 * PX, TIP_HALF = 35 };

@@ -124,14 +124,37 @@ void svg_corner(sim_text *o, const char *css, int32_t x, int32_t y, int32_t size
     sim_text_put(o, "\"/>");
 }
 
+void svg_curve(sim_text *o, const char *css, int32_t x0, int32_t y0, int32_t x1, int32_t y1)
+{
+    sim_text_put(o, "<path");
+    svg_attribute(o, "class", css);
+    open_attribute(o, "d");
+    point(o, 'M', x0, y0);
+    point(o, 'Q', x1, y0);
+    point(o, ' ', x1, y1);
+    sim_text_put(o, "\"/>");
+}
+
+void svg_path_cross(sim_text *path, int32_t x, int32_t y, int32_t size)
+{
+    point(path, 'M', x - size / 2, y - size / 2);
+    point(path, 'l', size, size);
+    point(path, 'm', 0, -size);
+    point(path, 'l', -size, size);
+}
+
+void svg_path_chevron(sim_text *path, int32_t x, int32_t y, int32_t toward)
+{
+    point(path, 'M', x - 2 * PX * toward, y - 3 * PX);
+    point(path, 'l', 4 * PX * toward, 3 * PX);
+    point(path, 'l', -4 * PX * toward, 3 * PX);
+}
+
 void svg_cross(sim_text *o, int32_t x, int32_t y, int32_t size)
 {
     sim_text_put(o, "<path class=\"r\"");
     open_attribute(o, "d");
-    point(o, 'M', x - size / 2, y - size / 2);
-    point(o, 'l', size, size);
-    point(o, 'm', 0, -size);
-    point(o, 'l', -size, size);
+    svg_path_cross(o, x, y, size);
     sim_text_put(o, "\"/>");
 }
 

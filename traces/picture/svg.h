@@ -19,6 +19,11 @@ void svg_line(sim_text *o, const char *css, int32_t x0, int32_t y0, int32_t x1, 
 /* A filled triangle in the upper left corner of a box. */
 void svg_corner(sim_text *o, const char *css, int32_t x, int32_t y, int32_t size);
 void svg_cross(sim_text *o, int32_t x, int32_t y, int32_t size); /* its middle */
+/* A rounded corner, which begins level and ends upright. */
+void svg_curve(sim_text *o, const char *css, int32_t x0, int32_t y0, int32_t x1, int32_t y1);
+/* These two append a shape around x and y to the data of a path. toward: -1 left, 1 right. */
+void svg_path_cross(sim_text *path, int32_t x, int32_t y, int32_t size);
+void svg_path_chevron(sim_text *path, int32_t x, int32_t y, int32_t toward);
 void svg_text(sim_text *o, const char *css, int32_t x, int32_t y, svg_anchor anchor,
               const char *text);
 /* A line of pieces, which are no boxes. */

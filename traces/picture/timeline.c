@@ -530,7 +530,7 @@ static sim_set draw_page(timeline *l, sim_set servers)
         length_max(LANE_MIN, length_min(l->has_commits ? LANE_MAX : 0, room / n));
     const int32_t bottom = top + length_min(n, room / lane) * lane;
     draw_axis(l, top, bottom);
-    for (sim_id id = 0; y < bottom && (id = sim_next(servers, id)); y += lane) {
+    for (sim_id id; y < bottom && (id = sheet_first_node(&l->sheet, servers)); y += lane) {
         const int32_t bar = y + lane - BAR - SPACE;
         servers &= ~sim_one(id);
         sim_text_put(o, "<g");
