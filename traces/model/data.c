@@ -71,7 +71,7 @@ static void *copy(trace *t, const void *from, size_t bytes)
 static const void *share(trace *t, const void *from, size_t bytes, bool with_nul)
 {
     struct trace_index *x = t->index;
-    const size_t i = sim_hash_bytes(0, from, bytes) % (RECENT / 2) * 2 + with_nul;
+    const size_t i = (size_t)(sim_hash_bytes(0, from, bytes) % (RECENT / 2)) * 2 + with_nul;
     if (!x->recent[i] || x->recent_bytes[i] != bytes || memcmp(x->recent[i], from, bytes) != 0)
         x->recent[i] = memcpy(sim_arena_take(&t->arena, bytes + with_nul), from, bytes);
     x->recent_bytes[i] = bytes;
