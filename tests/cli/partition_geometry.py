@@ -88,7 +88,7 @@ class Sheet:
         for node, words in (self.signs(y) if self.ribbons(y) else {}).items():
             parts = re.split(f"({'|'.join(SIGN_WORDS)})", words)[1:]
             for kind, peers in zip(parts[::2], parts[1::2], strict=True):
-                listed = re.sub(r"n(\d)–\s*n(\d)", spell_out, peers).split()
+                listed = peers.split()
                 outgoing |= {(node, peer) for peer in listed if SIGN_WORDS[kind][0]}
                 incoming |= {(peer, node) for peer in listed if SIGN_WORDS[kind][1]}
         assert outgoing == incoming, self.picture.path
@@ -105,10 +105,6 @@ class Sheet:
             n = [float(x) for x in re.findall(r"-?[\d.]+", path.attrib["d"])]
             left, top, right, bottom = around(zip(n[::2], n[1::2], strict=True))
             yield left - 0.5, top - 0.5, right + 0.5, bottom + 0.5
-
-
-def spell_out(names: re.Match[str]) -> str:
-    return " ".join(f"n{i}" for i in range(int(names[1]), int(names[2]) + 1))
 
 
 def crossed_labels(paths: Iterable[Path]) -> tuple[int, list[str]]:

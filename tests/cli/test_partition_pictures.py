@@ -173,6 +173,12 @@ def test_a_partial_cut_is_visible_until_it_heals(
     assert not sheet(t, "a_3").ribbons(sheet(t, "a_3").end())
 
 
+def test_a_narrow_sign_names_every_node(t: Case) -> None:
+    run(t, "cluster 9\ncut n2 n3 n4 n5 n6 -> n8\n", "--for", "paper")
+    drawn = sheet(t, "a_1")
+    assert drawn.signs(drawn.end())["n8"] == "not from n2 n3 n4 n5 n6"
+
+
 def test_one_command_is_one_change_in_every_format(t: Case) -> None:
     lines = "heartbeat n1\ncut n1 n2 -> n3 n4\nheal n1 -> n3 n4\n"
     run(t, f"cluster 4\npreset elected n1\n{lines}", "--plantuml", "--mermaid")

@@ -46,6 +46,8 @@ bool partial_cuts_exist(const layout *l, const server_cuts *cuts)
 
 enum { SIGN_LINE = 11 * PX, SIGN_RULE = 2 * PX, SIGN_PADDING = 2 * PX, SIGN_LINES_MAX = 16 };
 
+enum { NAMES_LISTED_MAX = 8 };
+
 typedef struct sign {
     const char *lines[SIGN_LINES_MAX];
     int32_t n, width;
@@ -78,8 +80,11 @@ static sign sign_of(const layout *l, const server_cuts *cuts, int32_t column)
         if (!c.peers[kind])
             continue;
         s.starts |= s.n ? 1U << s.n : 0;
+        /* A range such as "n1–n5" cannot be broken, and may be wider than the sign. */
         const char *words = wordings[narrow][kind],
-                   *names = trace_servers_words(a, l->s->t, c.peers[kind]),
+                   *names = sim_count(c.peers[kind]) <= NAMES_LISTED_MAX
+                                ? names_words(l->s, c.peers[kind])
+                                : trace_servers_words(a, l->s->t, c.peers[kind]),
                    *both = words_join(a, words, " ", names, NULL);
         if (words_width(both, 10, false) <= room) {
             sign_add(a, &s, both, room);
