@@ -70,6 +70,7 @@ typedef struct trace_header {
     uint32_t option_lines_n;
     bool leaders_ordered_by_node, stores_leader_as_vote, leader_resumes; /* see sim_engine */
     uint32_t section_count; /* of the scenario, reached or not; 0: at most one, or unknown */
+    bool reports_applied; /* the engine has SIM_CAN_APPLIED */
 } trace_header;
 
 /* The last line. */

@@ -23,6 +23,11 @@ sim_command_op trace_command_op(const trace_event *command);
 bool trace_command_is_resolved(const trace *t, const trace_event *command);
 /* Whether it was skipped, or has ended the run.  It may still have done a part of its work. */
 bool trace_command_failed(const trace *t, const trace_event *command);
+/* The line that sets this option for the cluster, or 0, if the header has no `option_lines`. */
+uint32_t trace_option_line_in_source(const trace *t, const char *name);
+/* Whether the engine reports what its library's state machine gets.  Before 0.5.0, the header
+ * does not say so, and a trace shows it only by such a report. */
+bool trace_shows_state_machine(const trace *t);
 /* The nodes that a `let` has chosen, or "" for any other event. */
 const char *trace_let_choice(const trace_event *e);
 
@@ -74,14 +79,8 @@ const char *trace_read_query(const char *command, size_t *bytes);
 const char *trace_failure_at_line(const trace *t, uint32_t line);
 /* The note with which the engine's failure ended the run, or NULL. */
 const trace_event *trace_engine_failure(const trace *t);
-/* The line of the scenario that sets the option, or 0. */
-uint32_t trace_option_line(const trace *t, const char *name);
-/* The value with which the whole cluster starts, or "". */
-const char *trace_option_value(const trace *t, const char *name);
 /* Whether an entry's `kind_and_text` is that of a client's command. */
 bool trace_entry_is_command(const char *kind_and_text);
-/* Whether the event shows that the engine reports what its library's state machine gets. */
-bool trace_shows_state_machine(const trace_event *e);
 /* Sets *index if the event reports that this node's library has applied or restored up to it.
  */
 void trace_read_applied(const trace *t, const trace_event *e, sim_id node, uint64_t *index);

@@ -3,6 +3,7 @@
 #include "scenarios/lang/lang.h"
 #include "scenarios/lang/outline.h"
 
+#include <assert.h>
 #include <string.h>
 
 /* ---- plain text -------------------------------------------------------------------- */
@@ -58,9 +59,11 @@ static const lang_refusal *refusal_named(const char *name)
     return NULL;
 }
 
+static const char refusal_summary[] = "a reason why a request did not succeed";
+
 static void help_refusal(const lang_refusal *r, sim_text *out)
 {
-    sim_text_format(out, "%s - a reason why a request did not succeed\n\n", r->name);
+    sim_text_format(out, "%s - %s\n\n", r->name, refusal_summary);
     put_wrapped(out, r->meaning, 0);
     sim_text_format(out, "\n    expect NAME refused %s\n", r->name);
 }
@@ -208,7 +211,15 @@ static bool is_message(const char *name)
     return type < e->type_count || lang_message_called(name);
 }
 
-bool scenario_help(const char *name, sim_text *out)
+/* All that a word can mean, in the order of its help. */
+typedef struct meanings {
+    const scenario_command_info *command, *condition;
+    const sim_option_info *option;
+    const lang_refusal *refusal;
+    const sim_app *app;
+} meanings;
+
+static meanings meanings_of(const char *name)
 {
     const scenario_command_info *command = lang_command_named(name, strlen(name));
     const scenario_command_info *condition = lang_condition_named(name, strlen(name));
@@ -222,6 +233,38 @@ bool scenario_help(const char *name, sim_text *out)
         command = lang_command_named(called, strlen(called));
     if (lang_has_word("and or not", name) && !strchr(name, ' '))
         command = lang_command_named("expect", strlen("expect"));
+    return (meanings){command, condition, option, refusal, sim_app_find(name)};
+}
+
+const char *scenario_help_summary(const char *word, sim_text *out)
+{
+    assert(word && out);
+    const meanings m = meanings_of(word);
+    const scenario_command_info *row = m.command ? m.command : m.condition;
+    if (row) {
+        const size_t from = out->len;
+        sim_text_put(out, row->summary);
+        make_plain(out, from);
+        return row->name;
+    }
+    if (m.option) {
+        sim_text_put(out, m.option->help);
+        return m.option->name;
+    }
+    if (m.refusal) {
+        sim_text_put(out, refusal_summary);
+        return m.refusal->name;
+    }
+    sim_text_put(out, m.app ? m.app->summary : "");
+    return m.app ? m.app->name : NULL;
+}
+
+bool scenario_help(const char *name, sim_text *out)
+{
+    const meanings m = meanings_of(name);
+    const scenario_command_info *command = m.command, *condition = m.condition;
+    const sim_option_info *option = m.option;
+    const lang_refusal *refusal = m.refusal;
     if (command)
         help_info(command, false, out);
     if (command)
@@ -237,7 +280,7 @@ bool scenario_help(const char *name, sim_text *out)
             sim_text_char(out, '\n');
         help_option(option, out);
     }
-    const sim_app *app = sim_app_find(name);
+    const sim_app *app = m.app;
     if (refusal)
         help_refusal(refusal, out);
     if (app && !command) {

@@ -116,6 +116,10 @@ void scenario_keywords(const char *forms, scenario_name_fn *fn, void *self);
 
 /* ---- help.c ------------------------------------------------------------------------------ */
 
+/* Appends the summary with which the word's help begins.  Returns the name of its topic, which
+ * may be another word: "link" for `loss`.  NULL: the word has no help. */
+const char *scenario_help_summary(const char *word, sim_text *out);
+
 /* For a word without help of its own, such as "clock": appends a list of the commands,
  * conditions and options whose summary has it.  False: there is none. */
 bool scenario_help_related(const char *word, sim_text *out);

@@ -13,8 +13,10 @@ if check.found()
     dependencies: [run_dep, check]), protocol: 'tap', env: tap, suite: 'run')
   test('line effects', executable('test_line_effects', 'test/test_line_effects.c',
     dependencies: [run_dep, check]), protocol: 'tap', env: tap, suite: ['run', 'once'])
-  test('model faults', executable('test_model_faults', 'test/test_model_faults.c',
-    dependencies: [run_dep, check]), protocol: 'tap', env: tap, suite: ['run', 'once'])
+  foreach fact : ['faults', 'leases', 'options', 'replies']
+    test('model ' + fact, executable('test_model_' + fact, 'test/test_model_' + fact + '.c',
+      dependencies: [run_dep, check]), protocol: 'tap', env: tap, suite: ['run', 'once'])
+  endforeach
   test('run catalogue', executable('test_run_catalogue', 'test/test_catalogue.c',
       link_with: trace_story, dependencies: [run_dep, trace_dep, check],
       c_args: '-DSCENARIOS="' + meson.project_source_root() / 'scenarios' + '"'),

@@ -100,12 +100,21 @@ static bool explain_feature(const lsp_document *d, const char *name, sim_text *o
     return found != NULL;
 }
 
-static bool explain_bug(const char *name, sim_text *out)
+/* NULL if the built-in core has no such bug. */
+static const char *bug_summary(const char *name)
 {
     const sim_engine *engine = &sim_engine_native;
     for (size_t i = 0; engine->bug_names && engine->bug_names[i]; i++)
         if (strcmp(engine->bug_names[i], name) == 0)
-            sim_text_format(out, "bug %s - %s\n", name, engine->bug_texts[i]);
+            return engine->bug_texts[i];
+    return NULL;
+}
+
+static bool explain_bug(const char *name, sim_text *out)
+{
+    const char *summary = bug_summary(name);
+    if (summary)
+        sim_text_format(out, "bug %s - %s\n", name, summary);
     return out->len > 0;
 }
 
@@ -219,19 +228,15 @@ static void offer(completion *c, const char *label, int kind, const char *descri
  * word: "link: Sets the loss…" for `loss`. */
 static void offer_with_help(completion *c, const char *label, int kind, const char *topic)
 {
-    sim_text help = {0}, description = {0};
-    if (strcmp(c->kind, "bug") != 0 || !explain_bug(label, &help))
-        explain_topic(topic, &help);
-    const char *heading = trace_or_empty(help.at), *dash = strstr(heading, " - ");
-    const char *name = dash;
-    while (name && name > heading && name[-1] != ' ')
-        name--;
-    if (dash && (strncmp(name, label, strlen(label)) != 0 || name + strlen(label) != dash))
-        sim_text_format(&description, "%.*s: ", (int)(dash - name), name);
-    const char *summary = dash ? dash + strlen(" - ") : c->kind;
-    sim_text_add(&description, summary, strcspn(summary, "\n"));
+    sim_text summary = {0};
+    sim_text description = {0};
+    const char *of_bug = strcmp(c->kind, "bug") == 0 ? bug_summary(label) : NULL;
+    const char *name = of_bug ? NULL : scenario_help_summary(topic, &summary);
+    if (name && strcmp(name, label) != 0)
+        sim_text_format(&description, "%s: ", name);
+    sim_text_put(&description, name ? summary.at : of_bug ? of_bug : c->kind);
     offer(c, label, kind, description.at);
-    sim_text_free(&help);
+    sim_text_free(&summary);
     sim_text_free(&description);
 }
 
@@ -259,7 +264,9 @@ static void offer_if_wanted(void *self, const char *kind, const char *name)
     completion *c = self;
     if (strcmp(kind, c->kind) != 0)
         return;
-    if (strstr("message event engine", kind)) /* these have no summary of their own */
+    /* These have no summary of their own. */
+    if (strcmp(kind, "message") == 0 || strcmp(kind, "event") == 0 ||
+        strcmp(kind, "engine") == 0)
         offer(c, name, ITEM_CONSTANT, kind);
     else
         offer_with_help(c, name, ITEM_CONSTANT, name);

@@ -187,7 +187,7 @@ static void put_match(const details *x, sampled_state *own)
 
 static void put_lease_end(const details *x)
 {
-    const uint64_t now_us = trace_model_at_us(x->model), until_us = x->contacts.lease_until_us;
+    const uint64_t now_us = trace_model_at_us(x->model), until_us = x->contacts.lease.until_us;
     put_us(x, now_us < until_us ? "until " : "ended at ", until_us, "");
     if (now_us < until_us)
         put_us(x, ", ", until_us - now_us, " left");
@@ -196,7 +196,7 @@ static void put_lease_end(const details *x)
 static void put_lease(const details *x)
 {
     const trace_contacts *c = &x->contacts;
-    switch (c->lease) {
+    switch (c->lease.kind) {
     case TRACE_LEASE_OFF:
         sim_text_put(x->out, c->lease_reads ? "none, because disruption_guard is off"
                                             : "none, because lease_reads is off");
@@ -209,12 +209,19 @@ static void put_lease(const details *x)
                                       : "none; it has heard no leader");
         break;
     case TRACE_LEASE_ALONE:
-        sim_text_put(x->out, "it is a quorum by itself");
+        sim_text_put(x->out, "unknown; it is a quorum by itself, so no reply shows a renewal");
+        break;
+    case TRACE_LEASE_TRANSFER:
+        sim_text_format(x->out, "none, because of the transfer in event %" PRIu64,
+                        c->lease.transfer->seq);
+        break;
+    case TRACE_LEASE_UNCOMMITTED:
+        sim_text_put(x->out, "none until it has committed an entry of its term");
         break;
     case TRACE_LEASE_TIMED:
         put_lease_end(x);
         if (leads(x))
-            put_us(x, "; a quorum answered what it sent at ", c->lease_from_us, "");
+            put_us(x, "; a quorum answered what it sent at ", c->lease.from_us, "");
         else if (c->leader)
             sim_text_format(x->out, "; promised to %s",
                             x->trace->names[trace_envelope_of(c->leader)->head.from]);
@@ -231,7 +238,8 @@ static void put_lease(const details *x)
 static const char *lease_label(const details *x)
 {
     const trace_contacts *c = &x->contacts;
-    return !c->lease_reads && (c->lease == TRACE_LEASE_TIMED || c->lease == TRACE_LEASE_NONE)
+    return !c->lease_reads &&
+                   (c->lease.kind == TRACE_LEASE_TIMED || c->lease.kind == TRACE_LEASE_NONE)
                ? "disruption guard"
                : "lease";
 }
@@ -285,7 +293,7 @@ void node_details_print(debugger *d, sim_id node, node_detail which, sim_text *o
         sim_text_put(out, x.state->role_id == TRACE_ROLE_UNKNOWN ? "unknown\n"
                                                                  : "it is not a leader\n");
     }
-    if (which == DETAIL_LEASE || (all && x.contacts.lease != TRACE_LEASE_OFF)) {
+    if (which == DETAIL_LEASE || (all && x.contacts.lease.kind != TRACE_LEASE_OFF)) {
         begin_line(&x, lease_label(&x));
         put_lease(&x);
         sim_text_char(out, '\n');
@@ -306,7 +314,7 @@ void node_details_summary(const debugger *d, sim_id node, sim_text *out)
         put_match(&x, NULL);
     else
         put_leader_contact(&x);
-    if (x.contacts.lease == TRACE_LEASE_TIMED) {
+    if (x.contacts.lease.kind == TRACE_LEASE_TIMED) {
         sim_text_format(out, "; %s ", lease_label(&x));
         put_lease_end(&x);
     }

@@ -2,6 +2,7 @@
 #include "traces/causes/blamed_faults.h"
 #include "sim/base/memory.h"
 #include "traces/faults.h"
+#include "traces/message_fields.h"
 #include "traces/model/rules.h"
 #include "traces/typed_fields.h"
 
@@ -83,13 +84,6 @@ static uint64_t last_contact(const fault_history *h, sim_id id)
         h->model, id, 0, TRACE_REQUESTS(TRACE_RPC_APPEND) | TRACE_REPLIES(TRACE_RPC_APPEND)));
 }
 
-/* NULL if the event's message carries none. */
-static const trace_value *entries_of(const trace_event *e)
-{
-    const trace_value *entries = trace_own(trace_envelope_of(e), "entries", TRACE_TEXTS);
-    return entries && entries->n ? entries : NULL;
-}
-
 /* The seq of the cut or crash behind a loss, else that of the loss itself. */
 static uint64_t reason_for_drop(const fault_history *h, const trace_event *drop)
 {
@@ -115,7 +109,7 @@ static void blame_healing(fault_history *h, const trace_event *e)
 static void remember_history(fault_history *h, const trace_event *e)
 {
     server_history *server = &h->at[e->node_id];
-    if (e->kind == SIM_EVENT_DROP && entries_of(e)) {
+    if (e->kind == SIM_EVENT_DROP && trace_fields_of(trace_envelope_of(e)).entries_n) {
         h->at[trace_envelope_of(e)->head.to].missed = reason_for_drop(h, e);
     } else if (e->kind == SIM_EVENT_ROLE &&
                (e->as->role.from == SIM_LEADER || e->as->role.to == SIM_LEADER)) {
@@ -195,10 +189,10 @@ static void blame_faults(fault_history *h, const trace_event *e)
 
 static bool carries_evidence(const fault_history *h, const trace_event *e)
 {
-    const trace_value *entries = entries_of(e);
+    const trace_fields f = trace_fields_of(trace_envelope_of(e));
     uint64_t first;
-    return entries && trace_parse_u64(entries->texts[0], &first) &&
-           h->d->evidence[0] - first < entries->n;
+    return f.entries_n && trace_parse_u64(f.entries[0], &first) &&
+           h->d->evidence[0] - first < f.entries_n;
 }
 
 /* A lost or held message that a selected step sent is missed if it carries the evidence, or if

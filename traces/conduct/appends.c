@@ -5,7 +5,7 @@
 static void compare_logs(const review *r, server *s)
 {
     reaction *re = &s->reaction;
-    const rpc_fields f = rpc_fields_of(re->message);
+    const trace_fields f = trace_fields_of(re->message);
     uint64_t term;
     if (!f.has_prev || f.is_bare)
         return;
@@ -16,7 +16,8 @@ static void compare_logs(const review *r, server *s)
         re->at_prev = (sim_entry_id){f.prev.index, term};
     }
     for (uint64_t index = f.end; index > f.prev.index; index--)
-        if (review_term_at(r, s->id, index, &term) && term != rpc_entry_term(&f, index))
+        if (review_term_at(r, s->id, index, &term) &&
+            term != trace_fields_entry_term(&f, index))
             re->conflict = (sim_entry_id){index, term};
 }
 
@@ -25,7 +26,7 @@ static void judge_durability(review *r, server *s, const trace_event *send)
 {
     const trace_envelope *m = trace_envelope_of(send);
     const trace_node *n = review_node(r, s->id);
-    const rpc_fields f = rpc_fields_of(m);
+    const trace_fields f = trace_fields_of(m);
     const uint64_t durable = s->saved_last < n->durable ? s->saved_last : n->durable;
     if (m->head.term == n->term && f.match <= n->last.index && f.match > durable &&
         f.match > n->snapshot.index && s->reaction.before.commit < f.match &&
@@ -52,7 +53,7 @@ static bool changes_log(const reaction *re)
 static void judge_stale(review *r, server *s, const trace_event *reply)
 {
     const reaction *re = &s->reaction;
-    const bool acknowledges = is_yes(reply) && rpc_fields_of(trace_envelope_of(reply)).match;
+    const bool acknowledges = is_yes(reply) && trace_fields_of(trace_envelope_of(reply)).match;
     const bool follows = re->input->delta->changed & SIM_STATE_LEADER &&
                          re->input->delta->leader == re->message->head.from;
     if (acknowledges || follows || changes_log(re))
@@ -62,7 +63,7 @@ static void judge_stale(review *r, server *s, const trace_event *reply)
             re->before.term, re->message->head.term, r->t->names[re->message->head.from]);
 }
 
-static void accuse_of_mismatch(review *r, server *s, const rpc_fields *f)
+static void accuse_of_mismatch(review *r, server *s, const trace_fields *f)
 {
     const reaction *re = &s->reaction;
     const bool has_other = re->at_prev.index;
@@ -75,26 +76,26 @@ static void accuse_of_mismatch(review *r, server *s, const rpc_fields *f)
 
 /* A library may delete the entry at a `prev` that differs, and may write equal entries again.
  */
-static void judge_deletion(review *r, server *s, const rpc_fields *f, const trace_node *after)
+static void judge_deletion(review *r, server *s, const trace_fields *f, const trace_node *after)
 {
     const reaction *re = &s->reaction;
     const uint64_t differs = re->fit == FIT_DIFFERS ? f->prev.index : re->conflict.index;
     const uint64_t needed =
         differs && differs <= re->before.last.index ? differs - 1 : re->before.last.index;
-    if (after->last.index < needed && f->has_entries && (re->fit != FIT_UNKNOWN || f->is_bare))
+    if (after->last.index < needed && f->has_range && (re->fit != FIT_UNKNOWN || f->is_bare))
         review_accuse(r, s, FIGURE_2_only_conflicts_are_deleted, re->input,
                       "deletes entry %" PRIu64 ", which conflicts with nothing in the request",
                       after->last.index + 1);
 }
 
 /* acknowledged: the index up to which the reply says that the logs agree. */
-static void judge_entries(review *r, server *s, const rpc_fields *f, uint64_t acknowledged)
+static void judge_entries(review *r, server *s, const trace_fields *f, uint64_t acknowledged)
 {
     const reaction *re = &s->reaction;
     const trace_node *after = review_node(r, s->id);
     for (uint64_t index = f->prev.index + 1; index <= f->end && index <= acknowledged;
          index++) {
-        const sim_entry_id sent = {index, rpc_entry_term(f, index)};
+        const sim_entry_id sent = {index, trace_fields_entry_term(f, index)};
         uint64_t term;
         if (index <= after->snapshot.index ||
             (review_term_at(r, s->id, index, &term) && term == sent.term))
@@ -111,7 +112,7 @@ static void judge_entries(review *r, server *s, const rpc_fields *f, uint64_t ac
     }
 }
 
-static void judge_log_end(review *r, server *s, const rpc_fields *f, const trace_node *after)
+static void judge_log_end(review *r, server *s, const trace_fields *f, const trace_node *after)
 {
     const reaction *re = &s->reaction;
     if (after->last.index <= f->end || !changes_log(re))
@@ -132,7 +133,7 @@ static void judge_log_end(review *r, server *s, const rpc_fields *f, const trace
  * is committed, and entries of the leader's own term.  It may take only a part of the entries.
  * If the request begins below its commit index, it may answer with that index, which it can
  * have reached before it reports it. */
-static void judge_match(review *r, server *s, const rpc_fields *f, uint64_t match)
+static void judge_match(review *r, server *s, const trace_fields *f, uint64_t match)
 {
     const reaction *re = &s->reaction;
     const trace_node *after = review_node(r, s->id);
@@ -144,19 +145,19 @@ static void judge_match(review *r, server *s, const rpc_fields *f, uint64_t matc
     const bool has_all =
         !names_commit && f->prev.index >= re->before.commit &&
         f->prev.index >= re->before.snapshot.index && review_term_at(r, s->id, f->end, &term) &&
-        term == (f->end > f->prev.index ? rpc_entry_term(f, f->end) : f->prev.term);
+        term == (f->end > f->prev.index ? trace_fields_entry_term(f, f->end) : f->prev.term);
     if (match > f->end ? !is_verified : match < f->end && has_all)
         review_accuse(r, s, FIGURE_2_reply_names_the_match, re->input,
                       "acknowledges index %" PRIu64 ", but the request ends at %" PRIu64, match,
                       f->end);
 }
 
-static void judge_acceptance(review *r, server *s, const rpc_fields *f,
+static void judge_acceptance(review *r, server *s, const trace_fields *f,
                              const trace_event *reply)
 {
     const reaction *re = &s->reaction;
-    const rpc_fields answer =
-        is_yes(reply) ? rpc_fields_of(trace_envelope_of(reply)) : (rpc_fields){0};
+    const trace_fields answer =
+        is_yes(reply) ? trace_fields_of(trace_envelope_of(reply)) : (trace_fields){0};
     const uint64_t acknowledged = answer.has_match ? answer.match : is_yes(reply) ? f->end : 0;
     if (re->fit == FIT_DIFFERS) {
         if (f->prev.index > re->before.commit &&
@@ -164,7 +165,7 @@ static void judge_acceptance(review *r, server *s, const rpc_fields *f,
             accuse_of_mismatch(r, s, f);
         return;
     }
-    if (!f->has_entries || f->is_bare)
+    if (!f->has_range || f->is_bare)
         return;
     const uint64_t commit =
         review_node(r, s->id)->commit; /* a violation may precede the reply */
@@ -175,7 +176,7 @@ static void judge_acceptance(review *r, server *s, const rpc_fields *f,
 }
 
 /* Some libraries cannot look up the entry with which their snapshot ends. */
-static void judge_refusal(review *r, server *s, const rpc_fields *f, const trace_event *reply)
+static void judge_refusal(review *r, server *s, const trace_fields *f, const trace_event *reply)
 {
     const reaction *re = &s->reaction;
     const char *leader = r->t->names[re->message->head.from];
@@ -208,7 +209,7 @@ static void on_reaction(review *r, server *s)
     const reaction *re = &s->reaction;
     if (!reaction_takes(re, TRACE_RPC_APPEND, false) || appends_own_entries(re))
         return;
-    const rpc_fields f = rpc_fields_of(re->message);
+    const trace_fields f = trace_fields_of(re->message);
     const trace_event *reply = reaction_reply(re);
     if (re->message->head.term < re->before.term) {
         judge_stale(r, s, reply);

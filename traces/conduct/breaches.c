@@ -34,25 +34,15 @@ static bool answers_in_a_timer(const trace *t, const trace_event *e)
            (e->kind == SIM_EVENT_VOTE && e->as->vote.candidate != e->node_id);
 }
 
-static sim_range range_option(const trace *t, const char *name)
-{
-    const char *text = trace_option_value(t, name);
-    sim_range range = {0};
-    return sim_parse_range(text, strlen(text), &range) ? range : (sim_range){0};
-}
-
 static void read_habits(review *r)
 {
     const trace *t = r->t;
-    r->timeout = range_option(t, "election_timeout");
-    r->heartbeat_us = range_option(t, "heartbeat").high;
+    r->reports_applies = trace_shows_state_machine(t);
     r->has_other_votes = t->header.leaders_ordered_by_node || t->header.stores_leader_as_vote;
     for (const trace_event *e = t->events; e < t->events + t->events_n; e++) {
         r->has_own_clock |= is_timer(e, SIM_TIMER_WAKE);
         r->defers_inputs |= answers_in_a_timer(t, e);
-        r->reports_applies |= trace_shows_state_machine(e);
     }
-    r->patience_us = r->timeout.high * (r->has_own_clock ? 10 : 2);
 }
 
 /* ---- disks and time ---- */
@@ -62,19 +52,9 @@ static bool has_fault(const review *r, const server *s, trace_fault_kind kind)
     return trace_model_fault(r->model, kind, s->id, 0) != NULL;
 }
 
-static bool is_free(const review *r, const server *s)
-{
-    const trace_node *n = review_node(r, s->id);
-    return !n->crashed && !n->paused && !s->unconfirmed_write &&
-           !has_fault(r, s, TRACE_FAULT_APP_FAILS) &&
-           !has_fault(r, s, TRACE_FAULT_THREAD_STOPPED);
-}
-
-static void follow_disk(const review *r, server *s, const trace_event *e)
+static void follow_disk(server *s, const trace_event *e)
 {
     const sim_disk_op op = trace_disk_op(e);
-    if (op == SIM_DISK_OP_SUBMITTED)
-        s->unconfirmed_write = e->as->disk.write;
     if (op == SIM_DISK_OP_DURABLE && e->as->disk.hard_state) {
         s->saved_term = e->as->disk.term;
         s->saved_vote = e->as->disk.vote;
@@ -85,10 +65,6 @@ static void follow_disk(const review *r, server *s, const trace_event *e)
     }
     if (e->delta->changed & SIM_STATE_DURABLE)
         s->saved_last = e->delta->durable;
-    const bool is_late = s->learns_late || has_fault(r, s, TRACE_FAULT_REPORTS_HELD);
-    const bool confirms = op == SIM_DISK_OP_NOTIFIED || (op == SIM_DISK_OP_DURABLE && !is_late);
-    if (e->kind == SIM_EVENT_RESTART || (confirms && e->as->disk.write >= s->unconfirmed_write))
-        s->unconfirmed_write = 0;
 }
 
 /* Other commands move the clock, too, but no timer expires by itself meanwhile. */
@@ -101,13 +77,12 @@ static bool lets_timers_run(const trace_event *command)
 static void follow_command(review *r, const trace_event *e)
 {
     const sim_verb verb = trace_verb(e);
-    const bool sets_options = trace_command_op(e) == SIM_COMMAND_OP_OPTION;
-    if (!sets_options && verb != SIM_VERB_SKEW && verb != SIM_VERB_DRIFT)
+    if (verb != SIM_VERB_SKEW && verb != SIM_VERB_DRIFT)
         return;
     const sim_set named = trace_command_nodes(r->t, e);
     for (sim_id id = 0;
          (id = sim_next(named ? named : sim_first_nodes(r->t->header.nodes_n), id));)
-        r->servers[id].has_own_timing = true;
+        r->servers[id].has_wrong_clock = true;
 }
 
 /* ---- reactions ---- */
@@ -134,7 +109,7 @@ static void end_reaction(review *r, server *s, bool is_cut)
     reaction *re = &s->reaction;
     if (!re->input)
         return;
-    re->is_complete = re->is_alone && !is_cut && is_free(r, s);
+    re->is_complete = re->is_alone && !is_cut && !trace_model_hindrance(r->model, s->id);
     const bool is_clear = re->is_alone || (re->is_prompt && keep_direct_effects(re));
     for (const subject *const *each = subjects; is_clear && *each; each++)
         if ((*each)->reaction)
@@ -150,12 +125,12 @@ static void begin_reaction(review *r, server *s, const trace_event *e, bool is_b
                      .effects = {re->effects.at, 0, re->effects.capacity},
                      .is_prompt = !r->defers_inputs && !is_batched &&
                                   !has_fault(r, s, TRACE_FAULT_THREAD_STOPPED)};
-    re->is_alone = re->is_prompt && is_free(r, s);
+    re->is_alone = re->is_prompt && !trace_model_hindrance(r->model, s->id);
     const trace_event *send = e->kind == SIM_EVENT_DELIVER ? trace_send_of(r->t, e) : NULL;
     if (!send || send->as->message.forged)
         return;
     re->message = trace_envelope_of(e);
-    re->request = r->messages[send->seq].request;
+    re->request = review_request(r, e);
     re->is_awaited = calls_await(r, s, re->request);
 }
 
@@ -197,13 +172,13 @@ static void take_event(review *r, const trace_event *e)
     if (!is_call(e))
         event_list_add(&re->effects, e);
     if (e->kind == SIM_EVENT_SEND && re->is_alone && e == reaction_reply(re)) {
-        r->messages[e->seq].request = trace_send_of(r->t, re->input);
+        r->messages[e->seq].is_prompt_reply = true;
         r->messages[e->seq].is_due_refusal = re->fit == FIT_DIFFERS;
     }
     for (const subject *const *each = subjects; *each; each++)
         if ((*each)->event)
             (*each)->event(r, s, e);
-    follow_disk(r, s, e);
+    follow_disk(s, e);
     s->boot = e->kind == SIM_EVENT_RESTART ? e : s->boot;
     s->timer = e->kind == SIM_EVENT_TIMER ? e : s->timer;
     s->membership = e->kind == SIM_EVENT_CONFIG ? e : s->membership;
@@ -215,12 +190,15 @@ static void take_event(review *r, const trace_event *e)
 static void pass_time(review *r, sim_us us)
 {
     for (server *s = r->servers + 1; s <= r->servers + r->t->header.nodes_n; s++) {
-        if (!is_free(r, s))
+        if (trace_model_hindrance(r->model, s->id))
             continue;
         end_reaction(r, s, false);
         s->free_us += us;
-        for (const subject *const *each = subjects; r->timeout.low && *each; each++)
-            if ((*each)->time && !s->has_own_timing)
+        const bool is_timed =
+            !s->has_wrong_clock &&
+            trace_model_setting(r->model, s->id, TRACE_OPTION_election_timeout)->value;
+        for (const subject *const *each = subjects; is_timed && *each; each++)
+            if ((*each)->time)
                 (*each)->time(r, s);
     }
 }
@@ -284,10 +262,8 @@ void trace_breaches_find(const trace *t, uint64_t last, trace_breaches *out)
                 .messages = sim_alloc(((size_t)last + 1) * sizeof *r.messages)};
     read_habits(&r);
     for (sim_id id = 1; id < ids; id++)
-        r.servers[id] = (server){.id = id,
-                                 .name = t->names[id],
-                                 .learns_late = range_option(t, "persisted_latency").high > 0,
-                                 .peers = sim_alloc(ids * sizeof(progress))};
+        r.servers[id] = (server){
+            .id = id, .name = t->names[id], .peers = sim_alloc(ids * sizeof(progress))};
     walk(&r, last);
     if (out->n)
         qsort(out->at, out->n, sizeof *out->at, compare_breaches);

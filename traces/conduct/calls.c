@@ -8,7 +8,7 @@
 
 static bool is_pipelined(const trace_envelope *m)
 {
-    return m->rpc == TRACE_RPC_APPEND && !m->reply && !rpc_fields_of(m).is_bare;
+    return m->rpc == TRACE_RPC_APPEND && !m->reply && !trace_fields_of(m).is_bare;
 }
 
 bool calls_await(const review *r, const server *s, const trace_event *request)
@@ -22,10 +22,10 @@ bool calls_await(const review *r, const server *s, const trace_event *request)
 }
 
 /* now_us: of a timer, or 0.  No call outlasts a timer that comes an election timeout later. */
-static void close_calls(const review *r, calls *link, sim_us now_us)
+static void close_calls(const review *r, const server *s, calls *link, sim_us now_us)
 {
     while (link->oldest && (r->messages[link->oldest->seq].is_answered ||
-                            link->oldest->at_us + r->timeout.high < now_us))
+                            link->oldest->at_us + review_timeout(r, s).high < now_us))
         link->oldest = r->messages[link->oldest->seq].next;
 }
 
@@ -44,7 +44,7 @@ static void follow_message(review *r, const trace_event *e)
     const trace_envelope *m = trace_envelope_of(e);
     calls *forth = &r->servers[m->head.from].calls[m->head.to];
     calls *back = &r->servers[m->head.to].calls[m->head.from];
-    const trace_event *request = r->messages[trace_send_of(r->t, e)->seq].request;
+    const trace_event *request = review_request(r, e);
     if (e->kind == SIM_EVENT_SEND && is_pipelined(m)) {
         /* A server that goes on after a reply does not wait for any earlier one. */
         const reaction *re = &r->servers[m->head.from].reaction;
@@ -60,7 +60,7 @@ static void follow_message(review *r, const trace_event *e)
     if (m->answer == TRACE_NO && m->rpc >= TRACE_RPC_APPEND)
         back->given_up_at = e->seq;
     r->messages[request->seq].is_answered = true;
-    close_calls(r, back, 0);
+    close_calls(r, &r->servers[m->head.to], back, 0);
 }
 
 void calls_follow(review *r, const trace_event *e)
@@ -71,6 +71,6 @@ void calls_follow(review *r, const trace_event *e)
         return;
     for (sim_id id = 1; id <= r->t->header.nodes_n; id++) {
         r->servers[e->node_id].calls[id].given_up_at = e->seq;
-        close_calls(r, &r->servers[e->node_id].calls[id], e->at_us);
+        close_calls(r, &r->servers[e->node_id], &r->servers[e->node_id].calls[id], e->at_us);
     }
 }

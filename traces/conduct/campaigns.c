@@ -73,7 +73,7 @@ static void judge_requests(review *r, server *s, const trace_node *after,
 {
     const reaction *re = &s->reaction;
     const trace_envelope *m = first ? trace_envelope_of(first) : NULL;
-    const rpc_fields f = m ? rpc_fields_of(m) : (rpc_fields){0};
+    const trace_fields f = m ? trace_fields_of(m) : (trace_fields){0};
     if (f.has_last && (f.last.index != after->last.index || f.last.term != after->last.term))
         review_accuse(r, s, FIGURE_2_candidate_names_its_log, re->input,
                       "names " ENTRY_FORMAT ", but its log ends at " ENTRY_FORMAT,

@@ -114,7 +114,7 @@ static void on_event(review *r, server *s, const trace_event *e)
 {
     const trace_node *n = review_node(r, s->id);
     if (e->kind == SIM_EVENT_DELIVER) {
-        const uint64_t commit = rpc_fields_of(trace_envelope_of(e)).commit;
+        const uint64_t commit = trace_fields_of(trace_envelope_of(e)).commit;
         s->known_committed = r->committed;
         s->heard_commit = commit > s->heard_commit ? commit : s->heard_commit;
     }
@@ -137,7 +137,7 @@ static void on_event(review *r, server *s, const trace_event *e)
 
 /* Libraries commit beyond the request's last entry.  That is harmless where the leader has the
  * same entry, which the trace shows. */
-static void judge_followers_commit(review *r, server *s, const rpc_fields *f)
+static void judge_followers_commit(review *r, server *s, const trace_fields *f)
 {
     const reaction *re = &s->reaction;
     const trace_node *after = review_node(r, s->id);
@@ -154,7 +154,7 @@ static void judge_followers_commit(review *r, server *s, const rpc_fields *f)
         review_accuse(r, s, FIGURE_2_follower_commit_is_bounded, re->input,
                       "commits up to %" PRIu64 ", but its log ends at " ENTRY_FORMAT, own.index,
                       ENTRY_ARGS(after->last));
-    else if (f->has_entries && (own.index > f->end || re->fit == FIT_DIFFERS) &&
+    else if (f->has_range && (own.index > f->end || re->fit == FIT_DIFFERS) &&
              after->term == re->message->head.term &&
              review_node(r, leader)->term == after->term &&
              review_term_at(r, s->id, own.index, &own.term) &&
@@ -169,7 +169,7 @@ static void judge_follower(review *r, server *s)
     const reaction *re = &s->reaction;
     if (!reaction_takes(re, TRACE_RPC_APPEND, false))
         return;
-    const rpc_fields f = rpc_fields_of(re->message);
+    const trace_fields f = trace_fields_of(re->message);
     const trace_node *after = review_node(r, s->id);
     if (!f.has_commit || after->role_id == SIM_LEADER)
         return;
@@ -194,23 +194,23 @@ static void on_time(review *r, server *s)
 {
     const trace_node *n = review_node(r, s->id);
     const uint64_t index = s->commit.index;
-    const bool is_overdue = duty_expires(&s->commit, s, r->patience_us);
+    const bool is_overdue = duty_expires(&s->commit, s, review_patience(r, s));
     if (is_overdue && n->role_id == SIM_LEADER)
         review_accuse(r, s, FIGURE_2_quorum_commits, s->commit.step,
                       "knows that a majority has " ENTRY_FORMAT
                       ", and does not commit it in %s",
-                      index, n->term, review_duration(r, r->patience_us));
+                      index, n->term, review_duration(r, review_patience(r, s)));
     else if (is_overdue)
         review_accuse(r, s, FIGURE_2_follower_commits, s->commit.step,
                       "learns that its entry %" PRIu64
                       " is committed, and does not commit it in %s",
-                      index, review_duration(r, r->patience_us));
+                      index, review_duration(r, review_patience(r, s)));
     if (s->apply.index <= s->applied)
         s->apply = s->latest_command.index > s->applied ? s->latest_command : (duty){0};
-    if (duty_expires(&s->apply, s, r->patience_us))
+    if (duty_expires(&s->apply, s, review_patience(r, s)))
         review_accuse(r, s, FIGURE_2_committed_is_applied, s->apply.step,
                       "commits entry %" PRIu64 ", and its library does not apply it in %s",
-                      s->apply.index, review_duration(r, r->patience_us));
+                      s->apply.index, review_duration(r, review_patience(r, s)));
 }
 
 const subject review_commits = {.event = on_event, .reaction = on_reaction, .time = on_time};

@@ -31,7 +31,7 @@ static void take_office(const review *r, server *s, const trace_event *e)
 static void note_request(server *s, const trace_event *send)
 {
     const trace_envelope *m = trace_envelope_of(send);
-    const rpc_fields f = rpc_fields_of(m);
+    const trace_fields f = trace_fields_of(m);
     progress *p = &s->peers[m->head.to];
     if (m->reply)
         return;
@@ -40,7 +40,7 @@ static void note_request(server *s, const trace_event *send)
     p->idle_timer = NULL;
     p->heartbeat = (duty){0};
     duty_open(&p->heartbeat, s, s->heartbeat ? s->heartbeat : s->elected, 0);
-    const bool is_readable = m->rpc == TRACE_RPC_APPEND && f.has_entries;
+    const bool is_readable = m->rpc == TRACE_RPC_APPEND && f.has_range;
     p->is_installing |= m->rpc == TRACE_RPC_SNAPSHOT;
     p->sent = f.end > p->sent ? f.end : p->sent;
     if (!is_readable && m->rpc == TRACE_RPC_APPEND && !f.has_prev && f.has_commit)
@@ -54,12 +54,12 @@ static void note_request(server *s, const trace_event *send)
 static void note_acceptance(server *s, progress *p, const trace_envelope *m, uint64_t last)
 {
     const reaction *re = &s->reaction;
-    const rpc_fields f = rpc_fields_of(m);
-    const rpc_fields asked =
-        re->request ? rpc_fields_of(trace_envelope_of(re->request)) : (rpc_fields){0};
+    const trace_fields f = trace_fields_of(m);
+    const trace_fields asked =
+        re->request ? trace_fields_of(trace_envelope_of(re->request)) : (trace_fields){0};
     uint64_t most = f.has_match ? f.match : last;
-    if (!f.has_match && m->rpc == TRACE_RPC_APPEND && (asked.has_entries || asked.has_commit))
-        most = asked.has_prev && !asked.has_entries ? last : asked.end;
+    if (!f.has_match && m->rpc == TRACE_RPC_APPEND && (asked.has_range || asked.has_commit))
+        most = asked.has_prev && !asked.has_range ? last : asked.end;
     p->acknowledged_max = most > p->acknowledged_max ? most : p->acknowledged_max;
     if (m->answer != TRACE_YES || !f.match)
         return;
@@ -81,9 +81,11 @@ static void note_refusal(const review *r, server *s)
         re->message->head.term != review_node(r, s->id)->term || (!re->is_awaited && !retry) ||
         p->is_installing)
         return;
-    const uint64_t prev = rpc_fields_of(trace_envelope_of(re->request)).prev.index;
-    const bool steps_back = retry && rpc_fields_of(trace_envelope_of(retry)).prev.index < prev;
-    if (rpc_fields_of(re->message).match < prev && prev > p->acknowledged_max && !steps_back) {
+    const uint64_t prev = trace_fields_of(trace_envelope_of(re->request)).prev.index;
+    const bool steps_back =
+        retry && trace_fields_of(trace_envelope_of(retry)).prev.index < prev;
+    if (trace_fields_of(re->message).match < prev && prev > p->acknowledged_max &&
+        !steps_back) {
         duty_open(&p->retry, s, re->input, prev);
         p->retry_replies = 0;
     }
@@ -178,12 +180,13 @@ static void judge_own_entries(review *r, server *s, const trace_node *after)
     }
 }
 
-static void judge_content(review *r, server *s, const trace_envelope *m, const rpc_fields *f)
+static void judge_content(review *r, server *s, const trace_envelope *m, const trace_fields *f)
 {
     const reaction *re = &s->reaction;
     for (uint64_t index = f->prev.index; index <= f->end; index++) {
         const bool is_prev = index == f->prev.index;
-        const sim_entry_id sent = {index, is_prev ? f->prev.term : rpc_entry_term(f, index)};
+        const sim_entry_id sent = {index,
+                                   is_prev ? f->prev.term : trace_fields_entry_term(f, index)};
         sim_entry_id own = {.index = index};
         const bool has_it = review_term_at(r, s->id, index, &own.term);
         if (!has_it && (index <= review_node(r, s->id)->last.index || !re->is_complete))
@@ -202,7 +205,7 @@ static void judge_content(review *r, server *s, const trace_envelope *m, const r
 /* A leader may tell a follower no more than it knows that follower to have.  It may also have
  * committed more than it has reported yet, but not more than its log has. */
 static void judge_commit_field(review *r, server *s, const trace_envelope *m,
-                               const rpc_fields *f)
+                               const trace_fields *f)
 {
     const reaction *re = &s->reaction;
     const trace_node *after = review_node(r, s->id);
@@ -218,13 +221,14 @@ static void judge_commit_field(review *r, server *s, const trace_envelope *m,
 }
 
 /* A leader may repeat entries once, for example after a refusal that came late. */
-static void judge_repetition(review *r, server *s, const trace_envelope *m, const rpc_fields *f)
+static void judge_repetition(review *r, server *s, const trace_envelope *m,
+                             const trace_fields *f)
 {
     const reaction *re = &s->reaction;
     if (!reaction_takes(re, TRACE_RPC_APPEND, true) || !re->is_awaited ||
         re->message->answer != TRACE_YES || re->message->head.from != m->head.to)
         return;
-    const uint64_t match = rpc_fields_of(re->message).match;
+    const uint64_t match = trace_fields_of(re->message).match;
     progress *p = &s->peers[m->head.to];
     if (f->end == f->prev.index || f->prev.index >= match || match > p->acknowledged_min) {
         p->repetitions = 0;
@@ -256,7 +260,7 @@ static void on_reaction(review *r, server *s)
         const trace_envelope *m = e->kind == SIM_EVENT_SEND ? trace_envelope_of(e) : NULL;
         if (!m || m->rpc != TRACE_RPC_APPEND || m->reply || m->head.term != after->term)
             continue;
-        const rpc_fields f = rpc_fields_of(m);
+        const trace_fields f = trace_fields_of(m);
         if (!f.has_prev || f.is_bare)
             continue;
         judge_content(r, s, m, &f);
@@ -271,8 +275,8 @@ static void on_reaction(review *r, server *s)
 static void judge_silence(review *r, server *s, sim_id id)
 {
     progress *p = &s->peers[id];
-    const sim_us limit_us = r->has_own_clock ? r->patience_us : r->timeout.low;
-    if (2 * r->heartbeat_us > limit_us ||
+    const sim_us limit_us = r->has_own_clock ? review_patience(r, s) : review_timeout(r, s).low;
+    if (2 * trace_model_options(r->model, s->id)->heartbeat > limit_us ||
         (!p->is_answered && (p->idle_timer || r->has_own_clock)) ||
         !duty_expires(&p->heartbeat, s, limit_us))
         return;
@@ -299,18 +303,18 @@ static void on_time(review *r, server *s)
         progress *p = &s->peers[id];
         judge_silence(r, s, id);
         if (p->entries_replies >= REPLIES_WITHOUT_PROGRESS && p->acknowledged_min >= p->sent &&
-            duty_expires(&p->entries, s, r->patience_us))
+            duty_expires(&p->entries, s, review_patience(r, s)))
             review_accuse(r, s, FIGURE_2_leader_sends_entries, p->entries.step,
                           "appends entry %" PRIu64
                           ", and does not send it to %s in %s, although "
                           "%s answers",
-                          p->entries.index, r->t->names[id], review_duration(r, r->patience_us),
-                          r->t->names[id]);
+                          p->entries.index, r->t->names[id],
+                          review_duration(r, review_patience(r, s)), r->t->names[id]);
     }
-    if (duty_expires(&s->command, s, r->patience_us))
+    if (duty_expires(&s->command, s, review_patience(r, s)))
         review_accuse(r, s, FIGURE_2_command_is_appended, s->command.step,
                       "leads, and neither appends nor refuses the command in %s",
-                      review_duration(r, r->patience_us));
+                      review_duration(r, review_patience(r, s)));
 }
 
 const subject review_replication = {

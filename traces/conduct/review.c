@@ -2,6 +2,7 @@
 #include "traces/conduct/review.h"
 #include "sim/base/memory.h"
 #include "traces/model/rules.h"
+#include "traces/replies.h"
 
 #include <assert.h>
 #include <stdarg.h>
@@ -51,6 +52,24 @@ const trace_node *review_node(const review *r, sim_id id)
     return &nodes[id - 1];
 }
 
+sim_range review_timeout(const review *r, const server *s)
+{
+    return trace_model_options(r->model, s->id)->election_timeout;
+}
+
+sim_us review_patience(const review *r, const server *s)
+{
+    return review_timeout(r, s).high * (r->has_own_clock ? 10 : 2);
+}
+
+const trace_event *review_request(const review *r, const trace_event *reply)
+{
+    assert(sim_event_is_message(reply->kind) && reply < r->end);
+    const bool is_prompt = r->messages[trace_send_of(r->t, reply)->seq].is_prompt_reply;
+    const trace_event *delivery = is_prompt ? trace_model_request(r->model, reply) : NULL;
+    return delivery ? trace_send_of(r->t, delivery) : NULL;
+}
+
 bool review_term_at(const review *r, sim_id id, uint64_t index, uint64_t *term)
 {
     const trace_node *n = review_node(r, id);
@@ -61,7 +80,8 @@ bool review_term_at(const review *r, sim_id id, uint64_t index, uint64_t *term)
 
 bool review_write_completes(const review *r, server *s, const trace_event *now)
 {
-    uint64_t write = s->unconfirmed_write;
+    const trace_event *submitted = trace_model_unconfirmed(r->model, s->id).newest;
+    uint64_t write = submitted ? submitted->as->disk.write : 0;
     const trace_event *e = now;
     for (; e < r->end && e->cause == now->cause; e++) /* a step submits its write last */
         write = trace_disk_op(e) == SIM_DISK_OP_SUBMITTED ? e->as->disk.write : write;
@@ -91,42 +111,6 @@ const char *review_duration(review *r, sim_us us)
     sim_text text = {0};
     sim_text_us(&text, us - (us < 1000 ? 0 : us % 1000));
     return keep_text(r, &text);
-}
-
-static bool read_entry(const trace_envelope *m, const char *name, sim_entry_id *out)
-{
-    const trace_value *value = trace_own(m, name, TRACE_TEXT);
-    return value && trace_parse_point(value->text, out);
-}
-
-static bool read_number(const trace_envelope *m, const char *name, uint64_t *out)
-{
-    const trace_value *value = trace_own(m, name, TRACE_NUMBER);
-    *out = value ? value->number : 0;
-    return value != NULL;
-}
-
-rpc_fields rpc_fields_of(const trace_envelope *m)
-{
-    rpc_fields f = {0};
-    const trace_value *entries = trace_own(m, "entries", TRACE_TEXTS);
-    f.has_prev = !m->reply && read_entry(m, "prev", &f.prev);
-    f.has_last = read_entry(m, "last", &f.last);
-    f.has_commit = read_number(m, "commit", &f.commit);
-    f.has_match = read_number(m, "match", &f.match);
-    f.has_entries = f.has_prev && entries;
-    f.entries = f.has_entries ? entries->texts : NULL;
-    f.end = f.prev.index + (f.has_entries ? entries->n : 0);
-    f.is_bare = m->rpc == TRACE_RPC_APPEND && !f.end && (!f.has_prev || !f.commit);
-    return f;
-}
-
-uint64_t rpc_entry_term(const rpc_fields *f, uint64_t index)
-{
-    assert(index > f->prev.index && index <= f->end);
-    sim_entry_id id = {0};
-    trace_parse_point(f->entries[index - f->prev.index - 1], &id);
-    return id.term;
 }
 
 void event_list_add(event_list *list, const trace_event *e)

@@ -20,25 +20,17 @@
  * A server with a stopped thread is judged only by history. */
 #ifndef TRACES_CONDUCT_REVIEW_H
 #define TRACES_CONDUCT_REVIEW_H
-#include "sim/options.h"
 #include "traces/breaches.h"
 #include "traces/conduct/figure_2.h"
 #include "traces/faults.h"
+#include "traces/hindrances.h"
+#include "traces/message_fields.h"
+#include "traces/node_options.h"
 
 #include <inttypes.h>
 
 #define ENTRY_FORMAT  "%" PRIu64 "@%" PRIu64
 #define ENTRY_ARGS(e) (e).index, (e).term
-
-/* The fields of the figure's messages.  An engine may leave out any of them. */
-typedef struct rpc_fields {
-    sim_entry_id prev, last;
-    uint64_t commit, match;
-    uint64_t end; /* the index of the last entry, or of `prev` without entries */
-    const char *const *entries;
-    bool has_prev, has_last, has_commit, has_match, has_entries;
-    bool is_bare; /* a heartbeat that says nothing about the log */
-} rpc_fields;
 
 typedef enum log_fit { FIT_UNKNOWN, FIT_MATCHES, FIT_DIFFERS } log_fit;
 
@@ -51,7 +43,7 @@ typedef struct reaction {
     const trace_event *input; /* NULL: none is open */
     const trace_envelope
         *message;               /* that is delivered; NULL for a forged one and other inputs */
-    const trace_event *request; /* the send that this reply answers, or NULL if unknown */
+    const trace_event *request; /* see review_request() */
     trace_node before;
     event_list effects;
     bool is_prompt;        /* the engine takes the input in this call */
@@ -93,14 +85,12 @@ typedef struct server {
     sim_id id;
     const char *name;
     reaction reaction;
-    uint64_t free_us;    /* the time in which nothing has kept it from its duties */
-    bool has_own_timing; /* its options or its clock are not the cluster's */
+    uint64_t free_us;     /* the time in which nothing has kept it from its duties */
+    bool has_wrong_clock; /* since a `skew` or a `drift` */
     const trace_event *boot, *timer, *membership; /* the latest of each, or NULL */
 
     /* Its disk. */
-    uint64_t unconfirmed_write; /* the latest one, if it may not know that this is durable */
     uint64_t writes_fail_until; /* a seq before which review_write_completes() is false */
-    bool learns_late;
     uint64_t saved_term, saved_last;
     sim_id saved_vote;
 
@@ -140,10 +130,10 @@ typedef struct server {
 
 /* What is known of a message, by the seq of its send. */
 typedef struct message_facts {
-    const trace_event *request; /* that it answers, or NULL if unknown */
-    const trace_event *next;    /* an AppendEntries: the next one on its link, or NULL */
+    const trace_event *next; /* an AppendEntries: the next one on its link, or NULL */
     bool is_answered;
-    bool is_due_refusal; /* a reply to a request whose `prev` did not match */
+    bool is_prompt_reply; /* it was sent in a reaction that had only its request to answer */
+    bool is_due_refusal;  /* a reply to a request whose `prev` did not match */
 } message_facts;
 
 typedef struct review {
@@ -158,9 +148,6 @@ typedef struct review {
     const trace_event *first_delay[FIGURE_2_COUNT];
     message_facts *messages;
     uint64_t committed; /* the highest index that any server has committed */
-    sim_range timeout;
-    sim_us heartbeat_us;
-    sim_us patience_us; /* for what a library may do late */
     bool has_own_clock; /* it asks for wake-ups, so the options need not be its timeouts */
     bool defers_inputs; /* it has been seen to handle an input in a later call */
     bool reports_applies;
@@ -173,6 +160,11 @@ typedef struct review {
 void review_accuse(review *r, const server *s, figure_2_rule rule, const trace_event *step,
                    const char *format, ...) __attribute__((format(printf, 5, 6)));
 const trace_node *review_node(const review *r, sim_id id);
+sim_range review_timeout(const review *r, const server *s); /* its election timeout */
+sim_us review_patience(const review *r, const server *s);   /* for what a library may do late */
+/* The send of the request that this reply answers.  NULL unless the reply was prompt: about the
+ * others, the rules do not know what else the server had done in between. */
+const trace_event *review_request(const review *r, const trace_event *reply);
 /* The term of an entry of the server's log or snapshot.  False: the trace shows none. */
 bool review_term_at(const review *r, sim_id id, uint64_t index, uint64_t *term);
 /* Whether the server is writing, and all of that becomes durable before it crashes or the run
@@ -181,9 +173,6 @@ bool review_write_completes(const review *r, server *s, const trace_event *now);
 /* "n1", "n1 and n2", "n1, n2 and n3".  Valid as long as the breaches. */
 const char *review_names(review *r, sim_set set);
 const char *review_duration(review *r, sim_us us);
-rpc_fields rpc_fields_of(const trace_envelope *m);
-/* The term of the request's entry at this index, which is after `prev` and at most `end`. */
-uint64_t rpc_entry_term(const rpc_fields *f, uint64_t index);
 void event_list_add(event_list *list, const trace_event *e);
 
 /* The first message that the reaction sends to that server (0: any), or NULL. */

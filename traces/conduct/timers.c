@@ -36,7 +36,7 @@ static bool must_campaign(const review *r, const server *s)
 {
     const trace_node *n = review_node(r, s->id);
     return n->role_id != SIM_LEADER && sim_has(n->members.voters, s->id) &&
-           !r->changes_members && !s->has_own_timing &&
+           !r->changes_members && !s->has_wrong_clock &&
            !trace_model_fault(r->model, TRACE_FAULT_DISK_FULL, s->id, 0);
 }
 
@@ -45,11 +45,12 @@ static void judge_idle_timer(review *r, server *s)
 {
     const trace_event *timer = s->reaction.input;
     const sim_us waited_us = timer->at_us - (s->election.step ? s->election.step->at_us : 0);
-    if (timer->as->timer.ignored || waited_us < r->timeout.low || !must_campaign(r, s))
+    if (timer->as->timer.ignored || waited_us < review_timeout(r, s).low ||
+        !must_campaign(r, s))
         return;
     if (!s->ignored_timer)
         s->ignored_timer = timer;
-    if (!r->has_own_clock && (!s->contact || waited_us >= r->timeout.high)) {
+    if (!r->has_own_clock && (!s->contact || waited_us >= review_timeout(r, s).high)) {
         s->election.is_reported = true;
         review_accuse(r, s, FIGURE_2_timeout_starts_election, timer,
                       "starts no election when its timer expires");
@@ -63,12 +64,12 @@ static void judge_early_timer(review *r, server *s)
     size_t first = restarts->n;
     while (first && restarts->at[first - 1]->seq > timer->cause)
         first--;
-    if (first == restarts->n || s->has_own_timing ||
+    if (first == restarts->n || s->has_wrong_clock ||
         (timer->cause && r->t->events[timer->cause - 1].kind == SIM_EVENT_COMMAND))
         return;
     const trace_event *last = restarts->at[restarts->n - 1];
     const trace_rpc rpc = trace_envelope_of(last)->rpc;
-    if (timer->at_us - last->at_us >= r->timeout.low)
+    if (timer->at_us - last->at_us >= review_timeout(r, s).low)
         return;
     while (trace_envelope_of(restarts->at[first])->rpc != rpc)
         first++;
@@ -104,9 +105,9 @@ static void on_time(review *r, server *s)
     if (!must_campaign(r, s))
         s->election.since_us = s->free_us;
     /* Libraries double their timeouts, or wait longer after a lost election. */
-    if (!duty_expires(&s->election, s, 3 * r->patience_us))
+    if (!duty_expires(&s->election, s, 3 * review_patience(r, s)))
         return;
-    const char *waited = review_duration(r, 3 * r->patience_us);
+    const char *waited = review_duration(r, 3 * review_patience(r, s));
     const trace_node *n = review_node(r, s->id);
     if (s->ignored_timer)
         review_accuse(r, s, FIGURE_2_timeout_starts_election, s->ignored_timer,

@@ -12,9 +12,10 @@ static bool may_guard(const review *r, const server *s, const trace_event *e)
 {
     const trace_node *n = review_node(r, s->id);
     const trace_event *since = s->contact > s->boot ? s->contact : s->boot;
-    if (*n->leader || n->role_id == SIM_LEADER || s->has_own_timing || r->has_own_clock)
+    if (*n->leader || n->role_id == SIM_LEADER || s->has_wrong_clock || r->has_own_clock)
         return true;
-    return since ? e->at_us - since->at_us <= r->timeout.high : e->at_us < r->timeout.low;
+    return since ? e->at_us - since->at_us <= review_timeout(r, s).high
+                 : e->at_us < review_timeout(r, s).low;
 }
 
 static void judge_new_vote(review *r, server *s, const trace_event *e)
@@ -74,7 +75,7 @@ static void judge_grant(review *r, server *s, sim_id earlier_vote)
     const reaction *re = &s->reaction;
     const sim_message *m = &re->message->head;
     const char *candidate = r->t->names[m->from];
-    const rpc_fields f = rpc_fields_of(re->message);
+    const trace_fields f = trace_fields_of(re->message);
     if (m->term < re->before.term)
         review_accuse(r, s, FIGURE_2_stale_candidate_is_refused, re->input,
                       "is in term %" PRIu64
@@ -95,7 +96,7 @@ static void judge_refusal(review *r, server *s, const trace_event *reply)
 {
     const reaction *re = &s->reaction;
     const sim_message *m = &re->message->head;
-    const rpc_fields f = rpc_fields_of(re->message);
+    const trace_fields f = trace_fields_of(re->message);
     if (!reply && re->is_complete && !reaction_effect(re, SIM_EVENT_SEND))
         review_accuse(r, s, FIGURE_2_request_is_answered, re->input,
                       "does not answer the RequestVote of %s in term %" PRIu64,
@@ -113,7 +114,7 @@ static bool owes_vote(const review *r, const server *s, sim_id earlier_vote)
 {
     const reaction *re = &s->reaction;
     const sim_message *m = &re->message->head;
-    const rpc_fields f = rpc_fields_of(re->message);
+    const trace_fields f = trace_fields_of(re->message);
     const sim_set both = sim_one(s->id) | sim_one(m->from);
     const bool enters_term =
         m->term > re->before.term && review_node(r, s->id)->term == m->term;

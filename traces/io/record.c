@@ -1,6 +1,7 @@
 /* record.c - a line of JSON fills the header, an event or the footer, by the rows of its table.
  */
 #include "traces/io/record.h"
+#include "traces/message_fields.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -429,7 +430,7 @@ static bool read_answer(trace_reader *p, trace_envelope *m, trace_value *own)
         warn_if_near(p, own[i].name, trace_rpc_answers[m->rpc]);
     const sim_claim claim = trace_classify(m);
     const bool vague =
-        claim.kind == SIM_CLAIM_HOLDS && !claim.last && !trace_own(m, "match", TRACE_NUMBER);
+        claim.kind == SIM_CLAIM_HOLDS && !claim.last && !trace_fields_of(m).has_match;
     p->t->unanswered += m->rpc != TRACE_RPC_PRE_VOTE && (!answered || vague);
     return true;
 }

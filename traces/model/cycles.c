@@ -4,6 +4,8 @@
 
 #include "sim/base/hash.h"
 #include "sim/base/memory.h"
+#include "traces/message_fields.h"
+#include "traces/replies.h"
 #include "traces/typed_fields.h"
 
 #include <assert.h>
@@ -102,7 +104,6 @@ typedef struct event_note {
     uint32_t exchange;         /* 1 + its index; 0: none */
     flight flight;             /* of a send */
     uint32_t epoch;            /* of a send */
-    bool answered;             /* of a delivery */
 } event_note;
 
 typedef struct exchange {
@@ -483,24 +484,19 @@ static uint64_t type_bit(trace_cycles *out, const char *type)
 
 static bool is_heartbeat(const exchange *x, const trace_envelope *m)
 {
-    const trace_value *entries = trace_own(m, "entries", TRACE_TEXTS);
     if (m->rpc != TRACE_RPC_APPEND || m->reply)
         return m->rpc == TRACE_RPC_APPEND && m->answer == TRACE_YES;
     /* A recording may omit the entries. */
-    return entries ? !entries->n : x->first->kind == SIM_EVENT_TIMER;
+    const trace_fields fields = trace_fields_of(m);
+    return fields.has_entries ? !fields.entries_n : x->first->kind == SIM_EVENT_TIMER;
 }
 
-/* One write to a slow disk can release the replies to several requests. */
-static bool answers_its_cause(const finder *f, const trace_event *reply)
+/* One write to a slow disk can release the replies to the requests of several exchanges. */
+static bool answers_own_exchange(const finder *f, const trace_event *reply)
 {
-    const trace_event *e = note_of(f, reply)->parent;
-    while (e && !sim_event_is_message(e->kind))
-        e = note_of(f, e)->parent;
-    if (!e || e->kind != SIM_EVENT_DELIVER || note_of(f, e)->answered ||
-        trace_envelope_of(e)->head.from != trace_envelope_of(reply)->head.to)
-        return false;
-    note_of(f, e)->answered = true;
-    return true;
+    const trace_event *request = trace_model_request(f->range->model, reply);
+    return request && event_at(f, request->seq) &&
+           note_of(f, request)->exchange == note_of(f, reply)->exchange;
 }
 
 static void read_send(finder *f, exchange *x, const trace_event *e)
@@ -524,7 +520,7 @@ static void read_send(finder *f, exchange *x, const trace_event *e)
         x->types |= type;
         x->asked |= sim_one(to);
         x->requests++;
-    } else if (m->reply && !answers_its_cause(f, e)) {
+    } else if (m->reply && !answers_own_exchange(f, e)) {
         f->late[to] |= sim_one(from);
     }
 }

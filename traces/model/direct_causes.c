@@ -32,6 +32,18 @@ bool trace_ends_chain(const trace *t, const trace_event *e)
            (!e->cause || t->events[e->cause - 1].kind != SIM_EVENT_COMMAND);
 }
 
+const trace_event *trace_delivery_behind(const trace *t, const trace_event *e)
+{
+    enum { STEPS_MAX = 8 }; /* through writes */
+    const sim_id node = e->node_id;
+    for (int step = 0; step < STEPS_MAX && e->cause && e->kind != SIM_EVENT_TIMER; step++) {
+        e = &t->events[e->cause - 1];
+        if (e->kind == SIM_EVENT_DELIVER)
+            return e->node_id == node ? e : NULL;
+    }
+    return NULL;
+}
+
 sim_set trace_quorum(const trace *t, const trace_event *e)
 {
     uint32_t n;

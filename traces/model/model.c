@@ -10,8 +10,11 @@
  *
  * Seeking leaves checkpoints, so a step back costs the same anywhere in a trace. */
 #include "sim/base/memory.h"
+#include "traces/hindrances.h"
 #include "traces/model/fault_table.h"
 #include "traces/model/log.h"
+#include "traces/model/option_history.h"
+#include "traces/model/pairing.h"
 #include "traces/model/written.h"
 #include "traces/origin.h"
 
@@ -33,6 +36,8 @@ typedef struct storage {
     uint64_t disk_last; /* as the events have said it */
     pending_write *writes;
     size_t writes_n, capacity;
+    trace_unconfirmed unconfirmed;
+    const trace_event *newest_durable; /* since the restart */
 } storage;
 
 typedef struct cluster {
@@ -48,8 +53,15 @@ typedef struct cluster {
     uint32_t *heard;
 } cluster;
 
+/* What does not depend on the moment.  It is worked out at the first question. */
+typedef struct whole_trace {
+    option_history options;
+    pairing replies;
+} whole_trace;
+
 struct trace_model {
     const trace *t;
+    whole_trace *whole;
     cluster now, *checkpoints;
     size_t checkpoints_n, capacity;
     uint64_t next_checkpoint;
@@ -216,6 +228,58 @@ static void update_durable(const trace_model *m, trace_node *n, const storage *s
     n->durable = index;
 }
 
+/* ---- what the node knows to be durable ----------------------------------------------------
+ */
+
+/* A notification has an event only if it comes later than the write. */
+static bool is_notified_after(const trace_model *m, sim_id node, uint64_t waited_us)
+{
+    const sim_us latency_us = trace_model_options(m, node)->persisted_latency.high;
+    return !fault_in_force(&m->now.faults, TRACE_FAULT_REPORTS_HELD, node, 0) &&
+           (!latency_us || waited_us > latency_us);
+}
+
+trace_unconfirmed trace_model_unconfirmed(const trace_model *m, sim_id node)
+{
+    assert(node >= 1 && node <= m->t->header.nodes_n);
+    const storage *s = &m->now.stored[node - 1];
+    const trace_event *durable = s->newest_durable;
+    if (s->unconfirmed.newest && durable &&
+        durable->as->disk.write >= s->unconfirmed.newest->as->disk.write &&
+        is_notified_after(m, node, m->now.at_us - durable->at_us))
+        return (trace_unconfirmed){0};
+    return s->unconfirmed;
+}
+
+static void confirm_writes(trace_unconfirmed *writes, const trace_event *confirmation)
+{
+    assert(writes->oldest && writes->oldest <= writes->newest);
+    const trace_event *e = writes->oldest;
+    while (e <= writes->newest &&
+           (e->node_id != confirmation->node_id || trace_disk_op(e) != SIM_DISK_OP_SUBMITTED ||
+            e->as->disk.write <= confirmation->as->disk.write))
+        e++;
+    *writes =
+        e <= writes->newest ? (trace_unconfirmed){e, writes->newest} : (trace_unconfirmed){0};
+}
+
+static void follow_confirmations(const trace_model *m, storage *s, const trace_event *e)
+{
+    const sim_disk_op op = trace_disk_op(e);
+    if (e->kind == SIM_EVENT_RESTART) {
+        s->unconfirmed = (trace_unconfirmed){0};
+        s->newest_durable = NULL;
+    } else if (op == SIM_DISK_OP_SUBMITTED) {
+        const trace_event *oldest = trace_model_unconfirmed(m, e->node_id).oldest;
+        s->unconfirmed = (trace_unconfirmed){oldest ? oldest : e, e};
+    } else if (op == SIM_DISK_OP_DURABLE || op == SIM_DISK_OP_NOTIFIED) {
+        s->newest_durable = op == SIM_DISK_OP_DURABLE ? e : s->newest_durable;
+        if (s->unconfirmed.oldest &&
+            (op == SIM_DISK_OP_NOTIFIED || is_notified_after(m, e->node_id, 0)))
+            confirm_writes(&s->unconfirmed, e);
+    }
+}
+
 /* ---- faults and contacts ---------------------------------------------------------------- */
 
 /* The members of trace_node that repeat a fault. */
@@ -329,6 +393,7 @@ static void apply_to_node(trace_model *m, trace_node *n, storage *s, const trace
                      s->disk_last - s->disk.last);
     if (may_change_durable(s, e))
         update_durable(m, n, s, e);
+    follow_confirmations(m, s, e);
 }
 
 static void forget(trace_node *n, uint32_t values)
@@ -450,6 +515,7 @@ trace_model *trace_model_new(const trace *t)
 {
     trace_model *m = sim_alloc(sizeof *m);
     m->t = t;
+    m->whole = sim_alloc(sizeof *m->whole);
     m->now.heard = sim_alloc(heard_bytes(t));
     for (sim_id id = 0; (id = sim_next(sim_first_nodes(t->header.nodes_n), id));) {
         trace_node *n = &m->now.nodes[id - 1];
@@ -489,6 +555,9 @@ void trace_model_free(trace_model *m)
     while (m->checkpoints_n)
         cluster_free(&m->checkpoints[--m->checkpoints_n]);
     cluster_free(&m->now);
+    option_history_free(&m->whole->options);
+    pairing_free(&m->whole->replies);
+    free(m->whole);
     free(m->checkpoints);
     free(m->entries.at);
     free(m);
@@ -601,4 +670,35 @@ const trace_event *trace_model_heard(const trace_model *m, sim_id listener, sim_
             latest = messages >> kind & 1 && heard[kind] > latest ? heard[kind] : latest;
     }
     return latest ? &m->t->events[latest - 1] : NULL;
+}
+
+const sim_options *trace_model_options(const trace_model *m, sim_id node)
+{
+    return &option_history_at(&m->whole->options, m->t, node, m->now.seq)->values;
+}
+
+const trace_setting *trace_model_setting(const trace_model *m, sim_id node,
+                                         trace_option_id option)
+{
+    assert(option < TRACE_OPTION_COUNT);
+    return option_history_at(&m->whole->options, m->t, node, m->now.seq)->settings[option];
+}
+
+const trace_option_id *trace_model_own_options(const trace_model *m, size_t *n)
+{
+    option_history_read(&m->whole->options, m->t);
+    *n = m->whole->options.mentioned_n;
+    return m->whole->options.mentioned;
+}
+
+const trace_event *trace_model_request(const trace_model *m, const trace_event *reply)
+{
+    assert(sim_event_is_message(reply->kind));
+    return pairing_request(&m->whole->replies, m->t, trace_send_of(m->t, reply));
+}
+
+bool trace_model_acknowledged(const trace_model *m, const trace_event *reply, uint64_t *index)
+{
+    assert(sim_event_is_message(reply->kind) && trace_envelope_of(reply)->answer != TRACE_NO);
+    return pairing_acknowledged(&m->whole->replies, m->t, trace_send_of(m->t, reply), index);
 }

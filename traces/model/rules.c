@@ -46,6 +46,8 @@ const sim_event_value trace_header_rows[] = {
     FIELD(stores_leader_as_vote, YESNO, "a follower stores its leader as its vote",
           IF(stores_leader_as_vote)),
     FIELD(leader_resumes, YESNO, "a leader may resume its term after a restart", IF(leader_resumes)),
+    FIELD(reports_applied, YESNO, "the engine reports what its library's state machine gets",
+          IF(reports_applied)),
     FIELD(logs, TEXTS, "the nodes whose own log was read", COUNT(logs_n), IF(logs_n), LOGGED),
     FIELD(zone, TEXT, "in which times are shown: +01:00, or unknown; absent: UTC", IF(zone), LOGGED),
     FIELD(date, WORD, "how much of the date the logs give", .words = dates, IF(date), LOGGED),
@@ -105,36 +107,6 @@ const char *trace_result_word(const char *result)
 }
 
 const char *const trace_rpc_answers[] = {"ok", "granted", "granted", "ok", "done"};
-
-sim_claim trace_classify(trace_envelope *m)
-{
-    m->kind = sim_message_classify(m->type);
-    m->rpc = m->kind.rpc < TRACE_RPC_COUNT ? m->kind.rpc : TRACE_RPC_OTHER;
-    m->reply = m->kind.reply;
-    const trace_value *answer = trace_own(m, trace_rpc_answers[m->rpc], TRACE_TEXT);
-    answer = answer || m->rpc ? answer : trace_own(m, "granted", TRACE_TEXT);
-    m->answer = !answer                            ? TRACE_UNSAID
-                : strcmp(answer->text, "yes") == 0 ? TRACE_YES
-                : strcmp(answer->text, "no") == 0  ? TRACE_NO
-                                                   : TRACE_UNSAID;
-    if (m->kind.topic == SIM_RPC_PRE_VOTE)
-        return (sim_claim){.kind = SIM_CLAIM_FUTURE};
-    if (m->rpc == TRACE_RPC_VOTE && (!m->reply || m->answer == TRACE_YES))
-        return (sim_claim){.kind = SIM_CLAIM_VOTE, .who = m->reply ? m->head.to : m->head.from};
-    const trace_value *prev = trace_own(m, "prev", TRACE_TEXT),
-                      *entries = trace_own(m, "entries", TRACE_TEXTS);
-    uint64_t before; /* the checkers need the range of a forged message's entries */
-    if (!m->reply && prev && entries && trace_parse_u64(prev->text, &before))
-        return (sim_claim){.first = before + 1, .last = before + entries->n};
-    if (!m->rpc || !m->reply || m->answer != TRACE_YES)
-        return (sim_claim){0};
-    const trace_value *held = m->rpc == TRACE_RPC_APPEND ? trace_own(m, "match", TRACE_NUMBER)
-                                                         : trace_own(m, "last", TRACE_TEXT);
-    sim_claim claim = {.kind = SIM_CLAIM_HOLDS, .last = held ? held->number : 0};
-    if (held && held->text)
-        trace_parse_u64(held->text, &claim.last);
-    return claim;
-}
 
 const char *trace_parse_u64(const char *s, uint64_t *out)
 {

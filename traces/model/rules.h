@@ -15,9 +15,6 @@ extern const char *const trace_rpc_answers[TRACE_RPC_COUNT];
 
 /* Maps a runner's result to one of the four that a footer knows. */
 const char *trace_result_word(const char *result);
-/* Sets kind, rpc, reply and answer from the type and the own fields. Returns the sender's
- * promise. */
-sim_claim trace_classify(trace_envelope *message);
 
 /* Each returns the end of what it has read, or NULL. */
 const char *trace_parse_u64(const char *s, uint64_t *out);       /* without leading zeros */

@@ -260,7 +260,7 @@ const char *trace_violation_words(const trace_event *violation, int fact, sim_ar
     return event ? sim_arena_text(arena, text, (size_t)(event - text)) : text;
 }
 
-/* ---- requests and options ---- */
+/* ---- requests ---- */
 
 static bool starts_with(const char *text, const char *start)
 {
@@ -372,8 +372,9 @@ bool trace_command_failed(const trace *t, const trace_event *command)
     return trace_failure_at_line(t, command->line) != NULL;
 }
 
-static uint32_t option_line_in_text(const char *at, const char *name)
+uint32_t trace_option_line_in_source(const trace *t, const char *name)
 {
+    const char *at = t->header.source_n ? t->header.source[0].text : "";
     for (uint32_t line = 1; *at; line++) {
         at += strspn(at, " \t");
         const char *rest = starts_with(at, "option") ? at + strlen("option") : "";
@@ -401,17 +402,6 @@ const trace_event *trace_engine_failure(const trace *t)
             return e;
     }
     return NULL;
-}
-
-uint32_t trace_option_line(const trace *t, const char *name)
-{
-    const trace_header *h = &t->header;
-    uint64_t line = 0;
-    for (uint32_t i = 0; i < h->option_lines_n; i++)
-        if (starts_with(h->option_lines[i], name) && h->option_lines[i][strlen(name)] == '=')
-            trace_parse_u64(h->option_lines[i] + strlen(name) + 1, &line);
-    return h->option_lines_n || !h->source_n ? (uint32_t)line
-                                             : option_line_in_text(h->source[0].text, name);
 }
 
 /* ---- what every trace has only as text ---- */
@@ -489,25 +479,10 @@ const char *trace_failure_at_line(const trace *t, uint32_t line)
                                                             : NULL;
 }
 
-const char *trace_option_value(const trace *t, const char *name)
-{
-    for (uint32_t i = 0; i < t->header.options_n; i++)
-        if (is(t->header.options[i].name, name))
-            return t->header.options[i].value;
-    return "";
-}
-
 bool trace_entry_is_command(const char *kind_and_text)
 {
     return !starts_with(kind_and_text, sim_entry_kind_name(SIM_ENTRY_NOOP)) &&
            !starts_with(kind_and_text, sim_entry_kind_name(SIM_ENTRY_CONFIG));
-}
-
-bool trace_shows_state_machine(const trace_event *e)
-{
-    if (e->kind == SIM_EVENT_EXPECT)
-        return strstr(trace_or_empty(e->as->expect.actual), "library's state machine") != NULL;
-    return e->library && starts_with(trace_or_empty(e->library->reports), "applied ");
 }
 
 /* The lines of a command's event begin with the name of their node. */
@@ -532,6 +507,15 @@ void trace_read_applied(const trace *t, const trace_event *e, sim_id node, uint6
         line += strcspn(line, "\n");
         line += *line != '\0';
     }
+}
+
+bool trace_shows_state_machine(const trace *t)
+{
+    uint64_t applied = 0;
+    for (uint64_t i = 0; i < t->events_n && !t->header.reports_applied && !applied; i++)
+        for (sim_id id = 1; t->events[i].library && id <= t->header.nodes_n; id++)
+            trace_read_applied(t, &t->events[i], id, &applied);
+    return t->header.reports_applied || applied;
 }
 
 /* The number after this phrase, as in "n3 first 6". */

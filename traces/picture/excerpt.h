@@ -337,6 +337,5 @@ look message_look(const trace_event *send);
 bool message_is_answer(const trace_event *send);
 bool message_is_refusal(const trace_event *send);
 bool message_is_append(const trace_event *send);             /* or the answer to one */
-const trace_value *message_entries(const trace_event *send); /* NULL: none */
 
 #endif

@@ -1,4 +1,5 @@
 /* message.c - a message in words: its name, and the one or two fields that matter. */
+#include "traces/message_fields.h"
 #include "traces/model/rules.h"
 #include "traces/picture/entries.h"
 #include "traces/picture/refusals.h"
@@ -20,10 +21,9 @@ bool message_is_append(const trace_event *send)
     return trace_envelope_of(send)->kind.topic == SIM_RPC_APPEND;
 }
 
-const trace_value *message_entries(const trace_event *send)
+static bool carries_entries(const trace_event *send)
 {
-    const trace_value *v = trace_own(trace_envelope_of(send), "entries", TRACE_TEXTS);
-    return v && v->n ? v : NULL;
+    return trace_fields_of(trace_envelope_of(send)).entries_n > 0;
 }
 
 look message_look(const trace_event *send)
@@ -39,7 +39,7 @@ bool message_same(const trace_event *a, const trace_event *b)
     const trace_envelope *one = trace_envelope_of(a), *other = trace_envelope_of(b);
     return trace_same_type(one, other) &&
            (one->answer == other->answer || one->rpc == TRACE_RPC_SNAPSHOT) &&
-           !message_entries(a) == !message_entries(b);
+           carries_entries(a) == carries_entries(b);
 }
 
 /* ---- words ----------------------------------------------------------------------------- */
@@ -92,16 +92,15 @@ static const char *numbers_words(sim_arena *a, const number_set *set, const char
 /* Every value that an own field has in the moment's messages, between two texts; "" if a
  * recording omits the field. */
 static const char *own_words(sim_arena *a, const moment *m, const char *before,
-                             const char *name, const char *after)
+                             trace_field_name name, const char *after)
 {
     number_set numbers = {.n = 0};
     const char *texts[VALUES_MAX], *words = "";
     uint32_t n = 0;
     for (const message *x = m->received; x; x = x->next_received) {
-        const trace_value *number = trace_own(trace_envelope_of(x->send), name, TRACE_NUMBER),
-                          *text = number
-                                      ? NULL
-                                      : trace_own(trace_envelope_of(x->send), name, TRACE_TEXT);
+        const trace_value *given = trace_field_as_given(trace_envelope_of(x->send), name);
+        const trace_value *number = given && given->kind == TRACE_NUMBER ? given : NULL;
+        const trace_value *text = number ? NULL : given;
         if (number)
             numbers_add(&numbers, (number_range){number->number, number->number}, 1);
         uint32_t i = 0;
@@ -134,11 +133,11 @@ static const char *entries_words(excerpt *s, const moment *m)
 {
     entry_ranges ranges = {.prefix = "+"};
     for (const message *x = m->received; x; x = x->next_received) {
-        const trace_value *entries = message_entries(x->send);
-        if (!entries)
+        const trace_fields f = trace_fields_of(trace_envelope_of(x->send));
+        if (!f.entries_n)
             continue;
-        const named_entry first = entry_of(entries->texts[0]),
-                          last = entry_of(entries->texts[entries->n - 1]);
+        const named_entry first = entry_of(f.entries[0]),
+                          last = entry_of(f.entries[f.entries_n - 1]);
         if (first.kind_and_text && last.kind_and_text)
             entry_ranges_add(s, &ranges, first, last, trace_envelope_of(x->send)->head.term);
     }
@@ -157,10 +156,10 @@ static const char *chunk_words(sim_arena *a, const moment *m)
             numbers_add(&all, (number_range){offset->number, offset->number + bytes->number},
                         0);
     }
-    const char *last = own_words(a, m, "", "last", "");
+    const char *last = own_words(a, m, "", TRACE_FIELD_LAST, "");
     return !all.n ? last
                   : words_join(a, last, " bytes ", numbers_words(a, &all, ""),
-                               own_words(a, m, " of ", "total", ""), NULL);
+                               own_words(a, m, " of ", TRACE_FIELD_TOTAL, ""), NULL);
 }
 
 static bool was_refused(const moment *m)
@@ -186,8 +185,8 @@ static const char *name_of(sim_arena *a, const trace_event *e)
     if (m->reply)
         return words_join(a, sim_arena_text(a, m->type, strlen(m->type) - strlen("Reply")),
                           " answered", NULL);
-    return m->rpc == TRACE_RPC_APPEND && trace_own(m, "entries", TRACE_TEXTS) &&
-                   !message_entries(e)
+    return m->rpc == TRACE_RPC_APPEND && trace_fields_of(m).has_entries &&
+                   !carries_entries(e)
                ? "heartbeat"
                : m->type;
 }
@@ -210,26 +209,28 @@ static const char *fields_of(excerpt *s, const moment *m, bool with_prev)
     sim_arena *a = &s->arena;
     const trace_envelope *is = trace_envelope_of(m->received_last->send);
     if (is->rpc == TRACE_RPC_APPEND && is->reply && is->answer != TRACE_NO &&
-        trace_own(is, "match", TRACE_NUMBER)) {
+        trace_fields_of(is).has_match) {
         /* etcd and raft-rs answer a heartbeat without an index, and "match 0" would claim that
          * the logs have nothing in common. */
-        const char *match = own_words(a, m, "match ", "match", "");
+        const char *match = own_words(a, m, "match ", TRACE_FIELD_MATCH, "");
         return strcmp(match, "match 0") != 0 ? match : terms_words(a, m);
     }
     if (is->rpc == TRACE_RPC_SNAPSHOT && !is->reply)
         return chunk_words(a, m);
     if (is->rpc == TRACE_RPC_SNAPSHOT && is->answer) {
-        const char *bytes = own_words(a, m, "", "next", " bytes");
+        const char *bytes = own_words(a, m, "", TRACE_FIELD_NEXT, " bytes");
         return words_join(a, *bytes ? bytes : "? bytes",
                           is->answer == TRACE_YES ? ", done" : "", NULL);
     }
     const char *term = terms_words(a, m);
     if (!is->reply && (is->rpc == TRACE_RPC_VOTE || is->rpc == TRACE_RPC_PRE_VOTE))
-        return words_join(a, term, own_words(a, m, " last ", "last", ""), NULL);
+        return words_join(a, term, own_words(a, m, " last ", TRACE_FIELD_LAST, ""), NULL);
     if (is->rpc == TRACE_RPC_APPEND && !is->reply)
-        return words_join(a, term, with_prev ? own_words(a, m, " prev ", "prev", "") : "",
+        return words_join(a, term,
+                          with_prev ? own_words(a, m, " prev ", TRACE_FIELD_PREV, "") : "",
                           entries_words(s, m),
-                          m->marks ? own_words(a, m, " commit ", "commit", "") : "", NULL);
+                          m->marks ? own_words(a, m, " commit ", TRACE_FIELD_COMMIT, "") : "",
+                          NULL);
     return term;
 }
 

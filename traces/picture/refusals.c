@@ -1,19 +1,15 @@
 /* refusals.c - see refusals.h. */
 #include "traces/picture/refusals.h"
 
+#include "traces/message_fields.h"
 #include "traces/model/rules.h"
+#include "traces/replies.h"
 
 #include <assert.h>
 
 static const char *point_words(sim_arena *a, uint64_t index, uint64_t term)
 {
     return words_join(a, words_number(a, index), "@", words_number(a, term), NULL);
-}
-
-static bool find_prev(const trace_envelope *request, sim_entry_id *prev)
-{
-    const trace_value *field = trace_own(request, "prev", TRACE_TEXT);
-    return field && trace_parse_point(field->text, prev);
 }
 
 const char *refusal_objection(excerpt *s, const trace_event *delivery)
@@ -32,9 +28,10 @@ const char *refusal_objection(excerpt *s, const trace_event *delivery)
         return "stale term";
 
     sim_arena *a = &s->kept;
-    sim_entry_id prev;
+    const trace_fields fields = trace_fields_of(request);
+    const sim_entry_id prev = fields.prev;
     uint64_t term;
-    if (request->rpc != TRACE_RPC_APPEND || !find_prev(request, &prev) ||
+    if (request->rpc != TRACE_RPC_APPEND || !fields.has_prev ||
         server->unknown & SIM_STATE_LAST)
         return NULL;
     if (prev.index > server->last.index && !server->last.index)
@@ -48,32 +45,12 @@ const char *refusal_objection(excerpt *s, const trace_event *delivery)
     return NULL;
 }
 
-/* One write can release the replies to several requests, so the cause of a reply that waited
- * for the disk need not be its request. The answered index then has to confirm it. */
-static const message *request_of(const excerpt *s, const trace_event *send)
-{
-    const trace_event *e = send;
-    do
-        e = e->cause && e->cause < e->seq ? &s->t->events[e->cause - 1] : NULL;
-    while (e && e->kind == SIM_EVENT_DISK);
-    if (!e || e->kind != SIM_EVENT_DELIVER)
-        return NULL;
-    const trace_envelope *reply = trace_envelope_of(send), *request = trace_envelope_of(e);
-    if (request->reply || request->rpc != reply->rpc || request->head.from != reply->head.to)
-        return NULL;
-    sim_entry_id prev;
-    const trace_value *answered = trace_own(reply, "prev", TRACE_NUMBER);
-    if (send->cause != e->seq && reply->rpc == TRACE_RPC_APPEND &&
-        !(answered && find_prev(request, &prev) && prev.index == answered->number))
-        return NULL;
-    return excerpt_message(s, e);
-}
-
 /* "" if the trace gives none. */
 static const char *reason_of(excerpt *s, const message *reply)
 {
     const trace_envelope *is = trace_envelope_of(reply->send);
-    const message *request = request_of(s, reply->send);
+    const trace_event *delivery = trace_model_request(s->model, reply->send);
+    const message *request = delivery ? excerpt_message(s, delivery) : NULL;
     const char *objection = request ? request->objection : NULL,
                *given = trace_or_empty(reply->send->as->message.why);
     if (objection && (is->rpc == TRACE_RPC_APPEND || !*given))

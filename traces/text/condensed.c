@@ -1,6 +1,7 @@
 /* condensed.c - see condensed.h: events become cells, and cells find their rows. */
 #include "traces/condensed.h"
 #include "sim/base/memory.h"
+#include "traces/message_fields.h"
 #include "traces/model/moments.h"
 #include "traces/notation.h"
 #include "traces/stopped_threads.h"
@@ -146,14 +147,13 @@ static const char *message_mark(condenser *c, const trace_envelope *m)
     sim_text_add(&c->text, m->type, strlen(m->type) - (m->reply ? strlen("Reply") : 0));
     const char *base = move_text(c);
     put_short(&c->text, TRACE_SHORT_MESSAGE, base, "");
-    const trace_value *entries = trace_own(m, "entries", TRACE_TEXTS);
-    if (entries && entries->n) {
-        const size_t index = strcspn(entries->texts[0], "@");
-        sim_text_format(&c->text, " %.*s", (int)index, entries->texts[0]);
-        if (entries->n > 1)
-            sim_text_format(&c->text, "..%.*s",
-                            (int)strcspn(entries->texts[entries->n - 1], "@"),
-                            entries->texts[entries->n - 1]);
+    const trace_fields f = trace_fields_of(m);
+    if (f.entries_n) {
+        const size_t index = strcspn(f.entries[0], "@");
+        sim_text_format(&c->text, " %.*s", (int)index, f.entries[0]);
+        if (f.entries_n > 1)
+            sim_text_format(&c->text, "..%.*s", (int)strcspn(f.entries[f.entries_n - 1], "@"),
+                            f.entries[f.entries_n - 1]);
     }
     const bool unsaid = m->reply && c->t->foreign && !m->answer;
     sim_text_put(&c->text, unsaid ? "?" : "");

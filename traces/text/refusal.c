@@ -1,5 +1,6 @@
 /* refusal.c - see refusal.h. */
 #include "traces/refusal.h"
+#include "traces/message_fields.h"
 #include "traces/model/rules.h"
 
 #include <assert.h>
@@ -25,20 +26,20 @@ void trace_refusal_compared(const trace *t, const trace_event *delivery, sim_tex
     assert(delivery->kind == SIM_EVENT_DELIVER);
     const trace_envelope *m = trace_envelope_of(delivery);
     const bool is_append = m->rpc == TRACE_RPC_APPEND;
-    const trace_value *offered = trace_own(m, is_append ? "prev" : "last", TRACE_TEXT);
+    const trace_fields f = trace_fields_of(m);
     trace_model *model = trace_model_new(t);
     trace_model_seek(model, delivery->seq - 1);
     uint32_t n;
     const trace_node *receiver = &trace_model_nodes(model, &n)[m->head.to - 1];
-    sim_entry_id id;
+    const sim_entry_id id = is_append ? f.prev : f.last;
     if (!m->term_unknown && !(receiver->unknown & SIM_STATE_TERM) &&
         m->head.term < receiver->term) {
         sim_text_format(out, "term %" PRIu64 " against its term %" PRIu64, m->head.term,
                         receiver->term);
-    } else if (offered && trace_parse_point(offered->text, &id) &&
-               !(receiver->unknown & SIM_STATE_LAST) && !t->imported) {
-        sim_text_format(out, "%s %" PRIu64 "@%" PRIu64 " against ", offered->name, id.index,
-                        id.term);
+    } else if ((is_append ? f.has_prev : f.has_last) && !(receiver->unknown & SIM_STATE_LAST) &&
+               !t->imported) {
+        sim_text_format(out, "%s %" PRIu64 "@%" PRIu64 " against ", is_append ? "prev" : "last",
+                        id.index, id.term);
         put_log_at(model, m->head.to - 1U, is_append ? id.index : 0, out);
     }
     trace_model_free(model);

@@ -4,6 +4,7 @@
 #include "sim/membership.h"
 #include "traces/faults.h"
 #include "traces/model/rules.h"
+#include "traces/node_options.h"
 #include "traces/text/link_words.h"
 #include "traces/typed_fields.h"
 
@@ -20,10 +21,9 @@ typedef struct let_name {
     value nodes;
 } let_name;
 
-/* Something that each node has a value for: "clock", "option pre_vote". */
+/* Something that each node has a value for, such as "clock". */
 typedef struct property {
     const char *name;
-    bool is_action; /* every command counts, because the event does not give its amount */
     value of[SIM_NODES_MAX];
 } property;
 
@@ -45,7 +45,6 @@ struct trace_settings {
     size_t names_capacity, properties_capacity, selections_capacity;
     bool sets_links; /* the range has a `link` */
     bool healed;     /* the range has a plain `heal` */
-    sim_arena arena;
 };
 
 static bool is_same(const char *a, const char *b)
@@ -82,13 +81,13 @@ static void put_names(const trace_settings *s, sim_text *out)
 
 /* ---- properties of nodes -------------------------------------------------------------- */
 
+/* Every such command counts, because the event does not give its amount. */
 static const struct property_command {
     sim_verb verb;
     const char *name, *value;
-    const char *initial; /* NULL: it is an action */
 } property_commands[] = {
-    {SIM_VERB_SKEW, "clock", "set", NULL},
-    {SIM_VERB_DRIFT, "clock rate", "set", NULL},
+    {SIM_VERB_SKEW, "clock", "set"},
+    {SIM_VERB_DRIFT, "clock rate", "set"},
 };
 
 static property *property_named(const trace_settings *s, const char *name)
@@ -107,47 +106,16 @@ static void set_property(trace_settings *s, const trace_event *e,
         s->properties = sim_grow(s->properties, &s->properties_capacity, s->properties_n + 1,
                                  sizeof *s->properties);
         p = &s->properties[s->properties_n++];
-        p->name = sim_arena_text(&s->arena, change->name, strlen(change->name));
-        p->is_action = !change->initial;
+        p->name = change->name;
         for (size_t i = 0; i < SIM_NODES_MAX; i++)
-            p->of[i].was = p->of[i].is = trace_or_empty(change->initial);
+            p->of[i].was = p->of[i].is = "";
     }
     const char *on = trace_command_on(e);
     sim_membership nodes = {0};
     if (!sim_membership_parse(on, strlen(on), s->t->names, &nodes))
         return;
-    for (sim_id id = 0; (id = sim_next(nodes.voters, id));) {
+    for (sim_id id = 0; (id = sim_next(nodes.voters, id));)
         p->of[id - 1].is = change->value;
-        if (trace_verb(e) == SIM_VERB_OPTION) /* set-up, so the node has always had it */
-            p->of[id - 1].was = change->value;
-    }
-}
-
-static const char *cluster_option(const trace_header *h, const char *name)
-{
-    for (uint32_t i = 0; i < h->options_n; i++)
-        if (is_same(h->options[i].name, name))
-            return h->options[i].value;
-    return "";
-}
-
-static void set_options(trace_settings *s, const trace_event *e)
-{
-    sim_text name = {0};
-    for (const char *at = e->as->command.options; *(at += strspn(at, ", "));) {
-        const size_t name_len = strcspn(at, " ,");
-        sim_text_clear(&name);
-        sim_text_format(&name, "option %.*s", (int)name_len, at);
-        at += name_len + strspn(at + name_len, " ");
-        const size_t len = strcspn(at, ",");
-        const char *initial = cluster_option(&s->t->header, name.at + strlen("option "));
-        set_property(s, e,
-                     &(struct property_command){.name = name.at,
-                                                .value = sim_arena_text(&s->arena, at, len),
-                                                .initial = initial});
-        at += len;
-    }
-    sim_text_free(&name);
 }
 
 static void put_property(const trace *t, const property *p, sim_text *out)
@@ -164,6 +132,24 @@ static void put_property(const trace *t, const property *p, sim_text *out)
             sim_text_format(out, " %s %s", p->name, change);
         }
     }
+}
+
+static void put_options(const trace_settings *s, sim_text *out)
+{
+    size_t n;
+    const trace_option_id *options = trace_model_own_options(s->after, &n);
+    sim_text name = {0};
+    for (size_t i = 0; i < n; i++) {
+        sim_text_clear(&name);
+        sim_text_format(&name, "option %s", sim_option_table[options[i]].name);
+        property p = {.name = name.at};
+        for (sim_id id = 0; (id = sim_next(sim_first_nodes(s->t->header.nodes_n), id));)
+            p.of[id - 1] =
+                (value){trace_or_empty(trace_model_setting(s->before, id, options[i])->value),
+                        trace_or_empty(trace_model_setting(s->after, id, options[i])->value)};
+        put_property(s->t, &p, out);
+    }
+    sim_text_free(&name);
 }
 
 /* A fault that commands begin and end.  A restart is reported by itself. */
@@ -388,17 +374,14 @@ static bool has_effect_without_event(const trace *t, const trace_event *command)
     if (!command->as->command.verb || !next)
         return command->as->command.verb != NULL;
     const bool skipped = next->kind == SIM_EVENT_NOTE && next->as->text.skipped;
-    const bool is_for_disk =
-        next->kind == SIM_EVENT_DISK && !next->as->disk.write && !command->as->command.options;
+    const bool is_for_disk = next->kind == SIM_EVENT_DISK && !next->as->disk.write;
     return !skipped && !is_for_disk;
 }
 
 static void add_command(trace_settings *s, const trace_event *e)
 {
     const sim_verb verb = trace_verb(e);
-    if (e->as->command.options) {
-        set_options(s, e);
-    } else if (verb == SIM_VERB_REORDER || verb == SIM_VERB_CORRUPT) {
+    if (verb == SIM_VERB_REORDER || verb == SIM_VERB_CORRUPT) {
         add_selection(s, verb, e);
     } else {
         for (size_t i = 0; i < sizeof property_commands / sizeof *property_commands; i++)
@@ -430,10 +413,8 @@ void trace_settings_begin_range(trace_settings *s)
     for (size_t i = 0; i < s->names_n; i++)
         s->names[i].nodes.was = s->names[i].nodes.is;
     for (size_t i = 0; i < s->properties_n; i++)
-        for (size_t k = 0; k < s->t->header.nodes_n; k++) {
-            value *v = &s->properties[i].of[k];
-            v->was = v->is = s->properties[i].is_action ? "" : v->is;
-        }
+        for (size_t k = 0; k < s->t->header.nodes_n; k++)
+            s->properties[i].of[k] = (value){"", ""};
 }
 
 void trace_put_setting_changes(const trace_settings *s, bool with_links, sim_text *out)
@@ -444,6 +425,7 @@ void trace_put_setting_changes(const trace_settings *s, bool with_links, sim_tex
     put_selections(s, out);
     put_switch(s, TRACE_FAULT_NOOP_HELD, "no-op held", "no-op released", out);
     put_switch(s, TRACE_FAULT_APP_FAILS, "app fails", "app works", out);
+    put_options(s, out);
     for (size_t i = 0; i < s->properties_n; i++)
         put_property(s->t, &s->properties[i], out);
 }
@@ -462,6 +444,5 @@ void trace_settings_free(trace_settings *s)
     free(s->names);
     free(s->properties);
     free(s->selections);
-    sim_arena_free(&s->arena);
     free(s);
 }

@@ -1,6 +1,6 @@
 /* counts.c - counts what each server did during the whole wait. */
 #include "sim/quorum.h"
-#include "traces/model/rules.h"
+#include "traces/hindrances.h"
 #include "traces/waiting/inquiry.h"
 
 #include <assert.h>
@@ -58,11 +58,11 @@ static bool counts_toward_quorum(const counter *c, const trace_envelope *m)
         return false;
     if (m->rpc == TRACE_RPC_VOTE)
         return n->role_id == SIM_CANDIDATE;
-    const trace_value *match = trace_own(m, "match", TRACE_NUMBER);
+    const uint64_t match = trace_fields_of(m).match;
     uint64_t term = 0;
-    if (!leads(n) || !match || match->number <= n->commit)
+    if (!leads(n) || match <= n->commit)
         return false;
-    trace_model_entry(c->model, m->head.to - 1U, match->number, &term, NULL);
+    trace_model_entry(c->model, m->head.to - 1U, match, &term, NULL);
     return term == n->term; /* thesis 3.6.2 */
 }
 
@@ -92,9 +92,10 @@ static void count_send(counter *c, const trace_event *e, const trace_envelope *m
     wait_server_counts *from = &c->out->of[m->head.from];
     if (m->reply) {
         from->from[m->head.to][m->rpc].answers++;
-        const trace_event *delivery = wait_delivery_behind(c->q, e);
-        if (delivery && wait_answers_other_type(m, trace_envelope_of(delivery)))
-            from->from[m->head.to][trace_envelope_of(delivery)->rpc].answers++;
+        /* Many engines answer a snapshot with an AppendEntriesReply. */
+        const trace_event *request = trace_model_request(c->model, e);
+        if (request && trace_envelope_of(request)->rpc != m->rpc)
+            from->from[m->head.to][trace_envelope_of(request)->rpc].answers++;
         if (m->rpc == TRACE_RPC_VOTE && m->answer == TRACE_YES)
             from->votes_for[m->head.to]++;
         return;
@@ -141,6 +142,30 @@ static void count_time_as_leader(wait_server_counts *s, uint64_t us)
     s->longest_term_us = s->term_us > s->longest_term_us ? s->term_us : s->longest_term_us;
 }
 
+/* While time stands still, a wait is as long as its events. */
+static uint64_t position_in_wait(const inquiry *q, const trace_event *e)
+{
+    return q->endless ? e->seq : e->at_us;
+}
+
+/* The model has not taken the event yet. */
+static void count_hindrance(const counter *c, sim_id id, const trace_event *e)
+{
+    const inquiry *q = c->q;
+    const trace_event *first = &q->t->events[c->out->since - 1];
+    const trace_event *hindrance = trace_model_hindrance(c->model, id);
+    assert(e >= first);
+    const uint64_t whole =
+        position_in_wait(q, &q->t->events[q->seq - 1]) - position_in_wait(q, first);
+    if (!hindrance)
+        return;
+    const uint64_t stretch =
+        position_in_wait(q, e) - position_in_wait(q, hindrance > first ? hindrance : first);
+    const uint64_t percent = whole ? (stretch * 100 + whole - 1) / whole : 100;
+    if (percent > c->out->of[id].hindered_percent)
+        c->out->of[id].hindered_percent = percent;
+}
+
 const wait_counts *wait_count(inquiry *q)
 {
     /* A recording may omit events, so it never shows that something did not happen. */
@@ -153,20 +178,20 @@ const wait_counts *wait_count(inquiry *q)
                            .of = sim_arena_take(&q->arena, (nodes_n + 1) * sizeof *c.out->of)};
     memset(c.out->of, 0, (nodes_n + 1) * sizeof *c.out->of);
     assert(c.out->since >= 1);
-    sim_options_default(&c.out->options);
-    for (uint32_t i = 0; i < q->t->header.options_n; i++)
-        sim_options_set(&c.out->options, q->t->header.options[i].name,
-                        q->t->header.options[i].value, NULL);
     for (uint64_t i = 0; i < q->seq; i++) {
         const trace_event *e = &q->t->events[i];
         if (e->seq > c.out->since) {
             for (sim_id id = 0; e->at_us > e[-1].at_us && (id = sim_next(q->all, id));)
                 if (leads(&c.nodes[id - 1]))
                     count_time_as_leader(&c.out->of[id], e->at_us - e[-1].at_us);
+            if (e->node_id)
+                count_hindrance(&c, e->node_id, e);
             count_event(&c, e);
         }
         trace_model_step(c.model);
     }
+    for (sim_id id = 0; (id = sim_next(q->all, id));)
+        count_hindrance(&c, id, &q->t->events[q->seq - 1]);
     c.out->lasted_us = q->now_us - q->t->events[c.out->since - 1].at_us;
     trace_model_free(c.model);
     return q->counts = c.out;

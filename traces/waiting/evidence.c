@@ -5,10 +5,8 @@
 
 #include <stdlib.h>
 
-enum {
-    CAUSE_STEPS_MAX = 8, /* from a reply back to its request, through disk writes */
-    MISSED_MIN = 3, /* calls or elections that a recorded server misses to count as silent */
-};
+/* The calls or elections that a recorded server misses to count as silent. */
+enum { MISSED_MIN = 3 };
 
 /* Whether the event changes the conditions under which the servers call each other. */
 static bool is_fault_or_repair(const trace_event *e)
@@ -68,18 +66,6 @@ static void read_role(inquiry *q, wait_server *s, const trace_event *e)
 
 /* ---- calls ---- */
 
-const trace_event *wait_delivery_behind(const inquiry *q, const trace_event *e)
-{
-    const sim_id node = e->node_id;
-    for (int step = 0; step < CAUSE_STEPS_MAX && e->cause && e->kind != SIM_EVENT_TIMER;
-         step++) {
-        e = &q->t->events[e->cause - 1];
-        if (e->kind == SIM_EVENT_DELIVER)
-            return e->node_id == node ? e : NULL;
-    }
-    return NULL;
-}
-
 wait_leg wait_leg_of(const inquiry *q, const trace_event *send)
 {
     wait_leg leg = {send, NULL};
@@ -107,14 +93,27 @@ static wait_topic topic_of(const inquiry *q, const trace_envelope *m)
     return wait_campaigns(q, m->head.from) ? WAIT_VOTE : WAIT_TOPICS;
 }
 
-/* The latest call that the sender of a reply can be answering, or NULL. */
-static wait_call *last_received_call(const inquiry *q, wait_call *const *calls,
-                                     const trace_envelope *reply)
+/* The call that this delivery has brought, or NULL. */
+static wait_call *delivered_call(const inquiry *q, wait_call *const *calls,
+                                 const trace_event *delivery)
 {
-    const trace_event *heard = trace_model_heard(q->model, reply->head.from, reply->head.to,
-                                                 TRACE_REQUESTS(reply->rpc));
-    wait_call *call = heard ? calls[trace_envelope_of(heard)->send] : NULL;
-    return call && call->request.send == trace_send_of(q->t, heard) ? call : NULL;
+    wait_call *call = delivery ? calls[trace_envelope_of(delivery)->send] : NULL;
+    return call && call->request.send == trace_send_of(q->t, delivery) ? call : NULL;
+}
+
+/* A reply whose request is unknown still shows that its sender answers.  So it is kept with the
+ * latest call that has arrived, and no sentence may compare the two. */
+static void read_reply(inquiry *q, wait_call **calls, const trace_event *e)
+{
+    const trace_envelope *m = trace_envelope_of(e);
+    const trace_event *request = trace_model_request(q->model, e);
+    const trace_event *latest =
+        trace_model_heard(q->model, m->head.from, m->head.to, TRACE_REQUESTS(m->rpc));
+    wait_call *call = calls[m->send] = delivered_call(q, calls, request ? request : latest);
+    if (call) {
+        call->reply = (wait_leg){e, NULL};
+        call->is_reply_unpaired = !request;
+    }
 }
 
 /* calls: by the position of the send of a request or reply. */
@@ -125,18 +124,7 @@ static void read_send(inquiry *q, wait_call **calls, const trace_event *e)
     const wait_topic topic = topic_of(q, m);
     s->to[m->head.to].sent = e;
     if (topic == WAIT_TOPICS) {
-        const trace_event *delivery = wait_delivery_behind(q, e);
-        const trace_envelope *asked = delivery ? trace_envelope_of(delivery) : NULL;
-        wait_call *call =
-            asked && !asked->reply && asked->head.from == m->head.to && asked->rpc == m->rpc
-                ? calls[asked->send]
-                : last_received_call(q, calls, m);
-        if (asked && wait_answers_other_type(m, asked) && calls[asked->send] &&
-            !calls[asked->send]->reply.send)
-            call = calls[asked->send];
-        if (call)
-            call->reply = (wait_leg){e, NULL};
-        calls[m->send] = call;
+        read_reply(q, calls, e);
         return;
     }
     if (m->rpc == TRACE_RPC_PRE_VOTE) {

@@ -44,11 +44,10 @@ static votes votes_of(const inquiry *q, sim_id id, uint64_t since)
 }
 
 /* Whether the votes alone are enough to keep the timer from firing. */
-static bool keep_timer_quiet(inquiry *q, sim_id id, const votes *v)
+static bool keep_timer_quiet(const inquiry *q, sim_id id, const votes *v)
 {
     return v->count && !v->timer_fired && !sim_has(v->candidates, id) &&
-           !wait_own_option(q, "election_timeout", sim_one(id)) &&
-           v->longest_gap_us <= wait_count(q)->options.election_timeout.high;
+           v->longest_gap_us <= trace_model_options(q->model, id)->election_timeout.high;
 }
 
 sim_set wait_say_busy_voters(inquiry *q, sim_set idle, uint64_t since)
@@ -87,11 +86,11 @@ void wait_say_no_election(inquiry *q, sim_set idle, uint64_t since)
     if (q->idle_sentence)
         wait_retract(q, q->idle_sentence);
     q->idle |= idle;
-    q->idle_sentence =
-        wait_format(q, "%s %s not started an election%s", wait_names(q, q->idle),
-                    wait_verb(q->idle, "has", "have"),
-                    q->timers_run ? wait_format(q, " within %s%s", wait_time(q, waited),
-                                                wait_option(q, "election_timeout"))
-                                  : "");
+    q->idle_sentence = wait_format(
+        q, "%s %s not started an election%s", wait_names(q, q->idle),
+        wait_verb(q->idle, "has", "have"),
+        q->timers_run ? wait_format(q, " within %s%s", wait_time(q, waited),
+                                    wait_option(q, TRACE_OPTION_election_timeout, q->idle))
+                      : "");
     wait_say(q, WAIT_DETAIL, "%s", q->idle_sentence);
 }

@@ -22,8 +22,10 @@
  * Arrays are indexed by sim_id. All texts live in the inquiry's arena. */
 #ifndef TRACES_WAITING_INQUIRY_H
 #define TRACES_WAITING_INQUIRY_H
-#include "sim/options.h"
 #include "traces/faults.h"
+#include "traces/message_fields.h"
+#include "traces/node_options.h"
+#include "traces/replies.h"
 #include "traces/waiting.h"
 
 #include <inttypes.h>
@@ -54,6 +56,7 @@ typedef struct wait_call {
     wait_leg request, reply;
     const struct wait_call *previous; /* on the same link and topic */
     uint64_t began_us, round;         /* of the caller's election */
+    bool is_reply_unpaired;           /* the reply may answer an earlier call instead */
     bool late;                        /* the caller had started its next election */
     struct {                          /* the receiver, before a vote request arrived */
         uint64_t term;
@@ -97,6 +100,8 @@ typedef struct wait_server_counts { /* the short arrays are indexed by trace_rpc
     uint64_t timers[SIM_TIMER_WAKE + 1], elections, leaderships, commits;
     uint64_t led_us, term_us,
         longest_term_us; /* as leader: in all; the latest term; the longest */
+    /* The longest stretch in which it was not able to act, as a share of the wait. */
+    uint64_t hindered_percent;
     bool campaigned, sends_at_heartbeats;
     const trace_event *ignored_timer;
     uint64_t votes_for[SIM_NODES_MAX + 1];
@@ -106,7 +111,6 @@ typedef struct wait_server_counts { /* the short arrays are indexed by trace_rpc
 typedef struct wait_counts {
     uint64_t since, lasted_us; /* the events after this seq are counted */
     wait_server_counts *of;
-    sim_options options; /* of the cluster */
 } wait_counts;
 
 typedef enum wait_rank { /* in the order of the text */
@@ -202,19 +206,8 @@ static inline uint64_t wait_seq(const trace_event *e)
 /* Reads the events up to seq. The caller frees the result with wait_close(). */
 inquiry *wait_open(const trace *t, uint64_t seq);
 void wait_close(inquiry *q);
-/* The delivery that led to an event on the same server, or NULL. */
-const trace_event *wait_delivery_behind(const inquiry *q, const trace_event *e);
 /* What has become of this message so far. */
 wait_leg wait_leg_of(const inquiry *q, const trace_event *send);
-/* Whether a reply of one type can answer a request of another.  Many engines answer a snapshot
- * with an AppendEntriesReply. */
-static inline bool wait_answers_other_type(const trace_envelope *reply,
-                                           const trace_envelope *request)
-{
-    return reply->reply && !request->reply && request->head.from == reply->head.to &&
-           reply->rpc != request->rpc && reply->rpc >= TRACE_RPC_APPEND &&
-           request->rpc >= TRACE_RPC_APPEND;
-}
 
 typedef struct wait_request {
     const trace_event *attempt, *response; /* the latest attempt; NULL: none */
@@ -380,16 +373,13 @@ const char *wait_places(inquiry *q);                      /* of all cited: "line
 const char *wait_names(inquiry *q, sim_set set);          /* "n1, n2 and n3" */
 const char *wait_entry(inquiry *q, sim_entry_id id);      /* "2@1" */
 const char *wait_time(inquiry *q, uint64_t us);           /* with three significant digits */
-/* The latest command that has set this option for one of the servers, or NULL. */
-const trace_event *wait_own_option(const inquiry *q, const char *name, sim_set servers);
 /* The command that gave the link its own latency before this was sent, or NULL. */
 const trace_event *wait_link_latency(const inquiry *q, const trace_event *send);
 /* " (link latency, line 5)" if the link had its own latency when this was sent, else "". */
 const char *wait_slow_link(inquiry *q, const trace_event *send);
-/* Of the whole cluster; "" if the trace does not have it. */
-const char *wait_option_value(const inquiry *q, const char *name);
-/* " (option latency, line 3)" if the scenario sets the option, else "". */
-const char *wait_option(inquiry *q, const char *name);
+/* The lines that set the option of these nodes: " (option heartbeat, line 3)" if one sets it
+ * for all nodes, " (heartbeat of n2, line 4)" for others, and "" if they have the default. */
+const char *wait_option(inquiry *q, trace_option_id option, sim_set nodes);
 static inline const char *wait_verb(sim_set subject, const char *singular, const char *plural)
 {
     return sim_count(subject) == 1 ? singular : plural;

@@ -1,7 +1,6 @@
 /* refusals.c - compares the reason that an engine gave for a refusal with the trace.
  *
  * The reason is only a word that the engine or its adapter chose, so it is no evidence. */
-#include "traces/model/rules.h"
 #include "traces/typed_fields.h"
 #include "traces/waiting/inquiry.h"
 
@@ -20,18 +19,15 @@ typedef struct refusal {
 
 static const char *doubt_log_full(const refusal *r)
 {
-    uint64_t limit = 0;
-    trace_parse_u64(wait_option_value(r->q, "log_max"), &limit);
+    const uint64_t limit = trace_model_options(r->then->model, r->id)->log_max;
     const uint64_t entries = r->node->last.index - r->node->snapshot.index;
-    const bool has_own_limit = wait_own_option(r->then, "log_max", sim_one(r->id)) != NULL;
-    if (limit && entries >= limit && !has_own_limit)
+    if (limit && entries >= limit)
         return NULL;
     const char *setting = limit ? wait_format(r->q, ", and log_max is %" PRIu64, limit)
                                 : ", and no log_max is set";
     return wait_format(r->q, "the log of %s had %s entr%s%s%s", r->node->name,
                        wait_number(r->q, entries), entries == 1 ? "y" : "ies",
-                       r->node->snapshot.index ? " after its snapshot" : "",
-                       has_own_limit ? wait_option(r->q, "log_max") : setting);
+                       r->node->snapshot.index ? " after its snapshot" : "", setting);
 }
 
 static const char *doubt_not_leader(const refusal *r)
@@ -110,8 +106,9 @@ static const char *state_members(const refusal *r)
 
 static const char *state_lease(const refusal *r)
 {
-    const bool is_off = strcmp(wait_option_value(r->q, "lease_reads"), "off") == 0 &&
-                        !wait_own_option(r->then, "lease_reads", sim_one(r->id));
+    const trace_model *m = r->then->model;
+    const bool is_off = trace_model_setting(m, r->id, TRACE_OPTION_lease_reads)->value &&
+                        trace_model_options(m, r->id)->lease_reads == SIM_OFF;
     return is_off ? "lease_reads is off" : "a trace does not show leases";
 }
 
@@ -209,6 +206,7 @@ bool wait_explain_refusal(inquiry *q, wait_request r)
     }
     if (given->doubt == doubt_log_full)
         wait_say(q, WAIT_DETAIL, "the log of %s is full%s; a snapshot makes room",
-                 r.attempt->node, wait_option(q, "log_max"));
+                 r.attempt->node,
+                 wait_option(q, TRACE_OPTION_log_max, sim_one(r.attempt->node_id)));
     return given->is_final;
 }

@@ -3,31 +3,10 @@
  * replies.c reports the usual fate of the recent calls.  If an engine does not repeat a lost
  * append or acknowledgment, these are accepted heartbeats, and the loss lies far back. */
 #include "sim/quorum.h"
-#include "traces/model/rules.h"
 #include "traces/typed_fields.h"
 #include "traces/waiting/inquiry.h"
 
 enum { HEARTBEATS_MIN = 4 }; /* in a row, before they show that the leader sends nothing else */
-
-/* The highest index that an accepting AppendEntriesReply confirms.  False: it is unknown. */
-static bool confirmed_index(const inquiry *q, const trace_event *reply, uint64_t *out)
-{
-    const trace_value *match = trace_own(trace_envelope_of(reply), "match", TRACE_NUMBER);
-    if (match) {
-        *out = match->number;
-        return true;
-    }
-    const trace_event *delivery = wait_delivery_behind(q, reply);
-    if (!delivery)
-        return false;
-    const trace_value *prev = trace_own(trace_envelope_of(delivery), "prev", TRACE_TEXT);
-    const trace_value *entries = trace_own(trace_envelope_of(delivery), "entries", TRACE_TEXTS);
-    sim_entry_id before;
-    if (!prev || !entries || !trace_parse_point(prev->text, &before))
-        return false;
-    *out = before.index + entries->n;
-    return true;
-}
 
 static bool is_quorum(const inquiry *q, sim_id leader, sim_set set)
 {
@@ -87,7 +66,7 @@ void wait_say_acknowledgments(inquiry *q, sim_id leader, sim_set holders, uint64
         if (!m->reply || !m->rpc || m->answer == TRACE_NO)
             continue;
         uint64_t confirmed = 0;
-        const bool is_known = confirmed_index(q, trace_send_of(q->t, e), &confirmed);
+        const bool is_known = trace_model_acknowledged(q->model, e, &confirmed);
         if (!is_lost && (!is_known || confirmed >= index))
             heard |= sim_one(m->head.from);
         else if (is_lost && confirmed >= index)
@@ -123,7 +102,7 @@ static bool may_acknowledge(const inquiry *q, const trace_event *send, uint64_t 
     const trace_envelope *m = trace_envelope_of(send);
     uint64_t confirmed;
     return (!m->rpc || (m->reply && m->rpc >= TRACE_RPC_APPEND)) && m->answer != TRACE_NO &&
-           (!confirmed_index(q, send, &confirmed) || confirmed >= index);
+           (!trace_model_acknowledged(q->model, send, &confirmed) || confirmed >= index);
 }
 
 /* Whether the events up to `end` show that the peer has the entry, and that the leader has
@@ -169,7 +148,8 @@ const char *wait_missing_acknowledgment(inquiry *q, const inquiry *then, sim_id 
     else if (reply)
         why = wait_undelivered(q, leg);
     else if (wait_node(then, peer)->durable < last.index)
-        why = wait_format(q, "%s was still writing it%s", name, wait_option(q, "disk_latency"));
+        why = wait_format(q, "%s was still writing it%s", name,
+                          wait_option(q, TRACE_OPTION_disk_latency, sim_one(peer)));
     if (lasts)
         wait_blame_paths(q, leader, sim_one(peer), true);
     return wait_format(q, "%s %s no acknowledgment from %s for entry %s: %s",
@@ -180,8 +160,8 @@ const char *wait_missing_acknowledgment(inquiry *q, const inquiry *then, sim_id 
 static bool is_accepted_heartbeat(const wait_call *call)
 {
     const trace_envelope *m = trace_envelope_of(call->request.send);
-    const trace_value *entries = trace_own(m, "entries", TRACE_TEXTS);
-    return m->rpc == TRACE_RPC_APPEND && entries && !entries->n &&
+    const trace_fields f = trace_fields_of(m);
+    return m->rpc == TRACE_RPC_APPEND && f.has_entries && !f.entries_n &&
            !(call->reply.send && trace_envelope_of(call->reply.send)->answer == TRACE_NO);
 }
 

@@ -106,7 +106,8 @@ static const char *reply_fields(inquiry *q, const wait_call *call)
 static const char *compared_values(inquiry *q, const wait_call *call)
 {
     sim_text values = {0};
-    if (call->request.end && call->request.end->kind == SIM_EVENT_DELIVER)
+    if (!call->is_reply_unpaired && call->request.end &&
+        call->request.end->kind == SIM_EVENT_DELIVER)
         trace_refusal_compared(q->t, call->request.end, &values);
     const char *text = values.len ? wait_format(q, "; %s", values.at) : "";
     sim_text_free(&values);
@@ -139,14 +140,14 @@ static clause refusal(inquiry *q, const wait_call *call, bool answered)
     assert(call->reply.send || call->request.end);
     const char *why = call->reply.send ? call->reply.send->as->message.why
                                        : call->request.end->as->message.ignored;
-    const trace_value *offered = trace_own(m, "last", TRACE_TEXT);
+    const trace_fields offered = trace_fields_of(m);
     const bool pre_vote = m->rpc == TRACE_RPC_PRE_VOTE;
     sim_id vote = !pre_vote && m->head.term == call->voter.term ? call->voter.vote : 0;
-    sim_entry_id last;
+    const sim_entry_id last = offered.last;
     const bool has_leader = call->voter.leader && why && trace_reason_is_leader(why);
     if (!call->reply.send && why)
         return ignoring(q, call, why, has_leader);
-    if (offered && trace_parse_point(offered->text, &last) &&
+    if (offered.has_last && !call->is_reply_unpaired &&
         wait_log_is_ahead(call->voter.last, last) &&
         /* else the entries' leaders decide, which a trace does not give */
         !(q->t->header.leaders_ordered_by_node && call->voter.last.term == last.term))
@@ -239,7 +240,7 @@ const char *wait_loss(inquiry *q, sim_id from, sim_id to, const trace_event *dro
 static const char *latency_of(inquiry *q, const trace_event *send)
 {
     const char *own = wait_slow_link(q, send);
-    return *own ? own : wait_option(q, "latency");
+    return *own ? own : wait_option(q, TRACE_OPTION_latency, q->all);
 }
 
 /* A message that is in flight, held or lost. */
@@ -295,11 +296,12 @@ static const char *lateness(inquiry *q, const wait_call *example)
                 }
         }
     }
+    const sim_message *asked = &trace_envelope_of(example->request.send)->head;
     const char *slow = wait_slow_link(q, example->request.send);
-    const char *network =
-        wait_format(q, "%s%s", *slow ? slow : latency_of(q, last_leg(example)->send),
-                    wait_option(q, "disk_latency"));
-    const char *timeout = wait_option(q, "election_timeout");
+    const char *network = wait_format(
+        q, "%s%s", *slow ? slow : latency_of(q, last_leg(example)->send),
+        wait_option(q, TRACE_OPTION_disk_latency, sim_one(asked->from) | sim_one(asked->to)));
+    const char *timeout = wait_option(q, TRACE_OPTION_election_timeout, sim_one(asked->from));
     if (!replies || !elections || reply_us / replies <= election_us / elections)
         return wait_format(q, "replies%s are slower than the election timeout%s", network,
                            timeout);

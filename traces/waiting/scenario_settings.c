@@ -1,13 +1,10 @@
 /* scenario_settings.c - finds the commands that gave a link its latency, or a server its own
  * option. */
-#include "traces/contacts.h"
-#include "traces/typed_fields.h"
 #include "traces/waiting/inquiry.h"
 
-const trace_event *wait_own_option(const inquiry *q, const char *name, sim_set servers)
-{
-    return trace_own_option(q->t, q->seq, name, servers, NULL);
-}
+#include <assert.h>
+
+enum { OPTION_LINES_MAX = 3 }; /* that one sentence cites */
 
 const trace_event *wait_link_latency(const inquiry *q, const trace_event *send)
 {
@@ -22,17 +19,27 @@ const char *wait_slow_link(inquiry *q, const trace_event *send)
     return e ? wait_format(q, " (link latency, %s)", wait_place(q, e)) : "";
 }
 
-const char *wait_option_value(const inquiry *q, const char *name)
+const char *wait_option(inquiry *q, trace_option_id option, sim_set nodes)
 {
-    return trace_option_value(q->t, name);
-}
-
-const char *wait_option(inquiry *q, const char *name)
-{
-    const uint32_t line = trace_option_line(q->t, name);
-    const trace_event *own = wait_own_option(q, name, q->all);
-    const char *text = line ? wait_format(q, " (option %s, line %u)", name, line) : "";
-    return own ? wait_format(q, "%s (%s of %s, line %u)", text, name, own->as->command.on,
-                             own->line)
-               : text;
+    assert(option < TRACE_OPTION_COUNT && !(nodes & ~q->all));
+    const char *name = sim_option_table[option].name;
+    const char *text = "";
+    uint32_t cited = 0;
+    for (sim_id first = 0; (first = sim_next(nodes, first));) {
+        const trace_setting *setting = trace_model_setting(q->model, first, option);
+        sim_set same = 0;
+        for (sim_id id = 0; (id = sim_next(nodes, id));)
+            if (trace_model_setting(q->model, id, option)->line == setting->line)
+                same |= sim_one(id);
+        nodes &= ~same;
+        if (!setting->line)
+            continue;
+        if (cited++ == OPTION_LINES_MAX)
+            return wait_format(q, "%s (and further lines)", text);
+        text = setting->nodes == q->all
+                   ? wait_format(q, "%s (option %s, line %u)", text, name, setting->line)
+                   : wait_format(q, "%s (%s of %s, line %u)", text, name, wait_names(q, same),
+                                 setting->line);
+    }
+    return text;
 }

@@ -6,6 +6,7 @@
  *
  * Without a leader, each of these waits for an election. */
 #include "sim/quorum.h"
+#include "traces/dependencies.h"
 #include "traces/typed_fields.h"
 #include "traces/waiting/inquiry.h"
 
@@ -59,7 +60,7 @@ static void say_unasked(inquiry *q, sim_id leader, sim_set peers, uint64_t since
     wait_say(q, WAIT_SYMPTOM, "%s has sent %s to %s since %s%s", wait_name(q, leader),
              replied ? "only replies" : "nothing", wait_names(q, peers),
              q->timers_run ? wait_format(q, "event %" PRIu64, since) : "then",
-             q->timers_run ? wait_option(q, "heartbeat") : "");
+             q->timers_run ? wait_option(q, TRACE_OPTION_heartbeat, sim_one(leader)) : "");
 }
 
 /* Explains the leader's calls to the peers after event `since`. False: all were accepted. */
@@ -89,7 +90,7 @@ static bool explain_calls(inquiry *q, sim_id leader, sim_set peers, bool writes,
  * committing the leader's removal, or an entry on which its application fails. */
 static sim_id rival_of(inquiry *q, const trace_event *step_down)
 {
-    const trace_event *e = wait_delivery_behind(q, step_down);
+    const trace_event *e = trace_delivery_behind(q->t, step_down);
     if (!e)
         return 0;
     const trace_envelope *m = trace_envelope_of(e);
@@ -119,7 +120,8 @@ static void explain_step_down(inquiry *q, const trace_event *e)
         return;
     }
     wait_say(q, WAIT_DETAIL, "leaders stepped down %s times, for example %s%s%s",
-             wait_number(q, q->step_downs), e->node, why, wait_option(q, "heartbeat"));
+             wait_number(q, q->step_downs), e->node, why,
+             wait_option(q, TRACE_OPTION_heartbeat, sim_one(e->node_id)));
     const sim_set voters = wait_voters(q, e->node_id);
     wait_blame(q, voters & q->running, WAIT_DISK_SLOW, WAIT_APP_FAILS);
     for (sim_id id = 0; (id = sim_next(voters & q->running, id));)
@@ -151,7 +153,8 @@ static const char *election_result(inquiry *q, sim_id id)
     }
     if (!q->t->foreign)
         return wait_format(q, "no vote request has been sent%s%s yet%s", asked ? " to " : "",
-                           asked ? wait_names(q, unasked) : "", wait_option(q, "disk_latency"));
+                           asked ? wait_names(q, unasked) : "",
+                           wait_option(q, TRACE_OPTION_disk_latency, sim_one(id)));
     for (sim_id peer = 0; (peer = sim_next(peers, peer));) /* a recording without messages */
         if (!wait_role_is(q, peer, SIM_CANDIDATE) ||
             wait_node(q, peer)->term != wait_node(q, id)->term)
@@ -166,7 +169,7 @@ static void say_sole_candidate(inquiry *q, sim_id id)
         return;
     wait_cite(q, q->servers[id].first_election);
     wait_say(q, WAIT_OMISSION, "%s is a quorum by itself, but has not become leader%s",
-             wait_name(q, id), wait_option(q, "disk_latency"));
+             wait_name(q, id), wait_option(q, TRACE_OPTION_disk_latency, sim_one(id)));
     wait_blame(q, sim_one(id), WAIT_REPORTS_HELD, WAIT_DISK_SLOW);
 }
 
@@ -378,10 +381,8 @@ static bool explain_lost_quorum(inquiry *q, sim_id leader)
     if (wait_reaches_quorum(q, leader))
         return false;
     wait_blame_paths(q, leader, wait_voters(q, leader), true);
-    const char *value = wait_option_value(q, "check_quorum");
-    const char *setting = *value ? wait_format(q, " (check_quorum is %s)", value) : "";
-    if (wait_own_option(q, "check_quorum", sim_one(leader))) /* the header has the cluster's */
-        setting = "";
+    const char *value = trace_model_setting(q->model, leader, TRACE_OPTION_check_quorum)->value;
+    const char *setting = value ? wait_format(q, " (check_quorum is %s)", value) : "";
     wait_cite(q, q->servers[leader].elected);
     wait_say(q, WAIT_SUBJECT, "%s still leads, but reaches no quorum%s", wait_name(q, leader),
              setting);
@@ -465,7 +466,8 @@ static void explain_writes(inquiry *q, sim_set writers)
 {
     if (writers && !wait_blame(q, writers, WAIT_DISK_HELD, WAIT_DISK_SLOW))
         wait_say(q, WAIT_DETAIL, "%s %s still writing it%s", wait_names(q, writers),
-                 wait_verb(writers, "is", "are"), wait_option(q, "disk_latency"));
+                 wait_verb(writers, "is", "are"),
+                 wait_option(q, TRACE_OPTION_disk_latency, writers));
 }
 
 /* A new voter should have caught up before it counts (thesis 4.2.1). */

@@ -3,12 +3,12 @@
  * The last moment of a stuck run shows only its newest retry.  An engine's bug shows in the
  * counts of the whole wait.  Each sentence here names the event since which it counts. */
 #include "traces/model/cycles.h"
-#include "traces/model/rules.h"
 #include "traces/waiting/inquiry.h"
 
 enum {
-    OFTEN = 4,            /* occurrences, below which chance or a slow reply may explain it */
-    LONG_US = 500 * 1000, /* for a timer that never fires */
+    OFTEN = 4, /* occurrences, below which chance or a slow reply may explain it */
+    HINDERED_PERCENT_MAX = 100 / OFTEN, /* of the wait, in one stretch */
+    LONG_US = 500 * 1000,               /* for a timer that never fires */
 };
 
 static const char *since(inquiry *q)
@@ -16,20 +16,12 @@ static const char *since(inquiry *q)
     return wait_format(q, "since event %" PRIu64, q->counts->since);
 }
 
-/* The running servers whose silence no disk and no application explains. */
+/* The running servers that nothing has kept from acting for long. */
 static sim_set able_servers(const inquiry *q)
 {
-    const sim_options *o = &q->counts->options;
-    const bool writes_are_slow =
-        !q->endless &&
-        OFTEN * (o->disk_latency.high + o->persisted_latency.high) > q->counts->lasted_us;
-    sim_set able = writes_are_slow ? 0 : q->running;
-    for (sim_id id = 0; (id = sim_next(q->running, id));) {
-        bool hindered = false;
-        for (wait_fault fault = 0; fault < WAIT_FAULTS; fault++)
-            hindered |= wait_fault_of(q, id, fault) != NULL;
-        able &= hindered ? ~sim_one(id) : able;
-    }
+    sim_set able = 0;
+    for (sim_id id = 0; (id = sim_next(q->running, id));)
+        able |= q->counts->of[id].hindered_percent <= HINDERED_PERCENT_MAX ? sim_one(id) : 0;
     return able;
 }
 
@@ -83,14 +75,15 @@ static bool say_silent_leader(inquiry *q, sim_id id)
     const sim_set members = peers_of(q, id) | q->servers[id].members.learners;
     const sim_set unasked = members & q->all & ~sim_one(id) & ~s->asked[TRACE_RPC_APPEND] &
                             ~s->asked[TRACE_RPC_SNAPSHOT];
-    if (!(members & ~sim_one(id)) || s->longest_term_us < 2 * q->counts->options.heartbeat)
+    if (!(members & ~sim_one(id)) ||
+        s->longest_term_us < 2 * trace_model_options(q->model, id)->heartbeat)
         return false;
     if (s->timers[SIM_TIMER_WAKE] && !unasked) /* its own clock times its heartbeats */
         return false;
     if (!fired)
         wait_say(q, WAIT_COUNTED, "%s led for %s %s, and its heartbeat timer never fired%s",
                  wait_name(q, id), wait_time(q, s->led_us), since(q),
-                 wait_option(q, "heartbeat"));
+                 wait_option(q, TRACE_OPTION_heartbeat, sim_one(id)));
     else if (unasked)
         wait_say(q, WAIT_COUNTED,
                  "%s led for %s %s, its heartbeat timer fired %s time%s, and it sent no "
@@ -146,14 +139,21 @@ static bool say_omissions(inquiry *q, sim_set able)
 
 static bool carries_data(const trace_envelope *m)
 {
-    const trace_value *entries = trace_own(m, "entries", TRACE_TEXTS);
-    return m->rpc == TRACE_RPC_SNAPSHOT || (entries && entries->n);
+    return m->rpc == TRACE_RPC_SNAPSHOT || trace_fields_of(m).entries_n;
 }
 
-static const char *prev_of(const trace_event *send)
+static trace_fields fields_of(const trace_event *send)
 {
-    const trace_value *prev = trace_own(trace_envelope_of(send), "prev", TRACE_TEXT);
-    return prev ? prev->text : "";
+    return trace_fields_of(trace_envelope_of(send));
+}
+
+/* Two requests without that field count as the same. */
+static bool have_same_prev(const trace_event *a, const trace_event *b)
+{
+    const trace_fields one = fields_of(a);
+    const trace_fields other = fields_of(b);
+    return one.has_prev == other.has_prev && one.prev.index == other.prev.index &&
+           one.prev.term == other.prev.term;
 }
 
 /* The latest call of the series whose reply has arrived, or NULL.  An earlier one would not do:
@@ -167,7 +167,7 @@ static const wait_call *answered_call(const inquiry *q, const trace_series *seri
         const trace_event *send = call->request.send;
         if (send <= last && trace_same_type(trace_envelope_of(send), m) &&
             carries_data(trace_envelope_of(send)) == carries_data(m) &&
-            strcmp(prev_of(send), prev_of(last)) == 0 && call->reply.end &&
+            have_same_prev(send, last) && !call->is_reply_unpaired && call->reply.end &&
             call->reply.end->kind == SIM_EVENT_DELIVER)
             return call;
     }
@@ -198,21 +198,21 @@ static uint64_t count_with_same_prev(const inquiry *q, const trace_event *exampl
     const sim_message *m = &trace_envelope_of(example)->head;
     uint64_t count = 0;
     for (const wait_call *call = q->servers[m->from].to[m->to].latest[WAIT_LOG];
-         *prev_of(example) && call && call->request.send->seq > q->counts->since;
+         fields_of(example).has_prev && call && call->request.send->seq > q->counts->since;
          call = call->previous)
         count += trace_envelope_of(call->request.send)->rpc == TRACE_RPC_APPEND &&
-                 strcmp(prev_of(call->request.send), prev_of(example)) == 0;
+                 have_same_prev(call->request.send, example);
     return count;
 }
 
 static const char *answer_words(inquiry *q, const trace_envelope *request,
                                 const trace_envelope *reply)
 {
-    const trace_value *match = trace_own(reply, "match", TRACE_NUMBER);
+    const trace_fields f = trace_fields_of(reply);
     /* The "ok" of another type need not mean that a snapshot was installed. */
     const char *verb = reply->rpc == request->rpc ? "accepted it" : "answered it";
     if (reply->answer == TRACE_YES)
-        return match ? wait_format(q, "%s with match %" PRIu64, verb, match->number) : verb;
+        return f.has_match ? wait_format(q, "%s with match %" PRIu64, verb, f.match) : verb;
     return reply->answer == TRACE_NO && reply->rpc == TRACE_RPC_APPEND ? "refused it"
                                                                        : "answered it";
 }
@@ -234,7 +234,8 @@ static void say_series(inquiry *q, const trace_series *series, const trace_event
     wait_say(q, WAIT_COUNTED,
              "%s sent %s to %s %s times %s%s, although %s %s (%s, event %" PRIu64 ")",
              wait_name(q, m->head.from),
-             is_part             ? wait_format(q, "%s with prev %s", m->type, prev_of(send))
+             is_part             ? wait_format(q, "%s with prev %s", m->type,
+                                               wait_entry(q, fields_of(send).prev))
              : series->identical ? wait_format(q, "the same %s", m->type)
                                  : wait_format(q, "%s with the same indexes", m->type),
              wait_name(q, m->head.to), wait_number(q, count), since(q),
@@ -327,7 +328,8 @@ sim_set wait_say_idle_voters(inquiry *q, sim_set idle)
             q, WAIT_COUNTED,
             "the election timer of %s never fired in the %s %s%s, so %s sent no RequestVote",
             wait_names(q, silent), wait_time(q, counts->lasted_us), since(q),
-            wait_option(q, "election_timeout"), wait_verb(silent, "it", "they"));
+            wait_option(q, TRACE_OPTION_election_timeout, silent),
+            wait_verb(silent, "it", "they"));
     return told | silent;
 }
 

@@ -5,19 +5,19 @@
  * through the recorded trace, and must say the same at each of these moments. */
 #include "scenarios/lang/stepper.h"
 #include "scenarios/run/run.h"
-#include "sim/base/hash.h"
+#include "scenarios/run/test/random_runs.h"
 #include "sim/node/node.h"
 #include "tests/suite.h"
 #include "traces/faults.h"
 
 #include <stdlib.h>
 
-enum { RUNS = 1000, NODES = 3, COMMANDS = 40, STEPS_MAX = 4 * COMMANDS, OCCURRENCES_MIN = 20 };
+enum { RUNS = 1000, COMMANDS = 40, STEPS_MAX = 4 * COMMANDS, OCCURRENCES_MIN = 20 };
 
 /* ---- random scenarios ------------------------------------------------------------------- */
 
-/* A, B and C are the nodes in a random order.  Many commands are impossible where they fall,
- * and those with several nodes often fail halfway. */
+/* Many commands are impossible where they fall, and those with several nodes often fail
+ * halfway. */
 /* clang-format off */
 static const char *const commands[] = {
     "elect A", "elect A", "timeout A", "heartbeat leader", "settle", "settle", "settle", "deliver",
@@ -44,33 +44,11 @@ static const char *const commands[] = {
 };
 /* clang-format on */
 
-static uint32_t draw(uint64_t *state, size_t n)
-{
-    return (uint32_t)(sim_hash_final(*state = sim_hash_mix(*state, 1)) % n);
-}
-
-static void add_command(uint64_t *state, sim_text *text)
-{
-    const uint32_t a = draw(state, NODES);
-    const uint32_t step = 1 + draw(state, NODES - 1);
-    for (const char *at = commands[draw(state, sizeof commands / sizeof *commands)]; *at;
-         at++) {
-        const bool is_alone = !at[1] || at[1] == ' ' || at[1] == '\n';
-        if (is_alone && *at >= 'A' && *at <= 'C')
-            sim_text_format(text, "n%u", 1 + (a + (uint32_t)(*at - 'A') * step) % NODES);
-        else if (is_alone && *at == 'N')
-            sim_text_format(text, "#%u", 9 + draw(state, 6));
-        else
-            sim_text_char(text, *at);
-    }
-    sim_text_char(text, '\n');
-}
-
 static void generate(uint64_t seed, sim_text *text)
 {
     sim_text_format(text, "cluster %d\ntolerant\nelect n1\npropose n1 \"add 1\"\n", NODES);
     for (int i = 0; i < COMMANDS; i++)
-        add_command(&seed, text);
+        RANDOM_LINE(&seed, commands, text);
 }
 
 /* ---- a moment, from either side --------------------------------------------------------- */
@@ -369,11 +347,9 @@ static void compare_run(uint64_t seed, moment *moments)
     sim_text_free(&text);
 }
 
-/* FIRST_SEED in the environment selects other runs. */
 static void compare_runs(uint64_t runs)
 {
-    const char *given = getenv("FIRST_SEED");
-    const uint64_t first = given ? strtoull(given, NULL, 10) : 1;
+    const uint64_t first = first_seed();
     moment *moments = calloc(STEPS_MAX, sizeof *moments);
     for (uint64_t seed = first; seed < first + runs; seed++)
         compare_run(seed, moments);

@@ -1,0 +1,59 @@
+"""The model of a trace owns its facts: it calls no explainer, and no explainer repeats it."""
+
+import re
+import shutil
+from pathlib import Path
+
+import pytest
+from build_folder import introspection
+from circles import uses
+from harness import ROOT, check_none
+
+README_LINES_MAX = 20
+# Each pattern, and the only files of traces/ that may have it.
+OWNERS = {
+    r'\btrace_own\([^;]*?"(?:prev|match|entries|last)"': {"traces/model/message_fields.c"},
+    r"= \w+->as->command\.options\b": {"traces/model/option_history.c"},
+    r"\bsim_options_set\(": {"traces/model/option_history.c"},
+}
+
+
+def calls_out_of_the_model(graph):
+    """Meson names an object file after its path, such as model_faults.c."""
+    return [
+        f"{file} calls {other}"
+        for file, used in graph.items()
+        for other in used
+        if file.startswith("model_") and not other.startswith(("model_", "sim_", "raft_"))
+    ]
+
+
+def test_the_model_calls_no_other_folder_of_traces():
+    if not shutil.which("nm"):
+        pytest.skip("nm is not installed")
+    targets = introspection("targets")
+    # libtrace.a has the reader, and all of libtrace_data.a.
+    graph = uses(next(t["filename"][0] for t in targets if t["name"] == "trace"))
+    assert "model_model.c" in graph["waiting_evidence.c"] and "io_reader.c" in graph
+    check_none(calls_out_of_the_model(graph))
+    graph["model_model.c"].add("waiting_evidence.c")
+    assert calls_out_of_the_model(graph) == ["model_model.c calls waiting_evidence.c"]
+
+
+@pytest.mark.parametrize("pattern", OWNERS)
+def test_one_file_reads_it(pattern):
+    paths = Path(ROOT, "traces").rglob("*.[ch]")
+    readers = {
+        path.relative_to(ROOT).as_posix()
+        for path in paths
+        if "test" not in path.parent.name and re.search(pattern, path.read_text("utf-8"))
+    }
+    assert readers == OWNERS[pattern]
+
+
+@pytest.mark.parametrize("folder", ["scenarios", "sim/engines", "tools", "traces"])
+def test_a_short_readme_names_every_subfolder(folder):
+    text = Path(ROOT, folder, "README.md").read_text("utf-8")
+    present = {p.name for p in Path(ROOT, folder).iterdir() if p.is_dir()} - {"__pycache__"}
+    assert set(re.findall(r"`(\w+)/`", text)) == present
+    assert len(text.splitlines()) <= README_LINES_MAX

@@ -1,0 +1,18 @@
+/* hindrances.c - see traces/hindrances.h.  model.c follows the writes. */
+#include "traces/hindrances.h"
+#include "traces/faults.h"
+
+#include <assert.h>
+
+const trace_event *trace_model_hindrance(const trace_model *m, sim_id node)
+{
+    static const trace_fault_kind kinds[] = {TRACE_FAULT_DOWN, TRACE_FAULT_PAUSED,
+                                             TRACE_FAULT_APP_FAILS, TRACE_FAULT_THREAD_STOPPED};
+    assert(node >= 1 && node <= trace_model_trace(m)->header.nodes_n);
+    const trace_event *oldest = trace_model_unconfirmed(m, node).oldest;
+    for (size_t i = 0; i < sizeof kinds / sizeof *kinds; i++) {
+        const trace_event *fault = trace_model_fault(m, kinds[i], node, 0);
+        oldest = fault && (!oldest || fault < oldest) ? fault : oldest;
+    }
+    return oldest;
+}
