@@ -225,6 +225,42 @@ def test_section_limits_every_format_and_keeps_the_other_files(t: Case, kind: st
     t.wavetank(*render, "--section", "4").expect(2, err="has no such section")
 
 
+def test_an_engine_whose_followers_fetch_shows_the_entries(t: Case) -> None:
+    source = Path(ROOT, "tests/engines/design_engine.py").read_text("utf-8")
+    source = source.replace('"AppendEntriesReply"', '"Fetch"')
+    engine = t.write("engine.py", source.replace('"AppendEntries"', '"FetchReply"'))
+    text = 'cluster 2\npreset elected n1\nsection "A write"\npropose n1 "add 1"\nsettle\n'
+    run(t, text, "--plantuml", "--mermaid", "--engine", f"python3 {engine}")
+    for name in "svg/a_1.svg", "plantuml/a_1.puml", "mermaid/a_1.mmd":
+        path = t.path("out/" + name)
+        words = words_of(path) if name.endswith("svg") else t.read("out/" + name)
+        assert re.search(r"Fetch answered T1 \+2@1\b", words) and "match 2" in words
+
+
+@pytest.mark.parametrize(
+    ("kind", "fields", "label"),
+    [
+        ("Pull", {"offset": 7, "tail": "6@2"}, "Pull T2 offset 7 tail 6@2"),
+        ("Push", {"records": ["3@2 noop", "4@2 noop"]}, "Push T2 +3@2…4@2"),
+        ("Probe", {"urgent": "yes", "final": "no"}, "Probe T2 urgent yes final no"),
+        ("AppendEntries", {"records": ["3@2 noop"]}, "AppendEntries T2 +3@2"),
+        ("RequestVote", {"height": 5}, "RequestVote T2 height 5"),
+    ],
+)
+def test_a_message_shows_the_fields_that_its_engine_declares(
+    t: Case, kind: str, fields: dict[str, object], label: str
+) -> None:
+    send = {"kind": "send", "node": "a", "id": 1, "to": "b", "type": kind, "term": 2, **fields}
+    lines = [
+        {"format": "wavetank-trace/1", "nodes": ["a", "b"]},
+        {"seq": 1, **send},
+        {"seq": 2, "kind": "deliver", "node": "b", "id": 1},
+    ]
+    t.write("r.trace.jsonl", "".join(json.dumps(line) + "\n" for line in lines))
+    t.wavetank("render", "r.trace.jsonl").expect(0)
+    assert label in words_of(t.path("out/svg/r_1.svg"))
+
+
 @pytest.mark.slow
 def test_mermaid_draws_the_lifelines_of_a_long_section_to_its_end(t: Case) -> None:
     if not MERMAID.exists():

@@ -3,6 +3,7 @@
 #include "traces/model/rules.h"
 #include "traces/picture/entries.h"
 #include "traces/picture/refusals.h"
+#include "traces/refusal.h"
 #include <string.h>
 
 bool message_is_answer(const trace_event *send)
@@ -21,9 +22,26 @@ bool message_is_append(const trace_event *send)
     return trace_envelope_of(send)->kind.topic == SIM_RPC_APPEND;
 }
 
+/* An engine may give its list of entries any name. */
+static const trace_value *first_list(const trace_envelope *m)
+{
+    for (uint32_t i = 0; i < m->own_n; i++)
+        if (m->own[i].kind == TRACE_TEXTS)
+            return &m->own[i];
+    return NULL;
+}
+
 static bool carries_entries(const trace_event *send)
 {
-    return trace_fields_of(trace_envelope_of(send)).entries_n > 0;
+    const trace_value *list = first_list(trace_envelope_of(send));
+    return list && list->n;
+}
+
+/* A snapshot's reply says no until the last chunk has arrived. */
+static bool says_no(const trace_event *send)
+{
+    const trace_envelope *m = trace_envelope_of(send);
+    return m->reply && m->answer == TRACE_NO && m->rpc != TRACE_RPC_SNAPSHOT;
 }
 
 look message_look(const trace_event *send)
@@ -89,34 +107,49 @@ static const char *numbers_words(sim_arena *a, const number_set *set, const char
     return set->more ? words_join(a, words, ", …", NULL) : words;
 }
 
+typedef struct value_list { /* of one field, in several messages */
+    number_set numbers;
+    const char *texts[VALUES_MAX]; /* each once */
+    uint32_t texts_n;
+    bool more; /* some texts had no room */
+} value_list;
+
+/* `value` may be NULL. */
+static void values_add(value_list *list, const trace_value *value)
+{
+    if (value && value->kind == TRACE_NUMBER)
+        numbers_add(&list->numbers, (number_range){value->number, value->number}, 1);
+    if (!value || value->kind != TRACE_TEXT)
+        return;
+    for (uint32_t i = 0; i < list->texts_n; i++)
+        if (strcmp(list->texts[i], value->text) == 0)
+            return;
+    list->more |= list->texts_n == VALUES_MAX;
+    if (!list->more)
+        list->texts[list->texts_n++] = value->text;
+}
+
+static const char *values_words(sim_arena *a, const value_list *list)
+{
+    if (list->numbers.n)
+        return numbers_words(a, &list->numbers, "");
+    const char *words = "";
+    for (uint32_t i = 0; i < list->texts_n; i++)
+        words = words_join(a, words, i ? ", " : "", list->texts[i], NULL);
+    return list->more ? words_join(a, words, ", …", NULL) : words;
+}
+
 /* Every value that an own field has in the moment's messages, between two texts; "" if a
  * recording omits the field. */
 static const char *own_words(sim_arena *a, const moment *m, const char *before,
                              trace_field_name name, const char *after)
 {
-    number_set numbers = {.n = 0};
-    const char *texts[VALUES_MAX], *words = "";
-    uint32_t n = 0;
-    for (const message *x = m->received; x; x = x->next_received) {
-        const trace_value *given = trace_field_as_given(trace_envelope_of(x->send), name);
-        const trace_value *number = given && given->kind == TRACE_NUMBER ? given : NULL;
-        const trace_value *text = number ? NULL : given;
-        if (number)
-            numbers_add(&numbers, (number_range){number->number, number->number}, 1);
-        uint32_t i = 0;
-        while (text && i < n && strcmp(texts[i], text->text) != 0)
-            i++;
-        if (!text || i < n)
-            continue;
-        if (n == VALUES_MAX) {
-            words = words_join(a, words, ", …", NULL);
-            break;
-        }
-        words = words_join(a, words, n ? ", " : "", text->text, NULL);
-        texts[n++] = text->text;
-    }
-    words = numbers.n ? numbers_words(a, &numbers, "") : words;
-    return numbers.n || n ? words_join(a, before, words, after, NULL) : "";
+    value_list values = {.texts_n = 0};
+    for (const message *x = m->received; x; x = x->next_received)
+        values_add(&values, trace_field_as_given(trace_envelope_of(x->send), name));
+    return values.numbers.n || values.texts_n
+               ? words_join(a, before, values_words(a, &values), after, NULL)
+               : "";
 }
 
 /* Of `2@1 command "add 1"`. Its text is NULL if an engine's list has another form. */
@@ -133,11 +166,11 @@ static const char *entries_words(excerpt *s, const moment *m)
 {
     entry_ranges ranges = {.prefix = "+"};
     for (const message *x = m->received; x; x = x->next_received) {
-        const trace_fields f = trace_fields_of(trace_envelope_of(x->send));
-        if (!f.entries_n)
+        const trace_value *list = first_list(trace_envelope_of(x->send));
+        if (!list || !list->n)
             continue;
-        const named_entry first = entry_of(f.entries[0]),
-                          last = entry_of(f.entries[f.entries_n - 1]);
+        const named_entry first = entry_of(list->texts[0]),
+                          last = entry_of(list->texts[list->n - 1]);
         if (first.kind_and_text && last.kind_and_text)
             entry_ranges_add(s, &ranges, first, last, trace_envelope_of(x->send)->head.term);
     }
@@ -234,6 +267,49 @@ static const char *fields_of(excerpt *s, const moment *m, bool with_prev)
     return term;
 }
 
+/* ---- fields that only the engine knows ---- */
+
+/* " offset 7–9", " last 2@1, 3@1" or " done no" */
+static const char *declared_words(sim_arena *a, const moment *m, const trace_value *field)
+{
+    value_list values = {.texts_n = 0};
+    for (const message *x = m->received; x; x = x->next_received)
+        values_add(&values, trace_own(trace_envelope_of(x->send), field->name, field->kind));
+    const char *words = values_words(a, &values);
+    return words_join(a, " ", field->name, " ", *words ? words : "none", NULL);
+}
+
+/* Whether it is one of Raft's calls, with the fields that fields_of() selects from. */
+static bool has_usual_fields(const trace_envelope *is)
+{
+    const trace_fields f = trace_fields_of(is);
+    if (is->rpc == TRACE_RPC_OTHER)
+        return false;
+    if (is->reply)
+        return is->answer != TRACE_UNSAID || f.has_match;
+    return is->rpc == TRACE_RPC_APPEND ? f.has_entries || (f.has_prev && !first_list(is))
+                                       : f.has_last;
+}
+
+/* The term and what the messages carry. Nobody knows which of an engine's own fields matter, so
+ * all are shown, the entries first. */
+static const char *carried_words(excerpt *s, const moment *m, bool with_prev)
+{
+    sim_arena *a = &s->arena;
+    const trace_event *send = m->received_last->send;
+    const trace_envelope *is = trace_envelope_of(send);
+    if (!is->own_n || has_usual_fields(is))
+        return fields_of(s, m, with_prev);
+    const bool has_reason = says_no(send) && !m->ignored; /* that tells the other fields */
+    const char *words = words_join(a, terms_words(a, m), entries_words(s, m), NULL);
+    for (const trace_value *v = is->own; !has_reason && v < is->own + is->own_n; v++)
+        if (trace_field_is_shown(is, v))
+            words = words_join(a, words, declared_words(a, m, v), NULL);
+    return words;
+}
+
+/* ---- labels ---- */
+
 /* Whom the messages of a moment that are lost near their sender were for. */
 static const char *receivers(excerpt *s, const moment *m)
 {
@@ -259,13 +335,6 @@ static handling handled(const moment *m)
     return h;
 }
 
-/* A snapshot's reply says no until the last chunk has arrived. */
-static bool says_no(const trace_event *send)
-{
-    const trace_envelope *m = trace_envelope_of(send);
-    return m->reply && m->answer == TRACE_NO && m->rpc != TRACE_RPC_SNAPSHOT;
-}
-
 void message_words(excerpt *s, const moment *m, pieces *out)
 {
     sim_arena *a = &s->arena;
@@ -282,7 +351,7 @@ void message_words(excerpt *s, const moment *m, pieces *out)
     pieces_add(out, l, name);
     const char *reason = h.held && m->in_flight ? "" : m->reason;
     if (!lost)
-        pieces_add(out, LOOK_DIM, fields_of(s, m, was_refused(m) || m->marks));
+        pieces_add(out, LOOK_DIM, carried_words(s, m, was_refused(m) || m->marks));
     else if (s->as_text && !m->in_flight) /* there is room for whole words */
         pieces_add(out, LOOK_DIM,
                    words_join(a, m->near ? "lost to " : "lost", m->near ? receivers(s, m) : "",
@@ -343,7 +412,7 @@ void message_broadcast_words(excerpt *s, const moment *shown, pieces *out)
         alone.next_received = NULL;
         const moment arrival = {.received = &alone, .received_last = &alone};
         const char *own_name = name_of(&s->arena, x->send),
-                   *own_fields = fields_of(s, &arrival, with_prev);
+                   *own_fields = carried_words(s, &arrival, with_prev);
         if (sim_has(addressed, message_to(x)) ||
             (name && (strcmp(name, own_name) != 0 || strcmp(fields, own_fields) != 0)))
             return;
