@@ -162,7 +162,7 @@ def test_reports_name_the_line_that_a_run_waits_for(t):
                    "await w ok within 100ms").expect(1, out="link latency, line 3")
     run(t, start + "await leader other than n1 within 1s").expect(1, out="n1 still leads")
     run(t, "cluster 3; option n1 n2 n3 election_timeout 5s; await leader within 1s").expect(
-        1, out="election_timeout of n1 n2 n3, line 2")
+        1, out="(option election_timeout, line 2)")
 
 
 def test_a_trace_has_typed_fields_and_every_tool_reads_it(t):

@@ -22,7 +22,8 @@ def why(t, script, *options):
 def lease(t, script, node, answer):
     write(t, f'{script}; read {node} "get" lease as r; expect r {answer}')
     t.wavetank("run", "x.scenario").expect(0)
-    session = t.wavetank("replay", "--step", "x.scenario", stdin=f":continue\n:print {node} lease\n")
+    keys = f":continue\n:print {node} lease\n"
+    session = t.wavetank("replay", "--step", "x.scenario", stdin=keys)
     return re.search(rf"^{node} lease: (.*)", session.out, re.MULTILINE)[1]
 
 
