@@ -42,7 +42,8 @@ typedef struct trace_loss {
 
 enum { TRACE_MARKS_MAX = 3, TRACE_DEED_BYTES = 320 };
 
-/* A step that reports mark with `>`: it breaks a rule, or it shows the failure. */
+/* A step that reports always show: it breaks a rule, or it shows the failure.  They mark it
+ * with `>` if trace_dependencies.blames is set. */
 typedef struct trace_mark {
     uint64_t step;
     sim_id node;
@@ -77,6 +78,10 @@ typedef struct trace_dependencies {
     uint32_t handling_n;
     trace_mark marks[TRACE_MARKS_MAX]; /* oldest first */
     uint32_t marks_n;
+    /* An invariant is violated, the engine has failed, or a step breaks a rule.  Otherwise the
+     * scenario may only expect the wrong thing, so no step is guilty and none is pale. */
+    bool blames;
+    uint64_t reason; /* the event that gave a failed expectation its actual value, or 0 */
 } trace_dependencies;
 
 /* For all failures of the run. One with a planted bug that ends in `never` counts as stuck. */

@@ -81,6 +81,8 @@ const char *trace_failure_at_line(const trace *t, uint32_t line);
 const trace_event *trace_engine_failure(const trace *t);
 /* Whether an entry's `kind_and_text` is that of a client's command. */
 bool trace_entry_is_command(const char *kind_and_text);
+/* SIM_ENTRY_KIND_COUNT if the text is NULL or names no kind. */
+sim_entry_kind trace_entry_kind(const char *kind_and_text);
 /* Sets *index if the event reports that this node's library has applied or restored up to it.
  */
 void trace_read_applied(const trace *t, const trace_event *e, sim_id node, uint64_t *index);

@@ -4,7 +4,8 @@
  *     if (trace_why_waiting(t, trace_failing_seq(t), &why))
  *         trace_waiting_print(&why, false, &report);
  *
- * It reads only the events, so it works for every engine and for recordings. */
+ * It reads only the events, so it works for every engine and for recordings.  If the trace has
+ * reruns (traces/reruns.h), it leaves out the faults and the advice that they have refuted. */
 #ifndef TRACES_WAITING_H
 #define TRACES_WAITING_H
 #include "traces/trace.h"
@@ -26,7 +27,9 @@ typedef struct trace_waiting_line {
 typedef struct trace_waiting { /* plain data; nothing needs to be freed */
     trace_waiting_line lines[TRACE_WAITING_LOGGED_MAX];
     uint32_t lines_n;
-    bool unknown; /* no cause was found, and the last line says so */
+    bool unknown; /* no cause was found */
+    bool has_doubt; /* the last line says only that */
+    bool differs;   /* nothing waits, and the lines tell where the actual value comes from */
     /* The seq of the pending or failed request that is awaited, or 0.  If it is being retried,
      * this is the attempt with which the wait began. */
     uint64_t request;
@@ -41,6 +44,9 @@ typedef struct trace_waiting { /* plain data; nothing needs to be freed */
  * If that event is a failed expectation, its condition is explained. Otherwise the cluster is
  * examined for a missing leader, an open request or a server that is behind. */
 bool trace_why_waiting(const trace *t, uint64_t seq, trace_waiting *out);
+/* For the report of the failed expectation at seq: what it waits for, or else where its actual
+ * value comes from.  False: neither is known. */
+bool trace_why_it_fails(const trace *t, uint64_t seq, trace_waiting *out);
 /* Explains what the last command waits for at the end of the trace, if it has this verb:
  * `elect` or `never`. Neither leaves a failed expectation when its goal is not reached. */
 bool trace_why_command_waits(const trace *t, sim_verb verb, trace_waiting *out);
@@ -60,11 +66,12 @@ trace_log_end trace_why_logs_end(const trace *t, const struct trace_leader_histo
 /* Removes the line that says that the cause is unknown, for a caller that knows it. */
 static inline void trace_waiting_drop_doubt(trace_waiting *why)
 {
-    if (why->unknown && why->lines_n && !why->lines[why->lines_n - 1].events_n)
+    if (why->has_doubt)
         why->lines_n--;
-    why->unknown = false;
+    why->unknown = why->has_doubt = false;
 }
-/* Appends an empty line, the heading "Why it waits" and the indented lines. */
+/* Appends an empty line, the heading "Why it waits" or "Why it differs", and the indented lines,
+ * if there are any. */
 void trace_waiting_print(const trace_waiting *why, bool colour, sim_text *out);
 
 #endif

@@ -341,6 +341,7 @@ bool lang_step_open(lang_run *r, const lang_step *step)
 
 bool lang_step_close(lang_run *r, bool done)
 {
+    r->out->waits += done && r->step->what->ops->is_checked_wait;
     return r->out->result == SCENARIO_PASSED && goes_on(r, done || skip_step(r));
 }
 

@@ -324,6 +324,7 @@ typedef struct lang_ops {
     void (*begin)(lang_run *r, const lang_args *a, sim_event_data *event);
     uint8_t from;       /* 1 << sim_lifecycle, or'ed: `all` are the nodes that are so */
     bool own_event;     /* the trace has an event for it, so it is no `command` there */
+    bool is_checked_wait; /* `await` and `never`: they have no event if they hold */
     sim_need needs;     /* of the engine; parse may say more */
     sim_fault fault;    /* that no event shows; parse may say more */
     bool depends_on_engine; /* whether it is possible depends on what the engine has done */

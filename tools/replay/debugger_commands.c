@@ -12,6 +12,7 @@
 #include "tools/replay/debugger_values.h"
 #include "tools/replay/debugger_words.h"
 #include "tools/replay/log_view.h"
+#include "traces/typed_fields.h"
 #include "traces/waiting.h"
 
 #include <inttypes.h>
@@ -140,7 +141,8 @@ static void add_waiting(debugger *d, const trace_waiting *why)
 {
     sim_text paragraph = {0};
     trace_waiting_print(why, d->colour, &paragraph);
-    sim_text_put(&d->answer, paragraph.at + strspn(paragraph.at, "\n"));
+    if (paragraph.len)
+        sim_text_put(&d->answer, paragraph.at + strspn(paragraph.at, "\n"));
     sim_text_free(&paragraph);
 }
 
@@ -193,7 +195,7 @@ static void explain_event(debugger *d, const trace_reruns *reruns)
     trace_waiting why;
     const bool at_failure = trace_is_failure(e) || d->seq == t->events_n;
     const bool waits = trace_is_failure(e) && e->kind == SIM_EVENT_EXPECT
-                           ? trace_why_waiting(t, d->seq, &why)
+                           ? trace_why_it_fails(t, d->seq, &why)
                            : trace_ends_stuck(t, &why) || (at_failure && elect_waits(t, &why));
     const bool is_view = !waits && t->imported && why.lines_n; /* of servers without a leader */
     if ((waits || is_view) && at_failure)
@@ -232,11 +234,14 @@ static bool command_why(debugger *d, const char *unused)
 static void add_verdict(debugger *d)
 {
     const trace_footer *footer = &d->trace->footer;
+    uint64_t expects = footer->expects;
+    for (const trace_event *e = d->trace->events; e < d->trace->events + d->trace->events_n; e++)
+        expects += trace_verb(e) == SIM_VERB_AWAIT || trace_verb(e) == SIM_VERB_NEVER;
     if (debugger_has_failure(d->trace) && *footer->why)
         sim_text_format(&d->answer, "%s: %s\n", footer->result, footer->why);
     else
         sim_text_format(&d->answer, "%s (%" PRIu64 " expectation%s, %" PRIu64 " events)\n",
-                        footer->result, footer->expects, sim_plural(footer->expects),
+                        footer->result, expects, sim_plural(expects),
                         footer->events);
     debugger_explain_wait(d);
 }

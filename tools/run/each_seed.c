@@ -21,7 +21,7 @@ static void add_run(seed_tally *tally, uint64_t seed, const scenario_outcome *ou
     if (outcome->not_applicable && !outcome->failures_n)
         return;
     tally->runs++;
-    tally->expects += outcome->expects;
+    tally->expects += outcome->expects + outcome->waits;
     if (outcome->result == SCENARIO_PASSED)
         return;
     cmd_worsen(&tally->code,

@@ -209,7 +209,7 @@ static void say_outcome(const run *ran, run_result *out)
     run_result_set(out, ends[ran->outcome.result].verdict, ends[ran->outcome.result].code);
     if (ran->outcome.not_applicable && !ran->outcome.failures_n)
         run_result_set(out, RUN_NOT_APPLICABLE, CMD_OK);
-    out->expects = ran->outcome.expects;
+    out->expects = ran->outcome.expects + ran->outcome.waits;
     out->events = ran->trace->footer.events;
     scenario_outcome brief = ran->outcome; /* the facts of a violation are in the report */
     if (brief.result == SCENARIO_VIOLATION)

@@ -437,6 +437,8 @@ static bool finish(const trace *t, const trace_event *failure, const trace_waiti
     state_changes_free(w.changes);
     blamed_faults_add(t, d);
     marks_add_symptoms(t, d);
+    d->blames = is_violation || crash || trace_guilty_step(d);
+    d->reason = failure && !is_violation ? trace_reason(t, failure) : 0;
     /* A crash may come from any earlier state, and a breach does not say what else mattered. */
     for (uint64_t seq = 1; !has_cause && seq <= t->events_n; seq++)
         distance_lower(d, seq, DISTANCE_FAR);
@@ -455,6 +457,17 @@ static void add_effects_of_lines(const trace *t, trace_dependencies *d)
             !sim_event_is_message(e->kind) && plays_part[e->node_id] &&
             !trace_line_is_idle(d, e->line))
             distance_lower(d, e->seq, DISTANCE_FAR);
+}
+
+/* What is expected and has not happened may have needed any message that did not arrive. */
+static void add_undelivered(const trace *t, trace_dependencies *d)
+{
+    for (const trace_event *e = t->events; e < t->events + d->end; e++) {
+        if (e->kind != SIM_EVENT_DROP && e->kind != SIM_EVENT_HOLD)
+            continue;
+        distance_lower(d, e->seq, DISTANCE_FAR);
+        distance_lower(d, trace_send_of(t, e)->seq, DISTANCE_FAR);
+    }
 }
 
 void trace_dependencies_find(const trace *t, trace_dependencies *out)
@@ -486,8 +499,12 @@ void trace_dependencies_find(const trace *t, trace_dependencies *out)
         trace_waiting_drop_doubt(&out->waiting);
     /* Any step of a wait without a known cause may be the one that left something out. */
     const bool is_unexplained = !violation && out->waiting.lines_n && out->waiting.unknown;
-    for (uint64_t seq = 1; is_unexplained && seq <= t->events_n; seq++)
+    for (uint64_t seq = 1; (is_unexplained || !out->blames) && seq <= t->events_n; seq++)
         distance_lower(out, seq, DISTANCE_FAR);
+    if (!out->blames)
+        return;
+    if (!violation)
+        add_undelivered(t, out);
     idle_lines_find(t, out);
     add_effects_of_lines(t, out);
 }
@@ -545,6 +562,7 @@ void trace_dependencies_free(trace_dependencies *d)
     d->distance = NULL;
     d->step = d->next = NULL;
     d->idle = NULL;
+    d->blames = false;
     d->lines_n = d->losses_n = d->handling_n = d->marks_n = 0;
 }
 

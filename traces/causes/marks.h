@@ -1,4 +1,4 @@
-/* marks.h - chooses the steps that a report marks with `>`.
+/* marks.h - chooses the steps that a report always shows, and may mark with `>`.
  *
  * A reader looks at very few steps, so there are at most three marks.  The best one is the
  * first step that breaks a rule of Figure 2 and led to the failure.  The others show the
@@ -9,8 +9,8 @@
  * that is not counted causes nothing, so no chain of causes leads back to it.  Such a breach
  * has led to a violation if its server could still influence that, and to any wait that never
  * ends. */
-#ifndef TRACES_MODEL_MARKS_H
-#define TRACES_MODEL_MARKS_H
+#ifndef TRACES_CAUSES_MARKS_H
+#define TRACES_CAUSES_MARKS_H
 #include "traces/dependencies.h"
 
 /* Marks the steps that break a rule, and makes the failure depend on them.  It needs the steps

@@ -160,7 +160,7 @@ static void put_dependencies(trace_out *o, const trace *t, const trace_dependenc
 /* The marked steps, oldest first.  One that breaks a rule has it, and says how. */
 static void put_marks(trace_out *o, const trace_dependencies *d)
 {
-    for (uint32_t i = 0; i < d->marks_n; i++) {
+    for (uint32_t i = 0; d->blames && i < d->marks_n; i++) {
         const trace_mark *mark = &d->marks[i];
         trace_out_put(o, i ? ",{\"seq\":" : "\"marks\":[{\"seq\":");
         trace_out_json_u64(o, mark->step);

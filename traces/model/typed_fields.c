@@ -479,6 +479,15 @@ const char *trace_failure_at_line(const trace *t, uint32_t line)
                                                             : NULL;
 }
 
+sim_entry_kind trace_entry_kind(const char *kind_and_text)
+{
+    sim_entry_kind kind = 0;
+    while (kind < SIM_ENTRY_KIND_COUNT &&
+           !starts_with(trace_or_empty(kind_and_text), sim_entry_kind_name(kind)))
+        kind++;
+    return kind;
+}
+
 bool trace_entry_is_command(const char *kind_and_text)
 {
     return !starts_with(kind_and_text, sim_entry_kind_name(SIM_ENTRY_NOOP)) &&

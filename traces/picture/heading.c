@@ -240,7 +240,7 @@ static void draw_legend(page *p, int32_t y)
         p->legend & LOG_SHOWS_UNWRITTEN ? "dashed with *: not on disk" : NULL,
         p->legend & LOG_SHOWS_EVIDENCE ? "framed entry: evidence" : NULL,
         p->shades_n ? "dashed: sides of a partition" : NULL,
-        p->legend & LINKS_SHOW_SPLIT_GROUP ? "boxes of one color: one side" : NULL,
+        p->legend & LINKS_SHOW_SPLIT_GROUP ? "linked boxes: one side" : NULL,
         p->legend & LINKS_SHOW_ONE_WAY ? "ribbon ››: only this way works" : NULL,
         p->legend & LINKS_SHOW_BOTH_WAYS ? "ribbon ××: cut both ways" : NULL,
         p->has_pale ? "pale: did not lead to the failure" : NULL,

@@ -147,7 +147,7 @@ typedef struct step_printer {
 /* The event that a failure or a loss names. */
 static bool is_named(const trace_dependencies *d, uint64_t seq)
 {
-    bool named = seq == d->facts[0] || seq == d->facts[1];
+    bool named = seq == d->facts[0] || seq == d->facts[1] || seq == d->reason;
     for (uint32_t i = 0; i < d->losses_n; i++)
         named |= seq == d->losses[i].seq;
     return named;
@@ -370,7 +370,7 @@ static void put_step(const step_printer *p, uint64_t step)
     const bool commanded = cause && cause->kind == SIM_EVENT_COMMAND;
     trace_event head = commanded && !is_input(first) ? *cause : *first;
     head.node = first->node;
-    sim_text_put(p->out, trace_mark_of(p->d, step) ? "  > " : "    ");
+    sim_text_put(p->out, p->d->blames && trace_mark_of(p->d, step) ? "  > " : "    ");
     trace_event_line(p->t, &head, p->colour, p->out);
     if (commanded || head.kind == SIM_EVENT_COMMAND)
         put_line_number(&head, p->out);

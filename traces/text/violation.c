@@ -4,7 +4,6 @@
 #include "traces/dependencies.h"
 #include "traces/harm.h"
 #include "traces/origin.h"
-#include "traces/reason.h"
 #include "traces/reruns.h"
 #include "traces/short_report.h"
 #include "traces/stopped_threads.h"
@@ -118,10 +117,10 @@ static void add_failure(const trace *t, const trace_event *e, bool is_short, boo
     trace_dependencies d;
     trace_dependencies_of(t, e, &d);
     trace_waiting why;
-    const bool waits = !e->as->expect.passed && trace_why_waiting(t, e->seq, &why);
+    const bool waits = !e->as->expect.passed && trace_why_it_fails(t, e->seq, &why);
     if (waits && trace_guilty_step(&d))
         trace_waiting_drop_doubt(&why);
-    if (waits && why.lines_n)
+    if (waits)
         trace_waiting_print(&why, colour, out);
     trace_reruns_print(t->reruns, colour, out);
     trace_stops_report(t, e->seq, !is_short, colour, out);
@@ -132,12 +131,6 @@ static void add_failure(const trace *t, const trace_event *e, bool is_short, boo
     if (!is_short) /* it stands a few lines above */
         sim_text_format(out, "  %s\n", e->as->expect.actual);
     add_steps(t, &d, is_short, colour, out);
-    const uint64_t seq = trace_reason(t, e);
-    const bool is_late_answer = seq && event_of(t, seq)->kind == SIM_EVENT_RESPONSE &&
-                                d.step[seq] != d.handling[0] && d.distance[seq] == 0;
-    /* Otherwise it is no conclusion of these steps. */
-    if (seq && trace_mark_of(&d, d.step[seq]) && (!d.handling_n || is_late_answer))
-        add_event(t, seq, "    > ", colour, out);
     trace_dependencies_free(&d);
 }
 

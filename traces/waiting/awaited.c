@@ -117,7 +117,7 @@ static void explain_role(inquiry *q, const goal *g)
 static void explain_no_other_leader(inquiry *q)
 {
     if (!wait_reaches_quorum(q, q->leader)) {
-        wait_for_election(q, q->all & ~sim_one(q->leader));
+        wait_for_successor(q);
         return;
     }
     wait_cite(q, q->servers[q->leader].elected);
@@ -188,8 +188,9 @@ static void explain_log(inquiry *q, const goal *g)
 static void explain_application(inquiry *q, const goal *g)
 {
     wait_for_entry(q, g->id, SIM_STATE_APPLIED, 0);
-    if (!has_findings(q) && wait_find_request(q, NULL).attempt)
-        wait_for_request(q, wait_find_request(q, NULL));
+    const wait_request open = wait_find_request(q, NULL);
+    if (!has_findings(q) && open.attempt && !wait_has_applied(q, g->id, open))
+        wait_for_request(q, open);
 }
 
 static void explain_count(inquiry *q, const goal *g, const char *name)
@@ -353,7 +354,8 @@ static bool explain_condition(inquiry *q, const trace_event *e, bool *waits)
     q->explained = explained;
     if (has_findings(q))
         return true;
-    *waits = in_command || (parts.n && !*parts.at[0].about && is(parts.at[0].found, "pending"));
+    *waits = in_command || (parts.n && !*parts.at[0].about &&
+                            is(parts.at[0].found, "pending") && !wait_is_useless(q));
     if (*waits)
         explain_cluster(q);
     return false;
@@ -434,19 +436,19 @@ static bool conclude(inquiry *q, bool waits, bool certain, trace_waiting *out)
         wait_say_whole_wait(q);
         say_failed_request(q);
     }
-    const bool found = q->explained || q->named;
+    const bool is_explained = q->explained; /* a stopped thread is named, but explains nothing */
+    if (waits)
+        wait_say_obstacles(q);
+    const bool found = (is_explained && !wait_has_only_idle_causes(q)) || q->named;
     *out = (trace_waiting){.unknown = waits && !(found && certain),
                            .request = wait_seq(q->awaited),
                            .append = wait_seq(q->stuck_append)};
-    if (waits) {
-        wait_say_obstacles(q);
-        if (out->unknown)
-            wait_say(q, WAIT_CONTEXT, "%s",
-                     found || wait_has_stopped_thread(q)
-                         ? "the condition may wait for something else"
-                         : "the cause is unknown");
-        wait_pack(q, out);
-    }
+    const bool is_doubtful = out->unknown && !(q->t->reruns && q->t->reruns->changes_n);
+    const char *doubt = found || wait_has_stopped_thread(q)
+                            ? "The condition may wait for something else."
+                            : "The cause is unknown.";
+    if (waits)
+        wait_pack(q, is_doubtful ? doubt : NULL, out);
     wait_close(q);
     return waits;
 }

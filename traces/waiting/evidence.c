@@ -359,7 +359,8 @@ wait_request wait_request_of(const inquiry *q, const trace_event *attempt)
         if (e->kind == SIM_EVENT_RESPONSE && e->as->request.id == r.attempt->as->request.id)
             r.response = e;
         else if (e->kind == SIM_EVENT_APPEND && e->cause == r.attempt->seq)
-            r.index = e->as->append.index + e->as->append.n - 1;
+            r.append = e;
     }
+    r.index = r.append ? r.append->as->append.index + r.append->as->append.n - 1 : 0;
     return r;
 }

@@ -9,7 +9,10 @@
  *
  * The path of such a voter to a quorum is free, so following only its own calls finds no fault.
  */
+#include "traces/contacts.h"
 #include "traces/waiting/inquiry.h"
+
+#include <assert.h>
 
 typedef struct votes {
     sim_set candidates;
@@ -77,6 +80,29 @@ sim_set wait_say_busy_voters(inquiry *q, sim_set idle, uint64_t since)
         if (!wait_blame(q, sim_one(id), WAIT_DOWN, WAIT_SILENT))
             wait_blame_paths(q, id, busy, false);
     return busy;
+}
+
+void wait_say_content_followers(inquiry *q, sim_set idle)
+{
+    assert(q->leader && q->timers_run);
+    sim_set content = 0;
+    for (sim_id id = 0; (id = sim_next(idle, id));) {
+        trace_contacts contacts;
+        trace_model_contacts(q->model, id, &contacts);
+        const trace_event *heard = contacts.leader;
+        if (heard && trace_envelope_of(heard)->head.from == q->leader &&
+            !trace_model_fault(q->model, TRACE_FAULT_CUT, q->leader, id) &&
+            !trace_model_fault(q->model, TRACE_FAULT_LINK_HELD, q->leader, id) &&
+            q->now_us - heard->at_us < trace_model_options(q->model, id)->election_timeout.low) {
+            content |= sim_one(id);
+            wait_cite(q, heard);
+        }
+    }
+    q->has_content_followers |= content != 0;
+    if (content)
+        wait_say(q, WAIT_DETAIL, "%s still %s %s, and so %s no election", wait_names(q, content),
+                 wait_verb(content, "hears", "hear"), wait_name(q, q->leader),
+                 wait_verb(content, "starts", "start"));
 }
 
 /* Each alternative of an `or` asks about its own server, and all share one sentence. */

@@ -15,6 +15,7 @@
  *     request_history.c   tells what became of a request earlier
  *     request_progress.c  tells how far a pending request has got
  *     refusals.c    compares an engine's reason for a refusal with the events
+ *     differences.c tells where a value comes from, if nothing waits
  *     logged.c      replaces all of these for a recording that was imported from logs
  *     sentences.c   formats the findings and packs them into four lines
  *     unmet.c       words the failed condition itself (traces/unmet.h)
@@ -26,6 +27,7 @@
 #include "traces/message_fields.h"
 #include "traces/node_options.h"
 #include "traces/replies.h"
+#include "traces/reruns.h"
 #include "traces/waiting.h"
 
 #include <inttypes.h>
@@ -153,6 +155,7 @@ typedef struct inquiry {
     sim_set counted; /* the subjects of WAIT_COUNTED sentences */
     bool explained;  /* a cause was found */
     bool named;      /* an omission was found */
+    bool has_idle_fault; /* one was blamed, and then left out */
     bool blocked;    /* that cause is more than work in progress */
     trace_waiting_line sentences[WAIT_SENTENCES_MAX], draft;
     wait_rank ranks[WAIT_SENTENCES_MAX];
@@ -160,7 +163,7 @@ typedef struct inquiry {
     uint32_t earlier_sentences; /* about the previous alternatives of an `or` */
     sim_set idle;               /* the servers that idle_sentence is about */
     const char *idle_sentence;
-    bool suggests_timeout;
+    bool suggests_timeout, has_content_followers;
     sim_arena arena;
 } inquiry;
 
@@ -196,6 +199,11 @@ static inline bool wait_starts_with(const char *text, const char *start)
 {
     return text && strncmp(text, start, strlen(start)) == 0;
 }
+/* Reruns have shown that neither messages nor time make the line hold. */
+static inline bool wait_is_useless(const inquiry *q)
+{
+    return q->t->reruns && q->t->reruns->waiting_is_useless;
+}
 static inline uint64_t wait_seq(const trace_event *e)
 {
     return e ? e->seq : 0;
@@ -211,7 +219,8 @@ wait_leg wait_leg_of(const inquiry *q, const trace_event *send);
 
 typedef struct wait_request {
     const trace_event *attempt, *response; /* the latest attempt; NULL: none */
-    uint64_t index;                        /* of its entry; 0: it has none */
+    const trace_event *append;             /* of its entry; NULL: it has none */
+    uint64_t index;                        /* of that entry, or 0 */
 } wait_request;
 /* The command that made this attempt; NULL for a client's later attempts. */
 static inline const trace_event *wait_command_of(const inquiry *q, const trace_event *attempt)
@@ -231,11 +240,14 @@ wait_request wait_find_request(const inquiry *q, const char *name);
 
 void wait_for_election(inquiry *q, sim_set candidates);
 void wait_for_leadership(inquiry *q, sim_id id);
+void wait_for_successor(inquiry *q); /* of a leader that reaches no quorum */
 void wait_for_step_down(inquiry *q, sim_id id);
 void wait_for_contact(inquiry *q, sim_id id); /* with the leader */
 /* stage: SIM_STATE_LAST, _DURABLE, _COMMIT or _APPLIED. index 0: the leader's last entry. */
 void wait_for_entry(inquiry *q, sim_id id, uint32_t stage, uint64_t index);
 void wait_for_request(inquiry *q, wait_request request);
+/* e: the event with which a leader stepped down. */
+void wait_say_step_down(inquiry *q, const trace_event *e);
 /* No fault in force keeps a quorum from answering this server. */
 bool wait_reaches_quorum(const inquiry *q, sim_id id);
 
@@ -251,7 +263,10 @@ sim_set wait_poorly_linked(const inquiry *q, sim_id caller, sim_set peers);
 sim_set wait_blame_paths(inquiry *q, sim_id caller, sim_set peers, bool writes);
 /* Blames the faults first..last of these servers. False: they have none. */
 bool wait_blame(inquiry *q, sim_set servers, wait_fault first, wait_fault last);
+/* Names the blamed faults, apart from those that reruns have shown to have no effect. */
 void wait_say_obstacles(inquiry *q);
+/* After wait_say_obstacles(): it has left out such a fault, and no sentence states a cause. */
+bool wait_has_only_idle_causes(const inquiry *q);
 bool wait_has_stopped_thread(const inquiry *q); /* on any server */
 
 /* ---- replies.c ---- */
@@ -297,6 +312,8 @@ void wait_say_unheard_leader(inquiry *q, sim_id leader);
 /* Names the servers whose votes for others, after event `since`, have kept their election
  * timers from firing, if one of them is in `idle`.  Returns those. */
 sim_set wait_say_busy_voters(inquiry *q, sim_set idle, uint64_t since);
+/* Names those of the nodes whose leader's messages keep their election timers from firing. */
+void wait_say_content_followers(inquiry *q, sim_set idle);
 void wait_say_no_election(inquiry *q, sim_set idle, uint64_t since);
 
 /* ---- overshoot.c ---- */
@@ -320,6 +337,8 @@ const trace_event *wait_first_stuck_attempt(const inquiry *q, const trace_event 
 wait_request wait_failed_request(const inquiry *q);
 /* False: no message of the request itself, such as a forwarded read, was lost. */
 bool wait_say_lost_message(inquiry *q, wait_request r);
+/* Whether the node has applied the entry of the request, whatever its response says. */
+bool wait_has_applied(const inquiry *q, sim_id id, wait_request r);
 void wait_say_failed_transfer(inquiry *q, wait_request r);
 
 /* ---- request_progress.c ---- */
@@ -384,6 +403,7 @@ static inline const char *wait_verb(sim_set subject, const char *singular, const
 {
     return sim_count(subject) == 1 ? singular : plural;
 }
-void wait_pack(inquiry *q, trace_waiting *out);
+/* doubt: a sentence for a last line of its own, or NULL. */
+void wait_pack(inquiry *q, const char *doubt, trace_waiting *out);
 
 #endif

@@ -118,7 +118,41 @@ sim_set wait_blame_paths(inquiry *q, sim_id caller, sim_set peers, bool writes)
     return reachable;
 }
 
-static void say_servers(inquiry *q, wait_fault fault)
+static bool leaves_out(inquiry *q, const trace_event *fault)
+{
+    const bool is_idle = fault && trace_fault_is_idle(q->t, fault->line);
+    q->has_idle_fault |= is_idle;
+    return is_idle;
+}
+
+/* Whether "n1 and n2 are down (lines 8 and 10)" gives each node its own line. */
+static bool have_matching_lines(const inquiry *q, sim_set set, wait_fault fault)
+{
+    bool are_equal = true;
+    bool ascend = true;
+    uint32_t previous = 0;
+    for (sim_id id = 0; (id = sim_next(set, id));) {
+        const trace_event *e = wait_fault_of(q, id, fault);
+        if (!e || !e->line) /* a recording */
+            return true;
+        are_equal &= !previous || e->line == previous;
+        ascend &= e->line > previous;
+        previous = e->line;
+    }
+    return are_equal || ascend;
+}
+
+/* The nodes of the set whose fault has the same line as that of its first. */
+static sim_set with_first_line(const inquiry *q, sim_set set, wait_fault fault)
+{
+    const uint32_t line = wait_fault_of(q, sim_next(set, 0), fault)->line;
+    sim_set same = 0;
+    for (sim_id id = 0; (id = sim_next(set, id));)
+        same |= wait_fault_of(q, id, fault)->line == line ? sim_one(id) : 0;
+    return same;
+}
+
+static void say_together(inquiry *q, sim_set set, wait_fault fault)
 {
     static const struct {
         const char *singular, *plural, *how;
@@ -139,15 +173,26 @@ static void say_servers(inquiry *q, wait_fault fault)
         [WAIT_APP_FAILS] = {"cannot apply entries: its application fails",
                             "cannot apply entries: their applications fail", ""},
     };
-    const sim_set set = q->blamed[fault];
     for (sim_id id = 0; (id = sim_next(set, id));)
         if (fault != WAIT_SILENT || q->servers[id].seen)
             wait_cite(q, wait_fault_of(q, id, fault));
-    if (set)
-        wait_say(q, WAIT_OBSTACLE, "%s %s (%s)", wait_names(q, set),
-                 wait_verb(set, texts[fault].singular, texts[fault].plural),
-                 q->draft.events_n ? wait_format(q, "%s%s", texts[fault].how, wait_places(q))
-                                   : "no event recorded");
+    wait_say(q, WAIT_OBSTACLE, "%s %s (%s)", wait_names(q, set),
+             wait_verb(set, texts[fault].singular, texts[fault].plural),
+             q->draft.events_n ? wait_format(q, "%s%s", texts[fault].how, wait_places(q))
+                               : "no event recorded");
+}
+
+static void say_servers(inquiry *q, wait_fault fault)
+{
+    sim_set left = q->blamed[fault];
+    for (sim_id id = 0; (id = sim_next(left, id));)
+        left &= leaves_out(q, wait_fault_of(q, id, fault)) ? ~sim_one(id) : q->all;
+    while (left) {
+        const sim_set set =
+            have_matching_lines(q, left, fault) ? left : with_first_line(q, left, fault);
+        say_together(q, set, fault);
+        left &= ~set;
+    }
 }
 
 /* In the functions below, links[id] holds the receivers of that sender. */
@@ -225,6 +270,8 @@ static void say_links(inquiry *q, wait_link_fault fault)
     uint32_t blocks = 0;
     for (const trace_event *e; (e = take_links(q, fault, links));)
         for (const char *block; (block = take_block(q, links));) {
+            if (leaves_out(q, e))
+                continue;
             wait_cite(q, e);
             if (blocks++ < LINK_SENTENCES_MAX)
                 wait_say(q, WAIT_OBSTACLE, "%s (%s, %s)", block, how, wait_places(q));
@@ -269,4 +316,12 @@ void wait_say_obstacles(inquiry *q)
         say_stopped_threads(q, id);
     say_links(q, WAIT_CUT);
     say_links(q, WAIT_HELD);
+}
+
+bool wait_has_only_idle_causes(const inquiry *q)
+{
+    for (uint32_t i = 0; i < q->sentences_n; i++)
+        if (q->ranks[i] != WAIT_SUBJECT && q->ranks[i] != WAIT_CONTEXT)
+            return false;
+    return q->has_idle_fault;
 }

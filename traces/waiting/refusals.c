@@ -1,6 +1,7 @@
 /* refusals.c - compares the reason that an engine gave for a refusal with the trace.
  *
  * The reason is only a word that the engine or its adapter chose, so it is no evidence. */
+#include "traces/leases.h"
 #include "traces/typed_fields.h"
 #include "traces/waiting/inquiry.h"
 
@@ -107,24 +108,82 @@ static const char *state_members(const refusal *r)
 static const char *state_lease(const refusal *r)
 {
     const trace_model *m = r->then->model;
-    const bool is_off = trace_model_setting(m, r->id, TRACE_OPTION_lease_reads)->value &&
-                        trace_model_options(m, r->id)->lease_reads == SIM_OFF;
-    return is_off ? "lease_reads is off" : "a trace does not show leases";
+    const char *name = r->node->name;
+    if (!wait_role_is(r->then, r->id, SIM_LEADER))
+        return wait_format(r->q, "%s was not the leader", name);
+    const trace_lease lease = trace_model_lease(m, r->id);
+    if (lease.kind == TRACE_LEASE_OFF)
+        return "lease_reads is off";
+    if (lease.kind == TRACE_LEASE_NONE)
+        return wait_format(r->q, "no quorum had answered %s in its term", name);
+    if (lease.kind == TRACE_LEASE_UNCOMMITTED)
+        return wait_format(r->q, "%s had committed no entry of its term", name);
+    if (lease.kind == TRACE_LEASE_TRANSFER)
+        return wait_format(r->q, "the lease of %s had ended with the transfer (%s)", name,
+                           wait_place(r->q, lease.transfer));
+    if (lease.kind == TRACE_LEASE_TIMED && lease.until_us <= r->then->now_us)
+        return wait_format(r->q,
+                           "the lease of %s had ended at %s; a quorum had answered nothing that "
+                           "it sent after %s",
+                           name, wait_time(r->q, lease.until_us), wait_time(r->q, lease.from_us));
+    return "the messages do not show that the lease had ended";
+}
+
+/* Each evidence_ function is for a reason that the trace confirms.  NULL: it has no details. */
+
+static const char *evidence_change(const refusal *r)
+{
+    const inquiry *then = r->then;
+    for (const trace_event *e = r->attempt; e-- > then->t->events;) {
+        if (e->kind != SIM_EVENT_REQUEST || e->node_id != r->id ||
+            !trace_request_targets(then->t, e, wait_voters(then, r->id)) ||
+            trace_verb(wait_command_of(then, e)) == SIM_VERB_TRANSFER ||
+            wait_request_of(then, e).response)
+            continue;
+        return wait_format(r->q, "the change of %s was still open then", wait_place(r->q, e));
+    }
+    if (then->servers[r->id].members.outgoing)
+        return wait_format(r->q, "%s still had a joint configuration then", r->node->name);
+    return has_unapplied_change(r)
+               ? wait_format(r->q, "%s had not yet applied the previous change", r->node->name)
+           : then->servers[r->id].catch_up
+               ? NULL
+               : wait_format(r->q, "%s had not yet committed an entry of its term", r->node->name);
+}
+
+static const char *evidence_transfer(const refusal *r)
+{
+    const trace_event *begun = r->then->servers[r->id].transfer;
+    return begun ? wait_format(r->q, "the transfer to %s (%s) was still open then",
+                               wait_name(r->q, begun->delta->transferring),
+                               wait_place(r->q, begun))
+                 : NULL;
+}
+
+static const char *evidence_not_leader(const refusal *r)
+{
+    const sim_id leader = r->then->leader;
+    if (!leader || leader == r->id)
+        return NULL;
+    wait_cite(r->q, r->then->servers[leader].elected);
+    return wait_format(r->q, "%s was the leader then, in term %" PRIu64, wait_name(r->q, leader),
+                       wait_node(r->then, leader)->term);
 }
 
 typedef struct reason {
     const char *name;
     const char *(*doubt)(const refusal *r);
     const char *(*state)(const refusal *r);
+    const char *(*evidence)(const refusal *r);
     bool is_final; /* waiting does not remove it, so the cluster's work is no explanation */
 } reason;
 
 static const reason reasons[] = {
     {"log_full", .doubt = doubt_log_full, .is_final = true},
-    {"not_leader", .doubt = doubt_not_leader},
+    {"not_leader", .doubt = doubt_not_leader, .evidence = evidence_not_leader},
     {"no_leader_yet", .doubt = doubt_no_leader},
-    {"transferring", .doubt = doubt_transfer},
-    {"change_in_progress", .doubt = doubt_change},
+    {"transferring", .doubt = doubt_transfer, .evidence = evidence_transfer},
+    {"change_in_progress", .doubt = doubt_change, .evidence = evidence_change},
     {"not_caught_up", .doubt = doubt_lag},
     {"unknown_node", .state = state_members, .is_final = true},
     {"already_member", .state = state_members, .is_final = true},
@@ -203,6 +262,14 @@ bool wait_explain_refusal(inquiry *q, wait_request r)
         q->explained = false;
         return given->is_final ||
                (wait_is_answered_at_once(r) && !r.response->as->request.session);
+    }
+    /* Only a session's client tries again.  For others, the later events change nothing. */
+    const bool is_last_word = wait_is_answered_at_once(r) && !r.response->as->request.session;
+    const char *evidence =
+        !doubt && given->evidence && is_last_word ? ask_at(q, r, before, given->evidence) : NULL;
+    if (evidence) {
+        wait_say(q, WAIT_DETAIL, "%s", evidence);
+        return true;
     }
     if (given->doubt == doubt_log_full)
         wait_say(q, WAIT_DETAIL, "the log of %s is full%s; a snapshot makes room",

@@ -249,7 +249,7 @@ static clause undelivered(inquiry *q, const wait_call *call, fate f)
     const wait_leg *leg = last_leg(call);
     const trace_envelope *m = trace_envelope_of(leg->send);
     const trace_event *holder = f == HELD ? trace_model_holder(q->model, leg->send) : NULL;
-    const char *rest = " is in flight; try `settle`";
+    const char *rest = wait_is_useless(q) ? " is in flight" : " is in flight; try `settle`";
     assert(f != HELD || leg->end);
     if (f == LOST)
         rest = wait_loss(q, m->head.from, m->head.to, leg->end);

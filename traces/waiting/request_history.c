@@ -94,6 +94,15 @@ bool wait_say_lost_message(inquiry *q, wait_request r)
     return true;
 }
 
+bool wait_has_applied(const inquiry *q, sim_id id, wait_request r)
+{
+    if (!r.index || wait_node(q, id)->applied < r.index)
+        return false;
+    uint64_t term = 0;
+    trace_model_entry(q->model, id - 1U, r.index, &term, NULL);
+    return term == r.append->as->append.entries[r.append->as->append.n - 1].term;
+}
+
 static sim_entry_id last_before(const trace_event *first, const trace_event *e, sim_id id)
 {
     while (e-- > first)

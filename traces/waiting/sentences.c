@@ -222,11 +222,17 @@ void wait_say(inquiry *q, wait_rank rank, const char *format, ...)
     q->ranks[at] = rank;
 }
 
-void wait_pack(inquiry *q, trace_waiting *out)
+void wait_pack(inquiry *q, const char *doubt, trace_waiting *out)
 {
-    while (q->sentences_n >
-           (q->t->imported ? TRACE_WAITING_LOGGED_MAX : TRACE_WAITING_LINES_MAX))
+    const uint32_t lines_max =
+        q->t->imported ? TRACE_WAITING_LOGGED_MAX : TRACE_WAITING_LINES_MAX;
+    while (q->sentences_n + (doubt != NULL) > lines_max)
         join_shortest(q);
+    if (doubt) {
+        q->sentences[q->sentences_n] = (trace_waiting_line){0};
+        append(&q->sentences[q->sentences_n++], doubt);
+    }
+    out->has_doubt = doubt != NULL;
     out->lines_n = q->sentences_n;
     out->counted = q->counted;
     out->counted_since = q->counted && q->counts ? q->counts->since : 0;
@@ -235,7 +241,9 @@ void wait_pack(inquiry *q, trace_waiting *out)
 
 void trace_waiting_print(const trace_waiting *why, bool colour, sim_text *out)
 {
-    sim_text_put(out, colour ? "\n\033[1mWhy it waits\033[0m\n" : "\nWhy it waits\n");
+    if (why->lines_n)
+        sim_text_format(out, colour ? "\n\033[1m%s\033[0m\n" : "\n%s\n",
+                        why->differs ? "Why it differs" : "Why it waits");
     for (uint32_t i = 0; i < why->lines_n; i++)
         sim_text_format(out, "  %s\n", why->lines[i].text);
 }

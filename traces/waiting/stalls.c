@@ -46,7 +46,7 @@ bool wait_reaches_quorum(const inquiry *q, sim_id id)
 
 static void say_no_timer(inquiry *q, const char *command, sim_id id)
 {
-    if (q->endless) /* a timer would not end the messages */
+    if (q->endless || wait_is_useless(q)) /* a timer would not end endless messages */
         return;
     wait_say(q, WAIT_DETAIL, "no timer fires while time stands still; try `%s %s` or `advance`",
              command, wait_name(q, id));
@@ -100,7 +100,7 @@ static sim_id rival_of(inquiry *q, const trace_event *step_down)
     return m->head.from;
 }
 
-static void explain_step_down(inquiry *q, const trace_event *e)
+void wait_say_step_down(inquiry *q, const trace_event *e)
 {
     const sim_id rival = rival_of(q, e);
     const char *why = *e->as->role.why ? wait_format(q, ": %s", e->as->role.why) : "";
@@ -131,7 +131,7 @@ static void explain_step_down(inquiry *q, const trace_event *e)
 static void explain_instability(inquiry *q)
 {
     if (q->step_downs >= WAIT_UNSTABLE_STEP_DOWNS)
-        explain_step_down(q, q->step_down);
+        wait_say_step_down(q, q->step_down);
 }
 
 static const char *election_result(inquiry *q, sim_id id)
@@ -258,18 +258,20 @@ void wait_for_election(inquiry *q, sim_set candidates)
     explain_candidates(q, able & started);
     uint32_t in_flight;
     trace_model_queue(q->model, &in_flight);
+    if (q->leader && q->timers_run && !wait_reaches_quorum(q, q->leader))
+        wait_say_content_followers(q, able & ~started & ~sim_one(q->leader));
     sim_set idle = able & ~(q->leader ? able : wait_say_idle_voters(q, able & ~started));
     if (idle && !(able & started) && !q->leader && q->step_downs < WAIT_UNSTABLE_STEP_DOWNS) {
         const uint64_t since = q->step_downs ? q->step_down->seq : q->changed;
         if (q->step_downs)
-            explain_step_down(q, q->step_down);
+            wait_say_step_down(q, q->step_down);
         idle &= ~wait_say_busy_voters(q, idle, since);
         if (idle)
             wait_say_no_election(q, idle, since);
     }
     if (able && !q->timers_run && (!in_flight || !(able & started))) {
         suggest_timeout(q, most_up_to_date(q, able));
-        q->explained |= !q->endless;
+        q->explained |= !q->endless && !wait_is_useless(q);
     }
 }
 
@@ -352,7 +354,7 @@ void wait_for_leadership(inquiry *q, sim_id id)
     if (q->leader)
         say_leader(q, WAIT_SUBJECT);
     if (s->deposed && !s->elections && q->step_downs < WAIT_UNSTABLE_STEP_DOWNS)
-        explain_step_down(q, s->deposed);
+        wait_say_step_down(q, s->deposed);
     wait_for_election(q, sim_one(id));
     const wait_request failed = wait_failed_request(q);
     const bool was_tried =
@@ -369,9 +371,7 @@ void wait_for_leadership(inquiry *q, sim_id id)
         if (!q->explained && !q->t->foreign && !wait_is_answered_at_once(failed))
             wait_say_transfer_progress(q, failed.attempt, id);
     } else {
-        wait_say(q, WAIT_DETAIL,
-                 "%s follows it and starts no election; try `transfer %s -> %s`",
-                 wait_name(q, id), wait_name(q, q->leader), wait_name(q, id));
+        wait_say(q, WAIT_DETAIL, "%s follows it and starts no election", wait_name(q, id));
     }
 }
 
@@ -387,6 +387,13 @@ static bool explain_lost_quorum(inquiry *q, sim_id leader)
     wait_say(q, WAIT_SUBJECT, "%s still leads, but reaches no quorum%s", wait_name(q, leader),
              setting);
     return true;
+}
+
+void wait_for_successor(inquiry *q)
+{
+    wait_for_election(q, q->all & ~sim_one(q->leader));
+    if (q->has_content_followers) /* then only the leader can end the wait */
+        explain_lost_quorum(q, q->leader);
 }
 
 void wait_for_step_down(inquiry *q, sim_id id)
@@ -769,7 +776,7 @@ void wait_for_request(inquiry *q, wait_request r)
     wait_say_failed_transfer(q, r);
     if (wait_seq(q->servers[id].deposed) > r.attempt->seq &&
         q->step_downs < WAIT_UNSTABLE_STEP_DOWNS)
-        explain_step_down(q, q->servers[id].deposed);
+        wait_say_step_down(q, q->servers[id].deposed);
     if (leads)
         explain_leader(q, id, r, wait_is_answered_at_once(r) ? NULL : r.attempt);
     else if (!stopped || q->timers_run)

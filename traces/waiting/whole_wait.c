@@ -68,6 +68,19 @@ static bool say_silent_candidate(inquiry *q, sim_id id)
     return true;
 }
 
+/* Followers that pull their entries need no AppendEntries, but messages of other types. */
+static bool replicates_otherwise(const inquiry *q)
+{
+    bool has_own_types = false;
+    for (const trace_event *e = q->t->events; e < q->t->events + q->seq; e++) {
+        const trace_envelope *m = e->kind == SIM_EVENT_SEND ? trace_envelope_of(e) : NULL;
+        if (m && m->rpc == TRACE_RPC_APPEND && !m->reply)
+            return false;
+        has_own_types |= m && !m->rpc;
+    }
+    return has_own_types;
+}
+
 static bool say_silent_leader(inquiry *q, sim_id id)
 {
     const wait_server_counts *s = &q->counts->of[id];
@@ -77,6 +90,8 @@ static bool say_silent_leader(inquiry *q, sim_id id)
                             ~s->asked[TRACE_RPC_SNAPSHOT];
     if (!(members & ~sim_one(id)) ||
         s->longest_term_us < 2 * trace_model_options(q->model, id)->heartbeat)
+        return false;
+    if (replicates_otherwise(q))
         return false;
     if (s->timers[SIM_TIMER_WAKE] && !unasked) /* its own clock times its heartbeats */
         return false;

@@ -71,7 +71,7 @@ const scenario_command_info lang_time_commands[] = {
      .example = "cluster 5\n"
                 "await leader within 5s\n"
                 "await all commit 1 within 1s\n",
-     .ops = &(const lang_ops){.parse = parse_await, .run = run_await}},
+     .ops = &(const lang_ops){.parse = parse_await, .run = run_await, .is_checked_wait = true}},
     {.name = "never",
      .forms = "never CONDITION within DURATION",
      .summary = "Runs in timed mode, and fails if the condition ever holds.",
@@ -80,6 +80,6 @@ const scenario_command_info lang_time_commands[] = {
      .example = "cluster 3\n"
                 "crash n1 n2\n"
                 "never leader within 5s\n",
-     .ops = &(const lang_ops){.parse = parse_never, .run = run_never}},
+     .ops = &(const lang_ops){.parse = parse_never, .run = run_never, .is_checked_wait = true}},
     {0},
 };

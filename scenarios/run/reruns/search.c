@@ -182,7 +182,8 @@ static bool is_in_found_call(const search *s, scenario_place at)
     return false;
 }
 
-static void try_removals(search *s)
+/* Collects the idle removals, and if `suggests` is set, also those that work. */
+static void try_removals(search *s, bool suggests)
 {
     rerun_subject *x = &s->subject;
     rerun_list_removals(x, &s->list);
@@ -194,7 +195,7 @@ static void try_removals(search *s)
         }
         if (seen.end == RERUN_SAME && change->edits[0].op == SCENARIO_REMOVE)
             s->idle.at[s->idle.n++] = *change;
-        if (seen.end == RERUN_HOLDS &&
+        if (suggests && seen.end == RERUN_HOLDS &&
             count_found(s, TRACE_REMEDY_COMMAND, s->found_n) < TRACE_REMEDIES_MAX &&
             !is_in_found_call(s, change->edits[0].at))
             confirm(s, change);
@@ -208,7 +209,7 @@ static void try_edits(search *s)
     bool ignored = true;
     rerun_list_near_waits(x, &s->list);
     bool has_wait = try_list(s, &waits_fail);
-    try_removals(s);
+    try_removals(s, true);
     rerun_list_fewer_options(x, &s->list);
     try_list(s, &ignored);
     rerun_list_more_options(x, &s->list);
@@ -223,6 +224,21 @@ static void try_edits(search *s)
     else
         try_list(s, &waits_fail);
     s->out->report.waiting_is_useless = waits_fail;
+}
+
+/* For a failure that no edit may hide, a report still must not advise a wait in vain. */
+static void judge_waiting(search *s)
+{
+    rerun_subject *x = &s->subject;
+    rerun_list_near_waits(x, &s->list);
+    if (s->list.n < RERUN_CANDIDATES_MAX)
+        s->list.n += rerun_await_instead(x, &s->list.at[s->list.n]);
+    bool all_fail = true;
+    for (uint32_t i = 0; all_fail && i < s->list.n; i++) {
+        const rerun_end end = rerun_try(x, &s->list.at[i], x->seed).end;
+        all_fail = end != RERUN_HOLDS && end != RERUN_UNKNOWN;
+    }
+    s->out->report.waiting_is_useless = all_fail;
 }
 
 /* ---- faults without an effect ------------------------------------------------------------ */
@@ -247,6 +263,11 @@ static bool are_idle_together(search *s, uint32_t set)
 {
     if (try_without(s, set, NULL) != RERUN_SAME)
         return false;
+    /* `check_quorum` deposes a leader only if that is cut off, so this cut does matter. */
+    for (const found_change *f = s->found; f < s->found + s->found_n; f++)
+        if (f->change.kind == TRACE_REMEDY_OPTION && f->change.edits_n &&
+            try_without(s, set, f->change.edits) != RERUN_HOLDS)
+            return false;
     if (count_found(s, TRACE_REMEDY_WAIT, s->found_n))
         return true;
     const scenario_edit settle = {SCENARIO_INSERT, s->subject.line, "settle"};
@@ -318,9 +339,12 @@ static void try_all(search *s)
     if (!is_steady)
         try_seeds(s);
     /* If the built-in core cannot run the scenario, an edit may hide a bug just as well. */
-    if (control == RERUN_HOLDS || control == RERUN_UNKNOWN)
-        return;
-    try_edits(s);
+    if (control == RERUN_HOLDS || control == RERUN_UNKNOWN) {
+        judge_waiting(s);
+        try_removals(s, false);
+    } else {
+        try_edits(s);
+    }
     report_idle_faults(s);
 }
 

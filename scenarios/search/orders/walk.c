@@ -380,7 +380,7 @@ static bool make_move(orders_walk *w, orders_move move)
 static orders_status take_status(orders_walk *w, bool goes_on)
 {
     w->result = w->outcome.result;
-    w->expects += w->outcome.expects;
+    w->expects += w->outcome.expects + w->outcome.waits;
     scenario_outcome_free(&w->outcome);
     return goes_on ? ORDERS_WALKING : ORDERS_ENDED;
 }

@@ -1,0 +1,433 @@
+/* differences.c - tells where an actual value comes from, if nothing waits (traces/waiting.h).
+ *
+ *     expect n1 commit 3
+ *     Up to index 4, the log of n1 has 3 commands and a new leader's no-op (1@1).
+ *
+ * Such a line often expects the wrong value, and then no rerun makes it hold.  The trace does not
+ * show what its author had in mind, so these sentences only list what has happened. */
+#include "traces/dependencies.h"
+#include "traces/typed_fields.h"
+#include "traces/waiting/inquiry.h"
+
+#include <assert.h>
+
+enum { LISTED_MAX = 4 }; /* entries or elections in one sentence */
+
+static bool is(const char *word, const char *other)
+{
+    return strcmp(word, other) == 0;
+}
+
+static const char *join(inquiry *q, const char *const *items, uint32_t n)
+{
+    const char *text = "";
+    for (uint32_t i = 0; i < n; i++)
+        text = wait_format(q, "%s%s%s", text, !i ? "" : i + 1 == n ? " and " : ", ", items[i]);
+    return text;
+}
+
+/* "line 5", or "at 1.2s" if that line lets time pass. */
+static const char *moment_of(inquiry *q, const trace_event *e)
+{
+    const trace_event *command = e;
+    while (command > q->t->events && command->kind != SIM_EVENT_COMMAND)
+        command--;
+    const sim_verb verb = trace_verb(command);
+    if (verb != SIM_VERB_ADVANCE && verb != SIM_VERB_AWAIT && verb != SIM_VERB_NEVER)
+        return wait_place(q, e);
+    wait_cite(q, e);
+    return wait_format(q, "at %s", wait_time(q, e->at_us));
+}
+
+static const trace_event *latest_of(const inquiry *q, sim_id id, sim_event_kind kind)
+{
+    for (const trace_event *e = q->t->events + q->seq; e-- > q->t->events;)
+        if (e->kind == kind && e->node_id == id)
+            return e;
+    return NULL;
+}
+
+/* ---- entries ---- */
+
+/* Term 0 and SIM_ENTRY_KIND_COUNT: the trace does not show the entry. */
+static sim_entry_kind kind_at(const inquiry *q, sim_id id, sim_entry_id *entry)
+{
+    const char *text = NULL;
+    entry->term = 0;
+    trace_model_entry(q->model, id - 1U, entry->index, &entry->term, &text);
+    return trace_entry_kind(text);
+}
+
+static bool writes(const trace_event *e, sim_entry_id entry)
+{
+    if (e->kind != SIM_EVENT_APPEND)
+        return false;
+    const uint64_t offset = entry.index - e->as->append.index;
+    return offset < e->as->append.n && e->as->append.entries[offset].term == entry.term;
+}
+
+/* The request for which a leader appended the entry, or NULL. */
+static const trace_event *request_of(const inquiry *q, sim_entry_id entry)
+{
+    for (const trace_event *e = q->t->events; e < q->t->events + q->seq; e++) {
+        if (!writes(e, entry))
+            continue;
+        const trace_event *cause = e->cause ? &q->t->events[e->cause - 1] : NULL;
+        return cause && cause->kind == SIM_EVENT_REQUEST ? cause : NULL;
+    }
+    return NULL;
+}
+
+static void say_snapshot(inquiry *q, sim_id id)
+{
+    const trace_node *n = wait_node(q, id);
+    const trace_event *e = latest_of(q, id, SIM_EVENT_SNAPSHOT);
+    if (e && trace_snapshot_op(e) == SIM_SNAPSHOT_OP_TAKEN)
+        wait_say(q, WAIT_DETAIL, "%s took a snapshot (%s) of what it had applied, up to %s%s",
+                 n->name, moment_of(q, e), wait_entry(q, e->as->snapshot.last),
+                 kind_at(q, id, &(sim_entry_id){e->as->snapshot.last.index, 0}) ==
+                         SIM_ENTRY_KIND_COUNT
+                     ? ", and these entries have left its log"
+                     : "");
+    else if (n->snapshot.index)
+        wait_say(q, WAIT_DETAIL, "%s has the entries up to %s as a snapshot", n->name,
+                 wait_entry(q, n->snapshot));
+    else
+        wait_say(q, WAIT_DETAIL, "%s has neither taken nor received a snapshot", n->name);
+}
+
+static void say_kinds(inquiry *q, sim_id id, uint64_t up_to)
+{
+    static const struct {
+        const char *singular, *plural;
+    } words[SIM_ENTRY_KIND_COUNT] = {
+        [SIM_ENTRY_NOOP] = {"a new leader's no-op", "no-ops of new leaders"},
+        [SIM_ENTRY_COMMAND] = {"1 command", "commands"},
+        [SIM_ENTRY_CONFIG] = {"a membership", "memberships"},
+        [SIM_ENTRY_SESSION] = {"the start of a client's session", "starts of sessions"},
+    };
+    uint64_t counts[SIM_ENTRY_KIND_COUNT] = {0};
+    const char *ids[SIM_ENTRY_KIND_COUNT][LISTED_MAX];
+    const uint64_t first = wait_node(q, id)->snapshot.index + 1;
+    for (sim_entry_id entry = {first, 0}; entry.index <= up_to; entry.index++) {
+        sim_entry_kind kind = kind_at(q, id, &entry);
+        if (kind == SIM_ENTRY_KIND_COUNT)
+            return;
+        kind = kind == SIM_ENTRY_REQUEST ? SIM_ENTRY_COMMAND : kind;
+        if (counts[kind]++ < LISTED_MAX)
+            ids[kind][counts[kind] - 1] = wait_entry(q, entry);
+    }
+    const char *items[SIM_ENTRY_KIND_COUNT];
+    uint32_t n = 0;
+    for (sim_entry_kind kind = 0; kind < SIM_ENTRY_KIND_COUNT; kind++) {
+        if (!counts[kind])
+            continue;
+        items[n++] = wait_format(
+            q, "%s%s",
+            counts[kind] == 1
+                ? words[kind].singular
+                : wait_format(q, "%s %s", wait_number(q, counts[kind]), words[kind].plural),
+            counts[kind] > LISTED_MAX
+                ? ""
+                : wait_format(q, " (%s)", join(q, ids[kind], (uint32_t)counts[kind])));
+    }
+    if (n)
+        wait_say(q, WAIT_DETAIL, "%sp to index %" PRIu64 ", the log of %s has %s",
+                 first > 1 ? "after its snapshot and u" : "u", up_to, wait_name(q, id),
+                 join(q, items, n));
+}
+
+/* Says how a leader first committed this index, if the trace shows that. */
+static void say_commit(inquiry *q, uint64_t index)
+{
+    const trace_event *e = q->t->events;
+    while (e < q->t->events + q->seq &&
+           !(e->kind == SIM_EVENT_COMMIT && e->as->range.to >= index))
+        e++;
+    const sim_set quorum = index && e < q->t->events + q->seq ? trace_quorum(q->t, e) : 0;
+    if (quorum)
+        wait_say(q, WAIT_DETAIL, "%s committed entry %" PRIu64 " (%s), counting the copies on %s",
+                 e->node, index, moment_of(q, e), wait_names(q, quorum));
+}
+
+static void say_arrival(inquiry *q, sim_id id, uint64_t index)
+{
+    sim_entry_id entry = {index, 0};
+    kind_at(q, id, &entry);
+    const trace_event *e = q->t->events + q->seq;
+    while (e > q->t->events && !(e[-1].node_id == id && writes(&e[-1], entry)))
+        e--;
+    const trace_event *delivery = e > q->t->events ? trace_delivery_behind(q->t, &e[-1]) : NULL;
+    if (!delivery || trace_envelope_of(delivery)->reply)
+        return;
+    const trace_event *send = trace_send_of(q->t, delivery);
+    const char *sent = moment_of(q, send);
+    wait_say(q, WAIT_DETAIL, "%s got entry %s (%s) in a message that %s had sent (%s)",
+             wait_name(q, id), wait_entry(q, entry), moment_of(q, delivery), send->node, sent);
+}
+
+/* ---- the application ---- */
+
+/* A session's request takes effect only once (thesis 6.3). */
+static bool was_skipped(const inquiry *q, sim_id id, uint64_t index)
+{
+    for (const trace_event *e = q->t->events + q->seq; e-- > q->t->events;)
+        if (e->kind == SIM_EVENT_APPLY && e->node_id == id && e->as->apply.from <= index &&
+            index <= e->as->apply.to)
+            return e->as->apply.session && !e->as->apply.took;
+    return false;
+}
+
+static const char *command_words(inquiry *q, sim_id id, sim_entry_id entry)
+{
+    if (was_skipped(q, id, entry.index))
+        return wait_format(q, "a session's request without effect (%s)", wait_entry(q, entry));
+    const trace_event *attempt = request_of(q, entry);
+    if (!attempt)
+        return wait_entry(q, entry);
+    const trace_event *response = wait_request_of(q, attempt).response;
+    const bool has_failed = response && response->as->request.status != SIM_STATUS_OK;
+    return wait_format(
+        q, "\"%.40s\" (%s, %s%s)", attempt->as->request.command, wait_entry(q, entry),
+        wait_place(q, attempt),
+        has_failed ? wait_format(q, ", committed although its request returned '%.40s'",
+                                 wait_answer(response))
+                   : "");
+}
+
+static void say_commands(inquiry *q, sim_id id, const char *verb)
+{
+    const trace_node *n = wait_node(q, id);
+    const char *items[LISTED_MAX];
+    uint64_t count = 0;
+    sim_entry_id entry = {n->applied, 0};
+    for (; entry.index; entry.index--) {
+        const sim_entry_kind kind = kind_at(q, id, &entry);
+        if (kind == SIM_ENTRY_KIND_COUNT)
+            break;
+        if ((kind == SIM_ENTRY_COMMAND || kind == SIM_ENTRY_REQUEST) && count++ < LISTED_MAX)
+            items[LISTED_MAX - count] = command_words(q, id, entry);
+    }
+    if (entry.index > n->snapshot.index)
+        return;
+    const uint32_t listed = count < LISTED_MAX ? (uint32_t)count : LISTED_MAX;
+    wait_say(q, WAIT_DETAIL, "%s %s applied %s%s command%s%s%s", n->name, verb,
+             entry.index ? wait_format(q, "a snapshot up to %" PRIu64 ", and ", entry.index) : "",
+             count ? wait_number(q, count) : "no", sim_plural(count ? count : 1),
+             !count           ? ""
+             : count > listed ? ", the last ones "
+                              : ": ",
+             join(q, items + LISTED_MAX - listed, listed));
+    const wait_request failed = wait_failed_request(q);
+    if (failed.attempt && !wait_has_applied(q, id, failed))
+        wait_say(q, WAIT_DETAIL, "%s to %s (%s) returned '%.60s'",
+                 wait_request_name(q, failed.attempt), failed.attempt->node,
+                 wait_place(q, failed.attempt), wait_answer(failed.response));
+}
+
+/* q: at the moment of the answer. */
+static void say_answer(inquiry *q, wait_request r)
+{
+    const sim_id id = r.response->node_id;
+    say_commands(q, id, "had then");
+    if (q->leader && wait_node(q, q->leader)->commit > wait_node(q, id)->applied)
+        wait_say(q, WAIT_DETAIL,
+                 "it had applied its log up to %" PRIu64 ", and the leader %s had committed up "
+                 "to %" PRIu64,
+                 wait_node(q, id)->applied, wait_name(q, q->leader),
+                 wait_node(q, q->leader)->commit);
+}
+
+static void say_success(inquiry *q, wait_request r, const sim_condition_part *part)
+{
+    const bool is_local = r.response->cause == r.attempt->seq;
+    if (is_local)
+        wait_say(q, WAIT_DETAIL, "%s answered %s at once (%s), without waiting for another node",
+                 r.attempt->node, wait_request_name(q, r.attempt), wait_place(q, r.attempt));
+    else if (r.index || !r.attempt->as->request.linearizable)
+        say_commit(q, r.index ? r.index : r.response->as->request.point.index);
+    if (is(part->wanted, "failed") && r.index && *trace_or_empty(r.response->as->request.answer))
+        wait_say(q, WAIT_DETAIL, "an applied command is `ok`, whatever the application answers");
+}
+
+/* ---- elections ---- */
+
+static bool is_campaign(const trace_event *e)
+{
+    return e->kind == SIM_EVENT_VOTE && e->as->vote.candidate == e->node_id && !e->as->vote.leads;
+}
+
+static const char *campaign_words(inquiry *q, sim_id id, bool *has_lost)
+{
+    const trace_event *first = NULL;
+    const trace_event *last = NULL;
+    uint64_t started = 0;
+    uint64_t won = 0;
+    for (const trace_event *e = q->t->events; e < q->t->events + q->seq; e++) {
+        if (e->node_id != id)
+            continue;
+        won += e->kind == SIM_EVENT_ROLE && e->as->role.to == SIM_LEADER && !e->as->role.resumed;
+        if (is_campaign(e)) {
+            first = started++ ? first : e;
+            last = e;
+        }
+    }
+    if (!started)
+        return NULL;
+    *has_lost |= won < started;
+    const char *places = first == last ? moment_of(q, first)
+                                       : wait_format(q, "first %s, last %s", moment_of(q, first),
+                                                     moment_of(q, last));
+    return wait_format(q, "%s started %s election%s (%s) and won %s", wait_name(q, id),
+                       wait_number(q, started), sim_plural(started), places,
+                       won ? wait_number(q, won) : "none");
+}
+
+static void say_elections(inquiry *q)
+{
+    bool has_lost = false;
+    const char *text = "";
+    uint32_t n = 0;
+    for (sim_id id = 0; (id = sim_next(q->all, id));) {
+        const char *words = campaign_words(q, id, &has_lost);
+        if (words && n++ < LISTED_MAX)
+            text = wait_format(q, "%s%s%s", text, *text ? "; " : "", words);
+    }
+    if (n)
+        wait_say(q, WAIT_DETAIL, "%s%s", text, n > LISTED_MAX ? "; others campaigned too" : "");
+    else
+        wait_say(q, WAIT_DETAIL, "no node has started an election in this run");
+    if (has_lost)
+        wait_say(q, WAIT_DETAIL, "a candidate raises its term even if it does not win");
+}
+
+static void say_role(inquiry *q, sim_id id)
+{
+    const trace_event *e = latest_of(q, id, SIM_EVENT_ROLE);
+    const trace_node *n = wait_node(q, id);
+    if (!e || n->crashed || e->as->role.to != n->role_id ||
+        e < latest_of(q, id, SIM_EVENT_RESTART))
+        return;
+    const sim_set quorum = trace_quorum(q->t, e);
+    if (e->as->role.from == SIM_LEADER)
+        wait_say_step_down(q, e);
+    else if (n->role_id == SIM_LEADER && quorum)
+        wait_say(q, WAIT_DETAIL, "%s won term %" PRIu64 " (%s) with the vote%s of %s", n->name,
+                 n->term, moment_of(q, e), sim_plural(sim_count(quorum)), wait_names(q, quorum));
+    else
+        wait_say(q, WAIT_DETAIL, "%s became %s (%s)%s%s", n->name, n->role, moment_of(q, e),
+                 *trace_or_empty(e->as->role.why) ? ": " : "", trace_or_empty(e->as->role.why));
+}
+
+static void say_vote(inquiry *q, sim_id id)
+{
+    const trace_event *e = latest_of(q, id, SIM_EVENT_VOTE);
+    if (!e || !e->as->vote.candidate)
+        return;
+    wait_say(q, WAIT_DETAIL, "%s voted for %s in term %" PRIu64 " (%s)%s", e->node,
+             e->as->vote.candidate == id ? "itself" : wait_name(q, e->as->vote.candidate),
+             e->as->vote.term, moment_of(q, e),
+             e->as->vote.term < wait_node(q, id)->term ? ", and a vote ends with its term" : "");
+}
+
+static void say_membership(inquiry *q, sim_id id)
+{
+    const trace_event *e = latest_of(q, id, SIM_EVENT_CONFIG);
+    if (!e || !e->as->config.index)
+        return;
+    wait_say(q, WAIT_DETAIL, "%s adopted this membership with entry %" PRIu64 " (%s)%s", e->node,
+             e->as->config.index, moment_of(q, e),
+             e->as->config.index > wait_node(q, id)->commit
+                 ? ", which counts before it is committed"
+                 : "");
+}
+
+/* ---- conditions ---- */
+
+static void explain_node(inquiry *q, sim_id id, const char *subject)
+{
+    const trace_node *n = wait_node(q, id);
+    if (sim_role_named(subject) != SIM_ROLE_COUNT) {
+        say_role(q, id);
+    } else if (is(subject, "follows") && *n->leader) {
+        say_role(q, wait_id(q, n->leader));
+    } else if (is(subject, "term")) {
+        say_elections(q);
+    } else if (is(subject, "vote")) {
+        say_vote(q, id);
+    } else if (is(subject, "commit") || is(subject, "applied")) {
+        const uint64_t index = is(subject, "commit") ? n->commit : n->applied;
+        say_kinds(q, id, index);
+        say_commit(q, index);
+    } else if (is(subject, "last") || is(subject, "log") || is(subject, "durable")) {
+        const uint64_t index = is(subject, "durable") ? n->durable : n->last.index;
+        if (n->snapshot.index)
+            say_snapshot(q, id);
+        say_kinds(q, id, index);
+        say_arrival(q, id, index);
+    } else if (is(subject, "snapshot") || is(subject, "first")) {
+        say_snapshot(q, id);
+        say_kinds(q, id, n->last.index);
+    } else if (is(subject, "state")) {
+        say_commands(q, id, "has");
+    } else if (is(subject, "config") || is(subject, "learners")) {
+        say_membership(q, id);
+    }
+}
+
+/* It may replace the inquiry by one at the moment of the answer. */
+static inquiry *explain_request(inquiry *q, const sim_condition_part *part)
+{
+    const wait_request r = wait_find_request(q, part->about);
+    const bool is_ok = r.response && r.response->as->request.status == SIM_STATUS_OK;
+    if (is(part->subject, "committed") && is(part->found, "holds")) {
+        say_commit(q, r.index);
+    } else if (is_ok && is(part->wanted, "ok") && !is(part->found, "holds")) {
+        const trace *t = q->t;
+        wait_close(q);
+        q = wait_open(t, r.response->seq);
+        say_answer(q, r);
+    } else if (is_ok) {
+        say_success(q, r, part);
+    } else if (r.attempt && !is(part->wanted, "ok")) {
+        wait_for_request(q, r);
+        wait_say_obstacles(q);
+    }
+    return q;
+}
+
+static bool why_it_differs(const trace *t, uint64_t seq, trace_waiting *out)
+{
+    assert(seq && seq <= t->events_n);
+    const trace_event *e = &t->events[seq - 1];
+    *out = (trace_waiting){0};
+    if (e->kind != SIM_EVENT_EXPECT || e->as->expect.passed || t->foreign)
+        return false;
+    inquiry *q = wait_open(t, seq);
+    sim_arena arena = {0};
+    trace_parts parts;
+    trace_parts_of(t, e, &arena, &parts);
+    const sim_condition_part *part = parts.n ? parts.at : NULL;
+    const sim_id id = part ? wait_id(q, part->about) : 0;
+    if (part && (is(part->subject, "pending") || is(part->subject, "committed")))
+        q = *part->about ? explain_request(q, part) : q;
+    else if (id && is(part->subject, "has") && is(part->found, "holds"))
+        say_arrival(q, id, wait_find_request(q, part->wanted).index);
+    else if (id && !wait_node(q, id)->crashed)
+        explain_node(q, id, part->subject);
+    wait_pack(q, NULL, out);
+    out->differs = true;
+    wait_close(q);
+    sim_arena_free(&arena);
+    return out->lines_n != 0;
+}
+
+bool trace_why_it_fails(const trace *t, uint64_t seq, trace_waiting *out)
+{
+    const bool waits = trace_why_waiting(t, seq, out);
+    trace_waiting origin;
+    /* A line that knows no cause says nothing more than the origin of the value does. */
+    if ((!waits || out->lines_n == out->has_doubt) && why_it_differs(t, seq, &origin))
+        *out = origin;
+    return waits || out->differs;
+}
