@@ -110,6 +110,11 @@ static void draw_pictures(render *r, const trace *t, const char *path, const cha
         cmd_worsen(&r->code, CMD_USAGE);
     } else if (!outputs_write_with(r->out, name, t, is, &r->made.picture, written, &error)) {
         print_unwritten(r, &error);
+    } else if (written->n == before && r->made.picture.section && r->made.picture.first &&
+               t->events_n && r->made.picture.section <= t->events[t->events_n - 1].section) {
+        cmd_mistake("leave out --events or --section", "%s has no such events in that section",
+                    path);
+        cmd_worsen(&r->code, CMD_USAGE);
     } else if (written->n == before && (r->made.picture.section || r->made.picture.first)) {
         print_what_there_is(t, path, r->made.picture.section != 0);
         cmd_worsen(&r->code, CMD_USAGE);

@@ -27,7 +27,7 @@ typedef struct trace_waiting_line {
 typedef struct trace_waiting { /* plain data; nothing needs to be freed */
     trace_waiting_line lines[TRACE_WAITING_LOGGED_MAX];
     uint32_t lines_n;
-    bool unknown; /* no cause was found */
+    bool unknown;   /* no cause was found */
     bool has_doubt; /* the last line says only that */
     bool differs;   /* nothing waits, and the lines tell where the actual value comes from */
     /* The seq of the pending or failed request that is awaited, or 0.  If it is being retried,
@@ -70,8 +70,8 @@ static inline void trace_waiting_drop_doubt(trace_waiting *why)
         why->lines_n--;
     why->unknown = why->has_doubt = false;
 }
-/* Appends an empty line, the heading "Why it waits" or "Why it differs", and the indented lines,
- * if there are any. */
+/* Appends an empty line, the heading "Why it waits" or "Why it differs", and the indented
+ * lines, if there are any. */
 void trace_waiting_print(const trace_waiting *why, bool colour, sim_text *out);
 
 #endif

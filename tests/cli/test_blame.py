@@ -64,7 +64,9 @@ def test_a_fault_without_an_effect_is_not_named(t):
     assert "is down" not in report(t, INNOCENT_CRASH)
     script = 'cluster 5; elect n1; crash n5; propose n1 "add 1" as w; expect w ok'
     assert "n5 is down" not in report(t, script)
-    assert "n5 is down" in report(t, "cluster 5; elect n1; crash n5; expect n5 last 1")
+    assert "n5 is down" in report(t, "cluster 5; elect n1; crash n5; expect n5 leader")
+    cut_off = "cluster 3; partition n1 | others; await leader n1 within 1s"
+    assert "(cut, line 2)" in report(t, cut_off)
 
 
 def test_a_fault_that_an_option_needs_is_named(t):
@@ -74,9 +76,20 @@ def test_a_fault_that_an_option_needs_is_named(t):
     assert "(cut, line 3)" in waits and "unknown" not in waits
 
 
+def test_a_leader_that_stays_is_a_known_cause(t):
+    waits = report(t, START + "isolate n1; advance 2s; expect n1 follower")
+    assert "check_quorum is off" in waits and "unknown" not in waits
+
+
+def test_a_commit_that_a_restart_has_reset_is_not_called_news(t):
+    assert ("n2 has not learned again that n1 committed entry 2@1; its restart (line 6) reset its "
+            "commit index.") in report(t, RESTART)
+
+
 def test_waiting_is_advised_only_if_it_can_help(t):
     assert "try `heartbeat n1`" in report(t, WRITE + "settle; expect n2 commit 2")
     assert "try `" not in report(t, WRITE + "settle; snapshot n2; expect n2 snapshot 2@1")
+    assert "try `timeout n2`" in report(t, START + "crash n1; settle until leader")
     assert "try `" not in report(t, TWO_CHANGES)
 
 

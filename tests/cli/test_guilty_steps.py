@@ -195,6 +195,7 @@ request client_z "add 1" as probe
 
 
 def test_only_lines_without_a_way_to_the_failure_are_pale(t):
+    needs_bugs(t)  # without a broken rule, nothing is pale
     text = """cluster 3
 preset elected n1
 isolate n1
@@ -204,10 +205,10 @@ propose n1 "add 3" as named
 elect n2
 """
     t.scenario("a.scenario", text + "expect n2 follower\n")
-    t.wavetank("run", "--svg", "a.scenario").expect(1)
+    t.wavetank("run", "--svg", "--bug", "reply_before_durable", "a.scenario").expect(1)
     check(pale_lines(t) == {5, 6}, pale_lines(t))
     t.scenario("a.scenario", text + "heal\nheartbeat n2\nsettle\nexpect n2 follower\n")
-    t.wavetank("run", "--svg", "a.scenario").expect(1)
+    t.wavetank("run", "--svg", "--bug", "reply_before_durable", "a.scenario").expect(1)
     check(pale_lines(t) == {6}, pale_lines(t))
 
 
@@ -229,8 +230,10 @@ def test_pale_commands_of_random_scenarios_can_be_deleted(t):
     dice = random.Random(1)
     texts = {f"s{i}": random_scenario(dice) for i in range(200)}
     folder, score = Path(t.path("random")), explanations.Score()
-    reports = explanations.run_all(folder, texts, ["--svg"])
-    explanations.score_pale(folder, {name: texts[name] for name in reports}, [], score)
+    needs_bugs(t)  # without a broken rule, nothing is pale
+    bug = ["--bug", "reply_before_durable"]
+    reports = explanations.run_all(folder, texts, ["--svg", *bug])
+    explanations.score_pale(folder, {name: texts[name] for name in reports}, bug, score)
     check(score.counts["pale commands"] >= 40, score.counts)
     check(not score.misses, [texts[miss.split()[5].split("-")[0]] + miss for miss in score.misses])
 

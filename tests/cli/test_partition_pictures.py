@@ -279,3 +279,10 @@ def test_mermaid_draws_the_lifelines_of_a_long_section_to_its_end(t: Case) -> No
             return [all('.actor-line', 'y2'), Math.max(...all('rect.note', 'y'))];
         }})()""")
     assert len(ends) == 7 and min(ends) > last > 2000
+
+
+def test_events_outside_a_section_do_not_deny_the_section(t):
+    t.write("x.scenario", 'cluster 3\nsection "a"\nelect n1\nsection "b"\nelect n2\n')
+    t.wavetank("run", "x.scenario").expect(0)
+    done = t.wavetank("render", "--events", "1..5", "--section", "2", "out/json").expect(2)
+    assert "no such events in that section" in done.err

@@ -50,7 +50,9 @@ def rows(root, server):
 
 
 def test_the_leaders_crash_stays_strong_and_a_bystanders_is_pale(t):
-    text = "cluster 7\npreset elected n1\ncrash n7\ncrash n1\nelect n2\nexpect n2 term 2\n"
+    needs_bugs(t)  # without a broken rule, nothing is pale
+    text = "cluster 7\nbug reply_before_durable\n"
+    text += "preset elected n1\ncrash n7\ncrash n1\nelect n2\nexpect n2 term 2\n"
     run_text(t, "--svg", text)
     check(not having(load(t, "svg/a_1"), "pale"), "a run that passed has pale parts")
     run_text(t, "--svg", text + "expect no leader\n", 1)
@@ -63,7 +65,9 @@ def test_the_leaders_crash_stays_strong_and_a_bystanders_is_pale(t):
 
 
 def test_heartbeats_before_the_cause_are_pale(t):
-    text = "cluster 3\npreset elected n1\nadvance 1s\ncrash n1\nadvance 1s\nexpect no leader\n"
+    needs_bugs(t)
+    text = "cluster 3\nbug reply_before_durable\n"
+    text += "preset elected n1\nadvance 1s\ncrash n1\nadvance 1s\nexpect no leader\n"
     run_text(t, "--svg", text, 1)
     root = load(t, "svg/a_1")
     folds = {words for words in texts(root) if "heartbeats" in words}

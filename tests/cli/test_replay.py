@@ -127,17 +127,18 @@ def test_why_an_expectation_failed_is_an_event(t):
         reason = re.findall(r"^  because of (.*)", r.out, re.M)[-1]
         check(why in reason, f"{expected}: {reason}")
         report = t.wavetank("run", "scenarios").expect(1).out
-        told = re.findall(r"^    > (.*)", report, re.M)
-        check(told == [reason] or (not told and why == "the script"), (reason, told))
+        told = report.partition("How it came to this")[2]
+        words = why.split("  ")[-1].replace("term 0 -> 1", "in term 1")
+        check(words in told or (not told and why == "the script"), (reason, told))
 
 
 def test_the_report_tells_why_what_was_awaited_never_came(t):
     t.scenario("a.scenario", "cluster 3\npartition n1 | others\nawait leader n1 within 1s\n")
     t.wavetank("run", "a.scenario").expect(
-        1, out=["How it came to this", "  leader n2", "n2  candidate -> leader"])
+        1, out=["How it came to this", "  leader n2", "candidate -> leader"])
     t.scenario("a.scenario", "cluster 3\npartition n1 | others\nnever leader n2 within 1s\n")
     t.wavetank("run", "a.scenario").expect(
-        1, out=["it came to hold: leader n2", "How it came to this", "n2  candidate -> leader"])
+        1, out=["it came to hold: leader n2", "How it came to this", "candidate -> leader"])
 
 
 def test_what_failed_is_told_where_it_failed(t):

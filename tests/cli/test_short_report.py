@@ -34,7 +34,15 @@ def steps_of(report):
 
 def test_the_example_of_the_readme_takes_at_most_35_lines(t):
     readme = Path(ROOT, "README.md").read_text("utf-8")
-    command = re.search(r"## Replay a failure.*?build/wavetank (run .*?)\n", readme, re.S)[1]
+    scenario = re.search(r"```scenario\n(.*?)```", readme, re.S)[1]
+    t.write("broken.scenario", scenario.replace("  heartbeat n1\n", ""))
+    report = t.wavetank("run", "broken.scenario").expect(1, out="What would make it hold").out
+    assert screen_lines(report) <= 35, report
+
+
+def test_the_violation_of_the_tutorial_takes_at_most_35_lines(t):
+    page = Path(ROOT, "docs/reports.md").read_text("utf-8")
+    command = re.search(r"wavetank (run --bug .*?)\n", page)[1]
     report = t.wavetank(*command.split()).expect(1, not_out=FULL_ONLY, out=[
         "Committed stays is violated", "\nThe harm\n", "\n  > E", "disk held", "\nWhat next\n",
         "wavetank help notation\n"]).out

@@ -235,14 +235,14 @@ static void add_verdict(debugger *d)
 {
     const trace_footer *footer = &d->trace->footer;
     uint64_t expects = footer->expects;
-    for (const trace_event *e = d->trace->events; e < d->trace->events + d->trace->events_n; e++)
+    for (const trace_event *e = d->trace->events; e < d->trace->events + d->trace->events_n;
+         e++)
         expects += trace_verb(e) == SIM_VERB_AWAIT || trace_verb(e) == SIM_VERB_NEVER;
     if (debugger_has_failure(d->trace) && *footer->why)
         sim_text_format(&d->answer, "%s: %s\n", footer->result, footer->why);
     else
         sim_text_format(&d->answer, "%s (%" PRIu64 " expectation%s, %" PRIu64 " events)\n",
-                        footer->result, expects, sim_plural(expects),
-                        footer->events);
+                        footer->result, expects, sim_plural(expects), footer->events);
     debugger_explain_wait(d);
 }
 

@@ -436,7 +436,8 @@ static bool conclude(inquiry *q, bool waits, bool certain, trace_waiting *out)
         wait_say_whole_wait(q);
         say_failed_request(q);
     }
-    const bool is_explained = q->explained; /* a stopped thread is named, but explains nothing */
+    const bool is_explained =
+        q->explained; /* a stopped thread is named, but explains nothing */
     if (waits)
         wait_say_obstacles(q);
     const bool found = (is_explained && !wait_has_only_idle_causes(q)) || q->named;

@@ -3,8 +3,8 @@
  *     expect n1 commit 3
  *     Up to index 4, the log of n1 has 3 commands and a new leader's no-op (1@1).
  *
- * Such a line often expects the wrong value, and then no rerun makes it hold.  The trace does not
- * show what its author had in mind, so these sentences only list what has happened. */
+ * Such a line often expects the wrong value, and then no rerun makes it hold.  The trace does
+ * not show what its author had in mind, so these sentences only list what has happened. */
 #include "traces/dependencies.h"
 #include "traces/typed_fields.h"
 #include "traces/waiting/inquiry.h"
@@ -146,8 +146,9 @@ static void say_commit(inquiry *q, uint64_t index)
         e++;
     const sim_set quorum = index && e < q->t->events + q->seq ? trace_quorum(q->t, e) : 0;
     if (quorum)
-        wait_say(q, WAIT_DETAIL, "%s committed entry %" PRIu64 " (%s), counting the copies on %s",
-                 e->node, index, moment_of(q, e), wait_names(q, quorum));
+        wait_say(q, WAIT_DETAIL,
+                 "%s committed entry %" PRIu64 " (%s), counting the copies on %s", e->node,
+                 index, moment_of(q, e), wait_names(q, quorum));
 }
 
 static void say_arrival(inquiry *q, sim_id id, uint64_t index)
@@ -187,12 +188,12 @@ static const char *command_words(inquiry *q, sim_id id, sim_entry_id entry)
         return wait_entry(q, entry);
     const trace_event *response = wait_request_of(q, attempt).response;
     const bool has_failed = response && response->as->request.status != SIM_STATUS_OK;
-    return wait_format(
-        q, "\"%.40s\" (%s, %s%s)", attempt->as->request.command, wait_entry(q, entry),
-        wait_place(q, attempt),
-        has_failed ? wait_format(q, ", committed although its request returned '%.40s'",
-                                 wait_answer(response))
-                   : "");
+    return wait_format(q, "\"%.40s\" (%s, %s%s)", attempt->as->request.command,
+                       wait_entry(q, entry), wait_place(q, attempt),
+                       has_failed
+                           ? wait_format(q, ", committed although its request returned '%.40s'",
+                                         wait_answer(response))
+                           : "");
 }
 
 static void say_commands(inquiry *q, sim_id id, const char *verb)
@@ -212,7 +213,8 @@ static void say_commands(inquiry *q, sim_id id, const char *verb)
         return;
     const uint32_t listed = count < LISTED_MAX ? (uint32_t)count : LISTED_MAX;
     wait_say(q, WAIT_DETAIL, "%s %s applied %s%s command%s%s%s", n->name, verb,
-             entry.index ? wait_format(q, "a snapshot up to %" PRIu64 ", and ", entry.index) : "",
+             entry.index ? wait_format(q, "a snapshot up to %" PRIu64 ", and ", entry.index)
+                         : "",
              count ? wait_number(q, count) : "no", sim_plural(count ? count : 1),
              !count           ? ""
              : count > listed ? ", the last ones "
@@ -242,19 +244,23 @@ static void say_success(inquiry *q, wait_request r, const sim_condition_part *pa
 {
     const bool is_local = r.response->cause == r.attempt->seq;
     if (is_local)
-        wait_say(q, WAIT_DETAIL, "%s answered %s at once (%s), without waiting for another node",
+        wait_say(q, WAIT_DETAIL,
+                 "%s answered %s at once (%s), without waiting for another node",
                  r.attempt->node, wait_request_name(q, r.attempt), wait_place(q, r.attempt));
     else if (r.index || !r.attempt->as->request.linearizable)
         say_commit(q, r.index ? r.index : r.response->as->request.point.index);
-    if (is(part->wanted, "failed") && r.index && *trace_or_empty(r.response->as->request.answer))
-        wait_say(q, WAIT_DETAIL, "an applied command is `ok`, whatever the application answers");
+    if (is(part->wanted, "failed") && r.index &&
+        *trace_or_empty(r.response->as->request.answer))
+        wait_say(q, WAIT_DETAIL,
+                 "an applied command is `ok`, whatever the application answers");
 }
 
 /* ---- elections ---- */
 
 static bool is_campaign(const trace_event *e)
 {
-    return e->kind == SIM_EVENT_VOTE && e->as->vote.candidate == e->node_id && !e->as->vote.leads;
+    return e->kind == SIM_EVENT_VOTE && e->as->vote.candidate == e->node_id &&
+           !e->as->vote.leads;
 }
 
 static const char *campaign_words(inquiry *q, sim_id id, bool *has_lost)
@@ -266,7 +272,8 @@ static const char *campaign_words(inquiry *q, sim_id id, bool *has_lost)
     for (const trace_event *e = q->t->events; e < q->t->events + q->seq; e++) {
         if (e->node_id != id)
             continue;
-        won += e->kind == SIM_EVENT_ROLE && e->as->role.to == SIM_LEADER && !e->as->role.resumed;
+        won +=
+            e->kind == SIM_EVENT_ROLE && e->as->role.to == SIM_LEADER && !e->as->role.resumed;
         if (is_campaign(e)) {
             first = started++ ? first : e;
             last = e;
@@ -276,8 +283,8 @@ static const char *campaign_words(inquiry *q, sim_id id, bool *has_lost)
         return NULL;
     *has_lost |= won < started;
     const char *places = first == last ? moment_of(q, first)
-                                       : wait_format(q, "first %s, last %s", moment_of(q, first),
-                                                     moment_of(q, last));
+                                       : wait_format(q, "first %s, last %s",
+                                                     moment_of(q, first), moment_of(q, last));
     return wait_format(q, "%s started %s election%s (%s) and won %s", wait_name(q, id),
                        wait_number(q, started), sim_plural(started), places,
                        won ? wait_number(q, won) : "none");
@@ -313,7 +320,8 @@ static void say_role(inquiry *q, sim_id id)
         wait_say_step_down(q, e);
     else if (n->role_id == SIM_LEADER && quorum)
         wait_say(q, WAIT_DETAIL, "%s won term %" PRIu64 " (%s) with the vote%s of %s", n->name,
-                 n->term, moment_of(q, e), sim_plural(sim_count(quorum)), wait_names(q, quorum));
+                 n->term, moment_of(q, e), sim_plural(sim_count(quorum)),
+                 wait_names(q, quorum));
     else
         wait_say(q, WAIT_DETAIL, "%s became %s (%s)%s%s", n->name, n->role, moment_of(q, e),
                  *trace_or_empty(e->as->role.why) ? ": " : "", trace_or_empty(e->as->role.why));
@@ -327,7 +335,8 @@ static void say_vote(inquiry *q, sim_id id)
     wait_say(q, WAIT_DETAIL, "%s voted for %s in term %" PRIu64 " (%s)%s", e->node,
              e->as->vote.candidate == id ? "itself" : wait_name(q, e->as->vote.candidate),
              e->as->vote.term, moment_of(q, e),
-             e->as->vote.term < wait_node(q, id)->term ? ", and a vote ends with its term" : "");
+             e->as->vote.term < wait_node(q, id)->term ? ", and a vote ends with its term"
+                                                       : "");
 }
 
 static void say_membership(inquiry *q, sim_id id)
@@ -335,8 +344,8 @@ static void say_membership(inquiry *q, sim_id id)
     const trace_event *e = latest_of(q, id, SIM_EVENT_CONFIG);
     if (!e || !e->as->config.index)
         return;
-    wait_say(q, WAIT_DETAIL, "%s adopted this membership with entry %" PRIu64 " (%s)%s", e->node,
-             e->as->config.index, moment_of(q, e),
+    wait_say(q, WAIT_DETAIL, "%s adopted this membership with entry %" PRIu64 " (%s)%s",
+             e->node, e->as->config.index, moment_of(q, e),
              e->as->config.index > wait_node(q, id)->commit
                  ? ", which counts before it is committed"
                  : "");

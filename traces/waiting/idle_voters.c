@@ -93,16 +93,17 @@ void wait_say_content_followers(inquiry *q, sim_set idle)
         if (heard && trace_envelope_of(heard)->head.from == q->leader &&
             !trace_model_fault(q->model, TRACE_FAULT_CUT, q->leader, id) &&
             !trace_model_fault(q->model, TRACE_FAULT_LINK_HELD, q->leader, id) &&
-            q->now_us - heard->at_us < trace_model_options(q->model, id)->election_timeout.low) {
+            q->now_us - heard->at_us <
+                trace_model_options(q->model, id)->election_timeout.low) {
             content |= sim_one(id);
             wait_cite(q, heard);
         }
     }
     q->has_content_followers |= content != 0;
     if (content)
-        wait_say(q, WAIT_DETAIL, "%s still %s %s, and so %s no election", wait_names(q, content),
-                 wait_verb(content, "hears", "hear"), wait_name(q, q->leader),
-                 wait_verb(content, "starts", "start"));
+        wait_say(q, WAIT_DETAIL, "%s still %s %s, and so %s no election",
+                 wait_names(q, content), wait_verb(content, "hears", "hear"),
+                 wait_name(q, q->leader), wait_verb(content, "starts", "start"));
 }
 
 /* Each alternative of an `or` asks about its own server, and all share one sentence. */

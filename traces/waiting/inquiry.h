@@ -152,11 +152,11 @@ typedef struct inquiry {
     const trace_event *stuck_append;  /* see trace_waiting.append */
 
     sim_set blamed[WAIT_FAULTS];
-    sim_set counted; /* the subjects of WAIT_COUNTED sentences */
-    bool explained;  /* a cause was found */
-    bool named;      /* an omission was found */
+    sim_set counted;     /* the subjects of WAIT_COUNTED sentences */
+    bool explained;      /* a cause was found */
+    bool named;          /* an omission was found */
     bool has_idle_fault; /* one was blamed, and then left out */
-    bool blocked;    /* that cause is more than work in progress */
+    bool blocked;        /* that cause is more than work in progress */
     trace_waiting_line sentences[WAIT_SENTENCES_MAX], draft;
     wait_rank ranks[WAIT_SENTENCES_MAX];
     uint32_t sentences_n;
@@ -282,7 +282,7 @@ const char *wait_loss(inquiry *q, sim_id from, sim_id to, const trace_event *dro
 /* "the ReadIndex to n1 is in flight" or the like, of a message that was not delivered. */
 const char *wait_undelivered(inquiry *q, wait_leg leg);
 
-/* ---- replication.c: both functions read all messages, not only the recent ones ---- */
+/* ---- replication.c: these functions read all messages, not only the recent ones ---- */
 
 /* For an entry that a quorum has.  since: the seq before the leader appended it. */
 void wait_say_acknowledgments(inquiry *q, sim_id leader, sim_set holders, uint64_t index,
@@ -294,6 +294,10 @@ const char *wait_missing_acknowledgment(inquiry *q, const inquiry *then, sim_id 
                                         sim_id peer);
 /* For a peer that lacks an entry and accepts the leader's calls.  False: it said nothing. */
 bool wait_say_only_heartbeats(inquiry *q, sim_id leader, sim_id peer);
+
+/* "; its restart (line 6) reset its commit index" if the node had committed this index before.
+ * Else "". */
+const char *wait_forgetful_restart(inquiry *q, sim_id id, uint64_t index);
 
 /* ---- counts.c ---- */
 

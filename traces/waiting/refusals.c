@@ -122,10 +122,11 @@ static const char *state_lease(const refusal *r)
         return wait_format(r->q, "the lease of %s had ended with the transfer (%s)", name,
                            wait_place(r->q, lease.transfer));
     if (lease.kind == TRACE_LEASE_TIMED && lease.until_us <= r->then->now_us)
-        return wait_format(r->q,
-                           "the lease of %s had ended at %s; a quorum had answered nothing that "
-                           "it sent after %s",
-                           name, wait_time(r->q, lease.until_us), wait_time(r->q, lease.from_us));
+        return wait_format(
+            r->q,
+            "the lease of %s had ended at %s; a quorum had answered nothing that "
+            "it sent after %s",
+            name, wait_time(r->q, lease.until_us), wait_time(r->q, lease.from_us));
     return "the messages do not show that the lease had ended";
 }
 
@@ -148,7 +149,8 @@ static const char *evidence_change(const refusal *r)
                ? wait_format(r->q, "%s had not yet applied the previous change", r->node->name)
            : then->servers[r->id].catch_up
                ? NULL
-               : wait_format(r->q, "%s had not yet committed an entry of its term", r->node->name);
+               : wait_format(r->q, "%s had not yet committed an entry of its term",
+                             r->node->name);
 }
 
 static const char *evidence_transfer(const refusal *r)
@@ -166,8 +168,8 @@ static const char *evidence_not_leader(const refusal *r)
     if (!leader || leader == r->id)
         return NULL;
     wait_cite(r->q, r->then->servers[leader].elected);
-    return wait_format(r->q, "%s was the leader then, in term %" PRIu64, wait_name(r->q, leader),
-                       wait_node(r->then, leader)->term);
+    return wait_format(r->q, "%s was the leader then, in term %" PRIu64,
+                       wait_name(r->q, leader), wait_node(r->then, leader)->term);
 }
 
 typedef struct reason {
@@ -265,8 +267,9 @@ bool wait_explain_refusal(inquiry *q, wait_request r)
     }
     /* Only a session's client tries again.  For others, the later events change nothing. */
     const bool is_last_word = wait_is_answered_at_once(r) && !r.response->as->request.session;
-    const char *evidence =
-        !doubt && given->evidence && is_last_word ? ask_at(q, r, before, given->evidence) : NULL;
+    const char *evidence = !doubt && given->evidence && is_last_word
+                               ? ask_at(q, r, before, given->evidence)
+                               : NULL;
     if (evidence) {
         wait_say(q, WAIT_DETAIL, "%s", evidence);
         return true;

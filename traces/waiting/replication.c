@@ -194,3 +194,18 @@ bool wait_say_only_heartbeats(inquiry *q, sim_id leader, sim_id peer)
                  : "");
     return true;
 }
+
+const char *wait_forgetful_restart(inquiry *q, sim_id id, uint64_t index)
+{
+    const trace_event *restart = NULL;
+    bool has_known = false;
+    for (const trace_event *e = q->t->events; e < q->t->events + q->seq; e++) {
+        if (e->node_id != id)
+            continue;
+        has_known |= e->kind == SIM_EVENT_COMMIT && e->as->range.to >= index;
+        restart = has_known && e->kind == SIM_EVENT_RESTART ? e : restart;
+    }
+    return restart ? wait_format(q, "; its restart (%s) reset its commit index",
+                                 wait_place(q, restart))
+                   : "";
+}

@@ -401,6 +401,7 @@ void wait_for_step_down(inquiry *q, sim_id id)
     if (wait_blame(q, sim_one(id), WAIT_DOWN, WAIT_SILENT) || explain_administration(q, id))
         return;
     const bool alone = explain_lost_quorum(q, id);
+    q->named |= alone; /* that it stays is the reason, whatever has cut it off */
     if (alone)
         wait_say_unheard_leader(q, id);
     if (id != q->leader)
@@ -654,9 +655,10 @@ void wait_for_entry(inquiry *q, sim_id id, uint32_t stage, uint64_t index)
         explain_catch_up(q, id, entry);
     } else if (needs_commit && n->commit < entry.index) {
         const trace_event *commit = q->servers[q->leader].committed;
+        const char *restart = wait_forgetful_restart(q, id, entry.index);
         wait_cite(q, commit);
-        wait_say(q, WAIT_SUBJECT, "%s has not learned that %s committed entry %s", n->name,
-                 leader->name, wait_entry(q, entry));
+        wait_say(q, WAIT_SUBJECT, "%s has not learned%s that %s committed entry %s%s", n->name,
+                 *restart ? " again" : "", leader->name, wait_entry(q, entry), restart);
         if (!explain_calls(q, q->leader, sim_one(id), true, wait_seq(commit)) && !q->timers_run)
             say_no_timer(q, "heartbeat", q->leader);
     } else {

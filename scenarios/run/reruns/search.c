@@ -1,4 +1,5 @@
 /* search.c - the order of the reruns, their guards, and the choice of three changes. */
+#include "scenarios/lang/stepper.h"
 #include "scenarios/run/reruns/trial.h"
 #include "sim/base/memory.h"
 
@@ -8,6 +9,7 @@
 
 enum {
     OTHER_SEEDS = 20,
+    IDLE_SEEDS = 12,       /* with which the removal of an idle fault must not help */
     SEEDS_SHARE = 3,       /* of the events may go into these */
     FAILING_SEEDS_MIN = 3, /* with fewer, an edit that works cannot be told from luck */
     FOUND_MAX = 2 + 2 * TRACE_REMEDIES_MAX,
@@ -156,6 +158,14 @@ static bool confirm(search *s, rerun_change *change)
     return true;
 }
 
+/* Whether a rerun can give the failed line more time.  `settle until` and `elect` take none. */
+static bool can_try_time(const rerun_subject *x)
+{
+    rerun_change await;
+    return rerun_await_instead(x, &await) ||
+           scenario_step_at(x->s, x->step).verb == SIM_VERB_AWAIT;
+}
+
 /* Stops at the first change of the list that works.  Returns whether there is one.  Clears
  * *all_fail unless the line was seen to fail with each. */
 static bool try_list(search *s, bool *all_fail)
@@ -223,7 +233,7 @@ static void try_edits(search *s)
         waits_fail = rerun_fails_at_line(rerun_try(x, s->list.at, x->seed).end);
     else
         try_list(s, &waits_fail);
-    s->out->report.waiting_is_useless = waits_fail;
+    s->out->report.waiting_is_useless = waits_fail && can_try_time(x);
 }
 
 /* For a failure that no edit may hide, a report still must not advise a wait in vain. */
@@ -238,7 +248,7 @@ static void judge_waiting(search *s)
         const rerun_end end = rerun_try(x, &s->list.at[i], x->seed).end;
         all_fail = end != RERUN_HOLDS && end != RERUN_UNKNOWN;
     }
-    s->out->report.waiting_is_useless = all_fail;
+    s->out->report.waiting_is_useless = all_fail && can_try_time(x);
 }
 
 /* ---- faults without an effect ------------------------------------------------------------ */
@@ -256,12 +266,30 @@ static rerun_end try_without(search *s, uint32_t set, const scenario_edit *more)
     return rerun_try_edits(&s->subject, edits, n);
 }
 
+/* A node that is cut off wins no election.  Without the cut it may still lose, but by chance.
+ */
+static bool helps_with_other_seeds(search *s, uint32_t set)
+{
+    rerun_subject *x = &s->subject;
+    const uint64_t own = x->seed;
+    const bool always_fails = s->failing_seeds_n && !s->holds_with_other_seeds;
+    const uint32_t n = always_fails ? IDLE_SEEDS : s->failing_seeds_n;
+    bool helps = false;
+    for (uint32_t i = 0; !helps && i < n; i++) {
+        const uint64_t seed = always_fails ? other_seed(x, i) : s->failing_seeds[i];
+        x->seed = seed;
+        helps = try_without(s, set, NULL) == RERUN_HOLDS;
+        x->seed = own;
+    }
+    return helps;
+}
+
 /* A failure can have two causes, each of which is enough: two of three faults that each take
  * the majority, or a partition and a missing `settle`.  Neither shows when it alone is removed.
  */
 static bool are_idle_together(search *s, uint32_t set)
 {
-    if (try_without(s, set, NULL) != RERUN_SAME)
+    if (try_without(s, set, NULL) != RERUN_SAME || helps_with_other_seeds(s, set))
         return false;
     /* `check_quorum` deposes a leader only if that is cut off, so this cut does matter. */
     for (const found_change *f = s->found; f < s->found + s->found_n; f++)
