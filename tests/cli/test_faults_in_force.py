@@ -136,10 +136,12 @@ LOST_WRITE = 'propose n1 "add 1"; propose n1 "add 2"; propose n1 "add 3"'
      f"isolate n1; elect n2; {LOST_WRITE}; hold disk n1"],
 )  # fmt: skip
 def test_a_failed_request_is_not_blamed_on_a_later_fault(t, script):
-    why(t, f"cluster 3; elect n1; {script}; heal; heartbeat n2; settle; "
-           "crash n2 n3; expect n1 commit 9")  # fmt: skip
+    whole = (f"cluster 3; elect n1; {script}; heal; heartbeat n2; settle; "
+             "crash n2 n3; expect n1 commit 9")  # fmt: skip
+    t.write("x.scenario", whole.replace("; ", "\n") + "\n")
+    t.wavetank("run", "x.scenario").expect(1)
     # `run` may leave the cut out, because n1 commits no ninth entry without it either.
-    trace = next(Path(t.path("out/json")).glob("*.jsonl"))
+    trace = Path(t.path("out/json/x.trace.jsonl"))
     last = json.loads(trace.read_text("utf-8").splitlines()[-2])["seq"]
     waits = t.wavetank("replay", str(trace), "--at", str(last)).out
     assert "the obstacle then: n2 and n3 do not hear n1 (cut, line 3)." in waits

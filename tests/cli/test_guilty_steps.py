@@ -203,6 +203,9 @@ propose n1 "add 1"
 propose n3 "add 2"
 propose n1 "add 3" as named
 elect n2
+hold disk n3
+propose n2 "add 4"
+deliver n2 -> n3
 """
     t.scenario("a.scenario", text + "expect n2 follower\n")
     t.wavetank("run", "--svg", "--bug", "reply_before_durable", "a.scenario").expect(1)

@@ -52,7 +52,8 @@ def rows(root, server):
 def test_the_leaders_crash_stays_strong_and_a_bystanders_is_pale(t):
     needs_bugs(t)  # without a broken rule, nothing is pale
     text = "cluster 7\nbug reply_before_durable\n"
-    text += "preset elected n1\ncrash n7\ncrash n1\nelect n2\nexpect n2 term 2\n"
+    text += "preset elected n1\ncrash n7\ncrash n1\nelect n2\n"
+    text += 'hold disk n3\npropose n2 "add 1"\nsettle\nexpect n2 term 2\n'
     run_text(t, "--svg", text)
     check(not having(load(t, "svg/a_1"), "pale"), "a run that passed has pale parts")
     run_text(t, "--svg", text + "expect no leader\n", 1)

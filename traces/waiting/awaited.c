@@ -448,6 +448,10 @@ static bool conclude(inquiry *q, bool waits, bool certain, trace_waiting *out)
     const char *doubt = found || wait_has_stopped_thread(q)
                             ? "The condition may wait for something else."
                             : "The cause is unknown.";
+    if (!found && q->idle_line)
+        doubt = wait_format(
+            q, "The cause is unknown: the line also fails without line %" PRIu32 ".",
+            q->idle_line);
     if (waits)
         wait_pack(q, is_doubtful ? doubt : NULL, out);
     wait_close(q);

@@ -152,11 +152,11 @@ typedef struct inquiry {
     const trace_event *stuck_append;  /* see trace_waiting.append */
 
     sim_set blamed[WAIT_FAULTS];
-    sim_set counted;     /* the subjects of WAIT_COUNTED sentences */
-    bool explained;      /* a cause was found */
-    bool named;          /* an omission was found */
-    bool has_idle_fault; /* one was blamed, and then left out */
-    bool blocked;        /* that cause is more than work in progress */
+    sim_set counted;    /* the subjects of WAIT_COUNTED sentences */
+    bool explained;     /* a cause was found */
+    bool named;         /* an omission was found */
+    uint32_t idle_line; /* of a fault that was blamed, and then left out; or 0 */
+    bool blocked;       /* that cause is more than work in progress */
     trace_waiting_line sentences[WAIT_SENTENCES_MAX], draft;
     wait_rank ranks[WAIT_SENTENCES_MAX];
     uint32_t sentences_n;

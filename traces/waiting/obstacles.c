@@ -121,7 +121,7 @@ sim_set wait_blame_paths(inquiry *q, sim_id caller, sim_set peers, bool writes)
 static bool leaves_out(inquiry *q, const trace_event *fault)
 {
     const bool is_idle = fault && trace_fault_is_idle(q->t, fault->line);
-    q->has_idle_fault |= is_idle;
+    q->idle_line = is_idle ? fault->line : q->idle_line;
     return is_idle;
 }
 
@@ -323,5 +323,5 @@ bool wait_has_only_idle_causes(const inquiry *q)
     for (uint32_t i = 0; i < q->sentences_n; i++)
         if (q->ranks[i] != WAIT_SUBJECT && q->ranks[i] != WAIT_CONTEXT)
             return false;
-    return q->has_idle_fault;
+    return q->idle_line != 0;
 }

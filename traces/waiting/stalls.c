@@ -271,7 +271,7 @@ void wait_for_election(inquiry *q, sim_set candidates)
     }
     if (able && !q->timers_run && (!in_flight || !(able & started))) {
         suggest_timeout(q, most_up_to_date(q, able));
-        q->explained |= !q->endless && !wait_is_useless(q);
+        q->explained |= !q->endless;
     }
 }
 

@@ -271,15 +271,15 @@ static rerun_end try_without(search *s, uint32_t set, const scenario_edit *more)
 static bool helps_with_other_seeds(search *s, uint32_t set)
 {
     rerun_subject *x = &s->subject;
-    const uint64_t own = x->seed;
+    const uint64_t *own = x->over.seed;
     const bool always_fails = s->failing_seeds_n && !s->holds_with_other_seeds;
     const uint32_t n = always_fails ? IDLE_SEEDS : s->failing_seeds_n;
     bool helps = false;
     for (uint32_t i = 0; !helps && i < n; i++) {
         const uint64_t seed = always_fails ? other_seed(x, i) : s->failing_seeds[i];
-        x->seed = seed;
+        x->over.seed = &seed;
         helps = try_without(s, set, NULL) == RERUN_HOLDS;
-        x->seed = own;
+        x->over.seed = own;
     }
     return helps;
 }
