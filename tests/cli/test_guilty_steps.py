@@ -203,20 +203,18 @@ propose n1 "add 1"
 propose n3 "add 2"
 propose n1 "add 3" as named
 elect n2
-hold disk n3
-propose n2 "add 4"
-deliver n2 -> n3
 """
-    t.scenario("a.scenario", text + "expect n2 follower\n")
+    violation = 'hold disk n1 n3\npropose n2 "add 4"\nsettle\n'
+    t.scenario("a.scenario", text + violation.replace("n1 n3", "n3"))
     t.wavetank("run", "--svg", "--bug", "reply_before_durable", "a.scenario").expect(1)
     check(pale_lines(t) == {5, 6}, pale_lines(t))
-    t.scenario("a.scenario", text + "heal\nheartbeat n2\nsettle\nexpect n2 follower\n")
+    t.scenario("a.scenario", text + "heal\nheartbeat n2\nsettle\n" + violation)
     t.wavetank("run", "--svg", "--bug", "reply_before_durable", "a.scenario").expect(1)
     check(pale_lines(t) == {6}, pale_lines(t))
 
 
 def random_scenario(dice):
-    lines = ["cluster 5", "tolerant", "preset elected n1"]
+    lines = ["cluster 5", "tolerant", "preset elected n1", "hold disk n5"]
     for _ in range(dice.randint(4, 14)):
         a, b = dice.sample(["n1", "n1", "n2", "n3", "n4", "n5"][dice.randint(0, 1) :], 2)
         b = "n2" if a == b else b

@@ -53,10 +53,10 @@ def test_the_leaders_crash_stays_strong_and_a_bystanders_is_pale(t):
     needs_bugs(t)  # without a broken rule, nothing is pale
     text = "cluster 7\nbug reply_before_durable\n"
     text += "preset elected n1\ncrash n7\ncrash n1\nelect n2\n"
-    text += 'hold disk n3\npropose n2 "add 1"\nsettle\nexpect n2 term 2\n'
+    text += "expect n2 term 2\n"
     run_text(t, "--svg", text)
     check(not having(load(t, "svg/a_1"), "pale"), "a run that passed has pale parts")
-    run_text(t, "--svg", text + "expect no leader\n", 1)
+    run_text(t, "--svg", text + 'hold disk n3 n4\npropose n2 "add 1"\nsettle\n', 1)
     root = load(t, "svg/a_1")
     for server, pale in ("n1", False), ("n7", True), ("n3", False), ("n6", True):
         check(bool(having(rows(root, server)[0], "pale")) == pale, server)
@@ -68,7 +68,8 @@ def test_the_leaders_crash_stays_strong_and_a_bystanders_is_pale(t):
 def test_heartbeats_before_the_cause_are_pale(t):
     needs_bugs(t)
     text = "cluster 3\nbug reply_before_durable\n"
-    text += "preset elected n1\nadvance 1s\ncrash n1\nadvance 1s\nexpect no leader\n"
+    text += "preset elected n1\nadvance 1s\ncrash n1\nelect n2\n"
+    text += 'hold disk n3\npropose n2 "add 1"\nsettle\n'
     run_text(t, "--svg", text, 1)
     root = load(t, "svg/a_1")
     folds = {words for words in texts(root) if "heartbeats" in words}
