@@ -204,8 +204,8 @@ propose n3 "add 2"
 propose n1 "add 3" as named
 elect n2
 """
-    violation = 'hold disk n1 n3\npropose n2 "add 4"\nsettle\n'
-    t.scenario("a.scenario", text + violation.replace("n1 n3", "n3"))
+    violation = 'hold disk n3\npropose n2 "add 4"\ndeliver n2 -> n3\ndeliver n3 -> n2\n'
+    t.scenario("a.scenario", text + violation)
     t.wavetank("run", "--svg", "--bug", "reply_before_durable", "a.scenario").expect(1)
     check(pale_lines(t) == {5, 6}, pale_lines(t))
     t.scenario("a.scenario", text + "heal\nheartbeat n2\nsettle\n" + violation)
