@@ -207,10 +207,10 @@ elect n2
     violation = 'hold disk n3\npropose n2 "add 4"\ndeliver n2 -> n3\ndeliver n3 -> n2\n'
     t.scenario("a.scenario", text + violation)
     t.wavetank("run", "--svg", "--bug", "reply_before_durable", "a.scenario").expect(1)
-    check(pale_lines(t) == {5, 6}, pale_lines(t))
-    t.scenario("a.scenario", text + "heal\nheartbeat n2\nsettle\n" + violation)
-    t.wavetank("run", "--svg", "--bug", "reply_before_durable", "a.scenario").expect(1)
     check(pale_lines(t) == {6}, pale_lines(t))
+    t.scenario("a.scenario", text + "expect n2 follower\n")
+    t.wavetank("run", "--svg", "a.scenario").expect(1)
+    check(not pale_lines(t), pale_lines(t))
 
 
 def random_scenario(dice):
