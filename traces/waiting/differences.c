@@ -18,6 +18,11 @@ static bool is(const char *word, const char *other)
     return strcmp(word, other) == 0;
 }
 
+static bool wants(const sim_condition_part *part, sim_status status)
+{
+    return is(part->wanted, sim_status_name(status));
+}
+
 static const char *join(inquiry *q, const char *const *items, uint32_t n)
 {
     const char *text = "";
@@ -249,7 +254,7 @@ static void say_success(inquiry *q, wait_request r, const sim_condition_part *pa
                  r.attempt->node, wait_request_name(q, r.attempt), wait_place(q, r.attempt));
     else if (r.index || !r.attempt->as->request.linearizable)
         say_commit(q, r.index ? r.index : r.response->as->request.point.index);
-    if (is(part->wanted, "failed") && r.index &&
+    if (wants(part, SIM_STATUS_FAILED) && r.index &&
         *trace_or_empty(r.response->as->request.answer))
         wait_say(q, WAIT_DETAIL,
                  "an applied command is `ok`, whatever the application answers");
@@ -391,14 +396,14 @@ static inquiry *explain_request(inquiry *q, const sim_condition_part *part)
     const bool is_ok = r.response && r.response->as->request.status == SIM_STATUS_OK;
     if (is(part->subject, "committed") && is(part->found, "holds")) {
         say_commit(q, r.index);
-    } else if (is_ok && is(part->wanted, "ok") && !is(part->found, "holds")) {
+    } else if (is_ok && wants(part, SIM_STATUS_OK) && !is(part->found, "holds")) {
         const trace *t = q->t;
         wait_close(q);
         q = wait_open(t, r.response->seq);
         say_answer(q, r);
     } else if (is_ok) {
         say_success(q, r, part);
-    } else if (r.attempt && !is(part->wanted, "ok")) {
+    } else if (r.attempt && !wants(part, SIM_STATUS_OK)) {
         wait_for_request(q, r);
         wait_say_obstacles(q);
     }
