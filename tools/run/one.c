@@ -211,6 +211,8 @@ static void say_outcome(const run *ran, run_result *out)
         run_result_set(out, RUN_NOT_APPLICABLE, CMD_OK);
     out->expects = ran->outcome.expects + ran->outcome.waits;
     out->events = ran->trace->footer.events;
+    snprintf(out->missing_place, sizeof out->missing_place, "%s",
+             ran->outcome.missing_place ? ran->outcome.missing_place : "");
     scenario_outcome brief = ran->outcome; /* the facts of a violation are in the report */
     if (brief.result == SCENARIO_VIOLATION)
         brief.where.text = brief.headline;

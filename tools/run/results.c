@@ -7,10 +7,17 @@
 
 /* ---- JUnit ------------------------------------------------------------------------ */
 
+/* A stored race whose place is gone passes, but has tested nothing.  Test runners hide the
+ * warnings of a test that passes, so it counts as skipped. */
+static bool passes_without_its_stop(const run_result *r)
+{
+    return r->verdict == RUN_PASSED && *r->missing_place;
+}
+
 static bool is_skipped(const run_result *r)
 {
     return r->verdict == RUN_NOT_RUN || r->verdict == RUN_STOPPED ||
-           r->verdict == RUN_NOT_APPLICABLE;
+           r->verdict == RUN_NOT_APPLICABLE || passes_without_its_stop(r);
 }
 
 static void add_reason(const run_result *r, sim_text *out)
@@ -18,6 +25,8 @@ static void add_reason(const run_result *r, sim_text *out)
     sim_text_put(out, run_verdict_name(r->verdict));
     if (r->verdict == RUN_NOT_APPLICABLE)
         sim_text_format(out, ": %s", r->why.at);
+    if (passes_without_its_stop(r))
+        sim_text_format(out, " without its stop, because %s", r->missing_place);
 }
 
 static void add_full_report(const run_result *r, sim_text *out)
@@ -46,8 +55,8 @@ static void add_case(const run_row *row, bool strict, junit_suite *suite)
     junit_add(suite, &(junit_case){.group = folder.at,
                                    .name = slash ? slash + 1 : name,
                                    .file = file.at,
-                                   .outcome = r->verdict == RUN_PASSED ? JUNIT_PASSED
-                                              : is_skipped(r)          ? JUNIT_SKIPPED
+                                   .outcome = is_skipped(r) ? JUNIT_SKIPPED
+                                              : r->verdict == RUN_PASSED ? JUNIT_PASSED
                                               : failed                 ? JUNIT_FAILURE
                                                                        : JUNIT_ERROR,
                                    .type = run_verdict_name(r->verdict),

@@ -72,16 +72,20 @@ void lang_warn_of_places(lang_run *r)
     for (const lang_preemption *asked = r->preemptions; asked; asked = asked->next) {
         const sim_preemption *p = &all[asked->at];
         const sim_place *at = asked->step->args->own;
-        if (p->state == SIM_PREEMPTION_NO_PLACE)
+        if (p->state == SIM_PREEMPTION_NO_PLACE) {
+            r->out->missing_place =
+                lang_format(&r->out->arena, "there is no such place: %s", p->why);
             warn(r, asked->step,
                  at->statement ? "nothing is stopped; a fix may have removed that statement"
                                : "nothing is stopped",
-                 lang_format(&r->out->arena, "there is no such place: %s", p->why));
-        else if (p->state == SIM_PREEMPTION_MISSED || p->state == SIM_PREEMPTION_ARMED)
-            warn(r, asked->step, "a thread does not stop while it holds a lock",
-                 lang_format(&r->out->arena,
-                             "no thread of %s stopped here: it never reached %s",
+                 r->out->missing_place);
+        } else if (p->state == SIM_PREEMPTION_MISSED || p->state == SIM_PREEMPTION_ARMED) {
+            /* An engine does not report the threads that pass a place. */
+            warn(r, asked->step,
+                 "none got there, or only when it could not stop, as while it held a lock",
+                 lang_format(&r->out->arena, "no thread of %s stopped at %s",
                              lang_name(r, p->node), at->place));
+        }
     }
 }
 
@@ -96,8 +100,8 @@ const scenario_command_info lang_thread_commands[] = {
      .text =
          "A place is a file and a line, such as \"raft.go:383\". The node's other threads go "
          "on, so it still handles messages and timers. Findings also name the function and "
-         "the statement. The line is then only a hint, so the scenario outlives edits of "
-         "the file. A place that does not exist or is never reached gets a warning. `pick` "
+         "the statement. File and line are then only hints, so the scenario outlives edits. "
+         "A place that does not exist or stops no thread gets a warning. `pick` "
          "is what a random run has before it is shrunk: the engine derives a set of places "
          "from the number. Only an engine with threads can do this, such as a Go library "
          "on the goroutines package. On others, the scenario is not applicable.",
