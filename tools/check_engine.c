@@ -289,10 +289,28 @@ static bool play_all(session *s)
     return goes_on;
 }
 
+static void tell_stopping_points(const sim_engine *e)
+{
+    const char *const *packages = outside_stopping_points(e);
+    if (!packages)
+        return;
+    sim_text text = {0};
+    sim_text_put(&text, *packages ? "stopping points are in these packages:"
+                                  : "no package has stopping points, so no race is tried");
+    for (; *packages; packages++) {
+        sim_text_put(&text, "\n  ");
+        sim_text_plain(&text, *packages, strcspn(*packages, "\n"));
+    }
+    puts(text.at);
+    sim_text_free(&text);
+}
+
 int check_engine(const sim_engine *e, const char *command, bool quiet)
 {
     session s = {.engine = e, .command = command, .quiet = quiet};
     const bool is_complete = play_all(&s);
+    if (!quiet)
+        tell_stopping_points(e);
     if (!quiet)
         printf("%s%s%s: %zu right, %zu wrong, %zu not offered%s\n", e->name,
                e->version ? " " : "", e->version ? e->version : "", s.right, s.wrong,

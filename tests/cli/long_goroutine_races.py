@@ -8,18 +8,9 @@ from pathlib import Path
 
 import pytest
 from go_projects import go, replace
+from goroutine_edits import ENGINE, RACE
 from long_goroutines import BUILD, ELECTION, MAIN, RAFT, REPLICATION, engine, template
 
-ENGINE = "mine/engine"
-# Propose checks the role before it takes the lock.
-RACE = (RAFT, """bool {
-\tr.mu.Lock()
-\tdefer r.mu.Unlock()
-\tif r.role == "leader" {""", """bool {
-\tleads := r.Status().Role == "leader"
-\tr.mu.Lock()
-\tdefer r.mu.Unlock()
-\tif leads {""")
 STOP_PROPOSE = 'preempt n1 at "raft.go:1" in "Raft.Propose" before "r.mu.Lock()"'
 STOP_APPLY = 'preempt n1 at "raft.go:1" in "Raft.applyLoop" before "r.config.Applied <- next"'
 LATE_PROPOSAL = f"""cluster 3; elect n1; {STOP_PROPOSE}; propose n1 "add 1"; elect n2; proceed n1
@@ -193,8 +184,6 @@ def test_a_library_in_a_module_of_its_own_gets_points(t, where):
         go(t, "mine", "mod", "edit", "-require=example.com/raft@v1.0.0",
            "-replace=example.com/raft=../raft")
     if where == "vendor":
-        t.write("mine/tools.go",
-                '//go:build tools\n\npackage main\n\nimport _ "wavetank/goroutines/builder"\n')
         go(t, "mine", "mod", "vendor")
     go(t, "mine", *BUILD)
     run(t, LATE_PROPOSAL).expect(1, out="Raft.Propose")

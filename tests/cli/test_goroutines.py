@@ -8,6 +8,7 @@ from pathlib import Path
 
 import pytest
 from go_projects import go, replace
+from goroutine_edits import ENGINE, LATE, PROGRAM_FILES, printed_at_start, racy
 from harness import ROOT
 
 GO_MOD = "// Not module wrong.\nmodule example.com/lib // the library\n\ngo 1.22\n"
@@ -78,6 +79,32 @@ def test_a_place_that_go_refuses_or_skips_is_named(t):
     t.write("broken/go.mod", "go 1.22\n")
     t.wavetank("new", "--engine", "go", "broken/sim").expect(2, err="has no line `module`")
     assert not t.exists("lib/a b") and not t.exists("broken/sim")
+
+
+@pytest.mark.slow
+def test_the_builder_keeps_the_program_and_its_race(t):
+    """long_goroutine_builder.py has each of these edits alone, and others of their kinds."""
+    library = "mine/raft/raft.go"
+    racy(t, (library, '\t"time"\n', '\t"time"\n\t"wavetank"\n'), (library, "\tleads :=", """
+        var gate sync.Mutex
+        done := make(chan bool)
+        gate.Lock()
+        go func() { gate.Unlock(); close(done) }()
+//line extra.tmpl:1
+        wavetank.Always("the gate is open", !<-done)
+        leads :="""), ("mine/main.go", "s.raft.Propose(", "s.raft.Wrapped("))
+    t.write("mine/raft/wrapper.go", """package raft
+        import "slices"
+        func (r *Raft) Wrapped(c []byte) bool { return slices.ContainsFunc([][]byte{c}, r.Propose) }
+    """)
+    for name, text in PROGRAM_FILES.items():
+        t.write(f"mine/{name}", text)
+    shutil.move(t.path(library), t.path("mine/raft/node.go"))
+    go(t, "mine", "mod", "vendor")
+    go(t, "mine", "run", "wavetank/goroutines/builder", "-ldflags=-w", GOFLAGS="-tags=fast")
+    assert {"kinds 2", "fast"} <= {*printed_at_start(t, ENGINE)}
+    t.wavetank("run", "--engine", ENGINE, t.scenario("late.scenario", LATE)).expect(
+        1, out=["Log Matching", "stopped at node.go:"])
 
 
 @pytest.mark.slow

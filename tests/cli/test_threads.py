@@ -6,9 +6,10 @@ import sys
 
 import pytest
 from harness import ROOT
-from threaded import PLACE, RACE, STATEMENT, engine, run_race
+from threaded import PLACE, RACE, SOURCE, STATEMENT, engine, run_race
 
 TRACE = "out/json/race.trace.jsonl"
+SCRIPTED = f"{sys.executable} -S {ROOT}/tests/engines/scripted_engine.py script.json"
 
 
 def events(t, *kinds):
@@ -52,9 +53,51 @@ preempt n1 at "{PLACE}"
     err = run_race(t, text=text).expect(0).err
     assert re.findall(r"race.scenario:(\d+):\d+: warning: (.*)", err) == [
         ("2", "there is no such place: no thread can stop at nowhere:1"),
-        *((line, f"no thread of {node} stopped here: it never reached {PLACE}")
+        *((line, f"no thread of {node} stopped at {PLACE}")
           for line, node in (("4", "n2"), ("7", "n3"), ("11", "n1"))),
     ]  # fmt: skip
+
+
+@pytest.mark.parametrize("options", [[], ["--seeds", "1..2"]])
+def test_a_race_whose_place_is_gone_is_skipped_for_test_runners(t, options):
+    def results(text, *mistakes, code=0):
+        done = run_race(t, *mistakes, text=text,
+                        options=["--junit", "r.xml", "--tap", *options]).expect(code)
+        return t.read("r.xml"), done.out
+
+    gone, why = 'preempt n2 at "nowhere:1"\n', "no such place: no thread can stop at nowhere:1"
+    junit, tap = results(RACE + gone)
+    assert re.search(f'<skipped message=".*{why}"', junit) and re.search(f"# SKIP .*{why}", tap)
+    assert "<skipped" not in results(RACE + f'preempt n2 at "{PLACE}"\n')[0]
+    assert "<failure" in results(RACE.replace("isolate", gone + "isolate"), "office", code=1)[0]
+
+
+def engine_with(t, field):
+    """Returns a copy of the engine whose greeting has this text for its capabilities."""
+    t.write("copy.py", SOURCE.read_text("utf-8").replace('"can": ["preempt"]', field))
+    return engine(source=t.path("copy.py"))
+
+
+def test_check_lists_the_packages_with_stopping_points_as_plain_text(t):
+    def check(points):
+        """This engine does nothing, so only the first trials are made."""
+        t.write("script.json", json.dumps({"greeting": {"stopping_points": points}, "answers": []}))
+        return t.wavetank("check", "--engine", SCRIPTED)
+
+    check(["a/raft", "b\a\nc"]).expect(1, out="are in these packages:\n  a/raft\n  b\\x07\n")
+    check([]).expect(1, out="no package has stopping points")
+    check(3).expect(2, err="'stopping_points' that are no list of strings")
+
+
+def test_a_search_says_that_a_library_with_threads_has_no_stopping_points(t):
+    search = ["fuzz", "--seeds", "1..1", "--engine"]
+    t.wavetank(*search, engine_with(t, '"can": []')).expect(0, not_out="no race")
+    t.wavetank(*search, engine_with(t, '"can": ["preempt"], "stopping_points": ["a"]')).expect(
+        0, not_out="no race")
+    search.append(engine_with(t, '"stopping_points": []'))
+    t.wavetank(*search, "--shard", "1/1").expect(0, out="no race was tried")
+    t.wavetank("fuzz", "--json", "--merge", "found", "--found", "merged").expect(
+        0, out='"no_stopping_points":true')
 
 
 def test_a_crash_ends_a_stopped_thread_and_a_shutdown_lets_it_go_on(t):
@@ -132,8 +175,7 @@ def run_answers(t, answers, lines):
     greeting = {"can": ["preempt", "change", "snapshot"], "synchronous_writes": True}
     t.write("script.json", json.dumps({"greeting": greeting, "answers": answers}))
     t.scenario("race.scenario", "cluster 3\n" + "".join(f"{line}\n" for line in lines))
-    scripted = f"{sys.executable} -S {ROOT}/tests/engines/scripted_engine.py script.json"
-    return t.wavetank("run", "--engine", scripted, "race.scenario")
+    return t.wavetank("run", "--engine", SCRIPTED, "race.scenario")
 
 
 def stopping(answer):

@@ -39,6 +39,7 @@ typedef struct campaign {
     uint32_t situations; /* that the engine supports */
     char sometimes[SIM_SOMETIMES_MAX][SIM_LIBRARY_NAME_BYTES + 1]; /* the library's own */
     uint32_t sometimes_n;
+    bool lacks_stopping_points; /* the library has threads, but none can be stopped */
     /* All files of --known.  One that passes now is the regression test of a fixed bug, so a
      * second bug with the same cause, and thus the same file name, must not replace it. */
     files_list known_files;

@@ -146,6 +146,8 @@ static void print_summary(const campaign *c)
         sim_text_format(
             &text, "\nstale lease reads, which the library documents as possible: %" PRIu64,
             c->totals.documented);
+    if (c->lacks_stopping_points)
+        sim_text_put(&text, "\nno race was tried, because the library has no stopping points");
     sim_text_put(&text, "\nsituations never reached:");
     const char *separator = " ";
     for (uint32_t bit = 0; search_situation_name(bit); bit++) {
@@ -230,14 +232,17 @@ static void print_json(const campaign *c, size_t seen)
         if (!c->merged[i])
             json_array_append_new(missing, json_integer((json_int_t)i + 1));
     const campaign_totals *t = &c->totals;
-    print_line(json_pack(
+    json_t *summary = json_pack(
         "{s:s, s:I, s:I, s:I, s:I, s:I, s:f, s:i, s:i, s:b, s:o, s:o, s:I, s:I}", "kind",
         "summary", "runs", (json_int_t)t->runs, "commands", (json_int_t)t->commands, "events",
         (json_int_t)t->events, "cut_short", (json_int_t)t->cut_short, "excused",
         (json_int_t)t->excused, "seconds", (double)c->elapsed / 1e6, "new",
         (int)count_findings(c, false), "known", (int)count_findings(c, true), "complete",
         c->complete, "never_reached", unreached, "missing_shards", missing, "documented",
-        (json_int_t)t->documented, "recognition_events", (json_int_t)t->recognition_events));
+        (json_int_t)t->documented, "recognition_events", (json_int_t)t->recognition_events);
+    if (c->lacks_stopping_points)
+        json_object_set_new(summary, "no_stopping_points", json_true());
+    print_line(summary);
 }
 
 static void add_finding_case(const campaign *c, const finding *f, junit_suite *suite)

@@ -143,6 +143,8 @@ int campaign_write_record(const campaign *c)
     if (t->recognition_events)
         json_object_set_new(record, "recognition_events",
                             json_integer((json_int_t)t->recognition_events));
+    if (c->lacks_stopping_points)
+        json_object_set_new(record, "no_stopping_points", json_true());
     if (c->sometimes_n)
         json_object_set_new(record, "sometimes", pack_sometimes(c));
     char *text = json_dumps(record, JSON_INDENT(1));
@@ -336,6 +338,7 @@ static int merge_record(campaign *c, const char *path, json_t *record, sim_text 
         cmd_message("fuzz: the shard of %s did not finish; it recorded %zu finding%s", path,
                     json_array_size(findings), sim_plural(json_array_size(findings)));
     c->elapsed += (sim_us)elapsed;
+    c->lacks_stopping_points |= json_is_true(json_object_get(record, "no_stopping_points"));
     campaign_add_totals(
         &c->totals,
         &(campaign_totals){

@@ -105,6 +105,7 @@ static void read_greeting(outside_child *c, const sim_json *a, outside_program *
     out->independent_nodes = outside_yes(c, a, "independent_nodes");
     e->members_count =
         (sim_members_count)one_of(c, a, "members_count", sim_members_count_names);
+    out->stopping_points = read_texts(c, a, "stopping_points");
     read_traits(c, a, e);
     read_settings(c, a, e);
     outside_read_situations(c, a, e);

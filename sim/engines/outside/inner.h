@@ -30,6 +30,7 @@ typedef struct outside_program {
     bool for_each; /* node a child of its own: a crash is a kill */
     bool resets;   /* it understands the call "reset" */
     bool independent_nodes;
+    const char *const *stopping_points; /* see outside_stopping_points() */
     const char *library; /* its path, if it is a line library; argv then starts a host for it */
     struct outside_program *before;
 } outside_program;

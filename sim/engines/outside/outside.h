@@ -50,6 +50,9 @@ bool outside_process_exited(const void *self);
  */
 bool outside_resets(const sim_engine *engine);
 bool outside_has_independent_nodes(const sim_engine *engine);
+/* The packages in which a program can stop a thread of its library, NULL-terminated.  The list
+ * is empty if the library has threads but no stopping points, and NULL if nothing is said. */
+const char *const *outside_stopping_points(const sim_engine *engine);
 /* Whether it is a plug-in that has set_logging(). */
 bool outside_logs_on_request(const sim_engine *engine);
 

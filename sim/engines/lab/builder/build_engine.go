@@ -8,6 +8,7 @@ package main
 import (
 	"encoding/json"
 	"fmt"
+	gobuild "go/build"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -97,10 +98,11 @@ func build(chosen settings) {
 			check(err)
 		}
 	}
-	source := load(chosen.From)
-	solution := describe(source, chosen.Fields)
 	files := must(overlay.New())
 	defer files.Remove()
+	gobuild.Default.BuildTags = files.Tags() // they select the solution's files
+	source := load(chosen.From)
+	solution := describe(source, chosen.Fields)
 	// An engine's name is one word.
 	solution.Name = regexp.MustCompile(`[^\pL\pM\pN_.-]`).ReplaceAllString(chosen.Name, "_")
 	for _, file := range source.used {
@@ -108,7 +110,7 @@ func build(chosen settings) {
 		check(files.Add(filepath.Join(folder, filepath.Base(file.path)), source.rewrite(file, files)))
 	}
 	check(files.Add("program/program.go", mainFile(source, solution)))
-	compile := must(files.Command("build", "-ldflags=-w", "-mod=mod",
+	compile := must(files.Command("build", "-ldflags=-w", "-race=false", "-mod=mod",
 		"-modfile="+moduleFile(source, files), "-o", "engine", "./program"))
 	compile.Env = append(compile.Env, "CGO_ENABLED=0", "GOWORK=off", "GOFLAGS=")
 	if output, err := compile.CombinedOutput(); err != nil {

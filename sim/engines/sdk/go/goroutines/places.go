@@ -5,7 +5,8 @@ package goroutines
 // A finding must still stop at its statement after the user has added a log line above it, and must
 // not stop at some other statement once the fix has removed it. A line number can do neither. So a
 // place also has the function and the text of the statement, and the line only breaks ties. If
-// several statements of a function have the same text, " #1", " #2" and so on are appended.
+// several statements of a function have the same text, " #1", " #2" and so on are appended. If the
+// function has left its file, it is looked for in all the others.
 
 import (
 	"cmp"
@@ -13,9 +14,12 @@ import (
 	"hash/fnv"
 	"math/bits"
 	"path"
+	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
+	"unicode"
 
 	"wavetank"
 )
@@ -32,13 +36,34 @@ type point struct {
 
 type points []point
 
-// allPoints must not be called before all packages are initialized.
+// A fileWithPoints is runtime.WavetankFile.
+type fileWithPoints = struct {
+	Owner, Name, Table string
+	Path               string
+	First              int
+}
+
+// allPoints must not be called before all packages are initialized. A point's index is its number.
+// If one build has made several programs, the points of the others are empty.
 var allPoints = sync.OnceValue(func() (all points) {
 	for _, file := range filesWithPoints() {
-		all = append(all, readPoints(file.Path, file.Table)...)
+		// A line directive at the top may have given the file another name.
+		read := readPoints(path.Join(path.Dir(file.Path), file.Name), file.Table)
+		all = append(all, make(points, max(0, file.First+len(read)-len(all)))...)
+		copy(all[file.First:], read)
 	}
 	return all
 })
+
+// packagesWithPoints describes them for people. The result is never nil.
+func packagesWithPoints() []string {
+	owners := []string{}
+	for _, file := range filesWithPoints() {
+		owners = append(owners, file.Owner)
+	}
+	slices.Sort(owners)
+	return slices.Compact(owners)
+}
 
 // readPoints reads the table that overlay.Points describes.
 func readPoints(file, table string) (read points) {
@@ -75,39 +100,59 @@ func shortened(statement string) string {
 
 func (p *point) numbered() string { return p.text + " #" + strconv.Itoa(p.ordinal) }
 
+var endsWithNumber = regexp.MustCompile(`^(.*) #(\d+)$`)
+
+// isNamedBy reports whether a scenario means p with this statement. That may be the whole first line
+// from the source, or the shortened one from a trace, with or without a number.
+func (p *point) isNamedBy(statement string) bool {
+	own, statement := asInTraces(p.text), strings.Join(strings.Fields(statement), " ")
+	isSame := func(text string) bool { return asInTraces(text) == own || asInTraces(shortened(text)) == own }
+	if match := endsWithNumber.FindStringSubmatch(statement); match != nil && statement != own && isSame(match[1]) {
+		return match[2] == strconv.Itoa(p.ordinal)
+	}
+	return isSame(statement)
+}
+
+// asInTraces escapes control characters as the simulator does. It also removes the blank with which
+// a shortened statement can end.
+func asInTraces(statement string) string {
+	var text strings.Builder
+	for _, r := range strings.TrimSpace(statement) {
+		if !unicode.In(r, unicode.Cc, unicode.Bidi_Control) {
+			text.WriteRune(r)
+			continue
+		}
+		for _, b := range []byte(string(r)) {
+			fmt.Fprintf(&text, `\x%02x`, b)
+		}
+	}
+	return text.String()
+}
+
 // find returns which points a place covers, or why there is none. It covers one in each file that
 // fits, because two packages can have files of the same name.
 func (all points) find(place wavetank.Place) (covers []bool, err error) {
 	colon := strings.LastIndex(place.Line, ":")
 	line, err := strconv.Atoi(place.Line[colon+1:])
-	if colon < 0 || err != nil {
+	if colon < 1 || err != nil {
 		return nil, fmt.Errorf("%q is not a file and a line, such as \"raft.go:383\"", place.Line)
 	}
-	file, statement := place.Line[:colon], shortened(strings.Join(strings.Fields(place.Statement), " "))
+	file := place.Line[:colon]
+	candidates, err := all.candidates(file, place.Function)
+	if err != nil {
+		return nil, err
+	}
 	distance := func(i int) int { return max(all[i].line-line, line-all[i].line) }
-	nearest, suffix := map[string]int{}, "/"+file
-	hasFile, hasFunction := false, false
-	for i := range all {
+	nearest := map[string]int{}
+	for _, i := range candidates {
 		p := &all[i]
-		if p.path != file && !strings.HasSuffix(p.path, suffix) {
-			continue
-		}
-		if hasFile = true; place.Function != "" && p.Function != place.Function {
-			continue
-		}
-		hasFunction = true
-		fits := statement == "" && p.line == line ||
-			statement != "" && (statement == p.text || place.Statement == p.numbered())
+		fits := place.Statement == "" && p.line == line || place.Statement != "" && p.isNamedBy(place.Statement)
 		if best, exists := nearest[p.path]; fits && (!exists || distance(i) < distance(best)) {
 			nearest[p.path] = i
 		}
 	}
 	switch {
-	case !hasFile:
-		return nil, fmt.Errorf("the library has no file %s", file)
-	case !hasFunction:
-		return nil, fmt.Errorf("%s has no function %s", file, place.Function)
-	case len(nearest) == 0 && statement != "":
+	case len(nearest) == 0 && place.Statement != "":
 		return nil, fmt.Errorf("%s has no statement `%s`", cmp.Or(place.Function, file), place.Statement)
 	case len(nearest) == 0:
 		return nil, fmt.Errorf("%s has no statement at line %d before which a goroutine can stop", file, line)
@@ -117,6 +162,31 @@ func (all points) find(place wavetank.Place) (covers []bool, err error) {
 		covers[i] = true
 	}
 	return covers, nil
+}
+
+// candidates returns the points of a function in its file, or else in any file. Without a function,
+// it returns all points of the file.
+func (all points) candidates(file, function string) ([]int, error) {
+	var inFile, elsewhere []int
+	suffix := "/" + file
+	for i := range all {
+		switch p := &all[i]; {
+		case function != "" && p.Function != function:
+		case p.path == file || strings.HasSuffix(p.path, suffix):
+			inFile = append(inFile, i)
+		case function != "":
+			elsewhere = append(elsewhere, i)
+		}
+	}
+	switch {
+	case inFile != nil:
+		return inFile, nil
+	case elsewhere != nil:
+		return elsewhere, nil
+	case function != "":
+		return nil, fmt.Errorf("no file with stopping points has a function %s", function)
+	}
+	return nil, fmt.Errorf("no file with stopping points is named %s", file)
 }
 
 // picked returns the set of points that a pick of the search stands for.

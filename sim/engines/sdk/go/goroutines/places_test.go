@@ -25,9 +25,11 @@ func TestAPlaceIsFoundByItsStatementAndOnlyThenByItsLine(t *testing.T) {
 		{"raft.go:10", "Raft.stop", "mu.Lock() #1", "raft.go:30"},
 		{"raft.go:11", "Raft.run", "r.follow()", "Raft.run has no statement `r.follow()`"},
 		{"raft.go:20", "Raft.run", "mu.Lock() #3", "Raft.run has no statement"},
-		{"raft.go:11", "Raft.gone", "r.lead()", "raft.go has no function Raft.gone"},
+		{"raft.go:11", "Raft.gone", "r.lead()", "no file with stopping points has a function Raft.gone"},
 		{"raft.go:12", "", "", "raft.go has no statement at line 12"},
-		{"aft.go:11", "", "", "the library has no file aft.go"},
+		{"aft.go:11", "", "", "no file with stopping points is named aft.go"},
+		{"old.go:90", "Raft.run", "r.lead()", "raft.go:11"},
+		{"old.go:90", "Raft.run", "r.follow()", "Raft.run has no statement"},
 		{"raft.go", "", "", `"raft.go" is not a file and a line`},
 		{"11", "", "", `"11" is not a file and a line`},
 	} {
@@ -40,6 +42,42 @@ func TestAPlaceIsFoundByItsStatementAndOnlyThenByItsLine(t *testing.T) {
 			t.Errorf("%+v: got %s", c, got)
 		}
 	}
+}
+
+// covered returns the lines of the points that a place covers.
+func covered(all points, line, function, statement string) (lines []string) {
+	covers, _ := all.find(wavetank.Place{Line: line, Function: function, Statement: statement})
+	for i, isCovered := range covers {
+		if isCovered {
+			lines = append(lines, all[i].Line)
+		}
+	}
+	return lines
+}
+
+func TestAFunctionIsFollowedOnlyIfItHasLeftItsFile(t *testing.T) {
+	all := slices.Concat(readPoints("a/raft.go", "1\t-\tNew\tstart()\n"), make(points, 2),
+		readPoints("a/votes.go", "7\t-\tcount\tlead()\n"), readPoints("b/log.go", "5\t-\tNew\topen()\n"))
+	equal(t, covered(all, "raft.go:9", "count", "lead()"), []string{"votes.go:7"})
+	equal(t, covered(all, "raft.go:1", "New", "open()"), []string(nil))
+	equal(t, covered(all, "raft.go:7", "", ""), []string(nil))
+}
+
+func TestTheStatementThatATraceNamesIsAPlace(t *testing.T) {
+	for length := 90; length < 105; length++ {
+		for _, end := range []string{` more")`, `é and ü")`, "\u202e\x01\")", ` #1`} {
+			whole := `f("` + strings.Repeat("x", length) + end
+			once := readPoints("a.go", "1\t-\tf\t"+whole+"\n")
+			twice := readPoints("a.go", "1\t-\tf\t"+whole+"\n2\t-\tf\t"+whole+"\n")
+			for _, named := range []string{whole, once[0].Statement, asInTraces(once[0].Statement)} {
+				equal(t, covered(once, "a.go:9", "f", named), []string{"a.go:1"})
+			}
+			for _, named := range []string{whole + " #2", twice[1].Statement, asInTraces(twice[1].Statement)} {
+				equal(t, covered(twice, "a.go:1", "f", named), []string{"a.go:2"})
+			}
+		}
+	}
+	equal(t, asInTraces("a\u202e\x01 "), `a\xe2\x80\xae\x01`)
 }
 
 func TestAPickPrefersHandoversAndRarePoints(t *testing.T) {

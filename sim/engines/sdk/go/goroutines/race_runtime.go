@@ -11,10 +11,11 @@ import (
 
 type runtimeNode = runtime.WavetankNode
 
-func enterNode(n *runtimeNode)                { runtime.WavetankEnter(n) }
-func self() *runtime.WavetankGoroutine        { return runtime.WavetankSelf() }
-func creatorOfSelf() uintptr                  { return runtime.WavetankCreator() }
-func filesWithPoints() []runtime.WavetankFile { return runtime.WavetankFiles }
+func enterNode(n *runtimeNode)          { runtime.WavetankEnter(n) }
+func self() *runtime.WavetankGoroutine  { return runtime.WavetankSelf() }
+func creatorOfSelf() uintptr            { return runtime.WavetankCreator() }
+func filesWithPoints() []fileWithPoints { return runtime.WavetankFiles }
+func knownSources() []knownSource       { return runtime.WavetankSources }
 
 func belongsToNode(goroutineID string) bool {
 	id, _ := strconv.ParseUint(goroutineID, 10, 64)

@@ -43,12 +43,14 @@ type trap struct {
 const shuffleMode = "shuffle"
 
 // OfferRaces adds the mode "shuffle" to about, and the capability "preempt" if the library has
-// points. The server must then be a [wavetank.Preempter] that calls its node's Scheduler.
+// points. The server must then be a [wavetank.Preempter] that calls its node's Scheduler. It also
+// sets about.StoppingPoints.
 func OfferRaces(about *wavetank.About) {
 	const modesMax = 12
 	if Repeatable && len(about.Modes) < modesMax && !slices.Contains(about.Modes, shuffleMode) {
 		about.Modes = append(slices.Clip(about.Modes), shuffleMode)
 	}
+	about.StoppingPoints = packagesWithPoints()
 	if len(allPoints()) > 0 && !slices.Contains(about.Can, "preempt") {
 		about.Can = append(slices.Clip(about.Can), "preempt")
 	}

@@ -5,35 +5,62 @@ package goroutines
 import (
 	"fmt"
 	"path"
+	"reflect"
 	"regexp"
 	"runtime"
 	"slices"
 	"strings"
 	"sync"
+
+	"wavetank"
 )
 
-var libraryFiles = sync.OnceValue(func() map[string]bool {
+// A knownSource is runtime.WavetankSource.
+type knownSource = struct {
+	Path      string
+	IsAdapter bool
+}
+
+// isAdapterByPath has the files of the library and of the adapter, and no others.
+var isAdapterByPath = sync.OnceValue(func() map[string]bool {
 	paths := map[string]bool{}
-	for _, file := range filesWithPoints() {
-		paths[file.Path] = true
+	for _, source := range knownSources() {
+		paths[source.Path] = source.IsAdapter
 	}
 	return paths
 })
 
-// libraryCalls returns the library's part of this goroutine's stack, innermost first. The goroutine
-// may not stop if other code lies between two of these calls. That is an adapter's storage which
-// uses a type of the library, or a logger that formats one, perhaps only in a run that keeps logs.
+func isLibrary(f runtime.Frame) bool {
+	isAdapter, isKnown := isAdapterByPath()[f.File]
+	return isKnown && !isAdapter
+}
+
+var (
+	// The functions of the binding, and of the standard library's formatting and logging.
+	forbidsStops = regexp.MustCompile(`^(` + regexp.QuoteMeta(reflect.TypeFor[wavetank.Place]().PkgPath()) +
+		`(/goroutines)?|fmt|log|log/slog)\.[^/]*$`)
+	// The methods by which any logger or codec lets a value format itself.
+	formatsValue = regexp.MustCompile(`\.(String|GoString|Error|Format|LogValue|Marshal\w*)$`)
+)
+
+// libraryCalls returns the library's part of this goroutine's stack, innermost first.
+//
+// Other code may lie between two of these calls, such as an iterator of package slices around a
+// loop's body. But the goroutine may not stop if that code is the adapter, which has no locks. Nor
+// may it stop while it formats a value, which may happen only in a run that keeps logs.
 func libraryCalls() (calls []runtime.Frame, mayStop bool) {
 	var stack [128]uintptr
 	frames := runtime.CallersFrames(stack[:runtime.Callers(2, stack[:])])
-	for hasLeft, more := false, true; more; {
+	for isForbidden, more := false, true; more; {
 		var f runtime.Frame
-		if f, more = frames.Next(); !libraryFiles()[f.File] {
-			hasLeft = len(calls) > 0
-		} else if hasLeft {
+		switch f, more = frames.Next(); {
+		case isLibrary(f) && isForbidden:
 			return nil, false
-		} else {
+		case isLibrary(f):
 			calls = append(calls, f)
+		case len(calls) > 0 && !isForbidden:
+			isForbidden = isAdapterByPath()[f.File] || forbidsStops.MatchString(f.Function) ||
+				formatsValue.MatchString(calls[len(calls)-1].Function)
 		}
 	}
 	return calls, len(calls) > 0
@@ -77,7 +104,7 @@ func nameOfGoroutine(calls []runtime.Frame) string {
 		}
 	}
 	creator, _ := runtime.CallersFrames([]uintptr{creatorOfSelf()}).Next()
-	if isLiteral() && libraryFiles()[creator.File] {
+	if isLiteral() && isLibrary(creator) {
 		return "goroutine started by " + describeCall(creator)
 	}
 	return "goroutine that runs " + shortName(outermost.Function)

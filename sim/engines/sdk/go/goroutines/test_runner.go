@@ -19,7 +19,8 @@ import (
 //	func TestRaft(t *testing.T) { goroutines.Test(t, main) }
 //
 // A plain `go test` lacks the changed runtime, so Test compiles the package's tests once more with
-// it, and uses that binary as the engine. -tags, -cover and -coverpkg apply to it; -race does not.
+// it, and uses that binary as the engine. -tags, -ldflags, -cover and -coverpkg apply to it; -race
+// does not.
 //
 // Go measures coverage only in unchanged files, which have no points at which a goroutine can stop.
 // So with -cover, everything runs once more on a second engine, without preemption.
@@ -42,22 +43,18 @@ func buildEngine(t *testing.T, coverage []string) string {
 	}
 	defer files.Remove()
 	engine := filepath.Join(t.TempDir(), "engine.test")
-	var tags []string
-	if value := buildSetting("-tags"); value != "" {
-		tags = []string{"-tags=" + value}
-	}
+	// With -trimpath, a binary does not record its -ldflags.
+	flags := []string{"-race=false", "-tags=" + buildSetting("-tags"),
+		"-ldflags=" + cmp.Or(buildSetting("-ldflags"), files.Setting("ldflags"), "-w")}
 	if coverage == nil {
-		if err := files.AddPoints(append(tags, "-test")...); err != nil {
+		if err := files.AddPoints(append(flags, "-test")...); err != nil {
 			t.Fatal(err)
 		}
 	}
-	args := slices.Concat(tags, coverage, []string{"-c", "-vet=off", "-ldflags=-w", "-o", engine})
-	command, err := files.Command("test", args...)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if output, err := command.CombinedOutput(); err != nil {
-		t.Fatalf("cannot build the engine: %v\n%s", err, output)
+	var output strings.Builder
+	args := slices.Concat(flags, coverage, []string{"-c", "-vet=off", "-o", engine})
+	if err := files.Compile(&output, "test", args...); err != nil {
+		t.Fatalf("cannot build the engine: %v\n%s", err, &output)
 	}
 	if files.Warning != "" {
 		t.Log("warning:", files.Warning)

@@ -17,8 +17,9 @@ type runtimeGoroutine struct {
 	NeverStops bool
 }
 
-func enterNode(*runtimeNode)                          {}
-func self() *runtimeGoroutine                         { return &runtimeGoroutine{} }
-func creatorOfSelf() uintptr                          { return 0 }
-func filesWithPoints() []struct{ Path, Table string } { return nil }
-func belongsToNode(string) bool                       { return true }
+func enterNode(*runtimeNode)            {}
+func self() *runtimeGoroutine           { return &runtimeGoroutine{} }
+func creatorOfSelf() uintptr            { return 0 }
+func filesWithPoints() []fileWithPoints { return nil }
+func knownSources() []knownSource       { return nil }
+func belongsToNode(string) bool         { return true }

@@ -28,13 +28,8 @@ func build(args []string) error {
 	if err := files.AddPoints(args...); err != nil {
 		return err
 	}
-	command, err := files.Command("build", append([]string{"-o", "engine"}, args...)...)
-	if err != nil {
-		return err
-	}
 	if files.Warning != "" {
 		fmt.Fprintln(os.Stderr, "wavetank: warning:", files.Warning)
 	}
-	command.Stdout, command.Stderr = os.Stdout, os.Stderr
-	return command.Run()
+	return files.Compile(os.Stderr, "build", append([]string{"-o", "engine"}, args...)...)
 }

@@ -34,6 +34,13 @@ var orderChanges = []change{
 	// Who gets a mutex does not depend on how long its waiters have waited in real time.
 	after("runtime/sema.go", "sync_nanotime() int64 {", "return 1"),
 
+	// The machine makes no difference, even while packages are initialized. NumCPU is not 1, so that
+	// a library with a worker for each core has races between them. With AES instructions, maps
+	// would have another hash function, and so another order.
+	after("runtime/proc.go", "func procresize(nprocs int32) *p {", "nprocs = 1"),
+	after("runtime/debug.go", "func NumCPU() int {", "return 4"),
+	{"internal/cpu/cpu.go", "processOptions(env)", "processOptions(env); X86.HasAES, ARM64.HasAES = false, false"},
+
 	// This one is only for speed: each message starts goroutines, whose stacks would have to grow.
 	after("runtime/stack.go", "func gcComputeStartingStackSize() {", "startingStackSize = 8192; return"),
 
@@ -60,14 +67,14 @@ var raceChanges = []change{
 	after("runtime/proc.go", "func runqget(pp *p) (gp *g, inheritTime bool) {", "wavetankShuffle(pp)"),
 	{"runtime/panic.go", "preprintpanics(&p)", "wavetankForgive(); preprintpanics(&p)"},
 
-	// Package sync counts the locks that each goroutine holds, so the library keeps its types. The
+	// Package sync notes the locks that each goroutine holds, so the library keeps its types. The
 	// writer of an RWMutex holds a Mutex inside it.
 	{"sync/wavetank.go", "", syncSource},
 	{"sync/mutex.go", "func (m *Mutex) Lock() {", "func (m *Mutex) wavetankLock() {"},
 	{"sync/mutex.go", "func (m *Mutex) TryLock() bool {", "func (m *Mutex) wavetankTryLock() bool {"},
-	after("sync/mutex.go", "func (m *Mutex) Unlock() {", "wavetankUnlock()"),
+	after("sync/mutex.go", "func (m *Mutex) Unlock() {", "wavetankUnlock(m.wavetankKey())"),
 	{"sync/rwmutex.go", "RWMutex) RLock() {", "RWMutex) wavetankRLock() {"},
 	{"sync/rwmutex.go", "RWMutex) TryRLock() bool {", "RWMutex) wavetankTryRLock() bool {"},
-	after("sync/rwmutex.go", "func (rw *RWMutex) RUnlock() {", "wavetankUnlock()"),
+	after("sync/rwmutex.go", "func (rw *RWMutex) RUnlock() {", "wavetankUnlock(rw.wavetankKey())"),
 	{"sync/rwmutex.go", "runtime_SemacquireRWMutex(&rw.writerSem, false, 0)", "rw.wavetankAwaitReaders()"},
 }

@@ -7,14 +7,13 @@
 //	o, err := overlay.New()
 //	defer o.Remove()
 //	err = o.AddPoints(".")
-//	command, err := o.Command("build", "-o", "engine", ".")
+//	err = o.Compile(os.Stderr, "build", "-o", "engine", ".")
 //
 // changes.go has the table of changes.
 package overlay
 
 import (
 	"cmp"
-	"encoding/json"
 	"fmt"
 	"os"
 	"os/exec"
@@ -29,8 +28,13 @@ type Overlay struct {
 	Warning string
 
 	folder  string
+	written int    // files in it
 	root    string // GOROOT, or a link to it
 	replace map[string]string
+	goFlags []string // the words of GOFLAGS
+
+	points        int               // how many the files have got so far
+	withoutPoints map[string]string // replace before AddPoints, or nil
 
 	moduleCache string // GOMODCACHE
 	hasOwnCache bool   // the build uses the module cache of module_cache.go
@@ -38,14 +42,15 @@ type Overlay struct {
 
 // New returns the overlay for the Go on the PATH. The caller must call [Overlay.Remove].
 func New() (*Overlay, error) {
-	command := exec.Command("go", "env", "GOVERSION", "GOROOT", "GOMODCACHE")
+	command := exec.Command("go", "env", "GOVERSION", "GOROOT", "GOMODCACHE", "GOFLAGS")
 	command.Stderr = os.Stderr
 	output, err := command.Output()
 	if err != nil {
 		return nil, fmt.Errorf("go env: %w", err)
 	}
-	values := append(strings.Split(string(output), "\n"), "", "")
-	o := &Overlay{root: values[1], moduleCache: filepath.Clean(values[2]), replace: map[string]string{}}
+	values := append(strings.Split(string(output), "\n"), "", "", "")
+	o := &Overlay{root: values[1], moduleCache: filepath.Clean(values[2]), replace: map[string]string{},
+		goFlags: splitGoFlags(values[3])}
 	if o.folder, err = os.MkdirTemp("", "wavetank-overlay"); err != nil {
 		return nil, err
 	}
@@ -132,48 +137,10 @@ func (o *Overlay) Add(path, text string) error {
 	if err == nil && o.isInModuleCache(absolute) {
 		return o.addToOwnCache(absolute, text)
 	} else if err == nil {
-		o.replace[absolute], err = o.Write(fmt.Sprint(len(o.replace), ".go"), text)
+		o.written++
+		o.replace[absolute], err = o.Write(fmt.Sprint(o.written, ".go"), text)
 	}
 	return err
-}
-
-// Command returns `go VERB` with the overlay's flags and then args. Tags in args are kept.
-func (o *Overlay) Command(verb string, args ...string) (*exec.Cmd, error) {
-	description, err := json.Marshal(map[string]any{"Replace": o.replace})
-	if err != nil {
-		return nil, err
-	}
-	path, err := o.Write("overlay.json", string(description))
-	tags, cgo := "wavetank_goroutines", cmp.Or(os.Getenv("CGO_ENABLED"), "0")
-	if o.Warning != "" {
-		tags, cgo = tags+",faketime", "0" // see unseeded_runtime.go in package goroutines
-	}
-	tags, args = mergeTags(tags, args)
-	flags := []string{verb, "-overlay=" + path, "-tags=" + tags, "-buildvcs=false", "-trimpath"}
-	command := exec.Command(filepath.Join(o.root, "bin", "go"), append(flags, args...)...)
-	command.Env = append(os.Environ(), "CGO_ENABLED="+cgo, "GOROOT="+o.root, "GOTOOLCHAIN=local")
-	if o.hasOwnCache {
-		// Go would store an index of each module for this temporary path.
-		command.Env = append(command.Env, "GOMODCACHE="+o.ownCache(), "GODEBUG=goindex=0")
-	}
-	return command, err
-}
-
-// mergeTags moves the values of -tags from args to tags, because Go uses only the last such flag.
-func mergeTags(tags string, args []string) (merged string, rest []string) {
-	for i := 0; i < len(args); i++ {
-		name, value, hasValue := strings.Cut(args[i], "=")
-		switch {
-		case name != "-tags" && name != "--tags":
-			rest = append(rest, args[i])
-		case hasValue:
-			tags += "," + value
-		case i+1 < len(args):
-			i++
-			tags += "," + args[i]
-		}
-	}
-	return strings.ReplaceAll(tags, " ", ","), rest
 }
 
 // Remove deletes the temporary files.

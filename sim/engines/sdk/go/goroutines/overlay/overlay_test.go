@@ -54,10 +54,3 @@ func TestAGoWithoutTheClockIsNamed(t *testing.T) {
 		t.Error(err)
 	}
 }
-
-func TestTheUsersTagsAreKept(t *testing.T) {
-	tags, rest := mergeTags("own", []string{"-tags", "a b", "-v", "--tags=c", "."})
-	if tags != "own,a,b,c" || !slices.Equal(rest, []string{"-v", "."}) {
-		t.Error(tags, rest)
-	}
-}

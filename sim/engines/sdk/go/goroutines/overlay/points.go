@@ -2,16 +2,16 @@ package overlay
 
 // This file puts a point before each statement of a source file. A goroutine can stop only there.
 //
-//	r.mu.Unlock()     becomes     wavetank5f3a.At(16); r.mu.Unlock()
+//	r.mu.Unlock()     becomes     wavetankRuntime.WavetankAt(16); r.mu.Unlock()
 //
-// The insertions have no line breaks, so compiler errors and stacks point into the original file.
+// The insertions have no line breaks, so stacks point into the original file. They use no variable
+// of the package, because Go orders the initialization of variables by what the functions refer to.
 
 import (
 	"fmt"
 	"go/ast"
 	"go/parser"
 	"go/token"
-	"hash/fnv"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -26,28 +26,25 @@ type Insertion struct {
 
 // Points returns the insertions for one file of the library, ordered by their offsets. There are
 // none if the file is generated or has a syntax error, or if the engine will not be repeatable.
+// owner names the file's package for people.
 //
-// The last insertion registers the file's table, which has a line for each point: the line number,
-// "+" for a handover (see isHandover) or "-", the function and the statement, separated by tabs.
-func (o *Overlay) Points(path, text string) []Insertion {
-	positions := token.NewFileSet()
-	syntax, err := parser.ParseFile(positions, path, text, parser.ParseComments)
-	if err != nil || o.Warning != "" || ast.IsGenerated(syntax) {
+// The file registers a table, which has a line for each point: the line number, "+" for a handover
+// (see isHandover) or "-", the function and the statement, separated by tabs.
+func (o *Overlay) Points(owner, path, text string) []Insertion {
+	f, isValid := parse(path, text)
+	if !isValid || o.Warning != "" || ast.IsGenerated(f.syntax) {
 		return nil
 	}
-	f := sourceFile{text: text, syntax: syntax, positions: positions.File(syntax.Package)}
-	points := f.points()
+	points, first := f.points(), o.points
 	if len(points) == 0 {
 		return nil
 	}
-	hash := fnv.New64a()
-	hash.Write([]byte(filepath.Base(path)))
-	variable := fmt.Sprintf("wavetank%x", hash.Sum64()) // each file of a package needs its own
-	insertions := []Insertion{{f.positions.Offset(syntax.Name.End()), `; import wavetankRuntime "runtime"`}}
+	o.points += len(points)
+	var calls []Insertion
 	var table strings.Builder
 	for i, p := range points {
-		insertions = append(insertions,
-			Insertion{f.positions.Offset(p.statement.Pos()), fmt.Sprintf("%s.At(%d); ", variable, i)})
+		calls = append(calls, Insertion{f.positions.Offset(p.statement.Pos()),
+			fmt.Sprintf("wavetankRuntime.WavetankAt(%d); ", first+i)})
 		kind := "-"
 		if p.isHandover {
 			kind = "+"
@@ -55,8 +52,57 @@ func (o *Overlay) Points(path, text string) []Insertion {
 		fmt.Fprintf(&table, "%d\t%s\t%s\t%s\n", f.positions.PositionFor(p.statement.Pos(), false).Line,
 			kind, p.function, f.firstLine(p.statement))
 	}
-	return append(insertions, Insertion{len(text), fmt.Sprintf(
-		"\nvar %s = wavetankRuntime.WavetankRegister(%d, %q)\n", variable, len(points), table.String())})
+	register := fmt.Sprintf("wavetankRuntime.WavetankRegister(%q, %q, %d, %q)",
+		owner, filepath.Base(path), first, table.String())
+	return slices.Concat(f.atInit(register), calls, f.underOtherNames("wavetankRuntime.WavetankMark(false)"))
+}
+
+// AdapterMarks returns the insertions that tell the engine that a file belongs to the adapter. No
+// goroutine stops in library code that such a file calls back.
+func (o *Overlay) AdapterMarks(path, text string) []Insertion {
+	f, isValid := parse(path, text)
+	if !isValid || o.Warning != "" {
+		return nil
+	}
+	const mark = "wavetankRuntime.WavetankMark(true)"
+	return append(f.atInit(mark), f.underOtherNames(mark)...)
+}
+
+func parse(path, text string) (f sourceFile, isValid bool) {
+	positions := token.NewFileSet()
+	syntax, err := parser.ParseFile(positions, path, text, parser.ParseComments)
+	if err != nil {
+		return sourceFile{}, false
+	}
+	return sourceFile{text: text, syntax: syntax, positions: positions.File(syntax.Package)}, true
+}
+
+// atInit inserts an init function with this call, directly after the imports.
+func (f sourceFile) atInit(call string) []Insertion {
+	afterImports := f.syntax.Name.End()
+	for _, declaration := range f.syntax.Decls {
+		if general, isGeneral := declaration.(*ast.GenDecl); isGeneral && general.Tok == token.IMPORT {
+			afterImports = general.End()
+		}
+	}
+	return []Insertion{{f.positions.Offset(f.syntax.Name.End()), `; import wavetankRuntime "runtime"`},
+		{f.positions.Offset(afterImports), "; func init() { " + call + " }"}}
+}
+
+// underOtherNames repeats each line directive at the end of the file, followed by an init function
+// with this call. After `//line extra.tmpl:1`, stacks show the file as extra.tmpl, and so the call
+// gets to see each name of the file.
+func (f sourceFile) underOtherNames(call string) (insertions []Insertion) {
+	for _, group := range f.syntax.Comments {
+		for _, comment := range group.List {
+			beginsLine := f.positions.PositionFor(comment.Pos(), false).Column == 1
+			if beginsLine && strings.HasPrefix(comment.Text, "//line ") || strings.HasPrefix(comment.Text, "/*line ") {
+				insertions = append(insertions,
+					Insertion{len(f.text), "\n" + comment.Text + "\nfunc init() { " + call + " }\n"})
+			}
+		}
+	}
+	return insertions
 }
 
 func inserted(text string, insertions []Insertion) string {

@@ -7,6 +7,8 @@ const racesSource = `// This file is added to package runtime.
 
 package runtime
 
+import "unsafe"
+
 // A WavetankNode is what the runtime knows of one boot of a node.
 type WavetankNode struct {
 	Visits []uint32 // of each point
@@ -17,6 +19,15 @@ type WavetankNode struct {
 
 	Locks, Waiters, LocksOfWaiters int // locks that are held, and goroutines that wait for one
 	IgnoresPanics                  bool
+
+	held []wavetankHeld // oldest first
+}
+
+// A wavetankHeld is a lock that a goroutine has taken. Go reuses the g of one that has ended.
+type wavetankHeld struct {
+	lock unsafe.Pointer
+	gp   *g
+	id   uint64
 }
 
 // A WavetankGoroutine is a part of each goroutine.
@@ -24,37 +35,50 @@ type WavetankGoroutine struct {
 	Node       *WavetankNode // the one that was running when it began
 	Locks      int
 	NeverStops bool
+	waits      bool // for a lock
 }
 
 // A WavetankFile is a source file with points. overlay.Points describes its table.
-type WavetankFile struct{ Path, Table string }
+type WavetankFile = struct {
+	Owner, Name, Table string
+	Path               string // as stacks show it
+	First              int    // the number of its first point
+}
 
-// WavetankPoints is the number of a file's first point.
-type WavetankPoints int
+// A WavetankSource is a name by which stacks show a file of the library or of the adapter.
+type WavetankSource = struct {
+	Path      string
+	IsAdapter bool
+}
 
 var (
-	WavetankFiles []WavetankFile
+	WavetankFiles   []WavetankFile
+	WavetankSources []WavetankSource
 
 	wavetankNoNode WavetankNode
 	wavetankNode   = &wavetankNoNode
 )
 
 // WavetankRegister is called by each file with points, when its package is initialized.
-func WavetankRegister(count int, table string) WavetankPoints {
+func WavetankRegister(owner, name string, first int, table string) {
 	_, path, _, _ := Caller(1)
-	WavetankFiles = append(WavetankFiles, WavetankFile{path, table})
-	first := len(wavetankNoNode.Visits)
-	wavetankNoNode.Visits = append(wavetankNoNode.Visits, make([]uint32, count)...)
-	return WavetankPoints(first)
+	WavetankFiles = append(WavetankFiles, WavetankFile{owner, name, table, path, first})
+	WavetankSources = append(WavetankSources, WavetankSource{path, false})
 }
 
-// At precedes each statement of the library.
+// WavetankMark adds the calling file to WavetankSources.
+func WavetankMark(isAdapter bool) {
+	_, path, _, _ := Caller(1)
+	WavetankSources = append(WavetankSources, WavetankSource{path, isAdapter})
+}
+
+// WavetankAt precedes each statement of the library.
 //
 //go:noinline
-func (first WavetankPoints) At(offset int) {
-	n, point := wavetankNode, int(first)+offset
+func WavetankAt(point int) {
+	n := wavetankNode
 	if uint(point) >= uint(len(n.Visits)) {
-		return // a package's initialization has called this file before it was registered
+		return // no node has started yet
 	}
 	n.Visits[point]++
 	if n.Reach != nil {
@@ -80,17 +104,50 @@ func wavetankBegin(gp *g) { gp.wavetank = WavetankGoroutine{Node: wavetankNode} 
 // WavetankWait is called with 1 before a wait for a lock, and with -1 after it.
 func WavetankWait(change int) {
 	if self := WavetankSelf(); self.Node != nil {
+		self.waits = change > 0
 		self.Node.Waiters += change
 		self.Node.LocksOfWaiters += change * self.Locks
 	}
 }
 
-// WavetankHold counts a lock or an unlock. A goroutine may unlock what another one has locked.
-func WavetankHold(change int) {
-	if self := WavetankSelf(); self.Node != nil && self.Locks+change >= 0 {
-		self.Locks += change
-		self.Node.Locks += change
+// WavetankHold notes that this goroutine has taken a lock.
+func WavetankHold(lock unsafe.Pointer) {
+	mp := acquirem() // the allocation must not let another goroutine run
+	if gp, n := getg(), getg().wavetank.Node; n != nil {
+		n.held = append(n.held, wavetankHeld{lock, gp, gp.goid})
+		n.Locks++
+		gp.wavetank.Locks++
 	}
+	releasem(mp)
+}
+
+// WavetankRelease notes an unlock. A goroutine may unlock what another one has locked, so the lock
+// is taken from its holder. Among several readers, that is this goroutine, or else the oldest.
+func WavetankRelease(lock unsafe.Pointer) {
+	self, n := getg(), getg().wavetank.Node
+	if n == nil {
+		return
+	}
+	mp := acquirem()
+	found := -1
+	for i := len(n.held) - 1; i >= 0; i-- {
+		if n.held[i].lock == lock {
+			if found = i; n.held[i].id == self.goid {
+				break
+			}
+		}
+	}
+	if found >= 0 {
+		held := n.held[found]
+		n.held = append(n.held[:found], n.held[found+1:]...)
+		n.Locks--
+		if holder := &held.gp.wavetank; held.gp.goid == held.id {
+			if holder.Locks--; holder.waits {
+				n.LocksOfWaiters--
+			}
+		}
+	}
+	releasem(mp)
 }
 
 // wavetankForgive blocks a goroutine for good whose panic would end the program.
@@ -141,20 +198,23 @@ const syncSource = `// This file is added to package sync.
 
 package sync
 
-import "runtime"
+import (
+	"runtime"
+	"unsafe"
+)
 
 func (m *Mutex) Lock() {
 	runtime.WavetankWait(1)
 	m.wavetankLock()
 	runtime.WavetankWait(-1)
-	runtime.WavetankHold(1)
+	runtime.WavetankHold(m.wavetankKey())
 }
 
 func (rw *RWMutex) RLock() {
 	runtime.WavetankWait(1)
 	rw.wavetankRLock()
 	runtime.WavetankWait(-1)
-	runtime.WavetankHold(1)
+	runtime.WavetankHold(rw.wavetankKey())
 }
 
 func (rw *RWMutex) wavetankAwaitReaders() {
@@ -163,15 +223,19 @@ func (rw *RWMutex) wavetankAwaitReaders() {
 	runtime.WavetankWait(-1)
 }
 
-func (m *Mutex) TryLock() bool     { return wavetankTried(m.wavetankTryLock()) }
-func (rw *RWMutex) TryRLock() bool { return wavetankTried(rw.wavetankTryRLock()) }
+func (m *Mutex) TryLock() bool     { return wavetankTried(m.wavetankKey(), m.wavetankTryLock()) }
+func (rw *RWMutex) TryRLock() bool { return wavetankTried(rw.wavetankKey(), rw.wavetankTryRLock()) }
 
-func wavetankTried(isLocked bool) bool {
+func wavetankTried(lock unsafe.Pointer, isLocked bool) bool {
 	if isLocked {
-		runtime.WavetankHold(1)
+		runtime.WavetankHold(lock)
 	}
 	return isLocked
 }
 
-func wavetankUnlock() { runtime.WavetankHold(-1) }
+// An RWMutex has the same address as the Mutex of its writer, so its readers use another one.
+func (m *Mutex) wavetankKey() unsafe.Pointer    { return unsafe.Pointer(m) }
+func (rw *RWMutex) wavetankKey() unsafe.Pointer { return unsafe.Pointer(&rw.readerSem) }
+
+func wavetankUnlock(lock unsafe.Pointer) { runtime.WavetankRelease(lock) }
 `
