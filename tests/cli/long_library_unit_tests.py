@@ -1,9 +1,11 @@
 """Stopping points do not change what a library does: its own unit tests still pass.
 
-tests/long/library-unit-tests runs this file. The tests have the engine's runtime, but Go's own
-clock, because no simulator moves a virtual one."""
+tests/long/library-unit-tests runs this file. The tests have the engine's runtime, with two
+exceptions. They have Go's own clock, because no simulator moves a virtual one. And they have Go's
+time slices, because etcd's rafttest waits for a leader in a loop that never sleeps."""
 
 import json
+import os
 import re
 import shutil
 import subprocess
@@ -16,7 +18,7 @@ from harness import ROOT
 PROXY = {"GOPROXY": ""}
 RUNNER = """package main
 
-import ("os"; "path/filepath"; "wavetank/goroutines/overlay")
+import ("encoding/json"; "os"; "path/filepath"; "strings"; "wavetank/goroutines/overlay")
 
 func must[T any](value T, err error) T { if err != nil { panic(err) }; return value }
 
@@ -29,6 +31,13 @@ func main() {
         path := filepath.Join(os.Args[1], "src", name)
         must(0, files.Add(path, string(must(os.ReadFile(path)))))
     }
+    var changed struct{ Replace map[string]string }
+    description := strings.TrimPrefix(must(files.Command("env")).Args[2], "-overlay=")
+    must(0, json.Unmarshal(must(os.ReadFile(description)), &changed))
+    scheduler := filepath.Join(os.Args[1], "src/runtime/proc.go")
+    const retake = "func retake(now int64) uint32 {"
+    must(0, files.Add(scheduler, strings.Replace(
+        string(must(os.ReadFile(changed.Replace[scheduler]))), retake+" return 0;", retake, 1)))
     must(0, files.AddPoints("-test", "./..."))
     command := must(files.Command("test", os.Args[2:]...))
     command.Stdout, command.Stderr = os.Stdout, os.Stderr
@@ -51,6 +60,8 @@ func TestPointsWerePassed(t *testing.T) {
 # These files start clusters that wait in real time, or open sockets.
 HASHICORP_LEFT_OUT = ("raft_test.go", "integ_test.go", "net_transport_test.go",
                       "tcp_transport_test.go")
+# It expects a permission error, so it fails for root with a plain `go test` too.
+NOT_FOR_ROOT = {"TestFileSS_BadPerm"}
 
 
 def names_of_tests(paths):
@@ -76,13 +87,16 @@ def test_the_librarys_own_tests_pass(t, adapter, module, left_out, count_min):
         Path(folder, "zz_test.go").write_text(LAST_TEST % name)
     wanted = names_of_tests(path for folder in packages for path in Path(folder).glob("*_test.go")
                             if path.name not in left_out)
+    if os.geteuid() == 0:
+        wanted -= NOT_FOR_ROOT
 
     t.write("runner/main.go", RUNNER)
     t.write("runner/go.mod", "module runner\ngo 1.22\nrequire wavetank v0.0.0\n"
                              f'replace wavetank => "{BINDING}"\n')
     go(t, "runner", "build")
     words = [t.path("runner/runner"), go(t, "library", "env", "GOROOT").strip(), "-json",
-             "-vet=off", "-count=1", f"-run=^({'|'.join(sorted(wanted))})$", "./..."]
+             "-vet=off", "-count=1", "-timeout=2m",
+             f"-run=^({'|'.join(sorted(wanted))})$", "./..."]
     done = subprocess.run(words, cwd=library, env=t.environment(), capture_output=True, text=True,
                           check=True)
 

@@ -121,7 +121,9 @@ def checks_of(path: str, tidy: list[str]) -> Iterator[Check]:
                         fails_on=f"^({re.escape(path)}|error)")
     elif language == "go":
         yield Check(["gofmt", "-d", path], fails_on=".")
-        yield go_vet(Path(path))
+        # Such a file only names packages for `go mod vendor`, so it need not compile.
+        if not Path(path).read_text().startswith("//go:build never_compiled\n"):
+            yield go_vet(Path(path))
     elif language == "rust":
         yield from rust_checks(path)
     elif language == "java":
