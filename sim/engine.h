@@ -157,7 +157,8 @@ typedef enum sim_action_kind {
                               * keeps_log: the entries behind it stay; then installed() */
     SIM_DO_COMPACT,          /* write: the own snapshot stands for the log up to point */
     SIM_DO_READ_READY,       /* ticket may be answered once index is applied */
-    SIM_DO_DONE,             /* ticket: a change has come to a good end; 0: a transfer */
+    SIM_DO_DONE,             /* ticket: a change has come to a good end; 0: a transfer.  With
+                              * SIM_CAN_ANSWERS also a proposal, at index unless that is 0 */
     SIM_DO_MEMBERSHIP, /* observation: membership is in force; text says why, index whence */
     SIM_DO_ROLE,       /* observation: text says why */
     SIM_DO_IGNORED,    /* observation: text says why the event changed nothing */
@@ -276,7 +277,21 @@ typedef enum sim_ability {
     /* A follower answers a read() itself, with its leader's help.  Otherwise it may redirect.
      */
     SIM_CAN_FOLLOWER_READS = 1 << 8,
+    /* It ends each proposal itself, with DONE or REFUSE (docs/answers.md). */
+    SIM_CAN_ANSWERS = 1 << 13,
 } sim_ability;
+
+/* With SIM_CAN_ANSWERS, a proposal that is refused for this reason may still take effect.  Any
+ * other reason promises that it never will. */
+#define SIM_OUTCOME_UNKNOWN "timeout"
+
+/* With SIM_CAN_ANSWERS, each further attempt of a request has a ticket that is so much higher.
+ */
+#define SIM_TICKET_ATTEMPT (UINT64_C(1) << 32)
+static inline uint64_t sim_ticket_request(uint64_t ticket)
+{
+    return ticket % SIM_TICKET_ATTEMPT;
+}
 
 /* What a leader's membership change waits for before it enters the log (thesis 4.2.1). */
 typedef struct sim_catch_up {
@@ -463,6 +478,9 @@ typedef struct sim_engine {
     /* All stopped threads go on, the oldest first.  Places that none has reached are dropped.
      */
     void (*proceed)(void *self, sim_us now);
+    /* With SIM_CAN_ANSWERS: the ticket of the proposal whose command this entry has, or 0.
+     * NULL: the entry's `data` is still the pointer that propose() got. */
+    uint64_t (*ticket_of)(const sim_entry *e);
 } sim_engine;
 
 extern const sim_engine sim_engine_native;

@@ -80,6 +80,7 @@ const sim_trait sim_traits[] = {
          "Shut down cleanly. Earlier writes are durable and confirmed. The answer may write "
          "and send, and then the node is stopped."},
     {"applied", SIM_TRAIT_CAPABILITY, CAN(SIM_CAN_APPLIED)},
+    {"answers", SIM_TRAIT_CAPABILITY, CAN(SIM_CAN_ANSWERS)},
     {"match", SIM_TRAIT_CAPABILITY, FUNCTION(match)},
     {"preempt", SIM_TRAIT_CAPABILITY, FUNCTION(preempt)},
     {0},

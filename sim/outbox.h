@@ -294,6 +294,24 @@ static inline void sim_outbox_done(sim_outbox *o, uint64_t ticket)
     sim_outbox_add(o, SIM_DO_DONE)->ticket = ticket;
 }
 
+/* With SIM_CAN_ANSWERS: the library tells its caller that this proposal has succeeded.  index is
+ * that of its entry, or 0 if the library does not say. */
+static inline void sim_outbox_succeeded(sim_outbox *o, uint64_t ticket, uint64_t index)
+{
+    if (!ticket)
+        return; /* no client waits for the substitute no-op */
+    sim_action *a = sim_outbox_add(o, SIM_DO_DONE);
+    a->ticket = ticket;
+    a->index = index;
+}
+
+/* Or that it cannot tell.  sim_outbox_refuse() promises that the proposal never takes effect. */
+static inline void sim_outbox_unknown(sim_outbox *o, uint64_t ticket)
+{
+    if (ticket)
+        sim_outbox_refuse(o, ticket, SIM_OUTCOME_UNKNOWN, 0);
+}
+
 /* Why the call changed nothing. */
 static inline void sim_outbox_ignored(sim_outbox *o, const char *why)
 {

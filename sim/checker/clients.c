@@ -1,5 +1,6 @@
 /* clients.c - the answers that clients get: acknowledged requests, reads and sessions. */
 #include "sim/checker/inner.h"
+#include "sim/checker/library.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -139,6 +140,51 @@ SIM_COLD static bool took_no_effect(sim_check *c, sim_id node, uint64_t request,
                     check_name(c, node), label(c, 0, request),
                     check_entry_name(c, p.index, p.term));
     return check_violated(c, RULE_reply_without_effect);
+}
+
+/* The event and the node of the commit of this index; 0: they are forgotten. */
+static check_source commit_source(const sim_check *c, uint64_t index)
+{
+    const check_index *at = check_index_at(c, index);
+    return at ? at->committed : 0;
+}
+
+static void say_request_committed(sim_check *c, sim_entry_id committed)
+{
+    check_say_other(c, check_seq_of(commit_source(c, committed.index)), committed.index,
+                    "its command was committed as entry %" PRIu64 "@%" PRIu64, committed.index,
+                    committed.term);
+}
+
+bool sim_check_success_is_false(sim_check *c, const sim_check_answer *success,
+                                uint64_t named_index, sim_entry_id committed)
+{
+    assert(committed.index != named_index || !named_index);
+    const char *name = check_name(c, success->node);
+    if (committed.index) {
+        check_say_one(c, success->seq, success->node, named_index,
+                      "%s acknowledged request %s at index %" PRIu64, name,
+                      label(c, 0, success->request), named_index);
+        say_request_committed(c, committed);
+        return check_violated(c, RULE_library_names_other_index);
+    }
+    check_say_one(c, success->seq, success->node, named_index, "%s acknowledged request %s", name,
+                  label(c, 0, success->request));
+    check_say_other(c, check_seq_of(commit_source(c, c->committed)), c->committed,
+                    "the log is committed up to index %" PRIu64 ", without its command",
+                    c->committed);
+    return check_violated(c, RULE_library_confirms_uncommitted);
+}
+
+bool sim_check_failure_took_effect(sim_check *c, const sim_check_answer *failure,
+                                   sim_entry_id committed)
+{
+    assert(committed.index);
+    check_say_one(c, failure->seq, failure->node, 0,
+                  "%s answered that request %s has failed, and will never take effect",
+                  check_name(c, failure->node), label(c, 0, failure->request));
+    say_request_committed(c, committed);
+    return check_violated(c, RULE_library_failure_takes_effect);
 }
 
 /* ---- reads (thesis 6.4) ------------------------------------------------------------------ */

@@ -38,7 +38,8 @@
       "committed") \
     X(ACKNOWLEDGED, "acknowledged", "Raft thesis 3.5, 3.8, 6.3", "append commit response.at", \
       "a request that was answered ok is committed at the index that the answer names; " \
-      "with a session, it has taken effect there or earlier") \
+      "with a session, it has taken effect there or earlier; a write that its library calls " \
+      "a definite failure is never committed") \
     X(EQUAL_STATE, "equal state", "Raft thesis 3.2, 5.1", "append apply.hashes", \
       "two nodes that have applied the same index have the same state, whether by entries " \
       "or by a snapshot, and a snapshot holds the state at its index") \

@@ -21,4 +21,16 @@ bool sim_check_library_report(sim_check *c, uint64_t seq, sim_id node,
 /* The first command that the running node has committed and its state machine lacks, or 0. */
 uint64_t sim_check_library_unapplied(const sim_check *c, sim_id node);
 
+/* What an engine that answers writes itself has told a client (sim/node/answers.c). */
+typedef struct sim_check_answer {
+    sim_id node;
+    uint64_t request, seq;
+} sim_check_answer;
+/* Both describe a violation of `acknowledged`, and return false unless that is left out.  A
+ * success may name an index, or 0.  committed: the request's entry, or 0@0 if it has none. */
+bool sim_check_success_is_false(sim_check *c, const sim_check_answer *success,
+                                uint64_t named_index, sim_entry_id committed);
+bool sim_check_failure_took_effect(sim_check *c, const sim_check_answer *failure,
+                                   sim_entry_id committed);
+
 #endif

@@ -260,6 +260,13 @@ static void fold_clients(hasher *h)
         const sim_doubt *d = &t->doubts.at[i];
         SIM_FOLD(&h->hash, d->id, d->node, d->point.index, d->point.term, d->replaced_by);
     }
+    for (uint64_t i = t->proposals.first; i != t->proposals.last; i++) {
+        const sim_proposal *p = SIM_RING_AT(&t->proposals, i);
+        if (p->state != SIM_PROPOSAL_OVER)
+            SIM_FOLD(&h->hash, p->ticket, p->node, p->state, p->placed.index, p->placed.term,
+                     p->committed.index, p->newest_index, p->named_index, p->due_index,
+                     p->result.is_known);
+    }
     for (size_t i = 0; i < t->clients_n; i++) {
         const sim_client *c = &t->clients[i];
         SIM_FOLD(&h->hash, c->session, c->serial, c->asked, c->leader, c->hops, c->again,

@@ -90,6 +90,18 @@ static bool apply_next(sim *t, sim_node *n, sim_event *event, applied *out)
     return true;
 }
 
+SIM_COLD static void pass_result(sim *t, const sim_node *n, const applied *a, uint64_t seq)
+{
+    const sim_text *answer = a->answer;
+    const sim_proposal_result result = {
+        .text = answer ? answer->at ? answer->at : "" : NULL,
+        .len = answer ? answer->len : 0,
+        .opened = a->client,
+        .has_expired = a->state == SIM_SESSION_EXPIRED || a->state == SIM_SESSION_OLD,
+        .is_known = true};
+    sim_proposal_applied(t, n, result, seq);
+}
+
 /* Answers those who wait for the entry that was applied last; seq: the event of that. */
 static void follow(sim *t, sim_node *n, const applied *a, uint64_t seq)
 {
@@ -102,6 +114,10 @@ static void follow(sim *t, sim_node *n, const applied *a, uint64_t seq)
     const uint64_t id = sim_request_take(t, n, at, seq);
     if (!id)
         return; /* its own entry was replaced by this one */
+    if (t->proposals.last && a->entry.kind != SIM_ENTRY_CONFIG) {
+        pass_result(t, n, a, seq);
+        return;
+    }
     if (a->client) {
         sim_session_opened(t, n, id, a->client, seq);
         return;
@@ -184,6 +200,8 @@ void sim_apply(sim *t, sim_node *n, uint64_t to, uint64_t cause)
     const uint64_t end = n->app_fails ? before_failure(n, to) : to;
     if (end > n->applied) {
         uint64_t seq = 0;
+        if (t->proposals.last)
+            sim_proposals_before_apply(t, n, end, cause);
         while (n->applied < end && !t->violation.invariant)
             seq = apply_some(t, n, end, cause);
         if (t->lost.n)

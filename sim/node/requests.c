@@ -132,6 +132,11 @@ void sim_request_accepted(sim *t, sim_node *n, uint64_t id, sim_entry_id point)
     wait_for_entry(t, n, id, point);
 }
 
+void sim_request_await_entry(sim *t, sim_node *n, uint64_t id, sim_entry_id point)
+{
+    wait_for_entry(t, n, id, point);
+}
+
 static bool is_asking_for_transfer(const sim *t)
 {
     return sim_request_is_pending(t, t->asking) &&

@@ -335,21 +335,28 @@ static void refuse(server *s, uint64_t ticket, int error)
     sim_outbox_refuse(&s->out, ticket, why, leader == s->config.id ? 0 : (sim_id)leader);
 }
 
+/* The entry is in a log by now, so no error says that it will never be committed. */
 static void apply_done(struct raft_apply *request, int status, void *result)
 {
-    (void)status, (void)result;
-    raft_free(request);
+    proposal *p = request->data;
+    (void)result;
+    if (status)
+        sim_outbox_unknown(&p->server->out, p->ticket);
+    else
+        sim_outbox_succeeded(&p->server->out, p->ticket, request->index - 1);
+    raft_free(p);
 }
 
 static void craft_propose(void *self, sim_us now, uint64_t ticket, const sim_entry *entry)
 {
     server *s = begin(self, now);
     const struct raft_buffer bytes = craft_copy(entry, sizeof *entry);
-    struct raft_apply *request = raft_calloc(1, sizeof *request);
-    const int error = raft_apply(&s->raft, request, &bytes, 1, apply_done);
+    proposal *p = raft_calloc(1, sizeof *p);
+    *p = (proposal){.request.data = p, .server = s, .ticket = ticket};
+    const int error = raft_apply(&s->raft, &p->request, &bytes, 1, apply_done);
     if (error) {
         raft_free(bytes.base);
-        raft_free(request);
+        raft_free(p);
         refuse(s, ticket, error);
     } else {
         sim_outbox_accept(&s->out, ticket, raft_last_index(&s->raft) - 1, s->term - 1);
@@ -569,7 +576,7 @@ const sim_engine wavetank_engine = {
     .app_failed = craft_app_failed,
     .membership_of = craft_membership_of,
     .message_claim = craft_claim,
-    .can = SIM_CAN_DEMOTE | SIM_CAN_ARM_AFTER_WRITES | SIM_CAN_APPLIED,
+    .can = SIM_CAN_DEMOTE | SIM_CAN_ARM_AFTER_WRITES | SIM_CAN_APPLIED | SIM_CAN_ANSWERS,
     .settings = settings,
     .reports = craft_reports,
     .set_logging = craft_set_logging,

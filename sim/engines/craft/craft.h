@@ -64,6 +64,12 @@ typedef struct change { /* of members, that somebody asked for */
     bool again;  /* a server is added first, and then it gets its role */
 } change;
 
+typedef struct proposal {
+    struct raft_apply request;
+    struct server *server;
+    uint64_t ticket;
+} proposal;
+
 typedef struct read {
     struct raft_barrier request;
     struct server *server;

@@ -27,7 +27,7 @@ func main() {
 	goroutines.Run(wavetank.About{
 		Name: "hashicorp", Version: libraryVersion(), Reset: true,
 		Can: []string{"pre_vote", "check_quorum", "disruption_guard", "learners", "demote",
-			"batch_max", "pipeline_max"},
+			"batch_max", "pipeline_max", "answers"},
 		AlwaysGuardsLeader: true, AlwaysChecksQuorum: true, OrderedLinks: true, Settings: settings,
 	}, start, fieldNames...)
 }

@@ -5,6 +5,7 @@ import io.microraft.RaftEndpoint;
 import io.microraft.RaftNode;
 import io.microraft.RaftRole;
 import io.microraft.exception.CannotReplicateException;
+import io.microraft.exception.NotLeaderException;
 import io.microraft.impl.RaftNodeImpl;
 import io.microraft.impl.state.RaftState;
 import io.microraft.model.message.AppendEntriesRequest;
@@ -62,7 +63,7 @@ final class Main implements Server, Transport {
                         "raftNodeReportPublishPeriod=never")
                 .alwaysPreVote().alwaysGuardsLeader().alwaysChecksQuorum()
                 .can("transfer", "read", "change", "learners", "snapshot", "shutdown", "pre_vote", "check_quorum",
-                        "disruption_guard", "lease_read", "applied", "match");
+                        "disruption_guard", "lease_read", "applied", "match", "answers");
         Messages.name(about);
         Wavetank.run(args, about, Main::new);
     }
@@ -167,9 +168,19 @@ final class Main implements Server, Transport {
 
     @Override
     public void propose(byte[] data) {
+        proposeWithTicket(0, data);
+    }
+
+    /** The library documents that only IndeterminateStateException leaves the outcome open. */
+    @Override
+    public void proposeWithTicket(long ticket, byte[] data) {
         String busy = state.leadershipTransferState() != null ? Refusal.TRANSFERRING
                 : state.isKnownMember(state.localEndpoint()) ? Refusal.LOG_FULL : Refusal.NO_LEADER_YET;
-        ask(raft.replicate(new String(data, StandardCharsets.UTF_8)), busy, Refusal.LOG_FULL);
+        var write = raft.replicate(new String(data, StandardCharsets.UTF_8));
+        ask(write, busy, Refusal.LOG_FULL);
+        write.whenComplete((result, error) -> todo.add(error == null
+                ? a -> a.doneAt(ticket, result.getCommitIndex())
+                : a -> a.refuse(ticket, error instanceof NotLeaderException ? Refusal.NOT_LEADER : Refusal.UNKNOWN)));
     }
 
     @Override

@@ -400,17 +400,32 @@ static void ready(outside_node *n, const sim_json *a)
     r->index = outside_number(n->child, a, "index");
 }
 
+/* The running call is refused.  A proposal with an unknown outcome may still reach the log. */
+static void note_refusal(outside_node *n, const char *why)
+{
+    const bool is_unknown =
+        n->config.engine->can & SIM_CAN_ANSWERS && sim_json_same(why, SIM_OUTCOME_UNKNOWN);
+    if (sim_json_same(n->call, "propose") && !is_unknown)
+        outside_refused(n->cluster);
+}
+
 static void refuse(outside_node *n, const sim_json *a)
 {
     const uint64_t ticket = outside_number(n->child, a, "ticket");
     const char *why = outside_keep(n->cluster, outside_text(n->child, a, "why", NULL));
     if (ticket) /* 0 is the substitute no-op, which no client waits for */
         sim_outbox_refuse(&n->out, ticket, why, 0);
+    if (ticket == n->ticket && n->config.engine->can & SIM_CAN_ANSWERS)
+        note_refusal(n, why);
 }
 
 static void done(outside_node *n, const sim_json *a)
 {
-    sim_outbox_add(&n->out, SIM_DO_DONE)->ticket = outside_number(n->child, a, "ticket");
+    const uint64_t ticket = outside_number(n->child, a, "ticket");
+    if (n->config.engine->can & SIM_CAN_ANSWERS)
+        sim_outbox_succeeded(&n->out, ticket, outside_number(n->child, a, "index"));
+    else
+        sim_outbox_done(&n->out, ticket);
 }
 
 static void preempted(outside_node *n, const sim_json *a)
@@ -553,8 +568,7 @@ static void add_refusal(outside_node *n, const sim_json *a)
         r->leader = n->out.view.leader == n->config.id ? 0 : n->out.view.leader;
         if (strcmp(n->call, "transfer") == 0)
             n->transfer = n->earlier_transfer;
-        if (strcmp(n->call, "propose") == 0)
-            outside_refused(n->cluster);
+        note_refusal(n, refused);
     }
     if (*ignored)
         sim_outbox_add(&n->out, SIM_DO_IGNORED)->text = n->out.todo.ignored =

@@ -59,7 +59,8 @@ static uint64_t forget_commands(outside_cluster *c, uint64_t first, uint64_t las
     size_t left = 0;
     for (size_t i = 0; i < c->proposals_n; i++) {
         outside_entry *e = c->proposals[i];
-        if (e->asked || e->ticket < first || e->ticket > last) {
+        const uint64_t request = sim_ticket_request(e->ticket);
+        if (e->asked || request < first || request > last) {
             c->proposals[left++] = e;
             continue;
         }

@@ -170,6 +170,7 @@ static void put_action(node *n, const action *a)
         break;
     case RAFT_FX_DONE:
         sim_outbox_done(out, e->as.done);
+        newest_action(n)->index = a->commit;
         break;
     case RAFT_FX_IGNORED:
         sim_outbox_ignored(out, e->as.ignored);
@@ -342,8 +343,11 @@ static void persisted(void *self, sim_us now, sim_entry_id last)
 
 static void propose(void *self, sim_us now, uint64_t ticket, const sim_entry *entry)
 {
-    input(self, now,
-          (raft_event){.kind = RAFT_EV_PROPOSE, .as.propose = {ticket, entry_in(entry)}});
+    node *n = self;
+    raft_entry in = entry_in(entry);
+    if (in.bytes && server_has(n->server, ANSWERS) && server_uses(n->server, COPIES_DATA))
+        in.data = memcpy(n->config.take_lasting(n->config.arena, in.bytes), in.data, in.bytes);
+    input(self, now, (raft_event){.kind = RAFT_EV_PROPOSE, .as.propose = {ticket, in}});
 }
 
 static void campaign(void *self, sim_us now, bool anyway)
@@ -489,6 +493,7 @@ __attribute__((constructor)) static void declare(void)
     e->lacks = (style_has(set, NO_NOOP) ? SIM_LACKS_NO_OP | SIM_LACKS_LOG_MAX : 0U) |
                (style_has(set, NO_LIMITS) ? SIM_LACKS_LIMITS : 0U);
     e->can = SIM_CAN_DEMOTE | (style_has(set, APPLY_PATH) ? SIM_CAN_APPLIED : 0U) |
+             (style_has(set, ANSWERS) ? SIM_CAN_ANSWERS : 0U) |
              (style_has(set, REDIRECTS_READS) ? 0U : SIM_CAN_FOLLOWER_READS) |
              (style_has(set, TIMER_AWAITS_VOTE) ? SIM_CAN_ARM_AFTER_WRITES : 0U);
     if (style_has(set, FEW_CALLS))

@@ -44,6 +44,7 @@ static void put_capabilities(style_set set)
         {"forged", STYLE_COUNT, OPAQUE_MESSAGES},
         {"busy", BATCHES, STYLE_COUNT},
         {"applied", APPLY_PATH, STYLE_COUNT},
+        {"answers", ANSWERS, STYLE_COUNT},
     };
     sim_text_put(out, "\"can\":[");
     for (size_t i = 0; i < sizeof all / sizeof *all; i++) {
@@ -209,6 +210,8 @@ static bool put_action(node *n, const action *a, fields *f)
     } else if (e->kind == RAFT_FX_DONE && e->as.done) {
         begin_action("done");
         put_number(out, "ticket", e->as.done);
+        if (a->commit)
+            put_number(out, "index", a->commit);
     } else {
         f->ignored = e->kind == RAFT_FX_IGNORED ? e->as.ignored : f->ignored;
         return e->kind == RAFT_FX_REFUSE && put_refusal(n, e, f);

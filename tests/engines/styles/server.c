@@ -88,6 +88,7 @@ void server_free(server *s)
     sim_arena_free(&s->call);
     free(s->actions);
     free(s->reports);
+    free(s->writes);
     free(s);
 }
 
@@ -262,6 +263,17 @@ static void add_done(server *s, const raft_effect *e)
                               .as.refuse = {s->void_change.ticket, s->void_change.why}};
 }
 
+static void add_accept(server *s, const raft_effect *e)
+{
+    add_effect(s, e);
+    const raft_entry_id at = e->as.accept.at;
+    if (!e->as.accept.ticket || !has_command(raft_log_entry(&s->core->log, at.index)) ||
+        !server_uses(s, ANSWERS))
+        return;
+    s->writes = grow(s->writes, &s->writes_capacity, s->writes_n, sizeof *s->writes);
+    s->writes[s->writes_n++] = (open_write){e->as.accept.ticket, at};
+}
+
 static void take_effect(server *s, const raft_effect *e)
 {
     switch (e->kind) {
@@ -285,9 +297,11 @@ static void take_effect(server *s, const raft_effect *e)
     case RAFT_FX_DONE:
         add_done(s, e);
         break;
+    case RAFT_FX_ACCEPT:
+        add_accept(s, e);
+        break;
     case RAFT_FX_ARM:
     case RAFT_FX_DISARM:
-    case RAFT_FX_ACCEPT:
     case RAFT_FX_REFUSE:
     case RAFT_FX_READ_READY:
     case RAFT_FX_IGNORED:
@@ -631,6 +645,36 @@ static void replay(server *s)
     s->commit = commit;
 }
 
+/* False: the library cannot tell yet.  It answers by its own commit index, which the adapter may
+ * report later. */
+static bool answer_write(server *s, const open_write *w)
+{
+    const raft *r = s->core;
+    const bool is_decided = w->at.index <= r->commit;
+    const bool is_deposed = r->role != RAFT_LEADER || r->term != w->at.term;
+    if (!is_decided && !(is_deposed && server_uses(s, GIVES_UP)))
+        return false;
+    if (!is_decided || w->at.index < r->log.base.index) {
+        refuse(s, w->ticket, RAFT_REFUSED_TIMEOUT);
+    } else if (!raft_log_has(&r->log, w->at)) {
+        refuse(s, w->ticket, raft_not_leading(r));
+    } else {
+        action *done = server_add_action(s, RAFT_FX_DONE);
+        done->effect.as.done = w->ticket;
+        done->commit = server_uses(s, NAMES_INDEX) ? w->at.index : 0;
+    }
+    return true;
+}
+
+static void answer_writes(server *s)
+{
+    size_t left = 0;
+    for (size_t i = 0; i < s->writes_n; i++)
+        if (!answer_write(s, &s->writes[i]))
+            s->writes[left++] = s->writes[i];
+    s->writes_n = left;
+}
+
 void server_end(server *s)
 {
     if (s->inputs > 1 && !server_has(s, LATE_REQUESTS))
@@ -645,6 +689,7 @@ void server_end(server *s)
         s->is_late = true;
         s->wake_at = s->due_at = s->now + 1 + server_draw(s, LATE_US_MAX);
     }
+    answer_writes(s);
     s->reported_members = s->core->conf;
     s->reported_role = s->core->role;
     s->reported_term = s->core->term;

@@ -16,7 +16,7 @@
 typedef struct action {
     raft_effect effect;
     message message;   /* SEND */
-    raft_index commit; /* HARD_STATE */
+    raft_index commit; /* HARD_STATE; DONE: the index of a write, or 0 */
     /* TRUNCATE and APPEND: the entry before the first that changes. */
     raft_entry_id before_id;
     const raft_entry *before; /* NULL: it is not in the log */
@@ -33,6 +33,12 @@ typedef struct applied {
     bool is_snapshot;
     uint64_t digest;
 } applied;
+
+/* A write whose caller waits for the library's answer. */
+typedef struct open_write {
+    uint64_t ticket;
+    raft_entry_id at;
+} open_write;
 
 typedef struct server {
     raft *core;
@@ -63,6 +69,8 @@ typedef struct server {
     bool owes_save;
     bool is_late;   /* a wake-up will catch up */
     raft_us due_at; /* its time */
+    open_write *writes;
+    size_t writes_n, writes_capacity;
     struct {
         uint64_t ticket;
         raft_refusal why;

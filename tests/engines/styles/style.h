@@ -45,7 +45,8 @@ typedef enum style_face { PLUGIN = 1, PROGRAM = 2, BOTH = PLUGIN | PROGRAM } sty
     X(NO_LIMITS,          BOTH,    4, "no size limits") \
     X(LEADER_AS_VOTE,     BOTH,    5, "stores_leader_as_vote") \
     X(STATE_ALONE,        PLUGIN,  2, "writes_state_alone") \
-    X(TIMER_AWAITS_VOTE,  PLUGIN,  2, "the election timer waits for the vote")
+    X(TIMER_AWAITS_VOTE,  PLUGIN,  2, "the election timer waits for the vote") \
+    X(ANSWERS,            BOTH,    2, "the library answers a write")
 #define BOOT_STYLES(X) \
     X(LATE_COMMIT,        BOTH,    2, "a commit is reported in a later call") \
     X(LATE_APPLY,         BOTH,    2, "an entry is applied in a later call") \
@@ -80,7 +81,10 @@ typedef enum style_face { PLUGIN = 1, PROGRAM = 2, BOTH = PLUGIN | PROGRAM } sty
     X(NO_RAW,             PROGRAM, 2, "a message without raw bytes") \
     X(REWRITES,           PROGRAM, 3, "an append repeats an entry") \
     X(AFTER_SAVE,         PROGRAM, 2, "a vote waits only for its save") \
-    X(APPLIES_FIRST,      PROGRAM, 2, "applied entries precede the other actions")
+    X(APPLIES_FIRST,      PROGRAM, 2, "applied entries precede the other actions") \
+    X(NAMES_INDEX,        BOTH,    2, "a success names its index") \
+    X(GIVES_UP,           BOTH,    2, "a write is unknown when its leader steps down") \
+    X(COPIES_DATA,        PLUGIN,  3, "a command's data is copied")
 /* clang-format on */
 
 #define STYLE_ID(id, face, odds, name) id,

@@ -195,12 +195,14 @@ impl wavetank::Server for Server {
     fn propose(&mut self, _: Vec<u8>) -> Done {
         unreachable!("propose_with_ticket() takes its place")
     }
-    /// Wavetank itself tells the client what becomes of an entry in the log.
     fn propose_with_ticket(&mut self, ticket: u64, data: Vec<u8>) -> Done {
         self.leading()?;
+        let port = self.store.port.clone();
         let task = self.task(move |raft| async move {
             let written = raft.client_write(String::from_utf8(data).unwrap()).await;
-            written.err().map(refusal).filter(|why| why != "timeout").map_or(Ok(()), Err)
+            let index = written.map_err(refusal)?.log_id.index;
+            port.act(move |answer| answer.done_at(ticket, index));
+            Ok(())
         });
         self.tasks.request(ticket, task)
     }
@@ -320,6 +322,7 @@ pub fn main() {
             "joint",
             "pre_vote",
             "applied",
+            "answers",
             "match",
         ],
         settings: &[

@@ -241,10 +241,16 @@ func (a *Answer) Ready(ticket, index uint64) {
 	a.add(putNumber(putNumber(a.actions, `{"do":"ready","ticket":`, ticket), `,"index":`, index))
 }
 
-// Done says that a membership change is complete.
+// Done says that a membership change is complete, or with "answers" that a proposal has succeeded.
 func (a *Answer) Done(ticket uint64) { a.add(putNumber(a.actions, `{"do":"done","ticket":`, ticket)) }
 
-// Refuse fails the read or change of an earlier call, for example after a lost leadership.
+// DoneAt is [Answer.Done] for a proposal whose index the library tells its caller.
+func (a *Answer) DoneAt(ticket, index uint64) {
+	a.add(putNumber(putNumber(a.actions, `{"do":"done","ticket":`, ticket), `,"index":`, index))
+}
+
+// Refuse fails the request of an earlier call, for example after a lost leadership. With "answers",
+// every reason but [Unknown] promises that a proposal never takes effect.
 func (a *Answer) Refuse(ticket uint64, why error) {
 	a.add(putText(putNumber(a.actions, `{"do":"refuse","ticket":`, ticket), `,"why":`, why.Error()))
 }

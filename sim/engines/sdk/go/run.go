@@ -233,6 +233,9 @@ func (r *runner[S]) deliver(s Server, line []byte) error {
 		}
 		return s.Written(c.last)
 	case "propose":
+		if proposer, ok := s.(TicketProposer); ok {
+			return proposer.ProposeWithTicket(c.ticket, c.data)
+		}
 		return s.Propose(c.data)
 	//generated:calls
 	case "campaign":

@@ -39,7 +39,9 @@ type Library interface {
 	// vote that was saved. If Leader is empty, it adds the sender of this term's AppendEntries.
 	Status() wavetank.State
 	// Propose appends a client's command unchanged, or returns [wavetank.NotLeader]. It may wait
-	// for the commit.
+	// for the commit. If it does, list "answers" in About.Can: nil is then the client's success, and
+	// an error its failure. That failure is definite only if the command was neither appended nor
+	// forwarded, or if [Definite] says so. Otherwise the outcome is unknown.
 	Propose(command []byte) error
 	// Stop ends the library's goroutines after a crash. What they write or send is discarded.
 	Stop()
@@ -97,7 +99,9 @@ func Run[L Library](about wavetank.About, start func(*Node) L, options ...Option
 	OfferRaces(&about)
 	names := newVocabulary(options)
 	wavetank.Run(about, func(n *wavetank.Node) serverOf[L] {
-		return serverOf[L]{boot(n, names, func(n *Node) Library { return start(n) })}
+		s := boot(n, names, func(n *Node) Library { return start(n) })
+		s.answers = slices.Contains(about.Can, "answers")
+		return serverOf[L]{s}
 	})
 }
 
@@ -130,8 +134,9 @@ type Node struct {
 	network
 	disk
 	machine
-	waiters []chan struct{} // of WaitUntil
-	crashed bool
+	proposals proposals
+	waiters   []chan struct{} // of WaitUntil
+	crashed   bool
 }
 
 // enter precedes each input to the node.

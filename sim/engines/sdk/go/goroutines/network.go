@@ -151,6 +151,7 @@ func (n *Node) post(to string, h header, body reflect.Value, s *summary) {
 		n.hasVoted = true
 	}
 	raw := encode(h, body)
+	n.proposals.noteSent(s, raw)
 	if to == n.Name { // a library may call itself, which needs no network
 		_ = n.receive(&wavetank.Message{From: to, Raw: raw})
 		return

@@ -178,7 +178,8 @@ class Adapter:
         raise _missing("heartbeat_timeout(self)")
 
     def propose(self, command: bytes) -> str | None:
-        """Passes a client's command on. It is UTF-8 text, and must reach the log unchanged."""
+        """Passes a client's command on. It is UTF-8 text, and must reach the log unchanged.
+        With "answers" in `can`, write propose_with_ticket(ticket, command) instead."""
         raise _missing("propose(self, command)")
 
     def memory(self) -> Memory:
@@ -491,7 +492,8 @@ class _Host(wavetank.Server):
 
     def call(self, name: str, *arguments: Any) -> str | None:
         """A request, or an optional input."""
-        if name in wavetank.REQUESTS and name not in self.adapter.forwards:
+        request = "propose" if name == "propose_with_ticket" else name
+        if request in wavetank.REQUESTS and request not in self.adapter.forwards:
             memory = self.attempt(self.memory)
             if memory and memory.role != "leader":
                 return "not_leader" if memory.leader else "no_leader_yet"
@@ -580,7 +582,8 @@ def _engine(name: str, version: str, adapter: type[Adapter],
 
     names = Names(adapter.names, adapter.first_index)
     functions = {call: _Host.take_snapshot if call == "snapshot" else passed_on(call)
-                 for call in (*wavetank.OPTIONAL, "wake") if getattr(adapter, call, None)}
+                 for call in (*wavetank.OPTIONAL, "wake", "propose_with_ticket")
+                 if getattr(adapter, call, None)}
     can = tuple(dict.fromkeys(("applied", *declarations.pop("can", ()))))
     about = wavetank.About(name, version, names.declared, can=can, synchronous_writes=True,
                            **declarations)

@@ -283,13 +283,18 @@ impl Answer {
     pub fn ready(&mut self, ticket: u64, index: u64) {
         self.open("{\"do\":\"ready\"").add(",\"ticket\":", ticket).add(",\"index\":", index);
     }
-    /// Fails the read or change of an earlier call, for example after a lost leadership.
+    /// Fails the request of an earlier call, for example after a lost leadership. With "answers",
+    /// every reason but "timeout" promises that a proposal never takes effect.
     pub fn refuse(&mut self, ticket: u64, why: &str) {
         self.open("{\"do\":\"refuse\"").add(",\"ticket\":", ticket).add(",\"why\":", why);
     }
-    /// The membership change is complete.
+    /// The membership change is complete, or with "answers" the proposal has succeeded.
     pub fn done(&mut self, ticket: u64) {
         self.open("{\"do\":\"done\"").add(",\"ticket\":", ticket);
+    }
+    /// Like `done`, for a proposal whose index the library tells its caller.
+    pub fn done_at(&mut self, ticket: u64, index: u64) {
+        self.open("{\"do\":\"done\"").add(",\"ticket\":", ticket).add(",\"index\":", index);
     }
 
     /// The library has handed an entry to its state machine. Report this from the real apply path,

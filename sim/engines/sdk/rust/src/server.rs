@@ -29,6 +29,7 @@ pub trait Server {
     fn answer(&mut self, answer: &mut Answer);
 
     /// Like `propose`, for a library that may refuse only in a later call, with `Answer::refuse`.
+    /// With "answers" in `About::can`, it also reports a success, with `Answer::done`.
     fn propose_with_ticket(&mut self, _ticket: u64, data: Vec<u8>) -> Done {
         self.propose(data)
     }

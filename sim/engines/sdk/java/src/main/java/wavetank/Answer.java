@@ -211,15 +211,25 @@ public final class Answer {
         action.put("index", index);
     }
 
-    /** Fails the read or change of an earlier call, for example after a lost leadership. */
+    /**
+     * Fails the request of an earlier call, for example after a lost leadership. With "answers", every
+     * reason but {@link Refusal#UNKNOWN} promises that a proposal never takes effect.
+     */
     public void refuse(long ticket, String why) {
         Map<String, Object> action = add("refuse");
         action.put("ticket", ticket);
         action.put("why", why);
     }
 
-    /** A change of members has come to its end. */
+    /** A change of members has come to its end, or with "answers" a proposal has succeeded. */
     public void done(long ticket) {
         add("done").put("ticket", ticket);
+    }
+
+    /** The same for a proposal whose index the library tells its caller. */
+    public void doneAt(long ticket, long index) {
+        Map<String, Object> action = add("done");
+        action.put("ticket", ticket);
+        action.put("index", index);
     }
 }

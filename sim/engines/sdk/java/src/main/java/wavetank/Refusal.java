@@ -15,6 +15,8 @@ public final class Refusal extends RuntimeException {
     public static final String LAST_VOTER = "last_voter";
     public static final String LOG_FULL = "log_full";
     public static final String NO_LEASE = "no_lease";
+    /** The request may still take effect. */
+    public static final String UNKNOWN = "timeout";
 
     private static final long serialVersionUID = 1L;
 

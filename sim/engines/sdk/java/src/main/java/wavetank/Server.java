@@ -24,6 +24,14 @@ public interface Server {
     /** Says how the library stands, and what it wants to be done since the last call. */
     void answer(Answer answer);
 
+    /**
+     * Takes the place of {@link #propose}. With "answers" in About.can(), it ends the proposal with
+     * {@link Answer#done} or {@link Answer#refuse}.
+     */
+    default void proposeWithTicket(long ticket, byte[] data) {
+        propose(data);
+    }
+
     /** The time of {@link Answer#wakeAt} has come. */
     default void wake() {}
 

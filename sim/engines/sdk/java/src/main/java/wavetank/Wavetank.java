@@ -253,7 +253,7 @@ public final class Wavetank {
     private static void request(Server server, Call call) {
         long ticket = call.number("ticket");
         switch (call.text("call")) {
-            case "propose" -> server.propose(call.text("data").getBytes(StandardCharsets.UTF_8));
+            case "propose" -> server.proposeWithTicket(ticket, call.text("data").getBytes(StandardCharsets.UTF_8));
             case "transfer" -> server.transfer(call.text("to"));
             case "read" -> server.read(ticket, call.yes("lease"));
             case "change" ->

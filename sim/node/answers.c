@@ -1,0 +1,356 @@
+/* answers.c - the outcomes of writes, for an engine that answers them itself (SIM_CAN_ANSWERS).
+ *
+ * Otherwise Wavetank answers a client when the node applies the request's entry, and that is
+ * right by construction.  But a real client hears the library.  For example, n1 appends a
+ * command as 2@1, and waits until index 2 is committed.  A new leader commits 2@2 there.  If n1
+ * now reports success, every log is correct, and the client has lost a write.
+ *
+ * So each call of propose() is a proposal with a ticket of its own, also each attempt of a
+ * session.  When an index is first committed, we look up whose entry it is.  That does not
+ * depend on which node appended it, so a forwarded write needs nothing special.  Then:
+ *
+ *   a success            needs its entry committed by then, at the index that it names
+ *   a definite failure   must never have its entry committed
+ *   unknown              promises nothing
+ *
+ * The client of a success also gets the application's result.  All nodes compute the same, so
+ * it is taken from the first that applies the entry, and the response waits for that. */
+#include "sim/base/ring.h"
+#include "sim/checker/library.h"
+#include "sim/node/node.h"
+
+#include <assert.h>
+#include <string.h>
+
+enum { PROPOSALS_KEPT = 1 << 14 }; /* an older one is dropped, and ends as unknown */
+
+static sim_proposal *proposal_at(const sim *t, uint64_t place)
+{
+    return SIM_RING_AT(&t->proposals, place);
+}
+
+static sim_proposal *proposal_of(const sim *t, uint64_t ticket)
+{
+    for (uint64_t i = t->proposals.last; i != t->proposals.first; i--)
+        if (proposal_at(t, i - 1)->ticket == ticket)
+            return proposal_at(t, i - 1);
+    return NULL;
+}
+
+static uint64_t request_of(const sim_proposal *p)
+{
+    return sim_ticket_request(p->ticket);
+}
+
+/* Whether its client still waits for this very attempt. */
+static bool is_awaited(const sim *t, const sim_proposal *p)
+{
+    if (!sim_request_is_pending(t, request_of(p)))
+        return false;
+    const sim_record *r = sim_request_record(t, request_of(p));
+    return r->kind != SIM_REQUEST_SESSION || r->args->ticket == p->ticket;
+}
+
+static void end_as_unknown(sim *t, sim_proposal *p, const char *why, uint64_t cause)
+{
+    t->proposals.held -= p->state == SIM_PROPOSAL_HELD;
+    p->state = SIM_PROPOSAL_OVER;
+    if (is_awaited(t, p))
+        sim_request_time_out(t, sim_node_at(t, p->node), request_of(p), why, cause);
+}
+
+static bool is_unanswered(const sim_proposal *p)
+{
+    return p->state == SIM_PROPOSAL_OPEN || p->state == SIM_PROPOSAL_HELD;
+}
+
+uint64_t sim_proposal_begin(sim *t, const sim_node *n, uint64_t id, sim_entry *entry)
+{
+    assert(t->engine->can & SIM_CAN_ANSWERS && id == sim_ticket_request(id));
+    const sim_record *r = sim_request_record(t, id);
+    uint64_t ticket = id;
+    if (r->kind == SIM_REQUEST_SESSION) {
+        ticket = r->args->ticket = r->args->ticket ? r->args->ticket + SIM_TICKET_ATTEMPT : id;
+        if (entry->bytes) /* an entry is known by the address of its data */
+            entry->data = (const uint8_t *)sim_arena_text(
+                sim_request_texts(t, id), (const char *)entry->data, entry->bytes);
+    }
+    if (t->proposals.last - t->proposals.first == PROPOSALS_KEPT) {
+        sim_proposal *oldest = proposal_at(t, t->proposals.first++);
+        if (is_unanswered(oldest))
+            end_as_unknown(t, oldest, "timeout", t->seq);
+    }
+    const sim_proposal made = {
+        .ticket = ticket, .data = entry->data, .checksum = entry->checksum, .node = n->id};
+    SIM_RING_PUSH(t->pool, &t->proposals, made);
+    return ticket;
+}
+
+void sim_proposals_stopped(sim *t, const sim_node *n, bool disk, uint64_t cause)
+{
+    for (uint64_t i = t->proposals.first; i != t->proposals.last; i++)
+        if (proposal_at(t, i)->node == n->id && is_unanswered(proposal_at(t, i)))
+            end_as_unknown(t, proposal_at(t, i), disk ? "disk_failed" : "timeout", cause);
+}
+
+/* ---- whose entry is committed ------------------------------------------------------------ */
+
+static bool has_command(const sim_entry *e)
+{
+    return e && e->kind != SIM_ENTRY_NOOP && e->kind != SIM_ENTRY_CONFIG;
+}
+
+/* NULL if that is unknown, as for a forged entry. */
+static sim_proposal *author_of(const sim *t, const sim_entry *e)
+{
+    if (t->engine->ticket_of)
+        return proposal_of(t, t->engine->ticket_of(e));
+    for (uint64_t i = t->proposals.last; e->data && i != t->proposals.first; i--)
+        if (proposal_at(t, i - 1)->data == e->data &&
+            proposal_at(t, i - 1)->checksum == e->checksum)
+            return proposal_at(t, i - 1);
+    return NULL;
+}
+
+static void report_failure_with_effect(sim *t, const sim_proposal *p, uint64_t seq)
+{
+    const sim_check_answer failure = {
+        .node = p->node, .request = request_of(p), .seq = p->answer_seq};
+    if (!sim_check_failure_took_effect(t->check, &failure, p->committed))
+        sim_violated(t, p->node, seq);
+}
+
+static bool is_same_id(sim_entry_id a, sim_entry_id b)
+{
+    return a.index == b.index && a.term == b.term;
+}
+
+/* A plug-in may copy an entry's data.  The entry may then be that of any proposal with the same
+ * command, which excuses a success, but is no evidence against a failure. */
+static void note_entry_without_author(sim *t, const sim_entry *e, sim_entry_id at)
+{
+    for (uint64_t i = t->proposals.first; i != t->proposals.last; i++) {
+        sim_proposal *p = proposal_at(t, i);
+        if (p->checksum != e->checksum || !is_unanswered(p) ||
+            (p->placed.index && !is_same_id(p->placed, at)))
+            continue;
+        p->committed = p->committed.index ? p->committed : at;
+        p->newest_index = at.index;
+        p->is_guessed = true;
+    }
+}
+
+/* The first node that commits an entry has it in its log. */
+static void follow_commit(sim *t, const sim_node *n, uint64_t seq)
+{
+    const uint64_t committed = sim_check_committed(t->check);
+    while (t->proposals.followed < committed && !t->violation.invariant) {
+        const uint64_t index = ++t->proposals.followed;
+        const sim_entry *e = index <= n->view.commit ? sim_disk_written(&n->disk, index) : NULL;
+        if (!has_command(e))
+            continue;
+        const sim_entry_id at = {index, e->term};
+        sim_proposal *p = author_of(t, e);
+        if (!p) {
+            note_entry_without_author(t, e, at);
+            continue;
+        }
+        p->committed = p->committed.index ? p->committed : at;
+        p->newest_index = index;
+        if (p->state == SIM_PROPOSAL_FAILED)
+            report_failure_with_effect(t, p, seq);
+    }
+}
+
+/* A leader may report a commit some calls late, and its answer may reach a client earlier.  The
+ * index of the proposal's entry if a leader could commit it now (thesis 3.6), or else 0. */
+static uint64_t committable_index(const sim *t, const sim_proposal *p)
+{
+    for (const sim_node *n = t->node + 1; n <= t->node + t->nodes; n++) {
+        if (n->view.role != SIM_LEADER || n->view.last.term != n->view.term)
+            continue;
+        for (uint64_t i = n->view.last.index; i > t->proposals.followed; i--) {
+            const sim_entry *e = sim_disk_written(&n->disk, i);
+            if (!has_command(e) || e->checksum != p->checksum)
+                continue;
+            const sim_proposal *author = author_of(t, e);
+            if ((!author || author == p) &&
+                sim_check_committable(t->check, n->id, n->view.last.index) >= i)
+                return i;
+        }
+    }
+    return 0;
+}
+
+/* ---- successes --------------------------------------------------------------------------- */
+
+static void respond_with_result(sim *t, const sim_proposal *p, uint64_t cause)
+{
+    const uint64_t id = request_of(p);
+    if (p->result.opened) {
+        sim_session_opened(t, sim_node_at(t, p->node), id, p->result.opened, cause);
+        return;
+    }
+    sim_record *r = sim_request_record(t, id);
+    r->node = p->node; /* of several attempts, the one that is answered */
+    r->point = p->committed;
+    const sim_text text = {.at = (char *)p->result.text, .len = p->result.len};
+    if (p->result.has_expired)
+        sim_session_expired(t, id, cause);
+    else
+        sim_request_acknowledge(t, id, p->result.text ? &text : NULL, cause);
+}
+
+/* The response shows what the client was told.  If it has a place, the checker of responses
+ * finds the fault, and so it does in a stored trace. */
+static void report_false_success(sim *t, const sim_proposal *p, uint64_t cause)
+{
+    const uint64_t id = request_of(p);
+    sim_check_answer success = {.node = p->node, .request = id, .seq = cause};
+    if (sim_request_is_pending(t, id)) {
+        sim_record *r = sim_request_record(t, id);
+        r->node = p->node;
+        r->point = p->committed.index ? p->committed : p->placed;
+        sim_request_acknowledge(t, id, &(sim_text){0}, cause);
+        success.seq = t->seq;
+    }
+    if (!t->violation.invariant &&
+        !sim_check_success_is_false(t->check, &success, p->named_index, p->committed))
+        sim_violated(t, p->node, success.seq);
+}
+
+static bool is_true_success(const sim_proposal *p)
+{
+    const uint64_t named = p->named_index;
+    return p->committed.index &&
+           (!named || (p->committed.index <= named && named <= p->newest_index));
+}
+
+/* A node whose application fails has no result for its client. */
+static bool has_result(const sim *t, const sim_proposal *p)
+{
+    const sim_node *n = sim_node_at(t, p->node);
+    return p->result.is_known && (!n->app_fails || n->applied >= p->committed.index);
+}
+
+static void release(sim *t, sim_proposal *p, uint64_t cause)
+{
+    assert(p->state == SIM_PROPOSAL_HELD);
+    const bool is_pending = sim_request_is_pending(t, request_of(p));
+    if (t->proposals.followed < p->due_index ||
+        (is_true_success(p) && is_pending && !has_result(t, p)))
+        return;
+    p->state = SIM_PROPOSAL_OVER;
+    t->proposals.held--;
+    if (!is_true_success(p))
+        report_false_success(t, p, cause);
+    else if (is_pending)
+        respond_with_result(t, p, cause);
+}
+
+static void succeed(sim *t, sim_proposal *p, uint64_t index, uint64_t cause)
+{
+    p->named_index = index;
+    p->due_index = is_true_success(p) ? 0 : committable_index(t, p);
+    p->state = SIM_PROPOSAL_HELD;
+    t->proposals.held++;
+    release(t, p, cause);
+}
+
+/* ---- what the engine says ---------------------------------------------------------------- */
+
+static void fail(sim *t, sim_node *n, sim_proposal *p, const sim_action *refusal,
+                 uint64_t cause)
+{
+    const uint64_t before = t->seq;
+    p->state = p->is_guessed ? SIM_PROPOSAL_OVER : SIM_PROPOSAL_FAILED;
+    if (is_awaited(t, p))
+        sim_request_refused(t, n, request_of(p), refusal->text, refusal->leader, cause);
+    p->answer_seq = t->seq > before ? t->seq : cause;
+    if (p->committed.index && !p->is_guessed && !t->violation.invariant)
+        report_failure_with_effect(t, p, p->answer_seq);
+}
+
+bool sim_is_proposal(const sim *t, uint64_t ticket)
+{
+    return proposal_of(t, ticket) != NULL;
+}
+
+void sim_proposal_accepted(sim *t, uint64_t ticket, sim_entry_id point)
+{
+    sim_proposal *p = proposal_of(t, ticket);
+    assert(p);
+    p->placed = point;
+    if (is_awaited(t, p))
+        sim_request_placed(t, request_of(p), point);
+}
+
+void sim_proposal_answered(sim *t, sim_node *n, const sim_action *answer, uint64_t cause)
+{
+    assert(answer->kind == SIM_DO_DONE || answer->kind == SIM_DO_REFUSE);
+    follow_commit(t, n, cause);
+    sim_proposal *p = proposal_of(t, answer->ticket);
+    assert(p);
+    if (t->violation.invariant || p->node != n->id || p->state != SIM_PROPOSAL_OPEN)
+        return; /* its client has had an answer, or waits at another node */
+    if (answer->kind == SIM_DO_DONE)
+        succeed(t, p, answer->index, cause);
+    else if (strcmp(answer->text, SIM_OUTCOME_UNKNOWN) == 0)
+        end_as_unknown(t, p, SIM_OUTCOME_UNKNOWN, cause);
+    else
+        fail(t, n, p, answer, cause);
+}
+
+void sim_proposals_review(sim *t, const sim_node *n, uint64_t cause)
+{
+    follow_commit(t, n, cause);
+    uint64_t left = t->proposals.held, from = t->proposals.last;
+    while (left)
+        left -= proposal_at(t, --from)->state == SIM_PROPOSAL_HELD;
+    for (; from != t->proposals.last && !t->violation.invariant; from++)
+        if (proposal_at(t, from)->state == SIM_PROPOSAL_HELD)
+            release(t, proposal_at(t, from), cause);
+}
+
+/* ---- the application's results ----------------------------------------------------------- */
+
+static bool waits_for_apply(const sim *t, const sim_node *n, const sim_proposal *p)
+{
+    return is_unanswered(p) && sim_request_is_pending(t, request_of(p)) &&
+           (!p->result.is_known || (p->state == SIM_PROPOSAL_HELD && p->node == n->id));
+}
+
+void sim_proposals_before_apply(sim *t, sim_node *n, uint64_t end, uint64_t cause)
+{
+    follow_commit(t, n, cause);
+    for (uint64_t index = n->applied + 1; index <= end; index++) {
+        const sim_entry *e = sim_disk_written(&n->disk, index);
+        if (!has_command(e))
+            continue;
+        const sim_proposal *p = author_of(t, e);
+        for (uint64_t i = t->proposals.first; !p && i != t->proposals.last; i++)
+            if (proposal_at(t, i)->committed.index == index &&
+                waits_for_apply(t, n, proposal_at(t, i)))
+                p = proposal_at(t, i);
+        if (p && p->committed.index == index && waits_for_apply(t, n, p))
+            sim_request_await_entry(t, n, request_of(p), p->committed);
+    }
+}
+
+void sim_proposal_applied(sim *t, const sim_node *n, sim_proposal_result result, uint64_t cause)
+{
+    assert(result.is_known);
+    for (uint64_t i = t->proposals.last; i != t->proposals.first; i--) {
+        sim_proposal *p = proposal_at(t, i - 1);
+        if (p->committed.index != n->applied || !waits_for_apply(t, n, p))
+            continue;
+        p->result = result;
+        if (result.text)
+            p->result.text =
+                sim_arena_text(sim_request_texts(t, request_of(p)), result.text, result.len);
+        if (p->state == SIM_PROPOSAL_HELD && !t->violation.invariant)
+            release(t, p, cause);
+        if (!p->is_guessed)
+            return;
+    }
+}
