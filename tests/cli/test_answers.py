@@ -137,9 +137,8 @@ expect write ok "7"
 cut n1 -> n2
 propose n2 "add 1" as unheard
 settle
-timeout n2
-timeout n2
-expect n1 state "8" and unheard timeout
+expect n1 state "8" and unheard pending
+await unheard timeout within 10s
 """
 FORWARDING = """package main
 
