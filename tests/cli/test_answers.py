@@ -148,16 +148,16 @@ type Forward struct{ Command []byte }
 type Forwarded struct{ Committed bool }
 
 func (s *server) serve(f *Forward, reply *Forwarded) error {
-	reply.Committed = s.raft.Propose(f.Command)
-	return nil
+    reply.Committed = s.raft.Propose(f.Command)
+    return nil
 }
 
 func (s *server) forward(command []byte) error {
-	var reply Forwarded
-	if s.node.Call("n1", &Forward{command}, &reply) != nil || !reply.Committed {
-		return wavetank.NotLeader
-	}
-	return nil
+    var reply Forwarded
+    if s.node.Call("n1", &Forward{command}, &reply) != nil || !reply.Committed {
+        return wavetank.NotLeader
+    }
+    return nil
 }
 """
 CHECKS_TERM = "index >= r.stored.Snapshot.Index && r.termAt(index) == term"
