@@ -279,6 +279,9 @@ typedef enum sim_ability {
     SIM_CAN_FOLLOWER_READS = 1 << 8,
     /* It ends each proposal itself, with DONE or REFUSE (docs/answers.md). */
     SIM_CAN_ANSWERS = 1 << 13,
+    /* The election timer restarts only when the library restarts its own (docs/not_judged.md).
+     */
+    SIM_CAN_TIMERS = 1 << 14,
 } sim_ability;
 
 /* With SIM_CAN_ANSWERS, a proposal that is refused for this reason may still take effect.  Any

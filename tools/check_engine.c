@@ -10,6 +10,7 @@
 #include "sim/engines/outside/outside.h"
 #include "tools/cmd.h"
 #include "tools/io/write_scenario.h"
+#include "tools/not_judged.h"
 #include "tools/trials/trials.h"
 
 #include <string.h>
@@ -309,12 +310,15 @@ int check_engine(const sim_engine *e, const char *command, bool quiet)
 {
     session s = {.engine = e, .command = command, .quiet = quiet};
     const bool is_complete = play_all(&s);
+    sim_text omissions = {0};
+    not_judged_put(not_judged_of(e), &omissions);
     if (!quiet)
         tell_stopping_points(e);
     if (!quiet)
-        printf("%s%s%s: %zu right, %zu wrong, %zu not offered%s\n", e->name,
+        printf("%s\n%s%s%s: %zu right, %zu wrong, %zu not offered%s\n", omissions.at, e->name,
                e->version ? " " : "", e->version ? e->version : "", s.right, s.wrong,
                s.left_out, is_complete ? "" : "; the others need this first");
+    sim_text_free(&omissions);
     sim_text_free(&s.contradiction);
     return s.wrong ? CMD_FAILED : CMD_OK;
 }

@@ -101,7 +101,7 @@ typedef struct search_verdict {
     search_crash_site site;
     search_guilty_step guilty;  /* only if the trial asks for it */
     search_reason_proof reason; /* the same */
-    bool judges_apply_path;     /* for `conformance`, when an engine has started */
+    uint32_t not_judged;        /* for `conformance`, when an engine has started */
     bool did_not_start;         /* for `conformance`: the engine could not be started */
     bool took_another_course;   /* for `conformance`: a repetition of the run differed */
     bool may_wait_longer;       /* VERDICT_STUCK: its `await` allows less than a minute */

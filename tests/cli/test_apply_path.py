@@ -117,13 +117,13 @@ def test_a_state_machine_that_lags_forever_is_stuck(t):
 
 def test_conformance_says_what_it_has_not_judged(t):
     silent = {".can = SIM_CAN_APPLIED,": "", APPLY: "", RESTORE: ""}
-    engine, sentence = plugin(t, "silent", silent), "The apply path was not judged"
+    engine, sentence = plugin(t, "silent", silent), "the apply path"
     shown = conformance(t, engine, "--seeds", "none").expect(0)
     check(sentence in " ".join(shown.out.split()), shown.out)
     check(sentence in t.read("out/conformance.html"), "the page does not say it")
     shown = conformance(t, engine, "--seeds", "none", "--json")
     check(json.loads(shown.out)["engines"][0]["apply_path_judged"] is False, shown.out)
-    conformance(t, "native", "--seeds", "none").expect(0, not_out="not judged")
+    conformance(t, "native", "--seeds", "none").expect(0, not_out=sentence)
 
 
 def test_reports_cannot_get_lost(t):

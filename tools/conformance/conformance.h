@@ -15,6 +15,7 @@
 #include "scenarios/search/verdict.h"
 #include "tools/cmd.h"
 #include "tools/conformance/lab_parts.h"
+#include "tools/not_judged.h"
 #include "tools/io/files.h"
 #include "tools/search/findings.h"
 #include "tools/search/known.h"
@@ -62,7 +63,7 @@ typedef struct conformance_engine {
     sim_text contradiction; /* a paragraph of adapter_mistake.h, or empty */
     bool finished;
     lab_result lab;
-    bool judges_apply_path; /* the engine reports it, or it is Wavetank's own */
+    not_judged_set not_judged; /* if it has started */
 } conformance_engine;
 
 typedef struct conformance_scenario {

@@ -185,7 +185,7 @@ static void record(dispatcher *d, task_queue *q, size_t index, answer *got)
         search_append_line(got->result.library, e->library.at);
     if (q->phase == TASK_START) {
         record_start(d->c, e, got);
-        e->judges_apply_path = got->result.judges_apply_path;
+        e->not_judged = got->result.not_judged;
     } else if (q->phase == TASK_KNOWN) {
         e->known_runs[index].result = got->result;
         take_text(&e->known_runs[index].script, got->text);

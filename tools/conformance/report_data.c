@@ -94,7 +94,10 @@ static json_t *json_engine(const conformance *c, const conformance_engine *e)
                                "version", json_text(e->version.at), "safe", (int)n.safe,
                                "as_expected", (int)n.of[VERDICT_PASSED], "not_applicable",
                                (int)n.of[VERDICT_NOT_APPLICABLE], "causes", causes);
-    json_object_set_new(object, "apply_path_judged", json_boolean(e->judges_apply_path));
+    json_object_set_new(object, "apply_path_judged",
+                        json_boolean(e->runs && !not_judged_has_apply_path(e->not_judged)));
+    if (e->runs)
+        json_object_set_new(object, "not_judged", not_judged_as_json(e->not_judged));
     if (e->contradiction.len)
         json_object_set_new(object, "contradiction", json_text(e->contradiction.at));
     if (e->lab.is_lab)

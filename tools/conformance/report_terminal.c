@@ -125,11 +125,10 @@ void conformance_extent(const conformance *c, const conformance_engine *e, sim_t
     if (left)
         sim_text_format(out, " The engine fails so often that %zu run%s left out.", left,
                         left == 1 ? " was" : "s were");
-    if (!e->judges_apply_path)
-        sim_text_put(out, " The apply path was not judged, because the engine does not report "
-                          "what its state machine gets.");
     if (e->lab.is_lab)
         put_lab_omissions(c, e, out);
+    sim_text_char(out, '\n');
+    not_judged_put(e->not_judged, out);
 }
 
 /* ---- causes ------------------------------------------------------------------------------ */

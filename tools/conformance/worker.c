@@ -357,8 +357,7 @@ static void carry_out(task_state *x, const conformance_task *task, const char *t
         sim_text_put(&x->text, engine->name);
         search_name_library(&x->result, engine, NULL);
         sim_text_put(&x->extra, version ? version : "");
-        x->result.judges_apply_path =
-            engine == &sim_engine_native || (engine->can & SIM_CAN_APPLIED) != 0;
+        x->result.not_judged = not_judged_of(engine);
     } else if (task->kind == TASK_KNOWN) {
         known_run_file(text, x->space.bugs, judge, &x->text, &x->result);
     } else if (task->kind == TASK_SHRINK) {

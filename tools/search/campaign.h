@@ -11,6 +11,7 @@
 #include "scenarios/search/random_run.h"
 #include "scenarios/search/verdict.h"
 #include "tools/cmd.h"
+#include "tools/not_judged.h"
 #include "tools/search/findings.h"
 #include "tools/search/known.h"
 
@@ -40,6 +41,8 @@ typedef struct campaign {
     char sometimes[SIM_SOMETIMES_MAX][SIM_LIBRARY_NAME_BYTES + 1]; /* the library's own */
     uint32_t sometimes_n;
     bool lacks_stopping_points; /* the library has threads, but none can be stopped */
+    not_judged_set not_judged;
+    bool knows_not_judged; /* the records of earlier releases lack it */
     /* All files of --known.  One that passes now is the regression test of a fixed bug, so a
      * second bug with the same cause, and thus the same file name, must not replace it. */
     files_list known_files;

@@ -41,6 +41,8 @@ int campaign_read_subject(campaign *c, const char *command, const cmd_args *args
     c->space.bugs = c->bugs;
     c->situations = search_situations_of(used);
     c->lacks_stopping_points = outside_stopping_points(used) && !*outside_stopping_points(used);
+    c->not_judged = not_judged_of(used);
+    c->knows_not_judged = true;
     for (const char *const *name = used->sometimes; name && *name; name++)
         snprintf(c->sometimes[c->sometimes_n++], sizeof *c->sometimes, "%s", *name);
     sim_text_put(&c->subject, "");

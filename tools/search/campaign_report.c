@@ -22,6 +22,19 @@ static size_t count_findings(const campaign *c, bool known)
     return n;
 }
 
+static uint64_t known_runs(const campaign *c)
+{
+    uint64_t runs = 0;
+    for (size_t i = 0; i < c->findings.n; i++)
+        runs += c->findings.at[i].known ? c->findings.at[i].runs : 0;
+    return runs;
+}
+
+static double known_share(const campaign *c)
+{
+    return c->totals.runs ? (double)known_runs(c) / (double)c->totals.runs : 0;
+}
+
 static uint32_t never_reached(const campaign *c)
 {
     return c->situations & ~c->totals.reached;
@@ -133,6 +146,10 @@ static void print_summary(const campaign *c)
         if (!c->merged[i])
             printf("missing shard %" PRIu64 "/%" PRIu64 "\n", i + 1, c->shards);
     add_counts(c, &text);
+    if (c->known_files.n || known_runs(c))
+        sim_text_format(&text, "\na known cause ended %" PRIu64 " of %" PRIu64 " run%s (%.1f%%)",
+                        known_runs(c), c->totals.runs, sim_plural(c->totals.runs),
+                        100 * known_share(c));
     if (c->totals.cut_short)
         sim_text_format(&text,
                         "\ncut short at a limit of events, but not shown to be wrong: %" PRIu64,
@@ -162,7 +179,12 @@ static void print_summary(const campaign *c)
             separator = ", ";
         }
     }
-    printf("%s%s\n", text.at, *separator == ',' ? "" : " none");
+    sim_text_put(&text, *separator == ',' ? "" : " none");
+    if (c->knows_not_judged) {
+        sim_text_char(&text, '\n');
+        not_judged_put(c->not_judged, &text);
+    }
+    puts(text.at);
     sim_text_free(&text);
 }
 
@@ -242,6 +264,10 @@ static void print_json(const campaign *c, size_t seen)
         (json_int_t)t->documented, "recognition_events", (json_int_t)t->recognition_events);
     if (c->lacks_stopping_points)
         json_object_set_new(summary, "no_stopping_points", json_true());
+    json_object_set_new(summary, "known_runs", json_integer((json_int_t)known_runs(c)));
+    json_object_set_new(summary, "known_share", json_real(known_share(c)));
+    if (c->knows_not_judged)
+        json_object_set_new(summary, "not_judged", not_judged_as_json(c->not_judged));
     print_line(summary);
 }
 

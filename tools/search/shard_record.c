@@ -145,6 +145,7 @@ int campaign_write_record(const campaign *c)
                             json_integer((json_int_t)t->recognition_events));
     if (c->lacks_stopping_points)
         json_object_set_new(record, "no_stopping_points", json_true());
+    json_object_set_new(record, "not_judged", not_judged_as_json(c->not_judged));
     if (c->sometimes_n)
         json_object_set_new(record, "sometimes", pack_sometimes(c));
     char *text = json_dumps(record, JSON_INDENT(1));
@@ -325,6 +326,8 @@ static int merge_record(campaign *c, const char *path, json_t *record, sim_text 
         sim_text_put(&c->subject, c->subject.len ? "" : subject);
         c->shards = (uint64_t)shards;
         c->situations = (uint32_t)situations;
+        c->not_judged = not_judged_from_json(json_object_get(record, "not_judged"));
+        c->knows_not_judged = json_is_array(json_object_get(record, "not_judged"));
         c->merged = sim_alloc((size_t)shards * sizeof *c->merged);
     }
     if (strcmp(first->at, search) != 0 || c->shards != (uint64_t)shards)

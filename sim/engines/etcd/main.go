@@ -48,7 +48,7 @@ func main() {
 		Name: "etcd", Version: version(), MembersCount: "applied", LeasesAllReads: true,
 		Reset: true, IndependentNodes: true,
 		Can: []string{"learners", "demote", "joint", "pre_vote", "check_quorum", "lease_read", "forged",
-			"batch_bytes_max", "pipeline_max", "inflight_bytes_max", "busy", "follower_reads",
+			"batch_bytes_max", "pipeline_max", "inflight_bytes_max", "busy", "follower_reads", "timers",
 			"applied", "match"},
 		Messages: messageTypes, Modes: modes, Settings: settings,
 	}, start)

@@ -492,7 +492,8 @@ __attribute__((constructor)) static void declare(void)
     e->message_claim = style_has(set, OPAQUE_MESSAGES) ? NULL : message_claim;
     e->lacks = (style_has(set, NO_NOOP) ? SIM_LACKS_NO_OP | SIM_LACKS_LOG_MAX : 0U) |
                (style_has(set, NO_LIMITS) ? SIM_LACKS_LIMITS : 0U);
-    e->can = SIM_CAN_DEMOTE | (style_has(set, APPLY_PATH) ? SIM_CAN_APPLIED : 0U) |
+    e->can = SIM_CAN_DEMOTE | SIM_CAN_TIMERS |
+             (style_has(set, APPLY_PATH) ? SIM_CAN_APPLIED : 0U) |
              (style_has(set, ANSWERS) ? SIM_CAN_ANSWERS : 0U) |
              (style_has(set, REDIRECTS_READS) ? 0U : SIM_CAN_FOLLOWER_READS) |
              (style_has(set, TIMER_AWAITS_VOTE) ? SIM_CAN_ARM_AFTER_WRITES : 0U);

@@ -35,7 +35,7 @@ static void put_capabilities(style_set set)
         style needs, unless; /* STYLE_COUNT: none */
     } all[] = {
         {"transfer change read snapshot lease_read learners demote joint pre_vote check_quorum "
-         "disruption_guard",
+         "disruption_guard timers",
          STYLE_COUNT, STYLE_COUNT},
         {"campaign step_down match shutdown", STYLE_COUNT, FEW_CALLS},
         {"batch_max batch_bytes_max pipeline_max inflight_bytes_max catch_up_rounds",

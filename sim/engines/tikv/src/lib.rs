@@ -276,6 +276,7 @@ pub fn main() {
         leases_all_reads: true,
         can: &[
             "campaign",
+            "timers",
             "transfer",
             "read",
             "lease_read",

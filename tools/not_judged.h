@@ -1,0 +1,24 @@
+/* not_judged.h - what a clean result does not cover, because the engine leaves it out.
+ *
+ *     not judged: answers, timers, races, reads. docs/not_judged.md says how to add each.
+ *
+ * `fuzz`, `conformance` and `check --engine` print this, so that "0 new findings" claims no
+ * more than was checked. */
+#ifndef TOOLS_NOT_JUDGED_H
+#define TOOLS_NOT_JUDGED_H
+#include "sim/base/text.h"
+#include "sim/engine.h"
+
+/* A bit for each part that is left out.  Files store the names, never the bits. */
+typedef uint32_t not_judged_set;
+
+not_judged_set not_judged_of(const sim_engine *engine);
+bool not_judged_has_apply_path(not_judged_set set);
+/* Appends the paragraph, without a newline. */
+void not_judged_put(not_judged_set set, sim_text *out);
+/* A new JSON array of the names. */
+struct json_t *not_judged_as_json(not_judged_set set);
+/* The other way round.  A name of a later release is left out. */
+not_judged_set not_judged_from_json(const struct json_t *names);
+
+#endif
