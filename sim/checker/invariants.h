@@ -39,7 +39,7 @@
     X(ACKNOWLEDGED, "acknowledged", "Raft thesis 3.5, 3.8, 6.3", "append commit response.at", \
       "a request that was answered ok is committed at the index that the answer names; " \
       "with a session, it has taken effect there or earlier; a write that its library calls " \
-      "a definite failure is never committed") \
+      "a definite failure is never committed; a change that is ok is the one that was asked for") \
     X(EQUAL_STATE, "equal state", "Raft thesis 3.2, 5.1", "append apply.hashes", \
       "two nodes that have applied the same index have the same state, whether by entries " \
       "or by a snapshot, and a snapshot holds the state at its index") \
@@ -55,7 +55,7 @@
       "duplicated, a lock has one owner), and it can read every snapshot that it is given") \
     X(KNOWN_LEARNERS, "known learners", "Raft thesis 4.1, 4.2.1", "append", \
       "a node's learners are those of the newest configuration in its log; a difference in them " \
-      "alone changes no majority") \
+      "alone changes no majority; a node that has only ever been a learner does not campaign") \
     X(ASSERTION, "assertion", "the library or its adapter", "", \
       "every condition that the library or its adapter asserts with `always` holds")
 /* clang-format on */

@@ -33,4 +33,12 @@ bool sim_check_success_is_false(sim_check *c, const sim_check_answer *success,
 bool sim_check_failure_took_effect(sim_check *c, const sim_check_answer *failure,
                                    sim_entry_id committed);
 
+/* The same for the promises of sim/node/promises.c.  asked: the change as a scenario has it. */
+bool sim_check_other_change(sim_check *c, const sim_check_answer *success, const char *asked,
+                            uint64_t asked_seq, const sim_membership *before,
+                            const sim_membership *after);
+bool sim_check_snapshot_members(sim_check *c, uint64_t seq, sim_id node, uint64_t index,
+                                const sim_membership *logged, const sim_membership *stored);
+bool sim_check_learner_campaigns(sim_check *c, uint64_t seq, sim_id node);
+
 #endif

@@ -47,27 +47,6 @@ static uint64_t place_of(const sim *t, uint64_t id)
     return open ? sim_request_record(t, id)->point.index : 0;
 }
 
-bool sim_change_is_in_force(const sim_node *n, const sim_request_args *change)
-{
-    const sim_view *v = &n->view;
-    switch (change->what) {
-    case SIM_CHANGE_ADD_VOTER:
-    case SIM_CHANGE_PROMOTE:
-        return sim_has(v->voters, change->who);
-    case SIM_CHANGE_ADD_LEARNER:
-    case SIM_CHANGE_DEMOTE:
-        return sim_has(v->learners, change->who);
-    case SIM_CHANGE_REMOVE:
-        return !sim_has(v->voters | v->learners, change->who);
-    case SIM_CHANGE_RECONFIGURE: /* an outgoing voter may become a learner only later */
-        return v->voters == change->wanted.voters &&
-               (v->outgoing || v->learners == change->wanted.learners);
-    case SIM_CHANGE_LEAVE:
-        break;
-    }
-    return !v->outgoing;
-}
-
 /* ---- what the engine says ---------------------------------------------------------------- */
 
 typedef struct engine_answers {
@@ -142,6 +121,7 @@ void sim_change_applied(sim *t, sim_node *n, uint64_t id, uint64_t cause)
     const sim_entry *e = sim_disk_written(&n->disk, index);
     if (!e || !sim_config_of(t, n, e, &m) || !goes_on(&m)) {
         sim_request_acknowledge(t, id, &(sim_text){0}, cause);
+        sim_change_succeeded(t, n, id, answers_to(t, n, id).is_done);
         return;
     }
     SIM_RING_PUSH(t->pool, &n->in_progress, ((sim_in_progress){.id = id}));
@@ -159,7 +139,8 @@ void sim_changes_settled(sim *t, sim_node *n, uint64_t index, const sim_membersh
         const uint64_t at = place_of(t, change.id);
         if (!at || at >= index || change.until || answers_to(t, n, change.id).is_refused)
             continue;
-        sim_request_done(t, n, change.id, cause); /* those before it move up by one */
+        /* Those before it move up by one. */
+        sim_request_done(t, n, change.id, answers_to(t, n, change.id).is_done, cause);
     }
 }
 
@@ -176,7 +157,7 @@ void sim_changes_review(sim *t, sim_node *n, uint64_t cause)
             change->until = 0;
         const bool stays_joint = sim_request_record(t, id)->args->wanted.manual_leave;
         if (!change->until && (!n->view.outgoing || stays_joint)) {
-            sim_request_done(t, n, id, cause); /* those before it move up by one */
+            sim_request_done(t, n, id, false, cause); /* those before it move up by one */
         } else if (n->view.role != SIM_LEADER && !is_member(n)) {
             abandon(t, n, id, cause);
         } else if (change->until && change->until <= t->now) {

@@ -258,7 +258,7 @@ void sim_session_expired(sim *t, uint64_t id, uint64_t cause)
     report_answered(t, id, cause);
 }
 
-void sim_request_done(sim *t, sim_node *n, uint64_t id, uint64_t cause)
+void sim_request_done(sim *t, sim_node *n, uint64_t id, bool is_confirmed, uint64_t cause)
 {
     if (!id) {
         id = n->transfer || !is_asking_for_transfer(t) ? n->transfer : t->asking;
@@ -268,6 +268,7 @@ void sim_request_done(sim *t, sim_node *n, uint64_t id, uint64_t cause)
         return;
     sim_in_progress_remove(&n->in_progress, id);
     sim_request_acknowledge(t, id, &(sim_text){0}, cause);
+    sim_change_succeeded(t, n, id, is_confirmed);
 }
 
 /* ---- reads ------------------------------------------------------------------------- */

@@ -29,6 +29,7 @@ func main() {
 		Can: []string{"pre_vote", "check_quorum", "disruption_guard", "learners", "demote",
 			"batch_max", "pipeline_max", "answers"},
 		AlwaysGuardsLeader: true, AlwaysChecksQuorum: true, OrderedLinks: true, Settings: settings,
+		Modes: []string{directMode},
 	}, start, fieldNames...)
 }
 

@@ -297,7 +297,9 @@ static void compact(outside_node *n, const sim_json *a)
                                  last.index, last.term);
         return;
     }
-    const sim_membership members = n->snapshot_members;
+    const sim_json *stored = sim_json_get(a, "members");
+    const sim_membership members =
+        stored->kind ? outside_members(n->child, stored, n->cluster->names) : n->snapshot_members;
     sim_action *done = add_write(n, SIM_DO_COMPACT);
     done->point = last;
     done->membership = members;

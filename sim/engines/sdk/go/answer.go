@@ -206,6 +206,13 @@ func (a *Answer) CompactExtra(last EntryID, extra []byte) {
 	a.add(putExtra(putEntryID(a.actions, `{"do":"compact","last":`, last), extra))
 }
 
+// CompactTo is [Answer.CompactExtra] for a library that stores members of its own with a snapshot.
+// They must be those at its last entry. s.Data is not used.
+func (a *Answer) CompactTo(s *Snapshot) {
+	b := putEntryID(a.actions, `{"do":"compact","last":`, s.Last)
+	a.add(putExtra(putMembers(b, `,"members":`, &s.Members), s.Extra))
+}
+
 // Applied reports an entry that the library has handed to the state machine. Call it from there,
 // not from the commit index. About.Can needs "applied".
 //

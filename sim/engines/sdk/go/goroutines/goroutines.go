@@ -65,6 +65,9 @@ type (
 	Changer interface{ Change(wavetank.Change) error }
 	// Transferrer hands the leadership to another voter, and waits until that has ended.
 	Transferrer interface{ Transfer(to string) error }
+	// TargetChooser is a Transferrer whose library can choose the target itself. If ChoosesTarget is
+	// true, a transfer that names no node reaches Transfer with "". It must not block.
+	TargetChooser interface{ ChoosesTarget() bool }
 	// Campaigner starts an election now.
 	Campaigner = wavetank.Campaigner
 	// StepDowner gives up the leadership.

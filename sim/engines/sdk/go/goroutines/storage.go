@@ -18,6 +18,7 @@ type disk struct {
 	// Also those that have left the log. A goroutine may have read one before that, and send it.
 	configs map[wavetank.EntryID]wavetank.Entry
 
+	newestSaved   uint64             // the highest index of a snapshot that the library has saved
 	isRequestOpen bool               // the simulator waits for a snapshot
 	requested     wavetank.EntryID   // its last entry
 	late          []wavetank.EntryID // the snapshots of earlier calls that the library had not saved in them
@@ -27,7 +28,7 @@ type disk struct {
 func newDisk(stored *wavetank.Disk) disk {
 	d := disk{term: stored.Term, vote: stored.Vote, log: slices.Clone(stored.Entries)}
 	if stored.Snapshot != nil {
-		d.snapshot = *stored.Snapshot
+		d.snapshot, d.newestSaved = *stored.Snapshot, stored.Snapshot.Last.Index
 	}
 	d.noteConfigs(d.snapshot.Last.Index+1, d.log)
 	return d
@@ -137,7 +138,8 @@ func (n *Node) SaveLog(first uint64, entries []wavetank.Entry) {
 // afterwards, and the result is false. A library that does something else then calls Append.
 func (n *Node) SaveSnapshot(last wavetank.EntryID, members *wavetank.Members,
 	data []byte) (keepsLog bool) {
-	old := n.snapshot.Last
+	old, hasMembers := n.snapshot.Last, members != nil
+	n.newestSaved = max(n.newestSaved, last.Index)
 	keepsLog = last.Index >= old.Index && n.TermAt(last.Index) == last.Term
 	if last == old {
 		return true
@@ -170,6 +172,8 @@ func (n *Node) SaveSnapshot(last wavetank.EntryID, members *wavetank.Members,
 		n.log = nil
 		n.Answer.Install(&n.snapshot)
 		return false
+	case isRequested && hasMembers:
+		n.Answer.CompactTo(&n.snapshot)
 	case isRequested:
 		n.Answer.CompactExtra(last, n.snapshot.Extra)
 	default:

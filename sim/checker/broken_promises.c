@@ -1,0 +1,49 @@
+/* broken_promises.c - describes the violations that sim/node/promises.c finds. */
+#include "sim/checker/inner.h"
+#include "sim/checker/library.h"
+#include "sim/membership.h"
+
+#include <inttypes.h>
+
+/* The caller frees it. */
+static sim_text words_of(const sim_check *c, const sim_membership *m)
+{
+    sim_text text = {0};
+    sim_text_put(&text, "");
+    sim_membership_put(m, c->names, &text);
+    return text;
+}
+
+bool sim_check_other_change(sim_check *c, const sim_check_answer *success, const char *asked,
+                            uint64_t asked_seq, const sim_membership *before,
+                            const sim_membership *after)
+{
+    sim_text old = words_of(c, before), now = words_of(c, after);
+    check_say_one(c, asked_seq, success->node, 0, "%s was asked to %s, with the members %s",
+                  check_name(c, success->node), asked, old.at);
+    check_say_other(c, success->seq, 0, "that succeeded, and the members are %s", now.at);
+    sim_text_free(&old);
+    sim_text_free(&now);
+    return check_violated(c, RULE_other_change_succeeds);
+}
+
+bool sim_check_snapshot_members(sim_check *c, uint64_t seq, sim_id node, uint64_t index,
+                                const sim_membership *logged, const sim_membership *stored)
+{
+    sim_text right = words_of(c, logged), wrong = words_of(c, stored);
+    check_say_one(c, 0, 0, index, "by the log of %s, the members at index %" PRIu64 " are %s",
+                  check_name(c, node), index, right.at);
+    check_say_other(c, seq, index, "%s stored a snapshot of that index with the members %s",
+                    check_name(c, node), wrong.at);
+    sim_text_free(&right);
+    sim_text_free(&wrong);
+    return check_violated(c, RULE_snapshot_has_other_members);
+}
+
+bool sim_check_learner_campaigns(sim_check *c, uint64_t seq, sim_id node)
+{
+    check_say_one(c, 0, 0, 0, "%s is a learner, and nobody has asked to make it a voter",
+                  check_name(c, node));
+    check_say_other(c, seq, 0, "%s campaigned", check_name(c, node));
+    return check_violated(c, RULE_learner_campaigns);
+}

@@ -1,0 +1,100 @@
+package goroutines
+
+// This file notices a call that never returns, and a snapshot that is never stored.
+//
+// The simulator sees neither. It learns of a snapshot or a change from the library's writes, so it
+// is content while the library's caller waits forever. But a correct call may also wait for long:
+// for a quorum, for a lock, or for a slow timer. So a promise is judged only when its work has been
+// done for a while, and the node has nothing else to do. It then gets a minute on the node's clock.
+
+import (
+	"slices"
+	"time"
+
+	"wavetank"
+)
+
+// A promise is something that a call of the adapter still owes.
+type promise struct {
+	symptom string
+	isKept  func() bool
+	isDue   func() bool // the work that it waits for is done
+
+	wasDue bool
+	since  time.Duration // on the simulator's clock
+}
+
+func (s *server) promise(symptom string, isKept, isDue func() bool) {
+	if !isKept() {
+		s.promises = append(s.promises, &promise{symptom: symptom, isKept: isKept, isDue: isDue})
+	}
+}
+
+// promiseReturn demands that the latest request returns once its work is done.
+func (s *server) promiseReturn(what string, isDone func() bool) {
+	t := s.lastRequest
+	s.promise("the call for "+what+" never returns", func() bool { return t.done }, isDone)
+}
+
+// promiseSnapshot follows the request for a snapshot at this index. A newer one serves as well.
+func (s *server) promiseSnapshot(index uint64) {
+	t := s.lastRequest
+	isStored := func() bool { return s.n.newestSaved >= index }
+	s.promiseReturn("a snapshot", isStored)
+	s.promise("the call for a snapshot has succeeded, but the snapshot is never stored",
+		func() bool { return isStored() || t.err != nil }, func() bool { return t.done })
+}
+
+// hasMade reports whether the node's members are as a change of one node wants them.
+func (s *server) hasMade(c wavetank.Change) bool {
+	m := s.state.Members
+	if m == nil || len(m.Outgoing) > 0 {
+		return false
+	}
+	votes, learns := slices.Contains(m.Voters, c.Who), slices.Contains(m.Learners, c.Who)
+	switch c.What {
+	case "add_voter", "promote":
+		return votes
+	case "add_learner", "demote":
+		return learns
+	}
+	return c.What == "remove" && !votes && !learns
+}
+
+// promiseChange leaves out a change that has nothing to do, because it may still wait its turn.
+func (s *server) promiseChange(c wavetank.Change, wasMade bool) {
+	if !wasMade {
+		s.promiseReturn("a membership change", func() bool { return s.hasMade(c) })
+	}
+}
+
+// isAtRest reports whether the node knows a leader, has committed its log, and waits for nobody.
+func (s *server) isAtRest() bool {
+	n := s.n
+	return s.query.done && len(n.calls) == 0 && !s.isPreempted() && s.knowsLeader() &&
+		s.state.Commit == n.snapshot.Last.Index+uint64(len(n.log))
+}
+
+func (s *server) knowsLeader() bool {
+	return s.leads() || s.state.Leader != "" || s.followed.leader != "" && s.followed.term == s.state.Term
+}
+
+// judgePromises reports whether the clock has run.
+func (s *server) judgePromises() (hasRun bool) {
+	s.promises = slices.DeleteFunc(s.promises, func(p *promise) bool {
+		if p.isKept() {
+			return true
+		}
+		if isDue := p.isDue(); !isDue || !p.wasDue {
+			p.wasDue, p.since = isDue, s.simulated
+			return false
+		}
+		if hasRun || s.simulated-p.since < 2*s.n.ElectionMax || !s.isAtRest() {
+			return false
+		}
+		hasRun = true
+		s.awaitOrFail(p.symptom, p.isKept)
+		return true
+	})
+	return hasRun
+}
