@@ -282,6 +282,8 @@ typedef enum sim_ability {
     /* The election timer restarts only when the library restarts its own (docs/not_judged.md).
      */
     SIM_CAN_TIMERS = 1 << 14,
+    /* After an unknown answer, the client waits for the node to apply the write's index. */
+    SIM_CAN_WATCH_UNKNOWN = 1 << 15,
 } sim_ability;
 
 /* With SIM_CAN_ANSWERS, a proposal that is refused for this reason may still take effect.  Any

@@ -81,6 +81,7 @@ const sim_trait sim_traits[] = {
          "and send, and then the node is stopped."},
     {"applied", SIM_TRAIT_CAPABILITY, CAN(SIM_CAN_APPLIED)},
     {"answers", SIM_TRAIT_CAPABILITY, CAN(SIM_CAN_ANSWERS)},
+    {"watch_unknown", SIM_TRAIT_CAPABILITY, CAN(SIM_CAN_WATCH_UNKNOWN)},
     {"timers", SIM_TRAIT_CAPABILITY, CAN(SIM_CAN_TIMERS)},
     {"match", SIM_TRAIT_CAPABILITY, FUNCTION(match)},
     {"preempt", SIM_TRAIT_CAPABILITY, FUNCTION(preempt)},

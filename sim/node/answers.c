@@ -11,7 +11,8 @@
  *
  *   a success            needs its entry committed by then, at the index that it names
  *   a definite failure   must never have its entry committed
- *   unknown              promises nothing
+ *   unknown              promises nothing; with SIM_CAN_WATCH_UNKNOWN, the client then waits
+ *                        for the node's log, as if the engine gave no answers
  *
  * The client of a success also gets the application's result.  All nodes compute the same, so
  * it is taken from the first that applies the entry, and the response waits for that. */
@@ -299,6 +300,37 @@ void sim_proposal_answered(sim *t, sim_node *n, const sim_action *answer, uint64
         end_as_unknown(t, p, SIM_OUTCOME_UNKNOWN, cause);
     else
         fail(t, n, p, answer, cause);
+}
+
+static bool is_unapplied_in_log(const sim_node *n, sim_entry_id at)
+{
+    const sim_entry *e = at.index > n->applied ? sim_disk_written(&n->disk, at.index) : NULL;
+    return e && e->term == at.term;
+}
+
+void sim_proposals_watch(sim *t, sim_node *n, const sim_actions *todo)
+{
+    assert(t->engine->can & SIM_CAN_WATCH_UNKNOWN);
+    for (const sim_action *a = todo->at; a < todo->at + todo->n; a++) {
+        if (a->kind != SIM_DO_REFUSE || strcmp(a->text, SIM_OUTCOME_UNKNOWN) != 0)
+            continue;
+        sim_proposal *p = proposal_of(t, a->ticket);
+        if (p && p->node == n->id && p->state == SIM_PROPOSAL_OPEN && is_awaited(t, p) &&
+            is_unapplied_in_log(n, p->placed)) {
+            p->state = SIM_PROPOSAL_WATCHED;
+            sim_request_await_entry(t, n, request_of(p), p->placed);
+        }
+    }
+}
+
+bool sim_proposal_is_watched(const sim *t, const sim_node *n, sim_entry_id at)
+{
+    for (uint64_t i = t->proposals.last; i != t->proposals.first; i--) {
+        const sim_proposal *p = proposal_at(t, i - 1);
+        if (p->node == n->id && is_same_id(p->placed, at))
+            return p->state == SIM_PROPOSAL_WATCHED;
+    }
+    return false;
 }
 
 void sim_proposals_review(sim *t, const sim_node *n, uint64_t cause)

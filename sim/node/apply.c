@@ -114,7 +114,8 @@ static void follow(sim *t, sim_node *n, const applied *a, uint64_t seq)
     const uint64_t id = sim_request_take(t, n, at, seq);
     if (!id)
         return; /* its own entry was replaced by this one */
-    if (t->proposals.last && a->entry.kind != SIM_ENTRY_CONFIG) {
+    if (t->proposals.last && a->entry.kind != SIM_ENTRY_CONFIG &&
+        !sim_proposal_is_watched(t, n, at)) {
         pass_result(t, n, a, seq);
         return;
     }

@@ -60,6 +60,18 @@ def test_an_unknown_outcome_promises_nothing(t: Case) -> None:
     answering(t, *LEADS, *steps, 'expect n1 state "5"').expect(0)
 
 
+def test_a_client_may_watch_the_log_after_an_unknown_answer(t: Case) -> None:
+    def watching(*steps: Step) -> Result:
+        result: Result = play(t, steps, can=["answers", "watch_unknown"], synchronous_writes=True)
+        return result
+
+    unknown = step("n1", refuse("timeout"))
+    watching(*LEADS, APPENDS, unknown, "expect write pending", COMMITS, 'expect write ok "5"').expect(0)
+    watching(*LEADS, APPENDS, unknown, "crash n1", "expect write timeout").expect(0)
+    watching(*LEADS, step("n1", command=PROPOSE), unknown, "expect write timeout").expect(0)
+    watching(*LEADS, APPENDS, step("n1", refuse("log_full")), COMMITS).expect(1, out="acknowledged")
+
+
 def test_a_crash_ends_a_write_as_unknown(t: Case) -> None:
     answering(t, *LEADS, step("n1", command=PROPOSE), "crash n1", "expect write timeout").expect(0)
 

@@ -577,7 +577,7 @@ const sim_engine wavetank_engine = {
     .membership_of = craft_membership_of,
     .message_claim = craft_claim,
     .can = SIM_CAN_DEMOTE | SIM_CAN_ARM_AFTER_WRITES | SIM_CAN_APPLIED | SIM_CAN_ANSWERS |
-           SIM_CAN_TIMERS,
+           SIM_CAN_WATCH_UNKNOWN | SIM_CAN_TIMERS,
     .settings = settings,
     .reports = craft_reports,
     .set_logging = craft_set_logging,

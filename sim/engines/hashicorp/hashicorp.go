@@ -27,7 +27,7 @@ func main() {
 	goroutines.Run(wavetank.About{
 		Name: "hashicorp", Version: libraryVersion(), Reset: true,
 		Can: []string{"pre_vote", "check_quorum", "disruption_guard", "learners", "demote",
-			"batch_max", "pipeline_max", "answers"},
+			"batch_max", "pipeline_max", "answers", "watch_unknown"},
 		AlwaysGuardsLeader: true, AlwaysChecksQuorum: true, OrderedLinks: true, Settings: settings,
 		Modes: []string{directMode},
 	}, start, fieldNames...)

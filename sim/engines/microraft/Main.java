@@ -63,7 +63,7 @@ final class Main implements Server, Transport {
                         "raftNodeReportPublishPeriod=never")
                 .alwaysPreVote().alwaysGuardsLeader().alwaysChecksQuorum()
                 .can("transfer", "read", "change", "learners", "snapshot", "shutdown", "pre_vote", "check_quorum",
-                        "disruption_guard", "lease_read", "applied", "match", "answers");
+                        "disruption_guard", "lease_read", "applied", "match", "answers", "watch_unknown");
         Messages.name(about);
         Wavetank.run(args, about, Main::new);
     }

@@ -323,6 +323,7 @@ pub fn main() {
             "pre_vote",
             "applied",
             "answers",
+            "watch_unknown",
             "match",
         ],
         settings: &[
