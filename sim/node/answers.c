@@ -277,6 +277,12 @@ bool sim_is_proposal(const sim *t, uint64_t ticket)
     return proposal_of(t, ticket) != NULL;
 }
 
+bool sim_is_reply(const sim *t, const sim_action *a)
+{
+    return (a->kind == SIM_DO_DONE && a->ticket) || a->kind == SIM_DO_READ_READY ||
+           (a->kind == SIM_DO_REFUSE && sim_is_proposal(t, a->ticket));
+}
+
 void sim_proposal_accepted(sim *t, uint64_t ticket, sim_entry_id point)
 {
     sim_proposal *p = proposal_of(t, ticket);

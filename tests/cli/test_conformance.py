@@ -90,7 +90,7 @@ def test_the_native_core_has_no_cause(t):
     t.scenario("scenarios/unrelated.scenario", "cluster 3\nexpect leader\n")
     (native,) = judge(t, "native", code=0)
     keys = ["name", "version", "safe", "as_expected", "not_applicable", "causes"]
-    keys.append("apply_path_judged")
+    keys += ["apply_path_judged", "not_judged"]
     check(list(native) == keys and native["name"] == "native", native)
     check(native["version"] == t.wavetank("version").out.split()[1], native)
     check(native["safe"] == native["as_expected"] > 200 and not native["causes"], native)

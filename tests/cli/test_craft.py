@@ -96,10 +96,10 @@ section "A fourth joins, and a follower leaves"
   await joined ok within 10s
   remove n3 as gone
   await gone ok within 10s
-  snapshot n4 as saved
-  expect saved ok
   request anna "add 1"
   advance 1s
+  snapshot n4 as saved   # any earlier, it can have the members of a later entry
+  expect saved ok
   expect n4 config n1 n2 n4 state "2"
 """)
     for seed in range(1, 6):

@@ -45,7 +45,7 @@ def test_the_list_follows_the_declarations(t: Case) -> None:
     engine = built("tests/engines/styles/styled_program.so")
     lists = {
         " ".join(summary(t, *SEARCH, "1..1", "--engine", engine, style=str(style))["not_judged"])
-        for style in range(12)
+        for style in range(24)
     }
     assert lists == {"races", "answers races", "races apply_path", "answers races apply_path"}
 
