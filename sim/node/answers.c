@@ -277,7 +277,7 @@ bool sim_is_proposal(const sim *t, uint64_t ticket)
     return proposal_of(t, ticket) != NULL;
 }
 
-bool sim_is_reply(const sim *t, const sim_action *a)
+bool sim_is_outcome(const sim *t, const sim_action *a)
 {
     return (a->kind == SIM_DO_DONE && a->ticket) || a->kind == SIM_DO_READ_READY ||
            (a->kind == SIM_DO_REFUSE && sim_is_proposal(t, a->ticket));
