@@ -15,7 +15,8 @@
 
 static sim_membership members_of(const sim_view *v)
 {
-    return (sim_membership){.voters = v->voters, .outgoing = v->outgoing, .learners = v->learners};
+    return (sim_membership){
+        .voters = v->voters, .outgoing = v->outgoing, .learners = v->learners};
 }
 
 /* The nodes that have another role in the two. */
@@ -109,7 +110,8 @@ static bool has_requested_role(const sim *t, const sim_request_args *change,
 {
     const sim_id who = change->who;
     const bool was_voter = sim_has(change->before.voters, who);
-    const bool is_voter = sim_has(after->voters, who), is_learner = sim_has(after->learners, who);
+    const bool is_voter = sim_has(after->voters, who),
+               is_learner = sim_has(after->learners, who);
     switch (change->what) {
     case SIM_CHANGE_ADD_VOTER: /* it may catch up as a learner first (thesis 4.2.1) */
         return is_voter || (is_learner && !was_voter && !is_confirmed);
@@ -189,7 +191,8 @@ void sim_promise_snapshot(sim *t, const sim_node *n, const sim_action *compact, 
 {
     assert(compact->kind == SIM_DO_COMPACT);
     sim_membership logged;
-    /* A change that counts when it is applied may be rejected, although its entry has members. */
+    /* A change that counts when it is applied may be rejected, although its entry has members.
+     */
     if (t->engine->members_count == SIM_MEMBERS_FROM_APPLY || n->installing ||
         t->reuses_entry_ids || !logged_members(t, n, compact->point.index, &logged) ||
         !difference(&logged, &compact->membership))

@@ -66,7 +66,9 @@ def test_a_client_may_watch_the_log_after_an_unknown_answer(t: Case) -> None:
         return result
 
     unknown = step("n1", refuse("timeout"))
-    watching(*LEADS, APPENDS, unknown, "expect write pending", COMMITS, 'expect write ok "5"').expect(0)
+    watching(
+        *LEADS, APPENDS, unknown, "expect write pending", COMMITS, 'expect write ok "5"'
+    ).expect(0)
     watching(*LEADS, APPENDS, unknown, "crash n1", "expect write timeout").expect(0)
     watching(*LEADS, step("n1", command=PROPOSE), unknown, "expect write timeout").expect(0)
     watching(*LEADS, APPENDS, step("n1", refuse("log_full")), COMMITS).expect(1, out="acknowledged")
@@ -104,7 +106,10 @@ def test_a_false_answer_is_a_violation(t: Case, rule: str, steps: list[Step]) ->
 
 def test_an_equal_command_of_another_request_is_no_excuse(t: Case) -> None:
     second = append(2, {"term": 1, "data": "2 add 5"})
-    steps = [step("n1", command=PROPOSE), step("n1", second, command='propose n1 "add 5"', commit=2)]
+    steps = [
+        step("n1", command=PROPOSE),
+        step("n1", second, command='propose n1 "add 5"', commit=2),
+    ]
     answering(t, *LEADS, *steps, step("n1", DONE)).expect(1, out="acknowledged is violated")
 
 

@@ -75,4 +75,6 @@ def test_the_share_of_runs_that_a_known_cause_ended(t: Case) -> None:
     again = (*search, "--known", "found", "--found", "other")
     second = summary(t, *again)
     assert (second["known_runs"], second["known_share"]) == (failed, failed / 200)
-    t.wavetank(*again).expect(0, out=f"a known cause ended {failed} of 200 runs ({failed / 2:.1f}%)")
+    t.wavetank(*again).expect(
+        0, out=f"a known cause ended {failed} of 200 runs ({failed / 2:.1f}%)"
+    )

@@ -15,8 +15,8 @@
 #include "scenarios/search/verdict.h"
 #include "tools/cmd.h"
 #include "tools/conformance/lab_parts.h"
-#include "tools/not_judged.h"
 #include "tools/io/files.h"
+#include "tools/not_judged.h"
 #include "tools/search/findings.h"
 #include "tools/search/known.h"
 

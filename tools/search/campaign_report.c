@@ -147,9 +147,9 @@ static void print_summary(const campaign *c)
             printf("missing shard %" PRIu64 "/%" PRIu64 "\n", i + 1, c->shards);
     add_counts(c, &text);
     if (c->known_files.n || known_runs(c))
-        sim_text_format(&text, "\na known cause ended %" PRIu64 " of %" PRIu64 " run%s (%.1f%%)",
-                        known_runs(c), c->totals.runs, sim_plural(c->totals.runs),
-                        100 * known_share(c));
+        sim_text_format(
+            &text, "\na known cause ended %" PRIu64 " of %" PRIu64 " run%s (%.1f%%)",
+            known_runs(c), c->totals.runs, sim_plural(c->totals.runs), 100 * known_share(c));
     if (c->totals.cut_short)
         sim_text_format(&text,
                         "\ncut short at a limit of events, but not shown to be wrong: %" PRIu64,

@@ -645,8 +645,8 @@ static void replay(server *s)
     s->commit = commit;
 }
 
-/* False: the library cannot tell yet.  It answers by its own commit index, which the adapter may
- * report later. */
+/* False: the library cannot tell yet.  It answers by its own commit index, which the adapter
+ * may report later. */
 static bool answer_write(server *s, const open_write *w)
 {
     const raft *r = s->core;
