@@ -284,6 +284,8 @@ typedef enum sim_ability {
     SIM_CAN_TIMERS = 1 << 14,
     /* After an unknown answer, the client waits for the node to apply the write's index. */
     SIM_CAN_WATCH_UNKNOWN = 1 << 15,
+    /* Its writes show the library's memory, so only a restart shows what was saved. */
+    SIM_CAN_MIRRORS_MEMORY = 1 << 20,
 } sim_ability;
 
 /* With SIM_CAN_ANSWERS, a proposal that is refused for this reason may still take effect.  Any

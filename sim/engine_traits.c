@@ -60,6 +60,7 @@ const sim_trait sim_traits[] = {
     {"read", SIM_TRAIT_CAPABILITY, CALL_WITH_VALUES(read)},
     {"snapshot", SIM_TRAIT_CAPABILITY, CALL_WITH_VALUES(snapshot)},
     {"lease_read", SIM_TRAIT_CAPABILITY, LACKS(SIM_LACKS_LEASE_READ)},
+    {"mirrors_memory", SIM_TRAIT_CAPABILITY, CAN(SIM_CAN_MIRRORS_MEMORY)},
     {"follower_reads", SIM_TRAIT_CAPABILITY, CAN(SIM_CAN_FOLLOWER_READS)},
     {"learners", SIM_TRAIT_CAPABILITY, LACKS(SIM_LACKS_LEARNERS)},
     {"demote", SIM_TRAIT_CAPABILITY, CAN(SIM_CAN_DEMOTE)},

@@ -11,7 +11,7 @@
 #include <stdlib.h>
 
 /* No further run starts after that many events, so that a slow engine takes only seconds. */
-enum { RUNS_MAX = 24, EVENTS_MAX = 20000 };
+enum { RUNS_MAX = 24, EVENTS_MAX = 20000, RUNS_AFTER_RESET = 4 };
 
 /* The hashes of all events of the first pass, and the second pass's position in them. */
 typedef struct history {
@@ -136,10 +136,11 @@ static void record_runs(random_runs *all)
     }
 }
 
-static bool repeat_runs(history *h, sim_text *difference)
+static bool repeat_runs(history *h, uint32_t runs, sim_text *difference)
 {
+    h->at = 0;
     const sim_observer observer = {.event = compare_event, .self = h};
-    for (uint32_t i = 0; i < h->runs && !cmd_interrupted; i++) {
+    for (uint32_t i = 0; i < runs && i < h->runs && !cmd_interrupted; i++) {
         h->end = h->ends[i];
         search_run_seed(&h->space, i + 1, &observer, &h->run);
         if (cmd_interrupted || (!h->differs_at && h->at == h->end))
@@ -177,7 +178,10 @@ void check_random_runs(random_runs *runs)
 bool check_repeatable(random_runs *runs, sim_text *difference)
 {
     use_new_process();
-    const bool same = repeat_runs(runs->history, difference);
+    const bool same = repeat_runs(runs->history, RUNS_MAX, difference);
+    /* Both passes had the same order, which hides state that outlives a reset. */
+    runs->outlives_reset = same && outside_resets(sim_engine_used()) &&
+                           !repeat_runs(runs->history, RUNS_AFTER_RESET, difference);
     outside_reuse(false);
     if (!same)
         search_run_write(&runs->history->space, &runs->history->run, &runs->script);

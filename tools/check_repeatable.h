@@ -17,6 +17,7 @@ typedef struct random_runs {
     /* The first one.  It fails no check, because the rare bugs of a library are left to `fuzz`.
      */
     sim_text violation;
+    bool outlives_reset; /* the runs repeat in a new process, but not after later runs */
 } random_runs;
 
 /* `runs` is zeroed. */

@@ -18,6 +18,18 @@
 #define TRACES_BREACHES_H
 #include "traces/trace.h"
 
+/* What a broken rule can lead to. */
+typedef enum trace_topic {
+    TRACE_TOPIC_TERM,   /* a node acts in the wrong term */
+    TRACE_TOPIC_VOTE,   /* a node has two votes in a term */
+    TRACE_TOPIC_WINNER, /* the wrong candidate wins */
+    TRACE_TOPIC_ENTRY,  /* the wrong entries are stored, acknowledged or committed */
+    /* The others can only keep a cluster from making progress. */
+    TRACE_TOPIC_ELECTING,
+    TRACE_TOPIC_REPLICATING,
+    TRACE_TOPIC_CONTACT, /* either of these two */
+} trace_topic;
+
 typedef struct trace_rule {
     const char *name;      /* for programs: "quorum_elects" */
     const char *part;      /* the heading in Figure 2: "Candidates" */
@@ -25,6 +37,7 @@ typedef struct trace_rule {
     /* It is broken by what a server does not do, or does not do in time.  No later event has
      * such a step among its causes. */
     bool is_omission;
+    trace_topic topic;
 } trace_rule;
 extern const trace_rule trace_rules[]; /* ends with a NULL name */
 /* NULL if there is none. */
@@ -38,6 +51,9 @@ typedef struct trace_breach {
     /* An event of the first step that left out the same, if a later step made up for that; else
      * 0. This breaks no rule, but it may be where the mistake shows first. */
     uint64_t precedent;
+    /* What the step is about: the terms of its node and its messages, and the indexes that it
+     * can have changed, sent, acknowledged or committed. */
+    uint64_t term_min, term_max, index_min, index_max;
 } trace_breach;
 
 typedef struct trace_breaches { /* zero-initialised: none */

@@ -73,6 +73,9 @@ typedef struct trace_dependencies {
     trace_waiting waiting; /* at `end`; it has no lines unless the run is stuck */
     trace_loss losses[TRACE_LOSSES_MAX]; /* of what the failure is about, oldest first */
     uint32_t losses_n;
+    /* The first step that breaks a rule which does not concern the failure; or it has no rule.
+     */
+    trace_mark separate;
     /* If a request is awaited: its own step, then others that handled it, in any order. */
     uint64_t handling[TRACE_HANDLING_STEPS];
     uint32_t handling_n;

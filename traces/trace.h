@@ -71,6 +71,7 @@ typedef struct trace_header {
     bool leaders_ordered_by_node, stores_leader_as_vote, leader_resumes; /* see sim_engine */
     uint32_t section_count; /* of the scenario, reached or not; 0: at most one, or unknown */
     bool reports_applied; /* the engine has SIM_CAN_APPLIED */
+    bool mirrors_memory;  /* it has SIM_CAN_MIRRORS_MEMORY */
 } trace_header;
 
 /* The last line. */
@@ -127,6 +128,7 @@ typedef struct trace_envelope { /* a message, shared by all events about it */
     uint8_t answer; /* its `granted`, `ok` or `done`: TRACE_UNSAID, TRACE_NO or TRACE_YES */
     bool reply, term_unknown;
     bool ends;             /* some event delivers or drops it */
+    sim_claim claim;       /* what its sender promises */
     sim_message_kind kind; /* all that its type's name says; rpc and reply are parts of it */
 } trace_envelope;
 

@@ -112,6 +112,8 @@ static bool engine_failed(lang_run *r, const char *text)
 {
     const size_t line = strcspn(text, "\n");
     r->out->engine_failed = true;
+    r->out->has_crashed =
+        !sim_unsupported(r->t) && !sim_engine_hung(r->t) && !sim_engine_deadlocked(r->t);
     if (text[line])
         r->out->details =
             sim_arena_text(&r->out->arena, text + line + 1, strlen(text + line + 1));

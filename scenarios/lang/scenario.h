@@ -194,6 +194,7 @@ typedef struct scenario_outcome {
     const char *headline; /* then also "Election Safety is violated", without the facts */
     scenario_diagnostics warnings; /* that only the run shows: a place that was not reached */
     uint32_t waits; /* `await` and `never` lines that held; `expects` counts those that failed */
+    bool has_crashed;          /* the engine has failed, and neither hangs nor has a deadlock */
     const char *missing_place; /* the warning, if the place of a `preempt` does not exist */
 } scenario_outcome;
 

@@ -137,6 +137,7 @@ void run_header(const scenario *s, const run_options *o, sim_arena *arena, trace
         .stores_leader_as_vote = config->engine->stores_leader_as_vote,
         .leader_resumes = config->engine->leader_resumes,
         .reports_applied = config->engine->can & SIM_CAN_APPLIED,
+        .mirrors_memory = config->engine->can & SIM_CAN_MIRRORS_MEMORY,
         .unrepeatable = config->engine->unrepeatable,
         .app = config->app ? config->app->name : "counter",
         .nodes = config->names,

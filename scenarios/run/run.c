@@ -3,6 +3,7 @@
 
 #include "scenarios/run/annotated_text.h"
 #include "sim/base/memory.h"
+#include "traces/crash_output.h"
 #include "traces/library_log.h"
 #include "traces/library_text.h"
 #include "traces/reruns.h"
@@ -181,8 +182,8 @@ static void add_ending(const run *r, bool colour, sim_text *out)
     add_failure(&ending, colour, out);
 }
 
-static void add_explanation(const run *r, uint64_t seq, bool is_short, bool colour,
-                            sim_text *out)
+static void add_explanation(const run *r, uint64_t seq, bool is_short, bool shows_output,
+                            bool colour, sim_text *out)
 {
     const scenario_outcome *q = &r->outcome;
     /* Of a condition with several parts the outcome has the one that failed, the event has all.
@@ -198,7 +199,7 @@ static void add_explanation(const run *r, uint64_t seq, bool is_short, bool colo
         explain_elect(r, colour, out);
     if (e && !trace_is_failure(e) && !q->not_applicable && !r->trace->first_failure)
         trace_ending_report(r->trace, is_short, colour, out);
-    if (e)
+    if (e && shows_output)
         (is_short ? trace_guilty_output_short : trace_guilty_output)(
             r->trace, e, is_asked ? NULL : q->details, colour, out);
 }
@@ -215,14 +216,16 @@ static void add_report(const run *r, bool is_short, bool colour, sim_text *out)
         add_ending(r, colour, out);
     else if (q->failures_n > 1)
         sim_text_format(out, "\nThe rest of this report is about line %u.\n", q->line);
-    if (q->details) {
+    const bool is_summed_up = is_short && q->has_crashed && q->details &&
+                              crash_summary_print(q->details, colour, out);
+    if (q->details && !is_summed_up) {
         sim_text_char(out, '\n');
         sim_text_plain(out, q->details, strlen(q->details));
     }
     const uint64_t seq = run_failing_seq(r);
     if (!is_short)
         annotated_lines_before(r, seq, colour, out);
-    add_explanation(r, seq, is_short, colour, out);
+    add_explanation(r, seq, is_short, !is_summed_up, colour, out);
     if (!is_short)
         trace_moment(r->trace, seq, REPORT_EVENTS, colour, out);
 }

@@ -42,38 +42,13 @@ void search_add_crash_output(search_verdict *verdict, const char *output, bool h
 
 /* ---- where it happened ------------------------------------------------------------------- */
 
-/* Whether a function only reports a failure, so that its callers tell bugs apart.  `frame` has
- * its qualified name, and perhaps its arguments or place in parentheses. */
-static bool only_reports(const char *frame)
-{
-    static const char *const packages[] = {"runtime.", "testing.", "java.base/"};
-    static const char *const names[] = {"abort",  "assert", "bug",     "check",       "die",
-                                        "ensure", "fail",   "fatal",   "fatalf",      "must",
-                                        "panic",  "panicf", "require", "unreachable", "verify"};
-    const char *end = strrchr(frame, '(') ? strrchr(frame, '(') : frame + strlen(frame);
-    while (end > frame && end[-1] == ' ')
-        end--;
-    char name[16] = "";
-    const char *last = end; /* the last word, as in "raft_assert" or "(*Logger).Panicf" */
-    while (last > frame && isalpha((unsigned char)last[-1]))
-        last--;
-    for (size_t i = 0; last + i < end && i + 1 < sizeof name; i++)
-        name[i] = (char)tolower((unsigned char)last[i]);
-    for (size_t i = 0; i < sizeof packages / sizeof *packages; i++)
-        if (starts_with(frame + (starts_with(frame, "at ") ? strlen("at ") : 0), packages[i]))
-            return true;
-    for (size_t i = 0; i < sizeof names / sizeof *names; i++)
-        if (strcmp(name, names[i]) == 0)
-            return true;
-    return false;
-}
-
 typedef struct crash_place {
     char line[PLACE_BYTES]; /* "FILE:LINE" */
     char function[PLACE_BYTES];
 } crash_place;
 
-/* `path` is "PATH:LINE" and anything after that.  `frame` is as for only_reports(). */
+/* `path` is "PATH:LINE" and anything after that.  `frame` is as for
+ * crash_output_only_reports(). */
 static void set_place(crash_place *place, const char *path, const char *function)
 {
     function += starts_with(function, "at ") ? strlen("at ") : 0;
@@ -98,7 +73,7 @@ static void read_python_frame(const char *line, crash_place *place)
     const char *path = line + strlen("File \""), *end = strstr(path, middle);
     const bool is_standard = strstr(path, "/lib/python3") && !strstr(path, "-packages/");
     char both[LINE_BYTES];
-    if (!end || is_standard || only_reports(end))
+    if (!end || is_standard || crash_output_only_reports(end))
         return;
     snprintf(both, sizeof both, "%.*s:%s", (int)(end - path), path, end + strlen(middle));
     const char *function = strstr(end, ", in ");
@@ -124,9 +99,9 @@ static void find_place(const char *text, crash_place *place)
         } else if (rust) {
             set_place(place, rust + strlen("panicked at "), "");
         } else if (crash_output_is_frame(frame)) {
-            if (!only_reports(frame))
+            if (!crash_output_only_reports(frame))
                 set_place(place, strrchr(frame, '(') + 1, frame);
-        } else if (in_goroutine && *line == '\t' && !only_reports(previous)) {
+        } else if (in_goroutine && *line == '\t' && !crash_output_only_reports(previous)) {
             set_place(place, frame, previous);
         }
     }

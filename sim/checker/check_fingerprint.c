@@ -25,6 +25,7 @@ static void fold_facts(uint64_t *hash, const sim_check *c, const check_facts *fa
         if (f->source && facts == &c->leaders)
             SIM_FOLD(hash, f->number, check_node_of(f->source),
                      check_is_void(c, f->source, f->number),
+                     c->at[check_node_of(f->source)].sent_seq < check_seq_of(f->source),
                      c->design.leader_resumes &&
                          check_seq_of(f->source) < c->at[check_node_of(f->source)].start_seq);
         else if (f->source)
@@ -51,8 +52,13 @@ uint64_t sim_check_fingerprint(const sim_check *c)
     uint64_t hash = 0;
     SIM_FOLD(&hash, c->committed, c->history_begin, c->members.voters, c->members.outgoing,
              c->members.learners, c->deferred != NULL, c->answered);
-    for (uint32_t id = 1; id <= c->nodes; id++)
+    for (uint32_t id = 1; id <= c->nodes; id++) {
         fold_node(&hash, &c->at[id]);
+        if (c->at[id].heard.index > c->committed)
+            SIM_FOLD(&hash, c->at[id].heard.index, c->at[id].heard.term);
+    }
+    if (c->decided.index > c->committed)
+        SIM_FOLD(&hash, c->decided.index, c->decided.term);
     for (uint64_t i = 1; i < c->history_begin && i < CHECK_BEGINNING && c->beginning; i++)
         fold_index(&hash, c, &c->beginning[i]);
     for (uint64_t i = c->history_begin; i < c->history_end; i++)

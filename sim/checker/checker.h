@@ -111,6 +111,8 @@ bool sim_check_apply(sim_check *c, uint64_t seq, sim_id node, uint64_t from, uin
                      const uint64_t *hashes);
 bool sim_check_claim(sim_check *c, uint64_t seq, sim_id node, sim_id to, uint64_t term,
                      sim_claim claim);
+/* A message reaches a node of a hosted engine.  Call it before the events of that step. */
+void sim_check_delivered(sim_check *c, const sim_message *m, sim_claim claim);
 /* A message that the script forged.  The claim of a heartbeat is the empty range after its
  * `prev`: first is last + 1. */
 SIM_COLD void sim_check_forged(sim_check *c, sim_id to, uint64_t term, sim_claim claim);

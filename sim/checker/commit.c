@@ -226,7 +226,8 @@ SIM_COLD static bool older_entry_is_safe(sim_check *c, sim_id node, uint64_t ind
     const uint64_t term = check_term_at(n, index);
     const sim_set lacking = check_voters_lacking(c, index);
     if (n->role != SIM_LEADER || n->role_term != n->term || !term || !lacking ||
-        own_term_is_on_quorum(c, n) || was_safe_by_past_members(c, n, index))
+        own_term_is_on_quorum(c, n) || check_was_decided(c, n, index) ||
+        was_safe_by_past_members(c, n, index))
         return true;
     const bool ranked = c->design.leaders_ordered_by_node;
     check_say_one(

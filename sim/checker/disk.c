@@ -63,8 +63,13 @@ void check_say_holders(sim_check *c, sim_set holders, uint64_t index, uint64_t s
 {
     char names[120] = "", why[100] = "";
     size_t len = 0;
-    for (sim_id id = 0; (id = sim_next(holders, id)) && len < sizeof names;) {
+    for (sim_id id = 0, shown = 0; (id = sim_next(holders, id)); shown++) {
         const char *separator = sim_next(holders, id) ? ", " : " and ";
+        if (len + strlen(check_name(c, id)) + sizeof ",  and 64 more" > sizeof names) {
+            snprintf(names + len, sizeof names - len, " and %u more",
+                     sim_count(holders) - shown);
+            break;
+        }
         len += (size_t)snprintf(names + len, sizeof names - len, "%s%s", len ? separator : "",
                                 check_name(c, id));
     }

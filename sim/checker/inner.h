@@ -10,6 +10,7 @@
  *   elections.c    terms, votes and leaders
  *   log.c          what nodes write to their logs and take back
  *   commit.c       what is committed
+ *   unreported_commits.c  what leaders may have committed without showing it
  *   state.c        what is applied, and snapshots
  *   restart.c      crashes, and what nodes come back with
  *   clients.c      the answers that clients get
@@ -144,6 +145,10 @@ typedef struct check_node {
     check_source reported_term_source, reported_vote_source;
     sim_id reported_vote, reported_last_to;
     uint64_t reported_last, reported_last_seq;
+    uint64_t sent_seq; /* its latest message */
+    /* Before this event, it led this term without any effect: see forget_idle_leadership(). */
+    uint64_t void_seq, void_term;
+    sim_entry_id heard;     /* the newest entry that its leader may know it to have */
     uint64_t truncate_term; /* in which it truncated its log last */
     /* Up to this term, forged messages may have misled it about the log up to this index. */
     uint64_t forged_term, forged_up_to;
@@ -174,6 +179,7 @@ struct sim_check {
     uint32_t others_free;
     /* What is committed: 1..committed; commits: in which terms. */
     uint64_t committed;
+    sim_entry_id decided; /* the newest that a leader may have committed without showing it */
     check_run *commits;
     size_t commits_capacity, commits_n;
     sim_membership members; /* of whoever moved committed last: whose disks count */
@@ -321,12 +327,19 @@ void check_log_truncate(check_node *n, uint64_t last);
 void check_log_rebase(check_node *n, sim_entry_id snapshot, bool replaces);
 /* Whether a node stated this about a term, and has forgotten since that it ever was in it: a
  * crash took the term before it was durable, so that nobody else heard of it, neither of the
- * leader (a sole voter elects itself before its disk is done) nor of its entries. */
+ * leader (a sole voter elects itself before its disk is done) nor of its entries.  The same
+ * holds for a leadership of which the crash left nothing. */
 static inline bool check_is_void(const sim_check *c, check_source source, uint64_t term)
 {
     const check_node *n = &c->at[check_node_of(source)];
-    return n->start_term < term && check_seq_of(source) < n->start_seq;
+    return (n->start_term < term && check_seq_of(source) < n->start_seq) ||
+           (n->void_term == term && check_seq_of(source) < n->void_seq);
 }
+
+/* ---- unreported_commits.c ---------------------------------------------------------------- */
+
+/* Whether an earlier leader may have committed the node's entry at this index. */
+bool check_was_decided(const sim_check *c, const check_node *n, uint64_t index);
 
 /* ---- ranks.c ----------------------------------------------------------------------------- */
 

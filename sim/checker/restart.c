@@ -121,6 +121,23 @@ static void forget_reported(check_node *n, uint64_t term)
     n->disk_damaged = false;
 }
 
+/* A leader whose first write fails may crash before it has sent anything.  Nothing shows that
+ * it was elected, so it can go on as a candidate of that term.  last: on its disk.  A sole
+ * voter, or a recording without messages, has no sent_seq. */
+static void forget_idle_leadership(sim_check *c, sim_id node, sim_entry_id last, uint64_t seq)
+{
+    check_node *n = &c->at[node];
+    const uint64_t term = check_last_term(n);
+    const check_fact *elected = check_facts_place(c, &c->leaders, term);
+    if (last.term < term && !n->disk_damaged && elected->number == term &&
+        check_node_of(elected->source) == node && n->sent_seq &&
+        n->sent_seq < check_seq_of(elected->source) &&
+        check_term_at(n, n->commit > n->base ? n->commit : n->base) < term) {
+        n->void_term = term;
+        n->void_seq = seq;
+    }
+}
+
 static void start(check_node *n, const sim_state *s, uint64_t seq, sim_id node)
 {
     n->crashed = false;
@@ -157,6 +174,7 @@ bool check_restart(sim_check *c, const sim_event *event)
     if (!starts_on_snapshot(c, node, snapshot, event->seq) ||
         !check_lower_synced(c, node, last.index, event->seq))
         return false;
+    forget_idle_leadership(c, node, last, event->seq);
     read_log(c, n, snapshot, last);
     n->synced = n->last;
     n->log_seq = event->seq;

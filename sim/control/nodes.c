@@ -175,6 +175,20 @@ static sim_id heard_leader(const sim *t, sim_id node)
     return heard ? leader : 0;
 }
 
+/* In some libraries a candidate whose timer expires becomes a follower, and stands again only
+ * at the next timeout. */
+static bool stand(sim *t, sim_id node, sim_error *error)
+{
+    const bool has_stood = sim_view_of(t, node)->role == SIM_CANDIDATE ||
+                           sim_view_of(t, node)->role == SIM_PRE_CANDIDATE;
+    if (!sim_timeout(t, node, error))
+        return false;
+    const sim_node *n = sim_node_at(t, node);
+    const bool rests = has_stood && n->lifecycle == SIM_UP && n->view.role == SIM_FOLLOWER &&
+                       n->timers[SIM_TIMER_ELECTION].armed && is_voter(t, node);
+    return !rests || sim_timeout(t, node, error);
+}
+
 /* Where nobody votes who hears a leader, whatever the time (thesis 4.2.3), that one hands over;
  * if it is gone the others must miss it, too: their timers run out, and then that of the node.
  */
@@ -182,11 +196,11 @@ static bool begin_election(sim *t, sim_id node, sim_elect_stage *stage, sim_erro
 {
     *stage = SIM_ELECT_JUDGE;
     if (!t->engine->always_guards_leader || !is_voter(t, node))
-        return sim_timeout(t, node, error);
+        return stand(t, node, error);
     const sim_id leader = heard_leader(t, node);
     if (leader && sim_can(t, SIM_NEEDS_TRANSFER, NULL))
         return sim_transfer(t, leader, node, NULL, error) != 0;
-    const bool has_fired = sim_timeout(t, node, error);
+    const bool has_fired = stand(t, node, error);
     *stage = has_fired ? SIM_ELECT_RETRY : SIM_ELECT_DONE;
     return has_fired || sim_view_of(t, node)->role == SIM_LEADER;
 }
@@ -248,12 +262,12 @@ bool sim_elect_next(sim *t, sim_id node, sim_elect_stage *stage, sim_error *erro
         if (!time_out_followers(t, node, error))
             return false;
         if (sim_node_at(t, node)->lifecycle == SIM_UP)
-            return sim_timeout(t, node, error);
+            return stand(t, node, error);
     }
     /* The followers that were timed out may have become candidates of the same term. */
     if (*stage == SIM_ELECT_BREAK_TIE && has_rival(t, node)) {
         *stage = SIM_ELECT_JUDGE;
-        return sim_timeout(t, node, error);
+        return stand(t, node, error);
     }
     *stage = SIM_ELECT_DONE;
     return judge_election(t, node, error);

@@ -207,3 +207,38 @@ def test_campaign_and_step_down_reach_the_library(t):
     run(t, """cluster 3; campaign n2; expect n2 candidate term 1; settle; expect n2 leader
         step_down n2; expect n2 follower term 1; await leader within 2s
         """).expect(0, out="1 passed")
+
+
+def test_last_applied_can_stand_for_the_commit_index(t):
+    engine(t, (MAIN, "Commit: status.Commit", "Commit: s.node.LastApplied()"))
+    run(t, f"""cluster 3; preset elected n1; isolate n2; {STOP_APPLY}; propose n1 "add 1"; settle
+        heal; timeout n2; settle; timeout n1; settle until leader; proceed n1
+        expect n1 commit 2""").expect(0, not_err="warning")
+    t.wavetank("fuzz", "--engine", ENGINE, "--seeds", "1..300").expect(0)
+
+
+def test_check_lets_a_deposed_leader_wait_for_its_calls(t):
+    handler = "reply *AppendEntriesReply) error {\n"
+    call = "\tif r.config.Call(peer, args, reply) != nil {\n"
+    engine(t, (RAFT, "\tdeadline ", "\tcalls sync.Map\n\tdeadline "),
+           (REPLICATION, handler, handler + """
+            if s := r.Status(); s.Role == "leader" && args.Term > s.Term {
+                r.calls.Range(func(_, ended any) bool { <-ended.(chan bool); return true })
+            }
+            """), (REPLICATION, call, """ended := make(chan bool)
+            if _, isBusy := r.calls.LoadOrStore(peer, ended); isBusy { return }
+            err := r.config.Call(peer, args, reply)
+            r.calls.Delete(peer)
+            close(ended)
+            if err != nil {
+            """))
+    t.wavetank("check", "--engine", ENGINE).expect(0, out=" 0 wrong")
+
+
+def test_reset_is_named_if_a_generator_outlives_a_run(t):
+    engine(t, (RAFT, "// Entry is", "var generator = rand.New(rand.NewSource(1))\n\n// Entry is"),
+           (RAFT, "rand.Int63n", "generator.Int63n"),
+           (RAFT, "<-r.timer.C:", "<-time.After(r.config.Heartbeat):"))
+    t.wavetank("check", "--engine", ENGINE).expect(1, out="the engine declares `reset`")
+    t.wavetank("conformance", "--seeds", "1..10", "--scenarios", "mine/first.scenario",
+               ENGINE).expect(1, out="repeats in a new process, but not after a reset")

@@ -378,7 +378,7 @@ def engine(tmp_path_factory):
 def statements():
     """The name of each rule, and its statement."""
     table = Path(ROOT, "traces/conduct/figure_2.h").read_text("utf-8")
-    return dict(re.findall(r'X\((\w+), "[^"]+", \w+,[\s\\]+"(.*?)"\)', table))
+    return dict(re.findall(r'X\((\w+), "[^"]+", \w+, \w+,[\s\\]+"(.*?)"\)', table))
 
 
 def run(t, engine, mistake, scenario, *options):

@@ -77,6 +77,29 @@ static void report_nondeterminism(task_state *x)
     x->result.took_another_course = true;
 }
 
+/* Names `reset` as the reason if the script takes the same course in processes of its own. */
+static void examine_reset(task_state *x, const char *script)
+{
+    enum { RUNS = 3 };
+    if (!outside_resets(sim_engine_used()) || !outside_is_process(sim_engine_used()))
+        return;
+    const search_trial trial = {.text = script, .bugs = x->space.bugs, .keep_going = true};
+    search_verdict first, again;
+    outside_reuse(false);
+    judge(&trial, &first);
+    again = first;
+    for (int i = 1; i < RUNS && again.digest == first.digest; i++)
+        judge(&trial, &again);
+    outside_reuse(true);
+    if (again.digest != first.digest)
+        return;
+    x->result = conformance_result_of(
+        VERDICT_CRASH, CONFORMANCE_NOT_DETERMINISTIC,
+        "the run repeats in a new process, but not after a reset; remove `reset` (in Go, "
+        "`Reset`), or the state that outlives a run, such as a global random generator");
+    x->result.took_another_course = true;
+}
+
 /* ---- scenarios --------------------------------------------------------------------------- */
 
 /* A failed expectation does not show that the engine is stuck.  This repeats the scenario up to
@@ -140,6 +163,7 @@ static void examine_scenario(task_state *x, const char *path)
             verdict.result == VERDICT_PASSED || verdict.result == VERDICT_UNMET;
         if (has_ended && must_repeat_exactly() && takes_another_course(x, &trial, &verdict)) {
             report_nondeterminism(x);
+            examine_reset(x, flat.at);
             x->result.is_extra = true;
         } else if (verdict.result == VERDICT_UNMET && verdict.must_write && !verdict.endless) {
             probe_progress(x, file.scenario, flat.at, &verdict);
@@ -208,6 +232,7 @@ static void examine_seed(task_state *x, uint64_t seed)
         (play_seed(x, seed) != played || x->played->digest != digest)) {
         report_nondeterminism(x);
         search_run_write(&x->space, x->played, &x->text);
+        examine_reset(x, x->text.at);
     }
     if (!search_is_finding(played))
         return;

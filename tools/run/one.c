@@ -7,6 +7,7 @@
 #include "tools/run/isolated_reruns.h"
 #include "tools/run/jobs.h"
 #include "tools/run/repeat.h"
+#include "traces/crash_output.h"
 #include <assert.h>
 #include <errno.h>
 #include <inttypes.h>
@@ -217,6 +218,11 @@ static void say_outcome(const run *ran, run_result *out)
     if (brief.result == SCENARIO_VIOLATION)
         brief.where.text = brief.headline;
     run_why(&brief, &out->why);
+    char message[CRASH_LINE_BYTES];
+    if (brief.has_crashed && brief.details && crash_output_headline(brief.details, message)) {
+        sim_text_put(&out->why, ": ");
+        sim_text_plain(&out->why, message, strlen(message));
+    }
     if (ran->outcome.shown.len)
         sim_text_put(&out->report, ran->outcome.shown.at);
     for (uint32_t i = 0; i < ran->outcome.warnings.n; i++)

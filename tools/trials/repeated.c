@@ -37,6 +37,13 @@ static bool differs(trial *a, const char *how)
         "differently");
 }
 
+static bool refute_reset(trial *a)
+{
+    return trial_refute(a, CONTRADICTS_RESET,
+                        "the engine declares `reset`, but a run takes another course after a "
+                        "reset than in a new process");
+}
+
 /* Three leaders take turns, so that every node has inputs of every kind.  It demands nothing,
  * because only its course matters.  Returns its digest. */
 static uint64_t take_turns(trial *a)
@@ -65,11 +72,7 @@ bool try_turns_again(trial *a)
         return differs(a, "the same run took another course");
     const bool is_same = !outside_resets(a->engine) || take_turns(a) == first;
     sim_text_clear(&a->script); /* no single run shows it */
-    return is_same ||
-           trial_refute(
-               a, CONTRADICTS_RESET,
-               "the engine declares `reset`, but a run takes another course after a reset "
-               "than in a new process");
+    return is_same || refute_reset(a);
 }
 
 bool try_random_runs_again(trial *a)
@@ -80,7 +83,7 @@ bool try_random_runs_again(trial *a)
     if (!same)
         sim_text_put(&a->script, a->session->random.script.at);
     sim_text_free(&difference);
-    return same;
+    return same && (!a->session->random.outlives_reset || refute_reset(a));
 }
 
 /* The second run is answered from the table of remembered.c.  Then each node gets a new input,

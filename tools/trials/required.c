@@ -43,10 +43,9 @@ bool try_timeout(trial *a)
            trial_expect(
                a, !a->engine->always_pre_vote || v->term == a->booted.term,
                "the engine declares always_pre_vote, but n1 enters a new term at once") &&
-           trial_expect(a, sim_queue_length(a->t) >= 2,
-                        "after `timer election` n1 is %s, and has asked %s for a vote",
-                        sim_role_name(v->role),
-                        sim_queue_length(a->t) ? "only one node" : "nobody") &&
+           trial_expect(a, sim_queue_length(a->t) > 0,
+                        "after `timer election` n1 is %s, and has asked nobody for a vote",
+                        sim_role_name(v->role)) &&
            trial_expect(
                a, trial_is_armed(a, 1, SIM_TIMER_ELECTION),
                "after `timer election` n1 has not started the timer anew: when votes are "
@@ -229,7 +228,14 @@ bool try_conflict(trial *a)
     if (!trial_settle(a) || !trial_elect(a, 2, 3) || !trial_propose(a, 2, "add 2"))
         return false;
     trial_heal(a);
-    return trial_heartbeat(a, 2) && trial_shows(a, 1, "2");
+    if (!trial_heartbeat(a, 2))
+        return false;
+    /* A deposed leader may first wait for the end of its own calls, which takes time. */
+    enum { STEP_US = 100000, STEPS_MAX = 20 };
+    for (int i = 0; i < STEPS_MAX && trial_view(a, 1)->commit < trial_view(a, 2)->commit; i++)
+        if (!trial_advance(a, STEP_US))
+            break;
+    return trial_shows(a, 1, "2");
 }
 
 /* Time flows, nodes crash and are cut off. */

@@ -162,11 +162,19 @@ static bool forget_leader(trial *a, sim_id id)
     return true;
 }
 
+/* A candidate may become a follower at its timeout, and stand again only at the next one. */
+static bool stand(trial *a, sim_id id)
+{
+    const bool has_stood = trial_view(a, id)->role != SIM_FOLLOWER;
+    return trial_do(a, DO_TIMEOUT, id) &&
+           (!has_stood || trial_view(a, id)->role != SIM_FOLLOWER ||
+            trial_do(a, DO_TIMEOUT, id));
+}
+
 bool trial_elect(trial *a, sim_id id, sim_id other)
 {
     for (int i = 0; i < 4 && trial_view(a, id)->role != SIM_LEADER; i++)
-        if (!(i % 2 ? forget_leader(a, other) : trial_do(a, DO_TIMEOUT, id)) ||
-            !trial_settle(a))
+        if (!(i % 2 ? forget_leader(a, other) : stand(a, id)) || !trial_settle(a))
             break;
     return trial_expect(
                a, trial_view(a, id)->role == SIM_LEADER,

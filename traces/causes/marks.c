@@ -1,9 +1,13 @@
 /* marks.c - see marks.h. */
 #include "traces/causes/marks.h"
+#include "sim/base/memory.h"
 #include "traces/causes/blamed_faults.h"
+#include "traces/causes/relevance.h"
 #include "traces/typed_fields.h"
 
 #include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
 
 /* NULL if the step has a mark already, or none is left.  Seq 0 stands for no event. */
 static trace_mark *add_mark(const trace *t, trace_dependencies *d, uint64_t seq)
@@ -66,21 +70,67 @@ static void mark_breach(const trace *t, trace_dependencies *d, const trace_breac
             distance_lower(d, same->seq, DISTANCE_FAR);
 }
 
+/* A breach is no separate fault if its rule or its step is marked already. */
+static void note_separate(const trace_breach *b, trace_dependencies *d)
+{
+    for (uint32_t i = 0; i < d->marks_n; i++)
+        if (d->marks[i].rule == b->rule || d->marks[i].step == d->step[b->seq])
+            return;
+    d->separate = (trace_mark){.step = d->step[b->seq], .node = b->node, .rule = b->rule};
+    (void)snprintf(d->separate.deed, sizeof d->separate.deed, "%s", b->deed);
+}
+
+/* Moves the breaches that concern the failure to the front, in their order, and leaves the
+ * others behind all->n.  Returns the number of these. */
+static size_t keep_related(const trace *t, const trace_dependencies *d, bool ends_at_once,
+                           trace_breaches *all)
+{
+    const size_t n = all->n;
+    trace_breach *others = sim_alloc((n + 1) * sizeof *others);
+    const failure_subject subject = failure_subject_of(t, d, ends_at_once);
+    size_t others_n = 0;
+    all->n = 0;
+    for (size_t i = 0; i < n; i++) {
+        if (failure_is_concerned(&subject, d, &all->at[i]))
+            all->at[all->n++] = all->at[i];
+        else
+            others[others_n++] = all->at[i];
+    }
+    memcpy(all->at + all->n, others, others_n * sizeof *others);
+    free(others);
+    return others_n;
+}
+
+/* The first breach that can have reached the failure.  A wrong act explains a violation or a
+ * crash better than an omission does, unless the same node's omission came before it. */
+static const trace_breach *choose_first(const trace *t, const trace_dependencies *d,
+                                        bool ends_at_once, const trace_breaches *all)
+{
+    if (!all->n || !ends_at_once)
+        return all->n ? all->at : NULL;
+    uint64_t horizon[SIM_NODES_MAX + 1] = {0};
+    find_horizons(t, d, horizon);
+    const trace_breach *omission = NULL;
+    for (const trace_breach *b = all->at; b < all->at + all->n; b++) {
+        if (d->step[b->seq] > horizon[b->node])
+            continue;
+        if (!b->rule->is_omission)
+            return omission && omission->node == b->node ? omission : b;
+        omission = omission ? omission : b;
+    }
+    return omission;
+}
+
 void marks_add_breaches(const trace *t, bool ends_at_once, trace_dependencies *d)
 {
     trace_breaches all;
     trace_breaches_find(t, d->failure, &all);
-    uint64_t horizon[SIM_NODES_MAX + 1] = {0};
-    if (all.n && ends_at_once)
-        find_horizons(t, d, horizon);
-    const trace_breach *first = NULL;
+    const size_t others_n = all.n ? keep_related(t, d, ends_at_once, &all) : 0;
+    const trace_breach *first = choose_first(t, d, ends_at_once, &all);
     const trace_breach *nearest = NULL;
-    for (const trace_breach *b = all.at; all.n && b < all.at + all.n; b++) {
-        if (!first && (!ends_at_once || d->step[b->seq] <= horizon[b->node]))
-            first = b;
+    for (const trace_breach *b = first; b && b < all.at + all.n; b++) {
         /* After a breach, even a correct server may be unable to do its other duties. */
-        if (first && is_listed(d, b->seq) &&
-            (b->rule == first->rule || !b->rule->is_omission) &&
+        if (is_listed(d, b->seq) && (b->rule == first->rule || !b->rule->is_omission) &&
             (!nearest || d->distance[d->step[b->seq]] < d->distance[d->step[nearest->seq]]))
             nearest = b;
     }
@@ -95,6 +145,9 @@ void marks_add_breaches(const trace *t, bool ends_at_once, trace_dependencies *d
             t->names[precedent->node]);
         distance_lower(d, precedent->step, 0);
     }
+    d->separate = (trace_mark){0};
+    for (size_t i = 0; i < others_n && !d->separate.rule; i++)
+        note_separate(&all.at[all.n + i], d);
     trace_breaches_free(&all);
 }
 

@@ -7,9 +7,9 @@
 #include <assert.h>
 #include <stdlib.h>
 
-static const subject *const subjects[] = {
-    &review_terms,   &review_votes,       &review_campaigns, &review_timers,
-    &review_appends, &review_replication, &review_commits,   NULL};
+static const subject *const subjects[] = {&review_terms,   &review_votes,   &review_campaigns,
+                                          &review_timers,  &review_appends, &review_replication,
+                                          &review_commits, &review_logs,    NULL};
 
 /* ---- the engine's habits ---- */
 
@@ -26,8 +26,8 @@ static bool answers_in_a_timer(const trace *t, const trace_event *e)
         cause = cause_of(t, cause_of(t, cause));
     if (!cause || cause->kind != SIM_EVENT_TIMER || is_timer(cause, SIM_TIMER_ELECTION))
         return false;
-    if (e->kind == SIM_EVENT_SEND)
-        return trace_envelope_of(e)->reply;
+    if (e->kind == SIM_EVENT_SEND) /* a leader may hold a follower's fetch until its timer */
+        return trace_envelope_of(e)->reply && trace_envelope_of(e)->rpc != TRACE_RPC_OTHER;
     if (e->kind == SIM_EVENT_ROLE)
         return e->as->role.to == SIM_LEADER;
     return e->kind == SIM_EVENT_TRUNCATE ||
@@ -270,6 +270,7 @@ void trace_breaches_find(const trace *t, uint64_t last, trace_breaches *out)
     for (server *s = r.servers + 1; s < r.servers + ids; s++) {
         free((void *)s->reaction.effects.at);
         free((void *)s->timer_restarts.at);
+        free((void *)s->promises.at);
         free(s->peers);
     }
     free(r.servers);

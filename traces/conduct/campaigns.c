@@ -100,7 +100,9 @@ static void judge_campaign(review *r, server *s, const trace_node *after)
     const reaction *re = &s->reaction;
     const trace_event *request = reaction_sent(re, TRACE_RPC_VOTE, false, 0);
     const bool times_out = is_timer(re->input, SIM_TIMER_ELECTION);
-    const bool stands = re->before.role_id != SIM_CANDIDATE || times_out;
+    const bool resumes =
+        re->input->kind == SIM_EVENT_RESTART && re->input->delta->vote == s->id;
+    const bool stands = (re->before.role_id != SIM_CANDIDATE || times_out) && !resumes;
     if (request && stands && trace_envelope_of(request)->head.term <= re->before.term)
         review_accuse(r, s, FIGURE_2_campaign_raises_term, re->input,
                       "is in term %" PRIu64 ", and campaigns in term %" PRIu64, re->before.term,

@@ -43,7 +43,8 @@ static void judge_leaders_commit(review *r, server *s, const trace_event *e)
 {
     const trace_node *n = review_node(r, s->id);
     sim_entry_id entry = {.index = e->as->range.to};
-    if (entry.index <= s->heard_commit || entry.index <= r->committed || r->changes_members ||
+    if (entry.index <= s->heard_commit || entry.index <= r->committed ||
+        (entry.index <= r->decided && entry.index <= s->inherited) || r->changes_members ||
         call_changes_members(r, e) || !review_term_at(r, s->id, entry.index, &entry.term))
         return;
     const sim_set others = holders(r, s, entry.index, false), all = others | sim_one(s->id);
@@ -78,6 +79,18 @@ static void look_for_quorum(const review *r, server *s, const trace_event *e)
             term == n->term &&
             is_quorum(r, n, holders(r, s, index, true) | sim_one(s->id), false))
             duty_open(&s->commit, s, e, index);
+    }
+}
+
+/* A commit index may be only a lower bound, so the next leader can be the first to show it. */
+static void note_decided(review *r, const server *s)
+{
+    const trace_node *n = review_node(r, s->id);
+    for (sim_id id = 1; id <= r->t->header.nodes_n; id++) {
+        const uint64_t index = s->peers[id].acknowledged_max;
+        if (index > r->decided && index > s->inherited && index <= n->last.index &&
+            is_quorum(r, n, holders(r, s, index, false) | sim_one(s->id), true))
+            r->decided = index;
     }
 }
 
@@ -117,6 +130,8 @@ static void on_event(review *r, server *s, const trace_event *e)
         const uint64_t commit = trace_fields_of(trace_envelope_of(e)).commit;
         s->known_committed = r->committed;
         s->heard_commit = commit > s->heard_commit ? commit : s->heard_commit;
+        if (n->role_id == SIM_LEADER && trace_envelope_of(e)->reply)
+            note_decided(r, s);
     }
     if (e->kind == SIM_EVENT_ROLE && e->as->role.from == SIM_LEADER &&
         n->last.index > s->led_up_to)

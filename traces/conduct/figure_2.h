@@ -1,104 +1,110 @@
 /* figure_2.h - the rules of Figure 2 of the Raft paper, in our own words.
  *
  * A row has the rule's name, its part of the figure, whether an ACT or an OMISSION breaks it,
- * and its statement.  If a step breaks several rules, a report gives the one that comes first
- * here, so a cause stands above its consequences.  docs/rules.md lists their names.
+ * its trace_topic, and its statement.  If a step breaks several rules, a report gives the one
+ * that comes first here, so a cause stands above its consequences.  docs/rules.md lists their
+ * names.
  */
 #ifndef TRACES_CONDUCT_FIGURE_2_H
 #define TRACES_CONDUCT_FIGURE_2_H
 
 /* clang-format off */
 #define FIGURE_2_RULES(X) \
-    X(term_never_falls, "State", ACT, "A server's term never falls.") \
-    X(higher_term_is_adopted, "All servers", OMISSION, \
+    X(term_never_falls, "State", ACT, TERM, "A server's term never falls.") \
+    X(higher_term_is_adopted, "All servers", OMISSION, TERM, \
       "A server that sees a higher term adopts it and becomes a follower.") \
-    X(term_has_a_source, "All servers", ACT, \
+    X(term_has_a_source, "All servers", ACT, TERM, \
       "A server's term rises only by its own campaign, or to the term of a message.") \
-    X(campaign_raises_term, "Candidates", ACT, "A server raises its term for each campaign.") \
-    X(term_is_saved, "State", OMISSION, "A server saves a new term before it acts in that term.") \
-    X(vote_is_kept, "State", ACT, "A server votes once in a term, and keeps that vote.") \
-    X(new_term_has_no_vote, "State", ACT, \
+    X(campaign_raises_term, "Candidates", ACT, VOTE, \
+      "A server raises its term for each campaign.") \
+    X(term_is_saved, "State", OMISSION, TERM, \
+      "A server saves a new term before it acts in that term.") \
+    X(vote_is_kept, "State", ACT, VOTE, "A server votes once in a term, and keeps that vote.") \
+    X(new_term_has_no_vote, "State", ACT, VOTE, \
       "A server enters a new term without a vote, and votes only for a candidate that asks.") \
-    X(stale_candidate_is_refused, "RequestVote", ACT, \
+    X(stale_candidate_is_refused, "RequestVote", ACT, WINNER, \
       "A server refuses its vote to a candidate of an older term.") \
-    X(second_candidate_is_refused, "RequestVote", ACT, \
+    X(second_candidate_is_refused, "RequestVote", ACT, VOTE, \
       "A server that has voted refuses every other candidate of that term.") \
-    X(outdated_log_is_refused, "RequestVote", ACT, \
+    X(outdated_log_is_refused, "RequestVote", ACT, WINNER, \
       "A server refuses a candidate whose log is less up to date than its own.") \
-    X(vote_is_saved, "State", ACT, "A vote is on the voter's disk before it is sent.") \
-    X(vote_is_granted, "RequestVote", OMISSION, \
+    X(vote_is_saved, "State", ACT, VOTE, "A vote is on the voter's disk before it is sent.") \
+    X(vote_is_granted, "RequestVote", OMISSION, ELECTING, \
       "A server that has not voted yet votes for a candidate with an up-to-date log.") \
-    X(stale_leader_is_refused, "AppendEntries", ACT, \
+    X(stale_leader_is_refused, "AppendEntries", ACT, ENTRY, \
       "A server refuses AppendEntries of an older term.") \
-    X(role_is_kept, "All servers", ACT, \
+    X(role_is_kept, "All servers", ACT, CONTACT, \
       "A message ends a campaign or a leadership only if it shows a higher term or a leader.") \
-    X(candidate_follows_leader, "Candidates", OMISSION, \
+    X(candidate_follows_leader, "Candidates", OMISSION, TERM, \
       "A candidate that hears the leader of its term becomes a follower.") \
-    X(mismatch_is_refused, "AppendEntries", ACT, \
+    X(mismatch_is_refused, "AppendEntries", ACT, ENTRY, \
       "A server refuses AppendEntries unless it has the previous entry, in that term.") \
-    X(match_is_accepted, "AppendEntries", OMISSION, \
+    X(match_is_accepted, "AppendEntries", OMISSION, REPLICATING, \
       "A server accepts its leader's AppendEntries if its log has the previous entry.") \
-    X(only_conflicts_are_deleted, "AppendEntries", ACT, \
+    X(only_conflicts_are_deleted, "AppendEntries", ACT, ENTRY, \
       "A follower deletes entries only from the first one that conflicts with the leader's.") \
-    X(conflict_is_deleted, "AppendEntries", ACT, \
+    X(conflict_is_deleted, "AppendEntries", ACT, ENTRY, \
       "A follower deletes an entry that conflicts with the leader's, and all that follow it.") \
-    X(entries_are_appended, "AppendEntries", ACT, \
+    X(entries_are_appended, "AppendEntries", ACT, ENTRY, \
       "A follower appends exactly those entries of the request that it lacks.") \
-    X(entries_are_saved, "State", ACT, \
+    X(entries_are_saved, "State", ACT, ENTRY, \
       "A server saves entries before it acknowledges or counts them.") \
-    X(reply_names_the_match, "AppendEntries", ACT, \
+    X(reply_names_the_match, "AppendEntries", ACT, ENTRY, \
       "A follower acknowledges the entries up to the last one of the request.") \
-    X(follower_commit_is_bounded, "AppendEntries", ACT, \
+    X(follower_commit_is_bounded, "AppendEntries", ACT, ENTRY, \
       "A follower commits only up to the leader's commit index and the request's end.") \
-    X(follower_commits, "AppendEntries", OMISSION, \
+    X(follower_commits, "AppendEntries", OMISSION, REPLICATING, \
       "A follower raises its commit index to the leader's, up to the request's end.") \
-    X(request_is_answered, "Followers", OMISSION, \
+    X(request_is_answered, "Followers", OMISSION, CONTACT, \
       "A server answers the requests of candidates and leaders.") \
-    X(message_has_current_term, "All servers", ACT, \
+    X(message_has_current_term, "All servers", ACT, TERM, \
       "Every request and reply carries its sender's current term.") \
-    X(leader_restarts_timer, "Followers", OMISSION, \
+    X(leader_restarts_timer, "Followers", OMISSION, CONTACT, \
       "A message from the leader restarts a follower's election timer.") \
-    X(vote_restarts_timer, "Followers", OMISSION, \
+    X(vote_restarts_timer, "Followers", OMISSION, ELECTING, \
       "Granting a vote restarts a follower's election timer.") \
-    X(timeout_starts_election, "Followers", OMISSION, \
+    X(timeout_starts_election, "Followers", OMISSION, CONTACT, \
       "A voter that hears no leader for an election timeout starts an election.") \
-    X(candidate_votes_for_itself, "Candidates", OMISSION, \
+    X(candidate_votes_for_itself, "Candidates", OMISSION, VOTE, \
       "A candidate votes for itself, and saves that vote.") \
-    X(candidate_asks_all, "Candidates", OMISSION, \
+    X(candidate_asks_all, "Candidates", OMISSION, ELECTING, \
       "A candidate sends RequestVote to all other voters.") \
-    X(candidate_names_its_log, "RequestVote", ACT, \
+    X(candidate_names_its_log, "RequestVote", ACT, WINNER, \
       "RequestVote names the last entry of the candidate's log.") \
-    X(leader_needs_quorum, "Candidates", ACT, \
+    X(leader_needs_quorum, "Candidates", ACT, WINNER, \
       "Only a candidate with the votes of a majority in its term becomes leader.") \
-    X(quorum_elects, "Candidates", OMISSION, \
+    X(quorum_elects, "Candidates", OMISSION, ELECTING, \
       "A candidate with the votes of a majority becomes leader.") \
-    X(campaign_is_repeated, "Candidates", OMISSION, \
+    X(campaign_is_repeated, "Candidates", OMISSION, CONTACT, \
       "A candidate restarts its election timer, and campaigns again when that expires.") \
-    X(only_leader_appends, "Leaders", ACT, \
+    X(only_leader_appends, "Leaders", ACT, ENTRY, \
       "Only a leader creates entries, in its own term and at the end of its log.") \
-    X(command_is_appended, "Leaders", OMISSION, "A leader appends a client's command to its log.") \
-    X(request_shows_the_log, "Leaders", ACT, \
+    X(command_is_appended, "Leaders", OMISSION, REPLICATING, \
+      "A leader appends a client's command to its log.") \
+    X(request_shows_the_log, "Leaders", ACT, ENTRY, \
       "AppendEntries carries entries of the leader's log, and names the entry just before them.") \
-    X(request_shows_the_commit, "Leaders", ACT, "AppendEntries carries the leader's commit index.") \
-    X(leader_sends_heartbeats, "Leaders", OMISSION, \
+    X(request_shows_the_commit, "Leaders", ACT, ENTRY, \
+      "AppendEntries carries the leader's commit index.") \
+    X(leader_sends_heartbeats, "Leaders", OMISSION, CONTACT, \
       "A leader sends everyone AppendEntries when it is elected, and while it is idle.") \
-    X(leader_sends_entries, "Leaders", OMISSION, "A leader sends a follower the entries that it lacks.") \
-    X(success_advances, "Leaders", OMISSION, \
+    X(leader_sends_entries, "Leaders", OMISSION, REPLICATING, \
+      "A leader sends a follower the entries that it lacks.") \
+    X(success_advances, "Leaders", OMISSION, REPLICATING, \
       "After a follower accepts entries, the leader goes on with the next one.") \
-    X(refusal_steps_back, "Leaders", OMISSION, \
+    X(refusal_steps_back, "Leaders", OMISSION, REPLICATING, \
       "When a follower's log differs, the leader retries with earlier entries.") \
-    X(commit_needs_quorum, "Leaders", ACT, \
+    X(commit_needs_quorum, "Leaders", ACT, ENTRY, \
       "A leader commits an entry only when a majority has acknowledged it in the leader's term.") \
-    X(commit_needs_current_term, "Leaders", ACT, \
+    X(commit_needs_current_term, "Leaders", ACT, ENTRY, \
       "A leader counts copies only for an entry of its own term, and commits older ones with it.") \
-    X(quorum_commits, "Leaders", OMISSION, \
+    X(quorum_commits, "Leaders", OMISSION, REPLICATING, \
       "A leader commits an entry of its term when a majority has it.") \
-    X(commit_never_falls, "State", ACT, "A running server's commit index never falls.") \
-    X(committed_is_applied, "All servers", OMISSION, \
+    X(commit_never_falls, "State", ACT, ENTRY, "A running server's commit index never falls.") \
+    X(committed_is_applied, "All servers", OMISSION, REPLICATING, \
       "A server applies each committed entry to its state machine.")
 /* clang-format on */
 
-#define FIGURE_2_NAME(name, part, broken_by, statement) FIGURE_2_##name,
+#define FIGURE_2_NAME(name, part, broken_by, topic, statement) FIGURE_2_##name,
 typedef enum figure_2_rule { FIGURE_2_RULES(FIGURE_2_NAME) FIGURE_2_COUNT } figure_2_rule;
 #undef FIGURE_2_NAME
 

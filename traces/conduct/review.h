@@ -93,9 +93,13 @@ typedef struct server {
     uint64_t writes_fail_until; /* a seq before which review_write_completes() is false */
     uint64_t saved_term, saved_last;
     sim_id saved_vote;
+    const trace_event *term_step; /* in which it entered its term, or NULL */
+    event_list promises;          /* its acknowledgments, and its commits as a leader */
+    bool has_had_stop;            /* of a thread */
 
     /* What it has received. */
     uint64_t heard_term, heard_commit;
+    sim_entry_id offered;                 /* the newest entry of any request */
     sim_set unreadable;                   /* senders of messages that may mean anything */
     uint64_t asked_in[SIM_NODES_MAX + 1]; /* by candidate: the highest term */
     calls calls[SIM_NODES_MAX + 1];       /* by peer */
@@ -148,6 +152,7 @@ typedef struct review {
     const trace_event *first_delay[FIGURE_2_COUNT];
     message_facts *messages;
     uint64_t committed; /* the highest index that any server has committed */
+    uint64_t decided;   /* the same for a leader that has not shown its commit yet */
     bool has_own_clock; /* it asks for wake-ups, so the options need not be its timeouts */
     bool defers_inputs; /* it has been seen to handle an input in a later call */
     bool reports_applies;
@@ -184,6 +189,12 @@ const trace_event *reaction_reply(const reaction *re);
 static inline bool reaction_takes(const reaction *re, trace_rpc rpc, bool reply)
 {
     return re->message && re->message->rpc == rpc && re->message->reply == reply;
+}
+/* Whether the server is restarting, and its writes have only shown its memory. */
+static inline bool review_shows_what_was_saved(const review *r, const server *s)
+{
+    return r->t->header.mirrors_memory && s->reaction.input &&
+           s->reaction.input->kind == SIM_EVENT_RESTART;
 }
 static inline bool is_timer(const trace_event *e, sim_timer timer)
 {
@@ -232,6 +243,6 @@ typedef struct subject {
     void (*time)(review *r, server *s);
 } subject;
 extern const subject review_terms, review_votes, review_campaigns, review_timers,
-    review_appends, review_replication, review_commits;
+    review_appends, review_replication, review_commits, review_logs;
 
 #endif

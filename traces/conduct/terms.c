@@ -18,10 +18,19 @@ static void on_event(review *r, server *s, const trace_event *e)
     }
     if (e->kind == SIM_EVENT_ROLE && e->as->role.from == SIM_LEADER)
         s->led_term = s->reaction.before.term;
-    if (e->kind == SIM_EVENT_TERM && e->as->term.to < e->as->term.from)
+    if (e->kind != SIM_EVENT_TERM)
+        return;
+    const bool falls = e->as->term.to < e->as->term.from;
+    if (falls && review_shows_what_was_saved(r, s) && s->term_step)
+        review_accuse(r, s, FIGURE_2_term_is_saved, s->term_step,
+                      "enters term %" PRIu64 ", and later restarts in term %" PRIu64
+                      ": term %" PRIu64 " was never saved, or is not restored",
+                      e->as->term.from, e->as->term.to, e->as->term.from);
+    else if (falls)
         review_accuse(r, s, FIGURE_2_term_never_falls, e,
                       "goes from term %" PRIu64 " back to term %" PRIu64, e->as->term.from,
                       e->as->term.to);
+    s->term_step = e->cause ? e : NULL;
 }
 
 /* A server may ignore a stranger, a candidate while it believes in a leader, and a reply that

@@ -151,7 +151,16 @@ bool trace_judge_event(const trace_judging *j, const sim_event *e, uint32_t unkn
     if (e->kind == SIM_EVENT_APPEND)
         sim_check_read_configs(j->check, e->as.append.members_n ? read_members : NULL, &append);
     sim_check_name_requests(j->check, name_in_event, e);
-    if (!e->node || promises_nothing(j->t, e) ||
+    if (e->kind == SIM_EVENT_DELIVER && strcmp(j->t->header.engine, "native") != 0)
+        sim_check_delivered(j->check, e->as.message.message,
+                            ((const trace_envelope *)e->as.message.message)->claim);
+    sim_event unclaimed;
+    if (promises_nothing(j->t, e)) { /* it still shows that the node has sent something */
+        unclaimed = *e;
+        unclaimed.as.message.claim = (sim_claim){.kind = SIM_CLAIM_FUTURE};
+        e = &unclaimed;
+    }
+    if (!e->node ||
         (j->t->foreign ? check_recorded(j, *e, unknown) : sim_check_event(j->check, e)))
         return true;
     j->out->found = *sim_check_violation(j->check);

@@ -292,7 +292,7 @@ void trace_add(trace *t, trace_record *record, bool keep)
 {
     sim_event *e = &record->is;
     if (e->kind == SIM_EVENT_SEND) {
-        e->as.message.claim = trace_classify(&record->message);
+        e->as.message.claim = record->message.claim = trace_classify(&record->message);
         add_message(t->index, e->as.message.id, keep_envelope(t, &record->message, keep));
     }
     if (sim_event_is_message(e->kind)) {

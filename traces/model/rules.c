@@ -48,6 +48,8 @@ const sim_event_value trace_header_rows[] = {
     FIELD(leader_resumes, YESNO, "a leader may resume its term after a restart", IF(leader_resumes)),
     FIELD(reports_applied, YESNO, "the engine reports what its library's state machine gets",
           IF(reports_applied)),
+    FIELD(mirrors_memory, YESNO, "disk events show the library's memory; what it has saved is unknown",
+          IF(mirrors_memory)),
     FIELD(logs, TEXTS, "the nodes whose own log was read", COUNT(logs_n), IF(logs_n), LOGGED),
     FIELD(zone, TEXT, "in which times are shown: +01:00, or unknown; absent: UTC", IF(zone), LOGGED),
     FIELD(date, WORD, "how much of the date the logs give", .words = dates, IF(date), LOGGED),

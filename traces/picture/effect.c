@@ -428,10 +428,11 @@ void effect_words(excerpt *s, const moment *m, const effect *x, pieces *out)
         pieces_add(out, LOOK_STRONG, "restart");
         pieces_add(
             out, LOOK_DIM,
-            words_join(
-                a,
-                term_words(a, x->term, x->e->unknown & ~x->e->delta->changed & SIM_STATE_TERM),
-                " ", how, NULL));
+            words_join(a,
+                       term_words(a, x->term,
+                                  s->t->header.mirrors_memory ||
+                                      x->e->unknown & ~x->e->delta->changed & SIM_STATE_TERM),
+                       " ", how, NULL));
         break;
     case SIM_EVENT_PAUSE:
     case SIM_EVENT_RESUME:

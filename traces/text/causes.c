@@ -185,6 +185,8 @@ static bool is_printed(const step_printer *p, const trace_event *e)
     const uint64_t next = p->d->next[e->seq];
     if (is_named(p->d, e->seq))
         return true;
+    if (p->t->header.mirrors_memory && trace_disk_op(e) == SIM_DISK_OP_DURABLE)
+        return false;
     if (e->kind == SIM_EVENT_TERM)
         return !next || p->t->events[next - 1].kind != SIM_EVENT_VOTE;
     if (e->kind == SIM_EVENT_APPLY)

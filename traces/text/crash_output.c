@@ -2,6 +2,7 @@
 #include "traces/crash_output.h"
 #include "traces/library_text.h"
 
+#include <ctype.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -26,6 +27,30 @@ bool crash_output_is_frame(const char *line)
     const char *open = strrchr(line, '(');
     return open && (starts_with(line, "at ") ||
                     (strstr(open, ".go:") && line + strcspn(line, " ") + 1 == open));
+}
+
+bool crash_output_only_reports(const char *frame)
+{
+    static const char *const packages[] = {"runtime.", "testing.", "java.base/"};
+    static const char *const names[] = {"abort",  "assert", "bug",     "check",       "die",
+                                        "ensure", "fail",   "fatal",   "fatalf",      "must",
+                                        "panic",  "panicf", "require", "unreachable", "verify"};
+    const char *end = strrchr(frame, '(') ? strrchr(frame, '(') : frame + strlen(frame);
+    while (end > frame && end[-1] == ' ')
+        end--;
+    char name[16] = "";
+    const char *last = end; /* the last word, as in "raft_assert" or "(*Logger).Panicf" */
+    while (last > frame && isalpha((unsigned char)last[-1]))
+        last--;
+    for (size_t i = 0; last + i < end && i + 1 < sizeof name; i++)
+        name[i] = (char)tolower((unsigned char)last[i]);
+    for (size_t i = 0; i < sizeof packages / sizeof *packages; i++)
+        if (starts_with(frame + (starts_with(frame, "at ") ? strlen("at ") : 0), packages[i]))
+            return true;
+    for (size_t i = 0; i < sizeof names / sizeof *names; i++)
+        if (strcmp(name, names[i]) == 0)
+            return true;
+    return false;
 }
 
 bool crash_output_has_stack(const char *output)

@@ -271,6 +271,8 @@ void trace_event_words(const trace *t, const trace_event *e, sim_text *out)
         form = "refuses to start: corrupt {what}";
         f.next = record_field;
     }
+    if (trace_disk_op(e) == SIM_DISK_OP_DURABLE && t->header.mirrors_memory)
+        form = "whether that is saved is unknown";
     (void)fill(&f, form, &whole);
     if (e->kind == SIM_EVENT_PROCEED && trace_stop_of(t, e))
         trace_race_meanwhile(t, trace_stop_of(t, e), e->seq, "; ", out);

@@ -85,6 +85,9 @@ static void put_delta(const trace *t, const trace_event *e, sim_text *out)
         e->kind != SIM_EVENT_RESTART && e->kind != SIM_EVENT_SNAPSHOT &&
         !trace_opens(e->kind, e->unknown, e->delta))
         shown.changed &= ~(uint32_t)SIM_STATE_RAFT;
+    if (t->header.mirrors_memory && e->kind == SIM_EVENT_RESTART)
+        shown.changed =
+            0; /* it is what the node had, and the next events say what it has lost */
     sim_state_describe(&shown, put_change, &(changes){t, out, " {"});
     sim_text_put(out, shown.changed ? "}" : "");
     const char *why = e->kind == SIM_EVENT_SEND ? e->as->message.why : NULL;
@@ -180,7 +183,8 @@ static void put_cell(const trace *t, const trace_node *n, int column, sim_text *
     const char *const *text = at;
     const uint64_t *number = at;
     const sim_entry_id *point = at;
-    if (is_gone(n, column) || n->unknown & columns[column].bit & ~(uint32_t)SIM_STATE_ROLE) {
+    const uint32_t unknown = n->unknown | (t->header.mirrors_memory ? SIM_STATE_DURABLE : 0U);
+    if (is_gone(n, column) || unknown & columns[column].bit & ~(uint32_t)SIM_STATE_ROLE) {
         sim_text_char(out, is_gone(n, column) ? '-' : '?');
         return;
     }

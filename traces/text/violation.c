@@ -3,6 +3,7 @@
 #include "sim/sim.h"
 #include "traces/dependencies.h"
 #include "traces/harm.h"
+#include "traces/notation.h"
 #include "traces/origin.h"
 #include "traces/reruns.h"
 #include "traces/short_report.h"
@@ -70,6 +71,13 @@ static void add_losses(const trace *t, const trace_dependencies *d, bool is_shor
     (is_short ? trace_losses_print_short : trace_losses_print)(t, d, colour, out);
 }
 
+static void add_separate_fault(const trace_dependencies *d, sim_text *out)
+{
+    if (d->separate.rule)
+        sim_text_format(out, "  A separate fault, at " TRACE_PRI_EVENT ": %s\n",
+                        d->separate.step, d->separate.deed);
+}
+
 static void add_steps(const trace *t, const trace_dependencies *d, bool is_short, bool colour,
                       sim_text *out)
 {
@@ -77,6 +85,7 @@ static void add_steps(const trace *t, const trace_dependencies *d, bool is_short
         trace_few_steps_print(t, d, colour, out);
     else
         trace_steps_print(t, d, trace_report_steps(t, d), colour, out);
+    add_separate_fault(d, out);
 }
 
 static void add_violation(const trace *t, const trace_event *violation, bool is_short,
@@ -124,8 +133,11 @@ static void add_failure(const trace *t, const trace_event *e, bool is_short, boo
         trace_waiting_print(&why, colour, out);
     trace_reruns_print(t->reruns, colour, out);
     trace_stops_report(t, e->seq, !is_short, colour, out);
-    if (!d.distance)
+    if (!d.distance) {
+        sim_text_put(out, d.separate.rule ? "\n" : "");
+        add_separate_fault(&d, out);
         return;
+    }
     add_losses(t, &d, is_short, colour, out);
     add_heading("How it came to this", colour, out);
     if (!is_short) /* it stands a few lines above */

@@ -4,13 +4,13 @@ import (
 	"reflect"
 	"slices"
 
-	"lab/shape"
 	"wavetank"
 )
 
 // disk is what outlives a crash: the student's persister, and a copy of what the simulator has
 // been told. The persister's format is unknown, so the simulator is told the state in memory.
-// Whatever the solution has not saved disappears at the restart, where the checkers see the loss.
+// The capability mirrors_memory keeps reports from calling that durable. Whatever the solution has
+// not saved disappears at the restart, where the checkers see the loss.
 type disk struct {
 	persister reflect.Value
 	term      uint64
@@ -21,6 +21,8 @@ type disk struct {
 
 	announcedTerm uint64     // the highest term in a message that it sent
 	votedFor      int64      // the solution's field, in its own encoding
+	voteField     int64      // its value when the vote was given
+	hasVotedIn    uint64     // the last term with a vote, even if that was cleared since
 	followed      leadership // the last leader that it heard
 	leads         bool       // at its last answer
 	hasDummy      bool       // its log starts with a dummy entry
@@ -52,28 +54,6 @@ func (d *disk) save(a *wavetank.Answer, term uint64, vote string) {
 		d.term, d.vote = term, vote
 		a.Save(term, vote)
 	}
-}
-
-// reportTermAndVote takes votes from the messages. Solutions also store the leader in votedFor, or
-// clear it when the election is over, and neither is a vote.
-func (s *server) reportTermAndVote(a *wavetank.Answer) {
-	d := s.disk
-	for i, out := range s.outbox {
-		if out.Type == shape.Vote && out.term >= d.term {
-			d.save(a, out.term, s.node.Name)
-		} else if out.Type == shape.Vote+"Reply" && out.accepted && out.Term >= d.term {
-			s.restartElection = true
-			if out.Term == d.term && d.vote != "" && d.vote != out.To && d.followed == (leadership{out.To, out.Term}) {
-				s.outbox[i].accepted = false // a late request from the winner decides nothing
-			} else {
-				d.save(a, out.Term, out.To)
-			}
-		}
-	}
-	if s.term != d.term {
-		d.save(a, s.term, "")
-	}
-	d.votedFor, d.leads = s.votedFor(), s.leads
 }
 
 // entriesAfter returns the solution's entries after its snapshot.
@@ -140,6 +120,9 @@ func (s *server) reportLog(a *wavetank.Answer) {
 	if base.Index > d.base.Index {
 		if s.snapshot == s.offered && s.offered == s.saved {
 			a.Compact(base)
+			d.log, d.base = d.log[base.Index-d.base.Index:], base
+		} else if d.entryAt(base.Index).term != base.Term && len(log) > 0 && log[0] == d.entryAt(base.Index+1) {
+			a.InstallKeepingLog(s.snapshot) // it has kept what followed a conflicting entry
 			d.log, d.base = d.log[base.Index-d.base.Index:], base
 		} else if d.entryAt(base.Index).term != base.Term ||
 			base.Index == d.lastIndex() && base.Index > max(s.commit, s.delivered) {

@@ -46,6 +46,9 @@ func prepareDisk(node *wavetank.Node) *disk {
 		return nil
 	}
 	d.term, d.vote, d.log = wanted.Term, wanted.Vote, log
+	if d.voteField = d.votedFor; d.vote != "" {
+		d.hasVotedIn = d.term
+	}
 	return d
 }
 

@@ -129,19 +129,3 @@ func (s *server) isShortened(log []entry) bool {
 	}
 	return true
 }
-
-// showsApplied is false while a delayed ApplyMsg would look like a wrong commit. The simulator's
-// commit index follows applyCh, and a leader must not raise it to an entry of an earlier term. But
-// a stopped applier may deliver such an entry, which was committed before the election.
-func (s *server) showsApplied() bool {
-	if s.scheduler.Stops() == 0 || !s.leads || s.replicatedIndex() > 0 {
-		return true
-	}
-	index := s.appliedIndex()
-	for _, d := range disks {
-		if d.commit >= index {
-			return true
-		}
-	}
-	return s.disk.entryAt(index).term == s.term
-}

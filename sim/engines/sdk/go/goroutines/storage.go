@@ -228,7 +228,7 @@ func (n *Node) Restore(index uint64, data []byte) {
 }
 
 // LastApplied returns the index of the latest Apply or Restore. It can stand for the commit index
-// of a library that does not reveal that.
+// of a library that does not reveal that, because Wavetank takes that index as a lower bound.
 func (n *Node) LastApplied() uint64 { return n.states[len(n.states)-1].index }
 
 // digestAt returns the digest after the entry at index, if the state machine has passed that.

@@ -44,8 +44,8 @@ public final class About {
      * What else your {@link Server} does.
      * <!-- generated:words -->
      * Calls: campaign, step_down, transfer, change, read, snapshot, shutdown.
-     * Features: lease_read, follower_reads, learners, demote, joint, pre_vote, check_quorum,
-     * forged, disruption_guard, busy, applied, answers, watch_unknown, timers, match.
+     * Features: lease_read, mirrors_memory, follower_reads, learners, demote, joint, pre_vote,
+     * check_quorum, forged, disruption_guard, busy, applied, answers, watch_unknown, timers, match.
      * Limits that it keeps: batch_max, batch_bytes_max, pipeline_max, inflight_bytes_max, log_max,
      * catch_up_rounds.
      * <!-- generated:end -->

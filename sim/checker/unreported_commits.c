@@ -1,0 +1,53 @@
+/* unreported_commits.c - commits that a leader may have decided without showing them.
+ *
+ * A library's commit index is only a lower bound: its adapter may know no more than what has
+ * been applied.  For example, n1 commits 2@1, is deposed, wins term 3, and only then applies
+ * that entry.  It looks as if the leader of term 3 had counted the copies of an older entry.
+ * What tells the two apart is whether the leader of term 1 had heard from a majority. */
+#include "sim/checker/inner.h"
+#include "sim/quorum.h"
+
+/* A message that claims nothing may acknowledge all that its sender has stored. */
+static uint64_t acknowledged_by(const check_node *sender, sim_claim claim)
+{
+    if (claim.kind == SIM_CLAIM_HOLDS && claim.last)
+        return claim.last;
+    return claim.kind == SIM_CLAIM_VOTE ? 0 : sender->synced;
+}
+
+static bool has_heard_quorum(const sim_check *c, sim_id leader, uint64_t index)
+{
+    const check_node *n = &c->at[leader];
+    sim_set heard = sim_one(leader);
+    for (sim_id id = 1; id <= c->nodes; id++)
+        if (c->at[id].heard.term == n->term && c->at[id].heard.index >= index)
+            heard |= sim_one(id);
+    return sim_is_quorum(heard, n->active_members.voters, n->active_members.outgoing,
+                         c->commits_with_half);
+}
+
+void sim_check_delivered(sim_check *c, const sim_message *m, sim_claim claim)
+{
+    assert(m->from <= c->nodes && m->to <= c->nodes);
+    const check_node *leader = &c->at[m->to];
+    check_node *sender = &c->at[m->from];
+    if (leader->role != SIM_LEADER || check_term_of_rank(c, leader->term) != m->term)
+        return;
+    const uint64_t index = acknowledged_by(sender, claim);
+    if (index <= c->committed || index <= leader->base || index > leader->last ||
+        check_term_at(leader, index) != leader->term ||
+        (claim.kind != SIM_CLAIM_HOLDS && check_term_at(sender, index) != leader->term) ||
+        (sender->heard.term == leader->term && sender->heard.index >= index))
+        return;
+    sender->heard = (sim_entry_id){index, leader->term};
+    for (const check_node *n = &c->at[1]; n <= &c->at[c->nodes]; n++)
+        if (n->heard.term == leader->term && n->heard.index > c->decided.index &&
+            has_heard_quorum(c, m->to, n->heard.index))
+            c->decided = n->heard;
+}
+
+bool check_was_decided(const sim_check *c, const check_node *n, uint64_t index)
+{
+    return index <= c->decided.index && c->decided.index >= n->base &&
+           c->decided.index <= n->last && check_term_at(n, c->decided.index) == c->decided.term;
+}

@@ -1,0 +1,136 @@
+/* logs.c - the rules about a log that need no AppendEntries to compare the step with.
+ *
+ * They judge by history, so they also hold for a snapshot, for a restart, and for a thread that
+ * was stopped and handles its input much later. */
+#include "traces/conduct/review.h"
+
+static bool is_newer(sim_entry_id entry, sim_entry_id other)
+{
+    return entry.term > other.term || (entry.term == other.term && entry.index > other.index);
+}
+
+static void note_offer(server *s, const trace_envelope *m)
+{
+    const trace_fields f = trace_fields_of(m);
+    if (m->rpc != TRACE_RPC_APPEND || m->reply)
+        return;
+    sim_entry_id newest = {UINT64_MAX, m->head.term}; /* it may have any entry */
+    if (f.has_range && f.end > f.prev.index)
+        newest = (sim_entry_id){f.end, trace_fields_entry_term(&f, f.end)};
+    else if (f.has_entries && !f.entries_n)
+        return;
+    s->offered = is_newer(newest, s->offered) ? newest : s->offered;
+}
+
+/* Thesis 5.1: only a log that has the snapshot's last entry keeps what follows it. */
+static void judge_snapshot(review *r, server *s, const trace_event *e)
+{
+    const trace_node *n = review_node(r, s->id);
+    const sim_entry_id last = e->as->snapshot.last;
+    const sim_entry_id end = e->delta->changed & SIM_STATE_LAST ? e->delta->last : n->last;
+    sim_entry_id own = {.index = last.index};
+    if (e->as->snapshot.op_id == SIM_SNAPSHOT_OP_ARRIVED && end.index > last.index &&
+        review_term_at(r, s->id, own.index, &own.term) && own.term != last.term)
+        review_accuse(r, s, FIGURE_2_conflict_is_deleted, e,
+                      "keeps " ENTRY_FORMAT " after a snapshot up to " ENTRY_FORMAT
+                      ", which conflicts with its own " ENTRY_FORMAT,
+                      ENTRY_ARGS(end), ENTRY_ARGS(last), ENTRY_ARGS(own));
+}
+
+/* The index of the last entry after the call that has this event; UINT64_MAX if a thread stops
+ * in it, because that may write the entries again. */
+static uint64_t last_after_call(const review *r, const trace_event *e)
+{
+    uint64_t last = e->as->truncate.index - 1;
+    const trace_event *end = r->t->events + r->t->events_n;
+    for (const trace_event *next = e; next < end && next->node_id == e->node_id; next++) {
+        if (next->kind == SIM_EVENT_PREEMPT)
+            return UINT64_MAX;
+        if (next->cause == e->cause && next->delta->changed & SIM_STATE_LAST)
+            last = next->delta->last.index;
+    }
+    return last;
+}
+
+/* No request of the current term can conflict with an entry of that term. */
+static void judge_late_deletion(review *r, server *s, const trace_event *e)
+{
+    const trace_node *n = review_node(r, s->id);
+    const uint64_t last = last_after_call(r, e);
+    uint64_t term;
+    if (last < n->last.index && n->role_id != SIM_LEADER && !r->has_other_votes &&
+        s->heard_term <= n->term && review_term_at(r, s->id, last + 1, &term) &&
+        term == n->term)
+        review_accuse(r, s, FIGURE_2_only_conflicts_are_deleted, e,
+                      "deletes entry %" PRIu64 ", which the leader of its term has written",
+                      last + 1);
+}
+
+static void judge_late_append(review *r, server *s, const trace_event *e)
+{
+    const trace_node *n = review_node(r, s->id);
+    const sim_entry_id entry = {e->as->append.index, e->as->append.entries[0].term};
+    if (n->role_id != SIM_LEADER && !s->unreadable && entry.term == n->term &&
+        entry.term != s->led_term && is_newer(entry, s->offered) && is_newer(entry, n->last))
+        review_accuse(r, s, FIGURE_2_only_leader_appends, e,
+                      "is %s, and appends " ENTRY_FORMAT ", which no leader has sent it",
+                      n->role, ENTRY_ARGS(entry));
+}
+
+static uint64_t promised_by(const trace_event *e)
+{
+    return e->kind == SIM_EVENT_COMMIT ? e->as->range.to
+                                       : trace_fields_of(trace_envelope_of(e)).match;
+}
+
+/* Forgets the promises of entries from `index` on, and returns the first of them, or NULL. */
+static const trace_event *take_promise(server *s, uint64_t index)
+{
+    const trace_event *first = NULL;
+    while (s->promises.n && promised_by(s->promises.at[s->promises.n - 1]) >= index)
+        first = s->promises.at[--s->promises.n];
+    return first;
+}
+
+static void note_promise(server *s, const trace_event *e)
+{
+    if (!s->promises.n || promised_by(e) > promised_by(s->promises.at[s->promises.n - 1]))
+        event_list_add(&s->promises, e);
+}
+
+static void judge_truncation(review *r, server *s, const trace_event *e)
+{
+    const trace_event *promise = take_promise(s, e->as->truncate.index);
+    if (promise && review_shows_what_was_saved(r, s))
+        review_accuse(r, s, FIGURE_2_entries_are_saved, promise,
+                      "%s entry %" PRIu64
+                      ", and later restarts without it: it was never saved, "
+                      "or is not restored",
+                      promise->kind == SIM_EVENT_COMMIT ? "commits" : "acknowledges",
+                      promised_by(promise));
+    else if (s->has_had_stop && !s->reaction.is_prompt && s->reaction.input &&
+             s->reaction.input->kind != SIM_EVENT_RESTART)
+        judge_late_deletion(r, s, e);
+}
+
+static void on_event(review *r, server *s, const trace_event *e)
+{
+    const bool acknowledges =
+        e->kind == SIM_EVENT_SEND && is_yes(e) && trace_envelope_of(e)->rpc == TRACE_RPC_APPEND;
+    const bool counts_itself =
+        e->kind == SIM_EVENT_COMMIT && review_node(r, s->id)->role_id == SIM_LEADER;
+    s->has_had_stop |= e->kind == SIM_EVENT_PREEMPT;
+    if (r->t->header.mirrors_memory && (acknowledges || counts_itself))
+        note_promise(s, e);
+    if (e->kind == SIM_EVENT_DELIVER)
+        note_offer(s, trace_envelope_of(e));
+    if (e->kind == SIM_EVENT_SNAPSHOT)
+        judge_snapshot(r, s, e);
+    if (e->kind == SIM_EVENT_TRUNCATE)
+        judge_truncation(r, s, e);
+    if (e->kind == SIM_EVENT_APPEND && e->as->append.n && s->has_had_stop &&
+        !s->reaction.is_prompt)
+        judge_late_append(r, s, e);
+}
+
+const subject review_logs = {.event = on_event};
