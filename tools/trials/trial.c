@@ -173,8 +173,11 @@ static bool stand(trial *a, sim_id id)
 
 bool trial_elect(trial *a, sim_id id, sim_id other)
 {
-    for (int i = 0; i < 4 && trial_view(a, id)->role != SIM_LEADER; i++)
-        if (!(i % 2 ? forget_leader(a, other) : stand(a, id)) || !trial_settle(a))
+    /* A library that repeats its pre-votes may split the vote, so the last attempts leave the
+     * other node alone. */
+    enum { TURNS = 4, ATTEMPTS = 6 };
+    for (int i = 0; i < ATTEMPTS && trial_view(a, id)->role != SIM_LEADER; i++)
+        if (!(i % 2 && i < TURNS ? forget_leader(a, other) : stand(a, id)) || !trial_settle(a))
             break;
     return trial_expect(
                a, trial_view(a, id)->role == SIM_LEADER,
