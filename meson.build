@@ -83,13 +83,17 @@ endif
 subdir('raft')
 subdir('sim')
 
+# The simulator has its own copy of the core, so that it links with any Raft (raft/private_names.h).
+private_names = ['-DRAFT_PRIVATE_NAMES']
+
 # Before gcc compiles the two for people, clusters run for a moment in a program that counts which way
 # each branch goes.  They are a fifth faster for that, since what runs often lies together.
 rehearsal = []
 if is_one
   counts = ['-dumpdir', 'profile/'] # where a program writes what it counted, and gcc looks for it
   counted = static_library('counted', raft_files, sim_files, include_directories: root,
-    override_options: fast_options, c_args: counts + ['-fprofile-generate', '-Wno-maybe-uninitialized'])
+    override_options: fast_options,
+    c_args: private_names + counts + ['-fprofile-generate', '-Wno-maybe-uninitialized'])
   rehearse = executable('rehearse', 'bench/rehearse.c', 'bench/clusters.c',
     'scenarios/search/fairness.c', 'scenarios/search/generator.c', 'scenarios/search/moves.c',
     'scenarios/search/goals.c', 'scenarios/search/majority.c', 'scenarios/search/probes.c',
@@ -105,15 +109,15 @@ if is_one
   fast_args += cc.get_supported_arguments(
     '-mmemset-strategy=unrolled_loop:128:noalign,libcall:-1:noalign')
 endif
-raft_lib = static_library('raft', raft_files, rehearsal, include_directories: root,
-  c_args: fast_args, override_options: fast_options)
+raft_lib = static_library('raft', raft_files, include_directories: root,
+  c_args: cc.get_supported_arguments('-Wno-maybe-uninitialized'), override_options: fast_options,
+  build_by_default: is_top)
 raft_dep = declare_dependency(link_with: raft_lib, include_directories: root)
-sim_files_lib = static_library(is_one ? 'sim_files' : 'sim', sim_files, rehearsal,
-  include_directories: root, c_args: fast_args, override_options: fast_options, link_with: raft_lib)
+sim_files_lib = static_library(is_one ? 'sim_files' : 'sim', raft_files, sim_files, rehearsal,
+  include_directories: root, c_args: private_names + fast_args, override_options: fast_options)
 sim_lib = sim_files_lib # what this tree links
 sim_public_lib = sim_files_lib # libsim.a, for other programs
-sim_objects = [raft_lib.extract_all_objects(recursive: false),
-  sim_files_lib.extract_all_objects(recursive: false)]
+sim_objects = [sim_files_lib.extract_all_objects(recursive: false)]
 sim_joined = []
 if is_one
   # What an event runs through is as large as the processor's first cache for code: cut into pieces
@@ -128,10 +132,11 @@ if is_one
       input: sim_objects, command: join + '-fno-pie'))
   endif
 endif
-sim_dep = declare_dependency(link_with: sim_lib, include_directories: root)
+sim_dep = declare_dependency(link_with: sim_lib, include_directories: root,
+  compile_args: private_names)
 
 if not is_top
-  no_bugs = '-DRAFT_PLANTED_BUGS=0'
+  no_bugs = ['-DRAFT_PLANTED_BUGS=0', '-DRAFT_PLAIN_NAMES']
   wavetank_raft_dep = declare_dependency(include_directories: root, compile_args: no_bugs,
     link_with: static_library('wavetank-raft', raft_files, include_directories: root,
       c_args: no_bugs, build_by_default: false))

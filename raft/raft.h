@@ -37,6 +37,10 @@
 #include <stddef.h>
 #include <stdint.h>
 
+#if defined RAFT_PRIVATE_NAMES && !defined RAFT_PLAIN_NAMES
+#include "raft/private_names.h"
+#endif
+
 #ifdef __cplusplus
 extern "C" {
 #endif

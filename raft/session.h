@@ -72,9 +72,14 @@ void raft_sessions_init(raft_sessions *s, uint32_t max, uint64_t ttl, raft_bugs 
 #ifndef __cplusplus /* In C, bugs can also be an integer mask, usually 0. */
 void raft_sessions_init_mask(raft_sessions *s, uint32_t max, uint64_t ttl, uint64_t bugs);
 /* clang-format off */
-#define raft_sessions_init(s, max, ttl, ...) \
-    _Generic((__VA_ARGS__), raft_bugs: raft_sessions_init, default: raft_sessions_init_mask)( \
+#define RAFT_SESSIONS_INIT(init, s, max, ttl, ...) \
+    _Generic((__VA_ARGS__), raft_bugs: init, default: raft_sessions_init_mask)( \
         s, max, ttl, __VA_ARGS__)
+#ifdef RAFT_PRIVATE_NAMES_H
+#define wavetank_raft_sessions_init(...) RAFT_SESSIONS_INIT(wavetank_raft_sessions_init, __VA_ARGS__)
+#else
+#define raft_sessions_init(...) RAFT_SESSIONS_INIT(raft_sessions_init, __VA_ARGS__)
+#endif
 /* clang-format on */
 #endif
 void raft_sessions_free(raft_sessions *s);

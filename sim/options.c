@@ -245,6 +245,16 @@ const char *sim_options_check(const sim_options *o)
     return NULL;
 }
 
+bool sim_options_are_zero(const sim_options *o)
+{
+    static const sim_options zero;
+    bool same = true;
+#define OPTION(field, ...) same &= memcmp(&o->field, &zero.field, sizeof zero.field) == 0;
+    SIM_OPTIONS(OPTION)
+#undef OPTION
+    return same;
+}
+
 sim_need sim_option_needs(const sim_options *o, size_t row)
 {
     assert(row < OPTIONS);

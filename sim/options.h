@@ -100,6 +100,8 @@ void sim_options_default(sim_options *o);
 const char *sim_options_set(sim_options *o, const char *name, const char *value, sim_text *out);
 /* What holds between options (heartbeat > 0, low <= high); NULL when all is well. */
 const char *sim_options_check(const sim_options *o);
+/* Whether no option has been given a value other than zero. */
+bool sim_options_are_zero(const sim_options *o);
 /* What it takes of an engine that an option is set as it is; row: its place in the table. */
 sim_need sim_option_needs(const sim_options *o, size_t row);
 /* The first of these that the engine cannot do, for options that are not at their defaults. */

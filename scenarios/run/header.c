@@ -45,7 +45,7 @@ static void header_options(const sim_config *config, const scenario_overrides *o
                            sim_arena *arena, trace_header *out)
 {
     sim_options options = config->options;
-    if (!config->options_set)
+    if (!config->options_set && sim_options_are_zero(&options))
         sim_options_default(&options);
     scenario_override_options(over, &options, &(sim_error){0}); /* the run reports an error */
     out->overrides = over->options;

@@ -412,10 +412,15 @@ static bool boot_all(sim *t, const sim_config *c, sim_error *error)
     return false;
 }
 
+static bool has_options(const sim_config *c)
+{
+    return c->options_set || !sim_options_are_zero(&c->options);
+}
+
 /* The engine can do all that is asked of it here. */
 static bool engine_suffices(const sim *t, const sim_config *c, sim_error *error)
 {
-    return (!c->options_set || sim_can(t, sim_options_beyond(&t->options, t->engine), error)) &&
+    return (!has_options(c) || sim_can(t, sim_options_beyond(&t->options, t->engine), error)) &&
            (!c->learners || sim_can(t, SIM_NEEDS_LEARNERS, error));
 }
 
@@ -446,7 +451,7 @@ sim *sim_new(const sim_config *c, sim_error *error)
     t->ordered_links = t->engine->ordered_links;
     t->app = c->app ? c->app : sim_app_find("counter");
     const char *wrong = NULL;
-    if (c->options_set) {
+    if (has_options(c)) {
         t->options = c->options;
         wrong = sim_options_check(&t->options);
     } else {
@@ -459,6 +464,8 @@ sim *sim_new(const sim_config *c, sim_error *error)
         wrong = "the cluster has no voter: not every node can be a spare or a learner";
     if (wrong)
         sim_fail(error, "%s", wrong);
+    if (wrong && t->first.voters && !c->options_set)
+        sim_hint(error, "%s", "call sim_options_default(&config.options), and then change it");
     if (wrong || !engine_suffices(t, c, error) || !take_names(t, c, error) ||
         !take_bugs(t, c, error)) {
         sim_free(t);

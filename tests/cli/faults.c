@@ -32,17 +32,17 @@ static void fail_if_asked(const char *place)
 }
 
 /* NOLINTBEGIN(bugprone-reserved-identifier,cert-dcl37-c,cert-dcl51-cpp): the linker's names */
-__typeof__(raft_step) __wrap_raft_step, __real_raft_step;
+__typeof__(raft_step) __wrap_wavetank_raft_step, __real_wavetank_raft_step;
 __typeof__(sim_arm) __wrap_sim_arm, __real_sim_arm;
 __typeof__(check_term) __wrap_check_term, __real_check_term;
 __typeof__(trace_harm_report) __wrap_trace_harm_report, __real_trace_harm_report;
 __typeof__(search_write_story) __wrap_search_write_story, __real_search_write_story;
 
-const raft_effects *__wrap_raft_step(raft *r, const raft_event *event)
+const raft_effects *__wrap_wavetank_raft_step(raft *r, const raft_event *event)
 {
     if (event->kind == RAFT_EV_TIMER)
         fail_if_asked("core");
-    return __real_raft_step(r, event);
+    return __real_wavetank_raft_step(r, event);
 }
 
 void __wrap_sim_arm(sim *t, sim_node *n, sim_timer timer, sim_us min, sim_us max,

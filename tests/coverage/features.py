@@ -84,7 +84,7 @@ def run(scenario, without):
         done = subprocess.run([PROGRAM, "run", "--quiet", "--no-trace", scenario], check=False,
                               env=dict(os.environ, GCOV_PREFIX=folder), capture_output=True)
         assert done.returncode in (0, 1, 3), done.stderr.decode()
-        data = glob.glob(f"{folder}/**/libraft.a.p/*.gcda", recursive=True)
+        data = glob.glob(f"{folder}/**/libsim.a.p/raft_*.gcda", recursive=True)
         assert data, f"{scenario} left no data: was {BUILD} made with -Db_coverage=true?"
         for path in data:  # what belongs to them stands where they were compiled
             notes = path[len(folder):-len("gcda")] + "gcno"

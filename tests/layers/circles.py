@@ -49,6 +49,8 @@ def test_no_circle_among_the_files_of(name):
                  if target["type"] == "static library"}
     # A release build joins the files of libsim.a into one, and keeps them apart in libsim_files.a.
     graph = uses(libraries.get(name + "_files") or libraries[name])
+    # libsim.a also has a copy of the core, which is no part of that folder.
+    graph = {file: used for file, used in graph.items() if not file.startswith("raft_")}
     assert sum(map(len, graph.values())) > len(graph)
     found = circles(graph)
     check_none(f"{file} uses {' '.join(sorted(graph[file] & set(found)))}" for file in found)

@@ -159,19 +159,25 @@ class Variant:
         self.build, self.mutant = build, mutant
         self.folder = Path(tempfile.mkdtemp(dir=build.scratch))
         self.programs: dict[str, str] = {}
-        self.replaced = ""
+        self.objects: dict[str, str] = {}  # for each replaced object of the build, the mutant's
 
     def compile(self) -> bool:
         """False if the mutant is not valid C."""
         assert self.mutant
         source = self.folder / "mutant.c"
         source.write_text(self.mutant.apply((ROOT / self.mutant.path).read_text("utf-8")), "utf-8")
-        steps = self.build.steps.values()
-        step = next(s for s in steps if s["file"].endswith(f"/{self.mutant.path}"))
-        self.replaced = step["output"]
+        steps = [s for s in self.build.steps.values() if s["file"].endswith(f"/{self.mutant.path}")]
+        if self.mutant.path.startswith("raft/"):  # the simulator has a copy with other names
+            steps = [s for s in steps if s["output"].startswith(("libraft.a.p/", "libsim.a.p/"))]
+            assert len(steps) == 2
+            return all(self.compile_as(step, source) for step in steps)
+        return self.compile_as(steps[0], source)
+
+    def compile_as(self, step: dict[str, str], source: Path) -> bool:
+        output = self.objects[step["output"]] = f"{self.folder}/mutant{len(self.objects)}.o"
         words = shlex.split(step["command"])
         command = [word for word in words[: words.index("-MD")] if not word.endswith("ccache")]
-        command += ["-w", "-O0", "-g0", "-c", str(source), "-o", f"{self.folder}/mutant.o"]
+        command += ["-w", "-O0", "-g0", "-c", str(source), "-o", output]
         done = subprocess.run(command, cwd=self.build.folder, capture_output=True, check=False)
         return done.returncode == 0
 
@@ -183,11 +189,16 @@ class Variant:
         if name not in self.programs:
             # Beside the original, because wavetank finds the catalogue from its own path.
             self.programs[name] = f"{path}-{self.folder.name}"
-            words = [
-                w for w in shlex.split(self.build.steps[name]["command"]) if w != self.replaced
+            words = shlex.split(self.build.steps[name]["command"])
+            words = [word for word in words if word not in self.objects]
+            # An object of the core needs the rest of its own library, which may not be linked.
+            objects = [
+                mutant
+                for replaced, mutant in self.objects.items()
+                if len(self.objects) == 1 or replaced.split(".p/")[0] in words
             ]
             at = words.index("-o")
-            words[at + 1 : at + 2] = [self.programs[name], f"{self.folder}/mutant.o"]
+            words[at + 1 : at + 2] = [self.programs[name], *objects]
             subprocess.run([*words, "-fuse-ld=lld", "-Wl,-S"], cwd=self.build.folder, check=True)
         return self.programs[name]
 
