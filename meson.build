@@ -160,6 +160,16 @@ subdir('scenarios/run')
 subdir('scenarios/search')
 subdir('tools')
 
+# One library with the simulator, the scenario language, traces, and the functions for tests in C.
+library_objects = is_one ? [] : sim_objects
+foreach part : [scenario_lib, feature_lib, trace_data_lib, trace_lib, run_lib, os_lib, outside_lib,
+    files_lib, c_tests_lib]
+  library_objects += part.extract_all_objects(recursive: false)
+endforeach
+wavetank_lib = static_library('wavetank', sim_joined, objects: library_objects,
+  build_by_default: is_top, install: is_top)
+system_libraries = cc.has_function('dlopen') ? [] : ['-ldl', '-pthread'] # glibc before 2.34
+
 # Version 0.1 also had libsim.a and libraft.a in folders of their own.  Meson's archives are thin
 # and cannot be copied, so these are archived separately.
 released_libraries = []
@@ -171,10 +181,10 @@ endif
 
 # The program stands at build/wavetank; scripts, tests and people rely on that.
 wavetank_deps = [search_dep, orders_dep, run_dep, scenario_dep, feature_dep, trace_dep,
-  outside_dep, sim_dep, import_dep, libedit, jansson]
+  outside_dep, sim_dep, import_dep, libedit, jansson, declare_dependency(link_with: files_lib)]
 wavetank = executable('wavetank', tools_files, include_directories: root,
-  dependencies: wavetank_deps,
-  link_depends: released_libraries, build_by_default: is_top, install: is_top)
+  dependencies: wavetank_deps, # `wavetank new --engine c` names the library, so it must exist
+  link_depends: [wavetank_lib, released_libraries], build_by_default: is_top, install: is_top)
 
 # This file beside the program leads it to the checkout (load_beside_program() in tools/load.h).
 # The path is relative, so a checkout can be moved or copied together with its build folder.
@@ -184,7 +194,7 @@ configure_file(output: 'wavetank.checkout', capture: true, command: [python, '-c
 
 if not is_top
   wavetank_dep = declare_dependency(
-    dependencies: [run_dep, scenario_dep, feature_dep, trace_dep, sim_dep])
+    dependencies: [c_tests_dep, run_dep, scenario_dep, feature_dep, trace_dep, sim_dep])
   meson.override_dependency('wavetank', wavetank_dep)
   meson.override_find_program('wavetank', wavetank)
   subdir_done()

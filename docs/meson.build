@@ -2,7 +2,7 @@
 docs_programs = [] # what the Python tests need
 if check.found()
   partitioned_leader = executable('partitioned_leader', 'examples/partitioned_leader.c',
-    dependencies: [trace_dep, sim_dep, check])
+    dependencies: [c_tests_dep, check])
   test('example partitioned_leader', partitioned_leader, protocol: 'tap', env: tap,
     suite: 'docs')
   docs_programs += partitioned_leader

@@ -1,6 +1,7 @@
 /* engine.c - the engines by name. */
 #include "sim/engine.h"
 
+#include <assert.h>
 #include <string.h>
 
 enum { ENGINES_MAX = 32 };
@@ -36,6 +37,18 @@ bool sim_engine_use(const sim_engine *e)
 const sim_engine *sim_engine_used(void)
 {
     return used;
+}
+
+void sim_engine_forget(const sim_engine *e)
+{
+    assert(e != used && e != &sim_engine_native);
+    size_t at = 0;
+    while (names[at] && engines[at] != e)
+        at++;
+    for (; names[at]; at++) {
+        names[at] = names[at + 1];
+        engines[at] = names[at] ? engines[at + 1] : NULL;
+    }
 }
 
 static bool can(const sim_engine *e, sim_need need)

@@ -499,6 +499,8 @@ extern const char *const *const sim_engine_names;
  * another one has that name, or there are too many.  Called before anything runs. */
 bool sim_engine_use(const sim_engine *e);
 const sim_engine *sim_engine_used(void);
+/* Frees the name of an engine that is not in use, so that another one can have it. */
+void sim_engine_forget(const sim_engine *e);
 
 /* What somebody may want of an engine, and how it is told that it cannot. */
 #define SIM_NEEDS(X)                                                                           \

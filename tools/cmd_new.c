@@ -2,6 +2,7 @@
 #include "sim/os/os.h"
 #include "tools/cmd.h"
 #include "tools/lab/lab_solution.h"
+#include "tools/libdir.h"
 #include "tools/load.h"
 #include "tools/new/binding.h"
 #include "tools/new/upgrade.h"
@@ -220,8 +221,15 @@ static int copy_template(const char *engines, const char *language, const char *
     sim_text_format(&first, "%s/new/first.scenario", engines);
     sim_text_format(&from, "%s/new/%s", engines, language);
     sim_text_format(&binding, "../../sdk/%s", language);
+    sim_text library = {0}, programs = {0};
+    if (!load_beside_program("libwavetank.a", WAVETANK_LIBDIR "/libwavetank.a", NULL, &library))
+        sim_text_put(&library, "-lwavetank"); /* as with an absolute --libdir */
+    const char *program = os_program_path(), *slash = strrchr(program, '/');
+    sim_text_add(&programs, program, slash ? (size_t)(slash - program) : 0);
     const file_set_replacement replacements[] = {{"my_raft", name},
                                                  {"/usr/local/include/wavetank", include},
+                                                 {"/usr/local/lib/libwavetank.a", library.at},
+                                                 {"/usr/local/bin", programs.at},
                                                  {binding.at, "./wavetank"},
                                                  {"../../sdk/go", "./wavetank"},
                                                  {0}};
@@ -236,6 +244,8 @@ static int copy_template(const char *engines, const char *language, const char *
     sim_text_free(&first);
     sim_text_free(&from);
     sim_text_free(&binding);
+    sim_text_free(&library);
+    sim_text_free(&programs);
     return code;
 }
 

@@ -1,4 +1,5 @@
-/* load.c - scenarios from disk, and the names that they go by (see load.h). */
+/* load.c - scenarios from disk, and the names that they go by (see load.h).  It is part of the
+ * C library, so it prints nothing; load_find.c has what only the program needs. */
 #include "tools/load.h"
 
 #include "sim/base/input.h"
@@ -7,10 +8,37 @@
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
+
+bool load_file(const char *path, size_t max, sim_text *out, files_error *error)
+{
+    static struct kept_pipe {
+        sim_text path, bytes;
+        files_error error;
+    } * pipes;
+    static size_t pipes_n, pipes_capacity;
+    struct stat status;
+    if (strcmp(path, "-") != 0 && (stat(path, &status) != 0 || S_ISREG(status.st_mode)))
+        return files_read(path, max, out, error);
+    size_t i = 0;
+    while (i < pipes_n && strcmp(pipes[i].path.at, path) != 0)
+        i++;
+    if (i == pipes_n) {
+        pipes = sim_grow(pipes, &pipes_capacity, ++pipes_n, sizeof *pipes);
+        pipes[i] = (struct kept_pipe){0};
+        sim_text_put(&pipes[i].path, path);
+        if (!files_read(path, max, &pipes[i].bytes, &pipes[i].error))
+            sim_text_free(&pipes[i].bytes);
+    }
+    *error = pipes[i].error;
+    if (!*error->text)
+        sim_text_add(out, pipes[i].bytes.at, pipes[i].bytes.len);
+    return !*error->text;
+}
 
 /* ---- combinations ----------------------------------------------------------------- */
 
-static const char *ending_of(const char *path)
+const char *load_ending_of(const char *path)
 {
     return path + strlen(path) - (files_ends_in(path, ".scenario") ? strlen(".scenario") : 0);
 }
@@ -23,7 +51,7 @@ static const char *combination_mark(const char *path)
 }
 
 /* The same, unless a file has this very name. */
-static const char *combination_mark_on_disk(const char *path)
+const char *load_combination_mark(const char *path)
 {
     const char *mark = combination_mark(path);
     return mark && !files_exists(path) ? mark : NULL;
@@ -31,10 +59,10 @@ static const char *combination_mark_on_disk(const char *path)
 
 void load_source_path(const char *path, sim_text *out)
 {
-    const char *mark = combination_mark_on_disk(path);
+    const char *mark = load_combination_mark(path);
     if (mark)
         sim_text_add(out, path, (size_t)(mark - path));
-    sim_text_put(out, mark ? ending_of(path) : path);
+    sim_text_put(out, mark ? load_ending_of(path) : path);
 }
 
 /* A quick test that saves parsing most files twice. */
@@ -55,14 +83,14 @@ static bool may_have_combinations(const char *path)
 }
 
 /* Lists none if the scenario has mistakes with this engine. */
-static void list_combinations(const char *path, const sim_engine *engine,
+static void list_combinations(const char *path, const char *text, const sim_engine *engine,
                               const scenario_overrides *over, files_list *out)
 {
     const sim_engine *used = sim_engine_used();
-    const char *ending = ending_of(path);
+    const char *ending = load_ending_of(path);
     load l;
     sim_engine_use(engine);
-    const bool valid = load_scenario(&l, path, NULL);
+    const bool valid = load_text(&l, path, text, (scenario_features){0});
     sim_engine_use(used);
     for (uint32_t i = 0; valid && i < scenario_combinations_n(l.scenario); i++) {
         sim_text name = {0}, whole = {0};
@@ -76,16 +104,22 @@ static void list_combinations(const char *path, const sim_engine *engine,
     load_free(&l);
 }
 
-void load_combinations(const char *path, const scenario_overrides *over, files_list *out)
+void load_text_combinations(const char *path, const char *text, const scenario_overrides *over,
+                            files_list *out)
 {
-    if (may_have_combinations(path)) {
+    if (text || may_have_combinations(path)) {
         /* Another engine may lack what only some combinations need. */
-        list_combinations(path, &sim_engine_native, over, out);
+        list_combinations(path, text, &sim_engine_native, over, out);
         if (!out->n && sim_engine_used() != &sim_engine_native)
-            list_combinations(path, sim_engine_used(), over, out);
+            list_combinations(path, text, sim_engine_used(), over, out);
     }
     if (!out->n)
         files_list_add(out, path);
+}
+
+void load_combinations(const char *path, const scenario_overrides *over, files_list *out)
+{
+    load_text_combinations(path, NULL, over, out);
 }
 
 /* ---- names ------------------------------------------------------------------------ */
@@ -143,13 +177,11 @@ static void add_relative(const char *path, const char *root, sim_text *out)
     sim_text_put(out, path + common + (path[common] == '/'));
 }
 
-bool load_name_of(load_name *n, const char *path, const char *given, files_error *error)
+bool load_name_find(load_name *n, const char *path, const char *given, files_error *error)
 {
     *n = (load_name){0};
-    if (strchr(path, '\033'))
-        cmd_print_plain();
     sim_text absolute = {0}, of_stdin = {0};
-    if (path[0] == '-' && (!path[1] || combination_mark_on_disk(path) == path + 1))
+    if (path[0] == '-' && (!path[1] || load_combination_mark(path) == path + 1))
         sim_text_format(&of_stdin, "stdin%s.scenario", path + 1);
     bool good = files_absolute(of_stdin.len ? of_stdin.at : path, &absolute, error) &&
                 find_root(absolute.at, given, &n->root, error);
@@ -174,129 +206,6 @@ void load_name_free(load_name *n)
     sim_text_free(&n->root);
     sim_text_free(&n->file);
     sim_text_free(&n->short_name);
-}
-
-/* ---- finding ---------------------------------------------------------------------- */
-
-static bool list_has(const load_list *list, const load_name *name)
-{
-    for (size_t i = 0; i < list->n; i++)
-        if (strcmp(list->at[i].root.at, name->root.at) == 0 &&
-            strcmp(list->at[i].file.at, name->file.at) == 0)
-            return true;
-    return false;
-}
-
-static const load_name *find_short_name(const load_list *list, const load_name *name)
-{
-    for (size_t i = 0; i < list->n; i++)
-        if (strcmp(list->at[i].short_name.at, name->short_name.at) == 0)
-            return &list->at[i];
-    return NULL;
-}
-
-static int add_found(load_list *out, const char *path, const char *given)
-{
-    load_name name;
-    files_error error;
-    if (!load_name_of(&name, path, given, &error))
-        return cmd_system_failed(error.text);
-    if (list_has(out, &name)) { /* named twice: run once */
-        load_name_free(&name);
-        return CMD_OK;
-    }
-    const load_name *other = find_short_name(out, &name);
-    if (other) {
-        cmd_mistake("put them below one folder called 'scenarios', or run them apart",
-                    "%s and %s would both write the trace %s", other->path.at, path,
-                    name.short_name.at);
-        load_name_free(&name);
-        return CMD_USAGE;
-    }
-    out->at = sim_grow(out->at, &out->capacity, out->n + 1, sizeof *out->at);
-    out->at[out->n++] = name;
-    return CMD_OK;
-}
-
-static int add_combinations(load_list *out, const char *path, const char *given,
-                            const scenario_overrides *over)
-{
-    files_list paths = {0};
-    int code = CMD_OK;
-    load_combinations(path, over, &paths);
-    for (size_t i = 0; i < paths.n; i++)
-        cmd_worsen(&code, add_found(out, paths.at[i], given));
-    files_list_free(&paths);
-    return code;
-}
-
-static int find_under(const char *path, const scenario_overrides *over, load_list *out)
-{
-    files_list found = {0};
-    files_error error;
-    int code = CMD_OK;
-    if (files_ends_in(path, ".jsonl") && files_exists(path) && !files_is_folder(path)) {
-        code = cmd_mistake("wavetank replay, render and docs --from take traces",
-                           "%s is a trace, not a scenario", path);
-    } else if (strcmp(path, "-") == 0 || combination_mark_on_disk(path)) {
-        files_list_add(&found, path);
-    } else if (!files_walk(path, ".scenario", &found, &error)) {
-        code = cmd_system_failed(error.text);
-    } else if (found.n == 0) {
-        code = cmd_mistake("scenarios are files that end in .scenario", "no scenario under %s",
-                           path);
-    }
-    for (size_t i = 0; i < found.n; i++)
-        cmd_worsen(&code, add_combinations(out, found.at[i], path, over));
-    files_list_free(&found);
-    return code;
-}
-
-/* The catalogue is at hand in every folder: what begins with `scenarios` and is not here stands
- * beside the program. */
-static bool is_of_catalogue(const char *path, sim_text *out)
-{
-    static const char catalogue[] = "scenarios";
-    if (strncmp(path, catalogue, strlen(catalogue)) != 0 || files_exists(path))
-        return false;
-    sim_text installed = {0};
-    sim_text_format(&installed, "share/wavetank/%s", path);
-    const bool found = load_beside_program(
-        path, installed.at, files_ends_in(path, ".scenario") ? NULL : ".scenario", out);
-    sim_text_free(&installed);
-    return found;
-}
-
-int load_find_overridden(char **paths, int n, const scenario_overrides *over, load_list *out)
-{
-    int code = CMD_OK;
-    for (int i = 0; i < n; i++) {
-        sim_text file = {0}, beside = {0};
-        const char *mark = combination_mark_on_disk(paths[i]);
-        load_source_path(paths[i], &file);
-        const bool is_beside = is_of_catalogue(file.at, &beside);
-        if (is_beside && mark) {
-            beside.len = (size_t)(ending_of(beside.at) - beside.at);
-            sim_text_put(&beside, mark);
-        }
-        cmd_worsen(&code, find_under(is_beside ? beside.at : paths[i], over, out));
-        sim_text_free(&file);
-        sim_text_free(&beside);
-    }
-    return code;
-}
-
-int load_find(char **paths, int n, load_list *out)
-{
-    return load_find_overridden(paths, n, NULL, out);
-}
-
-void load_list_free(load_list *list)
-{
-    for (size_t i = 0; i < list->n; i++)
-        load_name_free(&list->at[i]);
-    free(list->at);
-    *list = (load_list){0};
 }
 
 /* ---- texts ------------------------------------------------------------------------ */
@@ -355,13 +264,12 @@ static bool read_include(void *self, const char *from, const char *path, const c
 }
 
 static void parse(load *l, const char *path, const char *text, size_t len, reader *r,
-                  feature_registry *registry)
+                  scenario_features features)
 {
     scenario_loader loader = {read_include, r};
-    scenario_features features = load_features(registry);
     sim_text name = {0};
     if (r->mark)
-        sim_text_add(&name, r->mark + 1, (size_t)(ending_of(r->mark) - r->mark - 1));
+        sim_text_add(&name, r->mark + 1, (size_t)(load_ending_of(r->mark) - r->mark - 1));
     l->scenario = r->mark ? scenario_parse_combination(path, name.at, text, len, &loader,
                                                        &features, &l->diags)
                           : scenario_parse(path, text, len, &loader, &features, &l->diags);
@@ -370,15 +278,17 @@ static void parse(load *l, const char *path, const char *text, size_t len, reade
     sim_text_free(&r->text);
 }
 
-bool load_scenario(load *l, const char *path, feature_registry *registry)
+bool load_text(load *l, const char *path, const char *text, scenario_features features)
 {
     *l = (load){0};
-    reader r = {.mark = combination_mark_on_disk(path), .read = &l->read};
+    reader r = {.mark = load_combination_mark(path), .read = &l->read};
     sim_text file = {0};
     load_source_path(path, &file);
     files_list_add(&l->read, file.at);
-    if (load_file(file.at, (size_t)SCENARIO_TEXT_MAX, &l->text, &l->error))
-        parse(l, file.at, l->text.at, l->text.len, &r, registry);
+    if (text)
+        sim_text_put(&l->text, text);
+    if (text || load_file(file.at, (size_t)SCENARIO_TEXT_MAX, &l->text, &l->error))
+        parse(l, file.at, l->text.at, l->text.len, &r, features);
     if (r.mark && l->scenario && !l->diags.errors && !scenario_combinations_n(l->scenario)) {
         load_free(l);
         snprintf(l->error.text, sizeof l->error.text,
@@ -387,6 +297,19 @@ bool load_scenario(load *l, const char *path, feature_registry *registry)
     }
     sim_text_free(&file);
     return l->scenario && l->diags.errors == 0;
+}
+
+bool load_suits_core(const char *path, const char *text, scenario_features features)
+{
+    const sim_engine *used = sim_engine_used();
+    if (used == &sim_engine_native)
+        return false;
+    load l;
+    sim_engine_use(&sim_engine_native);
+    const bool is_sound = load_text(&l, path, text, features);
+    sim_engine_use(used);
+    load_free(&l);
+    return is_sound;
 }
 
 bool load_from_header(load *l, const trace_header *header)
@@ -398,7 +321,7 @@ bool load_from_header(load *l, const trace_header *header)
     }
     reader r = {.header = header, .mark = combination_mark(header->scenario)};
     const trace_source *s = &header->source[0];
-    parse(l, s->path, s->text, s->len, &r, NULL);
+    parse(l, s->path, s->text, s->len, &r, (scenario_features){0});
     return l->diags.errors == 0;
 }
 
@@ -421,15 +344,6 @@ int load_add_mistakes(const load *l, bool colour, sim_text *out)
                         SCENARIO_DIAGNOSTICS_MAX, l->diags.passed, sim_plural(l->diags.passed),
                         l->diags.passed == 1 ? "was" : "were");
     return l->diags.errors > 0 ? CMD_USAGE : CMD_OK;
-}
-
-int load_print_mistakes(const load *l)
-{
-    sim_text out = {0};
-    const int code = load_add_mistakes(l, cmd_colour(stderr), &out);
-    fputs(out.at ? out.at : "", stderr);
-    sim_text_free(&out);
-    return code;
 }
 
 void load_free(load *l)

@@ -25,6 +25,8 @@ typedef struct load_name {
 } load_name;
 
 /* given: the folder or file of the command line that led to path. */
+bool load_name_find(load_name *n, const char *path, const char *given, files_error *error);
+/* The same for the program, which stops using colours if the path has an escape character. */
 bool load_name_of(load_name *n, const char *path, const char *given, files_error *error);
 void load_name_free(load_name *n);
 
@@ -95,13 +97,25 @@ typedef struct load {
 
 /* Fills an empty list with the paths of the scenario's combinations, or with its own path. */
 void load_combinations(const char *path, const scenario_overrides *over, files_list *out);
+/* The same for load_text(). */
+void load_text_combinations(const char *path, const char *text, const scenario_overrides *over,
+                            files_list *out);
+/* Where ".scenario" begins, or the end of a path without it. */
+const char *load_ending_of(const char *path);
+/* The '@' before the name of a combination; NULL if there is none, or a file has this name. */
+const char *load_combination_mark(const char *path);
 /* Appends the path of the file that holds this scenario or combination. */
 void load_source_path(const char *path, sim_text *out);
 /* Fills an empty text with the path that an `include` in the file `from` means. */
 void load_include_path(const char *from, const char *path, sim_text *out);
 /* Reads and parses.  False when there is anything wrong; load_print_mistakes() says what. */
 bool load_scenario(load *l, const char *path, feature_registry *registry);
-/* The same from a trace's header, which holds every text. */
+/* The same, but a text that is not NULL stands for the file. */
+bool load_text(load *l, const char *path, const char *text, scenario_features features);
+/* For a scenario with mistakes: whether it has none with the built-in core.  It then only asks
+ * for something that the engine in use cannot do. */
+bool load_suits_core(const char *path, const char *text, scenario_features features);
+/* As load_scenario() from a trace's header, which holds every text. */
 bool load_from_header(load *l, const trace_header *header);
 /* Prints every mistake and warning to standard error, or adds them to a text.  Returns the exit
  * code that they come to. */

@@ -52,32 +52,6 @@ void load_print_trace_warning(const char *path, const trace_error *warning)
 
 /* ---- whole files ------------------------------------------------------------------------ */
 
-bool load_file(const char *path, size_t max, sim_text *out, files_error *error)
-{
-    static struct kept_pipe {
-        sim_text path, bytes;
-        files_error error;
-    } * pipes;
-    static size_t pipes_n, pipes_capacity;
-    struct stat status;
-    if (strcmp(path, "-") != 0 && (stat(path, &status) != 0 || S_ISREG(status.st_mode)))
-        return files_read(path, max, out, error);
-    size_t i = 0;
-    while (i < pipes_n && strcmp(pipes[i].path.at, path) != 0)
-        i++;
-    if (i == pipes_n) {
-        pipes = sim_grow(pipes, &pipes_capacity, ++pipes_n, sizeof *pipes);
-        pipes[i] = (struct kept_pipe){0};
-        sim_text_put(&pipes[i].path, path);
-        if (!files_read(path, max, &pipes[i].bytes, &pipes[i].error))
-            sim_text_free(&pipes[i].bytes);
-    }
-    *error = pipes[i].error;
-    if (!*error->text)
-        sim_text_add(out, pipes[i].bytes.at, pipes[i].bytes.len);
-    return !*error->text;
-}
-
 bool load_is_scenario(const char *path)
 {
     if (strcmp(path, "-") != 0)

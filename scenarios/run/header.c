@@ -120,16 +120,16 @@ static void header_source(const scenario *s, const run_options *o, sim_arena *ar
     out->source = at;
 }
 
-void run_header(const scenario *s, const run_options *o, sim_arena *arena, trace_header *out)
+void run_header_of_config(const sim_config *config, const run_options *o, sim_arena *arena,
+                          trace_header *out)
 {
-    const sim_config *config = scenario_config(s);
-    uint32_t files_n;
+    assert(config->engine);
     *out = (trace_header){
         .format = TRACE_FORMAT,
         .program = TRACE_PROGRAM_VERSION,
-        .scenario = o->name ? o->name : scenario_files(s, &files_n)->path,
-        .title = scenario_title(s),
-        .about = scenario_about(s),
+        .scenario = o->name,
+        .title = o->name,
+        .about = "",
         .engine = header_engine(config->engine, arena),
         .members_count = config->engine->members_count,
         .commits_with_half = config->engine->commits_with_half,
@@ -145,13 +145,21 @@ void run_header(const scenario *s, const run_options *o, sim_arena *arena, trace
         .seed = o->over.seed ? *o->over.seed : config->seed,
         .keep_going = o->over.keep_going,
     };
-    out->cites = scenario_cites(s, &out->cites_n);
-    uint32_t sections_n;
-    scenario_sections(s, &sections_n);
-    out->section_count = sections_n > 1 ? sections_n : 0;
     header_members(config, arena, out);
     header_options(config, &o->over, arena, out);
-    header_option_lines(s, arena, out);
     header_bugs(config, &o->over, arena, out);
+}
+
+void run_header(const scenario *s, const run_options *o, sim_arena *arena, trace_header *out)
+{
+    run_header_of_config(scenario_config(s), o, arena, out);
+    uint32_t files_n, sections_n;
+    out->scenario = o->name ? o->name : scenario_files(s, &files_n)->path;
+    out->title = scenario_title(s);
+    out->about = scenario_about(s);
+    out->cites = scenario_cites(s, &out->cites_n);
+    scenario_sections(s, &sections_n);
+    out->section_count = sections_n > 1 ? sections_n : 0;
+    header_option_lines(s, arena, out);
     header_source(s, o, arena, out);
 }

@@ -20,6 +20,9 @@
 extern "C" {
 #endif
 
+/* A longer run is not recorded whole, because an event takes some hundred bytes. */
+enum { RUN_RECORDED_EVENTS_MAX = 4 << 20 };
+
 typedef struct run_options {
     scenario_overrides over;     /* seed and bugs; its observers listen besides the run's own */
     const char *name;            /* what the trace calls the scenario; NULL: as it was parsed */
@@ -66,6 +69,10 @@ uint64_t run_failing_seq(const run *r);
 /* What stands on the first line of the trace.  Strings live in the arena, the scenario, its
  * engine or the options. */
 void run_header(const scenario *s, const run_options *o, sim_arena *arena, trace_header *out);
+/* The same for a cluster without a scenario, with o->name as its title.  The configuration must
+ * name its engine and its nodes. */
+void run_header_of_config(const sim_config *config, const run_options *o, sim_arena *arena,
+                          trace_header *out);
 
 #ifdef __cplusplus
 }

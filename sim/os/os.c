@@ -9,6 +9,7 @@
 #include <signal.h>
 #include <stdint.h>
 #include <stdlib.h>
+#include <string.h>
 #include <sys/mman.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -208,6 +209,20 @@ void *os_load_library(const char *path, bool own_symbols_first)
     const int precedence = 0;
 #endif
     return dlopen(path, RTLD_NOW | RTLD_LOCAL | (own_symbols_first ? precedence : 0));
+}
+
+bool os_is_debugged(void)
+{
+    static const char key[] = "TracerPid:";
+    FILE *status = fopen("/proc/self/status", "r");
+    char line[128];
+    bool is_traced = false;
+    while (status && fgets(line, sizeof line, status))
+        if (strncmp(line, key, strlen(key)) == 0)
+            is_traced = strtol(line + strlen(key), NULL, 10) != 0;
+    if (status)
+        (void)fclose(status);
+    return is_traced;
 }
 
 int os_backtrace(void **frames, int capacity)

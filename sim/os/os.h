@@ -53,6 +53,9 @@ void os_close_from(int first);
  * the program's.  musl does not support that, and macOS always does it. */
 void *os_load_library(const char *path, bool own_symbols_first);
 
+/* Whether a debugger is attached to this process.  Only Linux tells; elsewhere it is false. */
+bool os_is_debugged(void);
+
 /* Like backtrace().  Returns 0 without glibc. */
 int os_backtrace(void **frames, int capacity);
 

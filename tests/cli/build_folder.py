@@ -46,6 +46,12 @@ def sanitizers():
     return (value if isinstance(value, str) else ",".join(value)).replace("none", "")
 
 
+def link_flags():
+    """A program that links this build's libraries needs the same instrumentation."""
+    words = [*option("c_link_args"), *["--coverage"] * option("b_coverage")]
+    return words + ["-fsanitize=" + sanitizers()] * bool(sanitizers())
+
+
 def has_planted_bugs():
     """An installed program has no build folder, and always has them."""
     return not (BUILD / "meson-info").exists() or "-DRAFT_PLANTED_BUGS=0" not in option("c_args")

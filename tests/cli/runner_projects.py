@@ -15,6 +15,7 @@ from pathlib import Path
 
 import pytest
 from binding_checks import command, edit
+from build_folder import compiler, link_flags
 from go_projects import go
 from rust_projects import cargo
 
@@ -122,6 +123,23 @@ class Project:
         failed = any(verdict == "failed" for _, verdict in results)
         assert runner.returncode == (self.code_of_failure if failed else 0), output
         return results, output
+
+
+class C(Project):
+    language = "c"
+
+    def build(self):
+        if not shutil.which("make") or subprocess.call(["pkg-config", "--exists", "check"]):
+            pytest.skip("make and Check are not both installed")
+        self.add_after("my-tests.c", "const sim_role role = roles[s->raft->role];",
+                       '\nsim_outbox_always(&s->out, "nobody leads",'
+                       ' !getenv("FAULT") || role != SIM_LEADER, NULL);')
+        command(self.t, "make", "my-tests.so", "my-tests_test", "CFLAGS=",
+                f"CC={' '.join(compiler())}", f"LDFLAGS={' '.join(link_flags())}", folder=FOLDER)
+        (self.folder / "out").mkdir()  # for the traces of failures
+
+    def words(self, only):
+        return [shutil.which("env"), *([f"CK_RUN_CASE={only}"] if only else []), "./my-tests_test"]
 
 
 class Go(Project):

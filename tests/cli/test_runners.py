@@ -1,4 +1,4 @@
-"""One behavior for the test runners: every case here runs against Go, Rust, Python and Java."""
+"""One behavior for the test runners: every case here runs against C, Go, Rust, Python and Java."""
 
 import os
 import shlex
@@ -12,7 +12,7 @@ from xml.etree import ElementTree
 
 import pytest
 from harness import PROGRAM, ROOT, Case
-from runner_projects import FOLDER, PATIENCE_S, Go, Java, Python, Rust
+from runner_projects import FOLDER, PATIENCE_S, C, Go, Java, Python, Rust
 
 PASSES = 'scenario "Passes"\ncluster 1\n'
 FAILS = PASSES + "expect n1 term 7\n"
@@ -38,6 +38,7 @@ class Row:
     variables: dict = field(default_factory=dict)
     saved: tuple = ()  # the files that get the finding; all others must stay as they are
     output: tuple = ()
+    results_in_c: list | None = None  # where it matters that scenarios need no program
 
 
 ROWS = {
@@ -96,8 +97,10 @@ ROWS = {
                              output=(seeds, "must be a number of seeds"))
        for seeds in ("0", "1..5", "-3", "many")},
     "no_program_on_the_path": Row(
-        files={"a.scenario": PASSES}, only="a", variables={"WAVETANK": None, "PATH": "/absent"},
-        results=[("a", "failed")], output=("on the PATH", "nstall Wavetank", "set WAVETANK to")),
+        files={"a.scenario": PASSES}, variables={"WAVETANK": None, "PATH": "/absent"},
+        results=[("a", "failed"), ("search", "failed")],
+        results_in_c=[("a", "passed"), ("search", "failed")],
+        output=("on the PATH", "nstall Wavetank", "set WAVETANK to")),
     "no_program_in_the_variable": Row(
         variables={"WAVETANK": "./nothing"}, results=[("search", "failed")],
         output=("./nothing", "set WAVETANK to")),
@@ -108,7 +111,7 @@ def slow(*values):
     return pytest.param(*values, marks=pytest.mark.slow)
 
 
-@pytest.fixture(scope="module", params=[slow(Go), slow(Rust), slow(Python), slow(Java)],
+@pytest.fixture(scope="module", params=[slow(C), slow(Go), slow(Rust), slow(Python), slow(Java)],
                 ids=lambda kind: kind.language)
 def built(request, tmp_path_factory):
     folder = tmp_path_factory.mktemp(request.param.language)
@@ -164,7 +167,8 @@ def test_names_verdicts_and_saved_files(project, finding, row):
     results, output = project.run(row.only, **row.variables)
 
     space = "_" if project.language == "go" else " "  # package testing replaces it
-    assert results == [(name.replace(" ", space), word) for name, word in row.results], output
+    wanted = (project.language == "c" and row.results_in_c) or row.results
+    assert results == [(name.replace(" ", space), word) for name, word in wanted], output
     for text in row.output:
         assert text.replace("BUG", bug) in output
     now = texts_in_found(project)

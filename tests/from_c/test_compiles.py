@@ -21,6 +21,7 @@ HEADERS = {
     "sim/base/text.h": "",
     "sim/devices/schedule.h": "sim_pool *pool;",
     "sim/sim.h": "",
+    "tools/c_tests/wavetank_test.h": "",
     "traces/out.h": "trace_sink sink;",
 }
 TAKEN = "sim *t; sim_error error; sim_options options; uint64_t request; sim_request r;"
@@ -39,7 +40,8 @@ def example_of(header):
 
 def calls_of_the_table():
     """The second column: `.field = …` is part of a configuration, all else is an expression."""
-    rows = re.findall(r"^\| `.*?(?<!\\)\| (.*) \|$", read("docs/from_c.md"), re.M)
+    table = read("docs/from_c.md").split("| Scenario | C |")[1]
+    rows = re.findall(r"^\| `.*?(?<!\\)\| (.*) \|$", table, re.M)
     for row in rows:
         for code in re.findall(r"`([^`]+)`", row.replace("\\|", "|")):
             if re.match(r"\.\w+ = ", code):
@@ -53,6 +55,8 @@ def programs():
         yield header, [header], taken, example_of(header)
     page = read("docs/from_c.md")
     for block in re.findall(r"```c\n(.*?)```", page, re.S):
+        if "wavetank_check.h" in block:  # test_manual.py runs it
+            continue
         is_whole = "#include" in block  # else a piece of one that has a cluster
         taken = ([], "") if is_whole else (["sim/sim.h"], TAKEN)
         yield "docs/from_c.md", *taken, block.replace("…", ";")
@@ -76,13 +80,12 @@ def test_it_compiles(t, headers, taken, body):
     assert done.returncode == 0 and body.strip(), done.stderr + body
 
 
-def test_the_first_example_prints_what_the_page_shows(t):
+def test_the_last_example_prints_what_the_page_shows(t):
     """Its `cc` is the build's compiler, with what the build's libraries need for linking."""
-    source, session = list(blocks_of(read("docs/from_c.md")))[:2]
+    source, session = list(blocks_of(read("docs/from_c.md")))[-2:]
     ((command, shown),) = commands_of(session)
     t.write(source.file, source.text)
     built("libsim.a")
-    built("libraft.a")
     os.symlink(BUILD, t.path("build"))
     os.symlink(os.path.join(ROOT, "sim"), t.path("sim"))
     cc = [*compiler(), *option("c_args"), *option("c_link_args")]

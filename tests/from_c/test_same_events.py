@@ -1,7 +1,7 @@
 """A scenario file and the same story told in C leave the same events.
 
-The two traces differ in their headers (the C program has no scenario text), in the line numbers
-and in the typed form of commands and conditions; everything else must be equal.
+The C program does not announce its sections, commands and expectations, so the events have other
+numbers and causes.  Everything else must be equal.
 """
 import json
 import subprocess
@@ -16,11 +16,9 @@ TRACE = "json/partitions/partitioned_leader_steps_down.trace.jsonl"
 def events(path):
     with open(path, encoding="utf-8") as file:
         records = [json.loads(line) for line in file]
-    for record in records:
-        typed = {"command": "verb on request messages", "expect": "subjects about wanted found"}
-        for field in ["line", *typed.get(record.get("kind"), "").split()]:
-            record.pop(field, None)
-    return records[1:-1]
+    numbers = ("seq", "cause", "causes", "section", "line")
+    return [{name: value for name, value in record.items() if name not in numbers}
+            for record in records[1:-1] if record["kind"] not in ("section", "command", "expect")]
 
 
 def test_a_program_in_c_leaves_the_events_of_the_scenario(t):
@@ -30,5 +28,5 @@ def test_a_program_in_c_leaves_the_events_of_the_scenario(t):
     subprocess.run([built("docs/partitioned_leader"), from_c], check=True)
     t.wavetank("run", SCENARIO, "--out", t.folder, cwd=ROOT).expect(0)
     told, written = events(from_c), events(t.path(TRACE))
-    assert len(written) > 100, "the scenario leaves hardly any event"
+    assert len(written) > 75, "the scenario leaves hardly any event"
     assert told == written

@@ -19,7 +19,7 @@ def finds_its_data(t, program):
     wavetank("new", "--engine", "python", "mine").expect(0)
     assert t.exists("mine/main.py") and t.exists("mine/wavetank/aio.py")
     wavetank("new", "--engine", "c", "plugin").expect(0)
-    assert f"WAVETANK = {os.path.realpath(ROOT)}" in t.lines("plugin/Makefile")
+    assert f"WAVETANK_INCLUDE = {os.path.realpath(ROOT)}" in t.lines("plugin/Makefile")
     wavetank("run", "scenarios/partitions/bridge.scenario").expect(0, out="1 passed")
     wavetank("features", "leader_election.re_election").expect(0, out="leadership_wanders")
 

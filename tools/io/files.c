@@ -1,7 +1,6 @@
 /* files.c - reading and walking files (see files.h). */
 #include "tools/io/files.h"
 #include "sim/base/memory.h"
-#include "tools/cmd.h"
 #include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
@@ -318,24 +317,4 @@ const char *files_irregular_kind(const char *path)
            : S_ISSOCK(st.st_mode)                       ? "a socket"
            : S_ISCHR(st.st_mode) || S_ISBLK(st.st_mode) ? "a device"
                                                         : NULL;
-}
-
-bool files_walk(const char *path, const char *suffix, files_list *out, files_error *error)
-{
-    static files_list reported; /* --watch walks a folder again and again */
-    files_list found = {0};
-    const bool good = files_walk_all(path, suffix, &found, error);
-    const bool is_folder = files_is_folder(path);
-    for (size_t i = 0; i < found.n; i++) {
-        const char *file = found.at[i];
-        const char *kind = is_folder && files_exists(file) ? files_irregular_kind(file) : NULL;
-        if (!kind) {
-            files_list_add(out, file);
-        } else if (!files_list_has(&reported, file)) {
-            cmd_message("warning: %s is %s, and is left out", file, kind);
-            files_list_add(&reported, file);
-        }
-    }
-    files_list_free(&found);
-    return good;
 }

@@ -238,7 +238,7 @@ static int report_no_binding(const char *folder)
     if (files_is_folder(folder) && is_plugin_folder(folder)) {
         printf(
             "%s is a plug-in in C, which has no copy of a binding; nothing was changed\n"
-            "to use this version's headers, set WAVETANK in its Makefile and build it again\n",
+            "to use this version's headers, set their path in its Makefile and build again\n",
             folder);
         return CMD_OK;
     }

@@ -14,10 +14,6 @@
 #include <string.h>
 #include <unistd.h>
 
-enum {
-    EVENTS_MAX = 4 << 20, /* of a run that is recorded whole, with some hundred bytes each */
-};
-
 const char *run_verdict_name(run_verdict v)
 {
     static const char *const names[RUN_VERDICT_COUNT] = {
@@ -249,7 +245,7 @@ static bool run_again(const run_settings *s, const load *l, run_options options,
                       run *ran, run_result *out)
 {
     const uint64_t events = ran->trace->footer.events, digest = ran->trace->footer.digest;
-    if (whole && events > EVENTS_MAX) {
+    if (whole && events > RUN_RECORDED_EVENTS_MAX) {
         sim_text_format(&out->mistakes,
                         "wavetank: %s: no report and no tables of %" PRIu64
                         " events: memory does not hold so many\n"
@@ -383,7 +379,7 @@ static void after_run(const run_settings *s, const load_name *name, const load *
     bool is_whole = engine->unrepeatable;
     if (!is_whole && (whole || engine->version))
         is_whole = run_again(s, l, *options, whole, ran, out) && whole;
-    if (!is_whole && report_place(s) >= 0 && ran->trace->footer.events <= EVENTS_MAX)
+    if (!is_whole && report_place(s) >= 0 && ran->trace->footer.events <= RUN_RECORDED_EVENTS_MAX)
         say_no_report(name, "the run cannot be repeated", out);
     if (s->annotate && is_whole)
         annotations_make(l->scenario, ran, out);
@@ -484,21 +480,6 @@ void run_loaded(const run_settings *s, load *l, const load_name *name, run_resul
     sim_text_free(&bytes);
 }
 
-/* The engine of the command line cannot do what the scenario says, and our own can: then only
- * the first has mistakes to tell. */
-static bool is_beyond_engine(const run_settings *s, const load_name *name)
-{
-    const sim_engine *used = sim_engine_used();
-    if (used == &sim_engine_native)
-        return false;
-    load l;
-    sim_engine_use(&sim_engine_native);
-    const bool is_sound = load_scenario(&l, name->path.at, s->features);
-    sim_engine_use(used);
-    load_free(&l);
-    return is_sound;
-}
-
 static void say_beyond_engine(const scenario_diagnostic *first, run_result *out)
 {
     run_result_set(out, RUN_NOT_APPLICABLE, CMD_OK);
@@ -512,7 +493,7 @@ void run_one(const run_settings *s, const load_name *name, run_result *out)
     load l;
     if (load_scenario(&l, name->path.at, s->features))
         (s->vary ? s->vary : run_loaded)(s, &l, name, out);
-    else if (l.diags.n > 0 && is_beyond_engine(s, name))
+    else if (l.diags.n > 0 && load_suits_core(name->path.at, NULL, load_features(s->features)))
         say_beyond_engine(&l.diags.at[0], out);
     else
         print_mistakes(&l, name, out);

@@ -21,6 +21,13 @@ typedef struct source {
 
 static void *frames[FRAMES_MAX];
 static int frames_n;
+static bool includes_program;
+const void *outside_backtrace_call_returns_to;
+
+void outside_backtrace_include_program(void)
+{
+    includes_program = true;
+}
 
 void outside_backtrace_capture(void)
 {
@@ -119,11 +126,13 @@ static int plugin_frames(const char *out[FRAMES_MAX])
         const char *address = (const char *)frames[i] - (i != handlers + 1);
         const bool known = dladdr(address, &info);
         const bool ours = known && info.dli_fbase == program.dli_fbase;
-        if (ours && count)
+        const bool is_guard =
+            i + 1 < frames_n && frames[i + 1] == outside_backtrace_call_returns_to;
+        if (includes_program ? is_guard : ours && count)
             break;
         if (i == handlers && (ours || (known && strstr(info.dli_fname, "libasan."))))
             handlers++;
-        else if (known && !ours && !is_runtime(info.dli_fname))
+        else if (known && (!ours || includes_program) && !is_runtime(info.dli_fname))
             out[count++] = address;
     }
     return count;

@@ -22,4 +22,9 @@ bool outside_backtrace_enters(const void *library);
  * abort that the C library decides on, as for a damaged heap, does not count. */
 bool outside_backtrace_shows_own_abort(void);
 
+/* For an engine that is linked into the program.  Its frames cannot be told by their file, so
+ * they end before the guard's function, which stores its return address here at each call. */
+void outside_backtrace_include_program(void);
+extern const void *outside_backtrace_call_returns_to;
+
 #endif

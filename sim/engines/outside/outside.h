@@ -11,6 +11,8 @@
 
 /* A shared library that exports `wavetank_engine` and `wavetank_engine_version`. */
 const sim_engine *outside_plugin(const char *path, sim_error *error);
+/* The table of a plug-in that is linked into this program.  It is checked and watched alike. */
+const sim_engine *outside_linked(const sim_engine *e, sim_error *error);
 /* A program that speaks the protocol on its standard input and output; command: its name and
  * arguments, split as a shell does it.  The path of an existing program is not split. */
 const sim_engine *outside_process(const char *command, sim_error *error);

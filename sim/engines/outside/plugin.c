@@ -4,6 +4,7 @@
  * call the same, and nothing of it is seen by anybody else. */
 #include "sim/engine_modes.h"
 #include "sim/engine_settings.h"
+#include "sim/engines/outside/backtrace.h"
 #include "sim/engines/outside/guard.h"
 #include "sim/engines/outside/outside.h"
 #include "sim/os/os.h"
@@ -99,6 +100,19 @@ static bool check_settings(const char *path, const sim_engine *e, sim_error *err
     return valid;
 }
 
+static const sim_engine *check_and_guard(const char *path, const sim_engine *e,
+                                         sim_error *error)
+{
+    const char *lacks = missing(e);
+    if (lacks)
+        return outside_fail(error, "sim/engine.h says which parts are required",
+                            "%s: its engine has no '%s'", path, lacks);
+    if (sim_modes_check(e))
+        return outside_fail(error, NULL, "%s: %s", path, sim_modes_check(e));
+    return check_types(path, e, error) && check_settings(path, e, error) ? outside_guard(e)
+                                                                         : NULL;
+}
+
 /* The length of a plug-in's sim_engine in bytes; 0 if its structs have another layout. */
 static size_t engine_bytes(uint32_t version)
 {
@@ -142,12 +156,11 @@ const sim_engine *outside_plugin(const char *path, sim_error *error)
                             "%s was built for another version of the interface", path);
     sim_engine whole = {0};
     e = memcpy(&whole, e, bytes < sizeof whole ? bytes : sizeof whole);
-    const char *lacks = missing(e);
-    if (lacks)
-        return outside_fail(error, "sim/engine.h says which parts are required",
-                            "%s: its engine has no '%s'", path, lacks);
-    if (sim_modes_check(e))
-        return outside_fail(error, NULL, "%s: %s", path, sim_modes_check(e));
-    return check_types(path, e, error) && check_settings(path, e, error) ? outside_guard(e)
-                                                                         : NULL;
+    return check_and_guard(path, e, error);
+}
+
+const sim_engine *outside_linked(const sim_engine *e, sim_error *error)
+{
+    outside_backtrace_include_program();
+    return check_and_guard("this program", e, error);
 }

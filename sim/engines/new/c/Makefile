@@ -1,7 +1,34 @@
-# The folder where the simulator's header is: `wavetank new` has put it here.
-WAVETANK = /usr/local/include/wavetank
+# Where Wavetank's headers, library and program are: `wavetank new` has put them here.
+WAVETANK_INCLUDE = /usr/local/include/wavetank
+WAVETANK_LIBRARY = /usr/local/lib/libwavetank.a
+WAVETANK_BIN = /usr/local/bin
 # -O2 merges equal instructions, so that two crashes can get one line in their backtraces.
 CFLAGS = -g -O1 -Wall -Wextra
 
-my_raft.so: my_raft.c raft.c raft.h
-	$(CC) $(CFLAGS) -std=c17 -I"$(WAVETANK)" -shared -fPIC -o $@ my_raft.c raft.c
+# Your library: its sources and headers, or its -lyours in LDLIBS.
+SOURCES = my_raft.c raft.c
+HEADERS = raft.h
+LDLIBS =
+
+COMPILE = $(CC) $(CFLAGS) $(LDFLAGS) -std=c17 -I"$(WAVETANK_INCLUDE)"
+
+my_raft.so: $(SOURCES) $(HEADERS) .flags
+	$(COMPILE) -shared -fPIC -o $@ $(SOURCES) $(LDLIBS)
+
+my_raft_test: tests/main.c $(SOURCES) $(HEADERS) .flags
+	@pkg-config --exists check || { echo "The tests need Check (Debian: check, pkg-config)."; false; }
+	@rm -f *.gcda
+	$(COMPILE) -o $@ tests/main.c $(SOURCES) $(LDLIBS) "$(WAVETANK_LIBRARY)" \
+		`pkg-config --cflags --libs check`
+
+test: my_raft.so my_raft_test
+	PATH="$$PATH:$(WAVETANK_BIN)" ./my_raft_test
+
+clean:
+	rm -f my_raft.so my_raft_test .flags *.gcda *.gcno *.gcov
+
+# This file changes with the flags, so that other flags cause a new build.
+.flags: always
+	@echo $(COMPILE) $(LDLIBS) | cmp -s - $@ || echo $(COMPILE) $(LDLIBS) >$@
+
+.PHONY: test clean always

@@ -1,0 +1,114 @@
+"""The libraries link with any Raft, whatever `raft_` names it has."""
+
+import re
+import shlex
+import shutil
+import subprocess
+from pathlib import Path
+
+import pytest
+from build_folder import BUILD, ROOT, built, compiler, link_flags
+from harness import Case, check_none
+
+TEMPLATE = Path(ROOT, "sim/engines/new/c")
+FIRST = Path(ROOT, "sim/engines/new/first.scenario")
+# It runs the built-in core too, which must not call the other library's functions.
+MAIN = """
+#include "tools/c_tests/wavetank_test.h"
+int main(int argc, char **argv)
+{
+    return wavetank_test_file(&wavetank_engine, argv[argc - 1]).verdict != WAVETANK_PASSED ||
+           wavetank_test_file(NULL, argv[argc - 1]).verdict != WAVETANK_PASSED;
+}
+"""
+
+
+def run(t: Case, *words: object) -> str:
+    done = subprocess.run(
+        [*map(str, words)], cwd=t.folder, capture_output=True, text=True, check=False
+    )
+    assert done.returncode == 0, done.stdout + done.stderr
+    return done.stdout
+
+
+def cc(t: Case, *words: object) -> None:
+    run(t, *compiler(), f"-I{ROOT}", *words, *link_flags())
+
+
+@pytest.mark.parametrize("library", ["libsim.a", "libwavetank.a"])
+def test_a_library_has_no_raft_name_and_needs_no_check(t: Case, library: str) -> None:
+    """A new function of the core needs a line in raft/private_names.h."""
+    symbols = run(t, "nm", "-g", built(library))
+    assert "wavetank_raft_step" in symbols
+    check_none(re.findall(r" [A-Z] _?((?:raft_|_ck_|tcase_|srunner_)\w+)", symbols))
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("kind", ["libmine.a", "libmine.so"])
+def test_the_template_as_a_library_before_and_after_ours(t: Case, kind: str) -> None:
+    cc(t, "-c", "-fPIC", TEMPLATE / "raft.c", TEMPLATE / "my_raft.c", t.write("main.c", MAIN))
+    if kind.endswith(".a"):
+        run(t, "ar", "rc", kind, "raft.o")
+    else:
+        cc(t, "-shared", "-o", kind, "raft.o")
+    libraries = [t.path(kind), built("libwavetank.a")]
+    for order in (libraries, libraries[::-1]):
+        cc(t, "main.o", "my_raft.o", *order)
+        run(t, "./a.out", FIRST)
+
+
+@pytest.mark.slow
+def test_the_template_with_the_released_link_line(t: Case) -> None:
+    source = """
+    #include "sim/sim.h"
+    extern const sim_engine wavetank_engine;
+    int main(void)
+    {
+        sim *t = sim_new(&(sim_config){.nodes = 3, .engine = &wavetank_engine}, NULL);
+        const bool is_elected = sim_elect(t, 1, NULL);
+        sim_free(t);
+        return !is_elected;
+    }
+    """
+    built("libraft.a")
+    sources = [t.write("main.c", source), TEMPLATE / "raft.c", TEMPLATE / "my_raft.c"]
+    cc(t, *sources, f"-L{BUILD}", "-lsim", "-lraft")
+    run(t, "./a.out")
+
+
+@pytest.mark.slow
+def test_debians_c_raft(t: Case) -> None:
+    if subprocess.call(["pkg-config", "--exists", "raft >= 0.15", "raft < 0.16"]):
+        pytest.skip("Debian's libraft-dev is not installed")
+    sources = Path(ROOT, "sim/engines/craft").glob("*.c")
+    cc(t, "-D_GNU_SOURCE", t.write("main.c", MAIN), *sources, built("libwavetank.a"), "-lraft")
+    run(t, "./a.out", FIRST)
+
+
+@pytest.mark.slow
+def test_the_assertions_work_in_cpp(t: Case) -> None:
+    if not shutil.which("c++") or subprocess.call(["pkg-config", "--exists", "check"]):
+        pytest.skip("c++ and Check are not both installed")
+    source = r"""
+    #include "tools/c_tests/wavetank_check.h"
+    START_TEST(elects)
+    {
+        ck_assert_scenario(nullptr, "cluster 3\nelect n1\n");
+        sim_config config = {};
+        config.nodes = 3;
+        ck_assert_steps([](sim *t) { ck_assert(sim_elect(t, 1, nullptr)); }, &config);
+    }
+    END_TEST
+    int main()
+    {
+        Suite *suite = suite_create("cpp");
+        TCase *cases = tcase_create("elections");
+        tcase_add_test(cases, elects);
+        suite_add_tcase(suite, cases);
+        return wavetank_check_run(suite);
+    }
+    """
+    check = shlex.split(run(t, "pkg-config", "--cflags", "--libs", "check"))
+    words = ["-Wall", "-Wextra", "-Werror", f"-I{ROOT}", t.write("main.cpp", source)]
+    run(t, "c++", *words, built("libwavetank.a"), *check, *link_flags())
+    assert "100%: Checks: 1" in run(t, "./a.out")

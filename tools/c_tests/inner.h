@@ -1,0 +1,33 @@
+/* inner.h - what the functions of wavetank_test.h share. */
+#ifndef TOOLS_C_TESTS_INNER_H
+#define TOOLS_C_TESTS_INNER_H
+#include "scenarios/run/run.h"
+#include "tools/c_tests/wavetank_test.h"
+
+/* ---- host.c ------------------------------------------------------------------------------ */
+
+/* Returns the engine as it is watched; or NULL and *refused if its table is wrong.  Unless it
+ * returns NULL, call c_test_host_end() when the engine's clusters are freed. */
+const sim_engine *c_test_host_begin(const sim_engine *engine, wavetank_result *refused);
+void c_test_host_end(void);
+
+/* ---- report.c ---------------------------------------------------------------------------- */
+
+/* Prints on standard error, without control characters.  NULL is fine. */
+void c_test_print(const char *text);
+/* Makes a result, and prints nothing. */
+wavetank_result c_test_result(wavetank_verdict verdict, uint32_t line, const char *format, ...)
+    __attribute__((format(printf, 3, 4)));
+wavetank_result c_test_result_of_error(wavetank_verdict verdict, const sim_error *error);
+wavetank_result c_test_result_of_run(const run *ran);
+/* $WAVETANK, or "wavetank". */
+const char *c_test_program(void);
+/* Appends a path for a trace that no other test of this program has used. */
+void c_test_trace_path(const char *name, sim_text *out);
+/* Returns false, and appends the reason to the report, if the trace cannot be written. */
+bool c_test_write_trace(const char *path, const sim_text *bytes, sim_text *report);
+/* Appends the report of a failed run.  `trace_path` is NULL if there is no trace.  A run
+ * without a scenario gets the full report, because no `run --verbose` can show that. */
+void c_test_report(const run *ran, const char *trace_path, sim_text *out);
+
+#endif
