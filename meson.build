@@ -184,7 +184,8 @@ wavetank_deps = [search_dep, orders_dep, run_dep, scenario_dep, feature_dep, tra
   outside_dep, sim_dep, import_dep, libedit, jansson, declare_dependency(link_with: files_lib)]
 wavetank = executable('wavetank', tools_files, include_directories: root,
   dependencies: wavetank_deps, # `wavetank new --engine c` names the library, so it must exist
-  link_depends: [wavetank_lib, released_libraries], build_by_default: is_top, install: is_top)
+  link_depends: [wavetank_lib, raft_lib, released_libraries],
+  build_by_default: is_top, install: is_top)
 
 # This file beside the program leads it to the checkout (load_beside_program() in tools/load.h).
 # The path is relative, so a checkout can be moved or copied together with its build folder.
