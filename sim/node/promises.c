@@ -127,7 +127,7 @@ static bool has_requested_role(const sim *t, const sim_request_args *change,
     case SIM_CHANGE_LEAVE:
         break;
     }
-    assert(!"the change names no single node");
+    assert(false && "the change names no single node");
     return true;
 }
 
