@@ -61,7 +61,7 @@ python = import('python').find_installation() # that meson runs on
 find_tests = [python, files('tests/found/found.py')]
 check = dependency(is_top ? 'check' : '', required: false)
 if is_top and not check.found()
-  warning('Check is not installed (Debian: check): no unit test is built, and "meson test" fails')
+  warning('Check is not installed (Debian: check): no unit test is built')
 endif
 
 # Each folder is one static library that links only to those below it, so that an include

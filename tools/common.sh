@@ -91,6 +91,29 @@ need() {
     touch -c "$ROOT/meson.build" # existing build folders look for their dependencies again
 }
 
+# need_if_possible PACKAGE… : like need, but it fails only if the program cannot be built.
+need_if_possible() {
+    local package
+    if (need "$@"); then return; fi
+    need "${REQUIRED_PACKAGES[@]}"
+    # apt installs nothing if one package is unavailable.
+    if [ "$(id -u)" -eq 0 ] || sudo -n true 2>/dev/null; then
+        for package in "$@"; do (need "$package") || true; done
+    fi
+    echo "Continuing without: $(missing_packages "$@")"
+}
+
+# missing_packages PACKAGE… : prints those that are not installed, in one line.
+missing_packages() {
+    local package missing=''
+    source "$ROOT/tools/install/other_systems.sh"
+    for package in "$@"; do
+        if is_debian; then installed "$package"; else is_present "$(package_field "$package" 0)"; fi ||
+            missing+=" $package"
+    done
+    echo "${missing# }"
+}
+
 # quietly COMMAND… : shows the command's output only if it fails.
 quietly() {
     local output

@@ -37,7 +37,8 @@ def checkout(t, tests, languages=""):
     shutil.copytree(Path(ROOT, "tools/testing"), t.path("tools/testing"), dirs_exist_ok=True)
     for path in ("tools/test", ".ci/run", "tests/long/every-case", "tests/systems/long_check.sh"):
         shutil.copy(Path(ROOT, path), t.path(t.write(path, "")))
-    t.write("tools/common.sh", Path(ROOT, "tools/common.sh").read_bytes() + b"need() { :; }\n")
+    t.write("tools/common.sh", Path(ROOT, "tools/common.sh").read_bytes() +
+            b"need() { :; }\nmissing_packages() { :; }\n")
 
 
 def run(t, script, *args):
@@ -105,6 +106,26 @@ def test_a_failure_outside_the_cases_counts(t):
     r = run(t, "tools/test", "--quick")
     expect_end(r, 1, "1 passed, 4 failed, 0 skipped")
     r.expect(1, out="Meson's result: TIMEOUT")
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("user", [0, 1000])
+def test_a_package_that_cannot_be_installed_is_named_and_the_other_cases_run(t, user):
+    """apt has no tmux here.  Only root can install perl."""
+    checkout(t, GOOD + shell_test("screen", "echo skipped: no tmux; exit 77", "exitcode"))
+    shutil.copytree(Path(ROOT, "tools/install"), t.path("tools/install"))
+    t.write("tools/common.sh", Path(ROOT, "tools/common.sh").read_bytes() + b"""
+installed() { case $1 in tmux | perl) [ -f "has-$1" ] ;; esac; }
+again() { "$@"; }
+""")
+    stub(t, "bin/id", f"echo {user}")
+    stub(t, "bin/sudo", "exit 1")
+    stub(t, "bin/dpkg-query")
+    stub(t, "bin/apt-get", 'case "$*" in *tmux*) exit 100 ;; *perl) touch has-perl ;; esac')
+    r = run(t, "tools/test")
+    expect_end(r, 0, "1 passed, 0 failed, 1 skipped")
+    missing = "perl tmux" if user else "tmux"
+    check(section(r, "Left out")[1].endswith(f"which are not installed: {missing}"), r.story())
 
 
 def test_a_failed_build_is_named(t):

@@ -189,6 +189,7 @@ wavetank.run(wavetank.About("refusing", "1", main.MESSAGES), Server)
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_a_reason_that_the_trace_contradicts_is_not_stated_as_a_fact(t):
     for reason, wanted in {
         "log_full": "the log of n1 had 1 entry, and no log_max is set",

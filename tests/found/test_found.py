@@ -1,6 +1,7 @@
 """Whatever is a test in the tree is run: by this build, by pytest or by a long check."""
 
 import re
+import subprocess
 from fnmatch import fnmatch
 from pathlib import Path
 
@@ -40,11 +41,12 @@ def hidden_cases(root):
 
 @pytest.mark.usefixtures("planted_bugs")  # without them, some tests are left out on purpose
 def test_every_unit_test_is_built():
+    if subprocess.call(["pkg-config", "--exists", "check"]):
+        pytest.skip("Check is not installed (Debian: check)")
     sources = {Path(source).resolve() for target in introspection("targets")
                for part in target["target_sources"] for source in part.get("sources", [])}
     assert not not_built(Path(ROOT).resolve(), sources), (
-        "left out for want of Check (Debian: check), or because they are new."
-        f"  Then: meson setup --reconfigure {BUILD}")
+        f"they are newer than the build folder.  Run: meson setup --reconfigure {BUILD}")
 
 
 def test_every_file_with_cases_is_collected_or_run_by_a_long_check(pytestconfig):
