@@ -81,13 +81,19 @@ static void inquire(void *self)
     sim_text_free(&text);
 }
 
-/* If the engine ends the worker, the findings tell of that. */
-static void inquire_in_worker(inquiry *q)
+/* If the engine ends the worker, the findings tell of that.  False: the time has run out. */
+static bool inquire_in_worker(inquiry *q)
 {
     pool_loss loss = {0};
+    pool_describe_calls("checking", "the adapter");
     if (!cmd_interrupted)
-        pool_call(inquire, q, sizeof *q, &loss);
+        pool_call_within(inquire, q, sizeof *q, q->findings->limit_s, &loss);
+    pool_describe_calls(NULL, NULL);
     sim_text_free(&loss.output);
+    if (loss.over_limit)
+        cmd_message("there was no time to check the adapter, which can cause findings too; "
+                    "`wavetank check --engine` does that");
+    return !loss.over_limit;
 }
 
 /* The trials come first, because they show a mistake in the plainest situation. */
@@ -96,8 +102,8 @@ void adapter_mistake_find(const adapter_findings *findings, sim_text *out)
     if (!findings->n || (!findings->command && !has_users_adapter(sim_engine_used())))
         return;
     inquiry q = {.findings = findings, .makes_trials = true};
-    if (!findings->hangs)
-        inquire_in_worker(&q);
+    if (!findings->hangs && !inquire_in_worker(&q))
+        return;
     q.makes_trials = false;
     if (!*q.paragraph && findings->scripts_n)
         inquire_in_worker(&q);

@@ -18,6 +18,7 @@ typedef struct adapter_findings {
     size_t n, scripts_n;
     const char *scripts[ADAPTER_SCRIPTS_MAX];
     bool hangs;
+    uint64_t limit_s; /* for each of the two steps; 0: none */
 } adapter_findings;
 
 /* `script` is the finding's scenario, which is not copied, or NULL. */

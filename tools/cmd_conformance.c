@@ -5,6 +5,7 @@
 #include "tools/adapter_mistake.h"
 #include "tools/bugs.h"
 #include "tools/conformance/conformance.h"
+#include "tools/search/time_budget.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -85,16 +86,17 @@ static int read_options(conformance *c, const cmd_args *args)
 
 static void drop_unfinished(conformance *c)
 {
-    size_t kept = 0;
+    size_t kept = 0, whole = 0;
     for (size_t i = 0; i < c->engines_n; i++) {
+        whole += c->engines[i].finished && !c->engines[i].is_interrupted;
         if (c->engines[i].finished)
             c->engines[kept++] = c->engines[i];
         else
             conformance_engine_free(c, &c->engines[i]);
     }
-    if (kept < c->engines_n)
+    if (whole < c->engines_n)
         cmd_message("%s after %zu of %zu engine%s", cmd_interrupted ? "interrupted" : "stopped",
-                    kept, c->engines_n, sim_plural(c->engines_n));
+                    whole, c->engines_n, sim_plural(c->engines_n));
     c->engines_n = kept;
 }
 
@@ -131,9 +133,9 @@ static int check_outputs(const conformance *c, const cmd_args *args)
     return code;
 }
 
-static void find_adapter_mistake(conformance_engine *e)
+static void find_adapter_mistake(const conformance *c, conformance_engine *e)
 {
-    adapter_findings all = {.command = e->command};
+    adapter_findings all = {.command = e->command, .limit_s = time_budget_s(c->timeout_s)};
     for (size_t i = 0; e->runs && !conformance_is_native(e) && i < e->causes_n; i++) {
         const conformance_cause *cause = &e->causes[i];
         const finding_example *script = conformance_script(e, cause);
@@ -150,9 +152,9 @@ static int report(conformance *c, const cmd_args *args)
     for (size_t i = 0; i < c->engines_n; i++) {
         conformance_engine *e = &c->engines[i];
         choose_label(c, e);
-        find_adapter_mistake(e);
+        find_adapter_mistake(c, e);
         failed |= conformance_fails(e);
-        if (args->value[JSON] && e->runs && e->counted < c->runs_n)
+        if (args->value[JSON] && e->runs && e->counted < c->runs_n && !e->is_interrupted)
             cmd_message("%s was given up after %zu of %zu runs", e->label, e->counted,
                         c->runs_n);
     }
@@ -230,6 +232,9 @@ const cmd cmd_conformance = {
         "It also runs the traps, which are the scenarios of scenarios/bugs without their "
         "planted bugs and expectations. --scenarios leaves them out. Traps and random runs add "
         "causes, but are not counted as scenarios.\n\n"
+        "Each run has a minute, or six times --engine-timeout if that is more. A run that "
+        "needs longer is reported as not judged. SIGINT and SIGTERM report the causes so far, "
+        "and exit with 130.\n\n"
         "--junit writes a suite for each engine, with a case for each scenario and for each "
         "cause that no scenario shows. Differences pass, and known causes are skipped. A file "
         "of --known that names an engine counts only for that engine.\n\n"

@@ -60,7 +60,7 @@ static int read_options(campaign *c, const cmd_args *args)
 static int search(campaign *c, const cmd_args *args)
 {
     int code = args->rest_n ? campaign_read_starts(c, args->rest, args->rest_n) : CMD_OK;
-    campaign_add_surprises(c);
+    cmd_worsen(&code, campaign_add_surprises(c));
     if (code == CMD_OK && c->sharded)
         code = campaign_begin_record(c);
     if (code == CMD_OK)
@@ -73,7 +73,8 @@ static int search(campaign *c, const cmd_args *args)
 /* JSON Lines on standard output stay as they are. */
 static void tell_adapter_mistake(const campaign *c)
 {
-    adapter_findings all = {0};
+    enum { BRIEFLY_S = 5 };
+    adapter_findings all = {.limit_s = c->duration ? BRIEFLY_S : c->budget_s};
     for (size_t i = 0; i < c->findings.n; i++) {
         const finding *f = &c->findings.at[i];
         if (!f->known)
@@ -105,6 +106,10 @@ static int action(const cmd_args *args)
     if (code == CMD_OK)
         code = args->value[MERGE] ? campaign_merge(&c, args->rest, args->rest_n)
                                   : search(&c, args);
+    if (code == CMD_OK && c.known_not_run)
+        cmd_message("--known: there was no time to run %zu of %zu file%s, so a new failure of "
+                    "such a file would go unnoticed",
+                    c.known_not_run, c.known_files.n, sim_plural(c.known_files.n));
     if (code == CMD_OK && !args->value[MERGE])
         tell_adapter_mistake(&c);
     if (code == CMD_OK)
@@ -125,6 +130,9 @@ const cmd cmd_fuzz = {
             "A finding is a violated invariant, a crash or hang of the engine, or no progress "
             "after all faults are healed. Findings are grouped by cause. Each is shrunk and "
             "written below --found as a scenario that fails until the bug is fixed.\n\n"
+            "The files of --known are run first, for at most half of --for. Any other is run "
+            "when a finding appears that it may hide. At least one run is finished, however "
+            "long that takes. Shrinking a run takes at most a minute.\n\n"
             "A range of seeds gives the same findings for any number of jobs and shards. "
             "--merge combines the shards' folders, and prints 'missing shard I/N' for each "
             "shard that is absent or did not finish. A shard records each finding at once, so "

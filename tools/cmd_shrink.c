@@ -3,6 +3,7 @@
 #include "tools/outside.h"
 #include "tools/search/campaign.h"
 
+#include <inttypes.h>
 #include <string.h>
 
 enum { FOUND, JSON, BUG, ENGINE };
@@ -45,7 +46,11 @@ static int shrink(campaign *c, const char *path)
             cmd_message("engine hang: %s; shrinking it takes several timeouts",
                         verdict.message);
         code = campaign_run(c);
-        if (code == CMD_OK && c->findings.at->examples->at_limit)
+        if (code == CMD_OK && c->findings.at->examples->out_of_time)
+            cmd_message("shrinking reached its limit of %" PRIu64 " s, so a shorter scenario "
+                        "may exist; shrink the result to go on",
+                        c->budget_s);
+        else if (code == CMD_OK && c->findings.at->examples->at_limit)
             cmd_message("shrinking reached its limit, so a shorter scenario may exist");
     }
     sim_text_free(&text);
@@ -79,8 +84,9 @@ const cmd cmd_shrink = {
         "nothing is known to, shrink keeps the reasons of 'Why it waits', and says that the "
         "reason could not be verified. The result is NAME-shrunk.scenario below --found, and "
         "records its cause for "
-        "--known. The original is not changed. If shrinking reaches its limit of effort, it "
-        "says so.\n\n"
+        "--known. The original is not changed. Shrinking has a limit of events, and takes at "
+        "most a minute, or six times --engine-timeout if that is more. It says when it reaches "
+        "a limit.\n\n"
         "As with fuzz, the exit code is 1 when a failing scenario was written. It is 2 if "
         "the scenario passes. SIGINT and SIGTERM keep the shortest scenario so far.",
     .examples = "wavetank shrink long.scenario\twrite found/long-shrunk.scenario\n"

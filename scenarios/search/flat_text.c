@@ -165,6 +165,22 @@ sim_us search_round_duration(uint32_t rank)
     return (rank + 1) * unit;
 }
 
+bool search_add_settle_limit(const char *text, unsigned deliveries, sim_text *out)
+{
+    if (strstr(text, "option settle_limit "))
+        return false;
+    search_lines lines = {0};
+    search_lines_split(&lines, text);
+    size_t setup_n = 0;
+    while (search_line_is_setup(lines.at[setup_n]))
+        setup_n++;
+    search_lines_copy(&lines, 0, setup_n, out);
+    sim_text_format(out, "option settle_limit %u\n", deliveries);
+    search_lines_copy(&lines, setup_n, lines.n, out);
+    free(lines.at);
+    return true;
+}
+
 uint32_t search_count_commands(const char *text)
 {
     uint32_t n = 0;

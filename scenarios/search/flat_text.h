@@ -33,6 +33,8 @@ void search_write_advance(sim_us duration, sim_text *out);
  * from 0 for 1ms on.  The rank of a duration is that of the first which is not shorter. */
 uint32_t search_duration_rank(sim_us duration);
 sim_us search_round_duration(uint32_t rank);
+/* Appends the text with the option `settle_limit`.  False: it has that already. */
+bool search_add_settle_limit(const char *text, unsigned deliveries, sim_text *out);
 /* Counts the lines that are not set-up. */
 uint32_t search_count_commands(const char *text);
 /* Appends a text without blocks, with repeated stretches turned into `repeat` blocks. */

@@ -5,9 +5,6 @@
 #include <inttypes.h>
 #include <string.h>
 
-/* Far below the defaults, so that messages that circle forever cost little time. */
-enum { SETTLE_LIMIT = 1000, ADVANCE_LIMIT = 200000 };
-
 /* The simulator draws from this stream only for a node, and the generator only for none. */
 enum { GENERATOR_STREAM = SIM_CHOOSE_LOSS };
 
@@ -103,8 +100,8 @@ static sim_config draw_config(search_generator *g)
     *(run->learners ? &config.learners : &config.spares) =
         sim_first_nodes(run->nodes) & ~sim_first_nodes(run->voters);
     sim_options_default(&config.options);
-    config.options.settle_limit = SETTLE_LIMIT;
-    config.options.advance_limit = ADVANCE_LIMIT;
+    config.options.settle_limit = SEARCH_SETTLE_LIMIT;
+    config.options.advance_limit = SEARCH_ADVANCE_LIMIT;
     draw_options(g, &config);
     draw_modes(g, &config);
     return config;
@@ -126,8 +123,8 @@ static void write_config(const search_run *run, sim_text *out)
         sim_text_put(out, "\"\n");
     }
     if (run->endless)
-        sim_text_format(out, "option settle_limit %d\noption advance_limit %d\n", SETTLE_LIMIT,
-                        ADVANCE_LIMIT);
+        sim_text_format(out, "option settle_limit %d\noption advance_limit %d\n",
+                        SEARCH_SETTLE_LIMIT, SEARCH_ADVANCE_LIMIT);
     sim_text_put(out, "tolerant\n");
 }
 
@@ -174,6 +171,7 @@ static search_result play(const search_space *space, uint64_t seed,
     run->seed = seed;
     search_generator g = {.run = run,
                           .random = sim_random_stream(seed, GENERATOR_STREAM, 0),
+                          .stop = space->stop,
                           .patience = patience};
     const search_start *start = start_of(space, seed);
     run->start_bytes = start ? draw_start_bytes(&g, start) : 0;
@@ -194,11 +192,12 @@ static search_result play(const search_space *space, uint64_t seed,
     g.player.workload = search_workload_of(config.app);
     if (start) {
         scenario_outcome outcome;
-        scenario_run(opening, t, NULL, &outcome);
+        scenario_run(opening, t, space->stop, &outcome);
         g.over = outcome.result != SCENARIO_PASSED || run->start_bytes > start->fair_end;
         g.slow_disk = scenario_find_line(start->text.at, SCENARIO_SLOWS_DISK) != NULL;
         scenario_outcome_free(&outcome);
     }
+    sim_stop_on(t, space->stop);
     if (!g.over && !sim_violation(t))
         search_generate(&g);
     const search_result result = result_of(&g.player);

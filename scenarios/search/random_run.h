@@ -24,8 +24,12 @@ typedef struct search_space {
     uint32_t starts_n; /* 0: each seed chooses its own cluster */
     /* Gets the verdict of each failing run that has no starting scenario; or NULL. */
     search_witness *witness;
+    /* A run ends early when this becomes true.  Only a crash is then a result.  May be NULL. */
+    const volatile bool *stop;
 } search_space;
 
+/* Far below the defaults, so that messages that circle forever cost little time. */
+enum { SEARCH_SETTLE_LIMIT = 1000, SEARCH_ADVANCE_LIMIT = 200000 };
 enum { SEARCH_MOVES_MAX = 1000, SEARCH_OPTIONS_MAX = 24 };
 
 /* Plain data.  A move is stored before it is played, so the record is complete even if the

@@ -46,7 +46,8 @@ typedef struct shrinker {
 
 static bool has_budget(const shrinker *s)
 {
-    return s->spent < s->effort;
+    return s->effort == UINT64_MAX ||
+           (s->spent < s->effort && !(s->job->is_late && s->job->is_late(s->job->self)));
 }
 
 static void run_trial(shrinker *s, const search_trial *trial, search_verdict *out)

@@ -1,7 +1,7 @@
 /* shrinker.h - reduces a failing flat scenario to a short one with the same cause.
  *
  * It also cuts each `advance` to the time that it needs, or replaces it with a few commands.
- * The result depends only on the input and the engine, never on the clock. */
+ * Unless the job is late, the result depends only on the input and the engine. */
 #ifndef SCENARIOS_SEARCH_SHRINKER_H
 #define SCENARIOS_SEARCH_SHRINKER_H
 #include "scenarios/search/verdict.h"
@@ -15,6 +15,7 @@ typedef struct search_shrink_job {
      * the result.  A lower cost is better.  It is never called if the text does not fail. */
     void (*improved)(void *self, const char *text, const search_verdict *verdict,
                      uint64_t cost);
+    bool (*is_late)(void *self); /* true counts as a spent budget; may be NULL */
     void *self;
     sim_text *story;   /* is set to the story (story.h) of each improvement before its call */
     bool keeps_titles; /* the title and the sections of the text are a user's */

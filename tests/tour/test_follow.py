@@ -88,7 +88,8 @@ def follow(t, text):
         text=True,
         check=False,
     )
-    results = re.findall(rf"(?s)(.*?)\n{END}(\d+)\n", done.stdout)
+    output = re.sub(r"(?m)^wavetank: still working after .*\n", "", done.stdout)  # if it is slow
+    results = re.findall(rf"(?s)(.*?)\n{END}(\d+)\n", output)
     assert len(results) == len(steps), done.stdout
     for step, (printed, code) in zip(steps, results):
         if not matches(step.shown, printed) or (code != "0" and not FAILURE.search(step.shown)):

@@ -36,12 +36,22 @@ static const char *known_file_of(const conformance_engine *e, const search_verdi
     return known ? known->path.at : NULL;
 }
 
+static bool is_too_slow(const conformance_engine *e)
+{
+    return e->over_budget >= e->completed + HANGS_AHEAD_MAX;
+}
+
 bool conformance_count_runs(const conformance *c, conformance_engine *e)
 {
-    while (e->counted < c->runs_n && e->hangs < HANGS_MAX &&
+    while (e->counted < c->runs_n && e->hangs < HANGS_MAX && !is_too_slow(e) &&
            e->hangs < e->completed + HANGS_AHEAD_MAX && e->slow_seeds < SLOW_SEEDS_MAX &&
            (e->counted < c->seeds_from || e->stuck < e->as_expected + STUCK_AHEAD_MAX)) {
         const search_verdict *result = &e->runs[e->counted].result;
+        if (e->runs[e->counted].is_over_budget) {
+            e->over_budget++;
+            e->counted++;
+            continue;
+        }
         if (result->result == VERDICT_INVALID)
             return true;
         /* A mere difference never ends the examination, which would then count as passed. */
@@ -57,6 +67,16 @@ bool conformance_count_runs(const conformance *c, conformance_engine *e)
         e->counted++;
     }
     return false;
+}
+
+void conformance_count_arrived(const conformance *c, conformance_engine *e)
+{
+    assert(e->runs);
+    for (size_t i = e->counted; i < c->runs_n; i++) {
+        e->over_budget += e->runs[i].is_over_budget;
+        if (e->runs[i].result.result != VERDICT_INVALID || e->runs[i].is_over_budget)
+            e->counted = i + 1;
+    }
 }
 
 conformance_cause *conformance_cause_of(conformance_engine *e, const search_verdict *result,
@@ -154,6 +174,20 @@ static void copy_scenarios(conformance_engine *e)
     }
 }
 
+/* An examination that was given up, or that has judged nothing, must not count as passed. */
+static void add_slowness(conformance_engine *e)
+{
+    if (!e->over_budget || e->is_interrupted || (e->completed && !is_too_slow(e)))
+        return;
+    size_t first = 0;
+    while (!e->runs[first].is_over_budget)
+        first++;
+    const search_verdict result = conformance_result_of(
+        VERDICT_STUCK, "the engine is too slow",
+        "most of its runs did not end in their time; a higher --engine-timeout allows more");
+    conformance_cause_of(e, &result, first)->is_slowness = true;
+}
+
 void conformance_group(const conformance *c, conformance_engine *e)
 {
     for (size_t i = 0; i < e->counted; i++) {
@@ -175,6 +209,7 @@ void conformance_group(const conformance *c, conformance_engine *e)
             finding_add_example(&e->findings.at[cause->finding], run->script.len,
                                 run->script.at, &run->result);
     }
+    add_slowness(e);
     add_surprises(c, e);
     copy_scenarios(e);
     for (size_t i = 0; i < e->causes_n; i++)

@@ -26,8 +26,9 @@ extern const char *const conformance_class_names[VERDICT_COUNT];
 
 typedef struct conformance_run {
     search_verdict result;
-    sim_text script; /* a generated scenario that shows the failure, or empty */
-    sim_text source; /* without a script: the flat text of a scenario with a finding */
+    sim_text script;     /* a generated scenario that shows the failure, or empty */
+    bool is_over_budget; /* it did not end in its time, so its result is VERDICT_INVALID */
+    sim_text source;     /* without a script: the flat text of a scenario with a finding */
 } conformance_run;
 
 typedef struct conformance_cause {
@@ -43,6 +44,7 @@ typedef struct conformance_cause {
     sim_text race;     /* a line for each thread that stops in that scenario */
     const char *known; /* the file of --known that hides it, or NULL */
     bool is_copied;    /* its example is the copy of a scenario, which is not shrunk */
+    bool is_slowness;  /* it stands for the runs that were over their budget */
     bool unconfirmed;  /* its replay ended differently */
     lab_part part;     /* of a lab engine */
 } conformance_cause;
@@ -57,7 +59,9 @@ typedef struct conformance_engine {
     known_list known;
     size_t counted; /* runs before this one count; the rest were given up */
     size_t hangs, completed, slow_seeds, stuck, as_expected; /* among the counted runs */
-    finding_list findings;     /* the runs by cause; the examples are generated scenarios */
+    size_t over_budget;                                      /* likewise */
+    bool is_interrupted;   /* then counted runs can be VERDICT_INVALID, and causes not shrunk */
+    finding_list findings; /* the runs by cause; the examples are generated scenarios */
     conformance_cause *causes; /* new findings, known ones, differences; each by urgency */
     size_t causes_n, causes_capacity;
     sim_text contradiction; /* a paragraph of adapter_mistake.h, or empty */
@@ -97,7 +101,8 @@ int conformance_read_known(conformance *c, const char *const *folders, uint32_t 
 
 /* ---- dispatcher.c ------------------------------------------------------------------------ */
 
-/* Examines all engines, unless it is interrupted.  Returns CMD_OK or CMD_SYSTEM. */
+/* Examines all engines.  After an interrupt, those that have made some runs are finished with
+ * what they have.  Returns CMD_OK or CMD_SYSTEM. */
 int conformance_dispatch(conformance *c, bool shows_progress);
 
 /* ---- worker.c ---------------------------------------------------------------------------- */
@@ -153,6 +158,8 @@ typedef struct conformance_counts {
 void conformance_learn_known(const conformance *c, conformance_engine *e);
 /* Counts the runs that have arrived without a gap.  Returns whether more runs are wanted. */
 bool conformance_count_runs(const conformance *c, conformance_engine *e);
+/* After an interrupt: counts all runs that have arrived. */
+void conformance_count_arrived(const conformance *c, conformance_engine *e);
 /* Returns the engine's cause for a result, and adds it if it is new. */
 conformance_cause *conformance_cause_of(conformance_engine *e, const search_verdict *result,
                                         size_t run);

@@ -6,8 +6,10 @@
 #include "tools/conformance/conformance.h"
 #include "tools/outside.h"
 #include "tools/search/search_worker.h"
+#include "tools/search/time_budget.h"
 
 #include <assert.h>
+#include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -125,11 +127,12 @@ static void schedule(void *self, pool_worker *w)
     q->pending++;
     *j = (job){q, w, task.index};
     /* Each call has its timeout.  This limit is for an engine that answers every call slowly.
-     */
+     * Without the result of a file of --known, its cause would be called new. */
+    enum { BUDGETS_FOR_KNOWN = 4 };
     pool_assign(
         w,
         &(pool_message){.head = &task, .head_bytes = sizeof task, .texts = {pool_text(text)}},
-        12 * (d->c->timeout_s + OUTSIDE_TIMEOUT_S));
+        time_budget_s(d->c->timeout_s) * (q->phase == TASK_KNOWN ? BUDGETS_FOR_KNOWN : 1));
 }
 
 static void work(void *self, pool_message *task)
@@ -241,6 +244,15 @@ static void lose(void *self, pool_worker *w, const pool_loss *loss)
         d->stopped = true;
         return;
     }
+    if (loss->over_limit && j->queue->phase == TASK_RUN) {
+        answer got = {.text = &none, .extra = &none, .race = &none};
+        (void)snprintf(got.result.message, sizeof got.result.message,
+                       "not judged: it did not end within %" PRIu64 " s",
+                       time_budget_s(d->c->timeout_s));
+        j->queue->engine->runs[j->index].is_over_budget = true;
+        record(d, j->queue, j->index, &got);
+        return;
+    }
     worker_describe_loss(loss, &verdict);
     record(d, j->queue, j->index,
            &(answer){conformance_classify(&verdict), &none, &none, &none});
@@ -261,6 +273,30 @@ static void describe(void *self, sim_text *line)
     }
 }
 
+/* Makes a result of the runs so far, and saves the examples that are not saved yet. */
+static void finish_interrupted(dispatcher *d, const task_queue *q)
+{
+    conformance_engine *e = q->engine;
+    if (e->finished || q->phase < TASK_RUN)
+        return;
+    if (q->phase == TASK_RUN)
+        conformance_count_arrived(d->c, e);
+    if (!e->counted)
+        return;
+    e->finished = e->is_interrupted = true;
+    if (q->phase == TASK_RUN) {
+        conformance_group(d->c, e);
+        save_unshrunk(d, e);
+    }
+    for (size_t i = 0; i < e->causes_n; i++) {
+        conformance_cause *cause = &e->causes[i];
+        const search_verdict result = cause->result;
+        if (!cause->known && !cause->saved && needs_shrinking(cause) &&
+            conformance_script(e, cause))
+            cmd_worsen(&d->code, conformance_save(d->c, e, cause, &result));
+    }
+}
+
 int conformance_dispatch(conformance *c, bool shows_progress)
 {
     dispatcher d = {.c = c,
@@ -276,8 +312,12 @@ int conformance_dispatch(conformance *c, bool shows_progress)
                                  .receive = receive,
                                  .lose = lose,
                                  .repeats_tasks = true,
-                                 .describe = shows_progress ? describe : NULL}))
+                                 .describe = describe,
+                                 .hides_line = !shows_progress,
+                                 .logs_progress = true}))
         d.code = pool_report_refusal();
+    for (size_t i = 0; cmd_interrupted && !d.stopped && i < c->engines_n; i++)
+        finish_interrupted(&d, &d.queues[i]);
     free(d.jobs);
     free(d.queues);
     return d.code;

@@ -142,6 +142,10 @@ static void judge_part(const conformance *c, const conformance_engine *e, lab_pa
         sim_text_format(&text, "a fault of %s ends some of its runs",
                         lab_part_names[other->part]);
         decide(out, LAB_UNDECIDED, text.at);
+    } else if (e->is_interrupted) {
+        decide(out, LAB_UNDECIDED, "the examination was interrupted");
+    } else if (e->over_budget) {
+        decide(out, LAB_UNDECIDED, "some runs did not end in their time");
     } else if (e->counted < c->runs_n) {
         decide(out, LAB_UNDECIDED, "runs were left out after many failures");
     } else if (!out->runs) {

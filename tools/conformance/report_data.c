@@ -98,6 +98,10 @@ static json_t *json_engine(const conformance *c, const conformance_engine *e)
                         json_boolean(e->runs && !not_judged_has_apply_path(e->not_judged)));
     if (e->runs)
         json_object_set_new(object, "not_judged", not_judged_as_json(e->not_judged));
+    if (e->over_budget)
+        json_object_set_new(object, "over_budget", json_integer((json_int_t)e->over_budget));
+    if (e->is_interrupted)
+        json_object_set_new(object, "interrupted", json_true());
     if (e->contradiction.len)
         json_object_set_new(object, "contradiction", json_text(e->contradiction.at));
     if (e->lab.is_lab)
@@ -156,9 +160,12 @@ static void add_cases(const conformance *c, const conformance_engine *e, bool go
                       junit_suite *suite)
 {
     static const search_verdict not_run = {.message = "not run"};
-    for (size_t i = 0; i < c->scenarios_n; i++)
-        add_case(c, e, c->scenarios[i].name.at, i < e->counted ? &e->runs[i].result : &not_run,
-                 goes_first, suite);
+    for (size_t i = 0; i < c->scenarios_n; i++) {
+        const conformance_run *run = i < e->counted ? &e->runs[i] : NULL;
+        const bool was_run = run && (run->result.result || run->is_over_budget);
+        add_case(c, e, c->scenarios[i].name.at, was_run ? &run->result : &not_run, goes_first,
+                 suite);
+    }
     for (size_t i = 0; i < conformance_causes_shown(c, e); i++)
         if (!e->causes[i].scenarios_n)
             add_case(c, e, e->causes[i].result.cause, &e->causes[i].result, goes_first, suite);

@@ -4,6 +4,7 @@
 #include "tools/conformance/conformance.h"
 #include "tools/io/fit.h"
 #include "tools/io/terminal.h"
+#include "tools/search/time_budget.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -23,6 +24,7 @@ void conformance_frequency(const conformance_cause *cause, sim_text *out)
         if (counts[i])
             sim_text_format(out, "%s%zu %s%s", out->len > start ? ", " : "", counts[i],
                             nouns[i], sim_plural(counts[i]));
+    sim_text_put(out, cause->is_slowness ? "not judged" : "");
     sim_text_put(out, out->len == start ? "a file of --known" : "");
     sim_text_put(out, cause->unconfirmed ? CONFORMANCE_UNCONFIRMED : "");
 }
@@ -88,6 +90,29 @@ static void put_lab_omissions(const conformance *c, const conformance_engine *e,
                         hidden, sim_plural(hidden));
 }
 
+static void put_over_budget(const conformance *c, const conformance_engine *e, sim_text *out)
+{
+    sim_text_format(out, " %zu run%s did not end within %" PRIu64 " s, and %s not judged",
+                    e->over_budget, sim_plural(e->over_budget), time_budget_s(c->timeout_s),
+                    e->over_budget == 1 ? "is" : "are");
+    const char *separator = ", including ";
+    for (size_t i = 0; i < c->scenarios_n && i < e->counted; i++) {
+        if (e->runs[i].is_over_budget) {
+            sim_text_format(out, "%s%s", separator, c->scenarios[i].name.at);
+            separator = ", ";
+        }
+    }
+    sim_text_char(out, '.');
+}
+
+static size_t count_left_out(const conformance *c, const conformance_engine *e)
+{
+    size_t left = c->runs_n - e->counted;
+    for (size_t i = 0; i < e->counted; i++)
+        left += e->runs[i].result.result == VERDICT_INVALID && !e->runs[i].is_over_budget;
+    return left;
+}
+
 void conformance_extent(const conformance *c, const conformance_engine *e, sim_text *out)
 {
     if (e->lab.not_judged) {
@@ -99,11 +124,11 @@ void conformance_extent(const conformance *c, const conformance_engine *e, sim_t
         return;
     }
     const conformance_counts n = conformance_count(c, e, NULL);
-    const size_t left = c->runs_n - e->counted;
+    const size_t left = count_left_out(c, e);
     const size_t shown = conformance_causes_shown(c, e);
     size_t seeds = 0, traps = 0;
     for (size_t i = c->scenarios_n; i < e->counted; i++)
-        if (e->runs[i].result.result != VERDICT_NOT_APPLICABLE)
+        if (e->runs[i].result.result >= VERDICT_PASSED)
             ++*(i >= c->seeds_from ? &seeds : &traps);
     for (const char *const *bug = c->bugs; *bug && conformance_is_native(e); bug++)
         sim_text_format(out, "The bug %s is planted. ", *bug);
@@ -122,8 +147,13 @@ void conformance_extent(const conformance *c, const conformance_engine *e, sim_t
     if (n.documented)
         sim_text_format(out, " Behavior that the library documents ended %zu scenario%s.",
                         n.documented, sim_plural(n.documented));
+    if (e->over_budget)
+        put_over_budget(c, e, out);
+    if (e->is_interrupted)
+        sim_text_put(out, " It was interrupted, so scenarios may not be shrunk or replayed.");
     if (left)
-        sim_text_format(out, " The engine fails so often that %zu run%s left out.", left,
+        sim_text_format(out, " %s%zu run%s left out.",
+                        e->is_interrupted ? "" : "The engine fails so often that ", left,
                         left == 1 ? " was" : "s were");
     if (e->lab.is_lab)
         put_lab_omissions(c, e, out);

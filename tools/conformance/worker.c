@@ -10,6 +10,7 @@
 #include "tools/load.h"
 #include "tools/outside.h"
 #include "tools/search/search_worker.h"
+#include "tools/search/time_budget.h"
 #include "traces/picture/picture.h"
 #include "traces/race_sentence.h"
 
@@ -34,7 +35,21 @@ typedef struct task_state {
     search_verdict result;
     sim_text text, extra, race;
     sim_text story; /* of the shrinker's latest text */
+    uint64_t began; /* by cmd_wall_us() */
 } task_state;
+
+static bool is_late(void *self)
+{
+    const task_state *x = self;
+    return cmd_wall_us() - x->began >= time_budget_hurry_us(time_budget_s(x->c->timeout_s));
+}
+
+/* Whether another run that takes this long would still end in time. */
+static bool has_time_for(const task_state *x, sim_us run_us)
+{
+    return cmd_wall_us() - x->began + run_us <
+           time_budget_hurry_us(time_budget_s(x->c->timeout_s));
+}
 
 static bool is_plugin(void)
 {
@@ -138,7 +153,9 @@ static bool takes_another_course(const task_state *x, const search_trial *trial,
 {
     const size_t repeats = first->endless ? 0 : 1 + EXTRA_REPEATS / x->c->scenarios_n;
     search_verdict again = *first;
-    for (size_t i = 0; i < repeats && again.digest == first->digest; i++)
+    const sim_us run_us = cmd_wall_us() - x->began;
+    for (size_t i = 0; i < repeats && again.digest == first->digest && has_time_for(x, run_us);
+         i++)
         judge(trial, &again);
     return again.digest != first->digest;
 }
@@ -271,6 +288,7 @@ static void shrink_script(task_state *x, const char *script)
         .judge = judge,
         .effort = SHRINK_EFFORT,
         .improved = keep_improvement,
+        .is_late = is_late,
         .self = x,
         .story = &x->story,
     });
@@ -429,6 +447,7 @@ void conformance_work(const conformance *c, const conformance_task *task, const 
 {
     static task_state x; /* of this process */
     x.c = c;
+    x.began = cmd_wall_us();
     if (x.played || start_engine(&x, c->engines[task->engine].command))
         carry_out(&x, task, text);
     pool_reply(&(pool_message){

@@ -12,6 +12,7 @@
 #include <assert.h>
 #include <errno.h>
 #include <fcntl.h>
+#include <inttypes.h>
 #include <poll.h>
 #include <signal.h>
 #include <stdatomic.h>
@@ -31,6 +32,8 @@ enum {
     TICK_MAX_US = 2 * TICK_US,
     GRACE_US = 500 * MS,  /* from the signal that should end a call to SIGKILL */
     EXIT_US = 3 * SECOND, /* that an idle worker has to end by itself */
+    LOG_FIRST_US = 10 * SECOND,
+    LOG_PAUSE_MAX_US = 60 * SECOND,
 };
 
 typedef struct shared_state {
@@ -359,6 +362,7 @@ static void lose(process *p, bool overdue)
         (overdue || number == SIGALRM))
         loss.call = watch->function;
     loss.hung = overdue || loss.call;
+    loss.over_limit = overdue && !loss.call && p->limit_us && p->task_us > p->limit_us;
     loss.culprit = culprit_of(p->shared, &loss);
     memcpy(loss.last_call, watch->evidence.last_call, sizeof loss.last_call);
     if (loss.call)
@@ -481,6 +485,23 @@ static void show_progress(const pool_client *client)
     sim_text_free(&line);
 }
 
+/* Logs after 10, 20, 40 and 80 seconds, and then once a minute.  The time counts over all pools
+ * of the program, because long work may consist of many short ones. */
+static void log_progress(const pool_client *client)
+{
+    static uint64_t began, due_us = LOG_FIRST_US;
+    began = began ? began : cmd_wall_us();
+    const uint64_t passed_us = cmd_wall_us() - began;
+    if (passed_us < due_us)
+        return;
+    due_us = passed_us + (passed_us < LOG_PAUSE_MAX_US ? passed_us : LOG_PAUSE_MAX_US);
+    sim_text line = {0};
+    sim_text_put(&line, "");
+    client->describe(client->self, &line);
+    cmd_message("still working after %" PRIu64 " s: %s", passed_us / SECOND, line.at);
+    sim_text_free(&line);
+}
+
 /* ---- the loop ---------------------------------------------------------------------------- */
 
 /* A search must not outlive the test runner that has started it.  At its timeout, `go test`
@@ -535,12 +556,14 @@ bool pool_run(const pool_client *client)
     struct pollfd *files = sim_alloc(2 * jobs * sizeof *files);
     for (size_t i = 0; i < jobs; i++)
         s.processes[i] = (process){.worker.index = i, .supervisor = &s};
-    const bool shows = client->describe && pool_can_show_progress();
+    const bool shows = client->describe && !client->hides_line && pool_can_show_progress();
     const bool watches_reader = client->ends_with_reader && has_one_reader();
     uint64_t ticked = cmd_wall_us(), tick_us = 0;
     while (!must_stop(client) && schedule_all(&s, files)) {
         if (shows && (tick_us || !progress_shown))
             show_progress(client);
+        else if (!shows && client->logs_progress)
+            log_progress(client);
         poll(files, (nfds_t)(2 * jobs), TICK_US / MS);
         /* Before any reply is read: `go test` also deletes the engine, which is no finding. */
         if (watches_reader && !cmd_interrupted && reader_has_ended())
@@ -597,14 +620,32 @@ typedef struct single_call {
     void (*function)(void *data);
     pool_message data;
     pool_loss *loss;
+    uint64_t limit_s;
     bool assigned, answered;
 } single_call;
+
+static struct {
+    const char *activity, *subject;
+} calls;
+
+void pool_describe_calls(const char *activity, const char *subject)
+{
+    assert(!activity || subject);
+    calls.activity = activity;
+    calls.subject = subject;
+}
+
+static void describe_call(void *self, sim_text *line)
+{
+    (void)self;
+    sim_text_format(line, "%s %s", calls.activity, calls.subject);
+}
 
 static void schedule_call(void *self, pool_worker *w)
 {
     single_call *call = self;
     if (!call->assigned && pool_start(w, true)) {
-        pool_assign(w, &(pool_message){0}, 0);
+        pool_assign(w, &(pool_message){0}, call->limit_s);
         call->assigned = true;
     }
 }
@@ -639,8 +680,16 @@ static void lose_call(void *self, pool_worker *w, const pool_loss *loss)
 
 bool pool_call(void (*function)(void *data), void *data, size_t bytes, pool_loss *loss)
 {
-    single_call call = {
-        .function = function, .data = {.head = data, .head_bytes = bytes}, .loss = loss};
+    return pool_call_within(function, data, bytes, 0, loss);
+}
+
+bool pool_call_within(void (*function)(void *data), void *data, size_t bytes, uint64_t limit_s,
+                      pool_loss *loss)
+{
+    single_call call = {.function = function,
+                        .data = {.head = data, .head_bytes = bytes},
+                        .loss = loss,
+                        .limit_s = limit_s};
     assert(!cmd_interrupted); /* the caller could not tell that from a loss */
     outside_reuse(false);     /* the child must not share a waiting program with this process */
     *loss = (pool_loss){0};
@@ -649,7 +698,10 @@ bool pool_call(void (*function)(void *data), void *data, size_t bytes, pool_loss
                                  .schedule = schedule_call,
                                  .work = make_call,
                                  .receive = receive_call,
-                                 .lose = lose_call}))
+                                 .lose = lose_call,
+                                 .describe = describe_call,
+                                 .hides_line = true,
+                                 .logs_progress = calls.activity && !parent.shared}))
         exit(pool_report_refusal());
     return call.answered;
 }

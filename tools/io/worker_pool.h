@@ -45,6 +45,7 @@ static inline sim_text pool_text(const char *string)
 typedef struct pool_loss {
     bool hung;        /* the pool killed it */
     const char *call; /* if it hung: the plug-in's function, or NULL if it was not overdue */
+    bool over_limit;  /* if it hung: its task has passed the limit of pool_assign() */
     int status;       /* otherwise: as from waitpid() */
     char reason[128]; /* "it was killed because …", or "… died of signal 11 (…)" */
     sim_text output;  /* what it printed, as from pool_take_output() */
@@ -71,6 +72,9 @@ typedef struct pool_client {
     void (*lose)(void *self, pool_worker *w, const pool_loss *loss);
     /* Appends the progress line, for a terminal.  NULL: there is none. */
     void (*describe)(void *self, sim_text *line);
+    bool hides_line; /* even in a terminal */
+    /* Where that line is not shown, standard error gets it now and then. */
+    bool logs_progress;
     /* true: an interrupt is passed on, and the workers still reply.  false: it kills them, and
      * because their engine is expected to crash often, they dump no core. */
     bool interactive;
@@ -119,6 +123,12 @@ bool pool_failure_vanished(void);
 /* Calls `function` in a new worker, and copies the `bytes` at `data` back.  Returns false if
  * the worker was lost; the caller then frees loss->output.  A worker may call this, too. */
 bool pool_call(void (*function)(void *data), void *data, size_t bytes, pool_loss *loss);
+/* The same with a limit as in pool_assign(). */
+bool pool_call_within(void (*function)(void *data), void *data, size_t bytes, uint64_t limit_s,
+                      pool_loss *loss);
+/* From now on, the calls of the main process log their progress as "ACTIVITY SUBJECT".  The
+ * texts are lent until the next call of this function.  NULL ends that. */
+void pool_describe_calls(const char *activity, const char *subject);
 /* Returns only if the engine has caused that loss.  Otherwise the program reports it and ends,
  * or, in a worker, the worker is lost in the same way. */
 void pool_end_unless_engine_failed(const pool_loss *loss);

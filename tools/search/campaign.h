@@ -37,6 +37,8 @@ typedef struct campaign {
     bool sharded; /* it keeps a record for --merge */
     uint64_t first_seed, last_seed, shard, shards, jobs;
     sim_us duration;     /* 0: no limit */
+    uint64_t began;      /* by cmd_wall_us(), when the engine had started */
+    uint64_t budget_s;   /* for shrinking one example */
     uint32_t situations; /* that the engine supports */
     char sometimes[SIM_SOMETIMES_MAX][SIM_LIBRARY_NAME_BYTES + 1]; /* the library's own */
     uint32_t sometimes_n;
@@ -46,6 +48,8 @@ typedef struct campaign {
     /* All files of --known.  One that passes now is the regression test of a fixed bug, so a
      * second bug with the same cause, and thus the same file name, must not replace it. */
     files_list known_files;
+    bool *known_has_run; /* for each of them */
+    size_t known_not_run;
     known_list known;
 
     /* What came of it. */
@@ -69,13 +73,22 @@ int campaign_judge_file(const campaign *c, const char *path, sim_text *text,
 int campaign_read_starts(campaign *c, char **paths, int n);
 /* Runs the scenarios below these folders, and learns the causes that they hide. */
 int campaign_read_known(campaign *c, const char *const *folders, uint32_t folders_n);
+/* Says that the first run of this file was interrupted. */
+int campaign_report_interrupt(const char *path);
+
+/* ---- known_runs.c ------------------------------------------------------------------------ */
+
+/* Runs the files of --known, until half of the campaign's duration has passed. */
+int campaign_run_known(campaign *c);
+/* Runs those of the others that may hide this failure, unless its cause is settled. */
+int campaign_run_known_for(campaign *c, const search_verdict *failure);
 
 /* ---- campaign.c -------------------------------------------------------------------------- */
 
 /* Returns the finding of this failure's cause.  It is added if necessary, perhaps as known. */
 finding *campaign_add_finding(campaign *c, const search_verdict *failure);
 /* Adds the failures of the files of --known that record other causes. */
-void campaign_add_surprises(campaign *c);
+int campaign_add_surprises(campaign *c);
 /* Searches and shrinks until the seeds or the time run out, or until an interrupt. */
 int campaign_run(campaign *c);
 void campaign_free(campaign *c);

@@ -9,6 +9,7 @@
 #include "tools/load.h"
 #include "tools/outside.h"
 #include "tools/search/search_worker.h"
+#include "tools/search/time_budget.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -38,6 +39,12 @@ int campaign_read_subject(campaign *c, const char *command, const cmd_args *args
             return cmd_mistake(NULL, "%s: the engine '%s' has no bug '%s' to plant", command,
                                used->name, bugs.names[i]);
     }
+    const char *timeout = args->value[engine + 2];
+    uint64_t timeout_s = 0;
+    if (timeout)
+        sim_parse_u64(timeout, strlen(timeout), &timeout_s);
+    c->budget_s = time_budget_s(timeout_s);
+    c->began = cmd_wall_us();
     c->space.bugs = c->bugs;
     c->situations = search_situations_of(used);
     c->lacks_stopping_points = outside_stopping_points(used) && !*outside_stopping_points(used);
@@ -86,7 +93,7 @@ static int read_flat(const char *path, bool optional, bool with_titles, sim_text
     return code;
 }
 
-static int report_interrupt(const char *path)
+int campaign_report_interrupt(const char *path)
 {
     cmd_message("interrupted in the first run of %s; nothing was written", path);
     return CMD_INTERRUPTED;
@@ -95,16 +102,38 @@ static int report_interrupt(const char *path)
 static int judge(const campaign *c, const char *path, const char *text, search_verdict *verdict)
 {
     cmd_catch_interrupt();
+    pool_describe_calls("running", path);
     if (!cmd_interrupted)
         worker_judge_isolated(&(search_trial){.text = text, .bugs = c->bugs}, verdict);
+    pool_describe_calls(NULL, NULL);
     if (cmd_interrupted) {
         *verdict = (search_verdict){0};
-        return report_interrupt(path);
+        return campaign_report_interrupt(path);
     }
     return verdict->result == VERDICT_INVALID ||
                    (verdict->result == VERDICT_NOT_APPLICABLE && !c->searches)
                ? cmd_mistake(NULL, "%s: %s", path, verdict->message)
                : CMD_OK;
+}
+
+/* Messages that circle forever take the 100,000 deliveries of a `settle`, in this run and in
+ * each trial of the shrinker.  So the text is run with the low limit of a random run, and keeps
+ * that limit if its messages circle.  A run that does not reach the limit is not affected. */
+static int judge_without_long_circles(const campaign *c, const char *path, sim_text *text,
+                                      search_verdict *verdict)
+{
+    sim_text limited = {0};
+    if (!search_add_settle_limit(text->at, SEARCH_SETTLE_LIMIT, &limited))
+        return judge(c, path, text->at, verdict);
+    int code = judge(c, path, limited.at, verdict);
+    if (code == CMD_OK && verdict->endless && verdict->result == VERDICT_STUCK) {
+        sim_text_clear(text);
+        sim_text_put(text, limited.at);
+    } else if (code == CMD_OK && verdict->endless) {
+        code = judge(c, path, text->at, verdict);
+    }
+    sim_text_free(&limited);
+    return code;
 }
 
 static int judge_combination(const campaign *c, const char *path, sim_text *text,
@@ -115,7 +144,7 @@ static int judge_combination(const campaign *c, const char *path, sim_text *text
     search_fold_repeats(flat.at, text);
     sim_text_free(&flat);
     *verdict = (search_verdict){.result = VERDICT_PASSED};
-    return text->len ? judge(c, path, text->at, verdict) : code;
+    return text->len ? judge_without_long_circles(c, path, text, verdict) : code;
 }
 
 /* Of several combinations, takes the first that fails. */
@@ -149,76 +178,12 @@ static int check_known_file(const char *path)
     return code;
 }
 
-typedef struct known_batch {
-    const campaign *c;
-    search_verdict verdicts[]; /* of c->known_files; VERDICT_INVALID: not run */
-} known_batch;
-
-static void run_batch(void *data)
-{
-    known_batch *batch = data;
-    const files_list *files = &batch->c->known_files;
-    sim_text text = {0};
-    outside_reuse(true);
-    for (size_t i = 0; i < files->n; i++)
-        known_run_file(files->at[i], batch->c->bugs, worker_judge_here, &text,
-                       &batch->verdicts[i]);
-    sim_text_free(&text);
-}
-
-/* A program such as a JVM takes far longer to start than to run a file, so one instance runs
- * them all.  A plug-in could damage its process, and starts quickly.  The caller frees the
- * result. */
-static known_batch *run_known_files_together(const campaign *c)
-{
-    const size_t bytes = sizeof(known_batch) + c->known_files.n * sizeof(search_verdict);
-    known_batch *batch = sim_alloc(bytes);
-    pool_loss loss = {0};
-    batch->c = c;
-    if (c->known_files.n > 1 && !cmd_interrupted && outside_is_process(sim_engine_used()) &&
-        !pool_call(run_batch, batch, bytes, &loss))
-        memset(batch->verdicts, 0, bytes - sizeof *batch);
-    sim_text_free(&loss.output);
-    return batch;
-}
-
-/* A surprise must also show in a process of its own. */
-static int read_known_file(campaign *c, const char *path, search_verdict verdict)
-{
-    sim_text text = {0};
-    int code = CMD_OK;
-    if (verdict.result == VERDICT_INVALID || known_is_surprise(path, &verdict))
-        known_run_file(path, c->bugs, worker_judge_isolated, &text, &verdict);
-    if (cmd_interrupted)
-        code = report_interrupt(path);
-    else if (verdict.result == VERDICT_INVALID && *verdict.message)
-        code = cmd_mistake(NULL, "%s: %s", path, verdict.message);
-    else
-        known_learn(&c->known, path, text.at, &verdict, "this engine");
-    sim_text_free(&text);
-    return code;
-}
-
-static bool is_known(const void *list, const search_verdict *failure)
-{
-    return known_find(list, failure) != NULL;
-}
-
 int campaign_read_known(campaign *c, const char *const *folders, uint32_t folders_n)
 {
     int code = known_find_files(folders, folders_n, &c->known_files);
     for (size_t i = 0; i < c->known_files.n && code == CMD_OK; i++)
         code = check_known_file(c->known_files.at[i]);
-    if (code != CMD_OK || !c->known_files.n)
-        return code;
-    cmd_catch_interrupt();
-    known_batch *batch = run_known_files_together(c);
-    for (size_t i = 0; i < c->known_files.n && code == CMD_OK; i++)
-        code = read_known_file(c, c->known_files.at[i], batch->verdicts[i]);
-    free(batch);
-    if (c->known.causes_n)
-        c->space.witness = search_witness_new(is_known, &c->known);
-    return code;
+    return code == CMD_OK && c->known_files.n ? campaign_run_known(c) : code;
 }
 
 /* ---- starting scenarios ------------------------------------------------------------------ */

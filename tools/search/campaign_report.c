@@ -58,7 +58,9 @@ int campaign_write_finding(const campaign *c, finding *f)
         sim_text_put(&remarks, "\nFound by wavetank fuzz in a file of --known.");
     else if (c->searches)
         sim_text_format(&remarks, "\nFound by wavetank fuzz with seed %" PRIu64 ".", e->rank);
-    if (e->at_limit)
+    if (e->out_of_time)
+        sim_text_put(&remarks, "\nShrinking ran out of time; wavetank shrink continues it.");
+    else if (e->at_limit)
         sim_text_format(&remarks, "\nShrinking reached its limit%s.",
                         c->searches ? "; wavetank shrink has a higher one" : "");
     else if (!e->shrunk)
@@ -264,6 +266,9 @@ static void print_json(const campaign *c, size_t seen)
         (json_int_t)t->documented, "recognition_events", (json_int_t)t->recognition_events);
     if (c->lacks_stopping_points)
         json_object_set_new(summary, "no_stopping_points", json_true());
+    if (c->known_not_run)
+        json_object_set_new(summary, "known_files_not_run",
+                            json_integer((json_int_t)c->known_not_run));
     json_object_set_new(summary, "known_runs", json_integer((json_int_t)known_runs(c)));
     json_object_set_new(summary, "known_share", json_real(known_share(c)));
     if (c->knows_not_judged)

@@ -42,6 +42,14 @@ finding *findings_add(finding_list *list, const char *cause, const char *title)
     return f;
 }
 
+bool findings_have(const finding_list *list, const char *cause)
+{
+    for (size_t i = 0; i < list->n; i++)
+        if (strcmp(list->at[i].cause.at, cause) == 0)
+            return true;
+    return false;
+}
+
 static void drop_last_example(finding *f)
 {
     finding_example *e = &f->examples[--f->examples_n];

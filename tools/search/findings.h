@@ -23,6 +23,7 @@ typedef struct finding_example {
     bool taken;        /* a worker has begun to shrink it */
     bool shrunk;       /* and has finished */
     bool at_limit;     /* or has given up, because its effort is spent */
+    bool out_of_time;  /* or has used up its time (time_budget.h), perhaps with `at_limit` */
     bool isolate;      /* it can kill its process, so each trial needs a new one */
 } finding_example;
 
@@ -47,6 +48,7 @@ typedef struct finding_list {
 
 /* Returns the finding of that cause, which is added if necessary.  Adding moves the others. */
 finding *findings_add(finding_list *list, const char *cause, const char *title);
+bool findings_have(const finding_list *list, const char *cause);
 void findings_free(finding_list *list);
 
 /* Call this for each failure, with the modes that were on in it. */

@@ -186,6 +186,16 @@ void known_learn(known_list *list, const char *path, const char *text,
     sim_text_free(&source);
 }
 
+void known_trust(known_list *list, const char *path)
+{
+    sim_text source = {0};
+    read_source(path, &source);
+    const char *rest = source.at;
+    for (cause_record record; cause_record_next(&rest, &record);)
+        add_cause(list, path, &record, false);
+    sim_text_free(&source);
+}
+
 /* ---- asking ------------------------------------------------------------------------------ */
 
 static bool is_among_surprises(const known_list *list, const search_verdict *failure)
@@ -219,6 +229,19 @@ const known_cause *known_find(const known_list *list, const search_verdict *fail
             found = known;
     }
     return found;
+}
+
+/* A file without a record hides whatever it fails with. */
+bool known_may_hide(const char *path, const search_verdict *failure)
+{
+    known_list recorded = {0};
+    known_trust(&recorded, path);
+    bool may_hide = !recorded.causes_n || known_find(&recorded, failure);
+    for (size_t i = 0; i < recorded.causes_n; i++)
+        may_hide |= cause_record_matches(&recorded.causes[i].record, failure) ||
+                    search_differ_only_in_line(recorded.causes[i].record.cause, failure->cause);
+    known_free(&recorded);
+    return may_hide;
 }
 
 void known_describe_surprise(const char *path, sim_text *out)

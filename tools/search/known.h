@@ -53,6 +53,10 @@ bool known_is_surprise(const char *path, const search_verdict *verdict);
  * a name. */
 void known_learn(known_list *list, const char *path, const char *text,
                  const search_verdict *verdict, const char *engine);
+/* Whether a file that has not run yet could turn out to hide this failure. */
+bool known_may_hide(const char *path, const search_verdict *failure);
+/* Hides the causes that a file records, without a run of it. */
+void known_trust(known_list *list, const char *path);
 /* Returns the entry that hides this failure, or NULL. */
 const known_cause *known_find(const known_list *list, const search_verdict *failure);
 /* Appends the sentence that says which file has shown a new finding. */

@@ -22,8 +22,9 @@ typedef enum worker_message_kind {
 typedef struct worker_message {
     worker_message_kind kind;
     bool isolate;
-    bool at_limit; /* WORKER_DONE: shrinking has used up its effort */
-    size_t slot;   /* of a task */
+    bool at_limit;    /* WORKER_DONE: shrinking has used up its effort */
+    bool out_of_time; /* WORKER_DONE: shrinking has used up its time */
+    size_t slot;      /* of a task */
     uint64_t seed, cost;
     search_verdict verdict;
 } worker_message;
@@ -46,6 +47,8 @@ typedef struct worker_slot {
 } worker_slot;
 typedef struct worker_board {
     _Atomic uint64_t taken; /* seeds of this shard that workers have claimed */
+    volatile bool stop;     /* the time is over, so unfinished runs are dropped */
+    volatile bool has_dropped_run;
     worker_slot slots[];
 } worker_board;
 
@@ -59,6 +62,8 @@ search_judge_fn worker_judge_here;
 /* Like search_judge() in a new process.  If the engine ends that process, the verdict is a
  * crash or a hang.  Any other loss of it ends the caller, too. */
 search_judge_fn worker_judge_isolated;
+/* Returns the judge of the campaign's scenarios. */
+search_judge_fn *worker_judge_of(const campaign *c, bool isolate);
 /* Makes the verdict for a process that the engine has ended, or that was killed. */
 void worker_describe_loss(const pool_loss *loss, search_verdict *out);
 

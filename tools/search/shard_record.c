@@ -60,6 +60,8 @@ static json_t *pack_finding(const finding *f)
                       "message", e->message.at, "text", e->text.at);
         if (e->at_limit)
             json_object_set_new(example, "at_limit", json_true());
+        if (e->out_of_time)
+            json_object_set_new(example, "out_of_time", json_true());
         if (e->story.len)
             json_object_set_new(example, "story", json_string(e->story.at));
         if (e->library.len)
@@ -102,14 +104,6 @@ static void record_path(const campaign *c, sim_text *out)
                     c->shards);
 }
 
-static bool was_found(const campaign *c, const char *cause)
-{
-    for (size_t i = 0; i < c->findings.n; i++)
-        if (strcmp(c->findings.at[i].cause.at, cause) == 0)
-            return true;
-    return false;
-}
-
 int campaign_write_record(const campaign *c)
 {
     if (!c->sharded)
@@ -121,7 +115,7 @@ int campaign_write_record(const campaign *c)
     for (size_t i = 0; !c->complete && i < json_array_size(c->earlier); i++) {
         json_t *stored = json_array_get(c->earlier, i);
         const char *cause = json_string_value(json_object_get(stored, "cause"));
-        if (cause && !was_found(c, cause))
+        if (cause && !findings_have(&c->findings, cause))
             json_array_append(findings, stored);
     }
     for (size_t i = 0; i < c->findings.n; i++)
@@ -233,6 +227,7 @@ static bool merge_example(finding *f, json_t *example)
         e->shrunk = shrunk;
         finding_set_story(e, json_string_value(json_object_get(example, "story")));
         e->at_limit = json_is_true(json_object_get(example, "at_limit"));
+        e->out_of_time = json_is_true(json_object_get(example, "out_of_time"));
         e->is_from_file = json_is_true(json_object_get(example, "from_file"));
     }
     return true;
@@ -251,8 +246,8 @@ static finding *add_with_current_cause(campaign *c, json_t *examples, const char
     snprintf(stored.cause, sizeof stored.cause, "%s", cause);
     snprintf(stored.title, sizeof stored.title, "%s", title);
     unpack_verdict(first, &stored);
-    if (*text && c->known.causes_n && !known_find(&c->known, &stored) && !was_found(c, cause) &&
-        !cmd_interrupted)
+    if (*text && c->known.causes_n && !known_find(&c->known, &stored) &&
+        !findings_have(&c->findings, cause) && !cmd_interrupted)
         worker_judge_isolated(&(search_trial){.text = text, .bugs = c->bugs}, &now);
     const bool is_known_now = search_is_finding(now.result) && known_find(&c->known, &now);
     return campaign_add_finding(c, is_known_now ? &now : &stored);
@@ -395,7 +390,7 @@ int campaign_merge(campaign *c, char **folders, int n)
     if (code == CMD_OK && !c->merged)
         code = cmd_mistake("name the --found folders of 'wavetank fuzz --shard I/N'",
                            "fuzz: --merge found no shard-I-of-N.json");
-    campaign_add_surprises(c);
+    cmd_worsen(&code, campaign_add_surprises(c));
     c->complete = code == CMD_OK && c->merged && !memchr(c->merged, false, (size_t)c->shards);
     sim_text_free(&first);
     files_list_free(&files);

@@ -1,0 +1,153 @@
+"""Time limits hold with a slow engine, long work shows progress, and an interrupt loses nothing.
+
+The engine sleeps in each call.  The work that a test rules out would take many times its limit.
+"""
+
+import json
+import re
+import signal
+import subprocess
+import sys
+import time
+from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
+from typing import Any
+
+import pytest
+from harness import PROGRAM, ROOT, Case, Result
+
+TWO_LEADERS = "cluster 3\ntimeout n1\ntimeout n2\nsettle\n"
+# With `delay:`, this takes thousands of delays.
+SLOW = 'cluster 3\nelect n1\npropose n1 "add 7"\nadvance 1min\n'
+RECORD = "# Cause for --known: no progress: something else\n"
+PROGRESS = r"wavetank: still working after \d+ s: "
+
+
+def engine(*edits: str) -> str:
+    return " ".join([sys.executable, "-S", f"{ROOT}/tests/engines/edited_engine.py", *edits])
+
+
+def timed(t: Case, *words: str) -> tuple[Result, float]:
+    began = time.monotonic()
+    return t.wavetank(*words), time.monotonic() - began
+
+
+def lines_of(done: Result) -> list[dict[str, Any]]:
+    return [json.loads(line) for line in done.out.splitlines()]
+
+
+def test_a_search_without_time_makes_one_run(t: Case) -> None:
+    t.scenario("known/a.scenario", "cluster 1\n" + RECORD)
+    done = t.wavetank("fuzz", "--for", "1us", "--known", "known", "--json", "-j1")
+    summary = lines_of(done.expect(0, err="no time to run 1 of 1 file"))[-1]
+    assert summary["runs"] >= 1 and summary["known_files_not_run"] == 1
+
+
+@pytest.mark.usefixtures("planted_bugs")
+@pytest.mark.parametrize("has_record", [True, False])
+def test_a_file_that_had_no_time_still_hides_its_cause(t: Case, has_record: bool) -> None:
+    search = ("fuzz", "--bug", "commit_regresses", "--json", "-j1")
+    finding = lines_of(t.wavetank(*search, "--seeds", "1..20").expect(1))[0]
+    if not has_record:
+        t.write(finding["file"], re.sub("# Cause for.*", "", t.read(finding["file"])))
+    t.scenario("found/other.scenario", "cluster 1\n" + RECORD)
+    seeds = f"{finding['first_seed']}..{finding['first_seed']}"
+    done = t.wavetank(*search, "--seeds", seeds, "--for", "1us", "--known", "found").expect(0)
+    known, summary = lines_of(done)
+    assert known["known"] and known["file"] == finding["file"]
+    assert summary["known_files_not_run"] >= 1
+
+
+@pytest.mark.usefixtures("planted_bugs")
+def test_a_file_that_had_no_time_and_passes_hides_nothing(t: Case) -> None:
+    search = ("fuzz", "--bug", "commit_regresses", "--json", "-j1")
+    finding = lines_of(t.wavetank(*search, "--seeds", "1..20").expect(1))[0]
+    t.scenario("known/fixed.scenario", f"cluster 1\n# Cause for --known: {finding['cause']}\n")
+    seeds = f"{finding['first_seed']}..{finding['first_seed']}"
+    done = t.wavetank(*search, "--seeds", seeds, "--for", "1us", "--known", "known")
+    done.expect(1, err="fixed.scenario shows no finding", not_err="no time")
+
+
+@pytest.mark.slow
+def test_slow_known_files_leave_time_for_the_search(t: Case) -> None:
+    for name in "abc":
+        t.scenario(f"known/{name}.scenario", SLOW.replace("add 7", "add 77777") + RECORD)
+    options = ("--for", "1s", "--known", "known", "--json", "-j1", "--seeds", "2..2")
+    done, seconds = timed(t, "fuzz", "--engine", engine("delay:0.02"), *options)
+    summary = lines_of(done.expect(0, err="no time to run 3 of 3 files"))[-1]
+    assert summary["runs"] == 1 and seconds < 60
+
+
+@pytest.mark.slow
+def test_an_unfinished_run_is_dropped_after_the_overtime(t: Case) -> None:
+    """Even seeds start from the first scenario, and odd seeds from the slow one."""
+    t.scenario("starts/a.scenario", "cluster 1\n")
+    t.scenario("starts/b.scenario", 'cluster 5\nelect n1\npropose n1 "add 7"\n')
+    options = ("--for", "4s", "--json", "-j2", "--seeds", "2..3", "starts")
+    done, seconds = timed(t, "fuzz", "--engine", engine("delay:0.2"), *options)
+    summary = lines_of(done.expect(0))[-1]
+    assert (summary["runs"], summary["complete"]) == (1, False) and seconds < 60
+
+
+@pytest.mark.slow
+def test_an_interrupted_conformance_reports_and_saves_its_causes(t: Case) -> None:
+    t.scenario("own/a.scenario", TWO_LEADERS)
+    t.scenario("own/b.scenario", SLOW)
+    command = [PROGRAM, "conformance", "-j1", "--scenarios=own", "--junit=results.xml"]
+    with subprocess.Popen(
+        [*command, engine("forgets_vote", "delay:0.1")],
+        cwd=t.folder,
+        env=t.environment(),
+        stdout=subprocess.PIPE,
+        stderr=subprocess.PIPE,
+        text=True,
+    ) as running:
+        assert running.stderr
+        line = running.stderr.readline()
+        running.send_signal(signal.SIGINT)
+        out, err = running.communicate()
+    assert re.match(PROGRESS + "engine 1 of 1: running 2/502", line), line + err
+    assert running.returncode == 130 and "interrupted after 0 of 1 engine" in err
+    words = " ".join(out.split())
+    assert "safety Election Safety" in words and "501 runs were left out" in words, out
+    assert "It was interrupted" in words and "<failure" in t.read("results.xml")
+    assert list(Path(t.folder).glob("out/conformance/*/election_safety-*.scenario"))
+
+
+@pytest.mark.slow
+@pytest.mark.long
+def test_circling_messages_are_shrunk_with_a_low_limit(t: Case) -> None:
+    writes = 'propose n1 "add 1"\nheal\npropose n1 "add 1"\n'
+    t.scenario("a.scenario", f"cluster 3\nelect n1\n{writes}settle\n")
+    done = t.wavetank("shrink", "--json", "--engine", engine("echoes"), "a.scenario")
+    (finding,) = lines_of(done.expect(1, not_err="reached its limit"))
+    assert finding["title"] == "messages circle forever" and finding["shrunk"]
+    assert "option settle_limit 1000" in t.read(finding["file"])
+
+
+@pytest.mark.slow
+@pytest.mark.long
+def test_shrinking_and_conformance_keep_their_budget(t: Case) -> None:
+    """Each command waits for a minute, so they run side by side."""
+    writes = "".join(f'propose n1 "add {i}"\nsettle\n' for i in range(20))
+    t.scenario("long.scenario", f"cluster 3\nelect n1\n{writes}expect n1 commit 1\n")
+    t.scenario("own/quick.scenario", "cluster 3\nelect n1\n")
+    t.scenario("own/slow.scenario", SLOW)
+    examine = ("conformance", "--seeds=none", engine("delay:0.1"), "--scenarios")
+    commands = [
+        ("shrink", "--engine", engine("delay=0.01"), "long.scenario"),
+        (*examine, "own", "--out=some", "--junit=some.xml"),
+        (*examine, "own/slow.scenario", "--out=none", "--json"),
+    ]
+    with ThreadPoolExecutor(len(commands)) as threads:
+        results = list(threads.map(lambda words: timed(t, *words), commands))
+    assert all(seconds < 120 for _, seconds in results), [seconds for _, seconds in results]
+    shrunk, some, none = (done for done, _ in results)
+    shrunk.expect(1, out="(not fully shrunk)", err="reached its limit of 60 s")
+    assert re.search(PROGRESS + r"shrinking +\d+ commands left", shrunk.err), shrunk.err
+    assert "ran out of time" in t.read("found/long-shrunk.scenario")
+    words = " ".join(some.expect(0).out.split())
+    assert "1 run did not end within 60 s, and is not judged, including own/slow" in words
+    assert "not judged: it did not end within 60 s" in t.read("some.xml")
+    (result,) = json.loads(none.expect(1).out)["engines"]
+    assert result["over_budget"] == 1 and "too slow" in result["causes"][0]["summary"]

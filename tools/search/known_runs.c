@@ -1,0 +1,149 @@
+/* known_runs.c - runs the files of --known for a campaign, as far as its time allows.
+ *
+ * With a slow engine, these files can take longer than the whole search.  So they get half of
+ * --for.  A file that is left over is run when a finding appears that it may hide, before that
+ * finding is called new. */
+#include "sim/base/memory.h"
+#include "sim/engines/outside/outside.h"
+#include "tools/search/search_worker.h"
+
+#include <assert.h>
+#include <stdlib.h>
+
+typedef struct known_runner {
+    campaign *campaign;
+    const search_verdict *failure; /* only the files that may hide this are run; or NULL */
+    uint64_t until_us;             /* 0: no limit */
+    size_t next;                   /* the file that is running, or from which to look on */
+    int code;
+} known_runner;
+
+static bool is_wanted(const known_runner *r, size_t file)
+{
+    const campaign *c = r->campaign;
+    return !c->known_has_run[file] &&
+           (!r->failure || known_may_hide(c->known_files.at[file], r->failure));
+}
+
+/* Moves on to the next wanted file.  False: there is none. */
+static bool find_file(known_runner *r)
+{
+    while (r->next < r->campaign->known_files.n && !is_wanted(r, r->next))
+        r->next++;
+    return r->next < r->campaign->known_files.n;
+}
+
+static void schedule(void *self, pool_worker *w)
+{
+    known_runner *r = self;
+    if (r->code || (r->until_us && cmd_wall_us() >= r->until_us))
+        pool_stop(w);
+    else if (!w->busy && find_file(r) && pool_start(w, true))
+        pool_assign(w, &(pool_message){.head = &r->next, .head_bytes = sizeof r->next}, 0);
+}
+
+/* A program such as a JVM takes far longer to start than to run a file, so one instance runs
+ * them all.  A plug-in could damage its process, and starts quickly.  A surprise must also show
+ * in a process of its own. */
+static void work(void *self, pool_message *task)
+{
+    const campaign *c = ((const known_runner *)self)->campaign;
+    const char *path = c->known_files.at[*(const size_t *)task->head];
+    const bool shares_process = outside_is_process(sim_engine_used());
+    sim_text text = {0};
+    search_verdict verdict;
+    outside_reuse(shares_process);
+    known_run_file(path, c->bugs, worker_judge_of(c, !shares_process), &text, &verdict);
+    if (shares_process && known_is_surprise(path, &verdict))
+        known_run_file(path, c->bugs, worker_judge_of(c, true), &text, &verdict);
+    pool_reply(
+        &(pool_message){.head = &verdict, .head_bytes = sizeof verdict, .texts = {text}});
+    sim_text_free(&text);
+}
+
+static void learn(known_runner *r, const char *text, const search_verdict *verdict)
+{
+    campaign *c = r->campaign;
+    assert(r->next < c->known_files.n && !c->known_has_run[r->next]);
+    const char *path = c->known_files.at[r->next];
+    c->known_has_run[r->next] = true;
+    c->known_not_run--;
+    if (verdict->result == VERDICT_INVALID && *verdict->message)
+        r->code = cmd_mistake(NULL, "%s: %s", path, verdict->message);
+    else
+        known_learn(&c->known, path, text, verdict, "this engine");
+}
+
+static void receive(void *self, pool_worker *w, pool_message *reply)
+{
+    (void)w;
+    learn(self, reply->texts[0].at, reply->head);
+}
+
+/* The engine has a process of its own, so it is not what has ended the worker. */
+static void lose(void *self, pool_worker *w, const pool_loss *loss)
+{
+    (void)w;
+    ((known_runner *)self)->code = pool_report_loss(loss, "during a run");
+}
+
+static void describe(void *self, sim_text *line)
+{
+    const known_runner *r = self;
+    sim_text_format(line, "running --known %zu/%zu", r->next + 1, r->campaign->known_files.n);
+}
+
+static void run_files(known_runner *r)
+{
+    if (find_file(r) && !pool_run(&(pool_client){.jobs = 1,
+                                                 .self = r,
+                                                 .schedule = schedule,
+                                                 .work = work,
+                                                 .receive = receive,
+                                                 .lose = lose,
+                                                 .ends_with_reader = true,
+                                                 .describe = describe,
+                                                 .hides_line = true,
+                                                 .logs_progress = true}))
+        r->code = pool_report_refusal();
+}
+
+static bool is_known(const void *list, const search_verdict *failure)
+{
+    return known_find(list, failure) != NULL;
+}
+
+static void watch_for_known_causes(campaign *c)
+{
+    if (c->known.causes_n && !c->space.witness)
+        c->space.witness = search_witness_new(is_known, &c->known);
+}
+
+int campaign_run_known(campaign *c)
+{
+    assert(!c->known_has_run && c->known_files.n);
+    c->known_has_run = sim_alloc(c->known_files.n * sizeof *c->known_has_run);
+    c->known_not_run = c->known_files.n;
+    known_runner r = {.campaign = c, .until_us = c->duration ? c->began + c->duration / 2 : 0};
+    cmd_catch_interrupt();
+    run_files(&r);
+    watch_for_known_causes(c);
+    if (r.code == CMD_OK && cmd_interrupted && find_file(&r))
+        return campaign_report_interrupt(c->known_files.at[r.next]);
+    return r.code;
+}
+
+int campaign_run_known_for(campaign *c, const search_verdict *failure)
+{
+    if (!c->known_not_run || known_find(&c->known, failure) ||
+        findings_have(&c->findings, failure->cause))
+        return CMD_OK;
+    known_runner r = {.campaign = c, .failure = failure};
+    pool_clear_progress();
+    run_files(&r);
+    /* After an interrupt, the record is the best evidence that there is. */
+    for (; cmd_interrupted && find_file(&r); r.next++)
+        known_trust(&c->known, c->known_files.at[r.next]);
+    watch_for_known_causes(c);
+    return r.code;
+}
