@@ -1,11 +1,12 @@
 os_needs = [dependency('dl'), dependency('threads')]
-os_lib = static_library('os', 'os.c', include_directories: root, dependencies: os_needs)
+os_lib = static_library('os', 'affinity.c', 'os.c', include_directories: root,
+  dependencies: os_needs)
 os_dep = declare_dependency(link_with: os_lib, include_directories: root)
 
 if check.found()
   foreach name, flags : {'native': [], 'posix': ['-DOS_POSIX_ONLY']}
-    test('os ' + name, executable('os-test-' + name, 'test/check_os.c', 'os.c', c_args: flags,
-        include_directories: root, dependencies: [os_needs, check]),
+    test('os ' + name, executable('os-test-' + name, 'test/check_os.c', 'affinity.c', 'os.c',
+        c_args: flags, include_directories: root, dependencies: [os_needs, check]),
       protocol: 'tap', env: tap, suite: 'sim')
   endforeach
 endif

@@ -1,8 +1,10 @@
 /* check_os.c - built twice: for this system, and with the POSIX implementations only. */
+#include "sim/os/affinity.h"
 #include "sim/os/os.h"
 #include "tests/suite.h"
 #include <fcntl.h>
 #include <signal.h>
+#include <string.h>
 #include <sys/stat.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -92,6 +94,36 @@ START_TEST(the_program_finds_its_own_file)
 }
 END_TEST
 
+#if defined(__linux__) && !defined(OS_POSIX_ONLY)
+static const bool has_affinity = true;
+#else
+static const bool has_affinity = false;
+#endif
+
+START_TEST(a_core_has_one_claim_at_a_time)
+{
+    const unsigned core = OS_CORES_MAX - 1 - (unsigned)getpid() % 256; /* no search has it */
+    const int claim = os_claim_core(core);
+    ck_assert((claim >= 0) == has_affinity);
+    ck_assert_int_eq(os_claim_core(core), -1);
+    if (claim >= 0)
+        close(claim);
+    ck_assert((os_claim_core(core) >= 0) == has_affinity);
+}
+END_TEST
+
+START_TEST(a_thread_runs_on_the_core_that_is_set)
+{
+    const unsigned core = os_current_core();
+    os_core_set one = {0}, read;
+    one.words[core / 64] = UINT64_C(1) << core % 64;
+    ck_assert(os_set_affinity(0, &one) == has_affinity);
+    ck_assert(os_get_affinity(0, &read) == has_affinity);
+    ck_assert(!has_affinity || (memcmp(&one, &read, sizeof one) == 0 && os_cores() == 1));
+    ck_assert_uint_eq(os_current_core(), core);
+}
+END_TEST
+
 int main(void)
 {
     Suite *suite = suite_create("os");
@@ -101,6 +133,8 @@ int main(void)
     tcase_add_loop_test(calls, children_end_when_their_parent_is_killed, 0, 2);
     tcase_add_loop_test(calls, a_child_that_has_ended_keeps_its_exit_code, 0, 2);
     tcase_add_test(calls, the_program_finds_its_own_file);
+    tcase_add_test(calls, a_core_has_one_claim_at_a_time);
+    tcase_add_test(calls, a_thread_runs_on_the_core_that_is_set);
     suite_add_tcase(suite, calls);
     return suite_main(suite);
 }
