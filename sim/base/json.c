@@ -8,23 +8,26 @@ enum { DEPTH_MAX = 64, SPARE_VALUES = 8 };
 
 typedef struct reader {
     char *at;
+    const char *end; /* the NUL behind the line */
     sim_arena *arena;
     sim_json *spare; /* taking one value at a time from the arena is slow */
     size_t spare_n;
 } reader;
 
-static void skip_blanks(reader *r)
+static inline void skip_blanks(reader *r)
 {
-    if (*r->at <= ' ')
-        r->at += strspn(r->at, " \t\n\r");
+    while (*r->at == ' ' || *r->at == '\t' || *r->at == '\n' || *r->at == '\r')
+        r->at++;
 }
 
-static bool take(reader *r, char c)
+static inline bool take(reader *r, char c)
 {
-    skip_blanks(r);
-    const bool is_there = *r->at == c;
-    r->at += is_there;
-    return is_there;
+    if (*r->at != c)
+        skip_blanks(r);
+    if (*r->at != c)
+        return false;
+    r->at++;
+    return true;
 }
 
 /* ---- texts ------------------------------------------------------------------------------- */
@@ -90,13 +93,31 @@ static bool read_escape(reader *r, char **to)
     return true;
 }
 
-/* Behind its first quote.  What it says is never longer than how it is written. */
-static const char *read_text(reader *r, uint32_t *n)
+/* Skips the ASCII that a text can have without an escape.  Eight bytes are tested at once,
+ * because the processor cannot predict where a loop over single bytes ends. */
+static inline char *skip_plain(char *at, const char *end)
 {
-    char *from = r->at, *to = r->at;
-    while ((int8_t)*to >= ' ' && *to != '"' && *to != '\\') /* ASCII that stays in place */
-        to++;
-    r->at = to;
+#if __BYTE_ORDER__ == __ORDER_LITTLE_ENDIAN__
+    const uint64_t ones = UINT64_MAX / 0xFF;
+    for (uint64_t bytes; end - at >= (ptrdiff_t)sizeof bytes; at += sizeof bytes) {
+        memcpy(&bytes, at, sizeof bytes);
+        /* A byte that is too small sets its top bit.  Its borrow only reaches later bytes. */
+        const uint64_t special = (bytes | (bytes - ones * ' ') | ((bytes ^ ones * '"') - ones) |
+                                  ((bytes ^ ones * '\\') - ones)) &
+                                 ones * 0x80;
+        if (special)
+            return at + __builtin_ctzll(special) / 8;
+    }
+#endif
+    while (at < end && (int8_t)*at >= ' ' && *at != '"' && *at != '\\')
+        at++;
+    return at;
+}
+
+/* Goes on with the text that begins at `from`, which is never longer than how it is written. */
+static const char *read_rest_of_text(reader *r, char *from, uint32_t *n)
+{
+    char *to = r->at;
     uint8_t all = 0;
     for (; *r->at != '"';) {
         const uint8_t c = (uint8_t)*r->at;
@@ -118,6 +139,20 @@ static const char *read_text(reader *r, uint32_t *n)
     return all < 0x80 || sim_text_utf8(from, *n, &bad) ? from : NULL;
 }
 
+/* Behind its first quote. */
+static inline const char *read_text(reader *r, uint32_t *n)
+{
+    char *from = r->at, *to = skip_plain(from, r->end);
+    if (*to != '"') {
+        r->at = to;
+        return read_rest_of_text(r, from, n);
+    }
+    *to = '\0';
+    *n = (uint32_t)(to - from);
+    r->at = to + 1;
+    return from;
+}
+
 /* ---- numbers and words ---------------------------------------------------------------------
  */
 
@@ -133,13 +168,14 @@ static bool read_number(reader *r, sim_json *out)
 {
     const bool below = *r->at == '-';
     r->at += below;
-    const size_t n = digits(r->at);
+    size_t n = 0;
+    uint64_t number = 0;
+    for (; r->at[n] >= '0' && r->at[n] <= '9'; n++)
+        number = number * 10 + (uint64_t)(r->at[n] - '0');
     if (!n || (n > 1 && *r->at == '0'))
         return false;
-    bool is_whole = !below && n < 20;
-    for (size_t i = 0; i < n && is_whole; i++)
-        out->number = out->number * 10 + (uint64_t)(r->at[i] - '0');
-    is_whole &= out->number <= INT64_MAX;
+    out->number = !below && n < 20 ? number : 0;
+    bool is_whole = !below && n < 20 && number <= INT64_MAX;
     r->at += n;
     if (*r->at == '.') {
         const size_t more = digits(++r->at);
@@ -180,7 +216,7 @@ static bool read_word(reader *r, sim_json *out)
 
 /* ---- values ------------------------------------------------------------------------------ */
 
-static sim_json *read_value(reader *r, int depth);
+static inline sim_json *read_value(reader *r, int depth);
 
 /* Behind its bracket; of an object each has a name before it. */
 static bool read_inside(reader *r, sim_json *out, int depth)
@@ -188,6 +224,7 @@ static bool read_inside(reader *r, sim_json *out, int depth)
     const bool is_object = out->kind == SIM_JSON_OBJECT;
     const char end = is_object ? '}' : ']';
     const sim_json **last = &out->first;
+    out->absent = UINT64_MAX;
     if (take(r, end))
         return true;
     do {
@@ -198,6 +235,8 @@ static bool read_inside(reader *r, sim_json *out, int depth)
         sim_json *next = read_value(r, depth + 1);
         if (!next)
             return false;
+        if (is_object)
+            out->absent &= ~sim_json_name_bit(name);
         next->name = name;
         *last = next;
         last = &next->next;
@@ -206,7 +245,7 @@ static bool read_inside(reader *r, sim_json *out, int depth)
     return take(r, end);
 }
 
-static sim_json *read_value(reader *r, int depth)
+static inline sim_json *read_value(reader *r, int depth)
 {
     if (!r->spare_n) {
         r->spare = sim_arena_take(r->arena, SPARE_VALUES * sizeof *r->spare);
@@ -214,7 +253,8 @@ static sim_json *read_value(reader *r, int depth)
     }
     sim_json *out = &r->spare[--r->spare_n];
     out->text = "";
-    skip_blanks(r);
+    if (*r->at <= ' ')
+        skip_blanks(r);
     const char c = *r->at;
     bool good = depth < DEPTH_MAX;
     if (!good)
@@ -238,19 +278,20 @@ static sim_json *read_value(reader *r, int depth)
 
 const sim_json *sim_json_read(char *line, size_t len, sim_arena *arena)
 {
-    reader r = {.at = line, .arena = arena};
+    reader r = {.at = line, .end = line + len, .arena = arena};
     const sim_json *out = read_value(&r, 0);
     skip_blanks(&r);
     return out && r.at == line + len ? out : NULL;
 }
 
-const sim_json *sim_json_get(const sim_json *object, const char *name)
+const sim_json sim_json_none = {.text = ""};
+
+const sim_json *sim_json_search(const sim_json *object, const char *name)
 {
-    static const sim_json none = {.text = ""};
     const sim_json *v = object->kind == SIM_JSON_OBJECT ? object->first : NULL;
-    while (v && !sim_json_same(v->name, name))
+    while (v && (*v->name != *name || !sim_json_same(v->name, name)))
         v = v->next;
-    return v ? v : &none;
+    return v ? v : &sim_json_none;
 }
 
 const char *sim_json_kind_name(const sim_json *v)

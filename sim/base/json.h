@@ -33,6 +33,7 @@ typedef struct sim_json {
     const char *text; /* UTF-8 without NUL, and a NUL behind it; "" when it is no text */
     uint64_t number;
     const struct sim_json *first, *next; /* what is in it; what comes behind it */
+    uint64_t absent; /* of an object: no member has a name with these bits; 0 is always true */
 } sim_json;
 
 /* For names and other short words, where this is several times faster than strcmp(). */
@@ -45,8 +46,23 @@ static inline bool sim_json_same(const char *a, const char *b)
 
 /* Writes into the line, which must have a NUL behind it and live as long as the values. */
 const sim_json *sim_json_read(char *line, size_t len, sim_arena *arena);
-/* Never NULL. */
-const sim_json *sim_json_get(const sim_json *object, const char *name);
+
+/* Names that begin alike have the same bit.  For a literal, the compiler works it out. */
+static inline uint64_t sim_json_name_bit(const char *name)
+{
+    return UINT64_C(1) << (name[0] ? (5U * (uint8_t)name[0] + (uint8_t)name[1]) % 64 : 0);
+}
+
+extern const sim_json sim_json_none;
+const sim_json *sim_json_search(const sim_json *object, const char *name);
+
+/* Never NULL.  Most names that are asked for are absent, and need no search. */
+static inline const sim_json *sim_json_get(const sim_json *object, const char *name)
+{
+    return object->absent & sim_json_name_bit(name) ? &sim_json_none
+                                                    : sim_json_search(object, name);
+}
+
 /* What it is, for people: "a string". */
 const char *sim_json_kind_name(const sim_json *v);
 

@@ -749,7 +749,7 @@ static void add_unsupported(outside_node *n, const char *what)
 void outside_ask(outside_node *n)
 {
     const sim_view before = n->out.view;
-    sim_text_put(&n->cluster->line, "}\n");
+    outside_put(&n->cluster->line, "}\n");
     const sim_json *answer = n->cluster->remembers
                                  ? outside_ask_remembering(n)
                                  : outside_ask_line(n->child, &n->cluster->line, &n->step);

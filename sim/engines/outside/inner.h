@@ -15,11 +15,14 @@
  * child, and the reading goes on with nothing in its place: the run ends with this call. */
 #ifndef SIM_ENGINES_OUTSIDE_INNER_H
 #define SIM_ENGINES_OUTSIDE_INNER_H
+#include "sim/base/hints.h"
 #include "sim/base/json.h"
 #include "sim/engine.h"
 #include "sim/engines/outside/child.h"
 #include "sim/engines/outside/outside.h"
 #include "sim/outbox.h"
+
+#include <string.h>
 
 enum { OUTSIDE_PROTOCOL = 1 };
 
@@ -140,20 +143,76 @@ typedef struct outside_node {
 
 /* ---- lines.c --------------------------------------------------------------------------- */
 
+/* What runs many times in each call is inline, where the compiler knows each literal's length. */
+
+/* Returns the end of the text, with room for so many bytes and a NUL. */
+static inline char *outside_room(sim_text *to, size_t bytes)
+{
+    if (to->capacity - to->len <= bytes)
+        to->at = sim_pool_grow(to->pool, to->at, &to->capacity, to->len + bytes + 1, 1);
+    return to->at + to->len;
+}
+
+/* Like sim_text_put(). */
+static inline void outside_put(sim_text *to, const char *json)
+{
+    const size_t len = strlen(json);
+    memcpy(outside_room(to, len), json, len + 1);
+    to->len += len;
+}
+
 /* Values are written behind what stands there: the comma and the key are the caller's. */
 void outside_put_text(sim_text *to, const char *s, size_t len);
-void outside_put_yes(sim_text *to, const char *key, bool yes);
-void outside_put_number(sim_text *to, const char *key, uint64_t number);
+void outside_put_digits(sim_text *to, uint64_t number);
+
+static inline void outside_put_yes(sim_text *to, const char *key, bool yes)
+{
+    outside_put(to, key);
+    outside_put(to, yes ? "true" : "false");
+}
+
+static inline void outside_put_number(sim_text *to, const char *key, uint64_t number)
+{
+    outside_put(to, key);
+    outside_put_digits(to, number);
+}
+
 void outside_put_entry_id(sim_text *to, const char *key, sim_entry_id id);
 void outside_put_extra(sim_text *to, sim_extra extra); /* with its comma and key, if any */
 void outside_put_members(sim_text *to, const char *key, const sim_membership *m,
                          const char *const *names);
 
+/* The member `v` is of another kind than `wanted`: a number, a text, or yes for true or false. */
+SIM_COLD void outside_blame_kind(outside_child *c, const sim_json *v, sim_json_kind wanted);
+
 /* what: for the blame, with the child.  An absent one is 0, "", nobody. */
-uint64_t outside_number(outside_child *c, const sim_json *object, const char *key);
-bool outside_yes(outside_child *c, const sim_json *object, const char *key);
-const char *outside_text(outside_child *c, const sim_json *object, const char *key,
-                         size_t *len);
+static inline uint64_t outside_number(outside_child *c, const sim_json *object, const char *key)
+{
+    const sim_json *v = sim_json_get(object, key);
+    if (v->kind != SIM_JSON_NUMBER && v->kind != SIM_JSON_NULL)
+        outside_blame_kind(c, v, SIM_JSON_NUMBER);
+    return v->number;
+}
+
+static inline bool outside_yes(outside_child *c, const sim_json *object, const char *key)
+{
+    const sim_json *v = sim_json_get(object, key);
+    if (v->kind > SIM_JSON_YES)
+        outside_blame_kind(c, v, SIM_JSON_YES);
+    return v->kind == SIM_JSON_YES;
+}
+
+static inline const char *outside_text(outside_child *c, const sim_json *object,
+                                       const char *key, size_t *len)
+{
+    const sim_json *v = sim_json_get(object, key);
+    if (v->kind != SIM_JSON_TEXT && v->kind != SIM_JSON_NULL)
+        outside_blame_kind(c, v, SIM_JSON_TEXT);
+    if (len)
+        *len = v->kind == SIM_JSON_TEXT ? v->n : 0;
+    return v->text;
+}
+
 sim_extra outside_extra(outside_child *c, const sim_json *object);
 sim_entry_id outside_entry_id(outside_child *c, const sim_json *object, const char *key);
 sim_id outside_name(outside_child *c, const sim_json *name, const char *const *names);

@@ -3,50 +3,66 @@
 #include "sim/engines/outside/inner.h"
 #include "sim/options.h"
 
+#include <assert.h>
 #include <inttypes.h>
 #include <string.h>
 
 /* ---- writing ----------------------------------------------------------------------------- */
 
-void outside_put_text(sim_text *to, const char *s, size_t len)
+static bool needs_escape(unsigned char c)
+{
+    return (c < ' ') | (c == '"') | (c == '\\');
+}
+
+SIM_COLD static void put_escaped(sim_text *to, const char *s, size_t len)
 {
     sim_text_char(to, '"');
-    size_t from = 0;
     for (size_t i = 0; i < len; i++) {
         const unsigned char c = (unsigned char)s[i];
-        if (c >= ' ' && c != '"' && c != '\\')
-            continue;
-        sim_text_add(to, s + from, i - from);
         if (c < ' ')
             sim_text_format(to, "\\u%04x", c);
-        else
+        else if (needs_escape(c))
             sim_text_char(to, '\\'), sim_text_char(to, (char)c);
-        from = i + 1;
+        else
+            sim_text_char(to, (char)c);
     }
-    sim_text_add(to, s + from, len - from);
     sim_text_char(to, '"');
 }
 
-void outside_put_yes(sim_text *to, const char *key, bool yes)
+void outside_put_text(sim_text *to, const char *s, size_t len)
 {
-    sim_text_put(to, key);
-    sim_text_put(to, yes ? "true" : "false");
+    char *restrict at = outside_room(to, len + 2);
+    unsigned char escapes = 0; /* without a branch, the compiler vectorizes the loop */
+    for (size_t i = 0; i < len; i++)
+        escapes |= needs_escape((unsigned char)(at[i + 1] = s[i]));
+    if (escapes) {
+        put_escaped(to, s, len);
+        return;
+    }
+    at[0] = at[len + 1] = '"';
+    at[len + 2] = '\0';
+    to->len += len + 2;
 }
 
-void outside_put_number(sim_text *to, const char *key, uint64_t number)
+void outside_put_digits(sim_text *to, uint64_t number)
 {
-    sim_text_put(to, key);
-    sim_text_u64(to, number);
+    enum { DIGITS_MAX = 20 };
+    char digits[2 * DIGITS_MAX] = ""; /* a copy of a fixed size needs no call */
+    size_t first = DIGITS_MAX;
+    do
+        digits[--first] = (char)('0' + number % 10);
+    while (number /= 10);
+    char *at = memcpy(outside_room(to, DIGITS_MAX), digits + first, DIGITS_MAX);
+    at[DIGITS_MAX - first] = '\0';
+    to->len += DIGITS_MAX - first;
 }
 
 void outside_put_entry_id(sim_text *to, const char *key, sim_entry_id id)
 {
     sim_text_put(to, key);
-    sim_text_char(to, '"');
-    sim_text_u64(to, id.index);
-    sim_text_char(to, '@');
-    sim_text_u64(to, id.term);
-    sim_text_char(to, '"');
+    outside_put_number(to, "\"", id.index);
+    outside_put_number(to, "@", id.term);
+    outside_put(to, "\"");
 }
 
 static void put_set(sim_text *to, const char *key, sim_set set, const char *const *names)
@@ -76,38 +92,18 @@ void outside_put_members(sim_text *to, const char *key, const sim_membership *m,
 
 /* ---- reading ----------------------------------------------------------------------------- */
 
-uint64_t outside_number(outside_child *c, const sim_json *object, const char *key)
+void outside_blame_kind(outside_child *c, const sim_json *v, sim_json_kind wanted)
 {
-    const sim_json *v = sim_json_get(object, key);
-    if (v->kind != SIM_JSON_NUMBER && v->kind != SIM_JSON_NULL)
-        outside_child_blame(/* a negative number may be what the library has */
-                            c,
+    assert(v->name);
+    if (wanted == SIM_JSON_NUMBER) /* a negative number may be what the library has */
+        outside_child_blame(c,
                             "answered with a '%s' that is no whole number from 0 on: it is %s",
-                            key, sim_json_kind_name(v));
-    return v->number;
-}
-
-bool outside_yes(outside_child *c, const sim_json *object, const char *key)
-{
-    const sim_json *v = sim_json_get(object, key);
-    if (v->kind > SIM_JSON_YES)
+                            v->name, sim_json_kind_name(v));
+    else
         outside_child_contradict(
-            c, CONTRADICTS_FORMAT,
-            "answered with a '%s' that is neither true nor false: it is %s", key,
+            c, CONTRADICTS_FORMAT, "answered with a '%s' that is %s: it is %s", v->name,
+            wanted == SIM_JSON_TEXT ? "no string" : "neither true nor false",
             sim_json_kind_name(v));
-    return v->kind == SIM_JSON_YES;
-}
-
-const char *outside_text(outside_child *c, const sim_json *object, const char *key, size_t *len)
-{
-    const sim_json *v = sim_json_get(object, key);
-    if (v->kind != SIM_JSON_TEXT && v->kind != SIM_JSON_NULL)
-        outside_child_contradict(c, CONTRADICTS_FORMAT,
-                                 "answered with a '%s' that is no string: it is %s", key,
-                                 sim_json_kind_name(v));
-    if (len)
-        *len = v->kind == SIM_JSON_TEXT ? v->n : 0;
-    return v->text;
 }
 
 sim_entry_id outside_entry_id(outside_child *c, const sim_json *object, const char *key)

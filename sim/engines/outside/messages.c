@@ -354,13 +354,13 @@ void outside_put_message(outside_cluster *c, const sim_message *head)
     const sim_message_type *t = &c->program->engine.types[head->type];
     sim_text *to = &c->line;
     const char *from = c->names[head->from];
-    sim_text_put(to, ",\"from\":");
+    outside_put(to, ",\"from\":");
     outside_put_text(to, from, strlen(from));
-    sim_text_put(to, ",\"type\":");
+    outside_put(to, ",\"type\":");
     const char *type = sim_message_word(&c->program->engine, head->type);
     outside_put_text(to, type, strlen(type));
     if (m->raw_n) {
-        sim_text_put(to, ",\"raw\":");
+        outside_put(to, ",\"raw\":");
         outside_put_text(to, (const char *)m + head->bytes - m->raw_n, m->raw_n);
         return;
     }
