@@ -10,7 +10,7 @@ import (
 // Answer collects a server's output during one call. The actions are executed in their order. No
 // method keeps its arguments. An Answer is not safe for concurrent use.
 type Answer struct {
-	types    map[string]*messageType
+	types    []messageType
 	state    State
 	hasState bool
 	match    []matchIndex
@@ -139,7 +139,7 @@ func (a *Answer) Append(index uint64, entries ...Entry) {
 
 // Send sends a message whose type is in About.Messages.
 func (a *Answer) Send(m Message) {
-	t := a.types[m.Type]
+	t := a.typeNamed(m.Type)
 	if t == nil {
 		name := strconv.Quote(m.Type)
 		panic(fmt.Errorf("a message of the type %s: add {Name: %s} to About.Messages", name, name))

@@ -22,7 +22,9 @@ type call struct {
 func (c *call) read(r *reader, line []byte) {
 	*c = call{}
 	r.line, r.at = line, 0
-	for r.expect('{'); r.more('}'); {
+	r.expect('{')
+	c.readUsualStart(r)
+	for r.more('}') {
 		switch key := r.key(); string(key) {
 		case "call":
 			c.name = r.word()
@@ -43,6 +45,28 @@ func (c *call) read(r *reader, line []byte) {
 		default:
 			c.readArgument(r, key)
 		}
+	}
+}
+
+// readUsualStart is a shortcut for the order in which the simulator writes the commonest keys.
+func (c *call) readUsualStart(r *reader) {
+	if r.skips(`"call":`) {
+		c.name = r.word()
+	}
+	if r.skips(`,"node":`) {
+		c.node = r.word()
+	}
+	if r.skips(`,"now":`) {
+		c.now = r.microseconds()
+	}
+	if r.skips(`,"from":`) {
+		c.from = r.word()
+	}
+	if r.skips(`,"type":`) {
+		c.messageType = r.word()
+	}
+	if r.skips(`,"raw":`) {
+		c.raw = r.base64()
 	}
 }
 

@@ -5,8 +5,10 @@ package wavetank
 import (
 	"bytes"
 	"encoding/base64"
+	"encoding/binary"
 	"encoding/json"
 	"fmt"
+	"math/bits"
 	"strconv"
 	"time"
 	"unicode/utf8"
@@ -17,6 +19,7 @@ type reader struct {
 	line  []byte
 	at    int
 	words [256]string // a cache, by a hash of the text
+	spare []byte      // for take
 }
 
 func (r *reader) fail(wanted string) {
@@ -49,25 +52,52 @@ func (r *reader) more(closing byte) bool {
 	return c != closing
 }
 
+// skips passes this JSON if the line goes on with exactly these bytes.
+func (r *reader) skips(json string) bool {
+	if rest := r.line[r.at:]; len(rest) < len(json) || string(rest[:len(json)]) != json {
+		return false
+	}
+	r.at += len(json)
+	return true
+}
+
 func (r *reader) key() []byte {
 	key := r.text()
-	r.expect(':')
+	if !r.skips(":") {
+		r.expect(':')
+	}
 	return key
 }
 
 // text may return a part of the line.
 func (r *reader) text() []byte {
-	r.expect('"')
+	if !r.skips(`"`) {
+		r.expect('"')
+	}
 	rest := r.line[r.at:]
-	for i, c := range rest {
-		if c == '"' {
-			r.at += i + 1
-			return rest[:i]
-		} else if c == '\\' {
-			break
-		}
+	if end := quoteOrBackslash(rest); end < len(rest) && rest[end] == '"' {
+		r.at += end + 1
+		return rest[:end]
 	}
 	return r.escapedText()
+}
+
+// quoteOrBackslash returns the position of the first one, or len(text). It tests eight bytes at
+// once, because the processor cannot predict where a loop over single bytes ends.
+func quoteOrBackslash(text []byte) (at int) {
+	const ones = 0x0101010101010101
+	for ; len(text)-at >= 8; at += 8 {
+		eight := binary.LittleEndian.Uint64(text[at:])
+		quotes, backslashes := eight^(ones*'"'), eight^(ones*'\\')
+		// Subtracting 1 sets the top bit of a zero byte. Its borrow only reaches later bytes.
+		if found := ((quotes - ones) | (backslashes - ones)) &^ eight & (ones << 7); found != 0 {
+			return at + bits.TrailingZeros64(found)/8
+		}
+	}
+	for at < len(text) && text[at] != '"' && text[at] != '\\' {
+		at++
+	}
+	return at
 }
 
 func (r *reader) escapedText() []byte {
@@ -110,10 +140,16 @@ func (r *reader) number() (n uint64) {
 	if c := r.peek(); c < '0' || c > '9' {
 		r.fail("a number")
 	}
-	for ; r.at < len(r.line) && r.line[r.at]-'0' <= 9; r.at++ {
-		n = n*10 + uint64(r.line[r.at]-'0')
-	}
+	n, length := leadingNumber(r.line[r.at:])
+	r.at += length
 	return n
+}
+
+func leadingNumber(text []byte) (n uint64, length int) {
+	for ; length < len(text) && text[length]-'0' <= 9; length++ {
+		n = n*10 + uint64(text[length]-'0')
+	}
+	return n, length
 }
 
 func (r *reader) microseconds() time.Duration { return time.Duration(r.number()) * time.Microsecond }
@@ -127,8 +163,21 @@ func (r *reader) isTrue() bool {
 
 func (r *reader) base64() []byte { return r.decode(r.text()) }
 
+// take returns bytes that the caller may keep. One allocation serves many small requests.
+func (r *reader) take(length int) []byte {
+	const spareBytes = 4096
+	if length == 0 || length > spareBytes/8 {
+		return make([]byte, length)
+	} else if length > len(r.spare) {
+		r.spare = make([]byte, spareBytes)
+	}
+	taken := r.spare[:length:length]
+	r.spare = r.spare[length:]
+	return taken
+}
+
 func (r *reader) decode(text []byte) []byte {
-	data := make([]byte, base64.StdEncoding.DecodedLen(len(text)))
+	data := r.take(base64.StdEncoding.DecodedLen(len(text)))
 	n, err := base64.StdEncoding.Decode(data, text)
 	if err != nil {
 		r.fail("base64")
@@ -160,18 +209,33 @@ func (r *reader) skip() {
 
 // The put functions append a prefix, which is JSON already, and then a value.
 
-func putNumber(b []byte, prefix string, n uint64) []byte {
-	return strconv.AppendUint(append(b, prefix...), n, 10)
+// putNumber and putText are small enough to be inlined, which makes the prefix a constant.
+
+func putNumber(b []byte, prefix string, n uint64) []byte { return putDigits(append(b, prefix...), n) }
+
+func putDigits(b []byte, n uint64) []byte {
+	if n < 10 {
+		return append(b, '0'+byte(n))
+	} else if n < 100 {
+		return append(b, '0'+byte(n/10), '0'+byte(n%10))
+	}
+	return strconv.AppendUint(b, n, 10)
 }
 
 func putText[T string | []byte](b []byte, prefix string, text T) []byte {
-	b = append(append(b, prefix...), '"')
-	for i := 0; i < len(text); i++ {
-		if c := text[i]; c < ' ' || c > '~' || c == '"' || c == '\\' {
-			return append(putEscaped(b, string(text)), '"')
+	return putQuoted(append(b, prefix...), text)
+}
+
+func putQuoted[T string | []byte](b []byte, text T) []byte {
+	b = append(b, '"')
+	for i := range len(text) {
+		c := text[i]
+		if c < ' ' || c > '~' || c == '"' || c == '\\' {
+			return append(putEscaped(b, string(text[i:])), '"')
 		}
+		b = append(b, c)
 	}
-	return append(append(b, text...), '"')
+	return append(b, '"')
 }
 
 // putEscaped replaces bytes that are not UTF-8 with U+FFFD.

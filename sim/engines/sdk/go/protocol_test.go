@@ -179,14 +179,31 @@ func TestTextsAgreeWithPackageJSON(t *testing.T) {
 	random, letters := rand.New(rand.NewPCG(1, 1)), []rune("a \"\\/\n\x00\x7fé\u2028😀,]}")
 	for range 2000 {
 		text := ""
-		for range random.IntN(6) {
-			text += string(letters[random.IntN(len(letters))])
+		for range random.IntN(6) { // the reader looks at eight bytes at once
+			text += "plain #! []~"[:random.IntN(12)] + string(letters[random.IntN(len(letters))])
 		}
 		var decoded string
 		expect(t, json.Unmarshal(putText(nil, "", text), &decoded), nil)
 		expect(t, decoded, text)
 		encoded, _ := json.Marshal(text)
 		expect(t, string((&reader{line: encoded}).text()), text)
+	}
+}
+
+func TestBytesThatWereReadShareNoMemory(t *testing.T) {
+	r := &reader{line: []byte(`"YQ==" "Yg=="`)}
+	first, second := r.base64(), r.base64()
+	first = append(first, "ppended"...)
+	expect(t, []string{string(first), string(second)}, []string{"appended", "b"})
+}
+
+func TestAnEntryIDIsTwoNumbers(t *testing.T) {
+	expect(t, (&reader{line: []byte(`"30@102"`)}).entryID(), EntryID{30, 102})
+	for _, text := range []string{`""`, `"3"`, `"3@"`, `"@2"`, `"3-2"`, `"3@2x"`} {
+		func() {
+			defer func() { expect(t, recover() != nil, true) }()
+			(&reader{line: []byte(text)}).entryID()
+		}()
 	}
 }
 

@@ -103,6 +103,7 @@ type runner[S Server] struct {
 	reader reader
 	call   call
 	out    Answer
+	unused []Message // for newMessage
 }
 
 func newRunner[S Server](about About, start func(*Node) S) *runner[S] {
@@ -211,14 +212,25 @@ func (r *runner[S]) stopAll() {
 	}
 }
 
+// newMessage returns one that the server may keep. One allocation serves many.
+func (r *runner[S]) newMessage() *Message {
+	if len(r.unused) == 0 {
+		r.unused = make([]Message, 32)
+	}
+	m := &r.unused[0]
+	r.unused = r.unused[1:]
+	return m
+}
+
 // deliver calls the server's method for the current call.
 func (r *runner[S]) deliver(s Server, line []byte) error {
 	c := &r.call
 	switch c.name {
 	case "receive":
-		m := &Message{From: c.from, To: c.node, Type: c.messageType, Term: c.term, Raw: c.raw}
+		m := r.newMessage()
+		m.From, m.To, m.Type, m.Term, m.Raw = c.from, c.node, c.messageType, c.term, c.raw
 		if len(m.Raw) == 0 {
-			m.Values = r.out.types[m.Type].readValues(&r.reader, line)
+			m.Values = r.out.typeNamed(m.Type).readValues(&r.reader, line)
 		}
 		return s.Receive(m)
 	case "timer":

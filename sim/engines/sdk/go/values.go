@@ -25,11 +25,14 @@ func (e *EntryID) UnmarshalText(text []byte) error {
 	return nil
 }
 
-func (r *reader) entryID() (id EntryID) {
-	if id.UnmarshalText(r.text()) != nil {
+func (r *reader) entryID() EntryID {
+	text := r.text()
+	index, at := leadingNumber(text)
+	term, length := leadingNumber(text[min(at+1, len(text)):])
+	if at == 0 || length == 0 || text[at] != '@' || at+1+length != len(text) {
 		r.fail(`an entry's place like "3@2"`)
 	}
-	return id
+	return EntryID{index, term}
 }
 
 func putEntryID(b []byte, prefix string, id EntryID) []byte {
@@ -191,7 +194,7 @@ func (t *messageType) putValues(b []byte, values []any) []byte {
 		if value == nil {
 			continue
 		}
-		b = putText(b, ",", t.names[i])
+		b = append(b, t.keys[i]...)
 		switch v := value.(type) {
 		case uint64:
 			b = putNumber(b, ":", v)
