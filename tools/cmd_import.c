@@ -31,7 +31,7 @@ const cmd cmd_import = {
         "Reads the logs of etcd, Consul, Nomad, Vault, Kafka's controllers, ClickHouse Keeper "
         "or "
         "raft-rs, and writes one recording for check, render, replay --step and page. Says why "
-        "the leader changed and which server to look at, and whether the logs prove that or "
+        "the leader changed and which member is broken, and whether the logs prove that or "
         "only "
         "suggest it. Then it lists who led when, when there provably was no leader, and when "
         "the "

@@ -1,5 +1,5 @@
 /* diagnoses.h - why the cluster of an imported recording changed its leader, or had none
- * (docs/logs.md).
+ * (docs/logs.md), and which of its members are broken.
  *
  *     trace_diagnoses found = trace_diagnose(t, t->events_n, &history);
  *     trace_put_diagnosis(t, &found.at[0], &text);  // "n2 returned with a higher term and …"
@@ -25,6 +25,12 @@
  *   wrong_address        A server gets its own or another's requests.
  *   wrong_cluster_id     A server logs another cluster ID.
  *   nonvoter_leads       A server times out and wins, although it lists itself as a nonvoter.
+ *   lost_log             A server logs the loss, or starts in a lower term than it started in
+ *                        before.
+ *   forced_membership    A server logs that its membership is forced.
+ *   shared_address       One list of members has an address twice.
+ *   unreachable_member   A server that does not campaign keeps failing to reach it, until the
+ *                        logs end.
  *
  * For example, a leader that loses its quorum only suggests no_majority, and a report of a slow
  * disk at about that time only suggests leader_stalled. */
@@ -51,6 +57,12 @@ typedef enum trace_cause {                      /* the comments use the fields o
                            TRACE_CAUSE_CLUSTER_ID, /* `server` and a peer have different cluster
                                                       IDs */
                            TRACE_CAUSE_NONVOTER,   /* `server` leads, but is no voter */
+                           TRACE_CAUSE_LOST_LOG,   /* `server` has lost all its entries */
+                           TRACE_CAUSE_LOST_ENTRIES, /* `server` has lost its newest entries */
+                           TRACE_CAUSE_FORCED, /* `server` was given a forced membership */
+                           TRACE_CAUSE_SHARED_ADDRESS, /* `server` and `peer` have one address
+                                                        */
+                           TRACE_CAUSE_UNREACHABLE,    /* `peer` cannot reach `server` */
                            TRACE_CAUSE_COUNT
 } trace_cause;
 
@@ -65,12 +77,13 @@ typedef struct trace_diagnosis {
     const char *reasoning;         /* a static text for trace_put_reasoning() */
     /* At least one event, in the order of the recording. The rest is NULL. */
     const trace_event *evidence[TRACE_EVIDENCE_MAX];
+    uint64_t lasted_us; /* TRACE_CAUSE_UNREACHABLE: a lower bound */
 } trace_diagnosis;
 
 typedef struct trace_diagnoses {
     /* Each change of leader has one, also if its cause is unknown, in the order of the
-     * leaderships. The others are about a time without a leader, a link or the configuration.
-     */
+     * leaderships. The others are about a time without a leader, a link, the configuration or a
+     * broken member. */
     trace_diagnosis *at;
     size_t n, capacity;
 } trace_diagnoses;
@@ -82,7 +95,18 @@ void trace_diagnoses_free(trace_diagnoses *diagnoses);
 
 static inline bool trace_is_misconfiguration(trace_cause cause)
 {
-    return cause >= TRACE_CAUSE_ADDRESS;
+    return cause >= TRACE_CAUSE_ADDRESS && cause <= TRACE_CAUSE_NONVOTER;
+}
+static inline bool trace_is_broken_member(trace_cause cause)
+{
+    return cause >= TRACE_CAUSE_LOST_LOG;
+}
+static inline const trace_event *trace_last_evidence(const trace_diagnosis *d)
+{
+    size_t n = 1;
+    while (n < TRACE_EVIDENCE_MAX && d->evidence[n])
+        n++;
+    return d->evidence[n - 1];
 }
 /* The name of a cause for programs. Related causes share one: "no_majority". */
 const char *trace_cause_name(trace_cause cause);
@@ -92,6 +116,8 @@ void trace_put_diagnosis(const trace *t, const trace_diagnosis *d, sim_text *out
 void trace_put_reasoning(const trace *t, const trace_diagnosis *d, sim_text *out);
 void trace_put_advice(const trace *t, const trace_diagnosis *d, sim_text *out);
 void trace_put_evidence(const trace *t, const trace_event *e, sim_text *out);
+/* Appends "1h 59min", "2min 3s" or "1.203s". */
+void trace_put_duration(uint64_t us, sim_text *out);
 /* Appends "n1, n2 and n3". */
 void trace_put_server_list(const trace *t, sim_set servers, sim_text *out);
 

@@ -107,7 +107,11 @@ typedef enum sim_observation { SIM_OBSERVATIONS(SIM_NAME) SIM_OBSERVED_COUNT } s
     X(STALL, "stall")                                                                          \
     X(DISK, "disk")                                                                            \
     X(ADDRESS, "address")                                                                      \
-    X(CLUSTER_ID, "cluster_id")
+    X(CLUSTER_ID, "cluster_id")                                                                \
+    X(LOST_LOG, "lost_log")                                                                    \
+    X(LOST_ENTRIES, "lost_entries")                                                            \
+    X(FORCED, "forced")                                                                        \
+    X(SHARED_ADDRESS, "shared_address")
 #define SIM_NAME(name, text) SIM_SIGN_##name,
 typedef enum sim_sign { SIM_SIGNS(SIM_NAME) SIM_SIGN_COUNT } sim_sign;
 #undef SIM_NAME
@@ -159,6 +163,7 @@ typedef struct sim_event_text {
     uint8_t suggests;  /* of an obstacle: a sim_sign */
     uint32_t votes;    /* QUORUM */
     const char *topic; /* of an obstacle: "a full disk"; or NULL */
+    uint64_t for_us;   /* UNREACHABLE: how long the peer has been silent; 0: not logged */
 } sim_event_text;
 
 /* A fault of a command that no other event shows. */

@@ -36,6 +36,11 @@ WRITTEN = {
     "nuraft-keeper": "2@3",
     "etcd-trouble": "a@4 b@5",
     "hashicorp-trouble": "a@2",
+    "etcd-recovery": "oak@8",
+    "hashicorp-recovery": "",
+    "kraft-recovery": "",
+    "nuraft-recovery": "",
+    "raft-rs-recovery": "",
 }
 CAPTURED = {
     "etcd-3.6": "s2@2 s1@3 s3@4 s2@5",

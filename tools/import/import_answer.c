@@ -5,9 +5,10 @@
 #include "tools/import/import_text.h"
 #include "traces/origin.h"
 
+#include <assert.h>
 #include <stdlib.h>
 
-enum { PATTERNS_SHOWN = 5, AFTERMATH_MAX = 8 };
+enum { PATTERNS_SHOWN = 5, MEMBERS_SHOWN = 5, AFTERMATH_MAX = 8 };
 
 /* The diagnoses with one cause and server. */
 typedef struct pattern {
@@ -74,7 +75,7 @@ static bool is_aftermath(const import_summary *s, const trace_diagnosis *d)
 /* One stray request, long before the first trouble, does not explain that trouble. */
 static bool is_long_past(const import_summary *s, const trace_diagnosis *d)
 {
-    const trace_event *latest = d->evidence[1] ? d->evidence[1] : d->evidence[0];
+    const trace_event *latest = trace_last_evidence(d);
     const trace_event *trouble = NULL;
     for (size_t i = 0; !trouble && i < s->history.leaderships_n; i++)
         if (s->changes[i] &&
@@ -89,7 +90,9 @@ static int urgency_of(const import_summary *s, const trace_diagnosis *d)
 {
     const trace_leadership *last =
         s->history.leaderships_n ? &s->history.leaderships[s->history.leaderships_n - 1] : NULL;
-    if (trace_is_misconfiguration(d->cause))
+    if (d->cause == TRACE_CAUSE_UNREACHABLE) /* usually the effect of any other cause */
+        return 1;
+    if (trace_is_misconfiguration(d->cause) || trace_is_broken_member(d->cause))
         return is_long_past(s, d) ? 1 : 4;
     if (is_about_majority(d) && (!last || d->ended == last || d->evidence[0] > last->began) &&
         trace_final_period(&s->history, d->evidence[0]->section))
@@ -216,9 +219,35 @@ static void put_main_cause(const import_summary *s, const pattern *p, sim_text *
             sim_text_format(out, ", of which the logs prove %zu", p->proven);
         sim_text_char(out, '.');
     }
-    sim_text_put(out, d->cause ? "\nFirst evidence: " : "\nFirst sign: ");
-    trace_put_evidence(s->t, d->evidence[0], out);
-    import_put_citation(s->t, d->evidence[0], out);
+    /* The lines before a loss show a server that is still intact. */
+    const bool is_loss =
+        d->cause == TRACE_CAUSE_LOST_LOG || d->cause == TRACE_CAUSE_LOST_ENTRIES;
+    const trace_event *cited = is_loss ? trace_last_evidence(d) : d->evidence[0];
+    sim_text_put(out, is_loss    ? "\nEvidence: "
+                      : d->cause ? "\nFirst evidence: "
+                                 : "\nFirst sign: ");
+    trace_put_evidence(s->t, cited, out);
+    import_put_citation(s->t, cited, out);
+}
+
+/* A broken member is named also if another cause comes first. Leaves the patterns that remain
+ * to be counted. */
+static void put_broken_members(const import_summary *s, patterns *found, sim_text *out)
+{
+    size_t kept = 1, shown = 0;
+    assert(found->n);
+    for (size_t i = 1; i < found->n; i++) {
+        const trace_diagnosis *d = found->at[i].example;
+        if (!trace_is_broken_member(d->cause) || shown++ >= MEMBERS_SHOWN) {
+            found->at[kept++] = found->at[i];
+            continue;
+        }
+        put_section(s->t, d, out);
+        sim_text_format(out, "The logs also %s that ", d->proven ? "prove" : "suggest");
+        trace_put_diagnosis(s->t, d, out);
+        import_put_citation(s->t, trace_last_evidence(d), out);
+    }
+    found->n = kept;
 }
 
 /* Counts all other diagnoses by the names of their causes. */
@@ -271,8 +300,10 @@ static void put_next_step(const import_summary *s, const trace_diagnosis *d, sim
     } else if (!is_known && sim_count(s->t->logged) == 1 && !s->history.voters) {
         sim_text_put(out, "Add the logs of the other servers to learn more.\n");
     } else if (!is_known && d) {
-        sim_text_format(out, "Look at the other messages of %s around that time.\n",
-                        s->t->names[d->peer]);
+        sim_text_put(out, "Look at the other messages of ");
+        if (d->server)
+            sim_text_format(out, "%s and ", s->t->names[d->server]);
+        sim_text_format(out, "%s around that time.\n", s->t->names[d->peer]);
     } else if (!is_known) {
         sim_text_put(out, "Look at \"Why it waits\" below.\n");
     }
@@ -291,13 +322,14 @@ static void put_last_complaint(const import_summary *s, sim_text *out)
 
 void import_put_answer(const import_summary *s, import_gaps gaps, sim_text *out)
 {
-    const patterns found = find_patterns(s);
+    patterns found = find_patterns(s);
     put_changes(s, out);
     put_longest_gap(s, gaps, out);
     put_final_state(s, out);
     sim_text_char(out, '\n');
     if (found.n) {
         put_main_cause(s, &found.at[0], out);
+        put_broken_members(s, &found, out);
         put_other_causes(found, out);
     }
     if (s->why.lines_n && !(found.n && found.at[0].example->cause))

@@ -330,7 +330,8 @@ void import_print_json(const import_summary *summary)
         json_array_append_new(why, plain(summary->why.lines[i].text));
     if (summary->other_groups.len)
         json_array_append_new(why, plain(summary->other_groups.at));
-    import_put_command(summary, "render --timeline", &next);
+    if (summary->path)
+        import_put_command(summary, "render --timeline", &next);
     json_t *lines = json_pack(
         "{sI sI sI sI sI}", "total", (json_int_t)r->lines, "used", (json_int_t)r->tally.used,
         "without_event", (json_int_t)r->tally.without_event, "not_understood",

@@ -39,8 +39,8 @@ static void put_overview(const import_summary *s, sim_text *out)
                     r->tally.not_understood);
     if (r->too_long)
         sim_text_format(out, ", %" PRIu64 " too long", r->too_long);
-    sim_text_put(out, ".\nWrote ");
-    trace_put_printable(s->path, out);
+    sim_text_put(out, s->path ? ".\nWrote " : ".\nThe recording could not be written");
+    trace_put_printable(trace_or_empty(s->path), out);
     sim_text_format(out, ": %" PRIu64 " event%s", s->t->events_n, sim_plural(s->t->events_n));
     if (import_wall_us(first) && import_wall_us(last)) {
         sim_text_put(out, " from ");
@@ -68,7 +68,7 @@ static void put_server(const trace *t, const log_server *server, sim_text *out)
         sim_text_put(out, "; in other groups, other servers have this ID");
     if (llabs(server->clock_shift_us) >= SHIFT_SHOWN_US) {
         sim_text_put(out, "; its clock seems to be ");
-        import_put_duration((uint64_t)llabs(server->clock_shift_us), out);
+        trace_put_duration((uint64_t)llabs(server->clock_shift_us), out);
         sim_text_put(out, server->clock_shift_us > 0 ? " behind" : " ahead");
     }
     sim_text_char(out, '\n');
@@ -570,6 +570,8 @@ void import_put_report(const import_summary *summary, bool all, bool colour, sim
         sim_text_format(out, "  %s\n", summary->other_groups.at);
     import_put_samples(summary->result, summary->t, colour, out);
     import_put_warnings(summary->result, colour, out);
+    if (!summary->path)
+        return;
     import_put_heading("What next", false, out);
     sim_text_put(out, "  ");
     import_put_command(summary, "render --timeline", out);

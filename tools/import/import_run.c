@@ -196,12 +196,14 @@ static int write_recording(const cmd_args *args, log_import *import, const char 
     const bool written = files_write(path, FILE_IMPORTED, bytes->at, bytes->len, &failure);
     ticker_stop();
     int code = CMD_OK;
-    if (!written)
+    if (t)
+        print_report(args, import, t, written ? path : NULL);
+    if (!written) {
+        (void)fflush(stdout); /* the error comes last, where it is seen */
         code = cmd_write_failed(&failure);
-    else if (!t)
+    } else if (!t) {
         code = load_print_trace_error(path, &error);
-    else
-        print_report(args, import, t, path);
+    }
     trace_free(t);
     return code;
 }
@@ -235,8 +237,6 @@ int import_run(const cmd_args *args)
     int code = read_options(args, servers, &options);
     if (code == CMD_OK)
         code = log_files_find(args, args->value[IMPORT_FORMAT], out, &logs);
-    if (code == CMD_OK)
-        code = cmd_check_output(out, FILE_IMPORTED);
     if (code == CMD_OK)
         code = import_logs(args, &options, &logs, out);
     for (uint32_t i = 0; i < options.formats_n; i++)

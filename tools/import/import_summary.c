@@ -277,6 +277,7 @@ void import_put_ending(const trace *t, const trace_leadership *leadership, sim_t
 
 void import_put_command(const import_summary *summary, const char *subcommand, sim_text *out)
 {
+    assert(summary->path);
     cmd_shell_word(os_program_name(), out);
     sim_text_format(out, " %s ", subcommand);
     cmd_shell_word(summary->path, out);

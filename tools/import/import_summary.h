@@ -14,7 +14,7 @@ typedef struct import_topic {
 typedef struct import_summary {
     const log_result *result;
     const trace *t;
-    const char *path;
+    const char *path; /* of the recording; NULL if it could not be written */
     trace_leader_history history;
     trace_diagnoses diagnoses;
     uint32_t *changes; /* by leadership: 1 + the position of the diagnosis of its end, or 0 */

@@ -3,23 +3,10 @@
 
 #include "traces/origin.h"
 
-#include <inttypes.h>
-
 void import_put_heading(const char *heading, bool colour, sim_text *out)
 {
     sim_text_format(out, "\n%s%s%s\n", colour ? "\033[1m" : "", heading,
                     colour ? "\033[0m" : "");
-}
-
-void import_put_duration(uint64_t us, sim_text *out)
-{
-    const uint64_t seconds = us / 1000000;
-    if (seconds >= 3600)
-        sim_text_format(out, "%" PRIu64 "h %" PRIu64 "min", seconds / 3600, seconds / 60 % 60);
-    else if (seconds >= 60)
-        sim_text_format(out, "%" PRIu64 "min %" PRIu64 "s", seconds / 60, seconds % 60);
-    else
-        sim_text_us(out, us < 1000 ? us : us - us % 1000);
 }
 
 void import_put_span(const import_summary *s, const char *words, uint64_t us, bool at_least,
@@ -35,7 +22,7 @@ void import_put_span(const import_summary *s, const char *words, uint64_t us, bo
     }
     if (at_least || coarse)
         sim_text_put(out, at_least ? "at least " : "about ");
-    import_put_duration(us, out);
+    trace_put_duration(us, out);
 }
 
 void import_put_citation(const trace *t, const trace_event *e, sim_text *out)

@@ -15,13 +15,15 @@ static void judge_end(investigation *in, const trace_event *at)
     assert(l);
     in->in_office = false;
     if (l->ended && l->reason != TRACE_CLUSTER_ENDED) {
-        trace_diagnosis d = diagnosis_of_change(in, at);
-        d.ended = l;
-        in->change = diagnosis_add(in, d);
+        const trace_diagnosis d = diagnosis_of_change(in, at);
+        /* A forced server elects itself, whatever has become of the leader. */
+        const size_t forced = d.proven ? 0 : diagnosis_of_forced_successor(in);
+        in->change = forced ? forced : diagnosis_add(in, d);
+        in->found->at[in->change - 1].ended = l;
         const trace_event *last = in->servers[l->leader].last;
         const bool lost_quorum = last && trace_observes(last, SIM_OBSERVED_NO_QUORUM);
         in->servers[l->leader].elections.lost_quorum =
-            lost_quorum && !d.proven ? in->change : 0;
+            lost_quorum && !d.proven && !forced ? in->change : 0;
         return;
     }
     for (sim_id id = 0; (id = sim_next(in->logged, id));) {
@@ -96,8 +98,12 @@ static void read_own_event(investigation *in, const trace_event *e)
     }
     if (e->kind == SIM_EVENT_TIMER)
         s->timeout = e;
-    if (e->delta->changed & SIM_STATE_TERM)
+    if (e->delta->changed & SIM_STATE_TERM) {
+        s->raised = e->delta->term == s->term ? s->raised : NULL;
         s->term = e->delta->term;
+    }
+    if (e->kind == SIM_EVENT_ROLE && e->as->role.to != SIM_PRE_CANDIDATE)
+        s->raised = e->as->role.to == SIM_CANDIDATE ? e : NULL;
     if (e->origin->term_unknown ||
         (trace_observes(e, SIM_OBSERVED_LEADER) && !e->as->text.term))
         s->term = 0;
@@ -145,12 +151,14 @@ static void read_cluster(investigation *in)
             diagnosis_read_absences(in, e);
         diagnosis_read_majorities(in, e);
         diagnosis_read_configuration(in, e);
+        diagnosis_read_members(in, e);
         if (trace_is_own(e))
             read_own_event(in, e);
     }
     judge_end(in, in->end - 1);
     diagnosis_end_majorities(in);
     add_gap(in);
+    diagnosis_end_members(in);
 }
 
 /* The rules ask what a server logs next, which may be thousands of events later. */
@@ -177,12 +185,15 @@ trace_diagnoses trace_diagnose(const trace *t, uint64_t seq,
     trace_diagnoses found = {0};
     uint32_t *next_own = link_own_events(t, seq);
     investigation *in = sim_alloc(sizeof *in);
+    silence(*silences)[SIM_NODES_MAX + 1] =
+        sim_alloc((t->header.nodes_n + 1) * sizeof *silences);
     size_t passed = 0; /* leaderships */
     for (uint64_t first = 0, end; first < seq; first = end) {
         for (end = first + 1; end < seq && t->events[end].kind != SIM_EVENT_SECTION;)
             end++;
         *in = (investigation){
             t, history, &found, next_own, .first = t->events + first, .end = t->events + end};
+        in->silences = silences;
         while (passed < history->leaderships_n &&
                history->leaderships[passed].began < in->first)
             passed++;
@@ -190,6 +201,7 @@ trace_diagnoses trace_diagnose(const trace *t, uint64_t seq,
             in->successor = next_in_office(in, &history->leaderships[passed]);
         read_cluster(in);
     }
+    free(silences);
     free(in);
     free(next_own);
     return found;

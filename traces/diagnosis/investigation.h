@@ -2,7 +2,7 @@
  *
  * diagnoses.c reads the events once, in order. absences.c keeps what the followers have done
  * under the present leader, and leader_changes.c names the cause when that leadership is over.
- * majorities.c and configuration.c follow what does not depend on a leadership. */
+ * majorities.c, configuration.c and members.c follow what does not depend on a leadership. */
 #ifndef TRACES_DIAGNOSIS_INVESTIGATION_H
 #define TRACES_DIAGNOSIS_INVESTIGATION_H
 #include "traces/diagnoses.h"
@@ -51,9 +51,25 @@ typedef struct candidacy {
     size_t lost_quorum; /* 1 + the position of the unproven diagnosis of its leadership, or 0 */
 } candidacy;
 
+/* What a server's log shows about its data and its membership. */
+typedef struct member_record {
+    const trace_event *start;    /* its latest one */
+    const trace_event *entered;  /* gives its latest term */
+    const trace_event *kept;     /* gives its latest term that is probably durable */
+    sim_set voters;              /* its latest list */
+    size_t loss, forced, shared; /* 1 + the position of its latest such diagnosis, or 0 */
+} member_record;
+
+/* One server's unbroken series of reports that it cannot reach another. */
+typedef struct silence {
+    const trace_event *first, *latest;
+    const trace_event *timed; /* the latest that says for how long, or NULL */
+} silence;
+
 typedef struct watched_server {
     const trace_event *last, *next; /* in its own log; NULL: there is none */
     const trace_event *unsettled;   /* its latest campaign or start */
+    const trace_event *raised;      /* its campaign for the term that it is still in, or NULL */
     const trace_event *timeout;     /* its latest one */
     const trace_event *moved_on;    /* it has entered a term above the present leader's */
     const trace_event *missing;     /* the latest report that it cannot be reached */
@@ -61,6 +77,7 @@ typedef struct watched_server {
     uint64_t term;               /* by its own log; 0: unknown */
     sim_set unreachable, refusing;        /* by its own reports; `refusing` seem to be down */
     size_t misconfigured[SIM_SIGN_COUNT]; /* 1 + the position of its diagnosis, or 0 */
+    member_record member;
     absence away;
     candidacy elections;
 } watched_server;
@@ -84,7 +101,9 @@ typedef struct investigation {
     const trace_event *timeout_now;        /* its arrival from the leader */
     size_t change;       /* 1 + the position of the diagnosis of the end of `led`, or 0 */
     trace_diagnosis gap; /* why no leader follows `led`; its cause may be unknown */
+    sim_set removed;     /* were in a server's list of voters, and are not in the latest list */
     watched_server servers[SIM_NODES_MAX + 1];
+    silence (*silences)[SIM_NODES_MAX + 1]; /* by the reporting server, and by its peer */
 } investigation;
 
 static inline const trace_event *diagnosis_next_own(const investigation *in,
@@ -145,6 +164,14 @@ trace_diagnosis diagnosis_of_change(const investigation *in, const trace_event *
 void diagnosis_read_majorities(investigation *in, const trace_event *e);
 /* Sets `gap` if the logs end while a server finds no majority. */
 void diagnosis_end_majorities(investigation *in);
+
+/* members.c */
+void diagnosis_read_members(investigation *in, const trace_event *e);
+/* Adds the members that cannot be reached when the cluster's logs end. */
+void diagnosis_end_members(investigation *in);
+/* 1 + the position of the diagnosis that the next leader was forced while `led` lasted, or 0.
+ */
+size_t diagnosis_of_forced_successor(const investigation *in);
 
 /* configuration.c */
 void diagnosis_read_configuration(investigation *in, const trace_event *e);

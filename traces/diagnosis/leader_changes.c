@@ -568,6 +568,30 @@ static trace_diagnosis higher_term_of_peer(const change *c)
         .evidence = {c->left, c->deposed_by, c->resigned}};
 }
 
+/* One campaign is enough if the follower's own log shows it, and the leader learns of that term
+ * only later, from the follower's answer to its entries. The follower may have restarted in
+ * between, and the campaign may precede the first line that shows the leader. */
+static trace_diagnosis earlier_campaign(const change *c)
+{
+    const trace_envelope *m = c->deposed_by ? trace_envelope_of(c->deposed_by) : NULL;
+    if (!m || !sim_is_reply(m->kind, SIM_RPC_APPEND) || c->no_quorum || outlived_its_term(c) ||
+        c->absent & ~sim_one(m->head.from))
+        return (trace_diagnosis){0};
+    const watched_server *s = &c->in->servers[m->head.from];
+    if (!s->raised || (!m->term_unknown && s->term != m->head.term) ||
+        !diagnosis_is_after(c->deposed_by, s->raised, TRACE_PROMPT_US) ||
+        (trace_was_elected(c->led) && s->raised < c->led->began))
+        return (trace_diagnosis){0};
+    return (trace_diagnosis){
+        TRACE_CAUSE_DISRUPTION,
+        false,
+        m->head.from,
+        c->leader,
+        .reasoning = "{server} had campaigned without winning, and {peer} learned of that term "
+                     "only from its later answer",
+        .evidence = {s->raised, c->deposed_by, c->resigned}};
+}
+
 /* ---- the leader reaches no majority ---- */
 
 /* A paused leader also finds its quorum gone when it wakes up. It cannot have complained
@@ -649,7 +673,7 @@ static trace_diagnosis unknown_cause(const change *c)
 static trace_diagnosis (*const rules[])(const change *) = {
     handover,      logged_stop,   late_reading,        logged_stall,      repeated_timeouts,
     disruption,    third_server,  one_direction,       unlogged_handover, lost_quorum,
-    unlogged_stop, earlier_stall, higher_term_of_peer, missed_election};
+    unlogged_stop, earlier_stall, higher_term_of_peer, earlier_campaign,  missed_election};
 
 trace_diagnosis diagnosis_of_change(const investigation *in, const trace_event *at)
 {

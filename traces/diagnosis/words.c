@@ -41,6 +41,30 @@ static const struct {
     [TRACE_CAUSE_NONVOTER] = {"nonvoter_leads",
                               "{server} became leader although it is no voter",
                               "the list of voters of {server}, and the version of its library"},
+    [TRACE_CAUSE_LOST_LOG] =
+        {"lost_log", "{server} lost all entries of its log, for example on a wiped disk",
+         "what became of the data of {server}. A member without its data "
+         "must be removed from the cluster and added again"},
+    [TRACE_CAUSE_LOST_ENTRIES] =
+        {"lost_log",
+         "{server} lost the newest entries of its log, for example by a restore from an old "
+         "backup",
+         "whether {server} was restored, or its disk lost writes. Such a member must be "
+         "removed from the cluster and added again without data"},
+    [TRACE_CAUSE_FORCED] = {"forced_membership", "{server} was {given} a forced membership",
+                            "whether {server} had the newest log, and whether a former member "
+                            "still runs or can return with its old data"},
+    [TRACE_CAUSE_SHARED_ADDRESS] = {"shared_address",
+                                    "the two IDs {server} and {peer} have one address",
+                                    "the list of members, and remove the one of {server} and "
+                                    "{peer} that no longer exists. "
+                                    "It counts for the majority, but cannot answer"},
+    [TRACE_CAUSE_UNREACHABLE] =
+        {"unreachable_member",
+         "{server} was unreachable from {peer} for at least {lasted}, and no line shows its "
+         "return",
+         "whether {server} still runs, and its network. If it is gone, remove it from the "
+         "cluster"},
 };
 
 const char *trace_cause_name(trace_cause cause)
@@ -56,6 +80,17 @@ void trace_put_server_list(const trace *t, sim_set servers, sim_text *out)
         const char *separator = next && sim_next(servers, next) ? ", " : " and ";
         sim_text_format(out, "%s%s", t->names[id], next ? separator : "");
     }
+}
+
+void trace_put_duration(uint64_t us, sim_text *out)
+{
+    const uint64_t seconds = us / 1000000;
+    if (seconds >= 3600)
+        sim_text_format(out, "%" PRIu64 "h %" PRIu64 "min", seconds / 3600, seconds / 60 % 60);
+    else if (seconds >= 60)
+        sim_text_format(out, "%" PRIu64 "min %" PRIu64 "s", seconds / 60, seconds % 60);
+    else
+        sim_text_us(out, us < 1000 ? us : us - us % 1000);
 }
 
 static bool skips(const char **text, const char *field)
@@ -85,6 +120,12 @@ static void put_filled(const trace *t, const trace_diagnosis *d, const char *tex
             trace_put_server_list(t, d->servers, out);
         else if (skips(&text, "{were}"))
             sim_text_put(out, sim_count(d->servers) > 1 ? "were" : "was");
+        else if (skips(&text, "{given}"))
+            sim_text_put(out, trace_last_evidence(d)->kind == SIM_EVENT_RESTART
+                                  ? "restarted with"
+                                  : "given");
+        else if (skips(&text, "{lasted}"))
+            trace_put_duration(d->lasted_us - d->lasted_us % 1000000, out);
         else
             text += put_plain_part(text, out);
     }
@@ -139,6 +180,8 @@ void trace_put_evidence(const trace *t, const trace_event *e, sim_text *out)
         sim_text_format(out, " entered term %" PRIu64, e->delta->term);
     } else if (e->kind == SIM_EVENT_CRASH || e->kind == SIM_EVENT_RESTART) {
         sim_text_put(out, e->kind == SIM_EVENT_CRASH ? " stopped" : " started");
+        if (e->kind == SIM_EVENT_RESTART && e->delta->changed & SIM_STATE_TERM)
+            sim_text_format(out, " in term %" PRIu64, e->delta->term);
     } else if (e->kind == SIM_EVENT_CONFIG) {
         sim_text_put(out, " listed the voters: ");
         trace_put_server_list(t, e->as->config.now.voters, out);

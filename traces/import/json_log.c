@@ -25,7 +25,7 @@ static int meaning_of(const sim_json *value)
         {"_HOSTNAME", HOST},   {"hostname", HOST},
         {"_PID", PROCESS},     {"level", DROPPED},
         {"@level", DROPPED},   {"caller", DROPPED},
-        {"@caller", DROPPED},
+        {"@caller", DROPPED},  {"date_time", TIME},
     };
     for (size_t i = 0; value->kind == SIM_JSON_TEXT && i < sizeof keys / sizeof *keys; i++)
         if (*keys[i].key == *value->name && strcmp(keys[i].key, value->name) == 0)
@@ -97,27 +97,47 @@ static void put_value(const sim_json *value, sim_text *out)
     sim_text_char(out, object ? '}' : ']');
 }
 
+/* ClickHouse writes its logger and its message as in its text log, also with several lines.
+ * Returns the logger, or NULL if the record is from another program. */
+static const char *clickhouse_logger(const sim_json *root)
+{
+    const char *logger = NULL;
+    bool has_time = false;
+    for (const sim_json *value = root->first; value; value = value->next) {
+        has_time |= strcmp(value->name, "date_time") == 0;
+        if (value->kind == SIM_JSON_TEXT && strcmp(value->name, "logger_name") == 0)
+            logger = value->text;
+    }
+    return has_time ? logger : NULL;
+}
+
 bool json_log_flatten(log_span object, sim_arena *arena, json_log *record, sim_text *out)
 {
     const sim_json *root = parse(object, arena);
     const char *found[MEANINGS] = {"", "", "", "", "", "", "", ""};
     if (!root)
         return false;
+    bool has_logger_name = false;
     for (const sim_json *value = root->first; value; value = value->next) {
         const int meaning = meaning_of(value);
+        has_logger_name |= *value->name == 'l' && strcmp(value->name, "logger_name") == 0;
         found[meaning] = *found[meaning] ? found[meaning] : value->text;
     }
     *record = (json_log){found[TIME], found[HOST], found[PROCESS], *found[MESSAGE] != '\0',
-                         !*found[MESSAGE] && strpbrk(found[ENVELOPE], " {")};
+                         .is_envelope = !*found[MESSAGE] && strpbrk(found[ENVELOPE], " {")};
     if (record->is_envelope) {
         sim_text_put(out, found[ENVELOPE]);
         return true;
     }
+    const char *logger =
+        has_logger_name && record->has_message ? clickhouse_logger(root) : NULL;
+    record->has_lines = logger != NULL;
+    found[MODULE] = logger ? logger : found[MODULE];
     sim_text_put(out, found[MODULE]);
     sim_text_put(out, *found[MODULE] ? ": " : "");
     sim_text_put(out, found[MESSAGE]);
     const char *separator = record->has_message ? ": " : "";
-    for (const sim_json *value = root->first; value; value = value->next) {
+    for (const sim_json *value = root->first; value && !logger; value = value->next) {
         if (value->text == found[MESSAGE] || value->text == found[MODULE] ||
             value->text == found[TIME] || meaning_of(value) == DROPPED)
             continue;

@@ -5,6 +5,7 @@
 #include "sim/base/memory.h"
 #include "traces/import/log_facts.h"
 
+#include <inttypes.h>
 #include <stdlib.h>
 
 #define UNBOUNDED    (INT64_MIN / 4)
@@ -179,4 +180,44 @@ void log_shift_clocks(log_import *import, log_facts cluster)
         import->result.servers[fact->server].clock_shift_us = c->shift[fact->server];
     }
     free(c);
+}
+
+/* Whether the fact shows that its peer has been in the fact's term. A pre-vote does not. */
+static bool shows_term_of_peer(const log_fact *fact)
+{
+    if (!fact->has_term || fact->pre || fact->peer == fact->server)
+        return false;
+    if (fact->kind == FACT_RECEIVES)
+        return sim_message_classify(fact->text).rpc != SIM_RPC_PRE_VOTE;
+    return fact->kind == FACT_SEES_LEADER || fact->kind == FACT_GRANTS ||
+           fact->kind == FACT_GRANTED_BY;
+}
+
+/* No clock is shifted for this, because a restart from an old disk before the beginning of a
+ * log would leave the same lines. */
+void log_doubt_clocks(log_import *import, log_facts cluster)
+{
+    const log_fact *shown[LOG_SERVER_SLOTS] = {
+        0}; /* each server's highest term in other logs */
+    for (const log_fact *fact = cluster.at; fact < cluster.at + cluster.n; fact++) {
+        const log_fact *early = shown[fact->server], *known = shown[fact->peer];
+        if (fact->kind == FACT_START)
+            shown[fact->server] = NULL;
+        else if (fact->peer && (!known || fact->term > known->term) && shows_term_of_peer(fact))
+            shown[fact->peer] = fact;
+        if (!early || fact->kind > FACT_TERM || !fact->has_term || fact->term >= early->term ||
+            !shows_clock(fact) || !shows_clock(early) ||
+            fact->at_us - early->at_us <= 2 * LOG_SECOND || log_is_in_test(import, fact))
+            continue;
+        const char *name = import->result.servers[fact->server].name;
+        log_warn(
+            import,
+            "The terms contradict the clocks: %s shows %s in term %" PRIu64
+            ", but %s has a later time and the lower term %" PRIu64
+            ". Either the logs have different time zones or clocks, and then the order and "
+            "the durations in this report are wrong, or %s has lost data.",
+            log_place(import, early), name, early->term, log_place(import, fact), fact->term,
+            name);
+        return;
+    }
 }

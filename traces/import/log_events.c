@@ -4,10 +4,12 @@
  * witness. They change a server's state only where its own log does not say otherwise. */
 #include "traces/import/log_events.h"
 
+#include "traces/import/log_notes.h"
+
 #include <inttypes.h>
 #include <stdio.h>
 
-enum { SENTENCE_BYTES = 400, UNTIMED_LINE_US = 1000, REACTION_US = 5000 };
+enum { UNTIMED_LINE_US = 1000, REACTION_US = 5000 };
 enum { OWN_WRITE_US = 100000 }; /* a healthy disk needs less */
 typedef enum role { UNKNOWN, FOLLOWER, PRE_CANDIDATE, CANDIDATE, LEADER } role;
 static const char *const role_names[] = {"", "follower", "pre_candidate", "candidate",
@@ -17,10 +19,11 @@ static const char already_leader[] = "was already leader";
 
 typedef struct server {
     role role;
-    uint64_t term;      /* its latest known term, which is current if has_term */
-    uint64_t campaign;  /* the term that it last campaigned for, or 0 */
-    uint64_t log_end;   /* in its latest request for a vote, or 0 */
-    int64_t retired_us; /* when it last stopped leading, or 0 */
+    uint64_t term;       /* its latest known term, which is current if has_term */
+    uint64_t first_term; /* that its own log states, also later; 0: none */
+    uint64_t campaign;   /* the term that it last campaigned for, or 0 */
+    uint64_t log_end;    /* in its latest request for a vote, or 0 */
+    int64_t retired_us;  /* when it last stopped leading, or 0 */
     uint32_t vote, seen_leader;
     sim_set voters, unanswered; /* unanswered: peers that its campaign could not reach */
     const log_fact *role_source, *term_source, *stop;
@@ -197,6 +200,7 @@ static void start(narrator *n, const log_fact *fact, bool has_term)
         event_state_term(n->w, fact->term);
     *s = (server){FOLLOWER,
                   has_term ? fact->term : 0,
+                  .first_term = s->first_term,
                   .log_end = s->log_end,
                   .voters = s->voters,
                   .role_source = fact,
@@ -333,32 +337,6 @@ static void tell_message(narrator *n, const log_fact *fact)
 
 /* ---- observations ---- */
 
-/* In the sentence, LOG_PEER_MARK stands for the peer. */
-static void note(narrator *n, const log_fact *fact, const char *observed, const char *sentence)
-{
-    char text[SENTENCE_BYTES];
-    (void)snprintf(text, sizeof text, "%s%s%s", sentence, *sentence && *fact->text ? ": " : "",
-                   fact->text);
-    n->w->cause = 0;
-    event_begin(n->w, "note", fact->server);
-    event_text(n->w, "text", text);
-    event_text(n->w, "observed", observed);
-    event_node(n->w, "peer", fact->peer);
-}
-
-static void note_obstacle(narrator *n, const log_fact *fact, const char *observed,
-                          const char *sentence)
-{
-    note(n, fact, observed, sentence);
-    const log_rule *topic =
-        n->w->muted ? NULL
-                    : log_format_topic(n->w->import->result.format, fact->text, fact->quote);
-    if (topic)
-        event_text(n->w, "topic", topic->topic);
-    if (topic && topic->suggests)
-        event_text(n->w, "suggests", log_sign_name(topic->suggests));
-}
-
 /* Tells a message whose sender is the server itself. Many libraries log their own vote like any
  * other, but a request for a vote goes only to the addresses of the other servers. A leader
  * acknowledges its own entries when they are durable. */
@@ -367,29 +345,29 @@ static void tell_own_message(narrator *n, const log_fact *fact)
     const server *s = &n->servers[fact->server];
     const log_fact plain = {.server = fact->server, .text = ""};
     if (fact->is_only_vote) {
-        note(n, &plain, "own_vote_only", "gets only its own vote");
+        log_note(n->w, &plain, "own_vote_only", "gets only its own vote");
     } else if (fact->kind == FACT_REFUSES ||
                (fact->kind == FACT_RECEIVES &&
                 sim_is_request(sim_message_classify(fact->text), SIM_RPC_VOTE))) {
-        note(n, &plain, "problem", "receives its own request for a vote");
+        log_note(n->w, &plain, "problem", "receives its own request for a vote");
         event_text(n->w, "topic", "a wrong address");
         event_text(n->w, "suggests", log_sign_name(SIM_SIGN_ADDRESS));
     } else if (fact->kind == FACT_RECEIVES && s->retired_us &&
                fact->at_us - s->retired_us > OWN_WRITE_US &&
                sim_is_reply(sim_message_classify(fact->text), SIM_RPC_APPEND)) {
-        note(n, &plain, "slow_disk", "finishes a write long after it has stepped down");
+        log_note(n->w, &plain, "slow_disk", "finishes a write long after it has stepped down");
     }
 }
 
 static void tell_quorum(narrator *n, const log_fact *fact, uint64_t votes)
 {
     const sim_set voters = n->servers[fact->server].voters;
-    char text[SENTENCE_BYTES];
+    char text[LOG_SENTENCE_BYTES];
     if (n->w->muted || votes == (n->quorum || !voters ? n->quorum : sim_count(voters) / 2 + 1))
         return;
     n->quorum = votes;
     (void)snprintf(text, sizeof text, "needs %" PRIu64 " vote%s", votes, sim_plural(votes));
-    note(n, &(log_fact){.server = fact->server, .text = ""}, "quorum", text);
+    log_note(n->w, &(log_fact){.server = fact->server, .text = ""}, "quorum", text);
     event_number(n->w, "votes", votes);
 }
 
@@ -399,12 +377,12 @@ static void tell_request(narrator *n, const log_fact *fact)
     s->campaign = fact->has_term ? fact->term : s->campaign;
     send(n, request_of(n, fact, fact->server, fact->peer));
     if (fact->log_grew) {
-        char text[SENTENCE_BYTES];
+        char text[LOG_SENTENCE_BYTES];
         (void)snprintf(text, sizeof text,
                        "its log has grown from index %" PRIu64 " to %" PRIu64
                        ", so it has had a leader",
                        s->log_end, fact->number);
-        note(n, &(log_fact){.server = fact->server, .text = ""}, "log_grew", text);
+        log_note(n->w, &(log_fact){.server = fact->server, .text = ""}, "log_grew", text);
     }
     s->log_end = fact->number ? fact->number : s->log_end;
     if (fact->quorum)
@@ -490,7 +468,7 @@ static void see_leader(narrator *n, const log_fact *fact)
     if (!other && (!fact->has_term || (s->role == LEADER && fact->term == s->term)))
         return;
     const bool is_late = fact->already && is_new && !fact->has_term;
-    note(n, fact, is_late ? "had_leader" : "leader", "sees \1 as leader");
+    log_note(n->w, fact, is_late ? "had_leader" : "leader", "sees \1 as leader");
     if (fact->has_term)
         event_number(n->w, "term", fact->term);
     if (other && s->role != LEADER && (!fact->has_term || fact->term >= s->term))
@@ -501,7 +479,9 @@ static void see_leader(narrator *n, const log_fact *fact)
 static bool is_news_of_leader(narrator *n, const log_fact *fact)
 {
     const server *s = &n->servers[fact->server], *named = &n->servers[fact->peer];
-    if (named->previous && named->role != UNKNOWN && (named->next || fact->term <= named->term))
+    const bool precedes_log = fact->has_term && fact->term < named->first_term;
+    if (named->previous && named->role != UNKNOWN && !precedes_log &&
+        (named->next || fact->term <= named->term))
         return false; /* its own log shows its leaderships */
     if (fact->peer == n->retired)
         return false;
@@ -523,7 +503,7 @@ static void lose_leader(narrator *n, const log_fact *fact)
     server *s = &n->servers[fact->server];
     const bool other = fact->peer && fact->peer != fact->server;
     if (fact->peer && is_news_of_leader(n, fact)) {
-        note(n, fact, "had_leader", other ? "had \1 as leader" : "was the leader");
+        log_note(n->w, fact, "had_leader", other ? "had \1 as leader" : "was the leader");
         if (fact->has_term) {
             event_number(n->w, "term", fact->term);
             *key_value(&n->winners, fact->peer, fact->term, 0) = 1;
@@ -539,7 +519,7 @@ static void lose_leader(narrator *n, const log_fact *fact)
         loss.peer = 0;
     s->follows = false;
     const char *own_loss = fact->peer ? "is no longer the leader" : "has no leader";
-    note(n, &loss, "no_leader", other ? "has lost its leader \1" : own_loss);
+    log_note(n->w, &loss, "no_leader", other ? "has lost its leader \1" : own_loss);
     event_flag(n->w, "lasts", fact->lasts);
     if (s->role != LEADER)
         event_state_leader(n->w, 0);
@@ -584,7 +564,7 @@ static void tell(narrator *n, const log_fact *fact)
         break;
     case FACT_LOST_QUORUM:
         find_leading(n, fact, false);
-        note(n, fact, "no_quorum", "has no quorum");
+        log_note(n->w, fact, "no_quorum", "has no quorum");
         if (s->role == LEADER)
             take_role(n, id, FOLLOWER, "lost its quorum");
         break;
@@ -599,9 +579,9 @@ static void tell(narrator *n, const log_fact *fact)
             take_role(n, id, FOLLOWER, fact->text);
         break;
     case FACT_TRANSFERS:
-        note(n, fact, "transfer",
-             fact->peer ? "begins to hand over its leadership to \1"
-                        : "begins to hand over its leadership");
+        log_note(n->w, fact, "transfer",
+                 fact->peer ? "begins to hand over its leadership to \1"
+                            : "begins to hand over its leadership");
         break;
     case FACT_SEES_LEADER:
         see_leader(n, fact);
@@ -623,7 +603,7 @@ static void tell(narrator *n, const log_fact *fact)
     case FACT_IGNORES:
         answer(n, fact, request_of(n, fact, fact->peer, id));
         if (fact->kind != FACT_GRANTS)
-            note(n, fact, "refused", "refuses to vote for \1");
+            log_note(n->w, fact, "refused", "refuses to vote for \1");
         break;
     case FACT_GRANTED_BY:
     case FACT_REFUSED_BY:
@@ -641,35 +621,35 @@ static void tell(narrator *n, const log_fact *fact)
         break;
     case FACT_UNREACHABLE:
         s->unanswered |= fact->has_term ? sim_one((sim_id)fact->peer) : 0;
-        note_obstacle(n, fact, "unreachable", "cannot reach \1");
+        log_note_obstacle(n->w, fact, "unreachable", "cannot reach \1");
         break;
     case FACT_REACHABLE:
-        note(n, fact, "reachable", "reaches \1");
+        log_note(n->w, fact, "reachable", "reaches \1");
         break;
     case FACT_SLOW_DISK:
-        note_obstacle(n, fact, "slow_disk", "has a slow disk");
+        log_note_obstacle(n->w, fact, "slow_disk", "has a slow disk");
         break;
     case FACT_NOT_MEMBER:
-        note(n, fact, "not_member",
-             fact->peer ? "does not count \1 as a voter" : "is not a voter");
+        log_note(n->w, fact, "not_member",
+                 fact->peer ? "does not count \1 as a voter" : "is not a voter");
         break;
     case FACT_PROBLEM:
     case FACT_TROUBLE:
-        note_obstacle(n, fact, "problem", "");
+        log_note_problem(n->w, fact);
         break;
     case FACT_CANNOT_CAMPAIGN:
-        note(n, fact, "cannot_campaign", "cannot campaign");
+        log_note(n->w, fact, "cannot_campaign", "cannot campaign");
         break;
     case FACT_QUORUM:
         tell_quorum(n, fact, fact->number);
         break;
     case FACT_STOPPING:
         if (!s->stopping)
-            note(n, fact, "stopping", "begins to shut down");
+            log_note(n->w, fact, "stopping", "begins to shut down");
         s->stopping = true;
         break;
     case FACT_NONVOTER:
-        note(n, fact, "nonvoter", "lists itself as a nonvoter");
+        log_note(n->w, fact, "nonvoter", "lists itself as a nonvoter");
         break;
     case FACT_MEMBERS:
         tell_voters(n, fact);
@@ -725,7 +705,7 @@ static void recall_state(narrator *n)
 static void begin_section(narrator *n, const log_fact *first)
 {
     const log_result *result = &n->w->import->result;
-    char title[SENTENCE_BYTES];
+    char title[LOG_SENTENCE_BYTES];
     (void)snprintf(title, sizeof title, "Cluster %" PRIu32, ++n->w->sections);
     if (result->group_sections) {
         result->groups[first->group - 1].section = n->w->sections;
@@ -750,6 +730,7 @@ static void prepare(narrator *n, log_facts cluster)
         if (shares_line)
             fact[fact->after].is_alone = false;
         s->next = fact;
+        s->first_term = log_states_term(fact) ? fact->term : s->first_term;
         s->wins |= fact->kind == FACT_LEADER;
         if (fact->kind == FACT_LEADER && fact->has_term)
             *key_value(&n->winners, fact->server, fact->term, 0) = 1;

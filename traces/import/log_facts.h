@@ -22,9 +22,9 @@ typedef struct log_fact {
     uint64_t nearby_term; /* the server's latest stated term, or else its next one */
     uint64_t next_term;   /* its next stated term, from this fact on; UINT64_MAX: none */
     sim_set voters;       /* of FACT_MEMBERS */
-    uint64_t number;      /* log_end, votes or tally; 0: none */
+    uint64_t number;      /* log_end, votes, tally, or `for` in microseconds; 0: none */
     const char *quote;
-    const char *text;      /* why, text, type or id; equal texts have the same address */
+    const char *text;      /* why, text, type, id or address; equal texts are one pointer */
     uint32_t server, peer; /* labels; node IDs after log_identify(); 0: none */
     uint32_t part, piece, cluster;
     uint32_t group; /* in `groups`; after log_select_groups(), 1 + its place in the result */
@@ -34,13 +34,15 @@ typedef struct log_fact {
     bool guessed_server; /* its line does not name it, and its stream may hold several */
     bool has_caused;
     bool is_only_vote; /* of a campaign that times out; from log_identify() */
-    bool is_alone;     /* in its line; set just before its events are written */
+    uint8_t sharer; /* of a problem: the member with the peer's address; from log_identify() */
+    bool is_alone;  /* in its line; set just before its events are written */
     bool server_begins_line, term_ends_line, label_ends_line; /* so a cut may have damaged it */
     /* From log_draw_inferences(): */
     bool was_leading;   /* its server led until this fact */
     bool log_grew;      /* since its server's previous campaign */
     bool then_followed; /* its server became a follower, which no line shows */
     uint8_t quorum;     /* of the last request of a campaign, or 0 */
+    uint16_t replaced;  /* the earlier lines that it repeats, and that left no fact */
 } log_fact;
 
 typedef struct log_facts { /* a range of the array */
@@ -52,16 +54,17 @@ typedef struct log_file {
     const char *name;
     uint64_t lines;
     bool unterminated, reversed, has_stamps;
+    bool has_json; /* some of its facts come from JSON records */
 } log_file;
 
 /* A stream is the lines of one file that have the same prefix. A part of it comes from one
  * process: it ends where the process ID changes, the server stops, or the time jumps back. */
 typedef struct log_part {
     uint32_t file, stream;
-    const char *host, *program; /* "" if unknown */
+    const char *host, *program, *process; /* "" if unknown */
     log_stamp latest;
     uint64_t changed; /* the order of its latest fact that cannot be a mere repeat */
-    bool has_process, stopped;
+    bool stopped;
 } log_part;
 
 typedef struct log_link { /* two labels of one server */
@@ -148,10 +151,14 @@ void log_order_histories(log_import *import);
 void log_draw_inferences(log_import *import);
 /* log_clusters.c: separates clusters whose terms have nothing to do with each other. */
 void log_separate_clusters(log_import *import);
+/* log_reports.c: removes the reports of a leader that other lines show to be wrong. */
+void log_remove_false_reports(log_import *import, log_facts cluster);
 /* log_doubts.c: removes contradictions that rest on an uncertain identity. */
 void log_remove_doubts(log_import *import, log_facts cluster);
 /* log_clocks.c: corrects at_us, given the causes in `after`. */
 void log_shift_clocks(log_import *import, log_facts cluster);
+/* log_clocks.c: warns if the terms contradict the final order of the facts. */
+void log_doubt_clocks(log_import *import, log_facts cluster);
 /* log_causes.c: the order between servers. */
 void log_order_cluster(log_import *import, log_facts cluster);
 /* log_recording.c: the recording. */

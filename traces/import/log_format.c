@@ -331,8 +331,9 @@ static void read_sign(parser *p, const char *start)
     if (!rule || rule->purpose != PURPOSE_TOPIC)
         mistake(p, start, "put `topic NAME PATTERN` above it",
                 "'suggests' belongs to no topic");
-    else if (sign == SIM_SIGN_COUNT || *p->at)
-        mistake(p, *p->at ? p->at : at, "write one of: down stall disk address cluster_id",
+    else if (sign >= SIM_SIGN_SHARED_ADDRESS || *p->at) /* only a list of members shows that */
+        mistake(p, *p->at ? p->at : at,
+                "write one of: down stall disk address cluster_id lost_log lost_entries forced",
                 "expected the one fault that this topic suggests");
     else
         rule->suggests = (sim_sign)sign;

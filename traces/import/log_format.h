@@ -38,7 +38,7 @@ enum {
     X(RECEIVES, "receives", "peer type", "term")                                               \
     X(START, "start", "", "term")                                                              \
     X(STOP, "stop", "", "why")                                                                 \
-    X(UNREACHABLE, "unreachable", "peer", "term why")                                          \
+    X(UNREACHABLE, "unreachable", "peer", "term why for")                                      \
     X(REACHABLE, "reachable", "peer", "")                                                      \
     X(SLOW_DISK, "slow-disk", "", "why")                                                       \
     X(NOT_MEMBER, "not-member", "", "peer")                                                    \
@@ -46,8 +46,8 @@ enum {
     X(CANNOT_CAMPAIGN, "cannot-campaign", "why", "")                                           \
     X(QUORUM, "quorum", "votes", "")                                                           \
     X(MEMBERS, "members", "", "")                                                              \
-    X(MEMBER, "member", "peer", "")                                                            \
-    X(NONVOTER, "nonvoter", "peer", "")                                                        \
+    X(MEMBER, "member", "peer", "address")                                                     \
+    X(NONVOTER, "nonvoter", "peer", "address")                                                 \
     X(TROUBLE, "trouble", "text", "")                                                          \
     X(STOPPING, "stopping", "", "")                                                            \
     X(CLUSTER, "cluster", "id", "")                                                            \
@@ -72,7 +72,8 @@ enum {
     X(ALL, "all")                                                                              \
     X(ALREADY, "already")                                                                      \
     X(LASTS, "lasts")                                                                          \
-    X(TALLY, "tally")
+    X(TALLY, "tally")                                                                          \
+    X(FOR, "for")
 #define LOG_FACT(name, ...)  FACT_##name,
 #define LOG_FIELD(name, ...) FIELD_##name,
 enum { LOG_FACTS(LOG_FACT) FACT_COUNT };

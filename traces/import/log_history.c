@@ -6,11 +6,13 @@
 #include "sim/base/memory.h"
 #include "traces/import/log_facts.h"
 
+#include <assert.h>
 #include <inttypes.h>
 #include <stdlib.h>
 
 #define CAMPAIGN_US_MAX LOG_MINUTE /* after this, the log may have a gap */
 #define SHUTDOWN_US_MAX (30 * LOG_SECOND)
+enum { PIECES_MAX = 1 << 21, WEIGHT_MAX = 1000 }; /* both fit into the value of a key */
 
 /* The same for a line and its copy. */
 static uint32_t *entry_for(key_table *table, const log_fact *fact)
@@ -109,7 +111,29 @@ static int by_second_and_term(const void *a, const void *b)
     return x->piece != y->piece ? LOG_COMPARE(x->piece, y->piece) : log_by_order(a, b);
 }
 
-static void merge_pieces(log_facts history, uint32_t n, key_table *seen)
+/* Of the copies of a line, the one in the piece with the most facts in that second is kept, or
+ * else the oldest. An error log repeats only some lines, and does not show their place among
+ * the others. */
+static void choose_copies(const log_facts *pieces, uint32_t n, key_table *seen)
+{
+    static_assert((int)LOG_FACTS_MAX < (int)PIECES_MAX, "each piece has a fact");
+    for (uint32_t i = 0; i < n; i++) {
+        const log_fact *const end = pieces[i].at + pieces[i].n;
+        for (const log_fact *fact = pieces[i].at, *next = fact; fact < end;) {
+            while (next < end && next->at_us / LOG_SECOND == fact->at_us / LOG_SECOND)
+                next++;
+            const uint32_t weight =
+                next - fact < WEIGHT_MAX ? (uint32_t)(next - fact) : WEIGHT_MAX;
+            const uint32_t rank = weight * PIECES_MAX + (PIECES_MAX - 1 - i);
+            for (; fact < next; fact++) {
+                uint32_t *best = entry_for(seen, fact);
+                *best = rank > *best ? rank : *best;
+            }
+        }
+    }
+}
+
+static void merge_pieces(log_import *import, log_facts history, uint32_t n, key_table *seen)
 {
     log_facts *pieces = sim_alloc(n * sizeof *pieces);
     for (log_fact *fact = history.at; fact < history.at + history.n; fact++)
@@ -118,6 +142,7 @@ static void merge_pieces(log_facts history, uint32_t n, key_table *seen)
     for (uint32_t i = 0; i < n; i++)
         look_ahead(pieces[i]);
     qsort(pieces, n, sizeof *pieces, by_age);
+    choose_copies(pieces, n, seen);
     for (uint32_t i = 0; i < n; i++) {
         /* Before its first term, a piece is taken to continue the older one. */
         uint64_t term = i ? pieces[i - 1].at[pieces[i - 1].n - 1].nearby_term : 0;
@@ -125,13 +150,14 @@ static void merge_pieces(log_facts history, uint32_t n, key_table *seen)
         for (log_fact *fact = pieces[i].at; fact < pieces[i].at + pieces[i].n; fact++) {
             const bool same_second =
                 fact > pieces[i].at && fact->at_us / LOG_SECOND == fact[-1].at_us / LOG_SECOND;
-            uint32_t *owner = entry_for(seen, fact);
+            const bool is_copy = *entry_for(seen, fact) % PIECES_MAX != PIECES_MAX - 1 - i;
             term = log_states_term(fact) ? fact->term : term;
             fact->nearby_term =
                 same_second && fact[-1].nearby_term > term ? fact[-1].nearby_term : term;
             fact->piece = i + 1;
-            *owner = *owner ? *owner : fact->piece;
-            fact->kind = *owner == fact->piece ? fact->kind : FACT_REMOVED;
+            fact->kind = is_copy ? FACT_REMOVED : fact->kind;
+            if (is_copy && (fact == pieces[i].at || fact->line != fact[-1].line))
+                log_discount_lines(import, 1U + fact->replaced);
         }
     }
     qsort(history.at, history.n, sizeof *history.at, by_second_and_term);
@@ -268,7 +294,7 @@ void log_order_histories(log_import *import)
         const uint32_t pieces = split_into_pieces(import, history, &seen);
         key_table_free(&seen);
         if (pieces > 1)
-            merge_pieces(history, pieces, &seen);
+            merge_pieces(import, history, pieces, &seen);
         key_table_free(&seen);
         remove_preludes(history);
         complete_leader_terms(history);

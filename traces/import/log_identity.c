@@ -2,6 +2,7 @@
 #include "traces/import/log_labels.h"
 #include "traces/import/log_names.h"
 
+#include <assert.h>
 #include <stdlib.h>
 
 enum { AMBIGUITIES_SHOWN = 3, UUID_BYTES = 36 };
@@ -282,12 +283,27 @@ static bool continues_list(const log_fact *member, const log_fact *list,
             member->line - list->line <= SIM_NODES_MAX);
 }
 
+/* Returns another member that the server's present list has at this member's address, or 0. */
+static sim_id sharer_of(key_table *addresses, const log_fact *member, const log_fact *list)
+{
+    assert(member->kind == FACT_MEMBER || member->kind == FACT_NONVOTER);
+    if (!*member->text || !member->peer)
+        return 0;
+    /* The value identifies the latest list with that address, and its member there. */
+    uint32_t *entry = key_value(addresses, member->server, (uintptr_t)member->text, 0);
+    const uint32_t serial = (uint32_t)list->order % (UINT32_MAX / LOG_SERVER_SLOTS);
+    const uint32_t other = *entry / LOG_SERVER_SLOTS == serial ? *entry % LOG_SERVER_SLOTS : 0;
+    *entry = serial * LOG_SERVER_SLOTS + member->peer;
+    return other == member->peer ? 0 : (sim_id)other;
+}
+
 /* Also folds the members of a list into its first fact. */
 static void rewrite_facts(const census *c)
 {
     log_import *import = c->labels.import;
     log_fact *lists[LOG_SERVER_SLOTS] = {0};
     const log_fact *kept[LOG_SERVER_SLOTS] = {0}; /* each server's latest remaining fact */
+    key_table addresses = {0};
     const log_fact *foreign = NULL; /* the latest line of a program that is no node */
     for (log_fact *fact = import->facts.at; fact < import->facts.at + import->facts.n; fact++) {
         const sim_id server = node_of(c, fact->server), peer = node_of(c, fact->peer);
@@ -299,10 +315,19 @@ static void rewrite_facts(const census *c)
         }
         fact->server = server;
         fact->peer = peer;
+        const bool is_listed = (fact->kind == FACT_MEMBER || fact->kind == FACT_NONVOTER) &&
+                               server && continues_list(fact, list, kept[server]);
+        fact->sharer = is_listed ? sharer_of(&addresses, fact, list) : 0;
+        if (fact->sharer) {
+            list->voters |= fact->kind == FACT_MEMBER ? sim_one(peer) : 0;
+            fact->kind = FACT_PROBLEM;
+            continue;
+        }
+        fact->text = fact->kind == FACT_MEMBER || fact->kind == FACT_NONVOTER ? "" : fact->text;
         if (fact->kind == FACT_SELF || (fact->kind == FACT_NONVOTER && peer != server) ||
             (!server && fact->kind != FACT_NEW_CLUSTER)) {
             fact->kind = FACT_REMOVED;
-        } else if (fact->kind == FACT_MEMBER && continues_list(fact, list, kept[server])) {
+        } else if (fact->kind == FACT_MEMBER && is_listed) {
             list->voters |= peer ? sim_one(peer) : 0;
             fact->kind = FACT_REMOVED;
         } else if (fact->kind == FACT_MEMBER) {
@@ -315,6 +340,7 @@ static void rewrite_facts(const census *c)
         lists[server] = fact->kind == FACT_MEMBERS ? fact : list;
         import->logged |= server ? sim_one(server) : 0;
     }
+    key_table_free(&addresses);
 }
 
 bool log_identify(log_import *import)

@@ -22,11 +22,15 @@ bool log_import_finish(log_import *import)
     log_order_histories(import);
     log_draw_inferences(import);
     log_separate_clusters(import);
-    for (log_facts cluster = {0}; log_next_cluster(import->facts, &cluster);)
+    for (log_facts cluster = {0}; log_next_cluster(import->facts, &cluster);) {
+        log_remove_false_reports(import, cluster);
         log_remove_doubts(import, cluster);
+    }
     log_sort(&import->facts, log_by_server);
-    for (log_facts cluster = {0}; log_next_cluster(import->facts, &cluster);)
+    for (log_facts cluster = {0}; log_next_cluster(import->facts, &cluster);) {
         log_order_cluster(import, cluster);
+        log_doubt_clocks(import, cluster);
+    }
     return log_write_recording(import);
 }
 

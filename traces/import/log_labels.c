@@ -37,15 +37,49 @@ static log_stream *stream_of(const log_labels *labels, const log_fact *fact)
     return &labels->streams[labels->import->parts[fact->part].stream];
 }
 
+/* A word without a port can be both an ID and an address. It then counts as an ID. */
 static uint8_t sort_of(const key_entry *label)
 {
     const char *port = strrchr(label->text, ':');
-    if (label->value & 1U << LABEL_IP ||
+    if ((label->value & 1U << LABEL_IP && !(label->value & 1U << LABEL_ID)) ||
         (port && port[1] && !port[1 + strspn(port + 1, "0123456789")]))
         return *label->text == '[' || !label->text[strspn(label->text, "0123456789.:")]
                    ? LABEL_IP
                    : LABEL_HOST;
     return label->value == 1U << LABEL_NAME ? LABEL_NAME : LABEL_ID;
+}
+
+/* A start script passes on a server's last words under its own name, with the server's host and
+ * process ID. Such lines join the server's stream. The process ID alone would not show this,
+ * because Docker gives its own to all containers. */
+static void join_wrappers(log_import *import)
+{
+    enum { SEVERAL = INT32_MAX };
+    key_table processes = {0}; /* by host and process: a part of the one program with Raft */
+    bool *runs_raft = sim_alloc((import->streams.n + 1) * sizeof *runs_raft);
+    for (const log_fact *fact = import->facts.at; fact < import->facts.at + import->facts.n;
+         fact++)
+        runs_raft[import->parts[fact->part].stream] |=
+            log_is_about_raft(fact) && fact->kind != FACT_PROBLEM;
+    for (int joins = 0; joins < 2; joins++) {
+        for (uint32_t i = 1; i <= import->parts_n; i++) {
+            log_part *part = &import->parts[i];
+            if (!*part->host || !*part->process || runs_raft[part->stream] == joins)
+                continue;
+            uint32_t *known =
+                key_value(&processes, (uintptr_t)part->host, (uintptr_t)part->process, 0);
+            const log_part *server =
+                *known && *known != SEVERAL ? &import->parts[*known] : NULL;
+            if (!joins && *known != SEVERAL) {
+                *known = server && server->program != part->program ? SEVERAL : i;
+            } else if (server) {
+                part->program = server->program;
+                part->stream = part->file == server->file ? server->stream : part->stream;
+            }
+        }
+    }
+    key_table_free(&processes);
+    free(runs_raft);
 }
 
 static void find_streams(log_labels *labels)
@@ -303,7 +337,7 @@ static uint32_t server_of(const log_labels *labels, log_fact *fact, bool *claime
         fact->guessed_server = !labels->split;
         return author ? author : stream->place;
     }
-    if (author && labels->import->parts[fact->part].has_process)
+    if (author && *labels->import->parts[fact->part].process)
         return author;
     const uint32_t partner = fact->kind == FACT_START || fact->kind == FACT_LEADER
                                  ? partner_of(labels, fact, claimed)
@@ -356,6 +390,7 @@ bool log_labels_resolve(log_labels *labels, log_import *import)
         (log_labels){import, .logged_n = import->labels.n,
                      .streams = sim_alloc((import->streams.n + 1) * sizeof *labels->streams),
                      .parts = sim_alloc((import->parts_n + 1) * sizeof *labels->parts)};
+    join_wrappers(import);
     find_streams(labels);
     for (uint32_t i = 0; i < import->options.servers_n; i++)
         given_label(import, import->options.servers[i]);
@@ -364,6 +399,8 @@ bool log_labels_resolve(log_labels *labels, log_import *import)
         labels->at[i].sort =
             i <= labels->logged_n ? sort_of(&import->labels.at[i]) : LABEL_SORTS;
         labels->at[i].sorts = (uint8_t)(i <= labels->logged_n ? 1U << labels->at[i].sort : 0);
+        if (labels->at[i].sort == LABEL_ID && import->labels.at[i].value & 1U << LABEL_IP)
+            labels->at[i].sorts |= 1U << LABEL_HOST;
     }
     if (!give_names(labels))
         return false;

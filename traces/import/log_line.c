@@ -173,6 +173,17 @@ static size_t first_record(log_span raw)
     return raw.len;
 }
 
+bool log_line_continue(log_line *line)
+{
+    if (!line->more.len)
+        return false;
+    const char *end = memchr(line->more.at, '\n', line->more.len);
+    const size_t len = end ? (size_t)(end - line->more.at) : line->more.len;
+    line->text = line->whole = trimmed((log_span){line->more.at, len});
+    line->more = after(line->more, line->more.at + len + (end != NULL));
+    return true;
+}
+
 size_t log_line_read(log_line *line, log_span raw)
 {
     raw.len = first_record(raw);
@@ -188,6 +199,11 @@ size_t log_line_read(log_line *line, log_span raw)
             break;
         line->text = cleaned((log_span){line->flat.at, line->flat.len}, &line->layers[layer]);
     }
+    line->is_json = record.has_message;
+    line->more = (log_span){line->text.at, record.has_lines ? line->text.len : 0};
+    const log_span whole = line->whole;
+    log_line_continue(line);
+    line->whole = whole;
     return raw.len;
 }
 

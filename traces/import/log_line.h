@@ -10,8 +10,10 @@ enum { LOG_LINE_LAYERS_MAX = 3 }; /* JSON in JSON */
 typedef struct log_line {
     log_span text;  /* what patterns see */
     log_span whole; /* with prefixes, and JSON as it was written */
+    log_span more;  /* the further lines of a JSON record's message */
     log_span host, program, process;
     log_span outer_time, json_time;
+    bool is_json; /* the server's own line is a JSON record with a message */
     log_pattern *prefix, *stamp;
     sim_text layers[LOG_LINE_LAYERS_MAX], flat;
     sim_arena arena;
@@ -22,6 +24,8 @@ void log_line_free(log_line *line);
 /* Takes a line without its newline. Returns the bytes used, which are fewer than all if another
  * JSON record follows in the same line. */
 size_t log_line_read(log_line *line, log_span raw);
+/* Moves `text` to the next line of a JSON record's message. False: there is none. */
+bool log_line_continue(log_line *line);
 /* Returns the line's time, from the group `time` or `ms` if the matching pattern has one.
  * *message is the text without a leading time stamp. */
 log_stamp log_line_stamp(log_line *line, const log_pattern *match, log_span *message);

@@ -165,12 +165,11 @@ static uint32_t part_of_line(log_import *import, log_stamp stamp, bool starts)
     log_part part = {.file = import->result.files_n - 1,
                      .host = line->host.len ? shortened(import, line->host) : m->heading,
                      .program = shortened(import, line->program),
-                     .has_process = line->process.len > 0};
+                     .process = shortened(import, line->process)};
     const uint64_t key[] = {part.file, m->cluster, *part.host ? (uintptr_t)part.host : 0,
                             (uintptr_t)part.program};
     part.stream = key_number(&import->streams, key, sizeof key);
-    uint32_t *number =
-        key_value(&m->parts, part.stream, (uintptr_t)shortened(import, line->process), 0);
+    uint32_t *number = key_value(&m->parts, part.stream, (uintptr_t)part.process, 0);
     const log_part *old = *number ? &import->parts[*number] : NULL;
     if (!old || (starts && old->stopped) ||
         (stamp.form <= old->latest.form &&
@@ -206,13 +205,13 @@ static size_t position_for(log_import *import, const log_fact *fact)
         part->stopped |= kind == FACT_STOP;
         return import->facts.n;
     }
-    uint32_t *latest =
-        key_value(&import->matcher->repeats,
-                  (uint64_t)fact->part << 16 | (uint64_t)fact->format << 8 | kind,
-                  (uint64_t)fact->server << 32 | fact->peer,
-                  kind == FACT_PROBLEM || kind == FACT_TROUBLE || kind == FACT_CLUSTER
-                      ? (uintptr_t)fact->text
-                      : 0);
+    uint32_t *latest = key_value(
+        &import->matcher->repeats,
+        (uint64_t)fact->part << 16 | (uint64_t)fact->format << 8 | kind,
+        (uint64_t)fact->server << 32 | fact->peer,
+        kind == FACT_PROBLEM || kind == FACT_TROUBLE || kind == FACT_CLUSTER
+            ? (uintptr_t)fact->text
+            : fact->number != 0); /* a line without a duration replaces none with one */
     const log_fact *old = *latest ? &import->facts.at[*latest / 2 - 1] : NULL;
     const bool repeats = old && old->order > part->changed && old->term == fact->term &&
                          old->group == fact->group && old->lasts == fact->lasts;
@@ -247,6 +246,7 @@ static void keep_fact(log_import *import, log_fact fact)
         m->common.stamp = log_line_stamp(&m->line, m->match, &message);
         m->common.quote = shortened(import, message);
         m->common.part = part_of_line(import, m->common.stamp, fact.kind == FACT_START);
+        import->files[import->result.files_n - 1].has_json |= m->line.is_json;
     }
     fact.stamp = m->common.stamp;
     fact.quote = m->common.quote;
@@ -257,6 +257,10 @@ static void keep_fact(log_import *import, log_fact fact)
     fact.order = ++m->order;
     m->formats[fact.format].raft_facts += log_is_about_raft(&fact);
     const size_t position = position_for(import, &fact);
+    if (position < import->facts.n) {
+        const uint16_t replaced = import->facts.at[position].replaced;
+        fact.replaced = (uint16_t)(replaced + (replaced < UINT16_MAX));
+    }
     import->facts.n += position == import->facts.n;
     import->facts.at =
         sim_grow(import->facts.at, &import->facts_capacity, import->facts.n, sizeof fact);
@@ -292,6 +296,8 @@ static bool is_set(log_matcher *m, const log_step *step, int field)
 /* 0 if the step has no such field, or its value is no number. */
 static uint64_t number_of(log_matcher *m, const log_step *step)
 {
+    if (step->fields[FIELD_FOR])
+        return log_duration_us(value_of(m, step, FIELD_FOR));
     const int field = step->kind == FACT_QUORUM       ? FIELD_VOTES
                       : step->kind == FACT_GRANTED_BY ? FIELD_TALLY
                                                       : FIELD_LOG_END;
@@ -327,7 +333,7 @@ static bool state_fact(log_import *import, const log_step *step, uint8_t format)
     uint32_t present = (fact.peer ? 1U << FIELD_PEER : 0) |
                        (fact.has_term ? 1U << FIELD_TERM : 0) |
                        (fact.number ? 1U << FIELD_VOTES : 0);
-    for (int field = FIELD_WHY; field <= FIELD_ID; field++) {
+    for (int field = FIELD_WHY; field <= FIELD_ADDRESS; field++) {
         if (is_set(m, step, field)) {
             fact.text = shortened(import, (log_span){m->value.at, m->value.len});
             present |= 1U << field;
@@ -469,6 +475,19 @@ static bool is_fast_enough(log_import *import)
                current_file(import)->name, current_file(import)->lines, PATTERN_US_PER_BYTE);
 }
 
+static bool apply_formats(log_import *import)
+{
+    log_matcher *m = import->matcher;
+    m->common.part = 0;
+    keyword_search(&m->literals, m->line.text.at, m->line.text.len, m->serial);
+    for (uint32_t f = 0; f < import->options.formats_n && m->line.text.len; f++)
+        if ((m->formats[f].keyword_in == m->serial ||
+             !import->options.formats[f]->keywords.n) &&
+            !apply_format(import, (uint8_t)f, m->line.text))
+            return false;
+    return true;
+}
+
 static bool examine(log_import *import, log_span rest)
 {
     log_matcher *m = import->matcher;
@@ -477,13 +496,11 @@ static bool examine(log_import *import, log_span rest)
     for (size_t len; rest.len; rest = (log_span){rest.at + len, rest.len - len}) {
         len = log_line_read(&m->line, rest);
         import->result.lines += len < rest.len;
-        m->common.part = 0;
-        keyword_search(&m->literals, m->line.text.at, m->line.text.len, m->serial);
-        for (uint32_t f = 0; f < import->options.formats_n && m->line.text.len; f++)
-            if ((m->formats[f].keyword_in == m->serial ||
-                 !import->options.formats[f]->keywords.n) &&
-                !apply_format(import, (uint8_t)f, m->line.text))
+        for (bool has_text = true; has_text; import->result.lines += has_text) {
+            if (!apply_formats(import))
                 return false;
+            has_text = log_line_continue(&m->line);
+        }
     }
     if (import->facts.n > LOG_FACTS_MAX || import->labels.n > LOG_FACTS_MAX)
         return log_refuse(import, "import fewer files, or select a day's lines with grep",

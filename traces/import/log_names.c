@@ -10,8 +10,8 @@ const char *log_path_stem(log_import *import, const char *path)
 {
     log_pattern *ending =
         log_pattern_new("(?<=[^/])(?:[-_.](?:\\d{8,}|\\d{4}-\\d\\d-\\d\\d[-T_.\\d]*))?"
-                        "(?:\\.(?:log|txt|out|err|jsonl?)(?:[-_.](?:\\d[-T_.\\d]*|old))?|(?<!"
-                        "\\d)\\.\\d+)?(?:\\.gz)?$",
+                        "(?:(?:[-_.]err(?:ors?)?)?\\.(?:log|txt|out|err|jsonl?)"
+                        "(?:[-_.](?:\\d[-T_.\\d]*|old))?|(?<!\\d)\\.\\d+)?(?:\\.gz)?$",
                         NULL);
     const log_span whole = {path, strlen(path)};
     const size_t cut =

@@ -184,6 +184,12 @@ void log_repair(log_import *import)
              facts.at + facts.n < end && log_file_of(import, facts.at + facts.n) == file;)
             facts.n++;
         complete_stamps(import, facts, reference_us);
+        if (file->has_json && !file->has_stamps)
+            log_warn(
+                import,
+                "No time was found in the JSON records of %s, so their order and durations "
+                "may be wrong. Name that field time, ts, timestamp or date_time.",
+                file->name);
         file->reversed = is_newest_first(import, facts);
         remove_line_if_cut(import, facts, 1);
         /* Concatenated files have further first lines. These have lost their stamps. */

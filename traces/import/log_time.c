@@ -90,6 +90,44 @@ log_stamp log_stamp_of_epoch(log_span number)
     return (log_stamp){leading_digits(number, 16), 0, STAMP_FULL, true, number.len == 10};
 }
 
+/* Returns the microseconds of the unit that begins the text, and sets its length. 0: none. */
+static uint64_t unit_us(log_span text, size_t *len)
+{
+    static const struct {
+        const char *name;
+        uint64_t us;
+    } units[] = {{"ms", 1000},      {"us", 1},         {"µs", 1},
+                 {"s", LOG_SECOND}, {"m", LOG_MINUTE}, {"h", 60 * LOG_MINUTE}};
+    for (size_t i = 0; i < sizeof units / sizeof *units; i++) {
+        *len = strlen(units[i].name);
+        if (*len <= text.len && memcmp(text.at, units[i].name, *len) == 0)
+            return units[i].us;
+    }
+    return 0;
+}
+
+uint64_t log_duration_us(log_span text)
+{
+    /* For a peer that has never answered, Go gives its longest duration: 2562047h47m16.85s. */
+    enum { DIGITS_MAX = 6, PARTS_MAX = 4, FRACTION_DIGITS = 6 };
+    uint64_t sum_us = 0;
+    for (size_t parts = 0, len; text.len; text = (log_span){text.at + len, text.len - len}) {
+        const size_t whole = whole_digits(text);
+        size_t end = whole;
+        if (end < text.len && text.at[end] == '.')
+            for (end++; end < text.len && isdigit((uint8_t)text.at[end]);)
+                end++;
+        const uint64_t us = unit_us((log_span){text.at + end, text.len - end}, &len);
+        if (!us || !whole || whole > DIGITS_MAX || ++parts > PARTS_MAX)
+            return 0;
+        const log_span fraction = {text.at + whole, end - whole};
+        sum_us += us * (uint64_t)leading_digits(text, whole) +
+                  us * (uint64_t)leading_digits(fraction, FRACTION_DIGITS) / 1000000;
+        len += end;
+    }
+    return sum_us;
+}
+
 log_stamp log_stamp_find(log_pattern *pattern, log_span text, log_span *where)
 {
     *where = (log_span){text.at, 0};

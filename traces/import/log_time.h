@@ -24,6 +24,8 @@ log_stamp log_stamp_find(log_pattern *pattern, log_span text, log_span *where);
 log_stamp log_stamp_of_epoch(log_span number);
 /* Reads a time since the start, whose unit is 10^digits microseconds. */
 log_stamp log_stamp_of_count(log_span number, size_t digits);
+/* Reads a duration as Go writes it, such as "1h2m3.5s" or "500ms". 0: it is none. */
+uint64_t log_duration_us(log_span text);
 /* The stamp's time, with the missing parts chosen so that it is nearest to `near_us`. */
 int64_t log_stamp_near(log_stamp stamp, int64_t near_us);
 /* The stamp's time in the given year. The stamp has no year of its own. */

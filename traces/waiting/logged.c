@@ -209,9 +209,7 @@ static void say_diagnoses(const outage *o)
     uint32_t said = 0;
     for (size_t i = found.n; i && said < DIAGNOSES_MAX; i--) {
         const trace_diagnosis *d = &found.at[i - 1];
-        const trace_event *e = d->evidence[0];
-        for (size_t k = 1; k < TRACE_EVIDENCE_MAX && d->evidence[k]; k++)
-            e = d->evidence[k];
+        const trace_event *e = trace_last_evidence(d);
         const bool applies = d->ended
                                  ? d->ended->began == o->last.began
                                  : e->seq >= wait_seq(o->last.began) ||

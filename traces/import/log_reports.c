@@ -1,0 +1,183 @@
+/* log_reports.c - removes the reports of a leader that other lines show to be wrong.
+ *
+ * A follower's line "c is my leader in term 8" usually proves that c won term 8. There are two
+ * exceptions. Up to version 3.1, etcd takes the sender of any reply with a higher term for its
+ * leader, even a mere candidate. And the log of c itself may show that it did not win. */
+#include "traces/import/log_facts.h"
+
+#include <assert.h>
+#include <inttypes.h>
+
+#define STEP_US LOG_SECOND /* between the lines about one message */
+
+enum {               /* what the logs show about one server in one term */
+       WON = 1,      /* by its own log */
+       REPORTED = 2, /* as leader by a line that does not follow its reply */
+};
+
+typedef struct reports {
+    log_import *import;
+    log_facts cluster;
+    key_table terms; /* by server and term: the bits above */
+    key_table
+        denials; /* by server and term: 1 + the position of the fact that excludes its win */
+    bool warned;
+} reports;
+
+static bool is_report(const log_fact *fact)
+{
+    return fact->kind == FACT_SEES_LEADER && fact->has_term && fact->peer != fact->server;
+}
+
+/* The latest message, unless the server has logged since that it has no leader. */
+static const log_fact *latest_message(const log_fact *fact, const log_fact *message)
+{
+    if (fact->kind == FACT_LOST_LEADER && fact->lasts)
+        return NULL;
+    return fact->kind == FACT_RECEIVES ? fact : message;
+}
+
+/* Whether the report may only name the sender of the latest message, which was a reply. */
+static bool follows_reply(const log_fact *report, const log_fact *message)
+{
+    return message && message->peer == report->peer && message->has_term &&
+           message->term == report->term && report->at_us - message->at_us <= STEP_US &&
+           sim_message_classify(message->text).reply;
+}
+
+static void index_wins(reports *r)
+{
+    for (const log_fact *fact = r->cluster.at; fact < r->cluster.at + r->cluster.n; fact++) {
+        const bool leads = fact->kind == FACT_LEADER || fact->kind == FACT_LEADING ||
+                           (fact->kind == FACT_SEES_LEADER && fact->peer == fact->server);
+        if (leads && fact->has_term)
+            *key_value(&r->terms, fact->server, fact->term, 0) |= WON;
+    }
+}
+
+/* Returns whether a report lacks its leader's own line about the win. */
+static bool index_reports(reports *r, log_facts history)
+{
+    const log_fact *message = NULL;
+    bool lacks_win = false;
+    for (const log_fact *fact = history.at; fact < history.at + history.n; fact++) {
+        message = latest_message(fact, message);
+        if (!is_report(fact))
+            continue;
+        uint32_t *known = key_value(&r->terms, fact->peer, fact->term, 0);
+        lacks_win |= !(*known & WON);
+        *known |= follows_reply(fact, message) ? 0 : REPORTED;
+    }
+    return lacks_win;
+}
+
+/* The term that the server cannot have won, given a fact and the one that stated its term
+ * before. 0: there is none. An excerpt may omit a win, so the two must show an unbroken
+ * history. A restart does not, because a killed server's last lines can be lost. */
+static uint64_t term_not_won(const log_fact *before, const log_fact *fact, bool has_requests)
+{
+    assert(log_states_term(before));
+    if (before->part != fact->part || before->guessed_server != fact->guessed_server)
+        return 0;
+    const bool takes_role = fact->kind <= FACT_CANDIDATE && fact->has_term;
+    const bool ends_campaign = fact->kind == FACT_STOP ||
+                               (takes_role && fact->term == before->term) ||
+                               (takes_role && fact->term == before->term + 1 && has_requests);
+    if (before->kind == FACT_CANDIDATE)
+        return ends_campaign ? before->term : 0;
+    const bool enters_as_follower = fact->kind == FACT_FOLLOWER && fact->has_term &&
+                                    fact->term > before->term &&
+                                    fact->at_us - before->at_us <= STEP_US;
+    return enters_as_follower ? fact->term : 0;
+}
+
+static void deny(reports *r, const log_fact *fact, uint64_t term)
+{
+    uint32_t *denial = term ? key_value(&r->denials, fact->server, term, 0) : NULL;
+    if (denial && !*denial)
+        *denial = (uint32_t)(fact - r->cluster.at) + 1;
+}
+
+static void index_denials(reports *r, log_facts history)
+{
+    const log_fact *before = NULL;
+    sim_set asked = 0, granted = 0; /* in the campaign of `before` */
+    for (const log_fact *fact = history.at; fact < history.at + history.n; fact++) {
+        const bool campaigns = before && before->kind == FACT_CANDIDATE;
+        const sim_set other = fact->peer && fact->peer != fact->server && !fact->pre
+                                  ? sim_one((sim_id)fact->peer)
+                                  : 0;
+        asked |= fact->kind == FACT_ASKS ? other : 0;
+        granted |= fact->kind == FACT_GRANTED_BY ? other : 0;
+        /* With enough votes, it is only the line about the win that is missing. */
+        const bool has_votes =
+            campaigns && granted && 2 * sim_count(granted) >= sim_count(asked);
+        if (fact->kind == FACT_GRANTS && fact->has_term && other)
+            deny(r, fact, fact->term);
+        else if (before && !has_votes)
+            deny(r, fact, term_not_won(before, fact, asked != 0));
+        const bool goes_on = campaigns && fact->kind == FACT_TERM && fact->term == before->term;
+        if (log_states_term(fact) && !goes_on) {
+            before = fact;
+            asked = granted = 0;
+        } else if (fact->kind == FACT_LEADER || fact->kind == FACT_LEADING) {
+            before = NULL;
+        }
+    }
+}
+
+static bool is_false(reports *r, const log_fact *report, const log_fact *message)
+{
+    const uint32_t known = *key_value(&r->terms, report->peer, report->term, 0);
+    const uint32_t denial = *key_value(&r->denials, report->peer, report->term, 0);
+    if (known & WON || (known & REPORTED && !denial))
+        return false;
+    if (denial && !r->warned && !follows_reply(report, message)) {
+        log_warn(
+            r->import,
+            "%s names %s as the leader of term %" PRIu64
+            ", but its own log shows that it did not win that term (%s). This leadership is "
+            "left out.",
+            log_place(r->import, report), r->import->result.servers[report->peer].name,
+            report->term, log_place(r->import, &r->cluster.at[denial - 1]));
+        r->warned = true;
+    }
+    return true;
+}
+
+/* The server goes on to name its false leader, until it logs that it has lost that one. */
+static void remove_from(reports *r, log_facts history)
+{
+    const log_fact *message = NULL;
+    uint32_t believed = 0;
+    uint64_t term = 0;
+    for (log_fact *fact = history.at; fact < history.at + history.n; fact++) {
+        message = latest_message(fact, message);
+        if (fact->kind == FACT_LOST_LEADER && believed && fact->peer == believed) {
+            fact->peer = 0;
+            fact->term = 0;
+            fact->has_term = false;
+        } else if (is_report(fact) && is_false(r, fact, message)) {
+            believed = fact->peer;
+            term = fact->term;
+            fact->kind = FACT_REMOVED;
+        } else if (fact->kind == FACT_SEES_LEADER && fact->term != term) {
+            believed = 0;
+        }
+    }
+}
+
+void log_remove_false_reports(log_import *import, log_facts cluster)
+{
+    reports r = {.import = import, .cluster = cluster};
+    bool lacks_win = false;
+    index_wins(&r);
+    for (log_facts history = {0}; log_next_server(cluster, &history);)
+        lacks_win |= index_reports(&r, history);
+    for (log_facts history = {0}; lacks_win && log_next_server(cluster, &history);)
+        index_denials(&r, history);
+    for (log_facts history = {0}; lacks_win && log_next_server(cluster, &history);)
+        remove_from(&r, history);
+    key_table_free(&r.terms);
+    key_table_free(&r.denials);
+}
