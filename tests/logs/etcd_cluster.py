@@ -37,8 +37,8 @@ class Cluster:
         self.advertised_urls = self.peer_urls  # a test may put proxies in between
         self.ids: dict[str, int] = {}
 
-    def start(self, name: str) -> None:
-        """Starts or restarts a server."""
+    def start(self, name: str, *options: str) -> None:
+        """Starts or restarts a server. The options apply to this start only."""
         command = [
             "etcd",
             f"--name={name}",
@@ -51,6 +51,7 @@ class Cluster:
             "--initial-election-tick-advance=false",
             "--election-timeout=2000",
             *self.options,
+            *options,
         ]
         with (self.folder / f"{name}.log").open("a") as log:
             self.processes[name] = subprocess.Popen(command, cwd=self.folder, stderr=log)
