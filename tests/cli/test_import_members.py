@@ -77,6 +77,10 @@ STORIES: dict[str, tuple[list[Line], list[str]]] = {
         ],
         [],
     ),
+    "removed, and no earlier list of the reporter": (
+        [*misses("a", "c", 5, 15), (16, "a", "a switched to configuration voters=(10 11)")],
+        [],
+    ),
     "the reporter is cut off": (misses("b", "a", 5, 15) + misses("b", "c", 5, 15), []),
     "the reporter campaigns": (
         [(4, "b", "b became pre-candidate at term 7"), *misses("b", "c", 5, 15)],

@@ -56,7 +56,6 @@ typedef struct member_record {
     const trace_event *start;    /* its latest one */
     const trace_event *entered;  /* gives its latest term */
     const trace_event *kept;     /* gives its latest term that is probably durable */
-    sim_set voters;              /* its latest list */
     size_t loss, forced, shared; /* 1 + the position of its latest such diagnosis, or 0 */
 } member_record;
 
@@ -101,7 +100,7 @@ typedef struct investigation {
     const trace_event *timeout_now;        /* its arrival from the leader */
     size_t change;       /* 1 + the position of the diagnosis of the end of `led`, or 0 */
     trace_diagnosis gap; /* why no leader follows `led`; its cause may be unknown */
-    sim_set removed;     /* were in a server's list of voters, and are not in the latest list */
+    sim_set last_list, removed; /* the latest list of voters, and those only in earlier ones */
     watched_server servers[SIM_NODES_MAX + 1];
     silence (*silences)[SIM_NODES_MAX + 1]; /* by the reporting server, and by its peer */
 } investigation;

@@ -166,6 +166,17 @@ static void forget_silences(investigation *in, sim_id id, bool also_of_others)
     }
 }
 
+/* A server that the list lacks has been removed, or else it is a nonvoter whose absence further
+ * reports will show. */
+static void read_voters(investigation *in, const trace_event *e)
+{
+    const sim_set voters = e->as->config.now.voters;
+    in->removed = (in->removed | in->last_list) & ~voters;
+    in->last_list = voters;
+    for (sim_id id = 0; (id = sim_next(in->voters.named & ~voters, id));)
+        forget_silences(in, id, true);
+}
+
 static bool is_last_leader(const investigation *in, sim_id id)
 {
     return in->led && in->led->leader == id &&
@@ -243,9 +254,7 @@ void diagnosis_read_members(investigation *in, const trace_event *e)
     } else if (e->kind == SIM_EVENT_DELIVER) {
         in->silences[e->node_id][trace_envelope_of(e)->head.from] = (silence){0};
     } else if (e->kind == SIM_EVENT_CONFIG && e->as->config.now.voters) {
-        const sim_set voters = e->as->config.now.voters;
-        in->removed = (in->removed | in->servers[e->node_id].member.voters) & ~voters;
-        in->servers[e->node_id].member.voters = voters;
+        read_voters(in, e);
     } else if (e->kind == SIM_EVENT_RESTART) {
         forget_silences(in, e->node_id, true);
         read_forcing(in, e);
