@@ -166,8 +166,15 @@ foreach part : [scenario_lib, feature_lib, trace_data_lib, trace_lib, run_lib, o
     files_lib, c_tests_lib]
   library_objects += part.extract_all_objects(recursive: false)
 endforeach
-wavetank_lib = static_library('wavetank', sim_joined, objects: library_objects,
-  build_by_default: is_top, install: is_top)
+can_rename = (is_top and not meson.is_cross_build() and host_machine.system() == 'linux' and
+  find_program('objcopy', required: false).found())
+wavetank_lib = static_library(can_rename ? 'wavetank_plain' : 'wavetank', sim_joined,
+  objects: library_objects, build_by_default: is_top, install: is_top and not can_rename)
+if can_rename
+  wavetank_lib = custom_target(output: 'libwavetank.a', input: wavetank_lib,
+    command: [files('tools/install/prefix_names'), '@INPUT@', '@OUTPUT@'],
+    install: true, install_dir: get_option('libdir'))
+endif
 system_libraries = cc.has_function('dlopen') ? [] : ['-ldl', '-pthread'] # glibc before 2.34
 
 # Version 0.1 also had libsim.a and libraft.a in folders of their own.  Meson's archives are thin

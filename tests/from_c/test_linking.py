@@ -4,6 +4,7 @@ import re
 import shlex
 import shutil
 import subprocess
+import sys
 from pathlib import Path
 
 import pytest
@@ -55,6 +56,19 @@ def test_the_template_as_a_library_before_and_after_ours(t: Case, kind: str) -> 
     for order in (libraries, libraries[::-1]):
         cc(t, "main.o", "my_raft.o", *order)
         run(t, "./a.out", FIRST)
+
+
+@pytest.mark.slow
+@pytest.mark.skipif(sys.platform != "linux", reason="internal names get their prefix on Linux")
+@pytest.mark.parametrize("kind", ["-c", "-shared"])
+def test_a_library_keeps_a_function_whose_name_we_use_too(t: Case, kind: str) -> None:
+    assert " wavetank_internal_log_put\n" in run(t, "nm", "-g", built("libwavetank.a"))
+    library = "int log_put(void) { return 7; } int mine(void) { return log_put(); }"
+    cc(t, kind, "-fPIC", "-o", "mine.o", t.write("mine.c", library))
+    main = "int mine(void);" + MAIN.replace("return ", "return mine() != 7 || ")
+    sources = [t.write("main.c", main), TEMPLATE / "raft.c", TEMPLATE / "my_raft.c"]
+    cc(t, *sources, t.path("mine.o"), built("libwavetank.a"))
+    run(t, "./a.out", FIRST)
 
 
 @pytest.mark.slow

@@ -161,6 +161,7 @@ def test_every_public_function_links_from_cpp(t, prefix, flags):
     symbols = run("nm", "-g", built("libwavetank.a"))[1]
     functions = sorted(declared & set(re.findall(r" T _?(\w+)", symbols)))
     assert len(functions) > 100
+    assert not declared & set(re.findall(r" wavetank_internal_(\w+)", symbols))
     source += "void *all[] = {" + ", ".join(f"(void *){f}" for f in functions) + "};\nint main() {}"
     succeeds(*cxx, *flags, input=source, cwd=t.folder)
 
