@@ -60,3 +60,10 @@ def test_the_result_passes_without_the_bug_of_a_library(t: Case) -> None:
     assert UNVERIFIED not in shrink(t, ONE_IS_MISSING, *broken)
     t.wavetank("run", *broken, RESULT).expect(1, out="expected w ok")
     t.wavetank("run", *python_library(t, "fixed", ""), RESULT).expect(0)
+
+
+@pytest.mark.slow
+def test_a_library_keeps_the_heartbeats_that_the_core_does_not_need(t: Case) -> None:
+    broken = python_library(t, "broken", WAITS_FOR_ALL)
+    shrink(t, ONE_IS_MISSING.replace("expect", "heartbeat n1\nsettle\nexpect"), *broken)
+    assert "heartbeat n1" in t.read(RESULT)

@@ -355,8 +355,8 @@ void wait_say_unheard_leader(inquiry *q, sim_id leader)
         s->term_us == q->counts->lasted_us && s->term_us >= LONG_US)
         wait_say(
             q, WAIT_CONTEXT,
-            "%s received no AppendEntriesReply from the voters %s in the %s %s, and has not "
+            "%s received no AppendEntriesReply from the voter%s %s in the %s %s, and has not "
             "stepped down",
-            wait_name(q, leader), wait_names(q, peers_of(q, leader)),
-            wait_time(q, q->counts->lasted_us), since(q));
+            wait_name(q, leader), sim_count(peers_of(q, leader)) == 1 ? "" : "s",
+            wait_names(q, peers_of(q, leader)), wait_time(q, q->counts->lasted_us), since(q));
 }

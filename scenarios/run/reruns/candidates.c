@@ -124,6 +124,25 @@ void rerun_list_far_waits(const rerun_subject *x, rerun_candidates *out)
     }
 }
 
+rerun_final_waits rerun_count_final_waits(const rerun_subject *x)
+{
+    rerun_final_waits waits = {0};
+    for (size_t next = x->step; (next = after_last_move(x->s, next)); next--) {
+        const scenario_step step = scenario_step_at(x->s, next - 1);
+        if (step.verb == SIM_VERB_HEARTBEAT)
+            waits.heartbeats++;
+        else if (step.verb == SIM_VERB_SETTLE)
+            waits.settles++;
+        else if (step.verb == SIM_VERB_CONVERGE)
+            waits.converges++;
+        else if (step.verb == SIM_VERB_ADVANCE)
+            waits.advanced_us += step.amount;
+        else
+            break;
+    }
+    return waits;
+}
+
 bool rerun_await_instead(const rerun_subject *x, rerun_change *out)
 {
     sim_text line = {0};

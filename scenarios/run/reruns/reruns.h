@@ -47,10 +47,17 @@ typedef struct rerun_change {
     uint32_t seeds_n;
 } rerun_change;
 
+/* The commands just before the failed line that only let the cluster work. */
+typedef struct rerun_final_waits {
+    uint32_t heartbeats, settles, converges;
+    uint64_t advanced_us;
+} rerun_final_waits;
+
 typedef struct rerun_result { /* plain data */
     trace_reruns report;
     rerun_change changes[TRACE_REMEDIES_MAX]; /* parallel to those of the report */
     rerun_cost cost;
+    rerun_final_waits final_waits;
     bool has_failed_line; /* the unchanged scenario has failed at a line that has reruns */
     uint64_t digest;      /* then of that run, as in a trace's footer, */
     uint64_t events;      /* and the number of its events */

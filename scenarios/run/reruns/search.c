@@ -385,7 +385,9 @@ void rerun_find(const scenario *s, const scenario_overrides *over, uint64_t even
     out->has_failed_line = rerun_begin(&state->subject, s, over, events_max, &out->cost);
     out->digest = state->subject.digest;
     out->events = state->subject.events;
-    if (out->has_failed_line)
+    if (out->has_failed_line) {
+        out->final_waits = rerun_count_final_waits(&state->subject);
         try_all(state);
+    }
     free(state);
 }

@@ -85,13 +85,26 @@ static bool still_holds(rerun_subject *x, const rerun_change *original)
     return false;
 }
 
+/* The built-in core stands for the library without its bug, but may be quicker.  For example,
+ * it sends the entries behind a snapshot at once, and a library with the next heartbeat. */
+static bool keeps_final_waits(const rerun_subject *x, const rerun_final_waits *original)
+{
+    const rerun_final_waits own = rerun_count_final_waits(x);
+    return own.heartbeats >= original->heartbeats && own.settles >= original->settles &&
+           own.converges >= original->converges && own.advanced_us >= original->advanced_us;
+}
+
 bool rerun_still_hold(const scenario *s, const scenario_overrides *over,
                       const rerun_result *original, uint64_t events_max, rerun_cost *cost)
 {
     rerun_subject x;
     *cost = (rerun_cost){0};
     bool all = rerun_begin(&x, s, over, events_max, cost);
-    for (uint32_t i = 0; all && i < original->report.changes_n; i++)
-        all = still_holds(&x, &original->changes[i]);
+    for (uint32_t i = 0; all && i < original->report.changes_n; i++) {
+        const rerun_change *change = &original->changes[i];
+        all = (change->kind != TRACE_REMEDY_ENGINE ||
+               keeps_final_waits(&x, &original->final_waits)) &&
+              still_holds(&x, change);
+    }
     return all;
 }

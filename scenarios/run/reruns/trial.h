@@ -65,6 +65,7 @@ typedef struct rerun_candidates {
 void rerun_list_near_waits(const rerun_subject *x, rerun_candidates *out);
 /* Waits at earlier lines. */
 void rerun_list_far_waits(const rerun_subject *x, rerun_candidates *out);
+rerun_final_waits rerun_count_final_waits(const rerun_subject *x);
 /* The failed `expect` as an `await`.  False: the line is something else. */
 bool rerun_await_instead(const rerun_subject *x, rerun_change *out);
 /* Removals of faults, the latest first.  The call of a definition that has nothing but faults
