@@ -15,6 +15,7 @@ scenario_files = files(
   'lang/commands/messages.c',
   'lang/commands/options.c',
   'lang/commands/preset.c',
+  'lang/commands/recovery.c',
   'lang/commands/repeat.c',
   'lang/commands/setup.c',
   'lang/commands/show_state.c',

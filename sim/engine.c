@@ -60,6 +60,8 @@ static bool can(const sim_engine *e, sim_need need)
         return e->step_down;
     case SIM_NEEDS_PREEMPT:
         return e->preempt && e->proceed;
+    case SIM_NEEDS_FORCE_CONFIG:
+        return e->force_config;
     case SIM_NEEDS_TRANSFER:
         return e->transfer;
     case SIM_NEEDS_CHANGE:

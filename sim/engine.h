@@ -115,6 +115,17 @@ typedef struct sim_start_details {
         *entry_extras; /* one for each of sim_durable.entries; NULL: all are empty */
 } sim_start_details;
 
+/* What force_config() is asked for, and what it has made of a disk (docs/recovery.md). */
+typedef struct sim_forcing {
+    sim_membership members; /* given; the engine may replace them with those that it has stored */
+    /* Given as the end of the log.  The entries up to here become committed, and a snapshot with
+     * the members replaces them.  An engine that discards later entries lowers it. */
+    sim_entry_id last;
+    sim_extra extra;     /* of that snapshot */
+    const char *refusal; /* why the library leaves the disk as it is, or NULL */
+    const char *failure; /* as the text of a SIM_DO_FAILED, or NULL */
+} sim_forcing;
+
 typedef enum sim_change {
     SIM_CHANGE_ADD_VOTER,
     SIM_CHANGE_ADD_LEARNER,
@@ -488,6 +499,10 @@ typedef struct sim_engine {
     /* With SIM_CAN_ANSWERS: the ticket of the proposal whose command this entry has, or 0.
      * NULL: the entry's `data` is still the pointer that propose() got. */
     uint64_t (*ticket_of)(const sim_entry *e);
+    /* Recovers a stopped node's disk with other members, as an operator's tool does.  It takes
+     * the place of start() on an instance of its own, and only free() follows.  It leaves no
+     * actions, and what `forcing` points to must be valid until then. */
+    void (*force_config)(void *self, const sim_durable *disk, sim_forcing *forcing);
 } sim_engine;
 
 extern const sim_engine sim_engine_native;
@@ -532,7 +547,8 @@ void sim_engine_forget(const sim_engine *e);
     X(NO_PRE_VOTE, "start an election without pre-vote")                                       \
     X(ASYNC_WRITES, "go on while a write is pending")                                          \
     X(UNORDERED, "take messages out of order or twice")                                        \
-    X(PREEMPT, "stop one of its threads")
+    X(PREEMPT, "stop one of its threads")                                                      \
+    X(FORCE_CONFIG, "force a membership")
 #define SIM_NAME(name, text) SIM_NEEDS_##name,
 typedef enum sim_need { SIM_NEEDS(SIM_NAME) SIM_NEED_COUNT } sim_need;
 #undef SIM_NAME

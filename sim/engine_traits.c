@@ -86,6 +86,7 @@ const sim_trait sim_traits[] = {
     {"timers", SIM_TRAIT_CAPABILITY, CAN(SIM_CAN_TIMERS)},
     {"match", SIM_TRAIT_CAPABILITY, FUNCTION(match)},
     {"preempt", SIM_TRAIT_CAPABILITY, FUNCTION(preempt)},
+    {"force_config", SIM_TRAIT_CAPABILITY, FUNCTION(force_config)},
     {0},
 };
 

@@ -25,6 +25,8 @@ typedef enum trace_loss_cause {
     TRACE_LOSS_WIPE,
     TRACE_LOSS_DAMAGE,
     TRACE_LOSS_OTHER, /* the running server dropped it, and no event says how */
+    TRACE_LOSS_BACKUP,
+    TRACE_LOSS_FORCING, /* the library's recovery tool has discarded it */
 } trace_loss_cause;
 
 /* A step that took entries, or a vote or a term, from a server. */

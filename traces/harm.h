@@ -11,9 +11,10 @@
 #define TRACES_HARM_H
 #include "traces/trace.h"
 
-/* Appends one sentence per line.  A violation without a known rule may have none. */
+/* Appends one sentence per line, and then what an operator's recoveries have cost.  A violation
+ * without a known rule may have none. */
 void trace_harm(const trace *t, const trace_event *violation, sim_text *out);
-/* Appends these sentences as a paragraph of a report, with its heading. */
+/* Appends these sentences as paragraphs of a report, with their headings. */
 void trace_harm_report(const trace *t, const trace_event *violation, bool colour,
                        sim_text *out);
 

@@ -253,6 +253,18 @@ static inline sim_disk_op trace_disk_op(const trace_event *e)
 {
     return e->kind == SIM_EVENT_DISK ? e->as->disk.op_id : SIM_DISK_OP_OTHER;
 }
+/* A restart from a backup, or with forced members. */
+static inline bool trace_is_recovery(const trace_event *e)
+{
+    return e->kind == SIM_EVENT_RESTART && e->node_id &&
+           (e->as->lifecycle.backup || e->as->lifecycle.forced);
+}
+/* Whether a restart with forced members is the direct cause of the event. */
+static inline bool trace_is_forced(const trace *t, const trace_event *e)
+{
+    const trace_event *cause = e->cause && e->cause < e->seq ? &t->events[e->cause - 1] : NULL;
+    return cause && cause->kind == SIM_EVENT_RESTART && cause->as->lifecycle.forced;
+}
 static inline sim_snapshot_op trace_snapshot_op(const trace_event *e)
 {
     return e->kind == SIM_EVENT_SNAPSHOT ? e->as->snapshot.op_id : SIM_SNAPSHOT_OP_OTHER;

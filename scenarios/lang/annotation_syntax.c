@@ -32,7 +32,7 @@ static const char *const phrases[] = {
     "healed",
     "cut @",
     "holding/released/reordered/corrupted",
-    "crashed Q",
+    "crashed/restarted/backup Q",
     "crashed/restarted/paused/resumed",
     "disk W Q",
     "disk/persisted W",
@@ -95,7 +95,8 @@ typedef struct name_search {
 static void compare_name(void *self, const char *kind, const char *name)
 {
     name_search *search = self;
-    search->found |= strcmp(kind, "definition") != 0 && strcmp(name, search->word) == 0;
+    search->found |=
+        !lang_has_word("definition backup", kind) && strcmp(name, search->word) == 0;
 }
 
 static bool is_name(const reader *r)

@@ -13,6 +13,8 @@ void scenario_own_names(const scenario *s, scenario_name_fn *fn, void *self)
         fn(self, "node", s->lets[i].name);
     for (size_t i = 0; i < s->names_n; i++)
         fn(self, "request", s->names[i]);
+    for (const lang_backup *backup = s->backups; backup; backup = backup->next)
+        fn(self, "backup", backup->name);
     for (const lang_lines *file = s->lines; file < s->lines + s->files_n; file++)
         for (size_t i = 0; i < file->n; i++)
             if (lang_is_word(&file->at[i].tokens[0], "define") && file->at[i].n > 1)
@@ -55,7 +57,9 @@ typedef struct matcher {
 /* What the help of these commands says in its text, and not in its forms. */
 static const char more_forms[] = "link A -> B loss PERCENT latency RANGE\n"
                                  "link A -> B latency RANGE loss PERCENT\n"
-                                 "restart NODES [wiped] with [OPTION VALUE]…";
+                                 "restart NODES [wiped] with [OPTION VALUE]…\n"
+                                 "restart NODES [from NAME] [forcing config NODES] with "
+                                 "[OPTION VALUE]…";
 static const char sent_on_any_link[] = "sent [TYPE] [FIELD VALUE]… [[at least|most] N times]";
 static const char ellipsis[] = "…";
 
@@ -127,6 +131,7 @@ static const char *kind_of(const char *placeholder, const char *keyword)
         {"N", NULL, "number"},        {"N@T", NULL, "number"},
         {"#ID", NULL, "number"},      {"DURATION", NULL, "number"},
         {"RANGE", NULL, "number"},    {"PERCENT", NULL, "number"},
+        {"NAME", "from", "backup"},
     };
     for (size_t i = 0; i < sizeof rows / sizeof *rows; i++)
         if (strcmp(placeholder, rows[i].placeholder) == 0 &&

@@ -79,7 +79,7 @@ static void await_violation(const lang_run *r)
         sim_violation_await(r->t, awaited);
 }
 
-/* The scenario plants a bug and says what it breaks: that is how it passes. */
+/* The scenario says what its bug or its operator breaks: that is how it passes. */
 static bool was_expected(lang_run *r)
 {
     const lang_step *step = violation_to_come(r);
@@ -142,10 +142,16 @@ static bool goes_on(lang_run *r, bool done)
                                              v->invariant, v->assertion)
                                : lang_format(&r->out->arena, "%s is violated", v->invariant);
     }
+    if (v && was_expected(r))
+        return false;
+    if (v && v->last_words) {
+        r->out->has_crashed = true;
+        r->out->details = sim_arena_text(&r->out->arena, v->last_words, strlen(v->last_words));
+    }
     if (v)
-        return !was_expected(r) && fail(r, SCENARIO_VIOLATION, v->cite,
-                                        lang_format(&r->out->arena, "%s is violated: %s; %s",
-                                                    v->invariant, v->one, v->other));
+        return fail(r, SCENARIO_VIOLATION, v->cite,
+                    lang_format(&r->out->arena, "%s is violated: %s; %s", v->invariant, v->one,
+                                v->other));
     if (r->stop && *r->stop)
         return fail(r, SCENARIO_STOPPED, NULL, "stopped here");
     if (done)
@@ -241,7 +247,7 @@ bool lang_run_setup(lang_run *r)
 }
 
 /* `restart all` means those that are down; when there are none, the first node says so. */
-static sim_set meant(const lang_run *r, const lang_args *a)
+sim_set lang_meant_nodes(const lang_run *r, const lang_args *a)
 {
     const uint8_t from = r->step->what->ops->from;
     sim_set set = 0;
@@ -302,7 +308,7 @@ static void emit_command(lang_run *r, const lang_step *step)
 
 static bool on_each(lang_run *r, const lang_args *a)
 {
-    const sim_set nodes = meant(r, a);
+    const sim_set nodes = lang_meant_nodes(r, a);
     for (sim_id id = 0; (id = sim_next(nodes, id)) && !sim_violation(r->t);)
         if (!a->each(r->t, id, &r->error))
             return false;

@@ -246,6 +246,12 @@ typedef struct lang_option_line {
     struct lang_option_line *next;
 } lang_option_line;
 
+/* A name that `backup` has given. */
+typedef struct lang_backup {
+    const char *name;
+    const struct lang_backup *next;
+} lang_backup;
+
 /* A `with` line. */
 typedef struct lang_axis {
     const char *name;
@@ -298,6 +304,7 @@ struct scenario {
     uint32_t option_at[64]; /* the line that sets each row of sim_option_table, or 0 */
     struct lang_option_line *option_lines; /* those that name nodes, in their order */
     const lang_line *missing_engine;       /* the `engine` line, if it names an unknown one */
+    const lang_backup *backups;            /* the newest first */
 };
 enum { LANG_FILES_MAX = SCENARIO_INCLUDE_DEPTH_MAX * 4 };
 

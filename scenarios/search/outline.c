@@ -224,7 +224,10 @@ static void observe_lifecycle(search_outliner *w, const sim_event *e)
                                               : "stops"));
     else if (e->kind == SIM_EVENT_RESTART)
         add_fault(w, CONTEXT_RESTART, e->node,
-                  PARTS(how == SIM_HOW_WIPED ? "restarts with an empty disk" : "restarts"));
+                  PARTS(how == SIM_HOW_WIPED     ? "restarts with an empty disk"
+                        : e->as.lifecycle.forced ? "restarts with forced members"
+                        : e->as.lifecycle.backup ? "restarts from a backup"
+                                                 : "restarts"));
     else if (e->kind == SIM_EVENT_PAUSE)
         add_fault(w, CONTEXT_PAUSE, e->node, PARTS("is paused"));
     else

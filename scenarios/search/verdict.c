@@ -72,7 +72,8 @@ static bool is_legal_heartbeat(const sim *t, const sim_message *m)
 static bool loses_durable_data(const sim_event *e)
 {
     if (e->kind == SIM_EVENT_RESTART)
-        return e->as.lifecycle.how_id == SIM_HOW_WIPED;
+        return e->as.lifecycle.how_id == SIM_HOW_WIPED || e->as.lifecycle.backup ||
+               e->as.lifecycle.forced;
     /* A torn write without a number hits an entry that was durable already. */
     return e->kind == SIM_EVENT_DISK && !e->as.disk.write &&
            !e->as.disk.what && /* a node with a damaged vote or snapshot does not start */

@@ -42,7 +42,7 @@ static inline bool search_is_finding(search_result ending)
  * lease read. */
 typedef enum search_excuse {
     EXCUSE_NONE,
-    EXCUSE_DISK,       /* durable data was wiped, corrupted or torn */
+    EXCUSE_DISK,       /* durable data was wiped, corrupted, torn, restored or forced */
     EXCUSE_FORGERY,    /* a message that no correct node would send */
     EXCUSE_CLOCK,      /* skew or drift */
     EXCUSE_CAMPAIGN,   /* `campaign anyway` */

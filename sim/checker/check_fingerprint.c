@@ -40,6 +40,9 @@ static void fold_node(uint64_t *hash, const check_node *n)
              n->previous_members.voters, n->previous_members.outgoing, n->term_is_unsaved);
     SIM_FOLD(hash, n->reported_term, n->reported_vote_term, n->reported_vote, n->reported_last,
              n->truncate_term, n->forged_term, n->forged_up_to, n->commit, n->applied);
+    if (n->recovery_seq)
+        SIM_FOLD(hash, n->forced.members.voters, n->forced.index, n->forced.committed,
+                 n->unrecovered_last, n->sent_seq > n->recovery_seq);
     for (size_t i = 0; i < n->runs_n; i++)
         SIM_FOLD(hash, n->runs[i].first, n->runs[i].term);
     for (size_t i = 0; i < n->truncations_n; i++)
@@ -57,6 +60,8 @@ uint64_t sim_check_fingerprint(const sim_check *c)
         if (c->at[id].heard.index > c->committed)
             SIM_FOLD(&hash, c->at[id].heard.index, c->at[id].heard.term);
     }
+    if (c->forcings.seq)
+        SIM_FOLD(&hash, c->forcings.term, c->forcings.last);
     if (c->decided.index > c->committed)
         SIM_FOLD(&hash, c->decided.index, c->decided.term);
     for (uint64_t i = 1; i < c->history_begin && i < CHECK_BEGINNING && c->beginning; i++)

@@ -80,7 +80,7 @@ static bool rare_disk(sim_check *c, const sim_event *n)
     /* A write that is torn was not durable, unless the disk had nothing left to do. */
     if ((op == SIM_DISK_OP_DAMAGED && !n->as.disk.what) || /* else it will not start */
         (op == SIM_DISK_OP_TORN && !n->as.disk.write))
-        check_disk_damaged(&c->at[n->node]);
+        check_disk_damaged(c, &c->at[n->node]);
     /* One that leaves some of its entries has done its truncation. */
     if (op == SIM_DISK_OP_TORN && n->as.disk.write && n->as.disk.n &&
         !n->as.disk.snapshot.index)

@@ -147,6 +147,8 @@ SIM_COLD static bool held_by_other_members(sim_check *c, const check_node *n, ui
                                            uint64_t seq)
 {
     const sim_membership *past;
+    if (to <= n->forced.index) /* the operator has decided it, and no quorum */
+        return true;
     for (size_t cursor = 0; (past = check_past_membership_next(c, n, to, &cursor));)
         if (is_held_by(c, past, to))
             return true;

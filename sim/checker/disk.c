@@ -95,7 +95,9 @@ static bool still_held(sim_check *c, sim_id node, uint64_t index, uint64_t seq)
 {
     sim_set holders;
     const check_index *at = check_index_at(c, index);
-    if (!at || !at->committed || check_quorum_holds(c, index, &holders))
+    /* Forced members may never have had a quorum for the entries before them. */
+    if (!at || !at->committed || index <= c->forcings.last ||
+        check_quorum_holds(c, index, &holders))
         return true;
     check_say_committed(c, index);
     check_say_holders(c, holders, index, seq, node);
@@ -123,11 +125,15 @@ void check_note_truncation(check_node *n, uint64_t from)
         n->truncate_from = from;
 }
 
-void check_disk_damaged(check_node *n)
+void check_disk_damaged(const sim_check *c, check_node *n)
 {
     n->disk_damaged = true;
-    if (n->synced > n->lost.index &&
-        n->synced >= n->base) /* else what it lost before was more */
+    if (n->synced < n->base)
+        return;
+    /* What it lost before may be longer, and still lack a committed entry that it has now. */
+    const uint64_t high = n->synced < c->committed ? n->synced : c->committed;
+    const uint64_t held = check_agrees_up_to(c, n, n->base, high);
+    if (n->synced > n->lost.index || (held && !had(c, n->lost, held)))
         n->lost = (sim_entry_id){n->synced, check_term_at(n, n->synced)};
 }
 

@@ -12,6 +12,7 @@
  *   commit.c       what is committed
  *   unreported_commits.c  what leaders may have committed without showing it
  *   state.c        what is applied, and snapshots
+ *   recoveries.c   restarts from a backup, and with forced members
  *   restart.c      crashes, and what nodes come back with
  *   clients.c      the answers that clients get
  *   library.c      what a library reports of its own state machine and assertions
@@ -153,6 +154,13 @@ typedef struct check_node {
     /* Up to this term, forged messages may have misled it about the log up to this index. */
     uint64_t forged_term, forged_up_to;
     sim_entry_id truncated_end; /* of the log before truncate_from was set */
+    struct {                    /* until its disk is replaced, or it installs a snapshot */
+        sim_membership members; /* no voters: none were forced */
+        uint64_t index;         /* they hold from this entry on */
+        uint64_t committed;     /* by any node, at that time */
+    } forced;
+    /* The last index on its disk before an operator last recovered it, and that restart. */
+    uint64_t unrecovered_last, recovery_seq;
 } check_node;
 
 typedef struct check_past_membership { /* of the leader of a term */
@@ -210,6 +218,11 @@ struct sim_check {
     char entry_names[CHECK_ENTRY_NAMES][112]; /* while a fact is formatted */
     uint32_t entry_names_used;
     uint64_t answered; /* the highest index in an answer to a client; only if leaders resume */
+    /* Of all restarts with forced members: the last event, or 0; the lowest term; and the
+     * highest index in one of their logs. */
+    struct {
+        uint64_t seq, term, last;
+    } forcings;
 };
 
 /* ---- violation.c ------------------------------------------------------------------------- */
@@ -328,10 +341,14 @@ void check_log_rebase(check_node *n, sim_entry_id snapshot, bool replaces);
 /* Whether a node stated this about a term, and has forgotten since that it ever was in it: a
  * crash took the term before it was durable, so that nobody else heard of it, neither of the
  * leader (a sole voter elects itself before its disk is done) nor of its entries.  The same
- * holds for a leadership of which the crash left nothing. */
+ * holds for a leadership of which the crash left nothing.  And a node with forced members never
+ * hears of the later terms of the old cluster, so it may use those whose leaders are gone. */
 static inline bool check_is_void(const sim_check *c, check_source source, uint64_t term)
 {
     const check_node *n = &c->at[check_node_of(source)];
+    if (check_seq_of(source) < c->forcings.seq && term > c->forcings.term &&
+        (n->role != SIM_LEADER || n->role_term != term || n->role_seq > c->forcings.seq))
+        return true;
     return (n->start_term < term && check_seq_of(source) < n->start_seq) ||
            (n->void_term == term && check_seq_of(source) < n->void_seq);
 }
@@ -381,7 +398,7 @@ bool check_lower_synced(sim_check *c, sim_id node, uint64_t synced, uint64_t seq
 /* The running step removes the node's entries from this index on. */
 void check_note_truncation(check_node *n, uint64_t from);
 /* An operator takes durable data away: the node goes on counting for what it held. */
-void check_disk_damaged(check_node *n);
+void check_disk_damaged(const sim_check *c, check_node *n);
 
 /* ---- the others: a function for each event ------------------------------------------------
  */
@@ -393,6 +410,9 @@ bool check_vote(sim_check *c, uint64_t seq, sim_id node, sim_id candidate);
 bool check_role(sim_check *c, const sim_event *n);
 bool check_truncate(sim_check *c, uint64_t seq, sim_id node, uint64_t from);
 bool check_log_end(sim_check *c, const sim_event *n);
+/* For each restart, before and after the node's log is read. */
+void check_recovery_begin(sim_check *c, const sim_event *restart);
+void check_recovery_end(sim_check *c, const sim_event *restart, uint64_t term);
 void check_crash(sim_check *c, sim_id node);
 bool check_restart(sim_check *c, const sim_event *n);
 bool check_snapshot(sim_check *c, const sim_event *n);

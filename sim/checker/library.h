@@ -21,6 +21,10 @@ bool sim_check_library_report(sim_check *c, uint64_t seq, sim_id node,
 /* The first command that the running node has committed and its state machine lacks, or 0. */
 uint64_t sim_check_library_unapplied(const sim_check *c, sim_id node);
 
+/* The node's library has crashed in the call `seq`.  False: that is a violation, because an
+ * operator has taken committed entries from this node, or from a follower that it leads. */
+bool sim_check_library_stops(sim_check *c, uint64_t seq, sim_id node);
+
 /* What an engine that answers writes itself has told a client (sim/node/answers.c). */
 typedef struct sim_check_answer {
     sim_id node;

@@ -38,7 +38,7 @@ static void set(const sim_check *c, check_node *n, const check_config *newest)
         n->active_members = newest->members;
 }
 
-void check_config_find(const sim_check *c, check_node *n)
+static void find_logged(const sim_check *c, check_node *n)
 {
     /* A lagging node's log can reach below the remembered history.  The terms there are only
      * guessed, and a newer configuration there may be forgotten. */
@@ -55,6 +55,21 @@ void check_config_find(const sim_check *c, check_node *n)
     }
     const bool forgotten = c->configs_forgotten || (lags && c->configs_n);
     set(c, n, &(check_config){.members = c->first, .forgotten = forgotten});
+}
+
+/* Forced members are in no entry.  They replace those of the forced node's log, and reach other
+ * nodes in a snapshot or a copied disk, which then cannot be told from the old cluster's. */
+void check_config_find(const sim_check *c, check_node *n)
+{
+    find_logged(c, n);
+    if (!c->forcings.seq)
+        return;
+    if (n->forced.index > n->last) /* its library has discarded entries */
+        n->forced.index = n->last;
+    if (n->forced.members.voters && n->config.index <= n->forced.index)
+        set(c, n, &(check_config){.index = n->forced.index, .members = n->forced.members});
+    else if (n->config.index <= n->base && n->config.index <= c->forcings.last)
+        n->config.forgotten = true;
 }
 
 /* The newest uncommitted entry of the node's log below index that changes the voters. */
@@ -206,7 +221,10 @@ bool check_uses_log_config(sim_check *c, sim_id node, uint64_t seq)
     sim_text text[2] = {{0}, {0}};
     put_for_contrast(c, log, says, &text[0]);
     put_for_contrast(c, says, log, &text[1]);
-    if (n->config.index)
+    if (n->forced.members.voters && n->config.index == n->forced.index)
+        check_say_one(c, n->recovery_seq, 0, 0, "the configuration of %s was forced to be %s",
+                      check_name(c, node), text[0].at);
+    else if (n->config.index)
         check_say_one(c, n->config.seq, 0, n->config.index,
                       "the newest configuration in the log of %s, at index %" PRIu64 ", is %s",
                       check_name(c, node), n->config.index, text[0].at);

@@ -4,7 +4,6 @@
 #include "sim/checker/midlife.h"
 
 #include <inttypes.h>
-#include <string.h>
 
 void check_crash(sim_check *c, sim_id node)
 {
@@ -169,8 +168,7 @@ bool check_restart(sim_check *c, const sim_event *event)
                                       : (sim_entry_id){0};
     const sim_entry_id last =
         s->last.index > snapshot.index ? check_rank_on_disk(c, n, s->last) : snapshot;
-    if (event->as.lifecycle.how && strcmp(event->as.lifecycle.how, "wiped") == 0)
-        check_disk_damaged(n);
+    check_recovery_begin(c, event);
     if (!starts_on_snapshot(c, node, snapshot, event->seq) ||
         !check_lower_synced(c, node, last.index, event->seq))
         return false;
@@ -180,6 +178,7 @@ bool check_restart(sim_check *c, const sim_event *event)
     n->log_seq = event->seq;
     if (n->disk_damaged)
         forget_reported(n, s->term);
+    check_recovery_end(c, event, s->term);
     if (!knows_its_term(c, node, s->term, event->seq) || !holds_still(c, node, event->seq))
         return false;
     start(n, s, event->seq, node);

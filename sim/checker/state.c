@@ -224,6 +224,7 @@ static bool arrived(sim_check *c, sim_id node, sim_entry_id p, sim_entry_id last
     n->commit_source = check_source_of(seq, node);
     check_log_rebase(n, p, !keeps_log);
     n->log_seq = seq;
+    n->forced.members = (sim_membership){0};
     check_config_find(c, n);
     check_forget(c);
     return true;

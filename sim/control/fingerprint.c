@@ -125,6 +125,8 @@ static void fold_disk(hasher *h, const sim_disk *d)
              d->slow);
     if (d->vote_damaged || d->snapshot_damaged)
         SIM_FOLD(&h->hash, d->vote_damaged, d->snapshot_damaged);
+    if (d->forced_voters)
+        SIM_FOLD(&h->hash, d->forced_voters);
     for (size_t i = 0; i < d->undamaged_n; i++)
         SIM_FOLD(&h->hash, d->undamaged[i].index);
     if (h->scope.details & SIM_DETAIL_LAST_APPEND)
@@ -286,6 +288,10 @@ uint64_t sim_fingerprint(const sim *t, const sim_fingerprint_scope *scope)
         SIM_FOLD(&h.hash, t->removed);
     for (uint32_t id = 1; id <= t->nodes; id++)
         fold_node(&h, &t->node[id]);
+    for (const sim_disk_backup *backup = t->backups; backup; backup = backup->next) {
+        fold_disk(&h, &backup->disk);
+        SIM_FOLD(&h.hash, backup->extras ? sim_extras_fingerprint(backup->extras, 0) : 0);
+    }
     fold_network(&h);
     fold_clients(&h);
     fold_plan(&h);

@@ -334,24 +334,66 @@ static void emit_record(sim *t, sim_id node, sim_disk_op op, sim_disk_record rec
     sim_emit(t, &event);
 }
 
+/* A crashed node, or NULL with an error. */
+static sim_node *crashed(sim *t, sim_id node, sim_error *error)
+{
+    sim_node *n = movable(t, node, error);
+    if (!n || n->lifecycle == SIM_CRASHED)
+        return n;
+    sim_fail(error, "%s is running", t->names[node]);
+    sim_hint(error, "crash %s first", t->names[node]);
+    return NULL;
+}
+
+/* Unlike the end of a log, neither record can be dropped and fetched again: the node could vote
+ * twice, or it would have a log without its beginning. */
+static bool refuses_to_start(sim *t, const sim_node *n)
+{
+    if (!n->disk.vote_damaged && !n->disk.snapshot_damaged)
+        return false;
+    emit_record(t, n->id, SIM_DISK_OP_CORRUPT,
+                n->disk.vote_damaged ? SIM_RECORD_VOTE : SIM_RECORD_SNAPSHOT);
+    return true;
+}
+
 bool sim_restart(sim *t, sim_id node, bool wiped, sim_error *error)
 {
+    sim_node *n = crashed(t, node, error);
+    if (!n || (!wiped && refuses_to_start(t, n)))
+        return n != NULL;
+    sim_input_start(t, n, sim_node_restart(t, n, wiped, t->command));
+    return sim_finish(t, error);
+}
+
+bool sim_backup(sim *t, sim_id node, const char *name, sim_error *error)
+{
+    assert(name && *name);
     sim_node *n = movable(t, node, error);
     if (!n)
         return false;
-    if (n->lifecycle != SIM_CRASHED) {
-        sim_fail(error, "%s is running", t->names[node]);
-        sim_hint(error, "crash %s first", t->names[node]);
+    if (n->disk.vote_damaged || n->disk.snapshot_damaged)
+        return sim_fail(error, "no node could start from a backup of %s, whose %s is damaged",
+                        t->names[node], n->disk.vote_damaged ? "vote" : "snapshot");
+    sim_node_backup(t, n, name, t->command);
+    return true;
+}
+
+bool sim_recover(sim *t, sim_id node, const char *backup, sim_set voters, sim_error *error)
+{
+    assert((backup || voters) && !(voters & ~sim_first_nodes(t->nodes)));
+    sim_node *n = crashed(t, node, error);
+    if (!n || (voters && !sim_can(t, SIM_NEEDS_FORCE_CONFIG, error)))
         return false;
-    }
-    /* Unlike the end of a log, neither record can be dropped and fetched again: the node could
-     * vote twice, or it would have a log without its beginning. */
-    if (!wiped && (n->disk.vote_damaged || n->disk.snapshot_damaged)) {
-        emit_record(t, node, SIM_DISK_OP_CORRUPT,
-                    n->disk.vote_damaged ? SIM_RECORD_VOTE : SIM_RECORD_SNAPSHOT);
+    const sim_disk_backup *copy = backup ? sim_backup_named(t, backup) : NULL;
+    if (backup && !copy)
+        return sim_fail(error, "the backup '%s' has not been made", backup);
+    if (!copy && refuses_to_start(t, n))
         return true;
-    }
-    sim_input_start(t, n, sim_node_restart(t, n, wiped, t->command));
+    uint64_t restart = 0;
+    if (!sim_node_recover(t, n, copy, voters, &restart, error))
+        return false;
+    if (!t->violation.invariant)
+        sim_input_start(t, n, restart);
     return sim_finish(t, error);
 }
 

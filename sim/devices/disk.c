@@ -361,6 +361,14 @@ uint64_t sim_disk_sound(const sim_disk *d)
     return sim_disk_last(d);
 }
 
+static void fill_log(sim_disk *d, const sim_entry *log, uint64_t n)
+{
+    assert(!d->log_n);
+    d->log = sim_pool_grow(d->pool, d->log, &d->log_capacity, (size_t)n, sizeof *d->log);
+    for (uint64_t i = 0; i < n; i++)
+        d->log[d->log_n++] = log[i];
+}
+
 void sim_disk_wipe(sim_disk *d)
 {
     d->term = 0;
@@ -371,6 +379,20 @@ void sim_disk_wipe(sim_disk *d)
     d->base = d->log_n = 0;
     d->append_n = 0;
     d->torn = d->vote_damaged = d->snapshot_damaged = false;
+    d->forced_voters = 0;
+}
+
+void sim_disk_copy(sim_disk *d, const sim_disk *from)
+{
+    assert(d != from && !sim_disk_busy(d) && !from->vote_damaged && !from->snapshot_damaged);
+    sim_disk_wipe(d);
+    fill_log(d, from->log, sim_disk_sound(from) - from->base);
+    d->term = from->term;
+    d->vote = from->vote;
+    d->commit = from->commit;
+    d->base = from->base;
+    d->forced_voters = from->forced_voters;
+    d->snapshot_data = from->snapshot_data ? sim_snapshot_data_hold(from->snapshot_data) : NULL;
 }
 
 void sim_disk_cut(sim_disk *d, uint64_t last)
@@ -386,7 +408,5 @@ void sim_disk_preset(sim_disk *d, uint64_t term, sim_id vote, const sim_entry *l
     assert(!d->log_n && !d->submitted);
     d->term = term;
     d->vote = vote;
-    d->log = sim_pool_grow(d->pool, d->log, &d->log_capacity, (size_t)n, sizeof *d->log);
-    for (uint64_t i = 0; i < n; i++)
-        d->log[d->log_n++] = log[i];
+    fill_log(d, log, n);
 }

@@ -90,6 +90,7 @@ typedef struct sim_disk {
     uint64_t queued_seq; /* 0: none */
     sim_us last_due;     /* of the last submitted write: none is durable before it */
     sim_pool *pool;
+    sim_set forced_voters; /* durable: forced on an empty log, so no snapshot has them; or 0 */
 } sim_disk;
 
 static inline uint64_t sim_disk_last(const sim_disk *d) /* the last index that is durable */
@@ -173,6 +174,8 @@ void sim_disk_damage(sim_disk *d, sim_arena *a, uint64_t index);
 /* The last index up to which every entry has its checksum. */
 uint64_t sim_disk_sound(const sim_disk *d);
 void sim_disk_wipe(sim_disk *d); /* all that is durable; how it behaves stays */
+/* Replaces all that is durable with what a start would find on the other disk. */
+void sim_disk_copy(sim_disk *d, const sim_disk *from);
 void sim_disk_cut(sim_disk *d, uint64_t last);
 /* Puts a log there before the first boot. */
 void sim_disk_preset(sim_disk *d, uint64_t term, sim_id vote, const sim_entry *log, uint64_t n);

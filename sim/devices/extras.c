@@ -13,12 +13,17 @@ static void replace(const sim_extras *x, sim_extra *place, sim_extra value)
     *place = value;
 }
 
+static sim_extra copy_of(const sim_extras *x, sim_extra given)
+{
+    assert(given.bytes || !given.n);
+    return (sim_extra){given.n ? memcpy(sim_pool_take(x->pool, given.n), given.bytes, given.n)
+                               : NULL,
+                       given.n};
+}
+
 void sim_extras_put(sim_extras *x, sim_pending_extra extra)
 {
-    const sim_extra given = extra.value;
-    assert(given.bytes || !given.n);
-    extra.value.bytes =
-        given.n ? memcpy(sim_pool_take(x->pool, given.n), given.bytes, given.n) : NULL;
+    extra.value = copy_of(x, extra.value);
     SIM_RING_PUSH(x->pool, &x->pending, extra);
 }
 
@@ -80,6 +85,18 @@ void sim_extras_wipe(sim_extras *x)
     replace(x, &x->snapshot, (sim_extra){0});
     rebase(x, UINT64_MAX);
     x->base = 0;
+}
+
+void sim_extras_copy(sim_extras *x, const sim_extras *from)
+{
+    assert(x != from);
+    sim_extras_wipe(x);
+    x->vote = copy_of(x, from->vote);
+    x->snapshot = copy_of(x, from->snapshot);
+    x->base = from->base;
+    extend(x, from->entries_n);
+    for (size_t i = 0; i < from->entries_n; i++)
+        x->entries[i] = copy_of(x, from->entries[i]);
 }
 
 void sim_extras_read(sim_extras *x, uint64_t base, uint64_t n, sim_start_details *out)

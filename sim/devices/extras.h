@@ -43,6 +43,8 @@ void sim_extras_complete(sim_extras *x, uint64_t write);
 /* The same, and all later writes are lost. */
 void sim_extras_crash(sim_extras *x, uint64_t write);
 void sim_extras_wipe(sim_extras *x);
+/* Replaces all with the completed extras of another disk. */
+void sim_extras_copy(sim_extras *x, const sim_extras *from);
 /* Sets the extras of a disk whose log has n entries after index base.  They are valid until the
  * next change. */
 void sim_extras_read(sim_extras *x, uint64_t base, uint64_t n, sim_start_details *out);

@@ -164,6 +164,12 @@ static void native_start(void *self, sim_us now, const sim_durable *disk)
     step(n, &e);
 }
 
+/* The core takes its members from its snapshot, so it can keep the whole log, as is given. */
+static void native_force_config(void *self, const sim_durable *disk, sim_forcing *forcing)
+{
+    (void)self, (void)disk, (void)forcing;
+}
+
 /* An event whose other members are not set: there are many of them. */
 static inline void begin_event(raft_event *e, raft_event_kind kind, sim_us now)
 {
@@ -603,5 +609,6 @@ const sim_engine sim_engine_native = {
     .message_reason = native_message_reason,
     .catch_up = native_catch_up,
     .match = native_match,
+    .force_config = native_force_config,
     .can = SIM_CAN_DEMOTE | SIM_CAN_ARM_AFTER_WRITES | SIM_CAN_FOLLOWER_READS,
 };

@@ -244,6 +244,7 @@ SIM_INLINE void sim_event_disk(sim_event *event, sim_id node, sim_disk_op op,
     event->as.disk.index = w->index;
     event->as.disk.n = w->n;
     event->as.disk.up_to = (sim_entry_id){0};
+    event->as.disk.backup = NULL;
 }
 /* w may be NULL: it is no write that the event is about. */
 uint64_t sim_emit_disk(sim *t, sim_id node, sim_disk_op op, const sim_write *w, uint64_t cause);

@@ -252,7 +252,8 @@ typedef union sim_event_data {
               * "damaged" (entry index), "held", "released" (what "persisted": not the disk,
               * but what the node learns of it), "ok", "fail", "full", "slow".  With what
               * "vote" or "snapshot", that record is "damaged", and "corrupt" means that the
-              * node has found the damage and refuses to start. */
+              * node has found the damage and refuses to start.  "backup" changes nothing; the
+              * copy has this term, vote and snapshot, and the log up to up_to. */
         const char *op;
         const char *what; /* a static word more, or NULL */
         uint64_t write;   /* its number on this disk: 1, 2, 3, … */
@@ -261,13 +262,17 @@ typedef union sim_event_data {
         bool hard_state;
         sim_entry_id snapshot;       /* stands for the log up to there; 0@0: none */
         uint64_t truncate, index, n; /* entries index.. index+n-1; truncate 0: none */
-        sim_entry_id up_to;          /* "notified"; else 0@0 */
+        sim_entry_id up_to;          /* "notified", "backup"; else 0@0 */
         sim_disk_op op_id;           /* op and what as enums (words.h) */
         sim_disk_what what_id;
+        const char *backup; /* "backup": its name; else NULL */
     } disk;
     struct {             /* CRASH, RESTART, PAUSE, RESUME */
         const char *how; /* "torn", "wiped", …, or NULL */
         sim_how how_id;
+        const char *backup; /* RESTART: the name of the copy that replaces its disk, or NULL */
+        uint64_t copied;    /* the event that made this copy */
+        bool forced;        /* RESTART: an operator has forced the members of its state */
     } lifecycle, life; /* life: alias */
     struct {               /* PARTITION, HEAL: the links that changed */
         const char *text;  /* "n1 n2 | n3", "n1 -> n2", "all" */

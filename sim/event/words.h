@@ -33,7 +33,8 @@ extern "C" {
     X(OK, "ok")                                                                                \
     X(FAIL, "fail")                                                                            \
     X(FULL, "full")                                                                            \
-    X(SLOW, "slow")
+    X(SLOW, "slow")                                                                            \
+    X(BACKUP, "backup")
 #define SIM_NAME(name, text) SIM_DISK_OP_##name,
 typedef enum sim_disk_op {
     SIM_DISK_OP_OTHER,

@@ -130,7 +130,7 @@ static void judge(sim *t, const sim_node *n, uint64_t seq, const sim_library_rep
 }
 
 /* The first node that commits an entry has it in its log. */
-static void pass_committed(sim *t, const sim_node *n)
+void sim_library_pass_committed(sim *t, const sim_node *n)
 {
     for (uint64_t index; (index = sim_check_library_wanted(t->check));)
         sim_check_library_committed(
@@ -157,7 +157,7 @@ void sim_library_end_step(sim *t, const sim_node *n, uint64_t seq)
     if (!t->engine->reports)
         return;
     if (t->engine->can & SIM_CAN_APPLIED && !t->violation.invariant)
-        pass_committed(t, n);
+        sim_library_pass_committed(t, n);
     uint32_t count = 0;
     const sim_library_report *reports = t->engine->reports(n->engine, &count);
     if (!count || is_stopped_by_its_disk(t, n))

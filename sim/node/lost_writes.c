@@ -77,6 +77,9 @@ static bool copy_may_exist(const sim *t, const sim_doubt *write)
     for (sim_id id = 1; id <= t->nodes; id++)
         if (node_may_have(t, sim_node_at(t, id), write, newest))
             return true;
+    for (const sim_disk_backup *backup = t->backups; backup; backup = backup->next)
+        if (disk_may_keep(&backup->disk, write->point))
+            return true;
     for (uint32_t slot = sim_network_oldest(w); slot; slot = w->slots[slot].younger)
         if (message_may_bring(t, w->slots[slot].message, write->point.index, newest))
             return true;

@@ -104,6 +104,9 @@ static bool is_over(const sim *t, const sim_texts *x)
     for (uint32_t id = 1; id <= t->nodes; id++)
         if (node_has(t, &t->node[id], x))
             return false;
+    for (const sim_disk_backup *backup = t->backups; backup; backup = backup->next)
+        if (disk_has(&backup->disk, x))
+            return false;
     for (uint32_t slot = sim_network_oldest(w); slot; slot = w->slots[slot].younger)
         if (message_brings(t, w->slots[slot].message, x))
             return false;

@@ -32,10 +32,10 @@ void sim_keep_extras(sim *t, sim_node *n, const sim_action *a)
             put(t, n, SIM_EXTRA_ENTRY, a->index + i, a->extras ? a->extras[i] : (sim_extra){0});
 }
 
-void sim_give_start_details(const sim *t, const sim_node *n)
+void sim_give_start_details(const sim *t, void *engine, const sim_disk *d, sim_extras *extras)
 {
     sim_start_details details = {.modes = sim_modes_on(t->engine, t->options.modes)};
-    if (n->extras)
-        sim_extras_read(n->extras, n->disk.base, n->disk.log_n, &details);
-    t->engine->before_start(n->engine, &details);
+    if (extras)
+        sim_extras_read(extras, d->base, d->log_n, &details);
+    t->engine->before_start(engine, &details);
 }

@@ -219,6 +219,8 @@ static void follow(const walk *w, const trace_event *e, uint32_t distance)
         follow_state(w, e, USE_FACT, distance);
     if (e->kind == SIM_EVENT_PREEMPT && e->as->thread.asked < e->seq)
         distance_lower(w->d, e->as->thread.asked, DISTANCE_FAR);
+    if (e->kind == SIM_EVENT_RESTART && e->as->lifecycle.copied < e->seq)
+        distance_lower(w->d, e->as->lifecycle.copied, distance + 1);
     if (e->kind == SIM_EVENT_RESPONSE)
         follow_request(w, e, distance);
 }
@@ -528,7 +530,8 @@ static bool shows_fault(const trace_event *e)
 {
     if (e->kind == SIM_EVENT_DISK)
         return trace_disk_op(e) != SIM_DISK_OP_SUBMITTED &&
-               trace_disk_op(e) != SIM_DISK_OP_DURABLE;
+               trace_disk_op(e) != SIM_DISK_OP_DURABLE &&
+               trace_disk_op(e) != SIM_DISK_OP_BACKUP;
     return e->kind == SIM_EVENT_COMMAND || e->kind == SIM_EVENT_CRASH ||
            e->kind == SIM_EVENT_PAUSE || e->kind == SIM_EVENT_PARTITION ||
            e->kind == SIM_EVENT_HOLD || e->kind == SIM_EVENT_DROP ||

@@ -79,7 +79,8 @@ static bool destroys_durable_data(const loss_search *s, const trace_loss *loss)
     if (loss->cause == TRACE_LOSS_TORN_WRITE)
         return loss->first.index &&
                loss->first.index <= server_in(s->before, loss->node)->durable;
-    return loss->cause == TRACE_LOSS_WIPE || loss->cause == TRACE_LOSS_DAMAGE;
+    return loss->cause == TRACE_LOSS_WIPE || loss->cause == TRACE_LOSS_DAMAGE ||
+           loss->cause == TRACE_LOSS_BACKUP || loss->cause == TRACE_LOSS_FORCING;
 }
 
 /* An expectation names no entry, but its reason can be the very step that lost one. */
@@ -279,6 +280,8 @@ static trace_loss_cause cause_of(const loss_search *s, const trace_event *e)
     if (e->kind == SIM_EVENT_RESTART) {
         if (e->as->lifecycle.how_id == SIM_HOW_WIPED)
             return TRACE_LOSS_WIPE;
+        if (e->as->lifecycle.backup)
+            return TRACE_LOSS_BACKUP;
         return damage_before(s, e) ? TRACE_LOSS_DAMAGE : TRACE_LOSS_CRASH;
     }
     if (e->kind == SIM_EVENT_CRASH)
@@ -286,7 +289,7 @@ static trace_loss_cause cause_of(const loss_search *s, const trace_event *e)
                    ? TRACE_LOSS_TORN_WRITE
                    : TRACE_LOSS_CRASH;
     if (e->kind == SIM_EVENT_TRUNCATE)
-        return TRACE_LOSS_TRUNCATION;
+        return trace_is_forced(s->t, e) ? TRACE_LOSS_FORCING : TRACE_LOSS_TRUNCATION;
     if (e->kind == SIM_EVENT_APPEND)
         return TRACE_LOSS_OVERWRITE;
     return e->kind == SIM_EVENT_SNAPSHOT ? TRACE_LOSS_SNAPSHOT : TRACE_LOSS_OTHER;

@@ -139,7 +139,8 @@ static bool is_servers_event(const trace_event *e)
     if (sim_event_is_message(e->kind))
         return e->kind == SIM_EVENT_DELIVER ||
                (e->kind == SIM_EVENT_SEND && !e->as->message.forged);
-    return e->node_id && e->kind != SIM_EVENT_EXPECT && e->kind != SIM_EVENT_VIOLATION;
+    return e->node_id && e->kind != SIM_EVENT_EXPECT && e->kind != SIM_EVENT_VIOLATION &&
+           trace_disk_op(e) != SIM_DISK_OP_BACKUP;
 }
 
 static bool is_call(const trace_event *e)

@@ -118,7 +118,7 @@ static void on_commit(review *r, server *s, const trace_event *e)
                       e->as->range.to);
     else if (n->role_id == SIM_LEADER && s->elected)
         judge_leaders_commit(r, s, e);
-    if (r->reports_applies && e->as->range.to <= n->last.index)
+    if (r->reports_applies && e->as->range.to <= n->last.index && !trace_is_forced(r->t, e))
         expect_applies(r, s, e);
     r->committed = e->as->range.to > r->committed ? e->as->range.to : r->committed;
 }

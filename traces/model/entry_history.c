@@ -80,7 +80,8 @@ history_entry history_entry_of(entry_history *h, sim_id node, uint64_t index, ui
         const history_entry *w = &h->written.at[i];
         if (w->id.index != index || w->event->seq > seq)
             break;
-        if (w->event->node_id == node && w->id.term == found.id.term && w->text == found.text)
+        if ((w->event->node_id == node || !found.content) && /* its disk may be a copy */
+            w->id.term == found.id.term && w->text == found.text)
             found = *w;
     }
     return found;

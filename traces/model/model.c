@@ -53,6 +53,11 @@ typedef struct cluster {
     uint32_t *heard;
 } cluster;
 
+typedef struct stored_backup {
+    uint64_t seq; /* the event that made it */
+    entry_log log;
+} stored_backup;
+
 /* What does not depend on the moment.  It is worked out at the first question. */
 typedef struct whole_trace {
     option_history options;
@@ -65,7 +70,9 @@ struct trace_model {
     cluster now, *checkpoints;
     size_t checkpoints_n, capacity;
     uint64_t next_checkpoint;
-    log_store entries; /* replaying from a checkpoint writes the same entries again */
+    log_store entries;      /* replaying from a checkpoint writes the same entries again */
+    stored_backup *backups; /* by seq, as far as the model has ever come */
+    size_t backups_n, backups_capacity;
 };
 
 /* ---- the queue -------------------------------------------------------------------- */
@@ -140,7 +147,8 @@ static uint64_t sound_after(const trace *t, const trace_event *torn)
     while (e < end && (e->kind != SIM_EVENT_RESTART || e->node_id != torn->node_id))
         e++;
     const uint64_t first = torn->as->disk.index;
-    return e < end && e->delta->last.index >= first ? e->delta->last.index : first - 1;
+    const bool shows_it = e < end && !e->as->lifecycle.backup && e->delta->last.index >= first;
+    return shows_it ? e->delta->last.index : first - 1;
 }
 
 /* A node that is down shows what its disk would give it back. */
@@ -152,8 +160,29 @@ static void show_disk(trace_node *n, storage *s, const log_entry *last, sim_entr
     s->disk_last = n->last.index;
 }
 
+static void keep_backup(trace_model *m, const storage *s, const trace_event *e)
+{
+    if (m->backups_n && m->backups[m->backups_n - 1].seq >= e->seq)
+        return;
+    m->backups =
+        sim_grow(m->backups, &m->backups_capacity, m->backups_n + 1, sizeof *m->backups);
+    m->backups[m->backups_n++] = (stored_backup){e->seq, s->disk};
+}
+
+/* A recording may not show the backup, and then its entries are unknown. */
+static entry_log log_of_backup(const trace_model *m, const trace_event *restart)
+{
+    const uint64_t copied = restart->as->lifecycle.copied;
+    for (size_t i = m->backups_n; copied < restart->seq && i--;)
+        if (m->backups[i].seq == copied)
+            return m->backups[i].log;
+    return (entry_log){0};
+}
+
 static void apply_disk(trace_model *m, trace_node *n, storage *s, const trace_event *e)
 {
+    if (trace_disk_op(e) == SIM_DISK_OP_BACKUP)
+        keep_backup(m, s, e);
     if (trace_disk_op(e) == SIM_DISK_OP_SUBMITTED) {
         s->writes = sim_grow(s->writes, &s->capacity, s->writes_n + 1, sizeof *s->writes);
         s->writes[s->writes_n++] = (pending_write){e->as, s->log};
@@ -365,6 +394,10 @@ static void apply_to_node(trace_model *m, trace_node *n, storage *s, const trace
     } else if (e->kind == SIM_EVENT_DISK) {
         apply_disk(m, n, s, e);
     } else if (e->kind == SIM_EVENT_RESTART) {
+        if (as->lifecycle.backup) {
+            s->disk = log_of_backup(m, e);
+            n->snapshot = n->changed & SIM_STATE_SNAPSHOT ? n->snapshot : (sim_entry_id){0};
+        }
         log_cut(&s->disk, n->last.index + 1);
         if (s->disk.last != n->last.index) /* the trace does not show these entries */
             log_drop(&s->disk, n->last.index);
@@ -559,6 +592,7 @@ void trace_model_free(trace_model *m)
     pairing_free(&m->whole->replies);
     free(m->whole);
     free(m->checkpoints);
+    free(m->backups);
     free(m->entries.at);
     free(m);
 }

@@ -20,6 +20,7 @@ static const struct {
     {SIM_DISK_OP_NOTIFIED, 0, "hears of its disk", false},
     {SIM_DISK_OP_HELD, 0, "disk held", false},
     {SIM_DISK_OP_SLOW, 0, "disk slow", false},
+    {SIM_DISK_OP_BACKUP, 0, "backup", false},
     {SIM_DISK_OP_FULL, 0, "disk full", true},
     {SIM_DISK_OP_FAIL, 0, "disk fails", true},
     {SIM_DISK_OP_LOST, 0, "not yet on disk: lost", true},
@@ -179,6 +180,17 @@ static void say_disk(excerpt *s, const moment *m, const trace_event *e, pieces *
     if (!crash || trace_disk_op(e) != SIM_DISK_OP_LOST || !*crash_losses(s, crash))
         pieces_add(out, disks[disk_row(e)].bad ? LOOK_TROUBLE : LOOK_PLAIN,
                    disks[disk_row(e)].words);
+    if (e->as->disk.backup)
+        pieces_add(out, LOOK_STRONG, e->as->disk.backup);
+}
+
+static void say_recovery(sim_arena *a, const trace_event *e, pieces *out)
+{
+    if (e->as->lifecycle.backup)
+        pieces_add(out, LOOK_TROUBLE, words_join(a, "from ", e->as->lifecycle.backup, NULL));
+    if (e->as->lifecycle.forced)
+        pieces_add(out, LOOK_TROUBLE,
+                   words_join(a, "forcing config ", trace_or_empty(e->delta->config_text), NULL));
 }
 
 static void say_commit(excerpt *s, const effect *x, pieces *out)
@@ -426,6 +438,7 @@ void effect_words(excerpt *s, const moment *m, const effect *x, pieces *out)
         break;
     case SIM_EVENT_RESTART:
         pieces_add(out, LOOK_STRONG, "restart");
+        say_recovery(a, e, out);
         pieces_add(
             out, LOOK_DIM,
             words_join(a,
@@ -495,7 +508,9 @@ static bool effect_same(const effect *a, const effect *b)
         (a->crash && !(loses_nothing(a->crash) && loses_nothing(b->crash))))
         return false;
     if (a->e->kind == SIM_EVENT_DISK)
-        return disk_row(a->e) == disk_row(b->e);
+        return disk_row(a->e) == disk_row(b->e) &&
+               strcmp(trace_or_empty(a->e->as->disk.backup),
+                      trace_or_empty(b->e->as->disk.backup)) == 0;
     if (a->e->kind == SIM_EVENT_SEND || a->e->kind == SIM_EVENT_REQUEST)
         return a->e->node_id == b->e->node_id &&
                (a->e->kind == SIM_EVENT_SEND ||

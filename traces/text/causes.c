@@ -39,7 +39,8 @@ static void put_lost(const trace *t, const trace_loss *loss, sim_text *out)
 
 void trace_loss_label(const trace *t, const trace_loss *loss, sim_text *out)
 {
-    const bool with_disk = loss->cause == TRACE_LOSS_WIPE || loss->cause == TRACE_LOSS_DAMAGE;
+    const bool with_disk = loss->cause == TRACE_LOSS_WIPE || loss->cause == TRACE_LOSS_DAMAGE ||
+                           loss->cause == TRACE_LOSS_BACKUP;
     const bool forgets = loss->cause == TRACE_LOSS_OTHER && !loss->first.index;
     const char *verb = forgets ? "forgets" : "loses";
     sim_text_format(out, "%s %s ", t->names[loss->node], with_disk ? "lost" : verb);
@@ -89,6 +90,14 @@ void trace_loss_sentence(const trace *t, const trace_loss *loss, sim_text *out)
     case TRACE_LOSS_WIPE:
         put_line_number(e, out);
         sim_text_put(out, ": the disk was wiped");
+        break;
+    case TRACE_LOSS_BACKUP:
+        put_line_number(e, out);
+        sim_text_put(out, ": a backup replaced the disk");
+        break;
+    case TRACE_LOSS_FORCING:
+        sim_text_put(out, ": forcing its members discards that");
+        put_line_number(e, out);
         break;
     case TRACE_LOSS_DAMAGE:
         put_line_number(e, out);

@@ -209,6 +209,12 @@ static void add_operation(condenser *c, cell *at, const trace_event *e)
             sim_text_format(&c->text, TRACE_REQUEST_SIGN "%" PRIu64, as->request.id);
         sim_text_format(&c->text, "%s%s%s", as->request.name, *what ? ": " : "", what);
         what = move_text(c);
+    } else if (trace_is_recovery(e)) {
+        if (as->lifecycle.backup)
+            sim_text_format(&c->text, "from %s%s", as->lifecycle.backup,
+                            as->lifecycle.forced ? " " : "");
+        sim_text_put(&c->text, as->lifecycle.forced ? "forced" : "");
+        what = move_text(c);
     } else if (e->kind == SIM_EVENT_SNAPSHOT || e->kind == SIM_EVENT_DISK) {
         what = e->kind == SIM_EVENT_DISK ? as->disk.op : as->snapshot.op;
     } else if (e->kind >= SIM_EVENT_CRASH && e->kind <= SIM_EVENT_RESUME) {

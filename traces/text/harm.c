@@ -2,6 +2,7 @@
 #include "traces/harm.h"
 #include "sim/checker/rules.h"
 #include "traces/text/entry_words.h"
+#include "traces/text/recovery.h"
 #include "traces/typed_fields.h"
 
 #include <assert.h>
@@ -477,7 +478,8 @@ static check_rule rule_of(const trace_event *violation)
     return check_rule_named(id);
 }
 
-void trace_harm(const trace *t, const trace_event *violation, sim_text *out)
+static void describe(const trace *t, const trace_event *violation, sim_text *out,
+                     sim_text *recovery)
 {
     const check_rule rule = rule_of(violation);
     if (rule == RULE_COUNT)
@@ -490,17 +492,26 @@ void trace_harm(const trace *t, const trace_event *violation, sim_text *out)
     const char *rest = put_comparison(&x, check_rules[rule].harm);
     if (*rest)
         put_text(&x, rest);
+    recovery_sentences(&x.history, violation, recovery);
     history_free(&x.history);
+}
+
+void trace_harm(const trace *t, const trace_event *violation, sim_text *out)
+{
+    describe(t, violation, out, out);
 }
 
 void trace_harm_report(const trace *t, const trace_event *violation, bool colour, sim_text *out)
 {
-    sim_text sentences = {0};
-    trace_harm(t, violation, &sentences);
-    if (sentences.len) {
-        sim_text_format(out, "\n%sThe harm%s\n", colour ? "\033[1m" : "",
-                        colour ? "\033[0m" : "");
-        sim_text_lines(out, sentences.at, "  ");
+    static const char *const headings[] = {"The harm", "The recovery"};
+    sim_text sentences[2] = {{0}, {0}};
+    describe(t, violation, &sentences[0], &sentences[1]);
+    for (int i = 0; i < 2; i++) {
+        if (sentences[i].len) {
+            sim_text_format(out, "\n%s%s%s\n", colour ? "\033[1m" : "", headings[i],
+                            colour ? "\033[0m" : "");
+            sim_text_lines(out, sentences[i].at, "  ");
+        }
+        sim_text_free(&sentences[i]);
     }
-    sim_text_free(&sentences);
 }

@@ -49,8 +49,12 @@ void trace_comparison_add(trace_node_comparison *c, const trace_event *e)
         history->written_from = written;
     if (e->kind == SIM_EVENT_RESTART && history->disk && ends_at_restart(history->disk->as))
         history->disk = NULL;
+    if (trace_is_recovery(e))
+        history->recovery = e;
     if (e->kind == SIM_EVENT_RESTART)
         history->restarted = true;
+    else if (trace_disk_op(e) == SIM_DISK_OP_BACKUP)
+        history->backup = e;
     else if (e->kind == SIM_EVENT_CRASH)
         history->crash = e->as;
     else if (e->kind == SIM_EVENT_DISK && !e->as->disk.write &&
@@ -88,6 +92,7 @@ enum {
     SHOWS_PAUSE = SHOWS_CRASH << 2,
     SHOWS_DISK = SHOWS_CRASH << 3,
     SHOWS_STILL = SHOWS_CRASH << 4,
+    SHOWS_BACKUP = SHOWS_CRASH << 5,
 };
 
 static bool is_same_entry(sim_entry_id a, sim_entry_id b)
@@ -222,8 +227,22 @@ static void put_lifecycle(const trace_node *n, const trace_node_history *history
     if (shown & SHOWS_CRASH && history->crash && history->crash->lifecycle.how)
         sim_text_format(out, " (%s)", history->crash->lifecycle.how);
     sim_text_put(out, shown & SHOWS_RESTART ? " restarted" : "");
+    if (shown & SHOWS_RESTART && history->recovery) {
+        const bool is_copy = history->recovery->as->lifecycle.backup != NULL;
+        const bool is_forced = history->recovery->as->lifecycle.forced;
+        sim_text_format(out, " (%s%s%s)", is_copy ? "from backup" : "",
+                        is_copy && is_forced ? ", " : "", is_forced ? "forced" : "");
+    }
     if (shown & SHOWS_PAUSE)
         sim_text_put(out, n->paused ? " paused" : " resumed");
+}
+
+/* " backup (T1 last 3@1)" */
+static void put_backup(const sim_event_data *as, sim_text *out)
+{
+    sim_text_format(out, " backup (T%" PRIu64, as->disk.term);
+    put_entry("last", as->disk.up_to, out);
+    sim_text_char(out, ')');
 }
 
 static void put_values(const trace_node *n, uint32_t shown, sim_text *out)
@@ -346,7 +365,8 @@ void trace_put_node_changes(const trace_node_comparison *c, sim_text *out)
         const sim_id id = (sim_id)(i + 1);
         const bool damaged = trace_model_fault(c->model, TRACE_FAULT_ENTRY_DAMAGED, id, 0);
         shown[i] = shown_of(&c->before[i], &c->after[i], &c->history[i], damaged) |
-                   bit_if(next_disk_change(c, id, c->since) != NULL, SHOWS_DISK);
+                   bit_if(next_disk_change(c, id, c->since) != NULL, SHOWS_DISK) |
+                   bit_if(c->history[i].backup != NULL, SHOWS_BACKUP);
         if (shown[i] & SIM_STATE_ROLE && is_leader(&c->after[i]) &&
             (!elected || c->after[i].term > elected->term))
             elected = &c->after[i];
@@ -361,6 +381,8 @@ void trace_put_node_changes(const trace_node_comparison *c, sim_text *out)
         put_lifecycle(&c->after[i], &c->history[i], shown[i], &words[i]);
         put_disk_changes(c, (sim_id)(i + 1), &words[i]);
         put_values(&c->after[i], shown[i], &words[i]);
+        if (shown[i] & SHOWS_BACKUP)
+            put_backup(c->history[i].backup->as, &words[i]);
         changed |= sim_one((sim_id)(i + 1));
     }
     put_clauses(c, changed, words, out);

@@ -6,6 +6,8 @@
 /* What happened to a node between the moments, as far as its state does not show it. */
 typedef struct trace_node_history {
     bool restarted;
+    const trace_event *recovery; /* its last restart from a backup or with forced members */
+    const trace_event *backup;   /* the last one of its disk, or NULL */
     const sim_event_data *crash; /* its last crash, or NULL */
     const trace_event *disk;     /* the last change of the disk itself, or NULL */
     uint64_t written_from;       /* the lowest index at which its log was changed, or 0 */

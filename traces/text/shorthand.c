@@ -12,7 +12,7 @@
 #include <string.h>
 
 /* The fields that are no plain member. These codes are below the offset of every member. */
-enum { WORDS, SENDER, RECEIVER, NODE, DUE, RELEASED, RANGE, WRITE, WRITTEN, VERDICT };
+enum { WORDS, SENDER, RECEIVER, NODE, DUE, RELEASED, RANGE, WRITE, WRITTEN, VERDICT, FORCED };
 #define AS(member) offsetof(sim_event, as.member)
 #define ROW(kind, form, meaning, ...)                                                          \
     [SIM_EVENT_##kind] = {SIM_EVENT_##kind, form, meaning, {__VA_ARGS__}}
@@ -61,8 +61,9 @@ const trace_shorthand_row trace_shorthand[SIM_EVENT_COUNT] = {
         WRITTEN, AS(disk.up_to), AS(disk.what)),
     ROW(CRASH, "crash[ ({how})]", "the node stops and forgets what is not on its disk",
         AS(lifecycle.how)),
-    ROW(RESTART, "restart[ ({how})]", "the node starts with what its disk holds",
-        AS(lifecycle.how)),
+    ROW(RESTART, "restart[ ({how})][ from {backup}][ forcing config {members}]",
+        "the node starts with what its disk holds", AS(lifecycle.how), AS(lifecycle.backup),
+        FORCED),
     ROW(PAUSE, "pause[ ({how})]", "the node is frozen", AS(lifecycle.how)),
     ROW(RESUME, "resume[ ({how})]", "the node goes on", AS(lifecycle.how)),
     ROW(PARTITION, "cut {links}", "links are cut", AS(links.text)),
@@ -205,6 +206,8 @@ static void put_field(filler *f, size_t field)
         sim_text_put(
             f->out,
             f->t->names[field == SENDER ? as->message.message->from : as->message.message->to]);
+    else if (field == FORCED)
+        sim_text_put(f->out, as->lifecycle.forced ? trace_or_empty(e->delta->config_text) : "");
     else if (field == NODE)
         sim_text_put(f->out, e->node);
     else if (field == DUE && as->message.due)
@@ -257,6 +260,8 @@ static const char *fill(filler *f, const char *form, bool *whole)
 void trace_event_words(const trace *t, const trace_event *e, sim_text *out)
 {
     static const uint16_t record_field[] = {AS(disk.what)};
+    static const uint16_t backup_fields[] = {AS(disk.backup), AS(disk.term), AS(disk.vote),
+                                             AS(disk.snapshot), AS(disk.up_to)};
     bool whole = true;
     const size_t start = out->len;
     filler f = {t, e, trace_sim_event(e), trace_shorthand[e->kind].fields, out};
@@ -270,6 +275,12 @@ void trace_event_words(const trace *t, const trace_event *e, sim_text *out)
     if (trace_disk_op(e) == SIM_DISK_OP_CORRUPT && e->as->disk.what) {
         form = "refuses to start: corrupt {what}";
         f.next = record_field;
+    }
+    if (trace_disk_op(e) == SIM_DISK_OP_BACKUP) {
+        form =
+            "backup[ {backup}]: term {term}[, vote {vote}][, snapshot {snapshot}][, log up to "
+            "{up_to}]";
+        f.next = backup_fields;
     }
     if (trace_disk_op(e) == SIM_DISK_OP_DURABLE && t->header.mirrors_memory)
         form = "whether that is saved is unknown";

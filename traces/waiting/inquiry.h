@@ -191,6 +191,15 @@ static inline sim_set wait_voters(const inquiry *q, sim_id id)
 {
     return q->servers[id].members.voters | q->servers[id].members.outgoing;
 }
+
+/* The nodes whose members count: those that an operator has forced, or else all. */
+static inline sim_set wait_informed(const inquiry *q)
+{
+    sim_set forced = 0;
+    for (const trace_event *e = q->t->events; e < q->t->events + q->seq; e++)
+        forced |= trace_is_recovery(e) && e->as->lifecycle.forced ? sim_one(e->node_id) : 0;
+    return forced ? forced : q->all;
+}
 static inline bool wait_log_is_ahead(sim_entry_id a, sim_entry_id b) /* thesis 3.6.1 */
 {
     return a.term != b.term ? a.term > b.term : a.index > b.index;

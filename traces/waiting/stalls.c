@@ -232,7 +232,7 @@ static void suggest_timeout(inquiry *q, sim_id id)
 
 void wait_for_election(inquiry *q, sim_set candidates)
 {
-    const sim_id newest = most_up_to_date(q, q->all);
+    const sim_id newest = most_up_to_date(q, wait_informed(q));
     const sim_set voters = wait_voters(q, newest),
                   lacking = lacking_quorum(q, newest, q->running, false);
     wait_blame(q, voters, WAIT_DOWN, WAIT_SILENT);
@@ -347,7 +347,7 @@ void wait_for_leadership(inquiry *q, sim_id id)
     if (wait_blame(q, sim_one(id), WAIT_DOWN, WAIT_SILENT) ||
         (q->leader && q->servers[q->leader].transfer && explain_administration(q, q->leader)))
         return;
-    if (!sim_has(wait_voters(q, most_up_to_date(q, q->all)), id)) {
+    if (!sim_has(wait_voters(q, most_up_to_date(q, wait_informed(q))), id)) {
         wait_say(q, WAIT_DETAIL, "%s is not a voter", wait_name(q, id));
         return;
     }

@@ -9,7 +9,7 @@ extern const scenario_command_info lang_describe_commands[], lang_setup_commands
     lang_timer_commands[], lang_admin_commands[], lang_client_commands[], lang_time_commands[],
     lang_expect_commands[], lang_block_commands[], lang_with_commands[],
     lang_converge_commands[], lang_show_commands[], lang_let_commands[],
-    lang_link_quality_commands[], lang_thread_commands[];
+    lang_link_quality_commands[], lang_thread_commands[], lang_recovery_commands[];
 
 /* The first `preempt` or `proceed`, or NULL. */
 const lang_step *lang_first_thread_step(const scenario *s);
@@ -29,6 +29,15 @@ bool lang_is_option(const lang_token *t);
 bool lang_option_names_nodes(const lang_parser *p); /* at the start of an `option` line */
 /* `NAME VALUE…` to the end of the line.  They become `fields`, and `text` for the event. */
 bool lang_parse_restart_options(lang_parser *p, lang_args *out);
+
+/* recovery.c: `[from NAME] [forcing config NODES]` of `restart`, which become `own`. */
+bool lang_starts_recovery(const lang_parser *p);
+bool lang_parse_recovery(lang_parser *p, lang_args *out);
+/* *out is 0 if the step forces nothing. */
+bool lang_find_forced_voters(lang_run *r, const lang_args *a, sim_set *out);
+bool lang_recover(lang_run *r, const lang_args *a, sim_id node, sim_set voters);
+/* The step's nodes.  Of `all`, only those for which its command is possible. */
+sim_set lang_meant_nodes(const lang_run *r, const lang_args *a);
 
 /* One round of `converge`, when no message can move.  Fires the heartbeat of *leader, or sets
  * it to 0 because the cluster has converged.  False: the command fails. */

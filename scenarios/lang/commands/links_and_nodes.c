@@ -281,14 +281,25 @@ static bool refuse_bare_option(lang_parser *p)
                         lang_q(p, &p->tokens[at]));
 }
 
+static bool parse_disk_to_start(lang_parser *p, lang_args *out)
+{
+    if (lang_starts_recovery(p))
+        return lang_parse_recovery(p, out);
+    const lang_token *second = p->at + 1 < p->n ? &p->tokens[p->at + 1] : NULL;
+    if (lang_next_is(p, "wiped") && second &&
+        (lang_is_word(second, "from") || lang_is_word(second, "forcing")))
+        return lang_mistake(p, lang_peek(p), "leave out 'wiped'",
+                            "a wiped disk has nothing to recover");
+    return refuse_bare_option(p) && lang_parse_last_word(p, "wiped", restart_wiped, out);
+}
+
 static bool parse_restart(lang_parser *p, lang_args *out)
 {
     const uint32_t all = p->n;
     for (uint32_t i = p->at + 1; i < p->n; i++)
         if (starts_options(p, i))
             p->n = i;
-    const bool valid = lang_parse_nodes(p, &out->nodes) && refuse_bare_option(p) &&
-                       lang_parse_last_word(p, "wiped", restart_wiped, out);
+    const bool valid = lang_parse_nodes(p, &out->nodes) && parse_disk_to_start(p, out);
     p->n = all;
     if (!valid || !lang_take_if(p, "with"))
         return valid;
@@ -306,20 +317,29 @@ static void begin_restart(lang_run *r, const lang_args *a, sim_event_data *event
     }
 }
 
-static bool restart_with_options(lang_run *r, const lang_args *a, sim_id node)
+static bool restart_changed(lang_run *r, const lang_args *a, sim_id node, sim_set voters)
 {
-    if (sim_lifecycle_of(r->t, node) != SIM_CRASHED && !sim_shutdown(r->t, node, &r->error))
+    if (a->fields_n && sim_lifecycle_of(r->t, node) != SIM_CRASHED &&
+        !sim_shutdown(r->t, node, &r->error))
         return false;
-    for (const sim_forged_field *f = a->fields; f < a->fields + a->fields_n; f++)
-        if (!sim_node_option_set(r->t, &(sim_node_option){node, f->name, f->value}, &r->error))
+    for (uint32_t i = 0; i < a->fields_n; i++) {
+        const sim_node_option option = {node, a->fields[i].name, a->fields[i].value};
+        if (!sim_node_option_set(r->t, &option, &r->error))
             return false;
-    return sim_restart(r->t, node, a->mode, &r->error);
+    }
+    return a->own ? lang_recover(r, a, node, voters)
+                  : sim_restart(r->t, node, a->mode, &r->error);
 }
 
-static bool run_restart_with_options(lang_run *r, const lang_args *a)
+/* With other options, a backup or forced members. */
+static bool run_restart_changed(lang_run *r, const lang_args *a)
 {
-    for (sim_id id = 0; (id = sim_next(r->nodes, id));)
-        if (!restart_with_options(r, a, id))
+    const sim_set nodes = a->fields_n ? r->nodes : lang_meant_nodes(r, a);
+    sim_set voters;
+    if (!lang_find_forced_voters(r, a, &voters))
+        return false;
+    for (sim_id id = 0; (id = sim_next(nodes, id));)
+        if (!restart_changed(r, a, id, voters))
             return false;
     return true;
 }
@@ -599,14 +619,19 @@ const scenario_command_info lang_link_commands[] = {
                               .each = sim_shutdown,
                               .from = 1 << SIM_UP}},
     {.name = "restart",
-     .forms = "restart NODES [wiped]\nrestart NODES [wiped] with OPTION VALUE…",
-     .summary = "Boots crashed nodes from their disks, or with `wiped` from empty ones.",
+     .forms = "restart NODES [wiped]\nrestart NODES [wiped] with OPTION VALUE…\n"
+              "restart NODES [from NAME] [forcing config NODES] [with OPTION VALUE…]",
+     .summary = "Boots crashed nodes from their disks, from empty ones, or from a backup.",
      .text = "`restart all` starts those that are down. `with` gives the nodes other options "
              "from now on, as in a rolling upgrade; it first shuts a running node down "
              "cleanly. A wiped node has lost its vote and the entries that it acknowledged. "
              "The checkers do not report that loss itself. Raft does not guarantee safety "
              "after it, however, and a second leader in a term or the permanent loss of a "
-             "committed entry is still reported as a violation.",
+             "committed entry is still reported as a violation. The same holds for `from`, "
+             "which replaces the disk with a `backup`, and for `forcing config`, which makes "
+             "the given nodes the only members without asking a quorum. Forcing commits or "
+             "discards the node's uncommitted entries, and needs an engine with the capability "
+             "`force_config`.",
      .example = "cluster 3\n"
                 "preset elected n1\n"
                 "crash n2\n"
@@ -618,7 +643,7 @@ const scenario_command_info lang_link_commands[] = {
      .ops = &(const lang_ops){.parse = parse_restart,
                               .begin = begin_restart,
                               .each = restart,
-                              .run = run_restart_with_options,
+                              .run = run_restart_changed,
                               .from = 1 << SIM_CRASHED}},
     {.name = "sync",
      .forms = "sync NODES",

@@ -468,9 +468,9 @@ const scenario_command_info lang_history_conditions[] = {
                               .cluster_pending = has_not_happened}},
     {.name = "violation",
      .forms = "violation \"INVARIANT\"",
-     .summary = "This invariant was violated, as expected with a planted bug.",
-     .text = "A violation fails a scenario immediately, unless the scenario plants a `bug` "
-             "and names that invariant in a later `expect violation`. In that case it ends "
+     .summary = "This invariant was violated, as expected of a planted bug or a bad recovery.",
+     .text = "A violation fails a scenario immediately, unless the scenario "
+             "names that invariant in a later `expect violation`. In that case it ends "
              "and passes as soon as the violation occurs, anywhere before that line. It fails "
              "if another invariant is violated, or if it reaches the line without a "
              "violation. The name may have _ instead of spaces.",

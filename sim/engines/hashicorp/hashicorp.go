@@ -4,8 +4,9 @@
 // adapter uses only the library's public interface.
 //
 // It supports pre-vote, pipelining, snapshots, single membership changes, learners (nonvoters),
-// transfer, clean shutdown, and reads through CommitIndex and VerifyLeader. The library has no lease
-// reads, `campaign` or `step_down`. Writes are synchronous and links are ordered.
+// transfer, clean shutdown, RecoverCluster, and reads through CommitIndex and VerifyLeader. The
+// library has no lease reads, `campaign` or `step_down`. Writes are synchronous and links are
+// ordered.
 //
 // A call fails at the first timer after two round trips and at least one heartbeat interval, so a
 // slow reply counts as lost. In the library's clock a heartbeat interval takes one minute (see
@@ -29,7 +30,7 @@ func main() {
 		Can: []string{"pre_vote", "check_quorum", "disruption_guard", "learners", "demote",
 			"batch_max", "pipeline_max", "answers", "watch_unknown"},
 		AlwaysGuardsLeader: true, AlwaysChecksQuorum: true, OrderedLinks: true, Settings: settings,
-		Modes: []string{directMode},
+		Modes: []string{directMode}, ForceConfig: goroutines.ForceConfig(recoverCluster),
 	}, start, fieldNames...)
 }
 

@@ -463,6 +463,20 @@ static void no_place(outside_node *n, const sim_json *a)
     sim_outbox_add(&n->out, SIM_DO_NO_PLACE)->text = outside_text(n->child, a, "why", NULL);
 }
 
+static void forced(outside_node *n, const sim_json *a)
+{
+    if (!n->forcing) {
+        outside_child_contradict(n->child, CONTRADICTS_ANSWER,
+                                 "says 'forced' twice, or was not asked for 'force_config'");
+        return;
+    }
+    n->forcing->last = outside_entry_id(n->child, a, "last");
+    n->forcing->members =
+        outside_members(n->child, sim_json_get(a, "members"), n->cluster->names);
+    n->forcing->extra = outside_extra(n->child, a);
+    n->forcing = NULL;
+}
+
 static const struct {
     const char *name;
     void (*fn)(outside_node *n, const sim_json *a);
@@ -485,6 +499,7 @@ static const struct {
     {"sometimes", outside_read_sometimes, false, {"name"}},
     {"preempted", preempted, false, {"request", "place"}},
     {"no_place", no_place, false, {"why"}},
+    {"forced", forced, false, {"last", "members"}},
 };
 enum { ACTS = sizeof acts / sizeof *acts };
 

@@ -186,6 +186,13 @@ static void audited_start(void *self, sim_us now, const sim_durable *disk)
     follow_call(self, (audit_call){.starts = true});
 }
 
+/* Wavetank makes the snapshot itself, so no call of snapshot() gives it. */
+static void audited_force_config(void *self, const sim_durable *disk, sim_forcing *forcing)
+{
+    running.has_forged_snapshot = true;
+    running.real.force_config(self, disk, forcing);
+}
+
 /* The digest of an entry without a command may be left out, and is then that of the one before.
  */
 static audit_snapshot describe_snapshot(const audit_node *n, uint64_t index, uint64_t checksum)
@@ -286,6 +293,7 @@ void outside_audit_begin(const sim_engine *engine)
     REPLACE(wake);
     REPLACE(preempt);
     REPLACE(proceed);
+    REPLACE(force_config);
 #undef REPLACE
 }
 

@@ -125,6 +125,7 @@ typedef struct outside_node {
     sim_id saved_vote;
     sim_text saved_extra;
     sim_start_details details; /* of the call `start` */
+    sim_forcing *forcing;      /* of the call `force_config`, until its action has come */
     sim_id earlier_target;     /* transferring_to before the latest `transfer` */
     struct {
         bool is_open;  /* somebody waits for its end */

@@ -33,7 +33,7 @@ func (a *Answer) begin() {
 func (a *Answer) reject(call string, why error) {
 	key := `"ignored":`
 	switch call {
-	case "propose", "transfer", "read", "change":
+	case "propose", "transfer", "read", "change", "force_config":
 		key = `"refused":`
 	}
 	a.rejected = append(putText(a.rejected, key, why.Error()), ',')

@@ -13,7 +13,7 @@ type call struct {
 	term, ticket, writes uint64
 	data, raw            []byte
 	last                 EntryID
-	members              Members
+	members, forced      Members
 	lease, more          bool
 	preemption           Preemption
 	settings             *Node // the fields that only `start` has
@@ -96,6 +96,8 @@ func (c *call) readArgument(r *reader, key []byte) {
 		c.who = r.word()
 	case "members":
 		c.members = r.members()
+	case "forced":
+		c.forced = r.members()
 	case "place":
 		c.preemption.Line = string(r.text())
 	case "function":

@@ -159,6 +159,9 @@ func (r *runner[S]) answer(line []byte) []byte {
 	case "stop":
 		r.stop(c.node)
 		return a.end(nil)
+	case "force_config":
+		r.forceConfig()
+		return a.end(nil)
 	case "start":
 		r.stop(c.node)
 		node := c.newNode()
@@ -185,6 +188,19 @@ func (r *runner[S]) answer(line []byte) []byte {
 		n.server.Answer(a)
 	}
 	return a.end(n.Node)
+}
+
+func (r *runner[S]) forceConfig() {
+	c, a := &r.call, &r.out
+	node := c.newNode()
+	node.Answer = a
+	made, err := r.about.ForceConfig(node, c.forced)
+	if err != nil {
+		a.reject(c.name, err)
+		return
+	}
+	b := putEntryID(a.actions, `{"do":"forced","last":`, made.Last)
+	a.add(putExtra(putMembers(b, `,"members":`, &made.Members), made.Extra))
 }
 
 func (r *runner[S]) find(name string) int {

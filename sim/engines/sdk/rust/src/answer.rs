@@ -201,6 +201,12 @@ impl Answer {
         self.open("{\"do\":\"compact\"").add(",\"last\":", last);
         self.storing_action_end = Some(self.line.len());
     }
+    /// In `Server::force_config`: the library keeps the log up to `last`, and has stored these
+    /// members. Wavetank makes a snapshot there, for which `extra` may follow.
+    pub fn forced(&mut self, last: EntryId, members: &Members) {
+        self.open("{\"do\":\"forced\"").add(",\"last\":", last).add(",\"members\":", members);
+        self.storing_action_end = Some(self.line.len());
+    }
     /// Stores bytes of your own with the preceding `save`, `install` or `compact`. They are as
     /// durable as that write, and `Node::extra` returns them after a restart.
     ///

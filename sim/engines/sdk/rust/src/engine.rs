@@ -17,13 +17,16 @@ pub struct Engine<S> {
     greeting: String,
     batches: bool,
     nodes: Vec<Running<S>>,
+    /// Of `force_config`, which has no running node.
+    forced: Answer,
 }
 
 impl<S: Server> Engine<S> {
     /// An engine without running nodes.
     pub fn new(about: About) -> Self {
         let greeting = format!("{}\n", about.greeting());
-        Engine { greeting, batches: about.can.contains(&"busy"), nodes: Vec::new() }
+        let batches = about.can.contains(&"busy");
+        Engine { greeting, batches, nodes: Vec::new(), forced: Answer::default() }
     }
 
     /// Answers a line of the engine protocol with a line of JSON, which ends with a newline.
@@ -34,10 +37,20 @@ impl<S: Server> Engine<S> {
         match &*call.name {
             "hello" | "reset" => self.nodes.clear(),
             "stop" => self.nodes.retain(|node| node.name != call.node),
+            "force_config" => return self.force_config(&mut call),
             _ => return self.answer_for_node(&mut call),
         }
         current::end();
         (if call.name == "hello" { &self.greeting } else { "{}\n" }).as_bytes()
+    }
+
+    fn force_config(&mut self, call: &mut Call) -> &[u8] {
+        current::set_logs(call.get("log").yes());
+        let members = call.get("forced").members();
+        self.forced.begin();
+        let done = S::force_config(call.take_node(), members, &mut self.forced);
+        current::end();
+        self.forced.finish(done.as_ref().err().map(|why| ("refused", why.as_str())))
     }
 
     fn start(&mut self, call: &mut Call) {

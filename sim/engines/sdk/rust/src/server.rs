@@ -67,6 +67,14 @@ pub trait Server {
     fn snapshot(&mut self, _snapshot: Snapshot) -> Done {
         unimplemented_call()
     }
+    /// Recovers `node.disk` with other members while the node is down, as an operator's tool does.
+    /// It ends with `Answer::forced`, or refuses.
+    fn force_config(_node: Node, _members: Members, _answer: &mut Answer) -> Done
+    where
+        Self: Sized,
+    {
+        unimplemented_call()
+    }
     /// The time of `Answer::wake_at` has come.
     fn wake(&mut self) -> Done {
         Ok(())

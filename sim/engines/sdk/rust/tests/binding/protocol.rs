@@ -43,6 +43,14 @@ impl wavetank::Server for Recorder {
     fn transfer(&mut self, to: &str) -> Done {
         note(format!("transfer {to}"))
     }
+    fn force_config(node: Node, members: Members, answer: &mut Answer) -> Done {
+        if node.disk.term == 0 {
+            return Err("no state".into());
+        }
+        answer.forced(LAST, &members);
+        answer.extra(b"abc");
+        Ok(())
+    }
     fn wake(&mut self) -> Done {
         note(format!("wake {} {}", wavetank::now(), wavetank::logs()))
     }
@@ -101,6 +109,18 @@ fn the_greeting_has_the_declarations() {
     assert_eq!(greeting.get("sometimes").texts(), ["split vote"]);
     assert!(greeting.get("leader_resumes").yes() && greeting.get("independent_nodes").yes());
     assert!(!greeting.get("stores_leader_as_vote").yes());
+}
+
+#[test]
+fn forcing_needs_no_running_node() {
+    let mut cluster = cluster();
+    let call = START.replace("start", "force_config") + r#","forced":{"voters":["n2"]}"#;
+    let answer = Json::read(&cluster.ask(&format!(r#"{call},"disk":{{"term":1}}}}"#)));
+    let action = &answer.get("do").list()[0];
+    assert_eq!((action.get("do").text(), action.get("last").text()), ("forced", "12@3"));
+    assert_eq!(action.get("members").get("voters").texts(), ["n2"]);
+    assert_eq!(action.get("extra").text(), "YWJj");
+    assert_eq!(cluster.ask(&format!("{call}}}")), r#"{"refused":"no state"}"#);
 }
 
 #[test]

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiFunction;
 
 /** What Wavetank should know about your library. */
 public final class About {
@@ -11,6 +12,7 @@ public final class About {
     final List<String> can = new ArrayList<>();
     final Map<String, Object> fields = new LinkedHashMap<>();
     Runnable forgetRun = () -> {};
+    BiFunction<Node, Members, Snapshot> forceConfig;
 
     /** name: one word, by which scenarios know it. */
     public About(String name, String version) {
@@ -45,7 +47,8 @@ public final class About {
      * <!-- generated:words -->
      * Calls: campaign, step_down, transfer, change, read, snapshot, shutdown.
      * Features: lease_read, mirrors_memory, follower_reads, learners, demote, joint, pre_vote,
-     * check_quorum, forged, disruption_guard, busy, applied, answers, watch_unknown, timers, match.
+     * check_quorum, forged, disruption_guard, busy, applied, answers, watch_unknown, timers, match,
+     * force_config.
      * Limits that it keeps: batch_max, batch_bytes_max, pipeline_max, inflight_bytes_max, log_max,
      * catch_up_rounds.
      * <!-- generated:end -->
@@ -68,6 +71,15 @@ public final class About {
     public About reset(Runnable forget) {
         forgetRun = forget;
         return reset();
+    }
+
+    /**
+     * Recovers the disk of a node that is down with other members, as an operator's tool does. It returns a
+     * snapshot at the last entry that the library keeps, whose data is ignored, or throws a {@link Refusal}.
+     */
+    public About forceConfig(BiFunction<Node, Members, Snapshot> force) {
+        forceConfig = force;
+        return can("force_config");
     }
 
     /** Where the adapter departs from the library's defaults, such as "PreVote=true if pre_vote=on". */

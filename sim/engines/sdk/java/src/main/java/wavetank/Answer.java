@@ -155,6 +155,13 @@ public final class Answer {
         Json.putExtra(action, snapshot.extra());
     }
 
+    void forced(Snapshot made) {
+        Map<String, Object> action = add("forced");
+        action.put("last", made.last());
+        action.put("members", made.members());
+        Json.putExtra(action, made.extra());
+    }
+
     /** Drops the log up to here, in the answer to {@link Server#snapshot}. */
     public void compact(EntryId last) {
         add("compact").put("last", last);

@@ -185,6 +185,7 @@ public final class Wavetank {
                     running.forEach(this::stop);
                     about.forgetRun.run();
                 }
+                case "force_config" -> forceConfig(call, answer);
                 case "start" -> {
                     observations.put(node, current);
                     setLogging(call.yes("log"));
@@ -205,6 +206,15 @@ public final class Wavetank {
             current = null;
         }
         return answer.fields;
+    }
+
+    private void forceConfig(Call call, Answer answer) {
+        setLogging(call.yes("log"));
+        try {
+            answer.forced(about.forceConfig.apply(call.node(), call.members("forced")));
+        } catch (Refusal why) {
+            answer.fields.put("refused", why.getMessage());
+        }
     }
 
     private static void setLogging(boolean on) {

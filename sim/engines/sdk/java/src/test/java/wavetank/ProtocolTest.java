@@ -84,6 +84,22 @@ public class ProtocolTest {
   }
 
   @Test
+  public void forcingNeedsNoRunningNode() throws Throwable {
+    about.forceConfig((node, members) -> {
+      if (node.disk().term() == 0) {
+        throw new Refusal("no state");
+      }
+      return new Snapshot(new EntryId(2, 1), members, new byte[0], new byte[] {1, 2});
+    });
+    String call = "'election':[1,2],'forced':{'voters':['n2']},";
+    assertTrue(ask("hello", "'now':0").contains("'can':['force_config']"));
+    assertEquals("{'do':[{'do':'forced','last':'2@1','members':{'voters':['n2'],'outgoing':[],"
+        + "'learners':[],'manual_leave':false},'extra':'AQI='}]}",
+        ask("force_config", call + EMPTY.replace("'term':0", "'term':1")));
+    assertTrue(ask("force_config", call + EMPTY).contains("'refused':'no state'"));
+  }
+
+  @Test
   public void extrasAreWrittenAndRead() throws Throwable {
     EntryId last = new EntryId(1, 1);
     onAnswer = answer -> {

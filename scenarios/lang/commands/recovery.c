@@ -1,0 +1,154 @@
+/* recovery.c - the command `backup`, and the parts `from` and `forcing config` of `restart`. */
+#include "scenarios/lang/commands/commands.h"
+
+#include <assert.h>
+#include <string.h>
+
+/* ---- the names of backups ---------------------------------------------------------------- */
+
+static bool is_backup(const scenario *s, const char *name)
+{
+    const lang_backup *known = s->backups;
+    while (known && strcmp(known->name, name) != 0)
+        known = known->next;
+    return known != NULL;
+}
+
+static const lang_token *need_name(lang_parser *p)
+{
+    const lang_token *t = lang_need(p, "the name of a backup");
+    if (!t || !lang_is_free_name(p, t, "backup"))
+        return NULL;
+    if (!lang_has_word("as forcing from wiped with", t->text))
+        return t;
+    lang_mistake(p, t, NULL, "a backup cannot be called %s: the word has a meaning",
+                 lang_q(p, t));
+    return NULL;
+}
+
+static bool refuse_unknown(lang_parser *p, const lang_token *t)
+{
+    enum { COMPARED_MAX = 64 };
+    const char *names[COMPARED_MAX];
+    size_t n = 0;
+    for (const lang_backup *known = p->s->backups; known && n < COMPARED_MAX;
+         known = known->next)
+        names[n++] = known->name;
+    const char *hint =
+        lang_is_nodes(p, t)
+            ? lang_format(p->arena, "to copy that node's disk, first write: backup %s as NAME",
+                          t->text)
+            : lang_format(p->arena, "an earlier line must make it: backup NODE as %s", t->text);
+    return lang_mistake(p, t, lang_hint_nearest(p, t, names, n, hint), "there is no backup %s",
+                        lang_q(p, t));
+}
+
+/* ---- backup ------------------------------------------------------------------------------ */
+
+static bool parse_backup(lang_parser *p, lang_args *out)
+{
+    p->hints_forms = true;
+    const bool has_node = lang_parse_node(p, &out->nodes);
+    if (has_node && lang_peek(p) && lang_is_nodes(p, lang_peek(p)))
+        return lang_mistake(p, lang_peek(p), "give each node a line and a name of its own",
+                            "a backup is the copy of one disk");
+    const lang_token *name = has_node && lang_need_word(p, "as") ? need_name(p) : NULL;
+    if (!name)
+        return false;
+    out->text = name->text;
+    if (!p->dry && !is_backup(p->s, name->text)) {
+        lang_backup *added = sim_arena_take(p->arena, sizeof *added);
+        *added = (lang_backup){name->text, p->s->backups};
+        p->s->backups = added;
+    }
+    return lang_parse_done(p);
+}
+
+static bool run_backup(lang_run *r, const lang_args *a)
+{
+    return sim_backup(r->t, r->node, a->text, &r->error);
+}
+
+/* ---- restart ----------------------------------------------------------------------------- */
+
+typedef struct recovery {
+    const char *backup; /* or NULL */
+    bool forces;
+    lang_nodes voters;
+} recovery;
+
+bool lang_starts_recovery(const lang_parser *p)
+{
+    return lang_next_is(p, "from") || lang_next_is(p, "forcing");
+}
+
+static bool parse_source(lang_parser *p, recovery *out)
+{
+    const lang_token *name = need_name(p);
+    if (!name)
+        return false;
+    out->backup = name->text;
+    return p->dry || is_backup(p->s, name->text) || refuse_unknown(p, name);
+}
+
+bool lang_parse_recovery(lang_parser *p, lang_args *out)
+{
+    assert(lang_starts_recovery(p));
+    recovery *parts = sim_arena_take(p->arena, sizeof *parts);
+    out->own = parts;
+    out->each = NULL;
+    p->hints_forms = true;
+    if (lang_take_if(p, "from") && !parse_source(p, parts))
+        return false;
+    parts->forces = lang_take_if(p, "forcing");
+    if (parts->forces) {
+        out->needs = SIM_NEEDS_FORCE_CONFIG;
+        if (!lang_need_word(p, "config") || !lang_parse_nodes(p, &parts->voters))
+            return false;
+    }
+    if (lang_starts_recovery(p) || lang_next_is(p, "wiped") || lang_next_is(p, "learners"))
+        return lang_mistake(p, lang_peek(p), NULL, "%s does not belong here",
+                            lang_q(p, lang_peek(p)));
+    return parts->forces ? lang_done_with_nodes(p) : lang_parse_done(p);
+}
+
+bool lang_find_forced_voters(lang_run *r, const lang_args *a, sim_set *out)
+{
+    const recovery *parts = a->own;
+    *out = 0;
+    if (!parts || !parts->forces)
+        return true;
+    if (!lang_find_nodes(r, parts->voters, r->nodes, out))
+        return false;
+    if (!*out)
+        lang_refuse(r, "a forced membership needs at least one voter");
+    return *out != 0;
+}
+
+bool lang_recover(lang_run *r, const lang_args *a, sim_id node, sim_set voters)
+{
+    const recovery *parts = a->own;
+    assert(parts && parts->forces == (voters != 0));
+    return sim_recover(r->t, node, parts->backup, voters, &r->error);
+}
+
+/* ---- the table --------------------------------------------------------------------------- */
+
+const scenario_command_info lang_recovery_commands[] = {
+    {.name = "backup",
+     .forms = "backup NODE as NAME",
+     .summary = "Copies what is durable on a node's disk, for `restart NODES from NAME`.",
+     .text = "The copy has the term, the vote, the snapshot and the log, without pending "
+             "writes. The node may be running or down. Any node can start from the copy, any "
+             "number of times. A later backup of the same name replaces it.",
+     .example = "cluster 3\n"
+                "preset elected n1\n"
+                "backup n3 as monday\n"
+                "propose n1 \"add 1\"\n"
+                "settle\n"
+                "crash n3\n"
+                "restart n3 from monday\n"
+                "expect n3 term 1 last 1\n",
+     .ops = &(const lang_ops){.parse = parse_backup, .run = run_backup}},
+    {0},
+};

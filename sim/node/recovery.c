@@ -1,0 +1,272 @@
+/* recovery.c - what an operator does to disks: copies one, puts a copy back, or forces other
+ * members on a node that has lost its quorum (docs/recovery.md).
+ *
+ * Forcing happens while the node is down.  The library says up to which entry it keeps the log.
+ * Wavetank commits and applies those entries, and replaces them with a snapshot that has the
+ * new members.  All of that has the usual events, caused by the restart:
+ *
+ *     restart (forced), truncate, commit, apply, snapshot taken, disk, snapshot restored
+ *
+ * So the checkers, the conditions and the reports follow it like any other commit. */
+#include "sim/checker/library.h"
+#include "sim/membership.h"
+#include "sim/node/node.h"
+
+#include <assert.h>
+#include <string.h>
+
+/* ---- backups ----------------------------------------------------------------------------- */
+
+/* Either store of extras may be NULL, which stands for an empty one. */
+static void copy_extras(const sim *t, sim_extras **to, const sim_extras *from)
+{
+    if (!*to && from) {
+        *to = sim_pool_alloc(t->pool, sizeof **to);
+        (*to)->pool = t->pool;
+    }
+    if (from)
+        sim_extras_copy(*to, from);
+    else if (*to)
+        sim_extras_wipe(*to);
+}
+
+sim_disk_backup *sim_backup_named(const sim *t, const char *name)
+{
+    sim_disk_backup *backup = t->backups;
+    while (backup && strcmp(backup->name, name) != 0)
+        backup = backup->next;
+    return backup;
+}
+
+static uint64_t emit_backup(sim *t, sim_id node, const sim_disk_backup *backup, uint64_t cause)
+{
+    const sim_disk *d = &backup->disk;
+    const sim_write contents = {.hard_state = true,
+                                .term = d->term,
+                                .vote = d->vote,
+                                .snapshot_data = d->snapshot_data};
+    sim_event event;
+    sim_event_disk(&event, node, SIM_DISK_OP_BACKUP, SIM_DISK_WHAT_OTHER, &contents, cause);
+    event.as.disk.up_to = sim_disk_point(d, sim_disk_last(d));
+    event.as.disk.backup = backup->name;
+    return sim_emit(t, &event);
+}
+
+void sim_node_backup(sim *t, sim_node *n, const char *name, uint64_t cause)
+{
+    sim_disk_backup *backup = sim_backup_named(t, name);
+    if (!backup) {
+        backup = sim_pool_alloc(t->pool, sizeof *backup);
+        backup->name = sim_arena_text(&t->arena, name, strlen(name));
+        backup->disk.pool = t->pool;
+        backup->next = t->backups;
+        t->backups = backup;
+    }
+    sim_disk_copy(&backup->disk, &n->disk);
+    if (n->extras)
+        sim_extras_complete(n->extras, n->disk.done);
+    copy_extras(t, &backup->extras, n->extras);
+    backup->seq = emit_backup(t, n->id, backup, cause);
+}
+
+/* ---- the library's part of forcing ------------------------------------------------------- */
+
+static bool is_in_log(const sim_disk *d, sim_entry_id entry)
+{
+    return d->base <= entry.index && entry.index <= sim_disk_sound(d) &&
+           sim_disk_point(d, entry.index).term == entry.term;
+}
+
+static void judge_forcing(sim *t, const sim_node *n, const sim_disk *d, sim_set voters,
+                          const sim_forcing *made)
+{
+    const sim_membership asked = {.voters = voters};
+    const bool has_members = sim_membership_equal(&made->members, &asked);
+    const bool has_extra = made->extra.bytes || !made->extra.n;
+    if (has_members && has_extra && is_in_log(d, made->last))
+        return;
+    sim_text text = {0};
+    sim_text_format(&text, "the engine '%s' forces ", t->engine->name);
+    if (!has_extra)
+        sim_text_put(&text, "the members with an extra whose bytes are NULL");
+    else if (has_members)
+        sim_text_format(&text,
+                        "the members at %" PRIu64 "@%" PRIu64 ", which is not in the log",
+                        made->last.index, made->last.term);
+    else
+        sim_text_put(&text, "other members than it was asked for");
+    sim_text_format(&text, " (node %s)", t->names[n->id]);
+    sim_engine_failed(t, n->id, text.at, t->command);
+    sim_text_free(&text);
+}
+
+/* False: the library refuses, or has failed.  The extra of the result is in the run's arena. */
+static bool ask_library(sim *t, sim_node *n, const sim_disk *d, sim_extras *extras,
+                        sim_forcing *made, sim_error *error)
+{
+    assert(!n->memory && !n->engine);
+    const sim_set voters = made->members.voters;
+    const sim_durable disk = sim_durable_of(d, sim_disk_sound(d));
+    made->last = sim_disk_point(d, d->base + disk.n);
+    n->memory = sim_pool_new(t->pool);
+    const sim_engine_config config = sim_node_config(t, n, d);
+    if (t->engine->set_logging)
+        t->engine->set_logging(t->library_observer.text != NULL);
+    void *tool = t->engine->create(&config);
+    if (t->engine->before_start)
+        sim_give_start_details(t, tool, d, extras);
+    t->engine->force_config(tool, &disk, made);
+    if (made->failure)
+        sim_engine_failed(t, n->id, made->failure, t->command);
+    else if (made->refusal)
+        sim_fail(error, "the library refuses to force the members of %s: %s", t->names[n->id],
+                 made->refusal);
+    else
+        judge_forcing(t, n, d, voters, made);
+    const bool is_forced = !made->refusal && !t->violation.invariant;
+    if (is_forced && made->extra.n)
+        made->extra.bytes = (const uint8_t *)sim_arena_text(
+            &t->arena, (const char *)made->extra.bytes, made->extra.n);
+    if (t->engine->free)
+        t->engine->free(tool);
+    sim_pool_free(n->memory);
+    n->memory = NULL;
+    sim_library_pass_output(t, n, t->command);
+    return is_forced;
+}
+
+/* ---- Wavetank's part of forcing ---------------------------------------------------------- */
+
+/* The operator's tool waits for its write, and no engine hears of it. */
+static void complete_write(sim *t, sim_node *n, uint64_t cause)
+{
+    sim_disk *d = &n->disk;
+    const uint64_t submitted =
+        sim_emit_disk(t, n->id, SIM_DISK_OP_SUBMITTED, sim_disk_close(d), cause);
+    uint64_t low;
+    const sim_write *w = sim_disk_complete(d, &low);
+    sim_event event;
+    sim_event_disk(&event, n->id, SIM_DISK_OP_DURABLE, SIM_DISK_WHAT_OTHER, w, submitted);
+    event.state.changed = w->truncate ? SIM_STATE_DURABLE : 0;
+    event.state.durable = sim_disk_last(d);
+    sim_emit(t, &event);
+}
+
+static void discard_after(sim *t, sim_node *n, sim_entry_id last, uint64_t cause)
+{
+    sim_event event = {.kind = SIM_EVENT_TRUNCATE, .node = n->id, .cause = cause};
+    event.as.truncate.index = last.index + 1;
+    event.as.truncate.n = n->view.last.index - last.index;
+    event.state.changed = SIM_STATE_LAST;
+    event.state.last = n->view.last = last;
+    sim_emit(t, &event);
+    sim_disk_put_truncate(&n->disk, last.index + 1);
+    complete_write(t, n, cause);
+}
+
+static void commit_and_apply(sim *t, sim_node *n, uint64_t cause)
+{
+    sim_event event = {.kind = SIM_EVENT_COMMIT, .node = n->id, .cause = cause};
+    event.as.range.from = n->view.commit + 1;
+    event.state.changed = SIM_STATE_COMMIT;
+    event.state.commit = event.as.range.to = n->view.commit = n->view.last.index;
+    sim_apply(t, n, n->view.commit, sim_emit(t, &event));
+    n->due = 0;
+    if (t->engine->can & SIM_CAN_APPLIED && !t->violation.invariant)
+        sim_library_pass_committed(t, n);
+}
+
+static void save_snapshot(sim *t, sim_node *n, const sim_forcing *made, uint64_t cause)
+{
+    const sim_action compact = {.kind = SIM_DO_COMPACT,
+                                .point = made->last,
+                                .membership = made->members,
+                                .bytes = made->extra.bytes,
+                                .n_bytes = made->extra.n};
+    sim_snapshot_take(t, n);
+    sim_library_begin_step(t, n, cause);
+    sim_snapshot_compact(t, n, &compact, cause);
+    sim_keep_extras(t, n, &compact);
+    complete_write(t, n, cause);
+    if (n->extras)
+        sim_extras_complete(n->extras, n->disk.done);
+}
+
+static void rewrite_disk(sim *t, sim_node *n, const sim_forcing *made, uint64_t cause)
+{
+    sim_disk *d = &n->disk;
+    if (made->last.index < n->view.last.index)
+        discard_after(t, n, made->last, cause);
+    d->commit = d->commit < made->last.index ? d->commit : made->last.index;
+    d->forced_voters = made->last.index ? 0 : made->members.voters;
+    if (!made->last.index || t->violation.invariant)
+        return;
+    sim_app_boot(t, n, cause);
+    if (n->view.commit < made->last.index)
+        commit_and_apply(t, n, cause);
+    if (!t->violation.invariant)
+        save_snapshot(t, n, made, cause);
+    sim_snapshot_data_drop(n->snapshot_data); /* the node's start loads it again */
+    n->snapshot_data = NULL;
+}
+
+/* ---- the restart ------------------------------------------------------------------------- */
+
+static void show_forced_members(sim_node *n, const sim_membership *members)
+{
+    n->reported_config = *members;
+    n->view.role = SIM_FOLLOWER;
+    n->view.voters = members->voters;
+    n->view.outgoing = n->view.learners = 0;
+}
+
+bool sim_node_recover(sim *t, sim_node *n, const sim_disk_backup *backup, sim_set voters,
+                      uint64_t *restart, sim_error *error)
+{
+    assert(n->lifecycle == SIM_CRASHED && (backup || voters));
+    sim_forcing made = {.members.voters = voters};
+    if (voters && !ask_library(t, n, backup ? &backup->disk : &n->disk,
+                               backup ? backup->extras : n->extras, &made, error))
+        return t->violation.invariant != NULL;
+    t->reuses_entry_ids = true;
+    sim_event event = {.kind = SIM_EVENT_RESTART, .node = n->id, .cause = t->command};
+    if (backup) {
+        sim_disk_copy(&n->disk, &backup->disk);
+        copy_extras(t, &n->extras, backup->extras);
+        event.as.lifecycle.backup = backup->name;
+        event.as.lifecycle.copied = backup->seq;
+    }
+    sim_node_inspect_disk(t, n);
+    event.as.lifecycle.forced = voters != 0;
+    if (voters)
+        show_forced_members(n, &made.members);
+    *restart = sim_node_emit_restart(t, n, &event);
+    if (voters && !t->violation.invariant)
+        rewrite_disk(t, n, &made, *restart);
+    return true;
+}
+
+/* ---- a library that stops ---------------------------------------------------------------- */
+
+/* Not a hang, a proven mistake of the adapter, or something that the library does not support.
+ */
+static bool is_crash(const sim *t, const sim_action *failed)
+{
+    return t->hosted && !failed->n && !failed->index &&
+           strncmp(failed->text, SIM_UNSUPPORTED, strlen(SIM_UNSUPPORTED)) != 0;
+}
+
+void sim_node_failed(sim *t, const sim_node *n, const sim_action *failed, uint64_t cause)
+{
+    assert(failed->kind == SIM_DO_FAILED);
+    if (t->violation.invariant)
+        return;
+    if (is_crash(t, failed) && !sim_check_library_stops(t->check, cause, n->id)) {
+        sim_violated(t, n->id, cause);
+        t->violation.last_words = sim_arena_text(&t->arena, failed->text, strlen(failed->text));
+        return;
+    }
+    t->hung |= failed->n == SIM_FAILED_HUNG;
+    t->deadlocked |= failed->n == SIM_FAILED_DEADLOCK;
+    sim_engine_failed(t, n->id, failed->text, cause);
+}

@@ -1,0 +1,294 @@
+/* recovery.c - see recovery.h. */
+#include "traces/text/recovery.h"
+#include "sim/checker/rules.h"
+#include "sim/membership.h"
+#include "traces/dependencies.h"
+#include "traces/shorthand.h"
+#include "traces/text/entry_words.h"
+
+#include <assert.h>
+#include <inttypes.h>
+
+enum { RECOVERIES_SHOWN_MAX = 6, WRITES_SHOWN_MAX = 10 };
+
+typedef struct account {
+    entry_history *h;
+    const trace_event *violation;
+    sim_text *out;
+    bool shows_damage;
+} account;
+
+static trace_node node_after(const account *a, sim_id id, uint64_t seq)
+{
+    uint32_t n;
+    trace_model_seek(a->h->model, seq);
+    return trace_model_nodes(a->h->model, &n)[id - 1];
+}
+
+static void put_range(sim_entry_id first, sim_entry_id last, sim_text *out)
+{
+    sim_text_format(out, "%" PRIu64 "@%" PRIu64, first.index, first.term);
+    if (last.index != first.index)
+        sim_text_format(out, " to %" PRIu64 "@%" PRIu64, last.index, last.term);
+}
+
+/* A snapshot is taken to have the committed entries that it covers. */
+static bool lacks(const account *a, sim_id node, const history_entry *entry, uint64_t seq)
+{
+    if (entry->id.index <= node_after(a, node, seq).snapshot.index)
+        return false;
+    const history_entry own = history_entry_of(a->h, node, entry->id.index, seq);
+    return own.id.term != entry->id.term ||
+           (own.text && entry->text && strcmp(own.text, entry->text) != 0);
+}
+
+/* ---- each recovery ----------------------------------------------------------------------- */
+
+static void put_line(const account *a, const trace_event *restart)
+{
+    const trace_event *cause = restart->cause ? &a->h->t->events[restart->cause - 1] : NULL;
+    if (restart->line && cause && cause->kind == SIM_EVENT_COMMAND) {
+        sim_text_format(a->out, "Line %" PRIu32 ": ", restart->line);
+        sim_text_plain(a->out, cause->as->text.text, strlen(cause->as->text.text));
+    } else {
+        sim_text_format(a->out, "Event %" PRIu64 ": %s ", restart->seq, restart->node);
+        trace_event_words(a->h->t, restart, a->out);
+    }
+    sim_text_char(a->out, '\n');
+}
+
+static void put_rollback(account *a, const trace_event *restart)
+{
+    const uint64_t copied = restart->as->lifecycle.copied;
+    const trace_event *copy =
+        copied && copied < restart->seq ? &a->h->t->events[copied - 1] : NULL;
+    const trace_node was = node_after(a, restart->node_id, restart->seq - 1);
+    const trace_node is = node_after(a, restart->node_id, restart->seq);
+    if (copy && copy->node_id != restart->node_id)
+        sim_text_format(a->out, "%s gets a copy of the disk of %s.\n", is.name, copy->node);
+    const size_t start = a->out->len;
+    if (is.term < was.term)
+        sim_text_format(a->out, "%s goes back from term %" PRIu64 " to term %" PRIu64 ".\n",
+                        is.name, was.term, is.term);
+    if (*was.vote &&
+        (is.term < was.term || (is.term == was.term && strcmp(is.vote, was.vote) != 0)))
+        sim_text_format(a->out, "%s forgets its vote for %s in term %" PRIu64 ".\n", is.name,
+                        was.vote, was.term);
+    if (is.last.index < was.last.index || is.last.term < was.last.term)
+        sim_text_format(a->out,
+                        "The log of %s ended at %" PRIu64 "@%" PRIu64
+                        ", and now ends at %" PRIu64 "@%" PRIu64 ".\n",
+                        is.name, was.last.index, was.last.term, is.last.index, is.last.term);
+    a->shows_damage |= a->out->len > start;
+}
+
+static void put_missing_commits(account *a, const trace_event *restart)
+{
+    const history_entry *first = NULL;
+    const history_entry *last = NULL;
+    for (size_t i = 0; i < a->h->committed.n; i++) {
+        const history_entry *entry = &a->h->committed.at[i];
+        if (entry->event < restart &&
+            (first || lacks(a, restart->node_id, entry, restart->seq))) {
+            first = first ? first : entry;
+            last = entry;
+        }
+    }
+    if (!first)
+        return;
+    sim_text_format(a->out, "%s lacks ", restart->node);
+    put_range(first->id, last->id, a->out);
+    sim_text_format(a->out, ", which %s committed.\n", first == last ? "was" : "were");
+    a->shows_damage = true;
+}
+
+/* The entries that the forcing has committed before any quorum did. */
+static void put_forced_commits(account *a, const trace_event *restart,
+                               const trace_event *commit)
+{
+    const history_entry *first = NULL;
+    const history_entry *last = NULL;
+    for (size_t i = 0; i < a->h->committed.n; i++) {
+        if (a->h->committed.at[i].event == commit) {
+            last = &a->h->committed.at[i];
+            first = first ? first : last;
+        }
+    }
+    if (!first)
+        return;
+    sim_text_put(a->out, "Forcing commits ");
+    put_range(first->id, last->id, a->out);
+    sim_text_format(a->out, " on %s, without a quorum.\n", restart->node);
+    a->shows_damage |= commit == a->h->facts[0] || commit == a->h->facts[1];
+}
+
+static void put_forcing(account *a, const trace_event *restart)
+{
+    put_missing_commits(a, restart);
+    const trace_event *end = a->h->t->events + (a->violation->seq - 1);
+    for (const trace_event *e = restart + 1; e < end && e->node_id == restart->node_id; e++) {
+        if (e->cause != restart->seq)
+            continue;
+        if (e->kind == SIM_EVENT_COMMIT)
+            put_forced_commits(a, restart, e);
+        if (e->kind == SIM_EVENT_TRUNCATE) {
+            sim_text_format(a->out,
+                            "Forcing discards the log of %s from index %" PRIu64 " on.\n",
+                            e->node, e->as->truncate.index);
+            a->shows_damage |= history_find(&a->h->committed, e->as->truncate.index) != NULL;
+        }
+    }
+}
+
+/* ---- a split cluster --------------------------------------------------------------------- */
+
+/* A node that has led since the forcing, with members that cannot have come from it: those that
+ * it had then, or others that were forced. */
+static sim_id find_rival(const account *a, const trace_event *forcing, trace_node *rival)
+{
+    const trace *t = a->h->t;
+    sim_set changed = sim_one(forcing->node_id);
+    for (uint64_t seq = forcing->seq; seq < a->violation->seq; seq++) {
+        const trace_event *e = &t->events[seq - 1];
+        changed |= e->kind == SIM_EVENT_CONFIG ? sim_one(e->node_id) : 0;
+        if (e != forcing && e->kind != SIM_EVENT_ROLE)
+            continue;
+        for (sim_id id = 0;
+             (id = sim_next(sim_first_nodes(t->header.nodes_n) & ~changed, id));) {
+            *rival = node_after(a, id, seq);
+            if (!rival->crashed && rival->role_id == SIM_LEADER &&
+                !sim_membership_equal(&rival->members, &forcing->delta->config))
+                return id;
+        }
+    }
+    return 0;
+}
+
+static bool put_split(account *a, const trace_event *forcing)
+{
+    trace_node rival;
+    if (!find_rival(a, forcing, &rival))
+        return false;
+    sim_text_format(a->out, "The cluster is split: %s leads term %" PRIu64 " with the members ",
+                    rival.name, rival.term);
+    sim_membership_put(&rival.members, a->h->t->names, a->out);
+    sim_text_format(a->out, ", but those of %s were forced to be %s.\n", forcing->node,
+                    trace_or_empty(forcing->delta->config_text));
+    return a->shows_damage = true;
+}
+
+/* ---- the cost ---------------------------------------------------------------------------- */
+
+/* An operator may want to start again from one of these disks. */
+static void put_holders(const account *a, const history_entry *newest, bool is_only_one)
+{
+    const trace *t = a->h->t;
+    sim_membership holders = {0};
+    for (sim_id id = 0; (id = sim_next(sim_first_nodes(t->header.nodes_n), id));)
+        holders.voters |= lacks(a, id, newest, a->violation->seq - 1) ? 0 : sim_one(id);
+    if (!holders.voters)
+        return;
+    sim_text_put(a->out,
+                 is_only_one ? "That write is still on " : "These writes are still on ");
+    sim_membership_put(&holders, t->names, a->out);
+    sim_text_put(a->out, ".\n");
+}
+
+/* Returns their number. */
+static size_t put_lost_writes(const account *a, sim_id node)
+{
+    size_t lost = 0;
+    const history_entry *newest = NULL;
+    for (size_t i = 0; i < a->h->committed.n; i++) {
+        const history_entry *entry = &a->h->committed.at[i];
+        if (!entry_words_is_write(entry) || !lacks(a, node, entry, a->violation->seq - 1) ||
+            !history_acknowledgment(a->h, entry))
+            continue;
+        newest = entry;
+        if (++lost > WRITES_SHOWN_MAX)
+            continue;
+        sim_text_format(a->out, "Lost on %s: ", a->h->t->names[node]);
+        entry_words_entry(a->h, entry, a->out);
+        sim_text_put(a->out, ".\n");
+    }
+    if (lost > WRITES_SHOWN_MAX)
+        sim_text_format(a->out, "Lost on %s: %zu more acknowledged write%s.\n",
+                        a->h->t->names[node], lost - WRITES_SHOWN_MAX,
+                        sim_plural(lost - WRITES_SHOWN_MAX));
+    if (newest)
+        put_holders(a, newest, lost == 1);
+    return lost;
+}
+
+/* A follower that lacks a write may still get it, so only these nodes count: that of the
+ * violation, and recovered ones that lead. */
+static void put_cost(const account *a, sim_set recovered)
+{
+    const bool has_stopped =
+        check_rule_named(a->violation->as->violation.rule) == RULE_stops_over_lost_entries;
+    const trace_event *fact = a->h->facts[!has_stopped];
+    sim_set nodes = sim_one(fact ? fact->node_id : 0);
+    for (sim_id id = 0; !has_stopped && (id = sim_next(recovered, id));) {
+        const trace_node n = node_after(a, id, a->violation->seq - 1);
+        nodes |= !n.crashed && n.role_id == SIM_LEADER ? sim_one(id) : 0;
+    }
+    size_t lost = 0;
+    for (sim_id id = 0; (id = sim_next(nodes, id));)
+        lost += put_lost_writes(a, id);
+    if (!lost)
+        sim_text_put(a->out, "No acknowledged write is lost so far.\n");
+}
+
+static void put_verdict(const account *a)
+{
+    trace_dependencies d;
+    trace_dependencies_of(a->h->t, a->violation, &d);
+    if (trace_guilty_step(&d))
+        sim_text_put(a->out,
+                     "A step also breaks a rule of Raft, so the recovery need not be the "
+                     "cause.\n");
+    else
+        sim_text_put(a->out, "Raft promises no safety after such a recovery, so this shows no "
+                             "fault of the library.\n");
+    trace_dependencies_free(&d);
+}
+
+void recovery_sentences(entry_history *h, const trace_event *violation, sim_text *out)
+{
+    assert(violation->kind == SIM_EVENT_VIOLATION);
+    const trace_event *end = h->t->events + (violation->seq - 1);
+    size_t left = 0;
+    for (const trace_event *e = h->t->events; e < end; e++)
+        left += trace_is_recovery(e);
+    if (left > RECOVERIES_SHOWN_MAX)
+        sim_text_format(out, "These are the last %d of %zu recoveries.\n", RECOVERIES_SHOWN_MAX,
+                        left);
+    account a = {h, violation, out, .shows_damage = left > RECOVERIES_SHOWN_MAX};
+    const trace_event *shown[RECOVERIES_SHOWN_MAX];
+    size_t n = 0;
+    sim_set recovered = 0;
+    for (const trace_event *e = h->t->events; e < end; e++) {
+        if (!trace_is_recovery(e))
+            continue;
+        recovered |= sim_one(e->node_id);
+        if (left-- > RECOVERIES_SHOWN_MAX)
+            continue;
+        if (!n || !e->cause || shown[n - 1]->cause != e->cause)
+            put_line(&a, e);
+        shown[n++] = e;
+        if (e->as->lifecycle.backup)
+            put_rollback(&a, e);
+        if (e->as->lifecycle.forced)
+            put_forcing(&a, e);
+    }
+    for (size_t i = 0; i < n; i++)
+        if (shown[i]->as->lifecycle.forced && put_split(&a, shown[i]))
+            break;
+    if (a.shows_damage) {
+        put_cost(&a, recovered);
+        put_verdict(&a);
+    } else if (n) {
+        sim_text_put(out, "The trace shows no loss and no split by that, so it need not be the "
+                          "cause.\n");
+    }
+}
