@@ -9,7 +9,6 @@ import (
 
 	"go.etcd.io/raft/v3"
 	pb "go.etcd.io/raft/v3/raftpb"
-	"google.golang.org/protobuf/proto"
 )
 
 // What people see of a message. The library's own bytes travel beside that.
@@ -28,7 +27,7 @@ var messageTypes = []wavetank.MessageType{
 	{Name: "Propose"},
 }
 
-var names = map[pb.MessageType]string{
+var names = [64]string{
 	pb.MsgVote: "RequestVote", pb.MsgVoteResp: "RequestVoteReply",
 	pb.MsgPreVote: "PreVote", pb.MsgPreVoteResp: "PreVoteReply",
 	pb.MsgApp: "AppendEntries", pb.MsgAppResp: "AppendEntriesReply",
@@ -43,9 +42,7 @@ func (s *server) send(a *wavetank.Answer, m *pb.Message, after wavetank.After) {
 		s.stampProposal(m)
 	}
 	s.checkWindow(m)
-	var err error
-	rawBuffer, err = proto.MarshalOptions{AllowPartial: true}.MarshalAppend(rawBuffer[:0], m)
-	must(err)
+	rawBuffer = marshal(rawBuffer[:0], m)
 	var values []any
 	at := wavetank.EntryID{Index: m.GetIndex(), Term: m.GetLogTerm()}
 	switch m.GetType() {
@@ -92,12 +89,10 @@ var (
 )
 
 func (s *server) received(m *wavetank.Message) *pb.Message {
-	out := &pb.Message{}
 	if len(m.Raw) > 0 {
-		// These options skip a reset and a search for required fields, of which there are none.
-		must(proto.UnmarshalOptions{Merge: true, AllowPartial: true}.Unmarshal(m.Raw, out))
-		return out
+		return unmarshal(m.Raw)
 	}
+	out := &pb.Message{}
 	out.From, out.To, out.Term = new(s.node.ID(m.From)), new(s.node.ID(m.To)), new(m.Term)
 	s.forge(out, m)
 	return out
@@ -110,7 +105,7 @@ func (s *server) forge(out *pb.Message, m *wavetank.Message) {
 		*index, *term = &e.Index, &e.Term
 	}
 	for t, name := range names {
-		if name == m.Type && t != pb.MsgHeartbeat && t != pb.MsgHeartbeatResp {
+		if t := pb.MessageType(t); name == m.Type && t != pb.MsgHeartbeat && t != pb.MsgHeartbeatResp {
 			out.Type = t.Enum()
 		}
 	}

@@ -16,6 +16,7 @@ package main
 import (
 	"cmp"
 	"runtime/debug"
+	"slices"
 	"strings"
 
 	"wavetank"
@@ -56,6 +57,10 @@ type server struct {
 	raft  *raft.Raft
 	store *store
 	app   application
+
+	// What members has translated last. Status needs that after each input.
+	configuration raft.Configuration
+	translated    wavetank.Members
 }
 
 const batchMax = 1024 // the library rejects a larger MaxAppendEntries
@@ -116,5 +121,9 @@ func (s *server) Status() wavetank.State {
 func (s *server) leads() bool { return s.raft.State() == raft.Leader }
 
 func (s *server) members() wavetank.Members {
-	return toMembers(s.store.orInitial(s.raft.GetConfiguration().Configuration()))
+	c := s.store.orInitial(s.raft.GetConfiguration().Configuration())
+	if !slices.Equal(c.Servers, s.configuration.Servers) {
+		s.configuration.Servers, s.translated = slices.Clone(c.Servers), toMembers(c)
+	}
+	return s.translated
 }
