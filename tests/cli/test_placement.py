@@ -99,4 +99,4 @@ def test_two_searches_are_never_pinned_to_one_core(t: Case) -> None:
             if second and after == before:  # the first has not moved in between
                 assert second.worker != before.worker
                 compared += 1
-            time.sleep(0.02)
+            time.sleep(0.005)

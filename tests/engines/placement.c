@@ -181,6 +181,21 @@ START_TEST(a_crowded_core_is_left_for_the_kernels_choice)
 }
 END_TEST
 
+START_TEST(on_a_busy_machine_the_threads_are_mostly_free)
+{
+    enum { ANSWERS = 100 * WHILE };
+    int pinned = 0;
+    for (int i = 0; i < ANSWERS; i++) {
+        answer(ANSWERER, 1, 2 * (uint64_t)FAST_NS, FAST_NS);
+        pinned += outside_placement_is_pinned();
+        ck_assert_uint_eq(machine.masks[HELPER], ALL);
+    }
+    ck_assert_int_lt(pinned, ANSWERS / 10);
+    answer(ANSWERER, 20 * WHILE, FAST_NS, FAST_NS);
+    expect_masks(1 << 2, 1 << 2, ALL);
+}
+END_TEST
+
 START_TEST(a_new_thread_has_the_core_only_once_it_answers)
 {
     answer_for_a_while(ANSWERER);
@@ -219,6 +234,7 @@ int main(void)
     tcase_add_test(t, an_affinity_that_the_user_sets_later_stays);
     tcase_add_test(t, slow_answers_need_no_core);
     tcase_add_test(t, a_crowded_core_is_left_for_the_kernels_choice);
+    tcase_add_test(t, on_a_busy_machine_the_threads_are_mostly_free);
     tcase_add_test(t, a_new_thread_has_the_core_only_once_it_answers);
     tcase_add_test(t, a_child_begins_with_all_cores_and_no_claim);
     suite_add_tcase(suite, t);

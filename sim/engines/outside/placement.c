@@ -21,6 +21,7 @@ enum {
     SLOW_ANSWER_NS = 1 * MS, /* beside this, waking a core costs little */
     ANSWERS_PER_WRITE = 8,   /* a thread that writes this often counts as answering */
     CROWDED_PERIODS_MAX = 3, /* in a row; a single one is usually a short disturbance */
+    REST_PERIODS_MAX = 63,
 };
 
 typedef struct thread {
@@ -40,7 +41,11 @@ static struct placement {
     uint64_t period_ns; /* its least duration */
     uint64_t answers;   /* in it */
 
-    bool is_pinned; /* the rest is valid only then */
+    /* On a busy machine every core is crowded, and the kernel places threads better.  So the
+     * rest after a crowded core doubles each time, and a period with room halves it. */
+    unsigned rest_periods, rest_periods_left;
+
+    bool is_pinned; /* what follows is valid only then */
     int claim;
     os_core_set allowed, core;
     unsigned crowded_periods;
@@ -163,14 +168,30 @@ static void release(void)
 static bool stays_crowded(const period *p, os_times now)
 {
     const uint64_t used_ns = now.cpu_ns - state.began.cpu_ns + p->answering_cpu_ns;
-    if (3 * used_ns >= 2 * (now.wall_ns - state.began.wall_ns))
+    if (3 * used_ns >= 2 * (now.wall_ns - state.began.wall_ns)) {
         state.crowded_periods = 0;
-    else if (!p->has_new_answering_thread) /* which was still on another core */
+        state.rest_periods /= 2;
+    } else if (!p->has_new_answering_thread) { /* which was still on another core */
         state.crowded_periods++;
+    }
     return state.crowded_periods >= CROWDED_PERIODS_MAX;
 }
 
-static void review(os_times now)
+/* Writes during a rest must not count as those of one period. */
+static void forget_counts(void)
+{
+    state.answers = 0;
+    observe();
+}
+
+static void begin_rest(void)
+{
+    state.rest_periods_left = state.rest_periods;
+    if (state.rest_periods < REST_PERIODS_MAX)
+        state.rest_periods = 2 * state.rest_periods + 1;
+}
+
+static void decide(os_times now)
 {
     assert(state.answers >= ANSWERS_PER_CHECK);
     const period p = observe();
@@ -181,9 +202,18 @@ static void review(os_times now)
             pin();
     } else if (!is_useful || stays_crowded(&p, now)) {
         release();
+        begin_rest();
     } else {
         move_programs(true);
     }
+}
+
+static void review(os_times now)
+{
+    if (!state.rest_periods_left)
+        decide(now);
+    else if (--state.rest_periods_left == 0)
+        forget_counts();
     const uint64_t period_ns = state.thread_count * PERIOD_NS_PER_THREAD;
     state.period_ns = period_ns > PERIOD_NS_MIN ? period_ns : PERIOD_NS_MIN;
     state.began = os_read_times();

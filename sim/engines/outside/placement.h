@@ -9,8 +9,8 @@
  *  - A program starts with all allowed cores, and its other threads keep them.  For example,
  *    the JVM still compiles and collects on other cores.
  *  - A core is claimed first, so no two workers or commands choose the same one.
- *  - Other work can crowd that core.  Then the threads are released for a moment, and pinned
- *    again where the kernel has moved the calling thread.
+ *  - Other work can crowd that core.  Then the threads are released, and later pinned again
+ *    where the kernel has moved the calling thread.  On a busy machine they are mostly free.
  *
  * No event depends on any of this.  The state is that of the process, and a child of fork()
  * begins without programs and with all allowed cores. */
