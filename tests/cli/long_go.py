@@ -194,3 +194,7 @@ def test_three_breaks_of_hashicorps_apply_path_are_safety_causes(t):
         replace(t, "library/fsm.go", new, old)
         found = causes(t, "./hashicorp", "--seeds", "none", *catalogue)
         check(any(c["class"] == "safety" and words in json.dumps(c) for c in found), found)
+
+
+def test_etcds_adapter_encodes_messages_as_package_proto_does(t):
+    check("ok" in go(t, ETCD, "test", ".", GOPROXY=os.environ.get("GOPROXY")), "no test ran")
