@@ -6,7 +6,7 @@
 
 #include <string.h>
 
-enum { FOR, SEEDS, SHARD, JOBS, FOUND, KNOWN, MERGE, JSON, JUNIT, BUG, ENGINE };
+enum { FOR, SEEDS, SHARD, JOBS, FOUND, KNOWN, MERGE, JSON, JUNIT, BUG, AGAINST, ENGINE };
 
 static const cmd_option options[] = {
     [FOR] = {"for", 0, "DURATION", "search this long (default without --seeds: 10s)"},
@@ -19,6 +19,8 @@ static const cmd_option options[] = {
     [JSON] = {"json", 0, NULL, "print a line of JSON for each finding, then a summary line"},
     [JUNIT] = {"junit", 0, "FILE", "write the findings as JUnit XML"},
     [BUG] = {"bug", 0, "NAME", "plant this bug; may be given several times"},
+    [AGAINST] = {"against", 0, "WHAT",
+                 "search for differences from this build of the engine, instead of failures"},
     OUTSIDE_OPTIONS(ENGINE),
     {0},
 };
@@ -51,7 +53,9 @@ static int read_options(campaign *c, const cmd_args *args)
                            CAMPAIGN_SHARDS_MAX, shard);
     if (args->value[JOBS] && !cmd_number("jobs", args->value[JOBS], 1, 1024, &c->jobs))
         return CMD_USAGE;
-    const int code = campaign_read_subject(c, "fuzz", args, ENGINE, BUG);
+    int code = campaign_read_subject(c, "fuzz", args, ENGINE, BUG);
+    if (code == CMD_OK && args->value[AGAINST])
+        code = campaign_read_old_build(c, args, ENGINE, args->value[AGAINST]);
     const char *known[CMD_GIVEN_MAX];
     return code == CMD_OK ? campaign_read_known(c, known, cmd_values(args, KNOWN, known))
                           : code;
@@ -110,7 +114,7 @@ static int action(const cmd_args *args)
         cmd_message("--known: there was no time to run %zu of %zu file%s, so a new failure of "
                     "such a file would go unnoticed",
                     c.known_not_run, c.known_files.n, sim_plural(c.known_files.n));
-    if (code == CMD_OK && !args->value[MERGE])
+    if (code == CMD_OK && !args->value[MERGE] && !args->value[AGAINST])
         tell_adapter_mistake(&c);
     if (code == CMD_OK)
         code = campaign_report(&c, args->value[JUNIT]);
@@ -122,27 +126,34 @@ const cmd cmd_fuzz = {
     .name = "fuzz",
     .summary = "search for failures with random runs",
     .usage = "[OPTIONS] [SCENARIO…]",
-    .text = "Makes random runs with partitions, crashes, disk and clock faults, client "
-            "requests, snapshots and membership changes, as far as the engine supports them. "
-            "Given scenarios are starting points: a run plays one of them up to a random line, "
-            "without its expectations, and continues at random. It does not continue after a "
-            "fault that Raft need not survive, such as a wiped disk.\n\n"
-            "A finding is a violated invariant, a crash or hang of the engine, or no progress "
-            "after all faults are healed. Findings are grouped by cause. Each is shrunk and "
-            "written below --found as a scenario that fails until the bug is fixed.\n\n"
-            "The files of --known are run first, for at most half of --for. Any other is run "
-            "when a finding appears that it may hide. At least one run is finished, however "
-            "long that takes. Shrinking a run takes at most a minute.\n\n"
-            "A range of seeds gives the same findings for any number of jobs and shards. "
-            "--merge combines the shards' folders, and prints 'missing shard I/N' for each "
-            "shard that is absent or did not finish. A shard records each finding at once, so "
-            "the merge also has those of a killed shard.\n\n"
-            "--junit writes a failed test for each new finding, and a skipped test for each "
-            "known one and each missing shard.\n\n"
-            "The exit code is 1 if there is a new finding, otherwise 0. SIGINT and SIGTERM "
-            "keep all findings and exit with 130.",
+    .text =
+        "Makes random runs with partitions, crashes, disk and clock faults, client "
+        "requests, snapshots and membership changes, as far as the engine supports them. "
+        "Given scenarios are starting points: a run plays one of them up to a random line, "
+        "without its expectations, and continues at random. It does not continue after a "
+        "fault that Raft need not survive, such as a wiped disk.\n\n"
+        "A finding is a violated invariant, a crash or hang of the engine, or no progress "
+        "after all faults are healed. Findings are grouped by cause. Each is shrunk and "
+        "written below --found as a scenario that fails until the bug is fixed.\n\n"
+        "With --against, each run is also played on the old build, and no thread is stopped. "
+        "A finding is then a difference in what the nodes send, store or answer, which need "
+        "not be a bug. It is shown as the first differing step in both builds. --bug plants "
+        "in the new build only. See docs/two_builds.md.\n\n"
+        "The files of --known are run first, for at most half of --for. Any other is run "
+        "when a finding appears that it may hide. At least one run is finished, however "
+        "long that takes. Shrinking a run takes at most a minute.\n\n"
+        "A range of seeds gives the same findings for any number of jobs and shards. "
+        "--merge combines the shards' folders, and prints 'missing shard I/N' for each "
+        "shard that is absent or did not finish. A shard records each finding at once, so "
+        "the merge also has those of a killed shard.\n\n"
+        "--junit writes a failed test for each new finding, and a skipped test for each "
+        "known one and each missing shard.\n\n"
+        "The exit code is 1 if there is a new finding, otherwise 0. SIGINT and SIGTERM "
+        "keep all findings and exit with 130.",
     .examples = "wavetank fuzz --bug vote_not_durable --seeds 1..500\tfind a planted bug\n"
                 "wavetank fuzz --engine ./mine.so --for 10min\tsearch your own Raft\n"
+                "wavetank fuzz --bug vote_twice --against native --seeds 1..100\tshow what a "
+                "change alters\n"
                 "wavetank fuzz --seeds 1..1000 --shard 3/8 --found shards/3\trun one of eight "
                 "parts\n"
                 "wavetank fuzz --merge shards --found found\tcombine the parts\n",

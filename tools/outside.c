@@ -80,20 +80,23 @@ static bool survives_loading(const char *what, sim_error *error)
     return false;
 }
 
+int outside_use_option(const char *command, const char *option, const char *what)
+{
+    sim_error error = {0};
+    if (survives_loading(what, &error) && outside_use(what, &error))
+        return CMD_OK;
+    return cmd_mistake(error.hint[0] ? error.hint : NULL, "%s: --%s: %s", command, option,
+                       error.text);
+}
+
 int outside_given(const char *command, const cmd_args *args, int option)
 {
-    const int code = read_settings(command, args, option);
-    if (code != CMD_OK)
-        return code;
+    int code = read_settings(command, args, option);
     const char *given[CMD_GIVEN_MAX];
     const uint32_t n = cmd_values(args, option, given);
-    for (uint32_t i = 0; i < n; i++) {
-        sim_error error = {0};
-        if (!survives_loading(given[i], &error) || !outside_use(given[i], &error))
-            return cmd_mistake(error.hint[0] ? error.hint : NULL, "%s: --engine: %s", command,
-                               error.text);
-    }
-    return CMD_OK;
+    for (uint32_t i = 0; i < n && code == CMD_OK; i++)
+        code = outside_use_option(command, "engine", given[i]);
+    return code;
 }
 
 bool outside_of_trace(const char *path, const trace_header *header)

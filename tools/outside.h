@@ -29,6 +29,8 @@
 bool outside_names_plugin(const char *what);
 /* Finds, loads or starts one engine, and makes it the one in use.  NULL: *error says why not. */
 const sim_engine *outside_use(const char *what, sim_error *error);
+/* The same for the value of an option.  Returns an exit code, and has reported any problem. */
+int outside_use_option(const char *command, const char *option, const char *what);
 /* Makes known all that were given, option being the place of the first row; the last one is the
  * engine of whatever names none.  CMD_OK, or how to end: something was wrong, and reported. */
 int outside_given(const char *command, const cmd_args *args, int option);

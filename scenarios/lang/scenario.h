@@ -245,6 +245,7 @@ enum {                                      /* the classes of a command */
        SCENARIO_STARTS_SECTION = 1 << 9,
        SCENARIO_SLOWS_DISK = 1 << 10,
        SCENARIO_EXPECTS_VIOLATION = 1 << 11,
+       SCENARIO_STEERS_THREADS = 1 << 15,
        /* What a search leaves out of a scenario to reuse its commands. */
        SCENARIO_NOT_REUSED = SCENARIO_OBSERVES | SCENARIO_PLANTS_BUG | SCENARIO_TOLERATES |
                              SCENARIO_STARTS_SECTION,

@@ -33,6 +33,7 @@ typedef struct search_outline {
     char context[100]; /* "a restart and a snapshot", or empty */
     char deed[320];    /* of the guilty step, if the failure is that of another server */
     bool begins_with_name;
+    bool is_difference;    /* of two builds, which is no failure */
     bool counts_events;    /* a condition counts within its section */
     uint32_t fault_line;   /* of the first fault, or 0 */
     uint32_t failure_line; /* where the last part begins; 0: no command has run */

@@ -86,7 +86,7 @@ static sim_config draw_config(search_generator *g)
     sim_config config = {.seed = run->seed, .engine = sim_engine_used(), .options_set = true};
     run->nodes = run->voters = sizes[search_below(g, sizeof sizes)];
     /* A race needs a rival, and often a node that has heard nothing of that rival. */
-    if (search_has_races(config.engine, run->seed) && !search_one_in(g, 8))
+    if (g->has_races && !search_one_in(g, 8))
         run->nodes = run->voters = search_one_in(g, 3) ? 5 : 3;
     if (search_one_in(g, 32)) /* libraries often have a faster path for the usual sizes */
         run->nodes = run->voters = 6 + search_below(g, 4);
@@ -173,6 +173,7 @@ static search_result play(const search_space *space, uint64_t seed,
                           .random = sim_random_stream(seed, GENERATOR_STREAM, 0),
                           .stop = space->stop,
                           .patience = patience};
+    g.has_races = !space->stops_no_thread && search_has_races(sim_engine_used(), seed);
     const search_start *start = start_of(space, seed);
     run->start_bytes = start ? draw_start_bytes(&g, start) : 0;
     scenario *opening = start ? parse_start(start, run) : NULL;

@@ -26,6 +26,7 @@ typedef struct search_space {
     search_witness *witness;
     /* A run ends early when this becomes true.  Only a crash is then a result.  May be NULL. */
     const volatile bool *stop;
+    bool stops_no_thread;
 } search_space;
 
 /* Far below the defaults, so that messages that circle forever cost little time. */

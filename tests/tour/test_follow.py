@@ -32,6 +32,7 @@ NEEDS = {
     "docs/engines.md": "slow go",
     "docs/conformance.md": "slow",
     "docs/fuzzing.md": "long",
+    "docs/two_builds.md": "long",
     "docs/goroutines.md": "long go",
     "docs/races.md": "long go patch",
     "docs/own_repository.md": "long python3:pytest",

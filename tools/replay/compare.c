@@ -10,6 +10,7 @@ enum { CONTEXT_EVENTS = 3, SNIPPET_BYTES = 60 };
 typedef struct comparison {
     bool across_versions;
     bool ignores_script;
+    bool ignores_wording;
     bool both_ways; /* a field that either trace lacks counts, but not across versions */
     bool reworded;  /* a violation has the same rule, and other sentences */
     sim_text rows;  /* one line for each field that differs */
@@ -64,7 +65,7 @@ static bool is_compared(const comparison *c, const sim_event_value *table, const
         return false;
     const sim_event_value *row =
         c->across_versions || c->ignores_script ? sim_value_named(table, name) : NULL;
-    if (row && c->across_versions && row->flags & SIM_VALUE_EXPLAINS)
+    if (row && (c->across_versions || c->ignores_wording) && row->flags & SIM_VALUE_EXPLAINS)
         return false;
     /* A later version may know more of an event's causes. */
     return !row || row->type != SIM_TYPE_EVENTS;
@@ -230,6 +231,16 @@ compare_position compare_cluster_events(const trace *a, const trace *b)
 {
     comparison c = {.ignores_script = true, .both_ways = true};
     const compare_position at = find_parting(&c, a, b);
+    sim_text_free(&c.rows);
+    return at;
+}
+
+compare_position compare_behavior(const trace *a, const trace *b, sim_text *values)
+{
+    comparison c = {.ignores_script = true, .ignores_wording = true, .both_ways = true};
+    const compare_position at = find_parting(&c, a, b);
+    if (values && c.rows.len)
+        sim_text_put(values, c.rows.at);
     sim_text_free(&c.rows);
     return at;
 }

@@ -26,6 +26,10 @@ compare_position compare_both_ways(const compare_side sides[2], bool ignore_scri
 /* The same with ignore_script and without the explanation. */
 compare_position compare_cluster_events(const trace *a, const trace *b);
 
+/* The same without the wording that explains an event to people, such as the text of a crash.
+ * `values` gets a line for each value in which the first differing events differ; or NULL. */
+compare_position compare_behavior(const trace *a, const trace *b, sim_text *values);
+
 /* False for the script's own events: sections, commands, notes and expectations. */
 bool compare_is_of_cluster(const trace_event *e);
 /* The number of cluster events up to event seq. */

@@ -24,13 +24,16 @@ typedef struct campaign_totals {
     uint64_t documented;         /* runs that ended in what the library documents */
     uint64_t recognition_events; /* spent on known causes, besides the runs themselves */
     uint64_t library_reached;    /* a bit for each of campaign.sometimes */
+    uint64_t failed_alike;       /* runs that failed in the same step in both builds */
+    uint64_t not_compared;       /* runs that a build could not play to their end */
 } campaign_totals;
 
 typedef struct campaign {
     /* What was asked for. */
     const char *bugs[CMD_GIVEN_MAX + 1];
     search_space space;
-    sim_text subject; /* " --engine … --bug …", for a shell */
+    sim_text subject;     /* " --engine … --bug …", for a shell */
+    sim_text old_subject; /* the same for the build of --against; empty without that */
     const char *folder;
     bool searches; /* false: it only shrinks the given examples */
     bool json;
@@ -61,11 +64,19 @@ typedef struct campaign {
     bool *merged; /* after --merge: whether each shard, from 0, was there and complete */
 } campaign;
 
+/* Whether its findings are differences of two builds.  A merge has no builds at hand. */
+static inline bool campaign_compares(const campaign *c)
+{
+    return c->old_subject.len > 0;
+}
+
 /* ---- campaign_inputs.c ------------------------------------------------------------------- */
 
 /* Reads --engine and --bug, given their positions in the table of options. */
 int campaign_read_subject(campaign *c, const char *command, const cmd_args *args, int engine,
                           int bug);
+/* After that: reads --against. */
+int campaign_read_old_build(campaign *c, const cmd_args *args, int engine, const char *command);
 /* Reads a scenario file as flat text, and runs it. */
 int campaign_judge_file(const campaign *c, const char *path, sim_text *text,
                         search_verdict *verdict);

@@ -59,6 +59,20 @@ int campaign_read_subject(campaign *c, const char *command, const cmd_args *args
     return CMD_OK;
 }
 
+/* Places in the source and the numbers of stopping points change with any edit, so a stopped
+ * thread would make equal builds differ. */
+int campaign_read_old_build(campaign *c, const cmd_args *args, int engine, const char *command)
+{
+    const int code = builds_compare_with(command, c->bugs);
+    sim_text_put(&c->old_subject, " --engine ");
+    cmd_shell_word(command, &c->old_subject);
+    repeat_option(args, engine + 2, "engine-timeout", &c->old_subject);
+    c->space.stops_no_thread = true;
+    c->lacks_stopping_points = false;
+    c->began = cmd_wall_us();
+    return code;
+}
+
 /* Whether the scenario's only mistake is that it needs something which the engine lacks. */
 static bool is_valid_natively(const char *path)
 {
@@ -192,14 +206,15 @@ int campaign_read_known(campaign *c, const char *const *folders, uint32_t folder
 static int make_start(const campaign *c, const char *path, const char *flat, search_start *out)
 {
     search_lines lines = {0};
+    const uint32_t left_out = SCENARIO_NOT_REUSED | SCENARIO_NAMES_ENGINE |
+                              (c->space.stops_no_thread ? SCENARIO_STEERS_THREADS : 0);
     search_lines_split(&lines, flat);
     for (size_t i = 0; i <= lines.n; i++) {
         if (!out->setup_end && !search_line_is_setup(lines.at[i])) {
             sim_text_put(&out->text, "tolerant\n");
             out->setup_end = out->text.len;
         }
-        if (i < lines.n && !(scenario_line_classes(lines.at[i]) &
-                             (SCENARIO_NOT_REUSED | SCENARIO_NAMES_ENGINE)))
+        if (i < lines.n && !(scenario_line_classes(lines.at[i]) & left_out))
             search_lines_copy(&lines, i, i + 1, &out->text);
     }
     search_verdict verdict;

@@ -40,8 +40,42 @@ static uint32_t never_reached(const campaign *c)
     return c->situations & ~c->totals.reached;
 }
 
+/* Appends the command that steps through a difference in one build. */
+static void put_replay_command(const campaign *c, const finding *f, build_side side,
+                               sim_text *out)
+{
+    const uint64_t seq = finding_best_example(f)->step.begins[side];
+    cmd_shell_word(os_program_name(), out);
+    sim_text_put(out, " replay --step");
+    if (seq)
+        sim_text_format(out, " --at %" PRIu64, seq);
+    sim_text_format(out, "%s ", side == BUILD_NEW ? c->subject.at : c->old_subject.at);
+    cmd_shell_word(f->path.at, out);
+}
+
+/* Appends the differing step in each build, with the command that steps through it. */
+static void put_difference(const campaign *c, const finding *f, sim_text *out)
+{
+    const shown_step *step = &finding_best_example(f)->step;
+    for (build_side side = 0; side < BUILDS; side++) {
+        sim_text_format(out, "%s build: ", build_names[side]);
+        put_replay_command(c, f, side, out);
+        sim_text_char(out, '\n');
+        if (*step->events[side])
+            sim_text_lines(out, step->events[side], "  ");
+    }
+    if (*step->values) {
+        sim_text_put(out, "what differs (new, old):\n");
+        sim_text_lines(out, step->values, "    ");
+    }
+}
+
 static void campaign_reproducer(const campaign *c, const finding *f, sim_text *out)
 {
+    if (campaign_compares(c)) {
+        put_replay_command(c, f, BUILD_NEW, out);
+        return;
+    }
     cmd_shell_word(os_program_name(), out);
     sim_text_format(out, " run%s ", c->subject.at);
     cmd_shell_word(f->path.at, out);
@@ -58,7 +92,9 @@ int campaign_write_finding(const campaign *c, finding *f)
         sim_text_put(&remarks, "\nFound by wavetank fuzz in a file of --known.");
     else if (c->searches)
         sim_text_format(&remarks, "\nFound by wavetank fuzz with seed %" PRIu64 ".", e->rank);
-    if (e->out_of_time)
+    if (campaign_compares(c))
+        sim_text_put(&remarks, e->shrunk ? "" : "\nShrinking was cut short.");
+    else if (e->out_of_time)
         sim_text_put(&remarks, "\nShrinking ran out of time; wavetank shrink continues it.");
     else if (e->at_limit)
         sim_text_format(&remarks, "\nShrinking reached its limit%s.",
@@ -79,9 +115,9 @@ int campaign_write_finding(const campaign *c, finding *f)
 static void add_counts(const campaign *c, sim_text *out)
 {
     const size_t fresh = count_findings(c, false), known = count_findings(c, true);
-    sim_text_format(out, "%" PRIu64 " run%s in %.1f s: %zu new finding%s", c->totals.runs,
+    sim_text_format(out, "%" PRIu64 " run%s in %.1f s: %zu new %s%s", c->totals.runs,
                     sim_plural(c->totals.runs), (double)c->elapsed / 1e6, fresh,
-                    sim_plural(fresh));
+                    campaign_compares(c) ? "difference" : "finding", sim_plural(fresh));
     if (known)
         sim_text_format(out, ", %zu known", known);
 }
@@ -102,7 +138,8 @@ void campaign_describe_progress(const campaign *c, bool shrinking, sim_text *lin
 }
 
 /* Appends a line for each thing that is known of a finding besides its message and its file. */
-static void put_circumstances(const finding *f, const char *before, sim_text *out)
+static void put_circumstances(const campaign *c, const finding *f, const char *before,
+                              sim_text *out)
 {
     const finding_example *e = finding_best_example(f);
     sim_text lines = {0};
@@ -117,6 +154,8 @@ static void put_circumstances(const finding *f, const char *before, sim_text *ou
         sim_text_format(&lines, "%s\n", e->library.at);
     if (e->reason == REASON_UNVERIFIED)
         sim_text_format(&lines, "%s\n", unverified);
+    if (campaign_compares(c) && !f->known)
+        put_difference(c, f, &lines);
     sim_text_put(out, "");
     if (lines.len)
         sim_text_lines(out, lines.at, before);
@@ -127,7 +166,7 @@ static void print_finding(const campaign *c, const finding *f)
 {
     const finding_example *e = finding_best_example(f);
     const uint32_t commands = search_count_commands(e->text.at);
-    const bool red = !f->known && cmd_colour(stdout);
+    const bool red = !f->known && !campaign_compares(c) && cmd_colour(stdout);
     printf("%-7s%s%s%s: %s\n       %s", f->known ? "known" : "found", red ? "\033[1;31m" : "",
            f->title.at, red ? "\033[0m" : "", e->message.at, f->path.at);
     if (!f->known)
@@ -136,7 +175,7 @@ static void print_finding(const campaign *c, const finding *f)
     if (c->searches && f->runs)
         printf(", seen %" PRIu64 " time%s", f->runs, sim_plural(f->runs));
     sim_text lines = {0};
-    put_circumstances(f, "       ", &lines);
+    put_circumstances(c, f, "       ", &lines);
     printf("\n%s", lines.at);
     sim_text_free(&lines);
 }
@@ -165,6 +204,16 @@ static void print_summary(const campaign *c)
         sim_text_format(
             &text, "\nstale lease reads, which the library documents as possible: %" PRIu64,
             c->totals.documented);
+    if (c->totals.failed_alike)
+        sim_text_format(&text,
+                        "\nruns that fail in the same step in both builds, which a search "
+                        "without --against examines: %" PRIu64,
+                        c->totals.failed_alike);
+    if (c->totals.not_compared)
+        sim_text_format(&text,
+                        "\nruns that were not compared to their end, because a build cannot "
+                        "play them: %" PRIu64,
+                        c->totals.not_compared);
     if (c->lacks_stopping_points)
         sim_text_put(&text, "\nno race was tried, because the library has no stopping points");
     sim_text_put(&text, "\nsituations never reached:");
@@ -182,7 +231,7 @@ static void print_summary(const campaign *c)
         }
     }
     sim_text_put(&text, *separator == ',' ? "" : " none");
-    if (c->knows_not_judged) {
+    if (c->knows_not_judged && !campaign_compares(c)) {
         sim_text_char(&text, '\n');
         not_judged_put(c->not_judged, &text);
     }
@@ -196,7 +245,7 @@ static void print_text(const campaign *c, size_t seen)
         print_finding(c, &c->findings.at[i]);
     if (c->searches)
         print_summary(c);
-    if (count_findings(c, false)) {
+    if (count_findings(c, false) && !campaign_compares(c)) {
         sim_text command = {0};
         campaign_reproducer(c, c->findings.at, &command);
         printf("to reproduce:\n%s\n", command.at);
@@ -211,6 +260,28 @@ static void print_line(json_t *object)
     json_dumpf(object, stdout, JSON_COMPACT | JSON_ENSURE_ASCII | JSON_REAL_PRECISION(9));
     putchar('\n');
     json_decref(object);
+}
+
+static json_t *json_of_lines(const char *text)
+{
+    json_t *lines = json_array();
+    for (size_t len; (len = strcspn(text, "\n")); text += len + (text[len] == '\n'))
+        json_array_append_new(lines, json_stringn(text, len));
+    return lines;
+}
+
+static void add_json_difference(const campaign *c, const finding *f, json_t *line)
+{
+    const shown_step *step = &finding_best_example(f)->step;
+    for (build_side side = 0; side < BUILDS; side++) {
+        sim_text command = {0};
+        put_replay_command(c, f, side, &command);
+        json_object_set_new(line, build_names[side],
+                            json_pack("{s:o, s:o?}", "step", json_of_lines(step->events[side]),
+                                      "replay", json_string(command.at)));
+        sim_text_free(&command);
+    }
+    json_object_set_new(line, "values", json_of_lines(step->values));
 }
 
 static void print_json_finding(const campaign *c, const finding *f)
@@ -235,6 +306,8 @@ static void print_json_finding(const campaign *c, const finding *f)
                             json_boolean(e->reason == REASON_VERIFIED));
     if (f->surprise.len)
         json_object_set_new(line, "shown_by", json_string(f->surprise.at));
+    if (campaign_compares(c))
+        add_json_difference(c, f, line);
     print_line(line);
     sim_text_free(&command);
 }
@@ -266,6 +339,10 @@ static void print_json(const campaign *c, size_t seen)
         (json_int_t)t->documented, "recognition_events", (json_int_t)t->recognition_events);
     if (c->lacks_stopping_points)
         json_object_set_new(summary, "no_stopping_points", json_true());
+    if (campaign_compares(c)) {
+        json_object_set_new(summary, "failed_alike", json_integer((json_int_t)t->failed_alike));
+        json_object_set_new(summary, "not_compared", json_integer((json_int_t)t->not_compared));
+    }
     if (c->known_not_run)
         json_object_set_new(summary, "known_files_not_run",
                             json_integer((json_int_t)c->known_not_run));
@@ -283,13 +360,13 @@ static void add_finding_case(const campaign *c, const finding *f, junit_suite *s
     sim_text message = {0}, details = {0};
     sim_text_format(&message, "%s%s: %s", f->known ? "not applicable: known finding: " : "",
                     f->title.at, e->message.at);
-    put_circumstances(f, "# ", &details);
+    put_circumstances(c, f, "# ", &details);
     sim_text_format(&details, "%s\n", e->story.len ? e->story.at : e->text.at);
     campaign_reproducer(c, f, &details);
     junit_add(suite, &(junit_case){.group = "fuzz",
                                    .name = slash ? slash + 1 : f->path.at,
                                    .outcome = f->known ? JUNIT_SKIPPED : JUNIT_FAILURE,
-                                   .type = "failed",
+                                   .type = campaign_compares(c) ? "difference" : "failed",
                                    .message = message.at,
                                    .details = details.at});
     sim_text_free(&message);
@@ -348,6 +425,10 @@ int campaign_report(campaign *c, const char *junit)
     }
     if (junit)
         cmd_worsen(&code, write_junit(c, seen, junit));
+    if (c->totals.runs && c->totals.not_compared == c->totals.runs)
+        cmd_worsen(&code,
+                   cmd_mistake("both builds must declare the same capabilities and modes",
+                               "fuzz: --against: no run could be compared to its end"));
     if (cmd_interrupted) {
         cmd_message("interrupted; all findings so far are kept");
         code = CMD_INTERRUPTED;

@@ -100,6 +100,7 @@ void finding_improve(finding_example *e, const char *text, const search_verdict 
     e->site = verdict->site;
     e->guilty = verdict->guilty;
     e->reason = verdict->reason;
+    e->step = (shown_step){0};
 }
 
 json_t *finding_guilty_step_as_json(const finding_example *e)

@@ -6,6 +6,7 @@
 #define TOOLS_SEARCH_FINDINGS_H
 #include "scenarios/search/verdict.h"
 #include "tools/io/files.h"
+#include "tools/search/differing_step.h"
 
 enum { FINDING_EXAMPLES_MAX = 8 };
 
@@ -19,6 +20,7 @@ typedef struct finding_example {
     search_crash_site site;
     search_guilty_step guilty;
     search_reason_proof reason;
+    shown_step step;   /* of a difference, in the run of `story` */
     bool is_from_file; /* it is a file of --known, and no run of a seed */
     bool taken;        /* a worker has begun to shrink it */
     bool shrunk;       /* and has finished */

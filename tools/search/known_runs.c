@@ -49,13 +49,15 @@ static void work(void *self, pool_message *task)
 {
     const campaign *c = ((const known_runner *)self)->campaign;
     const char *path = c->known_files.at[*(const size_t *)task->head];
-    const bool shares_process = outside_is_process(sim_engine_used());
+    const bool shares_process =
+        outside_is_process(sim_engine_used()) &&
+        (!builds_are_compared() || outside_is_process(builds_engine(BUILD_OLD)));
     sim_text text = {0};
     search_verdict verdict;
     outside_reuse(shares_process);
-    known_run_file(path, c->bugs, worker_judge_of(c, !shares_process), &text, &verdict);
+    known_run_file(path, c->bugs, worker_judge_of(!shares_process), &text, &verdict);
     if (shares_process && known_is_surprise(path, &verdict))
-        known_run_file(path, c->bugs, worker_judge_of(c, true), &text, &verdict);
+        known_run_file(path, c->bugs, worker_judge_of(true), &text, &verdict);
     pool_reply(
         &(pool_message){.head = &verdict, .head_bytes = sizeof verdict, .texts = {text}});
     sim_text_free(&text);
@@ -71,7 +73,8 @@ static void learn(known_runner *r, const char *text, const search_verdict *verdi
     if (verdict->result == VERDICT_INVALID && *verdict->message)
         r->code = cmd_mistake(NULL, "%s: %s", path, verdict->message);
     else
-        known_learn(&c->known, path, text, verdict, "this engine");
+        known_learn(&c->known, path, text, verdict,
+                    builds_are_compared() ? "these builds" : "this engine");
 }
 
 static void receive(void *self, pool_worker *w, pool_message *reply)
@@ -115,7 +118,7 @@ static bool is_known(const void *list, const search_verdict *failure)
 
 static void watch_for_known_causes(campaign *c)
 {
-    if (c->known.causes_n && !c->space.witness)
+    if (c->known.causes_n && !c->space.witness && !builds_are_compared())
         c->space.witness = search_witness_new(is_known, &c->known);
 }
 

@@ -27,6 +27,7 @@ typedef struct worker_message {
     size_t slot;      /* of a task */
     uint64_t seed, cost;
     search_verdict verdict;
+    shown_step step; /* of a difference */
 } worker_message;
 
 enum { WORKER_KNOWN_MAX = 128 };
@@ -62,8 +63,10 @@ search_judge_fn worker_judge_here;
 /* Like search_judge() in a new process.  If the engine ends that process, the verdict is a
  * crash or a hang.  Any other loss of it ends the caller, too. */
 search_judge_fn worker_judge_isolated;
-/* Returns the judge of the campaign's scenarios. */
-search_judge_fn *worker_judge_of(const campaign *c, bool isolate);
+/* Returns one of these two, or its counterpart if two builds are compared. */
+search_judge_fn *worker_judge_of(bool isolate);
+/* How many runs of one cause are worth shrinking. */
+uint32_t worker_examples_max(void);
 /* Makes the verdict for a process that the engine has ended, or that was killed. */
 void worker_describe_loss(const pool_loss *loss, search_verdict *out);
 

@@ -15,7 +15,9 @@ enum { RECORD_BYTES_MAX = 256 << 20 };
 /* The shapes for both json_pack() and json_unpack().  Seeds are strings: they have 64 bits. */
 #define EXAMPLE "{s:s, s:I, s:b, s:s, s:s}"
 #define SITE    "{s:s, s:I}"
+#define STEP    "{s:[I, s], s:[I, s], s:s}"
 #define FINDING "{s:s, s:s, s:s, s:I, s:i, s:o}"
+#define AGAINST "{s:s, s:I, s:I}"
 #define RECORD  "{s:s, s:s, s:i, s:i, s:b, s:I, s:I, s:I, s:I, s:I, s:i, s:i, s:o}"
 
 void campaign_add_totals(campaign_totals *sum, const campaign_totals *part)
@@ -27,6 +29,8 @@ void campaign_add_totals(campaign_totals *sum, const campaign_totals *part)
     sum->excused += part->excused;
     sum->documented += part->documented;
     sum->recognition_events += part->recognition_events;
+    sum->failed_alike += part->failed_alike;
+    sum->not_compared += part->not_compared;
     sum->reached |= part->reached;
     sum->library_reached |= part->library_reached;
 }
@@ -42,11 +46,21 @@ static void describe_search(const campaign *c, sim_text *out)
                     engine->version ? engine->version : TRACE_PROGRAM_VERSION);
     for (const char *const *bug = c->bugs; *bug; bug++)
         sim_text_format(out, ", bug %s", *bug);
+    if (builds_are_compared())
+        sim_text_format(out, ", against %s %s", builds_engine(BUILD_OLD)->name,
+                        trace_or_empty(builds_engine(BUILD_OLD)->version));
     uint64_t hash = 0;
     for (uint32_t i = 0; i < c->space.starts_n; i++)
         hash = sim_hash_bytes(hash, c->space.starts[i].text.at, c->space.starts[i].text.len);
     if (hash)
         sim_text_format(out, ", starting scenarios %016" PRIx64, hash);
+}
+
+static json_t *pack_step(const shown_step *step)
+{
+    return json_pack(STEP, "new", (json_int_t)step->begins[BUILD_NEW], step->events[BUILD_NEW],
+                     "old", (json_int_t)step->begins[BUILD_OLD], step->events[BUILD_OLD],
+                     "values", step->values);
 }
 
 static json_t *pack_finding(const finding *f)
@@ -74,6 +88,8 @@ static json_t *pack_finding(const finding *f)
                                           (json_int_t)e->site.inputs));
         if (*e->guilty.rule)
             json_object_set_new(example, "guilty_step", finding_guilty_step_as_json(e));
+        if (*e->step.events[BUILD_NEW])
+            json_object_set_new(example, "step", pack_step(&e->step));
         if (e->is_from_file)
             json_object_set_new(example, "from_file", json_true());
         json_array_append_new(examples, example);
@@ -137,6 +153,11 @@ int campaign_write_record(const campaign *c)
     if (t->recognition_events)
         json_object_set_new(record, "recognition_events",
                             json_integer((json_int_t)t->recognition_events));
+    if (campaign_compares(c))
+        json_object_set_new(record, "against",
+                            json_pack(AGAINST, "subject", c->old_subject.at, "failed_alike",
+                                      (json_int_t)t->failed_alike, "not_compared",
+                                      (json_int_t)t->not_compared));
     if (c->lacks_stopping_points)
         json_object_set_new(record, "no_stopping_points", json_true());
     json_object_set_new(record, "not_judged", not_judged_as_json(c->not_judged));
@@ -209,6 +230,20 @@ static void unpack_verdict(const json_t *example, search_verdict *out)
     }
 }
 
+static void unpack_step(json_t *stored, shown_step *out)
+{
+    json_int_t begins[BUILDS];
+    const char *events[BUILDS], *values;
+    if (json_unpack(stored, STEP, "new", &begins[BUILD_NEW], &events[BUILD_NEW], "old",
+                    &begins[BUILD_OLD], &events[BUILD_OLD], "values", &values) != 0)
+        return;
+    for (int i = 0; i < BUILDS; i++) {
+        out->begins[i] = (uint64_t)begins[i];
+        (void)snprintf(out->events[i], sizeof out->events[i], "%s", events[i]);
+    }
+    (void)snprintf(out->values, sizeof out->values, "%s", values);
+}
+
 static bool merge_example(finding *f, json_t *example)
 {
     const char *digits, *message, *text;
@@ -226,6 +261,7 @@ static bool merge_example(finding *f, json_t *example)
         e->cost = (uint64_t)cost;
         e->shrunk = shrunk;
         finding_set_story(e, json_string_value(json_object_get(example, "story")));
+        unpack_step(json_object_get(example, "step"), &e->step);
         e->at_limit = json_is_true(json_object_get(example, "at_limit"));
         e->out_of_time = json_is_true(json_object_get(example, "out_of_time"));
         e->is_from_file = json_is_true(json_object_get(example, "from_file"));
@@ -246,8 +282,9 @@ static finding *add_with_current_cause(campaign *c, json_t *examples, const char
     snprintf(stored.cause, sizeof stored.cause, "%s", cause);
     snprintf(stored.title, sizeof stored.title, "%s", title);
     unpack_verdict(first, &stored);
-    if (*text && c->known.causes_n && !known_find(&c->known, &stored) &&
-        !findings_have(&c->findings, cause) && !cmd_interrupted)
+    if (*text && c->known.causes_n && !campaign_compares(c) &&
+        !known_find(&c->known, &stored) && !findings_have(&c->findings, cause) &&
+        !cmd_interrupted)
         worker_judge_isolated(&(search_trial){.text = text, .bugs = c->bugs}, &now);
     const bool is_known_now = search_is_finding(now.result) && known_find(&c->known, &now);
     return campaign_add_finding(c, is_known_now ? &now : &stored);
@@ -297,6 +334,22 @@ static bool merge_sometimes(campaign *c, json_t *all)
     return true;
 }
 
+/* Only the record of a comparison has this part. */
+static bool merge_against(campaign *c, json_t *stored)
+{
+    const char *subject;
+    json_int_t failed_alike, not_compared;
+    if (!stored)
+        return true;
+    if (json_unpack(stored, AGAINST, "subject", &subject, "failed_alike", &failed_alike,
+                    "not_compared", &not_compared) != 0)
+        return false;
+    sim_text_put(&c->old_subject, c->old_subject.len ? "" : subject);
+    c->totals.failed_alike += (uint64_t)failed_alike;
+    c->totals.not_compared += (uint64_t)not_compared;
+    return true;
+}
+
 static int damaged(const char *path)
 {
     return cmd_mistake("run that shard again", "fuzz: %s is not a valid shard record", path);
@@ -343,8 +396,10 @@ static int merge_record(campaign *c, const char *path, json_t *record, sim_text 
             (uint64_t)runs, (uint64_t)commands, (uint64_t)events, (uint64_t)cut_short,
             (uint64_t)json_integer_value(json_object_get(record, "excused")), (uint32_t)reached,
             (uint64_t)json_integer_value(json_object_get(record, "documented")),
-            (uint64_t)json_integer_value(json_object_get(record, "recognition_events")), 0});
-    if (!merge_sometimes(c, json_object_get(record, "sometimes")))
+            (uint64_t)json_integer_value(json_object_get(record, "recognition_events")), 0, 0,
+            0});
+    if (!merge_sometimes(c, json_object_get(record, "sometimes")) ||
+        !merge_against(c, json_object_get(record, "against")))
         return damaged(path);
     for (size_t i = 0; i < json_array_size(findings); i++)
         if (!merge_finding(c, json_array_get(findings, i)))

@@ -36,6 +36,8 @@ static const struct {
     {"campaign ", " anyway", SCENARIO_ENDANGERS_LEASES},
     {"section ", "", SCENARIO_STARTS_SECTION},
     {"disk ", " slow ", SCENARIO_SLOWS_DISK},
+    {"preempt ", "", SCENARIO_STEERS_THREADS},
+    {"proceed ", "", SCENARIO_STEERS_THREADS},
     {"expect violation", "", SCENARIO_EXPECTS_VIOLATION},
 };
 

@@ -1,0 +1,140 @@
+"""`fuzz --against` finds, shrinks and shows the differences of two builds, and nothing else."""
+
+import json
+import re
+import shlex
+from typing import Any
+from xml.etree import ElementTree
+
+import pytest
+import threaded
+from harness import Case
+from test_causes import ON_VOTE, plugin
+from test_time_limits import engine
+
+Json = dict[str, Any]
+SEEDS = "--seeds=1..4"
+SECOND_VOTE = ("--bug", "vote_twice", "--against", "native")
+VOTES = "difference: a node receives RequestVote; new: votes; old: sends RequestVoteReply"
+
+
+def fuzz(t: Case, *words: str, code: int = 1) -> tuple[list[Json], Json]:
+    done = t.wavetank("fuzz", "--json", "-j1", *words).expect(code)
+    *findings, summary = map(json.loads, done.out.splitlines())
+    return findings, summary
+
+
+def compare(t: Case, new: str, old: str, seeds: int, code: int = 1) -> tuple[list[Json], Json]:
+    return fuzz(t, "--engine", new, "--against", old, f"--seeds=1..{seeds}", code=code)
+
+
+def test_a_build_does_not_differ_from_itself(t: Case) -> None:
+    findings, summary = fuzz(t, "--against", "native", "--seeds=1..20", code=0)
+    assert not findings and (summary["runs"], summary["not_compared"]) == (20, 0)
+
+
+@pytest.mark.usefixtures("planted_bugs")
+def test_a_difference_is_shrunk_and_shown_in_both_builds(t: Case) -> None:
+    done = t.wavetank("fuzz", *SECOND_VOTE, SEEDS, "--junit=results.xml")
+    done.expect(1, out=["found  difference: when n", "1 new difference"], not_out="to reproduce")
+    assert re.search(r"new build: .*\n.* deliver .*\n +> .* votes for", done.out), done.out
+    assert re.search(r"old build: .*\n.* deliver .*\n +> .* not granted", done.out), done.out
+    failure = ElementTree.parse(t.path("results.xml")).find(".//failure")
+    assert failure is not None and failure.get("type") == "difference"
+    assert "old build: " in (failure.text or "")
+
+    (finding,), _ = fuzz(t, *SECOND_VOTE, SEEDS)
+    assert finding["cause"] == VOTES and finding["shrunk"] and finding["commands"] <= 3
+    assert 'section "Difference: ' in t.read(finding["file"])
+    for build in finding["new"], finding["old"]:
+        stepped = t.wavetank(*shlex.split(build["replay"])[1:], stdin=":step\n")
+        assert all(" ".join(line.split()[-6:]) in stepped.out for line in build["step"][:2])
+
+
+@pytest.mark.slow
+@pytest.mark.usefixtures("planted_bugs")
+def test_a_known_difference_hides_no_other(t: Case) -> None:
+    fuzz(t, *SECOND_VOTE, SEEDS, "--found=accepted")
+    (finding,), _ = fuzz(t, *SECOND_VOTE, SEEDS, "--known=accepted", code=0)
+    assert finding["known"] and finding["file"].startswith("accepted/")
+    other = ("--bug", "commit_regresses", "--against", "native")
+    assert not fuzz(t, *other, "--seeds=1..10", "--known=accepted")[0][0]["known"]
+
+
+@pytest.mark.slow
+@pytest.mark.usefixtures("planted_bugs")
+def test_shards_give_the_result_of_one_search(t: Case) -> None:
+    whole, _ = fuzz(t, *SECOND_VOTE, "--seeds=1..12")
+    for shard in 1, 2:
+        words = ("--seeds=1..12", f"--shard={shard}/2", f"--found=shards/{shard}")
+        t.wavetank("fuzz", *SECOND_VOTE, *words)
+    merged, summary = fuzz(t, "--merge", "shards")
+    assert merged == whole and summary["runs"] == 12 and summary["complete"]
+    t.wavetank("fuzz", *SECOND_VOTE[:2], "--seeds=1..12", "--shard=2/2", "--found=shards/2")
+    t.wavetank("fuzz", "--merge", "shards").expect(2, err="another search")
+
+
+def test_an_old_build_that_does_not_start_is_a_mistake(t: Case) -> None:
+    t.wavetank("fuzz", "--against", "./missing").expect(2, err="fuzz: --against: ./missing")
+
+
+@pytest.mark.slow
+def test_logs_versions_encodings_and_the_place_of_a_crash_are_ignored(t: Case) -> None:
+    new = engine("logs", "encodes_otherwise", "crashes_elsewhere")
+    t.scenario(
+        "start.scenario",
+        'cluster 3\nelect n1\nisolate n3\npropose n1 "add 1"\nsettle\nsnapshot n1\nheal\n'
+        "heartbeat n1\nsettle\n",
+    )
+    words = ("--engine", new, "--against", engine("crashes"), "--seeds=1..4", "start.scenario")
+    findings, summary = fuzz(t, *words, code=0)
+    assert not findings and summary["failed_alike"] and not summary["not_compared"]
+
+
+@pytest.mark.slow
+@pytest.mark.long
+@pytest.mark.parametrize(
+    ("edit", "words"),
+    [
+        ("hints_more", "sends AppendEntriesReply in both builds, but with other values"),
+        ("names_no_leader", "answers a request in both builds, but with other values"),
+        ("keeps_timer", "fires in the"),
+        ("crashes", "fails in the new build"),
+    ],
+)
+def test_a_harmless_or_fatal_edit_is_a_short_difference(t: Case, edit: str, words: str) -> None:
+    findings, _ = compare(t, engine(edit), engine(), 12)
+    assert {finding["title"] for finding in findings} == {"difference"}
+    assert any(words in f["message"] and f["commands"] <= 10 for f in findings), findings
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(("new", "old"), [("random", ""), ("", "hash_order")])
+def test_an_engine_that_differs_from_itself_is_not_repeatable(t: Case, new: str, old: str) -> None:
+    findings, _ = compare(t, engine(new), engine(old), 3)
+    causes = [finding["cause"] for finding in findings]
+    assert causes == [f"not repeatable: the {'new' if new else 'old'} build"]
+
+
+@pytest.mark.slow
+def test_no_thread_is_stopped(t: Case) -> None:
+    """The mistake shows only in a race, and the starting scenario has that race."""
+    t.write("race.scenario", threaded.RACE)
+    builds = ("--engine", threaded.engine("office"), "--against", threaded.engine())
+    assert not fuzz(t, *builds, "--seeds=1..4", "race.scenario", code=0)[0]
+
+
+@pytest.mark.slow
+def test_runs_that_a_build_cannot_play_are_counted(t: Case) -> None:
+    done = t.wavetank("fuzz", "-j1", "--against", engine(), "--seeds=1..1")
+    done.expect(2, out="not compared to their end", err="no run could be compared")
+
+
+@pytest.mark.slow
+@pytest.mark.long
+def test_a_plugin_that_ends_its_process_differs(t: Case) -> None:
+    ending = plugin(t, "ending", end=(ON_VOTE, "{ void _exit(int); _exit(7); }"))
+    (finding,), _ = compare(t, plugin(t, "whole"), ending, 2)
+    assert finding["message"] == "only the old build ends its process"
+    assert finding["commands"] <= 3
+    t.wavetank("fuzz", "--engine", ending, "--against", ending, SEEDS).expect(0, "not compared")

@@ -1,0 +1,135 @@
+/* builds.c - see builds.h. */
+#include "tools/search/builds.h"
+#include "scenarios/run/run.h"
+#include "scenarios/search/crash_cause.h"
+#include "tools/outside.h"
+
+#include <assert.h>
+#include <string.h>
+
+const char *const build_names[BUILDS] = {"new", "old"};
+
+static const sim_engine *engines[BUILDS];
+static scenario_overrides planted[BUILDS];
+
+/* ---- the pair ---------------------------------------------------------------------------- */
+
+static void free_name(void)
+{
+    const sim_engine *used = sim_engine_used();
+    sim_engine_use(&sim_engine_native);
+    if (used != &sim_engine_native)
+        sim_engine_forget(used);
+}
+
+static void use(build_side side)
+{
+    if (sim_engine_used() == engines[side])
+        return;
+    free_name();
+    const bool is_known = sim_engine_use(engines[side]);
+    assert(is_known); /* its name was free when it was loaded */
+    (void)is_known;
+}
+
+int builds_compare_with(const char *command, const char *const *bugs)
+{
+    assert(!builds_are_compared() && bugs);
+    engines[BUILD_NEW] = sim_engine_used();
+    planted[BUILD_NEW].bugs = bugs;
+    while (bugs[planted[BUILD_NEW].bugs_n])
+        planted[BUILD_NEW].bugs_n++;
+    free_name();
+    const int code = outside_use_option("fuzz", "against", command);
+    engines[BUILD_OLD] = code == CMD_OK ? sim_engine_used() : NULL;
+    use(BUILD_NEW);
+    return code;
+}
+
+bool builds_are_compared(void)
+{
+    return engines[BUILD_OLD] != NULL;
+}
+
+const sim_engine *builds_engine(build_side side)
+{
+    assert(builds_are_compared() && side < BUILDS);
+    return engines[side];
+}
+
+/* ---- scenarios --------------------------------------------------------------------------- */
+
+typedef struct limit {
+    const build_trial *trial;
+    bool is_reached;
+} limit;
+
+static void watch_limit(void *self, const sim_event *e)
+{
+    limit *l = self;
+    const build_trial *trial = l->trial;
+    l->is_reached =
+        e->seq >= (trial->events_max ? trial->events_max : RUN_RECORDED_EVENTS_MAX) ||
+        (trial->stop && *trial->stop);
+}
+
+static void play_on(sim *cluster, const scenario *s, limit *l, build_run *out)
+{
+    search_outliner outliner;
+    if (l->trial->outline)
+        search_outline_begin(&outliner, cluster, l->trial->outline);
+    scenario_outcome outcome;
+    scenario_run_with(s, cluster, &(scenario_overrides){.keep_going = true}, &l->is_reached,
+                      &outcome);
+    out->is_cut = outcome.result == SCENARIO_STOPPED || outcome.not_applicable;
+    out->digest = sim_digest(cluster);
+    if (sim_failure(cluster) && !outcome.not_applicable) {
+        search_verdict crash = {0};
+        search_describe_crash(cluster, 0, &crash);
+        out->hung = crash.hung;
+        out->failure = sim_violation(cluster)->seq;
+    }
+    if (l->trial->outline)
+        search_outline_end(&outliner, &(search_verdict){.result = VERDICT_PASSED});
+    scenario_outcome_free(&outcome);
+}
+
+/* run_scenario() would make a hosted library log, which is slow and may change its course. */
+static void record(build_side side, const scenario *s, const build_trial *trial, build_run *out)
+{
+    sim_arena arena = {0};
+    trace_header header;
+    run_header(s, &(run_options){.over = planted[side]}, &arena, &header);
+    trace_recorder *recorder =
+        trace_recorder_new(scenario_config(s)->engine, &header, TRACE_TYPED);
+    sim_arena_free(&arena);
+    limit l = {.trial = trial};
+    const sim_observer observers[] = {trace_recorder_observer(recorder), {watch_limit, &l}};
+    scenario_overrides overrides = planted[side];
+    overrides.observers = observers;
+    overrides.observers_n = sizeof observers / sizeof *observers;
+    scenario_diagnostics mistakes = {0};
+    sim *cluster = scenario_cluster(s, &overrides, &mistakes);
+    if (cluster) {
+        play_on(cluster, s, &l, out);
+        sim_free(cluster);
+        out->trace = trace_recorder_finish(recorder, NULL, "", 0);
+    } else {
+        trace_recorder_free(recorder);
+    }
+    scenario_diagnostics_free(&mistakes);
+}
+
+void builds_play(build_side side, const build_trial *trial, build_run *out)
+{
+    assert(builds_are_compared());
+    *out = (build_run){0};
+    use(side);
+    scenario_diagnostics mistakes = {0};
+    scenario *s = scenario_parse("", trial->text, strlen(trial->text), NULL, NULL, &mistakes);
+    if (!mistakes.errors)
+        record(side, s, trial, out);
+    scenario_diagnostics_free(&mistakes);
+    scenario_free(s);
+    use(BUILD_NEW);
+}

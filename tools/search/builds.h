@@ -1,0 +1,41 @@
+/* builds.h - the two builds of an engine that `fuzz --against` compares, and recorded runs.
+ *
+ * The new build is the engine of sim_engine_used().  The old one usually has the same name, and
+ * only one engine can be known by a name.  So it takes that place only during a run of its own.
+ * Like the engine in use, the pair belongs to the process, and workers inherit it. */
+#ifndef TOOLS_SEARCH_BUILDS_H
+#define TOOLS_SEARCH_BUILDS_H
+#include "scenarios/search/outline.h"
+#include "traces/trace.h"
+
+typedef enum build_side { BUILD_NEW, BUILD_OLD, BUILDS } build_side;
+extern const char *const build_names[BUILDS]; /* "new", "old" */
+
+/* Loads or starts the old build.  `bugs` are planted in the new one only, and are not copied.
+ * Returns an exit code, and has reported any problem. */
+int builds_compare_with(const char *command, const char *const *bugs);
+/* Whether that has succeeded.  All functions below need it. */
+bool builds_are_compared(void);
+const sim_engine *builds_engine(build_side side);
+
+typedef struct build_run {
+    trace *trace; /* NULL if the scenario is not valid for this build */
+    /* It was stopped, or has reached something that the build cannot do.  So the lack of a
+     * further event says nothing about the build. */
+    bool is_cut;
+    bool hung;
+    uint64_t digest;
+    uint64_t failure; /* the event at which the engine has crashed or hung, or 0 */
+} build_run;
+
+typedef struct build_trial {
+    const char *text;          /* a scenario without includes */
+    uint64_t events_max;       /* it is stopped after this event; 0: at a high limit */
+    const volatile bool *stop; /* or when this becomes true; may be NULL */
+    search_outline *outline;   /* gets what has happened, without a failure; or NULL */
+} build_trial;
+
+/* Runs a scenario in this process.  The caller frees out->trace. */
+void builds_play(build_side side, const build_trial *trial, build_run *out);
+
+#endif

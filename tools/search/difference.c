@@ -1,0 +1,249 @@
+/* difference.c - see difference.h. */
+#include "tools/search/difference.h"
+#include "sim/engines/outside/outside.h"
+#include "tools/cmd.h"
+#include "tools/io/worker_pool.h"
+
+#include <assert.h>
+#include <stdio.h>
+#include <string.h>
+
+enum {
+    /* An engine whose course depends on one random bit for each process passes for a build
+     * that differs in one of 4^REPEATS cases. */
+    REPEATS = 4,
+    SPARE_EVENTS = 1000,   /* that the old build may have beyond twice those of the new one */
+    LOST_RUN_EVENTS = 200, /* that the shrinker is charged for a lost process */
+};
+
+static uint64_t events_of(const build_run *run)
+{
+    return run->trace ? run->trace->events_n : 0;
+}
+
+static void free_runs(build_run runs[BUILDS])
+{
+    for (int i = 0; i < BUILDS; i++)
+        trace_free(runs[i].trace);
+}
+
+/* ---- verdicts ---------------------------------------------------------------------------- */
+
+static void name_builds(search_verdict *v)
+{
+    for (build_side side = 0; side < BUILDS; side++) {
+        const sim_engine *engine = builds_engine(side);
+        char name[SEARCH_CAUSE_BYTES / 2];
+        (void)snprintf(name, sizeof name, "%s%s: %.100s%s%.100s", side ? "; " : "",
+                       build_names[side], engine->name, engine->version ? " " : "",
+                       trace_or_empty(engine->version));
+        search_append_line(v->library, name);
+    }
+}
+
+static void name_unrepeatable(const char *which, search_verdict *v)
+{
+    *v = (search_verdict){.took_another_course = true};
+    search_begin_verdict(v, VERDICT_CRASH, "not repeatable", "");
+    (void)snprintf(v->cause, sizeof v->cause, "not repeatable: %s", which);
+    (void)snprintf(v->message, sizeof v->message,
+                   "%s differs from itself; it may use a clock, its own random numbers, the "
+                   "order of a hash table, or state from an earlier run",
+                   which);
+    name_builds(v);
+}
+
+void difference_blame_chance(search_verdict *out)
+{
+    name_unrepeatable("one of the builds", out);
+}
+
+static void report_unrepeatable(build_side side, difference *out)
+{
+    memset(&out->step, 0, sizeof out->step);
+    search_outline_clear(&out->outline);
+    name_unrepeatable(side == BUILD_NEW ? "the new build" : "the old build",
+                      &out->step.verdict);
+}
+
+/* The outline must not tell of what follows the difference, so the run ends there. */
+static void outline(const char *text, difference *out)
+{
+    const differing_step *step = &out->step;
+    search_outline *o = &out->outline;
+    build_run run;
+    builds_play(BUILD_NEW,
+                &(build_trial){.text = text,
+                               .events_max = step->last_common ? step->last_common : 1,
+                               .outline = o},
+                &run);
+    out->step.verdict.events += events_of(&run);
+    trace_free(run.trace);
+    o->is_difference = true;
+    o->begins_with_name = false;
+    o->last_line = step->verdict.line;
+    o->last_us = step->into_command;
+    o->failure_line = o->failure_line ? o->last_line : 0;
+    search_name_failure(o, step->summary);
+}
+
+/* The two builds are two processes, and an engine may be consistent only within a process. */
+static void confirm(const char *text, const build_run runs[BUILDS], difference *out)
+{
+    enum { BEYOND_STEP = 100 };
+    const build_trial trial = {.text = text, .events_max = out->step.last_common + BEYOND_STEP};
+    outside_reuse(false);
+    for (int i = 0; i < REPEATS * BUILDS && !out->step.verdict.took_another_course; i++) {
+        const build_side side = (build_side)(i % BUILDS);
+        build_run again;
+        builds_play(side, &trial, &again);
+        if (again.trace && differing_step_exists(&runs[side], &again))
+            report_unrepeatable(side, out);
+        trace_free(again.trace);
+    }
+    outside_reuse(true);
+}
+
+static void judge_runs(const build_run runs[BUILDS], difference *out)
+{
+    search_verdict *v = &out->step.verdict;
+    const bool have_run = runs[BUILD_NEW].trace && runs[BUILD_OLD].trace;
+    memset(&out->step, 0, sizeof out->step);
+    search_outline_clear(&out->outline);
+    if (have_run && differing_step_exists(&runs[BUILD_NEW], &runs[BUILD_OLD])) {
+        differing_step_find(runs, &out->step);
+        name_builds(v);
+    } else {
+        const bool is_whole = have_run && !runs[BUILD_NEW].is_cut && !runs[BUILD_OLD].is_cut;
+        v->result = is_whole ? VERDICT_PASSED : VERDICT_NOT_APPLICABLE;
+    }
+    v->events = events_of(&runs[BUILD_NEW]) + events_of(&runs[BUILD_OLD]);
+    v->hung = runs[BUILD_NEW].hung || runs[BUILD_OLD].hung;
+}
+
+/* ---- in this process --------------------------------------------------------------------- */
+
+/* Once the old build has gone further than the new one, it has differed. */
+static void play_old(const char *text, const volatile bool *stop, build_run runs[BUILDS])
+{
+    const uint64_t events_max = 2 * events_of(&runs[BUILD_NEW]) + SPARE_EVENTS;
+    runs[BUILD_OLD] = (build_run){0};
+    if (runs[BUILD_NEW].trace)
+        builds_play(BUILD_OLD,
+                    &(build_trial){.text = text, .events_max = events_max, .stop = stop},
+                    &runs[BUILD_OLD]);
+}
+
+static void find_here(const difference_trial *trial, difference *out)
+{
+    build_run runs[BUILDS];
+    builds_play(BUILD_NEW,
+                &(build_trial){
+                    .text = trial->text, .events_max = trial->events_max, .stop = trial->stop},
+                &runs[BUILD_NEW]);
+    play_old(trial->text, trial->stop, runs);
+    judge_runs(runs, out);
+    if (trial->outlines && search_is_finding(out->step.verdict.result))
+        outline(trial->text, out);
+    if (trial->confirms && search_is_finding(out->step.verdict.result))
+        confirm(trial->text, runs, out);
+    free_runs(runs);
+}
+
+/* ---- in a new process -------------------------------------------------------------------- */
+
+typedef struct isolated_call {
+    const difference_trial *trial;
+    build_side side; /* for play_alone() */
+    difference result;
+} isolated_call;
+
+static void find_in_child(void *data)
+{
+    isolated_call *call = data;
+    find_here(call->trial, &call->result);
+}
+
+static void play_alone(void *data)
+{
+    const isolated_call *call = data;
+    const difference_trial *trial = call->trial;
+    build_run run;
+    builds_play(call->side,
+                &(build_trial){.text = trial->text, .events_max = trial->events_max}, &run);
+    trace_free(run.trace);
+}
+
+/* False: a build has ended the process, or has hung so that it was killed. */
+static bool survives(void (*function)(void *data), isolated_call *call, bool *hung)
+{
+    pool_loss loss = {0};
+    if (cmd_interrupted || pool_call(function, call, sizeof *call, &loss))
+        return !cmd_interrupted;
+    pool_end_unless_engine_failed(&loss);
+    *hung |= loss.hung;
+    sim_text_free(&loss.output);
+    return false;
+}
+
+/* Without its process, a run leaves no events to compare. */
+static void judge_loss(isolated_call *call, bool hung, difference *out)
+{
+    bool is_lost[BUILDS];
+    for (call->side = 0; call->side < BUILDS; call->side++)
+        is_lost[call->side] = !survives(play_alone, call, &hung);
+    search_verdict *v = &out->step.verdict;
+    memset(&out->step, 0, sizeof out->step);
+    search_outline_clear(&out->outline);
+    *v = (search_verdict){
+        .result = VERDICT_NOT_APPLICABLE, .events = LOST_RUN_EVENTS, .hung = hung};
+    if (is_lost[BUILD_NEW] == is_lost[BUILD_OLD])
+        return;
+    search_begin_verdict(v, VERDICT_VIOLATION, "difference", "");
+    (void)snprintf(v->message, sizeof v->message, "only the %s build %s",
+                   build_names[is_lost[BUILD_OLD]], hung ? "hangs" : "ends its process");
+    search_append_line(v->cause, " ");
+    search_append_line(v->cause, v->message);
+    name_builds(v);
+    out->outline.is_difference = true;
+    search_name_failure(&out->outline, v->message);
+}
+
+void difference_find(const difference_trial *trial, difference *out)
+{
+    assert(builds_are_compared());
+    isolated_call call = {.trial = trial};
+    bool hung = false;
+    if (!trial->isolate)
+        find_here(trial, out);
+    else if (survives(find_in_child, &call, &hung))
+        *out = call.result;
+    else
+        judge_loss(&call, hung, out);
+}
+
+/* ---- as a judge -------------------------------------------------------------------------- */
+
+static void judge(const search_trial *trial, bool isolate, search_verdict *out)
+{
+    assert(!trial->finds_reason && !trial->keeps_reason && !trial->without_bugs);
+    difference found;
+    difference_find(&(difference_trial){.text = trial->text,
+                                        .events_max = trial->events_max,
+                                        .isolate = isolate,
+                                        .outlines = trial->outline != NULL},
+                    &found);
+    *out = found.step.verdict;
+    if (trial->outline)
+        *trial->outline = found.outline;
+}
+
+void difference_judge_here(const search_trial *trial, search_verdict *out)
+{
+    judge(trial, false, out);
+}
+
+void difference_judge_isolated(const search_trial *trial, search_verdict *out)
+{
+    judge(trial, true, out);
+}
