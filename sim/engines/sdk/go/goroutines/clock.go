@@ -130,14 +130,18 @@ type timer struct {
 	ticks              chan time.Time // nil if it has an action
 	action             func()
 	delay, due, period time.Duration
-	active             bool // it is in clock.timers
+	active             bool   // it is in clock.timers
+	pendingUntil       uint64 // without a delay: the value of settled from which it counts as fired
 }
 
 // Start is Reset of package time. A period of 0 fires once.
 func (t *timer) Start(delay, period time.Duration) (wasActive bool) {
 	const longestDelay = 1 << 62 // leaves room to add the time
 	wasActive = t.Stop()
-	if delay <= 0 {
+	if t.pendingUntil = 0; delay <= 0 {
+		if len(t.ticks) == 0 {
+			t.pendingUntil = settled + 1
+		}
 		t.deliver()
 		return wasActive
 	}
@@ -149,12 +153,13 @@ func (t *timer) Start(delay, period time.Duration) (wasActive bool) {
 	return wasActive
 }
 
-// Stop is that of package time.
+// Stop is that of package time. Even a real timer without a delay needs a moment to fire, so
+// NewTimer(0) with an immediate Reset leaves no tick behind.
 func (t *timer) Stop() (wasActive bool) {
 	if wasActive = t.active; wasActive {
 		t.remove()
 	}
-	if discardsUnreadTicks && len(t.ticks) > 0 {
+	if (discardsUnreadTicks || settled < t.pendingUntil) && len(t.ticks) > 0 {
 		<-t.ticks
 		return true
 	}
