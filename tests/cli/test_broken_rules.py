@@ -240,6 +240,15 @@ MISTAKES = {
         "campaigns here, and its election timer does not expire",
         {"true;\n    «r->io->wait(r->program)»": NOTHING},
     ),
+    "only_leader_replicates": (
+        ELECTED + "timeout n2\n",
+        "n2 has not won term 2, and sends n1 AppendEntries of that term",
+        {
+            "    «count_votes(r)»;\n}\n\nstatic void on_vote": (
+                "r->id == 2 ? (r->next[1] = 1, replicate(r, 1)) : count_votes(r)"
+            )
+        },
+    ),
     "only_leader_appends": (
         WRITES,
         "n1 leads term 1, and appends 2@0",
@@ -312,6 +321,16 @@ MISTAKES = {
             "«*out = ((const server *)self)->out.view»": (
                 "(*out = ((const server *)self)->out.view, "
                 "out->commit *= out->role != SIM_CANDIDATE, *out)"
+            )
+        },
+    ),
+    "entries_are_applied_in_order": (
+        WRITES + 'propose n1 "add 2"\nsettle\n',
+        "n1 applies a later entry, and has not applied entry 2",
+        {
+            "«r->io->apply(r->program, r->applied, &r->log[r->applied])»": (
+                "r->applied == 2 ? (void)0 : "
+                "r->io->apply(r->program, r->applied, &r->log[r->applied])"
             )
         },
     ),

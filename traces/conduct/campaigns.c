@@ -45,6 +45,23 @@ static void judge_election(review *r, server *s, const trace_event *e)
                   sim_count(n->members.voters));
 }
 
+/* A server may show late that it leads, and its threads may send after it has stepped down.
+ * So this asks only whether it can have won the request's term. */
+static void judge_sender(review *r, server *s, const trace_event *send)
+{
+    const trace_envelope *m = trace_envelope_of(send);
+    const trace_node *n = review_node(r, s->id);
+    const uint64_t term = m->head.term;
+    const sim_set votes = sim_one(s->id) | (s->votes_term == term ? s->votes_max : 0);
+    if (n->role_id == SIM_LEADER || term <= s->led_term || term < s->votes_term ||
+        r->changes_members || r->has_other_votes || r->t->header.leader_resumes ||
+        !trace_fields_of(m).end || is_quorum(n, votes | s->unreadable))
+        return;
+    review_accuse(r, s, FIGURE_2_only_leader_replicates, send,
+                  "has not won term %" PRIu64 ", and sends %s AppendEntries of that term", term,
+                  r->t->names[m->head.to]);
+}
+
 static void on_event(review *r, server *s, const trace_event *e)
 {
     const trace_envelope *m = sim_event_is_message(e->kind) ? trace_envelope_of(e) : NULL;
@@ -52,6 +69,8 @@ static void on_event(review *r, server *s, const trace_event *e)
         count_vote(s, e);
     if (e->kind == SIM_EVENT_SEND && m->rpc == TRACE_RPC_VOTE && !m->reply)
         s->sent_term = m->head.term;
+    if (e->kind == SIM_EVENT_SEND && m->rpc == TRACE_RPC_APPEND && !m->reply)
+        judge_sender(r, s, e);
     if (e->kind == SIM_EVENT_SEND && m->rpc == TRACE_RPC_PRE_VOTE && !m->reply) {
         s->pre_vote_round = s->reaction.input ? s->reaction.input : e;
         s->pre_vote_requests[m->head.to] = e;

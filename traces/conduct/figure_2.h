@@ -77,6 +77,8 @@
       "A candidate with the votes of a majority becomes leader.") \
     X(campaign_is_repeated, "Candidates", OMISSION, CONTACT, \
       "A candidate restarts its election timer, and campaigns again when that expires.") \
+    X(only_leader_replicates, "Leaders", ACT, ENTRY, \
+      "Only the winner of a term's election sends AppendEntries in that term.") \
     X(only_leader_appends, "Leaders", ACT, ENTRY, \
       "Only a leader creates entries, in its own term and at the end of its log.") \
     X(command_is_appended, "Leaders", OMISSION, REPLICATING, \
@@ -100,6 +102,8 @@
     X(quorum_commits, "Leaders", OMISSION, REPLICATING, \
       "A leader commits an entry of its term when a majority has it.") \
     X(commit_never_falls, "State", ACT, ENTRY, "A running server's commit index never falls.") \
+    X(entries_are_applied_in_order, "All servers", ACT, ENTRY, \
+      "A server applies each entry once, in the order of the log.") \
     X(committed_is_applied, "All servers", OMISSION, REPLICATING, \
       "A server applies each committed entry to its state machine.")
 /* clang-format on */

@@ -77,6 +77,25 @@ static void judge_late_append(review *r, server *s, const trace_event *e)
                       n->role, ENTRY_ARGS(entry));
 }
 
+/* The request shares its entries with a log that a later leader has since overwritten.  The
+ * lab's adapter forbids that.  hashicorp/raft sends such requests in runs that pass. */
+static void judge_late_request(review *r, server *s, const trace_event *send)
+{
+    const trace_envelope *m = trace_envelope_of(send);
+    const trace_fields f = trace_fields_of(m);
+    if (m->rpc != TRACE_RPC_APPEND || m->reply || !f.has_range)
+        return;
+    for (uint64_t index = f.prev.index + 1; index <= f.end; index++) {
+        const sim_entry_id entry = {index, trace_fields_entry_term(&f, index)};
+        if (entry.term <= m->head.term)
+            continue;
+        review_accuse(r, s, FIGURE_2_request_shows_the_log, send,
+                      "sends %s " ENTRY_FORMAT " in a request of the earlier term %" PRIu64,
+                      r->t->names[m->head.to], ENTRY_ARGS(entry), m->head.term);
+        return;
+    }
+}
+
 static uint64_t promised_by(const trace_event *e)
 {
     return e->kind == SIM_EVENT_COMMIT ? e->as->range.to
@@ -124,6 +143,8 @@ static void on_event(review *r, server *s, const trace_event *e)
         note_promise(s, e);
     if (e->kind == SIM_EVENT_DELIVER)
         note_offer(s, trace_envelope_of(e));
+    if (e->kind == SIM_EVENT_SEND && s->has_had_stop && r->t->header.mirrors_memory)
+        judge_late_request(r, s, e);
     if (e->kind == SIM_EVENT_SNAPSHOT)
         judge_snapshot(r, s, e);
     if (e->kind == SIM_EVENT_TRUNCATE)
