@@ -7,7 +7,7 @@ import sys
 import pytest
 from harness import ROOT, check
 
-HABITS = ["hides_commit", "pulls", "asks_few", "goes_on", "rests"]
+HABITS = ["hides_commit", "pulls", "asks_few", "goes_on", "times_alike", "rests"]
 
 
 def engine(*habits):
@@ -88,6 +88,19 @@ def test_a_leadership_that_has_sent_its_entry_counts(t):
 
 def test_elect_works_if_a_pre_candidate_rests_at_its_timeout(t):
     run(t, "cluster 3\nelect n1\ncrash n1\nelect n2\n", "rests").expect(0, out="1 passed")
+
+
+@pytest.mark.slow
+def test_a_trial_elects_its_node_although_the_other_timer_expires_at_the_same_time(t):
+    t.wavetank("check", "--engine", engine("rests", "times_alike")).expect(0, out=" 0 wrong")
+
+
+def test_a_leader_whose_followers_pull_is_not_accused_of_silence(t):
+    text = ('cluster 3\nelect n1\npause n2\ncrash n3\npropose n1 "add 1" as w\n'
+            "await w ok within 2s\n")
+    done = run(t, text, "pulls").expect(1, not_out="AppendEntries")
+    why = done.out.split("Why it waits")[1].split("\n\n")[0]
+    check("n2 is paused" in why and "n3 is down" in why, done.out)
 
 
 OUTDATED_WINNER = """cluster 3

@@ -1,4 +1,4 @@
-"""What the lab's adapter says of a solution's votes, disk and log was observed (docs/observed.md)."""
+"""What the lab's adapter says of votes, disks and logs was observed (docs/observed.md)."""
 
 import pytest
 from harness import check
@@ -28,6 +28,9 @@ EDITS = [
      "rf.currentTerm == started && rf.role == candidate"),
     ("\t\tif index > rf.lastIndex() ||",
      'if fault == "cuts log" && index > rf.commitIndex || index > rf.lastIndex() ||'),
+    ("\tentries := slices.Clone(rf.log[prev-rf.base+1:])\n",
+     "entries := rf.log[prev-rf.base+1:]\n"
+     'if fault != "shared entries" { entries = slices.Clone(entries) }\n'),
     ("\tif rf.role != leader {\n\t\treturn -1",
      'if rf.role != leader && fault != "late start" {\nreturn -1'),
 ]
@@ -54,6 +57,10 @@ CASES = [
     ("cuts log", "n2 deletes entry 3", """cluster 2; preset elected n1
         preempt n2 at "raft.go:1" in "Raft.AppendEntries" before "rf.mu.Lock()"
         propose n1 "add 1"; deliver n1 -> n2; propose n1 "add 2"; settle; proceed n2"""),
+    ("shared entries", "n1 sends n3 2@2 in a request of the earlier term 1", ELECTED +
+     'preempt n1 at "raft.go:1" in "Raft.send" '
+     'before "if !rf.peers[peer].Call(method, args, &reply) {"\n'
+     'propose n1 "add 1"; elect n2; proceed n1'),
     ("late start", "n1 is follower, and appends 3@2", ELECTED + """
         preempt n1 at "raft.go:1" in "Raft.Start" before "rf.mu.Lock()"
         propose n1 "add 1"; elect n2; proceed n1; propose n2 "add 2"; settle"""),
@@ -72,3 +79,45 @@ def test_reports_say_what_a_solution_has_done(t):
             steps = done.out.split("How it came to this")[1].split("\nNodes after")[0]
             check("durable" not in steps and "restart {" not in done.out, done.out)
             t.wavetank(*command).expect(0, out="1 passed")
+
+
+# A leader appends its own no-op, and a snapshot's position is in a struct of its own.
+HABITS = [
+    ("\trf.role = leader\n",
+     "rf.role = leader\nrf.log = append(rf.log, Entry{Term: term})\nrf.persist()\n"),
+    ("Term, LeaderId, LastIncludedIndex, LastIncludedTerm int",
+     "Term, LeaderId int\nSnapshot Position"),
+    ("type InstallSnapshotArgs",
+     "type Position struct{ Index, Term int }\n\ntype InstallSnapshotArgs"),
+    ("rf.me, rf.base, rf.termAt(rf.base), rf.snapshot}",
+     "rf.me, Position{rf.base, rf.termAt(rf.base)}, rf.snapshot}"),
+]
+
+
+@pytest.mark.slow
+@pytest.mark.long
+def test_check_accepts_an_own_no_op_and_a_nested_snapshot(t):
+    files = replaced(solution(), *HABITS)
+    source = files["raft/raft.go"].replace("args.LastIncluded", "args.Snapshot.")
+    engine = build(t, write(t, "lab", files | {"raft/raft.go": source}), "x")
+    t.wavetank("check", "--engine", engine).expect(0, out=" 0 wrong")
+    text = "cluster 3\nisolate n3\nelect n1\nadvance 200ms\nsnapshot n1\nheal\n"
+    text += "heartbeat n1\nsettle\nheartbeat n1\nsettle\n"
+    text += "expect sent n1 -> n3 InstallSnapshot last 2@1 at least 1 times\n"
+    t.wavetank("run", "--engine", engine, t.scenario("a.scenario", text)).expect(0, out="1 passed")
+
+
+@pytest.mark.slow
+@pytest.mark.long
+def test_check_does_not_judge_snapshots_if_the_command_index_skips_no_ops(t):
+    skips = ("\t\tmessages = append(messages, ApplyMsg{CommandValid: true, "
+             "CommandIndex: rf.lastApplied,",
+             "if rf.log[rf.lastApplied-rf.base].Command == nil { continue }\nrf.given++\n"
+             "messages = append(messages, ApplyMsg{CommandValid: true, CommandIndex: rf.given,")
+    field = ("\tlastApplied int\n", "lastApplied, given int\n")
+    counts = ("\treturn rf.lastIndex(), rf.currentTerm, true",
+              "n := 0\nfor _, e := range rf.log { if e.Command != nil { n++ } }\n"
+              "return n, rf.currentTerm, true")
+    files = replaced(solution(), HABITS[0], skips, field, counts)
+    engine = build(t, write(t, "lab", files), "x")
+    t.wavetank("check", "--engine", engine).expect(0, out=[" 0 wrong", "no snapshot was taken"])

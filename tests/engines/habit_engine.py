@@ -4,6 +4,7 @@ hides_commit  the adapter knows only what is applied, which happens in a later w
 pulls         followers fetch entries, and the leader holds a fetch until it has news
 asks_few      a candidate first asks only as many voters as it needs
 goes_on       a candidate that restarts goes on with its campaign in the same term
+times_alike   a follower's timeout is fixed, and each timeout is followed by a wake-up
 rests         pre-vote with a guard; a pre-candidate whose timer expires becomes a follower first
 
 `blind` is a bug: it votes for any log.
@@ -59,6 +60,11 @@ class Server(design_engine.Server):
             self.ask("PreVote")
         self.restart_timer()
 
+    def restart_timer(self) -> None:
+        super().restart_timer()
+        if "times_alike" in VARIANTS and self.role == "follower" and self.leader:
+            self.actions[-1].update(min=self.start["election"][0], max=self.start["election"][0])
+
     def lead(self) -> None:
         self.fetching, self.asks_all = set(), False
         super().lead()
@@ -105,6 +111,8 @@ class Server(design_engine.Server):
             if self.applied < self.commit and not self.applies:
                 answer["do"].append({"do": "wake", "at": call["now"] + APPLY_US})
                 self.applies = True
+        if "times_alike" in VARIANTS and call.get("timer") == "election" and not self.applies:
+            answer["do"].append({"do": "wake", "at": call["now"] + 1})
         return answer
 
 

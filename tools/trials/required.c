@@ -59,7 +59,9 @@ bool try_votes(trial *a)
         return trial_expect(a, false, "%s", a->error.text);
     const sim_view *v = trial_view(a, 1);
     const bool no_op = !(a->engine->lacks & SIM_LACKS_NO_OP);
-    if (!no_op && v->role == SIM_LEADER && v->last.index == a->booted.last.index + 2)
+    /* An adapter that only watches a library's memory cannot know whether it has a no-op. */
+    const bool denies_no_op = !no_op && !(a->engine->can & SIM_CAN_MIRRORS_MEMORY);
+    if (denies_no_op && v->role == SIM_LEADER && v->last.index == a->booted.last.index + 2)
         trial_refute(
             a, CONTRADICTS_DEVIATION,
             "the engine declares that it has no `no_op`, but a new leader appends one");
@@ -74,7 +76,7 @@ bool try_votes(trial *a)
            trial_expect(a, v->last.index > a->booted.last.index,
                         "n1 is elected and appends nothing: greet with \"no_op\": false") &&
            trial_expect(
-               a, no_op || v->last.index == a->booted.last.index + 1, /* the substitute */
+               a, !denies_no_op || v->last.index == a->booted.last.index + 1, /* substitute */
                "n1 is elected and appends an entry, which its greeting (no_op) denies") &&
            (v->commit == v->last.index || trial_heartbeat(a, 1)) &&
            trial_expect(a, v->commit == v->last.index,

@@ -111,11 +111,12 @@ bool trial_boot(trial *a, const char *option)
                              : trial_boot_cluster(a, 3, 0, option);
 }
 
+enum { MOMENT_US = 5000 };
+
 /* Lets the time pass until the wake-ups that are due in a moment.  False: nothing came of it.
  */
 static bool await_wake_ups(trial *a)
 {
-    enum { MOMENT_US = 5000 };
     const sim_us now = sim_now(a->t);
     const uint64_t steps = sim_steps(a->t);
     sim_us wait = 0;
@@ -140,7 +141,11 @@ bool trial_settle(trial *a)
 bool trial_heartbeat(trial *a, sim_id leader)
 {
     for (int i = 0; i < 3; i++)
-        if (!trial_expect(
+        if (!trial_expect(a, trial_view(a, leader)->role == SIM_LEADER,
+                          "n%d has stopped leading: it is %s of term %" PRIu64, leader,
+                          sim_role_name(trial_view(a, leader)->role),
+                          trial_view(a, leader)->term) ||
+            !trial_expect(
                 a, trial_do(a, DO_HEARTBEAT, leader),
                 "n%d leads, and its heartbeat timer does not run: start it anew in each "
                 "answer to `timer heartbeat`",
@@ -176,9 +181,15 @@ bool trial_elect(trial *a, sim_id id, sim_id other)
     /* A library that repeats its pre-votes may split the vote, so the last attempts leave the
      * other node alone. */
     enum { TURNS = 4, ATTEMPTS = 6 };
-    for (int i = 0; i < ATTEMPTS && trial_view(a, id)->role != SIM_LEADER; i++)
-        if (!(i % 2 && i < TURNS ? forget_leader(a, other) : stand(a, id)) || !trial_settle(a))
+    for (int i = 0; i < ATTEMPTS && trial_view(a, id)->role != SIM_LEADER; i++) {
+        if (!(i % 2 && i < TURNS ? forget_leader(a, other) : stand(a, id)))
             break;
+        /* With equal timeouts, the other node would stand and win as soon as time passes. */
+        const bool is_due =
+            sim_deadline(a->t, other, SIM_TIMER_ELECTION) <= sim_now(a->t) + MOMENT_US;
+        if (!(i == 0 && is_due && trial_deliver_all(a)) && !trial_settle(a))
+            break;
+    }
     return trial_expect(
                a, trial_view(a, id)->role == SIM_LEADER,
                "n%d is not elected, though n%d would vote for it: it is %s of term %" PRIu64,

@@ -126,6 +126,18 @@ func fields(of types.Type, fits func(types.Type) bool) (found []field) {
 	return found
 }
 
+// termBeside finds the term of an index in an inner struct, such as Snapshot.Term for
+// Snapshot.Index. In the outer struct, Term is the sender's.
+func termBeside(of types.Type, index shape.Path) shape.Path {
+	for _, f := range fields(of, isNumber) {
+		if last := len(index) - 1; last > 0 && len(f.path) == len(index) &&
+			slices.Equal(f.path[:last], index[:last]) && matches("term", f.lastName()) {
+			return f.path
+		}
+	}
+	return nil
+}
+
 // finder assigns fields to roles, and collects what it cannot find.
 type finder struct {
 	given         []string        // the --field options, as "ROLE=NAME"

@@ -237,6 +237,9 @@ func (f *finder) describeRPC(method string, args, reply types.Type, replicates b
 	case shape.Install:
 		rpc.Index = f.find(args, "LastIncludedIndex", nil).path
 		rpc.IndexTerm = f.find(args, "LastIncludedTerm", nil).path
+		if rpc.IndexTerm == nil {
+			rpc.IndexTerm = termBeside(args, rpc.Index)
+		}
 	}
 	return rpc
 }
