@@ -1,4 +1,4 @@
-"""Draws one-line mutants of two Go libraries, and keeps a shrunk finding of each.
+"""Draws one-line mutants of Go libraries, and keeps a shrunk finding of each.
 
 Building a mutant and searching for its finding take seconds, and explaining that finding takes
 milliseconds.  So each mutant gets a folder with its engine and its finding, which later
@@ -16,13 +16,15 @@ from typing import Union
 import go_mutants
 from detection import Detector
 from edited_library import DoesNotCompile, GoTemplate, Library
+from race_engines import LabWithLocks
 
 from tools.testing.mutants import Mutant
 
 # Elections, replication and commitment.  Snapshots, membership changes, transfers and the API are
-# not in Figure 2.  The template's file is taken whole.
+# not in Figure 2.  The files of the template and the lab are taken whole.
 FUNCTIONS = {
     "template": {"raft/raft.go": r"\w+"},
+    "lab": {"raft/raft.go": r"\w+"},
     "hashicorp": {
         "raft.go": "runFollower|runCandidate|setupLeaderState|dispatchLogs|processLogs|quorumSize|"
         "appendEntries|requestVote|electSelf|persistVote|setCurrentTerm|setState|setLastContact",
@@ -33,7 +35,7 @@ FUNCTIONS = {
 }
 # These only measure, or answer a caller of the API.
 LINES_LEFT_OUT = r"metrics\.|mainThreadSaturation|didWarn|\.respond\(Err|[eE]rr != nil|ock\(\)"
-Source = Union[GoTemplate, Library]
+Source = Union[GoTemplate, LabWithLocks, Library]
 
 
 def open_library(name: str, work: Path) -> Source:

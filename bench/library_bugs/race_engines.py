@@ -8,7 +8,19 @@ from dataclasses import dataclass
 from pathlib import Path
 
 import tomllib
-from edited_library import ENGINES, BenchmarkError, Files, digest, read_files, tool, write_files
+from edited_library import (
+    ENGINES,
+    ROOT,
+    BenchmarkError,
+    DoesNotCompile,
+    Edit,
+    Files,
+    digest,
+    edited,
+    read_files,
+    tool,
+    write_files,
+)
 
 # The folders of the correct engines, below sim/engines.
 CORRECT = {"lab": "lab", "template": "new/goroutines", "hashicorp": "hashicorp"}
@@ -88,7 +100,25 @@ class Builder:
             settings = {"name": "lab", "from": str(self.work / "solution")}
             (folder / "lab.json").write_text(json.dumps(settings))
             builder = "./builder"
-        tool(folder, "go", "run", builder)
+        tool(folder, "go", "run", builder, error=DoesNotCompile)
         engine.parent.mkdir(parents=True, exist_ok=True)
         shutil.move(folder / "engine", engine)
         return engine
+
+
+class LabWithLocks:
+    """The tests' solution of the lab, with the interface of a Library."""
+
+    name = "lab"
+
+    def __init__(self, program: Path, work: Path) -> None:
+        self.work, self.original = work / self.name, ROOT / "tests/engines/lab_with_locks"
+        self.files = read_files(self.original)
+        self.builder = Builder(program, self.original, self.work)
+
+    def build(self, edits: Sequence[Edit] = ()) -> Path:
+        """The engine, for `--engine`."""
+        files = edited(self.files, edits)
+        changed = {edit.file for edit in edits}
+        whole = [Replacement(f, self.files[f].decode(), files[f].decode()) for f in changed]
+        return self.builder.engine(self.name, whole)
