@@ -98,7 +98,7 @@ if is_one
     'scenarios/search/fairness.c', 'scenarios/search/generator.c', 'scenarios/search/moves.c',
     'scenarios/search/goals.c', 'scenarios/search/majority.c', 'scenarios/search/probes.c',
     'scenarios/search/race_tactics.c', 'scenarios/search/snapshot_tactics.c',
-    'scenarios/search/tactics.c',
+    'scenarios/search/own_timers.c', 'scenarios/search/tactics.c',
     include_directories: root, link_with: counted, link_args: '-fprofile-generate')
   rehearsal = custom_target('rehearsal', output: 'rehearsal.h', capture: true,
     command: ['sh', '-c', 'rm -rf profile && exec "$0"', rehearse])

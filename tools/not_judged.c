@@ -1,5 +1,6 @@
 /* not_judged.c - see not_judged.h. */
 #include "tools/not_judged.h"
+#include "scenarios/search/own_timers.h"
 
 #include <assert.h>
 #include <jansson.h>
@@ -26,9 +27,10 @@ not_judged_set not_judged_of(const sim_engine *engine)
 {
     assert(engine);
     not_judged_set set = 0;
+    const uint64_t can = engine->can | (search_own_timers_bit(engine) ? SIM_CAN_TIMERS : 0U);
     /* The built-in core has no threads, and its application and clients are Wavetank's. */
     for (uint32_t i = 0; i < PARTS && engine != &sim_engine_native; i++)
-        if (parts[i].ability ? !(engine->can & parts[i].ability)
+        if (parts[i].ability ? !(can & parts[i].ability)
                              : sim_engine_cannot(engine, parts[i].need) != NULL)
             set |= 1U << i;
     return set;

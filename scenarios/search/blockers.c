@@ -1,5 +1,6 @@
 /* blockers.c - see blockers.h. */
 #include "scenarios/search/blockers.h"
+#include "scenarios/search/verdict.h"
 
 #include <string.h>
 
@@ -97,6 +98,8 @@ static void look_up_type(const sim_engine *engine, uint8_t number, type_traffic 
             type->entries = v->offset;
         } else if (v->kind == SIM_VALUE_YESNO && strcmp(v->name, "ok") == 0) {
             type->ok = v->optional ? 0 : v->offset; /* an optional one never says no */
+        } else if (v->kind == SIM_VALUE_YESNO && strcmp(v->name, "granted") == 0) {
+            type->granted = v->optional ? 0 : v->offset;
         } else if (v->kind == SIM_VALUE_NUMBER && strcmp(v->name, "match") == 0) {
             type->match = v->offset;
             type->is_match_optional = v->optional;
@@ -131,12 +134,16 @@ void search_traffic_observe(search_traffic *traffic, const sim *cluster, const s
 {
     if (e->kind == SIM_EVENT_ROLE && e->as.role.to == SIM_LEADER)
         traffic->elected = e->at;
+    if (e->kind == SIM_EVENT_ROLE || e->kind == SIM_EVENT_DELIVER)
+        search_steps_observe(&traffic->steps, cluster, e);
     if (e->kind != SIM_EVENT_SEND)
         return;
     const sim_message *m = e->as.message.message;
     type_traffic *type = &traffic->types[m->type % (sizeof traffic->types / sizeof *type)];
     if (type->number_plus_1 != m->type + 1)
         look_up_type(sim_engine_of(cluster), m->type, type);
+    search_steps_observe_send(&traffic->steps, cluster, e, type->kind,
+                              type->granted && !((const char *)m)[type->granted]);
     struct search_node_traffic *to = &traffic->nodes[m->to];
     if (sim_view_of(cluster, m->from)->role == SIM_LEADER) {
         *(type->kind.topic == SIM_RPC_SNAPSHOT ? &to->snapshot
@@ -289,6 +296,14 @@ static const search_blocker_info *following_blocker(const search_traffic *traffi
                : NULL;
 }
 
+/* The middle of the wait. */
+static sim_us recent_since(const sim *cluster, const search_wait *wait)
+{
+    const bool is_brief = wait->leader_time && wait->within < SEARCH_MINUTE &&
+                          search_leader_is_overdue(cluster, wait);
+    return sim_now(cluster) - (is_brief ? wait->leader_time : wait->within) / 2;
+}
+
 const search_blocker_info *search_blocker(const search_traffic *traffic, const sim *cluster,
                                           const search_wait *wait)
 {
@@ -299,9 +314,7 @@ const search_blocker_info *search_blocker(const search_traffic *traffic, const s
     const search_majority majority = search_majority_of(cluster);
     const sim_id leader = majority.present ? search_leader_among(cluster, majority.present)
                                            : search_newest_leader(cluster);
-    const bool is_brief = wait->leader_time && wait->within < SEARCH_MINUTE &&
-                          search_leader_is_overdue(cluster, wait);
-    const sim_us since = sim_now(cluster) - (is_brief ? wait->leader_time : wait->within) / 2;
+    const sim_us since = recent_since(cluster, wait);
     if (traffic->elected > since)
         return &search_leaders_keep_changing;
     if (!leader && majority.present && !search_can_elect(cluster, majority.present))
@@ -314,4 +327,23 @@ const search_blocker_info *search_blocker(const search_traffic *traffic, const s
         return following_blocker(traffic, cluster, leader, sim_next(wait->probe.nodes, 0),
                                  since);
     return leader_blocker(traffic, cluster, leader, probe == MOVE_PROBE_CATCH_UP, since);
+}
+
+void search_put_step(const search_traffic *traffic, const sim *cluster, const search_wait *wait,
+                     const search_blocker_info *blocker, sim_text *out)
+{
+    if (!blocker)
+        search_put_missing_step(&traffic->steps, cluster, wait, out);
+    else if (blocker == &elections_fail)
+        sim_text_put(out, search_election_step(&traffic->steps, recent_since(cluster, wait)));
+    else if (blocker == &search_leaders_keep_changing)
+        sim_text_put(out, search_deposition_step(&traffic->steps));
+}
+
+bool search_cause_is_wide(const char *cause)
+{
+    const char *title_end = strstr(cause, ": ");
+    const char *symptom = title_end ? title_end + strlen(": ") : "";
+    return search_symptom_is_wide(symptom) || strcmp(symptom, elections_fail.cause) == 0 ||
+           strcmp(symptom, search_leaders_keep_changing.cause) == 0;
 }

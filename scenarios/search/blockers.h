@@ -6,8 +6,7 @@
  */
 #ifndef SCENARIOS_SEARCH_BLOCKERS_H
 #define SCENARIOS_SEARCH_BLOCKERS_H
-#include "scenarios/search/probes.h"
-#include "sim/message_kind.h"
+#include "scenarios/search/missing_step.h"
 
 /* When each thing last happened; 0: never.  Start with all zero. */
 typedef struct search_traffic {
@@ -25,8 +24,10 @@ typedef struct search_traffic {
         uint16_t number_plus_1; /* 0: the place is empty */
         sim_message_kind kind;
         uint16_t entries, ok, match; /* the offsets of these values; 0: the type lacks one */
+        uint16_t granted;            /* the same */
         bool is_match_optional;
     } types[32];
+    search_steps steps;
 } search_traffic;
 
 typedef struct search_blocker_info {
@@ -43,5 +44,8 @@ void search_traffic_observe(search_traffic *traffic, const sim *cluster, const s
 /* Call this when the probe has timed out.  NULL: nothing more than its symptom is known. */
 const search_blocker_info *search_blocker(const search_traffic *traffic, const sim *cluster,
                                           const search_wait *wait);
+/* Appends the step that did not happen, unless the blocker, which may be NULL, names it. */
+void search_put_step(const search_traffic *traffic, const sim *cluster, const search_wait *wait,
+                     const search_blocker_info *blocker, sim_text *out);
 
 #endif

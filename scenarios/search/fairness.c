@@ -3,6 +3,7 @@
  * The generator and the shrinker both obey these rules, so neither can blame a correct engine.
  */
 #include "scenarios/search/moves.h"
+#include "scenarios/search/own_timers.h"
 #include "sim/outstanding.h"
 
 #include <assert.h>
@@ -59,7 +60,11 @@ bool search_timing_is_equal(const sim *t)
  * A leader is idle if all present members follow it and have its whole log, it has applied that
  * log, and no message, write, change or transfer is pending.  The network is fast if a
  * heartbeat interval and six hops are shorter than the shortest election timeout.  A hop is the
- * sum of the highest `latency`, `disk_latency` and `persisted_latency`. */
+ * sum of the highest `latency`, `disk_latency` and `persisted_latency`.
+ *
+ * With the library's own timers (own_timers.h), only two goals are fair, and a hop must take at
+ * most 3 ms.  The present nodes follow a leader.  A leader stays in office if all nodes are present,
+ * follow it and have its log, and if no fault has come since its election. */
 
 /* A starting scenario can set options under which Raft promises no progress, or none within
  * the probes' time limits. */
@@ -255,11 +260,32 @@ static bool healed_probe_is_fair(const sim *t, const search_move *m, sim_set pre
            timers_are_far(t, leader, present, 6) && !sim_client_is_waiting(t);
 }
 
+/* The state does not show past faults, so that condition is left to the probe's maker. */
+static bool is_fair_with_own_timers(const sim *t, const search_move *m)
+{
+    const search_majority majority = search_majority_of(t);
+    if (!majority.present || majority.has_cuts || has_blocked_link(t) ||
+        search_hop_time(search_common_options(t)) > SEARCH_OWN_TIMERS_HOP_US)
+        return false;
+    if (m->verb == MOVE_PROBE_FOLLOW)
+        return m->nodes && !(m->nodes & ~majority.present);
+    if (m->verb != MOVE_PROBE_STAY || majority.present != sim_first_nodes(sim_nodes(t)))
+        return false;
+    const sim_entry_id last = sim_view_of(t, m->node)->last;
+    for (sim_id id = 0; (id = sim_next(majority.present, id));)
+        if (sim_view_of(t, id)->last.index != last.index ||
+            sim_view_of(t, id)->last.term != last.term)
+            return false;
+    return is_undisputed(t, m->node, majority.present);
+}
+
 static bool probe_is_fair(const sim *t, const search_move *m)
 {
     const sim_options *o = search_common_options(t);
     if (!o || !options_allow_progress(o))
         return false;
+    if (search_has_own_timers(t))
+        return is_fair_with_own_timers(t, m);
     if (m->verb == MOVE_PROBE_RESIGN)
         return (o->check_quorum == SIM_ON || sim_engine_of(t)->always_checks_quorum) &&
                search_is_healthy(t, m->node) && !search_hears_quorum(t, m->node);

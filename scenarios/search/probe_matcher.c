@@ -1,5 +1,7 @@
 /* probe_matcher.c - see probe_matcher.h. */
 #include "scenarios/search/probe_matcher.h"
+#include "scenarios/search/own_timers.h"
+#include "sim/outstanding.h"
 
 #include <string.h>
 
@@ -122,7 +124,12 @@ static void begin_never(search_probe_matcher *m, const sim *t, const sim_event *
 {
     const sim_id leader = search_newest_leader(t);
     const bool has_rejoined = leader && !m->line && m->must_stay_at_heal == leader;
+    /* A fault may have brought a hidden timer close to its end. */
+    const bool may_time_out =
+        leader && search_has_own_timers(t) && sim_role_since(t, leader) <= m->disturbed;
     *m = (search_probe_matcher){.line = e->line};
+    if (may_time_out)
+        return;
     if (has_rejoined || (leader && is_fair(t, MOVE_PROBE_STAY, leader, 0)))
         m->must_stay = leader;
     if (leader && is_fair(t, MOVE_PROBE_REJOIN, leader, 0))
@@ -243,11 +250,25 @@ static void observe_failure(search_probe_matcher *m, const sim *t, const sim_eve
     }
 }
 
+/* Until when a command can keep a leader's messages from coming in time; 0: it cannot. */
+static sim_us disturbs_until(const sim_event *e)
+{
+    const sim_verb verb = e->as.command.verb_id;
+    if (verb == SIM_VERB_SKEW || verb == SIM_VERB_DRIFT || verb == SIM_VERB_DELAY)
+        return SIM_US_MAX;
+    const bool is_harmless = verb == SIM_VERB_ADVANCE || verb == SIM_VERB_AWAIT ||
+                             verb == SIM_VERB_NEVER || verb == SIM_VERB_LET ||
+                             verb == SIM_VERB_PROPOSE;
+    return is_harmless ? 0 : e->at;
+}
+
 void search_probe_observe(search_probe_matcher *m, const sim *cluster, const sim_event *e)
 {
     if (e->kind == SIM_EVENT_COMMAND) {
         const uint64_t named = m->named;
+        const sim_us disturbed = m->disturbed, until = disturbs_until(e);
         observe_command(m, cluster, e);
+        m->disturbed = until > disturbed ? until : disturbed;
         m->named = named;
         m->proposes = e->as.command.verb_id == SIM_VERB_PROPOSE;
     } else if (e->kind == SIM_EVENT_REQUEST && is(e->as.request.name, "probe")) {

@@ -13,6 +13,7 @@ typedef struct search_probe_matcher { /* zero before the first event */
     uint64_t named;                   /* the request "probe" if it is a proposal, else 0 */
     search_move effect;               /* of the change in `wait`, or not a probe */
     bool proposes;                    /* the latest command is a proposal */
+    sim_us disturbed;                 /* until then, commands may have kept messages away */
     /* If the latest command is a proposal to an idle leader: */
     sim_id proposed_to;
     sim_set successors; /* to which that leader must be able to hand over */

@@ -1,5 +1,6 @@
 /* probes.c - see probes.h. */
 #include "scenarios/search/probes.h"
+#include "scenarios/search/own_timers.h"
 #include "sim/outstanding.h"
 
 #include <assert.h>
@@ -54,6 +55,8 @@ static sim_us leader_time(const sim *t, const search_move *probe)
     enum { SNAPSHOT_BYTES = 400, SNAPSHOT_BYTES_PER_ENTRY = 20 };
     if (probe->verb == MOVE_PROBE_ADD && !sim_has(search_majority_of(t).present, probe->other))
         return SEARCH_MINUTE; /* each library decides when it gives up on an absent server */
+    if (search_has_own_timers(t))
+        return SEARCH_MINUTE; /* the options need not be the library's timeouts */
     const sim_options *o = sim_node_options_of(t, 1);
     uint64_t entries = 0;
     for (sim_id id = 1; id <= (sim_id)sim_nodes(t); id++)
@@ -101,7 +104,7 @@ sim_us search_probe_time(const search_move *probe)
     if (search_wait_is_variable(verb))
         return probe->amount ? (sim_us)probe->amount : SEARCH_MINUTE;
     if (verb == MOVE_PROBE_STAY || verb == MOVE_PROBE_REJOIN)
-        return STAY_US;
+        return probe->amount ? (sim_us)probe->amount : STAY_US;
     return verb == MOVE_PROBE_TRANSFER ? SEARCH_SECOND : 5 * SEARCH_SECOND;
 }
 
@@ -143,7 +146,10 @@ search_move search_effect_probe(const sim *t, sim_id leader)
 search_wait search_wait_begin(const sim *t, const search_move *probe)
 {
     const bool is_variable = search_wait_is_variable(probe->verb);
+    const sim_id leader = search_newest_leader(t);
     return (search_wait){.probe = *probe,
+                         .last_index = leader ? sim_view_of(t, leader)->last.index : 0,
+                         .began_seq = sim_seq(t),
                          .term = probe->node ? sim_view_of(t, probe->node)->term : 0,
                          .role_changes = all_role_changes(t),
                          .began = sim_now(t),
@@ -352,6 +358,21 @@ static const search_symptom deposed = {"leader deposed",
     "a leader loses its office although its links to a quorum are intact",
     "a leader loses its office, although its links to a quorum are intact", NULL};
 /* clang-format on */
+
+bool search_symptom_is_wide(const char *cause)
+{
+    static const search_symptom *const wide[] = {
+        &no_write,      &no_finish,        &no_follower_write, &no_catch_up,
+        &unknown_leader, &stays_joint,     &no_change,         &no_read,
+        &no_follower_read, &no_transfer,   &open_transfer,     &no_handover,
+        &no_busy_handover, &refused_read,  &refused_follower_read, &refused_change,
+        &deposed,
+    };
+    for (size_t i = 0; i < sizeof wide / sizeof(const search_symptom *); i++)
+        if (strcmp(wide[i]->cause, cause) == 0)
+            return true;
+    return false;
+}
 
 static bool is_isolated(const sim *t, sim_id id)
 {

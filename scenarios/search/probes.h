@@ -14,6 +14,8 @@ typedef struct search_wait {
     uint64_t request;      /* of the probe, or 0 */
     uint64_t term;         /* of probe.node */
     uint64_t role_changes; /* of all nodes */
+    uint64_t last_index;   /* of the newest leader's log */
+    uint64_t began_seq;    /* the latest event */
     sim_us began, within;
     sim_us leader_time;   /* that a leader in office gets */
     bool quick_elections; /* they have a bound too */
@@ -32,7 +34,7 @@ bool search_wait_is_over(const sim *t, const search_wait *wait);
 /* Whether the probe's request has an answer that it does not accept. */
 bool search_wait_is_refused(const sim *t, const search_wait *wait);
 
-/* Whether the probe's text has %b, so that its wait may be shorter than a minute. */
+/* Whether search_choose_wait() gives the probe its time, which may be shorter than a minute. */
 bool search_wait_is_variable(search_verb probe);
 /* How long the probe's text waits. */
 sim_us search_probe_time(const search_move *probe);
@@ -50,6 +52,9 @@ typedef struct search_symptom {
     const char *text;          /* after the whole wait */
     const char *late;          /* after a shorter one, which follows as "within 5s"; or NULL */
 } search_symptom;
+
+/* Whether this is the stored cause of a symptom that a missing step now follows. */
+bool search_symptom_is_wide(const char *cause);
 
 /* All zero: the cluster has a right to wait or to refuse. */
 typedef struct search_stall {

@@ -1,5 +1,6 @@
 /* random_run.c - sets up the cluster of a seed, from scratch or from a starting scenario. */
 #include "scenarios/lang/scenario.h"
+#include "scenarios/search/own_timers.h"
 #include "scenarios/search/race_tactics.h"
 
 #include <inttypes.h>
@@ -40,10 +41,12 @@ enum { OPTIONS = sizeof options / sizeof *options };
 enum { PAIRED_OPTIONS = 2 }; /* pre-vote and check-quorum promise more together */
 _Static_assert((int)OPTIONS <= SEARCH_OPTIONS_MAX, "search_run has room for each option");
 
-static void draw_options(search_generator *g, sim_config *config)
+/* Draws the first `n` rows of the table. */
+static void draw_options(search_generator *g, uint32_t n, sim_config *config)
 {
+    assert(n <= OPTIONS);
     const bool has_pair = search_one_in(g, 6);
-    for (uint32_t i = 0; i < OPTIONS; i++) {
+    for (uint32_t i = 0; i < n; i++) {
         const bool is_drawn =
             search_one_in(g, options[i].one_in) || (has_pair && i < PAIRED_OPTIONS);
         if (!is_drawn || sim_engine_cannot(config->engine, options[i].need))
@@ -64,25 +67,54 @@ static void write_modes(const sim_engine *engine, uint32_t modes, sim_text *out)
             sim_text_format(out, "%s%s", engine->modes[i], modes >> i > 1 ? " " : "");
 }
 
+static void set_modes(const search_run *run, sim_config *config)
+{
+    sim_text list = {0};
+    write_modes(config->engine, run->modes, &list);
+    if (list.len)
+        sim_options_set(&config->options, "modes", list.at, NULL);
+    sim_text_free(&list);
+}
+
 /* A third of the runs use the library in its default way. */
 static void draw_modes(search_generator *g, sim_config *config)
 {
     const sim_engine *engine = config->engine;
     if (!engine->modes || search_one_in(g, 3))
         return;
+    const uint32_t own_timers = search_own_timers_bit(engine); /* it has runs of its own */
     for (uint32_t i = 0; engine->modes[i]; i++)
-        g->run->modes |= (uint32_t)search_one_in(g, 2) << i;
-    sim_text list = {0};
-    write_modes(engine, g->run->modes, &list);
-    if (list.len)
-        sim_options_set(&config->options, "modes", list.at, NULL);
-    sim_text_free(&list);
+        if (1U << i != own_timers)
+            g->run->modes |= (uint32_t)search_one_in(g, 2) << i;
+    set_modes(g->run, config);
+}
+
+static void set_default_options(sim_config *config)
+{
+    sim_options_default(&config->options);
+    config->options.settle_limit = SEARCH_SETTLE_LIMIT;
+    config->options.advance_limit = SEARCH_ADVANCE_LIMIT;
+}
+
+static sim_config draw_config_with_own_timers(search_generator *g)
+{
+    search_run *run = g->run;
+    sim_config config = {.seed = run->seed, .engine = sim_engine_used(), .options_set = true};
+    config.nodes = run->nodes = run->voters = search_one_in(g, 4) ? 5 : 3;
+    set_default_options(&config);
+    draw_options(g, PAIRED_OPTIONS, &config);
+    sim_options_set(&config.options, "latency", SEARCH_OWN_TIMERS_LATENCY, NULL);
+    run->modes = search_own_timers_bit(config.engine);
+    set_modes(run, &config);
+    return config;
 }
 
 static sim_config draw_config(search_generator *g)
 {
     static const uint8_t sizes[] = {1, 2, 3, 3, 3, 3, 3, 3, 4, 4, 5, 5};
     search_run *run = g->run;
+    if (search_tries_own_timers(sim_engine_used(), run->seed))
+        return draw_config_with_own_timers(g);
     sim_config config = {.seed = run->seed, .engine = sim_engine_used(), .options_set = true};
     run->nodes = run->voters = sizes[search_below(g, sizeof sizes)];
     /* A race needs a rival, and often a node that has heard nothing of that rival. */
@@ -99,10 +131,8 @@ static sim_config draw_config(search_generator *g)
     config.nodes = run->nodes;
     *(run->learners ? &config.learners : &config.spares) =
         sim_first_nodes(run->nodes) & ~sim_first_nodes(run->voters);
-    sim_options_default(&config.options);
-    config.options.settle_limit = SEARCH_SETTLE_LIMIT;
-    config.options.advance_limit = SEARCH_ADVANCE_LIMIT;
-    draw_options(g, &config);
+    set_default_options(&config);
+    draw_options(g, OPTIONS, &config);
     draw_modes(g, &config);
     return config;
 }
@@ -117,6 +147,8 @@ static void write_config(const search_run *run, sim_text *out)
         if (run->options[i])
             sim_text_format(out, "option %s %s\n", options[i].name,
                             options[i].values[run->options[i] - 1]);
+    if (run->modes & search_own_timers_bit(sim_engine_used()))
+        sim_text_put(out, "option latency " SEARCH_OWN_TIMERS_LATENCY "\n");
     if (run->modes) {
         sim_text_put(out, "option modes \"");
         write_modes(sim_engine_used(), run->modes, out);
@@ -200,7 +232,7 @@ static search_result play(const search_space *space, uint64_t seed,
     }
     sim_stop_on(t, space->stop);
     if (!g.over && !sim_violation(t))
-        search_generate(&g);
+        (search_has_own_timers(t) ? search_generate_with_own_timers : search_generate)(&g);
     const search_result result = result_of(&g.player);
     run->endless = g.player.error.no_progress;
     run->was_repeated = patience != PATIENCE_FOR_LEADER;

@@ -352,11 +352,17 @@ static void describe_stuck(run_state *w, const search_symptom *symptom, bool wai
     const bool is_brief = symptom->late && wait->within < SEARCH_MINUTE;
     const bool has_cuts =
         wait->probe.verb == MOVE_PROBE_WRITE && search_majority_of(t).has_cuts;
+    sim_text step = {0};
+    search_put_step(&w->traffic, t, wait, blocker, &step);
     const bool is_slow = is_brief && waits_on && recovers_later(w);
     search_begin_verdict(v, VERDICT_STUCK, is_slow ? "slow recovery" : symptom->title,
                          has_cuts ? ", while some links are cut" : "");
     search_append_line(v->cause, " ");
     search_append_line(v->cause, blocker ? blocker->cause : symptom->cause);
+    if (step.len) {
+        search_append_line(v->cause, SEARCH_STEP_SEPARATOR);
+        search_append_line(v->cause, step.at);
+    }
     v->may_wait_longer = is_brief && !is_slow;
     sim_text text = {0};
     sim_text_put(&text, blocker == &search_leaders_keep_changing ? "no leader lasts"
@@ -372,12 +378,16 @@ static void describe_stuck(run_state *w, const search_symptom *symptom, bool wai
         sim_text_us(&text, (sim_now(t) - wait->began) / SEARCH_MS * SEARCH_MS);
     }
     sim_request request;
-    if (search_wait_is_refused(t, wait) && !is_brief &&
-        sim_request_of(t, wait->request, &request))
+    const bool is_refused = search_wait_is_refused(t, wait) && !is_brief &&
+                            sim_request_of(t, wait->request, &request);
+    if (is_refused)
         sim_text_format(&text, " with %s", request.answer);
     if (blocker)
         sim_text_format(&text, ": %s", blocker->text);
+    if (step.len && !is_refused)
+        sim_text_format(&text, "%s %s", blocker ? ";" : ":", step.at);
     search_append_line(v->message, text.at);
+    sim_text_free(&step);
     sim_text_free(&text);
 }
 

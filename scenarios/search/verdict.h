@@ -132,6 +132,13 @@ void search_witness_end(search_witness *witness, const struct search_wait *misse
  */
 const search_verdict *search_witness_verdict(const search_witness *witness);
 
+/* ---- blockers.c -------------------------------------------------------------------------- */
+
+/* In a cause, this separates a symptom from the step that did not happen (missing_step.h). */
+#define SEARCH_STEP_SEPARATOR "; step: "
+/* Whether a recorded cause ends at such a symptom, as those of release 0.4.0 and earlier do. */
+bool search_cause_is_wide(const char *cause);
+
 /* ---- guilty_step.c ----------------------------------------------------------------------- */
 
 /* Runs the trial again.  Leaves *out as it is if no rule is broken. */

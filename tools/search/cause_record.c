@@ -84,7 +84,8 @@ bool cause_record_next(const char **text, cause_record *out)
 
 bool cause_record_has(const cause_record *record, const char *cause)
 {
-    return skip(&cause, record->cause) && !cause[strspn(cause, " ")];
+    return skip(&cause, record->cause) &&
+           (!cause[strspn(cause, " ")] || skip(&cause, SEARCH_STEP_SEPARATOR));
 }
 
 /* An edit of the library moves a crash to another line, but a second crash in the same function

@@ -22,7 +22,8 @@ void cause_record_write(const char *cause, const search_crash_site *site, sim_te
 /* Reads the next record of a file's decoded text, and moves *text behind it.  Returns false if
  * there is no further one. */
 bool cause_record_next(const char **text, cause_record *out);
-/* Whether the record has exactly this cause.  Editors remove blanks at the end of a line. */
+/* Whether the record has this cause, or its symptom without the step.  Editors remove blanks at
+ * the end of a line. */
 bool cause_record_has(const cause_record *record, const char *cause);
 /* Whether a failure has the recorded cause.  This is for a run of the record's own file, and
  * allows for a crash whose line in the library has moved. */

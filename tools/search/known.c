@@ -148,6 +148,30 @@ static void warn_of_missing_record(const char *path, const search_verdict *failu
     sim_text_free(&record);
 }
 
+static void warn_of_wide_record(const char *path, const cause_record *record,
+                                const search_verdict *shown)
+{
+    sim_text remedy = {0};
+    if (shown) {
+        sim_text_put(&remedy, "To hide only this file's bug, replace that line with:\n  ");
+        cause_record_write(shown->cause, &shown->site, &remedy);
+    } else {
+        sim_text_put(&remedy, "Remove that line, and keep the file that the search then saves.");
+    }
+    cmd_message("--known: %s records only a symptom, so it hides every bug with it: %s\n  %s",
+                path, record->cause, remedy.at);
+    sim_text_free(&remedy);
+}
+
+static void warn_of_unshown_records(const char *path, size_t records_n)
+{
+    assert(records_n > 1);
+    cmd_message("--known: %s records %zu causes, but can show only one, so it may hide other "
+                "bugs\n  Keep one of these lines, and for each other cause the file that the "
+                "search then saves.",
+                path, records_n);
+}
+
 bool known_is_surprise(const char *path, const search_verdict *verdict)
 {
     sim_text source = {0};
@@ -170,11 +194,19 @@ void known_learn(known_list *list, const char *path, const char *text,
     size_t records_n = 0;
     const char *rest = source.at;
     for (cause_record record; cause_record_next(&rest, &record); records_n++) {
-        if (fails && cause_record_matches(&record, verdict))
+        const bool is_shown = fails && cause_record_matches(&record, verdict);
+        if (!fails && !(record.while_passing && verdict->result == VERDICT_PASSED))
+            continue;
+        const bool is_wide = search_cause_is_wide(record.cause);
+        if (is_shown && !is_wide)
             add_shown_cause(list, path, verdict);
-        else if (fails || (record.while_passing && verdict->result == VERDICT_PASSED))
-            add_cause(list, path, &record, false);
+        else
+            add_cause(list, path, &record, is_shown);
+        if (is_wide)
+            warn_of_wide_record(path, &record, is_shown ? verdict : NULL);
     }
+    if (list->causes_n > before + 1)
+        warn_of_unshown_records(path, list->causes_n - before);
     if (fails && !records_n) {
         add_shown_cause(list, path, verdict);
         warn_of_missing_record(path, verdict);

@@ -11,6 +11,9 @@
  *     passes                       those "while this passes"; else nothing, for the bug is
  * fixed fails, and has no record     this failure, with a warning
  *
+ * A record that names only a symptom, or that shares its file with others, can hide other bugs
+ * too.  It counts all the same, with a warning.
+ *
  * Running and learning are separate steps, because `conformance` runs an engine only in its
  * workers.  The list owns all its texts until known_free(). */
 #ifndef TOOLS_SEARCH_KNOWN_H

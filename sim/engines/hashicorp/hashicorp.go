@@ -10,7 +10,8 @@
 //
 // A call fails at the first timer after two round trips and at least one heartbeat interval, so a
 // slow reply counts as lost. In the library's clock a heartbeat interval takes one minute (see
-// timeouts.go). That hides its retry backoff, and stretches the durations inside its log lines.
+// timeouts.go). That hides its retry backoff, and stretches the durations inside its log lines. In
+// the mode own_timers, the library has real durations, with its jitter and its backoff.
 package main
 
 import (
@@ -31,7 +32,9 @@ func main() {
 		Can: []string{"pre_vote", "check_quorum", "disruption_guard", "learners", "demote",
 			"batch_max", "pipeline_max", "answers", "watch_unknown"},
 		AlwaysGuardsLeader: true, AlwaysChecksQuorum: true, OrderedLinks: true, Settings: settings,
-		Modes: []string{directMode}, ForceConfig: goroutines.ForceConfig(recoverCluster),
+		Modes: []string{directMode, goroutines.OwnTimers},
+
+		ForceConfig: goroutines.ForceConfig(recoverCluster),
 	}, start, fieldNames...)
 }
 

@@ -20,7 +20,16 @@ const (
 	leaseTicksMax   = electionTimeout / tick
 )
 
+const shortestTimeout = 5 * time.Millisecond // that the library accepts
+
 func setTimeouts(config *raft.Config, n *goroutines.Node) {
+	config.SnapshotInterval, config.SnapshotThreshold = 1000*tick, math.MaxUint64 // never
+	if n.Mode(goroutines.OwnTimers) {
+		timeout := max(n.ElectionMin, shortestTimeout)
+		config.HeartbeatTimeout, config.ElectionTimeout, config.LeaderLeaseTimeout = timeout, timeout, timeout
+		config.CommitTimeout = max(n.HeartbeatEvery, time.Millisecond)
+		return
+	}
 	n.Clock.Late, n.Clock.NoRandomness = 0, true // no jitter, because the simulator draws timeouts
 	n.Clock.Enter()
 	// The leader's lease must be able to last an election timeout.
@@ -29,7 +38,6 @@ func setTimeouts(config *raft.Config, n *goroutines.Node) {
 	config.CommitTimeout = sendInterval
 	leaseTicks := (n.ElectionMin-1)/n.HeartbeatEvery + 1
 	config.LeaderLeaseTimeout = min(leaseTicks, leaseTicksMax) * tick
-	config.SnapshotInterval, config.SnapshotThreshold = 1000*tick, math.MaxUint64 // never
 }
 
 // Expire lets the library's timer expire.

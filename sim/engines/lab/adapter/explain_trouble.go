@@ -61,6 +61,9 @@ func spawn(name string, call func()) *task {
 // finish runs the clock until a task returns, or explains why it never does. While a goroutine is
 // stopped, the task may be waiting for that one, and Proceed finishes it.
 func (s *server) finish(t *task) {
+	if s.hasOwnTimers && s.clock.Elapsed-t.started <= callTimeout {
+		return // the task may be waiting for a timer, which must not fire early
+	}
 	hooks.Spins = ""
 	if s.hasTrouble() || s.clock.RunUntil(blockedMax, func() bool { return t.done || s.scheduler.HasStopped() }) {
 		if !t.done && !slices.Contains(s.unfinished, t) {

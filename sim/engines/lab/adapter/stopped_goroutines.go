@@ -66,6 +66,9 @@ func (s *server) Proceed() error {
 // runUntil runs the server's clock like Clock.RunUntil. But it also returns true when a goroutine has
 // stopped in this call, because the scenario decides what happens next.
 func (s *server) runUntil(limit time.Duration, done func() bool) bool {
+	if s.hasOwnTimers {
+		return done()
+	}
 	return s.clock.RunUntil(limit, func() bool { return s.scheduler.Stops() > s.stopsBefore || done() })
 }
 

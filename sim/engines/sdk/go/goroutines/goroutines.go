@@ -77,7 +77,8 @@ type (
 
 	// Pacer replaces the binding's rules for timers, for a library whose durations cannot be
 	// configured to fit. The node's clock then moves only when Expire runs it. Expire is the one
-	// method that must not block.
+	// method that must not block. The library's own timers are judged only if the adapter also
+	// offers the mode [OwnTimers].
 	Pacer interface{ Expire(wavetank.Timer) }
 )
 
@@ -100,6 +101,10 @@ func Run[L Library](about wavetank.About, start func(*Node) L, options ...Option
 		about.Can = append(slices.Clip(about.Can), "applied")
 	}
 	OfferRaces(&about)
+	// If L is an interface, any of its values may be a Pacer.
+	if none := *new(L); any(none) != nil && !is[Pacer](none) {
+		OfferOwnTimers(&about)
+	}
 	names := newVocabulary(options)
 	wavetank.Run(about, func(n *wavetank.Node) serverOf[L] {
 		s := boot(n, names, func(n *Node) Library { return start(n) })
@@ -140,6 +145,8 @@ type Node struct {
 	proposals proposals
 	waiters   []chan struct{} // of WaitUntil
 	crashed   bool
+
+	hasOwnTimers bool
 }
 
 // enter precedes each input to the node.

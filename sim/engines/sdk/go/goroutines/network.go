@@ -28,6 +28,8 @@ type network struct {
 	handling int // the handlers of Handle that have not returned
 	closed   bool
 
+	slowestReply time.Duration // so far, even a late one
+
 	// What the messages show.
 	roundTrip   map[string]time.Duration // of each peer's latest AppendEntries, even a late one
 	match       map[string]uint64        // each peer's latest acknowledgment
@@ -71,6 +73,7 @@ type Call struct {
 	reply   any
 	done    chan struct{}
 	err     error
+	timeout *timer // in the mode OwnTimers
 }
 
 // Wait blocks until the call has ended. It returns the handler's error, os.ErrDeadlineExceeded if
@@ -81,6 +84,9 @@ func (c *Call) Wait() error {
 }
 
 func (c *Call) end(err error) {
+	if c.timeout != nil {
+		c.timeout.Stop()
+	}
 	c.err = err
 	close(c.done)
 }
@@ -92,7 +98,8 @@ func (c *Call) end(err error) {
 // not called that node again, the call fails after two round trips and at least one heartbeat
 // interval. Otherwise it stays open for 20 election timeouts, so a late reply can still arrive.
 // If the library holds its lock during a call, the call also fails when a client waits for
-// that lock.
+// that lock. In the mode [OwnTimers], a call fails after a heartbeat interval, or after twice the
+// time of the slowest reply so far.
 func (n *Node) Call(to string, request, reply any) error { return n.Begin(to, request, reply).Wait() }
 
 // CallContext is [Node.Call], but also ends with ctx.
@@ -121,7 +128,9 @@ func (n *Node) Begin(to string, request, reply any) *Call {
 		c.end(os.ErrClosed)
 		return c
 	}
-	n.calls = append(n.calls, c)
+	if n.calls = append(n.calls, c); n.hasOwnTimers {
+		n.limit(c)
+	}
 	c.request = n.send(to, c.header, request)
 	return c
 }
@@ -226,6 +235,7 @@ func (n *Node) receive(m *wavetank.Message) error {
 		handler(m.From, h, body)
 		return nil
 	}
+	n.slowestReply = max(n.slowestReply, n.Now()-h.sentAt)
 	if m.Type == replyNames[appendEntries] {
 		n.roundTrip[m.From] = n.Now() - h.sentAt
 	}

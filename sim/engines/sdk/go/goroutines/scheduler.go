@@ -46,9 +46,8 @@ const shuffleMode = "shuffle"
 // points. The server must then be a [wavetank.Preempter] that calls its node's Scheduler. It also
 // sets about.StoppingPoints.
 func OfferRaces(about *wavetank.About) {
-	const modesMax = 12
-	if Repeatable && len(about.Modes) < modesMax && !slices.Contains(about.Modes, shuffleMode) {
-		about.Modes = append(slices.Clip(about.Modes), shuffleMode)
+	if Repeatable {
+		offerMode(about, shuffleMode)
 	}
 	about.StoppingPoints = packagesWithPoints()
 	if len(allPoints()) > 0 && !slices.Contains(about.Can, "preempt") {

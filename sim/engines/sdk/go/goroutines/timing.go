@@ -10,7 +10,8 @@ package goroutines
 // timers wait for the heartbeat timer in the same way. All other timers, such as the 10 ms of a
 // polling loop, fire at their own time as wake-ups.
 //
-// A real timer can also be late, and a real clock fast, so each such run is a legal one.
+// A real timer can also be late, and a real clock fast, so each such run is a legal one. But it says
+// nothing about when the library restarts its timers. For that there is the mode [OwnTimers].
 
 import (
 	"errors"
@@ -32,9 +33,11 @@ type timing struct {
 	// What the simulator has been told.
 	role          wavetank.Role
 	restartsTimer bool
-	wakes         bool
-	wakeAt        time.Duration
+	alarm         Alarm
 }
+
+// mayHurry reports whether the binding may run the node's clock ahead of the simulator's.
+func (s *server) mayHurry() bool { return s.pacer == nil && !s.n.hasOwnTimers }
 
 // Pass precedes every call.
 func (s *server) Pass(now time.Duration) {
@@ -56,7 +59,7 @@ func (s *server) runUntil(limit time.Duration, done func() bool) bool {
 
 // awaitMessage runs the clock until the library sends. A sole voter has nobody to send to.
 func (s *server) awaitMessage(limit time.Duration) (hasRun bool) {
-	if s.pacer != nil || s.hasSent() || len(s.otherVoters()) == 0 {
+	if !s.mayHurry() || s.hasSent() || len(s.otherVoters()) == 0 {
 		return false
 	}
 	s.runUntil(limit, s.hasSent)
@@ -80,7 +83,7 @@ func (s *server) catchUp() bool {
 // to its leader too early, so it does nothing if reads rely on that.
 func (s *server) hurry(done func() bool) {
 	n := s.n
-	if s.pacer != nil || done() {
+	if !s.mayHurry() || done() {
 		return
 	} else if s.leads() {
 		s.runUntil(n.ElectionMin, done)
@@ -130,20 +133,16 @@ func (s *server) Timer(timer wavetank.Timer) error {
 
 // runsByItself reports whether a timer with this delay is a wake-up.
 func (s *server) runsByItself(delay time.Duration) bool {
-	if s.leads() {
+	if s.n.hasOwnTimers {
+		return true
+	} else if s.leads() {
 		return delay < s.n.HeartbeatEvery
 	}
 	return delay < s.n.ElectionMin || delay > 2*s.n.ElectionMax
 }
 
 func (s *server) Wake() error {
-	s.wakes = false
-	clock := &s.n.Clock
-	for t := clock.first(s.runsByItself); t != nil && t.due <= clock.Elapsed; {
-		t.fire()
-		Settle()
-		t = clock.first(s.runsByItself)
-	}
+	s.alarm.ring(&s.n.Clock, s.runsByItself)
 	return nil
 }
 
@@ -153,6 +152,7 @@ func (s *server) reportTimers(a *wavetank.Answer, role wavetank.Role) {
 	n, led := s.n, s.role == wavetank.Leader
 	restarts := s.restartsTimer || role != s.role || n.hasVoted
 	switch {
+	case n.hasOwnTimers:
 	case s.leads() && restarts:
 		if !led {
 			a.StopTimer(wavetank.Election)
@@ -166,22 +166,6 @@ func (s *server) reportTimers(a *wavetank.Answer, role wavetank.Role) {
 	}
 	s.role, s.restartsTimer, n.hasVoted = role, false, false
 	if s.pacer == nil {
-		s.reportWake(a)
+		s.alarm.set(a, &n.Clock, s.simulated, s.runsByItself)
 	}
-}
-
-func (s *server) reportWake(a *wavetank.Answer) {
-	t := s.n.Clock.first(s.runsByItself)
-	if t == nil {
-		if s.wakes {
-			a.StopWake()
-		}
-		s.wakes = false
-		return
-	}
-	at := s.simulated + max(min(t.due-s.n.Clock.Elapsed, 24*time.Hour), ShortestDelay/2)
-	if !s.wakes || at != s.wakeAt {
-		a.WakeAt(at)
-	}
-	s.wakes, s.wakeAt = true, at
 }
