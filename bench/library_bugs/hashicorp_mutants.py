@@ -18,7 +18,7 @@ HASHICORP = Subject(
     labels="hashicorp_labels.toml",
     seed=7,
     count=60,
-    required_percent=50,
+    required_percent=70,
 )  # fmt: skip
 
 if __name__ == "__main__":

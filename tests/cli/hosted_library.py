@@ -7,6 +7,7 @@ from pathlib import Path
 import pytest
 from build_folder import sanitizers
 from harness import ROOT, check
+from recorded_causes import failing_form, files_of
 
 # Scenarios for etcd and raft-rs, which have the same design. A semicolon ends a line.
 READY_CASES = {
@@ -82,10 +83,15 @@ def check_no_contradiction(t, engine, found):
 
 
 def check_records(t, engine, adapter):
-    """Each documented finding still has the cause that it records."""
+    """Each documented finding shows the one cause that it records."""
     known = ("--known", str(Path(ROOT, "sim/engines", adapter, "found")))
     result = t.wavetank("fuzz", "--engine", engine, "--seeds", "1..1", *known)
     result.expect(0, not_err="--known")
+    for path in files_of(adapter):
+        t.write(f"shown/{path.name}", failing_form(path))
+    # A file that passes gets a warning, and one with another cause is a new finding.
+    t.wavetank("fuzz", "--engine", engine, "--seeds", "1..1", "--known", "shown").expect(
+        0, not_err="--known")
 
 
 def check_version(t, engine, version):

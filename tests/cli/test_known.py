@@ -10,6 +10,7 @@ from xml.etree import ElementTree
 
 import pytest
 from harness import ROOT, check_none, golden, needs_bugs
+from recorded_causes import failing_form, files_of
 from test_causes import ON_ANSWER, ON_APPEND, ON_REPLY, fuzz, plugin
 
 RECORD = "# Cause for --known"
@@ -250,5 +251,10 @@ def test_no_recorded_cause_is_reworded():
 
 
 def test_every_documented_finding_records_its_cause():
-    files = Path(ROOT, "sim/engines").glob("*/found/*.scenario")
-    check_none(str(path) for path in files if RECORD not in path.read_text("utf-8"))
+    check_none(str(path) for path in files_of("*") if RECORD not in failing_form(path))
+
+
+def test_no_recorded_step_is_reworded():
+    source = Path(ROOT, "scenarios/search/missing_step.c").read_text("utf-8")
+    steps = re.findall(r'(?m)^ +(\w+)\[\] = "(.*)"[,;]$', source)
+    golden("recorded_steps.txt", "".join(f"{name}: {text}\n" for name, text in steps))

@@ -32,7 +32,7 @@ func main() {
 		Can: []string{"pre_vote", "check_quorum", "disruption_guard", "learners", "demote",
 			"batch_max", "pipeline_max", "answers", "watch_unknown"},
 		AlwaysGuardsLeader: true, AlwaysChecksQuorum: true, OrderedLinks: true, Settings: settings,
-		Modes: []string{directMode, goroutines.OwnTimers},
+		Modes: []string{modeUnchecked, goroutines.OwnTimers},
 
 		ForceConfig: goroutines.ForceConfig(recoverCluster),
 	}, start, fieldNames...)

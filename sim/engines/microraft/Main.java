@@ -53,6 +53,9 @@ import wavetank.Wavetank;
  * 50,000 is not applicable.
  */
 final class Main implements Server, Transport {
+    /** In this mode, the library also gets the promotion of a node that is no member. */
+    private static final String UNCHECKED = "unchecked";
+
     public static void main(String[] args) {
         Wavetank.connectLogging(Level.INFO);
         About about = new About("microraft", RaftNode.class.getPackage().getImplementationVersion())
@@ -61,6 +64,7 @@ final class Main implements Server, Transport {
                         "leaderElectionTimeout={election_timeout}",
                         "leaderHeartbeatTimeout=the shortest election timeout in whole periods",
                         "raftNodeReportPublishPeriod=never")
+                .modes(UNCHECKED)
                 .alwaysPreVote().alwaysGuardsLeader().alwaysChecksQuorum()
                 .can("transfer", "read", "change", "learners", "snapshot", "shutdown", "pre_vote", "check_quorum",
                         "disruption_guard", "lease_read", "applied", "match", "answers", "watch_unknown");
@@ -74,6 +78,7 @@ final class Main implements Server, Transport {
     private final Tasks tasks;
     private final RaftNodeImpl raft;
     private final RaftState state;
+    private final boolean unchecked;
     /** It has just been made, and no election timer has run out since. */
     private boolean boots = true;
     /** The election timer starts anew. */
@@ -83,6 +88,7 @@ final class Main implements Server, Transport {
     private long reportedCommit;
 
     Main(Node node) {
+        unchecked = node.modes().contains(UNCHECKED);
         tasks = new Tasks(node.heartbeat());
         long patience = Math.max(1, node.electionMin() / node.heartbeat());
         RaftConfig config = RaftConfig.newBuilder()
@@ -210,7 +216,7 @@ final class Main implements Server, Transport {
     public void change(long ticket, String change, String who, Members members) {
         RaftEndpoint endpoint = new Messages.Name(who);
         boolean member = state.isKnownMember(endpoint);
-        if (leads() && !member && change.equals("promote")) {
+        if (leads() && !member && change.equals("promote") && !unchecked) {
             throw new Refusal(Refusal.UNKNOWN_NODE); // the library would add it
         }
         MembershipChangeMode mode = switch (change) {

@@ -65,7 +65,11 @@ impl Server {
         let is_joint = !now.voters_outgoing.is_empty();
         let mut change =
             ConfChangeV2 { context: ticket.to_le_bytes().to_vec().into(), ..Default::default() };
+        let unchecked = self.modes.unchecked;
         let changes = match what {
+            "add_voter" | "promote" if unchecked && votes => vec![one(id, AddNode)],
+            "add_learner" | "demote" if unchecked && learns => vec![one(id, AddLearnerNode)],
+            "remove" if unchecked && !votes && !learns => vec![one(id, RemoveNode)],
             "add_voter" | "add_learner" if votes || learns => return Err("already_member".into()),
             "promote" if votes => return Err("already_member".into()),
             "demote" if learns => return Err("already_member".into()),

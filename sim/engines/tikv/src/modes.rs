@@ -39,6 +39,8 @@ modes! {
     small_limits,
     /// The transport sometimes reports a failure, although it has sent the message.
     unreachable,
+    /// Also passes on the membership changes that change nothing, such as adding a voter again.
+    unchecked,
 }
 
 const UNCOMMITTED_BYTES_MAX: u64 = 64;
