@@ -98,6 +98,10 @@ KNOWN = {
         },
     ),
 }
+# bench/library_bugs/races.py searches hashicorp/raft for false causes.
+DOCUMENTED_RUNS = {
+    "etcd": 30_000, "tikv": 30_000, "craft": 5_000, "microraft": 5_000, "openraft": 5_000,
+}  # fmt: skip
 KNOWN_BATCH_RUNS, KNOWN_MISSES = 2500, 2
 PLANTED_RUNS, PLANTED_QUICK_RUNS = 750_000, 60_000
 
@@ -229,11 +233,13 @@ def clean(folder: str, runs: str = "10000000") -> list[bool]:
     ]
 
 
-def documented(folder: str, runs: str = "30000") -> list[bool]:
+def documented(folder: str, *libraries: str) -> list[bool]:
     """A cause that sim/engines/*/found does not have is a false finding, or a new bug."""
     met = []
-    for library in ("etcd", "tikv"):
-        options = ["--engine", f"{ENGINES}/{library}.so", "--seeds", f"1..{runs}"]
+    for library in libraries or DOCUMENTED_RUNS:
+        runs = DOCUMENTED_RUNS[library]
+        engine = KNOWN[library][0] if library in KNOWN else f"{{}}/{library}.so"
+        options = ["--engine", engine.format(ENGINES), "--seeds", f"1..{runs}"]
         options += ["--known", str(ROOT / "sim/engines" / library / "found")]
         search = fuzz(os.path.join(folder, library), *options)
         new = [finding for finding in search.findings if not finding["known"]]

@@ -413,6 +413,8 @@ static void craft_transfer(void *self, sim_us now, sim_id to)
     if (error) {
         raft_free(request);
         refuse(s, 0, error);
+    } else { /* due() ends the transfer at this timer, so it must have a whole timeout */
+        arm_election_timer(s);
     }
     end(s);
 }
