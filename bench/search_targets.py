@@ -4,7 +4,7 @@
     bench/search_targets.py bugs [NAME...]   runs to find each planted bug, length after shrinking
     bench/search_targets.py known [LIBRARY...]  whether it finds the known bugs of real libraries
     bench/search_targets.py clean [RUNS]     no finding and flat memory on the correct core
-    bench/search_targets.py documented [RUNS]  no new cause on etcd raft and raft-rs
+    bench/search_targets.py documented [LIBRARY...]  no cause that is not documented
     bench/search_targets.py speed            runs per second with one job and with two
 
 The program is $WAVETANK, by default build-release/wavetank.  `known` and `documented` need the

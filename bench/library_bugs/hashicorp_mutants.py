@@ -16,8 +16,8 @@ HASHICORP = Subject(
         r"|[pP]rotocolVersion|\.observe\(|[mM]etrics\.|[sS]aturation|[sS]tats\(|didWarn"
     ),
     labels="hashicorp_labels.toml",
-    seed=7,
-    count=60,
+    seed=8,
+    count=70,
     required_percent=70,
 )  # fmt: skip
 
