@@ -69,7 +69,7 @@ def test_a_wrong_timer_is_found_whatever_the_timeouts(t: Case) -> None:
         assert not findings(t, engine, 16, FIXED=fixed)
     for fault, fixed in [*((fault, "") for fault in CAUSES), ("ignores leader", "3s")]:
         (found,) = findings(t, engine, 16, FAULT=fault, FIXED=fixed)
-        assert found["cause"].endswith(CAUSES[fault]) and found["modes"] == "own_timers"
+        assert found["cause"].endswith(CAUSES[fault]) and found["modes"] == ["own_timers"]
         run = ("run", "--engine", engine, "--no-trace", found["file"])
         t.wavetank(*run, env={"FAULT": fault, "FIXED": fixed}).expect(1)
     # A follower that has missed heartbeats may campaign, although all looks well again.
@@ -95,5 +95,5 @@ def test_hashicorp_opts_in(t: Case) -> None:
     assert not findings(t, engine, 16)
     text = 'cluster 3\noption modes "own_timers"\nawait leader within 2s\ntimeout n1\n'
     t.wavetank("run", "--engine", engine, t.scenario("a.scenario", text)).expect(
-        1, out="line 4: the election timer of n1 is not running"
+        1, out="the election timer of n1 is not running"
     )
