@@ -63,8 +63,8 @@ bool search_timing_is_equal(const sim *t)
  * sum of the highest `latency`, `disk_latency` and `persisted_latency`.
  *
  * With the library's own timers (own_timers.h), only two goals are fair, and a hop must take at
- * most 3 ms.  The present nodes follow a leader.  A leader stays in office if all nodes are present,
- * follow it and have its log, and if no fault has come since its election. */
+ * most 3 ms.  The present nodes follow a leader.  A leader stays in office if all nodes are
+ * present, follow it and have its log, and if no fault has come since its election. */
 
 /* A starting scenario can set options under which Raft promises no progress, or none within
  * the probes' time limits. */

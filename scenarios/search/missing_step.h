@@ -1,14 +1,13 @@
 /* missing_step.h - names the step that did not happen, where a goal's symptom is all that
  * blockers.h knows.
  *
- * Many bugs make a transfer fail.  If "a transfer fails" were the whole cause, a known one of them
+ * Many bugs leave a write unanswered.  If that were the whole cause, a known one of them
  * would hide all others.  So the cause goes on:
  *
- *     no progress: a leadership transfer to an up to date voter fails; step: the target does not
- *     campaign
+ *     no progress: a write is never answered; step: the leader appends no entry
  *
- * A step says only what the events and the final state show.  Findings record these texts, so they
- * must never change. */
+ * A step says only what the events and the final state show.  Findings record these texts, so
+ * they must never change. */
 #ifndef SCENARIOS_SEARCH_MISSING_STEP_H
 #define SCENARIOS_SEARCH_MISSING_STEP_H
 #include "scenarios/search/probes.h"
@@ -22,10 +21,10 @@ typedef struct search_steps {
         sim_us heard;            /* a message from a leader */
         uint64_t campaigned_seq; /* it became a candidate */
         uint64_t elected_seq;
-        uint64_t told_seq;     /* a leader sent it TimeoutNow */
-        uint64_t asked_seq;    /* it sent a leader a message that is no reply */
-        uint64_t answered_seq; /* it sent a leader any message */
-        bool was_behind;       /* at told_seq, it lacked the leader's last entry */
+        uint64_t told_seq;      /* a leader sent it TimeoutNow */
+        uint64_t asked_seq;     /* it sent a leader a message that is no reply */
+        uint64_t answered_seq;  /* it sent a leader any message */
+        bool was_behind;        /* at told_seq, it lacked the leader's last entry */
         const char *disruption; /* the step, if its latest campaign deposes a leader */
     } nodes[SIM_NODES_MAX + 1];
     sim_us first_campaign;  /* of the run */
@@ -33,7 +32,7 @@ typedef struct search_steps {
     struct {
         sim_us at;
         const char *step;
-    } refusals[SEARCH_REFUSALS_KEPT]; /* the latest of votes, to candidates that deserved them */
+    } refusals[SEARCH_REFUSALS_KEPT]; /* the latest ones, to up-to-date candidates */
     uint32_t refusals_n;
 } search_steps;
 

@@ -83,7 +83,8 @@ static void write_value(char placeholder, const search_move *m, const sim_config
 void search_move_write(const search_move *move, const sim_config *config, sim_text *out)
 {
     const bool lacks_target = move->verb == MOVE_TRANSFER && !move->other;
-    for (const char *at = lacks_target ? "transfer %l" : search_verbs[move->verb].text; *at; at++) {
+    for (const char *at = lacks_target ? "transfer %l" : search_verbs[move->verb].text; *at;
+         at++) {
         if (*at == '%')
             write_value(*++at, move, config, out);
         else

@@ -1,13 +1,14 @@
 /* own_timers.h - the random runs in which a library's timers fire by themselves.
  *
- * A binding usually restarts the simulator's election timer by the rule of the thesis, and lets the
- * library time out only then.  A follower that ignores its leader's heartbeats goes unnoticed that
- * way.  In the mode `own_timers`, the engine arms neither of the two timers, and runs all of its
- * library's as wake-ups.
+ * A binding usually restarts the simulator's election timer by the rule of the thesis, and lets
+ * the library time out only then.  A follower that ignores its leader's heartbeats goes
+ * unnoticed that way.  In the mode `own_timers`, the engine arms neither of the two timers, and
+ * runs all of its library's as wake-ups.
  *
- * The search then knows neither the deadlines nor the durations, which may be fixed in the library.
- * So these runs have a plot of their own, with only two goals: the present nodes follow a leader
- * within a minute, and a leader that was elected after the last fault stays in office. */
+ * The search then knows neither the deadlines nor the durations, which may be fixed in the
+ * library. So these runs have a plot of their own, with only two goals: the present nodes
+ * follow a leader within a minute, and a leader that was elected after the last fault stays in
+ * office. */
 #ifndef SCENARIOS_SEARCH_OWN_TIMERS_H
 #define SCENARIOS_SEARCH_OWN_TIMERS_H
 #include "scenarios/search/generator.h"

@@ -362,11 +362,12 @@ static const search_symptom deposed = {"leader deposed",
 bool search_symptom_is_wide(const char *cause)
 {
     static const search_symptom *const wide[] = {
-        &no_write,      &no_finish,        &no_follower_write, &no_catch_up,
-        &unknown_leader, &stays_joint,     &no_change,         &no_read,
-        &no_follower_read, &no_transfer,   &open_transfer,     &no_handover,
-        &no_busy_handover, &refused_read,  &refused_follower_read, &refused_change,
-        &deposed,
+        &no_write,         &no_finish,      &no_follower_write,
+        &no_catch_up,      &unknown_leader, &stays_joint,
+        &no_change,        &no_read,        &no_follower_read,
+        &no_transfer,      &open_transfer,  &no_handover,
+        &no_busy_handover, &refused_read,   &refused_follower_read,
+        &refused_change,   &deposed,
     };
     for (size_t i = 0; i < sizeof wide / sizeof(const search_symptom *); i++)
         if (strcmp(wide[i]->cause, cause) == 0)

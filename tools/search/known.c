@@ -156,7 +156,8 @@ static void warn_of_wide_record(const char *path, const cause_record *record,
         sim_text_put(&remedy, "To hide only this file's bug, replace that line with:\n  ");
         cause_record_write(shown->cause, &shown->site, &remedy);
     } else {
-        sim_text_put(&remedy, "Remove that line, and keep the file that the search then saves.");
+        sim_text_put(&remedy,
+                     "Remove that line, and keep the file that the search then saves.");
     }
     cmd_message("--known: %s records only a symptom, so it hides every bug with it: %s\n  %s",
                 path, record->cause, remedy.at);
