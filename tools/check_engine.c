@@ -5,6 +5,7 @@
  * The same holds after a contradiction in the engine's reports, because the later trials would
  * only accuse the library of it. */
 #include "tools/check_engine.h"
+#include "scenarios/search/own_timers.h"
 #include "sim/base/shell.h"
 #include "sim/engines/outside/correction.h"
 #include "sim/engines/outside/outside.h"
@@ -93,13 +94,16 @@ static bool is_offered(const sim_engine *e, size_t i)
            (trials[i].try != try_independent || outside_has_independent_nodes(e));
 }
 
-/* A mode changes how the library is driven, so the trials that drive it most are repeated. */
+/* A mode changes how the library is driven, so the trials that drive it most are repeated. They
+ * choose who times out, which the library's own timers do not allow. */
 static bool try_modes(trial *a)
 {
     static bool (*const repeated[])(trial * a) = {try_heartbeat, try_crash, try_snapshot,
                                                   try_applied, try_time};
     for (const char *const *mode = a->engine->modes; *mode; mode++)
         for (size_t i = 0; i < TRIALS; i++) {
+            if (strcmp(*mode, SEARCH_OWN_TIMERS_MODE) == 0)
+                break;
             bool is_repeated = false;
             for (size_t k = 0; k < sizeof repeated / sizeof *repeated; k++)
                 is_repeated |= trials[i].try == repeated[k];

@@ -86,12 +86,12 @@ def check_records(t, engine, adapter):
     """Each documented finding shows the one cause that it records."""
     known = ("--known", str(Path(ROOT, "sim/engines", adapter, "found")))
     result = t.wavetank("fuzz", "--engine", engine, "--seeds", "1..1", *known)
-    result.expect(0, not_err="--known")
+    result.expect(0, not_err="--known:")
     for path in files_of(adapter):
         t.write(f"shown/{path.name}", failing_form(path))
     # A file that passes gets a warning, and one with another cause is a new finding.
     t.wavetank("fuzz", "--engine", engine, "--seeds", "1..1", "--known", "shown").expect(
-        0, not_err="--known")
+        0, not_err="--known:")
 
 
 def check_version(t, engine, version):

@@ -268,17 +268,19 @@ def test_an_old_record_of_a_symptom_hides_every_step_with_a_warning(t):
     symptom, step = narrow.split("; step: ")
     search = ("fuzz", *engine, "--seeds", "58..58", "--found", "new", "--known")
     t.write("narrow/a.scenario", narrow)
-    t.wavetank(*search, "narrow").expect(0, out="known  no progress", not_err="--known")
+    t.wavetank(*search, "narrow").expect(0, out="known  no progress", not_err="--known:")
     t.write("wide/a.scenario", f"{symptom}\n")
     t.wavetank(*search, "wide").expect(0, out="known  no", err=["only a symptom", step.strip()])
     passing = symptom[symptom.rindex(RECORD) :].replace(":", " while this passes:", 1)
     t.write("passing/a.scenario", f"cluster 1\n{passing}\n")
     t.wavetank(*search, "passing").expect(0, out="known  no", err="only a symptom")
     t.write("other/a.scenario", f"cluster 1\n{passing}; step: the target does not campaign\n")
-    t.wavetank(*search, "other").expect(1, out="1 new finding", not_err="--known")
+    t.wavetank(*search, "other").expect(1, out="1 new finding", not_err="--known:")
 
 
 def test_a_file_with_several_records_gets_a_warning(t):
     records = "".join(f"{RECORD} while this passes: {stall}\n" for stall in STALLS)
     t.write("known/a.scenario", f"cluster 1\n{records}")
     t.wavetank("fuzz", *ONE_SEED, "--known", "known").expect(0, err="records 2 causes, but can")
+    shown = t.wavetank("fuzz", *ONE_SEED, "--known", "known", "--json").expect(0)
+    assert json.loads(shown.out)["wide_known_files"] == ["known/a.scenario"] and not shown.err

@@ -30,6 +30,14 @@ static uint64_t known_runs(const campaign *c)
     return runs;
 }
 
+static json_t *wide_files_as_json(const campaign *c)
+{
+    json_t *paths = json_array();
+    for (size_t i = 0; i < c->known.wide.n; i++)
+        json_array_append_new(paths, json_string(c->known.wide.at[i]));
+    return paths;
+}
+
 static double known_share(const campaign *c)
 {
     return c->totals.runs ? (double)known_runs(c) / (double)c->totals.runs : 0;
@@ -346,6 +354,8 @@ static void print_json(const campaign *c, size_t seen)
     if (c->known_not_run)
         json_object_set_new(summary, "known_files_not_run",
                             json_integer((json_int_t)c->known_not_run));
+    if (c->known.wide.n)
+        json_object_set_new(summary, "wide_known_files", wide_files_as_json(c));
     json_object_set_new(summary, "known_runs", json_integer((json_int_t)known_runs(c)));
     json_object_set_new(summary, "known_share", json_real(known_share(c)));
     if (c->knows_not_judged)

@@ -193,6 +193,7 @@ void known_learn(known_list *list, const char *path, const char *text,
     const bool fails = search_is_finding(verdict->result);
     const size_t before = list->causes_n;
     size_t records_n = 0;
+    bool has_wide = false;
     const char *rest = source.at;
     for (cause_record record; cause_record_next(&rest, &record); records_n++) {
         const bool is_shown = fails && cause_record_matches(&record, verdict);
@@ -203,10 +204,13 @@ void known_learn(known_list *list, const char *path, const char *text,
             add_shown_cause(list, path, verdict);
         else
             add_cause(list, path, &record, is_shown);
-        if (is_wide)
+        has_wide |= is_wide;
+        if (is_wide && !list->is_quiet)
             warn_of_wide_record(path, &record, is_shown ? verdict : NULL);
     }
-    if (list->causes_n > before + 1)
+    if (has_wide || list->causes_n > before + 1)
+        files_list_add(&list->wide, path);
+    if (list->causes_n > before + 1 && !list->is_quiet)
         warn_of_unshown_records(path, list->causes_n - before);
     if (fails && !records_n) {
         add_shown_cause(list, path, verdict);
@@ -290,6 +294,7 @@ void known_free(known_list *list)
         sim_text_free(&list->surprises[i].path);
         sim_text_free(&list->surprises[i].text);
     }
+    files_list_free(&list->wide);
     free(list->causes);
     free(list->surprises);
     *list = (known_list){0};

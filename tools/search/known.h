@@ -37,6 +37,8 @@ typedef struct known_surprise {
 typedef struct known_list {
     known_cause *causes;
     known_surprise *surprises;
+    files_list wide; /* the files whose records can hide other bugs */
+    bool is_quiet;   /* about those, because the caller reports them */
     size_t causes_n, causes_capacity, surprises_n, surprises_capacity;
 } known_list;
 

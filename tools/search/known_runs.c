@@ -70,6 +70,7 @@ static void learn(known_runner *r, const char *text, const search_verdict *verdi
     const char *path = c->known_files.at[r->next];
     c->known_has_run[r->next] = true;
     c->known_not_run--;
+    c->known.is_quiet = c->json; /* scripts rely on an empty standard error */
     if (verdict->result == VERDICT_INVALID && *verdict->message)
         r->code = cmd_mistake(NULL, "%s: %s", path, verdict->message);
     else
