@@ -190,6 +190,11 @@ static bool logged_members(const sim *t, const sim_node *n, uint64_t index, sim_
 void sim_promise_snapshot(sim *t, const sim_node *n, const sim_action *compact, uint64_t cause)
 {
     assert(compact->kind == SIM_DO_COMPACT);
+    const sim_membership *stated = &compact->membership;
+    const sim_set named = stated->voters | stated->outgoing | stated->learners;
+    /* A plug-in whose members never change need not state them. */
+    if (!named || named & ~sim_first_nodes(t->nodes))
+        return;
     sim_membership logged;
     /* A change that counts when it is applied may be rejected, although its entry has members.
      */

@@ -56,12 +56,14 @@ static void compact(sim_action *a)
 {
     a->kind = SIM_DO_COMPACT;
     a->point = (sim_entry_id){1, 1};
+    a->membership = (sim_membership){0}; /* it states no members */
 }
 
 static void compact_too_much(sim_action *a)
 {
     a->kind = SIM_DO_COMPACT;
     a->point = (sim_entry_id){2, 1};
+    a->membership = (sim_membership){.voters = ~(sim_set)0}; /* most of these do not exist */
 }
 
 static const struct {
@@ -298,7 +300,7 @@ START_TEST(what_it_does_always_cannot_be_switched_off)
     config.options.snapshot_every = 5;
     ck_assert_ptr_null(sim_new(&config, &error));
     ck_assert_str_eq(error.text, "the engine 'native' cannot take snapshots");
-    config.options_set = false;
+    sim_options_default(&config.options);
     config.learners = sim_one(C);
     ck_assert_ptr_null(sim_new(&config, &error));
     ck_assert_str_eq(error.text, "the engine 'native' cannot have learners");
