@@ -140,6 +140,8 @@ def test_a_forced_server_explains_the_change_of_leader(t: Case) -> None:
     (diagnosis,) = imported(t, copied(t, "excerpts/forced_restart"))["diagnoses"]
     assert diagnosis["text"] == "oak was restarted with a forced membership"
     assert diagnosis["leadership"] == 0
+    report = t.wavetank("import", copied(t, "excerpts/forced_restart")).expect(0).out
+    assert "so it may still lead the former members" in " ".join(report.split())
     (diagnosis,) = imported(t, copied(t, "written/raft-rs-recovery"))["diagnoses"]
     assert "restarted" not in diagnosis["text"]
 

@@ -195,6 +195,15 @@ def test_a_bug_after_a_harmless_recovery_is_not_excused(t: Case) -> None:
     check(CLEARED not in recovery(result), result.story())
 
 
+def test_a_restore_that_has_healed_excuses_no_later_failure(t: Case) -> None:
+    script = """cluster 3; elect n1; converge; backup n3 as old; propose n1 "add 1"; converge
+        crash n3; restart n3 from old; advance 1s; isolate n2; propose n1 "add 2"; settle
+        crash n1 n3; heal; restart n3 wiped; advance 3s"""
+    lines = recovery(run(t, script))
+    check("n3 has its log again, and gave no vote without it." in lines, lines)
+    check(lines[-1].endswith("so it need not be the cause."), lines)
+
+
 def test_a_library_that_stops_over_lost_entries_is_not_blamed(t: Case) -> None:
     engine = "--engine", built_engine("etcd", "etcd")
     result = run(t, OLD_BACKUP, *engine).expect(1, out="Committed stays is violated: tocommit")

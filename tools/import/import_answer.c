@@ -350,6 +350,12 @@ void import_put_cause(const import_summary *s, const trace_leadership *l, sim_te
     sim_text_format(out, "    cause, %s: ", certainty(d));
     trace_put_diagnosis(s->t, d, out);
     import_put_citation(s->t, d->evidence[0], out);
+    if (d->cause == TRACE_CAUSE_FORCED && !l->resigned && d->server != l->leader)
+        sim_text_format(
+            out,
+            "    no line shows that %s stepped down or stopped, so it may still lead "
+            "the former members\n",
+            s->t->names[l->leader]);
 }
 
 static void put_diagnosis(const trace *t, const trace_diagnosis *d, size_t others,

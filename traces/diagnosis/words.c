@@ -61,8 +61,8 @@ static const struct {
                                     "It counts for the majority, but cannot answer"},
     [TRACE_CAUSE_UNREACHABLE] =
         {"unreachable_member",
-         "{server} was unreachable from {peer} for at least {lasted}, and no line shows its "
-         "return",
+         "{server} was unreachable from {peer} for at least {lasted}, and no line of this "
+         "period shows its return",
          "whether {server} still runs, and its network. If it is gone, remove it from the "
          "cluster"},
 };

@@ -57,6 +57,26 @@ static void put_line(const account *a, const trace_event *restart)
     sim_text_char(a->out, '\n');
 }
 
+/* Whether the node has got its log back before the violation, and its loss has had no part in
+ * an election: it has not voted before that, and never again in a term that it had forgotten.
+ */
+static bool has_healed(const account *a, const trace_event *restart, const trace_node *was)
+{
+    bool has_log = false;
+    for (const trace_event *e = restart; e->seq < a->violation->seq; e++) {
+        if (e->node_id != restart->node_id)
+            continue;
+        const trace_node n = node_after(a, e->node_id, e->seq);
+        if (has_log && e->kind == SIM_EVENT_RESTART && n.term < was->term)
+            break; /* another loss, which has its own consequences */
+        if (e->kind == SIM_EVENT_VOTE && (!has_log || n.term <= was->term))
+            return false;
+        has_log |= n.last.term > was->last.term ||
+                   (n.last.term == was->last.term && n.last.index >= was->last.index);
+    }
+    return has_log;
+}
+
 static void put_rollback(account *a, const trace_event *restart)
 {
     const uint64_t copied = restart->as->lifecycle.copied;
@@ -79,7 +99,13 @@ static void put_rollback(account *a, const trace_event *restart)
                         "The log of %s ended at %" PRIu64 "@%" PRIu64
                         ", and now ends at %" PRIu64 "@%" PRIu64 ".\n",
                         is.name, was.last.index, was.last.term, is.last.index, is.last.term);
-    a->shows_damage |= a->out->len > start;
+    if (a->out->len == start)
+        return;
+    if (restart->as->lifecycle.forced || !has_healed(a, restart, &was))
+        a->shows_damage = true;
+    else
+        sim_text_format(a->out, "%s has its log again, and gave no vote without it.\n",
+                        is.name);
 }
 
 static void put_missing_commits(account *a, const trace_event *restart)
@@ -186,8 +212,11 @@ static void put_holders(const account *a, const history_entry *newest, bool is_o
     sim_membership holders = {0};
     for (sim_id id = 0; (id = sim_next(sim_first_nodes(t->header.nodes_n), id));)
         holders.voters |= lacks(a, id, newest, a->violation->seq - 1) ? 0 : sim_one(id);
-    if (!holders.voters)
+    if (!holders.voters) {
+        sim_text_format(a->out, "No node has %s any more.\n",
+                        is_only_one ? "it" : "the last one");
         return;
+    }
     sim_text_put(a->out,
                  is_only_one ? "That write is still on " : "These writes are still on ");
     sim_membership_put(&holders, t->names, a->out);
