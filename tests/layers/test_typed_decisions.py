@@ -34,10 +34,10 @@ READERS = {
 }
 # Asking one of these for an enum is the right way, so it is no comparison.
 LOOKUPS = {"sim_message_classify", "sim_role_named", "sim_verb_named"}
-# These take the name of an option, a field or an attribute, or a duration.  The option `heartbeat`
-# and the field `ok` are only spelled like a verb and a disk operation.
+# These take the name of an option, a field or an attribute, a duration, or a sentence with gaps.
+# The option `heartbeat` and the field `ok` are only spelled like a verb and a disk operation.
 OTHER_NAMES = {
-    "trace_own", "put_change", "add_attribute", "sim_parse_us",
+    "trace_own", "put_change", "add_attribute", "sim_parse_us", "put_filled",
 }  # fmt: skip
 # Libraries under test and applications have their own vocabulary, such as `add 1`.
 OTHER_PROGRAMS = ("sim/engines/craft/", "sim/engines/new/", "sim/app/")
