@@ -74,7 +74,7 @@ void sim_promise_change(sim *t, const sim_node *n, uint64_t id)
     change->last_index = n->view.last.index;
     change->asked_seq = t->seq;
     change->touched = difference(&change->before, newest);
-    for (sim_id other = 1; other <= t->nodes; other++)
+    for (sim_id other = 1; other <= (sim_id)t->nodes; other++)
         change->touched |= t->node[other].changes.open ? sim_one(other) : 0;
     const sim_set named = named_nodes(t, change);
     for (sim_id other = 0; (other = sim_next(named, other));) {
@@ -137,7 +137,7 @@ static bool is_requested_result(const sim *t, uint64_t id, const sim_membership 
 {
     const sim_request_args *change = sim_request_record(t, id)->args;
     sim_set judged = sim_first_nodes(t->nodes) & ~change->touched;
-    for (sim_id other = 1; other <= t->nodes; other++)
+    for (sim_id other = 1; other <= (sim_id)t->nodes; other++)
         if (t->node[other].changes.newest > id)
             judged &= ~sim_one(other);
     const sim_set changed = difference(&change->before, after) & judged;
