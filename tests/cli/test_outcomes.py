@@ -155,7 +155,7 @@ def change(t, command, *steps, **greeting):
 @pytest.mark.parametrize("actions", [[DONE], []], ids=["done", "silent"])
 def test_a_leader_that_commits_its_removal_answers_ok(t, actions):
     leaves = step("n1", *actions, save(1, "n1"), commit=2, role="follower", leader="", voters="n2")
-    change(t, "remove n1", leaves, "expect change ok")
+    change(t, "reconfigure n2", leaves, "expect change ok", can=["change", "learners", "joint"])
 
 
 def test_a_leader_that_leaves_before_the_commit_cannot_know(t):

@@ -128,7 +128,7 @@ def test_a_stuck_run_keeps_its_whole_wait(t):
     text = 'cluster 3\npreset elected n1\nadvance 1min\nread n1 "get" as probe\n'
     text = shrink(t, text + "await not probe pending within 5s\n", "--bug", "no_noop")
     check(commands(text)[-1].endswith("within 5s") and "advance 1min" not in text, text)
-    check(title(text).lower().endswith("a read is never answered"), text)
+    check(title(text).lower().startswith("a read is never answered: "), text)
     t.wavetank("run", "--no-trace", SHORT).expect(0)
 
 
