@@ -529,6 +529,7 @@ def test_a_contradiction_is_told_before_the_findings(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_a_search_that_has_found_a_hang_makes_no_further_trials(t):
     """They would wait for the timeout again. Here they would also show the contradiction."""
     boot = re.search(r"\braft_new\(.*\n\{", (TEMPLATES / "c/raft.c").read_text())[0]

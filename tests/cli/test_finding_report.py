@@ -186,6 +186,8 @@ def test_another_failed_expectation_is_attributed_to_the_scenario(t):
         check(wanted in found and "although" not in found, found)
 
 
+@pytest.mark.slow
+@pytest.mark.long
 def test_the_evidence_and_the_log_have_the_steps_of_a_pending_request(t):
     script = t.write("talks.py", ENGINE.replace('self.raft.vote = ""', "pass"))
     engine = shlex.join([sys.executable, "-B", script])

@@ -227,6 +227,7 @@ def random_scenario(dice):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_pale_commands_of_random_scenarios_can_be_deleted(t):
     dice = random.Random(1)
     texts = {f"s{i}": random_scenario(dice) for i in range(200)}

@@ -126,6 +126,7 @@ def test_a_stale_lease_read_differs_only_if_the_library_documents_it(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_no_other_violation_is_documented(t):
     leased = "cluster 3\noption lease_reads on\npreset elected n1\n" + LEASE_READ
     for text, variant in [

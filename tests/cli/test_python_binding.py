@@ -134,6 +134,7 @@ def test_a_failure_late_in_a_random_run_of_check_is_named_and_replayed(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 @pytest.mark.parametrize(("old", "new_text"), [
     ("self.commit = self._base()", "self.commit = -1"),
     ("self.commit = self._base()", "pass"),

@@ -63,6 +63,7 @@ def test_a_deadlock_is_a_cause_of_its_own(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_a_race_is_found_known_and_outlives_edits_until_its_fix(t):
     search, done = search_until_found(t, "office")
     done.expect(1, out="Election Safety")

@@ -207,6 +207,7 @@ def test_a_users_file_is_refused(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_output_of_another_kind_is_refused(t):
     """One output of each kind meets all other kinds, and the rest meet one."""
     seen = set()

@@ -158,6 +158,8 @@ def change(t, command, *later, count="applied"):
     return scripted.play(t, steps, members_count=count, can=["change", "learners"]).expect(1).out
 
 
+@pytest.mark.slow
+@pytest.mark.long
 def test_an_engine_that_uses_a_membership_when_it_is_applied_says_so(t):
     text = change(t, "add n2", "expect n1 config n1 n2")
     assert paragraph(text)[0].startswith(
@@ -167,6 +169,8 @@ def test_an_engine_that_uses_a_membership_when_it_is_applied_says_so(t):
     assert "counts only" not in why(t, native)
 
 
+@pytest.mark.slow
+@pytest.mark.long
 @pytest.mark.parametrize(("command", "later", "members"), [
     ("add n2", [], '"n1 n2" (requested)'),
     ("add n2 learner", [], '"n1 learners n2" (requested)'),

@@ -72,6 +72,8 @@ def test_another_engine_gets_the_same_explanation(t):
     check(paragraph(out) == EXAMPLE, out)
 
 
+@pytest.mark.slow
+@pytest.mark.long
 def test_the_named_lines_alone_keep_random_runs_stuck(t):
     check(*verify([PROGRAM, "run"], count=120, seed=24, seconds=3))
 

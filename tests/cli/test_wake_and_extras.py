@@ -113,6 +113,8 @@ def test_ticks_elect_a_leader_and_are_shown_only_when_they_act(t):
     run(t, TICKS + "elect n1\nadvance 60ms\nexpect n1 leader\n", "--every-order").expect(0)
 
 
+@pytest.mark.slow
+@pytest.mark.long
 def test_a_stuck_run_does_not_blame_the_timer_that_ticks_replace(t):
     text = TICKS + 'elect n1\nisolate n1\nrequest c "add 1" to n1 as one\npause n2 n3\n'
     result = run(t, text + "await one ok within 20s\n").expect(1, not_out="never fired")
