@@ -248,6 +248,8 @@ const char *sim_options_check(const sim_options *o)
 bool sim_options_are_zero(const sim_options *o)
 {
     static const sim_options zero;
+    if (memcmp(o, &zero, sizeof zero) == 0) /* the usual case; else only padding may differ */
+        return true;
     bool same = true;
 #define OPTION(field, ...) same &= memcmp(&o->field, &zero.field, sizeof zero.field) == 0;
     SIM_OPTIONS(OPTION)
