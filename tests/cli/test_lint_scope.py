@@ -106,12 +106,14 @@ def test_a_type_error_behind_a_build_tag_fails(t, tags):
     expect_planted_error(t, path, GO_TYPE_ERROR)
 
 
+@pytest.mark.slow
 @pytest.mark.long
 def test_a_type_error_in_each_tagged_file_of_the_go_binding_fails(t):
     release(t, "go", "gofmt")
     copy_sources(t, "sim/engines/sdk/go")
     tagged = [path for path in Path(t.folder).rglob("*.go")
-              if path.read_text("utf-8").startswith("//go:build")]
+              if path.read_text("utf-8").startswith("//go:build")
+              and not path.read_text("utf-8").startswith("//go:build never_compiled\n")]
     assert len(tagged) >= 8
     for path in tagged:
         text = path.read_bytes()
@@ -143,6 +145,7 @@ def test_a_type_error_in_a_crate_with_own_flags_or_behind_a_feature_fails(t):
     expect_planted_error(t, path, RUST_TYPE_ERROR)
 
 
+@pytest.mark.slow
 @pytest.mark.long
 def test_a_type_error_in_the_adapter_of_openraft_fails(t):
     release(t, "cargo", "cargo-clippy", "cargo-fmt")
