@@ -130,6 +130,19 @@ def test_an_election_that_has_ended_well_does_not_explain_a_later_wait(t):
     check(not marks(done), done.out)
 
 
+def test_an_election_does_not_explain_messages_that_circle(t):
+    text = "cluster 3\noption settle_limit 600\ntimeout n1\nsettle\n"
+    done = run(t, text, "asks_few", "echoes").expect(3, out="went round")
+    check(not marks(done), done.out)
+
+
+def test_an_election_does_not_explain_a_request_that_newer_ones_overtake(t):
+    text = ('cluster 3\nelect n1\npropose n1 "add 1" as w\npropose n1 "add 2"\n'
+            "await w ok within 20ms\n")
+    done = run(t, text, "asks_few", "swallows").expect(1, out="A separate fault")
+    check(not [mark for mark in marks(done) if "campaigns" in mark], done.out)
+
+
 def test_an_omission_explains_the_election_that_it_prevents(t):
     done = run(t, "cluster 3\ncrash n2\ntimeout n1\nsettle\nexpect n1 leader\n", "asks_few")
     check(marks(done.expect(1)) == ["n1 campaigns in term 1, and does not ask n3."], done.out)

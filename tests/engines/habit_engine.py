@@ -7,7 +7,11 @@ goes_on       a candidate that restarts goes on with its campaign in the same te
 times_alike   a follower's timeout is fixed, and each timeout is followed by a wake-up
 rests         pre-vote with a guard; a pre-candidate whose timer expires becomes a follower first
 
-`blind` is a bug: it votes for any log.
+These are bugs:
+
+blind         it votes for any log
+echoes        the leader answers each successful reply with another AppendEntries
+swallows      the leader accepts its first command, and does not append it
 """
 
 import design_engine
@@ -30,6 +34,7 @@ class Server(design_engine.Server):
         self.applied, self.applies = 0, False
         self.fetching: set[str] = set()
         self.asks_all = False
+        self.swallows = "swallows" in VARIANTS
         if "goes_on" in VARIANTS and self.vote == self.name and self.log[-1]["term"] < self.term:
             self.role, self.votes = "candidate", {self.name}
             self.ask("RequestVote")
@@ -71,6 +76,17 @@ class Server(design_engine.Server):
 
     def on_vote_request(self, sender: str, m: Fields) -> None:
         super().on_vote_request(sender, m | {"end": self.log_end()} if "blind" in VARIANTS else m)
+
+    def propose(self, content: Fields) -> None:
+        if self.swallows and content.get("data"):
+            self.swallows = False
+        else:
+            super().propose(content)
+
+    def on_append_reply(self, sender: str, m: Fields) -> None:
+        super().on_append_reply(sender, m)
+        if "echoes" in VARIANTS and m["ok"]:
+            self.replicate(sender)
 
     def on_fetch(self, sender: str, m: Fields) -> None:
         self.fetching.add(sender)

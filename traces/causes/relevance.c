@@ -6,6 +6,8 @@
 
 #include <assert.h>
 
+enum { CIRCLE_DELIVERIES_MIN = 200 };
+
 /* ---- what a failure is about ---- */
 
 static uint64_t term_at(const trace *t, const trace_event *at)
@@ -84,6 +86,46 @@ static void read_wait(const trace *t, const trace_event *failure, failure_subjec
         f->won = won;
 }
 
+static bool read_circle(const trace *t, const trace_event *failure, failure_subject *f)
+{
+    uint64_t term = 0;
+    unsigned deliveries = 0;
+    for (const trace_event *e = failure; e-- > t->events;) {
+        if (e->kind == SIM_EVENT_TIMER || e->kind == SIM_EVENT_REQUEST ||
+            e->kind == SIM_EVENT_COMMAND || e->delta->changed & SIM_STATE_COMMIT ||
+            e->delta->changed & SIM_STATE_TERM)
+            return false;
+        if (e->kind != SIM_EVENT_DELIVER)
+            continue;
+        const uint64_t carried = trace_envelope_of(e)->head.term;
+        term = carried > term ? carried : term;
+        if (++deliveries == CIRCLE_DELIVERIES_MIN) {
+            *f = (failure_subject){.kind = FAILURE_OF_CIRCLE, .terms = {term, term}};
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Whether the node of the awaited request has committed an entry that was created after it. */
+static bool is_overtaken(const trace *t, const trace_dependencies *d,
+                         const trace_event *failure)
+{
+    if (!d->handling_n)
+        return false;
+    const trace_event *request = &t->events[d->handling[0] - 1];
+    uint64_t index_max = 0;
+    for (const trace_event *e = t->events; e < failure; e++) {
+        if (e->delta->changed & SIM_STATE_LAST && d->step[e->seq] <= request->seq &&
+            e->delta->last.index > index_max)
+            index_max = e->delta->last.index;
+        if (e > request && e->node_id == request->node_id &&
+            e->delta->changed & SIM_STATE_COMMIT && e->delta->commit > index_max)
+            return true;
+    }
+    return false;
+}
+
 failure_subject failure_subject_of(const trace *t, const trace_dependencies *d,
                                    bool ends_at_once)
 {
@@ -91,7 +133,11 @@ failure_subject failure_subject_of(const trace *t, const trace_dependencies *d,
     const trace_event *failure = &t->events[d->failure - 1];
     const trace_event *crash = trace_engine_failure(t);
     failure_subject f = {0};
-    if (!ends_at_once)
+    if (!ends_at_once && read_circle(t, failure, &f))
+        return f;
+    if (!ends_at_once && is_overtaken(t, d, failure))
+        f.kind = FAILURE_OF_REQUEST;
+    else if (!ends_at_once)
         read_wait(t, failure, &f);
     else if (failure->kind == SIM_EVENT_VIOLATION)
         read_violation(t, d, failure, &f);
@@ -161,6 +207,11 @@ bool failure_is_concerned(const failure_subject *f, const trace_dependencies *d,
                          shares_term(f, b);
     case FAILURE_OF_CALL:
         return concerns_call(f, d, b);
+    case FAILURE_OF_CIRCLE:
+        return topic == TRACE_TOPIC_ENTRY || topic == TRACE_TOPIC_REPLICATING ||
+               (topic <= TRACE_TOPIC_WINNER && shares_term(f, b));
+    case FAILURE_OF_REQUEST:
+        return topic == TRACE_TOPIC_ENTRY || topic == TRACE_TOPIC_REPLICATING;
     case FAILURE_OF_WAIT:
         break;
     }

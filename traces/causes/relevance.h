@@ -16,12 +16,14 @@ typedef enum failure_kind {
     FAILURE_OF_ENTRY,
     FAILURE_OF_CALL, /* a crash or an assertion, of which only the input is known */
     FAILURE_OF_WAIT,
+    FAILURE_OF_CIRCLE,  /* messages of one term that answer each other without a timer */
+    FAILURE_OF_REQUEST, /* it is pending, although its node has committed newer entries */
 } failure_kind;
 
 typedef struct failure_subject {
     failure_kind kind;
     sim_set nodes;                 /* of the facts; or the one that failed, and its sender */
-    uint64_t terms[2];             /* of the facts' nodes, each at its fact */
+    uint64_t terms[2];             /* of the facts' nodes, each at its fact; or of a circle */
     uint64_t index_min, index_max; /* 0: unknown */
     uint64_t steps[2];             /* a call, and the step that sent its message; or 0 */
     bool is_about_votes;           /* that call */
