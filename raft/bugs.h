@@ -105,7 +105,7 @@
       "the old configuration is used until commit, mixed with append-time rules", \
       "Election Safety", "membership_change.c") \
     X(NEWCOMER_COUNTS_AT_ONCE, "newcomer_counts_at_once", \
-      "a new server votes before it has caught up", "no progress", "membership_change.c") \
+      "a new node votes before it has caught up", "no progress", "membership_change.c") \
     /* snapshots (thesis 5) */ \
     X(SNAPSHOT_ROLLS_BACK, "snapshot_rolls_back", \
       "an older snapshot replaces a newer log", "Committed stays", "snapshot.c") \
@@ -145,7 +145,7 @@
     X(LEASE_SURVIVES_TRANSFER, "lease_survives_transfer", \
       "a leader that hands over keeps its lease", "linearizable", "transfer.c") \
     X(VOTES_WHILE_LEADER_LIVES, "votes_while_leader_lives", \
-      "a server votes although it heard the leader just now", "linearizable", "step.c") \
+      "a node votes although it heard the leader just now", "linearizable", "step.c") \
     X(NO_DEDUPE, "no_dedupe", "a retried request is applied again", "exactly once", \
       "session.c") \
     X(SESSIONS_NOT_IN_SNAPSHOT, "sessions_not_in_snapshot", \

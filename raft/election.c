@@ -277,7 +277,7 @@ static bool turn_away(raft *r, const raft_msg *m)
         raft_set_has(raft_configuration_members(&r->conf), m->from))
         return false;
     if (configured_at(r) > r->commit) {
-        raft_ignore(r, "this server is being removed, it need not be heard");
+        raft_ignore(r, "this node is being removed, it need not be heard");
         return true;
     }
     const raft_msg_kind kind =
@@ -318,11 +318,11 @@ static bool count_vote(raft *r, const raft_msg *m)
         return raft_has_quorum(r, r->yes);
     }
     if (!(voters & from)) {
-        raft_ignore(r, "a vote from a server that is not a voter");
+        raft_ignore(r, "a vote from a node that is not a voter");
         return false;
     }
     if ((r->yes | (m->as.vote_reply.granted ? 0 : r->no)) & from) {
-        raft_ignore(r, "this server's answer is counted already");
+        raft_ignore(r, "this node's answer is counted already");
         return false;
     }
     if (!m->as.vote_reply.granted) {

@@ -136,7 +136,7 @@ void raft_on_append(raft *r, const raft_msg *m)
 {
     assert(m->term == r->term && r->role != RAFT_LEADER);
     if (r->leader != 0 && r->leader != m->from) { /* Election Safety says: a forgery */
-        raft_ignore(r, "another server leads this term");
+        raft_ignore(r, "another node leads this term");
         return;
     }
     const raft_entry_id prev = m->as.append.prev;

@@ -230,7 +230,7 @@ void raft_on_read_index_reply(raft *r, const raft_msg *m)
     raft_reads *q = &r->reads;
     uint32_t n = q->n;
     if (m->from != r->leader) {
-        raft_ignore(r, "another server leads this term");
+        raft_ignore(r, "another node leads this term");
         return;
     }
     while (n > 0 && q->at[n - 1].ticket != m->as.read.ticket && !RAFT_BUG(r, LATE_READ_INDEX))

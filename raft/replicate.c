@@ -285,7 +285,7 @@ bool raft_heard_from(raft *r, const raft_msg *m, uint64_t round)
 {
     const raft_set from = raft_set_of(m->from);
     if (!(r->targets & from)) {
-        raft_ignore(r, "an answer from a server that is not a member");
+        raft_ignore(r, "an answer from a node that is not a member");
         return false;
     }
     r->active |= from;

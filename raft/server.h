@@ -20,7 +20,7 @@
 
 #define RAFT_NO_EFFECT   UINT32_MAX
 #define RAFT_LATER_TERM  "it is in a later term"
-#define RAFT_NOT_A_VOTER "this server is not a voter, it does not stand for election"
+#define RAFT_NOT_A_VOTER "this node is not a voter, it does not stand for election"
 
 enum { RAFT_ROUNDS_KEPT = 16 };
 

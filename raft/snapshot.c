@@ -197,7 +197,7 @@ void raft_on_install_snapshot(raft *r, const raft_msg *m)
     assert(m->term == r->term && r->role != RAFT_LEADER);
     const raft_entry_id last = m->as.snapshot.last;
     if (r->leader != 0 && r->leader != m->from) {
-        raft_ignore(r, "another server leads this term");
+        raft_ignore(r, "another node leads this term");
         return;
     }
     raft_become_follower(r, m->from, "heard the leader of this term");

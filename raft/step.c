@@ -31,7 +31,7 @@ typedef struct handler {
 #define NOT_STANDING IGNORE("a vote for an election that is over", "3.4, 3.7")
 #define NOT_ASKING IGNORE("a pre-vote for a question that is over", "9.6")
 #define NOT_READING IGNORE("its reads were refused when the leader went", "6.4")
-#define NOT_LEADING IGNORE("an answer to a leader, which this server is not", "3.7")
+#define NOT_LEADING IGNORE("an answer to a leader, which this node is not", "3.7")
 
 static const handler handlers[RAFT_ROLE_COUNT][RAFT_MSG_COUNT] = {
     [RAFT_FOLLOWER] = {
@@ -329,7 +329,7 @@ static void on_receive(raft *r, const raft_event *e)
 {
     const raft_msg *m = e->as.receive;
     if (!is_possible(r, m)) {
-        raft_ignore(r, "a message that no server can have sent to this one");
+        raft_ignore(r, "a message that no node can have sent to this one");
         return;
     }
     if ((BIT(m->kind) & ABOUT_VOTES) && raft_is_left_out(r, m))

@@ -106,7 +106,7 @@ void raft_app_failed(raft *r)
 void raft_on_timeout_now(raft *r, const raft_msg *m)
 {
     if (r->leader != 0 && r->leader != m->from) {
-        raft_ignore(r, "another server leads this term");
+        raft_ignore(r, "another node leads this term");
         return;
     }
     if (!raft_may_campaign(r)) {

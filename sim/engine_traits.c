@@ -47,11 +47,10 @@ const sim_trait sim_traits[] = {
      .meaning = "Runs may differ, so Wavetank does not compare them."},
 
     {"reset", SIM_TRAIT_PROCESS,
-     .meaning = "All state is in the servers, so one process can serve many runs of a search."},
+     .meaning = "All state is in the nodes, so one process can serve many runs of a search."},
     {"independent_nodes", SIM_TRAIT_PROCESS,
-     .meaning =
-         "A server's answers depend only on the calls to it since its start, so Wavetank "
-         "may remember them. Servers must then share no state."},
+     .meaning = "A node's answers depend only on the calls to it since its start, so Wavetank "
+                "may remember them. Nodes must then share no state."},
 
     {"campaign", SIM_TRAIT_CAPABILITY, CALL(campaign), .meaning = "Start an election now."},
     {"step_down", SIM_TRAIT_CAPABILITY, CALL(step_down), .meaning = "Give up leadership."},

@@ -13,7 +13,7 @@ uint64_t trace_unmet_waited_us(const trace *t, const trace_event *e);
 bool trace_unmet_request(const trace *t, const trace_event *e, sim_text *out);
 /* "n4 is a follower of n2 in term 1".  False: there are no such words for its condition. */
 bool trace_unmet_state(const trace *t, const trace_event *e, sim_text *out);
-/* ", although during the wait all servers run, no message is lost, and n2 leads", as far as
+/* ", although during the wait all nodes run, no message is lost, and n2 leads", as far as
  * that held from its beginning to its end. */
 bool trace_unmet_circumstances(const trace *t, const trace_event *e, sim_text *out);
 

@@ -40,7 +40,7 @@ START_TEST(a_doubled_vote_counts_once)
     rig_timeout(&g);
     ck_assert_str_eq(rig_vote(&g, 2, 1, true), "");
     ck_assert_str_eq(rig_vote(&g, 2, 1, true), "ignored");
-    ck_assert_str_eq(g.why, "this server's answer is counted already");
+    ck_assert_str_eq(g.why, "this node's answer is counted already");
     ck_assert_int_eq(g.r->role, RAFT_CANDIDATE);
     rig_vote(&g, 5, 1, true);
     ck_assert_int_eq(g.r->role, RAFT_LEADER);

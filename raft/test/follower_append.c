@@ -266,7 +266,7 @@ START_TEST(two_leaders_in_a_term_are_a_forgery)
     start(&g, 1, "1");
     rig_append(&g, 1, 1, 1, 1, 0, "1");
     ck_assert_str_eq(rig_append(&g, 3, 1, 1, 1, 0, "1 1"), "ignored");
-    ck_assert_str_eq(g.why, "another server leads this term");
+    ck_assert_str_eq(g.why, "another node leads this term");
     ck_assert_str_eq(rig_look(&g), "follower t1 v0 of n1 c0 2@1");
     rig_free(&g);
 }

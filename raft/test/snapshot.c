@@ -372,7 +372,7 @@ START_TEST(a_second_leader_of_the_term_is_a_forgery)
     rig g;
     follow(&g, "1", 1);
     ck_assert_str_eq(rig_chunk(&g, 3, 5, 7, 4, 0, 10, 25), "ignored");
-    ck_assert_str_eq(g.why, "another server leads this term");
+    ck_assert_str_eq(g.why, "another node leads this term");
     rig_free(&g);
 }
 END_TEST

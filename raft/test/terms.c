@@ -197,7 +197,7 @@ START_TEST(what_no_server_can_have_sent_is_ignored)
     start_as(&g, RAFT_FOLLOWER);
     ck_assert_msg(strcmp(rig_receive(&g, bad_rows[_i].m), "ignored") == 0, "%s: %s",
                   bad_rows[_i].name, g.text);
-    ck_assert_str_eq(g.why, "a message that no server can have sent to this one");
+    ck_assert_str_eq(g.why, "a message that no node can have sent to this one");
     ck_assert_str_eq(rig_look(&g), "follower t5 v0 of n0 c0 2@5");
     rig_free(&g);
 }

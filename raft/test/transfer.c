@@ -239,7 +239,7 @@ START_TEST(who_may_not_stand_does_not)
     raft_config config = rig_config(4, 3);
     rig_start(&g, &config, 1, 0, "1");
     ck_assert_str_eq(rig_timeout_now(&g, 1, 1), "ignored");
-    ck_assert_str_eq(g.why, "this server is not a voter, it does not stand for election");
+    ck_assert_str_eq(g.why, "this node is not a voter, it does not stand for election");
     rig_free(&g);
 }
 END_TEST

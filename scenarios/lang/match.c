@@ -2,6 +2,7 @@
  * whether they are the ones. */
 #include "scenarios/lang/arguments.h"
 #include "scenarios/lang/run.h"
+#include "sim/base/former_wording.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -296,6 +297,8 @@ static bool field_matches(lang_run *r, const sim_field *f, const char *value)
         return entries_match(f, value, &r->scratch);
     sim_text_clear(&r->scratch);
     put_field(r, f, &r->scratch);
+    if (r->scratch.len && strcmp(f->name, "ignored") == 0)
+        return sim_wording_is_equal(r->scratch.at, value);
     return is(&r->scratch, value);
 }
 

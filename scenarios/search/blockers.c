@@ -4,7 +4,7 @@
 
 #include <string.h>
 
-/* The cause, and the text for people. */
+/* The cause, and the text for people.  A cause names the file of its finding, so it stays. */
 /* clang-format off */
 const search_blocker_info search_leaders_keep_changing = {
     "leaders keep changing",
@@ -14,7 +14,7 @@ static const search_blocker_info higher_term = {
     "a member stays in a higher term than the leader"};
 static const search_blocker_info no_campaign = {
     "no server asks for votes",
-    "no server asks for votes"};
+    "no node asks for votes"};
 static const search_blocker_info sole_candidate = {
     "no server asks for votes",
     "a candidate that is a quorum by itself does not become leader"};

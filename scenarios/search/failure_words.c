@@ -65,7 +65,7 @@ void search_name_violation(search_outline *out, const sim *cluster, sim_id node,
         } else {
             assert(*at == 'n' || *at == 'o');
             const sim_id who = *at == 'n' ? node : violation->one_node;
-            sim_text_put(&text, who ? sim_name(cluster, who) : "a server");
+            sim_text_put(&text, who ? sim_name(cluster, who) : "a node");
         }
     }
     search_name_failure(out, text.at);

@@ -122,7 +122,7 @@ static void observe_command(search_outliner *w, const sim_event *e)
                     verb == SIM_VERB_PROCEED;
     if (e->as.command.fault == SIM_FAULT_CLOCK) {
         add_fault(w, CONTEXT_CLOCK, 0,
-                  PARTS("the clock of ", e->as.command.on ? e->as.command.on : "a server",
+                  PARTS("the clock of ", e->as.command.on ? e->as.command.on : "a node",
                         verb == SIM_VERB_DRIFT ? " drifts" : " jumps"));
         w->has_events = true;
     } else if (e->as.command.op_id == SIM_COMMAND_OP_FAIL_APP) {

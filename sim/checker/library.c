@@ -295,7 +295,7 @@ static bool is_snapshot_of_its_index(const judged *j)
                       "%s was given a snapshot of the state after index %" PRIu64,
                       check_name(j->c, check_node_of(same_data->source)), same_data->index);
     else
-        check_say_one(j->c, 0, 0, 0, "a snapshot has the data that a server was given for it");
+        check_say_one(j->c, 0, 0, 0, "a snapshot has the data that a node was given for it");
     check_say_other(j->c, j->seq, index,
                     "the state machine of %s restored %s as the state after index %" PRIu64,
                     j->name, same_data ? "that snapshot" : "unknown data", index);

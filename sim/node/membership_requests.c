@@ -202,7 +202,7 @@ bool sim_change_is_unsupported(sim *t, const sim_node *n, const sim_request_args
         return false;
     sim_text text = {0};
     sim_text_format(
-        &text, SIM_UNSUPPORTED "the engine '%s' cannot add a server again after its removal",
+        &text, SIM_UNSUPPORTED "the engine '%s' cannot add a node again after its removal",
         t->engine->name);
     sim_engine_failed(t, n->id, text.at, cause);
     sim_text_free(&text);

@@ -65,7 +65,7 @@ END_TEST
 START_TEST(who_cannot_stand_says_why)
 {
     sim *t = cluster(4);
-#define NO_VOTER " cannot campaign: this server is not a voter, it does not stand for election"
+#define NO_VOTER " cannot campaign: this node is not a voter, it does not stand for election"
 #define ADD      "it is not, or no longer, a member: add "
     DO(sim_elect(t, A, e));
     uint64_t gone = sim_change_members(t, A, SIM_CHANGE_REMOVE, A, NULL, "gone", NULL);

@@ -18,7 +18,7 @@ def after_removal(t, change, declared):
 @pytest.mark.slow
 def test_a_server_that_stops_when_removed_cannot_be_added_again(t):
     for change in ("add n3", "add n3 learner", "reconfigure n1 n3"):
-        after_removal(t, change, True).expect(0, out="cannot add a server again after its removal")
+        after_removal(t, change, True).expect(0, out="cannot add a node again after its removal")
         after_removal(t, change, False).expect(0, out="1 passed")
     for change in ("add n4", "reconfigure n1 n4", "remove n3"):
         after_removal(t, change, True).expect(0, out="1 passed")

@@ -96,7 +96,7 @@ def test_it_has_all_that_a_maintainer_needs(t):
 
 def test_a_crash_shows_its_stack_without_folders(t):
     text, _ = hosted(t, "crash")
-    check("**Harm:** A server fails" in text and "no room in …/engine.py" in text, text)
+    check("**Harm:** A node fails" in text and "no room in …/engine.py" in text, text)
     check(re.search(r"^\*\*Harm.*; its message is: .*no room in …/", text, re.M), text)
     evidence = blocks(text.split("## Evidence")[1], "text")[0]
     check("Traceback" in evidence.splitlines()[2] and "ValueError: no room" in evidence, text)
@@ -154,7 +154,7 @@ PROBE = 'cluster 1; preset elected n1; read n1 "get" as probe; await not probe p
 
 def test_a_stuck_run_says_what_does_not_happen_and_why_it_should(t):
     needs_bugs(t)
-    healthy = "although during the wait all servers run, no message is lost, and n1 leads."
+    healthy = "although during the wait all nodes run, no message is lost, and n1 leads."
     found = harm(t, PROBE, "--bug", "no_noop", "--seed", "9")
     check(found == f"A read at the leader n1 gets no answer in 5s, {healthy}", found)
     alone = "cluster 3; preset elected n1; advance 1s; isolate n1; await not n1 leader within 5s"

@@ -197,7 +197,7 @@ def rounds_claims(run, words, events):
         words.replace("immediate ", ""),
     ):
         said |= {(state, name): int(count or found[2]) for name in names.split()}
-    if " servers" not in words:
+    if " nodes" not in words:
         yield "in flight" if "in flight" in words else "no answer", said, dict(unanswered)
     if "all acknowledged" in words:
         yield "all acknowledged", {}, dict(unanswered)

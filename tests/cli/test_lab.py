@@ -8,7 +8,7 @@ from lab_variants import FIRST, SNAPSHOTS, VOTE, build, judge, layout, new, repl
 EXPLANATIONS = [
     ("panics", FIRST, ["index out of range", "raft1/planted_faults.go:27"]),
     ("exits", FIRST, ["giving up", "a debug print at start-up"]),
-    ("deadlocks", FIRST, ["deadlock: GetState never returns", "misbehave (planted_faults.go:31)"]),
+    ("deadlocks", FIRST, ["has a deadlock: GetState never", "misbehave (planted_faults.go:31)"]),
     ("loops", FIRST, ["endless loop at planted_faults.go:33"]),
     ("calls_nothing", FIRST, ['Call("Raft.Missing") names no RPC handler']),
     ("skips", FIRST, ["CommandIndex on applyCh counts up by one"]),

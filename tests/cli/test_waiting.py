@@ -199,7 +199,7 @@ def test_a_reason_that_the_trace_contradicts_is_not_stated_as_a_fact(t):
         "no_leader_yet": "n1 was the leader of term 1",
         "transferring": "n1 had reported no transfer in progress",
         "change_in_progress": "n1 had applied every membership change in its log",
-        "not_caught_up": "the request names no server that must catch up",
+        "not_caught_up": "the request names no node that must catch up",
     }.items():
         engine = shlex.join([sys.executable, "-B", t.write("refusing.py", REFUSING), reason])
         script = 'cluster 3; elect n1; crash n3; propose n1 "add 1" as w; expect w ok'

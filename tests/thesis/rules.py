@@ -30,11 +30,11 @@ RULES = [
     Rule("3.3", "Terms and roles",
          "Time is divided into terms, numbered upwards. Every message carries its sender's term: "
          "who sees a higher one enters it as a follower, and what comes from a lower one is "
-         "refused or not heard. A server is a follower, a candidate or a leader, and moves only "
+         "refused or not heard. A node is a follower, a candidate or a leader, and moves only "
          "along fixed ways."),
     Rule("3.4", "Leader election",
          "A follower that hears no leader for a random election timeout enters the next term, "
-         "votes for itself and asks the others. Each server votes once in a term, first come, "
+         "votes for itself and asks the others. Each node votes once in a term, first come, "
          "first served; a majority makes a leader, and its heartbeats keep the others quiet. "
          "When votes are split, timeouts that differ let somebody through the next time.",
          also=("9.1", "9.2")),
@@ -70,12 +70,12 @@ RULES = [
          "it to stand at once. If nothing comes of it within an election timeout, it serves "
          "again.", heart="raft_send_timeout_now"),
     Rule("4.1", "Single-server changes",
-         "One server is added or removed at a time, so that old and new majorities overlap. The "
+         "One node is added or removed at a time, so that old and new majorities overlap. The "
          "change is in force as soon as it is appended and undone when it is cut off; the next "
          "one waits until it is committed, and a new leader waits for the first entry of its "
          "own term (the erratum of 2015).", also=("4.4",)),
     Rule("4.2.1", "Catching up new servers",
-         "A new server first receives the log without a vote, in rounds. When a round was "
+         "A new node first receives the log without a vote, in rounds. When a round was "
          "shorter than an election timeout it is added; when none is within the limit, or it "
          "falls silent, it is given up and the client is told."),
     Rule("4.2.2", "Removing the current leader",
@@ -83,14 +83,14 @@ RULES = [
          "down when it is committed.", heart="change_is_done"),
     Rule("4.2.3", "Disruptive servers",
          "Who heard a leader within the minimum election timeout ignores requests for votes, so "
-         "that a server that was removed or cut off deposes nobody. A transfer is let through: "
+         "that a node that was removed or cut off deposes nobody. A transfer is let through: "
          "the leader itself wants it."),
     Rule("4.3", "Joint consensus",
-         "Any number of servers may change at once by way of a configuration in which the old "
+         "Any number of nodes may change at once by way of a configuration in which the old "
          "and the new majority must both agree. It is left when it is committed, by the leader "
          "or by hand."),
     Rule("5.1", "Snapshots",
-         "A server stores its state with the last index and term that it stands for, the "
+         "A node stores its state with the last index and term that it stands for, the "
          "configuration and the sessions, and forgets the log up to there. A follower that "
          "lacks what is gone receives the snapshot in chunks; entries behind it that agree "
          "stay, and an older one takes nothing back.", also=("5", "5.1.2")),
@@ -100,7 +100,7 @@ RULES = [
     Rule("6.3", "Client sessions",
          "A client registers through the log and numbers its requests; the answer to the latest "
          "is kept, so that a request that is sent again is carried out once. Sessions expire by "
-         "the log, on every server at the same entry.", heart="raft_sessions_find"),
+         "the log, on every node at the same entry.", heart="raft_sessions_find"),
     Rule("6.4", "Linearizable reads",
          "A leader reads without writing to the log once a majority has confirmed, after the "
          "read came, that it still leads, and once the first entry of its term is committed. "
@@ -110,8 +110,8 @@ RULES = [
          "timeout, less a bound on clock drift; that long reads need no round. Without a lease "
          "they are refused, and it is given up before a transfer."),
     Rule("9.6", "Pre-vote",
-         "Before it enters a new term a server asks whether it would be elected. Answering "
-         "changes nothing, servers that hear a leader say no, and a refusal tells the term to "
+         "Before it enters a new term a node asks whether it would be elected. Answering "
+         "changes nothing, nodes that hear a leader say no, and a refusal tells the term to "
          "who is behind."),
     Rule("10.2.1", "Writing to the leader's disk in parallel",
          "The leader sends entries while its own disk is still busy, and counts itself for an "
@@ -132,12 +132,12 @@ RULES = [
                          "and unit tests expect each name"}),
     Rule("failing applications", "Failing applications",
          "An entry that the application fails on stays where it is and is tried again. A leader "
-         "whose application fails steps aside, and a server whose application fails for good "
+         "whose application fails steps aside, and a node whose application fails for good "
          "takes no part until it is mended.",
          without={"bug": "the state machine is not the core's, where bugs are planted; what it "
                          "promises of its own state is the invariant `application`"}),
     Rule("failing disks", "Failing disks",
-         "A server whose write fails does not know what is on its disk, so it stops and says "
+         "A node whose write fails does not know what is on its disk, so it stops and says "
          "so.",
          without={"bug": "the rule is carried out by whoever owns the disk, and bugs are planted "
                          "in the core"}),

@@ -20,7 +20,7 @@ static const char *const excuses[] = {
     [EXCUSE_CLOCK] = "outside Raft's model, a clock drifts or jumps under a lease",
     [EXCUSE_CAMPAIGN] = "outside Raft's model, an election is forced under a lease",
     [EXCUSE_TIMER] = "outside Raft's model, a clock jumps past a leader's timer under a lease",
-    [EXCUSE_TIMING] = "outside Raft's model, servers have unequal timing options under a lease",
+    [EXCUSE_TIMING] = "outside Raft's model, nodes have unequal timing options under a lease",
     [EXCUSE_DOCUMENTED] = "the library documents its lease reads as not linearizable",
 };
 
@@ -38,7 +38,7 @@ static const struct {
     {"other messages are sent",
      "message sent queue deliver drop duplicate delay reorder corrupt"},
     {"a request gets another answer", "pending retry"},
-    {"a server takes other internal steps", "" /* all others */},
+    {"a node takes other internal steps", "" /* all others */},
 };
 enum { SUBJECTS = sizeof subjects / sizeof *subjects };
 

@@ -22,7 +22,7 @@ static const struct {
 } parts[LAB_PARTS] = {
     {ACTIVITY_KNOWN, ACTIVITY_LEADER, "elected a leader", ""},
     {ACTIVITY_COMMAND, ACTIVITY_APPLY, "applied a command", "Start does not use its command"},
-    {ACTIVITY_RESTART | ACTIVITY_PREPARED_DISK, ACTIVITY_RESTART, "restarted a server",
+    {ACTIVITY_RESTART | ACTIVITY_PREPARED_DISK, ACTIVITY_RESTART, "restarted a node",
      "nothing is saved to the persister"},
     {ACTIVITY_SNAPSHOT, ACTIVITY_SNAPSHOT, "took a snapshot",
      "it needs 3B, 3C and a Snapshot that uses its data"},

@@ -1,5 +1,6 @@
 /* compare.c - finds and explains the first difference of two traces (see compare.h). */
 #include "tools/replay/compare.h"
+#include "sim/base/former_wording.h"
 #include "traces/typed_fields.h"
 #include <inttypes.h>
 #include <stdio.h>
@@ -79,6 +80,14 @@ static const trace_value *value_named(const trace_value *values, uint32_t n, con
     return NULL;
 }
 
+/* The catalogue's sections have the words of their release. */
+static bool is_retitled(const comparison *c, const sim_event_value *table, const char *a,
+                        const char *b)
+{
+    return c->across_versions && table == sim_event_values(SIM_EVENT_SECTION) &&
+           sim_wording_is_equal(a, b);
+}
+
 /* Only the stored fields count, so a field that a later version adds is no difference. */
 static void compare_fields(comparison *c, const sim_event_value *table,
                            const trace_value *stored, uint32_t stored_n,
@@ -105,10 +114,10 @@ static void compare_fields(comparison *c, const sim_event_value *table,
                             b ? "of another type" : "absent");
         else if (a->kind == TRACE_NUMBER)
             compare_numbers(c, name, a->number, b->number);
-        else if (a->kind == TRACE_TEXT)
-            compare_texts(c, name, a->text, b->text);
-        else
+        else if (a->kind != TRACE_TEXT)
             compare_lists(c, name, a->texts, a->n, b->texts, b->n);
+        else if (!is_retitled(c, table, a->text, b->text))
+            compare_texts(c, name, a->text, b->text);
     }
 }
 

@@ -40,7 +40,7 @@ static void put_circumstances(const finding_run *f, const second_run *again, sim
                         sim_name(cluster, probe->other));
     else if (!trace_unmet_circumstances(f->ran->trace, f->failure, out) &&
              search_majority_of(cluster).present)
-        sim_text_put(out, ", although a quorum of the servers is connected");
+        sim_text_put(out, ", although a quorum of the nodes is connected");
 }
 
 /* For a probe that waits for a server's role, or for the whole cluster. */
@@ -155,7 +155,7 @@ static void put_engine_failure(const run *ran, sim_text *out)
     const bool has_message = note && trace_crash_message(ran->trace, note, message);
     const bool crashed =
         has_message || crash_output_has_stack(trace_or_empty(ran->outcome.details));
-    sim_text_format(out, "%s: %s", crashed ? "a server fails" : "the run cannot go on",
+    sim_text_format(out, "%s: %s", crashed ? "a node fails" : "the run cannot go on",
                     ran->outcome.where.text);
     if (has_message)
         sim_text_format(out, "\nits message is: %s", message);

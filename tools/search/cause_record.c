@@ -1,6 +1,7 @@
 /* cause_record.c - see cause_record.h. */
 #include "tools/search/cause_record.h"
 #include "scenarios/search/crash_cause.h"
+#include "sim/base/former_wording.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -82,10 +83,20 @@ bool cause_record_next(const char **text, cause_record *out)
     return false;
 }
 
+static bool is_cause_or_symptom(const char *recorded, const char *cause)
+{
+    const char *rest = sim_wording_after(cause, recorded);
+    return rest && (!rest[strspn(rest, " ")] || skip(&rest, SEARCH_STEP_SEPARATOR));
+}
+
 bool cause_record_has(const cause_record *record, const char *cause)
 {
-    return skip(&cause, record->cause) &&
-           (!cause[strspn(cause, " ")] || skip(&cause, SEARCH_STEP_SEPARATOR));
+    const char *recorded = record->cause;
+    if (is_cause_or_symptom(recorded, cause))
+        return true;
+    /* For a lab, 0.4.0 has recorded "deadlock: deadlock GetState never returns". */
+    return skip(&recorded, "deadlock: deadlock ") && skip(&cause, "deadlock: ") &&
+           is_cause_or_symptom(recorded, cause);
 }
 
 /* An edit of the library moves a crash to another line, but a second crash in the same function

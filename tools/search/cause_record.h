@@ -23,7 +23,7 @@ void cause_record_write(const char *cause, const search_crash_site *site, sim_te
  * there is no further one. */
 bool cause_record_next(const char **text, cause_record *out);
 /* Whether the record has this cause, or its symptom without the step.  Editors remove blanks at
- * the end of a line. */
+ * the end of a line, and earlier releases had other words (sim/base/former_wording.h). */
 bool cause_record_has(const cause_record *record, const char *cause);
 /* Whether a failure has the recorded cause.  This is for a run of the record's own file, and
  * allows for a crash whose line in the library has moved. */

@@ -10,37 +10,37 @@
 
 /* clang-format off */
 #define FIGURE_2_RULES(X) \
-    X(term_never_falls, "State", ACT, TERM, "A server's term never falls.") \
-    X(higher_term_is_adopted, "All servers", OMISSION, TERM, \
-      "A server that sees a higher term adopts it and becomes a follower.") \
-    X(term_has_a_source, "All servers", ACT, TERM, \
-      "A server's term rises only by its own campaign, or to the term of a message.") \
+    X(term_never_falls, "State", ACT, TERM, "A node's term never falls.") \
+    X(higher_term_is_adopted, "All nodes", OMISSION, TERM, \
+      "A node that sees a higher term adopts it and becomes a follower.") \
+    X(term_has_a_source, "All nodes", ACT, TERM, \
+      "A node's term rises only by its own campaign, or to the term of a message.") \
     X(campaign_raises_term, "Candidates", ACT, VOTE, \
-      "A server raises its term for each campaign.") \
+      "A node raises its term for each campaign.") \
     X(term_is_saved, "State", OMISSION, TERM, \
-      "A server saves a new term before it acts in that term.") \
-    X(vote_is_kept, "State", ACT, VOTE, "A server votes once in a term, and keeps that vote.") \
+      "A node saves a new term before it acts in that term.") \
+    X(vote_is_kept, "State", ACT, VOTE, "A node votes once in a term, and keeps that vote.") \
     X(new_term_has_no_vote, "State", ACT, VOTE, \
-      "A server enters a new term without a vote, and votes only for a candidate that asks.") \
+      "A node enters a new term without a vote, and votes only for a candidate that asks.") \
     X(stale_candidate_is_refused, "RequestVote", ACT, WINNER, \
-      "A server refuses its vote to a candidate of an older term.") \
+      "A node refuses its vote to a candidate of an older term.") \
     X(second_candidate_is_refused, "RequestVote", ACT, VOTE, \
-      "A server that has voted refuses every other candidate of that term.") \
+      "A node that has voted refuses every other candidate of that term.") \
     X(outdated_log_is_refused, "RequestVote", ACT, WINNER, \
-      "A server refuses a candidate whose log is less up to date than its own.") \
+      "A node refuses a candidate whose log is less up to date than its own.") \
     X(vote_is_saved, "State", ACT, VOTE, "A vote is on the voter's disk before it is sent.") \
     X(vote_is_granted, "RequestVote", OMISSION, ELECTING, \
-      "A server that has not voted yet votes for a candidate with an up-to-date log.") \
+      "A node that has not voted yet votes for a candidate with an up-to-date log.") \
     X(stale_leader_is_refused, "AppendEntries", ACT, ENTRY, \
-      "A server refuses AppendEntries of an older term.") \
-    X(role_is_kept, "All servers", ACT, CONTACT, \
+      "A node refuses AppendEntries of an older term.") \
+    X(role_is_kept, "All nodes", ACT, CONTACT, \
       "A message ends a campaign or a leadership only if it shows a higher term or a leader.") \
     X(candidate_follows_leader, "Candidates", OMISSION, TERM, \
       "A candidate that hears the leader of its term becomes a follower.") \
     X(mismatch_is_refused, "AppendEntries", ACT, ENTRY, \
-      "A server refuses AppendEntries unless it has the previous entry, in that term.") \
+      "A node refuses AppendEntries unless it has the previous entry, in that term.") \
     X(match_is_accepted, "AppendEntries", OMISSION, REPLICATING, \
-      "A server accepts its leader's AppendEntries if its log has the previous entry.") \
+      "A node accepts its leader's AppendEntries if its log has the previous entry.") \
     X(only_conflicts_are_deleted, "AppendEntries", ACT, ENTRY, \
       "A follower deletes entries only from the first one that conflicts with the leader's.") \
     X(conflict_is_deleted, "AppendEntries", ACT, ENTRY, \
@@ -48,7 +48,7 @@
     X(entries_are_appended, "AppendEntries", ACT, ENTRY, \
       "A follower appends exactly those entries of the request that it lacks.") \
     X(entries_are_saved, "State", ACT, ENTRY, \
-      "A server saves entries before it acknowledges or counts them.") \
+      "A node saves entries before it acknowledges or counts them.") \
     X(reply_names_the_match, "AppendEntries", ACT, ENTRY, \
       "A follower acknowledges the entries up to the last one of the request.") \
     X(follower_commit_is_bounded, "AppendEntries", ACT, ENTRY, \
@@ -56,8 +56,8 @@
     X(follower_commits, "AppendEntries", OMISSION, REPLICATING, \
       "A follower raises its commit index to the leader's, up to the request's end.") \
     X(request_is_answered, "Followers", OMISSION, CONTACT, \
-      "A server answers the requests of candidates and leaders.") \
-    X(message_has_current_term, "All servers", ACT, TERM, \
+      "A node answers the requests of candidates and leaders.") \
+    X(message_has_current_term, "All nodes", ACT, TERM, \
       "Every request and reply carries its sender's current term.") \
     X(leader_restarts_timer, "Followers", OMISSION, CONTACT, \
       "A message from the leader restarts a follower's election timer.") \
@@ -101,11 +101,11 @@
       "A leader counts copies only for an entry of its own term, and commits older ones with it.") \
     X(quorum_commits, "Leaders", OMISSION, REPLICATING, \
       "A leader commits an entry of its term when a majority has it.") \
-    X(commit_never_falls, "State", ACT, ENTRY, "A running server's commit index never falls.") \
-    X(entries_are_applied_in_order, "All servers", ACT, ENTRY, \
-      "A server applies each entry once, in the order of the log.") \
-    X(committed_is_applied, "All servers", OMISSION, REPLICATING, \
-      "A server applies each committed entry to its state machine.")
+    X(commit_never_falls, "State", ACT, ENTRY, "A running node's commit index never falls.") \
+    X(entries_are_applied_in_order, "All nodes", ACT, ENTRY, \
+      "A node applies each entry once, in the order of the log.") \
+    X(committed_is_applied, "All nodes", OMISSION, REPLICATING, \
+      "A node applies each committed entry to its state machine.")
 /* clang-format on */
 
 #define FIGURE_2_NAME(name, part, broken_by, topic, statement) FIGURE_2_##name,

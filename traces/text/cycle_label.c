@@ -20,7 +20,7 @@ static void put_names(const trace *t, sim_set set, sim_text *out)
 {
     enum { NAMES_MAX = 8 };
     if (sim_count(set) > NAMES_MAX) {
-        sim_text_format(out, " %u servers", sim_count(set));
+        sim_text_format(out, " %u %s", sim_count(set), t->imported ? "servers" : "nodes");
         return;
     }
     for (sim_id id = 0; (id = sim_next(set, id));)

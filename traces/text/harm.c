@@ -25,7 +25,7 @@ static sim_id node_of(const harm *x, int fact)
 
 static const char *name_of(const harm *x, sim_id node)
 {
-    return node ? x->history.t->names[node] : "a server";
+    return node ? x->history.t->names[node] : "a node";
 }
 
 static history_entry committed_entry(const harm *x, uint64_t index)

@@ -88,7 +88,7 @@ static const char *doubt_lag(const refusal *r)
             return NULL;
     return targets ? wait_format(r->q, "%s had the whole log of %s", wait_names(r->q, targets),
                                  r->node->name)
-                   : "the request names no server that must catch up";
+                   : "the request names no node that must catch up";
 }
 
 /* The remaining reasons are neither confirmed nor contradicted. */

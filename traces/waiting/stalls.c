@@ -239,7 +239,7 @@ void wait_for_election(inquiry *q, sim_set candidates)
     if (lacking) {
         const sim_set left = lacking & q->running;
         wait_say(q, WAIT_DETAIL, "%s %s left to vote; %s",
-                 left ? wait_format(q, "only %s", wait_names(q, left)) : "no server",
+                 left ? wait_format(q, "only %s", wait_names(q, left)) : "no node",
                  sim_count(left) > 1 ? "are" : "is", quorum_of(q, lacking, false));
         return;
     }
@@ -277,7 +277,7 @@ void wait_for_election(inquiry *q, sim_set candidates)
 
 static void explain_no_leader(inquiry *q)
 {
-    wait_say(q, WAIT_SUBJECT, "no running server leads");
+    wait_say(q, WAIT_SUBJECT, "no running node leads");
     wait_for_election(q, q->all);
 }
 
@@ -525,7 +525,7 @@ static void explain_commit(inquiry *q, sim_id leader, uint64_t index)
     if (lacking)
         wait_say(q, WAIT_SUBJECT, "%sentry %s is %s %s%s; %s",
                  others_have_it ? "among the voters, " : "", wait_entry(q, entry), stored,
-                 durable ? "only on " : "on no server", wait_names(q, durable),
+                 durable ? "only on " : "on no node", wait_names(q, durable),
                  quorum_of(q, lacking, true));
     else
         wait_say(q, WAIT_SUBJECT, "entry %s is %s on %s, but %s has not committed it",

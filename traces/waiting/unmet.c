@@ -54,7 +54,7 @@ static const char *receiver_of(inquiry *q, const trace_event *attempt)
 {
     inquiry *then = wait_open(q->t, attempt->seq - 1);
     const trace_node *n = wait_node(then, attempt->node_id);
-    const char *role = n->crashed                        ? "crashed server"
+    const char *role = n->crashed                        ? "crashed node"
                        : n->role_id == SIM_PRE_CANDIDATE ? "pre-candidate"
                                                          : n->role;
     const char *text = wait_format(q, "the %s %s", role, n->name);
@@ -130,7 +130,7 @@ static const char *state_words(inquiry *q, sim_condition_part part)
     const sim_role role = sim_role_named(part.subject);
     const sim_id id = wait_id(q, part.about);
     if (!id)
-        return role == SIM_LEADER && !q->leader && q->running == q->all ? "no server leads"
+        return role == SIM_LEADER && !q->leader && q->running == q->all ? "no node leads"
                                                                         : NULL;
     const trace_node *n = wait_node(q, id);
     if ((role != SIM_ROLE_COUNT && role != SIM_LEARNER) || is(part.subject, "follows") ||
@@ -188,10 +188,10 @@ bool trace_unmet_circumstances(const trace *t, const trace_event *e, sim_text *o
     const bool is_undisturbed = is_undisturbed_since(q, start);
     if (is_undisturbed && leader_stays)
         sim_text_format(
-            out, ", although during the wait all servers run, no message is lost, and %s leads",
+            out, ", although during the wait all nodes run, no message is lost, and %s leads",
             wait_name(q, q->leader));
     else if (is_undisturbed)
-        sim_text_put(out, ", although during the wait all servers run and no message is lost");
+        sim_text_put(out, ", although during the wait all nodes run and no message is lost");
     else if (leader_stays && q->changed < start->seq && wait_reaches_quorum(q, q->leader))
         sim_text_format(out, ", although %s leads and is connected to a quorum",
                         wait_name(q, q->leader));

@@ -17,7 +17,7 @@ static const struct {
     const char *blocker; /* "": none */
 } runs[] = {
     {ELECTED WRITE WAIT, MOVE_PROBE_CATCH_UP, ""},
-    {"cluster 3\npause all\n" WAIT, MOVE_PROBE_WRITE, "no server asks for votes"},
+    {"cluster 3\npause all\n" WAIT, MOVE_PROBE_WRITE, "no node asks for votes"},
     {"cluster 3\nisolate all\n" WAIT, MOVE_PROBE_WRITE, "candidates get no answers"},
     {"cluster 3\noption pre_vote on\nisolate all\n" WAIT, MOVE_PROBE_WRITE,
      "candidates get no answers"},

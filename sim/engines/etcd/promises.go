@@ -49,7 +49,7 @@ func (s *server) checkCommitted(entries []*pb.Entry) {
 	if !s.synchronous && len(entries) > 0 {
 		last := entries[len(entries)-1]
 		term, err := s.disk.Term(last.GetIndex())
-		wavetank.Always("the apply thread gets only entries that are durable on its server",
+		wavetank.Always("the apply thread gets only entries that are durable on its node",
 			err == nil && term == last.GetTerm())
 	}
 }
@@ -147,7 +147,7 @@ func (s *server) checkCampaign(status *raft.BasicStatus) {
 	}
 	s.candidacy.checked = status.GetTerm()
 	for i := s.machine.newest().index + 1; i <= min(s.hard.commit, s.lastIndex) && !s.node.PreVote; i++ {
-		wavetank.Always("a server campaigns only when it has applied all committed membership changes",
+		wavetank.Always("a node campaigns only when it has applied all committed membership changes",
 			s.entryAt(i).GetType() == pb.EntryNormal)
 	}
 }

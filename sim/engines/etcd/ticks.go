@@ -83,7 +83,7 @@ func (c *tickClock) tickOnce() {
 		return
 	}
 	if role := c.s.raft.BasicStatus().RaftState; role == raft.StateCandidate || role == raft.StatePreCandidate {
-		wavetank.Always("a server times out only after ElectionTick ticks without a leader",
+		wavetank.Always("a node times out only after ElectionTick ticks without a leader",
 			c.quiet >= c.election, "it did after ", c.quiet, " of ", c.election)
 		c.quiet = 0
 	}

@@ -748,7 +748,7 @@ static void check_restored(audit *a, const audit_node *n, const sim_library_repo
     if (given && given->has_digest && r->has_digest && given->digest != r->digest)
         audit_note(a, n, CONTRADICTS_DIGEST,
                    "%s restores the right snapshot at index %" PRIu64
-                   ", but reports another digest than the server that took it there",
+                   ", but reports another digest than the node that took it there",
                    n->name, r->index);
 }
 

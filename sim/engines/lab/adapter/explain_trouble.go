@@ -74,11 +74,11 @@ func (s *server) finish(t *task) {
 	if s.hasTrouble() {
 		return
 	}
-	cause := "deadlock"
+	symptom := t.name + " never returns"
 	if hooks.Spins != "" {
-		cause = "endless loop at " + hooks.Spins
+		symptom = "endless loop at " + hooks.Spins + ": " + symptom
 	}
 	isSolution := func(function string) bool { return strings.HasPrefix(function, "lab/solution/") }
-	s.fail("%s: %s never returns\n%s", cause, t.name, goroutines.Blocked(isSolution))
+	s.fail("%s\n%s", symptom, goroutines.Blocked(isSolution))
 	s.isDeadlock = hooks.Spins == ""
 }

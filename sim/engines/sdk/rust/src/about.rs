@@ -67,10 +67,10 @@ pub struct About {
     pub leader_resumes: bool,
     /// If false, runs may differ, so Wavetank does not compare them.
     pub deterministic: bool,
-    /// All state is in the servers, so one process can serve many runs of a search.
+    /// All state is in the nodes, so one process can serve many runs of a search.
     pub reset: bool,
-    /// A server's answers depend only on the calls to it since its start, so Wavetank may remember
-    /// them. Servers must then share no state.
+    /// A node's answers depend only on the calls to it since its start, so Wavetank may remember
+    /// them. Nodes must then share no state.
     pub independent_nodes: bool,
     // generated:end
 }

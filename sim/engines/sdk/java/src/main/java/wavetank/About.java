@@ -191,15 +191,15 @@ public final class About {
         return this;
     }
 
-    /** All state is in the servers, so one process can serve many runs of a search. */
+    /** All state is in the nodes, so one process can serve many runs of a search. */
     public About reset() {
         fields.put("reset", true);
         return this;
     }
 
     /**
-     * A server's answers depend only on the calls to it since its start, so Wavetank may remember
-     * them. Servers must then share no state.
+     * A node's answers depend only on the calls to it since its start, so Wavetank may remember
+     * them. Nodes must then share no state.
      */
     public About independentNodes() {
         fields.put("independent_nodes", true);
