@@ -303,8 +303,27 @@ static void list_mentions(const scenario_group *groups, const char *word, sim_te
             put_name(out, c->name, c->summary);
 }
 
+/* The command of a keyword such as `forcing`; NULL if none has it, or if several do. */
+static const scenario_command_info *only_command_with(const char *words)
+{
+    const scenario_command_info *c, *found = NULL;
+    for (uint32_t i = 0; (c = scenario_row(scenario_commands, i, NULL)); i++) {
+        if (!lang_has_word(c->forms, words))
+            continue;
+        if (found)
+            return NULL;
+        found = c;
+    }
+    return found;
+}
+
 bool scenario_help_related(const char *word, sim_text *out)
 {
+    const scenario_command_info *owner = only_command_with(word);
+    if (owner) {
+        sim_text_format(out, "'%s' is part of the command '%s'.\n\n", word, owner->name);
+        return scenario_help(owner->name, out);
+    }
     sim_text list = {0};
     list_mentions(scenario_commands, word, &list);
     list_mentions(scenario_conditions, word, &list);

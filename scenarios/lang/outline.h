@@ -121,7 +121,8 @@ void scenario_keywords(const char *forms, scenario_name_fn *fn, void *self);
 const char *scenario_help_summary(const char *word, sim_text *out);
 
 /* For a word without help of its own, such as "clock": appends a list of the commands,
- * conditions and options whose summary has it.  False: there is none. */
+ * conditions and options whose summary has it.  False: there is none.  For a keyword of one
+ * command, such as "forcing", it appends that command's help. */
 bool scenario_help_related(const char *word, sim_text *out);
 
 /* ---- annotation_syntax.c ----------------------------------------------------------------- */

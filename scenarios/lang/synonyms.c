@@ -28,7 +28,7 @@ static const synonyms commands[] = {
     {"reconfigure", "propose-conf-change change-membership swap-node swap-nodes replace"},
     {"remove", "remove-node remove-member evict"},
     {"repeat", "loop while times"},
-    {"restart", "start boot reboot restart-node recover"},
+    {"restart", "start boot reboot restart-node recover force force-config"},
     {"resume", "unpause thaw continue sigcont resume-node"},
     {"settle", "stabilize dispatch-all loop-until-sync process-ready quiesce flush drain"},
     {"show", "status raft-log raft-state state-all print dump"},

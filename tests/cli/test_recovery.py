@@ -273,6 +273,20 @@ def test_backups_work_where_forcing_is_not_applicable(t: Case) -> None:
     assert "not applicable" in result.out and "cannot force a membership" in result.out
 
 
+def test_a_misspelled_forcing_gets_a_hint(t: Case) -> None:
+    parts = ["force config", "forcng config", "force", "force_config", "from b forced config"]
+    lines = "; ".join(f"restart n2 {words} n2" for words in parts)
+    result = run(t, f"cluster 3; backup n1 as b; {lines}").expect(2)
+    assert (result.out + result.err).count("did you mean 'forcing config'?") == len(parts)
+    run(t, "cluster a force; crash all; restart a force").expect(0)
+
+
+def test_help_leads_from_the_words_of_recovery_to_their_commands(t: Case) -> None:
+    for words in "forcing", "forcing config", "force", "force_config", "wiped":
+        t.wavetank("help", *words.split()).expect(0, out=["restart - ", "[forcing config NODES]"])
+    t.wavetank("help", "backup").expect(0, out=["backup NODE as NAME", "restart NODES from NAME"])
+
+
 def test_each_mistake_is_named(t: Case) -> None:
     mistakes = {
         "restart n1 from later": "there is no backup 'later'",

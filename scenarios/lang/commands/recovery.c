@@ -82,6 +82,17 @@ bool lang_starts_recovery(const lang_parser *p)
     return lang_next_is(p, "from") || lang_next_is(p, "forcing");
 }
 
+bool lang_refuse_misspelled_forcing(lang_parser *p)
+{
+    const lang_token *t = lang_peek(p);
+    const bool precedes_config = p->at + 1 < p->n && lang_is_word(t + 1, "config");
+    if (!t || t->quoted || lang_starts_recovery(p) ||
+        !(precedes_config || lang_has_word("force forced force_config config", t->text)))
+        return true;
+    return lang_mistake(p, t, "did you mean 'forcing config'?", "%s does not belong here",
+                        lang_q(p, t));
+}
+
 static bool parse_source(lang_parser *p, recovery *out)
 {
     const lang_token *name = need_name(p);
@@ -98,7 +109,8 @@ bool lang_parse_recovery(lang_parser *p, lang_args *out)
     out->own = parts;
     out->each = NULL;
     p->hints_forms = true;
-    if (lang_take_if(p, "from") && !parse_source(p, parts))
+    if (lang_take_if(p, "from") &&
+        !(parse_source(p, parts) && lang_refuse_misspelled_forcing(p)))
         return false;
     parts->forces = lang_take_if(p, "forcing");
     if (parts->forces) {
