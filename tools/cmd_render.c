@@ -62,6 +62,24 @@ static void print_unwritten(render *r, const files_error *error)
     cmd_worsen(&r->code, cmd_write_failed(error));
 }
 
+/* It is no mistake, because released command lines must keep working. */
+static void warn_of_repeated_node(const char *asked)
+{
+    for (const char *at = asked; at && *at;) {
+        const size_t len = strcspn(at, ", ");
+        for (const char *before = asked; len && before < at;
+             before += strcspn(before, ", ") + 1) {
+            if (strcspn(before, ", ") == len && strncmp(before, at, len) == 0) {
+                cmd_message("render: --nodes names '%.*s' more than once; it is drawn only at "
+                            "its first position",
+                            (int)len, at);
+                return;
+            }
+        }
+        at += len + (at[len] != '\0');
+    }
+}
+
 /* The nodes that were asked for, in this trace. */
 static bool find_nodes(const trace *t, const char *path, const char *asked,
                        trace_picture_options *picture)
@@ -238,6 +256,7 @@ static int action(const cmd_args *args)
     if (args->value[JAR])
         setenv("WAVETANK_PLANTUML_JAR", args->value[JAR], 1);
     read_retired(args, &r.made);
+    warn_of_repeated_node(r.nodes);
     if (!r.made.n)
         outputs_want(&r.made, &outputs_svg);
     cmd_catch_interrupt();

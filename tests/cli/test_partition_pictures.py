@@ -102,7 +102,8 @@ def test_nodes_gives_the_order_of_every_picture(t: Case) -> None:
     run(t, TWO_SITES)
     formats = ["--svg", "--plantuml", "--mermaid", "--logs", "--timeline"]
     for asked, order in ("n3,n1,n2", "n3 n1 n2"), ("n1,n2,n4,n1", "n1 n2 n4"):
-        t.wavetank("render", *formats, "--nodes", asked, TRACE).expect(0)
+        warned = t.wavetank("render", *formats, "--nodes", asked, TRACE).expect(0).err
+        assert warned.count("names 'n1' more than once") == asked.count("n1") - 1
         assert orders(t, 2) == {order}
         for overview in "logs", "timeline":
             names = re.findall(r'class="b"[^>]*>(n\d)<', t.read(f"out/{overview}/a.svg"))
