@@ -14,6 +14,8 @@ Shrinking is not measured.  Each checkout keeps its findings in build/engine-spe
 first use spends time on them.
 """
 
+import contextlib
+import ctypes
 import json
 import os
 import re
@@ -31,7 +33,7 @@ from figure_record import record, rounded
 
 ROOT = Path(__file__).resolve().parents[1]
 PROGRAM = os.path.abspath(os.environ.get("WAVETANK", ROOT / "build/wavetank"))
-PAIRS = 3
+PAIRS = 5
 SEARCHES_MAX = 3  # until all findings are known
 CORES = os.sched_getaffinity(0)
 PYTHON = "python3 -B sim/engines/examples/python/main.py"
@@ -45,7 +47,7 @@ ENGINES = [
     ("tikv", "build/engines/tikv.so", 2000),
     ("tikv-program", "build/engines/rust/release/tikv", 400),
     ("openraft", "build/engines/openraft.so", 300),
-    ("hashicorp", "build/engines/hashicorp", 150),
+    ("hashicorp", "build/engines/hashicorp", 400),
     ("microraft", "java @build/engines/microraft/engine", 300),
     ("python", PYTHON, 100),
 ]
@@ -58,6 +60,19 @@ class Usage(NamedTuple):
     wall_s: float
 
 
+def adopt_orphans() -> None:
+    """A process counts only if someone waits for it, and release 0.4.0 kills some engines instead."""
+    set_child_subreaper = 36
+    if sys.platform == "linux":
+        ctypes.CDLL(None).prctl(set_child_subreaper, 1, 0, 0, 0)
+
+
+def wait_for_orphans() -> None:
+    with contextlib.suppress(ChildProcessError):
+        while True:
+            os.wait()
+
+
 def timed(command: list[str], checkout: Path, codes: tuple[int, ...]) -> Usage:
     def cpu_s() -> float:
         used = resource.getrusage(resource.RUSAGE_CHILDREN)
@@ -65,6 +80,7 @@ def timed(command: list[str], checkout: Path, codes: tuple[int, ...]) -> Usage:
 
     cpu_before, wall_before = cpu_s(), time.monotonic()
     done = subprocess.run(command, cwd=checkout, stdout=subprocess.PIPE, text=True, check=False)
+    wait_for_orphans()
     if done.returncode not in codes:
         sys.exit(f"{' '.join(command)}: exit code {done.returncode}")
     return Usage(done.stdout, cpu_s() - cpu_before, time.monotonic() - wall_before)
@@ -205,6 +221,7 @@ def compare(other: Path, folder: str) -> bool:
 
 
 def main() -> int:
+    adopt_orphans()
     if sys.argv[1:] == ["rates"]:
         rates()
         return 0

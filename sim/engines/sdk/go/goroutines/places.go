@@ -129,6 +129,17 @@ func asInTraces(statement string) string {
 	return text.String()
 }
 
+var foundPlaces = map[wavetank.Place][]bool{}
+
+// pointsAt remembers the results of find, because shrinking asks for one place thousands of times.
+func pointsAt(place wavetank.Place) (covers []bool, err error) {
+	if covers = foundPlaces[place]; covers == nil {
+		covers, err = allPoints().find(place)
+		foundPlaces[place] = covers
+	}
+	return covers, err
+}
+
 // find returns which points a place covers, or why there is none. It covers one in each file that
 // fits, because two packages can have files of the same name.
 func (all points) find(place wavetank.Place) (covers []bool, err error) {

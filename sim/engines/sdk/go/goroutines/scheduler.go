@@ -94,7 +94,7 @@ func (s *Scheduler) Preempt(p wavetank.Preemption) error {
 	t := trap{request: s.requests}
 	if p.Line == "" {
 		t.covers = allPoints().picked(p.Pick, s.runtime.Visits)
-	} else if covers, err := allPoints().find(p.Place); err == nil {
+	} else if covers, err := pointsAt(p.Place); err == nil {
 		t.covers = covers
 	} else {
 		s.node.Answer.NoPlace(err.Error())
