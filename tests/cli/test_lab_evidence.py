@@ -33,6 +33,8 @@ EDITS = [
      'if fault != "shared entries" { entries = slices.Clone(entries) }\n'),
     ("\tif rf.role != leader {\n\t\treturn -1",
      'if rf.role != leader && fault != "late start" {\nreturn -1'),
+    ("\t\trf.role = follower\n\t\trf.resetElectionTimer()",
+     'rf.role = follower\nif fault != "ignores leader" { rf.resetElectionTimer() }'),
 ]
 ELECTED = "cluster 3; preset elected n1\n"
 CLEARS = "cluster 5; hold noop n1; timeout n1; timeout n2; timeout n3; settle only n1 n4 n5\n"
@@ -79,6 +81,10 @@ def test_reports_say_what_a_solution_has_done(t):
             steps = done.out.split("How it came to this")[1].split("\nNodes after")[0]
             check("durable" not in steps and "restart {" not in done.out, done.out)
             t.wavetank(*command).expect(0, out="1 passed")
+    own_timers = ("fuzz", "--engine", engine, "--seeds", "16..16")
+    t.wavetank(*own_timers).expect(0)
+    t.wavetank(*own_timers, env={"FAULT": "ignores leader"}).expect(
+        1, out="a follower campaigns although it hears its leader")
 
 
 # A leader appends its own no-op, and a snapshot's position is in a struct of its own.
