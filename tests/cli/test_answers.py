@@ -60,6 +60,7 @@ def test_an_unknown_outcome_promises_nothing(t: Case) -> None:
     answering(t, *LEADS, *steps, 'expect n1 state "5"').expect(0)
 
 
+@pytest.mark.slow
 def test_a_client_may_watch_the_log_after_an_unknown_answer(t: Case) -> None:
     def watching(*steps: Step) -> Result:
         result: Result = play(t, steps, can=["answers", "watch_unknown"], synchronous_writes=True)

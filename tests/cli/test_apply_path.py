@@ -74,6 +74,7 @@ def fuzz(t, *arguments):
     return findings, summary
 
 
+@pytest.mark.slow
 def test_the_template_is_not_accused(t):
     shown = conformance(t, plugin(t, "right"), "--seeds", "1..200", "--json").expect(0)
     (result,) = json.loads(shown.out)["engines"]
@@ -107,6 +108,7 @@ def test_a_search_shrinks_each_break_and_the_repair_passes(t):
         t.wavetank("run", "--no-trace", "--engine", right, finding["file"]).expect(0)
 
 
+@pytest.mark.slow
 def test_a_state_machine_that_lags_forever_is_stuck(t):
     engine = plugin(t, "lags", {"r->applied < r->commit &&": "r->applied + 1 < r->commit &&"})
     findings, _ = fuzz(t, "--engine", engine, "--seeds", "1..60")

@@ -429,6 +429,7 @@ def test_a_commit_index_that_falls_is_not_shown_as_a_range(t, engine):
     assert "commit falls to 0" in report and "commit 3..0" not in report, report
 
 
+@pytest.mark.slow
 def test_the_same_scenarios_accuse_no_correct_server(t, engine):
     for i, scenario in enumerate(sorted({scenario for scenario, _, _ in MISTAKES.values()})):
         t.scenario(f"all/{i}.scenario", scenario + "expect n1 term 99\n")

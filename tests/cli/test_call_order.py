@@ -72,6 +72,7 @@ REPLACED_CHANGE = [
 ]
 
 
+@pytest.mark.slow
 def test_the_membership_is_compared_after_the_last_write_of_a_call(t):
     install = {"do": "install", "last": "2@2", "members": members("n1 n2 n3")}
     for writes in (
@@ -223,6 +224,7 @@ def test_a_core_that_saves_no_term_has_no_leaders_of_term_0(t):
     found.expect(1, out="has not saved", not_out=["Election Safety", "term 0"])
 
 
+@pytest.mark.slow
 def test_entries_that_are_appended_again_after_a_snapshot_never_leave_the_disk(t):
     log = [noop(1), noop(1), noop(1)]
     steps = [

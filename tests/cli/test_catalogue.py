@@ -42,6 +42,7 @@ def test_every_feature_that_can_be_shown_is_shown(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_it_notices_every_planted_bug_by_itself(t):
     """Without the folder that is about them: a rule that can be broken unseen is not shown."""
     page = t.wavetank("help", "--reference").expect(0).out

@@ -243,6 +243,7 @@ def test_no_progress_is_divided_by_what_blocks_it(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_an_engine_that_is_not_deterministic_is_a_crash_cause(t):
     t.wavetank("new", "--engine", "python", "mine").expect(0)
     engine = f"{shlex.quote(sys.executable)} -B mine/main.py"
@@ -280,6 +281,7 @@ def test_a_skipped_timer_excuses_no_read_without_a_lease(t):
     check(found == [("safety", "linearizable")], found)
 
 
+@pytest.mark.slow
 def test_a_search_finds_a_stale_lease_without_a_clock_fault_and_counts_the_others(t):
     needs_bugs(t)
     bug = ("--bug", "lease_ignores_drift")

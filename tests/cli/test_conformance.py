@@ -86,6 +86,7 @@ def test_a_plugin_that_hangs_or_dies_while_loading_does_not_start(t):
     check(counts(native) == (1, 1, 0), native)
 
 
+@pytest.mark.slow
 def test_the_native_core_has_no_cause(t):
     t.scenario("scenarios/unrelated.scenario", "cluster 3\nexpect leader\n")
     (native,) = judge(t, "native", code=0)
@@ -105,6 +106,7 @@ def test_a_trap_finds_a_bug_that_the_catalogue_only_calls_a_difference(t):
     difference.expect(1, out="doubled_vote_replies_count_once")
 
 
+@pytest.mark.slow
 def test_random_runs_are_shrunk_and_jobs_change_nothing(t):
     needs_bugs(t)
     options = ("native", "--bug", "vote_twice", *own(t, seeds="1..30", a=ELECTION))
@@ -186,6 +188,7 @@ def test_differences_are_grouped_by_the_first_and_none_is_stuck(t):
     check(groups == wanted and counts(native) == (6, 0, 0), native)
 
 
+@pytest.mark.slow
 def test_an_engine_that_never_elects_is_stuck_and_given_up(t):
     options = own(t, seeds="1..500", **dict.fromkeys("bcdefghijklmn", ELECTION))
     shown = t.wavetank("conformance", plugin(t, "idle", "return;"), *options)
@@ -218,6 +221,7 @@ def test_endless_messages_are_stuck(t):
     check(classes(result) == ["stuck"] and "circle" in result["causes"][0]["summary"], result)
 
 
+@pytest.mark.slow
 def test_a_program_that_dies_or_does_not_start_costs_only_its_own_results(t):
     panic = r"thread 'main' (77) panicked at src/raft.rs:1:2:\nlog is short\n"
     dies = program(t, "dies", PROPOSE, f'os.write(2, b"{panic}"); os._exit(3)')
@@ -238,6 +242,7 @@ def test_the_path_of_a_program_needs_no_inner_quotes(t):
     check([counts(result) for result in results] == [(1, 1, 0)] * 2, results)
 
 
+@pytest.mark.slow
 def test_each_run_of_a_plugin_has_its_own_process(t):
     fault = 'static int calls; puts("noise"); if (r->id == 3) _exit(7); assert(!calls++);'
     twice = ELECTION + "elect n2\n"
@@ -271,6 +276,7 @@ def test_an_engine_that_hangs_after_each_run_is_given_up(t):
         shown.expect(1, out=["crash    engine hang", f"call '{call}'", "2 runs were left out"])
 
 
+@pytest.mark.slow
 def test_random_runs_end_early_if_they_keep_crashing(t):
     options = (plugin(t, "mine", "_exit(7);"), *own(t, seeds="1..9999", a=ELECTION))
     one, many = (t.wavetank("conformance", "--json", jobs, *options) for jobs in ("-j1", "-j4"))

@@ -483,6 +483,7 @@ def test_a_trial_that_only_misses_its_goal_is_replayed_with_annotations(t):
     replay_of(t, done).expect(0, out="timeout n1")
 
 
+@pytest.mark.slow
 def test_an_exception_precedes_the_protocol(t):
     timeout = '        """No leader was heard for an election timeout."""\n'
     engine = python_engine(t, (timeout, "        1 / 0\n"))
@@ -545,6 +546,7 @@ def test_a_search_that_has_found_a_hang_makes_no_further_trials(t):
     assert told == {True: False, False: True}
 
 
+@pytest.mark.slow
 def test_a_clue_is_told_only_if_its_run_fails(t):
     engine = python_engine(t, ('"match": message.index', '"match": message.term'))
     words = ["run", "--engine", engine, "a.scenario"]
@@ -563,6 +565,7 @@ def test_a_message_is_described_with_an_entry_that_its_sender_lacks(t):
     )
 
 
+@pytest.mark.slow
 def test_nothing_else_of_the_check_is_mentioned(t):
     engine = c_engine(t, VOTES_TWICE)
     t.wavetank("check", "--engine", engine).expect(1, out="wrong   second vote")

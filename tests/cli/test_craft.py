@@ -21,6 +21,7 @@ def test_it_passes_what_it_has_passed(t):
     craft(t, "run", "--quiet", "--no-trace", *paths).expect(0, out=f"{len(paths)} passed, 0 failed")
 
 
+@pytest.mark.slow
 def test_what_was_found_in_it_is_found_again(t):
     check_found(t, craft_plugin(), "craft", {
         "reply_without_a_leader": "a reply to an invalid server ID",
@@ -64,6 +65,7 @@ def test_the_checkers_find_its_faults(t):
         craft(t, "run", "--no-trace", path).expect(1, out=told)
 
 
+@pytest.mark.slow
 def test_a_transfer_that_reports_its_abort_is_not_stuck(t):
     t.scenario("abort.scenario", """
 cluster 2
@@ -76,6 +78,7 @@ await probe ok within 60s
     craft(t, "shrink", "abort.scenario").expect(1, out="failed expectation", not_out="no progress")
 
 
+@pytest.mark.slow
 def test_it_lives_through_crashes_and_partitions(t):
     t.scenario("rough.scenario", ROUGH.replace(
         "cluster 3\n", "cluster 3\noption pre_vote on\noption snapshot_every 10\n"))

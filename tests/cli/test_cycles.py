@@ -4,6 +4,7 @@ import json
 import re
 from pathlib import Path
 
+import pytest
 from harness import ROOT, check, needs_bugs
 from hosted_library import built_engine
 from svg_checks import words_of
@@ -58,6 +59,7 @@ def test_progress_is_never_a_repeat(t):
     check("more ×" not in " ".join(pages), pages)
 
 
+@pytest.mark.slow
 def test_a_minute_of_retries_takes_one_picture(t):
     needs_bugs(t)
     (words,), events = draw(t, TRANSFER, "--bug", "transfer_never_ends", code=1)

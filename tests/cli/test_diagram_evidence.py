@@ -4,6 +4,7 @@ import json
 import re
 from pathlib import Path
 
+import pytest
 from harness import ROOT, check, needs_bugs
 from hosted_library import built_engine
 from partition_geometry import Sheet
@@ -136,6 +137,7 @@ def test_a_snapshot_that_is_sent_again_and_again_is_one_loop(t):
         check(text.count(": InstallSnapshot 2@1") <= 3 and "newpage" not in text, text)
 
 
+@pytest.mark.slow
 def test_a_minute_of_retries_is_one_page_of_plantuml(t):
     needs_bugs(t)
     script = (

@@ -126,6 +126,7 @@ def test_they_say_why_a_run_is_stuck(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_plantuml_draws_them(t):
     if not os.path.exists(JAR) or not shutil.which("java"):
         pytest.skip("no PlantUML, or no java")

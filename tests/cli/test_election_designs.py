@@ -100,6 +100,7 @@ def test_a_leader_resumes_its_term(t):
     expect(t, f"{RESUMES} undeclared", text, "term_led_twice")
 
 
+@pytest.mark.slow
 def test_bugs_of_a_resumed_leader_are_found(t):
     loser = "cluster 3\ntimeout n1\nisolate n1\nelect n2\n" + REBOOT
     expect(t, RESUMES, loser, "passed")

@@ -34,6 +34,7 @@ def engine():
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_etcd_passes_what_it_has_passed_before_and_leaves_the_same_bytes(t, engine):
     t.wavetank("check", "--engine", engine).expect(0)
     scenarios = pass_list(t, engine, "sim/engines/etcd/passes.txt")

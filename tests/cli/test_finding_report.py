@@ -199,6 +199,7 @@ def test_the_evidence_and_the_log_have_the_steps_of_a_pending_request(t):
         check("RequestVote" not in block, text)
 
 
+@pytest.mark.slow
 def test_the_title_of_a_stored_finding_is_quoted_as_the_scenarios_statement(t):
     needs_bugs(t)
     script = 'scenario "A leader commits nothing"; cluster 3; elect n1; expect n1 commit 0'
@@ -263,6 +264,7 @@ def test_keys_that_look_like_paths_stay(t, commands):
     assert t.lines("elsewhere/out/json/x.trace.jsonl")[1:] == t.lines("out/json/x.trace.jsonl")[1:]
 
 
+@pytest.mark.slow
 def test_no_folder_stays_wherever_a_note_is_wrapped(t):
     engine = t.write("engine.py", FAILS_WITH_A_PATH)
     t.write("x.scenario", "cluster 3\ntimeout n1\n")

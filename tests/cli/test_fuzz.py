@@ -63,6 +63,7 @@ def test_the_correct_core_has_no_finding(t):
     check(fuzz(t, "--seeds", f"{top - 2}..{top}", code=0)[1]["runs"] == 3, "seeds wrapped around")
 
 
+@pytest.mark.slow
 def test_the_last_line_reproduces_a_finding_that_passes_after_the_fix(t):
     needs_bugs(t)
     out = t.wavetank("fuzz", *LOST_VOTE, "--seeds", "1..500", "--found", "a b").expect(1).out
@@ -181,6 +182,7 @@ def test_each_assertion_of_a_plugin_is_a_finding(t):
     fuzz(t, *fixed, "--seeds", "1..500", code=0)
 
 
+@pytest.mark.slow
 def test_the_search_outlives_a_plugin_that_ends_the_process(t):
     engine = plugin(t, "mine", "if (r->term == 1) _exit(7);")
     (finding,), summary = fuzz(t, *engine, "--seeds", "1..10")

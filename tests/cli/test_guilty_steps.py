@@ -106,6 +106,7 @@ def test_faults_of_a_disk_are_named_with_their_line(t):
     t.wavetank("help", "corrupt").expect(0, out="break safety")
 
 
+@pytest.mark.slow
 def test_planted_bugs_lose_entries_votes_and_terms(t):
     needs_bugs(t)
     for name, sentence in (

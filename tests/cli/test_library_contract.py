@@ -50,6 +50,7 @@ def test_a_cause_has_the_settings_of_its_own_run(t):
         check(only_cause(result)["library"] == library, result.story())
 
 
+@pytest.mark.slow
 def test_the_terminal_and_the_page_show_the_settings_as_plain_text(t):
     text = DEPOSED.format("") + LEASE_READ
     result = conformance(t, text, *READER, "Tag=<b>\x1b", options=())

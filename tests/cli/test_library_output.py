@@ -80,6 +80,7 @@ def test_each_call_has_its_event(t):
     )
 
 
+@pytest.mark.slow
 def test_a_report_has_the_output_of_the_guilty_steps(t):
     for commands in (
         "timeout n1; timeout n2; timeout n1",

@@ -175,6 +175,7 @@ def events(t):
     return [json.loads(line) for line in lines[1:]]
 
 
+@pytest.mark.slow
 def test_what_a_library_may_do_passes(t):
     for name, steps in ALLOWED.items():
         result = play(t, STORED + steps, can=CAN)
@@ -255,6 +256,7 @@ def test_a_wrong_report_is_the_engines_mistake(t):
         play(t, ["cluster 1"], sometimes=names).expect(2, err=text)
 
 
+@pytest.mark.slow
 def test_a_program_exposes_match_indexes(t):
     def expects(match, *lines, can=("match",)):
         leader = step("n1", save(1, "n1"), append(1, noop(1)), role="leader", match=match)

@@ -46,6 +46,7 @@ def etcd():
     return program
 
 
+@pytest.mark.slow
 def test_scenarios_with_names_hold_for_1000_seeds(t):
     t.wavetank("run", "--no-trace", "--seeds", "1..1000", *WITH_NAMES).expect(
         0, out="holds with 1000 seeds")

@@ -263,6 +263,7 @@ def test_a_message_shows_the_fields_that_its_engine_declares(
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_mermaid_draws_the_lifelines_of_a_long_section_to_its_end(t: Case) -> None:
     if not MERMAID.exists():
         pytest.skip("no Mermaid: tools/test --mermaid fetches it")

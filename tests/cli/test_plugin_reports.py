@@ -118,6 +118,7 @@ def test_a_long_diagram_loses_its_middle(t):
     check("left out" not in t.read("out/mermaid/" + file), "--mermaid draws no more")
 
 
+@pytest.mark.slow
 def test_a_finding_cites_no_event_of_another_text(t):
     needs_bugs(t)
     for options in ([], ["--json"]):

@@ -4,6 +4,7 @@ import re
 import shlex
 import sys
 
+import pytest
 from harness import ROOT, check
 
 # Passes lines to the Python template, counts them, and changes the answers.
@@ -47,6 +48,7 @@ def test_the_search_is_the_same_with_fewer_calls(t):
     check(calls * 2 < plain_calls, f"{calls} and {plain_calls} calls")
 
 
+@pytest.mark.slow
 def test_a_failing_order_is_the_same(t):
     for declared in (False, True):
         search(t, declared, expectation="expect n1 leader")[0].expect(1)

@@ -220,6 +220,7 @@ def test_output_of_another_kind_is_refused(t):
     check(seen == {kind_of(s) for s in LAST_RELEASE.iterdir()} == set(OTHERS), seen)
 
 
+@pytest.mark.slow
 def test_its_own_output_is_replaced_atomically_and_keeps_its_permissions(t):
     for output, path in each_output(t):
         attempt(t, output).expect(0)

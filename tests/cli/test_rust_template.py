@@ -74,6 +74,7 @@ def test_a_deep_stack_does_not_hide_the_message(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_a_panic_in_the_first_boot_is_a_contradiction_only_in_the_adapter_alone(t):
     command = ["check", "--quiet", "--engine", str(shared_template(t)[0])]
     t.wavetank(*command, env={"FAULT": "adapter_boot"}).expect(

@@ -102,6 +102,7 @@ def test_the_next_steps_after_import_and_check(t):
             paste(t, command).expect(0)
 
 
+@pytest.mark.slow
 def test_the_server_options_of_import(t):
     address = 'entering follower state: follower="Node at 10.0.0.{}:8300 [Follower]"'
     timeout = UNNAMED.format(1, "heartbeat timeout reached, starting election")

@@ -79,6 +79,7 @@ def test_slow_known_files_leave_time_for_the_search(t: Case) -> None:
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_an_unfinished_run_is_dropped_after_the_overtime(t: Case) -> None:
     """Even seeds start from the first scenario, and odd seeds from the slow one."""
     t.scenario("starts/a.scenario", "cluster 1\n")

@@ -98,6 +98,7 @@ def test_the_report_shows_the_facts_and_the_events_in_words(t):
         check(len(re.findall(r"^  [ >] E", steps, re.M)) <= 14, steps)
 
 
+@pytest.mark.slow
 def test_every_command_of_the_report_works_as_printed(t):
     for name, report in reports(t).items():
         seq = violation_of(t, name)["seq"]
