@@ -22,6 +22,30 @@ func (a *application) Apply(entry *raft.Log) any {
 
 func (a *application) StoreConfiguration(index uint64, _ raft.Configuration) { a.applied = index }
 
+// The library has a path of its own for an FSM with ApplyBatch, and one for an FSM that has neither
+// that nor StoreConfiguration. These modes choose them.
+const modeBatching, modePlain = "batching_fsm", "plain_fsm"
+
+func (a *application) asFSM() raft.FSM {
+	if a.store.node.Mode(modeBatching) {
+		return batchingApplication{a}
+	} else if a.store.node.Mode(modePlain) {
+		return struct{ raft.FSM }{a}
+	}
+	return a
+}
+
+type batchingApplication struct{ *application }
+
+func (a batchingApplication) ApplyBatch(entries []*raft.Log) []any {
+	for _, entry := range entries {
+		if a.applied = entry.Index; entry.Type == raft.LogCommand {
+			a.Apply(entry)
+		}
+	}
+	return make([]any, len(entries))
+}
+
 // Restore is not told an index. The library continues after the store's newest snapshot.
 func (a *application) Restore(snapshot io.ReadCloser) error {
 	data, err := io.ReadAll(snapshot)

@@ -32,7 +32,7 @@ func main() {
 		Can: []string{"pre_vote", "check_quorum", "disruption_guard", "learners", "demote",
 			"batch_max", "pipeline_max", "answers", "watch_unknown"},
 		AlwaysGuardsLeader: true, AlwaysChecksQuorum: true, OrderedLinks: true, Settings: settings,
-		Modes: []string{modeUnchecked, goroutines.OwnTimers},
+		Modes: []string{modeUnchecked, goroutines.OwnTimers, modeBatching, modePlain},
 
 		ForceConfig: goroutines.ForceConfig(recoverCluster),
 	}, start, fieldNames...)
@@ -97,7 +97,7 @@ func start(n *goroutines.Node) *server {
 	config.NoLegacyTelemetry = true
 	setTimeouts(config, n)
 	var err error
-	s.raft, err = raft.NewRaft(config, &s.app, s.store, s.store, s.store, newTransport(n))
+	s.raft, err = raft.NewRaft(config, s.app.asFSM(), s.store, s.store, s.store, newTransport(n))
 	must(err)
 	return s
 }

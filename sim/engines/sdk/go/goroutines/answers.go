@@ -104,6 +104,9 @@ func (s *server) ProposeWithTicket(ticket uint64, command []byte) error {
 	if p.isLate = !p.done; err == nil {
 		s.awaitEntry()
 	}
+	if p.hasLed {
+		s.promiseAnswer(p)
+	}
 	return nil
 }
 

@@ -61,11 +61,30 @@ func (s *server) hasMade(c wavetank.Change) bool {
 	return c.What == "remove" && !votes && !learns
 }
 
-// promiseChange leaves out a change that has nothing to do, because it may still wait its turn.
-func (s *server) promiseChange(c wavetank.Change, wasMade bool) {
-	if !wasMade {
+// isInvalid reports whether a change of one node has nothing to do, or would leave no voter.
+func (s *server) isInvalid(c wavetank.Change) bool {
+	m := s.state.Members
+	endsVote := c.What == "remove" || c.What == "demote"
+	return s.hasMade(c) || endsVote && m != nil && slices.Equal(m.Voters, []string{c.Who})
+}
+
+// promiseChange follows the request for a change. An invalid one has no work to do, but it may wait
+// for its turn behind another call, or for a leader.
+func (s *server) promiseChange(c wavetank.Change, isInvalid bool) {
+	term := s.state.Term
+	if isInvalid {
+		s.promiseReturn("an invalid membership change",
+			func() bool { return s.openChanges == 1 && s.leads() && s.state.Term == term })
+	} else {
 		s.promiseReturn("a membership change", func() bool { return s.hasMade(c) })
 	}
+}
+
+// promiseAnswer follows a write at a leader. The simulator judges it once it is in the log.
+func (s *server) promiseAnswer(p *proposal) {
+	s.promise("the call for a write never returns, although the write is in no log",
+		func() bool { return p.done || p.mayGoOn },
+		func() bool { return s.transferring == "" && s.openChanges == 0 })
 }
 
 // isAtRest reports whether the node knows a leader, has committed its log, and waits for nobody.
