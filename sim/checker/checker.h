@@ -83,6 +83,9 @@ uint64_t sim_check_committed(const sim_check *c);
 /* The highest index up to `to` that the node can commit now, by the membership that it has
  * reported so far.  At least its commit index, unless `to` is lower. */
 uint64_t sim_check_committable(sim_check *c, sim_id node, uint64_t to);
+/* The highest index of the node's log that a former leader may have committed without showing it
+ * (unreported_commits.c), or 0. */
+uint64_t sim_check_decided_by_former_leader(const sim_check *c, sim_id node);
 /* The membership that the node must use by its log, and the index of its entry or 0.  False: it
  * is unknown, or the engine does not promise to follow its log at once. */
 bool sim_check_logged_members(const sim_check *c, sim_id node, sim_membership *out,

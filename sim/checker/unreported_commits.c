@@ -51,3 +51,12 @@ bool check_was_decided(const sim_check *c, const check_node *n, uint64_t index)
     return index <= c->decided.index && c->decided.index >= n->base &&
            c->decided.index <= n->last && check_term_at(n, c->decided.index) == c->decided.term;
 }
+
+uint64_t sim_check_decided_by_former_leader(const sim_check *c, sim_id node)
+{
+    assert(node && node <= c->nodes);
+    for (const check_node *n = &c->at[1]; n <= &c->at[c->nodes]; n++)
+        if (!n->crashed && n->role == SIM_LEADER && n->term == c->decided.term)
+            return 0;
+    return check_was_decided(c, &c->at[node], c->decided.index) ? c->decided.index : 0;
+}

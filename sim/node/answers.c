@@ -25,6 +25,8 @@
 
 enum { PROPOSALS_KEPT = 1 << 14 }; /* an older one is dropped, and ends as unknown */
 
+static const char disk_failed[] = "disk_failed"; /* this reason also leaves the outcome open */
+
 static sim_proposal *proposal_at(const sim *t, uint64_t place)
 {
     return SIM_RING_AT(&t->proposals, place);
@@ -91,7 +93,7 @@ void sim_proposals_stopped(sim *t, const sim_node *n, bool disk, uint64_t cause)
 {
     for (uint64_t i = t->proposals.first; i != t->proposals.last; i++)
         if (proposal_at(t, i)->node == n->id && is_unanswered(proposal_at(t, i)))
-            end_as_unknown(t, proposal_at(t, i), disk ? "disk_failed" : "timeout", cause);
+            end_as_unknown(t, proposal_at(t, i), disk ? disk_failed : "timeout", cause);
 }
 
 /* ---- whose entry is committed ------------------------------------------------------------ */
@@ -164,19 +166,22 @@ static void follow_commit(sim *t, const sim_node *n, uint64_t seq)
 }
 
 /* A leader may report a commit some calls late, and its answer may reach a client earlier.  The
- * index of the proposal's entry if a leader could commit it now (thesis 3.6), or else 0. */
+ * index of the proposal's entry if a leader could commit it now (thesis 3.6), or could have
+ * before it lost its office; or else 0. */
 static uint64_t committable_index(const sim *t, const sim_proposal *p)
 {
     for (const sim_node *n = t->node + 1; n <= t->node + t->nodes; n++) {
-        if (n->view.role != SIM_LEADER || n->view.last.term != n->view.term)
-            continue;
-        for (uint64_t i = n->view.last.index; i > t->proposals.followed; i--) {
+        const bool may_count = n->view.role == SIM_LEADER && n->view.last.term == n->view.term;
+        const uint64_t decided = sim_check_decided_by_former_leader(t->check, n->id);
+        for (uint64_t i = may_count ? n->view.last.index : decided; i > t->proposals.followed;
+             i--) {
             const sim_entry *e = sim_disk_written(&n->disk, i);
             if (!has_command(e) || e->checksum != p->checksum)
                 continue;
             const sim_proposal *author = author_of(t, e);
             if ((!author || author == p) &&
-                sim_check_committable(t->check, n->id, n->view.last.index) >= i)
+                (i <= decided ||
+                 sim_check_committable(t->check, n->id, n->view.last.index) >= i))
                 return i;
         }
     }
@@ -304,6 +309,8 @@ void sim_proposal_answered(sim *t, sim_node *n, const sim_action *answer, uint64
         succeed(t, p, answer->index, cause);
     else if (strcmp(answer->text, SIM_OUTCOME_UNKNOWN) == 0)
         end_as_unknown(t, p, SIM_OUTCOME_UNKNOWN, cause);
+    else if (strcmp(answer->text, disk_failed) == 0)
+        end_as_unknown(t, p, disk_failed, cause);
     else
         fail(t, n, p, answer, cause);
 }

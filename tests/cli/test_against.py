@@ -125,6 +125,19 @@ def test_no_thread_is_stopped(t: Case) -> None:
 
 
 @pytest.mark.slow
+def test_a_crash_is_named_although_the_state_differs_first(t: Case) -> None:
+    findings, _ = compare(t, engine("crashes_at_new_leader"), engine(), 3)
+    assert findings and all("fails in the new build" in f["message"] for f in findings), findings
+
+
+@pytest.mark.slow
+def test_a_lost_capability_is_named(t: Case) -> None:
+    builds = ("--engine", engine("no_snapshots"), "--against", engine())
+    done = t.wavetank("fuzz", "-j1", *builds, "--seeds=1..1")
+    done.expect(0, out="not compared: only the old build can take snapshots")
+
+
+@pytest.mark.slow
 def test_runs_that_a_build_cannot_play_are_counted(t: Case) -> None:
     done = t.wavetank("fuzz", "-j1", "--against", engine(), "--seeds=1..1")
     done.expect(2, out="not compared to their end", err="no run could be compared")

@@ -55,8 +55,9 @@ def test_a_success_may_precede_the_report_of_its_commit(t: Case) -> None:
     answering(t, *LEADS, *steps).expect(0)
 
 
-def test_an_unknown_outcome_promises_nothing(t: Case) -> None:
-    steps = [APPENDS, step("n1", refuse("timeout")), "expect write timeout", COMMITS]
+@pytest.mark.parametrize("why", ["timeout", "disk_failed"])
+def test_an_unknown_outcome_promises_nothing(t: Case, why: str) -> None:
+    steps = [APPENDS, step("n1", refuse(why)), "expect write timeout", COMMITS]
     answering(t, *LEADS, *steps, 'expect n1 state "5"').expect(0)
 
 
@@ -122,6 +123,20 @@ def test_each_attempt_of_a_session_is_judged_by_itself(t: Case) -> None:
         "expect n1 commit 2 and write pending",
     ]
     answering(t, *LEADS, *steps).expect(0)
+
+
+def test_a_forwarded_command_that_is_appended_twice_is_explained(t: Case) -> None:
+    sends = {"do": "send", "to": "n1", "type": "Forward", "term": 1}
+    steps: list[Step] = [
+        *LEADS,
+        step("n2", sends, command='propose n2 "add 5"'),
+        "duplicate n2 -> n1",
+        step("n1", append(2, WRITE), command="deliver n2 -> n1", call="receive"),
+        step("n1", append(3, WRITE), command="deliver n2 -> n1", call="receive"),
+    ]
+    play(t, steps, messages={"Forward": {}}, synchronous_writes=True).expect(
+        1, out="must take a forwarded command only once"
+    )
 
 
 # ---- the manual's example, on the package goroutines ----
@@ -226,3 +241,35 @@ def test_a_forwarded_write_and_a_failure_that_the_adapter_calls_definite(t: Case
     build(t)
     run(t, FORWARDED).expect(1, out="acknowledged is violated")
     assert broken_rule(t) == "library_failure_takes_effect"
+
+
+# n2 commits the write, and loses its office before it has applied the entry.
+APPLIED_LATE = """cluster 2
+preset elected n2
+preempt n2 at "raft.go:1" in "Raft.Propose" before "r.mu.Lock() #2"
+propose n2 "add 1" as write
+settle
+timeout n1
+deliver n1 -> n2 RequestVote
+expect n2 follower commit 1
+proceed n2
+await write ok within 2s
+"""
+RESTORED_LATE = "cluster 1\npreset elected n1\nsnapshot n1\ncrash n1\nrestart n1\n"
+BLOCKED = 'cluster 3\npreset elected n1\npropose n1 "add 13"\nadvance 2s\n'
+
+
+@pytest.mark.slow
+def test_a_hidden_commit_index_is_legal_and_a_write_that_blocks_is_not(t: Case) -> None:
+    example(t)
+    replace(t, "mine/main.go", "Commit: status.Commit", "Commit: s.node.LastApplied()")
+    hand_over = "r.config.Applied <- next"
+    replace(t, "mine/raft/raft.go", hand_over, "time.Sleep(5 * time.Millisecond)\n" + hand_over)
+    blocks = 'if string(command) == "1 add 13" { select {} }\n'
+    propose = "\tif !s.raft.Propose(command) {"
+    replace(t, "mine/main.go", propose, blocks + propose)
+    build(t)
+    for text in (APPLIED_LATE, RESTORED_LATE):
+        run(t, text).expect(0, not_err="warning")
+    t.wavetank("check", "--engine", "mine/engine").expect(0, out=" 0 wrong")
+    run(t, BLOCKED).expect(1, out="the call for a write never returns")

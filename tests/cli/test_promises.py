@@ -121,6 +121,11 @@ advance 2s
         (SAVE + "r.mu.Unlock(); time.Sleep(10 * time.Second); r.mu.Lock()\n", None),
         (SAVE + "r.mu.Unlock(); select {}\n", "the call for a snapshot never returns"),
         ("", "the snapshot is never stored"),
+        pytest.param(
+            "r.mu.Unlock(); select {}\n",
+            "the call for a snapshot never returns",
+            marks=pytest.mark.long,
+        ),
     ],
 )
 def test_a_snapshot_call_ends_with_its_work(t: Case, body: str, symptom: str | None) -> None:
@@ -129,3 +134,19 @@ def test_a_snapshot_call_ends_with_its_work(t: Case, body: str, symptom: str | N
     go(t, "mine", "run", "wavetank/goroutines/builder")
     result = t.wavetank("run", "--engine", "mine/engine", t.scenario("x.scenario", SNAPSHOT))
     result.expect(1 if symptom else 0, out=symptom)
+
+
+@pytest.mark.slow
+def test_an_invalid_change_returns(t: Case) -> None:
+    t.wavetank("new", "--engine", "goroutines", "mine").expect(0)
+    members = "Commit: status.Commit, Members: &s.node.Members"
+    replace(t, "mine/main.go", "Commit: status.Commit", members)
+    change = "func (s *server) Change(wavetank.Change) error { select {} }\n"
+    replace(t, "mine/main.go", "func (s *server) Stop()", change + "func (s *server) Stop()")
+    go(t, "mine", "run", "wavetank/goroutines/builder")
+    run = ("run", "--engine", "mine/engine", "x.scenario")
+    start = "cluster 4\nspare n4\npreset elected n1\n"
+    t.scenario("x.scenario", start + "add n4\nadvance 2s\n")  # n4 may still be catching up
+    t.wavetank(*run).expect(0)
+    t.scenario("x.scenario", start + "add n2\nadvance 2s\n")
+    t.wavetank(*run).expect(1, out="an invalid membership change never returns")

@@ -33,6 +33,8 @@ class Server(main.Server):
         if message.type == "InstallSnapshot":
             assert "crashes" not in EDITS, "a snapshot"
             assert "crashes_elsewhere" not in EDITS, "a snapshot has arrived"
+        if message.type == "AppendEntries" and not self.raft.leader:
+            assert "crashes_at_new_leader" not in EDITS
         super().receive(message)
         if "echoes" in EDITS and message.type == "AppendEntriesReply" and self.raft.commit == 3:
             self.raft.heartbeat()
@@ -63,6 +65,8 @@ def padded(message: raft.Message) -> bytes:
 
 
 DUMPS = pickle.dumps
+if "no_snapshots" in EDITS:
+    del main.Server.snapshot
 if "encodes_otherwise" in EDITS:
     setattr(pickle, "dumps", padded)  # noqa: B010
 wavetank.run(

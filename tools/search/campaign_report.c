@@ -3,6 +3,7 @@
 #include "scenarios/search/situations.h"
 #include "tools/io/files.h"
 #include "tools/io/junit.h"
+#include "tools/search/builds.h"
 #include "tools/search/campaign.h"
 
 #include <inttypes.h>
@@ -188,6 +189,16 @@ static void print_finding(const campaign *c, const finding *f)
     sim_text_free(&lines);
 }
 
+/* The new build decides what a random run does, so no run shows what it has lost. */
+static void put_lost_abilities(sim_text *out)
+{
+    for (sim_need need = 0; need < SIM_NEED_COUNT; need++) {
+        const char *lost = sim_engine_cannot(builds_engine(BUILD_NEW), need);
+        if (lost && !sim_engine_cannot(builds_engine(BUILD_OLD), need))
+            sim_text_format(out, "\nnot compared: only the old build can %s", lost);
+    }
+}
+
 static void print_summary(const campaign *c)
 {
     sim_text text = {0};
@@ -222,6 +233,8 @@ static void print_summary(const campaign *c)
                         "\nruns that were not compared to their end, because a build cannot "
                         "play them: %" PRIu64,
                         c->totals.not_compared);
+    if (builds_are_compared())
+        put_lost_abilities(&text);
     if (c->lacks_stopping_points)
         sim_text_put(&text, "\nno race was tried, because the library has no stopping points");
     sim_text_put(&text, "\nsituations never reached:");

@@ -130,10 +130,10 @@ static void put_deed(const side *s, sim_text *out)
     const trace_event *e = s->differing;
     if (!e)
         sim_text_put(out, "does nothing more");
+    else if (e->seq == s->run->failure || (e == s->input && e->seq + 1 == s->run->failure))
+        sim_text_put(out, s->run->hung ? "hangs" : "fails");
     else if (e == s->input)
         sim_text_put(out, "updates its state");
-    else if (e->seq == s->run->failure)
-        sim_text_put(out, s->run->hung ? "hangs" : "fails");
     else if (e->kind == SIM_EVENT_SEND)
         sim_text_format(out, "sends %s", trace_envelope_of(e)->type);
     else if (e->kind == SIM_EVENT_ROLE)

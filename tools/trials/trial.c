@@ -244,8 +244,22 @@ bool trial_propose(trial *a, sim_id to, const char *command)
     return trial_answered(a, id, "a command to the leader");
 }
 
+/* An adapter may report a commit only once its library has applied the entry, in a wake-up. */
+static void await_late_commits(trial *a, sim_id id)
+{
+    enum { WAKE_UPS_MAX = 8, WAIT_US_MAX = 20000 };
+    const sim_view *view = trial_view(a, id);
+    for (int i = 0; i < WAKE_UPS_MAX && view->commit < view->last.index; i++) {
+        const sim_us now = sim_now(a->t), at = sim_deadline(a->t, id, SIM_TIMER_WAKE);
+        if (at > now + WAIT_US_MAX || !trial_advance(a, at > now ? at - now : 1))
+            break;
+        view = trial_view(a, id);
+    }
+}
+
 bool trial_shows(trial *a, sim_id id, const char *state)
 {
+    await_late_commits(a, id);
     sim_text text = {0};
     sim_text_put(&text, "");
     sim_app_show(a->t, id, &text);

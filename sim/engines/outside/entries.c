@@ -144,8 +144,12 @@ static outside_entry *find_command(outside_node *n, const char *data, size_t len
     }
     outside_child_blame(n->child,
                         "gives %s the entry '%s' at %" PRIu64 "@%" PRIu64
-                        ", and it stands at %" PRIu64 "@%" PRIu64 " already",
-                        name, data, at.index, at.term, e->at.index, e->at.term);
+                        ", and it stands at %" PRIu64 "@%" PRIu64 " already%s",
+                        name, data, at.index, at.term, e->at.index, e->at.term,
+                        sim_json_same(n->call, "receive")
+                            ? "\nOne write would take effect twice. The network can repeat a "
+                              "message, so a leader must take a forwarded command only once."
+                            : "");
     return NULL;
 }
 

@@ -200,6 +200,8 @@ func (n *Node) StoredSnapshot() (last wavetank.EntryID, data []byte) {
 // application executes them.
 type machine struct {
 	states []machineState // since the last Restore, and never empty
+	// The adapter has called LastApplied, so the commit index in its Status may be only that.
+	mayHideCommit bool
 }
 
 type machineState struct {
@@ -207,7 +209,7 @@ type machineState struct {
 	digest string
 }
 
-func newMachine() machine { return machine{[]machineState{{0, wavetank.InitialDigest}}} }
+func newMachine() machine { return machine{states: []machineState{{0, wavetank.InitialDigest}}} }
 
 // Apply is the library's state machine. Call it for each command, wherever the library hands that
 // over. term may be 0 if it is unknown. Entries without a command may be left out.
@@ -229,7 +231,12 @@ func (n *Node) Restore(index uint64, data []byte) {
 
 // LastApplied returns the index of the latest Apply or Restore. It can stand for the commit index
 // of a library that does not reveal that, because Wavetank takes that index as a lower bound.
-func (n *Node) LastApplied() uint64 { return n.states[len(n.states)-1].index }
+func (n *Node) LastApplied() uint64 {
+	n.mayHideCommit = true
+	return n.appliedIndex()
+}
+
+func (m *machine) appliedIndex() uint64 { return m.states[len(m.states)-1].index }
 
 // digestAt returns the digest after the entry at index, if the state machine has passed that.
 // Entries without a command count as passed, because a library need not hand them over.
