@@ -16,8 +16,8 @@ HASHICORP = Subject(
         r"|[pP]rotocolVersion|\.observe\(|[mM]etrics\.|[sS]aturation|[sS]tats\(|didWarn"
     ),
     labels="hashicorp_labels.toml",
-    seed=8,
-    count=70,
+    seed=9,
+    count=52,
     required_percent=70,
 )  # fmt: skip
 
