@@ -17,7 +17,7 @@ HASHICORP = Subject(
     ),
     labels="hashicorp_labels.toml",
     seed=9,
-    count=52,
+    count=58,
     required_percent=70,
 )  # fmt: skip
 
