@@ -61,7 +61,7 @@ class Usage(NamedTuple):
 
 
 def adopt_orphans() -> None:
-    """A process counts only if someone waits for it, and release 0.4.0 kills some engines instead."""
+    """A process counts only if it is waited for, and release 0.4.0 only kills some engines."""
     set_child_subreaper = 36
     if sys.platform == "linux":
         ctypes.CDLL(None).prctl(set_child_subreaper, 1, 0, 0, 0)
