@@ -134,6 +134,7 @@ def test_a_snapshot_call_ends_with_its_work(t: Case, body: str, symptom: str | N
     go(t, "mine", "run", "wavetank/goroutines/builder")
     result = t.wavetank("run", "--engine", "mine/engine", t.scenario("x.scenario", SNAPSHOT))
     result.expect(1 if symptom else 0, out=symptom)
+    assert ("deadlock" in result.out) == ("never returns" in (symptom or ""))
 
 
 @pytest.mark.slow

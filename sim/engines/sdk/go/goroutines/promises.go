@@ -19,30 +19,33 @@ type promise struct {
 	symptom string
 	isKept  func() bool
 	isDue   func() bool // the work that it waits for is done
+	// The call has returned, so nothing waits and a broken promise is no deadlock.
+	hasReturned bool
 
 	wasDue bool
 	since  time.Duration // on the simulator's clock
 }
 
-func (s *server) promise(symptom string, isKept, isDue func() bool) {
-	if !isKept() {
-		s.promises = append(s.promises, &promise{symptom: symptom, isKept: isKept, isDue: isDue})
+func (s *server) promise(p *promise) {
+	if !p.isKept() {
+		s.promises = append(s.promises, p)
 	}
 }
 
 // promiseReturn demands that the latest request returns once its work is done.
 func (s *server) promiseReturn(what string, isDone func() bool) {
 	t := s.lastRequest
-	s.promise("the call for "+what+" never returns", func() bool { return t.done }, isDone)
+	s.promise(&promise{symptom: "the call for " + what + " never returns",
+		isKept: func() bool { return t.done }, isDue: isDone})
 }
 
 // promiseSnapshot follows the request for a snapshot at this index. A newer one serves as well.
 func (s *server) promiseSnapshot(index uint64) {
 	t := s.lastRequest
-	isStored := func() bool { return s.n.newestSaved >= index }
 	s.promiseReturn("a snapshot", func() bool { return true }) // it needs no other node
-	s.promise("the call for a snapshot has succeeded, but the snapshot is never stored",
-		func() bool { return isStored() || t.err != nil }, func() bool { return t.done })
+	s.promise(&promise{symptom: "the call for a snapshot has succeeded, but the snapshot is never stored",
+		isKept: func() bool { return s.n.newestSaved >= index || t.err != nil },
+		isDue:  func() bool { return t.done }, hasReturned: true})
 }
 
 // hasMade reports whether the node's members are as a change of one node wants them.
@@ -82,9 +85,9 @@ func (s *server) promiseChange(c wavetank.Change, isInvalid bool) {
 
 // promiseAnswer follows a write at a leader. The simulator judges it once it is in the log.
 func (s *server) promiseAnswer(p *proposal) {
-	s.promise("the call for a write never returns, although the write is in no log",
-		func() bool { return p.done || p.mayGoOn },
-		func() bool { return s.transferring == "" && s.openChanges == 0 })
+	s.promise(&promise{symptom: "the call for a write never returns, although the write is in no log",
+		isKept: func() bool { return p.done || p.mayGoOn },
+		isDue:  func() bool { return s.transferring == "" && s.openChanges == 0 }})
 }
 
 // isAtRest reports whether the node knows a leader, has committed its log, and waits for nobody.
@@ -111,8 +114,11 @@ func (s *server) judgePromises() (hasRun bool) {
 		if hasRun || s.simulated-p.since < 2*s.n.ElectionMax || !s.isAtRest() {
 			return false
 		}
-		hasRun = true
-		s.awaitOrFail(p.symptom, p.isKept)
+		if hasRun = true; !p.hasReturned {
+			s.awaitOrFail(p.symptom, p.isKept)
+		} else if s.neverHolds(p.isKept) {
+			s.n.Answer.Failed(p.symptom)
+		}
 		return true
 	})
 	return hasRun
