@@ -19,6 +19,16 @@ typedef struct totals {
     uint64_t runs, events, accused_runs;
 } totals;
 
+/* hashicorp/raft has real races (docs/libraries.md), so a rule that is broken after a stopped
+ * thread has gone on may be a true finding. */
+static uint64_t events_before_race(const trace *t)
+{
+    uint64_t n = 0;
+    while (n < t->events_n && t->events[n].kind != SIM_EVENT_PROCEED)
+        n++;
+    return n;
+}
+
 /* The beginning of a scenario may be invalid, if a line of it needs a later one. */
 static void judge_text(uint64_t seed, const sim_text *text, bool is_whole, totals *sum)
 {
@@ -33,7 +43,7 @@ static void judge_text(uint64_t seed, const sim_text *text, bool is_whole, total
         exit(2);
     }
     trace_breaches found;
-    trace_breaches_find(ran.trace, ran.trace->events_n, &found);
+    trace_breaches_find(ran.trace, events_before_race(ran.trace), &found);
     sum->runs++;
     sum->events += ran.trace->events_n;
     if (found.n)
