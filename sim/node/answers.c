@@ -165,6 +165,17 @@ static void follow_commit(sim *t, const sim_node *n, uint64_t seq)
     }
 }
 
+/* The leader may then already count with members that it has not reported. */
+static bool has_unfinished_change(const sim *t, const sim_node *leader)
+{
+    for (uint64_t i = leader->view.last.index; i > t->proposals.followed; i--) {
+        const sim_entry *e = sim_disk_written(&leader->disk, i);
+        if (e && e->kind == SIM_ENTRY_CONFIG)
+            return true;
+    }
+    return false;
+}
+
 /* A leader may report a commit some calls late, and its answer may reach a client earlier.  The
  * index of the proposal's entry if a leader could commit it now (thesis 3.6), or could have
  * before it lost its office; or else 0. */
@@ -180,7 +191,7 @@ static uint64_t committable_index(const sim *t, const sim_proposal *p)
                 continue;
             const sim_proposal *author = author_of(t, e);
             if ((!author || author == p) &&
-                (i <= decided ||
+                (i <= decided || (may_count && has_unfinished_change(t, n)) ||
                  sim_check_committable(t->check, n->id, n->view.last.index) >= i))
                 return i;
         }

@@ -182,6 +182,16 @@ def test_a_commit_by_the_members_of_a_change_in_the_same_call_breaks_no_rule(t):
     result.expect(1, out="expected n4 commit 0", not_out="knows to be only on")
 
 
+def test_a_success_by_members_that_are_not_reported_yet_is_no_violation(t):
+    """With its promotion, n3 completes a majority for the write. n1 reports both facts later."""
+    text = (
+        'cluster 3\nlearner n3\nelect n1\nshutdown n2\npropose n1 "add 1" as write\nsettle\n'
+        "promote n3 at n1\nawait write ok within 1s\n"
+    )
+    scenario = t.scenario("x.scenario", text)
+    t.wavetank("run", "--engine", engine("plugin"), scenario, env={"STYLE": "1018"}).expect(0)
+
+
 def test_pre_votes_of_rounds_that_left_together_break_no_rule(t):
     """Three rounds of n2 wait for its disk. The answers to the first two count for nothing."""
     text = (
