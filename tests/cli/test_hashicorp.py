@@ -120,3 +120,27 @@ restart n1
 def test_the_report_has_the_librarys_log(t):
     t.scenario("wrong.scenario", "cluster 3\nelect n1\nexpect n1 follower\n")
     t.wavetank("run", "--engine", engine(), "wrong.scenario").expect(1, out="election won")
+
+
+def test_a_deposed_leader_does_not_send_the_adapters_initial_snapshot(t):
+    """Its thread for n4 goes on after the log is truncated, and looks for a snapshot instead."""
+    t.scenario("deposed.scenario", """
+cluster 5
+option pre_vote on
+preset elected n3
+propose n3 "add 1"
+propose n3 "add 1"
+preempt n3 at "state.go:128"
+heartbeat n3
+drop all
+timeout n2
+timeout n5
+settle
+timeout n1
+settle until n1 leader
+settle only n1 n3
+proceed n3
+settle
+""")
+    t.wavetank("run", "--engine", engine(), "deposed.scenario").expect(0)
+    check('"InstallSnapshot"' not in t.read("out/json/deposed.trace.jsonl"), "a snapshot is sent")

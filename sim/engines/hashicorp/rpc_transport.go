@@ -2,6 +2,7 @@ package main
 
 import (
 	"bytes"
+	"errors"
 	"io"
 
 	"wavetank/goroutines"
@@ -98,6 +99,9 @@ func (t *transport) TimeoutNow(to raft.ServerID, _ raft.ServerAddress,
 
 func (t *transport) InstallSnapshot(to raft.ServerID, _ raft.ServerAddress,
 	request *raft.InstallSnapshotRequest, reply *raft.InstallSnapshotResponse, data io.Reader) error {
+	if request.LastLogIndex == 0 { // it is loadStore's, so the library itself would have none to send
+		return errors.New("no snapshots found")
+	}
 	snapshot, err := io.ReadAll(data)
 	must(err)
 	return t.node.Call(string(to), &snapshotRequest{*request, snapshot}, reply)

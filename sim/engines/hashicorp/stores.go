@@ -155,12 +155,8 @@ func (s *snapshot) Close() error {
 	// The library also keeps entries that follow another entry than the snapshot's last. They
 	// are appended again, so that the run goes on and shows what they do.
 	var kept []*raft.Log
-	for index := last.Index + 1; ; index++ {
-		entry := new(raft.Log)
-		if s.store.GetLog(index, entry) != nil {
-			break
-		}
-		kept = append(kept, entry)
+	for e := new(raft.Log); s.store.GetLog(last.Index+uint64(len(kept))+1, e) == nil; e = new(raft.Log) {
+		kept = append(kept, e)
 	}
 	s.store.node.Append(last.Index+1, toEntries(kept)...)
 	return nil
