@@ -39,7 +39,7 @@ from tools.testing.mutants import Mutant
 MARKED_PERCENT = {"single": marked_steps.MARKED_PERCENT, "pairs": 70, "lab": 60}
 MISLED_PERCENT = 5
 RUNS = {"template": 180, "lab": 40}
-RACE_RUNS, SECOND_MUTANTS, SECOND_TRIES = 400, 16, 4
+RACE_RUNS, SECOND_MUTANTS, SECOND_TRIES = 400, 32, 8
 # A second mutant that makes messages circle would otherwise run for minutes.
 LIMITS = {"settle_limit": 2000, "advance_limit": 20000}
 WORKS_AT_ALL = 'cluster 3\nelect n1\npropose n1 "add 1" as w\nawait w ok within 1s\n'
