@@ -191,6 +191,16 @@ bool sim_adds_stopped(const sim *t, sim_id node, sim_set servers)
            servers & t->removed & ~(v->voters | v->outgoing | v->learners);
 }
 
+void sim_cannot_add_again(sim *t, const sim_node *n, uint64_t cause)
+{
+    sim_text text = {0};
+    sim_text_format(&text,
+                    SIM_UNSUPPORTED "the engine '%s' cannot add a node again after its removal",
+                    t->engine->name);
+    sim_engine_failed(t, n->id, text.at, cause);
+    sim_text_free(&text);
+}
+
 bool sim_change_is_unsupported(sim *t, const sim_node *n, const sim_request_args *change,
                                uint64_t cause)
 {
@@ -200,11 +210,6 @@ bool sim_change_is_unsupported(sim *t, const sim_node *n, const sim_request_args
         adds ? sim_one(change->who) : change->wanted.voters | change->wanted.learners;
     if (!sim_adds_stopped(t, n->id, servers))
         return false;
-    sim_text text = {0};
-    sim_text_format(
-        &text, SIM_UNSUPPORTED "the engine '%s' cannot add a node again after its removal",
-        t->engine->name);
-    sim_engine_failed(t, n->id, text.at, cause);
-    sim_text_free(&text);
+    sim_cannot_add_again(t, n, cause);
     return true;
 }

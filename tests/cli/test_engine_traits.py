@@ -24,6 +24,22 @@ def test_a_server_that_stops_when_removed_cannot_be_added_again(t):
         after_removal(t, change, True).expect(0, out="1 passed")
 
 
+def test_a_promotion_that_adds_a_stopped_node_again_is_not_applicable(t):
+    def promote(*actions, **answer):
+        steps = [
+            "cluster 2",
+            step("n1", save(1, "n1"), append(1, noop(1)), role="leader"),
+            step("n1", append(2, config(1, "n1")), voters="n1"),
+            step("n1", commit=2),
+            step("n1", *actions, command="promote n2", **answer),
+        ]
+        return play(t, steps, stops_when_removed=True, can=["change", "learners"])
+
+    added = promote(append(3, config(1, "n1 n2")), voters="n1 n2")
+    added.expect(0, out="cannot add a node again after its removal")
+    promote(refused="unknown_node").expect(0, out="1 passed")
+
+
 def test_a_refused_transfer_leaves_no_target_in_an_answer_without_state(t):
     refusal = step("n1", command="transfer n1 -> n2", refused="unknown_node")
     steps = ["cluster 2", refusal, "expect n1 transferring nobody"]
