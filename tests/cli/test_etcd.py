@@ -236,3 +236,29 @@ def test_each_server_writes_the_librarys_log_with_simulated_time(t, engine):
     for line in ("raft2000/01/01 00:00:00.200000 INFO: 1 became leader at term 1",
                  "raft2000/01/01 00:00:00.205000 INFO: 1 became follower at term 1"):
         check(lines.count(line) == 1, "\n".join(lines))
+
+
+@pytest.mark.slow
+def test_a_late_refusal_of_a_pre_vote_may_count_instead_of_the_grant(t, engine):
+    t.scenario("late.scenario", """
+cluster 3
+option pre_vote on
+elect n3
+converge
+propose n3 "add 1"
+deliver n3 -> n1
+timeout n1
+drop all n1 -> n2
+timeout n2
+hold n1 -> n2
+deliver n2 -> n1 PreVote
+deliver n3 -> n2 AppendEntries
+crash n3
+timeout n2
+deliver n2 -> n1 PreVote
+release n1 -> n2
+settle
+expect n2 leader
+""")
+    t.wavetank("run", "--engine", engine, "late.scenario").expect(
+        1, out="found n2 pre_candidate", not_out="starts no election")

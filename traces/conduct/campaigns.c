@@ -67,6 +67,8 @@ static void on_event(review *r, server *s, const trace_event *e)
     const trace_envelope *m = sim_event_is_message(e->kind) ? trace_envelope_of(e) : NULL;
     if (e->kind == SIM_EVENT_DELIVER && m->rpc == TRACE_RPC_VOTE && m->reply)
         count_vote(s, e);
+    if (e->kind == SIM_EVENT_DELIVER && m->rpc == TRACE_RPC_PRE_VOTE && m->reply && !is_yes(e))
+        s->pre_vote_refusals |= sim_one(m->head.from);
     if (e->kind == SIM_EVENT_SEND && m->rpc == TRACE_RPC_VOTE && !m->reply)
         s->sent_term = m->head.term;
     if (e->kind == SIM_EVENT_SEND && m->rpc == TRACE_RPC_APPEND && !m->reply)
@@ -74,7 +76,7 @@ static void on_event(review *r, server *s, const trace_event *e)
     if (e->kind == SIM_EVENT_SEND && m->rpc == TRACE_RPC_PRE_VOTE && !m->reply) {
         s->pre_vote_round = s->reaction.input ? s->reaction.input : e;
         s->pre_vote_requests[m->head.to] = e;
-        s->pre_votes = 0;
+        s->pre_votes = s->pre_vote_refusals = 0;
     }
     if (e->kind == SIM_EVENT_DELIVER &&
         sim_is_request(sim_message_classify(m->type), SIM_RPC_TIMEOUT_NOW))
@@ -152,11 +154,14 @@ static void judge_count(review *r, server *s, const trace_node *after)
 }
 
 /* With pre-vote (thesis 9.6), the election that a timeout starts begins at a quorum of these.
- * The requests of several rounds can wait for one write, and then leave together. */
+ * The requests of several rounds can wait for one write, and then leave together.  A library
+ * may count only the first answer of each node, even if that is the late refusal of an earlier
+ * round. */
 static void judge_pre_votes(review *r, server *s, const trace_node *after)
 {
     const reaction *re = &s->reaction;
     if (!reaction_takes(re, TRACE_RPC_PRE_VOTE, true) || !is_yes(re->input) || !re->request ||
+        sim_has(s->pre_vote_refusals, re->message->head.from) ||
         re->request->seq < s->calls[re->message->head.from].given_up_at ||
         re->request != s->pre_vote_requests[re->message->head.from] ||
         re->request < s->pre_vote_round || re->input->as->message.ignored)

@@ -114,6 +114,7 @@ typedef struct server {
     const trace_event *pre_vote_requests[SIM_NODES_MAX + 1]; /* the latest to each server */
     const trace_event *transfer; /* the latest TimeoutNow that it has got */
     sim_set pre_votes;           /* that it has certainly counted in that round */
+    sim_set pre_vote_refusals;   /* that have arrived in that round, also late ones */
     duty election;
     const trace_event *ignored_timer; /* the first since that duty */
 
