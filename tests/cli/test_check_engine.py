@@ -126,6 +126,14 @@ def another(t, was, becomes):
     return t.path("another/main.py")
 
 
+@pytest.mark.slow
+def test_a_snapshot_that_is_not_taken_is_not_called_refused(t):
+    t.write("between.py", BETWEEN % (
+        GOOD, "if call['call'] == 'snapshot': answer['do'] = []"))
+    t.wavetank("check", "--engine", f"{PYTHON} between.py").expect(
+        1, out="n1 has applied a command, but takes no snapshot", not_out="nothing_to_snapshot")
+
+
 def test_entries_may_wait_for_the_next_heartbeat(t):
     waits = {"MISTAKE": "entries wait"}
     t.wavetank("check", "--engine", built(MISTAKEN), env=waits).expect(0, out="0 wrong")

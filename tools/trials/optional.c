@@ -123,13 +123,17 @@ static bool catch_up(trial *a, sim_id leader)
     return trial_heartbeat(a, leader);
 }
 
-/* The lab's adapter takes no snapshot if CommandIndex is not the log's index. */
-static bool cannot_take_snapshot(trial *a, uint64_t request)
+/* Whether the library has declined the snapshot, or is still at work, cannot be seen. */
+static bool takes_no_snapshot(trial *a, uint64_t request)
 {
     sim_request r;
-    if (!(a->engine->can & SIM_CAN_MIRRORS_MEMORY) || !request ||
-        !sim_request_of(a->t, request, &r) || r.status != SIM_STATUS_FAILED)
+    if (!request || !sim_request_of(a->t, request, &r) || r.status != SIM_STATUS_FAILED)
         return false;
+    if (!(a->engine->can & SIM_CAN_MIRRORS_MEMORY))
+        return !trial_expect(a, false,
+                             "n1 has applied a command, but takes no snapshot when it is asked "
+                             "to: `compact` in the answer to `snapshot`");
+    /* The lab's adapter takes none if CommandIndex is not the log's index. */
     a->is_unsupported = true;
     sim_text_put(&a->remark, "not judged, because no snapshot was taken");
     return true;
@@ -143,7 +147,7 @@ bool try_snapshot(trial *a)
     if (!trial_propose(a, 1, "add 5"))
         return false;
     const uint64_t id = trial_snapshot(a, 1);
-    if (!trial_settle(a) || cannot_take_snapshot(a, id) ||
+    if (!trial_settle(a) || takes_no_snapshot(a, id) ||
         !trial_answered(a, id, "a snapshot of n1 (`compact` in the answer to it)"))
         return false;
     trial_heal(a);
