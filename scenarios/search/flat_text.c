@@ -3,6 +3,7 @@
 #include "scenarios/lang/stepper.h"
 #include "sim/base/memory.h"
 
+#include <assert.h>
 #include <ctype.h>
 #include <stdlib.h>
 #include <string.h>
@@ -223,4 +224,26 @@ void search_fold_repeats(const char *text, sim_text *out)
         from += rounds * period;
     }
     free(lines.at);
+}
+
+bool search_delay_request(const search_lines *lines, size_t at, sim_text *out)
+{
+    static const char requests[] = "propose read add remove promote demote transfer snapshot";
+    assert(at < lines->n);
+    size_t preempt = at, proceed = at;
+    while (preempt && !search_line_is(lines->at[preempt], "preempt proceed"))
+        preempt--;
+    while (proceed + 1 < lines->n && !search_line_is(lines->at[proceed], "proceed"))
+        proceed++;
+    if (!search_line_is(lines->at[at], requests) ||
+        !search_line_is(lines->at[preempt], "preempt") ||
+        !search_line_is(lines->at[proceed], "proceed"))
+        return false;
+    sim_text_clear(out);
+    search_lines_copy(lines, 0, preempt, out);
+    search_lines_copy(lines, preempt + 1, at, out);
+    search_lines_copy(lines, at + 1, proceed, out);
+    search_lines_copy(lines, at, at + 1, out);
+    search_lines_copy(lines, proceed + 1, lines->n, out);
+    return true;
 }

@@ -47,6 +47,10 @@ unsigned long search_last_node_in_titles(const search_lines *lines);
 /* Appends the line for a cluster without node `gone`, in which the later nodes move down.  A
  * list of nodes loses the name, and any other line that has it is dropped. */
 void search_renumber_line(const char *line, unsigned gone, sim_text *out);
+/* A stop in a client's call may only delay that call.  If line `at` is a request between a
+ * `preempt` and a `proceed`, this replaces `out` by the text that has neither of the two, and
+ * the request in the place of the `proceed`. */
+bool search_delay_request(const search_lines *lines, size_t at, sim_text *out);
 /* Appends the word, a blank and the text in quotes, such that it has no variable. */
 void search_write_quoted(const char *word, const char *text, sim_text *out);
 

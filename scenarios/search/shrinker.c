@@ -360,6 +360,9 @@ static void simplify_lines(shrinker *s)
     for (size_t i = 0; i < s->setup_n; i++)
         while (has_list_of_modes(s->lines.at[i]) && try_fewer_modes(s, s->lines.at[i]))
             continue;
+    for (size_t i = s->setup_n; i < s->lines.n; i++)
+        if (search_delay_request(&s->lines, i, &s->candidate))
+            try_candidate(s);
     for (size_t i = s->setup_n; i < s->lines.n; i++) {
         if (search_line_is(s->lines.at[i], "repeat"))
             reduce_rounds(s, i);

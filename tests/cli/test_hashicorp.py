@@ -144,3 +144,21 @@ settle
 """)
     t.wavetank("run", "--engine", engine(), "deposed.scenario").expect(0)
     check('"InstallSnapshot"' not in t.read("out/json/deposed.trace.jsonl"), "a snapshot is sent")
+
+
+def test_shrinking_removes_a_stop_that_only_delays_a_request(t):
+    t.scenario("late.scenario", """
+cluster 3
+preset elected n1
+preempt n1 at "api.go:875"
+propose n1 "add 1"
+isolate n1
+elect n2
+heal
+heartbeat n2
+deliver n2 -> n1
+proceed n1
+""")
+    t.wavetank("shrink", "--engine", engine(), "late.scenario").expect(1, out="Log Matching")
+    shrunk = t.read("found/late-shrunk.scenario")
+    check("preempt" not in shrunk and "propose" in shrunk, shrunk)
