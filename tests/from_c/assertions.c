@@ -76,7 +76,8 @@ START_TEST(text)
     const char *name = getenv("FAULT"), *scenario = getenv("TEXT");
     sim_engine chosen = *engine();
     for (int i = CRASHES; i <= VARIES; i++)
-        fault = name && strcmp(name, faults[i]) == 0 ? i : (int)fault;
+        if (name && strcmp(name, faults[i]) == 0)
+            fault = (unsigned)i;
     chosen.unrepeatable = name && strcmp(name, faults[4]) == 0;
     chosen.receive = name && strcmp(name, faults[5]) == 0 ? NULL : chosen.receive;
     ck_assert_scenario(&chosen, scenario);
