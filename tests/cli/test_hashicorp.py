@@ -117,6 +117,14 @@ restart n1
     check(boots == ["00", "03"], log)
 
 
+def test_its_log_has_no_silence_that_is_longer_than_the_run(t):
+    t.scenario("down.scenario", "cluster 3\nelect n1\ncrash n2\nadvance 3s\n")
+    t.wavetank("run", "--engine", engine(), "down.scenario",
+               env={"WAVETANK_ENGINE_LOGS": "logs"}).expect(0)
+    check("failed to contact: server-id=n2\n" in t.read("logs/n1.log"), t.read("logs/n1.log"))
+    t.wavetank("import", "logs").expect(0, not_out="was unreachable")
+
+
 def test_the_report_has_the_librarys_log(t):
     t.scenario("wrong.scenario", "cluster 3\nelect n1\nexpect n1 follower\n")
     t.wavetank("run", "--engine", engine(), "wrong.scenario").expect(1, out="election won")

@@ -10,8 +10,8 @@
 //
 // A call fails at the first timer after two round trips and at least one heartbeat interval, so a
 // slow reply counts as lost. In the library's clock a heartbeat interval takes one minute (see
-// timeouts.go). That hides its retry backoff, and stretches the durations inside its log lines. In
-// the mode own_timers, the library has real durations, with its jitter and its backoff.
+// timeouts.go). That hides its retry backoff. In the mode own_timers, the library has real
+// durations, with its jitter and its backoff.
 package main
 
 import (

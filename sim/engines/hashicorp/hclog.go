@@ -1,8 +1,10 @@
 package main
 
 import (
+	"io"
 	"os"
 	"path/filepath"
+	"regexp"
 	"time"
 
 	"wavetank/goroutines"
@@ -16,18 +18,17 @@ var logEpoch = time.Date(2000, time.January, 1, 0, 0, 0, 0, time.UTC)
 // logFiles stay open, so a restarted server appends and a new process starts with empty files.
 var logFiles = map[string]*os.File{}
 
-// A serverLog discards the lines of the shutdown that follows a crash.
-type serverLog struct {
-	node    *goroutines.Node
-	outputs []*os.File
-}
+// A serverLog omits how long a peer has been silent, which the library measures on its own clock.
+type serverLog struct{ io.Writer }
+
+var silentFor = regexp.MustCompile(`(failed to contact: .*) time=\S+`)
 
 // newLogger returns a logger like the library's default one, but with the simulator's time. It
 // writes to standard error if the run keeps that, and to NODE.log in $WAVETANK_ENGINE_LOGS.
 func newLogger(n *goroutines.Node) hclog.Logger {
-	l := serverLog{node: n}
+	var outputs []io.Writer
 	if n.Log {
-		l.outputs = append(l.outputs, os.Stderr)
+		outputs = append(outputs, os.Stderr)
 	}
 	if folder := os.Getenv("WAVETANK_ENGINE_LOGS"); folder != "" {
 		if logFiles[n.Name] == nil {
@@ -36,21 +37,19 @@ func newLogger(n *goroutines.Node) hclog.Logger {
 			must(err)
 			logFiles[n.Name] = file
 		}
-		l.outputs = append(l.outputs, logFiles[n.Name])
+		outputs = append(outputs, logFiles[n.Name])
 	}
-	if l.outputs == nil {
+	if outputs == nil {
 		return hclog.NewNullLogger()
 	}
-	return hclog.New(&hclog.LoggerOptions{Name: "raft", Level: hclog.Debug, Output: l,
-		TimeFn: func() time.Time { return logEpoch.Add(n.Now()) }})
+	return hclog.New(&hclog.LoggerOptions{Name: "raft", Level: hclog.Debug,
+		Output:  serverLog{io.MultiWriter(outputs...)},
+		Exclude: func(hclog.Level, string, ...any) bool { return n.Crashed() }, // its shutdown
+		TimeFn:  func() time.Time { return logEpoch.Add(n.Now()) }})
 }
 
 func (l serverLog) Write(line []byte) (int, error) {
-	for _, file := range l.outputs {
-		if !l.node.Crashed() {
-			_, err := file.Write(line)
-			must(err)
-		}
-	}
+	_, err := l.Writer.Write(silentFor.ReplaceAll(line, []byte("$1")))
+	must(err)
 	return len(line), nil
 }
