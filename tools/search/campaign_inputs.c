@@ -117,10 +117,11 @@ static int judge(const campaign *c, const char *path, const char *text, search_v
 {
     cmd_catch_interrupt();
     pool_describe_calls("running", path);
-    if (!cmd_interrupted)
+    const bool runs = !cmd_interrupted;
+    if (runs)
         worker_judge_isolated(&(search_trial){.text = text, .bugs = c->bugs}, verdict);
     pool_describe_calls(NULL, NULL);
-    if (cmd_interrupted) {
+    if (!runs || cmd_interrupted) {
         *verdict = (search_verdict){0};
         return campaign_report_interrupt(path);
     }

@@ -3,6 +3,7 @@
 
 #include "sim/base/json.h"
 
+#include <assert.h>
 #include <ctype.h>
 #include <string.h>
 
@@ -141,6 +142,7 @@ bool json_log_flatten(log_span object, sim_arena *arena, json_log *record, sim_t
         if (value->text == found[MESSAGE] || value->text == found[MODULE] ||
             value->text == found[TIME] || meaning_of(value) == DROPPED)
             continue;
+        assert(value->text);
         const bool quoted = value->first || strchr(value->text, ' ');
         sim_text_put(out, separator);
         sim_text_put(out, value->name);

@@ -112,7 +112,7 @@ static void say_kinds(inquiry *q, sim_id id, uint64_t up_to)
         [SIM_ENTRY_SESSION] = {"the start of a client's session", "starts of sessions"},
     };
     uint64_t counts[SIM_ENTRY_KIND_COUNT] = {0};
-    const char *ids[SIM_ENTRY_KIND_COUNT][LISTED_MAX];
+    const char *ids[SIM_ENTRY_KIND_COUNT][LISTED_MAX] = {{NULL}};
     const uint64_t first = wait_node(q, id)->snapshot.index + 1;
     for (sim_entry_id entry = {first, 0}; entry.index <= up_to; entry.index++) {
         sim_entry_kind kind = kind_at(q, id, &entry);

@@ -2,6 +2,7 @@
 #include "sim/base/memory.h"
 #include "tests/engines/styles/json_values.h"
 
+#include <assert.h>
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -334,6 +335,7 @@ static raft_config read_config(const node *n, const sim_json *call)
 {
     const sim_json *limits = sim_json_get(call, "limits");
     const sim_json *election = sim_json_get(call, "election")->first;
+    assert(election && election->next);
     return (raft_config){.id = read_name(n, sim_json_get(call, "node")),
                          .first = read_members(n, sim_json_get(call, "members")),
                          .election_min = election->number,
