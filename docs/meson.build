@@ -3,8 +3,9 @@ docs_programs = [] # what the Python tests need
 if check.found()
   partitioned_leader = executable('partitioned_leader', 'examples/partitioned_leader.c',
     dependencies: [c_tests_dep, check])
-  test('example partitioned_leader', partitioned_leader, protocol: 'tap', env: tap,
-    suite: 'docs')
+  # It has no tags, and fails if no case runs, so the setup `slow` must not select by tags here.
+  test('example partitioned_leader', find_program('env'), protocol: 'tap', env: tap,
+    args: ['-u', 'CK_INCLUDE_TAGS', partitioned_leader], suite: 'docs')
   docs_programs += partitioned_leader
 endif
 

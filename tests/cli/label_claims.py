@@ -36,7 +36,8 @@ def words_in(texts):
 
 class Words:
     def __init__(self, text):
-        self.rest = f" {text} ".replace("_ ", "_")  # a long word is broken after an underscore
+        # A long word is broken after an underscore or a hyphen, or before a capital.
+        self.rest = re.sub(r"(_|\bpre-|\bInstall) ", r"\1", f" {text} ")
 
     def take(self, pattern):
         found = re.search(rf"(?<= )(?:{pattern})(?=[ ;])", self.rest)
@@ -70,9 +71,11 @@ def reason_of(run, reply):
     if "later term" in reply["why"]:
         return "stale term"
     if "lacks" in reply["why"]:
-        last = run.state(reply["node"], run.delivery_of(reply)["seq"])["last"]
+        # A refusal that waits for the disk can be older than an accepted request with its index.
+        ends = (run.state(reply["node"], e["seq"])["last"] for e in run.deliveries_of(reply))
+        last = next(end for end in ends if index_of(end) < reply["prev"])
         return "log is empty" if last == "0@0" else f"log ends at {last}"
-    request = run.sends[run.delivery_of(reply)["id"]]
+    request = run.sends[next(run.deliveries_of(reply))["id"]]
     return rf"has {index_of(request['prev'])}@\d+, not {request['prev']}"
 
 

@@ -119,7 +119,7 @@ def test_a_library_in_the_adapters_package_keeps_its_points_beside_another_packa
     go(t, "mine", *BUILD)
     run(t).expect(1, out="Log Matching")
     t.wavetank("check", "--engine", ENGINE).expect(
-        0, out="these packages:\n  engine without main.go\n  engine/extra\nmine")
+        0, out="these packages:\n  engine without main.go\n  engine/extra\nnot judged:")
 
 
 def test_a_library_without_points_is_named_by_check_and_fuzz(t):

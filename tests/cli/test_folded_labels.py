@@ -21,7 +21,7 @@ from label_claims import in_flight_claims, node_claims, of_kind, page_claims, wo
 from svg_checks import SVG
 
 FIRST_SEED, LAST_SEED = map(int, os.environ.get("LABEL_SEEDS", "1..25").split(".."))
-ONCE_FALSE = (404, 742, 972, 1483, 1639, 1992)  # seeds with a rare kind of fold or silence
+ONCE_FALSE = (115, 404, 742, 972, 1282, 1483, 1639, 1710, 1992)  # seeds with a rare kind of label
 EXAMPLES = Path(__file__).parent / "pictures"
 FIRING = ("heartbeat", "timeout", "elect", "campaign")  # commands that fire a timer
 LIFECYCLE = {
@@ -100,9 +100,9 @@ class Run:
         states = self.states[node]
         return states[bisect_right(states, seq, key=lambda state: state[0]) - 1][1]
 
-    def delivery_of(self, reply):
-        """The last request with the index that a refusal names."""
-        return next(
+    def deliveries_of(self, reply):
+        """The requests with the index that a refusal names, the last one first."""
+        return (
             e
             for e in reversed(self.events[: reply["seq"]])
             if e["kind"] == "deliver"

@@ -79,7 +79,7 @@ def false_claims(text, events):
         rf"{NAMES} keeps? voting for (n\d) \({COUNT} votes {SINCE}\)":
             lambda nodes, to, count, since: number(count)
             == len(sent(since, names(nodes), "RequestVoteReply", to=to, granted="yes")),
-        rf"(n\d) received no AppendEntriesReply from the voters {NAMES} in the \S+ {SINCE}":
+        rf"(n\d) received no AppendEntriesReply from the voters? {NAMES} in the \S+ {SINCE}":
             lambda node, voters, since: not find(since, "role", node=node) and not find(
                 since, "deliver", node=node, type="AppendEntriesReply", **{"from": names(voters)}),
         rf"(n\d) lacks [a-z, ]+ {COUNT} AppendEntries that (n\d) has sent it {SINCE} had no":
