@@ -83,8 +83,9 @@ typedef struct trace_dependencies {
     uint32_t handling_n;
     trace_mark marks[TRACE_MARKS_MAX]; /* oldest first */
     uint32_t marks_n;
-    /* An invariant is violated, the engine has failed, or a step breaks a rule.  Otherwise the
-     * scenario may only expect the wrong thing, so no step is guilty and none is pale. */
+    /* An invariant is violated, the engine has failed, messages circle, or a step breaks a
+     * rule.  Otherwise the scenario may only expect the wrong thing, so no step is guilty and
+     * none is pale. */
     bool blames;
     uint64_t reason; /* the event that gave a failed expectation its actual value, or 0 */
 } trace_dependencies;

@@ -1,6 +1,7 @@
 """A library is accused only of what was observed, and a mark belongs to its failure."""
 
 import json
+import re
 import shlex
 import sys
 
@@ -134,6 +135,14 @@ def test_an_election_does_not_explain_messages_that_circle(t):
     text = "cluster 3\noption settle_limit 600\ntimeout n1\nsettle\n"
     done = run(t, text, "asks_few", "echoes").expect(3, out="went round")
     check(not marks(done), done.out)
+
+
+@pytest.mark.parametrize("ending", ["settle", "advance 1min"])
+def test_the_first_round_of_a_circle_is_marked_without_a_rule(t, ending):
+    text = f"cluster 3\noption settle_limit 600\noption advance_limit 600\ntimeout n1\n{ending}\n"
+    done = run(t, text, "echoes").expect(3, out="went round")
+    steps = [int(seq) for seq in re.findall(r"(?m)^  > E(\d+)", done.out)]
+    check(len(steps) == 3 and max(steps) < 100 and not marks(done), done.out)
 
 
 def test_an_election_does_not_explain_a_request_that_newer_ones_overtake(t):

@@ -421,6 +421,8 @@ static bool finish(const trace *t, const trace_event *failure, const trace_waiti
     const bool is_violation = failure && failure->kind == SIM_EVENT_VIOLATION;
     if (!failure || trace_is_failure(failure))
         marks_add_breaches(t, crash || is_violation, d);
+    const bool circles =
+        !d->marks_n && !crash && !is_violation && marks_add_circle(t, failure ? why : NULL, d);
     if (d->marks_n)
         walk_backward(&w);
     /* Which losses matter depends on who plays a part, and a loss has causes of its own. */
@@ -439,10 +441,11 @@ static bool finish(const trace *t, const trace_event *failure, const trace_waiti
     state_changes_free(w.changes);
     blamed_faults_add(t, d);
     marks_add_symptoms(t, d);
-    d->blames = is_violation || crash || trace_guilty_step(d);
+    d->blames = is_violation || crash || circles || trace_guilty_step(d);
     d->reason = failure && !is_violation ? trace_reason(t, failure) : 0;
-    /* A crash may come from any earlier state, and a breach does not say what else mattered. */
-    for (uint64_t seq = 1; !has_cause && seq <= t->events_n; seq++)
+    /* A crash or a circle may come from any earlier state, and a breach does not say what else
+     * mattered. */
+    for (uint64_t seq = 1; (!has_cause || circles) && seq <= t->events_n; seq++)
         distance_lower(d, seq, DISTANCE_FAR);
     return has_cause || d->marks_n;
 }

@@ -2,6 +2,7 @@
 #include "traces/causes/marks.h"
 #include "sim/base/memory.h"
 #include "traces/causes/blamed_faults.h"
+#include "traces/causes/circle.h"
 #include "traces/causes/relevance.h"
 #include "traces/typed_fields.h"
 
@@ -149,6 +150,38 @@ void marks_add_breaches(const trace *t, bool ends_at_once, trace_dependencies *d
     for (size_t i = 0; i < others_n && !d->separate.rule; i++)
         note_separate(&all.at[all.n + i], d);
     trace_breaches_free(&all);
+}
+
+/* ---- circles ---- */
+
+static bool mark_circle(const trace *t, const trace_event *last, trace_dependencies *d)
+{
+    const trace_event *first[CIRCLE_EVENTS];
+    last = last->kind == SIM_EVENT_SEND ? trace_delivery_behind(t, last) : last;
+    if (!last || last->kind != SIM_EVENT_DELIVER || !circle_find_start(t, last, first))
+        return false;
+    for (int i = 0; i < CIRCLE_EVENTS; i++) {
+        add_mark(t, d, first[i]->seq);
+        distance_lower(d, d->step[first[i]->seq], 0);
+        distance_lower(d, first[i]->seq, 0);
+    }
+    return true;
+}
+
+bool marks_add_circle(const trace *t, const trace_waiting *why, trace_dependencies *d)
+{
+    enum { LAST_EVENTS = 64 }; /* some of them may belong to a heartbeat */
+    for (uint32_t line = 0; why && line < why->lines_n; line++)
+        for (uint32_t i = 0; i < why->lines[line].events_n; i++)
+            if (mark_circle(t, &t->events[why->lines[line].events[i] - 1], d))
+                return true;
+    for (uint64_t seq = d->failure; !why && seq && d->failure - seq < LAST_EVENTS; seq--) {
+        if (t->events[seq - 1].kind == SIM_EVENT_COMMAND)
+            return false;
+        if (mark_circle(t, &t->events[seq - 1], d))
+            return true;
+    }
+    return false;
 }
 
 /* ---- symptoms ---- */

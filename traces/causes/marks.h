@@ -16,6 +16,9 @@
 /* Marks the steps that break a rule, and makes the failure depend on them.  It needs the steps
  * and the distances of `d`.  ends_at_once: the failure is one event, not the end of a wait. */
 void marks_add_breaches(const trace *t, bool ends_at_once, trace_dependencies *d);
+/* Marks the first round of the messages that a run or a wait has ended in, if they circle.
+ * Returns whether they do.  why: NULL if the run has stopped without a failed expectation. */
+bool marks_add_circle(const trace *t, const trace_waiting *why, trace_dependencies *d);
 /* Uses the remaining marks, if any, and sorts all.  It needs the losses of `d`, too. */
 void marks_add_symptoms(const trace *t, trace_dependencies *d);
 
