@@ -95,8 +95,9 @@ def test_two_searches_are_never_pinned_to_one_core(t: Case) -> None:
         await_pinned(read_second)
         compared = 0
         while compared < 8:
-            before, second, after = await_pinned(read_first), read_second(), read_first()
-            if second and after == before:  # the first has not moved in between
-                assert second.worker != before.worker
+            first, second = await_pinned(read_first), read_second()
+            # A search may leave its core and return between two reads, so both are read again.
+            if second and all((read_first(), read_second()) == (first, second) for _ in range(3)):
+                assert second.worker != first.worker
                 compared += 1
             time.sleep(0.005)
