@@ -18,7 +18,7 @@ RESTART = "cluster 3\nelect n1\ncrash n2\nrestart n2\n"
 ONE_WRITE = 'cluster 3\nelect n1\npropose n1 "add 5"\nsettle\n'
 APPLIED_TOO_LOW = (
     "sim_outbox_applied(&s->out, index,",
-    "sim_outbox_applied(&s->out, index - !!command,",
+    "sim_outbox_applied(&s->out, command ? index - 1 : index,",
 )
 VOTES_TWICE = (" && (!r->vote || r->vote == m->from)", "")
 
