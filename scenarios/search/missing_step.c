@@ -27,6 +27,7 @@ static const char
     not_forwarded[] = "the follower does not ask the leader",
     forwarded[] = "the follower asks the leader but gives no answer",
     not_appended[] = "the leader appends no entry",
+    not_committed[] = "the leader appends an entry but then lacks a quorum",
     not_completed[] = "the leader applies its whole log but that does not complete it",
     not_followed[] = "a member is sent the messages of the leader but does not follow it",
     not_equal[] = "the members apply all that they have committed but end at different entries",
@@ -196,6 +197,11 @@ static const char *entry_step(const search_steps *steps, const sim *t, const sea
     if (m->verb == MOVE_PROBE_FINISH ||
         (leader && sim_view_of(t, leader)->last.index > wait->last_index))
         return not_completed;
+    /* The entry itself can take the majority away, by counting a node that cannot be reached.
+     */
+    const sim_id newest = search_newest_leader(t);
+    if (!leader && newest && sim_view_of(t, newest)->last.index > wait->last_index)
+        return not_committed;
     const bool must_forward = m->verb == MOVE_PROBE_PROPOSE && m->node != leader;
     return must_forward && steps->nodes[m->node].asked_seq <= wait->began_seq ? not_forwarded
                                                                               : not_appended;

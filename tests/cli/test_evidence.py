@@ -125,6 +125,13 @@ def test_only_the_vote_for_the_outdated_log_is_marked(t, habit):
     check((separate in done.out) == (habit == "asks_few"), done.out)
 
 
+def test_a_leader_without_an_election_explains_the_loss_of_its_term(t):
+    text = "cluster 2\noption pre_vote on\ntolerant\ndisk n2 fail\nelect n2\nrestart n2\n"
+    t.write("a.scenario", text)
+    done = t.wavetank("run", "--bug", "pre_vote_is_vote", "a.scenario")
+    done.expect(1, out="! n2 becomes leader of term 1", not_out="A separate fault")
+
+
 def test_an_election_that_has_ended_well_does_not_explain_a_later_wait(t):
     text = 'cluster 3\nelect n1\npause n3\npropose n1 "add 1"\nawait all commit 2 within 2s\n'
     done = run(t, text, "asks_few").expect(1, out="A separate fault")

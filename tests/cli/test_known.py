@@ -261,6 +261,11 @@ def test_no_recorded_step_is_reworded():
     golden("recorded_steps.txt", "".join(f"{name}: {text}\n" for name, text in steps))
 
 
+def test_an_appended_entry_is_not_named_as_the_missing_step(t):
+    t.wavetank("fuzz", "--bug", "newcomer_counts_at_once", "--seeds", "28..28").expect(
+        1, out="the leader appends an entry but then lacks a quorum")
+
+
 def test_an_old_record_of_a_symptom_hides_every_step_with_a_warning(t):
     engine = ("--engine", built_engine("craft", "craft.so"))
     path = Path(ROOT, "sim/engines/craft/found/timeout_now_too_early.scenario")

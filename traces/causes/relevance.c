@@ -192,8 +192,11 @@ bool failure_is_concerned(const failure_subject *f, const trace_dependencies *d,
 {
     const trace_topic topic = b->rule->topic;
     switch (f->kind) {
-    case FAILURE_OF_TERM:
-        return topic == TRACE_TOPIC_TERM && sim_has(f->nodes, b->node) && shares_term(f, b);
+    case FAILURE_OF_TERM: /* a node that leads without an election has not had to save its term
+                           */
+        return (topic == TRACE_TOPIC_TERM ||
+                b->rule == &trace_rules[FIGURE_2_leader_needs_quorum]) &&
+               sim_has(f->nodes, b->node) && shares_term(f, b);
     case FAILURE_OF_ELECTION: /* two votes are those of one node */
         return topic <= TRACE_TOPIC_WINNER && shares_term(f, b) &&
                b->rule != &trace_rules[FIGURE_2_outdated_log_is_refused] &&
