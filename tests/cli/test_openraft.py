@@ -95,7 +95,7 @@ def test_the_tokio_layer_passes_its_tests_and_reports_a_failed_task(t):
         check(done.returncode == 0 and " 0 passed" not in done.stdout, done.stdout + done.stderr)
     scenario = t.scenario("x.scenario", "cluster 1\nadvance 1s\n")
     t.wavetank("run", "--engine", "target/debug/examples/failing", scenario).expect(
-        1, out=["no such voter", "at failing::count_votes", "n1 failed at the call 'wake'"]
+        1, out=["no such voter", "at failing::count_votes", "(call 'wake', node n1)"]
     )
 
 
