@@ -28,7 +28,7 @@ await n3 state "3" within 1s
 """,
     )
     command = ["conformance", engine, "--seeds", "none", "--scenarios", "cases"]
-    t.wavetank(*command).expect(0, not_out="not judged")
+    t.wavetank(*command).expect(0, out="not judged: answers", not_out="apply path")
     for fault, fact in (
         ("twice", "again"),
         ("skips", "without the command"),
@@ -41,6 +41,7 @@ await n3 state "3" within 1s
 def failure(t, engine, fault):
     result = t.wavetank(
         "run",
+        "--verbose",
         "--engine",
         str(engine),
         str(engine.parents[2] / "first.scenario"),
