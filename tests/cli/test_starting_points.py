@@ -94,7 +94,7 @@ def said_again(t, engine):
 
 def breaks(t, engine, error):
     """The library prints what is no answer, and then fails in n2."""
-    run(t, engine, "first.scenario").expect(
+    run(t, engine, "--verbose", "first.scenario").expect(
         1, out=["ended with code 1", "printed by the library", error, "n2 failed at the call"])
 
 

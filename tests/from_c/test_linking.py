@@ -26,7 +26,12 @@ int main(int argc, char **argv)
 
 def run(t: Case, *words: object) -> str:
     done = subprocess.run(
-        [*map(str, words)], cwd=t.folder, capture_output=True, text=True, check=False
+        [*map(str, words)],
+        cwd=t.folder,
+        env=t.environment(),
+        capture_output=True,
+        text=True,
+        check=False,
     )
     assert done.returncode == 0, done.stdout + done.stderr
     return done.stdout
