@@ -93,6 +93,8 @@ def paragraphs():
 
 @pytest.mark.parametrize(("release", "commands"), list(paragraphs()))
 def test_still_works(t, release, commands):
+    if sanitizers() and any("--engine ./crash.so" in command for command in commands):
+        pytest.skip("a sanitizer reports this crash itself, and not as the recorded site")
     os.symlink(ROOT, t.path("root"))
     os.symlink(BUILD, t.path("build"))
     folder = shutil.copytree(release, t.path("work"))
