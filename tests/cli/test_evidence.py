@@ -132,6 +132,13 @@ def test_a_leader_without_an_election_explains_the_loss_of_its_term(t):
     done.expect(1, out="! n2 becomes leader of term 1", not_out="A separate fault")
 
 
+@pytest.mark.parametrize("restart", ["", "crash n2\nrestart n2\n"])
+def test_an_unsaved_vote_explains_a_wait_only_after_a_restart(t, restart):
+    text = f"cluster 5\ncrash n3 n4 n5\ntimeout n1\nsettle\n{restart}await leader within 100ms\n"
+    done = t.wavetank("run", "--bug", "vote_not_durable", t.scenario("a.scenario", text)).expect(1)
+    check(bool(marks(done)) == bool(restart), done.out)
+
+
 def test_an_election_that_has_ended_well_does_not_explain_a_later_wait(t):
     text = 'cluster 3\nelect n1\npause n3\npropose n1 "add 1"\nawait all commit 2 within 2s\n'
     done = run(t, text, "asks_few").expect(1, out="A separate fault")

@@ -100,7 +100,8 @@ static bool read_circle(const trace *t, const trace_event *failure, failure_subj
         const uint64_t carried = trace_envelope_of(e)->head.term;
         term = carried > term ? carried : term;
         if (++deliveries == CIRCLE_DELIVERIES_MIN) {
-            *f = (failure_subject){.kind = FAILURE_OF_CIRCLE, .terms = {term, term}};
+            f->kind = FAILURE_OF_CIRCLE;
+            f->terms[0] = f->terms[1] = term;
             return true;
         }
     }
@@ -133,6 +134,9 @@ failure_subject failure_subject_of(const trace *t, const trace_dependencies *d,
     const trace_event *failure = &t->events[d->failure - 1];
     const trace_event *crash = trace_engine_failure(t);
     failure_subject f = {0};
+    for (const trace_event *e = t->events; e < failure; e++)
+        if (e->kind == SIM_EVENT_RESTART)
+            f.restarts[e->node_id] = e->seq;
     if (!ends_at_once && read_circle(t, failure, &f))
         return f;
     if (!ends_at_once && is_overtaken(t, d, failure))
@@ -187,10 +191,27 @@ static bool concerns_wait(const failure_subject *f, const trace_breach *b)
            b->term_max >= f->won_term;
 }
 
+/* What a node has not saved is still in its memory, so the others notice nothing until it
+ * restarts.  Only an invariant or the node's own assertion can look at the disk before that. */
+static bool has_no_effect_yet(const failure_subject *f, const trace_dependencies *d,
+                              const trace_breach *b)
+{
+    const ptrdiff_t rule = b->rule - trace_rules;
+    const bool is_unsaved = rule == FIGURE_2_term_is_saved || rule == FIGURE_2_vote_is_saved ||
+                            rule == FIGURE_2_candidate_votes_for_itself ||
+                            rule == FIGURE_2_entries_are_saved;
+    const bool is_invariant = f->kind == FAILURE_OF_TERM || f->kind == FAILURE_OF_ELECTION ||
+                              f->kind == FAILURE_OF_ENTRY;
+    return is_unsaved && !is_invariant && f->restarts[b->node] < b->seq &&
+           d->step[b->seq] != f->steps[0];
+}
+
 bool failure_is_concerned(const failure_subject *f, const trace_dependencies *d,
                           const trace_breach *b)
 {
     const trace_topic topic = b->rule->topic;
+    if (has_no_effect_yet(f, d, b))
+        return false;
     switch (f->kind) {
     case FAILURE_OF_TERM: /* a node that leads without an election has not had to save its term
                            */

@@ -29,7 +29,8 @@ typedef struct failure_subject {
     bool is_about_votes;           /* that call */
     const trace_event *won; /* a wait: the election of a leader that has lasted, or NULL */
     uint64_t won_term;
-    bool has_no_leader; /* a wait: for a long time */
+    bool has_no_leader;                   /* a wait: for a long time */
+    uint64_t restarts[SIM_NODES_MAX + 1]; /* by node: the seq of its last one, or 0 */
 } failure_subject;
 
 /* It needs the failure, the facts and the steps of `d`. */
