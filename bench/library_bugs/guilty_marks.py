@@ -210,7 +210,7 @@ def score(name: str, sample: Iterator[Outcome], count: int) -> bool:
 
 def main() -> bool:
     parser = argument_parser(__doc__, RUNS, "the samples (default: all three)")
-    parser.add_argument("--seed", type=int, default=12, help="chooses the mutants (default: 12)")
+    parser.add_argument("--seed", type=int, default=13, help="chooses the mutants (default: 13)")
     parser.add_argument("--count", type=int, default=30, help="of each sample (default: 30)")
     options = parser.parse_args()
     if unknown := set(options.names) - SAMPLES.keys():

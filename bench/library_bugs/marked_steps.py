@@ -139,7 +139,7 @@ def print_figures(outcomes: list[Outcome]) -> bool:
 
 def main() -> bool:
     parser = argument_parser(__doc__, RUNS)
-    parser.add_argument("--seed", type=int, default=12, help="chooses the sample (default: 12)")
+    parser.add_argument("--seed", type=int, default=13, help="chooses the sample (default: 13)")
     parser.add_argument("--template", type=int, default=36, help="mutants of the Go template")
     parser.add_argument("--hashicorp", type=int, default=10, help="mutants of hashicorp/raft")
     options = parser.parse_args()
