@@ -7,6 +7,7 @@ import sys
 
 import pytest
 from harness import ROOT, check
+from test_contradictions import c_engine
 
 HABITS = ["hides_commit", "pulls", "asks_few", "goes_on", "times_alike", "rests"]
 
@@ -137,6 +138,14 @@ def test_an_unsaved_vote_explains_a_wait_only_after_a_restart(t, restart):
     text = f"cluster 5\ncrash n3 n4 n5\ntimeout n1\nsettle\n{restart}await leader within 100ms\n"
     done = t.wavetank("run", "--bug", "vote_not_durable", t.scenario("a.scenario", text)).expect(1)
     check(bool(marks(done)) == bool(restart), done.out)
+
+
+def test_an_unsaved_vote_explains_why_its_own_node_waits(t):
+    waits = c_engine(t, ("save(r, r->term + 1, r->id);", "r->term++; r->vote = r->id;"),
+                     ("r->votes[r->id] = true;", ""))
+    scenario = t.scenario("a.scenario", "cluster 1\nawait n1 leader within 2s\n")
+    done = t.wavetank("run", "--engine", waits, scenario).expect(1)
+    check(marks(done) == ["n1 campaigns in term 1 without saving a vote for itself."], done.out)
 
 
 def test_an_election_that_has_ended_well_does_not_explain_a_later_wait(t):

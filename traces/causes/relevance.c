@@ -137,6 +137,8 @@ failure_subject failure_subject_of(const trace *t, const trace_dependencies *d,
     for (const trace_event *e = t->events; e < failure; e++)
         if (e->kind == SIM_EVENT_RESTART)
             f.restarts[e->node_id] = e->seq;
+        else if (e->kind == SIM_EVENT_SEND)
+            f.sends[e->node_id] = e->seq;
     if (!ends_at_once && read_circle(t, failure, &f))
         return f;
     if (!ends_at_once && is_overtaken(t, d, failure))
@@ -192,7 +194,8 @@ static bool concerns_wait(const failure_subject *f, const trace_breach *b)
 }
 
 /* What a node has not saved is still in its memory, so the others notice nothing until it
- * restarts.  Only an invariant or the node's own assertion can look at the disk before that. */
+ * restarts.  Only an invariant or the node's own assertion can look at the disk before that.
+ * A node that has sent nothing since may be waiting for that write itself. */
 static bool has_no_effect_yet(const failure_subject *f, const trace_dependencies *d,
                               const trace_breach *b)
 {
@@ -203,7 +206,7 @@ static bool has_no_effect_yet(const failure_subject *f, const trace_dependencies
     const bool is_invariant = f->kind == FAILURE_OF_TERM || f->kind == FAILURE_OF_ELECTION ||
                               f->kind == FAILURE_OF_ENTRY;
     return is_unsaved && !is_invariant && f->restarts[b->node] < b->seq &&
-           d->step[b->seq] != f->steps[0];
+           f->sends[b->node] >= d->step[b->seq] && d->step[b->seq] != f->steps[0];
 }
 
 bool failure_is_concerned(const failure_subject *f, const trace_dependencies *d,

@@ -29,8 +29,9 @@ typedef struct failure_subject {
     bool is_about_votes;           /* that call */
     const trace_event *won; /* a wait: the election of a leader that has lasted, or NULL */
     uint64_t won_term;
-    bool has_no_leader;                   /* a wait: for a long time */
-    uint64_t restarts[SIM_NODES_MAX + 1]; /* by node: the seq of its last one, or 0 */
+    bool has_no_leader; /* a wait: for a long time */
+    /* By node: the seq of its last restart and its last send, or 0. */
+    uint64_t restarts[SIM_NODES_MAX + 1], sends[SIM_NODES_MAX + 1];
 } failure_subject;
 
 /* It needs the failure, the facts and the steps of `d`. */
