@@ -332,6 +332,15 @@ def test_annotations_pictures_and_the_model_show_the_copied_disk(t: Case) -> Non
     t.wavetank("replay", "--step", TRACE, stdin=commands).expect(0, out=["1@1", "2@1"])
 
 
+def test_the_table_of_a_feature_shows_the_recovery(t: Case) -> None:
+    script = f"{LAGGING}; backup n1 as b; crash n3; restart n3 from b; {FORCE_N2}"
+    feature = "node_lifecycle.restart_from_backup"
+    run(t, script.replace("cluster 3;", f'cluster 3; section "A"; tests {feature};')).expect(0)
+    t.wavetank("docs", "--from", "out").expect(0)
+    pages = "".join(path.read_text("utf-8") for path in Path(t.path("out")).rglob("*.rst"))
+    check('"restart from b"' in pages and '"restart forced;' in pages, pages)
+
+
 def test_the_editor_completes_the_names_of_backups(t: Case) -> None:
     text = "cluster 3\nbackup n1 as monday\nrestart n1 from "
     _, reply = session(t, opened(t, text), ask(t, "completion", 2, len("restart n1 from ")))

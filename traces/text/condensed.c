@@ -49,6 +49,8 @@ const trace_short trace_shorts[] = {
     {TRACE_SHORT_OPERATION, "crash", "crash",
      "the node stops; what is not on its disk is gone"},
     {TRACE_SHORT_OPERATION, "restart", "restart", "the node starts with what its disk holds"},
+    {TRACE_SHORT_OPERATION, "recovery", "restart {}",
+     "the node starts from a backup, or with forced members"},
     {TRACE_SHORT_OPERATION, "pause", "pause", "the node does nothing for a while"},
     {TRACE_SHORT_OPERATION, "resume", "resume", "the node goes on"},
 
@@ -224,8 +226,9 @@ static void add_operation(condenser *c, cell *at, const trace_event *e)
         sim_text_format(&c->text, ": %s", as->thread.thread);
         what = move_text(c);
     }
+    const char *name = trace_is_recovery(e) ? "recovery" : sim_event_kind_name(e->kind);
     if (what)
-        new_operation(c, at, sim_event_kind_name(e->kind))->what = what;
+        new_operation(c, at, name)->what = what;
     at->matters |= what && e->kind != SIM_EVENT_TIMER;
 }
 
