@@ -90,8 +90,8 @@ class Project:
         edit(self.t, f"{FOLDER}/{path}", line, line + more)
 
     def added_files(self):
-        """What has appeared at the folder's top since the build."""
-        return {*self.folder.iterdir()} - self.own_files
+        """What has appeared at the folder's top since the build, apart from gcov's data."""
+        return {*self.folder.iterdir()} - self.own_files - {*self.folder.glob("*.gcda")}
 
     def clear(self):
         for path in self.added_files():

@@ -72,7 +72,9 @@ def test_it_says_when_it_has_reached_its_limit(t):
         pytest.skip("it takes a minute with sanitizers")
     work = "".join(f'propose n1 "add {i}"\nsettle\n' for i in range(1000))
     t.write("long.scenario", f"cluster 3\nelect n1\n{work}expect n1 commit 1\n")
-    shown = t.wavetank("shrink", "--json", "long.scenario").expect(1, err="reached its limit")
+    patient = ("--engine-timeout", "600")  # so that the limit of events comes before that of time
+    shown = t.wavetank("shrink", "--json", *patient, "long.scenario")
+    shown.expect(1, err="reached its limit")
     check(json.loads(shown.out)["shrunk"] is False, shown.out)
     check("# Shrinking reached its limit." in t.lines(SHORT), t.lines(SHORT)[:3])
 
