@@ -47,7 +47,7 @@ def test_without_a_broken_rule_no_step_is_marked_or_pale(t, script):
 def test_a_broken_rule_is_still_marked_and_lost_messages_stay_dark(t):
     needs_bugs(t)
     text = report(t, "cluster 3; bug reply_before_durable; elect n1; isolate n3; hold disk n2; "
-                     'hold disk n1; propose n1 "add 1"; settle; expect n3 last 2', "--mermaid")
+                     'hold disk n1; propose n1 "add 1"; settle; expect n3 durable 2', "--mermaid")
     assert re.search(r"^  > E\d+ .* n2 .*\n(.*\n)+? +! n2 acknowledges", text, re.MULTILINE)
     picture = "".join(p.read_text("utf-8") for p in Path(t.path("out")).rglob("*.mmd"))
     lost = [line for line in picture.splitlines() if "-x" in line]

@@ -5,6 +5,7 @@
 #include "traces/typed_fields.h"
 
 #include <assert.h>
+#include <string.h>
 
 enum { CIRCLE_DELIVERIES_MIN = 200 };
 
@@ -127,13 +128,29 @@ static bool is_overtaken(const trace *t, const trace_dependencies *d,
     return false;
 }
 
+/* A hosted engine shows its term and its vote by saving them. */
+static bool asks_for_saved_state(const trace *t, const trace_event *expectation)
+{
+    static const char *const subjects[] = {"durable", "term", "vote", "event"};
+    sim_arena arena = {0};
+    trace_parts parts;
+    trace_parts_of(t, expectation, &arena, &parts);
+    bool asks = false;
+    for (uint32_t i = 0; i < parts.n; i++)
+        for (size_t k = 0; k < sizeof subjects / sizeof *subjects; k++)
+            asks |= strcmp(parts.at[i].subject, subjects[k]) == 0;
+    sim_arena_free(&arena);
+    return asks;
+}
+
 failure_subject failure_subject_of(const trace *t, const trace_dependencies *d,
                                    bool ends_at_once)
 {
     assert(d->step && d->failure && d->failure <= t->events_n);
     const trace_event *failure = &t->events[d->failure - 1];
     const trace_event *crash = trace_engine_failure(t);
-    failure_subject f = {0};
+    failure_subject f = {.asks_for_saved_state = failure->kind == SIM_EVENT_EXPECT &&
+                                                 asks_for_saved_state(t, failure)};
     for (const trace_event *e = t->events; e < failure; e++)
         if (e->kind == SIM_EVENT_RESTART)
             f.restarts[e->node_id] = e->seq;
@@ -194,8 +211,8 @@ static bool concerns_wait(const failure_subject *f, const trace_breach *b)
 }
 
 /* What a node has not saved is still in its memory, so the others notice nothing until it
- * restarts.  Only an invariant or the node's own assertion can look at the disk before that.
- * A node that has sent nothing since may be waiting for that write itself. */
+ * restarts.  Only an invariant, an expectation or the node's own assertion can look at the disk
+ * before that.  A node that has sent nothing since may be waiting for that write itself. */
 static bool has_no_effect_yet(const failure_subject *f, const trace_dependencies *d,
                               const trace_breach *b)
 {
@@ -205,8 +222,9 @@ static bool has_no_effect_yet(const failure_subject *f, const trace_dependencies
                             rule == FIGURE_2_entries_are_saved;
     const bool is_invariant = f->kind == FAILURE_OF_TERM || f->kind == FAILURE_OF_ELECTION ||
                               f->kind == FAILURE_OF_ENTRY;
-    return is_unsaved && !is_invariant && f->restarts[b->node] < b->seq &&
-           f->sends[b->node] >= d->step[b->seq] && d->step[b->seq] != f->steps[0];
+    return is_unsaved && !is_invariant && !f->asks_for_saved_state &&
+           f->restarts[b->node] < b->seq && f->sends[b->node] >= d->step[b->seq] &&
+           d->step[b->seq] != f->steps[0];
 }
 
 bool failure_is_concerned(const failure_subject *f, const trace_dependencies *d,

@@ -29,7 +29,8 @@ typedef struct failure_subject {
     bool is_about_votes;           /* that call */
     const trace_event *won; /* a wait: the election of a leader that has lasted, or NULL */
     uint64_t won_term;
-    bool has_no_leader; /* a wait: for a long time */
+    bool has_no_leader;        /* a wait: for a long time */
+    bool asks_for_saved_state; /* a failed expectation, as in `expect n1 durable 2` */
     /* By node: the seq of its last restart and its last send, or 0. */
     uint64_t restarts[SIM_NODES_MAX + 1], sends[SIM_NODES_MAX + 1];
 } failure_subject;
