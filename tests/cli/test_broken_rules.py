@@ -424,6 +424,11 @@ def test_a_report_states_the_broken_rule(t, engine, rule):
     assert report.count("\n  > E") <= 3 and "cause is unknown" not in report, report
 
 
+def test_a_campaign_without_a_saved_vote_is_not_denied(t, engine):
+    report = run(t, engine, "candidate_votes_for_itself", ELECTED)
+    assert "follower -> candidate" in report and "No node has started" not in report, report
+
+
 def test_a_commit_index_that_falls_is_not_shown_as_a_range(t, engine):
     report = run(t, engine, "commit_never_falls", MISTAKES["commit_never_falls"][0])
     assert "commit falls to 0" in report and "commit 3..0" not in report, report

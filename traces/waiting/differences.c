@@ -295,6 +295,15 @@ static const char *campaign_words(inquiry *q, sim_id id, bool *has_lost)
                        won ? wait_number(q, won) : "none");
 }
 
+/* A faulty node can campaign without the vote for itself that campaign_words() counts. */
+static bool has_had_candidate(const inquiry *q)
+{
+    for (const trace_event *e = q->t->events; e < q->t->events + q->seq; e++)
+        if (e->kind == SIM_EVENT_ROLE && e->as->role.to == SIM_CANDIDATE)
+            return true;
+    return false;
+}
+
 static void say_elections(inquiry *q)
 {
     bool has_lost = false;
@@ -307,7 +316,7 @@ static void say_elections(inquiry *q)
     }
     if (n)
         wait_say(q, WAIT_DETAIL, "%s%s", text, n > LISTED_MAX ? "; others campaigned too" : "");
-    else
+    else if (!has_had_candidate(q))
         wait_say(q, WAIT_DETAIL, "no node has started an election in this run");
     if (has_lost)
         wait_say(q, WAIT_DETAIL, "a candidate raises its term even if it does not win");
