@@ -8,4 +8,7 @@
  * script, or it was so from the start. */
 uint64_t trace_reason(const trace *t, const trace_event *e);
 
+/* The field of a node's state that a condition asks about, such as SIM_STATE_VOTE, or 0. */
+uint32_t trace_field_asked(const sim_condition_part *part);
+
 #endif

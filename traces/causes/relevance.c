@@ -2,6 +2,7 @@
 #include "traces/causes/relevance.h"
 #include "sim/checker/rules.h"
 #include "traces/conduct/figure_2.h"
+#include "traces/reason.h"
 #include "traces/typed_fields.h"
 
 #include <assert.h>
@@ -131,14 +132,13 @@ static bool is_overtaken(const trace *t, const trace_dependencies *d,
 /* A hosted engine shows its term and its vote by saving them. */
 static bool asks_for_saved_state(const trace *t, const trace_event *expectation)
 {
-    static const char *const subjects[] = {"durable", "term", "vote", "event"};
+    const uint32_t saved = SIM_STATE_DURABLE | SIM_STATE_TERM | SIM_STATE_VOTE;
     sim_arena arena = {0};
     trace_parts parts;
     trace_parts_of(t, expectation, &arena, &parts);
     bool asks = false;
     for (uint32_t i = 0; i < parts.n; i++)
-        for (size_t k = 0; k < sizeof subjects / sizeof *subjects; k++)
-            asks |= strcmp(parts.at[i].subject, subjects[k]) == 0;
+        asks |= trace_field_asked(&parts.at[i]) & saved || !strcmp(parts.at[i].subject, "event");
     sim_arena_free(&arena);
     return asks;
 }

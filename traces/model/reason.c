@@ -49,6 +49,12 @@ static const struct subject *subject_named(const char *name)
     return NULL;
 }
 
+uint32_t trace_field_asked(const sim_condition_part *part)
+{
+    const struct subject *subject = subject_named(part->subject);
+    return subject ? subject->field : 0;
+}
+
 static bool changes(const trace_event *e, const struct subject *s)
 {
     for (size_t i = 0; i < sizeof s->kinds / sizeof *s->kinds; i++)
