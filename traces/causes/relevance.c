@@ -138,7 +138,8 @@ static bool asks_for_saved_state(const trace *t, const trace_event *expectation)
     trace_parts_of(t, expectation, &arena, &parts);
     bool asks = false;
     for (uint32_t i = 0; i < parts.n; i++)
-        asks |= trace_field_asked(&parts.at[i]) & saved || !strcmp(parts.at[i].subject, "event");
+        asks |=
+            trace_field_asked(&parts.at[i]) & saved || !strcmp(parts.at[i].subject, "event");
     sim_arena_free(&arena);
     return asks;
 }
