@@ -231,7 +231,7 @@ def random_scenario(dice):
 @pytest.mark.long
 def test_pale_commands_of_random_scenarios_can_be_deleted(t):
     dice = random.Random(1)
-    texts = {f"s{i}": random_scenario(dice) for i in range(200)}
+    texts = {f"s{i}": random_scenario(dice) for i in range(300)}
     folder, score = Path(t.path("random")), explanations.Score()
     needs_bugs(t)  # without a broken rule, nothing is pale
     bug = ["--bug", "reply_before_durable"]

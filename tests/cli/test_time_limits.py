@@ -120,7 +120,9 @@ def test_an_interrupted_conformance_reports_and_saves_its_causes(t: Case) -> Non
 def test_circling_messages_are_shrunk_with_a_low_limit(t: Case) -> None:
     writes = 'propose n1 "add 1"\nheal\npropose n1 "add 1"\n'
     t.scenario("a.scenario", f"cluster 3\nelect n1\n{writes}settle\n")
-    done = t.wavetank("shrink", "--json", "--engine", engine("echoes"), "a.scenario")
+    # The time budget grows with this timeout, so that only the limit of events can be reached.
+    patient = "--engine-timeout=100"
+    done = t.wavetank("shrink", "--json", patient, "--engine", engine("echoes"), "a.scenario")
     (finding,) = lines_of(done.expect(1, not_err="reached its limit"))
     assert finding["title"] == "messages circle forever" and finding["shrunk"]
     assert "option settle_limit 1000" in t.read(finding["file"])
