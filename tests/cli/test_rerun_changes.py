@@ -102,7 +102,9 @@ def check_of(texts: Texts, report: str) -> int:
 
 def sizes(quick: int, long: int) -> list[object]:
     slow = pytest.mark.slow
-    return [pytest.param(quick, marks=slow), pytest.param(long, marks=[slow, pytest.mark.long])]
+    # With sanitizers on a busy machine, the long size takes more than the usual ten minutes.
+    long_marks = [slow, pytest.mark.long, pytest.mark.timeout(1800)]
+    return [pytest.param(quick, marks=slow), pytest.param(long, marks=long_marks)]
 
 
 @pytest.mark.parametrize("count", sizes(50, 1000))
