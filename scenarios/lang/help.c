@@ -414,14 +414,14 @@ static void reference_events(sim_text *out)
                       "The `event` condition can match these values. Message events (send, "
                       "deliver, drop, duplicate, hold) also have the fields of their "
                       "message.\n\n"
-                      "| kind | values |\n"
-                      "|---|---|\n");
+                      "| kind | values | meaning |\n"
+                      "|---|---|---|\n");
     for (uint32_t i = 0; i < SIM_EVENT_COUNT; i++) {
         sim_text_format(out, "| `%s` | ", sim_event_kind_name((sim_event_kind)i));
         for (const sim_event_value *v = sim_event_values((sim_event_kind)i); v->name; v++)
             sim_text_format(out, "%s`%s`", v > sim_event_values((sim_event_kind)i) ? ", " : "",
                             v->name);
-        sim_text_put(out, " |\n");
+        sim_text_format(out, " | %s |\n", sim_event_table[i].meaning);
     }
     sim_text_char(out, '\n');
 }

@@ -1,4 +1,4 @@
-"""Both JSON schemas and the reference tables follow from the tables in the C code."""
+"""Both JSON schemas and a list in the reference follow from the tables in the C code."""
 import json
 import re
 from pathlib import Path
@@ -109,24 +109,10 @@ def layout(item, indent=""):
     return f"{flat[0]}\n{inner}" + f",\n{inner}".join(parts) + f"\n{indent}{flat[-1]}"
 
 
-def label(row):
-    return f"[{row['name']}]" if row["optional"] else row["name"]
-
-
-def usual(rows):
-    return [row for row in rows if not row["logged"]]
-
-
-def markdown(tables, name):
-    kinds = tables["kinds"].items()
-    if name == "wording":
-        return ", ".join(f"`{kind}.{row['name']}`" for kind, it in kinds
-                         for row in it["rows"] if row["explains"]) + ".\n"
-    assert name == "kinds", name
-    rows = [("kind", "fields", "meaning"), ["---"] * 3]
-    rows += [(f"`{kind}`", " ".join(map(label, usual(it["rows"]))), it["meaning"])
-             for kind, it in kinds]
-    return "".join(f"| {' | '.join(row)} |\n" for row in rows)
+def wording(tables):
+    """The fields that only explain an event, as a sentence of traces.md."""
+    return ", ".join(f"`{kind}.{row['name']}`" for kind, it in tables["kinds"].items()
+                     for row in it["rows"] if row["explains"]) + ".\n"
 
 
 def generated_files(tables):
@@ -134,8 +120,8 @@ def generated_files(tables):
     wanted = {f"{name}.schema.json": layout(schema(tables, name == "recording")) + "\n"
               for name in ("trace", "recording")}
     wanted["traces.md"], found = re.subn(
-        r"(<!-- generated: (\w+) -->\n).*?(<!-- end -->)",
-        lambda m: f"{m[1]}\n{markdown(tables, m[2])}\n{m[3]}",
+        r"(<!-- generated: wording -->\n).*?(<!-- end -->)",
+        lambda m: f"{m[1]}\n{wording(tables)}\n{m[2]}",
         (REFERENCE / "traces.md").read_text("utf-8"), flags=re.S)
-    assert found, "traces.md has no generated table"
+    assert found, "traces.md has no generated list"
     return wanted
