@@ -5,6 +5,7 @@ The engine sleeps in each call.  The work that a test rules out would take many 
 
 import json
 import re
+import shutil
 import signal
 import subprocess
 import sys
@@ -154,3 +155,69 @@ def test_shrinking_and_conformance_keep_their_budget(t: Case) -> None:
     assert "not judged: it did not end within 60 s" in t.read("some.xml")
     (result,) = json.loads(none.expect(1).out)["engines"]
     assert result["over_budget"] == 1 and "too slow" in result["causes"][0]["summary"]
+
+
+# In a worker, each look at the clock takes STEP_MS, so its time ends after so many trials.
+SLOW_WORKERS = r"""
+#define _DEFAULT_SOURCE
+#include <stdlib.h>
+#include <sys/syscall.h>
+#include <time.h>
+#include <unistd.h>
+
+static pid_t first;
+static long looks;
+
+__attribute__((constructor)) static void start(void) { first = getpid(); }
+
+int clock_gettime(clockid_t clock, struct timespec *now)
+{
+    const int result = (int)syscall(SYS_clock_gettime, clock, now);
+    if (getpid() != first)
+        now->tv_sec += looks++ * atol(getenv("STEP_MS")) / 1000;
+    return result;
+}
+"""
+
+
+@pytest.mark.slow
+@pytest.mark.usefixtures("planted_bugs")
+def test_a_finding_that_depends_on_the_speed_says_so(t: Case) -> None:
+    if not shutil.which("cc") or b"/ld-linux" not in Path(PROGRAM).read_bytes():
+        pytest.skip("this needs cc and glibc's dynamic loader")
+    t.write("slow.c", SLOW_WORKERS)
+    subprocess.run(["cc", "-shared", "-fPIC", "-o", "slow.so", "slow.c"], cwd=t.folder, check=True)
+
+    def findings(step_ms: int) -> dict[str, str]:
+        env = {
+            "LD_PRELOAD": t.path("slow.so"),
+            "ASAN_OPTIONS": "verify_asan_link_order=0",
+            "STEP_MS": str(step_ms),
+        }
+        search = ("fuzz", "--bug=vote_by_length", "--seeds=1..20", "--json", "-j1")
+        done = t.wavetank(*search, f"--found={step_ms}", env=env).expect(1)
+        return {it["cause"]: t.read(it["file"]) for it in lines_of(done)[:-1]}
+
+    unhurried = findings(0)
+    assert not any("ran out of time" in text for text in unhurried.values())
+    different = [
+        text
+        for step_ms in (10, 20, 40, 60, 80, 120, 160, 240, 320, 640)
+        for cause, text in findings(step_ms).items()
+        if text != unhurried[cause]
+    ]
+    assert different and all("ran out of time" in text for text in different)
+
+
+@pytest.mark.usefixtures("planted_bugs")
+def test_a_finding_says_that_another_of_its_examples_ran_out_of_time(t: Case) -> None:
+    search = ("fuzz", "--bug=vote_twice", "--seeds=1..100", "--shard=1/1", "--found=shard")
+    t.wavetank(*search).expect(1)
+    record = json.loads(t.read("shard/shard-1-of-1.json"))
+    record["findings"] = [max(record["findings"], key=lambda it: len(it["examples"]))]
+    examples = record["findings"][0]["examples"]
+    assert len(examples) > 1
+    max(reversed(examples), key=lambda it: it["cost"])["out_of_time"] = True
+    t.write("shard/shard-1-of-1.json", json.dumps(record))
+    finding = lines_of(t.wavetank("fuzz", "--merge", "shard", "--json").expect(1))[0]
+    assert "ran out of time" in t.read(finding["file"])

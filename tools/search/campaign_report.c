@@ -90,6 +90,15 @@ static void campaign_reproducer(const campaign *c, const finding *f, sim_text *o
     cmd_shell_word(f->path.at, out);
 }
 
+/* Any example counts, because with more time it might have become the best one. */
+static bool ran_out_of_time(const finding *f)
+{
+    for (uint32_t i = 0; i < f->examples_n; i++)
+        if (f->examples[i].out_of_time)
+            return true;
+    return false;
+}
+
 int campaign_write_finding(const campaign *c, finding *f)
 {
     if (f->known)
@@ -101,9 +110,11 @@ int campaign_write_finding(const campaign *c, finding *f)
         sim_text_put(&remarks, "\nFound by wavetank fuzz in a file of --known.");
     else if (c->searches)
         sim_text_format(&remarks, "\nFound by wavetank fuzz with seed %" PRIu64 ".", e->rank);
-    if (campaign_compares(c))
+    if (campaign_compares(c) && ran_out_of_time(f))
+        sim_text_put(&remarks, "\nShrinking ran out of time.");
+    else if (campaign_compares(c))
         sim_text_put(&remarks, e->shrunk ? "" : "\nShrinking was cut short.");
-    else if (e->out_of_time)
+    else if (ran_out_of_time(f))
         sim_text_put(&remarks, "\nShrinking ran out of time; wavetank shrink continues it.");
     else if (e->at_limit)
         sim_text_format(&remarks, "\nShrinking reached its limit%s.",
