@@ -128,6 +128,7 @@ def test_conformance_says_what_it_has_not_judged(t):
     conformance(t, "native", "--seeds", "none").expect(0, not_out=sentence)
 
 
+@pytest.mark.slow
 def test_reports_cannot_get_lost(t):
     t.scenario("x.scenario", CATCH_UP)
     lacking = {".reports = reports,": ""}
@@ -174,6 +175,7 @@ def test_situations_add_up_across_workers_and_shards(t):
     t.wavetank("fuzz", "--merge", "shards").expect(0, out='"never"', not_out="five servers")
 
 
+@pytest.mark.slow
 def test_every_order_finds_a_command_that_is_applied_twice(t):
     if_n3_is_first = "if (r->role == RAFT_LEADER && r->match[2] < r->applied) "
     engine = plugin(t, "race", {APPLY: APPLY + if_n3_is_first + APPLY})

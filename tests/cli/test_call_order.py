@@ -31,6 +31,7 @@ def test_a_save_that_the_same_write_replaces_is_no_vote(t):
             play(t, steps, synchronous_writes=synchronous).expect(0, out="1 passed")
 
 
+@pytest.mark.slow
 def test_a_replaced_save_counts_if_a_message_carries_it(t):
     for name in ("RequestVoteReply", "Ballot"):
         twice = step("n2", save(1, "n1"), grant(1, "n1", name), save(1, "n3"), grant(1, "n3", name))
@@ -172,6 +173,7 @@ def test_a_new_commit_belongs_to_the_term_that_is_saved_later_in_the_call(t):
     play(t, [*steps, step("n2", stop, commit=1)]).expect(1, out="n1 leads term 2 without 1@3")
 
 
+@pytest.mark.slow
 def test_a_leader_is_elected_after_the_writes_of_earlier_terms(t):
     steps = ["cluster 1", step("n1", save(1), append(1, noop(1)))]
     writes = [append(1, noop(2)), save(3, "n1"), append(2, noop(3))]

@@ -208,6 +208,7 @@ def test_each_mistake_is_told(t):
         check(all(line.count("is violated") < 2 for line in lines), "it is told twice\n" + r.out)
 
 
+@pytest.mark.slow
 def test_each_mistake_of_a_program_is_told(t):
     needs_good(t)
     for change, trial, says in MISTAKES_OF_PROGRAMS:

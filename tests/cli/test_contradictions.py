@@ -432,6 +432,7 @@ def test_a_broken_rule_is_named_without_blaming_the_adapter(t, old, new, says):
     )
 
 
+@pytest.mark.slow
 def test_saving_in_every_answer_is_a_broken_rule(t):
     t.wavetank("check", "--engine", python_engine(t, ("if ready.save_state:", "if True:"))).expect(
         1, out="n1 is told that its term 0 is durable, and reports no", not_out="contradiction"
@@ -556,6 +557,7 @@ def test_a_clue_is_told_only_if_its_run_fails(t):
     t.wavetank(*words).expect(1, out="with `match` 1, but its sender has appended up to 2")
 
 
+@pytest.mark.slow
 def test_a_message_is_described_with_an_entry_that_its_sender_lacks(t):
     blank = 'wavetank.Entry(0, b"", "noop") for e in message.entries'
     engine = python_engine(t, ("entry_of(e) for e in message.entries", blank))
@@ -609,6 +611,7 @@ def test_undefined_behavior_is_named_by_the_sanitizers_line(t):
     assert "runtime error signed integer overflow" in json.loads(done.out)["cause"], done.story()
 
 
+@pytest.mark.slow
 def test_the_first_message_with_other_bytes_is_named(t):
     random_raw = (
         "pickle.dumps(message) + __import__('os').urandom(4 * (message.type == 'AppendEntries')),"

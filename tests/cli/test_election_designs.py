@@ -63,6 +63,7 @@ def test_a_crash_brings_back_the_entry_of_the_displaced_leader(t):
     expect(t, ORDERED, text, "passed")
 
 
+@pytest.mark.slow
 def test_bugs_of_ordered_leaders_are_found(t):
     falls = "cluster 3\ntimeout n3\ntimeout n1\nsettle\n"
     expect(t, ORDERED, falls, "passed")

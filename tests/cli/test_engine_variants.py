@@ -31,6 +31,7 @@ def fuzz(t, variants, seeds):
     return [t.read(f["file"]) for f in findings]
 
 
+@pytest.mark.slow
 def test_a_synchronous_leader_commits_in_the_call_that_appends(t):
     text = 'cluster 1\nawait leader within 1s\npropose n1 "add 1" as one\nexpect one ok\n'
     run(t, "counts_itself_at_once", text).expect(1, out="is durable on no node")
@@ -39,6 +40,7 @@ def test_a_synchronous_leader_commits_in_the_call_that_appends(t):
     t.wavetank("check", TRACE).expect(0)
 
 
+@pytest.mark.slow
 def test_ordered_links_keep_order_under_random_latency(t):
     text = f"cluster 3\noption latency 1ms..40ms\nelect n1\nrepeat 30\n{PROPOSE}advance 3ms\nend\n"
     text += "advance 200ms\nexpect all commit 31\n"
@@ -79,6 +81,7 @@ def test_scenarios_that_contradict_a_declaration_are_not_applicable(t):
         check(result.out.count(f"cannot {reason}") == len(group), result.story())
 
 
+@pytest.mark.slow
 def test_searches_respect_the_declarations(t):
     variants = f"{SYNCHRONOUS} needs_order ordered_links busy no_noop"
     findings = fuzz(t, variants, "1..8")
@@ -87,6 +90,7 @@ def test_searches_respect_the_declarations(t):
     run(t, variants, text, "--every-order", "--crashes", "1").expect(0)
 
 
+@pytest.mark.slow
 def test_half_of_four_voters_commit_only_if_that_is_declared(t):
     text = f"cluster 4\nelect n1\nisolate n3 n4\n{PROPOSE}settle\nexpect n1 commit 2\n"
     run(t, "counts_half", text).expect(1, out="a quorum is 3 of 4")
@@ -135,6 +139,7 @@ def test_the_new_words_stay_free_for_nodes_and_definitions(t):
     t.wavetank("run", t.scenario("x.scenario", text)).expect(0)
 
 
+@pytest.mark.slow
 def test_a_term_that_falls_only_in_memory_is_a_violation(t):
     text = "cluster 3\ntimeout n1\ntimeout n2\ntimeout n2\ndeliver n1 -> n2\n"
     for variants in ("adopts_old_terms", "adopts_old_terms never_saves_term"):

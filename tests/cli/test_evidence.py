@@ -148,6 +148,7 @@ def test_an_unsaved_vote_explains_why_its_own_node_waits(t):
     check(marks(done) == ["n1 campaigns in term 1 without saving a vote for itself."], done.out)
 
 
+@pytest.mark.slow
 def test_an_election_that_has_ended_well_does_not_explain_a_later_wait(t):
     text = 'cluster 3\nelect n1\npause n3\npropose n1 "add 1"\nawait all commit 2 within 2s\n'
     done = run(t, text, "asks_few").expect(1, out="A separate fault")
@@ -188,6 +189,7 @@ def template(t, *edits):
     return ("run", "--engine", "python3 mine/main.py")
 
 
+@pytest.mark.slow
 def test_a_crash_is_told_first_and_is_not_blamed_on_another_bug(t):
     compact = "        snapshot = Snapshot(index, self._term_at(index), state)"
     command = template(

@@ -120,6 +120,7 @@ def test_nothing_that_is_generated_is_stale():
     assert done.returncode == 0, done.stdout + done.stderr
 
 
+@pytest.mark.slow
 def test_new_rows_reach_the_schema_and_the_manual(extended):
     assert generate(extended, "--check").returncode == 0
     schema = json.loads((extended / "sim/engines/protocol/protocol.schema.json").read_text("utf-8"))

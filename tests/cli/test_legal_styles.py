@@ -44,6 +44,7 @@ def test_conformance_finds_only_differences(t):
     result.expect(0, out="differs")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("face", ["plugin", "program"])
 def test_a_failed_run_is_not_blamed_on_a_contradiction(t, face):
     """After any failure, `run` tells even the weakest clue of a contradiction."""

@@ -59,6 +59,7 @@ def test_the_terminal_and_the_page_show_the_settings_as_plain_text(t):
     conformance(t, text, *READER, options=()).expect(1, out="\n  variant 1\n")
 
 
+@pytest.mark.slow
 def test_long_settings_are_visibly_cut(t):
     result = conformance(t, DEPOSED.format("") + LEASE_READ, *READER, "Long=" + "é" * 400)
     check(only_cause(result)["library"].endswith("éé..."), result.story())
@@ -96,6 +97,7 @@ def test_a_malformed_setting_is_refused(t):
         play(t, ["cluster 1"], settings=settings).expect(2, err=reason)
 
 
+@pytest.mark.slow
 def test_a_plug_in_declares_settings_too(t):
     template = Path(ROOT, "sim/engines/new/c")
     source = (template / "my_raft.c").read_text(encoding="utf-8")
@@ -140,6 +142,7 @@ def test_no_other_violation_is_documented(t):
         check(cause["class"] == "safety" and "leases" not in cause["summary"], result.story())
 
 
+@pytest.mark.slow
 def test_a_clock_fault_excuses_a_plain_read_only_if_all_reads_use_the_lease(t):
     text = "cluster 3\noption lease_reads on\npreset elected n1\n" + LEASE_READ
     text += 'isolate n1\nelect n2\nread n1 "get"\n'

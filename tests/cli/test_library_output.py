@@ -205,6 +205,7 @@ def test_the_last_words_of_a_plugin_outlive_the_process(t):
     t.wavetank("replay", *mine, "--at", "2", "x.scenario").expect(9, err="last words")
 
 
+@pytest.mark.slow
 def test_a_preloaded_sanitizer_checks_a_plugin(t):
     read = "char *p = malloc(1); free(p); if (s->config.id == 2) putchar(*p)"
     runtime = subprocess.getoutput("cc -print-file-name=libasan.so")

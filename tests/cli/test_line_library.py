@@ -42,6 +42,7 @@ def search(t, engine, found, **fault):
     return ran, counts, files
 
 
+@pytest.mark.slow
 def test_its_trace_is_that_of_the_program(t):
     build(t)
     for engine, out in ((LIBRARY, "library"), (TEMPLATE, "program")):
@@ -51,6 +52,7 @@ def test_its_trace_is_that_of_the_program(t):
     check(set(t.lines("loaded")) == {"host"}, "only a search loads it")
 
 
+@pytest.mark.slow
 def test_a_search_calls_it_directly(t):
     build(t)
     ran, counts, _ = search(t, LIBRARY, "library")

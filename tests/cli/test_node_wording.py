@@ -85,6 +85,7 @@ ASSERTION_CAUSE = f"assertion: does not hold: a server {TICKS}"
 DEADLOCK_CAUSE = "deadlock: deadlock GetState never returns"
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("cause", "answer", "is_known"),
     [

@@ -81,6 +81,7 @@ def await_pinned(read_masks: Callable[[], Masks | None]) -> Masks:
     return masks
 
 
+@pytest.mark.slow
 def test_the_answering_thread_shares_a_core_and_the_helper_keeps_all(t: Case) -> None:
     with search(t, "first") as read_masks:
         masks = await_pinned(read_masks)

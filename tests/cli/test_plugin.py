@@ -34,6 +34,7 @@ def build(t, name, old="", new=""):
     return f"{name}/{name}.so"
 
 
+@pytest.mark.slow
 def test_from_nothing_to_a_picture_of_an_election(t):
     """What `new` tells to type."""
     needs_compiler()
@@ -51,6 +52,7 @@ def test_a_starting_point_has_a_name_and_overwrites_nothing(t):
     t.wavetank("new", "--engine", "cobol", "x").expect(2, err=["in 'cobol'", "c, go, goroutines, java, python, rust"])
 
 
+@pytest.mark.slow
 def test_a_plug_in_lives_through_rough_weather(t):
     t.scenario("rough.scenario", ROUGH)
     plug_in = build(t, "mine")
@@ -143,6 +145,7 @@ def test_what_is_no_plug_in_is_told(t):
            "undefined symbol: nobody_has_this")
 
 
+@pytest.mark.slow
 def test_a_plug_in_that_breaks_ends_its_own_scenario(t):
     t.scenario("a.scenario", "cluster 3\nelect n1\npropose n1 \"add 1\"\nsettle\n")
     t.scenario("b.scenario", "cluster 3\nelect n1\nexpect n1 leader\n")
@@ -179,6 +182,7 @@ def test_what_a_plug_in_leaves_wrongly_is_told(t):
             1, out=f"the engine '{name}' {told}")
 
 
+@pytest.mark.slow
 def test_an_impossible_timer_is_the_plug_ins_mistake(t):
     for name, was, becomes, told in (
             ("turned", "s->config.election_min,", "s->config.election_max + 1,",

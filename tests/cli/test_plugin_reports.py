@@ -47,6 +47,7 @@ def test_the_templates_claims_give_the_quorum_under_any_names(t):
     check("elected by n1 n2" in text and quorums(text) == {"n1 n2"}, text)
 
 
+@pytest.mark.slow
 def test_unknown_supporters_are_left_out(t):
     unreadable = [('"granted"', '"agrees"'), ('"match"', '"upto"')]
     for name, edits in (("types", OWN_NAMES), ("fields", unreadable)):
@@ -58,6 +59,7 @@ def test_unknown_supporters_are_left_out(t):
     check(quorums(text) == {"n1"}, text)
 
 
+@pytest.mark.slow
 def test_a_commit_without_a_majority_is_shown(t):
     """The step is marked only if the messages show that nobody has acknowledged the entry.  A
     Ballot without a claim might be such an acknowledgment."""
@@ -70,6 +72,7 @@ def test_a_commit_without_a_majority_is_shown(t):
         check(re.search(rf"commits 1, quorum n1{mark}$", text, re.M), text)
 
 
+@pytest.mark.slow
 def test_a_negative_count_is_the_engines_mistake(t):
     for name, edit, wanted in (
         ("send", ("(r->last + 1 - next)", "(r->last - 1 - next)"), "asks for a message of"),

@@ -90,6 +90,7 @@ def run_adapter(t, source, scenario):
     return t.wavetank("run", "--no-trace", "--engine", f"{PYTHON} mine/other.py", path)
 
 
+@pytest.mark.slow
 def test_the_packages_own_tests_pass(t):
     needs("pytest")
     command(t, *PYTEST, folder=Path(ROOT, "sim/engines/sdk/python"))

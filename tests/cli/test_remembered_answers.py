@@ -41,6 +41,7 @@ def search(t, declared, change="pass", expectation="expect n3 term 1"):
     return ran, len(t.read("calls"))
 
 
+@pytest.mark.slow
 def test_the_search_is_the_same_with_fewer_calls(t):
     (plain, plain_calls), (remembered, calls) = search(t, False), search(t, True)
     states = [re.search(r"[\d,]+ states", r.expect(0).out).group() for r in (plain, remembered)]

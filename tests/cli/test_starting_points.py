@@ -98,6 +98,7 @@ def breaks(t, engine, error):
         1, out=["ended with code 1", "printed by the library", error, "n2 failed at the call"])
 
 
+@pytest.mark.slow
 def test_c_can_what_the_others_can(t):
     if not shutil.which("cc") or not shutil.which("make"):
         pytest.skip("cc and make are not both installed")

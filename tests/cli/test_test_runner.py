@@ -128,6 +128,7 @@ again() { "$@"; }
     check(section(r, "Left out")[1].endswith(f"which are not installed: {missing}"), r.story())
 
 
+@pytest.mark.slow
 def test_a_failed_build_is_named(t):
     r = run_tests(t, GOOD + "error('broken')\n")
     expect_end(r, 1, "0 passed, 1 failed, 0 skipped")
@@ -170,6 +171,7 @@ def test_too_many_instructions_alone_fail_ci(t):
     expect_end(run(t, ".ci/run"), 1, "2 passed, 1 failed, 0 skipped")
 
 
+@pytest.mark.slow
 def test_ci_ends_with_the_summary_after_an_early_failure(t):
     ci_checkout(t, determinism="exit 3")
     r = run(t, ".ci/run")
@@ -343,6 +345,7 @@ def run_pytest(t, *args, **variables):
     return Result(args, done.returncode, done.stdout, done.stderr, 0)
 
 
+@pytest.mark.slow
 def test_a_long_check_can_forbid_skips_in_one_file(t):
     python_tests(t, CASES)
     run_pytest(t).expect(0, out=["no Go", "1 skipped"])

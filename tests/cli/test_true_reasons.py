@@ -61,6 +61,7 @@ def test_an_acknowledgment_that_comes_after_the_refusal_is_late(t):
         "later (line 12).")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("reason", "words"), [
     ("it has shut down", "n1 ignores RequestVote (it has shut down)."),
     ("", "n1 has not answered RequestVote, and its log is ahead (2@1 against 1@1)."),
@@ -119,6 +120,7 @@ def campaigns(term):
     return scripted.step("n1", scripted.save(term, "n1"), role="candidate")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("steps", "last_line"), [
     ([campaigns(1), campaigns(2), "expect n1 follows leader"],
      "n1 is a quorum by itself, but has not become leader."),

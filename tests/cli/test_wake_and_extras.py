@@ -60,6 +60,7 @@ def write(vote, index, *texts):
     return step("n1", save(1) | {"extra": vote}, append(index, *entries))
 
 
+@pytest.mark.slow
 def test_wake_ups_follow_the_nodes_clock_while_time_flows(t):
     cases = {
         "settle\nadvance 35ms\nsettle\n": [10, 20, 30],
@@ -85,6 +86,7 @@ def test_a_request_replaces_or_cancels_the_earlier_one(t):
     play(t, ["cluster 1", wake()]).expect(1, out="asks to 'wake' without 'at' or 'stop'")
 
 
+@pytest.mark.slow
 def test_idle_wake_ups_leave_no_event_and_pass_no_limit(t):
     waker(t, "now + 1000", "option advance_limit 10\nadvance 1s\n").expect(0, out="1 passed")
     check(len(calls(t, "wake")) == 2000 and '"timer"' not in t.read(TRACE), t.read(TRACE))
@@ -92,6 +94,7 @@ def test_idle_wake_ups_leave_no_event_and_pass_no_limit(t):
     check("wake" not in stuck.out.replace("waker", ""), stuck.out)
 
 
+@pytest.mark.slow
 def test_an_engine_that_never_lets_time_pass_fails(t):
     past = "asked 1000 times in a row to be woken at a time that is not in the future"
     for next_time in ("now", "0"):
@@ -99,6 +102,7 @@ def test_an_engine_that_never_lets_time_pass_fails(t):
     waker(t, "now + 10", "advance 1h\n").expect(1, out="in less than 100us, and did nothing")
 
 
+@pytest.mark.slow
 def test_ticks_elect_a_leader_and_are_shown_only_when_they_act(t):
     text = TICKS + "await leader within 1s\nadvance 1s\nheartbeat leader\n"
     run(t, text).expect(0, out="1 passed")
@@ -121,6 +125,7 @@ def test_a_stuck_run_does_not_blame_the_timer_that_ticks_replace(t):
     check(len(result.out.splitlines()) < 80, result.out)
 
 
+@pytest.mark.slow
 def test_modes_reach_the_engine_and_others_are_not_applicable(t):
     run(t, 'cluster 1\nwith modes "" "spare ticks"\n', "--engine-log", "log").expect(0, "2 passed")
     check({" ".join(c["modes"]) for c in calls(t, "start")} <= {"", "ticks spare"}, t.read("log"))

@@ -57,6 +57,7 @@ def test_a_repeated_snapshot_is_counted_once_for_each_pair_of_servers(t):
         check(f"{leader} sent the same InstallSnapshot to {other}" in text, text)
 
 
+@pytest.mark.slow
 def test_retries_of_a_client_do_not_split_a_count(t):
     engine = plugin(t, "    if (m->yes && m->index > r->match", "if (r->last > 1) return;")
     script = 'cluster 2; elect n1; request client "add 1" as w; await w ok within 3s'

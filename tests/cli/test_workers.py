@@ -158,6 +158,7 @@ def signal_while_it_hangs(t, arguments, number):
     Path(t.path("ready")).unlink()
 
 
+@pytest.mark.slow
 def test_no_program_outlives_its_parent(t):
     engine = program(
         t,
@@ -178,6 +179,7 @@ def test_no_plugin_and_no_child_of_it_outlives_its_parent(t):
             signal_while_it_hangs(t, arguments, number)
 
 
+@pytest.mark.slow
 def test_only_the_end_of_a_programs_output_is_kept(t):
     engine = program(
         t,
@@ -189,6 +191,7 @@ def test_only_the_end_of_a_programs_output_is_kept(t):
     check(held <= 2 << 20 and len(shown.out) < 20_000, (held, len(shown.out)))
 
 
+@pytest.mark.slow
 def test_only_the_end_of_a_plugins_output_is_kept(t):
     flood = (
         "static char line[1024]; memset(line, 'x', 1023); line[1023] = 10; "

@@ -77,6 +77,7 @@ def flags(t, prefix):
     return shlex.split(run("pkg-config", "--cflags", "--libs", file)[1])
 
 
+@pytest.mark.slow
 def test_meson_install_installs_the_program(program):
     assert os.access(program, os.X_OK)
 
@@ -114,11 +115,13 @@ def build_starting_point(t, program):
     succeeds("make", cwd=t.path("mine"))
 
 
+@pytest.mark.slow
 def test_the_starting_point_builds_with_the_installed_header(t, program):
     build_starting_point(t, program)
     assert t.exists("mine/mine.so")
 
 
+@pytest.mark.slow
 def test_the_starting_point_elects_a_leader(t, program):
     build_starting_point(t, program)
     succeeds(program, "run", "--engine", "./mine.so", "first.scenario", cwd=t.path("mine"))

@@ -82,6 +82,7 @@ def test_it_is_built_by_itself_without_planted_bugs(product):
     assert product.good, product.story
 
 
+@pytest.mark.slow
 def test_the_build_shows_no_warning(product):
     assert "warning" not in product.story.lower(), product.story
 

@@ -140,6 +140,7 @@ def test_apt_is_locked_while_it_runs(t):
     assert set(t.lines("lock")) == {"held"}
 
 
+@pytest.mark.slow
 def test_what_can_be_had_is_installed(t):
     stage = Stage(t.folder, ("gcc", "clang"))
     stage.play("dpkg-query", "#!/bin/sh\n")  # nothing is installed
