@@ -33,6 +33,7 @@ def test_a_build_does_not_differ_from_itself(t: Case) -> None:
     assert not findings and (summary["runs"], summary["not_compared"]) == (20, 0)
 
 
+@pytest.mark.slow
 @pytest.mark.usefixtures("planted_bugs")
 def test_a_difference_is_shrunk_and_shown_in_both_builds(t: Case) -> None:
     done = t.wavetank("fuzz", *SECOND_VOTE, SEEDS, "--junit=results.xml")

@@ -268,6 +268,7 @@ def test_mistakes_print_no_scenario(t):
         t.wavetank("run", "--annotate", *other, "x.scenario").expect(2, err="cannot be combined")
 
 
+@pytest.mark.slow
 def test_any_engine_is_annotated(t):
     engine = f"{sys.executable} {os.path.join(ROOT, 'sim/engines/new/python/main.py')}"
     lines = annotate(t, bare(EXAMPLE), "--engine", engine).splitlines()

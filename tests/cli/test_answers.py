@@ -125,6 +125,7 @@ def test_each_attempt_of_a_session_is_judged_by_itself(t: Case) -> None:
     answering(t, *LEADS, *steps).expect(0)
 
 
+@pytest.mark.slow
 def test_a_forwarded_command_that_is_appended_twice_is_explained(t: Case) -> None:
     sends = {"do": "send", "to": "n1", "type": "Forward", "term": 1}
     steps: list[Step] = [

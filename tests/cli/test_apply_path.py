@@ -117,6 +117,7 @@ def test_a_state_machine_that_lags_forever_is_stuck(t):
     t.wavetank("check", "--engine", engine).expect(1, out="neither `applied` nor `restored`")
 
 
+@pytest.mark.slow
 def test_conformance_says_what_it_has_not_judged(t):
     silent = {".can = SIM_CAN_APPLIED,": "", APPLY: "", RESTORE: ""}
     engine, sentence = plugin(t, "silent", silent), "the apply path"
@@ -138,6 +139,7 @@ def test_reports_cannot_get_lost(t):
     t.wavetank("run", "--engine", engine, "x.scenario").expect(1, out="has no function 'reports'")
 
 
+@pytest.mark.slow
 def test_each_assertion_is_a_cause(t):
     asserts = """sim_outbox_always(&s->out, "rule 1", s->config.id != 1 || !s->raft->commit, "one");
         sim_outbox_always(&s->out, "rule 2", s->config.id != 2 || !s->raft->commit, NULL);"""
@@ -159,6 +161,7 @@ def test_an_assertion_may_fail_before_the_first_event(t):
         t.wavetank("check", "out/json/x.trace.jsonl").expect(1)
 
 
+@pytest.mark.slow
 def test_situations_add_up_across_workers_and_shards(t):
     listed = '.sometimes = (const char *const[]){"five servers", "never", NULL},'
     reach = 'if (s->raft->servers_n == 5) sim_outbox_sometimes(&s->out, "five servers");'

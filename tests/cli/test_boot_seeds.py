@@ -29,12 +29,14 @@ def seeds(t, text):
     return found[: len(found) // 2]
 
 
+@pytest.mark.slow
 def test_other_events_do_not_change_the_seed_of_a_restart(t):
     plain = seeds(t, f"cluster 2\n{RESTART}{RESTART}")
     observed = seeds(t, f"cluster 2\nexpect n1 term 0\n{RESTART}timeout n2\n{RESTART}")
     check(len(plain) == 4 and plain == observed, (plain, observed))
 
 
+@pytest.mark.slow
 def test_each_boot_of_each_node_and_run_has_its_own_seed(t):
     text = f"cluster 2\n{RESTART}{RESTART}crash n2\nrestart n2\ncrash n1\nrestart n1 wiped\n"
     found = seeds(t, text) + seeds(t, f"seed 7\n{text}")
@@ -48,6 +50,7 @@ def test_fifty_boots_have_fifty_seeds(t, seed):
     assert len(set(found)) == 50
 
 
+@pytest.mark.slow
 def test_only_a_seed_that_was_shared_differs_from_the_last_release(t):
     header, *events = t.lines(SHARED)
     t.wavetank("replay", *ENGINE, SHARED).expect(0, out="the same again")
@@ -57,6 +60,7 @@ def test_only_a_seed_that_was_shared_differs_from_the_last_release(t):
     assert found[:-1] == SEEDS_OF_0_3 and found[-1] not in SEEDS_OF_0_3
 
 
+@pytest.mark.slow
 def test_an_older_trace_runs_again_with_its_old_seeds(t):
     header, *events = t.lines(STORED)
     for version in ("0.1.0", "0.2.0"):
@@ -66,6 +70,7 @@ def test_an_older_trace_runs_again_with_its_old_seeds(t):
     t.wavetank("replay", *ENGINE, "new.jsonl").expect(1, out="at_us")
 
 
+@pytest.mark.slow
 def test_a_new_trace_runs_again(t):
     seeds(t, f"cluster 2\n{RESTART}timeout n1\n")
     t.wavetank("replay", *ENGINE, "out/json/x.trace.jsonl").expect(0, out="the same again")

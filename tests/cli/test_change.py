@@ -3,6 +3,7 @@ members has the place of the entry that answers it, and what is committed stands
 import os
 import sys
 
+import pytest
 from harness import ROOT
 
 # One server that leads at once; what it says of the entry of the change comes with WRITTEN.
@@ -51,6 +52,7 @@ def test_a_change_whose_entry_is_replaced_has_failed(t):
         "expect gone failed and n1 follower\n")
 
 
+@pytest.mark.slow
 def test_what_replaces_an_entry_is_written_before_it_is_committed(t):
     python = os.path.join(ROOT, "sim/engines/examples/python/main.py")
     t.wavetank("run", "--engine", f"{sys.executable} {python}", os.path.join(

@@ -103,6 +103,7 @@ def test_our_own_can_all(t):
     t.wavetank("check", "--engine", "native").expect(0, out="30 right, 0 wrong")
 
 
+@pytest.mark.slow
 def test_one_that_only_boots_has_no_messages_yet(t):
     needs_good(t)
     t.write("between.py",

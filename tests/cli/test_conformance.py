@@ -97,6 +97,7 @@ def test_the_native_core_has_no_cause(t):
     check(native["safe"] == native["as_expected"] > 200 and not native["causes"], native)
 
 
+@pytest.mark.slow
 def test_a_trap_finds_a_bug_that_the_catalogue_only_calls_a_difference(t):
     needs_bugs(t)
     shown = t.wavetank("conformance", "native", "--bug", "vote_counted_twice", "--seeds", "none")
@@ -234,6 +235,7 @@ def test_a_program_that_dies_or_does_not_start_costs_only_its_own_results(t):
     check(counts(native) == (3, 3, 0), native)
 
 
+@pytest.mark.slow
 def test_the_path_of_a_program_needs_no_inner_quotes(t):
     path = "Bo O'Neil/engine"
     t.write(path, f"#!/bin/sh\nexec {program(t, 'mine')}\n")

@@ -318,6 +318,7 @@ def expect_contradiction(t, engine, says, place):
     assert re.search(pattern, done.out), done.story()
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("old", "new", "says", "place"), rows(IN_C, fast=FAST_IN_C))
 @pytest.mark.usefixtures("plugin_crashes")
 def test_a_mistake_of_a_plugin(t, request, old, new, says, place):
@@ -456,6 +457,7 @@ PROGRAM_BUGS = {
 }
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("old", "new"), rows(PROGRAM_BUGS, fast=["starts with commit -1"]))
 def test_a_bug_of_a_programs_library_is_no_contradiction(t, old, new):
     t.wavetank("check", "--engine", python_engine(t, (old, new))).expect(1, not_out="contradiction")
@@ -467,18 +469,21 @@ def replay_of(t, done):
     return t.wavetank(*words)
 
 
+@pytest.mark.slow
 def test_a_follower_that_appends_a_command_is_not_said_to_append_nothing(t):
     guard = "size_t bytes)\n{\n    if (r->role != RAFT_LEADER)"
     engine = c_engine(t, (guard, guard.replace("!= RAFT_LEADER", "== RAFT_CANDIDATE")))
     t.wavetank("check", "--quiet", "--engine", engine).expect(1, out="committed through n1")
 
 
+@pytest.mark.slow
 def test_a_wrong_trial_can_be_replayed(t):
     done = t.wavetank("check", "--engine", c_engine(t, VOTES_TWICE)).expect(1)
     violation = re.search(r"wrong +second vote .*: (n2 voted for n1 in term 1)", done.out)[1]
     replay_of(t, done).expect(1, out=["Election Safety", violation])
 
 
+@pytest.mark.slow
 def test_a_trial_that_only_misses_its_goal_is_replayed_with_annotations(t):
     done = t.wavetank("check", "--engine", c_engine(t, ("raft_elect(s->raft);", ";"))).expect(1)
     replay_of(t, done).expect(0, out="timeout n1")
@@ -506,6 +511,7 @@ def test_a_command_that_is_lost_in_a_programs_bytes_is_no_contradiction(t):
     t.wavetank("check", "--engine", engine).expect(1, out="Log Matching", not_out="contradiction")
 
 
+@pytest.mark.slow
 def test_a_contradiction_is_told_before_the_findings(t):
     engine = c_engine(t, APPLIED_TOO_LOW)
     told = "contradiction: n1 reports a command as applied at index 1, but has appended it at 2\n"
@@ -583,6 +589,7 @@ def test_a_crash_in_start_is_an_engine_failure(t):
     )
 
 
+@pytest.mark.slow
 @pytest.mark.usefixtures("plugin_crashes")
 def test_a_crash_in_a_random_run_fails_the_check(t):
     propose = "    const uint64_t index = raft_propose("
@@ -659,6 +666,7 @@ def test_a_search_of_every_order_names_what_it_assumes(t):
     )
 
 
+@pytest.mark.slow
 def test_start_names_a_learner_but_not_what_a_spare_will_be(t):
     engine = python_engine(t, ('can=("applied",)', 'can=("applied", "change", "learners")'))
     t.scenario("a.scenario", "cluster 3\nlearner n2\nspare n3\nexpect n1 follower\n")

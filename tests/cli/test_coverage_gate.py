@@ -3,6 +3,7 @@ import json
 import subprocess
 import sys
 
+import pytest
 from harness import ROOT, Result, check
 
 # Covered and total lines.  Half of each file's branches are covered.
@@ -59,6 +60,7 @@ def test_a_folder_without_a_threshold_fails(t):
     expect_failures(gate(t, files={**FILES, "pool/p.c": (5, 5)}), "pool lines")
 
 
+@pytest.mark.slow
 def test_a_folder_without_data_fails_unless_it_is_optional(t):
     t.write("plugin/p.c", "")
     expect_failures(gate(t), "plugin lines")

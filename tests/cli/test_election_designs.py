@@ -49,6 +49,7 @@ def findings(t, variants, seeds):
     return found
 
 
+@pytest.mark.slow
 def test_a_higher_node_displaces_the_leader_of_its_term(t):
     text = DISPLACED + RELEASE + 'propose n3 "add 2"\nconverge\n'
     text += "expect all term 1 commit 2 and first failed\n"
@@ -77,6 +78,7 @@ def test_bugs_of_ordered_leaders_are_found(t):
     expect(t, f"{ORDERED} raises_unsaved", lowers, "restart_lowers_vote", "supports n3 in term 1")
 
 
+@pytest.mark.slow
 def test_a_follower_stores_its_leader(t):
     text = RIVALS + "settle\nexpect n1 leader and n3 vote n1\ncrash n3\nrestart n3\nconverge\n"
     expect(t, STORES, text, "passed")
@@ -116,6 +118,7 @@ def test_bugs_of_a_resumed_leader_are_found(t):
     expect(t, early, late + "release n1 -> n2\nsettle\n", "entry_content_differs")
 
 
+@pytest.mark.slow
 def test_a_resumed_leader_must_read_what_a_client_was_told(t):
     def read_after_restart(written):
         lead = [save(1, "n1"), append(1, noop(1))]

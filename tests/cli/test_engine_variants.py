@@ -48,6 +48,7 @@ def test_ordered_links_keep_order_under_random_latency(t):
     run(t, "needs_order ordered_links", text).expect(0, out="1 passed")
 
 
+@pytest.mark.slow
 def test_a_delayed_message_holds_up_its_ordered_link(t):
     text = f"{ELECTED}{PROPOSE}delay n1 -> n2 20ms\n{PROPOSE}settle\nadvance 10ms\n"
     text += "expect n2 last 1 and n3 last 3\nadvance 20ms\nexpect n2 last 3\n"
@@ -120,6 +121,7 @@ def test_fuzz_finds_the_bug_of_a_clean_shutdown(t):
     check(findings and all("shutdown n" in f or " with elec" in f for f in findings), findings)
 
 
+@pytest.mark.slow
 def test_a_withheld_noop_follows_its_release(t):
     text = "cluster 3\nhold noop all\nelect n1\nelect n2\nrelease noop n1\nexpect all last 0\n"
     text += "pause n2\nrelease noop n2\nexpect n2 last 0\nresume n2\nsettle\nexpect n2 commit 1\n"
@@ -146,42 +148,50 @@ def test_a_term_that_falls_only_in_memory_is_a_violation(t):
         run(t, variants, text).expect(1, out=["n2 was in term 2", "n2 is in term 1"])
 
 
+@pytest.mark.slow
 def test_a_sole_voter_may_lead_at_its_start(t):
     run(t, "leads_at_start no_noop", "cluster 1\nexpect n1 leader commit 1\n").expect(0)
 
 
+@pytest.mark.slow
 def test_a_read_can_fail_in_a_later_call(t):
     text = f'{ELECTED}read n1 "get" as r\nexpect r pending\nelect n2\nexpect r retry\n'
     run(t, "slow_reads", text).expect(0, out="1 passed")
 
 
+@pytest.mark.slow
 def test_a_log_may_begin_with_a_configuration_and_a_proposal_may_wait(t):
     text = f'{ELECTED}propose n1 "add 1" as one\nexpect n1 last 2\nawait one ok within 1s\n'
     run(t, "first_configuration appends_later", text + "crash n2\nrestart n2\n").expect(0)
     t.wavetank("check", TRACE).expect(0)
 
 
+@pytest.mark.slow
 def test_a_busy_server_may_acknowledge_entries_that_it_replaces_unwritten(t):
     text = f"cluster 5\nelect n1\npause n5\ncut n1 <-> n2 n3 n4\n{PROPOSE * 3}elect n2\n"
     text += 'resume n5\nbusy n5\ncrash n5\npropose n2 "add 1"\nsettle\nrestart n5\n'
     run(t, "busy", text).expect(0, out="1 passed")
 
 
+@pytest.mark.slow
 def test_a_stored_trace_is_held_to_no_more_than_its_run(t):
     text = "cluster 3\nhold disk n1\ntimeout n1\nexpect queue 2\ncrash n1\nrestart n1\n"
     run(t, "asks_before_saving", text).expect(0, out="1 passed")
     t.wavetank("check", TRACE).expect(0)
 
 
+@pytest.mark.slow
 def test_a_removal_may_commit_older_entries_by_the_smaller_quorum(t):
     text = f"cluster 4\nelect n1\n{PROPOSE}settle only n1 n2\nremove n3\nexpect n1 commit 2\n"
     run(t, "removes", text).expect(0, out="1 passed")
 
 
+@pytest.mark.slow
 def test_elect_breaks_the_tie_that_its_own_timeouts_cause(t):
     run(t, "guards", f"{ELECTED}crash n1\nelect n2\nexpect n2 term 4\n").expect(0)
 
 
+@pytest.mark.slow
 def test_a_leader_that_keeps_its_role_in_a_new_term_is_a_second_leader(t):
     run(t, "stays_leader", f"{ELECTED}elect n2\n").expect(1, out="n1 became leader of term 2")
     t.wavetank("check", TRACE).expect(1, err="Election Safety")

@@ -97,6 +97,7 @@ def test_a_trial_elects_its_node_although_the_other_timer_expires_at_the_same_ti
     t.wavetank("check", "--engine", engine("rests", "times_alike")).expect(0, out=" 0 wrong")
 
 
+@pytest.mark.slow
 def test_a_leader_whose_followers_pull_is_not_accused_of_silence(t):
     text = ('cluster 3\nelect n1\npause n2\ncrash n3\npropose n1 "add 1" as w\n'
             "await w ok within 2s\n")
@@ -161,6 +162,7 @@ def test_an_election_does_not_explain_messages_that_circle(t):
     check(not marks(done), done.out)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("ending", ["settle", "advance 1min"])
 def test_the_first_round_of_a_circle_is_marked_without_a_rule(t, ending):
     text = f"cluster 3\noption settle_limit 600\noption advance_limit 600\ntimeout n1\n{ending}\n"
@@ -169,6 +171,7 @@ def test_the_first_round_of_a_circle_is_marked_without_a_rule(t, ending):
     check(len(steps) == 3 and max(steps) < 100 and not marks(done), done.out)
 
 
+@pytest.mark.slow
 def test_an_election_does_not_explain_a_request_that_newer_ones_overtake(t):
     text = ('cluster 3\nelect n1\npropose n1 "add 1" as w\npropose n1 "add 2"\n'
             "await w ok within 20ms\n")
@@ -176,6 +179,7 @@ def test_an_election_does_not_explain_a_request_that_newer_ones_overtake(t):
     check(not [mark for mark in marks(done) if "campaigns" in mark], done.out)
 
 
+@pytest.mark.slow
 def test_an_omission_explains_the_election_that_it_prevents(t):
     done = run(t, "cluster 3\ncrash n2\ntimeout n1\nsettle\nexpect n1 leader\n", "asks_few")
     check(marks(done.expect(1)) == ["n1 campaigns in term 1, and does not ask n3."], done.out)

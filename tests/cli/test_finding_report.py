@@ -94,6 +94,7 @@ def test_it_has_all_that_a_maintainer_needs(t):
     repeat_as_stranger(t, text, script).expect(1, out="is violated")
 
 
+@pytest.mark.slow
 def test_a_crash_shows_its_stack_without_folders(t):
     text, _ = hosted(t, "crash")
     check("**Harm:** A node fails" in text and "no room in …/engine.py" in text, text)

@@ -106,6 +106,7 @@ def test_shiviz_finds_every_event_and_every_clock_ticks(t):
     check(seen > 1000, f"{seen} events")
 
 
+@pytest.mark.slow
 def test_trace_events_have_what_their_phase_needs(t):
     arrows = 0
     for name, text in written(t, "chrome"):

@@ -133,6 +133,7 @@ def test_new_rows_reach_the_schema_and_the_manual(extended):
     assert "| `take_nap` | Rest" in (extended / "docs/engine_protocol.md").read_text("utf-8")
 
 
+@pytest.mark.slow
 def test_a_meaning_is_escaped_for_its_place(extended):
     for name, text in {
         "docs/engines.md": r"| Late if a < b & `c \| d<e` */ @f. |",

@@ -190,6 +190,7 @@ def wait_of_plugin(t, old, new, script):
     return " ".join(paragraph(run(t, script, "--engine", os.path.join("mine", "mine.so"))))
 
 
+@pytest.mark.slow
 def test_a_refused_vote_shows_the_entry_as_the_request_carried_it(t):
     script = "cluster 3\npreset elected n1\ncrash n1\nawait leader within 2s\n"
     wait = wait_of_plugin(t, ".index_term = term_at(r, r->last)});", ".index_term = 0});", script)

@@ -89,6 +89,7 @@ def test_a_leader_in_office_has_its_complaints_listed(t):
     )
 
 
+@pytest.mark.slow
 def test_a_night_of_400_elections_fits_a_page_and_one_picture(t):
     files = write_each(t, history(etcd_election, terms=400, pauses=(60,))[0])
     out = t.wavetank("import", *files).expect(0, out=["400 leaderships", "term 407", "--all"]).out

@@ -13,6 +13,7 @@ import subprocess
 import tarfile
 import zipfile
 
+import pytest
 from harness import PROGRAM, check
 from invented_logs import etcd_election, expect_leaders, history, imported, text_of
 
@@ -68,6 +69,7 @@ def expect_all(report, case):
     check(not report["warnings"], f"{case}: {report['warnings']}")
 
 
+@pytest.mark.slow
 def test_plain_and_gzipped_logs_can_be_joined_in_any_order(t):
     pack = gzip.compress
     for case, joined in {
@@ -86,6 +88,7 @@ def test_plain_and_gzipped_logs_can_be_joined_in_any_order(t):
         expect_all(from_shell(t, 'cat all | "$0" import --json -'), f"{case}, piped")
 
 
+@pytest.mark.slow
 def test_a_signature_is_found_across_the_end_of_a_buffer(t):
     for before in range(BUFFER_BYTES - 16, BUFFER_BYTES + 2):
         text = (NEW + NOISE * 3000)[: before - 1] + b"\n"
@@ -106,6 +109,7 @@ def test_text_after_a_damaged_member_is_read(t):
     check(any("all is a damaged gzip file" in x for x in report["warnings"]), report["warnings"])
 
 
+@pytest.mark.slow
 def test_another_compression_is_refused_wherever_it_begins(t):
     line = NEW.count(b"\n") + 1
     for name, packed in {**FOREIGN, "gzip": gzip.compress(OLD)}.items():

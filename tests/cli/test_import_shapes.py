@@ -30,6 +30,7 @@ LINES, LEADERS = history(etcd_election)
 NOISE = "2025-03-01T10:00:00.000Z [INFO]  http: GET /drafts/😀 200\n"
 
 
+@pytest.mark.slow
 def test_every_prefix_tells_the_servers_apart(t):
     lines, leaders = history(hashicorp_election)
     for name, style in PREFIXED.items():

@@ -2,6 +2,7 @@
 import subprocess
 import sys
 
+import pytest
 from harness import ROOT, check
 
 FROZEN = '{"kind":"a","n":1,"list":[{"id":1,"tags":["x"]}],"end":null}\n{"kind":"b","ok":true}\n'
@@ -36,6 +37,7 @@ def test_additions_and_other_values_are_allowed(t):
         check(done.returncode == 0, f"{name}: {done.stderr}")
 
 
+@pytest.mark.slow
 def test_each_break_is_named(t):
     for message, change in BROKEN.items():
         done = compare(t, FROZEN.replace(*change))

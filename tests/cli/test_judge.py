@@ -28,6 +28,7 @@ def without_violation(text):
                                       for e in [lines[0]] + events)
 
 
+@pytest.mark.slow
 def test_a_trace_is_judged_as_its_run_was(t):
     t.wavetank("run", SCENARIOS, "--quiet", "--out", "out").expect(0)
     expected = {}

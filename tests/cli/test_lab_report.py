@@ -75,6 +75,7 @@ def test_a_fault_counts_against_the_part_that_it_needs(t):
     check(found == wanted, found)
 
 
+@pytest.mark.slow
 def test_a_cause_is_shown_with_a_scenario_of_its_earliest_part(t):
     race = "timeout n2\ntimeout n3\nsettle\n"
     scenarios = {
@@ -104,6 +105,7 @@ def test_a_part_that_is_not_started_or_not_tried_does_not_pass(t):
     check(verdicts(result) == ["crash", *["not started"] * 3], result)
 
 
+@pytest.mark.slow
 def test_random_runs_try_parts_too(t):
     idle = {"idle": "cluster 3\nsettle\n"}
     [result] = judge(t, student("a", parts="3A 3B 3C"), code=0, scenarios=idle, seeds="1..6")

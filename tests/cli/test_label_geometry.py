@@ -37,6 +37,7 @@ def check_sizes(t, servers, least):
         look_at(paths, compact=size in ("slide", "paper"))
 
 
+@pytest.mark.slow
 def test_figure_8_is_unambiguous_and_takes_at_most_15_slides(t):
     t.wavetank("run", "-q", str(FIGURE_8)).expect(0)
     check_sizes(t, ["S1", "S2", "S3", "S4", "S5"], 50)

@@ -114,6 +114,7 @@ def test_a_scenario_counts_only_if_the_edit_makes_it_fail(t):
         check(judge.tells_apart(BUG, scenario) == counts, text)
 
 
+@pytest.mark.slow
 def test_a_search_stops_at_the_first_finding_that_counts(t):
     result = detector(t).fuzz("bug", BUG, 10**12)
     check(result.finding and not result.shared_cause, result)

@@ -108,6 +108,7 @@ def test_the_debugger_and_the_page_show_it(t):
     shown.expect(0, out="election timer\n  | timer of n1")
 
 
+@pytest.mark.slow
 def test_no_comparison_sees_it(t):
     run(t, "timeout n1", "--golden", "golden", "--bless").expect(0)
     check("library_output" not in t.read("golden/x.trace.jsonl"), "a golden trace has output")
@@ -181,6 +182,7 @@ def plugin(t, statement, *more_flags):
     return "--engine", "./mine.so"
 
 
+@pytest.mark.slow
 def test_both_streams_of_a_plugin_are_kept(t):
     flood = 'for (int i = 0; i < 9000; i++) puts("more than a pipe holds")'
     mine = plugin(t, f'if (logs) {{ {flood}; fputs("error\\n", stderr); printf("no newline"); }}')
@@ -192,6 +194,7 @@ def test_both_streams_of_a_plugin_are_kept(t):
     shown.expect(0, out=["  | error\n", "no newline", "bytes left out"], not_out="\nmore than")
 
 
+@pytest.mark.slow
 def test_a_passing_run_keeps_a_requested_log_in_its_trace_only(t):
     mine = plugin(t, 'fputs(logs ? "requested\\n" : "unasked\\n", stderr)')
     t.scenario("x.scenario", "cluster 3\nelect n1\n")
@@ -200,6 +203,7 @@ def test_a_passing_run_keeps_a_requested_log_in_its_trace_only(t):
     t.wavetank("run", "--no-trace", *mine, "x.scenario").expect(0, err="unasked")
 
 
+@pytest.mark.slow
 def test_the_last_words_of_a_plugin_outlive_the_process(t):
     mine = plugin(t, 'void _exit(int); fputs("last words\\n", stderr); _exit(9)')
     t.wavetank("replay", *mine, "--at", "2", "x.scenario").expect(9, err="last words")

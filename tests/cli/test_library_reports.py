@@ -192,6 +192,7 @@ def test_each_mistake_has_its_rule_and_its_report(t):
         check((guilty["kind"], guilty["node"]) == ("timer", violation["node"]), guilty)
 
 
+@pytest.mark.slow
 def test_an_older_snapshot_takes_entries_only_if_the_log_is_not_kept(t):
     for keeps_log in (False, True):
         install = {"do": "install", "last": "2@1", "keeps_log": keeps_log}
@@ -203,6 +204,7 @@ def test_an_older_snapshot_takes_entries_only_if_the_log_is_not_kept(t):
         check(("n2 loses" in out) == ("log now ends at 2@1" in out) == (not keeps_log), out)
 
 
+@pytest.mark.slow
 def test_reports_change_no_event(t):
     digests = []
     for reports in ([], ALL):
@@ -217,6 +219,7 @@ def test_an_entry_may_be_applied_before_it_is_durable_there(t):
     play(t, ["cluster 3", *steps, follower], can=CAN).expect(0, out="1 passed")
 
 
+@pytest.mark.slow
 def test_the_substitute_noop_may_be_reported_or_left_out(t):
     steps = [
         "cluster 1",

@@ -13,6 +13,7 @@ import json
 from collections import defaultdict
 from pathlib import Path
 
+import pytest
 from harness import ROOT, check, golden
 
 LOGS = Path(ROOT, "tests/logs")
@@ -66,6 +67,7 @@ def imported(t, name, *options):
     return json.loads(result.out), [json.loads(line) for line in t.lines("x.jsonl")]
 
 
+@pytest.mark.slow
 def test_every_log_has_its_leaders_and_no_violation(t):
     for name, expected in (WRITTEN | CAPTURED).items():
         report, _ = imported(t, name)
@@ -77,6 +79,7 @@ def test_every_log_has_its_leaders_and_no_violation(t):
         t.wavetank("check", "x.jsonl").expect(0)
 
 
+@pytest.mark.slow
 def test_every_written_line_gives_its_events(t):
     text = ""
     for name in WRITTEN:
@@ -93,6 +96,7 @@ def test_every_written_line_gives_its_events(t):
     golden("log_wordings.txt", text)
 
 
+@pytest.mark.slow
 def test_every_pattern_matches_a_line(t):
     """Replaces each rule's facts by a note with the rule's line number."""
     for path in FORMATS.glob("*.format"):

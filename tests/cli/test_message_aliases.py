@@ -1,5 +1,6 @@
 """An engine's own name for some messages of a type, as raft-rs has for heartbeats."""
 
+import pytest
 from harness import check
 from scripted import play, step
 
@@ -33,6 +34,7 @@ def test_the_type_selects_the_messages_of_its_alias(t):
     check('"from":"n1","type":"Heartbeat"' in t.read("log"), "the engine must get its own name")
 
 
+@pytest.mark.slow
 def test_the_alias_selects_only_its_own_messages(t):
     passes(
         t,

@@ -57,6 +57,7 @@ def test_the_leader_trap_holds_for_100_seeds_on_etcd(t):
         0, out="holds with 100 seeds")
 
 
+@pytest.mark.slow
 def test_a_program_gets_each_servers_own_options(t):
     t.wavetank("new", "--engine", "python", "mine").expect(0)
     engine = "python3 " + t.path("mine/main.py")

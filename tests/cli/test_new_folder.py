@@ -47,6 +47,7 @@ def test_git_ignores_build_output_and_nothing_else(t, language):
     assert {*listed.splitlines()} == wanted
 
 
+@pytest.mark.slow
 def test_a_name_may_have_hyphens(t):
     """test_runners.py builds and runs such a folder in the other languages."""
     if not shutil.which("cc") or not shutil.which("make"):

@@ -101,6 +101,7 @@ def test_the_lease_of_a_sole_voter_is_unknown(t):
     assert lease(t, script, "n1", 'failed "no_lease"').startswith("unknown")
 
 
+@pytest.mark.slow
 def test_the_header_says_whether_the_engine_reports_its_state_machine(t):
     write(t, "cluster 3; elect n1")
     t.wavetank("new", "--engine", "python", "mine").expect(0)

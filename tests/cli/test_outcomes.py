@@ -239,5 +239,6 @@ def test_a_transfer_gets_its_own_outcome(t, name):
     play_transfer(t, step("n1", command="transfer n1 -> n2 as first"), *TRANSFERS[name])
 
 
+@pytest.mark.slow
 def test_a_transfer_may_end_in_its_own_call(t):
     play_transfer(t, follows("n2", command="transfer n1 -> n2 as first"), "expect first ok")

@@ -132,6 +132,7 @@ def test_it_holds_what_the_trace_says(t):
     check(shown and shown <= drawn, f"not in the picture: {shown - drawn}")
 
 
+@pytest.mark.slow
 def test_another_engine_has_run_before_the_page_is_written(t):
     t.scenario("a.scenario", ELECTS)
     engine = f"{sys.executable} {os.path.join(ROOT, 'sim/engines/new/python/main.py')}"

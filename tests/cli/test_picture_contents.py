@@ -4,6 +4,7 @@ import json
 import os
 import re
 
+import pytest
 from harness import ROOT, check, needs_bugs
 from svg_checks import SVG, letters, look_at, pictures, words_of
 
@@ -77,6 +78,7 @@ def test_heartbeats_before_the_cause_are_pale(t):
     check(folds and folds <= pale and "crash" not in pale, f"{folds} {pale}")
 
 
+@pytest.mark.slow
 def test_every_planted_bug_shows_both_facts_or_why_it_waits(t):
     needs_bugs(t)
     run_catalogue(t, "--svg --logs", "bugs")
@@ -189,6 +191,7 @@ def test_overviews_of_a_recording_invent_no_state(t):
     check(texts(rows(load(t, "logs/r"), "b")[0]) == ["T?"], says(t, "logs/r"))
 
 
+@pytest.mark.slow
 def test_slides_and_papers_have_large_text(t):
     needs_bugs(t)
     names = [

@@ -144,6 +144,7 @@ def test_words_that_belong_together_share_a_line(t):
         check(line in lines, f"{line!r} has no line of its own: {lines}")
 
 
+@pytest.mark.slow
 def test_what_repeats_itself_is_told_once(t):
     for name, told in TOLD.items():
         scenario = name.rsplit("_", 1)[0]

@@ -145,6 +145,7 @@ def test_a_build_without_bugs_says_so(t):
                 "RAFT_PLANTED_BUGS=0"])
 
 
+@pytest.mark.slow
 def test_each_is_explained(t):
     needs_bugs(t)
     for name in bugs_that_can_be(t):

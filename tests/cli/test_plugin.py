@@ -83,6 +83,7 @@ const sim_engine wavetank_engine = {
 """
 
 
+@pytest.mark.slow
 def test_optional_calls_reach_the_server_of_a_plug_in(t):
     plug_in = build(t, "mine", "const sim_engine wavetank_engine = {", OPTIONAL_CALLS)
     t.scenario("all/disk.scenario", "cluster 3\nhold disk n1\n")
@@ -99,6 +100,7 @@ expect violation "monotonic term"
     t.wavetank("run", "--engine", plug_in, "all").expect(0, out=["1 passed", "1 not applicable"])
 
 
+@pytest.mark.slow
 def test_a_trace_names_its_engine_and_replay_asks_for_it(t):
     t.scenario("x.scenario", "cluster 3\nelect n1\n")
     plug_in = build(t, "mine")
@@ -193,6 +195,7 @@ def test_an_impossible_timer_is_the_plug_ins_mistake(t):
             1, out=f"the engine '{name}' {told}")
 
 
+@pytest.mark.slow
 def test_what_a_plug_in_prints_comes_out(t):
     t.scenario("a.scenario", "cluster 3\nelect n1\n")
     plug_in = build(t, "talks", "static void save(raft *r, uint64_t term, int vote)\n{\n",

@@ -42,6 +42,7 @@ def test_standard_names_give_the_quorum_without_claims(t):
     check("elected by n1 n2" in text and quorums(text) == {"n1 n2"}, text)
 
 
+@pytest.mark.slow
 def test_the_templates_claims_give_the_quorum_under_any_names(t):
     text = report(t, build(t, *OWN_NAMES), WRITE, 0)
     check("elected by n1 n2" in text and quorums(text) == {"n1 n2"}, text)
@@ -85,6 +86,7 @@ def test_a_negative_count_is_the_engines_mistake(t):
         check(wanted in text and "by a negative count" in text, text)
 
 
+@pytest.mark.slow
 def test_an_engine_that_ends_the_process_gets_a_report(t):
     last_words = 'for (int i = 0; i < 999; i++) fprintf(stderr, "line %d of /my/secret/log\\n", i);'
     engine = build(
@@ -103,6 +105,7 @@ def test_an_engine_that_ends_the_process_gets_a_report(t):
     check(t.read("out/report/x.md") == "Hello!\n" + text, "it was replaced")
 
 
+@pytest.mark.slow
 def test_endless_elections_are_folded(t):
     silent = "if (r->servers[i] != r->id)\n            replicate"
     engine = build(t, (silent, silent.replace(")\n", " && r->match[r->servers[i]] < r->last)")))

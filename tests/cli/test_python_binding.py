@@ -110,6 +110,7 @@ def test_the_templates_adapter_has_at_most_seventy_ordinary_lines(t):
     assert "    def snapshot(self, index, term):" in lines
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("old", "new_text", "says"), [
     ("self.raft.compact(index,", "self.raft.compact(index - 1,",
      "storage() shows a snapshot at 1@1, but its state was saved for 2@1"),
@@ -188,11 +189,13 @@ def test_a_hint_quotes_the_programs_path(t):
     check(shlex.split(engine) == ["python3", "my $raft/x/main.py"], printed)
 
 
+@pytest.mark.slow
 def test_a_task_that_dies_fails_the_engine(t):
     run_adapter(t, DYING_TASK, "cluster 3\ntimeout n1\nsettle\n").expect(
         1, out=["in check_invariant", "n2 failed at the call 'receive': ValueError: the task dies"])
 
 
+@pytest.mark.slow
 def test_timers_in_a_loop_fire_only_when_the_scenario_says(t):
     run_adapter(t, LOOP_TIMERS, TIMERS).expect(0, out="1 passed")
 

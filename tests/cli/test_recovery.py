@@ -250,6 +250,7 @@ def test_a_library_may_discard_entries(t: Case) -> None:
     ]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("style", "words"),
     [
@@ -264,6 +265,7 @@ def test_a_faulty_recovery_tool_fails(t: Case, style: str, words: str) -> None:
     run(t, f"{FIVE}; {FORCE_N2}", *forcing_engine(style)).expect(1, out=words, not_out=CLEARED)
 
 
+@pytest.mark.slow
 def test_backups_work_where_forcing_is_not_applicable(t: Case) -> None:
     engine = "--engine", f"{sys.executable} -B {ROOT}/sim/engines/examples/python/main.py"
     extras = f"""{FIVE}; snapshot n1; backup n1 as b; propose n1 "add 1"; converge; snapshot n2

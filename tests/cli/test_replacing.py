@@ -363,6 +363,7 @@ def test_only_its_own_outdated_files_are_removed(t):
     check(all(t.exists(name) for name in users), "a user's file is lost")
 
 
+@pytest.mark.slow
 def test_output_is_recognized_whatever_its_title_and_options(t):
     event = '{"seq":1,"kind":"term","node":"a","to":1}\n'
     for title in ("", "two\\nlines", "<&>\\u0001größer", "long " * 20000):

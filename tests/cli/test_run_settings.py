@@ -5,6 +5,7 @@ import signal
 import subprocess
 import sys
 
+import pytest
 from harness import PROGRAM, ROOT, check, needs_bugs
 
 STORY = "with cluster 3 5\nwith pre_vote on off\ntimeout n1\nexpect queue 2 or n1 candidate\n"
@@ -66,6 +67,7 @@ def test_mistakes_in_any_combination_stop_all(t):
             check(r.err.count("error:") == 1 and not t.exists("out"), r.story())
 
 
+@pytest.mark.slow
 def test_only_what_an_engine_lacks_is_not_applicable(t):
     engine = f"{sys.executable} -B {ROOT}/sim/engines/new/python/main.py"
     t.write("x.scenario", "cluster 3\nwith pre_vote on off\nelect n1\nconverge\n")

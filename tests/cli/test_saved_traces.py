@@ -43,6 +43,7 @@ def run(t, text=ELECTION, *options):
     return [json.loads(line) for line in t.lines(TRACE)]
 
 
+@pytest.mark.slow
 def test_every_subcommand_reads_every_encoding(t):
     text = jsonl(run(t))
     for name, save in READABLE.items():

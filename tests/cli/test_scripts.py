@@ -8,6 +8,7 @@ import re
 import shutil
 import subprocess
 
+import pytest
 from harness import PROGRAM, ROOT, Result, check
 
 BASH = os.environ.get("TEST_BASH") or shutil.which("bash")
@@ -47,6 +48,7 @@ def script(t, *args, **variables):
     return Result(args, done.returncode, done.stdout, done.stderr, 0)
 
 
+@pytest.mark.slow
 def test_each_package_manager_gets_the_line_for_what_is_missing(t):
     prepare(t, ninja=None)
     lines = [
@@ -72,6 +74,7 @@ def test_a_missing_optional_package_is_named_and_the_script_continues(t):
     script(t, "-c", command, NO_LIBRARY="zlib").expect(0, out="dnf install zlib-devel valgrind\n")
 
 
+@pytest.mark.slow
 def test_the_demo_is_short_on_a_complete_system_and_can_run_again(t):
     prepare(t, dnf="")
     for _ in range(2):
@@ -99,6 +102,7 @@ def test_a_compiler_error_is_shown_and_ends_the_demo(t):
     script(t, "tools/demo").expect(1, out=" 50%\nx.c:1: error: no\n", not_out="Running")
 
 
+@pytest.mark.slow
 def test_no_script_uses_syntax_of_bash_4(t):
     newer = re.compile(
         r"\b(mapfile|readarray|coproc|globstar|wait -n|(declare|local) -\w*[Ang])\b"

@@ -61,6 +61,7 @@ def test_the_median_finding_of_a_planted_bug_takes_at_most_40_lines(t):
     assert statistics.median(lengths) <= 40, sorted(lengths)
 
 
+@pytest.mark.slow
 def test_every_marked_step_is_shown_and_the_others_are_counted(t):
     unwanted(t)
     short, full = reports(t), reports(t, "--verbose")

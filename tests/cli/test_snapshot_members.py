@@ -2,6 +2,7 @@
 
 import json
 
+import pytest
 from harness import check
 from scripted import append, config, noop, play, save, step
 
@@ -42,6 +43,7 @@ def test_an_appended_change_does_not_enter_an_earlier_snapshot(t):
     check(found == {("3@1", SECOND)}, found)
 
 
+@pytest.mark.slow
 def test_a_change_that_a_node_skipped_is_known_from_another_node_or_not_at_all(t):
     others = [step(node, save(1), append(1, *LOG[:3]), voters=SECOND) for node in ("n2", "n3")]
     silent = [step(node, save(1), append(1, *LOG), voters=THIRD) for node in ("n2", "n3")]

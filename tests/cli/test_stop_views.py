@@ -48,6 +48,7 @@ def test_why_it_waits_names_the_thread_and_the_full_report_has_its_stack(t):
     assert "Raft's rule" not in done.out
 
 
+@pytest.mark.slow
 def test_annotations_show_both_events_and_are_recognized_again(t):
     annotated = run_race(t, "markup", options=["--annotate"]).expect(0).out
     assert re.search(rf'^settle +# n1 preempted "thread of .*, at {WHERE}"', annotated, re.M)
@@ -86,6 +87,7 @@ def test_the_debugger_shows_a_stopped_thread_until_it_goes_on(race):
     done.expect(0, out=f"    count_vote ({PLACE})\n")
 
 
+@pytest.mark.slow
 def test_a_branch_of_the_debugger_stops_a_thread(t):
     run_race(t, text="cluster 3\ntimeout n1\n").expect(0)
     keys = f'>\n:do preempt n1 at "{PLACE}"\n:do settle\n:do proceed n1\n:save branch.scenario\n'

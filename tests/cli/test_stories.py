@@ -188,6 +188,7 @@ def test_conformance_and_every_order_write_stories(t):
     check("'n1 leader' fails" in title(order) and "RequestVote to n3 is late" in order, order)
 
 
+@pytest.mark.slow
 def test_an_interrupt_in_the_first_run_of_shrink_has_a_message(t):
     t.wavetank("new", "--engine", "python", "mine").expect(0)
     t.write("x.scenario", "cluster 3\nadvance 1000h\n")

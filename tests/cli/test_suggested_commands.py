@@ -47,6 +47,7 @@ def scenario(t, name):
     return t.write(f"{name}.scenario", f'scenario "x"\n{FAILING}')
 
 
+@pytest.mark.slow
 def test_the_next_steps_after_a_failed_run(t):
     for name in NAMES:
         scenario(t, name)

@@ -58,6 +58,7 @@ preempt n1 at "{PLACE}"
     ]  # fmt: skip
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("options", [[], ["--seeds", "1..2"]])
 def test_a_race_whose_place_is_gone_is_skipped_for_test_runners(t, options):
     def results(text, *mistakes, code=0):
@@ -78,6 +79,7 @@ def engine_with(t, field):
     return engine(source=t.path("copy.py"))
 
 
+@pytest.mark.slow
 def test_check_lists_the_packages_with_stopping_points_as_plain_text(t):
     def check(points):
         """This engine does nothing, so only the first trials are made."""

@@ -176,6 +176,7 @@ def test_a_program(t, trouble):
     nothing_is_left(t)
 
 
+@pytest.mark.slow
 def test_a_wrong_answer_is_told_in_plain_words(t):
     for line, says in ANSWERS.items():
         two_scenarios(t, answer(line))

@@ -65,6 +65,7 @@ def test_a_new_folder_is_current_and_a_damaged_one_is_repaired(t):
         check(contents(t, language) == fresh, language)
 
 
+@pytest.mark.slow
 def test_folders_of_the_last_release_get_the_new_binding(t):
     for language in LANGUAGES:
         released(t, f"new/my_{language}", language)

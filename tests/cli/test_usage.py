@@ -2,6 +2,7 @@
 import os
 import subprocess
 
+import pytest
 from harness import PROGRAM, ROOT, bugs_that_can_be, check, needs_bugs, version
 
 
@@ -54,6 +55,7 @@ def test_no_scenario_is_written_over_when_the_name_of_a_file_is_forgotten(t):
         check(t.read("a.scenario") == text, args)
 
 
+@pytest.mark.slow
 def test_each_script_tells_what_it_does_before_it_does_anything(t):
     folder = os.path.join(ROOT, "tools")
     scripts = [n for n in os.listdir(folder) if os.access(os.path.join(folder, n), os.X_OK) and
@@ -220,6 +222,7 @@ def test_a_new_scenario_passes_and_is_not_overwritten(t):
     check(t.read("mine/first_try.scenario") == before, "it was overwritten")
 
 
+@pytest.mark.slow
 def test_features_are_shown_and_named(t):
     needs_bugs(t)
     t.wavetank("features").expect(0, out=["leader_election", "split_vote_scenario"])

@@ -171,6 +171,7 @@ def test_no_program_outlives_its_parent(t):
             signal_while_it_hangs(t, arguments, number)
 
 
+@pytest.mark.slow
 def test_no_plugin_and_no_child_of_it_outlives_its_parent(t):
     loading = f"__attribute__((constructor)) static void load(void) {{ {BLOCK} }}\n"
     engine = plugin(t, f"{BLOCK} if (!fork()) {{ {HOLD} }} {WAIT}", loading)

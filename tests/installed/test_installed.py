@@ -82,6 +82,7 @@ def test_meson_install_installs_the_program(program):
     assert os.access(program, os.X_OK)
 
 
+@pytest.mark.slow
 def test_the_manual_the_data_and_the_library_are_installed_and_no_more(prefix):
     files = {str(path.relative_to(prefix)) for path in prefix.rglob("*") if not path.is_dir()}
     others = {f for f in files - WANTED - HEADERS
@@ -154,6 +155,7 @@ def cpp_from_stdin(prefix):
     return ["c++", "-I", prefix / "include/wavetank", "-x", "c++", "-"]
 
 
+@pytest.mark.slow
 def test_every_public_function_links_from_cpp(t, prefix, flags):
     cxx = cpp_from_stdin(prefix)
     headers = sorted(path for path in (prefix / "include/wavetank").rglob("*")
@@ -186,6 +188,7 @@ def test_the_pages_that_hints_name_are_installed_and_a_hint_says_where(t, prefix
     assert f"{prefix}/share/doc/wavetank/docs/" in out
 
 
+@pytest.mark.slow
 def test_printed_commands_can_be_pasted_when_paths_have_spaces(t, program):
     printed = run(program, "new", "my case", cwd=t.folder)[1].split("run it: ")[1]
     if shutil.which("make"):

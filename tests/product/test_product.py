@@ -87,6 +87,7 @@ def test_the_build_shows_no_warning(product):
     assert "warning" not in product.story.lower(), product.story
 
 
+@pytest.mark.slow
 def test_library_headers_and_pkg_config_file_are_installed(product):
     assert product.files == ["include/raft/raft.h", "include/raft/session.h", "lib/libraft.a",
                              "lib/pkgconfig/wavetank-raft.pc"]
@@ -111,6 +112,7 @@ def test_the_smallest_example_of_the_manual_builds_with_it_and_runs(t, product):
     assert "server 3: commit 2, sum 12" in out
 
 
+@pytest.mark.slow
 def test_the_bank_builds_with_it_and_runs(t, product):
     names = ("server", "bank", "datagram", "journal", "recording")
     _, out = run_program(t, product, *(f"docs/examples/bank/{name}.c" for name in names))

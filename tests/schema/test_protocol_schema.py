@@ -77,6 +77,7 @@ def schema():
         return json.load(f)
 
 
+@pytest.mark.slow
 def test_a_real_exchange_fits_the_schema(schema):
     check_none(misfits(schema, exchange(SHOWN) + exchange(MORE)))
 

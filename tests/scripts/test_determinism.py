@@ -87,6 +87,7 @@ def test_a_run_that_fails_is_named(t):
            "2 builds give the same traces, 1 do not")
 
 
+@pytest.mark.slow
 def test_what_is_not_there_is_left_out(t):
     code, out = Stage(t.folder, ("gcc",)).run()
     expect(code, out, 0, "left out, not installed: clang\n",
@@ -95,6 +96,7 @@ def test_what_is_not_there_is_left_out(t):
            "left out, not installed: s390x (", "4 builds give the same traces, 0 do not")
 
 
+@pytest.mark.slow
 def test_a_compiler_without_sanitizers_is_used_without(t):
     stage = Stage(t.folder, ("gcc",))
     stage.play("clang", WORKING.replace("-m32)", "-fsanitize*)"))
@@ -102,6 +104,7 @@ def test_a_compiler_without_sanitizers_is_used_without(t):
     expect(code, out, 0, "the same  clang-O3 ", "left out, not installed: clang's sanitizers")
 
 
+@pytest.mark.slow
 def test_equal_builds_pass_and_a_second_run_takes_the_folders_that_are_there(t):
     stage = Stage(t.folder, ("gcc", "clang"))
     code, out = stage.run("--quick")
