@@ -37,6 +37,8 @@ section "One after the other is gone"
   expect all state "24"
 """
 
+PROGRESS_LINE = re.compile(r"^wavetank: still working after .*\n", re.M)
+
 
 def check(condition, message):
     __tracebackhide__ = True  # pytest shows the caller
@@ -53,11 +55,14 @@ def check_none(problems):
 
 class Result:
     """What a run of the program left: exit code, both streams, and the seconds of CPU time that
-    it took, which are the same on a busy machine."""
+    it took, which are the same on a busy machine.  The lines that say how far a long command has
+    come are not the same there, so they are in `progress` instead of `err`."""
 
     def __init__(self, args, code, out, err, cpu_s):
         self.args, self.code, self.cpu_s = args, code, cpu_s
         self.out, self.err = (text.replace(PROGRAM, "wavetank") for text in (out, err))
+        self.progress = "".join(PROGRESS_LINE.findall(self.err))
+        self.err = PROGRESS_LINE.sub("", self.err)
 
     def story(self):
         return (f"$ wavetank {' '.join(self.args)}\nexit code {self.code}\n--- stdout\n"

@@ -148,7 +148,7 @@ def test_shrinking_and_conformance_keep_their_budget(t: Case) -> None:
     assert all(seconds < 120 for _, seconds in results), [seconds for _, seconds in results]
     shrunk, some, none = (done for done, _ in results)
     shrunk.expect(1, out="(not fully shrunk)", err="reached its limit of 60 s")
-    assert re.search(PROGRESS + r"shrinking +\d+ commands left", shrunk.err), shrunk.err
+    assert re.search(PROGRESS + r"shrinking +\d+ commands left", shrunk.progress), shrunk.progress
     assert "ran out of time" in t.read("found/long-shrunk.scenario")
     words = " ".join(some.expect(0).out.split())
     assert "1 run did not end within 60 s, and is not judged, including own/slow" in words
@@ -221,3 +221,9 @@ def test_a_finding_says_that_another_of_its_examples_ran_out_of_time(t: Case) ->
     t.write("shard/shard-1-of-1.json", json.dumps(record))
     finding = lines_of(t.wavetank("fuzz", "--merge", "shard", "--json").expect(1))[0]
     assert "ran out of time" in t.read(finding["file"])
+
+
+def test_a_test_can_compare_the_errors_of_a_slow_and_a_fast_run() -> None:
+    progress = "wavetank: still working after 10 s: engine 1 of 1: running 85/10000\n"
+    slow = Result((), 1, "", progress + "wavetank: mine was given up\n", 0)
+    assert (slow.progress, slow.err) == (progress, "wavetank: mine was given up\n")
