@@ -157,7 +157,8 @@ def test_shrinking_and_conformance_keep_their_budget(t: Case) -> None:
     assert result["over_budget"] == 1 and "too slow" in result["causes"][0]["summary"]
 
 
-# In a worker, each look at the clock takes STEP_MS, so its time ends after so many trials.
+# A library for LD_PRELOAD. In a worker process, it moves the clock on by STEP_MS at each reading.
+# The shrinker reads it before each trial, so a larger step leaves it fewer trials on any machine.
 SLOW_WORKERS = r"""
 #define _DEFAULT_SOURCE
 #include <stdlib.h>

@@ -13,7 +13,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 import pytest
-from harness import PROGRAM, ROOT, check_none, needs_bugs
+from harness import PROGRAM, PROGRESS_LINE, ROOT, check_none, needs_bugs
 from manual_blocks import (
     blocks_of,
     commands_of,
@@ -89,7 +89,7 @@ def follow(t, text):
         text=True,
         check=False,
     )
-    output = re.sub(r"(?m)^wavetank: still working after .*\n", "", done.stdout)  # if it is slow
+    output = PROGRESS_LINE.sub("", done.stdout)  # if it is slow
     results = re.findall(rf"(?s)(.*?)\n{END}(\d+)\n", output)
     assert len(results) == len(steps), done.stdout
     for step, (printed, code) in zip(steps, results):
