@@ -58,16 +58,16 @@ STACKS = {
 }
 
 
-def plugin(t, name, flags="-g -O2", **changes):
+def plugin(t, name, flags="-g -O2", file="raft.c", **changes):
     """The C template.  Each change is a line's beginning and the text to put before it."""
     if not shutil.which("cc") or not shutil.which("make"):
         pytest.skip("cc and make are not both installed")
     t.wavetank("new", "--engine", "c", name).expect(0)
-    text = t.read(f"{name}/raft.c")
+    text = t.read(f"{name}/{file}")
     for before, addition in changes.values():
         check(before in text, before)
         text = text.replace(before, f"{addition} {before}", 1)
-    t.write(f"{name}/raft.c", text)
+    t.write(f"{name}/{file}", text)
     build = ["make", "-sC", t.path(name), f"CFLAGS={flags}"]
     subprocess.run(build, check=True, capture_output=True)
     return f"{name}/{name}.so"

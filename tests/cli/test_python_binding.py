@@ -64,6 +64,17 @@ section "A heartbeat"
   crash n1
   await leader within 2s
 """
+# Additions to the template's adapter, with which it answers each write when it is applied.
+ANSWERING = """
+    def propose_with_ticket(self, ticket, command):
+        self.tickets[len(self.raft.store.log) + 1] = ticket
+        self.raft.propose(command)
+
+    def apply(self, command, index):
+        super().apply(command, index)
+        if index in self.tickets:
+            self.answer.ANSWER
+"""
 
 
 def needs(*modules):
@@ -101,6 +112,24 @@ def test_the_template_in_the_checkout_has_the_binding_on_its_path(t):
     code = "import wavetank_asyncio, wavetank.aio; print(wavetank.now(), wavetank.__file__)"
     printed = command(t, sys.executable, "-S", "-c", code, folder="", PYTHONPATH=template)
     check(printed.startswith("0 ") and "/sdk/python/wavetank/" in printed, printed)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(("answer", "rule"), [
+    ("done(self.tickets.pop(index), index)", None),
+    ("done(self.tickets.pop(index), index - 1)", "library_names_other_index"),
+    ('refuse(self.tickets.pop(index), "not_leader")', "library_failure_takes_effect"),
+], ids=["right", "wrong_index", "false_failure"])
+def test_an_adapters_own_answers_are_judged(t, answer, rule):
+    new(t)
+    edit(t, "mine/main.py", "        self.raft.propose(command)\n",
+         "        self.raft.propose(command)\n" + ANSWERING.replace("ANSWER", answer))
+    edit(t, "mine/main.py", "        self.raft = ", "        self.tickets = {}\n        self.raft = ")
+    edit(t, "mine/main.py", "reset=True", 'can=("answers",), reset=True')
+    path = t.scenario("x.scenario", 'cluster 3\nelect n1\npropose n1 "add 1" as write\n'
+                      'await write ok "1" within 1s\n')
+    t.wavetank("run", "--engine", f"{PYTHON} mine/main.py", path).expect(1 if rule else 0)
+    assert not rule or f'"rule":"{rule}"' in t.read("out/json/x.trace.jsonl")
 
 
 def test_the_templates_adapter_has_at_most_seventy_ordinary_lines(t):

@@ -12,6 +12,7 @@ import pytest
 from harness import ROOT, Case, Result, check, needs_bugs
 from hosted_library import built_engine
 from lsp_session import ask, opened, session
+from test_causes import plugin
 
 TRACE = "out/json/x.trace.jsonl"
 FIVE = 'cluster 3; elect n1; propose n1 "add 5" as five; converge'
@@ -263,6 +264,43 @@ def test_a_library_may_discard_entries(t: Case) -> None:
 )
 def test_a_faulty_recovery_tool_fails(t: Case, style: str, words: str) -> None:
     run(t, f"{FIVE}; {FORCE_N2}", *forcing_engine(style)).expect(1, out=words, not_out=CLEARED)
+
+
+# A recovery tool for the C template, whose state is the extra of its snapshot.
+FORCING_IN_C = """
+static void force_config(void *self, const sim_durable *disk, sim_forcing *forcing)
+{
+    server *s = self;
+    for (uint64_t i = 0; i < disk->n; i++)
+        if (disk->entries[i].kind != SIM_ENTRY_NOOP)
+            s->stored = s->stored * 1000003 + disk->entries[i].checksum;
+    forcing->extra = (sim_extra){(const uint8_t *)&s->stored, sizeof s->stored};
+    if (s->config.id == 1)
+        forcing->refusal = "the data folder is locked";
+    if (s->config.id == 3)
+        forcing->extra.bytes = NULL;
+}
+"""
+
+
+@pytest.mark.slow
+def test_a_plugin_forces_its_members(t: Case) -> None:
+    engine = plugin(
+        t,
+        "mine",
+        file="mine.c",
+        tool=("const sim_engine wavetank_engine", FORCING_IN_C),
+        member=(".create = create,", ".force_config = force_config,"),
+    )
+
+    def force(node: str) -> Result:
+        script = f"""{FIVE}; crash all; restart {node} forcing config n1 n2 n3; restart all
+            elect {node}; propose {node} "add 1"; converge; expect all state "6" """
+        return run(t, script, "--engine", engine)
+
+    force("n2").expect(0, not_out="not applicable")
+    force("n1").expect(1, out="refuses to force the members of n1: the data folder is locked")
+    force("n3").expect(1, out="an extra whose bytes are NULL")
 
 
 @pytest.mark.slow

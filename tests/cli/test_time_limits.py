@@ -211,9 +211,13 @@ def test_a_finding_that_depends_on_the_speed_says_so(t: Case) -> None:
 
 
 @pytest.mark.usefixtures("planted_bugs")
-def test_a_finding_says_that_another_of_its_examples_ran_out_of_time(t: Case) -> None:
-    search = ("fuzz", "--bug=vote_twice", "--seeds=1..100", "--shard=1/1", "--found=shard")
-    t.wavetank(*search).expect(1)
+@pytest.mark.parametrize(
+    "words", [("--seeds=1..100",), ("--seeds=1..12", "--against=native")], ids=["one", "two"]
+)
+def test_a_finding_says_that_another_of_its_examples_ran_out_of_time(
+    t: Case, words: tuple[str, ...]
+) -> None:
+    t.wavetank("fuzz", "--bug=vote_twice", *words, "--shard=1/1", "--found=shard").expect(1)
     record = json.loads(t.read("shard/shard-1-of-1.json"))
     record["findings"] = [max(record["findings"], key=lambda it: len(it["examples"]))]
     examples = record["findings"][0]["examples"]
