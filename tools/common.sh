@@ -13,6 +13,9 @@ TEST_PACKAGES=(check g++ git junit4 make perl python3 python3-junitparser python
     python3-sphinx tmux)
 PAGE_PACKAGES=(clang lld wasi-libc libclang-rt-dev-wasm32)
 DRAW_PACKAGES=(librsvg2-bin plantuml default-jre-headless fontconfig fonts-dejavu-core)
+SITE_PACKAGES=(python3-sphinx python3-myst-parser furo)
+LINT_PACKAGES=(git python3 python3-venv clang-format clang-tidy shellcheck check libjansson-dev
+    libraft-dev)
 
 # The comment at the head of a script is its help.
 case " $* " in *' --help '* | *' -h '*)

@@ -124,7 +124,7 @@ def test_an_adapters_own_answers_are_judged(t, answer, rule):
     new(t)
     edit(t, "mine/main.py", "        self.raft.propose(command)\n",
          "        self.raft.propose(command)\n" + ANSWERING.replace("ANSWER", answer))
-    edit(t, "mine/main.py", "        self.raft = ", "        self.tickets = {}\n        self.raft = ")
+    edit(t, "mine/main.py", "self.raft = ", "self.tickets = {}\n        self.raft = ")
     edit(t, "mine/main.py", "reset=True", 'can=("answers",), reset=True')
     path = t.scenario("x.scenario", 'cluster 3\nelect n1\npropose n1 "add 1" as write\n'
                       'await write ok "1" within 1s\n')

@@ -179,6 +179,21 @@ def test_ci_ends_with_the_summary_after_an_early_failure(t):
     check(stages(r) == ["Linters", "Comparing builds (failed)", "in total"], r.story())
 
 
+@pytest.mark.slow
+@pytest.mark.parametrize(("lint_code", "last"), [(0, "Comparing builds"), (1, "Linters")])
+def test_ci_installs_beside_the_linters_and_waits_for_that(t, lint_code, last):
+    """Each end of the pipe blocks until the other is open. The installation then fails."""
+    ci_checkout(t, lint=f"timeout 60 cat pipe || exit 9; exit {lint_code}", determinism="exit 3")
+    os.mkfifo(t.path("pipe"))
+    t.write("tools/common.sh", t.read("tools/common.sh") + """
+need() { case $* in *chromium) echo installing >pipe; touch ended; die "no such package" ;; esac; }
+""")
+    r = run(t, ".ci/run")
+    expect_end(r, 1, "0 passed, 1 failed, 0 skipped")
+    check(stages(r)[-2] == f"{last} (failed)" and "installing" in r.out, r.story())
+    check(os.path.exists(t.path("ended")), "the installation was cut off")
+
+
 def test_a_cancelled_ci_names_the_stage(t):
     ci_checkout(t, lint="echo started; exec sleep 600")
     with subprocess.Popen([t.path(".ci/run")], stdout=subprocess.PIPE, stderr=subprocess.DEVNULL,

@@ -33,8 +33,10 @@ C_FLAGS = ["-I.", "-D_GNU_SOURCE", '-DGOLDEN=""', '-DSCENARIOS=""', "-Wall", "-W
 # A Go file is checked with the first of these build tags that includes it.
 GO_TAGS = ("", "wavetank_library", "wavetank_goroutines", "wavetank_goroutines,faketime")
 OVERLAY_VET = Path(__file__).resolve().with_name("overlay_vet")
-# The adapter of openraft needs this flag. All crates get it, so that they share what is compiled.
-RUST_FLAGS = "--cfg tokio_unstable"
+# All crates get the same settings, so that they share what is compiled. The adapter of openraft
+# needs the flag, and its reproductions turn the assertions off.
+CARGO_SETTINGS = {"RUSTFLAGS": "--cfg tokio_unstable", "CARGO_INCREMENTAL": "0",
+                  "CARGO_PROFILE_DEV_DEBUG": "false", "CARGO_PROFILE_DEV_DEBUG_ASSERTIONS": "false"}
 NO_ANALYZER = "--checks=-clang-analyzer-*"
 
 
@@ -158,7 +160,7 @@ def run(checks: list[Check]) -> list[tuple[str, str]]:
         return [("passed", "")] * len(checks)
     # A cache saves mypy most of its time, but two of its processes cannot share one.
     env = {**os.environ, "MYPY_CACHE_DIR": f"build-lint/mypy/{threading.current_thread().name}"}
-    env["RUSTFLAGS"] = RUST_FLAGS
+    env.update(CARGO_SETTINGS)
     if "examples/python" in command[-1]:  # its wavetank.py only loads the binding at run time
         env["MYPYPATH"] = "sim/engines/sdk/python"
     done = subprocess.run(command, cwd=folder, env=env, stdout=subprocess.PIPE,
@@ -190,6 +192,17 @@ def in_groups(checks: list[Check]) -> list[list[Check]]:
     return list(groups.values())
 
 
+def run_groups(groups: list[list[Check]]) -> list[tuple[str, str]]:
+    return [result for group in groups for result in run_group(group)]
+
+
+def in_jobs(groups: list[list[Check]]) -> list[list[list[Check]]]:
+    """Cargo locks its target folder, so a second thread would only wait. Its groups are one job,
+    which starts first because it is the longest."""
+    cargo = [group for group in groups if group[0].command[0] == "cargo"]
+    return [cargo, *([group] for group in groups if group[0].command[0] != "cargo")]
+
+
 def main() -> int:
     parser = argparse.ArgumentParser(prog="lint")
     parser.add_argument("--analyze", action="store_true")
@@ -219,7 +232,7 @@ def main() -> int:
     printed: set[str] = set()
     with ThreadPoolExecutor(os.cpu_count()) as pool:
         groups = in_groups([check for file in files for check in checks_of(file, tidy)])
-        for verdict, text in chain.from_iterable(pool.map(run_group, groups)):
+        for verdict, text in chain.from_iterable(pool.map(run_groups, in_jobs(groups))):
             counts[verdict] += 1
             if text not in printed:  # the files of a package share one output
                 print(text, end="", flush=True)
