@@ -37,6 +37,35 @@ START_TEST(vote_comes_back_for_another)
 }
 END_TEST
 
+/* Many engines' requests for votes claim nothing, so only the save shows a candidate's own vote. */
+START_TEST(vote_saved_and_another_told)
+{
+    world w = world_new(3);
+    vote(&w, 3, 2, 3);
+    send(&w, 3, 2, 1, (sim_claim){.kind = SIM_CLAIM_VOTE, .who = 2}); /* of an earlier term */
+    ck_assert(well(&w));
+    send(&w, 3, 1, 2, (sim_claim){.kind = SIM_CLAIM_VOTE, .who = 1});
+    ck_assert(violates(&w, "Election Safety"));
+    ck_assert(says(w.found.one, "n3 voted for n3 in term 2"));
+    ck_assert(says(w.found.other, "n3 voted for n1 in term 2"));
+    world_free(&w);
+}
+END_TEST
+
+START_TEST(vote_told_and_another_saved)
+{
+    world w = world_new(3);
+    be(&w, 3, SIM_FOLLOWER, 2);
+    send(&w, 3, 1, 2, (sim_claim){.kind = SIM_CLAIM_VOTE, .who = 1});
+    ck_assert(well(&w));
+    vote(&w, 3, 2, 3);
+    ck_assert(violates(&w, "Election Safety"));
+    ck_assert(says(w.found.one, "n3 voted for n1 in term 2"));
+    ck_assert(says(w.found.other, "n3 voted for n3 in term 2"));
+    world_free(&w);
+}
+END_TEST
+
 START_TEST(vote_told_and_kept)
 {
     world w = voted();
@@ -211,6 +240,8 @@ static Suite *suite(void)
     suite_add_tcase(s, t);
     tcase_add_test(t, vote_told_and_forgotten);
     tcase_add_test(t, vote_comes_back_for_another);
+    tcase_add_test(t, vote_saved_and_another_told);
+    tcase_add_test(t, vote_told_and_another_saved);
     tcase_add_test(t, vote_told_and_kept);
     tcase_add_test(t, vote_of_a_wiped_node);
     tcase_add_test(t, the_fingerprint_has_the_leaders_of_past_terms);

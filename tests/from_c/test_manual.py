@@ -64,7 +64,7 @@ def fails_and_passes(t: Case, build: str) -> None:
     ((command, shown),) = commands_of(failure)
     report = shell(t, command, code=1)
     assert_shows(report, shown)
-    assert "! n3 has voted for n1 in term 1" in report
+    assert "! n2 has voted for n2 in term 1, and grants its vote to n1" in report
     t.wavetank("render", TRACE).expect(0)
     shell(t, f"echo :continue | {shlex.quote(str(BUILD / 'wavetank'))} replay --step {TRACE}")
     replace(t, "mine/raft.c", " /* bug */", VOTES_ONCE)

@@ -103,6 +103,8 @@ static bool two_candidates(trial *a, bool crash)
                           (!crash || (trial_do(a, DO_CRASH, 2) && trial_do(a, DO_RESTART, 2))),
                       "%s", a->error.text))
         return false;
+    /* n2 answers before the candidates ask each other.  n3 may have lost its pre-vote. */
+    trial_deliver(a, 3, 2);
     return trial_settle(a);
 }
 
