@@ -69,6 +69,9 @@ HARMLESS = {
         backup n2 as b; restart n3 from b; expect n3 config n2""",
     "empty_log": f"""cluster 3; {FORCE_N2}; crash n2; restart n2; await n2 leader commit 1 within 2s
         restart n1 wiped; add n1 as joined; await joined ok and n1 config n1 n2 within 3s""",
+    "grows_again": f"""{LAGGING}; {FORCE_N2}; await n2 leader state "5" within 2s; converge
+        restart n1 wiped; add n1 as joined; await joined ok within 3s
+        expect n2 config n1 n2""",
     "without_the_node_itself": f"""{FIVE}; crash all; restart n1 n2 forcing config n1
         await n1 leader within 2s; never n2 candidate within 1s""",
 }
