@@ -39,6 +39,11 @@ def pytest_sessionstart():
         raise pytest.UsageError(f"{PROGRAM} is not built; see docs/developers.md")
 
 
+def pytest_collection_modifyitems(items):
+    """A file runs in one process, so the longest starts first.  Otherwise it would end alone."""
+    items.sort(key=lambda item: not item.nodeid.startswith("tests/compat/test_released.py"))
+
+
 @pytest.hookimpl(optionalhook=True)
 def pytest_xdist_auto_num_workers():
     """One more than there are cores, because some cases only wait for a program that hangs."""
