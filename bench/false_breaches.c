@@ -9,7 +9,7 @@
 #include "scenarios/run/run.h"
 #include "scenarios/search/random_run.h"
 #include "sim/engines/outside/outside.h"
-#include "traces/breaches.h"
+#include "traces/conduct/breaches.h"
 
 #include <inttypes.h>
 #include <stdio.h>

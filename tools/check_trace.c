@@ -4,10 +4,10 @@
 #include "tools/cmd.h"
 #include "tools/io/fit.h"
 #include "tools/load.h"
-#include "traces/harm.h"
 #include "traces/judge.h"
-#include "traces/origin.h"
-#include "traces/waiting.h"
+#include "traces/text/harm.h"
+#include "traces/text/origin.h"
+#include "traces/waiting/waiting.h"
 
 #include <inttypes.h>
 #include <string.h>

@@ -5,7 +5,7 @@
 #include "sim/base/memory.h"
 #include "tools/cmd.h"
 #include "tools/editors/highlighting.h"
-#include "traces/notation.h"
+#include "traces/text/notation.h"
 #include "traces/trace.h"
 #include <ctype.h>
 #include <stdlib.h>

@@ -2,7 +2,7 @@
 #include "sim/base/memory.h"
 #include "tools/load.h"
 #include "tools/run/outputs.h"
-#include "traces/notation.h"
+#include "traces/text/notation.h"
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>

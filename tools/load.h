@@ -15,7 +15,7 @@
 #include "features/feature.h"
 #include "scenarios/run/run.h"
 #include "tools/io/files.h"
-#include "traces/reading.h"
+#include "traces/io/reading.h"
 
 typedef struct load_name {
     sim_text path; /* as it was given, for diagnostics: "scenarios/elections/split.scenario" */

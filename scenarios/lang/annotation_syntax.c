@@ -1,7 +1,7 @@
 /* annotation_syntax.c - tells a comment that `run --annotate` wrote from one of the author.
  *
  * Annotations carry no mark.  So a comment counts as one only if it stands behind the full gap
- * and consists entirely of the phrases below.  These are the phrases of traces/changes.h;
+ * and consists entirely of the phrases below.  These are the phrases of traces/text/changes.h;
  * a property test checks that all their output is recognized. */
 #include "scenarios/lang/commands/commands.h"
 #include "scenarios/lang/outline.h"

@@ -5,7 +5,7 @@
 #include "scenarios/run/line_effects.h"
 #include "scenarios/lang/outline.h"
 #include "sim/base/memory.h"
-#include "traces/typed_fields.h"
+#include "traces/model/typed_fields.h"
 
 #include <stdlib.h>
 #include <string.h>

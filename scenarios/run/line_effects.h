@@ -12,8 +12,8 @@
 #ifndef SCENARIOS_RUN_LINE_EFFECTS_H
 #define SCENARIOS_RUN_LINE_EFFECTS_H
 #include "scenarios/run/run.h"
-#include "traces/changes.h"
 #include "traces/out.h"
+#include "traces/text/changes.h"
 
 typedef struct line_span {
     uint32_t line;

@@ -3,12 +3,12 @@
 
 #include "scenarios/run/annotated_text.h"
 #include "sim/base/memory.h"
-#include "traces/crash_output.h"
-#include "traces/library_log.h"
-#include "traces/library_text.h"
-#include "traces/reruns.h"
-#include "traces/short_report.h"
-#include "traces/waiting.h"
+#include "traces/io/library_log.h"
+#include "traces/text/crash_output.h"
+#include "traces/text/library_text.h"
+#include "traces/text/reruns.h"
+#include "traces/text/short_report.h"
+#include "traces/waiting/waiting.h"
 
 #include <assert.h>
 #include <stdlib.h>

@@ -1,6 +1,6 @@
 /* crash_cause.c - reads assertions, exceptions and stack traces (see crash_cause.h). */
 #include "scenarios/search/crash_cause.h"
-#include "traces/crash_output.h"
+#include "traces/text/crash_output.h"
 
 #include <ctype.h>
 #include <stdio.h>

@@ -4,7 +4,7 @@
  * once, for its result, and the scenario is run again with a recorder. */
 #include "scenarios/run/run.h"
 #include "scenarios/search/verdict.h"
-#include "traces/dependencies.h"
+#include "traces/causes/dependencies.h"
 
 #include <stdio.h>
 

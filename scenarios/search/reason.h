@@ -8,7 +8,7 @@
 #define SCENARIOS_SEARCH_REASON_H
 #include "scenarios/run/reruns/reruns.h"
 #include "scenarios/search/verdict.h"
-#include "traces/waiting.h"
+#include "traces/waiting/waiting.h"
 
 /* A line of "Why it waits" without its nodes, numbers and words. */
 typedef struct search_waiting_line {

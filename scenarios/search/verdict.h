@@ -67,7 +67,8 @@ typedef struct search_crash_site {
     uint64_t inputs;   /* the messages, timers, requests and restarts of the run */
 } search_crash_site;
 
-/* The marked step that breaks a rule (traces/dependencies.h).  All empty: none is known. */
+/* The marked step that breaks a rule (traces/causes/dependencies.h).  All empty: none is known.
+ */
 typedef struct search_guilty_step {
     char node[64];
     char rule[48]; /* its name */

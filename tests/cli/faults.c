@@ -7,7 +7,7 @@
 #include "sim/base/memory.h"
 #include "sim/checker/inner.h"
 #include "sim/node/node.h"
-#include "traces/harm.h"
+#include "traces/text/harm.h"
 
 #include <assert.h>
 #include <signal.h>

@@ -5,7 +5,7 @@
 #include "traces/import/log_import.h"
 #include "traces/judge.h"
 #include "traces/picture/picture.h"
-#include "traces/waiting.h"
+#include "traces/waiting/waiting.h"
 
 #include <assert.h>
 #include <stdio.h>

@@ -12,7 +12,7 @@
 #include "tools/search/search_worker.h"
 #include "tools/search/time_budget.h"
 #include "traces/picture/picture.h"
-#include "traces/race_sentence.h"
+#include "traces/text/race_sentence.h"
 
 #include <stdlib.h>
 #include <string.h>

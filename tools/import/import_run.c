@@ -7,7 +7,7 @@
 #include "tools/load.h"
 #include "tools/ticker.h"
 #include "traces/judge.h"
-#include "traces/origin.h"
+#include "traces/text/origin.h"
 
 #include <stdio.h>
 #include <time.h>

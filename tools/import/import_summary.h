@@ -1,10 +1,10 @@
 /* import_summary.h - what an import has found, and its forms for people and for programs. */
 #ifndef TOOLS_IMPORT_IMPORT_SUMMARY_H
 #define TOOLS_IMPORT_IMPORT_SUMMARY_H
-#include "traces/diagnoses.h"
+#include "traces/diagnosis/diagnoses.h"
 #include "traces/import/log_import.h"
-#include "traces/logged_obstacles.h"
-#include "traces/waiting.h"
+#include "traces/model/logged_obstacles.h"
+#include "traces/waiting/waiting.h"
 
 typedef struct import_topic {
     const char *name;

@@ -1,7 +1,7 @@
 /* import_text.c - see import_text.h. */
 #include "tools/import/import_text.h"
 
-#include "traces/origin.h"
+#include "traces/text/origin.h"
 
 void import_put_heading(const char *heading, bool colour, sim_text *out)
 {

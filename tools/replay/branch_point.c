@@ -3,7 +3,7 @@
 #include "scenarios/lang/stepper.h"
 #include "tools/cmd.h"
 #include "tools/replay/compare.h"
-#include "traces/typed_fields.h"
+#include "traces/model/typed_fields.h"
 
 #include <inttypes.h>
 #include <string.h>

@@ -1,8 +1,8 @@
 /* cause_tree.c - follows causes backward (see cause_tree.h). */
 #include "tools/replay/cause_tree.h"
 #include "sim/base/memory.h"
-#include "traces/dependencies.h"
-#include "traces/notation.h"
+#include "traces/causes/dependencies.h"
+#include "traces/text/notation.h"
 
 #include <inttypes.h>
 #include <stdlib.h>

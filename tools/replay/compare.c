@@ -1,7 +1,7 @@
 /* compare.c - finds and explains the first difference of two traces (see compare.h). */
 #include "tools/replay/compare.h"
 #include "sim/base/former_wording.h"
-#include "traces/typed_fields.h"
+#include "traces/model/typed_fields.h"
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>

@@ -12,8 +12,8 @@
 #include "tools/replay/debugger_values.h"
 #include "tools/replay/debugger_words.h"
 #include "tools/replay/log_view.h"
-#include "traces/typed_fields.h"
-#include "traces/waiting.h"
+#include "traces/model/typed_fields.h"
+#include "traces/waiting/waiting.h"
 
 #include <inttypes.h>
 #include <stdlib.h>

@@ -2,8 +2,8 @@
 #include "tools/replay/debugger_moves.h"
 #include "sim/options.h"
 #include "tools/replay/debugger_words.h"
-#include "traces/notation.h"
 #include "traces/reason.h"
+#include "traces/text/notation.h"
 
 #include <inttypes.h>
 #include <string.h>

@@ -1,13 +1,13 @@
 /* node_details.c - see node_details.h. */
 #include "tools/replay/node_details.h"
 #include "tools/cmd.h"
-#include "traces/contacts.h"
 #include "traces/faults.h"
-#include "traces/notation.h"
-#include "traces/race_sentence.h"
+#include "traces/model/contacts.h"
+#include "traces/model/typed_fields.h"
 #include "traces/shorthand.h"
-#include "traces/stopped_threads.h"
-#include "traces/typed_fields.h"
+#include "traces/text/notation.h"
+#include "traces/text/race_sentence.h"
+#include "traces/text/stopped_threads.h"
 
 #include <inttypes.h>
 

@@ -5,10 +5,10 @@
 #include "scenarios/search/majority.h"
 #include "scenarios/search/probe_matcher.h"
 #include "tools/io/worker_pool.h"
-#include "traces/crash_output.h"
-#include "traces/harm.h"
-#include "traces/typed_fields.h"
-#include "traces/unmet.h"
+#include "traces/model/typed_fields.h"
+#include "traces/text/crash_output.h"
+#include "traces/text/harm.h"
+#include "traces/waiting/unmet.h"
 
 #include <assert.h>
 #include <ctype.h>

@@ -6,12 +6,12 @@
 #include "sim/engine_settings.h"
 #include "tools/run/finding_harm.h"
 #include "tools/run/machine_paths.h"
-#include "traces/crash_output.h"
-#include "traces/dependencies.h"
-#include "traces/library_text.h"
-#include "traces/mermaid.h"
-#include "traces/typed_fields.h"
-#include "traces/waiting.h"
+#include "traces/causes/dependencies.h"
+#include "traces/export/mermaid.h"
+#include "traces/model/typed_fields.h"
+#include "traces/text/crash_output.h"
+#include "traces/text/library_text.h"
+#include "traces/waiting/waiting.h"
 
 #include <ctype.h>
 #include <inttypes.h>

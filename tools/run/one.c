@@ -7,7 +7,7 @@
 #include "tools/run/isolated_reruns.h"
 #include "tools/run/jobs.h"
 #include "tools/run/repeat.h"
-#include "traces/crash_output.h"
+#include "traces/text/crash_output.h"
 #include <assert.h>
 #include <errno.h>
 #include <inttypes.h>

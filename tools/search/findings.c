@@ -6,7 +6,7 @@
 #include "tools/cmd.h"
 #include "tools/io/write_scenario.h"
 #include "tools/search/cause_record.h"
-#include "traces/breaches.h"
+#include "traces/conduct/breaches.h"
 
 #include <ctype.h>
 #include <inttypes.h>

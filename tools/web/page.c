@@ -4,9 +4,9 @@
 #include "tools/io/files.h"
 #include "tools/io/pack.h"
 #include "tools/load.h"
+#include "traces/io/reading.h"
 #include "traces/out.h"
 #include "traces/picture/picture.h"
-#include "traces/reading.h"
 #include <assert.h>
 #include <string.h>
 

@@ -2,9 +2,9 @@
 #include "traces/causes/blamed_faults.h"
 #include "sim/base/memory.h"
 #include "traces/faults.h"
-#include "traces/message_fields.h"
+#include "traces/model/message_fields.h"
 #include "traces/model/rules.h"
-#include "traces/typed_fields.h"
+#include "traces/model/typed_fields.h"
 
 #include <stdlib.h>
 

@@ -1,7 +1,7 @@
 /* blamed_faults.h - adds the faults that touched the events that a failure depends on. */
 #ifndef TRACES_MODEL_BLAMED_FAULTS_H
 #define TRACES_MODEL_BLAMED_FAULTS_H
-#include "traces/dependencies.h"
+#include "traces/causes/dependencies.h"
 
 /* From this distance on, an event is only drawn strong, and never listed as a step. */
 enum { DISTANCE_FAR = 200 };

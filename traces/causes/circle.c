@@ -1,7 +1,7 @@
 /* circle.c - see circle.h. */
 #include "traces/causes/circle.h"
-#include "traces/dependencies.h"
-#include "traces/message_fields.h"
+#include "traces/causes/dependencies.h"
+#include "traces/model/message_fields.h"
 
 #include <assert.h>
 

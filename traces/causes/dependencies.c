@@ -1,9 +1,9 @@
-/* dependencies.c - see traces/dependencies.h.
+/* dependencies.c - see traces/causes/dependencies.h.
  *
  * Every dependency points to an earlier event, so one backward pass finds the shortest distance
  * of each event from the failure. A message adds 1. A piece of state adds what the table `uses`
  * says. The distances only decide which steps a report has room for. */
-#include "traces/dependencies.h"
+#include "traces/causes/dependencies.h"
 #include "sim/base/memory.h"
 #include "traces/causes/blamed_faults.h"
 #include "traces/causes/idle_lines.h"
@@ -11,8 +11,8 @@
 #include "traces/causes/marks.h"
 #include "traces/model/request_steps.h"
 #include "traces/model/steps.h"
+#include "traces/model/typed_fields.h"
 #include "traces/reason.h"
-#include "traces/typed_fields.h"
 
 #include <assert.h>
 #include <stdlib.h>

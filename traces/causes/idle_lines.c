@@ -2,7 +2,7 @@
  * can still influence the failure, or decide whether a later line can be carried out. */
 #include "traces/causes/idle_lines.h"
 #include "sim/base/memory.h"
-#include "traces/typed_fields.h"
+#include "traces/model/typed_fields.h"
 
 #include <stdlib.h>
 

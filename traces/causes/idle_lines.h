@@ -5,7 +5,7 @@
  * servers that had no way to reach those of the failure afterwards. */
 #ifndef TRACES_MODEL_IDLE_LINES_H
 #define TRACES_MODEL_IDLE_LINES_H
-#include "traces/dependencies.h"
+#include "traces/causes/dependencies.h"
 
 /* Sets d->idle and d->lines_n, from the distances of `d`. */
 void idle_lines_find(const trace *t, trace_dependencies *d);

@@ -1,7 +1,7 @@
 /* losses.h - finds the steps that destroyed what a failure is about. */
 #ifndef TRACES_MODEL_LOSSES_H
 #define TRACES_MODEL_LOSSES_H
-#include "traces/dependencies.h"
+#include "traces/causes/dependencies.h"
 
 /* Sets d->losses. It needs the steps, facts and evidence of `d`, and the distances that follow
  * from the failure alone. `failure` is NULL for a stuck run. */

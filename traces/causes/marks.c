@@ -4,7 +4,7 @@
 #include "traces/causes/blamed_faults.h"
 #include "traces/causes/circle.h"
 #include "traces/causes/relevance.h"
-#include "traces/typed_fields.h"
+#include "traces/model/typed_fields.h"
 
 #include <stdio.h>
 #include <stdlib.h>

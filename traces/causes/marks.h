@@ -11,7 +11,7 @@
  * ends. */
 #ifndef TRACES_CAUSES_MARKS_H
 #define TRACES_CAUSES_MARKS_H
-#include "traces/dependencies.h"
+#include "traces/causes/dependencies.h"
 
 /* Marks the steps that break a rule, and makes the failure depend on them.  It needs the steps
  * and the distances of `d`.  ends_at_once: the failure is one event, not the end of a wait. */

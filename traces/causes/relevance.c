@@ -2,8 +2,8 @@
 #include "traces/causes/relevance.h"
 #include "sim/checker/rules.h"
 #include "traces/conduct/figure_2.h"
+#include "traces/model/typed_fields.h"
 #include "traces/reason.h"
-#include "traces/typed_fields.h"
 
 #include <assert.h>
 #include <string.h>

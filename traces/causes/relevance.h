@@ -8,7 +8,7 @@
  */
 #ifndef TRACES_CAUSES_RELEVANCE_H
 #define TRACES_CAUSES_RELEVANCE_H
-#include "traces/dependencies.h"
+#include "traces/causes/dependencies.h"
 
 typedef enum failure_kind {
     FAILURE_OF_TERM,

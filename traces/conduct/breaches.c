@@ -2,7 +2,7 @@
  * rules (see review.h). */
 #include "sim/base/memory.h"
 #include "traces/conduct/review.h"
-#include "traces/typed_fields.h"
+#include "traces/model/typed_fields.h"
 
 #include <assert.h>
 #include <stdlib.h>

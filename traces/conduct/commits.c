@@ -6,7 +6,7 @@
 #include "sim/checker/rules.h"
 #include "sim/quorum.h"
 #include "traces/conduct/review.h"
-#include "traces/typed_fields.h"
+#include "traces/model/typed_fields.h"
 
 static bool is_quorum(const review *r, const trace_node *n, sim_set set, bool may_be_half)
 {

@@ -2,7 +2,7 @@
 #include "traces/conduct/review.h"
 #include "sim/base/memory.h"
 #include "traces/model/rules.h"
-#include "traces/replies.h"
+#include "traces/waiting/replies.h"
 
 #include <assert.h>
 #include <stdarg.h>

@@ -1,4 +1,4 @@
-/* review.h - what the files that judge a run by Figure 2 share (see traces/breaches.h).
+/* review.h - what the files that judge a run by Figure 2 share (see traces/conduct/breaches.h).
  *
  * The obvious way is to compare each step with what the figure prescribes for its input.  That
  * accuses correct libraries, because they may act later than in that step: when a write is
@@ -20,12 +20,12 @@
  * A server with a stopped thread is judged only by history. */
 #ifndef TRACES_CONDUCT_REVIEW_H
 #define TRACES_CONDUCT_REVIEW_H
-#include "traces/breaches.h"
+#include "traces/conduct/breaches.h"
 #include "traces/conduct/figure_2.h"
 #include "traces/faults.h"
-#include "traces/hindrances.h"
-#include "traces/message_fields.h"
-#include "traces/node_options.h"
+#include "traces/model/hindrances.h"
+#include "traces/model/message_fields.h"
+#include "traces/model/node_options.h"
 
 #include <inttypes.h>
 

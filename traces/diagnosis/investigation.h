@@ -5,9 +5,9 @@
  * majorities.c, configuration.c and members.c follow what does not depend on a leadership. */
 #ifndef TRACES_DIAGNOSIS_INVESTIGATION_H
 #define TRACES_DIAGNOSIS_INVESTIGATION_H
-#include "traces/diagnoses.h"
+#include "traces/diagnosis/diagnoses.h"
 #include "traces/model/voter_evidence.h"
-#include "traces/origin.h"
+#include "traces/text/origin.h"
 
 enum {
     ARRIVAL_US = 30000,            /* within which a working network delivers a message */

@@ -1,6 +1,6 @@
-/* words.c - the sentences about a diagnosis (see traces/diagnoses.h). */
-#include "traces/diagnoses.h"
-#include "traces/origin.h"
+/* words.c - the sentences about a diagnosis (see traces/diagnosis/diagnoses.h). */
+#include "traces/diagnosis/diagnoses.h"
+#include "traces/text/origin.h"
 
 #include <assert.h>
 #include <inttypes.h>

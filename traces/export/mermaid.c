@@ -2,7 +2,7 @@
  *
  * Mermaid has no color for an arrow or a note. A note gets a shaded rectangle, which is
  * translucent to suit light and dark pages, and a dot marks what led to a failure. */
-#include "traces/mermaid.h"
+#include "traces/export/mermaid.h"
 
 #include "traces/export/markup.h"
 

@@ -5,14 +5,14 @@
  * puts it into a page that it writes; the same code in WebAssembly gives it to a page that runs
  * a scenario by itself. */
 #include "sim/base/memory.h"
-#include "traces/dependencies.h"
-#include "traces/harm.h"
-#include "traces/library_text.h"
-#include "traces/origin.h"
+#include "traces/causes/dependencies.h"
 #include "traces/out.h"
 #include "traces/picture/picture.h"
 #include "traces/reason.h"
 #include "traces/shorthand.h"
+#include "traces/text/harm.h"
+#include "traces/text/library_text.h"
+#include "traces/text/origin.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -2,7 +2,7 @@
 #include "traces/export/statements.h"
 
 #include "sim/base/memory.h"
-#include "traces/mermaid.h"
+#include "traces/export/mermaid.h"
 #include "traces/picture/entries.h"
 #include "traces/picture/sheet.h"
 

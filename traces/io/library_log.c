@@ -1,5 +1,5 @@
-/* library_log.c - see traces/library_log.h. */
-#include "traces/library_log.h"
+/* library_log.c - see traces/io/library_log.h. */
+#include "traces/io/library_log.h"
 #include "sim/base/memory.h"
 #include "traces/model/data.h"
 #include "traces/model/rules.h"

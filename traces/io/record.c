@@ -1,7 +1,7 @@
 /* record.c - a line of JSON fills the header, an event or the footer, by the rows of its table.
  */
 #include "traces/io/record.h"
-#include "traces/message_fields.h"
+#include "traces/model/message_fields.h"
 
 #include <inttypes.h>
 #include <stdio.h>

@@ -7,9 +7,9 @@
 #ifndef TRACES_RECORD_H
 #define TRACES_RECORD_H
 #include "sim/base/json.h"
+#include "traces/io/reading.h"
 #include "traces/model/data.h"
 #include "traces/model/rules.h"
-#include "traces/reading.h"
 
 typedef struct recorded_node {
     sim_state now;      /* now.changed: the values that are known */

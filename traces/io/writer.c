@@ -4,10 +4,10 @@
  * run gives the same bytes on every machine.  An event costs no allocation: what it needs
  * goes straight from the event into the buffer. */
 #include "sim/base/memory.h"
+#include "traces/io/reading.h"
 #include "traces/model/data.h"
 #include "traces/model/rules.h"
 #include "traces/out.h"
-#include "traces/reading.h"
 
 #include <assert.h>
 #include <stdlib.h>

@@ -4,9 +4,9 @@
 
 #include "sim/base/hash.h"
 #include "sim/base/memory.h"
-#include "traces/message_fields.h"
-#include "traces/replies.h"
-#include "traces/typed_fields.h"
+#include "traces/model/message_fields.h"
+#include "traces/model/typed_fields.h"
+#include "traces/waiting/replies.h"
 
 #include <assert.h>
 #include <stdlib.h>

@@ -4,7 +4,7 @@
 #include "sim/base/hash.h"
 #include "sim/base/memory.h"
 #include "sim/membership.h"
-#include "traces/message_fields.h"
+#include "traces/model/message_fields.h"
 #include "traces/model/rules.h"
 
 #include <stdlib.h>

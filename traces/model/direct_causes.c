@@ -1,5 +1,5 @@
 /* direct_causes.c - the causes that one event names (see dependencies.h). */
-#include "traces/dependencies.h"
+#include "traces/causes/dependencies.h"
 #include "traces/reason.h"
 
 static uint32_t add_cause(uint64_t *list, uint32_t n, const trace_event *effect, uint64_t seq)

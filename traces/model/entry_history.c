@@ -1,7 +1,7 @@
 /* entry_history.c - see entry_history.h. */
 #include "traces/model/entry_history.h"
 #include "sim/base/memory.h"
-#include "traces/typed_fields.h"
+#include "traces/model/typed_fields.h"
 
 #include <assert.h>
 #include <stdlib.h>

@@ -1,7 +1,7 @@
 /* entry_members.c - see entry_members.h. */
 #include "traces/model/entry_members.h"
 #include "sim/membership.h"
-#include "traces/typed_fields.h"
+#include "traces/model/typed_fields.h"
 
 #include <assert.h>
 

@@ -7,7 +7,7 @@
  * stopped. */
 #include "traces/model/fault_table.h"
 #include "traces/model/rules.h"
-#include "traces/typed_fields.h"
+#include "traces/model/typed_fields.h"
 
 #include <assert.h>
 

@@ -1,5 +1,5 @@
-/* hindrances.c - see traces/hindrances.h.  model.c follows the writes. */
-#include "traces/hindrances.h"
+/* hindrances.c - see traces/model/hindrances.h.  model.c follows the writes. */
+#include "traces/model/hindrances.h"
 #include "traces/faults.h"
 
 #include <assert.h>

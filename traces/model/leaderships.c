@@ -1,9 +1,9 @@
-/* leaderships.c - see traces/leaderships.h. */
-#include "traces/leaderships.h"
+/* leaderships.c - see traces/model/leaderships.h. */
+#include "traces/model/leaderships.h"
 #include "sim/quorum.h"
 
 #include "sim/base/memory.h"
-#include "traces/origin.h"
+#include "traces/text/origin.h"
 
 enum {
     RECENT_MAX = 1024,     /* leaderships that a late report is compared with */

@@ -1,10 +1,10 @@
-/* leases.c - follows a leader's events through its term (see traces/leases.h). */
-#include "traces/leases.h"
+/* leases.c - follows a leader's events through its term (see traces/model/leases.h). */
+#include "traces/model/leases.h"
 #include "sim/quorum.h"
-#include "traces/hindrances.h"
-#include "traces/message_fields.h"
-#include "traces/node_options.h"
-#include "traces/replies.h"
+#include "traces/model/hindrances.h"
+#include "traces/model/message_fields.h"
+#include "traces/model/node_options.h"
+#include "traces/waiting/replies.h"
 
 #include <assert.h>
 

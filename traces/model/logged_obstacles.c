@@ -1,9 +1,9 @@
-/* logged_obstacles.c - see traces/logged_obstacles.h. It reads the events from the latest to
- * the oldest. */
-#include "traces/logged_obstacles.h"
+/* logged_obstacles.c - see traces/model/logged_obstacles.h. It reads the events from the latest
+ * to the oldest. */
+#include "traces/model/logged_obstacles.h"
 
-#include "traces/origin.h"
-#include "traces/typed_fields.h"
+#include "traces/model/typed_fields.h"
+#include "traces/text/origin.h"
 
 #include <assert.h>
 

@@ -1,6 +1,6 @@
 /* message_fields.c - the only reader of the fields that all engines share (see
  * message_fields.h). */
-#include "traces/message_fields.h"
+#include "traces/model/message_fields.h"
 #include "traces/model/rules.h"
 
 #include <assert.h>

@@ -10,13 +10,13 @@
  *
  * Seeking leaves checkpoints, so a step back costs the same anywhere in a trace. */
 #include "sim/base/memory.h"
-#include "traces/hindrances.h"
 #include "traces/model/fault_table.h"
+#include "traces/model/hindrances.h"
 #include "traces/model/log.h"
 #include "traces/model/option_history.h"
 #include "traces/model/pairing.h"
 #include "traces/model/written.h"
-#include "traces/origin.h"
+#include "traces/text/origin.h"
 
 #include <assert.h>
 #include <stdlib.h>

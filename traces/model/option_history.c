@@ -1,9 +1,9 @@
 /* option_history.c - reads the options from the header and the commands (see
- * traces/node_options.h). */
+ * traces/model/node_options.h). */
 #include "traces/model/option_history.h"
 #include "sim/base/memory.h"
 #include "traces/model/rules.h"
-#include "traces/typed_fields.h"
+#include "traces/model/typed_fields.h"
 
 #include <assert.h>
 #include <stdlib.h>

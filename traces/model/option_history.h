@@ -1,7 +1,7 @@
 /* option_history.h - the options of every node through a whole trace, for model.c. */
 #ifndef TRACES_MODEL_OPTION_HISTORY_H
 #define TRACES_MODEL_OPTION_HISTORY_H
-#include "traces/node_options.h"
+#include "traces/model/node_options.h"
 
 typedef struct option_state {
     uint64_t since; /* the seq of the event after which it holds; 0: from the start */

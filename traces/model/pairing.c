@@ -1,7 +1,7 @@
-/* pairing.c - the rules by which a reply gets its request (see traces/replies.h). */
+/* pairing.c - the rules by which a reply gets its request (see traces/waiting/replies.h). */
 #include "traces/model/pairing.h"
 #include "sim/base/memory.h"
-#include "traces/message_fields.h"
+#include "traces/model/message_fields.h"
 
 #include <assert.h>
 #include <stdlib.h>

@@ -1,6 +1,6 @@
 /* reason.c - why an expectation held or failed (see reason.h). */
 #include "traces/reason.h"
-#include "traces/typed_fields.h"
+#include "traces/model/typed_fields.h"
 #include <string.h>
 
 /* The conditions on a node, and the fields of `state` and kinds of event that change them. */

@@ -4,7 +4,7 @@
  * misses it. */
 #ifndef TRACES_MODEL_REQUEST_STEPS_H
 #define TRACES_MODEL_REQUEST_STEPS_H
-#include "traces/dependencies.h"
+#include "traces/causes/dependencies.h"
 
 /* Sets d->handling for why->request.  Needs d->step and d->failure. */
 void request_steps_find(const trace *t, const trace_waiting *why, trace_dependencies *d);

@@ -1,6 +1,6 @@
 /* requests.c - see requests.h. */
 #include "traces/model/requests.h"
-#include "traces/typed_fields.h"
+#include "traces/model/typed_fields.h"
 
 const char *trace_request_name(const trace_event *e)
 {

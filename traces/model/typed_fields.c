@@ -1,9 +1,9 @@
 /* typed_fields.c - see typed_fields.h.  The words here are those of release 0.2.0, so a new
  * command or condition needs no change. */
-#include "traces/typed_fields.h"
+#include "traces/model/typed_fields.h"
 #include "sim/options.h"
 #include "traces/model/rules.h"
-#include "traces/origin.h"
+#include "traces/text/origin.h"
 
 #include <assert.h>
 #include <stdio.h>

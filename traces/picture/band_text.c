@@ -1,8 +1,8 @@
 /* band_text.c - see band_text.h. */
 #include "traces/picture/band_text.h"
 
-#include "traces/crash_output.h"
-#include "traces/typed_fields.h"
+#include "traces/model/typed_fields.h"
+#include "traces/text/crash_output.h"
 
 /* ---- operations of clients ---- */
 

@@ -2,8 +2,8 @@
  * passed expectations, settings and silences. */
 #include "traces/picture/diagram.h"
 
+#include "traces/model/typed_fields.h"
 #include "traces/picture/band_text.h"
-#include "traces/typed_fields.h"
 
 #include <stdlib.h>
 

@@ -3,10 +3,10 @@
  * Of sections that are not drawn, only what outlasts them is read. */
 #include "traces/picture/excerpt.h"
 #include "sim/base/memory.h"
-#include "traces/harm.h"
+#include "traces/model/typed_fields.h"
 #include "traces/model/written.h"
 #include "traces/picture/refusals.h"
-#include "traces/typed_fields.h"
+#include "traces/text/harm.h"
 #include <stdlib.h>
 #include <string.h>
 

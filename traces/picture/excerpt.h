@@ -5,7 +5,7 @@
  * on their way) lives as long as the excerpt. */
 #ifndef TRACES_PICTURE_EXCERPT_H
 #define TRACES_PICTURE_EXCERPT_H
-#include "traces/dependencies.h"
+#include "traces/causes/dependencies.h"
 #include "traces/model/moments.h"
 #include "traces/picture/cuts.h"
 #include "traces/picture/picture.h"

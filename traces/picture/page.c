@@ -1,7 +1,7 @@
 /* page.c - rows become pixels.
  *
  * From the back to the front: shade, lifelines, arrows, words, borders. */
-#include "traces/origin.h"
+#include "traces/text/origin.h"
 #include "traces/picture/page.h"
 #include "sim/base/memory.h"
 #include <string.h>

@@ -1,9 +1,9 @@
 /* refusals.c - see refusals.h. */
 #include "traces/picture/refusals.h"
 
-#include "traces/message_fields.h"
+#include "traces/model/message_fields.h"
 #include "traces/model/rules.h"
-#include "traces/replies.h"
+#include "traces/waiting/replies.h"
 
 #include <assert.h>
 

@@ -1,7 +1,7 @@
 /* script.c - see script.h. */
 #include "traces/picture/script.h"
 
-#include "traces/typed_fields.h"
+#include "traces/model/typed_fields.h"
 
 const char *script_words(sim_arena *a, const trace_event *e)
 {

@@ -2,7 +2,7 @@
  *
  * A panel is the column of one section. Panels that do not fit side by side continue below. */
 #include "sim/base/memory.h"
-#include "traces/dependencies.h"
+#include "traces/causes/dependencies.h"
 #include "traces/model/written.h"
 #include "traces/picture/cuts.h"
 #include "traces/picture/excerpt.h"

@@ -3,12 +3,12 @@
  * The run is sampled once for each pixel, so the size of the picture does not depend on its
  * length. A pixel shows the most notable role within it, which keeps short elections visible.
  */
-#include "traces/leader_history.h"
-#include "traces/notation.h"
-#include "traces/origin.h"
+#include "traces/model/leader_history.h"
+#include "traces/model/typed_fields.h"
 #include "traces/picture/cuts.h"
 #include "traces/picture/sheet.h"
-#include "traces/typed_fields.h"
+#include "traces/text/notation.h"
+#include "traces/text/origin.h"
 
 #include <stdlib.h>
 

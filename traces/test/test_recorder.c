@@ -1,6 +1,6 @@
 /* test_recorder.c - events recorded in memory are what the reader gives back from the file. */
 #include "tests/suite.h"
-#include "traces/reading.h"
+#include "traces/io/reading.h"
 #include "traces/test/story.h"
 
 START_TEST(every_kind_is_recorded_as_the_reader_reads_it)

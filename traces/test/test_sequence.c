@@ -1,7 +1,7 @@
 /* test_sequence.c - sequence diagrams as text: every kind of event, what people write shown
  * letter by letter, and sections that are long. */
 #include "tests/suite.h"
-#include "traces/mermaid.h"
+#include "traces/export/mermaid.h"
 #include "traces/test/story.h"
 
 #include <stdio.h>

@@ -1,10 +1,10 @@
 /* causes.c - the losses and the steps that a failure depends on, as text (see dependencies.h).
  */
 #include "sim/base/memory.h"
-#include "traces/dependencies.h"
+#include "traces/causes/dependencies.h"
 #include "traces/faults.h"
 #include "traces/shorthand.h"
-#include "traces/stopped_threads.h"
+#include "traces/text/stopped_threads.h"
 
 #include <assert.h>
 #include <inttypes.h>

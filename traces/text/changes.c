@@ -1,14 +1,14 @@
 /* changes.c - one pass over a range counts its events; then each topic adds its clauses. */
-#include "traces/changes.h"
+#include "traces/text/changes.h"
 #include "sim/base/hash.h"
 #include "sim/base/memory.h"
 #include "traces/model/requests.h"
-#include "traces/race_sentence.h"
-#include "traces/stopped_threads.h"
+#include "traces/model/typed_fields.h"
 #include "traces/text/link_words.h"
 #include "traces/text/node_changes.h"
+#include "traces/text/race_sentence.h"
 #include "traces/text/setting_changes.h"
-#include "traces/typed_fields.h"
+#include "traces/text/stopped_threads.h"
 
 #include <assert.h>
 #include <inttypes.h>

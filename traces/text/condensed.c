@@ -1,11 +1,11 @@
 /* condensed.c - see condensed.h: events become cells, and cells find their rows. */
 #include "traces/condensed.h"
 #include "sim/base/memory.h"
-#include "traces/message_fields.h"
+#include "traces/model/message_fields.h"
 #include "traces/model/moments.h"
-#include "traces/notation.h"
-#include "traces/stopped_threads.h"
 #include "traces/text/cycle_label.h"
+#include "traces/text/notation.h"
+#include "traces/text/stopped_threads.h"
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>

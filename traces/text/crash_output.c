@@ -1,6 +1,6 @@
-/* crash_output.c - see traces/crash_output.h. */
-#include "traces/crash_output.h"
-#include "traces/library_text.h"
+/* crash_output.c - see traces/text/crash_output.h. */
+#include "traces/text/crash_output.h"
+#include "traces/text/library_text.h"
 
 #include <ctype.h>
 #include <stdio.h>

@@ -2,7 +2,7 @@
  *
  * The whole output has the library's earlier log, the frames of loggers and of the binding, and
  * the last calls of the protocol.  The message is then often on the second screen. */
-#include "traces/crash_output.h"
+#include "traces/text/crash_output.h"
 
 #include <assert.h>
 #include <stdio.h>

@@ -1,9 +1,9 @@
 /* harm.c - fills in the placeholders of a rule's harm (see harm.h and rules.h). */
-#include "traces/harm.h"
+#include "traces/text/harm.h"
 #include "sim/checker/rules.h"
+#include "traces/model/typed_fields.h"
 #include "traces/text/entry_words.h"
 #include "traces/text/recovery.h"
-#include "traces/typed_fields.h"
 
 #include <assert.h>
 #include <ctype.h>

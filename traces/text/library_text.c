@@ -1,8 +1,8 @@
-/* library_text.c - see traces/library_text.h. */
-#include "traces/library_text.h"
+/* library_text.c - see traces/text/library_text.h. */
+#include "traces/text/library_text.h"
 #include "sim/base/memory.h"
 #include "sim/checker/rules.h"
-#include "traces/dependencies.h"
+#include "traces/causes/dependencies.h"
 
 #include <stdlib.h>
 #include <string.h>

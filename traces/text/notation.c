@@ -1,5 +1,5 @@
-/* notation.c - see traces/notation.h. */
-#include "traces/notation.h"
+/* notation.c - see traces/text/notation.h. */
+#include "traces/text/notation.h"
 
 #include <ctype.h>
 

@@ -1,5 +1,5 @@
-/* origin.c - see traces/origin.h. */
-#include "traces/origin.h"
+/* origin.c - see traces/text/origin.h. */
+#include "traces/text/origin.h"
 
 #include <stdlib.h>
 

@@ -1,5 +1,5 @@
 /* race_sentence.c - see race_sentence.h. */
-#include "traces/race_sentence.h"
+#include "traces/text/race_sentence.h"
 
 #include <assert.h>
 #include <inttypes.h>

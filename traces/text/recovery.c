@@ -2,7 +2,7 @@
 #include "traces/text/recovery.h"
 #include "sim/checker/rules.h"
 #include "sim/membership.h"
-#include "traces/dependencies.h"
+#include "traces/causes/dependencies.h"
 #include "traces/shorthand.h"
 #include "traces/text/entry_words.h"
 

@@ -1,6 +1,6 @@
 /* refusal.c - see refusal.h. */
-#include "traces/refusal.h"
-#include "traces/message_fields.h"
+#include "traces/text/refusal.h"
+#include "traces/model/message_fields.h"
 #include "traces/model/rules.h"
 
 #include <assert.h>

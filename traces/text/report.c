@@ -1,6 +1,6 @@
 /* report.c - a moment of a trace, and the one at which a person wants to look first. */
-#include "traces/notation.h"
 #include "traces/text/cycle_label.h"
+#include "traces/text/notation.h"
 #include "traces/trace.h"
 
 #include <inttypes.h>

@@ -1,5 +1,5 @@
 /* reruns.c - the paragraph "What would make it hold", and questions about the reruns. */
-#include "traces/reruns.h"
+#include "traces/text/reruns.h"
 
 #include <assert.h>
 

@@ -3,10 +3,10 @@
 #include "sim/base/memory.h"
 #include "sim/membership.h"
 #include "traces/faults.h"
+#include "traces/model/node_options.h"
 #include "traces/model/rules.h"
-#include "traces/node_options.h"
+#include "traces/model/typed_fields.h"
 #include "traces/text/link_words.h"
-#include "traces/typed_fields.h"
 
 #include <stdlib.h>
 #include <string.h>

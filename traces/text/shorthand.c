@@ -2,11 +2,11 @@
 #include "traces/shorthand.h"
 #include "traces/model/data.h"
 #include "traces/model/entry_members.h"
-#include "traces/notation.h"
-#include "traces/race_sentence.h"
-#include "traces/refusal.h"
-#include "traces/stopped_threads.h"
-#include "traces/typed_fields.h"
+#include "traces/model/typed_fields.h"
+#include "traces/text/notation.h"
+#include "traces/text/race_sentence.h"
+#include "traces/text/refusal.h"
+#include "traces/text/stopped_threads.h"
 
 #include <inttypes.h>
 #include <string.h>

@@ -1,6 +1,6 @@
 /* stopped_threads.c - see stopped_threads.h. */
-#include "traces/stopped_threads.h"
-#include "traces/race_sentence.h"
+#include "traces/text/stopped_threads.h"
+#include "traces/text/race_sentence.h"
 
 #include <string.h>
 

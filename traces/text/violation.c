@@ -1,15 +1,15 @@
 /* violation.c - the report of a failure: for a violation, what the invariant promises and the
  * two facts that contradict each other; then what was lost, and the steps that led there. */
 #include "sim/sim.h"
-#include "traces/dependencies.h"
-#include "traces/harm.h"
-#include "traces/notation.h"
-#include "traces/origin.h"
-#include "traces/reruns.h"
-#include "traces/short_report.h"
-#include "traces/stopped_threads.h"
+#include "traces/causes/dependencies.h"
 #include "traces/text/few_steps.h"
-#include "traces/waiting.h"
+#include "traces/text/harm.h"
+#include "traces/text/notation.h"
+#include "traces/text/origin.h"
+#include "traces/text/reruns.h"
+#include "traces/text/short_report.h"
+#include "traces/text/stopped_threads.h"
+#include "traces/waiting/waiting.h"
 
 #include <inttypes.h>
 #include <string.h>

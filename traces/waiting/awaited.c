@@ -1,7 +1,7 @@
 /* awaited.c - finds out what a failed condition, or a cluster as a whole, waits for. */
-#include "traces/leader_history.h"
+#include "traces/model/leader_history.h"
 #include "traces/model/rules.h"
-#include "traces/typed_fields.h"
+#include "traces/model/typed_fields.h"
 #include "traces/waiting/inquiry.h"
 
 static bool is(const char *word, const char *other)

@@ -1,6 +1,6 @@
 /* counts.c - counts what each server did during the whole wait. */
 #include "sim/quorum.h"
-#include "traces/hindrances.h"
+#include "traces/model/hindrances.h"
 #include "traces/waiting/inquiry.h"
 
 #include <assert.h>

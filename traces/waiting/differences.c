@@ -1,12 +1,13 @@
-/* differences.c - tells where an actual value comes from, if nothing waits (traces/waiting.h).
+/* differences.c - tells where an actual value comes from, if nothing waits
+ * (traces/waiting/waiting.h).
  *
  *     expect n1 commit 3
  *     Up to index 4, the log of n1 has 3 commands and a new leader's no-op (1@1).
  *
  * Such a line often expects the wrong value, and then no rerun makes it hold.  The trace does
  * not show what its author had in mind, so these sentences only list what has happened. */
-#include "traces/dependencies.h"
-#include "traces/typed_fields.h"
+#include "traces/causes/dependencies.h"
+#include "traces/model/typed_fields.h"
 #include "traces/waiting/inquiry.h"
 
 #include <assert.h>

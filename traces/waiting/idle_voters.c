@@ -9,7 +9,7 @@
  *
  * The path of such a voter to a quorum is free, so following only its own calls finds no fault.
  */
-#include "traces/contacts.h"
+#include "traces/model/contacts.h"
 #include "traces/waiting/inquiry.h"
 
 #include <assert.h>

@@ -1,4 +1,4 @@
-/* inquiry.h - the state that the parts of an explanation share (see traces/waiting.h).
+/* inquiry.h - the state that the parts of an explanation share (see traces/waiting/waiting.h).
  *
  * Every wait in Raft is a wait for replies: one server calls, and enough others must agree.
  *
@@ -18,17 +18,17 @@
  *     differences.c tells where a value comes from, if nothing waits
  *     logged.c      replaces all of these for a recording that was imported from logs
  *     sentences.c   formats the findings and packs them into four lines
- *     unmet.c       words the failed condition itself (traces/unmet.h)
+ *     unmet.c       words the failed condition itself (traces/waiting/unmet.h)
  *
  * Arrays are indexed by sim_id. All texts live in the inquiry's arena. */
 #ifndef TRACES_WAITING_INQUIRY_H
 #define TRACES_WAITING_INQUIRY_H
 #include "traces/faults.h"
-#include "traces/message_fields.h"
-#include "traces/node_options.h"
-#include "traces/replies.h"
-#include "traces/reruns.h"
-#include "traces/waiting.h"
+#include "traces/model/message_fields.h"
+#include "traces/model/node_options.h"
+#include "traces/text/reruns.h"
+#include "traces/waiting/replies.h"
+#include "traces/waiting/waiting.h"
 
 #include <inttypes.h>
 

@@ -4,9 +4,9 @@
  * A log omits most messages, so a missing line proves nothing. Each cause here is one that a
  * server has logged. Anything else is stated as an absence. */
 #include "sim/quorum.h"
-#include "traces/diagnoses.h"
-#include "traces/logged_obstacles.h"
-#include "traces/origin.h"
+#include "traces/diagnosis/diagnoses.h"
+#include "traces/model/logged_obstacles.h"
+#include "traces/text/origin.h"
 #include "traces/waiting/inquiry.h"
 
 enum { DIAGNOSES_MAX = 2 };

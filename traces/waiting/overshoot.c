@@ -5,7 +5,7 @@
  *
  * One message can commit several entries, and one election can skip several terms.  Nothing
  * hinders the cluster then, so the search for an obstacle would find none. */
-#include "traces/typed_fields.h"
+#include "traces/model/typed_fields.h"
 #include "traces/waiting/inquiry.h"
 
 #include <assert.h>

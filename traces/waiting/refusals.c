@@ -1,8 +1,8 @@
 /* refusals.c - compares the reason that an engine gave for a refusal with the trace.
  *
  * The reason is only a word that the engine or its adapter chose, so it is no evidence. */
-#include "traces/leases.h"
-#include "traces/typed_fields.h"
+#include "traces/model/leases.h"
+#include "traces/model/typed_fields.h"
 #include "traces/waiting/inquiry.h"
 
 #include <assert.h>

@@ -6,8 +6,8 @@
  *
  * Without a leader, each of these waits for an election. */
 #include "sim/quorum.h"
-#include "traces/dependencies.h"
-#include "traces/typed_fields.h"
+#include "traces/causes/dependencies.h"
+#include "traces/model/typed_fields.h"
 #include "traces/waiting/inquiry.h"
 
 enum { REPEATS_MIN = 4 }; /* accepted calls that bring no progress */

@@ -1,6 +1,6 @@
-/* unmet.c - see traces/unmet.h. */
-#include "traces/unmet.h"
-#include "traces/typed_fields.h"
+/* unmet.c - see traces/waiting/unmet.h. */
+#include "traces/waiting/unmet.h"
+#include "traces/model/typed_fields.h"
 #include "traces/waiting/inquiry.h"
 
 #include <assert.h>

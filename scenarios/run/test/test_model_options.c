@@ -4,7 +4,7 @@
  * the recorded trace must give the same at each event, and a line that says so. */
 #include "scenarios/run/test/random_runs.h"
 #include "sim/base/memory.h"
-#include "traces/node_options.h"
+#include "traces/model/node_options.h"
 
 enum { RUNS = 1000, COMMANDS = 16 };
 

@@ -4,9 +4,9 @@
  * end.  So the truth is known for it.  The same traces without those fields stand for an engine
  * that declares none: there the model may say "unknown", but must not name another request. */
 #include "scenarios/run/test/random_runs.h"
-#include "traces/hindrances.h"
-#include "traces/message_fields.h"
-#include "traces/replies.h"
+#include "traces/model/hindrances.h"
+#include "traces/model/message_fields.h"
+#include "traces/waiting/replies.h"
 
 enum { RUNS = 300, COMMANDS = 40 };
 

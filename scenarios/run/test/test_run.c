@@ -2,7 +2,7 @@
  * linked without a JSON library, as a web page is. */
 #include "scenarios/run/run.h"
 #include "tests/suite.h"
-#include "traces/waiting.h"
+#include "traces/waiting/waiting.h"
 
 #include <string.h>
 

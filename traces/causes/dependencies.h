@@ -1,0 +1,177 @@
+/* dependencies.h - the events that a failure depends on (docs/explanations.md).
+ *
+ *     trace_dependencies d;
+ *     trace_dependencies_find(t, &d);
+ *     bool strong = trace_depends_on(&d, e->seq);
+ *     trace_dependencies_free(&d);
+ *
+ * Reports, the debugger, pages and pictures all show this one result. It follows messages and
+ * quorums, the steps that wrote or destroyed the state that those steps used, and the faults
+ * that touched them. It reads only events, so it works for every engine and for stored traces.
+ * It does not prove that an event was necessary. Memory is linear in the events.
+ *
+ * A step is what one server did for one input. It is named by the seq of its first event. */
+#ifndef TRACES_CAUSES_DEPENDENCIES_H
+#define TRACES_CAUSES_DEPENDENCIES_H
+#include "traces/conduct/breaches.h"
+#include "traces/waiting/waiting.h"
+
+typedef enum trace_loss_cause {
+    TRACE_LOSS_TRUNCATION,
+    TRACE_LOSS_OVERWRITE, /* an append in the middle of the log */
+    TRACE_LOSS_SNAPSHOT,
+    TRACE_LOSS_CRASH, /* it was not on the disk */
+    TRACE_LOSS_TORN_WRITE,
+    TRACE_LOSS_WIPE,
+    TRACE_LOSS_DAMAGE,
+    TRACE_LOSS_OTHER, /* the running server dropped it, and no event says how */
+    TRACE_LOSS_BACKUP,
+    TRACE_LOSS_FORCING, /* the library's recovery tool has discarded it */
+} trace_loss_cause;
+
+/* A step that took entries, or a vote or a term, from a server. */
+typedef struct trace_loss {
+    uint64_t seq;     /* the event that destroyed it */
+    uint64_t written; /* the event that gave the vote or entered the term; else 0 */
+    trace_loss_cause cause;
+    sim_id node;
+    sim_entry_id first, last; /* the entries; index 0: none; term 0: the trace omits it */
+    uint64_t term;            /* of the vote, or the term that was lost */
+    sim_id vote;              /* 0: no vote was lost */
+    bool loses_term;
+    bool was_durable; /* a fault of the disk destroyed it, which Raft need not survive */
+} trace_loss;
+
+enum { TRACE_MARKS_MAX = 3, TRACE_DEED_BYTES = 320 };
+
+/* A step that reports always show: it breaks a rule, or it shows the failure.  They mark it
+ * with `>` if trace_dependencies.blames is set. */
+typedef struct trace_mark {
+    uint64_t step;
+    sim_id node;
+    const trace_rule *rule;      /* NULL: it is not known to break one */
+    char deed[TRACE_DEED_BYTES]; /* how it breaks that rule; else a remark, or "" */
+} trace_mark;
+
+enum { TRACE_LOSSES_MAX = 4, TRACE_UNRELATED = UINT8_MAX };
+enum { TRACE_VIOLATION_STEPS = 14, TRACE_EXPECTATION_STEPS = 6 }; /* that a report shows */
+enum {
+    TRACE_HANDLING_STEPS = 10,
+    TRACE_REPORT_STEPS_MAX = TRACE_HANDLING_STEPS + TRACE_EXPECTATION_STEPS
+};
+
+typedef struct trace_dependencies {
+    /* By seq: how far the event is from the failure, or TRACE_UNRELATED. NULL if nothing failed
+     * or no cause is known; then the other arrays are NULL too. */
+    uint8_t *distance;
+    uint64_t *step; /* by seq: the event's step */
+    uint64_t *next; /* by seq: the next event of the same step, or 0 */
+    bool *idle;     /* by line: the events show that it cannot have mattered */
+    uint32_t lines_n;
+    uint64_t end;          /* the seq at which the run first failed or is stuck; else 0 */
+    uint64_t failure;      /* that the rest is about: the first violation, else `end` */
+    uint64_t facts[2];     /* the seq of the first violation's facts; 0: none */
+    uint64_t evidence[2];  /* the log index that each of these facts names; 0: none */
+    trace_waiting waiting; /* at `end`; it has no lines unless the run is stuck */
+    trace_loss losses[TRACE_LOSSES_MAX]; /* of what the failure is about, oldest first */
+    uint32_t losses_n;
+    /* The first step that breaks a rule which does not concern the failure; or it has no rule.
+     */
+    trace_mark separate;
+    /* If a request is awaited: its own step, then others that handled it, in any order. */
+    uint64_t handling[TRACE_HANDLING_STEPS];
+    uint32_t handling_n;
+    trace_mark marks[TRACE_MARKS_MAX]; /* oldest first */
+    uint32_t marks_n;
+    /* An invariant is violated, the engine has failed, messages circle, or a step breaks a
+     * rule.  Otherwise the scenario may only expect the wrong thing, so no step is guilty and
+     * none is pale. */
+    bool blames;
+    uint64_t reason; /* the event that gave a failed expectation its actual value, or 0 */
+} trace_dependencies;
+
+/* For all failures of the run. One with a planted bug that ends in `never` counts as stuck. */
+void trace_dependencies_find(const trace *t, trace_dependencies *out);
+/* For one violation or failed expectation. `waiting` stays empty. */
+void trace_dependencies_of(const trace *t, const trace_event *failure, trace_dependencies *out);
+/* Adds the faults that "Why it waits" names for this failure to its nearest steps.  A report
+ * has too few steps to repeat them.  d: from trace_dependencies_of(), with a known cause. */
+void trace_dependencies_add_obstacles(const trace *t, const trace_event *failure,
+                                      trace_dependencies *d);
+void trace_dependencies_free(trace_dependencies *d);
+
+/* True for every event of a run that did not fail. */
+static inline bool trace_depends_on(const trace_dependencies *d, uint64_t seq)
+{
+    return !d->distance || d->distance[seq] != TRACE_UNRELATED;
+}
+static inline bool trace_line_is_idle(const trace_dependencies *d, uint32_t line)
+{
+    return line < d->lines_n && d->idle[line];
+}
+/* NULL if the step is not marked. */
+static inline const trace_mark *trace_mark_of(const trace_dependencies *d, uint64_t step)
+{
+    for (uint32_t i = 0; i < d->marks_n; i++)
+        if (d->marks[i].step == step)
+            return &d->marks[i];
+    return NULL;
+}
+/* The first marked step that breaks a rule, or NULL. */
+static inline const trace_mark *trace_guilty_step(const trace_dependencies *d)
+{
+    for (uint32_t i = 0; i < d->marks_n; i++)
+        if (d->marks[i].rule)
+            return &d->marks[i];
+    return NULL;
+}
+static inline bool trace_handles_request(const trace_dependencies *d, uint64_t step)
+{
+    for (uint32_t i = 0; i < d->handling_n; i++)
+        if (d->handling[i] == step)
+            return true;
+    return false;
+}
+/* How many of the nearest steps a report shows; at most TRACE_REPORT_STEPS_MAX. */
+uint32_t trace_report_steps(const trace *t, const trace_dependencies *d);
+/* Fills `steps` with at most `max` steps that are nearest to the failure, oldest first, and
+ * returns their number. *further is the number of other steps that it depends on. */
+uint32_t trace_nearest_steps(const trace *t, const trace_dependencies *d, uint64_t *steps,
+                             uint32_t max, uint64_t *further);
+
+/* ---- single events (direct_causes.c) ---- */
+
+enum { TRACE_DIRECT_CAUSES_MAX = (2 * SIM_NODES_MAX) + 1 }; /* a joint quorum and the trigger */
+/* The quorum and the trigger of an event, or the reasons of a failure. Returns their number. */
+uint32_t trace_direct_causes(const trace *t, const trace_event *e, uint64_t *out);
+/* The delivery that led to an event on the same node, or NULL.  For a reply, that need not be
+ * its request: see traces/waiting/replies.h. */
+const trace_event *trace_delivery_behind(const trace *t, const trace_event *e);
+/* Whether a chain of causes ends here. A timer's cause is the event that set it, and each
+ * heartbeat sets the next, so that chain would reach back through the whole term. */
+bool trace_ends_chain(const trace *t, const trace_event *e);
+/* The servers that supported an election or a leader's commit; 0 if the trace omits them. */
+sim_set trace_quorum(const trace *t, const trace_event *e);
+
+/* ---- text (text/causes.c) ---- */
+
+/* "n1 loses 4@1 here" */
+void trace_loss_label(const trace *t, const trace_loss *loss, sim_text *out);
+/* "n1 loses 4@1 here: it installs a snapshot up to 3@1" */
+void trace_loss_sentence(const trace *t, const trace_loss *loss, sim_text *out);
+/* Appends each loss with its event. */
+void trace_losses_print(const trace *t, const trace_dependencies *d, bool colour,
+                        sim_text *out);
+/* The same without the events. */
+void trace_losses_print_short(const trace *t, const trace_dependencies *d, bool colour,
+                              sim_text *out);
+/* "Raft's rule (Figure 2, Candidates): A candidate with …" */
+void trace_rule_sentence(const trace_rule *rule, sim_text *out);
+/* Appends the given steps, which must ascend.  It moves the model. */
+void trace_these_steps_print(trace_model *model, const trace_dependencies *d,
+                             const uint64_t *steps, uint32_t n, bool colour, sim_text *out);
+/* Appends the nearest steps, each with its server's state and what it did. */
+void trace_steps_print(const trace *t, const trace_dependencies *d, uint32_t steps_max,
+                       bool colour, sim_text *out);
+
+#endif

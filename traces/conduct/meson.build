@@ -1,0 +1,13 @@
+trace_data_files += files(
+  'appends.c',
+  'breaches.c',
+  'calls.c',
+  'campaigns.c',
+  'commits.c',
+  'logs.c',
+  'replication.c',
+  'review.c',
+  'terms.c',
+  'timers.c',
+  'votes.c',
+)

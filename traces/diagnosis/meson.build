@@ -1,0 +1,10 @@
+trace_data_files += files(
+  'absences.c',
+  'configuration.c',
+  'diagnoses.c',
+  'investigation.c',
+  'leader_changes.c',
+  'majorities.c',
+  'members.c',
+  'words.c',
+)

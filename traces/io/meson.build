@@ -1,0 +1,6 @@
+trace_data_files += files(
+  'library_log.c',
+  'out.c',
+  'recorder.c',
+  'writer.c',
+)

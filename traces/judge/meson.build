@@ -1,0 +1,4 @@
+trace_data_files += files(
+  'judge.c',
+  'testimony.c',
+)

@@ -1,0 +1,90 @@
+/* typed_fields.h - what a command, an expectation or a violation means, in any trace.
+ *
+ * Traces of 0.2.0 and earlier have only the texts of these events, and so do runs that are
+ * driven from C.  A few other facts are text in every trace.  These functions then recover the
+ * fields from the text.  No other code does.
+ */
+#ifndef TRACES_MODEL_TYPED_FIELDS_H
+#define TRACES_MODEL_TYPED_FIELDS_H
+#include "traces/trace.h"
+
+const trace_event *trace_last_command(const trace *t); /* or NULL */
+/* The members of sim_event_data.command with the same names, or "". */
+const char *trace_command_on(const trace_event *command);
+const char *trace_command_request(const trace_event *command);
+const char *trace_command_messages(const trace *t, const trace_event *command);
+/* The nodes that it names.  An older trace has a selector such as `leader` only as text, so its
+ * node is missing. */
+sim_set trace_command_nodes(const trace *t, const trace_event *command);
+/* Its `op_id`, which a trace of 0.1.0 has only as text. */
+sim_command_op trace_command_op(const trace_event *command);
+/* False if the trace does not say which nodes or links it means, as for `hold leader -> n2` in
+ * a trace of 0.1.0. */
+bool trace_command_is_resolved(const trace *t, const trace_event *command);
+/* Whether it was skipped, or has ended the run.  It may still have done a part of its work. */
+bool trace_command_failed(const trace *t, const trace_event *command);
+/* The line that sets this option for the cluster, or 0, if the header has no `option_lines`. */
+uint32_t trace_option_line_in_source(const trace *t, const char *name);
+/* Whether the engine reports what its library's state machine gets.  Before 0.5.0, the header
+ * does not say so, and a trace shows it only by such a report. */
+bool trace_shows_state_machine(const trace *t);
+/* The nodes that a `let` has chosen, or "" for any other event. */
+const char *trace_let_choice(const trace_event *e);
+
+enum { TRACE_PARTS_MAX = 32 };
+typedef struct trace_parts {
+    sim_condition_part at[TRACE_PARTS_MAX];
+    uint32_t n;
+} trace_parts;
+/* The parts that decide an expectation, or that an `elect` or a `never` waits for.  They live
+ * as long as both the trace and the arena. */
+void trace_parts_of(const trace *t, const trace_event *e, sim_arena *arena, trace_parts *out);
+/* The numbers that follow this phrase in an expectation and in its actual value, which no typed
+ * field has.  False if either lacks one, as in `at most 3`, or if several parts decide. */
+bool trace_compared_numbers(const trace_event *e, const char *phrase, uint64_t *wanted,
+                            uint64_t *found);
+
+/* fact: 0 or 1.  The log index that it is about, or 0. */
+uint64_t trace_violation_index(const trace_event *violation, int fact);
+bool trace_violation_is_indirect(const trace_event *violation);
+/* The sentence of that fact, without the number of its event. */
+const char *trace_violation_words(const trace_event *violation, int fact, sim_arena *arena);
+
+/* ---- what every trace has only as text ---- */
+
+/* The `loss` and the `latency` of a link that has neither fault. */
+#define TRACE_NO_LOSS       "0%"
+#define TRACE_USUAL_LATENCY "default"
+/* Whether the event is that of a plain `heal`, which also resets loss and latency. */
+bool trace_heals_all(const trace_event *e);
+/* Whether it is a `hold noop` or a `release noop`. */
+bool trace_command_is_about_noop(const trace_event *e);
+/* The microseconds of a `skew`, or the parts per million of a `drift`.  False: it has none. */
+bool trace_clock_change(const trace_event *command, int64_t *amount);
+/* The name of the library's assertion that is violated, in double quotes. */
+const char *trace_violation_assertion(const trace_event *violation);
+/* Of two commands, two notes, two expectations or two violations. */
+bool trace_texts_are_equal(const trace_event *a, const trace_event *b);
+/* Whether a note of a log is the other note, followed by the library's error. */
+bool trace_note_adds_error(const trace_event *note, const trace_event *other);
+/* Whether an engine's reason for a refusal is that it knows a leader. */
+bool trace_reason_is_leader(const char *why);
+/* The other servers that a transfer or a membership change waits for; 0 for other requests. */
+sim_set trace_request_targets(const trace *t, const trace_event *request, sim_set voters);
+/* Changes the members as the request asks.  False: it is no change of members. */
+bool trace_request_change(const trace *t, const trace_event *request, sim_membership *members);
+/* The query in the command of a read: *bytes of them.  Any other command is returned whole. */
+const char *trace_read_query(const char *command, size_t *bytes);
+/* Why the run did not pass, if the footer blames this line of the scenario; else NULL. */
+const char *trace_failure_at_line(const trace *t, uint32_t line);
+/* The note with which the engine's failure ended the run, or NULL. */
+const trace_event *trace_engine_failure(const trace *t);
+/* Whether an entry's `kind_and_text` is that of a client's command. */
+bool trace_entry_is_command(const char *kind_and_text);
+/* SIM_ENTRY_KIND_COUNT if the text is NULL or names no kind. */
+sim_entry_kind trace_entry_kind(const char *kind_and_text);
+/* Sets *index if the event reports that this node's library has applied or restored up to it.
+ */
+void trace_read_applied(const trace *t, const trace_event *e, sim_id node, uint64_t *index);
+
+#endif

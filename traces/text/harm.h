@@ -1,0 +1,21 @@
+/* harm.h - what a violation means for the application and its clients.
+ *
+ * The two facts of a violation speak of indexes and terms.  These sentences name the commands,
+ * requests and answers behind them:
+ *
+ *     2@1 is "add 2" on n1 and "add 1" on n5.
+ *
+ * They are derived from the trace alone, so they cost a run nothing, and are the same for every
+ * engine and for recordings.  A command that the trace does not have is called unknown. */
+#ifndef TRACES_TEXT_HARM_H
+#define TRACES_TEXT_HARM_H
+#include "traces/trace.h"
+
+/* Appends one sentence per line, and then what an operator's recoveries have cost.  A violation
+ * without a known rule may have none. */
+void trace_harm(const trace *t, const trace_event *violation, sim_text *out);
+/* Appends these sentences as paragraphs of a report, with their headings. */
+void trace_harm_report(const trace *t, const trace_event *violation, bool colour,
+                       sim_text *out);
+
+#endif

@@ -1,0 +1,18 @@
+/* refusal.h - the values behind a refused vote, pre-vote or append.
+ *
+ * It reports what the messages carried and what the receiver had, and draws no conclusion. */
+#ifndef TRACES_TEXT_REFUSAL_H
+#define TRACES_TEXT_REFUSAL_H
+#include "traces/trace.h"
+
+/* Appends "prev 5@2 against 5@1 in its log", or "term 2 against its term 3": the request's
+ * value, then the receiver's before the delivery.  Appends nothing if either is unknown. */
+void trace_refusal_compared(const trace *t, const trace_event *delivery, sim_text *out);
+/* Appends "conflict 4@1, hint 3": the reply's fields, other than its answer, that say
+ * something. */
+void trace_refusal_fields(const trace_event *reply, sim_text *out);
+/* Whether a field of a message is worth showing.  Many engines leave the hint of a refusal at
+ * zero when they accept, and the match when they refuse. */
+bool trace_field_is_shown(const trace_envelope *message, const trace_value *field);
+
+#endif

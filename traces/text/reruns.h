@@ -1,0 +1,57 @@
+/* reruns.h - what reruns of a scenario have shown about its failed line (docs/reruns.md).
+ *
+ * A trace has only one run, so it cannot say what would have happened without a fault.  Whoever
+ * can run the scenario again (scenarios/run/reruns/reruns.h) lends the result to the trace
+ * while a report is written:
+ *
+ *     t->reruns = &found.report;
+ *     run_report(&ran, false, &text);
+ *     t->reruns = NULL;
+ *
+ * It is never stored.  Everything here was observed in a run, and zero means "unknown". */
+#ifndef TRACES_TEXT_RERUNS_H
+#define TRACES_TEXT_RERUNS_H
+#include "traces/trace.h"
+
+enum {
+    TRACE_REMEDIES_MAX = 3,
+    TRACE_REMEDY_TEXT_BYTES = 512,
+    TRACE_IDLE_FAULTS_MAX = 32,
+};
+
+typedef enum trace_remedy_kind {
+    TRACE_REMEDY_ENGINE,  /* the built-in core in place of a library */
+    TRACE_REMEDY_BUGS,    /* no planted bugs */
+    TRACE_REMEDY_SEED,    /* another seed */
+    TRACE_REMEDY_WAIT,    /* one more `settle` or `converge`, or a longer wait */
+    TRACE_REMEDY_COMMAND, /* one fault or administrative command less */
+    TRACE_REMEDY_OPTION,  /* an option more or less */
+} trace_remedy_kind;
+
+/* A change with which the failed line holds, and so do all before it. */
+typedef struct trace_remedy {
+    trace_remedy_kind kind;
+    char text[TRACE_REMEDY_TEXT_BYTES]; /* printable: "without line 3: isolate n3" */
+} trace_remedy;
+
+typedef struct trace_reruns { /* plain data */
+    trace_remedy changes[TRACE_REMEDIES_MAX];
+    uint32_t changes_n;
+    /* Lines, as events name them, whose faults and administrative commands have no effect on
+     * the failure.  Without any one of them, and without all of them, the line fails in the
+     * same way.  Nor does their removal let a wait succeed that otherwise does not. */
+    uint32_t idle_faults[TRACE_IDLE_FAULTS_MAX];
+    uint32_t idle_faults_n;
+    /* The line also failed after `settle`, after `converge`, and with more time. */
+    bool waiting_is_useless;
+} trace_reruns;
+
+/* Whether a change of this kind makes the line hold.  False if there were no reruns. */
+bool trace_reruns_found(const trace *t, trace_remedy_kind kind);
+/* Whether reruns have shown that the fault of this line has no effect on the failure. */
+bool trace_fault_is_idle(const trace *t, uint32_t line);
+/* Appends an empty line, the heading "What would make it hold" and the indented changes.
+ * Appends nothing if `reruns` is NULL or has no change. */
+void trace_reruns_print(const trace_reruns *reruns, bool colour, sim_text *out);
+
+#endif

@@ -1,0 +1,78 @@
+/* waiting.h - explains why something has not happened (docs/waiting.md).
+ *
+ *     trace_waiting why;
+ *     if (trace_why_waiting(t, trace_failing_seq(t), &why))
+ *         trace_waiting_print(&why, false, &report);
+ *
+ * It reads only the events, so it works for every engine and for recordings.  If the trace has
+ * reruns (traces/text/reruns.h), it leaves out the faults and the advice that they have
+ * refuted. */
+#ifndef TRACES_WAITING_WAITING_H
+#define TRACES_WAITING_WAITING_H
+#include "traces/trace.h"
+
+enum {
+    TRACE_WAITING_LINES_MAX = 4,
+    TRACE_WAITING_LOGGED_MAX = 12, /* lines about logs, where each has a long citation */
+    TRACE_WAITING_TEXT_BYTES = 640,
+    TRACE_WAITING_EVENTS_MAX = 32,
+    TRACE_STUCK_US = 1000000, /* without progress, after which a recording counts as stuck */
+};
+
+typedef struct trace_waiting_line {
+    char text[TRACE_WAITING_TEXT_BYTES];       /* printable UTF-8: "n2 is down (line 6)." */
+    uint64_t events[TRACE_WAITING_EVENTS_MAX]; /* the seq of each event that it rests on */
+    uint32_t events_n;                         /* 0 if the line states an absence */
+} trace_waiting_line;
+
+typedef struct trace_waiting { /* plain data; nothing needs to be freed */
+    trace_waiting_line lines[TRACE_WAITING_LOGGED_MAX];
+    uint32_t lines_n;
+    bool unknown;   /* no cause was found */
+    bool has_doubt; /* the last line says only that */
+    bool differs;   /* nothing waits, and the lines tell where the actual value comes from */
+    /* The seq of the pending or failed request that is awaited, or 0.  If it is being retried,
+     * this is the attempt with which the wait began. */
+    uint64_t request;
+    uint64_t
+        append; /* the seq at which a leader appended the entry that it cannot commit, or 0 */
+    sim_set counted;        /* the servers of which a line counts messages or timers */
+    uint64_t counted_since; /* the seq from which it counts */
+} trace_waiting;
+
+/* Explains the moment after event seq, in time linear in seq. False: nothing waits there.
+ *
+ * If that event is a failed expectation, its condition is explained. Otherwise the cluster is
+ * examined for a missing leader, an open request or a server that is behind. */
+bool trace_why_waiting(const trace *t, uint64_t seq, trace_waiting *out);
+/* For the report of the failed expectation at seq: what it waits for, or else where its actual
+ * value comes from.  False: neither is known. */
+bool trace_why_it_fails(const trace *t, uint64_t seq, trace_waiting *out);
+/* Explains what the last command waits for at the end of the trace, if it has this verb:
+ * `elect` or `never`. Neither leaves a failed expectation when its goal is not reached. */
+bool trace_why_command_waits(const trace *t, sim_verb verb, trace_waiting *out);
+/* Explains the end of a trace that ends stuck: a run at its failed expectation, a recording at
+ * its last event. A recording that merely stops in the middle of its work is not stuck. */
+bool trace_ends_stuck(const trace *t, trace_waiting *out);
+typedef enum trace_log_end {
+    TRACE_LOGS_QUIET,   /* no server's last lines show that it lacks a leader */
+    TRACE_LOGS_UNCLEAR, /* some do, but the cluster may have one */
+    TRACE_LOGS_STUCK,   /* the cluster provably has none */
+} trace_log_end;
+struct trace_leader_history;
+/* Explains the end of an imported recording, or of the worst of its Raft groups. known: the
+ * history of all its events, or NULL. */
+trace_log_end trace_why_logs_end(const trace *t, const struct trace_leader_history *known,
+                                 trace_waiting *out);
+/* Removes the line that says that the cause is unknown, for a caller that knows it. */
+static inline void trace_waiting_drop_doubt(trace_waiting *why)
+{
+    if (why->has_doubt)
+        why->lines_n--;
+    why->unknown = why->has_doubt = false;
+}
+/* Appends an empty line, the heading "Why it waits" or "Why it differs", and the indented
+ * lines, if there are any. */
+void trace_waiting_print(const trace_waiting *why, bool colour, sim_text *out);
+
+#endif
