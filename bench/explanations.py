@@ -10,7 +10,7 @@ of the catalogue that fail with a planted bug. The program is $WAVETANK, or buil
 
 A guilty step is missed when the bug's first effect was harmless, or when more than 14 steps are
 nearer to the violation. Nearly all pale lines of these runs are expectations, so
-tests/cli/test_guilty_steps.py tests pale commands in random scenarios."""
+tests/reports/test_guilty_steps.py tests pale commands in random scenarios."""
 
 import argparse
 import json

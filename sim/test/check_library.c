@@ -1,5 +1,5 @@
 /* check_library.c - the limits of what the checker remembers of a library's reports, and its
- * fingerprint.  tests/cli/test_library_reports.py has the rules. */
+ * fingerprint.  tests/hosting/test_library_reports.py has the rules. */
 #include "sim/checker/library.h"
 #include "tests/suite.h"
 

@@ -1,4 +1,4 @@
-/* folder.c - lists the tests of a folder (see wavetank_test.h).  tests/cli/test_runners.py
+/* folder.c - lists the tests of a folder (see wavetank_test.h).  tests/bindings/test_runners.py
  * holds this and the runners of the other languages to one behavior. */
 #include "sim/os/os.h"
 #include "tools/c_tests/inner.h"

@@ -2,7 +2,7 @@
  *
  * A recognizer accepts what this or any earlier release wrote as that kind.  It rejects another
  * program's file of the same format.  A writer whose first bytes change needs one more pattern
- * in file_kind.c; tests/cli/test_replacing.py fails until it has one. */
+ * in file_kind.c; tests/files/test_replacing.py fails until it has one. */
 #ifndef TOOLS_IO_FILE_KIND_H
 #define TOOLS_IO_FILE_KIND_H
 #include <stdbool.h>

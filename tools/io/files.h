@@ -30,7 +30,7 @@ bool files_read(const char *path, size_t max, sim_text *out, files_error *error)
  * sorted by the bytes of their paths, so that the order is the same on every machine.
  * Names that begin with a dot are left out; links are followed.  A pipe, socket or device in
  * a folder is left out with a warning, because reading it might never end.  The bindings'
- * test runners walk in the same way, and tests/cli/test_runners.py compares them with this. */
+ * test runners walk in the same way, and tests/bindings/test_runners.py compares them with this. */
 typedef struct files_list {
     char **at;
     size_t n, capacity;

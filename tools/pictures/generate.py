@@ -22,7 +22,7 @@ import legend  # noqa: E402
 import terminal  # noqa: E402
 from workshop import ROOT, Missing, Workshop, require  # noqa: E402
 
-sys.path.insert(0, str(ROOT / "tests/cli"))  # for browser.py and build_folder.py
+sys.path[:0] = [str(ROOT / "tests/cli"), str(ROOT / "tests/support")]  # browser, build_folder
 
 PARTITION = """scenario "A leader is cut off, and the other nodes elect a new one"
 cluster 3

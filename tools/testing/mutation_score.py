@@ -59,9 +59,9 @@ PARTS = [
         "sim check rules,sim check logs,sim check elections,sim check members,sim check clients,"
         "sim check snapshots,sim check forgets,sim check words,catalogue,"
         "cli/test_violation.py -k planted_bug,sim check persisted",
-        "cli/test_violation.py,cli/test_early_checks.py,cli/test_judge.py,"
-        "cli/test_partial_recordings.py,search verdicts,sim check storm,sim check twins,"
-        "every order against brute force,cli/test_every_order.py,cli/test_typed_fields.py",
+        "cli/test_violation.py,checkers/test_early_checks.py,cli/test_judge.py,"
+        "checkers/test_partial_recordings.py,search verdicts,sim check storm,sim check twins,"
+        "every order against brute force,search/test_every_order.py,reports/test_typed_fields.py",
     ),
     Part(
         "scenarios/search/verdict.c scenarios/search/fairness.c scenarios/search/blockers.c "
@@ -69,27 +69,27 @@ PARTS = [
         "scenarios/search/probe_matcher.c scenarios/search/probes.c scenarios/search/majority.c",
         "verdicts",
         "search verdicts,search fairness,search blockers,search stopped_servers,"
-        "cli/test_verdicts.py,cli/test_causes.py -k stack_trace",
-        "random search,search goals,search spellings,cli/test_causes.py",
+        "conformance/test_verdicts.py,search/test_causes.py -k stack_trace",
+        "random search,search goals,search spellings,search/test_causes.py",
     ),
     Part(
         "tools/conformance/classify.c",
         "verdicts",
-        "cli/test_verdicts.py",
-        "cli/test_conformance.py",
+        "conformance/test_verdicts.py",
+        "conformance/test_conformance.py",
     ),
     Part(
         "scenarios/search/shrinker.c",
         "shrinker",
         "search shrinker",
-        "cli/test_shrink.py,cli/test_shrink_reason.py",
+        "shrinking/test_shrink.py,shrinking/test_shrink_reason.py",
     ),
     Part(
         "traces/waiting/*.c",
         "waiting",
-        "cli/test_waiting.py,cli/test_whole_wait.py,cli/test_imported_recordings.py",
-        "tour/test_follow.py -k waiting,cli/test_debugger.py,cli/test_typed_fields.py,"
-        "cli/test_import.py",
+        "reports/test_waiting.py,reports/test_whole_wait.py,logs/test_imported_recordings.py",
+        "tour/test_follow.py -k waiting,debugger/test_debugger.py,reports/test_typed_fields.py,"
+        "logs/test_import.py",
     ),
 ]
 

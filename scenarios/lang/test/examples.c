@@ -167,7 +167,7 @@ END_TEST
 START_TEST(each_command_has_an_example_that_passes)
 {
     const scenario_command_info *c = scenario_row(scenario_commands, (uint32_t)_i, NULL);
-    /* The built-in core has no threads, so tests/cli/test_threads.py runs these examples. */
+    /* The built-in core has no threads, so tests/language/test_threads.py runs these examples. */
     if (lang_test_can_run(c->example) && !strstr(c->example, "\npreempt "))
         passes(c->name, c->example, 0);
     ck_assert_msg(strstr(c->example, c->name) != NULL, "%s is not in its example", c->name);

@@ -1,6 +1,6 @@
 package goroutines
 
-// These tests run without the overlay. tests/cli has those that host a library.
+// These tests run without the overlay. tests/bindings has those that host a library.
 
 import (
 	"context"

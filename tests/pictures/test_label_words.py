@@ -8,7 +8,7 @@ from diagram_checks import plain_text, squeezed
 from harness import needs_bugs
 from svg_checks import pictures, words_of
 
-EXAMPLES = Path(__file__).parent / "pictures"
+EXAMPLES = Path(__file__).parent / "examples"
 
 
 def in_all_formats(t, source, code=0):

@@ -15,7 +15,7 @@ from label_geometry import Picture, misplaced_labels
 from partition_geometry import Sheet, crossed_labels
 from svg_checks import look_at, words_of
 
-FIGURE_8 = Path(__file__).parent / "pictures/figure_8.scenario"
+FIGURE_8 = Path(__file__).parent / "examples/figure_8.scenario"
 SEEDS = int(os.environ.get("GEOMETRY_SEEDS", "2"))  # for each number of servers
 SIZES = {
     "page": [],

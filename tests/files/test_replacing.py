@@ -15,7 +15,7 @@ from typing import NamedTuple
 import pytest
 from harness import ROOT, check
 
-EARLIER = Path(ROOT, "tests/cli/earlier_output")
+EARLIER = Path(ROOT, "tests/files/earlier_output")
 LAST_RELEASE = EARLIER / "5853071"
 XML = '<?xml version="1.0" encoding="UTF-8"?>\n'
 HEADER = '{"format":"wavetank-trace/1",'

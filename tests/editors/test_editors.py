@@ -103,7 +103,7 @@ def test_the_textmate_grammar_highlights_the_language(t):
     if not Path(os.environ.get("NODE_PATH", ""), "vscode-textmate").exists():
         pytest.skip("vscode-textmate is not in NODE_PATH")
     samples = write_samples(t)
-    script = Path(ROOT, "tests/cli/textmate_scopes.cjs")
+    script = Path(ROOT, "tests/editors/textmate_scopes.cjs")
     output = subprocess.check_output(["node", script, "grammar.json", "x.scenario"], cwd=t.folder)
     found = [json.loads(line) for line in output.splitlines()]
     check_samples(samples, found, lambda name, kind: name.startswith(SCOPES[kind]))

@@ -226,7 +226,7 @@ def test_plant():
 @pytest.mark.slow
 @pytest.mark.long
 def test_the_long_check_builds_each_engine_that_a_test_asks_for(t):
-    wanted = {name for path in Path(ROOT, "tests/cli").glob("test_*.py")
+    wanted = {name for path in Path(ROOT, "tests").glob("*/test_*.py")
               for name in re.findall(r'built_engine\("(\w+)"', path.read_text(encoding="utf-8"))}
     check(len(wanted) >= 3, wanted)
     tests = [shell_test(name, f"test -f ../build/engines/{name} || exit 77", "exitcode")
@@ -281,7 +281,7 @@ int main(void)
 def python_tests(t, cases, name="test_example.py"):
     """Writes one test file with our configuration, and returns the Meson test that runs it."""
     for path in (".pytest.ini", "tests/conftest.py", "tests/cli/harness.py",
-                 "tests/cli/build_folder.py"):
+                 "tests/support/build_folder.py"):
         t.write(path, Path(ROOT, path).read_bytes())
     t.write(f"tests/cli/{name}", cases)
     return f"""test('pytest', find_program('{sys.executable}'),

@@ -22,7 +22,7 @@ from svg_checks import SVG
 
 FIRST_SEED, LAST_SEED = map(int, os.environ.get("LABEL_SEEDS", "1..25").split(".."))
 ONCE_FALSE = (115, 404, 742, 972, 1282, 1483, 1639, 1710, 1992)  # seeds with a rare kind of label
-EXAMPLES = Path(__file__).parent / "pictures"
+EXAMPLES = Path(__file__).parent / "examples"
 FIRING = ("heartbeat", "timeout", "elect", "campaign")  # commands that fire a timer
 LIFECYCLE = {
     "crash": {"down": True, "paused": False},

@@ -174,7 +174,7 @@ def test_go_test_runs_a_stored_race(t, flags):
 
 @pytest.mark.parametrize("where", ["replace", "vendor", "workspace"])
 def test_a_library_in_a_module_of_its_own_gets_points(t, where):
-    """hashicorp/raft, in tests/cli/test_hashicorp.py, is one in the module cache."""
+    """hashicorp/raft, in tests/adapters/test_hashicorp.py, is one in the module cache."""
     template(t, RACE, (MAIN, '"engine/raft"', '"example.com/raft"'))
     Path(t.path("mine/raft")).rename(t.path("raft"))
     t.write("raft/go.mod", "module example.com/raft\ngo 1.22\n")
