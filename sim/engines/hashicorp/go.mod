@@ -5,7 +5,7 @@ go 1.26
 require (
 	github.com/hashicorp/go-hclog v1.6.3
 	github.com/hashicorp/raft v1.8.0
-	wavetank v0.5.0
+	wavetank v0.6.0
 )
 
 require (
