@@ -22,6 +22,7 @@
 #endif
 #ifdef __GLIBC__
 #include <execinfo.h>
+#include <gnu/lib-names.h>
 #endif
 #ifdef __APPLE__
 #include <crt_externs.h>
@@ -201,6 +202,48 @@ void *os_shared_memory(size_t bytes)
     return memory == MAP_FAILED ? NULL : memory;
 }
 
+static struct {
+    bool is_wanted, has_failed;
+} separation;
+
+void os_separate_libraries(void)
+{
+    separation.is_wanted = true;
+}
+
+bool os_libraries_are_separate(void)
+{
+    return separation.is_wanted && !separation.has_failed;
+}
+
+#if defined(USE_LINUX_CALLS) && defined(__GLIBC__)
+/* Each namespace has its own libc, which numbers the keys of pthread_key_create() from 0, but a
+ * thread has only one table of their values.  So each libc first uses up the keys of the others.
+ */
+static void *load_separately(const char *path)
+{
+    enum { KEYS_FOR_EACH = 64 };
+    static int namespaces;
+    void *libc = dlmopen(LM_ID_NEWLM, LIBC_SO, RTLD_NOW);
+    void *address = libc ? dlsym(libc, "pthread_key_create") : NULL;
+    Lmid_t id;
+    if (!address || dlinfo(libc, RTLD_DI_LMID, &id) != 0)
+        return NULL;
+    __typeof__(pthread_key_create) *create_key;
+    memcpy(&create_key, &address, sizeof create_key);
+    namespaces++;
+    for (int i = 0; i < namespaces * KEYS_FOR_EACH; i++)
+        create_key(&(pthread_key_t){0}, NULL);
+    return dlmopen(id, path, RTLD_NOW | RTLD_LOCAL | RTLD_DEEPBIND);
+}
+#else
+static void *load_separately(const char *path)
+{
+    (void)path;
+    return NULL;
+}
+#endif
+
 void *os_load_library(const char *path, bool own_symbols_first)
 {
 #ifdef RTLD_DEEPBIND
@@ -208,6 +251,10 @@ void *os_load_library(const char *path, bool own_symbols_first)
 #else
     const int precedence = 0;
 #endif
+    void *library = separation.is_wanted && own_symbols_first ? load_separately(path) : NULL;
+    if (library)
+        return library;
+    separation.has_failed = separation.is_wanted;
     return dlopen(path, RTLD_NOW | RTLD_LOCAL | (own_symbols_first ? precedence : 0));
 }
 

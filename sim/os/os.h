@@ -52,6 +52,12 @@ void os_close_from(int first);
 /* Like dlopen().  With `own_symbols_first`, the library's own definitions take precedence over
  * the program's.  musl does not support that, and macOS always does it. */
 void *os_load_library(const char *path, bool own_symbols_first);
+/* From now on, a library with `own_symbols_first` gets its own copy of all that it loads, even
+ * of libc.  Otherwise, two libraries that each need a `libmine.so.1` both get the first one.
+ * This needs glibc 2.34. */
+void os_separate_libraries(void);
+/* Whether that has worked for every library since. */
+bool os_libraries_are_separate(void);
 
 /* Whether a debugger is attached to this process.  Only Linux tells; elsewhere it is false. */
 bool os_is_debugged(void);
