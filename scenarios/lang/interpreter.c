@@ -79,6 +79,13 @@ static void await_violation(const lang_run *r)
         sim_violation_await(r->t, awaited);
 }
 
+static void note_skipped(lang_run *r, const lang_step *step)
+{
+    if (!r->out->skipped)
+        r->out->skipped = sim_arena_take(&r->out->arena, r->s->steps_n * sizeof(bool));
+    r->out->skipped[step - r->s->steps] = true;
+}
+
 /* The scenario says what its bug or its operator breaks: that is how it passes. */
 static bool was_expected(lang_run *r)
 {
@@ -86,6 +93,8 @@ static bool was_expected(lang_run *r)
     const lang_condition *c = step ? step->args->condition : NULL;
     if (!c || !lang_holds(r, c))
         return false;
+    for (const lang_step *left = r->step ? r->step + 1 : r->s->steps; left < step; left++)
+        note_skipped(r, left);
     start_sections(r, step->section + 1);
     r->step = step;
     lang_parts parts;
@@ -326,6 +335,7 @@ static bool skip_step(lang_run *r)
     const char *text = lang_format(&r->out->arena, SCENARIO_SKIPPED "%s", why);
     sim_script_event(r->t, step->trace_line, SIM_EVENT_NOTE,
                      &(sim_event_data){.text = {.text = text, .skipped = true}});
+    note_skipped(r, step);
     r->refusal = NULL;
     return true;
 }

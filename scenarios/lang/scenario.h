@@ -196,6 +196,8 @@ typedef struct scenario_outcome {
     uint32_t waits; /* `await` and `never` lines that held; `expects` counts those that failed */
     bool has_crashed;          /* the engine has failed, and neither hangs nor has a deadlock */
     const char *missing_place; /* the warning, if the place of a `preempt` does not exist */
+    /* For each step, whether `tolerant` or an expected violation has skipped it; NULL: none. */
+    bool *skipped;
 } scenario_outcome;
 
 /* Runs to the end or the first failure.  stop, when not NULL, is looked at between
@@ -245,6 +247,7 @@ enum {                                      /* the classes of a command */
        SCENARIO_STARTS_SECTION = 1 << 9,
        SCENARIO_SLOWS_DISK = 1 << 10,
        SCENARIO_EXPECTS_VIOLATION = 1 << 11,
+       SCENARIO_RECOVERS = 1 << 12, /* a restart that is wiped, from a backup, or forced */
        SCENARIO_STEERS_THREADS = 1 << 15,
        /* What a search leaves out of a scenario to reuse its commands. */
        SCENARIO_NOT_REUSED = SCENARIO_OBSERVES | SCENARIO_PLANTS_BUG | SCENARIO_TOLERATES |
