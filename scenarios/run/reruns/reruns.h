@@ -75,5 +75,9 @@ void rerun_find(const scenario *s, const scenario_overrides *over, uint64_t even
  * one hold.  An edit may apply to any line with the same command.  Sets *cost. */
 bool rerun_still_hold(const scenario *s, const scenario_overrides *over,
                       const rerun_result *original, uint64_t events_max, rerun_cost *cost);
+/* Whether the built-in core, without planted bugs, violates the same invariant at the same line
+ * as the run with this outcome, which had so many events.  It calls no library. */
+bool rerun_core_fails_alike(const scenario *s, const scenario_overrides *over,
+                            const scenario_outcome *violation, uint64_t events);
 
 #endif

@@ -217,18 +217,43 @@ static bool must_go(const scenario *s, scenario_place at, trace_remedy_kind kind
             (setting == SCENARIO_SETS_ENGINE || setting == SCENARIO_SETS_MODES));
 }
 
+/* The caller frees the result. */
+static scenario_edit *list_what_must_go(const scenario *s, trace_remedy_kind kind, size_t *n)
+{
+    scenario_edit *edits = NULL;
+    size_t capacity = 0;
+    *n = 0;
+    for (scenario_place at = {0}; scenario_next_place(s, &at);) {
+        if (must_go(s, at, kind)) {
+            edits = sim_grow(edits, &capacity, *n + 1, sizeof *edits);
+            edits[(*n)++] = (scenario_edit){.op = SCENARIO_REMOVE, .at = at};
+        }
+    }
+    return edits;
+}
+
+/* Leaves out the option at the position `omitted`, counted from 1.  The caller frees the list.
+ */
+static const char **omit_options(scenario_overrides *over, uint32_t omitted,
+                                 trace_remedy_kind kind)
+{
+    const char **options = sim_alloc((over->options_n + 1) * sizeof *options);
+    uint32_t n = 0;
+    for (uint32_t i = 0; i < over->options_n; i++) {
+        const bool is_mode = strncmp(over->options[i], "modes=", strlen("modes=")) == 0;
+        if (i + 1 != omitted && !(is_mode && kind == TRACE_REMEDY_ENGINE))
+            options[n++] = over->options[i];
+    }
+    over->options = options;
+    over->options_n = n;
+    return options;
+}
+
 static rerun_observation run_other_engine(rerun_subject *x, trace_remedy_kind kind,
                                           scenario_overrides over)
 {
-    scenario_edit *edits = NULL;
-    size_t n = 0;
-    size_t capacity = 0;
-    for (scenario_place at = {0}; scenario_next_place(x->s, &at);) {
-        if (must_go(x->s, at, kind)) {
-            edits = sim_grow(edits, &capacity, n + 1, sizeof *edits);
-            edits[n++] = (scenario_edit){.op = SCENARIO_REMOVE, .at = at};
-        }
-    }
+    size_t n;
+    scenario_edit *edits = list_what_must_go(x->s, kind, &n);
     over.bugs_n = 0;
     const sim_engine *engine =
         kind == TRACE_REMEDY_ENGINE ? &sim_engine_native : scenario_config(x->s)->engine;
@@ -237,19 +262,45 @@ static rerun_observation run_other_engine(rerun_subject *x, trace_remedy_kind ki
     return seen;
 }
 
+bool rerun_core_fails_alike(const scenario *s, const scenario_overrides *over,
+                            const scenario_outcome *violation, uint64_t events)
+{
+    assert(violation->ending == SCENARIO_VIOLATION);
+    size_t n;
+    scenario_edit *edits = list_what_must_go(s, TRACE_REMEDY_ENGINE, &n);
+    scenario *on_core = scenario_edited(s, edits, n, &sim_engine_native);
+    watcher w = {.events_max = RUN_EVENTS_FACTOR * events + RUN_EVENTS_EXTRA};
+    const sim_observer observer = {watch, &w};
+    scenario_overrides own = {.seed = over->seed,
+                              .options = over->options,
+                              .options_n = over->options_n,
+                              .observers = &observer,
+                              .observers_n = 1,
+                              .keep_going = true};
+    const char **options = omit_options(&own, 0, TRACE_REMEDY_ENGINE);
+    scenario_diagnostics mistakes = {0};
+    scenario_outcome outcome = {0};
+    sim *cluster = on_core ? scenario_cluster(on_core, &own, &mistakes) : NULL;
+    if (cluster)
+        scenario_run_with(on_core, cluster, &own, &w.stop, &outcome);
+    const bool is_alike = outcome.ending == SCENARIO_VIOLATION &&
+                          outcome.line == violation->line &&
+                          strcmp(outcome.violated, violation->violated) == 0;
+    scenario_outcome_free(&outcome);
+    sim_free(cluster);
+    scenario_diagnostics_free(&mistakes);
+    free((void *)options);
+    scenario_free(on_core);
+    free(edits);
+    return is_alike;
+}
+
 rerun_observation rerun_try(rerun_subject *x, const rerun_change *change, uint64_t seed)
 {
     assert(change->override <= x->over.options_n);
-    const char **options = sim_alloc((x->over.options_n + 1) * sizeof *options);
     scenario_overrides over = x->over;
     over.seed = &seed;
-    over.options = options;
-    over.options_n = 0;
-    for (uint32_t i = 0; i < x->over.options_n; i++) {
-        const bool is_mode = strncmp(x->over.options[i], "modes=", strlen("modes=")) == 0;
-        if (i + 1 != change->override && !(is_mode && change->kind == TRACE_REMEDY_ENGINE))
-            options[over.options_n++] = x->over.options[i];
-    }
+    const char **options = omit_options(&over, change->override, change->kind);
     const rerun_observation seen =
         change->kind == TRACE_REMEDY_ENGINE || change->kind == TRACE_REMEDY_BUGS
             ? run_other_engine(x, change->kind, over)
