@@ -3,7 +3,9 @@
 frozen/RELEASE/commands.txt holds one test per paragraph: a title, then shell commands that
 must each exit with 0.  They run in a copy of that folder.  The release itself wrote the traces,
 findings, shard records, JSON, .out files and engine folders; only absolute paths were replaced.
-Never edit a frozen file to make a test pass.
+Never edit a frozen file to make a test pass.  A file that an earlier release has frozen unchanged
+is a relative symbolic link to that copy, and becomes an ordinary file in the test's folder.  Git
+does not follow a linked .gitignore, so an unchanged one is left out.
 
 A line `needs TOOL…` skips the test if a tool, or a file with an absolute path, is missing.
 FUNCTIONS defines two more commands.
@@ -51,7 +53,17 @@ SLOW = {
     "2c681fd: adapters on observed, as they are and upgraded",
     "2c681fd: an adapter on goroutines, as it is",
     "2c681fd: an adapter on goroutines, upgraded",
+    "474b0e62: the header for Check",
+    "474b0e62: the tests of the C folder",
+    "474b0e62: answers and force_config in the protocol",
+    "474b0e62: Python adapters with the frozen binding and upgraded",
+    "474b0e62: a Go adapter with the current binding and with the frozen one",
+    "474b0e62: an adapter on goroutines, upgraded",
+    "474b0e62: a Rust adapter with the current binding",
+    "474b0e62: a Java adapter with the current binding",
 }
+# These folders copy unchanged files instead of linking to them.
+WITH_COPIES = {"6a48c0d", "c5ea910", "5853071", "a45fecb", "2c681fd"}
 FUNCTIONS = """
 exits() { local wanted=$1; shift; "$@"; test $? = "$wanted"; }
 json_contains() { "$PYTHON" "$JSON_CONTAINS" "$@"; }
@@ -72,6 +84,7 @@ def variables():
     return {
         "PATH": f"{BUILD}{os.pathsep}{os.environ['PATH']}",
         "ROOT": ROOT,
+        "BARE_CC": " ".join(words),
         "CC": f"{' '.join(words)} -std=c17 -Wall -Wextra -Werror -no-pie -I../root",
         "PLUGIN_CC": f"{' '.join(words)} -std=c17 -shared -fPIC",
         "PYTHON": sys.executable,
@@ -112,3 +125,17 @@ def test_still_works(t, release, commands):
             check=False,
         )
         check(done.returncode == 0, f"$ {command}\n{done.stdout}{done.stderr}")
+
+
+def test_an_unchanged_file_is_a_link_to_the_earlier_copy():
+    frozen = HERE / "frozen"
+    releases = sorted(frozen.iterdir(), key=lambda release: release.name not in WITH_COPIES)
+    earlier = {}
+    for release in releases:
+        paths = sorted(release.rglob("*"))
+        for link in filter(Path.is_symlink, paths):
+            assert link.is_file() and link.resolve().is_relative_to(frozen), f"{link} is broken"
+        files = {p: p.read_bytes() for p in paths if p.is_file() and not p.is_symlink()}
+        copies = [f"link {p} to {earlier[data]}" for p, data in files.items() if data in earlier]
+        assert release.name in WITH_COPIES or not copies, "\n".join(copies)
+        earlier = {data: path for path, data in files.items()} | earlier

@@ -1,0 +1,34 @@
+# Where Wavetank's headers, library and program are: `wavetank new` has put them here.
+WAVETANK_INCLUDE = ../../../root
+WAVETANK_LIBRARY = ../../../build/libwavetank.a
+WAVETANK_BIN = ../../../build
+# -O2 merges equal instructions, so that two crashes can get one line in their backtraces.
+CFLAGS = -g -O1 -Wall -Wextra
+
+# Your library: its sources and headers, or its -lyours in LDLIBS.
+SOURCES = my_c.c raft.c
+HEADERS = raft.h
+LDLIBS =
+
+COMPILE = $(CC) $(CFLAGS) $(LDFLAGS) -std=c17 -I"$(WAVETANK_INCLUDE)"
+
+my_c.so: $(SOURCES) $(HEADERS) .flags
+	$(COMPILE) -shared -fPIC -o $@ $(SOURCES) $(LDLIBS)
+
+my_c_test: tests/main.c $(SOURCES) $(HEADERS) .flags
+	@pkg-config --exists check || { echo "The tests need Check (Debian: check, pkg-config)."; false; }
+	@rm -f *.gcda
+	$(COMPILE) -o $@ tests/main.c $(SOURCES) $(LDLIBS) "$(WAVETANK_LIBRARY)" \
+		`pkg-config --cflags --libs check`
+
+test: my_c.so my_c_test
+	PATH="$$PATH:$(WAVETANK_BIN)" ./my_c_test
+
+clean:
+	rm -f my_c.so my_c_test .flags *.gcda *.gcno *.gcov
+
+# This file changes with the flags, so that other flags cause a new build.
+.flags: always
+	@echo $(COMPILE) $(LDLIBS) | cmp -s - $@ || echo $(COMPILE) $(LDLIBS) >$@
+
+.PHONY: test clean always

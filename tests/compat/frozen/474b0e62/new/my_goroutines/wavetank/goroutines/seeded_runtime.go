@@ -1,0 +1,1 @@
+../../../../../2c681fd/new/my_goroutines/wavetank/goroutines/seeded_runtime.go

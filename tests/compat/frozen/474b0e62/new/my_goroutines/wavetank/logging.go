@@ -1,0 +1,1 @@
+../../../../a45fecb/lab/anna/wavetank/logging.go

@@ -1,0 +1,1 @@
+../../../../a45fecb/new/my_python/wavetank/_manual_loop.py

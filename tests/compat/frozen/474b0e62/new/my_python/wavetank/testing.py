@@ -1,0 +1,1 @@
+../../../../2c681fd/new/my_python/wavetank/testing.py
