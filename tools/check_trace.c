@@ -5,8 +5,8 @@
 #include "tools/io/fit.h"
 #include "tools/load.h"
 #include "traces/judge.h"
+#include "traces/model/origin.h"
 #include "traces/text/harm.h"
-#include "traces/text/origin.h"
 #include "traces/waiting/waiting.h"
 
 #include <inttypes.h>

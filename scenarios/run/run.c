@@ -4,9 +4,9 @@
 #include "scenarios/run/annotated_text.h"
 #include "sim/base/memory.h"
 #include "traces/io/library_log.h"
+#include "traces/model/reruns.h"
 #include "traces/text/crash_output.h"
 #include "traces/text/library_text.h"
-#include "traces/text/reruns.h"
 #include "traces/text/short_report.h"
 #include "traces/waiting/waiting.h"
 

@@ -1,8 +1,8 @@
 /* import_json.c - the report of `wavetank import --json`. */
 #include "sim/base/memory.h"
 #include "tools/import/import_answer.h"
+#include "traces/model/origin.h"
 #include "traces/out.h"
-#include "traces/text/origin.h"
 
 #include <jansson.h>
 #include <stdio.h>

@@ -2,7 +2,7 @@
 #include "tools/import/import_answer.h"
 #include "tools/import/import_text.h"
 #include "traces/import/key_table.h"
-#include "traces/text/origin.h"
+#include "traces/model/origin.h"
 
 #include <inttypes.h>
 #include <stdlib.h>

@@ -7,7 +7,7 @@
 #include "tools/load.h"
 #include "tools/ticker.h"
 #include "traces/judge.h"
-#include "traces/text/origin.h"
+#include "traces/model/origin.h"
 
 #include <stdio.h>
 #include <time.h>

@@ -3,7 +3,7 @@
 
 #include "sim/base/memory.h"
 #include "tools/cmd.h"
-#include "traces/text/origin.h"
+#include "traces/model/origin.h"
 
 #include <assert.h>
 #include <inttypes.h>

@@ -1,7 +1,7 @@
 /* import_text.c - see import_text.h. */
 #include "tools/import/import_text.h"
 
-#include "traces/text/origin.h"
+#include "traces/model/origin.h"
 
 void import_put_heading(const char *heading, bool colour, sim_text *out)
 {

@@ -7,11 +7,11 @@
 #include "tools/replay/cause_tree.h"
 #include "tools/replay/log_view.h"
 #include "tools/replay/node_details.h"
+#include "traces/model/origin.h"
 #include "traces/reason.h"
 #include "traces/text/harm.h"
 #include "traces/text/library_text.h"
 #include "traces/text/notation.h"
-#include "traces/text/origin.h"
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>

@@ -145,7 +145,7 @@ enum { TRACE_DIRECT_CAUSES_MAX = (2 * SIM_NODES_MAX) + 1 }; /* a joint quorum an
 /* The quorum and the trigger of an event, or the reasons of a failure. Returns their number. */
 uint32_t trace_direct_causes(const trace *t, const trace_event *e, uint64_t *out);
 /* The delivery that led to an event on the same node, or NULL.  For a reply, that need not be
- * its request: see traces/waiting/replies.h. */
+ * its request: see traces/model/replies.h. */
 const trace_event *trace_delivery_behind(const trace *t, const trace_event *e);
 /* Whether a chain of causes ends here. A timer's cause is the event that set it, and each
  * heartbeat sets the next, so that chain would reach back through the whole term. */

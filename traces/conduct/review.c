@@ -1,8 +1,8 @@
 /* review.c - what the rules ask about servers, messages and reactions (see review.h). */
 #include "traces/conduct/review.h"
 #include "sim/base/memory.h"
+#include "traces/model/replies.h"
 #include "traces/model/rules.h"
-#include "traces/waiting/replies.h"
 
 #include <assert.h>
 #include <stdarg.h>

@@ -6,13 +6,13 @@
  * a scenario by itself. */
 #include "sim/base/memory.h"
 #include "traces/causes/dependencies.h"
+#include "traces/model/origin.h"
 #include "traces/out.h"
 #include "traces/picture/picture.h"
 #include "traces/reason.h"
 #include "traces/shorthand.h"
 #include "traces/text/harm.h"
 #include "traces/text/library_text.h"
-#include "traces/text/origin.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -2,7 +2,7 @@
 #include "traces/judge/testimony.h"
 
 #include "sim/base/hash.h"
-#include "traces/text/origin.h"
+#include "traces/model/origin.h"
 
 #include <inttypes.h>
 #include <stdio.h>

@@ -1,7 +1,7 @@
 /* contacts.c - reads a server's events backward from the model's moment (see contacts.h). */
 #include "traces/model/contacts.h"
 #include "traces/model/node_options.h"
-#include "traces/waiting/replies.h"
+#include "traces/model/replies.h"
 
 #include <assert.h>
 

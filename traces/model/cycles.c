@@ -5,8 +5,8 @@
 #include "sim/base/hash.h"
 #include "sim/base/memory.h"
 #include "traces/model/message_fields.h"
+#include "traces/model/replies.h"
 #include "traces/model/typed_fields.h"
-#include "traces/waiting/replies.h"
 
 #include <assert.h>
 #include <stdlib.h>

@@ -15,8 +15,8 @@
 
 #include "sim/base/memory.h"
 #include "sim/quorum.h"
+#include "traces/model/origin.h"
 #include "traces/model/voter_evidence.h"
-#include "traces/text/origin.h"
 
 #include <assert.h>
 #include <stdlib.h>

@@ -4,7 +4,7 @@
 #include "traces/model/hindrances.h"
 #include "traces/model/message_fields.h"
 #include "traces/model/node_options.h"
-#include "traces/waiting/replies.h"
+#include "traces/model/replies.h"
 
 #include <assert.h>
 

@@ -2,8 +2,8 @@
  * to the oldest. */
 #include "traces/model/logged_obstacles.h"
 
+#include "traces/model/origin.h"
 #include "traces/model/typed_fields.h"
-#include "traces/text/origin.h"
 
 #include <assert.h>
 

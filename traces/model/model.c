@@ -14,9 +14,9 @@
 #include "traces/model/hindrances.h"
 #include "traces/model/log.h"
 #include "traces/model/option_history.h"
+#include "traces/model/origin.h"
 #include "traces/model/pairing.h"
 #include "traces/model/written.h"
-#include "traces/text/origin.h"
 
 #include <assert.h>
 #include <stdlib.h>

@@ -1,4 +1,4 @@
-/* pairing.c - the rules by which a reply gets its request (see traces/waiting/replies.h). */
+/* pairing.c - the rules by which a reply gets its request (see traces/model/replies.h). */
 #include "traces/model/pairing.h"
 #include "sim/base/memory.h"
 #include "traces/model/message_fields.h"

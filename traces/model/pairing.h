@@ -1,7 +1,7 @@
 /* pairing.h - pairs the replies of a trace with their requests, for model.c. */
 #ifndef TRACES_MODEL_PAIRING_H
 #define TRACES_MODEL_PAIRING_H
-#include "traces/waiting/replies.h"
+#include "traces/model/replies.h"
 
 typedef struct seq_list {
     uint32_t *at;

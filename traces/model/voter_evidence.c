@@ -2,7 +2,7 @@
 #include "traces/model/voter_evidence.h"
 
 #include "sim/quorum.h"
-#include "traces/text/origin.h"
+#include "traces/model/origin.h"
 
 enum { START_US = 1000000 }; /* a list so soon after a restart comes from the server's disk */
 

@@ -2,8 +2,8 @@
  *
  * An effect keeps the event itself; words are made when they are placed, so that what is told
  * at once can be joined before. */
+#include "traces/model/origin.h"
 #include "traces/picture/entries.h"
-#include "traces/text/origin.h"
 #include "traces/text/race_sentence.h"
 #include "traces/text/stopped_threads.h"
 #include <string.h>

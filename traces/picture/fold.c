@@ -1,9 +1,9 @@
 /* fold.c - replaces runs of moments by one line each: the repeats of a cycle (see
  * traces/model/cycles.h), the chunks of a snapshot, and traffic that decides nothing. */
 #include "sim/base/memory.h"
+#include "traces/model/origin.h"
 #include "traces/picture/excerpt.h"
 #include "traces/text/cycle_label.h"
-#include "traces/text/origin.h"
 #include <stdlib.h>
 #include <string.h>
 

@@ -1,7 +1,7 @@
 /* heading.c - the head and foot of a page: titles, names, logs and the legend. */
+#include "traces/model/origin.h"
 #include "traces/picture/entries.h"
 #include "traces/picture/page.h"
-#include "traces/text/origin.h"
 
 enum { HEAD = 92 * PX, COMPACT_HEAD = 60 * PX, FLAT_HEAD = 45 * PX };
 

@@ -1,9 +1,9 @@
 /* message.c - a message in words: its name, and the one or two fields that matter. */
 #include "traces/model/message_fields.h"
+#include "traces/model/refusal.h"
 #include "traces/model/rules.h"
 #include "traces/picture/entries.h"
 #include "traces/picture/refusals.h"
-#include "traces/text/refusal.h"
 #include <string.h>
 
 bool message_is_answer(const trace_event *send)

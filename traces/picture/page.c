@@ -1,9 +1,9 @@
 /* page.c - rows become pixels.
  *
  * From the back to the front: shade, lifelines, arrows, words, borders. */
-#include "traces/text/origin.h"
 #include "traces/picture/page.h"
 #include "sim/base/memory.h"
+#include "traces/model/origin.h"
 #include <string.h>
 
 static int32_t y_of(const page *p, int32_t row)

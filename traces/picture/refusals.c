@@ -2,8 +2,8 @@
 #include "traces/picture/refusals.h"
 
 #include "traces/model/message_fields.h"
+#include "traces/model/replies.h"
 #include "traces/model/rules.h"
-#include "traces/waiting/replies.h"
 
 #include <assert.h>
 

@@ -4,11 +4,11 @@
  * length. A pixel shows the most notable role within it, which keeps short elections visible.
  */
 #include "traces/model/leader_history.h"
+#include "traces/model/origin.h"
 #include "traces/model/typed_fields.h"
 #include "traces/picture/cuts.h"
 #include "traces/picture/sheet.h"
 #include "traces/text/notation.h"
-#include "traces/text/origin.h"
 
 #include <stdlib.h>
 

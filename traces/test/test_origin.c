@@ -1,5 +1,5 @@
 /* test_origin.c - the calendar of citations agrees with the C library's. */
-#include "traces/text/origin.h"
+#include "traces/model/origin.h"
 
 #include <check.h>
 #include <time.h>

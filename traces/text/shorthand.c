@@ -2,10 +2,10 @@
 #include "traces/shorthand.h"
 #include "traces/model/data.h"
 #include "traces/model/entry_members.h"
+#include "traces/model/refusal.h"
 #include "traces/model/typed_fields.h"
 #include "traces/text/notation.h"
 #include "traces/text/race_sentence.h"
-#include "traces/text/refusal.h"
 #include "traces/text/stopped_threads.h"
 
 #include <inttypes.h>

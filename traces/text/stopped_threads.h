@@ -1,7 +1,7 @@
 /* stopped_threads.h - how reports, annotations, pictures and the debugger speak of a stop. */
 #ifndef TRACES_TEXT_STOPPED_THREADS_H
 #define TRACES_TEXT_STOPPED_THREADS_H
-#include "traces/trace.h"
+#include "traces/model/thread_places.h"
 
 /* The `preempt` event that a `proceed` event ends.  NULL if a recording names none. */
 static inline const trace_event *trace_stop_of(const trace *t, const trace_event *proceed)
@@ -12,10 +12,6 @@ static inline const trace_event *trace_stop_of(const trace *t, const trace_event
     return stop && stop->kind == SIM_EVENT_PREEMPT ? stop : NULL;
 }
 
-/* "raft.go:383 in Raft.runCandidate", of either event. */
-void trace_put_thread_place(const trace_event *e, sim_text *out);
-/* The lines of a stop's stack, each after `indent` blanks. */
-void trace_put_thread_stack(const trace_event *stop, size_t indent, sim_text *out);
 /* A report's paragraph about the last stops up to event `last`.  Nothing if there is none. */
 void trace_stops_report(const trace *t, uint64_t last, bool with_stacks, bool colour,
                         sim_text *out);

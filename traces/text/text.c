@@ -6,9 +6,9 @@
 #include "sim/membership.h"
 #include "traces/faults.h"
 #include "traces/model/data.h"
+#include "traces/model/origin.h"
 #include "traces/shorthand.h"
 #include "traces/text/notation.h"
-#include "traces/text/origin.h"
 
 #include <inttypes.h>
 #include <stdlib.h>

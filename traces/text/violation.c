@@ -2,11 +2,11 @@
  * two facts that contradict each other; then what was lost, and the steps that led there. */
 #include "sim/sim.h"
 #include "traces/causes/dependencies.h"
+#include "traces/model/origin.h"
+#include "traces/model/reruns.h"
 #include "traces/text/few_steps.h"
 #include "traces/text/harm.h"
 #include "traces/text/notation.h"
-#include "traces/text/origin.h"
-#include "traces/text/reruns.h"
 #include "traces/text/short_report.h"
 #include "traces/text/stopped_threads.h"
 #include "traces/waiting/waiting.h"

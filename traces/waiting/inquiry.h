@@ -26,8 +26,8 @@
 #include "traces/faults.h"
 #include "traces/model/message_fields.h"
 #include "traces/model/node_options.h"
-#include "traces/text/reruns.h"
-#include "traces/waiting/replies.h"
+#include "traces/model/replies.h"
+#include "traces/model/reruns.h"
 #include "traces/waiting/waiting.h"
 
 #include <inttypes.h>

@@ -6,7 +6,7 @@
 #include "sim/quorum.h"
 #include "traces/diagnosis/diagnoses.h"
 #include "traces/model/logged_obstacles.h"
-#include "traces/text/origin.h"
+#include "traces/model/origin.h"
 #include "traces/waiting/inquiry.h"
 
 enum { DIAGNOSES_MAX = 2 };

@@ -1,6 +1,6 @@
 /* obstacles.c - names the faults in force that keep servers from answering, with their lines.
  */
-#include "traces/text/stopped_threads.h"
+#include "traces/model/thread_places.h"
 #include "traces/waiting/inquiry.h"
 
 enum { LINK_SENTENCES_MAX = 5 }; /* further links get only their lines */

@@ -5,7 +5,7 @@
  *         trace_waiting_print(&why, false, &report);
  *
  * It reads only the events, so it works for every engine and for recordings.  If the trace has
- * reruns (traces/text/reruns.h), it leaves out the faults and the advice that they have
+ * reruns (traces/model/reruns.h), it leaves out the faults and the advice that they have
  * refuted. */
 #ifndef TRACES_WAITING_WAITING_H
 #define TRACES_WAITING_WAITING_H

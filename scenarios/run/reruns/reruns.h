@@ -19,7 +19,7 @@
 #ifndef SCENARIOS_RUN_RERUNS_RERUNS_H
 #define SCENARIOS_RUN_RERUNS_RERUNS_H
 #include "scenarios/lang/edits.h"
-#include "traces/text/reruns.h"
+#include "traces/model/reruns.h"
 
 /* The budget for one failure. */
 enum {

@@ -6,7 +6,7 @@
 #include "scenarios/run/test/random_runs.h"
 #include "traces/model/hindrances.h"
 #include "traces/model/message_fields.h"
-#include "traces/waiting/replies.h"
+#include "traces/model/replies.h"
 
 enum { RUNS = 300, COMMANDS = 40 };
 

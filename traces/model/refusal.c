@@ -1,5 +1,5 @@
 /* refusal.c - see refusal.h. */
-#include "traces/text/refusal.h"
+#include "traces/model/refusal.h"
 #include "traces/model/message_fields.h"
 #include "traces/model/rules.h"
 

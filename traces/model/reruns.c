@@ -1,5 +1,5 @@
 /* reruns.c - the paragraph "What would make it hold", and questions about the reruns. */
-#include "traces/text/reruns.h"
+#include "traces/model/reruns.h"
 
 #include <assert.h>
 

@@ -16,8 +16,8 @@
  * is paired only if its fields leave a single request.  What remains is unknown.
  *
  * Neither function depends on the model's moment. */
-#ifndef TRACES_WAITING_REPLIES_H
-#define TRACES_WAITING_REPLIES_H
+#ifndef TRACES_MODEL_REPLIES_H
+#define TRACES_MODEL_REPLIES_H
 #include "traces/trace.h"
 
 /* The delivery of the request that this reply answers, or NULL if that is unknown.  reply: any

@@ -9,8 +9,8 @@
  *     t->reruns = NULL;
  *
  * It is never stored.  Everything here was observed in a run, and zero means "unknown". */
-#ifndef TRACES_TEXT_RERUNS_H
-#define TRACES_TEXT_RERUNS_H
+#ifndef TRACES_MODEL_RERUNS_H
+#define TRACES_MODEL_RERUNS_H
 #include "traces/trace.h"
 
 enum {

@@ -1,5 +1,5 @@
-/* origin.c - see traces/text/origin.h. */
-#include "traces/text/origin.h"
+/* origin.c - see traces/model/origin.h. */
+#include "traces/model/origin.h"
 
 #include <stdlib.h>
 

@@ -1,8 +1,8 @@
 /* refusal.h - the values behind a refused vote, pre-vote or append.
  *
  * It reports what the messages carried and what the receiver had, and draws no conclusion. */
-#ifndef TRACES_TEXT_REFUSAL_H
-#define TRACES_TEXT_REFUSAL_H
+#ifndef TRACES_MODEL_REFUSAL_H
+#define TRACES_MODEL_REFUSAL_H
 #include "traces/trace.h"
 
 /* Appends "prev 5@2 against 5@1 in its log", or "term 2 against its term 3": the request's

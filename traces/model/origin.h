@@ -1,6 +1,6 @@
 /* origin.h - where a recorded event comes from: its line, its wall-clock time, its witness. */
-#ifndef TRACES_TEXT_ORIGIN_H
-#define TRACES_TEXT_ORIGIN_H
+#ifndef TRACES_MODEL_ORIGIN_H
+#define TRACES_MODEL_ORIGIN_H
 #include "traces/trace.h"
 
 #define TRACE_INDIRECT "indirect: reported by" /* marks a fact of a violation */
