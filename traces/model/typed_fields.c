@@ -6,6 +6,7 @@
 #include "traces/model/rules.h"
 
 #include <assert.h>
+#include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -457,9 +458,17 @@ bool trace_note_adds_error(const trace_event *note, const trace_event *other)
            starts_with(note->as->text.text, text) && note->as->text.text[strlen(text)] == ':';
 }
 
+/* Only the built-in core has such reasons.  Other engines' words may mean anything. */
 bool trace_reason_is_leader(const char *why)
 {
-    return strstr(why, "lead") != NULL;
+    static const char *const released[] = {
+        "it still hears a leader",
+        "the leader lives, no election is wanted (thesis 4.2.3)",
+    };
+    for (size_t i = 0; i < sizeof released / sizeof *released; i++)
+        if (strcmp(why, released[i]) == 0)
+            return true;
+    return false;
 }
 
 const char *trace_read_query(const char *command, size_t *bytes)
@@ -516,6 +525,24 @@ void trace_read_applied(const trace *t, const trace_event *e, sim_id node, uint6
         line += strcspn(line, "\n");
         line += *line != '\0';
     }
+}
+
+const trace_event *trace_read_ready(const trace *t, const trace_event *request, uint64_t seq,
+                                    uint64_t *index)
+{
+    assert(request->kind == SIM_EVENT_REQUEST && seq <= t->events_n);
+    char start[sizeof "read R18446744073709551615 ready at "];
+    (void)snprintf(start, sizeof start, "read R%" PRIu64 " ready at ", request->as->request.id);
+    for (const trace_event *e = request; e < t->events + seq; e++) {
+        for (const char *line = e->library ? trace_or_empty(e->library->reports) : ""; *line;) {
+            const char *report = report_of(t, e, request->node_id, line);
+            if (starts_with(report, start) && trace_parse_u64(report + strlen(start), index))
+                return e;
+            line += strcspn(line, "\n");
+            line += *line != '\0';
+        }
+    }
+    return NULL;
 }
 
 bool trace_shows_state_machine(const trace *t)

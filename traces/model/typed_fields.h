@@ -67,7 +67,7 @@ const char *trace_violation_assertion(const trace_event *violation);
 bool trace_texts_are_equal(const trace_event *a, const trace_event *b);
 /* Whether a note of a log is the other note, followed by the library's error. */
 bool trace_note_adds_error(const trace_event *note, const trace_event *other);
-/* Whether an engine's reason for a refusal is that it knows a leader. */
+/* Whether a reason for a refusal is exactly one by which a node says that it knows a leader. */
 bool trace_reason_is_leader(const char *why);
 /* The other servers that a transfer or a membership change waits for; 0 for other requests. */
 sim_set trace_request_targets(const trace *t, const trace_event *request, sim_set voters);
@@ -86,5 +86,9 @@ sim_entry_kind trace_entry_kind(const char *kind_and_text);
 /* Sets *index if the event reports that this node's library has applied or restored up to it.
  */
 void trace_read_applied(const trace *t, const trace_event *e, sim_id node, uint64_t *index);
+/* The event up to seq at which a library has confirmed this read at an *index that its node had
+ * not applied then, or NULL. */
+const trace_event *trace_read_ready(const trace *t, const trace_event *request, uint64_t seq,
+                                    uint64_t *index);
 
 #endif
