@@ -12,6 +12,8 @@ The rows:
     false:ENGINE   30,000 runs of a correct lab, template or hashicorp find no cause
     rate:ENGINE    events per CPU second, compared with a build that has no points to stop at
 
+`false` and `rate` alone stand for all three engines.
+
 A mistake is a file NAME.toml like those in lab_mistakes/. Each of its edits replaces the only
 occurrence of `old` in `file` by `new`. A finding counts if it fails with the mistake and passes
 without it. A cause of hashicorp/raft is true if sim/engines/hashicorp/found records it.
@@ -218,8 +220,12 @@ def main() -> bool:
     parser.add_argument("--runs", type=int, default=30_000, help="of each correct engine")
     options = parser.parse_args()
     rows = ["lab", "hashicorp", *(f"{row}:{name}" for row in ("false", "rate") for name in CORRECT)]
-    if unknown := [row for row in options.names if row not in rows and not row.startswith("lab:")]:
-        parser.error(f"there is no row {unknown[0]}; the rows are {', '.join(rows)}")
+    chosen: list[str] = []
+    for word in options.names or rows:
+        fitting = [row for row in rows if word in (row, row.partition(":")[0])]
+        if not fitting and not word.startswith("lab:"):
+            parser.error(f"there is no row {word}; the rows are {', '.join(rows)}")
+        chosen += fitting or [word]
     options.work /= "races"
     options.work.mkdir(parents=True, exist_ok=True)
     benchmark = Benchmark(options)
@@ -229,8 +235,8 @@ def main() -> bool:
         "false": benchmark.false,
         "rate": benchmark.rate,
     }
-    met = [kinds[kind](name) for kind, _, name in (r.partition(":") for r in options.names or rows)]
-    if not options.names:
+    met = [kinds[kind](name) for kind, _, name in (r.partition(":") for r in chosen)]
+    if len(benchmark.false_causes) == len(CORRECT):
         runs = options.runs * len(CORRECT)
         record("false-findings.races", f"{sum(benchmark.false_causes)} in {runs:,} runs")
     return all(met)

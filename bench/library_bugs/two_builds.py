@@ -2,8 +2,9 @@
 """Measures `wavetank fuzz --against` on edited libraries.
 
 A neutral edit must make no difference.  Each bug of bugs.toml, put back into the current release,
-should make one that is shrunk to a few commands.  The program is $WAVETANK, by default
-build-release/wavetank.  Needs Linux, Go and Cargo.
+should make one that is shrunk to a few commands.  The names `neutral` and `bugs` stand for all edits
+of one kind.  The program is $WAVETANK, by default build-release/wavetank.
+Needs Linux, Go and Cargo.
 """
 
 import copy
@@ -96,9 +97,11 @@ def shortest(search: Callable[[range], list[Json]], runs: int) -> tuple[int, int
 def main() -> bool:
     parser = argument_parser(__doc__, {"each edit": RUNS}, "measure only these")
     options, bugs = parser.parse_args(), read_bugs()
-    if unknown := set(options.names) - bugs.keys() - NEUTRAL.keys():
+    kinds = {"bugs": list(bugs), "neutral": list(NEUTRAL)}
+    names = [name for word in options.names or kinds for name in kinds.get(word, [word])]
+    if unknown := set(names) - bugs.keys() - NEUTRAL.keys():
         parser.error(f"there is no edit {', '.join(sorted(unknown))}")
-    names, runs = options.names or [*bugs, *NEUTRAL], options.search_runs or RUNS
+    runs = options.search_runs or RUNS
     library_of = functools.cache(lambda name: Library(name, options.work))
     found, quiet = [], []
     for name in names:
@@ -120,10 +123,13 @@ def main() -> bool:
                 f"{summary['not_compared']} not compared, {summary['seconds']:.0f} s",
                 flush=True,
             )
-    record("builds.historical", f"{sum(found)} of {len(found)}")
-    record("builds.neutral", f"{sum(quiet)} of {len(quiet)}")
+    for figure, results in (("builds.historical", found), ("builds.neutral", quiet)):
+        if results:
+            record(figure, f"{sum(results)} of {len(results)}")
     is_met = not found or target(sum(found), len(found), REQUIRED_PERCENT, "bugs")
-    print(f"{'met' if all(quiet) else 'MISSED':8}{sum(quiet)} of {len(quiet)} edits alter nothing")
+    if quiet:
+        verdict = "met" if all(quiet) else "MISSED"
+        print(f"{verdict:8}{sum(quiet)} of {len(quiet)} edits alter nothing")
     return is_met and all(quiet)
 
 

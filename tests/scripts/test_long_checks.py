@@ -18,7 +18,7 @@ pytestmark = [pytest.mark.slow,
 SCRIPTS = (".ci/long", "tools/testing/long_checks.py", "tools/testing/long_results.py",
            "tests/systems/long_check.sh")
 SHARED = 'source "$(dirname "$0")/../systems/long_check.sh"\n'
-CHECKED = "Every long check has passed.\n"
+CHECKED = "Every gate has passed.\n"
 
 
 class Checkout:
@@ -65,7 +65,7 @@ class Checkout:
         out = self.long("--status").expect(code).out
         assert out.endswith(CHECKED) == (code == 0), out
         rows = out.partition("\n\n")[0].splitlines()[1:]
-        return {row[12:32].strip(): (row[:12].strip(), row[42:]) for row in rows}
+        return {row[12:32].strip(): (row[:12].strip(), row[53:]) for row in rows}
 
 
 def test_a_run_is_summarized_and_the_next_repeats_only_what_has_not_passed(t):
@@ -82,10 +82,38 @@ def test_a_run_is_summarized_and_the_next_repeats_only_what_has_not_passed(t):
     assert c.started() == ["good"]
 
 
+def test_a_release_waits_only_for_the_gates(t):
+    c = Checkout(t, first="# purpose: gate", undeclared="", go="# purpose: area, for Go\nexit 1",
+                 score="# purpose: benchmark\nexit 1")
+    assert c.long("--release", "--list").expect(0).out.split() == ["first", "undeclared"]
+    c.long("--release", "--status").expect(1, out="2 of 2 gates have not passed")
+    c.long("--release").expect(0, out="\n2 passed, 0 failed")
+    assert sorted(c.started()) == ["first", "undeclared"]
+    c.long("--status", "--release").expect(0, out=CHECKED, not_out=["go ", "score"])
+    rows = c.long("--status").expect(1, out=CHECKED).out.splitlines()[1:5]
+    assert [row.split()[-1] for row in rows] == ["gate", "gate", "area", "benchmark"]
+    c.long("--release", "go").expect(2, err="does not take 'go'")
+    c.commit("echo '# purpose: gait' >>tests/long/undeclared")
+    c.long("--release").expect(2, err="the purpose of undeclared must be one of gate, area")
+
+
+def test_a_name_also_runs_the_gate_that_was_split_from_it(t):
+    c = Checkout(t, score="# purpose: benchmark", false="# includes: score", other="")
+    c.long("score").expect(0, out="score also runs false.")
+    assert sorted(c.started()) == ["false", "score"]
+
+
+def test_each_check_declares_its_purpose():
+    declared = re.compile(r"^# purpose: (gate|benchmark|area, for .+)$", re.M)
+    check_none(path.name for path in Path(ROOT, "tests/long").iterdir()
+               if not declared.search(path.read_text("utf-8")))
+
+
 def test_a_skipped_check_fails_no_run_but_leaves_the_release_unchecked(t):
     c = Checkout(t, unable="exit 77")
     c.long().expect(0)
-    c.long("--status").expect(1, out="The release is not checked: 1 of 1 have not passed.")
+    c.long("--release").expect(1, out="0 failed, 1 skipped")
+    c.long("--status").expect(1, out="The release is not checked: 1 of 1 gates have not passed.")
 
 
 def test_the_last_result_on_a_commit_decides_and_earlier_failures_are_told(t):
@@ -122,7 +150,7 @@ def test_after_a_fix_the_status_tells_this_commit_from_its_ancestors(t):
                            "broken": ("failed", f"failed {since}; exit code 3"),
                            "unable": ("skipped", f"skipped {since}"), "new": ("never run", "")}
     c.long("--status").expect(1, out=["1 passed, 1 ancestor, 1 failed, 1 skipped, 1 never run\n",
-                                      "The release is not checked: 3 of 5 have not passed."])
+                                      "The release is not checked: 3 of 5 gates have not passed."])
 
 
 def test_passes_on_an_ancestor_do_not_give_the_exit_code_of_a_complete_run(t):
@@ -130,7 +158,7 @@ def test_passes_on_an_ancestor_do_not_give_the_exit_code_of_a_complete_run(t):
     c.long().expect(0)
     c.commit("echo fix >a.c")
     c.long("a").expect(0)
-    c.long("--status").expect(1, out="1 of 2 have passed only on an ancestor. Run those that",
+    c.long("--status").expect(1, out="1 of 2 gates have passed only on an ancestor. Run those that",
                               not_out="not checked")
     c.long("b").expect(0)
     c.status(0)
@@ -207,7 +235,7 @@ def test_times_are_added_up_and_a_line_that_was_cut_off_is_ignored(t):
     for row, (started, seconds) in zip(rows, ((0, 3600), (3000, 900), (9000, 61)), strict=True):
         row.update(started=started, seconds=seconds, cpu_seconds=20)
     t.write("build-long/results.jsonl", "\n".join(map(json.dumps, rows)) + '\n{"name": "a", "com')
-    c.long("--status").expect(0, out=[" 1:00:00\n", "add up to 1:16:01.", "they took 1:06:01,",
+    c.long("--status").expect(0, out=[" 1:00:00  gate\n", "add up to 1:16:01.", "they took 1:06:01,",
                                       "0:01:00 of CPU time"])
 
 

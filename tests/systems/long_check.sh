@@ -6,9 +6,10 @@
 # it writes only to $WORK and to folders that no other check uses.  .ci/long reads these lines in a
 # check's opening comment:
 #
+#   # purpose: gate      or `benchmark`, or `area, for …` with what it covers; see .ci/long --help
 #   # minutes: 20        an estimate of its time, for the order of the first run
 #   # alone: REASON      no other check may run beside it
-#   # includes: NAME…    former checks that it now contains, and whose names still run it
+#   # includes: NAME…    these names run it too, because it has taken over their work or a part of it
 source "$(dirname "${BASH_SOURCE[0]}")/../../tools/common.sh"
 
 CACHE=${WAVETANK_CACHE:-${XDG_CACHE_HOME:-$HOME/.cache}/wavetank}
@@ -22,6 +23,12 @@ export CFLAGS=-g0 # debug information costs compile time and changes no code
 skip() {
     echo "skipped: $*"
     exit 77
+}
+
+# Copies the checkout into $WORK, without its build folders.
+copy_tree() {
+    git ls-files -z --cached --others --exclude-standard |
+        tar --null --ignore-failed-read -T - -cf - | tar -C "$WORK" -xf -
 }
 
 # cached NAME COMMAND… : calls COMMAND… $CACHE/NAME to fill that folder.  The result is kept for

@@ -35,6 +35,7 @@ from long_results import (
 )
 
 SKIPPED_CODE = 77
+PURPOSES = ("gate", "area", "benchmark")
 DEFAULT_MINUTES = 10
 LOG_LINES = 30
 CLEAN_UP_S = 10  # between SIGTERM and SIGKILL
@@ -54,6 +55,11 @@ class Check:
         return found[1] if found else ""
 
     @property
+    def purpose(self) -> str:
+        """A release waits for a check that does not say otherwise."""
+        return self.field("purpose").partition(",")[0].strip() or "gate"
+
+    @property
     def log(self) -> Path:
         return FOLDER / f"{self.name}.log"
 
@@ -69,7 +75,11 @@ class Check:
 def find_checks() -> list[Check]:
     paths = sorted(ROOT.glob("tests/long/*"))
     scripts = [path for path in paths if path.is_file() and os.access(path, os.X_OK)]
-    return [Check(path.name, path.read_text("utf-8")) for path in scripts]
+    checks = [Check(path.name, path.read_text("utf-8")) for path in scripts]
+    for check in checks:
+        if check.purpose not in PURPOSES:
+            fail(2, f"the purpose of {check.name} must be one of {', '.join(PURPOSES)}")
+    return checks
 
 
 def in_order(checks: Sequence[Check], results: Sequence[Result]) -> list[Check]:
@@ -212,8 +222,8 @@ def line_of(result: Result) -> Status:
     return Status(result.name, result.verdict, result, joined(result.reason, objection))
 
 
-def run_and_report(checks: Sequence[Check], repeat: bool, jobs: int) -> bool:
-    """Returns whether no check failed. With `repeat`, those that have passed run as well."""
+def run_and_report(checks: Sequence[Check], repeat: bool, jobs: int) -> list[str]:
+    """Returns the state of each check. With `repeat`, those that have passed run as well."""
     tree, results = Tree.now(), stored()
     lines: dict[str, Status] = {}
     if objection := tree.objection() or variables_objection(""):
@@ -227,14 +237,14 @@ def run_and_report(checks: Sequence[Check], repeat: bool, jobs: int) -> bool:
     print("\n== Running (logs are in build-long/)", flush=True)
     for result in run_checks(waiting, jobs):
         lines[result.name] = line_of(result)
-        print(lines[result.name], flush=True)
+        print(lines[result.name].line(), flush=True)
     for check in checks:
         if lines[check.name].state == "failed":
             print(f"\n== The end of build-long/{check.name}.log", *check.last_lines(), sep="\n")
-    print("\n== Summary", *(lines[check.name] for check in checks), sep="\n")
+    print("\n== Summary", *(lines[check.name].line() for check in checks), sep="\n")
     states = [line.state for line in lines.values()]
     print(", ".join(f"{states.count(state)} {state}" for state in ("passed", "failed", "skipped")))
-    return "failed" not in states
+    return states
 
 
 def fail(code: int, message: str) -> NoReturn:
@@ -243,31 +253,40 @@ def fail(code: int, message: str) -> NoReturn:
 
 
 def named(checks: Sequence[Check], words: Sequence[str]) -> list[Check]:
-    """A check that was merged into another is found by its former name."""
-    by_name = {n: check for check in checks for n in [check.name, *check.field("includes").split()]}
+    """A name also runs the checks that have taken over its work, or a part of it."""
+    chosen: list[Check] = []
     for word in words:
-        if word not in by_name:
+        own = [check for check in checks if check.name == word]
+        heirs = [check for check in checks if word in check.field("includes").split()]
+        if not own + heirs:
             fail(2, f"there is no {'option' if word.startswith('-') else 'check'} '{word}'")
-        if by_name[word].name != word:
-            print(f"{word} is a part of {by_name[word].name}.")
-    return list(dict.fromkeys(by_name[word] for word in words))
+        for heir in heirs:
+            print(f"{word} also runs {heir.name}." if own else f"{word} is a part of {heir.name}.")
+        chosen += own + heirs
+    return list(dict.fromkeys(chosen))
 
 
 def main() -> bool:
     checks, words = find_checks(), sys.argv[1:]
+    if is_release := "--release" in words:
+        checks = [check for check in checks if check.purpose == "gate"]
+        words.remove("--release")
     if words == ["--list"]:
         print(*(check.name for check in checks), sep="\n")
         return True
     if words == ["--status"]:
-        return print_status([check.name for check in checks])
+        return print_status({check.name: check.purpose for check in checks})
     if {"--list", "--status"} & set(words):
-        fail(2, "--list and --status take no other argument")
+        fail(2, "--list and --status take no other argument than --release")
+    if is_release and words:
+        fail(2, f"--release runs all gates, so it does not take '{words[0]}'")
     jobs = os.environ.get("WAVETANK_LONG_JOBS") or "2"
     if not jobs.isdecimal() or int(jobs) < 1:
         fail(2, f"WAVETANK_LONG_JOBS must be a positive number, not '{jobs}'")
     chosen = named(checks, words) or checks
     with only_run():
-        return run_and_report(chosen, bool(words), int(jobs))
+        states = run_and_report(chosen, bool(words), int(jobs))
+    return "failed" not in states and not (is_release and "skipped" in states)
 
 
 if __name__ == "__main__":

@@ -1,7 +1,7 @@
 """Keeps the results of the long checks, and decides which of them count for the current commit.
 
-All checks together take hours, so a release is checked in several runs. For example, `lab` passes
-on one day, and the others on the next. The last exit code of `lab` would not prove anything: it may
+A release may be checked in several runs. For example, the gate `package` passes on one day, and
+the other gates on the next. The last exit code of `package` would not prove anything: it may
 stem from another commit, from an edited tree, or from a run with RUNS=10. So each result is stored
 with its commit and with the reason why it does not count, if there is one. The file only grows, and
 a result that does not count never hides one that does.
@@ -16,7 +16,7 @@ import json
 import os
 import re
 import subprocess
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import asdict, dataclass, field
 from pathlib import Path
 
@@ -147,9 +147,10 @@ class Status:
     result: Result | None = None
     remarks: str = ""
 
-    def __str__(self) -> str:
+    def line(self, purpose: str = "") -> str:
         time = duration(self.result.seconds) if self.result and self.result.seconds else ""
-        return f"{self.state:12}{self.name:20}{time:>8}  {self.remarks}".rstrip()
+        remarks = f"{purpose:11}{self.remarks}" if purpose else self.remarks
+        return f"{self.state:12}{self.name:20}{time:>8}  {remarks}".rstrip()
 
 
 def joined(*remarks: str) -> str:
@@ -209,12 +210,27 @@ def elapsed_seconds(results: Iterable[Result]) -> float:
     return total
 
 
-def print_status(names: Sequence[str]) -> bool:
-    """Returns whether the checkout is a commit on which every check has passed."""
+def release_verdict(gates: Sequence[Status], tree: Tree) -> str:
+    inherited = sum(gate.state == "ancestor" for gate in gates)
+    missing = sum(gate.state not in ("passed", "ancestor") for gate in gates)
+    not_passed = f"{missing} of {len(gates)} gates have not passed" if missing else ""
+    if problem := joined(not_passed, tree.objection()):
+        return f"The release is not checked: {problem}."
+    if inherited:
+        return (
+            f"{inherited} of {len(gates)} gates have passed only on an ancestor. Run those that "
+            "the changes since then can affect: .ci/long NAME…"
+        )
+    return "Every gate has passed."
+
+
+def print_status(purposes: Mapping[str, str]) -> bool:
+    """Returns whether the checkout is a commit on which each of these checks has passed."""
     tree, results = Tree.now(), stored()
-    statuses = [status_of(name, tree.commit, results) for name in names]
+    statuses = [status_of(name, tree.commit, results) for name in purposes]
     print(f"Long checks on {tree.commit[:8] or 'no commit'}")
-    print(*sorted(statuses, key=lambda status: STATES.index(status.state)), sep="\n")
+    for status in sorted(statuses, key=lambda status: STATES.index(status.state)):
+        print(status.line(purposes[status.name]))
     passed = [status.result for status in statuses if status.result and status.state == "passed"]
     print(
         f"\nThe times of the passed checks add up to {duration(sum(r.seconds for r in passed))}. "
@@ -223,16 +239,5 @@ def print_status(names: Sequence[str]) -> bool:
     )
     counts = [(sum(status.state == state for status in statuses), state) for state in STATES]
     print(", ".join(f"{count} {state}" for count, state in counts if count))
-    inherited = sum(status.state == "ancestor" for status in statuses)
-    missing = len(names) - len(passed) - inherited
-    problem = joined(f"{missing} of {len(names)} have not passed" * bool(missing), tree.objection())
-    if problem:
-        print(f"The release is not checked: {problem}.")
-    elif inherited:
-        print(
-            f"{inherited} of {len(names)} have passed only on an ancestor. Run those that the "
-            "changes since then can affect: .ci/long NAME…"
-        )
-    else:
-        print("Every long check has passed.")
-    return len(passed) == len(names) and not problem
+    print(release_verdict([s for s in statuses if purposes[s.name] == "gate"], tree))
+    return len(passed) == len(statuses) and not tree.objection()
