@@ -31,7 +31,9 @@ is_fast = get_option('buildtype') == 'release'
 fast_options = is_fast and get_option('b_sanitize') == 'none' ? ['optimization=3'] : []
 # Optimizing a unit test takes far longer than running it.  The libraries under test stay optimized.
 test_options = ['optimization=0']
-is_one = (is_fast and cc.get_id() == 'gcc' and not fuzz and not meson.is_cross_build() and
+# If the user asks for link-time optimization, the linker does the joining.
+has_lto = get_option('b_lto') or ' '.join(get_option('c_args')).contains('-flto')
+is_one = (is_fast and not has_lto and cc.get_id() == 'gcc' and not fuzz and not meson.is_cross_build() and
   is_top and host_machine.system() == 'linux' and
   get_option('b_sanitize') == 'none' and not get_option('b_coverage') and get_option('b_pgo') == 'off')
 fast_args = is_one ? ['-flto=auto', '-ffat-lto-objects'] : []
@@ -168,12 +170,13 @@ foreach part : [scenario_lib, feature_lib, trace_data_lib, trace_lib, run_lib, o
 endforeach
 can_rename = (is_top and not meson.is_cross_build() and host_machine.system() == 'linux' and
   find_program('objcopy', required: false).found())
-wavetank_lib = static_library(can_rename ? 'wavetank_plain' : 'wavetank', sim_joined,
-  objects: library_objects, build_by_default: is_top, install: is_top and not can_rename)
 if can_rename
-  wavetank_lib = custom_target(output: 'libwavetank.a', input: wavetank_lib,
-    command: [files('tools/install/prefix_names'), '@INPUT@', '@OUTPUT@'],
+  wavetank_lib = custom_target(output: 'libwavetank.a', input: [sim_joined, library_objects],
+    command: [files('tools/install/prefix_names'), '@OUTPUT@', ' '.join(cc.cmd_array()), '@INPUT@'],
     install: true, install_dir: get_option('libdir'))
+else
+  wavetank_lib = static_library('wavetank', sim_joined, objects: library_objects,
+    build_by_default: is_top, install: is_top)
 endif
 system_libraries = cc.has_function('dlopen') ? [] : ['-ldl', '-pthread'] # glibc before 2.34
 

@@ -77,6 +77,23 @@ def test_a_library_keeps_a_function_whose_name_we_use_too(t: Case, kind: str) ->
 
 
 @pytest.mark.slow
+@pytest.mark.skipif(sys.platform != "linux", reason="internal names get their prefix on Linux")
+@pytest.mark.parametrize("words", ["gcc -flto", "gcc -flto -ffat-lto-objects", "clang -flto"])
+def test_objects_with_link_time_optimization_get_the_prefix_too(t: Case, words: str) -> None:
+    program, *flags = words.split()
+    if not shutil.which(program):
+        pytest.skip(f"{program} is not installed")
+    t.write("log.c", "int log_put(void) { return 3; }")
+    t.write("sim.c", "int log_put(void); int sim_three(void) { return log_put(); }")
+    run(t, program, *flags, "-g", "-O1", "-c", "log.c", "sim.c")
+    run(t, Path(ROOT, "tools/install/prefix_names"), "ours.a", program, "log.o", "sim.o")
+    main = "int sim_three(void); int log_put(void) { return 7; }"
+    t.write("main.c", main + "int main(void) { return sim_three() + log_put() != 10; }")
+    run(t, "cc", "main.c", "ours.a")
+    run(t, "./a.out")
+
+
+@pytest.mark.slow
 def test_the_template_with_the_released_link_line(t: Case) -> None:
     source = """
     #include "sim/sim.h"
