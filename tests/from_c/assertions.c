@@ -5,7 +5,7 @@
 #include <signal.h>
 #include <unistd.h>
 
-static enum { CORRECT, CRASHES, FORGETS_LOG, VARIES } fault;
+static enum { CORRECT, CRASHES, FORGETS_LOG, EXITS, VANISHES, IS_SLOW, VARIES } fault;
 static int timers;
 
 static void faulty_timer(void *self, sim_us now, sim_timer which)
@@ -13,6 +13,12 @@ static void faulty_timer(void *self, sim_us now, sim_timer which)
     timers++;
     if (fault == CRASHES)
         abort();
+    if (fault == EXITS)
+        exit(0);
+    if (fault == VANISHES)
+        _exit(0);
+    if (fault == IS_SLOW && timers > 2) /* in a rerun, after the run and its repetition */
+        pause();
     wavetank_engine.timer(self, now,
                           fault == VARIES && timers > 1 ? SIM_TIMER_HEARTBEAT : which);
 }
@@ -72,14 +78,15 @@ END_TEST
 
 START_TEST(text)
 {
-    const char *faults[] = {"", "crashes", "forgets", "varies", "unrepeatable", "incomplete"};
+    const char *faults[] = {"",     "crashes", "forgets",      "exits",     "vanishes",
+                            "slow", "varies",  "unrepeatable", "incomplete"};
     const char *name = getenv("FAULT"), *scenario = getenv("TEXT");
     sim_engine chosen = *engine();
     for (int i = CRASHES; i <= VARIES; i++)
         if (name && strcmp(name, faults[i]) == 0)
             fault = (unsigned)i;
-    chosen.unrepeatable = name && strcmp(name, faults[4]) == 0;
-    chosen.receive = name && strcmp(name, faults[5]) == 0 ? NULL : chosen.receive;
+    chosen.unrepeatable = name && strcmp(name, faults[VARIES + 1]) == 0;
+    chosen.receive = name && strcmp(name, faults[VARIES + 2]) == 0 ? NULL : chosen.receive;
     ck_assert_scenario(&chosen, scenario);
 }
 END_TEST

@@ -58,6 +58,7 @@ def test_the_report_and_the_trace_are_those_of_wavetank_run(t: Case) -> None:
         (ELECTS + "crash n3\nrestart n3\n", "forgets", "is violated", True),
         (ELECTS, "crashes", "died in timer(): Aborted", True),
         (ELECTS + "expect n1 term 7\n", "varies", "not deterministic", False),
+        (ELECTS, "varies", "not deterministic", False),
         (ELECTS, "incomplete", "its engine has no 'receive'", False),
         (ELECTS + "transfer n1 -> n2\n", "", "not applicable: line 3", False),
         ("cluster 3\nelect n9\n", "", "text.scenario:2:7: there is no node 'n9'", False),
@@ -66,6 +67,29 @@ def test_the_report_and_the_trace_are_those_of_wavetank_run(t: Case) -> None:
 def test_a_failure(t: Case, text: str, fault: str, words: str, has_trace: bool) -> None:
     assert words in run(t, "text", TEXT=text, FAULT=fault)
     assert t.exists(TRACE) == has_trace
+
+
+@pytest.mark.parametrize("fork", ["yes", "no"])
+def test_a_library_that_calls_exit_fails_its_test(t: Case, fork: str) -> None:
+    output = run(t, "text", TEXT=ELECTS, FAULT="exits", CK_FORK=fork)
+    assert "'my_raft' ended the process with exit() in timer() of n1" in output
+
+
+def test_a_library_that_ends_without_exit_handlers_fails_the_program(t: Case) -> None:
+    assert "in the middle of a run" in run(t, "text", TEXT=ELECTS, FAULT="vanishes")
+
+
+def test_slow_reruns_are_stopped_before_check_stops_the_test(t: Case) -> None:
+    text = "cluster 3\ntimeout n1\nexpect n1 term 7\n"
+    output = run(t, "text", TEXT=text, FAULT="slow", CK_DEFAULT_TIMEOUT="0.2")
+    assert "actual    n1 term 1" in output and "the reruns were stopped" in output
+    assert t.exists(TRACE)
+
+
+def test_a_repetition_that_takes_too_long_is_named(t: Case) -> None:
+    text = "cluster 3\ntimeout n1\ntimeout n1\n"
+    output = run(t, "text", 0, TEXT=text, FAULT="slow", CK_DEFAULT_TIMEOUT="0.2")
+    assert "not judged: whether the run repeats" in output
 
 
 def test_a_backtrace_has_the_engines_frames_and_not_the_simulators(t: Case) -> None:

@@ -8,7 +8,9 @@
 #include <assert.h>
 #include <limits.h>
 #include <signal.h>
+#include <stdatomic.h>
 #include <sys/time.h>
+#include <unistd.h>
 
 enum { FAULT_SIGNALS_MAX = 16 };
 
@@ -18,6 +20,25 @@ static struct {
     stack_t stack;
     struct itimerval timer;
 } saved;
+
+static pid_t runner;
+static atomic_int *unfinished; /* like `hosted`, but of all processes of the program */
+
+__attribute__((constructor)) static void note_runner(void)
+{
+    runner = getpid();
+    unfinished = os_shared_memory(sizeof *unfinished);
+}
+
+pid_t c_test_runner(void)
+{
+    return runner;
+}
+
+int wavetank_test_unfinished(void)
+{
+    return unfinished ? *unfinished - hosted : 0;
+}
 
 static void save_signals(void)
 {
@@ -41,6 +62,8 @@ static void restore_signals(void)
 
 const sim_engine *c_test_host_begin(const sim_engine *engine, wavetank_result *refused)
 {
+    if (unfinished)
+        ++*unfinished;
     if (!hosted++)
         save_signals();
     if (!engine || engine == &sim_engine_native)
@@ -58,6 +81,8 @@ const sim_engine *c_test_host_begin(const sim_engine *engine, wavetank_result *r
 void c_test_host_end(void)
 {
     assert(hosted > 0);
+    if (unfinished)
+        --*unfinished;
     if (!--hosted)
         restore_signals();
 }

@@ -4,12 +4,31 @@
 #include "scenarios/run/run.h"
 #include "tools/c_tests/wavetank_test.h"
 
+#include <stdio.h>
+#include <sys/types.h>
+
 /* ---- host.c ------------------------------------------------------------------------------ */
 
 /* Returns the engine as it is watched; or NULL and *refused if its table is wrong.  Unless it
  * returns NULL, call c_test_host_end() when the engine's clusters are freed. */
 const sim_engine *c_test_host_begin(const sim_engine *engine, wavetank_result *refused);
 void c_test_host_end(void);
+/* The process of main(). */
+pid_t c_test_runner(void);
+
+/* ---- second_process.c -------------------------------------------------------------------- */
+
+typedef struct c_test_task {
+    void (*run)(void *self, FILE *parent); /* sends any number of results */
+    void *self;
+    const char *if_slow; /* is printed meanwhile if the child takes a while; or NULL */
+    bool needs_result;   /* the time limit does not apply before the first result */
+} c_test_task;
+
+/* Runs the task in a child, and gives the last result that it has sent, if any.  Returns false
+ * if the child was stopped because of wavetank_test_set_timeout(). */
+bool c_test_in_child(const c_test_task *task, sim_text *result);
+void c_test_send(const sim_text *result, FILE *parent);
 
 /* ---- report.c ---------------------------------------------------------------------------- */
 

@@ -1,20 +1,18 @@
 /* scenario.c - runs a scenario's text or file in a test (see wavetank_test.h).
  *
- * Like `wavetank run`, it records nothing in the first run, and repeats a failed one.  The
- * repetition, which captures what the library prints, and the reruns are made in a child.  If
- * this process captured its own standard error, a sanitizer's report would be lost there. */
+ * Like `wavetank run`, it records nothing in the first run, and then repeats it.  The
+ * repetition and the reruns are made in a child.  That of a failure captures what the library
+ * prints.  If this process captured its own standard error, a sanitizer's report would be lost.
+ */
 #include "scenarios/run/reruns/reruns.h"
 #include "sim/engines/outside/audit.h"
-#include "sim/os/os.h"
 #include "tools/c_tests/inner.h"
 #include "tools/load.h"
 
 #include <assert.h>
-#include <errno.h>
-#include <fcntl.h>
+#include <inttypes.h>
+#include <stdlib.h>
 #include <string.h>
-#include <sys/wait.h>
-#include <unistd.h>
 
 typedef struct job {
     const scenario *scenario;
@@ -23,6 +21,11 @@ typedef struct job {
     run ran;
     sim_text bytes; /* its trace, if it was recorded */
 } job;
+
+static const char no_time[] =
+    "because half of the test's time is over; CK_TIMEOUT_MULTIPLIER gives it more";
+static const char not_deterministic[] =
+    "the engine is not deterministic: the same run took another course";
 
 /* ---- the report -------------------------------------------------------------------------- */
 
@@ -38,16 +41,10 @@ static void add_short_form(const job *j, const char *reason, sim_text *out)
     sim_text_format(out, "wavetank: no report and no trace, because %s\n", reason);
 }
 
-/* Each version of the report ends with a NUL, and the parent takes the last whole one. */
-static void send_version(const sim_text *report, FILE *parent)
-{
-    (void)fwrite(report->at, 1, report->len + 1, parent);
-    (void)fflush(parent);
-}
-
 /* The child ends right after this function, so it frees nothing. */
-static void repeat_in_child(job *j, FILE *parent)
+static void repeat_in_child(void *self, FILE *parent)
 {
+    job *j = self;
     sim_text report = {0};
     run again;
     record(j);
@@ -56,16 +53,15 @@ static void repeat_in_child(job *j, FILE *parent)
         run_scenario(j->scenario, &j->options, &(scenario_diagnostics){0}, &again);
     outside_audit_end(true, &report);
     if (!has_run || again.trace->footer.digest != j->ran.trace->footer.digest) {
-        add_short_form(j, "the engine is not deterministic: the same run took another course",
-                       &report);
-        send_version(&report, parent);
+        add_short_form(j, not_deterministic, &report);
+        c_test_send(&report, parent);
         return;
     }
     const char *path = j->trace_path.at;
     path = c_test_write_trace(path, &j->bytes, &report) ? path : NULL;
     const size_t beginning = report.len;
     c_test_report(&again, path, &report);
-    send_version(&report, parent);
+    c_test_send(&report, parent);
     if (!rerun_applies(&again.outcome))
         return;
     rerun_result found;
@@ -73,50 +69,24 @@ static void repeat_in_child(job *j, FILE *parent)
     again.trace->reruns = found.has_failed_line ? &found.report : NULL;
     report.len = beginning;
     c_test_report(&again, path, &report);
-    send_version(&report, parent);
+    c_test_send(&report, parent);
 }
 
-static bool take_last_version(FILE *versions, sim_text *out)
+static void repeat(job *j, const char *why, sim_text *report)
 {
-    sim_text next = {0};
-    if (fseek(versions, 0, SEEK_SET) != 0)
-        return false;
-    for (int c; (c = getc(versions)) != EOF;) {
-        if (c) {
-            sim_text_char(&next, (char)c);
-            continue;
-        }
-        sim_text_free(out);
-        *out = next;
-        next = (sim_text){0};
-    }
-    sim_text_free(&next);
-    return out->len > 0;
+    sim_text notice = {0};
+    sim_text_format(&notice, "%s: %s\nwavetank: repeating the run for its report\n",
+                    j->ran.outcome.where.file, why);
+    const c_test_task task = {
+        .run = repeat_in_child, .self = j, .if_slow = notice.at, .needs_result = true};
+    if (!c_test_in_child(&task, report))
+        sim_text_format(report, "wavetank: the reruns were stopped, %s\n", no_time);
+    else if (!report->len)
+        add_short_form(j, "the process that was to repeat the run has failed", report);
+    sim_text_free(&notice);
 }
 
-static bool repeat(job *j, sim_text *report)
-{
-    const int file = os_scratch_file();
-    FILE *versions = file < 0 ? NULL : fdopen(file, "r+b");
-    if (!versions)
-        return false;
-    (void)fflush(NULL);
-    const pid_t child = os_fork();
-    if (child == 0) {
-        const int nowhere = open("/dev/null", O_WRONLY);
-        dup2(nowhere, STDOUT_FILENO);
-        dup2(nowhere, STDERR_FILENO);
-        repeat_in_child(j, versions);
-        _exit(0);
-    }
-    while (child > 0 && waitpid(child, NULL, 0) < 0 && errno == EINTR)
-        continue;
-    const bool has_report = take_last_version(versions, report);
-    (void)fclose(versions);
-    return has_report;
-}
-
-static void print_report(job *j)
+static void print_report(job *j, const char *why)
 {
     sim_text report = {0};
     if (j->options.record == TRACE_TYPED) {
@@ -124,11 +94,42 @@ static void print_report(job *j)
         c_test_report(&j->ran, is_written ? j->trace_path.at : NULL, &report);
     } else if (j->ran.trace->footer.events > RUN_RECORDED_EVENTS_MAX) {
         add_short_form(j, "memory does not hold so many events", &report);
-    } else if (!repeat(j, &report)) {
-        add_short_form(j, "the process that was to repeat the run has failed", &report);
+    } else {
+        repeat(j, why, &report);
     }
     c_test_print(report.at);
     sim_text_free(&report);
+}
+
+/* ---- a run that has passed --------------------------------------------------------------- */
+
+/* A library that keeps threads may break in a child, so its failure there proves nothing. */
+static void send_second_digest(void *self, FILE *parent)
+{
+    const job *j = self;
+    sim_text digest = {0};
+    run again;
+    if (!run_scenario(j->scenario, &j->options, &(scenario_diagnostics){0}, &again) ||
+        again.outcome.engine_failed)
+        return;
+    sim_text_format(&digest, "%" PRIu64, again.trace->footer.digest);
+    c_test_send(&digest, parent);
+}
+
+static wavetank_result check_repetition(job *j, const char *name)
+{
+    sim_text second = {0}, text = {0};
+    const bool is_in_time = c_test_in_child(&(c_test_task){.run = send_second_digest, .self = j}, &second);
+    const bool differs = second.len && strtoull(second.at, NULL, 10) != j->ran.trace->footer.digest;
+    if (!second.len) {
+        sim_text_format(&text, "%s: not judged: whether the run repeats, %s\n", name,
+                        is_in_time ? "because the engine has failed in a child process" : no_time);
+        c_test_print(text.at);
+    }
+    sim_text_free(&second);
+    sim_text_free(&text);
+    return differs ? c_test_result(WAVETANK_FAILED, 0, "%s", not_deterministic)
+                   : (wavetank_result){.verdict = WAVETANK_PASSED};
 }
 
 /* ---- one combination --------------------------------------------------------------------- */
@@ -165,15 +166,19 @@ static wavetank_result run_loaded(load *l, const load_name *name)
     job j = {.scenario = l->scenario};
     sim_arena arena = {0};
     load_run_names(l, name, &arena, &j.options);
-    if (scenario_config(l->scenario)->engine->unrepeatable)
+    const sim_engine *engine = scenario_config(l->scenario)->engine;
+    if (engine->unrepeatable)
         record(&j);
     const bool has_run = run_scenario(l->scenario, &j.options, &l->diags, &j.ran);
-    const wavetank_result result = has_run ? c_test_result_of_run(&j.ran) : tell_mistakes(l);
+    wavetank_result result = has_run ? c_test_result_of_run(&j.ran) : tell_mistakes(l);
     if (has_run) {
         print_remarks(l, &j.ran.outcome);
         if (result.verdict == WAVETANK_FAILED) {
             c_test_trace_path(name->short_name.at, &j.trace_path);
-            print_report(&j);
+            print_report(&j, result.why);
+        } else if (result.verdict == WAVETANK_PASSED && engine != &sim_engine_native &&
+                   !engine->unrepeatable) {
+            result = check_repetition(&j, name->short_name.at);
         }
         run_free(&j.ran);
     }

@@ -19,12 +19,6 @@
 enum { LOOK_AT_RUNNER_MS = 100, NOT_STARTED = 127 };
 
 static const char default_seeds[] = "1000";
-static pid_t runner; /* the process of main() */
-
-__attribute__((constructor)) static void note_runner(void)
-{
-    runner = getpid();
-}
 
 static bool is_count(const char *text)
 {
@@ -37,7 +31,7 @@ static void preload_sanitizer(void)
 {
     const void *function = dlsym(RTLD_DEFAULT, "__asan_init");
     Dl_info runtime, program;
-    if (function && dladdr(function, &runtime) && dladdr(&runner, &program) &&
+    if (function && dladdr(function, &runtime) && dladdr(default_seeds, &program) &&
         runtime.dli_fbase != program.dli_fbase)
         setenv("LD_PRELOAD", runtime.dli_fname, 0);
 }
@@ -60,6 +54,7 @@ static _Noreturn void become_search(const char *plugin, const char *seeds, int o
 /* Check's child outlives a runner that is killed, and would keep the pipe open. */
 static void read_output(int from, sim_text *out)
 {
+    const pid_t runner = c_test_runner();
     const bool is_child = getppid() == runner;
     while (!is_child || getppid() == runner) {
         if (poll(&(struct pollfd){.fd = from, .events = POLLIN}, 1, LOOK_AT_RUNNER_MS) <= 0)

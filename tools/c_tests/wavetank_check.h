@@ -20,9 +20,11 @@
 
 /* The trace of a text has the name of the running test. */
 #define ck_assert_scenario(engine, text)                                                       \
-    wavetank_check_result(wavetank_test_text(engine, tcase_name(), text), __FILE__, __LINE__)
+    (wavetank_check_timeout(),                                                                 \
+     wavetank_check_result(wavetank_test_text(engine, tcase_name(), text), __FILE__, __LINE__))
 #define ck_assert_scenario_file(engine, path)                                                  \
-    wavetank_check_result(wavetank_test_file(engine, path), __FILE__, __LINE__)
+    (wavetank_check_timeout(),                                                                 \
+     wavetank_check_result(wavetank_test_file(engine, path), __FILE__, __LINE__))
 /* ck_assert_steps(steps, &config) makes a cluster, calls steps(cluster), and frees it.  A
  * violation, a failed sim_expect() and a failed assertion of Check all give a report. */
 #define ck_assert_steps(steps, ...) wavetank_check_steps(steps, __VA_ARGS__, __FILE__, __LINE__)
@@ -48,6 +50,14 @@ wavetank_check_failed(const char *file, int line, const char *expression, const 
  * the last moment for the report of a cluster. */
 /* NOLINTNEXTLINE(bugprone-reserved-identifier,cert-dcl37-c,cert-dcl51-cpp): Check's name */
 #define _ck_assert_failed wavetank_check_failed
+
+/* A test cannot ask Check for its timeout, so this assumes the default one. */
+static inline void wavetank_check_timeout(void)
+{
+    const char *seconds = getenv("CK_DEFAULT_TIMEOUT"), *factor = getenv("CK_TIMEOUT_MULTIPLIER");
+    wavetank_test_set_timeout((seconds ? strtod(seconds, NULL) : 4) *
+                              (factor ? strtod(factor, NULL) : 1));
+}
 
 static inline void wavetank_check_result(wavetank_result result, const char *file, int line)
 {
@@ -83,6 +93,7 @@ START_TEST(wavetank_run)
     const wavetank_result result =
         c->file ? wavetank_test_file(wavetank_check_folder.engine, c->file)
                 : wavetank_test_search(wavetank_check_folder.plugin);
+    c->has_ended = true;
     c->is_skipped = result.verdict == WAVETANK_NOT_APPLICABLE;
     if (!c->is_skipped)
         wavetank_check_result(result, c->file ? c->file : c->name,
@@ -123,13 +134,17 @@ static inline int wavetank_check_run(Suite *suite)
             const char *good = c->is_skipped ? "SKIPPED" : "ok";
             if (strcmp(tr_tcname(results[i]), c->name) == 0)
                 printf("test %s ... %s\n", c->name,
-                       tr_rtype(results[i]) == CK_PASS ? good : "FAILED");
+                       tr_rtype(results[i]) == CK_PASS && c->has_ended ? good : "FAILED");
         }
     free((void *)results);
     srunner_free(runner);
     if (!ran)
         (void)fputs("No test has run.  CK_RUN_CASE takes the whole name of a case.\n", stderr);
-    return ran && !failed ? EXIT_SUCCESS : EXIT_FAILURE;
+    const bool has_vanished = !failed && wavetank_test_unfinished() > 0;
+    if (has_vanished)
+        (void)fputs("A test has ended its process in the middle of a run, so it has failed.\n",
+                    stderr);
+    return ran && !failed && !has_vanished ? EXIT_SUCCESS : EXIT_FAILURE;
 }
 
 #endif

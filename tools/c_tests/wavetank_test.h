@@ -14,7 +14,8 @@
  * The engine is watched like a plug-in: a crash, a failed assert() or a call of more than 10 s
  * is a failure with a report.  For that, the handlers of SIGALRM and of the signals of a crash,
  * and the timer of alarm(), are replaced during a test.  A debugger on Linux lifts the 10 s.
- * An engine of NULL is the built-in core. */
+ * If the engine calls exit(), the process ends with the code 1.  An engine of NULL is the
+ * built-in core. */
 #ifndef TOOLS_C_TESTS_WAVETANK_TEST_H
 #define TOOLS_C_TESTS_WAVETANK_TEST_H
 #include "sim/sim.h"
@@ -41,8 +42,9 @@ typedef struct wavetank_result {
 
 /* ---- scenarios --------------------------------------------------------------------------- */
 
-/* Runs the scenario once in this process.  After a failure, a child process repeats it for the
- * report, so that breakpoints and coverage see only one run.
+/* Runs the scenario once in this process.  A child process repeats it, so that breakpoints and
+ * coverage see only one run.  That makes the report of a failure, and fails an engine that is
+ * not deterministic.
  *
  * Each combination of `with` lines runs.  The result is that of the first that fails, and is
  * not applicable only if all are.  The names after `uses` and `tests` are not checked. */
@@ -50,6 +52,14 @@ wavetank_result wavetank_test_file(const sim_engine *engine, const char *path);
 /* The same, as if the text were the file NAME.scenario. */
 wavetank_result wavetank_test_text(const sim_engine *engine, const char *name,
                                    const char *text);
+
+/* For a framework that runs each test in a child, and kills it after so many seconds; 0: never.
+ * The time counts from the first such call in that child.  After half of it, the reruns of a
+ * failure and the repetition of a passed run are stopped, and a message says so. */
+void wavetank_test_set_timeout(double seconds);
+/* How many runs have begun in children of this process, and have not ended.  A library that
+ * calls _exit(0) leaves one, although its test looks successful. */
+int wavetank_test_unfinished(void);
 
 /* ---- a cluster that the test drives through sim.h ---------------------------------------- */
 
@@ -73,6 +83,7 @@ typedef struct wavetank_case {
     const char *name;
     const char *file; /* NULL: it is the search */
     bool is_skipped;  /* for the runner */
+    bool has_ended;   /* likewise */
 } wavetank_case;
 
 /* Lists the scenarios in the current folder and below its scenarios/ and found/, and last the
