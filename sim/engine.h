@@ -183,8 +183,10 @@ typedef enum sim_action_kind {
 } sim_action_kind;
 
 /* The `n` of a SIM_DO_FAILED, if the engine did not answer in time, or if its threads wait for
- * each other forever.  The text of a deadlock has their stacks. */
-enum { SIM_FAILED_HUNG = 1, SIM_FAILED_DEADLOCK = 2 };
+ * each other forever.  The text of a deadlock has their stacks.  SIM_FAILED_FAULT: the library
+ * has not stopped on purpose, as it does at an assertion.  It had a memory fault, or it ended
+ * with the code 0, or its answer was refused. */
+enum { SIM_FAILED_HUNG = 1, SIM_FAILED_DEADLOCK = 2, SIM_FAILED_FAULT = 3 };
 
 /* A SIM_DO_FAILED whose text starts like this is no fault: the run has reached something that
  * the library does not support, and ends as not applicable. */
@@ -417,8 +419,8 @@ typedef struct sim_engine {
     /* Makes the CONFIG entry that says so; NULL: a script cannot forge one. */
     void (*config_entry)(sim_arena *arena, const char *const *names, const sim_membership *m,
                          sim_entry *out);
-    /* NULL: nobody knows what its messages say; so nodes are held to no word, and nothing is
-     * ever forgotten. */
+    /* NULL: only replies with the standard names promise something, as in a program
+     * (sim_message_standard_claim), and nothing is ever forgotten. */
     sim_claim (*message_claim)(const sim_message *m);
 
     /* The bugs that can be planted, NULL-terminated; NULL: none.  What

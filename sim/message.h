@@ -34,6 +34,14 @@ static inline sim_message_kind sim_message_kind_of(const sim_engine *e, uint32_t
     return sim_message_classify(e->types[type].name);
 }
 
+/* What a reply with the standard names promises: a RequestVoteReply with `granted`, and an
+ * AppendEntriesReply with `ok` and `match` (thesis 3.4, 3.8).  Otherwise SIM_CLAIM_NONE. */
+sim_claim sim_message_standard_claim(const sim_engine *e, const sim_message *m);
+static inline sim_claim sim_message_claim(const sim_engine *e, const sim_message *m)
+{
+    return e->message_claim ? e->message_claim(m) : sim_message_standard_claim(e, m);
+}
+
 /* Of type, term and every value. */
 uint64_t sim_message_hash(const sim_engine *e, const sim_message *m);
 /* Its own values, in the order of the table. */

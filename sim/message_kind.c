@@ -1,5 +1,6 @@
 /* message_kind.c - see message_kind.h. */
 #include "sim/message_kind.h"
+#include "sim/message.h"
 
 #include <assert.h>
 #include <string.h>
@@ -52,4 +53,29 @@ sim_message_kind sim_message_classify(const char *name)
     else if (!rpc && strstr(name, "Snap"))
         kind.topic = SIM_RPC_SNAPSHOT;
     return kind;
+}
+
+/* 0 if the type has no such number or yes-or-no value. */
+static uint64_t named_value(const sim_message_type *type, const sim_message *m,
+                            sim_value_kind kind, const char *name)
+{
+    for (const sim_message_value *v = type->values; v->name; v++) {
+        const void *at = (const char *)m + v->offset;
+        if (v->kind == kind && strcmp(v->name, name) == 0)
+            return kind == SIM_VALUE_YESNO ? *(const bool *)at : *(const uint64_t *)at;
+    }
+    return 0;
+}
+
+sim_claim sim_message_standard_claim(const sim_engine *e, const sim_message *m)
+{
+    const sim_message_type *type = &e->types[m->type];
+    const sim_message_kind kind = sim_message_classify(type->name);
+    if (sim_is_reply(kind, SIM_RPC_VOTE) && named_value(type, m, SIM_VALUE_YESNO, "granted") &&
+        !named_value(type, m, SIM_VALUE_YESNO, "pre_vote"))
+        return (sim_claim){.kind = SIM_CLAIM_VOTE, .who = m->to};
+    const bool acknowledges =
+        sim_is_reply(kind, SIM_RPC_APPEND) && named_value(type, m, SIM_VALUE_YESNO, "ok");
+    const uint64_t match = acknowledges ? named_value(type, m, SIM_VALUE_NUMBER, "match") : 0;
+    return (sim_claim){.kind = match ? SIM_CLAIM_HOLDS : SIM_CLAIM_NONE, .last = match};
 }

@@ -177,12 +177,20 @@ static inline void sim_outbox_term(sim_outbox *o, uint64_t term)
     o->view.term = term;
 }
 
-/* Writes entries from index on; what stood there and behind goes. */
+/* The `n` of a TRUNCATE that only makes way for the APPEND after it. */
+#define SIM_OUTBOX_IMPLIED UINT32_MAX
+
+/* Writes entries from index on; what stood there and behind goes.  Entries that the log already
+ * has at their places stay, unless the engine declares leaders_ordered_by_node.  If the library
+ * really deletes them first, call sim_outbox_truncate(). */
 static inline void sim_outbox_append(sim_outbox *o, uint64_t index, const sim_entry *entries,
                                      uint32_t n)
 {
-    if (index <= o->view.last.index)
-        sim_outbox_add(o, SIM_DO_TRUNCATE)->index = index;
+    if (index <= o->view.last.index) {
+        sim_action *cut = sim_outbox_add(o, SIM_DO_TRUNCATE);
+        cut->index = index;
+        cut->n = SIM_OUTBOX_IMPLIED;
+    }
     o->entries = (sim_entry *)sim_outbox_grow(o->entries, &o->entries_capacity,
                                               o->entries_n + n, sizeof *entries);
     memcpy(o->entries + o->entries_n, entries, n * sizeof *entries);

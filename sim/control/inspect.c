@@ -163,6 +163,11 @@ bool sim_engine_deadlocked(const sim *t)
     return t->deadlocked;
 }
 
+bool sim_engine_faulted(const sim *t)
+{
+    return t->faulted;
+}
+
 bool sim_engine_hung(const sim *t)
 {
     return t->hung;

@@ -75,6 +75,18 @@ void sim_disk_put_hard_state(sim_disk *d, uint64_t term, sim_id vote, uint64_t c
     w->commit = commit;
 }
 
+void sim_disk_put_repetition(sim_disk *d)
+{
+    if (!d->is_open) {
+        sim_write newest = {.term = d->term, .vote = d->vote, .commit = d->commit};
+        for (uint64_t i = d->done + 1; i <= d->submitted; i++)
+            if (sim_disk_write(d, i)->hard_state)
+                newest = *sim_disk_write(d, i);
+        sim_disk_put_hard_state(d, newest.term, newest.vote, newest.commit);
+    }
+    open_write(d)->repeats_entries = true;
+}
+
 void sim_disk_put_truncate(sim_disk *d, uint64_t from)
 {
     assert(from && !sim_disk_must_close(d));

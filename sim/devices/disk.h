@@ -49,6 +49,7 @@ typedef struct sim_write {
         *snapshot_data; /* before all that, it stands for the log up to its last; or NULL */
     sim_id vote;
     bool hard_state;
+    bool repeats_entries; /* it changes no entry, but the node waits for it as for an append */
     bool installs;  /* image: it came from another node */
     bool keeps_log; /* image: what stands behind it stays */
 } sim_write;
@@ -129,6 +130,8 @@ uint64_t sim_disk_durable(const sim_disk *d, uint64_t last, uint64_t applied);
 
 /* The running step's writes, in their order. */
 void sim_disk_put_hard_state(sim_disk *d, uint64_t term, sim_id vote, uint64_t commit);
+/* For an append of entries that the log has.  Alone, it writes the term and vote again. */
+void sim_disk_put_repetition(sim_disk *d);
 /* A truncation or a snapshot behind another change of the log in one step needs a write of its
  * own: the caller closes the open one first. */
 bool sim_disk_must_close(const sim_disk *d);

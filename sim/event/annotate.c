@@ -113,8 +113,7 @@ static void remember_message(const sim *t, const sim_node *node, const sim_event
     const sim_message *m = event->as.message.message;
     if (event->as.message.ignored)
         return;
-    const sim_claim claim =
-        t->engine->message_claim ? t->engine->message_claim(m) : (sim_claim){0};
+    const sim_claim claim = sim_message_claim(t->engine, m);
     if (claim.kind == SIM_CLAIM_VOTE && claim.who == m->to)
         remember(&a->votes[m->from], (support){event->seq, m->term, 0});
     else if (claim.kind == SIM_CLAIM_HOLDS)

@@ -267,6 +267,7 @@ static void release(sim *t, sim_proposal *p, uint64_t cause)
 
 static void succeed(sim *t, sim_proposal *p, uint64_t index, uint64_t cause)
 {
+    t->proposals.has_success = true;
     p->named_index = index;
     p->due_index = is_true_success(p) ? 0 : committable_index(t, p);
     p->state = SIM_PROPOSAL_HELD;
@@ -332,6 +333,18 @@ static bool is_unapplied_in_log(const sim_node *n, sim_entry_id at)
     return e && e->term == at.term;
 }
 
+/* A leader that has committed an entry of its own term has no reason for doubt.  If its client
+ * got `ok` from the log, a library that never reports a success would pass. */
+static bool knows_outcome(const sim_node *n, sim_entry_id at)
+{
+    return n->view.role == SIM_LEADER && n->view.term == at.term && n->view.commit >= at.index;
+}
+
+bool sim_library_has_confirmed(const sim *t)
+{
+    return t->proposals.has_success;
+}
+
 void sim_proposals_watch(sim *t, sim_node *n, const sim_actions *todo)
 {
     assert(t->engine->can & SIM_CAN_WATCH_UNKNOWN);
@@ -340,7 +353,7 @@ void sim_proposals_watch(sim *t, sim_node *n, const sim_actions *todo)
             continue;
         sim_proposal *p = proposal_of(t, a->ticket);
         if (p && p->node == n->id && p->state == SIM_PROPOSAL_OPEN && is_awaited(t, p) &&
-            is_unapplied_in_log(n, p->placed)) {
+            is_unapplied_in_log(n, p->placed) && !knows_outcome(n, p->placed)) {
             p->state = SIM_PROPOSAL_WATCHED;
             sim_request_await_entry(t, n, request_of(p), p->placed);
         }

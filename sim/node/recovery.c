@@ -248,8 +248,8 @@ bool sim_node_recover(sim *t, sim_node *n, const sim_disk_backup *backup, sim_se
 
 /* ---- a library that stops ---------------------------------------------------------------- */
 
-/* Not a hang, a proven mistake of the adapter, or something that the library does not support.
- */
+/* A deliberate stop: not a hang, a memory fault, a proven mistake of the adapter, or something
+ * that the library does not support. */
 static bool is_crash(const sim *t, const sim_action *failed)
 {
     return t->hosted && !failed->n && !failed->index &&
@@ -267,6 +267,7 @@ void sim_node_failed(sim *t, const sim_node *n, const sim_action *failed, uint64
         return;
     }
     t->hung |= failed->n == SIM_FAILED_HUNG;
+    t->faulted |= failed->n == SIM_FAILED_FAULT;
     t->deadlocked |= failed->n == SIM_FAILED_DEADLOCK;
     sim_engine_failed(t, n->id, failed->text, cause);
 }

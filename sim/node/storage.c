@@ -86,7 +86,7 @@ const char *sim_storage_complete(sim *t, sim_node *n, uint64_t *seq)
     *seq = sim_emit(t, &event);
     if (n->lifecycle == SIM_UP)
         sim_storage_release_messages(t, n, *seq);
-    if (log || t->engine->writes_state_alone)
+    if (log || t->engine->writes_state_alone || w->repeats_entries)
         sim_notify_persisted(t, n, w, *seq);
     return NULL;
 }

@@ -121,6 +121,13 @@ SIM_COLD static sim_claim forged_claim(const sim *t, const sim_message *m, sim_c
     return claim;
 }
 
+/* Of any other message, not even the term is known to be its sender's. */
+SIM_NOINLINE static sim_claim claim_by_names(const sim *t, const sim_message *m)
+{
+    const sim_claim promise = sim_message_standard_claim(t->engine, m);
+    return promise.kind != SIM_CLAIM_NONE ? promise : (sim_claim){.kind = SIM_CLAIM_FUTURE};
+}
+
 SIM_INLINE sim_us choose_latency(sim *t, const sim_message *m)
 {
     const sim_link_quality *quality = sim_link_quality_at(t, m->from, m->to);
@@ -155,8 +162,8 @@ void sim_send(sim *t, sim_message *m, uint64_t cause, bool forged)
     sim_event n;
     begin_event(&n, SIM_EVENT_SEND, f, m->from, cause);
     n.as.message.forged = forged;
-    n.as.message.claim = t->engine->message_claim ? t->engine->message_claim(m)
-                                                  : (sim_claim){.kind = SIM_CLAIM_FUTURE};
+    n.as.message.claim =
+        t->engine->message_claim ? t->engine->message_claim(m) : claim_by_names(t, m);
     if (forged)
         n.as.message.claim = forged_claim(t, m, n.as.message.claim);
     f->event_seq = sim_emit(t, &n);

@@ -93,7 +93,7 @@ IN_C = {
     "accept": (
         "ticket, index, s->raft->term",
         "ticket, index - 1, s->raft->term",
-        "n1 accepts a command as 1@1, but appends it as 2@1",
+        "accepts a command as 1@1, but appends it as 2@1",
         "write-the-adapter",
     ),
     "timer": (
@@ -177,7 +177,7 @@ IN_C = {
     "entry copied in part": (
         "entries[i].data, sizeof *s->to);",
         "entries[i].data, sizeof *s->from);",
-        "n1 appends 2@1 as a no-op, but its checksum is not that of a no-op",
+        "appends 2@1 as a no-op, but its checksum is that of a command",
         "write-the-adapter",
     ),
     "accepted by a follower": (

@@ -176,6 +176,10 @@ bool try_propose(trial *a)
     for (sim_id id = 1; id <= 3; id++)
         if (!trial_shows(a, id, "5"))
             return false;
+    if (!trial_expect(a, !(a->engine->can & SIM_CAN_ANSWERS) || sim_library_has_confirmed(a->t),
+                      "the engine declares `answers`, but n1 reports no success for a command "
+                      "that it has committed as the leader"))
+        return false;
     sim_request r = {0};
     const uint64_t id = trial_submit(a, 2, "add 1");
     return trial_settle(a) && sim_request_of(a->t, id, &r) &&

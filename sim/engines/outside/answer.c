@@ -7,7 +7,6 @@
 #include "sim/engines/outside/capture.h"
 #include "sim/engines/outside/inner.h"
 #include "sim/membership.h"
-#include "sim/options.h"
 
 #include <inttypes.h>
 #include <string.h>
@@ -160,8 +159,7 @@ static void append(outside_node *n, const sim_json *a)
 {
     uint64_t index = outside_number(n->child, a, "index");
     uint32_t count;
-    const sim_entry *e =
-        outside_find_entries(n, sim_json_get(a, "entries"), index, NULL, &count);
+    const sim_entry *e = outside_find_entries(n, sim_json_get(a, "entries"), index, &count);
     const uint64_t last = n->out.view.last.index;
     if (index < n->out.view.first || index > last + 1) {
         const bool is_behind = index > last;
@@ -380,10 +378,6 @@ static void timer(outside_node *n, const sim_json *a)
         t->min = which ? c->heartbeat : c->election_min;
         t->max = which ? c->heartbeat : c->election_max;
     }
-    if (t->min > t->max || t->max > SIM_OPTION_US_MAX)
-        outside_child_blame(
-            n->child, "asks for a timer of at least %" PRIu64 " and at most %" PRIu64 " us",
-            t->min, t->max);
 }
 
 static void wake(outside_node *n, const sim_json *a)
@@ -433,10 +427,6 @@ static void done(outside_node *n, const sim_json *a)
 static void preempted(outside_node *n, const sim_json *a)
 {
     const sim_json *lines = sim_json_get(a, "stack");
-    if (!n->config.engine->preempt)
-        outside_child_contradict(
-            n->child, CONTRADICTS_DECLARATION,
-            "stops a thread, but has no 'preempt' in the greeting's 'can'");
     const char **stack = sim_arena_take(&n->step, (lines->n + 1) * sizeof *stack);
     sim_thread_stop *stop = sim_arena_take(&n->step, sizeof *stop);
     *stop =
@@ -457,9 +447,6 @@ static void preempted(outside_node *n, const sim_json *a)
 
 static void no_place(outside_node *n, const sim_json *a)
 {
-    if (!sim_json_same(n->call, "preempt"))
-        outside_child_contradict(n->child, CONTRADICTS_ANSWER,
-                                 "says 'no_place', but was not asked for 'preempt'");
     sim_outbox_add(&n->out, SIM_DO_NO_PLACE)->text = outside_text(n->child, a, "why", NULL);
 }
 
@@ -680,8 +667,48 @@ static void read_answer(outside_node *n, const sim_json *a)
         sim_outbox_put_members(&n->out, 0, &members, v->config_index);
 }
 
+static void check_contract(outside_node *n)
+{
+    outside_call *call = &n->checked;
+    const outside_answer answer = {.todo = sim_outbox_todo(&n->out),
+                                   .view = &n->out.view,
+                                   .reports = n->out.reports,
+                                   .reports_n = n->out.reports_n};
+    call->function = n->call;
+    if (outside_check_answer(call, &answer) && outside_check_meanings(call, answer.todo))
+        return;
+    outside_child_contradict(n->child, call->contradiction, "%s", call->mistake.at);
+    sim_text_free(&call->mistake);
+}
+
+/* Where C has a memory fault, other languages end with these fixed words of their runtime. */
+static bool tells_bad_access(const char *trouble)
+{
+    static const char *const words[] = {
+        "runtime error: ",      "NullPointerException", "IndexOutOfBoundsException",
+        "index out of bounds:", "IndexError: ",         "'NoneType' object",
+        "AddressSanitizer"};
+    for (size_t i = 0; i < sizeof words / sizeof *words; i++)
+        if (strstr(trouble, words[i]))
+            return true;
+    return false;
+}
+
+/* The `n` of its SIM_DO_FAILED.  `answer` is NULL if none has come. */
+static uint32_t kind_of_failure(outside_node *n, const sim_json *answer)
+{
+    const bool says_so = answer && *outside_text(n->child, answer, "failed", NULL);
+    if (says_so && outside_yes(n->child, answer, "deadlock"))
+        return SIM_FAILED_DEADLOCK;
+    if (outside_child_hung(n->child))
+        return SIM_FAILED_HUNG;
+    const bool is_deliberate = (says_so || outside_child_gave_up(n->child)) &&
+                               !tells_bad_access(outside_child_trouble(n->child));
+    return is_deliberate ? 0 : SIM_FAILED_FAULT;
+}
+
 /* The child is to blame: that is all there is to do, and the node is as it was before. */
-static void give_up(outside_node *n, const sim_view *before, bool is_deadlock)
+static void give_up(outside_node *n, const sim_view *before, const sim_json *answer)
 {
     n->out.view = *before;
     n->out.todo = (sim_actions){0};
@@ -694,9 +721,7 @@ static void give_up(outside_node *n, const sim_view *before, bool is_deadlock)
                     n->cluster->names[n->config.id], trouble + line);
     sim_action *failed = sim_outbox_add(&n->out, SIM_DO_FAILED);
     failed->text = sim_arena_text(&n->step, text.at, text.len);
-    failed->n = outside_child_hung(n->child) ? SIM_FAILED_HUNG : 0;
-    if (is_deadlock)
-        failed->n = SIM_FAILED_DEADLOCK;
+    failed->n = kind_of_failure(n, answer);
     failed->index = outside_child_contradiction(n->child);
     sim_text_free(&text);
 }
@@ -784,7 +809,9 @@ void outside_ask(outside_node *n)
         check_answer(n, answer);
         outside_correct(n, answer);
         read_answer(n, answer);
+        if (outside_child_is_well(n->child))
+            check_contract(n);
     }
     if (!outside_child_is_well(n->child))
-        give_up(n, &before, answer && reports_deadlock(n, answer));
+        give_up(n, &before, answer);
 }

@@ -112,7 +112,7 @@ static audit_node *node_of(const void *self)
 /* guard.c does the same for a plug-in, and says why it must be the first boot. */
 static bool crashes_in_first_boot(const audit_call *call, const sim_action *failed)
 {
-    return call->starts && !running.has_booted && !failed->index && !failed->n &&
+    return call->starts && !running.has_booted && !failed->index &&
            outside_is_process(running.table) && outside_process_exited(call->node->self) &&
            outside_stack_stays_in_adapter(failed->text);
 }

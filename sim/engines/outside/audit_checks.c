@@ -303,12 +303,6 @@ static void check_proposal(audit *a, const audit_call *call)
     a->has_accepted |= call->ticket != 0;
     if (a->has_accepted)
         audit_withdraw(a, NULL, BREAKS_REFUSAL);
-    for (const sim_action *s = NULL; (s = next_action(call, s, SIM_DO_ACCEPT));)
-        if (s->ticket == call->ticket && n->last == call->last_before + 1 &&
-            (s->point.index != index || s->point.term != n->view.term))
-            audit_note(a, n, CONTRADICTS_ACCEPT,
-                       "%s accepts a command as " ENTRY_ID ", but appends it as " ENTRY_ID,
-                       n->name, s->point.index, s->point.term, index, n->view.term);
     const sim_action *refusal = next_action(call, NULL, SIM_DO_REFUSE);
     if (refusal && refusal->ticket == call->ticket &&
         strcmp(refusal->text, "not_leader") == 0 && n->view.role == SIM_LEADER &&

@@ -15,6 +15,11 @@ static bool is_fault(int signal)
     return *fault != 0;
 }
 
+bool outside_signal_is_deliberate(int signal)
+{
+    return signal == SIGABRT || signal == SIGILL || signal == SIGTRAP;
+}
+
 outside_culprit outside_culprit_of(const outside_evidence *e, int signal, bool sanitized)
 {
     if (signal && !is_fault(signal))

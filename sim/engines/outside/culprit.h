@@ -33,6 +33,9 @@ typedef struct outside_evidence {
 /* The signals with which a bug ends a process.  0 follows the last. */
 extern const int outside_fault_signals[];
 
+/* Whether code raises the signal on purpose, as abort() and __builtin_trap() do. */
+bool outside_signal_is_deliberate(int signal);
+
 /* Judges a process that has ended outside any watched call of an engine.  `signal`: the one
  * that ended it, or 0 for an exit that Wavetank did not ask for.  `sanitized`: a sanitizer may
  * have caused that exit. */

@@ -1,8 +1,8 @@
 /* entries.c - what went to the library and is found again when it comes back.
  *
  * A command goes as a text that begins with a number of its own, "17 add 1", and the library
- * keeps it as it is: so its place is known when it comes into a log, and a library that changes
- * or doubles a command is caught.  Of a snapshot the library has a text only. */
+ * keeps it as it is: so it is found again when it comes into a log, also among equal commands.
+ * Of a snapshot the library has a text only. */
 #include "sim/base/hash.h"
 #include "sim/engines/outside/inner.h"
 #include "sim/membership.h"
@@ -98,7 +98,7 @@ const outside_entry *outside_proposal_of(const outside_cluster *c, const char *d
 }
 
 static outside_entry *find_command(outside_node *n, const char *data, size_t len,
-                                   sim_entry_id at, const outside_carrier *carrier)
+                                   sim_entry_id at)
 {
     const outside_cluster *c = n->cluster;
     const char *name = c->names[n->config.id];
@@ -131,26 +131,7 @@ static outside_entry *find_command(outside_node *n, const char *data, size_t len
     }
     if (!e->at.index)
         e->at = at;
-    if (e->at.index == at.index && e->at.term == at.term)
-        return e;
-    if (carrier) {
-        outside_child_blame(n->child,
-                            "sends %s from %s with prev %" PRIu64 "@%" PRIu64
-                            ", which puts the entry '%s' at %" PRIu64 "@%" PRIu64
-                            ", but that entry is %" PRIu64 "@%" PRIu64,
-                            carrier->type, name, carrier->prev.index, carrier->prev.term, data,
-                            at.index, at.term, e->at.index, e->at.term);
-        return NULL;
-    }
-    outside_child_blame(n->child,
-                        "gives %s the entry '%s' at %" PRIu64 "@%" PRIu64
-                        ", and it stands at %" PRIu64 "@%" PRIu64 " already%s",
-                        name, data, at.index, at.term, e->at.index, e->at.term,
-                        sim_json_same(n->call, "receive")
-                            ? "\nOne write would take effect twice. The network can repeat a "
-                              "message, so a leader must take a forwarded command only once."
-                            : "");
-    return NULL;
+    return e;
 }
 
 /* ---- changes of members --------------------------------------------------------------------
@@ -210,8 +191,7 @@ static outside_entry *find_change(outside_node *n, const char *data, size_t len,
 
 static const char *const kinds[] = {"command", "noop", "config", NULL};
 
-static bool find_entry(outside_node *n, const sim_json *e, uint64_t index,
-                       const outside_carrier *carrier, sim_entry *out)
+static bool find_entry(outside_node *n, const sim_json *e, uint64_t index, sim_entry *out)
 {
     size_t len;
     const char *kind = outside_text(n->child, e, "kind", NULL);
@@ -220,7 +200,7 @@ static bool find_entry(outside_node *n, const sim_json *e, uint64_t index,
     const size_t k = *kind ? outside_word(kind, kinds) : 0;
     const outside_entry *found = NULL;
     if (k == 0)
-        found = find_command(n, data, len, at, carrier);
+        found = find_command(n, data, len, at);
     else if (k == 2)
         found = find_change(n, data, len, sim_json_get(e, "members"), at);
     else if (k == 1)
@@ -238,14 +218,14 @@ static bool find_entry(outside_node *n, const sim_json *e, uint64_t index,
 }
 
 const sim_entry *outside_find_entries(outside_node *n, const sim_json *list, uint64_t index,
-                                      const outside_carrier *carrier, uint32_t *count)
+                                      uint32_t *count)
 {
     *count = 0;
     if (!list->first)
         return NULL;
     sim_entry *out = sim_arena_take(&n->step, list->n * sizeof *out);
     const sim_json *e = list->first;
-    for (; e && find_entry(n, e, index + *count, carrier, &out[*count]); e = e->next)
+    for (; e && find_entry(n, e, index + *count, &out[*count]); e = e->next)
         ++*count;
     return out;
 }

@@ -12,13 +12,15 @@
  *     process.c    the engine's functions: each is a call of the protocol
  *
  * docs/engine_protocol.md is the protocol.  A value that is not as it says there blames the
- * child, and the reading goes on with nothing in its place: the run ends with this call. */
+ * child, and the reading goes on with nothing in its place: the run ends with this call.
+ * These files only decode.  contract.h checks the result, as it does for a plug-in. */
 #ifndef SIM_ENGINES_OUTSIDE_INNER_H
 #define SIM_ENGINES_OUTSIDE_INNER_H
 #include "sim/base/hints.h"
 #include "sim/base/json.h"
 #include "sim/engine.h"
 #include "sim/engines/outside/child.h"
+#include "sim/engines/outside/contract.h"
 #include "sim/engines/outside/outside.h"
 #include "sim/outbox.h"
 
@@ -81,6 +83,7 @@ typedef struct outside_cluster {
     outside_entry *changes[OUTSIDE_BUCKETS];      /* of the members, by index */
     outside_snapshot *snapshots[OUTSIDE_BUCKETS]; /* by hash */
     const char *kept[OUTSIDE_BUCKETS];            /* texts, by hash */
+    outside_commands commands;
     sim_text line;                                /* the call that is written */
     bool logs;         /* the run keeps the program's standard error */
     bool remembers;    /* answers may come from remembered.c */
@@ -106,6 +109,7 @@ typedef struct outside_node {
     sim_membership base_members; /* of the snapshot that the log begins behind */
     outside_place *log;
     size_t log_capacity;
+    outside_call checked;                /* for contract.h */
     const char *call;                    /* the running one */
     uint64_t ticket;                     /* that it is about; 0: none */
     sim_entry_id snapshot;               /* that it gives */
@@ -229,15 +233,9 @@ size_t outside_word(const char *word, const char *const *words);
 /* A command gets a number by which it is found again. */
 const outside_entry *outside_propose(outside_cluster *c, const sim_entry *e, uint64_t ticket,
                                      sim_id asked);
-/* The message in which a library gives entries. */
-typedef struct outside_carrier {
-    const char *type;
-    sim_entry_id prev;
-} outside_carrier;
-/* Entries that the library gives, the first at index.  `carrier` is NULL if they are in no
- * message.  Valid until the next call. */
+/* Entries that the library gives, the first at index.  Valid until the next call. */
 const sim_entry *outside_find_entries(outside_node *n, const sim_json *list, uint64_t index,
-                                      const outside_carrier *carrier, uint32_t *count);
+                                      uint32_t *count);
 /* The other way round. */
 void outside_put_entries(outside_cluster *c, const sim_entry *entries, const sim_extra *extras,
                          uint64_t count);

@@ -19,7 +19,7 @@ typedef struct message {
     const char *why; /* of a refusal, or NULL */
 } message;
 
-enum { TYPES_MAX = 200, TYPE_BYTES_MAX = 512 }; /* without entries and raw bytes */
+enum { TYPE_BYTES_MAX = 512 }; /* without entries and raw bytes */
 
 /* ---- the table --------------------------------------------------------------------------- */
 
@@ -156,7 +156,7 @@ bool outside_read_messages(outside_child *c, const sim_json *greeting, sim_engin
     const bool named = messages->kind == SIM_JSON_OBJECT;
     const bool has_aliases = aliases->kind == SIM_JSON_OBJECT && aliases->n;
     const size_t n = named ? messages->n + (has_aliases ? aliases->n : 0) : 0;
-    if (!named || n > TYPES_MAX) {
+    if (!named || n > OUTSIDE_TYPES_MAX) {
         outside_child_blame(c, n ? "greets with too many types of messages"
                                  : "greets without 'messages', the types that it sends");
         return false;
@@ -207,8 +207,7 @@ static const sim_entry *set_value(outside_node *n, const sim_json *a,
         set_members(n, sim_json_get(a, v->name), at, out->bytes + v->beside);
     } else {
         const sim_entry_id prev = *(sim_entry_id *)(void *)(out->bytes + v->beside);
-        const outside_carrier carrier = {outside_text(n->child, a, "type", NULL), prev};
-        return outside_find_entries(n, sim_json_get(a, v->name), prev.index + 1, &carrier,
+        return outside_find_entries(n, sim_json_get(a, v->name), prev.index + 1,
                                     (uint32_t *)(void *)at);
     }
     return NULL;
@@ -223,27 +222,13 @@ static const void *value_of(const sim_message_type *t, const made *m, const char
     return v->kind != SIM_VALUE_RAW ? m->bytes + v->offset : NULL;
 }
 
-static bool is_yes(const sim_message_type *t, const made *m, const char *name)
+/* A message that promises nothing may carry any part of its sender's log. */
+static sim_claim claim_of(const outside_node *n, const made *m)
 {
-    const bool *yes = value_of(t, m, name, SIM_VALUE_YESNO);
-    return yes && *yes;
-}
-
-/* With the names of the thesis an answer promises what it does there: no crash may take back
- * the vote or the entries that a node has told others it has (3.4, 3.8).  Of others nobody
- * knows; and leaders and candidates that speak before they write are found when they are
- * elected again. */
-static sim_claim claim_of(const outside_node *n, const sim_message_type *t, const made *m)
-{
-    const uint64_t *match = value_of(t, m, "match", SIM_VALUE_NUMBER);
-    if (sim_json_same(t->name, "RequestVoteReply") && is_yes(t, m, "granted") &&
-        !is_yes(t, m, "pre_vote"))
-        return (sim_claim){.kind = SIM_CLAIM_VOTE, .who = m->m.head.to};
-    if (sim_json_same(t->name, "AppendEntriesReply") && is_yes(t, m, "ok") && match && *match)
-        return (sim_claim){.kind = SIM_CLAIM_HOLDS, .last = *match};
-    return (sim_claim){.kind = SIM_CLAIM_FUTURE,
-                       .first = n->out.view.first,
-                       .last = UINT64_MAX}; /* of its log */
+    const sim_claim promise = sim_message_standard_claim(n->config.engine, &m->m.head);
+    if (promise.kind != SIM_CLAIM_NONE)
+        return promise;
+    return (sim_claim){.kind = SIM_CLAIM_FUTURE, .first = n->out.view.first, .last = UINT64_MAX};
 }
 
 sim_claim outside_claim(const sim_message *m)
@@ -275,8 +260,6 @@ sim_message *outside_message(outside_node *n, const sim_json *a)
                       .from = n->config.id,
                       .to = outside_name(n->child, sim_json_get(a, "to"), n->cluster->names),
                       .term = outside_number(n->child, a, "term")};
-    if (!m.m.head.to)
-        outside_child_blame(n->child, "sends a %s to nobody", name);
     const sim_entry *entries = NULL;
     uint32_t entries_n = 0;
     for (const sim_message_value *v = t->values; v->kind != SIM_VALUE_RAW; v++) {
@@ -292,7 +275,7 @@ sim_message *outside_message(outside_node *n, const sim_json *a)
         return NULL;
     const size_t entries_bytes = entries_n * sizeof *entries;
     m.m.raw_n = (uint32_t)raw_n;
-    m.m.claim = claim_of(n, t, &m);
+    m.m.claim = claim_of(n, &m);
     const sim_json *why =
         sim_json_get(a, "why"); /* unless a value of the message has that name */
     if (why->kind == SIM_JSON_TEXT && *why->text && !value_of(t, &m, "why", SIM_VALUE_POINT))
@@ -317,8 +300,10 @@ static void put_entries(outside_cluster *c, const message *m, const sim_entry *e
         known = sim_alloc(n * sizeof *known);
         for (uint32_t i = 0; i < n; i++) {
             known[i] = entries[i];
-            if (entries[i].kind == SIM_ENTRY_COMMAND)
+            if (entries[i].kind == SIM_ENTRY_COMMAND) {
                 known[i] = outside_propose(c, &entries[i], 0, 0)->entry;
+                outside_commands_add(&c->commands, 0, &known[i]);
+            }
             known[i].term = entries[i].term;
         }
     }

@@ -5,6 +5,7 @@
 #include "sim/engine_modes.h"
 #include "sim/engine_settings.h"
 #include "sim/engines/outside/backtrace.h"
+#include "sim/engines/outside/contract.h"
 #include "sim/engines/outside/guard.h"
 #include "sim/engines/outside/outside.h"
 #include "sim/os/os.h"
@@ -14,7 +15,7 @@
 #include <stdio.h>
 #include <string.h>
 
-enum { TYPES_MAX = 256, VALUES_BYTES_MAX = 512 };
+enum { VALUES_BYTES_MAX = 512 };
 
 const sim_engine *outside_fail(sim_error *error, const char *hint, const char *format, ...)
 {
@@ -66,7 +67,7 @@ static const sim_message_value *misnamed(const sim_message_type *type)
 static const sim_engine *check_types(const char *path, const sim_engine *e, sim_error *error)
 {
     static const char hint[] = "sim/engine.h says what a type and its values are";
-    if (e->type_count > TYPES_MAX)
+    if (e->type_count > OUTSIDE_TYPES_MAX)
         return outside_fail(error, hint, "%s: %u types of messages are too many", path,
                             e->type_count);
     for (uint32_t i = 0; i < e->type_count; i++) {

@@ -1,5 +1,5 @@
-/* values.c - checks the node IDs, enums and counts that a plug-in gives (see values.h). */
-#include "sim/engines/outside/values.h"
+/* contract.c - checks the node IDs, enums and counts of an answer (see contract.h). */
+#include "sim/engines/outside/contract.h"
 
 #include <inttypes.h>
 #include <stdarg.h>
@@ -16,8 +16,20 @@ SIM_COLD static bool refuse(outside_call *c, const char *rest, const char *forma
     va_start(args, format);
     sim_text_vformat(&c->mistake, format, args);
     va_end(args);
-    sim_text_format(&c->mistake, " in %s() of %s%s", c->function, c->node, rest);
+    if (!c->is_program)
+        sim_text_format(&c->mistake, " in %s() of %s", c->function, c->node);
+    sim_text_put(&c->mistake, rest);
     return false;
+}
+
+outside_call outside_call_of(const sim_engine *engine, const sim_engine_config *config,
+                             outside_commands *commands)
+{
+    outside_call call = {
+        .engine = engine, .commands = commands, .node = config->names[config->id]};
+    while (config->names[call.nodes + 1])
+        call.nodes++;
+    return call;
 }
 
 /* ---- nodes and roles ------------------------------------------------------------------- */
@@ -55,7 +67,7 @@ static inline bool check_role(outside_call *c, unsigned role)
            refuse(c, ": sim_role has no such value", "reports the role %u", role);
 }
 
-bool outside_check_view(outside_call *c, const sim_view *v, sim_catch_up catch_up)
+static bool check_view(outside_call *c, const sim_view *v, sim_catch_up catch_up)
 {
     return check_role(c, v->role) && check_node(c, "votes for", v->vote) &&
            check_node(c, "reports as its leader", v->leader) &&
@@ -118,6 +130,8 @@ static bool check_message(outside_call *c, const sim_message *m)
     if (!has_receiver || m->from > c->nodes) {
         c->may_be_true = true;
         sim_text_format(&c->mistake, "sends a %.40s ", type->name);
+        if (c->is_program)
+            return refuse(c, "", "to nobody");
         return has_receiver ? refuse_node(c, "from", m->from) : refuse_node(c, "to", m->to);
     }
     if (m->bytes < type->bytes || m->bytes > OUTSIDE_BYTES_MAX) {
@@ -133,12 +147,13 @@ static bool check_message(outside_call *c, const sim_message *m)
 
 /* ---- actions --------------------------------------------------------------------------- */
 
-/* The cluster indexes its timers by that number, and asserts that it can choose a delay. */
+/* The cluster indexes its timers by that number, and asserts that it can choose a delay.  A delay
+ * that comes from a negative number would overflow the node's clock. */
 static bool check_timer(outside_call *c, const sim_action *a)
 {
     if (a->timer >= SIM_TIMER_COUNT)
         return refuse(c, ": known are election, heartbeat", "names the timer %u", a->timer);
-    return a->kind != SIM_DO_ARM || a->min <= a->max ||
+    return a->kind != SIM_DO_ARM || (a->min <= a->max && a->max <= INT64_MAX / 2) ||
            refuse(c, "", "asks for a timer of at least %" PRIu64 " and at most %" PRIu64 " us",
                   a->min, a->max);
 }
@@ -171,10 +186,23 @@ static bool check_refusal(outside_call *c, const sim_action *a)
 
 static bool check_stop(outside_call *c, const sim_thread_stop *stop)
 {
-    if (!c->engine->preempt)
-        return refuse(c, ", but has no preempt()", "stops a thread");
+    if (!c->engine->preempt) {
+        c->contradiction = CONTRADICTS_DECLARATION;
+        return refuse(c,
+                      c->is_program ? ", but has no 'preempt' in the greeting's 'can'"
+                                    : ", but has no preempt()",
+                      "stops a thread");
+    }
     return (stop && (stop->stack || !stop->stack_n)) ||
            refuse(c, "", "stops a thread, and its description or its stack is NULL");
+}
+
+static bool check_no_place(outside_call *c)
+{
+    if (strcmp(c->function, "preempt") == 0)
+        return true;
+    c->contradiction = CONTRADICTS_ANSWER;
+    return refuse(c, ", but was not asked for 'preempt'", "says 'no_place'");
 }
 
 static bool check_action(outside_call *c, const sim_action *a)
@@ -204,7 +232,7 @@ static bool check_action(outside_call *c, const sim_action *a)
     case SIM_DO_PREEMPTED:
         return check_stop(c, a->stop);
     case SIM_DO_NO_PLACE:
-        return c->engine->preempt || refuse(c, ", but has no preempt()", "finds no place");
+        return check_no_place(c);
     case SIM_DO_TRUNCATE: /* the checkers judge indexes, and an unknown ticket is ignored */
     case SIM_DO_COMMIT:
     case SIM_DO_ACCEPT:
@@ -218,7 +246,7 @@ static bool check_action(outside_call *c, const sim_action *a)
     return true; /* the cluster skips a kind that it does not know */
 }
 
-bool outside_check_actions(outside_call *c, const sim_actions *todo)
+static bool check_actions(outside_call *c, const sim_actions *todo)
 {
     if (!todo)
         return refuse(c, "", "returns NULL from outbox()");
@@ -252,7 +280,7 @@ bool outside_check_meanings(outside_call *c, const sim_actions *todo)
 
 /* ---- reports --------------------------------------------------------------------------- */
 
-bool outside_check_reports(outside_call *c, const sim_library_report *reports, uint32_t n)
+static bool check_reports(outside_call *c, const sim_library_report *reports, uint32_t n)
 {
     if (n > OUTSIDE_BYTES_MAX / sizeof *reports || (n && !reports))
         return refuse(c, reports ? negative : ", and their address is NULL", "makes %u reports",
@@ -264,4 +292,13 @@ bool outside_check_reports(outside_call *c, const sim_library_report *reports, u
             return refuse(c, "", "makes a report with the name NULL");
     }
     return true;
+}
+
+/* ---- the whole answer ------------------------------------------------------------------ */
+
+bool outside_check_answer(outside_call *c, const outside_answer *a)
+{
+    return check_actions(c, a->todo) && check_view(c, a->view, a->catch_up) &&
+           check_reports(c, a->reports, a->reports_n) &&
+           outside_check_commands(c, a->todo, a->view);
 }
