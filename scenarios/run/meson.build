@@ -13,7 +13,7 @@ if check.found()
     dependencies: [run_dep, check]), protocol: 'tap', env: tap, suite: 'run')
   test('line effects', executable('test_line_effects', 'test/test_line_effects.c',
     dependencies: [run_dep, check]), protocol: 'tap', env: tap, suite: ['run', 'once'])
-  foreach fact : ['faults', 'leases', 'options', 'replies']
+  foreach fact : ['elections', 'faults', 'leases', 'options', 'replies']
     test('model ' + fact, executable('test_model_' + fact, 'test/test_model_' + fact + '.c',
       dependencies: [run_dep, check]), protocol: 'tap', env: tap, suite: ['run', 'once'])
   endforeach

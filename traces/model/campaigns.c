@@ -1,0 +1,222 @@
+/* campaigns.c - finds where each campaign begins and ends, and its motive (see elections.h).
+ *
+ * Engines show a campaign in different ways and orders: by a role, by a vote for itself, or
+ * only by their requests.  A candidate that tries again changes no role.  So each of these
+ * signs begins a campaign, unless it fits the one that is open. */
+#include "traces/model/election_reader.h"
+
+#include <assert.h>
+
+static trace_campaign *open_campaign(const elector *s)
+{
+    return s->campaign && !s->campaign->ended ? s->campaign : NULL;
+}
+
+static void end_campaign(elector *s, const trace_event *e)
+{
+    if (open_campaign(s))
+        s->campaign->ended = e;
+}
+
+/* ---- motives ---- */
+
+/* A timer that expires by itself has the step that set it as its cause, and that may be an
+ * earlier command. */
+static bool is_fired_by_command(const trace_elections *a, const trace_event *timer)
+{
+    const sim_verb verb = trace_verb(a->command);
+    return a->command && timer->cause == a->command->seq && verb != SIM_VERB_ADVANCE &&
+           verb != SIM_VERB_AWAIT && verb != SIM_VERB_NEVER;
+}
+
+static void find_missed_leader(const trace_elections *a, trace_campaign *c)
+{
+    const trace_elector *s = &a->electors[c->node].shown;
+    const bool has_led_since = s->heard && s->office && s->office->began > s->heard;
+    c->heard = has_led_since ? NULL : s->heard;
+    c->missed = c->heard && s->followed && !s->followed->ended ? s->followed : a->office;
+    if (!c->missed)
+        return;
+    const trace_event *began = c->missed->began;
+    c->silence = silence_of_leader(a, c->missed, c->node,
+                                   c->heard && c->heard > began ? c->heard : began);
+}
+
+static void find_motive(const trace_elections *a, trace_campaign *c)
+{
+    const trace_event *input = c->trigger = input_behind(a->t, c->began);
+    if (!input)
+        return;
+    if (is_timeout_now(input, SIM_EVENT_DELIVER)) {
+        c->motive = TRACE_MOTIVE_TRANSFER;
+    } else if (input->kind == SIM_EVENT_COMMAND) {
+        c->motive = TRACE_MOTIVE_COMMAND;
+    } else if (input->kind == SIM_EVENT_TIMER && is_fired_by_command(a, input)) {
+        c->motive = TRACE_MOTIVE_COMMAND;
+        c->trigger = a->command;
+    } else if (input->kind == SIM_EVENT_TIMER) {
+        c->motive = TRACE_MOTIVE_TIMER;
+        find_missed_leader(a, c);
+    }
+}
+
+/* ---- signs ---- */
+
+static trace_campaign *begin_campaign(trace_elections *a, const trace_event *e)
+{
+    elector *s = &a->electors[e->node_id];
+    trace_campaign *c = sim_arena_take(&a->arena, sizeof *c);
+    end_campaign(s, e);
+    *c = (trace_campaign){.node = e->node_id,
+                          .count = ++s->shown.campaigns,
+                          .began = e,
+                          .stood = e,
+                          .votes = sim_one(e->node_id),
+                          .previous = a->campaign};
+    c->first = c->count > 1 ? s->campaign->first : c;
+    find_motive(a, c);
+    s->pre_vote_asked = 0;
+    s->shown.campaign = a->campaign = s->campaign = c;
+    return c;
+}
+
+/* An order to campaign ends a pre-vote, where a quorum of grants continues it. */
+static bool is_new_order(const trace_elections *a, const trace_campaign *c,
+                         const trace_event *e)
+{
+    const trace_event *input = input_behind(a->t, e);
+    return input && input != c->trigger &&
+           (is_timeout_now(input, SIM_EVENT_DELIVER) || input->kind == SIM_EVENT_COMMAND);
+}
+
+/* The event shows that its node stands in this term. */
+static void stand(trace_elections *a, const trace_event *e, uint64_t term)
+{
+    const elector *s = &a->electors[e->node_id];
+    if (s->campaign && s->campaign->term == term &&
+        (!s->restart || s->restart < s->campaign->began))
+        return;
+    trace_campaign *c = open_campaign(s);
+    if (!c || c->term || is_new_order(a, c, e))
+        c = begin_campaign(a, e);
+    c->term = term;
+    c->stood = e;
+    c->votes = sim_one(c->node);
+}
+
+static void read_role(trace_elections *a, elector *s, const trace_event *e)
+{
+    const uint64_t term = a->nodes[e->node_id - 1].term;
+    const sim_role role = e->as->role.to;
+    trace_campaign *c = open_campaign(s);
+    if (role == SIM_PRE_CANDIDATE) {
+        if (!c || c->term || c->began->at_us != e->at_us)
+            begin_campaign(a, e);
+    } else if (role == SIM_CANDIDATE) {
+        if (a->t->foreign) /* it may have no other sign */
+            stand(a, e, term);
+        else if (!c) /* its term may follow */
+            begin_campaign(a, e);
+    } else {
+        if (c && role == SIM_LEADER) {
+            c->won = true;
+            c->term = c->term ? c->term : term;
+        }
+        s->shown.campaigns = role == SIM_LEADER ? 0 : s->shown.campaigns;
+        end_campaign(s, e);
+    }
+}
+
+void campaigns_read(trace_elections *a, const trace_event *e)
+{
+    const trace *t = a->t;
+    elector *s = &a->electors[e->node_id];
+    const trace_node *n = &a->nodes[e->node_id - 1];
+    if (e->kind == SIM_EVENT_ROLE) {
+        read_role(a, s, e);
+    } else if (e->kind == SIM_EVENT_CRASH || e->kind == SIM_EVENT_RESTART) {
+        end_campaign(s, e);
+        s->restart = e->kind == SIM_EVENT_RESTART ? e : s->restart;
+        s->shown.campaigns = 0;
+    } else if (e->kind == SIM_EVENT_VOTE) {
+        if (e->as->vote.candidate == e->node_id && !e->as->vote.leads &&
+            (e->cause || t->foreign)) /* a preset vote has no cause */
+            stand(a, e, n->term);
+    } else if (e->kind == SIM_EVENT_TERM) {
+        if (t->foreign && !t->has[SIM_EVENT_VOTE] && n->role_id == SIM_CANDIDATE)
+            stand(a, e, n->term);
+    } else if (e == s->shown.heard && n->role_id == SIM_FOLLOWER) {
+        end_campaign(s, e); /* some engines send pre-votes as a follower */
+    }
+}
+
+/* ---- requests and replies ---- */
+
+/* A request that waited for a slow disk can leave after the next campaign has begun. */
+static trace_campaign *earlier_campaign(const elector *s, uint64_t term)
+{
+    trace_campaign *c = s->campaign;
+    if (!c || (c->term && c->term <= term))
+        return NULL;
+    const sim_id node = c->node;
+    while (c && (c->node != node || !c->term || c->term > term))
+        c = c->previous;
+    return c && c->term == term && (!s->restart || s->restart < c->began) ? c : NULL;
+}
+
+static void read_request(trace_elections *a, trace_call *call, const trace_event *e)
+{
+    const trace_envelope *m = trace_envelope_of(e);
+    elector *s = &a->electors[e->node_id];
+    const trace_campaign *open = open_campaign(s);
+    if (m->rpc == TRACE_RPC_PRE_VOTE) {
+        if (!open || open->term || sim_has(s->pre_vote_asked, m->head.to))
+            begin_campaign(a, e);
+        s->pre_vote_asked |= sim_one(m->head.to);
+    } else if (m->rpc == TRACE_RPC_VOTE && !m->term_unknown) {
+        call->campaign = earlier_campaign(s, m->head.term);
+        call->is_late = call->campaign != NULL;
+        if (!call->is_late)
+            stand(a, e, m->head.term);
+    } else if (!open) {
+        begin_campaign(a, e);
+    }
+    call->campaign = call->campaign ? call->campaign : s->campaign;
+}
+
+void campaigns_read_call(trace_elections *a, trace_call *call, const trace_event *e)
+{
+    const trace_envelope *asked = trace_envelope_of(call->request.send);
+    if (e == call->request.send &&
+        call == trace_latest_call(a->calls, asked->head.from, asked->head.to, TRACE_CALL_VOTE))
+        read_request(a, call, e);
+    trace_campaign *c = call->campaign;
+    if (!c || e->kind != SIM_EVENT_DELIVER)
+        return;
+    assert(c->node == asked->head.from);
+    call->is_late |= c != a->electors[c->node].campaign;
+    const bool is_of_stage = (asked->rpc == TRACE_RPC_PRE_VOTE) == !c->term;
+    if (e == call->reply.end && trace_envelope_of(e)->answer == TRACE_YES && is_of_stage &&
+        !c->ended && !e->as->message.ignored)
+        c->votes |= sim_one(asked->head.to);
+}
+
+/* ---- terms ---- */
+
+const trace_campaign *trace_term_origin(const trace_elections *a, uint64_t term,
+                                        sim_id messenger)
+{
+    enum { OLDER_MAX = 4 * SIM_NODES_MAX }; /* so that a run of many offices stays linear */
+    const trace_campaign *found = NULL;
+    uint32_t older = 0;
+    for (const trace_campaign *c = a->campaign; term && c && older < OLDER_MAX;
+         c = c->previous) {
+        older += found != NULL;
+        if (c->term != term)
+            continue;
+        if (c->node == messenger)
+            return c;
+        found = found && found->won ? found : c;
+    }
+    return found;
+}

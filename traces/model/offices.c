@@ -1,0 +1,258 @@
+/* offices.c - finds why a leader's office ends (see elections.h).
+ *
+ * The event of a step-down does not say that for every engine.  hashicorp/raft steps down for a
+ * reply with a higher term without adopting that term, and also as a part of shutting down. */
+#include "sim/quorum.h"
+#include "traces/model/election_reader.h"
+#include "traces/model/node_options.h"
+#include "traces/model/typed_fields.h"
+
+#include <assert.h>
+
+/* ---- single events ---- */
+
+/* A pre-vote, and a grant of one, carry a term that nobody has begun (thesis 9.6). */
+static bool brings_term_above(const trace_event *e, uint64_t term)
+{
+    const trace_envelope *m = e && e->kind == SIM_EVENT_DELIVER ? trace_envelope_of(e) : NULL;
+    return m && !m->term_unknown && m->head.term > term &&
+           !(m->kind.topic == SIM_RPC_PRE_VOTE && m->answer != TRACE_NO);
+}
+
+/* The delivery of a term above `term` that has made the node change its role, or NULL.  A node
+ * may ignore a candidate (thesis 4.2.3), so a request counts only if the node reacts to it.  A
+ * reply counts also if the step-down has had to wait, as for a write. */
+static const trace_event *deposing_delivery(const trace *t, const trace_event *role,
+                                            uint64_t term)
+{
+    const trace_event *input = input_behind(t, role);
+    if (brings_term_above(input, term))
+        return input;
+    const trace_event *reply = NULL;
+    for (const trace_event *e = role; e-- > t->events;) {
+        if (e->node_id != role->node_id)
+            continue;
+        if (e->kind == SIM_EVENT_ROLE || e->kind == SIM_EVENT_RESTART)
+            break;
+        if (e->kind == SIM_EVENT_TERM && brings_term_above(input_behind(t, e), term))
+            return input_behind(t, e);
+        if (brings_term_above(e, term) && trace_envelope_of(e)->kind.seems_reply &&
+            !e->as->message.ignored)
+            reply = e;
+    }
+    const bool has_other_cause =
+        input && (input->kind == SIM_EVENT_TIMER || trace_verb(input) == SIM_VERB_STEP_DOWN);
+    return has_other_cause ? NULL : reply;
+}
+
+/* The crash with which the command that has caused the event shuts its node down, or NULL. */
+static const trace_event *shutdown_behind(const trace *t, const trace_event *role)
+{
+    const trace_event *input = input_behind(t, role);
+    if (!input || input->kind != SIM_EVENT_COMMAND)
+        return NULL;
+    for (const trace_event *e = role; e < t->events + t->events_n; e++) {
+        if (e->kind == SIM_EVENT_COMMAND)
+            break;
+        if (e->kind == SIM_EVENT_CRASH && e->node_id == role->node_id)
+            return e->as->lifecycle.how_id == SIM_HOW_SHUTDOWN ? e : NULL;
+    }
+    return NULL;
+}
+
+static uint64_t term_before(const trace *t, const trace_event *event)
+{
+    for (const trace_event *e = event; e-- > t->events;)
+        if (e->node_id == event->node_id && e->delta->changed & SIM_STATE_TERM)
+            return e->delta->term;
+    return 0;
+}
+
+const char *trace_role_reason(const trace *t, const trace_event *role)
+{
+    assert(role->kind == SIM_EVENT_ROLE);
+    const char *why = trace_or_empty(role->as->role.why);
+    if (role->as->role.to != SIM_FOLLOWER || t->foreign || !role->seq ||
+        role->seq > t->events_n || t->events[role->seq - 1].seq != role->seq)
+        return why;
+    role = &t->events[role->seq - 1]; /* the caller may have a copy */
+    if (shutdown_behind(t, role))
+        return "it shuts down";
+    return role->as->role.from == SIM_LEADER && deposing_delivery(t, role, term_before(t, role))
+               ? "heard a higher term"
+               : why;
+}
+
+static bool is_refused(const trace *t, const trace_event *request, uint64_t seq)
+{
+    for (const trace_event *e = request; e < t->events + seq; e++)
+        if (e->kind == SIM_EVENT_RESPONSE && e->as->request.id == request->as->request.id)
+            return e->cause == request->seq && e->as->request.status != SIM_STATUS_OK;
+    return false;
+}
+
+const trace_event *trace_removal_of(const trace *t, uint64_t seq, sim_id node)
+{
+    for (const trace_event *e = t->events + seq; e-- > t->events;) {
+        const trace_event *input = e->kind == SIM_EVENT_REQUEST ? input_behind(t, e) : NULL;
+        const sim_verb verb = trace_verb(input);
+        sim_membership members = {.voters = sim_one(node)};
+        if ((verb == SIM_VERB_REMOVE || verb == SIM_VERB_DEMOTE ||
+             verb == SIM_VERB_RECONFIGURE) &&
+            trace_request_change(t, e, &members) && !sim_has(members.voters, node) &&
+            !is_refused(t, e, seq))
+            return e;
+    }
+    return NULL;
+}
+
+/* ---- the end of an office ---- */
+
+static bool ends(trace_office *o, trace_office_end end, const trace_event *because)
+{
+    if (because) {
+        o->end = end;
+        o->because = because;
+    }
+    return because != NULL;
+}
+
+static bool ends_by_term(const trace_elections *a, trace_office *o)
+{
+    const trace_event *delivery = deposing_delivery(a->t, o->ended, o->term);
+    if (!ends(o, TRACE_OFFICE_HIGHER_TERM, delivery))
+        return false;
+    const sim_message *m = &trace_envelope_of(delivery)->head;
+    if (!trace_send_of(a->t, delivery)->as->message.forged)
+        o->rival = trace_term_origin(a, m->term, m->from);
+    const trace_event *order = o->rival && o->rival->motive == TRACE_MOTIVE_TRANSFER
+                                   ? trace_send_of(a->t, o->rival->trigger)
+                                   : NULL;
+    if (order && order->node_id == o->leader && order > o->began)
+        ends(o, TRACE_OFFICE_TRANSFER, order);
+    return true;
+}
+
+static bool ends_by_removal(const trace_elections *a, trace_office *o)
+{
+    if (a->t->foreign || sim_has(a->nodes[o->leader - 1].members.voters, o->leader))
+        return false;
+    o->end = TRACE_OFFICE_REMOVED;
+    o->because = trace_removal_of(a->t, o->ended->seq, o->leader);
+    return true;
+}
+
+/* Some libraries step down in the same step in which they hand over. */
+static const trace_event *order_in_step(const trace *t, const trace_event *role)
+{
+    for (const trace_event *e = t->events + role->cause;
+         role->cause && e < t->events + t->events_n && e->node_id == role->node_id; e++)
+        if (is_timeout_now(e, SIM_EVENT_SEND) && input_behind(t, e) == input_behind(t, role))
+            return e;
+    return NULL;
+}
+
+/* Its latest reply from the voter in this office, or else its election. */
+static const trace_event *last_contact(const trace_elections *a, const trace_office *o,
+                                       sim_id voter)
+{
+    const uint32_t replies = TRACE_REPLIES(TRACE_RPC_APPEND) |
+                             TRACE_REPLIES(TRACE_RPC_SNAPSHOT) |
+                             TRACE_REPLIES(TRACE_RPC_OTHER) | TRACE_REQUESTS(TRACE_RPC_OTHER);
+    const trace_event *heard = trace_model_heard(a->model, o->leader, voter, replies);
+    return heard && heard > o->began ? heard : o->began;
+}
+
+/* The latest event from which on it has heard a quorum. */
+static const trace_event *last_quorum(const trace_elections *a, const trace_office *o)
+{
+    const sim_membership *members = &a->nodes[o->leader - 1].members;
+    const sim_set peers = (members->voters | members->outgoing) & ~sim_one(o->leader);
+    const trace_event *latest = o->began;
+    if (sim_is_quorum(sim_one(o->leader), members->voters, members->outgoing, false))
+        return o->ended;
+    for (sim_id id = 0; (id = sim_next(peers, id));) {
+        const trace_event *from = last_contact(a, o, id);
+        sim_set since = sim_one(o->leader);
+        for (sim_id other = 0; from > latest && (other = sim_next(peers, other));)
+            since |= last_contact(a, o, other) >= from ? sim_one(other) : 0;
+        if (sim_is_quorum(since, members->voters, members->outgoing, false))
+            latest = from;
+    }
+    return latest;
+}
+
+/* Libraries wait between half of the shortest election timeout and the longest (thesis 6.2). */
+static bool ends_without_quorum(trace_elections *a, trace_office *o)
+{
+    const trace_event *input = input_behind(a->t, o->ended);
+    const trace_event *quorum = last_quorum(a, o);
+    if (!input || input->kind != SIM_EVENT_TIMER || a->t->foreign ||
+        2 * (o->ended->at_us - quorum->at_us) <
+            trace_model_options(a->model, o->leader)->election_timeout.low)
+        return false;
+    const sim_membership *members = &a->nodes[o->leader - 1].members;
+    const sim_set peers = (members->voters | members->outgoing) & ~sim_one(o->leader);
+    trace_silence *unheard =
+        sim_arena_take(&a->arena, (sim_count(peers) + 1) * sizeof *unheard);
+    for (sim_id id = 0; (id = sim_next(peers, id));)
+        if (last_contact(a, o, id) <= quorum)
+            unheard[o->unheard_n++] = silence_of_voter(a, o, id, last_contact(a, o, id));
+    o->unheard = unheard;
+    return ends(o, TRACE_OFFICE_LOST_QUORUM, quorum);
+}
+
+static void explain_step_down(trace_elections *a, trace_office *o)
+{
+    const trace_event *input = input_behind(a->t, o->ended);
+    const trace_event *failing =
+        trace_model_fault(a->model, TRACE_FAULT_APP_FAILS, o->leader, 0);
+    if (ends(o, TRACE_OFFICE_SHUTDOWN, shutdown_behind(a->t, o->ended)) ||
+        ends(o, TRACE_OFFICE_STEP_DOWN,
+             trace_verb(input) == SIM_VERB_STEP_DOWN ? input : NULL) ||
+        ends_by_term(a, o) || ends_without_quorum(a, o) || ends_by_removal(a, o) ||
+        ends(o, TRACE_OFFICE_APP_FAILED, failing) ||
+        ends(o, TRACE_OFFICE_TRANSFER, order_in_step(a->t, o->ended)))
+        return;
+    o->end = TRACE_OFFICE_UNEXPLAINED;
+}
+
+static void explain_stop(const trace_elections *a, trace_office *o)
+{
+    const trace_event *e = o->ended;
+    const trace_fault *down =
+        trace_model_latest_fault(a->model, TRACE_FAULT_DOWN, o->leader, 0);
+    if (e->kind == SIM_EVENT_CRASH && e->as->lifecycle.how_id == SIM_HOW_SHUTDOWN)
+        ends(o, TRACE_OFFICE_SHUTDOWN, e);
+    else
+        ends(o, TRACE_OFFICE_CRASH,
+             down && down->set == e && down->because ? down->because : e);
+}
+
+static void begin_office(trace_elections *a, elector *s, const trace_event *e)
+{
+    trace_office *o = sim_arena_take(&a->arena, sizeof *o);
+    *o = (trace_office){.leader = e->node_id,
+                        .term = a->nodes[e->node_id - 1].term,
+                        .campaign = s->campaign && s->campaign->ended == e ? s->campaign : NULL,
+                        .began = e,
+                        .previous = a->office};
+    a->office = s->shown.office = s->office = o;
+}
+
+void offices_read(trace_elections *a, const trace_event *e)
+{
+    elector *s = &a->electors[e->node_id];
+    const bool is_stop = e->kind == SIM_EVENT_CRASH || e->kind == SIM_EVENT_RESTART;
+    if (!is_stop && e->kind != SIM_EVENT_ROLE)
+        return;
+    if (s->office && !s->office->ended) {
+        s->office->ended = e;
+        if (is_stop)
+            explain_stop(a, s->office);
+        else
+            explain_step_down(a, s->office);
+    }
+    if (!is_stop && e->as->role.to == SIM_LEADER)
+        begin_office(a, s, e);
+}

@@ -1,0 +1,109 @@
+/* quiet_timers.c - see quiet_timers.h. */
+#include "traces/model/quiet_timers.h"
+#include "traces/model/contacts.h"
+#include "traces/model/election_reader.h"
+#include "traces/model/node_options.h"
+
+#include <assert.h>
+
+typedef struct restarts { /* of a timer, if one reason is right */
+    trace_quiet_timer why;
+    uint64_t last_us, longest_gap_us;
+} restarts;
+
+static void restart_at(restarts *r, uint64_t at_us)
+{
+    if (at_us - r->last_us > r->longest_gap_us)
+        r->longest_gap_us = at_us - r->last_us;
+    r->last_us = at_us;
+}
+
+static void add_restart(restarts *r, const trace_event *e, sim_id sender)
+{
+    restart_at(r, e->at_us);
+    r->why.senders |= sim_one(sender);
+    r->why.shown = r->why.count++ ? r->why.shown : e;
+}
+
+static bool hears_leader(const trace_elections *a, sim_id node, uint64_t timeout_us)
+{
+    const trace_elector *s = &a->electors[node].shown;
+    const trace_office *office = s->followed;
+    return office && !office->ended && !s->campaigns &&
+           a->nodes[node - 1].term == office->term &&
+           trace_node_of(a->t, a->nodes[node - 1].leader) + 1 == office->leader &&
+           trace_model_at_us(a->model) - s->heard->at_us < timeout_us &&
+           !a->nodes[office->leader - 1].paused &&
+           !trace_model_fault(a->model, TRACE_FAULT_CUT, office->leader, node) &&
+           !trace_model_fault(a->model, TRACE_FAULT_LINK_HELD, office->leader, node);
+}
+
+/* The candidate whose request has brought the node into this term, if it got no vote; or 0. */
+static sim_id refused_candidate(const trace_elections *a, const trace_event *term)
+{
+    const trace_event *input = input_behind(a->t, term);
+    if (!input || input->kind != SIM_EVENT_DELIVER ||
+        !sim_is_request(trace_envelope_of(input)->kind, SIM_RPC_VOTE))
+        return 0;
+    const trace_event *end = a->t->events + trace_model_seq(a->model);
+    for (const trace_event *e = term; e < end && e->node_id == term->node_id; e++)
+        if (e->kind == SIM_EVENT_VOTE && e->as->vote.candidate && e->cause == term->cause)
+            return 0;
+    return trace_envelope_of(input)->head.from;
+}
+
+/* Whether the timer had to fire on time if nothing restarted it. */
+static bool keeps_time(const trace_elections *a, sim_id node, uint64_t since)
+{
+    const trace_fault *pause = trace_model_latest_fault(a->model, TRACE_FAULT_PAUSED, node, 0);
+    const trace_event *fired = trace_model_firing(a->model, node, SIM_TIMER_ELECTION, false);
+    return (!pause || (pause->ended && pause->ended->seq <= since)) &&
+           (!fired || fired->seq <= since) &&
+           !trace_model_fault(a->model, TRACE_FAULT_CLOCK_SKEWED, node, 0) &&
+           !trace_model_fault(a->model, TRACE_FAULT_CLOCK_DRIFTS, node, 0);
+}
+
+static uint64_t later(uint64_t seq, const trace_event *e)
+{
+    return e && e->seq > seq ? e->seq : seq;
+}
+
+trace_quiet_timer trace_why_timer_is_quiet(const trace_elections *a, sim_id node,
+                                           uint64_t since)
+{
+    assert(node && !a->nodes[node - 1].crashed && since <= trace_model_seq(a->model));
+    const elector *s = &a->electors[node];
+    const uint64_t timeout_us = trace_model_options(a->model, node)->election_timeout.high;
+    if (hears_leader(a, node, timeout_us))
+        return (trace_quiet_timer){TRACE_QUIET_LEADER, sim_one(s->shown.followed->leader),
+                                   .shown = s->shown.heard};
+    since = later(later(since, s->shown.heard), s->restart);
+    since = later(later(since, s->campaign ? s->campaign->stood : NULL),
+                  s->office ? s->office->ended : NULL);
+    const uint64_t from_us = since ? a->t->events[since - 1].at_us : 0;
+    const uint64_t now_us = trace_model_at_us(a->model);
+    restarts votes = {.why.reason = TRACE_QUIET_VOTES, .last_us = from_us};
+    restarts refusals = {.why.reason = TRACE_QUIET_REFUSALS, .last_us = from_us};
+    for (uint64_t i = since; i < trace_model_seq(a->model); i++) {
+        const trace_event *e = &a->t->events[i];
+        if (e->node_id != node)
+            continue;
+        if (e->kind == SIM_EVENT_VOTE && e->as->vote.candidate && !e->as->vote.leads &&
+            e->as->vote.candidate != node && e->cause) {
+            add_restart(&votes, e, e->as->vote.candidate);
+            restart_at(&refusals, e->at_us);
+        } else if (e->kind == SIM_EVENT_TERM && refused_candidate(a, e)) {
+            add_restart(&refusals, e, refused_candidate(a, e));
+        }
+    }
+    restart_at(&votes, now_us);
+    restart_at(&refusals, now_us);
+    if (votes.why.count && votes.longest_gap_us <= timeout_us)
+        return votes.why;
+    if (now_us - from_us <= timeout_us)
+        return (trace_quiet_timer){.reason = TRACE_QUIET_NOT_DUE};
+    if (refusals.why.count && refusals.longest_gap_us <= timeout_us &&
+        keeps_time(a, node, since))
+        return refusals.why;
+    return (trace_quiet_timer){.reason = TRACE_QUIET_UNEXPLAINED};
+}

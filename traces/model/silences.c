@@ -1,0 +1,148 @@
+/* silences.c - finds why one node has not heard another since some event (see elections.h).
+ *
+ * The fault may be over when the timer expires, so the faults in force are not enough.  A cut
+ * that was healed a moment ago is the reason if it has lost a message, and otherwise not. */
+#include "traces/model/election_reader.h"
+
+enum { CALLS_MAX = 32 }; /* the latest ones, which are examined */
+
+typedef struct search {
+    const trace_elections *a;
+    const trace_event *since;
+    trace_silence found;
+} search;
+
+/* Takes the fault if it is in force, or with `also_ended` has been since the last contact. */
+static bool finds(search *s, trace_fault_kind kind, sim_id node, sim_id peer, bool also_ended)
+{
+    const trace_fault *f = trace_model_latest_fault(s->a->model, kind, node, peer);
+    if (!f || !f->set || (f->ended && (!also_ended || f->ended < s->since)))
+        return false;
+    s->found.cause = TRACE_SILENCE_FAULT;
+    s->found.fault = *f;
+    return true;
+}
+
+static bool finds_stop(search *s, sim_id node)
+{
+    return finds(s, TRACE_FAULT_DOWN, node, 0, true) ||
+           finds(s, TRACE_FAULT_PAUSED, node, 0, true);
+}
+
+static bool finds_closed_link(search *s, sim_id from, sim_id to)
+{
+    return finds(s, TRACE_FAULT_CUT, from, to, false) ||
+           finds(s, TRACE_FAULT_LINK_HELD, from, to, false);
+}
+
+static bool finds_busy_disk(search *s, sim_id node)
+{
+    return trace_model_is_writing(s->a->model, node) &&
+           (finds(s, TRACE_FAULT_DISK_HELD, node, 0, false) ||
+            finds(s, TRACE_FAULT_DISK_SLOW, node, 0, false));
+}
+
+static bool finds_wrong_clock(search *s, sim_id node)
+{
+    return finds(s, TRACE_FAULT_CLOCK_SKEWED, node, 0, false) ||
+           finds(s, TRACE_FAULT_CLOCK_DRIFTS, node, 0, false);
+}
+
+/* Of the leader's calls after the last one that got through, the latest that was lost or held,
+ * or else the oldest in flight.  needs_reply: a call has got through when its reply has. */
+static trace_leg missing_message(const search *s, const trace_office *office, sim_id peer,
+                                 bool needs_reply)
+{
+    trace_leg oldest = {0};
+    const trace_call *call =
+        trace_latest_call(s->a->calls, office->leader, peer, TRACE_CALL_LOG);
+    for (int i = 0; call && i < CALLS_MAX && call->request.send > office->began;
+         i++, call = call->previous) {
+        const trace_leg leg = needs_reply ? *trace_last_leg(call) : call->request;
+        if (trace_leg_arrived(leg) && (!needs_reply || call->reply.send))
+            break;
+        if (leg.end && !trace_leg_arrived(leg))
+            return leg;
+        oldest = leg.end ? oldest : leg;
+    }
+    return oldest;
+}
+
+static bool finds_message(search *s, trace_leg leg)
+{
+    if (!leg.send)
+        return false;
+    const sim_message *m = &trace_envelope_of(leg.send)->head;
+    const sim_drop drop =
+        leg.end && leg.end->kind == SIM_EVENT_DROP ? leg.end->as->message.drop : SIM_DROP_COUNT;
+    if ((drop == SIM_DROP_CUT && finds(s, TRACE_FAULT_CUT, m->from, m->to, true)) ||
+        (drop == SIM_DROP_LOSSY && finds(s, TRACE_FAULT_LOSSY, m->from, m->to, true)) ||
+        (drop == SIM_DROP_CRASHED && finds_stop(s, m->to)) ||
+        (!leg.end && finds(s, TRACE_FAULT_OWN_LATENCY, m->from, m->to, false)))
+        return true;
+    const trace_event *holder = leg.end && leg.end->kind == SIM_EVENT_HOLD
+                                    ? trace_model_holder(s->a->model, leg.send)
+                                    : NULL;
+    s->found.cause = TRACE_SILENCE_MESSAGE;
+    s->found.message = leg;
+    s->found.fault.set = holder;
+    return true;
+}
+
+/* Whether the leader's last call to the follower came before the follower's last contact. */
+static bool has_sent_nothing(const search *s, sim_id leader, sim_id follower)
+{
+    const trace_call *call = trace_latest_call(s->a->calls, leader, follower, TRACE_CALL_LOG);
+    return !s->a->t->foreign && (!call || (call->request.end && call->request.end <= s->since));
+}
+
+trace_silence silence_of_leader(const trace_elections *a, const trace_office *office,
+                                sim_id follower, const trace_event *since)
+{
+    const sim_id leader = office->leader;
+    const sim_membership *members = &a->nodes[leader - 1].members;
+    search s = {a, since, {.peer = leader}};
+    if (leader == follower) {
+        s.found.cause = TRACE_SILENCE_NO_OFFICE;
+        return s.found;
+    }
+    const trace_leg missing = missing_message(&s, office, follower, false);
+    const bool has_stopped =
+        office->end == TRACE_OFFICE_CRASH || office->end == TRACE_OFFICE_SHUTDOWN;
+    const bool is_lost = missing.end && !(missing.end->kind == SIM_EVENT_DROP &&
+                                          missing.end->as->message.drop == SIM_DROP_CRASHED);
+    if ((has_stopped && finds_stop(&s, leader)) || (is_lost && finds_message(&s, missing)))
+        return s.found;
+    if (office->ended) {
+        s.found.cause = TRACE_SILENCE_NO_OFFICE;
+        return s.found;
+    }
+    if (finds_stop(&s, leader) || finds_closed_link(&s, leader, follower) ||
+        finds(&s, TRACE_FAULT_PAUSED, follower, 0, true) || finds_wrong_clock(&s, follower) ||
+        finds_wrong_clock(&s, leader) || finds_busy_disk(&s, leader) ||
+        finds_message(&s, missing))
+        return s.found;
+    if (!a->t->foreign &&
+        !sim_has(members->voters | members->outgoing | members->learners, follower))
+        s.found.cause = TRACE_SILENCE_NO_MEMBER;
+    else if (has_sent_nothing(&s, leader, follower))
+        s.found.cause = TRACE_SILENCE_NO_REQUEST;
+    return s.found;
+}
+
+trace_silence silence_of_voter(const trace_elections *a, const trace_office *office,
+                               sim_id voter, const trace_event *since)
+{
+    const sim_id leader = office->leader;
+    search s = {a, since, {.peer = voter}};
+    const trace_leg missing = missing_message(&s, office, voter, true);
+    if (finds_stop(&s, voter) || (missing.end && finds_message(&s, missing)) ||
+        finds_closed_link(&s, leader, voter) || finds_closed_link(&s, voter, leader) ||
+        finds(&s, TRACE_FAULT_PAUSED, leader, 0, true) || finds_busy_disk(&s, voter) ||
+        finds_busy_disk(&s, leader) || finds_wrong_clock(&s, leader) ||
+        finds_message(&s, missing))
+        return s.found;
+    if (has_sent_nothing(&s, leader, voter))
+        s.found.cause = TRACE_SILENCE_NO_REQUEST;
+    return s.found;
+}
