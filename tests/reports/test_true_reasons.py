@@ -98,7 +98,8 @@ def test_the_alternatives_of_an_or_share_their_sentences(t):
      "The applied index of n3 went from 0 to 3 (entries 1 to 3 at once, event N); "
      "try `applied at least 1`."),
     ("cluster 3; preset term n1 4; timeout n1; settle until n2 term 3",
-     "The term of n2 went from 0 to 5 (event N); try `term at least 3`."),
+     "The term of n2 went from 0 to 5 (event N); try `term at least 3`. "
+     "n1 campaigned in term 5 because of `timeout n1` (line 3)."),
 ])
 def test_a_value_that_skips_the_awaited_number_gets_a_hint_that_works(t, script, words):
     assert re.sub(r"event \d+", "event N", why(t, script)) == words
@@ -211,5 +212,6 @@ def test_a_count_beyond_the_awaited_number_gets_a_hint_that_works(t, script, wor
 
 def test_another_timeout_is_suggested_only_to_a_candidate_that_can_win(t):
     text = why(t, BEHIND + "crash n1; elect n3")
-    assert text.endswith("n3 cannot win these votes until a leader has updated its log.")
+    assert "n3 cannot win these votes until a leader has updated its log." in text
+    assert "try `timeout" not in text
     assert "try `timeout n2`" in why(t, BEHIND + "crash n1; timeout n3; settle; expect leader")

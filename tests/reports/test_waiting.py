@@ -18,7 +18,11 @@ CASES = dict(
         r"^(\w+): (.*)$", Path(ROOT, "tests/golden/waiting.txt").read_text("utf-8"), re.MULTILINE
     )
 )
-EXAMPLE = ["n2 is down (line 6).", "n3 does not hear n1 (cut, line 5)."]
+EXAMPLE = [
+    "n2 is down (line 6).",
+    "n3 does not hear n1 (cut, line 5).",
+    "No side has a majority (n1 | n3); a quorum is 2 of 3.",
+]
 TRACE = "out/json/x.trace.jsonl"
 
 

@@ -149,7 +149,7 @@ def test_a_value_that_was_passed_is_no_unknown_cause(t):
 def test_votes_that_restart_timers_are_named_with_their_cut(t):
     script = "cluster 3; option election_timeout 150ms..200ms; cut n2 n3 -> n1; drift n1 50%; "
     text = why(t, script + "await n2 leader or n3 leader within 5s")
-    check("n2 and n3 keep voting for n1" in text and "(cut, line 3)" in text, text)
+    check(re.search(r"n2 and n3 gave \d+ votes to n1", text) and "(cut, line 3)" in text, text)
     check("election_timeout" not in text, text)
 
 

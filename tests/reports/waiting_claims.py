@@ -76,9 +76,9 @@ def false_claims(text, events):
             and not sent(since, node, "RequestVote"),
         rf"election timer of {NAMES} never fired in the \S+ {SINCE}":
             lambda nodes, since: not fired(names(nodes), "election", since),
-        rf"{NAMES} keeps? voting for (n\d) \({COUNT} votes {SINCE}\)":
-            lambda nodes, to, count, since: number(count)
-            == len(sent(since, names(nodes), "RequestVoteReply", to=to, granted="yes")),
+        rf"{NAMES} gave {COUNT} votes? to {NAMES}":
+            lambda nodes, count, to: 0 < number(count)
+            <= len(find(0, "vote", node=names(nodes), candidate=names(to))),
         rf"(n\d) received no AppendEntriesReply from the voters? {NAMES} in the \S+ {SINCE}":
             lambda node, voters, since: not find(since, "role", node=node) and not find(
                 since, "deliver", node=node, type="AppendEntriesReply", **{"from": names(voters)}),
@@ -91,7 +91,7 @@ def false_claims(text, events):
     checked = [(m[0], holds(*m.groups())) for rule, holds in rules.items()
                for m in re.finditer(rule, text)]
     wrong = [claim for claim, holds in checked if not holds]
-    if len(checked) < len(re.findall(r"(?<!only replies to n\d) since event", text)):
+    if len(checked) < len(re.findall(r"(?<!only replies to n\d) since event| gave \d", text)):
         wrong.append("a counted statement that this test cannot read")
     return wrong
 

@@ -1,6 +1,7 @@
 /* shorthand.c - the table of forms, and how a form is filled in. */
 #include "traces/shorthand.h"
 #include "traces/model/data.h"
+#include "traces/model/elections.h"
 #include "traces/model/entry_members.h"
 #include "traces/model/refusal.h"
 #include "traces/model/typed_fields.h"
@@ -225,6 +226,9 @@ static void put_field(filler *f, size_t field)
         put_range(f->out, false, as->disk.index, as->disk.index + as->disk.n - 1);
     } else if (field == VERDICT)
         sim_text_put(f->out, as->expect.passed ? "holds" : "FAILED");
+    else if (e->kind == SIM_EVENT_ROLE && field == AS(role.why) &&
+             trace_role_reason(f->t, e) != as->role.why && as->role.why)
+        sim_text_put(f->out, trace_role_reason(f->t, e));
     else if (is_unknown(e, field))
         sim_text_put(f->out, "unknown");
     else

@@ -104,31 +104,23 @@ static void explain_membership(inquiry *q, const goal *g)
 static void explain_role(inquiry *q, const goal *g)
 {
     const sim_role wanted = sim_role_named(g->part->subject);
+    const bool leads = wait_role_is(q, g->id, SIM_LEADER);
     if (wait_role_is(q, g->id, wanted))
         return;
-    if (wait_role_is(q, g->id, SIM_LEADER))
+    if (wanted == SIM_LEADER)
+        wait_for_leadership(q, g->id);
+    else if (wanted == SIM_FOLLOWER && leads)
         wait_for_step_down(q, g->id);
     else if (wanted == SIM_FOLLOWER)
         wait_for_contact(q, g->id);
-    else
-        wait_for_leadership(q, g->id);
-}
-
-static void explain_no_other_leader(inquiry *q)
-{
-    if (!wait_reaches_quorum(q, q->leader)) {
-        wait_for_successor(q);
-        return;
-    }
-    wait_cite(q, q->servers[q->leader].elected);
-    wait_say(q, WAIT_DETAIL, "%s still leads, and is not cut off from a quorum",
-             wait_name(q, q->leader));
+    else if (!leads && !wait_role_is(q, g->id, SIM_CANDIDATE)) /* else it has gone further */
+        wait_for_candidacy(q, g->id);
 }
 
 static void explain_leader(inquiry *q, const goal *g)
 {
     if (q->leader && g->id == q->leader && is(g->part->wanted, SIM_WANTS_ANOTHER_NODE))
-        explain_no_other_leader(q);
+        wait_for_successor(q);
     else if (g->named && g->named != q->leader)
         wait_for_leadership(q, g->named);
     else if (!g->named && g->id)
@@ -137,14 +129,46 @@ static void explain_leader(inquiry *q, const goal *g)
         wait_for_election(q, q->all);
 }
 
+/* A candidate has the term, and its request has not brought it to the server. */
+static void explain_unheard_term(inquiry *q, sim_id id, const trace_campaign *c)
+{
+    sim_set unasked;
+    wait_say_campaign(q, WAIT_SUBJECT, c);
+    const sim_set reachable = wait_blame_paths(q, c->node, sim_one(id), false);
+    const char *replies =
+        wait_replies(q, c->node, reachable, TRACE_CALL_VOTE, c->stood->seq - 1, &unasked);
+    if (*replies)
+        wait_say(q, WAIT_DETAIL, "%s", replies);
+    if (unasked)
+        wait_say(q, WAIT_DETAIL, "%s has not asked %s for its vote", wait_name(q, c->node),
+                 wait_name(q, id));
+}
+
 static void explain_term(inquiry *q, const goal *g)
 {
-    if (wait_node(q, g->id)->term >= g->number)
+    const trace_campaign *ahead = trace_latest_campaign(q->account);
+    while (ahead && ahead->term < g->number)
+        ahead = ahead->previous;
+    sim_set asking = 0; /* for pre-votes, which raise no term */
+    for (sim_id id = 0; (id = sim_next(q->running, id));)
+        if (wait_elector(q, id)->campaigns && !wait_elector(q, id)->campaign->term)
+            asking |= sim_one(id);
+    if (wait_node(q, g->id)->term >= g->number) {
         wait_say_overshoot(q, g->id, g->part->subject, SIM_STATE_TERM, g->number);
-    else if (!q->leader)
-        wait_for_leadership(q, g->id);
-    else if (wait_node(q, q->leader)->term >= g->number)
+        if (has_findings(q))
+            wait_say_term(q, g->id);
+    } else if (q->leader && wait_node(q, q->leader)->term >= g->number) {
         wait_for_contact(q, g->id);
+    } else if (ahead && ahead->node != g->id) {
+        explain_unheard_term(q, g->id, ahead);
+    } else if (asking) {
+        wait_say(q, WAIT_SUBJECT, "a pre-vote raises no term unless a majority grants it");
+        wait_for_election(q, asking);
+    } else if (q->leader && q->timers_run) {
+        wait_for_successor(q);
+    } else if (!q->leader && !wait_elector(q, g->id)->campaigns) {
+        wait_for_candidacy(q, g->id);
+    }
 }
 
 static void explain_follows(inquiry *q, const goal *g)
@@ -163,9 +187,14 @@ static void explain_follows(inquiry *q, const goal *g)
 
 static void explain_vote(inquiry *q, const goal *g)
 {
-    if (g->named && !*wait_node(q, g->id)->vote &&
-        wait_blame_paths(q, g->named, sim_one(g->id), false) && g->named != q->leader)
-        wait_for_leadership(q, g->named);
+    if (!g->named || wait_blame(q, sim_one(g->id), WAIT_DOWN, WAIT_SILENT))
+        return;
+    const trace_campaign *c = wait_elector(q, g->named)->campaign;
+    const trace_node *voter = wait_node(q, g->id);
+    if (c && c->term && c->term >= voter->term + (*voter->vote != '\0') && g->named != g->id)
+        explain_unheard_term(q, g->id, c);
+    else if (!*voter->vote && !(c && c->term))
+        wait_for_candidacy(q, g->named);
 }
 
 static void explain_index(inquiry *q, const goal *g)
@@ -277,15 +306,15 @@ static const struct {
     const char *subject;
     void (*explain)(inquiry *q, const goal *g);
     uint32_t stage;
-    bool needs_no_node;
+    bool needs_no_node, is_about_election;
 } explanations[] = {
-    {"leader", .explain = explain_leader, .needs_no_node = true},
-    {"follower", .explain = explain_role},
-    {"candidate", .explain = explain_role},
-    {"pre_candidate", .explain = explain_role},
-    {"term", .explain = explain_term},
-    {"follows", .explain = explain_follows},
-    {"vote", .explain = explain_vote},
+    {"leader", .explain = explain_leader, .needs_no_node = true, .is_about_election = true},
+    {"follower", .explain = explain_role, .is_about_election = true},
+    {"candidate", .explain = explain_role, .is_about_election = true},
+    {"pre_candidate", .explain = explain_role, .is_about_election = true},
+    {"term", .explain = explain_term, .is_about_election = true},
+    {"follows", .explain = explain_follows, .is_about_election = true},
+    {"vote", .explain = explain_vote, .is_about_election = true},
     {"last", .explain = explain_index, .stage = SIM_STATE_LAST},
     {"durable", .explain = explain_index, .stage = SIM_STATE_DURABLE},
     {"commit", .explain = explain_index, .stage = SIM_STATE_COMMIT},
@@ -315,8 +344,10 @@ static void explain_part(inquiry *q, const sim_condition_part *part)
         g.named = q->leader;
     if (is(part->found, "holds")) { /* it is negated */
         if (sim_role_named(part->subject) == SIM_LEADER && g.id &&
-            wait_role_is(q, g.id, SIM_LEADER))
+            wait_role_is(q, g.id, SIM_LEADER)) {
+            q->is_about_election = true;
             wait_for_step_down(q, g.id);
+        }
         return;
     }
     if (is(part->wanted, "equal") && !is(part->subject, "has")) {
@@ -327,8 +358,10 @@ static void explain_part(inquiry *q, const sim_condition_part *part)
     for (size_t i = 0; i < sizeof explanations / sizeof *explanations; i++) {
         g.stage = explanations[i].stage;
         if (is(part->subject, explanations[i].subject) &&
-            (g.id || explanations[i].needs_no_node))
+            (g.id || explanations[i].needs_no_node)) {
+            q->is_about_election |= explanations[i].is_about_election;
             explanations[i].explain(q, &g);
+        }
     }
 }
 
@@ -352,7 +385,7 @@ static bool explain_condition(inquiry *q, const trace_event *e, bool *waits)
     }
     q->earlier_sentences = 0;
     q->explained = explained;
-    if (has_findings(q))
+    if (has_findings(q) || q->is_about_election) /* else "Why it differs" has the account */
         return true;
     *waits = in_command || (parts.n && !*parts.at[0].about &&
                             is(parts.at[0].found, "pending") && !wait_is_useless(q));
@@ -499,9 +532,9 @@ static bool election_is_stuck(inquiry *q)
     uint64_t elections = 0;
     bool old = false;
     for (sim_id id = 0; (id = sim_next(q->running, id));) {
-        const wait_server *s = &q->servers[id];
-        elections = s->elections > elections ? s->elections : elections;
-        old |= s->elections && is_old(q, s->first_election);
+        const trace_elector *s = wait_elector(q, id);
+        elections = s->campaigns > elections ? s->campaigns : elections;
+        old |= s->campaigns && is_old(q, s->campaign->first->began);
     }
     if (elections)
         wait_for_election(q, q->all);
@@ -533,7 +566,8 @@ static bool leader_is_stuck(inquiry *q)
             wait_for_entry(q, id, SIM_STATE_LAST, 0);
             return true;
         }
-        loyal &= q->servers[id].elections > 2 && wait_campaigns(q, id) ? ~sim_one(id) : q->all;
+        loyal &=
+            wait_elector(q, id)->campaigns > 2 && wait_campaigns(q, id) ? ~sim_one(id) : q->all;
     }
     const sim_set voters = wait_voters(q, q->leader);
     return 2 * sim_count(loyal & voters) <= sim_count(voters) && election_is_stuck(q);

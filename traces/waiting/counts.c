@@ -96,8 +96,6 @@ static void count_send(counter *c, const trace_event *e, const trace_envelope *m
         const trace_event *request = trace_model_request(c->model, e);
         if (request && trace_envelope_of(request)->rpc != m->rpc)
             from->from[m->head.to][trace_envelope_of(request)->rpc].answers++;
-        if (m->rpc == TRACE_RPC_VOTE && m->answer == TRACE_YES)
-            from->votes_for[m->head.to]++;
         return;
     }
     from->requests[m->rpc]++;

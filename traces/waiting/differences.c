@@ -32,19 +32,6 @@ static const char *join(inquiry *q, const char *const *items, uint32_t n)
     return text;
 }
 
-/* "line 5", or "at 1.2s" if that line lets time pass. */
-static const char *moment_of(inquiry *q, const trace_event *e)
-{
-    const trace_event *command = e;
-    while (command > q->t->events && command->kind != SIM_EVENT_COMMAND)
-        command--;
-    const sim_verb verb = trace_verb(command);
-    if (verb != SIM_VERB_ADVANCE && verb != SIM_VERB_AWAIT && verb != SIM_VERB_NEVER)
-        return wait_place(q, e);
-    wait_cite(q, e);
-    return wait_format(q, "at %s", wait_time(q, e->at_us));
-}
-
 static const trace_event *latest_of(const inquiry *q, sim_id id, sim_event_kind kind)
 {
     for (const trace_event *e = q->t->events + q->seq; e-- > q->t->events;)
@@ -90,7 +77,7 @@ static void say_snapshot(inquiry *q, sim_id id)
     const trace_event *e = latest_of(q, id, SIM_EVENT_SNAPSHOT);
     if (e && trace_snapshot_op(e) == SIM_SNAPSHOT_OP_TAKEN)
         wait_say(q, WAIT_DETAIL, "%s took a snapshot (%s) of what it had applied, up to %s%s",
-                 n->name, moment_of(q, e), wait_entry(q, e->as->snapshot.last),
+                 n->name, wait_moment(q, e), wait_entry(q, e->as->snapshot.last),
                  kind_at(q, id, &(sim_entry_id){e->as->snapshot.last.index, 0}) ==
                          SIM_ENTRY_KIND_COUNT
                      ? ", and these entries have left its log"
@@ -154,7 +141,7 @@ static void say_commit(inquiry *q, uint64_t index)
     if (quorum)
         wait_say(q, WAIT_DETAIL,
                  "%s committed entry %" PRIu64 " (%s), counting the copies on %s", e->node,
-                 index, moment_of(q, e), wait_names(q, quorum));
+                 index, wait_moment(q, e), wait_names(q, quorum));
 }
 
 static void say_arrival(inquiry *q, sim_id id, uint64_t index)
@@ -168,9 +155,10 @@ static void say_arrival(inquiry *q, sim_id id, uint64_t index)
     if (!delivery || trace_envelope_of(delivery)->reply)
         return;
     const trace_event *send = trace_send_of(q->t, delivery);
-    const char *sent = moment_of(q, send);
+    const char *sent = wait_moment(q, send);
     wait_say(q, WAIT_DETAIL, "%s got entry %s (%s) in a message that %s had sent (%s)",
-             wait_name(q, id), wait_entry(q, entry), moment_of(q, delivery), send->node, sent);
+             wait_name(q, id), wait_entry(q, entry), wait_moment(q, delivery), send->node,
+             sent);
 }
 
 /* ---- the application ---- */
@@ -263,46 +251,29 @@ static void say_success(inquiry *q, wait_request r, const sim_condition_part *pa
 
 /* ---- elections ---- */
 
-static bool is_campaign(const trace_event *e)
-{
-    return e->kind == SIM_EVENT_VOTE && e->as->vote.candidate == e->node_id &&
-           !e->as->vote.leads;
-}
-
 static const char *campaign_words(inquiry *q, sim_id id, bool *has_lost)
 {
     const trace_event *first = NULL;
     const trace_event *last = NULL;
     uint64_t started = 0;
     uint64_t won = 0;
-    for (const trace_event *e = q->t->events; e < q->t->events + q->seq; e++) {
-        if (e->node_id != id)
+    for (const trace_campaign *c = wait_elector(q, id)->campaign; c; c = c->previous) {
+        if (c->node != id || !c->term)
             continue;
-        won +=
-            e->kind == SIM_EVENT_ROLE && e->as->role.to == SIM_LEADER && !e->as->role.resumed;
-        if (is_campaign(e)) {
-            first = started++ ? first : e;
-            last = e;
-        }
+        won += c->won;
+        first = c->stood;
+        last = started++ ? last : c->stood;
     }
     if (!started)
         return NULL;
     *has_lost |= won < started;
-    const char *places = first == last ? moment_of(q, first)
-                                       : wait_format(q, "first %s, last %s",
-                                                     moment_of(q, first), moment_of(q, last));
+    const char *places =
+        first == last
+            ? wait_moment(q, first)
+            : wait_format(q, "first %s, last %s", wait_moment(q, first), wait_moment(q, last));
     return wait_format(q, "%s started %s election%s (%s) and won %s", wait_name(q, id),
                        wait_number(q, started), sim_plural(started), places,
                        won ? wait_number(q, won) : "none");
-}
-
-/* A faulty node can campaign without the vote for itself that campaign_words() counts. */
-static bool has_had_candidate(const inquiry *q)
-{
-    for (const trace_event *e = q->t->events; e < q->t->events + q->seq; e++)
-        if (e->kind == SIM_EVENT_ROLE && e->as->role.to == SIM_CANDIDATE)
-            return true;
-    return false;
 }
 
 static void say_elections(inquiry *q)
@@ -317,29 +288,10 @@ static void say_elections(inquiry *q)
     }
     if (n)
         wait_say(q, WAIT_DETAIL, "%s%s", text, n > LISTED_MAX ? "; others campaigned too" : "");
-    else if (!has_had_candidate(q))
+    else if (!trace_latest_campaign(q->account))
         wait_say(q, WAIT_DETAIL, "no node has started an election in this run");
     if (has_lost)
         wait_say(q, WAIT_DETAIL, "a candidate raises its term even if it does not win");
-}
-
-static void say_role(inquiry *q, sim_id id)
-{
-    const trace_event *e = latest_of(q, id, SIM_EVENT_ROLE);
-    const trace_node *n = wait_node(q, id);
-    if (!e || n->crashed || e->as->role.to != n->role_id ||
-        e < latest_of(q, id, SIM_EVENT_RESTART))
-        return;
-    const sim_set quorum = trace_quorum(q->t, e);
-    if (e->as->role.from == SIM_LEADER)
-        wait_say_step_down(q, e);
-    else if (n->role_id == SIM_LEADER && quorum)
-        wait_say(q, WAIT_DETAIL, "%s won term %" PRIu64 " (%s) with the vote%s of %s", n->name,
-                 n->term, moment_of(q, e), sim_plural(sim_count(quorum)),
-                 wait_names(q, quorum));
-    else
-        wait_say(q, WAIT_DETAIL, "%s became %s (%s)%s%s", n->name, n->role, moment_of(q, e),
-                 *trace_or_empty(e->as->role.why) ? ": " : "", trace_or_empty(e->as->role.why));
 }
 
 static void say_vote(inquiry *q, sim_id id)
@@ -349,9 +301,15 @@ static void say_vote(inquiry *q, sim_id id)
         return;
     wait_say(q, WAIT_DETAIL, "%s voted for %s in term %" PRIu64 " (%s)%s", e->node,
              e->as->vote.candidate == id ? "itself" : wait_name(q, e->as->vote.candidate),
-             e->as->vote.term, moment_of(q, e),
+             e->as->vote.term, wait_moment(q, e),
              e->as->vote.term < wait_node(q, id)->term ? ", and a vote ends with its term"
                                                        : "");
+    const trace_campaign *c =
+        trace_term_origin(q->account, e->as->vote.term, e->as->vote.candidate);
+    if (c && c->node == e->as->vote.candidate)
+        wait_say_campaign(q, WAIT_DETAIL, c);
+    if (e->as->vote.term < wait_node(q, id)->term)
+        wait_say_term(q, id);
 }
 
 static void say_membership(inquiry *q, sim_id id)
@@ -360,7 +318,7 @@ static void say_membership(inquiry *q, sim_id id)
     if (!e || !e->as->config.index)
         return;
     wait_say(q, WAIT_DETAIL, "%s adopted this membership with entry %" PRIu64 " (%s)%s",
-             e->node, e->as->config.index, moment_of(q, e),
+             e->node, e->as->config.index, wait_moment(q, e),
              e->as->config.index > wait_node(q, id)->commit
                  ? ", which counts before it is committed"
                  : "");
@@ -371,12 +329,16 @@ static void say_membership(inquiry *q, sim_id id)
 static void explain_node(inquiry *q, sim_id id, const char *subject)
 {
     const trace_node *n = wait_node(q, id);
-    if (sim_role_named(subject) != SIM_ROLE_COUNT) {
-        say_role(q, id);
-    } else if (is(subject, "follows") && *n->leader) {
-        say_role(q, wait_id(q, n->leader));
+    if (sim_role_named(subject) != SIM_ROLE_COUNT || is(subject, "role_changes")) {
+        wait_say_role(q, id);
+        if (sim_role_named(subject) == SIM_PRE_CANDIDATE && n->role_id != SIM_PRE_CANDIDATE &&
+            trace_model_options(q->model, id)->pre_vote != SIM_ON)
+            wait_say(q, WAIT_DETAIL, "pre_vote is off for %s", n->name);
+    } else if (is(subject, "follows")) {
+        wait_say_role(q, *n->leader ? wait_id(q, n->leader) : id);
     } else if (is(subject, "term")) {
         say_elections(q);
+        wait_say_term(q, id);
     } else if (is(subject, "vote")) {
         say_vote(q, id);
     } else if (is(subject, "commit") || is(subject, "applied")) {
@@ -397,6 +359,20 @@ static void explain_node(inquiry *q, sim_id id, const char *subject)
     } else if (is(subject, "config") || is(subject, "learners")) {
         say_membership(q, id);
     }
+}
+
+/* id: a node that is down, or 0 for `no leader`. */
+static void explain_missing_role(inquiry *q, sim_id id)
+{
+    const trace_office *office = trace_latest_office(q->account);
+    q->is_about_election = true;
+    if (id)
+        wait_blame(q, sim_one(id), WAIT_DOWN, WAIT_PAUSED);
+    else if (office && office->ended)
+        wait_say_office_end(q, office);
+    else if (!office)
+        wait_say(q, WAIT_DETAIL, "no node has been elected in this run");
+    wait_say_obstacles(q);
 }
 
 /* It may replace the inquiry by one at the moment of the answer. */
@@ -439,6 +415,8 @@ static bool why_it_differs(const trace *t, uint64_t seq, trace_waiting *out)
         say_arrival(q, id, wait_find_request(q, part->wanted).index);
     else if (id && !wait_node(q, id)->crashed)
         explain_node(q, id, part->subject);
+    else if (part && sim_role_named(part->subject) != SIM_ROLE_COUNT)
+        explain_missing_role(q, id);
     wait_pack(q, NULL, out);
     out->differs = true;
     wait_close(q);
@@ -454,4 +432,16 @@ bool trace_why_it_fails(const trace *t, uint64_t seq, trace_waiting *out)
     if ((!waits || out->lines_n == out->has_doubt) && why_it_differs(t, seq, &origin))
         *out = origin;
     return waits || out->differs;
+}
+
+bool trace_why_run_fails(const trace *t, trace_waiting *out)
+{
+    if (t->first_failure && !t->imported)
+        return t->events[t->first_failure - 1].kind == SIM_EVENT_EXPECT &&
+               trace_why_it_fails(t, t->first_failure, out);
+    const bool has_stopped =
+        !trace_is_recording(t) && t->complete && *trace_or_empty(t->footer.why);
+    if (has_stopped)
+        return !trace_engine_failure(t) && trace_why_command_waits(t, SIM_VERB_ELECT, out);
+    return trace_ends_stuck(t, out);
 }

@@ -4,106 +4,93 @@
  * cannot hear the replies, and campaigns again and again, keeps all the others from
  * campaigning:
  *
- *     n1 and n3 voted for n2 24 times, and each vote restarts the voter's election timer.
+ *     n1 and n3 gave 24 votes to n2, whose campaigns restart their election timers.
  *     n2 does not hear n1 and n3 (cut, line 3).
  *
  * The path of such a voter to a quorum is free, so following only its own calls finds no fault.
  */
-#include "traces/model/contacts.h"
+#include "traces/model/quiet_timers.h"
 #include "traces/waiting/inquiry.h"
 
-#include <assert.h>
-
-typedef struct votes {
-    sim_set candidates;
+/* The servers whose timers are quiet for one reason. */
+typedef struct quiet_group {
+    sim_set servers, senders;
     uint64_t count;
-    uint64_t last_us, longest_gap_us; /* of the times between the votes */
-    const trace_event *first;
-    bool timer_fired;
-} votes;
+} quiet_group;
 
-static void end_gap(votes *v, uint64_t at_us)
+static quiet_group group_of(inquiry *q, const trace_quiet_timer *timers, sim_set servers,
+                            trace_quiet_reason reason)
 {
-    if (at_us - v->last_us > v->longest_gap_us)
-        v->longest_gap_us = at_us - v->last_us;
-    v->last_us = at_us;
-}
-
-static votes votes_of(const inquiry *q, sim_id id, uint64_t since)
-{
-    votes v = {.last_us = since ? q->t->events[since - 1].at_us : 0};
-    for (const trace_event *e = q->t->events + since; e < q->t->events + q->seq; e++) {
-        if (e->node_id != id)
+    quiet_group g = {0};
+    for (sim_id id = 0; (id = sim_next(servers, id));) {
+        if (timers[id].reason != reason)
             continue;
-        v.timer_fired |= e->kind == SIM_EVENT_TIMER && e->as->timer.timer == SIM_TIMER_ELECTION;
-        if (e->kind != SIM_EVENT_VOTE || !e->as->vote.candidate || e->as->vote.leads)
-            continue;
-        end_gap(&v, e->at_us);
-        v.candidates |= sim_one(e->as->vote.candidate);
-        v.first = v.count++ ? v.first : e;
+        wait_cite(q, timers[id].shown);
+        g.servers |= sim_one(id);
+        g.senders |= timers[id].senders;
+        g.count += timers[id].count;
     }
-    end_gap(&v, q->now_us);
-    return v;
+    return g;
 }
 
-/* Whether the votes alone are enough to keep the timer from firing. */
-static bool keep_timer_quiet(const inquiry *q, sim_id id, const votes *v)
+static void say_content_followers(inquiry *q, quiet_group g)
 {
-    return v->count && !v->timer_fired && !sim_has(v->candidates, id) &&
-           v->longest_gap_us <= trace_model_options(q->model, id)->election_timeout.high;
+    q->has_content_followers = true;
+    wait_say(q, WAIT_DETAIL, "%s still %s %s, and so %s no election", wait_names(q, g.servers),
+             wait_verb(g.servers, "hears", "hear"),
+             sim_count(g.senders) == 1 ? wait_names(q, g.senders) : "a leader",
+             wait_verb(g.servers, "starts", "start"));
 }
 
-sim_set wait_say_busy_voters(inquiry *q, sim_set idle, uint64_t since)
+static void say_busy_voters(inquiry *q, quiet_group g)
 {
-    if (!q->timers_run || !wait_count(q))
-        return 0;
-    votes of[SIM_NODES_MAX + 1];
-    sim_set busy = 0;
-    for (sim_id id = 0; (id = sim_next(q->running, id));) {
-        of[id] = votes_of(q, id, since);
-        busy |= keep_timer_quiet(q, id, &of[id]) ? sim_one(id) : 0;
-    }
-    if (!(busy & idle))
-        return 0;
-    sim_set candidates = 0;
-    uint64_t count = 0;
-    for (sim_id id = 0; (id = sim_next(busy, id));) {
-        wait_cite(q, of[id].first);
-        candidates |= of[id].candidates;
-        count += of[id].count;
-    }
     wait_say(q, WAIT_COUNTED, "%s gave %s vote%s to %s, whose campaigns restart %s",
-             wait_names(q, busy), wait_number(q, count), sim_plural(count),
-             wait_names(q, candidates),
-             wait_verb(busy, "its election timer", "their election timers"));
-    for (sim_id id = 0; (id = sim_next(candidates, id));)
+             wait_names(q, g.servers), wait_number(q, g.count), sim_plural(g.count),
+             wait_names(q, g.senders),
+             wait_verb(g.servers, "its election timer", "their election timers"));
+    for (sim_id id = 0; (id = sim_next(g.senders, id));)
         if (!wait_blame(q, sim_one(id), WAIT_DOWN, WAIT_SILENT))
-            wait_blame_paths(q, id, busy, false);
-    return busy;
+            wait_blame_paths(q, id, g.servers, false);
 }
 
-void wait_say_content_followers(inquiry *q, sim_set idle)
+static void say_refusing_voters(inquiry *q, quiet_group g)
 {
-    assert(q->leader && q->timers_run);
-    sim_set content = 0;
-    for (sim_id id = 0; (id = sim_next(idle, id));) {
-        trace_contacts contacts;
-        trace_model_contacts(q->model, id, &contacts);
-        const trace_event *heard = contacts.leader;
-        if (heard && trace_envelope_of(heard)->head.from == q->leader &&
-            !trace_model_fault(q->model, TRACE_FAULT_CUT, q->leader, id) &&
-            !trace_model_fault(q->model, TRACE_FAULT_LINK_HELD, q->leader, id) &&
-            q->now_us - heard->at_us <
-                trace_model_options(q->model, id)->election_timeout.low) {
-            content |= sim_one(id);
-            wait_cite(q, heard);
-        }
+    wait_say(q, WAIT_COUNTED,
+             "%s refused %s vote request%s of %s; each had a new term, which in this engine "
+             "restarts the election timer%s",
+             wait_names(q, g.servers), wait_number(q, g.count), sim_plural(g.count),
+             wait_names(q, g.senders),
+             wait_option(q, TRACE_OPTION_election_timeout, g.servers | g.senders));
+    for (sim_id id = 0; (id = sim_next(g.senders, id));)
+        wait_say_missed_entries(q, id);
+}
+
+sim_set wait_say_quiet_timers(inquiry *q, sim_set idle, uint64_t since)
+{
+    static void (*const say[])(inquiry *, quiet_group) = {
+        [TRACE_QUIET_LEADER] = say_content_followers,
+        [TRACE_QUIET_VOTES] = say_busy_voters,
+        [TRACE_QUIET_REFUSALS] = say_refusing_voters,
+    };
+    if (!idle || !q->timers_run)
+        return 0;
+    trace_quiet_timer timers[SIM_NODES_MAX + 1];
+    for (sim_id id = 0; (id = sim_next(q->running, id));)
+        timers[id] = trace_why_timer_is_quiet(q->account, id, since);
+    sim_set told = 0;
+    /* A recording may omit events, so it never shows that nothing else has happened. */
+    const trace_quiet_reason last = q->t->foreign ? TRACE_QUIET_LEADER : TRACE_QUIET_REFUSALS;
+    for (trace_quiet_reason reason = TRACE_QUIET_LEADER; reason <= last; reason++) {
+        /* The alternatives of an `or` share a sentence about a candidate, if it has them all.
+         */
+        const sim_set servers = q->running & (reason == TRACE_QUIET_LEADER ? idle : q->all);
+        const quiet_group g = group_of(q, timers, servers, reason);
+        if (g.servers & idle)
+            say[reason](q, g);
+        q->draft.events_n = 0;
+        told |= g.servers & idle;
     }
-    q->has_content_followers |= content != 0;
-    if (content)
-        wait_say(q, WAIT_DETAIL, "%s still %s %s, and so %s no election",
-                 wait_names(q, content), wait_verb(content, "hears", "hear"),
-                 wait_name(q, q->leader), wait_verb(content, "starts", "start"));
+    return told;
 }
 
 /* Each alternative of an `or` asks about its own server, and all share one sentence. */

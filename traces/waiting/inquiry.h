@@ -2,9 +2,12 @@
  *
  * Every wait in Raft is a wait for replies: one server calls, and enough others must agree.
  *
- *     evidence.c    reads the events once, and pairs each call with its reply
+ *     evidence.c    reads the events once, together with the account of elections
  *     awaited.c     finds out what the failed condition waits for
- *     stalls.c      knows who calls whom for an election, an entry or a request
+ *     stalls.c      knows who calls whom for a role, an entry or a request
+ *     elections.c   says why no candidate wins
+ *     election_history.c  words the account: why a node campaigned, or an office ended
+ *     quorums.c     says how many servers must agree, and that no side has so many
  *     obstacles.c   names the faults that the scenario has put between them
  *     replies.c     says what became of the calls on a path without such a fault
  *     replication.c finds the single message that an entry still waits for
@@ -24,6 +27,7 @@
 #ifndef TRACES_WAITING_INQUIRY_H
 #define TRACES_WAITING_INQUIRY_H
 #include "traces/faults.h"
+#include "traces/model/elections.h"
 #include "traces/model/message_fields.h"
 #include "traces/model/node_options.h"
 #include "traces/model/replies.h"
@@ -32,7 +36,6 @@
 
 #include <inttypes.h>
 
-typedef enum wait_topic { WAIT_VOTE, WAIT_LOG, WAIT_TOPICS } wait_topic;
 typedef enum wait_link_fault { WAIT_CUT, WAIT_HELD, WAIT_LINK_FAULTS } wait_link_fault;
 typedef enum wait_fault { /* the faults of the model, as the sentences tell them apart */
                           WAIT_DOWN,
@@ -50,41 +53,16 @@ typedef enum wait_fault { /* the faults of the model, as the sentences tell them
                           WAIT_FAULTS
 } wait_fault;
 
-typedef struct wait_leg {          /* one message */
-    const trace_event *send, *end; /* end: its delivery, drop or hold; NULL: in flight */
-} wait_leg;
-
-typedef struct wait_call {
-    wait_leg request, reply;
-    const struct wait_call *previous; /* on the same link and topic */
-    uint64_t began_us, round;         /* of the caller's election */
-    bool is_reply_unpaired;           /* the reply may answer an earlier call instead */
-    bool late;                        /* the caller had started its next election */
-    struct {                          /* the receiver, before a vote request arrived */
-        uint64_t term;
-        sim_entry_id last;
-        sim_id vote, leader;
-    } voter;
-} wait_call;
-
-typedef struct wait_link {
-    const trace_event *sent; /* the latest message */
-    wait_call *latest[WAIT_TOPICS];
-} wait_link;
-
 typedef struct wait_server {
     const trace_event
         *silent_since; /* in a recording: its last event, if it seems to be down */
-    const trace_event *seen, *elected, *deposed, *appended, *committed;
+    const trace_event *seen, *appended, *committed;
     const trace_event *backlog;             /* since this event it has committed nothing */
     const trace_event *transfer, *catch_up; /* their delta has the details */
-    const trace_event *first_election, *election; /* since it last heard a leader */
-    uint64_t elections, election_term, round;
-    sim_set pre_vote_asked;
     sim_membership members;
     uint64_t config_index;
     uint64_t longest_silence_us, missed_calls, missed_elections;
-    wait_link to[SIM_NODES_MAX + 1];
+    const trace_event *sent[SIM_NODES_MAX + 1]; /* its latest message to each server */
     sim_set blamed_links[WAIT_LINK_FAULTS];
 } wait_server;
 
@@ -106,7 +84,6 @@ typedef struct wait_server_counts { /* the short arrays are indexed by trace_rpc
     uint64_t hindered_percent;
     bool campaigned, sends_at_heartbeats;
     const trace_event *ignored_timer;
-    uint64_t votes_for[SIM_NODES_MAX + 1];
     wait_link_counts from[SIM_NODES_MAX + 1][TRACE_RPC_COUNT];
 } wait_server_counts;
 
@@ -133,16 +110,18 @@ enum { WAIT_UNSTABLE_STEP_DOWNS = 3 }; /* without a new fault: leaders do not la
 typedef struct inquiry {
     const trace *t;
     uint64_t seq, now_us;
-    trace_model *model;      /* at seq */
-    trace_model *past;       /* at any moment, for questions about earlier events */
-    const trace_node *nodes; /* [id - 1] */
+    trace_elections *account; /* up to seq */
+    const trace_model *model; /* at seq */
+    trace_model *past;        /* at any moment, for questions about earlier events */
+    const trace_node *nodes;  /* [id - 1] */
     wait_server *servers;
     sim_set all, running;
     sim_id leader;  /* the running leader of the highest term, or 0 */
     sim_id lagging; /* the follower that the text is about, or 0 */
     bool timers_run;
     bool endless; /* time stands still, and the run gave up delivering messages */
-    const trace_event *command, *step_down, *request; /* the latest of each */
+    const trace_event *command, *request; /* the latest of each */
+    const trace_office *step_down;        /* the latest office that a leader has left */
     uint64_t changed,
         step_downs; /* the seq of the last fault or repair; step-downs since then */
     uint64_t longest_trip_us;
@@ -164,6 +143,9 @@ typedef struct inquiry {
     sim_set idle;               /* the servers that idle_sentence is about */
     const char *idle_sentence;
     bool suggests_timeout, has_content_followers;
+    /* The condition is about a role, a term or a leader.  A fault that keeps a node from being
+     * elected is then a reason, even if it would not be elected without that fault either. */
+    bool is_about_election;
     sim_arena arena;
 } inquiry;
 
@@ -187,6 +169,24 @@ static inline bool wait_campaigns(const inquiry *q, sim_id id)
 {
     return wait_role_is(q, id, SIM_CANDIDATE) || wait_role_is(q, id, SIM_PRE_CANDIDATE);
 }
+static inline const trace_elector *wait_elector(const inquiry *q, sim_id id)
+{
+    return trace_elector_of(q->account, id);
+}
+/* The events with which its latest office began and ended, or NULL. */
+static inline const trace_event *wait_elected(const inquiry *q, sim_id id)
+{
+    return wait_elector(q, id)->office ? wait_elector(q, id)->office->began : NULL;
+}
+static inline const trace_event *wait_deposed(const inquiry *q, sim_id id)
+{
+    return wait_elector(q, id)->office ? wait_elector(q, id)->office->ended : NULL;
+}
+static inline const trace_call *wait_latest_call(const inquiry *q, sim_id from, sim_id to,
+                                                 trace_call_topic topic)
+{
+    return trace_latest_call(trace_elections_calls(q->account), from, to, topic);
+}
 static inline sim_set wait_voters(const inquiry *q, sim_id id)
 {
     return q->servers[id].members.voters | q->servers[id].members.outgoing;
@@ -199,10 +199,6 @@ static inline sim_set wait_informed(const inquiry *q)
     for (const trace_event *e = q->t->events; e < q->t->events + q->seq; e++)
         forced |= trace_is_recovery(e) && e->as->lifecycle.forced ? sim_one(e->node_id) : 0;
     return forced ? forced : q->all;
-}
-static inline bool wait_log_is_ahead(sim_entry_id a, sim_entry_id b) /* thesis 3.6.1 */
-{
-    return a.term != b.term ? a.term > b.term : a.index > b.index;
 }
 static inline bool wait_starts_with(const char *text, const char *start)
 {
@@ -224,7 +220,7 @@ static inline uint64_t wait_seq(const trace_event *e)
 inquiry *wait_open(const trace *t, uint64_t seq);
 void wait_close(inquiry *q);
 /* What has become of this message so far. */
-wait_leg wait_leg_of(const inquiry *q, const trace_event *send);
+trace_leg wait_leg_of(const inquiry *q, const trace_event *send);
 
 typedef struct wait_request {
     const trace_event *attempt, *response; /* the latest attempt; NULL: none */
@@ -247,18 +243,50 @@ wait_request wait_find_request(const inquiry *q, const char *name);
 
 /* ---- stalls.c: each function explains why something has not happened ---- */
 
-void wait_for_election(inquiry *q, sim_set candidates);
 void wait_for_leadership(inquiry *q, sim_id id);
-void wait_for_successor(inquiry *q); /* of a leader that reaches no quorum */
+void wait_for_candidacy(inquiry *q, sim_id id); /* which needs no quorum */
+void wait_for_successor(inquiry *q);            /* of the leader */
 void wait_for_step_down(inquiry *q, sim_id id);
 void wait_for_contact(inquiry *q, sim_id id); /* with the leader */
 /* stage: SIM_STATE_LAST, _DURABLE, _COMMIT or _APPLIED. index 0: the leader's last entry. */
 void wait_for_entry(inquiry *q, sim_id id, uint32_t stage, uint64_t index);
 void wait_for_request(inquiry *q, wait_request request);
-/* e: the event with which a leader stepped down. */
-void wait_say_step_down(inquiry *q, const trace_event *e);
+
+/* ---- elections.c ---- */
+
+void wait_for_election(inquiry *q, sim_set candidates);
+/* For servers that have not campaigned since they last had a leader. */
+void wait_for_campaign(inquiry *q, sim_set idle);
+/* The server with the newest log, of those whose members count. */
+sim_id wait_best_informed(const inquiry *q);
+/* Suggests this command if time stands still. */
+void wait_say_no_timer(inquiry *q, const char *command, sim_id id);
+
+/* ---- election_history.c: each function follows the causes back to a line ---- */
+
+void wait_say_campaign(inquiry *q, wait_rank rank, const trace_campaign *c); /* NULL is fine */
+void wait_say_office_end(inquiry *q, const trace_office *office);
+/* Says nothing unless leaders step down again and again. */
+void wait_say_instability(inquiry *q);
+/* For a server that does not lead: how its last office and its last campaign have ended. */
+void wait_say_past_attempts(inquiry *q, sim_id id);
+/* If a voter has refused the server for its log, says which message that log has missed. */
+void wait_say_missed_entries(inquiry *q, sim_id id);
+/* How the server came to its role, or to its term. */
+void wait_say_role(inquiry *q, sim_id id);
+void wait_say_term(inquiry *q, sim_id id);
+
+/* ---- quorums.c ---- */
+
+/* The voters of this server, new or old, of which the set is no quorum; 0: it is one of both.
+ */
+sim_set wait_lacking_quorum(const inquiry *q, sim_id id, sim_set set, bool to_commit);
+/* "a quorum is 2 of 3", for a set that is none. */
+const char *wait_quorum(inquiry *q, sim_id id, sim_set set, bool to_commit);
 /* No fault in force keeps a quorum from answering this server. */
 bool wait_reaches_quorum(const inquiry *q, sim_id id);
+/* For candidates of which none reaches a quorum.  Says nothing if only disks are in the way. */
+void wait_say_no_majority(inquiry *q, sim_set candidates);
 
 /* ---- obstacles.c ---- */
 
@@ -282,14 +310,14 @@ bool wait_has_stopped_thread(const inquiry *q); /* on any server */
 
 /* What became of the calls after event `since`; "" if all were accepted. *unasked: the peers
  * without such a call. */
-const char *wait_replies(inquiry *q, sim_id caller, sim_set peers, wait_topic topic,
+const char *wait_replies(inquiry *q, sim_id caller, sim_set peers, trace_call_topic topic,
                          uint64_t since, sim_set *unasked);
 
 /* " was dropped (line 5)" or the like. */
 const char *wait_loss(inquiry *q, sim_id from, sim_id to, const trace_event *drop);
 
 /* "the ReadIndex to n1 is in flight" or the like, of a message that was not delivered. */
-const char *wait_undelivered(inquiry *q, wait_leg leg);
+const char *wait_undelivered(inquiry *q, trace_leg leg);
 
 /* ---- replication.c: these functions read all messages, not only the recent ones ---- */
 
@@ -316,17 +344,16 @@ const wait_counts *wait_count(inquiry *q);
 /* ---- whole_wait.c ---- */
 
 void wait_say_whole_wait(inquiry *q);
-/* Says why these voters start no election, as far as the counts show.  Returns those. */
-sim_set wait_say_idle_voters(inquiry *q, sim_set idle);
+/* Says what the timers of these voters have done, if the counts show a fault.  Returns those.
+ */
+sim_set wait_say_faulty_timers(inquiry *q, sim_set idle);
 void wait_say_unheard_leader(inquiry *q, sim_id leader);
 
 /* ---- idle_voters.c ---- */
 
-/* Names the servers whose votes for others, after event `since`, have kept their election
- * timers from firing, if one of them is in `idle`.  Returns those. */
-sim_set wait_say_busy_voters(inquiry *q, sim_set idle, uint64_t since);
-/* Names those of the nodes whose leader's messages keep their election timers from firing. */
-void wait_say_content_followers(inquiry *q, sim_set idle);
+/* Says what has kept restarting the election timers of these servers after event `since`.
+ * Returns those for which that is known. */
+sim_set wait_say_quiet_timers(inquiry *q, sim_set idle, uint64_t since);
 void wait_say_no_election(inquiry *q, sim_set idle, uint64_t since);
 
 /* ---- overshoot.c ---- */
@@ -401,10 +428,12 @@ void wait_forget_symptoms(inquiry *q);
 const char *wait_number(inquiry *q, uint64_t n);          /* "1,200" */
 void wait_cite(inquiry *q, const trace_event *e);         /* NULL is fine */
 const char *wait_place(inquiry *q, const trace_event *e); /* cites it: "line 5", "at 1.2s" */
-const char *wait_places(inquiry *q);                      /* of all cited: "lines 5 and 6" */
-const char *wait_names(inquiry *q, sim_set set);          /* "n1, n2 and n3" */
-const char *wait_entry(inquiry *q, sim_entry_id id);      /* "2@1" */
-const char *wait_time(inquiry *q, uint64_t us);           /* with three significant digits */
+/* Cites it: "line 5", or "at 1.2s" if that line lets time pass. */
+const char *wait_moment(inquiry *q, const trace_event *e);
+const char *wait_places(inquiry *q);                 /* of all cited: "lines 5 and 6" */
+const char *wait_names(inquiry *q, sim_set set);     /* "n1, n2 and n3" */
+const char *wait_entry(inquiry *q, sim_entry_id id); /* "2@1" */
+const char *wait_time(inquiry *q, uint64_t us);      /* with three significant digits */
 /* The command that gave the link its own latency before this was sent, or NULL. */
 const trace_event *wait_link_latency(const inquiry *q, const trace_event *send);
 /* " (link latency, line 5)" if the link had its own latency when this was sent, else "". */

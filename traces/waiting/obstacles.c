@@ -1,5 +1,6 @@
 /* obstacles.c - names the faults in force that keep servers from answering, with their lines.
  */
+#include "traces/model/majorities.h"
 #include "traces/model/thread_places.h"
 #include "traces/waiting/inquiry.h"
 
@@ -68,19 +69,11 @@ static bool same_command(const trace_event *a, const trace_event *b)
     return a == b || (a && b && a->cause && a->cause == b->cause);
 }
 
-static bool is_open(const inquiry *q, sim_id from, sim_id to)
-{
-    return !link_fault(q, from, to, WAIT_CUT) && !link_fault(q, from, to, WAIT_HELD);
-}
-
 sim_set wait_reachable(const inquiry *q, sim_id caller, sim_set peers, bool writes)
 {
-    sim_set reachable = 0;
-    for (sim_id id = 0; (id = sim_next(peers & q->running, id));) {
-        if (is_open(q, caller, id) && is_open(q, id, caller) &&
-            !(writes && wait_fault_of(q, id, WAIT_DISK_HELD)))
-            reachable |= sim_one(id);
-    }
+    sim_set reachable = trace_model_reachable(q->model, caller, peers & q->running);
+    for (sim_id id = 0; writes && (id = sim_next(reachable, id));)
+        reachable &= wait_fault_of(q, id, WAIT_DISK_HELD) ? ~sim_one(id) : q->all;
     return reachable;
 }
 
@@ -120,7 +113,8 @@ sim_set wait_blame_paths(inquiry *q, sim_id caller, sim_set peers, bool writes)
 
 static bool leaves_out(inquiry *q, const trace_event *fault)
 {
-    const bool is_idle = fault && trace_fault_is_idle(q->t, fault->line);
+    const bool is_idle =
+        fault && !q->is_about_election && trace_fault_is_idle(q->t, fault->line);
     q->idle_line = is_idle ? fault->line : q->idle_line;
     return is_idle;
 }

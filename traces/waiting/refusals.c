@@ -84,7 +84,7 @@ static const char *doubt_lag(const refusal *r)
     const sim_set targets =
         trace_request_targets(r->q->t, r->attempt, wait_voters(r->then, r->id));
     for (sim_id id = 0; (id = sim_next(targets, id));)
-        if (wait_log_is_ahead(r->node->last, wait_node(r->then, id)->last))
+        if (trace_log_is_ahead(r->node->last, wait_node(r->then, id)->last))
             return NULL;
     return targets ? wait_format(r->q, "%s had the whole log of %s", wait_names(r->q, targets),
                                  r->node->name)
@@ -115,7 +115,8 @@ static const char *state_lease(const refusal *r)
     if (lease.kind == TRACE_LEASE_OFF)
         return "lease_reads is off";
     if (lease.kind == TRACE_LEASE_NONE)
-        return wait_format(r->q, "no quorum had answered %s in its term", name);
+        return wait_format(
+            r->q, "no quorum had answered a round of heartbeats of %s in its term", name);
     if (lease.kind == TRACE_LEASE_UNCOMMITTED)
         return wait_format(r->q, "%s had committed no entry of its term", name);
     if (lease.kind == TRACE_LEASE_TRANSFER)
@@ -124,8 +125,8 @@ static const char *state_lease(const refusal *r)
     if (lease.kind == TRACE_LEASE_TIMED && lease.until_us <= r->then->now_us)
         return wait_format(
             r->q,
-            "the lease of %s had ended at %s; a quorum had answered nothing that "
-            "it sent after %s",
+            "the lease of %s had ended at %s; a quorum had answered no round of heartbeats "
+            "that it began after %s",
             name, wait_time(r->q, lease.until_us), wait_time(r->q, lease.from_us));
     return "the messages do not show that the lease had ended";
 }
@@ -167,7 +168,7 @@ static const char *evidence_not_leader(const refusal *r)
     const sim_id leader = r->then->leader;
     if (!leader || leader == r->id)
         return NULL;
-    wait_cite(r->q, r->then->servers[leader].elected);
+    wait_cite(r->q, wait_elected(r->then, leader));
     return wait_format(r->q, "%s was the leader then, in term %" PRIu64,
                        wait_name(r->q, leader), wait_node(r->then, leader)->term);
 }

@@ -135,13 +135,13 @@ const char *wait_missing_acknowledgment(inquiry *q, const inquiry *then, sim_id 
                                         sim_id peer)
 {
     const sim_entry_id last = wait_node(then, leader)->last;
-    const trace_event *elected = then->servers[leader].elected, *reply, *later;
+    const trace_event *elected = wait_elected(then, leader), *reply, *later;
     if (!elected || !is_unacknowledged(q, then->seq, elected, peer, last.index, &reply))
         return NULL;
     const bool lasts = is_unacknowledged(q, q->seq, elected, peer, last.index, &later);
     const char *name = wait_name(q, peer);
     const char *why = wait_format(q, "%s had sent none", name);
-    const wait_leg leg = reply ? wait_leg_of(q, reply) : (wait_leg){0};
+    const trace_leg leg = reply ? wait_leg_of(q, reply) : (trace_leg){0};
     if (leg.end && leg.end->kind == SIM_EVENT_DELIVER)
         why = wait_format(q, "the %s arrived only later (%s)", trace_envelope_of(reply)->type,
                           wait_place(q, leg.end));
@@ -157,7 +157,7 @@ const char *wait_missing_acknowledgment(inquiry *q, const inquiry *then, sim_id 
                        why);
 }
 
-static bool is_accepted_heartbeat(const wait_call *call)
+static bool is_accepted_heartbeat(const trace_call *call)
 {
     const trace_envelope *m = trace_envelope_of(call->request.send);
     const trace_fields f = trace_fields_of(m);
@@ -169,21 +169,21 @@ bool wait_say_only_heartbeats(inquiry *q, sim_id leader, sim_id peer)
 {
     if (q->t->foreign)
         return false;
-    const wait_link *link = &q->servers[leader].to[peer];
-    const wait_call *call = link->latest[WAIT_LOG];
-    uint64_t since = wait_seq(q->servers[leader].elected), sent = 0, answered = 0;
+    const trace_call *latest = wait_latest_call(q, leader, peer, TRACE_CALL_LOG);
+    const trace_call *call = latest;
+    uint64_t since = wait_seq(wait_elected(q, leader)), sent = 0, answered = 0;
     for (; call && call->request.send->seq > since && is_accepted_heartbeat(call);
          call = call->previous) {
         sent++;
         answered += call->reply.end && call->reply.end->kind == SIM_EVENT_DELIVER;
     }
-    const wait_leg *last = call && call->request.send->seq > since ? &call->request : NULL;
+    const trace_leg *last = call && call->request.send->seq > since ? &call->request : NULL;
     if (answered < HEARTBEATS_MIN ||
         (last && (!last->end || last->end->kind == SIM_EVENT_HOLD))) /* it may still arrive */
         return false;
     const bool was_lost = last && last->end->kind == SIM_EVENT_DROP;
     since = last ? last->send->seq : since;
-    wait_cite(q, was_lost ? last->end : link->latest[WAIT_LOG]->request.send);
+    wait_cite(q, was_lost ? last->end : latest->request.send);
     wait_say(
         q, WAIT_SYMPTOM,
         "%s lacks the entry and answers, but the %s AppendEntries that %s has sent it since "

@@ -2,7 +2,6 @@
  * clause. */
 #include "traces/model/refusal.h"
 #include "traces/model/rules.h"
-#include "traces/model/typed_fields.h"
 #include "traces/waiting/inquiry.h"
 #include <assert.h>
 
@@ -17,14 +16,9 @@ typedef struct clause { /* before, the names of the peers, singular or plural */
     const char *before, *singular, *plural;
 } clause;
 
-static const wait_leg *last_leg(const wait_call *call)
+static fate fate_of(const inquiry *q, const trace_call *call, uint32_t later_calls)
 {
-    return call->reply.send ? &call->reply : &call->request;
-}
-
-static fate fate_of(const inquiry *q, const wait_call *call, uint32_t later_calls)
-{
-    const wait_leg *leg = last_leg(call);
+    const trace_leg *leg = trace_last_leg(call);
     const bool refused = call->reply.send && trace_envelope_of(leg->send)->answer == TRACE_NO;
     if (!leg->end && q->t->foreign && refused)
         return REFUSED;
@@ -37,8 +31,8 @@ static fate fate_of(const inquiry *q, const wait_call *call, uint32_t later_call
         return leg->end->as->message.due && leg->end->as->message.due <= q->now_us ? IN_FLIGHT
                                                                                    : HELD;
     if (leg->end->kind == SIM_EVENT_DROP) /* a refused vote would not have helped */
-        return refused && call->round ? REFUSED : LOST;
-    if (call->late && q->timers_run)
+        return refused && call->campaign ? REFUSED : LOST;
+    if (call->is_late && q->timers_run)
         return LATE;
     if (!call->reply.send)
         return leg->end->as->message.ignored ? REFUSED : UNANSWERED;
@@ -47,8 +41,8 @@ static fate fate_of(const inquiry *q, const wait_call *call, uint32_t later_call
 
 /* Of two calls in flight, the one to name.  If replies are slow, the latest request has often
  * just left, and hides the older reply that everything waits for. */
-static const wait_call *slower_call(const inquiry *q, const wait_call *latest,
-                                    const wait_call *oldest)
+static const trace_call *slower_call(const inquiry *q, const trace_call *latest,
+                                     const trace_call *oldest)
 {
     if (!latest || latest->reply.send || !oldest->reply.send)
         return latest;
@@ -57,16 +51,16 @@ static const wait_call *slower_call(const inquiry *q, const wait_call *latest,
 
 /* The latest call with the most frequent fate. Calls from before the last fault or repair
  * count only if there is no later one. While timers stand still, the latest failure decides. */
-static const wait_call *typical_call(const inquiry *q, const wait_call *call, uint64_t since,
-                                     fate *typical)
+static const trace_call *typical_call(const inquiry *q, const trace_call *call, uint64_t since,
+                                      fate *typical)
 {
-    const wait_call *latest[FATES] = {0}, *oldest_in_flight = NULL;
+    const trace_call *latest[FATES] = {0}, *oldest_in_flight = NULL;
     uint32_t counts[FATES] = {0};
     if (call && call->request.send->seq > q->changed && q->changed > since)
         since = q->changed;
     for (uint32_t i = 0; call && i < CALLS_MAX && call->request.send->seq > since; i++) {
         const fate f = *typical = fate_of(q, call, i);
-        if (!q->timers_run && !q->endless && (f != ACCEPTED || call->round))
+        if (!q->timers_run && !q->endless && (f != ACCEPTED || call->campaign))
             return call;
         if (!counts[f]++)
             latest[f] = call;
@@ -92,7 +86,7 @@ static clause verbs(inquiry *q, const char *singular, const char *plural, const 
 }
 
 /* "; the reply has conflict 4@1", or "". */
-static const char *reply_fields(inquiry *q, const wait_call *call)
+static const char *reply_fields(inquiry *q, const trace_call *call)
 {
     sim_text fields = {0};
     if (call->reply.send)
@@ -103,7 +97,7 @@ static const char *reply_fields(inquiry *q, const wait_call *call)
 }
 
 /* "; prev 5@2 against 5@1 in its log", or "". */
-static const char *compared_values(inquiry *q, const wait_call *call)
+static const char *compared_values(inquiry *q, const trace_call *call)
 {
     sim_text values = {0};
     if (!call->is_reply_unpaired && call->request.end &&
@@ -114,84 +108,75 @@ static const char *compared_values(inquiry *q, const wait_call *call)
     return text;
 }
 
-/* A server that sends nothing has refused nothing, and only its engine's reason counts: one
- * that has shut down may also have a longer log. */
-static clause ignoring(inquiry *q, const wait_call *call, const char *why, bool has_leader)
+static clause has_leader(inquiry *q, const trace_call *call)
 {
     const trace_envelope *m = trace_envelope_of(call->request.send);
-    const bool is_stale = !m->term_unknown && m->head.term < call->voter.term;
-    if (!has_leader)
-        return verbs(q, "ignores", "ignore",
-                     wait_format(q, " %s (%s%s)", m->type, why,
-                                 is_stale || !call->round ? compared_values(q, call) : ""));
-    const bool leads = call->voter.leader == m->head.to;
-    return verbs(
-        q,
-        wait_format(q, "ignores %s, because it %s", m->type,
-                    leads ? "leads" : "still follows "),
-        wait_format(q, "ignore %s, because they %s", m->type, leads ? "lead" : "still follow "),
-        leads ? "" : wait_name(q, call->voter.leader));
+    const char *one = call->reply.send ? "refuses" : wait_format(q, "ignores %s", m->type);
+    const char *more = call->reply.send ? "refuse" : wait_format(q, "ignore %s", m->type);
+    if (call->voter.leader == m->head.to)
+        return verbs(q, wait_format(q, "%s, because it leads", one),
+                     wait_format(q, "%s, because they lead", more), "");
+    return verbs(q, wait_format(q, "%s, because it still follows ", one),
+                 wait_format(q, "%s, because they still follow ", more),
+                 wait_name(q, call->voter.leader));
 }
 
-/* The rules of thesis 3.4 and 3.6.1 explain a refusal in any engine. */
-static clause refusal(inquiry *q, const wait_call *call, bool answered)
+static clause has_newer_log(inquiry *q, const trace_call *call)
 {
     const trace_envelope *m = trace_envelope_of(call->request.send);
-    assert(call->reply.send || call->request.end);
-    const char *why = call->reply.send ? call->reply.send->as->message.why
-                                       : call->request.end->as->message.ignored;
-    const trace_fields offered = trace_fields_of(m);
-    const bool pre_vote = m->rpc == TRACE_RPC_PRE_VOTE;
-    sim_id vote = !pre_vote && m->head.term == call->voter.term ? call->voter.vote : 0;
-    const sim_entry_id last = offered.last;
-    const bool has_leader = call->voter.leader && why && trace_reason_is_leader(why);
-    if (!call->reply.send && why)
-        return ignoring(q, call, why, has_leader);
-    if (offered.has_last && !call->is_reply_unpaired &&
-        wait_log_is_ahead(call->voter.last, last) &&
-        /* else the entries' leaders decide, which a trace does not give */
-        !(q->t->header.leaders_ordered_by_node && call->voter.last.term == last.term))
-        return verbs(q,
-                     call->reply.send
-                         ? "refuses, because its log is"
+    const sim_entry_id last = trace_fields_of(m).last;
+    return verbs(
+        q,
+        call->reply.send ? "refuses, because its log is"
                          : wait_format(q, "has not answered %s, and its log is", m->type),
-                     call->reply.send
-                         ? "refuse, because their logs are"
+        call->reply.send ? "refuse, because their logs are"
                          : wait_format(q, "have not answered %s, and their logs are", m->type),
-                     wait_format(q, " ahead (%s against %" PRIu64 "@%" PRIu64 "%s)",
-                                 wait_entry(q, call->voter.last), last.index, last.term,
-                                 reply_fields(q, call)));
-    const uint64_t callers_term = wait_node(q, m->head.from)->term;
-    if (pre_vote && !m->term_unknown && m->head.term < call->voter.term &&
-        callers_term < call->voter.term && call->reply.end &&
-        call->reply.end->kind == SIM_EVENT_DELIVER) /* thesis 9.6: it must adopt that term */
-        return verbs(q, "is", "are",
-                     wait_format(q,
-                                 " already in term %" PRIu64 ", but %s stays in term %" PRIu64
-                                 " after the PreVoteReply",
-                                 call->voter.term, wait_name(q, m->head.from), callers_term));
-    if (call->round && !m->term_unknown && m->head.term < call->voter.term)
-        return verbs(q, "is", "are",
-                     wait_format(q, " already in term %" PRIu64, call->voter.term));
-    if (q->t->header.leaders_ordered_by_node && vote < m->head.from)
-        vote = 0; /* that is no reason to refuse */
-    if (vote == m->head.to)
+        wait_format(q, " ahead (%s against %" PRIu64 "@%" PRIu64 "%s)",
+                    wait_entry(q, call->voter.last), last.index, last.term,
+                    reply_fields(q, call)));
+}
+
+static clause has_higher_term(inquiry *q, const trace_call *call)
+{
+    const trace_envelope *m = trace_envelope_of(call->request.send);
+    const trace_node *caller = wait_node(q, m->head.from);
+    /* Thesis 9.6: it must adopt that term. */
+    const bool stays = m->rpc == TRACE_RPC_PRE_VOTE && caller->term < call->voter.term &&
+                       trace_leg_arrived(call->reply);
+    return verbs(q, "is", "are",
+                 wait_format(q, " already in term %" PRIu64 "%s", call->voter.term,
+                             stays ? wait_format(q,
+                                                 ", but %s stays in term %" PRIu64
+                                                 " after the PreVoteReply",
+                                                 caller->name, caller->term)
+                                   : ""));
+}
+
+static clause has_voted(inquiry *q, const trace_call *call)
+{
+    if (call->voter.vote == trace_envelope_of(call->request.send)->head.to)
         return verbs(q, "had voted for itself", "had voted for themselves", "");
     const char *had =
         q->t->header.stores_leader_as_vote ? "had voted for or followed " : "had voted for ";
-    if (vote && vote != m->head.from)
-        return verbs(q, had, had, wait_name(q, vote));
-    if (has_leader && call->voter.leader == m->head.to)
-        return verbs(q, "refuses, because it leads", "refuse, because they lead", "");
-    if (has_leader)
-        return verbs(q, "refuses, because it still follows ",
-                     "refuse, because they still follow ", wait_name(q, call->voter.leader));
+    return verbs(q, had, had, wait_name(q, call->voter.vote));
+}
+
+/* No rule of Raft explains it, so the engine's reason is quoted. */
+static clause other_refusal(inquiry *q, const trace_call *call)
+{
+    const trace_envelope *m = trace_envelope_of(call->request.send);
+    const char *why = trace_call_reason(call);
+    const bool is_stale = !m->term_unknown && m->head.term < call->voter.term;
+    if (!call->reply.send && why)
+        return verbs(q, "ignores", "ignore",
+                     wait_format(q, " %s (%s%s)", m->type, why,
+                                 is_stale || !call->campaign ? compared_values(q, call) : ""));
     /* A known leader may be the reason, but only the engine can say so. */
     const char *leader =
         call->voter.leader && !why
             ? wait_format(q, "%s was the known leader", wait_name(q, call->voter.leader))
             : NULL;
-    if (!answered)
+    if (!call->reply.send)
         return verbs(q, "has", "have",
                      wait_format(q, " not answered %s%s", m->type,
                                  leader ? wait_format(q, " (%s)", leader) : ""));
@@ -201,8 +186,19 @@ static clause refusal(inquiry *q, const wait_call *call, bool answered)
     return verbs(q, "refuses", "refuse", rest);
 }
 
-/* The cut that a message was lost to, if it has been healed since; else zero. */
-static trace_fault healed_cut(const inquiry *q, sim_id from, sim_id to, const trace_event *drop)
+static clause refusal(inquiry *q, const trace_call *call)
+{
+    static clause (*const words[])(inquiry *, const trace_call *) = {
+        [TRACE_OBJECTION_UNKNOWN] = other_refusal, [TRACE_OBJECTION_LOG] = has_newer_log,
+        [TRACE_OBJECTION_TERM] = has_higher_term,  [TRACE_OBJECTION_VOTE] = has_voted,
+        [TRACE_OBJECTION_LEADER] = has_leader,
+    };
+    assert(call->reply.send || call->request.end);
+    return words[trace_call_objection(q->t, call)](q, call);
+}
+
+/* The cut that a message was lost to, or zero. */
+static trace_fault cut_behind(const inquiry *q, sim_id from, sim_id to, const trace_event *drop)
 {
     const trace_fault *cut = trace_model_latest_fault(q->model, TRACE_FAULT_CUT, from, to);
     if (cut && cut->set->seq > drop->seq) { /* the link has been cut again */
@@ -212,18 +208,20 @@ static trace_fault healed_cut(const inquiry *q, sim_id from, sim_id to, const tr
             trace_model_step(q->past);
         cut = trace_model_latest_fault(q->past, TRACE_FAULT_CUT, from, to);
     }
-    return cut && cut->ended ? *cut : (trace_fault){0};
+    return cut ? *cut : (trace_fault){0};
 }
 
 const char *wait_loss(inquiry *q, sim_id from, sim_id to, const trace_event *drop)
 {
-    const trace_fault cut = drop ? healed_cut(q, from, to, drop) : (trace_fault){0};
+    const trace_fault cut = drop ? cut_behind(q, from, to, drop) : (trace_fault){0};
     if (!drop || (q->t->foreign && !cut.ended)) /* `merge` infers drops */
         return " never arrived";
     const sim_drop reason = drop->as->message.drop;
     if (reason == SIM_DROP_CUT && cut.ended)
         return wait_format(q, " was lost (cut, %s; healed, %s)", wait_place(q, cut.set),
                            wait_place(q, cut.ended));
+    if (reason == SIM_DROP_CUT && cut.set)
+        return wait_format(q, " was lost (cut, %s)", wait_place(q, cut.set));
     if (reason == SIM_DROP_LOSSY && !q->t->foreign && drop->cause) {
         const bool some_arrive =
             trace_model_heard(q->model, to, from, TRACE_REQUESTS(trace_envelope_of(drop)->rpc));
@@ -231,8 +229,12 @@ const char *wait_loss(inquiry *q, sim_id from, sim_id to, const trace_event *dro
                            q->timers_run && some_arrive ? "often " : "",
                            wait_place(q, &q->t->events[drop->cause - 1]));
     }
-    if (reason == SIM_DROP_CRASHED)
-        return " was lost while the receiver was down";
+    if (reason == SIM_DROP_CRASHED) {
+        trace_model_seek(q->past, drop->seq);
+        const trace_event *down = trace_model_fault(q->past, TRACE_FAULT_DOWN, to, 0);
+        return wait_format(q, " was lost while the receiver was down%s",
+                           down ? wait_format(q, " (%s)", wait_place(q, down)) : "");
+    }
     return wait_format(q, " was %s (%s)", reason == SIM_DROP_CORRUPT ? "corrupt" : "dropped",
                        wait_place(q, drop));
 }
@@ -244,12 +246,13 @@ static const char *latency_of(inquiry *q, const trace_event *send)
 }
 
 /* A message that is in flight, held or lost. */
-static clause undelivered(inquiry *q, const wait_call *call, fate f)
+static clause undelivered(inquiry *q, const trace_call *call, fate f)
 {
-    const wait_leg *leg = last_leg(call);
+    const trace_leg *leg = trace_last_leg(call);
     const trace_envelope *m = trace_envelope_of(leg->send);
     const trace_event *holder = f == HELD ? trace_model_holder(q->model, leg->send) : NULL;
-    const char *rest = wait_is_useless(q) ? " is in flight" : " is in flight; try `settle`";
+    const bool is_useless = wait_is_useless(q) || (call->campaign && call->campaign->ended);
+    const char *rest = is_useless ? " is in flight" : " is in flight; try `settle`";
     assert(f != HELD || leg->end);
     if (f == LOST)
         rest = wait_loss(q, m->head.from, m->head.to, leg->end);
@@ -268,9 +271,9 @@ static clause undelivered(inquiry *q, const wait_call *call, fate f)
                     rest, rest};
 }
 
-const char *wait_undelivered(inquiry *q, wait_leg leg)
+const char *wait_undelivered(inquiry *q, trace_leg leg)
 {
-    const wait_call call = {.request = leg};
+    const trace_call call = {.request = leg};
     wait_cite(q, leg.end ? leg.end : leg.send);
     const clause c = undelivered(q, &call, fate_of(q, &call, 0));
     return wait_format(q, "%s%s%s", c.before,
@@ -278,20 +281,20 @@ const char *wait_undelivered(inquiry *q, wait_leg leg)
 }
 
 /* The figures are means over all servers, so that candidates can share the sentence. */
-static const char *lateness(inquiry *q, const wait_call *example)
+static const char *lateness(inquiry *q, const trace_call *example)
 {
     uint64_t reply_us = 0, replies = 0, election_us = 0, elections = 0;
     for (sim_id id = 0; (id = sim_next(q->running, id));) {
-        const wait_server *s = &q->servers[id];
-        if (s->elections > 1) {
-            election_us += s->election->at_us - s->first_election->at_us;
-            elections += s->elections - 1;
+        const trace_elector *s = wait_elector(q, id);
+        if (s->campaigns > 1) {
+            election_us += s->campaign->began->at_us - s->campaign->first->began->at_us;
+            elections += s->campaigns - 1;
         }
         for (sim_id peer = 0; (peer = sim_next(q->running, peer));) {
-            const wait_call *call = s->to[peer].latest[WAIT_VOTE];
+            const trace_call *call = wait_latest_call(q, id, peer, TRACE_CALL_VOTE);
             for (int i = 0; call && i < CALLS_MAX; i++, call = call->previous)
-                if (call->late && call->reply.end) {
-                    reply_us += call->reply.end->at_us - call->began_us;
+                if (call->is_late && call->reply.end) {
+                    reply_us += call->reply.end->at_us - call->campaign->stood->at_us;
                     replies++;
                 }
         }
@@ -299,7 +302,7 @@ static const char *lateness(inquiry *q, const wait_call *example)
     const sim_message *asked = &trace_envelope_of(example->request.send)->head;
     const char *slow = wait_slow_link(q, example->request.send);
     const char *network = wait_format(
-        q, "%s%s", *slow ? slow : latency_of(q, last_leg(example)->send),
+        q, "%s%s", *slow ? slow : latency_of(q, trace_last_leg(example)->send),
         wait_option(q, TRACE_OPTION_disk_latency, sim_one(asked->from) | sim_one(asked->to)));
     const char *timeout = wait_option(q, TRACE_OPTION_election_timeout, sim_one(asked->from));
     if (!replies || !elections || reply_us / replies <= election_us / elections)
@@ -315,31 +318,32 @@ static const char *join(inquiry *q, const char *text, const char *more)
     return *text ? wait_format(q, "%s; %s", text, more) : more;
 }
 
-const char *wait_replies(inquiry *q, sim_id caller, sim_set peers, wait_topic topic,
+const char *wait_replies(inquiry *q, sim_id caller, sim_set peers, trace_call_topic topic,
                          uint64_t since, sim_set *unasked)
 {
     clause clauses[SIM_NODES_MAX];
     sim_set groups[SIM_NODES_MAX] = {0}, late = 0;
-    const wait_call *late_call = NULL;
+    const trace_call *late_call = NULL;
     uint32_t groups_n = 0;
     *unasked = 0;
     for (sim_id id = 0; (id = sim_next(peers & ~sim_one(caller), id));) {
         fate f;
-        const wait_call *call =
-            typical_call(q, q->servers[caller].to[id].latest[topic], since, &f);
+        const trace_call *call =
+            typical_call(q, wait_latest_call(q, caller, id, topic), since, &f);
         *unasked |= call ? 0 : sim_one(id);
         if (!call || f == ACCEPTED ||
             (f == UNANSWERED && wait_blame(q, sim_one(id), WAIT_DISK_HELD, WAIT_DISK_SLOW)))
             continue;
-        wait_cite(q, last_leg(call)->end ? last_leg(call)->end : last_leg(call)->send);
+        wait_cite(q, trace_last_leg(call)->end ? trace_last_leg(call)->end
+                                               : trace_last_leg(call)->send);
         q->blocked |= f > UNANSWERED;
         if (f == LATE) {
             late |= sim_one(id);
             late_call = call;
             continue;
         }
-        const clause c = f == REFUSED || f == UNANSWERED ? refusal(q, call, f == REFUSED)
-                                                         : undelivered(q, call, f);
+        const clause c =
+            f == REFUSED || f == UNANSWERED ? refusal(q, call) : undelivered(q, call, f);
         uint32_t i = 0;
         while (i < groups_n && (strcmp(clauses[i].before, c.before) != 0 ||
                                 strcmp(clauses[i].singular, c.singular) != 0))
@@ -353,7 +357,8 @@ const char *wait_replies(inquiry *q, sim_id caller, sim_set peers, wait_topic to
     const char *text = late_call ? lateness(q, late_call) : "";
     const sim_set others = wait_voters(q, caller) & q->running & ~sim_one(caller);
     for (uint32_t i = 0; i < groups_n; i++) {
-        const bool all = topic == WAIT_VOTE && groups[i] == others && sim_count(others) > 1;
+        const bool all =
+            topic == TRACE_CALL_VOTE && groups[i] == others && sim_count(others) > 1;
         text = join(q, text,
                     wait_format(q, "%s%s%s", clauses[i].before,
                                 all ? "the others" : wait_names(q, groups[i]),

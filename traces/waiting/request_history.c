@@ -25,7 +25,7 @@ const trace_event *wait_first_stuck_attempt(const inquiry *q, const trace_event 
             !e->node_id)
             continue;
         if (has_lasting_leader && e->node_id == q->leader &&
-            e->seq > wait_seq(q->servers[q->leader].elected))
+            e->seq > wait_seq(wait_elected(q, q->leader)))
             return e;
         if (!since_change && e->seq > q->changed)
             since_change = e;
@@ -136,7 +136,7 @@ void wait_say_failed_transfer(inquiry *q, wait_request r)
         const sim_entry_id own = last_before(q->t->events, order, leader),
                            theirs = last_before(q->t->events, order, target);
         wait_cite(q, order);
-        if (theirs.index && wait_log_is_ahead(own, theirs))
+        if (theirs.index && trace_log_is_ahead(own, theirs))
             wait_say(
                 q, WAIT_DETAIL,
                 "%s sent TimeoutNow to %s while its own log ended at %s and that of %s at %s",

@@ -13,12 +13,7 @@ static bool sends_own_type(const trace_event *e, sim_id from, bool reply)
            trace_envelope_of(e)->reply == reply;
 }
 
-static bool is_delivered(wait_leg leg)
-{
-    return leg.end && leg.end->kind == SIM_EVENT_DELIVER;
-}
-
-static void explain_undelivered(inquiry *q, wait_leg leg)
+static void explain_undelivered(inquiry *q, trace_leg leg)
 {
     const sim_message *m = &trace_envelope_of(leg.send)->head;
     if (wait_blame_paths(q, m->from, sim_one(m->to), false))
@@ -75,7 +70,7 @@ static bool follows_open_forward(const inquiry *q, const trace_event *forward)
 }
 
 /* The first reply after the delivery, or NULL.  own: only one with the same ticket. */
-static const trace_event *find_reply(const inquiry *q, wait_leg forward, bool own)
+static const trace_event *find_reply(const inquiry *q, trace_leg forward, bool own)
 {
     const trace_envelope *m = trace_envelope_of(forward.send);
     for (const trace_event *e = forward.end; e < q->t->events + q->seq; e++)
@@ -85,7 +80,7 @@ static const trace_event *find_reply(const inquiry *q, wait_leg forward, bool ow
     return NULL;
 }
 
-static wait_read explain_reply(inquiry *q, wait_leg reply)
+static wait_read explain_reply(inquiry *q, trace_leg reply)
 {
     const trace_envelope *m = trace_envelope_of(reply.send);
     const trace_value *index = trace_own(m, "index", TRACE_NUMBER);
@@ -96,7 +91,7 @@ static wait_read explain_reply(inquiry *q, wait_leg reply)
              has_index ? wait_format(q, "replied with the read index %" PRIu64, index->number)
              : m->answer == TRACE_NO ? "refused it"
                                      : "replied");
-    if (!is_delivered(reply)) {
+    if (!trace_leg_arrived(reply)) {
         explain_undelivered(q, reply);
         return (wait_read){.stage = WAIT_READ_EXPLAINED};
     }
@@ -121,9 +116,9 @@ wait_read wait_follow_read(inquiry *q, wait_request r)
         wait_say(q, WAIT_OMISSION, "%s has not forwarded it", r.attempt->node);
     if (!send)
         return (wait_read){.stage = WAIT_READ_UNKNOWN};
-    const wait_leg forward = wait_leg_of(q, send);
+    const trace_leg forward = wait_leg_of(q, send);
     const trace_envelope *m = trace_envelope_of(send);
-    if (!is_delivered(forward)) {
+    if (!trace_leg_arrived(forward)) {
         explain_undelivered(q, forward);
         return (wait_read){.stage = WAIT_READ_EXPLAINED};
     }
@@ -143,10 +138,10 @@ sim_set wait_confirmers(const inquiry *q, sim_id leader, uint64_t since)
 {
     sim_set confirmers = sim_one(leader);
     for (sim_id id = 0; (id = sim_next(wait_voters(q, leader), id));)
-        for (const wait_call *call = q->servers[leader].to[id].latest[WAIT_LOG];
+        for (const trace_call *call = wait_latest_call(q, leader, id, TRACE_CALL_LOG);
              call && call->request.send->seq > since && !sim_has(confirmers, id);
              call = call->previous)
-            if (is_delivered(call->reply) &&
+            if (trace_leg_arrived(call->reply) &&
                 trace_envelope_of(call->reply.send)->answer != TRACE_NO)
                 confirmers |= sim_one(id);
     return confirmers & wait_voters(q, leader);
@@ -167,7 +162,7 @@ void wait_say_transfer_progress(inquiry *q, const trace_event *begun, sim_id tar
     }
     const trace_node *leader = wait_node(q, begun->node_id);
     if (!order) {
-        const bool lags = wait_log_is_ahead(leader->last, wait_node(q, target)->last);
+        const bool lags = trace_log_is_ahead(leader->last, wait_node(q, target)->last);
         wait_say(q, lags ? WAIT_SUBJECT : WAIT_OMISSION, "%s has sent no TimeoutNow to %s, %s",
                  leader->name, wait_name(q, target),
                  lags ? "whose log is behind" : "which has its whole log");
@@ -177,10 +172,11 @@ void wait_say_transfer_progress(inquiry *q, const trace_event *begun, sim_id tar
             wait_say(q, WAIT_DETAIL, "%s", missing);
         return;
     }
-    const wait_leg leg = wait_leg_of(q, order);
-    if (!is_delivered(leg)) {
+    const trace_leg leg = wait_leg_of(q, order);
+    const trace_campaign *latest = wait_elector(q, target)->campaign;
+    if (!trace_leg_arrived(leg)) {
         explain_undelivered(q, leg);
-    } else if (wait_seq(q->servers[target].election) < leg.end->seq) {
+    } else if (!latest || latest->stood < leg.end) {
         wait_cite(q, leg.end);
         wait_say(q, WAIT_OMISSION, "%s received the TimeoutNow, but has started no election",
                  wait_name(q, target));
@@ -202,7 +198,7 @@ void wait_say_progress(inquiry *q, wait_request r)
     if (wait_seq(q->servers[id].appended) < r.attempt->seq)
         wait_say(q, WAIT_OMISSION, "%s has appended no entry for it", r.attempt->node);
     else if (r.index && r.index <= wait_node(q, id)->applied &&
-             wait_seq(q->servers[id].deposed) < r.attempt->seq)
+             wait_seq(wait_deposed(q, id)) < r.attempt->seq)
         wait_say(q, WAIT_OMISSION, "%s has committed and applied its entry, at index %" PRIu64,
                  r.attempt->node, r.index);
 }

@@ -98,6 +98,18 @@ const char *wait_place(inquiry *q, const trace_event *e)
     return keep(q, &text);
 }
 
+const char *wait_moment(inquiry *q, const trace_event *e)
+{
+    const trace_event *command = e;
+    while (command > q->t->events && command->kind != SIM_EVENT_COMMAND)
+        command--;
+    const sim_verb verb = trace_verb(command);
+    if (verb != SIM_VERB_ADVANCE && verb != SIM_VERB_AWAIT && verb != SIM_VERB_NEVER)
+        return wait_place(q, e);
+    wait_cite(q, e);
+    return wait_format(q, "at %s", wait_time(q, e->at_us));
+}
+
 const char *wait_places(inquiry *q)
 {
     trace_waiting_line lines = {0};

@@ -183,7 +183,7 @@ bool trace_unmet_circumstances(const trace *t, const trace_event *e, sim_text *o
     const trace_event *command = request_command(t, e);
     const trace_event *start = command ? command : start_of_wait(t, e);
     inquiry *q = wait_open(t, e->seq);
-    const bool leader_stays = q->leader && wait_seq(q->servers[q->leader].elected) < start->seq;
+    const bool leader_stays = q->leader && wait_seq(wait_elected(q, q->leader)) < start->seq;
     const size_t before = out->len;
     const bool is_undisturbed = is_undisturbed_since(q, start);
     if (is_undisturbed && leader_stays)

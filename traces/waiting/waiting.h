@@ -48,6 +48,9 @@ bool trace_why_waiting(const trace *t, uint64_t seq, trace_waiting *out);
 /* For the report of the failed expectation at seq: what it waits for, or else where its actual
  * value comes from.  False: neither is known. */
 bool trace_why_it_fails(const trace *t, uint64_t seq, trace_waiting *out);
+/* The paragraph of a run's report: that of its first failed expectation or its failed `elect`,
+ * or of the end of a recording that is stuck.  False: it has none. */
+bool trace_why_run_fails(const trace *t, trace_waiting *out);
 /* Explains what the last command waits for at the end of the trace, if it has this verb:
  * `elect` or `never`. Neither leaves a failed expectation when its goal is not reached. */
 bool trace_why_command_waits(const trace *t, sim_verb verb, trace_waiting *out);

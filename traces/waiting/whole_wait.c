@@ -173,11 +173,11 @@ static bool have_same_prev(const trace_event *a, const trace_event *b)
 
 /* The latest call of the series whose reply has arrived, or NULL.  An earlier one would not do:
  * a follower refuses a heartbeat once, catches up, and accepts the same one from then on. */
-static const wait_call *answered_call(const inquiry *q, const trace_series *series)
+static const trace_call *answered_call(const inquiry *q, const trace_series *series)
 {
     const trace_event *last = series->rhythm.last;
     const trace_envelope *m = trace_envelope_of(last);
-    for (const wait_call *call = q->servers[m->head.from].to[m->head.to].latest[WAIT_LOG];
+    for (const trace_call *call = wait_latest_call(q, m->head.from, m->head.to, TRACE_CALL_LOG);
          call && call->request.send >= series->rhythm.first; call = call->previous) {
         const trace_event *send = call->request.send;
         if (send <= last && trace_same_type(trace_envelope_of(send), m) &&
@@ -191,7 +191,7 @@ static const wait_call *answered_call(const inquiry *q, const trace_series *seri
 
 /* Returns an example if the series is a request that is still repeated although it arrives and
  * is answered.  Heartbeats that are accepted are meant to repeat. */
-static const wait_call *futile_call(const inquiry *q, const trace_series *series, sim_set able)
+static const trace_call *futile_call(const inquiry *q, const trace_series *series, sim_set able)
 {
     const trace_event *last = series->rhythm.last;
     if (last->kind != SIM_EVENT_SEND || series->rhythm.count < OFTEN ||
@@ -201,7 +201,7 @@ static const wait_call *futile_call(const inquiry *q, const trace_series *series
     if (m->reply || m->rpc < TRACE_RPC_APPEND || !sim_has(able, m->head.from) ||
         !wait_reachable(q, m->head.from, sim_one(m->head.to) & able, true))
         return NULL;
-    const wait_call *call = answered_call(q, series);
+    const trace_call *call = answered_call(q, series);
     return call && (carries_data(m) || trace_envelope_of(call->reply.send)->answer == TRACE_NO)
                ? call
                : NULL;
@@ -212,7 +212,7 @@ static uint64_t count_with_same_prev(const inquiry *q, const trace_event *exampl
 {
     const sim_message *m = &trace_envelope_of(example)->head;
     uint64_t count = 0;
-    for (const wait_call *call = q->servers[m->from].to[m->to].latest[WAIT_LOG];
+    for (const trace_call *call = wait_latest_call(q, m->from, m->to, TRACE_CALL_LOG);
          fields_of(example).has_prev && call && call->request.send->seq > q->counts->since;
          call = call->previous)
         count += trace_envelope_of(call->request.send)->rpc == TRACE_RPC_APPEND &&
@@ -297,33 +297,15 @@ void wait_say_whole_wait(inquiry *q)
         say_repeated_requests(q, able);
 }
 
-/* ---- for the parts of stalls.c ---- */
+/* ---- for stalls.c and elections.c ---- */
 
-sim_set wait_say_idle_voters(inquiry *q, sim_set idle)
+sim_set wait_say_faulty_timers(inquiry *q, sim_set idle)
 {
     const wait_counts *counts = wait_count(q);
     sim_set told = 0, silent = 0;
     if (!counts)
         return 0;
-    for (sim_id candidate = 0; (candidate = sim_next(q->all, candidate));) {
-        sim_set voters = 0;
-        uint64_t votes = 0;
-        for (sim_id id = 0; (id = sim_next(q->running, id));)
-            if (counts->of[id].votes_for[candidate] >= OFTEN && !counts->of[id].campaigned) {
-                voters |= sim_one(id);
-                votes += counts->of[id].votes_for[candidate];
-            }
-        if (!(voters & idle))
-            continue;
-        wait_say(q, WAIT_COUNTED,
-                 "%s %s voting for %s (%s votes %s), and started no election; a vote restarts "
-                 "the voter's election timer",
-                 wait_names(q, voters), wait_verb(voters, "keeps", "keep"),
-                 wait_name(q, candidate), wait_number(q, votes), since(q));
-        wait_blame_paths(q, candidate, voters, false);
-        told |= voters;
-    }
-    for (sim_id id = 0; (id = sim_next(idle & ~told, id));) {
+    for (sim_id id = 0; (id = sim_next(idle, id));) {
         const wait_server_counts *s = &counts->of[id];
         const uint64_t fired = s->timers[SIM_TIMER_ELECTION];
         if (s->campaigned || s->elections || s->requests[TRACE_RPC_PRE_VOTE] || s->led_us)

@@ -47,7 +47,7 @@ START_TEST(each_line_of_a_wait_rests_on_earlier_events)
     trace_waiting why;
     ck_assert(run_text("x", text, strlen(text), &(run_options){.record = TRACE_TYPED},
                        &mistakes, &r));
-    ck_assert(trace_ends_stuck(r.trace, &why) && why.lines_n == 2 && !why.unknown);
+    ck_assert(trace_ends_stuck(r.trace, &why) && why.lines_n == 3 && !why.unknown);
     ck_assert(r.trace->events[why.lines[0].events[0] - 1].kind == SIM_EVENT_CRASH);
     ck_assert(r.trace->events[why.lines[1].events[0] - 1].kind == SIM_EVENT_PARTITION);
     for (uint64_t seq = 0; seq < r.trace->events_n; seq++) {

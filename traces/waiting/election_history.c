@@ -1,0 +1,479 @@
+/* election_history.c - words the account of elections (traces/model/elections.h).
+ *
+ *     n1 stepped down (at 541ms): n2 had a higher term, which n3 had begun.
+ *     n3 campaigned in term 2 (at 469ms), 234ms after it had last heard n1: the link from n1 to
+ *     n3 was cut (line 4).
+ *
+ * Each sentence is followed by that of its cause, until one names a line of the scenario. */
+#include "traces/causes/dependencies.h"
+#include "traces/model/typed_fields.h"
+#include "traces/waiting/inquiry.h"
+
+#include <assert.h>
+
+enum { OFFICES_MAX = 2 }; /* that one chain of causes goes through */
+enum { CALLS_MAX = 32 };  /* the latest ones, which are examined */
+
+static void say_office_end(inquiry *q, wait_rank rank, const trace_office *o, int depth);
+
+static const char *command_words(inquiry *q, const trace_event *command)
+{
+    return wait_format(q, "`%.60s` (%s)", command->as->text.text, wait_place(q, command));
+}
+
+/* ---- silences ---- */
+
+static const char *link_words(inquiry *q, sim_set from, sim_set to, const char *state)
+{
+    const bool is_one = sim_count(from) * sim_count(to) == 1;
+    return wait_format(q, "the link%s from %s to %s %s %s", is_one ? "" : "s",
+                       wait_names(q, from), wait_names(q, to), is_one ? "was" : "were", state);
+}
+
+/* nodes, peers: the union of these members of faults that one command has set. */
+static const char *fault_words(inquiry *q, const trace_fault *f, sim_set nodes, sim_set peers)
+{
+    static const struct {
+        const char *singular, *plural; /* a link has only the first */
+    } words[TRACE_FAULT_COUNT] = {
+        [TRACE_FAULT_DOWN] = {"was down", "were down"},
+        [TRACE_FAULT_PAUSED] = {"was paused", "were paused"},
+        [TRACE_FAULT_CLOCK_SKEWED] = {"had a clock that had jumped",
+                                      "had clocks that had jumped"},
+        [TRACE_FAULT_CLOCK_DRIFTS] = {"had a drifting clock", "had drifting clocks"},
+        [TRACE_FAULT_DISK_HELD] = {"waited for its held disk", "waited for their held disks"},
+        [TRACE_FAULT_DISK_SLOW] = {"waited for its slow disk", "waited for their slow disks"},
+        [TRACE_FAULT_CUT] = {"cut"},
+        [TRACE_FAULT_LOSSY] = {"lossy"},
+        [TRACE_FAULT_OWN_LATENCY] = {"slow"},
+        [TRACE_FAULT_LINK_HELD] = {"held"},
+    };
+    assert(words[f->kind].singular);
+    const char *what =
+        f->peer ? link_words(q, nodes, peers, words[f->kind].singular)
+                : wait_format(q, "%s %s", wait_names(q, nodes),
+                              wait_verb(nodes, words[f->kind].singular, words[f->kind].plural));
+    return wait_format(q, "%s (%s)", what, wait_place(q, f->because ? f->because : f->set));
+}
+
+/* The two options of which one must be far below the other (thesis 3.9). */
+static const char *timing_options(inquiry *q, sim_id leader, sim_id waiting)
+{
+    return wait_format(q, "%s%s", wait_option(q, TRACE_OPTION_heartbeat, sim_one(leader)),
+                       wait_option(q, TRACE_OPTION_election_timeout, sim_one(waiting)));
+}
+
+static const char *message_words(inquiry *q, const trace_silence *s, sim_id leader,
+                                 sim_id waiting)
+{
+    const trace_envelope *m = trace_envelope_of(s->message.send);
+    const trace_event *end = s->message.end;
+    const char *fate;
+    wait_cite(q, s->message.send);
+    if (!end)
+        fate = wait_format(q, " was still in flight%s%s",
+                           wait_option(q, TRACE_OPTION_latency, sim_one(waiting)),
+                           timing_options(q, leader, waiting));
+    else if (end->kind == SIM_EVENT_DROP)
+        fate = wait_loss(q, m->head.from, m->head.to, end);
+    else if (end->as->message.due)
+        fate = wait_format(q, " was delayed (%s)", wait_place(q, end));
+    else
+        fate =
+            wait_format(q, " was held (%s)", wait_place(q, s->fault.set ? s->fault.set : end));
+    return wait_format(q, "the %s from %s to %s%s", m->type, wait_name(q, m->head.from),
+                       wait_name(q, m->head.to), fate);
+}
+
+/* waiting: the node that has heard nothing, which may be the leader.  "": it is unexplained. */
+static const char *silence_words(inquiry *q, const trace_silence *s, sim_id leader,
+                                 sim_id waiting)
+{
+    const sim_id follower = waiting == leader ? s->peer : waiting;
+    const trace_event *removal = NULL;
+    switch (s->cause) {
+    case TRACE_SILENCE_FAULT:
+        return fault_words(q, &s->fault, sim_one(s->fault.node),
+                           s->fault.peer ? sim_one(s->fault.peer) : 0);
+    case TRACE_SILENCE_MESSAGE:
+        return message_words(q, s, leader, waiting);
+    case TRACE_SILENCE_NO_OFFICE:
+        return wait_format(q, "%s had stopped leading",
+                           leader == waiting ? "it" : wait_name(q, leader));
+    case TRACE_SILENCE_NO_MEMBER:
+        removal = trace_removal_of(q->t, q->seq, follower);
+        return wait_format(q, "%s no longer counted it as a member%s", wait_name(q, leader),
+                           removal ? wait_format(q, " (%s)", wait_place(q, removal)) : "");
+    case TRACE_SILENCE_NO_REQUEST:
+        return wait_format(q, "%s had sent %s no further heartbeat%s", wait_name(q, leader),
+                           wait_name(q, follower), timing_options(q, leader, waiting));
+    case TRACE_SILENCE_UNEXPLAINED:
+        break;
+    }
+    return "";
+}
+
+static bool have_same_fault(const trace_silence *a, const trace_silence *b)
+{
+    return a->cause == TRACE_SILENCE_FAULT && b->cause == TRACE_SILENCE_FAULT &&
+           a->fault.kind == b->fault.kind && a->fault.set->line == b->fault.set->line &&
+           (!a->fault.peer || a->fault.node == b->fault.node || a->fault.peer == b->fault.peer);
+}
+
+/* Voters with the same fault share a clause. */
+static const char *unheard_words(inquiry *q, const trace_office *o)
+{
+    enum { CLAUSES_MAX = 3 };
+    const char *text = "";
+    sim_set told = 0;
+    for (uint32_t i = 0, clauses = 0; i < o->unheard_n && clauses < CLAUSES_MAX; i++) {
+        const trace_silence *s = &o->unheard[i];
+        if (sim_has(told, s->peer) || s->cause == TRACE_SILENCE_UNEXPLAINED)
+            continue;
+        sim_set nodes = 0;
+        sim_set peers = 0;
+        for (const trace_silence *other = s; other < o->unheard + o->unheard_n; other++)
+            if (have_same_fault(s, other)) {
+                told |= sim_one(other->peer);
+                nodes |= sim_one(other->fault.node);
+                peers |= other->fault.peer ? sim_one(other->fault.peer) : 0;
+            }
+        text = wait_format(q, "%s; %s", text,
+                           nodes ? fault_words(q, &s->fault, nodes, peers)
+                                 : silence_words(q, s, o->leader, o->leader));
+        clauses++;
+    }
+    return text;
+}
+
+/* ---- campaigns ---- */
+
+/* The command that made a leader send this TimeoutNow, or NULL. */
+static const trace_event *transfer_behind(const inquiry *q, const trace_event *order)
+{
+    for (const trace_event *e = order; e-- > q->t->events;) {
+        if (e->node_id == order->node_id && e->kind == SIM_EVENT_ROLE &&
+            e->as->role.to == SIM_LEADER)
+            break;
+        const trace_event *command =
+            e->kind == SIM_EVENT_REQUEST ? wait_command_of(q, e) : NULL;
+        if (e->node_id == order->node_id &&
+            (trace_verb(command) == SIM_VERB_TRANSFER || trace_verb(command) == SIM_VERB_ELECT))
+            return command;
+    }
+    return NULL;
+}
+
+/* A leader also hands over by itself, when it is removed or its application fails. */
+static const char *transfer_words(inquiry *q, const trace_event *order)
+{
+    if (order->as->message.forged)
+        return wait_format(q, "forged, %s", wait_place(q, order));
+    const trace_event *cause = transfer_behind(q, order);
+    trace_model_seek(q->past, order->seq);
+    if (!cause)
+        cause = trace_model_fault(q->past, TRACE_FAULT_APP_FAILS, order->node_id, 0);
+    if (!cause)
+        cause = trace_removal_of(q->t, order->seq, order->node_id);
+    if (!cause)
+        return wait_moment(q, order);
+    const trace_event *command =
+        cause->kind == SIM_EVENT_REQUEST ? wait_command_of(q, cause) : cause;
+    return wait_format(q, "`%.60s`, %s", command->as->text.text, wait_place(q, command));
+}
+
+static const char *timeout_words(inquiry *q, const trace_campaign *c)
+{
+    if (!c->began->line && q->command && q->command->line)
+        return " because of `preset elected`";
+    const char *moment = wait_moment(q, c->began);
+    if (!c->missed)
+        return wait_format(q, " (%s): no node had led yet, and its election timer expired%s",
+                           moment,
+                           wait_option(q, TRACE_OPTION_election_timeout, sim_one(c->node)));
+    const sim_id leader = c->missed->leader;
+    const char *contact = "";
+    wait_cite(q, c->heard);
+    if (c->heard)
+        contact = wait_format(q, ", %s after it had last heard %s",
+                              wait_time(q, c->began->at_us - c->heard->at_us),
+                              wait_name(q, trace_envelope_of(c->heard)->head.from));
+    else if (leader != c->node)
+        contact = wait_format(q, " without hearing the leader %s", wait_name(q, leader));
+    const char *why = silence_words(q, &c->silence, leader, c->node);
+    if (*why && c->heard && leader != c->node &&
+        leader != trace_envelope_of(c->heard)->head.from)
+        why = wait_format(q, "%s had been elected since, but %s", wait_name(q, leader), why);
+    return wait_format(q, " (%s)%s%s%s", moment, contact, *why ? ": " : "", why);
+}
+
+static const char *motive_words(inquiry *q, const trace_campaign *c)
+{
+    switch (c->motive) {
+    case TRACE_MOTIVE_COMMAND:
+        return wait_format(q, " because of %s", command_words(q, c->trigger));
+    case TRACE_MOTIVE_TRANSFER:
+        return wait_format(q, " because %s handed over to it (%s)",
+                           wait_name(q, trace_envelope_of(c->trigger)->head.from),
+                           transfer_words(q, trace_send_of(q->t, c->trigger)));
+    case TRACE_MOTIVE_TIMER:
+        return timeout_words(q, c);
+    case TRACE_MOTIVE_UNKNOWN:
+        break;
+    }
+    return wait_format(q, " (%s)", wait_moment(q, c->began));
+}
+
+static const char *attempt_words(inquiry *q, const trace_campaign *c)
+{
+    const char *name = wait_name(q, c->node);
+    wait_cite(q, c->stood);
+    if (!c->term)
+        return wait_format(q, "%s started a pre-vote", name);
+    if (c->count > 1 && c->motive == TRACE_MOTIVE_TIMER)
+        return wait_format(q, "%s campaigned %s times in a row, last in term %" PRIu64, name,
+                           wait_number(q, c->count), c->term);
+    return wait_format(q, "%s campaigned in term %" PRIu64, name, c->term);
+}
+
+static void say_campaign(inquiry *q, wait_rank rank, const trace_campaign *c, int depth)
+{
+    if (!c || q->t->foreign) /* a recording omits the causes */
+        return;
+    const char *attempt = attempt_words(q, c);
+    wait_say(q, rank, "%s%s", attempt, motive_words(q, c));
+    if (c->silence.cause == TRACE_SILENCE_NO_OFFICE && depth < OFFICES_MAX)
+        say_office_end(q, rank, c->missed, depth);
+}
+
+void wait_say_campaign(inquiry *q, wait_rank rank, const trace_campaign *c)
+{
+    say_campaign(q, rank, c, 0);
+}
+
+/* ---- offices ---- */
+
+static const char *higher_term_words(inquiry *q, const trace_office *o)
+{
+    const trace_event *send = trace_send_of(q->t, o->because);
+    const sim_id messenger = trace_envelope_of(send)->head.from;
+    if (send->as->message.forged)
+        return wait_format(q, "a forged message had a higher term (%s)", wait_place(q, send));
+    return wait_format(
+        q, "%s had a higher term%s", wait_name(q, messenger),
+        o->rival && o->rival->node != messenger
+            ? wait_format(q, ", which %s had begun", wait_name(q, o->rival->node))
+            : "");
+}
+
+/* For an office that has ended while its leader ran.  "": the reason is unknown. */
+static const char *step_down_reason(inquiry *q, const trace_office *o)
+{
+    switch (o->end) {
+    case TRACE_OFFICE_HIGHER_TERM:
+        return higher_term_words(q, o);
+    case TRACE_OFFICE_LOST_QUORUM:
+        return wait_format(q, "it had heard no quorum for %s%s",
+                           wait_time(q, o->ended->at_us - o->because->at_us),
+                           unheard_words(q, o));
+    case TRACE_OFFICE_TRANSFER:
+        return wait_format(q, "it had handed over to %s (%s)",
+                           wait_name(q, trace_envelope_of(o->because)->head.to),
+                           transfer_words(q, o->because));
+    case TRACE_OFFICE_STEP_DOWN:
+        return "the scenario told it to";
+    case TRACE_OFFICE_REMOVED:
+        return wait_format(q, "it is no voter any more%s",
+                           o->because ? wait_format(q, " (%s)", wait_place(q, o->because))
+                                      : "");
+    case TRACE_OFFICE_APP_FAILED:
+        return wait_format(q, "its application fails (%s)", wait_place(q, o->because));
+    case TRACE_OFFICE_LASTS:
+    case TRACE_OFFICE_SHUTDOWN:
+    case TRACE_OFFICE_CRASH:
+    case TRACE_OFFICE_UNEXPLAINED:
+        break;
+    }
+    return o->ended->kind == SIM_EVENT_ROLE ? trace_role_reason(q->t, o->ended) : "";
+}
+
+static void say_office_end(inquiry *q, wait_rank rank, const trace_office *o, int depth)
+{
+    assert(o->ended);
+    const char *name = wait_name(q, o->leader);
+    wait_cite(q, o->ended);
+    if (o->end == TRACE_OFFICE_SHUTDOWN || o->end == TRACE_OFFICE_CRASH) {
+        wait_say(q, rank, "%s led term %" PRIu64 " until %s (%s)", name, o->term,
+                 o->end == TRACE_OFFICE_SHUTDOWN      ? "the scenario shut it down"
+                 : o->because->kind == SIM_EVENT_DISK ? "its disk failed"
+                                                      : "it crashed",
+                 wait_place(q, o->because));
+        return;
+    }
+    const char *why = step_down_reason(q, o);
+    wait_say(q, rank, "%s stepped down (%s)%s%s", name, wait_moment(q, o->ended),
+             *why ? ": " : "", why);
+    if (o->end == TRACE_OFFICE_HIGHER_TERM)
+        say_campaign(q, rank, o->rival, depth + 1);
+}
+
+void wait_say_office_end(inquiry *q, const trace_office *office)
+{
+    say_office_end(q, WAIT_DETAIL, office, 0);
+}
+
+void wait_say_instability(inquiry *q)
+{
+    if (q->step_downs < WAIT_UNSTABLE_STEP_DOWNS)
+        return;
+    const trace_office *o = q->step_down;
+    const char *why = step_down_reason(q, o);
+    wait_cite(q, o->ended);
+    wait_say(q, WAIT_DETAIL, "leaders stepped down %s times, for example %s%s%s%s",
+             wait_number(q, q->step_downs), wait_name(q, o->leader), *why ? ": " : "", why,
+             wait_option(q, TRACE_OPTION_heartbeat, sim_one(o->leader)));
+    if (o->end == TRACE_OFFICE_HIGHER_TERM)
+        say_campaign(q, WAIT_DETAIL, o->rival, OFFICES_MAX);
+    const sim_set voters = wait_voters(q, o->leader);
+    wait_blame(q, voters & q->running, WAIT_DISK_SLOW, WAIT_APP_FAILS);
+    for (sim_id id = 0; (id = sim_next(voters & q->running, id));)
+        wait_blame_paths(q, id, voters, true);
+}
+
+/* ---- one server ---- */
+
+static const char *votes_words(inquiry *q, const trace_campaign *c)
+{
+    const sim_set others = c->votes & ~sim_one(c->node);
+    return others ? wait_format(q, "only its own vote and %s of %s",
+                                wait_verb(others, "that", "those"), wait_names(q, others))
+                  : "only its own vote";
+}
+
+/* For its latest campaign, which has ended without an office. */
+static void say_lost_campaign(inquiry *q, const trace_campaign *c)
+{
+    sim_set unasked;
+    const char *attempt = attempt_words(q, c);
+    const char *moment = wait_moment(q, c->began);
+    const char *why = wait_replies(q, c->node, wait_voters(q, c->node) & ~c->votes,
+                                   TRACE_CALL_VOTE, c->stood->seq - 1, &unasked);
+    const trace_event *end = c->ended;
+    if (end->kind == SIM_EVENT_CRASH)
+        why = wait_format(q, "it stopped (%s)", wait_place(q, end));
+    else if (!*why && end->kind == SIM_EVENT_ROLE)
+        why = wait_format(q, "it became %s first (%s; %s)", sim_role_name(end->as->role.to),
+                          trace_role_reason(q->t, end), wait_moment(q, end));
+    wait_say(q, WAIT_DETAIL, "%s (%s) and got %s%s%s", attempt, moment, votes_words(q, c),
+             *why ? ": " : "", why);
+}
+
+void wait_say_past_attempts(inquiry *q, sim_id id)
+{
+    const trace_elector *s = wait_elector(q, id);
+    const trace_office *latest = trace_latest_office(q->account);
+    if (s->office && s->office->ended && q->step_downs < WAIT_UNSTABLE_STEP_DOWNS)
+        wait_say_office_end(q, s->office);
+    const trace_campaign *c = s->campaign;
+    if (c && c->ended && !c->won && !s->campaigns && !q->t->foreign &&
+        (!latest || !latest->campaign || c->ended > latest->campaign->first->began))
+        say_lost_campaign(q, c);
+}
+
+/* The entry for which a voter has last refused the server, or 0@0. */
+static sim_entry_id newer_entry(const inquiry *q, sim_id id)
+{
+    for (sim_id voter = 0; (voter = sim_next(q->all, voter));) {
+        const trace_call *call = wait_latest_call(q, id, voter, TRACE_CALL_VOTE);
+        if (call && call->previous && !call->reply.send)
+            call = call->previous; /* the latest has just left */
+        if (call && call->reply.send &&
+            trace_envelope_of(call->reply.send)->answer == TRACE_NO &&
+            trace_call_objection(q->t, call) == TRACE_OBJECTION_LOG &&
+            call->campaign->first == wait_elector(q, id)->campaign->first)
+            return call->voter.last;
+    }
+    return (sim_entry_id){0};
+}
+
+void wait_say_missed_entries(inquiry *q, sim_id id)
+{
+    const sim_entry_id entry = newer_entry(q, id);
+    const trace_office *o = trace_latest_office(q->account);
+    while (o && o->term != entry.term)
+        o = o->previous;
+    if (!o || !entry.index || q->t->foreign ||
+        !trace_log_is_ahead(entry, wait_node(q, id)->last))
+        return;
+    const trace_call *call = wait_latest_call(q, o->leader, id, TRACE_CALL_LOG);
+    for (int i = 0; call && i < CALLS_MAX && call->request.send > o->began;
+         i++, call = call->previous) {
+        if (trace_leg_arrived(call->request))
+            return;
+        if (!call->request.end)
+            continue;
+        wait_say(q, WAIT_DETAIL, "%s lacks entry %s: %s", wait_name(q, id),
+                 wait_entry(q, entry), wait_undelivered(q, call->request));
+        return;
+    }
+}
+
+void wait_say_term(inquiry *q, sim_id id)
+{
+    const trace_event *e = wait_elector(q, id)->new_term;
+    const uint64_t term = wait_node(q, id)->term;
+    if (!e || e->as->term.to != term)
+        return;
+    const trace_event *delivery = trace_delivery_behind(q->t, e);
+    const trace_event *send = delivery ? trace_send_of(q->t, delivery) : NULL;
+    const trace_campaign *own = wait_elector(q, id)->campaign;
+    if (own && own->term == term) {
+        wait_say_campaign(q, WAIT_DETAIL, own);
+    } else if (send && trace_envelope_of(send)->head.term == term) {
+        const sim_id messenger = trace_envelope_of(send)->head.from;
+        const trace_campaign *c = trace_term_origin(q->account, term, messenger);
+        if (send->as->message.forged)
+            wait_say(q, WAIT_DETAIL, "%s has term %" PRIu64 " from a forged message (%s)",
+                     e->node, term, wait_place(q, send));
+        else if (!c || c->node != messenger)
+            wait_say(q, WAIT_DETAIL, "%s has term %" PRIu64 " from %s (%s)", e->node, term,
+                     wait_name(q, messenger), wait_moment(q, e));
+        if (!send->as->message.forged)
+            wait_say_campaign(q, WAIT_DETAIL, c);
+    } else if (!e->cause) {
+        wait_say(q, WAIT_DETAIL, "%s has term %" PRIu64 " from a `preset`", e->node, term);
+    }
+}
+
+static void say_victory(inquiry *q, const trace_office *o)
+{
+    const char *name = wait_name(q, o->leader);
+    const char *moment = wait_moment(q, o->began);
+    /* A library may count a vote of which the account does not know that it is one. */
+    const sim_set votes = trace_quorum(q->t, o->began);
+    if (votes)
+        wait_say(q, WAIT_DETAIL, "%s won term %" PRIu64 " (%s) with the vote%s of %s", name,
+                 o->term, moment, sim_plural(sim_count(votes)), wait_names(q, votes));
+    else
+        wait_say(q, WAIT_DETAIL, "%s became leader of term %" PRIu64 " (%s)", name, o->term,
+                 moment);
+    wait_say_campaign(q, WAIT_DETAIL, o->campaign);
+}
+
+void wait_say_role(inquiry *q, sim_id id)
+{
+    const trace_elector *s = wait_elector(q, id);
+    const trace_campaign *c = s->campaign;
+    if (s->office && !s->office->ended) {
+        say_victory(q, s->office);
+    } else if (c && !c->ended) {
+        wait_say_campaign(q, WAIT_DETAIL, c);
+    } else if (s->office && (!c || c->began < s->office->ended)) {
+        wait_say_office_end(q, s->office);
+    } else if (c && !c->won && !q->t->foreign) {
+        wait_say_campaign(q, WAIT_DETAIL, c);
+        say_lost_campaign(q, c);
+    } else if (!c) {
+        wait_say(q, WAIT_DETAIL, "%s has not campaigned in this run", wait_name(q, id));
+    }
+}

@@ -1,0 +1,209 @@
+/* elections.c - says why none of some candidates is elected.
+ *
+ * A candidate needs three things, and the first that it lacks is the reason: a path to a
+ * majority, a timer that expires, and the votes. */
+#include "traces/waiting/inquiry.h"
+
+void wait_say_no_timer(inquiry *q, const char *command, sim_id id)
+{
+    if (q->endless || wait_is_useless(q)) /* a timer would not end endless messages */
+        return;
+    wait_say(q, WAIT_DETAIL, "no timer fires while time stands still; try `%s %s` or `advance`",
+             command, wait_name(q, id));
+}
+
+/* ---- candidates ---- */
+
+/* The result of its campaigns since it last had a leader. */
+static const char *election_result(inquiry *q, sim_id id)
+{
+    const trace_campaign *c = wait_elector(q, id)->campaign;
+    const trace_event *first = c->first->began;
+    sim_set unasked;
+    const sim_set peers = wait_reachable(q, id, wait_voters(q, id), true);
+    const char *text = wait_replies(q, id, peers, TRACE_CALL_VOTE, first->seq - 1, &unasked);
+    wait_cite(q, c->stood);
+    if (unasked || c->count > 1)
+        wait_blame(q, unasked ? sim_one(id) : peers, WAIT_REPORTS_HELD, WAIT_DISK_SLOW);
+    if (*text || !unasked)
+        return text;
+    bool asked = false;
+    for (sim_id peer = 0; (peer = sim_next(q->all, peer));) {
+        const trace_call *call = wait_latest_call(q, id, peer, TRACE_CALL_VOTE);
+        asked |= call && call->request.send >= first;
+    }
+    if (!q->t->foreign)
+        return wait_format(q, "no vote request has been sent%s%s yet%s", asked ? " to " : "",
+                           asked ? wait_names(q, unasked) : "",
+                           wait_option(q, TRACE_OPTION_disk_latency, sim_one(id)));
+    for (sim_id peer = 0; (peer = sim_next(peers, peer));) /* a recording without messages */
+        if (!wait_role_is(q, peer, SIM_CANDIDATE) ||
+            wait_node(q, peer)->term != wait_node(q, id)->term)
+            return "";
+    q->blocked = true;
+    return "the others had voted for themselves";
+}
+
+static void say_sole_candidate(inquiry *q, sim_id id)
+{
+    const trace_campaign *c = wait_elector(q, id)->campaign;
+    if (c->count < 2 || wait_lacking_quorum(q, id, sim_one(id), false))
+        return;
+    wait_cite(q, c->first->stood);
+    wait_say(q, WAIT_OMISSION, "%s is a quorum by itself, but has not become leader%s",
+             wait_name(q, id), wait_option(q, TRACE_OPTION_disk_latency, sim_one(id)));
+    wait_blame(q, sim_one(id), WAIT_REPORTS_HELD, WAIT_DISK_SLOW);
+}
+
+/* Whether one of its campaigns since it last had a leader is more than a pre-vote. */
+static bool has_stood(const inquiry *q, sim_id id)
+{
+    const trace_campaign *latest = wait_elector(q, id)->campaign;
+    for (const trace_campaign *c = latest; c != latest->first->previous; c = c->previous)
+        if (c->node == id && c->term)
+            return true;
+    return !wait_role_is(q, id, SIM_PRE_CANDIDATE);
+}
+
+/* Candidates with the same result share a sentence. */
+static void explain_candidates(inquiry *q, sim_set candidates)
+{
+    const char *results[SIM_NODES_MAX + 1] = {0};
+    for (sim_id id = 0; (id = sim_next(candidates, id));)
+        results[id] = election_result(q, id);
+    q->draft.events_n = 0;
+    for (sim_id first; (first = sim_next(candidates, 0));) {
+        sim_set alike = 0;
+        uint64_t campaigns = 0;
+        bool are_elections = false;
+        for (sim_id id = 0; (id = sim_next(candidates, id));)
+            if (strcmp(trace_or_empty(results[id]), trace_or_empty(results[first])) == 0) {
+                alike |= sim_one(id);
+                campaigns += wait_elector(q, id)->campaigns;
+                are_elections |= has_stood(q, id);
+                wait_cite(q, wait_elector(q, id)->campaign->stood);
+            }
+        const char *result = election_result(q, first); /* again, for its events */
+        wait_say(q, *result ? WAIT_SYMPTOM : WAIT_SUBJECT, "%s started %s %s%s%s%s",
+                 wait_names(q, alike), wait_number(q, campaigns),
+                 are_elections ? "election" : "pre-vote", sim_plural(campaigns),
+                 *result ? ": " : "", result);
+        for (sim_id id = 0; (id = sim_next(alike, id));)
+            say_sole_candidate(q, id);
+        candidates &= ~alike;
+    }
+}
+
+/* ---- servers that do not campaign ---- */
+
+static sim_id most_up_to_date(const inquiry *q, sim_set set)
+{
+    sim_id best = sim_next(set, 0);
+    for (sim_id id = best; (id = sim_next(set, id));)
+        if (trace_log_is_ahead(wait_node(q, id)->last, wait_node(q, best)->last))
+            best = id;
+    return best;
+}
+
+sim_id wait_best_informed(const inquiry *q)
+{
+    return most_up_to_date(q, wait_informed(q));
+}
+
+/* Whether too few of the voters that it reaches would accept its log. */
+static bool is_too_far_behind(inquiry *q, sim_id id)
+{
+    sim_set willing = wait_reachable(q, id, q->all, true);
+    for (sim_id peer = 0; (peer = sim_next(willing, peer));)
+        if (trace_log_is_ahead(wait_node(q, peer)->last, wait_node(q, id)->last))
+            willing &= ~sim_one(peer);
+    return wait_lacking_quorum(q, id, willing, false);
+}
+
+/* Another timeout is no remedy for a candidate that has lost because of its log. */
+static void suggest_timeout(inquiry *q, sim_id id)
+{
+    if (wait_elector(q, id)->campaigns && is_too_far_behind(q, id))
+        wait_say(q, WAIT_DETAIL, "%s cannot win these votes until a leader has updated its log",
+                 wait_name(q, id));
+    else if (!q->suggests_timeout) { /* one is enough for all alternatives of an `or` */
+        wait_say_no_timer(q, "timeout", id);
+        q->suggests_timeout = true;
+    }
+    q->explained |= !q->endless;
+}
+
+/* are_all: none of the servers in question has campaigned. */
+static void explain_idle_voters(inquiry *q, sim_set idle, bool are_all)
+{
+    const bool is_stable = q->step_downs < WAIT_UNSTABLE_STEP_DOWNS;
+    const uint64_t since = q->step_downs && is_stable ? q->step_down->ended->seq : q->changed;
+    for (sim_id id = 0; (id = sim_next(idle, id));)
+        idle &= wait_role_is(q, id, SIM_LEADER) ? ~sim_one(id) : q->all;
+    idle &= ~wait_say_quiet_timers(q, idle, since);
+    if (!q->leader)
+        idle &= ~wait_say_faulty_timers(q, idle);
+    if (!idle || !are_all || !is_stable || (q->leader && !q->is_about_election))
+        return;
+    if (q->step_downs && !q->leader)
+        wait_say_office_end(q, q->step_down);
+    for (sim_id id = 0; (id = sim_next(idle, id));) { /* one that has lost is told elsewhere */
+        const trace_campaign *c = wait_elector(q, id)->campaign;
+        idle &= c && (q->leader || (!c->won && c->began->seq > since)) ? ~sim_one(id) : q->all;
+    }
+    if (idle)
+        wait_say_no_election(q, idle, since);
+}
+
+void wait_for_campaign(inquiry *q, sim_set idle)
+{
+    explain_idle_voters(q, idle, true);
+    if (!q->timers_run)
+        suggest_timeout(q, sim_next(idle, 0));
+}
+
+/* ---- the whole ---- */
+
+/* False: enough voters run. */
+static bool explain_too_few(inquiry *q, sim_id informed)
+{
+    const sim_set lacking = wait_lacking_quorum(q, informed, q->running, false);
+    const sim_set left = lacking & q->running;
+    if (!lacking)
+        return false;
+    wait_blame(q, wait_voters(q, informed), WAIT_DOWN, WAIT_SILENT);
+    wait_say(q, WAIT_DETAIL, "%s %s left to vote; %s",
+             left ? wait_format(q, "only %s", wait_names(q, left)) : "no node",
+             sim_count(left) > 1 ? "are" : "is", wait_quorum(q, informed, q->running, false));
+    return true;
+}
+
+void wait_for_election(inquiry *q, sim_set candidates)
+{
+    const sim_id informed = wait_best_informed(q);
+    if (explain_too_few(q, informed))
+        return;
+    sim_set able = 0;
+    sim_set started = 0;
+    candidates &= wait_voters(q, informed) & q->running;
+    for (sim_id id = 0; (id = sim_next(candidates, id));) {
+        able |= wait_reaches_quorum(q, id) ? wait_reachable(q, id, sim_one(id), true) : 0;
+        started |= wait_elector(q, id)->campaigns ? sim_one(id) : 0;
+    }
+    if (!q->leader) /* beside a leader, it matters only to a server that campaigns */
+        wait_blame(q, wait_voters(q, informed), WAIT_DOWN, WAIT_SILENT);
+    const sim_set hindered =
+        able ? started | (q->timers_run ? candidates & ~able : 0) : candidates;
+    for (sim_id id = 0; (id = sim_next(hindered, id));)
+        if (!wait_blame(q, sim_one(id), WAIT_DISK_HELD, WAIT_DISK_HELD))
+            wait_blame_paths(q, id, wait_voters(q, id), true);
+    if (!able && q->is_about_election)
+        wait_say_no_majority(q, candidates);
+    wait_say_instability(q);
+    explain_candidates(q, able & started);
+    explain_idle_voters(q, able & ~started, !(able & started));
+    uint32_t in_flight;
+    trace_model_queue(q->model, &in_flight);
+    if (able && !q->timers_run && (!in_flight || !(able & started)))
+        suggest_timeout(q, most_up_to_date(q, able));
+}

@@ -1,0 +1,94 @@
+/* quorums.c - says how many servers must agree, and that no side of a cut has so many. */
+#include "traces/model/majorities.h"
+#include "traces/waiting/inquiry.h"
+
+#include <assert.h>
+
+enum { SIDES_LISTED_MAX = 4 };
+
+/* Some engines commit with fewer servers than they need for an election. */
+static trace_shortfall shortfall(const inquiry *q, sim_id id, sim_set set, bool to_commit)
+{
+    return trace_lacking_quorum(&q->servers[id].members, set,
+                                to_commit && q->t->header.commits_with_half);
+}
+
+sim_set wait_lacking_quorum(const inquiry *q, sim_id id, sim_set set, bool to_commit)
+{
+    return shortfall(q, id, set, to_commit).voters;
+}
+
+const char *wait_quorum(inquiry *q, sim_id id, sim_set set, bool to_commit)
+{
+    const trace_shortfall lacking = shortfall(q, id, set, to_commit);
+    assert(lacking.voters);
+    if (lacking.half != TRACE_HALF_ONLY)
+        return wait_format(q,
+                           "the %s voters of the joint configuration must agree too: %u of %s",
+                           lacking.half == TRACE_HALF_OLD ? "old" : "new", lacking.quorum,
+                           wait_names(q, lacking.voters));
+    return wait_format(q, "a quorum is %u of %s", lacking.quorum,
+                       lacking.voters == q->all
+                           ? wait_format(q, "%u", sim_count(lacking.voters))
+                           : wait_format(q, "the voters %s", wait_names(q, lacking.voters)));
+}
+
+bool wait_reaches_quorum(const inquiry *q, sim_id id)
+{
+    return !wait_lacking_quorum(q, id, wait_reachable(q, id, q->all, true),
+                                wait_role_is(q, id, SIM_LEADER));
+}
+
+/* The voters that it can exchange messages with. */
+static sim_set side_of(const inquiry *q, sim_id id)
+{
+    return wait_reachable(q, id, wait_voters(q, id), false);
+}
+
+/* The one that reaches the most voters.  0: there is none, or one of them reaches a majority.
+ */
+static sim_id best_minority(const inquiry *q, sim_set servers)
+{
+    sim_id best = 0;
+    for (sim_id id = 0; (id = sim_next(servers, id));) {
+        if (!wait_lacking_quorum(q, id, side_of(q, id), false))
+            return 0;
+        best = !best || sim_count(side_of(q, id)) > sim_count(side_of(q, best)) ? id : best;
+    }
+    return best;
+}
+
+/* " (n1 and n2 | n3 and n4)", or "". */
+static const char *sides_of(inquiry *q, sim_set voters)
+{
+    sim_set sides[SIM_NODES_MAX];
+    const uint32_t n = trace_model_sides(q->model, voters, sides);
+    const char *text = "";
+    for (uint32_t i = 0; n <= SIDES_LISTED_MAX && i < n; i++)
+        text = wait_format(q, "%s%s%s%s", text, i ? " | " : " (", wait_names(q, sides[i]),
+                           i + 1 == n ? ")" : "");
+    return text;
+}
+
+void wait_say_no_majority(inquiry *q, sim_set candidates)
+{
+    const sim_id best = best_minority(q, candidates);
+    if (!best)
+        return;
+    const sim_set side = side_of(q, best);
+    const sim_set others = side & ~sim_one(best);
+    const sim_set voters = wait_voters(q, best) & q->running;
+    const char *quorum = wait_quorum(q, best, side, false);
+    const char *sides = sides_of(q, voters);
+    if (sim_count(candidates) == 1)
+        wait_say(q, WAIT_DETAIL, "%s reaches %s; %s", wait_name(q, best),
+                 others ? wait_format(q, "only %s", wait_names(q, others)) : "no other voter",
+                 quorum);
+    else if (!best_minority(q, voters))
+        wait_say(q, WAIT_DETAIL, "none of %s reaches a majority; %s", wait_names(q, candidates),
+                 quorum);
+    else if (*sides)
+        wait_say(q, WAIT_DETAIL, "no side has a majority%s; %s", sides, quorum);
+    else
+        wait_say(q, WAIT_DETAIL, "no node reaches a majority; %s", quorum);
+}
