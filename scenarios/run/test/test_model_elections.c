@@ -84,7 +84,11 @@ static void check_step_down(const check *c)
                                  : is(why, "it is no voter any more") ? TRACE_OFFICE_REMOVED
                                  : is(why, "its application failed")  ? TRACE_OFFICE_APP_FAILED
                                                                       : TRACE_OFFICE_STEP_DOWN;
-    demand(c, o->end == end && o->because, why);
+    /* A leader whose application fails first tries to hand over.  Meanwhile it may also lose
+     * its quorum or its vote, and only its own words tell which of these came first. */
+    const bool has_both = end == TRACE_OFFICE_APP_FAILED &&
+                          (o->end == TRACE_OFFICE_LOST_QUORUM || o->end == TRACE_OFFICE_REMOVED);
+    demand(c, (o->end == end || has_both) && o->because, why);
 }
 
 static void check_crash(const check *c)
