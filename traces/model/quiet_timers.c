@@ -78,8 +78,9 @@ trace_quiet_timer trace_why_timer_is_quiet(const trace_elections *a, sim_id node
         return (trace_quiet_timer){TRACE_QUIET_LEADER, sim_one(s->shown.followed->leader),
                                    .shown = s->shown.heard};
     since = later(later(since, s->shown.heard), s->restart);
-    since = later(later(since, s->campaign ? s->campaign->stood : NULL),
-                  s->office ? s->office->ended : NULL);
+    if (s->campaign) /* a change of role restarts the timer too */
+        since = later(later(since, s->campaign->stood), s->campaign->ended);
+    since = later(since, s->office ? s->office->ended : NULL);
     const uint64_t from_us = since ? a->t->events[since - 1].at_us : 0;
     const uint64_t now_us = trace_model_at_us(a->model);
     restarts votes = {.why.reason = TRACE_QUIET_VOTES, .last_us = from_us};
