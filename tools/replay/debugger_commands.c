@@ -146,20 +146,13 @@ static void add_waiting(debugger *d, const trace_waiting *why)
     sim_text_free(&paragraph);
 }
 
-/* A failed `elect` leaves no failed expectation in the trace. */
-static bool elect_waits(const trace *t, trace_waiting *why)
-{
-    return debugger_has_failure(t) && !t->first_failure &&
-           trace_why_command_waits(t, SIM_VERB_ELECT, why);
-}
-
 bool debugger_explain_wait(debugger *d)
 {
     trace_waiting why;
-    const bool stuck = trace_ends_stuck(d->trace, &why) || elect_waits(d->trace, &why);
-    if (stuck)
+    const bool is_explained = trace_why_run_fails(d->trace, &why);
+    if (is_explained)
         add_waiting(d, &why);
-    return stuck;
+    return is_explained;
 }
 
 /* The steps before a failure are in the order of time, so a long list opens at its end. */
@@ -192,11 +185,12 @@ static void explain_event(debugger *d, const trace_reruns *reruns)
     lent.reruns = reruns;
     const trace *t = &lent;
     const trace_event *e = &t->events[d->seq - 1];
-    trace_waiting why;
+    trace_waiting why = {0};
     const bool at_failure = trace_is_failure(e) || d->seq == t->events_n;
     const bool waits = trace_is_failure(e) && e->kind == SIM_EVENT_EXPECT
                            ? trace_why_it_fails(t, d->seq, &why)
-                           : trace_ends_stuck(t, &why) || (at_failure && elect_waits(t, &why));
+                       : at_failure ? trace_why_run_fails(t, &why)
+                                    : trace_ends_stuck(t, &why);
     const bool is_view = !waits && t->imported && why.lines_n; /* of servers without a leader */
     if ((waits || is_view) && at_failure)
         add_waiting(d, &why);
