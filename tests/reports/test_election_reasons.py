@@ -1,0 +1,140 @@
+"""A failed line about a role, a term or a leader is explained back to the line that caused it."""
+
+import re
+
+import pytest
+from hosted_library import built_engine
+
+SPLIT = "cluster 4; elect n1; partition n1 n2 | n3 n4; await leader other than n1 within 5s"
+DEPOSED = "cluster 3; elect n1; cut n1 <-> n3; never n1 follower within 3s"
+LED = "cluster 3; elect n1; "
+# Each scenario with the patterns that its paragraph must have.
+REASONS = {
+    "an even split": (
+        SPLIT, "(cut, line 3)", "No side has a majority (n1 and n2 | n3 and n4); a quorum is 3 of 4."),
+    "a chain of nodes has no sides": (
+        "cluster 6; partition n1 n2 | n3 n4 n5 n6; cut n3 n4 <-> n5; cut n3 <-> n6; "
+        "await leader within 1s", "No node reaches a majority; a quorum is 4 of 6."),
+    "a fault that a rerun would call idle": (
+        LED + "isolate n3; await n3 leader within 1s", "(cut, line 3)", "n3 reaches no other voter"),
+    "the old half of a joint configuration": (
+        "cluster 3; spare n4 n5; elect n1; partition n1 n4 n5 | n2 n3; reconfigure n1 n4 n5 as c; "
+        "settle; expect c ok",
+        "the old voters of the joint configuration must agree too: 2 of n1, n2 and n3."),
+    "an election in a joint configuration": (
+        "cluster 3; spare n4 n5; elect n1; reconfigure n1 n4 n5 by hand; converge; "
+        "partition n1 n2 n3 | n4 n5; step_down n1; await leader within 2s",
+        "No side has a majority", "voters of the joint configuration must agree too"),
+    "a lost race": (
+        "cluster 5; timeout n1; timeout n2; deliver n1 -> n3; deliver n1 -> n4; deliver n2 -> n5; "
+        "settle; expect n2 leader",
+        "only its own vote and that of n5: n1 had voted for itself; n3 and n4 had voted for n1."),
+    "a higher term and its cut": (
+        DEPOSED, "n2 had a higher term, which n3 had begun.",
+        "after it had last heard n1: the link from n1 to n3 was cut (line 3)."),
+    "a cut that is healed": (
+        LED + "isolate n3; advance 2s; heal; never n1 follower within 1s",
+        "n3 had a higher term", "the link from n1 to n3 was cut (line 3)."),
+    "a lost quorum": (
+        "cluster 3; option check_quorum on; elect n1; cut n2 n3 -> n1; never n1 follower within 2s",
+        "it had heard no quorum for", "the links from n2 and n3 to n1 were cut (line 4)."),
+    "a transfer": (
+        LED + "transfer n1 -> n2; settle; expect n1 leader",
+        "it had handed over to n2 (`transfer n1 -> n2`, line 3)."),
+    "a crash": (
+        LED + "crash n1; restart n1; expect n1 leader", "n1 led term 1 until it crashed (line 3)."),
+    "a command to step down": (
+        LED + "step_down n1; never leader within 1s", "n1 stepped down (line 3): the scenario told"),
+    "a removal": (
+        LED + "remove n1; never n1 follower within 1s", "it is no voter any more (line 3)."),
+    "a paused leader": (
+        LED + "pause n1; never n2 n3 term 2 within 1s", "n1 was paused (line 3)."),
+    "rare heartbeats": (
+        "cluster 3; option heartbeat 140ms; option n2 election_timeout 100ms..110ms; elect n1; "
+        "never n2 candidate within 1s", "no further heartbeat (option heartbeat, line 2)",
+        "(election_timeout of n2, line 3)"),
+    "a jump of the clock": (
+        LED + "skew n2 +1s; never n2 candidate within 1s", "a clock that had jumped (line 3)."),
+    "a forged term": (
+        LED + "inject n2 -> n1 RequestVote term 7; settle; expect n1 leader",
+        "a forged message had a higher term (line 3)."),
+    "a log that has missed an entry": (
+        LED + 'isolate n3; propose n1 "add 1"; settle; heal; crash n1; elect n3',
+        "n3 lacks entry 2@1: the AppendEntries to n3 was lost (cut, line 3; healed, line 6)."),
+    "pre-votes raise no term": (
+        "cluster 3; option pre_vote on; elect n1; isolate n3; await n3 term 2 within 1s",
+        "A pre-vote raises no term", "(cut, line 4)"),
+    "a lease needs a round of heartbeats": (
+        'cluster 3; option lease_reads on; elect n1; propose n1 "add 5"; settle; '
+        'read n1 "get" lease as r; expect r ok', "no quorum had answered a round of heartbeats"),
+    "a leader that waits for a lost message": (
+        'cluster 5; elect n1; partition n1 n2 | n3 n4 n5; elect n3; propose n3 "add 2"; settle; '
+        "heal; settle; expect logs equal",
+        "The AppendEntries to n1 was lost (cut, line 3; healed, line 7).",
+        "n3 has sent nothing to n1 since event "),
+}  # fmt: skip
+
+
+def write(t, script):
+    return t.write("x.scenario", script.replace("; ", "\n") + "\n")
+
+
+def reason_in(text):
+    found = re.search(r"^Why it (?:waits|differs)\n((?:  .*\n?)+)", text, re.MULTILINE)
+    assert found, text
+    return " ".join(found[1].split())
+
+
+def report(t, script, *options):
+    return t.wavetank("run", *options, write(t, script)).expect(1).out
+
+
+@pytest.mark.parametrize("name", REASONS)
+def test_the_report_gives_the_reason(t, name):
+    script, *wanted = REASONS[name]
+    reason = reason_in(report(t, script, "--no-trace"))
+    assert [words for words in wanted if words not in reason] == [], reason
+    assert "unknown" not in reason
+
+
+@pytest.mark.parametrize("script", [SPLIT, DEPOSED])
+def test_the_debugger_gives_the_same_reason_without_reruns(t, script):
+    reason = reason_in(report(t, script))
+    seq = len(t.lines("out/json/x.trace.jsonl")) - 2
+    steps = ("replay", "--step", "out/json/x.trace.jsonl", "--at", str(seq))
+    assert reason_in(t.wavetank(*steps, stdin=":why\n").out) == reason
+
+
+@pytest.mark.slow
+def test_refused_requests_restart_the_timer_of_etcd(t):
+    script = (
+        "cluster 3; option n3 election_timeout 150ms..160ms; "
+        "option n2 election_timeout 280ms..300ms; elect n1; converge; isolate n3; "
+        'propose n1 "add 5"; settle; crash n1; heal; await n2 leader within 2s'
+    )
+    reason = reason_in(report(t, script, "--engine", built_engine("etcd", "etcd")))
+    assert re.match(r"n2 refused \d+ vote requests of n3; .* restarts the election timer", reason)
+    assert "(cut, line 6; healed, line 10)" in reason and "never fired" not in reason
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("script", "words", "change"),
+    [
+        (
+            LED + "shutdown n1; await leader within 3s; restart n1; expect n1 leader",
+            "n1 led term 1 until the scenario shut it down (line 3).",
+            "leader -> follower: it shuts down",
+        ),
+        (
+            "cluster 3; isolate n3; repeat 5; timeout n3; end; elect n1; advance 100ms; heal; "
+            "never n1 follower within 2s",
+            "n3 had a higher term.",
+            "leader -> follower: heard a higher term",
+        ),
+    ],
+)
+def test_hashicorp_is_not_said_to_give_up(t, script, words, change):
+    text = report(t, script, "--verbose", "--engine", built_engine("hashicorp", "hashicorp"))
+    events = t.wavetank("replay", "--step", "out/json/x.trace.jsonl", stdin="/leader -> follower\n").out
+    assert words in reason_in(text) and change in events and "gave up" not in text + events
