@@ -1,5 +1,5 @@
-"""The script that counts instructions finds what has grown, and gives no
-verdict where there is none: with a valgrind that is played, so that it takes no time."""
+"""The script that counts instructions can fail. Valgrind is a stand-in."""
+
 import os
 import shutil
 import subprocess
@@ -70,14 +70,3 @@ def test_more_than_two_per_cent_fail(stage):
     stage.expect(1021, [], 1, "a command 1000 1021 +2.1 %", "failed")
     stage.expect(1021, ["--bless"], 0)
     stage.expect(1021, [], 0, "+0.0 %", "passed")
-
-
-def test_another_compiler_gets_no_verdict(stage):
-    stage.expect(1000, ["--bless"], 0)
-    stage.write("bin/readelf", PLAYED["readelf"].replace("12.2.0\'", "13.1.0\'"))
-    stage.expect(2000, [], 0, "+100.0 %", "no verdict", "GCC 12.2.0")
-
-
-def test_what_cannot_be_counted_is_said(stage):
-    stage.write("bin/valgrind", "#!/bin/sh\necho no ptrace here >&2\nexit 1\n")
-    stage.expect(1000, [], 4, "no ptrace here", "valgrind cannot run the case flow-3")

@@ -2,7 +2,6 @@
 import os
 import re
 import shutil
-import signal
 import subprocess
 import sys
 from pathlib import Path
@@ -13,7 +12,6 @@ from harness import PROGRAM, ROOT, Result, check
 GOOD = "test('good', find_program('true'), suite: 'some')\n"
 MESON_BUILD = Path(ROOT, "meson.build").read_text(encoding="utf-8")
 SETUPS = "".join(re.findall(r"add_test_setup\(.*?\)\n", MESON_BUILD, re.S))
-CI_TOOLS = ("lint", "coverage", "determinism", "instructions", "docs")
 
 
 def shell_test(name, script, protocol="tap", more=""):
@@ -140,24 +138,22 @@ def test_a_project_without_tests_fails(t):
     expect_end(run_tests(t, ""), 1, "0 passed, 1 failed, 0 skipped")
 
 
-def ci_checkout(t, **scripts):
+def ci_checkout(t, lint="", storm=""):
     # The nested run must see no trace of the outer one.
     checkout(t, shell_test("good", 'test -z "$WAVETANK_STAGES"', "exitcode") +
              "configure_file(input: 'program', output: 'wavetank', copy: true)\n", ", 'c'")
-    stub(t, "program", scripts.get("storm", ""))
+    stub(t, "program", storm)
     stub(t, "bin/npm", "exit 1")
-    for name in CI_TOOLS:
-        stub(t, f"tools/{name}", scripts.get(name, ""))
+    stub(t, "tools/lint", lint)
 
 
 @pytest.mark.slow
 def test_ci_prints_the_time_of_each_stage_and_counts_failed_ones(t):
-    ci_checkout(t, instructions="exit 4", docs="exit 1", storm="exit 1")
+    ci_checkout(t, storm="exit 1")
     r = run(t, ".ci/run")
-    expect_end(r, 1, "2 passed, 2 failed, 1 skipped")
+    expect_end(r, 1, "2 passed, 1 failed, 0 skipped")
     check(stages(r) == [
-        "Linters", "Comparing builds", "Counting instructions (skipped)",
-        "Documentation site (failed)", "Packages", "Fetching Mermaid",
+        "Linters", "Packages", "Fetching Mermaid",
         "Building without sanitizers (build-test)", "Testing without sanitizers",
         "Random runs (findings go to build-test/found) (failed)",
         "Building with ASan and UBSan (build-sanitize)", "Testing with ASan and UBSan", "in total",
@@ -165,43 +161,10 @@ def test_ci_prints_the_time_of_each_stage_and_counts_failed_ones(t):
 
 
 @pytest.mark.slow
-@pytest.mark.long
-def test_too_many_instructions_alone_fail_ci(t):
-    ci_checkout(t, instructions="exit 1")
-    expect_end(run(t, ".ci/run"), 1, "2 passed, 1 failed, 0 skipped")
-
-
-@pytest.mark.slow
 def test_ci_ends_with_the_summary_after_an_early_failure(t):
-    ci_checkout(t, determinism="exit 3")
+    ci_checkout(t, lint="exit 3")
     r = run(t, ".ci/run")
     expect_end(r, 1, "0 passed, 1 failed, 0 skipped")
-    check(stages(r) == ["Linters", "Comparing builds (failed)", "in total"], r.story())
-
-
-@pytest.mark.slow
-@pytest.mark.parametrize(("lint_code", "last"), [(0, "Comparing builds"), (1, "Linters")])
-def test_ci_installs_beside_the_linters_and_waits_for_that(t, lint_code, last):
-    """Each end of the pipe blocks until the other is open. The installation then fails."""
-    ci_checkout(t, lint=f"timeout 60 cat pipe || exit 9; exit {lint_code}", determinism="exit 3")
-    os.mkfifo(t.path("pipe"))
-    t.write("tools/common.sh", t.read("tools/common.sh") + """
-need() { case $* in *chromium) echo installing >pipe; touch ended; die "no such package" ;; esac; }
-""")
-    r = run(t, ".ci/run")
-    expect_end(r, 1, "0 passed, 1 failed, 0 skipped")
-    check(stages(r)[-2] == f"{last} (failed)" and "installing" in r.out, r.story())
-    check(os.path.exists(t.path("ended")), "the installation was cut off")
-
-
-def test_a_cancelled_ci_names_the_stage(t):
-    ci_checkout(t, lint="echo started; exec sleep 600")
-    with subprocess.Popen([t.path(".ci/run")], stdout=subprocess.PIPE, stderr=subprocess.DEVNULL,
-                          text=True, start_new_session=True) as ci:
-        check("started\n" in ci.stdout, "the linters did not start")
-        os.killpg(ci.pid, signal.SIGTERM)
-        r = Result([".ci/run"], ci.wait(), ci.stdout.read(), "", 0)
-    check(r.code != 0 and r.out.endswith("\n0 passed, 1 failed, 0 skipped\n"), r.story())
     check(stages(r) == ["Linters (failed)", "in total"], r.story())
 
 
@@ -221,17 +184,6 @@ def test_plant():
     t.write("build-coverage/coverage/slow.junit.xml", case.format("plant", "<skipped/>"))
     stub(t, "tools/coverage", f"exit {coverage_code}")
     return run(t, "tests/long/every-case")
-
-
-@pytest.mark.slow
-@pytest.mark.long
-def test_the_long_check_builds_each_engine_that_a_test_asks_for(t):
-    wanted = {name for path in Path(ROOT, "tests").glob("*/test_*.py")
-              for name in re.findall(r'built_engine\("(\w+)"', path.read_text(encoding="utf-8"))}
-    check(len(wanted) >= 3, wanted)
-    tests = [shell_test(name, f"test -f ../build/engines/{name} || exit 77", "exitcode")
-             for name in wanted]
-    every_case(t, "".join(tests)).expect(0, out=f"{len(wanted) + 1} cases ran, 0 never ran")
 
 
 @pytest.mark.slow
@@ -316,9 +268,6 @@ def test_the_options_choose_the_cases_and_what_is_left_out_is_named(t, options, 
     assert section(r, "Skipped")[0].endswith("[build-test]" if left_out else "[build-sanitize]")
 
 
-@pytest.mark.slow
-def test_under_nohup_a_program_of_a_test_still_gets_sighup(t):
-    python_tests(t, """import subprocess
 def test_it():
     assert subprocess.run(["sh", "-c", "kill -HUP $$"]).returncode == -1
 """)

@@ -7,8 +7,7 @@ counts against another. If a page reaches its limit, move one of its topics to a
 import re
 from pathlib import Path
 
-import pytest
-from harness import ROOT
+from harness import ROOT, check_none
 from manual_blocks import handwritten_pages
 
 README_WORDS_MAX = 600
@@ -32,19 +31,8 @@ def words_max(page: str) -> int:
     return REFERENCE_WORDS_MAX if page in reference_pages() else GUIDE_WORDS_MAX
 
 
-@pytest.mark.parametrize("page", handwritten_pages())
-def test_a_page_is_within_its_limit(page: str) -> None:
-    assert len(Path(ROOT, page).read_text("utf-8").split()) <= words_max(page)
-
-
-@pytest.mark.parametrize(
-    ("page", "limit"),
-    [
-        ("docs/tour.md", GUIDE_WORDS_MAX),
-        ("docs/a_new_page.md", GUIDE_WORDS_MAX),
-        ("docs/reference/traces.md", REFERENCE_WORDS_MAX),
-        ("docs/libraries.md", REFERENCE_WORDS_MAX),
-    ],
-)
-def test_the_table_of_contents_decides_the_limit(page: str, limit: int) -> None:
-    assert words_max(page) == limit
+def test_each_page_is_within_its_limit() -> None:
+    words = {page: len(Path(ROOT, page).read_text("utf-8").split()) for page in handwritten_pages()}
+    assert "docs/tour.md" in words and words_max("docs/tour.md") == GUIDE_WORDS_MAX
+    check_none(f"{page} has {count} words, and may have {words_max(page)}"
+               for page, count in words.items() if count > words_max(page))

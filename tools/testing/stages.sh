@@ -14,8 +14,7 @@ end_stage() { # EXIT_CODE
     stage_title='' stage_folder=''
 }
 
-# stage TITLE COMMAND… : runs the command in a subshell, and fails if it fails.  Exit code 77 means
-# that the stage was skipped.
+# stage TITLE COMMAND… : runs the command in a subshell, and fails if it fails.
 stage() {
     local code=0
     stage_title=$1 stage_start=$SECONDS
@@ -23,7 +22,7 @@ stage() {
     say "$stage_title"
     ("$@") || code=$?
     end_stage $code
-    [ $code -eq 0 ] || [ $code -eq 77 ]
+    [ $code -eq 0 ]
 }
 
 # test_stage TITLE FOLDER [OPTION…] : runs tests of a build folder.  The summary counts their cases.

@@ -13,7 +13,6 @@ from pathlib import Path
 
 from meson_cases import Case, read_cases
 
-SKIPPED_CODE = 77
 LINE_CHARACTERS_MAX = 200
 
 
@@ -33,9 +32,7 @@ def read_stages(path: Path) -> list[Stage]:
 def cases_of_stage(stage: Stage) -> list[Case]:
     """A stage without tests counts only if it did not pass."""
     cases = read_cases(Path(stage.folder)) if stage.folder else []
-    if stage.code == SKIPPED_CODE:
-        cases.append(Case(stage.title, "", "skipped", ("this machine cannot run it",)))
-    elif stage.code and not any(case.verdict == "failed" for case in cases):
+    if stage.code and not any(case.verdict == "failed" for case in cases):
         cases.append(Case(stage.title, "", "failed", (f"exit code {stage.code}",)))
     elif stage.folder and not cases:
         cases.append(Case(stage.title, "", "failed", ("no test ran",)))
@@ -43,8 +40,7 @@ def cases_of_stage(stage: Stage) -> list[Case]:
 
 
 def time_lines(stages: list[Stage]) -> list[str]:
-    marks = {0: "", SKIPPED_CODE: " (skipped)"}
-    lines = [f"{s.seconds:5} s  {s.title}{marks.get(s.code, ' (failed)')}" for s in stages]
+    lines = [f"{s.seconds:5} s  {s.title}{' (failed)' if s.code else ''}" for s in stages]
     return [*lines, f"{sum(stage.seconds for stage in stages):5} s  in total"]
 
 
