@@ -12,6 +12,7 @@ static const char
     no_heartbeat[] = "no heartbeat reaches a follower before it campaigns",
     unheard_term[] = "a node that cannot hear the leader begins a new term",
     no_rival[] = "the leader steps down although no other node has begun a term",
+    older_rival[] = "the leader steps down while another node has a higher term",
     vote_for_outsider[] = "a vote is refused by a node that takes itself or the candidate for no voter",
     vote_for_lower_term[] = "a vote is refused by a node whose term is higher",
     vote_withheld[] = "a vote is refused although the candidate is up to date",
@@ -61,11 +62,15 @@ static const char *disruption_of(const search_steps *steps, const sim *t, const 
                                                                         : no_heartbeat;
 }
 
-/* The rival is the node that has campaigned last during the leader's time in office. */
+/* The rival is the node that has campaigned last during the leader's time in office.  Without
+ * one, a node may still be ahead: it became a candidate before, and has stayed one. */
 static const char *deposition_of(const search_steps *steps, const sim *t, sim_id leader)
 {
     const char *step = no_rival;
     uint64_t latest = steps->nodes[leader].elected_seq;
+    for (sim_id id = 1; id <= (sim_id)sim_nodes(t); id++)
+        if (id != leader && sim_view_of(t, id)->term > steps->nodes[leader].elected_term)
+            step = older_rival;
     for (sim_id id = 1; id <= (sim_id)sim_nodes(t); id++) {
         if (id != leader && steps->nodes[id].campaigned_seq > latest) {
             latest = steps->nodes[id].campaigned_seq;
@@ -94,8 +99,10 @@ void search_steps_observe(search_steps *steps, const sim *t, const sim_event *e)
         node->campaigned_seq = e->seq;
     if (from == SIM_LEADER)
         steps->deposition = deposition_of(steps, t, e->node);
-    if (to == SIM_LEADER)
+    if (to == SIM_LEADER) {
         node->elected_seq = e->seq;
+        node->elected_term = sim_view_of(t, e->node)->term;
+    }
 }
 
 /* NULL: the candidate's log is outdated, so the refusal is right (thesis 3.6.1). */

@@ -20,7 +20,7 @@ typedef struct search_steps {
     struct search_node_steps {
         sim_us heard;            /* a message from a leader */
         uint64_t campaigned_seq; /* it became a candidate */
-        uint64_t elected_seq;
+        uint64_t elected_seq, elected_term;
         uint64_t told_seq;      /* a leader sent it TimeoutNow */
         uint64_t asked_seq;     /* it sent a leader a message that is no reply */
         uint64_t answered_seq;  /* it sent a leader any message */

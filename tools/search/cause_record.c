@@ -89,10 +89,23 @@ static bool is_cause_or_symptom(const char *recorded, const char *cause)
     return rest && (!rest[strspn(rest, " ")] || skip(&rest, SEARCH_STEP_SEPARATOR));
 }
 
+/* Up to 0.5.0, the first of these steps was also recorded where the second is true. */
+static bool has_corrected_step(const char *recorded, const char *cause)
+{
+    const char *then = strstr(recorded, SEARCH_STEP_SEPARATOR);
+    const size_t len = then ? (size_t)(then - recorded) : 0;
+    return then && strncmp(recorded, cause, len) == 0 &&
+           is_cause_or_symptom(
+               then, SEARCH_STEP_SEPARATOR
+               "the leader steps down although no other node has begun a term") &&
+           strcmp(cause + len, SEARCH_STEP_SEPARATOR
+                  "the leader steps down while another node has a higher term") == 0;
+}
+
 bool cause_record_has(const cause_record *record, const char *cause)
 {
     const char *recorded = record->cause;
-    if (is_cause_or_symptom(recorded, cause))
+    if (is_cause_or_symptom(recorded, cause) || has_corrected_step(recorded, cause))
         return true;
     /* For a lab, 0.4.0 has recorded "deadlock: deadlock GetState never returns". */
     return skip(&recorded, "deadlock: deadlock ") && skip(&cause, "deadlock: ") &&
