@@ -1,0 +1,127 @@
+/* commits.c - see commits.h. */
+#include "traces/model/commits.h"
+#include "sim/base/memory.h"
+
+#include <assert.h>
+#include <stdlib.h>
+
+static const trace_node *node_of(const trace_model *m, sim_id node)
+{
+    uint32_t n;
+    const trace_node *nodes = trace_model_nodes(m, &n);
+    assert(node >= 1 && node <= n);
+    return &nodes[node - 1];
+}
+
+static sim_set members_of(const sim_membership *m)
+{
+    return m->voters | m->outgoing | m->learners;
+}
+
+static uint64_t last_committed(const trace_commits *c)
+{
+    return c->n ? c->at[c->n - 1].last : 0;
+}
+
+static void read_entries(trace_commits *c, const trace_model *m, const trace_event *e)
+{
+    const trace_node *n = node_of(m, e->node_id);
+    uint64_t index =
+        last_committed(c) > n->snapshot.index ? last_committed(c) : n->snapshot.index;
+    uint64_t term;
+    while (index++ < n->commit && trace_model_entry(m, e->node_id - 1U, index, &term, NULL)) {
+        trace_commit *last = c->n ? &c->at[c->n - 1] : NULL;
+        if (last && last->seq == e->seq && last->term == term) {
+            last->last = index;
+            continue;
+        }
+        c->at = sim_grow(c->at, &c->capacity, c->n + 1, sizeof *c->at);
+        c->at[c->n++] = (trace_commit){e->seq, index, index, term};
+    }
+}
+
+typedef struct member_survey {
+    uint64_t adopted[SIM_NODES_MAX + 1]; /* the index of each server's configuration, or 0 */
+    uint64_t committed;                  /* the index of the newest committed one */
+    sim_set ever;
+} member_survey;
+
+static void read_members(trace_commits *c, member_survey *s, const trace_node *n,
+                         const trace_event *e)
+{
+    uint64_t *adopted = &s->adopted[e->node_id];
+    if (e->kind == SIM_EVENT_CONFIG || e->delta->changed & SIM_STATE_CONFIG)
+        *adopted = e->kind == SIM_EVENT_CONFIG ? e->as->config.index : 0;
+    if (*adopted <= s->committed || *adopted > n->commit || !n->members.voters)
+        return;
+    s->committed = *adopted;
+    s->ever |= members_of(&n->members);
+    const sim_set removed = s->ever & ~members_of(&n->members);
+    if (removed == trace_commits_removed(c, e->seq))
+        return;
+    c->removals =
+        sim_grow(c->removals, &c->removals_capacity, c->removals_n + 1, sizeof *c->removals);
+    c->removals[c->removals_n++] = (trace_removal){e->seq, removed};
+}
+
+void trace_commits_find(const trace *t, trace_commits *out)
+{
+    *out = (trace_commits){0};
+    if (t->imported) /* logs show no entries, and a section may be another cluster */
+        return;
+    member_survey members = {.ever = members_of(&t->members)};
+    trace_model *m = trace_model_new(t);
+    for (const trace_event *e = t->events; trace_model_step(m); e++) {
+        if (!e->node_id)
+            continue;
+        if (e->delta->changed & SIM_STATE_COMMIT)
+            read_entries(out, m, e);
+        read_members(out, &members, node_of(m, e->node_id), e);
+    }
+    trace_model_free(m);
+}
+
+void trace_commits_free(trace_commits *c)
+{
+    free(c->at);
+    free(c->removals);
+    *c = (trace_commits){0};
+}
+
+bool trace_commits_have(const trace_commits *c, sim_entry_id entry, uint64_t seq)
+{
+    size_t low = 0;
+    size_t high = c->n;
+    while (low < high) {
+        const size_t middle = low + ((high - low) / 2);
+        if (c->at[middle].last < entry.index)
+            low = middle + 1;
+        else
+            high = middle;
+    }
+    return low < c->n && c->at[low].first <= entry.index && c->at[low].term == entry.term &&
+           c->at[low].seq <= seq;
+}
+
+sim_set trace_commits_removed(const trace_commits *c, uint64_t seq)
+{
+    size_t i = c->removals_n;
+    while (i && c->removals[i - 1].seq > seq)
+        i--;
+    return i ? c->removals[i - 1].removed : 0;
+}
+
+uint64_t trace_commits_index(const trace_commits *c, const trace_model *m, sim_id node)
+{
+    const trace_node *n = node_of(m, node);
+    if (!n->crashed)
+        return n->commit;
+    sim_entry_id entry = {n->last.index, 0};
+    while (entry.index > n->snapshot.index &&
+           trace_model_entry(m, node - 1U, entry.index, &entry.term, NULL)) {
+        if (trace_commits_have(c, entry, trace_model_seq(m)))
+            return entry.index;
+        entry.index--;
+    }
+    return n->snapshot.index;
+}
