@@ -1,0 +1,136 @@
+/* episode_leaders.c - the episodes of elections, failed campaigns and step-downs. */
+#include "sim/base/memory.h"
+#include "traces/causes/dependencies.h"
+#include "traces/model/episode_survey.h"
+#include "traces/model/origin.h"
+
+#include <stdlib.h>
+
+static bool leads(const trace_node *n)
+{
+    return !n->crashed && n->role_id == SIM_LEADER;
+}
+
+static uint64_t known_term(const trace_node *n)
+{
+    return n->unknown & SIM_STATE_TERM ? 0 : n->term;
+}
+
+/* ---- leaders ---- */
+
+static trace_episode *add_election(episode_survey *s, const trace_event *e, uint64_t term)
+{
+    sim_set deposed = 0;
+    for (const trace_episode *last; (last = episode_if_last(s, TRACE_EPISODE_STEP_DOWN)) &&
+                                    term && last->term.last == term && last->term.first < term;
+         s->out->n--)
+        deposed |= sim_one(last->node);
+    trace_episode *x = episode_add_turn(s, TRACE_EPISODE_ELECTION, e);
+    x->term.first = x->term.last = term;
+    x->term.deposed = deposed;
+    s->divide = e->seq;
+    return x;
+}
+
+void episode_add_reported_leader(episode_survey *s, const trace_event *e, sim_id leader,
+                                 uint64_t term)
+{
+    add_election(s, e, term)->node = leader;
+}
+
+static void read_election(episode_survey *s, const trace_event *e)
+{
+    const trace_node *n = episode_node(s, e->node_id);
+    const trace_campaign *campaign = s->campaigns[e->seq];
+    const sim_set quorum = e->kind == SIM_EVENT_ROLE ? trace_quorum(s->t, e) : 0;
+    /* A recording may omit some votes. */
+    const sim_set votes = campaign && !s->t->foreign ? campaign->votes : 0;
+    add_election(s, e, known_term(n))->peers = quorum ? quorum : votes;
+    s->electors[e->node_id].term = known_term(n);
+}
+
+/* An engine may report the new term after the new role. */
+static uint64_t term_after_step(const episode_survey *s, const trace_event *e)
+{
+    const trace_event *end = s->t->events + s->t->events_n;
+    for (const trace_event *x = e + 1;
+         x < end && x->node_id == e->node_id && x->cause == e->cause; x++)
+        if (x->kind == SIM_EVENT_TERM)
+            return x->as->term.to;
+    return known_term(episode_node(s, e->node_id));
+}
+
+static void read_step_down(episode_survey *s, const trace_event *e)
+{
+    const uint64_t from = s->electors[e->node_id].term;
+    const uint64_t to = term_after_step(s, e);
+    trace_episode *election = episode_if_last(s, TRACE_EPISODE_ELECTION);
+    if (election && from < to && election->term.last == to) {
+        election->term.deposed |= sim_one(e->node_id);
+        return;
+    }
+    for (size_t i = s->open_from; i < s->out->n; i++) {
+        trace_episode *x = &s->out->at[i];
+        x->closed = !x->closed && x->node == e->node_id ? e->seq : x->closed;
+    }
+    trace_episode *x = episode_add(s, TRACE_EPISODE_STEP_DOWN, e);
+    x->term.first = from;
+    x->term.last = to;
+}
+
+/* ---- campaigns ---- */
+
+/* A node that keeps trying adds to its episode, and others join one that is still the newest.
+ */
+static void add_failed_campaign(episode_survey *s, const trace_campaign *c)
+{
+    size_t *place = &s->electors[c->node].campaigns;
+    if (!*place && episode_if_last(s, TRACE_EPISODE_CAMPAIGNS))
+        *place = s->out->n;
+    if (!*place) {
+        episode_add(s, TRACE_EPISODE_CAMPAIGNS, c->stood)->count = 0;
+        *place = s->out->n;
+    }
+    trace_episode *x = episode_at(s, *place);
+    x->nodes |= sim_one(c->node);
+    x->peers = x->count++ || !c->term ? 0 : c->votes;
+    x->term.pre_votes += !c->term;
+    if (c->term && (!x->term.first || c->term < x->term.first))
+        x->term.first = c->term;
+    x->term.last = c->term > x->term.last ? c->term : x->term.last;
+}
+
+/* ---- all events ---- */
+
+void episode_begin_leaders(episode_survey *s)
+{
+    s->elections = trace_elections_until(s->t, s->t->events_n);
+    s->campaigns =
+        (const trace_campaign **)sim_alloc(((size_t)s->t->events_n + 1) * sizeof *s->campaigns);
+    for (const trace_campaign *c = trace_latest_campaign(s->elections); c; c = c->previous)
+        s->campaigns[(c->won ? c->ended : c->stood)->seq] = c;
+}
+
+void episode_read_leaders(episode_survey *s, const trace_event *e)
+{
+    if (!e->node_id)
+        return;
+    const trace_node *n = episode_node(s, e->node_id);
+    const trace_campaign *campaign = s->campaigns[e->seq];
+    const bool is_role = e->kind == SIM_EVENT_ROLE;
+    if (leads(n) &&
+        (!leads(&s->before) || is_role || trace_opens(e->kind, e->unknown, e->delta)))
+        read_election(s, e);
+    else if (leads(&s->before) && is_role)
+        read_step_down(s, e);
+    if (campaign && !campaign->won)
+        add_failed_campaign(s, campaign);
+    else if (n->crashed || (is_role && !trace_campaigns(e)))
+        s->electors[e->node_id].campaigns = 0;
+}
+
+void episode_end_leaders(episode_survey *s)
+{
+    trace_elections_free(s->elections);
+    free((void *)s->campaigns);
+}

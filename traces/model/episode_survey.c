@@ -1,0 +1,25 @@
+/* episode_survey.c - see episode_survey.h. */
+#include "traces/model/episode_survey.h"
+#include "sim/base/memory.h"
+
+trace_episode *episode_add(episode_survey *s, trace_episode_kind kind, const trace_event *e)
+{
+    trace_episodes *all = s->out;
+    all->at = sim_grow(all->at, &all->capacity, all->n + 1, sizeof *all->at);
+    trace_episode *added = memset(&all->at[all->n++], 0, sizeof *added);
+    added->kind = kind;
+    added->first = e;
+    added->seq = e->seq;
+    added->count = 1;
+    added->node = e->node_id;
+    return added;
+}
+
+trace_episode *episode_add_turn(episode_survey *s, trace_episode_kind kind,
+                                const trace_event *e)
+{
+    for (; s->open_from < s->out->n; s->open_from++)
+        if (!s->out->at[s->open_from].closed)
+            s->out->at[s->open_from].closed = e->seq;
+    return episode_add(s, kind, e);
+}

@@ -1,0 +1,119 @@
+/* episodes.h - a run as the few things that a person would tell of it.
+ *
+ *     n1 wins term 1 with the votes of n1 and n2.
+ *     n1 writes "add 1" to n2 and n3, and answers ok.
+ *     n1 is cut off.
+ *
+ * Each of these is an episode.  It stands at the place of its first event, and takes in later
+ * events for as long as that does not change the order of the story.  A write therefore
+ * includes its copies and its answer, unless a fault, an election or a section comes between
+ * them.  Then the write is pending, and its copies and its outcome are episodes of their own.
+ *
+ * Episodes have no text.  They come from the events and the model alone, so they are the same
+ * for every engine, and for recordings. */
+#ifndef TRACES_MODEL_EPISODES_H
+#define TRACES_MODEL_EPISODES_H
+#include "traces/faults.h"
+
+typedef enum trace_episode_kind {
+    TRACE_EPISODE_SECTION,
+    TRACE_EPISODE_NOTE,      /* of the scenario, or an obstacle that a server has logged */
+    TRACE_EPISODE_LOGS,      /* they were preset, or one is about to be repaired */
+    TRACE_EPISODE_ELECTION,  /* `node` leads `term`; `peers` elected it */
+    TRACE_EPISODE_CAMPAIGNS, /* `nodes` stand `count` times in vain; a single one got the votes
+                                of `peers` */
+    TRACE_EPISODE_STEP_DOWN, /* of `node`, unless it is part of an election */
+    TRACE_EPISODE_REQUEST,   /* `count` requests at `node`, whose entries reach `peers` */
+    TRACE_EPISODE_OUTCOME,   /* what became of `count` earlier requests at `node` */
+    TRACE_EPISODE_REPAIR,    /* `peers` get earlier entries from `node`, or lose some */
+    TRACE_EPISODE_SNAPSHOTS, /* `nodes` take `count` of them */
+    TRACE_EPISODE_INSTALL,   /* `peers` install a snapshot of `node` */
+    TRACE_EPISODE_FAULT,     /* one of traces/faults.h begins or ends on `nodes` or `links` */
+    TRACE_EPISODE_MESSAGES,  /* `count` are dropped, delayed, copied or forged on `links` */
+    TRACE_EPISODE_ACT,       /* another act of the scenario, such as a backup */
+    TRACE_EPISODE_FAILURE,   /* a violation, a failed expectation, or the end of an engine */
+} trace_episode_kind;
+
+typedef enum trace_request_kind {
+    TRACE_REQUEST_WRITE,
+    TRACE_REQUEST_READ,
+    TRACE_REQUEST_CHANGE, /* of the members */
+    TRACE_REQUEST_TRANSFER,
+    TRACE_REQUEST_SNAPSHOT,
+} trace_request_kind;
+
+typedef enum trace_fate {
+    TRACE_FATE_OPEN,
+    TRACE_FATE_COMMITTED,
+    /* No log has the entry any more, or its client was told so, or at the end of the run a
+     * committed entry of a later term excludes it. */
+    TRACE_FATE_LOST,
+} trace_fate;
+
+typedef struct trace_episode_request { /* as far as one episode tells it */
+    const trace_event *request;        /* NULL: the trace has only the entry */
+    const trace_event *append;         /* the leader's; NULL: it has no entry */
+    uint32_t item;                     /* among the entries of `append` */
+    sim_entry_id entry;
+    const trace_event *answer; /* the last one that its client gets, or NULL */
+} trace_episode_request;
+
+typedef struct trace_entry_range { /* index 0: none */
+    sim_entry_id first, last;
+} trace_entry_range;
+
+typedef struct trace_episode {
+    trace_episode_kind kind;
+    const trace_event *first; /* of its events */
+    uint64_t seq;             /* its place: the cluster is as it was after this event */
+    uint32_t count;
+    sim_id node; /* may be 0 where a recording does not name a sender */
+    sim_set nodes, peers;
+    union {
+        struct {                  /* ELECTION, CAMPAIGNS, STEP_DOWN */
+            uint64_t first, last; /* 0: unknown */
+            uint32_t pre_votes;   /* among `count` */
+            sim_set deposed;      /* leaders that an election makes step down at once */
+        } term;
+        struct { /* REQUEST, OUTCOME.  All requests of a run have fared alike. */
+            trace_request_kind kind;
+            trace_fate fate;
+            trace_episode_request first, last;
+            sim_id committer;      /* that was the first to commit it, or 0 */
+            sim_id target;         /* of a transfer, or 0 */
+            bool is_uniform;       /* all have the same command */
+            bool is_retried;       /* a client has tried before, without an outcome */
+            bool was_joint;        /* a change has passed through a joint configuration */
+            bool was_acknowledged; /* of a lost write */
+        } asked;
+        struct { /* REPAIR.  SNAPSHOTS and INSTALL have only added.last. */
+            trace_entry_range added, removed;
+        } log;
+        struct { /* FAULT, MESSAGES */
+            trace_fault_kind kind;
+            bool ends;
+            bool loses_writes; /* a crash, of what was not on disk yet */
+            const char *type;  /* of all its messages, or NULL */
+            sim_set *links;    /* [id - 1] has the receivers of that sender; NULL for servers */
+        } fault;
+    };
+    /* Used only while the episodes are found. */
+    uint64_t closed;   /* the seq from which it takes in nothing new, or 0 */
+    bool is_overtaken; /* a later request has been answered, so it takes in no outcome */
+    bool is_void;
+} trace_episode;
+
+typedef struct trace_episodes {
+    trace_episode *at; /* by seq */
+    size_t n, capacity;
+    sim_arena arena;
+} trace_episodes;
+
+/* The result points into the trace. */
+void trace_episodes_find(const trace *t, trace_episodes *out);
+void trace_episodes_free(trace_episodes *episodes);
+
+/* Appends the members that the entry of a change sets, in the words of a `config` event. */
+void trace_episode_members(const trace *t, const trace_episode_request *change, sim_text *out);
+
+#endif
