@@ -2,6 +2,8 @@
 
 The folder's path has a space, and its name a hyphen.  While the variable FAULT is set, its adapter
 asserts that nobody leads, so that one build serves for a correct engine and for a faulty one.
+ENDING makes its first leader end the process: by `exit` with the code 0, by `abort`, or by a
+`fault` of memory, as far as the language has one.
 """
 
 import contextlib
@@ -133,7 +135,11 @@ class C(Project):
             pytest.skip("make and Check are not both installed")
         self.add_after("my-tests.c", "const sim_role role = roles[s->raft->role];",
                        '\nsim_outbox_always(&s->out, "nobody leads",'
-                       ' !getenv("FAULT") || role != SIM_LEADER, NULL);')
+                       ' !getenv("FAULT") || role != SIM_LEADER, NULL);' + """
+            const char *ending = role == SIM_LEADER && getenv("ENDING") ? getenv("ENDING") : "";
+            if (!strcmp(ending, "exit")) exit(0);
+            if (!strcmp(ending, "abort")) abort();
+            if (!strcmp(ending, "fault")) *(volatile int *)0 = 1;""")
         command(self.t, "make", "my-tests.so", "my-tests_test", "CFLAGS=",
                 f"CC={' '.join(compiler())}", f"LDFLAGS={' '.join(link_flags())}", folder=FOLDER)
         (self.folder / "out").mkdir()  # for the traces of failures
@@ -147,10 +153,16 @@ class Go(Project):
     result_line = r"--- (?P<word>\w+): TestRaft/(?P<name>\S+)"
 
     def build(self):
-        edit(self.t, f"{FOLDER}/main.go", '"encoding/json"', '"encoding/json"\n"os"')
+        edit(self.t, f"{FOLDER}/main.go", '"encoding/json"', '"encoding/json"\n"os"\n"syscall"')
         self.add_after("main.go", "todo := r.Ready()",
                        '\nwavetank.Always("nobody leads",'
-                       ' os.Getenv("FAULT") == "" || r.Role != "leader")')
+                       ' os.Getenv("FAULT") == "" || r.Role != "leader")' + """
+            switch ending := os.Getenv("ENDING"); {
+            case r.Role != "leader":
+            case ending == "exit": os.Exit(0)
+            case ending == "abort": syscall.Kill(os.Getpid(), syscall.SIGABRT); select {}
+            case ending == "fault": var nowhere *int; *nowhere = 1
+            }""")
         go(self.t, FOLDER, "test", "-vet=off", "-ldflags=-w", "-c")
 
     def words(self, only):
@@ -165,7 +177,14 @@ class Rust(Project):
     def build(self):
         self.add_after("src/lib.rs", "let raft = &self.raft;",
                        'wavetank::always("nobody leads",'
-                       ' std::env::var("FAULT").is_err() || raft.role != Role::Leader);')
+                       ' std::env::var("FAULT").is_err() || raft.role != Role::Leader);' + """
+            match std::env::var("ENDING").unwrap_or_default().as_str() {
+                _ if raft.role != Role::Leader => {}
+                "exit" => std::process::exit(0),
+                "abort" => std::process::abort(),
+                "fault" => unsafe { std::ptr::write_volatile(8 as *mut u8, 1) },
+                _ => {}
+            }""")
         built = cargo(self.folder, "test", "--no-run", "--test", "scenarios").stderr
         self.program = self.folder / re.search(r"target/debug/deps/scenarios-\w+", built)[0]
 
@@ -182,7 +201,11 @@ class Python(Project):
         self.add_after("main.py", "import raft", "\nimport os, wavetank")
         self.add_after("main.py", "library = self.raft",
                        '\n        wavetank.always("nobody leads",'
-                       ' "FAULT" not in os.environ or library.role != "leader")')
+                       ' "FAULT" not in os.environ or library.role != "leader")' + """
+        ending = os.environ.get("ENDING") if library.role == "leader" else None
+        if ending == "exit": raise SystemExit(0)
+        if ending == "abort": os.abort()
+        if ending == "fault": __import__("ctypes").string_at(0)""")
 
     def words(self, only):
         chosen = [f"test_engine.py::test_engine[{only}]"] if only else []
@@ -198,7 +221,11 @@ class Java(Project):
             pytest.skip("javac and junit4 are not both installed")
         self.add_after("Main.java", "Raft.Ready ready = raft.takeReady();",
                        'Wavetank.always("nobody leads",'
-                       ' System.getenv("FAULT") == null || !raft.role().equals("leader"));')
+                       ' System.getenv("FAULT") == null || !raft.role().equals("leader"));' + """
+            String ending = raft.role().equals("leader") ? System.getenv("ENDING") : null;
+            if ("exit".equals(ending)) System.exit(0);
+            if ("abort".equals(ending)) Runtime.getRuntime().halt(134);
+            if ("fault".equals(ending)) ((Object) null).hashCode();""")
         self.t.write(f"{FOLDER}/test/RunTests.java", JUNIT_MAIN)
         command(self.t, "javac", *(f"-J{option}" for option in QUICK_START), "-d", "classes",
                 "-cp", f".:{JUNIT}", "test/EngineTest.java", "test/RunTests.java", folder=FOLDER)

@@ -178,6 +178,15 @@ def test_names_verdicts_and_saved_files(project, finding, row):
     assert project.added_files() == top | ({project.folder / "found"} if row.saved else set())
 
 
+@pytest.mark.parametrize("ending", ["exit", "abort", "fault"])
+@pytest.mark.usefixtures("plugin_crashes")
+def test_a_library_that_ends_the_process_fails_its_scenario_and_the_search(project, ending):
+    make_files(project.folder, {"elects.scenario": ELECTS, "passes.scenario": PASSES})
+    results, output = project.run(ENDING=ending)
+    assert results == [("elects", "failed"), ("passes", "passed"), ("search", "failed")], output
+    assert "is a test from now on" in output
+
+
 @pytest.mark.parametrize("name", ["places_and_order", "links_and_cycles", "names"])
 def test_the_table_has_what_wavetank_run_finds(t, name):
     row, folder = ROWS[name], Path(t.path(FOLDER))
