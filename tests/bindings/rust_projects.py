@@ -25,6 +25,9 @@ fn refuse_vote(depth: u32) {
 }
 
 fn panic_if_wanted() {
+    if fault("drains") {
+        vec![0].drain(..std::env::args().count() + 9);
+    }
     if ["panic", "deep_panic", "caught_panic", "thread_panic"].iter().any(|name| fault(name)) {
         print!("printed by the library");
         let helper = std::thread::Builder::new().name("helper".into());

@@ -103,3 +103,14 @@ def test_an_adapter_of_a_released_template_builds_with_this_binding(t):
     t.wavetank("new", "--upgrade", "old").expect(0)
     go(t, "old", "build", "-ldflags=-w", "-o", "engine")
     t.wavetank("run", "--engine", "old/engine", "old/first.scenario").expect(0, out="1 passed")
+
+
+@pytest.mark.slow
+def test_a_panic_in_the_standard_library_has_the_place_of_its_caller(t):
+    template(t)
+    replace(t, "mine/main.go", '"encoding/json"', '"encoding/json"\n"strings"')
+    replace(t, "mine/main.go", "todo := r.Ready()",
+            'todo := r.Ready()\n_ = strings.Repeat("x", -int(r.Commit))')
+    go(t, "mine", "build", "-ldflags=-w")
+    t.wavetank("fuzz", "-j1", "--json", "--seeds", "1..1", "--engine", "mine/engine").expect(
+        1, out='"engine failure: at main.go:')

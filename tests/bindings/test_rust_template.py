@@ -69,6 +69,13 @@ def test_program_and_library_report_a_panic_alike(t):
 
 @pytest.mark.slow
 @pytest.mark.long
+def test_a_panic_in_the_standard_library_has_the_place_of_its_caller(t):
+    command = ["fuzz", "-j1", "--json", "--seeds", "1..3", "--engine", str(shared_template(t)[0])]
+    t.wavetank(*command, env={"FAULT": "drains"}).expect(1, out='"engine failure: at raft.rs:')
+
+
+@pytest.mark.slow
+@pytest.mark.long
 def test_a_deep_stack_does_not_hide_the_message(t):
     report = failure(t, shared_template(t)[0], "deep_panic")
     check("no such vote" in report and "    ...\n" in report, report)

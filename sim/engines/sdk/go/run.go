@@ -132,15 +132,27 @@ func (c *call) printFailure(why any) {
 	fmt.Fprintf(os.Stderr, "%s failed at the call %q: %v\n", who, c.name, why)
 	stack := make([]uintptr, 64)
 	frames := runtime.CallersFrames(stack[:runtime.Callers(3, stack)])
+	root, isInnermost := standardRoot(), true
 	for more := true; more; {
 		var f runtime.Frame
 		if f, more = frames.Next(); strings.HasSuffix(f.Function, ".answerOrExit") {
 			return
 		}
-		if !strings.HasPrefix(f.Function, "runtime.") {
+		// The first frame is a finding's cause, and two bugs can panic in one standard function.
+		isStandard := isInnermost && root != "" && strings.HasPrefix(f.File, root)
+		if !strings.HasPrefix(f.Function, "runtime.") && !isStandard {
+			isInnermost = false
 			fmt.Fprintf(os.Stderr, "  %s (%s:%d)\n", f.Function, f.File, f.Line)
 		}
 	}
+}
+
+// standardRoot returns the folder of the standard library's sources, or "" after -trimpath.
+func standardRoot() string {
+	var self [1]uintptr
+	runtime.Callers(0, self[:]) // that is runtime.Callers
+	frame, _ := runtime.CallersFrames(self[:]).Next()
+	return frame.File[:max(strings.LastIndex(frame.File, "runtime/"), 0)]
 }
 
 // answer returns a line that is valid until the next call.

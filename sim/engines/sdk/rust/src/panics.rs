@@ -24,18 +24,26 @@ pub fn end_engine_at_panic() {
         let _ = io::stdout().flush();
         let (thread, payload) = (thread::current(), info.payload());
         let name = if thread.id() == answering { Some("main") } else { thread.name() };
-        let place = info.location().map_or(String::new(), |place| short_path(&place.to_string()));
+        let location = info.location().map_or(String::new(), ToString::to_string);
         let message = payload.downcast_ref::<String>().map(String::as_str);
         let message = message.or_else(|| payload.downcast_ref::<&str>().copied());
         // Naming the frames takes as long as many runs, and a search replays what it reports.
         // In `start`, they tell Wavetank whether the adapter alone has failed.
-        let needs_stack = current::logs() || current::latest().1 == "start";
+        let is_standard = is_standard_path(&location);
+        let needs_stack = is_standard || current::logs() || current::latest().1 == "start";
         let printed = if needs_stack { backtrace(|| default_hook(info)) } else { None };
+        let printed = printed.unwrap_or_default();
+        let frames = own_frames(&printed);
+        // The place is a finding's cause, and two bugs can panic in one standard function.
+        let place = match frames.first().filter(|_| is_standard) {
+            Some(caller) => caller.place.map_or(caller.name.replace("::", "."), short_path),
+            None => short_path(&location),
+        };
         fail(&format!(
             "\nthread '{}' panicked at {place}:\n{}\n{}",
             name.unwrap_or("<unnamed>"),
             message.unwrap_or("Box<dyn Any>"),
-            stack(&printed.unwrap_or_default()),
+            stack(&frames),
         ))
     }));
 }
@@ -78,30 +86,50 @@ fn short_path(path: &str) -> String {
     path[start..].trim_start_matches("./").into()
 }
 
-/// Rewrites the default hook's backtrace with one line for each frame of library and adapter.
-fn stack(printed: &str) -> String {
-    let mut frames: Vec<(&str, String)> = Vec::new();
+fn is_standard_path(path: &str) -> bool {
+    ["library/core/src/", "library/alloc/src/", "library/std/src/", "/rust/deps/"]
+        .iter()
+        .any(|folder| path.contains(folder))
+}
+
+/// A function of the library or the adapter, and its place if the build has debug information.
+struct Frame<'a> {
+    name: &'a str,
+    place: Option<&'a str>,
+}
+
+/// Reads the default hook's backtrace, the innermost frame first.
+fn own_frames(printed: &str) -> Vec<Frame<'_>> {
+    let mut frames: Vec<Frame> = Vec::new();
     let backtrace = printed.rsplit_once("stack backtrace:\n").map_or("", |parts| parts.1);
     for line in backtrace.lines().take_while(|line| line.starts_with(' ')).map(str::trim_start) {
         match (line.strip_prefix("at "), frames.last_mut()) {
-            (Some(path), Some(frame)) => frame.1 = format!(" ({})", short_path(path)),
-            _ => frames.push((line.split_once(": ").map_or(line, |parts| parts.1), String::new())),
+            (Some(path), Some(frame)) => frame.place = Some(path),
+            _ => {
+                let name = line.split_once(": ").map_or(line, |parts| parts.1);
+                frames.push(Frame { name, place: None });
+            }
         }
     }
-    let is_standard = |name: &str| {
-        let name = name.trim_start_matches('<');
-        ["std::", "core::", "alloc::", "rust_", "__rust"]
-            .iter()
-            .any(|start| name.starts_with(start))
+    let is_standard = |frame: &Frame| {
+        let name = frame.name.trim_start_matches('<');
+        let starts = ["std::", "core::", "alloc::", "rust_", "__rust"];
+        starts.iter().any(|start| name.starts_with(start))
+            || frame.place.map_or(name.contains(" as core::slice::"), is_standard_path)
     };
+    let above_binding = frames.into_iter().take_while(|f| !f.name.contains("wavetank::engine::"));
+    above_binding.filter(|frame| !is_standard(frame)).collect()
+}
+
+/// Has one line for each frame.
+fn stack(frames: &[Frame]) -> String {
     let mut out = String::new();
-    for (name, place) in frames.iter().take_while(|frame| !frame.0.contains("wavetank::engine::")) {
+    for Frame { name, place } in frames {
+        let place = place.map_or(String::new(), |path| format!(" ({})", short_path(path)));
         if out.len() + name.len() + place.len() > STACK_BYTES_MAX {
             return out + "    ...\n";
         }
-        if !is_standard(name) {
-            out += &format!("    at {name}{place}\n");
-        }
+        out += &format!("    at {name}{place}\n");
     }
     out
 }
