@@ -71,8 +71,24 @@ var encodingBuffer []byte
 func encode(h header, body reflect.Value) []byte {
 	b := binary.AppendUvarint(encodingBuffer[:0], h.call)
 	b = binary.AppendUvarint(binary.AppendUvarint(b, uint64(h.sentAt)), h.typeID)
-	encodingBuffer = putValue(putBytes(putBool(b, h.isReply), h.problem), body)
+	encodingBuffer = putValue(putBytes(append(b, h.sort()), h.problem), body)
 	return bytes.Clone(encodingBuffer)
+}
+
+// The sorts of messages in a header.
+const (
+	plainRequest = iota
+	plainReply
+	beat
+)
+
+func (h header) sort() byte {
+	if h.isBeat {
+		return beat
+	} else if h.isReply {
+		return plainReply
+	}
+	return plainRequest
 }
 
 func putBytes[T string | []byte](b []byte, data T) []byte {
@@ -174,8 +190,10 @@ func (d *decoder) bytes() []byte {
 }
 
 func (d *decoder) header() header {
-	return header{d.number(), time.Duration(d.number()), d.number(), d.number() != 0,
-		string(d.bytes())}
+	h := header{call: d.number(), sentAt: time.Duration(d.number()), typeID: d.number()}
+	sort := d.number()
+	h.isReply, h.isBeat, h.problem = sort == plainReply, sort == beat, string(d.bytes())
+	return h
 }
 
 // value sets v, which is addressable.

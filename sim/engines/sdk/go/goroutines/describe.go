@@ -252,6 +252,7 @@ type summary struct {
 	entries           []wavetank.Entry // their Data belongs to the library
 	hasEntries        bool             // the type has such a field; a heartbeat's need not
 	yes, isTransfer   bool
+	isBeat            bool // as in its header
 	match             uint64
 	hasPrev, hasMatch bool // of a reply
 }

@@ -55,6 +55,7 @@ type header struct {
 	sentAt  time.Duration
 	typeID  uint64
 	isReply bool
+	isBeat  bool   // a leader's request of an unknown type, which may be its heartbeat
 	problem string // the handler's error
 }
 
@@ -158,6 +159,8 @@ func (n *Node) post(to string, h header, body reflect.Value, s *summary) {
 		n.appendTerm, n.sentCommit = s.term, s.commit
 	case s.kind == requestVote && (s.yes || !s.isReply):
 		n.hasVoted = true
+	case s.kind == other && !s.isReply:
+		h.isBeat = s.term != 0 && s.term == n.appendTerm
 	}
 	raw := encode(h, body)
 	n.proposals.noteSent(s, raw)
@@ -183,7 +186,7 @@ func Handle[Request, Reply any](n *Node, handler func(Request, *Reply) error) {
 		}
 		body := reflect.ValueOf(reply).Elem()
 		s := n.names.summarizeReply(body, &asked)
-		h.typeID, h.isReply = infoOf(body.Type()).id, true
+		h.typeID, h.isReply, h.isBeat = infoOf(body.Type()).id, true, false
 		if s.yes && s.kind != preVote && n.scheduler.Stops() > 0 {
 			// The handler may have read its term before a stop, during which another goroutine
 			// adopted the request's. A vote or an acknowledgment counts for the latter.
@@ -213,6 +216,7 @@ func listen[Message any](n *Node, handler func(string, header, Message, summary)
 		value := reflect.New(t)
 		body.value(value.Elem())
 		s := n.names.summarize(value.Elem())
+		s.isBeat = h.isBeat
 		n.observe(from, &s)
 		message, isPointer := value.Interface().(Message)
 		if !isPointer {
@@ -263,7 +267,7 @@ func (n *Node) receive(m *wavetank.Message) error {
 func (n *Node) observe(from string, s *summary) {
 	switch {
 	case from == n.Name:
-	case !s.isReply && (s.kind == appendEntries || s.kind == installSnapshot):
+	case !s.isReply && (s.kind == appendEntries || s.kind == installSnapshot || s.isBeat):
 		if s.kind == installSnapshot && !slices.Contains(n.offered, s.at) {
 			n.offered = append(n.offered, s.at)
 		}
@@ -310,6 +314,14 @@ func (n *Node) failOverdueCalls(isStuck func(peer string) bool) {
 		return isOverdue
 	})
 	Settle()
+}
+
+// hasCallOfEarlierTerm reports whether a call is open that the node made as a former leader or
+// candidate.
+func (n *Node) hasCallOfEarlierTerm() bool {
+	return slices.ContainsFunc(n.calls, func(c *Call) bool {
+		return c.request.term != 0 && c.request.term < n.term
+	})
 }
 
 func (n *Node) close() {

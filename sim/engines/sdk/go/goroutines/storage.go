@@ -15,8 +15,9 @@ type disk struct {
 	vote     string
 	snapshot wavetank.Snapshot // at 0@0 if there is none
 	log      []wavetank.Entry  // after the snapshot
-	// Also those that have left the log. A goroutine may have read one before that, and send it.
-	configs map[wavetank.EntryID]wavetank.Entry
+	// No-ops and configurations, also those that have left the log. A goroutine may have read one
+	// before that, and send it, and its fields do not tell it from a command.
+	ownEntries map[wavetank.EntryID]wavetank.Entry
 
 	newestSaved   uint64             // the highest index of a snapshot that the library has saved
 	isRequestOpen bool               // the simulator waits for a snapshot
@@ -30,17 +31,17 @@ func newDisk(stored *wavetank.Disk) disk {
 	if stored.Snapshot != nil {
 		d.snapshot, d.newestSaved = *stored.Snapshot, stored.Snapshot.Last.Index
 	}
-	d.noteConfigs(d.snapshot.Last.Index+1, d.log)
+	d.noteOwnEntries(d.snapshot.Last.Index+1, d.log)
 	return d
 }
 
-func (d *disk) noteConfigs(first uint64, entries []wavetank.Entry) {
+func (d *disk) noteOwnEntries(first uint64, entries []wavetank.Entry) {
 	for i, e := range entries {
-		if e.Kind == wavetank.Config {
-			if d.configs == nil {
-				d.configs = map[wavetank.EntryID]wavetank.Entry{}
+		if e.Kind != wavetank.Command {
+			if d.ownEntries == nil {
+				d.ownEntries = map[wavetank.EntryID]wavetank.Entry{}
 			}
-			d.configs[wavetank.EntryID{Index: first + uint64(i), Term: e.Term}] = e
+			d.ownEntries[wavetank.EntryID{Index: first + uint64(i), Term: e.Term}] = e
 		}
 	}
 }
@@ -53,12 +54,12 @@ func (d *disk) entryAt(index uint64) *wavetank.Entry {
 	return nil
 }
 
-// savedEntry returns the entry with this ID if it is in the log, or a configuration that was.
+// savedEntry returns the entry with this ID if it is in the log, or one without a command that was.
 func (d *disk) savedEntry(id wavetank.EntryID) (e wavetank.Entry, exists bool) {
 	if saved := d.entryAt(id.Index); saved != nil && saved.Term == id.Term {
 		return *saved, true
 	}
-	e, exists = d.configs[id]
+	e, exists = d.ownEntries[id]
 	return e, exists
 }
 
@@ -106,7 +107,7 @@ func (n *Node) Append(index uint64, entries ...wavetank.Entry) {
 		n.log = append(n.log, e)
 		n.proposals.noteAppended(e.Data)
 	}
-	n.noteConfigs(index, n.log[index-base-1:])
+	n.noteOwnEntries(index, n.log[index-base-1:])
 	n.Answer.Append(index, n.log[index-base-1:]...)
 }
 

@@ -1,0 +1,110 @@
+"""Unusual but correct libraries on the package goroutines.  $HABIT chooses one in a single build."""
+
+import pytest
+from go_projects import go, replace
+from harness import Case
+
+MAIN, RAFT, REPLICATION = "mine/main.go", "mine/raft/raft.go", "mine/raft/replication.go"
+HABITS = """package raft
+
+import (
+	"os"
+	"sync"
+)
+
+func has(habit string) bool { return os.Getenv("HABIT") == habit }
+
+type PingArgs struct{ Term, UpTo uint64 }
+type Pong struct{ Term uint64 }
+
+func (r *Raft) Ping(args *PingArgs, reply *Pong) error {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if r.follows(args.Term) {
+		r.commitUpTo(args.UpTo)
+	}
+	reply.Term = r.stored.Term
+	return nil
+}
+
+func (r *Raft) pings(peer string) bool {
+	if !has("ping") || r.match[peer] != r.lastIndex() {
+		return false
+	}
+	var reply Pong
+	term := r.stored.Term
+	go r.callAsLeader(peer, term, &PingArgs{term, r.commit}, &reply, &reply.Term, func() {})
+	return true
+}
+
+type openCalls struct{ sync.WaitGroup }
+
+func (r *Raft) call(peer string, args, reply any) error {
+	r.open.Add(1)
+	defer r.open.Done()
+	return r.config.Call(peer, args, reply)
+}
+
+func (r *Raft) joinCalls(term uint64) {
+	r.mu.Lock()
+	joins := has("joins") && r.sees(term) && r.role != "leader"
+	r.mu.Unlock()
+	if joins {
+		r.open.Wait()
+	}
+}
+"""
+EDITS = [
+    (RAFT, "\tstopped chan struct{}\n", "\tstopped chan struct{}\n\topen openCalls\n"),
+    (REPLICATION, "r.config.Call(peer, args, reply)", "r.call(peer, args, reply)"),
+    (REPLICATION, "*AppendEntriesReply) error {\n", "*AppendEntriesReply) error {\n"
+     "r.joinCalls(args.Term)\n"),
+    (REPLICATION, "replicate(peer string) {\n", "replicate(peer string) {\n"
+     "if r.pings(peer) { return }\n"),
+    (MAIN, "\tgo s.apply(applied)\n", "\tgoroutines.Handle(n, s.raft.Ping)\n\tgo s.apply(applied)\n"),
+    # A new leader's own entry is a zero byte, which the adapter saves as a no-op.
+    ("mine/raft/election.go", "r.appendOwn(nil)", "r.appendOwn([]byte{0})"),
+    (MAIN, "range entries {\n", "range entries {\nif len(e.Command) == 1 { e.Command = nil }\n"),
+    (MAIN, "\t\t} else {\n\t\t\ts.node.Apply(", "\t\t} else if len(next.Command) > 1 {\ns.node.Apply("),
+]  # fmt: skip
+
+pytestmark = pytest.mark.slow
+
+
+@pytest.fixture(scope="module")
+def engine(tmp_path_factory):
+    t = Case(str(tmp_path_factory.mktemp("habits")))
+    t.wavetank("new", "--engine", "goroutines", "mine").expect(0)
+    t.write("mine/raft/habits.go", HABITS)
+    for edit in EDITS:
+        replace(t, *edit)
+    go(t, "mine", "run", "wavetank/goroutines/builder", "-ldflags=-w")
+    return t.path("mine/engine")
+
+
+@pytest.mark.parametrize("habit", ["ping", "joins"])
+def test_no_trial_is_wrong(t, engine, habit):
+    t.wavetank("check", "--engine", engine, env={"HABIT": habit}).expect(0, out=" 0 wrong")
+
+
+def test_a_heartbeat_of_another_type_reaches_a_follower_that_has_restarted(t, engine):
+    text = "cluster 3\nelect n1\nconverge\ncrash n2\nrestart n2\nadvance 1s\nexpect n1 leader term 1\n"
+    t.wavetank("run", "--engine", engine, t.scenario("a.scenario", text),
+               env={"HABIT": "ping"}).expect(0)  # fmt: skip
+
+
+def test_a_no_op_that_has_left_the_log_is_still_sent_as_one(t, engine):
+    text = """cluster 3
+        preempt n1 at "replication.go:1" in "Raft.callAsLeader" before "if r.call(peer, args, reply) != nil {"
+        timeout n1
+        settle until n1 leader
+        isolate n1
+        elect n2
+        heal
+        heartbeat n2
+        settle
+        proceed n1
+        expect message n1 -> all AppendEntries
+        settle
+    """
+    t.wavetank("run", "--engine", engine, t.scenario("a.scenario", text)).expect(0)
