@@ -7,14 +7,20 @@
 #include "tools/check_engine.h"
 #include "scenarios/search/own_timers.h"
 #include "sim/base/shell.h"
+#include "sim/engines/outside/capture.h"
 #include "sim/engines/outside/correction.h"
 #include "sim/engines/outside/outside.h"
+#include "sim/os/os.h"
 #include "tools/cmd.h"
 #include "tools/io/write_scenario.h"
 #include "tools/not_judged.h"
 #include "tools/trials/trials.h"
 
+#include <errno.h>
+#include <signal.h>
 #include <string.h>
+#include <sys/mman.h>
+#include <sys/wait.h>
 
 static bool try_modes(trial *a);
 
@@ -168,6 +174,22 @@ static void tell_wrong(trial *a, size_t i)
     }
 }
 
+static void tell_printed(const sim_text *printed)
+{
+    enum { LINES_MAX = 10 };
+    const char *end = printed->at + printed->len, *from = end - 1;
+    for (int lines = 0; from > printed->at && (from[-1] != '\n' || ++lines < LINES_MAX);)
+        from--;
+    sim_text plain = {0}, shown = {0};
+    sim_text_plain(&plain, from, (size_t)(end - from));
+    sim_text_put(&shown, from > printed->at ? "the library printed last:\n"
+                                            : "the library printed:\n");
+    sim_text_lines(&shown, plain.len ? plain.at : "", "  ");
+    print_below(shown.at);
+    sim_text_free(&plain);
+    sim_text_free(&shown);
+}
+
 /* Where the trial has only missed what it expects, the scenario passes.  It then helps to see
  * the effect of each line. */
 static void tell_replay(const trial *a, size_t i)
@@ -199,15 +221,32 @@ static void trial_free(trial *a)
     sim_text_free(&a->contradiction);
     sim_text_free(&a->broken_rule);
     sim_text_free(&a->script);
+    sim_text_free(&a->printed);
     sim_text_free(&a->remark);
+}
+
+static bool is_plugin(const sim_engine *e)
+{
+    return e != &sim_engine_native && !outside_is_process(e);
 }
 
 static bool attempt(session *s, size_t i, trial *a)
 {
     *a = (trial){.session = s, .engine = s->engine};
     outside_reuse(s->reuses);
+    /* A plug-in prints to this process's own streams.  A debugger's user wants to see that. */
+    const bool captures = is_plugin(s->engine) && !s->is_short && !os_is_debugged();
+    if (captures)
+        outside_capture_begin();
     const bool passes = trials[i].try(a);
     trial_end_run(a, !passes);
+    if (captures) {
+        outside_capture_end();
+        size_t bytes;
+        const char *printed = outside_capture_take(&bytes);
+        if (bytes)
+            sim_text_add(&a->printed, printed, bytes);
+    }
     return passes && !a->contradiction.len && !a->broken_rule.len;
 }
 
@@ -274,6 +313,8 @@ static bool play(session *s, size_t i)
         tell_wrong(&a, i);
     else if (!s->quiet)
         tell(passes ? "ok" : "-", i, says.at);
+    if (is_wrong && a.printed.len)
+        tell_printed(&a.printed);
     if (is_wrong && !s->is_short && a.script.len)
         tell_replay(&a, i);
     sim_text_free(&says);
@@ -310,7 +351,7 @@ static void tell_stopping_points(const sim_engine *e)
     sim_text_free(&text);
 }
 
-int check_engine(const sim_engine *e, const char *command, bool quiet)
+static int check_here(const sim_engine *e, const char *command, bool quiet)
 {
     session s = {.engine = e, .command = command, .quiet = quiet};
     const bool is_complete = play_all(&s);
@@ -325,6 +366,38 @@ int check_engine(const sim_engine *e, const char *command, bool quiet)
     sim_text_free(&omissions);
     sim_text_free(&s.contradiction);
     return s.wrong ? CMD_FAILED : CMD_OK;
+}
+
+static int await_trials(pid_t child, const volatile bool *is_complete)
+{
+    int status = 0;
+    while (waitpid(child, &status, 0) < 0 && errno == EINTR)
+        if (cmd_interrupted)
+            kill(child, SIGINT);
+    if (WIFSIGNALED(status)) {
+        (void)signal(WTERMSIG(status), SIG_DFL);
+        (void)raise(WTERMSIG(status));
+    }
+    const int code = WEXITSTATUS(status);
+    if (*is_complete || code == CMD_SYSTEM || code == CMD_INTERRUPTED)
+        return code;
+    cmd_message("the engine's process ended with code %d in the middle of a trial", code);
+    return CMD_FAILED;
+}
+
+/* Only another process can tell a plug-in's _exit(0) from a success.  So a child makes the
+ * trials, and both processes return from here. */
+int check_engine(const sim_engine *e, const char *command, bool quiet)
+{
+    bool *is_complete = is_plugin(e) && !os_is_debugged() ? os_shared_memory(1) : NULL;
+    if (!is_complete)
+        return check_here(e, command, quiet);
+    (void)fflush(NULL);
+    const pid_t child = os_fork();
+    const int code = child > 0 ? await_trials(child, is_complete) : check_here(e, command, quiet);
+    *is_complete = true;
+    munmap(is_complete, 1);
+    return code;
 }
 
 bool check_engine_contradiction(const sim_engine *e, sim_text *out)

@@ -12,6 +12,7 @@ typedef struct reader {
     sim_arena *arena;
     sim_json *spare; /* taking one value at a time from the arena is slow */
     size_t spare_n;
+    bool allows_nul, has_nul;
 } reader;
 
 static inline void skip_blanks(reader *r)
@@ -63,8 +64,9 @@ static char *put_utf8(char *to, uint32_t c)
 static bool read_unicode(reader *r, char **to)
 {
     uint32_t c, low;
-    if (!read_hex4(r->at, &c) || !c)
+    if (!read_hex4(r->at, &c) || (!c && !r->allows_nul))
         return false;
+    r->has_nul |= !c;
     r->at += 4;
     if (c >= 0xD800 && c < 0xDC00) {
         if (r->at[0] != '\\' || r->at[1] != 'u' || !read_hex4(r->at + 2, &low) ||
@@ -232,6 +234,8 @@ static bool read_inside(reader *r, sim_json *out, int depth)
         uint32_t name_n;
         if (is_object && (!take(r, '"') || !(name = read_text(r, &name_n)) || !take(r, ':')))
             return false;
+        if (r->has_nul && is_object && strlen(name) != name_n)
+            return false;
         sim_json *next = read_value(r, depth + 1);
         if (!next)
             return false;
@@ -276,12 +280,22 @@ static inline sim_json *read_value(reader *r, int depth)
     return good ? out : NULL;
 }
 
-const sim_json *sim_json_read(char *line, size_t len, sim_arena *arena)
+static const sim_json *read_line(char *line, size_t len, sim_arena *arena, bool allows_nul)
 {
-    reader r = {.at = line, .end = line + len, .arena = arena};
+    reader r = {.at = line, .end = line + len, .arena = arena, .allows_nul = allows_nul};
     const sim_json *out = read_value(&r, 0);
     skip_blanks(&r);
     return out && r.at == line + len ? out : NULL;
+}
+
+const sim_json *sim_json_read(char *line, size_t len, sim_arena *arena)
+{
+    return read_line(line, len, arena, false);
+}
+
+const sim_json *sim_json_read_with_nul(char *line, size_t len, sim_arena *arena)
+{
+    return read_line(line, len, arena, true);
 }
 
 const sim_json sim_json_none = {.text = ""};

@@ -1,4 +1,5 @@
 /* required.c - the trials of what every engine must do: elections, replication and restarts. */
+#include "sim/message_kind.h"
 #include "tools/trials/trials.h"
 
 #include <inttypes.h>
@@ -32,7 +33,13 @@ bool try_timeout(trial *a)
         trial_refute(
             a, CONTRADICTS_DEVIATION,
             "the engine declares `always_pre_vote`, but reports an election without one");
-    return trial_expect(
+    const char *sent = trial_first_message(a);
+    const bool asks = sent && sim_is_about_votes(sim_message_classify(sent));
+    return trial_expect(a, v->role != SIM_FOLLOWER || v->term > a->booted.term || !asks,
+                        "after `timer election` n1 sends a %s, but reports the role follower: "
+                        "report `pre_candidate` while it asks for pre-votes",
+                        sent ? sent : "") &&
+           trial_expect(
                a, v->role != SIM_FOLLOWER || v->term,
                "after `timer election` n1 stays follower of term 0: it neither stood for "
                "election nor said why not") &&
@@ -162,9 +169,15 @@ bool try_heartbeat(trial *a)
                           id))
             return false;
     const uint64_t term = trial_view(a, 1)->term;
-    return trial_expect(a, trial_advance(a, 2000000), "%s", a->error.text) &&
-           trial_expect(a,
-                        trial_view(a, 1)->role == SIM_LEADER && trial_view(a, 1)->term == term,
+    if (!trial_expect(a, trial_advance(a, 2000000), "%s", a->error.text))
+        return false;
+    const bool lasts = trial_view(a, 1)->role == SIM_LEADER && trial_view(a, 1)->term == term;
+    return trial_expect(a, lasts || !a->heartbeat,
+                        "the heartbeat of n1 is a message of the type %s, and within two seconds "
+                        "another node stood for election: the adapter must start the election "
+                        "timer anew for that type, as for an AppendEntries",
+                        a->heartbeat ? a->heartbeat : "") &&
+           trial_expect(a, lasts,
                         "n1 leads and is heard, and within two seconds another node stood for "
                         "election: who hears a leader starts its election timer anew");
 }

@@ -1,6 +1,7 @@
 /* trial.c - the steps that trials are made of (see trial.h). */
 #include "tools/trials/trial.h"
 #include "sim/engines/outside/audit.h"
+#include "sim/message_kind.h"
 
 #include <inttypes.h>
 #include <stdarg.h>
@@ -47,6 +48,14 @@ const sim_view *trial_view(const trial *a, sim_id id)
 bool trial_is_armed(const trial *a, sim_id id, sim_timer timer)
 {
     return sim_deadline(a->t, id, timer) != SIM_US_MAX;
+}
+
+const char *trial_first_message(const trial *a)
+{
+    uint64_t cursor = 0;
+    sim_queued_message first;
+    return sim_queue_next(a->t, &cursor, &first) ? a->engine->types[first.message->type].name
+                                                 : NULL;
 }
 
 /* ---- what all trials begin with ------------------------------------------------------------
@@ -138,6 +147,14 @@ bool trial_settle(trial *a)
     return trial_expect(a, good, "messages go to and fro without an end: %s", a->error.text);
 }
 
+static bool beat(trial *a, sim_id leader)
+{
+    const bool is_sent = trial_do(a, DO_HEARTBEAT, leader);
+    const char *type = trial_first_message(a);
+    a->heartbeat = type && sim_message_classify(type).rpc == SIM_RPC_OTHER ? type : NULL;
+    return is_sent;
+}
+
 bool trial_heartbeat(trial *a, sim_id leader)
 {
     for (int i = 0; i < 3; i++)
@@ -146,7 +163,7 @@ bool trial_heartbeat(trial *a, sim_id leader)
                           sim_role_name(trial_view(a, leader)->role),
                           trial_view(a, leader)->term) ||
             !trial_expect(
-                a, trial_do(a, DO_HEARTBEAT, leader),
+                a, beat(a, leader),
                 "n%d leads, and its heartbeat timer does not run: start it anew in each "
                 "answer to `timer heartbeat`",
                 leader) ||

@@ -33,10 +33,12 @@ typedef struct trial {
     sim_text contradiction; /* as from outside_audit_end() */
     sim_text broken_rule;   /* as from outside_audit_broken_rule() */
     sim_text script;        /* a scenario with the steps of the latest run, or nothing */
+    sim_text printed;       /* by a plug-in */
     sim_text remark;        /* on a trial that is passed, or the reason why it is not offered */
     bool breaks_rule;       /* `wrong` is a violation */
     bool script_fails;      /* by a violation, a failure of the engine or a difference */
     bool is_unsupported, has_hung;
+    const char *heartbeat; /* the type of the latest one, if that is no AppendEntries */
     const char *mode; /* that is on, or NULL */
     sim_view booted;  /* of n1: its log may begin with the first configuration */
 } trial;
@@ -49,6 +51,8 @@ bool trial_expect(trial *a, bool good, const char *format, ...)
 bool trial_refute(trial *a, outside_contradiction declaration, const char *facts);
 const sim_view *trial_view(const trial *a, sim_id id);
 bool trial_is_armed(const trial *a, sim_id id, sim_timer timer);
+/* The name of the type of the first message in flight, or NULL. */
+const char *trial_first_message(const trial *a);
 void trial_end_run(trial *a, bool has_failed);
 /* Begins a run, after the trial's earlier one if there is any. */
 bool trial_boot_cluster(trial *a, uint32_t nodes, sim_set spares, const char *option);

@@ -735,7 +735,7 @@ const sim_json *outside_ask_line(outside_child *c, const sim_text *line, sim_are
 
 const sim_json *outside_read_line(outside_child *c, char *said, size_t len, sim_arena *arena)
 {
-    const sim_json *answer = sim_json_read(said, len, arena);
+    const sim_json *answer = sim_json_read_with_nul(said, len, arena);
     if (answer && answer->kind == SIM_JSON_OBJECT)
         return outside_child_is_silent(c) ? answer : NULL;
     const char *there = outside_child_said(c);

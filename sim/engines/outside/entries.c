@@ -97,6 +97,15 @@ const outside_entry *outside_proposal_of(const outside_cluster *c, const char *d
     return e && len == e->data_n && memcmp(data, e->data, len) == 0 ? e : NULL;
 }
 
+/* Data of the library for a sentence, in which a NUL would end it. */
+SIM_COLD static const char *shown(outside_node *n, const char *data, size_t len)
+{
+    char *text = (char *)sim_arena_text(&n->step, data, len);
+    for (size_t i = 0; i < len; i++)
+        text[i] = text[i] ? text[i] : '?';
+    return text;
+}
+
 static outside_entry *find_command(outside_node *n, const char *data, size_t len,
                                    sim_entry_id at)
 {
@@ -111,8 +120,9 @@ static outside_entry *find_command(outside_node *n, const char *data, size_t len
     const outside_contradiction kind =
         !len || has_envelope ? CONTRADICTS_COMMAND : CONTRADICTS_NOTHING;
     if (!sim_parse_u64(data, digits, &number) || !number || number > c->proposed) {
-        outside_child_contradict(
-            n->child, kind, "gives %s the entry '%s', which nobody has proposed", name, data);
+        outside_child_contradict(n->child, kind,
+                                 "gives %s the entry '%s', which nobody has proposed", name,
+                                 shown(n, data, len));
         return NULL;
     }
     outside_entry *e = command_of(c, number);
@@ -126,7 +136,7 @@ static outside_entry *find_command(outside_node *n, const char *data, size_t len
     if (len != e->data_n || memcmp(data, e->data, len) != 0) {
         outside_child_contradict(n->child, kind,
                                  "gives %s the entry '%s', where '%.*s' was proposed", name,
-                                 data, (int)e->data_n, e->data);
+                                 shown(n, data, len), (int)e->data_n, e->data);
         return NULL;
     }
     if (!e->at.index)
