@@ -33,6 +33,7 @@ scenario_files = files(
   'lang/conditions/replication.c',
   'lang/conditions/requests.c',
   'lang/diagnostics.c',
+  'lang/editor.c',
   'lang/edits.c',
   'lang/help.c',
   'lang/interpreter.c',

@@ -3,6 +3,7 @@
 #include "sim/base/hash.h"
 #include "sim/base/memory.h"
 
+#include <assert.h>
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
@@ -326,13 +327,35 @@ bool lang_parse_us(lang_parser *p, const char *what, sim_us *out)
         return false;
     if (!t->quoted && sim_parse_us(t->text, t->len, out)) {
         if (*out <= SIM_OPTION_US_MAX)
-            return true;
+            return lang_part(p, SCENARIO_PART_DURATION, p->at - 1, 0);
         return lang_mistake(p, t, "a year is the most: 8760h", "%s is too long", lang_q(p, t));
     }
     if (!t->quoted && is_huge_us(t) && t->len > 12)
         return lang_mistake(p, t, "a year is the most: 8760h", "%s is too long", lang_q(p, t));
     return lang_mistake(p, t, "durations are written 150us, 20ms, 2s, 5min, 1h",
                         "%s must be a duration, not %s", what, lang_q(p, t));
+}
+
+/* ---- parts ------------------------------------------------------------------------- */
+
+lang_line *lang_line_at_hand(lang_parser *p)
+{
+    lang_lines *lines = &p->s->lines[p->line->file - p->s->files];
+    return &lines->at[p->line - lines->at];
+}
+
+void lang_add_line_part(lang_parser *p, scenario_part part)
+{
+    lang_reading *r = p->reading;
+    assert(part.first <= part.end && part.end <= p->line->n);
+    if (r->parts_n == r->parts_capacity) {
+        r->parts_capacity = 2 * r->parts_capacity + 4;
+        scenario_part *more = sim_arena_take(p->arena, r->parts_capacity * sizeof *more);
+        if (r->parts_n)
+            memcpy(more, r->parts, r->parts_n * sizeof *more);
+        r->parts = more;
+    }
+    r->parts[r->parts_n++] = part;
 }
 
 /* ---- what was said before ---------------------------------------------------------- */

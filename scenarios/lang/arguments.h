@@ -22,7 +22,9 @@ struct lang_parser {
     const scenario_source *source; /* of a scenario_query, else NULL */
     bool any_fields;               /* the fields of messages are unknown, so none is refused */
     bool is_edited; /* the combination may name a `with` line that an edit has removed */
+    bool reports_parts; /* for editor.h, which needs no steps */
     /* The line at hand */
+    lang_reading *reading; /* gets its parts, or is NULL */
     const lang_line *line;
     const lang_frame *frame;
     const lang_token *tokens;
@@ -98,6 +100,27 @@ bool lang_parse_number(lang_parser *p, const char *what, uint64_t low, uint64_t 
                        uint64_t *out);
 bool lang_parse_us(lang_parser *p, const char *what, sim_us *out);
 
+/* ---- parts (roles.h) ---------------------------------------------------------------- */
+
+/* The line at hand, for what the parser notes in it. */
+lang_line *lang_line_at_hand(lang_parser *p);
+void lang_add_line_part(lang_parser *p, scenario_part part);
+
+/* Reports the words from `first` up to the next one as a part.  Returns true. */
+static inline bool lang_part(lang_parser *p, scenario_part_kind kind, uint32_t first,
+                             uint32_t value)
+{
+    if (p->reading)
+        lang_add_line_part(p, (scenario_part){kind, first, p->at, value});
+    return true;
+}
+
+/* The same for an optional part, if the line has one there. */
+static inline bool lang_optional(lang_parser *p, uint32_t first)
+{
+    return first == p->at || lang_part(p, SCENARIO_PART_OPTIONAL, first, 0);
+}
+
 /* ---- selectors.c: nodes and links -------------------------------------------------- */
 
 sim_id lang_node_of(const lang_parser *p, const lang_token *t); /* 0: no name of a node */
@@ -107,11 +130,13 @@ bool lang_no_node(lang_parser *p, const lang_token *t); /* reports it; false */
 bool lang_parse_node_name(lang_parser *p, sim_id *out); /* a name */
 bool lang_parse_node(lang_parser *p, lang_nodes *out);  /* a name, or `leader` */
 bool lang_parse_nodes(lang_parser *p, lang_nodes *out); /* one or more, and words */
+bool lang_parse_asked(lang_parser *p, lang_nodes *out);   /* NODE, as the part ASKED */
+bool lang_parse_targets(lang_parser *p, lang_nodes *out); /* NODES, as the part TARGET */
 /* The same in front of a condition: `leader` after the first is a role. */
 bool lang_parse_subjects(lang_parser *p, lang_nodes *out);
 /* `A -> B` or, when both is not NULL, `A <-> B`, each several nodes. */
 bool lang_parse_link(lang_parser *p, lang_nodes *from, lang_nodes *to, bool *both);
-/* NODES or NODE, and nothing after them. */
+/* The targets, or the node that is asked, and nothing after them. */
 bool lang_parse_several(lang_parser *p, lang_args *out);
 bool lang_parse_one(lang_parser *p, lang_args *out);
 bool lang_done_with_nodes(lang_parser *p); /* nothing follows the nodes */
@@ -120,6 +145,7 @@ bool lang_parse_last_word(lang_parser *p, const char *word, lang_node_fn *each, 
 uint32_t lang_type_of(const lang_parser *p, const lang_token *t); /* 0: no type of message */
 bool lang_is_nodes(const lang_parser *p, const lang_token *t);    /* a node, a name or a word */
 bool lang_is_one(const lang_parser *p, lang_nodes nodes);         /* it never means several */
+bool lang_is_role_selector(const lang_token *t);                  /* leader, followers */
 /* Whether the words `other than` stand at this position of the line. */
 bool lang_is_other_than(const lang_parser *p, uint32_t at);
 

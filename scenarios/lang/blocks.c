@@ -59,6 +59,11 @@ static void set_line(lang_parser *p, const lang_line *line, const lang_frame *fr
     p->command = p->condition = NULL;
 }
 
+bool lang_opens_repeat(const lang_line *line)
+{
+    return is(line, "repeat");
+}
+
 /* ---- structure: every block with its end ------------------------------------------- */
 
 /* A block without an end goes to the end of the file. */
@@ -437,7 +442,7 @@ static void unroll_repeat(unroller *x, lang_lines *lines, uint32_t at)
             return;
         if (s->sections_n <= sections + (sections == 0) && s->cites_n == cites) {
             set_line(p, l, frame);
-            if (!p->stopped)
+            if (!p->stopped && !p->reports_parts)
                 copy_round(p, steps, times - i - 1);
             return;
         }
@@ -545,7 +550,7 @@ static void unroll_call(unroller *x, definition *d)
     lang_parser *p = x->p;
     const lang_token *tokens = p->tokens;
     const lang_line *head = &d->lines->at[d->at];
-    d->called = true;
+    d->called = lang_line_at_hand(p)->is_call = true;
     if (calls_itself(d, p->frame)) {
         lang_mistake(x->p, &tokens[0], "a definition cannot use itself", "'%s' calls itself",
                      d->name);

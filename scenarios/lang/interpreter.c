@@ -328,7 +328,7 @@ static bool on_each(lang_run *r, const lang_args *a)
 static bool skip_step(lang_run *r)
 {
     const lang_step *step = r->step;
-    const bool expects = step->args->condition && strcmp(step->what->name, "settle") != 0;
+    const bool expects = step->args->condition && step->args->role != SCENARIO_ROLE_DELIVERY;
     if (!r->tolerant || expects || r->error.no_progress || sim_violation(r->t))
         return false;
     const char *why = r->refusal ? r->refusal : r->error.text;
@@ -359,7 +359,7 @@ bool lang_step_open(lang_run *r, const lang_step *step)
 
 bool lang_step_close(lang_run *r, bool done)
 {
-    r->out->waits += done && r->step->what->ops->is_checked_wait;
+    r->out->waits += done && r->step->args->role == SCENARIO_ROLE_CHECKED_WAIT;
     return r->out->result == SCENARIO_PASSED && goes_on(r, done || skip_step(r));
 }
 

@@ -15,6 +15,8 @@
 #ifndef SCENARIOS_LANG_LANG_H
 #define SCENARIOS_LANG_LANG_H
 #include "scenarios/lang/condition_source.h"
+#include "scenarios/lang/roles.h"
+#include "scenarios/lang/stepper.h"
 
 /* ---- words, lines, places ---------------------------------------------------------- */
 
@@ -26,9 +28,18 @@ typedef struct lang_token {
     const char *text; /* without quotes and escapes, NUL-terminated */
     uint32_t len;
     uint32_t column, width; /* in the source line, in code points */
+    uint32_t offset, end_offset; /* the same in bytes, from the line's `source` */
     bool quoted;
     bool dollar; /* holds a '$' or an escaped one */
 } lang_token;
+
+/* What the parser has found in a line, for editor.h. */
+typedef struct lang_reading {
+    const scenario_command_info *command;
+    scenario_role role;
+    scenario_part *parts;
+    uint32_t parts_n, parts_capacity;
+} lang_reading;
 
 typedef struct lang_line {
     const scenario_file *file;
@@ -40,7 +51,9 @@ typedef struct lang_line {
     uint32_t match;  /* repeat, for, define: where its end is; blocks.c fills it */
     uint32_t faults; /* rounds in which it had a mistake; blocks.c counts */
     bool bad;        /* a mistake was reported already: it only opens and closes blocks */
+    bool is_call;    /* of a definition; blocks.c finds that */
     const char *end; /* behind its last word; on a later line after a long text */
+    lang_reading *reading; /* of its first round, if the parser reports parts; else NULL */
 } lang_line;
 
 typedef struct lang_lines {
@@ -225,6 +238,10 @@ typedef struct lang_args { /* which members mean something is each command's own
     sim_fault fault;
     bool passes_unmet; /* no `expect` event follows if its condition stays false */
     const void *own;   /* a struct of the command's file */
+    const lang_token *words; /* of the line, with variables put in */
+    scenario_role role;      /* these three begin as the row says */
+    scenario_step_kind step;
+    uint32_t details;
 } lang_args;
 
 typedef struct lang_step {
@@ -320,8 +337,26 @@ typedef enum lang_phase {
     LANG_BLOCK,    /* blocks.c sees to it */
 } lang_phase;
 
+/* Classes that a command has only in the lines with this word. */
+typedef struct lang_marker {
+    const char *word;
+    uint32_t classes;
+    bool is_anywhere; /* else it must follow the command's name */
+} lang_marker;
+#define LANG_MARKERS(...) ((const lang_marker[]){__VA_ARGS__, {0}})
+
 typedef struct lang_ops {
     lang_phase phase;
+    /* What a command says about itself (roles.h).  Each must have a role. */
+    scenario_role role; /* parse may say more */
+    /* Of a fault that lasts: the commands that end it, one a line, the most exact one first.
+     * TARGET stands for that part of the fault's line. */
+    const char *undo;
+    uint32_t classes;           /* besides those that follow from the other members */
+    const lang_marker *markers; /* or NULL */
+    scenario_step_kind step;    /* for a search that runs it piece by piece; parse may say more */
+    uint32_t details;           /* SIM_DETAIL_ bits that its outcome depends on; the same */
+    bool fires_timer;           /* of its node */
     /* Commands.  parse is false when it reported a mistake.  run is false when the step cannot
      * do what it says; why stands in the run then. */
     bool (*parse)(lang_parser *p, lang_args *out);
@@ -331,7 +366,6 @@ typedef struct lang_ops {
     void (*begin)(lang_run *r, const lang_args *a, sim_event_data *event);
     uint8_t from;       /* 1 << sim_lifecycle, or'ed: `all` are the nodes that are so */
     bool own_event;     /* the trace has an event for it, so it is no `command` there */
-    bool is_checked_wait; /* `await` and `never`: they have no event if they hold */
     sim_need needs;     /* of the engine; parse may say more */
     sim_fault fault;    /* that no event shows; parse may say more */
     bool depends_on_engine; /* whether it is possible depends on what the engine has done */

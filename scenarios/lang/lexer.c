@@ -28,6 +28,7 @@ typedef struct lexer {
     size_t n, capacity;
     const char *s, *end; /* what is left of it */
     uint32_t column;     /* of s */
+    const char *word;    /* where the word at hand begins */
     sim_text text;       /* a quoted text while it is read */
 } lexer;
 
@@ -113,6 +114,8 @@ static void add_token(lexer *x, const char *text, size_t len, uint32_t column, b
         .len = (uint32_t)len,
         .column = column,
         .width = x->column - column,
+        .offset = (uint32_t)(x->word - x->line.source),
+        .end_offset = (uint32_t)(x->s - x->line.source),
         .quoted = quoted,
         .dollar = memchr(text, '$', len) || memchr(text, LANG_DOLLAR, len),
     };
@@ -335,6 +338,7 @@ static void lex_line(lexer *x)
 {
     x->n = 0;
     while (x->s < x->end) {
+        x->word = x->s;
         if (space_len(x, x->s))
             lex_space(x);
         else if (*x->s == '#' && !starts_id(x))

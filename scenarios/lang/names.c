@@ -57,7 +57,7 @@ static bool parse_as(lang_parser *p, uint32_t *request)
                             lang_q(p, t));
     if (!p->dry)
         *request = 1 + lang_request_named(p, t->text);
-    return true;
+    return p->dry || lang_part(p, SCENARIO_PART_REQUEST, p->at - 1, *request - 1);
 }
 
 bool lang_parse_at_as(lang_parser *p, lang_args *out, const char *at)
@@ -66,8 +66,9 @@ bool lang_parse_at_as(lang_parser *p, lang_args *out, const char *at)
     while (lang_peek(p)) {
         if (!said_at && at && lang_take_if(p, at)) {
             said_at = true;
-            if (!lang_parse_node(p, &out->to))
+            if (!lang_parse_asked(p, &out->to))
                 return false;
+            lang_optional(p, p->at - 2);
         } else if (!said_as && lang_take_if(p, "as")) {
             said_as = true;
             if (!parse_as(p, &out->request))

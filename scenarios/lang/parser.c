@@ -3,6 +3,7 @@
 #include "scenarios/lang/commands/commands.h"
 #include "sim/base/memory.h"
 
+#include <assert.h>
 #include <string.h>
 
 /* "did you mean 'skew' or 'drift'?" for `clock`.  NULL: no command, or many, are about it. */
@@ -102,6 +103,32 @@ static bool in_phase(lang_parser *p)
     return true;
 }
 
+/* A line in a loop or a definition is parsed many times, and its first reading counts. */
+static void begin_reading(lang_parser *p)
+{
+    lang_line *line = lang_line_at_hand(p);
+    if (line->reading)
+        return;
+    p->reading = line->reading = sim_arena_take(p->arena, sizeof *p->reading);
+    *p->reading = (lang_reading){.command = p->command};
+}
+
+static void end_reading(lang_parser *p, const lang_args *args)
+{
+    p->reading->role = args->role;
+    for (uint32_t i = 1; i < p->line->n; i++) {
+        const lang_token *t = &p->line->tokens[i];
+        uint64_t number = 0;
+        if (!lang_node_of(p, t))
+            continue;
+        if (!lang_looks_like_node(t) || !sim_parse_u64(t->text + 1, t->len - 1, &number) ||
+            number > UINT32_MAX)
+            number = 0;
+        lang_add_line_part(p, (scenario_part){SCENARIO_PART_NODE, i, i + 1, (uint32_t)number});
+    }
+    p->reading = NULL;
+}
+
 void lang_parse_line(lang_parser *p)
 {
     const lang_token *tokens = p->tokens;
@@ -116,11 +143,21 @@ void lang_parse_line(lang_parser *p)
     }
     if (p->dry && p->command->ops->phase != LANG_ACT)
         return;
-    lang_args args = {.each = p->command->ops->each,
-                      .needs = p->command->ops->needs,
-                      .fault = p->command->ops->fault};
-    const bool parsed = in_phase(p) && p->command->ops->parse(p, &args);
+    const lang_ops *ops = p->command->ops;
+    assert(ops->role != SCENARIO_ROLE_NONE);
+    lang_args args = {.each = ops->each,
+                      .needs = ops->needs,
+                      .fault = ops->fault,
+                      .words = tokens,
+                      .role = ops->role,
+                      .step = ops->step,
+                      .details = ops->details};
+    if (p->reports_parts)
+        begin_reading(p);
+    const bool parsed = in_phase(p) && ops->parse(p, &args);
     p->hints_forms = false;
+    if (p->reading)
+        end_reading(p, &args);
     if (!parsed || !lang_engine_can(p, tokens, args.needs))
         return;
     if (!p->dry && p->command->ops->phase == LANG_ACT)

@@ -14,6 +14,9 @@ void lang_parse_line(lang_parser *p);
 bool lang_has_room(lang_parser *p, uint64_t steps);
 /* Reads the files and carries the blocks out, down to lines. */
 void lang_unroll(lang_parser *p);
+bool lang_opens_repeat(const lang_line *line);
+/* Parses a scenario again, from the texts that it has, and reports the parts of its lines. */
+scenario *lang_parse_with_parts(const scenario *s);
 /* Adds a copy of the file's text; NULL when there are too many files. */
 const scenario_file *lang_add_file(lang_parser *p, const char *path, const char *text,
                                    size_t len);

@@ -220,6 +220,7 @@ typedef struct scenario_command_info {
     const char *text;           /* a paragraph or more */
     const char *example;        /* a whole scenario that passes; a test runs each */
     const struct lang_ops *ops; /* how it is parsed and run: the language's own */
+    const struct lang_guess *guesses; /* the words under which people look for it, or NULL */
 } scenario_command_info;
 
 typedef struct scenario_group {

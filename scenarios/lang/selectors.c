@@ -42,6 +42,11 @@ bool lang_is_nodes(const lang_parser *p, const lang_token *t)
     return t && (lang_node_of(p, t) || word_of(t) || lang_let_of(p, t));
 }
 
+bool lang_is_role_selector(const lang_token *t)
+{
+    return word_of(t) & (LANG_LEADER | LANG_FOLLOWERS);
+}
+
 bool lang_starts_nodes(const lang_parser *p)
 {
     return lang_is_nodes(p, lang_peek(p));
@@ -192,6 +197,7 @@ bool lang_parse_node(lang_parser *p, lang_nodes *out)
 static bool parse_nodes(lang_parser *p, bool subjects, lang_nodes *out)
 {
     *out = (lang_nodes){0};
+    const uint32_t first = p->at;
     const lang_token *t = lang_peek(p);
     if (!t)
         return lang_need(p, "a node") != NULL;
@@ -211,12 +217,23 @@ static bool parse_nodes(lang_parser *p, bool subjects, lang_nodes *out)
     t = lang_peek(p);
     if ((!out->fixed && !out->words) || (t && lang_looks_like_node(t)))
         return lang_no_node(p, t);
-    return true;
+    return lang_part(p, SCENARIO_PART_LIST, first, 0);
 }
 
 bool lang_parse_nodes(lang_parser *p, lang_nodes *out)
 {
     return parse_nodes(p, false, out);
+}
+
+bool lang_parse_asked(lang_parser *p, lang_nodes *out)
+{
+    return lang_parse_node(p, out) && lang_part(p, SCENARIO_PART_ASKED, p->at - 1, 0);
+}
+
+bool lang_parse_targets(lang_parser *p, lang_nodes *out)
+{
+    const uint32_t first = p->at;
+    return lang_parse_nodes(p, out) && lang_part(p, SCENARIO_PART_TARGET, first, 0);
 }
 
 bool lang_parse_subjects(lang_parser *p, lang_nodes *out)
@@ -234,7 +251,7 @@ bool lang_done_with_nodes(lang_parser *p)
 
 bool lang_parse_last_word(lang_parser *p, const char *word, lang_node_fn *each, lang_args *out)
 {
-    if (lang_take_if(p, word))
+    if (lang_take_if(p, word) && lang_optional(p, p->at - 1))
         out->each = each;
     const lang_token *rest = lang_peek(p);
     if (rest && sim_text_nearest(rest->text, &word, 1))
@@ -245,12 +262,12 @@ bool lang_parse_last_word(lang_parser *p, const char *word, lang_node_fn *each, 
 
 bool lang_parse_several(lang_parser *p, lang_args *out)
 {
-    return lang_parse_nodes(p, &out->nodes) && lang_done_with_nodes(p);
+    return lang_parse_targets(p, &out->nodes) && lang_done_with_nodes(p);
 }
 
 bool lang_parse_one(lang_parser *p, lang_args *out)
 {
-    return lang_parse_node(p, &out->nodes) && lang_parse_done(p);
+    return lang_parse_asked(p, &out->nodes) && lang_parse_done(p);
 }
 
 /* Nodes that end at a symbol or at the line's end: what stands there otherwise was meant
@@ -265,6 +282,7 @@ static bool parse_side(lang_parser *p, lang_nodes *out)
 
 bool lang_parse_link(lang_parser *p, lang_nodes *from, lang_nodes *to, bool *both)
 {
+    const uint32_t first = p->at;
     if (!parse_side(p, from))
         return false;
     bool two_ways = both && lang_take_if(p, "<->");
@@ -277,7 +295,7 @@ bool lang_parse_link(lang_parser *p, lang_nodes *from, lang_nodes *to, bool *bot
     if (from->fixed == to->fixed && from->lets == to->lets &&
         !((from->words | to->words) & ~LANG_NAMED) && lang_is_one(p, *to))
         return lang_mistake(p, &p->tokens[p->at - 1], NULL, "a node has no link to itself");
-    return true;
+    return lang_part(p, SCENARIO_PART_TARGET, first, 0);
 }
 
 /* ---- who is meant now -------------------------------------------------------------- */

@@ -9,26 +9,6 @@
 
 /* ---- describing ------------------------------------------------------------------------ */
 
-static bool is_one_of(const lang_step *step, const char *names)
-{
-    return lang_has_word(names, step->what->name);
-}
-
-static scenario_step_kind kind_of(const lang_step *step)
-{
-    if (is_one_of(step, "settle"))
-        return SCENARIO_STEP_SETTLE;
-    if (is_one_of(step, "elect"))
-        return SCENARIO_STEP_ELECT;
-    if (is_one_of(step, "converge"))
-        return SCENARIO_STEP_CONVERGE;
-    if (is_one_of(step, "deliver") && step->args->number)
-        return SCENARIO_STEP_DELIVER_N;
-    if (is_one_of(step, "advance await never"))
-        return SCENARIO_STEP_FLOW;
-    return step->what->ops->own_event ? SCENARIO_STEP_OBSERVE : SCENARIO_STEP_ACT;
-}
-
 static uint32_t details_of_predicate(const lang_predicate *p)
 {
     const lang_match *match = p->match;
@@ -45,12 +25,9 @@ static uint32_t details_of(const lang_step *step)
     const lang_args *a = step->args;
     const lang_filter *f = &a->filter;
     const bool names_link = (f->from.fixed || f->from.words) && (f->to.fixed || f->to.words);
-    uint32_t details = f->id ? SIM_DETAIL_NUMBERS : 0;
-    if (!names_link && is_one_of(step, a->all ? "duplicate delay"
-                                              : "busy deliver drop duplicate delay corrupt"))
-        details |= SIM_DETAIL_QUEUE_ORDER;
-    if (is_one_of(step, "torn"))
-        details |= SIM_DETAIL_LAST_APPEND;
+    uint32_t details = a->details | (f->id ? SIM_DETAIL_NUMBERS : 0);
+    if (names_link)
+        details &= ~(uint32_t)SIM_DETAIL_QUEUE_ORDER;
     for (uint32_t i = 0; a->condition && i < a->condition->n; i++)
         for (uint32_t k = 0; k < a->condition->atoms[i].n; k++)
             details |= details_of_predicate(&a->condition->atoms[i].predicates[k]);
@@ -81,24 +58,28 @@ scenario_step scenario_step_at(const scenario *s, size_t index)
 {
     const lang_step *step = &s->steps[index];
     const lang_args *a = step->args;
-    scenario_step out = {.kind = kind_of(step),
+    scenario_step out = {.kind = step->what->ops->own_event ? SCENARIO_STEP_OBSERVE : a->step,
+                         .role = a->role,
                          .text = step->text,
                          .section = step->section,
                          .amount = a->number,
                          .has_condition = a->condition != NULL,
                          .details = details_of(step),
                          .verb = sim_verb_named(step->what->name)};
-    const char *cut = out.kind == SCENARIO_STEP_FLOW     ? strrchr(out.text, ' ')
-                      : out.kind == SCENARIO_STEP_SETTLE ? strstr(out.text, " until ")
-                                                         : NULL;
-    out.stem_len = (int)(cut ? (size_t)(cut - out.text) : strlen(out.text));
+    size_t tail = 0;
+    if (out.kind == SCENARIO_STEP_FLOW)
+        tail = strlen(" ") + a->words[step->line->n - 1].len;
+    else if (out.kind == SCENARIO_STEP_SETTLE && a->condition)
+        tail = strlen(" until ") + strlen(a->condition->text);
+    out.stem_len = (int)(strlen(out.text) - tail);
     if (out.kind == SCENARIO_STEP_FLOW) {
         out.amount = a->us;
+        out.awaits = a->condition && !a->passes_unmet;
         out.details |= SIM_DETAIL_LATENCIES;
         out.timers = UINT64_MAX;
     } else if (out.kind == SCENARIO_STEP_CONVERGE) {
         out.timers = UINT64_MAX;
-    } else if (is_one_of(step, "timeout heartbeat elect")) {
+    } else if (step->what->ops->fires_timer) {
         const bool any_node = a->nodes.words || s->config.engine->always_guards_leader;
         out.timers = any_node ? UINT64_MAX : a->nodes.fixed;
     }

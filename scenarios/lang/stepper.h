@@ -8,7 +8,7 @@
  * A stepper lives in its cluster's memory, so a checkpoint of the cluster includes it. */
 #ifndef SCENARIOS_LANG_STEPPER_H
 #define SCENARIOS_LANG_STEPPER_H
-#include "scenarios/lang/scenario.h"
+#include "scenarios/lang/roles.h"
 
 typedef enum scenario_step_kind {
     SCENARIO_STEP_ACT,     /* any other command */
@@ -23,10 +23,12 @@ typedef enum scenario_step_kind {
 /* A command after blocks and includes have been expanded. */
 typedef struct scenario_step {
     scenario_step_kind kind;
+    scenario_role role;
     const char *text; /* as a scenario would write it */
     uint32_t section; /* an index of scenario_sections() */
     uint64_t amount;  /* DELIVER_N: messages; FLOW: microseconds */
     bool has_condition;
+    bool awaits; /* more time can make that condition hold */
     /* What its outcome can depend on, as in sim_fingerprint_scope. */
     uint32_t details;
     sim_set timers;

@@ -3,8 +3,6 @@
 #include "scenarios/lang/stepper.h"
 #include "sim/base/memory.h"
 
-#include <assert.h>
-#include <ctype.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -25,40 +23,21 @@ void search_lines_copy(const search_lines *lines, size_t from, size_t to, sim_te
     sim_text_add(out, lines->at[from], (size_t)(lines->at[to] - lines->at[from]));
 }
 
-bool search_line_is(const char *line, const char *words)
-{
-    line += strspn(line, " ");
-    const size_t len = strcspn(line, " \n");
-    for (const char *at = words; len && (at = strchr(at, *line)); at++)
-        if ((at == words || at[-1] == ' ') && strncmp(at, line, len) == 0 &&
-            (!at[len] || at[len] == ' '))
-            return true;
-    return false;
-}
-
 bool search_line_is_setup(const char *line)
 {
-    return scenario_line_classes(line) & SCENARIO_SETS_UP || search_line_is(line, "scenario");
+    return scenario_is_setup(scenario_head_of(line));
 }
 
-bool search_line_is_section(const char *line)
+static bool is_section(const char *line)
 {
-    return search_line_is(line, "section prepare");
-}
-
-bool search_has_sections(const char *text)
-{
-    for (const char *end; (end = strchr(text, '\n')); text = end + 1)
-        if (search_line_is_section(text))
-            return true;
-    return false;
+    return scenario_head_of(line).role == SCENARIO_ROLE_SECTION;
 }
 
 void search_drop_empty_sections(sim_text *text)
 {
     size_t kept = 0;
     for (const char *line = text->at, *end; (end = strchr(line, '\n')); line = end + 1) {
-        if (search_line_is_section(line) && (!end[1] || search_line_is_section(end + 1)))
+        if (is_section(line) && (!end[1] || is_section(end + 1)))
             continue;
         memmove(text->at + kept, line, (size_t)(end + 1 - line));
         kept += (size_t)(end + 1 - line);
@@ -67,66 +46,14 @@ void search_drop_empty_sections(sim_text *text)
     text->at[kept] = '\0';
 }
 
-unsigned search_count_nodes(const char *text)
+sim_us search_advance_of(const scenario_parsed_line *line)
 {
-    const char *line = scenario_find_line(text, SCENARIO_NAMES_NODES);
-    return line ? (unsigned)strtoul(line + strlen("cluster "), NULL, 10) : 0;
-}
-
-bool search_line_has_title(const char *line)
-{
-    return search_line_is(line, "scenario section prepare");
-}
-
-unsigned long search_last_node_in_titles(const search_lines *lines)
-{
-    unsigned long last = 0;
-    for (size_t i = 0; i < lines->n; i++) {
-        const char *line = lines->at[i];
-        for (const char *at = line + 1; search_line_has_title(line) && *at != '\n'; at++) {
-            const bool is_name =
-                *at == 'n' && !isalnum((unsigned char)at[-1]) && isdigit((unsigned char)at[1]);
-            const unsigned long id = is_name ? strtoul(at + 1, NULL, 10) : 0;
-            last = id > last && id <= search_count_nodes(lines->at[0]) ? id : last;
-        }
-    }
-    return last;
-}
-
-void search_renumber_line(const char *line, unsigned gone, sim_text *out)
-{
-    const size_t start = out->len;
-    const bool has_list =
-        search_line_is(line, "settle partition reconfigure link option await");
-    /* A statement of the library may have a variable `n2`. */
-    const char *names_end =
-        line + strcspn(line, search_line_is(line, "preempt") ? "\"\n" : "\n");
-    for (const char *at = line; *at != '\n';) {
-        char *end = NULL;
-        const unsigned long id =
-            at < names_end && strncmp(at, " n", 2) == 0 ? strtoul(at + 2, &end, 10) : 0;
-        if (id == gone && !has_list) {
-            out->len = start;
-            out->at[start] = '\0';
-            return;
-        }
-        if (!id)
-            sim_text_char(out, *at);
-        else if (id != gone)
-            sim_text_format(out, " n%lu", id - (id > gone));
-        at = id ? end : at + 1;
-    }
-    sim_text_char(out, '\n');
-}
-
-sim_us search_advance_of(const char *line)
-{
-    if (!search_line_is(line, "advance"))
+    const scenario_part *part = scenario_find_part(line, SCENARIO_PART_DURATION);
+    if (line->head.role != SCENARIO_ROLE_WAIT || !part)
         return 0;
-    const char *word = line + strspn(line, " ") + strlen("advance");
-    word += strspn(word, " ");
+    const scenario_span word = scenario_words(line, part->first, part->end);
     sim_us duration;
-    return sim_parse_us(word, strcspn(word, " \n"), &duration) ? duration : 0;
+    return sim_parse_us(word.at, word.len, &duration) ? duration : 0;
 }
 
 void search_write_advance(sim_us duration, sim_text *out)
@@ -168,7 +95,7 @@ sim_us search_round_duration(uint32_t rank)
 
 bool search_add_settle_limit(const char *text, unsigned deliveries, sim_text *out)
 {
-    if (strstr(text, "option settle_limit "))
+    if (scenario_find_line(text, SCENARIO_LIMITS_SETTLE))
         return false;
     search_lines lines = {0};
     search_lines_split(&lines, text);
@@ -185,8 +112,11 @@ bool search_add_settle_limit(const char *text, unsigned deliveries, sim_text *ou
 uint32_t search_count_commands(const char *text)
 {
     uint32_t n = 0;
-    for (const char *end; (end = strchr(text, '\n')); text = end + 1)
-        n += !search_line_is_setup(text) && !search_line_is(text, "end section prepare");
+    for (const char *end; (end = strchr(text, '\n')); text = end + 1) {
+        const scenario_head head = scenario_head_of(text);
+        n += !scenario_is_setup(head) && head.role != SCENARIO_ROLE_END &&
+             head.role != SCENARIO_ROLE_SECTION;
+    }
     return n;
 }
 
@@ -224,26 +154,4 @@ void search_fold_repeats(const char *text, sim_text *out)
         from += rounds * period;
     }
     free(lines.at);
-}
-
-bool search_delay_request(const search_lines *lines, size_t at, sim_text *out)
-{
-    static const char requests[] = "propose read add remove promote demote transfer snapshot";
-    assert(at < lines->n);
-    size_t preempt = at, proceed = at;
-    while (preempt && !search_line_is(lines->at[preempt], "preempt proceed"))
-        preempt--;
-    while (proceed + 1 < lines->n && !search_line_is(lines->at[proceed], "proceed"))
-        proceed++;
-    if (!search_line_is(lines->at[at], requests) ||
-        !search_line_is(lines->at[preempt], "preempt") ||
-        !search_line_is(lines->at[proceed], "proceed"))
-        return false;
-    sim_text_clear(out);
-    search_lines_copy(lines, 0, preempt, out);
-    search_lines_copy(lines, preempt + 1, at, out);
-    search_lines_copy(lines, at + 1, proceed, out);
-    search_lines_copy(lines, at, at + 1, out);
-    search_lines_copy(lines, proceed + 1, lines->n, out);
-    return true;
 }

@@ -21,7 +21,8 @@ static search_waiting_line outline_line(const trace *t, const trace_waiting_line
     return out;
 }
 
-/* Returns the events of the run. */
+/* Leaves out the faults that out->reruns have shown to be idle.  Returns the events of the run.
+ */
 static uint64_t outline_waiting(const scenario *s, const scenario_overrides *over,
                                 search_reason *out)
 {
@@ -31,6 +32,7 @@ static uint64_t outline_waiting(const scenario *s, const scenario_overrides *ove
     out->waiting_n = 0;
     if (run_scenario(s, &(run_options){.over = *over, .record = TRACE_TYPED}, &mistakes,
                      &ran)) {
+        ran.trace->reruns = &out->reruns.report;
         const trace *t = ran.trace;
         trace_waiting why;
         const bool waits = t->first_failure ? trace_why_waiting(t, t->first_failure, &why)
@@ -63,77 +65,66 @@ static uint64_t events_of(const scenario *s, rerun_cost cost)
     return cost.events / (is_library ? RERUN_LIBRARY_EVENT_COST : 1);
 }
 
-static void find_reason(const scenario *s, const scenario_overrides *over,
-                        const search_trial *trial, search_verdict *out)
+static bool has_like(const rerun_result *found, trace_remedy_kind kind, rerun_move move)
 {
-    search_reason *reason = trial->finds_reason;
-    memset(reason, 0, sizeof *reason);
-    if (!trial->spares_reruns)
-        rerun_find(s, over, EVENTS_MAX, &reason->reruns);
-    out->events = events_of(s, reason->reruns.cost);
-    if (reason->reruns.report.changes_n) {
-        out->reason = REASON_VERIFIED;
-    } else {
-        out->events += outline_waiting(s, over, reason);
-        out->reason = REASON_UNVERIFIED;
-    }
-}
-
-static bool is_same_wait(const rerun_change *a, const rerun_change *b)
-{
-    return a->edits[0].op == b->edits[0].op &&
-           (a->edits[0].op == SCENARIO_INSERT ? strcmp(a->edits[0].text, b->edits[0].text)
-                                              : strcmp(a->commands[0], b->commands[0])) == 0;
-}
-
-static bool has_like(const rerun_result *found, const rerun_change *change)
-{
-    for (uint32_t i = 0; i < found->report.changes_n; i++)
-        if (found->changes[i].kind == change->kind &&
-            (change->kind != TRACE_REMEDY_WAIT || is_same_wait(&found->changes[i], change)))
+    for (uint32_t i = 0; i < found->changes_n; i++)
+        if (found->changes[i].kind == kind && found->changes[i].move == move)
             return true;
     return false;
 }
 
-/* Whether the line now fails by luck, or for lack of a wait, and the original did not.  For
+/* Then the bug is the reason, however it shows. */
+static bool blames_engine(const rerun_result *found)
+{
+    return has_like(found, TRACE_REMEDY_ENGINE, RERUN_NO_EDIT) ||
+           has_like(found, TRACE_REMEDY_BUGS, RERUN_NO_EDIT);
+}
+
+/* Returns the events of its runs. */
+static uint64_t find_reason(const scenario *s, const scenario_overrides *over, bool reruns,
+                            search_reason *out)
+{
+    memset(out, 0, sizeof *out);
+    if (reruns)
+        rerun_find(s, over, EVENTS_MAX, &out->reruns);
+    const uint64_t events = events_of(s, out->reruns.cost);
+    return blames_engine(&out->reruns) ? events : events + outline_waiting(s, over, out);
+}
+
+static search_reason_proof proof_of(const search_reason *reason)
+{
+    return reason->reruns.changes_n ? REASON_VERIFIED : REASON_UNVERIFIED;
+}
+
+/* Whether the line now fails by luck, or for lack of a step, and the original did not.  For
  * example, `converge` also makes a line hold that needs only `settle`.  A fault that has become
  * decisive is no new reason: the shrinker has removed another that did the same. */
-static bool has_new_reason(const scenario *s, const scenario_overrides *over,
-                           const rerun_result *original, search_verdict *out)
+static bool has_new_reason(const rerun_result *own, const rerun_result *original)
 {
-    if (!original->has_failed_line ||
-        has_like(original, &(rerun_change){.kind = TRACE_REMEDY_ENGINE}) ||
-        has_like(original, &(rerun_change){.kind = TRACE_REMEDY_BUGS}))
-        return false;
-    rerun_result own;
-    rerun_find(s, over, EVENTS_MAX, &own);
-    out->events += events_of(s, own.cost);
-    out->hung = own.cost.hung;
-    for (const rerun_change *change = own.changes; change < own.changes + own.report.changes_n;
-         change++)
-        if (change->kind != TRACE_REMEDY_COMMAND && change->kind != TRACE_REMEDY_OPTION &&
-            !has_like(original, change))
+    for (const rerun_change *c = own->changes; c < own->changes + own->changes_n; c++)
+        if (c->move <= RERUN_OTHER_THAN && !has_like(original, c->kind, c->move))
             return true;
     return false;
 }
 
-static void check_reason(const scenario *s, const scenario_overrides *over,
-                         const search_reason *reason, search_verdict *out)
+/* The changes alone are not enough.  A candidate whose log has fallen behind in an isolation
+ * wins without that isolation, but so does one that is still isolated. */
+static bool keeps_reason(const scenario *s, const scenario_overrides *over,
+                         const search_reason *original, search_verdict *out)
 {
-    const bool has_changes = reason->reruns.report.changes_n > 0;
-    bool is_kept;
-    if (has_changes) {
-        rerun_cost cost;
-        is_kept = rerun_still_hold(s, over, &reason->reruns, EVENTS_MAX, &cost);
-        out->events = events_of(s, cost);
-        out->hung = cost.hung;
-    } else {
-        search_reason own;
-        out->events = outline_waiting(s, over, &own);
-        is_kept = has_all_lines(reason, &own) && has_all_lines(&own, reason);
-    }
-    if (is_kept && !has_new_reason(s, over, &reason->reruns, out))
-        out->reason = has_changes ? REASON_VERIFIED : REASON_UNVERIFIED;
+    const bool has_changes = original->reruns.changes_n > 0;
+    rerun_cost cost = {0};
+    const bool hold =
+        !has_changes || rerun_still_hold(s, over, &original->reruns, EVENTS_MAX, &cost);
+    out->events = events_of(s, cost);
+    out->hung = cost.hung;
+    if (!hold || blames_engine(&original->reruns))
+        return hold;
+    search_reason own;
+    out->events += find_reason(s, over, original->reruns.has_failed_line, &own);
+    out->hung = own.reruns.cost.hung;
+    return !has_new_reason(&own.reruns, &original->reruns) && has_all_lines(&own, original) &&
+           (has_changes || has_all_lines(original, &own));
 }
 
 void search_judge_reason(const search_trial *trial, search_verdict *out)
@@ -145,10 +136,12 @@ void search_judge_reason(const search_trial *trial, search_verdict *out)
         over.bugs_n++;
     scenario_diagnostics mistakes = {0};
     scenario *s = scenario_parse("", trial->text, strlen(trial->text), NULL, NULL, &mistakes);
-    if (!mistakes.errors && trial->finds_reason)
-        find_reason(s, &over, trial, out);
-    else if (!mistakes.errors)
-        check_reason(s, &over, trial->keeps_reason, out);
+    if (!mistakes.errors && trial->finds_reason) {
+        out->events = find_reason(s, &over, !trial->spares_reruns, trial->finds_reason);
+        out->reason = proof_of(trial->finds_reason);
+    } else if (!mistakes.errors && keeps_reason(s, &over, trial->keeps_reason, out)) {
+        out->reason = proof_of(trial->keeps_reason);
+    }
     scenario_diagnostics_free(&mistakes);
     scenario_free(s);
 }

@@ -2,8 +2,8 @@
  *
  * The cause of a verdict is only the symptom: "expected w ok, found w pending".  A partition
  * has this symptom, but so does a missing `settle`, and that scenario is shorter.  So the
- * reason is what makes the line hold (scenarios/run/reruns/reruns.h).  If nothing is known to,
- * it is what "Why it waits" rests on. */
+ * reason is what makes the line hold (scenarios/run/reruns/reruns.h), together with what
+ * "Why it waits" rests on.  If no change is known, the reason counts as not verified. */
 #ifndef SCENARIOS_SEARCH_REASON_H
 #define SCENARIOS_SEARCH_REASON_H
 #include "scenarios/run/reruns/reruns.h"
@@ -17,7 +17,7 @@ typedef struct search_waiting_line {
 
 typedef struct search_reason { /* plain data, so that processes can exchange it */
     rerun_result reruns;
-    search_waiting_line waiting[TRACE_WAITING_LOGGED_MAX]; /* if the reruns have no change */
+    search_waiting_line waiting[TRACE_WAITING_LOGGED_MAX]; /* unless the engine is to blame */
     uint32_t waiting_n;
 } search_reason;
 

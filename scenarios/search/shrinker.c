@@ -10,6 +10,7 @@
 #include "scenarios/search/text_cost.h"
 
 #include <assert.h>
+#include <ctype.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -26,9 +27,8 @@ enum {
 
 typedef struct shrinker {
     const search_shrink_job *job;
-    sim_text best, candidate;
-    search_lines lines;     /* of best */
-    size_t setup_n;         /* its leading set-up lines */
+    scenario_editor best;
+    sim_text candidate;
     search_verdict verdict; /* of best */
     search_outline outline; /* of best */
     uint64_t cost, spent, effort, events_max;
@@ -41,6 +41,29 @@ typedef struct shrinker {
     search_reason_proof proof; /* of `reason`; REASON_NONE: none is kept */
     search_reason reason;
 } shrinker;
+
+static const scenario_parsed_line *line_at(const shrinker *s, size_t at)
+{
+    assert(at <= s->best.n);
+    return &s->best.lines[at];
+}
+
+static scenario_role role_at(const shrinker *s, size_t at)
+{
+    return line_at(s, at)->head.role;
+}
+
+static bool has_class(const shrinker *s, size_t at, uint32_t classes)
+{
+    return line_at(s, at)->head.classes & classes;
+}
+
+/* The N of `cluster N`, or 0 if the nodes have names. */
+static uint32_t count_nodes(const shrinker *s)
+{
+    const scenario_parsed_line *line = scenario_find_class(&s->best, SCENARIO_NAMES_NODES);
+    return line ? line->head.number : 0;
+}
 
 /* ---- trials ------------------------------------------------------------------------------ */
 
@@ -83,23 +106,13 @@ static bool candidate_keeps_reason(shrinker *s)
     return verdict.reason == s->proof;
 }
 
-/* Makes the candidate the best. */
-static void take_candidate(shrinker *s)
-{
-    sim_text_clear(&s->best);
-    sim_text_put(&s->best, s->candidate.at);
-    search_lines_split(&s->lines, s->best.at);
-    for (s->setup_n = 0; search_line_is_setup(s->lines.at[s->setup_n]);)
-        s->setup_n++;
-}
-
 /* An `advance` lets many other lines go, so it is cheap while shrinking.  Among results, one
  * that shows its steps is better, and then one that takes less time. */
 static uint64_t result_cost(const shrinker *s)
 {
     uint64_t cost = s->cost + (s->verdict.misses_no_write ? COST_HIDDEN_HARM : 0);
-    for (size_t i = s->setup_n; i < s->lines.n; i++) {
-        const sim_us duration = search_advance_of(s->lines.at[i]);
+    for (size_t i = s->best.setup_n; i < s->best.n; i++) {
+        const sim_us duration = search_advance_of(line_at(s, i));
         cost += duration ? COST_HIDDEN_STEPS + search_duration_rank(duration) / 8 : 0;
     }
     return cost;
@@ -112,10 +125,13 @@ static void report(shrinker *s)
         if (!*outline.failure)
             search_name_verdict(&outline, &s->verdict);
         sim_text_clear(s->job->story);
-        search_write_story(s->best.at, &outline, s->job->story);
+        search_write_story(s->best.text, &outline, s->job->story);
     }
-    s->verdict.reason = s->proof;
-    s->job->improved(s->job->self, s->best.at, &s->verdict, result_cost(s));
+    /* No reason was found if messages circle, or if the engine has ended each search for one.
+     */
+    const bool lacks_reason = s->job->keeps_reason && s->verdict.result == VERDICT_UNMET;
+    s->verdict.reason = s->proof || !lacks_reason ? s->proof : REASON_UNVERIFIED;
+    s->job->improved(s->job->self, s->best.text, &s->verdict, result_cost(s));
 }
 
 /* Makes the candidate the best if it has the same cause and costs less than `limit`. */
@@ -125,9 +141,9 @@ static bool adopt_below(shrinker *s, uint64_t limit)
     search_outline outline;
     judge(s, &outline, &verdict);
     if (verdict.result <= VERDICT_PASSED || (s->shows_harm && verdict.misses_no_write) ||
-        (s->best.len && (strcmp(verdict.cause, s->verdict.cause) != 0 ||
-                         (verdict.unfair_line && !s->verdict.unfair_line) ||
-                         (verdict.excuse && verdict.excuse != s->verdict.excuse))))
+        (s->best.text && (strcmp(verdict.cause, s->verdict.cause) != 0 ||
+                          (verdict.unfair_line && !s->verdict.unfair_line) ||
+                          (verdict.excuse && verdict.excuse != s->verdict.excuse))))
         return false;
     if (s->planted)
         judge(s, NULL, &fixed);
@@ -140,7 +156,7 @@ static bool adopt_below(shrinker *s, uint64_t limit)
                           (fixed.result == VERDICT_PASSED ? 0 : COST_FAILS_WHEN_FIXED);
     if (cost >= limit || !candidate_keeps_reason(s))
         return false;
-    take_candidate(s);
+    scenario_editor_read(&s->best, s->candidate.at);
     s->verdict = verdict;
     s->outline = outline;
     s->cost = cost;
@@ -166,36 +182,66 @@ static bool try_same_cost(shrinker *s)
 /* A user's section goes only with its last command. */
 static bool is_kept_section(const shrinker *s, size_t at)
 {
-    return s->keeps_sections && search_line_is_section(s->lines.at[at]);
+    return s->keeps_sections && role_at(s, at) == SCENARIO_ROLE_SECTION;
 }
 
-/* Makes the candidate: the best text with the bytes from `from` up to `to` replaced. */
-static void splice(shrinker *s, const char *from, const char *to, const char *text)
+/* Makes the candidate: the best text with the lines from `from` up to `to` replaced. */
+static void splice(shrinker *s, size_t from, size_t to, const char *lines)
 {
     sim_text_clear(&s->candidate);
-    sim_text_add(&s->candidate, s->best.at, (size_t)(from - s->best.at));
-    sim_text_put(&s->candidate, text);
-    sim_text_put(&s->candidate, to);
+    scenario_copy_rows(&s->best, 0, from, &s->candidate);
+    sim_text_put(&s->candidate, lines);
+    scenario_copy_rows(&s->best, to, s->best.n, &s->candidate);
+}
+
+/* The same with the words of one line from `first` up to `end` replaced. */
+static void reword(shrinker *s, size_t at, uint32_t first, uint32_t end, const char *words)
+{
+    sim_text_clear(&s->candidate);
+    scenario_write_with_variant(&s->best, line_at(s, at), first, end, words, &s->candidate);
+}
+
+/* The same with a piece of one word replaced.  `word` is in quotes. */
+static void respell(shrinker *s, size_t at, uint32_t word, scenario_span piece,
+                    const char *text)
+{
+    const scenario_span whole = scenario_words(line_at(s, at), word, word + 1);
+    const char *rest = piece.at + piece.len;
+    assert(whole.at < piece.at && rest < whole.at + whole.len);
+    sim_text changed = {0};
+    sim_text_format(&changed, "%.*s%s%.*s", (int)(piece.at - whole.at), whole.at, text,
+                    (int)(whole.at + whole.len - rest), rest);
+    reword(s, at, word, word + 1, changed.at);
+    sim_text_free(&changed);
+}
+
+static void reword_as_advance(shrinker *s, size_t at, sim_us duration)
+{
+    sim_text line = {0};
+    search_write_advance(duration, &line);
+    line.at[--line.len] = '\0';
+    reword(s, at, 0, line_at(s, at)->words_n, line.at);
+    sim_text_free(&line);
 }
 
 static bool try_replace(shrinker *s, size_t from, size_t n, const char *text)
 {
-    if (from + n > s->lines.n || !has_budget(s))
+    if (from + n > s->best.n || !has_budget(s))
         return false;
     sim_text_clear(&s->candidate);
-    search_lines_copy(&s->lines, 0, from, &s->candidate);
+    scenario_copy_rows(&s->best, 0, from, &s->candidate);
     sim_text_put(&s->candidate, text);
     for (size_t i = from; i < from + n; i++)
         if (is_kept_section(s, i))
-            search_lines_copy(&s->lines, i, i + 1, &s->candidate);
-    search_lines_copy(&s->lines, from + n, s->lines.n, &s->candidate);
+            scenario_copy_rows(&s->best, i, i + 1, &s->candidate);
+    scenario_copy_rows(&s->best, from + n, s->best.n, &s->candidate);
     return try_candidate(s);
 }
 
 static void cut_last_wait(shrinker *s, sim_us at_least)
 {
     sim_text_clear(&s->candidate);
-    if (search_cut_last_wait(s->best.at, &s->verdict, &s->outline, at_least, &s->candidate))
+    if (search_cut_last_wait(s->best.text, &s->verdict, &s->outline, at_least, &s->candidate))
         try_same_cost(s);
 }
 
@@ -205,15 +251,15 @@ static void cut_last_wait(shrinker *s, sim_us at_least)
 static void remove_unused(shrinker *s)
 {
     const search_verdict *v = &s->verdict;
-    if (v->line >= s->setup_n && v->line < s->lines.n)
-        try_replace(s, v->line, s->lines.n - v->line, "");
+    if (v->line >= s->best.setup_n && v->line < s->best.n)
+        try_replace(s, v->line, s->best.n - v->line, "");
     if (!v->skipped_n)
         return;
     sim_text_clear(&s->candidate);
     size_t from = 0;
     for (uint32_t i = 0; i < v->skipped_n; from = v->skipped[i++])
-        search_lines_copy(&s->lines, from, v->skipped[i] - 1, &s->candidate);
-    search_lines_copy(&s->lines, from, s->lines.n, &s->candidate);
+        scenario_copy_rows(&s->best, from, v->skipped[i] - 1, &s->candidate);
+    scenario_copy_rows(&s->best, from, s->best.n, &s->candidate);
     try_candidate(s);
 }
 
@@ -221,31 +267,33 @@ static void remove_stretches(shrinker *s)
 {
     remove_unused(s);
     cut_last_wait(s, SLACK_US); /* a trial that no longer fails would run to its end */
-    for (size_t n = (s->lines.n - s->setup_n + 1) / 2; n; n = n > 4 ? n / 2 : n - 1) {
-        for (size_t from = s->setup_n; from + n <= s->lines.n;) {
+    for (size_t n = (s->best.n - s->best.setup_n + 1) / 2; n; n = n > 4 ? n / 2 : n - 1) {
+        for (size_t from = s->best.setup_n; from + n <= s->best.n;) {
             if (try_replace(s, from, n, ""))
                 remove_unused(s);
             else
                 from += n;
         }
     }
-    for (size_t i = s->setup_n; i--;)
-        if (!search_line_is(s->lines.at[i], "scenario cluster tolerant engine"))
+    for (size_t i = s->best.setup_n; i--;)
+        if (role_at(s, i) != SCENARIO_ROLE_TITLE &&
+            !has_class(s, i, SCENARIO_NAMES_NODES | SCENARIO_TOLERATES | SCENARIO_NAMES_ENGINE))
             try_replace(s, i, 1, "");
 }
 
 /* A fault and its repair can often go only together. */
 static void remove_pairs(shrinker *s)
 {
-    for (size_t i = 1; i < s->lines.n; i++) {
-        for (size_t j = i + 1; j < s->lines.n && has_budget(s); j++) {
-            if (j < s->setup_n || search_line_is(s->lines.at[i], "tolerant engine") ||
+    for (size_t i = 1; i < s->best.n; i++) {
+        for (size_t j = i + 1; j < s->best.n && has_budget(s); j++) {
+            if (j < s->best.setup_n ||
+                has_class(s, i, SCENARIO_TOLERATES | SCENARIO_NAMES_ENGINE) ||
                 is_kept_section(s, i) || is_kept_section(s, j))
                 continue;
             sim_text_clear(&s->candidate);
-            search_lines_copy(&s->lines, 0, i, &s->candidate);
-            search_lines_copy(&s->lines, i + 1, j, &s->candidate);
-            search_lines_copy(&s->lines, j + 1, s->lines.n, &s->candidate);
+            scenario_copy_rows(&s->best, 0, i, &s->candidate);
+            scenario_copy_rows(&s->best, i + 1, j, &s->candidate);
+            scenario_copy_rows(&s->best, j + 1, s->best.n, &s->candidate);
             try_candidate(s);
         }
     }
@@ -261,8 +309,8 @@ static bool try_summary(shrinker *s, size_t from, size_t n)
     if (try_replace(s, from, n, "settle\n") ||
         (!s->spells_out && try_replace(s, from, n, "advance 1s\n")))
         return true;
-    for (size_t verb = from > s->setup_n; verb < sizeof verbs / sizeof *verbs; verb++) {
-        for (unsigned id = 1; id <= search_count_nodes(s->best.at); id++) {
+    for (size_t verb = from > s->best.setup_n; verb < sizeof verbs / sizeof *verbs; verb++) {
+        for (unsigned id = 1; id <= count_nodes(s); id++) {
             char line[LINE_BYTES];
             snprintf(line, sizeof line, "%s n%u\n", verbs[verb], id);
             if (try_replace(s, from, n, line))
@@ -276,59 +324,70 @@ static bool try_summary(shrinker *s, size_t from, size_t n)
 static void summarize_stretches(shrinker *s)
 {
     enum { STRETCH_MAX = 5 };
-    for (size_t from = s->setup_n; from < s->lines.n && has_budget(s); from++)
+    for (size_t from = s->best.setup_n; from < s->best.n && has_budget(s); from++)
         for (size_t n = STRETCH_MAX; n && !try_summary(s, from, n);)
             n--;
 }
 
-static bool try_fewer_words(shrinker *s, const char *line)
+static bool try_without_words(shrinker *s, size_t at, uint32_t first, uint32_t end)
 {
-    for (const char *from = line; *(from += strcspn(from, " \n")) == ' '; from++) {
-        for (const char *to = from; *to == ' ' && has_budget(s);) {
-            to += 1 + strcspn(to + 1, " \n");
-            splice(s, from, to, "");
-            if (try_candidate(s))
-                return true;
-        }
+    reword(s, at, first, end, "");
+    return try_candidate(s);
+}
+
+/* Removes an optional part, or some of the nodes that the command acts on. */
+static bool try_fewer_words(shrinker *s, size_t at)
+{
+    const scenario_parsed_line *line = line_at(s, at);
+    for (uint32_t i = 0; i < line->parts_n && has_budget(s); i++) {
+        const scenario_part part = line->parts[i];
+        if (part.kind == SCENARIO_PART_OPTIONAL &&
+            try_without_words(s, at, part.first, part.end))
+            return true;
+        const scenario_part *list = scenario_find_overlap(line, SCENARIO_PART_LIST, &part);
+        if (part.kind != SCENARIO_PART_TARGET || !list || list->first != part.first ||
+            list->end != part.end)
+            continue;
+        for (uint32_t first = part.first; first < part.end; first++)
+            for (uint32_t end = first + 1; end <= part.end && has_budget(s); end++)
+                if (end - first < part.end - part.first && try_without_words(s, at, first, end))
+                    return true;
     }
     return false;
 }
 
 static void reduce_rounds(shrinker *s, size_t at)
 {
-    unsigned long rounds = strtoul(s->lines.at[at] + strlen("repeat"), NULL, 10);
-    for (unsigned long less = rounds / 2; less;) {
-        char line[LINE_BYTES];
-        snprintf(line, sizeof line, "repeat %lu\n", rounds - less);
-        if (less < rounds && try_replace(s, at, 1, line))
+    uint32_t rounds = line_at(s, at)->head.number;
+    for (uint32_t less = rounds / 2; less;) {
+        char number[LINE_BYTES];
+        (void)snprintf(number, sizeof number, "%u", rounds - less);
+        reword(s, at, 1, 2, number);
+        if (less < rounds && try_candidate(s))
             rounds -= less;
         else
             less /= 2;
     }
 }
 
-static bool try_fewer_modes(shrinker *s, const char *line)
+/* Removes one of several modes.  Another pass removes the whole line. */
+static bool try_fewer_modes(shrinker *s, size_t at)
 {
-    const char *first = strchr(line, '"') + 1;
-    for (const char *word = first;; word++) {
-        const char *end = word + strcspn(word, " \"");
-        if (word == first && *end != ' ') /* another pass removes the whole line */
-            return false;
-        splice(s, word - (word != first), end + (word == first), "");
+    const scenario_part *value = scenario_find_part(line_at(s, at), SCENARIO_PART_VALUE);
+    if (!has_class(s, at, SCENARIO_SETS_MODES) || !value)
+        return false;
+    const scenario_span modes = scenario_words(line_at(s, at), value->first, value->end);
+    if (!memchr(modes.at, ' ', modes.len))
+        return false;
+    for (const char *first = modes.at + 1, *mode = first;; mode++) {
+        const size_t len = strcspn(mode, " \"");
+        respell(s, at, value->first, (scenario_span){mode - (mode != first), len + 1}, "");
         if (try_candidate(s))
             return true;
-        if (*end != ' ')
+        mode += len;
+        if (*mode != ' ')
             return false;
-        word = end;
     }
-}
-
-static const char modes_opening[] = "option modes ";
-
-static bool has_list_of_modes(const char *line)
-{
-    return strncmp(line, modes_opening, strlen(modes_opening)) == 0 &&
-           line[strlen(modes_opening)] == '"';
 }
 
 /* A result with fewer modes is taken even if it skips more lines. */
@@ -336,8 +395,7 @@ static bool try_without_a_mode(shrinker *s, size_t at)
 {
     const uint64_t cost = s->cost;
     s->cost += COST_SKIPPED + COST_SKIPPED_WHEN_FIXED;
-    if (try_replace(s, at, 1, "") ||
-        (has_list_of_modes(s->lines.at[at]) && try_fewer_modes(s, s->lines.at[at])))
+    if (try_replace(s, at, 1, "") || try_fewer_modes(s, at))
         return true;
     s->cost = cost;
     return false;
@@ -348,34 +406,51 @@ static void remove_needless_modes(shrinker *s)
 {
     const uint64_t effort = s->effort;
     s->effort = UINT64_MAX;
-    for (size_t i = s->setup_n; i--;)
-        while (strncmp(s->lines.at[i], modes_opening, strlen(modes_opening)) == 0 &&
-               try_without_a_mode(s, i))
+    for (size_t i = s->best.setup_n; i--;)
+        while (has_class(s, i, SCENARIO_SETS_MODES) && try_without_a_mode(s, i))
             continue;
     s->effort = effort;
 }
 
+/* A stop in a client's call may only delay that call.  If the line is a request between a
+ * `preempt` and a `proceed`, both go, and the request takes the place of the `proceed`. */
+static void delay_request(shrinker *s, size_t at)
+{
+    size_t stop = at, end = at;
+    while (stop && !has_class(s, stop, SCENARIO_STEERS_THREADS))
+        stop--;
+    while (end < s->best.n && !(has_class(s, end, SCENARIO_STEERS_THREADS) &&
+                                role_at(s, end) == SCENARIO_ROLE_REPAIR))
+        end++;
+    if ((role_at(s, at) != SCENARIO_ROLE_REQUEST && role_at(s, at) != SCENARIO_ROLE_ADMIN) ||
+        !scenario_stops_thread(line_at(s, stop)->head) || end == s->best.n)
+        return;
+    sim_text_clear(&s->candidate);
+    scenario_copy_rows(&s->best, 0, stop, &s->candidate);
+    scenario_copy_rows(&s->best, stop + 1, at, &s->candidate);
+    scenario_copy_rows(&s->best, at + 1, end, &s->candidate);
+    scenario_copy_rows(&s->best, at, at + 1, &s->candidate);
+    scenario_copy_rows(&s->best, end + 1, s->best.n, &s->candidate);
+    try_candidate(s);
+}
+
 static void simplify_lines(shrinker *s)
 {
-    for (size_t i = 0; i < s->setup_n; i++)
-        while (has_list_of_modes(s->lines.at[i]) && try_fewer_modes(s, s->lines.at[i]))
+    for (size_t i = 0; i < s->best.setup_n; i++)
+        while (try_fewer_modes(s, i))
             continue;
-    for (size_t i = s->setup_n; i < s->lines.n; i++)
-        if (search_delay_request(&s->lines, i, &s->candidate))
-            try_candidate(s);
-    for (size_t i = s->setup_n; i < s->lines.n; i++) {
-        if (search_line_is(s->lines.at[i], "repeat"))
+    for (size_t i = s->best.setup_n; i < s->best.n; i++)
+        delay_request(s, i);
+    for (size_t i = s->best.setup_n; i < s->best.n; i++) {
+        if (role_at(s, i) == SCENARIO_ROLE_LOOP)
             reduce_rounds(s, i);
-        const char *limit = search_line_is(s->lines.at[i], "await never")
-                                ? strstr(s->lines.at[i], " within ")
-                                : NULL;
-        if (limit && !s->spells_out) {
-            splice(s, s->lines.at[i], limit + strlen(" within"), "advance");
+        const scenario_part *limit = scenario_find_part(line_at(s, i), SCENARIO_PART_DURATION);
+        if (role_at(s, i) == SCENARIO_ROLE_CHECKED_WAIT && limit && !s->spells_out) {
+            reword(s, i, 0, limit->first, "advance");
             try_candidate(s);
         }
-        while (search_line_is(s->lines.at[i], "settle reconfigure crash restart isolate") &&
-               try_fewer_words(s, s->lines.at[i]))
-            ;
+        while (try_fewer_words(s, i))
+            continue;
     }
 }
 
@@ -383,14 +458,11 @@ static void simplify_lines(shrinker *s)
 
 static bool try_real_place(shrinker *s, const search_stop *stop)
 {
-    if (!stop->line || stop->line > s->lines.n)
+    const size_t at = (size_t)stop->line - 1;
+    if (at >= s->best.n || !scenario_stops_thread(line_at(s, at)->head))
         return false;
-    const char *line = s->lines.at[stop->line - 1];
-    line += strspn(line, " ");
-    const char *end = line + strcspn(line, "\n");
-    splice(s, line, end, stop->command);
-    return search_line_is(line, "preempt") && strcmp(s->candidate.at, s->best.at) != 0 &&
-           adopt_below(s, s->cost + 1);
+    reword(s, at, 0, line_at(s, at)->words_n, stop->command);
+    return strcmp(s->candidate.at, s->best.text) != 0 && adopt_below(s, s->cost + 1);
 }
 
 /* A pick may stop elsewhere once an earlier line is gone, while a real place stays the same.
@@ -407,13 +479,14 @@ static void write_real_places(shrinker *s)
     }
 }
 
-/* Tries to remove each line of this command, whatever is left of the budget. */
-static void remove_each(shrinker *s, const char *command)
+/* Tries to remove each line that steers threads in this role, whatever is left of the budget.
+ */
+static void remove_each(shrinker *s, scenario_role role)
 {
     const uint64_t effort = s->effort;
     s->effort = UINT64_MAX;
-    for (size_t i = s->lines.n; i-- > s->setup_n;)
-        if (search_line_is(s->lines.at[i], command))
+    for (size_t i = s->best.n; i-- > s->best.setup_n;)
+        if (has_class(s, i, SCENARIO_STEERS_THREADS) && role_at(s, i) == role)
             try_replace(s, i, 1, "");
     s->effort = effort;
 }
@@ -422,26 +495,40 @@ static void remove_each(shrinker *s, const char *command)
  * engine that has no threads. */
 static void remove_needless_stops(shrinker *s)
 {
-    remove_each(s, "preempt");
+    remove_each(s, SCENARIO_ROLE_FAULT);
     write_real_places(s);
-    remove_each(s, "proceed");
+    remove_each(s, SCENARIO_ROLE_REPAIR);
 }
 
 /* ---- fewer nodes ------------------------------------------------------------------------- */
 
+/* The highest node that a title names.  The title would be false if that got another name. */
+static unsigned long last_node_in_titles(const shrinker *s)
+{
+    unsigned long last = 0;
+    for (size_t i = 0; i < s->best.n; i++) {
+        if (role_at(s, i) != SCENARIO_ROLE_TITLE && role_at(s, i) != SCENARIO_ROLE_SECTION)
+            continue;
+        for (const char *at = line_at(s, i)->row.at + 1; *at != '\n'; at++) {
+            const bool is_name =
+                *at == 'n' && !isalnum((unsigned char)at[-1]) && isdigit((unsigned char)at[1]);
+            const unsigned long id = is_name ? strtoul(at + 1, NULL, 10) : 0;
+            last = id > last && id <= count_nodes(s) ? id : last;
+        }
+    }
+    return last;
+}
+
 static void remove_nodes(shrinker *s)
 {
-    for (unsigned gone = search_count_nodes(s->best.at);
-         gone > search_last_node_in_titles(&s->lines) && has_budget(s); gone--) {
+    for (uint32_t gone = count_nodes(s); gone > last_node_in_titles(s) && has_budget(s);
+         gone--) {
         sim_text_clear(&s->candidate);
-        for (size_t i = 0; i < s->lines.n; i++) {
-            if (search_line_is(s->lines.at[i], "cluster"))
-                sim_text_format(&s->candidate, "cluster %u\n",
-                                search_count_nodes(s->best.at) - 1);
-            else if (search_line_has_title(s->lines.at[i]))
-                search_lines_copy(&s->lines, i, i + 1, &s->candidate);
+        for (size_t i = 0; i < s->best.n; i++) {
+            if (has_class(s, i, SCENARIO_NAMES_NODES))
+                sim_text_format(&s->candidate, "cluster %u\n", count_nodes(s) - 1);
             else
-                search_renumber_line(s->lines.at[i], gone, &s->candidate);
+                scenario_write_without_node(line_at(s, i), gone, &s->candidate);
         }
         try_candidate(s);
     }
@@ -449,19 +536,10 @@ static void remove_nodes(shrinker *s)
 
 /* ---- the whole --------------------------------------------------------------------------- */
 
-/* Whether a fix of the engine could make one of the commands impossible. */
-static bool depends_on_engine(const shrinker *s)
-{
-    for (size_t i = s->setup_n; i < s->lines.n; i++)
-        if (scenario_line_classes(s->lines.at[i]) & SCENARIO_DEPENDS_ON_ENGINE)
-            return true;
-    return false;
-}
-
 /* The budget is spent.  For a short text, a few more trials show that each line is needed. */
 static search_shrink_end finish_short_text(shrinker *s)
 {
-    if (s->lines.n > SHORT_LINES || s->spells_out || s->verdict.hung)
+    if (s->best.n > SHORT_LINES || s->spells_out || s->verdict.hung)
         return SHRINK_AT_LIMIT;
     const uint64_t effort = s->effort;
     s->effort = s->spent + s->job->effort / 2;
@@ -495,28 +573,24 @@ static search_shrink_end run_passes(shrinker *s)
 static void shorten_advance(shrinker *s, size_t at)
 {
     uint32_t low = 0;
-    uint32_t high = search_duration_rank(search_advance_of(s->lines.at[at]));
-    sim_text line = {0};
+    uint32_t high = search_duration_rank(search_advance_of(line_at(s, at)));
     while (low < high && has_budget(s)) {
         const uint32_t middle = low ? low + (high - low) / 2 : 0;
-        sim_text_clear(&line);
-        search_write_advance(search_round_duration(middle), &line);
-        splice(s, s->lines.at[at] + strspn(s->lines.at[at], " "), s->lines.at[at + 1], line.at);
+        reword_as_advance(s, at, search_round_duration(middle));
         if (try_same_cost(s))
             high = middle;
         else
             low = middle + 1;
     }
-    sim_text_free(&line);
 }
 
 static void shorten_time(shrinker *s)
 {
     cut_last_wait(s, 0);
-    for (size_t i = s->setup_n; i < s->lines.n; i++) {
-        const sim_us duration = search_advance_of(s->lines.at[i]);
+    for (size_t i = s->best.setup_n; i < s->best.n; i++) {
+        const sim_us duration = search_advance_of(line_at(s, i));
         const bool is_cut =
-            i + 1 == s->outline.last_line && i + 1 == s->lines.n &&
+            i + 1 == s->outline.last_line && i + 1 == s->best.n &&
             search_duration_rank(duration) == search_duration_rank(s->outline.last_us);
         if (duration && !is_cut)
             shorten_advance(s, i);
@@ -533,9 +607,9 @@ static bool spell_out(shrinker *s, size_t at)
     for (uint32_t i = 0; i < s->outline.steps_n; i++)
         if (s->outline.steps[i].line == at + 1)
             sim_text_format(&steps, "%s\n", s->outline.steps[i].text);
-    splice(s, s->lines.at[at], s->lines.at[at + 1], steps.at);
+    splice(s, at, at + 1, steps.at);
     sim_text_clear(&steps);
-    sim_text_put(&steps, s->best.at); /* from here on, the text to go back to */
+    sim_text_put(&steps, s->best.text); /* from here on, the text to go back to */
     const search_verdict verdict = s->verdict;
     const search_outline outline = s->outline;
     const uint64_t cost = s->cost;
@@ -548,9 +622,7 @@ static bool spell_out(shrinker *s, size_t at)
     if (is_better) {
         report(s);
     } else {
-        sim_text_clear(&s->candidate);
-        sim_text_put(&s->candidate, steps.at);
-        take_candidate(s);
+        scenario_editor_read(&s->best, steps.at);
         s->verdict = verdict;
         s->outline = outline;
         s->cost = cost;
@@ -564,10 +636,10 @@ static void spend_less_time(shrinker *s)
 {
     s->effort = s->spent + s->job->effort / TIME_EFFORT_SHARE;
     shorten_time(s);
-    for (size_t i = s->setup_n; i < s->lines.n && has_budget(s); i++) {
-        if (*s->lines.at[i] != ' ' && search_advance_of(s->lines.at[i]) && spell_out(s, i)) {
+    for (size_t i = s->best.setup_n; i < s->best.n && has_budget(s); i++) {
+        if (!line_at(s, i)->depth && search_advance_of(line_at(s, i)) && spell_out(s, i)) {
             shorten_time(s);
-            i = s->setup_n - 1;
+            i = s->best.setup_n - 1;
         }
     }
 }
@@ -578,51 +650,68 @@ static void lengthen_last_wait(shrinker *s)
 {
     if (!s->verdict.may_wait_longer)
         return;
-    const char *line = s->lines.at[s->verdict.line - 1];
-    const char *limit = strstr(line, " within ");
+    const size_t at = s->verdict.line - 1;
+    const scenario_part *limit = scenario_find_part(line_at(s, at), SCENARIO_PART_DURATION);
     assert(limit);
-    splice(s, limit, strchr(limit, '\n'), " within 1min");
+    reword(s, at, limit->first, limit->end, "1min");
     s->events_max = 0;
     adopt_below(s, s->cost + 1);
 }
 
 /* ---- plain writes ------------------------------------------------------------------------ */
 
-/* Turns the `for` of a load into a `repeat` of one command. */
+/* The write of a line, in its quotes; empty if it has none.  *word is its position. */
+static scenario_span write_at(const shrinker *s, size_t at, uint32_t *word)
+{
+    const scenario_part *part = scenario_find_part(line_at(s, at), SCENARIO_PART_WRITE);
+    *word = part ? part->first : 0;
+    return scenario_words(line_at(s, at), *word, part ? part->end : 0);
+}
+
+/* Turns the `for` of a load into a `repeat` of one command.  A flat text has no other `for`. */
 static void simplify_load(shrinker *s)
 {
-    static const char head[] = "for i in 2001..2050\n";
-    const char *load = strstr(s->best.at, head);
-    const char *variable = load ? strstr(load, "$i") : NULL;
-    if (!variable)
+    static const char variable[] = "$i";
+    for (size_t at = s->best.setup_n; at + 1 < s->best.n; at++) {
+        if (role_at(s, at) != SCENARIO_ROLE_LOOP || line_at(s, at)->head.number)
+            continue;
+        uint32_t word;
+        const scenario_span write = write_at(s, at + 1, &word);
+        const char *use = memmem(write.at, write.len, variable, strlen(variable));
+        if (!use)
+            continue;
+        respell(s, at + 1, word, (scenario_span){use, strlen(variable)}, "1");
+        scenario_editor plain = {0};
+        scenario_editor_read(&plain, s->candidate.at);
+        char head[LINE_BYTES];
+        (void)snprintf(head, sizeof head, "repeat %d", SEARCH_LOAD_ROUNDS);
+        sim_text_clear(&s->candidate);
+        scenario_write_with_variant(&plain, &plain.lines[at], 0, plain.lines[at].words_n, head,
+                                    &s->candidate);
+        scenario_editor_free(&plain);
+        adopt_below(s, s->cost + COST_COMMAND);
         return;
-    sim_text block = {0};
-    sim_text_format(&block, "repeat %d\n", SEARCH_LOAD_ROUNDS);
-    sim_text_add(&block, load + strlen(head), (size_t)(variable - load) - strlen(head));
-    sim_text_char(&block, '1');
-    splice(s, load, variable + strlen("$i"), block.at);
-    adopt_below(s, s->cost + COST_COMMAND);
-    sim_text_free(&block);
+    }
 }
 
 /* The search makes all writes distinct, and some long.  Most findings need neither. */
 static void simplify_writes(shrinker *s)
 {
-    static const char stem[] = " \"add ";
+    static const char stem[] = "\"add ";
     unsigned distinct = 2;
-    for (size_t i = s->setup_n; !s->job->keeps_titles && i < s->lines.n; i++) {
+    for (size_t i = s->best.setup_n; !s->job->keeps_titles && i < s->best.n; i++) {
         for (int attempt = 0; attempt < 2; attempt++) {
-            const char *write = strstr(s->lines.at[i], stem);
-            if (!write || write >= s->lines.at[i + 1] ||
-                !search_line_is(s->lines.at[i], "propose request"))
+            uint32_t word;
+            const scenario_span write = write_at(s, i, &word);
+            if (strncmp(write.at, stem, strlen(stem)) != 0)
                 break;
-            const char *digits = write + strlen(stem);
+            const char *digits = write.at + strlen(stem);
             const size_t len = strspn(digits, "0123456789");
             if (!len || (len == 1 && *digits == '1'))
                 break;
             char number[LINE_BYTES];
             (void)snprintf(number, sizeof number, "%u", attempt ? distinct++ : 1);
-            splice(s, digits, digits + len, number);
+            respell(s, i, word, (scenario_span){digits, len}, number);
             if (try_same_cost(s))
                 break;
         }
@@ -634,16 +723,16 @@ static void simplify_writes(shrinker *s)
 static void add_missed_write(shrinker *s)
 {
     static const char *const waits[] = {"", "settle\n"};
-    if (!s->verdict.misses_no_write || s->job->keeps_titles || s->lines.n / 2 > SHORT_LINES)
+    if (!s->verdict.misses_no_write || s->job->keeps_titles || s->best.n / 2 > SHORT_LINES)
         return;
     s->shows_harm = true;
     for (size_t wait = 0; wait < sizeof waits / sizeof *waits; wait++) {
-        for (size_t at = s->lines.n; at-- > s->setup_n;) {
-            for (unsigned id = search_count_nodes(s->best.at); id; id--) {
+        for (size_t at = s->best.n; at-- > s->best.setup_n;) {
+            for (unsigned id = count_nodes(s); id; id--) {
                 char lines[LINE_BYTES];
                 (void)snprintf(lines, sizeof lines, "propose n%u \"add 1\"\n%s", id,
                                waits[wait]);
-                splice(s, s->lines.at[at], s->lines.at[at], lines);
+                splice(s, at, at, lines);
                 if (!has_budget(s) || adopt_below(s, s->cost + COST_HIDDEN_HARM))
                     return;
             }
@@ -656,7 +745,7 @@ static void add_missed_write(shrinker *s)
 /* A title that the search gave is made anew.  Up to 0.2.0, that was the name of the verdict. */
 static void remove_generated_title(shrinker *s)
 {
-    if (!search_line_is(s->best.at, "scenario"))
+    if (role_at(s, 0) != SCENARIO_ROLE_TITLE)
         return;
     sim_text titles = {0};
     sim_text_format(&titles, "scenario \"%s\"\nscenario \"%.*s\"\n", s->verdict.title,
@@ -664,9 +753,9 @@ static void remove_generated_title(shrinker *s)
     if (*s->outline.failure)
         search_write_title(&s->outline, &titles);
     sim_text_clear(&s->candidate);
-    search_lines_copy(&s->lines, 0, 1, &s->candidate);
+    scenario_copy_rows(&s->best, 0, 1, &s->candidate);
     if (strstr(titles.at, s->candidate.at)) {
-        splice(s, s->best.at, s->lines.at[1], "");
+        splice(s, 0, 1, "");
         adopt_below(s, s->cost + 1);
     }
     sim_text_free(&titles);
@@ -675,13 +764,15 @@ static void remove_generated_title(shrinker *s)
 /* A preset runs before the first section, so a failure in it would be in none. */
 static void spell_out_failing_preset(shrinker *s)
 {
-    const char *preset = scenario_find_line(s->best.at, SCENARIO_PRESETS_LEADER);
-    if (!preset || s->setup_n < s->lines.n || s->verdict.hung)
+    const scenario_parsed_line *preset = scenario_find_class(&s->best, SCENARIO_PRESETS_LEADER);
+    if (!preset || s->best.setup_n < s->best.n || s->verdict.hung)
         return;
+    const scenario_part *leader = scenario_find_part(preset, SCENARIO_PART_NODE);
+    assert(leader);
+    const scenario_span name = scenario_words(preset, leader->first, leader->end);
     sim_text node = {0};
-    sim_text_clear(&s->candidate);
-    sim_text_put(&s->candidate, s->best.at);
-    scenario_remove_line(&s->candidate, SCENARIO_PRESETS_LEADER, &node);
+    sim_text_add(&node, name.at, name.len);
+    splice(s, preset->place.line - 1, preset->place.line, "");
     sim_text_format(&s->candidate, "elect %s\n", node.at);
     if (!adopt_below(s, s->cost + COST_COMMAND)) {
         sim_text_format(&s->candidate, "heartbeat %s\nsettle\n", node.at);
@@ -693,18 +784,18 @@ static void spell_out_failing_preset(shrinker *s)
 /* An engine that ends its process leaves no outline.  The run before its last line has one. */
 static void outline_lost_run(shrinker *s)
 {
-    const size_t last = s->lines.n - 1;
-    if (!s->job->story || *s->outline.failure || last < s->setup_n ||
-        search_line_is(s->lines.at[last], "end"))
+    const size_t last = s->best.n - 1;
+    if (!s->job->story || *s->outline.failure || last < s->best.setup_n ||
+        role_at(s, last) == SCENARIO_ROLE_END)
         return;
     search_verdict verdict;
     search_outline outline;
-    splice(s, s->lines.at[last], s->lines.at[last + 1], "");
+    splice(s, last, last + 1, "");
     judge(s, &outline, &verdict);
     if (verdict.result != VERDICT_PASSED)
         return;
     s->outline = outline;
-    s->outline.failure_line = (uint32_t)s->lines.n;
+    s->outline.failure_line = (uint32_t)s->best.n;
     report(s);
 }
 
@@ -714,7 +805,7 @@ static void add_guilty_step(shrinker *s)
     if (s->verdict.result == VERDICT_CRASH)
         return;
     search_verdict verdict;
-    s->job->judge(&(search_trial){.text = s->best.at,
+    s->job->judge(&(search_trial){.text = s->best.text,
                                   .bugs = s->job->bugs,
                                   .events_max = s->events_max,
                                   .finds_guilty_step = true},
@@ -735,11 +826,11 @@ static void find_reason(shrinker *s)
         return;
     search_verdict verdict;
     s->job->judge(
-        &(search_trial){.text = s->best.at, .bugs = s->job->bugs, .finds_reason = &s->reason},
+        &(search_trial){.text = s->best.text, .bugs = s->job->bugs, .finds_reason = &s->reason},
         &verdict);
     /* If a rerun has ended its process, "Why it waits" is still to be had. */
     if (!verdict.reason)
-        s->job->judge(&(search_trial){.text = s->best.at,
+        s->job->judge(&(search_trial){.text = s->best.text,
                                       .bugs = s->job->bugs,
                                       .finds_reason = &s->reason,
                                       .spares_reruns = true},
@@ -749,22 +840,32 @@ static void find_reason(shrinker *s)
     adopt_below(s, UINT64_MAX); /* the same text, for its cost and its report */
 }
 
+/* The result needs `tolerant` if a fix of the engine could make a command impossible. */
+static void remove_needless_tolerance(shrinker *s)
+{
+    const scenario_parsed_line *line = scenario_find_class(&s->best, SCENARIO_TOLERATES);
+    if (line &&
+        (s->planted || s->proof == REASON_VERIFIED || s->verdict.result == VERDICT_UNMET ||
+         !scenario_find_class(&s->best, SCENARIO_DEPENDS_ON_ENGINE))) {
+        splice(s, line->place.line - 1, line->place.line, "");
+        adopt_below(s, s->cost + 1);
+    }
+}
+
 search_shrink_end search_shrink(const search_shrink_job *job)
 {
-    static const char tolerant[] = "\ntolerant\n";
-    shrinker s = {.job = job,
-                  .effort = job->effort,
-                  .keeps_sections = job->keeps_titles && search_has_sections(job->text)};
-    s.planted = (job->bugs && *job->bugs) || strstr(job->text, "\nbug ") ||
-                search_line_is(job->text, "bug");
+    shrinker s = {.job = job, .effort = job->effort};
+    s.planted = (job->bugs && *job->bugs) || scenario_find_line(job->text, SCENARIO_PLANTS_BUG);
     search_shrink_end end = SHRINK_FINISHED;
     sim_text_put(&s.candidate, job->text);
     if (adopt_below(&s, UINT64_MAX)) {
+        s.keeps_sections =
+            job->keeps_titles && scenario_has_role(&s.best, SCENARIO_ROLE_SECTION);
         s.events_max = 4 * s.verdict.events + 20000;
         find_reason(&s);
         remove_generated_title(&s);
-        if (!strstr(s.best.at, tolerant)) {
-            splice(&s, s.lines.at[s.setup_n], s.lines.at[s.setup_n], tolerant + 1);
+        if (!scenario_find_class(&s.best, SCENARIO_TOLERATES)) {
+            splice(&s, s.best.setup_n, s.best.setup_n, "tolerant\n");
             adopt_below(&s, s.cost + 1);
         }
         remove_needless_stops(&s);
@@ -778,18 +879,12 @@ search_shrink_end search_shrink(const search_shrink_job *job)
         s.shows_harm = false;
         spell_out_failing_preset(&s);
         remove_needless_modes(&s);
-        const char *line = strstr(s.best.at, tolerant);
-        if (line && (s.planted || s.proof == REASON_VERIFIED ||
-                     s.verdict.result == VERDICT_UNMET || !depends_on_engine(&s))) {
-            splice(&s, line, line + strlen(tolerant), "\n");
-            adopt_below(&s, s.cost + 1);
-        }
+        remove_needless_tolerance(&s);
         lengthen_last_wait(&s);
         outline_lost_run(&s);
         add_guilty_step(&s);
     }
-    free(s.lines.at);
-    sim_text_free(&s.best);
+    scenario_editor_free(&s.best);
     sim_text_free(&s.candidate);
     return end;
 }

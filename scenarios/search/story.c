@@ -85,34 +85,35 @@ static bool write_phrases(const search_outline *outline, uint32_t first, uint32_
 
 typedef struct story {
     const search_outline *outline;
-    search_lines lines;
+    scenario_editor text;
     size_t body;        /* the position of the first line after the set-up commands */
     const char *indent; /* that the lines of the body lack */
     sim_text *out;
 } story;
 
-static char first_letter(const char *line)
+static char first_letter(const scenario_parsed_line *line)
 {
-    return line[strspn(line, " ")];
+    return line->row.at[strspn(line->row.at, " ")];
 }
 
-static bool is_preset(const char *line)
+static bool is_preset(const scenario_parsed_line *line)
 {
-    return scenario_line_classes(line) & SCENARIO_PRESETS_LEADER;
+    return line->head.classes & SCENARIO_PRESETS_LEADER;
 }
 
 static void write_line(const story *s, size_t at)
 {
-    const char *line = s->lines.at[at];
+    const scenario_parsed_line *line = &s->text.lines[at];
+    const char *row = line->row.at;
     if (first_letter(line) == '\n')
         return;
-    sim_text_put(s->out, search_line_is_section(line) && *line != ' ' ? "\n"
-                         : at < s->body                               ? "  "
-                                                                      : s->indent);
-    sim_text_add(s->out, line, strcspn(line, "\n"));
+    sim_text_put(s->out, line->head.role == SCENARIO_ROLE_SECTION && *row != ' ' ? "\n"
+                         : at < s->body                                          ? "  "
+                                                                                 : s->indent);
+    sim_text_add(s->out, row, strcspn(row, "\n"));
     /* What happens while time flows is not in the text. */
     sim_text comment = {0};
-    if (search_line_is(line, "advance") &&
+    if (line->head.role == SCENARIO_ROLE_WAIT &&
         write_phrases(s->outline, (uint32_t)at + 1, (uint32_t)at + 2, &comment))
         sim_text_format(s->out, "    # %s", comment.at);
     sim_text_char(s->out, '\n');
@@ -123,13 +124,9 @@ static void write_line(const story *s, size_t at)
 static size_t start_of_part(const story *s, uint32_t line)
 {
     size_t start = s->body;
-    int depth = 0;
-    for (size_t at = s->body; at < s->lines.n && at + 1 < line; at++) {
-        depth += search_line_is(s->lines.at[at], "repeat for");
-        depth -= search_line_is(s->lines.at[at], "end");
-        if (!depth && first_letter(s->lines.at[at]) != '#')
+    for (size_t at = s->body; at < s->text.n && at + 1 < line; at++)
+        if (!s->text.lines[at].depth && first_letter(&s->text.lines[at]) != '#')
             start = at + 1;
-    }
     return start;
 }
 
@@ -147,7 +144,7 @@ static void write_part(const story *s, int part, size_t first, size_t end, bool 
     sim_text_char(s->out, '\n');
     write_heading(first == end && part == SET_UP ? "prepare" : "section", title.at, s->out);
     for (size_t at = 0; has_presets && at < s->body; at++)
-        if (is_preset(s->lines.at[at]))
+        if (is_preset(&s->text.lines[at]))
             write_line(s, at);
     for (size_t at = first; at < end; at++)
         write_line(s, at);
@@ -167,35 +164,36 @@ static void write_parts(const story *s, bool has_presets)
         write_part(s, SET_UP, s->body, fault, has_presets);
     if (fault < failure)
         write_part(s, FAULT, fault, failure, false);
-    write_part(s, FAILURE, failure, s->lines.n, has_presets && is_whole);
+    write_part(s, FAILURE, failure, s->text.n, has_presets && is_whole);
 }
 
 void search_write_story(const char *text, const search_outline *outline, sim_text *out)
 {
     assert(*outline->failure);
     story s = {.outline = outline, .indent = "  ", .out = out};
-    search_lines_split(&s.lines, text);
-    for (; *s.lines.at[s.body] == '#'; s.body++)
-        search_lines_copy(&s.lines, s.body, s.body + 1, out);
-    if (!search_line_is(s.lines.at[s.body], "scenario"))
+    scenario_editor_read(&s.text, text);
+    const scenario_parsed_line *lines = s.text.lines;
+    for (; *lines[s.body].row.at == '#'; s.body++)
+        scenario_copy_rows(&s.text, s.body, s.body + 1, out);
+    if (lines[s.body].head.role != SCENARIO_ROLE_TITLE)
         search_write_title(outline, out);
-    const bool has_sections = search_has_sections(text);
+    const bool has_sections = scenario_has_role(&s.text, SCENARIO_ROLE_SECTION);
     bool has_presets = false;
-    for (; search_line_is_setup(s.lines.at[s.body]); s.body++) {
-        if (is_preset(s.lines.at[s.body]) && !has_sections)
+    for (; scenario_is_setup(lines[s.body].head); s.body++) {
+        if (is_preset(&lines[s.body]) && !has_sections)
             has_presets = true;
         else
-            search_lines_copy(&s.lines, s.body, s.body + 1, out);
+            scenario_copy_rows(&s.text, s.body, s.body + 1, out);
     }
-    const char *command = s.lines.at[s.body];
-    while (*command == '\n' || search_line_is_section(command))
-        command = strchr(command, '\n') + 1;
-    s.indent = *command == ' ' ? "" : "  ";
-    for (size_t at = s.body; has_sections && at < s.lines.n; at++)
+    const scenario_parsed_line *command = &lines[s.body];
+    while (*command->row.at == '\n' || command->head.role == SCENARIO_ROLE_SECTION)
+        command++;
+    s.indent = *command->row.at == ' ' ? "" : "  ";
+    for (size_t at = s.body; has_sections && at < s.text.n; at++)
         write_line(&s, at);
     if (!has_sections)
         write_parts(&s, has_presets);
-    free(s.lines.at);
+    scenario_editor_free(&s.text);
 }
 
 /* ---- a scenario's own titles ------------------------------------------------------------- */
@@ -236,7 +234,7 @@ void search_flatten_with_titles(const scenario *s, bool is_finding, sim_text *ou
     search_lines_split(&lines, flat.at);
     uint32_t begun = 0;
     for (size_t at = 0, step = 0; at < lines.n; at++) {
-        if (search_line_is_section(lines.at[at]))
+        if (scenario_head_of(lines.at[at]).role == SCENARIO_ROLE_SECTION)
             continue;
         const bool is_step = !search_line_is_setup(lines.at[at]);
         const uint32_t section = is_step ? scenario_step_at(s, step++).section : 0;
@@ -255,25 +253,22 @@ void search_flatten_with_titles(const scenario *s, bool is_finding, sim_text *ou
 bool search_cut_last_wait(const char *text, const search_verdict *verdict,
                           const search_outline *outline, sim_us at_least, sim_text *out)
 {
-    search_lines lines = {0};
-    search_lines_split(&lines, text);
+    scenario_editor e = {0};
+    scenario_editor_read(&e, text);
     const size_t at = (size_t)outline->last_line - 1;
-    int depth = 0;
-    for (size_t i = 0; i < at && i < lines.n; i++)
-        depth += search_line_is(lines.at[i], "repeat for") - search_line_is(lines.at[i], "end");
-    const char *line = at < lines.n && !depth ? lines.at[at] : "";
+    const scenario_parsed_line *line = &e.lines[at < e.n && !e.lines[at].depth ? at : e.n];
     const sim_us needed = outline->last_us > at_least ? outline->last_us : at_least;
     const sim_us wanted = search_round_duration(search_duration_rank(needed));
     /* A wait that fails by itself needs all of its time, or a correct engine could fail too. */
     const bool is_cut =
-        (search_line_is(line, "await never") && verdict->result >= VERDICT_CRASH) ||
+        (line->head.role == SCENARIO_ROLE_CHECKED_WAIT && verdict->result >= VERDICT_CRASH) ||
         (search_is_finding(verdict->result) && wanted < search_advance_of(line));
     if (is_cut) {
-        search_lines_copy(&lines, 0, at, out);
-        sim_text_add(out, line, strspn(line, " "));
+        scenario_copy_rows(&e, 0, at, out);
+        sim_text_add(out, line->row.at, strspn(line->row.at, " "));
         search_write_advance(wanted, out);
-        search_lines_copy(&lines, at + 1, lines.n, out);
+        scenario_copy_rows(&e, at + 1, e.n, out);
     }
-    free(lines.at);
+    scenario_editor_free(&e);
     return is_cut;
 }

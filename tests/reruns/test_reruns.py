@@ -18,7 +18,7 @@ heal
 advance 1s
 expect n1 leader term 1
 """
-ITS_CHANGES = ["without line 3: isolate n3", "with `option pre_vote on`"]
+ITS_CHANGES = ["with `option pre_vote on`", "without line 3: isolate n3"]
 WRITE = 'cluster 3\nelect n1\npropose n1 "add 1" as w\n'
 DEAF_LEADER = "cluster 3\nelect n1\ncut n2 n3 -> n1\nawait leader other than n1 within 3s\n"
 NEVER_DEPOSED = "cluster 3\nelect n1\nisolate n1\nnever n1 follower within 1s\n"
@@ -62,12 +62,16 @@ CASES = {
     ),
     "elect": (
         "cluster 3\ncrash n3\nhold disk n2\nelect n1\n",
-        ["without line 3: hold disk n2", "without line 2: crash n3"],
+        ["with `restart n3` before line 4", "without line 3: hold disk n2",
+         "without line 2: crash n3"],
     ),
-    "converge": ("cluster 3\nelect n1\npause n1\nconverge\n", ["without line 3: pause n1"]),
+    "converge": (
+        "cluster 3\nelect n1\npause n1\nconverge\n",
+        ["with `await leader other than n1 within 2s` before line 4", "without line 3: pause n1"],
+    ),
     "never": (
         "option check_quorum on\n" + NEVER_DEPOSED,
-        ["without line 4: isolate n1", "without line 1: option check_quorum on"],
+        ["without line 1: option check_quorum on", "without line 4: isolate n1"],
     ),
     "an option that is turned off": (
         "option check_quorum off\n" + DEAF_LEADER,
@@ -114,7 +118,9 @@ def test_the_paragraph_follows_why_it_waits_and_is_left_out_when_empty(t: Case) 
 def test_at_most_three_changes(t: Case) -> None:
     text = "cluster 7\nelect n1\ncrash n4\ncrash n5\ncrash n6\ncrash n7\n"
     text += 'propose n1 "add 1" as w\nsettle\nexpect w ok\n'
-    assert changes(t, text) == [f"without line {n - 1}: crash n{n}" for n in (7, 6, 5)]
+    assert changes(t, text) == [
+        "with `restart n7` before line 8", "without line 6: crash n7", "without line 5: crash n6"
+    ]  # fmt: skip
 
 
 def test_lines_of_includes_and_calls_are_cited(t: Case) -> None:
@@ -122,14 +128,14 @@ def test_lines_of_includes_and_calls_are_cited(t: Case) -> None:
             "  lose $n\n  advance 2s\n  heal\nend\n")  # fmt: skip
     start = 'include "lib/faults.inc"\ncluster 3\nelect n1\n'
     end = "advance 1s\nexpect n1 leader term 1\n"
-    assert changes(t, f"{start}lose n3\nadvance 2s\nheal\n{end}")[0] == "without line 4: lose n3"
+    assert changes(t, f"{start}lose n3\nadvance 2s\nheal\n{end}")[1] == "without line 4: lose n3"
     wanted = "without line 5 of lib/faults.inc: lose $n"
-    assert changes(t, f"{start}wait_without n3\n{end}")[0] == wanted
+    assert changes(t, f"{start}wait_without n3\n{end}")[1] == wanted
 
 
 def test_options_of_the_command_line_count(t: Case) -> None:
     found = changes(t, NEVER_DEPOSED, "--option", "check_quorum=on")
-    assert found == ["without line 3: isolate n1", "without `--option check_quorum=on`"]
+    assert found == ["without `--option check_quorum=on`", "without line 3: isolate n1"]
     assert not changes(t, DEAF_LEADER, "--option", "check_quorum=off")
 
 
@@ -138,7 +144,7 @@ def test_a_users_text_stays_plain(t: Case) -> None:
     text = DISRUPTION.replace("isolate n3\nadvance 2s", "lose") + 'include "link.inc"\n'
     t.write("a\x1b]0;b/x.scenario", text)
     found = changes_in(t.wavetank("run", "--no-trace", "a\x1b]0;b/x.scenario").expect(1).out)
-    assert found[0] == r"without line 2 of a\x1b]0;b/link.inc: isolate n3"
+    assert found[1] == r"without line 2 of a\x1b]0;b/link.inc: isolate n3"
 
 
 # ---- luck ----------------------------------------------------------------------------------------
@@ -201,8 +207,8 @@ def test_no_edit_hides_a_planted_bug(t: Case) -> None:
 def test_reruns_add_nothing_to_the_trace_or_the_engine_log(t: Case) -> None:
     engine = python_library(t, "mine", "")
     assert changes(t, CUT_OFF, *engine, "--engine-log", "with.log") == [
-        "without line 3: isolate n3"
-    ]
+        "with `heal n3` before line 5", "without line 3: isolate n3"
+    ]  # fmt: skip
     trace = t.read("out/json/x.trace.jsonl")
     t.wavetank("run", *engine, "--engine-log", "without.log", "--annotate", "x.scenario").expect(1)
     assert t.read("out/json/x.trace.jsonl") == trace

@@ -20,12 +20,14 @@ enum {
 };
 
 typedef enum trace_remedy_kind {
-    TRACE_REMEDY_ENGINE,  /* the built-in core in place of a library */
-    TRACE_REMEDY_BUGS,    /* no planted bugs */
-    TRACE_REMEDY_SEED,    /* another seed */
-    TRACE_REMEDY_WAIT,    /* one more `settle` or `converge`, or a longer wait */
-    TRACE_REMEDY_COMMAND, /* one fault or administrative command less */
-    TRACE_REMEDY_OPTION,  /* an option more or less */
+    TRACE_REMEDY_ENGINE,   /* the built-in core in place of a library */
+    TRACE_REMEDY_BUGS,     /* no planted bugs */
+    TRACE_REMEDY_SEED,     /* another seed */
+    TRACE_REMEDY_STEP,     /* one more line, which ends a fault or elects a leader */
+    TRACE_REMEDY_WAIT,     /* one more `settle` or `converge`, or more time */
+    TRACE_REMEDY_ARGUMENT, /* another node or duration, or an optional part less */
+    TRACE_REMEDY_OPTION,   /* an option more or less, or with another value */
+    TRACE_REMEDY_COMMAND,  /* one fault or administrative command less */
 } trace_remedy_kind;
 
 /* A change with which the failed line holds, and so do all before it. */

@@ -5,8 +5,9 @@
 
 static bool parse_transfer(lang_parser *p, lang_args *out)
 {
-    return lang_parse_node(p, &out->nodes) &&
-           (!lang_take_if(p, "->") || lang_parse_node(p, &out->to)) &&
+    return lang_parse_asked(p, &out->nodes) &&
+           (!lang_take_if(p, "->") ||
+            (lang_parse_node(p, &out->to) && lang_optional(p, p->at - 2))) &&
            lang_parse_at_as(p, out, NULL);
 }
 
@@ -40,7 +41,7 @@ static bool parse_add(lang_parser *p, lang_args *out)
                             "there is no node %s in this cluster", lang_q(p, t));
     if (!lang_parse_node(p, &out->nodes))
         return false;
-    bool learner = lang_take_if(p, "learner");
+    bool learner = lang_take_if(p, "learner") && lang_optional(p, p->at - 1);
     return parse_change(p, out, learner ? SIM_CHANGE_ADD_LEARNER : SIM_CHANGE_ADD_VOTER);
 }
 
@@ -62,7 +63,7 @@ static bool parse_remove(lang_parser *p, lang_args *out)
 static bool parse_reconfigure(lang_parser *p, lang_args *out)
 {
     const lang_token *first = lang_peek(p);
-    if (!lang_parse_nodes(p, &out->nodes))
+    if (!lang_parse_targets(p, &out->nodes))
         return false;
     if (out->nodes.words & (LANG_FOLLOWERS | LANG_OTHERS))
         return lang_mistake(p, first, "name them: reconfigure n1 n2 n4",
@@ -71,6 +72,7 @@ static bool parse_reconfigure(lang_parser *p, lang_args *out)
         out->manual_leave = true;
         if (!lang_need_word(p, "hand"))
             return false;
+        lang_optional(p, p->at - 2);
     }
     return parse_change(p, out, SIM_CHANGE_RECONFIGURE);
 }
@@ -99,7 +101,7 @@ static bool run_change(lang_run *r, const lang_args *a)
 /* A name is of one request, so then one node must be meant. */
 static bool parse_snapshot(lang_parser *p, lang_args *out)
 {
-    if (!lang_parse_nodes(p, &out->nodes))
+    if (!lang_parse_targets(p, &out->nodes))
         return false;
     const bool one = lang_is_one(p, out->nodes);
     const lang_token *as = lang_peek(p);
@@ -133,12 +135,13 @@ static bool fail_for_good(sim *t, sim_id node, sim_error *error)
 static bool parse_fail(lang_parser *p, lang_args *out)
 {
     out->effect = "fail_app";
-    if (!lang_need_word(p, "app") || !lang_parse_nodes(p, &out->nodes))
+    if (!lang_need_word(p, "app") || !lang_parse_targets(p, &out->nodes))
         return false;
     if (lang_take_if(p, "for")) {
         out->each = fail_for_good;
         if (!lang_need_word(p, "good"))
             return false;
+        lang_optional(p, p->at - 2);
     }
     return lang_parse_done(p);
 }
@@ -164,7 +167,10 @@ const scenario_command_info lang_admin_commands[] = {
                 "elect n1\n"
                 "expect n1 leader term 1 commit 1\n"
                 "expect others commit 0 and n1 last 1\n",
-     .ops = &(const lang_ops){.parse = lang_parse_one,
+     .ops = &(const lang_ops){.role = SCENARIO_ROLE_ELECTION,
+                              .step = SCENARIO_STEP_ELECT,
+                              .fires_timer = true,
+                              .parse = lang_parse_one,
                               .each = sim_elect,
                               .depends_on_engine = true}},
     {.name = "step_down",
@@ -176,7 +182,8 @@ const scenario_command_info lang_admin_commands[] = {
                 "step_down n1\n"
                 "expect n1 follower term 1\n"
                 "expect no leader\n",
-     .ops = &(const lang_ops){.parse = lang_parse_one,
+     .ops = &(const lang_ops){.role = SCENARIO_ROLE_ADMIN,
+                              .parse = lang_parse_one,
                               .each = sim_step_down,
                               .needs = SIM_NEEDS_STEP_DOWN,
                               .depends_on_engine = true}},
@@ -192,7 +199,8 @@ const scenario_command_info lang_admin_commands[] = {
                 "transfer n1 -> n2 as handing_over\n"
                 "settle\n"
                 "expect n2 leader term 2\n",
-     .ops = &(const lang_ops){.parse = parse_transfer,
+     .ops = &(const lang_ops){.role = SCENARIO_ROLE_ADMIN,
+                              .parse = parse_transfer,
                               .run = run_transfer,
                               .needs = SIM_NEEDS_TRANSFER}},
     {.name = "add",
@@ -209,7 +217,9 @@ const scenario_command_info lang_admin_commands[] = {
                 "settle\n"
                 "expect it ok\n"
                 "expect n1 config n1 n2 n3 n4\n",
-     .ops = &(const lang_ops){.parse = parse_add, .run = run_change}},
+     .ops = &(const lang_ops){.role = SCENARIO_ROLE_ADMIN,
+                              .parse = parse_add,
+                              .run = run_change}},
     {.name = "promote",
      .forms = "promote NODE [at NODE] [as NAME]",
      .summary = "Makes a learner a voter.",
@@ -220,7 +230,9 @@ const scenario_command_info lang_admin_commands[] = {
                 "promote n4 as it\n"
                 "settle\n"
                 "expect it ok and n1 config n1 n2 n3 n4 learners nobody\n",
-     .ops = &(const lang_ops){.parse = parse_promote, .run = run_change}},
+     .ops = &(const lang_ops){.role = SCENARIO_ROLE_ADMIN,
+                              .parse = parse_promote,
+                              .run = run_change}},
     {.name = "demote",
      .forms = "demote NODE [at NODE] [as NAME]",
      .summary = "Makes a voter a learner.",
@@ -232,7 +244,9 @@ const scenario_command_info lang_admin_commands[] = {
                 "demote n3 as it\n"
                 "settle\n"
                 "expect it ok and n1 config n1 n2 learners n3\n",
-     .ops = &(const lang_ops){.parse = parse_demote, .run = run_change}},
+     .ops = &(const lang_ops){.role = SCENARIO_ROLE_ADMIN,
+                              .parse = parse_demote,
+                              .run = run_change}},
     {.name = "remove",
      .forms = "remove NODE [at NODE] [as NAME]",
      .summary = "Removes a voter or a learner from the cluster.",
@@ -243,7 +257,9 @@ const scenario_command_info lang_admin_commands[] = {
                 "remove n3 as it\n"
                 "settle\n"
                 "expect it ok and n1 config n1 n2\n",
-     .ops = &(const lang_ops){.parse = parse_remove, .run = run_change}},
+     .ops = &(const lang_ops){.role = SCENARIO_ROLE_ADMIN,
+                              .parse = parse_remove,
+                              .run = run_change}},
     {.name = "reconfigure",
      .forms = "reconfigure NODES [by hand] [at NODE] [as NAME]",
      .summary = "Replaces the set of voters, using joint consensus (thesis 4.3).",
@@ -258,7 +274,8 @@ const scenario_command_info lang_admin_commands[] = {
                 "expect it pending\n"
                 "settle\n"
                 "expect it ok and n1 config n1 n2 n4\n",
-     .ops = &(const lang_ops){.parse = parse_reconfigure,
+     .ops = &(const lang_ops){.role = SCENARIO_ROLE_ADMIN,
+                              .parse = parse_reconfigure,
                               .run = run_change,
                               .depends_on_engine = true}},
     {.name = "leave",
@@ -274,7 +291,9 @@ const scenario_command_info lang_admin_commands[] = {
                 "leave\n"
                 "settle\n"
                 "expect n1 config n1 n2 n4\n",
-     .ops = &(const lang_ops){.parse = parse_leave, .run = run_change}},
+     .ops = &(const lang_ops){.role = SCENARIO_ROLE_ADMIN,
+                              .parse = parse_leave,
+                              .run = run_change}},
     {.name = "snapshot",
      .forms = "snapshot NODES\nsnapshot NODE as NAME",
      .summary = "Makes nodes take a snapshot of their applied state (thesis 5).",
@@ -288,7 +307,8 @@ const scenario_command_info lang_admin_commands[] = {
                 "settle\n"
                 "snapshot n1\n"
                 "expect n1 snapshot 2@1 first 3 state \"1\"\n",
-     .ops = &(const lang_ops){.parse = parse_snapshot,
+     .ops = &(const lang_ops){.role = SCENARIO_ROLE_ADMIN,
+                              .parse = parse_snapshot,
                               .run = run_snapshot,
                               .needs = SIM_NEEDS_SNAPSHOT}},
     {.name = "fail",
@@ -306,7 +326,10 @@ const scenario_command_info lang_admin_commands[] = {
                 "expect n2 commit 2 applied 1\n"
                 "mend app n2\n"
                 "expect n2 applied 2\n",
-     .ops = &(const lang_ops){.parse = parse_fail, .each = fail_for_now}},
+     .ops = &(const lang_ops){.role = SCENARIO_ROLE_FAULT,
+                              .undo = "mend app TARGET",
+                              .parse = parse_fail,
+                              .each = fail_for_now}},
     {.name = "mend",
      .forms = "mend app NODES",
      .summary = "Repairs failed applications; they continue where they stopped.",
@@ -316,6 +339,8 @@ const scenario_command_info lang_admin_commands[] = {
                 "fail app n2 for good\n"
                 "mend app n2\n"
                 "expect n2 up\n",
-     .ops = &(const lang_ops){.parse = parse_mend, .each = sim_app_mend}},
+     .ops = &(const lang_ops){.role = SCENARIO_ROLE_REPAIR,
+                              .parse = parse_mend,
+                              .each = sim_app_mend}},
     {0},
 };

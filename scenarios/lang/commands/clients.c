@@ -47,9 +47,15 @@ static bool parse_command(lang_parser *p, const char *what, lang_args *out)
                         COMMAND_BYTES_MAX);
 }
 
+static bool parse_write(lang_parser *p, lang_args *out)
+{
+    return parse_command(p, "the command", out) &&
+           lang_part(p, SCENARIO_PART_WRITE, p->at - 1, 0);
+}
+
 static bool parse_propose(lang_parser *p, lang_args *out)
 {
-    return lang_parse_node(p, &out->nodes) && parse_command(p, "the command", out) &&
+    return lang_parse_asked(p, &out->nodes) && parse_write(p, out) &&
            lang_parse_at_as(p, out, NULL);
 }
 
@@ -74,7 +80,7 @@ static bool parse_client(lang_parser *p, const char **out)
 static bool parse_request(lang_parser *p, lang_args *out)
 {
     /* without `to` the client looks for the leader itself */
-    return parse_client(p, &out->client) && parse_command(p, "the command", out) &&
+    return parse_client(p, &out->client) && parse_write(p, out) &&
            lang_parse_at_as(p, out, "to");
 }
 
@@ -99,9 +105,11 @@ static bool parse_retry(lang_parser *p, lang_args *out)
                             "no request is called %s up to here", lang_q(p, t));
     }
     out->request = at + 1;
-    if (lang_take_if(p, "to") && !lang_parse_node(p, &out->to))
+    lang_part(p, SCENARIO_PART_REQUEST, p->at - 1, at);
+    const uint32_t first = p->at;
+    if (lang_take_if(p, "to") && !lang_parse_asked(p, &out->to))
         return false;
-    return lang_parse_done(p);
+    return lang_optional(p, first) && lang_parse_done(p);
 }
 
 static bool run_retry(lang_run *r, const lang_args *a)
@@ -122,11 +130,13 @@ static bool parse_read(lang_parser *p, lang_args *out)
         NULL,
     };
     uint32_t mode = SIM_READ_INDEX;
-    if (!lang_parse_node(p, &out->nodes) || !parse_command(p, "the query", out))
+    if (!lang_parse_asked(p, &out->nodes) || !parse_command(p, "the query", out))
         return false;
+    const uint32_t first = p->at;
     if (lang_peek(p) && !lang_next_is(p, "as") &&
         !lang_choose(p, lang_take(p), modes, &mode, NULL, "there is no read"))
         return false;
+    lang_optional(p, first);
     out->mode = (uint8_t)mode;
     out->needs = sim_read_needs((sim_read_mode)mode);
     return lang_parse_at_as(p, out, NULL);
@@ -156,7 +166,9 @@ const scenario_command_info lang_client_commands[] = {
                 "expect right pending\n"
                 "settle\n"
                 "expect right ok \"1\"\n",
-     .ops = &(const lang_ops){.parse = parse_propose, .run = run_propose}},
+     .ops = &(const lang_ops){.role = SCENARIO_ROLE_REQUEST,
+                              .parse = parse_propose,
+                              .run = run_propose}},
     {.name = "request",
      .forms = "request CLIENT \"command\" [to NODE] [as NAME]",
      .summary = "Submits a command from a client with a session (thesis 6.3).",
@@ -169,7 +181,9 @@ const scenario_command_info lang_client_commands[] = {
                 "request alice \"add 1\" as one\n"
                 "settle\n"
                 "expect one ok \"1\"\n",
-     .ops = &(const lang_ops){.parse = parse_request, .run = run_request}},
+     .ops = &(const lang_ops){.role = SCENARIO_ROLE_REQUEST,
+                              .parse = parse_request,
+                              .run = run_request}},
     {.name = "retry",
      .forms = "retry NAME [to NODE]",
      .summary = "Makes a client with a session send its request again.",
@@ -182,8 +196,10 @@ const scenario_command_info lang_client_commands[] = {
                 "retry one\n"
                 "settle\n"
                 "expect one ok \"1\" and n1 state \"1\"\n",
-     .ops =
-         &(const lang_ops){.parse = parse_retry, .run = run_retry, .depends_on_engine = true}},
+     .ops = &(const lang_ops){.role = SCENARIO_ROLE_REQUEST,
+                              .parse = parse_retry,
+                              .run = run_retry,
+                              .depends_on_engine = true}},
     {.name = "read",
      .forms = "read NODE \"query\" [index|lease|stale] [as NAME]",
      .summary = "Queries the application without appending to the log (thesis 6.4).",
@@ -202,6 +218,8 @@ const scenario_command_info lang_client_commands[] = {
                 "expect answer pending\n"
                 "settle\n"
                 "expect answer ok \"3\"\n",
-     .ops = &(const lang_ops){.parse = parse_read, .run = run_read}},
+     .ops = &(const lang_ops){.role = SCENARIO_ROLE_REQUEST,
+                              .parse = parse_read,
+                              .run = run_read}},
     {0},
 };

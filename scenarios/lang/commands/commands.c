@@ -21,51 +21,65 @@ const scenario_command_info *lang_command_named(const char *name, size_t len)
     return lang_row_named(scenario_commands, name, len);
 }
 
-/* The classes that only one command, or one form of it, has. */
-static const struct {
-    const char *start, *part;
-    uint32_t classes;
-} forms[] = {
-    {"settle ", " until ", SCENARIO_DEPENDS_ON_ENGINE},
-    {"cluster ", "", SCENARIO_NAMES_NODES},
-    {"engine ", "", SCENARIO_NAMES_ENGINE},
-    {"bug ", "", SCENARIO_PLANTS_BUG},
-    {"tolerant", "", SCENARIO_TOLERATES},
-    {"preset elected ", "", SCENARIO_PRESETS_LEADER},
-    {"option clock_drift ", "", SCENARIO_ENDANGERS_LEASES},
-    {"campaign ", " anyway", SCENARIO_ENDANGERS_LEASES},
-    {"section ", "", SCENARIO_STARTS_SECTION},
-    {"disk ", " slow ", SCENARIO_SLOWS_DISK},
-    {"restart ", " wiped", SCENARIO_RECOVERS},
-    {"restart ", " from ", SCENARIO_RECOVERS},
-    {"restart ", " forcing config ", SCENARIO_RECOVERS},
-    {"preempt ", "", SCENARIO_STEERS_THREADS},
-    {"proceed ", "", SCENARIO_STEERS_THREADS},
-    {"expect violation", "", SCENARIO_EXPECTS_VIOLATION},
-};
+static bool is_blank(char c)
+{
+    return c == ' ' || c == '\t';
+}
+
+static size_t word_len(const char *word)
+{
+    return strcspn(word, " \t\r\n");
+}
+
+static const char *next_word(const char *word)
+{
+    for (word += word_len(word); is_blank(*word);)
+        word++;
+    return word;
+}
+
+static bool has_marker(const char *line, const lang_marker *marker)
+{
+    const size_t len = strlen(marker->word);
+    for (const char *word = next_word(line); word_len(word); word = next_word(word)) {
+        if (word_len(word) == len && memcmp(word, marker->word, len) == 0)
+            return true;
+        if (!marker->is_anywhere || *word == '"' || *word == '#')
+            break;
+    }
+    return false;
+}
+
+scenario_head scenario_head_of(const char *line)
+{
+    while (is_blank(*line))
+        line++;
+    const scenario_command_info *row = lang_command_named(line, word_len(line));
+    if (!row)
+        return (scenario_head){0};
+    const lang_ops *ops = row->ops;
+    scenario_head head = {.command = row, .role = ops->role};
+    head.classes = ops->classes | (ops->phase == LANG_SETUP ? SCENARIO_SETS_UP : 0U) |
+                   (ops->fault ? SCENARIO_ENDANGERS_LEASES : 0U) |
+                   (ops->own_event ? SCENARIO_OBSERVES : 0U) |
+                   (ops->depends_on_engine ? SCENARIO_DEPENDS_ON_ENGINE : 0U);
+    for (const lang_marker *marker = ops->markers; marker && marker->word; marker++)
+        head.classes |= has_marker(line, marker) ? marker->classes : 0;
+    const char *second = next_word(line);
+    uint64_t number = 0;
+    if (sim_parse_u64(second, word_len(second), &number) && number <= UINT32_MAX)
+        head.number = (uint32_t)number;
+    return head;
+}
 
 uint32_t scenario_line_classes(const char *line)
 {
-    line += strspn(line, " \t");
-    const scenario_command_info *row = lang_command_named(line, strcspn(line, " \n"));
-    if (!row)
-        return 0;
-    uint32_t classes = (row->ops->phase == LANG_SETUP ? SCENARIO_SETS_UP : 0U) |
-                       (row->ops->fault ? SCENARIO_ENDANGERS_LEASES : 0U) |
-                       (row->ops->own_event ? SCENARIO_OBSERVES : 0U) |
-                       (row->ops->depends_on_engine ? SCENARIO_DEPENDS_ON_ENGINE : 0U);
-    for (size_t i = 0; i < sizeof forms / sizeof *forms; i++) {
-        const bool starts = strncmp(line, forms[i].start, strlen(forms[i].start)) == 0;
-        const char *part = starts ? strstr(line, forms[i].part) : NULL;
-        if (part && part < line + strcspn(line, "\n"))
-            classes |= forms[i].classes;
-    }
-    return classes;
+    return scenario_head_of(line).classes & SCENARIO_PUBLIC_CLASSES;
 }
 
 const char *scenario_find_line(const char *text, uint32_t classes)
 {
-    while (*text && !(scenario_line_classes(text) & classes)) {
+    while (*text && !(scenario_head_of(text).classes & classes)) {
         text += strcspn(text, "\n");
         text += *text != '\0';
     }

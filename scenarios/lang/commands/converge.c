@@ -153,6 +153,9 @@ const scenario_command_info lang_converge_commands[] = {
      .example = "cluster 3\nelect n1\nisolate n3\npropose n1 \"add 5\"\nconverge\n"
                 "expect n1 n2 state \"5\" and n3 state \"0\"\n"
                 "heal\nconverge\nexpect all state \"5\"\n",
-     .ops = &(const lang_ops){.parse = parse_converge, .run = run_converge}},
+     .ops = &(const lang_ops){.role = SCENARIO_ROLE_DELIVERY,
+                              .step = SCENARIO_STEP_CONVERGE,
+                              .parse = parse_converge,
+                              .run = run_converge}},
     {0},
 };

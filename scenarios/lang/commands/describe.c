@@ -149,7 +149,9 @@ const scenario_command_info lang_describe_commands[] = {
                 "cluster 1\n"
                 "timeout n1\n"
                 "expect n1 leader term 1\n",
-     .ops = &(const lang_ops){.phase = LANG_DESCRIBE, .parse = parse_scenario}},
+     .ops = &(const lang_ops){.role = SCENARIO_ROLE_TITLE,
+                              .phase = LANG_DESCRIBE,
+                              .parse = parse_scenario}},
     {.name = "about",
      .forms = "about \"text\"\nabout \"\"\"\ntext\n\"\"\"",
      .summary = "Describes the scenario in a few sentences.",
@@ -161,7 +163,9 @@ const scenario_command_info lang_describe_commands[] = {
                 "cluster 1\n"
                 "timeout n1\n"
                 "expect leader n1\n",
-     .ops = &(const lang_ops){.phase = LANG_DESCRIBE, .parse = parse_about}},
+     .ops = &(const lang_ops){.role = SCENARIO_ROLE_DESCRIPTION,
+                              .phase = LANG_DESCRIBE,
+                              .parse = parse_about}},
     {.name = "cite",
      .forms = "cite \"source\"",
      .summary = "Cites a source for the behavior that the scenario shows.",
@@ -170,7 +174,9 @@ const scenario_command_info lang_describe_commands[] = {
                 "cluster 3\n"
                 "elect n1\n"
                 "expect n1 leader\n",
-     .ops = &(const lang_ops){.phase = LANG_DESCRIBE, .parse = parse_cite}},
+     .ops = &(const lang_ops){.role = SCENARIO_ROLE_DESCRIPTION,
+                              .phase = LANG_DESCRIBE,
+                              .parse = parse_cite}},
     {.name = "prepare",
      .forms = "prepare \"title\"",
      .summary = "Starts a section that only prepares for what the scenario shows.",
@@ -185,7 +191,9 @@ const scenario_command_info lang_describe_commands[] = {
                 "  propose n1 \"add 1\" as one\n"
                 "  settle\n"
                 "  expect one ok \"1\"\n",
-     .ops = &(const lang_ops){.phase = LANG_DESCRIBE, .parse = parse_section}},
+     .ops = &(const lang_ops){.role = SCENARIO_ROLE_SECTION,
+                              .phase = LANG_DESCRIBE,
+                              .parse = parse_section}},
     {.name = "section",
      .forms = "section \"title\"",
      .summary = "Starts a section, which gets its own diagram and its own part of the page.",
@@ -199,7 +207,10 @@ const scenario_command_info lang_describe_commands[] = {
                 "  heartbeat n2\n"
                 "  settle\n"
                 "  expect all commit 1\n",
-     .ops = &(const lang_ops){.phase = LANG_DESCRIBE, .parse = parse_section}},
+     .ops = &(const lang_ops){.role = SCENARIO_ROLE_SECTION,
+                              .classes = SCENARIO_STARTS_SECTION,
+                              .phase = LANG_DESCRIBE,
+                              .parse = parse_section}},
     {.name = "uses",
      .forms = "uses FEATURE…",
      .summary = "Lists the features that this section relies on but does not test.",
@@ -211,7 +222,9 @@ const scenario_command_info lang_describe_commands[] = {
                 "  uses leader_election.all_yes_votes\n"
                 "  elect n1\n"
                 "  expect leader n1\n",
-     .ops = &(const lang_ops){.phase = LANG_DESCRIBE, .parse = parse_features}},
+     .ops = &(const lang_ops){.role = SCENARIO_ROLE_DESCRIPTION,
+                              .phase = LANG_DESCRIBE,
+                              .parse = parse_features}},
     {.name = "tests",
      .forms = "tests FEATURE…",
      .summary = "Lists the features that this section tests.",
@@ -222,7 +235,9 @@ const scenario_command_info lang_describe_commands[] = {
                 "  tests leader_election.follower_promotion\n"
                 "  timeout n1\n"
                 "  expect n1 candidate\n",
-     .ops = &(const lang_ops){.phase = LANG_DESCRIBE, .parse = parse_features}},
+     .ops = &(const lang_ops){.role = SCENARIO_ROLE_DESCRIPTION,
+                              .phase = LANG_DESCRIBE,
+                              .parse = parse_features}},
     {.name = "note",
      .forms = "note \"text\"",
      .summary = "Adds a note to the trace and the diagram.",
@@ -231,7 +246,10 @@ const scenario_command_info lang_describe_commands[] = {
                 "note \"No node has voted yet.\"\n"
                 "timeout n1\n"
                 "expect n1 vote n1\n",
-     .ops = &(const lang_ops){.parse = parse_note, .run = run_note, .own_event = true}},
+     .ops = &(const lang_ops){.role = SCENARIO_ROLE_REMARK,
+                              .parse = parse_note,
+                              .run = run_note,
+                              .own_event = true}},
     {.name = "include",
      .forms = "include \"file\"",
      .summary = "Imports the definitions of another file.",
@@ -246,6 +264,6 @@ const scenario_command_info lang_describe_commands[] = {
                 "  expect queue $n\n"
                 "end\n"
                 "settle_and_count 0\n",
-     .ops = &(const lang_ops){.phase = LANG_BLOCK}},
+     .ops = &(const lang_ops){.role = SCENARIO_ROLE_DEFINITION, .phase = LANG_BLOCK}},
     {0},
 };

@@ -41,6 +41,11 @@ const scenario_command_info lang_expect_commands[] = {
                 "expect not n2 leader\n"
                 "expect n2 leader or n1 leader and n2 follower\n"
                 "expect all log \"1@1\"\n",
-     .ops = &(const lang_ops){.parse = parse_expect, .run = run_expect, .own_event = true}},
+     .ops = &(const lang_ops){.role = SCENARIO_ROLE_EXPECT,
+                              .markers =
+                                  LANG_MARKERS({"violation", SCENARIO_EXPECTS_VIOLATION, false}),
+                              .parse = parse_expect,
+                              .run = run_expect,
+                              .own_event = true}},
     {0},
 };

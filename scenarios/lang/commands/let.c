@@ -67,12 +67,12 @@ static bool parse_selector(lang_parser *p, let_args *out)
                             "'follower' or a list of nodes must follow 'any'");
     else if (!parse_listed_nodes(p, &out->nodes))
         return false;
-    if (lang_is_other_than(p, p->at)) {
-        p->at += 2;
-        if (!parse_listed_nodes(p, &out->excluded))
-            return false;
-    }
-    return lang_parse_done(p);
+    const uint32_t exclusion = p->at;
+    if (!lang_is_other_than(p, exclusion))
+        return lang_part(p, SCENARIO_PART_EXCLUSION, exclusion, 0) && lang_parse_done(p);
+    p->at += 2;
+    return parse_listed_nodes(p, &out->excluded) && lang_optional(p, exclusion) &&
+           lang_parse_done(p);
 }
 
 static bool parse_let(lang_parser *p, lang_args *out)
@@ -82,6 +82,7 @@ static bool parse_let(lang_parser *p, lang_args *out)
     const lang_token *name = lang_need(p, "a name");
     if (!name || !is_free_name(p, name))
         return false;
+    lang_part(p, SCENARIO_PART_NEW_NAME, 1, 0);
     const bool valid = lang_need_word(p, "=") && parse_selector(p, args);
     /* The name is added even after a mistake, so that its uses report no more. */
     const bool several = valid && !args->any && !lang_is_one(p, args->nodes);
@@ -175,7 +176,8 @@ const scenario_command_info lang_let_commands[] = {
                 "partition old buddy | others\n"
                 "await leader other than old within 2s\n"
                 "expect old leader and not buddy follows leader\n",
-     .ops = &(const lang_ops){.parse = parse_let,
+     .ops = &(const lang_ops){.role = SCENARIO_ROLE_NAMING,
+                              .parse = parse_let,
                               .begin = begin_let,
                               .run = run_let,
                               .depends_on_engine = true}},

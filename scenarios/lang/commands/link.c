@@ -71,7 +71,7 @@ static bool parse_latency(lang_parser *p, link_args *out)
         sim_options_get(options, "latency", &text);
     out->latency_text = lang_keep(p->arena, &text);
     out->latency = &options->latency;
-    return !mistake;
+    return !mistake && lang_part(p, SCENARIO_PART_DURATION, p->at - 1, 0);
 }
 
 static bool parse_link(lang_parser *p, lang_args *out)
@@ -85,6 +85,7 @@ static bool parse_link(lang_parser *p, lang_args *out)
     if (!parse_sides(p, out))
         return false;
     if (lang_take_if(p, "ok")) {
+        out->role = SCENARIO_ROLE_REPAIR;
         *args = (link_args){.loss_text = "0%", .latency_text = "default"};
         return lang_parse_done(p);
     }
@@ -98,6 +99,12 @@ static bool parse_link(lang_parser *p, lang_args *out)
         if (!(setting == LOSS ? parse_loss : parse_latency)(p, args))
             return false;
     } while (lang_peek(p));
+    if (args->loss_text && args->latency_text) { /* either is enough; each has two words */
+        p->at -= 2;
+        lang_optional(p, p->at - 2);
+        p->at += 2;
+        lang_optional(p, p->at - 2);
+    }
     return true;
 }
 
@@ -153,6 +160,10 @@ const scenario_command_info lang_link_quality_commands[] = {
                 "await one ok within 10s\n"
                 "link all <-> all ok\n"
                 "await all state \"1\" within 2s\n",
-     .ops = &(const lang_ops){.parse = parse_link, .begin = begin_link, .run = run_link}},
+     .ops = &(const lang_ops){.role = SCENARIO_ROLE_FAULT,
+                              .undo = "link TARGET ok\nheal",
+                              .parse = parse_link,
+                              .begin = begin_link,
+                              .run = run_link}},
     {0},
 };

@@ -1,5 +1,6 @@
 /* links_and_nodes.c - the commands that cut links, and stop, pause and hinder nodes. */
 #include "scenarios/lang/commands/commands.h"
+#include "sim/fingerprint.h"
 
 #include <string.h>
 
@@ -194,7 +195,8 @@ static bool parse_held(lang_parser *p, lang_args *out, lang_node_fn *disk,
 
 static bool parse_hold(lang_parser *p, lang_args *out)
 {
-    return parse_held(p, out, sim_disk_hold, sim_persisted_hold, sim_noop_hold);
+    return parse_held(p, out, sim_disk_hold, sim_persisted_hold, sim_noop_hold) &&
+           lang_part(p, SCENARIO_PART_TARGET, 1, 0);
 }
 
 static bool parse_release(lang_parser *p, lang_args *out)
@@ -300,13 +302,14 @@ static bool parse_restart(lang_parser *p, lang_args *out)
     for (uint32_t i = p->at + 1; i < p->n; i++)
         if (starts_options(p, i))
             p->n = i;
-    const bool valid = lang_parse_nodes(p, &out->nodes) && parse_disk_to_start(p, out);
+    const bool valid = lang_parse_targets(p, &out->nodes) && parse_disk_to_start(p, out);
     p->n = all;
     if (!valid || !lang_take_if(p, "with"))
         return valid;
     out->mode = out->each == restart_wiped;
     out->each = NULL;
-    return lang_parse_restart_options(p, out);
+    const uint32_t first = p->at - 1;
+    return lang_parse_restart_options(p, out) && lang_optional(p, first);
 }
 
 static void begin_restart(lang_run *r, const lang_args *a, sim_event_data *event)
@@ -356,13 +359,15 @@ static bool parse_disk(lang_parser *p, lang_args *out)
         [SIM_DISK_SLOW] = "slow",
         NULL,
     };
-    if (!lang_parse_nodes(p, &out->nodes))
+    if (!lang_parse_targets(p, &out->nodes))
         return false;
     const lang_token *t = lang_need(p, "what the disk does");
     uint32_t mode;
     if (!t || !lang_choose(p, t, modes, &mode, NULL, "a disk cannot be"))
         return false;
     out->mode = (uint8_t)mode;
+    if (mode == SIM_DISK_OK)
+        out->role = SCENARIO_ROLE_REPAIR;
     if (mode == SIM_DISK_SLOW)
         out->needs = SIM_NEEDS_ASYNC_WRITES;
     return (mode != SIM_DISK_SLOW || lang_parse_us(p, "the time", &out->us)) &&
@@ -386,7 +391,7 @@ static bool parse_torn(lang_parser *p, lang_args *out)
 /* Nodes, and how much: a word with a sign in front; *bare is the word without it. */
 static bool parse_signed(lang_parser *p, lang_args *out, lang_token *bare, int *sign)
 {
-    const lang_token *t = lang_parse_nodes(p, &out->nodes) ? lang_need(p, "how much") : NULL;
+    const lang_token *t = lang_parse_targets(p, &out->nodes) ? lang_need(p, "how much") : NULL;
     if (!t)
         return false;
     *bare = *t;
@@ -467,7 +472,10 @@ const scenario_command_info lang_link_commands[] = {
                 "settle\n"
                 "expect n3 leader term 2\n"
                 "expect n1 leader term 1\n",
-     .ops = &(const lang_ops){.parse = parse_partition, .run = run_partition}},
+     .ops = &(const lang_ops){.role = SCENARIO_ROLE_FAULT,
+                              .undo = "heal",
+                              .parse = parse_partition,
+                              .run = run_partition}},
     {.name = "isolate",
      .forms = "isolate NODES",
      .summary = "Cuts all links to and from each of the nodes.",
@@ -479,7 +487,10 @@ const scenario_command_info lang_link_commands[] = {
                 "settle\n"
                 "expect n1 commit 2\n"
                 "expect n3 last 1\n",
-     .ops = &(const lang_ops){.parse = lang_parse_several, .run = run_isolate}},
+     .ops = &(const lang_ops){.role = SCENARIO_ROLE_FAULT,
+                              .undo = "heal TARGET\nheal",
+                              .parse = lang_parse_several,
+                              .run = run_isolate}},
     {.name = "cut",
      .forms = "cut A -> B\ncut A <-> B",
      .summary = "Cuts a link, one way or both.",
@@ -491,7 +502,10 @@ const scenario_command_info lang_link_commands[] = {
                 "settle\n"
                 "expect n1 leader             # n3 heard it\n"
                 "expect n2 term 0\n",
-     .ops = &(const lang_ops){.parse = parse_cut, .run = run_cut}},
+     .ops = &(const lang_ops){.role = SCENARIO_ROLE_FAULT,
+                              .undo = "heal TARGET\nheal",
+                              .parse = parse_cut,
+                              .run = run_cut}},
     {.name = "hold",
      .forms = "hold A -> B [TYPE]\nhold A <-> B [TYPE]\nhold TYPE\nhold #ID\n"
               "hold disk NODES\nhold persisted NODES\nhold noop NODES",
@@ -523,7 +537,10 @@ const scenario_command_info lang_link_commands[] = {
                 "release #1\n"
                 "settle\n"
                 "expect queue 0\n",
-     .ops = &(const lang_ops){.parse = parse_hold, .run = run_hold}},
+     .ops = &(const lang_ops){.role = SCENARIO_ROLE_FAULT,
+                              .undo = "release TARGET",
+                              .parse = parse_hold,
+                              .run = run_hold}},
     {.name = "release",
      .forms = "release A -> B [TYPE]\nrelease A <-> B [TYPE]\nrelease TYPE\nrelease #ID\n"
               "release disk NODES\nrelease persisted NODES\nrelease noop NODES",
@@ -540,7 +557,9 @@ const scenario_command_info lang_link_commands[] = {
                 "expect no message n2 -> n1   # the vote is not on the disk yet\n"
                 "release disk n2\n"
                 "expect message n2 -> n1 RequestVoteReply granted yes\n",
-     .ops = &(const lang_ops){.parse = parse_release, .run = run_release}},
+     .ops = &(const lang_ops){.role = SCENARIO_ROLE_REPAIR,
+                              .parse = parse_release,
+                              .run = run_release}},
     {.name = "heal",
      .forms = "heal\nheal NODES\nheal A -> B\nheal A <-> B",
      .summary = "Removes all cuts, those to and from some nodes, or that of one link.",
@@ -557,7 +576,9 @@ const scenario_command_info lang_link_commands[] = {
                 "heartbeat n2\n"
                 "settle\n"
                 "expect n1 follows n2\n",
-     .ops = &(const lang_ops){.parse = parse_heal, .run = run_heal}},
+     .ops = &(const lang_ops){.role = SCENARIO_ROLE_REPAIR,
+                              .parse = parse_heal,
+                              .run = run_heal}},
     {.name = "pause",
      .forms = "pause NODES",
      .summary = "Freezes nodes: their timers and incoming messages wait.",
@@ -572,8 +593,11 @@ const scenario_command_info lang_link_commands[] = {
                 "resume n2\n"
                 "settle\n"
                 "expect n2 follows n1\n",
-     .ops = &(
-         const lang_ops){.parse = lang_parse_several, .each = sim_pause, .from = 1 << SIM_UP}},
+     .ops = &(const lang_ops){.role = SCENARIO_ROLE_FAULT,
+                              .undo = "resume TARGET\nresume all",
+                              .parse = lang_parse_several,
+                              .each = sim_pause,
+                              .from = 1 << SIM_UP}},
     {.name = "resume",
      .forms = "resume NODES",
      .summary = "Resumes paused nodes.",
@@ -584,7 +608,8 @@ const scenario_command_info lang_link_commands[] = {
                 "resume n2\n"
                 "expect n2 up\n"
                 "expect n3 paused\n",
-     .ops = &(const lang_ops){.parse = lang_parse_several,
+     .ops = &(const lang_ops){.role = SCENARIO_ROLE_REPAIR,
+                              .parse = lang_parse_several,
                               .each = sim_resume,
                               .from = 1 << SIM_PAUSED}},
     {.name = "crash",
@@ -600,7 +625,9 @@ const scenario_command_info lang_link_commands[] = {
                 "expect no leader\n"
                 "elect n2\n"
                 "expect n2 leader term 2\n",
-     .ops = &(const lang_ops){.parse = lang_parse_several,
+     .ops = &(const lang_ops){.role = SCENARIO_ROLE_FAULT,
+                              .undo = "restart TARGET\nrestart all",
+                              .parse = lang_parse_several,
                               .each = crash,
                               .from = 1 << SIM_UP | 1 << SIM_PAUSED}},
     {.name = "shutdown",
@@ -616,7 +643,9 @@ const scenario_command_info lang_link_commands[] = {
                 "shutdown n1\n"
                 "restart n1\n"
                 "expect n1 last 2\n",
-     .ops = &(const lang_ops){.parse = lang_parse_several,
+     .ops = &(const lang_ops){.role = SCENARIO_ROLE_FAULT,
+                              .undo = "restart TARGET\nrestart all",
+                              .parse = lang_parse_several,
                               .each = sim_shutdown,
                               .from = 1 << SIM_UP}},
     {.name = "restart",
@@ -641,7 +670,10 @@ const scenario_command_info lang_link_commands[] = {
                 "restart n2 with pre_vote on\n"
                 "timeout n2\n"
                 "expect n2 pre_candidate\n",
-     .ops = &(const lang_ops){.parse = parse_restart,
+     .ops = &(const lang_ops){.role = SCENARIO_ROLE_REPAIR,
+                              .markers =
+                                  LANG_MARKERS({"wiped", SCENARIO_RECOVERS, true}, {"from", SCENARIO_RECOVERS, true}, {"forcing", SCENARIO_RECOVERS, true}),
+                              .parse = parse_restart,
                               .begin = begin_restart,
                               .each = restart,
                               .run = run_restart_changed,
@@ -658,7 +690,9 @@ const scenario_command_info lang_link_commands[] = {
                 "expect n2 last 2 durable 1\n"
                 "sync n2\n"
                 "expect n2 durable 2\n",
-     .ops = &(const lang_ops){.parse = lang_parse_several, .each = sim_disk_sync}},
+     .ops = &(const lang_ops){.role = SCENARIO_ROLE_REPAIR,
+                              .parse = lang_parse_several,
+                              .each = sim_disk_sync}},
     {.name = "disk",
      .forms = "disk NODES fail\ndisk NODES full\ndisk NODES slow DURATION\ndisk NODES ok",
      .summary = "Makes disks failing, full, slow, or normal again.",
@@ -672,7 +706,12 @@ const scenario_command_info lang_link_commands[] = {
                 "settle\n"
                 "expect n2 crashed\n"
                 "expect one ok\n",
-     .ops = &(const lang_ops){.parse = parse_disk, .run = run_disk, .depends_on_engine = true}},
+     .ops = &(const lang_ops){.role = SCENARIO_ROLE_FAULT,
+                              .undo = "disk TARGET ok\nrestart TARGET",
+                              .markers = LANG_MARKERS({"slow", SCENARIO_SLOWS_DISK, true}),
+                              .parse = parse_disk,
+                              .run = run_disk,
+                              .depends_on_engine = true}},
     {.name = "torn",
      .forms = "torn crash NODES",
      .summary = "Crashes nodes in the middle of a write.",
@@ -687,8 +726,12 @@ const scenario_command_info lang_link_commands[] = {
                 "torn crash n2\n"
                 "restart n2\n"
                 "expect n2 last 1\n",
-     .ops =
-         &(const lang_ops){.parse = parse_torn, .each = crash_torn, .depends_on_engine = true}},
+     .ops = &(const lang_ops){.role = SCENARIO_ROLE_FAULT,
+                              .undo = "restart TARGET\nrestart all",
+                              .details = SIM_DETAIL_LAST_APPEND,
+                              .parse = parse_torn,
+                              .each = crash_torn,
+                              .depends_on_engine = true}},
     {.name = "skew",
      .forms = "skew NODES +DURATION\nskew NODES -DURATION",
      .summary = "Sets a node's clock forward or back.",
@@ -700,7 +743,10 @@ const scenario_command_info lang_link_commands[] = {
      .example = "cluster 3\n"
                 "skew n2 +200ms\n"
                 "await leader within 5s\n",
-     .ops = &(const lang_ops){.parse = parse_skew, .run = run_skew, .fault = SIM_FAULT_CLOCK}},
+     .ops = &(const lang_ops){.role = SCENARIO_ROLE_FAULT,
+                              .parse = parse_skew,
+                              .run = run_skew,
+                              .fault = SIM_FAULT_CLOCK}},
     {.name = "drift",
      .forms = "drift NODES PERCENT",
      .summary = "Makes a node's clock run fast, or slow if the value is negative.",
@@ -709,7 +755,10 @@ const scenario_command_info lang_link_commands[] = {
      .example = "cluster 3\n"
                 "drift n2 -5%\n"
                 "await leader within 5s\n",
-     .ops =
-         &(const lang_ops){.parse = parse_drift, .run = run_drift, .fault = SIM_FAULT_CLOCK}},
+     .ops = &(const lang_ops){.role = SCENARIO_ROLE_FAULT,
+                              .undo = "drift TARGET 0%",
+                              .parse = parse_drift,
+                              .run = run_drift,
+                              .fault = SIM_FAULT_CLOCK}},
     {0},
 };

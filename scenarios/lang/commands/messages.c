@@ -1,12 +1,15 @@
 /* messages.c - the commands that move messages by hand, or do them harm. */
 #include "scenarios/lang/commands/commands.h"
+#include "sim/fingerprint.h"
 
 static bool parse_deliver(lang_parser *p, lang_args *out)
 {
-    if (lang_next_is_number(p))
+    if (lang_next_is_number(p)) {
+        out->step = SCENARIO_STEP_DELIVER_N;
         return lang_parse_number(p, "the number of messages", 1, SCENARIO_EXPANDED_MAX,
                                  &out->number) &&
                lang_parse_done(p);
+    }
     if (lang_next_is(p, "all"))
         return lang_mistake(p, lang_peek(p), "settle delivers all that can move",
                             "'deliver' moves one message, or the next N");
@@ -21,14 +24,17 @@ static bool run_deliver(lang_run *r, const lang_args *a)
 
 static bool parse_settle(lang_parser *p, lang_args *out)
 {
-    if (lang_take_if(p, "only") && !lang_parse_nodes(p, &out->nodes))
+    uint32_t first = p->at;
+    if (lang_take_if(p, "only") && !lang_parse_targets(p, &out->nodes))
         return false;
+    lang_optional(p, first);
+    first = p->at;
     if (lang_take_if(p, "until")) {
         out->condition = lang_parse_condition(p);
         if (!out->condition)
             return false;
     }
-    return lang_parse_done(p);
+    return lang_optional(p, first) && lang_parse_done(p);
 }
 
 static bool run_settle(lang_run *r, const lang_args *a)
@@ -71,15 +77,27 @@ static bool on_links(lang_run *r, const lang_args *a, fault_fn *fault)
     return found || fault(r, a, &empty); /* that fails, and lists what is in flight */
 }
 
+static bool take_all(lang_parser *p)
+{
+    return lang_take_if(p, "all") && lang_optional(p, p->at - 1);
+}
+
+static bool parse_duplicate(lang_parser *p, lang_args *out)
+{
+    out->all = take_all(p);
+    return lang_parse_wide_filter(p, &out->filter) && lang_parse_done(p);
+}
+
 static bool parse_drop(lang_parser *p, lang_args *out)
 {
-    out->all = lang_take_if(p, "all");
-    return lang_parse_wide_filter(p, &out->filter) && lang_parse_done(p);
+    if (lang_next_is(p, "all")) /* then their order does not matter */
+        out->details = 0;
+    return parse_duplicate(p, out);
 }
 
 static bool parse_delay(lang_parser *p, lang_args *out)
 {
-    out->all = lang_take_if(p, "all");
+    out->all = take_all(p);
     if (!lang_next_is_number(p) && !lang_parse_wide_filter(p, &out->filter))
         return false;
     return lang_parse_us(p, "the time", &out->us) && lang_parse_done(p);
@@ -199,7 +217,9 @@ const scenario_command_info lang_message_commands[] = {
                 "expect n2 vote n1\n"
                 "deliver n2 -> n1\n"
                 "expect n1 leader\n",
-     .ops = &(const lang_ops){.parse = parse_deliver,
+     .ops = &(const lang_ops){.role = SCENARIO_ROLE_DELIVERY,
+                              .details = SIM_DETAIL_QUEUE_ORDER,
+                              .parse = parse_deliver,
                               .run = run_deliver,
                               .depends_on_engine = true}},
     {.name = "settle",
@@ -217,7 +237,12 @@ const scenario_command_info lang_message_commands[] = {
                 "expect n3 last 0\n"
                 "settle\n"
                 "expect all last 1\n",
-     .ops = &(const lang_ops){.parse = parse_settle, .run = run_settle}},
+     .ops = &(const lang_ops){.role = SCENARIO_ROLE_DELIVERY,
+                              .step = SCENARIO_STEP_SETTLE,
+                              .markers =
+                                  LANG_MARKERS({"until", SCENARIO_DEPENDS_ON_ENGINE, true}),
+                              .parse = parse_settle,
+                              .run = run_settle}},
     {.name = "busy",
      .forms = "busy NODES",
      .summary = "Each node receives all its waiting messages before it acts.",
@@ -231,7 +256,10 @@ const scenario_command_info lang_message_commands[] = {
                 "propose n1 \"add 2\"\n"
                 "busy n2\n"
                 "expect n2 last 3 durable 3\n",
-     .ops = &(const lang_ops){.parse = lang_parse_several, .each = sim_busy}},
+     .ops = &(const lang_ops){.role = SCENARIO_ROLE_FAULT,
+                              .details = SIM_DETAIL_QUEUE_ORDER,
+                              .parse = lang_parse_several,
+                              .each = sim_busy}},
     {.name = "drop",
      .forms = "drop [all] [A -> B] [TYPE] [#ID]",
      .summary = "Drops the oldest matching message, or with `all` every matching one.",
@@ -247,7 +275,11 @@ const scenario_command_info lang_message_commands[] = {
                 "heartbeat n1\n"
                 "drop all n1 -> n2 n3\n"
                 "expect queue 0\n",
-     .ops = &(const lang_ops){.parse = parse_drop, .run = run_drop, .depends_on_engine = true}},
+     .ops = &(const lang_ops){.role = SCENARIO_ROLE_FAULT,
+                              .details = SIM_DETAIL_QUEUE_ORDER,
+                              .parse = parse_drop,
+                              .run = run_drop,
+                              .depends_on_engine = true}},
     {.name = "duplicate",
      .forms = "duplicate [all] [A -> B] [TYPE] [#ID]",
      .summary = "Duplicates a message; the copy joins the end of the queue.",
@@ -258,7 +290,9 @@ const scenario_command_info lang_message_commands[] = {
                 "expect queue 3\n"
                 "settle\n"
                 "expect n1 leader term 1\n",
-     .ops = &(const lang_ops){.parse = parse_drop,
+     .ops = &(const lang_ops){.role = SCENARIO_ROLE_FAULT,
+                              .details = SIM_DETAIL_QUEUE_ORDER,
+                              .parse = parse_duplicate,
                               .run = run_duplicate,
                               .needs = SIM_NEEDS_UNORDERED,
                               .depends_on_engine = true}},
@@ -273,8 +307,11 @@ const scenario_command_info lang_message_commands[] = {
                 "settle\n"
                 "expect n2 vote nobody\n"
                 "expect message n1 -> n2 RequestVote\n",
-     .ops =
-         &(const lang_ops){.parse = parse_delay, .run = run_delay, .depends_on_engine = true}},
+     .ops = &(const lang_ops){.role = SCENARIO_ROLE_FAULT,
+                              .details = SIM_DETAIL_QUEUE_ORDER,
+                              .parse = parse_delay,
+                              .run = run_delay,
+                              .depends_on_engine = true}},
     {.name = "reorder",
      .forms = "reorder A -> B",
      .summary = "Moves the newest message of a link ahead of its other messages.",
@@ -290,7 +327,8 @@ const scenario_command_info lang_message_commands[] = {
                 "heartbeat n1\n"
                 "settle\n"
                 "expect all last 3 commit 3\n",
-     .ops = &(const lang_ops){.parse = parse_reorder,
+     .ops = &(const lang_ops){.role = SCENARIO_ROLE_FAULT,
+                              .parse = parse_reorder,
                               .run = run_reorder,
                               .needs = SIM_NEEDS_UNORDERED,
                               .depends_on_engine = true}},
@@ -307,8 +345,11 @@ const scenario_command_info lang_message_commands[] = {
                 "inject n2 -> n1 RequestVoteReply term 1 granted yes\n"
                 "deliver n2 -> n1\n"
                 "expect n1 leader\n",
-     .ops = &(
-         const lang_ops){.parse = parse_inject, .run = run_inject, .needs = SIM_NEEDS_FORGED}},
+     .ops = &(const lang_ops){.role = SCENARIO_ROLE_FAULT,
+                              .classes = SCENARIO_HIDES_STEPS,
+                              .parse = parse_inject,
+                              .run = run_inject,
+                              .needs = SIM_NEEDS_FORGED}},
     {.name = "corrupt",
      .forms = "corrupt [all] [A -> B] [TYPE] [#ID]\ncorrupt disk NODE entry N\n"
               "corrupt disk NODE snapshot\ncorrupt disk NODE vote",
@@ -335,6 +376,9 @@ const scenario_command_info lang_message_commands[] = {
                 "expect n3 crashed\n"
                 "restart n3 wiped\n"
                 "expect n3 up\n",
-     .ops = &(const lang_ops){.parse = parse_corrupt, .run = run_corrupt}},
+     .ops = &(const lang_ops){.role = SCENARIO_ROLE_FAULT,
+                              .details = SIM_DETAIL_QUEUE_ORDER,
+                              .parse = parse_corrupt,
+                              .run = run_corrupt}},
     {0},
 };

@@ -29,7 +29,7 @@ static bool parse_setting(lang_parser *p, setting *out)
         !lang_choose(p, out->name, names, &out->row, "the options are", "there is no option"))
         return false;
     out->value = lang_need(p, lang_format(p->arena, "the value of '%s'", out->name->text));
-    return out->value != NULL;
+    return out->value && lang_part(p, SCENARIO_PART_VALUE, p->at - 1, out->row);
 }
 
 static bool apply_setting(lang_parser *p, const setting *s, sim_options *options)
@@ -158,6 +158,8 @@ bool lang_parse_restart_options(lang_parser *p, lang_args *out)
             return false;
         if (seen >> s.row & 1)
             return is_set_twice(p, &s, p->line->number);
+        if (seen || lang_peek(p)) /* it is one of several */
+            lang_optional(p, p->at - 2);
         seen |= UINT64_C(1) << s.row;
         out->text = lang_format(p->arena, "%s%s%s %s", out->text, out->fields_n ? ", " : "",
                                 s.name->text, s.value->text);

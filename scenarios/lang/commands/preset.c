@@ -202,6 +202,10 @@ const scenario_command_info lang_preset_commands[] = {
                 "timeout n3\n"
                 "settle\n"
                 "expect n3 candidate          # its log is too old for n1 and n2\n",
-     .ops = &(const lang_ops){.phase = LANG_SETUP, .parse = parse_preset}},
+     .ops = &(const lang_ops){.role = SCENARIO_ROLE_SETUP,
+                              .markers =
+                                  LANG_MARKERS({"elected", SCENARIO_PRESETS_LEADER, false}),
+                              .phase = LANG_SETUP,
+                              .parse = parse_preset}},
     {0},
 };

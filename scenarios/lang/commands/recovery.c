@@ -109,15 +109,19 @@ bool lang_parse_recovery(lang_parser *p, lang_args *out)
     out->own = parts;
     out->each = NULL;
     p->hints_forms = true;
+    uint32_t first = p->at;
     if (lang_take_if(p, "from") &&
         !(parse_source(p, parts) && lang_refuse_misspelled_forcing(p)))
         return false;
+    lang_optional(p, first);
+    first = p->at;
     parts->forces = lang_take_if(p, "forcing");
     if (parts->forces) {
         out->needs = SIM_NEEDS_FORCE_CONFIG;
         if (!lang_need_word(p, "config") || !lang_parse_nodes(p, &parts->voters))
             return false;
     }
+    lang_optional(p, first);
     if (lang_starts_recovery(p) || lang_next_is(p, "wiped") || lang_next_is(p, "learners"))
         return lang_mistake(p, lang_peek(p), NULL, "%s does not belong here",
                             lang_q(p, lang_peek(p)));
@@ -161,6 +165,8 @@ const scenario_command_info lang_recovery_commands[] = {
                 "crash n3\n"
                 "restart n3 from monday\n"
                 "expect n3 term 1 last 1\n",
-     .ops = &(const lang_ops){.parse = parse_backup, .run = run_backup}},
+     .ops = &(const lang_ops){.role = SCENARIO_ROLE_NAMING,
+                              .parse = parse_backup,
+                              .run = run_backup}},
     {0},
 };

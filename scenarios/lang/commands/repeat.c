@@ -14,7 +14,7 @@ const scenario_command_info lang_block_commands[] = {
                 "  settle\n"
                 "end\n"
                 "expect n1 commit 4 state \"3\"\n",
-     .ops = &(const lang_ops){.phase = LANG_BLOCK}},
+     .ops = &(const lang_ops){.role = SCENARIO_ROLE_LOOP, .phase = LANG_BLOCK}},
     {.name = "for",
      .forms = "for NAME in WORD…\n  …\nend",
      .summary = "Runs its lines once for each word, with $NAME set to that word.",
@@ -28,7 +28,7 @@ const scenario_command_info lang_block_commands[] = {
                 "  elect $n\n"
                 "  expect leader $n\n"
                 "end\n",
-     .ops = &(const lang_ops){.phase = LANG_BLOCK}},
+     .ops = &(const lang_ops){.role = SCENARIO_ROLE_LOOP, .phase = LANG_BLOCK}},
     {.name = "define",
      .forms = "define NAME [PARAMETER]…\n  …\nend",
      .summary = "Defines a new command.",
@@ -45,7 +45,7 @@ const scenario_command_info lang_block_commands[] = {
                 "end\n"
                 "elect_and_commit n1 \"add 1\"\n"
                 "elect_and_commit n2 \"add 1\"\n",
-     .ops = &(const lang_ops){.phase = LANG_BLOCK}},
+     .ops = &(const lang_ops){.role = SCENARIO_ROLE_DEFINITION, .phase = LANG_BLOCK}},
     {.name = "end",
      .forms = "end",
      .summary = "Closes the innermost repeat, for or define.",
@@ -56,6 +56,6 @@ const scenario_command_info lang_block_commands[] = {
                 "    expect $n up\n"
                 "  end\n"
                 "end\n",
-     .ops = &(const lang_ops){.phase = LANG_BLOCK}},
+     .ops = &(const lang_ops){.role = SCENARIO_ROLE_END, .phase = LANG_BLOCK}},
     {0},
 };

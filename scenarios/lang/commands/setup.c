@@ -196,7 +196,10 @@ const scenario_command_info lang_setup_commands[] = {
      .example = "cluster alice bob carol\n"
                 "elect bob\n"
                 "expect alice carol follows bob\n",
-     .ops = &(const lang_ops){.phase = LANG_SETUP, .parse = parse_cluster}},
+     .ops = &(const lang_ops){.role = SCENARIO_ROLE_SETUP,
+                              .classes = SCENARIO_NAMES_NODES,
+                              .phase = LANG_SETUP,
+                              .parse = parse_cluster}},
     {.name = "spare",
      .forms = "spare NODE…",
      .summary = "Declares nodes that run but are not members.",
@@ -209,7 +212,9 @@ const scenario_command_info lang_setup_commands[] = {
                 "add n4\n"
                 "settle\n"
                 "expect n4 config n1 n2 n3 n4\n",
-     .ops = &(const lang_ops){.phase = LANG_SETUP, .parse = parse_spare}},
+     .ops = &(const lang_ops){.role = SCENARIO_ROLE_SETUP,
+                              .phase = LANG_SETUP,
+                              .parse = parse_spare}},
     {.name = "learner",
      .forms = "learner NODE…",
      .summary = "Declares initial learners, which receive the log but do not vote.",
@@ -219,7 +224,9 @@ const scenario_command_info lang_setup_commands[] = {
                 "learner n4\n"
                 "elect n1\n"
                 "expect n4 learner last 1\n",
-     .ops = &(const lang_ops){.phase = LANG_SETUP, .parse = parse_learner}},
+     .ops = &(const lang_ops){.role = SCENARIO_ROLE_SETUP,
+                              .phase = LANG_SETUP,
+                              .parse = parse_learner}},
     {.name = "bug",
      .forms = "bug NAME",
      .summary = "Plants a known bug in every node.",
@@ -233,7 +240,10 @@ const scenario_command_info lang_setup_commands[] = {
                 "timeout n2\n"
                 "settle\n"
                 "expect violation \"Election Safety\"\n",
-     .ops = &(const lang_ops){.phase = LANG_SETUP, .parse = parse_bug}},
+     .ops = &(const lang_ops){.role = SCENARIO_ROLE_SETUP,
+                              .classes = SCENARIO_PLANTS_BUG,
+                              .phase = LANG_SETUP,
+                              .parse = parse_bug}},
     {.name = "option",
      .forms = "option NAME VALUE\noption NODE… NAME VALUE",
      .summary = "Sets an option for the whole cluster, or for the named nodes.",
@@ -247,7 +257,13 @@ const scenario_command_info lang_setup_commands[] = {
                 "option n2 election_timeout 60ms..90ms\n"
                 "await n2 pre_candidate within 90ms\n"
                 "expect message n2 -> n1 PreVote term 1\n",
-     .ops = &(const lang_ops){.phase = LANG_SETUP, .parse = lang_parse_option}},
+     .ops = &(const lang_ops){.role = SCENARIO_ROLE_OPTION,
+                              .markers = LANG_MARKERS(
+                                  {"clock_drift", SCENARIO_ENDANGERS_LEASES, false},
+                                  {"modes", SCENARIO_SETS_MODES, false},
+                                  {"settle_limit", SCENARIO_LIMITS_SETTLE, false}),
+                              .phase = LANG_SETUP,
+                              .parse = lang_parse_option}},
     {.name = "app",
      .forms = "app counter|kv|bank|queue|lock",
      .summary = "Selects the state machine that the nodes run.",
@@ -261,7 +277,9 @@ const scenario_command_info lang_setup_commands[] = {
                 "settle\n"
                 "expect five ok \"5\"\n"
                 "expect n1 state \"5\"\n",
-     .ops = &(const lang_ops){.phase = LANG_SETUP, .parse = parse_app}},
+     .ops = &(const lang_ops){.role = SCENARIO_ROLE_SETUP,
+                              .phase = LANG_SETUP,
+                              .parse = parse_app}},
     {.name = "engine",
      .forms = "engine NAME",
      .summary = "Selects the Raft implementation that the nodes run.",
@@ -270,7 +288,10 @@ const scenario_command_info lang_setup_commands[] = {
                 "cluster 3\n"
                 "elect n1\n"
                 "expect n1 leader\n",
-     .ops = &(const lang_ops){.phase = LANG_SETUP, .parse = parse_engine}},
+     .ops = &(const lang_ops){.role = SCENARIO_ROLE_SETUP,
+                              .classes = SCENARIO_NAMES_ENGINE,
+                              .phase = LANG_SETUP,
+                              .parse = parse_engine}},
     {.name = "seed",
      .forms = "seed N",
      .summary = "Sets the seed for all random choices of the run.",
@@ -279,7 +300,9 @@ const scenario_command_info lang_setup_commands[] = {
      .example = "cluster 3\n"
                 "seed 7\n"
                 "await leader within 5s\n",
-     .ops = &(const lang_ops){.phase = LANG_SETUP, .parse = parse_seed}},
+     .ops = &(const lang_ops){.role = SCENARIO_ROLE_SETUP,
+                              .phase = LANG_SETUP,
+                              .parse = parse_seed}},
     {.name = "tolerant",
      .forms = "tolerant",
      .summary = "Skips impossible commands instead of failing.",
@@ -291,6 +314,9 @@ const scenario_command_info lang_setup_commands[] = {
                 "tolerant\n"
                 "deliver n1 -> n2\n"
                 "expect event note 1 times\n",
-     .ops = &(const lang_ops){.phase = LANG_SETUP, .parse = parse_tolerant}},
+     .ops = &(const lang_ops){.role = SCENARIO_ROLE_SETUP,
+                              .classes = SCENARIO_TOLERATES,
+                              .phase = LANG_SETUP,
+                              .parse = parse_tolerant}},
     {0},
 };

@@ -104,6 +104,9 @@ const scenario_command_info lang_show_commands[] = {
              "`hold #12` and `drop #12`. Logs and the queue are shortened to 40 items.",
      .example = "cluster 3\nelect n1\npropose n1 \"add 1\"\nshow n1 log\nshow queue\n"
                 "show nodes\nexpect event note 6 times\n",
-     .ops = &(const lang_ops){.parse = parse_show, .run = run_show, .own_event = true}},
+     .ops = &(const lang_ops){.role = SCENARIO_ROLE_REMARK,
+                              .parse = parse_show,
+                              .run = run_show,
+                              .own_event = true}},
     {0},
 };

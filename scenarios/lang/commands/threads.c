@@ -31,7 +31,8 @@ static bool parse_preempt(lang_parser *p, lang_args *out)
 {
     sim_place *at = sim_arena_take(p->arena, sizeof *at);
     out->own = at;
-    return lang_parse_node(p, &out->nodes) && parse_place(p, at) && lang_parse_done(p);
+    return lang_parse_node(p, &out->nodes) && lang_part(p, SCENARIO_PART_TARGET, 1, 0) &&
+           parse_place(p, at) && lang_parse_done(p);
 }
 
 static bool run_preempt(lang_run *r, const lang_args *a)
@@ -53,7 +54,7 @@ static bool run_preempt(lang_run *r, const lang_args *a)
 const lang_step *lang_first_thread_step(const scenario *s)
 {
     for (const lang_step *step = s->steps; step && step < s->steps + s->steps_n; step++)
-        if (step->what->ops->run == run_preempt || step->args->each == sim_proceed)
+        if (step->what->ops->classes & SCENARIO_STEERS_THREADS)
             return step;
     return NULL;
 }
@@ -110,7 +111,12 @@ const scenario_command_info lang_thread_commands[] = {
                 "timeout n1\n"
                 "settle\n"
                 "proceed n1\n",
-     .ops = &(const lang_ops){.parse = parse_preempt, .run = run_preempt}},
+     .ops = &(const lang_ops){.role = SCENARIO_ROLE_FAULT,
+                              .undo = "proceed TARGET",
+                              .classes = SCENARIO_STEERS_THREADS,
+                              .markers = LANG_MARKERS({"pick", SCENARIO_PICKS_PLACE, true}),
+                              .parse = parse_preempt,
+                              .run = run_preempt}},
     {.name = "proceed",
      .forms = "proceed NODE",
      .summary = "Lets the stopped threads of a node go on, the oldest first.",
@@ -123,6 +129,9 @@ const scenario_command_info lang_thread_commands[] = {
                 "settle\n"
                 "proceed n1\n"
                 "expect n1 leader\n",
-     .ops = &(const lang_ops){.parse = lang_parse_one, .each = sim_proceed}},
+     .ops = &(const lang_ops){.role = SCENARIO_ROLE_REPAIR,
+                              .classes = SCENARIO_STEERS_THREADS,
+                              .parse = lang_parse_one,
+                              .each = sim_proceed}},
     {0},
 };

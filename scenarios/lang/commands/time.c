@@ -62,7 +62,11 @@ const scenario_command_info lang_time_commands[] = {
                 "advance 2s\n"
                 "expect leader\n"
                 "expect all commit 1\n",
-     .ops = &(const lang_ops){.parse = parse_advance, .run = run_advance}},
+     .ops = &(const lang_ops){.role = SCENARIO_ROLE_WAIT,
+                              .step = SCENARIO_STEP_FLOW,
+                              .classes = SCENARIO_HIDES_STEPS,
+                              .parse = parse_advance,
+                              .run = run_advance}},
     {.name = "await",
      .forms = "await CONDITION within DURATION",
      .summary = "Runs in timed mode until the condition holds.",
@@ -71,7 +75,10 @@ const scenario_command_info lang_time_commands[] = {
      .example = "cluster 5\n"
                 "await leader within 5s\n"
                 "await all commit 1 within 1s\n",
-     .ops = &(const lang_ops){.parse = parse_await, .run = run_await, .is_checked_wait = true}},
+     .ops = &(const lang_ops){.role = SCENARIO_ROLE_CHECKED_WAIT,
+                              .step = SCENARIO_STEP_FLOW,
+                              .parse = parse_await,
+                              .run = run_await}},
     {.name = "never",
      .forms = "never CONDITION within DURATION",
      .summary = "Runs in timed mode, and fails if the condition ever holds.",
@@ -80,6 +87,9 @@ const scenario_command_info lang_time_commands[] = {
      .example = "cluster 3\n"
                 "crash n1 n2\n"
                 "never leader within 5s\n",
-     .ops = &(const lang_ops){.parse = parse_never, .run = run_never, .is_checked_wait = true}},
+     .ops = &(const lang_ops){.role = SCENARIO_ROLE_CHECKED_WAIT,
+                              .step = SCENARIO_STEP_FLOW,
+                              .parse = parse_never,
+                              .run = run_never}},
     {0},
 };

@@ -3,7 +3,7 @@
 
 static bool parse_campaign(lang_parser *p, lang_args *out)
 {
-    const bool valid = lang_parse_node(p, &out->nodes) &&
+    const bool valid = lang_parse_asked(p, &out->nodes) &&
                        lang_parse_last_word(p, "anyway", sim_campaign_anyway, out);
     if (out->each == sim_campaign_anyway)
         out->fault = SIM_FAULT_FORCED_ELECTION;
@@ -23,7 +23,9 @@ const scenario_command_info lang_timer_commands[] = {
                 "timeout n2\n"
                 "expect n2 candidate term 1 vote n2\n"
                 "expect queue 2\n",
-     .ops = &(const lang_ops){.parse = lang_parse_one,
+     .ops = &(const lang_ops){.role = SCENARIO_ROLE_ELECTION,
+                              .fires_timer = true,
+                              .parse = lang_parse_one,
                               .each = sim_timeout,
                               .depends_on_engine = true}},
     {.name = "heartbeat",
@@ -37,7 +39,9 @@ const scenario_command_info lang_timer_commands[] = {
                 "heartbeat n1\n"
                 "settle\n"
                 "expect n2 commit 1\n",
-     .ops = &(const lang_ops){.parse = lang_parse_one,
+     .ops = &(const lang_ops){.role = SCENARIO_ROLE_DELIVERY,
+                              .fires_timer = true,
+                              .parse = lang_parse_one,
                               .each = sim_heartbeat,
                               .depends_on_engine = true}},
     {.name = "campaign",
@@ -53,7 +57,10 @@ const scenario_command_info lang_timer_commands[] = {
                 "preset elected n1\n"
                 "campaign n3 anyway\n"
                 "expect n3 candidate term 2\n",
-     .ops = &(const lang_ops){.parse = parse_campaign,
+     .ops = &(const lang_ops){.role = SCENARIO_ROLE_ELECTION,
+                              .markers =
+                                  LANG_MARKERS({"anyway", SCENARIO_ENDANGERS_LEASES, true}),
+                              .parse = parse_campaign,
                               .each = sim_campaign,
                               .needs = SIM_NEEDS_CAMPAIGN,
                               .depends_on_engine = true}},

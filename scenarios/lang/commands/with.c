@@ -114,7 +114,17 @@ static bool parse_with(lang_parser *p, lang_args *out)
         return lang_need(p, "a value") != NULL;
     p->hints_forms = true;
     lang_axis axis = {.name = settings[row], .n = p->n - p->at};
-    return add_axis(p, &axis) && parse_chosen(p, row >= OWN_COMMANDS, axis.chosen, out);
+    if (!add_axis(p, &axis))
+        return false;
+    if (row >= OWN_COMMANDS) {
+        out->role = SCENARIO_ROLE_OPTION;
+        lang_part(p, SCENARIO_PART_VALUE, 2, row - OWN_COMMANDS);
+    }
+    lang_reading *reading = p->reading;
+    p->reading = NULL; /* the chosen line has other words */
+    const bool valid = parse_chosen(p, row >= OWN_COMMANDS, axis.chosen, out);
+    p->reading = reading;
+    return valid;
 }
 
 void lang_combination_finish(lang_parser *p)
@@ -170,6 +180,9 @@ const scenario_command_info lang_with_commands[] = {
              "subcommand. `shrink` otherwise takes the first that fails, and `replay` the "
              "first. `run --option` replaces the `with` line of that option.",
      .example = "with cluster 3 5\nwith pre_vote on off\nelect n1\nexpect all follows n1\n",
-     .ops = &(const lang_ops){.phase = LANG_SETUP, .parse = parse_with}},
+     .ops = &(const lang_ops){.role = SCENARIO_ROLE_SETUP,
+                              .markers = LANG_MARKERS({"modes", SCENARIO_SETS_MODES, false}),
+                              .phase = LANG_SETUP,
+                              .parse = parse_with}},
     {0},
 };

@@ -235,6 +235,7 @@ static bool parse_subject(lang_parser *p, lang_atom *out)
         return parse_of_cluster(p, what, out, 0);
     if (!is_request)
         return no_subject(p, t);
+    lang_part(p, SCENARIO_PART_REQUEST, p->at - 1, request);
     const char *row = lang_take_if(p, "committed") ? "committed" : "pending";
     return parse_of_cluster(p, lang_condition_named(row, strlen(row)), out, request);
 }
@@ -329,6 +330,7 @@ const lang_condition *lang_parse_condition(lang_parser *p)
     c->atoms = kept;
     c->n = n;
     c->text = lang_join(p->arena, p->tokens + from, p->at - from);
+    lang_part(p, SCENARIO_PART_CONDITION, from, 0);
     return check_alternatives(p, c) ? c : NULL;
 }
 

@@ -471,7 +471,8 @@ static bool parse_leader(lang_parser *p, lang_predicate *out)
         (lang_next_is(p, "other") && !lang_node_of(p, lang_peek(p))))
         return parse_other_than(p, out);
     out->given = !lang_at_end(p);
-    return !out->given || lang_parse_node(p, &out->node);
+    return out->given ? lang_parse_node(p, &out->node)
+                      : lang_part(p, SCENARIO_PART_EXCLUSION, p->at, 0);
 }
 
 static bool has_leader(lang_run *r, const lang_predicate *t)

@@ -88,7 +88,8 @@ static bool parse_has(lang_parser *p, lang_predicate *out)
     if (!name)
         return false;
     if (!name->quoted && (lang_request_find(p, name->text, &out->request) || p->dry))
-        return follow_request(p, out);
+        return lang_part(p, SCENARIO_PART_REQUEST, p->at - 1, out->request) &&
+               follow_request(p, out);
     if (lang_row_named((const scenario_group[]){{"", lang_node_conditions}, {0}}, name->text,
                        name->len))
         return lang_mistake(p, name - 1, "leave it out: expect n1 leader term 2",

@@ -1,159 +1,101 @@
-/* candidates.c - lists the edits that are worth a rerun, the most likely ones first. */
-#include "scenarios/lang/stepper.h"
-#include "scenarios/run/reruns/trial.h"
+/* candidates.c - what all lists of changes share, and the removals of faults. */
+#include "scenarios/run/reruns/candidates.h"
+#include "sim/base/hash.h"
 
 #include <assert.h>
-#include <stdio.h>
 #include <string.h>
 
-enum { AMPLE_US = 2000000 }; /* several elections, with the default timeouts */
-
-bool rerun_add_edit(const scenario *s, scenario_edit_op op, scenario_place at, const char *text,
-                    rerun_change *change)
+const scenario_parsed_line *rerun_line_of(const rerun_subject *x, size_t step)
 {
-    assert(change->edits_n < sizeof change->edits / sizeof *change->edits);
-    if (strlen(text) >= SCENARIO_EDIT_BYTES)
-        return false;
-    (void)snprintf(change->commands[change->edits_n], sizeof *change->commands, "%s",
-                   scenario_first_word(s, at));
-    scenario_edit *edit = &change->edits[change->edits_n++];
-    *edit = (scenario_edit){.op = op, .at = at};
-    memcpy(edit->text, text, strlen(text) + 1);
-    return true;
+    scenario_origin origin;
+    scenario_origin_of(x->s, step, &origin);
+    return scenario_editor_line(&x->text, origin.lines[0].at);
 }
 
-static bool is_full(const rerun_candidates *list)
+scenario_role rerun_role_of(const rerun_subject *x, size_t step)
 {
-    return list->n == RERUN_CANDIDATES_MAX;
+    return scenario_step_at(x->s, step).role;
 }
 
-/* The rounds of a loop would list the same edit again. */
-static void add(const rerun_subject *x, trace_remedy_kind kind, scenario_edit_op op,
-                scenario_place at, const char *text, rerun_candidates *out)
+static trace_remedy_kind kind_of(rerun_move move)
 {
-    for (uint32_t i = 0; i < out->n; i++) {
-        const scenario_edit *known = out->at[i].edits;
-        if (known->op == op && scenario_same_place(known->at, at) && !strcmp(known->text, text))
+    assert(move != RERUN_NO_EDIT);
+    if (move == RERUN_REMOVE)
+        return TRACE_REMEDY_COMMAND;
+    if (move >= RERUN_OTHER_VALUE && move <= RERUN_MORE_OPTIONS)
+        return TRACE_REMEDY_OPTION;
+    if (move >= RERUN_ASK_ANOTHER)
+        return TRACE_REMEDY_ARGUMENT;
+    return move >= RERUN_AWAIT_LEADER ? TRACE_REMEDY_WAIT : TRACE_REMEDY_STEP;
+}
+
+/* NULL if the list has no room, or wants other changes. */
+static rerun_change *add_change(rerun_candidates *out, rerun_idea idea, bool is_for_failed_line)
+{
+    const char *command =
+        idea.about && idea.about->head.command ? idea.about->head.command->name : "";
+    const uint64_t facts[] = {idea.move, idea.detail, is_for_failed_line};
+    const uint64_t likeness =
+        sim_hash_bytes(sim_hash_bytes(0, facts, sizeof facts), command, strlen(command));
+    if (rerun_is_full(out) || (out->like && out->like->likeness != likeness))
+        return NULL;
+    out->at[out->n] =
+        (rerun_change){.kind = kind_of(idea.move), .move = idea.move, .likeness = likeness};
+    return &out->at[out->n++];
+}
+
+void rerun_offer(rerun_candidates *out, rerun_idea idea, scenario_edit_op op, scenario_place at,
+                 const char *text)
+{
+    if (strlen(text) >= SCENARIO_EDIT_BYTES || strchr(text, '\n'))
+        return;
+    /* The rounds of a loop would list the same edit again. */
+    for (const rerun_change *known = out->at; known < out->at + out->n; known++)
+        if (known->edits->op == op && scenario_same_place(known->edits->at, at) &&
+            strcmp(known->edits->text, text) == 0)
             return;
-    }
-    rerun_change change = {.kind = kind,
-                           .is_for_failed_line = scenario_same_place(at, x->line)};
-    if (!is_full(out) && rerun_add_edit(x->s, op, at, text, &change))
-        out->at[out->n++] = change;
-}
-
-/* ---- waits ------------------------------------------------------------------------------- */
-
-static bool moves_cluster(const scenario *s, size_t step)
-{
-    return scenario_step_at(s, step).kind != SCENARIO_STEP_OBSERVE;
-}
-
-/* 1 + the last step before this one that moves the cluster; 0: there is none. */
-static size_t after_last_move(const scenario *s, size_t step)
-{
-    while (step && !moves_cluster(s, step - 1))
-        step--;
-    return step;
-}
-
-/* Before a call or a loop is better than inside, where it would apply to every round. */
-static void add_insertions(const rerun_subject *x, size_t step, sim_verb verb,
-                           rerun_candidates *out)
-{
-    assert(verb == SIM_VERB_SETTLE || verb == SIM_VERB_CONVERGE);
-    const char *command = verb == SIM_VERB_SETTLE ? "settle" : "converge";
-    const size_t moved = after_last_move(x->s, step);
-    const scenario_step last = moved ? scenario_step_at(x->s, moved - 1) : (scenario_step){0};
-    if (last.verb == verb && strlen(last.text) == strlen(command)) /* it has no arguments */
+    const bool is_for_failed_line =
+        idea.about && scenario_same_place(idea.about->place, out->subject->line);
+    rerun_change *change = add_change(out, idea, is_for_failed_line);
+    if (!change)
         return;
-    scenario_origin origin;
-    scenario_origin before = {0};
-    scenario_origin_of(x->s, step, &origin);
-    if (moved)
-        scenario_origin_of(x->s, moved - 1, &before);
-    for (uint32_t i = origin.n; i--;)
-        if (!i || !scenario_origin_has(&before, origin.lines[i].at))
-            add(x, TRACE_REMEDY_WAIT, SCENARIO_INSERT, origin.lines[i].at, command, out);
+    change->edits[change->edits_n++] = (scenario_edit){.op = op, .at = at};
+    memcpy(change->edits->text, text, strlen(text) + 1);
 }
 
-static void add_longer_waits(const rerun_subject *x, size_t step, rerun_candidates *out)
+void rerun_offer_variant(rerun_candidates *out, rerun_idea idea, uint32_t first, uint32_t end,
+                         const char *text)
 {
-    const scenario_step wait = scenario_step_at(x->s, step);
-    if (wait.verb != SIM_VERB_ADVANCE && wait.verb != SIM_VERB_AWAIT)
+    const scenario_span old = scenario_words(idea.about, first, end);
+    if (old.len == strlen(text) && memcmp(old.at, text, old.len) == 0)
         return;
-    scenario_origin origin;
-    scenario_origin_of(x->s, step, &origin);
-    const uint64_t durations[] = {3 * wait.amount, 10 * wait.amount,
-                                  10 * wait.amount < AMPLE_US ? AMPLE_US : 0};
     sim_text line = {0};
-    for (size_t i = 0; i < sizeof durations / sizeof *durations; i++) {
-        sim_text_clear(&line);
-        if (durations[i] > wait.amount &&
-            scenario_write_with_duration(x->s, origin.lines[0].at, durations[i], &line))
-            add(x, TRACE_REMEDY_WAIT, SCENARIO_REPLACE, origin.lines[0].at, line.at, out);
-    }
+    scenario_write_variant(idea.about, first, end, text, &line);
+    rerun_offer(out, idea, SCENARIO_REPLACE, idea.about->place, line.at);
     sim_text_free(&line);
 }
 
-void rerun_list_near_waits(const rerun_subject *x, rerun_candidates *out)
+void rerun_offer_without_override(rerun_candidates *out, uint32_t index)
 {
-    const size_t moved = after_last_move(x->s, x->step);
-    out->n = 0;
-    add_longer_waits(x, x->step, out);
-    /* An `await` that has succeeded would not use more time. */
-    if (moved && scenario_step_at(x->s, moved - 1).verb == SIM_VERB_ADVANCE)
-        add_longer_waits(x, moved - 1, out);
-    add_insertions(x, x->step, SIM_VERB_SETTLE, out);
-    add_insertions(x, x->step, SIM_VERB_CONVERGE, out);
+    rerun_change *change =
+        add_change(out, (rerun_idea){.move = RERUN_FEWER_OPTIONS, .detail = index}, false);
+    if (change)
+        change->override = index + 1;
 }
 
-void rerun_list_far_waits(const rerun_subject *x, rerun_candidates *out)
+rerun_end rerun_try_candidate(rerun_subject *x, rerun_change *change)
 {
-    const size_t moved = after_last_move(x->s, x->step);
-    out->n = 0;
-    for (size_t step = moved; step-- && !is_full(out);) {
-        const sim_verb verb = scenario_step_at(x->s, step).verb;
-        if (verb == SIM_VERB_ADVANCE && step + 1 < moved)
-            add_longer_waits(x, step, out);
-        if (!step || !moves_cluster(x->s, step) || verb == SIM_VERB_CONVERGE)
-            continue;
-        if (verb != SIM_VERB_SETTLE)
-            add_insertions(x, step, SIM_VERB_SETTLE, out);
-        add_insertions(x, step, SIM_VERB_CONVERGE, out);
-    }
+    const rerun_observation seen = rerun_try(x, change, x->seed);
+    if (change->move != RERUN_REMOVE || !seen.failed_repair.line ||
+        scenario_same_place(seen.failed_repair, x->line))
+        return seen.end;
+    assert(change->edits_n == 1);
+    change->edits[change->edits_n++] =
+        (scenario_edit){.op = SCENARIO_REMOVE, .at = seen.failed_repair};
+    return rerun_try(x, change, x->seed).end;
 }
 
-rerun_final_waits rerun_count_final_waits(const rerun_subject *x)
-{
-    rerun_final_waits waits = {0};
-    for (size_t next = x->step; (next = after_last_move(x->s, next)); next--) {
-        const scenario_step step = scenario_step_at(x->s, next - 1);
-        if (step.verb == SIM_VERB_HEARTBEAT)
-            waits.heartbeats++;
-        else if (step.verb == SIM_VERB_SETTLE)
-            waits.settles++;
-        else if (step.verb == SIM_VERB_CONVERGE)
-            waits.converges++;
-        else if (step.verb == SIM_VERB_ADVANCE)
-            waits.advanced_us += step.amount;
-        else
-            break;
-    }
-    return waits;
-}
-
-bool rerun_await_instead(const rerun_subject *x, rerun_change *out)
-{
-    sim_text line = {0};
-    *out = (rerun_change){.kind = TRACE_REMEDY_WAIT, .is_for_failed_line = true};
-    const bool exists = scenario_write_as_await(x->s, x->line, AMPLE_US, &line) &&
-                        rerun_add_edit(x->s, SCENARIO_REPLACE, x->line, line.at, out);
-    sim_text_free(&line);
-    return exists;
-}
-
-/* ---- faults ------------------------------------------------------------------------------ */
+/* ---- removals ---------------------------------------------------------------------------- */
 
 static bool calls_only_faults(const scenario *s, scenario_place call, size_t step)
 {
@@ -167,7 +109,8 @@ static bool calls_only_faults(const scenario *s, scenario_place call, size_t ste
         scenario_origin_of(s, step, &origin);
         if (!scenario_origin_has(&origin, call))
             break;
-        if (origin.role == SCENARIO_ROLE_OTHER || origin.role == SCENARIO_ROLE_EXPECT)
+        if (!rerun_may_remove(origin.role) && origin.role != SCENARIO_ROLE_REPAIR &&
+            origin.role != SCENARIO_ROLE_REMARK)
             return false;
     }
     return true;
@@ -181,77 +124,22 @@ static bool is_listed(const rerun_candidates *list, scenario_place at)
     return false;
 }
 
-/* The fault of `restart n2 wiped` is its last word. */
-static void add_plain_restart(const rerun_subject *x, scenario_place at, rerun_candidates *out)
+void rerun_list_removals(rerun_candidates *out)
 {
-    sim_text line = {0};
-    if (scenario_write_without_wiping(x->s, at, &line))
-        add(x, TRACE_REMEDY_COMMAND, SCENARIO_REPLACE, at, line.at, out);
-    sim_text_free(&line);
-}
-
-void rerun_list_removals(const rerun_subject *x, rerun_candidates *out)
-{
+    const rerun_subject *x = out->subject;
     scenario_origin origin;
     scenario_origin later = {0}; /* of the previous fault, whose calls have been examined */
-    out->n = 0;
-    for (size_t step = x->step; step-- && !is_full(out);) {
+    for (size_t step = x->step; step-- && !rerun_is_full(out);) {
         scenario_origin_of(x->s, step, &origin);
-        if (origin.role == SCENARIO_ROLE_REPAIR)
-            add_plain_restart(x, origin.lines[0].at, out);
-        if (origin.role != SCENARIO_ROLE_FAULT)
+        if (!rerun_may_remove(origin.role))
             continue;
         for (uint32_t i = origin.n; i--;) {
             const scenario_place at = origin.lines[i].at;
+            const rerun_idea idea = {RERUN_REMOVE, scenario_editor_line(&x->text, at), 0};
             if (!i || (origin.lines[i].is_call && !scenario_origin_has(&later, at) &&
                        !is_listed(out, at) && calls_only_faults(x->s, at, step)))
-                add(x, TRACE_REMEDY_COMMAND, SCENARIO_REMOVE, at, "", out);
+                rerun_offer(out, idea, SCENARIO_REMOVE, at, "");
         }
         later = origin;
     }
-}
-
-/* ---- options ----------------------------------------------------------------------------- */
-
-void rerun_list_fewer_options(const rerun_subject *x, rerun_candidates *out)
-{
-    out->n = 0;
-    for (uint32_t i = 0; i < x->over.options_n && !is_full(out); i++)
-        out->at[out->n++] = (rerun_change){.kind = TRACE_REMEDY_OPTION, .override = i + 1};
-    for (scenario_place at = {0}; !is_full(out) && scenario_next_place(x->s, &at);)
-        if (scenario_setting_at(x->s, at) == SCENARIO_SETS_OPTION)
-            add(x, TRACE_REMEDY_OPTION, SCENARIO_REMOVE, at, "", out);
-}
-
-static void add_option(const rerun_subject *x, const char *name, const char *value,
-                       rerun_candidates *out)
-{
-    char line[SCENARIO_EDIT_BYTES];
-    (void)snprintf(line, sizeof line, "option %s %s", name, value);
-    scenario_place at = {0};
-    while (scenario_next_place(x->s, &at)) {
-        if (scenario_sets_option(x->s, at, name)) {
-            add(x, TRACE_REMEDY_OPTION, SCENARIO_REPLACE, at, line, out);
-            return;
-        }
-    }
-    at = (scenario_place){0};
-    if (scenario_next_place(x->s, &at))
-        add(x, TRACE_REMEDY_OPTION, SCENARIO_INSERT, at, line, out);
-}
-
-/* Each of the first three also turns the disruption guard on, so only the first that works is
- * reported. */
-void rerun_list_more_options(const rerun_subject *x, rerun_candidates *out)
-{
-    const sim_options *o = &scenario_config(x->s)->options;
-    out->n = 0;
-    if (!o->pre_vote)
-        add_option(x, "pre_vote", "on", out);
-    if (!o->check_quorum)
-        add_option(x, "check_quorum", "on", out);
-    if (!o->lease_reads)
-        add_option(x, "lease_reads", "on", out);
-    if (o->disruption_guard == SIM_AUTO && (o->pre_vote || o->check_quorum || o->lease_reads))
-        add_option(x, "disruption_guard", "off", out);
 }

@@ -7,6 +7,9 @@
  * "The line holds" means that the run passes the last execution of that line, and everything
  * before it.  The result depends only on the scenario, the overrides and the engine.
  *
+ * A repair should keep the author's story.  So the report prefers a missing step to another
+ * argument, and names the removal of a fault last: that tells the cause more than it repairs.
+ *
  * Many changes make a line hold without being its reason, so there are guards:
  *
  * - If the line holds without a planted bug, or on the built-in core, no edit is tried.  Any
@@ -18,7 +21,7 @@
  * The engine runs in the caller's process.  tools/run/isolated_reruns.h survives its crash. */
 #ifndef SCENARIOS_RUN_RERUNS_RERUNS_H
 #define SCENARIOS_RUN_RERUNS_RERUNS_H
-#include "scenarios/lang/edits.h"
+#include "scenarios/lang/editor.h"
 #include "traces/model/reruns.h"
 
 /* The budget for one failure. */
@@ -27,6 +30,7 @@ enum {
     RERUN_EVENTS_MAX = 1000000,
     RERUN_LIBRARY_EVENT_COST = 10, /* an event of a library counts as so many */
     RERUN_SEEDS_MAX = 6,           /* with which a change is confirmed */
+    RERUN_CHANGES_MAX = 14,
 };
 
 typedef struct rerun_cost {
@@ -34,15 +38,40 @@ typedef struct rerun_cost {
     bool hung; /* that takes the engine's whole timeout, so no further rerun begins */
 } rerun_cost;
 
+/* What a change does, in the order of the report. */
+typedef enum rerun_move {
+    RERUN_NO_EDIT, /* another engine or seed, or no planted bug */
+    /* A missing step. */
+    RERUN_END_BEFORE_NEXT,
+    RERUN_END_FAULT,
+    RERUN_ELECT,
+    RERUN_AWAIT_LEADER,
+    RERUN_SETTLE,
+    RERUN_CONVERGE,
+    RERUN_WAIT_LONGER,
+    RERUN_AWAIT,
+    RERUN_LET_TIME_FLOW,
+    /* Another argument. */
+    RERUN_ASK_ANOTHER,
+    RERUN_OTHER_THAN,
+    RERUN_DROP_PART,
+    RERUN_OTHER_VALUE,
+    RERUN_FEWER_OPTIONS,
+    RERUN_MORE_OPTIONS,
+    RERUN_OTHER_DURATION,
+    /* A fault less. */
+    RERUN_REMOVE,
+} rerun_move;
+
 /* One change, in a form that can be applied. */
 typedef struct rerun_change {
     trace_remedy_kind kind;
+    rerun_move move;
+    uint64_t likeness;      /* equal for the same idea in two versions of a scenario */
     scenario_edit edits[2]; /* the second removes the repair of a removed fault */
     uint32_t edits_n;
-    char commands[2][32];    /* the first word of the line at each edit */
-    uint32_t override;       /* 1 + the index of an overridden option that is left out, or 0 */
-    bool is_for_failed_line; /* the first edit is at the failed line */
-    uint64_t seed;           /* of TRACE_REMEDY_SEED */
+    uint32_t override; /* 1 + the index of an overridden option that is left out, or 0 */
+    uint64_t seed;     /* of TRACE_REMEDY_SEED */
     uint64_t seeds[RERUN_SEEDS_MAX]; /* other seeds with which it has worked too */
     uint32_t seeds_n;
 } rerun_change;
@@ -55,7 +84,8 @@ typedef struct rerun_final_waits {
 
 typedef struct rerun_result { /* plain data */
     trace_reruns report;
-    rerun_change changes[TRACE_REMEDIES_MAX]; /* parallel to those of the report */
+    rerun_change changes[RERUN_CHANGES_MAX]; /* all that work, also beyond the report's room */
+    uint32_t changes_n;
     rerun_cost cost;
     rerun_final_waits final_waits;
     bool has_failed_line; /* the unchanged scenario has failed at a line that has reruns */
@@ -66,9 +96,9 @@ typedef struct rerun_result { /* plain data */
 /* False if the run has not ended at a failed line: it has passed, has violated an invariant, or
  * its engine has broken. */
 bool rerun_applies(const scenario_outcome *outcome);
-/* Finds the changes for the first failed `expect`, `await`, `never`, `settle until`, `converge`
- * or `elect`.  It finds none for another failure, or if the engine is not deterministic.  *out
- * is valid whenever the engine is called, so in shared memory it outlives a crash. */
+/* Finds the changes for the first failed line.  It finds none for another failure, or if the
+ * engine is not deterministic.  *out is valid whenever the engine is called, so in shared
+ * memory it outlives a crash. */
 void rerun_find(const scenario *s, const scenario_overrides *over, uint64_t events_max,
                 rerun_result *out);
 /* Whether each change that was found for a longer scenario also makes the failed line of this

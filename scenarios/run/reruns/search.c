@@ -1,6 +1,5 @@
 /* search.c - the order of the reruns, their guards, and the choice of three changes. */
-#include "scenarios/lang/stepper.h"
-#include "scenarios/run/reruns/trial.h"
+#include "scenarios/run/reruns/candidates.h"
 #include "sim/base/memory.h"
 
 #include <assert.h>
@@ -12,66 +11,71 @@ enum {
     IDLE_SEEDS = 12,       /* with which the removal of an idle fault must not help */
     SEEDS_SHARE = 3,       /* of the events may go into these */
     FAILING_SEEDS_MIN = 3, /* with fewer, an edit that works cannot be told from luck */
-    FOUND_MAX = 2 + 2 * TRACE_REMEDIES_MAX,
+    RESERVED_RUNS = 60,    /* of the budget, for the removals and the idle faults */
 };
-
-typedef struct found_change {
-    rerun_change change;
-    rerun_seed_tally seeds;
-} found_change;
 
 typedef struct search {
     rerun_subject subject;
     rerun_result *out;
-    found_change found[FOUND_MAX];
-    uint32_t found_n;
-    uint64_t failing_seeds[RERUN_SEEDS_MAX]; /* others with which the same line fails */
+    rerun_seed_tally tallies[RERUN_CHANGES_MAX]; /* parallel to its changes */
+    uint64_t failing_seeds[RERUN_SEEDS_MAX];     /* others with which the same line fails */
     uint32_t failing_seeds_n;
     bool holds_with_other_seeds;
+    bool await_holds; /* the failed `expect`, as an `await` */
+    uint64_t reserved_runs;
     rerun_candidates list;
     rerun_candidates idle; /* removals after which the line fails in the same way */
 } search;
 
 /* ---- the result -------------------------------------------------------------------------- */
 
-static uint32_t count_found(const search *s, trace_remedy_kind kind, uint32_t before)
+static uint32_t count_before(const search *s, trace_remedy_kind kind, uint32_t before)
 {
     uint32_t n = 0;
     for (uint32_t i = 0; i < before; i++)
-        n += s->found[i].change.kind == kind;
+        n += s->out->changes[i].kind == kind;
     return n;
+}
+
+static uint32_t count_found(const search *s, trace_remedy_kind kind)
+{
+    return count_before(s, kind, s->out->changes_n);
 }
 
 /* The first change of each kind is chosen before any second one. */
 static void publish(search *s)
 {
-    bool is_chosen[FOUND_MAX] = {0};
+    rerun_result *out = s->out;
+    bool is_chosen[RERUN_CHANGES_MAX] = {0};
     uint32_t n = 0;
     for (uint32_t rank = 0; rank < TRACE_REMEDIES_MAX; rank++) {
-        for (uint32_t i = 0; i < s->found_n && n < TRACE_REMEDIES_MAX; i++) {
-            if (count_found(s, s->found[i].change.kind, i) == rank) {
+        for (uint32_t i = 0; i < out->changes_n && n < TRACE_REMEDIES_MAX; i++) {
+            if (count_before(s, out->changes[i].kind, i) == rank) {
                 is_chosen[i] = true;
                 n++;
             }
         }
     }
     n = 0;
-    for (trace_remedy_kind kind = 0; kind <= TRACE_REMEDY_OPTION; kind++) {
-        for (uint32_t i = 0; i < s->found_n; i++) {
-            const found_change *f = &s->found[i];
-            if (!is_chosen[i] || f->change.kind != kind)
-                continue;
-            s->out->changes[n] = f->change;
-            rerun_describe(&s->subject, &f->change, &f->seeds, &s->out->report.changes[n++]);
-        }
-    }
-    s->out->report.changes_n = n;
+    for (uint32_t i = 0; i < out->changes_n; i++)
+        if (is_chosen[i])
+            rerun_describe(&s->subject, &out->changes[i], &s->tallies[i],
+                           &out->report.changes[n++]);
+    out->report.changes_n = n;
 }
 
+/* Keeps the changes in the order of their moves. */
 static void add_found(search *s, const rerun_change *change, rerun_seed_tally seeds)
 {
-    assert(s->found_n < FOUND_MAX);
-    s->found[s->found_n++] = (found_change){*change, seeds};
+    rerun_result *out = s->out;
+    assert(out->changes_n < RERUN_CHANGES_MAX);
+    uint32_t at = out->changes_n++;
+    for (; at && out->changes[at - 1].move > change->move; at--) {
+        out->changes[at] = out->changes[at - 1];
+        s->tallies[at] = s->tallies[at - 1];
+    }
+    out->changes[at] = *change;
+    s->tallies[at] = seeds;
     publish(s);
 }
 
@@ -145,8 +149,7 @@ static void try_seeds(search *s)
  * however rarely it is needed. */
 static bool confirm(search *s, rerun_change *change)
 {
-    const bool adds_time =
-        change->kind == TRACE_REMEDY_WAIT && change->edits[0].op == SCENARIO_REPLACE;
+    const bool adds_time = change->move == RERUN_WAIT_LONGER || change->move == RERUN_AWAIT;
     if (s->holds_with_other_seeds && s->failing_seeds_n < FAILING_SEEDS_MIN && !adds_time)
         return false;
     for (uint32_t i = 0; i < s->failing_seeds_n; i++)
@@ -158,25 +161,54 @@ static bool confirm(search *s, rerun_change *change)
     return true;
 }
 
-/* Whether a rerun can give the failed line more time.  `settle until` and `elect` take none. */
-static bool can_try_time(const rerun_subject *x)
+static rerun_candidates *list(search *s, rerun_lister *lister)
 {
-    rerun_change await;
-    return rerun_await_instead(x, &await) ||
-           scenario_step_at(x->s, x->step).verb == SIM_VERB_AWAIT;
+    s->list.n = 0;
+    lister(&s->list);
+    return &s->list;
 }
 
-/* Stops at the first change of the list that works.  Returns whether there is one.  Clears
- * *all_fail unless the line was seen to fail with each. */
-static bool try_list(search *s, bool *all_fail)
+/* A later `heal` would also end the second of two partitions, and is no better. */
+static bool is_found(const search *s, const rerun_change *change)
 {
-    for (uint32_t i = 0; i < s->list.n; i++) {
-        const rerun_end end = rerun_try(&s->subject, &s->list.at[i], s->subject.seed).end;
-        *all_fail &= end != RERUN_HOLDS && end != RERUN_UNKNOWN;
-        if (end == RERUN_HOLDS && confirm(s, &s->list.at[i]))
+    for (const rerun_change *c = s->out->changes; c < s->out->changes + s->out->changes_n; c++)
+        if (c->kind == TRACE_REMEDY_STEP && strcmp(c->edits->text, change->edits->text) == 0)
+            return true;
+    return false;
+}
+
+/* Stops at the first change of the list that works.  Returns whether there is one. */
+static bool try_list(search *s, rerun_lister *lister)
+{
+    rerun_subject *x = &s->subject;
+    for (rerun_change *change = list(s, lister)->at; change < s->list.at + s->list.n;
+         change++) {
+        if (x->cost->runs + s->reserved_runs >= RERUN_RUNS_MAX)
+            break;
+        if (!is_found(s, change) && rerun_try_candidate(x, change) == RERUN_HOLDS &&
+            confirm(s, change))
             return true;
     }
     return false;
+}
+
+/* Tries the waits at the failed line, and stops at the first that works.  A report must not
+ * advise a wait in vain, so it learns whether each was seen to fail, even if it may not suggest
+ * them.  `settle until` and `elect` take no time, so more of it cannot be tried there. */
+static void try_near_waits(search *s, bool suggests)
+{
+    rerun_subject *x = &s->subject;
+    const scenario_step failed = scenario_step_at(x->s, x->step);
+    bool all_fail = failed.awaits || list(s, rerun_list_await)->n;
+    rerun_list_await(list(s, rerun_list_near_waits));
+    for (rerun_change *change = s->list.at; change < s->list.at + s->list.n; change++) {
+        const rerun_end end = rerun_try_candidate(x, change);
+        all_fail &= end != RERUN_HOLDS && end != RERUN_UNKNOWN;
+        s->await_holds = end == RERUN_HOLDS && change->move == RERUN_AWAIT;
+        if (suggests ? end == RERUN_HOLDS && !s->await_holds && confirm(s, change) : !all_fail)
+            break;
+    }
+    s->out->report.waiting_is_useless = all_fail;
 }
 
 /* Whether the line is part of a call whose removal has been found already. */
@@ -185,9 +217,8 @@ static bool is_in_found_call(const search *s, scenario_place at)
     scenario_origin origin = {0};
     for (size_t step = s->subject.step; step-- && !scenario_origin_has(&origin, at);)
         scenario_origin_of(s->subject.s, step, &origin);
-    for (const found_change *f = s->found; f < s->found + s->found_n; f++)
-        if (f->change.kind == TRACE_REMEDY_COMMAND &&
-            scenario_origin_has(&origin, f->change.edits[0].at))
+    for (const rerun_change *c = s->out->changes; c < s->out->changes + s->out->changes_n; c++)
+        if (c->move == RERUN_REMOVE && scenario_origin_has(&origin, c->edits[0].at))
             return true;
     return false;
 }
@@ -195,60 +226,42 @@ static bool is_in_found_call(const search *s, scenario_place at)
 /* Collects the idle removals, and if `suggests` is set, also those that work. */
 static void try_removals(search *s, bool suggests)
 {
-    rerun_subject *x = &s->subject;
-    rerun_list_removals(x, &s->list);
+    list(s, rerun_list_removals);
     for (rerun_change *change = s->list.at; change < s->list.at + s->list.n; change++) {
-        rerun_observation seen = rerun_try(x, change, x->seed);
-        if (seen.failed_repair.line && change->edits[0].op == SCENARIO_REMOVE) {
-            rerun_add_edit(x->s, SCENARIO_REMOVE, seen.failed_repair, "", change);
-            seen = rerun_try(x, change, x->seed);
-        }
-        if (seen.end == RERUN_SAME && change->edits[0].op == SCENARIO_REMOVE)
+        const rerun_end end = rerun_try_candidate(&s->subject, change);
+        if (end == RERUN_SAME)
             s->idle.at[s->idle.n++] = *change;
-        if (suggests && seen.end == RERUN_HOLDS &&
-            count_found(s, TRACE_REMEDY_COMMAND, s->found_n) < TRACE_REMEDIES_MAX &&
+        if (suggests && end == RERUN_HOLDS &&
+            count_found(s, TRACE_REMEDY_COMMAND) < TRACE_REMEDIES_MAX &&
             !is_in_found_call(s, change->edits[0].at))
             confirm(s, change);
     }
 }
 
+/* The short lists come first, because the budget may not last for all.  The order of the report
+ * does not depend on this one. */
 static void try_edits(search *s)
 {
-    rerun_subject *x = &s->subject;
-    bool waits_fail = true;
-    bool ignored = true;
-    rerun_list_near_waits(x, &s->list);
-    bool has_wait = try_list(s, &waits_fail);
+    try_near_waits(s, true);
+    const bool has_near_wait = count_found(s, TRACE_REMEDY_WAIT);
+    s->reserved_runs = RESERVED_RUNS;
+    try_list(s, rerun_list_ends_before_next);
+    try_list(s, rerun_list_ends);
+    if (!has_near_wait && !count_found(s, TRACE_REMEDY_STEP))
+        try_list(s, rerun_list_elections);
+    const bool has_argument = try_list(s, rerun_list_arguments);
     try_removals(s, true);
-    rerun_list_fewer_options(x, &s->list);
-    try_list(s, &ignored);
-    rerun_list_more_options(x, &s->list);
-    try_list(s, &ignored);
-    if (!has_wait) {
-        rerun_list_far_waits(x, &s->list);
-        has_wait = try_list(s, &ignored);
-    }
-    s->list.n = rerun_await_instead(x, s->list.at) && (waits_fail || !has_wait);
-    if (has_wait && s->list.n)
-        waits_fail = rerun_fails_at_line(rerun_try(x, s->list.at, x->seed).end);
-    else
-        try_list(s, &waits_fail);
-    s->out->report.waiting_is_useless = waits_fail && can_try_time(x);
-}
-
-/* For a failure that no edit may hide, a report still must not advise a wait in vain. */
-static void judge_waiting(search *s)
-{
-    rerun_subject *x = &s->subject;
-    rerun_list_near_waits(x, &s->list);
-    if (s->list.n < RERUN_CANDIDATES_MAX)
-        s->list.n += rerun_await_instead(x, &s->list.at[s->list.n]);
-    bool all_fail = true;
-    for (uint32_t i = 0; all_fail && i < s->list.n; i++) {
-        const rerun_end end = rerun_try(x, &s->list.at[i], x->seed).end;
-        all_fail = end != RERUN_HOLDS && end != RERUN_UNKNOWN;
-    }
-    s->out->report.waiting_is_useless = all_fail && can_try_time(x);
+    s->reserved_runs = s->idle.n ? RESERVED_RUNS / 3 : 0;
+    if (!try_list(s, rerun_list_other_values))
+        try_list(s, rerun_list_fewer_options);
+    try_list(s, rerun_list_more_options);
+    if (!has_near_wait && !try_list(s, rerun_list_far_waits) && s->await_holds)
+        try_list(s, rerun_list_await);
+    if (has_argument) /* more or less time would only be a vaguer way to the same end */
+        return;
+    if (!count_found(s, TRACE_REMEDY_WAIT) && !count_found(s, TRACE_REMEDY_STEP))
+        try_list(s, rerun_list_pauses);
+    try_list(s, rerun_list_durations);
 }
 
 /* ---- faults without an effect ------------------------------------------------------------ */
@@ -292,17 +305,16 @@ static bool are_idle_together(search *s, uint32_t set)
     if (try_without(s, set, NULL) != RERUN_SAME || helps_with_other_seeds(s, set))
         return false;
     /* `check_quorum` deposes a leader only if that is cut off, so this cut does matter. */
-    for (const found_change *f = s->found; f < s->found + s->found_n; f++)
-        if (f->change.kind == TRACE_REMEDY_OPTION && f->change.edits_n &&
-            try_without(s, set, f->change.edits) != RERUN_HOLDS)
+    for (const rerun_change *c = s->out->changes; c < s->out->changes + s->out->changes_n; c++)
+        if (c->kind == TRACE_REMEDY_OPTION && c->edits_n &&
+            try_without(s, set, c->edits) != RERUN_HOLDS)
             return false;
-    if (count_found(s, TRACE_REMEDY_WAIT, s->found_n))
+    if (count_found(s, TRACE_REMEDY_WAIT))
         return true;
     const scenario_edit settle = {SCENARIO_INSERT, s->subject.line, "settle"};
-    rerun_change await;
     return rerun_fails_at_line(try_without(s, set, &settle)) &&
-           (!rerun_await_instead(&s->subject, &await) ||
-            rerun_fails_at_line(try_without(s, set, await.edits)));
+           (!list(s, rerun_list_await)->n ||
+            rerun_fails_at_line(try_without(s, set, s->list.at->edits)));
 }
 
 static uint32_t find_idle_set(search *s)
@@ -343,7 +355,7 @@ static void report_idle_faults(search *s)
     for (int pass = 0; set && pass < 2; pass++) {
         for (size_t step = 0; step < s->subject.step; step++) {
             scenario_origin_of(s->subject.s, step, &origin);
-            if (origin.role != SCENARIO_ROLE_FAULT || is_removed(s, set, &origin) == (pass > 0))
+            if (!rerun_may_remove(origin.role) || is_removed(s, set, &origin) == (pass > 0))
                 continue;
             const uint32_t at = index_of_line(report, origin.event_line);
             if (!pass && at == report->idle_faults_n && at < TRACE_IDLE_FAULTS_MAX)
@@ -368,7 +380,7 @@ static void try_all(search *s)
         try_seeds(s);
     /* If the built-in core cannot run the scenario, an edit may hide a bug just as well. */
     if (control == RERUN_HOLDS || control == RERUN_UNKNOWN) {
-        judge_waiting(s);
+        try_near_waits(s, false);
         try_removals(s, false);
     } else {
         try_edits(s);
@@ -382,6 +394,7 @@ void rerun_find(const scenario *s, const scenario_overrides *over, uint64_t even
     memset(out, 0, sizeof *out);
     search *state = sim_alloc(sizeof *state);
     state->out = out;
+    state->list.subject = &state->subject;
     out->has_failed_line = rerun_begin(&state->subject, s, over, events_max, &out->cost);
     out->digest = state->subject.digest;
     out->events = state->subject.events;
@@ -389,5 +402,6 @@ void rerun_find(const scenario *s, const scenario_overrides *over, uint64_t even
         out->final_waits = rerun_count_final_waits(&state->subject);
         try_all(state);
     }
+    rerun_finish(&state->subject);
     free(state);
 }

@@ -22,15 +22,39 @@ typedef struct watcher {
     volatile bool stop;
     rerun_observation seen;
     uint32_t winners_n;
+    rerun_moment *moments; /* gets them, or is NULL */
 } watcher;
 
 static void watch(void *self, const sim_event *e)
 {
     watcher *w = self;
     w->stop = ++w->events >= w->events_max;
-    if (e->kind == SIM_EVENT_ROLE && e->as.role.to == SIM_LEADER &&
-        w->winners_n < RERUN_WINNERS_MAX)
+    if (e->kind != SIM_EVENT_ROLE || e->as.role.to != SIM_LEADER)
+        return;
+    w->seen.leaders |= sim_one(e->node);
+    if (w->winners_n < RERUN_WINNERS_MAX)
         w->seen.winners[w->winners_n++] = e->node;
+}
+
+static rerun_moment moment_of(const sim *t, const watcher *w)
+{
+    const sim_set all = sim_first_nodes(sim_nodes(t));
+    rerun_moment moment = {.has_had_leader = w->seen.leaders != 0};
+    sim_set led = 0;
+    for (sim_id id = 0; (id = sim_next(all, id));) {
+        const sim_lifecycle lifecycle = sim_lifecycle_of(t, id);
+        moment.leaderless |= lifecycle == SIM_UP ? sim_one(id) : 0;
+        moment.down |= lifecycle == SIM_CRASHED ? sim_one(id) : 0;
+        if (lifecycle == SIM_CRASHED || sim_view_of(t, id)->role != SIM_LEADER)
+            continue;
+        if (!moment.leader || sim_view_of(t, id)->term > sim_view_of(t, moment.leader)->term)
+            moment.leader = id;
+        for (sim_id other = 0; lifecycle == SIM_UP && (other = sim_next(all, other));)
+            if (other == id || (sim_reachable(t, id, other) && sim_reachable(t, other, id)))
+                led |= sim_one(other);
+    }
+    moment.leaderless &= ~led;
+    return moment;
 }
 
 /* How a run of the first steps has ended. */
@@ -64,8 +88,12 @@ static void run_steps(const scenario *s, sim *cluster, size_t steps_n, watcher *
 {
     scenario_outcome outcome;
     scenario_stepper *stepper = scenario_stepper_new(s, cluster, &w->stop, false, &outcome);
-    while (stepper && out->step < steps_n && scenario_stepper_run(stepper, out->step))
-        out->step++;
+    for (; stepper && out->step < steps_n; out->step++) {
+        if (w->moments)
+            w->moments[out->step % RERUN_MOMENTS_MAX] = moment_of(cluster, w);
+        if (!scenario_stepper_run(stepper, out->step))
+            break;
+    }
     out->is_known =
         outcome.result != SCENARIO_STOPPED && !outcome.engine_failed && !outcome.not_applicable;
     /* An expected violation ends the run early, and only the scenario's last line expects it.
@@ -125,7 +153,7 @@ bool rerun_begin(rerun_subject *out, const scenario *s, const scenario_overrides
     out->over.library_observer = (sim_library_observer){0};
     if (scenario_config(s)->engine->unrepeatable)
         return false;
-    watcher w = {.seen.end = RERUN_SAME};
+    watcher w = {.seen.end = RERUN_SAME, .moments = out->moments};
     const ending end = run_charged(out, s, out->over, scenario_steps_n(s), &w);
     if (!end.has_failed_line)
         return false;
@@ -136,9 +164,19 @@ bool rerun_begin(rerun_subject *out, const scenario *s, const scenario_overrides
     out->digest = end.digest;
     out->events = w.events;
     out->run_events_max = RUN_EVENTS_FACTOR * w.events + RUN_EVENTS_EXTRA;
-    const scenario_step step = scenario_step_at(s, end.step);
-    return step.has_condition || step.kind == SCENARIO_STEP_ELECT ||
-           step.kind == SCENARIO_STEP_CONVERGE;
+    scenario_editor_open(&out->text, s);
+    return true;
+}
+
+void rerun_finish(rerun_subject *x)
+{
+    scenario_editor_free(&x->text);
+}
+
+const rerun_moment *rerun_moment_at(const rerun_subject *x, size_t step)
+{
+    assert(step <= x->step);
+    return x->step - step < RERUN_MOMENTS_MAX ? &x->moments[step % RERUN_MOMENTS_MAX] : NULL;
 }
 
 bool rerun_has_planted_bugs(const rerun_subject *x)
@@ -208,25 +246,21 @@ rerun_end rerun_try_edits(rerun_subject *x, const scenario_edit *edits, size_t n
     return run_edited(x, edits, n, scenario_config(x->s)->engine, &x->over).end;
 }
 
-/* The built-in core has neither a library's name nor its modes. */
-static bool must_go(const scenario *s, scenario_place at, trace_remedy_kind kind)
+/* The built-in core has neither a library's name nor its modes.  The caller frees the result.
+ */
+static scenario_edit *list_what_must_go(const scenario_editor *text, trace_remedy_kind kind,
+                                        size_t *n)
 {
-    const scenario_setting setting = scenario_setting_at(s, at);
-    return setting == SCENARIO_SETS_BUG ||
-           (kind == TRACE_REMEDY_ENGINE &&
-            (setting == SCENARIO_SETS_ENGINE || setting == SCENARIO_SETS_MODES));
-}
-
-/* The caller frees the result. */
-static scenario_edit *list_what_must_go(const scenario *s, trace_remedy_kind kind, size_t *n)
-{
+    const uint32_t classes =
+        SCENARIO_PLANTS_BUG |
+        (kind == TRACE_REMEDY_ENGINE ? SCENARIO_NAMES_ENGINE | SCENARIO_SETS_MODES : 0U);
     scenario_edit *edits = NULL;
     size_t capacity = 0;
     *n = 0;
-    for (scenario_place at = {0}; scenario_next_place(s, &at);) {
-        if (must_go(s, at, kind)) {
+    for (const scenario_parsed_line *line = text->lines; line < text->lines + text->n; line++) {
+        if (line->head.classes & classes) {
             edits = sim_grow(edits, &capacity, *n + 1, sizeof *edits);
-            edits[(*n)++] = (scenario_edit){.op = SCENARIO_REMOVE, .at = at};
+            edits[(*n)++] = (scenario_edit){.op = SCENARIO_REMOVE, .at = line->place};
         }
     }
     return edits;
@@ -253,7 +287,7 @@ static rerun_observation run_other_engine(rerun_subject *x, trace_remedy_kind ki
                                           scenario_overrides over)
 {
     size_t n;
-    scenario_edit *edits = list_what_must_go(x->s, kind, &n);
+    scenario_edit *edits = list_what_must_go(&x->text, kind, &n);
     over.bugs_n = 0;
     const sim_engine *engine =
         kind == TRACE_REMEDY_ENGINE ? &sim_engine_native : scenario_config(x->s)->engine;
@@ -267,7 +301,10 @@ bool rerun_core_fails_alike(const scenario *s, const scenario_overrides *over,
 {
     assert(violation->ending == SCENARIO_VIOLATION);
     size_t n;
-    scenario_edit *edits = list_what_must_go(s, TRACE_REMEDY_ENGINE, &n);
+    scenario_editor text = {0};
+    scenario_editor_open(&text, s);
+    scenario_edit *edits = list_what_must_go(&text, TRACE_REMEDY_ENGINE, &n);
+    scenario_editor_free(&text);
     scenario *on_core = scenario_edited(s, edits, n, &sim_engine_native);
     watcher w = {.events_max = RUN_EVENTS_FACTOR * events + RUN_EVENTS_EXTRA};
     const sim_observer observer = {watch, &w};

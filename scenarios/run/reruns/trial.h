@@ -1,11 +1,11 @@
-/* trial.h - what the files of the reruns share: one changed run, and the changes to try. */
+/* trial.h - what the files of the reruns share: one changed run, and its words. */
 #ifndef SCENARIOS_RUN_RERUNS_TRIAL_H
 #define SCENARIOS_RUN_RERUNS_TRIAL_H
 #include "scenarios/run/reruns/reruns.h"
 
 /* ---- trial.c ----------------------------------------------------------------------------- */
 
-enum { RERUN_WINNERS_MAX = 4 };
+enum { RERUN_WINNERS_MAX = 4, RERUN_MOMENTS_MAX = 64 };
 
 typedef enum rerun_end {
     RERUN_UNKNOWN,   /* it cannot run, its engine has broken, or the budget is spent */
@@ -19,6 +19,7 @@ typedef struct rerun_observation {
     rerun_end end;
     scenario_place failed_repair;      /* the line that has failed, if it is a repair */
     sim_id winners[RERUN_WINNERS_MAX]; /* of the first elections; 0: there was none */
+    sim_set leaders;                   /* of any election */
 } rerun_observation;
 
 static inline bool rerun_fails_at_line(rerun_end end)
@@ -26,23 +27,37 @@ static inline bool rerun_fails_at_line(rerun_end end)
     return end == RERUN_SAME || end == RERUN_AT_LINE;
 }
 
+/* The cluster before a step of the unchanged run. */
+typedef struct rerun_moment {
+    sim_id leader;      /* what that selector means, or 0 */
+    sim_set leaderless; /* running nodes that have no running leader within reach */
+    sim_set down;
+    bool has_had_leader;
+} rerun_moment;
+
 /* A failed scenario, and the budget for its reruns. */
 typedef struct rerun_subject {
     const scenario *s;
+    scenario_editor text;
     scenario_overrides over; /* without observers */
     uint64_t seed;
     size_t step;         /* that fails */
     scenario_place line; /* of that step */
     uint64_t failure;    /* a hash of how it fails */
     rerun_observation unchanged;
-    uint64_t digest, events;             /* of the unchanged run */
-    uint64_t events_max, run_events_max; /* of all reruns, and of a single one */
+    rerun_moment moments[RERUN_MOMENTS_MAX]; /* a ring of the last steps */
+    uint64_t digest, events;                 /* of the unchanged run */
+    uint64_t events_max, run_events_max;     /* of all reruns, and of a single one */
     rerun_cost *cost;
 } rerun_subject;
 
-/* Runs the scenario unchanged.  False: it does not fail at a line that has reruns. */
+/* Runs the scenario unchanged.  False: it does not fail at a line.  Either way,
+ * rerun_finish() follows. */
 bool rerun_begin(rerun_subject *out, const scenario *s, const scenario_overrides *over,
                  uint64_t events_max, rerun_cost *cost);
+void rerun_finish(rerun_subject *x);
+/* NULL if the step is too far before the failed one. */
+const rerun_moment *rerun_moment_at(const rerun_subject *x, size_t step);
 bool rerun_has_budget(const rerun_subject *x);
 bool rerun_has_planted_bugs(const rerun_subject *x);
 /* Runs it with a change and a seed.  A change of the kind TRACE_REMEDY_SEED changes nothing
@@ -50,32 +65,6 @@ bool rerun_has_planted_bugs(const rerun_subject *x);
 rerun_observation rerun_try(rerun_subject *x, const rerun_change *change, uint64_t seed);
 /* Runs it with any number of edits, and its own seed. */
 rerun_end rerun_try_edits(rerun_subject *x, const scenario_edit *edits, size_t n);
-
-/* ---- candidates.c ------------------------------------------------------------------------ */
-
-enum { RERUN_CANDIDATES_MAX = 32 };
-
-/* The most likely changes come first, and those that find no room are not tried. */
-typedef struct rerun_candidates {
-    rerun_change at[RERUN_CANDIDATES_MAX];
-    uint32_t n;
-} rerun_candidates;
-
-/* Waits just before the failed line, or in it. */
-void rerun_list_near_waits(const rerun_subject *x, rerun_candidates *out);
-/* Waits at earlier lines. */
-void rerun_list_far_waits(const rerun_subject *x, rerun_candidates *out);
-rerun_final_waits rerun_count_final_waits(const rerun_subject *x);
-/* The failed `expect` as an `await`.  False: the line is something else. */
-bool rerun_await_instead(const rerun_subject *x, rerun_change *out);
-/* Removals of faults, the latest first.  The call of a definition that has nothing but faults
- * comes before its lines. */
-void rerun_list_removals(const rerun_subject *x, rerun_candidates *out);
-void rerun_list_fewer_options(const rerun_subject *x, rerun_candidates *out);
-void rerun_list_more_options(const rerun_subject *x, rerun_candidates *out);
-/* Adds an edit to a change.  False: the text is too long. */
-bool rerun_add_edit(const scenario *s, scenario_edit_op op, scenario_place at, const char *text,
-                    rerun_change *change);
 
 /* ---- words.c ----------------------------------------------------------------------------- */
 

@@ -27,29 +27,31 @@ static void put_place(const scenario *s, scenario_place at, sim_text *out)
         sim_text_format(out, " of %s", files[at.file].path);
 }
 
-static void put_removal(const scenario *s, scenario_place at, sim_text *out)
+static void put_removal(const rerun_subject *x, scenario_place at, sim_text *out)
 {
+    const scenario_parsed_line *removed = scenario_editor_line(&x->text, at);
+    const scenario_span words = scenario_words(removed, 0, removed->words_n);
     sim_text line = {0};
-    scenario_write_line(s, at, &line);
+    sim_text_add(&line, words.at, words.len);
     shorten(&line, QUOTED_BYTES_MAX);
     sim_text_put(out, "without ");
-    put_place(s, at, out);
+    put_place(x->s, at, out);
     sim_text_format(out, ": %s", line.at);
     sim_text_free(&line);
 }
 
-static void put_edit(const scenario *s, trace_remedy_kind kind, const scenario_edit *edit,
+static void put_edit(const rerun_subject *x, trace_remedy_kind kind, const scenario_edit *edit,
                      sim_text *out)
 {
     if (edit->op == SCENARIO_REMOVE) {
-        put_removal(s, edit->at, out);
+        put_removal(x, edit->at, out);
         return;
     }
     sim_text_format(out, "with `%s`", edit->text);
     if (edit->op == SCENARIO_INSERT && kind == TRACE_REMEDY_OPTION)
         return; /* it may stand anywhere in the set-up */
     sim_text_put(out, edit->op == SCENARIO_INSERT ? " before " : " in place of ");
-    put_place(s, edit->at, out);
+    put_place(x->s, edit->at, out);
 }
 
 static void put_engine(const rerun_seed_tally *seeds, sim_text *out)
@@ -82,7 +84,7 @@ static void put_change(const rerun_subject *x, const rerun_change *change,
         sim_text_format(out, "without `--option %s`", x->over.options[change->override - 1]);
     for (uint32_t i = 0; i < change->edits_n; i++) {
         sim_text_put(out, i ? ", and " : "");
-        put_edit(x->s, change->kind, &change->edits[i], out);
+        put_edit(x, change->kind, &change->edits[i], out);
     }
 }
 

@@ -64,7 +64,9 @@ START_TEST(a_spent_budget_claims_nothing)
     for (uint64_t events_max = 8; events_max < whole.cost.events / 2; events_max *= 2) {
         const rerun_result found = find(text, events_max);
         ck_assert_uint_le(found.cost.events, events_max + whole.events);
-        ck_assert(!found.report.waiting_is_useless && !found.report.idle_faults_n);
+        ck_assert(!found.report.idle_faults_n);
+        ck_assert(!found.report.waiting_is_useless ||
+                  found.cost.runs > 3); /* it saw each fail */
     }
 }
 END_TEST
@@ -72,7 +74,8 @@ END_TEST
 START_TEST(other_failures_get_no_reruns)
 {
     ck_assert_uint_eq(find("cluster 3\nelect n1\n", RERUN_EVENTS_MAX).cost.runs, 1);
-    ck_assert_uint_eq(find("cluster 3\ndeliver\n", RERUN_EVENTS_MAX).cost.runs, 1);
+    const char *endless = "cluster 3\noption settle_limit 1\ntimeout n1\nsettle\n";
+    ck_assert_uint_eq(find(endless, RERUN_EVENTS_MAX).cost.runs, 1);
 }
 END_TEST
 

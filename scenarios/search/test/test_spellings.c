@@ -88,7 +88,8 @@ static bool put_replaced(const char *line, sim_id node, const char *word, sim_te
 static void spell_with_selectors(const search_lines *lines, const leaders *all, sim_text *out)
 {
     for (size_t i = 0; i < lines->n; i++) {
-        const bool stays = search_line_is(lines->at[i], "await settle");
+        const bool stays = strstr(lines->at[i], "await ") == lines->at[i] ||
+                           strstr(lines->at[i], "settle") == lines->at[i];
         put_replaced(lines->at[i], stays ? 0 : all->at[i + 1], "leader", out);
     }
 }

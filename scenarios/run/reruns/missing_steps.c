@@ -1,0 +1,346 @@
+/* missing_steps.c - changes that add what the author has forgotten: the end of a fault, an
+ * election, deliveries or time. */
+#include "scenarios/run/reruns/candidates.h"
+#include "sim/base/hash.h"
+#include "sim/base/memory.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+static bool moves_cluster(const rerun_subject *x, size_t step)
+{
+    return scenario_step_at(x->s, step).kind != SCENARIO_STEP_OBSERVE;
+}
+
+/* 1 + the last step before this one that moves the cluster; 0: there is none. */
+static size_t after_last_move(const rerun_subject *x, size_t step)
+{
+    while (step && !moves_cluster(x, step - 1))
+        step--;
+    return step;
+}
+
+/* Before a call or a loop is better than inside, where it would apply to every round. */
+static void offer_before(rerun_candidates *out, rerun_idea idea, size_t step, const char *text)
+{
+    const rerun_subject *x = out->subject;
+    const size_t moved = after_last_move(x, step);
+    scenario_origin origin;
+    scenario_origin before = {0};
+    scenario_origin_of(x->s, step, &origin);
+    if (moved)
+        scenario_origin_of(x->s, moved - 1, &before);
+    for (uint32_t i = origin.n; i--;)
+        if (!i || !scenario_origin_has(&before, origin.lines[i].at))
+            rerun_offer(out, idea, SCENARIO_INSERT, origin.lines[i].at, text);
+}
+
+/* ---- the ends of faults ------------------------------------------------------------------ */
+
+enum { FAULTS_MAX = 16 };
+
+typedef struct fault {
+    size_t step;
+    size_t end; /* the step that undoes it in the words of its row, or else the failed one */
+    const scenario_parsed_line *line;
+    scenario_undo undos[SCENARIO_UNDOS_MAX];
+    uint32_t undos_n;
+    bool has_company; /* other faults or repairs may make its exact undo the wrong one */
+} fault;
+
+typedef struct faults {
+    fault at[FAULTS_MAX]; /* the latest first */
+    uint32_t n;
+} faults;
+
+static bool is_undone_by(const fault *f, const char *text)
+{
+    for (uint32_t i = 0; i < f->undos_n; i++)
+        if (strcmp(f->undos[i].text, text) == 0)
+            return true;
+    return false;
+}
+
+static const scenario_undo *wide_undo(const fault *f)
+{
+    for (uint32_t i = 0; i < f->undos_n; i++)
+        if (f->undos[i].is_wide)
+            return &f->undos[i];
+    return NULL;
+}
+
+static bool are_alike(const fault *a, const fault *b)
+{
+    return wide_undo(a) ? is_undone_by(b, wide_undo(a)->text)
+                        : a->line->head.command == b->line->head.command;
+}
+
+/* This only spares reruns.  To end a fault that has ended in other words fails, or does
+ * nothing.
+ */
+static void find_end(const rerun_subject *x, fault *f)
+{
+    const bool needs_each = f->undos_n > 1 && !wide_undo(f); /* a mended disk, and a restart */
+    for (f->end = f->step + 1; f->end < x->step; f->end++) {
+        const scenario_step step = scenario_step_at(x->s, f->end);
+        if (!needs_each && is_undone_by(f, step.text))
+            return;
+        f->has_company |= step.role == SCENARIO_ROLE_REPAIR;
+    }
+}
+
+/* The caller frees the result. */
+static faults *find_faults(const rerun_subject *x)
+{
+    faults *all = sim_alloc(sizeof *all);
+    for (size_t step = x->step; step-- > rerun_first_step(x) && all->n < FAULTS_MAX;) {
+        if (rerun_role_of(x, step) != SCENARIO_ROLE_FAULT)
+            continue;
+        fault *f = &all->at[all->n];
+        *f = (fault){.step = step, .line = rerun_line_of(x, step)};
+        f->undos_n = scenario_undos_of(x->s, step, f->line, f->undos);
+        if (!f->undos_n)
+            continue;
+        find_end(x, f);
+        for (fault *later = all->at; later < f; later++)
+            if (f->end > later->step && are_alike(f, later))
+                f->has_company = later->has_company = true;
+        all->n++;
+    }
+    return all;
+}
+
+static void offer_undos(rerun_candidates *out, rerun_idea idea, const fault *f, size_t step)
+{
+    const bool is_exact = !f->undos->is_wide && !(f->undos->has_selector && wide_undo(f));
+    for (const scenario_undo *undo = f->undos; undo < f->undos + f->undos_n; undo++) {
+        if (undo->is_wide ? is_exact && !f->has_company : !is_exact)
+            continue;
+        if (strcmp(undo->as_written, undo->text) != 0)
+            rerun_offer(out, idea, SCENARIO_INSERT, rerun_line_of(out->subject, step)->place,
+                        undo->as_written);
+        offer_before(out, idea, step, undo->text);
+    }
+}
+
+/* A fault that ends before anything else happens is as good as removed. */
+static bool has_had_effect(const rerun_subject *x, const fault *f, size_t step)
+{
+    for (size_t between = f->step + 1; between < step; between++)
+        if (rerun_role_of(x, between) != SCENARIO_ROLE_FAULT)
+            return true;
+    return false;
+}
+
+/* That has an effect at once: the node loses its memory. */
+static bool takes_node_down(const rerun_subject *x, const fault *f)
+{
+    const rerun_moment *before = rerun_moment_at(x, f->step);
+    return before && rerun_moment_at(x, f->step + 1)->down & ~before->down;
+}
+
+/* Each round of a loop ends its own fault. */
+static void offer_at_end_of_block(rerun_candidates *out, const fault *f)
+{
+    const scenario_parsed_line *end = f->line;
+    while (end->depth && end->depth >= f->line->depth)
+        end++;
+    if (end->head.role == SCENARIO_ROLE_END)
+        rerun_offer(out, (rerun_idea){RERUN_END_BEFORE_NEXT, f->line, 0}, SCENARIO_INSERT,
+                    end->place, f->undos->as_written);
+}
+
+void rerun_list_ends_before_next(rerun_candidates *out)
+{
+    faults *all = find_faults(out->subject);
+    for (const fault *next = all->at; next < all->at + all->n; next++) {
+        for (const fault *f = next + 1; f < all->at + all->n; f++) {
+            if (f->end <= next->step || !are_alike(f, next))
+                continue;
+            const char *name = next->line->head.command->name;
+            const rerun_idea idea = {RERUN_END_BEFORE_NEXT, f->line,
+                                     sim_hash_bytes(0, name, strlen(name))};
+            /* A fault without a target describes the whole cluster, so its author means it to
+             * replace the one before. */
+            if (f->line == next->line)
+                offer_at_end_of_block(out, f);
+            else if (f->undos->is_wide || has_had_effect(out->subject, f, next->step))
+                offer_undos(out, idea, f, next->step);
+        }
+    }
+    free(all);
+}
+
+void rerun_list_ends(rerun_candidates *out)
+{
+    const rerun_subject *x = out->subject;
+    faults *all = find_faults(x);
+    for (size_t step = x->step; step > rerun_first_step(x) && !rerun_is_full(out); step--) {
+        const bool is_last = step == x->step;
+        if (!is_last &&
+            (!moves_cluster(x, step) || rerun_role_of(x, step) == SCENARIO_ROLE_FAULT))
+            continue;
+        for (const fault *f = all->at; f < all->at + all->n; f++)
+            if (f->step < step && f->end == x->step &&
+                (has_had_effect(x, f, step) || (is_last && takes_node_down(x, f))))
+                offer_undos(out, (rerun_idea){RERUN_END_FAULT, f->line, 0}, f, step);
+    }
+    free(all);
+}
+
+/* ---- elections --------------------------------------------------------------------------- */
+
+static void offer_election(rerun_candidates *out, size_t step, sim_id node)
+{
+    const rerun_subject *x = out->subject;
+    const rerun_idea idea = {RERUN_ELECT, rerun_line_of(x, step), 0};
+    sim_text line = {0};
+    sim_text_format(&line, "elect %s", scenario_config(x->s)->names[node - 1]);
+    if (!rerun_moment_at(x, step)->has_had_leader)
+        offer_before(out, idea, 0, line.at);
+    offer_before(out, idea, step, line.at);
+    sim_text_free(&line);
+}
+
+/* The step goes to whichever node leads. */
+static void offer_any_leader(rerun_candidates *out, size_t step, const rerun_moment *moment)
+{
+    const rerun_subject *x = out->subject;
+    sim_text line = {0};
+    sim_text_put(&line, "await leader");
+    if (moment->leader)
+        sim_text_format(&line, " other than %s",
+                        scenario_config(x->s)->names[moment->leader - 1]);
+    sim_text_put(&line, " within " RERUN_AMPLE);
+    offer_before(out, (rerun_idea){RERUN_AWAIT_LEADER, rerun_line_of(x, step), 0}, step,
+                 line.at);
+    offer_election(out, step, sim_next(moment->leaderless, 0));
+    sim_text_free(&line);
+}
+
+void rerun_list_elections(rerun_candidates *out)
+{
+    const rerun_subject *x = out->subject;
+    for (size_t step = x->step + 1; step-- && rerun_moment_at(x, step);) {
+        const rerun_moment *moment = rerun_moment_at(x, step);
+        const scenario_parsed_line *line = rerun_line_of(x, step);
+        const scenario_role role = line->head.role;
+        const bool is_request = role == SCENARIO_ROLE_REQUEST || role == SCENARIO_ROLE_ADMIN;
+        if (!moment->leaderless || role == SCENARIO_ROLE_ELECTION ||
+            role == SCENARIO_ROLE_CHECKED_WAIT || (!is_request && step != x->step))
+            continue;
+        const bool is_check = role == SCENARIO_ROLE_EXPECT;
+        const scenario_part *named =
+            is_check ? scenario_find_overlap(line, SCENARIO_PART_NODE,
+                                             &(scenario_part){.end = line->words_n})
+                     : scenario_find_part(line, SCENARIO_PART_ASKED);
+        const sim_id node = named ? scenario_step_node(x->s, step, named->first) : 0;
+        if (sim_has(moment->leaderless, node))
+            offer_election(out, step, node);
+        else if (!node && !is_check)
+            offer_any_leader(out, step, moment);
+    }
+}
+
+/* ---- deliveries and time ----------------------------------------------------------------- */
+
+static void offer_delivery(rerun_candidates *out, size_t step, rerun_move move)
+{
+    const rerun_subject *x = out->subject;
+    const char *command = move == RERUN_SETTLE ? "settle" : "converge";
+    const size_t moved = after_last_move(x, step);
+    if (!moved || strcmp(scenario_step_at(x->s, moved - 1).text, command) != 0)
+        offer_before(out, (rerun_idea){move, rerun_line_of(x, step), 0}, step, command);
+}
+
+static void offer_longer_waits(rerun_candidates *out, size_t step)
+{
+    const rerun_idea idea = {RERUN_WAIT_LONGER, rerun_line_of(out->subject, step), 0};
+    const scenario_part *part = scenario_find_part(idea.about, SCENARIO_PART_DURATION);
+    const uint64_t us = scenario_step_at(out->subject->s, step).amount;
+    const uint64_t durations[] = {3 * us, 10 * us,
+                                  10 * us < RERUN_AMPLE_US ? RERUN_AMPLE_US : 0};
+    sim_text word = {0};
+    for (size_t i = 0; part && i < sizeof durations / sizeof *durations; i++) {
+        sim_text_clear(&word);
+        sim_text_us(&word, durations[i]);
+        if (durations[i] > us)
+            rerun_offer_variant(out, idea, part->first, part->end, word.at);
+    }
+    sim_text_free(&word);
+}
+
+void rerun_list_near_waits(rerun_candidates *out)
+{
+    const rerun_subject *x = out->subject;
+    const size_t moved = after_last_move(x, x->step);
+    if (scenario_step_at(x->s, x->step).awaits)
+        offer_longer_waits(out, x->step);
+    /* An `await` that has succeeded would not use more time. */
+    if (moved && rerun_role_of(x, moved - 1) == SCENARIO_ROLE_WAIT)
+        offer_longer_waits(out, moved - 1);
+    offer_delivery(out, x->step, RERUN_SETTLE);
+    offer_delivery(out, x->step, RERUN_CONVERGE);
+}
+
+void rerun_list_far_waits(rerun_candidates *out)
+{
+    const rerun_subject *x = out->subject;
+    const size_t moved = after_last_move(x, x->step);
+    for (size_t step = moved; step-- > rerun_first_step(x) && !rerun_is_full(out);) {
+        const scenario_step own = scenario_step_at(x->s, step);
+        if (own.role == SCENARIO_ROLE_WAIT && step + 1 < moved)
+            offer_longer_waits(out, step);
+        if (!step || !moves_cluster(x, step) || own.kind == SCENARIO_STEP_CONVERGE)
+            continue;
+        if (own.kind != SCENARIO_STEP_SETTLE)
+            offer_delivery(out, step, RERUN_SETTLE);
+        offer_delivery(out, step, RERUN_CONVERGE);
+    }
+}
+
+void rerun_list_await(rerun_candidates *out)
+{
+    const scenario_parsed_line *line = rerun_line_of(out->subject, out->subject->step);
+    const scenario_part *part = scenario_find_part(line, SCENARIO_PART_CONDITION);
+    if (line->head.role != SCENARIO_ROLE_EXPECT || !part)
+        return;
+    const scenario_span condition = scenario_words(line, part->first, part->end);
+    sim_text await = {0};
+    sim_text_format(&await, "await %.*s within " RERUN_AMPLE, (int)condition.len, condition.at);
+    rerun_offer(out, (rerun_idea){RERUN_AWAIT, line, 0}, SCENARIO_REPLACE, line->place,
+                await.at);
+    sim_text_free(&await);
+}
+
+void rerun_list_pauses(rerun_candidates *out)
+{
+    enum { PAUSES_MAX = 8 }; /* each is a long run */
+    const rerun_subject *x = out->subject;
+    for (size_t step = x->step; step > rerun_first_step(x) && out->n < PAUSES_MAX; step--) {
+        const size_t moved = moves_cluster(x, step) ? after_last_move(x, step) : 0;
+        if (moved && rerun_role_of(x, moved - 1) != SCENARIO_ROLE_WAIT &&
+            scenario_step_at(x->s, step).kind != SCENARIO_STEP_FLOW)
+            offer_before(out, (rerun_idea){RERUN_LET_TIME_FLOW, rerun_line_of(x, step), 0},
+                         step, "advance " RERUN_AMPLE);
+    }
+}
+
+rerun_final_waits rerun_count_final_waits(const rerun_subject *x)
+{
+    rerun_final_waits waits = {0};
+    for (size_t next = x->step; (next = after_last_move(x, next)); next--) {
+        const scenario_step step = scenario_step_at(x->s, next - 1);
+        if (step.kind == SCENARIO_STEP_SETTLE)
+            waits.settles++;
+        else if (step.kind == SCENARIO_STEP_CONVERGE)
+            waits.converges++;
+        else if (step.role == SCENARIO_ROLE_DELIVERY && step.timers)
+            waits.heartbeats++;
+        else if (step.role == SCENARIO_ROLE_WAIT)
+            waits.advanced_us += step.amount;
+        else
+            break;
+    }
+    return waits;
+}

@@ -1,0 +1,250 @@
+/* other_arguments.c - changes of one argument: a node, a duration, an option's value, or an
+ * optional part.  None of them makes the failed line demand less than it says. */
+#include "scenarios/run/reruns/candidates.h"
+#include "sim/base/hash.h"
+
+#include <stdio.h>
+#include <string.h>
+
+enum { NAMES_MAX = 7 };
+
+/* Offers the part as `lead` and a name, for each name that `let` has given before the line. */
+static void offer_let_names(rerun_candidates *out, rerun_idea idea, const scenario_part *part,
+                            const char *lead)
+{
+    const scenario_editor *text = &out->subject->text;
+    sim_text words = {0};
+    uint32_t n = 0;
+    for (const scenario_parsed_line *line = idea.about;
+         line-- > text->lines && n < NAMES_MAX;) {
+        const scenario_part *given = scenario_find_part(line, SCENARIO_PART_NEW_NAME);
+        if (!given)
+            continue;
+        const scenario_span name = scenario_words(line, given->first, given->end);
+        sim_text_clear(&words);
+        sim_text_format(&words, "%s%.*s", lead, (int)name.len, name.at);
+        rerun_offer_variant(out, idea, part->first, part->end, words.at);
+        n++;
+    }
+    sim_text_free(&words);
+}
+
+/* ---- nodes ------------------------------------------------------------------------------- */
+
+static bool is_checked_by_failed_line(const rerun_subject *x, const scenario_parsed_line *line)
+{
+    const scenario_part *own = scenario_find_part(line, SCENARIO_PART_REQUEST);
+    const scenario_parsed_line *failed = rerun_line_of(x, x->step);
+    for (uint32_t i = 0; own && i < failed->parts_n; i++)
+        if (failed->parts[i].kind == SCENARIO_PART_REQUEST &&
+            failed->parts[i].value == own->value)
+            return true;
+    return false;
+}
+
+/* A request that goes to a follower is as good as removed.  So it goes to the leader, unless
+ * the failed line is about its answer.  A candidate is replaced only if it has not won. */
+static void offer_other_nodes(rerun_candidates *out, size_t step, const scenario_part *part)
+{
+    const rerun_subject *x = out->subject;
+    const rerun_idea idea = {RERUN_ASK_ANOTHER, rerun_line_of(x, step), 0};
+    const sim_id asked = scenario_step_node(x->s, step, part->first);
+    const sim_id leader = rerun_moment_at(x, step)->leader;
+    const bool is_candidate = idea.about->head.role == SCENARIO_ROLE_ELECTION;
+    if (!is_candidate && leader && leader != asked)
+        rerun_offer_variant(out, idea, part->first, part->end, "leader");
+    if (is_candidate ? step < x->step && (!asked || sim_has(x->unchanged.leaders, asked))
+                     : !is_checked_by_failed_line(x, idea.about))
+        return;
+    offer_let_names(out, idea, part, "");
+    const sim_config *config = scenario_config(x->s);
+    for (uint32_t i = 0; i < config->nodes && i < NAMES_MAX; i++)
+        rerun_offer_variant(out, idea, part->first, part->end, config->names[i]);
+}
+
+/* `await leader` holds at once while a leader that is cut off still leads. */
+static void offer_exclusions(rerun_candidates *out, size_t step, const scenario_part *part)
+{
+    static const char lead[] = "other than ";
+    const rerun_subject *x = out->subject;
+    const rerun_idea idea = {RERUN_OTHER_THAN, rerun_line_of(x, step), 0};
+    const sim_id leader = rerun_moment_at(x, step)->leader;
+    if (idea.about->head.role == SCENARIO_ROLE_EXPECT || !leader)
+        return;
+    offer_let_names(out, idea, part, lead);
+    sim_text words = {0};
+    sim_text_format(&words, "%s%s", lead, scenario_config(x->s)->names[leader - 1]);
+    rerun_offer_variant(out, idea, part->first, part->end, words.at);
+    sim_text_free(&words);
+}
+
+static void offer_without_part(rerun_candidates *out, size_t step, const scenario_part *part)
+{
+    const scenario_parsed_line *line = rerun_line_of(out->subject, step);
+    if (scenario_same_place(line->place, out->subject->line) &&
+        scenario_find_overlap(line, SCENARIO_PART_CONDITION, part))
+        return;
+    const scenario_span keyword = scenario_words(line, part->first, part->first + 1);
+    const rerun_idea idea = {RERUN_DROP_PART, line, sim_hash_bytes(0, keyword.at, keyword.len)};
+    rerun_offer_variant(out, idea, part->first, part->end, "");
+}
+
+void rerun_list_arguments(rerun_candidates *out)
+{
+    const rerun_subject *x = out->subject;
+    for (size_t step = x->step + 1; step-- > rerun_first_step(x) && !rerun_is_full(out);) {
+        const scenario_parsed_line *line = rerun_line_of(x, step);
+        for (uint32_t i = 0; i < line->parts_n; i++) {
+            const scenario_part *part = &line->parts[i];
+            if (part->kind == SCENARIO_PART_OPTIONAL)
+                offer_without_part(out, step, part);
+            else if (part->kind == SCENARIO_PART_ASKED && rerun_moment_at(x, step))
+                offer_other_nodes(out, step, part);
+            else if (part->kind == SCENARIO_PART_EXCLUSION && rerun_moment_at(x, step))
+                offer_exclusions(out, step, part);
+        }
+    }
+}
+
+/* ---- amounts ----------------------------------------------------------------------------- */
+
+/* A positive factor multiplies, and a negative one divides. */
+static uint64_t scale(uint64_t amount, int factor)
+{
+    if (factor > 0)
+        return amount < UINT64_MAX / (uint64_t)factor ? amount * (uint64_t)factor : amount;
+    const uint64_t divisor = (uint64_t)-factor;
+    uint64_t unit = 1; /* that leaves two significant digits */
+    while (amount / divisor / unit >= 100)
+        unit *= 10;
+    return amount < divisor ? amount != 0 : amount / divisor / unit * unit;
+}
+
+/* Appends a count, a duration or a range of durations, scaled.  False: it is something else. */
+static bool write_scaled(scenario_span word, int factor, sim_text *out)
+{
+    const char *dots = memmem(word.at, word.len, "..", 2);
+    uint64_t amount;
+    if (dots) {
+        const size_t len = (size_t)(dots - word.at);
+        const bool valid = write_scaled((scenario_span){word.at, len}, factor, out);
+        sim_text_put(out, "..");
+        return valid &&
+               write_scaled((scenario_span){dots + 2, word.len - len - 2}, factor, out);
+    }
+    if (sim_parse_u64(word.at, word.len, &amount))
+        sim_text_u64(out, scale(amount, factor));
+    else if (sim_parse_us(word.at, word.len, &amount))
+        sim_text_us(out, scale(amount, factor));
+    else
+        return false;
+    return true;
+}
+
+static void offer_scaled(rerun_candidates *out, rerun_idea idea, const scenario_part *part,
+                         bool may_grow)
+{
+    static const int factors[] = {-3, 3, -10, 10};
+    sim_text word = {0};
+    for (size_t i = 0; i < sizeof factors / sizeof *factors; i++) {
+        sim_text_clear(&word);
+        idea.detail = 2 * (uint64_t)part->value + (factors[i] > 0);
+        if ((factors[i] < 0 || may_grow) &&
+            write_scaled(scenario_words(idea.about, part->first, part->end), factors[i], &word))
+            rerun_offer_variant(out, idea, part->first, part->end, word.at);
+    }
+    sim_text_free(&word);
+}
+
+/* The duration of a checked wait is a part of its demand.  Longer waits are in other lists. */
+void rerun_list_durations(rerun_candidates *out)
+{
+    const rerun_subject *x = out->subject;
+    for (size_t step = x->step; step-- > rerun_first_step(x) && !rerun_is_full(out);) {
+        const scenario_parsed_line *line = rerun_line_of(x, step);
+        const scenario_part *part = scenario_find_part(line, SCENARIO_PART_DURATION);
+        if (part && line->head.role != SCENARIO_ROLE_CHECKED_WAIT)
+            offer_scaled(out, (rerun_idea){RERUN_OTHER_DURATION, line, 0}, part,
+                         line->head.role != SCENARIO_ROLE_WAIT);
+    }
+}
+
+/* ---- options ----------------------------------------------------------------------------- */
+
+static bool is_for_cluster(const scenario_parsed_line *line, const scenario_part *value)
+{
+    return line->head.role == SCENARIO_ROLE_OPTION && value->first == 2;
+}
+
+/* A switch of the whole cluster is turned off by the removal of its line. */
+static void offer_other_values(rerun_candidates *out, const scenario_parsed_line *line,
+                               const scenario_part *value)
+{
+    const rerun_idea idea = {RERUN_OTHER_VALUE, line, 2 * (uint64_t)value->value};
+    if (!strchr(sim_option_table[value->value].kind, '|')) {
+        offer_scaled(out, idea, value, true);
+    } else if (!is_for_cluster(line, value)) {
+        rerun_offer_variant(out, idea, value->first, value->end, "on");
+        rerun_offer_variant(out, idea, value->first, value->end, "off");
+    }
+}
+
+void rerun_list_other_values(rerun_candidates *out)
+{
+    const rerun_subject *x = out->subject;
+    const scenario_parsed_line *end = x->text.lines + x->text.n;
+    for (const scenario_parsed_line *line = x->text.lines; line < end; line++)
+        for (uint32_t i = 0; i < line->parts_n && !rerun_is_full(out); i++)
+            if (line->parts[i].kind == SCENARIO_PART_VALUE)
+                offer_other_values(out, line, &line->parts[i]);
+}
+
+void rerun_list_fewer_options(rerun_candidates *out)
+{
+    const rerun_subject *x = out->subject;
+    const scenario_parsed_line *end = x->text.lines + x->text.n;
+    for (uint32_t i = 0; i < x->over.options_n; i++)
+        rerun_offer_without_override(out, i);
+    for (const scenario_parsed_line *line = x->text.lines; line < end; line++) {
+        const scenario_part *value = scenario_find_part(line, SCENARIO_PART_VALUE);
+        if (value && line->head.role == SCENARIO_ROLE_OPTION &&
+            !(line->head.classes & SCENARIO_SETS_MODES))
+            rerun_offer(out, (rerun_idea){RERUN_FEWER_OPTIONS, line, value->value},
+                        SCENARIO_REMOVE, line->place, "");
+    }
+}
+
+static void offer_option(rerun_candidates *out, const char *name, const char *value)
+{
+    const scenario_editor *text = &out->subject->text;
+    const rerun_idea idea = {RERUN_MORE_OPTIONS, NULL, sim_hash_bytes(0, name, strlen(name))};
+    char setting[SCENARIO_EDIT_BYTES];
+    (void)snprintf(setting, sizeof setting, "option %s %s", name, value);
+    const scenario_parsed_line *first = NULL;
+    for (const scenario_parsed_line *line = text->lines; line < text->lines + text->n; line++) {
+        const scenario_part *set = scenario_find_part(line, SCENARIO_PART_VALUE);
+        if (set && is_for_cluster(line, set) &&
+            strcmp(sim_option_table[set->value].name, name) == 0) {
+            rerun_offer(out, idea, SCENARIO_REPLACE, line->place, setting);
+            return;
+        }
+        first = !first && line->words_n ? line : first;
+    }
+    if (first)
+        rerun_offer(out, idea, SCENARIO_INSERT, first->place, setting);
+}
+
+/* Each of the first three also turns the disruption guard on, so only the first that works is
+ * reported. */
+void rerun_list_more_options(rerun_candidates *out)
+{
+    const sim_options *o = &scenario_config(out->subject->s)->options;
+    if (!o->pre_vote)
+        offer_option(out, "pre_vote", "on");
+    if (!o->check_quorum)
+        offer_option(out, "check_quorum", "on");
+    if (!o->lease_reads)
+        offer_option(out, "lease_reads", "on");
+    if (o->disruption_guard == SIM_AUTO && (o->pre_vote || o->check_quorum || o->lease_reads))
+        offer_option(out, "disruption_guard", "off");
+}
