@@ -1,0 +1,139 @@
+"""A repair keeps the story: a missing step comes first, then an argument, and a removal last."""
+
+import pytest
+from harness import Case
+from rerun_changes import changes_in
+from test_reruns import changes
+
+LED = "cluster 3\nelect n1\n"
+WRITE = 'propose n1 "add 1" as w\n'
+DONE = "settle\nexpect w ok\n"
+BACKED_UP = LED + 'converge\nbackup n3 as monday\npropose n1 "add 5"\nconverge\nisolate n3\ncrash n3\n'
+TWO_PARTITIONS = """\
+cluster 5
+elect n1
+partition n1 n2 | n3 n4 n5
+elect n3
+partition n1 n2 n3 | n4 n5
+propose n3 "add 1" as w
+await w ok within 2s
+"""
+STALE_CANDIDATE = LED + 'isolate n3\npropose n1 "add 1"\nsettle\ncrash n1\nheal\nelect n3\n'
+
+# Each scenario, and the first change of its report.
+FIRST = {
+    "partitions add up": (TWO_PARTITIONS, "with `heal` before line 5"),
+    "heal ends no hold": (
+        f"{LED}hold disk n2 n3\n{WRITE}settle\nexpect w pending\nheal\n{DONE}",
+        "with `release disk n2 n3` before line 8",
+    ),
+    "a held link": (f"{LED}hold n1 -> others\n{WRITE}{DONE}", "with `release n1 -> others` before line 5"),
+    "a pause": (f"{LED}pause n2 n3\n{WRITE}{DONE}", "with `resume n2 n3` before line 5"),
+    "a lossy link": (
+        f"{LED}link n1 -> n2 n3 loss 100%\n{WRITE}await w ok within 100ms\n",
+        "with `link n1 -> n2 n3 ok` before line 5",
+    ),
+    "a failing application": (
+        f'{LED}fail app n2\n{WRITE}converge\nexpect n2 state "1"\n', "with `mend app n2` before line 6"
+    ),
+    "a node that its disk has stopped": (
+        f"{LED}disk n2 full\n{WRITE}settle\ndisk n2 ok\nconverge\nexpect n2 last 2\n",
+        "with `restart n2` before line 7",
+    ),
+    "a fault of whichever node leads": (
+        f"{LED}crash leader\nelect n2\nconverge\nexpect all follows n2\n",
+        "with `restart all` before line 5",
+    ),
+    "two faults that one line ends": (
+        f"{LED}isolate n2\nisolate n3\n{WRITE}settle\nconverge\nexpect all commit 2\n",
+        "with `heal` before line 7",
+    ),
+    "each round of a loop": (
+        f"{LED}for n in n2 n3\n  crash $n\n  {WRITE}  converge\n  expect w ok\nend\n",
+        "with `restart $n` before line 8",
+    ),
+    "no election": (f"cluster 3\n{WRITE}{DONE}", "with `elect n1` before line 2"),
+    "settle fires no timer": (
+        f"{LED}crash n1\nsettle\nexpect n2 leader\n", "with `elect n2` before line 5"
+    ),
+    "a command that finds no leader": (
+        f'{LED}crash n1\npropose leader "add 1"\n', "with `await leader within 2s` before line 4"
+    ),
+    "a write to a follower": (
+        f'{LED}propose n2 "add 1" as w\n{DONE}', 'with `propose leader "add 1" as w` in place of line 3'
+    ),
+    "a write that is to be redirected": (
+        f"{LED}{WRITE}expect w redirect\n", 'with `propose n2 "add 1" as w` in place of line 3'
+    ),
+    "a backup": (
+        BACKED_UP + "restart n3 from monday\nexpect n3 last 2\n", "with `restart n3` in place of line 9"
+    ),
+    "a wiped disk and an option": (
+        BACKED_UP + "restart n3 wiped with pre_vote on\nexpect n3 last 2\n",
+        "with `restart n3 with pre_vote on` in place of line 9",
+    ),
+    "a learner that is to vote": (
+        "cluster 3\nspare n4\nelect n1\nadd n4 learner\nconverge\nexpect n1 config n1 n2 n3 n4\n",
+        "with `add n4` in place of line 4",
+    ),
+    "an option's value": (
+        f"cluster 3\noption snapshot_every 30\nelect n1\nrepeat 4\n  {WRITE}end\nconverge\n"
+        "expect n1 first at least 2\n",
+        "with `option snapshot_every 3` in place of line 2",
+    ),
+    "a duration": (
+        "cluster 3\nelect n1\ncrash n1\nadvance 1s\nexpect no leader\n",
+        "with `advance 100ms` in place of line 4",
+    ),
+}  # fmt: skip
+
+
+@pytest.mark.parametrize("name", FIRST)
+def test_the_first_change(t: Case, name: str) -> None:
+    text, wanted = FIRST[name]
+    found = [change for change in changes(t, text) if not change.startswith("with seed")]
+    assert found[:1] == [wanted]
+    removals = [change.startswith("without line") for change in found]
+    assert removals == sorted(removals)
+
+
+def test_a_wait_for_a_leader_excludes_the_one_that_is_cut_off(t: Case) -> None:
+    text = "cluster 3\nawait leader within 2s\nlet old = leader\nisolate old\n"
+    found = changes(t, text + "await leader within 2s\nexpect leader other than old\n")
+    assert "with `await leader other than old within 2s` in place of line 5" in found
+
+
+def test_a_fault_is_not_ended_before_it_has_done_anything(t: Case) -> None:
+    assert changes(t, f"{LED}isolate n1\n{WRITE}{DONE}") == ["without line 3: isolate n1"]
+
+
+def test_the_failed_line_keeps_its_demand(t: Case) -> None:
+    assert not changes(t, f"{LED}{WRITE}settle until n1 term 9\n")
+    assert not changes(t, "cluster 3\nnever leader within 1s\n")
+
+
+def shrunk(t: Case, text: str) -> tuple[str, str]:
+    """The result of `shrink`, and its report."""
+    t.wavetank("shrink", t.write("x.scenario", text)).expect(1, not_out="could not be verified")
+    path = "found/x-shrunk.scenario"
+    return t.read(path), t.wavetank("run", path).expect(1).out
+
+
+def test_two_partitions_that_add_up_stay_two(t: Case) -> None:
+    text, report = shrunk(t, TWO_PARTITIONS)
+    assert text.count("\n  partition ") == 2
+    assert changes_in(report)[0].startswith("with `heal` before line")
+
+
+def test_a_candidate_with_a_stale_log_stays_one(t: Case) -> None:
+    text, report = shrunk(t, STALE_CANDIDATE + 'note "never reached"\n')
+    assert "never reached" not in text
+    assert text.index("isolate") < text.index("propose") < text.index("\n  heal\n")
+    assert " log" in report.partition("Why it waits")[2].partition("\n\n")[0], report
+
+
+def test_an_impossible_command_keeps_its_reason_or_says_so(t: Case) -> None:
+    _, report = shrunk(t, LED + 'propose n1 "add 1"\nconverge\npropose n1 "add 1"\nheartbeat n2\n')
+    assert "with `heartbeat leader` in place of" in report
+    t.write("x.scenario", LED + "restart n2\n")
+    t.wavetank("shrink", "x.scenario").expect(1, out="The reason could not be verified")
