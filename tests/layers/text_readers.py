@@ -18,15 +18,11 @@ TEXT = (
 SHOWN = r"\b(?:(?:role|message)\.why|message\.ignored|request\.command|source\[\w+\]\.text)\b"
 INSPECTING = r"str(?:n?cmp|str|r?chr|cspn|toul+)|memcmp|sscanf|\w*starts_with"
 KEYWORDS = "bug|cluster|expect|option|preset|slow|tolerant|until|within"
-KEYWORD_SEARCH = rf'\bsearch_line_is\(|\bstrstr\([^,]*, "(?:\\n| )?(?:{KEYWORDS})[ \\]'
+KEYWORD_SEARCH = rf'\blang_has_word\(|\bstrstr\([^,]*, "(?:\\n| )?(?:{KEYWORDS})[ \\]'
 
 READERS = {
     "scenarios/lang/": "the language",
     "traces/model/typed_fields.c": "the fallback for what a trace has only as text",
-    "scenarios/search/shrinker.c": "edits lines",
-    "scenarios/search/text_cost.c": "weighs lines for the shrinker",
-    "scenarios/search/flat_text.c": "edits lines for the shrinker",
-    "scenarios/search/story.c": "divides lines into sections",
     "scenarios/search/crash_cause.c": "reads the stack traces that engines print",
     "tools/search/findings.c": "removes the numbers of events from a finding's message",
 }
@@ -89,7 +85,7 @@ def test_planted_readers_are_found():
         function('0;\n    const char *line = e->as->text.text;\n    return strchr(line, 32)'),
         function('strstr(e->as->role.why, "removed")'),
         function('strncmp(e->as->request.command, "add ", 4)'),
-        function('search_line_is(line, "torn")'),
+        function('lang_has_word("torn", line)'),
         function('strstr(flat, "\\nbug ")'),
         HELPER + function("helper(e->as->expect.actual)"),
     ]
