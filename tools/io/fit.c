@@ -1,5 +1,7 @@
 /* fit.c - see fit.h. */
 #include "tools/io/fit.h"
+#include "sim/base/shell.h"
+#include "sim/os/os.h"
 #include "tools/io/terminal.h"
 
 #include <stdlib.h>
@@ -142,6 +144,18 @@ static const char *split_table(const char *head, int width, FILE *to)
     return row;
 }
 
+/* Whether a column of the line begins with this program's name, as a shell needs it. */
+static bool is_command(const char *line, size_t len)
+{
+    sim_text start = {0};
+    sim_text_put(&start, "  ");
+    sim_shell_word(os_program_name(), &start);
+    sim_text_char(&start, ' ');
+    const bool is_found = memmem(line, len, start.at, start.len) != NULL;
+    sim_text_free(&start);
+    return is_found;
+}
+
 void fit_print(const char *text, FILE *to)
 {
     const int width = width_of(to);
@@ -149,7 +163,7 @@ void fit_print(const char *text, FILE *to)
         fputs(text, to);
         return;
     }
-    for (bool commands = false; *text;) {
+    while (*text) {
         const size_t gutter = strspn(text, " 0123456789"), len = strcspn(text, "\n");
         if (starts_with(text, "  node  ") &&
             starts_with(text + 6 + strspn(text + 6, " "), "role  ")) {
@@ -161,8 +175,7 @@ void fit_print(const char *text, FILE *to)
             fprintf(to, "%.*s…%s\n", (int)fitting(text, width - 1), text,
                     memchr(text, '\033', len) ? "\033[0m" : "");
         else
-            wrap(text, width, commands, to);
-        commands = len && (commands || starts_with(text, "What next"));
+            wrap(text, width, is_command(text, len), to);
         text = next_line(text);
     }
 }
