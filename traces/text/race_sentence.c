@@ -7,20 +7,20 @@
 
 enum { SENTENCES_MAX = 3, PHRASES_MAX = 8 };
 
-/* What a node did in a range of events.  Zero means that it did not. */
+/* What a node did in a range of events.  NULL means that it did not. */
 typedef struct deeds {
-    const trace_event *role, *term; /* the last change of each */
-    sim_id voted_for;
-    uint64_t discarded_from, appended_from, appended_to, committed;
-    uint64_t took_snapshot, installed_snapshot;
-    const trace_envelope *request, *reply; /* the first of each that it sent */
+    const trace_event *role, *term, *vote, *commit, *took, *installed; /* the last of each */
+    const trace_event *truncation, *append, *request, *reply;          /* the first of each */
+    uint64_t appended_from, appended_to;
 } deeds;
 
 static void note_append(deeds *d, const trace_event *e)
 {
     const uint64_t first = e->as->append.index;
-    if (!d->appended_from || first < d->appended_from)
+    if (!d->append || first < d->appended_from) {
+        d->append = e;
         d->appended_from = first;
+    }
     d->appended_to = first + e->as->append.n - 1;
 }
 
@@ -30,24 +30,22 @@ static void note_deed(deeds *d, const trace_event *e)
         d->role = e;
     } else if (e->kind == SIM_EVENT_TERM) {
         d->term = e;
-        d->voted_for = 0;
+        d->vote = NULL;
     } else if (e->kind == SIM_EVENT_VOTE && e->as->vote.candidate != e->node_id) {
-        d->voted_for = e->as->vote.candidate;
-    } else if (e->kind == SIM_EVENT_TRUNCATE && !d->discarded_from) {
-        d->discarded_from = e->as->truncate.index;
+        d->vote = e->as->vote.candidate ? e : NULL;
+    } else if (e->kind == SIM_EVENT_TRUNCATE && !d->truncation) {
+        d->truncation = e;
     } else if (e->kind == SIM_EVENT_APPEND && e->as->append.n) {
         note_append(d, e);
     } else if (e->kind == SIM_EVENT_COMMIT) {
-        d->committed = e->as->range.to;
-    } else if (e->kind == SIM_EVENT_SNAPSHOT) {
-        if (trace_snapshot_op(e) == SIM_SNAPSHOT_OP_TAKEN)
-            d->took_snapshot = e->as->snapshot.last.index;
-        else if (trace_snapshot_op(e) == SIM_SNAPSHOT_OP_INSTALLED)
-            d->installed_snapshot = e->as->snapshot.last.index;
+        d->commit = e->as->range.to ? e : NULL;
+    } else if (trace_snapshot_op(e) == SIM_SNAPSHOT_OP_TAKEN) {
+        d->took = e;
+    } else if (trace_snapshot_op(e) == SIM_SNAPSHOT_OP_INSTALLED) {
+        d->installed = e;
     } else if (e->kind == SIM_EVENT_SEND) {
-        const trace_envelope *m = trace_envelope_of(e);
-        const trace_envelope **first = m->reply ? &d->reply : &d->request;
-        *first = *first ? *first : m;
+        const trace_event **first = trace_envelope_of(e)->reply ? &d->reply : &d->request;
+        *first = *first ? *first : e;
     }
 }
 
@@ -63,15 +61,23 @@ static deeds deeds_between(const trace *t, sim_id node, uint64_t from, uint64_t 
 
 /* ---- words ------------------------------------------------------------------------------- */
 
-typedef struct phrases {
+typedef struct phrases { /* in the order of their events */
     sim_text at[PHRASES_MAX];
+    uint64_t seq[PHRASES_MAX];
     size_t n;
 } phrases;
 
-static sim_text *add_phrase(phrases *p)
+static sim_text *add_phrase(phrases *p, const trace_event *e)
 {
     assert(p->n < PHRASES_MAX);
-    return &p->at[p->n++];
+    size_t i = p->n++;
+    for (; i > 0 && p->seq[i - 1] > e->seq; i--) {
+        p->at[i] = p->at[i - 1];
+        p->seq[i] = p->seq[i - 1];
+    }
+    p->at[i] = (sim_text){0};
+    p->seq[i] = e->seq;
+    return &p->at[i];
 }
 
 /* Appends "n1 did this, this and that", and frees the phrases. */
@@ -97,42 +103,44 @@ static uint64_t term_at(const trace *t, const trace_event *e)
 static void name_role_and_term(const trace *t, const deeds *d, phrases *p)
 {
     if (d->role)
-        sim_text_format(add_phrase(p), "became %s in term %" PRIu64,
+        sim_text_format(add_phrase(p, d->role), "became %s in term %" PRIu64,
                         sim_role_name(d->role->as->role.to), term_at(t, d->role));
     if (!d->term)
         return;
     const bool falls = d->term->as->term.to < d->term->as->term.from;
     if (falls || !d->role || d->role->seq < d->term->seq)
-        sim_text_format(add_phrase(p), "%s term %" PRIu64, falls ? "went back to" : "entered",
-                        d->term->as->term.to);
+        sim_text_format(add_phrase(p, d->term), "%s term %" PRIu64,
+                        falls ? "went back to" : "entered", d->term->as->term.to);
 }
 
 static void name_changes(const trace *t, const deeds *d, phrases *p)
 {
     name_role_and_term(t, d, p);
-    if (d->voted_for)
-        sim_text_format(add_phrase(p), "voted for %s", t->names[d->voted_for]);
-    if (d->discarded_from)
-        sim_text_format(add_phrase(p), "discarded its entries from index %" PRIu64,
-                        d->discarded_from);
-    if (d->installed_snapshot)
-        sim_text_format(add_phrase(p), "installed a snapshot up to index %" PRIu64,
-                        d->installed_snapshot);
-    else if (d->took_snapshot)
-        sim_text_format(add_phrase(p), "took a snapshot up to index %" PRIu64,
-                        d->took_snapshot);
+    if (d->vote)
+        sim_text_format(add_phrase(p, d->vote), "voted for %s",
+                        t->names[d->vote->as->vote.candidate]);
+    if (d->truncation)
+        sim_text_format(add_phrase(p, d->truncation),
+                        "discarded its entries from index %" PRIu64,
+                        d->truncation->as->truncate.index);
+    const trace_event *snapshot = d->installed ? d->installed : d->took;
+    if (snapshot)
+        sim_text_format(add_phrase(p, snapshot), "%s a snapshot up to index %" PRIu64,
+                        d->installed ? "installed" : "took", snapshot->as->snapshot.last.index);
     if (d->appended_from < d->appended_to)
-        sim_text_format(add_phrase(p), "appended entries %" PRIu64 " to %" PRIu64,
+        sim_text_format(add_phrase(p, d->append), "appended entries %" PRIu64 " to %" PRIu64,
                         d->appended_from, d->appended_to);
-    else if (d->appended_from)
-        sim_text_format(add_phrase(p), "appended entry %" PRIu64, d->appended_from);
-    if (d->committed)
-        sim_text_format(add_phrase(p), "committed up to index %" PRIu64, d->committed);
+    else if (d->append)
+        sim_text_format(add_phrase(p, d->append), "appended entry %" PRIu64, d->appended_from);
+    if (d->commit)
+        sim_text_format(add_phrase(p, d->commit), "committed up to index %" PRIu64,
+                        d->commit->as->range.to);
 }
 
-static void name_message(const trace *t, const trace_envelope *m, phrases *p)
+static void name_message(const trace *t, const trace_event *send, phrases *p)
 {
-    sim_text *phrase = add_phrase(p);
+    const trace_envelope *m = trace_envelope_of(send);
+    sim_text *phrase = add_phrase(p, send);
     if (m->reply && m->rpc == TRACE_RPC_VOTE && m->answer == TRACE_YES)
         sim_text_put(phrase, "granted its vote");
     else
