@@ -21,9 +21,6 @@ void search_find_guilty_step(const search_trial *trial, search_guilty_step *out)
         trace_dependencies d;
         trace_dependencies_find(ran.trace, &d);
         const trace_mark *mark = trace_guilty_step(&d);
-        /* If the same mistake is marked twice, the later one has done the harm. */
-        for (const trace_mark *later = mark; mark && later < d.marks + d.marks_n; later++)
-            mark = later->rule == mark->rule ? later : mark;
         if (mark) {
             (void)snprintf(out->node, sizeof out->node, "%s", ran.trace->names[mark->node]);
             (void)snprintf(out->rule, sizeof out->rule, "%s", mark->rule->name);

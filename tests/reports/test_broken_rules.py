@@ -1,7 +1,7 @@
-"""A report marks the step that breaks a rule of Figure 2, and states the rule.
+"""A report states each broken rule of Figure 2, and calls a step guilty only for a connection.
 
 The engine is the C template with one mistake for each rule. They are all compiled into one
-plug-in, and $MISTAKE chooses one."""
+plug-in, and $MISTAKE names those that it makes."""
 
 import json
 import re
@@ -17,10 +17,11 @@ from test_guilty_steps import page_run
 
 TEMPLATE = Path(ROOT, "sim/engines/new/c")
 NOTHING = "(void)0"
+BYSTANDERS = "Broken rules seen on the way, possibly unrelated"
 CHOICE = """
 #include <stdlib.h>
 #include <string.h>
-#define IS(name) (getenv("MISTAKE") && strcmp(getenv("MISTAKE"), #name) == 0)
+#define IS(name) (getenv("MISTAKE") && strstr(getenv("MISTAKE"), #name))
 """
 FAILING_ENGINE = """
 import json, sys
@@ -232,7 +233,7 @@ MISTAKES = {
     ),
     "quorum_elects": (
         ELECTS,
-        "has the votes of n. and n. in term 1, and stays candidate",
+        "has the votes of n. and n. in term ., and stays candidate",
         {"n += «r->votes[r->servers[i]]»;": "0"},
     ),
     "campaign_is_repeated": (
@@ -250,9 +251,9 @@ MISTAKES = {
         },
     ),
     "only_leader_appends": (
-        WRITES,
-        "n1 leads term 1, and appends 2@0",
-        {"&(raft_entry){«r->term», data": "0"},
+        ELECTED,
+        "n1 leads term 1, and appends 1@0",
+        {"&(raft_entry){.term = «r->term»}": "0"},
     ),
     "command_is_appended": (
         WRITES,
@@ -341,7 +342,6 @@ MISTAKES = {
     ),
 }
 OTHER_MISTAKES = {
-    "late_commit": {"        «count_copies(r)»;\n    } else": NOTHING},
     "silent_vote": {
         "«send(r, (raft_message){.type = RAFT_VOTED, .to = m->from, .yes = yes})»": NOTHING
     },
@@ -352,7 +352,6 @@ OTHER_MISTAKES = {
             "m->n ? known < m->n : (append(r, 1, &(raft_entry){.term = 1}, 1), false)"
         ),
     },
-    "noop_of_term_0": {"&(raft_entry){.term = «r->term»}": "0"},
     "fickle_candidate": {
         "    «count_votes(r)»;\n}\n\nstatic void on_vote": "(void)(r->role = RAFT_FOLLOWER)"
     },
@@ -397,12 +396,12 @@ def engine(tmp_path_factory):
 def statements():
     """The name of each rule, and its statement."""
     table = Path(ROOT, "traces/conduct/figure_2.h").read_text("utf-8")
-    return dict(re.findall(r'X\((\w+), "[^"]+", \w+, \w+,[\s\\]+"(.*?)"\)', table))
+    return dict(re.findall(r'X\((\w+), "[^"]+", \w+,[\s\\]+"(.*?)"\)', table))
 
 
 def run(t, engine, mistake, scenario, *options):
-    """The scenario fails at its end, if not before."""
-    t.scenario("a.scenario", scenario + "expect n1 term 99\n")
+    """The scenario fails at its end, if not before, for a reason that no step is guilty of."""
+    t.scenario("a.scenario", scenario + "expect n1 paused\n")
     arguments = ["run", "--engine", engine, *options, "a.scenario"]
     return t.wavetank(*arguments, env={"MISTAKE": mistake}).out
 
@@ -413,19 +412,92 @@ def test_the_manual_and_these_tests_have_every_rule():
     assert set(listed) == set(MISTAKES) == set(statements())
 
 
+def guilty(report):
+    return re.findall(r"^ {8}! (?!Raft's rule)(.*)", report, re.M)
+
+
+def listed(report):
+    return re.findall(r"^  E\d+: (.*)", report.partition(BYSTANDERS)[2], re.M)
+
+
 @pytest.mark.parametrize("rule", MISTAKES)
 def test_a_report_states_the_broken_rule(t, engine, rule):
     scenario, deed, _ = MISTAKES[rule]
-    report = run(t, engine, rule, scenario, "--no-trace")
-    first = re.search(
-        r"^  > E\d+ .*\n(?: {10}.*\n)* {8}! (.*)\n {8}! Raft's rule .*?: (.*)", report, re.M
+    report = run(t, engine, rule, scenario, "--no-trace", "--verbose")
+    told = re.findall(r"^(?: {8}!|  E\d+:) (.*)\n +(?:! )?Raft's rule .*?: (.*)", report, re.M)
+    assert any(re.search(deed, said) and words == statements()[rule] for said, words in told), report
+    assert report.count("\n  > E") <= 3, report
+    # These scenarios fail by their mistake, except for one that waits for a vote in vain.
+    is_connected = "expected n1 paused" not in report and rule != "new_term_has_no_vote"
+    assert [bool(re.search(deed, said)) for said in guilty(report)] == [True] * is_connected, report
+    assert not (is_connected and "cause is unknown" in report), report
+
+
+# A mistake, a last line for its scenario that is about it, and one that is not.
+EXPECTATIONS = [
+    ("higher_term_is_adopted", "expect n1 follower", "expect n3 candidate"),
+    ("term_has_a_source", "expect n2 term 1", "expect n3 term 1"),
+    ("vote_is_kept", "expect n2 vote n1", "expect n2 commit 5"),
+    ("vote_is_saved", "crash n2\nrestart n2\nexpect n2 vote n1", "expect n2 leader"),
+    ("match_is_accepted", "expect n1 commit 1", "crash n2\nexpect n1 commit 1"),
+    ("only_conflicts_are_deleted", "expect n2 last 3@1", "expect n3 last 4@1"),
+    ("reply_names_the_match", "expect n1 commit 1", "isolate n1\nexpect n1 commit 1"),
+    ("follower_commits", "expect n2 commit 2", "expect n1 commit 1"),
+    ("leader_restarts_timer", "expect n1 term 1", "expect n1 term 99"),
+    ("campaign_is_repeated", "heal\nexpect leader", "expect leader"),
+    ("only_leader_appends", "expect n1 last 1@1", "expect n2 leader"),
+    ("command_is_appended", "expect n1 commit 2", "expect n1 term 2"),
+    ("request_shows_the_commit", "expect n2 commit 2", "expect n2 last 3@1"),
+    ("leader_sends_heartbeats", "expect n1 term 4 candidate", "expect n1 term 99"),
+    ("leader_sends_entries", "expect n3 last 2@1", "cut n1 -> n3\nexpect n3 last 2@1"),
+    ("quorum_commits", "expect n2 commit 2", "expect n2 last 3@1"),
+    ("committed_is_applied", "expect all applied equal", "expect n2 commit 3"),
+]
+
+
+@pytest.mark.parametrize("rule, related, unrelated", EXPECTATIONS)
+def test_a_step_is_guilty_only_of_what_an_expectation_is_about(t, engine, rule, related, unrelated):
+    scenario = MISTAKES[rule][0]
+    report = run(t, engine, rule, f"{scenario}{related}\n", "--no-trace")
+    assert "! Raft's rule" in report and statements()[rule] in report, report
+    report = run(t, engine, rule, f"{scenario}{unrelated}\n", "--no-trace")
+    assert "expected n1 paused" not in report and not guilty(report) and listed(report), report
+
+
+@pytest.mark.parametrize(
+    "harmless, fatal",
+    [
+        ("candidate_asks_all", "quorum_elects"),
+        ("leader_needs_quorum", "conflict_is_deleted"),
+        ("request_shows_the_commit", "entries_are_applied_in_order"),
+        ("vote_is_saved", "commit_needs_current_term"),
+    ],
+)
+def test_a_harmless_mistake_before_the_fatal_one_is_only_listed(t, engine, harmless, fatal):
+    scenario, deed, _ = MISTAKES[fatal]
+    report = run(t, engine, f"{harmless} {fatal}", scenario, "--no-trace", "--verbose")
+    assert [bool(re.search(deed, said)) for said in guilty(report)] == [True], report
+    assert statements()[harmless] in report.partition(BYSTANDERS)[2], report
+
+
+def test_the_debugger_lists_the_other_broken_rules_too(t, engine):
+    run(t, engine, "candidate_asks_all", ELECTED + "expect n1 commit 5\n")
+    why = t.wavetank("replay", "--step", "out/json/a.trace.jsonl", stdin="f\n:why\n").out
+    assert listed(why) == ["n1 campaigns in term 1, and does not ask n3."], why
+
+
+def test_a_long_list_of_broken_rules_is_visibly_shortened(t, engine):
+    mistakes = (
+        "leader_needs_quorum vote_is_saved candidate_asks_all leader_restarts_timer "
+        "request_shows_the_commit leader_sends_heartbeats new_term_has_no_vote "
+        "only_leader_replicates"
     )
-    assert first and re.search(deed, first[1]) and first[2] == statements()[rule], report
-    assert report.count("\n  > E") <= 3 and "cause is unknown" not in report, report
+    report = run(t, engine, mistakes, WRITES, "--no-trace")
+    assert len(listed(report)) == 6 and re.search(r"\n  and \d more rules?\n", report), report
 
 
 def test_a_campaign_without_a_saved_vote_is_not_denied(t, engine):
-    report = run(t, engine, "candidate_votes_for_itself", ELECTED)
+    report = run(t, engine, "candidate_votes_for_itself", ELECTED + "expect n1 vote n1\n")
     assert "follower -> candidate" in report and "No node has started" not in report, report
 
 
@@ -440,7 +512,7 @@ def test_the_same_scenarios_accuse_no_correct_server(t, engine):
         t.scenario(f"all/{i}.scenario", scenario + "expect n1 term 99\n")
     for options in [], ["--engine", engine]:
         t.wavetank("run", "-j1", "--no-trace", *options, "all").expect(
-            1, out="0 passed", not_out="Raft's rule"
+            1, out="0 passed", not_out=["Raft's rule", BYSTANDERS]
         )
 
 
@@ -513,7 +585,6 @@ def test_only_the_server_that_does_not_apply_is_marked(t, engine):
             'propose n1 "add 1"\nsettle\nheartbeat n1\nsettle\nrelease n2 -> n1\nsettle\n',
             "n2 deletes entry 2, which conflicts with nothing",
         ),
-        ("noop_of_term_0", ELECTED, "n1 leads term 1, and appends 1@0"),
         (
             "fickle_candidate",
             "cluster 1\nadvance 1s\n",
@@ -523,18 +594,7 @@ def test_only_the_server_that_does_not_apply_is_marked(t, engine):
 )
 def test_other_ways_to_break_a_rule(t, engine, mistake, scenario, deed):
     report = run(t, engine, mistake, scenario, "--no-trace")
-    assert deed in re.search(r"^ {8}! .*|\Z", report, re.M)[0], report
-
-
-def test_an_earlier_harmless_delay_is_marked_without_a_rule(t, engine):
-    """The leader commits only when its own write is durable, so the no-op waits for the write."""
-    report = run(t, engine, "late_commit", ELECTED + 'propose n1 "add 1"\nsettle\nadvance 1s\n')
-    remarks = re.findall(r"^ {8}! (.{25})", report, re.M)
-    assert remarks == [
-        "n1 makes the same omissio",
-        "n1 knows that a majority ",
-        "Raft's rule (Figure 2, Le",
-    ], report
+    assert deed in " ".join(guilty(report) + listed(report)), report
 
 
 def test_an_election_in_term_0_names_both_voters(t, engine):

@@ -7,7 +7,7 @@ import sys
 
 import pytest
 from harness import ROOT, check
-from test_contradictions import c_engine
+from test_broken_rules import BYSTANDERS
 
 HABITS = ["hides_commit", "pulls", "asks_few", "goes_on", "times_alike", "rests"]
 
@@ -123,36 +123,21 @@ settle
 def test_only_the_vote_for_the_outdated_log_is_marked(t, habit):
     done = run(t, OUTDATED_WINNER, "blind", habit).expect(1, out="Leader Completeness")
     check([mark.split(",")[0] for mark in marks(done)] == ["n1 votes for n3"], done.out)
-    separate = "A separate fault, at E5: n1 campaigns in term 1, and does not ask n3."
+    separate = f"{BYSTANDERS}\n  E5: n1 campaigns in term 1, and does not ask n3."
     check((separate in done.out) == (habit == "asks_few"), done.out)
 
 
-def test_a_leader_without_an_election_explains_the_loss_of_its_term(t):
-    text = "cluster 2\noption pre_vote on\ntolerant\ndisk n2 fail\nelect n2\nrestart n2\n"
-    t.write("a.scenario", text)
-    done = t.wavetank("run", "--bug", "pre_vote_is_vote", "a.scenario")
-    done.expect(1, out="! n2 becomes leader of term 1", not_out="A separate fault")
-
-
 @pytest.mark.parametrize("restart", ["", "crash n2\nrestart n2\n"])
-def test_an_unsaved_vote_explains_a_wait_only_after_a_restart(t, restart):
+def test_an_unsaved_vote_does_not_explain_a_wait_without_a_majority(t, restart):
     text = f"cluster 5\ncrash n3 n4 n5\ntimeout n1\nsettle\n{restart}await leader within 100ms\n"
-    done = t.wavetank("run", "--bug", "vote_not_durable", t.scenario("a.scenario", text)).expect(1)
-    check(bool(marks(done)) == bool(restart), done.out)
-
-
-def test_an_unsaved_vote_explains_why_its_own_node_waits(t):
-    waits = c_engine(t, ("save(r, r->term + 1, r->id);", "r->term++; r->vote = r->id;"),
-                     ("r->votes[r->id] = true;", ""))
-    scenario = t.scenario("a.scenario", "cluster 1\nawait n1 leader within 2s\n")
-    done = t.wavetank("run", "--engine", waits, scenario).expect(1)
-    check(marks(done) == ["n1 campaigns in term 1 without saving a vote for itself."], done.out)
+    done = t.wavetank("run", "--bug", "vote_not_durable", t.scenario("a.scenario", text))
+    check(not marks(done.expect(1, out=BYSTANDERS)), done.out)
 
 
 @pytest.mark.slow
 def test_an_election_that_has_ended_well_does_not_explain_a_later_wait(t):
     text = 'cluster 3\nelect n1\npause n3\npropose n1 "add 1"\nawait all commit 2 within 2s\n'
-    done = run(t, text, "asks_few").expect(1, out="A separate fault")
+    done = run(t, text, "asks_few").expect(1, out=BYSTANDERS)
     check(not marks(done), done.out)
 
 
@@ -175,7 +160,7 @@ def test_the_first_round_of_a_circle_is_marked_without_a_rule(t, ending):
 def test_an_election_does_not_explain_a_request_that_newer_ones_overtake(t):
     text = ('cluster 3\nelect n1\npropose n1 "add 1" as w\npropose n1 "add 2"\n'
             "await w ok within 20ms\n")
-    done = run(t, text, "asks_few", "swallows").expect(1, out="A separate fault")
+    done = run(t, text, "asks_few", "swallows").expect(1, out=BYSTANDERS)
     check(not [mark for mark in marks(done) if "campaigns" in mark], done.out)
 
 
@@ -203,7 +188,7 @@ def test_a_crash_is_told_first_and_is_not_blamed_on_another_bug(t):
     scenario = t.scenario("a.scenario", "cluster 3\npreset elected n1\nsnapshot n3\nisolate n3\n"
                                         "elect n2\nheal\nheartbeat n2\nsettle\nsnapshot n3\n")
     done = t.wavetank(*command, scenario).expect(
-        1, out="A separate fault", not_out=["wavetank/observed.py", '> {"call"'])
+        1, out=BYSTANDERS, not_out=["wavetank/observed.py", '> {"call"'])
     lines = done.out.splitlines()
     check(lines[0].endswith("node n3): AssertionError: twice") and len(lines) <= 30, done.out)
     frame = lines[lines.index("The crash") + 2]

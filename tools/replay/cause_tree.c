@@ -89,6 +89,7 @@ static bool print_dependencies(const trace *t, const trace_event *e, bool colour
         sim_text_put(out, d.losses_n ? "\nWhat was lost\n" : "\n");
         trace_losses_print(t, &d, colour, out);
     }
+    trace_bystanders_print(&d, false, colour, out);
     trace_dependencies_free(&d);
     return known;
 }

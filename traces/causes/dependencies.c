@@ -420,7 +420,7 @@ static bool finish(const trace *t, const trace_event *failure, const trace_waiti
     /* An expectation that has passed needs no culprit. */
     const bool is_violation = failure && failure->kind == SIM_EVENT_VIOLATION;
     if (!failure || trace_is_failure(failure))
-        marks_add_breaches(t, crash || is_violation, d);
+        marks_add_breaches(t, d);
     const bool circles =
         !d->marks_n && !crash && !is_violation && marks_add_circle(t, failure ? why : NULL, d);
     if (d->marks_n)
@@ -435,7 +435,7 @@ static bool finish(const trace *t, const trace_event *failure, const trace_waiti
         walk_backward(&w);
     /* A node that deletes an entry can cause a violation without sending anything more. */
     if (d->losses_n && !d->marks_n && is_violation) {
-        marks_add_breaches(t, true, d);
+        marks_add_breaches(t, d);
         walk_backward(&w);
     }
     state_changes_free(w.changes);

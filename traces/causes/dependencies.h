@@ -42,15 +42,15 @@ typedef struct trace_loss {
     bool was_durable; /* a fault of the disk destroyed it, which Raft need not survive */
 } trace_loss;
 
-enum { TRACE_MARKS_MAX = 3, TRACE_DEED_BYTES = 320 };
+enum { TRACE_MARKS_MAX = 3, TRACE_BYSTANDERS_MAX = 6, TRACE_DEED_BYTES = 320 };
 
-/* A step that reports always show: it breaks a rule, or it shows the failure.  They mark it
+/* A step that reports always show: it is guilty, or it shows the failure.  They mark it
  * with `>` if trace_dependencies.blames is set. */
 typedef struct trace_mark {
     uint64_t step;
     sim_id node;
-    const trace_rule *rule;      /* NULL: it is not known to break one */
-    char deed[TRACE_DEED_BYTES]; /* how it breaks that rule; else a remark, or "" */
+    const trace_rule *rule;      /* NULL: it is not guilty */
+    char deed[TRACE_DEED_BYTES]; /* how it breaks that rule; else "" */
 } trace_mark;
 
 enum { TRACE_LOSSES_MAX = 4, TRACE_UNRELATED = UINT8_MAX };
@@ -75,17 +75,17 @@ typedef struct trace_dependencies {
     trace_waiting waiting; /* at `end`; it has no lines unless the run is stuck */
     trace_loss losses[TRACE_LOSSES_MAX]; /* of what the failure is about, oldest first */
     uint32_t losses_n;
-    /* The first step that breaks a rule which does not concern the failure; or it has no rule.
-     */
-    trace_mark separate;
+    /* For each other rule that another step breaks, the first such step.  These are valid even
+     * without `distance`. */
+    trace_mark bystanders[TRACE_BYSTANDERS_MAX];
+    uint32_t bystanders_n, bystanders_left_out;
     /* If a request is awaited: its own step, then others that handled it, in any order. */
     uint64_t handling[TRACE_HANDLING_STEPS];
     uint32_t handling_n;
     trace_mark marks[TRACE_MARKS_MAX]; /* oldest first */
     uint32_t marks_n;
-    /* An invariant is violated, the engine has failed, messages circle, or a step breaks a
-     * rule.  Otherwise the scenario may only expect the wrong thing, so no step is guilty and
-     * none is pale. */
+    /* An invariant is violated, the engine has failed, messages circle, or a step is guilty.
+     * Otherwise the scenario may only expect the wrong thing, so no step is marked or pale. */
     bool blames;
     uint64_t reason; /* the event that gave a failed expectation its actual value, or 0 */
 } trace_dependencies;
@@ -117,13 +117,18 @@ static inline const trace_mark *trace_mark_of(const trace_dependencies *d, uint6
             return &d->marks[i];
     return NULL;
 }
-/* The first marked step that breaks a rule, or NULL. */
+/* The step that breaks a rule and is connected with the failure (relevance.h), or NULL. */
 static inline const trace_mark *trace_guilty_step(const trace_dependencies *d)
 {
     for (uint32_t i = 0; i < d->marks_n; i++)
         if (d->marks[i].rule)
             return &d->marks[i];
     return NULL;
+}
+/* Whether any step before the failure breaks a rule, be it guilty or not. */
+static inline bool trace_has_broken_rule(const trace_dependencies *d)
+{
+    return trace_guilty_step(d) || d->bystanders_n;
 }
 static inline bool trace_handles_request(const trace_dependencies *d, uint64_t step)
 {
@@ -167,6 +172,10 @@ void trace_losses_print_short(const trace *t, const trace_dependencies *d, bool 
                               sim_text *out);
 /* "Raft's rule (Figure 2, Candidates): A candidate with …" */
 void trace_rule_sentence(const trace_rule *rule, sim_text *out);
+/* Appends a heading and the bystanders, if there are any.  A short list omits the rules' words.
+ */
+void trace_bystanders_print(const trace_dependencies *d, bool is_short, bool colour,
+                            sim_text *out);
 /* Appends the given steps, which must ascend.  It moves the model. */
 void trace_these_steps_print(trace_model *model, const trace_dependencies *d,
                              const uint64_t *steps, uint32_t n, bool colour, sim_text *out);

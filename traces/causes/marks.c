@@ -1,154 +1,71 @@
 /* marks.c - see marks.h. */
 #include "traces/causes/marks.h"
-#include "sim/base/memory.h"
 #include "traces/causes/blamed_faults.h"
 #include "traces/causes/circle.h"
 #include "traces/causes/relevance.h"
+#include "traces/conduct/figure_2.h"
 #include "traces/model/typed_fields.h"
 
+#include <assert.h>
 #include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
 
-/* NULL if the step has a mark already, or none is left.  Seq 0 stands for no event. */
-static trace_mark *add_mark(const trace *t, trace_dependencies *d, uint64_t seq)
+/* Does nothing if the step has a mark already, or none is left.  Seq 0 stands for no event. */
+static void add_mark(const trace *t, trace_dependencies *d, uint64_t seq)
 {
-    if (!seq || d->marks_n == TRACE_MARKS_MAX || trace_mark_of(d, d->step[seq]))
-        return NULL;
-    trace_mark *mark = &d->marks[d->marks_n++];
-    *mark = (trace_mark){.step = d->step[seq], .node = t->events[seq - 1].node_id};
-    return mark;
+    if (seq && d->marks_n < TRACE_MARKS_MAX && !trace_mark_of(d, d->step[seq]))
+        d->marks[d->marks_n++] =
+            (trace_mark){.step = d->step[seq], .node = t->events[seq - 1].node_id};
 }
 
 /* ---- breaches ---- */
 
-static bool is_listed(const trace_dependencies *d, uint64_t seq)
+static void describe(const trace_dependencies *d, const trace_breach *b, trace_mark *mark)
 {
-    return d->distance[d->step[seq]] < DISTANCE_FAR;
-}
-
-/* Sets, for each server, the last seq at which its state can still have reached the failure. */
-static void find_horizons(const trace *t, const trace_dependencies *d, uint64_t *horizon)
-{
-    for (uint64_t seq = d->failure; seq > 0; seq--) {
-        const trace_event *e = &t->events[seq - 1];
-        if (is_listed(d, seq) && horizon[e->node_id] < seq)
-            horizon[e->node_id] = seq;
-        if (e->kind != SIM_EVENT_DELIVER || horizon[e->node_id] < seq)
-            continue;
-        const trace_event *send = trace_send_of(t, e);
-        if (horizon[send->node_id] < send->seq)
-            horizon[send->node_id] = send->seq;
-    }
-}
-
-/* A step may break several rules, by several of its events. */
-static const trace_breach *first_of_step(const trace_dependencies *d, const trace_breaches *all,
-                                         const trace_breach *any)
-{
-    const trace_breach *first = any;
-    for (const trace_breach *b = all->at; b < all->at + all->n; b++)
-        if (d->step[b->seq] == d->step[any->seq] && b->node == any->node &&
-            b->rule < first->rule)
-            first = b;
-    return first;
-}
-
-static void mark_breach(const trace *t, trace_dependencies *d, const trace_breaches *all,
-                        const trace_breach *b)
-{
-    trace_mark *mark = b ? add_mark(t, d, b->seq) : NULL;
-    if (!mark)
-        return;
-    b = first_of_step(d, all, b);
-    mark->node = b->node;
-    mark->rule = b->rule;
+    *mark = (trace_mark){.step = d->step[b->seq], .node = b->node, .rule = b->rule};
     (void)snprintf(mark->deed, sizeof mark->deed, "%s", b->deed);
-    distance_lower(d, mark->step, 0);
-    distance_lower(d, b->seq, 0);
+}
+
+static void mark_guilty(trace_dependencies *d, const trace_breaches *all,
+                        const trace_breach *guilty)
+{
+    assert(!d->marks_n);
+    describe(d, guilty, &d->marks[d->marks_n++]);
+    distance_lower(d, d->step[guilty->seq], 0);
+    distance_lower(d, guilty->seq, 0);
     for (const trace_breach *same = all->at; same < all->at + all->n; same++)
-        if (same->rule == b->rule)
+        if (same->rule == guilty->rule)
             distance_lower(d, same->seq, DISTANCE_FAR);
 }
 
-/* A breach is no separate fault if its rule or its step is marked already. */
-static void note_separate(const trace_breach *b, trace_dependencies *d)
+static void list_bystanders(trace_dependencies *d, const trace_breaches *all,
+                            const trace_breach *guilty)
 {
-    for (uint32_t i = 0; i < d->marks_n; i++)
-        if (d->marks[i].rule == b->rule || d->marks[i].step == d->step[b->seq])
-            return;
-    d->separate = (trace_mark){.step = d->step[b->seq], .node = b->node, .rule = b->rule};
-    (void)snprintf(d->separate.deed, sizeof d->separate.deed, "%s", b->deed);
-}
-
-/* Moves the breaches that concern the failure to the front, in their order, and leaves the
- * others behind all->n.  Returns the number of these. */
-static size_t keep_related(const trace *t, const trace_dependencies *d, bool ends_at_once,
-                           trace_breaches *all)
-{
-    const size_t n = all->n;
-    trace_breach *others = sim_alloc((n + 1) * sizeof *others);
-    const failure_subject subject = failure_subject_of(t, d, ends_at_once);
-    size_t others_n = 0;
-    all->n = 0;
-    for (size_t i = 0; i < n; i++) {
-        if (failure_is_concerned(&subject, d, &all->at[i]))
-            all->at[all->n++] = all->at[i];
-        else
-            others[others_n++] = all->at[i];
-    }
-    memcpy(all->at + all->n, others, others_n * sizeof *others);
-    free(others);
-    return others_n;
-}
-
-/* The first breach that can have reached the failure.  A wrong act explains a violation or a
- * crash better than an omission does, unless the same node's omission came before it. */
-static const trace_breach *choose_first(const trace *t, const trace_dependencies *d,
-                                        bool ends_at_once, const trace_breaches *all)
-{
-    if (!all->n || !ends_at_once)
-        return all->n ? all->at : NULL;
-    uint64_t horizon[SIM_NODES_MAX + 1] = {0};
-    find_horizons(t, d, horizon);
-    const trace_breach *omission = NULL;
+    bool is_told[FIGURE_2_COUNT] = {0};
+    if (guilty)
+        is_told[guilty->rule - trace_rules] = true;
+    d->bystanders_n = d->bystanders_left_out = 0;
     for (const trace_breach *b = all->at; b < all->at + all->n; b++) {
-        if (d->step[b->seq] > horizon[b->node])
+        if (is_told[b->rule - trace_rules] ||
+            (guilty && d->step[b->seq] == d->step[guilty->seq]))
             continue;
-        if (!b->rule->is_omission)
-            return omission && omission->node == b->node ? omission : b;
-        omission = omission ? omission : b;
+        is_told[b->rule - trace_rules] = true;
+        if (d->bystanders_n < TRACE_BYSTANDERS_MAX)
+            describe(d, b, &d->bystanders[d->bystanders_n++]);
+        else
+            d->bystanders_left_out++;
     }
-    return omission;
 }
 
-void marks_add_breaches(const trace *t, bool ends_at_once, trace_dependencies *d)
+void marks_add_breaches(const trace *t, trace_dependencies *d)
 {
     trace_breaches all;
     trace_breaches_find(t, d->failure, &all);
-    const size_t others_n = all.n ? keep_related(t, d, ends_at_once, &all) : 0;
-    const trace_breach *first = choose_first(t, d, ends_at_once, &all);
-    const trace_breach *nearest = NULL;
-    for (const trace_breach *b = first; b && b < all.at + all.n; b++) {
-        /* After a breach, even a correct server may be unable to do its other duties. */
-        if (is_listed(d, b->seq) && (b->rule == first->rule || !b->rule->is_omission) &&
-            (!nearest || d->distance[d->step[b->seq]] < d->distance[d->step[nearest->seq]]))
-            nearest = b;
+    if (all.n) {
+        const trace_breach *guilty = relevance_find_guilty(t, d, &all);
+        if (guilty)
+            mark_guilty(d, &all, guilty);
+        list_bystanders(d, &all, guilty);
     }
-    const bool first_suffices = first && is_listed(d, first->seq) && !ends_at_once;
-    mark_breach(t, d, &all, first);
-    mark_breach(t, d, &all, first_suffices ? NULL : nearest);
-    trace_mark *precedent = first ? add_mark(t, d, first->precedent) : NULL;
-    if (precedent) {
-        (void)snprintf(
-            precedent->deed, sizeof precedent->deed,
-            "%s makes the same omission as in the next marked step, here without harm.",
-            t->names[precedent->node]);
-        distance_lower(d, precedent->step, 0);
-    }
-    d->separate = (trace_mark){0};
-    for (size_t i = 0; i < others_n && !d->separate.rule; i++)
-        note_separate(&all.at[all.n + i], d);
     trace_breaches_free(&all);
 }
 
@@ -211,7 +128,7 @@ void marks_add_symptoms(const trace *t, trace_dependencies *d)
         if (d->step[seq] == seq && d->distance[seq] == 0)
             add_mark(t, d, seq);
     /* A server often fails on a message that should never have been sent. */
-    const trace_event *crash = trace_guilty_step(d) ? NULL : trace_engine_failure(t);
+    const trace_event *crash = trace_engine_failure(t);
     const trace_event *input = crash ? &t->events[d->step[crash->seq] - 1] : NULL;
     if (input && input->kind == SIM_EVENT_DELIVER && trace_mark_of(d, input->seq))
         add_mark(t, d, trace_send_of(t, input)->seq);

@@ -1,265 +1,76 @@
 /* relevance.c - see relevance.h. */
 #include "traces/causes/relevance.h"
-#include "sim/checker/rules.h"
+#include "traces/causes/blamed_faults.h"
+#include "traces/causes/concerns.h"
 #include "traces/conduct/figure_2.h"
-#include "traces/model/typed_fields.h"
-#include "traces/reason.h"
 
-#include <assert.h>
-#include <string.h>
+#include <stdlib.h>
 
-enum { CIRCLE_DELIVERIES_MIN = 200 };
-
-/* ---- what a failure is about ---- */
-
-static uint64_t term_at(const trace *t, const trace_event *at)
+/* Sets, for each server, the last seq at which its state can still have reached a violation.
+ * A wait depends on what has not happened, so no chain of messages limits it. */
+static void find_horizons(const trace *t, const trace_dependencies *d, uint64_t *horizon)
 {
-    for (const trace_event *e = at + 1; e-- > t->events;)
-        if (e->node_id == at->node_id && e->delta->changed & SIM_STATE_TERM)
-            return e->delta->term;
-    return 0;
-}
-
-static void read_call(const trace *t, const trace_dependencies *d, const trace_event *failure,
-                      failure_subject *f)
-{
-    const uint64_t seq = d->facts[1] ? d->facts[1] : failure->seq;
-    const trace_event *input = &t->events[d->step[seq] - 1];
-    f->kind = FAILURE_OF_CALL;
-    f->nodes = input->node_id ? sim_one(input->node_id) : 0;
-    f->steps[0] = input->seq;
-    f->terms[0] = f->terms[1] = term_at(t, &t->events[seq - 1]);
-    f->is_about_votes =
-        input->kind == SIM_EVENT_TIMER && input->as->timer.timer == SIM_TIMER_ELECTION;
-    if (input->kind != SIM_EVENT_DELIVER)
-        return;
-    const trace_envelope *m = trace_envelope_of(input);
-    f->nodes |= sim_one(m->head.from);
-    f->steps[1] = d->step[trace_send_of(t, input)->seq];
-    f->terms[1] = m->head.term;
-    f->is_about_votes = m->rpc == TRACE_RPC_VOTE || m->rpc == TRACE_RPC_PRE_VOTE;
-}
-
-static void read_violation(const trace *t, const trace_dependencies *d,
-                           const trace_event *violation, failure_subject *f)
-{
-    const check_rule rule = check_rule_named(violation->as->violation.rule);
-    const check_invariant invariant =
-        rule < RULE_COUNT ? check_rules[rule].invariant : INVARIANT_COUNT;
-    if (invariant == ASSERTION) {
-        read_call(t, d, violation, f);
-        return;
-    }
-    for (int i = 0; i < 2; i++) {
-        const trace_event *fact = d->facts[i] ? &t->events[d->facts[i] - 1] : violation;
-        f->nodes |= fact->node_id ? sim_one(fact->node_id) : 0;
-        f->terms[i] = term_at(t, fact);
-        const uint64_t index = d->evidence[i];
-        f->index_min = index && (!f->index_min || index < f->index_min) ? index : f->index_min;
-        f->index_max = index > f->index_max ? index : f->index_max;
-    }
-    /* Election Safety also has the rules about membership entries. */
-    f->kind = invariant == MONOTONIC_TERM                     ? FAILURE_OF_TERM
-              : invariant == ELECTION_SAFETY && !f->index_max ? FAILURE_OF_ELECTION
-                                                              : FAILURE_OF_ENTRY;
-}
-
-static void read_wait(const trace *t, const trace_event *failure, failure_subject *f)
-{
-    sim_set leaders = 0;
-    uint64_t term_max = 0, led_until_us = 0;
-    const trace_event *won = NULL;
-    for (const trace_event *e = t->events; e <= failure; e++) {
-        led_until_us = leaders ? e->at_us : led_until_us;
-        if (e->delta->changed & SIM_STATE_TERM && e->delta->term > term_max)
-            term_max = e->delta->term;
-        if (e->kind == SIM_EVENT_ROLE && e->as->role.to == SIM_LEADER) {
-            leaders |= sim_one(e->node_id);
-            won = e;
-        } else if (e->kind == SIM_EVENT_ROLE || e->kind == SIM_EVENT_CRASH) {
-            leaders &= ~sim_one(e->node_id);
-        }
-    }
-    f->kind = FAILURE_OF_WAIT;
-    f->has_no_leader = failure->at_us - led_until_us >= TRACE_STUCK_US;
-    f->won_term = term_max;
-    if (won && sim_has(leaders, won->node_id) && term_at(t, won) == term_max &&
-        failure->at_us - won->at_us >= TRACE_STUCK_US)
-        f->won = won;
-}
-
-static bool read_circle(const trace *t, const trace_event *failure, failure_subject *f)
-{
-    uint64_t term = 0;
-    unsigned deliveries = 0;
-    for (const trace_event *e = failure; e-- > t->events;) {
-        if (e->kind == SIM_EVENT_TIMER || e->kind == SIM_EVENT_REQUEST ||
-            e->kind == SIM_EVENT_COMMAND || e->delta->changed & SIM_STATE_COMMIT ||
-            e->delta->changed & SIM_STATE_TERM)
-            return false;
-        if (e->kind != SIM_EVENT_DELIVER)
+    const bool is_violation = t->events[d->failure - 1].kind == SIM_EVENT_VIOLATION;
+    for (sim_id id = 0; id <= SIM_NODES_MAX; id++)
+        horizon[id] = is_violation ? 0 : d->failure;
+    for (uint64_t seq = d->failure; is_violation && seq > 0; seq--) {
+        const trace_event *e = &t->events[seq - 1];
+        if (d->distance[d->step[seq]] < DISTANCE_FAR && horizon[e->node_id] < seq)
+            horizon[e->node_id] = seq;
+        if (e->kind != SIM_EVENT_DELIVER || horizon[e->node_id] < seq)
             continue;
-        const uint64_t carried = trace_envelope_of(e)->head.term;
-        term = carried > term ? carried : term;
-        if (++deliveries == CIRCLE_DELIVERIES_MIN) {
-            f->kind = FAILURE_OF_CIRCLE;
-            f->terms[0] = f->terms[1] = term;
-            return true;
-        }
+        const trace_event *send = trace_send_of(t, e);
+        if (horizon[send->node_id] < send->seq)
+            horizon[send->node_id] = send->seq;
     }
-    return false;
 }
 
-/* Whether the node of the awaited request has committed an entry that was created after it. */
-static bool is_overtaken(const trace *t, const trace_dependencies *d,
-                         const trace_event *failure)
+static bool overlaps(concern_range wanted, uint64_t min, uint64_t max)
 {
-    if (!d->handling_n)
-        return false;
-    const trace_event *request = &t->events[d->handling[0] - 1];
-    uint64_t index_max = 0;
-    for (const trace_event *e = t->events; e < failure; e++) {
-        if (e->delta->changed & SIM_STATE_LAST && d->step[e->seq] <= request->seq &&
-            e->delta->last.index > index_max)
-            index_max = e->delta->last.index;
-        if (e > request && e->node_id == request->node_id &&
-            e->delta->changed & SIM_STATE_COMMIT && e->delta->commit > index_max)
+    return wanted.min <= max && (!wanted.max || min <= wanted.max);
+}
+
+static bool is_concerned(const concern_list *list, const trace_breach *b, uint64_t step)
+{
+    for (size_t i = 0; i < list->n; i++) {
+        const concern *c = &list->at[i];
+        if (c->topics & 1U << b->topic && sim_has(c->whose, b->whose) && step >= c->since &&
+            (!b->voters || b->voters & c->voters) &&
+            overlaps(c->terms, b->term_min, b->term_max) &&
+            overlaps(c->indexes, b->index_min, b->index_max))
             return true;
     }
     return false;
 }
 
-/* A hosted engine shows its term and its vote by saving them. */
-static bool asks_for_saved_state(const trace *t, const trace_event *expectation)
+/* Whether the cluster got past `other` before it came to `b`.  Elections repeat, so omissions
+ * have the order of their topics.  Of the rules of one step, the first is the cause. */
+static bool is_further(const trace_dependencies *d, const trace_breach *b,
+                       const trace_breach *other)
 {
-    const uint32_t saved = SIM_STATE_DURABLE | SIM_STATE_TERM | SIM_STATE_VOTE;
-    sim_arena arena = {0};
-    trace_parts parts;
-    trace_parts_of(t, expectation, &arena, &parts);
-    bool asks = false;
-    for (uint32_t i = 0; i < parts.n; i++)
-        asks |=
-            trace_field_asked(&parts.at[i]) & saved || !strcmp(parts.at[i].subject, "event");
-    sim_arena_free(&arena);
-    return asks;
+    if (b->topic != other->topic &&
+        (b->topic >= TRACE_TOPIC_NO_CAMPAIGN || other->topic >= TRACE_TOPIC_NO_CAMPAIGN))
+        return b->topic > other->topic;
+    const uint64_t step = d->step[b->seq], other_step = d->step[other->seq];
+    return step != other_step ? step > other_step : b->rule < other->rule;
 }
 
-failure_subject failure_subject_of(const trace *t, const trace_dependencies *d,
-                                   bool ends_at_once)
+/* The furthest of the connected breaches chooses the rule, and its first step is guilty. */
+const trace_breach *relevance_find_guilty(const trace *t, const trace_dependencies *d,
+                                          const trace_breaches *all)
 {
-    assert(d->step && d->failure && d->failure <= t->events_n);
-    const trace_event *failure = &t->events[d->failure - 1];
-    const trace_event *crash = trace_engine_failure(t);
-    failure_subject f = {.asks_for_saved_state = failure->kind == SIM_EVENT_EXPECT &&
-                                                 asks_for_saved_state(t, failure)};
-    for (const trace_event *e = t->events; e < failure; e++)
-        if (e->kind == SIM_EVENT_RESTART)
-            f.restarts[e->node_id] = e->seq;
-        else if (e->kind == SIM_EVENT_SEND)
-            f.sends[e->node_id] = e->seq;
-    if (!ends_at_once && read_circle(t, failure, &f))
-        return f;
-    if (!ends_at_once && is_overtaken(t, d, failure))
-        f.kind = FAILURE_OF_REQUEST;
-    else if (!ends_at_once)
-        read_wait(t, failure, &f);
-    else if (failure->kind == SIM_EVENT_VIOLATION)
-        read_violation(t, d, failure, &f);
-    else
-        read_call(t, d, crash ? crash : failure, &f);
-    return f;
-}
-
-/* ---- a breach ---- */
-
-static bool shares_term(const failure_subject *f, const trace_breach *b)
-{
-    for (int i = 0; i < 2; i++)
-        if (b->term_min <= f->terms[i] && f->terms[i] <= b->term_max)
-            return true;
-    return false;
-}
-
-static bool shares_entry(const failure_subject *f, const trace_breach *b)
-{
-    return !f->index_max || (b->index_min <= f->index_max && f->index_min <= b->index_max);
-}
-
-static bool concerns_call(const failure_subject *f, const trace_dependencies *d,
-                          const trace_breach *b)
-{
-    const trace_topic topic = b->rule->topic;
-    if (topic > TRACE_TOPIC_ENTRY || (topic == TRACE_TOPIC_VOTE && !f->is_about_votes))
-        return false;
-    if (d->step[b->seq] == f->steps[0] || d->step[b->seq] == f->steps[1])
-        return true;
-    if (topic == TRACE_TOPIC_WINNER)
-        return shares_term(f, b);
-    return sim_has(f->nodes, b->node) &&
-           (topic == TRACE_TOPIC_ENTRY ? !f->is_about_votes : shares_term(f, b));
-}
-
-static bool concerns_wait(const failure_subject *f, const trace_breach *b)
-{
-    const trace_topic topic = b->rule->topic;
-    if (topic == TRACE_TOPIC_ENTRY || topic == TRACE_TOPIC_REPLICATING)
-        return !f->has_no_leader;
-    if (!f->won || topic == TRACE_TOPIC_CONTACT || b->seq > f->won->seq)
-        return true;
-    /* That election has ended well. */
-    return topic != TRACE_TOPIC_ELECTING && topic != TRACE_TOPIC_VOTE &&
-           b->term_max >= f->won_term;
-}
-
-/* What a node has not saved is still in its memory, so the others notice nothing until it
- * restarts.  Only an invariant, an expectation or the node's own assertion can look at the disk
- * before that.  A node that has sent nothing since may be waiting for that write itself. */
-static bool has_no_effect_yet(const failure_subject *f, const trace_dependencies *d,
-                              const trace_breach *b)
-{
-    const ptrdiff_t rule = b->rule - trace_rules;
-    const bool is_unsaved = rule == FIGURE_2_term_is_saved || rule == FIGURE_2_vote_is_saved ||
-                            rule == FIGURE_2_candidate_votes_for_itself ||
-                            rule == FIGURE_2_entries_are_saved;
-    const bool is_invariant = f->kind == FAILURE_OF_TERM || f->kind == FAILURE_OF_ELECTION ||
-                              f->kind == FAILURE_OF_ENTRY;
-    return is_unsaved && !is_invariant && !f->asks_for_saved_state &&
-           f->restarts[b->node] < b->seq && f->sends[b->node] >= d->step[b->seq] &&
-           d->step[b->seq] != f->steps[0];
-}
-
-bool failure_is_concerned(const failure_subject *f, const trace_dependencies *d,
-                          const trace_breach *b)
-{
-    const trace_topic topic = b->rule->topic;
-    if (has_no_effect_yet(f, d, b))
-        return false;
-    switch (f->kind) {
-    case FAILURE_OF_TERM: /* a node that leads without an election has not had to save its term
-                           */
-        return (topic == TRACE_TOPIC_TERM ||
-                b->rule == &trace_rules[FIGURE_2_leader_needs_quorum]) &&
-               sim_has(f->nodes, b->node) && shares_term(f, b);
-    case FAILURE_OF_ELECTION: /* two votes are those of one node */
-        return topic <= TRACE_TOPIC_WINNER && shares_term(f, b) &&
-               b->rule != &trace_rules[FIGURE_2_outdated_log_is_refused] &&
-               b->rule != &trace_rules[FIGURE_2_candidate_names_its_log] &&
-               (topic == TRACE_TOPIC_WINNER || sim_count(f->nodes) > 1 ||
-                sim_has(f->nodes, b->node));
-    case FAILURE_OF_ENTRY: /* a second vote would have ended the run by itself */
-        return topic == TRACE_TOPIC_ENTRY
-                   ? shares_entry(f, b)
-                   : (topic == TRACE_TOPIC_TERM || topic == TRACE_TOPIC_WINNER) &&
-                         shares_term(f, b);
-    case FAILURE_OF_CALL:
-        return concerns_call(f, d, b);
-    case FAILURE_OF_CIRCLE:
-        return topic == TRACE_TOPIC_ENTRY || topic == TRACE_TOPIC_REPLICATING ||
-               (topic <= TRACE_TOPIC_WINNER && shares_term(f, b));
-    case FAILURE_OF_REQUEST:
-        return topic == TRACE_TOPIC_ENTRY || topic == TRACE_TOPIC_REPLICATING;
-    case FAILURE_OF_WAIT:
-        break;
+    concern_list concerns = concerns_of_failure(t, d);
+    uint64_t horizon[SIM_NODES_MAX + 1];
+    find_horizons(t, d, horizon);
+    const trace_breach *first[FIGURE_2_COUNT] = {0}, *furthest = NULL;
+    for (const trace_breach *b = all->at; b < all->at + all->n; b++) {
+        const uint64_t step = d->step[b->seq];
+        if (step > horizon[b->node] || !is_concerned(&concerns, b, step))
+            continue;
+        if (!first[b->rule - trace_rules])
+            first[b->rule - trace_rules] = b;
+        furthest = !furthest || is_further(d, b, furthest) ? b : furthest;
     }
-    return concerns_wait(f, b);
+    free(concerns.at);
+    return furthest ? first[furthest->rule - trace_rules] : NULL;
 }

@@ -30,11 +30,13 @@ static void judge_durability(review *r, server *s, const trace_event *send)
     const uint64_t durable = s->saved_last < n->durable ? s->saved_last : n->durable;
     if (m->head.term == n->term && f.match <= n->last.index && f.match > durable &&
         f.match > n->snapshot.index && s->reaction.before.commit < f.match &&
-        !review_write_completes(r, s, send))
-        review_accuse(r, s, FIGURE_2_entries_are_saved, send,
-                      "acknowledges entry %" PRIu64
-                      " while its disk has its log only up to %" PRIu64,
-                      f.match, durable);
+        !review_write_completes(r, s, send)) {
+        trace_breach *b = review_accuse(r, s, FIGURE_2_entries_are_saved, send,
+                                        "acknowledges entry %" PRIu64
+                                        " while its disk has its log only up to %" PRIu64,
+                                        f.match, durable);
+        breach_set_entries(b, s->id, durable + 1, f.match);
+    }
 }
 
 static void on_event(review *r, server *s, const trace_event *e)
@@ -50,28 +52,31 @@ static bool changes_log(const reaction *re)
     return reaction_effect(re, SIM_EVENT_APPEND) || reaction_effect(re, SIM_EVENT_TRUNCATE);
 }
 
-static void judge_stale(review *r, server *s, const trace_event *reply)
+static void judge_stale(review *r, server *s, const trace_fields *f, const trace_event *reply)
 {
     const reaction *re = &s->reaction;
     const bool acknowledges = is_yes(reply) && trace_fields_of(trace_envelope_of(reply)).match;
     const bool follows = re->input->delta->changed & SIM_STATE_LEADER &&
                          re->input->delta->leader == re->message->head.from;
-    if (acknowledges || follows || changes_log(re))
-        review_accuse(
+    if (acknowledges || follows || changes_log(re)) {
+        trace_breach *b = review_accuse(
             r, s, FIGURE_2_stale_leader_is_refused, re->input,
             "is in term %" PRIu64 ", and accepts AppendEntries of term %" PRIu64 " from %s",
             re->before.term, re->message->head.term, r->t->names[re->message->head.from]);
+        breach_set_entries(b, s->id, f->prev.index, f->end);
+    }
 }
 
 static void accuse_of_mismatch(review *r, server *s, const trace_fields *f)
 {
     const reaction *re = &s->reaction;
     const bool has_other = re->at_prev.index;
-    review_accuse(r, s, FIGURE_2_mismatch_is_refused, re->input,
-                  "accepts a request that follows " ENTRY_FORMAT
-                  ", although its log %s " ENTRY_FORMAT,
-                  ENTRY_ARGS(f->prev), has_other ? "has" : "ends at",
-                  ENTRY_ARGS(has_other ? re->at_prev : re->before.last));
+    trace_breach *b = review_accuse(r, s, FIGURE_2_mismatch_is_refused, re->input,
+                                    "accepts a request that follows " ENTRY_FORMAT
+                                    ", although its log %s " ENTRY_FORMAT,
+                                    ENTRY_ARGS(f->prev), has_other ? "has" : "ends at",
+                                    ENTRY_ARGS(has_other ? re->at_prev : re->before.last));
+    breach_set_entries(b, s->id, re->before.commit + 1, f->end);
 }
 
 /* A library may delete the entry at a `prev` that differs, and may write equal entries again.
@@ -82,10 +87,13 @@ static void judge_deletion(review *r, server *s, const trace_fields *f, const tr
     const uint64_t differs = re->fit == FIT_DIFFERS ? f->prev.index : re->conflict.index;
     const uint64_t needed =
         differs && differs <= re->before.last.index ? differs - 1 : re->before.last.index;
-    if (after->last.index < needed && f->has_range && (re->fit != FIT_UNKNOWN || f->is_bare))
-        review_accuse(r, s, FIGURE_2_only_conflicts_are_deleted, re->input,
-                      "deletes entry %" PRIu64 ", which conflicts with nothing in the request",
-                      after->last.index + 1);
+    if (after->last.index < needed && f->has_range && (re->fit != FIT_UNKNOWN || f->is_bare)) {
+        trace_breach *b = review_accuse(r, s, FIGURE_2_only_conflicts_are_deleted, re->input,
+                                        "deletes entry %" PRIu64
+                                        ", which conflicts with nothing in the request",
+                                        after->last.index + 1);
+        breach_set_entries(b, s->id, after->last.index + 1, needed);
+    }
 }
 
 /* acknowledged: the index up to which the reply says that the logs agree. */
@@ -100,14 +108,16 @@ static void judge_entries(review *r, server *s, const trace_fields *f, uint64_t 
         if (index <= after->snapshot.index ||
             (review_term_at(r, s->id, index, &term) && term == sent.term))
             continue;
-        if (index == re->conflict.index && index <= after->last.index)
-            review_accuse(r, s, FIGURE_2_conflict_is_deleted, re->input,
-                          "keeps " ENTRY_FORMAT ", although the leader sends " ENTRY_FORMAT,
-                          ENTRY_ARGS(re->conflict), ENTRY_ARGS(sent));
-        else
-            review_accuse(r, s, FIGURE_2_entries_are_appended, re->input,
-                          "accepts " ENTRY_FORMAT ", but does not write it to its log",
-                          ENTRY_ARGS(sent));
+        trace_breach *b =
+            index == re->conflict.index && index <= after->last.index
+                ? review_accuse(r, s, FIGURE_2_conflict_is_deleted, re->input,
+                                "keeps " ENTRY_FORMAT
+                                ", although the leader sends " ENTRY_FORMAT,
+                                ENTRY_ARGS(re->conflict), ENTRY_ARGS(sent))
+                : review_accuse(r, s, FIGURE_2_entries_are_appended, re->input,
+                                "accepts " ENTRY_FORMAT ", but does not write it to its log",
+                                ENTRY_ARGS(sent));
+        breach_set_entries(b, s->id, index, f->end);
         return;
     }
 }
@@ -117,16 +127,20 @@ static void judge_log_end(review *r, server *s, const trace_fields *f, const tra
     const reaction *re = &s->reaction;
     if (after->last.index <= f->end || !changes_log(re))
         return;
-    if (re->conflict.index)
-        review_accuse(r, s, FIGURE_2_conflict_is_deleted, re->input,
-                      "has a conflict at " ENTRY_FORMAT
-                      ", and its log then ends at " ENTRY_FORMAT
-                      ", after the request's last entry",
-                      ENTRY_ARGS(re->conflict), ENTRY_ARGS(after->last));
-    else if (after->last.index > re->before.last.index)
-        review_accuse(r, s, FIGURE_2_entries_are_appended, re->input,
-                      "gets entries up to %" PRIu64 ", and its log then ends at " ENTRY_FORMAT,
-                      f->end, ENTRY_ARGS(after->last));
+    if (re->conflict.index) {
+        trace_breach *b = review_accuse(r, s, FIGURE_2_conflict_is_deleted, re->input,
+                                        "has a conflict at " ENTRY_FORMAT
+                                        ", and its log then ends at " ENTRY_FORMAT
+                                        ", after the request's last entry",
+                                        ENTRY_ARGS(re->conflict), ENTRY_ARGS(after->last));
+        breach_set_entries(b, s->id, f->end + 1, after->last.index);
+    } else if (after->last.index > re->before.last.index) {
+        trace_breach *b = review_accuse(r, s, FIGURE_2_entries_are_appended, re->input,
+                                        "gets entries up to %" PRIu64
+                                        ", and its log then ends at " ENTRY_FORMAT,
+                                        f->end, ENTRY_ARGS(after->last));
+        breach_set_entries(b, s->id, f->prev.index + 1, after->last.index);
+    }
 }
 
 /* A server may acknowledge more than the request has if it knows that the leader has it: what
@@ -146,10 +160,14 @@ static void judge_match(review *r, server *s, const trace_fields *f, uint64_t ma
         !names_commit && f->prev.index >= re->before.commit &&
         f->prev.index >= re->before.snapshot.index && review_term_at(r, s->id, f->end, &term) &&
         term == (f->end > f->prev.index ? trace_fields_entry_term(f, f->end) : f->prev.term);
-    if (match > f->end ? !is_verified : match < f->end && has_all)
-        review_accuse(r, s, FIGURE_2_reply_names_the_match, re->input,
-                      "acknowledges index %" PRIu64 ", but the request ends at %" PRIu64, match,
-                      f->end);
+    if (match > f->end ? !is_verified : match < f->end && has_all) {
+        trace_breach *b = review_accuse(
+            r, s, FIGURE_2_reply_names_the_match, re->input,
+            "acknowledges index %" PRIu64 ", but the request ends at %" PRIu64, match, f->end);
+        const bool is_low = match < f->end;
+        b->topic = is_low ? TRACE_TOPIC_NO_COPY : TRACE_TOPIC_ENTRY;
+        breach_set_entries(b, s->id, (is_low ? match : f->end) + 1, is_low ? f->end : match);
+    }
 }
 
 static void judge_acceptance(review *r, server *s, const trace_fields *f,
@@ -183,16 +201,21 @@ static void judge_refusal(review *r, server *s, const trace_fields *f, const tra
     if (re->input->as->message.ignored || r->has_other_votes ||
         !sim_has(voters_of(&re->before), re->message->head.from))
         return;
-    if (!reply && re->is_complete && !reaction_effect(re, SIM_EVENT_SEND) && f->has_prev)
-        review_accuse(r, s, FIGURE_2_request_is_answered, re->input,
-                      "does not answer the AppendEntries of %s, the leader of term %" PRIu64,
-                      leader, re->message->head.term);
-    else if (reply && trace_envelope_of(reply)->answer == TRACE_NO && !reply->as->message.why &&
-             re->fit == FIT_MATCHES &&
-             (f->prev.index > re->before.snapshot.index || !re->before.snapshot.index))
-        review_accuse(r, s, FIGURE_2_match_is_accepted, re->input,
-                      "refuses the request of %s, although its log matches at " ENTRY_FORMAT,
-                      leader, ENTRY_ARGS(f->prev));
+    if (!reply && re->is_complete && !reaction_effect(re, SIM_EVENT_SEND) && f->has_prev) {
+        trace_breach *b = review_accuse(
+            r, s, FIGURE_2_request_is_answered, re->input,
+            "does not answer the AppendEntries of %s, the leader of term %" PRIu64, leader,
+            re->message->head.term);
+        breach_set_entries(b, s->id, f->prev.index, f->end);
+    } else if (reply && trace_envelope_of(reply)->answer == TRACE_NO &&
+               !reply->as->message.why && re->fit == FIT_MATCHES &&
+               (f->prev.index > re->before.snapshot.index || !re->before.snapshot.index)) {
+        trace_breach *b = review_accuse(
+            r, s, FIGURE_2_match_is_accepted, re->input,
+            "refuses the request of %s, although its log matches at " ENTRY_FORMAT, leader,
+            ENTRY_ARGS(f->prev));
+        breach_set_entries(b, s->id, f->prev.index, f->end);
+    }
 }
 
 /* A leader may take the commands that have waited for it with any input. */
@@ -212,7 +235,7 @@ static void on_reaction(review *r, server *s)
     const trace_fields f = trace_fields_of(re->message);
     const trace_event *reply = reaction_reply(re);
     if (re->message->head.term < re->before.term) {
-        judge_stale(r, s, reply);
+        judge_stale(r, s, &f, reply);
         return;
     }
     judge_deletion(r, s, &f, review_node(r, s->id));

@@ -272,6 +272,7 @@ void trace_breaches_find(const trace *t, uint64_t last, trace_breaches *out)
         free((void *)s->reaction.effects.at);
         free((void *)s->timer_restarts.at);
         free((void *)s->promises.at);
+        free((void *)s->requests.at);
         free(s->peers);
     }
     free(r.servers);

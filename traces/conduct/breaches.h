@@ -18,26 +18,32 @@
 #define TRACES_CONDUCT_BREACHES_H
 #include "traces/trace.h"
 
-/* What a broken rule can lead to. */
+/* What a step that breaks a rule has produced, or has left out. */
 typedef enum trace_topic {
-    TRACE_TOPIC_TERM,   /* a node acts in the wrong term */
-    TRACE_TOPIC_VOTE,   /* a node has two votes in a term */
-    TRACE_TOPIC_WINNER, /* the wrong candidate wins */
-    TRACE_TOPIC_ENTRY,  /* the wrong entries are stored, acknowledged or committed */
-    /* The others can only keep a cluster from making progress. */
-    TRACE_TOPIC_ELECTING,
-    TRACE_TOPIC_REPLICATING,
-    TRACE_TOPIC_CONTACT, /* either of these two */
+    TRACE_TOPIC_TERM,       /* a node's term, or its role in that term */
+    TRACE_TOPIC_VOTE,       /* the vote that a node has in a term */
+    TRACE_TOPIC_MAJORITY,   /* a candidate's victory without enough valid votes */
+    TRACE_TOPIC_OUTDATED,   /* a vote for a candidate whose log does not deserve it */
+    TRACE_TOPIC_DISRUPTION, /* a needless end of a leadership or a campaign */
+    TRACE_TOPIC_ENTRY,      /* entries that are stored, deleted, sent or acknowledged */
+    TRACE_TOPIC_COMMIT,
+    TRACE_TOPIC_APPLY,
+    /* Omissions, in the order in which a cluster needs these things. */
+    TRACE_TOPIC_NO_CAMPAIGN,
+    TRACE_TOPIC_NO_BALLOT, /* a request for a vote, or the vote */
+    TRACE_TOPIC_NO_VICTORY,
+    TRACE_TOPIC_NO_HEARTBEAT,
+    TRACE_TOPIC_NO_APPEND, /* of a client's command */
+    TRACE_TOPIC_NO_COPY,   /* entries for a follower, or their acknowledgment */
+    TRACE_TOPIC_NO_COMMIT,
+    TRACE_TOPIC_NO_APPLY,
 } trace_topic;
 
 typedef struct trace_rule {
     const char *name;      /* for programs: "quorum_elects" */
     const char *part;      /* the heading in Figure 2: "Candidates" */
     const char *statement; /* one sentence */
-    /* It is broken by what a server does not do, or does not do in time.  No later event has
-     * such a step among its causes. */
-    bool is_omission;
-    trace_topic topic;
+    trace_topic topic;     /* of most of its breaches */
 } trace_rule;
 extern const trace_rule trace_rules[]; /* ends with a NULL name */
 /* NULL if there is none. */
@@ -48,12 +54,12 @@ typedef struct trace_breach {
     uint64_t seq; /* an event of the step */
     sim_id node;
     const char *deed; /* what the server did, as one sentence */
-    /* An event of the first step that left out the same, if a later step made up for that; else
-     * 0. This breaks no rule, but it may be where the mistake shows first. */
-    uint64_t precedent;
-    /* What the step is about: the terms of its node and its messages, and the indexes that it
-     * can have changed, sent, acknowledged or committed. */
-    uint64_t term_min, term_max, index_min, index_max;
+    /* The rest says exactly what the step has produced or left out. */
+    trace_topic topic;
+    sim_id whose;   /* the candidate of a vote; the follower of a copy; or `node` */
+    sim_set voters; /* of a missing ballot */
+    uint64_t term_min, term_max;   /* of its node and its messages */
+    uint64_t index_min, index_max; /* 0 to UINT64_MAX if it is about no entry */
 } trace_breach;
 
 typedef struct trace_breaches { /* zero-initialised: none */

@@ -57,9 +57,12 @@ static void judge_sender(review *r, server *s, const trace_event *send)
         r->changes_members || r->has_other_votes || r->t->header.leader_resumes ||
         !trace_fields_of(m).end || is_quorum(n, votes | s->unreadable))
         return;
-    review_accuse(r, s, FIGURE_2_only_leader_replicates, send,
-                  "has not won term %" PRIu64 ", and sends %s AppendEntries of that term", term,
-                  r->t->names[m->head.to]);
+    trace_breach *b =
+        review_accuse(r, s, FIGURE_2_only_leader_replicates, send,
+                      "has not won term %" PRIu64 ", and sends %s AppendEntries of that term",
+                      term, r->t->names[m->head.to]);
+    breach_set_entries(b, m->head.to, trace_fields_of(m).prev.index + 1,
+                       trace_fields_of(m).end);
 }
 
 static void on_event(review *r, server *s, const trace_event *e)
@@ -109,10 +112,12 @@ static void judge_requests(review *r, server *s, const trace_node *after,
     for (size_t i = 0; i < re->effects.n; i++)
         if (re->effects.at[i]->kind == SIM_EVENT_SEND)
             left_out &= ~sim_one(trace_envelope_of(re->effects.at[i])->head.to);
-    if (left_out && !r->has_own_clock && !r->changes_members)
-        review_accuse(r, s, FIGURE_2_candidate_asks_all, re->input,
-                      "campaigns in term %" PRIu64 ", and does not ask %s", after->term,
-                      review_names(r, left_out));
+    if (left_out && !r->has_own_clock && !r->changes_members) {
+        trace_breach *b = review_accuse(r, s, FIGURE_2_candidate_asks_all, re->input,
+                                        "campaigns in term %" PRIu64 ", and does not ask %s",
+                                        after->term, review_names(r, left_out));
+        b->voters = left_out;
+    }
 }
 
 /* A candidate may repeat its requests, but not because its election timer has expired. */

@@ -49,22 +49,27 @@ static void judge_leaders_commit(review *r, server *s, const trace_event *e)
         call_changes_members(r, e) || !review_term_at(r, s->id, entry.index, &entry.term))
         return;
     const sim_set others = holders(r, s, entry.index, false), all = others | sim_one(s->id);
+    trace_breach *b = NULL;
     if (!is_quorum(r, n, all, true))
-        review_accuse(r, s, FIGURE_2_commit_needs_quorum, e,
-                      "commits " ENTRY_FORMAT
-                      ", which it knows to be only on %s, out of %" PRIu32 " voters",
-                      ENTRY_ARGS(entry), review_names(r, all), sim_count(n->members.voters));
+        b = review_accuse(r, s, FIGURE_2_commit_needs_quorum, e,
+                          "commits " ENTRY_FORMAT
+                          ", which it knows to be only on %s, out of %" PRIu32 " voters",
+                          ENTRY_ARGS(entry), review_names(r, all),
+                          sim_count(n->members.voters));
     else if (!is_quorum(r, n, others, true) && n->durable < entry.index)
-        review_accuse(r, s, FIGURE_2_entries_are_saved, e,
-                      "counts itself to commit " ENTRY_FORMAT ", which is not on its disk yet",
-                      ENTRY_ARGS(entry));
+        b = review_accuse(r, s, FIGURE_2_entries_are_saved, e,
+                          "counts itself to commit " ENTRY_FORMAT
+                          ", which is not on its disk yet",
+                          ENTRY_ARGS(entry));
     else if (entry.term < n->term && entry.index <= s->inherited && voters_of(n) & ~all &&
              !(n->last.term == n->term &&
                is_quorum(r, n, holders(r, s, entry.index + 1, false) | sim_one(s->id), true)))
-        review_accuse(r, s, FIGURE_2_commit_needs_current_term, e,
-                      "leads term %" PRIu64 ", and commits " ENTRY_FORMAT
-                      " by counting its copies",
-                      n->term, ENTRY_ARGS(entry));
+        b = review_accuse(r, s, FIGURE_2_commit_needs_current_term, e,
+                          "leads term %" PRIu64 ", and commits " ENTRY_FORMAT
+                          " by counting its copies",
+                          n->term, ENTRY_ARGS(entry));
+    if (b)
+        breach_set_entries(b, s->id, e->as->range.from, entry.index);
 }
 
 /* A leader may wait for its own disk, even if the others are a majority. */
@@ -95,6 +100,17 @@ static void note_decided(review *r, const server *s)
     }
 }
 
+/* A leader may show a commit only after it has stepped down, if it had a majority for it. */
+static void note_end_of_office(const review *r, server *s)
+{
+    const trace_node *n = review_node(r, s->id);
+    uint64_t index = n->last.index;
+    while (index > s->led_up_to && index > n->commit && !r->changes_members &&
+           !is_quorum(r, n, holders(r, s, index, false) | sim_one(s->id), true))
+        index--;
+    s->led_up_to = index > s->led_up_to ? index : s->led_up_to;
+}
+
 /* A library need not report that it applies a no-op or a membership. */
 static void expect_applies(const review *r, server *s, const trace_event *e)
 {
@@ -113,11 +129,12 @@ static void expect_applies(const review *r, server *s, const trace_event *e)
 static void on_commit(review *r, server *s, const trace_event *e)
 {
     const trace_node *n = review_node(r, s->id);
-    if (e->as->range.to < n->commit)
-        review_accuse(r, s, FIGURE_2_commit_never_falls, e,
-                      "lowers its commit index from %" PRIu64 " to %" PRIu64, n->commit,
-                      e->as->range.to);
-    else if (n->role_id == SIM_LEADER && s->elected)
+    if (e->as->range.to < n->commit) {
+        trace_breach *b = review_accuse(r, s, FIGURE_2_commit_never_falls, e,
+                                        "lowers its commit index from %" PRIu64 " to %" PRIu64,
+                                        n->commit, e->as->range.to);
+        breach_set_entries(b, s->id, e->as->range.to + 1, n->commit);
+    } else if (n->role_id == SIM_LEADER && s->elected)
         judge_leaders_commit(r, s, e);
     if (r->reports_applies && e->as->range.to <= n->last.index && !trace_is_forced(r->t, e))
         expect_applies(r, s, e);
@@ -139,10 +156,6 @@ static void judge_order_of_applies(review *r, server *s, const trace_event *e)
         review_accuse(r, s, FIGURE_2_entries_are_applied_in_order, e,
                       "applies entry %" PRIu64 ", which its state machine has already passed",
                       index);
-    else
-        return;
-    trace_breach *b = &r->out->at[r->out->n - 1];
-    b->index_min = b->index_max = index;
 }
 
 static void on_event(review *r, server *s, const trace_event *e)
@@ -155,9 +168,8 @@ static void on_event(review *r, server *s, const trace_event *e)
         if (n->role_id == SIM_LEADER && trace_envelope_of(e)->reply)
             note_decided(r, s);
     }
-    if (e->kind == SIM_EVENT_ROLE && e->as->role.from == SIM_LEADER &&
-        n->last.index > s->led_up_to)
-        s->led_up_to = n->last.index;
+    if (e->kind == SIM_EVENT_ROLE && e->as->role.from == SIM_LEADER)
+        note_end_of_office(r, s);
     if (e->kind == SIM_EVENT_COMMIT)
         on_commit(r, s, e);
     if (e->library)
@@ -185,25 +197,30 @@ static void judge_followers_commit(review *r, server *s, const trace_fields *f)
     uint64_t term;
     if (own.index <= re->before.commit || own.index <= s->led_up_to)
         return;
+    trace_breach *b = NULL;
     if (own.index > s->heard_commit && own.index > s->known_committed && !s->unreadable)
-        review_accuse(r, s, FIGURE_2_follower_commit_is_bounded, re->input,
-                      "commits up to %" PRIu64 ", but the leader's commit index is %" PRIu64,
-                      own.index, f->commit);
+        b = review_accuse(r, s, FIGURE_2_follower_commit_is_bounded, re->input,
+                          "commits up to %" PRIu64
+                          ", but the leader's commit index is %" PRIu64,
+                          own.index, f->commit);
     else if (own.index > after->last.index && re->is_complete)
-        review_accuse(r, s, FIGURE_2_follower_commit_is_bounded, re->input,
-                      "commits up to %" PRIu64 ", but its log ends at " ENTRY_FORMAT, own.index,
-                      ENTRY_ARGS(after->last));
+        b = review_accuse(r, s, FIGURE_2_follower_commit_is_bounded, re->input,
+                          "commits up to %" PRIu64 ", but its log ends at " ENTRY_FORMAT,
+                          own.index, ENTRY_ARGS(after->last));
     else if (f->has_range && (own.index > f->end || re->fit == FIT_DIFFERS) &&
              after->term == re->message->head.term &&
              review_node(r, leader)->term == after->term &&
              review_term_at(r, s->id, own.index, &own.term) &&
              review_term_at(r, leader, own.index, &term) && term != own.term)
-        review_accuse(r, s, FIGURE_2_follower_commit_is_bounded, re->input,
-                      "commits its own " ENTRY_FORMAT ", which the request has not confirmed",
-                      ENTRY_ARGS(own));
+        b = review_accuse(r, s, FIGURE_2_follower_commit_is_bounded, re->input,
+                          "commits its own " ENTRY_FORMAT
+                          ", which the request has not confirmed",
+                          ENTRY_ARGS(own));
+    if (b)
+        breach_set_entries(b, s->id, re->before.commit + 1, own.index);
 }
 
-static void judge_follower(review *r, server *s)
+static void on_reaction(review *r, server *s)
 {
     const reaction *re = &s->reaction;
     if (!reaction_takes(re, TRACE_RPC_APPEND, false))
@@ -219,37 +236,33 @@ static void judge_follower(review *r, server *s)
         duty_open(&s->commit, s, re->input, due);
 }
 
-static void on_reaction(review *r, server *s)
-{
-    judge_follower(r, s);
-    const figure_2_rule rule = review_node(r, s->id)->role_id == SIM_LEADER
-                                   ? FIGURE_2_quorum_commits
-                                   : FIGURE_2_follower_commits;
-    if (s->reaction.is_complete && !r->first_delay[rule])
-        r->first_delay[rule] = s->commit.step;
-}
-
 static void on_time(review *r, server *s)
 {
     const trace_node *n = review_node(r, s->id);
     const uint64_t index = s->commit.index;
     const bool is_overdue = duty_expires(&s->commit, s, review_patience(r, s));
-    if (is_overdue && n->role_id == SIM_LEADER)
-        review_accuse(r, s, FIGURE_2_quorum_commits, s->commit.step,
-                      "knows that a majority has " ENTRY_FORMAT
-                      ", and does not commit it in %s",
-                      index, n->term, review_duration(r, review_patience(r, s)));
-    else if (is_overdue)
-        review_accuse(r, s, FIGURE_2_follower_commits, s->commit.step,
-                      "learns that its entry %" PRIu64
-                      " is committed, and does not commit it in %s",
-                      index, review_duration(r, review_patience(r, s)));
+    if (is_overdue && n->role_id == SIM_LEADER) {
+        trace_breach *b = review_accuse(
+            r, s, FIGURE_2_quorum_commits, s->commit.step,
+            "knows that a majority has " ENTRY_FORMAT ", and does not commit it in %s", index,
+            n->term, review_duration(r, review_patience(r, s)));
+        breach_set_entries(b, s->id, n->commit + 1, index);
+    } else if (is_overdue) {
+        trace_breach *b = review_accuse(r, s, FIGURE_2_follower_commits, s->commit.step,
+                                        "learns that its entry %" PRIu64
+                                        " is committed, and does not commit it in %s",
+                                        index, review_duration(r, review_patience(r, s)));
+        breach_set_entries(b, s->id, n->commit + 1, index);
+    }
     if (s->apply.index <= s->applied)
         s->apply = s->latest_command.index > s->applied ? s->latest_command : (duty){0};
-    if (duty_expires(&s->apply, s, review_patience(r, s)))
-        review_accuse(r, s, FIGURE_2_committed_is_applied, s->apply.step,
-                      "commits entry %" PRIu64 ", and its library does not apply it in %s",
-                      s->apply.index, review_duration(r, review_patience(r, s)));
+    if (duty_expires(&s->apply, s, review_patience(r, s))) {
+        trace_breach *b =
+            review_accuse(r, s, FIGURE_2_committed_is_applied, s->apply.step,
+                          "commits entry %" PRIu64 ", and its library does not apply it in %s",
+                          s->apply.index, review_duration(r, review_patience(r, s)));
+        breach_set_entries(b, s->id, s->apply.index, s->apply.index);
+    }
 }
 
 const subject review_commits = {.event = on_event, .reaction = on_reaction, .time = on_time};

@@ -9,8 +9,9 @@ static bool is_newer(sim_entry_id entry, sim_entry_id other)
     return entry.term > other.term || (entry.term == other.term && entry.index > other.index);
 }
 
-static void note_offer(server *s, const trace_envelope *m)
+static void note_offer(server *s, const trace_event *delivery)
 {
+    const trace_envelope *m = trace_envelope_of(delivery);
     const trace_fields f = trace_fields_of(m);
     if (m->rpc != TRACE_RPC_APPEND || m->reply)
         return;
@@ -19,6 +20,8 @@ static void note_offer(server *s, const trace_envelope *m)
         newest = (sim_entry_id){f.end, trace_fields_entry_term(&f, f.end)};
     else if (f.has_entries && !f.entries_n)
         return;
+    if (f.has_range)
+        event_list_add(&s->requests, delivery);
     s->offered = is_newer(newest, s->offered) ? newest : s->offered;
 }
 
@@ -30,11 +33,14 @@ static void judge_snapshot(review *r, server *s, const trace_event *e)
     const sim_entry_id end = e->delta->changed & SIM_STATE_LAST ? e->delta->last : n->last;
     sim_entry_id own = {.index = last.index};
     if (e->as->snapshot.op_id == SIM_SNAPSHOT_OP_ARRIVED && end.index > last.index &&
-        review_term_at(r, s->id, own.index, &own.term) && own.term != last.term)
-        review_accuse(r, s, FIGURE_2_conflict_is_deleted, e,
-                      "keeps " ENTRY_FORMAT " after a snapshot up to " ENTRY_FORMAT
-                      ", which conflicts with its own " ENTRY_FORMAT,
-                      ENTRY_ARGS(end), ENTRY_ARGS(last), ENTRY_ARGS(own));
+        review_term_at(r, s->id, own.index, &own.term) && own.term != last.term) {
+        trace_breach *b =
+            review_accuse(r, s, FIGURE_2_conflict_is_deleted, e,
+                          "keeps " ENTRY_FORMAT " after a snapshot up to " ENTRY_FORMAT
+                          ", which conflicts with its own " ENTRY_FORMAT,
+                          ENTRY_ARGS(end), ENTRY_ARGS(last), ENTRY_ARGS(own));
+        breach_set_entries(b, s->id, last.index + 1, end.index);
+    }
 }
 
 /* The index of the last entry after the call that has this event; UINT64_MAX if a thread stops
@@ -60,10 +66,12 @@ static void judge_late_deletion(review *r, server *s, const trace_event *e)
     uint64_t term;
     if (last < n->last.index && n->role_id != SIM_LEADER && !r->has_other_votes &&
         s->heard_term <= n->term && review_term_at(r, s->id, last + 1, &term) &&
-        term == n->term)
-        review_accuse(r, s, FIGURE_2_only_conflicts_are_deleted, e,
-                      "deletes entry %" PRIu64 ", which the leader of its term has written",
-                      last + 1);
+        term == n->term) {
+        trace_breach *b = review_accuse(
+            r, s, FIGURE_2_only_conflicts_are_deleted, e,
+            "deletes entry %" PRIu64 ", which the leader of its term has written", last + 1);
+        breach_set_entries(b, s->id, last + 1, n->last.index);
+    }
 }
 
 static void judge_late_append(review *r, server *s, const trace_event *e)
@@ -71,10 +79,48 @@ static void judge_late_append(review *r, server *s, const trace_event *e)
     const trace_node *n = review_node(r, s->id);
     const sim_entry_id entry = {e->as->append.index, e->as->append.entries[0].term};
     if (n->role_id != SIM_LEADER && !s->unreadable && entry.term == n->term &&
-        entry.term != s->led_term && is_newer(entry, s->offered) && is_newer(entry, n->last))
-        review_accuse(r, s, FIGURE_2_only_leader_appends, e,
-                      "is %s, and appends " ENTRY_FORMAT ", which no leader has sent it",
-                      n->role, ENTRY_ARGS(entry));
+        entry.term != s->led_term && is_newer(entry, s->offered) && is_newer(entry, n->last)) {
+        trace_breach *b =
+            review_accuse(r, s, FIGURE_2_only_leader_appends, e,
+                          "is %s, and appends " ENTRY_FORMAT ", which no leader has sent it",
+                          n->role, ENTRY_ARGS(entry));
+        breach_set_entries(b, s->id, entry.index, entry.index + e->as->append.n - 1);
+    }
+}
+
+/* Finds the entry that precedes this one in the latest request that has brought it. */
+static bool find_offered_previous(const server *s, sim_entry_id entry, sim_entry_id *previous)
+{
+    enum { REQUESTS_MAX = 256 };
+    for (size_t age = 1; age <= s->requests.n && age <= REQUESTS_MAX; age++) {
+        const trace_fields f =
+            trace_fields_of(trace_envelope_of(s->requests.at[s->requests.n - age]));
+        if (entry.index <= f.prev.index || entry.index > f.end ||
+            trace_fields_entry_term(&f, entry.index) != entry.term)
+            continue;
+        const uint64_t index = entry.index - 1;
+        *previous = index == f.prev.index
+                        ? f.prev
+                        : (sim_entry_id){index, trace_fields_entry_term(&f, index)};
+        return true;
+    }
+    return false;
+}
+
+/* Whichever request the node handles here, an entry has only one predecessor. */
+static void judge_late_match(review *r, server *s, const trace_event *e)
+{
+    const sim_entry_id entry = {e->as->append.index, e->as->append.entries[0].term};
+    sim_entry_id offered, own = {.index = entry.index - 1};
+    if (!find_offered_previous(s, entry, &offered) ||
+        !review_term_at(r, s->id, own.index, &own.term) || own.term == offered.term)
+        return;
+    trace_breach *b = review_accuse(r, s, FIGURE_2_mismatch_is_refused, e,
+                                    "appends " ENTRY_FORMAT ", which follows " ENTRY_FORMAT
+                                    " in the request, although its log has " ENTRY_FORMAT,
+                                    ENTRY_ARGS(entry), ENTRY_ARGS(offered), ENTRY_ARGS(own));
+    breach_set_entries(b, s->id, review_node(r, s->id)->commit + 1,
+                       entry.index + e->as->append.n - 1);
 }
 
 /* The request shares its entries with a log that a later leader has since overwritten.  The
@@ -89,9 +135,11 @@ static void judge_late_request(review *r, server *s, const trace_event *send)
         const sim_entry_id entry = {index, trace_fields_entry_term(&f, index)};
         if (entry.term <= m->head.term)
             continue;
-        review_accuse(r, s, FIGURE_2_request_shows_the_log, send,
-                      "sends %s " ENTRY_FORMAT " in a request of the earlier term %" PRIu64,
-                      r->t->names[m->head.to], ENTRY_ARGS(entry), m->head.term);
+        trace_breach *b =
+            review_accuse(r, s, FIGURE_2_request_shows_the_log, send,
+                          "sends %s " ENTRY_FORMAT " in a request of the earlier term %" PRIu64,
+                          r->t->names[m->head.to], ENTRY_ARGS(entry), m->head.term);
+        breach_set_entries(b, m->head.to, index, f.end);
         return;
     }
 }
@@ -120,15 +168,16 @@ static void note_promise(server *s, const trace_event *e)
 static void judge_truncation(review *r, server *s, const trace_event *e)
 {
     const trace_event *promise = take_promise(s, e->as->truncate.index);
-    if (promise && review_shows_what_was_saved(r, s))
-        review_accuse(r, s, FIGURE_2_entries_are_saved, promise,
-                      "%s entry %" PRIu64
-                      ", and later restarts without it: it was never saved, "
-                      "or is not restored",
-                      promise->kind == SIM_EVENT_COMMIT ? "commits" : "acknowledges",
-                      promised_by(promise));
-    else if (s->has_had_stop && !s->reaction.is_prompt && s->reaction.input &&
-             s->reaction.input->kind != SIM_EVENT_RESTART)
+    if (promise && review_shows_what_was_saved(r, s)) {
+        trace_breach *b = review_accuse(
+            r, s, FIGURE_2_entries_are_saved, promise,
+            "%s entry %" PRIu64 ", and later restarts without it: it was never saved, "
+            "or is not restored",
+            promise->kind == SIM_EVENT_COMMIT ? "commits" : "acknowledges",
+            promised_by(promise));
+        breach_set_entries(b, s->id, e->as->truncate.index, review_node(r, s->id)->last.index);
+    } else if (s->has_had_stop && !s->reaction.is_prompt && s->reaction.input &&
+               s->reaction.input->kind != SIM_EVENT_RESTART)
         judge_late_deletion(r, s, e);
 }
 
@@ -142,15 +191,17 @@ static void on_event(review *r, server *s, const trace_event *e)
     if (r->t->header.mirrors_memory && (acknowledges || counts_itself))
         note_promise(s, e);
     if (e->kind == SIM_EVENT_DELIVER)
-        note_offer(s, trace_envelope_of(e));
+        note_offer(s, e);
     if (e->kind == SIM_EVENT_SEND && s->has_had_stop && r->t->header.mirrors_memory)
         judge_late_request(r, s, e);
     if (e->kind == SIM_EVENT_SNAPSHOT)
         judge_snapshot(r, s, e);
     if (e->kind == SIM_EVENT_TRUNCATE)
         judge_truncation(r, s, e);
-    if (e->kind == SIM_EVENT_APPEND && e->as->append.n && s->has_had_stop &&
-        !s->reaction.is_prompt)
+    if (e->kind != SIM_EVENT_APPEND || !e->as->append.n || s->reaction.is_prompt)
+        return;
+    judge_late_match(r, s, e);
+    if (s->has_had_stop)
         judge_late_append(r, s, e);
 }
 

@@ -109,11 +109,14 @@ static void note_reply(review *r, server *s, const trace_event *e)
         return;
     p->entries_replies += p->entries.step && re->request > p->entries.step;
     if (p->retry.step && re->request > p->retry.step && m->answer == TRACE_NO &&
-        ++p->retry_replies == REPLIES_WITHOUT_PROGRESS)
-        review_accuse(r, s, FIGURE_2_refusal_steps_back, p->retry.step,
-                      "learns that the log of %s differs at index %" PRIu64
-                      ", and tries no earlier index in its next %d requests",
-                      r->t->names[m->head.from], p->retry.index, REPLIES_WITHOUT_PROGRESS);
+        ++p->retry_replies == REPLIES_WITHOUT_PROGRESS) {
+        trace_breach *b =
+            review_accuse(r, s, FIGURE_2_refusal_steps_back, p->retry.step,
+                          "learns that the log of %s differs at index %" PRIu64
+                          ", and tries no earlier index in its next %d requests",
+                          r->t->names[m->head.from], p->retry.index, REPLIES_WITHOUT_PROGRESS);
+        breach_set_entries(b, m->head.from, p->retry.index, p->retry.index);
+    }
 }
 
 static void note_new_entries(const review *r, server *s, const trace_event *e)
@@ -163,21 +166,26 @@ static void judge_own_entries(review *r, server *s, const trace_node *after)
     const bool is_elected = re->before.role_id != SIM_LEADER && after->role_id == SIM_LEADER;
     if (!stays && !is_elected)
         return;
+    const uint64_t old_last = re->before.last.index, last = after->last.index;
+    trace_breach *b = NULL;
     if (after->role_id != SIM_LEADER) {
         if (append && re->input->kind == SIM_EVENT_REQUEST)
-            review_accuse(r, s, FIGURE_2_only_leader_appends, re->input,
-                          "is %s, and appends " ENTRY_FORMAT " for a client", after->role,
+            b = review_accuse(r, s, FIGURE_2_only_leader_appends, re->input,
+                              "is %s, and appends " ENTRY_FORMAT " for a client", after->role,
+                              ENTRY_ARGS(after->last));
+    } else if (last < old_last && re->is_complete) {
+        b = review_accuse(r, s, FIGURE_2_only_leader_appends, re->input,
+                          "leads term %" PRIu64 ", and deletes its entry %" PRIu64, after->term,
+                          last + 1);
+    } else if (append && last > old_last && after->last.term != after->term &&
+               s->sent_term <= after->term) {
+        b = review_accuse(r, s, FIGURE_2_only_leader_appends, re->input,
+                          "leads term %" PRIu64 ", and appends " ENTRY_FORMAT, after->term,
                           ENTRY_ARGS(after->last));
-    } else if (after->last.index < re->before.last.index && re->is_complete) {
-        review_accuse(r, s, FIGURE_2_only_leader_appends, re->input,
-                      "leads term %" PRIu64 ", and deletes its entry %" PRIu64, after->term,
-                      after->last.index + 1);
-    } else if (append && after->last.index > re->before.last.index &&
-               after->last.term != after->term && s->sent_term <= after->term) {
-        review_accuse(r, s, FIGURE_2_only_leader_appends, re->input,
-                      "leads term %" PRIu64 ", and appends " ENTRY_FORMAT, after->term,
-                      ENTRY_ARGS(after->last));
     }
+    if (b)
+        breach_set_entries(b, s->id, append ? append->as->append.index : last + 1,
+                           last > old_last ? last : old_last);
 }
 
 static void judge_content(review *r, server *s, const trace_envelope *m, const trace_fields *f)
@@ -193,11 +201,13 @@ static void judge_content(review *r, server *s, const trace_envelope *m, const t
             continue;
         if (has_it && own.term == sent.term)
             continue;
-        review_accuse(r, s, FIGURE_2_request_shows_the_log, re->input,
-                      "sends %s " ENTRY_FORMAT " as %s, but its log %s " ENTRY_FORMAT,
-                      r->t->names[m->head.to], ENTRY_ARGS(sent),
-                      is_prev ? "the previous entry" : "an entry", has_it ? "has" : "ends at",
-                      ENTRY_ARGS(has_it ? own : review_node(r, s->id)->last));
+        trace_breach *b = review_accuse(
+            r, s, FIGURE_2_request_shows_the_log, re->input,
+            "sends %s " ENTRY_FORMAT " as %s, but its log %s " ENTRY_FORMAT,
+            r->t->names[m->head.to], ENTRY_ARGS(sent),
+            is_prev ? "the previous entry" : "an entry", has_it ? "has" : "ends at",
+            ENTRY_ARGS(has_it ? own : review_node(r, s->id)->last));
+        breach_set_entries(b, m->head.to, index, f->end);
         return;
     }
 }
@@ -214,10 +224,15 @@ static void judge_commit_field(review *r, server *s, const trace_envelope *m,
         f->commit < re->before.commit && f->commit < f->end &&
         f->commit < s->peers[m->head.to].acknowledged_min && !r->has_own_clock &&
         review_term_at(r, s->id, re->before.commit, &term) && term == after->term;
-    if (f->has_commit && (is_low || (re->is_complete && f->commit > after->last.index)))
-        review_accuse(r, s, FIGURE_2_request_shows_the_commit, re->input,
-                      "has committed up to %" PRIu64 ", and tells %s %" PRIu64, after->commit,
-                      r->t->names[m->head.to], f->commit);
+    if (f->has_commit && (is_low || (re->is_complete && f->commit > after->last.index))) {
+        trace_breach *b =
+            review_accuse(r, s, FIGURE_2_request_shows_the_commit, re->input,
+                          "has committed up to %" PRIu64 ", and tells %s %" PRIu64,
+                          after->commit, r->t->names[m->head.to], f->commit);
+        b->topic = is_low ? TRACE_TOPIC_NO_COMMIT : TRACE_TOPIC_COMMIT;
+        breach_set_entries(b, m->head.to, (is_low ? f->commit : after->commit) + 1,
+                           is_low ? after->commit : f->commit);
+    }
 }
 
 /* A leader may repeat entries once, for example after a refusal that came late. */
@@ -236,11 +251,13 @@ static void judge_repetition(review *r, server *s, const trace_envelope *m,
     }
     if (!p->repetitions++)
         p->repetition = (duty){.step = re->input, .index = match};
-    if (p->repetitions == REPLIES_WITHOUT_PROGRESS)
-        review_accuse(r, s, FIGURE_2_success_advances, p->repetition.step,
-                      "learns that %s has entry %" PRIu64
-                      ", and sends it that entry again and again",
-                      r->t->names[m->head.to], p->repetition.index);
+    if (p->repetitions == REPLIES_WITHOUT_PROGRESS) {
+        trace_breach *b = review_accuse(r, s, FIGURE_2_success_advances, p->repetition.step,
+                                        "learns that %s has entry %" PRIu64
+                                        ", and sends it that entry again and again",
+                                        r->t->names[m->head.to], p->repetition.index);
+        breach_set_entries(b, m->head.to, p->repetition.index, p->repetition.index + 1);
+    }
 }
 
 static void on_reaction(review *r, server *s)
@@ -281,18 +298,21 @@ static void judge_silence(review *r, server *s, sim_id id)
         !duty_expires(&p->heartbeat, s, limit_us))
         return;
     const char *waited = review_duration(r, limit_us);
+    trace_breach *b;
     if (p->idle_timer && p->last_sent)
-        review_accuse(
+        b = review_accuse(
             r, s, FIGURE_2_leader_sends_heartbeats, p->idle_timer,
             "sends %s nothing when its heartbeat timer expires, and stays silent for %s",
             r->t->names[id], waited);
     else if (p->last_sent)
-        review_accuse(r, s, FIGURE_2_leader_sends_heartbeats, p->heartbeat.step,
-                      "has no heartbeat timer after this step, and sends %s nothing for %s",
-                      r->t->names[id], waited);
+        b = review_accuse(r, s, FIGURE_2_leader_sends_heartbeats, p->heartbeat.step,
+                          "has no heartbeat timer after this step, and sends %s nothing for %s",
+                          r->t->names[id], waited);
     else
-        review_accuse(r, s, FIGURE_2_leader_sends_heartbeats, s->elected,
-                      "becomes leader, and sends %s nothing for %s", r->t->names[id], waited);
+        b = review_accuse(r, s, FIGURE_2_leader_sends_heartbeats, s->elected,
+                          "becomes leader, and sends %s nothing for %s", r->t->names[id],
+                          waited);
+    b->whose = id;
 }
 
 static void on_time(review *r, server *s)
@@ -303,13 +323,15 @@ static void on_time(review *r, server *s)
         progress *p = &s->peers[id];
         judge_silence(r, s, id);
         if (p->entries_replies >= REPLIES_WITHOUT_PROGRESS && p->acknowledged_min >= p->sent &&
-            duty_expires(&p->entries, s, review_patience(r, s)))
-            review_accuse(r, s, FIGURE_2_leader_sends_entries, p->entries.step,
-                          "appends entry %" PRIu64
-                          ", and does not send it to %s in %s, although "
-                          "%s answers",
-                          p->entries.index, r->t->names[id],
-                          review_duration(r, review_patience(r, s)), r->t->names[id]);
+            duty_expires(&p->entries, s, review_patience(r, s))) {
+            trace_breach *b = review_accuse(
+                r, s, FIGURE_2_leader_sends_entries, p->entries.step,
+                "appends entry %" PRIu64 ", and does not send it to %s in %s, although "
+                "%s answers",
+                p->entries.index, r->t->names[id], review_duration(r, review_patience(r, s)),
+                r->t->names[id]);
+            breach_set_entries(b, id, p->entries.index, p->entries.index);
+        }
     }
     if (duty_expires(&s->command, s, review_patience(r, s)))
         review_accuse(r, s, FIGURE_2_command_is_appended, s->command.step,

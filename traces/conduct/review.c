@@ -7,9 +7,8 @@
 #include <assert.h>
 #include <stdarg.h>
 
-enum { ACT, OMISSION };
-#define FIGURE_2_ROW(name, part, broken_by, topic, statement)                                  \
-    {#name, part, statement, broken_by, TRACE_TOPIC_##topic},
+#define FIGURE_2_ROW(name, part, topic, statement)                                             \
+    {#name, part, statement, TRACE_TOPIC_##topic},
 const trace_rule trace_rules[] = {FIGURE_2_RULES(FIGURE_2_ROW){0}};
 
 const trace_rule *trace_rule_named(const char *name)
@@ -27,56 +26,32 @@ static const char *keep_text(review *r, sim_text *text)
     return kept;
 }
 
-static void widen(uint64_t *min, uint64_t *max, uint64_t value)
+static void widen_terms(trace_breach *b, const trace_event *e)
 {
-    *min = value < *min ? value : *min;
-    *max = value > *max ? value : *max;
-}
-
-static void widen_to_event(trace_breach *b, const trace_event *e)
-{
-    if (e->delta->changed & SIM_STATE_TERM)
-        widen(&b->term_min, &b->term_max, e->delta->term);
-    if (e->delta->changed & SIM_STATE_LAST)
-        widen(&b->index_min, &b->index_max, e->delta->last.index);
-    if (e->delta->changed & SIM_STATE_COMMIT)
-        widen(&b->index_min, &b->index_max, e->delta->commit);
-    if (!sim_event_is_message(e->kind))
+    const bool is_message = sim_event_is_message(e->kind);
+    if (!is_message && !(e->delta->changed & SIM_STATE_TERM))
         return;
-    const trace_fields f = trace_fields_of(trace_envelope_of(e));
-    widen(&b->term_min, &b->term_max, trace_envelope_of(e)->head.term);
-    if (f.has_prev) {
-        widen(&b->index_min, &b->index_max, f.prev.index);
-        widen(&b->index_min, &b->index_max, f.end);
-    }
-    if (f.match)
-        widen(&b->index_min, &b->index_max, f.match);
-    if (f.commit)
-        widen(&b->index_min, &b->index_max, f.commit);
+    const uint64_t term = is_message ? trace_envelope_of(e)->head.term : e->delta->term;
+    b->term_min = term < b->term_min ? term : b->term_min;
+    b->term_max = term > b->term_max ? term : b->term_max;
 }
 
-/* For a step that is accused later, this also covers the node's present state. */
-static void find_subject(const review *r, const server *s, const trace_event *step,
-                         trace_breach *b)
+/* For a step that is accused later, this also covers the node's present term. */
+static void find_terms(const review *r, const server *s, const trace_event *step,
+                       trace_breach *b)
 {
     const reaction *re = &s->reaction;
-    const trace_node *now = review_node(r, s->id);
-    const trace_node *before = re->input ? &re->before : now;
-    b->term_min = b->term_max = now->term;
-    b->index_min = b->index_max = now->last.index;
-    widen(&b->index_min, &b->index_max, before->last.index);
-    widen(&b->index_min, &b->index_max,
-          before->commit < before->last.index ? before->commit + 1 : before->commit);
-    widen_to_event(b, step);
+    b->term_min = b->term_max = review_node(r, s->id)->term;
+    widen_terms(b, step);
     if (!re->input)
         return;
-    widen_to_event(b, re->input);
+    widen_terms(b, re->input);
     for (size_t i = 0; i < re->effects.n; i++)
-        widen_to_event(b, re->effects.at[i]);
+        widen_terms(b, re->effects.at[i]);
 }
 
-void review_accuse(review *r, const server *s, figure_2_rule rule, const trace_event *step,
-                   const char *format, ...)
+trace_breach *review_accuse(review *r, const server *s, figure_2_rule rule,
+                            const trace_event *step, const char *format, ...)
 {
     assert(step && rule < FIGURE_2_COUNT);
     sim_text deed = {0};
@@ -88,14 +63,16 @@ void review_accuse(review *r, const server *s, figure_2_rule rule, const trace_e
     va_end(args);
     trace_breaches *out = r->out;
     out->at = sim_grow(out->at, &out->capacity, out->n + 1, sizeof *out->at);
-    const trace_event *delay = r->first_delay[rule];
     trace_breach *b = &out->at[out->n++];
     *b = (trace_breach){.rule = &trace_rules[rule],
                         .seq = step->seq,
                         .node = s->id,
                         .deed = keep_text(r, &deed),
-                        .precedent = delay && delay < step ? delay->seq : 0};
-    find_subject(r, s, step, b);
+                        .topic = trace_rules[rule].topic,
+                        .whose = s->id,
+                        .index_max = UINT64_MAX};
+    find_terms(r, s, step, b);
+    return b;
 }
 
 const trace_node *review_node(const review *r, sim_id id)

@@ -100,6 +100,7 @@ typedef struct server {
     /* What it has received. */
     uint64_t heard_term, heard_commit;
     sim_entry_id offered;                 /* the newest entry of any request */
+    event_list requests;                  /* the deliveries of AppendEntries with entries */
     sim_set unreadable;                   /* senders of messages that may mean anything */
     uint64_t asked_in[SIM_NODES_MAX + 1]; /* by candidate: the highest term */
     calls calls[SIM_NODES_MAX + 1];       /* by peer */
@@ -149,8 +150,6 @@ typedef struct review {
     const trace_event *command; /* of the scenario: the latest one, or NULL */
     const trace_event *write;   /* the latest request of a `propose` or a `request` */
     server *servers;            /* by id */
-    /* By rule: the first step that has left its duty to a later one, or NULL. */
-    const trace_event *first_delay[FIGURE_2_COUNT];
     message_facts *messages;
     uint64_t committed; /* the highest index that any server has committed */
     uint64_t decided;   /* the same for a leader that has not shown its commit yet */
@@ -163,8 +162,18 @@ typedef struct review {
 
 /* ---- review.c ---- */
 
-void review_accuse(review *r, const server *s, figure_2_rule rule, const trace_event *step,
-                   const char *format, ...) __attribute__((format(printf, 5, 6)));
+/* Adds a breach, whose topic is that of its rule.  It is valid until the next one is added. */
+trace_breach *review_accuse(review *r, const server *s, figure_2_rule rule,
+                            const trace_event *step, const char *format, ...)
+    __attribute__((format(printf, 5, 6)));
+/* Says whose entries the breach is about, and which. */
+static inline void breach_set_entries(trace_breach *b, sim_id whose, uint64_t first,
+                                      uint64_t last)
+{
+    b->whose = whose;
+    b->index_min = first;
+    b->index_max = last;
+}
 const trace_node *review_node(const review *r, sim_id id);
 sim_range review_timeout(const review *r, const server *s); /* its election timeout */
 sim_us review_patience(const review *r, const server *s);   /* for what a library may do late */

@@ -80,7 +80,8 @@ static void judge_grant(review *r, server *s, sim_id earlier_vote)
         review_accuse(r, s, FIGURE_2_stale_candidate_is_refused, re->input,
                       "is in term %" PRIu64
                       ", and grants %s a vote that it asked for in term %" PRIu64,
-                      re->before.term, candidate, m->term);
+                      re->before.term, candidate, m->term)
+            ->whose = m->from;
     else if (earlier_vote && earlier_vote != m->from)
         review_accuse(r, s, FIGURE_2_second_candidate_is_refused, re->input,
                       "has voted for %s in term %" PRIu64 ", and grants its vote to %s, too",
@@ -89,7 +90,8 @@ static void judge_grant(review *r, server *s, sim_id earlier_vote)
         review_accuse(r, s, FIGURE_2_outdated_log_is_refused, re->input,
                       "votes for %s, whose log ends at " ENTRY_FORMAT
                       ", although its own ends at " ENTRY_FORMAT,
-                      candidate, ENTRY_ARGS(f.last), ENTRY_ARGS(re->before.last));
+                      candidate, ENTRY_ARGS(f.last), ENTRY_ARGS(re->before.last))
+            ->whose = m->from;
 }
 
 static void judge_refusal(review *r, server *s, const trace_event *reply)
@@ -97,16 +99,22 @@ static void judge_refusal(review *r, server *s, const trace_event *reply)
     const reaction *re = &s->reaction;
     const sim_message *m = &re->message->head;
     const trace_fields f = trace_fields_of(re->message);
+    trace_breach *b = NULL;
     if (!reply && re->is_complete && !reaction_effect(re, SIM_EVENT_SEND))
-        review_accuse(r, s, FIGURE_2_request_is_answered, re->input,
-                      "does not answer the RequestVote of %s in term %" PRIu64,
-                      r->t->names[m->from], m->term);
+        b = review_accuse(r, s, FIGURE_2_request_is_answered, re->input,
+                          "does not answer the RequestVote of %s in term %" PRIu64,
+                          r->t->names[m->from], m->term);
     else if (reply && trace_envelope_of(reply)->answer == TRACE_NO && !reply->as->message.why)
-        review_accuse(r, s, FIGURE_2_vote_is_granted, re->input,
-                      "refuses %s in term %" PRIu64 ", although it has voted for no other, and "
-                      "the candidate's " ENTRY_FORMAT " is not behind its own " ENTRY_FORMAT,
-                      r->t->names[m->from], m->term, ENTRY_ARGS(f.last),
-                      ENTRY_ARGS(re->before.last));
+        b = review_accuse(
+            r, s, FIGURE_2_vote_is_granted, re->input,
+            "refuses %s in term %" PRIu64 ", although it has voted for no other, and "
+            "the candidate's " ENTRY_FORMAT " is not behind its own " ENTRY_FORMAT,
+            r->t->names[m->from], m->term, ENTRY_ARGS(f.last), ENTRY_ARGS(re->before.last));
+    if (!b)
+        return;
+    b->topic = TRACE_TOPIC_NO_BALLOT;
+    b->whose = m->from;
+    b->voters = sim_one(s->id);
 }
 
 /* A server that enters the candidate's term does not guard a leader. */

@@ -4,6 +4,7 @@
 #include "traces/causes/dependencies.h"
 #include "traces/faults.h"
 #include "traces/shorthand.h"
+#include "traces/text/notation.h"
 #include "traces/text/stopped_threads.h"
 
 #include <assert.h>
@@ -316,12 +317,43 @@ static void put_wrapped(const sim_text *words, const char *separator, size_t *co
     *column += width + 2;
 }
 
+/* Whether the event says by itself what happened to its server. */
+static bool is_input(const trace_event *e)
+{
+    return e->kind == SIM_EVENT_TIMER || e->kind == SIM_EVENT_DISK ||
+           (e->kind >= SIM_EVENT_CRASH && e->kind <= SIM_EVENT_REQUEST) ||
+           (sim_event_is_message(e->kind) &&
+            (e->kind != SIM_EVENT_SEND || e->as->message.forged));
+}
+
+static bool is_commanded(const trace *t, const trace_event *e)
+{
+    return e->cause && t->events[e->cause - 1].kind == SIM_EVENT_COMMAND;
+}
+
+/* The event on the first line of a step. */
+static const trace_event *head_of(const trace *t, uint64_t step)
+{
+    const trace_event *first = &t->events[step - 1];
+    return is_commanded(t, first) && !is_input(first) ? &t->events[first->cause - 1] : first;
+}
+
+/* The end of a write belongs to the step that began it, although other steps may have come in
+ * between.  Returns the last printed step that has begun after `from` and before `to`, or 0. */
+static uint64_t step_between(const step_printer *p, uint64_t from, uint64_t to)
+{
+    uint64_t found = 0;
+    for (uint32_t i = 0; i < p->steps_n && p->steps[i] < to; i++)
+        found = p->steps[i] > from ? p->steps[i] : 0;
+    return found;
+}
+
 static void put_effects(const step_printer *p, const trace_event *first, uint64_t from)
 {
     sim_text words = {0};
     size_t column = 0;
     uint32_t count = 0;
-    uint64_t at_us = first->at_us;
+    uint64_t at_us = first->at_us, told = first->seq;
     put_state(p, first, &words);
     if (words.len)
         put_wrapped(&words, "", &column, p->out);
@@ -331,6 +363,10 @@ static void put_effects(const step_printer *p, const trace_event *first, uint64_
         if (!is_printed(p, e) || (++count > EFFECTS_MAX + 1 && !is_kept))
             continue;
         sim_text_clear(&words);
+        const uint64_t between = step_between(p, told, seq);
+        told = seq;
+        if (between)
+            sim_text_format(&words, "after " TRACE_PRI_EVENT " ", head_of(p->t, between)->seq);
         if (e->at_us != at_us) {
             sim_text_put(&words, "at ");
             sim_text_us(&words, at_us = e->at_us);
@@ -345,45 +381,48 @@ static void put_effects(const step_printer *p, const trace_event *first, uint64_
     sim_text_free(&words);
 }
 
-/* Whether the event says by itself what happened to its server. */
-static bool is_input(const trace_event *e)
-{
-    return e->kind == SIM_EVENT_TIMER || e->kind == SIM_EVENT_DISK ||
-           (e->kind >= SIM_EVENT_CRASH && e->kind <= SIM_EVENT_REQUEST) ||
-           (sim_event_is_message(e->kind) &&
-            (e->kind != SIM_EVENT_SEND || e->as->message.forged));
-}
-
 void trace_rule_sentence(const trace_rule *rule, sim_text *out)
 {
     sim_text_format(out, "Raft's rule (Figure 2, %s): %s", rule->part, rule->statement);
 }
 
-/* The mark before it may have stated the same rule. */
 static void put_breach(const step_printer *p, const trace_mark *mark)
 {
     const char *begin = p->colour ? "\033[31m" : "", *end = p->colour ? "\033[0m" : "";
-    const trace_mark *first = trace_guilty_step(p->d);
-    const bool repeats = mark->rule && first != mark && first->rule == mark->rule;
-    sim_text_format(p->out, "%*s%s! %s%s%s\n", EFFECTS_INDENT - 2, "", begin, mark->deed,
-                    repeats ? " That breaks the same rule." : "", end);
-    if (repeats || !mark->rule)
-        return;
+    sim_text_format(p->out, "%*s%s! %s%s\n", EFFECTS_INDENT - 2, "", begin, mark->deed, end);
     sim_text_format(p->out, "%*s%s! ", EFFECTS_INDENT - 2, "", begin);
     trace_rule_sentence(mark->rule, p->out);
     sim_text_format(p->out, "%s\n", end);
 }
 
+void trace_bystanders_print(const trace_dependencies *d, bool is_short, bool colour,
+                            sim_text *out)
+{
+    if (!d->bystanders_n)
+        return;
+    sim_text_format(out, "\n%sBroken rules seen on the way, possibly unrelated%s\n",
+                    colour ? "\033[1m" : "", colour ? "\033[0m" : "");
+    for (const trace_mark *m = d->bystanders; m < d->bystanders + d->bystanders_n; m++) {
+        sim_text_format(out, "  " TRACE_PRI_EVENT ": %s\n", m->step, m->deed);
+        if (is_short)
+            continue;
+        sim_text_put(out, "    ");
+        trace_rule_sentence(m->rule, out);
+        sim_text_char(out, '\n');
+    }
+    if (d->bystanders_left_out)
+        sim_text_format(out, "  and %" PRIu32 " more rule%s\n", d->bystanders_left_out,
+                        sim_plural(d->bystanders_left_out));
+}
+
 static void put_step(const step_printer *p, uint64_t step)
 {
     const trace_event *first = &p->t->events[step - 1];
-    const trace_event *cause = first->cause ? &p->t->events[first->cause - 1] : NULL;
-    const bool commanded = cause && cause->kind == SIM_EVENT_COMMAND;
-    trace_event head = commanded && !is_input(first) ? *cause : *first;
+    trace_event head = *head_of(p->t, step);
     head.node = first->node;
     sim_text_put(p->out, p->d->blames && trace_mark_of(p->d, step) ? "  > " : "    ");
     trace_event_line(p->t, &head, p->colour, p->out);
-    if (commanded || head.kind == SIM_EVENT_COMMAND)
+    if (is_commanded(p->t, first) || head.kind == SIM_EVENT_COMMAND)
         put_line_number(&head, p->out);
     const bool acts = p->d->next[step] || head.seq != step ||
                       first->kind == SIM_EVENT_DELIVER || first->kind == SIM_EVENT_REQUEST;
@@ -391,7 +430,7 @@ static void put_step(const step_printer *p, uint64_t step)
         put_effects(p, first, head.seq == step ? p->d->next[step] : step);
     sim_text_char(p->out, '\n');
     const trace_mark *mark = trace_mark_of(p->d, step);
-    if (mark && *mark->deed)
+    if (mark && mark->rule)
         put_breach(p, mark);
 }
 

@@ -71,13 +71,6 @@ static void add_losses(const trace *t, const trace_dependencies *d, bool is_shor
     (is_short ? trace_losses_print_short : trace_losses_print)(t, d, colour, out);
 }
 
-static void add_separate_fault(const trace_dependencies *d, sim_text *out)
-{
-    if (d->separate.rule)
-        sim_text_format(out, "  A separate fault, at " TRACE_PRI_EVENT ": %s\n",
-                        d->separate.step, d->separate.deed);
-}
-
 static void add_steps(const trace *t, const trace_dependencies *d, bool is_short, bool colour,
                       sim_text *out)
 {
@@ -85,7 +78,6 @@ static void add_steps(const trace *t, const trace_dependencies *d, bool is_short
         trace_few_steps_print(t, d, colour, out);
     else
         trace_steps_print(t, d, trace_report_steps(t, d), colour, out);
-    add_separate_fault(d, out);
 }
 
 static void add_violation(const trace *t, const trace_event *violation, bool is_short,
@@ -113,6 +105,7 @@ static void add_violation(const trace *t, const trace_event *violation, bool is_
         add_heading("How it came to this", colour, out);
         add_steps(t, &d, is_short, colour, out);
     }
+    trace_bystanders_print(&d, is_short, colour, out);
     trace_dependencies_free(&d);
 }
 
@@ -134,8 +127,7 @@ static void add_failure(const trace *t, const trace_event *e, bool is_short, boo
     trace_reruns_print(t->reruns, colour, out);
     trace_stops_report(t, e->seq, !is_short, colour, out);
     if (!d.distance) {
-        sim_text_put(out, d.separate.rule ? "\n" : "");
-        add_separate_fault(&d, out);
+        trace_bystanders_print(&d, is_short, colour, out);
         return;
     }
     add_losses(t, &d, is_short, colour, out);
@@ -143,6 +135,7 @@ static void add_failure(const trace *t, const trace_event *e, bool is_short, boo
     if (!is_short) /* it stands a few lines above */
         sim_text_format(out, "  %s\n", e->as->expect.actual);
     add_steps(t, &d, is_short, colour, out);
+    trace_bystanders_print(&d, is_short, colour, out);
     trace_dependencies_free(&d);
 }
 
@@ -172,5 +165,6 @@ void trace_ending_report(const trace *t, bool is_short, bool colour, sim_text *o
         add_heading("How it came to this", colour, out);
         add_steps(t, &d, is_short, colour, out);
     }
+    trace_bystanders_print(&d, is_short, colour, out);
     trace_dependencies_free(&d);
 }
