@@ -64,6 +64,35 @@ REASONS = {
     "pre-votes raise no term": (
         "cluster 3; option pre_vote on; elect n1; isolate n3; await n3 term 2 within 1s",
         "A pre-vote raises no term", "(cut, line 4)"),
+    "a leader that was elected meanwhile": (
+        LED + "crash n1; advance 1s; expect no leader", "won term 2", "n1 was down (line 3)."),
+    "a higher term on its way": (
+        LED + "timeout n2; expect n1 follower", "because of `timeout n2` (line 3).",
+        "The RequestVote to n1 is in flight"),
+    "a voter with a higher term": (
+        "cluster 3; isolate n3; timeout n3; timeout n3; heal; crash n2; elect n1",
+        "n3 is already in term 2", "n3 campaigned in term 2 because of `timeout n3` (line 4)."),
+    "a term that was wiped": (
+        LED + "crash n2; restart n2 wiped; expect n2 term 1", "restarted without it (line 4)."),
+    "a node that never was a voter": (
+        "cluster 3; spare n4; elect n1; reconfigure n1 n2; settle; expect n4 leader",
+        "n4 is not a voter."),
+    "a node that was removed": (
+        LED + "remove n3; converge; expect n3 commit 9", "not a member, since `remove n3` (line 3)"),
+    "a write of a leader that was replaced": (
+        LED + 'isolate n1; propose n1 "add 1" as w; elect n2; heal; converge; expect w ok',
+        "`elect n2` (line 5)", "the obstacle then: n2 and n3 do not hear n1 (cut, line 3)."),
+    "an entry that a restart has lost": (
+        LED + "corrupt disk n2 entry 1; crash n2; restart n2; expect n2 last 1",
+        "it had that index before its restart (line 5), which found damage (line 3)."),
+    "a learner is not in the configuration": (
+        "cluster 2; spare n3; elect n1; add n3 learner; converge; expect n1 config n1 n2 n3",
+        "n3 is a learner"),
+    "an installed snapshot": (
+        LED + 'isolate n3; propose n1 "add 1"; settle; snapshot n1; heal; converge; '
+        'expect n3 log "1@1 2@1"', "n3 installed a leader's snapshot (line 8)"),
+    "messages in flight": (
+        LED + "heartbeat n1; expect no message", "AppendEntries from n1 to n3 (line 3)"),
     "a lease needs a round of heartbeats": (
         'cluster 3; option lease_reads on; elect n1; propose n1 "add 5"; settle; '
         'read n1 "get" lease as r; expect r ok', "no quorum had answered a round of heartbeats"),

@@ -91,6 +91,21 @@ static bool is_refused(const trace *t, const trace_event *request, uint64_t seq)
     return false;
 }
 
+/* Whether the receiver of the request counted the node as a member then. */
+static bool was_member(const trace *t, const trace_event *request, sim_id node)
+{
+    const trace_event *e = request;
+    while (e > t->events &&
+           !(e->node_id == request->node_id && e->delta->changed & SIM_STATE_CONFIG))
+        e--;
+    const sim_membership *m =
+        e->delta->changed & SIM_STATE_CONFIG ? &e->delta->config : &t->members;
+    return sim_has(trace_verb(input_behind(t, request)) == SIM_VERB_REMOVE
+                       ? m->voters | m->learners
+                       : m->voters,
+                   node);
+}
+
 const trace_event *trace_removal_of(const trace *t, uint64_t seq, sim_id node)
 {
     for (const trace_event *e = t->events + seq; e-- > t->events;) {
@@ -100,7 +115,7 @@ const trace_event *trace_removal_of(const trace *t, uint64_t seq, sim_id node)
         if ((verb == SIM_VERB_REMOVE || verb == SIM_VERB_DEMOTE ||
              verb == SIM_VERB_RECONFIGURE) &&
             trace_request_change(t, e, &members) && !sim_has(members.voters, node) &&
-            !is_refused(t, e, seq))
+            was_member(t, e, node) && !is_refused(t, e, seq))
             return e;
     }
     return NULL;

@@ -129,21 +129,6 @@ static void explain_leader(inquiry *q, const goal *g)
         wait_for_election(q, q->all);
 }
 
-/* A candidate has the term, and its request has not brought it to the server. */
-static void explain_unheard_term(inquiry *q, sim_id id, const trace_campaign *c)
-{
-    sim_set unasked;
-    wait_say_campaign(q, WAIT_SUBJECT, c);
-    const sim_set reachable = wait_blame_paths(q, c->node, sim_one(id), false);
-    const char *replies =
-        wait_replies(q, c->node, reachable, TRACE_CALL_VOTE, c->stood->seq - 1, &unasked);
-    if (*replies)
-        wait_say(q, WAIT_DETAIL, "%s", replies);
-    if (unasked)
-        wait_say(q, WAIT_DETAIL, "%s has not asked %s for its vote", wait_name(q, c->node),
-                 wait_name(q, id));
-}
-
 static void explain_term(inquiry *q, const goal *g)
 {
     const trace_campaign *ahead = trace_latest_campaign(q->account);
@@ -153,6 +138,8 @@ static void explain_term(inquiry *q, const goal *g)
     for (sim_id id = 0; (id = sim_next(q->running, id));)
         if (wait_elector(q, id)->campaigns && !wait_elector(q, id)->campaign->term)
             asking |= sim_one(id);
+    if (wait_node(q, g->id)->term < g->number)
+        wait_say_forgotten_term(q, g->id);
     if (wait_node(q, g->id)->term >= g->number) {
         wait_say_overshoot(q, g->id, g->part->subject, SIM_STATE_TERM, g->number);
         if (has_findings(q))
@@ -160,7 +147,7 @@ static void explain_term(inquiry *q, const goal *g)
     } else if (q->leader && wait_node(q, q->leader)->term >= g->number) {
         wait_for_contact(q, g->id);
     } else if (ahead && ahead->node != g->id) {
-        explain_unheard_term(q, g->id, ahead);
+        wait_say_unheard_term(q, g->id, ahead);
     } else if (asking) {
         wait_say(q, WAIT_SUBJECT, "a pre-vote raises no term unless a majority grants it");
         wait_for_election(q, asking);
@@ -174,8 +161,7 @@ static void explain_term(inquiry *q, const goal *g)
 static void explain_follows(inquiry *q, const goal *g)
 {
     /* `follows leader` names no server while there is no leader. */
-    if (!g->named && !q->leader && !*wait_node(q, g->id)->leader &&
-        !wait_blame(q, sim_one(g->id), WAIT_DOWN, WAIT_SILENT))
+    if (!g->named && !q->leader && !wait_blame(q, sim_one(g->id), WAIT_DOWN, WAIT_SILENT))
         wait_for_election(q, q->all);
     if (!g->named || g->named == wait_id(q, wait_node(q, g->id)->leader))
         return;
@@ -192,7 +178,7 @@ static void explain_vote(inquiry *q, const goal *g)
     const trace_campaign *c = wait_elector(q, g->named)->campaign;
     const trace_node *voter = wait_node(q, g->id);
     if (c && c->term && c->term >= voter->term + (*voter->vote != '\0') && g->named != g->id)
-        explain_unheard_term(q, g->id, c);
+        wait_say_unheard_term(q, g->id, c);
     else if (!*voter->vote && !(c && c->term))
         wait_for_candidacy(q, g->named);
 }
@@ -299,6 +285,11 @@ static void explain_request(inquiry *q, const goal *g)
     if (!q->awaited)
         q->awaited = pending ? wait_first_stuck_attempt(q, request.attempt) : request.attempt;
     wait_for_request(q, request);
+    const char *then =
+        request.response && request.index && !q->blocked ? wait_past_obstacle(q, request) : "";
+    if (*then)
+        wait_say(q, WAIT_DETAIL, "%s could not commit its entry%s", request.attempt->node,
+                 then);
 }
 
 /* Each function says nothing if its server has reached or passed the goal. */
@@ -432,8 +423,7 @@ static void excuse_disks(inquiry *q, wait_request r)
         }
 }
 
-/* The first fault that kept the request waiting until it had to fail, or "". */
-static const char *past_obstacle(inquiry *q, wait_request r)
+const char *wait_past_obstacle(inquiry *q, wait_request r)
 {
     inquiry *past = wait_open(q->t, decisive_moment(q, r));
     const char *text = "";
@@ -460,7 +450,7 @@ static void say_failed_request(inquiry *q)
     wait_cite(q, r.response);
     wait_say(q, WAIT_CONTEXT, "earlier, %s to %s (%s) failed with '%.60s'%s",
              wait_request_name(q, r.attempt), r.attempt->node, wait_place(q, r.attempt),
-             wait_answer(r.response), past_obstacle(q, r));
+             wait_answer(r.response), wait_past_obstacle(q, r));
 }
 
 static bool conclude(inquiry *q, bool waits, bool certain, trace_waiting *out)

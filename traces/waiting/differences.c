@@ -82,6 +82,10 @@ static void say_snapshot(inquiry *q, sim_id id)
                          SIM_ENTRY_KIND_COUNT
                      ? ", and these entries have left its log"
                      : "");
+    else if (e && trace_snapshot_op(e) == SIM_SNAPSHOT_OP_INSTALLED)
+        wait_say(q, WAIT_DETAIL,
+                 "%s installed a leader's snapshot (%s), which stands for the entries up to %s",
+                 n->name, wait_moment(q, e), wait_entry(q, e->as->snapshot.last));
     else if (n->snapshot.index)
         wait_say(q, WAIT_DETAIL, "%s has the entries up to %s as a snapshot", n->name,
                  wait_entry(q, n->snapshot));
@@ -216,9 +220,10 @@ static void say_commands(inquiry *q, sim_id id, const char *verb)
              join(q, items + LISTED_MAX - listed, listed));
     const wait_request failed = wait_failed_request(q);
     if (failed.attempt && !wait_has_applied(q, id, failed))
-        wait_say(q, WAIT_DETAIL, "%s to %s (%s) returned '%.60s'",
+        wait_say(q, WAIT_DETAIL, "%s to %s (%s) returned '%.60s'%s",
                  wait_request_name(q, failed.attempt), failed.attempt->node,
-                 wait_place(q, failed.attempt), wait_answer(failed.response));
+                 wait_place(q, failed.attempt), wait_answer(failed.response),
+                 wait_past_obstacle(q, failed));
 }
 
 /* q: at the moment of the answer. */
@@ -322,6 +327,30 @@ static void say_membership(inquiry *q, sim_id id)
              e->as->config.index > wait_node(q, id)->commit
                  ? ", which counts before it is committed"
                  : "");
+    const sim_set learners = e->as->config.now.learners;
+    if (learners)
+        wait_say(q, WAIT_DETAIL, "%s %s, which `config` does not list", wait_names(q, learners),
+                 wait_verb(learners, "is a learner", "are learners"));
+}
+
+/* ---- messages ---- */
+
+static void say_queue(inquiry *q)
+{
+    uint32_t n;
+    const trace_in_flight *queue = trace_model_queue(q->model, &n);
+    const char *items[LISTED_MAX];
+    const uint32_t listed = n < LISTED_MAX ? n : LISTED_MAX;
+    for (uint32_t i = 0; i < listed; i++) {
+        const trace_envelope *m = trace_envelope_of(queue[i].send);
+        items[i] =
+            wait_format(q, "%s from %s to %s (%s%s)", m->type, wait_name(q, m->head.from),
+                        wait_name(q, m->head.to), queue[i].held ? "cannot move; " : "",
+                        wait_moment(q, queue[i].send));
+    }
+    if (n)
+        wait_say(q, WAIT_DETAIL, "%s in flight: %s", n > listed ? "the oldest" : "still",
+                 join(q, items, listed));
 }
 
 /* ---- conditions ---- */
@@ -333,7 +362,7 @@ static void explain_node(inquiry *q, sim_id id, const char *subject)
         wait_say_role(q, id);
         if (sim_role_named(subject) == SIM_PRE_CANDIDATE && n->role_id != SIM_PRE_CANDIDATE &&
             trace_model_options(q->model, id)->pre_vote != SIM_ON)
-            wait_say(q, WAIT_DETAIL, "pre_vote is off for %s", n->name);
+            wait_say(q, WAIT_DETAIL, "the option pre_vote is off for %s", n->name);
     } else if (is(subject, "follows")) {
         wait_say_role(q, *n->leader ? wait_id(q, n->leader) : id);
     } else if (is(subject, "term")) {
@@ -353,6 +382,8 @@ static void explain_node(inquiry *q, sim_id id, const char *subject)
         say_arrival(q, id, index);
     } else if (is(subject, "snapshot") || is(subject, "first")) {
         say_snapshot(q, id);
+        say_kinds(q, id, n->last.index);
+    } else if (is(subject, "sees")) {
         say_kinds(q, id, n->last.index);
     } else if (is(subject, "state")) {
         say_commands(q, id, "has");
@@ -411,6 +442,8 @@ static bool why_it_differs(const trace *t, uint64_t seq, trace_waiting *out)
     const sim_id id = part ? wait_id(q, part->about) : 0;
     if (part && (is(part->subject, "pending") || is(part->subject, "committed")))
         q = *part->about ? explain_request(q, part) : q;
+    else if (part && (is(part->subject, "queue") || is(part->subject, "message")))
+        say_queue(q);
     else if (id && is(part->subject, "has") && is(part->found, "holds"))
         say_arrival(q, id, wait_find_request(q, part->wanted).index);
     else if (id && !wait_node(q, id)->crashed)

@@ -380,8 +380,9 @@ void wait_say_past_attempts(inquiry *q, sim_id id)
         say_lost_campaign(q, c);
 }
 
-/* The entry for which a voter has last refused the server, or 0@0. */
-static sim_entry_id newer_entry(const inquiry *q, sim_id id)
+/* The latest request of its present series of campaigns that some voter has refused for this
+ * reason, or NULL. */
+static const trace_call *refused_call(const inquiry *q, sim_id id, trace_objection objection)
 {
     for (sim_id voter = 0; (voter = sim_next(q->all, voter));) {
         const trace_call *call = wait_latest_call(q, id, voter, TRACE_CALL_VOTE);
@@ -389,21 +390,19 @@ static sim_entry_id newer_entry(const inquiry *q, sim_id id)
             call = call->previous; /* the latest has just left */
         if (call && call->reply.send &&
             trace_envelope_of(call->reply.send)->answer == TRACE_NO &&
-            trace_call_objection(q->t, call) == TRACE_OBJECTION_LOG &&
+            trace_call_objection(q->t, call) == objection &&
             call->campaign->first == wait_elector(q, id)->campaign->first)
-            return call->voter.last;
+            return call;
     }
-    return (sim_entry_id){0};
+    return NULL;
 }
 
-void wait_say_missed_entries(inquiry *q, sim_id id)
+static void say_missed_entry(inquiry *q, sim_id id, sim_entry_id entry)
 {
-    const sim_entry_id entry = newer_entry(q, id);
     const trace_office *o = trace_latest_office(q->account);
     while (o && o->term != entry.term)
         o = o->previous;
-    if (!o || !entry.index || q->t->foreign ||
-        !trace_log_is_ahead(entry, wait_node(q, id)->last))
+    if (!o || !trace_log_is_ahead(entry, wait_node(q, id)->last))
         return;
     const trace_call *call = wait_latest_call(q, o->leader, id, TRACE_CALL_LOG);
     for (int i = 0; call && i < CALLS_MAX && call->request.send > o->began;
@@ -416,6 +415,53 @@ void wait_say_missed_entries(inquiry *q, sim_id id)
                  wait_entry(q, entry), wait_undelivered(q, call->request));
         return;
     }
+}
+
+void wait_say_objections(inquiry *q, sim_id id)
+{
+    if (q->t->foreign)
+        return;
+    const trace_call *log = refused_call(q, id, TRACE_OBJECTION_LOG);
+    const trace_call *term = refused_call(q, id, TRACE_OBJECTION_TERM);
+    const trace_call *vote = refused_call(q, id, TRACE_OBJECTION_VOTE);
+    const trace_campaign *rival =
+        vote ? trace_term_origin(q->account, vote->voter.term, vote->voter.vote) : NULL;
+    if (log)
+        say_missed_entry(q, id, log->voter.last);
+    else if (term)
+        wait_say_campaign(
+            q, WAIT_DETAIL,
+            trace_term_origin(q->account, term->voter.term, term->reply.send->node_id));
+    else if (rival && rival->node == vote->voter.vote && wait_elector(q, id)->campaigns)
+        wait_say_campaign(q, WAIT_DETAIL, rival);
+}
+
+void wait_say_unheard_term(inquiry *q, sim_id id, const trace_campaign *c)
+{
+    sim_set unasked;
+    wait_say_campaign(q, WAIT_SUBJECT, c);
+    const sim_set reachable = wait_blame_paths(q, c->node, sim_one(id), false);
+    const char *replies =
+        wait_replies(q, c->node, reachable, TRACE_CALL_VOTE, c->stood->seq - 1, &unasked);
+    if (*replies)
+        wait_say(q, WAIT_DETAIL, "%s", replies);
+    if (unasked)
+        wait_say(q, WAIT_DETAIL, "%s has not asked %s for its vote", wait_name(q, c->node),
+                 wait_name(q, id));
+}
+
+void wait_say_forgotten_term(inquiry *q, sim_id id)
+{
+    const trace_event *entered = wait_elector(q, id)->new_term;
+    if (!entered || entered->as->term.to <= wait_node(q, id)->term)
+        return;
+    for (const trace_event *e = entered; e < q->t->events + q->seq; e++)
+        if (e->kind == SIM_EVENT_RESTART && e->node_id == id &&
+            e->delta->term < entered->as->term.to) {
+            wait_say(q, WAIT_DETAIL, "%s had term %" PRIu64 ", but restarted without it (%s)",
+                     e->node, entered->as->term.to, wait_place(q, e));
+            return;
+        }
 }
 
 void wait_say_term(inquiry *q, sim_id id)

@@ -62,7 +62,7 @@ static void say_refusing_voters(inquiry *q, quiet_group g)
              wait_names(q, g.senders),
              wait_option(q, TRACE_OPTION_election_timeout, g.servers | g.senders));
     for (sim_id id = 0; (id = sim_next(g.senders, id));)
-        wait_say_missed_entries(q, id);
+        wait_say_objections(q, id);
 }
 
 sim_set wait_say_quiet_timers(inquiry *q, sim_set idle, uint64_t since)

@@ -241,6 +241,12 @@ wait_request wait_request_of(const inquiry *q, const trace_event *attempt);
 /* The latest request of that name. NULL: the latest one that has no final answer. */
 wait_request wait_find_request(const inquiry *q, const char *name);
 
+/* ---- awaited.c ---- */
+
+/* "; the obstacle then: " and the first fault that kept the request waiting until it had to
+ * fail; or "". */
+const char *wait_past_obstacle(inquiry *q, wait_request r);
+
 /* ---- stalls.c: each function explains why something has not happened ---- */
 
 void wait_for_leadership(inquiry *q, sim_id id);
@@ -270,8 +276,12 @@ void wait_say_office_end(inquiry *q, const trace_office *office);
 void wait_say_instability(inquiry *q);
 /* For a server that does not lead: how its last office and its last campaign have ended. */
 void wait_say_past_attempts(inquiry *q, sim_id id);
-/* If a voter has refused the server for its log, says which message that log has missed. */
-void wait_say_missed_entries(inquiry *q, sim_id id);
+/* Where the newer log, the higher term or the rival comes from for which it was refused. */
+void wait_say_objections(inquiry *q, sim_id id);
+/* The campaign has a term that the server lacks: what has become of the request to it. */
+void wait_say_unheard_term(inquiry *q, sim_id id, const trace_campaign *c);
+/* Says nothing unless a restart has lowered the server's term. */
+void wait_say_forgotten_term(inquiry *q, sim_id id);
 /* How the server came to its role, or to its term. */
 void wait_say_role(inquiry *q, sim_id id);
 void wait_say_term(inquiry *q, sim_id id);
@@ -332,6 +342,8 @@ const char *wait_missing_acknowledgment(inquiry *q, const inquiry *then, sim_id 
 /* For a peer that lacks an entry and accepts the leader's calls.  False: it said nothing. */
 bool wait_say_only_heartbeats(inquiry *q, sim_id leader, sim_id peer);
 
+/* "; it had that index before its restart (wiped, line 6)", or "". */
+const char *wait_shortening_restart(inquiry *q, sim_id id, uint64_t index);
 /* "; its restart (line 6) reset its commit index" if the node had committed this index before.
  * Else "". */
 const char *wait_forgetful_restart(inquiry *q, sim_id id, uint64_t index);

@@ -195,6 +195,32 @@ bool wait_say_only_heartbeats(inquiry *q, sim_id leader, sim_id peer)
     return true;
 }
 
+const char *wait_shortening_restart(inquiry *q, sim_id id, uint64_t index)
+{
+    const trace_event *restart = NULL;
+    const trace_event *damage = NULL;
+    bool has_it = false;
+    for (const trace_event *e = q->t->events; e < q->t->events + q->seq; e++) {
+        if (e->node_id != id)
+            continue;
+        damage = trace_disk_op(e) == SIM_DISK_OP_DAMAGED && !restart ? e : damage;
+        if (!(e->delta->changed & SIM_STATE_LAST))
+            continue;
+        if (e->kind == SIM_EVENT_RESTART && has_it && e->delta->last.index < index)
+            restart = e;
+        has_it = e->delta->last.index >= index;
+        restart = has_it ? NULL : restart;
+    }
+    if (!restart)
+        return "";
+    const char *how = restart->as->lifecycle.how;
+    const bool is_damaged = damage && damage->as->disk.index == restart->delta->last.index + 1;
+    return wait_format(
+        q, "; it had that index before its restart (%s%s%s)%s", trace_or_empty(how),
+        how ? ", " : "", wait_place(q, restart),
+        is_damaged ? wait_format(q, ", which found damage (%s)", wait_place(q, damage)) : "");
+}
+
 const char *wait_forgetful_restart(inquiry *q, sim_id id, uint64_t index)
 {
     const trace_event *restart = NULL;

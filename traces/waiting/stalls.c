@@ -127,15 +127,20 @@ static bool explain_administration(inquiry *q, sim_id leader)
     return true;
 }
 
-static void say_no_voter(inquiry *q, sim_id id, sim_id informed)
+/* ", since `remove n3` (line 3)", or "". */
+static const char *removal_words(inquiry *q, sim_id id)
 {
     const trace_event *request = trace_removal_of(q->t, q->seq, id);
+    return request ? wait_format(q, ", since `%.60s` (%s)", request->as->request.command,
+                                 wait_place(q, request))
+                   : "";
+}
+
+static void say_no_voter(inquiry *q, sim_id id, sim_id informed)
+{
     const bool learns = sim_has(q->servers[informed].members.learners, id);
     wait_say(q, WAIT_DETAIL, "%s is %snot a voter%s", wait_name(q, id),
-             learns ? "a learner, " : "",
-             request ? wait_format(q, ", since `%.60s` (%s)", request->as->request.command,
-                                   wait_place(q, request))
-                     : "");
+             learns ? "a learner, " : "", removal_words(q, id));
 }
 
 /* What precedes every wait for a campaign of this server.  False: that explains all. */
@@ -181,7 +186,8 @@ void wait_for_leadership(inquiry *q, sim_id id)
                               ? wait_elector(q, q->leader)->office->campaign
                               : NULL);
     wait_for_election(q, sim_one(id));
-    wait_say_missed_entries(q, id);
+    if (wait_reaches_quorum(q, id))
+        wait_say_objections(q, id);
     explain_failed_transfer(q, id);
 }
 
@@ -232,13 +238,20 @@ void wait_for_step_down(inquiry *q, sim_id id)
     q->named |= alone; /* that it stays is the reason, whatever has cut it off */
     if (alone)
         wait_say_unheard_leader(q, id);
-    if (id != q->leader)
+    const trace_campaign *rival = trace_latest_campaign(q->account);
+    while (rival && rival->term <= wait_node(q, id)->term && rival->began > wait_elected(q, id))
+        rival = rival->previous;
+    if (id != q->leader) {
         wait_for_contact(q, id);
-    else if (!alone && q->timers_run)
+    } else if (!alone && rival && rival->term > wait_node(q, id)->term && !q->t->foreign) {
+        wait_say_unheard_term(q, id, rival);
+    } else if (!alone && q->timers_run) {
+        wait_say_role(q, id);
         wait_say(q, WAIT_DETAIL, "%s has entered no higher term, and is connected to a quorum",
                  wait_name(q, id));
-    else if (alone && !q->timers_run)
+    } else if (alone && !q->timers_run) {
         wait_say_no_timer(q, "heartbeat", id);
+    }
 }
 
 /* False: the server is a member, and the leader sends it entries. */
@@ -248,8 +261,8 @@ static bool explain_outsider(inquiry *q, sim_id id)
     if (id == q->leader || sim_has(wait_voters(q, q->leader) | leader->members.learners, id))
         return false;
     if (!leader->catch_up || !explain_administration(q, q->leader))
-        wait_say(q, WAIT_DETAIL, "%s is not a member; the voters are %s", wait_name(q, id),
-                 wait_names(q, wait_voters(q, q->leader)));
+        wait_say(q, WAIT_DETAIL, "%s is not a member%s; the voters are %s", wait_name(q, id),
+                 removal_words(q, id), wait_names(q, wait_voters(q, q->leader)));
     return true;
 }
 
@@ -407,8 +420,9 @@ static void explain_catch_up(inquiry *q, sim_id id, sim_entry_id entry)
 {
     const wait_server *s = &q->servers[id];
     const uint64_t since = appended_at(q, q->leader, entry.index);
-    wait_say(q, WAIT_SUBJECT, "%s lacks entry %s of the leader %s", wait_name(q, id),
-             wait_entry(q, entry), wait_name(q, q->leader));
+    wait_say(q, WAIT_SUBJECT, "%s lacks entry %s of the leader %s%s", wait_name(q, id),
+             wait_entry(q, entry), wait_name(q, q->leader),
+             wait_shortening_restart(q, id, entry.index));
     wait_blame(q, sim_one(id), WAIT_DISK_SLOW, WAIT_DISK_SLOW);
     q->lagging = id;
     if (explain_calls(q, q->leader, sim_one(id), true, since) ||
