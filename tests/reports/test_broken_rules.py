@@ -451,6 +451,8 @@ EXPECTATIONS = [
     ("leader_sends_heartbeats", "expect n1 term 4 candidate", "expect n1 term 99"),
     ("leader_sends_entries", "expect n3 last 2@1", "cut n1 -> n3\nexpect n3 last 2@1"),
     ("quorum_commits", "expect n2 commit 2", "expect n2 last 3@1"),
+    ("quorum_commits", 'propose n1 "add 2" as w\nsettle\nexpect w ok',
+     'propose n2 "add 2" as w\nexpect w ok'),
     ("committed_is_applied", "expect all applied equal", "expect n2 commit 3"),
 ]
 
@@ -478,6 +480,18 @@ def test_a_harmless_mistake_before_the_fatal_one_is_only_listed(t, engine, harml
     report = run(t, engine, f"{harmless} {fatal}", scenario, "--no-trace", "--verbose")
     assert [bool(re.search(deed, said)) for said in guilty(report)] == [True], report
     assert statements()[harmless] in report.partition(BYSTANDERS)[2], report
+
+
+def test_an_entry_that_is_not_applied_does_not_explain_a_later_one_that_is_not_committed(t, engine):
+    text = WRITES + 'crash n2 n3\npropose n1 "add 2" as w\nawait w ok within 1s\n'
+    report = run(t, engine, "committed_is_applied", text, "--no-trace")
+    assert not guilty(report) and listed(report), report
+
+
+def test_the_step_that_swallows_the_awaited_command_is_guilty(t, engine):
+    text = ELECTED + 'propose n1 "add 1" as w\nawait w ok within 1s\n'
+    report = run(t, engine, "command_is_appended", text, "--no-trace")
+    assert guilty(report) == [MISTAKES["command_is_appended"][1] + "."], report
 
 
 def test_the_debugger_lists_the_other_broken_rules_too(t, engine):

@@ -221,17 +221,25 @@ static void wait_for_entry(finder *f, sim_id id, uint32_t field, uint64_t index)
         wait_for_apply(f, id, index);
 }
 
-/* A write needs at least the first entry that the leader has appended since. */
-static void wait_for_answer(finder *f, const trace_event *request)
+/* A write needs at least the first entry that the leader has appended since its last attempt.
+ */
+static void wait_for_answer(finder *f, const char *name)
 {
+    const trace_event *request = NULL;
+    for (const trace_event *e = f->t->events; e < f->failure; e++)
+        if (e->kind == SIM_EVENT_REQUEST &&
+            strcmp(trace_or_empty(e->as->request.name), name) == 0)
+            request = e;
+    if (!request)
+        return;
     const trace_event *append = request;
     while (append < f->failure &&
            !(append->kind == SIM_EVENT_APPEND && append->node_id == f->leader))
         append++;
     if (!f->leader || request->as->request.linearizable)
-        wait_for_entry(f, request->node_id, SIM_STATE_APPLIED, 0);
+        wait_for_entry(f, request->node_id, SIM_STATE_COMMIT, 0);
     else if (append < f->failure)
-        wait_for_entry(f, request->node_id, SIM_STATE_APPLIED, append->as->append.index);
+        wait_for_entry(f, request->node_id, SIM_STATE_COMMIT, append->as->append.index);
     else
         add(f, (concern){TOPIC(NO_APPEND), sim_one(request->node_id), .since = request->seq});
 }
@@ -315,8 +323,8 @@ static void ask_part(finder *f, const sim_condition_part *part)
                (sim_role_named(part->subject) == SIM_LEADER || field == SIM_STATE_LEADER)) {
         ask_for_leader(f, part, id);
     } else if (!id) {
-        if (f->d->handling_n && strcmp(part->found, "pending") == 0)
-            wait_for_answer(f, &f->t->events[f->d->handling[0] - 1]);
+        if (*part->about && strcmp(part->found, "pending") == 0)
+            wait_for_answer(f, part->about);
     } else if (field & (SIM_STATE_ROLE | SIM_STATE_TERM | SIM_STATE_LEADER | SIM_STATE_VOTE)) {
         const uint64_t term = node_of(f, id)->term;
         const uint32_t topic = field == SIM_STATE_VOTE ? TOPIC(VOTE) : TOPIC(TERM);

@@ -30,7 +30,7 @@ typedef struct concern_list {
     size_t n, capacity;
 } concern_list;
 
-/* It needs the failure, the facts, the steps and the awaited request of `d`. */
+/* It needs the failure, the facts and the steps of `d`. */
 concern_list concerns_of_failure(const trace *t, const trace_dependencies *d);
 
 #endif
