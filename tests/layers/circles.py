@@ -1,33 +1,42 @@
 """circles.py - the files of a folder use each other in one direction only.
 
 Reads from each library which file defines what, and which file uses it, and says which files use
-each other in a circle.
+each other in a circle.  The folders of traces/ are checked in the same way.
 """
 import re
 import shutil
 import subprocess
+from pathlib import Path
 
 import pytest
 from build_folder import introspection
-from harness import check_none
+from harness import ROOT, check_none
 
 
-def uses(library):
-    """For each file of the library the other files of it that it uses."""
+def static_libraries():
+    if not shutil.which("nm"):
+        pytest.skip("nm is not installed")
+    return {target["name"]: target["filename"][0] for target in introspection("targets")
+            if target["type"] == "static library"}
+
+
+def symbols_of(library):
+    """The file, the kind and the name of each symbol."""
     listed = subprocess.run(["nm", "-A", library], capture_output=True, text=True, check=True).stdout
+    return re.findall(r"(?m)([^:/\n]+)\.o:\s*[0-9a-f]* ([A-Za-z]) (\S+)$", listed)
+
+
+def uses(symbols):
+    """For each file or folder of these symbols the others that it uses."""
     defined, wanted = {}, {}
-    for line in listed.splitlines():
-        found = re.search(r"([^:/]+)\.o:\s*[0-9a-f]* ([A-Za-z]) (\S+)$", line)
-        if not found:
-            continue
-        file, kind, symbol = found.groups()
+    for file, kind, symbol in symbols:
         wanted.setdefault(file, set())
         if kind == "U":
             wanted[file].add(symbol)
         elif kind.isupper():
             defined[symbol] = file
-    return {file: {defined[s] for s in symbols if s in defined} - {file}
-            for file, symbols in wanted.items()}
+    return {file: {defined[s] for s in names if s in defined} - {file}
+            for file, names in wanted.items()}
 
 
 def circles(graph):
@@ -41,16 +50,35 @@ def circles(graph):
         left = {file: others - ends for file, others in left.items() if file not in ends}
 
 
-@pytest.mark.parametrize("name", ["scenario", "sim", "trace_data"])
-def test_no_circle_among_the_files_of(name):
-    if not shutil.which("nm"):
-        pytest.skip("nm is not installed")
-    libraries = {target["name"]: target["filename"][0] for target in introspection("targets")
-                 if target["type"] == "static library"}
-    # A release build joins the files of libsim.a into one, and keeps them apart in libsim_files.a.
-    graph = uses(libraries.get(name + "_files") or libraries[name])
-    # libsim.a also has a copy of the core, which is no part of that folder.
-    graph = {file: used for file, used in graph.items() if not file.startswith("raft_")}
+def check_no_circle(graph):
     assert sum(map(len, graph.values())) > len(graph)
     found = circles(graph)
     check_none(f"{file} uses {' '.join(sorted(graph[file] & set(found)))}" for file in found)
+
+
+@pytest.mark.parametrize("name", ["scenario", "sim", "trace_data"])
+def test_no_circle_among_the_files_of(name):
+    libraries = static_libraries()
+    # A release build joins the files of libsim.a into one, and keeps them apart in libsim_files.a.
+    graph = uses(symbols_of(libraries.get(name + "_files") or libraries[name]))
+    # libsim.a also has a copy of the core, which is no part of that folder.
+    check_no_circle({file: used for file, used in graph.items() if not file.startswith("raft_")})
+
+
+def test_no_circle_among_the_folders_of_traces():
+    libraries = static_libraries()
+    # Meson names the object of model/steps.c "model_steps.c.o".
+    symbols = [(file.partition("_")[0], *rest) for file, *rest in symbols_of(libraries["trace"])]
+    folders = {path.parent.name for path in Path(ROOT, "traces").glob("*/*.c")} - {"test", "import"}
+    if "log_import" in libraries:
+        folders.add("import")
+        symbols += [("import", *rest) for _, *rest in symbols_of(libraries["log_import"])]
+    graph = uses(symbol for symbol in symbols if symbol[0] not in {"sim", "raft"})
+    assert set(graph) == folders and not graph["model"]
+    check_no_circle(graph)
+
+
+def test_a_circle_of_folders_is_found_although_their_files_have_none():
+    symbols = [("text", "T", "print"), ("text", "U", "why"), ("text", "T", "quote"),
+               ("waiting", "T", "why"), ("waiting", "U", "quote"), ("picture", "U", "print")]
+    assert circles(uses(symbols)) == ["text", "waiting"]
