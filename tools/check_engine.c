@@ -247,7 +247,7 @@ static bool attempt(session *s, size_t i, trial *a)
         if (bytes)
             sim_text_add(&a->printed, printed, bytes);
     }
-    return passes && !a->contradiction.len && !a->broken_rule.len;
+    return passes && !a->is_unsupported && !a->contradiction.len && !a->broken_rule.len;
 }
 
 /* An earlier trial may have left something in the process, so a failure counts only in a new
@@ -296,10 +296,12 @@ static bool play(session *s, size_t i)
     trial a = {0};
     const bool offered = is_offered(s->engine, i);
     const bool passes = offered && attempt_twice(s, i, &a);
-    const bool is_wrong = offered && !passes && !a.is_unsupported;
+    /* An unfinished lab solution may only elect a leader, but no engine may do less. */
+    const bool is_excused = a.is_unsupported && (!trials[i].is_basic || a.has_led);
+    const bool is_wrong = offered && !passes && !is_excused;
     ++*(passes ? &s->right : is_wrong ? &s->wrong : &s->left_out);
-    if (is_wrong && !a.contradiction.len && !a.has_hung && !s->has_tried_correction &&
-        !is_long(i) && outside_is_process(s->engine))
+    if (is_wrong && !a.contradiction.len && !a.has_hung && !a.is_unsupported &&
+        !s->has_tried_correction && !is_long(i) && outside_is_process(s->engine))
         try_correction(s, i, &a.contradiction);
     if (is_wrong && a.contradiction.len)
         sim_text_put(&s->contradiction, a.contradiction.at);

@@ -124,6 +124,8 @@ static void record_runs(random_runs *all)
         const search_result result =
             search_run_seed(&h->space, h->runs + 1, &observer, &h->run);
         outside_audit_end(search_is_finding(result), &all->contradiction);
+        all->made++;
+        all->unsupported += result == VERDICT_NOT_APPLICABLE;
         if (result == VERDICT_CRASH)
             describe_crash(h, &all->crash);
         if (all->crash.len || all->contradiction.len) {

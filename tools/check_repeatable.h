@@ -8,6 +8,8 @@
 #define TOOLS_CHECK_REPEATABLE_H
 #include "sim/base/text.h"
 
+#include <stdint.h>
+
 typedef struct random_runs {
     struct history *history;
     /* The runs end at the first of these two. */
@@ -17,7 +19,8 @@ typedef struct random_runs {
     /* The first one.  It fails no check, because the rare bugs of a library are left to `fuzz`.
      */
     sim_text violation;
-    bool outlives_reset; /* the runs repeat in a new process, but not after later runs */
+    uint32_t made, unsupported; /* all runs, and those that the engine has ended as that */
+    bool outlives_reset;        /* the runs repeat in a new process, but not after later runs */
 } random_runs;
 
 /* `runs` is zeroed. */

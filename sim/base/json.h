@@ -46,7 +46,8 @@ static inline bool sim_json_same(const char *a, const char *b)
 
 /* Writes into the line, which must have a NUL behind it and live as long as the values. */
 const sim_json *sim_json_read(char *line, size_t len, sim_arena *arena);
-/* The same, but a string that is no member's name may have \u0000, so only `n` is its length. */
+/* The same, but a string that is no member's name may have \u0000, so only `n` is its length.
+ */
 const sim_json *sim_json_read_with_nul(char *line, size_t len, sim_arena *arena);
 
 /* Names that begin alike have the same bit.  For a literal, the compiler works it out. */

@@ -1,4 +1,4 @@
-"""Unusual but correct libraries on the package goroutines.  $HABIT chooses one in a single build."""
+"""Unusual but correct libraries on the package goroutines.  $HABIT chooses one."""
 
 import pytest
 from go_projects import go, replace
@@ -61,11 +61,11 @@ EDITS = [
      "r.joinCalls(args.Term)\n"),
     (REPLICATION, "replicate(peer string) {\n", "replicate(peer string) {\n"
      "if r.pings(peer) { return }\n"),
-    (MAIN, "\tgo s.apply(applied)\n", "\tgoroutines.Handle(n, s.raft.Ping)\n\tgo s.apply(applied)\n"),
+    (MAIN, "\tgo s.apply(", "\tgoroutines.Handle(n, s.raft.Ping)\n\tgo s.apply("),
     # A new leader's own entry is a zero byte, which the adapter saves as a no-op.
     ("mine/raft/election.go", "r.appendOwn(nil)", "r.appendOwn([]byte{0})"),
     (MAIN, "range entries {\n", "range entries {\nif len(e.Command) == 1 { e.Command = nil }\n"),
-    (MAIN, "\t\t} else {\n\t\t\ts.node.Apply(", "\t\t} else if len(next.Command) > 1 {\ns.node.Apply("),
+    (MAIN, "else {\n\t\t\ts.node.Apply(", "else if len(next.Command) > 1 {\ns.node.Apply("),
 ]  # fmt: skip
 
 pytestmark = pytest.mark.slow
@@ -88,14 +88,15 @@ def test_no_trial_is_wrong(t, engine, habit):
 
 
 def test_a_heartbeat_of_another_type_reaches_a_follower_that_has_restarted(t, engine):
-    text = "cluster 3\nelect n1\nconverge\ncrash n2\nrestart n2\nadvance 1s\nexpect n1 leader term 1\n"
+    text = "cluster 3\nelect n1\nconverge\ncrash n2\nrestart n2\nadvance 1s\nexpect n1 term 1\n"
     t.wavetank("run", "--engine", engine, t.scenario("a.scenario", text),
                env={"HABIT": "ping"}).expect(0)  # fmt: skip
 
 
 def test_a_no_op_that_has_left_the_log_is_still_sent_as_one(t, engine):
-    text = """cluster 3
-        preempt n1 at "replication.go:1" in "Raft.callAsLeader" before "if r.call(peer, args, reply) != nil {"
+    statement = "if r.call(peer, args, reply) != nil {"
+    text = f"""cluster 3
+        preempt n1 at "replication.go:1" in "Raft.callAsLeader" before "{statement}"
         timeout n1
         settle until n1 leader
         isolate n1

@@ -1,5 +1,6 @@
 /* breaches.c - the starting point for C as a plug-in whose library does what $BREACH names.
- * breaches.py is the same as a program.  tests/hosting/test_one_contract.py compares the two. */
+ * breaches.py is the same as a program.  tests/hosting/test_one_contract.py compares the two.
+ */
 #include "sim/engines/new/c/raft.h"
 #include "sim/outbox.h"
 

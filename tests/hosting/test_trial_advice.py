@@ -4,7 +4,7 @@ import pytest
 from test_contradictions import c_engine, python_engine
 
 ELECTS = "void raft_elect(raft *r)\n{\n"
-HEADERS = ('#include <stdlib.h>\n', "#include <stdio.h>\n#include <stdlib.h>\n#include <unistd.h>\n")
+HEADERS = ("#include <string.h>", "#include <stdio.h>\n#include <string.h>\n#include <unistd.h>")
 LOGS = (ELECTS, ELECTS + '    fprintf(stderr, "n%d stands\\n", r->id);\n')
 
 pytestmark = pytest.mark.slow
@@ -14,7 +14,7 @@ def test_a_follower_that_asks_for_pre_votes_is_told_its_role(t):
     asks = '        return self._send("n2", "PreVote")\n'
     engine = python_engine(
         t,
-        ('        self._enter(self.term + 1, "candidate"', asks + '        (self.term, "candidate"'),
+        ("        self._enter(self.term + 1,", asks + "        self._enter(self.term + 1,"),
         ('    "RequestVote": {', '    "PreVote": {},\n    "RequestVote": {'),
         ('    return {"ok": message.yes, "match": message.index}', "    return {}"),
     )
@@ -42,13 +42,30 @@ def test_the_log_stands_beside_a_failure(t):
     engine = c_engine(t, HEADERS, LOGS, (" && (!r->vote || r->vote == m->from)", ""))
     out = t.wavetank("check", "--engine", engine).expect(1, not_err="n1 stands\n").out
     failure = out[out.index("wrong   second vote") :].split("replay:")[0]
-    assert failure.split()[-7:] == "the library printed: n1 stands n3 stands".split()
+    assert " ".join(failure.split()).endswith("the library printed: n1 stands n3 stands")
 
 
 @pytest.mark.parametrize("function", ["exit", "_exit"])
 def test_a_plugin_that_ends_the_process_fails(t, function):
     engine = c_engine(t, HEADERS, (ELECTS, LOGS[1] + f"    {function}(0);\n"))
-    t.wavetank("check", "--engine", engine).expect(1, err=["n1 stands\n", "in the middle of a trial"])
+    t.wavetank("check", "--engine", engine).expect(1, err=["n1 stands\n", "middle of a trial"])
+
+
+def refusing(t, call):
+    refusal = '    sim_outbox_failed(&s->out, SIM_UNSUPPORTED "that");\n'
+    return c_engine(t, (call, refusal + call))
+
+
+def test_an_engine_that_supports_no_message_is_wrong(t):
+    t.wavetank("check", "--engine", refusing(t, "    raft_receive(\n")).expect(
+        1, out="wrong   receive, written  unsupported: that"
+    )
+
+
+def test_trials_and_runs_that_reach_something_unsupported_are_named(t):
+    t.wavetank("check", "--engine", refusing(t, "    const uint64_t index = raft_propose(")).expect(
+        0, out=["-       propose           not judged: that", "runs, which ended as unsupported"]
+    )
 
 
 @pytest.mark.parametrize("byte", [r"\0", r"\xff"])

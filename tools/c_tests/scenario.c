@@ -119,11 +119,14 @@ static void send_second_digest(void *self, FILE *parent)
 static wavetank_result check_repetition(job *j, const char *name)
 {
     sim_text second = {0}, text = {0};
-    const bool is_in_time = c_test_in_child(&(c_test_task){.run = send_second_digest, .self = j}, &second);
-    const bool differs = second.len && strtoull(second.at, NULL, 10) != j->ran.trace->footer.digest;
+    const bool is_in_time =
+        c_test_in_child(&(c_test_task){.run = send_second_digest, .self = j}, &second);
+    const bool differs =
+        second.len && strtoull(second.at, NULL, 10) != j->ran.trace->footer.digest;
     if (!second.len) {
         sim_text_format(&text, "%s: not judged: whether the run repeats, %s\n", name,
-                        is_in_time ? "because the engine has failed in a child process" : no_time);
+                        is_in_time ? "because the engine has failed in a child process"
+                                   : no_time);
         c_test_print(text.at);
     }
     sim_text_free(&second);

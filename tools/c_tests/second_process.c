@@ -35,7 +35,8 @@ void wavetank_test_set_timeout(double seconds)
         limit.test = getpid();
         limit.began_ms = now_ms();
     }
-    const bool can_be_killed = seconds > 0 && seconds < INT32_MAX && getpid() != c_test_runner();
+    const bool can_be_killed =
+        seconds > 0 && seconds < INT32_MAX && getpid() != c_test_runner();
     limit.until_ms = can_be_killed ? limit.began_ms + (int64_t)(seconds * 1000 / 2) : 0;
 }
 
@@ -78,7 +79,8 @@ static bool await_child(pid_t child, int file, const c_test_task *task)
     const char *notice = task->if_slow;
     for (long pause_us = PAUSE_US_MIN; waitpid(child, NULL, WNOHANG) == 0;) {
         const int64_t now = now_ms();
-        if (limit.until_ms && now > limit.until_ms && (!task->needs_result || has_result(file))) {
+        if (limit.until_ms && now > limit.until_ms &&
+            (!task->needs_result || has_result(file))) {
             kill(child, SIGKILL);
             while (waitpid(child, NULL, 0) < 0 && errno == EINTR)
                 continue;

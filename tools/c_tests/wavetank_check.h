@@ -21,7 +21,8 @@
 /* The trace of a text has the name of the running test. */
 #define ck_assert_scenario(engine, text)                                                       \
     (wavetank_check_timeout(),                                                                 \
-     wavetank_check_result(wavetank_test_text(engine, tcase_name(), text), __FILE__, __LINE__))
+     wavetank_check_result(wavetank_test_text(engine, tcase_name(), text), __FILE__,           \
+                           __LINE__))
 #define ck_assert_scenario_file(engine, path)                                                  \
     (wavetank_check_timeout(),                                                                 \
      wavetank_check_result(wavetank_test_file(engine, path), __FILE__, __LINE__))
@@ -54,7 +55,8 @@ wavetank_check_failed(const char *file, int line, const char *expression, const 
 /* A test cannot ask Check for its timeout, so this assumes the default one. */
 static inline void wavetank_check_timeout(void)
 {
-    const char *seconds = getenv("CK_DEFAULT_TIMEOUT"), *factor = getenv("CK_TIMEOUT_MULTIPLIER");
+    const char *seconds = getenv("CK_DEFAULT_TIMEOUT"),
+               *factor = getenv("CK_TIMEOUT_MULTIPLIER");
     wavetank_test_set_timeout((seconds ? strtod(seconds, NULL) : 4) *
                               (factor ? strtod(factor, NULL) : 1));
 }

@@ -15,6 +15,9 @@ bool try_random_runs(trial *a)
         sim_text_put(&a->script, runs->script.at);
     if (runs->violation.len)
         sim_text_format(&a->remark, "; %s, so run `wavetank fuzz`", runs->violation.at);
+    if (runs->unsupported)
+        sim_text_format(&a->remark, "; not judged: %u of %u runs, which ended as unsupported",
+                        runs->unsupported, runs->made);
     return !runs->crash.len;
 }
 

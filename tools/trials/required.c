@@ -172,11 +172,12 @@ bool try_heartbeat(trial *a)
     if (!trial_expect(a, trial_advance(a, 2000000), "%s", a->error.text))
         return false;
     const bool lasts = trial_view(a, 1)->role == SIM_LEADER && trial_view(a, 1)->term == term;
-    return trial_expect(a, lasts || !a->heartbeat,
-                        "the heartbeat of n1 is a message of the type %s, and within two seconds "
-                        "another node stood for election: the adapter must start the election "
-                        "timer anew for that type, as for an AppendEntries",
-                        a->heartbeat ? a->heartbeat : "") &&
+    return trial_expect(
+               a, lasts || !a->heartbeat,
+               "the heartbeat of n1 is a message of the type %s, and within two seconds "
+               "another node stood for election: the adapter must start the election "
+               "timer anew for that type, as for an AppendEntries",
+               a->heartbeat ? a->heartbeat : "") &&
            trial_expect(a, lasts,
                         "n1 leads and is heard, and within two seconds another node stood for "
                         "election: who hears a leader starts its election timer anew");

@@ -65,7 +65,9 @@ void trial_end_run(trial *a, bool has_failed)
 {
     if (a->t && sim_unsupported(a->t)) {
         a->is_unsupported = true;
-        sim_text_put(&a->remark, sim_unsupported(a->t));
+        a->has_led = trial_view(a, 1)->role == SIM_LEADER;
+        sim_text_clear(&a->remark);
+        sim_text_format(&a->remark, "not judged: %s", sim_unsupported(a->t));
     }
     a->script_fails |= a->t && sim_violation(a->t);
     a->has_hung |= a->t && sim_engine_hung(a->t);

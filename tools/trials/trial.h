@@ -38,9 +38,10 @@ typedef struct trial {
     bool breaks_rule;       /* `wrong` is a violation */
     bool script_fails;      /* by a violation, a failure of the engine or a difference */
     bool is_unsupported, has_hung;
+    bool has_led;          /* n1, when the run reached something unsupported */
     const char *heartbeat; /* the type of the latest one, if that is no AppendEntries */
-    const char *mode; /* that is on, or NULL */
-    sim_view booted;  /* of n1: its log may begin with the first configuration */
+    const char *mode;      /* that is on, or NULL */
+    sim_view booted;       /* of n1: its log may begin with the first configuration */
 } trial;
 
 /* good, or false with the reason: the engine has broken, or it broke a rule of Raft, or the

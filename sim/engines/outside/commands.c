@@ -88,7 +88,8 @@ static bool stands_at(const outside_commands *list, const sim_entry *e, sim_entr
     for (uint32_t i = list->n ? *bucket_of(list, at.index) : 0; i; i = list->at[i - 1].next) {
         const outside_command *command = &list->at[i - 1];
         if (is_same_id(command->at, at) &&
-            (is_original(command, e) || (list->has_copies && command->checksum == content_of(e))))
+            (is_original(command, e) ||
+             (list->has_copies && command->checksum == content_of(e))))
             return true;
     }
     return false;
@@ -192,23 +193,25 @@ SIM_COLD static bool refuse_entry(outside_call *c, const sim_entry *e, sim_entry
     enum { SHOWN_BYTES = 80 };
     char text[SHOWN_BYTES + 1] = "";
     for (uint32_t i = 0; i < e->bytes && i < SHOWN_BYTES; i++)
-        text[i] = e->data[i] >= ' ' && e->data[i] <= '~' ? (char)e->data[i] : '?';
+        text[i] = (char)(e->data[i] >= ' ' && e->data[i] <= '~' ? e->data[i] : '?');
     if (!first)
         return refuse(c, "gives %s the entry '%s', which nobody has proposed", c->node, text);
     if (carrier) {
         const sim_entry_id prev = entries_of(c->engine, carrier).prev;
         return refuse(c,
                       "sends %s from %s with prev " ENTRY_ID
-                      ", which puts the entry '%s' at " ENTRY_ID ", but that entry is " ENTRY_ID,
-                      sim_message_word(c->engine, carrier->type), c->node, prev.index, prev.term,
-                      text, at.index, at.term, first->index, first->term);
+                      ", which puts the entry '%s' at " ENTRY_ID
+                      ", but that entry is " ENTRY_ID,
+                      sim_message_word(c->engine, carrier->type), c->node, prev.index,
+                      prev.term, text, at.index, at.term, first->index, first->term);
     }
     refuse(c, "gives %s the entry '%s' at " ENTRY_ID ", and it stands at " ENTRY_ID " already",
            c->node, text, at.index, at.term, first->index, first->term);
     if (strncmp(c->function, "receive", strlen("receive")) == 0)
-        sim_text_put(&c->mistake,
-                     "\nOne write would take effect twice. The network can repeat a message, so "
-                     "a leader must take a forwarded command only once.");
+        sim_text_put(
+            &c->mistake,
+            "\nOne write would take effect twice. The network can repeat a message, so "
+            "a leader must take a forwarded command only once.");
     return false;
 }
 
@@ -266,11 +269,12 @@ SIM_COLD static bool refuse_other_entry(outside_call *c, const sim_actions *todo
             a->entries[offset].checksum != command->checksum)
             continue;
         c->contradiction = CONTRADICTS_CHECKSUM;
-        return refuse(c, "appends " ENTRY_ID " as a no-op, but its checksum is that of a command",
+        return refuse(c,
+                      "appends " ENTRY_ID " as a no-op, but its checksum is that of a command",
                       said.index, said.term);
     }
-    return refuse(c, "accepts a command as " ENTRY_ID ", but has another entry there", said.index,
-                  said.term);
+    return refuse(c, "accepts a command as " ENTRY_ID ", but has another entry there",
+                  said.index, said.term);
 }
 
 /* The client gets `ok` when the entry at that place is applied, whichever command it has.  A

@@ -1,7 +1,7 @@
 /* commands.h - holds an engine to the commands that it was given.
  *
  * A library that appends "add 5" twice breaks no invariant: all logs are equal, and every node
- * computes the same wrong sum.  The same is true if it changes the command, or makes one up.  So
+ * computes the same wrong sum.  The same is true if it changes the command, or makes one up. So
  * each command that is proposed may come into the logs at one index and term, and unchanged.
  *
  * A command is known by the address of its data.  If a plug-in copies that data, equal commands
@@ -30,9 +30,10 @@ typedef struct outside_command {
 typedef struct outside_commands {
     sim_pool *pool;
     outside_command *at;
-    uint32_t *buckets; /* the placed commands by index, as in `next` */
+    uint32_t *buckets;    /* the placed commands by index, as in `next` */
     uint32_t n, capacity; /* of both arrays; a power of two */
-    uint64_t highest_index, forgotten_index; /* of all commands, and of those that are dropped */
+    uint64_t highest_index,
+        forgotten_index; /* of all commands, and of those that are dropped */
     bool has_copies, has_forgotten;
 } outside_commands;
 

@@ -147,8 +147,8 @@ static bool check_message(outside_call *c, const sim_message *m)
 
 /* ---- actions --------------------------------------------------------------------------- */
 
-/* The cluster indexes its timers by that number, and asserts that it can choose a delay.  A delay
- * that comes from a negative number would overflow the node's clock. */
+/* The cluster indexes its timers by that number, and asserts that it can choose a delay.  A
+ * delay that comes from a negative number would overflow the node's clock. */
 static bool check_timer(outside_call *c, const sim_action *a)
 {
     if (a->timer >= SIM_TIMER_COUNT)

@@ -1,9 +1,10 @@
 /* contract.h - refuses the answers of an engine that cannot be true.
  *
- * A plug-in leaves actions in its outbox, and a program's JSON is decoded into the same actions.
- * Both hosts then call these checks, before the cluster sees anything of the call.  So a mistake
- * cannot fail in one form of an engine and pass in another.  A host itself refuses only what it
- * cannot decode.  A new check belongs here, or in the checkers if it is a rule of Raft.
+ * A plug-in leaves actions in its outbox, and a program's JSON is decoded into the same
+ * actions. Both hosts then call these checks, before the cluster sees anything of the call.  So
+ * a mistake cannot fail in one form of an engine and pass in another.  A host itself refuses
+ * only what it cannot decode.  A new check belongs here, or in the checkers if it is a rule of
+ * Raft.
  *
  * The cluster uses node IDs and enums as indexes, and copies memory by the counts that it gets.
  * For example, an adapter passes on a library's -1 for "no leader", which becomes node 255.
