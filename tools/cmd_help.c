@@ -170,7 +170,7 @@ static int help_word(const cmd *const *all, const char *word, sim_text *out)
         trace_notation_legend(out);
         return CMD_OK;
     }
-    bool found = scenario_help(word, out);
+    bool found = !(c && scenario_is_only_guess(word)) && scenario_help(word, out);
     if (c && found) /* a word of both worlds: one after the other */
         putchar('\n');
     if (c || found) {
@@ -340,9 +340,11 @@ const cmd cmd_help = {
     .text =
         "WORD is a subcommand, a command or condition of the scenario language, a scenario "
         "option, a refusal, an application, a planted bug, an invariant, or 'language' for a "
-        "list of all of these. 'notation' explains the signs in reports.",
+        "list of all of these. 'notation' explains the signs in reports. Words such as "
+        "'wipe' or 'sleep' lead to what the language has for them.",
     .examples = "wavetank help run\ta subcommand\n"
                 "wavetank help partition\ta command of the language\n"
+                "wavetank help wipe\thow to say that in the language\n"
                 "wavetank help language\tall words\n"
                 "source <(wavetank help --completion)\tcompletion for bash\n",
     .options = options,

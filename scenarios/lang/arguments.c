@@ -15,6 +15,7 @@ report(lang_parser *p, lang_place place, const char *hint, const char *format, v
 {
     sim_text t = {0};
     sim_text_vformat(&t, format, args);
+    p->has_special_hint = hint && hint != p->general_hint;
     lang_report(p->diags, place, !hint && p->hints_forms ? lang_hint_forms(p) : hint, t.at);
     sim_text_free(&t);
 }
@@ -87,7 +88,12 @@ const char *lang_hint_nearest(lang_parser *p, const lang_token *t, const char *c
     const char *nearest = sim_text_nearest(t->text, names, n);
     if (!nearest)
         nearest = part_of_name(t->text, names, n);
-    return nearest ? lang_format(p->arena, "did you mean '%s'?", nearest) : otherwise;
+    p->similar.name = nearest;
+    p->similar.otherwise = otherwise ? otherwise : "";
+    p->similar.column = t->column;
+    p->general_hint =
+        nearest ? lang_format(p->arena, "did you mean '%s'?", nearest) : otherwise;
+    return p->general_hint;
 }
 
 const char *lang_hint_list(lang_parser *p, const char *lead, const char *const *names)
@@ -135,7 +141,8 @@ const char *lang_hint_forms(lang_parser *p)
         }
         line += n + (line[n] == '\n');
     }
-    return lang_keep(p->arena, &t);
+    p->general_hint = lang_keep(p->arena, &t);
+    return p->general_hint;
 }
 
 /* ---- words ------------------------------------------------------------------------- */
@@ -268,6 +275,7 @@ bool lang_parse_text(lang_parser *p, const char *what, const char **text, size_t
     const lang_token *t = lang_need(p, what);
     if (!t)
         return false;
+    p->wants_quotes = !t->quoted;
     if (!t->quoted)
         return lang_mistake(p, t, lang_hint_forms(p), "%s must stand in \"quotes\"", what);
     *text = t->text;
@@ -377,6 +385,18 @@ bool lang_is_in(const char *const *list, uint32_t n, const char *name)
         if (!strcmp(list[i], name))
             return true;
     return false;
+}
+
+const lang_token *lang_variable(const lang_frame *f, const char *name, size_t len)
+{
+    for (; f; f = f->up) {
+        for (uint32_t i = 0; i < f->n; i++)
+            if (f->names[i].len == len && !memcmp(f->names[i].text, name, len))
+                return &f->values[i];
+        if (f->kind == LANG_IN_DEFINE) /* a definition does not see its caller's */
+            return NULL;
+    }
+    return NULL;
 }
 
 uint32_t lang_trace_line(const lang_parser *p)

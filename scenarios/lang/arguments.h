@@ -32,6 +32,18 @@ struct lang_parser {
     const scenario_command_info *command;
     const scenario_command_info *condition; /* that is being read, or NULL */
     bool hints_forms; /* a mistake in this line without a hint of its own gets the forms */
+    /* For hints/: what the line's mistake was about. */
+    struct {
+        const char *name;      /* that the hint suggests for the word in that column, or NULL */
+        const char *otherwise; /* the hint if that name cannot stand there; "": none */
+        uint32_t column;
+    } similar;
+    const char *general_hint; /* the last one that only lists forms or names */
+    bool has_special_hint;    /* the mistake has another, which says more than an example */
+    bool wants_quotes;
+    const lang_token *unknown_request;
+    const char *missing_spare; /* a node that later lines may name without another report */
+    const lang_line *misspelled_block; /* its variables and its name are unknown */
     bool dry; /* a definition that nobody calls: its mistakes are reported, it does nothing */
     /* What was set up so far */
     const char **names; /* of the nodes, by id; [0] is "", a NULL follows the last */
@@ -179,6 +191,8 @@ bool lang_request_find(const lang_parser *p, const char *name, uint32_t *out);
 
 /* A thing that may be said once.  *at remembers where. */
 bool lang_once(lang_parser *p, const lang_line **at);
+/* The value of a variable inside this frame, or NULL. */
+const lang_token *lang_variable(const lang_frame *f, const char *name, size_t len);
 /* The line at hand for the trace: of the scenario's own file. */
 uint32_t lang_trace_line(const lang_parser *p);
 /* The section that steps belong to now, made when there is none. */

@@ -4,6 +4,7 @@
  * collected, so that their order does not matter; then the lines of the scenario itself
  * are carried out from the top: `repeat` and `for` go round, a definition's name is
  * replaced by its lines, variables by their values. */
+#include "scenarios/lang/hints/mending.h"
 #include "scenarios/lang/parser.h"
 
 #include "sim/base/memory.h"
@@ -83,6 +84,7 @@ static void find_ends(lang_parser *p, lang_lines *lines, const lang_frame *frame
             l->bad |= depth >= NESTING_MAX;
             depth++;
         } else if (is(l, "end")) {
+            l->is_unmatched = !depth;
             if (!depth)
                 lang_mistake(p, &l->tokens[0], NULL,
                              "there is no 'repeat', 'for' or 'define' that this 'end' ends");
@@ -95,7 +97,8 @@ static void find_ends(lang_parser *p, lang_lines *lines, const lang_frame *frame
     while (depth-- > 0) {
         if (depth >= NESTING_MAX)
             continue;
-        const lang_line *l = &lines->at[open[depth]];
+        lang_line *l = &lines->at[open[depth]];
+        l->is_unmatched = true;
         set_line(p, l, frame);
         lang_mistake(p, &l->tokens[0], "close it with a line 'end'", "this '%s' has no 'end'",
                      l->tokens[0].text);
@@ -287,18 +290,6 @@ static void read_file(unroller *x, const scenario_file *f, const lang_frame *fra
 
 /* ---- variables --------------------------------------------------------------------- */
 
-static const lang_token *variable(const lang_frame *f, const char *name, size_t len)
-{
-    for (; f; f = f->up) {
-        for (uint32_t i = 0; i < f->n; i++)
-            if (f->names[i].len == len && !memcmp(f->names[i].text, name, len))
-                return &f->values[i];
-        if (f->kind == LANG_IN_DEFINE) /* a definition does not see its caller's */
-            return NULL;
-    }
-    return NULL;
-}
-
 static bool in_scope(const lang_frame *f)
 {
     for (; f; f = f->up) {
@@ -324,6 +315,8 @@ static bool no_variable(lang_parser *p, const lang_token *t, const char *name, s
     sim_arena *a = p->arena;
     const char *names[PARAMETERS_MAX * 4];
     uint32_t n = 0;
+    if (p->misspelled_block)
+        return false;
     for (const lang_frame *f = p->frame; f; f = f->kind == LANG_IN_DEFINE ? NULL : f->up)
         for (uint32_t i = 0; i < f->n && n < PARAMETERS_MAX * 4; i++)
             names[n++] = f->names[i].text;
@@ -349,7 +342,7 @@ static bool substitute_token(lang_parser *p, lang_token *t)
             i++;
             continue;
         }
-        const lang_token *value = variable(p->frame, from.text + i + 1, n);
+        const lang_token *value = lang_variable(p->frame, from.text + i + 1, n);
         if (value && n + 1 == from.len && !from.quoted) { /* all of the word: it stays quoted */
             *t = *value;
             t->column = from.column;
@@ -503,7 +496,7 @@ static bool for_is_valid(lang_parser *p)
     if (p->n < 4)
         return lang_mistake(p, NULL, "write: for n in n1 n2 n3",
                             "what to go through is missing here");
-    if (variable(p->frame, tokens[1].text, tokens[1].len))
+    if (lang_variable(p->frame, tokens[1].text, tokens[1].len))
         return lang_mistake(p, &tokens[1], "choose another name",
                             "'$%s' means something here already", tokens[1].text);
     return true;
@@ -593,6 +586,25 @@ static bool suggest_definition(unroller *x)
     return true;
 }
 
+/* A tool's text has no path, and nobody reads the hints for it or for an edited one. */
+static void parse_line(lang_parser *p)
+{
+    const lang_token *tokens = p->tokens;
+    const uint32_t n = p->n, errors = p->diags->errors;
+    const lang_line *block = p->misspelled_block;
+    if (block && block->n > 1 && lang_is_word(tokens, block->tokens[1].text) &&
+        !lang_command_named(tokens->text, tokens->len))
+        return;
+    p->similar.name = NULL;
+    p->unknown_request = NULL;
+    lang_parse_line(p);
+    p->tokens = tokens;
+    p->n = n;
+    if (p->diags->errors > errors && p->diags->n == p->diags->errors &&
+        *p->s->files->path && !p->is_edited && !p->stopped)
+        lang_mend(p, errors);
+}
+
 static void unroll_line(unroller *x, lang_lines *lines, uint32_t at)
 {
     lang_parser *p = x->p;
@@ -607,7 +619,7 @@ static void unroll_line(unroller *x, lang_lines *lines, uint32_t at)
     else if (d)
         unroll_call(x, d);
     else if (lang_command_named(first->text, first->len) || !suggest_definition(x))
-        lang_parse_line(p);
+        parse_line(p);
 }
 
 /* A line that had so many mistakes has reported enough: in a block that goes round often, more
@@ -657,7 +669,7 @@ static void check_uncalled(unroller *x, const definition *d)
             continue;
         if (!open || !lang_command_named(l->tokens[0].text, l->tokens[0].len)) {
             if (!l->tokens[0].dollar)
-                lang_parse_line(p);
+                parse_line(p);
         }
     }
 }

@@ -193,6 +193,18 @@ void lang_report(scenario_diagnostics *d, lang_place place, const char *hint, co
     lang_diagnostic_fill(&d->at[d->n++], &d->arena, place, hint, text);
 }
 
+void lang_withdraw(scenario_diagnostics *d, const lang_line *line)
+{
+    for (scenario_diagnostic *at = d->at; at < d->at + d->n; at++) {
+        if (at->line == line->number && at->column == line->tokens->column &&
+            !strcmp(at->file, line->file->path)) {
+            d->errors--;
+            memmove(at, at + 1, (size_t)(d->at + --d->n - at) * sizeof *at);
+            return;
+        }
+    }
+}
+
 void lang_warn(scenario_diagnostics *d, lang_place place, const char *hint, const char *text)
 {
     if (d->errors || d->n == SCENARIO_DIAGNOSTICS_MAX)

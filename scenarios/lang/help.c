@@ -4,6 +4,7 @@
 #include "scenarios/lang/outline.h"
 
 #include <assert.h>
+#include <ctype.h>
 #include <string.h>
 
 /* ---- plain text -------------------------------------------------------------------- */
@@ -228,12 +229,101 @@ static meanings meanings_of(const char *name)
     if (!command && !condition && !option && !refusal)
         condition =
             is_message(name) ? lang_condition_named("message", 7) : condition_with(name);
-    const char *called = lang_command_called(name);
-    if (called && !command && !condition && !option && !refusal && !sim_app_find(name))
-        command = lang_command_named(called, strlen(called));
     if (lang_has_word("and or not", name) && !strchr(name, ' '))
         command = lang_command_named("expect", strlen("expect"));
     return (meanings){command, condition, option, refusal, sim_app_find(name)};
+}
+
+static bool has_meaning(const meanings *m)
+{
+    return m->command || m->condition || m->option || m->refusal || m->app;
+}
+
+/* The option, if the guess is for one. */
+static const sim_option_info *option_of(const lang_guess_cursor *c)
+{
+    size_t len;
+    const char *own = lang_starred_words(c->guess, &len);
+    if (!own || c->row->ops->role != SCENARIO_ROLE_OPTION)
+        return NULL;
+    const sim_option_info *option = sim_option_table;
+    while (option->name && !lang_is_same_word(own, len, option->name))
+        option++;
+    assert(option->name);
+    return option;
+}
+
+/* `word` may be two, with a blank between them. */
+static bool next_guess_for(const char *word, lang_guess_cursor *c)
+{
+    sim_text joined = {0};
+    sim_text_put(&joined, "");
+    for (; *word; word++)
+        sim_text_char(&joined, *word == ' ' ? '-' : *word);
+    while (lang_next_guess(c) && !lang_lists_word(c->guess->words, joined.at, NULL))
+        continue;
+    sim_text_free(&joined);
+    return c->guess != NULL;
+}
+
+bool scenario_is_only_guess(const char *word)
+{
+    const meanings m = meanings_of(word);
+    return !has_meaning(&m) && next_guess_for(word, &(lang_guess_cursor){0});
+}
+
+/* The help of all that people look for under this word, unless the word has a help of its own,
+ * and then their lines. */
+static bool help_guess(const char *word, bool has_own_help, sim_text *out)
+{
+    sim_text lines = {0};
+    const scenario_command_info *last = NULL;
+    for (lang_guess_cursor c = {0}; next_guess_for(word, &c); last = c.row) {
+        if (has_own_help && strcmp(c.row->name, word) == 0)
+            continue;
+        sim_text_put(out, !has_own_help && lines.len ? "\n" : "");
+        if (!has_own_help && option_of(&c))
+            help_option(option_of(&c), out);
+        else if (!has_own_help && c.row != last)
+            help_info(c.row, c.is_condition, out);
+        sim_text_put(&lines, "    ");
+        lang_write_example(c.guess, &lines);
+        sim_text_format(&lines, "%s%s\n", c.guess->note ? "    # " : "",
+                        c.guess->note ? c.guess->note : "");
+    }
+    const bool found = lines.len > 0;
+    if (found && has_own_help)
+        sim_text_format(out, "\nYou may also be looking for:\n\n%s", lines.at);
+    else if (found)
+        sim_text_format(out, "\nFor '%s', write, for instance:\n\n%s", word,
+                        lines.at);
+    sim_text_free(&lines);
+    return found;
+}
+
+void scenario_guesses(scenario_guess_fn *fn, void *self)
+{
+    sim_text word = {0}, line = {0}, starred = {0};
+    for (lang_guess_cursor c = {0}; lang_next_guess(&c);) {
+        size_t len;
+        const char *own = lang_starred_words(c.guess, &len);
+        const sim_option_info *option = option_of(&c);
+        sim_text_clear(&line);
+        sim_text_clear(&starred);
+        lang_write_example(c.guess, &line);
+        sim_text_add(&starred, own ? own : "", len);
+        for (const char *at = c.guess->words; *at; at += *at == ' ') {
+            sim_text_clear(&word);
+            for (; *at && *at != ' '; at++)
+                sim_text_char(&word, *at == '-' ? '_' : *at);
+            if (isalpha((unsigned char)*word.at) && !strchr(word.at, '+'))
+                fn(self, &(scenario_guess){word.at, option ? option->name : c.row->name, line.at,
+                                           starred.at, !c.is_condition});
+        }
+    }
+    sim_text_free(&word);
+    sim_text_free(&line);
+    sim_text_free(&starred);
 }
 
 const char *scenario_help_summary(const char *word, sim_text *out)
@@ -288,7 +378,7 @@ bool scenario_help(const char *name, sim_text *out)
             sim_text_char(out, '\n');
         help_app(app, out);
     }
-    const bool found = command || condition || option || refusal || app;
+    const bool found = help_guess(name, has_meaning(&m), out) || has_meaning(&m);
     const char *near = found ? NULL : nearest_name(name);
     if (near)
         sim_text_put(out, near);

@@ -7,7 +7,7 @@
  *
  * Each file uses only what stands before it: diagnostics, lexer and arguments (words and
  * numbers); selectors (nodes) and match (messages and events); conditions/; names; commands/;
- * parser, blocks, scenario.  The interpreter and help stand beside these.
+ * parser; hints/; blocks, scenario.  The interpreter and help stand beside these.
  *
  * Always true: a scenario that was parsed without a mistake is immutable, and everything
  * in it lives in its arena; steps point at arguments that may be shared between the rounds
@@ -15,6 +15,7 @@
 #ifndef SCENARIOS_LANG_LANG_H
 #define SCENARIOS_LANG_LANG_H
 #include "scenarios/lang/condition_source.h"
+#include "scenarios/lang/hints/guesses.h"
 #include "scenarios/lang/roles.h"
 #include "scenarios/lang/stepper.h"
 
@@ -51,6 +52,7 @@ typedef struct lang_line {
     uint32_t match;  /* repeat, for, define: where its end is; blocks.c fills it */
     uint32_t faults; /* rounds in which it had a mistake; blocks.c counts */
     bool bad;        /* a mistake was reported already: it only opens and closes blocks */
+    bool is_unmatched; /* it opens or ends a block that lacks its other end */
     bool is_call;    /* of a definition; blocks.c finds that */
     const char *end; /* behind its last word; on a later line after a long text */
     lang_reading *reading; /* of its first round, if the parser reports parts; else NULL */
@@ -94,6 +96,8 @@ typedef struct lang_place {
 lang_place lang_place_of(const lang_line *line, const lang_frame *frame);
 /* Adds a diagnostic, unless the very same one is there already. */
 void lang_report(scenario_diagnostics *d, lang_place place, const char *hint, const char *text);
+/* Takes back the mistake at the first word of the line. */
+void lang_withdraw(scenario_diagnostics *d, const lang_line *line);
 /* Something that is no mistake and may well surprise; only where there are no mistakes. */
 void lang_warn(scenario_diagnostics *d, lang_place place, const char *hint, const char *text);
 /* A warning about a line that almost certainly does not mean what its author wants. */
@@ -405,8 +409,7 @@ const char *lang_overridden(const scenario_overrides *o, const char *name, size_
 
 /* ---- synonyms.c ------------------------------------------------------------------------ */
 
-/* The command, or the type of message, that has this name in another language; NULL: none. */
-const char *lang_command_called(const char *word);
+/* The type of message that has this name in another language; NULL: none. */
 const char *lang_message_called(const char *word);
 
 #endif

@@ -120,6 +120,20 @@ void scenario_keywords(const char *forms, scenario_name_fn *fn, void *self);
  * may be another word: "link" for `loss`.  NULL: the word has no help. */
 const char *scenario_help_summary(const char *word, sim_text *out);
 
+/* A word under which people look for something that the language calls otherwise.  The texts
+ * are valid only during the call that reports it. */
+typedef struct scenario_guess {
+    const char *word;    /* "wipe" */
+    const char *topic;   /* the command, condition or option: "restart" */
+    const char *line;    /* "restart n1 wiped" */
+    const char *instead; /* in the middle of a line: "wiped"; or "" */
+    bool begins_line;    /* people also write it in the place of a command */
+} scenario_guess;
+
+typedef void scenario_guess_fn(void *self, const scenario_guess *guess);
+void scenario_guesses(scenario_guess_fn *fn, void *self);
+bool scenario_is_only_guess(const char *word);
+
 /* For a word without help of its own, such as "clock": appends a list of the commands,
  * conditions and options whose summary has it.  False: there is none.  For a keyword of one
  * command, such as "forcing", it appends that command's help. */

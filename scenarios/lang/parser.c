@@ -6,34 +6,14 @@
 #include <assert.h>
 #include <string.h>
 
-/* "did you mean 'skew' or 'drift'?" for `clock`.  NULL: no command, or many, are about it. */
-static const char *commands_about(lang_parser *p, const char *word)
-{
-    enum { NAMED_MAX = 4 };
-    const char *hint = "did you mean";
-    const scenario_command_info *c;
-    uint32_t found = 0;
-    for (uint32_t i = 0; (c = scenario_row(scenario_commands, i, NULL)); i++)
-        if (lang_mentions(c->summary, word))
-            hint = lang_format(p->arena, "%s%s '%s'", hint, found++ ? " or" : "", c->name);
-    return found && found <= NAMED_MAX ? lang_format(p->arena, "%s?", hint) : NULL;
-}
-
-/* What to write instead: the command that is called so elsewhere, or the nearest name. */
 static const char *command_meant(lang_parser *p, const lang_token *t)
 {
-    const char *name = t->quoted ? NULL : lang_command_called(t->text);
-    p->command = name ? lang_command_named(name, strlen(name)) : NULL;
-    if (name)
-        return lang_hint_forms(p);
     const char *names[128];
     const scenario_command_info *c;
     uint32_t n = 0;
     for (; n < 128 && (c = scenario_row(scenario_commands, n, NULL)); n++)
         names[n] = c->name;
-    const char *related = commands_about(p, t->text);
-    return lang_hint_nearest(p, t, names, n,
-                             related ? related : "'wavetank help language' lists the commands");
+    return lang_hint_nearest(p, t, names, n, "'wavetank help language' lists the commands");
 }
 
 bool lang_has_room(lang_parser *p, uint64_t steps)

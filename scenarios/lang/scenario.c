@@ -1,7 +1,6 @@
 /* scenario.c - a scenario as a whole: from its text to what its callers can ask. */
 #include "scenarios/lang/commands/commands.h"
 #include "scenarios/lang/parser.h"
-#include "sim/base/memory.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -61,29 +60,6 @@ static void finish(lang_parser *p, const char *path)
     }
 }
 
-lang_parser *lang_parser_new(const char *path, const char *text, size_t len,
-                             scenario_diagnostics *diags)
-{
-    scenario *s = sim_alloc(sizeof *s);
-    s->files = sim_alloc(LANG_FILES_MAX * sizeof *s->files);
-    s->config = (sim_config){.seed = 1, .options_set = true};
-    s->config.engine = sim_engine_used();
-    s->config.app = sim_app_find("counter");
-    sim_options_default(&s->config.options);
-    lang_parser *p = sim_alloc(sizeof *p);
-    p->s = s;
-    p->arena = &s->arena;
-    p->diags = diags;
-    p->names = sim_arena_take(p->arena, (SIM_NODES_MAX + 2) * sizeof *p->names);
-    p->names[0] = "";
-    s->config.names = p->names + 1;
-    lang_add_file(p, path, text, len);
-    lang_line *first = sim_arena_take(&s->arena, sizeof *first);
-    *first = (lang_line){.file = &s->files[0], .number = 1};
-    s->setup_last = first;
-    return p;
-}
-
 scenario *lang_parse_all(lang_parser *p, const char *combination)
 {
     scenario *s = p->s;
@@ -128,27 +104,6 @@ scenario *scenario_parse(const char *path, const char *text, size_t len,
         sim_text_free(&name);
     }
     return s;
-}
-
-void scenario_free(scenario *s)
-{
-    if (!s)
-        return;
-    for (uint32_t i = 0; i < s->files_n; i++)
-        free(s->lines[i].at);
-    free(s->files);
-    free(s->cites);
-    free(s->sections);
-    free(s->steps);
-    free(s->names);
-    free(s->bugs);
-    free(s->names_slots);
-    free(s->counters);
-    free(s->followed);
-    free(s->axes);
-    sim_text_free(&s->setup);
-    sim_arena_free(&s->arena);
-    free(s);
 }
 
 const char *scenario_title(const scenario *s)

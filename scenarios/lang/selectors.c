@@ -89,7 +89,9 @@ static const char *cluster_hint(lang_parser *p, const lang_token *t)
         lang_looks_like_node(t) ? NULL : sim_text_nearest(t->text, c->names, c->nodes);
     for (uint32_t i = 0; !near && !lang_looks_like_node(t) && i < p->s->lets_n; i++)
         near = sim_text_nearest(t->text, &p->s->lets[i].name, 1);
-    if (lang_is_word(t, "any"))
+    const lang_token *last = &p->tokens[p->n - 1];
+    if (lang_is_word(t, "any") || (!p->condition && !near && lang_is_word(last, "follower") &&
+                                   !strstr(p->command->forms, "CONDITION")))
         return "give it a name first: let one = any follower";
     if (near)
         sim_text_format(&hint, "did you mean '%s'? ", near);
@@ -151,6 +153,8 @@ bool lang_no_node(lang_parser *p, const lang_token *t)
     if (is_after_a_node(t))
         return lang_mistake(p, t, lang_hint_forms(p), "a node is missing before %s",
                             lang_q(p, t));
+    if (p->missing_spare && lang_is_word(t, p->missing_spare))
+        return false;
     if (!p->cluster_set) /* reported, or a definition that nobody calls */
         return lang_looks_like_node(t) || p->cluster_doubtful || p->dry
                    ? false

@@ -10,12 +10,13 @@ import recipes
 # The recipe adds a condition on a node. One on the cluster begins a line as a request's name does.
 CLUSTER_CONDITION = r"""--- a/scenarios/lang/conditions/cluster.c
 +++ b/scenarios/lang/conditions/cluster.c
-@@ -9000,2 +9000,10 @@
+@@ -9000,2 +9000,11 @@
 +    {.name = "copies",
 +     .forms = "copies equal",
 +     .summary = "The same as `logs equal`.",
 +     .text = "",
 +     .example = "cluster 3\nelect n1\nexpect copies equal\n",
++     .guesses = LANG_GUESSES({"replicas", "expect *copies equal*", NULL}),
 +     .ops = &(const lang_ops){.cluster_parse = parse_logs,
 +                              .cluster_holds = logs_equal,
 +                              .cluster_actual = show_logs_equal}},

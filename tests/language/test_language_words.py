@@ -106,6 +106,7 @@ def test_a_word_without_help_leads_to_the_commands_that_are_about_it(t):
     for word in ("clock", "clocks"):
         out = t.wavetank("help", word).expect(0, out=["    skew ", "    drift "]).out
         assert "'lock'" not in out
+    t.wavetank("help", "notifications").expect(0, out=["These are about it", "    hold "])
     t.wavetank("help", "setle").expect(2, err="did you mean 'settle'?")
     t.write("a.scenario", "cluster 3\nclock n1 +1s\n")
-    t.wavetank("check", "a.scenario").expect(2, err=["'skew'", "'drift'"])
+    t.wavetank("check", "a.scenario").expect(2, err="write: skew n1 +1s")

@@ -234,7 +234,7 @@ def test_a_mistake_has_its_position_and_a_hint(t):
     for lines, column, text, hint in [
             ("let", 4, "a name is missing", "let NAME = NODES"),
             ("let x leader", 7, "'=' must stand here", "let NAME = NODES"),
-            ("let x=leader", 5, "a word of its own", "blanks"),
+            ("let x=leader", 5, "a word of its own", "let x = leader"),
             ("let n2 = leader", 5, "name of a node", "another name"),
             ("let follower = n1", 5, "word of the language", "another name"),
             ("let x = follower", 9, "several followers", "any follower"),
@@ -248,7 +248,7 @@ def test_a_mistake_has_its_position_and_a_hint(t):
             ("await leader other n1 within 1s", 20, "'than' must stand", "other than NODES"),
             ("await leader other than leader within 1s", 25, "name the nodes", "let old"),
             ("heal n7", 6, "no node 'n7'", "n1 n2 n3"),
-            ("link n1 loss 5%", 6, "a link such as", "link A -> B"),
+            ("link n1 loss 5%", 6, "a link such as", "link n1 <-> all loss 5%"),
             ("link n1 -> n2", 14, "is missing", "link A -> B"),
             ("link n1 -> n1 ok", 12, "no link to itself", "link A -> B"),
             ("link n1 -> n2 los 5%", 15, "no setting", "did you mean 'loss'"),
@@ -264,11 +264,11 @@ def test_a_mistake_has_its_position_and_a_hint(t):
             ("elect n1; option n1 pre_vote on", 1, "when it starts", "restart NODES with"),
             ("restart n1 with", 16, "name of an option", "with OPTION VALUE"),
             ("restart n1 with prevote on", 17, "no option", "did you mean 'pre_vote'"),
-            ("restart n1 with pre_vote yes", 26, "on or off", "default off"),
+            ("restart n1 with pre_vote yes", 26, "on or off", "with pre_vote on"),
             ("restart n2 pre_vote on", 12, "'with' is missing", "restart n2 with pre_vote on"),
             ("restart n2 wiped log_max 9", 18, "'with' is missing", "n2 wiped with log_max 9"),
             ("restart n2 with pre_vote on wiped", 29, "before 'with'", "NODES wiped with"),
-            ("corrupt disk n1 votes", 17, "no part", "did you mean 'vote'")]:
+            ("corrupt disk n1 votes", 17, "no part", "write: corrupt disk n1 vote")]:
         line = 2 + lines.count("; ") - lines.endswith("end")
         run(t, "cluster 3; " + lines).expect(2, err=[f"x.scenario:{line}:{column}:", text, hint])
 

@@ -171,7 +171,7 @@ def test_misuse_gets_position_and_hint(t):
         ("expect fife committed", 8, "did you mean 'five'"),
         ("expect five commited", 13, "did you mean 'committed'"),
         ("expect n1 has fife", 15, "did you mean 'five'"),
-        ("expect n1 has term 1", 11, "leave it out"),
+        ("expect n1 has term 1", 11, "write: expect n1 term 1"),
         ("expect n1 sees n2 5", 19, "write: expect NODES sees"),
         ("with seed 1 2", 1, "move it up"),
     ]:

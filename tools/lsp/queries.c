@@ -208,7 +208,9 @@ typedef struct completion {
     json_t *items;  /* by label, so that each is offered once */
     json_t *listed; /* the kinds that have been offered, as keys */
     json_t *range;  /* the beginning of the word, which an item replaces */
-    const char *kind; /* that is being listed */
+    const char *kind;  /* that is being listed */
+    const char *typed; /* the word up to the cursor */
+    size_t typed_len;
 } completion;
 
 /* Editors differ in which of the three descriptions they show. */
@@ -328,6 +330,36 @@ static void offer_candidate(void *self, const scenario_candidate *candidate)
         scenario_names(offer_if_wanted, c);
 }
 
+/* Whether the first word of the text has been offered. */
+static bool is_offered(const completion *c, const char *words)
+{
+    sim_text first = {0};
+    sim_text_add(&first, words, strcspn(words, " "));
+    const bool found = json_object_get(c->items, first.at) != NULL;
+    sim_text_free(&first);
+    return found;
+}
+
+/* Editors filter by `filterText`, so `wipe` finds the item `restart n1 wiped`. */
+static void offer_guess(void *self, const scenario_guess *guess)
+{
+    completion *c = self;
+    const bool is_first = json_object_get(c->listed, "command") != NULL;
+    const char *text = is_first ? guess->line : guess->instead;
+    if (strncmp(guess->word, c->typed, c->typed_len) != 0 ||
+        (is_first ? !guess->begins_line : !is_offered(c, text)))
+        return;
+    json_t *item = json_object_get(c->items, text);
+    const char *known = json_string_value(json_object_get(item, "filterText"));
+    if (known ? strlen(known) <= strlen(guess->word)
+              : item && strncmp(text, c->typed, c->typed_len) == 0)
+        return;
+    c->kind = "";
+    offer_with_help(c, text, is_first ? ITEM_FUNCTION : ITEM_KEYWORD, guess->topic);
+    json_object_set_new(json_object_get(c->items, text), "filterText",
+                        json_string(guess->word));
+}
+
 json_t *lsp_completion(const lsp_document *d, const json_t *params)
 {
     lsp_place at;
@@ -347,6 +379,10 @@ json_t *lsp_completion(const lsp_document *d, const json_t *params)
                     .range = lsp_range(d, at.line, start, at.line, at.column)};
     scenario_complete(&d->outline, at.line, at.column,
                       &(scenario_completer){offer_candidate, is_own, &c});
+    c.typed = word ? word->text : "";
+    c.typed_len = at.column - start;
+    if (word && c.typed_len && !word->quoted)
+        scenario_guesses(offer_guess, &c);
     const char *label;
     json_object_foreach(c.items, label, item) json_array_append(items, item);
     json_decref(c.givers);

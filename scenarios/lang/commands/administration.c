@@ -32,16 +32,22 @@ static bool parse_add(lang_parser *p, lang_args *out)
 {
     const lang_token *t = lang_peek(p);
     if (t && p->cluster_set && !p->dry && !t->quoted && lang_looks_like_node(t) &&
-        !lang_node_of(p, t)) /* it is to come, but nobody has started it */
+        !lang_node_of(p, t)) { /* it is to come, but nobody has started it */
+        p->missing_spare = t->text;
         return lang_mistake(p, lang_take(p),
                             lang_format(p->arena,
                                         "set it up as a node that runs and is no "
                                         "member yet: spare %s",
                                         t->text),
                             "there is no node %s in this cluster", lang_q(p, t));
+    }
     if (!lang_parse_node(p, &out->nodes))
         return false;
     bool learner = lang_take_if(p, "learner") && lang_optional(p, p->at - 1);
+    if (!learner && p->at + 2 == p->n && lang_is_word(&p->tokens[p->n - 1], "learner") &&
+        lang_next_is(p, "as"))
+        lang_warn_in_runs(p->diags, lang_place_of(p->line, p->frame), "leave out 'as'",
+                          "this adds a voter, and only calls the request 'learner'");
     return parse_change(p, out, learner ? SIM_CHANGE_ADD_LEARNER : SIM_CHANGE_ADD_VOTER);
 }
 
@@ -167,6 +173,8 @@ const scenario_command_info lang_admin_commands[] = {
                 "elect n1\n"
                 "expect n1 leader term 1 commit 1\n"
                 "expect others commit 0 and n1 last 1\n",
+     .guesses = LANG_GUESSES(
+         {"leader become-leader make-leader set-leader elect-leader lead", "elect {n1}", NULL}),
      .ops = &(const lang_ops){.role = SCENARIO_ROLE_ELECTION,
                               .step = SCENARIO_STEP_ELECT,
                               .fires_timer = true,
@@ -182,6 +190,7 @@ const scenario_command_info lang_admin_commands[] = {
                 "step_down n1\n"
                 "expect n1 follower term 1\n"
                 "expect no leader\n",
+     .guesses = LANG_GUESSES({"resign step-down abdicate depose", "step_down {leader}", NULL}),
      .ops = &(const lang_ops){.role = SCENARIO_ROLE_ADMIN,
                               .parse = lang_parse_one,
                               .each = sim_step_down,
@@ -199,6 +208,9 @@ const scenario_command_info lang_admin_commands[] = {
                 "transfer n1 -> n2 as handing_over\n"
                 "settle\n"
                 "expect n2 leader term 2\n",
+     .guesses = LANG_GUESSES(
+         {"transfer transfer-leadership transfer-leader hand-over handoff move-leader",
+          "transfer {leader} -> {n2}", NULL}),
      .ops = &(const lang_ops){.role = SCENARIO_ROLE_ADMIN,
                               .parse = parse_transfer,
                               .run = run_transfer,
@@ -217,6 +229,12 @@ const scenario_command_info lang_admin_commands[] = {
                 "settle\n"
                 "expect it ok\n"
                 "expect n1 config n1 n2 n3 n4\n",
+     .guesses = LANG_GUESSES(
+         {"add-node add-nodes add-server add-voter trust-node trust-nodes add-member join "
+          "grow",
+          "add {...n4}", NULL},
+         {"add-learner add-non-voter non-voter observer add+learner",
+          "add {n4} *learner*", NULL}),
      .ops = &(const lang_ops){.role = SCENARIO_ROLE_ADMIN,
                               .parse = parse_add,
                               .run = run_change}},
@@ -230,6 +248,7 @@ const scenario_command_info lang_admin_commands[] = {
                 "promote n4 as it\n"
                 "settle\n"
                 "expect it ok and n1 config n1 n2 n3 n4 learners nobody\n",
+     .guesses = LANG_GUESSES({"make-voter promote-learner", "promote {...n4}", NULL}),
      .ops = &(const lang_ops){.role = SCENARIO_ROLE_ADMIN,
                               .parse = parse_promote,
                               .run = run_change}},
@@ -244,6 +263,7 @@ const scenario_command_info lang_admin_commands[] = {
                 "demote n3 as it\n"
                 "settle\n"
                 "expect it ok and n1 config n1 n2 learners n3\n",
+     .guesses = LANG_GUESSES({"make-learner", "demote {...n3}", NULL}),
      .ops = &(const lang_ops){.role = SCENARIO_ROLE_ADMIN,
                               .parse = parse_demote,
                               .run = run_change}},
@@ -257,6 +277,9 @@ const scenario_command_info lang_admin_commands[] = {
                 "remove n3 as it\n"
                 "settle\n"
                 "expect it ok and n1 config n1 n2\n",
+     .guesses = LANG_GUESSES(
+         {"remove-node remove-member remove-server evict decommission kick leave delete-node",
+          "remove {...n3}", NULL}),
      .ops = &(const lang_ops){.role = SCENARIO_ROLE_ADMIN,
                               .parse = parse_remove,
                               .run = run_change}},
@@ -274,6 +297,10 @@ const scenario_command_info lang_admin_commands[] = {
                 "expect it pending\n"
                 "settle\n"
                 "expect it ok and n1 config n1 n2 n4\n",
+     .guesses = LANG_GUESSES(
+         {"propose-conf-change change-membership membership change-config reconfig joint "
+          "swap-node swap-nodes replace config members voters",
+          "reconfigure {...n1 n2 n3}", NULL}),
      .ops = &(const lang_ops){.role = SCENARIO_ROLE_ADMIN,
                               .parse = parse_reconfigure,
                               .run = run_change,
@@ -291,6 +318,7 @@ const scenario_command_info lang_admin_commands[] = {
                 "leave\n"
                 "settle\n"
                 "expect n1 config n1 n2 n4\n",
+     .guesses = LANG_GUESSES({"leave-joint exit-joint", "leave", NULL}),
      .ops = &(const lang_ops){.role = SCENARIO_ROLE_ADMIN,
                               .parse = parse_leave,
                               .run = run_change}},
@@ -307,6 +335,8 @@ const scenario_command_info lang_admin_commands[] = {
                 "settle\n"
                 "snapshot n1\n"
                 "expect n1 snapshot 2@1 first 3 state \"1\"\n",
+     .guesses = LANG_GUESSES(
+         {"compact take-snapshot trigger-snapshot purge truncate", "snapshot {...n1}", NULL}),
      .ops = &(const lang_ops){.role = SCENARIO_ROLE_ADMIN,
                               .parse = parse_snapshot,
                               .run = run_snapshot,
@@ -326,6 +356,7 @@ const scenario_command_info lang_admin_commands[] = {
                 "expect n2 commit 2 applied 1\n"
                 "mend app n2\n"
                 "expect n2 applied 2\n",
+     .guesses = LANG_GUESSES({"apply-error fail-apply app+fail", "fail app {n1}", NULL}),
      .ops = &(const lang_ops){.role = SCENARIO_ROLE_FAULT,
                               .undo = "mend app TARGET",
                               .parse = parse_fail,
@@ -339,6 +370,7 @@ const scenario_command_info lang_admin_commands[] = {
                 "fail app n2 for good\n"
                 "mend app n2\n"
                 "expect n2 up\n",
+     .guesses = LANG_GUESSES({"fix-app repair-app heal+app", "mend app {n1}", NULL}),
      .ops = &(const lang_ops){.role = SCENARIO_ROLE_REPAIR,
                               .parse = parse_mend,
                               .each = sim_app_mend}},

@@ -166,6 +166,10 @@ const scenario_command_info lang_client_commands[] = {
                 "expect right pending\n"
                 "settle\n"
                 "expect right ok \"1\"\n",
+     .guesses = LANG_GUESSES(
+         {"propose replicate submit write send put set add sub delete cas increment incr "
+          "append command apply execute emit-signature",
+          "propose {leader} {\"add 1\"}", NULL}),
      .ops = &(const lang_ops){.role = SCENARIO_ROLE_REQUEST,
                               .parse = parse_propose,
                               .run = run_propose}},
@@ -181,6 +185,9 @@ const scenario_command_info lang_client_commands[] = {
                 "request alice \"add 1\" as one\n"
                 "settle\n"
                 "expect one ok \"1\"\n",
+     .guesses = LANG_GUESSES(
+         {"client clients session client-request client-write request",
+          "request alice {\"add 1\"}", NULL}),
      .ops = &(const lang_ops){.role = SCENARIO_ROLE_REQUEST,
                               .parse = parse_request,
                               .run = run_request}},
@@ -196,6 +203,7 @@ const scenario_command_info lang_client_commands[] = {
                 "retry one\n"
                 "settle\n"
                 "expect one ok \"1\" and n1 state \"1\"\n",
+     .guesses = LANG_GUESSES({"resend resubmit", "retry {...w}", NULL}),
      .ops = &(const lang_ops){.role = SCENARIO_ROLE_REQUEST,
                               .parse = parse_retry,
                               .run = run_retry,
@@ -218,6 +226,12 @@ const scenario_command_info lang_client_commands[] = {
                 "expect answer pending\n"
                 "settle\n"
                 "expect answer ok \"3\"\n",
+     .guesses = LANG_GUESSES(
+         {"read get query lookup read-index linearizable-read",
+          "read {leader} {\"get\"}", NULL},
+         {"linearizable strong quorum-read", "read {leader} {\"get\"} *index*", NULL},
+         {"lease-read", "read {leader} {\"get\"} *lease*", NULL},
+         {"stale-read local-read local dirty", "read {n1} {\"get\"} *stale*", NULL}),
      .ops = &(const lang_ops){.role = SCENARIO_ROLE_REQUEST,
                               .parse = parse_read,
                               .run = run_read}},

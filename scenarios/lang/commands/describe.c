@@ -149,6 +149,7 @@ const scenario_command_info lang_describe_commands[] = {
                 "cluster 1\n"
                 "timeout n1\n"
                 "expect n1 leader term 1\n",
+     .guesses = LANG_GUESSES({"title name test test-case", "scenario {...\"A title\"}", NULL}),
      .ops = &(const lang_ops){.role = SCENARIO_ROLE_TITLE,
                               .phase = LANG_DESCRIBE,
                               .parse = parse_scenario}},
@@ -163,6 +164,8 @@ const scenario_command_info lang_describe_commands[] = {
                 "cluster 1\n"
                 "timeout n1\n"
                 "expect leader n1\n",
+     .guesses = LANG_GUESSES(
+         {"description describe summary doc", "about {...\"What it shows\"}", NULL}),
      .ops = &(const lang_ops){.role = SCENARIO_ROLE_DESCRIPTION,
                               .phase = LANG_DESCRIBE,
                               .parse = parse_about}},
@@ -174,6 +177,8 @@ const scenario_command_info lang_describe_commands[] = {
                 "cluster 3\n"
                 "elect n1\n"
                 "expect n1 leader\n",
+     .guesses = LANG_GUESSES(
+         {"source reference citation", "cite {...\"Raft thesis 3.4\"}", NULL}),
      .ops = &(const lang_ops){.role = SCENARIO_ROLE_DESCRIPTION,
                               .phase = LANG_DESCRIBE,
                               .parse = parse_cite}},
@@ -191,6 +196,7 @@ const scenario_command_info lang_describe_commands[] = {
                 "  propose n1 \"add 1\" as one\n"
                 "  settle\n"
                 "  expect one ok \"1\"\n",
+     .guesses = LANG_GUESSES({"setup set-up given arrange", "prepare {...\"A leader\"}", NULL}),
      .ops = &(const lang_ops){.role = SCENARIO_ROLE_SECTION,
                               .phase = LANG_DESCRIBE,
                               .parse = parse_section}},
@@ -207,6 +213,7 @@ const scenario_command_info lang_describe_commands[] = {
                 "  heartbeat n2\n"
                 "  settle\n"
                 "  expect all commit 1\n",
+     .guesses = LANG_GUESSES({"phase stage chapter part", "section {...\"A title\"}", NULL}),
      .ops = &(const lang_ops){.role = SCENARIO_ROLE_SECTION,
                               .classes = SCENARIO_STARTS_SECTION,
                               .phase = LANG_DESCRIBE,
@@ -222,6 +229,8 @@ const scenario_command_info lang_describe_commands[] = {
                 "  uses leader_election.all_yes_votes\n"
                 "  elect n1\n"
                 "  expect leader n1\n",
+     .guesses = LANG_GUESSES(
+         {"relies-on depends", "uses {...leader_election.all_yes_votes}", NULL}),
      .ops = &(const lang_ops){.role = SCENARIO_ROLE_DESCRIPTION,
                               .phase = LANG_DESCRIBE,
                               .parse = parse_features}},
@@ -235,6 +244,8 @@ const scenario_command_info lang_describe_commands[] = {
                 "  tests leader_election.follower_promotion\n"
                 "  timeout n1\n"
                 "  expect n1 candidate\n",
+     .guesses = LANG_GUESSES(
+         {"feature features covers tag", "tests {...leader_election.all_yes_votes}", NULL}),
      .ops = &(const lang_ops){.role = SCENARIO_ROLE_DESCRIPTION,
                               .phase = LANG_DESCRIBE,
                               .parse = parse_features}},
@@ -246,6 +257,9 @@ const scenario_command_info lang_describe_commands[] = {
                 "note \"No node has voted yet.\"\n"
                 "timeout n1\n"
                 "expect n1 vote n1\n",
+     .guesses = LANG_GUESSES(
+         {"comment log say echo annotate // --",
+          "note {...\"A remark\"}", "a comment begins with #"}),
      .ops = &(const lang_ops){.role = SCENARIO_ROLE_REMARK,
                               .parse = parse_note,
                               .run = run_note,
@@ -264,6 +278,7 @@ const scenario_command_info lang_describe_commands[] = {
                 "  expect queue $n\n"
                 "end\n"
                 "settle_and_count 0\n",
+     .guesses = LANG_GUESSES({"import load require-file", "include \"common.inc\"", NULL}),
      .ops = &(const lang_ops){.role = SCENARIO_ROLE_DEFINITION, .phase = LANG_BLOCK}},
     {0},
 };

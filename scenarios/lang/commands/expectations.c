@@ -41,6 +41,8 @@ const scenario_command_info lang_expect_commands[] = {
                 "expect not n2 leader\n"
                 "expect n2 leader or n1 leader and n2 follower\n"
                 "expect all log \"1@1\"\n",
+     .guesses = LANG_GUESSES(
+         {"assert verify ensure require check should must", "expect {...n1 leader}", NULL}),
      .ops = &(const lang_ops){.role = SCENARIO_ROLE_EXPECT,
                               .markers =
                                   LANG_MARKERS({"violation", SCENARIO_EXPECTS_VIOLATION, false}),

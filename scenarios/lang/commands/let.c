@@ -176,6 +176,10 @@ const scenario_command_info lang_let_commands[] = {
                 "partition old buddy | others\n"
                 "await leader other than old within 2s\n"
                 "expect old leader and not buddy follows leader\n",
+     .guesses = LANG_GUESSES(
+         {"var set define-node remember save alias", "let {...old = leader}", NULL},
+         {"new-leader current-leader", "let current = *leader*", NULL},
+         {"pick choose random-follower any-follower follower", "let one = any follower", NULL}),
      .ops = &(const lang_ops){.role = SCENARIO_ROLE_NAMING,
                               .parse = parse_let,
                               .begin = begin_let,

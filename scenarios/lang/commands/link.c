@@ -160,6 +160,13 @@ const scenario_command_info lang_link_quality_commands[] = {
                 "await one ok within 10s\n"
                 "link all <-> all ok\n"
                 "await all state \"1\" within 2s\n",
+     .guesses = LANG_GUESSES(
+         {"loss lossy packet-loss message-loss loss-rate drop-rate drop lose flaky unreliable "
+          "link+loss cut+loss",
+          "link {all} <-> {all} *loss* {20%}", NULL},
+         {"latency delay lag slow slow-link slow-network jitter throttle link+latency",
+          "link {all} <-> {all} *latency* {50ms..200ms}", NULL},
+         {"reliable reset-link normal link+up", "link {all} <-> {all} *ok*", NULL}),
      .ops = &(const lang_ops){.role = SCENARIO_ROLE_FAULT,
                               .undo = "link TARGET ok\nheal",
                               .parse = parse_link,

@@ -472,6 +472,8 @@ const scenario_command_info lang_link_commands[] = {
                 "settle\n"
                 "expect n3 leader term 2\n"
                 "expect n1 leader term 1\n",
+     .guesses = LANG_GUESSES(
+         {"split netsplit split-brain divide separate", "partition {...n1 | n2 n3}", NULL}),
      .ops = &(const lang_ops){.role = SCENARIO_ROLE_FAULT,
                               .undo = "heal",
                               .parse = parse_partition,
@@ -487,6 +489,8 @@ const scenario_command_info lang_link_commands[] = {
                 "settle\n"
                 "expect n1 commit 2\n"
                 "expect n3 last 1\n",
+     .guesses = LANG_GUESSES(
+         {"disconnect disconnect-node unplug offline cut-off cutoff", "isolate {n1}", NULL}),
      .ops = &(const lang_ops){.role = SCENARIO_ROLE_FAULT,
                               .undo = "heal TARGET\nheal",
                               .parse = lang_parse_several,
@@ -502,6 +506,10 @@ const scenario_command_info lang_link_commands[] = {
                 "settle\n"
                 "expect n1 leader             # n3 heard it\n"
                 "expect n2 term 0\n",
+     .guesses = LANG_GUESSES(
+         {"cut disconnect disconnect-link unlink block sever break blackhole isolate+from "
+          "link+down partition+->",
+          "cut {n1} <-> {others}", NULL}),
      .ops = &(const lang_ops){.role = SCENARIO_ROLE_FAULT,
                               .undo = "heal TARGET\nheal",
                               .parse = parse_cut,
@@ -537,6 +545,11 @@ const scenario_command_info lang_link_commands[] = {
                 "release #1\n"
                 "settle\n"
                 "expect queue 0\n",
+     .guesses = LANG_GUESSES(
+         {"stall buffer withhold suspend-link", "hold {...n1 -> n2}", NULL},
+         {"stall-disk freeze-disk block-disk pause+disk stall+disk freeze+disk block+disk "
+          "disk+stall disk+hang disk+hold",
+          "hold disk {n1}", NULL}),
      .ops = &(const lang_ops){.role = SCENARIO_ROLE_FAULT,
                               .undo = "release TARGET",
                               .parse = parse_hold,
@@ -557,6 +570,7 @@ const scenario_command_info lang_link_commands[] = {
                 "expect no message n2 -> n1   # the vote is not on the disk yet\n"
                 "release disk n2\n"
                 "expect message n2 -> n1 RequestVoteReply granted yes\n",
+     .guesses = LANG_GUESSES({"unhold unstall", "release {...n1 -> n2}", NULL}),
      .ops = &(const lang_ops){.role = SCENARIO_ROLE_REPAIR,
                               .parse = parse_release,
                               .run = run_release}},
@@ -576,6 +590,10 @@ const scenario_command_info lang_link_commands[] = {
                 "heartbeat n2\n"
                 "settle\n"
                 "expect n1 follows n2\n",
+     .guesses = LANG_GUESSES(
+         {"reconnect reconnect-node reconnect-link connect unpartition unisolate uncut "
+          "unblock rejoin repair restore fix merge online plug",
+          "heal {...}", NULL}),
      .ops = &(const lang_ops){.role = SCENARIO_ROLE_REPAIR,
                               .parse = parse_heal,
                               .run = run_heal}},
@@ -593,6 +611,8 @@ const scenario_command_info lang_link_commands[] = {
                 "resume n2\n"
                 "settle\n"
                 "expect n2 follows n1\n",
+     .guesses = LANG_GUESSES(
+         {"freeze suspend sigstop pause-node hang gc gc-pause", "pause {...n1}", NULL}),
      .ops = &(const lang_ops){.role = SCENARIO_ROLE_FAULT,
                               .undo = "resume TARGET\nresume all",
                               .parse = lang_parse_several,
@@ -608,6 +628,9 @@ const scenario_command_info lang_link_commands[] = {
                 "resume n2\n"
                 "expect n2 up\n"
                 "expect n3 paused\n",
+     .guesses = LANG_GUESSES(
+         {"unpause unfreeze thaw continue sigcont resume-node wake wake-up",
+          "resume {...n1}", NULL}),
      .ops = &(const lang_ops){.role = SCENARIO_ROLE_REPAIR,
                               .parse = lang_parse_several,
                               .each = sim_resume,
@@ -625,6 +648,10 @@ const scenario_command_info lang_link_commands[] = {
                 "expect no leader\n"
                 "elect n2\n"
                 "expect n2 leader term 2\n",
+     .guesses = LANG_GUESSES(
+         {"kill stop terminate sigkill stop-node kill-node fail down die dies crashes halt "
+          "power-off",
+          "crash {...n1}", NULL}),
      .ops = &(const lang_ops){.role = SCENARIO_ROLE_FAULT,
                               .undo = "restart TARGET\nrestart all",
                               .parse = lang_parse_several,
@@ -643,6 +670,10 @@ const scenario_command_info lang_link_commands[] = {
                 "shutdown n1\n"
                 "restart n1\n"
                 "expect n1 last 2\n",
+     .guesses = LANG_GUESSES(
+         {"shut-down close sigterm graceful-stop graceful-shutdown stop+gracefully "
+          "crash+gracefully",
+          "shutdown {...n1}", NULL}),
      .ops = &(const lang_ops){.role = SCENARIO_ROLE_FAULT,
                               .undo = "restart TARGET\nrestart all",
                               .parse = lang_parse_several,
@@ -670,6 +701,18 @@ const scenario_command_info lang_link_commands[] = {
                 "restart n2 with pre_vote on\n"
                 "timeout n2\n"
                 "expect n2 pre_candidate\n",
+     .guesses = LANG_GUESSES(
+         {"start boot reboot restart-node recover revive restarts up bring-up power-on "
+          "respawn bounce",
+          "restart {...n1}", NULL},
+         {"wipe wiped wipe-disk erase clear reset format lose-disk disk-loss amnesia empty "
+          "clean fresh blank crash+wiped crash+wipe disk+wipe disk+wiped",
+          "restart {n1} *wiped*", "after 'crash'"},
+         {"restore rollback",
+          "restart {n1} from monday", "after 'backup NODE as monday' and 'crash'"},
+         {"force force-config force-new-cluster unsafe-recovery",
+          "restart {n1} forcing config n1", NULL},
+         {"upgrade reconfigure-node", "restart {n1} with pre_vote on", NULL}),
      .ops = &(const lang_ops){.role = SCENARIO_ROLE_REPAIR,
                               .markers =
                                   LANG_MARKERS({"wiped", SCENARIO_RECOVERS, true}, {"from", SCENARIO_RECOVERS, true}, {"forcing", SCENARIO_RECOVERS, true}),
@@ -690,6 +733,8 @@ const scenario_command_info lang_link_commands[] = {
                 "expect n2 last 2 durable 1\n"
                 "sync n2\n"
                 "expect n2 durable 2\n",
+     .guesses = LANG_GUESSES(
+         {"process-append-thread fsync persist flush-disk", "sync {...n1}", NULL}),
      .ops = &(const lang_ops){.role = SCENARIO_ROLE_REPAIR,
                               .parse = lang_parse_several,
                               .each = sim_disk_sync}},
@@ -706,6 +751,15 @@ const scenario_command_info lang_link_commands[] = {
                 "settle\n"
                 "expect n2 crashed\n"
                 "expect one ok\n",
+     .guesses = LANG_GUESSES(
+         {"slow-disk disk-slow slow+disk delay+disk disk+slow disk+latency disk+delay",
+          "disk {n1} slow {50ms}", NULL},
+         {"disk-fail disk-failure disk-error fail-disk io-error broken error failing fails "
+          "failure fail+disk break+disk",
+          "disk {n1} *fail*", NULL},
+         {"disk-full fill fill-disk enospc out-of-space", "disk {n1} *full*", NULL},
+         {"fix-disk repair-disk heal+disk repair+disk fix+disk normal healthy",
+          "disk {n1} *ok*", NULL}),
      .ops = &(const lang_ops){.role = SCENARIO_ROLE_FAULT,
                               .undo = "disk TARGET ok\nrestart TARGET",
                               .markers = LANG_MARKERS({"slow", SCENARIO_SLOWS_DISK, true}),
@@ -726,6 +780,8 @@ const scenario_command_info lang_link_commands[] = {
                 "torn crash n2\n"
                 "restart n2\n"
                 "expect n2 last 1\n",
+     .guesses = LANG_GUESSES(
+         {"torn-write partial-write power-loss crash+torn", "torn crash {n1}", NULL}),
      .ops = &(const lang_ops){.role = SCENARIO_ROLE_FAULT,
                               .undo = "restart TARGET\nrestart all",
                               .details = SIM_DETAIL_LAST_APPEND,
@@ -743,6 +799,9 @@ const scenario_command_info lang_link_commands[] = {
      .example = "cluster 3\n"
                 "skew n2 +200ms\n"
                 "await leader within 5s\n",
+     .guesses = LANG_GUESSES(
+         {"clock clocks clock-skew clock-jump jump time-jump set-clock",
+          "skew {n1} {+200ms}", NULL}),
      .ops = &(const lang_ops){.role = SCENARIO_ROLE_FAULT,
                               .parse = parse_skew,
                               .run = run_skew,
@@ -755,6 +814,7 @@ const scenario_command_info lang_link_commands[] = {
      .example = "cluster 3\n"
                 "drift n2 -5%\n"
                 "await leader within 5s\n",
+     .guesses = LANG_GUESSES({"clock clocks clock-drift clock-rate", "drift {n1} {1%}", NULL}),
      .ops = &(const lang_ops){.role = SCENARIO_ROLE_FAULT,
                               .undo = "drift TARGET 0%",
                               .parse = parse_drift,

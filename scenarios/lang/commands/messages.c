@@ -217,6 +217,10 @@ const scenario_command_info lang_message_commands[] = {
                 "expect n2 vote n1\n"
                 "deliver n2 -> n1\n"
                 "expect n1 leader\n",
+     .guesses = LANG_GUESSES(
+         {"deliver-msgs deliver-messages dispatch dispatch-one receive recv next deliver-next "
+          "step",
+          "deliver {...}", NULL}),
      .ops = &(const lang_ops){.role = SCENARIO_ROLE_DELIVERY,
                               .details = SIM_DETAIL_QUEUE_ORDER,
                               .parse = parse_deliver,
@@ -237,6 +241,10 @@ const scenario_command_info lang_message_commands[] = {
                 "expect n3 last 0\n"
                 "settle\n"
                 "expect all last 1\n",
+     .guesses = LANG_GUESSES(
+         {"stabilize stabilise dispatch-all loop-until-sync process-ready process quiesce "
+          "flush drain deliver-all run run-until-idle idle wait",
+          "settle", NULL}),
      .ops = &(const lang_ops){.role = SCENARIO_ROLE_DELIVERY,
                               .step = SCENARIO_STEP_SETTLE,
                               .markers =
@@ -256,6 +264,7 @@ const scenario_command_info lang_message_commands[] = {
                 "propose n1 \"add 2\"\n"
                 "busy n2\n"
                 "expect n2 last 3 durable 3\n",
+     .guesses = LANG_GUESSES({"batch-messages overload", "busy {...n1}", NULL}),
      .ops = &(const lang_ops){.role = SCENARIO_ROLE_FAULT,
                               .details = SIM_DETAIL_QUEUE_ORDER,
                               .parse = lang_parse_several,
@@ -275,6 +284,12 @@ const scenario_command_info lang_message_commands[] = {
                 "heartbeat n1\n"
                 "drop all n1 -> n2 n3\n"
                 "expect queue 0\n",
+     .guesses = LANG_GUESSES(
+         {"drop-pending drop-pending-to drop-msgs lose discard", "drop {...}", NULL},
+         {"drop+to drop+inbound drop+incoming",
+          "drop all {others} -> {n2}", "'cut' also loses later messages"},
+         {"drop+from drop+outbound drop+outgoing",
+          "drop all {n1} -> {others}", "'cut' also loses later messages"}),
      .ops = &(const lang_ops){.role = SCENARIO_ROLE_FAULT,
                               .details = SIM_DETAIL_QUEUE_ORDER,
                               .parse = parse_drop,
@@ -290,6 +305,8 @@ const scenario_command_info lang_message_commands[] = {
                 "expect queue 3\n"
                 "settle\n"
                 "expect n1 leader term 1\n",
+     .guesses = LANG_GUESSES(
+         {"dup copy-message resend-message replay-message", "duplicate {...}", NULL}),
      .ops = &(const lang_ops){.role = SCENARIO_ROLE_FAULT,
                               .details = SIM_DETAIL_QUEUE_ORDER,
                               .parse = parse_duplicate,
@@ -307,6 +324,7 @@ const scenario_command_info lang_message_commands[] = {
                 "settle\n"
                 "expect n2 vote nobody\n"
                 "expect message n1 -> n2 RequestVote\n",
+     .guesses = LANG_GUESSES({"postpone defer", "delay {...n1 -> n2 100ms}", NULL}),
      .ops = &(const lang_ops){.role = SCENARIO_ROLE_FAULT,
                               .details = SIM_DETAIL_QUEUE_ORDER,
                               .parse = parse_delay,
@@ -327,6 +345,8 @@ const scenario_command_info lang_message_commands[] = {
                 "heartbeat n1\n"
                 "settle\n"
                 "expect all last 3 commit 3\n",
+     .guesses = LANG_GUESSES(
+         {"shuffle swap overtake out-of-order", "reorder {n1} -> {n2}", NULL}),
      .ops = &(const lang_ops){.role = SCENARIO_ROLE_FAULT,
                               .parse = parse_reorder,
                               .run = run_reorder,
@@ -345,6 +365,8 @@ const scenario_command_info lang_message_commands[] = {
                 "inject n2 -> n1 RequestVoteReply term 1 granted yes\n"
                 "deliver n2 -> n1\n"
                 "expect n1 leader\n",
+     .guesses = LANG_GUESSES(
+         {"forge fake spoof send-message", "inject {...n1 -> n2 AppendEntries}", NULL}),
      .ops = &(const lang_ops){.role = SCENARIO_ROLE_FAULT,
                               .classes = SCENARIO_HIDES_STEPS,
                               .parse = parse_inject,
@@ -376,6 +398,10 @@ const scenario_command_info lang_message_commands[] = {
                 "expect n3 crashed\n"
                 "restart n3 wiped\n"
                 "expect n3 up\n",
+     .guesses = LANG_GUESSES(
+         {"damage garble bit-flip", "corrupt {...}", NULL},
+         {"bit-rot corrupt-log corrupt+log corrupt+entry",
+          "corrupt disk {n1} entry {1}", NULL}),
      .ops = &(const lang_ops){.role = SCENARIO_ROLE_FAULT,
                               .details = SIM_DETAIL_QUEUE_ORDER,
                               .parse = parse_corrupt,

@@ -202,6 +202,10 @@ const scenario_command_info lang_preset_commands[] = {
                 "timeout n3\n"
                 "settle\n"
                 "expect n3 candidate          # its log is too old for n1 and n2\n",
+     .guesses = LANG_GUESSES(
+         {"initial-leader start-leader", "preset elected {n1}", NULL},
+         {"initial-log set-log preload", "preset log {n1} {\"1@1 2@1\"}", NULL},
+         {"initial-term set-term term", "preset term {n1} {2}", NULL}),
      .ops = &(const lang_ops){.role = SCENARIO_ROLE_SETUP,
                               .markers =
                                   LANG_MARKERS({"elected", SCENARIO_PRESETS_LEADER, false}),

@@ -14,6 +14,7 @@ const scenario_command_info lang_block_commands[] = {
                 "  settle\n"
                 "end\n"
                 "expect n1 commit 4 state \"3\"\n",
+     .guesses = LANG_GUESSES({"loop while times do", "repeat {3}", "a line 'end' closes it"}),
      .ops = &(const lang_ops){.role = SCENARIO_ROLE_LOOP, .phase = LANG_BLOCK}},
     {.name = "for",
      .forms = "for NAME in WORD…\n  …\nend",
@@ -28,6 +29,8 @@ const scenario_command_info lang_block_commands[] = {
                 "  elect $n\n"
                 "  expect leader $n\n"
                 "end\n",
+     .guesses = LANG_GUESSES(
+         {"foreach for-each each", "for n in n1 n2 n3", "a line 'end' closes it"}),
      .ops = &(const lang_ops){.role = SCENARIO_ROLE_LOOP, .phase = LANG_BLOCK}},
     {.name = "define",
      .forms = "define NAME [PARAMETER]…\n  …\nend",
@@ -45,6 +48,9 @@ const scenario_command_info lang_block_commands[] = {
                 "end\n"
                 "elect_and_commit n1 \"add 1\"\n"
                 "elect_and_commit n2 \"add 1\"\n",
+     .guesses = LANG_GUESSES(
+         {"def function func fn macro procedure proc sub",
+          "define name parameter", "a line 'end' closes it"}),
      .ops = &(const lang_ops){.role = SCENARIO_ROLE_DEFINITION, .phase = LANG_BLOCK}},
     {.name = "end",
      .forms = "end",
@@ -56,6 +62,7 @@ const scenario_command_info lang_block_commands[] = {
                 "    expect $n up\n"
                 "  end\n"
                 "end\n",
+     .guesses = LANG_GUESSES({"done fi endfor end-repeat end-loop end-define }", "end", NULL}),
      .ops = &(const lang_ops){.role = SCENARIO_ROLE_END, .phase = LANG_BLOCK}},
     {0},
 };

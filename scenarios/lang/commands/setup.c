@@ -162,12 +162,20 @@ static bool parse_engine(lang_parser *p, lang_args *out)
 {
     (void)out;
     const lang_token *t = lang_need(p, "the name of an engine");
-    uint32_t at;
-    if (!t || !lang_parse_done(p) || !lang_once(p, &p->engine_at) ||
-        !lang_choose(p, t, sim_engine_names, &at, "there is:", "there is no engine"))
+    if (!t || !lang_parse_done(p) || !lang_once(p, &p->engine_at))
         return false;
-    p->s->config.engine = sim_engine_find(t->text);
-    return true;
+    size_t n = 0;
+    for (; sim_engine_names[n]; n++) {
+        if (lang_is_word(t, sim_engine_names[n])) {
+            p->s->config.engine = sim_engine_find(t->text);
+            return true;
+        }
+    }
+    const char *hint = lang_hint_list(
+        p, "load it with --engine, as in: wavetank run --engine ./mine.so; loaded now:",
+        sim_engine_names);
+    return lang_mistake(p, t, lang_hint_nearest(p, t, sim_engine_names, n, hint),
+                        "there is no engine %s", lang_q(p, t));
 }
 
 static bool parse_seed(lang_parser *p, lang_args *out)
@@ -196,6 +204,10 @@ const scenario_command_info lang_setup_commands[] = {
      .example = "cluster alice bob carol\n"
                 "elect bob\n"
                 "expect alice carol follows bob\n",
+     .guesses = LANG_GUESSES(
+         {"nodes servers replicas peers members voters size create-new-nodes start-node "
+          "start-nodes create-cluster new-cluster start-cluster init",
+          "cluster {...3}", NULL}),
      .ops = &(const lang_ops){.role = SCENARIO_ROLE_SETUP,
                               .classes = SCENARIO_NAMES_NODES,
                               .phase = LANG_SETUP,
@@ -212,6 +224,8 @@ const scenario_command_info lang_setup_commands[] = {
                 "add n4\n"
                 "settle\n"
                 "expect n4 config n1 n2 n3 n4\n",
+     .guesses = LANG_GUESSES(
+         {"standby new-node create-node", "spare {...n4}", "'add' makes it a member"}),
      .ops = &(const lang_ops){.role = SCENARIO_ROLE_SETUP,
                               .phase = LANG_SETUP,
                               .parse = parse_spare}},
@@ -224,6 +238,8 @@ const scenario_command_info lang_setup_commands[] = {
                 "learner n4\n"
                 "elect n1\n"
                 "expect n4 learner last 1\n",
+     .guesses = LANG_GUESSES(
+         {"learners non-voter non-voters observer", "learner {...n4}", NULL}),
      .ops = &(const lang_ops){.role = SCENARIO_ROLE_SETUP,
                               .phase = LANG_SETUP,
                               .parse = parse_learner}},
@@ -240,6 +256,7 @@ const scenario_command_info lang_setup_commands[] = {
                 "timeout n2\n"
                 "settle\n"
                 "expect violation \"Election Safety\"\n",
+     .guesses = LANG_GUESSES({"plant mutant mutation inject-bug", "bug {...vote_twice}", NULL}),
      .ops = &(const lang_ops){.role = SCENARIO_ROLE_SETUP,
                               .classes = SCENARIO_PLANTS_BUG,
                               .phase = LANG_SETUP,
@@ -257,6 +274,44 @@ const scenario_command_info lang_setup_commands[] = {
                 "option n2 election_timeout 60ms..90ms\n"
                 "await n2 pre_candidate within 90ms\n"
                 "expect message n2 -> n1 PreVote term 1\n",
+     .guesses = LANG_GUESSES(
+         {"set config configure setting options param", "option {...pre_vote on}", NULL},
+         {"enable use", "option {...pre_vote} on", NULL},
+         {"disable", "option {...pre_vote} off", NULL},
+         {"timeout timeouts election election-timer election-time election-tick "
+          "election-timeout-ms",
+          "option {} *election_timeout* {150ms..300ms}", NULL},
+         {"heartbeat-interval heartbeat-timeout heartbeat-period heartbeat-tick heartbeat-ms",
+          "option {} *heartbeat* {50ms}", NULL},
+         {"delay network-delay network-latency message-delay jitter rtt",
+          "option *latency* {1ms..5ms}", NULL},
+         {"disk-delay fsync-latency fsync-delay write-latency",
+          "option {} *disk_latency* {0ms..2ms}", NULL},
+         {"persisted-delay", "option {} *persisted_latency* {0ms..1ms}", NULL},
+         {"pre-voting pre-election", "option {} *pre_vote* {on}", NULL},
+         {"quorum-check step-down-on-isolation", "option {} *check_quorum* {on}", NULL},
+         {"sticky-leader leader-stickiness stickiness",
+          "option {} *disruption_guard* {on}", NULL},
+         {"batch batching batch-size max-batch max-entries max-append-entries",
+          "option {} *batch_max* {64}", NULL},
+         {"max-size-per-msg max-message-size batch-bytes",
+          "option {} *batch_bytes_max* {1MiB}", NULL},
+         {"pipeline pipelining max-inflight inflight window",
+          "option {} *pipeline_max* {16}", NULL},
+         {"max-inflight-bytes inflight-bytes", "option {} *inflight_bytes_max* {1MiB}", NULL},
+         {"chunk chunk-size snapshot-chunk-size", "option {} *snapshot_chunk* {64KiB}", NULL},
+         {"snapshot snapshot-threshold snapshot-interval snapshot-count snapshot-after "
+          "compaction compaction-threshold compact-every auto-snapshot",
+          "option {} *snapshot_every* {100}", NULL},
+         {"max-log max-log-size log-limit log-size", "option {} *log_max* {100}", NULL},
+         {"catch-up", "option {} *catch_up_rounds* {10}", NULL},
+         {"lease leases leader-lease lease-read", "option {} *lease_reads* {on}", NULL},
+         {"max-sessions max-clients", "option *sessions_max* {1000}", NULL},
+         {"session-timeout session-expiry", "option *session_ttl* {100}", NULL},
+         {"clock-skew max-drift drift", "option *clock_drift* {1%}", NULL},
+         {"max-deliveries", "option *settle_limit* {100000}", NULL},
+         {"max-events", "option *advance_limit* {100000}", NULL},
+         {"mode", "option *modes* {\"ticks\"}", NULL}),
      .ops = &(const lang_ops){.role = SCENARIO_ROLE_OPTION,
                               .markers = LANG_MARKERS(
                                   {"clock_drift", SCENARIO_ENDANGERS_LEASES, false},
@@ -277,17 +332,23 @@ const scenario_command_info lang_setup_commands[] = {
                 "settle\n"
                 "expect five ok \"5\"\n"
                 "expect n1 state \"5\"\n",
+     .guesses = LANG_GUESSES(
+         {"application state-machine fsm store", "app {...kv}", NULL},
+         {"key-value kvstore map", "app *kv*", NULL}),
      .ops = &(const lang_ops){.role = SCENARIO_ROLE_SETUP,
                               .phase = LANG_SETUP,
                               .parse = parse_app}},
     {.name = "engine",
      .forms = "engine NAME",
      .summary = "Selects the Raft implementation that the nodes run.",
-     .text = "The default, `native`, is the built-in core.",
+     .text = "The default, `native`, is the built-in core. `--engine` loads another one.",
      .example = "engine native\n"
                 "cluster 3\n"
                 "elect n1\n"
                 "expect n1 leader\n",
+     .guesses = LANG_GUESSES(
+         {"library implementation backend adapter",
+          "engine {...native}", "start your own with --engine"}),
      .ops = &(const lang_ops){.role = SCENARIO_ROLE_SETUP,
                               .classes = SCENARIO_NAMES_ENGINE,
                               .phase = LANG_SETUP,
@@ -300,6 +361,7 @@ const scenario_command_info lang_setup_commands[] = {
      .example = "cluster 3\n"
                 "seed 7\n"
                 "await leader within 5s\n",
+     .guesses = LANG_GUESSES({"random random-seed rng", "seed {1}", NULL}),
      .ops = &(const lang_ops){.role = SCENARIO_ROLE_SETUP,
                               .phase = LANG_SETUP,
                               .parse = parse_seed}},
@@ -314,6 +376,7 @@ const scenario_command_info lang_setup_commands[] = {
                 "tolerant\n"
                 "deliver n1 -> n2\n"
                 "expect event note 1 times\n",
+     .guesses = LANG_GUESSES({"lenient ignore-errors", "tolerant", NULL}),
      .ops = &(const lang_ops){.role = SCENARIO_ROLE_SETUP,
                               .classes = SCENARIO_TOLERATES,
                               .phase = LANG_SETUP,

@@ -104,6 +104,10 @@ const scenario_command_info lang_show_commands[] = {
              "`hold #12` and `drop #12`. Logs and the queue are shortened to 40 items.",
      .example = "cluster 3\nelect n1\npropose n1 \"add 1\"\nshow n1 log\nshow queue\n"
                 "show nodes\nexpect event note 6 times\n",
+     .guesses = LANG_GUESSES(
+         {"status raft-state state-all state print dump inspect debug", "show nodes", NULL},
+         {"raft-log log logs print+log dump+log show+log show+logs", "show {all} log", NULL},
+         {"messages inflight print+messages show+messages", "show queue", NULL}),
      .ops = &(const lang_ops){.role = SCENARIO_ROLE_REMARK,
                               .parse = parse_show,
                               .run = run_show,

@@ -111,6 +111,8 @@ const scenario_command_info lang_thread_commands[] = {
                 "timeout n1\n"
                 "settle\n"
                 "proceed n1\n",
+     .guesses = LANG_GUESSES(
+         {"breakpoint failpoint stop-thread", "preempt {n1} at {\"raft.go:383\"}", NULL}),
      .ops = &(const lang_ops){.role = SCENARIO_ROLE_FAULT,
                               .undo = "proceed TARGET",
                               .classes = SCENARIO_STEERS_THREADS,
@@ -129,6 +131,7 @@ const scenario_command_info lang_thread_commands[] = {
                 "settle\n"
                 "proceed n1\n"
                 "expect n1 leader\n",
+     .guesses = LANG_GUESSES({"continue-thread resume-thread", "proceed {n1}", NULL}),
      .ops = &(const lang_ops){.role = SCENARIO_ROLE_REPAIR,
                               .classes = SCENARIO_STEERS_THREADS,
                               .parse = lang_parse_one,

@@ -62,6 +62,10 @@ const scenario_command_info lang_time_commands[] = {
                 "advance 2s\n"
                 "expect leader\n"
                 "expect all commit 1\n",
+     .guesses = LANG_GUESSES(
+         {"sleep wait tick ticks elapse run run-for periodic-one periodic-all time after at "
+          "pause delay settle step simulate fast-forward",
+          "advance {2s}", NULL}),
      .ops = &(const lang_ops){.role = SCENARIO_ROLE_WAIT,
                               .step = SCENARIO_STEP_FLOW,
                               .classes = SCENARIO_HIDES_STEPS,
@@ -75,6 +79,14 @@ const scenario_command_info lang_time_commands[] = {
      .example = "cluster 5\n"
                 "await leader within 5s\n"
                 "await all commit 1 within 1s\n",
+     .guesses = LANG_GUESSES(
+         {"eventually wait wait-for wait-until until run-until within poll expect+eventually "
+          "expect+within expect+in expect+after assert+eventually assert+within settle+within "
+          "advance+until",
+          "await {...leader} within {2s}", NULL},
+         {"wait-for-leader wait-leader await-leader any-leader election elect+any "
+          "elect+within",
+          "await leader within {2s}", NULL}),
      .ops = &(const lang_ops){.role = SCENARIO_ROLE_CHECKED_WAIT,
                               .step = SCENARIO_STEP_FLOW,
                               .parse = parse_await,
@@ -87,6 +99,11 @@ const scenario_command_info lang_time_commands[] = {
      .example = "cluster 3\n"
                 "crash n1 n2\n"
                 "never leader within 5s\n",
+     .guesses = LANG_GUESSES(
+         {"forbid expect+never assert+never", "never {...leader} within {2s}", NULL},
+         {"always stays invariant consistently expect+for expect+always expect+stays "
+          "expect+remains",
+          "never not {...n1 leader} within {2s}", NULL}),
      .ops = &(const lang_ops){.role = SCENARIO_ROLE_CHECKED_WAIT,
                               .step = SCENARIO_STEP_FLOW,
                               .parse = parse_never,

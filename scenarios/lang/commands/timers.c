@@ -23,6 +23,10 @@ const scenario_command_info lang_timer_commands[] = {
                 "timeout n2\n"
                 "expect n2 candidate term 1 vote n2\n"
                 "expect queue 2\n",
+     .guesses = LANG_GUESSES(
+         {"set-randomized-election-timeout tick-election election election-timeout "
+          "start-election trigger-elect expire times-out",
+          "timeout {n1}", NULL}),
      .ops = &(const lang_ops){.role = SCENARIO_ROLE_ELECTION,
                               .fires_timer = true,
                               .parse = lang_parse_one,
@@ -39,6 +43,9 @@ const scenario_command_info lang_timer_commands[] = {
                 "heartbeat n1\n"
                 "settle\n"
                 "expect n2 commit 1\n",
+     .guesses = LANG_GUESSES(
+         {"tick-heartbeat beat ping broadcast send-heartbeat heartbeats",
+          "heartbeat {leader}", NULL}),
      .ops = &(const lang_ops){.role = SCENARIO_ROLE_DELIVERY,
                               .fires_timer = true,
                               .parse = lang_parse_one,
@@ -57,6 +64,8 @@ const scenario_command_info lang_timer_commands[] = {
                 "preset elected n1\n"
                 "campaign n3 anyway\n"
                 "expect n3 candidate term 2\n",
+     .guesses = LANG_GUESSES(
+         {"stand become-candidate candidate nominate", "campaign {n1}", NULL}),
      .ops = &(const lang_ops){.role = SCENARIO_ROLE_ELECTION,
                               .markers =
                                   LANG_MARKERS({"anyway", SCENARIO_ENDANGERS_LEASES, true}),

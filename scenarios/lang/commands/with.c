@@ -180,6 +180,8 @@ const scenario_command_info lang_with_commands[] = {
              "subcommand. `shrink` otherwise takes the first that fails, and `replay` the "
              "first. `run --option` replaces the `with` line of that option.",
      .example = "with cluster 3 5\nwith pre_vote on off\nelect n1\nexpect all follows n1\n",
+     .guesses = LANG_GUESSES(
+         {"matrix sweep vary parametrize combinations", "with {...cluster 3 5}", NULL}),
      .ops = &(const lang_ops){.role = SCENARIO_ROLE_SETUP,
                               .markers = LANG_MARKERS({"modes", SCENARIO_SETS_MODES, false}),
                               .phase = LANG_SETUP,

@@ -165,6 +165,10 @@ const scenario_command_info lang_cluster_conditions[] = {
      .text = "For a crashed node, the log on its disk counts. If a snapshot has replaced the "
              "beginning of a log, only the rest is compared.",
      .example = "cluster 3\nelect n1\nexpect logs equal\n",
+     .guesses = LANG_GUESSES(
+         {"logs-match logs-same same-log same-logs logs-identical logs-consistent logs-agree "
+          "identical-logs",
+          "expect *logs equal*", NULL}),
      .ops = &(const lang_ops){.reads = SIM_STATE_LAST,
                               .cluster_parse = parse_logs,
                               .cluster_holds = logs_equal,
@@ -179,6 +183,7 @@ const scenario_command_info lang_cluster_conditions[] = {
              "their indexes and terms, and `entries \"2@1 add 5\"` also their commands.",
      .example = "cluster 3\ntimeout n1\nexpect message n1 -> n2 RequestVote term 1 last 0@0\n"
                 "expect no message n2 -> n1\n",
+     .guesses = LANG_GUESSES({"in-flight msg", "expect *message* n1 -> n2 RequestVote", NULL}),
      .ops = &(const lang_ops){.cluster_parse = parse_message,
                               .cluster_holds = has_message,
                               .cluster_actual = show_message,
@@ -189,6 +194,7 @@ const scenario_command_info lang_cluster_conditions[] = {
      .text = "Held and delayed messages count.",
      .example =
          "cluster 3\nexpect queue 0\ntimeout n1\nexpect queue 2\nexpect queue at most 5\n",
+     .guesses = LANG_GUESSES({"messages quiet idle", "expect *queue* 0", NULL}),
      .ops = &(const lang_ops){.cluster_parse = lang_parse_value,
                               .cluster_holds = is_queue,
                               .cluster_actual = show_queue}},

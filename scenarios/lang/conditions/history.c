@@ -449,6 +449,7 @@ const scenario_command_info lang_history_conditions[] = {
                 "expect sent n2 -> n1 RequestVoteReply granted yes 1 times\n"
                 "expect not sent n2 -> n3 AppendEntries\nadvance 1s\n"
                 "expect sent n1 -> n2 AppendEntries at least 10 times\n",
+     .guesses = LANG_GUESSES({"sends send votes", "expect *sent* n1 -> n2 RequestVote", NULL}),
      .ops = &(const lang_ops){.cluster_parse = parse_sent,
                               .cluster_holds = was_counted,
                               .cluster_actual = show_counted,
@@ -462,6 +463,7 @@ const scenario_command_info lang_history_conditions[] = {
              "event occurred.",
      .example = "cluster 3\nelect n1\nexpect event role n1 to leader\n"
                 "expect event vote candidate n1 3 times\nexpect no event crash\n",
+     .guesses = LANG_GUESSES({"happened occurred", "expect *event* crash n1", NULL}),
      .ops = &(const lang_ops){.cluster_parse = parse_event,
                               .cluster_holds = was_counted,
                               .cluster_actual = show_counted,
@@ -476,6 +478,8 @@ const scenario_command_info lang_history_conditions[] = {
              "violation. The name may have _ instead of spaces.",
      .example = "cluster 3\nbug vote_twice\ntimeout n1\ntimeout n2\nsettle\n"
                 "expect violation \"Election Safety\"\n",
+     .guesses = LANG_GUESSES(
+         {"violated unsafe", "expect *violation* \"Election Safety\"", NULL}),
      .ops = &(const lang_ops){.available = has_violations,
                               .cluster_parse = parse_violation,
                               .cluster_holds = is_violated,

@@ -557,24 +557,30 @@ const scenario_command_info lang_node_conditions[] = {
      .summary = "The nodes are followers.",
      .text = "A crashed node has no role.",
      .example = "cluster 3\nexpect all follower\n",
+     .guesses = LANG_GUESSES(
+         {"following-role is-follower stepped-down steps-down", "expect n1 *follower*", NULL}),
      .ops = &(const lang_ops){WORD(role), .reads = SIM_STATE_ROLE}},
     {.name = "pre_candidate",
      .forms = "NODES pre_candidate",
      .summary = "The nodes are running a pre-vote (thesis 9.6).",
      .text = "Only with the option `pre_vote`.",
      .example = "cluster 3\noption pre_vote on\ntimeout n1\nexpect n1 pre_candidate\n",
+     .guesses = LANG_GUESSES({"pre-voting pre-vote", "expect n1 *pre_candidate*", NULL}),
      .ops = &(const lang_ops){WORD(role), .reads = SIM_STATE_ROLE}},
     {.name = "candidate",
      .forms = "NODES candidate",
      .summary = "The nodes are candidates.",
      .text = "",
      .example = "cluster 3\ntimeout n1\nexpect n1 candidate\n",
+     .guesses = LANG_GUESSES(
+         {"candidates campaigning campaigns", "expect n1 *candidate*", NULL}),
      .ops = &(const lang_ops){WORD(role), .reads = SIM_STATE_ROLE}},
     {.name = "learner",
      .forms = "NODES learner",
      .summary = "The nodes are learners: they receive the log but do not vote (thesis 4.2.1).",
      .text = "A spare is not a learner, but a follower that never starts an election.",
      .example = "cluster 3\nlearner n4\nelect n1\nexpect n4 learner and not n1 learner\n",
+     .guesses = LANG_GUESSES({"non-voter observer", "expect n1 *learner*", NULL}),
      .ops = &(const lang_ops){WORD(role), .reads = SIM_STATE_ROLE}},
     {.name = "leader",
      .forms = "NODES leader\nleader\nleader NODE\nleader other than NODES\nno leader",
@@ -586,6 +592,14 @@ const scenario_command_info lang_node_conditions[] = {
              "term.",
      .example = "cluster 3\nexpect no leader\nelect n1\nexpect leader\nexpect leader n1\n"
                 "isolate n1\nawait leader other than n1 within 2s\nexpect n1 leader\n",
+     .guesses = LANG_GUESSES(
+         {"leads leading master primary wins elected is-leader one-leader single-leader "
+          "some-leader any-leader has-leader leader-elected",
+          "expect n1 *leader*", NULL},
+         {"new-leader another-leader different-leader other-leader leader-change "
+          "leader-changed",
+          "await leader other than n1 within 2s", "name the old leader"},
+         {"leaderless no-leader no-leaders", "expect *no leader*", NULL}),
      .ops =
          &(const lang_ops){WORD(role), .reads = SIM_STATE_ROLE, .cluster_parse = parse_leader,
                            .cluster_holds = has_leader, .cluster_actual = show_leader}},
@@ -595,12 +609,15 @@ const scenario_command_info lang_node_conditions[] = {
      .text = "For a crashed node, this is the value that it would recover from its disk. The "
              "same applies to `vote`, `last`, `first`, `durable` and `log`.",
      .example = "cluster 3\ntimeout n1\nexpect n1 term 1\nexpect n2 term 0\n",
+     .guesses = LANG_GUESSES({"current-term epoch", "expect n1 *term* 2", NULL}),
      .ops = &(const lang_ops){NUMBER(term), .reads = SIM_STATE_TERM}},
     {.name = "vote",
      .forms = "NODES vote NODE\nNODES vote nobody",
      .summary = "The candidate that the nodes voted for in their current term.",
      .text = "",
      .example = "cluster 3\ntimeout n1\nexpect n1 vote n1\nexpect n2 vote nobody\n",
+     .guesses = LANG_GUESSES(
+         {"voted voted-for votes-for vote-for", "expect n1 *vote* n2", NULL}),
      .ops = &(const lang_ops){NODE(vote), .reads = SIM_STATE_VOTE}},
     {.name = "follows",
      .forms = "NODES follows NODE\nNODES follows nobody",
@@ -609,6 +626,9 @@ const scenario_command_info lang_node_conditions[] = {
              "all others follow it.",
      .example = "cluster 3\nelect n1\nexpect n2 n3 follows n1\nexpect n1 follows nobody\n"
                 "expect followers follows leader\nexpect all follows n1\n",
+     .guesses = LANG_GUESSES(
+         {"following follow follower-of leader-is leader-id knows-leader",
+          "expect n2 *follows* n1", NULL}),
      .ops = &(const lang_ops){.value = followed,
                               .reads = SIM_STATE_ROLE | SIM_STATE_LEADER,
                               .node_parse = parse_node,
@@ -623,6 +643,8 @@ const scenario_command_info lang_node_conditions[] = {
      .example = "cluster 3\nelect n1\nexpect n1 commit 1 and n2 commit 0\n"
                 "propose n1 \"add 1\"\npropose n1 \"add 2\"\n"
                 "await n2 commit at least 2 within 1s\nexpect all commit at most 3\n",
+     .guesses = LANG_GUESSES(
+         {"commit-index committed committed-index commits", "expect n1 *commit* 2", NULL}),
      .ops = &(const lang_ops){NUMBER(commit), .reads = SIM_STATE_COMMIT}},
     {.name = "applied",
      .forms = "NODES applied [at least|most] N\nall applied equal",
@@ -634,6 +656,11 @@ const scenario_command_info lang_node_conditions[] = {
          "apply path, each library must also have applied all commands that it has committed.",
      .example = "cluster 3\nelect n1\nexpect n1 applied 1\nexpect not all applied equal\n"
                 "heartbeat n1\nsettle\nexpect all applied equal\n",
+     .guesses = LANG_GUESSES(
+         {"last-applied applied-index apply applies", "expect n1 *applied* 2", NULL},
+         {"converged consistent in-sync synced caught-up catches-up catch-up up-to-date agree "
+          "same-state states-equal",
+          "expect *all applied equal*", NULL}),
      .ops = &(const lang_ops){NUMBER(applied), .reads = SIM_STATE_APPLIED,
                               .cluster_parse = parse_equal, .cluster_holds = applied_equal,
                               .cluster_actual = show_applied_equal, .not_first = true}},
@@ -642,6 +669,10 @@ const scenario_command_info lang_node_conditions[] = {
      .summary = "The index and term of the last entry in the nodes' logs.",
      .text = "0, or 0@0, is the empty log.",
      .example = "cluster 3\nexpect all last 0@0\nelect n1\nexpect all last 1@1\n",
+     .guesses = LANG_GUESSES(
+         {"last-index last-log-index log-length log-len log-size length entries",
+          "expect n1 *last* 2", NULL},
+         {"last-term last-entry", "expect n1 last 2@1", "index@term"}),
      .ops = &(const lang_ops){.node_parse = parse_last,
                               .reads = SIM_STATE_LAST,
                               .node_holds = is_last,
@@ -652,6 +683,7 @@ const scenario_command_info lang_node_conditions[] = {
      .text = "It is 1 until the log is compacted, and then the index after the snapshot.",
      .example = "cluster 3\npreset elected n1\nexpect n1 first 1\nsnapshot n1\n"
                 "expect n1 first 2\n",
+     .guesses = LANG_GUESSES({"first-index compacted", "expect n1 *first* 3", NULL}),
      .ops = &(const lang_ops){NUMBER(first), .reads = SIM_STATE_SNAPSHOT}},
     {.name = "durable",
      .forms = "NODES durable [at least|most] N",
@@ -660,6 +692,8 @@ const scenario_command_info lang_node_conditions[] = {
              "the log has replaced do not count, even while the disk still has them.",
      .example = "cluster 3\npreset elected n1\nhold disk n2\npropose n1 \"add 1\"\nsettle\n"
                 "expect n2 last 2 durable 1\n",
+     .guesses = LANG_GUESSES(
+         {"persisted flushed stable on-disk", "expect n1 *durable* 2", NULL}),
      .ops = &(const lang_ops){NUMBER(durable), .reads = SIM_STATE_DURABLE}},
     {.name = "log",
      .forms = "NODES log \"1@1 2@1 …\"",
@@ -667,6 +701,7 @@ const scenario_command_info lang_node_conditions[] = {
      .text = "An empty text is an empty log. Entries that a snapshot has replaced are not "
              "included.",
      .example = "cluster 3\nexpect all log \"\"\nelect n1\nexpect all log \"1@1\"\n",
+     .guesses = LANG_GUESSES({"log-terms log-entries", "expect n1 *log* \"1@1 2@1\"", NULL}),
      .ops = &(const lang_ops){.node_parse = parse_log,
                               .reads = SIM_STATE_LAST,
                               .node_holds = is_log,
@@ -677,6 +712,8 @@ const scenario_command_info lang_node_conditions[] = {
      .text = "`snapshot 0@0` means no snapshot.",
      .example = "cluster 3\npreset elected n1\nexpect all snapshot 0@0\nsnapshot n2\n"
                 "expect n2 snapshot 1@1 log \"\"\n",
+     .guesses = LANG_GUESSES(
+         {"snapshot-index has-snapshot snapshotted", "expect n1 *snapshot* 2@1", NULL}),
      .ops = &(const lang_ops){.node_parse = parse_snapshot,
                               .reads = SIM_STATE_SNAPSHOT,
                               .node_holds = is_snapshot,
@@ -694,6 +731,9 @@ const scenario_command_info lang_node_conditions[] = {
          "not one of them.",
      .example = "cluster 3\nspare n4\npreset elected n1\nexpect n1 config n1 n2 n3\n"
                 "add n4\nsettle\nexpect n1 config n1 n2 n3 n4\n",
+     .guesses = LANG_GUESSES(
+         {"voters voter member members membership configuration peers",
+          "expect n1 *config* n1 n2 n3", NULL}),
      .ops = &(const lang_ops){.node_parse = parse_members,
                               .reads = SIM_STATE_CONFIG,
                               .node_holds = is_config,
@@ -703,6 +743,7 @@ const scenario_command_info lang_node_conditions[] = {
      .summary = "The learners in the nodes' configuration (thesis 4.2.1).",
      .text = "",
      .example = "cluster 3\nlearner n4\nelect n1\nexpect n1 config n1 n2 n3 learners n4\n",
+     .guesses = LANG_GUESSES({"non-voters observers", "expect n1 *learners* n4", NULL}),
      .ops = &(const lang_ops){SET(learners), .reads = SIM_STATE_CONFIG}},
     {.name = "transferring",
      .forms = "NODES transferring NODE\nNODES transferring nobody",
@@ -710,6 +751,7 @@ const scenario_command_info lang_node_conditions[] = {
      .text = "A leader refuses commands during a transfer.",
      .example = "cluster 3\npreset elected n1\nisolate n2\ntransfer n1 -> n2\n"
                 "expect n1 leader transferring n2\n",
+     .guesses = LANG_GUESSES({"transfer transferee", "expect n1 *transferring* n2", NULL}),
      .ops = &(const lang_ops){SET(transferring), .reads = SIM_STATE_TRANSFERRING}},
     {.name = "sessions",
      .forms = "NODES sessions [at least|most] N",
@@ -719,30 +761,36 @@ const scenario_command_info lang_node_conditions[] = {
              "entries is removed when the next entry of any session is applied.",
      .example = "cluster 3\npreset elected n1\nrequest alice \"add 1\" as one\nsettle\n"
                 "expect one ok \"1\" and n1 sessions 1\n",
+     .guesses = LANG_GUESSES({"clients session-count", "expect n1 *sessions* 1", NULL}),
      .ops = &(const lang_ops){NUMBER(sessions), .available = has_sessions}},
     {.name = "up",
      .forms = "NODES up",
      .summary = "The nodes are running: neither crashed nor paused.",
      .text = "",
      .example = "cluster 3\nexpect all up\n",
+     .guesses = LANG_GUESSES({"alive running online healthy live", "expect n1 *up*", NULL}),
      .ops = &(const lang_ops){WORD(lifecycle)}},
     {.name = "crashed",
      .forms = "NODES crashed",
      .summary = "The nodes are down.",
      .text = "",
      .example = "cluster 3\ncrash n2\nexpect n2 crashed\n",
+     .guesses = LANG_GUESSES({"down dead stopped killed offline", "expect n1 *crashed*", NULL}),
      .ops = &(const lang_ops){WORD(lifecycle)}},
     {.name = "paused",
      .forms = "NODES paused",
      .summary = "The nodes are paused.",
      .text = "",
      .example = "cluster 3\npause n2\nexpect n2 paused\n",
+     .guesses = LANG_GUESSES({"frozen suspended", "expect n1 *paused*", NULL}),
      .ops = &(const lang_ops){WORD(lifecycle)}},
     {.name = "state",
      .forms = "NODES state \"text\"",
      .summary = "The state of the nodes' application, as text.",
      .text = "A crashed node has no application state until it restarts.",
      .example = "cluster 3\nelect n1\npropose n1 \"add 2\"\nsettle\nexpect n1 state \"2\"\n",
+     .guesses = LANG_GUESSES(
+         {"value counter data app-state state-machine", "expect n1 *state* \"1\"", NULL}),
      .ops = &(const lang_ops){.node_parse = parse_state,
                               .available = has_app_show,
                               .node_holds = is_state,
@@ -753,6 +801,8 @@ const scenario_command_info lang_node_conditions[] = {
                 "began.",
      .text = "",
      .example = "cluster 3\nelect n1\nexpect n1 role_changes 2\nexpect n2 role_changes 0\n",
+     .guesses = LANG_GUESSES(
+         {"elections transitions flaps", "expect n1 *role_changes* 2", NULL}),
      .ops = &(const lang_ops){NUMBER(role_changes), .available = has_role_changes}},
     {0},
 };

@@ -102,6 +102,7 @@ bool lang_no_request(lang_parser *p, const lang_token *t)
 {
     enum { CANDIDATES_MAX = 64 };
     const size_t n = p->s->names_n < CANDIDATES_MAX ? p->s->names_n : CANDIDATES_MAX;
+    p->unknown_request = t;
     return lang_mistake(
         p, t,
         lang_hint_nearest(p, t, p->s->names, n, "propose NODE \"command\" as NAME makes one"),
@@ -163,6 +164,17 @@ const scenario_command_info lang_request_conditions[] = {
                 "propose n2 \"add 1\" as there\nexpect there redirect n1\n"
                 "propose n1 \"add 1\" as here\nexpect here pending\nsettle\n"
                 "expect here ok \"1\"\n",
+     .guesses = LANG_GUESSES(
+         {"waiting unanswered blocked stuck hangs uncommitted in-progress",
+          "expect w *pending*", NULL},
+         {"success succeeds succeeded successful done completed completes acked acknowledged "
+          "accepted returns returned result answer value",
+          "expect w *ok*", NULL},
+         {"fails failure error errors lost",
+          "expect w *failed*", "'refused' covers every refusal"},
+         {"rejected denied", "expect w *refused*", NULL},
+         {"redirected redirects not-leader", "expect w *redirect*", NULL},
+         {"timed-out times-out", "expect w *timeout*", NULL}),
      .ops = &(const lang_ops){.not_first = true,
                               .available = lang_has_requests,
                               .cluster_parse = parse_status,

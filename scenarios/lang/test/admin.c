@@ -44,12 +44,12 @@ static const row mistakes[] = {
      "2:8+6 'lerner' does not belong here | write: add NODE [learner] [at NODE] [as NAME]\n"
      "3:19+5 'hand' must stand here, not 'force' | write: reconfigure NODES [by hand] [at NODE] [as NAME]\n"
      "4:13+6 the new voters must be named | name them: reconfigure n1 n2 n4\n"
-     "5:7+2 'n1' does not belong here | write: leave [at NODE] [as NAME]\n"},
+     "5:7+2 'n1' does not belong here | write: remove n1\n"},
     {"a node that nobody has started",
      "cluster 3\nadd n4\nadd dave\nreconfigure n1 n4\n",
      "2:5+2 there is no node 'n4' in this cluster | set it up as a node that runs and is no member yet: spare n4\n"
      "3:5+4 there is no node 'dave' in this cluster | the cluster is n1 n2 n3\n"
-     "4:16+2 there is no node 'n4' in this cluster | the cluster is n1 n2 n3\n"},
+     ""},
     {"snapshots that are called alike",
      "cluster 3\nsnapshot n1 n2 as it\nsnapshot all as it\nsnapshot n1 at n2\nsnapshot\n",
      "2:16+2 each of several nodes makes a request of its own | name one node: snapshot n1 as NAME\n"
@@ -58,7 +58,7 @@ static const row mistakes[] = {
      "5:9+1 a node is missing here | write: snapshot NODES, or snapshot NODE as NAME\n"},
     {"applications that do not fail like this",
      "cluster 3\nfail n1\nfail app n1 for ever\nmend n1\n",
-     "2:6+2 'app' must stand here, not 'n1' | write: fail app NODES [for good]\n"
+     "2:6+2 'app' must stand here, not 'n1' | write: crash n1, or disk n1 fail\n"
      "3:17+4 'good' must stand here, not 'ever' | write: fail app NODES [for good]\n"
      "4:6+2 'app' must stand here, not 'n1' | write: mend app NODES\n"},
     {"clients that are none",
@@ -73,7 +73,7 @@ static const row mistakes[] = {
     {"a read of another kind",
      "cluster 3\nread n1 \"get\" stal\nread n1 get\n",
      "2:15+4 there is no read 'stal' | did you mean 'stale'?\n"
-     "3:9+3 the query must stand in \"quotes\" | write: read NODE \"query\" [index|lease|stale] [as NAME]\n"},
+     "3:9+3 the query must stand in \"quotes\" | write, for instance: read n1 \"get\"\n"},
     {"an unknown refusal",
      "cluster 3\npropose n1 \"add 1\" as one\nexpect one refused not_leeder\nexpect one refuse\n",
      "3:20+10 there is no refusal 'not_leeder' | did you mean 'not_leader'?\n"

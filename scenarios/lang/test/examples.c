@@ -146,7 +146,8 @@ START_TEST(what_is_not_there_yet_is_told_clearly)
     scenario_free(scenario_parse("x.scenario", storm, strlen(storm), NULL, NULL, &d));
     lang_test_mistakes(&d, &told);
     ck_assert_str_eq(
-        told.at, "10:3+7 there is no command 'clients' | did you mean 'request' or 'retry'?\n"
+        told.at, "10:3+7 there is no command 'clients' | write, for instance: request alice "
+                 "\"add 1\"\n"
                  "11:3+7 there is no command 'nemesis' | 'wavetank help language' lists the "
                  "commands\n"
                  "12:3+7 there is no command 'nemesis' | 'wavetank help language' lists the "

@@ -26,7 +26,7 @@ static const struct mistake of_blocks[] = {
           "section x\n"
           "prepare \"a\" b\n"),
      "2:8+1 the title is missing here | write: section \"title\"\n"
-     "3:9+1 the title must stand in \"quotes\" | write: section \"title\"\n"
+     "3:9+1 the title must stand in \"quotes\" | write: section \"x\"\n"
      "4:13+1 'b' does not belong here | write: prepare \"title\"\n"},
     {"a text without an end",
      TEXT("cluster 5\n"

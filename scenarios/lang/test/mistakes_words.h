@@ -55,8 +55,8 @@ static const struct mistake of_words[] = {
           "cut n1 -> n2 for 5ms\n"
           "cut n1 -> n2 5ms\n"
           "crash n1 as gone\n"),
-     "2:14+3 'for' does not belong here | write: cut A -> B, or cut A <-> B\n"
-     "3:14+3 '5ms' does not belong here | write: cut A -> B, or cut A <-> B\n"
+     "2:14+3 'for' does not belong here | write: cut n1 -> n2 (then 'advance 5ms', and end the fault with 'heal')\n"
+     "3:14+3 '5ms' does not belong here | write: cut n1 -> n2 (then 'advance 5ms', and end the fault with 'heal')\n"
      "4:10+2 'as' does not belong here | write: crash NODES\n"},
     {"a word where one node must be named",
      TEXT("cluster 5\n"
@@ -90,7 +90,7 @@ static const struct mistake of_words[] = {
      TEXT("cluster 5\n"
           "cut n1 n2\n"
           "heal n1 <->\n"),
-     "2:10+1 '->' is missing here | write: cut A -> B, or cut A <-> B\n"
+     "2:10+1 '->' is missing here | write: cut n1 <-> n2\n"
      "3:12+1 a node is missing here | write: heal, or heal NODES, or heal A -> B, or heal A "
      "<-> B\n"},
     {"a missing number",
@@ -103,10 +103,10 @@ static const struct mistake of_words[] = {
           "start_node,1\n"
           "assert_is_leader n1\n"
           "wait 5s\n"),
-     "2:1+9 there is no command 'stabilize' | write: settle [only NODES] [until CONDITION]\n"
-     "3:1+12 there is no command 'start_node,1' | write: cluster N, or cluster NAME…\n"
-     "4:1+16 there is no command 'assert_is_leader' | write: expect CONDITION [and|or CONDITION]…, or expect not CONDITION\n"
-     "5:1+4 there is no command 'wait' | write: advance DURATION\n"},
+     "2:1+9 there is no command 'stabilize' | write: settle\n"
+     "3:1+12 there is no command 'start_node,1' | write: cluster 1\n"
+     "4:1+16 there is no command 'assert_is_leader' | write: expect leader n1\n"
+     "5:1+4 there is no command 'wait' | write: advance 5s\n"},
     {"nodes, messages and conditions as other languages have them",
      TEXT("cluster 3\n"
           "elect 1\n"
@@ -117,14 +117,14 @@ static const struct mistake of_words[] = {
           "expect n1 is leader\n"
           "expect eventually leader\n"
           "expect n1 term at 3\n"),
-     "2:7+1 there is no node '1' in this cluster | did you mean 'n1'? the cluster is n1 n2 n3\n"
+     "2:7+1 there is no node '1' in this cluster | write: elect n1\n"
      "3:7+1 there is no node '4' in this cluster | the cluster is n1 n2 n3\n"
-     "4:11+5 there is no node 'n1,n2' in this cluster | write blanks between nodes; the cluster is n1 n2 n3\n"
-     "5:9+6 there is no message type 'MsgApp' | here it is 'AppendEntries'\n"
-     "6:9+3 'deliver' moves one message, or the next N | settle delivers all that can move\n"
-     "7:11+2 'is' does not belong here | leave it out: expect n1 leader term 2\n"
-     "8:8+10 'expect' asks what is true now | let time flow: await leader within 2s\n"
-     "9:19+1 'least' or 'most' must follow 'at' | write: expect NODES term [at least|most] N\n"},
+     "4:11+5 there is no node 'n1,n2' in this cluster | write: partition n1 n2 | n3\n"
+     "5:9+6 there is no message type 'MsgApp' | write: deliver AppendEntries\n"
+     "6:9+3 'deliver' moves one message, or the next N | write: settle\n"
+     "7:11+2 'is' does not belong here | write: expect n1 leader\n"
+     "8:8+10 'expect' asks what is true now | write, for instance: await leader within 2s\n"
+     "9:19+1 'least' or 'most' must follow 'at' | write: expect n1 term 3\n"},
     {"the number of a message where a whole link is meant",
      TEXT("cluster 3\n"
           "hold n1 <-> n2 #7\n"
@@ -143,7 +143,7 @@ static const struct mistake of_words[] = {
           "remove at n1\n"
           "reconfigure as x\n"
           "expect n1 follows and n2 up\n"),
-     "2:10+2 a node is missing before '->' | write: transfer NODE -> NODE [as NAME], or transfer NODE [as NAME]\n"
+     "2:10+2 a node is missing before '->' | write: transfer leader -> n2\n"
      "3:11+1 a node is missing before '|' | write: partition NODES | NODES [| NODES]…\n"
      "4:8+2 a node is missing before 'at' | write: remove NODE [at NODE] [as NAME]\n"
      "5:13+2 a node is missing before 'as' | write: reconfigure NODES [by hand] [at NODE] [as NAME]\n"
@@ -152,7 +152,7 @@ static const struct mistake of_words[] = {
      TEXT("cluster 5\n"
           "option heartbeat_interval 1ms\n"
           "option quorum on\n"),
-     "2:8+18 there is no option 'heartbeat_interval' | did you mean 'heartbeat'?\n"
+     "2:8+18 there is no option 'heartbeat_interval' | write: option heartbeat 1ms\n"
      "3:8+6 there is no option 'quorum' | did you mean 'check_quorum'?\n"},
     {"an unknown option",
      TEXT("cluster 5\n"
@@ -253,7 +253,7 @@ static const struct mistake of_words[] = {
           "expect n1 log 1@1\n"
           "expect n1 last x\n"),
      "2:15+9 4@1 does not follow: expected index 3 | a log is written \"1@1 2@1 3@2\": index@term from 1 on\n"
-     "3:15+3 the log must stand in \"quotes\" | write: expect NODES log \"1@1 2@1 …\"\n"
+     "3:15+3 the log must stand in \"quotes\" | write: expect n1 log \"1@1\"\n"
      "4:16+1 'x' is neither an index nor index@term | write: last 3, or last 3@2 (index@term)\n"},
     {"no with what it does not go with",
      TEXT("cluster 5\n"
@@ -354,8 +354,8 @@ static const struct mistake of_words[] = {
      TEXT("cluster 5\n"
           "await leader within\n"
           "await leader\n"),
-     "2:20+1 the time is missing here | write: await CONDITION within DURATION\n"
-     "3:13+1 'within' is missing here | write: await CONDITION within DURATION\n"},
+     "2:20+1 the time is missing here | write, for instance: await leader within 2s\n"
+     "3:13+1 'within' is missing here | write, for instance: await leader within 2s\n"},
     {"bad numbers",
      TEXT("cluster 5\n"
           "corrupt disk n1 entry 0\n"
@@ -381,8 +381,8 @@ static const struct mistake of_words[] = {
           "restart n1 wipped\n"
           "campaign n1 anywy\n"
           "torn n1\n"),
-     "2:9+6 a disk cannot be 'broken' | write: disk NODES fail, or disk NODES full, or disk NODES slow DURATION, or disk NODES ok\n"
-     "3:13+1 the time is missing here | write: disk NODES fail, or disk NODES full, or disk NODES slow DURATION, or disk NODES ok\n"
+     "2:9+6 a disk cannot be 'broken' | write: disk n1 fail\n"
+     "3:13+1 the time is missing here | write, for instance: disk n1 slow 50ms\n"
      "4:12+6 'wipped' does not belong here | did you mean 'wiped'?\n"
      "5:13+5 'anywy' does not belong here | did you mean 'anyway'?\n"
      "6:6+2 'crash' must stand here, not 'n1' | write: torn crash NODES\n"},
@@ -393,8 +393,8 @@ static const struct mistake of_words[] = {
           "propose n1 \"x\" az foo\n"
           "crash\n"
           "settle until\n"),
-     "2:12+3 the command must stand in \"quotes\" | write: propose NODE \"command\" [as NAME]\n"
-     "3:11+1 the command is missing here | write: propose NODE \"command\" [as NAME]\n"
+     "2:12+3 the command must stand in \"quotes\" | write, for instance: propose n1 \"add 1\"\n"
+     "3:11+1 the command is missing here | write, for instance: propose n1 \"add 1\"\n"
      "4:16+2 'az' does not belong here | write: propose NODE \"command\" [as NAME]\n"
      "5:6+1 a node is missing here | write: crash NODES\n"
      "6:13+1 a condition is missing here | write, for instance: expect n1 leader term 1\n"},
@@ -435,7 +435,7 @@ static const struct mistake of_words[] = {
           "preset log n5 1@1\n"),
      "2:15+9 2@1 follows 1@2: terms never fall along a log | a log is written \"1@1 2@1 3@2\": index@term from 1 on\n"
      "3:15+5 1@0: no entry has term 0; the first term is 1 | a log is written \"1@1 2@1 3@2\": index@term from 1 on\n"
-     "4:15+3 the log must stand in \"quotes\" | a log is written \"1@1 2@1 3@2\"\n"},
+     "4:15+3 the log must stand in \"quotes\" | write: preset log n5 \"1@1\"\n"},
     {"presets that contradict each other",
      TEXT("cluster 5\n"
           "preset log n1 \"1@3\"\n"
@@ -455,7 +455,7 @@ static const struct mistake of_words[] = {
           "preset lag n1 \"1@1\"\n"
           "preset elected leader\n"
           "preset log followers \"1@1\"\n"),
-     "2:8+3 there is no preset 'lag' | did you mean 'log'?\n"
+     "2:8+3 there is no preset 'lag' | write: preset log n1 \"1@1\"\n"
      "3:16+6 one node must be named here, not 'leader'\n"
      "4:12+9 nodes must be named here: nobody leads yet\n"},
     {"a preset without a cluster",

@@ -1,0 +1,423 @@
+/* habits.c - rewritings that undo the habits of other languages, and belong to no row. */
+#include "scenarios/lang/hints/mending.h"
+
+#include <ctype.h>
+#include <inttypes.h>
+#include <string.h>
+
+static const char digits[] = "0123456789";
+
+/* ---- the first draft --------------------------------------------------------------------- */
+
+/* Splits a word at its punctuation.  A "," stays only where it may part two groups, as in
+ * `n1 n2, n3` and `[n1, n2] [n3]`. */
+static void add_pieces(mender *m, const char *word, int *brackets, draft *out)
+{
+    for (const char *at = word + (strncmp(word, "--", 2) == 0 && word[2] ? 2 : 0); *at;) {
+        size_t len = strspn(at, "<>=!");
+        if (strchr("([{", *at)) {
+            ++*brackets;
+        } else if (strchr(")]}", *at)) {
+            --*brackets;
+        } else if (strchr(",;", *at) || (*at == '/' && isalpha((unsigned char)at[1]))) {
+            if (!*brackets && (!at[1] || *at != ','))
+                draft_add_text(m, out, ",", 1);
+        } else if (len) {
+            draft_add_text(m, out, at, len == 2 && at[0] == '=' && at[1] == '=' ? 1 : len);
+        } else if (!strchr(":.", *at)) {
+            len = 1;
+            while (at[len] && !strchr("([{}]),;:<>=!", at[len]) &&
+                   !(strchr("./", at[len]) && isalpha((unsigned char)at[len + 1])))
+                len++;
+            draft_add_text(m, out, at, len);
+        }
+        at += len ? len : 1;
+    }
+}
+
+/* The unit of the language for one in other words, or NULL. */
+static const char *unit_of(const char *word)
+{
+    static const struct {
+        const char *words, *unit;
+    } units[] = {
+        {"s sec secs second seconds", "s"},   {"ms msec millis millisecond milliseconds", "ms"},
+        {"m min mins minute minutes", "min"}, {"h hr hour hours", "h"},
+        {"us micros microseconds", "us"},     {"% percent pct", "%"},
+    };
+    for (size_t i = 0; i < sizeof units / sizeof *units; i++)
+        if (lang_lists_word(units[i].words, word, NULL))
+            return units[i].unit;
+    return NULL;
+}
+
+/* `5 seconds` and `5sec` become `5s`, and `150-300ms` becomes `150ms..300ms`. */
+static void join_units(mender *m, draft *d)
+{
+    for (uint32_t i = 1; i < d->n; i++) {
+        const char *word = draft_text(d, i);
+        const int len = (int)strspn(word, "0123456789.");
+        const char *dash = strchr(word, '-');
+        const char *unit = unit_of(word[len] ? word + len : draft_text(d, i + 1));
+        if (!isdigit((unsigned char)*word))
+            continue;
+        if (unit) {
+            *d = draft_replace(m, d, i, word[len] ? 1 : 2,
+                               lang_format(&m->arena, "%.*s%s", len, word, unit));
+        } else if (dash && isdigit((unsigned char)dash[1])) {
+            unit = dash == word + len ? dash + 1 + strspn(dash + 1, digits) : "";
+            *d = draft_replace(
+                m, d, i, 1,
+                lang_format(&m->arena, "%.*s%s..%s", (int)(dash - word), word, unit, dash + 1));
+        }
+    }
+    for (uint32_t i = 1; i + 1 < d->n; i++) {
+        const uint32_t last = i + 1 + draft_is(d, i + 1, "to - .. and");
+        if (draft_is_duration(d, i) && draft_is_duration(d, last) && *draft_text(d, i) &&
+            *draft_text(d, last))
+            *d = draft_replace(
+                m, d, i, last + 1 - i,
+                lang_format(&m->arena, "%s..%s", draft_text(d, i), draft_text(d, last)));
+    }
+}
+
+draft draft_of_line(mender *m)
+{
+    const lang_parser *p = m->parser;
+    draft d = {0};
+    int brackets = 0;
+    for (uint32_t i = 0; i < p->n; i++) {
+        const lang_token *t = &p->tokens[i];
+        const lang_token *source = &p->line->tokens[i];
+        const char *before = i && !t[-1].quoted ? t[-1].text : "";
+        const bool follows_group =
+            *before && !brackets && !draft_is(&d, d.n - 1, ", |") &&
+            (strchr(")]}", before[strlen(before) - 1]) || strchr(before, ','));
+        if (source->dollar) {
+            draft_add(
+                &d, (draft_word){*t, sim_arena_text(&m->arena, p->line->source + source->offset,
+                                                    source->end_offset - source->offset)});
+        } else if (t->quoted || strstr(t->text, "->") ||
+                   (!i && !isalpha((unsigned char)*t->text))) {
+            draft_add(&d, (draft_word){*t, NULL});
+        } else {
+            if (follows_group && strcmp(t->text, "|") != 0)
+                draft_add_text(m, &d, ",", 1);
+            add_pieces(m, t->text, &brackets, &d);
+        }
+    }
+    join_units(m, &d);
+    return d;
+}
+
+/* ---- signs and fillers ------------------------------------------------------------------- */
+
+/* The small words of the grammar, and what people write for them.  The parser decides which of
+ * them can stand at a place. */
+static const struct {
+    const char *words, *sign;
+} signs[] = {
+    {", from / - -- vs versus against and", "|"},
+    {"to => > towards", "->"},
+    {"and from <=> <> <--> - -- , with", "<->"},
+    {">= min minimum atleast", "at least"},
+    {"<= max maximum atmost", "at most"},
+    {"&& & , but", "and"},
+    {"! isn't isnt", "not"},
+    {"!= not except excluding besides but different-from different-than", "other than"},
+    {"in after timeout for during before max up-to", "within"},
+    {"true yes enabled enable", "on"},
+    {"false no disabled disable", "off"},
+    {"none null nil no-one nothing", "nobody"},
+    {"everyone everybody everything every each * all-nodes nodes cluster", "all"},
+    {"rest other remaining majority", "others"},
+    {"named name called id label -> =>", "as"},
+    {"at on via through", "to"},
+    {"on via through to", "at"},
+};
+
+static bool takes_groups(const draft_verdict *v)
+{
+    return v->command && strstr(v->command->forms, " | ");
+}
+
+bool draft_use_sign(mender *m, const draft *d, const draft_verdict *v, uint32_t choice,
+                    draft *out)
+{
+    const char *word = draft_text(d, v->at);
+    if (draft_is(d, v->at, "|") && draft_is(d, v->at + 1, "|")) {
+        *out = draft_replace(m, d, v->at, 2, "or");
+        return !choice;
+    }
+    for (size_t i = 0; v->at && i < sizeof signs / sizeof *signs; i++) {
+        const bool is_two = lang_lists_word(signs[i].words, word, draft_text(d, v->at + 1));
+        if (!is_two && !lang_lists_word(signs[i].words, word, NULL))
+            continue;
+        const bool parts_groups = *signs[i].sign == '|';
+        if (parts_groups &&
+            (!takes_groups(v) || (draft_is(d, v->at, ", and") && draft_has(d, "| from"))))
+            continue;
+        if (*signs[i].sign == '<' && !draft_is_node(m, d, v->at - 1))
+            continue;
+        if (!choice--) {
+            *out = draft_replace(m, d, v->at, 1 + is_two, signs[i].sign);
+            out->sign_at = v->at;
+            return true;
+        }
+    }
+    return false;
+}
+
+bool draft_drop_filler(mender *m, const draft *d, const draft_verdict *v, uint32_t choice,
+                       draft *out)
+{
+    /* Between nodes, these have a meaning: `isolate n1 from n2` is not `isolate n1 n2`. */
+    const bool parts_nodes = draft_is(d, v->at, "from to at on in with by for") &&
+                             draft_is_node(m, d, v->at - 1) && draft_is_node(m, d, v->at + 1);
+    /* The command has that word, so something is missing before it. */
+    const bool is_keyword = v->command &&
+                            lang_has_word(v->command->forms, draft_text(d, v->at)) &&
+                            !draft_is_node(m, d, v->at - 1);
+    const bool is_twice = draft_is(d, v->at, "|") && draft_is(d, v->at - 1, "|");
+    const bool drops_own =
+        v->at ? is_twice || (draft_is_filler(d, v->at) && !parts_nodes && !is_keyword)
+              : d->n > 1 && draft_is(d, 0,
+                                     "make set node server network net "
+                                     "client simulate trigger force do "
+                                     "then begin");
+    if (drops_own && !choice--) {
+        *out = draft_replace(m, d, v->at, 1, "");
+        return true;
+    }
+    /* The parser has taken this word for something else: `expect n1 state leader`. */
+    const uint32_t before = v->at - 1;
+    const bool is_condition =
+        lang_condition_named(draft_text(d, v->at), strlen(draft_text(d, v->at)));
+    if (choice || v->at < 2 ||
+        !(draft_is(d, before, "= has at of size") ||
+          (draft_is(d, before, "state") && is_condition) ||
+          (draft_is(d, before, "leader") && draft_is_node(m, d, v->at))))
+        return false;
+    *out = draft_replace(m, d, before, 1, "");
+    return true;
+}
+
+/* `w = propose …` and `old = leader` give names, and `option loss 10%` is no option. */
+bool draft_change_command(mender *m, const draft *d, const draft_verdict *v, uint32_t choice,
+                          draft *out)
+{
+    const char *third = draft_text(d, 2);
+    if (!v->at && draft_is(d, 1, "=") && lang_command_named(third, strlen(third))) {
+        *out = draft_replace(m, d, 0, 2, "");
+        draft_add_text(m, out, "as", strlen("as"));
+        draft_add(out, d->words[0]);
+    } else if (!v->at && draft_is(d, 1, "="))
+        *out = draft_replace(m, d, 0, 0, "let");
+    else if (v->at == 1 && d->n > 2 && v->command &&
+             v->command->ops->role == SCENARIO_ROLE_OPTION)
+        *out = draft_replace(m, d, 0, 1, "");
+    else
+        return false;
+    return !choice;
+}
+
+/* `w not ok` and `n1 term != 2`: `not` stands before the whole condition. */
+bool draft_put_not_first(mender *m, const draft *d, const draft_verdict *v, uint32_t choice,
+                         draft *out)
+{
+    if (choice || v->at < 2 || !draft_takes_condition(v) || !draft_is(d, v->at, "not != isn't"))
+        return false;
+    uint32_t first = v->at;
+    while (first > 1 && !draft_is(d, first - 1, "and or until"))
+        first--;
+    const draft plain = draft_replace(m, d, v->at, 1, "");
+    *out = draft_replace(m, &plain, first, 0, "not");
+    /* Of several nodes or conditions, it would deny only that all of them hold. */
+    uint32_t subjects = 0, conditions = 0;
+    for (uint32_t i = first; i < d->n && !draft_is(d, i, "and or within"); i++) {
+        subjects += draft_is_node(m, d, i) + draft_is(d, i, "all followers others");
+        conditions += lang_condition_named(draft_text(d, i), strlen(draft_text(d, i))) != NULL;
+    }
+    return first < v->at && subjects <= 1 && conditions <= 1;
+}
+
+/* `term > 2` is `term at least 3`. */
+bool draft_use_bound(mender *m, const draft *d, const draft_verdict *v, uint32_t choice,
+                     draft *out)
+{
+    const bool is_above = draft_is(d, v->at, "> greater more higher above over");
+    const uint32_t at = v->at + 1 + draft_is(d, v->at + 1, "than");
+    uint64_t n = 0;
+    if (choice || !(is_above || draft_is(d, v->at, "< less fewer lower below under")) ||
+        !sim_parse_u64(draft_text(d, at), strlen(draft_text(d, at)), &n) ||
+        n == (is_above ? UINT64_MAX : 0))
+        return false;
+    *out = draft_replace(m, d, v->at, at + 1 - v->at,
+                         lang_format(&m->arena, "at %s %" PRIu64, is_above ? "least" : "most",
+                                     is_above ? n + 1 : n - 1));
+    return true;
+}
+
+/* ---- nodes ------------------------------------------------------------------------------- */
+
+/* `2`, `N2`, `node2` and `s2` are n2.  A misspelled word before it would make that a guess. */
+bool draft_name_node(mender *m, const draft *d, const draft_verdict *v, uint32_t choice,
+                     draft *out)
+{
+    if (choice || !v->command || !v->at || v->at == d->n || d->has_similar_name ||
+        v->wants_quotes || d->words[v->at].token.quoted)
+        return false;
+    const draft_word word = d->words[v->at];
+    const size_t len = strcspn(word.token.text, digits);
+    const char *stem = sim_arena_text(&m->arena, word.token.text, len);
+    const char *name = lang_format(&m->arena, "n%s", word.token.text + len);
+    if (!len && v->at + 1 == d->n && v->command->ops->role == SCENARIO_ROLE_REQUEST)
+        return false; /* that is rather the value to write */
+    if (len && (word.written || !lang_lists_word("n s r node server peer", stem, NULL)))
+        return false;
+    *out = draft_replace(m, d, v->at, 1, name);
+    if (word.written)
+        out->words[v->at].written = lang_format(&m->arena, "n%s", word.written);
+    return strcmp(name, word.token.text) != 0 &&
+           lang_node_of(m->parser, &out->words[v->at].token);
+}
+
+bool draft_use_variable(mender *m, const draft *d, const draft_verdict *v, uint32_t choice,
+                        draft *out)
+{
+    const char *name = draft_text(d, v->at);
+    const lang_token *value = lang_variable(m->parser->frame, name, strlen(name));
+    if (choice || !value)
+        return false;
+    *out = *d;
+    out->words[v->at] = (draft_word){*value, lang_format(&m->arena, "$%s", name)};
+    return true;
+}
+
+/* `expect term of n1 2` and `n1 crashes`: the nodes stand before a condition, and after a
+ * command. */
+bool draft_put_nodes_first(mender *m, const draft *d, const draft_verdict *v, uint32_t choice,
+                           draft *out)
+{
+    const bool is_command = v->at == 0;
+    uint32_t word = v->at;
+    uint32_t first = is_command ? 0 : word + 1 + draft_is(d, word + 1, "of on at for in");
+    uint32_t end = first;
+    while (draft_is_node(m, d, end) && (end == first || !draft_is(d, end, "leader")))
+        end++;
+    if (is_command)
+        word = end + draft_is(d, end, "is gets becomes");
+    if (choice || end == first || word >= d->n || draft_is_filler(d, word) ||
+        (!is_command && (draft_is_node(m, d, word) || draft_is_node(m, d, word - 1))))
+        return false;
+    *out = *d;
+    out->n = is_command ? 0 : word;
+    if (is_command)
+        draft_add(out, d->words[word]);
+    for (uint32_t i = first; i < end; i++)
+        draft_add(out, d->words[i]);
+    if (!is_command)
+        draft_add(out, d->words[word]);
+    for (uint32_t i = is_command ? word + 1 : end; i < d->n; i++)
+        draft_add(out, d->words[i]);
+    return true;
+}
+
+/* ---- what is missing --------------------------------------------------------------------- */
+
+/* A client's command must suit the application, which examples.c sees to. */
+bool draft_add_quotes(mender *m, const draft *d, const draft_verdict *v, uint32_t choice,
+                      draft *out)
+{
+    const bool is_number =
+        isdigit((unsigned char)*draft_text(d, v->at)) && !draft_is_duration(d, v->at);
+    if (choice || !v->command || v->command->ops->role == SCENARIO_ROLE_REQUEST ||
+        !(v->wants_quotes || is_number))
+        return false;
+    const bool is_title = v->at == 1;
+    uint32_t end = v->at;
+    while (end < d->n && !d->words[end].token.quoted &&
+           (is_title || !draft_is(d, end, "and or within")))
+        end++;
+    *out = *d;
+    out->n = v->at;
+    draft_add(out, draft_quote(m, d, v->at, end));
+    for (uint32_t i = end; i < d->n; i++)
+        draft_add(out, d->words[i]);
+    return end > v->at;
+}
+
+static bool is_used_later(const lang_parser *p, const char *name)
+{
+    const lang_lines *lines = &p->s->lines[p->line->file - p->s->files];
+    for (const lang_line *line = p->line + 1; line < lines->at + lines->n; line++)
+        for (uint32_t i = 1; i < line->n; i++)
+            if (lang_is_word(&line->tokens[i], name))
+                return true;
+    return false;
+}
+
+bool draft_add_keyword(mender *m, const draft *d, const draft_verdict *v, uint32_t choice,
+                       draft *out)
+{
+    const bool is_last = v->at + 1 == d->n;
+    const char *word = draft_text(d, v->at);
+    const char *keyword = NULL;
+    if (is_last && draft_is_duration(d, v->at))
+        keyword = "within";
+    else if (is_last && d->n > 2 && d->words[v->at - 1].token.quoted && !v->similar &&
+             !draft_is_node(m, d, v->at) && is_used_later(m->parser, word))
+        keyword = "as";
+    else if (v->at == d->n && v->command &&
+             v->command->ops->role == SCENARIO_ROLE_CHECKED_WAIT && !draft_has(d, "within"))
+        keyword = "within 2s";
+    if (choice || !keyword)
+        return false;
+    *out = draft_replace(m, d, v->at, 0, keyword);
+    out->is_example |= v->at == d->n;
+    return true;
+}
+
+/* `assert_is_leader` and `Crash`. */
+bool draft_split_word(mender *m, const draft *d, const draft_verdict *v, uint32_t choice,
+                      draft *out)
+{
+    const char *word = draft_text(d, v->at);
+    sim_text words = {0};
+    sim_text_put(&words, "");
+    for (const char *at = word; *at; at++) {
+        const bool is_hump =
+            at > word && isupper((unsigned char)*at) && islower((unsigned char)at[-1]);
+        sim_text_put(&words, is_hump ? " " : "");
+        sim_text_char(&words,
+                      *at == '_' || *at == '-' ? ' ' : (char)tolower((unsigned char)*at));
+    }
+    const bool differs =
+        !v->wants_quotes && isalpha((unsigned char)*word) && strcmp(words.at, word) != 0;
+    if (differs)
+        *out = draft_replace(m, d, v->at, 1, words.at);
+    sim_text_free(&words);
+    return differs && !choice;
+}
+
+/* `crash n1 for 2s` and `crash n1 after 2s` take several lines. */
+bool draft_end_fault(mender *m, const draft *d, const draft_verdict *v, uint32_t choice,
+                     draft *out)
+{
+    const uint32_t last = d->n - 1;
+    const lang_ops *ops = v->command ? v->command->ops : NULL;
+    if (choice || !ops || ops->phase != LANG_ACT || ops->role > SCENARIO_ROLE_ELECTION ||
+        v->at + 2 < d->n || v->at > last || !draft_is_duration(d, last))
+        return false;
+    const char *time =
+        d->words[last].written ? d->words[last].written : d->words[last].token.text;
+    *out = draft_replace(m, d, v->at, d->n - v->at, "");
+    if (draft_is(d, v->at, "after at in"))
+        out->note = lang_format(&m->arena, "put 'advance %s' before it", time);
+    else if (ops->undo && (v->at == last || draft_is(d, v->at, "for during")))
+        out->note = lang_format(&m->arena, "then 'advance %s', and end the fault with '%.*s'",
+                                time, (int)strcspn(ops->undo, " \n"), ops->undo);
+    else
+        return false;
+    return true;
+}

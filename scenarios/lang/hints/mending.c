@@ -1,0 +1,326 @@
+/* mending.c - the search for a draft that parses, and the hint that follows from it. */
+#include "scenarios/lang/hints/mending.h"
+
+#include <assert.h>
+#include <string.h>
+
+enum { TRIALS_MAX = 300, DEPTH_MAX = 8, SHOWN_MAX = 2, LINE_BYTES_MAX = 200 };
+
+/* ---- the search -------------------------------------------------------------------------- */
+
+static bool mend(mender *m, draft *d, uint32_t depth);
+
+/* After the first action, a line of the set-up needs a note. */
+static bool is_late(const mender *m, const draft *d)
+{
+    const scenario_command_info *row =
+        lang_command_named(d->words->token.text, d->words->token.len);
+    return row && row->ops->phase == LANG_SETUP && m->parser->acted;
+}
+
+/* Lower is better. */
+static uint32_t rank_of(const mender *m, const draft *d)
+{
+    return 8 * d->ignored_n + (d->leading_n == 2 ? 0U : 4U) + (is_late(m, d) ? 2U : 0U) +
+           d->is_example;
+}
+
+typedef struct drafts {
+    draft at[SHOWN_MAX]; /* of equal rank */
+    uint32_t n;
+} drafts;
+
+static void keep_best(mender *m, const draft *d, drafts *best)
+{
+    if (best->n && rank_of(m, d) > rank_of(m, best->at))
+        return;
+    if (best->n && rank_of(m, d) < rank_of(m, best->at))
+        best->n = 0;
+    if (best->n < SHOWN_MAX &&
+        (!best->n || strcmp(draft_line(m, d), draft_line(m, best->at)) != 0))
+        best->at[best->n++] = *d;
+}
+
+/* A command that exists is replaced only by a line with a place for all of the author's words.
+ */
+static bool fill_lines(mender *m, const draft *d, const draft_verdict *v, bool pairs,
+                       uint32_t depth, drafts *best)
+{
+    const bool is_command = v->command != NULL;
+    best->n = 0;
+    for (lang_guess_cursor c = {0}; lang_next_guess(&c) && !c.is_condition;) {
+        draft filled;
+        if (!draft_fill(m, d, c.guess, pairs, &filled) ||
+            (is_command && (filled.ignored_n || d->n == 1)) ||
+            (is_command && !pairs && filled.is_example && c.row != v->command))
+            continue;
+        if (mend(m, &filled, is_command && !pairs ? DEPTH_MAX - 1 : depth + 1))
+            keep_best(m, &filled, best);
+    }
+    return best->n > 0;
+}
+
+static bool use_similar_name(mender *m, const draft *d, const draft_verdict *v, uint32_t choice,
+                             draft *out)
+{
+    if (choice || !v->similar || d->has_similar_name)
+        return false;
+    *out = draft_replace(m, d, v->at, 1, v->similar);
+    out->has_similar_name = true;
+    return v->at || !is_late(m, out);
+}
+
+static bool apply_rules(mender *m, const draft *d, const draft_verdict *v, uint32_t depth,
+                        drafts *out)
+{
+    /* A rule that reads more into the words comes later. */
+    static draft_rule *const rules[] = {
+        draft_use_variable, draft_use_guess,       draft_end_fault,     draft_use_bound,
+        draft_use_sign,     draft_drop_filler,     use_similar_name,    draft_name_node,
+        draft_split_word,   draft_put_nodes_first, draft_put_not_first, draft_add_keyword,
+        draft_add_quotes,   draft_change_command};
+    out->n = 1;
+    for (size_t i = 0; i < sizeof rules / sizeof *rules; i++)
+        for (uint32_t choice = 0; m->trials_left && rules[i](m, d, v, choice, out->at);
+             choice++)
+            if (mend(m, out->at, depth + 1) &&
+                (!v->command || out->at->ignored_n == d->ignored_n))
+                return true;
+    return false;
+}
+
+static bool rewrite(mender *m, const draft *d, const draft_verdict *v, uint32_t depth,
+                    drafts *out)
+{
+    const bool is_command = v->command != NULL;
+    const bool is_authors = depth == 0 || !is_command;
+    if (is_authors && fill_lines(m, d, v, true, depth, out))
+        return true;
+    if (!is_command && fill_lines(m, d, v, false, depth, out))
+        return true;
+    return apply_rules(m, d, v, depth, out) ||
+           (is_command && depth < DEPTH_MAX / 2 && fill_lines(m, d, v, false, depth, out));
+}
+
+/* Rewrites the draft until it parses.  False: it never does. */
+static bool mend(mender *m, draft *d, uint32_t depth)
+{
+    const draft_verdict v = draft_judge(m, d);
+    if (v.is_valid || depth >= DEPTH_MAX || !m->trials_left || !d->n || d->is_too_long)
+        return v.is_valid;
+    if (d->sign_at && v.at <= d->sign_at)
+        return false;
+    d->sign_at = 0;
+    drafts *found = sim_arena_take(&m->arena, sizeof *found);
+    if (!rewrite(m, d, &v, depth, found))
+        return false;
+    const draft before = *d;
+    *d = found->at[0];
+    d->ignored_n = d->ignored_n > before.ignored_n ? d->ignored_n : before.ignored_n;
+    d->note = d->note ? d->note : before.note;
+    d->leading_n = before.leading_n;
+    return true;
+}
+
+static void keep_examples(mender *m, const draft *d, const draft_verdict *v, uint32_t at,
+                          uint32_t n, drafts *out)
+{
+    const char *word = draft_text(d, at);
+    const scenario_command_info *named =
+        n == 1 ? lang_condition_named(word, strlen(word)) : NULL;
+    for (lang_guess_cursor c = {0}; lang_next_guess(&c);) {
+        const bool is_here =
+            !v->command      ? !c.is_condition
+            : c.is_condition ? draft_takes_condition(v)
+                             : c.row == v->command && at && !lang_has_word(c.row->forms, word);
+        /* If the parser has stopped at a condition, its own hint is about that. */
+        const bool is_meant =
+            named && c.is_condition
+                ? c.guess == named->guesses && at != v->at
+                : lang_lists_word(c.guess->words, word, n == 2 ? draft_text(d, at + 1) : NULL);
+        if (is_here && is_meant) {
+            const draft example = draft_of_example(m, c.guess);
+            keep_best(m, &example, out);
+        }
+    }
+}
+
+/* The author's words fit no line, but one of them is a guess at this place. */
+static bool show_examples(mender *m, const draft *d, const draft_verdict *v, drafts *out)
+{
+    uint32_t at = v->at;
+    while (at && at + 1 < d->n && draft_is_filler(d, at))
+        at++;
+    out->n = 0;
+    if (m->parser->has_special_hint && at == v->at)
+        return false;
+    if (v->at > 1)
+        keep_examples(m, d, v, v->at - 1, 2, out);
+    for (uint32_t n = 2; n && !out->n; n--)
+        keep_examples(m, d, v, at, n, out);
+    return out->n > 0;
+}
+
+/* ---- the hint ---------------------------------------------------------------------------- */
+
+static const char *write_hint(mender *m, const drafts *found)
+{
+    sim_text hint = {0};
+    const draft *first = found->at;
+    const draft *last = first + found->n - 1;
+    sim_text_put(&hint,
+                 first->is_example || first->ignored_n ? "write, for instance: " : "write: ");
+    for (const draft *d = first; d <= last; d++) {
+        sim_text_format(&hint, "%s%s", d == first ? "" : ", or ", draft_line(m, d));
+        if (d->note)
+            sim_text_format(&hint, " (%s)", d->note);
+        if (is_late(m, d))
+            sim_text_put(&hint, " (before the first action)");
+    }
+    sim_text plain = {0};
+    sim_text_plain(&plain, hint.at, hint.len);
+    plain.len -= plain.at[plain.len - 1] == '\n';
+    sim_text_free(&hint);
+    return lang_keep(&m->arena, &plain);
+}
+
+/* Whether the word is no slip of the pen, but a guess.  `prevote` is a slip for pre_vote. */
+static bool is_guess(const char *word, const char *name)
+{
+    for (lang_guess_cursor c = {0}; lang_next_guess(&c);)
+        if (lang_lists_word(c.guess->words, word, NULL) &&
+            !lang_is_same_word(name, strlen(name), word))
+            return true;
+    return false;
+}
+
+/* Returns the hint, or NULL if the parser's own is the best.  *out gets the lines. */
+static const char *find_hint(mender *m, drafts *out)
+{
+    const lang_parser *p = m->parser;
+    draft as_written = {0};
+    for (uint32_t i = 0; i < p->n; i++)
+        draft_add(&as_written, (draft_word){p->tokens[i], NULL});
+    const draft_verdict own = draft_judge(m, &as_written);
+    if (own.is_valid || (own.command && !own.at)) /* its place or its engine is at fault */
+        return NULL;
+    const bool has_similar =
+        p->similar.name && own.at < p->n && p->similar.column == p->tokens[own.at].column;
+    const draft respelled =
+        has_similar ? draft_replace(m, &as_written, own.at, 1, p->similar.name) : as_written;
+    const draft_verdict again = has_similar ? draft_judge(m, &respelled) : own;
+    const bool stands = has_similar &&
+                        (again.is_valid || again.at > own.at + 1 || again.at == p->n) &&
+                        (own.at || !is_late(m, &respelled));
+    if (stands && again.is_valid && !is_guess(p->tokens[own.at].text, p->similar.name)) {
+        *out = (drafts){{respelled}, 1};
+        return NULL;
+    }
+    out->at[0] = draft_of_line(m);
+    const draft first = out->at[0];
+    const draft_verdict v = draft_judge(m, &first);
+    out->n = v.is_valid;
+    if (first.n &&
+        (v.is_valid || rewrite(m, &first, &v, 0, out) || show_examples(m, &first, &v, out)))
+        return write_hint(m, out);
+    *out = (drafts){{respelled}, stands};
+    return has_similar && !stands ? p->similar.otherwise : NULL;
+}
+
+/* ---- one mistake is reported once -------------------------------------------------------- */
+
+static bool is_free_name(const lang_parser *p, const lang_token *t)
+{
+    return !t->quoted && lang_is_name(t->text, t->len) && !lang_is_nodes(p, t) &&
+           !lang_is_reserved(t->text, false);
+}
+
+/* Later lines may use the names that this one was meant to give. */
+static void give_names(lang_parser *p, const draft *d)
+{
+    for (uint32_t i = 1; i + 1 < d->n; i++) {
+        const lang_token *t = &d->words[i + 1].token;
+        if (!draft_is(d, i, "as") || !is_free_name(p, t))
+            continue;
+        lang_backup *backup = sim_arena_take(p->arena, sizeof *backup);
+        *backup = (lang_backup){sim_arena_text(p->arena, t->text, t->len), p->s->backups};
+        p->s->backups = backup;
+        lang_request_named(p, backup->name);
+    }
+    const lang_token *t = &d->words[1].token;
+    if (draft_is(d, 0, "let") && d->n > 2 && is_free_name(p, t))
+        lang_let_add(p, sim_arena_text(p->arena, t->text, t->len), false);
+}
+
+/* Withdraws the report about the other end of a block whose first or last line is misspelled.
+ */
+static void excuse_block(lang_parser *p, bool looks_ahead)
+{
+    const lang_lines *lines = &p->s->lines[p->line->file - p->s->files];
+    for (size_t i = (size_t)(p->line - lines->at); i < lines->n;
+         i += looks_ahead ? 1 : SIZE_MAX) {
+        lang_line *line = &lines->at[i];
+        if (line->is_unmatched && (line->match == 0) == looks_ahead) {
+            line->is_unmatched = false;
+            lang_withdraw(p->diags, line);
+            return;
+        }
+    }
+}
+
+static void excuse_later_lines(lang_parser *p, const draft *meant)
+{
+    const scenario_command_info *row =
+        lang_command_named(meant->words->token.text, meant->words->token.len);
+    give_names(p, meant);
+    if (!row)
+        return;
+    const scenario_role role = row->ops->role;
+    if (row->ops->classes & SCENARIO_NAMES_NODES)
+        p->cluster_missed = p->cluster_doubtful = true;
+    if (row->ops->phase != LANG_ACT && !p->s->steps_n)
+        p->acted = false;
+    if (role == SCENARIO_ROLE_END)
+        excuse_block(p, false);
+    if (role == SCENARIO_ROLE_LOOP || role == SCENARIO_ROLE_DEFINITION) {
+        excuse_block(p, true);
+        p->misspelled_block = p->line;
+    }
+}
+
+/* Odd quotes have a hint of their own. */
+static bool is_plain(const lang_parser *p)
+{
+    for (uint32_t i = 0; i < p->n; i++)
+        if (!p->tokens[i].quoted &&
+            sim_text_columns(p->tokens[i].text, p->tokens[i].len) != p->tokens[i].len)
+            return false;
+    return p->n < DRAFT_WORDS_MAX && p->line->end - p->line->source < LINE_BYTES_MAX;
+}
+
+void lang_mend(lang_parser *p, uint32_t first)
+{
+    assert(first < p->diags->n && p->diags->n == p->diags->errors);
+    scenario_diagnostic *mistake = &p->diags->at[first];
+    mender m = {.parser = p, .trials_left = TRIALS_MAX};
+    drafts *found = sim_arena_take(&m.arena, sizeof *found);
+    *found = (drafts){0};
+    const char *hint = is_plain(p) ? find_hint(&m, found) : NULL;
+    if (hint) {
+        mistake->hint = *hint ? sim_arena_text(&p->diags->arena, hint, strlen(hint)) : NULL;
+    }
+    if (hint && found->n) {
+        p->diags->n = p->diags->errors = first + 1;
+        lang_line_at_hand(p)->bad = true; /* its other rounds would say the same */
+    }
+    draft *meant = found->at;
+    if (!found->n)
+        *meant = (draft){0};
+    for (uint32_t i = 0; !found->n && i < p->n; i++)
+        draft_add(meant, (draft_word){p->tokens[i], NULL});
+    excuse_later_lines(p, meant);
+    /* One `as` is missing, however often the name is used. */
+    if (!found->n && p->unknown_request && is_free_name(p, p->unknown_request))
+        lang_request_named(p, p->unknown_request->text);
+    sim_arena_free(&m.arena);
+}

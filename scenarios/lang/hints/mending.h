@@ -1,0 +1,99 @@
+/* mending.h - from a line with a mistake to the line that its author has meant.
+ *
+ *     assert n1 is leader      write: expect n1 leader
+ *     loss 30%                 write: link all <-> all loss 30%
+ *
+ * A draft of the line is rewritten, one word at a time, at the place where the parser stops.  A
+ * rewriting uses a row's guesses (guesses.h), or undoes a habit from other languages, such as a
+ * comma.  Only a draft that parses becomes a hint, so no hint names what cannot stand there. If
+ * there is none, the parser's own hint stays.  The scenario is refused either way. */
+#ifndef SCENARIOS_LANG_HINTS_MENDING_H
+#define SCENARIOS_LANG_HINTS_MENDING_H
+#include "scenarios/lang/arguments.h"
+
+/* The line at hand has just had the mistakes from this position of p->diags on.  This improves
+ * the hint, and keeps this line and later ones from reporting the same mistake again. */
+void lang_mend(lang_parser *p, uint32_t first);
+
+/* ---- what the files of hints/ share ------------------------------------------------------ */
+
+enum { DRAFT_WORDS_MAX = 32 };
+
+typedef struct draft_word {
+    lang_token token;
+    const char *written; /* if the author has a variable here, such as "$n"; else NULL */
+} draft_word;
+
+typedef struct draft {
+    draft_word words[DRAFT_WORDS_MAX];
+    uint32_t n;
+    bool is_too_long;
+    const char *note;   /* of a guess that it has used */
+    uint32_t ignored_n; /* words of the author for which a guess had no place */
+    uint32_t leading_n; /* words that have led to the guess */
+    bool is_example;    /* a guess has added a value that the author did not write */
+    bool has_similar_name;
+    uint32_t sign_at; /* the last rewriting has put a sign there, which must fit; or 0 */
+} draft;
+
+/* What the parser says to a draft. */
+typedef struct draft_verdict {
+    bool is_valid;
+    uint32_t at; /* the word of the mistake; draft.n: something is missing at the end */
+    const scenario_command_info *command; /* or NULL */
+    const char *similar;                  /* a name that is spelled almost like that word */
+    bool wants_quotes;
+} draft_verdict;
+
+typedef struct mender {
+    lang_parser *parser;
+    sim_arena arena;
+    uint32_t trials_left;
+} mender;
+
+/* draft.c */
+
+/* "" for a text in quotes, a variable, or a place beyond the words. */
+const char *draft_text(const draft *d, uint32_t at);
+/* Whether the word is one of `words`, which have blanks between them. */
+bool draft_is(const draft *d, uint32_t at, const char *words);
+bool draft_has(const draft *d, const char *words);
+bool draft_is_filler(const draft *d, uint32_t at);
+bool draft_is_node(const mender *m, const draft *d, uint32_t at);
+bool draft_is_duration(const draft *d, uint32_t at);
+void draft_add(draft *d, draft_word word);
+/* Appends the words of a text that has blanks between them, and may have quotes. */
+void draft_add_text(mender *m, draft *d, const char *text, size_t len);
+/* A copy with `text` in the place of n words. */
+draft draft_replace(mender *m, const draft *d, uint32_t at, uint32_t n, const char *text);
+/* The words from `first` up to `end` as one text in quotes. */
+draft_word draft_quote(mender *m, const draft *d, uint32_t first, uint32_t end);
+const char *draft_line(mender *m, const draft *d);
+/* Parses it as if it stood in the place of the line at hand, but changes nothing. */
+draft_verdict draft_judge(mender *m, const draft *d);
+bool draft_takes_condition(const draft_verdict *v);
+
+/* habits.c */
+
+/* The line at hand, with `n1,n2`, `term(n1)>=2` and `5 seconds` in the words of the language.
+ */
+draft draft_of_line(mender *m);
+
+/* Each of these makes *out from the draft, or returns false if it has nothing to change.  Some
+ * have several results, which `choice` counts from 0. */
+typedef bool draft_rule(mender *m, const draft *d, const draft_verdict *v, uint32_t choice,
+                        draft *out);
+draft_rule draft_use_sign, draft_drop_filler, draft_name_node, draft_use_variable,
+    draft_put_nodes_first, draft_use_bound, draft_add_quotes, draft_add_keyword,
+    draft_split_word, draft_end_fault, draft_change_command, draft_put_not_first;
+
+/* examples.c */
+
+/* Replaces a guessed word in the middle of the line. */
+draft_rule draft_use_guess;
+/* Fills the line of a guess with the author's words.  False: they do not lead to this guess.
+ * With `pairs`, only two words count, such as `add-voter` or `expect+within`. */
+bool draft_fill(mender *m, const draft *d, const lang_guess *guess, bool pairs, draft *out);
+draft draft_of_example(mender *m, const lang_guess *guess);
+
+#endif
