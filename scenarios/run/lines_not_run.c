@@ -12,7 +12,7 @@ enum { RANGES_MAX = 20 };
 
 typedef struct written_step {
     uint32_t line;      /* of the scenario's own file */
-    scenario_place own; /* another one, if it is in a definition or an included file */
+    scenario_place own; /* another one, if it is in an included file */
     bool is_skipped;
 } written_step;
 

@@ -3,8 +3,8 @@
  *     lines 5, 7 and 10-12 never ran
  *
  * `tolerant` skips impossible commands, and an expected violation ends the run before the lines
- * that lead up to `expect violation`.  A line in a loop is named only if no round has run it.  A
- * call of a definition is named if one of the definition's lines has not run in it. */
+ * that lead up to `expect violation`.  A line in a loop or a definition is named only if it has
+ * never run.  A line of an included file is named by the scenario's line that leads to it. */
 #ifndef SCENARIOS_RUN_LINES_NOT_RUN_H
 #define SCENARIOS_RUN_LINES_NOT_RUN_H
 #include "scenarios/lang/scenario.h"
