@@ -8,15 +8,17 @@ from hosted_library import built_engine
 SPLIT = "cluster 4; elect n1; partition n1 n2 | n3 n4; await leader other than n1 within 5s"
 DEPOSED = "cluster 3; elect n1; cut n1 <-> n3; never n1 follower within 3s"
 LED = "cluster 3; elect n1; "
-# Each scenario with the patterns that its paragraph must have.
+# Each scenario with the words that its paragraph must have.
 REASONS = {
     "an even split": (
-        SPLIT, "(cut, line 3)", "No side has a majority (n1 and n2 | n3 and n4); a quorum is 3 of 4."),
+        SPLIT, "(cut, line 3)",
+        "No side has a majority (n1 and n2 | n3 and n4); a quorum is 3 of 4."),
     "a chain of nodes has no sides": (
         "cluster 6; partition n1 n2 | n3 n4 n5 n6; cut n3 n4 <-> n5; cut n3 <-> n6; "
         "await leader within 1s", "No node reaches a majority; a quorum is 4 of 6."),
     "a fault that a rerun would call idle": (
-        LED + "isolate n3; await n3 leader within 1s", "(cut, line 3)", "n3 reaches no other voter"),
+        LED + "isolate n3; await n3 leader within 1s", "(cut, line 3)",
+        "n3 reaches no other voter"),
     "the old half of a joint configuration": (
         "cluster 3; spare n4 n5; elect n1; partition n1 n4 n5 | n2 n3; reconfigure n1 n4 n5 as c; "
         "settle; expect c ok",
@@ -44,7 +46,8 @@ REASONS = {
     "a crash": (
         LED + "crash n1; restart n1; expect n1 leader", "n1 led term 1 until it crashed (line 3)."),
     "a command to step down": (
-        LED + "step_down n1; never leader within 1s", "n1 stepped down (line 3): the scenario told"),
+        LED + "step_down n1; never leader within 1s",
+        "n1 stepped down (line 3): the scenario told it to."),
     "a removal": (
         LED + "remove n1; never n1 follower within 1s", "it is no voter any more (line 3)."),
     "a paused leader": (
@@ -78,7 +81,8 @@ REASONS = {
         "cluster 3; spare n4; elect n1; reconfigure n1 n2; settle; expect n4 leader",
         "n4 is not a voter."),
     "a node that was removed": (
-        LED + "remove n3; converge; expect n3 commit 9", "not a member, since `remove n3` (line 3)"),
+        LED + "remove n3; converge; expect n3 commit 9",
+        "not a member, since `remove n3` (line 3)"),
     "a write of a leader that was replaced": (
         LED + 'isolate n1; propose n1 "add 1" as w; elect n2; heal; converge; expect w ok',
         "`elect n2` (line 5)", "the obstacle then: n2 and n3 do not hear n1 (cut, line 3)."),
@@ -93,6 +97,23 @@ REASONS = {
         'expect n3 log "1@1 2@1"', "n3 installed a leader's snapshot (line 8)"),
     "messages in flight": (
         LED + "heartbeat n1; expect no message", "AppendEntries from n1 to n3 (line 3)"),
+    "a voter is no learner": (LED + "await n2 learner within 1s", "n2 is a voter"),
+    "a node that is down follows nobody": (
+        LED + "crash n2; expect n2 follows nobody", "n2 is down (line 3)."),
+    "a stale leader's heartbeat is not called unheard": (
+        LED + "isolate n2; advance 1500ms; heal; advance 200ms; expect n3 term 1",
+        "1.57s after it had last followed n1", "1.4s after it had last heard n1"),
+    "a log that has caught up since": (
+        LED + 'isolate n3; propose n1 "add 1"; settle; heal; crash n1; timeout n3; settle; '
+        "elect n2; expect n3 leader", "n3 lacked entry 2@1", "(cut, line 3; healed, line 6)"),
+    "a restart of all nodes": (
+        LED + "converge; crash all; restart all; expect n1 commit 1",
+        "its restart (line 5) reset its commit index"),
+    "a candidate that waits for its disk": (
+        "cluster 3; hold disk n1; timeout n1; settle; expect n2 vote n1", "disk is held (line 2)"),
+    "a follower in a new term": (
+        LED + "timeout n3; deliver n3 -> n2; expect not n2 follows nobody",
+        "n3 campaigned in term 2 because of `timeout n3` (line 3)."),
     "a lease needs a round of heartbeats": (
         'cluster 3; option lease_reads on; elect n1; propose n1 "add 5"; settle; '
         'read n1 "get" lease as r; expect r ok', "no quorum had answered a round of heartbeats"),
@@ -101,7 +122,7 @@ REASONS = {
         "heal; settle; expect logs equal",
         "The AppendEntries to n1 was lost (cut, line 3; healed, line 7).",
         "n3 has sent nothing to n1 since event "),
-}  # fmt: skip
+}
 
 
 def write(t, script):
@@ -165,5 +186,6 @@ def test_refused_requests_restart_the_timer_of_etcd(t):
 )
 def test_hashicorp_is_not_said_to_give_up(t, script, words, change):
     text = report(t, script, "--verbose", "--engine", built_engine("hashicorp", "hashicorp"))
-    events = t.wavetank("replay", "--step", "out/json/x.trace.jsonl", stdin="/leader -> follower\n").out
+    keys = "/leader -> follower\n"
+    events = t.wavetank("replay", "--step", "out/json/x.trace.jsonl", stdin=keys).out
     assert words in reason_in(text) and change in events and "gave up" not in text + events

@@ -37,6 +37,10 @@ static void find_missed_leader(const trace_elections *a, trace_campaign *c)
     c->missed = c->heard && s->followed && !s->followed->ended ? s->followed : a->office;
     if (!c->missed)
         return;
+    const trace_event *latest = trace_model_heard(a->model, c->node, 0,
+                                                  TRACE_REQUESTS(TRACE_RPC_APPEND) |
+                                                      TRACE_REQUESTS(TRACE_RPC_SNAPSHOT));
+    c->has_rejected = latest && (!s->heard || latest > s->heard);
     const trace_event *began = c->missed->began;
     c->silence = silence_of_leader(a, c->missed, c->node,
                                    c->heard && c->heard > began ? c->heard : began);

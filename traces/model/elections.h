@@ -65,6 +65,7 @@ typedef struct trace_campaign {
     /* TRACE_MOTIVE_TIMER: the leader that it missed, or NULL if no node had led yet. */
     const struct trace_office *missed;
     const trace_event *heard; /* its last contact with a leader, or NULL */
+    bool has_rejected;        /* since then, a leader of a lower term has reached it */
     trace_silence silence;
     const struct trace_campaign *first; /* the one whose `count` is 1 */
     struct trace_campaign *previous;    /* of any node */

@@ -160,8 +160,10 @@ static void explain_term(inquiry *q, const goal *g)
 
 static void explain_follows(inquiry *q, const goal *g)
 {
+    if (wait_blame(q, sim_one(g->id), WAIT_DOWN, WAIT_SILENT))
+        return;
     /* `follows leader` names no server while there is no leader. */
-    if (!g->named && !q->leader && !wait_blame(q, sim_one(g->id), WAIT_DOWN, WAIT_SILENT))
+    if (!g->named && !q->leader)
         wait_for_election(q, q->all);
     if (!g->named || g->named == wait_id(q, wait_node(q, g->id)->leader))
         return;
@@ -313,12 +315,12 @@ static const struct {
     {"log", .explain = explain_log},
     {"state", .explain = explain_application},
     {"sessions", .explain = explain_sessions},
-    {"role_changes", .explain = explain_role_changes},
+    {"role_changes", .explain = explain_role_changes, .is_about_election = true},
     {"snapshot", .explain = explain_application},
     {"first", .explain = explain_first},
     {"config", .explain = explain_membership},
     {"learners", .explain = explain_membership},
-    {"learner", .explain = explain_membership},
+    {"learner", .explain = explain_membership, .is_about_election = true},
     {"transferring", .explain = explain_transfer},
     {"has", .explain = explain_has},
     {"sees", .explain = explain_match},

@@ -355,16 +355,32 @@ static void say_queue(inquiry *q)
 
 /* ---- conditions ---- */
 
+/* named: the role in the condition, or SIM_ROLE_COUNT. */
+static void say_role(inquiry *q, sim_id id, sim_role named)
+{
+    const trace_node *n = wait_node(q, id);
+    if (named == SIM_LEARNER && n->role_id != SIM_LEARNER)
+        wait_say(q, WAIT_DETAIL, "%s is %s in its configuration", n->name,
+                 sim_has(wait_voters(q, id), id) ? "a voter" : "no member");
+    if (named == SIM_LEARNER || n->role_id == SIM_LEARNER)
+        say_membership(q, id);
+    else
+        wait_say_role(q, id);
+    if (named == SIM_PRE_CANDIDATE && n->role_id != SIM_PRE_CANDIDATE &&
+        trace_model_options(q->model, id)->pre_vote != SIM_ON)
+        wait_say(q, WAIT_DETAIL, "the option pre_vote is off for %s", n->name);
+}
+
 static void explain_node(inquiry *q, sim_id id, const char *subject)
 {
     const trace_node *n = wait_node(q, id);
     if (sim_role_named(subject) != SIM_ROLE_COUNT || is(subject, "role_changes")) {
-        wait_say_role(q, id);
-        if (sim_role_named(subject) == SIM_PRE_CANDIDATE && n->role_id != SIM_PRE_CANDIDATE &&
-            trace_model_options(q->model, id)->pre_vote != SIM_ON)
-            wait_say(q, WAIT_DETAIL, "the option pre_vote is off for %s", n->name);
+        say_role(q, id, sim_role_named(subject));
     } else if (is(subject, "follows")) {
-        wait_say_role(q, *n->leader ? wait_id(q, n->leader) : id);
+        if (!*n->leader && n->role_id == SIM_FOLLOWER) /* a new term has no leader at first */
+            wait_say_term(q, id);
+        if (!q->sentences_n || wait_elector(q, id)->office)
+            wait_say_role(q, *n->leader ? wait_id(q, n->leader) : id);
     } else if (is(subject, "term")) {
         say_elections(q);
         wait_say_term(q, id);
@@ -448,7 +464,8 @@ static bool why_it_differs(const trace *t, uint64_t seq, trace_waiting *out)
         say_arrival(q, id, wait_find_request(q, part->wanted).index);
     else if (id && !wait_node(q, id)->crashed)
         explain_node(q, id, part->subject);
-    else if (part && sim_role_named(part->subject) != SIM_ROLE_COUNT)
+    else if (part && (sim_role_named(part->subject) != SIM_ROLE_COUNT ||
+                      (id && is(part->subject, "role_changes"))))
         explain_missing_role(q, id);
     wait_pack(q, NULL, out);
     out->differs = true;

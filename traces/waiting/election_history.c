@@ -195,10 +195,11 @@ static const char *timeout_words(inquiry *q, const trace_campaign *c)
     const char *contact = "";
     wait_cite(q, c->heard);
     if (c->heard)
-        contact = wait_format(q, ", %s after it had last heard %s",
+        contact = wait_format(q, ", %s after it had last %s %s",
                               wait_time(q, c->began->at_us - c->heard->at_us),
+                              c->has_rejected ? "followed" : "heard",
                               wait_name(q, trace_envelope_of(c->heard)->head.from));
-    else if (leader != c->node)
+    else if (leader != c->node && !c->has_rejected)
         contact = wait_format(q, " without hearing the leader %s", wait_name(q, leader));
     const char *why = silence_words(q, &c->silence, leader, c->node);
     if (*why && c->heard && leader != c->node &&
@@ -397,21 +398,24 @@ static const trace_call *refused_call(const inquiry *q, sim_id id, trace_objecti
     return NULL;
 }
 
-static void say_missed_entry(inquiry *q, sim_id id, sim_entry_id entry)
+/* refused: for the voter's newer log. */
+static void say_missed_entry(inquiry *q, sim_id id, const trace_call *refused)
 {
+    const sim_entry_id entry = refused->voter.last;
     const trace_office *o = trace_latest_office(q->account);
     while (o && o->term != entry.term)
         o = o->previous;
-    if (!o || !trace_log_is_ahead(entry, wait_node(q, id)->last))
-        return;
-    const trace_call *call = wait_latest_call(q, o->leader, id, TRACE_CALL_LOG);
+    const trace_call *call = o ? wait_latest_call(q, o->leader, id, TRACE_CALL_LOG) : NULL;
+    while (call && call->request.send > refused->request.send)
+        call = call->previous;
     for (int i = 0; call && i < CALLS_MAX && call->request.send > o->began;
          i++, call = call->previous) {
         if (trace_leg_arrived(call->request))
             return;
         if (!call->request.end)
             continue;
-        wait_say(q, WAIT_DETAIL, "%s lacks entry %s: %s", wait_name(q, id),
+        wait_say(q, WAIT_DETAIL, "%s %s entry %s: %s", wait_name(q, id),
+                 trace_log_is_ahead(entry, wait_node(q, id)->last) ? "lacks" : "lacked",
                  wait_entry(q, entry), wait_undelivered(q, call->request));
         return;
     }
@@ -427,7 +431,7 @@ void wait_say_objections(inquiry *q, sim_id id)
     const trace_campaign *rival =
         vote ? trace_term_origin(q->account, vote->voter.term, vote->voter.vote) : NULL;
     if (log)
-        say_missed_entry(q, id, log->voter.last);
+        say_missed_entry(q, id, log);
     else if (term)
         wait_say_campaign(
             q, WAIT_DETAIL,
@@ -445,9 +449,11 @@ void wait_say_unheard_term(inquiry *q, sim_id id, const trace_campaign *c)
         wait_replies(q, c->node, reachable, TRACE_CALL_VOTE, c->stood->seq - 1, &unasked);
     if (*replies)
         wait_say(q, WAIT_DETAIL, "%s", replies);
-    if (unasked)
-        wait_say(q, WAIT_DETAIL, "%s has not asked %s for its vote", wait_name(q, c->node),
-                 wait_name(q, id));
+    if (!unasked)
+        return;
+    wait_say(q, WAIT_DETAIL, "%s has not asked %s for its vote", wait_name(q, c->node),
+             wait_name(q, id));
+    wait_blame(q, sim_one(c->node), WAIT_DOWN, WAIT_DISK_SLOW);
 }
 
 void wait_say_forgotten_term(inquiry *q, sim_id id)

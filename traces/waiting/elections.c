@@ -190,7 +190,7 @@ void wait_for_election(inquiry *q, sim_set candidates)
         able |= wait_reaches_quorum(q, id) ? wait_reachable(q, id, sim_one(id), true) : 0;
         started |= wait_elector(q, id)->campaigns ? sim_one(id) : 0;
     }
-    if (!q->leader) /* beside a leader, it matters only to a server that campaigns */
+    if (!q->leader || !able) /* else it matters only to a server that campaigns */
         wait_blame(q, wait_voters(q, informed), WAIT_DOWN, WAIT_SILENT);
     const sim_set hindered =
         able ? started | (q->timers_run ? candidates & ~able : 0) : candidates;

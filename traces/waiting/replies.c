@@ -211,6 +211,21 @@ static trace_fault cut_behind(const inquiry *q, sim_id from, sim_id to, const tr
     return cut ? *cut : (trace_fault){0};
 }
 
+/* The drop of a corrupt message has the line that delivered it.  Returns the command that has
+ * corrupted it instead, if only one can have. */
+static const trace_event *corruption_behind(const inquiry *q, const trace_event *drop)
+{
+    const trace_event *found = NULL;
+    for (const trace_event *e = trace_send_of(q->t, drop); e < drop; e++) {
+        if (trace_verb(e) != SIM_VERB_CORRUPT)
+            continue;
+        if (found)
+            return drop;
+        found = e;
+    }
+    return found ? found : drop;
+}
+
 const char *wait_loss(inquiry *q, sim_id from, sim_id to, const trace_event *drop)
 {
     const trace_fault cut = drop ? cut_behind(q, from, to, drop) : (trace_fault){0};
@@ -235,8 +250,9 @@ const char *wait_loss(inquiry *q, sim_id from, sim_id to, const trace_event *dro
         return wait_format(q, " was lost while the receiver was down%s",
                            down ? wait_format(q, " (%s)", wait_place(q, down)) : "");
     }
-    return wait_format(q, " was %s (%s)", reason == SIM_DROP_CORRUPT ? "corrupt" : "dropped",
-                       wait_place(q, drop));
+    if (reason == SIM_DROP_CORRUPT)
+        return wait_format(q, " was corrupt (%s)", wait_place(q, corruption_behind(q, drop)));
+    return wait_format(q, " was dropped (%s)", wait_place(q, drop));
 }
 
 static const char *latency_of(inquiry *q, const trace_event *send)

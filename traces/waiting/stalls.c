@@ -483,6 +483,11 @@ void wait_for_entry(inquiry *q, sim_id id, uint32_t stage, uint64_t index)
         return;
     }
     if (!q->leader) {
+        const char *restart = stage & (SIM_STATE_COMMIT | SIM_STATE_APPLIED)
+                                  ? wait_forgetful_restart(q, id, index ? index : n->commit + 1)
+                                  : "";
+        if (*restart)
+            wait_say(q, WAIT_SUBJECT, "%s had committed more before%s", n->name, restart);
         explain_no_leader(q);
         return;
     }

@@ -86,8 +86,9 @@ static void check_step_down(const check *c)
                                                                       : TRACE_OFFICE_STEP_DOWN;
     /* A leader whose application fails first tries to hand over.  Meanwhile it may also lose
      * its quorum or its vote, and only its own words tell which of these came first. */
-    const bool has_both = end == TRACE_OFFICE_APP_FAILED &&
-                          (o->end == TRACE_OFFICE_LOST_QUORUM || o->end == TRACE_OFFICE_REMOVED);
+    const bool has_both =
+        end == TRACE_OFFICE_APP_FAILED &&
+        (o->end == TRACE_OFFICE_LOST_QUORUM || o->end == TRACE_OFFICE_REMOVED);
     demand(c, (o->end == end || has_both) && o->because, why);
 }
 
