@@ -74,22 +74,23 @@ static void read_step_down(episode_survey *s, const trace_event *e)
         x->closed = !x->closed && x->node == e->node_id ? e->seq : x->closed;
     }
     trace_episode *x = episode_add(s, TRACE_EPISODE_STEP_DOWN, e);
+    x->term.end = s->offices[e->seq] ? s->offices[e->seq]->end : TRACE_OFFICE_UNEXPLAINED;
     x->term.first = from;
     x->term.last = to;
 }
 
 /* ---- campaigns ---- */
 
-/* A node that keeps trying adds to its episode, and others join one that is still the newest.
+/* A node that keeps trying adds to its episode, and others join one that is still open.
  */
 static void add_failed_campaign(episode_survey *s, const trace_campaign *c)
 {
     size_t *place = &s->electors[c->node].campaigns;
-    if (!*place && episode_if_last(s, TRACE_EPISODE_CAMPAIGNS))
-        *place = s->out->n;
+    if (!*place && episode_if_open(s, s->campaigns_place))
+        *place = s->campaigns_place;
     if (!*place) {
         episode_add(s, TRACE_EPISODE_CAMPAIGNS, c->stood)->count = 0;
-        *place = s->out->n;
+        *place = s->campaigns_place = s->out->n;
     }
     trace_episode *x = episode_at(s, *place);
     x->nodes |= sim_one(c->node);
@@ -109,6 +110,10 @@ void episode_begin_leaders(episode_survey *s)
         (const trace_campaign **)sim_alloc(((size_t)s->t->events_n + 1) * sizeof *s->campaigns);
     for (const trace_campaign *c = trace_latest_campaign(s->elections); c; c = c->previous)
         s->campaigns[(c->won ? c->ended : c->stood)->seq] = c;
+    s->offices =
+        (const trace_office **)sim_alloc(((size_t)s->t->events_n + 1) * sizeof *s->offices);
+    for (const trace_office *o = trace_latest_office(s->elections); o; o = o->previous)
+        s->offices[o->ended ? o->ended->seq : 0] = o;
 }
 
 void episode_read_leaders(episode_survey *s, const trace_event *e)
@@ -133,4 +138,5 @@ void episode_end_leaders(episode_survey *s)
 {
     trace_elections_free(s->elections);
     free((void *)s->campaigns);
+    free((void *)s->offices);
 }

@@ -8,7 +8,6 @@
  * An episode is named by its place, which is 1 + its position; 0 is none. */
 #ifndef TRACES_MODEL_EPISODE_SURVEY_H
 #define TRACES_MODEL_EPISODE_SURVEY_H
-#include "traces/model/elections.h"
 #include "traces/model/episodes.h"
 
 typedef struct episode_survey {
@@ -23,7 +22,9 @@ typedef struct episode_survey {
         uint64_t term;    /* that it has last led; 0: unknown */
         size_t campaigns; /* the place of its failed ones, while it keeps trying */
     } electors[SIM_NODES_MAX + 1];
+    size_t campaigns_place; /* of the latest that have failed */
     trace_elections *elections;
+    const trace_office **offices;     /* by the seq at which one ends */
     const trace_campaign **campaigns; /* by the seq at which one is won, or stands in vain */
     struct write_survey *writes;
 } episode_survey;

@@ -13,7 +13,7 @@
  * for every engine, and for recordings. */
 #ifndef TRACES_MODEL_EPISODES_H
 #define TRACES_MODEL_EPISODES_H
-#include "traces/faults.h"
+#include "traces/model/elections.h"
 
 typedef enum trace_episode_kind {
     TRACE_EPISODE_SECTION,
@@ -73,6 +73,7 @@ typedef struct trace_episode {
         struct {                  /* ELECTION, CAMPAIGNS, STEP_DOWN */
             uint64_t first, last; /* 0: unknown */
             uint32_t pre_votes;   /* among `count` */
+            trace_office_end end; /* of a STEP_DOWN */
             sim_set deposed;      /* leaders that an election makes step down at once */
         } term;
         struct { /* REQUEST, OUTCOME.  All requests of a run have fared alike. */
