@@ -93,8 +93,8 @@ static bool put_committed(const harm *x, uint64_t first, uint64_t last)
 }
 
 /* The committed entries up to `last` that a node lacks at the second fact.  Behind its first
- * missing entry, a log has no committed one (thesis 3.5). */
-static void put_lacking(harm *x, sim_id node, uint64_t last)
+ * missing entry, a log has no committed one (thesis 3.5).  False: none is known. */
+static bool put_lacking(harm *x, sim_id node, uint64_t last)
 {
     entry_history *h = &x->history;
     const uint64_t seq = h->facts[1] ? h->facts[1]->seq : x->violation->seq - 1;
@@ -103,13 +103,10 @@ static void put_lacking(harm *x, sim_id node, uint64_t last)
     const uint64_t base = node ? trace_model_nodes(h->model, &n)[node - 1].snapshot.index : 0;
     for (size_t i = 0; i < h->committed.n; i++) {
         const sim_entry_id id = h->committed.at[i].id;
-        if (id.index > base && history_entry_of(h, node, id.index, seq).id.term != id.term) {
-            if (put_committed(x, id.index, last))
-                return;
-            break;
-        }
+        if (id.index > base && history_entry_of(h, node, id.index, seq).id.term != id.term)
+            return put_committed(x, id.index, last);
     }
-    sim_text_put(x->out, "committed entries whose commands are unknown");
+    return false;
 }
 
 /* ---- two entries at one index ------------------------------------------------------------ */
@@ -435,8 +432,9 @@ static void put_placeholder(harm *x, char letter)
         sim_text_put(x->out, "request");
     } else {
         assert(letter == 'l' || letter == 'L' || letter == 'O');
-        put_lacking(x, letter == 'O' ? node_of(x, 0) : node,
-                    letter == 'l' ? x->index[0] : UINT64_MAX);
+        if (!put_lacking(x, letter == 'O' ? node_of(x, 0) : node,
+                         letter == 'l' ? x->index[0] : UINT64_MAX))
+            sim_text_put(x->out, "committed entries whose commands are unknown");
     }
 }
 
@@ -478,6 +476,32 @@ static check_rule rule_of(const trace_event *violation)
     return check_rule_named(id);
 }
 
+/* Whether the template of a harm has a placeholder that names entries or requests. */
+static bool names_entries(const char *text)
+{
+    while ((text = strchr(text, '%')) && strchr("noija", text[1]))
+        text++;
+    return text != NULL;
+}
+
+/* What the nodes of the facts lack, if an operator has recovered them. */
+static void put_recovered_losses(harm *x)
+{
+    sim_set recovered = 0;
+    for (const trace_event *e = x->history.t->events; e < x->violation; e++)
+        recovered |= trace_is_recovery(e) ? sim_one(e->node_id) : 0;
+    recovered &= sim_one(node_of(x, 0)) | sim_one(node_of(x, 1));
+    for (sim_id id = 0; (id = sim_next(recovered, id));) {
+        const size_t start = x->out->len;
+        sim_text_format(x->out, "%s lacks ", name_of(x, id));
+        if (put_lacking(x, id, UINT64_MAX))
+            sim_text_put(x->out, ".\n");
+        else
+            x->out->at[x->out->len = start] = '\0';
+    }
+}
+
+/* Without `recovery`, a harm that names no entry begins with what a recovery has lost. */
 static void describe(const trace *t, const trace_event *violation, sim_text *out,
                      sim_text *recovery)
 {
@@ -489,16 +513,24 @@ static void describe(const trace *t, const trace_event *violation, sim_text *out
         .index = {trace_violation_index(violation, 0), trace_violation_index(violation, 1)},
         .out = out};
     history_read(&x.history, t, violation);
+    if (!recovery && !names_entries(check_rules[rule].harm))
+        put_recovered_losses(&x);
     const char *rest = put_comparison(&x, check_rules[rule].harm);
     if (*rest)
         put_text(&x, rest);
-    recovery_sentences(&x.history, violation, recovery);
+    if (recovery)
+        recovery_sentences(&x.history, violation, recovery);
     history_free(&x.history);
 }
 
 void trace_harm(const trace *t, const trace_event *violation, sim_text *out)
 {
     describe(t, violation, out, out);
+}
+
+void trace_harm_briefly(const trace *t, const trace_event *violation, sim_text *out)
+{
+    describe(t, violation, out, NULL);
 }
 
 void trace_harm_report(const trace *t, const trace_event *violation, bool colour, sim_text *out)

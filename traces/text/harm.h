@@ -14,6 +14,8 @@
 /* Appends one sentence per line, and then what an operator's recoveries have cost.  A violation
  * without a known rule may have none. */
 void trace_harm(const trace *t, const trace_event *violation, sim_text *out);
+/* The same for a picture, which draws the recoveries themselves.  It names each loss once. */
+void trace_harm_briefly(const trace *t, const trace_event *violation, sim_text *out);
 /* Appends these sentences as paragraphs of a report, with their headings. */
 void trace_harm_report(const trace *t, const trace_event *violation, bool colour,
                        sim_text *out);
