@@ -169,7 +169,10 @@ static void draw_one(render *r, const char *path)
                         path, name.at));
     } else {
         files_list_add(&r->names, name.at);
+        rerun_result found;
+        outputs_lend_reruns(&r->made, t, &found);
         write_outputs(r, t, path, name.at);
+        t->reruns = NULL;
     }
     sim_text_free(&name);
     trace_free(t);
@@ -277,11 +280,15 @@ const cmd cmd_render = {
         "Draws a picture of each section of each trace, svg/NAME_N.svg; a long section "
         "continues in NAME_N-2.svg. Options select other outputs, which go to the same "
         "folders as with `run`.\n\n"
+        "--summary draws the whole run in one diagram, summary/NAME.svg, with a row for each "
+        "election, write and fault. With it, --png, --plantuml and --mermaid write the summary "
+        "too, into the same folder.\n\n"
         "Sequence diagrams are editable text: plantuml/NAME_N.puml, and mermaid/NAME_N.mmd, "
         "which code hosting sites can display directly. --plantuml-svg puts an SVG beside "
         "each .puml file, and one more for each further page. It starts PlantUML only once.",
     .examples =
         "wavetank render out/json/partitions/x.trace.jsonl\tone scenario's pictures\n"
+        "wavetank render --summary --for slide x.trace.jsonl\tthe whole run on a slide\n"
         "wavetank render --png --for slide --section 3 x.trace.jsonl\tone of them, as slides\n"
         "wavetank render --nodes n3,n1,n2 x.trace.jsonl\tthese columns, in this order\n"
         "wavetank render --logs --timeline x.trace.jsonl\ttwo overviews of the whole run\n"

@@ -183,9 +183,10 @@ def log_claims(run, words, events):
     for e in of_kind(events, "snapshot"):
         words.take_text(f"snapshot {e['point']} {e['op']}")
     for e in of_kind(events, "truncate"):
-        boxes = words.take(r"\d+(?: \d+)*")
+        boxes = words.take(r"\d+@\d+[a-z]?(?: \d+@\d+[a-z]?)*")
         more = words.take(r"… (\d+) removed") or not words.take_text("removed")
         yield "removed", int(more[1]) if more else len(boxes[0].split()), e["count"]
+        yield "first removed", min(int(box.split("@")[0]) for box in boxes[0].split()), e["index"]
 
 
 def client_claims(words, events):

@@ -12,7 +12,7 @@ from build_folder import built
 from harness import check
 
 SVG = "{http://www.w3.org/2000/svg}"
-SIZES = {"h": 16, "m": 13, "n": 14, "u": 8, "d": 10, "k": 10, "i": 10, "w": 10}
+SIZES = {"h": 16, "m": 13, "n": 14, "u": 8, "d": 10, "k": 10, "i": 10, "w": 10, "x": 10}
 STRONG = set("vascrgbwhmnz")
 ELEMENTS = {SVG + name for name in ("svg", "title", "style", "rect", "path", "g", "text", "tspan")}
 ATTRIBUTES = {

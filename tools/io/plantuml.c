@@ -172,7 +172,8 @@ static bool read_picture(const char *copy, unsigned page, sim_text *bytes)
 }
 
 /* Puts the pictures in their places, up to the first one that is not whole. */
-static int keep_pictures(const files_list *texts, const files_list *copies, files_list *written)
+static int keep_pictures(const files_list *texts, const files_list *copies, bool keeps_ending,
+                         files_list *written)
 {
     int code = CMD_OK;
     unsigned page = 1;
@@ -180,6 +181,10 @@ static int keep_pictures(const files_list *texts, const files_list *copies, file
         sim_text svg = {0}, bytes = {0};
         files_error error;
         picture_path(texts->at[i], page, false, &svg);
+        if (keeps_ending) {
+            svg.len -= strlen(".svg");
+            sim_text_put(&svg, ".puml.svg");
+        }
         if (!read_picture(copies->at[i], page, &bytes)) {
             cmd_message("PlantUML did not finish %s: %s", svg.at,
                         files_disk_is_full(texts->at[i]) ? strerror(ENOSPC)
@@ -233,9 +238,8 @@ static int draw(const char *jar, const files_list *texts)
     return code == 0 ? CMD_OK : CMD_SYSTEM;
 }
 
-int plantuml_draw(const char *out, const files_list *texts, files_list *written)
+static int draw_all(const files_list *texts, bool keeps_ending, files_list *written)
 {
-    (void)out; /* each picture stands beside its text */
     const char *jar = find_jar();
     if (!jar)
         return CMD_SYSTEM;
@@ -244,8 +248,20 @@ int plantuml_draw(const char *out, const files_list *texts, files_list *written)
     if (code == CMD_OK)
         code = draw(jar, &copies);
     if (code == CMD_OK)
-        code = keep_pictures(texts, &copies, written);
+        code = keep_pictures(texts, &copies, keeps_ending, written);
     remove_copies(&copies);
     files_list_free(&copies);
     return code;
+}
+
+int plantuml_draw(const char *out, const files_list *texts, files_list *written)
+{
+    (void)out; /* each picture stands beside its text */
+    return draw_all(texts, false, written);
+}
+
+int plantuml_draw_apart(const char *out, const files_list *texts, files_list *written)
+{
+    (void)out;
+    return draw_all(texts, true, written);
 }

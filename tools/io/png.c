@@ -7,12 +7,16 @@
 
 enum { AT_ONCE = 4, NO_PROGRAM = 127 };
 
+/* The pictures of OUT/svg go to OUT/png.  Any other stays in its folder. */
 static void png_path(const char *out, const char *svg, sim_text *path)
 {
     sim_text folder = {0};
-    files_join(&folder, out, "svg");
-    files_join(path, out, "png");
-    sim_text_add(path, svg + folder.len, strlen(svg + folder.len) - strlen("svg"));
+    files_join(&folder, out, "svg/");
+    if (strncmp(svg, folder.at, folder.len) == 0) {
+        files_join(path, out, "png/");
+        svg += folder.len;
+    }
+    sim_text_add(path, svg, strlen(svg) - strlen("svg"));
     sim_text_put(path, "png");
     sim_text_free(&folder);
 }

@@ -2,6 +2,7 @@
 #include "tools/run/outputs.h"
 #include "tools/io/plantuml.h"
 #include "tools/io/png.h"
+#include "tools/replay/branches.h"
 #include "tools/ticker.h"
 #include "tools/web/page.h"
 #include <dirent.h>
@@ -13,32 +14,61 @@ enum { PATHS_SHOWN = 24 };
 
 const outputs_export outputs_metadata = {"metadata", ".json", FILE_METADATA,
                                          .whole = trace_export_metadata, .typed = true},
-                     outputs_svg = {"svg", ".svg", FILE_SVG, .draw = trace_export_pictures,
-                                    .typed = true},
+                     outputs_svg = {"svg",         ".svg",
+                                    FILE_SVG,      .draw = trace_export_pictures,
+                                    .typed = true, .explains = true},
                      outputs_logs = {"logs",        ".svg",
                                      FILE_SVG,      .draw = trace_export_logs,
                                      .paged = true, .typed = true},
-                     outputs_plantuml = {"plantuml", ".puml", FILE_PLANTUML,
-                                         .draw = trace_export_plantuml_with, .typed = true};
+                     outputs_plantuml = {"plantuml",    ".puml",
+                                         FILE_PLANTUML, .draw = trace_export_plantuml_with,
+                                         .typed = true, .explains = true};
 static const outputs_export
     png = {"png", ".png", FILE_PNG, .convert = png_draw, .from = &outputs_svg},
     timeline = {"timeline",    ".svg",       FILE_SVG, .draw = trace_export_timeline,
                 .paged = true, .typed = true},
-    html = {"html", ".html", FILE_PAGE, .whole = page_of_trace, .typed = true},
+    html = {"html",        ".html",         FILE_PAGE, .whole = page_of_trace,
+            .typed = true, .explains = true},
     csv = {"csv", ".csv", FILE_CSV, .whole = trace_export_csv, .typed = true},
     digest_csv = {"digest_csv", ".csv", FILE_DIGEST_CSV, .whole = trace_export_digest_csv,
                   .typed = true},
     plantuml_svg = {"plantuml", ".svg", FILE_PLANTUML_SVG, .convert = plantuml_draw,
                     .from = &outputs_plantuml},
-    mermaid = {"mermaid", ".mmd", FILE_MERMAID, .draw = trace_export_mermaid_with,
-               .typed = true},
+    mermaid = {"mermaid",     ".mmd",          FILE_MERMAID, .draw = trace_export_mermaid_with,
+               .typed = true, .explains = true},
     shiviz = {"shiviz", ".log", FILE_SHIVIZ, .whole = trace_export_shiviz, .typed = true},
     chrome = {"chrome", ".json", FILE_CHROME, .whole = trace_export_chrome, .typed = true};
+
+/* With --summary, each of these takes the place of its sequence diagrams. */
+static const outputs_export
+    summary = {"summary",     ".svg",        FILE_SVG,         .draw = trace_export_pictures,
+               .paged = true, .typed = true, .explains = true, .summarizes = &outputs_svg},
+    summary_png = {"summary",        ".png",        FILE_PNG,          .convert = png_draw,
+                   .from = &summary, .paged = true, .summarizes = &png},
+    summary_plantuml = {"summary",        ".puml",
+                        FILE_PLANTUML,    .draw = trace_export_plantuml_with,
+                        .paged = true,    .typed = true,
+                        .explains = true, .summarizes = &outputs_plantuml},
+    summary_plantuml_svg = {"summary",
+                            ".puml.svg",
+                            FILE_PLANTUML_SVG,
+                            .convert = plantuml_draw_apart,
+                            .from = &summary_plantuml,
+                            .paged = true,
+                            .summarizes = &plantuml_svg},
+    summary_mermaid = {
+        "summary",     ".mmd",        FILE_MERMAID,     .draw = trace_export_mermaid_with,
+        .paged = true, .typed = true, .explains = true, .summarizes = &mermaid};
+static const outputs_export *const summaries[] = {
+    &summary, &summary_png, &summary_plantuml, &summary_plantuml_svg, &summary_mermaid, NULL};
 
 const cmd_option outputs_options[] = {
     {"svg", 0, NULL, "draw a picture of each section", .makes = &outputs_svg},
     {"png", 0, NULL, "draw the pictures, and convert them to PNG with rsvg-convert",
      .makes = &png},
+    {"summary", 0, NULL,
+     "draw the whole run in one sequence diagram; also with --png, --plantuml or --mermaid",
+     .makes = &summary},
     {"logs", 0, NULL, "draw all logs after each section in one picture",
      .makes = &outputs_logs},
     {"timeline", 0, NULL, "draw roles and commit index over time in one picture",
@@ -110,6 +140,27 @@ static bool read_theme(const char *name, trace_picture_theme *theme)
     return false;
 }
 
+static const outputs_export *summary_of(const outputs_export *is)
+{
+    for (const outputs_export *const *x = summaries; *x; x++)
+        if ((*x)->summarizes == is)
+            return *x;
+    return is;
+}
+
+/* The SVG is wanted only if no other option has chosen a format. */
+static void want_summaries(outputs *o)
+{
+    const outputs asked = *o;
+    bool has_format = false;
+    o->n = 0;
+    for (uint32_t i = 0; i < asked.n; i++)
+        has_format |= summary_of(asked.wanted[i]) != asked.wanted[i];
+    for (uint32_t i = 0; i < asked.n; i++)
+        if (asked.wanted[i] != &summary || !has_format)
+            outputs_want(o, summary_of(asked.wanted[i]));
+}
+
 bool outputs_read(outputs *o, const cmd_option *options, const cmd_args *args)
 {
     uint32_t i = 0;
@@ -126,9 +177,21 @@ bool outputs_read(outputs *o, const cmd_option *options, const cmd_args *args)
             !read_theme(args->value[i], &o->picture.theme))
             return false;
     }
+    if (place_of(o, &summary) < o->n)
+        want_summaries(o);
     if (!o->n && (o->picture.all || o->picture.medium || o->picture.theme))
         outputs_want(o, &outputs_svg);
     return true;
+}
+
+void outputs_lend_reruns(const outputs *o, trace *t, rerun_result *found)
+{
+    bool gives_reasons = false;
+    for (uint32_t i = 0; i < o->n; i++)
+        gives_reasons |= o->wanted[i]->explains;
+    if (gives_reasons && t->complete && !t->violated && *trace_or_empty(t->footer.why) &&
+        branches_find_reruns(&(branches){.original = t}, found))
+        t->reruns = &found->report;
 }
 
 /* Of what was made into something else, that is shown alone. */
@@ -349,7 +412,9 @@ static bool write_sections(const char *out, const char *name, const trace *t,
     diagrams d = {.out = out, .name = name, .is = is, .written = written};
     const trace_files files = {diagram_open, diagram_close, &d};
     ticker_start("drawing", name, NULL);
-    const bool good = is->draw(t, options, files);
+    trace_picture_options chosen = options ? *options : (trace_picture_options){0};
+    chosen.summary = is->summarizes != NULL;
+    const bool good = is->draw(t, &chosen, files);
     ticker_stop();
     const size_t n = written->n - before;
     if (good && is->paged)
@@ -373,7 +438,9 @@ bool outputs_write_with(const char *out, const char *name, const trace *t,
                         const outputs_export *is, const trace_picture_options *options,
                         files_list *written, files_error *error)
 {
-    if (is->convert)
+    if (is->convert && is->paged)
+        remove_pages_from(out, name, is, 2);
+    else if (is->convert)
         remove_old(out, name, is, NULL);
     if (is->convert)
         return true; /* its turn comes with outputs_finish() */
@@ -411,6 +478,9 @@ void outputs_remove(const char *out, const char *name, const outputs *renewed)
     for (const cmd_option *o = outputs_options; o->name; o++)
         if (!renewed || place_of(renewed, o->makes) == renewed->n)
             remove_whole(out, name, o->makes, NULL);
+    for (const outputs_export *const *x = summaries; *x; x++)
+        if (!renewed || place_of(renewed, *x) == renewed->n)
+            remove_whole(out, name, *x, NULL);
 }
 
 void outputs_remove_older(const char *out, const char *name, const char *trace_path)
@@ -418,4 +488,6 @@ void outputs_remove_older(const char *out, const char *name, const char *trace_p
     remove_whole(out, name, &outputs_metadata, trace_path);
     for (const cmd_option *o = outputs_options; o->name; o++)
         remove_whole(out, name, o->makes, trace_path);
+    for (const outputs_export *const *x = summaries; *x; x++)
+        remove_whole(out, name, *x, trace_path);
 }

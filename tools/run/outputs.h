@@ -12,6 +12,7 @@
  */
 #ifndef TOOLS_RUN_OUTPUTS_H
 #define TOOLS_RUN_OUTPUTS_H
+#include "scenarios/run/reruns/reruns.h"
 #include "tools/cmd.h"
 #include "tools/io/files.h"
 #include "traces/picture/picture.h"
@@ -27,6 +28,8 @@ typedef struct outputs_export {
     const struct outputs_export *from; /* of convert */
     bool typed; /* it looks no value up by name, so TRACE_TYPED is enough */
     bool paged; /* of draw: its files are NAME + ending, NAME.page2 + ending, … */
+    const struct outputs_export *summarizes; /* whose place it takes with --summary, or NULL */
+    bool explains;                           /* it gives the reason of a failure */
 } outputs_export;
 
 extern const cmd_option outputs_options[];         /* one for each export; ends with {0} */
@@ -46,6 +49,9 @@ typedef struct outputs { /* what the command line asks for, and the files that c
  * after it has reported a mistake. */
 bool outputs_read(outputs *o, const cmd_option *options, const cmd_args *args);
 void outputs_want(outputs *o, const outputs_export *is);
+/* The report leaves out the reasons that reruns refute, and so must a picture.  If one is
+ * wanted, this reruns a failed scenario and sets t->reruns, which then points into *found. */
+void outputs_lend_reruns(const outputs *o, trace *t, rerun_result *found);
 /* Lets other programs do their part, and prints where all is unless quiet. */
 int outputs_finish(outputs *o, const char *out, size_t traces_n, bool quiet);
 void outputs_free(outputs *o);

@@ -72,13 +72,13 @@ void markup_participant(const excerpt *s, int32_t column, sim_text *out)
     }
 }
 
-void markup_all_participants(const excerpt *s, sim_text *out)
+void markup_participants(const excerpt *s, int32_t from, int32_t to, sim_text *out)
 {
-    markup_participant(s, 0, out);
-    if (s->columns_n == 1)
+    markup_participant(s, from, out);
+    if (from == to)
         return;
     sim_text_put(out, ", ");
-    markup_participant(s, s->columns_n - 1, out);
+    markup_participant(s, to, out);
 }
 
 /* ---- logs ---- */
@@ -145,7 +145,9 @@ bool markup_export(const trace *t, markup_writer *write, const trace_picture_opt
         trace_sink sink;
         sim_text_clear(&text);
         write(s, &text);
-        good = files.open(files.self, words_number(&s->arena, excerpt_section(s)), &sink);
+        good = files.open(
+            files.self,
+            words_number(&s->arena, s->options.summary ? s->view : excerpt_section(s)), &sink);
         if (good) {
             good = sink.write(sink.self, text.at, text.len);
             good = files.close(files.self) && good;

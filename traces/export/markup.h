@@ -17,8 +17,8 @@ void markup_text(const markup *is, const char *text, const char *style, const ch
                  sim_text *out);
 /* The identifier of a column. */
 void markup_participant(const excerpt *s, int32_t column, sim_text *out);
-/* "n1, n5": the first and the last one. */
-void markup_all_participants(const excerpt *s, sim_text *out);
+/* "n1, n5", or "n1" if the two columns are the same. */
+void markup_participants(const excerpt *s, int32_t from, int32_t to, sim_text *out);
 
 enum { MARKUP_ENTRIES = 1, MARKUP_UNWRITTEN = 2, MARKUP_SNAPSHOT = 4, MARKUP_EVIDENCE = 8 };
 /* "≤3 4@1 (5@1) (6@2)*", with a line break after each `per_line` entries. Returns MARKUP_ bits.

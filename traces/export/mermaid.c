@@ -5,6 +5,7 @@
 #include "traces/export/mermaid.h"
 
 #include "traces/export/markup.h"
+#include "traces/picture/summary.h"
 
 #include <stdlib.h>
 
@@ -16,6 +17,7 @@ typedef struct size_limit {
 
 /* Mermaid draws no text of more than 50,000 characters. */
 static const size_limit of_file = {26000, 18000, "because Mermaid draws no more"};
+static const size_limit of_summary = {SIZE_MAX, SIZE_MAX, NULL}; /* it has pages instead */
 static const size_limit of_report = {4000, 8000,
                                      "to keep this report short.<br/>"
                                      "The option --mermaid draws more."};
@@ -34,6 +36,14 @@ enum {
 #define RED   "193, 18, 31"
 #define GREEN "45, 164, 78"
 #define GRAY  "140, 149, 159"
+
+/* Notes are translucent, so that their shade is their color, and a leader's bar is green. */
+static const char summary_style[] =
+    "%%{init: {\"sequence\": {\"boxMargin\": 6, \"noteMargin\": 6, \"height\": 36}, "
+    "\"themeVariables\": "
+    "{\"noteBkgColor\": \"#8C959F26\", \"noteBorderColor\": \"#8C959F66\", "
+    "\"activationBkgColor\": \"#2DA44E40\", \"activationBorderColor\": \"#2DA44E40\", "
+    "\"actorLineColor\": \"#8C959F66\"}}}%%\n";
 
 static void put_mark(sim_text *out, unsigned char c)
 {
@@ -77,19 +87,20 @@ static void put_label(writer *w, const statement *x)
     sim_text_char(w->out, '\n');
 }
 
-static void begin_note(writer *w, const char *indent, int32_t column)
+/* `x` is NULL for a note across all lifelines. */
+static void begin_note(writer *w, const char *indent, const statement *x)
 {
     begin_line(w, indent);
     sim_text_put(w->out, "note over ");
-    if (column == EVERYWHERE)
-        markup_all_participants(w->s, w->out);
+    if (x)
+        markup_participants(w->s, x->wide ? x->from : x->to, x->to, w->out);
     else
-        markup_participant(w->s, column, w->out);
+        markup_participants(w->s, 0, w->s->columns_n - 1, w->out);
     sim_text_put(w->out, " : ");
 }
 
 /* NULL: none. */
-static const char *shade_of(const statement *x)
+static const char *shade_of(const writer *w, const statement *x)
 {
     static const char *const shades[LOOK_COUNT] = {[LOOK_TROUBLE] = RED ", 0.45",
                                                    [LOOK_PASSED] = GREEN ", 0.2",
@@ -100,18 +111,23 @@ static const char *shade_of(const statement *x)
                                                    [LOOK_LEARNER] = GRAY ", 0.4"};
     if (x->pale)
         return NULL;
-    return x->kind == STATEMENT_LINKS ? GRAY ", 0.4" : shades[x->look];
+    if (w->s->options.summary && x->look == LOOK_TROUBLE) /* its text stands on the shade */
+        return RED ", 0.2";
+    if (x->kind == STATEMENT_HEADING)
+        return "11, 92, 173, 0.2";
+    return x->kind == STATEMENT_LINKS && !w->s->options.summary ? GRAY ", 0.4"
+                                                                : shades[x->look];
 }
 
 static void put_note(writer *w, const statement *x)
 {
-    const char *shade = shade_of(x);
+    const char *shade = shade_of(w, x);
     if (shade) {
         begin_line(w, "rect rgba(");
         sim_text_put(w->out, shade);
         sim_text_put(w->out, ")\n");
     }
-    begin_note(w, shade ? "  " : "", x->kind == STATEMENT_NOTE ? x->to : EVERYWHERE);
+    begin_note(w, shade ? "  " : "", x->kind == STATEMENT_NOTE ? x : NULL);
     sim_text_put(w->out, x->kind == STATEMENT_SILENCE ? "… " : "");
     if (x->kind == STATEMENT_SILENCE) {
         sim_text_put(w->out, x->text);
@@ -123,17 +139,26 @@ static void put_note(writer *w, const statement *x)
         begin_line(w, "end\n");
 }
 
-/* Notes cannot stand side by side, so all logs share one. */
+/* Notes cannot stand side by side, so all logs share one.  In a summary, equal logs share a
+ * line. */
 static void put_logs(writer *w, const statement *x)
 {
     if (!statement_has_entries(w->s, x))
         return;
-    begin_note(w, "", EVERYWHERE);
+    begin_note(w, "", NULL);
+    sim_set listed = 0; /* columns, from 1 */
     for (int32_t i = 0; i < w->s->columns_n; i++) {
+        if (sim_has(listed, (sim_id)(i + 1)))
+            continue;
+        const char *names = statements_column_name(w->s, i);
+        for (int32_t k = i + 1; w->s->options.summary && k < w->s->columns_n; k++) {
+            if (!summary_logs_are_equal(&x->logs[i], &x->logs[k]))
+                continue;
+            listed |= sim_one((sim_id)(k + 1));
+            names = words_join(&w->s->arena, names, " ", statements_column_name(w->s, k), NULL);
+        }
         sim_text_put(w->out, i ? "<br/>" : "");
-        markup_text(&mermaid,
-                    words_join(&w->s->arena, statements_column_name(w->s, i), ": ", NULL), "",
-                    "", w->out);
+        markup_text(&mermaid, words_join(&w->s->arena, names, ": ", NULL), "", "", w->out);
         w->legend |=
             markup_log(&mermaid, w->s, &x->logs[i], w->s->columns_n < 3 ? 4 : 8, w->out);
     }
@@ -160,7 +185,7 @@ static void set_frame(writer *w, const char *frame, bool is_announced)
     w->frame = frame;
     if (!frame || is_announced)
         return;
-    begin_note(w, "", EVERYWHERE);
+    begin_note(w, "", NULL);
     sim_text_put(w->out, "still cut  ");
     markup_text(&mermaid, frame, "", "", w->out);
     sim_text_char(w->out, '\n');
@@ -168,7 +193,9 @@ static void set_frame(writer *w, const char *frame, bool is_announced)
 
 static void put_statement(writer *w, const statement *x)
 {
-    set_frame(w, x->frame, x > w->all.at && x[-1].kind == STATEMENT_LINKS);
+    /* A frame is only as wide as what it holds, so it begins with the note of its cut. */
+    const bool announces = x->kind == STATEMENT_LINKS && x + 1 < w->all.at + w->all.n;
+    set_frame(w, announces ? x[1].frame : x->frame, announces);
     if (x->kind == STATEMENT_ARROW) {
         put_arrow(w, x);
     } else if (x->kind == STATEMENT_LOGS) {
@@ -180,6 +207,10 @@ static void put_statement(writer *w, const statement *x)
     } else if (x->kind == STATEMENT_LOOP_END) {
         w->in_loop = false;
         begin_line(w, "end\n");
+    } else if (x->kind == STATEMENT_LEADS || x->kind == STATEMENT_LEADS_END) {
+        begin_line(w, x->kind == STATEMENT_LEADS ? "activate " : "deactivate ");
+        markup_participant(w->s, x->to, w->out);
+        sim_text_char(w->out, '\n');
     } else {
         put_note(w, x);
     }
@@ -235,7 +266,7 @@ static void put_middle(writer *w, size_t first, size_t end)
             continue;
         }
         if (left_out) {
-            begin_note(w, "", EVERYWHERE);
+            begin_note(w, "", NULL);
             if (explained)
                 sim_text_format(w->out, "… %zu more left out …\n", left_out);
             else
@@ -289,7 +320,7 @@ static void put_legend(writer *w)
         if (!parts[i])
             continue;
         if (!n) {
-            begin_note(w, "", EVERYWHERE);
+            begin_note(w, "", NULL);
             sim_text_put(w->out, "Legend:");
         }
         sim_text_put(w->out, w->s->columns_n < 4 || n % 2 == 0 ? "<br/>" : " · ");
@@ -314,11 +345,14 @@ static void write_section(excerpt *s, const size_limit *limit, sim_text *out)
         markup_participant(s, i, out);
         sim_text_put(out, " as ");
         markup_text(&mermaid, statements_column_name(s, i), "", "", out);
-        sim_text_put(out, "<br/>");
-        sim_text_put(out, statements_role(s, &w.all.at[0].logs[i]));
-        sim_text_put(out, "<br/>at the start\n"); /* the box is repeated at the bottom */
+        if (!s->options.summary) /* the box is repeated at the bottom */
+            sim_text_format(out, "<br/>%s<br/>at the start",
+                            statements_role(s, &w.all.at[0].logs[i]));
+        sim_text_char(out, '\n');
     }
-    begin_note(&w, "", EVERYWHERE); /* a title would be cut off */
+    /* It comes late, because the first lines identify the file as ours. */
+    sim_text_put(out, s->options.summary ? summary_style : "");
+    begin_note(&w, "", NULL); /* a title would be cut off */
     markup_text(&mermaid, statements_title(s, columns), "", "", out);
     sim_text_char(out, '\n');
     put_statements(&w, start);
@@ -328,7 +362,7 @@ static void write_section(excerpt *s, const size_limit *limit, sim_text *out)
 
 static void write_for_file(excerpt *s, sim_text *out)
 {
-    write_section(s, &of_file, out);
+    write_section(s, s->options.summary ? &of_summary : &of_file, out);
 }
 
 static void write_for_report(excerpt *s, sim_text *out)

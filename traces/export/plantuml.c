@@ -1,6 +1,7 @@
 /* plantuml.c - writes the statements of a diagram as PlantUML, in the syntax that
  * version 1.2020.2 and current versions share. */
 #include "traces/export/markup.h"
+#include "traces/picture/summary.h"
 
 #include <stdlib.h>
 
@@ -71,32 +72,30 @@ static const char *role_fill(const node_state *n)
 /* Every page repeats the participants, so with several pages the roles stand with the logs. */
 static void put_participants(writer *w)
 {
+    const bool has_roles = !w->all.has_pages && !w->s->options.summary;
     for (int32_t i = 0; i < w->s->columns_n; i++) {
         const node_state *n = &w->all.at[0].logs[i];
         sim_text_put(w->out, "participant \"");
         markup_text(&plantuml, statements_column_name(w->s, i), "<b>", "\"", w->out);
-        if (!w->all.has_pages) {
+        if (has_roles) {
             sim_text_put(w->out, "\\n");
             sim_text_put(w->out, statements_role(w->s, n));
         }
         sim_text_put(w->out, "\" as ");
         markup_participant(w->s, i, w->out);
         sim_text_char(w->out, ' ');
-        sim_text_put(w->out, w->all.has_pages ? "#FFFFFF" : role_fill(n));
+        sim_text_put(w->out, has_roles ? role_fill(n) : "#FFFFFF");
         sim_text_char(w->out, '\n');
     }
 }
 
-static void begin_note(writer *w, bool beside, const char *shape, int32_t column,
+static void begin_note(writer *w, bool beside, const char *shape, int32_t from, int32_t to,
                        const char *fill)
 {
     sim_text_put(w->out, beside ? "$beside " : "");
     sim_text_put(w->out, shape);
     sim_text_put(w->out, " over ");
-    if (column == EVERYWHERE)
-        markup_all_participants(w->s, w->out);
-    else
-        markup_participant(w->s, column, w->out);
+    markup_participants(w->s, from, to, w->out);
     sim_text_char(w->out, ' ');
     sim_text_put(w->out, fill);
     sim_text_put(w->out, " : ");
@@ -104,16 +103,20 @@ static void begin_note(writer *w, bool beside, const char *shape, int32_t column
 
 static void put_logs(writer *w, const statement *x)
 {
-    const bool with_roles =
-        w->all.has_pages && (x == w->all.at || x[-1].kind == STATEMENT_PAGE);
+    const bool with_roles = w->all.has_pages && !w->s->options.summary &&
+                            (x == w->all.at || x[-1].kind == STATEMENT_PAGE);
     for (int32_t i = 0; with_roles && i < w->s->columns_n; i++) {
-        begin_note(w, i > 0, "hnote", i, role_fill(&x->logs[i]));
+        begin_note(w, i > 0, "hnote", i, i, role_fill(&x->logs[i]));
         sim_text_put(w->out, statements_role(w->s, &x->logs[i]));
         sim_text_char(w->out, '\n');
     }
-    for (int32_t i = 0; statement_has_entries(w->s, x) && i < w->s->columns_n; i++) {
-        begin_note(w, i > 0, "rnote", i, "#FFFFFF");
-        w->legend |= markup_log(&plantuml, w->s, &x->logs[i], 4, w->out);
+    for (int32_t i = 0, end; statement_has_entries(w->s, x) && i < w->s->columns_n; i = end) {
+        end = i + 1; /* in a summary, neighbors with the same log share a note */
+        while (w->s->options.summary && end < w->s->columns_n &&
+               summary_logs_are_equal(&x->logs[i], &x->logs[end]))
+            end++;
+        begin_note(w, i > 0, "rnote", i, end - 1, "#FFFFFF");
+        w->legend |= markup_log(&plantuml, w->s, &x->logs[i], 4 * (end - i), w->out);
         sim_text_char(w->out, '\n');
     }
 }
@@ -130,6 +133,14 @@ static void put_arrow(writer *w, const statement *x)
     put_label(w, x, x->lost ? "<color:" RED ">" : "", "");
 }
 
+static void put_hidden_arrow(writer *w)
+{
+    markup_participant(w->s, 0, w->out);
+    sim_text_put(w->out, " -[hidden]> ");
+    markup_participant(w->s, w->s->columns_n - 1, w->out);
+    sim_text_char(w->out, '\n');
+}
+
 static void put_band(writer *w, const statement *x)
 {
     static const char *const band_fills[] = {
@@ -138,7 +149,7 @@ static void put_band(writer *w, const statement *x)
         [MOMENT_CLIENTS] = "#DDF4F5"};
     const bool has_heading = look_is_strong(x->look);
     begin_note(w, false, x->band == MOMENT_NOTE || x->band == MOMENT_PASSED ? "note" : "rnote",
-               EVERYWHERE, band_fills[x->band]);
+               0, w->s->columns_n - 1, band_fills[x->band]);
     sim_text_put(w->out, !has_heading              ? ""
                          : x->look == LOOK_TROUBLE ? "<b><color:" RED ">"
                                                    : "<b>");
@@ -153,9 +164,25 @@ static void put_statement(writer *w, const statement *x)
         put_arrow(w, x);
         break;
     case STATEMENT_NOTE:
-        begin_note(w, x->beside, x->role ? "hnote" : "rnote", x->to,
-                   x->pale ? "#FFFFFF" : fills[x->look]);
+        begin_note(w, x->beside, x->role ? "hnote" : "rnote", x->wide ? x->from : x->to, x->to,
+                   x->pale          ? "#FFFFFF"
+                   : fills[x->look] ? fills[x->look]
+                                    : fills[LOOK_PLAIN]);
         put_label(w, x, "", "");
+        break;
+    case STATEMENT_HEADING:
+        sim_text_put(out, "== ");
+        put_label(w, x, "", "");
+        sim_text_put(out, " ==");
+        break;
+    case STATEMENT_LEADS:
+    case STATEMENT_LEADS_END:
+        /* A bar begins and ends at the latest arrow, however many notes follow that. */
+        if (x[-1].kind != STATEMENT_ARROW && x[-1].kind < STATEMENT_LEADS)
+            put_hidden_arrow(w);
+        sim_text_put(out, x->kind == STATEMENT_LEADS ? "activate " : "deactivate ");
+        markup_participant(w->s, x->to, out);
+        sim_text_put(out, x->kind == STATEMENT_LEADS ? " #8FDBA3" : "");
         break;
     case STATEMENT_BAND:
         put_band(w, x);
@@ -166,6 +193,12 @@ static void put_statement(writer *w, const statement *x)
         sim_text_put(out, " ...");
         break;
     case STATEMENT_LINKS:
+        if (w->s->options.summary) { /* there the dividers are the headings */
+            begin_note(w, false, "rnote", 0, w->s->columns_n - 1,
+                       fills[x->look == LOOK_TROUBLE ? LOOK_TROUBLE : LOOK_COMMIT]);
+            put_label(w, x, "", "");
+            break;
+        }
         sim_text_put(out, "== ");
         put_label(w, x, x->look == LOOK_TROUBLE ? "<color:" RED ">" : "<color:#1A7F37>", "");
         sim_text_put(out, " ==");
@@ -196,7 +229,10 @@ static void put_statements(writer *w)
         if (x->frame && x->frame != frame) {
             sim_text_put(w->out, "group #FFF8F8 cut [");
             markup_text(&plantuml, x->frame, "", "[]", w->out);
-            sim_text_put(w->out, "]\n");
+            sim_text_put(w->out, "]\n  ");
+            /* A frame is only as wide as what it holds, and one that ended among the lifelines
+             * would look like a side of the cut. */
+            put_hidden_arrow(w);
         }
         frame = x->frame;
         in_loop &= x->kind != STATEMENT_LOOP_END;

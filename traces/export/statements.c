@@ -5,6 +5,7 @@
 #include "traces/export/mermaid.h"
 #include "traces/picture/entries.h"
 #include "traces/picture/sheet.h"
+#include "traces/picture/summary.h"
 
 #include <assert.h>
 #include <stdlib.h>
@@ -12,6 +13,7 @@
 enum {
     NOTE_COLUMNS = 26, /* for pieces that share a line; one piece may have a few more */
     ARROW_COLUMNS = 44,
+    SUMMARY_LANE_COLUMNS = 22,
     ROUND_MAX = 40, /* statements; a loop with more is only named */
 };
 
@@ -79,8 +81,9 @@ static void put_pieces(builder *b, const pieces *p, bool named, size_t columns)
         while (len && p->at[i].text[len - 1] == ' ')
             len--;
         const size_t width = sim_text_columns(p->at[i].text, len);
-        const bool joins = (i == 1 && named) || p->at[0].look == LOOK_PLAIN,
-                   fits = joins || used + 2 + width <= columns;
+        const bool has_comma = b->text.len && b->text.at[b->text.len - 1] == ',';
+        const bool joins = !has_comma && ((i == 1 && named) || p->at[0].look == LOOK_PLAIN),
+                   fits = joins || (!has_comma && used + 2 + width <= columns);
         sim_text_put(&b->text, !i || !len ? "" : joins ? " " : fits ? ", " : "\n");
         sim_text_add(&b->text, p->at[i].text, len);
         used = (i && fits ? used + 2 : 0) + width;
@@ -115,7 +118,9 @@ const char *statements_title(excerpt *s, size_t columns)
     const char *section = excerpt_title(s), *library = trace_library(s->t);
     sim_text text = {0};
     sim_text_put(&text, *h->title ? words_join(a, h->title, NULL) : "A run");
-    if (*section && strcmp(section, h->title) != 0)
+    if (s->options.summary && s->moments.n < s->summary.n)
+        sim_text_put(&text, words_join(a, "\npage ", words_number(a, s->view), NULL));
+    if (!s->options.summary && *section && strcmp(section, h->title) != 0)
         sim_text_put(&text, words_join(a, "\n", section, NULL));
     if (*library)
         sim_text_put(&text, words_join(a, "\n", library, NULL));
@@ -305,6 +310,28 @@ static void add_note(builder *b, const moment *m, size_t row_start)
 
 /* ---- bands ---- */
 
+static int32_t count_lines(builder *b, const char *text)
+{
+    int32_t lines = 1;
+    for (text = wrapped(&b->s->arena, text, b->limits.band_columns); *text; text++)
+        lines += *text == '\n';
+    return lines;
+}
+
+/* The whole sentences that fit the paragraph's lines, or else the beginning of the first. */
+static const char *few_lines(builder *b, const paragraph *p)
+{
+    sim_arena *a = &b->s->arena;
+    const char *text;
+    int32_t room = (int32_t)b->limits.band_columns * 7 * PX; /* more than a line can hold */
+    do {
+        text = words_cut(a, words_sentences(a, p->text, p->lines_max, room, 10),
+                         room * p->lines_max, 10, false);
+        room -= 6 * PX;
+    } while (count_lines(b, text) > p->lines_max && room > 0);
+    return text;
+}
+
 static void add_band(builder *b, const moment *m)
 {
     const bool is_list = m->kind == MOMENT_PASSED || m->kind == MOMENT_SETTING;
@@ -318,7 +345,8 @@ static void add_band(builder *b, const moment *m)
         used = shares_line ? used + 3 + columns : columns;
         if (p->number && *p->number != '!')
             sim_text_put(&b->text, fact_signs[*p->number - '0']);
-        sim_text_put(&b->text, is_list || m->kind == MOMENT_REASONS
+        sim_text_put(&b->text, p->lines_max ? few_lines(b, p)
+                               : is_list || m->kind == MOMENT_REASONS
                                    ? p->text
                                    : words_join(&b->s->arena, p->text, NULL));
     }
@@ -458,12 +486,13 @@ static int32_t height_of(const statements *all, size_t first, size_t end)
     int32_t sum = 0, row = 0;
     for (size_t i = first; i < end; i++) {
         const statement *x = &all->at[i];
-        int32_t height = x->kind == STATEMENT_ARROW && x->from != x->to ? 31
-                         : x->kind == STATEMENT_NOTE                    ? 40
-                                                                        : 48;
+        int32_t height = x->kind >= STATEMENT_LEADS                       ? 20
+                         : x->kind == STATEMENT_ARROW && x->from != x->to ? 31
+                         : x->kind == STATEMENT_NOTE                      ? 40
+                                                                          : 48;
         for (const char *at = x->text; (at = strchr(at, '\n')); at++)
             height += 17;
-        height += x->frame && (!i || x[-1].frame != x->frame) ? 50 : 0;
+        height += x->frame && (!i || x[-1].frame != x->frame) ? 68 : 0;
         sum += x->beside ? length_max(height - row, 0) : height;
         row = x->beside ? length_max(row, height) : height;
     }
@@ -545,11 +574,9 @@ static size_t add_step(builder *b, size_t first)
     return end;
 }
 
-void statements_make(excerpt *s, statement_limits limits, statements *out)
+static void add_section(builder *b)
 {
-    *out = (statements){.at = out->at, .capacity = out->capacity};
-    builder *b = sim_alloc(sizeof *b);
-    *b = (builder){.s = s, .limits = limits, .out = out};
+    excerpt *s = b->s;
     add_logs(b, s->start);
     if (s->names_at_start)
         add_remark(b, s->names_at_start);
@@ -561,6 +588,137 @@ void statements_make(excerpt *s, statement_limits limits, statements *out)
     const char *variants = variants_words(s, b->now);
     if (variants)
         add_remark(b, variants);
+}
+
+/* ---- a summary ---- */
+
+/* The outermost column of these nodes on this side of a column, or that column itself. */
+static int32_t farthest(const excerpt *s, int32_t column, int32_t side, sim_set nodes)
+{
+    int32_t found = column;
+    for (int32_t i = column + side; i >= 0 && i < s->columns_n; i += side)
+        found = s->columns[i].nodes & nodes ? i : found;
+    return found;
+}
+
+/* An arrow cannot have several heads.  One to the farthest peer carries the sentence, which
+ * names them all, and a second one shows those on the other side.  False: no peer is shown. */
+static bool add_summary_arrows(builder *b, const summary_row *row)
+{
+    const int32_t hub = b->s->column_of[row->arrows.hub];
+    if (hub < 0)
+        return false;
+    int32_t ends[2] = {farthest(b->s, hub, 1, row->arrows.peers),
+                       farthest(b->s, hub, -1, row->arrows.peers)};
+    const int longer = hub - ends[1] > ends[0] - hub;
+    for (int i = 0; i < 2 && ends[longer ^ i] != hub; i++) {
+        const int32_t end = ends[longer ^ i];
+        sim_set beyond = 0;
+        for (int32_t k = length_min(hub, end); k <= length_max(hub, end); k++)
+            beyond |= b->s->columns[k].nodes & row->arrows.peers;
+        if (i)
+            sim_text_put(&b->text, trace_servers_words(&b->s->arena, b->s->t, beyond));
+        add(b,
+            (statement){.kind = STATEMENT_ARROW,
+                        .look = row->look == LOOK_LEADER  ? LOOK_VOTE
+                                : row->look == LOOK_PLAIN ? LOOK_IGNORED
+                                                          : row->look,
+                        .from = row->arrows.inward ? end : hub,
+                        .to = row->arrows.inward ? hub : end,
+                        .reply = row->look != LOOK_APPEND && row->look != LOOK_SNAPSHOT,
+                        .lost = row->arrows.lost},
+            (size_t)length_min(SUMMARY_LANE_COLUMNS * abs(end - hub) + 8,
+                               (int32_t)b->limits.band_columns));
+    }
+    return ends[longer] != hub;
+}
+
+static void add_summary_note(builder *b, const summary_row *row)
+{
+    const sim_set nodes = row->sign.kind ? row->sign.nodes : row->nodes;
+    const int32_t from = farthest(b->s, b->s->columns_n, -1, nodes);
+    const int32_t to = farthest(b->s, -1, 1, nodes);
+    statement x = {
+        .kind = STATEMENT_NOTE, .look = row->look, .from = from, .to = to, .wide = from < to};
+    x.role = look_is_box(row->look) && !x.wide;
+    if (row->kind != ROW_EPISODE || to < 0) {
+        x.kind = row->kind == ROW_HEADING ? STATEMENT_HEADING
+                 : row->kind == ROW_LINKS ? STATEMENT_LINKS
+                                          : STATEMENT_BAND;
+        x.band = row->kind == ROW_FAILURE   ? MOMENT_FAILURE
+                 : row->look == LOOK_SCRIPT ? MOMENT_NOTE
+                                            : MOMENT_SETTING;
+    }
+    const size_t columns =
+        (size_t)(x.wide ? SUMMARY_LANE_COLUMNS * (to - from) + 6 : NOTE_COLUMNS + 2);
+    add(b, x,
+        x.kind == STATEMENT_NOTE && columns < b->limits.band_columns ? columns
+                                                                     : b->limits.band_columns);
+}
+
+static bool is_leader(const node_state *n)
+{
+    return n->role_id == SIM_LEADER && !n->down;
+}
+
+/* NULL: all bars end. */
+static void add_leaders(builder *b, const node_state *after)
+{
+    for (int32_t i = 0; i < b->s->columns_n; i++) {
+        const bool leads = after && is_leader(&after[i]);
+        if (leads != is_leader(&b->now[i]))
+            add(b, (statement){.kind = leads ? STATEMENT_LEADS : STATEMENT_LEADS_END, .to = i},
+                1);
+        b->now[i] = after ? after[i] : (node_state){0};
+    }
+}
+
+static void put_summary_row(builder *b, const summary_row *row)
+{
+    const paragraph harm = {.text = row->words.at[1].text, .lines_max = row->lines_max};
+    begin_line(b);
+    sim_text_put(&b->text, row->lines_max ? words_join(&b->s->arena, row->words.at[0].text,
+                                                       "\n", few_lines(b, &harm), NULL)
+                                          : summary_sentence(b->s, row));
+}
+
+static void add_summary(builder *b)
+{
+    excerpt *s = b->s;
+    add(b, (statement){.kind = STATEMENT_LOGS, .logs = s->summary_start}, 1);
+    add_leaders(b, s->summary_start);
+    b->frame = frame_of(b, s->cuts);
+    for (size_t i = 0; i < s->moments.n; i++) {
+        const moment *m = s->moments.at[i];
+        const summary_row *row = m->summary;
+        const size_t start = b->out->n;
+        b->frame = row->kind == ROW_LINKS ? NULL : b->frame;
+        if (row->kind == ROW_LOGS)
+            add(b, (statement){.kind = STATEMENT_LOGS, .logs = row->after}, 1);
+        else
+            put_summary_row(b, row);
+        if (row->kind == ROW_FAILURE && i + 1 < s->moments.n &&
+            s->moments.at[i + 1]->summary->kind == ROW_FAILURE)
+            continue; /* they share a note */
+        if (row->kind != ROW_LOGS && !add_summary_arrows(b, row))
+            add_summary_note(b, row);
+        b->out->at[start].logs_before = b->limits.page_px ? copy_logs(b) : NULL;
+        b->frame = row->kind == ROW_LINKS ? frame_of(b, m->cuts) : b->frame;
+        add_leaders(b, row->after);
+    }
+    b->frame = NULL;
+    add_leaders(b, NULL);
+}
+
+void statements_make(excerpt *s, statement_limits limits, statements *out)
+{
+    *out = (statements){.at = out->at, .capacity = out->capacity};
+    builder *b = sim_alloc(sizeof *b);
+    *b = (builder){.s = s, .limits = limits, .out = out};
+    if (s->options.summary)
+        add_summary(b);
+    else
+        add_section(b);
     if (limits.page_px)
         add_pages(b);
     sim_text_free(&b->text);

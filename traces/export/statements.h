@@ -18,6 +18,10 @@ typedef enum statement_kind {
     STATEMENT_LOOP_END,
     STATEMENT_LOGS,
     STATEMENT_PAGE, /* a new one begins */
+    /* Only in a summary. */
+    STATEMENT_HEADING,
+    STATEMENT_LEADS, /* the bar of a leader begins on the lifeline `to` */
+    STATEMENT_LEADS_END,
 } statement_kind;
 
 typedef struct statement {
@@ -26,7 +30,8 @@ typedef struct statement {
     const char *frame; /* the cut links, if it stands in their frame; else NULL */
     look look;
     bool pale;
-    int32_t from, to;       /* columns; a note has only `to` */
+    int32_t from, to;       /* columns; a note has only `to`, unless it is wide */
+    bool wide;              /* a note that spans the columns `from` to `to` */
     bool reply, lost;       /* of an arrow */
     bool role;              /* a note that tells of a new role */
     bool fault;             /* a crash, a pause, a cut or the like, or a violation's fact */

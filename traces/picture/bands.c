@@ -14,12 +14,17 @@ static int32_t full_width(const layout *l)
     return l->width - EDGE - l->margin;
 }
 
-static void add_paragraph(layout *l, moment *m, look as, const char *number, const char *text)
+static void add_paragraph(layout *l, moment *m, const paragraph *from)
 {
     sim_arena *a = &l->s->arena;
+    const look as = from->look;
+    const char *number = from->number, *text = from->text;
     const int32_t room = full_width(l) - 2 * BAND_PADDING - (number ? 14 * PX : 0);
     const int32_t size = piece_size(&(piece){.look = as}, l->small);
-    const int32_t lines_max = m->kind == MOMENT_REASONS || m->kind == MOMENT_FAILURE ? 14 : 5;
+    const int32_t usual = m->kind == MOMENT_REASONS || m->kind == MOMENT_FAILURE ? 14 : 5;
+    const int32_t lines_max = from->lines_max ? from->lines_max : usual;
+    if (from->lines_max)
+        text = words_sentences(a, text, lines_max, room, size);
     for (int32_t i = 1; i <= lines_max && *(text += strspn(text, " \n")); i++) {
         pieces p = {0};
         if (number)
@@ -70,7 +75,7 @@ int32_t band_place(layout *l, moment *m)
     if (is_list(m))
         add_list(l, m);
     for (const paragraph *p = m->text; p && !is_list(m); p = p->next)
-        add_paragraph(l, m, p->look, p->number, p->text);
+        add_paragraph(l, m, p);
     const int32_t signs = m->fold.has_links ? partition_after(l, NULL, m, 0) : 0;
     return count_lines(m) + (signs + LINE - 1) / LINE;
 }

@@ -32,6 +32,15 @@ const server_cuts *trace_cuts_of(sim_arena *a, const trace_model *model)
     return cuts;
 }
 
+sim_set trace_cuts_outside(const trace *t, const server_cuts *cuts)
+{
+    const sim_set all = sim_first_nodes(t->header.nodes_n);
+    sim_set largest = 0;
+    for (sim_id id = 0; (id = sim_next(all, id));)
+        largest = sim_count(cuts[id].group) > sim_count(largest) ? cuts[id].group : largest;
+    return all & ~largest;
+}
+
 static bool is_numbered(const char *name)
 {
     return *name && strchr("0123456789", name[strlen(name) - 1]);

@@ -10,6 +10,8 @@ typedef struct server_cuts {
 
 /* An array by server id, in the arena. NULL if no link is cut. */
 const server_cuts *trace_cuts_of(sim_arena *a, const trace_model *model);
+/* The servers outside the largest group; of equal groups, the first counts as the largest. */
+sim_set trace_cuts_outside(const trace *t, const server_cuts *cuts);
 /* "n1 n2 | n3", "n1 → n2 n3, n4 ↔ n5". The cuts must not be NULL. */
 const char *trace_cuts_words(sim_arena *a, const trace *t, const server_cuts *cuts);
 /* "n2 n3 → n1, n4 ↔ n5". to[id - 1] has the receivers of that sender. */

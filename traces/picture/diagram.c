@@ -4,6 +4,7 @@
 
 #include "traces/model/typed_fields.h"
 #include "traces/picture/band_text.h"
+#include "traces/picture/summary.h"
 
 #include <stdlib.h>
 
@@ -170,6 +171,8 @@ static void add_texts(excerpt *s, const moment_list *list)
 
 bool diagram_next(excerpt *s)
 {
+    if (s->options.summary)
+        return summary_next(s);
     if (!excerpt_next(s))
         return false;
     excerpt_fold(s);

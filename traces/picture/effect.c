@@ -2,6 +2,7 @@
  *
  * An effect keeps the event itself; words are made when they are placed, so that what is told
  * at once can be joined before. */
+#include "traces/model/elections.h"
 #include "traces/model/origin.h"
 #include "traces/picture/entries.h"
 #include "traces/text/race_sentence.h"
@@ -89,7 +90,9 @@ static const char *role_words(sim_role role)
 void effect_role(sim_arena *a, const node_state *n, pieces *out)
 {
     pieces_add(out, n->down ? LOOK_FOLLOWER : look_of_role(n->role_id),
-               n->down ? "down" : role_words(n->role_id));
+               n->down           ? "down"
+               : node_is_gone(n) ? "removed"
+                                 : role_words(n->role_id));
     pieces_add(out, LOOK_STRONG, term_words(a, n->term, n->term_unknown));
 }
 
@@ -193,6 +196,16 @@ static void say_recovery(sim_arena *a, const trace_event *e, pieces *out)
                    words_join(a, "forcing config ", trace_or_empty(e->delta->config_text), NULL));
 }
 
+static void say_removal(excerpt *s, const effect *x, pieces *out)
+{
+    const sim_set removed = trace_commits_removed(&s->commits, x->last->seq) &
+                            ~trace_commits_removed(&s->commits, x->e->seq - 1);
+    if (removed)
+        pieces_add(out, LOOK_STRONG,
+                   words_join(&s->arena, "(", trace_servers_words(&s->arena, s->t, removed),
+                              sim_count(removed) > 1 ? " are removed)" : " is removed)", NULL));
+}
+
 static void say_commit(excerpt *s, const effect *x, pieces *out)
 {
     sim_arena *a = &s->arena;
@@ -206,6 +219,7 @@ static void say_commit(excerpt *s, const effect *x, pieces *out)
     else
         pieces_add(out, LOOK_COMMIT, words_join(a, "commits ", words_range(a, from, to), NULL));
     say_quorum(s, x->last, "quorum ", out);
+    say_removal(s, x, out);
 }
 
 static void say_role(excerpt *s, const effect *x, pieces *out)
@@ -215,14 +229,14 @@ static void say_role(excerpt *s, const effect *x, pieces *out)
     pieces_add(out, look_of_role(role), role_words(role));
     pieces_add(out, LOOK_STRONG,
                term_words(a, x->term, x->e->unknown & ~x->e->delta->changed & SIM_STATE_TERM));
-    const char *why = x->again ? x->again : x->e->as->role.why;
+    const char *why = x->again ? x->again : trace_role_reason(s->t, x->e);
     if (!say_quorum(s, x->e, "elected by ", out) && *why)
         pieces_add(out, LOOK_DIM, why_words(why));
 }
 
-enum { REMOVED_SHOWN = 6 };
+enum { REMOVED_SHOWN = 3 };
 
-/* The entries that went, as boxes with their terms. */
+/* The entries that went, as boxes. */
 static void say_removed(excerpt *s, const effect *x, pieces *out)
 {
     sim_arena *a = &s->arena;
@@ -247,9 +261,10 @@ static void say_removed(excerpt *s, const effect *x, pieces *out)
         return;
     }
     for (uint32_t i = 0; i < n && i < REMOVED_SHOWN; i++) {
-        const uint64_t term = gone[n - 1 - i]->at.term;
-        pieces_add(out, LOOK_ENTRY, words_number(a, term));
-        out->at[out->n - 1].term = term;
+        const log_link *entry = gone[n - 1 - i];
+        pieces_add(out, LOOK_ENTRY,
+                   entry_name(s, (named_entry){entry->at, entry->kind_and_text}));
+        out->at[out->n - 1].term = entry->at.term;
     }
     pieces_add(out, LOOK_TROUBLE,
                count > REMOVED_SHOWN
@@ -324,14 +339,14 @@ static void say_response(excerpt *s, const moment *m, const effect *x, pieces *o
     }
 }
 
-/* Old and new members in joint consensus are two lines. */
-static void say_members(sim_arena *a, const effect *x, pieces *out)
+void members_words(sim_arena *a, const char *members, pieces *out)
 {
-    const char *members = x->e->as->config.text, *bar = strchr(members, '|');
-    pieces_add(out, LOOK_PLAIN, "members");
+    const char *bar = strstr(members, " | ");
+    pieces_add(out, LOOK_PLAIN, bar ? "joint members" : "members");
     if (bar) {
-        pieces_add(out, LOOK_STRONG, sim_arena_text(a, members, (size_t)(bar + 1 - members)));
-        members = bar + 1 + strspn(bar + 1, " ");
+        const char *old = sim_arena_text(a, members, (size_t)(bar - members));
+        pieces_add(out, LOOK_STRONG, words_join(a, "old ", old, ",", NULL));
+        members = words_join(a, "new ", bar + strlen(" | "), NULL);
     }
     pieces_add(out, LOOK_STRONG, *members ? members : "nobody");
 }
@@ -418,7 +433,8 @@ void effect_words(excerpt *s, const moment *m, const effect *x, pieces *out)
         say_response(s, m, x, out);
         break;
     case SIM_EVENT_CONFIG:
-        say_members(a, x, out);
+        members_words(a, e->as->config.text, out);
+        say_removal(s, x, out);
         break;
     case SIM_EVENT_SNAPSHOT:
         pieces_add(

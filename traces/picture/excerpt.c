@@ -64,7 +64,7 @@ void moments_add(moment_list *list, moment *m)
 void moment_add_text(excerpt *s, moment *m, look as, const char *number, const char *text)
 {
     paragraph *p = sim_arena_take(&s->arena, sizeof *p);
-    *p = (paragraph){NULL, as, number, text};
+    *p = (paragraph){.look = as, .number = number, .text = text};
     *(m->text ? &m->text_last->next : &m->text) = p;
     m->text_last = p;
 }
@@ -119,7 +119,7 @@ static void take_node(excerpt *s, sim_id node, const trace_event *e)
     now->role_id = n->role_id;
     now->vote = n->vote;
     now->term = n->term;
-    now->commit = n->commit;
+    now->commit = trace_commits_index(&s->commits, s->model, node);
     now->snapshot = n->snapshot;
     now->down = n->crashed;
     now->paused = n->paused;
@@ -140,6 +140,15 @@ static void take_node(excerpt *s, sim_id node, const trace_event *e)
         now->log = log_now(s, node - 1U, n->last.index);
     if (e->kind == SIM_EVENT_CONFIG)
         now->config_index = e->as->config.index;
+}
+
+static void take_removals(excerpt *s, const trace_event *e, bool shown)
+{
+    const sim_set removed = trace_commits_removed(&s->commits, e->seq);
+    for (sim_id id = 0; (id = sim_next(sim_first_nodes(s->t->header.nodes_n), id));) {
+        s->now[id].removed = sim_has(removed, id);
+        s->end[id].removed = shown ? s->now[id].removed : s->end[id].removed;
+    }
 }
 
 void excerpt_catch_up(const excerpt *s, node_state *columns, uint64_t seq, size_t *cursor)
@@ -261,22 +270,35 @@ static moment *say_reason(excerpt *s, moment *band, const trace_event *e, const 
     return band;
 }
 
+const char *trace_picture_reasons(const trace *t, const trace_dependencies *d,
+                                  trace_waiting *out)
+{
+    if (!d->end || t->imported || !trace_why_run_fails(t, out))
+        *out = d->waiting; /* such as that of a planted bug which ends in `never` */
+    else if (trace_guilty_step(d))
+        trace_waiting_drop_doubt(out);
+    return out->differs ? "Why it differs" : "Why it waits";
+}
+
 static void say_waiting(excerpt *s, const trace_event *e)
 {
+    trace_waiting why;
+    const char *heading = trace_picture_reasons(s->t, &s->focus, &why);
     moment *band = NULL;
-    for (uint32_t i = 0; i < s->focus.waiting.lines_n; i++)
-        band = say_reason(s, band, e, "Why it waits", s->focus.waiting.lines[i].text);
+    for (uint32_t i = 0; i < why.lines_n; i++)
+        band =
+            say_reason(s, band, e, heading,
+                       sim_arena_text(&s->arena, why.lines[i].text, strlen(why.lines[i].text)));
 }
 
 static void say_harm(excerpt *s, const trace_event *violation)
 {
     sim_text harm = {0};
-    moment *band = NULL;
-    trace_harm(s->t, violation, &harm);
-    for (size_t at = 0, len; at < harm.len; at += len + 1) {
-        len = strcspn(harm.at + at, "\n");
-        band = say_reason(s, band, violation, "The harm",
-                          sim_arena_text(&s->arena, harm.at + at, len));
+    trace_harm_briefly(s->t, violation, &harm);
+    if (harm.len) {
+        moment *band = say_reason(s, NULL, violation, "The harm",
+                                  sim_arena_text(&s->arena, harm.at, harm.len - 1));
+        band->text_last->lines_max = HARM_LINES_MAX;
     }
     sim_text_free(&harm);
 }
@@ -568,6 +590,8 @@ static void read(excerpt *s, const trace_event *e, bool shown)
         take_node(s, id, NULL); /* its state may have become unknown */
     if (node)
         take_node(s, node, e);
+    if (e->kind == SIM_EVENT_COMMIT || e->kind == SIM_EVENT_CONFIG)
+        take_removals(s, e, shown);
     if (e->kind == SIM_EVENT_DUPLICATE)
         copy_message(s, e);
     else if (e->kind == SIM_EVENT_HOLD)
@@ -593,6 +617,12 @@ static const trace_event *next_event(const excerpt *s)
 {
     const uint64_t seq = trace_model_seq(s->model);
     return seq < s->t->events_n ? &s->t->events[seq] : NULL;
+}
+
+void excerpt_skip_to(excerpt *s, uint64_t seq)
+{
+    for (const trace_event *e; (e = next_event(s)) && e->seq <= seq;)
+        read(s, e, false);
 }
 
 static bool is_preparation(const trace_event *e)
@@ -688,6 +718,7 @@ void excerpt_start(excerpt *s, const trace *t, const trace_picture_options *opti
     *s = (excerpt){.t = t, .options = options ? *options : (trace_picture_options){0}};
     s->messages = sim_alloc((size_t)t->events_n * sizeof *s->messages);
     count_sections(s);
+    trace_commits_find(t, &s->commits);
     s->model = trace_model_new(t);
     s->cycles_model = trace_model_new(t);
     for (uint32_t i = 0; i <= SIM_NODES_MAX; i++) {
@@ -707,6 +738,7 @@ void excerpt_free(excerpt *s)
     trace_model_free(s->model);
     trace_model_free(s->cycles_model);
     trace_dependencies_free(&s->focus);
+    trace_commits_free(&s->commits);
     sim_arena_free(&s->arena);
     sim_arena_free(&s->kept);
     free(s->messages);
@@ -714,4 +746,5 @@ void excerpt_free(excerpt *s)
     free(s->silent);
     free(s->index.of);
     free(s->moments.at);
+    free(s->summary.at);
 }

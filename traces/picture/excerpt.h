@@ -6,6 +6,7 @@
 #ifndef TRACES_PICTURE_EXCERPT_H
 #define TRACES_PICTURE_EXCERPT_H
 #include "traces/causes/dependencies.h"
+#include "traces/model/commits.h"
 #include "traces/model/moments.h"
 #include "traces/picture/cuts.h"
 #include "traces/picture/picture.h"
@@ -18,6 +19,7 @@ enum {
     LOG_SHOWN_MAX = 64, /* entries of a log that a picture can show */
     CONFIGS_KEPT = 8,
     NAMES_KEPT = 64, /* that `let` has given */
+    HARM_LINES_MAX = 3,
     MARK_LOSS = 4,   /* the moment destroys something that the failure is about */
     MARK_BREACH = 8, /* it is a marked step that breaks a rule of Figure 2 */
 };
@@ -41,7 +43,14 @@ typedef struct node_state {
     const log_link *log; /* its last entry; NULL: none */
     bool down, paused, term_unknown;
     bool outside; /* by its log it is no member */
+    bool removed; /* by a committed configuration, which it may not have */
 } node_state;
+
+/* A removed node that still leads or campaigns is shown in that role. */
+static inline bool node_is_gone(const node_state *n)
+{
+    return n->removed && (n->role_id == SIM_FOLLOWER || n->role_id == SIM_LEARNER);
+}
 
 typedef struct silent_change { /* a write that ended outside of all moments */
     sim_id node;
@@ -90,6 +99,8 @@ typedef struct paragraph { /* of a band */
     look look;
     const char *number; /* stands before it: "1", "2" or "!"; or NULL */
     const char *text;
+    int32_t
+        lines_max; /* if not 0, the text has a sentence on each line: see words_sentences() */
 } paragraph;
 
 typedef enum moment_kind {
@@ -100,6 +111,7 @@ typedef enum moment_kind {
     MOMENT_PASSED,  /* expectations that held */
     MOMENT_SETTING, /* lines of the script that no event shows, if there is no margin for them
                      */
+    MOMENT_SUMMARY, /* a row of a summary */
     MOMENT_FAILURE, /* a violation or a failed expectation; all from here on are never pale */
     MOMENT_NOTE,    /* what the scenario says to its readers */
     MOMENT_REASONS, /* why a stuck run waits, or the harm of a violation */
@@ -149,6 +161,7 @@ typedef struct moment {
         uint64_t first, last;          /* what was committed; 0: nothing */
         struct moment *all, *all_last; /* by next_folded */
     } fold;
+    const struct summary_row *summary; /* of a SUMMARY */
     const server_cuts *cuts; /* in force after it */
     sim_set *links; /* of a LINKS that joins several events: the receivers of each sender */
     bool led;                /* one of its events led to the failure, or the run did not fail */
@@ -181,6 +194,7 @@ typedef struct excerpt {
     trace_model *model;
     trace_model *cycles_model; /* follows it, for trace_cycles_find() */
     trace_dependencies focus;
+    trace_commits commits;
     entry_variants variants;
     const trace_event *engine_failure;      /* or NULL */
     bool has_harm;                          /* only the first violation shows its harm */
@@ -208,6 +222,8 @@ typedef struct excerpt {
     moment_list moments;
     silent_change *silent; /* by seq */
     size_t silent_n, silent_capacity;
+    moment_list summary;       /* all its rows */
+    node_state *summary_start; /* by column, before those in `moments` */
 } excerpt;
 
 /* Its number: 0 before the first section, 1 in a trace without sections. */
@@ -226,6 +242,8 @@ void excerpt_free(excerpt *s);
 void excerpt_find_columns(excerpt *s);
 /* Reads on until the end of the next section that is to be drawn.  False: there is none. */
 bool excerpt_next(excerpt *s);
+/* Reads on up to this event, without moments. */
+void excerpt_skip_to(excerpt *s, uint64_t seq);
 static inline moment *moment_shown_in(moment *m)
 {
     while (m->shown_in)
@@ -272,6 +290,8 @@ static inline bool message_led(const excerpt *s, const moment *m, const message 
 
 static inline const char *excerpt_title(const excerpt *s)
 {
+    if (s->options.summary)
+        return "summary";
     return s->section->kind == SIM_EVENT_SECTION ? s->section->as->section.title
            : s->sections                         ? "Before the first section"
                                                  : "";
@@ -319,6 +339,9 @@ bool moment_labels_loss(excerpt *s, const moment *m, uint32_t i);
 /* Its label, or its whole sentence. */
 const char *loss_words(sim_arena *a, const trace *t, const trace_loss *loss, bool whole);
 void effect_role(sim_arena *a, const node_state *n, pieces *out); /* its role and its term */
+/* "members n1 n2", or "joint members old n1 n2, new n2 n3".  A trace separates these with a
+ * bar, which in a picture is the sign of a partition. */
+void members_words(sim_arena *a, const char *members, pieces *out);
 bool effects_same(const effect *a, const effect *b);              /* all of them */
 /* Tells both lists at once, when they are commits and answers, or when one does what the other
  * did, a term later.  False, and nothing is changed, when there is more to say. */

@@ -35,8 +35,9 @@ int32_t groups_edge(const layout *l, int32_t column, int32_t side)
 {
     const int32_t next = column + side;
     if (next < 0 || next >= l->s->columns_n)
-        return side < 0 ? l->margin : l->width - EDGE;
-    return ((l->x[column] + l->x[next]) / 2) - (BORDER_INSET * side);
+        return side < 0 ? l->margin : l->right;
+    return ((l->x[column] + l->x[next]) / 2) -
+           ((l->s->options.summary ? 15 : BORDER_INSET) * side);
 }
 
 /* ---- boxes ---- */

@@ -56,9 +56,10 @@ static void draw_titles(const page *p, sim_text *o)
     const bool fits = words_width(title, TITLE_PX, true) <= right - 12 * PX;
     svg_text(o, fits ? "h" : "b", 12 * PX, 24 * PX, SVG_START,
              words_cut(a, title, right - 12 * PX, fits ? TITLE_PX : LESS_PX, true));
-    svg_text(o, "", 12 * PX, 42 * PX, SVG_START,
-             words_cut(a, excerpt_title(s), right - 28 * PX - words_width(place, 10, false), 11,
-                       false));
+    if (strcmp(excerpt_title(s), title) != 0)
+        svg_text(o, "", 12 * PX, 42 * PX, SVG_START,
+                 words_cut(a, excerpt_title(s), right - 28 * PX - words_width(place, 10, false),
+                           11, false));
     svg_text(o, "d", right, 42 * PX, SVG_END, place);
     const int32_t unit_y =
         835 + sheet_planted(o, a, s->t, 12 * PX, 45 * PX, p->l->width - 2 * SHEET_EDGE);

@@ -387,6 +387,7 @@ void layout_make(layout *l, excerpt *s)
         find_compact_columns(l, borders);
     else
         find_columns(l, borders);
+    l->right = l->width - EDGE;
     fill_rows(l);
     place_rows(l);
     add_reminders(l);

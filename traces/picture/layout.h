@@ -67,6 +67,8 @@ typedef struct layout_row {
 typedef struct layout {
     excerpt *s;
     int32_t width, margin;
+    int32_t right;              /* where the lanes end */
+    bool packed;                /* a summary that only just fits its slide */
     bool compact;               /* for a slide or paper: one size of text, and no margin */
     bool cards;                 /* labels stand on their lifelines, not beside them */
     bool flat_heads;            /* a role stands beside its node's name, not below it */

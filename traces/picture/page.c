@@ -4,6 +4,7 @@
 #include "traces/picture/page.h"
 #include "sim/base/memory.h"
 #include "traces/model/origin.h"
+#include "traces/picture/summary.h"
 #include <string.h>
 
 static int32_t y_of(const page *p, int32_t row)
@@ -25,12 +26,14 @@ static int32_t silence_y(const page *p, int32_t row)
 
 /* ---- lifelines ------------------------------------------------------------------------- */
 
-static const char *bar_of(const node_state *n)
+static const char *bar_of(const page *p, const node_state *n)
 {
     if (n->down)
         return "ln dot";
-    if (n->role_id == TRACE_ROLE_UNKNOWN)
-        return "ln";
+    if (n->role_id == TRACE_ROLE_UNKNOWN || node_is_gone(n))
+        return node_is_gone(n) ? "ln out" : "ln";
+    if (p->l->s->options.summary && n->outside && n->role_id == SIM_FOLLOWER)
+        return "ln"; /* a spare */
     switch ((int)look_of_role(n->role_id)) {
     case LOOK_LEADER:
         return n->paused ? "lead thin" : "lead";
@@ -56,7 +59,9 @@ static void draw_bar(const page *p, sim_text *o, int32_t column, const bar *b, i
     if (y <= b->y)
         return;
     sim_text_put(o, "<path");
-    svg_attribute(o, "class", b->css);
+    svg_attribute(o, "class",
+                  p->l->s->options.summary ? words_join(&p->l->s->arena, b->css, " slim", NULL)
+                                           : b->css);
     svg_count(o, "data-seq", b->seq);
     sim_text_put(o, " d=\"M");
     svg_number(o, x);
@@ -67,22 +72,72 @@ static void draw_bar(const page *p, sim_text *o, int32_t column, const bar *b, i
     sim_text_put(o, "\"/>");
 }
 
-static void take_state(page *p, sim_text *o, bar *bars, const moment *m, int32_t row)
+static int32_t bar_y(const page *p, int32_t row)
 {
-    bar *b = &bars[m->column];
-    const char *css = bar_of(&m->after);
-    p->now[m->column] = m->after;
-    if (strcmp(css, b->css) == 0)
-        return;
-    draw_bar(p, o, m->column, b, y_of(p, row));
-    *b = (bar){css, y_of(p, row), m->seq};
+    return p->l->s->options.summary ? page_change_y(p, row) : y_of(p, row);
 }
 
-static void draw_lifelines(page *p, sim_text *o)
+/* Ends the column's bar at this row, if it looks different from here on. */
+static void change_bar(page *p, sim_text *o, bar *bars, int32_t column, uint64_t seq,
+                       int32_t row)
 {
+    bar *b = &bars[column];
+    const char *css = bar_of(p, &p->now[column]);
+    if (strcmp(css, b->css) == 0)
+        return;
+    draw_bar(p, o, column, b, bar_y(p, row));
+    *b = (bar){css, bar_y(p, row), seq};
+}
+
+static void take_state(page *p, sim_text *o, bar *bars, const moment *m, int32_t row)
+{
+    const bool removed = p->now[m->column].removed;
+    p->now[m->column] = m->after;
+    p->now[m->column].removed = removed;
+    change_bar(p, o, bars, m->column, m->seq, row);
+}
+
+/* The end of the bar of a node that is removed. */
+static void draw_stop(const page *p, sim_text *o, int32_t column, int32_t row)
+{
+    const int32_t x = p->l->x[column];
+    const int32_t y =
+        bar_y(p, row) + (p->l->s->options.summary ? 5 * PX : 0); /* below arrows */
+    svg_line(o, "act", x - (7 * PX), y, x + (7 * PX), y);
+}
+
+/* A node is removed by an event of another one. */
+static void take_removals(page *p, sim_text *o, bar *bars, int32_t row)
+{
+    const layout *l = p->l;
+    const sim_set removed =
+        trace_commits_removed(&l->s->commits, l->rows[row + 1].first_seq - 1);
+    for (int32_t i = 0; i < l->s->columns_n; i++) {
+        const bool was_removed = p->now[i].removed;
+        p->now[i].removed = !(l->s->columns[i].nodes & ~removed);
+        change_bar(p, o, bars, i, l->rows[row].moments->seq, row);
+        if (p->now[i].removed && !was_removed)
+            draw_stop(p, o, i, row);
+    }
+}
+
+static void take_summary_row(page *p, sim_text *o, bar *bars, const moment *m)
+{
+    const layout *l = p->l;
+    for (int32_t i = 0; i < l->s->columns_n; i++) {
+        if (m->summary->after[i].removed && !p->now[i].removed)
+            draw_stop(p, o, i, m->row);
+        p->now[i] = m->summary->after[i];
+        change_bar(p, o, bars, i, m->seq, m->row);
+    }
+}
+
+void page_draw_lifelines(page *p)
+{
+    sim_text *o = &p->sheet.body;
     bar bars[SIM_NODES_MAX];
     for (int32_t i = 0; i < p->l->s->columns_n; i++)
-        bars[i] = (bar){bar_of(&p->now[i]), p->start, 0};
+        bars[i] = (bar){bar_of(p, &p->now[i]), p->start, 0};
     for (int32_t i = p->from; i < p->to; i++) {
         const layout_row *r = &p->l->rows[i];
         if (r->moments->silence_us)
@@ -96,6 +151,10 @@ static void draw_lifelines(page *p, sim_text *o)
                     take_state(p, o, bars, f, i);
             }
         }
+        if (r->moments->summary)
+            take_summary_row(p, o, bars, r->moments);
+        else
+            take_removals(p, o, bars, i);
     }
     for (int32_t i = 0; i < p->l->s->columns_n; i++)
         draw_bar(p, o, i, &bars[i], p->end);
@@ -253,7 +312,7 @@ static void draw_arrow(page *p, sim_text *o, const arrow *a)
     if (a->to < p->to && lost)
         svg_cross(o, s.x1, s.y1, 8 * PX);
     else if (a->to < p->to)
-        page_draw_tip(o, css, &way.parts[way.n - 1]);
+        page_draw_tip(o, css, &way.parts[way.n - 1], ARROW_TIP);
     if (a->x->forged)
         svg_rect(o, "ring", s.x0 - 3 * PX, s.y0 - 3 * PX, 6 * PX, 6 * PX, 0);
     sim_text_put(o, "</g>\n");
@@ -551,7 +610,7 @@ void page_draw(page *p)
 
     groups_shade(p);
     partial_cuts_shade(p);
-    draw_lifelines(p, o);
+    page_draw_lifelines(p);
     partition_caption(l, o, p->from, heading_height(l, first));
     partition_standing(l, p, p->from, p->start);
     sim_text_char(o, '\n');

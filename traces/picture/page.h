@@ -28,11 +28,13 @@ typedef struct page {
 
 /* Draws it on p->sheet, and moves p->now on to its end. */
 void page_draw(page *p);
+/* Only the lifelines.  This is the part that moves p->now. */
+void page_draw_lifelines(page *p);
 
 /* Where the links change, if this row changes them. */
 static inline int32_t page_change_y(const page *p, int32_t row)
 {
-    return p->l->rows[row].top + p->shift - 4 * PX;
+    return p->l->rows[row].top + p->shift + (p->l->s->options.summary ? 6 : -4) * PX;
 }
 
 /* strokes.c */
@@ -45,7 +47,8 @@ bool stroke_meets(const stroke *s, const occupied *box);
 void page_add_stroke(page *p, int32_t x0, int32_t y0, int32_t x1, int32_t y1);
 /* Keeps borders and the marks of ribbons out of this rectangle. */
 void page_cover(page *p, int32_t x, int32_t y, int32_t width, int32_t height);
-void page_draw_tip(sim_text *o, const char *css, const stroke *s);
+enum { ARROW_TIP = 8 * PX };
+void page_draw_tip(sim_text *o, const char *css, const stroke *s, int32_t length);
 
 /* routes.c */
 enum { ROUTE_ROWS_MAX = 32 }; /* that an arrow bends around */

@@ -2,7 +2,7 @@
  * between exchanges where that is possible. */
 #include "traces/picture/picture.h"
 #include "sim/base/memory.h"
-#include "traces/picture/page.h"
+#include "traces/picture/summary_page.h"
 #include <stdlib.h>
 
 enum {
@@ -24,11 +24,20 @@ static bool ends_exchange(const layout_row *r)
     return false;
 }
 
+static int32_t summary_break_cost(const summary_row *before, const summary_row *after)
+{
+    const bool belong_together =
+        before->kind == ROW_HEADING || after->kind == ROW_LOGS || after->kind == ROW_FAILURE;
+    return belong_together ? COST_ORPHAN : after->kind == ROW_HEADING ? 0 : COST_RUNNING;
+}
+
 static int32_t break_cost(const layout *l, int32_t row)
 {
     const layout_row *r = &l->rows[row];
     if (row == l->rows_n)
         return 0;
+    if (r->moments->summary)
+        return summary_break_cost(r[-1].moments->summary, r->moments->summary);
     int32_t cost = r->replies             ? COST_REPLY
                    : !r->through          ? 0
                    : ends_exchange(r - 1) ? COST_HANDOVER
@@ -82,7 +91,8 @@ static void stretch_pages(layout *l)
     for (int32_t i = 0; i < l->rows_n; i++)
         height += l->rows[i].above + l->rows[i].height;
     const int64_t room = height * 2 / 5; /* a third, and some freedom for the breaks */
-    if (l->compact || !l->s->focus.end || room <= PAGE_HEIGHT_MAX || room > 2 * PAGE_HEIGHT_MAX)
+    if (l->compact || l->s->options.summary || !l->s->focus.end || room <= PAGE_HEIGHT_MAX ||
+        room > 2 * PAGE_HEIGHT_MAX)
         return;
     for (int32_t i = 0; i < l->rows_n; i++)
         l->rows[i].room = (int32_t)room;
@@ -114,7 +124,7 @@ static uint32_t find_pages(layout *l, int32_t *ends)
         ends[n] = next_page(l, from);
         layout_break(l, from, ends[n]);
         if (layout_is_slide(l))
-            spread_slide(l, from, ends[n]);
+            (l->s->options.summary ? summary_spread : spread_slide)(l, from, ends[n]);
     }
     layout_stack(l);
     return n;
@@ -159,6 +169,25 @@ static bool draw_section(excerpt *s, trace_files files)
     return good;
 }
 
+static bool draw_summary(excerpt *s, trace_files files)
+{
+    layout l;
+    summary_layout(&l, s);
+    int32_t *ends = sim_arena_take(&s->arena, ((size_t)l.rows_n + 1) * sizeof *ends);
+    page p = {.l = &l, .now = s->summary_start, .count = find_pages(&l, ends)};
+    p.sheet = (sheet){s->t, &s->options, excerpt_title(s), l.width, .small = l.small};
+    bool good = true;
+    while (good && p.number < p.count) {
+        p.from = p.to;
+        p.to = ends[p.number++];
+        summary_page_draw(&p);
+        good = sheet_write(&p.sheet, files, words_number(&s->arena, p.number));
+    }
+    free(p.strokes);
+    free(p.shades);
+    return good;
+}
+
 bool trace_export_pictures(const trace *t, const trace_picture_options *options,
                            trace_files files)
 {
@@ -166,7 +195,7 @@ bool trace_export_pictures(const trace *t, const trace_picture_options *options,
     excerpt_start(s, t, options);
     bool good = true;
     while (good && diagram_next(s))
-        good = draw_section(s, files);
+        good = s->options.summary ? draw_summary(s, files) : draw_section(s, files);
     excerpt_free(s);
     free(s);
     return good;

@@ -26,7 +26,7 @@
  *
  * Parts of a page have their own files: heading.c, log.c, bands.c and operations.c. Cut links
  * are drawn by partition.c, with groups.c and partial_cuts.c. strip.c and timeline.c draw a
- * whole run.
+ * whole run, and so does the summary, which summary.h describes.
  *
  * All lengths are whole tenths of a pixel, and ties are broken by the order in the trace: the
  * same trace gives the same bytes on every machine.  A picture needs no font, script or file
@@ -67,6 +67,7 @@ typedef struct trace_picture_options { /* zero-initialised: the usual */
     bool all;             /* events that did not lead to the failure are not pale */
     trace_picture_medium medium; /* a slide or paper overrides the width */
     node_order order; /* each of `nodes` once; empty: columns follow the partitions */
+    bool summary; /* one diagram of the whole run (summary.h); a suffix is a page's number */
 } trace_picture_options;
 
 /* One file for each section; the name of a further page has its number behind: "2", "2_2".
@@ -87,6 +88,13 @@ bool trace_export_mermaid_with(const trace *t, const trace_picture_options *opti
 bool trace_export_logs(const trace *t, const trace_picture_options *options, trace_files files);
 bool trace_export_timeline(const trace *t, const trace_picture_options *options,
                            trace_files files);
+
+struct trace_dependencies;
+struct trace_waiting;
+/* Finds the sentences with which the report explains a failure that is no violation, and
+ * returns their heading.  d: from trace_dependencies_find(). */
+const char *trace_picture_reasons(const trace *t, const struct trace_dependencies *d,
+                                  struct trace_waiting *out);
 
 /* The engine's name and version, "etcd 3.7.0"; "" for the built-in one. */
 static inline const char *trace_library(const trace *t)

@@ -138,7 +138,9 @@ bool sheet_write(sheet *s, trace_files files, const char *suffix)
         svg_attribute(&svg, "class", "sm");
     svg_attribute(&svg, "aria-label", words_join(&arena, s->t->header.title, NULL));
     sim_text_char(&svg, '>');
-    svg_title(&svg, words_join(&arena, s->t->header.title, ": ", s->subject, NULL));
+    svg_title(&svg, words_join(&arena, s->t->header.title,
+                               strcmp(s->subject, s->t->header.title) ? ": " : NULL, s->subject,
+                               NULL));
     if (!s->options->bare) {
         sim_text_put(&svg, "<style>");
         trace_picture_style(s->options->theme, &svg);

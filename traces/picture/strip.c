@@ -34,6 +34,7 @@ typedef struct strip {
     sheet sheet;
     sim_arena arena;
     trace_dependencies focus;
+    trace_commits commits;
     entry_variants variants;
     trace_model *now, *before;
     panel *panels;
@@ -55,16 +56,20 @@ static const char *term_words(strip *s, uint64_t term)
     return words_join(&s->arena, "T", words_number(&s->arena, term), NULL);
 }
 
-static piece status_of(const trace_node *n)
+static piece status_of(const strip *s, sim_id id)
 {
     static const char *const roles[LOOK_COUNT] = {[LOOK_FOLLOWER] = "",
                                                   [LOOK_PRE_CANDIDATE] = "pre-vote",
                                                   [LOOK_CANDIDATE] = "candidate",
                                                   [LOOK_LEADER] = "leader",
                                                   [LOOK_LEARNER] = "learner"};
+    const trace_node *n = server_of(s->now, id);
     const look role = look_of_role(n->role_id);
     if (n->crashed || n->paused)
         return (piece){LOOK_TROUBLE, 0, n->crashed ? "down" : "paused"};
+    if ((role == LOOK_FOLLOWER || role == LOOK_LEARNER) &&
+        sim_has(trace_commits_removed(&s->commits, trace_model_seq(s->now)), id))
+        return (piece){LOOK_DIM, 0, "removed"};
     return (piece){role == LOOK_LEADER ? LOOK_COMMIT : LOOK_DIM, 0, roles[role]};
 }
 
@@ -104,7 +109,7 @@ static void measure_panel(strip *s, panel *p)
     int32_t status = 0;
     for (sim_id id = 0; (id = sim_next(servers, id));) {
         const trace_node *n = server_of(s->now, id);
-        const piece role = status_of(n), in_term = {LOOK_DIM, 0, term_words(s, n->term)};
+        const piece role = status_of(s, id), in_term = {LOOK_DIM, 0, term_words(s, n->term)};
         last = n->last.index > last ? n->last.index : last;
         term = n->last.term > term ? n->last.term : term;
         compacted = n->snapshot.index < compacted ? n->snapshot.index : compacted;
@@ -234,7 +239,7 @@ static void draw_log(strip *s, const panel *p, sim_id id, int32_t x, int32_t y)
     sim_text *o = &s->sheet.body;
     const trace_node *n = server_of(s->now, id);
     const int32_t snapshot = width_up_to(p, n->snapshot.index),
-                  committed = width_up_to(p, n->commit);
+                  committed = width_up_to(p, trace_commits_index(&s->commits, s->now, id));
     if (snapshot) {
         const char *term = term_words(s, n->snapshot.term);
         const char *words = words_join(&s->arena, "snapshot ", term, NULL);
@@ -259,7 +264,7 @@ static void draw_server(strip *s, const panel *p, sim_id id, int32_t x, int32_t 
 {
     sim_text *o = &s->sheet.body;
     const trace_node *n = server_of(s->now, id);
-    const piece status = status_of(n);
+    const piece status = status_of(s, id);
     const int32_t right = x + p->width - PADDING - 2 * PX;
     sim_text_put(o, "<g");
     svg_attribute(o, "data-node", n->name);
@@ -397,6 +402,7 @@ bool trace_export_logs(const trace *t, const trace_picture_options *options, tra
         .now = trace_model_new(t),
         .before = trace_model_new(t)};
     trace_dependencies_find(t, &s.focus);
+    trace_commits_find(t, &s.commits);
     entry_variants_find(t, &s.variants);
     s.sheet.width = sheet_width(&s.sheet, STRIP_WIDTH);
     s.left = SHEET_EDGE + sheet_names_width(&s.sheet) + PADDING;
@@ -412,6 +418,7 @@ bool trace_export_logs(const trace *t, const trace_picture_options *options, tra
     }
     good = good && (!s.panels_n || end_page(&s, files));
     trace_dependencies_free(&s.focus);
+    trace_commits_free(&s.commits);
     trace_model_free(s.now);
     trace_model_free(s.before);
     sim_arena_free(&s.arena);

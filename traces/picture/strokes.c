@@ -16,8 +16,6 @@ void page_cover(page *p, int32_t x, int32_t y, int32_t width, int32_t height)
     p->covers = cover;
 }
 
-enum { TIP = 8 * PX, TIP_HALF = 35 };
-
 int32_t stroke_length(int32_t dx, int32_t dy)
 {
     const uint64_t square = (uint64_t)((int64_t)dx * dx + (int64_t)dy * dy);
@@ -58,11 +56,13 @@ bool stroke_meets(const stroke *s, const occupied *box)
     return length_max(one, other) > box->left && length_min(one, other) < box->right;
 }
 
-void page_draw_tip(sim_text *o, const char *css, const stroke *s)
+void page_draw_tip(sim_text *o, const char *css, const stroke *s, int32_t length)
 {
+    const int32_t half = length * 7 / 16;
     const int32_t dx = s->x1 - s->x0, dy = s->y1 - s->y0, n = stroke_length(dx, dy);
-    const int32_t x = s->x1 - stroke_part(dx, TIP, n), y = s->y1 - stroke_part(dy, TIP, n);
-    const int32_t over = stroke_part(dx, TIP_HALF, n), aside = stroke_part(dy, TIP_HALF, n);
+    const int32_t x = s->x1 - stroke_part(dx, length, n),
+                  y = s->y1 - stroke_part(dy, length, n);
+    const int32_t over = stroke_part(dx, half, n), aside = stroke_part(dy, half, n);
     sim_text_put(o, "<path");
     svg_attribute(o, "class", css);
     sim_text_put(o, " d=\"");

@@ -21,13 +21,18 @@ static const char shapes[] =
     ".far{stroke-opacity:.3}"      /* a long arrow where there are many */
     ".fol{stroke-width:6}.can{stroke-width:9}.lead{stroke-width:13}"
     ".pre{stroke-dasharray:5 2}.thin{stroke-dasharray:2 2}" /* thin: a learner, or paused */
-    ".act{stroke-width:2}"                                  /* a node at work; committed */
+    ".fol.slim{stroke-width:2}.can.slim{stroke-width:5}.lead.slim{stroke-width:7}" /* a summary
+                                                                                    */
+    ".x.x{font-size:10px}.open{stroke-dasharray:2 1.5}"
+    ".act{stroke-width:2}" /* a node at work; committed */
     ".ln{stroke-width:1}.dot{stroke-dasharray:1 4}"
+    ".out{stroke-dasharray:6 3}"                     /* a removed node */
     "path.edge{stroke-width:1;stroke-dasharray:6 4}" /* the border of a group's box, .cut */
-    ".sign,.part{stroke-width:1}path.marks{stroke-width:1.1}" /* of partial cuts, split groups */
+    ".sign,.part{stroke-width:1}path.marks{stroke-width:1.1}" /* of partial cuts, split groups
+                                                               */
     ".join0{fill:#4b8fe2}.join1{fill:#a66be0}.join2{fill:#2aa198}.join3{fill:#a39200}"
     ".part0{stroke:#4b8fe2}.part1{stroke:#a66be0}.part2{stroke:#2aa198}.part3{stroke:#a39200}"
-    "path.rule{stroke-width:.5}" /* between the parts of a sign */
+    "path.rule{stroke-width:.5}"               /* between the parts of a sign */
     ".e{stroke-width:.8}.un{fill-opacity:.35}" /* an entry of a log; not committed */
     ".mem{fill-opacity:0;stroke-width:1.2;stroke-dasharray:2 1.5}" /* not on disk */
     ".new{stroke-width:1.8}.proof{fill:none;stroke-width:1.6}"     /* an entry: new; evidence */
@@ -49,7 +54,7 @@ static const char light[] =
     ".bad{fill:#fff1f0;stroke:#c1121f}.cut,.in{fill:#f6f8fa}.edge{stroke:#c1121f}"
     ".ribbon{fill:#ffe3cf}.sign{fill:#ffe3cf;stroke:#c2500a}.marks,.rule{stroke:#c2500a}"
     ".ink{fill:#5c2200}.tint0,.part0{fill:#e9f2ff}.tint1,.part1{fill:#f6ecff}"
-    ".tint2,.part2{fill:#e3f8f4}.tint3,.part3{fill:#fbf8dc}"
+    ".tint2,.part2{fill:#e3f8f4}.tint3,.part3{fill:#fbf8dc}.band{fill:#e9edf2}"
     ".tick{fill:#116329}.pass{fill:#e6f6ea}.note{fill:#fff8d6;stroke:#c9a400}"
     ".new{stroke:#1f2328}.head{fill:#e5f6e9;stroke:#1a7f37}.proof{stroke:#c1121f}"
     ".halt{fill:#fff;stroke:#c1121f}.rim{stroke:#59636e}.area{stroke:#0b5cad}"
@@ -69,7 +74,7 @@ static const char dark[] =
     ".bad{fill:#2a1618;stroke:#ff7b72}.cut,.in{fill:#161b22}.edge{stroke:#ff7b72}"
     ".ribbon{fill:#45260f}.sign{fill:#45260f;stroke:#f0883e}.marks,.rule{stroke:#f0883e}"
     ".ink{fill:#ffdfc2}.tint0,.part0{fill:#11233d}.tint1,.part1{fill:#261a3a}"
-    ".tint2,.part2{fill:#0e2a29}.tint3,.part3{fill:#28260f}"
+    ".tint2,.part2{fill:#0e2a29}.tint3,.part3{fill:#28260f}.band{fill:#212830}"
     ".tick{fill:#56d364}.pass{fill:#12261a}.pale{opacity:.42}.note{fill:#2b2611;stroke:#8a7420}"
     ".new{stroke:#e6edf3}.head{fill:#12261a;stroke:#56d364}.proof{stroke:#ff7b72}"
     ".halt{fill:#0d1117;stroke:#ff7b72}.rim{stroke:#9198a1}.area{stroke:#6cb6ff}"

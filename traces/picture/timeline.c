@@ -3,6 +3,7 @@
  * The run is sampled once for each pixel, so the size of the picture does not depend on its
  * length. A pixel shows the most notable role within it, which keeps short elections visible.
  */
+#include "traces/model/commits.h"
 #include "traces/model/leader_history.h"
 #include "traces/model/origin.h"
 #include "traces/model/typed_fields.h"
@@ -25,6 +26,7 @@ typedef enum phase { /* from the least to the most notable */
                      PHASE_UNKNOWN,
                      PHASE_FOLLOWER,
                      PHASE_LEARNER,
+                     PHASE_REMOVED,
                      PHASE_DEPOSED, /* by its own log it still leads */
                      PHASE_LEADER,
                      PHASE_CANDIDATE,
@@ -40,6 +42,7 @@ static const struct {
     [PHASE_UNKNOWN] = {"unknown", "bg ln", BAR},
     [PHASE_FOLLOWER] = {"follower", "d", 15},
     [PHASE_LEARNER] = {"learner", "e", 3 * PX},
+    [PHASE_REMOVED] = {"removed", "bg ln", BAR},
     [PHASE_DEPOSED] = {"deposed", "pf rim", BAR},
     [PHASE_LEADER] = {"leader", "pl rim", BAR},
     [PHASE_CANDIDATE] = {"candidate", "pc rim", 7 * PX},
@@ -56,6 +59,7 @@ typedef struct sample {
 
 typedef struct pixel {
     const char *section, *cuts; /* NULL: none */
+    sim_set cut_off;            /* outside the largest group */
     struct {
         uint64_t length;          /* on the axis */
         const trace_event *since; /* the beginning of such a period, or NULL */
@@ -77,8 +81,10 @@ typedef struct timeline {
     uint64_t lowest, highest; /* commit index */
     int32_t left, pixels_n;
     pixel *pixels;
+    trace_commits commits;
+    sim_set removed;                    /* at the event that is being sampled */
     sample *samples[SIM_NODES_MAX + 1]; /* by server and pixel */
-    bool seen[PHASE_COUNT], has_cuts, has_sections, has_commits;
+    bool seen[PHASE_COUNT], has_cuts, has_groups, has_sections, has_commits;
     /* The rest is for a recording that was imported from logs. */
     uint64_t wall_start;  /* 0: the axis has no wall clock */
     lane_change *changes; /* by seq */
@@ -225,6 +231,8 @@ static void add_sample(timeline *l, sim_id id, int32_t x, const trace_node *node
         now.phase = PHASE_UNKNOWN;
     else if (now.phase == PHASE_LEADER && sim_has(l->lanes.deposed, id))
         now.phase = PHASE_DEPOSED;
+    else if (now.phase <= PHASE_LEARNER && sim_has(l->removed, id))
+        now.phase = PHASE_REMOVED;
     now.elected = to->elected;
     if (now.phase >= to->phase)
         *to = now;
@@ -236,11 +244,13 @@ static void add_sample(timeline *l, sim_id id, int32_t x, const trace_node *node
     l->highest = now.has_commit && now.commit > l->highest ? now.commit : l->highest;
 }
 
-static const char *cuts_now(timeline *l, const trace_model *model)
+static void take_cuts(timeline *l, const trace_model *model, pixel *now)
 {
     const server_cuts *cuts = trace_cuts_of(&l->arena, model);
+    now->cuts = cuts ? trace_cuts_words(&l->arena, l->sheet.t, cuts) : NULL;
+    now->cut_off = cuts ? trace_cuts_outside(l->sheet.t, cuts) : 0;
     l->has_cuts |= cuts != NULL;
-    return cuts ? trace_cuts_words(&l->arena, l->sheet.t, cuts) : NULL;
+    l->has_groups |= now->cut_off != 0;
 }
 
 static void take_samples(timeline *l)
@@ -251,18 +261,22 @@ static void take_samples(timeline *l)
     const trace_node *nodes = trace_model_nodes(model, &n);
     for (sim_id id = 0; (id = sim_next(sim_first_nodes(n), id));)
         l->samples[id] = sim_arena_take(&l->arena, (size_t)l->pixels_n * sizeof(sample));
-    pixel now = {.cuts = cuts_now(l, model)};
+    pixel now = {0};
+    take_cuts(l, model, &now);
+    l->removed = trace_commits_removed(&l->commits, l->first->seq - 1);
     const trace_event *e = l->sheet.t->events;
     while (e < l->first)
         follow_lanes(l, e++);
     for (int32_t x = 0; x < l->pixels_n; x++) {
         l->pixels[x].section = now.section;
         l->pixels[x].cuts = now.cuts;
+        l->pixels[x].cut_off = now.cut_off;
         for (sim_id id = 0; (id = sim_next(sim_first_nodes(n), id));)
             add_sample(l, id, x, nodes);
         for (; e <= l->last && pixel_of(l, e) <= x; e++) {
             trace_model_step(model);
             follow_lanes(l, e);
+            l->removed = trace_commits_removed(&l->commits, e->seq);
             for (sim_id id = 0; l->changes && (id = sim_next(l->changes[e->seq].reported, id));)
                 l->samples[id][x].elected = true;
             if (e->node_id)
@@ -270,9 +284,11 @@ static void take_samples(timeline *l)
             if (e->node_id && e->kind == SIM_EVENT_ROLE && e->as->role.to == SIM_LEADER)
                 l->samples[e->node_id][x].elected = true;
             if (e->kind == SIM_EVENT_PARTITION || e->kind == SIM_EVENT_HEAL)
-                now.cuts = cuts_now(l, model);
-            if (e->kind == SIM_EVENT_PARTITION)
+                take_cuts(l, model, &now);
+            if (e->kind == SIM_EVENT_PARTITION) {
                 l->pixels[x].cuts = now.cuts;
+                l->pixels[x].cut_off = now.cut_off;
+            }
             if (e->kind == SIM_EVENT_SECTION)
                 l->pixels[x].section = now.section = e->as->section.title;
             l->has_sections |= e->section > 1 && now.section;
@@ -303,6 +319,19 @@ static const char *text_at(const timeline *l, int32_t x, bool cuts)
     return cuts ? l->pixels[x].cuts : l->pixels[x].section;
 }
 
+/* If the groups have no room, those that are cut off are more important than the largest. */
+static const char *period_words(timeline *l, int32_t from, int32_t to, bool cuts)
+{
+    const int32_t room = (to - from - 4) * PX;
+    const char *words = text_at(l, from, cuts);
+    if (cuts && l->pixels[from].cut_off && words_width(words, 10, false) > room) {
+        const char *names = trace_servers_words(&l->arena, l->sheet.t, l->pixels[from].cut_off);
+        words = words_join(&l->arena, names, " cut off", NULL);
+        words = words_width(words, 10, false) > room ? names : words;
+    }
+    return words_cut(&l->arena, words, room, 10, false);
+}
+
 /* The row of the sections or of the cuts. Returns its height. */
 static int32_t draw_periods(timeline *l, bool cuts, int32_t y)
 {
@@ -312,8 +341,7 @@ static int32_t draw_periods(timeline *l, bool cuts, int32_t y)
             to++;
         if (text)
             draw_span(l, cuts ? "cut" : "bg ln", from, to, y, BAR,
-                      words_join(&l->arena, text, NULL),
-                      words_cut(&l->arena, text, (to - from - 4) * PX, 10, false));
+                      words_join(&l->arena, text, NULL), period_words(l, from, to, cuts));
     }
     if (cuts)
         svg_text(&l->sheet.body, "r", SHEET_EDGE, y + 10 * PX, SVG_START, "cut");
@@ -354,6 +382,19 @@ static int32_t draw_period_of_logs(timeline *l, int32_t y)
                         y - SPACE, l->sheet.width - 2 * SHEET_EDGE, 2);
     sim_text_free(&text);
     return height;
+}
+
+/* Shades a server's lane for as long as it is cut off. */
+static void draw_cut_off(timeline *l, sim_id id, int32_t y, int32_t height)
+{
+    for (int32_t from = 0, to = 0; from < l->pixels_n; from = to) {
+        const bool is_cut_off = sim_has(l->pixels[from].cut_off, id);
+        while (to < l->pixels_n && sim_has(l->pixels[to].cut_off, id) == is_cut_off)
+            to++;
+        if (is_cut_off)
+            svg_rect(&l->sheet.body, "ribbon", l->left + (from * PX), y, (to - from) * PX,
+                     height, 0);
+    }
 }
 
 static void draw_roles(timeline *l, const sample *samples, int32_t y)
@@ -492,22 +533,26 @@ static int32_t draw_failure(timeline *l, int32_t top, int32_t y)
 static int32_t draw_legend(timeline *l, int32_t y)
 {
     int32_t x = SHEET_EDGE;
-    for (int i = 0; i <= PHASE_COUNT; i++) {
-        const bool role = i < PHASE_COUNT;
-        if (role ? !l->seen[i] : !l->has_commits)
+    for (int i = 0; i <= PHASE_COUNT + 1; i++) {
+        const bool role = i < PHASE_COUNT, cut = i == PHASE_COUNT;
+        if (role ? !l->seen[i] : cut ? !l->has_groups : !l->has_commits)
             continue;
         const char *words =
-            role ? phases[i].name
-                 : words_join(&l->arena, "commit index ",
-                              words_range(&l->arena, l->lowest, l->highest), NULL);
+            role  ? phases[i].name
+            : cut ? "cut off"
+                  : words_join(&l->arena, "commit index ",
+                               words_range(&l->arena, l->lowest, l->highest), NULL);
         const int32_t width = words_width(words, 10, false) + 26 * PX,
                       height = role ? phases[i].height : BAR;
         if (x + width > l->sheet.width) {
             x = SHEET_EDGE;
             y += BAR + 2 * PX;
         }
-        svg_rect(&l->sheet.body, role ? phases[i].css : "t1 area", x, y + (BAR - height) / 2,
-                 14 * PX, height, 0);
+        svg_rect(&l->sheet.body,
+                 role  ? phases[i].css
+                 : cut ? "ribbon"
+                       : "t1 area",
+                 x, y + (BAR - height) / 2, 14 * PX, height, 0);
         svg_text(&l->sheet.body, "d", x + 18 * PX, y + 10 * PX, SVG_START, words);
         x += width;
     }
@@ -539,6 +584,7 @@ static sim_set draw_page(timeline *l, sim_set servers)
         svg_text(o, "b", SHEET_EDGE, bar + 10 * PX, SVG_START,
                  words_cut(&l->arena, l->sheet.t->names[id], l->left - SHEET_EDGE - SPACE, 10,
                            true));
+        draw_cut_off(l, id, y, lane - PX);
         draw_roles(l, l->samples[id], bar);
         draw_commits(l, l->samples[id], bar - PX, lane - BAR - SPACE - 2 * PX);
         sim_text_put(o, "</g>\n");
@@ -581,7 +627,9 @@ bool trace_export_timeline(const trace *t, const trace_picture_options *options,
         if (l.timed && l.first->section == l.last->section)
             l.wall_start = wall_clock_at_start(&l);
     }
+    trace_commits_find(t, &l.commits);
     take_samples(&l);
+    trace_commits_free(&l.commits);
     bool good = true;
     uint32_t pages = 0;
     for (sim_set servers = sheet_servers(&l.sheet); servers && good;) {

@@ -230,6 +230,24 @@ const char *words_whole_line(sim_arena *a, const char **text, int32_t room, int3
     return sim_arena_text(a, from, (size_t)(end - from));
 }
 
+const char *words_sentences(sim_arena *a, const char *text, int32_t lines_max, int32_t room,
+                            int32_t size_px)
+{
+    const char *kept = "";
+    for (size_t len; *text; text += len + (text[len] == '\n')) {
+        len = strcspn(text, "\n");
+        const char *more =
+            words_join(a, kept, *kept ? " " : "", sim_arena_text(a, text, len), NULL);
+        int32_t lines = 0;
+        for (const char *rest = more; words_line(a, &rest, room, size_px, false);)
+            lines++;
+        if (*kept && (lines > lines_max || strlen(more) > WORDS_BYTES_MAX))
+            break;
+        kept = more;
+    }
+    return kept;
+}
+
 /* ---- pieces ---------------------------------------------------------------------------- */
 
 enum { ROLE_PADDING = 9 * PX, ENTRY_PADDING = 7 * PX, SPACE = 4 * PX };

@@ -38,7 +38,7 @@ typedef enum look {
     LOOK_CANDIDATE,
     LOOK_LEADER,
     LOOK_LEARNER,
-    LOOK_ENTRY, /* that was removed from a log: its term */
+    LOOK_ENTRY, /* that was removed from a log */
     LOOK_COUNT
 } look;
 
@@ -78,6 +78,11 @@ const char *words_line(sim_arena *a, const char **text, int32_t room, int32_t si
 
 /* The same for plain text of which nothing may be left out: a long word is broken. */
 const char *words_whole_line(sim_arena *a, const char **text, int32_t room, int32_t size_px);
+
+/* Joins the sentences of a text that has one on each line, as far as they fit so many lines of
+ * words_line().  The first one is always kept. */
+const char *words_sentences(sim_arena *a, const char *text, int32_t lines_max, int32_t room,
+                            int32_t size_px);
 
 /* With what keeps it from the next.  small: in narrow columns. */
 int32_t piece_width(const piece *p, bool small);

@@ -1,0 +1,322 @@
+/* summary.c - puts the episodes of a run and the evidence of its failure into one list of rows.
+ */
+#include "traces/picture/summary.h"
+
+#include "traces/model/typed_fields.h"
+#include "traces/picture/band_text.h"
+#include "traces/picture/sheet.h"
+#include "traces/text/harm.h"
+
+#include <assert.h>
+#include <stdlib.h>
+
+enum { FILE_ROWS_MAX = 80 }; /* so that Mermaid, which has a limit, draws all of them */
+
+/* ---- rows ---- */
+
+/* A follower may not know yet that an entry is committed, but the summary has said so. */
+static uint64_t committed_up_to(const excerpt *s, const node_state *n)
+{
+    const log_link *e = n->log;
+    while (e && e->at.index > n->commit &&
+           !trace_commits_have(&s->commits, e->at, trace_model_seq(s->model)))
+        e = e->before;
+    return e && e->at.index > n->commit ? e->at.index : n->commit;
+}
+
+static node_state *copy_states(excerpt *s, bool with_commits)
+{
+    node_state *states = sim_arena_take(&s->arena, (size_t)s->columns_n * sizeof *states);
+    for (int32_t i = 0; i < s->columns_n; i++) {
+        states[i] = s->now[s->columns[i].first];
+        if (with_commits)
+            states[i].commit = committed_up_to(s, &states[i]);
+    }
+    return states;
+}
+
+static bool is_selected(const excerpt *s, const trace_event *e)
+{
+    return sheet_selects(&(sheet){.t = s->t, .options = &s->options}, e);
+}
+
+static summary_row *add_row(excerpt *s, const trace_event *e, summary_row row)
+{
+    summary_row *kept = sim_arena_take(&s->arena, sizeof *kept);
+    *kept = row;
+    kept->after = copy_states(s, row.kind == ROW_LOGS);
+    moment *m = sim_arena_take(&s->arena, sizeof *m);
+    *m = (moment){.kind = MOMENT_SUMMARY,
+                  .column = EVERYWHERE,
+                  .seq = e->seq,
+                  .at_us = e->at_us,
+                  .count = 1,
+                  .cuts = s->cuts,
+                  .led = true,
+                  .summary = kept};
+    m->head.first = e;
+    if (is_selected(s, e))
+        moments_add(&s->summary, m);
+    return kept;
+}
+
+static bool has_entries(const excerpt *s)
+{
+    for (int32_t i = 0; i < s->columns_n; i++)
+        if (s->now[s->columns[i].first].log || s->now[s->columns[i].first].snapshot.index)
+            return true;
+    return false;
+}
+
+static void add_logs(excerpt *s, const trace_event *e, bool is_detail)
+{
+    if (has_entries(s))
+        add_row(s, e, (summary_row){.kind = ROW_LOGS, .is_detail = is_detail});
+}
+
+/* ---- failures ---- */
+
+typedef struct evidence {
+    uint64_t seq;
+    sim_id node;
+    const char *sign, *text;
+} evidence;
+
+typedef struct evidence_list {
+    evidence at[2 + TRACE_LOSSES_MAX + TRACE_MARKS_MAX]; /* by seq */
+    size_t n, next;
+} evidence_list;
+
+static void insert_evidence(evidence_list *list, evidence x)
+{
+    size_t i = list->n++;
+    assert(i < sizeof list->at / sizeof *list->at);
+    for (; i && list->at[i - 1].seq > x.seq; i--)
+        list->at[i] = list->at[i - 1];
+    list->at[i] = x;
+}
+
+static void find_evidence(excerpt *s, evidence_list *list)
+{
+    const trace_dependencies *d = &s->focus;
+    const trace_event *failure = d->failure ? &s->t->events[d->failure - 1] : NULL;
+    for (uint32_t i = 0; i < d->marks_n; i++)
+        if (d->marks[i].rule)
+            insert_evidence(
+                list, (evidence){d->marks[i].step, d->marks[i].node, "!", d->marks[i].deed});
+    for (const trace_loss *loss = d->losses; loss < d->losses + d->losses_n; loss++) {
+        const trace_mark *mark = trace_mark_of(d, d->step[loss->seq]);
+        const bool is_told =
+            loss->seq == d->facts[1] || (mark && mark->rule && !loss->first.index);
+        if (!is_told)
+            insert_evidence(list, (evidence){loss->seq, loss->node, "!",
+                                             loss_words(&s->arena, s->t, loss, true)});
+    }
+    for (int fact = 0; failure && failure->kind == SIM_EVENT_VIOLATION && fact < 2; fact++)
+        if (d->facts[fact])
+            insert_evidence(list,
+                            (evidence){d->facts[fact], s->t->events[d->facts[fact] - 1].node_id,
+                                       fact ? "2" : "1",
+                                       trace_violation_words(failure, fact, &s->arena)});
+}
+
+static void add_evidence_before(excerpt *s, evidence_list *list, uint64_t seq)
+{
+    for (; list->next < list->n && list->at[list->next].seq < seq; list->next++) {
+        const evidence *x = &list->at[list->next];
+        summary_row row = {.look = LOOK_TROUBLE, .nodes = sim_one(x->node)};
+        row.sign = (row_sign){SIGN_RING, row.nodes, "ring", x->sign};
+        pieces_add(&row.words, LOOK_TROUBLE,
+                   *x->sign == '!'   ? "!"
+                   : *x->sign == '1' ? "①"
+                                     : "②");
+        pieces_add(&row.words, LOOK_PLAIN, x->text);
+        excerpt_skip_to(s, x->seq);
+        add_row(s, &s->t->events[x->seq - 1], row);
+    }
+}
+
+static summary_row *add_verdict(excerpt *s, const trace_event *e, const char *heading,
+                                const char *text)
+{
+    summary_row row = {.kind = ROW_FAILURE, .look = LOOK_TROUBLE};
+    if (heading)
+        pieces_add(&row.words, LOOK_TROUBLE, heading);
+    if (text)
+        pieces_add(&row.words, LOOK_PLAIN, text);
+    return add_row(s, e, row);
+}
+
+static void add_reasons(excerpt *s, const trace_event *e)
+{
+    trace_waiting why;
+    const char *heading =
+        words_join(&s->arena, trace_picture_reasons(s->t, &s->focus, &why), ":", NULL);
+    for (uint32_t i = 0; i < why.lines_n; i++)
+        add_verdict(s, e, i ? NULL : heading,
+                    sim_arena_text(&s->arena, why.lines[i].text, strlen(why.lines[i].text)));
+}
+
+static void add_violation(excerpt *s, const trace_event *e)
+{
+    const bool is_first = e->seq == s->focus.failure;
+    add_verdict(s, e, words_join(&s->arena, "Violated: ", e->as->violation.invariant, NULL),
+                NULL);
+    for (int fact = 0; fact < 2; fact++) /* that has no row of its own */
+        if (!is_first || !s->focus.facts[fact] ||
+            !is_selected(s, &s->t->events[s->focus.facts[fact] - 1]))
+            add_verdict(s, e, fact ? "②" : "①", trace_violation_words(e, fact, &s->arena));
+    sim_text harm = {0};
+    if (is_first)
+        trace_harm_briefly(s->t, e, &harm);
+    if (harm.len)
+        add_verdict(s, e, "The harm:", sim_arena_text(&s->arena, harm.at, harm.len - 1))
+            ->lines_max = HARM_LINES_MAX;
+    sim_text_free(&harm);
+}
+
+/* `why`: of a command that could not do what it says; else NULL. */
+static void add_failure(excerpt *s, const trace_event *e, const char *why)
+{
+    if (!why && e->kind == SIM_EVENT_VIOLATION) {
+        add_violation(s, e);
+    } else if (!why && e->kind == SIM_EVENT_EXPECT) {
+        add_verdict(s, e, "Expectation failed:",
+                    words_join(&s->arena, "expected ", e->as->expect.condition, ", found ",
+                               e->as->expect.actual, NULL));
+    } else {
+        moment band = {.kind = MOMENT_FAILURE, .head.first = e, .reason = why};
+        band_add_text(s, &band);
+        const char *heading = words_join(&s->arena, band.text->text, ":", NULL);
+        for (const paragraph *p = band.text->next; p && !p->number; p = p->next, heading = NULL)
+            add_verdict(s, e, heading, p->text);
+    }
+}
+
+static void add_ending(excerpt *s, bool has_failed)
+{
+    const trace *t = s->t;
+    const trace_event *last = &t->events[t->events_n - 1];
+    if (!has_failed && t->complete && *trace_or_empty(t->footer.why))
+        add_failure(s, last, t->footer.why);
+    if (!t->first_failure && s->focus.end)
+        add_reasons(s, last);
+    if (!t->complete && !trace_is_recording(t))
+        add_verdict(s, last, "The run was cut short here.", NULL);
+}
+
+/* ---- episodes ---- */
+
+/* Without these, a reader would not understand the nodes that are shown. */
+static bool concerns_all(const trace_episode *x)
+{
+    return x->kind != TRACE_EPISODE_CAMPAIGNS && x->kind != TRACE_EPISODE_REPAIR &&
+           x->kind != TRACE_EPISODE_SNAPSHOTS && x->kind != TRACE_EPISODE_INSTALL;
+}
+
+/* A row stands for a period, but its states are those of one event. */
+static void set_role(const excerpt *s, summary_row *row, sim_set nodes, sim_role role)
+{
+    for (int32_t i = 0; i < s->columns_n; i++)
+        if (!(s->columns[i].nodes & ~nodes) && !row->after[i].down)
+            row->after[i].role_id = role;
+}
+
+static void add_episode(excerpt *s, const trace_episode *x)
+{
+    excerpt_skip_to(s, x->seq);
+    if (x->kind == TRACE_EPISODE_FAULT && x->fault.kind == TRACE_FAULT_CUT)
+        s->cuts = trace_cuts_of(&s->arena, s->model);
+    if (x->kind == TRACE_EPISODE_LOGS) {
+        add_logs(s, x->first, x->first->cause != 0);
+    } else if (x->kind == TRACE_EPISODE_FAILURE) {
+        add_failure(s, x->first, NULL);
+        if (x->seq == s->t->first_failure)
+            add_reasons(s, x->first);
+    } else {
+        summary_row words = {0};
+        summary_words(s, x, s->cuts, &words);
+        const sim_set shown = sheet_servers(&(sheet){.t = s->t, .options = &s->options});
+        const bool repeats_title = x->kind == TRACE_EPISODE_SECTION && s->sections == 1 &&
+                                   strcmp(x->first->as->section.title, s->t->header.title) == 0;
+        if (repeats_title || (!concerns_all(x) && !(words.nodes & shown)))
+            return;
+        summary_row *row = add_row(s, x->first, words);
+        if (x->kind == TRACE_EPISODE_ELECTION) {
+            set_role(s, row, x->term.deposed, SIM_FOLLOWER);
+            set_role(s, row, sim_one(x->node), SIM_LEADER);
+        }
+    }
+}
+
+/* A change is committed after the event at which its row stands. */
+static void show_removals(const excerpt *s)
+{
+    for (size_t i = 0; i + 1 < s->summary.n; i++) {
+        const sim_set removed =
+            trace_commits_removed(&s->commits, s->summary.at[i + 1]->seq - 1);
+        for (int32_t k = 0; k < s->columns_n; k++)
+            s->summary.at[i]->summary->after[k].removed = !(s->columns[k].nodes & ~removed);
+    }
+}
+
+static void add_rows(excerpt *s)
+{
+    const trace *t = s->t;
+    trace_episodes episodes;
+    trace_episodes_find(t, &episodes);
+    evidence_list found = {.n = 0};
+    find_evidence(s, &found);
+    s->section = t->events;
+    s->summary_start = copy_states(s, false);
+    bool has_failed = false;
+    for (const trace_episode *x = episodes.at; episodes.n && x < episodes.at + episodes.n;
+         x++) {
+        add_evidence_before(s, &found, x->first->seq);
+        add_episode(s, x);
+        has_failed |= x->kind == TRACE_EPISODE_FAILURE;
+    }
+    add_evidence_before(s, &found, UINT64_MAX);
+    excerpt_skip_to(s, t->events_n);
+    add_ending(s, has_failed);
+    add_logs(s, &t->events[t->events_n - 1], false);
+    if (!s->summary.n) {
+        summary_row row = {0};
+        pieces_add(&row.words, LOOK_DIM, "no election, request or fault");
+        const trace_event *e = &t->events[t->events_n - 1];
+        while (e > t->events && !is_selected(s, e))
+            e--;
+        add_row(s, e, row);
+    }
+    show_removals(s);
+    trace_episodes_free(&episodes);
+}
+
+const char *summary_sentence(excerpt *s, const summary_row *row)
+{
+    sim_text text = {0};
+    for (uint32_t i = 0; i < row->words.n; i++) {
+        sim_text_put(&text, i ? " " : "");
+        sim_text_put(&text, row->words.at[i].text);
+    }
+    const char *sentence = sim_arena_text(&s->arena, trace_or_empty(text.at), text.len);
+    sim_text_free(&text);
+    return sentence;
+}
+
+bool summary_next(excerpt *s)
+{
+    if (!s->view && s->t->events_n)
+        add_rows(s);
+    const size_t first = s->view++ * (size_t)FILE_ROWS_MAX;
+    if (first >= s->summary.n || (first && !s->as_text))
+        return false;
+    const moment *before = first ? s->summary.at[first - 1] : NULL;
+    s->summary_start = before ? before->summary->after : s->summary_start;
+    const moment *top = s->summary.at[first];
+    s->cuts = before ? before->cuts : top->summary->kind == ROW_LINKS ? NULL : top->cuts;
+    s->moments.n = 0;
+    for (size_t i = first; i < s->summary.n && (!s->as_text || i < first + FILE_ROWS_MAX); i++)
+        moments_add(&s->moments, s->summary.at[i]);
+    return true;
+}

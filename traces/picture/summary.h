@@ -1,0 +1,74 @@
+/* summary.h - a whole run as one sequence diagram, with a row for each episode.
+ *
+ *      n1   n2   n3
+ *     [T1]<--o         n1 leads term 1, elected by n1 n2
+ *     [2@1]-->--->     n1 writes "add 1" to all: ok, returns 1
+ *      X               n1 crashes
+ *
+ * A row has a sign and arrows on the lifelines, and a sentence beside them.  The sentence is
+ * complete by itself, so no label has to fit between two lifelines, however many there are.
+ *
+ * With trace_picture_options.summary, diagram_next() gives such rows in the place of a
+ * section's moments.  The columns, lifelines, partitions and pages are then those of any other
+ * diagram, and so are the writers of PlantUML and Mermaid.
+ *
+ *     summary.c        episodes (traces/model/episodes.h) and evidence become rows
+ *     summary_words.c  the sentence and the signs of an episode
+ *     summary_logs.c   the logs of all nodes, aligned by index
+ *     summary_page.c   rows become pixels */
+#ifndef TRACES_PICTURE_SUMMARY_H
+#define TRACES_PICTURE_SUMMARY_H
+#include "traces/model/episodes.h"
+#include "traces/picture/excerpt.h"
+
+typedef enum row_kind {
+    ROW_EPISODE,
+    ROW_HEADING,
+    ROW_LINKS, /* they are cut or healed */
+    ROW_LOGS,
+    ROW_FAILURE, /* across the whole page */
+} row_kind;
+
+typedef enum sign_kind {
+    SIGN_NONE,
+    SIGN_DOT,
+    SIGN_BOX, /* a dot where its text has no room */
+    SIGN_CROSS,
+    SIGN_RING, /* evidence */
+} sign_kind;
+
+typedef struct row_sign {
+    sign_kind kind;
+    sim_set nodes;
+    const char *css, *text;
+} row_sign;
+
+typedef struct summary_row {
+    row_kind kind;
+    pieces words;
+    int32_t lines_max; /* as in a paragraph, for the last piece */
+    look look;         /* of its arrows, and of a note in PlantUML and Mermaid */
+    sim_set nodes;     /* that it is about */
+    row_sign sign;
+    struct {
+        sim_id hub;
+        sim_set peers;
+        bool inward, lost;
+    } arrows;
+    bool is_detail;    /* a slide leaves it out if that saves a page */
+    node_state *after; /* by column */
+} summary_row;
+
+/* Puts the next rows into s->moments: all of them, or for PlantUML and Mermaid those of one
+ * file.  False: there are no more. */
+bool summary_next(excerpt *s);
+
+/* Fills all but `after`.  The excerpt's model is at the episode's seq. */
+void summary_words(excerpt *s, const trace_episode *x, const server_cuts *cuts,
+                   summary_row *out);
+/* The pieces as one text. */
+const char *summary_sentence(excerpt *s, const summary_row *row);
+
+bool summary_logs_are_equal(const node_state *a, const node_state *b);
+
+#endif

@@ -1,0 +1,528 @@
+/* summary_page.c - the layout of a summary, and its pages: lifelines at the left, and the
+ * sentences beside them.
+ *
+ * A slide that would overflow is packed in steps: first its logs stand side by side, and then
+ * its details are left out.  A step is taken only if it leads to a single slide. */
+#include "traces/picture/summary_page.h"
+#include "traces/model/origin.h"
+
+enum {
+    TIME_WIDTH = 48 * PX,
+    CLOCK_WIDTH = 76 * PX, /* for imported logs */
+    GUTTER = 7 * PX,       /* between the lifelines and the sentences */
+    SIGN_HEIGHT = 11 * PX,
+    BAR_HALF = 5 * PX,
+    FAILURE_PADDING = 4 * PX,
+    SCREEN_PAGE = 4000 * PX,
+    ROW_LINES_MAX = 14,
+};
+
+static int32_t line_height(const layout *l)
+{
+    return l->compact ? SHEET_LINE : 14 * PX;
+}
+
+static int32_t text_left(const layout *l, const summary_row *row)
+{
+    if (row->kind == ROW_EPISODE || row->kind == ROW_LINKS)
+        return l->right + GUTTER;
+    return row->kind == ROW_HEADING && !l->packed && l->width > PAPER_WIDTH
+               ? l->right + GUTTER
+               : l->margin + FAILURE_PADDING;
+}
+
+/* ---- columns ---- */
+
+static const char *column_words(const layout *l, int32_t column)
+{
+    const excerpt_column *c = &l->s->columns[column];
+    return words_join(&l->s->arena, l->s->t->names[c->first], c->n > 1 ? "…" : NULL,
+                      l->s->t->names[c->last], NULL);
+}
+
+static int32_t name_px(const layout *l)
+{
+    return l->compact ? 10 : 11;
+}
+
+/* The lifelines get `share` hundredths of the width, or up to half of it for long names. */
+static void place_columns(layout *l, int32_t share)
+{
+    enum { LANE_MIN = 22 * PX, SLIDE_LANE_MAX = 52 * PX, SCREEN_LANE_MAX = 84 * PX };
+    const int32_t n = l->s->columns_n;
+    const int32_t room = l->width - l->margin - EDGE;
+    int32_t names = LANE_MIN;
+    for (int32_t i = 0; i < n; i++)
+        names = length_max(names, words_width(column_words(l, i), name_px(l), true) + (4 * PX));
+    l->lane = length_min(room / 100 * share / n, l->compact ? SLIDE_LANE_MAX : SCREEN_LANE_MAX);
+    l->lane = length_max(l->lane, length_min(names, room * 11 / 20 / n)) / PX * PX;
+    for (int32_t i = 0; i < n; i++)
+        l->x[i] = l->margin + (i * l->lane) + (l->lane / 2);
+    l->right = l->margin + (n * l->lane);
+}
+
+/* ---- rows ---- */
+
+/* The beginning of a text that fits the rest of a line, or NULL if not even a word does. */
+static const char *fill_line(layout *l, const piece *p, const char **rest, int32_t room,
+                             bool is_new)
+{
+    sim_arena *a = &l->s->arena;
+    const int32_t size = piece_size(p, l->small);
+    const bool strong = look_is_strong(p->look);
+    const char *from = *rest;
+    const char *line = words_line(a, rest, room, size, strong);
+    if (strncmp(from, line, strlen(line)) == 0)
+        return line;
+    *rest = from;
+    return is_new ? words_whole_line(a, rest, strong ? room * 10 / 11 : room, size) : NULL;
+}
+
+/* Returns the number of lines. */
+static int32_t place_words(layout *l, moment *m, const pieces *words, int32_t room,
+                           int32_t lines_max)
+{
+    pieces line = {0};
+    int32_t lines = 0;
+    int32_t used = 0;
+    for (const piece *p = words->at; p < words->at + words->n; p++) {
+        for (const char *rest = p->text; *(rest += strspn(rest, " \n"));) {
+            const int32_t space = line.n ? words_width(" ", 11, true) : 0;
+            const bool is_last = lines + 1 == lines_max;
+            const char *part = is_last
+                                   ? words_cut(&l->s->arena, rest, room - used - space,
+                                               piece_size(p, l->small), look_is_strong(p->look))
+                                   : fill_line(l, p, &rest, room - used - space, !line.n);
+            if (part) {
+                pieces_add(&line, p->look, part);
+                used +=
+                    space + words_width(part, piece_size(p, l->small), look_is_strong(p->look));
+            }
+            if (is_last || (part && !rest[strspn(rest, " \n")]))
+                break;
+            layout_add_label(l, m, 1, lines++, line.at, line.n);
+            line.n = 0;
+            used = 0;
+        }
+    }
+    if (line.n)
+        layout_add_label(l, m, 1, lines++, line.at, line.n);
+    return lines;
+}
+
+static int32_t place_sentence(layout *l, moment *m)
+{
+    const summary_row *row = m->summary;
+    const int32_t room =
+        l->width - EDGE - text_left(l, row) - (row->kind == ROW_FAILURE ? FAILURE_PADDING : 0);
+    pieces words = row->words;
+    if (row->lines_max) {
+        const piece *heading = &words.at[0];
+        const int32_t size = piece_size(heading, l->small);
+        words.at[1].text = words_sentences(
+            &l->s->arena, words.at[1].text, row->lines_max,
+            room - (words_width(heading->text, size, true) / row->lines_max) - (10 * PX), size);
+    }
+    m->labels = NULL;
+    return length_max(
+        place_words(l, m, &words, room, row->lines_max ? row->lines_max : ROW_LINES_MAX), 1);
+}
+
+static occupied logs_place(const layout *l, int32_t y)
+{
+    const bool is_wide = l->packed || l->width - l->right < SLIDE_WIDTH / 2;
+    return (occupied){NULL, is_wide ? l->margin + FAILURE_PADDING : l->right + GUTTER,
+                      l->width - EDGE, y, 0};
+}
+
+static int32_t least_space(const layout *l, const summary_row *row, const summary_row *before)
+{
+    if (row->kind == ROW_FAILURE || (before && before->kind == ROW_FAILURE))
+        return before && before->kind == row->kind ? 0 : (l->compact ? 3 : 10) * PX;
+    if (layout_is_slide(l))
+        return 0;
+    return (row->kind == ROW_HEADING && before ? 12 : l->compact ? 3 : 7) * PX;
+}
+
+/* Returns their height. */
+static int32_t place_rows(layout *l, bool with_details)
+{
+    const moment_list *all = &l->s->moments;
+    const summary_row *before = NULL;
+    int32_t height = 0;
+    l->rows_n = 0;
+    for (size_t i = 0; i < all->n; i++) {
+        moment *m = all->at[i];
+        const summary_row *row = m->summary;
+        if (row->is_detail && !with_details)
+            continue;
+        layout_row *r = &l->rows[l->rows_n];
+        *r =
+            (layout_row){.moments = m, .cuts = m->cuts, .at_us = m->at_us, .first_seq = m->seq};
+        r->height = row->kind == ROW_LOGS
+                        ? summary_logs_draw(NULL, l, row->after, logs_place(l, 0), l->packed) *
+                              summary_log_line(l)
+                        : place_sentence(l, m) * line_height(l);
+        r->above = least_space(l, row, before);
+        r->lead = (l->compact ? 2 : 8) * PX;
+        height = length_min(height + (before ? r->above : r->lead) + r->height, INT32_MAX / 2);
+        m->row = l->rows_n++;
+        before = row;
+    }
+    l->rows[l->rows_n] = (layout_row){0};
+    return height;
+}
+
+/* ---- the head and the foot ---- */
+
+static const char *title_words(const layout *l)
+{
+    return *l->s->t->header.title ? l->s->t->header.title : "A run";
+}
+
+/* Returns its lower edge. */
+static int32_t draw_title(const layout *l, sim_text *o)
+{
+    const int32_t room = l->width - (2 * SHEET_EDGE);
+    const int32_t width = words_width(title_words(l), 16, true);
+    const bool is_large = width <= room && !layout_is_slide(l);
+    if (width / 16 * 13 > room)
+        return (4 * PX) + sheet_paragraph(o, &l->s->arena,
+                                          (piece){LOOK_STRONG, 0, title_words(l)}, SHEET_EDGE,
+                                          3 * PX, l->compact ? room : room * 10 / 11, 2);
+    if (o)
+        svg_text(o, is_large ? "h" : "m", SHEET_EDGE, (is_large ? 22 : 15) * PX, SVG_START,
+                 title_words(l));
+    return (is_large ? 32 : 18) * PX;
+}
+
+static int32_t head_height(const layout *l)
+{
+    return draw_title(l, NULL) + ((l->compact ? 13 : 17) * PX);
+}
+
+static void draw_head(page *p)
+{
+    const layout *l = p->l;
+    sim_text *o = &p->sheet.body;
+    sim_arena *a = &l->s->arena;
+    const int32_t y = draw_title(l, o) + ((l->compact ? 10 : 12) * PX);
+    for (int32_t i = 0; i < l->s->columns_n; i++)
+        svg_text(o, "b", l->x[i], y, SVG_MIDDLE,
+                 words_cut(a, column_words(l, i), l->lane - (2 * PX), name_px(l), true));
+    if (!l->compact && !l->s->t->imported)
+        svg_text(o, "d", l->margin - (8 * PX), y, SVG_END, "ms");
+    const char *const parts[] = {p->count > 1
+                                     ? words_join(a, "page ", words_number(a, p->number),
+                                                  " of ", words_number(a, p->count), NULL)
+                                     : "",
+                                 trace_library(l->s->t), sheet_planted_words(a, l->s->t)};
+    const char *words = "";
+    for (size_t i = 0; i < sizeof parts / sizeof *parts; i++)
+        words = words_join(a, words, *words && *parts[i] ? " · " : "", parts[i], NULL);
+    if (*words)
+        svg_text(o, "d", l->width - EDGE, y, SVG_END,
+                 words_cut(a, words, l->width - EDGE - l->right - GUTTER, 10, false));
+}
+
+/* Returns its height. */
+static int32_t draw_legend(page *p, sim_text *o, int32_t y)
+{
+    const layout *l = p->l;
+    bool has_logs = false;
+    for (int32_t i = p->from; i < p->to; i++)
+        has_logs |= l->rows[i].moments->summary->kind == ROW_LOGS;
+    const char *words =
+        words_join(&l->s->arena, "green lifeline: leader",
+                   has_logs ? " · 2@1: index 2, term 1 · underlined: committed" : "", NULL);
+    return sheet_paragraph(o, &l->s->arena, (piece){LOOK_DIM, 0, words}, SHEET_EDGE, y,
+                           l->width - (2 * SHEET_EDGE), 2);
+}
+
+static int32_t page_room(const layout *l)
+{
+    if (!l->compact)
+        return SCREEN_PAGE;
+    return layout_is_slide(l) ? SLIDE_HEIGHT - head_height(l) - (3 * PX)
+                              : PAPER_HEIGHT - head_height(l) - (3 * SHEET_LINE);
+}
+
+/* ---- the layout ---- */
+
+static void pack_slide(layout *l)
+{
+    static const struct {
+        int32_t share;
+        bool packed, with_details;
+    } steps[] = {{36, false, true}, {24, false, true}, {24, true, true}, {0, true, true},
+                 {24, true, false}, {0, true, false},  {28, false, true}};
+    for (size_t i = 0; i < sizeof steps / sizeof *steps; i++) {
+        l->packed = steps[i].packed;
+        place_columns(l, steps[i].share);
+        if (place_rows(l, steps[i].with_details) <= page_room(l) && l->rows_n)
+            return;
+    }
+}
+
+/* No wider than the longest sentence beside the lifelines. */
+static int32_t width_needed(const layout *l)
+{
+    enum { TEXT_MIN = 340 * PX };
+    int32_t width = length_max(l->right + TEXT_MIN,
+                               words_width(title_words(l), 16, true) + (2 * SHEET_EDGE));
+    for (size_t i = 0; i < l->s->moments.n; i++) {
+        const summary_row *row = l->s->moments.at[i]->summary;
+        int32_t right = text_left(l, row) + EDGE;
+        for (uint32_t k = 0; k < row->words.n && row->kind != ROW_FAILURE; k++)
+            right += piece_width(&row->words.at[k], false) + PX;
+        width = length_max(width, right);
+    }
+    return length_min((width + PX - 1) / PX * PX, l->width);
+}
+
+void summary_layout(layout *l, excerpt *s)
+{
+    *l = (layout){.s = s, .compact = s->options.medium != TRACE_PICTURE_SCREEN};
+    l->small = l->compact;
+    l->width = sheet_width(&(sheet){.options = &s->options}, TRACE_PICTURE_WIDTH * PX);
+    l->margin = l->compact ? EDGE : s->t->imported ? CLOCK_WIDTH : TIME_WIDTH;
+    l->rows = sim_arena_take(&s->arena, (s->moments.n + 1) * sizeof *l->rows);
+    for (size_t i = 0; i < s->moments.n; i++)
+        l->has_ribbons |= partial_cuts_exist(l, s->moments.at[i]->cuts);
+    if (layout_is_slide(l)) {
+        pack_slide(l);
+    } else {
+        place_columns(l, l->compact ? 30 : 40);
+        if (!l->compact && !s->options.width)
+            l->width = width_needed(l);
+        place_rows(l, true);
+    }
+    const int32_t room = page_room(l);
+    for (int32_t i = 0; i < l->rows_n; i++)
+        l->rows[i].room = room;
+}
+
+void summary_spread(layout *l, int32_t from, int32_t to)
+{
+    enum { MORE_MAX = 9 * PX };
+    int32_t spare = l->rows[from].room - l->rows[from].lead + l->rows[from].above;
+    for (const layout_row *r = l->rows + from; r < l->rows + to; r++)
+        spare -= r->above + r->height;
+    spare -= spare > (to - from + 14) * PX ? 14 * PX : 0; /* for the legend */
+    const int32_t more = length_min(length_max(spare, 0) / (to - from + 1), MORE_MAX) / 5 * 5;
+    for (layout_row *r = l->rows + from; r < l->rows + to; r++) {
+        const bool continues = r > l->rows + from && r->moments->summary->kind == ROW_FAILURE &&
+                               r[-1].moments->summary->kind == ROW_FAILURE;
+        r->above += continues ? 0 : more;
+        r->lead += more;
+    }
+}
+
+/* ---- signs and arrows ---- */
+
+static bool has_any(const layout *l, int32_t column, sim_set nodes)
+{
+    return (l->s->columns[column].nodes & nodes) != 0;
+}
+
+static int32_t box_width(const row_sign *sign)
+{
+    return words_width(sign->text, 10, false) + (4 * PX);
+}
+
+static sign_kind kind_that_fits(const layout *l, const row_sign *sign)
+{
+    const int32_t room =
+        sim_count(sign->nodes) > 1 ? l->lane - PX : l->lane + (2 * EDGE) - (2 * PX);
+    return sign->kind == SIGN_BOX && box_width(sign) > room ? SIGN_DOT : sign->kind;
+}
+
+static void draw_dot(sim_text *o, const char *css, int32_t x, int32_t y, int32_t radius)
+{
+    svg_rect(o, css, x - radius, y - radius, 2 * radius, 2 * radius, radius);
+}
+
+static void draw_sign(page *p, const row_sign *sign, int32_t x, int32_t y)
+{
+    sim_text *o = &p->sheet.body;
+    const sign_kind kind = kind_that_fits(p->l, sign);
+    const int32_t width = kind == SIGN_BOX ? box_width(sign) : SIGN_HEIGHT;
+    if (kind == SIGN_BOX)
+        svg_rect(o, sign->css, x - (width / 2), y - (SIGN_HEIGHT / 2), width, SIGN_HEIGHT,
+                 2 * PX);
+    else if (kind == SIGN_CROSS)
+        svg_cross(o, x, y, 9 * PX);
+    else
+        draw_dot(o, strcmp(sign->css, "b") ? sign->css : "bg act", x, y,
+                 kind == SIGN_RING ? 6 * PX : 35);
+    if (kind == SIGN_BOX || kind == SIGN_RING)
+        svg_text(o, kind == SIGN_RING ? "z x" : "x", x, y + 35, SVG_MIDDLE, sign->text);
+    page_cover(p, x - (width / 2), y - (SIGN_HEIGHT / 2), width, SIGN_HEIGHT);
+}
+
+/* How far from its lifeline an arrow of the hub begins or ends. */
+static int32_t hub_reach(const layout *l, const summary_row *row)
+{
+    const row_sign *sign = &row->sign;
+    return kind_that_fits(l, sign) == SIGN_BOX ? box_width(sign) / 2
+           : row->arrows.inward                ? BAR_HALF
+                                               : 0;
+}
+
+static void draw_arrow_end(sim_text *o, const summary_row *row, const char *css, stroke s)
+{
+    if (row->arrows.lost)
+        svg_cross(o, s.x1 + (s.x1 > s.x0 ? -3 * PX : 3 * PX), s.y1, 7 * PX);
+    else
+        page_draw_tip(o, css, &s, 6 * PX);
+}
+
+/* One line on each side of the hub, with a head or a dot at each peer. */
+static void draw_arrows(page *p, const summary_row *row, int32_t y)
+{
+    const layout *l = p->l;
+    sim_text *o = &p->sheet.body;
+    const int32_t hub = l->s->column_of[row->arrows.hub];
+    const char *css = row->look == LOOK_LEADER  ? "v"
+                      : row->look == LOOK_PLAIN ? "i"
+                                                : look_class(row->look);
+    for (int32_t side = -1; hub >= 0 && side <= 1; side += 2) {
+        const int32_t start = l->x[hub] + (side * hub_reach(l, row));
+        int32_t end = start;
+        for (int32_t i = hub + side; i >= 0 && i < l->s->columns_n; i += side) {
+            if (!has_any(l, i, row->arrows.peers))
+                continue;
+            end = l->x[i] - (row->arrows.inward ? 0 : side * 2 * PX);
+            if (row->arrows.inward)
+                draw_dot(o, css, end, y, 25);
+            else
+                draw_arrow_end(o, row, css, (stroke){l->x[hub], y, end, y});
+        }
+        if (end == start)
+            continue;
+        svg_line(o,
+                 row->look == LOOK_APPEND || row->look == LOOK_SNAPSHOT
+                     ? css
+                     : words_join(&l->s->arena, css, " y", NULL),
+                 start, y, end, y);
+        page_add_stroke(p, start, y, end, y);
+        if (row->arrows.inward)
+            draw_arrow_end(o, row, css, (stroke){end, y, start, y});
+    }
+}
+
+/* ---- a page ---- */
+
+static int32_t top_of(const page *p, int32_t row)
+{
+    return p->l->rows[row].top + p->shift;
+}
+
+static void draw_time(page *p, int32_t at, int32_t y)
+{
+    const layout *l = p->l;
+    const moment *m = l->rows[at].moments;
+    const trace_origin *origin = m->head.first->origin;
+    sim_text time = {0};
+    if (l->s->t->imported && origin && origin->wall_us)
+        trace_time_text(l->s->t, origin->wall_us, &time);
+    else if (!l->s->t->imported &&
+             (at == p->from || m->at_us / 1000 != l->rows[at - 1].at_us / 1000))
+        sim_text_u64(&time, m->at_us / 1000);
+    if (time.len)
+        svg_text(&p->sheet.body,
+                 words_width(time.at, 10, false) > l->margin - (8 * PX) ? "u d" : "d",
+                 l->margin - (8 * PX), y, SVG_END, time.at);
+    sim_text_free(&time);
+}
+
+/* Rows across the lifelines hide them.  The rows of a failure share one frame. */
+static void draw_ground(page *p, int32_t at)
+{
+    const layout *l = p->l;
+    const summary_row *row = l->rows[at].moments->summary;
+    const int32_t width = l->width - EDGE - l->margin;
+    const int32_t top = top_of(p, at);
+    int32_t last = at;
+    while (row->kind == ROW_FAILURE && last + 1 < p->to &&
+           l->rows[last + 1].moments->summary->kind == ROW_FAILURE)
+        last++;
+    const int32_t height = top_of(p, last) + l->rows[last].height - top;
+    const bool continues = at > p->from && l->rows[at - 1].moments->summary->kind == row->kind;
+    const int32_t padding = l->compact ? PX : 4 * PX;
+    if (row->kind == ROW_FAILURE && !continues) {
+        svg_rect(&p->sheet.body, "bad", l->margin, top - padding, width, height + (2 * padding),
+                 3 * PX);
+        page_cover(p, l->margin, top - padding, width, height + (2 * padding));
+    } else if (row->kind == ROW_HEADING
+                   ? text_left(l, row) < l->right
+                   : row->kind == ROW_LOGS && logs_place(l, 0).left < l->right) {
+        svg_rect(&p->sheet.body, row->kind == ROW_HEADING ? "band" : "bg", l->margin, top,
+                 width, height, 0);
+        page_cover(p, l->margin, top, width, height);
+    }
+}
+
+static void draw_row(page *p, int32_t at)
+{
+    const layout *l = p->l;
+    sim_text *o = &p->sheet.body;
+    const moment *m = l->rows[at].moments;
+    const summary_row *row = m->summary;
+    const int32_t top = top_of(p, at);
+    const int32_t middle = top + (line_height(l) / 2);
+    sim_text_put(o, "<g");
+    svg_count(o, "data-seq", m->seq);
+    sim_text_char(o, '>');
+    if (!l->compact)
+        draw_time(p, at, middle + 35);
+    draw_ground(p, at);
+    if (row->kind == ROW_LOGS)
+        summary_logs_draw(o, l, row->after, logs_place(l, top + 5), l->packed);
+    draw_arrows(p, row, middle);
+    for (int32_t i = 0; i < l->s->columns_n; i++)
+        if (row->sign.kind && has_any(l, i, row->sign.nodes))
+            draw_sign(p, &row->sign, l->x[i], middle);
+    for (const label *line = m->labels; line; line = line->next)
+        svg_pieces(o, text_left(l, row), middle + (line->line * line_height(l)) + 35, SVG_START,
+                   line->at, line->n);
+    sim_text_put(o, "</g>\n");
+}
+
+/* A heading beside the lifelines has its band behind them. */
+static void draw_heading_bands(page *p)
+{
+    const layout *l = p->l;
+    const int32_t padding = l->compact ? 0 : 2 * PX;
+    for (int32_t i = p->from; i < p->to; i++) {
+        const summary_row *row = l->rows[i].moments->summary;
+        if (row->kind == ROW_HEADING && text_left(l, row) > l->right)
+            svg_rect(&p->sheet.body, "band", l->margin, top_of(p, i) - padding,
+                     l->width - EDGE - l->margin, l->rows[i].height + (2 * padding), 0);
+    }
+}
+
+void summary_page_draw(page *p)
+{
+    const layout *l = p->l;
+    p->strokes_n = p->shades_n = 0;
+    p->covers = NULL;
+    p->start = head_height(l);
+    p->shift = p->start + l->rows[p->from].lead - l->rows[p->from].top;
+    p->end = top_of(p, p->to - 1) + l->rows[p->to - 1].height + ((l->compact ? 2 : 8) * PX);
+    draw_head(p);
+    groups_shade(p);
+    draw_heading_bands(p);
+    partial_cuts_shade(p);
+    page_draw_lifelines(p);
+    p->first_arrow = p->strokes_n;
+    for (int32_t i = p->from; i < p->to; i++)
+        draw_row(p, i);
+    groups_draw_borders(p);
+    partial_cuts_mark(p);
+    p->sheet.height = p->end;
+    if (!layout_is_slide(l))
+        p->sheet.height += draw_legend(p, &p->sheet.body, p->end + (6 * PX)) + (10 * PX);
+    else if (p->end + draw_legend(p, NULL, 0) + (2 * PX) <= SLIDE_HEIGHT)
+        draw_legend(p, &p->sheet.body, SLIDE_HEIGHT - draw_legend(p, NULL, 0) - (2 * PX));
+}

@@ -1,0 +1,25 @@
+/* summary_page.h - the rows of a summary (summary.h) as an SVG. */
+#ifndef TRACES_PICTURE_SUMMARY_PAGE_H
+#define TRACES_PICTURE_SUMMARY_PAGE_H
+#include "traces/picture/page.h"
+#include "traces/picture/summary.h"
+
+static inline int32_t summary_log_line(const layout *l)
+{
+    return (l->compact ? 13 : 16) * PX;
+}
+
+/* Draws the logs between `left` and `right`, and returns their number of lines.  `o` may be
+ * NULL. Nodes with the same log share a line.  `packed`: lines stand side by side where they
+ * fit. */
+int32_t summary_logs_draw(sim_text *o, const layout *l, const node_state *columns,
+                          occupied place, bool packed);
+
+/* Sets the columns and the rows. */
+void summary_layout(layout *l, excerpt *s);
+/* Gives the rows from .. to - 1 the room that their page has left. */
+void summary_spread(layout *l, int32_t from, int32_t to);
+/* As page_draw(). */
+void summary_page_draw(page *p);
+
+#endif
