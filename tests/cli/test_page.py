@@ -153,7 +153,7 @@ def test_the_catalogue_fits_into_a_small_page(t):
     needs_wasm()
     t.wavetank("page", "--quiet", "--out", "page.html").expect(0)
     size = os.path.getsize(t.path("page.html"))
-    check(size < 800_000, f"{size} bytes")
+    check(size < 900_000, f"{size} bytes")
 
 
 @pytest.mark.slow
@@ -733,6 +733,8 @@ def test_the_first_screen_shows_one_moment_and_whole_effects(t):
         b.size(width, height, narrow=width < 500)
         b.open(t.path("page.html"))
         b.wait("shown")
+        assert b.value("at == shown.events.words.length"), "the summary shows the whole run"
+        b.value("$('main').scrollTop = $('overview').offsetHeight; followView()")
         assert b.value(now_is_in_view) and b.value("at < shown.events.words.length"), width
         if width < 500:
             assert b.value("getComputedStyle(document.querySelector('.now .card')).strokeWidth") == "3px"
@@ -740,7 +742,7 @@ def test_the_first_screen_shows_one_moment_and_whole_effects(t):
     assert b.value("$('edit').scrollWidth <= $('edit').clientWidth")
     assert b.value("[...document.querySelectorAll('.mark')].every(x => x.scrollWidth <= x.clientWidth)")
     assert not names_in_view(b)
-    b.value("$('main').scrollTop = 300")
+    b.value("$('main').scrollTop += 300")
     b.wait("!$('names').hidden")
     assert names_in_view(b) == ["n1", "n2", "n3"] and b.value(now_is_in_view)
     b.value("$('main').scrollTop = 1e6")
@@ -1086,3 +1088,52 @@ def test_an_edited_trace_keeps_the_settings_of_its_run(t):
     put_caret(b, 1)
     b.type(" ")
     b.wait("/n1 pre_candidate[^]*no leader/.test($('report').textContent)")
+
+
+# ---- what one sees first ------------------------------------------------------------------------
+
+def is_in_view(b, selector):
+    return b.value(f"(() => {{ const r = document.querySelector({selector!r}).getBoundingClientRect();"
+                   "return r.height > 0 && r.top >= 0 && r.top < innerHeight / 2; })()")
+
+
+def picture_example(name):
+    with open(os.path.join(ROOT, f"tests/pictures/examples/{name}.scenario"), encoding="utf-8") as f:
+        return f.read()
+
+
+@pytest.mark.slow
+def test_the_reason_of_a_failure_needs_no_click_and_is_that_of_the_report(t):
+    b = playground(t, picture_example("other_reasons"))
+    report = t.wavetank("run", "a.scenario").expect(1).out
+    reason = re.search(r"^Why it waits\n((?:  .*\n)+)", report, re.M)[1].split()
+    b.wait(f"$('reason_text').textContent.trim().split(/\\s+/).join(' ') === {' '.join(reason)!r}")
+    assert is_in_view(b, "#reason") and " ".join(reason[:6]) in b.value("$('overview').textContent")
+    b.value(f"$('text').value = {ELECTS!r}; run()")
+    b.wait("$('reason').hidden")
+    assert not b.problems
+
+
+@pytest.mark.slow
+def test_the_list_of_commands_begins_with_those_of_the_tutorial(t):
+    with open(os.path.join(ROOT, "docs/examples/split.scenario"), encoding="utf-8") as f:
+        tutorial = set(re.findall(r"^ *(\w+)", f.read(), re.M))
+    b = playground(t, ELECTS)
+    put_caret(b, 6)
+    b.wait("!!document.querySelector('#help button')")
+    listed = b.value("[...document.querySelectorAll('#help button')].map(x => x.textContent)")
+    assert set(listed[:len(tutorial)]) == tutorial and len(set(listed)) == len(listed) > 60
+
+
+@pytest.mark.slow
+def test_five_nodes_are_readable_on_a_laptop_below_their_summary(t):
+    b = playground(t, picture_example("two_failovers"))
+    b.size(1366, 768)
+    b.wait("!!document.querySelector('#pictures svg')")
+    assert is_in_view(b, "#overview svg") and "n5 is cut off" in b.value("$('overview').textContent")
+    scales = b.value("[...document.querySelectorAll('#view_diagram svg')].map(x => x.getScreenCTM().a)")
+    assert min(scales) > 0.98 and b.value("$('pictures').scrollWidth <= $('pictures').clientWidth")
+    b.click("#overview g[data-seq]:nth-of-type(3) text:last-child")
+    assert "cut" in b.value("$('now').textContent")
+    b.value(f"$('text').value = {ELECTS!r}; run()")
+    b.wait("!$('overview').firstChild")

@@ -64,10 +64,12 @@ function showNames() {
         }),
     );
 }
-// The last event of the last moment that is in view; the run's last event if its end is in view.
+// The last event of the last moment that is in view; the run's last event if its end is in view,
+// or the summary of all of it.
 function lastInView() {
     const { moment } = shown.events;
     const edge = $('main').getBoundingClientRect().bottom;
+    if (shown.summary && !$('main').scrollTop) return moment.length;
     if (!(boxes.at(-1)?.at.getBoundingClientRect().bottom > edge + 12)) return moment.length;
     const inView = part => part.isMoment && placeOnScreen(part).bottom < edge;
     const last = boxes.flatMap(box => box.parts ?? []).sort((a, b) => b.seq - a.seq).find(inView)?.seq;
@@ -159,7 +161,12 @@ function clearRun() {
     shown = null;
     layPictures([]);
     $('names').hidden = true;
-    for (const name of ['ring', 'logs', 'nodes', 'now', 'position', 'list', 'library']) $(name).replaceChildren();
+    for (const name of ['overview', 'ring', 'logs', 'nodes', 'now', 'position', 'list', 'library']) $(name).replaceChildren();
+}
+// A diagram of many nodes has small letters already, so the editor gives way before it shrinks.
+function makeRoom({ nodes, pictures }) {
+    const widths = nodes.length > 3 ? pictures.map(svg => +/viewBox="0 0 ([\d.]+)/.exec(svg)[1]) : [];
+    document.body.style.setProperty('--diagram', Math.max(0, ...widths) + 18 + 'px');
 }
 function showRun(run, fromStart) {
     const hadMore = $('main').scrollTop;
@@ -189,6 +196,8 @@ function showRun(run, fromStart) {
         momentsOf.get(line[i]).add(seq);
     });
     ofLine = momentsOf.get(lineAtHand) ?? new Set();
+    makeRoom(run);
+    $('overview').innerHTML = run.summary?.join('') ?? '';
     layPictures(run.pictures);
     $('view_timeline').innerHTML = run.timeline?.join('') ?? '';
     $('tab_timeline').hidden = !run.timeline;
@@ -197,6 +206,7 @@ function showRun(run, fromStart) {
     showMoment();
     following = true;
     if (fromStart && failure) go(failure);
+    if (fromStart && run.summary) $('main').scrollTop = 0; // it shows the failure too
     if (fromStart && failure && !gap && line[failure - 1]) putCaret(line[failure - 1]);
     else if (following && document.activeElement === $('text')) followCaret();
     followView();

@@ -10,6 +10,8 @@ const EVENTS_MAX = 50000; // a run that does not end by itself ends here; the ca
 const PATIENCE_MS = 10000; // for one that makes no events either
 const SLOW_MS = 100; // a run that takes longer waits until one stops typing,
 const PAUSE_MS = 250; // for so long
+// The commands of docs/tour.md; those that only describe come last.
+const TUTORIAL = 'cluster elect partition propose settle expect timeout heal heartbeat scenario prepare section'.split(' ');
 const ROW = 20; // pixels, of the list of events
 
 const $ = id => document.getElementById(id);
@@ -84,7 +86,7 @@ function startWorker() {
         else if (data.trap) restart('crashed', data.trap);
         else if (data.id === id && data.reply) showReply(data.reply);
         else if (data.id === id && data.reruns) showReruns(data.reruns);
-        else if (data.id === id && data.drawn) showRedrawn(data.drawn);
+        else if (data.id === id && data.drawn) showRedrawn(data.drawn.run);
         else if (data.id === id) show(data.answer);
         runNext();
     };
@@ -136,12 +138,18 @@ function redrawStored() {
     waiting = { id, stored: subject.trace, combination, width };
     runNext();
 }
-function showRedrawn({ pictures, moment }) {
-    if (!pictures || shown !== subject) return;
-    const [before, wasFollowing] = [at, following];
-    Object.assign(subject, { pictures, events: { ...subject.events, moment } });
-    showRun(subject, true);
+function showRedrawn(run) {
+    if (!run || shown !== subject) return;
+    redraw(run);
+    wantsReruns ||= run.result === 'failed' && !gap; // it was drawn without them
+}
+function redraw({ pictures, summary, plantuml, mermaid, reason, events: { moment } }) {
+    const [before, wasFollowing, wasAtTop] = [at, following, !$('main').scrollTop];
+    Object.assign(shown, { pictures, summary, plantuml, mermaid, reason, events: { ...shown.events, moment } });
+    showReason(shown);
+    showRun(shown, true);
     if (!wasFollowing) go(before);
+    if (wasAtTop && summary) $('main').scrollTop = 0;
 }
 function runNext() {
     if (busy) return;
@@ -165,7 +173,9 @@ function learn({ names, bugs, commands: rows }) {
     for (const [, name] of rows) words.set(name, 'command');
     knownBugs = bugs;
     const describes = ([group]) => group === rows[0][0]; // a beginner looks for the others
-    commands = [...rows.filter(row => !describes(row)), ...rows.filter(describes)];
+    const first = TUTORIAL.map(name => ['From the tutorial', ...rows.find(row => row[1] === name).slice(1)]);
+    const others = rows.filter(([, name]) => !TUTORIAL.includes(name));
+    commands = [...first, ...others.filter(row => !describes(row)), ...others.filter(describes)];
     helped = null;
     colour();
     help();
@@ -199,7 +209,7 @@ function open(chosen) {
     clearRun();
     findGap();
     showGoal(false);
-    for (const name of ['reported', 'combination', 'harm', 'changes', 'command', 'reply']) $(name).hidden = true;
+    for (const name of ['reported', 'combination', 'reason', 'harm', 'changes', 'command', 'reply']) $(name).hidden = true;
     $('moves').hidden = !module || !subject.text;
     $('plant').hidden = $('moves').hidden || !!gap;
     const start = gap ? gap.before.length : 0;
@@ -236,6 +246,7 @@ function show(answer) {
     if (run) shownText = answer.text;
     if (run) $('command').hidden = run === subject && !(module && subject.trace);
     $('reply').hidden = true;
+    showReason(run);
     $('harm').hidden = !run?.harm;
     $('harm_text').textContent = run?.harm ?? '';
     $('changes').hidden = true;
@@ -283,6 +294,10 @@ function show(answer) {
         }),
     );
 }
+function showReason(run) {
+    $('reason').hidden = !run?.reason;
+    [$('reason_heading').textContent, $('reason_text').textContent] = run?.reason ?? ['', ''];
+}
 // The stored run, if it is shown and the worker has to read it first.
 function storedForWorker() {
     const stored = shown === subject && inWorker !== subject ? subject.trace : undefined;
@@ -292,15 +307,17 @@ function storedForWorker() {
 function nextReruns() {
     if (!wantsReruns) return null;
     wantsReruns = false;
-    return { id, reruns: true, stored: storedForWorker(), combination };
+    return { id, reruns: true, stored: storedForWorker(), combination, width: widthOfPictures() };
 }
-function showReruns({ changes = [], report, isUnread }) {
+function showReruns({ changes = [], report, run, isUnread }) {
     if (isUnread) inWorker = null;
+    if (run && run.reason?.[1] !== shown.reason?.[1]) redraw(run); // they have refuted a sentence
     $('changes_text').textContent = changes.join('\n');
     $('changes').hidden = !changes.length;
     if (report) $('report').textContent = report;
     const moment = shown.events.moment[at - 1];
-    if (changes.length && moment) reveal(moment); // the pictures have less room now
+    const showsSummary = shown.summary && !$('main').scrollTop;
+    if (changes.length && moment && !showsSummary) reveal(moment); // the pictures have less room now
 }
 function showCombinations(answer) {
     const names = [...new Set(answer.combinations ?? [])];
@@ -454,6 +471,11 @@ function offerExports() {
     const text = $('text').value;
     const items = [
         { label: 'Download as SVG', hint: `the ${view}`, act: () => download(`${name}.svg`, svg()) },
+        shown.summary && {
+            label: 'Download the summary',
+            hint: 'the whole run, as SVG',
+            act: () => download(`${name}_summary.svg`, stackPictures(shown.summary, pictureStyle)),
+        },
         copying('PlantUML', shown.plantuml[section], 'puml'),
         copying('Mermaid', shown.mermaid[section], 'mmd'),
         text && { label: 'Download the scenario', hint: 'for wavetank run', act: () => download(`${name}.scenario`, text) },
@@ -565,7 +587,7 @@ function listen() {
         followView();
         showList();
     });
-    $('pictures').onclick = e => {
+    $('view_diagram').onclick = e => {
         const line = +e.target.closest('g[data-line]')?.dataset.line;
         const g = e.target.closest('g[data-seq]');
         if (g) go(+g.dataset.seq, true);

@@ -45,8 +45,8 @@ async function openWavetank(module) {
             );
             return JSON.parse(answer());
         },
-        reruns() {
-            c.page_reruns();
+        reruns(width = 0) {
+            c.page_reruns(width);
             return JSON.parse(answer());
         },
         open(trace, combination, width) {

@@ -31,10 +31,10 @@ function runScenario(wavetank, job) {
 }
 function redraw(wavetank, { stored, combination, width }) {
     const { run } = wavetank.open(stored, combination, width);
-    return run ? { pictures: run.pictures, moment: run.events.moment } : {};
+    return { run };
 }
-function findReruns(wavetank, { stored, combination }) {
-    return stored && wavetank.open(stored, combination, 0).problem ? { isUnread: true } : wavetank.reruns();
+function findReruns(wavetank, { stored, combination, width }) {
+    return stored && wavetank.open(stored, combination, 0).problem ? { isUnread: true } : wavetank.reruns(width);
 }
 function runCommand(wavetank, job) {
     const { problem } = job.stored ? wavetank.open(job.stored, job.combination, 0) : {};

@@ -6,9 +6,12 @@
  * a scenario by itself. */
 #include "sim/base/memory.h"
 #include "traces/causes/dependencies.h"
+#include "traces/model/commits.h"
 #include "traces/model/origin.h"
+#include "traces/model/typed_fields.h"
 #include "traces/out.h"
 #include "traces/picture/picture.h"
+#include "traces/picture/words.h"
 #include "traces/reason.h"
 #include "traces/shorthand.h"
 #include "traces/text/harm.h"
@@ -49,6 +52,7 @@ static void put_number(trace_out *o, uint64_t v)
 typedef struct pictures {
     trace_out *o;
     bool any;
+    uint32_t n;
 } pictures;
 
 static bool put_picture(void *self, const char *bytes, size_t len)
@@ -57,6 +61,7 @@ static bool put_picture(void *self, const char *bytes, size_t len)
     trace_out_put(p->o, p->any ? "," : "");
     trace_out_json(p->o, bytes, len);
     p->any = true;
+    p->n++;
     return true;
 }
 
@@ -73,19 +78,27 @@ static bool close_picture(void *self)
     return !p->o->failed;
 }
 
+/* A run with several pictures also gets its summary. */
 static bool put_pictures(trace_out *o, const trace *t, uint32_t width, uint64_t *moments)
 {
     pictures p = {.o = o};
     const bool phone = width && width <= PHONE_WIDTH_MAX;
+    const trace_files files = {open_picture, close_picture, &p};
+    trace_picture_options options = {.width = width,
+                                     .medium =
+                                         phone ? TRACE_PICTURE_PAPER : TRACE_PICTURE_SCREEN,
+                                     .bare = true,
+                                     .moments = moments,
+                                     .prepare = true};
     trace_out_put(o, "\"pictures\":[");
-    const bool good = trace_export_pictures(
-        t,
-        &(trace_picture_options){.width = width,
-                                 .medium = phone ? TRACE_PICTURE_PAPER : TRACE_PICTURE_SCREEN,
-                                 .bare = true,
-                                 .moments = moments,
-                                 .prepare = true},
-        (trace_files){open_picture, close_picture, &p});
+    bool good = trace_export_pictures(t, &options, files);
+    if (good && p.n > 1) {
+        trace_out_put(o, "],\"summary\":[");
+        p.any = false;
+        options.summary = true;
+        options.width = width < TRACE_PICTURE_WIDTH ? width : 0;
+        good = trace_export_pictures(t, &options, files);
+    }
     trace_out_put(o, "],");
     return good;
 }
@@ -192,14 +205,13 @@ static void add_losses(const trace *t, const trace_dependencies *d, uint64_t seq
 }
 
 /* A column each: a browser reads and searches them ten times as fast as rows. */
-static void put_events(trace_out *o, const trace *t, const uint64_t *moments)
+static void put_events(trace_out *o, const trace *t, const trace_dependencies *d,
+                       const uint64_t *moments)
 {
     static const char *const columns[] = {"at_us", "line", "cause", "weight", "node", "moment"};
     sim_text words = {0};
-    trace_dependencies d;
-    trace_dependencies_find(t, &d);
-    put_dependencies(o, t, &d);
-    put_marks(o, &d);
+    put_dependencies(o, t, d);
+    put_marks(o, d);
     trace_out_put(o, "\"events\":{");
     for (size_t column = 0; column < sizeof columns / sizeof *columns; column++) {
         trace_out_json_text(o, columns[column]);
@@ -218,8 +230,8 @@ static void put_events(trace_out *o, const trace *t, const uint64_t *moments)
     for (uint64_t i = 0; i < t->events_n; i++) {
         sim_text_clear(&words);
         trace_event_words(t, &t->events[i], &words);
-        add_losses(t, &d, i + 1, &words);
-        add_breach(&d, i + 1, &words);
+        add_losses(t, d, i + 1, &words);
+        add_breach(d, i + 1, &words);
         trace_out_put(o, i ? "," : "");
         trace_out_json_text(o, words.at);
     }
@@ -233,7 +245,6 @@ static void put_events(trace_out *o, const trace *t, const uint64_t *moments)
     }
     trace_out_put(o, "]},");
     sim_text_free(&words);
-    trace_dependencies_free(&d);
 }
 
 /* An object with the library's lines, by seq. Absent if no event has any. */
@@ -290,8 +301,8 @@ static void put_known(trace_out *o, uint64_t v, bool unknown)
 
 /* [seq, node, is, role, term, vote, commit, log, added]; without the log when that is as
  * before, and with only the entries that were added to it when added is 1. */
-static void put_node(trace_out *o, const trace_model *m, uint32_t node, bool log,
-                     uint64_t before)
+static void put_node(trace_out *o, const trace_model *m, const trace_commits *commits,
+                     uint32_t node, bool log, uint64_t before)
 {
     uint32_t n;
     const trace_node *is = &trace_model_nodes(m, &n)[node];
@@ -306,7 +317,8 @@ static void put_node(trace_out *o, const trace_model *m, uint32_t node, bool log
     trace_out_char(o, ',');
     trace_out_json_text(o, is->unknown & SIM_STATE_VOTE ? "?" : is->vote);
     trace_out_char(o, ',');
-    put_known(o, is->commit, is->unknown & SIM_STATE_COMMIT);
+    put_known(o, trace_commits_index(commits, m, (sim_id)(node + 1)),
+              is->unknown & SIM_STATE_COMMIT);
     if (log)
         put_log(o, m, node, before + 1, is->last.index);
     trace_out_put(o, before ? ",1]" : "]");
@@ -323,10 +335,12 @@ static void put_nodes(trace_out *o, const trace *t)
 {
     uint32_t n = 0, unknown[SIM_NODES_MAX] = {0};
     trace_model *m = trace_model_new(t);
+    trace_commits commits;
+    trace_commits_find(t, &commits);
     trace_out_put(o, "\"states\":[");
     for (uint32_t i = 0; i < t->header.nodes_n; i++) {
         trace_out_put(o, i ? "," : "");
-        put_node(o, m, i, true, 0);
+        put_node(o, m, &commits, i, true, 0);
     }
     uint64_t *last = sim_alloc((t->header.nodes_n + 1) * sizeof *last); /* entry of each node */
     for (uint32_t i = 0; i < t->header.nodes_n; i++)
@@ -339,7 +353,7 @@ static void put_nodes(trace_out *o, const trace *t)
             const uint32_t now = trace_model_nodes(m, &n)[i].unknown;
             if (now & ~unknown[i] && (int)i != node) {
                 trace_out_char(o, ',');
-                put_node(o, m, i, false, 0);
+                put_node(o, m, &commits, i, false, 0);
             }
             unknown[i] = now;
         }
@@ -349,11 +363,12 @@ static void put_nodes(trace_out *o, const trace *t)
         const uint64_t now = trace_model_nodes(m, &n)[node].last.index;
         const bool added = e->kind == SIM_EVENT_APPEND && now > last[node];
         trace_out_char(o, ',');
-        put_node(o, m, (uint32_t)node, log, added ? last[node] : 0);
+        put_node(o, m, &commits, (uint32_t)node, log, added ? last[node] : 0);
         last[node] = now;
     }
     trace_out_put(o, "],");
     free(last);
+    trace_commits_free(&commits);
     trace_model_free(m);
 }
 
@@ -456,7 +471,41 @@ void trace_source_alone(const trace_header *h, sim_text *out)
     }
 }
 
-/* ---- the violation --------------------------------------------------------------------- */
+/* ---- the failure ----------------------------------------------------------------------- */
+
+/* Appends the lines of the reason, and returns their heading. */
+static const char *find_reason(const trace *t, const trace_dependencies *d, sim_arena *arena,
+                               sim_text *lines)
+{
+    const trace_event *failure = d->failure ? &t->events[d->failure - 1] : NULL;
+    if (failure && failure->kind == SIM_EVENT_VIOLATION) {
+        for (int fact = 0; fact < 2; fact++)
+            sim_text_format(lines, "%s\n", trace_violation_words(failure, fact, arena));
+        return words_join(arena, "Violated: ", failure->as->violation.invariant, NULL);
+    }
+    trace_waiting why;
+    const char *heading = trace_picture_reasons(t, d, &why);
+    for (uint32_t i = 0; i < why.lines_n; i++)
+        sim_text_format(lines, "%s\n", why.lines[i].text);
+    if (why.lines_n || !t->complete || !*trace_or_empty(t->footer.why))
+        return heading;
+    sim_text_format(lines, "%s\n", t->footer.why); /* the page's header may cut it short */
+    return "Why it fails";
+}
+
+/* [heading, text].  Absent if nothing has failed. */
+static void put_reason(trace_out *o, const trace *t, const trace_dependencies *d)
+{
+    sim_arena arena = {0};
+    sim_text lines = {0};
+    const char *heading = find_reason(t, d, &arena, &lines);
+    if (trace_guilty_step(d))
+        sim_text_format(&lines, "%s\n", trace_guilty_step(d)->deed);
+    if (lines.len)
+        put_texts(o, "reason", (const char *[]){heading, lines.at}, 2);
+    sim_text_free(&lines);
+    sim_arena_free(&arena);
+}
 
 /* The sentences about the first violation. Absent without one. */
 static void put_harm(trace_out *o, const trace *t)
@@ -500,9 +549,13 @@ bool trace_export_page(const trace *t, uint32_t width, trace_sink sink)
                       (!t->imported || put_timeline(o, t)) &&
                       put_diagrams(o, t, "plantuml", trace_export_plantuml) &&
                       put_diagrams(o, t, "mermaid", trace_export_mermaid);
+    trace_dependencies d;
+    trace_dependencies_find(t, &d);
+    put_reason(o, t, &d);
     put_harm(o, t);
     put_traffic(o, t);
-    put_events(o, t, moments);
+    put_events(o, t, &d, moments);
+    trace_dependencies_free(&d);
     put_library(o, t);
     put_nodes(o, t);
     trace_out_put(o, "\"format\":1}");
