@@ -1,5 +1,5 @@
-/* page.c - the page of one run: one sentence, the strip of logs, each section with its picture,
- * features and condensed table, and then the description and the source. */
+/* page.c - the page of one run: one sentence, the summary, the strip of logs, each section with
+ * its picture, features and condensed table, and then the description and the source. */
 #include "tools/io/pack.h"
 #include "tools/pages/pages.h"
 #include "tools/pages/rst.h"
@@ -76,14 +76,19 @@ static void put_section_features(page *p, const trace_event *section)
 
 /* ---- pictures ---------------------------------------------------------------------------- */
 
-/* False if the file does not exist below OUT. With a width, the image links to its file. */
-static bool put_image(page *p, const char *file, const char *css, const char *title)
+static bool is_written(const char *file)
 {
     sim_text path = {0};
     files_join(&path, use->out, file);
     const bool exists = files_exists(path.at);
     sim_text_free(&path);
-    if (!exists)
+    return exists;
+}
+
+/* False if the file does not exist below OUT. With a width, the image links to its file. */
+static bool put_image(page *p, const char *file, const char *css, const char *title)
+{
+    if (!is_written(file))
         return false;
     sim_text_put(&p->out, ".. image:: ../");
     rst_path(&p->out, p->place, file);
@@ -101,18 +106,47 @@ static void put_strip(page *p)
     sim_text_free(&file);
 }
 
+/* Sets `file` to the name of a page of a section's picture, and returns it. */
+static const char *picture_file(const page *p, uint32_t section, uint32_t number,
+                                sim_text *file)
+{
+    sim_text_clear(file);
+    sim_text_format(file, "svg/%s_%" PRIu32, p->place, section);
+    if (number > 1)
+        sim_text_format(file, "-%" PRIu32, number);
+    sim_text_put(file, ".svg");
+    return file->at;
+}
+
+/* A single picture needs no summary. */
+static void put_summary(page *p)
+{
+    const trace *t = p->t;
+    const uint32_t last = t->events_n ? t->events[t->events_n - 1].section : 0;
+    sim_text file = {0};
+    uint32_t pictures = 0;
+    for (uint32_t section = 0; section <= last || section == 1; section++)
+        for (uint32_t number = 1; number <= 2; number++)
+            pictures += is_written(picture_file(p, section, number, &file));
+    for (uint32_t number = 1; pictures > 1; number++) {
+        sim_text_clear(&file);
+        sim_text_format(&file, "summary/%s", p->place);
+        if (number > 1)
+            sim_text_format(&file, ".page%" PRIu32, number);
+        sim_text_put(&file, ".svg");
+        if (!put_image(p, file.at, "sequence", "The whole run"))
+            break;
+    }
+    sim_text_free(&file);
+}
+
 /* Those that stand there: a long section has several, one that only prepares has none. */
 static bool put_pictures(page *p, uint32_t section, const char *title)
 {
     sim_text file = {0};
-    uint32_t number = 0;
-    do {
-        sim_text_clear(&file);
-        sim_text_format(&file, "svg/%s_%" PRIu32, p->place, section);
-        if (++number > 1)
-            sim_text_format(&file, "-%" PRIu32, number);
-        sim_text_put(&file, ".svg");
-    } while (put_image(p, file.at, "sequence", title));
+    uint32_t number = 1;
+    while (put_image(p, picture_file(p, section, number, &file), "sequence", title))
+        number++;
     sim_text_free(&file);
     return number > 1;
 }
@@ -316,6 +350,7 @@ static const char *put_head(page *p)
     const char *rest = rst_first_sentence(&p->out, h->about);
     sim_text_put(&p->out, "\n\n");
     put_result(p);
+    put_summary(p);
     put_strip(p);
     return rest;
 }
