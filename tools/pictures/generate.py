@@ -141,7 +141,7 @@ def playground(shop: Workshop) -> bytes:
         window.prefers("light")
         window.open(str(shop.folder / "playground.html"))
         window.wait("document.getElementById('result').textContent == 'passed'")
-        window.wait("!!document.querySelector('#pictures svg')")
+        window.wait("!!document.querySelector('#overview svg')")
         window.screenshot(shop.folder / "playground.png")
     return (shop.folder / "playground.png").read_bytes()
 
@@ -165,6 +165,10 @@ IMAGES = [
     Image("pictures/legend.svg", legend.draw),
     Image(
         "pictures/sequence.svg", lambda shop: drawn(shop, example("split"), "svg/x_3.svg", "--svg")
+    ),
+    Image(
+        "pictures/summary.svg",
+        lambda shop: drawn(shop, example("split"), "summary/x.svg", "--summary"),
     ),
     Image("pictures/one_way.svg", lambda shop: drawn(shop, ONE_WAY, "svg/x_1.svg", "--svg")),
     Image("pictures/logs.svg", lambda shop: drawn(shop, example("split"), "logs/x.svg", "--logs")),

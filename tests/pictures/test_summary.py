@@ -1,0 +1,290 @@
+"""`render --summary`: what its rows say, how it is paged, and its formats."""
+
+import os
+import re
+import shutil
+from pathlib import Path
+
+import pytest
+from harness import ROOT, ROUGH, check, check_none, craft_plugin, needs_bugs
+from summary_claims import disagreements, pages_of, random_scenario, rows_of, sentences_of
+from svg_checks import SVG, look_at, words_of
+
+EXAMPLES = Path(ROOT, "tests/pictures/examples")
+TRACE = "out/json/a.trace.jsonl"
+SUMMARY = "out/summary/a.svg"
+LED = "cluster 3\nelect n1\n"
+
+
+def summary(t, text, *options):
+    """The sentences of its rows."""
+    t.scenario("a.scenario", text)
+    t.wavetank("run", "-q", "a.scenario")
+    t.wavetank("render", "--summary", *options, TRACE).expect(0, out=SUMMARY)
+    return sentences_of(t.path(SUMMARY))
+
+
+def example(name):
+    return (EXAMPLES / f"{name}.scenario").read_text("utf-8")
+
+
+def logs_of(t):
+    """Each row of logs, as its texts."""
+    rows = [row for _, sentence, row in rows_of(t.path(SUMMARY)) if not sentence]
+    groups = [row.findall(SVG + "g[@data-node]") for row in rows]
+    return [[" ".join(x.text for x in g.iter(SVG + "text")) for g in row] for row in groups]
+
+
+def test_two_failovers_fit_one_slide(t):
+    assert summary(t, example("two_failovers"), "--for", "slide") == [
+        "n5 leads term 1, elected by n1 n2 n5",
+        'n5 writes "add 1" to all: ok, returns 1',
+        "n5 is cut off",
+        'n5 writes "add 2" to no other node: not committed',
+        "n4 leads term 2, elected by n2 n3 n4",
+        'n4 writes "add 3" to n1 n2 n3: ok, returns 4',
+        "the network heals",
+        "n5 steps down: it learns of term 2",
+        "n4 repairs n5: 3@1 is replaced by 3@2…4@2",
+        'write "add 2" (3@1): lost',
+        "n4 crashes",
+        "n1 leads term 3, elected by n1 n2 n5",
+        "n4 restarts",
+    ]
+    assert logs_of(t) == [
+        ["log of n1 n2 n3 n4 1@1 2@1 3@2 4@2", "n5 1@1 2@1 3@1"],
+        ["all logs 1@1 2@1 3@2 4@2 5@3"],
+    ]
+    assert os.listdir(t.path("out/summary")) == ["a.svg"]
+    (root,) = look_at([t.path(SUMMARY)], compact=True).values()
+    assert root.get("viewBox") == "0 0 528 297"
+
+
+STORIES = {
+    "a run of writes": (
+        LED + 'repeat 20\npropose n1 "add 1"\nend\nsettle\n',
+        ['n1 writes 20× "add 1" to n2 n3: ok, the last returns 20'],
+    ),
+    "a write that another leader commits": (
+        LED + 'propose n1 "add 4"\ndeliver n1 -> n2\ndeliver n1 -> n3\ncrash n1\nelect n2\n',
+        [
+            'n1 writes "add 4" to n2 n3: not committed',
+            "n1 crashes",
+            'write "add 4" (2@1): the client times out',
+            "n2 leads term 2, elected by n2 n3",
+            'write "add 4" (2@1): committed by n2',
+        ],
+    ),
+    "a write that a crash takes": (
+        LED + 'isolate n1\nhold disk n1\npropose n1 "add 4"\ncrash n1\n',
+        ["n1 crashes (unsaved data is lost)", 'write "add 4" (2@1): lost; the client times out'],
+    ),
+    "a write that can no longer be committed": (
+        LED + 'isolate n1\npropose n1 "add 4"\nelect n2\n',
+        ["n2 leads term 2, elected by n2 n3", 'write "add 4" (2@1): lost'],
+    ),
+    "a read that overtakes a write": (
+        LED + 'propose n1 "add 4"\nread n1 "get" stale\nsettle\n',
+        [
+            'n1 writes "add 4" to n2 n3: not committed',
+            'stale read "get" at n1: returns 0',
+            'write "add 4" (2@1): ok, returns 4',
+        ],
+    ),
+    "a refusal": (LED + 'propose n2 "add 4"\n', ['write "add 4" at n2: redirected to n1']),
+    "a client with a session": (
+        LED + 'request anna "add 4" to n2\nadvance 100ms\n',
+        ['n1 writes "anna: add 4" to n2 n3: ok, returns 4'],
+    ),
+    "failed elections": (
+        LED + "isolate n3\nrepeat 5\ntimeout n3\nend\n",
+        ["n3 is cut off", "n3 stands in terms 2–6: 5 elections fail"],
+    ),
+    "failed pre-votes": (
+        "cluster 3\noption pre_vote on\nisolate n3\nrepeat 4\ntimeout n3\nend\n",
+        ["n3 wants to stand: 4 pre-votes fail"],
+    ),
+    "a deposed leader": (LED + "elect n2\n", ["n2 leads term 2, elected by n1 n2; n1 steps down"]),
+    "a snapshot": (
+        LED + 'crash n3\npropose n1 "add 1"\nconverge\nsnapshot n1\nrestart n3\nconverge\n',
+        [
+            "n1 takes a snapshot up to 2@1",
+            "n3 restarts",
+            "n3 installs a snapshot from n1 up to 2@1",
+        ],
+    ),
+    "a change of members": (
+        LED + "remove n3\nsettle\n",
+        ['n1 writes "remove n3" to n2: ok; members n1 n2'],
+    ),
+    "a joint configuration": (
+        "cluster 3\nspare n4\nelect n1\nreconfigure n1 n2 n4 by hand\nsettle\n",
+        ["joint members old n1 n2 n3, new n1 n2 n4"],
+    ),
+    "faults of links": (
+        LED
+        + "cut n1 -> n2\nheal\nhold n1 -> n3\nrelease n1 -> n3\nlink n1 <-> n2 loss 20%\nheal\n",
+        [
+            "links are cut: n1 → n2",
+            "the network heals",
+            "messages n1 → n3 are held",
+            "messages n1 → n3 are released",
+            "messages n1 ↔ n2: loss 20%",
+            "the links are normal again",
+        ],
+    ),
+    "faults of single messages": (
+        LED + "heartbeat n1\nduplicate n1 -> n2\ndelay n1 -> n3 5ms\ndrop all n1 -> n2\n",
+        [
+            "duplicated: AppendEntries n1 → n2",
+            "delayed: AppendEntries n1 → n3",
+            "dropped: 2 AppendEntries n1 → n2",
+        ],
+    ),
+    "faults of servers": (
+        LED + "disk n2 slow 5ms\ndisk n2 ok\nskew n3 +1s\nfail app n3\nmend app n3\n"
+        "crash n2\nrestart n2 wiped\n",
+        [
+            "the disk of n2 is slow",
+            "the disk of n2 is normal again",
+            "the clock of n3 jumps by +1s",
+            "the application of n3 fails",
+            "the application of n3 is mended",
+            "n2 crashes",
+            "n2 restarts with an empty disk",
+        ],
+    ),
+    "a failed expectation": (
+        LED + 'section "Alone"\nisolate n1\npropose n1 "add 1" as a\nsettle\nexpect a ok\n',
+        ["Alone", "n1 is cut off", "not committed", "Expectation failed: expected a ok", "Why it"],
+    ),
+}
+
+
+@pytest.mark.parametrize("name", STORIES)
+def test_rows_that_follow_each_other(t, name):
+    text, wanted = STORIES[name]
+    said = summary(t, text)
+    runs = (said[i : i + len(wanted)] for i in range(len(said) - len(wanted) + 1))
+    check(any(all(w in s for w, s in zip(wanted, run, strict=True)) for run in runs), said)
+
+
+def test_the_evidence_of_a_violation_stands_where_it_happened(t):
+    needs_bugs(t)
+    said = summary(t, Path(ROOT, "scenarios/bugs/vote_twice.scenario").read_text("utf-8"))
+    marked = [s.split(":")[0][:8] for s in said if s.startswith(("①", "②", "Violated", "The harm"))]
+    assert marked == ["① n3 vot", "② n3 vot", "Violated", "The harm"]
+
+
+def test_a_long_run_continues_on_further_slides_with_every_row(t):
+    on_screen = summary(t, ROUGH)
+    assert len(pages_of(t.path(SUMMARY))) == 1 and sum("crashes" in s for s in on_screen) == 12
+    assert summary(t, ROUGH, "--for", "slide") == on_screen
+    pages = pages_of(t.path(SUMMARY))
+    assert len(pages) > 3 and f"page 2 of {len(pages)}" in words_of(pages[1])
+    t.wavetank("render", "--summary", "--mermaid", TRACE).expect(0, out="a.page2.mmd")
+    text = "".join(page.read_text("utf-8") for page in pages_of(t.path("out/summary/a.mmd")))
+    assert text.count(" crashes") == 12 and "left out" not in text
+    assert text.count("deactivate") * 2 == text.count("activate")
+    summary(t, LED)
+    assert os.listdir(t.path("out/summary")) == ["a.svg"], "files of the earlier run have stayed"
+
+
+def test_the_text_formats_have_the_same_sentences(t):
+    said = summary(t, example("two_failovers"))
+    r = t.wavetank("render", "--summary", "--plantuml", "--mermaid", "--out", "text", TRACE)
+    assert r.expect(0).out.split() == ["text/summary/a.puml", "text/summary/a.mmd"]
+    for path in r.out.split():
+        labels = re.findall(r" : (.*)", re.sub(r"\\n|<br/>", " ", t.read(path)))
+        assert [label for label in labels if label in said] == said
+
+
+def test_options_choose_the_nodes_the_theme_and_a_section(t):
+    text = LED + 'section "One"\ncrash n2\nsection "Two"\nrestart n2\n'
+    assert "n2 crashes" in summary(t, text, "--nodes", "n3,n1", "--theme", "dark")
+    svg = t.read(SUMMARY)
+    assert re.findall(r'middle">(n\d)<', svg) == ["n3", "n1"] and "prefers-color" not in svg
+    assert summary(t, text, "--section", "3") == ["Two", "n2 restarts"]
+
+
+def test_the_text_of_a_scenario_stays_text(t):
+    hostile = "</text><b>&amp; #35; %%{x}%% " + "long" * 90
+    summary(t, f'{LED}section "{hostile}"\nnote "{hostile}"\npropose n1 "{hostile}"\nsettle\n')
+    t.wavetank("render", "--summary", "--for", "paper", "--out", "paper", TRACE).expect(0)
+    look_at([t.path(SUMMARY), t.path("paper/summary/a.svg")], compact=True)
+    t.wavetank("render", "--summary", "--plantuml", "--mermaid", TRACE).expect(0)
+    assert "<b>&" not in t.read("out/summary/a.puml") + t.read("out/summary/a.mmd")
+
+
+def test_a_recording_and_imported_logs_have_their_leaders(t):
+    t.wavetank("import", *map(str, Path(ROOT).glob("tests/logs/captured/etcd-3.6-*.log")))
+    recording = os.path.join(ROOT, "docs/examples/recording.trace.jsonl")
+    paths = t.wavetank("render", "--summary", "out/imported.trace.jsonl", recording).expect(0).out
+    look_at([t.path(path) for path in paths.split()], compact=True)
+    assert [" leads term " in words_of(t.path(path)) for path in paths.split()] == [True, True]
+
+
+def check_random_runs(t, seeds):
+    names = [t.write(f"r{seed}.scenario", random_scenario(seed)) for seed in seeds]
+    t.wavetank("run", "-q", "--jobs", "1", "--summary", "--for", "slide", *names).expect(0)
+    look_at(Path(t.path("out/summary")).iterdir(), compact=True)
+    checked = set()
+    for seed in seeds:
+        paths = t.path(f"out/json/r{seed}.trace.jsonl"), t.path(f"out/summary/r{seed}.svg")
+        wrong, claims = disagreements(*paths)
+        check_none(wrong)
+        checked |= claims
+    return checked
+
+
+def test_the_rows_of_a_few_random_runs_agree_with_their_traces(t):
+    assert {"leader", "fault", "copies"} <= check_random_runs(t, range(3))
+
+
+@pytest.mark.slow
+def test_so_do_those_of_three_to_nine_nodes(t):
+    checked = check_random_runs(t, range(3, 31))
+    assert {"lost", "repair", "catch-up", "campaigns", "snapshot", "read", "cuts"} <= checked
+
+
+@pytest.mark.slow
+def test_nine_in_ten_runs_of_the_catalogue_fit_one_slide(t):
+    needs_bugs(t)
+    t.wavetank("run", "-q", "--summary", "--for", "slide", os.path.join(ROOT, "scenarios")).expect(
+        0
+    )
+    pages = list(Path(t.path("out/summary")).rglob("*.svg"))
+    roots = look_at(pages, compact=True)
+    assert {root.get("viewBox") for root in roots.values()} == {"0 0 528 297"}
+    runs = sum(".page" not in page.name for page in pages)
+    assert runs > 300 and sum(".page2." in page.name for page in pages) <= runs / 10
+
+
+@pytest.mark.slow
+def test_other_programs_convert_it(t):
+    if not all(map(shutil.which, ("java", "plantuml", "rsvg-convert"))):
+        pytest.skip("PlantUML or rsvg-convert is not installed")
+    said = summary(t, example("two_failovers"))
+    r = t.wavetank("render", "--summary", "--png", "--plantuml-svg", TRACE).expect(0)
+    assert r.out.split() == ["out/summary/a.png", "out/summary/a.puml.svg"]
+    assert said[0] in words_of(t.path("out/summary/a.puml.svg"))
+    assert sentences_of(t.path(SUMMARY)) == said
+
+
+def test_a_hosted_library_gets_the_same_rows(t):
+    t.scenario("a.scenario", example("two_failovers"))
+    t.wavetank("run", "--engine", craft_plugin(), "--summary", "a.scenario").expect(0)
+    said = "\n".join(sentences_of(t.path(SUMMARY)))
+    assert said.count(" leads term ") == 3 and "steps down: it hears no majority" in said
+    assert re.search(r'"add 1" to .*: ok(?s:.*)"add 3" to .*: ok(?s:.*)"add 2" \(3@1\): lost', said)
+
+
+def test_a_generated_page_shows_it_before_several_pictures(t):
+    t.scenario("s/one.scenario", LED)
+    t.scenario("s/two.scenario", LED + 'section "More"\ncrash n1\n')
+    t.wavetank("docs", "-q", "s").expect(0)
+    images = {
+        page.stem: re.findall(r"image:: .*?(summary|logs|svg)/", page.read_text("utf-8"))
+        for page in Path(t.path("out/rst")).rglob("*.rst")
+    }
+    assert (images["one"], images["two"]) == (["logs", "svg"], ["summary", "logs", "svg", "svg"])
