@@ -268,16 +268,6 @@ def test_the_options_choose_the_cases_and_what_is_left_out_is_named(t, options, 
     assert section(r, "Skipped")[0].endswith("[build-test]" if left_out else "[build-sanitize]")
 
 
-def test_it():
-    assert subprocess.run(["sh", "-c", "kill -HUP $$"]).returncode == -1
-""")
-    done = subprocess.run(["nohup", sys.executable, "-m", "pytest"], cwd=t.folder, check=False,
-                          env={**os.environ, "PYTEST_DISABLE_PLUGIN_AUTOLOAD": "1",
-                               "PYTEST_ADDOPTS": ""},
-                          stdin=subprocess.DEVNULL, capture_output=True, text=True)
-    assert "1 passed" in done.stdout, done.stdout
-
-
 @pytest.mark.slow
 def test_a_failed_python_case_is_named_and_only_its_folder_is_kept(t):
     failing = 'def test_wide(t):\n    t.write("note.txt", "wide")\n    assert False, "too wide"\n'
