@@ -1,23 +1,27 @@
 """What all Python tests share: the fixture `t`, the folder of a failed test, and skips."""
 
+import compileall
 import os
+import shlex
 import shutil
 import signal
 import sys
 import tempfile
+from pathlib import Path
 
 import pytest
-from build_folder import PROGRAM, has_planted_bugs
+from build_folder import PROGRAM, ROOT, has_planted_bugs
 from harness import Case
 
 # Set by a long check that has provided all that its tests need.
 NO_SKIPS = bool(os.environ.pop("WAVETANK_NO_SKIPS", ""))
 os.environ.pop("WAVETANK_LONG_FIGURES", "")  # a test's short run of a benchmark gives no figure
+QUICK_JAVA = ("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC")
 FOLDER = pytest.StashKey[str]()
 FAILED = pytest.StashKey[bool]()
 
 os.environ["WAVETANK"] = PROGRAM  # for the benchmarks and test runners that the tests start
-# The engines in Python that the tests start must leave no __pycache__ in the templates.
+# Python would not notice an edit that a test makes within a second, if it had kept the bytecode.
 os.environ["PYTHONDONTWRITEBYTECODE"] = "1"
 # pytest imports readline, which sets these.  The program would wrap its reports at that width.
 for name in ("COLUMNS", "LINES"):
@@ -34,9 +38,12 @@ def pytest_report_header():
     return f"program: {PROGRAM}"
 
 
-def pytest_sessionstart():
+def pytest_sessionstart(session):
     if not os.path.exists(PROGRAM):
         raise pytest.UsageError(f"{PROGRAM} is not built; see docs/developers.md")
+    if not hasattr(session.config, "workerinput"):  # once, before xdist starts its workers
+        for folder in ("sdk", "new", "examples"):  # this halves the start of an engine
+            compileall.compile_dir(f"{ROOT}/sim/engines/{folder}/python", quiet=2)
 
 
 def pytest_collection_modifyitems(items):
@@ -52,15 +59,22 @@ def pytest_xdist_auto_num_workers():
 
 
 @pytest.fixture(scope="session", autouse=True)
-def same_python():
+def quick_tools():
     """`python3` in a command is the one that runs the tests.  The one in PATH may be a version
-    manager's shell script, which would take most of an engine's time."""
-    with tempfile.TemporaryDirectory(prefix="python-") as folder:
+    manager's shell script, which would take most of an engine's time.  Java does without its
+    optimizing compiler, which takes longer than the short programs here."""
+    with tempfile.TemporaryDirectory(prefix="tools-") as folder:
         os.chmod(folder, 0o755)
-        os.symlink(sys.executable, os.path.join(folder, "python3"))
+        if sys.prefix == sys.base_prefix:  # a link would leave a virtual environment
+            os.symlink(sys.executable, os.path.join(folder, "python3"))
+        for name, prefix in (("java", ""), ("javac", "-J")):
+            if real := shutil.which(name):
+                script = Path(folder, name)
+                command = shlex.join([real, *(prefix + option for option in QUICK_JAVA)])
+                script.write_text(f'#!/bin/sh\nexec {command} "$@"\n', encoding="utf-8")
+                script.chmod(0o755)
         with pytest.MonkeyPatch.context() as patch:
-            if sys.prefix == sys.base_prefix:  # a link would leave a virtual environment
-                patch.setenv("PATH", folder, prepend=os.pathsep)
+            patch.setenv("PATH", folder, prepend=os.pathsep)
             yield
 
 

@@ -26,7 +26,7 @@ LANGUAGES = {
 # Toolchains that the project does not install. Without one, its checks are reported as skipped.
 OPTIONAL = {"go", "gofmt", "cargo"}
 # These take longer to start than to check a file. The file is the last word of their commands.
-SLOW_STARTERS = {"checkstyle", "clang-format", "mypy", "ruff"}
+SLOW_STARTERS = {"checkstyle", "clang-format", "eslint", "mypy", "ruff", "tsc"}
 # Meson defines these paths for some tests.
 C_FLAGS = ["-I.", "-D_GNU_SOURCE", '-DGOLDEN=""', '-DSCENARIOS=""', "-Wall", "-Wextra",
            "-Wno-missing-field-initializers"]
@@ -160,7 +160,7 @@ def run(checks: list[Check]) -> list[tuple[str, str]]:
         return [("passed", "")] * len(checks)
     # A cache saves mypy most of its time, but two of its processes cannot share one.
     env = {**os.environ, "MYPY_CACHE_DIR": f"build-lint/mypy/{threading.current_thread().name}"}
-    env.update(CARGO_SETTINGS)
+    env.update(CARGO_SETTINGS, GOGC="400")  # go vet is short, and would mostly collect garbage
     if "examples/python" in command[-1]:  # its wavetank.py only loads the binding at run time
         env["MYPYPATH"] = "sim/engines/sdk/python"
     done = subprocess.run(command, cwd=folder, env=env, stdout=subprocess.PIPE,
@@ -176,7 +176,8 @@ def run_group(checks: list[Check]) -> list[tuple[str, str]]:
     first = checks[0]
     if first.command[0] not in SLOW_STARTERS:
         return run(checks)
-    together = replace(first, command=[*first.command[:-1], *(c.command[-1] for c in checks)])
+    together = replace(first, command=[*first.command[:-1], *(c.command[-1] for c in checks)],
+                       fails_on="|".join(c.fails_on for c in checks if c.fails_on))
     if len(checks) > 1 and run([together]) == [("passed", "")]:
         return [("passed", "")] * len(checks)
     return [result for check in checks for result in run([check])]
