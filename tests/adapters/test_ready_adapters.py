@@ -45,6 +45,7 @@ def etcd(t, *flags):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_etcd_is_not_blamed(t):
     check_cases(t, etcd(t), CASES)
 

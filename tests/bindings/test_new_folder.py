@@ -33,6 +33,7 @@ def files_below(folder):
 
 
 @pytest.mark.parametrize("language", BUILD_OUTPUT)
+@pytest.mark.slow
 def test_git_ignores_build_output_and_nothing_else(t, language):
     if not shutil.which("git"):
         pytest.skip("git is not installed")

@@ -154,6 +154,7 @@ def test_a_broken_rule_of_the_binding_is_the_adapters_mistake(t, old, new_text, 
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_a_failure_late_in_a_random_run_of_check_is_named_and_replayed(t):
     """Before the failure, the run has a `settle … until` that is not fulfilled."""
     new(t)
@@ -240,6 +241,7 @@ def test_an_asyncio_raft_is_repeatable_and_safe(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_an_asyncio_raft_that_awaits_no_write_is_caught(t):
     steps = "cluster 3; hold disk n2; timeout n1; settle; crash n2; release disk n2; restart n2"
     path = t.scenario("x.scenario", steps.replace("; ", "\n"))

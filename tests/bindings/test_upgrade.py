@@ -78,6 +78,7 @@ def test_folders_of_the_last_release_get_the_new_binding(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_the_last_releases_java_adapter_compiles_against_the_new_binding(t):
     """Maven and Gradle compile all sources at once, and this project has no JUnit."""
     if not shutil.which("javac"):
@@ -104,6 +105,7 @@ def test_only_a_folder_that_uses_junit_gets_its_runner(t):
     assert "junit" not in t.read("mine/wavetank.lock")
 
 
+@pytest.mark.slow
 def test_unittest_needs_no_pytest_after_an_upgrade(t):
     shutil.copytree(FROZEN.parent / "c5ea910/process", t.path("first"))
     released(t, "new/my_python")
@@ -201,6 +203,7 @@ def test_an_engine_in_a_folder_named_wavetank_is_not_taken_for_a_binding(t):
         check(contents(t, f"own{number}") == {path: b"mine"}, path)
 
 
+@pytest.mark.slow
 def test_a_binding_is_recognized_without_its_lock_file_and_with_every_file_changed(t):
     for language in LANGUAGES:
         released(t, f"new/my_{language}", f"old_{language}")

@@ -50,12 +50,14 @@ def test_without_the_capability_wavetank_answers(t: Case) -> None:
     play(t, steps, synchronous_writes=True).expect(0)
 
 
+@pytest.mark.slow
 def test_a_success_may_precede_the_report_of_its_commit(t: Case) -> None:
     steps = [APPENDS, step("n1", DONE), "expect write pending", COMMITS, 'expect write ok "5"']
     answering(t, *LEADS, *steps).expect(0)
 
 
 @pytest.mark.parametrize("why", ["timeout", "disk_failed"])
+@pytest.mark.slow
 def test_an_unknown_outcome_promises_nothing(t: Case, why: str) -> None:
     steps = [APPENDS, step("n1", refuse(why)), "expect write timeout", COMMITS]
     answering(t, *LEADS, *steps, 'expect n1 state "5"').expect(0)
@@ -80,6 +82,7 @@ def test_a_crash_ends_a_write_as_unknown(t: Case) -> None:
     answering(t, *LEADS, step("n1", command=PROPOSE), "crash n1", "expect write timeout").expect(0)
 
 
+@pytest.mark.slow
 def test_a_definite_failure_is_the_outcome(t: Case) -> None:
     steps = [step("n1", command=PROPOSE), step("n1", refuse("log_full"))]
     answering(t, *LEADS, *steps, "expect write failed and write refused log_full").expect(0)
@@ -213,6 +216,7 @@ def run(t: Case, text: str) -> Result:
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_the_example_is_correct_until_it_ignores_the_term(t: Case) -> None:
     example(t)
     build(t)
@@ -229,6 +233,7 @@ def test_the_example_is_correct_until_it_ignores_the_term(t: Case) -> None:
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_a_forwarded_write_and_a_failure_that_the_adapter_calls_definite(t: Case) -> None:
     example(t)
     t.write("mine/forward.go", FORWARDING)
@@ -261,6 +266,7 @@ BLOCKED = 'cluster 3\npreset elected n1\npropose n1 "add 13"\nadvance 2s\n'
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_a_hidden_commit_index_is_legal_and_a_write_that_blocks_is_not(t: Case) -> None:
     example(t)
     replace(t, "mine/main.go", "Commit: status.Commit", "Commit: s.node.LastApplied()")

@@ -82,6 +82,7 @@ def test_the_template_is_not_accused(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_each_break_is_a_safety_cause_of_conformance(t):
     summaries = set()
     for name, (changes, _) in BREAKS.items():
@@ -153,6 +154,7 @@ def test_each_assertion_is_a_cause(t):
     )
 
 
+@pytest.mark.slow
 def test_an_assertion_may_fail_before_the_first_event(t):
     engine = plugin(t, "boots", {END: 'sim_outbox_always(&s->out, "up", false, "why");' + END})
     for text in ("cluster 3\nelect n1\n", 'cluster 3\npreset log n1 "1@1"\nelect n1\n'):

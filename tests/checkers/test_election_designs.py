@@ -89,6 +89,7 @@ def test_a_follower_stores_its_leader(t):
     expect(t, f"{STORES} undeclared", text, "two_votes")
 
 
+@pytest.mark.slow
 def test_a_second_vote_after_the_stored_leader_is_found(t):
     text = "cluster 5\ntimeout n1\ndeliver n1 -> n2\ndeliver n1 -> n3\ntimeout n4\ntimeout n5\n"
     text += "hold n5 -> n4\nhold disk n4\nsettle\nrelease n5 -> n4\nsettle\n"
@@ -96,6 +97,7 @@ def test_a_second_vote_after_the_stored_leader_is_found(t):
     expect(t, f"{STORES} votes_again", text, "two_votes", "n4 voted for n4", "n4 voted for n5")
 
 
+@pytest.mark.slow
 def test_a_leader_resumes_its_term(t):
     text = "cluster 3\nelect n1\n" + 2 * (REBOOT + 'propose n1 "add 1"\nconverge\n')
     expect(t, RESUMES, text + "expect n1 leader term 1 commit 5\n", "passed")
@@ -104,6 +106,7 @@ def test_a_leader_resumes_its_term(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_bugs_of_a_resumed_leader_are_found(t):
     loser = "cluster 3\ntimeout n1\nisolate n1\nelect n2\n" + REBOOT
     expect(t, RESUMES, loser, "passed")
@@ -135,6 +138,7 @@ def test_a_resumed_leader_must_read_what_a_client_was_told(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_random_runs_accuse_no_design(t):
     for variants in (ORDERED, STORES, f"{ORDERED} {STORES} {RESUMES}"):
         found = findings(t, variants, "1..10")

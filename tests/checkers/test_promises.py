@@ -139,6 +139,7 @@ def test_a_snapshot_call_ends_with_its_work(t: Case, body: str, symptom: str | N
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_an_invalid_change_returns(t: Case) -> None:
     t.wavetank("new", "--engine", "goroutines", "mine").expect(0)
     members = "Commit: status.Commit, Members: &s.node.Members"

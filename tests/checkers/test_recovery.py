@@ -243,6 +243,7 @@ wavetank.run(wavetank.About("stops", "1", main.MESSAGES), Server)
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_a_library_may_discard_entries(t: Case) -> None:
     open_write = f'{FIVE}; isolate n1; propose n1 "add 1"; crash all; restart n1 forcing config n1'
     run(t, f'{open_write}; elect n1; expect n1 state "6"', *forcing_engine("keeps")).expect(0)
@@ -287,6 +288,7 @@ static void force_config(void *self, const sim_durable *disk, sim_forcing *forci
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_a_plugin_forces_its_members(t: Case) -> None:
     engine = plugin(
         t,

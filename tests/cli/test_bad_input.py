@@ -470,6 +470,7 @@ def test_no_worker_outlives_its_parent(t):
     check(all(ended), "a worker went on")
 
 
+@pytest.mark.slow
 def test_an_interrupt_does_not_wait_for_files_and_leaves_none_in_half(t):
     sections = 8000
     t.write("scenarios/a.scenario", 'scenario "many"\ncluster 3\nelect n1\n'

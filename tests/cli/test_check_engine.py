@@ -128,6 +128,7 @@ def another(t, was, becomes):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_a_snapshot_that_is_not_taken_is_not_called_refused(t):
     t.write("between.py", BETWEEN % (
         GOOD, "if call['call'] == 'snapshot': answer['do'] = []"))
@@ -162,6 +163,7 @@ if __name__"""
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_a_leader_may_be_held_up_before_it_appends(t):
     main = another(t, "if __name__ == \"__main__\":\n    # Remove", HELD_UP + " == '__main__':\n    # Remove")
     out = t.wavetank("check", "--engine", f"{PYTHON} {main}").out
@@ -169,6 +171,7 @@ def test_a_leader_may_be_held_up_before_it_appends(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_a_leader_may_append_nothing_by_itself(t):
     t.write("between.py", BETWEEN % (another(t, 'self.propose(b"")', "pass"),
                                      "if call['call'] == 'hello': answer['no_op'] = False"))
@@ -176,11 +179,13 @@ def test_a_leader_may_append_nothing_by_itself(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_a_follower_may_refuse_pre_votes_until_its_own_timer_expires(t):
     engine = f"{PYTHON} {ROOT}/tests/engines/variant_engine.py pre_votes always_pre_vote"
     t.wavetank("check", "--engine", engine).expect(0, out=" 0 wrong")
 
 
+@pytest.mark.slow
 def test_what_a_node_has_told_binds_it(t):
     needs_good(t)
     t.write("between.py", BETWEEN % (GOOD, "if call['call'] == 'receive': "

@@ -22,6 +22,7 @@ def test_it_passes_what_it_has_passed(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_what_was_found_in_it_is_found_again(t):
     check_found(t, craft_plugin(), "craft", {
         "reply_without_a_leader": "a reply to an invalid server ID",

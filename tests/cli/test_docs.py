@@ -93,6 +93,7 @@ def what_the_guide_adds_stands_in_site_index_and_matrix(t):
           "the feature is missing")
 
 
+@pytest.mark.slow
 def test_only_what_changed_is_made_again(t):
     write_two(t)
     make(t)
@@ -120,6 +121,7 @@ def test_stored_traces_become_the_same_pages(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_a_recording_of_another_program_becomes_a_page(t):
     shutil.copy(os.path.join(ROOT, "docs/examples/recording.trace.jsonl"), t.path("x.trace.jsonl"))
     shutil.copytree(os.path.join(ROOT, "features/log_storage"), t.path("features/log_storage"))

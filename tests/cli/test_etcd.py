@@ -64,6 +64,7 @@ def test_the_catalogue_also_passes_with_advance(t, engine):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_each_mode_uses_the_library_in_its_way(t, engine):
     removal = "preset elected n1; reconfigure n2; settle"
     check_cases(t, engine, {
@@ -157,6 +158,7 @@ def test_a_new_server_starts_without_a_configuration_if_the_application_stores_i
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_what_was_found_in_etcd_is_found_again(t, engine):
     check_found(t, engine, "etcd", {})
 

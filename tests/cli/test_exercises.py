@@ -3,6 +3,7 @@ import glob
 import os
 import re
 
+import pytest
 from harness import ROOT, bugs_that_can_be, check, needs_bugs
 from manual_blocks import blocks_of
 
@@ -16,6 +17,7 @@ def solutions():
     return {title: next(blocks_of(text)).text for title, text in zip(parts[::2], parts[1::2])}
 
 
+@pytest.mark.slow
 def test_each_exercise_is_solved_by_its_solution_and_not_without(t):
     needs_bugs(t)
     answers, bugs = solutions(), bugs_that_can_be(t)

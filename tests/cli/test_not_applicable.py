@@ -4,6 +4,7 @@ import subprocess
 import sys
 import xml.etree.ElementTree
 
+import pytest
 from harness import ROOT, check
 
 LEADER = 'cluster 3\nelect n1\n'
@@ -40,6 +41,7 @@ def engine(t):
     return built
 
 
+@pytest.mark.slow
 def test_what_it_lacks_is_the_reason(t):
     for i, line in enumerate(NEEDS):
         setup = line.startswith(("bug", "option"))
@@ -64,6 +66,7 @@ def test_what_it_lacks_is_the_reason(t):
         .expect(0, out="ok 1 - needs_00 # SKIP not applicable: line 3: the engine 'my_raft'")
 
 
+@pytest.mark.slow
 def test_a_mistake_stays_one(t):
     t.write("scenarios/typo.scenario", LEADER + "transfer n1 -> n2\nexpct n1 leader\n")
     t.write("scenarios/named.scenario", "engine my_raft\n" + LEADER + "transfer n1 -> n2\n")

@@ -23,6 +23,7 @@ def test_all_pictures_of_the_catalogue_are_whole_and_no_text_covers_another(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_the_options_of_writers_leave_no_text_over_another_either(t):
     t.wavetank("run", "--quiet", "--out", "o", os.path.join(ROOT, "scenarios/partitions")).expect(0)
     for i, options in enumerate((["--width", "400"], ["--width", "1600"], ["--nodes", "n2,n3"],

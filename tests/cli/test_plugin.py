@@ -116,6 +116,7 @@ def test_a_trace_names_its_engine_and_replay_asks_for_it(t):
         1, err="made with version 0.0 of the engine 'mine', this is 0.1")
 
 
+@pytest.mark.slow
 def test_a_scenario_names_an_engine_that_was_given(t):
     t.scenario("x.scenario", "cluster 3\nengine mine\nelect n1\n")
     plug_in = build(t, "mine")
@@ -126,6 +127,7 @@ def test_a_scenario_names_an_engine_that_was_given(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_what_is_no_plug_in_is_told(t):
     def refuse(plug_in, *texts):
         t.wavetank("check", "--engine", plug_in, ".").expect(2, err=list(texts))
@@ -169,6 +171,7 @@ def test_a_plug_in_that_breaks_ends_its_own_scenario(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_what_a_plug_in_leaves_wrongly_is_told(t):
     begin = "    sim_outbox_begin(&s->out);\n    raft_receive("
     for name, was, becomes, told in (

@@ -2,6 +2,7 @@
 trace, and the cluster goes on."""
 import json
 
+import pytest
 from harness import check
 
 # The name, and a scenario in which the request `it` is refused so.  n1 leads when it starts;
@@ -79,6 +80,7 @@ def text_of(name, act):
                              .replace("release ", "release n")))
 
 
+@pytest.mark.slow
 def test_every_refusal_reaches_the_client_and_the_trace(t):
     wanted = {}
     for name, acts in REFUSALS.items():

@@ -124,6 +124,7 @@ def test_python_from_nothing_to_an_election(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_the_python_example_goes_on_while_writes_are_pending(t):
     t.wavetank("new", "--engine", "python", "mine").expect(0)
     for name in ("main.py", "raft.py"):

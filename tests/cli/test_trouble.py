@@ -220,6 +220,7 @@ def test_a_command_is_no_read_that_can_be_ready(t):
     t.wavetank("run", "--engine", ENGINE, "a.scenario").expect(0, out="passed       a")
 
 
+@pytest.mark.slow
 def test_a_program_that_writes_again_whenever_it_has_written_is_stopped(t):
     two_scenarios(t, answer('{"do": [{"do": "save", "term": 1, "vote": "n1"}]}'))
     t.write("bad.sh", t.read("bad.sh").replace('"timer"\'*', '"timer"\'* | *\'"written"\'*'))

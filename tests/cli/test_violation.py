@@ -58,6 +58,7 @@ def violation_of(t, name):
     return found[0]
 
 
+@pytest.mark.slow
 def test_each_planted_bug_has_its_rule_and_facts(t):
     """An event is named by its node and kind, because its number changes too easily."""
     text = ""
@@ -72,6 +73,7 @@ def test_each_planted_bug_has_its_rule_and_facts(t):
     golden("violations.txt", text)
 
 
+@pytest.mark.slow
 def test_the_record_names_the_events_of_both_facts(t):
     for name in reports(t):
         v = violation_of(t, name)
@@ -81,6 +83,7 @@ def test_the_record_names_the_events_of_both_facts(t):
             check(v[fact].endswith(f"(event {v[fact + '_seq']})"), v)
 
 
+@pytest.mark.slow
 def test_the_report_shows_the_facts_and_the_events_in_words(t):
     for name, report in reports(t).items():
         v = violation_of(t, name)
@@ -99,6 +102,7 @@ def test_the_report_shows_the_facts_and_the_events_in_words(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_every_command_of_the_report_works_as_printed(t):
     for name, report in reports(t).items():
         seq = violation_of(t, name)["seq"]

@@ -199,6 +199,7 @@ def test_an_engine_that_never_elects_is_stuck_and_given_up(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_a_failure_in_the_progress_probe_is_a_cause_but_the_scenario_is_safe(t):
     dies = program(t, "dies", PROPOSE, "os._exit(3)")
     (died,) = judge(t, dies, *own(t, a=ELECTION + "expect n1 term 9\n"))
@@ -223,6 +224,7 @@ def test_endless_messages_are_stuck(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_a_program_that_dies_or_does_not_start_costs_only_its_own_results(t):
     panic = r"thread 'main' (77) panicked at src/raft.rs:1:2:\nlog is short\n"
     dies = program(t, "dies", PROPOSE, f'os.write(2, b"{panic}"); os._exit(3)')
@@ -279,6 +281,7 @@ def test_an_engine_that_hangs_after_each_run_is_given_up(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_random_runs_end_early_if_they_keep_crashing(t):
     options = (plugin(t, "mine", "_exit(7);"), *own(t, seeds="1..9999", a=ELECTION))
     one, many = (t.wavetank("conformance", "--json", jobs, *options) for jobs in ("-j1", "-j4"))
@@ -316,6 +319,7 @@ def test_a_failure_that_does_not_recur_says_so(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_what_an_engine_declines_is_not_applicable(t):
     engine = program(t, "mine", START, "self.answer.unsupported('do that')")
     (result,) = judge(t, engine, *own(t, seeds="1..2", a=ELECTION), code=0)
@@ -324,6 +328,7 @@ def test_what_an_engine_declines_is_not_applicable(t):
         t.wavetank("run", "--engine", engine, "own", *more).expect(0, out="1 not applicable")
 
 
+@pytest.mark.slow
 def test_a_scenario_that_names_an_engine_applies_to_no_other(t):
     options = own(t, a="engine mine\n" + ELECTION, b="engine native\ncluster 3\nexpect leader\n")
     mine, native = judge(t, program(t, "mine"), "native", *options, code=0)
@@ -331,6 +336,7 @@ def test_a_scenario_that_names_an_engine_applies_to_no_other(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_the_page_and_junit_hold_names_as_plain_text(t):
     engine = program(t, "mine", PROPOSE, "raise ValueError('<script>&')")
     differs = ELECTION + "crash n2 n3\nexpect n2 leader\n"  # no write probes a minority

@@ -89,6 +89,7 @@ def test_saved_branches_reproduce_their_state(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_conditions_on_a_trace_agree_with_the_simulator(t):
     wrong, asked = [], 0
     for path, events in sample_traces(t, random.Random(SEED)).items():

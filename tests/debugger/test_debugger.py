@@ -222,6 +222,7 @@ def test_a_stuck_run_is_explained_and_fixed(t):
     t.wavetank("run", "fixed.scenario").expect(0)
 
 
+@pytest.mark.slow
 def test_a_failed_command_is_tried_again_after_the_branch(t):
     for failing, remedy in (
         ("await leader within 1s", "note \"wait\""),
@@ -481,6 +482,7 @@ def test_a_long_answer_scrolls(t):
     check(screen.end()[0] == 0, "Ctrl-C on the command line has ended the session")
 
 
+@pytest.mark.slow
 def test_the_command_line_has_history_and_completion(t):
     if b"el_gets" not in Path(PROGRAM).read_bytes():
         pytest.skip("built without libedit")

@@ -5,10 +5,12 @@ import subprocess
 import sys
 from pathlib import Path
 
+import pytest
 from harness import ROOT
 from manual_blocks import blocks_of, commands_of, matches
 
 
+@pytest.mark.slow
 def test_one_test_can_be_run_as_the_guide_shows():
     (session,) = blocks_of(Path(ROOT, "docs/developers.md").read_text("utf-8"))
     ((command, shown),) = commands_of(session)

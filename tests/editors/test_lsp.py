@@ -109,6 +109,7 @@ def test_completion_offers_what_can_follow(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_completion_offers_the_words_of_the_examples_in_the_help(t):
     """This fails when the forms of a new command have something that completion cannot read."""
     reference = t.wavetank("help", "--reference").expect(0).out

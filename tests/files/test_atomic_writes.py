@@ -48,6 +48,7 @@ def together(t, code, command):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_commands_can_share_their_folders(t):
     needs_bugs(t)
     for i in range(12):
@@ -125,6 +126,7 @@ def test_sigkill_leaves_the_old_trace(t):
     check(t.read(TRACE) == before, "it is lost")
 
 
+@pytest.mark.slow
 def test_a_signal_removes_the_temporary_file_of_a_command_without_workers(t):
     t.write("a.jsonl", SERVER + '{"at_us":5,"kind":"note","text":"x"}\n' * 500_000)
     for number in (signal.SIGINT, signal.SIGTERM, signal.SIGHUP):

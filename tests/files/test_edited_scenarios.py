@@ -74,6 +74,7 @@ def test_a_repetition_leaves_no_second_copy(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_an_edited_finding_stays_and_the_second_file_is_reused(t):
     for search, path, text in each_search(t):
         expected = scenarios(t) | {beside(path)}
@@ -88,6 +89,7 @@ def test_an_edited_finding_stays_and_the_second_file_is_reused(t):
         check(t.read(beside(path)) == text + "# mine too\n", "the second edit is lost")
 
 
+@pytest.mark.slow
 def test_every_edit_counts(t):
     t.write("failing.scenario", FAILING)
     path = "found/failing-shrunk.scenario"
@@ -108,6 +110,7 @@ def test_an_unedited_finding_is_replaced_by_another(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_a_finding_of_an_earlier_release_counts_only_if_it_is_equal(t):
     for search, path, text in each_search(t):
         before = scenarios(t)
@@ -210,6 +213,7 @@ def test_forced_save_replaces_anything_but_the_trace(t):
 # ---- a search of the folder that holds its findings ----
 
 
+@pytest.mark.slow
 def test_every_order_does_not_search_its_own_findings(t):
     t.write("race.scenario", RACE)
     t.wavetank("run", "--every-order", ".").expect(1, not_err="left out")

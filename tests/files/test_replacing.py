@@ -221,6 +221,7 @@ def test_output_of_another_kind_is_refused(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_its_own_output_is_replaced_atomically_and_keeps_its_permissions(t):
     for output, path in each_output(t):
         attempt(t, output).expect(0)
@@ -236,6 +237,7 @@ def test_its_own_output_is_replaced_atomically_and_keeps_its_permissions(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_output_of_every_release_is_replaced(t):
     for output, path in each_output(t):
         samples = [s for s in sorted(EARLIER.glob("*/*")) if kind_of(s) == output.kind]
@@ -270,6 +272,7 @@ def through_pipe(t, output, path):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_empty_files_devices_and_pipes_are_written(t):
     for output, path in each_output(t):
         path.touch()
@@ -286,6 +289,7 @@ def test_empty_files_devices_and_pipes_are_written(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_a_link_stays_and_the_rules_apply_to_its_target(t):
     for output, path in each_output(t):
         target = Path(t.path(t.write("elsewhere/target", "")))

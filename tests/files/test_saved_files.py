@@ -102,6 +102,7 @@ def test_a_feature_reads_the_same_however_it_was_saved(t):
     t.wavetank("check", "features/ops/stop.MD").expect(2, err=[":5", "UTF-16"])
 
 
+@pytest.mark.slow
 def test_a_map_reads_the_same_however_it_was_saved(t):
     for name, save in (SAVED | UTF16).items():
         place(t, save("ops/* raft  # ours\nlegend .\n")).expect(0, not_err="warning")

@@ -44,6 +44,7 @@ def run(t, text=ELECTION, *options):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_every_subcommand_reads_every_encoding(t):
     text = jsonl(run(t))
     for name, save in READABLE.items():

@@ -84,6 +84,7 @@ def test_in_the_checkout(t: Case) -> None:
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_with_an_installed_wavetank(t: Case) -> None:
     for target in introspection("targets"):
         if target["installed"] and target["id"] != "wavetank@exe":
@@ -117,6 +118,7 @@ def require_gcc_and(tool: str) -> None:
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_one_case_alone_and_a_plain_make_without_check(t: Case) -> None:
     command = readme_command(t, "one case")
     shell(t, "PKG_CONFIG_LIBDIR=/absent make", folder="mine")

@@ -17,6 +17,7 @@ def grant(term, to, name="RequestVoteReply"):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_a_save_that_the_same_write_replaces_is_no_vote(t):
     ask = {"do": "send", "to": "n1", "type": "RequestVote", "term": 2}
     for actions in (
@@ -218,6 +219,7 @@ def test_a_synchronous_leader_may_pass_a_membership_within_a_call(t):
     )
 
 
+@pytest.mark.slow
 def test_a_term_may_be_saved_in_a_later_call(t):
     steps = ["cluster 1", LEADS_ALONE, "crash n1", "restart n1"]
     leads = step("n1", role="leader", term=3, vote="n1")

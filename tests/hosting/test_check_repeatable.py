@@ -56,10 +56,12 @@ def test_a_difference_that_only_random_runs_reach_is_noticed(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_numbers_from_the_nodes_seed_are_deterministic(t):
     checked(t, shutdown=raise_term("self.seed")).expect(0, out="ok      deterministic")
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_a_declared_difference_is_not_tried(t):
     checked(t, SHUFFLE, declared=False).expect(0, out="-       deterministic")

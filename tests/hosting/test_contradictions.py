@@ -554,6 +554,7 @@ def test_a_search_that_has_found_a_hang_makes_no_further_trials(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_a_clue_is_told_only_if_its_run_fails(t):
     engine = python_engine(t, ('"match": message.index', '"match": message.term'))
     words = ["run", "--engine", engine, "a.scenario"]
@@ -581,6 +582,7 @@ def test_nothing_else_of_the_check_is_mentioned(t):
     assert done.out.startswith("found ") and not done.err
 
 
+@pytest.mark.slow
 def test_a_crash_in_start_is_an_engine_failure(t):
     start = "    sim_outbox_start(&s->out, &s->config, disk);\n"
     engine = c_engine(t, (start, f"    if (disk->n)\n        abort();\n{start}"))
@@ -600,6 +602,7 @@ def test_a_crash_in_a_random_run_fails_the_check(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_undefined_behavior_is_named_by_the_sanitizers_line(t):
     asked = subprocess.run(
         ["cc", "-print-file-name=libasan.so"], capture_output=True, text=True, check=True
@@ -630,6 +633,7 @@ def test_the_first_message_with_other_bytes_is_named(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_followers_that_never_apply_in_one_mode_fail_the_check(t):
     engine = python_engine(
         t,
@@ -648,6 +652,7 @@ COUNT = (
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_nodes_that_share_a_variable_are_not_independent(t):
     engine = python_engine(
         t,
@@ -659,6 +664,7 @@ def test_nodes_that_share_a_variable_are_not_independent(t):
     expect_contradiction(t, engine, "the engine declares `independent_nodes`", "states-and-limits")
 
 
+@pytest.mark.slow
 def test_a_search_of_every_order_names_what_it_assumes(t):
     t.scenario("a.scenario", "cluster 2\ntimeout n1\nsettle\n")
     t.wavetank("run", "--every-order", "--engine", python_engine(t), "a.scenario").expect(

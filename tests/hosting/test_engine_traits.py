@@ -16,6 +16,7 @@ def after_removal(t, change, declared):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_a_server_that_stops_when_removed_cannot_be_added_again(t):
     for change in ("add n3", "add n3 learner", "reconfigure n1 n3"):
         after_removal(t, change, True).expect(0, out="cannot add a node again after its removal")
@@ -24,6 +25,7 @@ def test_a_server_that_stops_when_removed_cannot_be_added_again(t):
         after_removal(t, change, True).expect(0, out="1 passed")
 
 
+@pytest.mark.slow
 def test_a_promotion_that_adds_a_stopped_node_again_is_not_applicable(t):
     def promote(*actions, **answer):
         steps = [

@@ -108,6 +108,7 @@ def test_fuzz_finds_the_bug_of_a_busy_server(t):
     check(findings and all("busy n" in f for f in findings), findings)
 
 
+@pytest.mark.slow
 def test_a_clean_shutdown_completes_the_last_answer(t):
     text = f"{ELECTED}hold disk n1\nshutdown n1\nexpect queue 2\nexpect event crash how shutdown\n"
     text += "disk n2 fail\nshutdown n2\nexpect event disk n2 op failed\n"
@@ -198,6 +199,7 @@ def test_a_leader_that_keeps_its_role_in_a_new_term_is_a_second_leader(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_check_tries_what_is_declared(t):
     t.wavetank("check", *engine(f"busy {SYNCHRONOUS} no_noop first_configuration")).expect(
         0, out=["ok      busy", "ok      shutdown", "-       slow disk"]

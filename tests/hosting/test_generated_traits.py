@@ -115,6 +115,7 @@ def extended(tmp_path_factory):
     return root
 
 
+@pytest.mark.slow
 def test_nothing_that_is_generated_is_stale():
     done = generate(ROOT) if os.environ.get("BLESS") else generate(ROOT, "--check")
     assert done.returncode == 0, done.stdout + done.stderr
@@ -158,6 +159,7 @@ def test_a_meaning_is_escaped_for_its_place(extended):
     ],
     ids=["python", "go"],
 )
+@pytest.mark.slow
 def test_released_fields_keep_their_positions(extended, name, pattern, field, released):
     text = (extended / "sim/engines/sdk" / name).read_text("utf-8")
     body = re.search(pattern, text, re.S)[1].replace(", Version", "\n\tVersion")

@@ -39,6 +39,7 @@ def test_check_finds_nothing_wrong(t, face, styles):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_conformance_finds_only_differences(t):
     result = t.wavetank("conformance", engine("plugin"), "--seeds", "none", env={"STYLE": "5"})
     result.expect(0, out="differs")

@@ -51,6 +51,7 @@ def test_a_cause_has_the_settings_of_its_own_run(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_the_terminal_and_the_page_show_the_settings_as_plain_text(t):
     text = DEPOSED.format("") + LEASE_READ
     result = conformance(t, text, *READER, "Tag=<b>\x1b", options=())
@@ -60,12 +61,14 @@ def test_the_terminal_and_the_page_show_the_settings_as_plain_text(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_long_settings_are_visibly_cut(t):
     result = conformance(t, DEPOSED.format("") + LEASE_READ, *READER, "Long=" + "é" * 400)
     check(only_cause(result)["library"].endswith("éé..."), result.story())
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_a_finding_names_its_library_also_after_a_merge(t):
     line = "variant 1 with Trailing=0"
     search = ["--engine", engine("never_saves_term", "Trailing=0"), "--seeds", "1..3"]
@@ -82,6 +85,7 @@ def test_the_built_in_core_names_no_library(t):
     check("native" not in t.read("found/x-shrunk.scenario"), "the file names the core")
 
 
+@pytest.mark.slow
 def test_a_malformed_setting_is_refused(t):
     for settings, reason in [
         ("A=1", "no list of strings"),
@@ -143,6 +147,7 @@ def test_no_other_violation_is_documented(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_a_clock_fault_excuses_a_plain_read_only_if_all_reads_use_the_lease(t):
     text = "cluster 3\noption lease_reads on\npreset elected n1\n" + LEASE_READ
     text += 'isolate n1\nelect n2\nread n1 "get"\n'

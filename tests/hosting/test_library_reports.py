@@ -183,6 +183,7 @@ def test_what_a_library_may_do_passes(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_each_mistake_has_its_rule_and_its_report(t):
     for rule, steps, texts in FORBIDDEN:
         play(t, STORED + steps, can=CAN).expect(1, out=[*texts, "The harm", "How it came to this"])
@@ -239,6 +240,7 @@ def test_a_call_that_a_synchronous_write_ends_reports_nothing(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_a_wrong_report_is_the_engines_mistake(t):
     for action, greeting, text in (
         (ALL[0], {}, 'Add "applied" to `can`'),
@@ -260,6 +262,7 @@ def test_a_wrong_report_is_the_engines_mistake(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_a_program_exposes_match_indexes(t):
     def expects(match, *lines, can=("match",)):
         leader = step("n1", save(1, "n1"), append(1, noop(1)), role="leader", match=match)

@@ -25,6 +25,7 @@ def paragraph(text: str) -> str:
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_three_commands_name_the_same_parts(t: Case) -> None:
     t.wavetank("new", "--engine", "python", "mine").expect(0)
     scenario = t.scenario("boot.scenario", "cluster 3\n")

@@ -23,6 +23,7 @@ def run_with_header(t, header, old, new):
     return t.wavetank("run", "--no-trace", "--engine", "./x.so", "x.scenario")
 
 
+@pytest.mark.slow
 def test_the_interface_grows_at_its_end(t):
     run_with_header(t, "sim/engine.h", "} sim_engine;",
                     "void (*later)(void); } sim_engine;").expect(0, out="1 passed")
@@ -32,6 +33,7 @@ def test_the_interface_grows_at_its_end(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_another_layout_is_refused(t):
     changes = [("sim/engine.h", f"}} {name};", f"uint64_t more; }} {name};")
                for name in ("sim_message", "sim_durable", "sim_message_type")]

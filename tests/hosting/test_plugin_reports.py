@@ -37,6 +37,7 @@ def quorums(text):
     return set(re.findall(r"(?:elected by|quorum|supported by) (n\d(?: n\d)*)", text))
 
 
+@pytest.mark.slow
 def test_standard_names_give_the_quorum_without_claims(t):
     text = report(t, build(t, NO_CLAIMS), WRITE, 0)
     check("elected by n1 n2" in text and quorums(text) == {"n1 n2"}, text)
@@ -74,6 +75,7 @@ def test_a_commit_without_a_majority_is_shown(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_a_negative_count_is_the_engines_mistake(t):
     for name, edit, wanted in (
         ("send", ("(r->last + 1 - next)", "(r->last - 1 - next)"), "asks for a message of"),

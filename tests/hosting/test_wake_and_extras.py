@@ -74,6 +74,7 @@ def test_wake_ups_follow_the_nodes_clock_while_time_flows(t):
         check(wake_times(t, text) == wanted, (text, t.read("log")))
 
 
+@pytest.mark.slow
 def test_a_request_replaces_or_cancels_the_earlier_one(t):
     def wake(**fields):
         return step("n1", {"do": "wake", **fields})
@@ -146,6 +147,7 @@ def test_modes_reach_the_engine_and_others_are_not_applicable(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_extras_are_exactly_as_durable_as_their_write(t):
     first, second = write('é"1', 1, "a", "", "c"), write("2", 4, "d", "e")
     reboot = ["crash n1", "restart n1"]
@@ -168,6 +170,7 @@ def test_extras_are_exactly_as_durable_as_their_write(t):
     check(torn in (("2", after[1][:3]), ("2", after[1][:4])), torn)
 
 
+@pytest.mark.slow
 def test_a_snapshot_keeps_its_extra(t):
     entries = [noop(1) | {"extra": text} for text in "ab"]
     lead = step("n1", save(1, "n1"), append(1, *entries), role="leader")
@@ -180,6 +183,7 @@ def test_a_snapshot_keeps_its_extra(t):
     check(calls(t, "start")[-1]["disk"]["snapshot"]["extra"] == "installed", t.read("log"))
 
 
+@pytest.mark.slow
 def test_an_installed_snapshot_can_keep_the_entries_after_it(t):
     entries = [noop(1) | {"extra": text} for text in "ab"]
     taken = [step("n1", save(1, "n1"), append(1, *entries), role="leader", commit=0)]

@@ -97,6 +97,7 @@ def test_the_manual_the_data_and_the_library_are_installed_and_no_more(prefix):
     check_none(sorted(others))
 
 
+@pytest.mark.slow
 def test_it_runs_a_scenario_elsewhere_and_knows_its_features(t, program):
     assert "1 passed" in succeeds(program, "run", t.write("x.scenario", SCENARIO), cwd=t.folder)
 
@@ -141,10 +142,12 @@ def builds_and_runs(t, *command):
     succeeds("./consumer", cwd=t.folder)
 
 
+@pytest.mark.slow
 def test_a_position_independent_c_program_links(t, flags):
     builds_and_runs(t, "cc", "-fPIE", "-pie", CONSUMER, *flags)
 
 
+@pytest.mark.slow
 def test_a_cpp_program_links(t, flags):
     require("c++")
     builds_and_runs(t, "c++", "-x", "c++", CONSUMER, *flags)
@@ -210,6 +213,7 @@ def test_the_bindings_are_installed_without_build_output(prefix):
                if not (installed / "sdk" / path.parent.name / path.name).exists())
 
 
+@pytest.mark.slow
 def test_each_languages_engine_is_the_same_as_from_the_checkout(t, prefix):
     """That holds whatever was built in the installation or in the checkout."""
     languages = ("go", "java", "python", "rust")

@@ -81,6 +81,7 @@ def test_a_class_with_three_layouts_is_judged_unchanged(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_what_is_missing_is_named_with_its_option(t):
     write(t, "odd", replaced(layout(2025), ("VotedFor", "Ballot"), ("CurrentTerm", "Epoch"),
                              ("RequestVote", "Canvass")))

@@ -70,6 +70,7 @@ CASES = [
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_reports_say_what_a_solution_has_done(t):
     engine = build(t, write(t, "lab", replaced(solution(), *EDITS)), "x")
     for fault, mark, text in CASES:

@@ -43,6 +43,7 @@ SENDS_ONLY_SNAPSHOTS = """if r.CurrentTerm == 1 && r.Base > 0 {
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_a_yes_without_the_entries_is_reported_when_it_is_sent(t):
     files = replaced(
         layout(2025),

@@ -183,6 +183,7 @@ def test_calls_that_a_stop_leaves_unfinished_get_no_verdict(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_races_in_and_around_the_services_calls_are_judged(t):
     files = replaced(
         solution("sends_without_rechecking", "entries_not_copied", "applies_under_the_lock"),

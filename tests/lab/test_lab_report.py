@@ -88,6 +88,7 @@ def test_a_cause_is_shown_with_a_scenario_of_its_earliest_part(t):
     check(verdicts(result) == ["unsafe", "not tried", U, "not tried"], result)
 
 
+@pytest.mark.slow
 def test_a_prepared_disk_needs_persistence(t):
     scenarios = {"disk": "cluster 3\npreset term n1 2\nelect n1\n", "write": WRITE}
     [result] = judge(t, student("a", "dies_at_restart"), scenarios=scenarios)
@@ -95,6 +96,7 @@ def test_a_prepared_disk_needs_persistence(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_a_part_that_is_not_started_or_not_tried_does_not_pass(t):
     run(t, student("a", parts="3A 3B"), code=0).expect(
         0, out=["3C persistence  not started", "Not tried: 2 runs", "data races"]
@@ -106,6 +108,7 @@ def test_a_part_that_is_not_started_or_not_tried_does_not_pass(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_random_runs_try_parts_too(t):
     idle = {"idle": "cluster 3\nsettle\n"}
     [result] = judge(t, student("a", parts="3A 3B 3C"), code=0, scenarios=idle, seeds="1..6")
@@ -120,12 +123,14 @@ def test_no_part_passes_after_runs_were_left_out(t):
     check(verdicts(result) == [U, "stuck", U, U], result)
 
 
+@pytest.mark.slow
 def test_no_part_passes_if_a_failure_has_no_known_part(t):
     [result] = judge(t, student("a", "gambles"), scenarios={"write": WRITE})
     check(verdicts(result) == [U] * 4 and "part" not in result["causes"][0], result)
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_a_class_has_one_row_for_each_student_and_no_counts(t):
     for name in ("typo", "unbuilt", "panics"):
         t.write(f"{name}/lab.json", "{}")
@@ -167,6 +172,7 @@ def test_a_class_has_one_row_for_each_student_and_no_counts(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_differences_are_shown_only_on_request(t):
     differs = {"a": WRITE + "expect n1 term 9\n"}
     title = "elections take another course"
@@ -187,6 +193,7 @@ def test_differences_are_shown_only_on_request(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_other_engines_keep_their_report(t):
     write = {"write": WRITE + "expect n1 term 9\n"}
     others = [student(f"v{i}", parts=text) for i, text in enumerate(["3A.1", "3B", "3A 3C 3B"])]

@@ -286,6 +286,7 @@ def split_files(output):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_the_annotated_catalogue_has_the_same_events(t):
     needs_bugs(t)
     shutil.copytree(Path(ROOT, "scenarios"), t.path("scenarios"))

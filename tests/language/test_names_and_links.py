@@ -47,6 +47,7 @@ def etcd():
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_scenarios_with_names_hold_for_1000_seeds(t):
     t.wavetank("run", "--no-trace", "--seeds", "1..1000", *WITH_NAMES).expect(
         0, out="holds with 1000 seeds")
@@ -230,6 +231,7 @@ let x = {word}; restart a {word} with pre_vote on; timeout x; expect {word} pre_
     run(t, "cluster with pre_vote on; crash all; restart on with pre_vote; expect all up").expect(0)
 
 
+@pytest.mark.slow
 def test_a_mistake_has_its_position_and_a_hint(t):
     for lines, column, text, hint in [
             ("let", 4, "a name is missing", "let NAME = NODES"),

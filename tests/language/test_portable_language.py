@@ -3,6 +3,7 @@
 import re
 from pathlib import Path
 
+import pytest
 from harness import check, needs_bugs
 
 ELECTED = "cluster 3; preset elected n1; "
@@ -89,6 +90,7 @@ def test_show_prints_conditions_and_draws_notes(t):
     run(t, start + "show nodes", "-q").expect(0, not_out="n3 crashed")
 
 
+@pytest.mark.slow
 def test_conditions_are_true_and_false(t):
     start = ELECTED + "isolate n3; " + FIVE + 'settle; propose n1 "add 1" as six; expect '
     for true, false in [

@@ -26,6 +26,7 @@ def test_a_stop_and_its_end_are_events(t):
         assert (e["function"], e["statement"]) == ("count_vote", STATEMENT)
 
 
+@pytest.mark.slow
 def test_a_race_is_a_violation_and_replays_exactly(t):
     run_race(t, "office").expect(1, out="n1 became leader of term 2")
     t.wavetank("replay", "--engine", engine("office"), TRACE).expect(0, out="the same again")
@@ -91,6 +92,7 @@ def test_check_lists_the_packages_with_stopping_points_as_plain_text(t):
     check(3).expect(2, err="'stopping_points' that are no list of strings")
 
 
+@pytest.mark.slow
 def test_a_search_says_that_a_library_with_threads_has_no_stopping_points(t):
     search = ["fuzz", "--seeds", "1..1", "--engine"]
     t.wavetank(*search, engine_with(t, '"can": []')).expect(0, not_out="no race")
@@ -185,6 +187,7 @@ def stopping(answer):
 
 
 @pytest.mark.parametrize("case", HALF_DONE)
+@pytest.mark.slow
 def test_half_finished_state_is_judged_only_if_it_stays(t, case):
     first, half, finished, invariant = HALF_DONE[case]
     lines = ["timeout n2"] * bool(first) + ['preempt n1 at "a:1"', "timeout n1", "proceed n1"]
@@ -195,6 +198,7 @@ def test_half_finished_state_is_judged_only_if_it_stays(t, case):
     run_answers(t, [*answers, stays], lines).expect(1, out=[invariant, "| proceed n1"])
 
 
+@pytest.mark.slow
 def test_a_half_written_vote_counts_only_if_it_stays(t):
     voted = {"term": 1, "vote": "n2", "do": [save(1, "n2")]}
     half = stopping({"term": 2, "do": [save(2, "n2")]})

@@ -168,6 +168,7 @@ PLANTED = [
 ]
 
 
+@pytest.mark.slow
 def test_includes_point_down():
     assert len({path for path, *_ in includes(ROOT)}) > 20
     check_none(problems(ROOT))

@@ -28,6 +28,7 @@ def calls_out_of_the_model(graph):
     ]
 
 
+@pytest.mark.slow
 def test_the_model_calls_no_other_folder_of_traces():
     if not shutil.which("nm"):
         pytest.skip("nm is not installed")

@@ -8,6 +8,7 @@ import functools
 import re
 from pathlib import Path
 
+import pytest
 from harness import ROOT, check_none
 
 TEXT = (
@@ -68,6 +69,7 @@ def function(body, name="planted"):
 HELPER = function("strchr(e, '@')", "helper")
 
 
+@pytest.mark.slow
 def test_no_other_file_reads_scenario_text_or_a_report():
     found = readers_in_tree()
     check_none(f"{path}: {name}()" for path, name in found if not path.startswith((*READERS,)))

@@ -387,6 +387,7 @@ def test_an_ending_cites_each_server_and_counts_the_topic_once(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_the_page_opens_on_the_timeline(t):
     if not browser.find():
         pytest.skip("Chromium is not installed")

@@ -91,6 +91,7 @@ def check_findings(t, least, *arguments):
     check(len(pages) >= least and max(pages.values()) <= 3, pages.most_common(3))
 
 
+@pytest.mark.slow
 def test_no_planted_bug_needs_more_than_three_pictures_for_a_section(t):
     needs_bugs(t)
     check_findings(t, 50, os.path.join(CATALOGUE, "bugs"))

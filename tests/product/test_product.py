@@ -78,6 +78,7 @@ def test_its_version_is_the_trees():
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_it_is_built_by_itself_without_planted_bugs(product):
     assert product.good, product.story
 
@@ -93,6 +94,7 @@ def test_library_headers_and_pkg_config_file_are_installed(product):
                              "lib/pkgconfig/wavetank-raft.pc"]
 
 
+@pytest.mark.slow
 def test_it_needs_memory_from_the_c_library_and_nothing_else(product):
     needed, own = symbols(product)
     assert needed - own <= NEEDED
@@ -120,6 +122,7 @@ def test_the_bank_builds_with_it_and_runs(t, product):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_with_planted_bugs_the_same_program_sees_a_second_vote(t):
     product = Product(t.folder, "-Dplanted_bugs=true")
     assert product.good, product.story

@@ -52,6 +52,7 @@ expect n1 commit 2
 
 
 @pytest.mark.parametrize("style", ["", "pulls"])
+@pytest.mark.slow
 def test_a_commit_that_shows_only_in_a_later_term_is_no_counting_of_copies(t, style):
     done = run(t, APPLIED_LATE, "hides_commit", style)
     done.expect(0, out="1 passed")
@@ -93,6 +94,7 @@ def test_elect_works_if_a_pre_candidate_rests_at_its_timeout(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_a_trial_elects_its_node_although_the_other_timer_expires_at_the_same_time(t):
     t.wavetank("check", "--engine", engine("rests", "times_alike")).expect(0, out=" 0 wrong")
 
@@ -141,6 +143,7 @@ def test_an_election_that_has_ended_well_does_not_explain_a_later_wait(t):
     check(not marks(done), done.out)
 
 
+@pytest.mark.slow
 def test_an_election_does_not_explain_messages_that_circle(t):
     text = "cluster 3\noption settle_limit 600\ntimeout n1\nsettle\n"
     done = run(t, text, "asks_few", "echoes").expect(3, out="went round")

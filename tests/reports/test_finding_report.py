@@ -221,6 +221,7 @@ def test_a_snapshot_acknowledges_no_entry(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_a_stranger_learns_how_to_build_the_adapter(t):
     t.write("x.scenario", "cluster 1\n")
     texts = {}
@@ -266,6 +267,7 @@ def test_keys_that_look_like_paths_stay(t, commands):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_no_folder_stays_wherever_a_note_is_wrapped(t):
     engine = t.write("engine.py", FAILS_WITH_A_PATH)
     t.write("x.scenario", "cluster 3\ntimeout n1\n")

@@ -107,6 +107,7 @@ def test_faults_of_a_disk_are_named_with_their_line(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_planted_bugs_lose_entries_votes_and_terms(t):
     needs_bugs(t)
     for name, sentence in (

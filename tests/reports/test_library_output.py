@@ -81,6 +81,7 @@ def test_each_call_has_its_event(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_a_report_has_the_output_of_the_guilty_steps(t):
     for commands in (
         "timeout n1; timeout n2; timeout n1",
@@ -120,6 +121,7 @@ def test_no_comparison_sees_it(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_a_search_asks_for_no_log(t):
     run(t, "timeout n1").expect(0)
     check(set(t.read("flags").split()) == {"True"}, t.read("flags"))
@@ -151,6 +153,7 @@ def test_an_event_keeps_the_beginning_and_the_end(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_a_run_keeps_its_beginning_and_its_failure(t):
     noise = [prints("n1", [f"{i} " + "x" * 77 + "\n", 100]) for i in range(800)]
     lead = step("n1", save(1, "n1"), append(1, noop(1)), role="leader")

@@ -51,6 +51,7 @@ def test_the_violation_of_the_tutorial_takes_at_most_35_lines(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_the_median_finding_of_a_planted_bug_takes_at_most_40_lines(t):
     lengths = []
     for bug in bugs_that_can_be(t)[::2]:  # bench/explanations.py measures all

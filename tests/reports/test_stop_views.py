@@ -40,6 +40,7 @@ def test_no_rule_accuses_a_stopped_thread_of_an_omission(race):
     assert "! n1 becomes leader of term 2 with the vote of n1" in race.report
 
 
+@pytest.mark.slow
 def test_why_it_waits_names_the_thread_and_the_full_report_has_its_stack(t):
     done = run_race(t, text=STUCK + "await n1 leader within 10ms\n", options=["--verbose"])
     why = done.expect(1).out.split("Why it waits\n")[1].split("\n\n")[0]

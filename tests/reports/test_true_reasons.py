@@ -62,6 +62,7 @@ def test_an_acknowledgment_that_comes_after_the_refusal_is_late(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 @pytest.mark.parametrize(("reason", "words"), [
     ("it has shut down", "n1 ignores RequestVote (it has shut down)."),
     ("", "n1 has not answered RequestVote, and its log is ahead (2@1 against 1@1)."),

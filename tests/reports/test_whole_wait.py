@@ -33,12 +33,14 @@ def plugin(t, before, addition):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_a_broken_template_is_blamed_with_true_counts(t):
     needs_compiler()
     stuck, missed, wrong = score(template_runs(PROGRAM, t.path("."), 48, seed=3))
     check(stuck >= 20 and len(missed) * 10 <= stuck and not wrong, (stuck, missed, wrong))
 
 
+@pytest.mark.slow
 def test_the_judge_rejects_a_wrong_count_and_a_wrong_server(t):
     engine = plugin(t, "    uint32_t known = 0;", "if (r->last == 1) return;")
     script = 'cluster 2\nelect n1\nrequest client "add 1" as w\nawait w ok within 3s\n'
@@ -92,6 +94,7 @@ def test_a_loss_that_is_never_repaired_is_found_behind_many_heartbeats(t):
         check(f"the AppendEntries before them was dropped (line {line})" in text, text)
 
 
+@pytest.mark.slow
 def test_a_loss_is_denied_only_if_there_was_none(t):
     engine = plugin(t, "    if (m->yes && m->index > r->match", "if (r->last > 1) return;")
     script = 'cluster 2; elect n1; propose n1 "add 1" as w; deliver n1 -> n2; '
@@ -101,6 +104,7 @@ def test_a_loss_is_denied_only_if_there_was_none(t):
     check("No acknowledgment" not in text and "dropped" not in text, text)
 
 
+@pytest.mark.slow
 def test_a_snapshot_that_is_refused_with_another_type_counts_as_answered(t):
     engine = plugin(t, "    uint32_t known = 0;", "yes = yes && m->index >= r->snapshot.index;")
     script = "cluster 3; preset elected n2; snapshot n3; cut n2 -> n3; elect n3; heartbeat n3; "
@@ -110,6 +114,7 @@ def test_a_snapshot_that_is_refused_with_another_type_counts_as_answered(t):
     check("although n2 refused it (AppendEntriesReply" in text and "none" not in text, text)
 
 
+@pytest.mark.slow
 def test_of_two_followers_that_refuse_the_awaited_one_is_named(t):
     engine = plugin(t, "    uint32_t known = 0;", "yes = yes && r->last < 1;")
     for node in ("n2", "n3"):
@@ -118,6 +123,7 @@ def test_of_two_followers_that_refuse_the_awaited_one_is_named(t):
         check(f"although {node} refused it" in text, text)
 
 
+@pytest.mark.slow
 def test_endless_messages_are_counted_and_settle_is_not_advised(t):
     again = "if (r->last > 1) { replicate(r, m->from); return; }"
     engine = plugin(t, "    if (m->yes && m->index > r->match", again)
@@ -129,6 +135,7 @@ def test_endless_messages_are_counted_and_settle_is_not_advised(t):
         check("n1 sent the same AppendEntries to n2" in report and "try `" not in report, report)
 
 
+@pytest.mark.slow
 def test_a_candidate_that_asked_some_voters_is_not_said_to_have_asked_none(t):
     engine = plugin(t, "    m.from = r->id;", "if (m.to > 2) return;")
     text = why(t, "cluster 4; timeout n1; settle; expect n1 leader", *engine)
@@ -182,6 +189,7 @@ def test_a_lost_refusal_is_reported_as_a_refusal(t):
     check("n1 refuses" in text and "dropped" not in text, text)
 
 
+@pytest.mark.slow
 def test_a_leader_that_resigns_has_heard_no_leader(t):
     resign = "if (r->last == 2) r->role = RAFT_FOLLOWER;"
     engine = plugin(t, "    if (m->yes && m->index > r->match", resign)

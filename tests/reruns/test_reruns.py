@@ -204,6 +204,7 @@ def test_no_edit_hides_a_planted_bug(t: Case) -> None:
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_reruns_add_nothing_to_the_trace_or_the_engine_log(t: Case) -> None:
     engine = python_library(t, "mine", "")
     assert changes(t, CUT_OFF, *engine, "--engine-log", "with.log") == [
@@ -238,12 +239,14 @@ def test_a_rerun_that_crashes_or_hangs_does_not_cost_the_report(t: Case, deed: s
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_a_long_scenario_gets_its_report_without_reruns(t: Case) -> None:
     text = DISRUPTION.replace("advance 2s", "advance 2s\nrepeat 260000\n  expect n1 leader\nend")
     assert not changes(t, text, "--no-trace")
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_the_budget_of_the_command_does_not_depend_on_the_jobs(t: Case) -> None:
     faults = "".join(f"skew n2 +{i}us\n" for i in range(1, 33))
     for i in range(70):

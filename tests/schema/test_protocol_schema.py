@@ -89,6 +89,7 @@ def test_an_exchange_about_threads_fits_the_schema(t, schema):
     check_none(misfits(schema, t.lines("log")))
 
 
+@pytest.mark.slow
 def test_it_has_all_that_a_small_engine_is_asked():
     lines = exchange(SHOWN) + exchange(MORE)
     said = {json.loads(line[2:])["call"] for line in lines if line.startswith("> ")}

@@ -4,6 +4,7 @@ import os
 import shutil
 import subprocess
 
+import pytest
 from harness import ROOT
 
 COMPILERS = ("gcc", "clang", "i686-linux-gnu-gcc", "aarch64-linux-gnu-gcc", "s390x-linux-gnu-gcc")
@@ -73,12 +74,14 @@ def expect(code, out, wanted, *lines):
         assert line in out, f"no {line!r} in:\n{out}"
 
 
+@pytest.mark.slow
 def test_the_one_that_differs_is_named(t):
     code, out = Stage(t.folder, ("gcc", "clang")).run("--quick", DIFFERS="gcc-O3")
     expect(code, out, 1, "DIFFERS   gcc-O3 ", "a.trace.jsonl differ",
            "2 builds give the same traces, 1 do not")
 
 
+@pytest.mark.slow
 def test_a_run_that_fails_is_named(t):
     code, out = Stage(t.folder, ("gcc", "clang")).run("--quick", FAILS="gcc-O3")
     expect(code, out, 1, "FAILED    gcc-O3", "the catalogue does not pass",

@@ -64,6 +64,7 @@ def stage(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_more_than_two_per_cent_fail(stage):
     stage.expect(1000, ["--bless"], 0, "a command - 1000 new")
     stage.expect(1020, [], 0, "a heartbeat round 100 102 +2.0 %", "passed")

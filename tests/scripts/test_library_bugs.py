@@ -115,6 +115,7 @@ def test_a_scenario_counts_only_if_the_edit_makes_it_fail(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_a_search_stops_at_the_first_finding_that_counts(t):
     result = detector(t).fuzz("bug", BUG, 10**12)
     check(result.finding and not result.shared_cause, result)
@@ -123,6 +124,7 @@ def test_a_search_stops_at_the_first_finding_that_counts(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_findings_of_the_unchanged_library_do_not_count(t):
     result = detector(t, unchanged=BUG).fuzz("same", BUG, 30)
     check(list(Path(t.folder, "work/fuzz/same").glob("*.scenario")), "the search found nothing")
@@ -131,6 +133,7 @@ def test_findings_of_the_unchanged_library_do_not_count(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_the_number_of_runs_decides_and_not_the_speed(t, monkeypatch):
     bug = ["--bug", "vote_not_durable"]
     lines = t.wavetank("fuzz", "--json", "--seeds=1..150", *bug).expect(1).out.splitlines()
@@ -147,6 +150,7 @@ def test_the_number_of_runs_decides_and_not_the_speed(t, monkeypatch):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_a_cause_of_the_unchanged_library_counts_last_and_is_marked(t):
     judge = detector(t)
     judge.search(BUG, judge.unchanged_findings(), range(1, 6))  # as if it had these causes
@@ -157,6 +161,7 @@ def test_a_cause_of_the_unchanged_library_counts_last_and_is_marked(t):
     check(result.finding and result.shared_cause, result)
 
 
+@pytest.mark.slow
 def test_conformance_counts_a_violation_but_no_difference(t):
     judge = detector(t)
     for name, text, bug, counts in [

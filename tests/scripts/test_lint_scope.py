@@ -57,6 +57,7 @@ def test_a_warning_fails_unless_an_old_header_causes_it(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_only_the_wrong_file_of_a_folder_fails(t):
     release(t, "clang-tidy", "clang-format")
     t.write("a.c", "int a;\n")
@@ -66,6 +67,7 @@ def test_only_the_wrong_file_of_a_folder_fails(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_the_analyzer_looks_again_after_a_header_has_changed(t):
     release(t, "clang", "clang-tidy", "clang-format")
     t.write("old.h", "enum { PARTS = 2 };\n")
@@ -97,6 +99,7 @@ def expect_planted_error(t, path, error):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 @pytest.mark.parametrize("tags", ["wavetank_library", "wavetank_goroutines && !faketime"])
 def test_a_type_error_behind_a_build_tag_fails(t, tags):
     release(t, "go", "gofmt")
@@ -122,6 +125,7 @@ def test_a_type_error_in_each_tagged_file_of_the_go_binding_fails(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_a_go_file_that_was_not_checked_is_skipped(t):
     release(t, "go", "gofmt")
     t.write("go.mod", "module mine\n\ngo 1.22\n")
@@ -135,6 +139,7 @@ def test_a_go_file_that_was_not_checked_is_skipped(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_a_type_error_in_a_crate_with_own_flags_or_behind_a_feature_fails(t):
     release(t, "cargo", "cargo-clippy", "cargo-fmt")
     t.write("mine/Cargo.toml", '[package]\nname = "mine"\nversion = "0.1.0"\nedition = "2021"\n'

@@ -109,6 +109,7 @@ def test_each_check_declares_its_purpose():
                if not declared.search(path.read_text("utf-8")))
 
 
+@pytest.mark.long
 def test_a_skipped_check_fails_no_run_but_leaves_the_release_unchecked(t):
     c = Checkout(t, unable="exit 77")
     c.long().expect(0)
@@ -116,6 +117,7 @@ def test_a_skipped_check_fails_no_run_but_leaves_the_release_unchecked(t):
     c.long("--status").expect(1, out="The release is not checked: 1 of 1 gates have not passed.")
 
 
+@pytest.mark.long
 def test_the_last_result_on_a_commit_decides_and_earlier_failures_are_told(t):
     c = Checkout(t, flaky='exit "$CODE"')
     for code, status in (0, ("passed", "")), (1, ("failed", "exit code 1")), (
@@ -124,6 +126,7 @@ def test_the_last_result_on_a_commit_decides_and_earlier_failures_are_told(t):
         assert c.status(code) == {"flaky": status}
 
 
+@pytest.mark.long
 def test_a_result_outlasts_only_changes_to_the_manuals_text(t):
     c = Checkout(t, a="")
     c.long().expect(0)
@@ -140,6 +143,7 @@ def test_a_result_outlasts_only_changes_to_the_manuals_text(t):
     assert c.started() == ["a"]
 
 
+@pytest.mark.long
 def test_after_a_fix_the_status_tells_this_commit_from_its_ancestors(t):
     c = Checkout(t, again="", before="", broken="exit 3", new="", unable="exit 77")
     c.long("again", "before", "broken", "unable").expect(1)
@@ -153,6 +157,7 @@ def test_after_a_fix_the_status_tells_this_commit_from_its_ancestors(t):
                                       "The release is not checked: 3 of 5 gates have not passed."])
 
 
+@pytest.mark.long
 def test_passes_on_an_ancestor_do_not_give_the_exit_code_of_a_complete_run(t):
     c = Checkout(t, a="", b="")
     c.long().expect(0)
@@ -164,6 +169,7 @@ def test_passes_on_an_ancestor_do_not_give_the_exit_code_of_a_complete_run(t):
     c.status(0)
 
 
+@pytest.mark.long
 def test_the_nearest_ancestor_decides_and_another_branch_is_none(t):
     c = Checkout(t, a="test ! -e bug.c", b="")
     second, third = c.commit("echo >bug.c"), c.commit("echo >other.c")
@@ -178,6 +184,7 @@ def test_the_nearest_ancestor_decides_and_another_branch_is_none(t):
         "b": ("stale", f"passed on {branch}, which is no ancestor")}
 
 
+@pytest.mark.long
 def test_a_variable_that_changes_a_check_keeps_it_from_counting(t):
     c = Checkout(t, a='echo "${OWN_SIZE:-9}"')
     names = "BLESS, FIRST_SEED, OWN_SIZE, PYTEST_ADDOPTS, RUNS, SEEDS, WAVETANK, WAVETANK_PREFIX"
@@ -187,6 +194,7 @@ def test_a_variable_that_changes_a_check_keeps_it_from_counting(t):
 
 
 @pytest.mark.parametrize("path", ["docs/page.md", "new.c"])
+@pytest.mark.long
 def test_uncommitted_changes_do_not_count_and_hide_no_result(t, path):
     c = Checkout(t, a=f"! grep -q edit {path}", b="")
     c.long("a").expect(0)
@@ -207,6 +215,7 @@ def test_uncommitted_changes_do_not_count_and_hide_no_result(t, path):
      "docs/page.md"),
     ("echo edit >>meson.build", "meson.build"),
 ])
+@pytest.mark.long
 def test_a_change_during_a_check_keeps_it_from_counting(t, edit, what):
     c = Checkout(t, a=edit)
     c.long().expect(0)
@@ -214,12 +223,14 @@ def test_a_change_during_a_check_keeps_it_from_counting(t, edit, what):
         "a": ("not counted", f"passed on {c.first}, but {what} changed during the check")}
 
 
+@pytest.mark.long
 def test_installing_a_package_is_no_change(t):
     c = Checkout(t, a="touch -d 2001-01-01 meson.build")
     c.long().expect(0)
     c.status(0)
 
 
+@pytest.mark.long
 def test_nothing_counts_without_git(t):
     c = Checkout(t, a="")
     shutil.rmtree(t.path(".git"))
@@ -227,6 +238,7 @@ def test_nothing_counts_without_git(t):
     assert c.status(1) == {"a": ("not counted", "passed, but git knows no commit here")}
 
 
+@pytest.mark.long
 def test_times_are_added_up_and_a_line_that_was_cut_off_is_ignored(t):
     c = Checkout(t, a="", b="", c="")
     c.long().expect(0)
@@ -239,6 +251,7 @@ def test_times_are_added_up_and_a_line_that_was_cut_off_is_ignored(t):
                                       "0:01:00 of CPU time"])
 
 
+@pytest.mark.long
 def test_the_longest_start_first_and_a_former_name_still_works(t):
     c = Checkout(t, a="# minutes: 1\n# includes: old older",
                  b="# minutes: 30\n# alone: it is timed", c="# minutes: 20", d="")
@@ -252,6 +265,7 @@ def test_the_longest_start_first_and_a_former_name_still_works(t):
     c.long(WAVETANK_LONG_JOBS="0").expect(2, err="positive number")
 
 
+@pytest.mark.long
 def test_checks_run_side_by_side_except_those_that_must_be_alone(t):
     meet = "timeout 60 sh -c '{} build-long/pipe'"
     alone = "# alone: it is timed\n"
@@ -265,6 +279,7 @@ def test_checks_run_side_by_side_except_those_that_must_be_alone(t):
 
 @pytest.mark.skipif(sys.platform != "linux", reason="there is no /proc")
 @pytest.mark.parametrize("number", [signal.SIGINT, signal.SIGTERM])
+@pytest.mark.long
 def test_an_interrupt_stops_every_child_and_the_next_run_continues(t, number):
     c = Checkout(t, a="# minutes: 99", c="# minutes: 1", b="""
         [ ! -e build-long/cleaned ] || exit 0
@@ -285,6 +300,7 @@ def test_an_interrupt_stops_every_child_and_the_next_run_continues(t, number):
     assert c.started() == ["b", "c"]
 
 
+@pytest.mark.long
 def test_a_shared_build_is_made_once_in_a_run_and_again_after_a_change(t):
     build = f"{SHARED}build() {{ echo built >>build-long/builds; }}\nonce thing build\n"
     c = Checkout(t, a=build, b=build, c=f"{build}git commit -q --allow-empty -m change",
@@ -295,6 +311,7 @@ def test_a_shared_build_is_made_once_in_a_run_and_again_after_a_change(t):
     assert len(t.lines("build-long/builds")) == 3
 
 
+@pytest.mark.long
 def test_a_shared_build_that_fails_halfway_fails_every_check_that_needs_it(t):
     build = f"{SHARED}build() {{ false; true; }}\nonce thing build\n"
     Checkout(t, a=build, b=build).long().expect(1, out="\n0 passed, 2 failed")

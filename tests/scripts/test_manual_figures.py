@@ -45,6 +45,8 @@ class Manual(Checkout):
         return pages == [SENTENCE.format(value), TABLE + row]
 
 
+@pytest.mark.slow
+@pytest.mark.long
 def test_a_check_changes_no_file_and_the_command_takes_its_figure(t):
     m = Manual(t)
     m.measure("'score.a', '7,900'")
@@ -60,6 +62,8 @@ def test_a_check_changes_no_file_and_the_command_takes_its_figure(t):
     assert m.write().startswith(f"from {figure['commit']}")
 
 
+@pytest.mark.slow
+@pytest.mark.long
 def test_no_figure_comes_from_a_shorter_run_an_edited_tree_or_another_check(t):
     m = Manual(t)
     m.measure("'score.a', '2'", RUNS="10")
@@ -70,6 +74,8 @@ def test_no_figure_comes_from_a_shorter_run_an_edited_tree_or_another_check(t):
     assert m.shows("1")
 
 
+@pytest.mark.slow
+@pytest.mark.long
 def test_a_sample_gives_no_new_score_once_the_search_has_changed(t):
     m = Manual(t)
     m.measure("'score.a', '5', sample='seed 1'")
@@ -88,6 +94,8 @@ def test_a_sample_gives_no_new_score_once_the_search_has_changed(t):
     [("README.md", SENTENCE.format("1 or 2")), ("docs/performance.md", TABLE.replace("score", "x")),
      ("docs/performance.md", TABLE.replace("Found |", "Found | Missed |"))],
 )
+@pytest.mark.slow
+@pytest.mark.long
 def test_a_page_that_does_not_fit_the_figures_is_refused(t, page, text):
     m = Manual(t)
     t.write(page, text)
@@ -96,6 +104,8 @@ def test_a_page_that_does_not_fit_the_figures_is_refused(t, page, text):
     assert Path(t.path(page)).read_text() == text
 
 
+@pytest.mark.slow
+@pytest.mark.long
 def test_a_rate_has_two_digits_and_a_benchmark_outside_a_check_records_nothing(t, monkeypatch):
     assert list(map(rounded, (432100, 7949, 100, 19.4, 1.48, 2.0, 0.031))) == [
         "430,000", "7,900", "100", "19", "1.5", "2", "0.031"]

@@ -49,6 +49,7 @@ def script(t, *args, **variables):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_each_package_manager_gets_the_line_for_what_is_missing(t):
     prepare(t, ninja=None)
     lines = [
@@ -75,6 +76,7 @@ def test_a_missing_optional_package_is_named_and_the_script_continues(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_the_demo_is_short_on_a_complete_system_and_can_run_again(t):
     prepare(t, dnf="")
     for _ in range(2):
@@ -90,6 +92,7 @@ def test_the_demo_compiles_once(t):
     check(t.lines("compiled") == ["-C build wavetank"], t.read("compiled"))
 
 
+@pytest.mark.slow
 def test_the_demo_survives_java_without_plantuml(t):
     prepare(t, apk="", java="")
     script(t, "tools/demo", WAVETANK_PLANTUML_JAR="none.jar").expect(

@@ -80,6 +80,7 @@ def test_cases_are_counted_and_each_skip_is_named(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_failed_cases_are_repeated_before_the_counts(t):
     r = run_tests(t, GOOD + "".join([
         tap("cases", "1..3", "ok 1 - first", "not ok 2 - second", "# too wide", "not ok 3 - third",
@@ -107,6 +108,7 @@ def test_a_failure_outside_the_cases_counts(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 @pytest.mark.parametrize("user", [0, 1000])
 def test_a_package_that_cannot_be_installed_is_named_and_the_other_cases_run(t, user):
     """apt has no tmux here.  Only root can install perl."""
@@ -127,6 +129,7 @@ again() { "$@"; }
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_a_failed_build_is_named(t):
     r = run_tests(t, GOOD + "error('broken')\n")
     expect_end(r, 1, "0 passed, 1 failed, 0 skipped")
@@ -134,6 +137,7 @@ def test_a_failed_build_is_named(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_a_project_without_tests_fails(t):
     expect_end(run_tests(t, ""), 1, "0 passed, 1 failed, 0 skipped")
 
@@ -148,6 +152,7 @@ def ci_checkout(t, lint="", storm=""):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_ci_prints_the_time_of_each_stage_and_counts_failed_ones(t):
     ci_checkout(t, storm="exit 1")
     r = run(t, ".ci/run")
@@ -161,6 +166,7 @@ def test_ci_prints_the_time_of_each_stage_and_counts_failed_ones(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_ci_ends_with_the_summary_after_an_early_failure(t):
     ci_checkout(t, lint="exit 3")
     r = run(t, ".ci/run")
@@ -245,6 +251,7 @@ def python_tests(t, cases, name="test_example.py"):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 @pytest.mark.parametrize(("options", "counts", "left_out"), [
     ([], "2 passed, 0 failed, 1 skipped", "The cases that are marked slow, and sanitizers"),
     (["--quick"], "4 passed, 0 failed, 1 skipped", "Sanitizers"),
@@ -269,6 +276,7 @@ def test_the_options_choose_the_cases_and_what_is_left_out_is_named(t, options, 
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_a_failed_python_case_is_named_and_only_its_folder_is_kept(t):
     failing = 'def test_wide(t):\n    t.write("note.txt", "wide")\n    assert False, "too wide"\n'
     r = run_tests(t, python_tests(t, CASES + failing))
@@ -281,6 +289,7 @@ def test_a_failed_python_case_is_named_and_only_its_folder_is_kept(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 @pytest.mark.parametrize(("cases", "named"), [
     ("import nothing_of_this_name\n", "build-test: tests/cli/test_example.py"),
     ("import os\ndef test_exits(): os._exit(3)\n", "build-test: pytest"),
@@ -300,6 +309,7 @@ def run_pytest(t, *args, **variables):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_a_long_check_can_forbid_skips_in_one_file(t):
     python_tests(t, CASES)
     run_pytest(t).expect(0, out=["no Go", "1 skipped"])
@@ -307,6 +317,7 @@ def test_a_long_check_can_forbid_skips_in_one_file(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_one_case_runs_against_the_newest_build_and_names_its_folder(t):
     python_tests(t, 'def test_which(t): t.wavetank().expect(0, out="this is build-work")\n')
     case = "tests/cli/test_example.py::test_which"

@@ -53,6 +53,7 @@ def test_a_difference_is_shrunk_and_shown_in_both_builds(t: Case) -> None:
 
 
 @pytest.mark.slow
+@pytest.mark.long
 @pytest.mark.usefixtures("planted_bugs")
 def test_a_known_difference_hides_no_other(t: Case) -> None:
     fuzz(t, *SECOND_VOTE, SEEDS, "--found=accepted")
@@ -63,6 +64,7 @@ def test_a_known_difference_hides_no_other(t: Case) -> None:
 
 
 @pytest.mark.slow
+@pytest.mark.long
 @pytest.mark.usefixtures("planted_bugs")
 def test_shards_give_the_result_of_one_search(t: Case) -> None:
     whole, _ = fuzz(t, *SECOND_VOTE, "--seeds=1..12")
@@ -80,6 +82,7 @@ def test_an_old_build_that_does_not_start_is_a_mistake(t: Case) -> None:
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_logs_versions_encodings_and_the_place_of_a_crash_are_ignored(t: Case) -> None:
     new = engine("logs", "encodes_otherwise", "crashes_elsewhere")
     t.scenario(
@@ -110,6 +113,7 @@ def test_a_harmless_or_fatal_edit_is_a_short_difference(t: Case, edit: str, word
 
 
 @pytest.mark.slow
+@pytest.mark.long
 @pytest.mark.parametrize(("new", "old"), [("random", ""), ("", "hash_order")])
 def test_an_engine_that_differs_from_itself_is_not_repeatable(t: Case, new: str, old: str) -> None:
     findings, _ = compare(t, engine(new), engine(old), 3)
@@ -126,6 +130,7 @@ def test_no_thread_is_stopped(t: Case) -> None:
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_a_crash_is_named_although_the_state_differs_first(t: Case) -> None:
     findings, _ = compare(t, engine("crashes_at_new_leader"), engine(), 3)
     assert findings and all("fails in the new build" in f["message"] for f in findings), findings

@@ -145,6 +145,7 @@ def two_crashes(t, flags):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_a_known_crash_hides_no_crash_at_another_line(t):
     if not shutil.which("addr2line"):
         pytest.skip("addr2line is not installed")
@@ -158,6 +159,7 @@ def test_a_known_crash_hides_no_crash_at_another_line(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_the_templates_own_flags_keep_two_faults_apart(t):
     if not shutil.which("addr2line"):
         pytest.skip("addr2line is not installed")
@@ -168,6 +170,7 @@ def test_the_templates_own_flags_keep_two_faults_apart(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_a_record_with_an_outdated_cause_still_matches_known_files(t):
     engine = ("--engine", plugin(t, "mine", first=(ON_APPEND, "if (r->last == 4) abort();")))
     (finding,), _ = fuzz(t, *engine, "--seeds", "1..30", "--shard", "1/1", "--found", "shard")
@@ -178,12 +181,14 @@ def test_a_record_with_an_outdated_cause_still_matches_known_files(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_crashes_stay_apart_without_debug_information(t):
     _, (new, known) = two_crashes(t, "-O0 -s")
     check(re.match(r"mine\.so\+0x\w+: ", new["message"]) and known["known"], (new, known))
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_one_crash_in_two_calls_is_one_cause(t):
     save = "static void save(raft *r, uint64_t term, int vote)\n{\n"
     engine = plugin(t, "mine")
@@ -197,6 +202,7 @@ def test_one_crash_in_two_calls_is_one_cause(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_a_programs_crash_has_the_place_of_its_stack_trace(t):
     t.write("mock.py", DYING)
     t.scenario("a.scenario", "cluster 1\ntimeout n1\n")
@@ -307,6 +313,7 @@ SNAPSHOT_MISTAKES = {
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_two_common_snapshot_mistakes_show_in_many_runs(t):
     for name, changes in SNAPSHOT_MISTAKES.items():
         findings, _ = fuzz(t, "--engine", plugin(t, name, "-O0", **changes), "--seeds", "1..460")
@@ -316,6 +323,7 @@ def test_two_common_snapshot_mistakes_show_in_many_runs(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_synchronous_writes_leave_no_write_to_tear(t):
     engine = plugin(t, "mine")
     head = "const sim_engine wavetank_engine = {"
@@ -330,6 +338,7 @@ def test_synchronous_writes_leave_no_write_to_tear(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_a_stale_durable_index_shows_when_the_repaired_server_leads(t):
     """The cause is made known beforehand, because shrinking would take most of the time."""
     t.wavetank("new", "--engine", "go", "mine").expect(0)

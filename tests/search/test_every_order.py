@@ -144,6 +144,7 @@ def search_on(t, engine):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_a_process_engine_is_searched(t):
     search_on(t, f"python3 -B {ROOT}/sim/engines/new/python/main.py")
 

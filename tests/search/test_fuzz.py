@@ -85,6 +85,7 @@ def test_no_progress_is_a_finding(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_a_frequent_known_bug_hides_no_other(t):
     frequent = ("--bug", "commit_regresses", "--seeds", "1..600")
     fuzz(t, *frequent, "--found", "known")
@@ -158,6 +159,7 @@ def test_a_terminal_shows_progress(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_scenarios_are_starting_points(t):
     t.scenario(
         "start.scenario", 'cluster x y z\napp kv\nelect x\npropose x "put a 1"\nexpect y leader\n'
@@ -170,6 +172,7 @@ def test_scenarios_are_starting_points(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_each_assertion_of_a_plugin_is_a_finding(t):
     broken = plugin(
         t, "broken", "if (r->id == 1) assert(r->term != 2); else assert(!(r->term > 2 && r->id));"
@@ -198,6 +201,7 @@ def test_a_hang_is_a_finding_even_after_the_time_is_up(t):
     check(findings[0]["title"] == "engine hang", findings)
 
 
+@pytest.mark.slow
 def test_a_failure_that_does_not_repeat_is_reported(t):
     engine = plugin(t, "mine", "static int calls; assert(calls++);")
     findings, _ = fuzz(t, *engine, "--seeds", "1..3", "-j1")
@@ -205,6 +209,7 @@ def test_a_failure_that_does_not_repeat_is_reported(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_a_program_that_offers_reset_serves_many_runs(t):
     t.wavetank("new", "--engine", "python", "mine").expect(0)
 
@@ -219,6 +224,7 @@ def test_a_program_that_offers_reset_serves_many_runs(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_the_false_acknowledgment_of_craft_is_found(t):
     findings, _ = fuzz(t, "--engine", craft_plugin(), "--seeds", "1..40")
     files = [f["file"] for f in findings if "acknowledged that" in f["message"]]

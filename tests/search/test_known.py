@@ -182,6 +182,7 @@ def rebuilt(t, **changes):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_a_crash_stays_known_when_its_line_moves_and_another_does_not(t):
     old = (ON_ANSWER, "if (r->last == 3) abort();\n")
     file = accept(t, TWO_WRITES, *rebuilt(t, old=old))
@@ -225,6 +226,7 @@ def test_a_cause_names_the_mode_that_it_needs(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_a_wrong_prev_is_one_cause_for_all_commands(t):
     wrong = "(self.term, prev + bool(entries and entries[-1].command), "
     engine = python_engine(t, ("raft.py", "(self.term, prev, ", wrong))

@@ -63,6 +63,7 @@ def faulty_template(t: Case) -> str:
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_a_wrong_timer_is_found_whatever_the_timeouts(t: Case) -> None:
     engine = faulty_template(t)
     for fixed in ("", "20ms", "3s"):

@@ -50,6 +50,7 @@ def test_the_search_is_the_same_with_fewer_calls(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_a_failing_order_is_the_same(t):
     for declared in (False, True):
         search(t, declared, expectation="expect n1 leader")[0].expect(1)

@@ -123,6 +123,7 @@ def test_a_hangup_does_not_replace_a_trace_by_an_empty_one(t):
     check(t.read("out/json/a.trace.jsonl") == before, "the trace is lost")
 
 
+@pytest.mark.slow
 def test_output_to_a_standard_stream_keeps_what_else_goes_there(t):
     t.write("log", "precious\n")
     run = shlex.join([PROGRAM, *commands(t, program(t, "pass"), 500)["run"]])
@@ -140,6 +141,7 @@ def test_a_folder_is_refused_as_a_report_before_the_work(t):
         shown.expect(4, err="Is a directory", not_out="passed")
 
 
+@pytest.mark.slow
 def test_a_death_is_no_hang_although_a_child_of_the_plugin_lives(t):
     engine = plugin(t, f"if (fork()) _exit(7); {WAIT}")
     t.wavetank(*commands(t, engine, 500)["run"]).expect(1, out="ended with code 7")
@@ -206,6 +208,7 @@ def test_only_the_end_of_a_plugins_output_is_kept(t):
     check("last words" in finding["cause"], finding)
 
 
+@pytest.mark.slow
 def test_earlier_output_is_no_part_of_a_crash(t):
     engine = plugin(t, 'if (r->id == 1) puts("Error: harmless"); else raise(SIGABRT);')
     t.scenario("b.scenario", "cluster 3\ntimeout n1\ntimeout n2\n")

@@ -56,6 +56,7 @@ def test_without_a_known_change_the_reasons_of_waiting_stay(t: Case) -> None:
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_the_result_passes_without_the_bug_of_a_library(t: Case) -> None:
     broken = python_library(t, "broken", WAITS_FOR_ALL)
     assert UNVERIFIED not in shrink(t, ONE_IS_MISSING, *broken)
@@ -64,6 +65,7 @@ def test_the_result_passes_without_the_bug_of_a_library(t: Case) -> None:
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_a_library_keeps_the_heartbeats_that_the_core_does_not_need(t: Case) -> None:
     broken = python_library(t, "broken", WAITS_FOR_ALL)
     shrink(t, ONE_IS_MISSING.replace("expect", "heartbeat n1\nsettle\nexpect"), *broken)

@@ -33,6 +33,7 @@ def apply_diff(source, block):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_the_tutorial_leads_to_a_finding_and_its_fix(t, monkeypatch):
     monkeypatch.setenv("PATH", os.path.dirname(sys.executable), prepend=os.pathsep)
     folder, codes = Path(t.folder), []

@@ -67,6 +67,7 @@ def test_a_file_in_place_of_the_subcommand(t):
         paste(t, *suggestions(r"^ += (.*)", hint, 1)).expect(1, out="1 failed")
 
 
+@pytest.mark.slow
 def test_a_new_scenario_or_engine(t):
     for name in NAMES:
         out = t.wavetank("new", "--", f"{name}/first").expect(0).out
@@ -76,6 +77,7 @@ def test_a_new_scenario_or_engine(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_a_finding_of_a_search(t):
     needs_bugs(t)
     for name in NAMES:
@@ -91,6 +93,7 @@ def test_a_cause_of_conformance(t):
         paste(t, re.search(r"wavetank run .*", out)[0]).expect(1, out="1 failed")
 
 
+@pytest.mark.slow
 def test_the_next_steps_after_import_and_check(t):
     t.write("s.log", "".join(UNNAMED.format(1, f"{x} became leader at term 2") for x in "ab"))
     for name in NAMES:
