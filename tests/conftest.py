@@ -23,6 +23,7 @@ FAILED = pytest.StashKey[bool]()
 os.environ["WAVETANK"] = PROGRAM  # for the benchmarks and test runners that the tests start
 # Python would not notice an edit that a test makes within a second, if it had kept the bytecode.
 os.environ["PYTHONDONTWRITEBYTECODE"] = "1"
+sys.dont_write_bytecode = False  # the tests themselves are collected much faster with it
 # pytest imports readline, which sets these.  The program would wrap its reports at that width.
 for name in ("COLUMNS", "LINES"):
     os.environ.pop(name, None)

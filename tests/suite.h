@@ -17,8 +17,8 @@ static inline void suite_mark(const char *file, int line)
 }
 #define _mark_point(file, line) suite_mark(file, line)
 
-/* A new group for tests that take more than half a second.  The default of tools/test leaves them
- * out:  tcase_add_test(suite_slow_cases(suite), a_million_runs); */
+/* A new group for tests that take more than a fifth of a second.  The default of tools/test
+ * leaves them out:  tcase_add_test(suite_slow_cases(suite), a_million_runs); */
 static inline TCase *suite_slow_cases(Suite *suite)
 {
     TCase *slow = tcase_create("slow");
