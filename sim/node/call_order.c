@@ -297,3 +297,45 @@ bool sim_appends_log_again(const sim_call_order *o, const sim_action *install, u
     }
     return true;
 }
+
+/* Where leaders are ordered by node, equal entries can be those of different leaders. */
+uint32_t sim_repeated_entries(const sim_call_order *o, const sim_action *append, uint64_t last)
+{
+    if (o->cluster->engine->leaders_ordered_by_node || !append->index)
+        return 0;
+    uint32_t n = 0;
+    for (; n < append->n && append->index + n <= last; n++) {
+        const sim_entry *own = sim_disk_written(&o->node->disk, append->index + n);
+        const sim_entry *given = &append->entries[n];
+        if (!own || own->term != given->term || own->checksum != given->checksum)
+            break;
+    }
+    return n;
+}
+
+const sim_entry *sim_newest_config(const sim_action *append)
+{
+    for (uint32_t i = append->n; i--;)
+        if (append->entries[i].kind == SIM_ENTRY_CONFIG)
+            return &append->entries[i];
+    return NULL;
+}
+
+/* ---- the places of requests ------------------------------------------------------------ */
+
+bool sim_is_accepted_before(const sim_action *a, const sim_action *b)
+{
+    if (a->point.term != b->point.term)
+        return a->point.term < b->point.term;
+    return a->point.index != b->point.index ? a->point.index < b->point.index : a < b;
+}
+
+const sim_action *sim_next_accept(const sim_actions *todo, const sim_action *previous)
+{
+    const sim_action *first = NULL;
+    for (const sim_action *a = todo->at; a && a < todo->at + todo->n; a++)
+        if (a->kind == SIM_DO_ACCEPT && (!previous || sim_is_accepted_before(previous, a)) &&
+            (!first || sim_is_accepted_before(a, first)))
+            first = a;
+    return first;
+}

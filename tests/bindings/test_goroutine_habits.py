@@ -8,8 +8,8 @@ MAIN, RAFT, REPLICATION = "mine/main.go", "mine/raft/raft.go", "mine/raft/replic
 HABITS = """package raft
 
 import (
-	"os"
-	"sync"
+    "os"
+    "sync"
 )
 
 func has(habit string) bool { return os.Getenv("HABIT") == habit }
@@ -18,40 +18,40 @@ type PingArgs struct{ Term, UpTo uint64 }
 type Pong struct{ Term uint64 }
 
 func (r *Raft) Ping(args *PingArgs, reply *Pong) error {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	if r.follows(args.Term) {
-		r.commitUpTo(args.UpTo)
-	}
-	reply.Term = r.stored.Term
-	return nil
+    r.mu.Lock()
+    defer r.mu.Unlock()
+    if r.follows(args.Term) {
+        r.commitUpTo(args.UpTo)
+    }
+    reply.Term = r.stored.Term
+    return nil
 }
 
 func (r *Raft) pings(peer string) bool {
-	if !has("ping") || r.match[peer] != r.lastIndex() {
-		return false
-	}
-	var reply Pong
-	term := r.stored.Term
-	go r.callAsLeader(peer, term, &PingArgs{term, r.commit}, &reply, &reply.Term, func() {})
-	return true
+    if !has("ping") || r.match[peer] != r.lastIndex() {
+        return false
+    }
+    var reply Pong
+    term := r.stored.Term
+    go r.callAsLeader(peer, term, &PingArgs{term, r.commit}, &reply, &reply.Term, func() {})
+    return true
 }
 
 type openCalls struct{ sync.WaitGroup }
 
 func (r *Raft) call(peer string, args, reply any) error {
-	r.open.Add(1)
-	defer r.open.Done()
-	return r.config.Call(peer, args, reply)
+    r.open.Add(1)
+    defer r.open.Done()
+    return r.config.Call(peer, args, reply)
 }
 
 func (r *Raft) joinCalls(term uint64) {
-	r.mu.Lock()
-	joins := has("joins") && r.sees(term) && r.role != "leader"
-	r.mu.Unlock()
-	if joins {
-		r.open.Wait()
-	}
+    r.mu.Lock()
+    joins := has("joins") && r.sees(term) && r.role != "leader"
+    r.mu.Unlock()
+    if joins {
+        r.open.Wait()
+    }
 }
 """
 EDITS = [

@@ -8,6 +8,7 @@
  *     messages.c   messages by the table of the greeting, and the library's own bytes
  *     reports.c    what the library applies and asserts, and its match indexes
  *     answer.c     an answer becomes actions and what inspect() shows
+ *     asking.c     one call and its answer, or the program's failure
  *     greeting.c   the first answer becomes an engine
  *     process.c    the engine's functions: each is a call of the protocol
  *
@@ -286,6 +287,11 @@ void outside_read_situations(outside_child *c, const sim_json *greeting, sim_eng
 void outside_know_disk(outside_node *n, const sim_durable *disk);
 /* The membership by the log up to there.  False: no node has reported it. */
 bool outside_members_at(const outside_node *n, uint64_t index, sim_membership *out);
+/* Makes the actions and the view of an answer to the running call. */
+void outside_read_answer(outside_node *n, const sim_json *answer);
+
+/* ---- asking.c -------------------------------------------------------------------------- */
+
 /* Asks what stands in the cluster's line, and makes actions and the view of the answer. */
 void outside_ask(outside_node *n);
 

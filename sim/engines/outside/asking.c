@@ -1,0 +1,154 @@
+/* asking.c - asks a program, has its answer decoded and checked, and reports its failure. */
+#include "sim/engines/outside/capture.h"
+#include "sim/engines/outside/inner.h"
+
+#include <string.h>
+
+static void check_contract(outside_node *n)
+{
+    outside_call *call = &n->checked;
+    const outside_answer answer = {.todo = sim_outbox_todo(&n->out),
+                                   .view = &n->out.view,
+                                   .reports = n->out.reports,
+                                   .reports_n = n->out.reports_n};
+    call->function = n->call;
+    if (outside_check_answer(call, &answer) && outside_check_meanings(call, answer.todo))
+        return;
+    outside_child_contradict(n->child, call->contradiction, "%s", call->mistake.at);
+    sim_text_free(&call->mistake);
+}
+
+/* Where C has a memory fault, other languages end with these fixed words of their runtime. */
+static bool tells_bad_access(const char *trouble)
+{
+    static const char *const words[] = {
+        "runtime error: ",      "NullPointerException", "IndexOutOfBoundsException",
+        "index out of bounds:", "IndexError: ",         "'NoneType' object",
+        "AddressSanitizer"};
+    for (size_t i = 0; i < sizeof words / sizeof *words; i++)
+        if (strstr(trouble, words[i]))
+            return true;
+    return false;
+}
+
+/* The `n` of its SIM_DO_FAILED.  `answer` is NULL if none has come. */
+static uint32_t kind_of_failure(outside_node *n, const sim_json *answer)
+{
+    const bool says_so = answer && *outside_text(n->child, answer, "failed", NULL);
+    if (says_so && outside_yes(n->child, answer, "deadlock"))
+        return SIM_FAILED_DEADLOCK;
+    if (outside_child_hung(n->child))
+        return SIM_FAILED_HUNG;
+    const bool is_deliberate = (says_so || outside_child_gave_up(n->child)) &&
+                               !tells_bad_access(outside_child_trouble(n->child));
+    return is_deliberate ? 0 : SIM_FAILED_FAULT;
+}
+
+/* The child is to blame: that is all there is to do, and the node is as it was before. */
+static void give_up(outside_node *n, const sim_view *before, const sim_json *answer)
+{
+    n->out.view = *before;
+    n->out.todo = (sim_actions){0};
+    n->out.reports_n = 0;
+    const char *trouble = outside_child_trouble(n->child);
+    const size_t line = strcspn(trouble, "\n");
+    sim_text text = {0};
+    sim_text_format(&text, "the engine '%s' %.*s (call '%s', node %s)%s",
+                    n->config.engine->name, (int)line, trouble, n->call,
+                    n->cluster->names[n->config.id], trouble + line);
+    sim_action *failed = sim_outbox_add(&n->out, SIM_DO_FAILED);
+    failed->text = sim_arena_text(&n->step, text.at, text.len);
+    failed->n = kind_of_failure(n, answer);
+    failed->index = outside_child_contradiction(n->child);
+    sim_text_free(&text);
+}
+
+const sim_json *outside_ask_line(outside_child *c, const sim_text *line, sim_arena *arena)
+{
+    size_t len;
+    char *said = outside_child_ask(c, line->at, line->len, &len);
+    return said ? outside_read_line(c, said, len, arena) : NULL;
+}
+
+const sim_json *outside_read_line(outside_child *c, char *said, size_t len, sim_arena *arena)
+{
+    const sim_json *answer = sim_json_read_with_nul(said, len, arena);
+    if (answer && answer->kind == SIM_JSON_OBJECT)
+        return outside_child_is_silent(c) ? answer : NULL;
+    const char *there = outside_child_said(c);
+    size_t bad;
+    if (sim_text_utf8(there, strlen(there), &bad))
+        outside_child_blame(c, "answers with what is no object of JSON: %.200s%s", there,
+                            *there == '{' ? ""
+                                          : "; what is for people belongs on standard error");
+    else
+        outside_child_blame(c, "answers with what is no UTF-8 from its byte %zu on: %.200s",
+                            bad + 1, there);
+    return NULL;
+}
+
+static bool reports_deadlock(outside_node *n, const sim_json *a)
+{
+    return *outside_text(n->child, a, "failed", NULL) && outside_yes(n->child, a, "deadlock");
+}
+
+/* The lab's adapter of 0.4.0 begins its text with the word that the report has already. */
+static const char *deadlock_symptom(const char *failed)
+{
+    static const char opening[] = "deadlock: ";
+    return strncmp(failed, opening, strlen(opening)) == 0 ? failed + strlen(opening) : failed;
+}
+
+/* Whether it is one to what was asked. */
+static void check_answer(outside_node *n, const sim_json *a)
+{
+    const char *const *names = n->cluster->names;
+    const char *failed = outside_text(n->child, a, "failed", NULL);
+    const char *call = outside_text(n->child, a, "call", NULL);
+    const sim_id node = outside_name(n->child, sim_json_get(a, "node"), names);
+    if (*failed && outside_yes(n->child, a, "mistake"))
+        outside_child_contradict(n->child, CONTRADICTS_BINDING,
+                                 "breaks a rule of its binding: %s", failed);
+    else if (reports_deadlock(n, a))
+        outside_child_blame(n->child, "has a deadlock: %s", deadlock_symptom(failed));
+    else if (*failed)
+        outside_child_blame(n->child, "says: %s", failed);
+    if (sim_json_get(a, "protocol")->kind)
+        outside_child_blame(n->child, "greets, and was asked for '%s'", n->call);
+    if ((*call && strcmp(call, n->call) != 0) || (node && node != n->config.id))
+        outside_child_contradict(n->child, CONTRADICTS_ANSWER,
+                                 "answers another question: '%s' of %s", call,
+                                 names[node ? node : n->config.id]);
+}
+
+static void add_unsupported(outside_node *n, const char *what)
+{
+    sim_text text = {0};
+    sim_text_format(&text, SIM_UNSUPPORTED "the engine '%s' cannot %s", n->config.engine->name,
+                    what);
+    sim_outbox_failed(&n->out, sim_arena_text(&n->step, text.at, text.len));
+    sim_text_free(&text);
+}
+
+void outside_ask(outside_node *n)
+{
+    const sim_view before = n->out.view;
+    outside_put(&n->cluster->line, "}\n");
+    const sim_json *answer = n->cluster->remembers
+                                 ? outside_ask_remembering(n)
+                                 : outside_ask_line(n->child, &n->cluster->line, &n->step);
+    if (n->cluster->logs)
+        outside_child_new_errors(n->child, outside_capture_text());
+    const char *unsupported = answer ? outside_text(n->child, answer, "unsupported", NULL) : "";
+    if (*unsupported) {
+        add_unsupported(n, unsupported);
+    } else if (answer) {
+        check_answer(n, answer);
+        outside_correct(n, answer);
+        outside_read_answer(n, answer);
+        if (outside_child_is_well(n->child))
+            check_contract(n);
+    }
+    if (!outside_child_is_well(n->child))
+        give_up(n, &before, answer);
+}
