@@ -2,6 +2,7 @@
 #include "scenarios/run/run.h"
 
 #include "scenarios/run/annotated_text.h"
+#include "scenarios/run/lines_not_run.h"
 #include "sim/base/memory.h"
 #include "traces/io/library_log.h"
 #include "traces/model/reruns.h"
@@ -80,6 +81,15 @@ static void finish(observers *l, trace_detail detail, uint64_t digest, run *out)
 
 /* ---- running ----------------------------------------------------------------------- */
 
+static const char *describe_lines_not_run(const scenario *s, scenario_outcome *outcome)
+{
+    sim_text words = {0};
+    lines_not_run_put(s, outcome->skipped, &words);
+    const char *kept = words.len ? sim_arena_text(&outcome->arena, words.at, words.len) : NULL;
+    sim_text_free(&words);
+    return kept;
+}
+
 bool run_scenario(const scenario *s, const run_options *o, scenario_diagnostics *mistakes,
                   run *out)
 {
@@ -97,8 +107,11 @@ bool run_scenario(const scenario *s, const run_options *o, scenario_diagnostics 
         scenario_run_with(s, cluster, &over, o->stop, &out->outcome);
         finish(&l, o->record, sim_digest(cluster), out);
         sim_free(cluster);
-        if (o->record != TRACE_SECTIONS)
+        if (o->record != TRACE_SECTIONS) {
             out->spans = line_spans_find(out->trace, s, &out->outcome.arena, &out->spans_n);
+        }
+        if (out->outcome.result == SCENARIO_PASSED && out->outcome.skipped)
+            out->lines_not_run = describe_lines_not_run(s, &out->outcome);
     }
     trace_recorder_free(l.recorder);
     trace_writer_free(l.writer);

@@ -43,6 +43,8 @@ typedef struct run {
     /* The events of each line, for line_effects.h.  They live in the outcome's arena. */
     const struct line_span *spans;
     size_t spans_n;
+    /* Of a run that has passed: "lines 5 and 7 never ran", or NULL.  In the same arena. */
+    const char *lines_not_run;
 } run;
 
 /* Runs it once; the same scenario can run again.  False when it contradicts itself: mistakes

@@ -1,8 +1,11 @@
 /* each_seed.c - `wavetank run --seeds A..B`: which seeds a scenario fails with. */
+#include "scenarios/lang/stepper.h"
+#include "sim/base/memory.h"
 #include "sim/engines/outside/outside.h"
 #include "tools/run/variations.h"
 
 #include <inttypes.h>
+#include <stdlib.h>
 
 enum {
     SEEDS_IN_SUMMARY = 10,
@@ -11,15 +14,22 @@ enum {
 
 typedef struct seed_tally {
     uint64_t runs, failures, expects;
-    uint64_t first_failing;
+    uint64_t first_failing, not_applicable;
+    bool *skipped; /* for each step, whether every run has skipped it */
     int code;
     sim_text summary, report;
 } seed_tally;
 
-static void add_run(seed_tally *tally, uint64_t seed, const scenario_outcome *outcome)
+static void add_run(seed_tally *tally, const scenario *s, uint64_t seed,
+                    const scenario_outcome *outcome)
 {
-    if (outcome->not_applicable && !outcome->failures_n)
+    if (outcome->not_applicable && !outcome->failures_n) {
+        tally->not_applicable++;
         return;
+    }
+    for (size_t i = 0; i < scenario_steps_n(s); i++)
+        tally->skipped[i] =
+            outcome->skipped && outcome->skipped[i] && (!tally->runs || tally->skipped[i]);
     tally->runs++;
     tally->expects += outcome->expects + outcome->waits;
     if (outcome->result == SCENARIO_PASSED)
@@ -48,7 +58,7 @@ static bool try_seed(const run_settings *s, load *l, uint64_t seed, seed_tally *
     scenario_outcome outcome;
     scenario_run_with(l->scenario, cluster, &over, &cmd_interrupted, &outcome);
     if (!cmd_interrupted)
-        add_run(tally, seed, &outcome);
+        add_run(tally, l->scenario, seed, &outcome);
     scenario_outcome_free(&outcome);
     sim_free(cluster);
     return true;
@@ -75,10 +85,23 @@ static void report_failures(seed_tally *tally, run_result *out)
     cmd_worsen(&out->code, tally->code);
 }
 
+static void report_success(const scenario *s, const seed_tally *tally, run_result *out)
+{
+    sim_text_format(&out->why, "holds with %" PRIu64 " seed%s", tally->runs,
+                    sim_plural(tally->runs));
+    if (tally->not_applicable)
+        sim_text_format(&out->why, ", and is not applicable with %" PRIu64,
+                        tally->not_applicable);
+    sim_text lines = {0};
+    lines_not_run_put(s, tally->skipped, &lines);
+    snprintf(out->lines_not_run, sizeof out->lines_not_run, "%s", trace_or_empty(lines.at));
+    sim_text_free(&lines);
+}
+
 void run_each_seed(const run_settings *s, load *l, const load_name *name, run_result *out)
 {
     const run_variations *range = s->variations;
-    seed_tally tally = {0};
+    seed_tally tally = {.skipped = sim_alloc(scenario_steps_n(l->scenario) + 1)};
     uint64_t seed = range->first_seed;
     outside_reuse(true);
     while (try_seed(s, l, seed, &tally) && seed != range->last_seed && !cmd_interrupted)
@@ -95,8 +118,8 @@ void run_each_seed(const run_settings *s, load *l, const load_name *name, run_re
     if (tally.failures)
         report_failures(&tally, out);
     else if (!out->why.len)
-        sim_text_format(&out->why, "holds with %" PRIu64 " seed%s", tally.runs,
-                        sim_plural(tally.runs));
+        report_success(l->scenario, &tally, out);
+    free(tally.skipped);
     sim_text_free(&tally.summary);
     sim_text_free(&tally.report);
 }
