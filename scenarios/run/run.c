@@ -3,6 +3,7 @@
 
 #include "scenarios/run/annotated_text.h"
 #include "scenarios/run/lines_not_run.h"
+#include "scenarios/run/reruns/reruns.h"
 #include "sim/base/memory.h"
 #include "traces/io/library_log.h"
 #include "traces/model/reruns.h"
@@ -90,6 +91,22 @@ static const char *describe_lines_not_run(const scenario *s, scenario_outcome *o
     return kept;
 }
 
+/* The report clears a library of what follows a recovery only with this evidence. */
+static void try_on_core(const scenario *s, const run_options *o, run *r)
+{
+    trace *t = r->trace;
+    if (r->outcome.ending != SCENARIO_VIOLATION ||
+        (scenario_config(s)->engine == &sim_engine_native && !t->header.bugs_n))
+        return;
+    bool has_recovery = false;
+    for (uint64_t i = 0; i < t->events_n; i++)
+        has_recovery |= trace_is_recovery(&t->events[i]);
+    if (has_recovery)
+        t->on_core = rerun_core_fails_alike(s, &o->over, &r->outcome, t->events_n)
+                         ? TRACE_CORE_FAILS_ALIKE
+                         : TRACE_CORE_DIFFERS;
+}
+
 bool run_scenario(const scenario *s, const run_options *o, scenario_diagnostics *mistakes,
                   run *out)
 {
@@ -109,6 +126,7 @@ bool run_scenario(const scenario *s, const run_options *o, scenario_diagnostics 
         sim_free(cluster);
         if (o->record != TRACE_SECTIONS) {
             out->spans = line_spans_find(out->trace, s, &out->outcome.arena, &out->spans_n);
+            try_on_core(s, o, out);
         }
         if (out->outcome.result == SCENARIO_PASSED && out->outcome.skipped)
             out->lines_not_run = describe_lines_not_run(s, &out->outcome);

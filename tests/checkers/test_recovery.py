@@ -249,6 +249,7 @@ def test_a_library_may_discard_entries(t: Case) -> None:
     run(t, f'{open_write}; elect n1; expect n1 state "6"', *forcing_engine("keeps")).expect(0)
     run(t, f'{open_write}; elect n1; expect n1 state "5"', *forcing_engine("discards")).expect(0)
     lines = recovery(run(t, f"{FIVE}; {FORCE_N2}; elect n2", *forcing_engine("discards")))
+    assert lines[-1].startswith("The library's own tool has discarded a committed entry")
     assert lines[1:3] == [
         "Forcing discards the log of n2 from index 2 on.",
         "Lost on n2: the acknowledged write \"add 5\" (2@1, request 'five').",

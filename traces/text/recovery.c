@@ -16,6 +16,7 @@ typedef struct account {
     const trace_event *violation;
     sim_text *out;
     bool shows_damage;
+    bool discards_commit; /* the library's own tool does */
 } account;
 
 static trace_node node_after(const account *a, sim_id id, uint64_t seq)
@@ -161,7 +162,8 @@ static void put_forcing(account *a, const trace_event *restart)
             sim_text_format(a->out,
                             "Forcing discards the log of %s from index %" PRIu64 " on.\n",
                             e->node, e->as->truncate.index);
-            a->shows_damage |= history_find(&a->h->committed, e->as->truncate.index) != NULL;
+            a->discards_commit |= history_find(&a->h->committed, e->as->truncate.index) != NULL;
+            a->shows_damage |= a->discards_commit;
         }
     }
 }
@@ -249,12 +251,16 @@ static size_t put_lost_writes(const account *a, sim_id node)
     return lost;
 }
 
+static bool stops_over_lost_entries(const account *a)
+{
+    return check_rule_named(a->violation->as->violation.rule) == RULE_stops_over_lost_entries;
+}
+
 /* A follower that lacks a write may still get it, so only these nodes count: that of the
  * violation, and recovered ones that lead. */
 static void put_cost(const account *a, sim_set recovered)
 {
-    const bool has_stopped =
-        check_rule_named(a->violation->as->violation.rule) == RULE_stops_over_lost_entries;
+    const bool has_stopped = stops_over_lost_entries(a);
     const trace_event *fact = a->h->facts[!has_stopped];
     sim_set nodes = sim_one(fact ? fact->node_id : 0);
     for (sim_id id = 0; !has_stopped && (id = sim_next(recovered, id));) {
@@ -268,18 +274,44 @@ static void put_cost(const account *a, sim_set recovered)
         sim_text_put(a->out, "No acknowledged write is lost so far.\n");
 }
 
+/* Such a run is its own evidence. */
+static bool is_of_plain_core(const trace *t)
+{
+    return !t->foreign && !t->header.bugs_n && strcmp(t->header.engine, "native") == 0;
+}
+
+/* Returns the sentence that leaves the blame open, or NULL. */
+static const char *doubt_of(const account *a)
+{
+    const trace *t = a->h->t;
+    trace_dependencies d;
+    trace_dependencies_of(t, a->violation, &d);
+    const bool breaks_rule = trace_has_broken_rule(&d);
+    trace_dependencies_free(&d);
+    if (breaks_rule)
+        return "A step also breaks a rule of Raft, so the recovery need not be the cause.\n";
+    if (a->discards_commit)
+        return "The library's own tool has discarded a committed entry, so the library may be "
+               "at fault.\n";
+    if (stops_over_lost_entries(a) || is_of_plain_core(t) ||
+        t->on_core == TRACE_CORE_FAILS_ALIKE)
+        return NULL;
+    return t->on_core == TRACE_CORE_DIFFERS
+               ? "The built-in core does not fail in the same way, so the library may be at "
+                 "fault.\n"
+               : "A trace alone cannot tell whether the library is at fault too. `wavetank "
+                 "run` "
+                 "tries the built-in core.\n";
+}
+
 static void put_verdict(const account *a)
 {
-    trace_dependencies d;
-    trace_dependencies_of(a->h->t, a->violation, &d);
-    if (trace_guilty_step(&d))
-        sim_text_put(a->out,
-                     "A step also breaks a rule of Raft, so the recovery need not be the "
-                     "cause.\n");
-    else
-        sim_text_put(a->out, "Raft promises no safety after such a recovery, so this shows no "
-                             "fault of the library.\n");
-    trace_dependencies_free(&d);
+    const char *doubt = doubt_of(a);
+    if (!doubt && a->h->t->on_core == TRACE_CORE_FAILS_ALIKE)
+        sim_text_put(a->out, "The built-in core fails in the same way.\n");
+    sim_text_put(a->out, doubt ? doubt
+                               : "Raft promises no safety after such a recovery, so this shows "
+                                 "no fault of the library.\n");
 }
 
 void recovery_sentences(entry_history *h, const trace_event *violation, sim_text *out)

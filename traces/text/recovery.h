@@ -4,8 +4,10 @@
  *     n3 lacks 2@1, which was committed.
  *     Lost on n3: the acknowledged write "add 5" (2@1, request 'five').
  *
- * The library is cleared only if the trace shows some damage by a recovery, and no step breaks
- * a rule of Raft. */
+ * The library is cleared only if the trace shows some damage by a recovery, no step breaks a
+ * rule of Raft, its own tool has discarded no committed entry, and the built-in core fails in
+ * the same way.  A deliberate stop over lost entries needs no such rerun, because the core
+ * never stops. */
 #ifndef TRACES_TEXT_RECOVERY_H
 #define TRACES_TEXT_RECOVERY_H
 #include "traces/model/entry_history.h"
