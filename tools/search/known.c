@@ -109,6 +109,22 @@ void known_run_file(const char *path, const char *const *bugs, search_judge_fn *
 
 /* ---- learning ---------------------------------------------------------------------------- */
 
+static bool follows_fault(const search_verdict *verdict)
+{
+    return verdict->excuse == EXCUSE_DISK || verdict->excuse == EXCUSE_FORGERY;
+}
+
+/* Marks the causes from `first` on.  The text counts too, because a new bug can end the file's
+ * run before its recovery. */
+static void note_fault(known_list *list, size_t first, const char *text,
+                       const search_verdict *verdict)
+{
+    const bool has_fault =
+        (verdict && follows_fault(verdict)) || scenario_find_line(text, SCENARIO_RECOVERS);
+    for (size_t i = first; i < list->causes_n; i++)
+        list->causes[i].needs_fault = has_fault;
+}
+
 static void add_cause(known_list *list, const char *path, const cause_record *record,
                       bool is_shown)
 {
@@ -220,6 +236,7 @@ void known_learn(known_list *list, const char *path, const char *text,
     } else if (list->causes_n == before) {
         cmd_message("--known: %s shows no finding with %s", path, engine);
     }
+    note_fault(list, before, text, verdict);
     sim_text_free(&source);
 }
 
@@ -228,8 +245,10 @@ void known_trust(known_list *list, const char *path)
     sim_text source = {0};
     read_source(path, &source);
     const char *rest = source.at;
+    const size_t before = list->causes_n;
     for (cause_record record; cause_record_next(&rest, &record);)
         add_cause(list, path, &record, false);
+    note_fault(list, before, source.at, NULL);
     sim_text_free(&source);
 }
 
@@ -260,6 +279,8 @@ const known_cause *known_find(const known_list *list, const search_verdict *fail
     for (size_t i = 0; i < list->causes_n; i++) {
         const known_cause *known = &list->causes[i];
         const bool is_better = !found || known->is_shown >= found->is_shown;
+        if (known->needs_fault && !follows_fault(failure))
+            continue;
         if (is_better && search_functions_agree(&known->record.site, &failure->site) &&
             (cause_record_has(&known->record, failure->cause) ||
              may_have_moved_to(list, known, failure)))

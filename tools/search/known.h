@@ -11,6 +11,9 @@
  *     passes                       those "while this passes"; else nothing, for the bug is
  * fixed fails, and has no record     this failure, with a warning
  *
+ * Even a correct library fails after a bad recovery, with the causes of real bugs.  So a file
+ * with a recovery or a forged message hides only the failures of runs that have one too.
+ *
  * A record that names only a symptom, or that shares its file with others, can hide other bugs
  * too.  It counts all the same, with a warning.
  *
@@ -24,7 +27,8 @@
 typedef struct known_cause {
     cause_record record;
     sim_text path;
-    bool is_shown; /* its file has just failed with it, so a crash has its current line */
+    bool is_shown;    /* its file has just failed with it, so a crash has its current line */
+    bool needs_fault; /* outside Raft's model, such as a recovery; its file has one */
 } known_cause;
 
 /* A file that fails with another cause than it records. */
@@ -53,7 +57,7 @@ void known_run_file(const char *path, const char *const *bugs, search_judge_fn *
 /* Whether this is a failure of the file that none of its records names, although it has some.
  */
 bool known_is_surprise(const char *path, const search_verdict *verdict);
-/* Learns from the result of known_run_file(); it uses `text` only for a surprise.  It warns if
+/* Learns from the result of known_run_file(); `text` may be empty.  It warns if
  * the file hides nothing, or has no record.  `engine` is for these warnings: "this engine", or
  * a name. */
 void known_learn(known_list *list, const char *path, const char *text,
