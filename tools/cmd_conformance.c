@@ -147,13 +147,16 @@ static void find_adapter_mistake(const conformance *c, conformance_engine *e)
 
 static int report(conformance *c, const cmd_args *args)
 {
-    bool failed = false;
+    int verdict = CMD_OK;
     conformance_judge_labs(c);
     for (size_t i = 0; i < c->engines_n; i++) {
         conformance_engine *e = &c->engines[i];
         choose_label(c, e);
         find_adapter_mistake(c, e);
-        failed |= conformance_fails(e);
+        cmd_worsen(&verdict, conformance_fails(e) ? CMD_FAILED : CMD_OK);
+        if (conformance_judged_nothing(c, e))
+            cmd_worsen(&verdict, cmd_mistake("the report gives the reasons",
+                                             "conformance: no run of %s was judged", e->label));
         if (args->value[JSON] && e->runs && e->counted < c->runs_n && !e->is_interrupted)
             cmd_message("%s was given up after %zu of %zu runs", e->label, e->counted,
                         c->runs_n);
@@ -167,7 +170,7 @@ static int report(conformance *c, const cmd_args *args)
         printf("\nThe page with pictures is %s\n", page);
     if (args->value[JUNIT])
         cmd_worsen(&code, write_report(c, conformance_junit, args->value[JUNIT], FILE_JUNIT));
-    cmd_worsen(&code, failed ? CMD_FAILED : CMD_OK);
+    cmd_worsen(&code, verdict);
     sim_text_free(&usual);
     return code;
 }
@@ -241,7 +244,8 @@ const cmd cmd_conformance = {
         "An engine from `new --engine lab` gets one verdict for each part of the lab instead "
         "of the counts, and a class gets one row for each student (docs/lab.md).\n\n"
         "The exit code is 1 if there is a cause of any class but differs, unless a file of "
-        "--known records it. An engine that does not start, hangs or dies costs only its own "
+        "--known records it. It is 2 if no run of an engine gets any class. An engine that "
+        "does not start, hangs or dies costs only its own "
         "results. See docs/conformance.md.",
     .examples = "wavetank conformance native --bug vote_twice\tsee how a bug is reported\n"
                 "wavetank conformance ./mine.so \"python3 main.py\"\tcompare two engines\n"

@@ -2,6 +2,7 @@
 #include "sim/os/os.h"
 #include "tools/adapter_mistake.h"
 #include "tools/outside.h"
+#include "tools/search/builds.h"
 #include "tools/search/campaign.h"
 
 #include <string.h>
@@ -53,6 +54,8 @@ static int read_options(campaign *c, const cmd_args *args)
                            CAMPAIGN_SHARDS_MAX, shard);
     if (args->value[JOBS] && !cmd_number("jobs", args->value[JOBS], 1, 1024, &c->jobs))
         return CMD_USAGE;
+    if (args->value[AGAINST])
+        builds_prepare();
     int code = campaign_read_subject(c, "fuzz", args, ENGINE, BUG);
     if (code == CMD_OK && args->value[AGAINST])
         code = campaign_read_old_build(c, args, ENGINE, args->value[AGAINST]);
@@ -135,7 +138,8 @@ const cmd cmd_fuzz = {
         "A finding is a violated invariant, a crash or hang of the engine, or no progress "
         "after all faults are healed. Findings are grouped by cause. Each is shrunk and "
         "written below --found as a scenario that fails until the bug is fixed.\n\n"
-        "With --against, each run is also played on the old build, and no thread is stopped. "
+        "With --against, each run is also played on the old build, and no thread is stopped or "
+        "shuffled. "
         "A finding is then a difference in what the nodes send, store or answer, which need "
         "not be a bug. It is shown as the first differing step in both builds. --bug plants "
         "in the new build only. See docs/two_builds.md.\n\n"
@@ -148,7 +152,9 @@ const cmd cmd_fuzz = {
         "the merge also has those of a killed shard.\n\n"
         "--junit writes a failed test for each new finding, and a skipped test for each "
         "known one and each missing shard.\n\n"
-        "The exit code is 1 if there is a new finding, otherwise 0. SIGINT and SIGTERM "
+        "The summary counts each run as judged to its end, failed, or not judged for a reason. "
+        "The exit code is 1 for a new finding, or for a capability that only the old build "
+        "has. It is 2 if there were runs and none was judged or failed. SIGINT and SIGTERM "
         "keep all findings and exit with 130.",
     .examples = "wavetank fuzz --bug vote_not_durable --seeds 1..500\tfind a planted bug\n"
                 "wavetank fuzz --engine ./mine.so --for 10min\tsearch your own Raft\n"

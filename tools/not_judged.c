@@ -36,12 +36,22 @@ not_judged_set not_judged_of(const sim_engine *engine)
     return set;
 }
 
-bool not_judged_has_apply_path(not_judged_set set)
+static not_judged_set part_of(uint64_t ability)
 {
     uint32_t i = 0;
-    while (parts[i].ability != SIM_CAN_APPLIED)
+    while (parts[i].ability != ability)
         i++;
-    return set >> i & 1;
+    return 1U << i;
+}
+
+not_judged_set not_judged_until_success(const sim_engine *engine)
+{
+    return engine->can & SIM_CAN_ANSWERS ? part_of(SIM_CAN_ANSWERS) : 0;
+}
+
+bool not_judged_has_apply_path(not_judged_set set)
+{
+    return set & part_of(SIM_CAN_APPLIED);
 }
 
 void not_judged_put(not_judged_set set, sim_text *out)

@@ -2,6 +2,7 @@
 #include "scenarios/lang/scenario.h"
 #include "scenarios/search/own_timers.h"
 #include "scenarios/search/race_tactics.h"
+#include "sim/engine_modes.h"
 
 #include <inttypes.h>
 #include <string.h>
@@ -67,6 +68,15 @@ static void write_modes(const sim_engine *engine, uint32_t modes, sim_text *out)
             sim_text_format(out, "%s%s", engine->modes[i], modes >> i > 1 ? " " : "");
 }
 
+void search_write_modes(const sim_engine *engine, uint32_t modes, sim_text *out)
+{
+    if (!modes)
+        return;
+    sim_text_put(out, "option modes \"");
+    write_modes(engine, modes, out);
+    sim_text_put(out, "\"\n");
+}
+
 static void set_modes(const search_run *run, sim_config *config)
 {
     sim_text list = {0};
@@ -77,7 +87,7 @@ static void set_modes(const search_run *run, sim_config *config)
 }
 
 /* A third of the runs use the library in its default way. */
-static void draw_modes(search_generator *g, sim_config *config)
+static void draw_modes(search_generator *g, const search_space *space, sim_config *config)
 {
     const sim_engine *engine = config->engine;
     if (!engine->modes || search_one_in(g, 3))
@@ -86,6 +96,8 @@ static void draw_modes(search_generator *g, sim_config *config)
     for (uint32_t i = 0; engine->modes[i]; i++)
         if (1U << i != own_timers)
             g->run->modes |= (uint32_t)search_one_in(g, 2) << i;
+    if (space->steers_no_thread)
+        g->run->modes &= ~sim_modes_on(engine, SEARCH_SHUFFLE_MODE);
     set_modes(g->run, config);
 }
 
@@ -109,7 +121,7 @@ static sim_config draw_config_with_own_timers(search_generator *g)
     return config;
 }
 
-static sim_config draw_config(search_generator *g)
+static sim_config draw_config(search_generator *g, const search_space *space)
 {
     static const uint8_t sizes[] = {1, 2, 3, 3, 3, 3, 3, 3, 4, 4, 5, 5};
     search_run *run = g->run;
@@ -133,7 +145,7 @@ static sim_config draw_config(search_generator *g)
         sim_first_nodes(run->nodes) & ~sim_first_nodes(run->voters);
     set_default_options(&config);
     draw_options(g, OPTIONS, &config);
-    draw_modes(g, &config);
+    draw_modes(g, space, &config);
     return config;
 }
 
@@ -149,11 +161,7 @@ static void write_config(const search_run *run, sim_text *out)
                             options[i].values[run->options[i] - 1]);
     if (run->modes & search_own_timers_bit(sim_engine_used()))
         sim_text_put(out, "option latency " SEARCH_OWN_TIMERS_LATENCY "\n");
-    if (run->modes) {
-        sim_text_put(out, "option modes \"");
-        write_modes(sim_engine_used(), run->modes, out);
-        sim_text_put(out, "\"\n");
-    }
+    search_write_modes(sim_engine_used(), run->modes, out);
     if (run->endless)
         sim_text_format(out, "option settle_limit %d\noption advance_limit %d\n",
                         SEARCH_SETTLE_LIMIT, SEARCH_ADVANCE_LIMIT);
@@ -185,10 +193,12 @@ static scenario *parse_start(const search_start *start, const search_run *run)
     return s;
 }
 
-static search_result result_of(const search_player *p)
+static search_result result_of(const search_player *p, search_run *run)
 {
     const sim *t = p->cluster;
-    if (sim_unsupported(t))
+    if (sim_unsupported(t) && !*run->unsupported)
+        search_append_line(run->unsupported, sim_unsupported(t));
+    if (*run->unsupported)
         return VERDICT_NOT_APPLICABLE;
     if (sim_violation(t))
         return sim_failure(t) ? VERDICT_CRASH : VERDICT_VIOLATION;
@@ -201,15 +211,16 @@ static search_result play(const search_space *space, uint64_t seed,
 {
     memset(run, 0, offsetof(search_run, moves));
     run->seed = seed;
+    *run->unsupported = '\0';
     search_generator g = {.run = run,
                           .random = sim_random_stream(seed, GENERATOR_STREAM, 0),
                           .stop = space->stop,
                           .patience = patience};
-    g.has_races = !space->stops_no_thread && search_has_races(sim_engine_used(), seed);
+    g.has_races = !space->steers_no_thread && search_has_races(sim_engine_used(), seed);
     const search_start *start = start_of(space, seed);
     run->start_bytes = start ? draw_start_bytes(&g, start) : 0;
     scenario *opening = start ? parse_start(start, run) : NULL;
-    sim_config config = start ? *scenario_config(opening) : draw_config(&g);
+    sim_config config = start ? *scenario_config(opening) : draw_config(&g, space);
     config.bugs = space->bugs;
     config.observers = observer;
     config.observers_n = observer != NULL;
@@ -228,17 +239,20 @@ static search_result play(const search_space *space, uint64_t seed,
         scenario_run(opening, t, space->stop, &outcome);
         g.over = outcome.result != SCENARIO_PASSED || run->start_bytes > start->fair_end;
         g.slow_disk = scenario_find_line(start->text.at, SCENARIO_SLOWS_DISK) != NULL;
+        if (outcome.not_applicable)
+            search_append_line(run->unsupported, outcome.where.text);
         scenario_outcome_free(&outcome);
     }
     sim_stop_on(t, space->stop);
     if (!g.over && !sim_violation(t))
         (search_has_own_timers(t) ? search_generate_with_own_timers : search_generate)(&g);
-    const search_result result = result_of(&g.player);
+    const search_result result = result_of(&g.player, run);
     run->endless = g.player.error.no_progress;
     run->was_repeated = patience != PATIENCE_FOR_LEADER;
     run->needs_more_time = g.player.needs_more_time;
     run->events = sim_seq(t);
     run->digest = sim_digest(t);
+    run->has_confirmed = sim_library_has_confirmed(t);
     run->library_reached = sim_library_reached(t);
     if (witness && search_is_finding(result))
         search_witness_end(witness, g.player.stuck ? &missed : NULL);

@@ -26,7 +26,9 @@ typedef struct search_space {
     search_witness *witness;
     /* A run ends early when this becomes true.  Only a crash is then a result.  May be NULL. */
     const volatile bool *stop;
-    bool stops_no_thread;
+    /* Threads are neither stopped nor shuffled.  Any edit of a library moves its stopping
+     * points and shifts its scheduler's random numbers, so equal builds would differ. */
+    bool steers_no_thread;
 } search_space;
 
 /* Far below the defaults, so that messages that circle forever cost little time. */
@@ -47,14 +49,18 @@ typedef struct search_run {
     bool endless;         /* a command passed its limit of events */
     bool needs_more_time; /* a probe did, so the run is played again with longer waits */
     bool was_repeated;    /* for that reason */
+    bool has_confirmed;   /* see sim_library_has_confirmed() */
     uint32_t moves_n;
     search_move moves[SEARCH_MOVES_MAX];
+    char unsupported[SEARCH_CAUSE_BYTES]; /* why its result is VERDICT_NOT_APPLICABLE */
 } search_run;
 
 /* Generates and plays the run of a seed.  `observer` may be NULL; it does not see the end of a
  * wait that had to be made longer.  search_judge() has the last word on a finding. */
 search_result search_run_seed(const search_space *space, uint64_t seed,
                               const sim_observer *observer, search_run *run);
+/* Appends the line that turns on these modes, a bit for each; nothing if there is none. */
+void search_write_modes(const sim_engine *engine, uint32_t modes, sim_text *out);
 /* Appends the run as a tolerant scenario. */
 void search_run_write(const search_space *space, const search_run *run, sim_text *out);
 

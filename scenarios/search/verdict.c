@@ -423,6 +423,8 @@ static void describe(run_state *w, const scenario_outcome *outcome)
     v->digest = sim_digest(t);
     v->activity = search_activity_end(&w->activity, t);
     v->line = outcome->line;
+    v->has_confirmed = sim_library_has_confirmed(t);
+    v->is_cut = outcome->ending != SCENARIO_PASSED;
     v->endless = outcome->result == SCENARIO_NO_PROGRESS;
     if (outcome->result == SCENARIO_PASSED) {
         v->result = VERDICT_PASSED;
@@ -433,6 +435,7 @@ static void describe(run_state *w, const scenario_outcome *outcome)
         search_append_line(v->message, outcome->where.text);
     } else if (sim_failure(t)) {
         search_describe_crash(t, w->inputs, v);
+        v->faulted = sim_engine_faulted(t);
     } else if (violation && outcome->ending != SCENARIO_PASSED) { /* not an expected one */
         describe_violation(w, violation);
     } else if (stuck) {

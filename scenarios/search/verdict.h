@@ -83,7 +83,9 @@ typedef struct search_verdict {
     char message[SEARCH_CAUSE_BYTES]; /* with names and numbers, for people */
     uint64_t events, digest;
     bool hung;     /* VERDICT_CRASH: a call did not return in time */
+    bool faulted;  /* VERDICT_CRASH: it is no deliberate stop; see sim_engine_faulted() */
     bool endless;  /* a command passed its limit of events */
+    bool is_cut;   /* it has ended before its last line, even with `keep_going` */
     bool is_extra; /* for `conformance`: the scenario is safe, and an extra run of it failed */
     uint32_t activity;    /* the bits of activity.h */
     uint32_t line;        /* of the failure, or 0 */
@@ -103,6 +105,8 @@ typedef struct search_verdict {
     search_guilty_step guilty;  /* only if the trial asks for it */
     search_reason_proof reason; /* the same */
     uint32_t not_judged;        /* for `conformance`, when an engine has started */
+    uint32_t until_success;     /* the same */
+    bool has_confirmed;         /* see sim_library_has_confirmed() */
     bool did_not_start;         /* for `conformance`: the engine could not be started */
     bool took_another_course;   /* for `conformance`: a repetition of the run differed */
     bool may_wait_longer;       /* VERDICT_STUCK: its `await` allows less than a minute */

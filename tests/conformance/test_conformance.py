@@ -91,7 +91,7 @@ def test_the_native_core_has_no_cause(t):
     t.scenario("scenarios/unrelated.scenario", "cluster 3\nexpect leader\n")
     (native,) = judge(t, "native", code=0)
     keys = ["name", "version", "safe", "as_expected", "not_applicable", "causes"]
-    keys += ["apply_path_judged", "not_judged"]
+    keys += ["apply_path_judged", "not_judged", "runs", "outcomes"]
     check(list(native) == keys and native["name"] == "native", native)
     check(native["version"] == t.wavetank("version").out.split()[1], native)
     check(native["safe"] == native["as_expected"] > 200 and not native["causes"], native)
@@ -322,7 +322,7 @@ def test_a_failure_that_does_not_recur_says_so(t):
 @pytest.mark.long
 def test_what_an_engine_declines_is_not_applicable(t):
     engine = program(t, "mine", START, "self.answer.unsupported('do that')")
-    (result,) = judge(t, engine, *own(t, seeds="1..2", a=ELECTION), code=0)
+    (result,) = judge(t, engine, *own(t, seeds="1..2", a=ELECTION), code=2)
     check(counts(result) == (0, 0, 1) and not result["causes"], result)
     for more in ([], ["--seeds", "1..2"], ["--every-order"]):
         t.wavetank("run", "--engine", engine, "own", *more).expect(0, out="1 not applicable")
@@ -349,7 +349,7 @@ def test_the_page_and_junit_hold_names_as_plain_text(t):
     check("runs the students' code" in page, "the warning is missing")
     suites = ElementTree.fromstring(t.read("junit.xml"))
     check([suite.get("name") for suite in suites] == engines, t.read("junit.xml"))
-    tags = [[case[0].tag for case in suite] for suite in suites]
+    tags = [[case[0].tag for case in suite.iter("testcase")] for suite in suites]
     check(tags[1:] == [["failure", "system-out", "skipped"], ["skipped"] * 3 + ["failure"]], tags)
     check([suite.get("failures") for suite in suites] == ["1"] * 3, t.read("junit.xml"))
 

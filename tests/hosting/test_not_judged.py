@@ -65,7 +65,7 @@ def test_a_merge_has_the_list_of_its_shards_or_none(t: Case) -> None:
     del record["not_judged"]
     t.write("found/shard-1-of-1.json", json.dumps(record))
     assert "not_judged" not in summary(t, "fuzz", "--merge", "found")
-    t.wavetank("fuzz", "--merge", "found").expect(0, not_out="not judged")
+    t.wavetank("fuzz", "--merge", "found").expect(0, not_out="not judged:")
 
 
 @pytest.mark.slow

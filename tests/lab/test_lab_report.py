@@ -166,9 +166,10 @@ def test_a_class_has_one_row_for_each_student_and_no_counts(t):
     shown = re.findall(r'data-verdict="[^"]*">([a-z ]+)', rows)
     check(shown == [word for row in table(done.out) for word in row[1:5]], rows)
     suites = ElementTree.fromstring(t.read("junit.xml"))
-    outcomes = [[[child.tag for child in case] for case in suite[:4]] for suite in suites[:3]]
+    cases = [suite.findall("testcase") for suite in suites]
+    outcomes = [[[child.tag for child in case] for case in suite[:4]] for suite in cases[:3]]
     check(outcomes == [[[]] * 4, [[], [], ["failure"], []], [["error"]] * 4], outcomes)
-    check("run -k --engine" in suites[1][2][0].text, suites[1][2][0].text)
+    check("run -k --engine" in cases[1][2][0].text, cases[1][2][0].text)
 
 
 @pytest.mark.slow

@@ -140,7 +140,7 @@ def test_a_crash_is_named_although_the_state_differs_first(t: Case) -> None:
 def test_a_lost_capability_is_named(t: Case) -> None:
     builds = ("--engine", engine("no_snapshots"), "--against", engine())
     done = t.wavetank("fuzz", "-j1", *builds, "--seeds=1..1")
-    done.expect(0, out="not compared: only the old build can take snapshots")
+    done.expect(1, out="not compared: only the old build can take snapshots")
 
 
 @pytest.mark.slow

@@ -277,6 +277,47 @@ conformance_counts conformance_count(const conformance *c, const conformance_eng
     return n;
 }
 
+static tally_end end_of(const conformance_run *run)
+{
+    const search_verdict *v = &run->result;
+    if (run->is_over_budget)
+        return TALLY_OVER_BUDGET;
+    if (v->result == VERDICT_INVALID)
+        return TALLY_UNFINISHED;
+    if (v->result == VERDICT_NOT_APPLICABLE)
+        return TALLY_UNSUPPORTED;
+    if (search_is_finding(v->result))
+        return TALLY_FAILED;
+    if (v->excuse)
+        return v->excuse == EXCUSE_DOCUMENTED ? TALLY_DOCUMENTED : TALLY_OUTSIDE_MODEL;
+    return v->endless ? TALLY_CUT_SHORT : v->is_cut ? TALLY_DIVERGED : TALLY_JUDGED;
+}
+
+tally conformance_tally(const conformance *c, const conformance_engine *e)
+{
+    tally ends = {0};
+    for (size_t i = 0; i < e->counted; i++)
+        ends.of[end_of(&e->runs[i])]++;
+    if (e->runs)
+        ends.of[e->is_interrupted ? TALLY_UNFINISHED : TALLY_GIVEN_UP] +=
+            c->runs_n - e->counted;
+    return ends;
+}
+
+not_judged_set conformance_not_judged(const conformance_engine *e)
+{
+    for (size_t i = 0; i < e->counted; i++)
+        if (e->runs[i].result.has_confirmed)
+            return e->not_judged;
+    return e->not_judged | e->until_success;
+}
+
+bool conformance_judged_nothing(const conformance *c, const conformance_engine *e)
+{
+    const tally ends = conformance_tally(c, e);
+    return tally_judged_none(&ends) && !e->causes_n && !e->is_interrupted;
+}
+
 size_t conformance_causes_in(const conformance_engine *e, search_result grade)
 {
     size_t n = 0;

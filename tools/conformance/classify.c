@@ -108,8 +108,11 @@ search_verdict conformance_classify(const search_verdict *verdict)
     search_verdict result = *verdict;
     if (verdict->result <= VERDICT_STUCK)
         result.excuse = EXCUSE_NONE;
+    /* A library may stop over a disk that has lost data, but not with a memory fault. */
+    const bool is_excused =
+        verdict->excuse && !(verdict->faulted && verdict->excuse == EXCUSE_DISK);
     if (verdict->result == VERDICT_UNMET ||
-        (search_is_finding(verdict->result) && verdict->excuse)) {
+        (search_is_finding(verdict->result) && is_excused)) {
         result.result = VERDICT_UNMET;
         snprintf(result.title, sizeof result.title, "%s", difference_title(verdict));
         snprintf(result.cause, sizeof result.cause, "%s", result.title);

@@ -19,6 +19,7 @@
 #include "tools/not_judged.h"
 #include "tools/search/findings.h"
 #include "tools/search/known.h"
+#include "tools/search/tally.h"
 
 /* The classes of the report.  VERDICT_INVALID stands for a run that has not been made, and
  * VERDICT_UNMET for a difference. */
@@ -67,7 +68,8 @@ typedef struct conformance_engine {
     sim_text contradiction; /* a paragraph of adapter_mistake.h, or empty */
     bool finished;
     lab_result lab;
-    not_judged_set not_judged; /* if it has started */
+    not_judged_set not_judged;    /* if it has started */
+    not_judged_set until_success; /* see not_judged_until_success() */
 } conformance_engine;
 
 typedef struct conformance_scenario {
@@ -142,7 +144,7 @@ bool conformance_keeps_going(const search_verdict *result);
 search_verdict conformance_result_of(search_result grade, const char *title,
                                      const char *message);
 /* Turns an excused finding into a difference, and names a difference after its subject.  In the
- * result, `excuse` is set only for a violation or a crash that is excused. */
+ * result, `excuse` is set only for a violation or a crash. */
 search_verdict conformance_classify(const search_verdict *verdict);
 
 /* ---- causes.c ---------------------------------------------------------------------------- */
@@ -174,6 +176,12 @@ finding_example *conformance_script(const conformance_engine *e,
 /* Counts the scenarios that test a feature, or all if it is NULL. */
 conformance_counts conformance_count(const conformance *c, const conformance_engine *e,
                                      const char *feature);
+/* Accounts for all runs: the scenarios, the traps and the seeds. */
+tally conformance_tally(const conformance *c, const conformance_engine *e);
+/* What the engine leaves out, or its runs have not shown. */
+not_judged_set conformance_not_judged(const conformance_engine *e);
+/* Whether the engine has started, and none of its runs has a class, not even `differs`. */
+bool conformance_judged_nothing(const conformance *c, const conformance_engine *e);
 /* Counts the engine's causes of a class. */
 size_t conformance_causes_in(const conformance_engine *e, search_result grade);
 /* Whether the engine has a cause that is more than a difference, and is not known. */

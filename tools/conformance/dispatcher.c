@@ -189,6 +189,7 @@ static void record(dispatcher *d, task_queue *q, size_t index, answer *got)
     if (q->phase == TASK_START) {
         record_start(d->c, e, got);
         e->not_judged = got->result.not_judged;
+        e->until_success = got->result.until_success;
     } else if (q->phase == TASK_KNOWN) {
         e->known_runs[index].result = got->result;
         take_text(&e->known_runs[index].script, got->text);

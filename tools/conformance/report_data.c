@@ -97,7 +97,11 @@ static json_t *json_engine(const conformance *c, const conformance_engine *e)
     json_object_set_new(object, "apply_path_judged",
                         json_boolean(e->runs && !not_judged_has_apply_path(e->not_judged)));
     if (e->runs)
-        json_object_set_new(object, "not_judged", not_judged_as_json(e->not_judged));
+        json_object_set_new(object, "not_judged",
+                            not_judged_as_json(conformance_not_judged(e)));
+    const tally ends = conformance_tally(c, e);
+    json_object_set_new(object, "runs", json_integer((json_int_t)tally_runs(&ends)));
+    json_object_set_new(object, "outcomes", tally_as_json(&ends));
     if (e->over_budget)
         json_object_set_new(object, "over_budget", json_integer((json_int_t)e->over_budget));
     if (e->is_interrupted)
@@ -203,6 +207,23 @@ static void add_part(const conformance *c, const conformance_engine *e, lab_part
     sim_text_free(&details);
 }
 
+static void add_ends(const conformance *c, const conformance_engine *e, junit_suite *suite)
+{
+    const tally ends = conformance_tally(c, e);
+    tally_add_to_junit(&ends, suite);
+    if (!conformance_judged_nothing(c, e))
+        return;
+    sim_text counts = {0};
+    tally_put(&ends, "", &counts);
+    junit_add(suite, &(junit_case){.group = e->label,
+                                   .name = "runs",
+                                   .outcome = JUNIT_ERROR,
+                                   .type = "not judged",
+                                   .message = "no run was judged",
+                                   .details = counts.at});
+    sim_text_free(&counts);
+}
+
 /* A suite has one case for each part of a lab, for each scenario, and for each cause that no
  * scenario has. */
 void conformance_junit(const conformance *c, sim_text *out)
@@ -215,6 +236,7 @@ void conformance_junit(const conformance *c, sim_text *out)
             add_part(c, e, part, suite);
         add_cases(c, e, true, suite);
         add_cases(c, e, false, suite);
+        add_ends(c, e, suite);
     }
     junit_document(suites, c->engines_n, true, out);
     free(suites);

@@ -231,7 +231,7 @@ static void put_engine(const conformance *c, const conformance_engine *e, sim_te
     sim_text_format(out, "<section id=\"engine-%td\">", e - c->engines + 1);
     put(out, "<h2>", e->label, " ");
     put(out, "<small>", e->version.at, "</small></h2>\n");
-    put(out, "<p>", extent.at, "</p>\n");
+    put(out, "<p style=\"white-space:pre-wrap\">", extent.at, "</p>\n");
     if (e->contradiction.len)
         put(out, "<pre>", e->contradiction.at, "</pre>\n");
     if (e->lab.is_lab && !e->lab.not_judged)

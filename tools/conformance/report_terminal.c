@@ -158,7 +158,10 @@ void conformance_extent(const conformance *c, const conformance_engine *e, sim_t
     if (e->lab.is_lab)
         put_lab_omissions(c, e, out);
     sim_text_char(out, '\n');
-    not_judged_put(e->not_judged, out);
+    const tally ends = conformance_tally(c, e);
+    tally_put(&ends, "", out);
+    sim_text_char(out, '\n');
+    not_judged_put(conformance_not_judged(e), out);
 }
 
 /* ---- causes ------------------------------------------------------------------------------ */

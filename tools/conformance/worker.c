@@ -74,6 +74,7 @@ static search_result try_script(task_state *x, const char *script)
         sim_text_put(&x->text, script);
     } else if (x->result.result == VERDICT_PASSED) {
         x->result.activity = verdict.activity;
+        x->result.has_confirmed = verdict.has_confirmed;
     }
     return verdict.result;
 }
@@ -195,8 +196,11 @@ static void examine_scenario(task_state *x, const char *path)
 /* A trap whose failure is outside Raft's model is left out. */
 static void examine_trap(task_state *x, const char *trap)
 {
-    if (try_script(x, trap) < VERDICT_PASSED || x->result.result == VERDICT_UNMET)
+    const search_result ending = try_script(x, trap);
+    if (ending < VERDICT_PASSED || x->result.result == VERDICT_UNMET)
         x->result.result = VERDICT_NOT_APPLICABLE;
+    else if (ending == VERDICT_UNMET)
+        x->result.is_cut = true;
 }
 
 /* ---- random runs ------------------------------------------------------------------------- */
@@ -242,6 +246,7 @@ static void examine_seed(task_state *x, uint64_t seed)
 {
     const search_result played = play_seed(x, seed);
     const uint64_t digest = x->played->digest;
+    x->result.has_confirmed = x->played->has_confirmed;
     if (played == VERDICT_NOT_APPLICABLE)
         x->result.result = played;
     if (played == VERDICT_PASSED && seed - x->c->first_seed < REPEATED_SEEDS &&
@@ -257,6 +262,7 @@ static void examine_seed(task_state *x, uint64_t seed)
     search_run_write(&x->space, x->played, &script);
     if (!search_is_finding(try_script(x, script.at)) && !x->played->endless)
         report_unrepeatable(x, played, script.at);
+    x->result.endless |= x->result.result == VERDICT_PASSED; /* it was cut short */
     sim_text_free(&script);
 }
 
@@ -401,6 +407,7 @@ static void carry_out(task_state *x, const conformance_task *task, const char *t
         search_name_library(&x->result, engine, NULL);
         sim_text_put(&x->extra, version ? version : "");
         x->result.not_judged = not_judged_of(engine);
+        x->result.until_success = not_judged_until_success(engine);
     } else if (task->kind == TASK_KNOWN) {
         known_run_file(text, x->space.bugs, judge, &x->text, &x->result);
     } else if (task->kind == TASK_SHRINK) {

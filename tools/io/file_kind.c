@@ -108,6 +108,7 @@ static bool is_merged(file_head head)
 static bool is_junit_of_engines(file_head head)
 {
     static const char class_name[] = "<testcase classname=\"", empty[] = "</testsuite>";
+    static const char counts[] = "<properties>\n    <property name=\"wavetank.runs\"";
     if (!matches(XML "<testsuites>\n" ANY "<testsuite name=\"" ANY "\"" COUNTS ">\n", head))
         return false;
     const char *name = strchr(head.at + strlen(XML), '"') + 1;
@@ -115,7 +116,8 @@ static bool is_junit_of_engines(file_head head)
     next += strspn(next, " \n");
     if (strncmp(next, class_name, strlen(class_name)) == 0)
         return strncmp(next + strlen(class_name), name, strcspn(name, "\"") + 1) == 0;
-    return strncmp(next, empty, strlen(empty)) == 0;
+    return strncmp(next, empty, strlen(empty)) == 0 ||
+           strncmp(next, counts, strlen(counts)) == 0;
 }
 
 /* Without the mark, only the chunks tell.  rsvg-convert writes a white background and then the

@@ -77,6 +77,13 @@ void junit_add(junit_suite *suite, const junit_case *test)
     sim_text_put(out, "  </testcase>\n");
 }
 
+void junit_add_count(junit_suite *suite, const char *group, const char *name, uint64_t n)
+{
+    sim_text_format(&suite->properties,
+                    "    <property name=\"wavetank.%s%s\" value=\"%" PRIu64 "\"/>\n", group,
+                    name, n);
+}
+
 static void add_suite(const junit_suite *suite, sim_text *out)
 {
     const size_t *n = suite->counts;
@@ -87,6 +94,8 @@ static void add_suite(const junit_suite *suite, sim_text *out)
                     n[JUNIT_FAILURE], n[JUNIT_ERROR], n[JUNIT_SKIPPED]);
     add_time(suite, suite->us, out);
     sim_text_put(out, ">\n");
+    if (suite->properties.len)
+        sim_text_format(out, "  <properties>\n%s  </properties>\n", suite->properties.at);
     sim_text_add(out, suite->cases.at, suite->cases.len);
     sim_text_put(out, "</testsuite>\n");
 }
@@ -98,6 +107,7 @@ void junit_document(junit_suite *suites, size_t n, bool listed, sim_text *out)
     sim_text_put(out, listed ? "<testsuites>\n" : "");
     for (size_t i = 0; i < n; i++) {
         add_suite(&suites[i], out);
+        sim_text_free(&suites[i].properties);
         sim_text_free(&suites[i].cases);
     }
     sim_text_put(out, listed ? "</testsuites>\n" : "");

@@ -25,12 +25,14 @@ typedef struct junit_case {
 typedef struct junit_suite {
     const char *name;
     bool timed;
-    sim_text cases;
+    sim_text properties, cases;
     size_t counts[JUNIT_OUTCOMES];
     uint64_t us;
 } junit_suite;
 
 void junit_add(junit_suite *suite, const junit_case *test);
+/* Adds the property "wavetank.GROUPNAME". */
+void junit_add_count(junit_suite *suite, const char *group, const char *name, uint64_t n);
 /* Appends the document, and frees the suites.  `listed`: the root is <testsuites>.  Otherwise
  * it is the only suite. */
 void junit_document(junit_suite *suites, size_t n, bool listed, sim_text *out);

@@ -2,6 +2,8 @@
 #include "tools/search/builds.h"
 #include "scenarios/run/run.h"
 #include "scenarios/search/crash_cause.h"
+#include "sim/engine_modes.h"
+#include "sim/engines/outside/outside.h"
 #include "tools/outside.h"
 
 #include <assert.h>
@@ -32,6 +34,17 @@ static void use(build_side side)
     (void)is_known;
 }
 
+void builds_prepare(void)
+{
+    assert(sim_engine_used() == &sim_engine_native);
+    os_separate_libraries();
+}
+
+static bool is_plugin(const sim_engine *engine)
+{
+    return engine && engine != &sim_engine_native && !outside_is_process(engine);
+}
+
 int builds_compare_with(const char *command, const char *const *bugs)
 {
     assert(!builds_are_compared() && bugs);
@@ -43,6 +56,10 @@ int builds_compare_with(const char *command, const char *const *bugs)
     const int code = outside_use_option("fuzz", "against", command);
     engines[BUILD_OLD] = code == CMD_OK ? sim_engine_used() : NULL;
     use(BUILD_NEW);
+    if (is_plugin(engines[BUILD_NEW]) && is_plugin(engines[BUILD_OLD]) &&
+        !os_libraries_are_separate())
+        cmd_message("fuzz: --against: the plug-ins cannot be loaded apart here, so a shared "
+                    "library that both need by one name is not compared");
     return code;
 }
 
@@ -55,6 +72,33 @@ const sim_engine *builds_engine(build_side side)
 {
     assert(builds_are_compared() && side < BUILDS);
     return engines[side];
+}
+
+void builds_list_lost(files_list *out)
+{
+    /* These add checks, and no command needs them. */
+    static const struct {
+        uint64_t ability;
+        const char *words;
+    } abilities[] = {
+        {SIM_CAN_APPLIED, "report what its state machine applies"},
+        {SIM_CAN_ANSWERS, "answer its callers"},
+    };
+    const sim_engine *now = builds_engine(BUILD_NEW);
+    const sim_engine *before = builds_engine(BUILD_OLD);
+    for (sim_need need = 0; need < SIM_NEED_COUNT; need++)
+        if (sim_engine_cannot(now, need) && !sim_engine_cannot(before, need))
+            files_list_add(out, sim_engine_cannot(now, need));
+    for (size_t i = 0; i < sizeof abilities / sizeof *abilities; i++)
+        if (before->can & ~now->can & abilities[i].ability)
+            files_list_add(out, abilities[i].words);
+    for (const char *const *mode = before->modes; mode && *mode; mode++) {
+        sim_text words = {0};
+        sim_text_format(&words, "run in the mode %s", *mode);
+        if (!sim_modes_on(now, *mode))
+            files_list_add(out, words.at);
+        sim_text_free(&words);
+    }
 }
 
 /* ---- scenarios --------------------------------------------------------------------------- */

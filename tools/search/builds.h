@@ -6,17 +6,23 @@
 #ifndef TOOLS_SEARCH_BUILDS_H
 #define TOOLS_SEARCH_BUILDS_H
 #include "scenarios/search/outline.h"
+#include "tools/io/files.h"
 #include "traces/trace.h"
 
 typedef enum build_side { BUILD_NEW, BUILD_OLD, BUILDS } build_side;
 extern const char *const build_names[BUILDS]; /* "new", "old" */
 
+/* Call this before the new build is loaded, so that the two will share no library. */
+void builds_prepare(void);
 /* Loads or starts the old build.  `bugs` are planted in the new one only, and are not copied.
  * Returns an exit code, and has reported any problem. */
 int builds_compare_with(const char *command, const char *const *bugs);
 /* Whether that has succeeded.  All functions below need it. */
 bool builds_are_compared(void);
 const sim_engine *builds_engine(build_side side);
+/* Adds what only the old build can do, in words that complete "it can".  The new build decides
+ * what a random run does, so no run would show such a loss. */
+void builds_list_lost(files_list *out);
 
 typedef struct build_run {
     trace *trace; /* NULL if the scenario is not valid for this build */

@@ -14,18 +14,21 @@
 #include "tools/not_judged.h"
 #include "tools/search/findings.h"
 #include "tools/search/known.h"
+#include "tools/search/tally.h"
 
 enum { CAMPAIGN_SHARDS_MAX = 100000 };
 
 typedef struct campaign_totals {
     uint64_t runs, commands, events;
-    uint64_t cut_short, excused; /* runs that ended early, and are no findings */
+    /* A worker leaves TALLY_FAILED at 0, because the findings count their runs. */
+    tally ends;
     uint32_t reached;            /* situations */
-    uint64_t documented;         /* runs that ended in what the library documents */
     uint64_t recognition_events; /* spent on known causes, besides the runs themselves */
     uint64_t library_reached;    /* a bit for each of campaign.sometimes */
-    uint64_t failed_alike;       /* runs that failed in the same step in both builds */
-    uint64_t not_compared;       /* runs that a build could not play to their end */
+    bool has_confirmed;          /* see sim_library_has_confirmed() */
+    /* Of the unsupported runs, the one with the lowest seed.  The text is empty without one. */
+    uint64_t unsupported_seed;
+    char unsupported[SEARCH_CAUSE_BYTES];
 } campaign_totals;
 
 typedef struct campaign {
@@ -34,6 +37,7 @@ typedef struct campaign {
     search_space space;
     sim_text subject;     /* " --engine … --bug …", for a shell */
     sim_text old_subject; /* the same for the build of --against; empty without that */
+    files_list lost;      /* what only that build can do; each completes "it can" */
     const char *folder;
     bool searches; /* false: it only shrinks the given examples */
     bool json;
@@ -47,7 +51,8 @@ typedef struct campaign {
     uint32_t sometimes_n;
     bool lacks_stopping_points; /* the library has threads, but none can be stopped */
     not_judged_set not_judged;
-    bool knows_not_judged; /* the records of earlier releases lack it */
+    not_judged_set until_success; /* see not_judged_until_success() */
+    bool knows_not_judged;        /* the records of earlier releases lack it */
     /* All files of --known.  One that passes now is the regression test of a fixed bug, so a
      * second bug with the same cause, and thus the same file name, must not replace it. */
     files_list known_files;
@@ -68,6 +73,12 @@ typedef struct campaign {
 static inline bool campaign_compares(const campaign *c)
 {
     return c->old_subject.len > 0;
+}
+
+/* What the engine leaves out, or its runs have not shown. */
+static inline not_judged_set campaign_not_judged(const campaign *c)
+{
+    return c->not_judged | (c->totals.has_confirmed ? 0 : c->until_success);
 }
 
 /* ---- campaign_inputs.c ------------------------------------------------------------------- */
@@ -107,6 +118,9 @@ void campaign_free(campaign *c);
 /* ---- shard_record.c ---------------------------------------------------------------------- */
 
 void campaign_add_totals(campaign_totals *sum, const campaign_totals *part);
+/* Each returns a new value, for the record and for the summary. */
+struct json_t *campaign_unsupported_as_json(const campaign *c);
+struct json_t *campaign_list_as_json(const files_list *list);
 /* Writes the shard's first record.  It keeps the findings of an earlier attempt, which stay in
  * the record until this attempt has found them again or is complete. */
 int campaign_begin_record(campaign *c);
@@ -122,7 +136,8 @@ int campaign_write_finding(const campaign *c, finding *f);
 /* Appends the progress line. */
 void campaign_describe_progress(const campaign *c, bool shrinking, sim_text *line);
 /* Writes the scenario files and prints the result.  `junit` is a path or NULL.  Returns
- * CMD_FAILED if there is a new finding. */
+ * CMD_FAILED if there is a new finding or a lost capability, and CMD_USAGE if there were runs
+ * and none was judged. */
 int campaign_report(campaign *c, const char *junit);
 
 #endif

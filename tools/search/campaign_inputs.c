@@ -1,8 +1,11 @@
 /* campaign_inputs.c - reads the engine, the bugs, starting scenarios and known findings. */
+#include "scenarios/lang/editor.h"
 #include "scenarios/search/flat_text.h"
+#include "scenarios/search/race_tactics.h"
 #include "scenarios/search/situations.h"
 #include "scenarios/search/story.h"
 #include "sim/base/memory.h"
+#include "sim/engine_modes.h"
 #include "sim/engines/outside/outside.h"
 #include "tools/bugs.h"
 #include "tools/io/file_kind.h"
@@ -49,6 +52,7 @@ int campaign_read_subject(campaign *c, const char *command, const cmd_args *args
     c->situations = search_situations_of(used);
     c->lacks_stopping_points = outside_stopping_points(used) && !*outside_stopping_points(used);
     c->not_judged = not_judged_of(used);
+    c->until_success = not_judged_until_success(used);
     c->knows_not_judged = true;
     for (const char *const *name = used->sometimes; name && *name; name++)
         snprintf(c->sometimes[c->sometimes_n++], sizeof *c->sometimes, "%s", *name);
@@ -59,15 +63,15 @@ int campaign_read_subject(campaign *c, const char *command, const cmd_args *args
     return CMD_OK;
 }
 
-/* Places in the source and the numbers of stopping points change with any edit, so a stopped
- * thread would make equal builds differ. */
 int campaign_read_old_build(campaign *c, const cmd_args *args, int engine, const char *command)
 {
     const int code = builds_compare_with(command, c->bugs);
     sim_text_put(&c->old_subject, " --engine ");
     cmd_shell_word(command, &c->old_subject);
     repeat_option(args, engine + 2, "engine-timeout", &c->old_subject);
-    c->space.stops_no_thread = true;
+    if (code == CMD_OK)
+        builds_list_lost(&c->lost);
+    c->space.steers_no_thread = true;
     c->lacks_stopping_points = false;
     c->began = cmd_wall_us();
     return code;
@@ -208,7 +212,7 @@ static int make_start(const campaign *c, const char *path, const char *flat, sea
 {
     search_lines lines = {0};
     const uint32_t left_out = SCENARIO_NOT_REUSED | SCENARIO_NAMES_ENGINE |
-                              (c->space.stops_no_thread ? SCENARIO_STEERS_THREADS : 0);
+                              (c->space.steers_no_thread ? SCENARIO_STEERS_THREADS : 0);
     search_lines_split(&lines, flat);
     for (size_t i = 0; i <= lines.n; i++) {
         if (!out->setup_end && !search_line_is_setup(lines.at[i])) {
@@ -232,6 +236,24 @@ static int make_start(const campaign *c, const char *path, const char *flat, sea
     return code;
 }
 
+/* Takes the mode `shuffle` out of a flat text (see search_space). */
+static void remove_shuffling(sim_text *flat)
+{
+    scenario_editor e = {0};
+    scenario_editor_read(&e, flat->at);
+    const sim_config *config = scenario_config(e.parsed);
+    const uint32_t kept = sim_modes_on(config->engine, config->options.modes) &
+                          ~sim_modes_on(config->engine, SEARCH_SHUFFLE_MODE);
+    sim_text_clear(flat);
+    for (size_t i = 0; i < e.n; i++) {
+        if (e.lines[i].head.classes & SCENARIO_SETS_MODES)
+            search_write_modes(config->engine, kept, flat);
+        else
+            scenario_copy_rows(&e, i, i + 1, flat);
+    }
+    scenario_editor_free(&e);
+}
+
 int campaign_read_starts(campaign *c, char **paths, int n)
 {
     load_list list = {0};
@@ -242,6 +264,8 @@ int campaign_read_starts(campaign *c, char **paths, int n)
         const char *path = list.at[i].path.at;
         sim_text flat = {0};
         code = read_flat(path, list.n > 1, false, &flat);
+        if (flat.len && space->steers_no_thread)
+            remove_shuffling(&flat);
         const uint32_t fails_on_purpose = SCENARIO_PLANTS_BUG | SCENARIO_EXPECTS_VIOLATION;
         if (flat.len && !scenario_find_line(flat.at, fails_on_purpose))
             code = make_start(c, path, flat.at, &space->starts[space->starts_n++]);

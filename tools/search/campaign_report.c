@@ -31,14 +31,6 @@ static uint64_t known_runs(const campaign *c)
     return runs;
 }
 
-static json_t *wide_files_as_json(const campaign *c)
-{
-    json_t *paths = json_array();
-    for (size_t i = 0; i < c->known.wide.n; i++)
-        json_array_append_new(paths, json_string(c->known.wide.at[i]));
-    return paths;
-}
-
 static double known_share(const campaign *c)
 {
     return c->totals.runs ? (double)known_runs(c) / (double)c->totals.runs : 0;
@@ -200,14 +192,16 @@ static void print_finding(const campaign *c, const finding *f)
     sim_text_free(&lines);
 }
 
-/* The new build decides what a random run does, so no run shows what it has lost. */
-static void put_lost_abilities(sim_text *out)
+static void put_ends(const campaign *c, sim_text *out)
 {
-    for (sim_need need = 0; need < SIM_NEED_COUNT; need++) {
-        const char *lost = sim_engine_cannot(builds_engine(BUILD_NEW), need);
-        if (lost && !sim_engine_cannot(builds_engine(BUILD_OLD), need))
-            sim_text_format(out, "\nnot compared: only the old build can %s", lost);
-    }
+    const campaign_totals *t = &c->totals;
+    sim_text example = {0};
+    sim_text_put(&example, "");
+    if (*t->unsupported)
+        sim_text_format(&example, "first with seed %" PRIu64 ": %s", t->unsupported_seed,
+                        t->unsupported);
+    tally_put(&t->ends, example.at, out);
+    sim_text_free(&example);
 }
 
 static void print_summary(const campaign *c)
@@ -217,35 +211,14 @@ static void print_summary(const campaign *c)
         if (!c->merged[i])
             printf("missing shard %" PRIu64 "/%" PRIu64 "\n", i + 1, c->shards);
     add_counts(c, &text);
+    sim_text_char(&text, '\n');
+    put_ends(c, &text);
     if (c->known_files.n || known_runs(c))
         sim_text_format(
             &text, "\na known cause ended %" PRIu64 " of %" PRIu64 " run%s (%.1f%%)",
             known_runs(c), c->totals.runs, sim_plural(c->totals.runs), 100 * known_share(c));
-    if (c->totals.cut_short)
-        sim_text_format(&text,
-                        "\ncut short at a limit of events, but not shown to be wrong: %" PRIu64,
-                        c->totals.cut_short);
-    if (c->totals.excused)
-        sim_text_format(&text,
-                        "\nstale lease reads after the clock skipped a leader's timer, which "
-                        "is a clock fault: %" PRIu64,
-                        c->totals.excused);
-    if (c->totals.documented)
-        sim_text_format(
-            &text, "\nstale lease reads, which the library documents as possible: %" PRIu64,
-            c->totals.documented);
-    if (c->totals.failed_alike)
-        sim_text_format(&text,
-                        "\nruns that fail in the same step in both builds, which a search "
-                        "without --against examines: %" PRIu64,
-                        c->totals.failed_alike);
-    if (c->totals.not_compared)
-        sim_text_format(&text,
-                        "\nruns that were not compared to their end, because a build cannot "
-                        "play them: %" PRIu64,
-                        c->totals.not_compared);
-    if (builds_are_compared())
-        put_lost_abilities(&text);
+    for (size_t i = 0; i < c->lost.n; i++)
+        sim_text_format(&text, "\nnot compared: only the old build can %s", c->lost.at[i]);
     if (c->lacks_stopping_points)
         sim_text_put(&text, "\nno race was tried, because the library has no stopping points");
     sim_text_put(&text, "\nsituations never reached:");
@@ -265,7 +238,7 @@ static void print_summary(const campaign *c)
     sim_text_put(&text, *separator == ',' ? "" : " none");
     if (c->knows_not_judged && !campaign_compares(c)) {
         sim_text_char(&text, '\n');
-        not_judged_put(c->not_judged, &text);
+        not_judged_put(campaign_not_judged(c), &text);
     }
     puts(text.at);
     sim_text_free(&text);
@@ -361,29 +334,37 @@ static void print_json(const campaign *c, size_t seen)
         if (!c->merged[i])
             json_array_append_new(missing, json_integer((json_int_t)i + 1));
     const campaign_totals *t = &c->totals;
+    const uint64_t *ends = t->ends.of;
     json_t *summary = json_pack(
         "{s:s, s:I, s:I, s:I, s:I, s:I, s:f, s:i, s:i, s:b, s:o, s:o, s:I, s:I}", "kind",
         "summary", "runs", (json_int_t)t->runs, "commands", (json_int_t)t->commands, "events",
-        (json_int_t)t->events, "cut_short", (json_int_t)t->cut_short, "excused",
-        (json_int_t)t->excused, "seconds", (double)c->elapsed / 1e6, "new",
+        (json_int_t)t->events, "cut_short", (json_int_t)ends[TALLY_CUT_SHORT], "excused",
+        (json_int_t)ends[TALLY_EXCUSED], "seconds", (double)c->elapsed / 1e6, "new",
         (int)count_findings(c, false), "known", (int)count_findings(c, true), "complete",
         c->complete, "never_reached", unreached, "missing_shards", missing, "documented",
-        (json_int_t)t->documented, "recognition_events", (json_int_t)t->recognition_events);
+        (json_int_t)ends[TALLY_DOCUMENTED], "recognition_events",
+        (json_int_t)t->recognition_events);
+    json_object_set_new(summary, "outcomes", tally_as_json(&t->ends));
+    if (*t->unsupported)
+        json_object_set_new(summary, "first_unsupported", campaign_unsupported_as_json(c));
     if (c->lacks_stopping_points)
         json_object_set_new(summary, "no_stopping_points", json_true());
     if (campaign_compares(c)) {
-        json_object_set_new(summary, "failed_alike", json_integer((json_int_t)t->failed_alike));
-        json_object_set_new(summary, "not_compared", json_integer((json_int_t)t->not_compared));
+        json_object_set_new(summary, "failed_alike",
+                            json_integer((json_int_t)ends[TALLY_FAILED_ALIKE]));
+        json_object_set_new(summary, "not_compared",
+                            json_integer((json_int_t)ends[TALLY_NOT_COMPARED]));
+        json_object_set_new(summary, "lost_capabilities", campaign_list_as_json(&c->lost));
     }
     if (c->known_not_run)
         json_object_set_new(summary, "known_files_not_run",
                             json_integer((json_int_t)c->known_not_run));
     if (c->known.wide.n)
-        json_object_set_new(summary, "wide_known_files", wide_files_as_json(c));
+        json_object_set_new(summary, "wide_known_files", campaign_list_as_json(&c->known.wide));
     json_object_set_new(summary, "known_runs", json_integer((json_int_t)known_runs(c)));
     json_object_set_new(summary, "known_share", json_real(known_share(c)));
     if (c->knows_not_judged)
-        json_object_set_new(summary, "not_judged", not_judged_as_json(c->not_judged));
+        json_object_set_new(summary, "not_judged", not_judged_as_json(campaign_not_judged(c)));
     print_line(summary);
 }
 
@@ -407,17 +388,50 @@ static void add_finding_case(const campaign *c, const finding *f, junit_suite *s
     sim_text_free(&details);
 }
 
-/* One test case for each finding, one for the search itself, and one for each missing shard. */
+static bool has_judged_nothing(const campaign *c)
+{
+    return tally_judged_none(&c->totals.ends) && !cmd_interrupted;
+}
+
+static void add_search_case(const campaign *c, junit_suite *suite)
+{
+    sim_text counts = {0};
+    put_ends(c, &counts);
+    junit_add(suite,
+              &(junit_case){.group = "fuzz",
+                            .name = "search",
+                            .outcome = cmd_interrupted         ? JUNIT_SKIPPED
+                                       : has_judged_nothing(c) ? JUNIT_ERROR
+                                                               : JUNIT_PASSED,
+                            .type = "not judged",
+                            .message = cmd_interrupted ? "interrupted" : "no run was judged",
+                            .details = counts.at,
+                            .us = c->elapsed});
+    tally_add_to_junit(&c->totals.ends, suite);
+    sim_text_free(&counts);
+}
+
+static void add_lost_case(const char *lost, junit_suite *suite)
+{
+    sim_text words = {0};
+    sim_text_format(&words, "only the old build can %s", lost);
+    junit_add(suite, &(junit_case){.group = "fuzz",
+                                   .name = words.at,
+                                   .outcome = JUNIT_FAILURE,
+                                   .type = "lost capability",
+                                   .message = words.at});
+    sim_text_free(&words);
+}
+
+/* One test case for each finding, each lost capability, the search, and each missing shard. */
 static int write_junit(const campaign *c, size_t seen, const char *path)
 {
     junit_suite suite = {.name = "wavetank", .timed = true};
     for (size_t i = 0; i < seen; i++)
         add_finding_case(c, &c->findings.at[i], &suite);
-    junit_add(&suite, &(junit_case){.group = "fuzz",
-                                    .name = "search",
-                                    .outcome = cmd_interrupted ? JUNIT_SKIPPED : JUNIT_PASSED,
-                                    .message = "interrupted",
-                                    .us = c->elapsed});
+    for (size_t i = 0; i < c->lost.n; i++)
+        add_lost_case(c->lost.at[i], &suite);
+    add_search_case(c, &suite);
     for (uint64_t i = 0; c->merged && i < c->shards; i++) {
         char missing[64];
         snprintf(missing, sizeof missing, "missing shard %" PRIu64 "/%" PRIu64, i + 1,
@@ -447,10 +461,20 @@ static int compare_findings(const void *left, const void *right)
     return rank ? rank : (first > second) - (first < second);
 }
 
+static int report_nothing_judged(const campaign *c)
+{
+    if (!campaign_compares(c))
+        return cmd_mistake("the summary gives the reasons", "fuzz: no run was judged");
+    return cmd_mistake(c->totals.ends.of[TALLY_NOT_COMPARED]
+                           ? "both builds must declare the same capabilities and modes"
+                           : "both builds fail in every run; search without --against",
+                       "fuzz: --against: no run could be compared to its end");
+}
+
 int campaign_report(campaign *c, const char *junit)
 {
     const size_t fresh = count_findings(c, false), seen = c->findings.n;
-    int code = fresh ? CMD_FAILED : CMD_OK;
+    int code = fresh || c->lost.n ? CMD_FAILED : CMD_OK;
     if (seen)
         qsort(c->findings.at, c->findings.n, sizeof *c->findings.at, compare_findings);
     for (size_t i = 0; i < fresh; i++) {
@@ -459,10 +483,8 @@ int campaign_report(campaign *c, const char *junit)
     }
     if (junit)
         cmd_worsen(&code, write_junit(c, seen, junit));
-    if (c->totals.runs && c->totals.not_compared == c->totals.runs)
-        cmd_worsen(&code,
-                   cmd_mistake("both builds must declare the same capabilities and modes",
-                               "fuzz: --against: no run could be compared to its end"));
+    if (has_judged_nothing(c))
+        cmd_worsen(&code, report_nothing_judged(c));
     if (cmd_interrupted) {
         cmd_message("interrupted; all findings so far are kept");
         code = CMD_INTERRUPTED;

@@ -32,6 +32,8 @@ typedef struct worker_message {
 
 enum { WORKER_KNOWN_MAX = 128 };
 
+#define WORKER_NOT_REPEATABLE "not repeatable" /* the title and the cause of that finding */
+
 /* Shared memory, which outlives a worker that is killed. */
 typedef struct worker_slot {
     campaign_totals totals;

@@ -25,12 +25,14 @@ void campaign_add_totals(campaign_totals *sum, const campaign_totals *part)
     sum->runs += part->runs;
     sum->commands += part->commands;
     sum->events += part->events;
-    sum->cut_short += part->cut_short;
-    sum->excused += part->excused;
-    sum->documented += part->documented;
+    tally_add(&sum->ends, &part->ends);
     sum->recognition_events += part->recognition_events;
-    sum->failed_alike += part->failed_alike;
-    sum->not_compared += part->not_compared;
+    if (*part->unsupported &&
+        (!*sum->unsupported || part->unsupported_seed < sum->unsupported_seed)) {
+        sum->unsupported_seed = part->unsupported_seed;
+        memcpy(sum->unsupported, part->unsupported, sizeof sum->unsupported);
+    }
+    sum->has_confirmed |= part->has_confirmed;
     sum->reached |= part->reached;
     sum->library_reached |= part->library_reached;
 }
@@ -114,6 +116,21 @@ static json_t *pack_sometimes(const campaign *c)
     return all;
 }
 
+json_t *campaign_unsupported_as_json(const campaign *c)
+{
+    return json_pack("{s:o, s:o*}", "seed",
+                     json_sprintf("%" PRIu64, c->totals.unsupported_seed), "why",
+                     json_string(c->totals.unsupported));
+}
+
+json_t *campaign_list_as_json(const files_list *list)
+{
+    json_t *array = json_array();
+    for (size_t i = 0; i < list->n; i++)
+        json_array_append_new(array, json_string(list->at[i]));
+    return array;
+}
+
 static void record_path(const campaign *c, sim_text *out)
 {
     sim_text_format(out, "%s/shard-%" PRIu64 "-of-%" PRIu64 ".json", c->folder, c->shard,
@@ -140,27 +157,34 @@ int campaign_write_record(const campaign *c)
     sim_text search = {0}, path = {0};
     describe_search(c, &search);
     const campaign_totals *t = &c->totals;
+    const uint64_t *ends = t->ends.of;
     json_t *record = json_pack(
         RECORD, "search", search.at, "subject", c->subject.at, "shard", (int)c->shard, "shards",
         (int)c->shards, "complete", c->complete, "runs", (json_int_t)t->runs, "commands",
         (json_int_t)t->commands, "events", (json_int_t)t->events, "cut_short",
-        (json_int_t)t->cut_short, "microseconds", (json_int_t)c->elapsed, "situations",
+        (json_int_t)ends[TALLY_CUT_SHORT], "microseconds", (json_int_t)c->elapsed, "situations",
         (int)c->situations, "reached", (int)t->reached, "findings", findings);
-    if (t->excused)
-        json_object_set_new(record, "excused", json_integer((json_int_t)t->excused));
-    if (t->documented)
-        json_object_set_new(record, "documented", json_integer((json_int_t)t->documented));
+    json_object_set_new(record, "outcomes", tally_as_json(&t->ends));
+    if (*t->unsupported)
+        json_object_set_new(record, "first_unsupported", campaign_unsupported_as_json(c));
+    if (c->lost.n)
+        json_object_set_new(record, "lost_capabilities", campaign_list_as_json(&c->lost));
+    if (ends[TALLY_EXCUSED])
+        json_object_set_new(record, "excused", json_integer((json_int_t)ends[TALLY_EXCUSED]));
+    if (ends[TALLY_DOCUMENTED])
+        json_object_set_new(record, "documented",
+                            json_integer((json_int_t)ends[TALLY_DOCUMENTED]));
     if (t->recognition_events)
         json_object_set_new(record, "recognition_events",
                             json_integer((json_int_t)t->recognition_events));
     if (campaign_compares(c))
         json_object_set_new(record, "against",
                             json_pack(AGAINST, "subject", c->old_subject.at, "failed_alike",
-                                      (json_int_t)t->failed_alike, "not_compared",
-                                      (json_int_t)t->not_compared));
+                                      (json_int_t)ends[TALLY_FAILED_ALIKE], "not_compared",
+                                      (json_int_t)ends[TALLY_NOT_COMPARED]));
     if (c->lacks_stopping_points)
         json_object_set_new(record, "no_stopping_points", json_true());
-    json_object_set_new(record, "not_judged", not_judged_as_json(c->not_judged));
+    json_object_set_new(record, "not_judged", not_judged_as_json(campaign_not_judged(c)));
     if (c->sometimes_n)
         json_object_set_new(record, "sometimes", pack_sometimes(c));
     char *text = json_dumps(record, JSON_INDENT(1));
@@ -345,9 +369,61 @@ static bool merge_against(campaign *c, json_t *stored)
                     "not_compared", &not_compared) != 0)
         return false;
     sim_text_put(&c->old_subject, c->old_subject.len ? "" : subject);
-    c->totals.failed_alike += (uint64_t)failed_alike;
-    c->totals.not_compared += (uint64_t)not_compared;
     return true;
+}
+
+static void merge_lost(campaign *c, const json_t *lost)
+{
+    for (size_t i = 0; i < json_array_size(lost); i++) {
+        const char *words = json_string_value(json_array_get(lost, i));
+        if (words && !files_list_has(&c->lost, words))
+            files_list_add(&c->lost, words);
+    }
+}
+
+static uint64_t count_of(const json_t *object, const char *key)
+{
+    return (uint64_t)json_integer_value(json_object_get(object, key));
+}
+
+/* Up to release 0.5.0, a record does not tell a run that passed from an unsupported one. */
+static tally read_older_ends(const json_t *record)
+{
+    const json_t *against = json_object_get(record, "against");
+    const json_t *findings = json_object_get(record, "findings");
+    tally ends = {.of = {[TALLY_CUT_SHORT] = count_of(record, "cut_short"),
+                         [TALLY_EXCUSED] = count_of(record, "excused"),
+                         [TALLY_DOCUMENTED] = count_of(record, "documented"),
+                         [TALLY_FAILED_ALIKE] = count_of(against, "failed_alike"),
+                         [TALLY_NOT_COMPARED] = count_of(against, "not_compared")}};
+    const uint64_t runs = count_of(record, "runs");
+    const uint64_t left = runs > tally_runs(&ends) ? runs - tally_runs(&ends) : 0;
+    uint64_t failed = 0; /* it can include those of an earlier attempt */
+    for (size_t i = 0; i < json_array_size(findings); i++)
+        failed += count_of(json_array_get(findings, i), "runs");
+    ends.of[TALLY_FAILED] = failed < left ? failed : left;
+    ends.of[TALLY_UNRECORDED] = left - ends.of[TALLY_FAILED];
+    return ends;
+}
+
+/* False: the counts do not add up. */
+static bool merge_totals(campaign *c, const json_t *record)
+{
+    json_t *outcomes = json_object_get(record, "outcomes");
+    const json_t *unsupported = json_object_get(record, "first_unsupported");
+    const char *seed = text_of(unsupported, "seed");
+    campaign_totals part = {
+        .runs = count_of(record, "runs"),
+        .commands = count_of(record, "commands"),
+        .events = count_of(record, "events"),
+        .ends = outcomes ? tally_from_json(outcomes) : read_older_ends(record),
+        .reached = (uint32_t)count_of(record, "reached"),
+        .recognition_events = count_of(record, "recognition_events"),
+    };
+    if (sim_parse_u64(seed, strlen(seed), &part.unsupported_seed))
+        search_append_line(part.unsupported, text_of(unsupported, "why"));
+    campaign_add_totals(&c->totals, &part);
+    return !outcomes || tally_runs(&part.ends) == part.runs;
 }
 
 static int damaged(const char *path)
@@ -369,12 +445,15 @@ static int merge_record(campaign *c, const char *path, json_t *record, sim_text 
                     &findings) != 0 ||
         shard < 1 || shard > shards || shards > CAMPAIGN_SHARDS_MAX)
         return damaged(path);
+    const not_judged_set not_judged =
+        not_judged_from_json(json_object_get(record, "not_judged"));
     if (!first->at) {
         sim_text_put(first, search);
         sim_text_put(&c->subject, c->subject.len ? "" : subject);
         c->shards = (uint64_t)shards;
         c->situations = (uint32_t)situations;
-        c->not_judged = not_judged_from_json(json_object_get(record, "not_judged"));
+        c->not_judged = not_judged;
+        c->until_success = 0; /* the records include it */
         c->knows_not_judged = json_is_array(json_object_get(record, "not_judged"));
         c->merged = sim_alloc((size_t)shards * sizeof *c->merged);
     }
@@ -388,17 +467,11 @@ static int merge_record(campaign *c, const char *path, json_t *record, sim_text 
     if (!complete)
         cmd_message("fuzz: the shard of %s did not finish; it recorded %zu finding%s", path,
                     json_array_size(findings), sim_plural(json_array_size(findings)));
+    c->not_judged &= not_judged; /* one shard may have judged what another has not */
     c->elapsed += (sim_us)elapsed;
     c->lacks_stopping_points |= json_is_true(json_object_get(record, "no_stopping_points"));
-    campaign_add_totals(
-        &c->totals,
-        &(campaign_totals){
-            (uint64_t)runs, (uint64_t)commands, (uint64_t)events, (uint64_t)cut_short,
-            (uint64_t)json_integer_value(json_object_get(record, "excused")), (uint32_t)reached,
-            (uint64_t)json_integer_value(json_object_get(record, "documented")),
-            (uint64_t)json_integer_value(json_object_get(record, "recognition_events")), 0, 0,
-            0});
-    if (!merge_sometimes(c, json_object_get(record, "sometimes")) ||
+    merge_lost(c, json_object_get(record, "lost_capabilities"));
+    if (!merge_totals(c, record) || !merge_sometimes(c, json_object_get(record, "sometimes")) ||
         !merge_against(c, json_object_get(record, "against")))
         return damaged(path);
     for (size_t i = 0; i < json_array_size(findings); i++)
