@@ -1,0 +1,129 @@
+/* library.c - see library.h. */
+#include "tests/broken/library.h"
+
+#include <dlfcn.h>
+#include <signal.h>
+#include <stdlib.h>
+#include <string.h>
+#include <time.h>
+#include <unistd.h>
+
+bool library_is(const char *flaw)
+{
+    static const char *name;
+    Dl_info file;
+    if (!name && dladdr((const void *)&name, &file))
+        name = strrchr(file.dli_fname, '/') ? strrchr(file.dli_fname, '/') + 1 : file.dli_fname;
+    return name && strcspn(name, ".") == strlen(flaw) && strncmp(name, flaw, strlen(flaw)) == 0;
+}
+
+/* Called at a rejection and at a later election, so a first election and its writes work. */
+static void maybe_end(void)
+{
+    if (library_is("exits"))
+        exit(0);
+    if (library_is("aborts"))
+        abort();
+    if (library_is("faults"))
+        (void)raise(SIGSEGV);
+    while (library_is("hangs"))
+        pause();
+}
+
+static void answer_writes(library *l)
+{
+    const raft *r = l->raft;
+    int left = 0;
+    for (int i = 0; i < l->writes_n; i++) {
+        const struct library_write w = l->writes[i];
+        const bool is_open = w.index > r->commit;
+        if (is_open ? !library_is("gives_up") : library_is("never_answers"))
+            l->writes[left++] = w;
+        else if (is_open || library_is("never_knows"))
+            l->io->answer(l->program, w.ticket, ANSWER_UNKNOWN);
+        else if (r->log[w.index].term != w.term || library_is("false_failure"))
+            l->io->answer(l->program, w.ticket, ANSWER_FAILURE);
+        else
+            l->io->answer(l->program, w.ticket, ANSWER_SUCCESS);
+    }
+    l->writes_n = left;
+}
+
+/* A leader sends its heartbeat several times, as the real clock decides.  That is safe, so
+ * nothing is wrong but that the run does not repeat. */
+static void maybe_vary(library *l)
+{
+    struct timespec now;
+    if (!library_is("varies") || clock_gettime(CLOCK_MONOTONIC, &now) != 0)
+        return;
+    for (uint64_t n = (uint64_t)now.tv_nsec * UINT64_C(0x9E3779B97F4A7C15) >> 61; n; n--)
+        raft_heartbeat(l->raft);
+}
+
+void library_start(library *l, int id, const int *servers, int n, uint64_t term, int vote,
+                   const raft_entry *log, uint64_t log_n)
+{
+    l->raft = raft_new(id, servers, n, &l->io->raft, l->program);
+    raft_start(l->raft, term, vote, &(raft_snapshot){0}, log,
+               library_is("forgets_log") ? 0 : log_n);
+}
+
+void library_receive(library *l, const raft_message *m)
+{
+    raft *r = l->raft;
+    raft_message seen = *m;
+    if (library_is("unsupported"))
+        l->io->unsupported(l->program);
+    if (library_is("unsupported") || library_is("deaf"))
+        return;
+    if (m->type == RAFT_APPENDED && !m->yes)
+        maybe_end();
+    if (m->type == RAFT_VOTE && library_is("second_vote"))
+        r->vote = 0;
+    if (m->type == RAFT_VOTE && library_is("lost_commit")) /* any log is good enough */
+        seen.index_term = UINT64_MAX;
+    if (m->type == RAFT_APPEND && r->applied > 1 && library_is("applies_twice"))
+        r->applied--;
+    raft_receive(r, &seen);
+    answer_writes(l);
+}
+
+void library_elect(library *l)
+{
+    if (l->raft->term)
+        maybe_end();
+    const int servers_n = l->raft->servers_n;
+    raft_elect(l->raft);
+    if (servers_n == 2 && library_is("leads_with_half")) /* as if it had the other vote */
+        raft_receive(l->raft, &(raft_message){.type = RAFT_VOTED,
+                                              .from = 3 - l->raft->id,
+                                              .term = l->raft->term,
+                                              .yes = true});
+}
+
+void library_written(library *l, uint64_t index, uint64_t term)
+{
+    raft *r = l->raft;
+    for (int i = 0; i < r->servers_n && library_is("commits_alone"); i++)
+        r->match[r->servers[i]] = index;
+    raft_written(r, index, term);
+    maybe_vary(l);
+    answer_writes(l);
+}
+
+void library_propose(library *l, uint64_t ticket, const void *data, size_t bytes)
+{
+    const bool refuses = library_is("refuses_writes") || l->writes_n == LIBRARY_WRITES_MAX;
+    const uint64_t index = refuses ? 0 : raft_propose(l->raft, data, bytes);
+    if (!index) {
+        l->io->answer(l->program, ticket, ANSWER_FAILURE);
+        return;
+    }
+    if (library_is("doubles_writes"))
+        raft_propose(l->raft, data, bytes);
+    l->io->accept(l->program, ticket, index);
+    if (library_is("false_success"))
+        l->io->answer(l->program, ticket, ANSWER_SUCCESS);
+    else
+        l->writes[l->writes_n++] = (struct library_write){ticket, index, l->raft->term};
+}

@@ -1,0 +1,245 @@
+"""A broken library never passes, and a correct one is never accused.
+
+The rows of the table are the flaws of library.c, and its columns are the ways to judge a library.
+Each cell is tried on a plug-in and on a program.  It must fail, or say what was not judged.  A new
+flaw needs only a line in FLAWS, and then meets every column.
+"""
+
+from __future__ import annotations
+
+import json
+import shlex
+from collections.abc import Callable, Iterator
+from concurrent.futures import Future, ThreadPoolExecutor, wait
+from dataclasses import dataclass, replace
+from itertools import product
+from pathlib import Path
+
+import broken_engine
+import pytest
+from broken_engine import FACES, HERE, with_flaw
+from build_folder import PROGRAM
+from harness import Case, Result, check, check_none
+
+pytestmark = pytest.mark.slow
+
+FAILS, NOT_JUDGED, PASSES = "fails", "says what was not judged", "passes"
+FLAWS = {
+    "hangs": "a call never returns",
+    "second_vote": "a node votes twice in a term",
+    "lost_commit": "a node votes for a candidate that lacks a committed entry",
+    "commits_alone": "a leader commits without its followers",
+    "forgets_log": "a node restarts without its log",
+    "applies_twice": "the state machine gets an entry twice",
+    "doubles_writes": "a proposal is appended twice",
+    "never_answers": "a proposal is never answered",
+    "never_knows": "every answer is 'unknown'",
+    "false_success": "a proposal succeeds before it is committed",
+    "false_failure": "a committed proposal is said to have failed",
+    "refuses_writes": "every proposal is refused",
+    "unsupported": "every message is refused as unsupported",
+    "deaf": "every message is ignored",
+    "exits": "it calls exit(0)",
+    "aborts": "it calls abort()",
+    "faults": "it has a memory fault",
+    "varies": "a run does not repeat",
+}
+# The cells that can neither fail nor name what they miss, on both faces.
+IMPOSSIBLE: dict[tuple[str, str], str] = {}
+
+STORY = (HERE / "story.scenario").read_text("utf-8")
+# n3 loses a committed write, which its leader then sends again.  That is harmless.
+RECOVERY = """elect n1
+backup n3 as old
+propose n1 "add 0"
+converge
+crash n3
+restart n3 from old
+converge
+"""
+CLEARED = "no fault of the library"
+# Even a correct library fails in these, with the causes of `second_vote` and `lost_commit`.
+BAD_RECOVERIES = {
+    "two_leaders": "backup n2 as b; isolate n3; elect n1; crash n1 n2; restart n2 from b; heal; "
+    "elect n3",
+    "lost_write": "backup n2 as b; isolate n3; elect n1; settle; crash n1 n2; restart n2 from b; "
+    "heal; timeout n3; elect n3",
+}
+SEEDS = 12  # a search must catch each flaw with so many
+
+
+@dataclass
+class Row:
+    """The searches of a row play only the first seed that catches its flaw, because shrinking
+    takes most of their time.  So one of its two shards is empty."""
+
+    builds: Path
+    face: str
+    flaw: str
+    seeds: range = range(1, SEEDS + 1)
+
+    @property
+    def engine(self) -> str:
+        return with_flaw(self.builds, self.face, self.flaw)
+
+    @property
+    def timeout(self) -> tuple[str, str]:
+        return "--engine-timeout", "1" if self.flaw == "hangs" else "60"
+
+    @property
+    def search_options(self) -> tuple[str, ...]:
+        return "-j1", "--seeds", f"{self.seeds[0]}..{self.seeds[-1]}", *self.timeout
+
+    def fuzz(self, t: Case, *words: str) -> Result:
+        return t.wavetank("fuzz", "--engine", self.engine, "--json", *self.search_options, *words)
+
+
+def verdict(result: Result, says_not_judged: bool = False) -> str:
+    check(result.code in (0, 1) or (result.code == 2 and says_not_judged), result.story())
+    return FAILS if result.code == 1 else NOT_JUDGED if says_not_judged else PASSES
+
+
+def verdict_of_counts(result: Result, counts: dict, runs: int) -> str:
+    outcomes = counts["outcomes"]
+    not_judged = sum(outcomes["not_judged"].values())
+    check(outcomes["judged"] + outcomes["failed"] + not_judged == counts["runs"], result.story())
+    check(counts["runs"] == runs, result.story())
+    check(result.code != 1 or outcomes["failed"], result.story())  # and not only a file of --known
+    return verdict(result, not_judged > 0)
+
+
+def verdict_of_search(result: Result, row: Row) -> str:
+    check(result.out, result.story())
+    return verdict_of_counts(result, json.loads(result.out.splitlines()[-1]), len(row.seeds))
+
+
+def fuzz(t: Case, row: Row) -> str:
+    """Also chooses the seeds of the other columns."""
+    for seed in row.seeds if row.flaw in FLAWS else []:
+        single = replace(row, seeds=range(seed, seed + 1))
+        found = verdict_of_search(single.fuzz(t), single)
+        if found != PASSES:
+            row.seeds = single.seeds
+            return found
+    return verdict_of_search(row.fuzz(t), row)
+
+
+def against(t: Case, row: Row) -> str:
+    correct = with_flaw(row.builds, row.face, "correct")
+    return verdict_of_search(row.fuzz(t, "--against", correct), row)
+
+
+def known(t: Case, row: Row) -> str:
+    return verdict_of_search(row.fuzz(t, "--known", str(row.builds / "known")), row)
+
+
+def shards(t: Case, row: Row) -> str:
+    for shard in "1", "2":
+        row.fuzz(t, "--shard", f"{shard}/2", "--found", f"shards/{shard}")
+    return verdict_of_search(t.wavetank("fuzz", "--json", "--merge", "shards"), row)
+
+
+def run(t: Case, row: Row) -> str:
+    result = t.wavetank("run", "--engine", row.engine, *row.timeout, t.write("x.scenario", STORY))
+    return verdict(result, result.out.startswith("not applicable"))
+
+
+def after_a_recovery(t: Case, row: Row) -> str:
+    story = t.write("x.scenario", STORY.replace("elect n1\n", RECOVERY, 1))
+    result = t.wavetank("run", "--engine", row.engine, *row.timeout, story)
+    # An abort at the rejection fails, but looks exactly like etcd's stop over the lost entry.
+    check((CLEARED in result.out) == (row.flaw == "aborts"), result.story())
+    return verdict(result, result.out.startswith("not applicable"))
+
+
+def conformance(t: Case, row: Row) -> str:
+    """The story must catch each flaw, as the catalogue would."""
+    seeds = 0 if row.flaw in FLAWS else SEEDS
+    runs = "--scenarios", t.write("x.scenario", STORY), "--seeds", f"1..{seeds}" if seeds else "none"
+    result = t.wavetank("conformance", "-j1", "--json", *row.timeout, *runs, row.engine)
+    return verdict_of_counts(result, json.loads(result.out)["engines"][0], 1 + seeds)
+
+
+def check_engine(t: Case, row: Row) -> str:
+    return verdict(t.wavetank("check", "--engine", row.engine, *row.timeout))
+
+
+def from_check(t: Case, row: Row) -> str:
+    """Check links the plug-in's adapter.  It can reach a program only with its search."""
+    t.write("story.scenario", STORY)
+    env = {"WAVETANK": str(row.builds / "search"), "OPTIONS": " ".join(row.search_options)}
+    test = with_flaw(row.builds, "check_test", row.flaw)
+    return verdict(t.wavetank(*[row.engine] * (row.face == "program"), program=test, env=env))
+
+
+Column = Callable[[Case, Row], str]
+AFTER_FUZZ = [from_check, run, conformance, check_engine, against, shards, known, after_a_recovery]
+Table = dict[tuple[str, str, str], "Future[str]"]
+
+
+def prepare(builds: Path) -> list[Column]:
+    """Returns the columns that can be tried after `fuzz`.  A file cannot be executed while another
+    thread's child has inherited it for writing, so all are written before the first cell."""
+    broken_engine.build(builds)
+    has_check = broken_engine.build_check_test(builds)
+    for flaw in (*FLAWS, "correct"):
+        for face in (*FACES, *["check_test"] * has_check):
+            with_flaw(builds, face, flaw)
+    t = Case(str(builds))
+    t.write("search", f'#!/bin/sh\nexec {shlex.quote(PROGRAM)} "$@" $OPTIONS\n')
+    (builds / "search").chmod(0o755)
+    for name, lines in BAD_RECOVERIES.items():
+        file = t.write(f"{name}.scenario", f"cluster 3; {lines}\n".replace("; ", "\n"))
+        t.wavetank("shrink", "--found", "known", file).expect(1)
+    record = "# Cause for --known while this passes: engine failure: at other.c:1\n"
+    t.write("known/other_crash.scenario", f"cluster 1\n{record}")
+    return [column for column in AFTER_FUZZ if has_check or column is not from_check]
+
+
+def after(first: Future[str], column: Column, t: Case, row: Row) -> str:
+    wait([first])
+    return column(t, row)
+
+
+@pytest.fixture(scope="module")
+def table(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Table]:
+    """The cells of `hangs` only wait, so they all do that at once, beside the others."""
+    builds = tmp_path_factory.mktemp("broken")
+    columns = prepare(builds)
+    cells: Table = {}
+
+    def folder(row: Row, column: Column) -> Case:
+        return Case(str(tmp_path_factory.mktemp(f"{row.flaw}-{column.__name__}-{row.face}")))
+
+    with ThreadPoolExecutor(2) as busy, ThreadPoolExecutor(2 * (1 + len(columns))) as waiting:
+        for flaw, face in product((*FLAWS, "correct"), FACES):
+            row = Row(builds, face, flaw)
+            pool = waiting if flaw == "hangs" else busy
+            first = cells[flaw, "fuzz", face] = pool.submit(fuzz, folder(row, fuzz), row)
+            for column in columns:
+                cell = pool.submit(after, first, column, folder(row, column), row)
+                cells[flaw, column.__name__, face] = cell
+        yield cells
+
+
+def row_of(table: Table, flaw: str) -> Iterator[tuple[str, str, str]]:
+    """A cell whose own checks fail has their message as its verdict."""
+    for (row, column, face), cell in table.items():
+        if row == flaw:
+            yield column, face, str(cell.exception() or cell.result())
+
+
+def test_the_correct_library_passes_in_every_column(table: Table) -> None:
+    check_none(f"{c}, {face}: {v}" for c, face, v in row_of(table, "correct") if v != PASSES)
+
+
+@pytest.mark.parametrize("flaw", FLAWS)
+def test_a_broken_library_passes_in_no_column(table: Table, flaw: str) -> None:
+    """Only a library that refuses to play may end as not judged.  A listed cell must still pass,
+    so that the list stays true."""
+    caught = (FAILS, NOT_JUDGED) if flaw == "unsupported" else (FAILS,)
+    check_none(
+        f"{FLAWS[flaw]}: {column}, {face}: {found}"
+        for column, face, found in row_of(table, flaw)
+        if found not in ((PASSES,) if (flaw, column) in IMPOSSIBLE else caught)
+    )

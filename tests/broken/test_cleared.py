@@ -1,0 +1,88 @@
+"""What follows a recovery is held against the library, unless there is evidence for it."""
+
+from __future__ import annotations
+
+import json
+from pathlib import Path
+
+import broken_engine
+import pytest
+from harness import Case
+
+CLEARED = "no fault of the library"
+ALIKE = "The built-in core fails in the same way."
+TWO_LEADERS = (
+    "cluster 3; backup n2 as b; isolate n3; elect n1; crash n1 n2; restart n2 from b; heal; elect n3"
+)
+LOST_WRITE = """cluster 3; elect n1; converge; isolate n3; propose n1 "add 5"; settle; crash all
+    restart n3 forcing config n3; elect n3"""
+RESTORE = """cluster 3; elect n1; backup n3 as b; propose n1 "add 5"; converge; crash n3
+    restart n3 from b; advance 1s"""
+
+
+@pytest.fixture(scope="module")
+def builds(tmp_path_factory: pytest.TempPathFactory) -> Path:
+    folder = tmp_path_factory.mktemp("builds")
+    broken_engine.build(folder)
+    return folder
+
+
+def write(t: Case, script: str, name: str = "x") -> str:
+    return t.write(f"{name}.scenario", script.replace("; ", "\n") + "\n")
+
+
+@pytest.mark.usefixtures("planted_bugs")
+def test_only_a_run_has_the_evidence_of_the_core(t: Case) -> None:
+    """A core with a planted bug is a library like any other."""
+    t.wavetank("run", "--bug", "vote_twice", write(t, LOST_WRITE)).expect(1, out=[ALIKE, CLEARED])
+    stored = t.wavetank("check", "out/json/x.trace.jsonl")
+    stored.expect(1, err=["Lost on n3", "A trace alone cannot tell"], not_err=CLEARED)
+
+
+@pytest.mark.slow
+def test_a_library_is_cleared_if_the_core_fails_alike(t: Case, builds: Path) -> None:
+    engine = broken_engine.with_flaw(builds, "program", "correct")
+    t.wavetank("run", "--engine", engine, write(t, TWO_LEADERS)).expect(1, out=[ALIKE, CLEARED])
+
+
+@pytest.mark.slow
+def test_the_blame_stays_open_if_the_core_survives(t: Case, builds: Path) -> None:
+    engine = broken_engine.with_flaw(builds, "plugin", "false_failure")
+    script = """cluster 3; backup n3 as b; elect n1; crash n3; restart n3 from b; isolate n3
+        propose n1 "add 5"; settle"""
+    t.wavetank("run", write(t, script)).expect(0)
+    result = t.wavetank("run", "--engine", engine, "x.scenario")
+    result.expect(1, out="The built-in core does not fail in the same way", not_out=CLEARED)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("face", broken_engine.FACES)
+def test_conformance_excuses_a_stop_but_no_memory_fault(t: Case, builds: Path, face: str) -> None:
+    for flaw, code, grade in ("aborts", 0, "differs"), ("faults", 1, "crash"):
+        engine = broken_engine.with_flaw(builds, face, flaw)
+        words = "conformance", "--json", engine, "--scenarios", write(t, RESTORE), "--seeds", "none"
+        (result,) = json.loads(t.wavetank(*words).expect(code).out)["engines"]
+        assert [cause["class"] for cause in result["causes"]] == [grade]
+    t.wavetank(*words, "--known", "out/conformance").expect(0)
+
+
+def test_a_known_recovery_hides_the_runs_that_repeat_it(t: Case) -> None:
+    t.wavetank("shrink", "--found", "known", write(t, TWO_LEADERS)).expect(1)
+    search = "fuzz", "-j1", "--json", "--known", "known"
+    result = t.wavetank(*search, "--seeds", "1..12", "x.scenario").expect(0)
+    hidden, _ = map(json.loads, result.out.splitlines())
+    assert hidden["known"] and hidden["cause"].endswith("after a fault outside Raft's model")
+
+
+@pytest.mark.slow
+def test_a_known_recovery_hides_no_run_without_one(t: Case, builds: Path) -> None:
+    t.wavetank("shrink", "--found", "known", write(t, TWO_LEADERS)).expect(1)
+    engine = broken_engine.with_flaw(builds, "plugin", "leads_with_half")
+    plain = write(t, "cluster 2; timeout n1; timeout n2", "plain")
+    search = "fuzz", "-j1", "--json", "--engine", engine, "--known", "known", "--seeds", "1..12"
+    for starts in [plain], ["x.scenario", plain], [plain, "x.scenario"]:
+        *findings, _ = map(json.loads, t.wavetank(*search, *starts).expect(1).out.splitlines())
+        (new,) = (f for f in findings if not f["known"] and f["title"] == "Election Safety")
+        assert f"--known: {new['cause']}\n" in t.read("known/x-shrunk.scenario")
+    words = "conformance", engine, "--known", "known", "--scenarios", plain, "--seeds", "none"
+    t.wavetank(*words).expect(1, out="Election Safety")
