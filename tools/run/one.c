@@ -389,10 +389,14 @@ static void after_run(const run_settings *s, const load_name *name, const load *
         report(s, name, l, ran, out);
     else if (failed)
         scenario_diagnostic_show(&ran->outcome.where, s->colour, &out->report);
+    rerun_result found;
+    if (s->out && is_whole)
+        outputs_lend_reruns(s->outputs, ran->trace, &found);
     if (s->out && !write_outputs(s, name, l, ran, is_whole, out, &error))
         run_result_write_failed(out, name, &error);
     else if (s->golden)
         compare(s, name, bytes, out);
+    ran->trace->reruns = NULL;
 }
 
 void run_keep_cut_trace(const run_settings *s, const load_name *name, pid_t worker)
