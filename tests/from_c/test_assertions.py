@@ -92,6 +92,11 @@ def test_a_repetition_that_takes_too_long_is_named(t: Case) -> None:
     assert "not judged: whether the run repeats" in output
 
 
+def test_a_pass_names_the_lines_that_never_ran(t: Case) -> None:
+    text = ELECTS + 'crash n3\nrestart n3\nexpect n1 term 7\nexpect violation "Log Matching"\n'
+    assert "text: passed, but line 5 never ran" in run(t, "text", 0, TEXT=text, FAULT="forgets")
+
+
 def test_a_backtrace_has_the_engines_frames_and_not_the_simulators(t: Case) -> None:
     lines = run(t, "text", TEXT=ELECTS, FAULT="crashes").splitlines()
     assert len([line for line in lines if line.startswith("  at ")]) == 1

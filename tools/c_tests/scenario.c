@@ -150,15 +150,18 @@ static wavetank_result tell_mistakes(const load *l)
                          first->column, first->text);
 }
 
-/* Prints the output of `show`, and the warnings that `wavetank run` prints. */
-static void print_remarks(const load *l, const scenario_outcome *outcome)
+/* Prints the output of `show`, and the warnings and remarks that `wavetank run` prints. */
+static void print_remarks(const load *l, const run *ran, const char *name)
 {
+    const scenario_outcome *outcome = &ran->outcome;
     sim_text warnings = {0};
     for (uint32_t i = 0; i < outcome->warnings.n; i++)
         scenario_diagnostic_show(&outcome->warnings.at[i], false, &warnings);
     for (uint32_t i = 0; i < l->diags.n; i++)
         if (l->diags.at[i].in_runs)
             scenario_diagnostic_show(&l->diags.at[i], false, &warnings);
+    if (ran->lines_not_run)
+        sim_text_format(&warnings, "%s: passed, but %s\n", name, ran->lines_not_run);
     c_test_print(outcome->shown.at);
     c_test_print(warnings.at);
     sim_text_free(&warnings);
@@ -175,7 +178,7 @@ static wavetank_result run_loaded(load *l, const load_name *name)
     const bool has_run = run_scenario(l->scenario, &j.options, &l->diags, &j.ran);
     wavetank_result result = has_run ? c_test_result_of_run(&j.ran) : tell_mistakes(l);
     if (has_run) {
-        print_remarks(l, &j.ran.outcome);
+        print_remarks(l, &j.ran, name->short_name.at);
         if (result.verdict == WAVETANK_FAILED) {
             c_test_trace_path(name->short_name.at, &j.trace_path);
             print_report(&j, result.why);
