@@ -352,6 +352,12 @@ OTHER_MISTAKES = {
             "m->n ? known < m->n : (append(r, 1, &(raft_entry){.term = 1}, 1), false)"
         ),
     },
+    "snapshot_not_stored": {"«r->io->install(r->program, s)»": NOTHING},
+    "leader_overwrites": {
+        "«append(r, r->last + 1, &(raft_entry){.term = r->term}, 1)»": (
+            "append(r, r->last + !r->last, &(raft_entry){.term = r->term}, 1)"
+        )
+    },
     "fickle_candidate": {
         "    «count_votes(r)»;\n}\n\nstatic void on_vote": "(void)(r->role = RAFT_FOLLOWER)"
     },
@@ -492,6 +498,27 @@ def test_the_step_that_swallows_the_awaited_command_is_guilty(t, engine):
     text = ELECTED + 'propose n1 "add 1" as w\nawait w ok within 1s\n'
     report = run(t, engine, "command_is_appended", text, "--no-trace")
     assert guilty(report) == [MISTAKES["command_is_appended"][1] + "."], report
+
+
+@pytest.mark.parametrize(
+    "mistake, scenario, deed",
+    [
+        (
+            "snapshot_not_stored",
+            BEHIND + "snapshot n1\nheal\nadvance 100ms\n",
+            "n3 acknowledges entry 2, and has not written it to its log.",
+        ),
+        (
+            "snapshot_not_stored",
+            DIVERGED + "snapshot n2\nelect n3\nsnapshot n3\nheal\nadvance 100ms\n",
+            "n1 commits its own 3@1, but the snapshot ends at 3@3.",
+        ),
+        ("leader_overwrites", DEPOSED, "n2 leads, and deletes its entry 1."),
+    ],
+)
+def test_a_step_that_a_violation_cuts_short_can_be_guilty(t, engine, mistake, scenario, deed):
+    report = run(t, engine, mistake, scenario, "--no-trace")
+    assert guilty(report) == [deed], report
 
 
 def test_the_debugger_lists_the_other_broken_rules_too(t, engine):

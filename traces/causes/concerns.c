@@ -98,6 +98,10 @@ static void ask_violation(finder *f)
         add(f, term);
     if (entry.indexes.max)
         add(f, entry);
+    /* Of two votes, only the first can have been forgotten. */
+    if (invariant == ELECTION_SAFETY && !entry.indexes.max)
+        add(f, (concern){TOPIC(UNSAVED), term.whose, .terms = term.terms,
+                         .until = f->d->step[f->d->facts[1]]});
 }
 
 /* ---- waits ---- */
@@ -327,7 +331,8 @@ static void ask_part(finder *f, const sim_condition_part *part)
             wait_for_answer(f, part->about);
     } else if (field & (SIM_STATE_ROLE | SIM_STATE_TERM | SIM_STATE_LEADER | SIM_STATE_VOTE)) {
         const uint64_t term = node_of(f, id)->term;
-        const uint32_t topic = field == SIM_STATE_VOTE ? TOPIC(VOTE) : TOPIC(TERM);
+        const uint32_t topic =
+            field == SIM_STATE_VOTE ? TOPIC(VOTE) | TOPIC(UNSAVED) : TOPIC(TERM);
         add(f, (concern){topic, sim_one(id), .terms = {.min = term}}); /* it may have fallen */
         if (field != SIM_STATE_VOTE && wanted < term)
             ask_origin_of_term(f, id);

@@ -23,6 +23,7 @@ typedef struct concern {
     sim_set voters; /* whose ballots can reach the candidate */
     concern_range terms, indexes;
     uint64_t since; /* the cluster has got past the steps before this one */
+    uint64_t until; /* this step and later ones have no effect yet; 0: no limit */
 } concern;
 
 typedef struct concern_list {

@@ -35,7 +35,7 @@ static bool is_concerned(const concern_list *list, const trace_breach *b, uint64
     for (size_t i = 0; i < list->n; i++) {
         const concern *c = &list->at[i];
         if (c->topics & 1U << b->topic && sim_has(c->whose, b->whose) && step >= c->since &&
-            (!b->voters || b->voters & c->voters) &&
+            (!c->until || step < c->until) && (!b->voters || b->voters & c->voters) &&
             overlaps(c->terms, b->term_min, b->term_max) &&
             overlaps(c->indexes, b->index_min, b->index_max))
             return true;

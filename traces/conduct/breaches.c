@@ -7,9 +7,9 @@
 #include <assert.h>
 #include <stdlib.h>
 
-static const subject *const subjects[] = {&review_terms,   &review_votes,   &review_campaigns,
-                                          &review_timers,  &review_appends, &review_replication,
-                                          &review_commits, &review_logs,    NULL};
+static const subject *const subjects[] = {
+    &review_terms,       &review_votes,   &review_campaigns, &review_timers,    &review_appends,
+    &review_replication, &review_commits, &review_logs,      &review_last_step, NULL};
 
 /* ---- the engine's habits ---- */
 

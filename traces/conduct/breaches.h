@@ -22,6 +22,7 @@
 typedef enum trace_topic {
     TRACE_TOPIC_TERM,       /* a node's term, or its role in that term */
     TRACE_TOPIC_VOTE,       /* the vote that a node has in a term */
+    TRACE_TOPIC_UNSAVED,    /* a vote that the node can forget */
     TRACE_TOPIC_MAJORITY,   /* a candidate's victory without enough valid votes */
     TRACE_TOPIC_OUTDATED,   /* a vote for a candidate whose log does not deserve it */
     TRACE_TOPIC_DISRUPTION, /* a needless end of a leadership or a campaign */

@@ -3,7 +3,6 @@
  * A library may report both late.  So a commit may rest on anything that the server has learned
  * earlier, also in another role, and a missing one is a duty.  Any message may carry a commit
  * index, so a server may commit whatever another one has. */
-#include "sim/checker/rules.h"
 #include "sim/quorum.h"
 #include "traces/conduct/review.h"
 #include "traces/model/typed_fields.h"
@@ -141,23 +140,6 @@ static void on_commit(review *r, server *s, const trace_event *e)
     r->committed = e->as->range.to > r->committed ? e->as->range.to : r->committed;
 }
 
-/* The checker follows what a library's state machine gets, and ends the run at this step. */
-static void judge_order_of_applies(review *r, server *s, const trace_event *e)
-{
-    const trace_event *last = r->end - 1;
-    if (last->kind != SIM_EVENT_VIOLATION || last->as->violation.other_seq != e->seq)
-        return;
-    const check_rule rule = check_rule_named(last->as->violation.rule);
-    const uint64_t index = trace_violation_index(last, 1);
-    if (rule == RULE_library_skips_command)
-        review_accuse(r, s, FIGURE_2_entries_are_applied_in_order, e,
-                      "applies a later entry, and has not applied entry %" PRIu64, index);
-    else if (rule == RULE_library_applies_twice)
-        review_accuse(r, s, FIGURE_2_entries_are_applied_in_order, e,
-                      "applies entry %" PRIu64 ", which its state machine has already passed",
-                      index);
-}
-
 static void on_event(review *r, server *s, const trace_event *e)
 {
     const trace_node *n = review_node(r, s->id);
@@ -172,8 +154,6 @@ static void on_event(review *r, server *s, const trace_event *e)
         note_end_of_office(r, s);
     if (e->kind == SIM_EVENT_COMMIT)
         on_commit(r, s, e);
-    if (e->library)
-        judge_order_of_applies(r, s, e);
     if (e->kind == SIM_EVENT_CRASH) {
         s->applied = 0;
         s->apply = s->latest_command = (duty){0};

@@ -26,7 +26,7 @@
       "A node that has voted refuses every other candidate of that term.") \
     X(outdated_log_is_refused, "RequestVote", OUTDATED, \
       "A node refuses a candidate whose log is less up to date than its own.") \
-    X(vote_is_saved, "State", VOTE, "A vote is on the voter's disk before it is sent.") \
+    X(vote_is_saved, "State", UNSAVED, "A vote is on the voter's disk before it is sent.") \
     X(vote_is_granted, "RequestVote", NO_BALLOT, \
       "A node that has not voted yet votes for a candidate with an up-to-date log.") \
     X(stale_leader_is_refused, "AppendEntries", ENTRY, \

@@ -4,6 +4,7 @@ trace_data_files += files(
   'calls.c',
   'campaigns.c',
   'commits.c',
+  'last_step.c',
   'logs.c',
   'replication.c',
   'review.c',

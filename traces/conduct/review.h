@@ -253,6 +253,6 @@ typedef struct subject {
     void (*time)(review *r, server *s);
 } subject;
 extern const subject review_terms, review_votes, review_campaigns, review_timers,
-    review_appends, review_replication, review_commits, review_logs;
+    review_appends, review_replication, review_commits, review_logs, review_last_step;
 
 #endif
