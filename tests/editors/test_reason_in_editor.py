@@ -5,7 +5,8 @@ from lsp_session import opened, session
 
 
 @pytest.mark.parametrize(
-    "last_line", ["await leader other than n1 within 1s", "elect n3", "never n3 candidate within 1s"]
+    "last_line",
+    ["await leader other than n1 within 1s", "elect n3", "never n3 candidate within 1s"],
 )
 def test_the_failed_line_has_the_paragraph_of_the_report(t, last_line):
     text = f"cluster 4\nelect n1\npartition n1 n2 | n3 n4\n{last_line}\n"
