@@ -103,6 +103,13 @@ def test_a_wait_for_a_leader_excludes_the_one_that_is_cut_off(t: Case) -> None:
     assert "with `await leader other than old within 2s` in place of line 5" in found
 
 
+def test_one_repair_does_not_hide_another_of_its_rank(t: Case) -> None:
+    wiped = LED + f"{WRITE}converge\ncrash n3\ncrash n1\nrestart n3 wiped\nelect n3\n"
+    assert "with `restart n3` in place of line 7" in changes(t, wiped)
+    cut_off = f'{LED}isolate n1\npropose leader "add 1" as w\nawait w ok within 1s\n'
+    assert "with `await leader other than n1 within 2s` before line 4" in changes(t, cut_off)
+
+
 def test_a_fault_is_not_ended_before_it_has_done_anything(t: Case) -> None:
     assert changes(t, f"{LED}isolate n1\n{WRITE}{DONE}") == ["without line 3: isolate n1"]
 

@@ -44,8 +44,10 @@ rerun_final_waits rerun_count_final_waits(const rerun_subject *x);
 
 /* ---- other_arguments.c: one argument of one line ----------------------------------------- */
 
-/* Another node to ask, `other than`, or an optional part less. */
-rerun_lister rerun_list_arguments;
+/* Another node to ask, or `other than`. */
+rerun_lister rerun_list_other_nodes;
+/* An optional part less. */
+rerun_lister rerun_list_fewer_parts;
 rerun_lister rerun_list_durations;
 /* Of the options that the scenario sets. */
 rerun_lister rerun_list_other_values;

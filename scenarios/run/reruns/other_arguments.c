@@ -78,9 +78,25 @@ static void offer_exclusions(rerun_candidates *out, size_t step, const scenario_
     sim_text_free(&words);
 }
 
-static void offer_without_part(rerun_candidates *out, size_t step, const scenario_part *part)
+void rerun_list_other_nodes(rerun_candidates *out)
 {
-    const scenario_parsed_line *line = rerun_line_of(out->subject, step);
+    const rerun_subject *x = out->subject;
+    for (size_t step = x->step + 1; step-- && rerun_moment_at(x, step);) {
+        const scenario_parsed_line *line = rerun_line_of(x, step);
+        for (uint32_t i = 0; i < line->parts_n; i++) {
+            if (line->parts[i].kind == SCENARIO_PART_ASKED)
+                offer_other_nodes(out, step, &line->parts[i]);
+            else if (line->parts[i].kind == SCENARIO_PART_EXCLUSION)
+                offer_exclusions(out, step, &line->parts[i]);
+        }
+    }
+}
+
+/* ---- optional parts ---------------------------------------------------------------------- */
+
+static void offer_without_part(rerun_candidates *out, const scenario_parsed_line *line,
+                               const scenario_part *part)
+{
     if (scenario_same_place(line->place, out->subject->line) &&
         scenario_find_overlap(line, SCENARIO_PART_CONDITION, part))
         return;
@@ -89,20 +105,14 @@ static void offer_without_part(rerun_candidates *out, size_t step, const scenari
     rerun_offer_variant(out, idea, part->first, part->end, "");
 }
 
-void rerun_list_arguments(rerun_candidates *out)
+void rerun_list_fewer_parts(rerun_candidates *out)
 {
     const rerun_subject *x = out->subject;
     for (size_t step = x->step + 1; step-- > rerun_first_step(x) && !rerun_is_full(out);) {
         const scenario_parsed_line *line = rerun_line_of(x, step);
-        for (uint32_t i = 0; i < line->parts_n; i++) {
-            const scenario_part *part = &line->parts[i];
-            if (part->kind == SCENARIO_PART_OPTIONAL)
-                offer_without_part(out, step, part);
-            else if (part->kind == SCENARIO_PART_ASKED && rerun_moment_at(x, step))
-                offer_other_nodes(out, step, part);
-            else if (part->kind == SCENARIO_PART_EXCLUSION && rerun_moment_at(x, step))
-                offer_exclusions(out, step, part);
-        }
+        for (uint32_t i = 0; i < line->parts_n; i++)
+            if (line->parts[i].kind == SCENARIO_PART_OPTIONAL)
+                offer_without_part(out, line, &line->parts[i]);
     }
 }
 

@@ -247,9 +247,10 @@ static void try_edits(search *s)
     s->reserved_runs = RESERVED_RUNS;
     try_list(s, rerun_list_ends_before_next);
     try_list(s, rerun_list_ends);
-    if (!has_near_wait && !count_found(s, TRACE_REMEDY_STEP))
+    if (!has_near_wait)
         try_list(s, rerun_list_elections);
-    const bool has_argument = try_list(s, rerun_list_arguments);
+    const bool has_node = try_list(s, rerun_list_other_nodes);
+    const bool has_argument = try_list(s, rerun_list_fewer_parts) || has_node;
     try_removals(s, true);
     s->reserved_runs = s->idle.n ? RESERVED_RUNS / 3 : 0;
     if (!try_list(s, rerun_list_other_values))

@@ -17,11 +17,11 @@ static bool holds_with_seeds(rerun_subject *x, const rerun_change *change,
 static bool still_holds(rerun_subject *x, const rerun_change *original)
 {
     static rerun_lister *const listers[] = {
-        rerun_list_ends_before_next, rerun_list_ends,          rerun_list_elections,
-        rerun_list_near_waits,       rerun_list_far_waits,     rerun_list_await,
-        rerun_list_pauses,           rerun_list_arguments,     rerun_list_durations,
-        rerun_list_other_values,     rerun_list_fewer_options, rerun_list_more_options,
-        rerun_list_removals};
+        rerun_list_ends_before_next, rerun_list_ends,         rerun_list_elections,
+        rerun_list_near_waits,       rerun_list_far_waits,    rerun_list_await,
+        rerun_list_pauses,           rerun_list_other_nodes,  rerun_list_fewer_parts,
+        rerun_list_durations,        rerun_list_other_values, rerun_list_fewer_options,
+        rerun_list_more_options,     rerun_list_removals};
     if (original->move == RERUN_NO_EDIT) {
         const uint64_t seed = original->kind == TRACE_REMEDY_SEED ? original->seed : x->seed;
         return rerun_try(x, original, seed).end == RERUN_HOLDS &&
