@@ -90,7 +90,7 @@ static void find_ends(lang_parser *p, lang_lines *lines, const lang_frame *frame
                              "there is no 'repeat', 'for' or 'define' that this 'end' ends");
             else if (depth-- <= NESTING_MAX)
                 lines->at[open[depth]].match = (uint32_t)i;
-            if (l->n > 1)
+            if (l->n > 1 && !l->is_unmatched)
                 lang_mistake(p, &l->tokens[1], NULL, "nothing may follow 'end'");
         }
     }

@@ -40,6 +40,13 @@ LINES = {
     "propose n1 add 1": 'propose n1 "add 1"',
     "put k v": 'propose leader "put k v"',
     "drop heartbeats": "drop AppendEntries",
+    "start partition n1 | n2": "partition n1 | n2",
+    "clear partition": "heal",
+    "wait_for_commit w": "await w committed within 2s",
+    "wait for dinner": "await leader within 2s",
+    "expect n1 and n2 followers": "expect n1 n2 follower",
+    "await new leader within 2s": "await leader other than n1 within 2s",
+    "set latency n1 n2 80ms": "link n1 <-> n2 latency 80ms",
     "old = leader": "let old = leader",
 }
 

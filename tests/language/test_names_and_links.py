@@ -270,7 +270,7 @@ def test_a_mistake_has_its_position_and_a_hint(t):
             ("restart n2 pre_vote on", 12, "'with' is missing", "restart n2 with pre_vote on"),
             ("restart n2 wiped log_max 9", 18, "'with' is missing", "n2 wiped with log_max 9"),
             ("restart n2 with pre_vote on wiped", 29, "before 'with'", "NODES wiped with"),
-            ("corrupt disk n1 votes", 17, "no part", "write: corrupt disk n1 vote")]:
+            ("corrupt disk n1 votes", 17, "no part", "did you mean 'vote'")]:
         line = 2 + lines.count("; ") - lines.endswith("end")
         run(t, "cluster 3; " + lines).expect(2, err=[f"x.scenario:{line}:{column}:", text, hint])
 

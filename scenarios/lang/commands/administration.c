@@ -174,7 +174,9 @@ const scenario_command_info lang_admin_commands[] = {
                 "expect n1 leader term 1 commit 1\n"
                 "expect others commit 0 and n1 last 1\n",
      .guesses = LANG_GUESSES(
-         {"leader become-leader make-leader set-leader elect-leader lead", "elect {n1}", NULL}),
+         {"promote-to-leader choose-leader force-leader leader become-leader make-leader "
+          "set-leader elect-leader lead",
+          "elect {n1}", NULL}),
      .ops = &(const lang_ops){.role = SCENARIO_ROLE_ELECTION,
                               .step = SCENARIO_STEP_ELECT,
                               .fires_timer = true,

@@ -258,7 +258,7 @@ const scenario_command_info lang_describe_commands[] = {
                 "timeout n1\n"
                 "expect n1 vote n1\n",
      .guesses = LANG_GUESSES(
-         {"comment log say echo annotate // --",
+         {"comment say echo annotate // --",
           "note {...\"A remark\"}", "a comment begins with #"}),
      .ops = &(const lang_ops){.role = SCENARIO_ROLE_REMARK,
                               .parse = parse_note,

@@ -473,7 +473,9 @@ const scenario_command_info lang_link_commands[] = {
                 "expect n3 leader term 2\n"
                 "expect n1 leader term 1\n",
      .guesses = LANG_GUESSES(
-         {"split netsplit split-brain divide separate", "partition {...n1 | n2 n3}", NULL}),
+         {"network-partition partitions partitioned split netsplit split-brain divide "
+          "separate",
+          "partition {...n1 | n2 n3}", NULL}),
      .ops = &(const lang_ops){.role = SCENARIO_ROLE_FAULT,
                               .undo = "heal",
                               .parse = parse_partition,
@@ -592,7 +594,9 @@ const scenario_command_info lang_link_commands[] = {
                 "expect n1 follows n2\n",
      .guesses = LANG_GUESSES(
          {"reconnect reconnect-node reconnect-link connect unpartition unisolate uncut "
-          "unblock rejoin repair restore fix merge online plug",
+          "unblock rejoin repair restore fix merge online plug clear+partition clear+network "
+          "reset+network reset+links stop+partition remove+partition undo+partition "
+          "restore+network",
           "heal {...}", NULL}),
      .ops = &(const lang_ops){.role = SCENARIO_ROLE_REPAIR,
                               .parse = parse_heal,
@@ -649,8 +653,8 @@ const scenario_command_info lang_link_commands[] = {
                 "elect n2\n"
                 "expect n2 leader term 2\n",
      .guesses = LANG_GUESSES(
-         {"kill stop terminate sigkill stop-node kill-node fail down die dies crashes halt "
-          "power-off",
+         {"disable bring+down take+down kill stop terminate sigkill stop-node kill-node fail "
+          "down die dies crashes halt power-off",
           "crash {...n1}", NULL}),
      .ops = &(const lang_ops){.role = SCENARIO_ROLE_FAULT,
                               .undo = "restart TARGET\nrestart all",
@@ -702,8 +706,8 @@ const scenario_command_info lang_link_commands[] = {
                 "timeout n2\n"
                 "expect n2 pre_candidate\n",
      .guesses = LANG_GUESSES(
-         {"start boot reboot restart-node recover revive restarts up bring-up power-on "
-          "respawn bounce",
+         {"enable start boot reboot restart-node recover revive restarts up bring bring-up "
+          "bring-back back relaunch resurrect power-on respawn bounce",
           "restart {...n1}", NULL},
          {"wipe wiped wipe-disk erase clear reset format lose-disk disk-loss amnesia empty "
           "clean fresh blank crash+wiped crash+wipe disk+wipe disk+wiped",

@@ -63,8 +63,8 @@ const scenario_command_info lang_time_commands[] = {
                 "expect leader\n"
                 "expect all commit 1\n",
      .guesses = LANG_GUESSES(
-         {"sleep wait tick ticks elapse run run-for periodic-one periodic-all time after at "
-          "pause delay settle step simulate fast-forward",
+         {"await sleep wait tick ticks elapse run run-for periodic-one periodic-all time "
+          "after at pause delay settle step simulate fast-forward",
           "advance {2s}", NULL}),
      .ops = &(const lang_ops){.role = SCENARIO_ROLE_WAIT,
                               .step = SCENARIO_STEP_FLOW,
@@ -86,7 +86,8 @@ const scenario_command_info lang_time_commands[] = {
           "await {...leader} within {2s}", NULL},
          {"wait-for-leader wait-leader await-leader any-leader election elect+any "
           "elect+within",
-          "await leader within {2s}", NULL}),
+          "await leader within {2s}", NULL},
+         {"elect+new", "await leader other than n1 within {2s}", "name the old leader"}),
      .ops = &(const lang_ops){.role = SCENARIO_ROLE_CHECKED_WAIT,
                               .step = SCENARIO_STEP_FLOW,
                               .parse = parse_await,

@@ -24,8 +24,8 @@ const scenario_command_info lang_timer_commands[] = {
                 "expect n2 candidate term 1 vote n2\n"
                 "expect queue 2\n",
      .guesses = LANG_GUESSES(
-         {"set-randomized-election-timeout tick-election election election-timeout "
-          "start-election trigger-elect expire times-out",
+         {"run-election new-election set-randomized-election-timeout tick-election election "
+          "election-timeout start-election trigger-elect expire times-out",
           "timeout {n1}", NULL}),
      .ops = &(const lang_ops){.role = SCENARIO_ROLE_ELECTION,
                               .fires_timer = true,

@@ -558,7 +558,7 @@ const scenario_command_info lang_node_conditions[] = {
      .text = "A crashed node has no role.",
      .example = "cluster 3\nexpect all follower\n",
      .guesses = LANG_GUESSES(
-         {"following-role is-follower stepped-down steps-down", "expect n1 *follower*", NULL}),
+         {"followers is-follower stepped-down steps-down", "expect n1 *follower*", NULL}),
      .ops = &(const lang_ops){WORD(role), .reads = SIM_STATE_ROLE}},
     {.name = "pre_candidate",
      .forms = "NODES pre_candidate",
@@ -597,7 +597,7 @@ const scenario_command_info lang_node_conditions[] = {
           "some-leader any-leader has-leader leader-elected",
           "expect n1 *leader*", NULL},
          {"new-leader another-leader different-leader other-leader leader-change "
-          "leader-changed",
+          "leader-changes leader-changed",
           "await leader other than n1 within 2s", "name the old leader"},
          {"leaderless no-leader no-leaders", "expect *no leader*", NULL}),
      .ops =
@@ -627,7 +627,7 @@ const scenario_command_info lang_node_conditions[] = {
      .example = "cluster 3\nelect n1\nexpect n2 n3 follows n1\nexpect n1 follows nobody\n"
                 "expect followers follows leader\nexpect all follows n1\n",
      .guesses = LANG_GUESSES(
-         {"following follow follower-of leader-is leader-id knows-leader",
+         {"knows following follow follower-of leader-is leader-id knows-leader",
           "expect n2 *follows* n1", NULL}),
      .ops = &(const lang_ops){.value = followed,
                               .reads = SIM_STATE_ROLE | SIM_STATE_LEADER,
@@ -658,8 +658,8 @@ const scenario_command_info lang_node_conditions[] = {
                 "heartbeat n1\nsettle\nexpect all applied equal\n",
      .guesses = LANG_GUESSES(
          {"last-applied applied-index apply applies", "expect n1 *applied* 2", NULL},
-         {"converged consistent in-sync synced caught-up catches-up catch-up up-to-date agree "
-          "same-state states-equal",
+         {"converge converges converged consistent in-sync synced caught-up catches-up "
+          "catch-up up-to-date agree same-state states-equal",
           "expect *all applied equal*", NULL}),
      .ops = &(const lang_ops){NUMBER(applied), .reads = SIM_STATE_APPLIED,
                               .cluster_parse = parse_equal, .cluster_holds = applied_equal,

@@ -178,7 +178,8 @@ const scenario_command_info lang_replication_conditions[] = {
              "name refer to the new attempt.",
      .example = "cluster 3\nelect n1\npropose n1 \"add 5\" as five\n"
                 "expect not five committed\nsettle\nexpect five committed\n",
-     .guesses = LANG_GUESSES({"replicated is-committed", "expect w *committed*", NULL}),
+     .guesses = LANG_GUESSES(
+         {"commit commits replicated is-committed", "expect w *committed*", NULL}),
      .ops = &(const lang_ops){.not_first = true,
                               .available = lang_has_requests,
                               .reads = SIM_STATE_COMMIT | SIM_STATE_LAST,

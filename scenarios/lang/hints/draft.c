@@ -117,6 +117,14 @@ bool draft_takes_condition(const draft_verdict *v)
     return v->command && strstr(v->command->forms, "CONDITION");
 }
 
+bool draft_has_room_for(const draft_verdict *v, const lang_guess_cursor *c)
+{
+    if (c->is_condition)
+        return draft_takes_condition(v);
+    return !v->command || c->row == v->command ||
+           (c->row->ops->role == SCENARIO_ROLE_OPTION && strstr(v->command->forms, "OPTION"));
+}
+
 /* A parser that knows the cluster and the names, and has nothing else set up. */
 static lang_parser *new_scratch(const lang_parser *real, const draft *d,
                                 scenario_diagnostics *mistakes)

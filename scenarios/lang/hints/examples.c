@@ -29,11 +29,9 @@ bool draft_use_guess(mender *m, const draft *d, const draft_verdict *v, uint32_t
         for (lang_guess_cursor c = {0}; places[i].at && lang_next_guess(&c);) {
             size_t len;
             const char *own = lang_starred_words(c.guess, &len);
-            /* Options also follow `with` and `restart`. */
+
             if (!own || match(d, places[i].at, c.guess) != places[i].n ||
-                (c.is_condition
-                     ? !draft_takes_condition(v)
-                     : c.row != v->command && c.row->ops->role != SCENARIO_ROLE_OPTION))
+                !draft_has_room_for(v, &c))
                 continue;
             own = sim_arena_text(&m->arena, own, len);
             if (strcmp(own, draft_text(d, places[i].at)) == 0 && places[i].n == 1)
@@ -56,6 +54,7 @@ bool draft_use_guess(mender *m, const draft *d, const draft_verdict *v, uint32_t
 typedef struct filler {
     mender *mender;
     const draft *from;
+    const lang_guess *guess;
     bool is_used[DRAFT_WORDS_MAX];
     uint32_t nodes_left; /* the gaps for nodes that are still to come */
     draft *out;
@@ -199,14 +198,16 @@ static bool fill_value(filler *f, sort wanted)
 }
 
 /* A duration belongs to a later gap, if there is one, and so does the word before it. */
-static bool fill_rest(filler *f, bool leaves_duration)
+static bool fill_rest(filler *f, bool is_text, bool leaves_duration)
 {
     const draft *d = f->from;
     const uint32_t before = f->out->n;
     for (uint32_t i = 0; i < d->n; i++) {
         const bool leads = draft_is(d, i, "within in after for timeout during max") &&
                            draft_is_duration(d, i + 1);
-        f->is_used[i] |= leaves_duration && leads;
+        f->is_used[i] |=
+            (leaves_duration && leads) ||
+            (!is_text && draft_is(d, i, f->guess->words) && !draft_is_node(f->mender, d, i));
         if (!f->is_used[i] && !(leaves_duration && draft_is_duration(d, i)))
             take(f, i);
     }
@@ -225,7 +226,7 @@ static void fill_gap(filler *f, const char *gap)
     const char *example = sim_arena_text(&f->mender->arena, start, strcspn(start, "}"));
     draft value = {0};
     draft_add_text(f->mender, &value, example, strlen(example));
-    const bool is_filled = is_rest                 ? fill_rest(f, strchr(gap, '{') != NULL)
+    const bool is_filled = is_rest ? fill_rest(f, *example == '"', strchr(gap, '{') != NULL)
                            : is_gap_for_nodes(gap) ? fill_nodes(f, example)
                            : *gap == '"'           ? fill_text(f)
                                                    : fill_value(f, sort_of(&value, 0));
@@ -247,6 +248,7 @@ static void add_literal(filler *f, const char *word)
 
 static void fill_line(filler *f, const lang_guess *guess)
 {
+    f->guess = guess;
     f->out->note = guess->note;
     for (const char *gap = guess->line; (gap = strchr(gap, '{'));)
         f->nodes_left += is_gap_for_nodes(++gap);

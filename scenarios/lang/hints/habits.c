@@ -129,8 +129,8 @@ static const struct {
     {"true yes enabled enable", "on"},
     {"false no disabled disable", "off"},
     {"none null nil no-one nothing", "nobody"},
-    {"everyone everybody everything every each * all-nodes nodes cluster", "all"},
-    {"rest other remaining majority", "others"},
+    {"everyone everybody everything every each * all-nodes", "all"},
+    {"rest remaining the-rest everyone-else", "others"},
     {"named name called id label -> =>", "as"},
     {"at on via through", "to"},
     {"on via through to", "at"},
@@ -148,6 +148,10 @@ bool draft_use_sign(mender *m, const draft *d, const draft_verdict *v, uint32_t 
     if (draft_is(d, v->at, "|") && draft_is(d, v->at + 1, "|")) {
         *out = draft_replace(m, d, v->at, 2, "or");
         return !choice;
+    }
+    if (draft_is(d, v->at - 1, "not") && draft_is_node(m, d, v->at) && !choice--) {
+        *out = draft_replace(m, d, v->at - 1, 1, "other than");
+        return true;
     }
     for (size_t i = 0; v->at && i < sizeof signs / sizeof *signs; i++) {
         const bool is_two = lang_lists_word(signs[i].words, word, draft_text(d, v->at + 1));
@@ -178,7 +182,8 @@ bool draft_drop_filler(mender *m, const draft *d, const draft_verdict *v, uint32
     const bool is_keyword = v->command &&
                             lang_has_word(v->command->forms, draft_text(d, v->at)) &&
                             !draft_is_node(m, d, v->at - 1);
-    const bool is_twice = draft_is(d, v->at, "|") && draft_is(d, v->at - 1, "|");
+    const bool is_twice =
+        draft_is(d, v->at, "| all") && draft_is(d, v->at - 1, draft_text(d, v->at));
     const bool drops_own =
         v->at ? is_twice || (draft_is_filler(d, v->at) && !parts_nodes && !is_keyword)
               : d->n > 1 && draft_is(d, 0,
@@ -195,10 +200,25 @@ bool draft_drop_filler(mender *m, const draft *d, const draft_verdict *v, uint32
         lang_condition_named(draft_text(d, v->at), strlen(draft_text(d, v->at)));
     if (choice || v->at < 2 ||
         !(draft_is(d, before, "= has at of size") ||
-          (draft_is(d, before, "state") && is_condition) ||
+          (draft_is(d, before, "state all") && is_condition) ||
           (draft_is(d, before, "leader") && draft_is_node(m, d, v->at))))
         return false;
     *out = draft_replace(m, d, before, 1, "");
+    return true;
+}
+
+/* `start partition` is not about `restart`. */
+bool draft_drop_verb(mender *m, const draft *d, const draft_verdict *v, uint32_t choice,
+                     draft *out)
+{
+    (void)v;
+    const scenario_command_info *next =
+        lang_command_named(draft_text(d, 1), strlen(draft_text(d, 1)));
+    if (choice || !next || next->ops->phase != LANG_ACT ||
+        !draft_is(d, 0,
+                  "start create add inject introduce cause take send issue perform apply"))
+        return false;
+    *out = draft_replace(m, d, 0, 1, "");
     return true;
 }
 
@@ -214,10 +234,11 @@ bool draft_change_command(mender *m, const draft *d, const draft_verdict *v, uin
     } else if (!v->at && draft_is(d, 1, "="))
         *out = draft_replace(m, d, 0, 0, "let");
     else if (v->at == 1 && d->n > 2 && v->command &&
-             v->command->ops->role == SCENARIO_ROLE_OPTION)
+             v->command->ops->role == SCENARIO_ROLE_OPTION && !draft_is_node(m, d, 1))
         *out = draft_replace(m, d, 0, 1, "");
     else
         return false;
+    out->has_similar_name = true; /* so it is not respelled as well */
     return !choice;
 }
 
@@ -271,6 +292,8 @@ bool draft_name_node(mender *m, const draft *d, const draft_verdict *v, uint32_t
     const size_t len = strcspn(word.token.text, digits);
     const char *stem = sim_arena_text(&m->arena, word.token.text, len);
     const char *name = lang_format(&m->arena, "n%s", word.token.text + len);
+    if (!len && draft_is(d, v->at + 1, "followers nodes servers random times"))
+        return false; /* that is a count */
     if (!len && v->at + 1 == d->n && v->command->ops->role == SCENARIO_ROLE_REQUEST)
         return false; /* that is rather the value to write */
     if (len && (word.written || !lang_lists_word("n s r node server peer", stem, NULL)))
@@ -305,9 +328,13 @@ bool draft_put_nodes_first(mender *m, const draft *d, const draft_verdict *v, ui
     uint32_t end = first;
     while (draft_is_node(m, d, end) && (end == first || !draft_is(d, end, "leader")))
         end++;
+    uint32_t request;
+    end += !is_command && end == first &&
+           lang_request_find(m->parser, draft_text(d, end), &request);
     if (is_command)
         word = end + draft_is(d, end, "is gets becomes");
-    if (choice || end == first || word >= d->n || draft_is_filler(d, word) ||
+    if (choice || end == first || !isalpha((unsigned char)*draft_text(d, word)) ||
+        draft_is_filler(d, word) ||
         (!is_command && (draft_is_node(m, d, word) || draft_is_node(m, d, word - 1))))
         return false;
     *out = *d;

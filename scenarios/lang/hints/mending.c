@@ -4,7 +4,7 @@
 #include <assert.h>
 #include <string.h>
 
-enum { TRIALS_MAX = 300, DEPTH_MAX = 8, SHOWN_MAX = 2, LINE_BYTES_MAX = 200 };
+enum { TRIALS_MAX = 300, DEPTH_MAX = 8, SHOWN_MAX = 3, LINE_BYTES_MAX = 200 };
 
 /* ---- the search -------------------------------------------------------------------------- */
 
@@ -18,11 +18,13 @@ static bool is_late(const mender *m, const draft *d)
     return row && row->ops->phase == LANG_SETUP && m->parser->acted;
 }
 
-/* Lower is better. */
+/* Lower is better.  What counts most is that all words have a place, and then that two of them
+ * have led to the guess: `wait for` says more than `wait`.  Among lines that leave words out,
+ * none is known to be the one that was meant. */
 static uint32_t rank_of(const mender *m, const draft *d)
 {
-    return 8 * d->ignored_n + (d->leading_n == 2 ? 0U : 4U) + (is_late(m, d) ? 2U : 0U) +
-           d->is_example;
+    const uint32_t lead = d->leading_n == 2 ? 0 : 4;
+    return d->ignored_n ? 8 + lead : lead + (is_late(m, d) ? 2U : 0U) + d->is_example;
 }
 
 typedef struct drafts {
@@ -36,8 +38,10 @@ static void keep_best(mender *m, const draft *d, drafts *best)
         return;
     if (best->n && rank_of(m, d) < rank_of(m, best->at))
         best->n = 0;
-    if (best->n < SHOWN_MAX &&
-        (!best->n || strcmp(draft_line(m, d), draft_line(m, best->at)) != 0))
+    for (uint32_t i = 0; i < best->n; i++)
+        if (strcmp(draft_line(m, d), draft_line(m, &best->at[i])) == 0)
+            return;
+    if (best->n < SHOWN_MAX)
         best->at[best->n++] = *d;
 }
 
@@ -54,8 +58,14 @@ static bool fill_lines(mender *m, const draft *d, const draft_verdict *v, bool p
             (is_command && (filled.ignored_n || d->n == 1)) ||
             (is_command && !pairs && filled.is_example && c.row != v->command))
             continue;
-        if (mend(m, &filled, is_command && !pairs ? DEPTH_MAX - 1 : depth + 1))
+        if (mend(m, &filled, is_command && !pairs ? DEPTH_MAX - 1 : depth + 1)) {
             keep_best(m, &filled, best);
+        } else if (!is_command) {
+            draft example = draft_of_example(m, c.guess);
+            example.leading_n = filled.leading_n;
+            example.ignored_n = d->n > filled.leading_n ? d->n - filled.leading_n : 1;
+            keep_best(m, &example, best);
+        }
     }
     return best->n > 0;
 }
@@ -96,8 +106,16 @@ static bool rewrite(mender *m, const draft *d, const draft_verdict *v, uint32_t 
     const bool is_authors = depth == 0 || !is_command;
     if (is_authors && fill_lines(m, d, v, true, depth, out))
         return true;
-    if (!is_command && fill_lines(m, d, v, false, depth, out))
+    out->n = 1;
+    if (is_authors && draft_drop_verb(m, d, v, 0, out->at) && mend(m, out->at, depth + 1))
         return true;
+    if (!is_command && fill_lines(m, d, v, false, depth, out)) {
+        /* `set latency 50ms` is about its second word. */
+        drafts *other = sim_arena_take(&m->arena, sizeof *other);
+        if (out->at->ignored_n && apply_rules(m, d, v, depth, other) && !other->at->ignored_n)
+            *out = *other;
+        return true;
+    }
     return apply_rules(m, d, v, depth, out) ||
            (is_command && depth < DEPTH_MAX / 2 && fill_lines(m, d, v, false, depth, out));
 }
@@ -129,16 +147,13 @@ static void keep_examples(mender *m, const draft *d, const draft_verdict *v, uin
     const scenario_command_info *named =
         n == 1 ? lang_condition_named(word, strlen(word)) : NULL;
     for (lang_guess_cursor c = {0}; lang_next_guess(&c);) {
-        const bool is_here =
-            !v->command      ? !c.is_condition
-            : c.is_condition ? draft_takes_condition(v)
-                             : c.row == v->command && at && !lang_has_word(c.row->forms, word);
+        const bool is_own_word = c.row == v->command && lang_has_word(c.row->forms, word);
         /* If the parser has stopped at a condition, its own hint is about that. */
         const bool is_meant =
             named && c.is_condition
                 ? c.guess == named->guesses && at != v->at
                 : lang_lists_word(c.guess->words, word, n == 2 ? draft_text(d, at + 1) : NULL);
-        if (is_here && is_meant) {
+        if (draft_has_room_for(v, &c) && is_meant && !is_own_word) {
             const draft example = draft_of_example(m, c.guess);
             keep_best(m, &example, out);
         }
@@ -158,6 +173,10 @@ static bool show_examples(mender *m, const draft *d, const draft_verdict *v, dra
         keep_examples(m, d, v, v->at - 1, 2, out);
     for (uint32_t n = 2; n && !out->n; n--)
         keep_examples(m, d, v, at, n, out);
+    draft split;
+    if (!out->n && v->command && draft_split_word(m, d, v, 0, &split)) /* `leader_count` */
+        for (uint32_t i = v->at; !out->n && i <= v->at + split.n - d->n; i++)
+            keep_examples(m, &split, &(draft_verdict){.command = v->command}, i, 1, out);
     return out->n > 0;
 }
 
@@ -185,10 +204,10 @@ static const char *write_hint(mender *m, const drafts *found)
 }
 
 /* Whether the word is no slip of the pen, but a guess.  `prevote` is a slip for pre_vote. */
-static bool is_guess(const char *word, const char *name)
+static bool is_guess(const draft_verdict *v, const char *word, const char *name)
 {
     for (lang_guess_cursor c = {0}; lang_next_guess(&c);)
-        if (lang_lists_word(c.guess->words, word, NULL) &&
+        if (draft_has_room_for(v, &c) && lang_lists_word(c.guess->words, word, NULL) &&
             !lang_is_same_word(name, strlen(name), word))
             return true;
     return false;
@@ -212,7 +231,7 @@ static const char *find_hint(mender *m, drafts *out)
     const bool stands = has_similar &&
                         (again.is_valid || again.at > own.at + 1 || again.at == p->n) &&
                         (own.at || !is_late(m, &respelled));
-    if (stands && again.is_valid && !is_guess(p->tokens[own.at].text, p->similar.name)) {
+    if (stands && again.is_valid && !is_guess(&own, p->tokens[own.at].text, p->similar.name)) {
         *out = (drafts){{respelled}, 1};
         return NULL;
     }

@@ -72,6 +72,8 @@ const char *draft_line(mender *m, const draft *d);
 /* Parses it as if it stood in the place of the line at hand, but changes nothing. */
 draft_verdict draft_judge(mender *m, const draft *d);
 bool draft_takes_condition(const draft_verdict *v);
+/* Whether a line of this command, or of an unknown one, could be about the cursor's guess. */
+bool draft_has_room_for(const draft_verdict *v, const lang_guess_cursor *c);
 
 /* habits.c */
 
@@ -85,7 +87,8 @@ typedef bool draft_rule(mender *m, const draft *d, const draft_verdict *v, uint3
                         draft *out);
 draft_rule draft_use_sign, draft_drop_filler, draft_name_node, draft_use_variable,
     draft_put_nodes_first, draft_use_bound, draft_add_quotes, draft_add_keyword,
-    draft_split_word, draft_end_fault, draft_change_command, draft_put_not_first;
+    draft_split_word, draft_end_fault, draft_change_command, draft_put_not_first,
+    draft_drop_verb;
 
 /* examples.c */
 

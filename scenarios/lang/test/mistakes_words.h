@@ -455,7 +455,7 @@ static const struct mistake of_words[] = {
           "preset lag n1 \"1@1\"\n"
           "preset elected leader\n"
           "preset log followers \"1@1\"\n"),
-     "2:8+3 there is no preset 'lag' | write: preset log n1 \"1@1\"\n"
+     "2:8+3 there is no preset 'lag' | did you mean 'log'?\n"
      "3:16+6 one node must be named here, not 'leader'\n"
      "4:12+9 nodes must be named here: nobody leads yet\n"},
     {"a preset without a cluster",
