@@ -307,7 +307,7 @@ void scenario_guesses(scenario_guess_fn *fn, void *self)
     for (lang_guess_cursor c = {0}; lang_next_guess(&c);) {
         size_t len;
         const char *own = lang_starred_words(c.guess, &len);
-        const sim_option_info *option = option_of(&c);
+        const char *topic = option_of(&c) ? option_of(&c)->name : c.row->name;
         sim_text_clear(&line);
         sim_text_clear(&starred);
         lang_write_example(c.guess, &line);
@@ -317,8 +317,8 @@ void scenario_guesses(scenario_guess_fn *fn, void *self)
             for (; *at && *at != ' '; at++)
                 sim_text_char(&word, *at == '-' ? '_' : *at);
             if (isalpha((unsigned char)*word.at) && !strchr(word.at, '+'))
-                fn(self, &(scenario_guess){word.at, option ? option->name : c.row->name, line.at,
-                                           starred.at, !c.is_condition});
+                fn(self, &(scenario_guess){word.at, topic, line.at, starred.at,
+                                           !c.is_condition});
         }
     }
     sim_text_free(&word);

@@ -358,7 +358,7 @@ typedef struct lang_ops {
     const char *undo;
     uint32_t classes;           /* besides those that follow from the other members */
     const lang_marker *markers; /* or NULL */
-    scenario_step_kind step;    /* for a search that runs it piece by piece; parse may say more */
+    scenario_step_kind step;    /* for stepper.h; parse may say more */
     uint32_t details;           /* SIM_DETAIL_ bits that its outcome depends on; the same */
     bool fires_timer;           /* of its node */
     /* Commands.  parse is false when it reported a mistake.  run is false when the step cannot

@@ -47,6 +47,10 @@ LINES = {
     "expect n1 and n2 followers": "expect n1 n2 follower",
     "await new leader within 2s": "await leader other than n1 within 2s",
     "set latency n1 n2 80ms": "link n1 <-> n2 latency 80ms",
+    "expect n3 in sync with n1": "expect all applied equal",
+    "disconnect n4 from n1": "cut n4 <-> n1",
+    'query leader "get" -> r': 'read leader "get" as r',
+    "crash n1 n2 and n3": "crash n1 n2 n3",
     "old = leader": "let old = leader",
 }
 
@@ -80,6 +84,12 @@ def test_a_hint_says_what_else_is_needed(t: Case) -> None:
 def test_a_hint_uses_the_names_of_the_scenario(t: Case) -> None:
     text = "cluster ann bob\nfor n in ann bob\n  crash n\n  kill $n\nend\nwipe\n"
     assert list(map(line_of, hints(t, text))) == ["crash $n", "crash $n", "restart ann wiped"]
+
+
+def test_a_number_is_a_node_only_where_it_is_no_count(t: Case) -> None:
+    assert hints(t, "cluster nodes=5\n") == ["write: cluster 5"]
+    [hint] = hints(t, "cluster 5\ncrash 2 followers\n")
+    assert not hint.startswith("write")
 
 
 def test_an_engine_that_is_not_loaded_points_to_the_option(t: Case) -> None:

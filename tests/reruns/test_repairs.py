@@ -8,7 +8,9 @@ from test_reruns import changes
 LED = "cluster 3\nelect n1\n"
 WRITE = 'propose n1 "add 1" as w\n'
 DONE = "settle\nexpect w ok\n"
-BACKED_UP = LED + 'converge\nbackup n3 as monday\npropose n1 "add 5"\nconverge\nisolate n3\ncrash n3\n'
+BACKED_UP = (
+    LED + 'converge\nbackup n3 as monday\npropose n1 "add 5"\nconverge\nisolate n3\ncrash n3\n'
+)
 TWO_PARTITIONS = """\
 cluster 5
 elect n1
@@ -27,14 +29,18 @@ FIRST = {
         f"{LED}hold disk n2 n3\n{WRITE}settle\nexpect w pending\nheal\n{DONE}",
         "with `release disk n2 n3` before line 8",
     ),
-    "a held link": (f"{LED}hold n1 -> others\n{WRITE}{DONE}", "with `release n1 -> others` before line 5"),
+    "a held link": (
+        f"{LED}hold n1 -> others\n{WRITE}{DONE}",
+        "with `release n1 -> others` before line 5",
+    ),
     "a pause": (f"{LED}pause n2 n3\n{WRITE}{DONE}", "with `resume n2 n3` before line 5"),
     "a lossy link": (
         f"{LED}link n1 -> n2 n3 loss 100%\n{WRITE}await w ok within 100ms\n",
         "with `link n1 -> n2 n3 ok` before line 5",
     ),
     "a failing application": (
-        f'{LED}fail app n2\n{WRITE}converge\nexpect n2 state "1"\n', "with `mend app n2` before line 6"
+        f'{LED}fail app n2\n{WRITE}converge\nexpect n2 state "1"\n',
+        "with `mend app n2` before line 6",
     ),
     "a node that its disk has stopped": (
         f"{LED}disk n2 full\n{WRITE}settle\ndisk n2 ok\nconverge\nexpect n2 last 2\n",
@@ -54,19 +60,24 @@ FIRST = {
     ),
     "no election": (f"cluster 3\n{WRITE}{DONE}", "with `elect n1` before line 2"),
     "settle fires no timer": (
-        f"{LED}crash n1\nsettle\nexpect n2 leader\n", "with `elect n2` before line 5"
+        f"{LED}crash n1\nsettle\nexpect n2 leader\n",
+        "with `elect n2` before line 5",
     ),
     "a command that finds no leader": (
-        f'{LED}crash n1\npropose leader "add 1"\n', "with `await leader within 2s` before line 4"
+        f'{LED}crash n1\npropose leader "add 1"\n',
+        "with `await leader within 2s` before line 4",
     ),
     "a write to a follower": (
-        f'{LED}propose n2 "add 1" as w\n{DONE}', 'with `propose leader "add 1" as w` in place of line 3'
+        f'{LED}propose n2 "add 1" as w\n{DONE}',
+        'with `propose leader "add 1" as w` in place of line 3',
     ),
     "a write that is to be redirected": (
-        f"{LED}{WRITE}expect w redirect\n", 'with `propose n2 "add 1" as w` in place of line 3'
+        f"{LED}{WRITE}expect w redirect\n",
+        'with `propose n2 "add 1" as w` in place of line 3',
     ),
     "a backup": (
-        BACKED_UP + "restart n3 from monday\nexpect n3 last 2\n", "with `restart n3` in place of line 9"
+        BACKED_UP + "restart n3 from monday\nexpect n3 last 2\n",
+        "with `restart n3` in place of line 9",
     ),
     "a wiped disk and an option": (
         BACKED_UP + "restart n3 wiped with pre_vote on\nexpect n3 last 2\n",
@@ -85,7 +96,7 @@ FIRST = {
         "cluster 3\nelect n1\ncrash n1\nadvance 1s\nexpect no leader\n",
         "with `advance 100ms` in place of line 4",
     ),
-}  # fmt: skip
+}
 
 
 @pytest.mark.parametrize("name", FIRST)

@@ -153,8 +153,8 @@ const scenario_command_info lang_converge_commands[] = {
      .example = "cluster 3\nelect n1\nisolate n3\npropose n1 \"add 5\"\nconverge\n"
                 "expect n1 n2 state \"5\" and n3 state \"0\"\n"
                 "heal\nconverge\nexpect all state \"5\"\n",
-     .guesses = LANG_GUESSES(
-         {"catch-up sync-all replicate-all commit synchronize", "converge", NULL}),
+     .guesses =
+         LANG_GUESSES({"catch-up sync-all replicate-all commit synchronize", "converge", NULL}),
      .ops = &(const lang_ops){.role = SCENARIO_ROLE_DELIVERY,
                               .step = SCENARIO_STEP_CONVERGE,
                               .parse = parse_converge,

@@ -44,8 +44,8 @@ const scenario_command_info lang_expect_commands[] = {
      .guesses = LANG_GUESSES(
          {"assert verify ensure require check should must", "expect {...n1 leader}", NULL}),
      .ops = &(const lang_ops){.role = SCENARIO_ROLE_EXPECT,
-                              .markers =
-                                  LANG_MARKERS({"violation", SCENARIO_EXPECTS_VIOLATION, false}),
+                              .markers = LANG_MARKERS(
+                                  {"violation", SCENARIO_EXPECTS_VIOLATION, false}),
                               .parse = parse_expect,
                               .run = run_expect,
                               .own_event = true}},

@@ -510,7 +510,7 @@ const scenario_command_info lang_link_commands[] = {
                 "expect n2 term 0\n",
      .guesses = LANG_GUESSES(
          {"cut disconnect disconnect-link unlink block sever break blackhole isolate+from "
-          "link+down partition+->",
+          "disconnect+from link+down partition+->",
           "cut {n1} <-> {others}", NULL}),
      .ops = &(const lang_ops){.role = SCENARIO_ROLE_FAULT,
                               .undo = "heal TARGET\nheal",
@@ -709,8 +709,9 @@ const scenario_command_info lang_link_commands[] = {
          {"enable start boot reboot restart-node recover revive restarts up bring bring-up "
           "bring-back back relaunch resurrect power-on respawn bounce",
           "restart {...n1}", NULL},
-         {"wipe wiped wipe-disk erase clear reset format lose-disk disk-loss amnesia empty "
-          "clean fresh blank crash+wiped crash+wipe disk+wipe disk+wiped",
+         {"wipe wiped wipe-disk wiped-disk empty-disk erase clear reset format lose-disk "
+          "disk-loss amnesia empty clean fresh blank crash+wiped crash+wipe disk+wipe "
+          "disk+wiped",
           "restart {n1} *wiped*", "after 'crash'"},
          {"restore rollback",
           "restart {n1} from monday", "after 'backup NODE as monday' and 'crash'"},
@@ -718,8 +719,9 @@ const scenario_command_info lang_link_commands[] = {
           "restart {n1} forcing config n1", NULL},
          {"upgrade reconfigure-node", "restart {n1} with pre_vote on", NULL}),
      .ops = &(const lang_ops){.role = SCENARIO_ROLE_REPAIR,
-                              .markers =
-                                  LANG_MARKERS({"wiped", SCENARIO_RECOVERS, true}, {"from", SCENARIO_RECOVERS, true}, {"forcing", SCENARIO_RECOVERS, true}),
+                              .markers = LANG_MARKERS({"wiped", SCENARIO_RECOVERS, true},
+                                                      {"from", SCENARIO_RECOVERS, true},
+                                                      {"forcing", SCENARIO_RECOVERS, true}),
                               .parse = parse_restart,
                               .begin = begin_restart,
                               .each = restart,

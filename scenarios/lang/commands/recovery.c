@@ -165,8 +165,8 @@ const scenario_command_info lang_recovery_commands[] = {
                 "crash n3\n"
                 "restart n3 from monday\n"
                 "expect n3 term 1 last 1\n",
-     .guesses = LANG_GUESSES(
-         {"copy-disk save-disk checkpoint clone", "backup {n1} as monday", NULL}),
+     .guesses =
+         LANG_GUESSES({"copy-disk save-disk checkpoint clone", "backup {n1} as monday", NULL}),
      .ops = &(const lang_ops){.role = SCENARIO_ROLE_NAMING,
                               .parse = parse_backup,
                               .run = run_backup}},

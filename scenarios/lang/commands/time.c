@@ -63,8 +63,8 @@ const scenario_command_info lang_time_commands[] = {
                 "expect leader\n"
                 "expect all commit 1\n",
      .guesses = LANG_GUESSES(
-         {"await sleep wait tick ticks elapse run run-for periodic-one periodic-all time "
-          "after at pause delay settle step simulate fast-forward",
+         {"let+pass await sleep wait tick ticks elapse run run-for periodic-one periodic-all "
+          "time after at pause delay settle step simulate fast-forward",
           "advance {2s}", NULL}),
      .ops = &(const lang_ops){.role = SCENARIO_ROLE_WAIT,
                               .step = SCENARIO_STEP_FLOW,

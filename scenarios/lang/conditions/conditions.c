@@ -43,7 +43,7 @@ static bool no_condition(lang_parser *p, const lang_token *t)
     if (lang_looks_like_node(t))
         return lang_no_node(p, t);
     if (!t->quoted && lang_is_in(fillers, sizeof fillers / sizeof *fillers, t->text))
-        return lang_mistake(p, t, "leave it out: expect n1 leader term 2",
+        return lang_mistake(p, t, "write, for instance: expect n1 leader term 2",
                             "%s does not belong here", lang_q(p, t));
     p->condition = t->quoted ? NULL : lang_condition_named(t->text, t->len);
     if (p->condition)
@@ -254,7 +254,9 @@ static bool parse_atom(lang_parser *p, lang_atom *out)
     if (lang_take_if(p, "no")) {
         out->negated = !out->negated;
         if (!lang_at_end(p) && !no_fits(p))
-            return lang_mistake(p, &p->tokens[p->at - 1], "write 'not' instead",
+            return lang_mistake(p, &p->tokens[p->at - 1],
+                                "write, for instance: expect no event crash, or expect not "
+                                "n1 leader",
                                 "'no' goes with leader, message and event");
     }
     const bool is_request =

@@ -178,8 +178,8 @@ const scenario_command_info lang_replication_conditions[] = {
              "name refer to the new attempt.",
      .example = "cluster 3\nelect n1\npropose n1 \"add 5\" as five\n"
                 "expect not five committed\nsettle\nexpect five committed\n",
-     .guesses = LANG_GUESSES(
-         {"commit commits replicated is-committed", "expect w *committed*", NULL}),
+     .guesses =
+         LANG_GUESSES({"commit commits replicated is-committed", "expect w *committed*", NULL}),
      .ops = &(const lang_ops){.not_first = true,
                               .available = lang_has_requests,
                               .reads = SIM_STATE_COMMIT | SIM_STATE_LAST,
@@ -209,8 +209,8 @@ const scenario_command_info lang_replication_conditions[] = {
      .example = "cluster 3\nelect n1\npropose n1 \"add 5\"\ndeliver n1 -> n2\n"
                 "expect n2 last 2 and n1 sees n2 match 1\n"
                 "deliver n2 -> n1\nexpect n1 sees n2 match 2\n",
-     .guesses = LANG_GUESSES(
-         {"match match-index progress", "expect n1 *sees* n2 match 2", NULL}),
+     .guesses =
+         LANG_GUESSES({"match match-index progress", "expect n1 *sees* n2 match 2", NULL}),
      .ops = &(const lang_ops){.repeatable = true,
                               .available = has_match,
                               .node_parse = parse_sees,

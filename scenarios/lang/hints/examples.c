@@ -288,13 +288,14 @@ bool draft_fill(mender *m, const draft *d, const lang_guess *guess, bool pairs, 
     if (!is_led_to(&f, guess, pairs))
         return false;
     const bool has_name =
-        d->n > 2 && draft_is(d, d->n - 2, "as") && !strstr(guess->line, "{...");
+        d->n > 2 && draft_is(d, d->n - 2, d->words[d->n - 3].token.quoted ? "as -> =" : "as") &&
+        !strstr(guess->line, "{...");
     if (has_name)
         f.is_used[d->n - 2] = f.is_used[d->n - 1] = true;
     fill_line(&f, guess);
     if (has_name) {
         out->n -= out->n > 2 && draft_is(out, out->n - 2, "as") ? 2 : 0;
-        take(&f, d->n - 2);
+        add_example(&f, "as");
         take(&f, d->n - 1);
     }
     for (uint32_t i = 0; i < d->n; i++)

@@ -123,7 +123,7 @@ static const struct {
     {">= min minimum atleast", "at least"},
     {"<= max maximum atmost", "at most"},
     {"&& & , but", "and"},
-    {"! isn't isnt", "not"},
+    {"! no isn't isnt", "not"},
     {"!= not except excluding besides but different-from different-than", "other than"},
     {"in after timeout for during before max up-to", "within"},
     {"true yes enabled enable", "on"},
@@ -199,7 +199,7 @@ bool draft_drop_filler(mender *m, const draft *d, const draft_verdict *v, uint32
     const bool is_condition =
         lang_condition_named(draft_text(d, v->at), strlen(draft_text(d, v->at)));
     if (choice || v->at < 2 ||
-        !(draft_is(d, before, "= has at of size") ||
+        !(draft_is(d, before, "= has at of size nodes servers with") ||
           (draft_is(d, before, "state all") && is_condition) ||
           (draft_is(d, before, "leader") && draft_is_node(m, d, v->at))))
         return false;
@@ -285,8 +285,8 @@ bool draft_use_bound(mender *m, const draft *d, const draft_verdict *v, uint32_t
 bool draft_name_node(mender *m, const draft *d, const draft_verdict *v, uint32_t choice,
                      draft *out)
 {
-    if (choice || !v->command || !v->at || v->at == d->n || d->has_similar_name ||
-        v->wants_quotes || d->words[v->at].token.quoted)
+    if (choice || !v->command || v->command->ops->classes & SCENARIO_NAMES_NODES || !v->at ||
+        v->at == d->n || d->has_similar_name || v->wants_quotes || d->words[v->at].token.quoted)
         return false;
     const draft_word word = d->words[v->at];
     const size_t len = strcspn(word.token.text, digits);
@@ -417,7 +417,7 @@ bool draft_split_word(mender *m, const draft *d, const draft_verdict *v, uint32_
             at > word && isupper((unsigned char)*at) && islower((unsigned char)at[-1]);
         sim_text_put(&words, is_hump ? " " : "");
         sim_text_char(&words,
-                      *at == '_' || *at == '-' ? ' ' : (char)tolower((unsigned char)*at));
+                      (char)(*at == '_' || *at == '-' ? ' ' : tolower((unsigned char)*at)));
     }
     const bool differs =
         !v->wants_quotes && isalpha((unsigned char)*word) && strcmp(words.at, word) != 0;

@@ -171,6 +171,8 @@ static bool show_examples(mender *m, const draft *d, const draft_verdict *v, dra
         return false;
     if (v->at > 1)
         keep_examples(m, d, v, v->at - 1, 2, out);
+    if (!out->n)
+        keep_examples(m, d, v, v->at, 2, out);
     for (uint32_t n = 2; n && !out->n; n--)
         keep_examples(m, d, v, at, n, out);
     draft split;

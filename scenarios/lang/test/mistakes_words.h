@@ -258,7 +258,7 @@ static const struct mistake of_words[] = {
     {"no with what it does not go with",
      TEXT("cluster 5\n"
           "expect no n1 leader\n"),
-     "2:8+2 'no' goes with leader, message and event | write 'not' instead\n"},
+     "2:8+2 'no' goes with leader, message and event | write: expect not n1 leader\n"},
     {"others of nobody",
      TEXT("cluster 5\n"
           "expect others leader\n"),
