@@ -5,7 +5,7 @@
 #include "scenarios/search/shrinker.h"
 #include "scenarios/search/flat_text.h"
 #include "scenarios/search/moves.h"
-#include "scenarios/search/reason.h"
+#include "scenarios/search/shrink_trials.h"
 #include "scenarios/search/story.h"
 #include "scenarios/search/text_cost.h"
 
@@ -16,233 +16,17 @@
 #include <string.h>
 
 enum {
-    EVENTS_PER_TRIAL = 50,  /* charged for parsing and booting */
-    HANGS_MAX = 20,         /* each takes the engine's whole timeout */
-    ENDLESS_DISCOUNT = 8,   /* each trial that still circles runs up to the limit of events */
     TIME_EFFORT_SHARE = 10, /* of the effort, added for shortening time */
     SLACK_US = 2000000,     /* the last wait keeps this much, so that lines before it can go */
     SHORT_LINES = 16,
     LINE_BYTES = 96,
 };
 
-typedef struct shrinker {
-    const search_shrink_job *job;
-    scenario_editor best;
-    sim_text candidate;
-    search_verdict verdict; /* of best */
-    search_outline outline; /* of best */
-    uint64_t cost, spent, effort, events_max;
-    bool keeps_sections;
-    bool spells_out; /* best is tentative, and must not get an `advance` again */
-    bool shows_harm; /* a stale read must miss a write */
-    /* There are planted bugs, and no reason is kept.  A run without them then steers a finding,
-     * whose original may fail there too, toward a text that passes once the bug is fixed. */
-    bool planted;
-    search_reason_proof proof; /* of `reason`; REASON_NONE: none is kept */
-    search_reason reason;
-} shrinker;
-
-static const scenario_parsed_line *line_at(const shrinker *s, size_t at)
-{
-    assert(at <= s->best.n);
-    return &s->best.lines[at];
-}
-
-static scenario_role role_at(const shrinker *s, size_t at)
-{
-    return line_at(s, at)->head.role;
-}
-
-static bool has_class(const shrinker *s, size_t at, uint32_t classes)
-{
-    return line_at(s, at)->head.classes & classes;
-}
-
-/* The N of `cluster N`, or 0 if the nodes have names. */
-static uint32_t count_nodes(const shrinker *s)
-{
-    const scenario_parsed_line *line = scenario_find_class(&s->best, SCENARIO_NAMES_NODES);
-    return line ? line->head.number : 0;
-}
-
-/* ---- trials ------------------------------------------------------------------------------ */
-
-static bool has_budget(const shrinker *s)
-{
-    return s->effort == UINT64_MAX ||
-           (s->spent < s->effort && !(s->job->is_late && s->job->is_late(s->job->self)));
-}
-
-static void run_trial(shrinker *s, const search_trial *trial, search_verdict *out)
-{
-    s->job->judge(trial, out);
-    s->spent += out->hung
-                    ? s->job->effort / HANGS_MAX
-                    : out->events / (out->endless ? ENDLESS_DISCOUNT : 1) + EVENTS_PER_TRIAL;
-}
-
-/* Without an outline, it runs the fixed engine. */
-static void judge(shrinker *s, search_outline *outline, search_verdict *out)
-{
-    const search_trial trial = {.text = s->candidate.at,
-                                .bugs = s->job->bugs,
-                                .without_bugs = !outline,
-                                .events_max = s->events_max,
-                                .outline = outline};
-    if (outline)
-        search_outline_clear(outline);
-    run_trial(s, &trial, out);
-}
-
-static bool candidate_keeps_reason(shrinker *s)
-{
-    search_verdict verdict = {0};
-    if (s->proof)
-        run_trial(s,
-                  &(search_trial){.text = s->candidate.at,
-                                  .bugs = s->job->bugs,
-                                  .keeps_reason = &s->reason},
-                  &verdict);
-    return verdict.reason == s->proof;
-}
-
-/* An `advance` lets many other lines go, so it is cheap while shrinking.  Among results, one
- * that shows its steps is better, and then one that takes less time. */
-static uint64_t result_cost(const shrinker *s)
-{
-    uint64_t cost = s->cost + (s->verdict.misses_no_write ? COST_HIDDEN_HARM : 0);
-    for (size_t i = s->best.setup_n; i < s->best.n; i++) {
-        const sim_us duration = search_advance_of(line_at(s, i));
-        cost += duration ? COST_HIDDEN_STEPS + search_duration_rank(duration) / 8 : 0;
-    }
-    return cost;
-}
-
-static void report(shrinker *s)
-{
-    if (s->job->story) {
-        search_outline outline = s->outline;
-        if (!*outline.failure)
-            search_name_verdict(&outline, &s->verdict);
-        sim_text_clear(s->job->story);
-        search_write_story(s->best.text, &outline, s->job->story);
-    }
-    /* No reason was found if messages circle, or if the engine has ended each search for one.
-     */
-    const bool lacks_reason = s->job->keeps_reason && s->verdict.result == VERDICT_UNMET;
-    s->verdict.reason = s->proof || !lacks_reason ? s->proof : REASON_UNVERIFIED;
-    s->job->improved(s->job->self, s->best.text, &s->verdict, result_cost(s));
-}
-
-/* Makes the candidate the best if it has the same cause and costs less than `limit`. */
-static bool adopt_below(shrinker *s, uint64_t limit)
-{
-    search_verdict verdict, fixed = {.result = VERDICT_PASSED};
-    search_outline outline;
-    judge(s, &outline, &verdict);
-    if (verdict.result <= VERDICT_PASSED || (s->shows_harm && verdict.misses_no_write) ||
-        (s->best.text && (strcmp(verdict.cause, s->verdict.cause) != 0 ||
-                          (verdict.unfair_line && !s->verdict.unfair_line) ||
-                          (verdict.excuse && verdict.excuse != s->verdict.excuse))))
-        return false;
-    if (s->planted)
-        judge(s, NULL, &fixed);
-    /* An `elect` whose candidate is stopped fails and is skipped, although it has done its
-     * part. `timeout` and `settle` tell the reader the truth. */
-    const uint64_t skipping = outline.stops_n ? COST_SKIPPED + COST_COMMAND : COST_SKIPPED;
-    const uint64_t cost = search_text_cost(s->candidate.at) +
-                          (verdict.skipped_n ? skipping : 0) +
-                          (fixed.skipped_n > verdict.skipped_n ? COST_SKIPPED_WHEN_FIXED : 0) +
-                          (fixed.result == VERDICT_PASSED ? 0 : COST_FAILS_WHEN_FIXED);
-    if (cost >= limit || !candidate_keeps_reason(s))
-        return false;
-    scenario_editor_read(&s->best, s->candidate.at);
-    s->verdict = verdict;
-    s->outline = outline;
-    s->cost = cost;
-    if (!s->spells_out)
-        report(s);
-    return true;
-}
-
-static bool try_candidate(shrinker *s)
-{
-    if (s->keeps_sections)
-        search_drop_empty_sections(&s->candidate);
-    return has_budget(s) && search_text_cost(s->candidate.at) < s->cost &&
-           adopt_below(s, s->cost);
-}
-
-/* For an edit that only saves time. */
-static bool try_same_cost(shrinker *s)
-{
-    return has_budget(s) && adopt_below(s, s->cost + 1);
-}
-
-/* A user's section goes only with its last command. */
-static bool is_kept_section(const shrinker *s, size_t at)
-{
-    return s->keeps_sections && role_at(s, at) == SCENARIO_ROLE_SECTION;
-}
-
-/* Makes the candidate: the best text with the lines from `from` up to `to` replaced. */
-static void splice(shrinker *s, size_t from, size_t to, const char *lines)
-{
-    sim_text_clear(&s->candidate);
-    scenario_copy_rows(&s->best, 0, from, &s->candidate);
-    sim_text_put(&s->candidate, lines);
-    scenario_copy_rows(&s->best, to, s->best.n, &s->candidate);
-}
-
-/* The same with the words of one line from `first` up to `end` replaced. */
-static void reword(shrinker *s, size_t at, uint32_t first, uint32_t end, const char *words)
-{
-    sim_text_clear(&s->candidate);
-    scenario_write_with_variant(&s->best, line_at(s, at), first, end, words, &s->candidate);
-}
-
-/* The same with a piece of one word replaced.  `word` is in quotes. */
-static void respell(shrinker *s, size_t at, uint32_t word, scenario_span piece,
-                    const char *text)
-{
-    const scenario_span whole = scenario_words(line_at(s, at), word, word + 1);
-    const char *rest = piece.at + piece.len;
-    assert(whole.at < piece.at && rest < whole.at + whole.len);
-    sim_text changed = {0};
-    sim_text_format(&changed, "%.*s%s%.*s", (int)(piece.at - whole.at), whole.at, text,
-                    (int)(whole.at + whole.len - rest), rest);
-    reword(s, at, word, word + 1, changed.at);
-    sim_text_free(&changed);
-}
-
-static void reword_as_advance(shrinker *s, size_t at, sim_us duration)
-{
-    sim_text line = {0};
-    search_write_advance(duration, &line);
-    line.at[--line.len] = '\0';
-    reword(s, at, 0, line_at(s, at)->words_n, line.at);
-    sim_text_free(&line);
-}
-
-static bool try_replace(shrinker *s, size_t from, size_t n, const char *text)
-{
-    if (from + n > s->best.n || !has_budget(s))
-        return false;
-    sim_text_clear(&s->candidate);
-    scenario_copy_rows(&s->best, 0, from, &s->candidate);
-    sim_text_put(&s->candidate, text);
-    for (size_t i = from; i < from + n; i++)
-        if (is_kept_section(s, i))
-            scenario_copy_rows(&s->best, i, i + 1, &s->candidate);
-    scenario_copy_rows(&s->best, from + n, s->best.n, &s->candidate);
-    return try_candidate(s);
-}
-
 static void cut_last_wait(shrinker *s, sim_us at_least)
 {
     sim_text_clear(&s->candidate);
     if (search_cut_last_wait(s->best.text, &s->verdict, &s->outline, at_least, &s->candidate))
-        try_same_cost(s);
+        shrink_try_same_cost(s);
 }
 
 /* ---- removing lines ---------------------------------------------------------------------- */
@@ -252,7 +36,7 @@ static void remove_unused(shrinker *s)
 {
     const search_verdict *v = &s->verdict;
     if (v->line >= s->best.setup_n && v->line < s->best.n)
-        try_replace(s, v->line, s->best.n - v->line, "");
+        shrink_try_replace(s, v->line, s->best.n - v->line, "");
     if (!v->skipped_n)
         return;
     sim_text_clear(&s->candidate);
@@ -260,7 +44,7 @@ static void remove_unused(shrinker *s)
     for (uint32_t i = 0; i < v->skipped_n; from = v->skipped[i++])
         scenario_copy_rows(&s->best, from, v->skipped[i] - 1, &s->candidate);
     scenario_copy_rows(&s->best, from, s->best.n, &s->candidate);
-    try_candidate(s);
+    shrink_try_candidate(s);
 }
 
 static void remove_stretches(shrinker *s)
@@ -269,7 +53,7 @@ static void remove_stretches(shrinker *s)
     cut_last_wait(s, SLACK_US); /* a trial that no longer fails would run to its end */
     for (size_t n = (s->best.n - s->best.setup_n + 1) / 2; n; n = n > 4 ? n / 2 : n - 1) {
         for (size_t from = s->best.setup_n; from + n <= s->best.n;) {
-            if (try_replace(s, from, n, ""))
+            if (shrink_try_replace(s, from, n, ""))
                 remove_unused(s);
             else
                 from += n;
@@ -278,23 +62,23 @@ static void remove_stretches(shrinker *s)
     for (size_t i = s->best.setup_n; i--;)
         if (role_at(s, i) != SCENARIO_ROLE_TITLE &&
             !has_class(s, i, SCENARIO_NAMES_NODES | SCENARIO_TOLERATES | SCENARIO_NAMES_ENGINE))
-            try_replace(s, i, 1, "");
+            shrink_try_replace(s, i, 1, "");
 }
 
 /* A fault and its repair can often go only together. */
 static void remove_pairs(shrinker *s)
 {
     for (size_t i = 1; i < s->best.n; i++) {
-        for (size_t j = i + 1; j < s->best.n && has_budget(s); j++) {
+        for (size_t j = i + 1; j < s->best.n && shrink_has_budget(s); j++) {
             if (j < s->best.setup_n ||
                 has_class(s, i, SCENARIO_TOLERATES | SCENARIO_NAMES_ENGINE) ||
-                is_kept_section(s, i) || is_kept_section(s, j))
+                shrink_is_kept_section(s, i) || shrink_is_kept_section(s, j))
                 continue;
             sim_text_clear(&s->candidate);
             scenario_copy_rows(&s->best, 0, i, &s->candidate);
             scenario_copy_rows(&s->best, i + 1, j, &s->candidate);
             scenario_copy_rows(&s->best, j + 1, s->best.n, &s->candidate);
-            try_candidate(s);
+            shrink_try_candidate(s);
         }
     }
 }
@@ -304,16 +88,16 @@ static void remove_pairs(shrinker *s)
 static bool try_summary(shrinker *s, size_t from, size_t n)
 {
     static const char *const verbs[] = {"preset elected", "elect", "timeout", "isolate"};
-    if (is_kept_section(s, from))
+    if (shrink_is_kept_section(s, from))
         return false;
-    if (try_replace(s, from, n, "settle\n") ||
-        (!s->spells_out && try_replace(s, from, n, "advance 1s\n")))
+    if (shrink_try_replace(s, from, n, "settle\n") ||
+        (!s->spells_out && shrink_try_replace(s, from, n, "advance 1s\n")))
         return true;
     for (size_t verb = from > s->best.setup_n; verb < sizeof verbs / sizeof *verbs; verb++) {
         for (unsigned id = 1; id <= count_nodes(s); id++) {
             char line[LINE_BYTES];
             snprintf(line, sizeof line, "%s n%u\n", verbs[verb], id);
-            if (try_replace(s, from, n, line))
+            if (shrink_try_replace(s, from, n, line))
                 return true;
         }
     }
@@ -324,22 +108,22 @@ static bool try_summary(shrinker *s, size_t from, size_t n)
 static void summarize_stretches(shrinker *s)
 {
     enum { STRETCH_MAX = 5 };
-    for (size_t from = s->best.setup_n; from < s->best.n && has_budget(s); from++)
+    for (size_t from = s->best.setup_n; from < s->best.n && shrink_has_budget(s); from++)
         for (size_t n = STRETCH_MAX; n && !try_summary(s, from, n);)
             n--;
 }
 
 static bool try_without_words(shrinker *s, size_t at, uint32_t first, uint32_t end)
 {
-    reword(s, at, first, end, "");
-    return try_candidate(s);
+    shrink_reword(s, at, first, end, "");
+    return shrink_try_candidate(s);
 }
 
 /* Removes an optional part, or some of the nodes that the command acts on. */
 static bool try_fewer_words(shrinker *s, size_t at)
 {
     const scenario_parsed_line *line = line_at(s, at);
-    for (uint32_t i = 0; i < line->parts_n && has_budget(s); i++) {
+    for (uint32_t i = 0; i < line->parts_n && shrink_has_budget(s); i++) {
         const scenario_part part = line->parts[i];
         if (part.kind == SCENARIO_PART_OPTIONAL &&
             try_without_words(s, at, part.first, part.end))
@@ -349,7 +133,7 @@ static bool try_fewer_words(shrinker *s, size_t at)
             list->end != part.end)
             continue;
         for (uint32_t first = part.first; first < part.end; first++)
-            for (uint32_t end = first + 1; end <= part.end && has_budget(s); end++)
+            for (uint32_t end = first + 1; end <= part.end && shrink_has_budget(s); end++)
                 if (end - first < part.end - part.first && try_without_words(s, at, first, end))
                     return true;
     }
@@ -362,8 +146,8 @@ static void reduce_rounds(shrinker *s, size_t at)
     for (uint32_t less = rounds / 2; less;) {
         char number[LINE_BYTES];
         (void)snprintf(number, sizeof number, "%u", rounds - less);
-        reword(s, at, 1, 2, number);
-        if (less < rounds && try_candidate(s))
+        shrink_reword(s, at, 1, 2, number);
+        if (less < rounds && shrink_try_candidate(s))
             rounds -= less;
         else
             less /= 2;
@@ -381,8 +165,9 @@ static bool try_fewer_modes(shrinker *s, size_t at)
         return false;
     for (const char *first = modes.at + 1, *mode = first;; mode++) {
         const size_t len = strcspn(mode, " \"");
-        respell(s, at, value->first, (scenario_span){mode - (mode != first), len + 1}, "");
-        if (try_candidate(s))
+        shrink_respell(s, at, value->first, (scenario_span){mode - (mode != first), len + 1},
+                       "");
+        if (shrink_try_candidate(s))
             return true;
         mode += len;
         if (*mode != ' ')
@@ -395,7 +180,7 @@ static bool try_without_a_mode(shrinker *s, size_t at)
 {
     const uint64_t cost = s->cost;
     s->cost += COST_SKIPPED + COST_SKIPPED_WHEN_FIXED;
-    if (try_replace(s, at, 1, "") || try_fewer_modes(s, at))
+    if (shrink_try_replace(s, at, 1, "") || try_fewer_modes(s, at))
         return true;
     s->cost = cost;
     return false;
@@ -431,7 +216,7 @@ static void delay_request(shrinker *s, size_t at)
     scenario_copy_rows(&s->best, at + 1, end, &s->candidate);
     scenario_copy_rows(&s->best, at, at + 1, &s->candidate);
     scenario_copy_rows(&s->best, end + 1, s->best.n, &s->candidate);
-    try_candidate(s);
+    shrink_try_candidate(s);
 }
 
 static void simplify_lines(shrinker *s)
@@ -446,8 +231,8 @@ static void simplify_lines(shrinker *s)
             reduce_rounds(s, i);
         const scenario_part *limit = scenario_find_part(line_at(s, i), SCENARIO_PART_DURATION);
         if (role_at(s, i) == SCENARIO_ROLE_CHECKED_WAIT && limit && !s->spells_out) {
-            reword(s, i, 0, limit->first, "advance");
-            try_candidate(s);
+            shrink_reword(s, i, 0, limit->first, "advance");
+            shrink_try_candidate(s);
         }
         while (try_fewer_words(s, i))
             continue;
@@ -461,8 +246,8 @@ static bool try_real_place(shrinker *s, const search_stop *stop)
     const size_t at = (size_t)stop->line - 1;
     if (at >= s->best.n || !scenario_stops_thread(line_at(s, at)->head))
         return false;
-    reword(s, at, 0, line_at(s, at)->words_n, stop->command);
-    return strcmp(s->candidate.at, s->best.text) != 0 && adopt_below(s, s->cost + 1);
+    shrink_reword(s, at, 0, line_at(s, at)->words_n, stop->command);
+    return strcmp(s->candidate.at, s->best.text) != 0 && shrink_adopt_below(s, s->cost + 1);
 }
 
 /* A pick may stop elsewhere once an earlier line is gone, while a real place stays the same.
@@ -487,7 +272,7 @@ static void remove_each(shrinker *s, scenario_role role)
     s->effort = UINT64_MAX;
     for (size_t i = s->best.n; i-- > s->best.setup_n;)
         if (has_class(s, i, SCENARIO_STEERS_THREADS) && role_at(s, i) == role)
-            try_replace(s, i, 1, "");
+            shrink_try_replace(s, i, 1, "");
     s->effort = effort;
 }
 
@@ -521,7 +306,7 @@ static unsigned long last_node_in_titles(const shrinker *s)
 
 static void remove_nodes(shrinker *s)
 {
-    for (uint32_t gone = count_nodes(s); gone > last_node_in_titles(s) && has_budget(s);
+    for (uint32_t gone = count_nodes(s); gone > last_node_in_titles(s) && shrink_has_budget(s);
          gone--) {
         sim_text_clear(&s->candidate);
         for (size_t i = 0; i < s->best.n; i++) {
@@ -530,7 +315,7 @@ static void remove_nodes(shrinker *s)
             else
                 scenario_write_without_node(line_at(s, i), gone, &s->candidate);
         }
-        try_candidate(s);
+        shrink_try_candidate(s);
     }
 }
 
@@ -547,7 +332,7 @@ static search_shrink_end finish_short_text(shrinker *s)
         before = s->cost;
         remove_stretches(s);
     }
-    const search_shrink_end end = has_budget(s) ? SHRINK_MINIMAL : SHRINK_AT_LIMIT;
+    const search_shrink_end end = shrink_has_budget(s) ? SHRINK_MINIMAL : SHRINK_AT_LIMIT;
     s->effort = effort;
     return end;
 }
@@ -560,7 +345,7 @@ static search_shrink_end run_passes(shrinker *s)
     for (size_t i = 0; i < sizeof passes / sizeof *passes;) {
         const uint64_t before = s->cost;
         passes[i](s);
-        if (!has_budget(s))
+        if (!shrink_has_budget(s))
             return i > 0 && s->cost == before ? SHRINK_MINIMAL : finish_short_text(s);
         i = s->cost < before ? 0 : i + 1;
     }
@@ -574,10 +359,10 @@ static void shorten_advance(shrinker *s, size_t at)
 {
     uint32_t low = 0;
     uint32_t high = search_duration_rank(search_advance_of(line_at(s, at)));
-    while (low < high && has_budget(s)) {
+    while (low < high && shrink_has_budget(s)) {
         const uint32_t middle = low ? low + (high - low) / 2 : 0;
-        reword_as_advance(s, at, search_round_duration(middle));
-        if (try_same_cost(s))
+        shrink_reword_as_advance(s, at, search_round_duration(middle));
+        if (shrink_try_same_cost(s))
             high = middle;
         else
             low = middle + 1;
@@ -607,20 +392,20 @@ static bool spell_out(shrinker *s, size_t at)
     for (uint32_t i = 0; i < s->outline.steps_n; i++)
         if (s->outline.steps[i].line == at + 1)
             sim_text_format(&steps, "%s\n", s->outline.steps[i].text);
-    splice(s, at, at + 1, steps.at);
+    shrink_splice(s, at, at + 1, steps.at);
     sim_text_clear(&steps);
     sim_text_put(&steps, s->best.text); /* from here on, the text to go back to */
     const search_verdict verdict = s->verdict;
     const search_outline outline = s->outline;
     const uint64_t cost = s->cost;
-    const uint64_t to_beat = result_cost(s);
+    const uint64_t to_beat = shrink_result_cost(s);
     s->spells_out = true;
-    if (adopt_below(s, cost + COST_FAILS_WHEN_FIXED / 2))
+    if (shrink_adopt_below(s, cost + COST_FAILS_WHEN_FIXED / 2))
         run_passes(s);
     s->spells_out = false;
-    const bool is_better = result_cost(s) < to_beat;
+    const bool is_better = shrink_result_cost(s) < to_beat;
     if (is_better) {
-        report(s);
+        shrink_report(s);
     } else {
         scenario_editor_read(&s->best, steps.at);
         s->verdict = verdict;
@@ -636,7 +421,7 @@ static void spend_less_time(shrinker *s)
 {
     s->effort = s->spent + s->job->effort / TIME_EFFORT_SHARE;
     shorten_time(s);
-    for (size_t i = s->best.setup_n; i < s->best.n && has_budget(s); i++) {
+    for (size_t i = s->best.setup_n; i < s->best.n && shrink_has_budget(s); i++) {
         if (!line_at(s, i)->depth && search_advance_of(line_at(s, i)) && spell_out(s, i)) {
             shorten_time(s);
             i = s->best.setup_n - 1;
@@ -653,9 +438,9 @@ static void lengthen_last_wait(shrinker *s)
     const size_t at = s->verdict.line - 1;
     const scenario_part *limit = scenario_find_part(line_at(s, at), SCENARIO_PART_DURATION);
     assert(limit);
-    reword(s, at, limit->first, limit->end, "1min");
+    shrink_reword(s, at, limit->first, limit->end, "1min");
     s->events_max = 0;
-    adopt_below(s, s->cost + 1);
+    shrink_adopt_below(s, s->cost + 1);
 }
 
 /* ---- plain writes ------------------------------------------------------------------------ */
@@ -680,7 +465,7 @@ static void simplify_load(shrinker *s)
         const char *use = memmem(write.at, write.len, variable, strlen(variable));
         if (!use)
             continue;
-        respell(s, at + 1, word, (scenario_span){use, strlen(variable)}, "1");
+        shrink_respell(s, at + 1, word, (scenario_span){use, strlen(variable)}, "1");
         scenario_editor plain = {0};
         scenario_editor_read(&plain, s->candidate.at);
         char head[LINE_BYTES];
@@ -689,7 +474,7 @@ static void simplify_load(shrinker *s)
         scenario_write_with_variant(&plain, &plain.lines[at], 0, plain.lines[at].words_n, head,
                                     &s->candidate);
         scenario_editor_free(&plain);
-        adopt_below(s, s->cost + COST_COMMAND);
+        shrink_adopt_below(s, s->cost + COST_COMMAND);
         return;
     }
 }
@@ -711,8 +496,8 @@ static void simplify_writes(shrinker *s)
                 break;
             char number[LINE_BYTES];
             (void)snprintf(number, sizeof number, "%u", attempt ? distinct++ : 1);
-            respell(s, i, word, (scenario_span){digits, len}, number);
-            if (try_same_cost(s))
+            shrink_respell(s, i, word, (scenario_span){digits, len}, number);
+            if (shrink_try_same_cost(s))
                 break;
         }
     }
@@ -732,8 +517,8 @@ static void add_missed_write(shrinker *s)
                 char lines[LINE_BYTES];
                 (void)snprintf(lines, sizeof lines, "propose n%u \"add 1\"\n%s", id,
                                waits[wait]);
-                splice(s, at, at, lines);
-                if (!has_budget(s) || adopt_below(s, s->cost + COST_HIDDEN_HARM))
+                shrink_splice(s, at, at, lines);
+                if (!shrink_has_budget(s) || shrink_adopt_below(s, s->cost + COST_HIDDEN_HARM))
                     return;
             }
         }
@@ -755,8 +540,8 @@ static void remove_generated_title(shrinker *s)
     sim_text_clear(&s->candidate);
     scenario_copy_rows(&s->best, 0, 1, &s->candidate);
     if (strstr(titles.at, s->candidate.at)) {
-        splice(s, 0, 1, "");
-        adopt_below(s, s->cost + 1);
+        shrink_splice(s, 0, 1, "");
+        shrink_adopt_below(s, s->cost + 1);
     }
     sim_text_free(&titles);
 }
@@ -772,11 +557,11 @@ static void spell_out_failing_preset(shrinker *s)
     const scenario_span name = scenario_words(preset, leader->first, leader->end);
     sim_text node = {0};
     sim_text_add(&node, name.at, name.len);
-    splice(s, preset->place.line - 1, preset->place.line, "");
+    shrink_splice(s, preset->place.line - 1, preset->place.line, "");
     sim_text_format(&s->candidate, "elect %s\n", node.at);
-    if (!adopt_below(s, s->cost + COST_COMMAND)) {
+    if (!shrink_adopt_below(s, s->cost + COST_COMMAND)) {
         sim_text_format(&s->candidate, "heartbeat %s\nsettle\n", node.at);
-        adopt_below(s, s->cost + (uint64_t)3 * COST_COMMAND);
+        shrink_adopt_below(s, s->cost + (uint64_t)3 * COST_COMMAND);
     }
     sim_text_free(&node);
 }
@@ -790,13 +575,13 @@ static void outline_lost_run(shrinker *s)
         return;
     search_verdict verdict;
     search_outline outline;
-    splice(s, last, last + 1, "");
-    judge(s, &outline, &verdict);
+    shrink_splice(s, last, last + 1, "");
+    shrink_judge(s, &outline, &verdict);
     if (verdict.result != VERDICT_PASSED)
         return;
     s->outline = outline;
     s->outline.failure_line = (uint32_t)s->best.n;
-    report(s);
+    shrink_report(s);
 }
 
 /* An engine that crashes or hangs may take the process with it, and the trace, too. */
@@ -814,7 +599,7 @@ static void add_guilty_step(shrinker *s)
         return;
     s->verdict.guilty = verdict.guilty;
     search_name_guilty_step(&s->outline, &verdict.guilty);
-    report(s);
+    shrink_report(s);
 }
 
 /* A violation or a crash is its own reason. */
@@ -837,7 +622,7 @@ static void find_reason(shrinker *s)
                       &verdict);
     s->proof = verdict.reason;
     s->planted &= s->proof != REASON_VERIFIED;
-    adopt_below(s, UINT64_MAX); /* the same text, for its cost and its report */
+    shrink_adopt_below(s, UINT64_MAX); /* the same text, for its cost and its report */
 }
 
 /* The result needs `tolerant` if a fix of the engine could make a command impossible. */
@@ -847,8 +632,8 @@ static void remove_needless_tolerance(shrinker *s)
     if (line &&
         (s->planted || s->proof == REASON_VERIFIED || s->verdict.result == VERDICT_UNMET ||
          !scenario_find_class(&s->best, SCENARIO_DEPENDS_ON_ENGINE))) {
-        splice(s, line->place.line - 1, line->place.line, "");
-        adopt_below(s, s->cost + 1);
+        shrink_splice(s, line->place.line - 1, line->place.line, "");
+        shrink_adopt_below(s, s->cost + 1);
     }
 }
 
@@ -858,15 +643,15 @@ search_shrink_end search_shrink(const search_shrink_job *job)
     s.planted = (job->bugs && *job->bugs) || scenario_find_line(job->text, SCENARIO_PLANTS_BUG);
     search_shrink_end end = SHRINK_FINISHED;
     sim_text_put(&s.candidate, job->text);
-    if (adopt_below(&s, UINT64_MAX)) {
+    if (shrink_adopt_below(&s, UINT64_MAX)) {
         s.keeps_sections =
             job->keeps_titles && scenario_has_role(&s.best, SCENARIO_ROLE_SECTION);
         s.events_max = 4 * s.verdict.events + 20000;
         find_reason(&s);
         remove_generated_title(&s);
         if (!scenario_find_class(&s.best, SCENARIO_TOLERATES)) {
-            splice(&s, s.best.setup_n, s.best.setup_n, "tolerant\n");
-            adopt_below(&s, s.cost + 1);
+            shrink_splice(&s, s.best.setup_n, s.best.setup_n, "tolerant\n");
+            shrink_adopt_below(&s, s.cost + 1);
         }
         remove_needless_stops(&s);
         end = run_passes(&s);

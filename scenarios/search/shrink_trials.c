@@ -1,0 +1,175 @@
+/* shrink_trials.c - see shrink_trials.h. */
+#include "scenarios/search/shrink_trials.h"
+#include "scenarios/search/flat_text.h"
+#include "scenarios/search/story.h"
+#include "scenarios/search/text_cost.h"
+
+#include <string.h>
+
+enum {
+    EVENTS_PER_TRIAL = 50, /* charged for parsing and booting */
+    HANGS_MAX = 20,        /* each takes the engine's whole timeout */
+    ENDLESS_DISCOUNT = 8,  /* each trial that still circles runs up to the limit of events */
+};
+
+bool shrink_has_budget(const shrinker *s)
+{
+    return s->effort == UINT64_MAX ||
+           (s->spent < s->effort && !(s->job->is_late && s->job->is_late(s->job->self)));
+}
+
+static void run_trial(shrinker *s, const search_trial *trial, search_verdict *out)
+{
+    s->job->judge(trial, out);
+    s->spent += out->hung
+                    ? s->job->effort / HANGS_MAX
+                    : out->events / (out->endless ? ENDLESS_DISCOUNT : 1) + EVENTS_PER_TRIAL;
+}
+
+void shrink_judge(shrinker *s, search_outline *outline, search_verdict *out)
+{
+    const search_trial trial = {.text = s->candidate.at,
+                                .bugs = s->job->bugs,
+                                .without_bugs = !outline,
+                                .events_max = s->events_max,
+                                .outline = outline};
+    if (outline)
+        search_outline_clear(outline);
+    run_trial(s, &trial, out);
+}
+
+static bool candidate_keeps_reason(shrinker *s)
+{
+    search_verdict verdict = {0};
+    if (s->proof)
+        run_trial(s,
+                  &(search_trial){.text = s->candidate.at,
+                                  .bugs = s->job->bugs,
+                                  .keeps_reason = &s->reason},
+                  &verdict);
+    return verdict.reason == s->proof;
+}
+
+uint64_t shrink_result_cost(const shrinker *s)
+{
+    uint64_t cost = s->cost + (s->verdict.misses_no_write ? COST_HIDDEN_HARM : 0);
+    for (size_t i = s->best.setup_n; i < s->best.n; i++) {
+        const sim_us duration = search_advance_of(line_at(s, i));
+        cost += duration ? COST_HIDDEN_STEPS + search_duration_rank(duration) / 8 : 0;
+    }
+    return cost;
+}
+
+void shrink_report(shrinker *s)
+{
+    if (s->job->story) {
+        search_outline outline = s->outline;
+        if (!*outline.failure)
+            search_name_verdict(&outline, &s->verdict);
+        sim_text_clear(s->job->story);
+        search_write_story(s->best.text, &outline, s->job->story);
+    }
+    /* No reason was found if messages circle, or if the engine has ended each search for one.
+     */
+    const bool lacks_reason = s->job->keeps_reason && s->verdict.result == VERDICT_UNMET;
+    s->verdict.reason = s->proof || !lacks_reason ? s->proof : REASON_UNVERIFIED;
+    s->job->improved(s->job->self, s->best.text, &s->verdict, shrink_result_cost(s));
+}
+
+bool shrink_adopt_below(shrinker *s, uint64_t limit)
+{
+    search_verdict verdict, fixed = {.result = VERDICT_PASSED};
+    search_outline outline;
+    shrink_judge(s, &outline, &verdict);
+    if (verdict.result <= VERDICT_PASSED || (s->shows_harm && verdict.misses_no_write) ||
+        (s->best.text && (strcmp(verdict.cause, s->verdict.cause) != 0 ||
+                          (verdict.unfair_line && !s->verdict.unfair_line) ||
+                          (verdict.excuse && verdict.excuse != s->verdict.excuse))))
+        return false;
+    if (s->planted)
+        shrink_judge(s, NULL, &fixed);
+    /* An `elect` whose candidate is stopped fails and is skipped, although it has done its
+     * part. `timeout` and `settle` tell the reader the truth. */
+    const uint64_t skipping = outline.stops_n ? COST_SKIPPED + COST_COMMAND : COST_SKIPPED;
+    const uint64_t cost = search_text_cost(s->candidate.at) +
+                          (verdict.skipped_n ? skipping : 0) +
+                          (fixed.skipped_n > verdict.skipped_n ? COST_SKIPPED_WHEN_FIXED : 0) +
+                          (fixed.result == VERDICT_PASSED ? 0 : COST_FAILS_WHEN_FIXED);
+    if (cost >= limit || !candidate_keeps_reason(s))
+        return false;
+    scenario_editor_read(&s->best, s->candidate.at);
+    s->verdict = verdict;
+    s->outline = outline;
+    s->cost = cost;
+    if (!s->spells_out)
+        shrink_report(s);
+    return true;
+}
+
+bool shrink_try_candidate(shrinker *s)
+{
+    if (s->keeps_sections)
+        search_drop_empty_sections(&s->candidate);
+    return shrink_has_budget(s) && search_text_cost(s->candidate.at) < s->cost &&
+           shrink_adopt_below(s, s->cost);
+}
+
+bool shrink_try_same_cost(shrinker *s)
+{
+    return shrink_has_budget(s) && shrink_adopt_below(s, s->cost + 1);
+}
+
+bool shrink_is_kept_section(const shrinker *s, size_t at)
+{
+    return s->keeps_sections && role_at(s, at) == SCENARIO_ROLE_SECTION;
+}
+
+void shrink_splice(shrinker *s, size_t from, size_t to, const char *lines)
+{
+    sim_text_clear(&s->candidate);
+    scenario_copy_rows(&s->best, 0, from, &s->candidate);
+    sim_text_put(&s->candidate, lines);
+    scenario_copy_rows(&s->best, to, s->best.n, &s->candidate);
+}
+
+void shrink_reword(shrinker *s, size_t at, uint32_t first, uint32_t end, const char *words)
+{
+    sim_text_clear(&s->candidate);
+    scenario_write_with_variant(&s->best, line_at(s, at), first, end, words, &s->candidate);
+}
+
+void shrink_respell(shrinker *s, size_t at, uint32_t word, scenario_span piece,
+                    const char *text)
+{
+    const scenario_span whole = scenario_words(line_at(s, at), word, word + 1);
+    const char *rest = piece.at + piece.len;
+    assert(whole.at < piece.at && rest < whole.at + whole.len);
+    sim_text changed = {0};
+    sim_text_format(&changed, "%.*s%s%.*s", (int)(piece.at - whole.at), whole.at, text,
+                    (int)(whole.at + whole.len - rest), rest);
+    shrink_reword(s, at, word, word + 1, changed.at);
+    sim_text_free(&changed);
+}
+
+void shrink_reword_as_advance(shrinker *s, size_t at, sim_us duration)
+{
+    sim_text line = {0};
+    search_write_advance(duration, &line);
+    line.at[--line.len] = '\0';
+    shrink_reword(s, at, 0, line_at(s, at)->words_n, line.at);
+    sim_text_free(&line);
+}
+
+bool shrink_try_replace(shrinker *s, size_t from, size_t n, const char *text)
+{
+    if (from + n > s->best.n || !shrink_has_budget(s))
+        return false;
+    sim_text_clear(&s->candidate);
+    scenario_copy_rows(&s->best, 0, from, &s->candidate);
+    sim_text_put(&s->candidate, text);
+    for (size_t i = from; i < from + n; i++)
+        if (shrink_is_kept_section(s, i))
+            scenario_copy_rows(&s->best, i, i + 1, &s->candidate);
+    scenario_copy_rows(&s->best, from + n, s->best.n, &s->candidate);
+    return shrink_try_candidate(s);
+}

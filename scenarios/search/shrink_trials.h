@@ -1,0 +1,76 @@
+/* shrink_trials.h - what the passes of shrinker.c share: the best text so far, candidates that
+ * are made from it, and their trials within the budget. */
+#ifndef SCENARIOS_SEARCH_SHRINK_TRIALS_H
+#define SCENARIOS_SEARCH_SHRINK_TRIALS_H
+#include "scenarios/lang/editor.h"
+#include "scenarios/search/outline.h"
+#include "scenarios/search/reason.h"
+#include "scenarios/search/shrinker.h"
+
+#include <assert.h>
+
+typedef struct shrinker {
+    const search_shrink_job *job;
+    scenario_editor best;
+    sim_text candidate;
+    search_verdict verdict; /* of best */
+    search_outline outline; /* of best */
+    uint64_t cost, spent, effort, events_max;
+    bool keeps_sections;
+    bool spells_out; /* best is tentative, and must not get an `advance` again */
+    bool shows_harm; /* a stale read must miss a write */
+    /* There are planted bugs, and no reason is kept.  A run without them then steers a finding,
+     * whose original may fail there too, toward a text that passes once the bug is fixed. */
+    bool planted;
+    search_reason_proof proof; /* of `reason`; REASON_NONE: none is kept */
+    search_reason reason;
+} shrinker;
+
+static inline const scenario_parsed_line *line_at(const shrinker *s, size_t at)
+{
+    assert(at <= s->best.n);
+    return &s->best.lines[at];
+}
+
+static inline scenario_role role_at(const shrinker *s, size_t at)
+{
+    return line_at(s, at)->head.role;
+}
+
+static inline bool has_class(const shrinker *s, size_t at, uint32_t classes)
+{
+    return line_at(s, at)->head.classes & classes;
+}
+
+/* The N of `cluster N`, or 0 if the nodes have names. */
+static inline uint32_t count_nodes(const shrinker *s)
+{
+    const scenario_parsed_line *line = scenario_find_class(&s->best, SCENARIO_NAMES_NODES);
+    return line ? line->head.number : 0;
+}
+
+bool shrink_has_budget(const shrinker *s);
+/* Without an outline, it runs the fixed engine. */
+void shrink_judge(shrinker *s, search_outline *outline, search_verdict *out);
+/* An `advance` lets many other lines go, so it is cheap while shrinking.  Among results, one
+ * that shows its steps is better, and then one that takes less time. */
+uint64_t shrink_result_cost(const shrinker *s);
+void shrink_report(shrinker *s);
+/* Makes the candidate the best if it has the same cause and costs less than `limit`. */
+bool shrink_adopt_below(shrinker *s, uint64_t limit);
+bool shrink_try_candidate(shrinker *s);
+/* For an edit that only saves time. */
+bool shrink_try_same_cost(shrinker *s);
+/* A user's section goes only with its last command. */
+bool shrink_is_kept_section(const shrinker *s, size_t at);
+/* Makes the candidate: the best text with the lines from `from` up to `to` replaced. */
+void shrink_splice(shrinker *s, size_t from, size_t to, const char *lines);
+/* The same with the words of one line from `first` up to `end` replaced. */
+void shrink_reword(shrinker *s, size_t at, uint32_t first, uint32_t end, const char *words);
+/* The same with a piece of one word replaced.  `word` is in quotes. */
+void shrink_respell(shrinker *s, size_t at, uint32_t word, scenario_span piece,
+                    const char *text);
+void shrink_reword_as_advance(shrinker *s, size_t at, sim_us duration);
+bool shrink_try_replace(shrinker *s, size_t from, size_t n, const char *text);
+
+#endif
