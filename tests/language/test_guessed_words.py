@@ -51,6 +51,7 @@ LINES = {
     "disconnect n4 from n1": "cut n4 <-> n1",
     'query leader "get" -> r': 'read leader "get" as r',
     "crash n1 n2 and n3": "crash n1 n2 n3",
+    "connect n1 n2": "heal n1 <-> n2",
     "old = leader": "let old = leader",
 }
 
