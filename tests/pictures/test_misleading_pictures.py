@@ -96,6 +96,8 @@ def test_the_title_appears_once(t):
     t.wavetank("render", "--summary", "out/json/a.trace.jsonl").expect(0)
     for path in *pictures(t), t.path("out/summary/a.svg"):
         assert words_of(path).count("First election") == 1
+    run(t, f'scenario "Two parts"\n{LED}section "Later"\ncrash n1\n', "--summary")
+    assert words_of(t.path("out/summary/a.svg")).count("Two parts") == 1
 
 
 @pytest.mark.parametrize("medium", [[], ["--for", "slide"], ["--for", "paper"]])

@@ -102,7 +102,7 @@ static void draw_stop(const page *p, sim_text *o, int32_t column, int32_t row)
 {
     const int32_t x = p->l->x[column];
     const int32_t y =
-        bar_y(p, row) + (p->l->s->options.summary ? 5 * PX : 0); /* below arrows */
+        bar_y(p, row) + (p->l->s->options.summary ? 7 * PX : 0); /* below the row's sign */
     svg_line(o, "act", x - (7 * PX), y, x + (7 * PX), y);
 }
 
@@ -125,7 +125,7 @@ static void take_summary_row(page *p, sim_text *o, bar *bars, const moment *m)
 {
     const layout *l = p->l;
     for (int32_t i = 0; i < l->s->columns_n; i++) {
-        if (m->summary->after[i].removed && !p->now[i].removed)
+        if (node_is_gone(&m->summary->after[i]) && !node_is_gone(&p->now[i]))
             draw_stop(p, o, i, m->row);
         p->now[i] = m->summary->after[i];
         change_bar(p, o, bars, i, m->seq, m->row);

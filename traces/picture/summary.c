@@ -218,7 +218,8 @@ static bool concerns_all(const trace_episode *x)
 static void set_role(const excerpt *s, summary_row *row, sim_set nodes, sim_role role)
 {
     for (int32_t i = 0; i < s->columns_n; i++)
-        if (!(s->columns[i].nodes & ~nodes) && !row->after[i].down)
+        if (!(s->columns[i].nodes & ~nodes) && !row->after[i].down &&
+            (role != SIM_CANDIDATE || row->after[i].role_id != SIM_LEADER))
             row->after[i].role_id = role;
 }
 
@@ -237,7 +238,7 @@ static void add_episode(excerpt *s, const trace_episode *x)
         summary_row words = {0};
         summary_words(s, x, s->cuts, &words);
         const sim_set shown = sheet_servers(&(sheet){.t = s->t, .options = &s->options});
-        const bool repeats_title = x->kind == TRACE_EPISODE_SECTION && s->sections == 1 &&
+        const bool repeats_title = x->kind == TRACE_EPISODE_SECTION && x->first->section == 1 &&
                                    strcmp(x->first->as->section.title, s->t->header.title) == 0;
         if (repeats_title || (!concerns_all(x) && !(words.nodes & shown)))
             return;
@@ -245,6 +246,8 @@ static void add_episode(excerpt *s, const trace_episode *x)
         if (x->kind == TRACE_EPISODE_ELECTION) {
             set_role(s, row, x->term.deposed, SIM_FOLLOWER);
             set_role(s, row, sim_one(x->node), SIM_LEADER);
+        } else if (x->kind == TRACE_EPISODE_CAMPAIGNS && x->term.last) {
+            set_role(s, row, x->nodes, SIM_CANDIDATE);
         }
     }
 }

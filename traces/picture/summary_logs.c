@@ -46,7 +46,8 @@ static bool is_kept(const node_state *n, const log_link *e)
 
 bool summary_logs_are_equal(const node_state *a, const node_state *b)
 {
-    if (a->snapshot.index != b->snapshot.index || last_index(a) != last_index(b))
+    if (a->removed != b->removed || a->snapshot.index != b->snapshot.index ||
+        last_index(a) != last_index(b))
         return false;
     const log_link *one = a->log;
     const log_link *other = b->log;
@@ -216,7 +217,8 @@ static const char *group_words(const log_table *t, const log_group *g, int32_t r
     excerpt *s = t->l->s;
     const bool is_all =
         g->nodes == sim_first_nodes(s->t->header.nodes_n) && sim_count(g->nodes) > 1;
-    const char *names = trace_servers_words(&s->arena, s->t, g->nodes);
+    const char *names = words_join(&s->arena, trace_servers_words(&s->arena, s->t, g->nodes),
+                                   g->log->removed ? " (removed)" : "", NULL);
     return words_cut(&s->arena,
                      is_all
                          ? "all logs"

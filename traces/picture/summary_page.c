@@ -8,7 +8,7 @@
 
 enum {
     TIME_WIDTH = 48 * PX,
-    CLOCK_WIDTH = 76 * PX, /* for imported logs */
+    CLOCK_WIDTH = 86 * PX, /* for imported logs */
     GUTTER = 7 * PX,       /* between the lifelines and the sentences */
     SIGN_HEIGHT = 11 * PX,
     BAR_HALF = 5 * PX,
@@ -37,7 +37,8 @@ static const char *column_words(const layout *l, int32_t column)
 {
     const excerpt_column *c = &l->s->columns[column];
     return words_join(&l->s->arena, l->s->t->names[c->first], c->n > 1 ? "…" : NULL,
-                      l->s->t->names[c->last], NULL);
+                      l->s->t->names[c->last], l->compact ? NULL : " ×",
+                      words_number(&l->s->arena, c->n), NULL);
 }
 
 static int32_t name_px(const layout *l)
@@ -230,10 +231,13 @@ static int32_t draw_legend(page *p, sim_text *o, int32_t y)
 {
     const layout *l = p->l;
     bool has_logs = false;
-    for (int32_t i = p->from; i < p->to; i++)
+    bool has_candidates = false;
+    for (int32_t i = p->from; i < p->to; i++) {
         has_logs |= l->rows[i].moments->summary->kind == ROW_LOGS;
+        has_candidates |= l->rows[i].moments->summary->look == LOOK_CANDIDATE;
+    }
     const char *words =
-        words_join(&l->s->arena, "green lifeline: leader",
+        words_join(&l->s->arena, "green: leader", has_candidates ? " · yellow: candidate" : "",
                    has_logs ? " · 2@1: index 2, term 1 · underlined: committed" : "", NULL);
     return sheet_paragraph(o, &l->s->arena, (piece){LOOK_DIM, 0, words}, SHEET_EDGE, y,
                            l->width - (2 * SHEET_EDGE), 2);
@@ -424,11 +428,12 @@ static void draw_time(page *p, int32_t at, int32_t y)
     const moment *m = l->rows[at].moments;
     const trace_origin *origin = m->head.first->origin;
     sim_text time = {0};
-    if (l->s->t->imported && origin && origin->wall_us)
-        trace_time_text(l->s->t, origin->wall_us, &time);
-    else if (!l->s->t->imported &&
-             (at == p->from || m->at_us / 1000 != l->rows[at - 1].at_us / 1000))
+    if (at > p->from && m->at_us / 1000 == l->rows[at - 1].at_us / 1000)
+        return;
+    if (!l->s->t->imported)
         sim_text_u64(&time, m->at_us / 1000);
+    else if (origin && origin->wall_us)
+        trace_time_text(l->s->t, origin->wall_us, &time);
     if (time.len)
         svg_text(&p->sheet.body,
                  words_width(time.at, 10, false) > l->margin - (8 * PX) ? "u d" : "d",

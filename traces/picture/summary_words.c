@@ -198,7 +198,8 @@ static void sign_entry(const teller *w)
     const trace_fate fate = w->x->asked.fate;
     const bool is_later = w->x->kind == TRACE_EPISODE_OUTCOME;
     if (!r->append || (is_later && fate == TRACE_FATE_OPEN)) {
-        sign(w, SIGN_DOT, sim_one(w->x->node), "c", NULL);
+        sign(w, w->x->asked.kind == TRACE_REQUEST_READ ? SIGN_BOX : SIGN_DOT,
+             sim_one(w->x->node), "e", "read");
         return;
     }
     const char *text = r->append->as->append.texts[r->item];
