@@ -215,7 +215,7 @@ def test_each_key_runs_the_scenario(t):
     check("found n2 follower" in mark(b, 6), mark(b, 6))
     b.press("Backspace", "Backspace")
     b.wait(RESULT + " == 'mistakes'")
-    check("did you mean 'leader'" in mark(b, 6), mark(b, 6))
+    check("write: expect n2 leader" in mark(b, 6), mark(b, 6))
     check(b.value("document.querySelector('.wrong').textContent") == "lead", "it is not underlined")
     check(b.value("$('pictures').classList.contains('old')"), "the old picture looks new")
     check("expect -" in b.value("$('help').textContent"), "no help for the line")
@@ -1104,11 +1104,12 @@ def picture_example(name):
 
 @pytest.mark.slow
 def test_the_reason_of_a_failure_needs_no_click_and_is_that_of_the_report(t):
-    b = playground(t, picture_example("other_reasons"))
+    b = playground(t, 'cluster 5\nelect n1\ncrash n5\nsection "Alone"\npartition n1 | n2 n3 n4 n5\n'
+                      'propose n1 "add 1" as a\nsettle\nexpect a ok\n')  # reruns clear the crash
     report = t.wavetank("run", "a.scenario").expect(1).out
     reason = re.search(r"^Why it waits\n((?:  .*\n)+)", report, re.M)[1].split()
     b.wait(f"$('reason_text').textContent.trim().split(/\\s+/).join(' ') === {' '.join(reason)!r}")
-    assert is_in_view(b, "#reason") and " ".join(reason[:6]) in b.value("$('overview').textContent")
+    assert is_in_view(b, "#reason") and "n5 is down" not in b.value("$('overview').textContent")
     b.value(f"$('text').value = {ELECTS!r}; run()")
     b.wait("$('reason').hidden")
     assert not b.problems

@@ -53,7 +53,10 @@ onmessage = async ({ data }) => {
         words.bugs = words.names.filter(([kind]) => kind === 'bug').map(([, name]) => [name, summary(name)]);
         postMessage({ words });
     } else if (data.help) {
-        postMessage({ help: data.help.map(word => wavetank.help(word)).find(text => text) ?? '' });
+        // A half-typed word may be a synonym of another command, as `lead` is of `elect`.
+        const texts = data.help.map(word => wavetank.help(word));
+        const exact = texts.find((text, i) => text.startsWith(data.help[i] + ' '));
+        postMessage({ help: exact ?? texts.find(text => text) ?? '' });
     } else {
         try {
             if (data.command) postMessage({ id: data.id, reply: runCommand(wavetank, data) });
