@@ -106,12 +106,12 @@ static void add_failed_campaign(episode_survey *s, const trace_campaign *c)
 void episode_begin_leaders(episode_survey *s)
 {
     s->elections = trace_elections_until(s->t, s->t->events_n);
-    s->campaigns =
-        (const trace_campaign **)sim_alloc(((size_t)s->t->events_n + 1) * sizeof *s->campaigns);
+    s->campaigns = (const trace_campaign **)sim_alloc(((size_t)s->t->events_n + 1) *
+                                                      sizeof(trace_campaign *));
     for (const trace_campaign *c = trace_latest_campaign(s->elections); c; c = c->previous)
         s->campaigns[(c->won ? c->ended : c->stood)->seq] = c;
     s->offices =
-        (const trace_office **)sim_alloc(((size_t)s->t->events_n + 1) * sizeof *s->offices);
+        (const trace_office **)sim_alloc(((size_t)s->t->events_n + 1) * sizeof(trace_office *));
     for (const trace_office *o = trace_latest_office(s->elections); o; o = o->previous)
         s->offices[o->ended ? o->ended->seq : 0] = o;
 }

@@ -67,7 +67,7 @@ static void list_remove(request_list *list, const followed_request *r)
         if (list->at[i] != r)
             continue;
         memmove((void *)(list->at + i), (void *)(list->at + i + 1),
-                (--list->n - i) * sizeof *list->at);
+                (--list->n - i) * sizeof(followed_request *));
         return;
     }
 }
@@ -75,7 +75,7 @@ static void list_remove(request_list *list, const followed_request *r)
 static void list_add(request_list *list, followed_request *r)
 {
     list->at = (followed_request **)sim_grow((void *)list->at, &list->capacity, list->n + 1,
-                                             sizeof *list->at);
+                                             sizeof(followed_request *));
     list->at[list->n++] = r;
 }
 

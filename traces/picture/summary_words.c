@@ -198,8 +198,9 @@ static void sign_entry(const teller *w)
     const trace_fate fate = w->x->asked.fate;
     const bool is_later = w->x->kind == TRACE_EPISODE_OUTCOME;
     if (!r->append || (is_later && fate == TRACE_FATE_OPEN)) {
-        sign(w, w->x->asked.kind == TRACE_REQUEST_READ ? SIGN_BOX : SIGN_DOT,
-             sim_one(w->x->node), "e", "read");
+        const bool is_read = w->x->asked.kind == TRACE_REQUEST_READ;
+        sign(w, is_read ? SIGN_BOX : SIGN_DOT, sim_one(w->x->node), is_read ? "e" : "c",
+             "read");
         return;
     }
     const char *text = r->append->as->append.texts[r->item];
@@ -585,7 +586,7 @@ static void draw_links(const teller *w)
         arrows(w, sim_next(x->nodes, 0), receivers);
     else if (sim_count(receivers) == 1)
         arrows(w, sim_next(receivers, 0), x->nodes);
-    else
+    else if ((x->nodes | receivers) != sim_first_nodes(w->s->t->header.nodes_n))
         sign(w, SIGN_DOT, x->nodes | receivers, x->fault.ends ? "b" : "r", NULL);
 }
 
