@@ -177,6 +177,7 @@ def test_texts_of_a_trace_are_never_markup(t):
         e.pop("digest", None) if "result" not in e else None
     t.write("hostile.trace.jsonl", "".join(json.dumps(e) + "\n" for e in lines))
     t.wavetank("render", "--svg", "--logs", "--timeline", "--out", "h", "hostile.trace.jsonl").expect(0)
+    t.wavetank("render", "--summary", "--out", "h", "hostile.trace.jsonl").expect(0)
     roots = look_at(list(pictures(t.path("h"))))
     for root in roots.values():
         check("<script>" in root.get("aria-label"), "the title is lost")

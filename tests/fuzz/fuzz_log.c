@@ -61,6 +61,7 @@ static void check_recording(const sim_text *recording)
     const trace_files pictures = {open_picture, close_picture, &(sim_text){0}};
     assert(trace_export_timeline(t, NULL, pictures));
     assert(trace_export_pictures(t, NULL, pictures));
+    assert(trace_export_pictures(t, &(trace_picture_options){.summary = true}, pictures));
     trace_free(t);
 }
 

@@ -49,6 +49,7 @@ static void export_all(const trace *t)
     const trace_picture_options part = {.first = 2, .last = t->events_n / 2, .nodes = 3};
     assert(trace_export_pictures(t, NULL, pictures));
     assert(trace_export_pictures(t, &part, pictures));
+    assert(trace_export_pictures(t, &(trace_picture_options){.summary = true}, pictures));
     assert(taken > 0);
 }
 

@@ -39,13 +39,22 @@ def test_a_timeline_shows_who_was_cut_off(t):
     assert shaded == ["n5"] and "n5 cut off" in words_of(path)
 
 
-@pytest.mark.parametrize("command", ["render"])
-def test_a_picture_gives_the_reasons_of_the_report(t, command):
-    report = run(t, "other_reasons", *(["--svg"] if command == "run" else [])).expect(1).out
+# Reruns show that the crash does not matter, so the report leaves it out.
+IDLE_CRASH = (
+    "cluster 5\nelect n1\ncrash n5\npartition n1 | n2 n3 n4 n5\n"
+    'propose n1 "add 1" as a\nsettle\nexpect a ok\n'
+)
+
+
+@pytest.mark.parametrize("command", ["run", "render"])
+@pytest.mark.parametrize("text", ["other_reasons", IDLE_CRASH], ids=["elect", "idle crash"])
+def test_a_picture_gives_the_reasons_of_the_report(t, command, text):
+    report = run(t, text, *(["--svg"] if command == "run" else [])).expect(1).out
     if command == "render":
         t.wavetank("render", "out/json/a.trace.jsonl").expect(0)
     reasons = " ".join(re.search(r"^Why it waits\n(  .*\n)+", report, re.M)[0].split())
-    assert reasons in words_of(pictures(t)[-1])
+    assert reasons in " ".join(map(words_of, pictures(t)))
+    assert text != IDLE_CRASH or "n5 is down" not in reasons
 
 
 def test_the_committed_entries_of_a_crashed_node_are_committed(t):

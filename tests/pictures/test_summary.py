@@ -3,6 +3,7 @@
 import os
 import re
 import shutil
+import subprocess
 from pathlib import Path
 
 import pytest
@@ -269,6 +270,19 @@ def test_other_programs_convert_it(t):
     assert r.out.split() == ["out/summary/a.png", "out/summary/a.puml.svg"]
     assert said[0] in words_of(t.path("out/summary/a.puml.svg"))
     assert sentences_of(t.path(SUMMARY)) == said
+
+
+@pytest.mark.slow
+def test_mermaid_reads_it(t):
+    library = Path(ROOT, "build-mermaid/package/dist/mermaid.esm.min.mjs")
+    if not library.exists() or not shutil.which("node"):
+        pytest.skip("no Mermaid: tools/test --mermaid fetches it")
+    names = [t.scenario(f"s{i}.scenario", text) for i, (text, _) in enumerate(STORIES.values())]
+    t.wavetank("run", "-q", "--summary", "--mermaid", *names, t.scenario("long.scenario", ROUGH))
+    files = list(Path(t.path("out/summary")).iterdir())
+    command = ["node", f"{ROOT}/tests/mermaid/read.mjs", library, *files]
+    read = subprocess.run(command, capture_output=True, text=True, check=True).stdout.splitlines()
+    assert len(read) > len(STORIES) and [line for line in read if '"error"' in line] == []
 
 
 def test_a_hosted_library_gets_the_same_rows(t):
