@@ -41,6 +41,17 @@ void sim_library_pass_output(sim *t, const sim_node *n, uint64_t seq)
         pass_on(t, n, seq, SIM_LIBRARY_OUTPUT, output, len);
 }
 
+void sim_library_pass_waiting_read(const sim *t, const sim_node *n, uint64_t seq, uint64_t id,
+                                   uint64_t index)
+{
+    if (!t->library_observer.text || !t->engine->reports)
+        return;
+    sim_text text = {0};
+    sim_text_format(&text, "read R%" PRIu64 " ready at %" PRIu64, id, index);
+    pass_on(t, n, seq, SIM_LIBRARY_REPORTS, text.at, text.len);
+    sim_text_free(&text);
+}
+
 static void describe(const sim_library_report *r, sim_text *out)
 {
     enum { COMMAND_SHOWN_BYTES = 80 };

@@ -293,6 +293,7 @@ void sim_read_ready(sim *t, sim_node *n, uint64_t id, uint64_t index, uint64_t c
         answer_read(t, n, id, cause);
         return;
     }
+    sim_library_pass_waiting_read(t, n, cause, id, index);
     for (uint64_t i = n->in_progress.first; i != n->in_progress.last; i++) {
         sim_in_progress *a = SIM_RING_AT(&n->in_progress, i);
         if (a->id == id) {
