@@ -46,6 +46,7 @@ typedef struct sim_outbox {
     uint32_t reports_capacity, reports_n;
     /* Copies of the texts of the call's first failed assertion. */
     char assertion[SIM_LIBRARY_NAME_BYTES + 2], detail[1024];
+    uint64_t told_commit; /* to the last sim_outbox_end() since the start */
 } sim_outbox;
 
 static inline void *sim_outbox_grow(void *at, uint32_t *capacity, uint32_t wanted, size_t size)
@@ -92,6 +93,7 @@ static inline void sim_outbox_start(sim_outbox *o, const sim_engine_config *conf
     sim_view *v = &o->view;
     sim_outbox_begin(o);
     o->config = config;
+    o->told_commit = 0;
     memset(v, 0, sizeof *v);
     v->term = disk->term;
     v->vote = disk->vote;
@@ -530,6 +532,10 @@ static inline void sim_outbox_end(sim_outbox *o, sim_role role, sim_id leader, u
         sim_outbox_put_members(o, o->todo.n, o->members, o->members_index);
     if (commit > o->view.commit)
         sim_outbox_add(o, SIM_DO_COMMIT)->index = o->view.commit = commit;
+    /* A library may lag behind a snapshot's index, but a fall of its own must be seen. */
+    if (commit < o->told_commit)
+        o->view.commit = commit;
+    o->told_commit = commit;
     for (uint32_t i = first; i < o->todo.n; i++) {
         o->actions[i].n = SIM_OUTBOX_UNPLACED;
         o->actions[i].offset = o->placed;
