@@ -1,5 +1,6 @@
 /* cmd.c - messages, exit codes and interrupts for every subcommand (see cmd.h). */
 #include "tools/cmd.h"
+#include "sim/engines/outside/guard.h"
 #include "sim/base/text.h"
 #include "tools/io/files.h"
 #include "tools/io/unfinished.h"
@@ -127,8 +128,10 @@ static bool is_another(void)
     return ms >= SAME_INTERRUPT_MS;
 }
 
-static void interrupt(int number)
+static void interrupt(int number, siginfo_t *info, void *context)
 {
+    (void)context;
+    outside_guard_own_signal(number, info);
     if (cmd_makes_files) {
         unfinished_abandon();
         _exit(CMD_INTERRUPTED);
@@ -150,7 +153,7 @@ void cmd_interrupt_once(void)
 
 void cmd_catch_interrupt(void)
 {
-    struct sigaction action = {.sa_handler = interrupt};
+    struct sigaction action = {.sa_sigaction = interrupt, .sa_flags = SA_SIGINFO};
     sigemptyset(&action.sa_mask);
     sigaction(SIGINT, &action, NULL);
     sigaction(SIGTERM, &action, NULL);

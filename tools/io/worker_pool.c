@@ -206,6 +206,13 @@ static int above_streams(int fd)
     return fd > STDERR_FILENO ? fd : fcntl(fd, F_DUPFD_CLOEXEC, STDERR_FILENO + 1);
 }
 
+/* Otherwise a library that ends its process with SIGTERM would go on as if it had not. */
+static void ignore_unless_own(int number, siginfo_t *info, void *context)
+{
+    (void)context;
+    outside_guard_own_signal(number, info);
+}
+
 static _Noreturn void serve(const process *p, int channel, int output)
 {
     const pool_client *client = p->supervisor->client;
@@ -227,7 +234,10 @@ static _Noreturn void serve(const process *p, int channel, int output)
         cmd_catch_interrupt();
     } else {
         signal(SIGINT, SIG_IGN);
-        signal(SIGTERM, SIG_IGN);
+        sigaction(SIGTERM,
+                  &(struct sigaction){.sa_sigaction = ignore_unless_own,
+                                      .sa_flags = SA_SIGINFO | SA_RESTART | SA_ONSTACK},
+                  NULL);
         cmd_interrupted = false;
         setrlimit(RLIMIT_CORE, &(struct rlimit){0});
     }

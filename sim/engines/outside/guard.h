@@ -5,6 +5,8 @@
 #include "sim/engine.h"
 #include "sim/engines/outside/culprit.h"
 
+#include <signal.h>
+
 /* Whether a sanitizer's runtime is in this process: built in, or preloaded for a plug-in. */
 bool outside_is_sanitized(void);
 /* The same engine, whose calls are watched.  It lives until the program ends. */
@@ -27,6 +29,10 @@ typedef struct outside_watch {
 /* The main process calls this once.  When it then dies of a fault that is not the engine's,
  * `end` is called in the signal handler with outside_culprit_words(), and must not return. */
 void outside_guard_main_process(void (*end)(const char *words, int signal));
+
+/* A handler of SIGTERM or SIGINT calls this first.  If a library has sent the signal to its own
+ * process during a call, that is its failure and no interrupt, and this does not return. */
+void outside_guard_own_signal(int number, const siginfo_t *info);
 
 /* Call this in a child, with memory that its parent shares.  The child then uses no timer. */
 void outside_guard_share(outside_watch *shared);
