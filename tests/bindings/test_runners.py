@@ -77,6 +77,9 @@ ROWS = {
                  ("transfer", "skipped"), ("search", "passed")],
         output=("fails.scenario:3:", "expect n1 term 7", "there is no node 'n9'",
                 "the engine 'my-tests' cannot")),
+    "lines_that_never_ran": Row(
+        files={"x.scenario": "cluster 3\ntolerant\nrestart n1\n"}, only="x",
+        results=[("x", "passed")], output=("line 3 never ran",)),
     "a_new_finding_is_saved": Row(
         variables=FAULT, results=[("search", "failed")], saved=("found/BUG.scenario",),
         output=("nobody leads", "found/BUG.scenario", "is a test from now on")),

@@ -183,11 +183,17 @@ func runScenario(t *testing.T, engine, file string) {
 	var all struct {
 		Cases []struct {
 			Skipped *struct{} `xml:"skipped"`
+			Remark  string    `xml:"system-out"` // the lines that never ran
 		} `xml:"testcase"`
 	}
 	text, err := os.ReadFile(results)
 	if err = cmp.Or(err, xml.Unmarshal(text, &all)); err != nil || len(all.Cases) == 0 {
 		t.Fatalf("the simulator has written no results: %v\n%s", err, report)
+	}
+	for _, one := range all.Cases {
+		if one.Remark != "" {
+			t.Logf("%s: %s", file, one.Remark)
+		}
 	}
 	for _, one := range all.Cases { // a scenario with `with` lines has several
 		if one.Skipped == nil {

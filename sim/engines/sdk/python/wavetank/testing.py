@@ -133,6 +133,8 @@ def _run_scenario(folder: Path, engine: str, file: str, out: Path) -> None:
         folder, ["run", "--engine", engine, "--out", str(out), "--junit", str(results), "--", file])
     if done.returncode:
         pytest.fail(done.stdout or f"wavetank ended with code {done.returncode}", pytrace=False)
+    for remark in ElementTree.parse(results).iter("system-out"):  # the lines that never ran
+        print(f"{file}: {remark.text}")
     # A scenario with `with` lines has several cases.
     skips = [case.find("skipped") for case in ElementTree.parse(results).iter("testcase")]
     reasons = [skip.get("message", "") for skip in skips if skip is not None]

@@ -87,8 +87,12 @@ public final class Scenarios {
     Path results = out.resolve("results.xml");
     String file = files().getOrDefault(name, name + SUFFIX);
     // After a failure the folder stays, because the report's commands replay the trace in it.
-    execute(List.of(program, "run", "--engine", engine, "--out", out.toString(),
-        "--junit", results.toString(), "--", file)).requireSuccess();
+    Result result = execute(List.of(program, "run", "--engine", engine, "--out", out.toString(),
+        "--junit", results.toString(), "--", file));
+    result.requireSuccess();
+    if (Files.readString(results).contains("<system-out>")) { // some lines never ran
+      System.out.print(result.report());
+    }
     Optional<String> reason = reasonOfSkip(results);
     delete(out);
     return reason;
