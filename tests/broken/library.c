@@ -17,6 +17,13 @@ bool library_is(const char *flaw)
     return name && strcspn(name, ".") == strlen(flaw) && strncmp(name, flaw, strlen(flaw)) == 0;
 }
 
+/* NOLINTNEXTLINE(misc-no-recursion): that is the flaw */
+static int recurse(int depth)
+{
+    volatile char frame[1024] = {1};
+    return depth < INT32_MAX ? recurse(depth + 1) + frame[0] : 0;
+}
+
 /* Called at a rejection and at a later election, so a first election and its writes work. */
 static void maybe_end(void)
 {
@@ -26,6 +33,10 @@ static void maybe_end(void)
         abort();
     if (library_is("faults"))
         (void)raise(SIGSEGV);
+    if (library_is("overflows"))
+        recurse(0);
+    if (library_is("terminates"))
+        (void)raise(SIGTERM);
     while (library_is("hangs"))
         pause();
 }
@@ -63,6 +74,7 @@ static void maybe_vary(library *l)
 void library_start(library *l, int id, const int *servers, int n, uint64_t term, int vote,
                    const raft_entry *log, uint64_t log_n)
 {
+    l->has_restarted = term != 0;
     l->raft = raft_new(id, servers, n, &l->io->raft, l->program);
     raft_start(l->raft, term, vote, &(raft_snapshot){0}, log,
                library_is("forgets_log") ? 0 : log_n);
@@ -72,9 +84,11 @@ void library_receive(library *l, const raft_message *m)
 {
     raft *r = l->raft;
     raft_message seen = *m;
-    if (library_is("unsupported"))
+    const bool refuses =
+        library_is("unsupported") || (l->has_restarted && library_is("cannot_restart"));
+    if (refuses)
         l->io->unsupported(l->program);
-    if (library_is("unsupported") || library_is("deaf"))
+    if (refuses || library_is("deaf"))
         return;
     if (m->type == RAFT_APPENDED && !m->yes)
         maybe_end();
@@ -93,6 +107,8 @@ void library_elect(library *l)
     if (l->raft->term)
         maybe_end();
     const int servers_n = l->raft->servers_n;
+    if (library_is("commit_falls"))
+        l->raft->commit = 0;
     raft_elect(l->raft);
     if (servers_n == 2 && library_is("leads_with_half")) /* as if it had the other vote */
         raft_receive(l->raft, &(raft_message){.type = RAFT_VOTED,

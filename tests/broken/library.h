@@ -31,6 +31,7 @@ typedef struct library {
         uint64_t ticket, index, term;
     } writes[LIBRARY_WRITES_MAX]; /* whose callers wait */
     int writes_n;
+    bool has_restarted;
 } library;
 
 /* Whether the file has this name. */

@@ -268,4 +268,5 @@ const sim_engine wavetank_engine = {
     .message_claim = claim,
     .reports = reports,
 };
+/* NOLINTNEXTLINE(bugprone-implicit-widening-of-multiplication-result) */
 const uint32_t wavetank_engine_version = SIM_ENGINE_VERSION;

@@ -8,7 +8,9 @@ flaw needs only a line in FLAWS, and then meets every column.
 from __future__ import annotations
 
 import json
+import re
 import shlex
+import signal
 from collections.abc import Callable, Iterator
 from concurrent.futures import Future, ThreadPoolExecutor, wait
 from dataclasses import dataclass, replace
@@ -24,6 +26,7 @@ from harness import Case, Result, check, check_none
 pytestmark = pytest.mark.slow
 
 FAILS, NOT_JUDGED, PASSES = "fails", "says what was not judged", "passes"
+DIES = "dies of SIGTERM"
 FLAWS = {
     "hangs": "a call never returns",
     "second_vote": "a node votes twice in a term",
@@ -43,9 +46,15 @@ FLAWS = {
     "aborts": "it calls abort()",
     "faults": "it has a memory fault",
     "varies": "a run does not repeat",
+    "overflows": "it overflows its stack",
+    "terminates": "it sends itself SIGTERM",
+    "commit_falls": "a candidate's commit index falls back to 0",
+    "cannot_restart": "after a restart, every message is refused as unsupported",
 }
-# The cells that can neither fail nor name what they miss, on both faces.
-IMPOSSIBLE: dict[tuple[str, str], str] = {}
+# The cells of the plug-in that can neither fail as its fault nor name what they miss.
+IMPOSSIBLE = {
+    ("terminates", "check_engine"): "the signal ends the command, which has no process to spare",
+}
 
 STORY = (HERE / "story.scenario").read_text("utf-8")
 # n3 loses a committed write, which its leader then sends again.  That is harmless.
@@ -95,6 +104,8 @@ class Row:
 
 
 def verdict(result: Result, says_not_judged: bool = False) -> str:
+    if result.code == -signal.SIGTERM:
+        return DIES
     check(result.code in (0, 1) or (result.code == 2 and says_not_judged), result.story())
     return FAILS if result.code == 1 else NOT_JUDGED if says_not_judged else PASSES
 
@@ -155,13 +166,15 @@ def after_a_recovery(t: Case, row: Row) -> str:
 def conformance(t: Case, row: Row) -> str:
     """The story must catch each flaw, as the catalogue would."""
     seeds = 0 if row.flaw in FLAWS else SEEDS
-    runs = "--scenarios", t.write("x.scenario", STORY), "--seeds", f"1..{seeds}" if seeds else "none"
+    story = t.write("x.scenario", STORY)
+    runs = "--scenarios", story, "--seeds", f"1..{seeds}" if seeds else "none"
     result = t.wavetank("conformance", "-j1", "--json", *row.timeout, *runs, row.engine)
     return verdict_of_counts(result, json.loads(result.out)["engines"][0], 1 + seeds)
 
 
 def check_engine(t: Case, row: Row) -> str:
-    return verdict(t.wavetank("check", "--engine", row.engine, *row.timeout))
+    result = t.wavetank("check", "--engine", row.engine, *row.timeout)
+    return verdict(result, bool(re.search("not judged: .*receive a message", result.out)))
 
 
 def from_check(t: Case, row: Row) -> str:
@@ -235,11 +248,11 @@ def test_the_correct_library_passes_in_every_column(table: Table) -> None:
 
 @pytest.mark.parametrize("flaw", FLAWS)
 def test_a_broken_library_passes_in_no_column(table: Table, flaw: str) -> None:
-    """Only a library that refuses to play may end as not judged.  A listed cell must still pass,
-    so that the list stays true."""
-    caught = (FAILS, NOT_JUDGED) if flaw == "unsupported" else (FAILS,)
+    """Only a library that refuses to play may end as not judged.  A listed cell must still end
+    as listed, so that the list stays true."""
+    caught = (FAILS, NOT_JUDGED) if flaw in ("unsupported", "cannot_restart") else (FAILS,)
     check_none(
         f"{FLAWS[flaw]}: {column}, {face}: {found}"
         for column, face, found in row_of(table, flaw)
-        if found not in ((PASSES,) if (flaw, column) in IMPOSSIBLE else caught)
+        if found not in ((DIES,) if face == "plugin" and (flaw, column) in IMPOSSIBLE else caught)
     )

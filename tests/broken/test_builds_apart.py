@@ -51,7 +51,8 @@ def test_each_build_gets_its_own_library_of_one_name(t: Case, way: str) -> None:
         source = t.write(f"{name}/delay.c", f"int delay = {delay};\n")
         cc(t.folder, "-shared", "-Wl,-soname,libmine.so.1", "-o", f"{name}/libmine.so.1", source)
         flags = "-Wl,-rpath,$ORIGIN", *[f"{name}/libmine.so.1"] * (way == "linked")
-        builds.append(adapter(t, name, (CREATE, f"extern int delay; {CREATE}"), change, flags=flags))
+        declaration = CREATE, f"extern int delay; {CREATE}"
+        builds.append(adapter(t, name, declaration, change, flags=flags))
     assert not t.wavetank(*compare(*builds)).expect(1, out="found  difference").err
     t.wavetank(*compare(builds[0], builds[0])).expect(0)
 
@@ -86,5 +87,5 @@ def test_a_lost_capability_fails_in_every_output(t: Case) -> None:
     for words in (*compare(new, old, 1), "--shard", "1/1"), ("fuzz", "--merge", "found"):
         result = t.wavetank(*words, "--json", "--junit", "j.xml").expect(1)
         assert json.loads(result.out.splitlines()[-1])["lost_capabilities"] == lost
-        failures = ElementTree.parse(t.path("j.xml")).iterfind(".//failure[@type='lost capability']")
+        failures = ElementTree.parse(t.path("j.xml")).iter("failure")
         assert [f.get("message") for f in failures] == [f"only the old build can {x}" for x in lost]

@@ -11,9 +11,8 @@ from harness import Case
 
 CLEARED = "no fault of the library"
 ALIKE = "The built-in core fails in the same way."
-TWO_LEADERS = (
-    "cluster 3; backup n2 as b; isolate n3; elect n1; crash n1 n2; restart n2 from b; heal; elect n3"
-)
+TWO_LEADERS = """cluster 3; backup n2 as b; isolate n3; elect n1; crash n1 n2
+    restart n2 from b; heal; elect n3"""
 LOST_WRITE = """cluster 3; elect n1; converge; isolate n3; propose n1 "add 5"; settle; crash all
     restart n3 forcing config n3; elect n3"""
 RESTORE = """cluster 3; elect n1; backup n3 as b; propose n1 "add 5"; converge; crash n3
