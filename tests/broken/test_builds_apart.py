@@ -87,5 +87,6 @@ def test_a_lost_capability_fails_in_every_output(t: Case) -> None:
     for words in (*compare(new, old, 1), "--shard", "1/1"), ("fuzz", "--merge", "found"):
         result = t.wavetank(*words, "--json", "--junit", "j.xml").expect(1)
         assert json.loads(result.out.splitlines()[-1])["lost_capabilities"] == lost
-        failures = ElementTree.parse(t.path("j.xml")).iter("failure")
+        report = ElementTree.parse(t.path("j.xml"))
+        failures = report.iterfind(".//failure[@type='lost capability']")
         assert [f.get("message") for f in failures] == [f"only the old build can {x}" for x in lost]
