@@ -52,6 +52,16 @@ LINES = {
     'query leader "get" -> r': 'read leader "get" as r',
     "crash n1 n2 and n3": "crash n1 n2 n3",
     "connect n1 n2": "heal n1 <-> n2",
+    "latency 10-30ms": "link all <-> all latency 10ms..30ms",
+    "link n1 -> n2 latency 10ms to 30ms": "link n1 -> n2 latency 10ms..30ms",
+    "option loss 10%": "link all <-> all loss 10%",
+    "expect n1 leader || n2 leader": "expect n1 leader or n2 leader",
+    "expect leader not n1": "expect leader other than n1",
+    "expect n1 voters n2": "expect n1 config n2",
+    "expect leader_count 1": "expect n1 leader",
+    "expect n1 state 5 and n2 up": 'expect n1 state "5" and n2 up',
+    "await w done": "await w ok within 2s",
+    "crash n1 after 2s": "crash n1",
     "old = leader": "let old = leader",
 }
 
@@ -106,6 +116,7 @@ def test_a_similar_name_is_offered_only_where_it_can_stand(t: Case) -> None:
 ONE_MISTAKE = [
     "cluster 3\nelect n1\nread n2 as r\nexpect r ok\n",
     'cluster 3\nfrobnicate n2 "add 1" as r\nexpect r ok\n',
+    'cluster 3\npropose n1 "add 1" w\nexpect w ok\n',
     'cluster 3\nw = propose n1 "add 1"\nexpect w ok\n',
     'cluster 3\npropose n1 "add 1"\nexpect w pending\nexpect w ok\n',
     "cluster 3\nbackup n9 as b\ncrash n1\nrestart n1 from b\n",
