@@ -431,7 +431,7 @@ def test_a_report_states_the_broken_rule(t, engine, rule):
     scenario, deed, _ = MISTAKES[rule]
     report = run(t, engine, rule, scenario, "--no-trace", "--verbose")
     told = re.findall(r"^(?: {8}!|  E\d+:) (.*)\n +(?:! )?Raft's rule .*?: (.*)", report, re.M)
-    assert any(re.search(deed, said) and words == statements()[rule] for said, words in told), report
+    assert statements()[rule] in [words for said, words in told if re.search(deed, said)], report
     assert report.count("\n  > E") <= 3, report
     # These scenarios fail by their mistake, except for one that waits for a vote in vain.
     is_connected = "expected n1 paused" not in report and rule != "new_term_has_no_vote"
@@ -453,6 +453,7 @@ EXPECTATIONS = [
     ("campaign_is_repeated", "heal\nexpect leader", "expect leader"),
     ("only_leader_appends", "expect n1 last 1@1", "expect n2 leader"),
     ("command_is_appended", "expect n1 commit 2", "expect n1 term 2"),
+    ("request_shows_the_log", "expect n2 last 2@1", "expect n2 leader"),
     ("request_shows_the_commit", "expect n2 commit 2", "expect n2 last 3@1"),
     ("leader_sends_heartbeats", "expect n1 term 4 candidate", "expect n1 term 99"),
     ("leader_sends_entries", "expect n3 last 2@1", "cut n1 -> n3\nexpect n3 last 2@1"),

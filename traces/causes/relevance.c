@@ -11,7 +11,7 @@
 static void find_horizons(const trace *t, const trace_dependencies *d, uint64_t *horizon)
 {
     const bool is_violation = t->events[d->failure - 1].kind == SIM_EVENT_VIOLATION;
-    for (sim_id id = 0; id <= SIM_NODES_MAX; id++)
+    for (size_t id = 0; id <= SIM_NODES_MAX; id++)
         horizon[id] = is_violation ? 0 : d->failure;
     for (uint64_t seq = d->failure; is_violation && seq > 0; seq--) {
         const trace_event *e = &t->events[seq - 1];
