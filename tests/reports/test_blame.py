@@ -73,7 +73,8 @@ def test_a_former_leader_is_guilty_of_a_commit_for_which_it_had_no_majority(t):
          "            self._count_matches()\n"
          "            if self.next[sender] <= self._last(): self._replicate_to(sender)\n"),
     )
-    check(guilty(report) == ["n1 commits its own 2@1, which the request has not confirmed."], report)
+    deed = "n1 commits its own 2@1, which the request has not confirmed."
+    check(guilty(report) == [deed], report)
 
 
 def test_an_engines_reason_is_quoted_and_not_searched(t):
@@ -86,6 +87,20 @@ def test_an_engines_reason_is_quoted_and_not_searched(t):
     text = "cluster 3\nelect n1\nconverge\ncrash n1\ntimeout n2\nsettle\nexpect n2 leader\n"
     report = run_subclass(t, text, methods)
     check("too low a priority to lead" in report and "still follows" not in report, report)
+
+
+def test_the_index_of_a_read_that_waits_is_named(t):
+    methods = (
+        "    def read(self, ticket, lease):\n"
+        "        self.ticket = ticket\n"
+        "    def answer(self, answer):\n"
+        "        super().answer(answer)\n"
+        "        if ticket := self.__dict__.pop('ticket', None):\n"
+        "            answer.ready(ticket, self.raft.commit + 41)\n"
+    )
+    text = 'cluster 3\nelect n1\nread n1 "get" as r\nheartbeat n1\nsettle\nexpect r ok\n'
+    report = run_subclass(t, text, methods)
+    check("confirmed the read at index 42" in report and "has no entry 42" in report, report)
 
 
 def test_a_stopped_thread_is_guilty_of_an_entry_after_the_wrong_one(t):
