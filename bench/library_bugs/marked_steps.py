@@ -2,8 +2,9 @@
 """Measures the steps that a report marks, on one-line mutants of two Go libraries.
 
 The truth is the first call in which the mutant answers otherwise than the unchanged library, in
-the mutant's shrunk finding.  It should be marked and not pale, and no rule may be called broken in
-a step in which the unchanged library, given the same calls, does the same, except for its own bug.
+the mutant's shrunk finding.  It should not be pale, and no step may be called guilty in which the
+unchanged library, given the same calls, does the same, except for its own bug.  The marks are only
+counted, because a crash or a wait often gets none.  guilty_marks.py has the targets for them.
 
 A second call uses the mutants and findings of the first, and takes a few seconds.
 The program is $WAVETANK, by default build-release/wavetank.  Needs Linux and Go.
@@ -29,14 +30,14 @@ from first_difference import Call, compare
 from bench.figure_record import record
 from tools.testing.mutants import Mutant
 
-MARKED_PERCENT, PALE_PERCENT, MARKS_MAX = 75, 5, 3
+PALE_PERCENT, MARKS_MAX = 5, 3
 RUNS = {"template": 180, "hashicorp": 20}
 # The rules were developed on the first mutants of these seeds.  Later samples leave them out.
 DEVELOPMENT_DRAWS = {"template": {1: 43, 2: 40}, "hashicorp": {1: 30, 2: 38}}
 # The unchanged hashicorp/raft really breaks this rule (found/deposed_leader_appends.scenario).
 TRUE_DEEDS = {"hashicorp": r"is follower, and appends \S+ for a client"}
 MARKED_STEP = re.compile(
-    r"^  > E(\d+) .*\n(?: {10}.*\n)*( {8}! .*(?=\n {8}! |same rule))?", re.MULTILINE
+    r"^  > E(\d+) .*\n(?: {10}.*\n)*( {8}! .*(?=\n {8}! ))?", re.MULTILINE
 )
 
 
@@ -126,15 +127,13 @@ def print_figures(outcomes: list[Outcome]) -> bool:
     marked, pale = sum(o.is_marked for o in outcomes), sum(o.is_pale for o in outcomes)
     wrong = sum(len(o.false_rules) for o in outcomes)
     print(f"{total} mutants have a finding")
-    print(f"  the true step is marked              {marked} (at least {MARKED_PERCENT}%)")
+    print(f"  the true step is marked              {marked}")
     print(f"    with a rule                        {sum(o.states_rule for o in outcomes)}")
     print(f"  the true step is pale                {pale} (at most {PALE_PERCENT}%)")
     print(f"    other steps are pale               {sum(o.has_pale_steps for o in outcomes)}")
     print(f"  rules that the original breaks, too  {wrong} (none)")
-    record("explanations.marked", f"{marked} of {total}")
     record("explanations.pale", f"{pale} of {total}")
-    are_marked = 100 * marked >= MARKED_PERCENT * total > 0
-    return are_marked and 100 * pale <= PALE_PERCENT * total and not wrong
+    return total > 0 and 100 * pale <= PALE_PERCENT * total and not wrong
 
 
 def main() -> bool:
