@@ -453,7 +453,6 @@ EXPECTATIONS = [
     ("campaign_is_repeated", "heal\nexpect leader", "expect leader"),
     ("only_leader_appends", "expect n1 last 1@1", "expect n2 leader"),
     ("command_is_appended", "expect n1 commit 2", "expect n1 term 2"),
-    ("request_shows_the_log", "expect n2 last 2@1", "expect n2 leader"),
     ("request_shows_the_commit", "expect n2 commit 2", "expect n2 last 3@1"),
     ("leader_sends_heartbeats", "expect n1 term 4 candidate", "expect n1 term 99"),
     ("leader_sends_entries", "expect n3 last 2@1", "cut n1 -> n3\nexpect n3 last 2@1"),
@@ -520,6 +519,11 @@ def test_the_step_that_swallows_the_awaited_command_is_guilty(t, engine):
 def test_a_step_that_a_violation_cuts_short_can_be_guilty(t, engine, mistake, scenario, deed):
     report = run(t, engine, mistake, scenario, "--no-trace")
     assert guilty(report) == [deed], report
+
+
+def test_a_request_with_the_wrong_previous_entry_has_produced_no_entry(t, engine):
+    report = run(t, engine, "request_shows_the_log", WRITES + "expect n2 last 1@1\n", "--no-trace")
+    assert "found n2 last 2@1" in report and not guilty(report) and listed(report), report
 
 
 def test_the_debugger_lists_the_other_broken_rules_too(t, engine):
