@@ -207,7 +207,7 @@ static void judge_content(review *r, server *s, const trace_envelope *m, const t
             r->t->names[m->head.to], ENTRY_ARGS(sent),
             is_prev ? "the previous entry" : "an entry", has_it ? "has" : "ends at",
             ENTRY_ARGS(has_it ? own : review_node(r, s->id)->last));
-        b->topic = is_prev ? TRACE_TOPIC_NO_COPY : b->topic; /* a follower refuses that */
+        b->topic = is_prev ? TRACE_TOPIC_NO_COPY : b->topic; /* it is usually refused */
         breach_set_entries(b, m->head.to, index, f->end);
         return;
     }
