@@ -2,8 +2,8 @@
 """Measures `wavetank fuzz --against` on edited libraries.
 
 A neutral edit must make no difference.  Each bug of bugs.toml, put back into the current release,
-should make one that is shrunk to a few commands.  The names `neutral` and `bugs` stand for all edits
-of one kind.  The program is $WAVETANK, by default build-release/wavetank.
+should make one that is shrunk to a few commands.  The names `neutral` and `bugs` stand for all
+edits of one kind.  The program is $WAVETANK, by default build-release/wavetank.
 Needs Linux, Go and Cargo.
 """
 

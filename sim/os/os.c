@@ -218,7 +218,8 @@ bool os_libraries_are_separate(void)
 
 #if defined(USE_LINUX_CALLS) && defined(__GLIBC__)
 /* Each namespace has its own libc, which numbers the keys of pthread_key_create() from 0, but a
- * thread has only one table of their values.  So each libc first uses up the keys of the others.
+ * thread has only one table of their values.  So each libc first uses up the keys of the
+ * others.
  */
 static void *load_separately(const char *path)
 {

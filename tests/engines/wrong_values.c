@@ -1,5 +1,6 @@
 /* wrong_values.c - the starting point for C as a plug-in that gives one impossible value, or
- * crashes in one function: as $MISTAKE says.  tests/hosting/test_plugin_values.py has the verdicts.
+ * crashes in one function: as $MISTAKE says.  tests/hosting/test_plugin_values.py has the
+ * verdicts.
  */
 #include "sim/outbox.h"
 

@@ -247,8 +247,8 @@ def test_times_are_added_up_and_a_line_that_was_cut_off_is_ignored(t):
     for row, (started, seconds) in zip(rows, ((0, 3600), (3000, 900), (9000, 61)), strict=True):
         row.update(started=started, seconds=seconds, cpu_seconds=20)
     t.write("build-long/results.jsonl", "\n".join(map(json.dumps, rows)) + '\n{"name": "a", "com')
-    c.long("--status").expect(0, out=[" 1:00:00  gate\n", "add up to 1:16:01.", "they took 1:06:01,",
-                                      "0:01:00 of CPU time"])
+    c.long("--status").expect(0, out=[" 1:00:00  gate\n", "add up to 1:16:01.",
+                                      "they took 1:06:01,", "0:01:00 of CPU time"])
 
 
 @pytest.mark.long
