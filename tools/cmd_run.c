@@ -108,7 +108,7 @@ static void print_verdict(const progress *t, size_t i, const run_result *r)
     if (t->quiet && (r->verdict == RUN_PASSED || r->verdict == RUN_NOT_RUN ||
                      r->verdict == RUN_NOT_APPLICABLE))
         return;
-    if (t->line && !r->why.len && !r->report.len && !*r->lines_not_run &&
+    if (t->line && !r->why.len && !r->report.len && !*r->omissions &&
         (r->verdict == RUN_PASSED || r->verdict == RUN_NOT_RUN))
         return;
     sim_text line = {0};
@@ -119,8 +119,8 @@ static void print_verdict(const progress *t, size_t i, const run_result *r)
                         sim_plural(r->expects), r->events, sim_plural(r->events));
     else if (r->why.len > 0)
         sim_text_format(&line, "  %s", r->why.at);
-    if (r->verdict == RUN_PASSED && *r->lines_not_run)
-        sim_text_format(&line, ", but %s", r->lines_not_run);
+    if (r->verdict == RUN_PASSED && *r->omissions)
+        sim_text_format(&line, ", but %s", r->omissions);
     sim_text_char(&line, '\n');
     fit_print(line.at, t->annotate ? stderr : stdout);
     sim_text_free(&line);

@@ -9,7 +9,7 @@
 #define SCENARIOS_RUN_LINES_NOT_RUN_H
 #include "scenarios/lang/scenario.h"
 
-enum { LINES_NOT_RUN_BYTES = 512 }; /* holds the words, which count the lines of a long list */
+enum { LINES_NOT_RUN_BYTES = 640 }; /* holds the words, which count the lines of a long list */
 
 /* `skipped` is as in scenario_outcome.  Appends nothing if every line has run. */
 void lines_not_run_put(const scenario *s, const bool *skipped, sim_text *out);

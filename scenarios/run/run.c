@@ -82,10 +82,21 @@ static void finish(observers *l, trace_detail detail, uint64_t digest, run *out)
 
 /* ---- running ----------------------------------------------------------------------- */
 
-static const char *describe_lines_not_run(const scenario *s, scenario_outcome *outcome)
+void run_put_omissions(const scenario *s, const bool *skipped, bool only_doubts, sim_text *out)
 {
+    const size_t before = out->len;
+    if (skipped)
+        lines_not_run_put(s, skipped, out);
+    if (only_doubts)
+        sim_text_format(out, "%sthe answers were not judged: the library reported no success",
+                        out->len > before ? ", and " : "");
+}
+
+static const char *describe_omissions(const scenario *s, run *r)
+{
+    scenario_outcome *outcome = &r->outcome;
     sim_text words = {0};
-    lines_not_run_put(s, outcome->skipped, &words);
+    run_put_omissions(s, outcome->skipped, r->only_doubts, &words);
     const char *kept = words.len ? sim_arena_text(&outcome->arena, words.at, words.len) : NULL;
     sim_text_free(&words);
     return kept;
@@ -123,13 +134,14 @@ bool run_scenario(const scenario *s, const run_options *o, scenario_diagnostics 
         sim_violation_await(cluster, o->awaited);
         scenario_run_with(s, cluster, &over, o->stop, &out->outcome);
         finish(&l, o->record, sim_digest(cluster), out);
+        out->only_doubts = sim_library_only_doubts(cluster);
         sim_free(cluster);
         if (o->record != TRACE_SECTIONS) {
             out->spans = line_spans_find(out->trace, s, &out->outcome.arena, &out->spans_n);
             try_on_core(s, o, out);
         }
-        if (out->outcome.result == SCENARIO_PASSED && out->outcome.skipped)
-            out->lines_not_run = describe_lines_not_run(s, &out->outcome);
+        if (out->outcome.result == SCENARIO_PASSED)
+            out->omissions = describe_omissions(s, out);
     }
     trace_recorder_free(l.recorder);
     trace_writer_free(l.writer);

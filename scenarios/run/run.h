@@ -43,9 +43,13 @@ typedef struct run {
     /* The events of each line, for line_effects.h.  They live in the outcome's arena. */
     const struct line_span *spans;
     size_t spans_n;
-    /* Of a run that has passed: "lines 5 and 7 never ran", or NULL.  In the same arena. */
-    const char *lines_not_run;
+    bool only_doubts; /* see sim_library_only_doubts() */
+    /* What a run has passed without: "lines 5 and 7 never ran", or NULL.  In the same arena. */
+    const char *omissions;
 } run;
+
+/* Appends those words.  `skipped` is as in scenario_outcome. */
+void run_put_omissions(const scenario *s, const bool *skipped, bool only_doubts, sim_text *out);
 
 /* Runs it once; the same scenario can run again.  False when it contradicts itself: mistakes
  * says how, and there is nothing to free. */

@@ -333,8 +333,7 @@ static bool is_unapplied_in_log(const sim_node *n, sim_entry_id at)
     return e && e->term == at.term;
 }
 
-/* A leader that has committed an entry of its own term has no reason for doubt.  If its client
- * got `ok` from the log, a library that never reports a success would pass. */
+/* A leader that has committed an entry of its own term has no reason for doubt. */
 static bool knows_outcome(const sim_node *n, sim_entry_id at)
 {
     return n->view.role == SIM_LEADER && n->view.term == at.term && n->view.commit >= at.index;
@@ -345,6 +344,11 @@ bool sim_library_has_confirmed(const sim *t)
     return t->proposals.has_success;
 }
 
+bool sim_library_only_doubts(const sim *t)
+{
+    return t->proposals.has_needless_unknown && !t->proposals.has_success;
+}
+
 void sim_proposals_watch(sim *t, sim_node *n, const sim_actions *todo)
 {
     assert(t->engine->can & SIM_CAN_WATCH_UNKNOWN);
@@ -353,7 +357,8 @@ void sim_proposals_watch(sim *t, sim_node *n, const sim_actions *todo)
             continue;
         sim_proposal *p = proposal_of(t, a->ticket);
         if (p && p->node == n->id && p->state == SIM_PROPOSAL_OPEN && is_awaited(t, p) &&
-            is_unapplied_in_log(n, p->placed) && !knows_outcome(n, p->placed)) {
+            is_unapplied_in_log(n, p->placed)) {
+            t->proposals.has_needless_unknown |= knows_outcome(n, p->placed);
             p->state = SIM_PROPOSAL_WATCHED;
             sim_request_await_entry(t, n, request_of(p), p->placed);
         }

@@ -9,6 +9,7 @@ from __future__ import annotations
 
 import json
 import re
+import re
 import shlex
 import signal
 from collections.abc import Callable, Iterator
@@ -66,6 +67,7 @@ crash n3
 restart n3 from old
 converge
 """
+NAMES_ANSWERS = re.compile(r'answers were not judged|not.judged"?:[\s["]*answers')
 CLEARED = "no fault of the library"
 # Even a correct library fails in these, with the causes of `second_vote` and `lost_commit`.
 BAD_RECOVERIES = {
@@ -103,25 +105,28 @@ class Row:
         return t.wavetank("fuzz", "--engine", self.engine, "--json", *self.search_options, *words)
 
 
-def verdict(result: Result, says_not_judged: bool = False) -> str:
+def verdict(row: Row, result: Result, says_not_judged: bool = False) -> str:
     if result.code == -signal.SIGTERM:
         return DIES
     check(result.code in (0, 1) or (result.code == 2 and says_not_judged), result.story())
+    if row.flaw == "never_knows" and NAMES_ANSWERS.search(result.out + result.err):
+        says_not_judged = True
     return FAILS if result.code == 1 else NOT_JUDGED if says_not_judged else PASSES
 
 
-def verdict_of_counts(result: Result, counts: dict, runs: int) -> str:
+def verdict_of_counts(row: Row, result: Result, counts: dict, runs: int) -> str:
     outcomes = counts["outcomes"]
     not_judged = sum(outcomes["not_judged"].values())
     check(outcomes["judged"] + outcomes["failed"] + not_judged == counts["runs"], result.story())
     check(counts["runs"] == runs, result.story())
     check(result.code != 1 or outcomes["failed"], result.story())  # and not only a file of --known
-    return verdict(result, not_judged > 0)
+    return verdict(row, result, not_judged > 0)
 
 
 def verdict_of_search(result: Result, row: Row) -> str:
     check(result.out, result.story())
-    return verdict_of_counts(result, json.loads(result.out.splitlines()[-1]), len(row.seeds))
+    summary = json.loads(result.out.splitlines()[-1])
+    return verdict_of_counts(row, result, summary, len(row.seeds))
 
 
 def fuzz(t: Case, row: Row) -> str:
@@ -152,7 +157,7 @@ def shards(t: Case, row: Row) -> str:
 
 def run(t: Case, row: Row) -> str:
     result = t.wavetank("run", "--engine", row.engine, *row.timeout, t.write("x.scenario", STORY))
-    return verdict(result, result.out.startswith("not applicable"))
+    return verdict(row, result, result.out.startswith("not applicable"))
 
 
 def after_a_recovery(t: Case, row: Row) -> str:
@@ -160,7 +165,7 @@ def after_a_recovery(t: Case, row: Row) -> str:
     result = t.wavetank("run", "--engine", row.engine, *row.timeout, story)
     # An abort at the rejection fails, but looks exactly like etcd's stop over the lost entry.
     check((CLEARED in result.out) == (row.flaw == "aborts"), result.story())
-    return verdict(result, result.out.startswith("not applicable"))
+    return verdict(row, result, result.out.startswith("not applicable"))
 
 
 def conformance(t: Case, row: Row) -> str:
@@ -169,12 +174,12 @@ def conformance(t: Case, row: Row) -> str:
     story = t.write("x.scenario", STORY)
     runs = "--scenarios", story, "--seeds", f"1..{seeds}" if seeds else "none"
     result = t.wavetank("conformance", "-j1", "--json", *row.timeout, *runs, row.engine)
-    return verdict_of_counts(result, json.loads(result.out)["engines"][0], 1 + seeds)
+    return verdict_of_counts(row, result, json.loads(result.out)["engines"][0], 1 + seeds)
 
 
 def check_engine(t: Case, row: Row) -> str:
     result = t.wavetank("check", "--engine", row.engine, *row.timeout)
-    return verdict(result, bool(re.search("not judged: .*receive a message", result.out)))
+    return verdict(row, result, bool(re.search("not judged: .*receive a message", result.out)))
 
 
 def from_check(t: Case, row: Row) -> str:
@@ -182,7 +187,8 @@ def from_check(t: Case, row: Row) -> str:
     t.write("story.scenario", STORY)
     env = {"WAVETANK": str(row.builds / "search"), "OPTIONS": " ".join(row.search_options)}
     test = with_flaw(row.builds, "check_test", row.flaw)
-    return verdict(t.wavetank(*[row.engine] * (row.face == "program"), program=test, env=env))
+    words = [row.engine] * (row.face == "program")
+    return verdict(row, t.wavetank(*words, program=test, env=env))
 
 
 Column = Callable[[Case, Row], str]
@@ -248,9 +254,10 @@ def test_the_correct_library_passes_in_every_column(table: Table) -> None:
 
 @pytest.mark.parametrize("flaw", FLAWS)
 def test_a_broken_library_passes_in_no_column(table: Table, flaw: str) -> None:
-    """Only a library that refuses to play may end as not judged.  A listed cell must still end
-    as listed, so that the list stays true."""
-    caught = (FAILS, NOT_JUDGED) if flaw in ("unsupported", "cannot_restart") else (FAILS,)
+    """Only a library that refuses to play or to answer may end as not judged.  A listed cell must
+    still end as listed, so that the list stays true."""
+    refuses = flaw in ("unsupported", "cannot_restart", "never_knows")
+    caught = (FAILS, NOT_JUDGED) if refuses else (FAILS,)
     check_none(
         f"{FLAWS[flaw]}: {column}, {face}: {found}"
         for column, face, found in row_of(table, flaw)

@@ -160,8 +160,8 @@ static void print_remarks(const load *l, const run *ran, const char *name)
     for (uint32_t i = 0; i < l->diags.n; i++)
         if (l->diags.at[i].in_runs)
             scenario_diagnostic_show(&l->diags.at[i], false, &warnings);
-    if (ran->lines_not_run)
-        sim_text_format(&warnings, "%s: passed, but %s\n", name, ran->lines_not_run);
+    if (ran->omissions)
+        sim_text_format(&warnings, "%s: passed, but %s\n", name, ran->omissions);
     c_test_print(outcome->shown.at);
     c_test_print(warnings.at);
     sim_text_free(&warnings);

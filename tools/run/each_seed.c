@@ -15,7 +15,8 @@ enum {
 typedef struct seed_tally {
     uint64_t runs, failures, expects;
     uint64_t first_failing, not_applicable;
-    bool *skipped; /* for each step, whether every run has skipped it */
+    bool *skipped;                   /* for each step, whether every run has skipped it */
+    bool only_doubts, has_confirmed; /* of the library, in any run */
     int code;
     sim_text summary, report;
 } seed_tally;
@@ -59,6 +60,8 @@ static bool try_seed(const run_settings *s, load *l, uint64_t seed, seed_tally *
     scenario_run_with(l->scenario, cluster, &over, &cmd_interrupted, &outcome);
     if (!cmd_interrupted)
         add_run(tally, l->scenario, seed, &outcome);
+    tally->only_doubts |= sim_library_only_doubts(cluster);
+    tally->has_confirmed |= sim_library_has_confirmed(cluster);
     scenario_outcome_free(&outcome);
     sim_free(cluster);
     return true;
@@ -93,8 +96,8 @@ static void report_success(const scenario *s, const seed_tally *tally, run_resul
         sim_text_format(&out->why, ", and is not applicable with %" PRIu64,
                         tally->not_applicable);
     sim_text lines = {0};
-    lines_not_run_put(s, tally->skipped, &lines);
-    snprintf(out->lines_not_run, sizeof out->lines_not_run, "%s", trace_or_empty(lines.at));
+    run_put_omissions(s, tally->skipped, tally->only_doubts && !tally->has_confirmed, &lines);
+    snprintf(out->omissions, sizeof out->omissions, "%s", trace_or_empty(lines.at));
     sim_text_free(&lines);
 }
 

@@ -58,7 +58,7 @@ typedef struct run_result {
     sim_text why;                 /* one line; empty when a single run passed */
     sim_text trace;               /* the path of its trace; empty when none was written */
     char missing_place[256];      /* that of scenario_outcome, perhaps cut; or empty */
-    char lines_not_run[LINES_NOT_RUN_BYTES]; /* that of its run; or empty */
+    char omissions[LINES_NOT_RUN_BYTES]; /* that of its run; or empty */
     sim_text printed;             /* by a plug-in; the worker adds it to one of the above */
     sim_text files;     /* made of the trace: 'A' + its place in outputs, path, NUL, … */
     sim_text annotated; /* the scenario with its effects, for --annotate */

@@ -210,8 +210,8 @@ static void say_outcome(const run *ran, run_result *out)
     out->events = ran->trace->footer.events;
     snprintf(out->missing_place, sizeof out->missing_place, "%s",
              ran->outcome.missing_place ? ran->outcome.missing_place : "");
-    snprintf(out->lines_not_run, sizeof out->lines_not_run, "%s",
-             trace_or_empty(ran->lines_not_run));
+    snprintf(out->omissions, sizeof out->omissions, "%s",
+             trace_or_empty(ran->omissions));
     scenario_outcome brief = ran->outcome; /* the facts of a violation are in the report */
     if (brief.result == SCENARIO_VIOLATION)
         brief.where.text = brief.headline;

@@ -52,7 +52,7 @@ static void add_case(const run_row *row, bool strict, junit_suite *suite)
     add_full_report(r, &details);
     sim_text_add(&details, r->mistakes.at, r->mistakes.len);
     const bool failed = r->verdict == RUN_FAILED || r->verdict == RUN_NO_PROGRESS;
-    const char *remark = *r->lines_not_run ? r->lines_not_run : NULL;
+    const char *remark = *r->omissions ? r->omissions : NULL;
     junit_add(suite, &(junit_case){.group = folder.at,
                                    .name = slash ? slash + 1 : name,
                                    .file = file.at,
@@ -113,8 +113,8 @@ void results_tap(const run_row *rows, size_t n, sim_text *out)
             add_reason(r, out);
         }
         sim_text_char(out, '\n');
-        if (r->verdict == RUN_PASSED && *r->lines_not_run)
-            sim_text_format(out, "# %s\n", r->lines_not_run);
+        if (r->verdict == RUN_PASSED && *r->omissions)
+            sim_text_format(out, "# %s\n", r->omissions);
         add_comment(&r->report, out);
         add_comment(&r->mistakes, out);
     }

@@ -4,4 +4,4 @@ wavetank run --engine "$1" -o declared adapters/watched.scenario | grep '^1 pass
 grep -q '"mirrors_memory":"yes"' "$(find declared -name watched.trace.jsonl)"
 wavetank conformance --json --seeds none --scenarios adapters/watched.scenario "$1" >object
 grep '"races"\|"reads"' object
-if grep '"timers"\|"answers"' object; then exit 1; fi
+if grep '"timers"' object; then exit 1; fi
