@@ -3,6 +3,7 @@
 import pytest
 from harness import check
 from lab_variants import build, replaced, write
+from test_broken_rules import listed
 from test_evidence import marks
 from test_lab_races import solution
 
@@ -78,7 +79,8 @@ def test_reports_say_what_a_solution_has_done(t):
         t.wavetank(*command, env={"FAULT": fault}).expect(1 if mark else 0, not_err="warning")
         if mark:
             done = t.wavetank(*command, "--verbose", env={"FAULT": fault})
-            check(any(found.startswith(mark) for found in marks(done)), done.out)
+            told = listed(done.out) if "assertion is violated" in done.out else marks(done)
+            check(any(found.startswith(mark) for found in told), done.out)
             steps = done.out.split("How it came to this")[1].split("\nNodes after")[0]
             check("durable" not in steps and "restart {" not in done.out, done.out)
             t.wavetank(*command).expect(0, out="1 passed")

@@ -39,7 +39,7 @@ static void judge_snapshot(review *r, server *s, const trace_event *e)
                           "keeps " ENTRY_FORMAT " after a snapshot up to " ENTRY_FORMAT
                           ", which conflicts with its own " ENTRY_FORMAT,
                           ENTRY_ARGS(end), ENTRY_ARGS(last), ENTRY_ARGS(own));
-        breach_set_entries(b, s->id, last.index + 1, end.index);
+        breach_set_entries(b, s->id, last.index, end.index);
     }
 }
 
