@@ -208,6 +208,18 @@ def test_options_choose_the_nodes_the_theme_and_a_section(t):
     assert summary(t, text, "--section", "3") == ["Two", "n2 restarts"]
 
 
+def test_a_lifeline_changes_at_the_row_that_changes_its_membership(t):
+    changes = ("add n4 learner", "promote n4", "demote n2")
+    summary(t, "cluster 3\nspare n4\nelect n1\n" + "".join(f"{c}\nconverge\n" for c in changes))
+    rows = {seq: sentence for seq, sentence, _ in rows_of(t.path(SUMMARY))}
+    bars = re.findall(r'class="(fol[^"]*) slim" data-seq="([1-9]\d*)"', t.read(SUMMARY))
+    assert {rows[int(seq)].split('"')[1]: css for css, seq in bars} == {
+        "add n4 learner": "fol thin",
+        "promote n4": "fol",
+        "demote n2": "fol thin",
+    }
+
+
 def test_the_text_of_a_scenario_stays_text(t):
     hostile = "</text><b>&amp; #35; %%{x}%% " + "long" * 90
     summary(t, f'{LED}section "{hostile}"\nnote "{hostile}"\npropose n1 "{hostile}"\nsettle\n')

@@ -60,6 +60,28 @@ static summary_row *add_row(excerpt *s, const trace_event *e, summary_row row)
     return kept;
 }
 
+static bool follows(const node_state *n)
+{
+    return n->role_id == SIM_FOLLOWER || n->role_id == SIM_LEARNER;
+}
+
+/* A node learns of its new place among the members only after the event at which the row of the
+ * change stands.  So the latest row takes in what has changed until the next one. */
+static void skip_to_row(excerpt *s, uint64_t seq)
+{
+    if (s->summary.n && seq > 1 && is_selected(s, &s->t->events[seq - 2])) {
+        excerpt_skip_to(s, seq - 1);
+        node_state *after = s->summary.at[s->summary.n - 1]->summary->after;
+        for (int32_t i = 0; i < s->columns_n; i++) {
+            const node_state *now = &s->now[s->columns[i].first];
+            after[i].outside = now->outside;
+            if (follows(&after[i]) && follows(now))
+                after[i].role_id = now->role_id;
+        }
+    }
+    excerpt_skip_to(s, seq);
+}
+
 static bool has_entries(const excerpt *s)
 {
     for (int32_t i = 0; i < s->columns_n; i++)
@@ -131,7 +153,7 @@ static void add_evidence_before(excerpt *s, evidence_list *list, uint64_t seq)
                    : *x->sign == '1' ? "①"
                                      : "②");
         pieces_add(&row.words, LOOK_PLAIN, x->text);
-        excerpt_skip_to(s, x->seq);
+        skip_to_row(s, x->seq);
         add_row(s, &s->t->events[x->seq - 1], row);
     }
 }
@@ -225,7 +247,7 @@ static void set_role(const excerpt *s, summary_row *row, sim_set nodes, sim_role
 
 static void add_episode(excerpt *s, const trace_episode *x)
 {
-    excerpt_skip_to(s, x->seq);
+    skip_to_row(s, x->seq);
     if (x->kind == TRACE_EPISODE_FAULT && x->fault.kind == TRACE_FAULT_CUT)
         s->cuts = trace_cuts_of(&s->arena, s->model);
     if (x->kind == TRACE_EPISODE_LOGS) {
@@ -280,7 +302,7 @@ static void add_rows(excerpt *s)
         has_failed |= x->kind == TRACE_EPISODE_FAILURE;
     }
     add_evidence_before(s, &found, UINT64_MAX);
-    excerpt_skip_to(s, t->events_n);
+    skip_to_row(s, t->events_n);
     add_ending(s, has_failed);
     add_logs(s, &t->events[t->events_n - 1], false);
     if (!s->summary.n) {
