@@ -220,6 +220,13 @@ def test_a_lifeline_changes_at_the_row_that_changes_its_membership(t):
     }
 
 
+def test_the_nodes_that_are_shown_get_arrows_from_a_leader_that_is_not(t):
+    summary(t, LED + 'isolate n3\npropose n1 "add 1"\nsettle\n', "--nodes", "n2,n3")
+    rows = {s.split()[1]: row for _, s, row in rows_of(t.path(SUMMARY)) if s}
+    for verb in "leads", "writes":
+        assert len(rows[verb].findall(SVG + "path")) == 2, "the line and the head of n2's arrow"
+
+
 def test_the_text_of_a_scenario_stays_text(t):
     hostile = "</text><b>&amp; #35; %%{x}%% " + "long" * 90
     summary(t, f'{LED}section "{hostile}"\nnote "{hostile}"\npropose n1 "{hostile}"\nsettle\n')

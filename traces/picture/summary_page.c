@@ -381,6 +381,26 @@ static void draw_arrow_end(sim_text *o, const summary_row *row, const char *css,
         page_draw_tip(o, css, &s, 6 * PX);
 }
 
+/* If the hub has no column, each peer gets a short arrow that reaches no other lifeline. */
+static void draw_stubs(page *p, const summary_row *row, const char *css, const char *line_css,
+                       int32_t y)
+{
+    const layout *l = p->l;
+    sim_text *o = &p->sheet.body;
+    for (int32_t i = 0; i < l->s->columns_n; i++) {
+        if (!has_any(l, i, row->arrows.peers))
+            continue;
+        const int32_t far = l->x[i] - length_min((l->lane / 2) - PX, 24 * PX);
+        const stroke s = row->arrows.inward ? (stroke){l->x[i], y, far, y}
+                                            : (stroke){far, y, l->x[i] - (2 * PX), y};
+        svg_line(o, line_css, s.x0, y, s.x1, y);
+        page_add_stroke(p, s.x0, y, s.x1, y);
+        draw_arrow_end(o, row, css, s);
+        if (row->arrows.inward)
+            draw_dot(o, css, l->x[i], y, 25);
+    }
+}
+
 /* One line on each side of the hub, with a head or a dot at each peer. */
 static void draw_arrows(page *p, const summary_row *row, int32_t y)
 {
@@ -390,6 +410,11 @@ static void draw_arrows(page *p, const summary_row *row, int32_t y)
     const char *css = row->look == LOOK_LEADER  ? "v"
                       : row->look == LOOK_PLAIN ? "i"
                                                 : look_class(row->look);
+    const char *line_css = row->look == LOOK_APPEND || row->look == LOOK_SNAPSHOT
+                               ? css
+                               : words_join(&l->s->arena, css, " y", NULL);
+    if (hub < 0)
+        draw_stubs(p, row, css, line_css, y);
     for (int32_t side = -1; hub >= 0 && side <= 1; side += 2) {
         const int32_t start = l->x[hub] + (side * hub_reach(l, row));
         int32_t end = start;
@@ -404,11 +429,7 @@ static void draw_arrows(page *p, const summary_row *row, int32_t y)
         }
         if (end == start)
             continue;
-        svg_line(o,
-                 row->look == LOOK_APPEND || row->look == LOOK_SNAPSHOT
-                     ? css
-                     : words_join(&l->s->arena, css, " y", NULL),
-                 start, y, end, y);
+        svg_line(o, line_css, start, y, end, y);
         page_add_stroke(p, start, y, end, y);
         if (row->arrows.inward)
             draw_arrow_end(o, row, css, (stroke){end, y, start, y});
