@@ -227,6 +227,11 @@ def test_the_nodes_that_are_shown_get_arrows_from_a_leader_that_is_not(t):
         assert len(rows[verb].findall(SVG + "path")) == 2, "the line and the head of n2's arrow"
 
 
+def test_a_word_that_fits_a_line_is_not_split(t):
+    said = summary(t, LED + "remove n3\nremove n2\n", "--for", "paper")
+    assert 'change "remove n2" at n1: refused (change_in_progress)' in said
+
+
 def test_the_text_of_a_scenario_stays_text(t):
     hostile = "</text><b>&amp; #35; %%{x}%% " + "long" * 90
     summary(t, f'{LED}section "{hostile}"\nnote "{hostile}"\npropose n1 "{hostile}"\nsettle\n')

@@ -73,7 +73,8 @@ static const char *fill_line(layout *l, const piece *p, const char **rest, int32
     const bool strong = look_is_strong(p->look);
     const char *from = *rest;
     const char *line = words_line(a, rest, room, size, strong);
-    if (strncmp(from, line, strlen(line)) == 0)
+    const bool splits_word = **rest && !strchr(" \n", **rest);
+    if (strncmp(from, line, strlen(line)) == 0 && (is_new || !splits_word))
         return line;
     *rest = from;
     return is_new ? words_whole_line(a, rest, strong ? room * 10 / 11 : room, size) : NULL;
