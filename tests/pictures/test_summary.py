@@ -155,6 +155,14 @@ STORIES = {
             "n2 restarts with an empty disk",
         ],
     ),
+    "a change that fails later": (
+        "cluster 3\nspare n4\nelect n1\ncrash n4\nadd n4\nadvance 2s\n",
+        ['change "add n4" at n1: fails (timeout)'],
+    ),
+    "a restart with options": (
+        LED + "crash n2\nrestart n2 wiped with pre_vote on\n",
+        ["n2 restarts with an empty disk and pre_vote on"],
+    ),
     "a failed expectation": (
         LED + 'section "Alone"\nisolate n1\npropose n1 "add 1" as a\nsettle\nexpect a ok\n',
         ["Alone", "n1 is cut off", "not committed", "Expectation failed: expected a ok", "Why it"],
@@ -315,6 +323,18 @@ def test_a_hosted_library_gets_the_same_rows(t):
     said = "\n".join(sentences_of(t.path(SUMMARY)))
     assert said.count(" leads term ") == 3 and "steps down: it hears no majority" in said
     assert re.search(r'"add 1" to .*: ok(?s:.*)"add 3" to .*: ok(?s:.*)"add 2" \(3@1\): lost', said)
+
+
+def test_a_hosted_leader_that_is_removed_says_why_it_steps_down(t):
+    t.scenario("a.scenario", LED + "converge\nremove n1\nadvance 1s\n")
+    t.wavetank("run", "--engine", craft_plugin(), "--summary", "a.scenario").expect(0)
+    assert "n1 steps down: it is no voter any more" in sentences_of(t.path(SUMMARY))
+
+
+def test_several_nodes_refuse_to_start(t):
+    old = Path(ROOT, "tests/compat/frozen/a45fecb/traces/damaged_records.trace.jsonl")
+    path = t.wavetank("render", "--summary", str(old)).expect(0).out.strip()
+    assert "n2 n3 refuse to start" in sentences_of(t.path(path))
 
 
 def test_a_generated_page_shows_it_before_several_pictures(t):

@@ -147,8 +147,9 @@ static void tell_step_down(const teller *w)
     const trace_episode *x = w->x;
     const bool has_heard = x->term.first && x->term.last > x->term.first;
     const char *why = has_heard ? JOIN(w, "it learns of term ", number(w, x->term.last))
-                      : x->term.end == TRACE_OFFICE_LOST_QUORUM
-                          ? "it hears no majority"
+                      : x->term.end == TRACE_OFFICE_LOST_QUORUM ? "it hears no majority"
+                      : x->term.end == TRACE_OFFICE_REMOVED
+                          ? "it is no voter any more"
                           : JOIN(w, trace_role_reason(w->s->t, x->first));
     say(w, LOOK_STRONG, JOIN(w, w->s->t->names[x->node], " steps down", *why ? ":" : ""));
     say(w, LOOK_PLAIN, why);
@@ -233,9 +234,10 @@ static void say_answer(const teller *w, const trace_event *e)
     } else if (status == SIM_STATUS_TIMEOUT) {
         say(w, LOOK_TROUBLE, "the client times out");
     } else {
-        say(w, LOOK_TROUBLE,
-            w->x->asked.last.append || w->x->kind == TRACE_EPISODE_OUTCOME ? "fails"
-                                                                           : "refused");
+        const trace_episode_request *r = &w->x->asked.last;
+        const bool is_at_once = w->x->kind == TRACE_EPISODE_REQUEST && !r->append &&
+                                r->request && e->at_us == r->request->at_us;
+        say(w, LOOK_TROUBLE, is_at_once ? "refused" : "fails");
         say(w, LOOK_PLAIN, has_value ? JOIN(w, "(", answer, ")") : "");
     }
 }
@@ -449,7 +451,7 @@ static const struct {
     [TRACE_FAULT_VOTE_DAMAGED] = {"the vote on the disk of % is damaged", "% is repaired",
                                   "disk"},
     [TRACE_FAULT_SNAPSHOT_DAMAGED] = {"the snapshot of % is damaged", "% is repaired", "disk"},
-    [TRACE_FAULT_REFUSES_START] = {"% refuses to start", "% starts", "disk"},
+    [TRACE_FAULT_REFUSES_START] = {"% refuses to start|% refuse to start", "% starts|% start", "disk"},
 };
 
 static const char *with_nodes(const teller *w, const char *text)
@@ -503,7 +505,7 @@ static void say_circumstances(const teller *w)
     const trace_event *command = e->cause ? &w->s->t->events[e->cause - 1] : NULL;
     if (e->kind == SIM_EVENT_RESTART && trace_verb(command) == SIM_VERB_RESTART &&
         command->as->command.options)
-        say(w, LOOK_PLAIN, JOIN(w, "with ", command->as->command.options));
+        say(w, LOOK_PLAIN, JOIN(w, how == SIM_HOW_WIPED ? "and " : "with ", command->as->command.options));
 }
 
 static void tell_server_fault(const teller *w)
