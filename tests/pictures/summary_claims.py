@@ -14,7 +14,7 @@ from svg_checks import SVG
 NAMES = r"n\d(?:[ –]n\d)*"
 ENTRY = r"\d+@\d+"
 RANGE = rf"({ENTRY})(?:…({ENTRY}))?"
-WRITES = r'"add (\d+)"(?:(?:,| …) "add (\d+)")?'
+WRITES = r'"add (\d+)"(?:(?:, "add \d+",|,| …) "add (\d+)")?'
 SERVER_FAULTS = {
     r"(%s) crash(?:es)?\b.*": ("crash", None),
     r"(%s) shuts? down": ("crash", "shutdown"),
@@ -168,7 +168,7 @@ def write_claims(run, seq, text, told):
         rf"(?:(n\d) writes (?:(\d+) commands )?|(?:(\d+) writes|write) ){WRITES} (.*?): (.*)", text
     )
     leader, count, counted, first, last, place, outcome = found.groups()
-    ends = {int(first), int(last or first)}
+    ends = set(map(int, re.findall(r'"add (\d+)"', text)))
     between = range(min(ends), max(ends) + 1)
     # A run is named by its ends.  Of the writes between them, it has those that fared alike.
     is_whole = int(count or counted or len(ends)) == len(between)

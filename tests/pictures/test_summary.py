@@ -163,6 +163,10 @@ STORIES = {
         LED + "crash n2\nrestart n2 wiped with pre_vote on\n",
         ["n2 restarts with an empty disk and pre_vote on"],
     ),
+    "three writes": (
+        LED + 'propose n1 "add 1"\npropose n1 "set 7"\npropose n1 "add 2"\nsettle\n',
+        ['n1 writes "add 1", "set 7", "add 2" to n2 n3: ok, the last returns 9'],
+    ),
     "a failed expectation": (
         LED + 'section "Alone"\nisolate n1\npropose n1 "add 1" as a\nsettle\nexpect a ok\n',
         ["Alone", "n1 is cut off", "not committed", "Expectation failed: expected a ok", "Why it"],

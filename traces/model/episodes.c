@@ -89,6 +89,8 @@ static bool join(trace_episode *a, const trace_episode *b)
         continue_run(a, b)) {
         a->asked.is_uniform = (a->count == 1 || a->asked.is_uniform) &&
                               have_same_command(&a->asked.last, &b->asked.last);
+        if (a->count == 1)
+            a->asked.second = b->asked.first;
         a->asked.last = b->asked.last;
         a->count += b->count;
         return true;

@@ -80,6 +80,7 @@ typedef struct trace_episode {
             trace_request_kind kind;
             trace_fate fate;
             trace_episode_request first, last;
+            trace_episode_request second; /* if `count` is at least 2 */
             sim_id committer;      /* that was the first to commit it, or 0 */
             sim_id target;         /* of a transfer, or 0 */
             bool is_uniform;       /* all have the same command */

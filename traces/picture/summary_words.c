@@ -177,13 +177,15 @@ static const char *command_words(const teller *w, const trace_episode_request *r
     return JOIN(w, "\"", shortened(w, bytes ? text : "", bytes), "\"");
 }
 
-/* `"add 1"`, `"add 1", "add 2"` or `"add 1" … "add 9"` */
+/* `"add 1"`, `"add 1", "add 2", "add 3"` or `"add 1" … "add 9"` */
 static const char *commands_words(const teller *w)
 {
     const char *first = command_words(w, &w->x->asked.first);
     const char *last = command_words(w, &w->x->asked.last);
     if (w->x->count == 1 || (w->x->count == 2 && strcmp(first, last) == 0))
         return first;
+    if (w->x->count == 3 && !w->x->asked.is_uniform)
+        return JOIN(w, first, ", ", command_words(w, &w->x->asked.second), ", ", last);
     return w->x->asked.is_uniform ? first
                                   : JOIN(w, first, w->x->count == 2 ? ", " : " … ", last);
 }
@@ -286,7 +288,7 @@ static void tell_write(const teller *w)
     const char *node = w->s->t->names[x->node];
     const char *times = x->count > 1 ? JOIN(w, number(w, x->count), "× ") : "";
     const char *several = x->count > 1 ? JOIN(w, number(w, x->count), " writes ") : "write ";
-    const bool counts = x->count > 2 || (x->count == 2 && x->asked.is_uniform);
+    const bool counts = x->count > 3 || (x->count > 1 && x->asked.is_uniform);
     if (x->kind == TRACE_EPISODE_OUTCOME) {
         say(w, LOOK_APPEND, JOIN(w, several, commands_words(w)));
         say(w, LOOK_PLAIN,
