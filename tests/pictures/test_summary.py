@@ -244,6 +244,14 @@ def test_a_word_that_fits_a_line_is_not_split(t):
     assert 'change "remove n2" at n1: refused (change_in_progress)' in said
 
 
+def test_the_text_formats_mark_a_removed_node_and_explain_a_second_arrow(t):
+    summary(t, 'cluster 3\nelect n2\npropose n2 "add 1"\nconverge\nremove n3\nconverge\n')
+    t.wavetank("render", "--summary", "--plantuml", "--mermaid", TRACE).expect(0)
+    plantuml, mermaid = t.read("out/summary/a.puml"), t.read("out/summary/a.mmd")
+    assert re.search(r"rnote over n3 \S+ : removed node", plantuml) and "n3 (removed): " in mermaid
+    assert " : to n1\n" in plantuml and " : to n1\n" in mermaid
+
+
 def test_the_text_of_a_scenario_stays_text(t):
     hostile = "</text><b>&amp; #35; %%{x}%% " + "long" * 90
     summary(t, f'{LED}section "{hostile}"\nnote "{hostile}"\npropose n1 "{hostile}"\nsettle\n')

@@ -157,6 +157,8 @@ static void put_logs(writer *w, const statement *x)
             listed |= sim_one((sim_id)(k + 1));
             names = words_join(&w->s->arena, names, " ", statements_column_name(w->s, k), NULL);
         }
+        if (w->s->options.summary && x->logs[i].removed)
+            names = words_join(&w->s->arena, names, " (removed)", NULL);
         sim_text_put(w->out, i ? "<br/>" : "");
         markup_text(&mermaid, words_join(&w->s->arena, names, ": ", NULL), "", "", w->out);
         w->legend |=

@@ -616,8 +616,10 @@ static bool add_summary_arrows(builder *b, const summary_row *row)
         sim_set beyond = 0;
         for (int32_t k = length_min(hub, end); k <= length_max(hub, end); k++)
             beyond |= b->s->columns[k].nodes & row->arrows.peers;
-        if (i)
+        if (i) {
+            sim_text_put(&b->text, row->arrows.inward ? "from " : "to ");
             sim_text_put(&b->text, trace_servers_words(&b->s->arena, b->s->t, beyond));
+        }
         add(b,
             (statement){.kind = STATEMENT_ARROW,
                         .look = row->look == LOOK_LEADER  ? LOOK_VOTE
