@@ -116,7 +116,8 @@ static void put_logs(writer *w, const statement *x)
                summary_logs_are_equal(&x->logs[i], &x->logs[end]))
             end++;
         begin_note(w, i > 0, "rnote", i, end - 1, "#FFFFFF");
-        sim_text_put(w->out, w->s->options.summary && x->logs[i].removed ? "removed node\\n" : "");
+        sim_text_put(w->out,
+                     w->s->options.summary && x->logs[i].removed ? "removed node\\n" : "");
         w->legend |= markup_log(&plantuml, w->s, &x->logs[i], 4 * (end - i), w->out);
         sim_text_char(w->out, '\n');
     }

@@ -81,10 +81,10 @@ typedef struct trace_episode {
             trace_fate fate;
             trace_episode_request first, last;
             trace_episode_request second; /* if `count` is at least 2 */
-            sim_id committer;      /* that was the first to commit it, or 0 */
-            sim_id target;         /* of a transfer, or 0 */
-            bool is_uniform;       /* all have the same command */
-            bool is_retried;       /* a client has tried before, without an outcome */
+            sim_id committer;             /* that was the first to commit it, or 0 */
+            sim_id target;                /* of a transfer, or 0 */
+            bool is_uniform;              /* all have the same command */
+            bool is_retried;              /* a client has tried before, without an outcome */
             bool was_joint;        /* a change has passed through a joint configuration */
             bool was_acknowledged; /* of a lost write */
         } asked;

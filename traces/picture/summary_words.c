@@ -453,7 +453,8 @@ static const struct {
     [TRACE_FAULT_VOTE_DAMAGED] = {"the vote on the disk of % is damaged", "% is repaired",
                                   "disk"},
     [TRACE_FAULT_SNAPSHOT_DAMAGED] = {"the snapshot of % is damaged", "% is repaired", "disk"},
-    [TRACE_FAULT_REFUSES_START] = {"% refuses to start|% refuse to start", "% starts|% start", "disk"},
+    [TRACE_FAULT_REFUSES_START] = {"% refuses to start|% refuse to start", "% starts|% start",
+                                   "disk"},
 };
 
 static const char *with_nodes(const teller *w, const char *text)
@@ -507,7 +508,8 @@ static void say_circumstances(const teller *w)
     const trace_event *command = e->cause ? &w->s->t->events[e->cause - 1] : NULL;
     if (e->kind == SIM_EVENT_RESTART && trace_verb(command) == SIM_VERB_RESTART &&
         command->as->command.options)
-        say(w, LOOK_PLAIN, JOIN(w, how == SIM_HOW_WIPED ? "and " : "with ", command->as->command.options));
+        say(w, LOOK_PLAIN,
+            JOIN(w, how == SIM_HOW_WIPED ? "and " : "with ", command->as->command.options));
 }
 
 static void tell_server_fault(const teller *w)
