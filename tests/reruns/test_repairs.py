@@ -63,6 +63,14 @@ FIRST = {
         f"{LED}crash n1\nsettle\nexpect n2 leader\n",
         "with `elect n2` before line 5",
     ),
+    "a lost race": (
+        "cluster 3\ntimeout n1\ntimeout n2\nsettle\nexpect n2 leader\n",
+        "with `deliver n2 -> n3` before line 4",
+    ),
+    "another seed has a split vote": (
+        "cluster 3\nelect n2\ncrash n2\nawait leader within 2s\nrestart n2\nexpect n2 term 2\n",
+        "with `settle` before line 6",
+    ),
     "a command that finds no leader": (
         f'{LED}crash n1\npropose leader "add 1"\n',
         "with `await leader within 2s` before line 4",

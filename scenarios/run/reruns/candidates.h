@@ -32,6 +32,8 @@ rerun_lister rerun_list_ends_before_next;
 rerun_lister rerun_list_ends;
 /* An election before a step that needs a leader, and has none within reach. */
 rerun_lister rerun_list_elections;
+/* The vote request of a candidate that has lost a race is delivered first. */
+rerun_lister rerun_list_head_starts;
 /* Deliveries and waits just before the failed line, or in it. */
 rerun_lister rerun_list_near_waits;
 /* The same at earlier lines. */

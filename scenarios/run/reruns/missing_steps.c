@@ -242,6 +242,34 @@ void rerun_list_elections(rerun_candidates *out)
     }
 }
 
+static void offer_head_starts(rerun_candidates *out, size_t step, sim_set rivals)
+{
+    const rerun_subject *x = out->subject;
+    const sim_config *config = scenario_config(x->s);
+    const rerun_idea idea = {RERUN_HEAD_START, rerun_line_of(x, step), 0};
+    const sim_set voters = sim_first_nodes(config->nodes) & ~rivals;
+    sim_text line = {0};
+    for (sim_id loser = 0; (loser = sim_next(rivals & ~x->unchanged.leaders, loser));) {
+        for (sim_id voter = 0; (voter = sim_next(voters, voter));) {
+            sim_text_clear(&line);
+            sim_text_format(&line, "deliver %s -> %s", config->names[loser - 1],
+                            config->names[voter - 1]);
+            offer_before(out, idea, step, line.at);
+        }
+    }
+    sim_text_free(&line);
+}
+
+void rerun_list_head_starts(rerun_candidates *out)
+{
+    const rerun_subject *x = out->subject;
+    for (size_t step = x->step + 1; step-- && rerun_moment_at(x, step);) {
+        const sim_set rivals = rerun_moment_at(x, step)->candidates;
+        if (sim_count(rivals) > 1 && rerun_role_of(x, step) == SCENARIO_ROLE_DELIVERY)
+            offer_head_starts(out, step, rivals);
+    }
+}
+
 /* ---- deliveries and time ----------------------------------------------------------------- */
 
 static void offer_delivery(rerun_candidates *out, size_t step, rerun_move move)

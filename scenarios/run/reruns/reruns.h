@@ -44,6 +44,7 @@ typedef enum rerun_move {
     /* A missing step. */
     RERUN_END_BEFORE_NEXT,
     RERUN_END_FAULT,
+    RERUN_HEAD_START,
     RERUN_ELECT,
     RERUN_AWAIT_LEADER,
     RERUN_SETTLE,

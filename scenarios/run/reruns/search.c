@@ -146,17 +146,24 @@ static void try_seeds(search *s)
 /* ---- edits ------------------------------------------------------------------------------- */
 
 /* The change has worked with the scenario's own seed.  More time for the same run is no luck,
- * however rarely it is needed. */
+ * however rarely it is needed.  If the line holds with no seed at all, one seed may still fail
+ * after the change: a rare split vote can be a second obstacle there. */
 static bool confirm(search *s, rerun_change *change)
 {
     const bool adds_time = change->move == RERUN_WAIT_LONGER || change->move == RERUN_AWAIT;
     if (s->holds_with_other_seeds && s->failing_seeds_n < FAILING_SEEDS_MIN && !adds_time)
         return false;
-    for (uint32_t i = 0; i < s->failing_seeds_n; i++)
-        if (rerun_try(&s->subject, change, s->failing_seeds[i]).end != RERUN_HOLDS)
+    bool may_miss = !s->holds_with_other_seeds && s->failing_seeds_n == RERUN_SEEDS_MAX;
+    change->seeds_n = 0;
+    for (uint32_t i = 0; i < s->failing_seeds_n; i++) {
+        const rerun_end end = rerun_try(&s->subject, change, s->failing_seeds[i]).end;
+        if (end == RERUN_HOLDS)
+            change->seeds[change->seeds_n++] = s->failing_seeds[i];
+        else if (may_miss && end == RERUN_AT_LINE)
+            may_miss = false;
+        else
             return false;
-    memcpy(change->seeds, s->failing_seeds, sizeof change->seeds);
-    change->seeds_n = s->failing_seeds_n;
+    }
     add_found(s, change, (rerun_seed_tally){0});
     return true;
 }
@@ -247,7 +254,7 @@ static void try_edits(search *s)
     s->reserved_runs = RESERVED_RUNS;
     try_list(s, rerun_list_ends_before_next);
     try_list(s, rerun_list_ends);
-    if (!has_near_wait)
+    if (!has_near_wait && !try_list(s, rerun_list_head_starts))
         try_list(s, rerun_list_elections);
     const bool has_node = try_list(s, rerun_list_other_nodes);
     const bool has_argument = try_list(s, rerun_list_fewer_parts) || has_node;

@@ -45,6 +45,8 @@ static rerun_moment moment_of(const sim *t, const watcher *w)
         const sim_lifecycle lifecycle = sim_lifecycle_of(t, id);
         moment.leaderless |= lifecycle == SIM_UP ? sim_one(id) : 0;
         moment.down |= lifecycle == SIM_CRASHED ? sim_one(id) : 0;
+        if (lifecycle == SIM_UP && sim_view_of(t, id)->role == SIM_CANDIDATE)
+            moment.candidates |= sim_one(id);
         if (lifecycle == SIM_CRASHED || sim_view_of(t, id)->role != SIM_LEADER)
             continue;
         if (!moment.leader || sim_view_of(t, id)->term > sim_view_of(t, moment.leader)->term)

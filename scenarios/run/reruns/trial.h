@@ -32,6 +32,7 @@ typedef struct rerun_moment {
     sim_id leader;      /* what that selector means, or 0 */
     sim_set leaderless; /* running nodes that have no running leader within reach */
     sim_set down;
+    sim_set candidates; /* that run */
     bool has_had_leader;
 } rerun_moment;
 
