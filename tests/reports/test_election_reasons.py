@@ -45,6 +45,15 @@ REASONS = {
         "it had handed over to n2 (`transfer n1 -> n2`, line 3)."),
     "a crash": (
         LED + "crash n1; restart n1; expect n1 leader", "n1 led term 1 until it crashed (line 3)."),
+    "a former leader has started an election before": (
+        LED + "crash n1; restart n1; expect n1 leader", "n1 has not started a new election."),
+    "a wait that the old leader satisfies": (
+        LED + "isolate n1; await leader within 2s; expect leader term 2",
+        "n1 still leads, but reaches no quorum", "(cut, line 3)",
+        "`await leader within 2s` (line 4) has let no time pass."),
+    "a leader that a stale candidate has deposed": (
+        LED + "isolate n3; timeout n3; heal; converge",
+        "n1 stepped down (line 6): n3 had a higher term.", "because of `timeout n3` (line 4)."),
     "a command to step down": (
         LED + "step_down n1; never leader within 1s",
         "n1 stepped down (line 3): the scenario told it to."),

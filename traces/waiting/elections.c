@@ -143,10 +143,10 @@ static void explain_idle_voters(inquiry *q, sim_set idle, bool are_all)
     idle &= ~wait_say_quiet_timers(q, idle, since);
     if (!q->leader)
         idle &= ~wait_say_faulty_timers(q, idle);
+    if (idle && is_stable && q->step_downs && !q->leader)
+        wait_say_office_end(q, q->step_down);
     if (!idle || !are_all || !is_stable || (q->leader && !q->is_about_election))
         return;
-    if (q->step_downs && !q->leader)
-        wait_say_office_end(q, q->step_down);
     for (sim_id id = 0; (id = sim_next(idle, id));) { /* one that has lost is told elsewhere */
         const trace_campaign *c = wait_elector(q, id)->campaign;
         idle &= c && (q->leader || (!c->won && c->began->seq > since)) ? ~sim_one(id) : q->all;

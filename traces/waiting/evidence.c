@@ -28,6 +28,11 @@ static void read_command(inquiry *q, const trace_event *e)
         verb == SIM_VERB_ADVANCE || verb == SIM_VERB_AWAIT || verb == SIM_VERB_NEVER;
 }
 
+bool wait_took_no_time(const inquiry *q)
+{
+    return trace_verb(q->command) == SIM_VERB_AWAIT && q->command->at_us == q->now_us;
+}
+
 trace_leg wait_leg_of(const inquiry *q, const trace_event *send)
 {
     trace_leg leg = {send, NULL};

@@ -93,18 +93,30 @@ sim_set wait_say_quiet_timers(inquiry *q, sim_set idle, uint64_t since)
     return told;
 }
 
+/* How long the timers have had since this event. */
+static const char *patience_words(inquiry *q, uint64_t since)
+{
+    const uint64_t waited = q->now_us - (since ? q->t->events[since - 1].at_us : 0);
+    if (wait_took_no_time(q))
+        return wait_format(q, ": `%.60s` (%s) has let no time pass", q->command->as->text.text,
+                           wait_place(q, q->command));
+    if (!q->timers_run || !waited)
+        return "";
+    return wait_format(q, " within %s%s", wait_time(q, waited),
+                       wait_option(q, TRACE_OPTION_election_timeout, q->idle));
+}
+
 /* Each alternative of an `or` asks about its own server, and all share one sentence. */
 void wait_say_no_election(inquiry *q, sim_set idle, uint64_t since)
 {
-    const uint64_t waited = q->now_us - (since ? q->t->events[since - 1].at_us : 0);
     if (q->idle_sentence)
         wait_retract(q, q->idle_sentence);
     q->idle |= idle;
-    q->idle_sentence = wait_format(
-        q, "%s %s not started an election%s", wait_names(q, q->idle),
-        wait_verb(q->idle, "has", "have"),
-        q->timers_run ? wait_format(q, " within %s%s", wait_time(q, waited),
-                                    wait_option(q, TRACE_OPTION_election_timeout, q->idle))
-                      : "");
+    bool has_campaigned = false;
+    for (sim_id id = 0; (id = sim_next(q->idle, id));)
+        has_campaigned |= wait_elector(q, id)->campaign != NULL;
+    q->idle_sentence = wait_format(q, "%s %s not started %s election%s", wait_names(q, q->idle),
+                                   wait_verb(q->idle, "has", "have"),
+                                   has_campaigned ? "a new" : "an", patience_words(q, since));
     wait_say(q, WAIT_DETAIL, "%s", q->idle_sentence);
 }

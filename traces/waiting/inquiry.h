@@ -219,6 +219,8 @@ static inline uint64_t wait_seq(const trace_event *e)
 /* Reads the events up to seq. The caller frees the result with wait_close(). */
 inquiry *wait_open(const trace *t, uint64_t seq);
 void wait_close(inquiry *q);
+/* Whether the latest command is an `await` in which the clock has not moved. */
+bool wait_took_no_time(const inquiry *q);
 /* What has become of this message so far. */
 trace_leg wait_leg_of(const inquiry *q, const trace_event *send);
 

@@ -226,7 +226,8 @@ void wait_for_successor(inquiry *q)
     if (office && office->previous) /* it may have been replaced, and elected again */
         wait_say_campaign(q, WAIT_SUBJECT, office->campaign);
     wait_for_election(q, q->all & ~sim_one(q->leader));
-    if (q->has_content_followers) /* then only the leader can end the wait */
+    /* Only the leader can end the wait, or it has satisfied an `await leader` at once. */
+    if (q->has_content_followers || wait_took_no_time(q))
         explain_lost_quorum(q, q->leader);
 }
 
