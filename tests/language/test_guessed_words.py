@@ -103,6 +103,27 @@ def test_a_number_is_a_node_only_where_it_is_no_count(t: Case) -> None:
     assert not hint.startswith("write")
 
 
+def test_a_switch_without_a_value_is_shown_with_one(t: Case) -> None:
+    switch, duration = hints(t, "cluster 3\noption check_quorum\noption heartbeat\n")
+    assert line_of(switch) == "option check_quorum on"
+    assert not duration.endswith(" on")
+
+
+def test_a_count_is_not_taken_for_a_missing_request(t: Case) -> None:
+    [hint] = hints(t, f"{START}expect n1 has 2 entries\n")
+    assert hint.endswith("expect n1 last 2")
+
+
+@pytest.mark.parametrize(
+    ("line", "lasting"),
+    [("drop n1 -> n2", "cut n1 -> n2"), ("delay n1 -> n2 100ms", "link n1 -> n2 latency 100ms")],
+)
+def test_a_fault_without_a_message_points_to_the_link(t: Case, line: str, lasting: str) -> None:
+    result = t.wavetank("run", t.write("x.scenario", f"cluster 3\n{line}\n")).expect(1)
+    assert f"for all later ones, write, for instance: {lasting}\n" in result.out + result.err
+    t.wavetank("run", t.write("x.scenario", f"cluster 3\n{lasting}\n")).expect(0)
+
+
 def test_an_engine_that_is_not_loaded_points_to_the_option(t: Case) -> None:
     [hint] = hints(t, "cluster 3\nengine etcd\nelect n1\n")
     assert "--engine" in hint

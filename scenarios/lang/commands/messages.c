@@ -2,6 +2,8 @@
 #include "scenarios/lang/commands/commands.h"
 #include "sim/fingerprint.h"
 
+#include <stdio.h>
+
 static bool parse_deliver(lang_parser *p, lang_args *out)
 {
     if (lang_next_is_number(p)) {
@@ -77,6 +79,17 @@ static bool on_links(lang_run *r, const lang_args *a, fault_fn *fault)
     return found || fault(r, a, &empty); /* that fails, and lists what is in flight */
 }
 
+/* For a fault that has failed.  With an empty queue, its author may have meant the whole link.
+ */
+static bool point_to_lasting_fault(lang_run *r, const char *line)
+{
+    if (!is_in_flight(r->t, &(sim_filter){0}))
+        (void)snprintf(r->error.hint, sizeof r->error.hint,
+                       "no message is in flight; for all later ones, write, for instance: %s",
+                       line);
+    return false;
+}
+
 static bool take_all(lang_parser *p)
 {
     return lang_take_if(p, "all") && lang_optional(p, p->at - 1);
@@ -110,7 +123,7 @@ static bool drop(lang_run *r, const lang_args *a, const sim_filter *f)
 
 static bool run_drop(lang_run *r, const lang_args *a)
 {
-    return on_links(r, a, drop);
+    return on_links(r, a, drop) || point_to_lasting_fault(r, "cut n1 -> n2");
 }
 
 static bool duplicate(lang_run *r, const lang_args *a, const sim_filter *f)
@@ -130,7 +143,8 @@ static bool delay(lang_run *r, const lang_args *a, const sim_filter *f)
 
 static bool run_delay(lang_run *r, const lang_args *a)
 {
-    return on_links(r, a, delay);
+    return on_links(r, a, delay) ||
+           point_to_lasting_fault(r, "link n1 -> n2 latency 100ms");
 }
 
 static bool parse_reorder(lang_parser *p, lang_args *out)

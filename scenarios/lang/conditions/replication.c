@@ -2,6 +2,7 @@
 #include "scenarios/lang/conditions/conditions.h"
 #include "sim/base/memory.h"
 
+#include <ctype.h>
 #include <inttypes.h>
 
 /* ---- the entry of a request ------------------------------------------------------------ */
@@ -94,6 +95,9 @@ static bool parse_has(lang_parser *p, lang_predicate *out)
                        name->len))
         return lang_mistake(p, name - 1, "leave it out: expect n1 leader term 2",
                             "'has' does not belong here");
+    if (!name->quoted && isdigit((unsigned char)*name->text))
+        return lang_mistake(p, name, "for the length of a log, write: expect n1 last 2",
+                            "'has' takes the name of a request, not %s", lang_q(p, name));
     return lang_no_request(p, name);
 }
 

@@ -398,6 +398,8 @@ bool draft_add_keyword(mender *m, const draft *d, const draft_verdict *v, uint32
     else if (v->at == d->n && v->command &&
              v->command->ops->role == SCENARIO_ROLE_CHECKED_WAIT && !draft_has(d, "within"))
         keyword = "within 2s";
+    else if (v->at == d->n && v->command && v->command->ops->role == SCENARIO_ROLE_OPTION)
+        keyword = "on";
     if (choice || !keyword)
         return false;
     *out = draft_replace(m, d, v->at, 0, keyword);
