@@ -1,6 +1,7 @@
 /* library.c - see library.h. */
 #include "tests/broken/library.h"
 
+#include <assert.h>
 #include <dlfcn.h>
 #include <signal.h>
 #include <stdlib.h>
@@ -24,6 +25,15 @@ static int recurse(int depth)
     return depth < INT32_MAX ? recurse(depth + 1) + frame[0] : 0;
 }
 
+/* The compiler must not see through it. */
+static void free_twice(void)
+{
+    void (*volatile const release)(void *) = free;
+    void *block = malloc(1);
+    release(block);
+    release(block);
+}
+
 /* Called at a rejection and at a later election, so a first election and its writes work. */
 static void maybe_end(void)
 {
@@ -33,6 +43,10 @@ static void maybe_end(void)
         abort();
     if (library_is("faults"))
         (void)raise(SIGSEGV);
+    if (library_is("frees_twice"))
+        free_twice();
+    if (library_is("asserts"))
+        assert(!"a follower has lost entries");
     if (library_is("overflows"))
         recurse(0);
     if (library_is("terminates"))

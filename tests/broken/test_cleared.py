@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import platform
 from pathlib import Path
 
 import broken_engine
@@ -63,6 +64,18 @@ def test_conformance_excuses_a_stop_but_no_memory_fault(t: Case, builds: Path, f
         (result,) = json.loads(t.wavetank(*words).expect(code).out)["engines"]
         assert [cause["class"] for cause in result["causes"]] == [grade]
     t.wavetank(*words, "--known", "out/conformance").expect(0)
+
+
+@pytest.mark.slow
+@pytest.mark.skipif(platform.libc_ver()[0] != "glibc", reason="needs glibc's checks of the heap")
+@pytest.mark.parametrize("face", broken_engine.FACES)
+def test_an_abort_over_a_damaged_heap_is_no_deliberate_stop(
+    t: Case, builds: Path, face: str
+) -> None:
+    for flaw, is_cleared in ("asserts", True), ("frees_twice", False):
+        engine = broken_engine.with_flaw(builds, face, flaw)
+        report = t.wavetank("run", "--engine", engine, write(t, RESTORE)).expect(1).out
+        assert (CLEARED in " ".join(report.split())) == is_cleared, report
 
 
 def test_a_known_recovery_hides_the_runs_that_repeat_it(t: Case) -> None:

@@ -18,13 +18,24 @@ static void check_contract(outside_node *n)
     sim_text_free(&call->mistake);
 }
 
-/* Where C has a memory fault, other languages end with these fixed words of their runtime. */
+/* Where C has a memory fault, other languages end with these fixed words of their runtime.  The
+ * last ones are from glibc, which aborts when it finds the heap or the stack damaged. */
 static bool tells_bad_access(const char *trouble)
 {
-    static const char *const words[] = {
-        "runtime error: ",      "NullPointerException", "IndexOutOfBoundsException",
-        "index out of bounds:", "IndexError: ",         "'NoneType' object",
-        "AddressSanitizer"};
+    static const char *const words[] = {"runtime error: ",
+                                        "NullPointerException",
+                                        "IndexOutOfBoundsException",
+                                        "index out of bounds:",
+                                        "IndexError: ",
+                                        "'NoneType' object",
+                                        "AddressSanitizer",
+                                        "free(): ",
+                                        "alloc(): ",
+                                        "munmap_chunk(): ",
+                                        "double free or corruption",
+                                        "corrupted size vs. ",
+                                        "corrupted double-linked list",
+                                        " detected ***"};
     for (size_t i = 0; i < sizeof words / sizeof *words; i++)
         if (strstr(trouble, words[i]))
             return true;

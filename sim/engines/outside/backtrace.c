@@ -216,3 +216,22 @@ bool outside_backtrace_shows_outbox_assertion(void)
             return source_of((const char *)frames[i] - 1)->is_in_outbox;
     return false;
 }
+
+static bool is_in_library(int frame, const char *name)
+{
+    Dl_info info;
+    return frame < frames_n && look_up_caller(frame, &info) &&
+           strncmp(file_name(info.dli_fname), name, strlen(name)) == 0;
+}
+
+bool outside_backtrace_shows_bad_memory(void)
+{
+    int caller = 1;
+    while (caller < frames_n && !is_in_function(caller - 1, "abort"))
+        caller++;
+    if (!is_in_library(caller, "libc.so"))
+        return is_in_library(caller, "libasan.") || is_in_library(caller, "libubsan.");
+    while (is_in_library(caller, "libc.so"))
+        caller++;
+    return !has_failed_assertion(caller);
+}

@@ -21,6 +21,9 @@ bool outside_backtrace_enters(const void *library);
 /* Whether the stack shows that this program has called abort(), or failed an assertion.  An
  * abort that the C library decides on, as for a damaged heap, does not count. */
 bool outside_backtrace_shows_own_abort(void);
+/* Whether the C library or a sanitizer has decided on the abort, as for a double free or an
+ * overwritten stack.  A failed assertion does not count. */
+bool outside_backtrace_shows_bad_memory(void);
 
 /* For an engine that is linked into the program.  Its frames cannot be told by their file, so
  * they end before the guard's function, which stores its return address here at each call. */
