@@ -383,7 +383,7 @@ static int await_trials(pid_t child, const volatile bool *is_complete)
     const int code = WEXITSTATUS(status);
     if (*is_complete || code == CMD_SYSTEM || code == CMD_INTERRUPTED)
         return code;
-    cmd_message("the engine's process ended with code %d in the middle of a trial", code);
+    cmd_message("the engine has ended its process in the middle of a trial");
     return CMD_FAILED;
 }
 
