@@ -148,6 +148,7 @@ def test_an_expected_violation_names_the_lines_that_it_has_cut_off(t: Case) -> N
     assert ElementTree.parse(t.path("j.xml")).findtext("testcase/system-out") == words
     t.wavetank("run", "x.scenario", "--tap").expect(0, out=f"ok 1 - x\n# {words}\n")
     t.wavetank("run", "x.scenario", "--seeds", "1..3").expect(0, out=f"3 seeds, but {words}")
+    t.wavetank("run", "x.scenario", "--every-order").expect(0, out=f"but {words}")
     t.wavetank("run", t.write("y.scenario", LOSS + ending)).expect(0, not_out="never ran")
 
 
@@ -165,3 +166,11 @@ def test_a_tolerant_scenario_names_what_it_has_skipped(t: Case, lines: str, name
     t.write("x.scenario", f"cluster 3; tolerant; {lines}\n".replace("; ", "\n"))
     said = " ".join(t.wavetank("run", "x.scenario").expect(0).out.split())
     assert re.search(f"but {named} never ran", said) if named else "never ran" not in said, said
+
+
+def test_every_order_names_a_line_only_if_no_order_runs_it(t: Case) -> None:
+    """Either candidate can win, and only a leader can send a heartbeat."""
+    race = "timeout n1; timeout n2; settle; heartbeat n1; heartbeat n2; heartbeat n3"
+    t.write("x.scenario", f"cluster 3; tolerant; {race}\n".replace("; ", "\n"))
+    t.wavetank("run", "x.scenario").expect(0, out="but lines 7-8 never ran")
+    t.wavetank("run", "x.scenario", "--every-order").expect(0, out="but line 8 never ran")

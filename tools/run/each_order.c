@@ -1,12 +1,36 @@
 /* each_order.c - `wavetank run --every-order`: reports a search, and writes what it found. */
+#include "scenarios/lang/stepper.h"
 #include "scenarios/search/story.h"
+#include "sim/base/memory.h"
 #include "sim/engines/outside/outside.h"
 #include "tools/io/write_scenario.h"
 #include "tools/run/order_files.h"
 #include "tools/run/variations.h"
 
 #include <inttypes.h>
+#include <stdlib.h>
 #include <string.h>
+
+/* What the library has answered in any order. */
+typedef struct answers_seen {
+    bool only_doubts, has_confirmed;
+} answers_seen;
+
+static void note_answers(void *self, const sim *t)
+{
+    answers_seen *seen = self;
+    seen->only_doubts |= sim_library_only_doubts(t);
+    seen->has_confirmed |= sim_library_has_confirmed(t);
+}
+
+static void name_omissions(const scenario *s, const bool *skipped, answers_seen seen,
+                           run_result *out)
+{
+    sim_text words = {0};
+    run_put_omissions(s, skipped, seen.only_doubts && !seen.has_confirmed, &words);
+    snprintf(out->omissions, sizeof out->omissions, "%s", trace_or_empty(words.at));
+    sim_text_free(&words);
+}
 
 static void describe_success(const sim_engine *engine, const orders_options *options,
                              const orders_result *result, sim_text *out)
@@ -104,6 +128,10 @@ void run_each_order(const run_settings *s, load *l, const load_name *name, run_r
     options.over = s->over;
     options.stop = &cmd_interrupted;
     options.engine_is_slow = outside_is_process(scenario_config(l->scenario)->engine);
+    answers_seen seen = {0};
+    options.at_end = note_answers;
+    options.self = &seen;
+    options.skipped = sim_alloc((scenario_steps_n(l->scenario) + 1) * sizeof(bool));
     orders_result result;
     outside_reuse(true);
     outside_remember(true);
@@ -115,6 +143,7 @@ void run_each_order(const run_settings *s, load *l, const load_name *name, run_r
     case ORDERS_HOLDS:
         run_result_set(out, RUN_PASSED, CMD_OK);
         describe_success(scenario_config(l->scenario)->engine, &options, &result, &out->why);
+        name_omissions(l->scenario, options.skipped, seen, out);
         break;
     case ORDERS_FAILS:
         make_story(&result.script);
@@ -148,5 +177,6 @@ void run_each_order(const run_settings *s, load *l, const load_name *name, run_r
         break;
     }
     out->expects = result.expects;
+    free(options.skipped);
     sim_text_free(&result.script);
 }

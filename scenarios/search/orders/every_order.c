@@ -207,6 +207,8 @@ void orders_search(const scenario *parsed, const orders_options *options,
         explore(&s);
     *out = (orders_result){
         .states = s.states, .expects = s.walk.expects, .timed_steps = s.walk.timed_steps};
+    for (size_t i = 0; options->skipped && i < s.walk.steps_n; i++)
+        options->skipped[i] = s.walk.was_skipped[i] && !s.walk.has_run[i];
     orders_transcript transcript = {0};
     if (s.verdict == ORDERS_FAILS) {
         s.walk.transcript = &transcript;

@@ -25,6 +25,8 @@ typedef struct orders_options {
     /* Sees the cluster at the end of each run that passed; or NULL. */
     void (*at_end)(void *self, const sim *t);
     void *self;
+    /* Gets for each step whether some order has skipped it, and none has run it; or NULL. */
+    bool *skipped;
 } orders_options;
 
 typedef enum orders_verdict {

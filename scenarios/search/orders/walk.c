@@ -379,6 +379,8 @@ static bool make_move(orders_walk *w, orders_move move)
 
 static orders_status take_status(orders_walk *w, bool goes_on)
 {
+    for (size_t i = 0; w->outcome.skipped && i < w->steps_n; i++)
+        w->was_skipped[i] |= w->outcome.skipped[i];
     w->result = w->outcome.result;
     w->expects += w->outcome.expects + w->outcome.waits;
     scenario_outcome_free(&w->outcome);
@@ -389,7 +391,11 @@ orders_status orders_walk_move(orders_walk *w, orders_move move)
 {
     const bool time_flows = current_step(w)->kind == SCENARIO_STEP_FLOW;
     const uint64_t steps_before = sim_steps(w->cluster);
-    const orders_status status = take_status(w, make_move(w, move));
+    const size_t step = w->position->step;
+    const bool goes_on = make_move(w, move);
+    if (w->position->step != step && !(w->outcome.skipped && w->outcome.skipped[step]))
+        w->has_run[step] = true;
+    const orders_status status = take_status(w, goes_on);
     if (time_flows)
         w->timed_steps += sim_steps(w->cluster) - steps_before;
     if (status == ORDERS_ENDED || move.kind == ORDERS_STALL)
@@ -408,6 +414,8 @@ void orders_walk_init(orders_walk *w, const scenario *s, const orders_options *o
 {
     *w = (orders_walk){.scenario = s, .options = options, .steps_n = scenario_steps_n(s)};
     w->steps = sim_alloc((w->steps_n + 1) * sizeof *w->steps);
+    w->has_run = sim_alloc((w->steps_n + 1) * sizeof *w->has_run);
+    w->was_skipped = sim_alloc((w->steps_n + 1) * sizeof *w->was_skipped);
     for (size_t i = w->steps_n; i--;) {
         w->steps[i] = scenario_step_at(s, i);
         w->steps[i].details |= w->steps[i + 1].details;
@@ -419,6 +427,8 @@ void orders_walk_free(orders_walk *w)
 {
     sim_free(w->cluster);
     free(w->steps);
+    free(w->has_run);
+    free(w->was_skipped);
 }
 
 orders_status orders_walk_start(orders_walk *w, scenario_diagnostics *mistakes)

@@ -47,6 +47,7 @@ typedef struct orders_walk {
     scenario_outcome outcome; /* the stepper's, during a move */
     scenario_result result;
     uint64_t expects, timed_steps; /* of all runs together */
+    bool *has_run, *was_skipped;   /* for each step: in any run */
 } orders_walk;
 
 /* The scenario and the options must outlive the walk. */
