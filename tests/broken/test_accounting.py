@@ -105,6 +105,9 @@ def test_to_judge_no_run_is_no_success(t: Case, builds: Path) -> None:
     start = t.scenario("start.scenario", "cluster 3\nelect n1\nelect n2\n")
     comparison = "fuzz", "--engine", aborts, "--against", aborts, "--seeds", "1..2", start
     assert counts(t, 2, *comparison)["not_judged"] == {"failed_alike": 2}
+    exits = broken_engine.with_flaw(builds, "plugin", "exits")
+    comparison = "fuzz", "--engine", exits, "--against", exits, "--seeds", "1..1", start
+    t.wavetank(*comparison).expect(2, err="end their process")
 
 
 @pytest.mark.slow

@@ -466,7 +466,8 @@ static int report_nothing_judged(const campaign *c)
     if (!campaign_compares(c))
         return cmd_mistake("the summary gives the reasons", "fuzz: no run was judged");
     return cmd_mistake(c->totals.ends.of[TALLY_NOT_COMPARED]
-                           ? "both builds must declare the same capabilities and modes"
+                           ? "both builds must declare the same capabilities and modes, and "
+                             "must not end their process; a search without --against says more"
                            : "both builds fail in every run; search without --against",
                        "fuzz: --against: no run could be compared to its end");
 }
