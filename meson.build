@@ -78,9 +78,9 @@ if is_top
     env: ['CK_EXCLUDE_TAGS=slow', 'PYTEST_ADDOPTS=-m "not slow"'])
   add_test_setup('slow', timeout_multiplier: 20,
     env: ['CK_INCLUDE_TAGS=slow', 'PYTEST_ADDOPTS=-m slow'])
-  # `tools/test --all` runs Python's fast cases only with sanitizers.  Those in C cost little.
+  # `tools/test --all` runs the fast cases only with sanitizers.
   add_test_setup('beside_sanitizers', timeout_multiplier: 20,
-    env: ['PYTEST_ADDOPTS=-m "slow and not long"'])
+    env: ['CK_INCLUDE_TAGS=slow', 'PYTEST_ADDOPTS=-m "slow and not long"'])
 endif
 subdir('raft')
 subdir('sim')

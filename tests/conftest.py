@@ -16,7 +16,11 @@ from harness import Case
 # Set by a long check that has provided all that its tests need.
 NO_SKIPS = bool(os.environ.pop("WAVETANK_NO_SKIPS", ""))
 os.environ.pop("WAVETANK_LONG_FIGURES", "")  # a test's short run of a benchmark gives no figure
-QUICK_JAVA = ("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC")
+QUICK_COMMANDS = {
+    "java": "exec {} -XX:TieredStopAtLevel=1 -XX:+UseSerialGC",
+    "javac": "exec {} -J-XX:TieredStopAtLevel=1 -J-XX:+UseSerialGC",
+    "go": "GOGC=400 exec {}",
+}
 FOLDER = pytest.StashKey[str]()
 FAILED = pytest.StashKey[bool]()
 
@@ -63,16 +67,16 @@ def pytest_xdist_auto_num_workers():
 def quick_tools():
     """`python3` in a command is the one that runs the tests.  The one in PATH may be a version
     manager's shell script, which would take most of an engine's time.  Java does without its
-    optimizing compiler, which takes longer than the short programs here."""
+    optimizing compiler, which takes longer than the short programs here, and Go's compiler
+    collects less garbage."""
     with tempfile.TemporaryDirectory(prefix="tools-") as folder:
         os.chmod(folder, 0o755)
         if sys.prefix == sys.base_prefix:  # a link would leave a virtual environment
             os.symlink(sys.executable, os.path.join(folder, "python3"))
-        for name, prefix in (("java", ""), ("javac", "-J")):
+        for name, command in QUICK_COMMANDS.items():
             if real := shutil.which(name):
                 script = Path(folder, name)
-                command = shlex.join([real, *(prefix + option for option in QUICK_JAVA)])
-                script.write_text(f'#!/bin/sh\nexec {command} "$@"\n', encoding="utf-8")
+                script.write_text(f'#!/bin/sh\n{command.format(shlex.quote(real))} "$@"\n', "utf-8")
                 script.chmod(0o755)
         with pytest.MonkeyPatch.context() as patch:
             patch.setenv("PATH", folder, prepend=os.pathsep)

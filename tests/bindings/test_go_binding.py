@@ -108,6 +108,7 @@ def test_an_adapter_of_a_released_template_builds_with_this_binding(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_a_panic_in_the_standard_library_has_the_place_of_its_caller(t):
     template(t)
     replace(t, "mine/main.go", '"encoding/json"', '"encoding/json"\n"strings"')

@@ -83,6 +83,7 @@ def engine(tmp_path_factory):
 
 
 @pytest.mark.parametrize("habit", ["ping", "joins"])
+@pytest.mark.long
 def test_no_trial_is_wrong(t, engine, habit):
     t.wavetank("check", "--engine", engine, env={"HABIT": habit}).expect(0, out=" 0 wrong")
 

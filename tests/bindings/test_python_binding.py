@@ -115,6 +115,7 @@ def test_the_template_in_the_checkout_has_the_binding_on_its_path(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 @pytest.mark.parametrize(("answer", "rule"), [
     ("done(self.tickets.pop(index), index)", None),
     ("done(self.tickets.pop(index), index - 1)", "library_names_other_index"),
@@ -140,6 +141,7 @@ def test_the_templates_adapter_has_at_most_seventy_ordinary_lines(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 @pytest.mark.parametrize(("old", "new_text", "says"), [
     ("self.raft.compact(index,", "self.raft.compact(index - 1,",
      "storage() shows a snapshot at 1@1, but its state was saved for 2@1"),
@@ -220,12 +222,14 @@ def test_a_hint_quotes_the_programs_path(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_a_task_that_dies_fails_the_engine(t):
     run_adapter(t, DYING_TASK, "cluster 3\ntimeout n1\nsettle\n").expect(
         1, out=["in check_invariant", "n2 failed at the call 'receive': ValueError: the task dies"])
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_timers_in_a_loop_fire_only_when_the_scenario_says(t):
     run_adapter(t, LOOP_TIMERS, TIMERS).expect(0, out="1 passed")
 

@@ -12,6 +12,7 @@ pytestmark = pytest.mark.usefixtures("planted_bugs")
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_a_search_replaces_no_file_of_known(t):
     """The stored finding is unedited and passes, and has the name that the new one would get."""
     t.write("long.scenario", 'scenario "Fails"\ncluster 3\nbug vote_twice\n'

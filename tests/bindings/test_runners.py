@@ -114,7 +114,11 @@ def slow(*values):
     return pytest.param(*values, marks=pytest.mark.slow)
 
 
-@pytest.fixture(scope="module", params=[slow(C), slow(Go), slow(Rust), slow(Python), slow(Java)],
+def long(*values):
+    return pytest.param(*values, marks=[pytest.mark.slow, pytest.mark.long])
+
+
+@pytest.fixture(scope="module", params=[slow(C), slow(Go), slow(Rust), long(Python), long(Java)],
                 ids=lambda kind: kind.language)
 def built(request, tmp_path_factory):
     folder = tmp_path_factory.mktemp(request.param.language)
@@ -238,8 +242,14 @@ def test_a_search_ends_at_ctrl_c_and_keeps_its_finding(t, project, finding):
 # ---- what only one language has ------------------------------------------------------------------
 
 
-def only_for(kind):
-    return pytest.mark.parametrize("built", [slow(kind)], indirect=True, ids=[kind.language])
+def only_for(*kinds):
+    return pytest.mark.parametrize("built", [slow(kind) for kind in kinds], indirect=True,
+                                   ids=[kind.language for kind in kinds])
+
+
+@only_for(Python, Java)
+def test_one_real_run_of_the_runners_whose_other_cases_are_long(project, finding):
+    test_names_verdicts_and_saved_files(project, finding, ROWS["a_new_finding_is_saved"])
 
 
 @only_for(Go)

@@ -36,6 +36,7 @@ fn keeps_its_state() {
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_the_templates_state_machine_takes_a_snapshot_at_an_entry_that_it_did_not_get(t):
     require_cargo()
     machine = t.read(Path(ROOT, "sim/engines/new/rust/src/machine.rs"))
@@ -67,6 +68,7 @@ def test_a_released_adapter_runs_with_it_as_a_module(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_a_project_can_take_it_from_a_git_repository(t):
     require_cargo()
     repository = t.path("repository")

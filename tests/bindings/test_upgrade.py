@@ -66,6 +66,7 @@ def test_a_new_folder_is_current_and_a_damaged_one_is_repaired(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_folders_of_the_last_release_get_the_new_binding(t):
     for language in LANGUAGES:
         released(t, f"new/my_{language}", language)
@@ -204,6 +205,7 @@ def test_an_engine_in_a_folder_named_wavetank_is_not_taken_for_a_binding(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_a_binding_is_recognized_without_its_lock_file_and_with_every_file_changed(t):
     for language in LANGUAGES:
         released(t, f"new/my_{language}", f"old_{language}")

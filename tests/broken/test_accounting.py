@@ -76,6 +76,7 @@ def test_conformance_names_why_a_scenario_was_not_judged(t: Case) -> None:
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_unsupported_runs_are_counted_in_shards_too(t: Case, builds: Path) -> None:
     engine = broken_engine.with_flaw(builds, "plugin", "unsupported")
     search = "fuzz", "--engine", engine, "--seeds", "1..30"

@@ -42,6 +42,7 @@ def needs_namespaces() -> None:
 
 
 @pytest.mark.parametrize("way", ["linked", "opened"])
+@pytest.mark.long
 def test_each_build_gets_its_own_library_of_one_name(t: Case, way: str) -> None:
     needs_namespaces()
     value = {"linked": "&delay", "opened": 'dlsym(dlopen("libmine.so.1", RTLD_NOW), "delay")'}[way]
@@ -57,6 +58,7 @@ def test_each_build_gets_its_own_library_of_one_name(t: Case, way: str) -> None:
     t.wavetank(*compare(builds[0], builds[0])).expect(0)
 
 
+@pytest.mark.long
 def test_the_builds_share_no_value_of_a_thread(t: Case) -> None:
     """The two copies of libc would give out the same key."""
     needs_namespaces()
@@ -67,6 +69,7 @@ def test_the_builds_share_no_value_of_a_thread(t: Case) -> None:
     t.wavetank(*compare(engine, engine, 3)).expect(0, out="3 judged to the end")
 
 
+@pytest.mark.long
 def test_a_comparison_never_shuffles(t: Case) -> None:
     modes = NAME, NAME + '.modes = (const char *const[]){"shuffle", "other", NULL},'
     old = adapter(t, "old", modes)
@@ -80,6 +83,7 @@ def test_a_comparison_never_shuffles(t: Case) -> None:
     t.wavetank(*compare(other, old, 1), start).expect(1, out="found  difference")
 
 
+@pytest.mark.long
 def test_a_lost_capability_fails_in_every_output(t: Case) -> None:
     old = adapter(t, "old", (NAME, NAME + '.modes = (const char *const[]){"other", NULL},'))
     new = adapter(t, "new", (".snapshot = take_snapshot,", ""), (".can = SIM_CAN_APPLIED,", ""))

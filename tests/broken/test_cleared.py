@@ -40,6 +40,7 @@ def test_only_a_run_has_the_evidence_of_the_core(t: Case) -> None:
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_a_library_is_cleared_if_the_core_fails_alike(t: Case, builds: Path) -> None:
     engine = broken_engine.with_flaw(builds, "program", "correct")
     t.wavetank("run", "--engine", engine, write(t, TWO_LEADERS)).expect(1, out=[ALIKE, CLEARED])

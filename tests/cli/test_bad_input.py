@@ -350,6 +350,7 @@ def test_a_golden_trace_that_cannot_be_rewritten_is_not_said_to_be(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_no_memory_is_told(t):
     if sanitizers():
         pytest.skip("the address sanitizer wants all the memory there is")
@@ -490,6 +491,7 @@ def test_an_interrupt_does_not_wait_for_files_and_leaves_none_in_half(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_an_interrupt_leaves_no_table_in_half(t):
     t.write("scenarios/a.scenario", 'scenario "long"\ncluster 3\nelect n1\nadvance 20min\n')
     earlier_run(t, "a", "--digest-csv")

@@ -59,6 +59,7 @@ def test_it_notices_every_planted_bug_by_itself(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_it_runs_quickly_and_every_trace_replays(t):
     r = t.wavetank("run", "--jobs", "1", "--out", t.path("out"), "--quiet", "scenarios", cwd=ROOT)
     check(r.expect(0).cpu_s < 60, "even with sanitizers that is too long")

@@ -196,6 +196,7 @@ def test_what_a_node_has_told_binds_it(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_each_node_may_have_a_process_of_its_own(t):
     needs_good(t)
     t.write("between.py", BETWEEN % (GOOD, "if call['call'] == 'hello': answer['processes'] = 'each'"))
@@ -215,6 +216,7 @@ def test_each_mistake_is_told(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_each_mistake_of_a_program_is_told(t):
     needs_good(t)
     for change, trial, says in MISTAKES_OF_PROGRAMS:

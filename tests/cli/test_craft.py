@@ -67,6 +67,7 @@ def test_the_checkers_find_its_faults(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_a_transfer_that_reports_its_abort_is_not_stuck(t):
     t.scenario("abort.scenario", """
 cluster 2

@@ -140,6 +140,7 @@ def test_a_page_starts_with_one_sentence_the_strip_and_the_pictures(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_pages_go_where_another_project_wants_them(t):
     write_two(t)
     t.write("project/index.rst", "Their project\n=============\n\n:doc:`raft/splits/split`\n")

@@ -149,6 +149,7 @@ def test_each_mode_uses_the_library_in_its_way(t, engine):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_a_new_server_starts_without_a_configuration_if_the_application_stores_it(t, engine):
     for mode, peers in (("applied_on_disk", "[]"), ("quotas", "[1,2]")):
         t.scenario("new.scenario", f'cluster 2\nspare n3\noption modes "{mode}"\n')

@@ -62,6 +62,7 @@ def test_junitparser_reads_the_results(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_the_states_of_a_trace_give_every_node_at_any_moment(t):
     """Put together as traces.md says, and compared with the table of events."""
     catalogue = os.path.join(ROOT, "scenarios/membership")
@@ -107,6 +108,7 @@ def test_shiviz_finds_every_event_and_every_clock_ticks(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_trace_events_have_what_their_phase_needs(t):
     arrows = 0
     for name, text in written(t, "chrome"):

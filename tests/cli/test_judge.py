@@ -29,6 +29,7 @@ def without_violation(text):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_a_trace_is_judged_as_its_run_was(t):
     t.wavetank("run", SCENARIOS, "--quiet", "--out", "out").expect(0)
     expected = {}

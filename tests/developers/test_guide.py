@@ -11,9 +11,10 @@ from manual_blocks import blocks_of, commands_of, matches
 
 
 @pytest.mark.slow
-def test_one_test_can_be_run_as_the_guide_shows():
+def test_one_test_can_be_run_as_the_guide_shows(t):
     (session,) = blocks_of(Path(ROOT, "docs/developers.md").read_text("utf-8"))
     ((command, shown),) = commands_of(session)
     arguments = [sys.executable, "-m", *shlex.split(command)]
-    done = subprocess.run(arguments, cwd=ROOT, capture_output=True, text=True, check=False)
+    done = subprocess.run(arguments, cwd=ROOT, env=t.environment(), capture_output=True, text=True,
+                          check=False)
     assert matches(shown, done.stdout), done.stdout + done.stderr

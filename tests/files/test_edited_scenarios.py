@@ -66,6 +66,7 @@ def beside(path, number=2):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_a_repetition_leaves_no_second_copy(t):
     for search, path, text in each_search(t):
         before = scenarios(t)

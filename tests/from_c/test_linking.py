@@ -50,6 +50,7 @@ def test_a_library_has_no_raft_name_and_needs_no_check(t: Case, library: str) ->
 
 
 @pytest.mark.slow
+@pytest.mark.long
 @pytest.mark.parametrize("kind", ["libmine.a", "libmine.so"])
 def test_the_template_as_a_library_before_and_after_ours(t: Case, kind: str) -> None:
     cc(t, "-c", "-fPIC", TEMPLATE / "raft.c", TEMPLATE / "my_raft.c", t.write("main.c", MAIN))
@@ -64,6 +65,7 @@ def test_the_template_as_a_library_before_and_after_ours(t: Case, kind: str) -> 
 
 
 @pytest.mark.slow
+@pytest.mark.long
 @pytest.mark.skipif(sys.platform != "linux", reason="internal names get their prefix on Linux")
 @pytest.mark.parametrize("kind", ["-c", "-shared"])
 def test_a_library_keeps_a_function_whose_name_we_use_too(t: Case, kind: str) -> None:
@@ -77,6 +79,7 @@ def test_a_library_keeps_a_function_whose_name_we_use_too(t: Case, kind: str) ->
 
 
 @pytest.mark.slow
+@pytest.mark.long
 @pytest.mark.skipif(sys.platform != "linux", reason="internal names get their prefix on Linux")
 @pytest.mark.parametrize("words", ["gcc -flto", "gcc -flto -ffat-lto-objects", "clang -flto"])
 def test_objects_with_link_time_optimization_get_the_prefix_too(t: Case, words: str) -> None:
@@ -94,6 +97,7 @@ def test_objects_with_link_time_optimization_get_the_prefix_too(t: Case, words: 
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_the_template_with_the_released_link_line(t: Case) -> None:
     source = """
     #include "sim/sim.h"
@@ -113,6 +117,7 @@ def test_the_template_with_the_released_link_line(t: Case) -> None:
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_debians_c_raft(t: Case) -> None:
     if subprocess.call(["pkg-config", "--exists", "raft >= 0.15", "raft < 0.16"]):
         pytest.skip("Debian's libraft-dev is not installed")
@@ -122,6 +127,7 @@ def test_debians_c_raft(t: Case) -> None:
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_the_assertions_work_in_cpp(t: Case) -> None:
     if not shutil.which("c++") or subprocess.call(["pkg-config", "--exists", "check"]):
         pytest.skip("c++ and Check are not both installed")

@@ -42,6 +42,7 @@ def raise_term(number):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_messages_in_random_order_are_noticed(t):
     checked(t, SHUFFLE).expect(1, out=["wrong   deterministic", "1 wrong"])
 

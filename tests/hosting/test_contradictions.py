@@ -319,6 +319,7 @@ def expect_contradiction(t, engine, says, place):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 @pytest.mark.parametrize(("old", "new", "says", "place"), rows(IN_C, fast=FAST_IN_C))
 @pytest.mark.usefixtures("plugin_crashes")
 def test_a_mistake_of_a_plugin(t, request, old, new, says, place):
@@ -328,6 +329,8 @@ def test_a_mistake_of_a_plugin(t, request, old, new, says, place):
 
 
 @pytest.mark.parametrize(("old", "new", "says", "place"), rows(IN_PYTHON, fast=FAST_IN_PYTHON))
+@pytest.mark.slow
+@pytest.mark.long
 def test_a_mistake_of_a_program(t, old, new, says, place):
     expect_contradiction(t, python_engine(t, (old, new)), says, place)
 
@@ -434,6 +437,7 @@ def test_a_broken_rule_is_named_without_blaming_the_adapter(t, old, new, says):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_saving_in_every_answer_is_a_broken_rule(t):
     t.wavetank("check", "--engine", python_engine(t, ("if ready.save_state:", "if True:"))).expect(
         1, out="n1 is told that its term 0 is durable, and reports no", not_out="contradiction"
@@ -458,6 +462,7 @@ PROGRAM_BUGS = {
 
 
 @pytest.mark.slow
+@pytest.mark.long
 @pytest.mark.parametrize(("old", "new"), rows(PROGRAM_BUGS, fast=["starts with commit -1"]))
 def test_a_bug_of_a_programs_library_is_no_contradiction(t, old, new):
     t.wavetank("check", "--engine", python_engine(t, (old, new))).expect(1, not_out="contradiction")
@@ -490,6 +495,7 @@ def test_a_trial_that_only_misses_its_goal_is_replayed_with_annotations(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_an_exception_precedes_the_protocol(t):
     timeout = '        """No leader was heard for an election timeout."""\n'
     engine = python_engine(t, (timeout, "        1 / 0\n"))
@@ -499,6 +505,7 @@ def test_an_exception_precedes_the_protocol(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_a_command_that_is_lost_in_a_programs_bytes_is_no_contradiction(t):
     """The library of a program may encode its messages itself."""
     receive = "self.raft.receive(pickle.loads(message.raw))"
@@ -512,6 +519,7 @@ def test_a_command_that_is_lost_in_a_programs_bytes_is_no_contradiction(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_a_contradiction_is_told_before_the_findings(t):
     engine = c_engine(t, APPLIED_TOO_LOW)
     told = "contradiction: n1 reports a command as applied at index 1, but has appended it at 2\n"
@@ -565,6 +573,7 @@ def test_a_clue_is_told_only_if_its_run_fails(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_a_message_is_described_with_an_entry_that_its_sender_lacks(t):
     blank = 'wavetank.Entry(0, b"", "noop") for e in message.entries'
     engine = python_engine(t, ("entry_of(e) for e in message.entries", blank))
@@ -575,6 +584,7 @@ def test_a_message_is_described_with_an_entry_that_its_sender_lacks(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_nothing_else_of_the_check_is_mentioned(t):
     engine = c_engine(t, VOTES_TWICE)
     t.wavetank("check", "--engine", engine).expect(1, out="wrong   second vote")
@@ -622,6 +632,7 @@ def test_undefined_behavior_is_named_by_the_sanitizers_line(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_the_first_message_with_other_bytes_is_named(t):
     random_raw = (
         "pickle.dumps(message) + __import__('os').urandom(4 * (message.type == 'AppendEntries')),"

@@ -122,6 +122,7 @@ def test_nothing_that_is_generated_is_stale():
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_new_rows_reach_the_schema_and_the_manual(extended):
     assert generate(extended, "--check").returncode == 0
     schema = json.loads((extended / "sim/engines/protocol/protocol.schema.json").read_text("utf-8"))

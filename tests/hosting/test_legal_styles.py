@@ -31,6 +31,7 @@ def test_each_style_occurs_and_none_is_accused(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 @pytest.mark.parametrize(("face", "styles"), [("plugin", "012345"), ("program", "25")])
 def test_check_finds_nothing_wrong(t, face, styles):
     for style in styles:
@@ -46,6 +47,7 @@ def test_conformance_finds_only_differences(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 @pytest.mark.parametrize("face", ["plugin", "program"])
 def test_a_failed_run_is_not_blamed_on_a_contradiction(t, face):
     """After any failure, `run` tells even the weakest clue of a contradiction."""

@@ -86,6 +86,7 @@ def test_the_built_in_core_names_no_library(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_a_malformed_setting_is_refused(t):
     for settings, reason in [
         ("A=1", "no list of strings"),
@@ -102,6 +103,7 @@ def test_a_malformed_setting_is_refused(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_a_plug_in_declares_settings_too(t):
     template = Path(ROOT, "sim/engines/new/c")
     source = (template / "my_raft.c").read_text(encoding="utf-8")

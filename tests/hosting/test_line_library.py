@@ -43,6 +43,7 @@ def search(t, engine, found, **fault):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_its_trace_is_that_of_the_program(t):
     build(t)
     for engine, out in ((LIBRARY, "library"), (TEMPLATE, "program")):
@@ -53,6 +54,7 @@ def test_its_trace_is_that_of_the_program(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_a_search_calls_it_directly(t):
     build(t)
     ran, counts, _ = search(t, LIBRARY, "library")

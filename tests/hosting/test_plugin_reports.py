@@ -50,6 +50,7 @@ def test_the_templates_claims_give_the_quorum_under_any_names(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_unknown_supporters_are_left_out(t):
     unreadable = [('"granted"', '"agrees"'), ('"match"', '"upto"')]
     for name, edits in (("types", OWN_NAMES), ("fields", unreadable)):
@@ -62,6 +63,7 @@ def test_unknown_supporters_are_left_out(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_a_commit_without_a_majority_is_shown(t):
     """The step is marked only if the messages show that nobody has acknowledged the entry.  A
     Ballot without a claim might be such an acknowledgment."""
@@ -108,6 +110,7 @@ def test_an_engine_that_ends_the_process_gets_a_report(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_endless_elections_are_folded(t):
     silent = "if (r->servers[i] != r->id)\n            replicate"
     engine = build(t, (silent, silent.replace(")\n", " && r->match[r->servers[i]] < r->last)")))
@@ -127,6 +130,7 @@ def test_a_long_diagram_loses_its_middle(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_a_finding_cites_no_event_of_another_text(t):
     needs_bugs(t)
     for options in ([], ["--json"]):

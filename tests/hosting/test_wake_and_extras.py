@@ -61,6 +61,7 @@ def write(vote, index, *texts):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_wake_ups_follow_the_nodes_clock_while_time_flows(t):
     cases = {
         "settle\nadvance 35ms\nsettle\n": [10, 20, 30],
@@ -88,6 +89,7 @@ def test_a_request_replaces_or_cancels_the_earlier_one(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_idle_wake_ups_leave_no_event_and_pass_no_limit(t):
     waker(t, "now + 1000", "option advance_limit 10\nadvance 1s\n").expect(0, out="1 passed")
     check(len(calls(t, "wake")) == 2000 and '"timer"' not in t.read(TRACE), t.read(TRACE))
@@ -96,6 +98,7 @@ def test_idle_wake_ups_leave_no_event_and_pass_no_limit(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_an_engine_that_never_lets_time_pass_fails(t):
     past = "asked 1000 times in a row to be woken at a time that is not in the future"
     for next_time in ("now", "0"):
@@ -104,6 +107,7 @@ def test_an_engine_that_never_lets_time_pass_fails(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_ticks_elect_a_leader_and_are_shown_only_when_they_act(t):
     text = TICKS + "await leader within 1s\nadvance 1s\nheartbeat leader\n"
     run(t, text).expect(0, out="1 passed")
@@ -127,6 +131,7 @@ def test_a_stuck_run_does_not_blame_the_timer_that_ticks_replace(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_modes_reach_the_engine_and_others_are_not_applicable(t):
     run(t, 'cluster 1\nwith modes "" "spare ticks"\n', "--engine-log", "log").expect(0, "2 passed")
     check({" ".join(c["modes"]) for c in calls(t, "start")} <= {"", "ticks spare"}, t.read("log"))
@@ -184,6 +189,7 @@ def test_a_snapshot_keeps_its_extra(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_an_installed_snapshot_can_keep_the_entries_after_it(t):
     entries = [noop(1) | {"extra": text} for text in "ab"]
     taken = [step("n1", save(1, "n1"), append(1, *entries), role="leader", commit=0)]

@@ -78,6 +78,7 @@ def flags(t, prefix):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_meson_install_installs_the_program(program):
     assert os.access(program, os.X_OK)
 
@@ -118,12 +119,14 @@ def build_starting_point(t, program):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_the_starting_point_builds_with_the_installed_header(t, program):
     build_starting_point(t, program)
     assert t.exists("mine/mine.so")
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_the_starting_point_elects_a_leader(t, program):
     build_starting_point(t, program)
     succeeds(program, "run", "--engine", "./mine.so", "first.scenario", cwd=t.path("mine"))
@@ -159,6 +162,7 @@ def cpp_from_stdin(prefix):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_every_public_function_links_from_cpp(t, prefix, flags):
     cxx = cpp_from_stdin(prefix)
     headers = sorted(path for path in (prefix / "include/wavetank").rglob("*")
@@ -192,6 +196,7 @@ def test_the_pages_that_hints_name_are_installed_and_a_hint_says_where(t, prefix
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_printed_commands_can_be_pasted_when_paths_have_spaces(t, program):
     printed = run(program, "new", "my case", cwd=t.folder)[1].split("run it: ")[1]
     if shutil.which("make"):
@@ -214,6 +219,7 @@ def test_the_bindings_are_installed_without_build_output(prefix):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_each_languages_engine_is_the_same_as_from_the_checkout(t, prefix):
     """That holds whatever was built in the installation or in the checkout."""
     languages = ("go", "java", "python", "rust")

@@ -164,6 +164,7 @@ func TestNumber(t *testing.T) { newLeader().Start(100) }
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_the_solution_with_locks_cannot_pass_the_lab(t):
     write(t, "lab", solution() | {"raft/lab_test.go": LAB_TESTS})
     command = ["go", "test", "-vet=off", "./raft"]

@@ -76,6 +76,7 @@ def test_a_fault_counts_against_the_part_that_it_needs(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_a_cause_is_shown_with_a_scenario_of_its_earliest_part(t):
     race = "timeout n2\ntimeout n3\nsettle\n"
     scenarios = {
@@ -89,6 +90,7 @@ def test_a_cause_is_shown_with_a_scenario_of_its_earliest_part(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_a_prepared_disk_needs_persistence(t):
     scenarios = {"disk": "cluster 3\npreset term n1 2\nelect n1\n", "write": WRITE}
     [result] = judge(t, student("a", "dies_at_restart"), scenarios=scenarios)
@@ -124,6 +126,7 @@ def test_no_part_passes_after_runs_were_left_out(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_no_part_passes_if_a_failure_has_no_known_part(t):
     [result] = judge(t, student("a", "gambles"), scenarios={"write": WRITE})
     check(verdicts(result) == [U] * 4 and "part" not in result["causes"][0], result)

@@ -178,8 +178,8 @@ def check_form(t: Case, row: Row, form: str, arguments: list[str]) -> None:
 
 
 def cases() -> list[object]:
-    quick = {"link"}
-    return [pytest.param(n, marks=[] if n in quick else [pytest.mark.slow]) for n in TABLE]
+    quick, long = {"link"}, [pytest.mark.slow, pytest.mark.long]
+    return [pytest.param(n, marks=[] if n in quick else long) for n in TABLE]
 
 
 @pytest.mark.parametrize("name", cases())

@@ -54,6 +54,7 @@ def test_an_impossible_value_gets_one_warning(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_no_value_of_the_catalogue_gets_a_warning(t):
     t.wavetank("run", "-q", ROOT + "/scenarios")
     seen = {f'expect event {e["kind"]} {field} "{e[field]}"'

@@ -35,6 +35,7 @@ def test_the_type_selects_the_messages_of_its_alias(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_the_alias_selects_only_its_own_messages(t):
     passes(
         t,
@@ -52,6 +53,7 @@ def test_the_alias_selects_only_its_own_messages(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_holds_follow_the_same_rule(t):
     for word, held in (("AppendEntries", 4), ("Heartbeat", 2)):
         three = sends("AppendEntries", "Heartbeat", "TimeoutNow")

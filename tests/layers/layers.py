@@ -169,6 +169,7 @@ PLANTED = [
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_includes_point_down():
     assert len({path for path, *_ in includes(ROOT)}) > 20
     check_none(problems(ROOT))

@@ -1,12 +1,10 @@
 """The model of a trace owns its facts: it calls no explainer, and no explainer repeats it."""
 
 import re
-import shutil
 from pathlib import Path
 
 import pytest
-from build_folder import introspection
-from circles import uses
+from circles import static_libraries, symbols_of, uses
 from harness import ROOT, check_none
 
 README_LINES_MAX = 20
@@ -30,11 +28,8 @@ def calls_out_of_the_model(graph):
 
 @pytest.mark.slow
 def test_the_model_calls_no_other_folder_of_traces():
-    if not shutil.which("nm"):
-        pytest.skip("nm is not installed")
-    targets = introspection("targets")
     # libtrace.a has the reader, and all of libtrace_data.a.
-    graph = uses(next(t["filename"][0] for t in targets if t["name"] == "trace"))
+    graph = uses(symbols_of(static_libraries()["trace"]))
     assert "model_model.c" in graph["waiting_evidence.c"] and "io_reader.c" in graph
     check_none(calls_out_of_the_model(graph))
     graph["model_model.c"].add("waiting_evidence.c")

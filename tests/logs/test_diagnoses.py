@@ -229,6 +229,7 @@ def in_short(diagnosis):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_each_cause_needs_its_evidence(t):
     wrong = []
     for row in EXPECTED.strip().splitlines():

@@ -70,6 +70,7 @@ def expect_all(report, case):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_plain_and_gzipped_logs_can_be_joined_in_any_order(t):
     pack = gzip.compress
     for case, joined in {
@@ -89,6 +90,7 @@ def test_plain_and_gzipped_logs_can_be_joined_in_any_order(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_a_signature_is_found_across_the_end_of_a_buffer(t):
     for before in range(BUFFER_BYTES - 16, BUFFER_BYTES + 2):
         text = (NEW + NOISE * 3000)[: before - 1] + b"\n"
@@ -110,6 +112,7 @@ def test_text_after_a_damaged_member_is_read(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_another_compression_is_refused_wherever_it_begins(t):
     line = NEW.count(b"\n") + 1
     for name, packed in {**FOREIGN, "gzip": gzip.compress(OLD)}.items():

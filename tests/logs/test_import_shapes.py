@@ -31,6 +31,7 @@ NOISE = "2025-03-01T10:00:00.000Z [INFO]  http: GET /drafts/😀 200\n"
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_every_prefix_tells_the_servers_apart(t):
     lines, leaders = history(hashicorp_election)
     for name, style in PREFIXED.items():
@@ -187,6 +188,7 @@ def scatter(t, rng, lines):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_leaders_and_split_brains_survive_any_shape(t):
     for seed in range(int(os.environ.get("IMPORT_SEEDS", "30"))):
         rng = random.Random(seed)

@@ -68,6 +68,7 @@ def imported(t, name, *options):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_every_log_has_its_leaders_and_no_violation(t):
     for name, expected in (WRITTEN | CAPTURED).items():
         report, _ = imported(t, name)
@@ -97,6 +98,7 @@ def test_every_written_line_gives_its_events(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_every_pattern_matches_a_line(t):
     """Replaces each rule's facts by a note with the rule's line number."""
     for path in FORMATS.glob("*.format"):

@@ -138,6 +138,7 @@ def test_a_snapshot_that_is_sent_again_and_again_is_one_loop(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_a_minute_of_retries_is_one_page_of_plantuml(t):
     needs_bugs(t)
     script = (

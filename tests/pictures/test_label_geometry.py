@@ -38,6 +38,7 @@ def check_sizes(t, servers, least):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_figure_8_is_unambiguous_and_takes_at_most_15_slides(t):
     t.wavetank("run", "-q", str(FIGURE_8)).expect(0)
     check_sizes(t, ["S1", "S2", "S3", "S4", "S5"], 50)
@@ -93,6 +94,7 @@ def eventful_scenario(servers, seed):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 @pytest.mark.parametrize("n", range(3, 8))
 def test_labels_in_random_runs(t, n):
     servers = [f"n{i + 1}" for i in range(n)]
@@ -144,6 +146,7 @@ def partitioned_scenario(nodes, seed, sections):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 @pytest.mark.parametrize("n", range(3, 10))
 def test_random_partitions_and_cuts(t, n):
     nodes = [f"n{i + 1}" for i in range(n)]

@@ -76,6 +76,7 @@ def test_a_truncated_entry_has_its_index_and_term(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_the_frame_of_a_cut_spans_all_lifelines_in_plantuml(t):
     if not shutil.which("java") or not shutil.which("plantuml"):
         pytest.skip("PlantUML is not installed")
@@ -126,6 +127,7 @@ def test_the_harm_names_the_write_that_a_recovery_has_lost(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_no_harm_of_the_catalogue_has_more_lines(t):
     needs_bugs(t)
     t.wavetank("run", "-q", "--mermaid", "--plantuml", f"{ROOT}/scenarios/bugs").expect(0)

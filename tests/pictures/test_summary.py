@@ -287,12 +287,14 @@ def test_the_rows_of_a_few_random_runs_agree_with_their_traces(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_so_do_those_of_three_to_nine_nodes(t):
     checked = check_random_runs(t, range(3, 31))
     assert {"lost", "repair", "catch-up", "campaigns", "snapshot", "read", "cuts"} <= checked
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_nine_in_ten_runs_of_the_catalogue_fit_one_slide(t):
     needs_bugs(t)
     t.wavetank("run", "-q", "--summary", "--for", "slide", os.path.join(ROOT, "scenarios")).expect(
@@ -306,6 +308,7 @@ def test_nine_in_ten_runs_of_the_catalogue_fit_one_slide(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_other_programs_convert_it(t):
     if not all(map(shutil.which, ("java", "plantuml", "rsvg-convert"))):
         pytest.skip("PlantUML or rsvg-convert is not installed")

@@ -84,6 +84,7 @@ def test_it_is_built_by_itself_without_planted_bugs(product):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_the_build_shows_no_warning(product):
     assert "warning" not in product.story.lower(), product.story
 
@@ -115,6 +116,7 @@ def test_the_smallest_example_of_the_manual_builds_with_it_and_runs(t, product):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_the_bank_builds_with_it_and_runs(t, product):
     names = ("server", "bank", "datagram", "journal", "recording")
     _, out = run_program(t, product, *(f"docs/examples/bank/{name}.c" for name in names))

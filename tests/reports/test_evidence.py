@@ -100,6 +100,7 @@ def test_a_trial_elects_its_node_although_the_other_timer_expires_at_the_same_ti
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_a_leader_whose_followers_pull_is_not_accused_of_silence(t):
     text = ('cluster 3\nelect n1\npause n2\ncrash n3\npropose n1 "add 1" as w\n'
             "await w ok within 2s\n")
@@ -137,6 +138,7 @@ def test_an_unsaved_vote_does_not_explain_a_wait_without_a_majority(t, restart):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_an_election_that_has_ended_well_does_not_explain_a_later_wait(t):
     text = 'cluster 3\nelect n1\npause n3\npropose n1 "add 1"\nawait all commit 2 within 2s\n'
     done = run(t, text, "asks_few").expect(1, out=BYSTANDERS)
@@ -182,6 +184,7 @@ def template(t, *edits):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_a_crash_is_told_first_and_is_not_blamed_on_another_bug(t):
     compact = "        snapshot = Snapshot(index, self._term_at(index), state)"
     command = template(
@@ -243,6 +246,7 @@ def test_a_long_list_of_disks_is_visibly_shortened(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 @pytest.mark.parametrize(("wait", "code", "words"), [
     ("with contextlib.suppress(queue.Empty): queue.Queue().get(timeout=0.001)", 0, "1 passed"),
     ("while time.monotonic() < 9: pass", 1, "a loop waits for the virtual clock")])

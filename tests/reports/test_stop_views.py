@@ -89,6 +89,7 @@ def test_the_debugger_shows_a_stopped_thread_until_it_goes_on(race):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_a_branch_of_the_debugger_stops_a_thread(t):
     run_race(t, text="cluster 3\ntimeout n1\n").expect(0)
     keys = f'>\n:do preempt n1 at "{PLACE}"\n:do settle\n:do proceed n1\n:save branch.scenario\n'

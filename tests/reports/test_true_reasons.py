@@ -123,6 +123,7 @@ def campaigns(term):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 @pytest.mark.parametrize(("steps", "last_line"), [
     ([campaigns(1), campaigns(2), "expect n1 follows leader"],
      "n1 is a quorum by itself, but has not become leader."),

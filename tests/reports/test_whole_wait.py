@@ -60,6 +60,7 @@ def test_a_repeated_snapshot_is_counted_once_for_each_pair_of_servers(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_retries_of_a_client_do_not_split_a_count(t):
     engine = plugin(t, "    if (m->yes && m->index > r->match", "if (r->last > 1) return;")
     script = 'cluster 2; elect n1; request client "add 1" as w; await w ok within 3s'
@@ -72,6 +73,7 @@ def test_retries_of_a_client_do_not_split_a_count(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_a_loss_that_is_never_repaired_is_found_behind_many_heartbeats(t):
     sends_once = """static uint64_t sent[8];
         if (sent[to] == r->last) { send(r, (raft_message){.type = RAFT_APPEND, .to = to}); return; }

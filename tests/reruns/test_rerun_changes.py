@@ -108,6 +108,8 @@ def sizes(quick: int, long: int) -> list[object]:
 
 
 @pytest.mark.parametrize("count", sizes(50, 1000))
+@pytest.mark.slow
+@pytest.mark.long
 def test_in_includes_definitions_loops_and_combinations(t: Case, count: int) -> None:
     rng = random.Random(count)
     kinds = check_all(t, [structured(rng) for _ in range(count)], check_of)
@@ -115,6 +117,8 @@ def test_in_includes_definitions_loops_and_combinations(t: Case, count: int) -> 
 
 
 @pytest.mark.parametrize("count", sizes(40, 1000))
+@pytest.mark.slow
+@pytest.mark.long
 def test_in_the_catalogue_with_one_mistake(t: Case, count: int) -> None:
     paths: list[Path] = mistakes.plain_scenarios()
     texts = (text for seed in range(count, 2 * count) for _, text in mistakes.variants(paths, seed))

@@ -217,6 +217,7 @@ def test_reruns_add_nothing_to_the_trace_or_the_engine_log(t: Case) -> None:
 
 
 @pytest.mark.slow
+@pytest.mark.long
 @pytest.mark.usefixtures("plugin_crashes")
 @pytest.mark.parametrize("deed", ["abort()", "raise(SIGKILL)", "for (;;) pause()"])
 def test_a_rerun_that_crashes_or_hangs_does_not_cost_the_report(t: Case, deed: str) -> None:
@@ -294,6 +295,7 @@ def test_the_debugger_is_silent_if_the_scenario_runs_differently_now(t: Case) ->
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_the_debugger_needs_the_engine(t: Case) -> None:
     engine = python_library(t, "mine", WAITS_FOR_ALL)
     wanted = changes(t, ONE_IS_MISSING, *engine)

@@ -162,6 +162,7 @@ def test_a_cause_of_the_unchanged_library_counts_last_and_is_marked(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_conformance_counts_a_violation_but_no_difference(t):
     judge = detector(t)
     for name, text, bug, counts in [

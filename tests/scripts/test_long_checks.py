@@ -82,6 +82,7 @@ def test_a_run_is_summarized_and_the_next_repeats_only_what_has_not_passed(t):
     assert c.started() == ["good"]
 
 
+@pytest.mark.long
 def test_a_release_waits_only_for_the_gates(t):
     c = Checkout(t, first="# purpose: gate", undeclared="", go="# purpose: area, for Go\nexit 1",
                  score="# purpose: benchmark\nexit 1")
@@ -97,12 +98,14 @@ def test_a_release_waits_only_for_the_gates(t):
     c.long("--release").expect(2, err="the purpose of undeclared must be one of gate, area")
 
 
+@pytest.mark.long
 def test_a_name_also_runs_the_gate_that_was_split_from_it(t):
     c = Checkout(t, score="# purpose: benchmark", false="# includes: score", other="")
     c.long("score").expect(0, out="score also runs false.")
     assert sorted(c.started()) == ["false", "score"]
 
 
+@pytest.mark.long
 def test_each_check_declares_its_purpose():
     declared = re.compile(r"^# purpose: (gate|benchmark|area, for .+)$", re.M)
     check_none(path.name for path in Path(ROOT, "tests/long").iterdir()

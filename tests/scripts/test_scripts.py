@@ -93,6 +93,7 @@ def test_the_demo_compiles_once(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_the_demo_survives_java_without_plantuml(t):
     prepare(t, apk="", java="")
     script(t, "tools/demo", WAVETANK_PLANTUML_JAR="none.jar").expect(

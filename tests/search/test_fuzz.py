@@ -52,6 +52,7 @@ def plugin(t, name, statement):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_the_correct_core_has_no_finding(t):
     t.wavetank("fuzz", "--seeds", "1..3000").expect(
         0, out=["3000 runs", "0 new findings", "never reached: none"], not_out="\x1b"
@@ -64,6 +65,7 @@ def test_the_correct_core_has_no_finding(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_the_last_line_reproduces_a_finding_that_passes_after_the_fix(t):
     needs_bugs(t)
     out = t.wavetank("fuzz", *LOST_VOTE, "--seeds", "1..500", "--found", "a b").expect(1).out
@@ -186,6 +188,7 @@ def test_each_assertion_of_a_plugin_is_a_finding(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_the_search_outlives_a_plugin_that_ends_the_process(t):
     engine = plugin(t, "mine", "if (r->term == 1) _exit(7);")
     (finding,), summary = fuzz(t, *engine, "--seeds", "1..10")

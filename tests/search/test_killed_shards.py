@@ -43,6 +43,7 @@ def merge(t, *options):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_a_search_that_is_killed_at_random_moments_loses_no_finding(t):
     draw = random.Random(1)
     for _ in range(12):

@@ -45,6 +45,7 @@ def test_luck_stays_luck(t: Case) -> None:
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_without_a_known_change_the_reasons_of_waiting_stay(t: Case) -> None:
     """Neither a majority nor more time is enough alone."""
     text = MINORITY + "crash n3\ncrash n4\ncrash n5\nnote \"all is lost\"\nsettle\nexpect w ok\n"
