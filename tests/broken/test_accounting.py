@@ -178,3 +178,39 @@ def test_every_order_names_a_line_only_if_no_order_runs_it(t: Case) -> None:
     t.write("x.scenario", f"cluster 3; tolerant; {race}\n".replace("; ", "\n"))
     t.wavetank("run", "x.scenario").expect(0, out="but lines 7-8 never ran")
     t.wavetank("run", "x.scenario", "--every-order").expect(0, out="but line 8 never ran")
+
+
+def test_conformance_names_the_lines_of_the_file_that_never_ran(t: Case) -> None:
+    t.write("s/cut.scenario", f'{LOSS}settle\nexpect violation "Leader Completeness"\n')
+    t.write("s/loop.scenario", "cluster 3\ntolerant\ncrash n1\nrepeat 2\nrestart n1\nend\n")
+    for name in "tuv":
+        t.write(f"s/{name}.scenario", "# a comment\n\ncluster 3\ntolerant\n\nrestart n1\n")
+    words = "conformance", "native", "-j1", "--seeds", "none", "--scenarios", "s"
+    found = summary(t.wavetank(*words, "--json", "--junit", "j.xml").expect(0))
+    assert found["outcomes"] == {"judged": 1, "failed": 0, "not_judged": {"skipped_lines": 4}}
+    named = {"s/cut.scenario": "line 10 never ran"}
+    named |= {f"s/{name}.scenario": "line 6 never ran" for name in "tuv"}
+    assert {x["scenario"]: x["summary"] for x in found["skipped_lines"]} == named
+    assert "line 10 never ran" in t.read("j.xml")
+    said = t.wavetank(*words).expect(0, out="s/t.scenario passed, but line 6 never ran").out
+    assert "the lines of 1 more" in said and "s/v.scenario" not in said
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("face", broken_engine.FACES)
+def test_conformance_names_skipped_lines_on_any_engine(t: Case, builds: Path, face: str) -> None:
+    t.write("s/x.scenario", "cluster 3\ntolerant\n\nrestart n1\n")
+    engine = broken_engine.with_flaw(builds, face, "correct")
+    r = t.wavetank("conformance", engine, "-j1", "--seeds", "none", "--scenarios", "s")
+    r.expect(0, out="s/x.scenario passed, but line 4 never ran")
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("face", broken_engine.FACES)
+@pytest.mark.parametrize("flaw", ["never_knows", "correct"])
+def test_every_order_names_unknown_answers(t: Case, builds: Path, face: str, flaw: str) -> None:
+    t.write("x.scenario", 'cluster 2\nelect n1\npropose n1 "add 1"\nsettle\n')
+    engine = broken_engine.with_flaw(builds, face, flaw)
+    r = t.wavetank("run", "--every-order", "--engine", engine, "x.scenario")
+    said = " ".join(r.expect(0, out="holds in every order").out.split())
+    assert ("but the answers were not judged" in said) == (flaw == "never_knows"), said

@@ -290,6 +290,8 @@ static tally_end end_of(const conformance_run *run)
         return TALLY_FAILED;
     if (v->excuse)
         return v->excuse == EXCUSE_DOCUMENTED ? TALLY_DOCUMENTED : TALLY_OUTSIDE_MODEL;
+    if (conformance_omissions(v))
+        return TALLY_SKIPPED_LINES;
     return v->endless ? TALLY_CUT_SHORT : v->is_cut ? TALLY_DIVERGED : TALLY_JUDGED;
 }
 
@@ -315,7 +317,8 @@ not_judged_set conformance_not_judged(const conformance_engine *e)
 bool conformance_judged_nothing(const conformance *c, const conformance_engine *e)
 {
     const tally ends = conformance_tally(c, e);
-    return tally_judged_none(&ends) && !e->causes_n && !e->is_interrupted;
+    return tally_judged_none(&ends) && !ends.of[TALLY_SKIPPED_LINES] && !e->causes_n &&
+           !e->is_interrupted;
 }
 
 size_t conformance_causes_in(const conformance_engine *e, search_result grade)

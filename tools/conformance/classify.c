@@ -76,6 +76,11 @@ bool conformance_keeps_going(const search_verdict *result)
     return result->result >= VERDICT_CRASH || result->excuse;
 }
 
+const char *conformance_omissions(const search_verdict *result)
+{
+    return result->result == VERDICT_PASSED && *result->message ? result->message : NULL;
+}
+
 search_verdict conformance_result_of(search_result grade, const char *title,
                                      const char *message)
 {

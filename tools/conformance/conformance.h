@@ -140,6 +140,8 @@ bool conformance_same_cause(const search_verdict *a, const search_verdict *b);
 bool conformance_is_slow(const search_verdict *result);
 /* Whether a replay must go past failed expectations to reach this result. */
 bool conformance_keeps_going(const search_verdict *result);
+/* Returns "lines 5 and 7 never ran" for a scenario that has passed without them, or NULL. */
+const char *conformance_omissions(const search_verdict *result);
 /* Makes a result whose cause is its title.  The message becomes one printable line. */
 search_verdict conformance_result_of(search_result grade, const char *title,
                                      const char *message);

@@ -84,6 +84,19 @@ static json_t *json_parts(const lab_result *lab)
     return parts;
 }
 
+static json_t *json_omissions(const conformance *c, const conformance_engine *e)
+{
+    json_t *all = json_array();
+    for (size_t i = 0; i < c->scenarios_n && i < e->counted; i++) {
+        const char *words = conformance_omissions(&e->runs[i].result);
+        if (words)
+            json_array_append_new(all, json_pack("{s:o, s:s}", "scenario",
+                                                 json_text(c->scenarios[i].name.at), "summary",
+                                                 words));
+    }
+    return all;
+}
+
 static json_t *json_engine(const conformance *c, const conformance_engine *e)
 {
     const conformance_counts n = conformance_count(c, e, NULL);
@@ -102,6 +115,8 @@ static json_t *json_engine(const conformance *c, const conformance_engine *e)
     const tally ends = conformance_tally(c, e);
     json_object_set_new(object, "runs", json_integer((json_int_t)tally_runs(&ends)));
     json_object_set_new(object, "outcomes", tally_as_json(&ends));
+    if (ends.of[TALLY_SKIPPED_LINES])
+        json_object_set_new(object, "skipped_lines", json_omissions(c, e));
     if (e->over_budget)
         json_object_set_new(object, "over_budget", json_integer((json_int_t)e->over_budget));
     if (e->is_interrupted)
@@ -135,7 +150,8 @@ static void add_case(const conformance *c, const conformance_engine *e, const ch
                        .outcome =
                            result->result < VERDICT_PASSED ? JUNIT_SKIPPED : JUNIT_PASSED,
                        .type = conformance_class_names[result->result],
-                       .message = result->message};
+                       .message = result->message,
+                       .details = conformance_omissions(result)};
     sim_text message = {0}, details = {0};
     for (size_t i = 0; i < conformance_causes_shown(c, e); i++) {
         if (!conformance_same_cause(result, &e->causes[i].result))

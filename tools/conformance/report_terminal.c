@@ -105,6 +105,19 @@ static void put_over_budget(const conformance *c, const conformance_engine *e, s
     sim_text_char(out, '.');
 }
 
+static void put_omissions(const conformance *c, const conformance_engine *e, sim_text *out)
+{
+    enum { NAMED_MAX = 3 };
+    size_t n = 0;
+    for (size_t i = 0; i < c->scenarios_n && i < e->counted; i++) {
+        const char *words = conformance_omissions(&e->runs[i].result);
+        if (words && n++ < NAMED_MAX)
+            sim_text_format(out, "%s passed, but %s\n", c->scenarios[i].name.at, words);
+    }
+    if (n > NAMED_MAX)
+        sim_text_format(out, "--json names the lines of %zu more.\n", n - NAMED_MAX);
+}
+
 static size_t count_left_out(const conformance *c, const conformance_engine *e)
 {
     size_t left = c->runs_n - e->counted;
@@ -161,6 +174,7 @@ void conformance_extent(const conformance *c, const conformance_engine *e, sim_t
     const tally ends = conformance_tally(c, e);
     tally_put(&ends, "", out);
     sim_text_char(out, '\n');
+    put_omissions(c, e, out);
     not_judged_put(conformance_not_judged(e), out);
 }
 

@@ -161,6 +161,50 @@ static bool takes_another_course(const task_state *x, const search_trial *trial,
     return again.digest != first->digest;
 }
 
+/* Runs it with the planted bugs. */
+static bool run_file(const task_state *x, load *file, run_options options, run *out)
+{
+    options.over.bugs = x->space.bugs;
+    while (x->space.bugs && x->space.bugs[options.over.bugs_n])
+        options.over.bugs_n++;
+    return run_scenario(file->scenario, &options, &file->diags, out);
+}
+
+typedef struct omissions_call {
+    const task_state *x;
+    load *file;
+    char words[SEARCH_CAUSE_BYTES];
+} omissions_call;
+
+static void call_for_omissions(void *data)
+{
+    omissions_call *call = data;
+    run ran;
+    if (!run_file(call->x, call->file, (run_options){0}, &ran))
+        return;
+    sim_text words = {0};
+    run_put_omissions(call->file->scenario, ran.outcome.skipped, false, &words);
+    search_append_line(call->words, trace_or_empty(words.at));
+    sim_text_free(&words);
+    run_free(&ran);
+}
+
+/* The flat text has other lines than the file, so this takes a run of the file itself. */
+static void name_omissions(task_state *x, load *file)
+{
+    omissions_call call = {.x = x, .file = file};
+    pool_loss loss = {0};
+    if (!is_plugin()) {
+        call_for_omissions(&call);
+    } else if (!pool_call(call_for_omissions, &call, sizeof call, &loss)) {
+        pool_end_unless_engine_failed(&loss);
+        report_nondeterminism(x);
+        x->result.is_extra = true;
+    }
+    search_append_line(x->result.message, call.words);
+    sim_text_free(&loss.output);
+}
+
 static void examine_scenario(task_state *x, const char *path)
 {
     load file;
@@ -187,6 +231,10 @@ static void examine_scenario(task_state *x, const char *path)
             probe_progress(x, file.scenario, flat.at, &verdict);
         } else if (search_is_finding(x->result.result)) {
             sim_text_put(&x->extra, flat.at);
+        } else if (verdict.result == VERDICT_PASSED &&
+                   (verdict.skipped_n ||
+                    scenario_find_line(flat.at, SCENARIO_EXPECTS_VIOLATION))) {
+            name_omissions(x, &file);
         }
         sim_text_free(&flat);
     }
@@ -341,18 +389,15 @@ static bool confirms(const scenario_outcome *outcome, search_result grade)
  * not recur. */
 static void replay(task_state *x, const char *path)
 {
-    run_options options = {
-        .over = {.bugs = x->space.bugs, .keep_going = conformance_keeps_going(&x->result)},
+    const run_options options = {
+        .over = {.keep_going = conformance_keeps_going(&x->result)},
         .record = TRACE_TYPED,
     };
-    while (x->space.bugs && x->space.bugs[options.over.bugs_n])
-        options.over.bugs_n++;
     load file;
     run ran;
     bool confirmed = false;
     outside_reuse(false);
-    if (load_scenario(&file, path, NULL) &&
-        run_scenario(file.scenario, &options, &file.diags, &ran)) {
+    if (load_scenario(&file, path, NULL) && run_file(x, &file, options, &ran)) {
         confirmed = confirms(&ran.outcome, x->result.result);
         if (confirmed) {
             run_report_short(&ran, false, &x->text);

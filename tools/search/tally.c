@@ -23,6 +23,7 @@ static const struct {
                                             "a build cannot play them"},
     [TALLY_OUTSIDE_MODEL] = {"outside_model", "failed after a fault outside Raft's model"},
     [TALLY_DIVERGED] = {"diverged", "ended early, at a command that was impossible"},
+    [TALLY_SKIPPED_LINES] = {"skipped_lines", "passed without some of their lines"},
     [TALLY_OVER_BUDGET] = {"over_budget", "did not end in their time"},
     [TALLY_GIVEN_UP] = {"given_up", "left out after many failures"},
     [TALLY_UNFINISHED] = {"unfinished", "interrupted"},
