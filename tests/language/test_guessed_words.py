@@ -63,6 +63,9 @@ LINES = {
     "await w done": "await w ok within 2s",
     "crash n1 after 2s": "crash n1",
     "old = leader": "let old = leader",
+    "// now crash it": 'note "now crash it"',
+    "note the leader is up": 'note "the leader is up"',
+    'note that "it is up"': 'note "it is up"',
 }
 
 

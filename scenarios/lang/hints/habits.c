@@ -184,12 +184,15 @@ bool draft_drop_filler(mender *m, const draft *d, const draft_verdict *v, uint32
                             !draft_is_node(m, d, v->at - 1);
     const bool is_twice =
         draft_is(d, v->at, "| all") && draft_is(d, v->at - 1, draft_text(d, v->at));
-    const bool drops_own =
-        v->at ? is_twice || (draft_is_filler(d, v->at) && !parts_nodes && !is_keyword)
-              : d->n > 1 && draft_is(d, 0,
-                                     "make set node server network net "
-                                     "client simulate trigger force do "
-                                     "then begin");
+    /* Every word of a note or a title is meant. */
+    const bool is_text =
+        v->wants_quotes && v->at == 1 && !(d->n > 2 && d->words[2].token.quoted);
+    const bool drops_own = v->at ? is_twice || (draft_is_filler(d, v->at) && !parts_nodes &&
+                                                !is_keyword && !is_text)
+                                 : d->n > 1 && draft_is(d, 0,
+                                                        "make set node server network net "
+                                                        "client simulate trigger force do "
+                                                        "then begin");
     if (drops_own && !choice--) {
         *out = draft_replace(m, d, v->at, 1, "");
         return true;
