@@ -217,3 +217,9 @@ def test_another_timeout_is_suggested_only_to_a_candidate_that_can_win(t):
     assert "n3 cannot win these votes until a leader has updated its log." in text
     assert "try `timeout" not in text
     assert "try `timeout n2`" in why(t, BEHIND + "crash n1; timeout n3; settle; expect leader")
+
+
+def test_a_sentence_advises_settle_once(t):
+    said = " ".join(report(t, "cluster 5; timeout n1; deliver n1 -> n2; expect n1 leader").split())
+    assert re.search(r"is in flight; the [^.;]* is in flight; try `settle`\.", said), said
+    assert said.count("try `settle`") == 1

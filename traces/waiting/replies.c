@@ -12,8 +12,11 @@ enum {
 
 typedef enum fate { IN_FLIGHT, ACCEPTED, UNANSWERED, HELD, LOST, LATE, REFUSED, FATES } fate;
 
+#define TRY_SETTLE "try `settle`"
+
 typedef struct clause { /* before, the names of the peers, singular or plural */
     const char *before, *singular, *plural;
+    bool needs_settle;
 } clause;
 
 static fate fate_of(const inquiry *q, const trace_call *call, uint32_t later_calls)
@@ -82,7 +85,7 @@ static const trace_call *typical_call(const inquiry *q, const trace_call *call, 
 static clause verbs(inquiry *q, const char *singular, const char *plural, const char *rest)
 {
     return (clause){"", wait_format(q, " %s%s", singular, rest),
-                    wait_format(q, " %s%s", plural, rest)};
+                    wait_format(q, " %s%s", plural, rest), false};
 }
 
 /* "; the reply has conflict 4@1", or "". */
@@ -268,7 +271,8 @@ static clause undelivered(inquiry *q, const trace_call *call, fate f)
     const trace_envelope *m = trace_envelope_of(leg->send);
     const trace_event *holder = f == HELD ? trace_model_holder(q->model, leg->send) : NULL;
     const bool is_useless = wait_is_useless(q) || (call->campaign && call->campaign->ended);
-    const char *rest = is_useless ? " is in flight" : " is in flight; try `settle`";
+    const char *rest = " is in flight";
+    bool needs_settle = false;
     assert(f != HELD || leg->end);
     if (f == LOST)
         rest = wait_loss(q, m->head.from, m->head.to, leg->end);
@@ -283,8 +287,10 @@ static clause undelivered(inquiry *q, const trace_call *call, fate f)
         rest = " is still in flight";
     else if (q->timers_run)
         rest = wait_format(q, " is still in flight%s", latency_of(q, leg->send));
+    else
+        needs_settle = !is_useless;
     return (clause){wait_format(q, "the %s %s ", m->type, call->reply.send ? "from" : "to"),
-                    rest, rest};
+                    rest, rest, needs_settle};
 }
 
 const char *wait_undelivered(inquiry *q, trace_leg leg)
@@ -292,8 +298,9 @@ const char *wait_undelivered(inquiry *q, trace_leg leg)
     const trace_call call = {.request = leg};
     wait_cite(q, leg.end ? leg.end : leg.send);
     const clause c = undelivered(q, &call, fate_of(q, &call, 0));
-    return wait_format(q, "%s%s%s", c.before,
-                       wait_name(q, trace_envelope_of(leg.send)->head.to), c.singular);
+    return wait_format(q, "%s%s%s%s", c.before,
+                       wait_name(q, trace_envelope_of(leg.send)->head.to), c.singular,
+                       c.needs_settle ? "; " TRY_SETTLE : "");
 }
 
 /* The figures are means over all servers, so that candidates can share the sentence. */
@@ -372,6 +379,9 @@ const char *wait_replies(inquiry *q, sim_id caller, sim_set peers, trace_call_to
         wait_blame(q, late | sim_one(caller), WAIT_DISK_SLOW, WAIT_DISK_SLOW);
     const char *text = late_call ? lateness(q, late_call) : "";
     const sim_set others = wait_voters(q, caller) & q->running & ~sim_one(caller);
+    uint32_t to_settle = 0;
+    for (uint32_t i = 0; i < groups_n; i++)
+        to_settle += clauses[i].needs_settle;
     for (uint32_t i = 0; i < groups_n; i++) {
         const bool all =
             topic == TRACE_CALL_VOTE && groups[i] == others && sim_count(others) > 1;
@@ -379,6 +389,8 @@ const char *wait_replies(inquiry *q, sim_id caller, sim_set peers, trace_call_to
                     wait_format(q, "%s%s%s", clauses[i].before,
                                 all ? "the others" : wait_names(q, groups[i]),
                                 wait_verb(groups[i], clauses[i].singular, clauses[i].plural)));
+        if (clauses[i].needs_settle && --to_settle == 0)
+            text = join(q, text, TRY_SETTLE);
     }
     return text;
 }
