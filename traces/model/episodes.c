@@ -43,6 +43,13 @@ static void read_script(episode_survey *s, const trace_event *e,
 
 /* ---- runs ---- */
 
+bool trace_answer_is_plain(const trace_event *response)
+{
+    const char *answer = trace_or_empty(response->as->request.answer);
+    return !answer[strspn(answer, "-0123456789")] ||
+           strcmp(answer, sim_status_name(SIM_STATUS_OK)) == 0;
+}
+
 static bool have_same_answer(const trace_episode *a, const trace_episode *b)
 {
     const trace_event *one = a->asked.last.answer;
@@ -51,7 +58,9 @@ static bool have_same_answer(const trace_episode *a, const trace_episode *b)
         return !one && !other;
     const bool values_may_differ =
         a->asked.kind == TRACE_REQUEST_WRITE &&
-        (one->as->request.status == SIM_STATUS_OK || a->asked.fate == TRACE_FATE_LOST);
+        (one->as->request.status == SIM_STATUS_OK
+             ? trace_answer_is_plain(one) && trace_answer_is_plain(other)
+             : a->asked.fate == TRACE_FATE_LOST);
     return values_may_differ || (one->as->request.leader == other->as->request.leader &&
                                  strcmp(trace_or_empty(one->as->request.answer),
                                         trace_or_empty(other->as->request.answer)) == 0);

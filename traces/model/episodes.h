@@ -117,5 +117,8 @@ void trace_episodes_free(trace_episodes *episodes);
 
 /* Appends the members that the entry of a change sets, in the words of a `config` event. */
 void trace_episode_members(const trace *t, const trace_episode_request *change, sim_text *out);
+/* Whether the answer is empty, a number or "ok".  Only such answers differ within a run of
+ * writes, because any other may be an application's error. */
+bool trace_answer_is_plain(const trace_event *response);
 
 #endif

@@ -228,9 +228,10 @@ static void say_answer(const teller *w, const trace_event *e)
         say(w, LOOK_COMMIT, *answer ? JOIN(w, "returns ", value) : "ok");
     } else if (status == SIM_STATUS_OK) {
         say(w, LOOK_COMMIT, has_value ? "ok," : "ok");
-        say(w, LOOK_PLAIN,
-            has_value ? JOIN(w, w->x->count > 1 ? "the last returns " : "returns ", value)
-                      : "");
+        const char *which = w->x->count == 1           ? ""
+                            : trace_answer_is_plain(e) ? "the last "
+                                                       : "each ";
+        say(w, LOOK_PLAIN, has_value ? JOIN(w, which, "returns ", value) : "");
     } else if (status == SIM_STATUS_REDIRECT && e->as->request.leader) {
         say(w, LOOK_TROUBLE, JOIN(w, "redirected to ", w->s->t->names[e->as->request.leader]));
     } else if (status == SIM_STATUS_TIMEOUT) {
