@@ -172,6 +172,11 @@ static void add_atom(const trace *t, words word, words found, bool holds, trace_
     add(out, part);
 }
 
+bool trace_is_failed_converge(const trace_event *e)
+{
+    return e->kind == SIM_EVENT_EXPECT && is(e->as->expect.condition, "converge");
+}
+
 static void parts_from_text(const trace *t, const trace_event *e, sim_arena *arena,
                             trace_parts *out)
 {

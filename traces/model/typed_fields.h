@@ -39,6 +39,8 @@ typedef struct trace_parts {
 /* The parts that decide an expectation, or that an `elect` or a `never` waits for.  They live
  * as long as both the trace and the arena. */
 void trace_parts_of(const trace *t, const trace_event *e, sim_arena *arena, trace_parts *out);
+/* Whether the event is the failure of a `converge`.  Its condition is only that word. */
+bool trace_is_failed_converge(const trace_event *e);
 /* The numbers that follow this phrase in an expectation and in its actual value, which no typed
  * field has.  False if either lacks one, as in `at most 3`, or if several parts decide. */
 bool trace_compared_numbers(const trace_event *e, const char *phrase, uint64_t *wanted,

@@ -118,6 +118,14 @@ static void add_failure(excerpt *s, moment *m)
         char line[CRASH_LINE_BYTES];
         if (trace_crash_message(s->t, e, line))
             moment_add_text(s, m, LOOK_STRONG, NULL, words_join(a, line, NULL));
+    } else if (trace_is_failed_converge(e)) {
+        /* Only the footer says what it expected, and that is about one failure. */
+        const bool is_only = e->seq == s->t->first_failure && e->seq == s->t->events_n &&
+                             *trace_or_empty(s->t->footer.why);
+        moment_add_text(s, m, LOOK_TROUBLE, NULL, "converge cannot finish");
+        moment_add_text(s, m, LOOK_PLAIN, NULL,
+                        is_only ? s->t->footer.why
+                                : words_join(a, "found ", e->as->expect.actual, NULL));
     } else if (e->kind == SIM_EVENT_EXPECT) {
         moment_add_text(s, m, LOOK_TROUBLE, NULL, "Expectation failed");
         moment_add_text(s, m, LOOK_PLAIN, NULL,

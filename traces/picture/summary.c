@@ -202,7 +202,7 @@ static void add_failure(excerpt *s, const trace_event *e, const char *why)
 {
     if (!why && e->kind == SIM_EVENT_VIOLATION) {
         add_violation(s, e);
-    } else if (!why && e->kind == SIM_EVENT_EXPECT) {
+    } else if (!why && e->kind == SIM_EVENT_EXPECT && !trace_is_failed_converge(e)) {
         add_verdict(s, e, "Expectation failed:",
                     words_join(&s->arena, "expected ", e->as->expect.condition, ", found ",
                                e->as->expect.actual, NULL));

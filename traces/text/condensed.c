@@ -3,6 +3,7 @@
 #include "sim/base/memory.h"
 #include "traces/model/message_fields.h"
 #include "traces/model/moments.h"
+#include "traces/model/typed_fields.h"
 #include "traces/text/cycle_label.h"
 #include "traces/text/notation.h"
 #include "traces/text/stopped_threads.h"
@@ -235,7 +236,9 @@ static void add_operation(condenser *c, cell *at, const trace_event *e)
 /* A violation or a failed expectation has no node: it gets a row of its own. */
 static void add_failure(condenser *c, const trace_event *e)
 {
-    if (e->kind == SIM_EVENT_EXPECT)
+    if (trace_is_failed_converge(e))
+        sim_text_format(&c->text, "converge cannot finish: found %s", e->as->expect.actual);
+    else if (e->kind == SIM_EVENT_EXPECT)
         sim_text_format(&c->text, "Expected %s, found %s", e->as->expect.condition,
                         e->as->expect.actual);
     else
