@@ -167,6 +167,10 @@ STORIES = {
         LED + 'propose n1 "add 1"\npropose n1 "set 7"\npropose n1 "add 2"\nsettle\n',
         ['n1 writes "add 1", "set 7", "add 2" to n2 n3: ok, the last returns 9'],
     ),
+    "errors of the application in a run of writes": (
+        LED + "".join(f'propose n1 "add {n}"\n' for n in "1xy2") + "settle\n",
+        ["ok, returns 1", '"add x", "add y" to n2 n3: ok, each returns "error: ', "ok, returns 3"],
+    ),
     "a failed expectation": (
         LED + 'section "Alone"\nisolate n1\npropose n1 "add 1" as a\nsettle\nexpect a ok\n',
         ["Alone", "n1 is cut off", "not committed", "Expectation failed: expected a ok", "Why it"],
@@ -218,6 +222,42 @@ def test_options_choose_the_nodes_the_theme_and_a_section(t):
     svg = t.read(SUMMARY)
     assert re.findall(r'middle">(n\d)<', svg) == ["n3", "n1"] and "prefers-color" not in svg
     assert summary(t, text, "--section", "3") == ["Two", "n2 restarts"]
+
+
+def test_the_medium_and_the_theme_change_no_text_format(t):
+    summary(t, LED)
+    for kind in (), ("--summary",):
+        texts = []
+        for options in (), ("--for", "slide", "--theme", "dark"):
+            r = t.wavetank("render", *kind, "--plantuml", "--mermaid", *options, TRACE).expect(0)
+            texts.append([t.read(path) for path in r.out.split()])
+        assert len(texts[0]) == 2 and texts[0] == texts[1]
+
+
+@pytest.mark.parametrize("options", [(), ("--for", "slide"), ("--for", "paper")])
+def test_the_legend_explains_learners_and_removed_nodes_where_there_are_some(t, options):
+    def legend(text):
+        summary(t, text, *options)
+        (root,) = look_at([t.path(SUMMARY)], compact=bool(options)).values()
+        return " ".join(x.text or "" for x in root.iter(SVG + "text")).split("green: leader")[1]
+
+    assert "dashes" not in legend(LED)
+    both = legend("cluster 3\nlearner n4\nelect n1\nremove n3\nconverge\n")
+    assert "short dashes: learner · long dashes: removed" in both and both.endswith("committed")
+
+
+@pytest.mark.parametrize("before", ["", 'elect n1\nhold n1 -> n3\npropose n1 "add 1"\n'])
+def test_a_failed_converge_expects_what_the_report_says(t, before):
+    said = summary(t, f"cluster 3\n{before}converge\n")
+    report = " ".join(t.wavetank("run", "a.scenario").expect(1).out.split())
+    why = re.search(r"line \d: expected .*?(?= a\.scenario)", report)[0]
+    assert f"converge cannot finish: {why}" in said
+
+
+def test_a_failed_converge_among_other_failures_does_not_take_their_words(t):
+    t.scenario("a.scenario", "cluster 3\nexpect n1 term 4\nconverge\n")
+    t.wavetank("run", "-k", "--summary", "a.scenario").expect(1)
+    assert "converge cannot finish: found no leader" in sentences_of(t.path(SUMMARY))
 
 
 def test_a_lifeline_changes_at_the_row_that_changes_its_membership(t):

@@ -227,29 +227,47 @@ static void draw_head(page *p)
                  words_cut(a, words, l->width - EDGE - l->right - GUTTER, 10, false));
 }
 
-/* Returns its height. */
-static int32_t draw_legend(page *p, sim_text *o, int32_t y)
+/* Explains the rows from .. to - 1.  Returns its height. */
+static int32_t draw_legend(const layout *l, int32_t from, int32_t to, sim_text *o, int32_t y)
 {
-    const layout *l = p->l;
+    enum { LINES_MAX = 3 };
     bool has_logs = false;
     bool has_candidates = false;
-    for (int32_t i = p->from; i < p->to; i++) {
+    bool has_learners = false;
+    bool has_paused = false;
+    bool has_removed = false;
+    for (int32_t i = from; i < to; i++) {
         has_logs |= l->rows[i].moments->summary->kind == ROW_LOGS;
         has_candidates |= l->rows[i].moments->summary->look == LOOK_CANDIDATE;
     }
+    for (int32_t i = from - 1; i < to;
+         i++) { /* the lifelines begin as the row before left them */
+        const node_state *after =
+            i < 0 ? l->s->summary_start : l->rows[i].moments->summary->after;
+        for (const node_state *n = after; n < after + l->s->columns_n; n++) {
+            has_removed |= node_is_gone(n);
+            has_learners |= !n->down && !node_is_gone(n) && n->role_id == SIM_LEARNER;
+            has_paused |= !n->down && n->paused;
+        }
+    }
     const char *words =
         words_join(&l->s->arena, "green: leader", has_candidates ? " · yellow: candidate" : "",
+                   has_learners ? " · short dashes: learner" : "",
+                   has_learners && has_paused ? " or paused" : "",
+                   has_removed ? " · long dashes: removed" : "",
                    has_logs ? " · 2@1: index 2, term 1 · underlined: committed" : "", NULL);
     return sheet_paragraph(o, &l->s->arena, (piece){LOOK_DIM, 0, words}, SHEET_EDGE, y,
-                           l->width - (2 * SHEET_EDGE), 2);
+                           l->width - (2 * SHEET_EDGE), LINES_MAX);
 }
 
 static int32_t page_room(const layout *l)
 {
     if (!l->compact)
         return SCREEN_PAGE;
-    return layout_is_slide(l) ? SLIDE_HEIGHT - head_height(l) - (3 * PX)
-                              : PAPER_HEIGHT - head_height(l) - (3 * SHEET_LINE);
+    if (layout_is_slide(l))
+        return SLIDE_HEIGHT - head_height(l) - (3 * PX);
+    const int32_t legend = length_max(draw_legend(l, 0, l->rows_n, NULL, 0), 2 * SHEET_LINE);
+    return PAPER_HEIGHT - head_height(l) - SHEET_LINE - legend;
 }
 
 /* ---- the layout ---- */
@@ -313,7 +331,9 @@ void summary_spread(layout *l, int32_t from, int32_t to)
     int32_t spare = l->rows[from].room - l->rows[from].lead + l->rows[from].above;
     for (const layout_row *r = l->rows + from; r < l->rows + to; r++)
         spare -= r->above + r->height;
-    spare -= spare > (to - from + 14) * PX ? 14 * PX : 0; /* for the legend */
+    const int32_t legend =
+        (layout_is_slide(l) ? draw_legend(l, from, to, NULL, 0) : SHEET_LINE) + (2 * PX);
+    spare -= spare > ((to - from) * PX) + legend ? legend : 0;
     const int32_t more = length_min(length_max(spare, 0) / (to - from + 1), MORE_MAX) / 5 * 5;
     for (layout_row *r = l->rows + from; r < l->rows + to; r++) {
         const bool continues = r > l->rows + from && r->moments->summary->kind == ROW_FAILURE &&
@@ -548,8 +568,10 @@ void summary_page_draw(page *p)
     groups_draw_borders(p);
     partial_cuts_mark(p);
     p->sheet.height = p->end;
+    const int32_t legend = draw_legend(l, p->from, p->to, NULL, 0);
+    const int32_t y = layout_is_slide(l) ? SLIDE_HEIGHT - legend - (2 * PX) : p->end + (6 * PX);
+    if (y >= p->end)
+        draw_legend(l, p->from, p->to, &p->sheet.body, y);
     if (!layout_is_slide(l))
-        p->sheet.height += draw_legend(p, &p->sheet.body, p->end + (6 * PX)) + (10 * PX);
-    else if (p->end + draw_legend(p, NULL, 0) + (2 * PX) <= SLIDE_HEIGHT)
-        draw_legend(p, &p->sheet.body, SLIDE_HEIGHT - draw_legend(p, NULL, 0) - (2 * PX));
+        p->sheet.height += legend + (10 * PX);
 }
