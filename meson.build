@@ -44,7 +44,9 @@ if is_one
   add_project_link_arguments('-fno-lto', language: 'c')
 endif
 # Jump tables at fixed addresses save 2 to 3 % of the instructions in this tree's own programs.
-is_fixed = is_one and not get_option('b_pie')
+# With sanitizers, fixed addresses save a fifth of the start of each process that a test runs.
+is_fixed = ((is_one or (is_top and not fuzz and get_option('b_sanitize') != 'none')) and
+  not get_option('b_pie'))
 if is_fixed
   add_project_link_arguments(cc.get_supported_link_arguments('-no-pie'), language: 'c')
 endif

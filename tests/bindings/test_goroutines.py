@@ -58,6 +58,7 @@ def test_an_older_module_gets_the_language_of_the_binding(t, go_mod):
     assert t.read("sim/wavetank/library.go").startswith("//go:build go1.22 && wavetank_library\n")
 
 
+@pytest.mark.slow
 def test_an_upgrade_follows_the_package_and_keeps_the_adapter(t):
     t.write("lib/go.mod", GO_MOD)
     t.wavetank("new", "--engine", "goroutines", "lib/sim").expect(0)

@@ -55,6 +55,7 @@ def test_every_binding_has_the_programs_version(t):
         check(found == version(), f"{path} has {found}")
 
 
+@pytest.mark.slow
 def test_a_new_folder_is_current_and_a_damaged_one_is_repaired(t):
     for language in LANGUAGES:
         t.wavetank("new", "--engine", language, language).expect(0)
@@ -117,6 +118,7 @@ def test_unittest_needs_no_pytest_after_an_upgrade(t):
         assert "Ran 1 test" in command(t, sys.executable, "-S", "-m", "unittest", folder=folder)
 
 
+@pytest.mark.slow
 def test_folders_of_the_first_release_count_as_unchanged(t):
     git = ["git", "-C", ROOT, "-c", f"safe.directory={ROOT}", "archive", "c5ea910:sim/engines/new"]
     archive = shutil.which("git") and subprocess.run(git, capture_output=True, check=False).stdout
@@ -191,6 +193,7 @@ def test_other_folders_and_options_are_refused(t):
     check(list(contents(t, ".")) == ["other/main.py"], "a refusal wrote files")
 
 
+@pytest.mark.slow
 def test_an_engine_in_a_folder_named_wavetank_is_not_taken_for_a_binding(t):
     for language in ("go", "rust"):
         t.wavetank("new", "--engine", language, f"{language}/wavetank").expect(0)

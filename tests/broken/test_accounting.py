@@ -56,6 +56,7 @@ def counts(t: Case, code: int, *words: str) -> Json:
 
 
 @pytest.mark.usefixtures("planted_bugs")
+@pytest.mark.slow
 def test_failed_runs_are_counted_whether_new_or_known(t: Case) -> None:
     search = "fuzz", "-j2", "--bug", "vote_twice", "--seeds", "1..4"
     new = counts(t, 1, *search)

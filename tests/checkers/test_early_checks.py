@@ -5,6 +5,7 @@ import json
 import re
 from pathlib import Path
 
+import pytest
 from harness import ROOT, check, needs_bugs
 
 
@@ -149,6 +150,7 @@ def test_a_scenario_can_expect_the_later_violation(t):
     run(t, re.sub("expect violation.*", "", text)).expect(1, out="by counting replicas")
 
 
+@pytest.mark.slow
 def test_a_scenario_can_expect_the_early_violation(t):
     needs_bugs(t)
     until_commit = bug_scenario("commit_old_term").split('section "(d)')[0]

@@ -3,6 +3,7 @@
 import csv
 import json
 
+import pytest
 from harness import check
 from recorded import jsonl, message, picture_words, record
 
@@ -29,6 +30,7 @@ def double_vote(name="RequestVoteReply", **answer):
     ]
 
 
+@pytest.mark.slow
 def test_no_spelling_hides_a_double_vote(t):
     for yes in ("yes", "Yes", "true", "TRUE", 1, 1.0, "1"):
         t.wavetank("check", record(t, double_vote(granted=yes))).expect(1, err="Election Safety")
@@ -110,6 +112,7 @@ def test_a_server_without_events_is_unknown_in_every_output(t):
         shows(t.read("out/" + name), ["unknown"], ["follower", "term 0", "T0"])
 
 
+@pytest.mark.slow
 def test_a_recording_can_begin_in_the_middle(t):
     for kind, fields in (
         ("restart", {"state": {**RUNNING, "snapshot": "100@7"}}),

@@ -396,6 +396,7 @@ def test_the_editor_completes_the_names_of_backups(t: Case) -> None:
     assert '"monday"' in json.dumps(reply) and '"n2"' not in json.dumps(reply)
 
 
+@pytest.mark.slow
 def test_shrinking_keeps_the_backup_that_a_restart_needs(t: Case) -> None:
     script = f"{LAGGING}; backup n1 as a; backup n3 as b; crash n1 n2; restart n2 from b; heal"
     t.wavetank("shrink", write(t, f"{script}; elect n2"))

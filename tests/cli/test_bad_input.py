@@ -29,6 +29,7 @@ def mistakes(t, text, *wanted):
     return r
 
 
+@pytest.mark.slow
 def test_unknown_names_get_the_nearest_one(t):
     mistakes(t, "cluster 3\ndeliver n7 -> n2\n", "bad.scenario:2:9: error:", "there is no node 'n7'",
              "deliver n7 -> n2", "^~", "n1 n2 n3")
@@ -82,6 +83,7 @@ def test_a_count_that_cannot_fail_is_a_warning_of_check(t):
     t.wavetank("run", "scenarios/count.scenario").expect(0, not_err="warning")
 
 
+@pytest.mark.slow
 def test_impossible_values_are_refused(t):
     mistakes(t, "cluster 0\n", ":1:")
     mistakes(t, "cluster 65\n", "64")
@@ -282,6 +284,7 @@ def long_scenario(events):
             % (events // 14))
 
 
+@pytest.mark.slow
 def test_a_disk_that_fills_while_a_trace_is_written(t):
     t.write("scenarios/a.scenario", PASSING)
     t.write("scenarios/b.scenario", long_scenario(20000))
@@ -416,6 +419,7 @@ def earlier_run(t, name, *options):
     t.wavetank("run", *options, t.write(f"earlier/scenarios/{name}.scenario", PASSING)).expect(0)
 
 
+@pytest.mark.slow
 def test_an_interrupt_keeps_what_was_finished(t):
     t.write("scenarios/a.scenario", PASSING)
     t.write("scenarios/b.scenario", 'scenario "long"\ncluster 3\nadvance 20000min\n')
@@ -604,6 +608,7 @@ def test_no_text_of_a_trace_moves_the_terminal(t):
                if x in seen], repr(seen))
 
 
+@pytest.mark.slow
 def test_no_name_of_a_file_moves_the_terminal(t):
     name = "scenarios/a" + WILD.replace("/", "")
     t.write(name + ".scenario", PASSING.replace("expect n1 leader", "expect n1 term 9"))

@@ -23,6 +23,7 @@ def test_it_holds_what_it_should(t):
         check(any(f"/scenarios/{topic}/" in n for n in names), f"nothing under {topic}")
 
 
+@pytest.mark.slow
 def test_every_scenario_names_its_features_and_no_error_is_left(t):
     r = t.wavetank("features", "--check", cwd=ROOT)
     check(r.code == 0, r.story())

@@ -207,6 +207,7 @@ def test_each_node_may_have_a_process_of_its_own(t):
     check('"call":"stop"' not in t.read("log"), "a crash is a kill, and nobody is told of it")
 
 
+@pytest.mark.slow
 def test_each_mistake_is_told(t):
     for mistake, trial, says in MISTAKES:
         r = t.wavetank("check", "--engine", built(MISTAKEN), env={"MISTAKE": mistake})

@@ -16,6 +16,7 @@ def craft(t, *args):
     return t.wavetank(*args, "--engine", craft_plugin())
 
 
+@pytest.mark.slow
 def test_it_passes_what_it_has_passed(t):
     paths = pass_list(t, craft_plugin(), "tests/golden/craft_passes.txt")
     craft(t, "run", "--quiet", "--no-trace", *paths).expect(0, out=f"{len(paths)} passed, 0 failed")

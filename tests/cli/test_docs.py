@@ -111,6 +111,7 @@ def test_only_what_changed_is_made_again(t):
     check(not t.exists("o/rst/other.rst"), "nothing leads to this page any more")
 
 
+@pytest.mark.slow
 def test_stored_traces_become_the_same_pages(t):
     write_two(t)
     make(t)
@@ -170,6 +171,7 @@ def test_a_page_opens_its_scenario_in_a_playground(t):
     check(zlib.decompress(packed, -15).decode() == SPLIT, "another text comes out")
 
 
+@pytest.mark.slow
 def test_a_failure_stands_on_the_page(t):
     t.scenario("scenarios/bad.scenario", "cluster 3\nelect n1\nsection \"s\"\nexpect n2 leader\n")
     make(t, code=1, out="failed       bad")

@@ -86,6 +86,7 @@ def test_the_states_of_a_trace_give_every_node_at_any_moment(t):
                               f"{path}: event {event['seq']}, {name}: {node}, {shown}")
 
 
+@pytest.mark.slow
 def test_shiviz_finds_every_event_and_every_clock_ticks(t):
     seen = 0
     for name, text in written(t, "shiviz"):

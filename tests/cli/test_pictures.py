@@ -36,6 +36,7 @@ KEPT = ["partitions/partitioned_leader_steps_down", "elections/split_vote", "log
         "bugs/vote_twice", "snapshots/by_size_of_the_log", "elections/sixty_four_nodes"]
 
 
+@pytest.mark.slow
 def test_some_pictures_are_as_they_were(t):
     for name in KEPT:
         source = os.path.join(ROOT, "scenarios", name + ".scenario")

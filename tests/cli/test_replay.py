@@ -143,6 +143,7 @@ def test_the_report_tells_why_what_was_awaited_never_came(t):
         1, out=["it came to hold: leader n2", "How it came to this", "candidate -> leader"])
 
 
+@pytest.mark.slow
 def test_what_failed_is_told_where_it_failed(t):
     """In the picture and in the debugger, also of what was awaited and of a command."""
     for line, found in (("await leader n1 within 1s", "expect leader n1: FAILED, leader n2"),

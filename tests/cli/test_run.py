@@ -4,6 +4,7 @@ import os
 import re
 import xml.etree.ElementTree
 
+import pytest
 from harness import ROOT, check, golden
 from screen import Screen
 
@@ -127,6 +128,7 @@ def test_the_worst_exit_code_wins(t):
     t.wavetank("run", "scenarios").expect(2)
 
 
+@pytest.mark.slow
 def test_jobs_change_nothing_but_time(t):
     for i in range(12):
         t.write(f"scenarios/s{i:02}.scenario", FAILING if i % 5 == 0 else PASSING)
@@ -218,6 +220,7 @@ def test_old_diagrams_do_not_stay_behind(t):
     check(t.exists("out/plantuml/a_b_2.puml"), "a diagram of another scenario went")
 
 
+@pytest.mark.slow
 def test_diagrams_of_a_scenario_whose_name_ends_in_a_number_stay(t):
     two = PASSING + 'section "More"\n  heartbeat n1\n  settle\n'
     t.write("scenarios/a.scenario", two)
@@ -275,6 +278,7 @@ def test_includes_travel_with_the_trace(t):
     t.wavetank("replay", "out/json/a.trace.jsonl").expect(0, out="the same again")
 
 
+@pytest.mark.slow
 def test_a_terminal_shows_one_line_that_is_rewritten(t):
     for i in range(6):
         t.write(f"scenarios/s{i}.scenario", FAILING if i == 3 else PASSING)

@@ -229,6 +229,7 @@ def test_a_program_that_writes_again_whenever_it_has_written_is_stopped(t):
         1, out="the engine 'bad' writes again each time it hears that it has written: n1 did so")
 
 
+@pytest.mark.slow
 def test_a_wrong_greeting_ends_it_before_anything_runs(t):
     t.scenario("b.scenario", 'scenario "b"\ncluster 3\nexpect n1 follower\n')
     for greeting, says in GREETINGS.items():

@@ -10,6 +10,7 @@ def test_no_subcommand_prints_the_overview_and_is_a_mistake(t):
     t.wavetank().expect(2, out=["Usage: wavetank", "run ", "replay", "Exit codes:"])
 
 
+@pytest.mark.slow
 def test_help_is_everywhere(t):
     overview = t.wavetank("--help").expect(0, out="Usage: wavetank").out
     check(overview == t.wavetank("help").out, "--help and help differ")
@@ -164,6 +165,7 @@ def test_only_pages_in_a_folder_of_features_are_checked_as_features(t):
     t.wavetank("check", "--features", "others", "others").expect(2, err="others/a/bad.md:1:")
 
 
+@pytest.mark.slow
 def test_the_folder_of_features_is_found(t):
     t.write("features/a/only.md", "The only one\ncite: Raft thesis 3\n\nIt happens.\n")
     t.write("deep/down/x.scenario", 'scenario "x"\ncluster 3\nsection "s"\n  tests a.only\n')
@@ -240,6 +242,7 @@ def test_features_are_shown_and_named(t):
     t.wavetank("features", "--features", "nowhere").expect(4, err="no folder of features")
 
 
+@pytest.mark.slow
 def test_features_are_found_by_a_word(t):
     t.wavetank("features", "Conflict").expect(
         0, out="log_replication.conflict_resolution: ", not_out="leader_election.re_election")

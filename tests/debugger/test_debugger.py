@@ -342,6 +342,7 @@ def frame(t, columns, keys, *args):
     return "".join(line.rstrip() + "\n" for line in lines)
 
 
+@pytest.mark.slow
 def test_the_screen_shows_logs_overview_and_causes(t):
     trace = traced(t, HEALTHY)
     for columns in (80, 160):
@@ -444,6 +445,7 @@ def test_a_message_is_found_by_its_number(t):
     transcript(t, "messages", traced(t, text), script, code=2)
 
 
+@pytest.mark.slow
 def test_answers_fit_80_columns_and_a_search_leaves_a_page(t):
     text = """cluster alexandria byzantium carthage damascus ephesus
 elect alexandria

@@ -6,6 +6,7 @@ import random
 import re
 from pathlib import Path
 
+import pytest
 from harness import ROOT, golden, needs_bugs
 from recorded import message, record
 
@@ -70,6 +71,7 @@ def random_faults(seed):
     return "\n".join(lines) + "\n"
 
 
+@pytest.mark.slow
 def test_leases_match_indexes_and_deadlines_agree_with_the_core(t):
     """The core decides reads by its own lease, and its timers fire at their deadlines."""
     verdicts = set()

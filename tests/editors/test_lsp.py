@@ -25,6 +25,7 @@ def test_effects_and_failures_have_utf16_positions(t):
     check(not os.listdir(t.folder), "a file was written")
 
 
+@pytest.mark.slow
 def test_half_typed_lines_keep_the_earlier_hints(t):
     line = 'propose n1 "add 1" as w'
     messages = [opened(t, "")]
@@ -101,6 +102,7 @@ def at_the_end_of(t, lines, method, back=0):
     return zip(lines, (r["result"] for r in session(t, *messages)[1::2]), strict=True)
 
 
+@pytest.mark.slow
 def test_completion_offers_what_can_follow(t):
     for line, items in at_the_end_of(t, COMPLETIONS, "completion"):
         labels = {item["label"] for item in items}
@@ -134,6 +136,7 @@ def test_completion_offers_the_words_of_the_examples_in_the_help(t):
     check(len(words) > 200 and not missing, (len(words), missing))
 
 
+@pytest.mark.slow
 def test_hover_explains_a_word_as_what_it_means_in_its_line(t):
     for line, result in at_the_end_of(t, HOVERS, "hover", back=1):
         check(result["contents"]["value"].startswith(HOVERS[line]), f"{line!r}: {result}")
@@ -179,6 +182,7 @@ def test_includes_come_from_the_editor_or_the_disk(t):
     check("cannot be included" in problems(replies[4])[0][2], replies[4])
 
 
+@pytest.mark.slow
 def test_an_endless_scenario_stops_at_the_budget(t):
     text = "cluster 3\nelect n1\nadvance 1000h\n"
     found, shown = session(t, opened(t, text), ask(t, "inlayHint"))
@@ -186,12 +190,14 @@ def test_an_endless_scenario_stops_at_the_budget(t):
     check(hints(shown)[1][2].endswith("the run ends here"), shown)
 
 
+@pytest.mark.slow
 def test_the_budget_is_for_all_combinations_together(t):
     text = "with seed {}\ncluster 3\nelect n1\nadvance 4min\n"
     one, four = session(t, opened(t, text.format("1")), changed(t, text.format("1 2 3 4")))
     check(not problems(one) and "budget of 100000 events" in problems(four)[0][2], (one, four))
 
 
+@pytest.mark.slow
 def test_no_program_is_started_and_no_plug_in_is_loaded(t):
     if not shutil.which("cc"):
         pytest.skip("there is no C compiler")
@@ -229,6 +235,7 @@ def test_it_has_help_completion_and_a_manual_page(t):
     t.wavetank("lsp", "x.scenario").expect(2, err="it takes no file")
 
 
+@pytest.mark.slow
 def test_the_benchmark_measures_only_scenarios_that_run_to_their_end(t):
     def benchmark(text):
         t.write("x.scenario", text)
@@ -258,6 +265,7 @@ def test_malformed_messages_get_errors_and_the_session_goes_on(t):
     t.wavetank("lsp").expect(1)
 
 
+@pytest.mark.slow
 def test_a_finding_of_a_library_gets_a_note_and_no_error(t):
     findings = sorted(Path(ROOT, "sim/engines").glob("*/found/*.scenario"))
     own = (

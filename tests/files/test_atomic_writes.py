@@ -75,6 +75,7 @@ def test_a_second_writer_does_not_disturb_the_first(t):
     check("20000min" in t.read(TRACE), "the last writer did not win")
 
 
+@pytest.mark.slow
 def test_a_failed_write_leaves_the_old_files(t):
     def limits():
         resource.setrlimit(resource.RLIMIT_FSIZE, (100, 100))

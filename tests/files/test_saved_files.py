@@ -49,6 +49,7 @@ def place(t, rules):
     return t.wavetank("docs", "--features", "features", "--into", "site", "scenarios")
 
 
+@pytest.mark.slow
 def test_a_scenario_runs_however_it_was_saved(t):
     for save in SAVED.values():
         run(t, save(SCENARIO)).expect(0, out="1 expectation", not_err="warning")
@@ -87,6 +88,7 @@ def test_a_space_inside_a_valid_value_is_kept_with_a_warning(t):
     check(any(e.get("command") == "put k a\u00a0b" for e in events), "the value was changed")
 
 
+@pytest.mark.slow
 def test_a_feature_reads_the_same_however_it_was_saved(t):
     t.write("scenarios/x.scenario", SCENARIO)
 
@@ -109,6 +111,7 @@ def test_a_map_reads_the_same_however_it_was_saved(t):
         check(t.exists("site/raft/my case.rst") and t.exists("site/legend.rst"), name)
 
 
+@pytest.mark.slow
 def test_a_wrong_line_of_a_map_is_named(t):
     for line, cause in [("ops/*", "names no folder"), ("ops/* my docs", "has more than"),
                         ("ops/* -> raft", "has more than"), ('ops/* "a', "has no closing quote")]:
@@ -129,6 +132,7 @@ def test_sphinx_finds_pictures_and_pages_with_blanks(t):
                        cwd=t.folder, check=True)
 
 
+@pytest.mark.slow
 def test_a_scenario_cannot_take_the_name_of_a_shared_page(t):
     for name in ("matrix", "legend", "index", "elections/index"):
         t.wavetank("docs", t.write(f"scenarios/{name}.scenario", SCENARIO)).expect(

@@ -59,6 +59,7 @@ def test_every_subcommand_reads_every_encoding(t):
         )
 
 
+@pytest.mark.slow
 def test_a_file_of_many_pieces_keeps_its_line_numbers(t):
     path = record(t, [("a", "term", {"to": term}) for term in [*range(1, 5000), 1]])
     for name, line in (("CRLF", 5002), ("CR", 5001), ("UTF-16", 5001)):
@@ -67,6 +68,7 @@ def test_a_file_of_many_pieces_keeps_its_line_numbers(t):
         )
 
 
+@pytest.mark.slow
 def test_other_layouts_are_refused_with_their_cause(t):
     lines = run(t)
     for cause, save in REFUSED:
@@ -75,6 +77,7 @@ def test_other_layouts_are_refused_with_their_cause(t):
         t.wavetank("merge", t.write("a.jsonl", save(SERVER))).expect(2, err=cause)
 
 
+@pytest.mark.slow
 def test_a_dash_is_standard_input(t):
     text = jsonl(run(t))
     for command in READERS:
@@ -129,6 +132,7 @@ def test_unknown_fields_give_one_warning(t):
     check(t.wavetank("merge", "a.jsonl").expect(0).err.count("a.jsonl:1: warning") == 1, "merge")
 
 
+@pytest.mark.slow
 def test_comparisons_use_the_stored_fields(t):
     def compare(lines, code):
         t.wavetank("replay", t.write("golden/x.trace.jsonl", jsonl(lines))).expect(code)

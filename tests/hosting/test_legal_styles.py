@@ -144,6 +144,7 @@ def test_a_style_shows_in_the_answers(t, name):
 
 
 @pytest.mark.parametrize("name", sorted(path.stem for path in STYLES.glob("unfair/*.scenario")))
+@pytest.mark.slow
 def test_a_goal_is_not_based_on_outdated_members_or_a_hidden_transfer(t, name):
     """Each of these fails, but its demand is unfair. So it is no finding of the search's kind."""
     scenario = shutil.copy(STYLES / f"unfair/{name}.scenario", t.folder)

@@ -119,6 +119,7 @@ def test_endless_elections_are_folded(t):
     check(len(text.splitlines()) < 250, text)
 
 
+@pytest.mark.slow
 def test_a_long_diagram_loses_its_middle(t):
     script = "cluster 3\nelect n1\n" + 'propose n1 "add 1"\nsettle\n' * 60 + "expect n1 commit 0\n"
     text = report(t, "native", script, 1, "--mermaid")

@@ -35,6 +35,7 @@ def test_the_build_names_its_checkout_beside_the_program():
     assert (BUILD.resolve() / relative).samefile(ROOT)
 
 
+@pytest.mark.slow
 def test_the_named_checkout_is_preferred_to_the_folder_above_the_build(t):
     program = copy_of_the_program(t)
     t.write("far away/scenarios/partitions/bridge.scenario", "not Wavetank's")

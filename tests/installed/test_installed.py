@@ -103,6 +103,7 @@ def test_it_runs_a_scenario_elsewhere_and_knows_its_features(t, program):
     assert "1 passed" in succeeds(program, "run", t.write("x.scenario", SCENARIO), cwd=t.folder)
 
 
+@pytest.mark.slow
 def test_it_knows_which_scenarios_show_a_feature(t, program):
     out = succeeds(program, "features", "leader_election.re_election", cwd=t.folder)
     assert "elections/leadership_wanders" in out

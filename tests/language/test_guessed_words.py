@@ -156,6 +156,7 @@ ONE_MISTAKE = [
 ]
 
 
+@pytest.mark.slow
 def test_one_mistake_is_reported_once(t: Case) -> None:
     check_none(text for text in ONE_MISTAKE if len(hints(t, text)) != 1)
 

@@ -33,6 +33,7 @@ def test_not_can_follow_one_node(t):
         run(t, *start, "expect " + unclear).expect(2, err="expect not n2 leader")
 
 
+@pytest.mark.slow
 def test_slow_disks_elect_a_leader(t):
     for ms in (160, 200, 250):
         for seed in range(1, 6):
@@ -66,6 +67,7 @@ def test_no_value_of_the_catalogue_gets_a_warning(t):
     t.wavetank("check", "x.scenario").expect(0, not_err="warning")
 
 
+@pytest.mark.slow
 def test_released_words_for_disk_events_keep_their_meaning(t):
     start = ["cluster 3", "preset elected n1", "hold disk n2", "hold persisted n1",
              'propose n1 "add 1"', "release persisted n1", "release disk n2"]

@@ -88,6 +88,7 @@ repeat 2; let old = leader; isolate old; heal old; end; expect old leader and le
 """).expect(0)
 
 
+@pytest.mark.slow
 def test_the_seed_chooses_among_the_running_voters_that_follow(t):
     text = "cluster 5; spare n6; learner n7; elect n1; crash n2; let x = any follower other than n3"
     chosen = [events(t, text, "--seed", str(seed))[-1]["on"] for seed in [*range(1, 17), 1]]
@@ -144,6 +145,7 @@ expect event crash n1 how shutdown; crash n1; restart n1; timeout n1; expect n1 
         "--option", "election_timeout=1s..2s").expect(0)
 
 
+@pytest.mark.slow
 def test_a_damaged_record_keeps_the_server_down_until_it_is_wiped(t):
     for record in ("vote", "snapshot"):
         start = f"""cluster 3; preset elected n1; snapshot n3; corrupt disk n3 {record}
@@ -158,6 +160,7 @@ corrupt disk n3 snapshot; elect n2; converge; snapshot n3; crash n3; restart n3
 expect n3 up""").expect(0)
 
 
+@pytest.mark.slow
 def test_reports_name_the_line_that_a_run_waits_for(t):
     start = "cluster 3; preset elected n1; "
     run(t, start + 'link n1 -> others loss 100%; propose n1 "add 1" as w; '
@@ -207,6 +210,7 @@ def test_the_debugger_knows_the_names(t):
         0, out=["leader -> follower", "n2  crash"], not_out="no node", not_err="no node")
 
 
+@pytest.mark.slow
 def test_every_order_tells_states_apart_that_differ_only_in_a_name(t):
     # Either node can lead first, and n3 leads in the end.
     text = """cluster 3; timeout n1; timeout n2; settle; let x = leader; expect {}"""
@@ -217,6 +221,7 @@ def test_every_order_tells_states_apart_that_differ_only_in_a_name(t):
            "crash x; expect x crashed", "--every-order").expect(0)
 
 
+@pytest.mark.slow
 def test_old_scenarios_can_use_the_new_words_as_names(t):
     for word in ("let", "link", "any", "with", "other", "than", "loss", "latency", "heartbeat"):
         run(t, f"""cluster a {word} c; option heartbeat 40ms; option latency 2ms; elect {word}
@@ -289,6 +294,7 @@ await w ok within 100ms; read n1 "get" lease"""
     conformance(t, text).expect(0, out="unequal timing")
 
 
+@pytest.mark.slow
 def test_standing_faults_are_not_a_stuck_engine(t):
     probe = 'request client_z "add 1" as probe; await probe ok within 1min'
     for fault in ("link all <-> all loss 100%", "link all <-> all latency 10s",

@@ -20,6 +20,7 @@ def passes(t, *stories):
         t.wavetank("replay", "out/json/x.trace.jsonl").expect(0, out="the same again")
 
 
+@pytest.mark.slow
 def test_holds_by_type_and_number_are_independent(t):
     start = "cluster 3; hold n1 -> n2 RequestVote; timeout n1; "
     passes(
@@ -53,6 +54,7 @@ def test_faults_take_several_nodes(t):
     run(t, start + "drop all n2 n3 -> n1").expect(1, out="is in flight")
 
 
+@pytest.mark.slow
 def test_converge_reaches_what_can_be_reached(t):
     passes(
         t,
@@ -129,6 +131,7 @@ def test_one_of_several_violations_can_be_expected(t):
     run(t, start + "log_matching or violation leader_completeness").expect(1)
 
 
+@pytest.mark.slow
 def test_new_words_are_still_names(t):
     for word in (
         "or",
@@ -155,6 +158,7 @@ def test_new_words_are_still_names(t):
     run(t, "cluster A B PreVote; hold A -> B PreVote; timeout A; settle; expect queue 2").expect(0)
 
 
+@pytest.mark.slow
 def test_misuse_gets_position_and_hint(t):
     for line, column, hint in [
         ("hold n1 -> n2 RequestVot", 15, "did you mean 'RequestVote'"),

@@ -19,6 +19,7 @@ def header(t, name):
     return json.loads(t.lines(trace)[0])
 
 
+@pytest.mark.slow
 def test_each_combination_has_its_own_result_and_trace(t):
     t.write("x.scenario", STORY)
     r = t.wavetank("run", "--junit", "j.xml", "x.scenario")
@@ -35,6 +36,7 @@ def test_each_combination_has_its_own_result_and_trace(t):
     t.wavetank("run", "x.scenario").expect(1, out="3 passed, 1 failed")
 
 
+@pytest.mark.slow
 def test_other_subcommands_take_combinations(t):
     t.write("x.scenario", STORY)
     t.wavetank("run", "--every-order", "x.scenario").expect(1, out="3 passed, 1 failed")
@@ -48,6 +50,7 @@ def test_other_subcommands_take_combinations(t):
     check(all(t.exists(f"out/rst/{name}.rst") for name in NAMES), "a page is missing")
 
 
+@pytest.mark.slow
 def test_mistakes_in_any_combination_stop_all(t):
     many = " ".join(map(str, range(1, 21)))
     for text, place, message in [
@@ -76,6 +79,7 @@ def test_only_what_an_engine_lacks_is_not_applicable(t):
     r.expect(0, out=["1 passed, 0 failed, 2 not applicable", "a leader's view"])
 
 
+@pytest.mark.slow
 def test_an_option_is_overridden_and_recorded(t):
     t.write("y.scenario", "cluster 3\noption pre_vote off\ntimeout n1\nexpect n1 candidate\n")
     t.wavetank("run", "--option", "pre_vote=on", "y.scenario").expect(1, out="n1 pre_candidate")

@@ -3,12 +3,14 @@
 import json
 import re
 
+import pytest
 from harness import check
 
 ANY_LEADER = "cluster 3\nawait leader within 5s\n"
 FLAKY = ANY_LEADER + "expect not n1 leader\n"
 
 
+@pytest.mark.slow
 def test_the_listed_seeds_are_those_that_fail_alone(t):
     t.write("x.scenario", FLAKY)
     failing = [n for n in range(3, 15) if t.wavetank("run", "-s", str(n), "x.scenario").code]

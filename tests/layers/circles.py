@@ -65,6 +65,7 @@ def test_no_circle_among_the_files_of(name):
     check_no_circle({file: used for file, used in graph.items() if not file.startswith("raft_")})
 
 
+@pytest.mark.slow
 def test_no_circle_among_the_folders_of_traces():
     libraries = static_libraries()
     # Meson names the object of model/steps.c "model_steps.c.o".

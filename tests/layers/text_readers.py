@@ -76,6 +76,7 @@ def test_no_other_file_reads_scenario_text_or_a_report():
     check_none(f"{path}: {name}()" for path, name in found if not path.startswith((*READERS,)))
 
 
+@pytest.mark.slow
 def test_each_listed_reader_still_reads():
     files = {path for path, _ in readers_in_tree()}
     check_none(reader for reader in READERS if not any(path.startswith(reader) for path in files))

@@ -297,6 +297,7 @@ def test_a_broken_link_is_named_although_the_leader_stays(t):
         check(list(map(in_short, report["diagnoses"])) == ["broken_link b!"], report)
 
 
+@pytest.mark.slow
 def test_real_servers_get_the_causes_that_were_staged(t):
     """test_log_wordings.py says what was done to them."""
     usual = ["leader_stalled", "leader_stopped", "leader_stopped", "no_majority"]

@@ -99,6 +99,7 @@ def test_a_night_of_400_elections_fits_a_page_and_one_picture(t):
     check(t.wavetank("import", "--all", *files).out.count("became leader") == 400, "not all")
 
 
+@pytest.mark.slow
 def test_a_period_begins_with_the_leader_in_office(t):
     files = write_each(t, LINES)
     for since, until in [
@@ -235,6 +236,7 @@ def test_a_keyword_is_found_at_every_position(t):
     check(counts["used"] == len(lines), counts)
 
 
+@pytest.mark.slow
 def test_own_patterns_match_what_pcre2_matches(t):
     for pattern, line, time in [
         (r"elected|victory", "elected", None),

@@ -6,6 +6,7 @@ import re
 from datetime import datetime
 from pathlib import Path
 
+import pytest
 from harness import ROOT, Case
 from invented_logs import imported
 
@@ -31,6 +32,7 @@ def warnings(t: Case, text: str) -> str:
     return " ".join(imported(t, t.write("x.log", text))["warnings"])
 
 
+@pytest.mark.slow
 def test_the_sender_of_a_reply_with_a_higher_term_is_no_leader(t: Case) -> None:
     text = excerpt("deposer_taken_for_leader")
     later = "Mar 01 02:30:21 ash etcd[400]: raft.node: a1a1 changed leader from c3c3 to b2b2"
@@ -112,6 +114,7 @@ def story_of_keepers(t: Case) -> list[object]:
     return story(t, "logs")
 
 
+@pytest.mark.slow
 def test_keepers_error_logs_add_nothing(t: Case) -> None:
     expected, used = story_of_keepers(t), imported(t, "logs")["lines"]["used"]
     for server, text in KEEPERS.items():

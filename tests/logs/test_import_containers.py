@@ -128,6 +128,7 @@ def test_another_compression_is_refused_wherever_it_begins(t):
             t.wavetank("import", t.write("all", joined)).expect(2, err=[place, name, "unpack it"])
 
 
+@pytest.mark.slow
 def test_another_compression_in_a_folder_is_a_warning(t):
     alone = imported(t, t.write("logs/new.log", NEW))
     for name, packed in FOREIGN.items():
@@ -187,6 +188,7 @@ def test_a_pipe_that_is_named_is_read(t):
     expect_all(from_shell(t, command), "also in a folder")
 
 
+@pytest.mark.slow
 def test_no_subcommand_waits_for_a_pipe_in_a_folder(t):
     t.scenario("cases/a.scenario", "cluster 3\nelect n1\n")
     t.wavetank("run", "cases").expect(0)

@@ -40,6 +40,7 @@ def test_every_prefix_tells_the_servers_apart(t):
         check(report["lines"]["used"] == len(lines) and not report["warnings"], f"{name}: {report}")
 
 
+@pytest.mark.slow
 def test_every_wrapping_and_stamp_is_read(t):
     for name, style in UNPREFIXED.items():
         report = imported(t, *write_each(t, LINES, style))
@@ -48,6 +49,7 @@ def test_every_wrapping_and_stamp_is_read(t):
         check(time is None if name == "no time" else "10:00:05" in time, f"{name}: {time}")
 
 
+@pytest.mark.slow
 def test_encodings_and_line_ends_keep_the_line_numbers(t):
     text = NOISE * 2400 + text_of(LINES)
     expected = imported(t, t.write("all.log", text))
@@ -88,6 +90,7 @@ def test_a_truncated_gzip_file_is_read_as_far_as_it_goes(t):
     t.wavetank("import", t.write("a.zst", b"\x28\xb5\x2f\xfd..")).expect(2, err="zstd -d")
 
 
+@pytest.mark.slow
 def test_a_cut_line_invents_no_server_and_no_term(t):
     text = text_of(LINES)
     head = text[: text.index("candidate at term 12") + 19]

@@ -29,6 +29,7 @@ def leaders(report):
     return [(x["server"], x["term"]) for x in report["leaderships"]]
 
 
+@pytest.mark.slow
 def test_only_a_majority_proves_an_outage_in_every_output(t):
     a = campaigns(t, "a", until=40)
     for files, seconds, stuck in (
@@ -115,6 +116,7 @@ def test_a_line_with_no_break_spaces_is_read(t):
     check(leaders(imported(t, path)) == [("a", 8)], "not read")
 
 
+@pytest.mark.slow
 def test_groups_are_judged_separately(t):
     line = "I250301 02:00:00.100000 raft/raft.go:1  [n1,s1,r{}/1:/T] {} became leader at term 6\n"
     t.write("x.log", line.format(10, 1) + line.format(11, 2))

@@ -97,6 +97,7 @@ def test_no_planted_bug_needs_more_than_three_pictures_for_a_section(t):
     check_findings(t, 50, os.path.join(CATALOGUE, "bugs"))
 
 
+@pytest.mark.slow
 def test_nor_does_a_long_failure_without_repetition(t):
     text = "cluster 3\nelect n1\n" + 'propose n1 "add 1"\nsettle\n' * 28
     for last, few in ("expect n1 leader\n", False), ("expect n2 leader\n", True):

@@ -82,6 +82,7 @@ def commands(count):
     return 'propose n1 "add 1"\nsettle\n' * count
 
 
+@pytest.mark.slow
 def test_the_crash_that_causes_a_failure_stays_in_a_shortened_diagram(t):
     script = f"cluster 5\nelect n1\n{commands(20)}crash n5\n{commands(40)}expect n5 commit 61\n"
     (diagram,) = diagrams_of_report(t, script)

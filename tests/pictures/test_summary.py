@@ -193,6 +193,7 @@ def test_the_evidence_of_a_violation_stands_where_it_happened(t):
     assert marked == ["① n3 vot", "② n3 vot", "Violated", "The harm"]
 
 
+@pytest.mark.slow
 def test_a_long_run_continues_on_further_slides_with_every_row(t):
     on_screen = summary(t, ROUGH)
     assert len(pages_of(t.path(SUMMARY))) == 1 and sum("crashes" in s for s in on_screen) == 12

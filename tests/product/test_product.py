@@ -101,6 +101,7 @@ def test_it_needs_memory_from_the_c_library_and_nothing_else(product):
     assert needed - own <= NEEDED
 
 
+@pytest.mark.slow
 def test_every_name_of_its_own_begins_with_raft(product):
     _, own = symbols(product)
     assert own and not [name for name in own if not name.startswith("raft_")]

@@ -80,6 +80,7 @@ def test_a_former_leader_is_guilty_of_a_commit_for_which_it_had_no_majority(t):
     check(guilty(report) == [deed], report)
 
 
+@pytest.mark.slow
 def test_an_engines_reason_is_quoted_and_not_searched(t):
     methods = (
         "    def receive(self, message):\n"
@@ -127,6 +128,7 @@ def test_a_stopped_thread_is_guilty_of_an_entry_after_the_wrong_one(t):
     check(guilty(done.out) == [deed], done.out)
 
 
+@pytest.mark.slow
 def test_what_happens_during_a_stop_is_told_in_its_order(t):
     place = place_of('self.send(sender, "RequestVoteReply", term, granted=granted)')
     text = (f'cluster 3\npreempt n2 at "{place}"\ntimeout n1\nsettle\nheartbeat n1\nsettle\n'
@@ -145,6 +147,7 @@ def test_the_end_of_a_write_is_told_after_the_steps_that_came_first(t):
     check(late and re.search(rf"(?m)^ +{late[1]} ", why[late.end():]), why)
 
 
+@pytest.mark.slow
 def test_an_engines_words_do_not_make_a_line_a_shell_command(t):
     methods = (
         "    def timer(self, name):\n"

@@ -681,6 +681,7 @@ def test_a_finding_has_its_guilty_step_in_json_and_in_a_title_that_would_blame_a
     assert re.fullmatch(re.escape(step["deed"]) + r" Then, (after .*, )?n\d .*", heading)
 
 
+@pytest.mark.slow
 def test_a_cause_of_conformance_has_its_guilty_step_in_json(t, engine):
     rule = "commit_needs_quorum"
     t.scenario("a.scenario", "cluster 1\nexpect n1 up\n")

@@ -3,6 +3,7 @@
 import json
 from pathlib import Path
 
+import pytest
 from harness import ROOT, check
 
 
@@ -44,6 +45,7 @@ def test_every_election_of_the_catalogue_names_a_majority(t):
     check(judged > 50, judged)
 
 
+@pytest.mark.slow
 def test_a_refusal_has_its_reason(t):
     for story, reason in [
         (["timeout n1", "timeout n2"], "it has voted for itself"),

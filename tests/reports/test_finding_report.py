@@ -154,6 +154,7 @@ def test_an_edited_report_is_not_replaced(t):
 PROBE = 'cluster 1; preset elected n1; read n1 "get" as probe; await not probe pending within 5s'
 
 
+@pytest.mark.slow
 def test_a_stuck_run_says_what_does_not_happen_and_why_it_should(t):
     needs_bugs(t)
     healthy = "although during the wait all nodes run, no message is lost, and n1 leads."
@@ -167,6 +168,7 @@ def test_a_stuck_run_says_what_does_not_happen_and_why_it_should(t):
     check(found.startswith('Line 5 of the scenario waits 5s for "not n1 leader"'), found)
 
 
+@pytest.mark.slow
 def test_another_failed_expectation_is_attributed_to_the_scenario(t):
     for script, wanted in {
         'crash n2 n3; propose n1 "add 1" as w; await w ok within 2s': (
@@ -281,6 +283,7 @@ def test_no_folder_stays_wherever_a_note_is_wrapped(t):
         assert not re.search(r"private|folder|\(2\)", text), text
 
 
+@pytest.mark.slow
 def test_a_report_that_a_tracker_would_reject_gets_a_warning(t):
     padding = ("# " + "é" * 98 + "\n") * 400  # 40,400 characters, but more than 65,536 bytes
     for text, code in ((padding, 1), (padding * 2, 1), (padding * 2, 0)):

@@ -85,6 +85,7 @@ def pale_lines(t):
     return {int(g.get("data-line")) for g in groups if g.get("class") and g.get("data-line")}
 
 
+@pytest.mark.slow
 def test_a_snapshot_that_takes_the_entry_is_named(t):
     needs_bugs(t)
     all_say(t, SNAPSHOT_REPLACES_TAIL, "n1 loses 4@1 here: it installs a snapshot up to 3@1")
@@ -95,6 +96,7 @@ def test_a_snapshot_that_takes_the_entry_is_named(t):
     check(not any("installed" in text and css == "pale" for text, css, _ in words), words)
 
 
+@pytest.mark.slow
 def test_faults_of_a_disk_are_named_with_their_line(t):
     for fault, sentence in (
         ("crash n2\ncorrupt disk n2 entry 2\n", "n2 lost 2@1 with its disk (line 8): entry 2 was"),
@@ -145,6 +147,7 @@ settle
     t.wavetank("run", "a.scenario").expect(1, out="Election Safety", not_out="What was lost")
 
 
+@pytest.mark.slow
 def test_a_failed_expectation_names_the_loss_that_decides_it(t):
     text = """cluster 3
 preset elected n1

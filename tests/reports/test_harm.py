@@ -49,6 +49,7 @@ def conflict(t, one, other):
     return checked_harm(t, events)[0]
 
 
+@pytest.mark.slow
 def test_each_planted_bug_has_its_harm(t):
     needs_bugs(t)
     for path in Path(ROOT, "scenarios/bugs").glob("*.scenario"):

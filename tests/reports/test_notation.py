@@ -3,6 +3,7 @@ import json
 import re
 from pathlib import Path
 
+import pytest
 from harness import ROOT
 
 FAILS = """cluster 3
@@ -40,6 +41,7 @@ def test_a_report_for_a_tracker_says_where_the_signs_are_explained(t):
     assert "`wavetank help notation`" in t.read("out/report/a.md").partition("## Evidence")[2]
 
 
+@pytest.mark.slow
 def test_an_event_can_be_typed_as_it_is_printed(t):
     run(t)
     outputs = set()

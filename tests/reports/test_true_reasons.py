@@ -201,6 +201,7 @@ def test_a_change_in_a_librarys_own_form_is_shown_as_its_members(t, command, lat
     (BEHIND + "await n1 sees n2 match 3 sees n3 match 2 within 1s",
      "The match index of n3 is already 3; try `sees n3 match at least 2`."),
 ])
+@pytest.mark.slow
 def test_a_count_beyond_the_awaited_number_gets_a_hint_that_works(t, script, words):
     assert why(t, script) == words
     subject, number = re.search(r"`(.+) at least (\d+)`", words).groups()

@@ -58,6 +58,7 @@ def test_a_command_has_its_verb_and_resolved_nodes(t):
         check(last_fields(t, "command") == wanted, (line, last_fields(t, "command")))
 
 
+@pytest.mark.slow
 def test_an_expectation_has_the_parts_that_decide_it(t):
     for condition, wanted in {
         "leader term 1 commit at least 5": [("commit", "n1", "5", "differs")],
@@ -99,6 +100,7 @@ def test_a_trace_without_them_has_the_same_explanation(t):
         check(t.wavetank("replay", "--at", seq, TRACE).expect(0).out == typed, script)
 
 
+@pytest.mark.slow
 def test_a_trace_without_them_has_the_same_pictures(t):
     needs_bugs(t)
 

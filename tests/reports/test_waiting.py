@@ -40,6 +40,7 @@ def test_each_case_has_its_explanation(t):
     golden("waiting.txt", text)
 
 
+@pytest.mark.slow
 def test_a_stored_trace_gives_the_same_explanation(t):
     for name in (
         "one_way_cut",
@@ -137,6 +138,7 @@ def test_a_recording_without_messages_is_explained_as_far_as_it_goes(t):
         check_recorded(t, "cluster 3; " + script, "term vote role").expect(0, out=wanted)
 
 
+@pytest.mark.slow
 def test_a_recording_that_stops_in_the_middle_of_its_work_is_not_stuck(t):
     for script in (
         "advance 3s",
@@ -163,6 +165,7 @@ def cut_before(t, script, kind, **fields):
     return t.wavetank("replay", "--at", str(end), "cut.jsonl").out
 
 
+@pytest.mark.slow
 def test_a_pending_request_is_followed_as_far_as_it_got(t):
     read, transfer = 'read n2 "get" as r', "transfer n1 -> n2 as r"
     for request, kind, fields, wanted in (
@@ -218,6 +221,7 @@ def violation(t):
     return next(e for e in map(json.loads, t.lines(TRACE)) if e.get("kind") == "violation")
 
 
+@pytest.mark.slow
 def test_a_violation_is_stated_once_and_names_its_request(t):
     needs_bugs(t)
     named = set()
@@ -239,6 +243,7 @@ def test_a_violation_is_stated_once_and_names_its_request(t):
     check(named == {"linearizable", "exactly once", "acknowledged"}, named)
 
 
+@pytest.mark.slow
 def test_a_report_fits_the_width_and_loses_no_word(t):
     script = "cluster 5; option pre_vote on; elect n1; cut n1 <-> n3 n4; crash n5; "
     script += "await n3 leader within 2s"

@@ -145,12 +145,14 @@ def shrunk(t: Case, text: str) -> tuple[str, str]:
     return t.read(path), t.wavetank("run", path).expect(1).out
 
 
+@pytest.mark.slow
 def test_two_partitions_that_add_up_stay_two(t: Case) -> None:
     text, report = shrunk(t, TWO_PARTITIONS)
     assert text.count("\n  partition ") == 2
     assert changes_in(report)[0].startswith("with `heal` before line")
 
 
+@pytest.mark.slow
 def test_a_candidate_with_a_stale_log_stays_one(t: Case) -> None:
     text, report = shrunk(t, STALE_CANDIDATE + 'note "never reached"\n')
     assert "never reached" not in text

@@ -105,6 +105,7 @@ def test_the_changes(t: Case, name: str) -> None:
     assert changes(t, text) == wanted
 
 
+@pytest.mark.slow
 def test_the_paragraph_follows_why_it_waits_and_is_left_out_when_empty(t: Case) -> None:
     t.write("x.scenario", DISRUPTION)
     t.write("wrong.scenario", CASES["a wrong value"][0])
@@ -123,6 +124,7 @@ def test_at_most_three_changes(t: Case) -> None:
     ]  # fmt: skip
 
 
+@pytest.mark.slow
 def test_lines_of_includes_and_calls_are_cited(t: Case) -> None:
     t.write("lib/faults.inc", "define lose n\n  isolate $n\nend\ndefine wait_without n\n"
             "  lose $n\n  advance 2s\n  heal\nend\n")  # fmt: skip

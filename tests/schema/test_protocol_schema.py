@@ -104,6 +104,7 @@ def test_what_is_broken_does_not_fit(schema):
     check_none(line for line in broken if not list(misfits(schema, [line])))
 
 
+@pytest.mark.slow
 def test_the_manual_shows_a_real_exchange(schema):
     shown = exchange(SHOWN)
     lines = [re.sub(r'("raw":"[^"]{4})[^"]+"', r'\1…"', line) for line in shown]

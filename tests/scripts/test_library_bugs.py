@@ -102,6 +102,7 @@ def test_a_seed_chooses_the_mutants_and_each_is_one_edit(t):
         check(result["p.go"].decode() == mutant.apply(source) != source, mutant)
 
 
+@pytest.mark.slow
 def test_a_scenario_counts_only_if_the_edit_makes_it_fail(t):
     judge = detector(t)
     for text, counts in [

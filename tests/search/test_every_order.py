@@ -31,6 +31,7 @@ def test_a_scenario_that_holds_writes_nothing(t):
     check(not t.exists("found") and not t.exists("out"), "files were written")
 
 
+@pytest.mark.slow
 def test_a_failing_order_is_written_as_deliveries(t):
     search(t, RACE + "expect n1 leader\n").expect(
         1, out="found/x.scenario", not_out="holds in every order"
@@ -42,6 +43,7 @@ def test_a_failing_order_is_written_as_deliveries(t):
     t.wavetank("replay", "out/json/found/x.trace.jsonl").expect(0)
 
 
+@pytest.mark.slow
 def test_commands_that_fail_in_some_order_fail_in_the_file(t):
     for ending, reason in (
         ("timeout n2\nsettle until n1 leader", "expected n1 leader"),
@@ -80,6 +82,7 @@ def test_a_drop_reveals_a_bug(t):
     check(sum(c.startswith("drop ") for c in commands) == 1, commands)
 
 
+@pytest.mark.slow
 def test_a_crash_reveals_a_forgotten_vote(t):
     needs_bugs(t)
     bug = ("--bug", "vote_not_durable")
@@ -149,6 +152,7 @@ def test_a_process_engine_is_searched(t):
     search_on(t, f"python3 -B {ROOT}/sim/engines/new/python/main.py")
 
 
+@pytest.mark.slow
 def test_a_plug_in_is_searched(t):
     craft = Path(PROGRAM).with_name("craft.so")
     if not craft.exists():

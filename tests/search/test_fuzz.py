@@ -100,6 +100,7 @@ def test_a_frequent_known_bug_hides_no_other(t):
     t.wavetank("fuzz", "--seeds", "1..1", "--known", "known").expect(0, err="shows no finding")
 
 
+@pytest.mark.slow
 def test_a_scenario_that_expects_its_violation_can_be_known(t):
     steps = 'timeout n1\ntimeout n2\nsettle\nexpect violation "Election Safety"\n'
     t.scenario("known/votes.scenario", f"cluster 3\nbug vote_twice\n{steps}")
@@ -236,6 +237,7 @@ def test_the_false_acknowledgment_of_craft_is_found(t):
     t.wavetank("run", "--no-trace", *files).expect(0)
 
 
+@pytest.mark.slow
 def test_bad_options_are_refused(t):
     for options in (
         "--for 10",

@@ -42,6 +42,7 @@ def conformance(t, engine, *options, code=1):
     return json.loads(shown.out)["engines"][0]["causes"]
 
 
+@pytest.mark.slow
 def test_a_known_file_that_fails_in_another_way_is_a_new_finding(t):
     file = accept(t, TWO_VOTES, *LOST_VOTE)
     search = ("fuzz", *ONE_SEED, *LOST_VOTE, "--known", "known")
@@ -266,6 +267,7 @@ def test_no_recorded_step_is_reworded():
     golden("recorded_steps.txt", "".join(f"{name}: {text}\n" for name, text in steps))
 
 
+@pytest.mark.slow
 def test_an_appended_entry_is_not_named_as_the_missing_step(t):
     t.wavetank("fuzz", "--bug", "newcomer_counts_at_once", "--seeds", "28..28").expect(
         1, out="the leader appends an entry but then lacks a quorum")

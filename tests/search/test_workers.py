@@ -223,6 +223,7 @@ def test_earlier_output_is_no_part_of_a_crash(t):
     t.wavetank("run", "--engine", engine, noisy["file"]).expect(1, out="harmless")
 
 
+@pytest.mark.slow
 def test_more_jobs_than_descriptors_only_means_fewer_jobs(t):
     def limit():
         resource.setrlimit(resource.RLIMIT_NOFILE, (64, 64))

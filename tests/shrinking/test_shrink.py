@@ -58,6 +58,7 @@ def test_only_the_necessary_bug_line_stays(t):
     check([line for line in lines if line.startswith("bug")] == ["bug vote_not_durable"], lines)
 
 
+@pytest.mark.slow
 def test_a_failed_expectation_keeps_its_actual_value(t):
     work = 'repeat 30\npropose n1 "add 1"\nheal\nend\nsettle\n'
     lines = shrink(t, f"cluster 3\nelect n1\n{work}expect n1 commit 99\n")
@@ -79,6 +80,7 @@ def test_it_says_when_it_has_reached_its_limit(t):
     check("# Shrinking reached its limit." in t.lines(SHORT), t.lines(SHORT)[:3])
 
 
+@pytest.mark.slow
 def test_sections_that_counts_depend_on_and_dollar_signs_survive(t):
     start = 'cluster 1\napp kv\nelect n1\nsection "b"\n'
     shrink(t, start + "expect event role n1\n")
@@ -86,6 +88,7 @@ def test_sections_that_counts_depend_on_and_dollar_signs_survive(t):
     check('propose n1 "put a \\$5"' in lines, lines)
 
 
+@pytest.mark.slow
 def test_an_impossible_command_stays_impossible(t):
     lines = shrink(t, "cluster a b c\nelect a\ncrash b\nheal\ntimeout b\nsettle\n")
     check(lines == ["cluster a b c", "crash b", "timeout b"], lines)

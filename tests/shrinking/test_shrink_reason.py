@@ -17,6 +17,7 @@ def shrink(t: Case, text: str, *arguments: str) -> str:
     return t.wavetank("shrink", *arguments, "x.scenario").expect(1).out
 
 
+@pytest.mark.slow
 def test_a_leader_in_a_minority_stays_there(t: Case) -> None:
     assert UNVERIFIED not in shrink(t, MINORITY + "snapshot n3\nsettle\nexpect w ok\n")
     assert "snapshot" not in t.read(RESULT)
@@ -32,6 +33,7 @@ def kind_of(change: str) -> str:
 
 
 @pytest.mark.parametrize("name", [name for name, (_, changes) in CASES.items() if changes])
+@pytest.mark.slow
 def test_what_made_the_original_hold_still_does(t: Case, name: str) -> None:
     text, changes = CASES[name]
     assert json.loads(shrink(t, text, "--json"))["reason_verified"]
@@ -39,6 +41,7 @@ def test_what_made_the_original_hold_still_does(t: Case, name: str) -> None:
     assert set(map(kind_of, changes)) <= set(map(kind_of, kept)), t.read(RESULT)
 
 
+@pytest.mark.slow
 def test_luck_stays_luck(t: Case) -> None:
     shrink(t, "cluster 5\nelect n1\ncrash n1\nawait n2 leader within 2s\n")
     t.wavetank("run", RESULT).expect(1, out="the winner depends on the seed")

@@ -123,6 +123,7 @@ def test_a_wait_is_spelled_out_or_cut(t):
     check(re.search(r"advance [12]\d0ms +# n\d is elected", text), text)
 
 
+@pytest.mark.slow
 def test_a_stuck_run_keeps_its_whole_wait(t):
     needs_bugs(t)
     text = 'cluster 3\npreset elected n1\nadvance 1min\nread n1 "get" as probe\n'
@@ -132,6 +133,7 @@ def test_a_stuck_run_keeps_its_whole_wait(t):
     t.wavetank("run", "--no-trace", SHORT).expect(0)
 
 
+@pytest.mark.slow
 def test_a_users_title_and_sections_stay(t):
     needs_bugs(t)
     text = 'scenario "The \\"cluster 9\\" costs \\$5"\ncluster 5\nsection "Noise"\npause n5\n'
@@ -146,6 +148,7 @@ def test_a_users_title_and_sections_stay(t):
     check(title(text) == "Mine" and len(sections(text)) == 3, text)
 
 
+@pytest.mark.slow
 def test_a_finding_gets_new_titles_when_it_is_shrunk_again(t):
     needs_bugs(t)
     bug = "--bug", "vote_not_durable"
@@ -165,6 +168,7 @@ def test_no_section_is_added_where_a_condition_counts(t):
     t.wavetank("run", "--no-trace", SHORT).expect(1)
 
 
+@pytest.mark.slow
 def test_lossy_links_names_and_upgrades_are_shrunk(t):
     text = "cluster 4\noption n4 batch_max 1\nelect n1\nlet old = leader\nrestart n3 with pre_vote"
     text += ' on\nlink old -> all loss 100%\npropose old "add 1" as w\nsettle\nexpect w ok\n'
@@ -174,6 +178,7 @@ def test_lossy_links_names_and_upgrades_are_shrunk(t):
     t.wavetank("run", "--no-trace", SHORT).expect(1)
 
 
+@pytest.mark.slow
 def test_conformance_and_every_order_write_stories(t):
     needs_bugs(t)
     t.write("race.scenario", "cluster 3\ntimeout n1\ntimeout n2\nsettle\nexpect n1 leader\n")

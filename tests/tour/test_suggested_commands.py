@@ -62,6 +62,7 @@ def test_the_next_steps_after_a_failed_run(t):
                 check(done.code in (0, 1) and done.out and not done.err, done.story())
 
 
+@pytest.mark.slow
 def test_a_file_in_place_of_the_subcommand(t):
     for name in [*NAMES, "long name " * 20]:
         hint = t.wavetank(scenario(t, name)).expect(2).err
@@ -87,6 +88,7 @@ def test_a_finding_of_a_search(t):
         paste(t, re.search(r"wavetank run .*", out)[0]).expect(1, out="is violated")
 
 
+@pytest.mark.slow
 def test_a_cause_of_conformance(t):
     for name in NAMES:
         options = ["--seeds", "none", "--scenarios", scenario(t, name)]

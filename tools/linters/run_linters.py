@@ -184,11 +184,13 @@ def run_group(checks: list[Check]) -> list[tuple[str, str]]:
 
 
 def in_groups(checks: list[Check]) -> list[list[Check]]:
-    """A group has the same command, or a slow starter's for the files of one folder."""
+    """A group has the same command, or a slow starter's for the files of one folder. The
+    slowest starter, checkstyle, gets all its files at once."""
     groups: dict[tuple[str, ...], list[Check]] = {}
     for check in checks:
         *words, last = check.command
         where = str(Path(last).parent) if words[0] in SLOW_STARTERS else last
+        where = "" if words[0] == "checkstyle" else where
         groups.setdefault((str(check.folder), *words, where), []).append(check)
     return list(groups.values())
 

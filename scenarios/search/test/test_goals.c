@@ -532,7 +532,7 @@ int main(void)
 {
     Suite *suite = suite_create("goals");
     TCase *all = tcase_create("all");
-    tcase_add_loop_test(all, each_goal_finds_its_fault, 0, COUNT(faults));
+    tcase_add_loop_test(suite_slow_cases(suite), each_goal_finds_its_fault, 0, COUNT(faults));
     tcase_add_loop_test(all, only_what_raft_promises_is_demanded, 0, COUNT(failures));
     tcase_add_test(all, runs_await_a_write_without_another_one);
     tcase_add_test(all, a_shrunk_stale_read_misses_a_write);

@@ -263,7 +263,7 @@ int main(void)
 {
     Suite *suite = suite_create("random search");
     TCase *all = tcase_create("all");
-    tcase_add_test(all, every_verb_is_generated_and_its_text_does_the_same);
+    tcase_add_test(suite_slow_cases(suite), every_verb_is_generated_and_its_text_does_the_same);
     tcase_add_test(all, degraded_links_and_timeouts_are_repaired_before_a_probe);
     tcase_add_loop_test(all, a_correct_core_is_not_blamed, 0, COUNT(trials));
     tcase_add_loop_test(all, the_cause_of_a_crash_is_its_assertion, 0, COUNT(crashes));

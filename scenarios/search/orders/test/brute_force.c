@@ -236,7 +236,7 @@ int main(void)
     tcase_add_test(tc, brute_force_makes_every_interleaving);
     tcase_add_test(tc, an_added_crash_can_tear_a_pending_write);
     tcase_add_loop_test(tc, a_detail_that_matters_later_keeps_states_apart, 0, 2);
-    tcase_add_loop_test(tc, merging_keeps_every_outcome, 0, 2);
+    tcase_add_loop_test(suite_slow_cases(suite), merging_keeps_every_outcome, 0, 2);
     tcase_add_test(tc, an_engine_that_changes_its_answers_is_reported);
     suite_add_tcase(suite, tc);
     return suite_main(suite);
