@@ -8,50 +8,6 @@
 
 /* ---- for people -------------------------------------------------------------------------- */
 
-/* A command's event, and the first event of the run, do not say whose text it is. */
-static void pass_on(const sim *t, const sim_node *n, uint64_t seq, sim_library_text what,
-                    const char *bytes, size_t len)
-{
-    sim_text plain = {0};
-    sim_text_plain(&plain, bytes, len);
-    if (plain.len && plain.at[plain.len - 1] != '\n')
-        sim_text_char(&plain, '\n');
-    if (plain.len && (!seq || seq == t->command)) {
-        sim_text prefix = {0};
-        sim_text named = {0};
-        sim_text_format(&prefix, "%s%s: ", t->names[n->id], seq ? "" : " at start");
-        sim_text_lines(&named, plain.at, prefix.at);
-        sim_text_free(&prefix);
-        sim_text_free(&plain);
-        plain = named;
-    }
-    if (plain.len)
-        t->library_observer.text(t->library_observer.self, seq ? seq : 1, what, plain.at,
-                                 plain.len);
-    sim_text_free(&plain);
-}
-
-void sim_library_pass_output(sim *t, const sim_node *n, uint64_t seq)
-{
-    size_t len = 0;
-    const char *output = t->library_observer.text && t->engine->take_output
-                             ? t->engine->take_output(&len)
-                             : NULL;
-    if (output)
-        pass_on(t, n, seq, SIM_LIBRARY_OUTPUT, output, len);
-}
-
-void sim_library_pass_waiting_read(const sim *t, const sim_node *n, uint64_t seq, uint64_t id,
-                                   uint64_t index)
-{
-    if (!t->library_observer.text || !t->engine->reports)
-        return;
-    sim_text text = {0};
-    sim_text_format(&text, "read R%" PRIu64 " ready at %" PRIu64, id, index);
-    pass_on(t, n, seq, SIM_LIBRARY_REPORTS, text.at, text.len);
-    sim_text_free(&text);
-}
-
 static void describe(const sim_library_report *r, sim_text *out)
 {
     enum { COMMAND_SHOWN_BYTES = 80 };
@@ -177,7 +133,7 @@ void sim_library_end_step(sim *t, const sim_node *n, uint64_t seq)
         sim_text text = {0};
         for (uint32_t i = 0; i < count; i++)
             describe(&reports[i], &text);
-        pass_on(t, n, seq, SIM_LIBRARY_REPORTS, text.at, text.len);
+        sim_library_pass_text(t, n, seq, SIM_LIBRARY_REPORTS, text.at, text.len);
         sim_text_free(&text);
     }
     for (uint32_t i = 0; i < count && !t->violation.invariant; i++) {

@@ -60,11 +60,14 @@ def test_a_name_may_have_hyphens(t):
     new(t, "c", "./-tests").expect(2, err="'-tests' is no name")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("language", BUILD_OUTPUT)
 def test_a_failed_write_leaves_nothing_and_can_be_repeated(t, language):
     def small_files():
         resource.setrlimit(resource.RLIMIT_FSIZE, (4000, 4000))
 
+    new(t, language, "first").expect(0)  # a lab needs Go's cache, which could not grow later
+    shutil.rmtree(t.path("first"))
     os.mkdir(t.path("empty"))
     new(t, language, "empty/a/b/mine", limits=small_files).expect(
         4, err=["cannot write empty/a/b/mine/", "File too large"], not_err=".wavetank-")
