@@ -55,7 +55,7 @@ def check_faults_and_habits(t, engine):
     timeouts = t.read("calls").count("started no election")
     check(timeouts == 2 * 2 * 12, f"{timeouts} timeouts in two runs of two servers")
     t.scenario("alone.scenario", "cluster 1\ntimeout n1\nexpect n1 leader\n")
-    [result] = judge(t, [engine], ["alone.scenario"])
+    [result] = judge(t, [engine], ["alone.scenario"], code=2)  # nothing is judged
     check(result["not_applicable"] == 1, result)
 
 

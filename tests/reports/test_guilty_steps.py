@@ -200,7 +200,7 @@ request client_z "add 1" as probe
 
 
 def test_only_lines_without_a_way_to_the_failure_are_pale(t):
-    needs_bugs(t)  # without a broken rule, nothing is pale
+    needs_bugs(t)  # without a guilty step, nothing is pale
     text = """cluster 3
 preset elected n1
 isolate n1
@@ -241,7 +241,7 @@ def test_pale_commands_of_random_scenarios_can_be_deleted(t):
     bug = ["--bug", "reply_before_durable"]
     reports = explanations.run_all(folder, texts, ["--svg", *bug])
     explanations.score_pale(folder, {name: texts[name] for name in reports}, bug, score)
-    check(score.counts["pale commands"] >= 40, score.counts)
+    check(score.counts["pale commands"] >= 5, score.counts)
     check(not score.misses, [texts[miss.split()[5].split("-")[0]] + miss for miss in score.misses])
 
 

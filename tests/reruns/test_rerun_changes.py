@@ -94,10 +94,10 @@ def check_all(t: Case, cases: list[Texts], last_line: Callable[[Texts, str], int
 
 
 def check_of(texts: Texts, report: str) -> int:
-    """Before its check, only the first election can fail."""
-    line = failed_line(report)
-    text = texts["x.scenario"].split("\n")[line - 1]
-    return line if text in {"elect n1", "await leader within 2s"} else sys.maxsize
+    """If a command before the check fails, a change need only get past that command."""
+    line, lines = failed_line(report), texts["x.scenario"].splitlines()
+    check_begins = len(lines) - (2 if lines[-1] == "end" else 0)
+    return line if line < check_begins else sys.maxsize
 
 
 def sizes(quick: int, long: int) -> list[object]:
@@ -108,8 +108,6 @@ def sizes(quick: int, long: int) -> list[object]:
 
 
 @pytest.mark.parametrize("count", sizes(50, 1000))
-@pytest.mark.slow
-@pytest.mark.long
 def test_in_includes_definitions_loops_and_combinations(t: Case, count: int) -> None:
     rng = random.Random(count)
     kinds = check_all(t, [structured(rng) for _ in range(count)], check_of)
