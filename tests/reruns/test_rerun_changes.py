@@ -73,7 +73,10 @@ def check_change(t: Case, texts: Texts, name: str, line: int, change: str) -> No
     r = t.wavetank("run", "--no-trace", "--annotate", *files.arguments, path)
     assert r.code == 0 or line < sys.maxsize, f"{change}\n{texts}\n{r.story()}"
     later = re.search(r"^\w[\w ]+  \S+  line (\d+): ", r.err, re.M)
-    assert r.code == 0 or (later and int(later[1]) > files.moved(line)), f"{change}\n{r.story()}"
+    # If a call fails at its first command, the change may lead to a failure of its second one.
+    is_same_call = "n3 is crashed already" in r.err
+    least = files.moved(line) + (not is_same_call) if r.code else 0
+    assert r.code == 0 or (later and int(later[1]) >= least), f"{change}\n{r.story()}"
 
 
 def check_all(t: Case, cases: list[Texts], last_line: Callable[[Texts, str], int]) -> Counter[str]:

@@ -175,6 +175,10 @@ bool draft_use_sign(mender *m, const draft *d, const draft_verdict *v, uint32_t 
 bool draft_drop_filler(mender *m, const draft *d, const draft_verdict *v, uint32_t choice,
                        draft *out)
 {
+    /* `restart n1 with` has a word of its command, and is only unfinished. */
+    if (v->command && v->at >= d->n && d->n > 1 &&
+        lang_has_word(v->command->forms, draft_text(d, d->n - 1)))
+        return false;
     /* Between nodes, these have a meaning: `isolate n1 from n2` is not `isolate n1 n2`. */
     const bool parts_nodes = draft_is(d, v->at, "from to at on in with by for") &&
                              draft_is_node(m, d, v->at - 1) && draft_is_node(m, d, v->at + 1);
