@@ -1,5 +1,6 @@
 /* test_run.c - a scenario's text becomes a result, a trace and a report, without a file.  It is
  * linked without a JSON library, as a web page is. */
+#include "scenarios/run/line_effects.h"
 #include "scenarios/run/run.h"
 #include "tests/suite.h"
 #include "traces/waiting/waiting.h"
@@ -101,6 +102,26 @@ START_TEST(who_may_stop_it_gets_a_trace_that_is_cut_short)
 }
 END_TEST
 
+/* A stored trace may lack its scenario, and then does not tell where a loop begins. */
+START_TEST(without_its_scenario_a_trace_has_spans_only_for_lines_that_ran_once)
+{
+    run r;
+    scenario_diagnostics mistakes = {0};
+    ck_assert(runs("repeat 2\nheartbeat n1\nsettle\nend\ncrash n3\n",
+                   &(run_options){.record = TRACE_WHOLE}, &mistakes, &r));
+    size_t n = 0;
+    const line_span *spans = line_spans_find(r.trace, NULL, &r.outcome.arena, &n);
+    sim_set lines = 0;
+    for (size_t i = 0; i < n; i++) {
+        ck_assert(spans[i].first <= spans[i].last && (!i || spans[i - 1].last < spans[i].first));
+        lines |= (sim_set)1 << spans[i].line;
+    }
+    ck_assert_uint_eq(lines >> 4, 1 << 0 | 1 << 5); /* lines 4 and 9 */
+    ck_assert_uint_eq(r.trace->events[spans[n - 1].first - 1].line, 9);
+    run_free(&r);
+}
+END_TEST
+
 int main(void)
 {
     Suite *s = suite_create("run");
@@ -110,6 +131,7 @@ int main(void)
     tcase_add_test(c, a_run_that_fails_says_why_and_shows_the_moment);
     tcase_add_test(c, a_mistake_is_told_and_nothing_runs);
     tcase_add_test(c, who_may_stop_it_gets_a_trace_that_is_cut_short);
+    tcase_add_test(c, without_its_scenario_a_trace_has_spans_only_for_lines_that_ran_once);
     suite_add_tcase(s, c);
     return suite_main(s);
 }
