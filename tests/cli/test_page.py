@@ -215,7 +215,7 @@ def test_each_key_runs_the_scenario(t):
     check("found n2 follower" in mark(b, 6), mark(b, 6))
     b.press("Backspace", "Backspace")
     b.wait(RESULT + " == 'mistakes'")
-    check("write: expect n2 leader" in mark(b, 6), mark(b, 6))
+    check("did you mean 'leader'" in mark(b, 6), mark(b, 6))
     check(b.value("document.querySelector('.wrong').textContent") == "lead", "it is not underlined")
     check(b.value("$('pictures').classList.contains('old')"), "the old picture looks new")
     check("expect -" in b.value("$('help').textContent"), "no help for the line")
