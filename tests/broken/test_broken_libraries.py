@@ -56,6 +56,9 @@ IMPOSSIBLE = {
     ("terminates", "check_engine"): "the signal ends the command, which has no process to spare",
 }
 
+# CI has a minute for the table, so only the gates try these rows.
+LONG = {"overflows", "terminates", "commit_falls", "cannot_restart", "deaf"}
+
 STORY = (HERE / "story.scenario").read_text("utf-8")
 # n3 loses a committed write, which its leader then sends again.  That is harmless.
 RECOVERY = """elect n1
@@ -220,17 +223,21 @@ def after(first: Future[str], column: Column, t: Case, row: Row) -> str:
 
 
 @pytest.fixture(scope="module")
-def table(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Table]:
+def table(
+    request: pytest.FixtureRequest, tmp_path_factory: pytest.TempPathFactory
+) -> Iterator[Table]:
     """The cells of `hangs` only wait, so they all do that at once, beside the others."""
     builds = tmp_path_factory.mktemp("broken")
     columns = prepare(builds)
     cells: Table = {}
+    own = [item for item in request.session.items if item.path == request.path]
+    flaws = [item.callspec.params["flaw"] for item in own if hasattr(item, "callspec")]
 
     def folder(row: Row, column: Column) -> Case:
         return Case(str(tmp_path_factory.mktemp(f"{row.flaw}-{column.__name__}-{row.face}")))
 
     with ThreadPoolExecutor(2) as busy, ThreadPoolExecutor(2 * (1 + len(columns))) as waiting:
-        for flaw, face in product((*FLAWS, "correct"), FACES):
+        for flaw, face in product((*flaws, "correct"), FACES):
             row = Row(builds, face, flaw)
             pool = waiting if flaw == "hangs" else busy
             first = cells[flaw, "fuzz", face] = pool.submit(fuzz, folder(row, fuzz), row)
@@ -242,6 +249,7 @@ def table(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Table]:
 
 def row_of(table: Table, flaw: str) -> Iterator[tuple[str, str, str]]:
     """A cell whose own checks fail has their message as its verdict."""
+    assert any(row == flaw for row, _, _ in table)
     for (row, column, face), cell in table.items():
         if row == flaw:
             yield column, face, str(cell.exception() or cell.result())
@@ -251,7 +259,9 @@ def test_the_correct_library_passes_in_every_column(table: Table) -> None:
     check_none(f"{c}, {face}: {v}" for c, face, v in row_of(table, "correct") if v != PASSES)
 
 
-@pytest.mark.parametrize("flaw", FLAWS)
+@pytest.mark.parametrize(
+    "flaw", [pytest.param(flaw, marks=[pytest.mark.long] * (flaw in LONG)) for flaw in FLAWS]
+)
 def test_a_broken_library_passes_in_no_column(table: Table, flaw: str) -> None:
     """Only a library that refuses to play or to answer may end as not judged.  A listed cell must
     still end as listed, so that the list stays true."""
