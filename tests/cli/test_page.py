@@ -213,9 +213,11 @@ def test_each_key_runs_the_scenario(t):
         b.press(key)
     b.wait(RESULT + " == 'failed'")
     check("found n2 follower" in mark(b, 6), mark(b, 6))
+    b.value("redraw(shown)")  # as after the reruns, which must leave the caret alone
     b.press("Backspace", "Backspace")
     b.wait(RESULT + " == 'mistakes'")
-    check("did you mean 'leader'" in mark(b, 6), mark(b, 6))
+    b.wait("document.querySelectorAll('#colours .row')[5]?.querySelector('.mark')"
+           """?.textContent.includes("did you mean 'leader'")""")
     check(b.value("document.querySelector('.wrong').textContent") == "lead", "it is not underlined")
     check(b.value("$('pictures').classList.contains('old')"), "the old picture looks new")
     check("expect -" in b.value("$('help').textContent"), "no help for the line")

@@ -147,7 +147,10 @@ function redraw({ pictures, summary, plantuml, mermaid, reason, events: { moment
     const [before, wasFollowing, wasAtTop] = [at, following, !$('main').scrollTop];
     Object.assign(shown, { pictures, summary, plantuml, mermaid, reason, events: { ...shown.events, moment } });
     showReason(shown);
+    // showRun() puts the caret on the failed line, but the author may be typing by now.
+    const { selectionStart, selectionEnd, selectionDirection } = $('text');
     showRun(shown, true);
+    if (document.activeElement === $('text')) $('text').setSelectionRange(selectionStart, selectionEnd, selectionDirection);
     if (!wasFollowing) go(before);
     if (wasAtTop && summary) $('main').scrollTop = 0;
 }
