@@ -10,7 +10,7 @@ if check.found()
     t = t.replace('test_', '')
     test('features ' + t,
       executable('test-features-' + t, 'test/test_' + t + '.c',
-        dependencies: [feature_dep, check]),
+        dependencies: [feature_dep, check], override_options: test_options),
       protocol: 'tap', env: feature_env, suite: 'features')
   endforeach
 endif

@@ -7,18 +7,23 @@ run_lib = static_library('run', run_files, include_directories: root,
 run_dep = declare_dependency(link_with: run_lib, include_directories: root)
 
 if check.found()
-  test('run', executable('test_run', 'test/test_run.c', dependencies: [run_dep, check]),
+  test('run', executable('test_run', 'test/test_run.c', dependencies: [run_dep, check],
+    override_options: test_options),
     protocol: 'tap', env: tap, suite: 'run')
   test('reruns', executable('test_reruns', 'test/test_reruns.c',
-    dependencies: [run_dep, check]), protocol: 'tap', env: tap, suite: 'run')
+    dependencies: [run_dep, check],
+    override_options: test_options), protocol: 'tap', env: tap, suite: 'run')
   test('line effects', executable('test_line_effects', 'test/test_line_effects.c',
-    dependencies: [run_dep, check]), protocol: 'tap', env: tap, suite: ['run', 'once'])
+    dependencies: [run_dep, check],
+    override_options: test_options), protocol: 'tap', env: tap, suite: ['run', 'once'])
   foreach fact : ['elections', 'faults', 'leases', 'options', 'replies']
     test('model ' + fact, executable('test_model_' + fact, 'test/test_model_' + fact + '.c',
-      dependencies: [run_dep, check]), protocol: 'tap', env: tap, suite: ['run', 'once'])
+      dependencies: [run_dep, check],
+      override_options: test_options), protocol: 'tap', env: tap, suite: ['run', 'once'])
   endforeach
   test('run catalogue', executable('test_run_catalogue', 'test/test_catalogue.c',
       link_with: trace_story, dependencies: [run_dep, trace_dep, check],
-      c_args: '-DSCENARIOS="' + meson.project_source_root() / 'scenarios' + '"'),
+      c_args: '-DSCENARIOS="' + meson.project_source_root() / 'scenarios' + '"',
+      override_options: test_options),
     protocol: 'tap', env: tap, suite: 'run', timeout: 300)
 endif

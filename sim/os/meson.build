@@ -6,7 +6,8 @@ os_dep = declare_dependency(link_with: os_lib, include_directories: root)
 if check.found()
   foreach name, flags : {'native': [], 'posix': ['-DOS_POSIX_ONLY']}
     test('os ' + name, executable('os-test-' + name, 'test/check_os.c', 'affinity.c', 'os.c',
-        c_args: flags, include_directories: root, dependencies: [os_needs, check]),
+        c_args: flags, include_directories: root, dependencies: [os_needs, check],
+        override_options: test_options),
       protocol: 'tap', env: tap, suite: 'sim')
   endforeach
 endif

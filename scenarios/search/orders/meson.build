@@ -5,6 +5,7 @@ orders_dep = declare_dependency(link_with: orders_lib, include_directories: root
 
 if check.found()
   test('every order against brute force',
-    executable('orders-test-brute-force', 'test/brute_force.c', dependencies: [orders_dep, check]),
+    executable('orders-test-brute-force', 'test/brute_force.c', dependencies: [orders_dep, check],
+      override_options: test_options),
     protocol: 'tap', env: tap, suite: 'search')
 endif
