@@ -12,9 +12,11 @@ search_dep = declare_dependency(link_with: search_lib, include_directories: root
 
 if check.found()
   test('random search', executable('test_random_search', 'test/test_random_search.c',
-    dependencies: [search_dep, check]), protocol: 'tap', env: tap, suite: 'search')
-  foreach t : ['blockers', 'fairness', 'shrinker', 'stopped_servers', 'variety'] + (planted_bugs ? ['goals', 'verdicts', 'spellings'] : [])
+    dependencies: [search_dep, check],
+    override_options: test_options), protocol: 'tap', env: tap, suite: 'search')
+  foreach t : ['blockers', 'depositions', 'fairness', 'shrinker', 'stopped_servers', 'variety'] + (planted_bugs ? ['goals', 'verdicts', 'spellings'] : [])
     test('search ' + t, executable('test_' + t, 'test/test_' + t + '.c',
-      dependencies: [search_dep, check]), protocol: 'tap', env: tap, suite: 'search')
+      dependencies: [search_dep, check],
+      override_options: test_options), protocol: 'tap', env: tap, suite: 'search')
   endforeach
 endif

@@ -13,6 +13,7 @@ static const char
     unheard_term[] = "a node that cannot hear the leader begins a new term",
     no_rival[] = "the leader steps down although no other node has begun a term",
     older_rival[] = "the leader steps down while another node has a higher term",
+    not_deposed[] = "the leader steps down, but not because of a higher term",
     vote_for_outsider[] = "a vote is refused by a node that takes itself or the candidate for no voter",
     vote_for_lower_term[] = "a vote is refused by a node whose term is higher",
     vote_withheld[] = "a vote is refused although the candidate is up to date",
@@ -64,13 +65,19 @@ static const char *disruption_of(const search_steps *steps, const sim *t, const 
 
 /* The rival is the node that has campaigned last during the leader's time in office.  Without
  * one, a node may still be ahead: it became a candidate before, and has stayed one. */
-static const char *deposition_of(const search_steps *steps, const sim *t, sim_id leader)
+static const char *deposition_of(const search_steps *steps, const sim *t, const sim_event *e)
 {
+    const sim_id leader = e->node;
+    const struct search_node_steps *node = &steps->nodes[leader];
     const char *step = no_rival;
-    uint64_t latest = steps->nodes[leader].elected_seq;
+    uint64_t latest = node->elected_seq;
     for (sim_id id = 1; id <= (sim_id)sim_nodes(t); id++)
-        if (id != leader && sim_view_of(t, id)->term > steps->nodes[leader].elected_term)
+        if (id != leader && sim_view_of(t, id)->term > node->elected_term)
             step = older_rival;
+    /* A leader may ignore a candidate, and hashicorp/raft does not adopt the term of a reply. */
+    if (step != no_rival && sim_view_of(t, leader)->term == node->elected_term &&
+        node->higher_reply_seq < node->elected_seq && node->higher_request_seq != e->cause)
+        return not_deposed;
     for (sim_id id = 1; id <= (sim_id)sim_nodes(t); id++) {
         if (id != leader && steps->nodes[id].campaigned_seq > latest) {
             latest = steps->nodes[id].campaigned_seq;
@@ -80,12 +87,23 @@ static const char *deposition_of(const search_steps *steps, const sim *t, sim_id
     return step;
 }
 
+/* A pre-vote and its grant carry a term that nobody has begun (thesis 9.6). */
+static void note_higher_term(struct search_node_steps *node, const sim *t, const sim_event *e)
+{
+    const sim_message_kind kind =
+        sim_message_kind_of(sim_engine_of(t), e->as.message.message->type);
+    if (kind.topic != SIM_RPC_PRE_VOTE)
+        *(kind.seems_reply ? &node->higher_reply_seq : &node->higher_request_seq) = e->seq;
+}
+
 void search_steps_observe(search_steps *steps, const sim *t, const sim_event *e)
 {
     struct search_node_steps *node = &steps->nodes[e->node];
     if (e->kind == SIM_EVENT_DELIVER) {
         if (sim_view_of(t, e->as.message.message->from)->role == SIM_LEADER)
             node->heard = e->at;
+        if (node->leads && e->as.message.message->term > node->elected_term)
+            note_higher_term(node, t, e);
         return;
     }
     assert(e->kind == SIM_EVENT_ROLE);
@@ -98,7 +116,8 @@ void search_steps_observe(search_steps *steps, const sim *t, const sim_event *e)
     if (to == SIM_CANDIDATE)
         node->campaigned_seq = e->seq;
     if (from == SIM_LEADER)
-        steps->deposition = deposition_of(steps, t, e->node);
+        steps->deposition = deposition_of(steps, t, e);
+    node->leads = to == SIM_LEADER;
     if (to == SIM_LEADER) {
         node->elected_seq = e->seq;
         node->elected_term = sim_view_of(t, e->node)->term;

@@ -7,7 +7,8 @@
  *     no progress: a write is never answered; step: the leader appends no entry
  *
  * A step says only what the events and the final state show.  Findings record these texts, so
- * they must never change. */
+ * they must never change.  Each trial needs its cause, and has no trace, so the steps cannot be
+ * read from the account of elections.  test/test_depositions.c holds them against it. */
 #ifndef SCENARIOS_SEARCH_MISSING_STEP_H
 #define SCENARIOS_SEARCH_MISSING_STEP_H
 #include "scenarios/search/probes.h"
@@ -21,6 +22,8 @@ typedef struct search_steps {
         sim_us heard;            /* a message from a leader */
         uint64_t campaigned_seq; /* it became a candidate */
         uint64_t elected_seq, elected_term;
+        uint64_t higher_request_seq, higher_reply_seq; /* a higher term reached it in office */
+        bool leads;
         uint64_t told_seq;      /* a leader sent it TimeoutNow */
         uint64_t asked_seq;     /* it sent a leader a message that is no reply */
         uint64_t answered_seq;  /* it sent a leader any message */

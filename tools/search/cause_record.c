@@ -89,13 +89,17 @@ static bool is_cause_or_symptom(const char *recorded, const char *cause)
     return rest && (!rest[strspn(rest, " ")] || skip(&rest, SEARCH_STEP_SEPARATOR));
 }
 
-/* Up to 0.5.0, the first of these steps was also recorded where the second is true. */
+/* Up to 0.5.0, a step-down could be recorded with a reason that it did not have. */
 static bool has_corrected_step(const char *recorded, const char *cause)
 {
     const char *then = strstr(recorded, SEARCH_STEP_SEPARATOR);
     const size_t len = then ? (size_t)(then - recorded) : 0;
-    return then && strncmp(recorded, cause, len) == 0 &&
-           is_cause_or_symptom(
+    if (!then || strncmp(recorded, cause, len) != 0)
+        return false;
+    if (strcmp(cause + len, SEARCH_STEP_SEPARATOR
+               "the leader steps down, but not because of a higher term") == 0)
+        return true;
+    return is_cause_or_symptom(
                then, SEARCH_STEP_SEPARATOR
                "the leader steps down although no other node has begun a term") &&
            strcmp(cause + len, SEARCH_STEP_SEPARATOR
