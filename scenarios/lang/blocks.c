@@ -586,7 +586,8 @@ static bool suggest_definition(unroller *x)
     return true;
 }
 
-/* A tool's text has no path, and nobody reads the hints for it or for an edited one. */
+/* Only a user's own file gets hints on how to mend a line.  A text that the search has written
+ * has no path, and one that a rerun has changed has `is_edited`. */
 static void parse_line(lang_parser *p)
 {
     const lang_token *tokens = p->tokens;

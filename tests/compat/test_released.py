@@ -20,7 +20,7 @@ import sys
 from pathlib import Path
 
 import pytest
-from build_folder import BUILD, ROOT, compiler, option, sanitizers
+from build_folder import BUILD, ROOT, compiler, link_flags, sanitizers
 from harness import check
 
 pytestmark = pytest.mark.usefixtures("planted_bugs")
@@ -77,10 +77,7 @@ def require(tools):
 
 
 def variables():
-    """A program that links this build's libraries needs the same instrumentation."""
-    words = [*compiler(), *option("c_link_args"), *["--coverage"] * option("b_coverage")]
-    if sanitizers():
-        words.append("-fsanitize=" + sanitizers())
+    words = [*compiler(), *link_flags()]
     return {
         "PATH": f"{BUILD}{os.pathsep}{os.environ['PATH']}",
         "ROOT": ROOT,
