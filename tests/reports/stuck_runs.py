@@ -79,7 +79,7 @@ def generate(rng: random.Random, seconds: int) -> Scenario:
 
 def paragraph(report: str) -> list[str]:
     """The lines of "Why it waits"; none if the report lacks it."""
-    found = re.search(r"^Why it waits\n((?:  .*\n)+)", report, re.MULTILINE)
+    found = re.search(r"^Why it (?:waits|failed)\n((?:  .*\n)+)", report, re.MULTILINE)
     return [line[2:] for line in found[1].splitlines()] if found else []
 
 

@@ -139,7 +139,7 @@ def write(t, script):
 
 
 def reason_in(text):
-    found = re.search(r"^Why it (?:waits|differs)\n((?:  .*\n?)+)", text, re.MULTILINE)
+    found = re.search(r"^Why it (?:waits|failed|differs)\n((?:  .*\n?)+)", text, re.MULTILINE)
     assert found, text
     return " ".join(found[1].split())
 

@@ -76,7 +76,9 @@ def outputs(t, text, *options):
 def all_say(t, text, sentence, *options):
     found = outputs(t, text, *options)
     for kind, words in found.items():
-        check(sentence in words, f"{kind} lacks {sentence!r}: {words[-3000:]}")
+        place = r" at event \d+" if kind in ("report", ":why") else " here"
+        pattern = re.escape(sentence).replace(re.escape(" here"), place)
+        check(re.search(pattern, words), f"{kind} lacks {sentence!r}: {words[-3000:]}")
     return found
 
 

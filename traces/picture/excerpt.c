@@ -277,7 +277,7 @@ const char *trace_picture_reasons(const trace *t, const trace_dependencies *d,
         *out = d->waiting; /* such as that of a planted bug which ends in `never` */
     else if (trace_guilty_step(d))
         trace_waiting_drop_doubt(out);
-    return out->differs ? "Why it differs" : "Why it waits";
+    return trace_waiting_heading(out);
 }
 
 static void say_waiting(excerpt *s, const trace_event *e)

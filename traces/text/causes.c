@@ -38,7 +38,8 @@ static void put_lost(const trace *t, const trace_loss *loss, sim_text *out)
     }
 }
 
-void trace_loss_label(const trace *t, const trace_loss *loss, sim_text *out)
+/* is_beside: the words stand beside the event, as in a picture. */
+static void put_label(const trace *t, const trace_loss *loss, bool is_beside, sim_text *out)
 {
     const bool with_disk = loss->cause == TRACE_LOSS_WIPE || loss->cause == TRACE_LOSS_DAMAGE ||
                            loss->cause == TRACE_LOSS_BACKUP;
@@ -46,7 +47,15 @@ void trace_loss_label(const trace *t, const trace_loss *loss, sim_text *out)
     const char *verb = forgets ? "forgets" : "loses";
     sim_text_format(out, "%s %s ", t->names[loss->node], with_disk ? "lost" : verb);
     put_lost(t, loss, out);
-    sim_text_put(out, with_disk ? " with its disk" : " here");
+    if (with_disk || is_beside)
+        sim_text_put(out, with_disk ? " with its disk" : " here");
+    else
+        sim_text_format(out, " at event %" PRIu64, loss->seq);
+}
+
+void trace_loss_label(const trace *t, const trace_loss *loss, sim_text *out)
+{
+    put_label(t, loss, true, out);
 }
 
 static void put_line_number(const trace_event *e, sim_text *out)
@@ -67,10 +76,9 @@ static void put_crash(const trace *t, const trace_loss *loss, sim_text *out)
     put_line_number(e, out);
 }
 
-void trace_loss_sentence(const trace *t, const trace_loss *loss, sim_text *out)
+static void put_cause(const trace *t, const trace_loss *loss, sim_text *out)
 {
     const trace_event *e = &t->events[loss->seq - 1];
-    trace_loss_label(t, loss, out);
     switch (loss->cause) {
     case TRACE_LOSS_TRUNCATION:
         sim_text_format(out, ": it truncates its log from index %" PRIu64,
@@ -109,6 +117,12 @@ void trace_loss_sentence(const trace *t, const trace_loss *loss, sim_text *out)
     }
 }
 
+void trace_loss_sentence(const trace *t, const trace_loss *loss, sim_text *out)
+{
+    put_label(t, loss, true, out);
+    put_cause(t, loss, out);
+}
+
 static void put_losses(const trace *t, const trace_dependencies *d, bool with_events,
                        bool colour, sim_text *out)
 {
@@ -116,7 +130,8 @@ static void put_losses(const trace *t, const trace_dependencies *d, bool with_ev
     for (uint32_t i = 0; i < d->losses_n; i++) {
         const trace_loss *loss = &d->losses[i];
         sim_text_put(out, colour ? "  \033[31m" : "  ");
-        trace_loss_sentence(t, loss, out);
+        put_label(t, loss, false, out);
+        put_cause(t, loss, out);
         sim_text_put(out, colour ? "\033[0m\n" : "\n");
         durable |= loss->was_durable;
         if (!with_events || (i + 1 < d->losses_n && loss[1].seq == loss->seq))

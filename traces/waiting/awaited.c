@@ -286,6 +286,7 @@ static void explain_request(inquiry *q, const goal *g)
         return;
     if (!q->awaited)
         q->awaited = pending ? wait_first_stuck_attempt(q, request.attempt) : request.attempt;
+    q->has_failed |= !pending && request.response;
     wait_for_request(q, request);
     const char *then =
         request.response && request.index && !q->blocked ? wait_past_obstacle(q, request) : "";
@@ -467,6 +468,7 @@ static bool conclude(inquiry *q, bool waits, bool certain, trace_waiting *out)
         wait_say_obstacles(q);
     const bool found = (is_explained && !wait_has_only_idle_causes(q)) || q->named;
     *out = (trace_waiting){.unknown = waits && !(found && certain),
+                           .has_failed = q->has_failed,
                            .request = wait_seq(q->awaited),
                            .append = wait_seq(q->stuck_append)};
     const bool is_doubtful = out->unknown && !(q->t->reruns && q->t->reruns->changes_n);

@@ -126,6 +126,7 @@ typedef struct inquiry {
         step_downs; /* the seq of the last fault or repair; step-downs since then */
     uint64_t longest_trip_us;
     const wait_counts *counts;        /* see wait_count() */
+    bool has_failed;                  /* the condition needs a request that has failed */
     const trace_event *named_request; /* the attempt that the text is about */
     const trace_event *awaited;       /* see trace_waiting.request */
     const trace_event *stuck_append;  /* see trace_waiting.append */

@@ -251,11 +251,16 @@ void wait_pack(inquiry *q, const char *doubt, trace_waiting *out)
     memcpy(out->lines, q->sentences, q->sentences_n * sizeof *out->lines);
 }
 
+const char *trace_waiting_heading(const trace_waiting *why)
+{
+    return why->differs ? "Why it differs" : why->has_failed ? "Why it failed" : "Why it waits";
+}
+
 void trace_waiting_print(const trace_waiting *why, bool colour, sim_text *out)
 {
     if (why->lines_n)
         sim_text_format(out, colour ? "\n\033[1m%s\033[0m\n" : "\n%s\n",
-                        why->differs ? "Why it differs" : "Why it waits");
+                        trace_waiting_heading(why));
     for (uint32_t i = 0; i < why->lines_n; i++)
         sim_text_format(out, "  %s\n", why->lines[i].text);
 }

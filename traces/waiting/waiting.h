@@ -31,6 +31,7 @@ typedef struct trace_waiting { /* plain data; nothing needs to be freed */
     bool unknown;   /* no cause was found */
     bool has_doubt; /* the last line says only that */
     bool differs;   /* nothing waits, and the lines tell where the actual value comes from */
+    bool has_failed; /* nothing waits, because the request in question has failed */
     /* The seq of the pending or failed request that is awaited, or 0.  If it is being retried,
      * this is the attempt with which the wait began. */
     uint64_t request;
@@ -74,8 +75,9 @@ static inline void trace_waiting_drop_doubt(trace_waiting *why)
         why->lines_n--;
     why->unknown = why->has_doubt = false;
 }
-/* Appends an empty line, the heading "Why it waits" or "Why it differs", and the indented
- * lines, if there are any. */
+/* "Why it waits", "Why it failed" or "Why it differs". */
+const char *trace_waiting_heading(const trace_waiting *why);
+/* Appends an empty line, the heading and the indented lines, if there are any. */
 void trace_waiting_print(const trace_waiting *why, bool colour, sim_text *out);
 
 #endif
