@@ -62,6 +62,8 @@ static bool can(const sim_engine *e, sim_need need)
         return e->preempt && e->proceed;
     case SIM_NEEDS_FORCE_CONFIG:
         return e->force_config;
+    case SIM_NEEDS_STORAGE_ERRORS: /* the simulator itself stops the built-in core */
+        return e->storage_errors || e == &sim_engine_native;
     case SIM_NEEDS_TRANSFER:
         return e->transfer;
     case SIM_NEEDS_CHANGE:

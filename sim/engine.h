@@ -153,6 +153,12 @@ typedef struct sim_thread_stop {
     uint32_t stack_n;
 } sim_thread_stop;
 
+/* So many of a node's next writes fail and store nothing, and so many of its next reads of the
+ * log or of a snapshot (docs/storage_errors.md). */
+typedef struct sim_storage_errors {
+    uint32_t writes, reads;
+} sim_storage_errors;
+
 typedef enum sim_action_kind {
     SIM_DO_HARD_STATE, /* write term and vote; index: what is committed, to have it again */
     SIM_DO_TRUNCATE,   /* write: drop index and above */
@@ -180,6 +186,9 @@ typedef enum sim_action_kind {
     SIM_DO_REPLACE_EXTRAS, /* of n entries from index on, as part of the write before it */
     SIM_DO_PREEMPTED,      /* observation: a thread has stopped, as `stop` says */
     SIM_DO_NO_PLACE,       /* in preempt(): text says why there is no such place */
+    SIM_DO_WRITE_ERROR,    /* observation: the store has returned one; text: where, or NULL */
+    SIM_DO_READ_ERROR,
+    SIM_DO_HALT, /* after such an error the node stops, as in a crash; text: why, or NULL */
 } sim_action_kind;
 
 /* The `n` of a SIM_DO_FAILED, if the engine did not answer in time, or if its threads wait for
@@ -505,6 +514,9 @@ typedef struct sim_engine {
      * the place of start() on an instance of its own, and only free() follows.  It leaves no
      * actions, and what `forcing` points to must be valid until then. */
     void (*force_config)(void *self, const sim_durable *disk, sim_forcing *forcing);
+    /* Replaces the errors that the node's store is to return.  The engine counts them down, and
+     * reports each.  It leaves no actions, and can come between create() and start(). */
+    void (*storage_errors)(void *self, sim_storage_errors pending);
 } sim_engine;
 
 extern const sim_engine sim_engine_native;
@@ -550,7 +562,8 @@ void sim_engine_forget(const sim_engine *e);
     X(ASYNC_WRITES, "go on while a write is pending")                                          \
     X(UNORDERED, "take messages out of order or twice")                                        \
     X(PREEMPT, "stop one of its threads")                                                      \
-    X(FORCE_CONFIG, "force a membership")
+    X(FORCE_CONFIG, "force a membership")                                                      \
+    X(STORAGE_ERRORS, "get errors from its storage")
 #define SIM_NAME(name, text) SIM_NEEDS_##name,
 typedef enum sim_need { SIM_NEEDS(SIM_NAME) SIM_NEED_COUNT } sim_need;
 #undef SIM_NAME

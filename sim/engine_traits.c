@@ -86,6 +86,7 @@ const sim_trait sim_traits[] = {
     {"match", SIM_TRAIT_CAPABILITY, FUNCTION(match)},
     {"preempt", SIM_TRAIT_CAPABILITY, FUNCTION(preempt)},
     {"force_config", SIM_TRAIT_CAPABILITY, FUNCTION(force_config)},
+    {"storage_errors", SIM_TRAIT_CAPABILITY, FUNCTION(storage_errors)},
     {0},
 };
 

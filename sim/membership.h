@@ -14,6 +14,10 @@ void sim_membership_put(const sim_membership *m, const char *const *names, sim_t
 /* False: not of that form, or a name that no node has. */
 bool sim_membership_parse(const char *s, size_t len, const char *const *names,
                           sim_membership *out);
+static inline sim_set sim_members_of(const sim_membership *m)
+{
+    return m->voters | m->outgoing | m->learners;
+}
 static inline bool sim_membership_equal(const sim_membership *a, const sim_membership *b)
 {
     return a->voters == b->voters && a->outgoing == b->outgoing && a->learners == b->learners &&

@@ -47,6 +47,7 @@ typedef struct sim_outbox {
     /* Copies of the texts of the call's first failed assertion. */
     char assertion[SIM_LIBRARY_NAME_BYTES + 2], detail[1024];
     uint64_t told_commit; /* to the last sim_outbox_end() since the start */
+    sim_storage_errors errors; /* as storage_errors() gave them, less those that have come */
 } sim_outbox;
 
 static inline void *sim_outbox_grow(void *at, uint32_t *capacity, uint32_t wanted, size_t size)
@@ -333,6 +334,38 @@ static inline void sim_outbox_ignored(sim_outbox *o, const char *why)
 static inline void sim_outbox_failed(sim_outbox *o, const char *text)
 {
     sim_outbox_add(o, SIM_DO_FAILED)->text = text;
+}
+
+/* ---- storage errors (docs/storage_errors.md) --------------------------------------------- */
+
+static inline bool sim_outbox_take_error(sim_outbox *o, uint32_t *pending, sim_action_kind kind,
+                                         const char *what)
+{
+    if (!*pending)
+        return false;
+    --*pending;
+    sim_outbox_add(o, kind)->text = what;
+    return true;
+}
+
+/* Call this first in each function of the store that writes.  True: it must store nothing, and
+ * return an error to the library.  `what` names the function for reports, or is NULL. */
+static inline bool sim_outbox_write_fails(sim_outbox *o, const char *what)
+{
+    return sim_outbox_take_error(o, &o->errors.writes, SIM_DO_WRITE_ERROR, what);
+}
+
+/* The same for a function that reads entries or a snapshot. */
+static inline bool sim_outbox_read_fails(sim_outbox *o, const char *what)
+{
+    return sim_outbox_take_error(o, &o->errors.reads, SIM_DO_READ_ERROR, what);
+}
+
+/* The library gives up after such an error, and must not write or send any more.  The node
+ * crashes when this call ends, and the run goes on.  `why` may be NULL. */
+static inline void sim_outbox_halt(sim_outbox *o, const char *why)
+{
+    sim_outbox_add(o, SIM_DO_HALT)->text = why;
 }
 
 /* ---- snapshots (thesis 5) ---------------------------------------------------------------- */

@@ -20,6 +20,7 @@ static const struct {
     {"snapshots", "snapshots", .need = SIM_NEEDS_SNAPSHOT},
     {"membership_changes", "membership changes", .need = SIM_NEEDS_CHANGE},
     {"transfers", "transfers", .need = SIM_NEEDS_TRANSFER},
+    {"storage_errors", "storage errors", .need = SIM_NEEDS_STORAGE_ERRORS},
 };
 enum { PARTS = sizeof parts / sizeof *parts };
 

@@ -36,6 +36,8 @@ typedef enum trace_fault_kind {
     TRACE_FAULT_DISK_SLOW, /* each of these three ends the other two */
     TRACE_FAULT_DISK_FULL,
     TRACE_FAULT_DISK_FAILS,
+    TRACE_FAULT_WRITE_ERRORS, /* the last of the errors ends it */
+    TRACE_FAULT_READ_ERRORS,
     TRACE_FAULT_ENTRY_DAMAGED, /* one for each entry; number: its index */
     TRACE_FAULT_VOTE_DAMAGED,
     TRACE_FAULT_SNAPSHOT_DAMAGED,
@@ -66,6 +68,21 @@ typedef struct trace_fault {
 static inline bool trace_fault_is_of_disk(trace_fault_kind kind)
 {
     return kind >= TRACE_FAULT_DISK_HELD && kind <= TRACE_FAULT_REFUSES_START;
+}
+
+/* Whether a write or a read of the node fails in this event, because the scenario has ordered
+ * storage errors. */
+static inline bool trace_is_storage_error(const trace_event *e)
+{
+    return trace_disk_op(e) == SIM_DISK_OP_FAILED &&
+           (e->as->disk.what_id == SIM_DISK_WHAT_WRITE || e->as->disk.what_id == SIM_DISK_WHAT_READ);
+}
+
+/* The fault that such an error belongs to, or that an event with the op "error" sets. */
+static inline trace_fault_kind trace_fault_of_error(const trace_event *e)
+{
+    return e->as->disk.what_id == SIM_DISK_WHAT_READ ? TRACE_FAULT_READ_ERRORS
+                                                     : TRACE_FAULT_WRITE_ERRORS;
 }
 
 /* The event that set a fault that is in force, or NULL.  Of several damaged entries, it is that

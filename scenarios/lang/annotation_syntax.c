@@ -36,6 +36,8 @@ static const char *const phrases[] = {
     "crashed/restarted/paused/resumed",
     "disk W Q",
     "disk/persisted W",
+    "disk error write/read",
+    "write/read failed",
     "refuses to start Q",
     "loss/latency V",
     "latency default",

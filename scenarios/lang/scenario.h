@@ -249,6 +249,7 @@ enum {                                      /* the classes of a command */
        SCENARIO_SLOWS_DISK = 1 << 10,
        SCENARIO_EXPECTS_VIOLATION = 1 << 11,
        SCENARIO_RECOVERS = 1 << 12, /* a restart that is wiped, from a backup, or forced */
+       SCENARIO_ORDERS_ERRORS = 1 << 14, /* of the storage */
        SCENARIO_STEERS_THREADS = 1 << 15,
        /* What a search leaves out of a scenario to reuse its commands. */
        SCENARIO_NOT_REUSED = SCENARIO_OBSERVES | SCENARIO_PLANTS_BUG | SCENARIO_TOLERATES |

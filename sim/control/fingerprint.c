@@ -125,6 +125,8 @@ static void fold_disk(hasher *h, const sim_disk *d)
              d->slow);
     if (d->vote_damaged || d->snapshot_damaged)
         SIM_FOLD(&h->hash, d->vote_damaged, d->snapshot_damaged);
+    if (d->write_errors || d->read_errors)
+        SIM_FOLD(&h->hash, d->write_errors, d->read_errors);
     if (d->forced_voters)
         SIM_FOLD(&h->hash, d->forced_voters);
     for (size_t i = 0; i < d->undamaged_n; i++)

@@ -538,6 +538,19 @@ void sim_disk_set(sim *t, sim_id node, sim_disk_mode mode, sim_us slow)
     n->disk.mode = (uint8_t)mode;
     n->disk.slow = mode == SIM_DISK_SLOW ? slow : 0;
     sim_emit_disk(t, node, ops[mode], NULL, t->command);
+    if (mode == SIM_DISK_OK && sim_disk_has_errors(t, node)) {
+        n->disk.write_errors = n->disk.read_errors = 0;
+        sim_errors_give(t, n);
+    }
+}
+
+bool sim_disk_error(sim *t, sim_id node, bool of_reads, uint32_t count, sim_error *error)
+{
+    sim_node *n = movable(t, node, error);
+    if (!n || !sim_can(t, SIM_NEEDS_STORAGE_ERRORS, error))
+        return false;
+    sim_errors_order(t, n, of_reads, count);
+    return true;
 }
 
 bool sim_disk_corrupt(sim *t, sim_id node, uint64_t index, sim_error *error)

@@ -87,6 +87,7 @@ typedef struct sim_disk {
     bool vote_damaged, snapshot_damaged; /* the checksum of that durable record is wrong */
     uint8_t mode; /* sim_disk_mode */
     sim_us slow;
+    uint32_t write_errors, read_errors; /* so many are still to come */
     /* Its record in the schedule: that of the first write not yet done. */
     uint64_t queued_seq; /* 0: none */
     sim_us last_due;     /* of the last submitted write: none is durable before it */

@@ -197,11 +197,14 @@ const sim_event_info sim_event_table[SIM_EVENT_COUNT] = {
         MAY("up_to", POINT, disk.up_to, "notified, backup: the last durable entry"),
         MAY("what", TEXT, disk.what, "persisted: only the disk's reports are held or released; "
             "continued: the same step submits another write; vote, snapshot: this record is "
-            "damaged, and corrupt means that the node refuses to start",
+            "damaged, and corrupt means that the node refuses to start; write, read: error "
+            "orders storage errors of this kind, and failed is one of them",
             .usual = disk_subjects),
+        MAY("errors", NUMBER, disk.errors, "write, read: the errors still to come", EXTRA),
+        MAY("during", TEXT, disk.during, "the function that has returned the error", EXTRA),
         MAY("backup", TEXT, disk.backup, "backup: the name of the copy", EXTRA)),
     KIND(CRASH, lifecycle, "The node stops and loses what is not durable.",
-        HOW("torn", "shutdown", "disk failed", "disk full")),
+        HOW("torn", "shutdown", "disk failed", "disk full", "storage error")),
     KIND(RESTART, lifecycle, "The node starts from its disk, with the given `state`.",
         HOW("wiped"),
         MAY("backup", TEXT, lifecycle.backup, "the name of the copy that replaces its disk", EXTRA),

@@ -253,7 +253,9 @@ typedef union sim_event_data {
               * but what the node learns of it), "ok", "fail", "full", "slow".  With what
               * "vote" or "snapshot", that record is "damaged", and "corrupt" means that the
               * node has found the damage and refuses to start.  "backup" changes nothing; the
-              * copy has this term, vote and snapshot, and the log up to up_to. */
+              * copy has this term, vote and snapshot, and the log up to up_to.  With what
+              * "write" or "read", "error" is the script's order that so many fail, and "failed"
+              * is one of these errors. */
         const char *op;
         const char *what; /* a static word more, or NULL */
         uint64_t write;   /* its number on this disk: 1, 2, 3, … */
@@ -266,6 +268,8 @@ typedef union sim_event_data {
         sim_disk_op op_id;           /* op and what as enums (words.h) */
         sim_disk_what what_id;
         const char *backup; /* "backup": its name; else NULL */
+        uint64_t errors;    /* of this kind that are still to come */
+        const char *during; /* the function of the store that has returned the error, or NULL */
     } disk;
     struct {             /* CRASH, RESTART, PAUSE, RESUME */
         const char *how; /* "torn", "wiped", …, or NULL */

@@ -34,7 +34,8 @@ extern "C" {
     X(FAIL, "fail")                                                                            \
     X(FULL, "full")                                                                            \
     X(SLOW, "slow")                                                                            \
-    X(BACKUP, "backup")
+    X(BACKUP, "backup")                                                                        \
+    X(ERROR, "error")
 #define SIM_NAME(name, text) SIM_DISK_OP_##name,
 typedef enum sim_disk_op {
     SIM_DISK_OP_OTHER,
@@ -47,7 +48,9 @@ typedef enum sim_disk_op {
     X(PERSISTED, "persisted")                                                                  \
     X(CONTINUED, "continued")                                                                  \
     X(VOTE, "vote")                                                                            \
-    X(SNAPSHOT, "snapshot")
+    X(SNAPSHOT, "snapshot")                                                                    \
+    X(WRITE, "write")                                                                          \
+    X(READ, "read")
 #define SIM_NAME(name, text) SIM_DISK_WHAT_##name,
 typedef enum sim_disk_what {
     SIM_DISK_WHAT_OTHER,
@@ -145,7 +148,8 @@ typedef enum sim_command_op {
     X(DISK_FULL, "disk full")                                                                  \
     X(WIPED, "wiped")                                                                          \
     X(APPLICATION_FAILED, "application failed")                                                \
-    X(APPLICATION_MENDED, "application mended")
+    X(APPLICATION_MENDED, "application mended")                                                \
+    X(STORAGE_ERROR, "storage error")
 #define SIM_NAME(name, text) SIM_HOW_##name,
 typedef enum sim_how { SIM_HOW_OTHER, SIM_HOWS(SIM_NAME) SIM_HOW_COUNT } sim_how;
 #undef SIM_NAME

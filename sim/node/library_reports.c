@@ -104,10 +104,12 @@ void sim_library_pass_committed(sim *t, const sim_node *n)
             t->check, index <= n->view.commit ? sim_disk_written(&n->disk, index) : NULL);
 }
 
-/* A synchronous write that fails never returns, so the rest of the call has not happened. */
+/* A synchronous write that fails never returns, so the rest of the call has not happened.  A
+ * library that halts may not have reported the commit of what it has applied. */
 static bool is_stopped_by_its_disk(const sim *t, const sim_node *n)
 {
-    return t->engine->synchronous_writes && sim_disk_busy(&n->disk) && sim_storage_will_fail(n);
+    return n->due & SIM_DUE_HALT ||
+           (t->engine->synchronous_writes && sim_disk_busy(&n->disk) && sim_storage_will_fail(n));
 }
 
 void sim_library_begin_step(sim *t, const sim_node *n, uint64_t seq)

@@ -23,6 +23,7 @@ typedef struct server_history { /* seqs; 0: none */
     uint64_t last;              /* its last selected event of the whole run */
     sim_id leader;              /* the last leader that it knew */
     write_fault disk[WRITE_FAULTS];
+    uint64_t error, order; /* its latest storage error since its start, and what ordered it */
 } server_history;
 
 typedef struct fault_history {
@@ -116,6 +117,14 @@ static void remember_history(fault_history *h, const trace_event *e)
         server->resigned = e->as->role.from == SIM_LEADER ? e->seq : 0;
         h->elected = server->resigned ? h->elected : e->node_id;
     }
+    if (trace_is_storage_error(e)) {
+        const trace_fault *ordered =
+            trace_model_latest_fault(h->model, trace_fault_of_error(e), e->node_id, 0);
+        server->error = e->seq;
+        server->order = ordered ? seq_of(ordered->set) : 0;
+    } else if (e->kind == SIM_EVENT_RESTART) {
+        server->error = server->order = 0;
+    }
     if (e->delta->changed & SIM_STATE_LEADER && e->delta->leader)
         server->leader = e->delta->leader;
 }
@@ -154,6 +163,8 @@ static void follow_write_faults(fault_history *h, sim_id id)
 
 static void blame_disk(fault_history *h, sim_id id)
 {
+    blame(h, h->at[id].error); /* the library may still suffer from what that has left behind */
+    blame(h, h->at[id].order);
     for (write_fault *f = h->at[id].disk; f < h->at[id].disk + WRITE_FAULTS; f++)
         if (!f->distance || h->distance < f->distance)
             f->distance = h->distance;

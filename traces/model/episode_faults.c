@@ -152,10 +152,24 @@ static void read_command(episode_survey *s, const trace_event *e)
     }
 }
 
+/* A library that retries gets several in a row. */
+static void read_storage_error(episode_survey *s, const trace_event *e)
+{
+    trace_episode *x = episode_if_last(s, TRACE_EPISODE_ACT);
+    if (x && trace_is_storage_error(x->first) && x->first->node_id == e->node_id &&
+        x->first->as->disk.what_id == e->as->disk.what_id &&
+        is_same_text(x->first->as->disk.during, e->as->disk.during))
+        x->count++;
+    else
+        episode_add_turn(s, TRACE_EPISODE_ACT, e);
+}
+
 static void read_disk(episode_survey *s, const trace_event *e)
 {
     const sim_disk_op op = trace_disk_op(e);
-    if (op == SIM_DISK_OP_LOST || op == SIM_DISK_OP_TORN) {
+    if (trace_is_storage_error(e)) {
+        read_storage_error(s, e);
+    } else if (op == SIM_DISK_OP_LOST || op == SIM_DISK_OP_TORN) {
         for (size_t place = s->out->n; place > s->open_from; place--) {
             trace_episode *x = episode_at(s, place);
             if (x->kind == TRACE_EPISODE_FAULT && x->first->kind == SIM_EVENT_CRASH)

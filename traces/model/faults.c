@@ -39,9 +39,17 @@ static const trace_event *event_of(const fault_table *table, trace_fault_kind ki
 /* ---- crashes and pauses ---- */
 
 /* The fault that has stopped the server, if the event names one. */
-static const trace_event *reason_to_stop(const fault_table *table, const trace_event *e)
+static const trace_event *reason_to_stop(const fault_table *table, const trace *t,
+                                         const trace_event *e)
 {
     const sim_how how = e->as->lifecycle.how_id;
+    const trace_event *cause = e->cause && e->cause < e->seq ? &t->events[e->cause - 1] : NULL;
+    if (how == SIM_HOW_STORAGE_ERROR && cause && trace_is_storage_error(cause)) {
+        size_t n;
+        const trace_fault *ordered =
+            faults_at(table, trace_fault_of_error(cause), e->node_id, 0, &n);
+        return n && ordered->set < cause ? ordered->set : cause;
+    }
     if (how == SIM_HOW_DISK_FULL)
         return event_of(table, TRACE_FAULT_DISK_FULL, e->node_id);
     if (how == SIM_HOW_DISK_FAILED)
@@ -64,7 +72,7 @@ static void read_restart(fault_table *table, const trace_event *e)
         faults_end(table, ends[i], e->node_id, 0, e);
 }
 
-static void read_lifecycle(fault_table *table, const trace_event *e)
+static void read_lifecycle(fault_table *table, const trace *t, const trace_event *e)
 {
     faults_end(table, TRACE_FAULT_PAUSED, e->node_id, 0, e);
     if (e->kind == SIM_EVENT_CRASH || e->kind == SIM_EVENT_RESTART)
@@ -75,7 +83,7 @@ static void read_lifecycle(fault_table *table, const trace_event *e)
         const trace_fault_kind kind =
             e->kind == SIM_EVENT_CRASH ? TRACE_FAULT_DOWN : TRACE_FAULT_PAUSED;
         fault_begin(table, (trace_fault){kind, e->node_id, .set = e,
-                                         .because = reason_to_stop(table, e)});
+                                         .because = reason_to_stop(table, t, e)});
     }
 }
 
@@ -145,6 +153,12 @@ static void read_disk(fault_table *table, const trace_event *e)
         set_fault(table, TRACE_FAULT_DISK_SLOW, node, 0, op == SIM_DISK_OP_SLOW, e);
         set_fault(table, TRACE_FAULT_DISK_FULL, node, 0, op == SIM_DISK_OP_FULL, e);
         set_fault(table, TRACE_FAULT_DISK_FAILS, node, 0, op == SIM_DISK_OP_FAIL, e);
+        if (op == SIM_DISK_OP_OK) {
+            faults_end(table, TRACE_FAULT_WRITE_ERRORS, node, 0, e);
+            faults_end(table, TRACE_FAULT_READ_ERRORS, node, 0, e);
+        }
+    } else if (op == SIM_DISK_OP_ERROR || (trace_is_storage_error(e) && !e->as->disk.errors)) {
+        set_fault(table, trace_fault_of_error(e), node, 0, op == SIM_DISK_OP_ERROR, e);
     } else if (op == SIM_DISK_OP_DAMAGED) {
         read_damage(table, e);
     } else if (op == SIM_DISK_OP_CORRUPT && e->as->disk.what) {
@@ -372,7 +386,7 @@ void faults_step(fault_table *table, const trace *t, flight_list flights, const 
     else if (e->kind == SIM_EVENT_DISK && e->node_id)
         read_disk(table, e);
     else if (e->kind >= SIM_EVENT_CRASH && e->kind <= SIM_EVENT_RESUME && e->node_id)
-        read_lifecycle(table, e);
+        read_lifecycle(table, t, e);
     else if ((e->kind == SIM_EVENT_PREEMPT || e->kind == SIM_EVENT_PROCEED) && e->node_id)
         read_thread(table, e);
     else if (e->kind == SIM_EVENT_PARTITION || e->kind == SIM_EVENT_HEAL)

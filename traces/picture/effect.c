@@ -25,6 +25,10 @@ static const struct {
     {SIM_DISK_OP_FULL, 0, "disk full", true},
     {SIM_DISK_OP_FAIL, 0, "disk fails", true},
     {SIM_DISK_OP_LOST, 0, "not yet on disk: lost", true},
+    {SIM_DISK_OP_ERROR, SIM_DISK_WHAT_WRITE, "write error due", false},
+    {SIM_DISK_OP_ERROR, SIM_DISK_WHAT_READ, "read error due", false},
+    {SIM_DISK_OP_FAILED, SIM_DISK_WHAT_WRITE, "write fails", true},
+    {SIM_DISK_OP_FAILED, SIM_DISK_WHAT_READ, "read fails", true},
     {SIM_DISK_OP_FAILED, 0, "disk failed", true},
     {SIM_DISK_OP_TORN, 0, "torn write", true},
     {SIM_DISK_OP_DAMAGED, SIM_DISK_WHAT_VOTE, "vote damaged on disk", true},
@@ -185,6 +189,11 @@ static void say_disk(excerpt *s, const moment *m, const trace_event *e, pieces *
                    disks[disk_row(e)].words);
     if (e->as->disk.backup)
         pieces_add(out, LOOK_STRONG, e->as->disk.backup);
+    if (trace_disk_op(e) == SIM_DISK_OP_ERROR && e->as->disk.errors > 1)
+        pieces_add(out, LOOK_DIM,
+                   words_join(&s->arena, "×", words_number(&s->arena, e->as->disk.errors), NULL));
+    if (e->as->disk.during)
+        pieces_add(out, LOOK_DIM, words_join(&s->arena, "in ", e->as->disk.during, NULL));
 }
 
 static void say_recovery(sim_arena *a, const trace_event *e, pieces *out)

@@ -449,6 +449,8 @@ static const struct {
                                "disk"},
     [TRACE_FAULT_DISK_FULL] = {"the disk of % is full", "the disk of % has room again", "disk"},
     [TRACE_FAULT_DISK_FAILS] = {"the disk of % fails", "the disk of % works again", "disk"},
+    [TRACE_FAULT_WRITE_ERRORS] = {"the disk of % will fail", "the disk of % works again", "disk"},
+    [TRACE_FAULT_READ_ERRORS] = {"the disk of % will fail", "the disk of % works again", "disk"},
     [TRACE_FAULT_ENTRY_DAMAGED] = {"an entry on the disk of % is damaged", "% is repaired",
                                    "disk"},
     [TRACE_FAULT_VOTE_DAMAGED] = {"the vote on the disk of % is damaged", "% is repaired",
@@ -533,6 +535,11 @@ static void tell_server_fault(const teller *w)
         say(w, LOOK_PLAIN, clock_words(w));
     } else if (kind == TRACE_FAULT_ENTRY_DAMAGED && e->kind == SIM_EVENT_DISK) {
         say(w, LOOK_PLAIN, JOIN(w, "(index ", number(w, e->as->disk.index), ")"));
+    } else if (trace_disk_op(e) == SIM_DISK_OP_ERROR) {
+        const bool is_one = e->as->disk.errors <= 1;
+        say(w, LOOK_PLAIN,
+            JOIN(w, "its next ", is_one ? "" : JOIN(w, number(w, e->as->disk.errors), " "),
+                 kind == TRACE_FAULT_READ_ERRORS ? "read" : "write", is_one ? "" : "s"));
     }
     if (e->kind == SIM_EVENT_CRASH)
         sign(w, SIGN_CROSS, x->nodes, NULL, NULL);
@@ -654,6 +661,11 @@ static void tell_act(const teller *w)
         w->row->nodes = trace_command_nodes(w->s->t, e);
         w->row->look = is_option ? LOOK_PLAIN : LOOK_TROUBLE;
         say(w, is_option ? LOOK_STRONG : LOOK_TROUBLE, JOIN(w, e->as->text.text));
+    } else if (trace_is_storage_error(e)) {
+        w->row->look = LOOK_TROUBLE;
+        say(w, LOOK_TROUBLE, JOIN(w, "a ", e->as->disk.what, " of ", e->node, " fails"));
+        say(w, LOOK_PLAIN, e->as->disk.during ? JOIN(w, "in ", e->as->disk.during) : "");
+        say(w, LOOK_DIM, w->x->count > 1 ? JOIN(w, "×", number(w, w->x->count)) : "");
     } else if (trace_disk_op(e) == SIM_DISK_OP_BACKUP) {
         say(w, LOOK_STRONG, JOIN(w, "the disk of ", e->node, " is backed up"));
         say(w, LOOK_PLAIN, e->as->disk.backup ? JOIN(w, "as ", e->as->disk.backup) : "");

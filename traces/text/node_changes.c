@@ -167,6 +167,10 @@ static void put_disk(const sim_event_data *as, sim_text *out)
         sim_text_format(out, " disk %s", op);
     else if (as->disk.what_id == SIM_DISK_WHAT_PERSISTED)
         sim_text_format(out, " persisted %s", op);
+    else if (as->disk.op_id == SIM_DISK_OP_ERROR)
+        sim_text_format(out, " disk error %s", what);
+    else if (as->disk.op_id == SIM_DISK_OP_FAILED)
+        sim_text_format(out, " %s failed", what);
     else if (as->disk.op_id == SIM_DISK_OP_CORRUPT)
         sim_text_format(out, " refuses to start (corrupt %s)", what);
     else

@@ -1,4 +1,5 @@
 /* shorthand.c - the table of forms, and how a form is filled in. */
+#include "traces/faults.h"
 #include "traces/shorthand.h"
 #include "traces/model/data.h"
 #include "traces/model/elections.h"
@@ -264,6 +265,8 @@ static const char *fill(filler *f, const char *form, bool *whole)
 void trace_event_words(const trace *t, const trace_event *e, sim_text *out)
 {
     static const uint16_t record_field[] = {AS(disk.what)};
+    static const uint16_t order_fields[] = {AS(disk.what), AS(disk.errors)};
+    static const uint16_t error_fields[] = {AS(disk.what), WRITE, AS(disk.during)};
     static const uint16_t backup_fields[] = {AS(disk.backup), AS(disk.term), AS(disk.vote),
                                              AS(disk.snapshot), AS(disk.up_to)};
     bool whole = true;
@@ -279,6 +282,14 @@ void trace_event_words(const trace *t, const trace_event *e, sim_text *out)
     if (trace_disk_op(e) == SIM_DISK_OP_CORRUPT && e->as->disk.what) {
         form = "refuses to start: corrupt {what}";
         f.next = record_field;
+    }
+    if (trace_disk_op(e) == SIM_DISK_OP_ERROR) {
+        form = e->as->disk.errors > 1 ? "disk error {what} {errors}" : "disk error {what}";
+        f.next = order_fields;
+    }
+    if (trace_is_storage_error(e)) {
+        form = "storage error: {what}[ " TRACE_WRITE_SIGN "{write}] fails[ in {during}]";
+        f.next = error_fields;
     }
     if (trace_disk_op(e) == SIM_DISK_OP_BACKUP) {
         form =

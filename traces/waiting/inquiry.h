@@ -41,6 +41,7 @@ typedef enum wait_fault { /* the faults of the model, as the sentences tell them
                           WAIT_DOWN,
                           WAIT_DOWN_DISK_FULL,
                           WAIT_DOWN_DISK_FAILED,
+                          WAIT_DOWN_STORAGE_ERROR,
                           WAIT_DOWN_VOTE_CORRUPT,
                           WAIT_DOWN_SNAPSHOT_CORRUPT,
                           WAIT_PAUSED,

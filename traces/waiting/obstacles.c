@@ -18,6 +18,8 @@ static wait_fault way_down(const inquiry *q, sim_id id, const trace_event **cite
         return WAIT_FAULTS;
     const sim_how how = down->set->as->lifecycle.how_id;
     *cited = down->because ? down->because : down->set;
+    if (how == SIM_HOW_STORAGE_ERROR)
+        return WAIT_DOWN_STORAGE_ERROR;
     return how == SIM_HOW_DISK_FULL     ? WAIT_DOWN_DISK_FULL
            : how == SIM_HOW_DISK_FAILED ? WAIT_DOWN_DISK_FAILED
                                         : WAIT_DOWN;
@@ -154,6 +156,7 @@ static void say_together(inquiry *q, sim_set set, wait_fault fault)
         [WAIT_DOWN] = {"is down", "are down", ""},
         [WAIT_DOWN_DISK_FULL] = {"is down", "are down", "disk full, "},
         [WAIT_DOWN_DISK_FAILED] = {"is down", "are down", "disk failed, "},
+        [WAIT_DOWN_STORAGE_ERROR] = {"is down", "are down", "storage error, "},
         [WAIT_DOWN_VOTE_CORRUPT] = {"refuses to start", "refuse to start", "corrupt vote, "},
         [WAIT_DOWN_SNAPSHOT_CORRUPT] = {"refuses to start", "refuse to start",
                                         "corrupt snapshot, "},

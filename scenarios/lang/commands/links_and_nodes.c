@@ -350,6 +350,24 @@ static bool run_restart_changed(lang_run *r, const lang_args *a)
 
 /* ---- disks ------------------------------------------------------------------------- */
 
+enum { DISK_ERROR = SIM_DISK_SLOW + 1, DISK_ERRORS_MAX = 1000000 };
+
+static bool parse_disk_error(lang_parser *p, lang_args *out)
+{
+    static const char *const kinds[] = {"write", "read", NULL};
+    const lang_token *t = lang_need(p, "'write' or 'read'");
+    uint32_t is_read;
+    if (!t || !lang_choose(p, t, kinds, &is_read, NULL, "an error cannot be of a"))
+        return false;
+    out->amount = is_read;
+    out->needs = SIM_NEEDS_STORAGE_ERRORS;
+    out->number = 1;
+    const uint32_t first = p->at;
+    return (p->at == p->n ||
+            lang_parse_number(p, "the number of errors", 1, DISK_ERRORS_MAX, &out->number)) &&
+           lang_optional(p, first) && lang_parse_done(p);
+}
+
 static bool parse_disk(lang_parser *p, lang_args *out)
 {
     static const char *const modes[] = {
@@ -357,6 +375,7 @@ static bool parse_disk(lang_parser *p, lang_args *out)
         [SIM_DISK_FAIL] = "fail",
         [SIM_DISK_FULL] = "full",
         [SIM_DISK_SLOW] = "slow",
+        [DISK_ERROR] = "error",
         NULL,
     };
     if (!lang_parse_targets(p, &out->nodes))
@@ -366,6 +385,8 @@ static bool parse_disk(lang_parser *p, lang_args *out)
     if (!t || !lang_choose(p, t, modes, &mode, NULL, "a disk cannot be"))
         return false;
     out->mode = (uint8_t)mode;
+    if (mode == DISK_ERROR)
+        return parse_disk_error(p, out);
     if (mode == SIM_DISK_OK)
         out->role = SCENARIO_ROLE_REPAIR;
     if (mode == SIM_DISK_SLOW)
@@ -376,8 +397,12 @@ static bool parse_disk(lang_parser *p, lang_args *out)
 
 static bool run_disk(lang_run *r, const lang_args *a)
 {
-    for (sim_id id = 0; (id = sim_next(r->nodes, id));)
-        sim_disk_set(r->t, id, (sim_disk_mode)a->mode, a->us);
+    for (sim_id id = 0; (id = sim_next(r->nodes, id));) {
+        if (a->mode != DISK_ERROR)
+            sim_disk_set(r->t, id, (sim_disk_mode)a->mode, a->us);
+        else if (!sim_disk_error(r->t, id, a->amount != 0, (uint32_t)a->number, &r->error))
+            return false;
+    }
     return true;
 }
 
@@ -675,11 +700,17 @@ const scenario_command_info lang_link_commands[] = {
                               .parse = lang_parse_several,
                               .each = sim_disk_sync}},
     {.name = "disk",
-     .forms = "disk NODES fail\ndisk NODES full\ndisk NODES slow DURATION\ndisk NODES ok",
-     .summary = "Makes disks failing, full, slow, or normal again.",
+     .forms = "disk NODES fail\ndisk NODES full\ndisk NODES slow DURATION\n"
+              "disk NODES error write [N]\ndisk NODES error read [N]\ndisk NODES ok",
+     .summary = "Makes disks fail, fill up, slow down, return errors, or work again.",
      .text = "A node whose write fails reports the failure and stops, because it must never "
              "acknowledge data that it cannot store. A full disk fails when entries are "
-             "appended. `slow` adds to the duration of every write in timed mode.",
+             "appended. `slow` adds to the duration of every write in timed mode. With "
+             "`error`, the next N writes (one by default), or reads of the log or of a "
+             "snapshot, return an error to the running library, and such a write stores "
+             "nothing. A restart keeps the remaining errors, and `ok` ends them. This needs an "
+             "engine with the capability `storage_errors`. The built-in core stops at a failed "
+             "write, and reads only when it starts.",
      .example = "cluster 3\n"
                 "preset elected n1\n"
                 "disk n2 full\n"
@@ -690,15 +721,18 @@ const scenario_command_info lang_link_commands[] = {
      .guesses = LANG_GUESSES(
          {"slow-disk disk-slow slow+disk delay+disk disk+slow disk+latency disk+delay",
           "disk {n1} slow {50ms}", NULL},
-         {"disk-fail disk-failure disk-error fail-disk io-error broken error failing fails "
-          "failure fail+disk break+disk",
+         {"disk-fail disk-failure fail-disk broken failing fails failure fail+disk break+disk",
           "disk {n1} *fail*", NULL},
+         {"disk-error io-error eio storage-error write-error errors", "disk {n1} error write",
+          NULL},
+         {"read-error", "disk {n1} error read", NULL},
          {"disk-full fill fill-disk enospc out-of-space", "disk {n1} *full*", NULL},
          {"fix-disk repair-disk heal+disk repair+disk fix+disk normal healthy",
           "disk {n1} *ok*", NULL}),
      .ops = &(const lang_ops){.role = SCENARIO_ROLE_FAULT,
                               .undo = "disk TARGET ok\nrestart TARGET",
-                              .markers = LANG_MARKERS({"slow", SCENARIO_SLOWS_DISK, true}),
+                              .markers = LANG_MARKERS({"slow", SCENARIO_SLOWS_DISK, true},
+                                                      {"error", SCENARIO_ORDERS_ERRORS, true}),
                               .parse = parse_disk,
                               .run = run_disk,
                               .depends_on_engine = true}},

@@ -399,7 +399,8 @@ static void ready(outside_node *n, const sim_json *a)
 static void note_refusal(outside_node *n, const char *why)
 {
     const bool is_unknown =
-        n->config.engine->can & SIM_CAN_ANSWERS && sim_json_same(why, SIM_OUTCOME_UNKNOWN);
+        n->config.engine->can & SIM_CAN_ANSWERS &&
+        (sim_json_same(why, SIM_OUTCOME_UNKNOWN) || sim_json_same(why, "disk_failed"));
     if (sim_json_same(n->call, "propose") && !is_unknown)
         outside_refused(n->cluster);
 }
@@ -463,6 +464,29 @@ static void forced(outside_node *n, const sim_json *a)
     n->forcing = NULL;
 }
 
+static const char *optional_text(outside_node *n, const sim_json *a, const char *key)
+{
+    const char *text = outside_text(n->child, a, key, NULL);
+    return *text ? text : NULL;
+}
+
+static void storage_error(outside_node *n, const sim_json *a)
+{
+    const char *op = outside_text(n->child, a, "op", NULL);
+    const bool is_read = sim_json_same(op, "read");
+    if (is_read || sim_json_same(op, "write"))
+        sim_outbox_add(&n->out, is_read ? SIM_DO_READ_ERROR : SIM_DO_WRITE_ERROR)->text =
+            optional_text(n, a, "what");
+    else
+        outside_child_contradict(n->child, CONTRADICTS_ANSWER,
+                                 "reports a storage error of a '%s': known are write, read", op);
+}
+
+static void halt(outside_node *n, const sim_json *a)
+{
+    sim_outbox_halt(&n->out, optional_text(n, a, "why"));
+}
+
 static const struct {
     const char *name;
     void (*fn)(outside_node *n, const sim_json *a);
@@ -486,6 +510,8 @@ static const struct {
     {"preempted", preempted, false, {"request", "place"}},
     {"no_place", no_place, false, {"why"}},
     {"forced", forced, false, {"last", "members"}},
+    {"storage_error", storage_error, false, {"op"}},
+    {"halt", halt, false, {0}},
 };
 enum { ACTS = sizeof acts / sizeof *acts };
 
@@ -627,6 +653,22 @@ static bool carry_out(outside_node *n, const sim_json *list)
     return writes;
 }
 
+/* Without the node's state, its writes and messages could not be judged.  So they are left out,
+ * as if the node had crashed before the call.  False: the answer has no such halt. */
+static bool read_abrupt_halt(outside_node *n, const sim_json *list)
+{
+    const sim_json *found = list->kind == SIM_JSON_LIST ? list->first : NULL;
+    while (found && !sim_json_same(outside_text(n->child, found, "do", NULL), "halt"))
+        found = found->next;
+    if (!found || !outside_yes(n->child, found, "abrupt"))
+        return false;
+    for (const sim_json *a = list->first; a != found; a = a->next)
+        if (sim_json_same(outside_text(n->child, a, "do", NULL), "storage_error"))
+            storage_error(n, a);
+    halt(n, found);
+    return true;
+}
+
 static bool same_members(const sim_view *a, const sim_view *b)
 {
     return a->voters == b->voters && a->outgoing == b->outgoing && a->learners == b->learners;
@@ -635,6 +677,10 @@ static bool same_members(const sim_view *a, const sim_view *b)
 /* At its start a node says who is a member.  A sole voter may lead already. */
 void outside_read_answer(outside_node *n, const sim_json *a)
 {
+    const outside_call *c = &n->checked;
+    if ((c->has_had_error || c->errors.writes || c->errors.reads) &&
+        read_abrupt_halt(n, sim_json_get(a, "do")))
+        return;
     const bool starts = sim_json_same(n->call, "start");
     const sim_view before = n->out.view;
     sim_view now = before, *v = &n->out.view;

@@ -127,7 +127,10 @@ static void follow_call(void *self, audit_call call)
     call.actions = todo->at;
     call.actions_end = todo->n ? todo->at + todo->n : todo->at;
     for (const sim_action *action = call.actions; action != call.actions_end; action++) {
-        running.has_stopped_thread |= action->kind == SIM_DO_PREEMPTED;
+        /* A storage error, too, leaves the state of a call apart from its writes. */
+        running.has_stopped_thread |= action->kind == SIM_DO_PREEMPTED ||
+                                      action->kind == SIM_DO_WRITE_ERROR ||
+                                      action->kind == SIM_DO_READ_ERROR;
         if (action->kind != SIM_DO_FAILED)
             continue;
         if (action->index == CONTRADICTS_BOOT || crashes_in_first_boot(&call, action))

@@ -205,6 +205,34 @@ static bool check_no_place(outside_call *c)
     return refuse(c, ", but was not asked for 'preempt'", "says 'no_place'");
 }
 
+static bool check_storage_error(outside_call *c, bool is_read)
+{
+    uint32_t *pending = is_read ? &c->errors.reads : &c->errors.writes;
+    if (*pending) {
+        --*pending;
+        c->has_had_error = true;
+        return true;
+    }
+    c->contradiction = CONTRADICTS_ANSWER;
+    return refuse(c, ", but no such error was due", "reports a failed %s",
+                  is_read ? "read" : "write");
+}
+
+/* Any other stop is a crash of the library, which ends the run. */
+static bool check_halt(outside_call *c, const sim_actions *todo, uint32_t at)
+{
+    bool goes_on = todo->writes > at;
+    for (uint32_t i = at; i < todo->n; i++)
+        goes_on |= todo->at[i].kind == SIM_DO_SEND;
+    if (c->has_had_error && !goes_on)
+        return true;
+    c->contradiction = CONTRADICTS_ANSWER;
+    return refuse(c,
+                  goes_on ? ", but then writes or sends"
+                          : ", but has had no storage error since its start",
+                  "halts");
+}
+
 static bool check_action(outside_call *c, const sim_action *a)
 {
     switch (a->kind) {
@@ -233,6 +261,10 @@ static bool check_action(outside_call *c, const sim_action *a)
         return check_stop(c, a->stop);
     case SIM_DO_NO_PLACE:
         return check_no_place(c);
+    case SIM_DO_WRITE_ERROR:
+    case SIM_DO_READ_ERROR:
+        return check_storage_error(c, a->kind == SIM_DO_READ_ERROR);
+    case SIM_DO_HALT: /* check_actions() sees what follows it */
     case SIM_DO_TRUNCATE: /* the checkers judge indexes, and an unknown ticket is ignored */
     case SIM_DO_COMMIT:
     case SIM_DO_ACCEPT:
@@ -251,7 +283,8 @@ static bool check_actions(outside_call *c, const sim_actions *todo)
     if (!todo)
         return refuse(c, "", "returns NULL from outbox()");
     for (uint32_t i = 0; i < todo->n; i++)
-        if (!check_action(c, &todo->at[i]))
+        if (!check_action(c, &todo->at[i]) ||
+            (todo->at[i].kind == SIM_DO_HALT && !check_halt(c, todo, i)))
             return false;
     return true;
 }

@@ -35,6 +35,8 @@ typedef struct outside_call {
     sim_text mistake; /* "votes for node 200 in timer() of n1: there are 1 to 3" */
     bool may_be_true; /* the library itself can have asked for that */
     outside_contradiction contradiction; /* if a row of its own describes the mistake */
+    sim_storage_errors errors;           /* that the node's store may still return */
+    bool has_had_error;                  /* since the node's start */
 } outside_call;
 
 /* All that a call has left. */
