@@ -101,6 +101,7 @@ if is_one
   rehearse = executable('rehearse', 'bench/rehearse.c', 'bench/clusters.c',
     'scenarios/search/fairness.c', 'scenarios/search/generator.c', 'scenarios/search/moves.c',
     'scenarios/search/goals.c', 'scenarios/search/majority.c', 'scenarios/search/probes.c',
+    'scenarios/search/error_tactics.c',
     'scenarios/search/race_tactics.c', 'scenarios/search/snapshot_tactics.c',
     'scenarios/search/own_timers.c', 'scenarios/search/tactics.c',
     include_directories: root, link_with: counted, link_args: '-fprofile-generate')

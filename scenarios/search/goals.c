@@ -16,9 +16,10 @@ static void restore_timeout(search_generator *g, sim_id id)
 void search_heal_all(search_generator *g)
 {
     const sim *t = g->player.cluster;
+    const uint64_t began = sim_seq(t);
     search_add_verb(g, MOVE_HEAL, 0, 0);
     for (sim_id id = 1; id <= g->nodes; id++) {
-        if (sim_disk_mode_of(t, id) != SIM_DISK_OK)
+        if (sim_disk_mode_of(t, id) != SIM_DISK_OK || sim_disk_has_errors(t, id))
             search_add_verb(g, MOVE_MEND_DISK, id, 0);
         if (sim_app_is_failing(t, id))
             search_add_verb(g, MOVE_MEND_APP, id, 0);
@@ -35,6 +36,8 @@ void search_heal_all(search_generator *g)
         for (sim_id other = 1; other <= g->nodes; other++)
             if (other != id && sim_is_held(t, id, other))
                 search_add_verb(g, MOVE_RELEASE, id, other);
+        if (sim_has(sim_halted_since(t, began), id)) /* for an error that it had got earlier */
+            search_add_verb(g, MOVE_RESTART, id, 0);
         restore_timeout(g, id);
     }
 }

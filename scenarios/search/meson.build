@@ -4,6 +4,7 @@ search_lib = static_library('search', 'activity.c', 'blockers.c', 'cause_text.c'
   'crash_cause.c', 'failure_words.c', 'outline.c', 'story.c',
   'fairness.c', 'flat_text.c', 'generator.c', 'guilty_step.c', 'move_text.c',
   'moves.c', 'probe_matcher.c', 'random_run.c', 'reason.c', 'shrinker.c', 'situations.c', 'tactics.c',
+  'error_tactics.c',
   'goals.c', 'majority.c', 'missing_step.c', 'own_timers.c', 'probes.c', 'race_tactics.c',
   'shrink_trials.c', 'snapshot_tactics.c', 'text_cost.c', 'verdict.c',
   include_directories: root, link_with: [scenario_lib, run_lib], override_options: fast_options)

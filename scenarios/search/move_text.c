@@ -58,6 +58,10 @@ static void write_value(char placeholder, const search_move *m, const sim_config
     case 'h':
         sim_text_u64(out, (uint64_t)m->amount);
         break;
+    case 'x':
+        if (m->amount > 1)
+            sim_text_format(out, " %" PRId64, m->amount);
+        break;
     case 'c':
         sim_text_char(out, (char)('a' + m->client));
         break;

@@ -203,6 +203,10 @@ static void observe_disk(search_outliner *w, const sim_event *e)
         {SIM_DISK_OP_DAMAGED, CONTEXT_DISK_FAULT, " is damaged", NULL},
         {SIM_DISK_OP_OK, CONTEXT_NONE, " works again", NULL},
     };
+    const sim_disk_what what = e->as.disk.what_id;
+    if (e->as.disk.op_id == SIM_DISK_OP_FAILED && what)
+        add_fault(w, CONTEXT_STORAGE_ERROR, 0,
+                  PARTS("a ", e->as.disk.what, " of ", name_of(w, e->node), " fails"));
     for (size_t i = 0; !e->as.disk.write && i < sizeof faults / sizeof *faults; i++)
         if (e->as.disk.op_id == faults[i].op)
             add_fault(w, faults[i].context, 0,
@@ -484,6 +488,7 @@ static void name_context(const search_outliner *w, uint64_t before)
         [CONTEXT_PAUSE] = "a pause",
         [CONTEXT_DISK_STALL] = "a disk delay",
         [CONTEXT_DISK_FAULT] = "a disk fault",
+        [CONTEXT_STORAGE_ERROR] = "a storage error",
         [CONTEXT_APPLICATION] = "an application failure",
         [CONTEXT_CLOCK] = "a clock fault",
         [CONTEXT_LOSS] = "a lost message",

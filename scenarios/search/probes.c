@@ -528,7 +528,9 @@ static bool is_overdue(const sim *t, const search_wait *wait)
 search_stall search_stall_of(const sim *t, const search_wait *wait)
 {
     const search_majority majority = search_majority_of(t);
-    if (awaits_newer_snapshot(t, majority.present) || has_delayed_timer(t))
+    /* A library may take its time to shut down after an earlier storage error. */
+    if (awaits_newer_snapshot(t, majority.present) || has_delayed_timer(t) ||
+        sim_halted_since(t, wait->began_seq))
         return (search_stall){0};
     const search_symptom *symptom = symptom_of(t, wait, majority);
     if (symptom && !is_overdue(t, wait))

@@ -424,6 +424,7 @@ static void describe(run_state *w, const scenario_outcome *outcome)
     v->activity = search_activity_end(&w->activity, t);
     v->line = outcome->line;
     v->has_confirmed = sim_library_has_confirmed(t);
+    v->had_storage_error = sim_had_storage_error(t);
     v->is_cut = outcome->ending != SCENARIO_PASSED;
     v->endless = outcome->result == SCENARIO_NO_PROGRESS;
     if (outcome->result == SCENARIO_PASSED) {
@@ -521,7 +522,7 @@ void search_witness_end(search_witness *witness, const search_wait *missed)
         witness->follows_timers = true;
         return;
     }
-    *v = (search_verdict){0};
+    *v = (search_verdict){.had_storage_error = sim_had_storage_error(t)};
     if (sim_failure(t)) {
         search_describe_crash(t, w->inputs, v);
     } else if (sim_violation(t)) {

@@ -121,8 +121,12 @@ static void note_fault(known_list *list, size_t first, const char *text,
 {
     const bool has_fault =
         (verdict && follows_fault(verdict)) || scenario_find_line(text, SCENARIO_RECOVERS);
-    for (size_t i = first; i < list->causes_n; i++)
+    const bool has_error = (verdict && verdict->had_storage_error) ||
+                           scenario_find_line(text, SCENARIO_ORDERS_ERRORS);
+    for (size_t i = first; i < list->causes_n; i++) {
         list->causes[i].needs_fault = has_fault;
+        list->causes[i].needs_error = has_error;
+    }
 }
 
 static void add_cause(known_list *list, const char *path, const cause_record *record,
@@ -279,7 +283,8 @@ const known_cause *known_find(const known_list *list, const search_verdict *fail
     for (size_t i = 0; i < list->causes_n; i++) {
         const known_cause *known = &list->causes[i];
         const bool is_better = !found || known->is_shown >= found->is_shown;
-        if (known->needs_fault && !follows_fault(failure))
+        if ((known->needs_fault && !follows_fault(failure)) ||
+            (known->needs_error && !failure->had_storage_error))
             continue;
         if (is_better && search_functions_agree(&known->record.site, &failure->site) &&
             (cause_record_has(&known->record, failure->cause) ||

@@ -12,7 +12,9 @@
  * fixed fails, and has no record     this failure, with a warning
  *
  * Even a correct library fails after a bad recovery, with the causes of real bugs.  So a file
- * with a recovery or a forged message hides only the failures of runs that have one too.
+ * with a recovery or a forged message hides only the failures of runs that have one too.  The
+ * same holds for a storage error, after which a library may fail in a way that it never should
+ * without one.
  *
  * A record that names only a symptom, or that shares its file with others, can hide other bugs
  * too.  It counts all the same, with a warning.
@@ -29,6 +31,7 @@ typedef struct known_cause {
     sim_text path;
     bool is_shown;    /* its file has just failed with it, so a crash has its current line */
     bool needs_fault; /* outside Raft's model, such as a recovery; its file has one */
+    bool needs_error; /* of the storage; its file has one */
 } known_cause;
 
 /* A file that fails with another cause than it records. */

@@ -62,7 +62,8 @@ START_TEST(every_verb_is_generated_and_its_text_does_the_same)
     for (int verb = 0; verb < MOVE_COUNT; verb++)
         ck_assert_msg(used[verb] || verb == MOVE_HOLD_NOOP || verb == MOVE_RELEASE_NOOP ||
                           verb == MOVE_PROBE_REDIRECT || verb == MOVE_PROBE_LEAVE_JOINT ||
-                          search_verbs[verb].need == SIM_NEEDS_PREEMPT,
+                          search_verbs[verb].need == SIM_NEEDS_PREEMPT ||
+                          search_verbs[verb].need == SIM_NEEDS_STORAGE_ERRORS,
                       "no run has: %s", search_verbs[verb].text);
     ck_assert(!used[MOVE_HOLD_NOOP] && !used[MOVE_PROBE_REDIRECT]);
 }
