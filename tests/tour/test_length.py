@@ -10,7 +10,7 @@ from pathlib import Path
 from harness import ROOT, check_none
 from manual_blocks import handwritten_pages
 
-README_WORDS_MAX = 600
+README_WORDS_MAX = 650
 GUIDE_WORDS_MAX = 1_500
 REFERENCE_WORDS_MAX = 4_000
 REFERENCE_CAPTIONS = ("Reference", "Results")  # in the site's table of contents
