@@ -87,7 +87,7 @@ static bool can(const sim_engine *e, sim_need need)
     case SIM_NEEDS_NO_PRE_VOTE:
         return !e->always_pre_vote;
     case SIM_NEEDS_ASYNC_WRITES:
-        return !e->synchronous_writes;
+        return !e->synchronous_writes || e->set_slow_disk;
     case SIM_NEEDS_UNORDERED:
         return !e->ordered_links;
     case SIM_NEEDS_CHECK_QUORUM:

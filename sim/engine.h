@@ -189,6 +189,7 @@ typedef enum sim_action_kind {
     SIM_DO_WRITE_ERROR,    /* observation: the store has returned one; text: where, or NULL */
     SIM_DO_READ_ERROR,
     SIM_DO_HALT, /* after such an error the node stops, as in a crash; text: why, or NULL */
+    SIM_DO_SAVE_ENTRIES,   /* write: n unsaved entries from index on; only from a program */
 } sim_action_kind;
 
 /* The `n` of a SIM_DO_FAILED, if the engine did not answer in time, or if its threads wait for
@@ -200,6 +201,9 @@ enum { SIM_FAILED_HUNG = 1, SIM_FAILED_DEADLOCK = 2, SIM_FAILED_FAULT = 3 };
 /* A SIM_DO_FAILED whose text starts like this is no fault: the run has reached something that
  * the library does not support, and ends as not applicable. */
 #define SIM_UNSUPPORTED "unsupported: "
+
+/* The `total` of a program's APPEND that is only in memory, until its SIM_DO_SAVE_ENTRIES. */
+#define SIM_UNSAVED UINT64_MAX
 
 typedef struct sim_action {
     sim_action_kind kind;
@@ -517,6 +521,10 @@ typedef struct sim_engine {
     /* Replaces the errors that the node's store is to return.  The engine counts them down, and
      * reports each.  It leaves no actions, and can come between create() and start(). */
     void (*storage_errors)(void *self, sim_storage_errors pending);
+    /* For an engine with synchronous_writes and with threads; it leaves no actions.  While the
+     * disk is slow, a write blocks its thread until persisted(), and the other threads go on.
+     * Each message then says itself whether it waits.  In start() and shutdown() it is not. */
+    void (*set_slow_disk)(void *self, bool is_slow);
 } sim_engine;
 
 extern const sim_engine sim_engine_native;

@@ -84,6 +84,7 @@ const sim_trait sim_traits[] = {
     {"watch_unknown", SIM_TRAIT_CAPABILITY, CAN(SIM_CAN_WATCH_UNKNOWN)},
     {"timers", SIM_TRAIT_CAPABILITY, CAN(SIM_CAN_TIMERS)},
     {"match", SIM_TRAIT_CAPABILITY, FUNCTION(match)},
+    {"blocking_writes", SIM_TRAIT_CAPABILITY, FUNCTION(set_slow_disk)},
     {"preempt", SIM_TRAIT_CAPABILITY, FUNCTION(preempt)},
     {"force_config", SIM_TRAIT_CAPABILITY, FUNCTION(force_config)},
     {"storage_errors", SIM_TRAIT_CAPABILITY, FUNCTION(storage_errors)},

@@ -92,7 +92,7 @@ static bool is_offered(const sim_engine *e, size_t i)
         memcpy(&function, (const char *)e + trials[i].function, sizeof function);
     const uint32_t lacks = e->lacks & ~(e->always_pre_vote ? SIM_LACKS_PRE_VOTE : 0U);
     return (!trials[i].function || function) && !(lacks & trials[i].lacks) &&
-           (trials[i].try != try_slow_disk || !e->synchronous_writes) &&
+           (trials[i].try != try_slow_disk || !sim_engine_cannot(e, SIM_NEEDS_ASYNC_WRITES)) &&
            (trials[i].try != try_applied || e->can & SIM_CAN_APPLIED) &&
            (trials[i].try != try_modes || (e->modes && *e->modes)) &&
            (trials[i].try != try_turns_again || !e->unrepeatable) &&

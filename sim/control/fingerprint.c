@@ -217,7 +217,7 @@ static void fold_node(hasher *h, const sim_node *n)
              h->scope.details & SIM_DETAIL_ROLE_CHANGES ? n->role_changes : 0);
     if (h->t->hosted) /* the built-in core does not use its seed, and queues no input */
         SIM_FOLD(&h->hash, n->boots, n->heard_request, sim_members_are_late(h->t, n->id));
-    if (n->threads.requests)
+    if (n->threads.requests || n->has_slow_disk)
         SIM_FOLD(&h->hash, n->threads.armed_n, n->threads.stopped_n, n->threads.hidden_vote,
                  n->view.role, n->view.term, n->view.commit);
     if (n->options != &h->t->options)

@@ -296,7 +296,8 @@ sim_us sim_disk_idle_at(const sim *t, sim_id node)
 bool sim_log_outgrows_disk(const sim *t, sim_id node)
 {
     const sim_node *n = node_of(t, node);
-    return n->lifecycle != SIM_CRASHED && sim_disk_last(&n->disk) < n->view.last.index;
+    return n->lifecycle != SIM_CRASHED &&
+           sim_disk_last(&n->disk) + n->disk.unsaved.n < n->view.last.index;
 }
 
 bool sim_change_is_open(const sim *t, sim_id node)

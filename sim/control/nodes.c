@@ -495,6 +495,7 @@ bool sim_disk_hold(sim *t, sim_id node, sim_error *error)
     if (n->disk.held)
         return sim_fail(error, "the disk of %s is held already", t->names[node]);
     n->disk.held = true;
+    sim_review_disk_speed(t, n);
     sim_emit_disk(t, node, SIM_DISK_OP_HELD, NULL, t->command);
     return true;
 }
@@ -537,6 +538,7 @@ void sim_disk_set(sim *t, sim_id node, sim_disk_mode mode, sim_us slow)
         return;
     n->disk.mode = (uint8_t)mode;
     n->disk.slow = mode == SIM_DISK_SLOW ? slow : 0;
+    sim_review_disk_speed(t, n);
     sim_emit_disk(t, node, ops[mode], NULL, t->command);
     if (mode == SIM_DISK_OK && sim_disk_has_errors(t, node)) {
         n->disk.write_errors = n->disk.read_errors = 0;
@@ -613,6 +615,7 @@ bool sim_persisted_hold(sim *t, sim_id node, sim_error *error)
     if (n->notify_held)
         return sim_fail(error, "what %s hears of its disk is held already", t->names[node]);
     sim_notifications_hold(t, n);
+    sim_review_disk_speed(t, n);
     emit_persisted(t, node, SIM_DISK_OP_HELD);
     return true;
 }

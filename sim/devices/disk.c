@@ -123,6 +123,29 @@ void sim_disk_put_snapshot(sim_disk *d, sim_snapshot_data *snapshot_data, bool i
     note_replacing(d);
 }
 
+void sim_disk_add_unsaved(sim_disk *d, uint64_t index, const sim_entry *entries, uint64_t n)
+{
+    if (!d->unsaved.n)
+        d->unsaved.first = index;
+    assert(index == d->unsaved.first + d->unsaved.n);
+    d->unsaved.at = sim_pool_grow(d->pool, d->unsaved.at, &d->unsaved.capacity,
+                                  (size_t)(d->unsaved.n + n), sizeof *entries);
+    memcpy(d->unsaved.at + d->unsaved.n, entries, (size_t)n * sizeof *entries);
+    d->unsaved.n += n;
+}
+
+void sim_disk_keep_unsaved(sim_disk *d, uint64_t first, uint64_t end)
+{
+    const uint64_t old_first = d->unsaved.first, old_end = old_first + d->unsaved.n;
+    first = first > old_first ? first : old_first;
+    end = end < old_end ? end : old_end;
+    d->unsaved.first = first;
+    d->unsaved.n = first < end ? end - first : 0;
+    if (d->unsaved.n)
+        memmove(d->unsaved.at, d->unsaved.at + (first - old_first),
+                (size_t)d->unsaved.n * sizeof *d->unsaved.at);
+}
+
 sim_write *sim_disk_close(sim_disk *d)
 {
     assert(d->is_open);
@@ -139,6 +162,8 @@ static bool is_sound(const sim_entry *e)
 /* From the newest write back to the one that says what stands there. */
 const sim_entry *sim_disk_search(const sim_disk *d, uint64_t index)
 {
+    if (index - d->unsaved.first < d->unsaved.n)
+        return &d->unsaved.at[index - d->unsaved.first];
     uint64_t first = d->waiting_last; /* of the write's entries */
     for (uint64_t i = sim_disk_last_number(d); i > d->done; i--) {
         const sim_write *w = sim_disk_write(d, i);
@@ -280,6 +305,7 @@ const sim_write *sim_disk_complete(sim_disk *d, uint64_t *low)
 static void forget_memory(sim_disk *d)
 {
     d->undamaged_n = 0;
+    d->unsaved.n = 0;
     d->replacing = 0;
 }
 

@@ -93,6 +93,11 @@ typedef struct sim_disk {
     sim_us last_due;     /* of the last submitted write: none is durable before it */
     sim_pool *pool;
     sim_set forced_voters; /* durable: forced on an empty log, so no snapshot has them; or 0 */
+    struct { /* the end of the node's log, which is in none of its writes yet */
+        sim_entry *at;
+        uint64_t first, n;
+        size_t capacity;
+    } unsaved;
 } sim_disk;
 
 static inline uint64_t sim_disk_last(const sim_disk *d) /* the last index that is durable */
@@ -113,7 +118,7 @@ static inline sim_entry_id sim_disk_point(const sim_disk *d, uint64_t index)
 }
 
 const sim_entry *sim_disk_search(const sim_disk *d, uint64_t index);
-/* The entry at index as the node has written it, durable or not; NULL: there is none. */
+/* The entry at index in the node's log, durable or not; NULL: there is none. */
 static inline const sim_entry *sim_disk_written(const sim_disk *d, uint64_t index)
 {
     if (!SIM_LIKELY(d->replacing <= d->done))
@@ -122,7 +127,9 @@ static inline const sim_entry *sim_disk_written(const sim_disk *d, uint64_t inde
     if (index <= last)
         return index > d->base ? sim_disk_at(d, index) : NULL;
     const uint64_t waiting = d->waiting_first + (index - last - 1);
-    return waiting < d->waiting_last ? &d->waiting[waiting & (d->waiting_capacity - 1)] : NULL;
+    if (waiting < d->waiting_last)
+        return &d->waiting[waiting & (d->waiting_capacity - 1)];
+    return d->unsaved.n ? sim_disk_search(d, index) : NULL;
 }
 
 /* The last index up to which the disk has the node's log, which ends at `last`.  Entries that a
@@ -141,6 +148,10 @@ void sim_disk_put_append(sim_disk *d, uint64_t index, const sim_entry *entries, 
 /* Takes over the caller's hold on the image. */
 void sim_disk_put_snapshot(sim_disk *d, sim_snapshot_data *snapshot_data, bool installs,
                            bool keeps_log);
+/* Entries at the end of the log that no write has yet. */
+void sim_disk_add_unsaved(sim_disk *d, uint64_t index, const sim_entry *entries, uint64_t n);
+/* Leaves only those of them from the index `first` up to the one before `end`. */
+void sim_disk_keep_unsaved(sim_disk *d, uint64_t first, uint64_t end);
 /* Submits the open write.  The caller fills in seq, event_seq and due; valid until the next. */
 sim_write *sim_disk_close(sim_disk *d);
 

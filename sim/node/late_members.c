@@ -50,7 +50,7 @@ void sim_late_members_review(sim *t, sim_node *n, const sim_view *before)
             sim_clock_local(t, &n->clock) + (int64_t)n->options->election_timeout.high;
     }
     if (t->engine->members_count == SIM_MEMBERS_FROM_DURABLE) {
-        if (t->engine->synchronous_writes || !awaits_write(n))
+        if (sim_writes_at_once(t, n) || !awaits_write(n))
             n->late_change.index = 0;
         return;
     }

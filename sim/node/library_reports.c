@@ -109,7 +109,7 @@ void sim_library_pass_committed(sim *t, const sim_node *n)
 static bool is_stopped_by_its_disk(const sim *t, const sim_node *n)
 {
     return n->due & SIM_DUE_HALT ||
-           (t->engine->synchronous_writes && sim_disk_busy(&n->disk) && sim_storage_will_fail(n));
+           (sim_writes_at_once(t, n) && sim_disk_busy(&n->disk) && sim_storage_will_fail(n));
 }
 
 void sim_library_begin_step(sim *t, const sim_node *n, uint64_t seq)

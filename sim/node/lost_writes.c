@@ -59,7 +59,8 @@ static bool node_may_have(const sim *t, const sim_node *n, const sim_doubt *writ
 {
     /* A library may queue its inputs, and report the entries of an old message much later. */
     const bool may_hide = t->hosted && n->heard_request >= write->id && n->disk.term < newest;
-    if (may_hide || n->view.term > newest || disk_may_keep(&n->disk, write->point))
+    if (may_hide || n->view.term > newest || n->disk.unsaved.n ||
+        disk_may_keep(&n->disk, write->point))
         return true;
     for (uint64_t i = n->outbox.first; i != n->outbox.last; i++)
         if (message_may_bring(t, SIM_RING_AT(&n->outbox, i)->message, write->point.index,

@@ -61,7 +61,7 @@ static bool has_settled_members(const sim *t, const sim_node *n)
         if (!e || e->kind == SIM_ENTRY_CONFIG)
             return false;
     }
-    return !n->view.outgoing && !n->threads.stopped_n && !sim_has_late_members(t, n);
+    return !n->view.outgoing && !sim_is_unfinished(n) && !sim_has_late_members(t, n);
 }
 
 void sim_promise_change(sim *t, const sim_node *n, uint64_t id)
@@ -162,7 +162,7 @@ void sim_change_succeeded(sim *t, const sim_node *n, uint64_t id, bool is_confir
     if (sim_change_is_in_force(n, change) && !after.outgoing)
         close_change(t, change);
     if (!change->term || change->term != n->view.term || r->node != n->id ||
-        n->threads.stopped_n || t->reuses_entry_ids ||
+        sim_is_unfinished(n) || t->reuses_entry_ids ||
         is_requested_result(t, id, &after, is_confirmed))
         return;
     const sim_check_answer success = {.node = n->id, .request = id, .seq = t->seq};

@@ -10,7 +10,7 @@
 
 /* The position of the last save that no crash can separate from the one at `at`.  The disk
  * starts a new write where sim_disk_must_close() says so. */
-static uint32_t last_atomic_save(const sim_engine *engine, const sim_actions *todo, uint32_t at)
+static uint32_t last_atomic_save(bool is_synchronous, const sim_actions *todo, uint32_t at)
 {
     uint32_t last = at;
     bool log_changed = false;
@@ -18,7 +18,7 @@ static uint32_t last_atomic_save(const sim_engine *engine, const sim_actions *to
         const sim_action_kind kind = todo->at[i].kind;
         const bool replaces = kind == SIM_DO_TRUNCATE || kind == SIM_DO_SNAPSHOT_INSTALL ||
                               kind == SIM_DO_COMPACT;
-        if (i > at && replaces && log_changed && !engine->synchronous_writes)
+        if (i > at && replaces && log_changed && !is_synchronous)
             break;
         log_changed |= replaces || kind == SIM_DO_APPEND;
         if (i > at && kind == SIM_DO_HARD_STATE)
@@ -63,7 +63,7 @@ static bool term_is_sent(const sim_actions *todo, uint32_t at)
 /* A thread that stops between the two saves leaves the first one as the last of its call. */
 static bool may_be_half_written(const sim_node *n, const sim_action *save)
 {
-    if (!n->threads.stopped_n || !save->vote)
+    if (!sim_is_unfinished(n) || !save->vote)
         return false;
     if (save->term == n->reported_term)
         return save->vote == n->threads.hidden_vote ||
@@ -77,7 +77,7 @@ sim_save_visibility sim_save_visibility_of(const sim *t, const sim_node *n,
 {
     const sim_action *save = &todo->at[at];
     assert(save->kind == SIM_DO_HARD_STATE);
-    const sim_action *last = &todo->at[last_atomic_save(t->engine, todo, at)];
+    const sim_action *last = &todo->at[last_atomic_save(sim_writes_at_once(t, n), todo, at)];
     if (save->term == last->term && save->vote == last->vote)
         return may_be_half_written(n, save) && !vote_is_sent(t->engine, todo, at)
                    ? SIM_SAVE_TERM_ONLY

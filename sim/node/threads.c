@@ -192,6 +192,6 @@ void sim_threads_end(sim *t, sim_node *n)
 {
     close_requests(t, n);
     n->threads.requests = 0;
-    n->threads.hides_state = false;
+    n->threads.hides_state = n->threads.is_writing = n->has_slow_disk = false;
     n->threads.hidden_vote = 0;
 }

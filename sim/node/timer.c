@@ -125,6 +125,10 @@ static void plan_wake(sim *t, sim_node *n)
 
 void sim_wake_at(sim *t, sim_node *n, sim_us at, uint64_t cause)
 {
+    if (!t->engine->wake) {
+        sim_engine_failed(t, n->id, "the engine asks to be woken, but has no wake()", cause);
+        return;
+    }
     sim_node_timer *a = &n->timers[SIM_TIMER_WAKE];
     if (a->armed && (sim_us)a->local == at)
         return;

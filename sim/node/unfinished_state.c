@@ -17,6 +17,8 @@
  * half written.  When the last thread goes on, the engine's own report counts again, so a state
  * that stays wrong is judged then.
  *
+ * A thread that waits for a slow disk (blocking_writes.c) counts as stopped.
+ *
  * Freezing the whole view would be simpler.  But a race needs the node to change while the
  * thread waits, and the reader of a report needs to see that change. */
 #include "sim/membership.h"
@@ -139,7 +141,7 @@ static void replace_reports(sim *t, sim_node *n, const sim_view *before, sim_rol
     }
     if (n->view.role != before->role)
         add_role(n, before, why);
-    if (!has_members && !n->threads.stopped_n)
+    if (!has_members && !sim_is_unfinished(n))
         add_members(t, n);
     if (n->view.commit > before->commit)
         add_report(n, SIM_DO_COMMIT)->index = n->view.commit;
@@ -149,7 +151,7 @@ const sim_actions *sim_hide_unfinished_state(sim *t, sim_node *n, const sim_view
                                              const sim_actions *todo)
 {
     const sim_role reported_role = n->view.role;
-    n->threads.hides_state = n->threads.stopped_n > 0;
+    n->threads.hides_state = sim_is_unfinished(n);
     if (n->threads.hides_state)
         hide(t, n, before, todo);
     replace_reports(t, n, before, reported_role, todo);

@@ -107,8 +107,8 @@ def plain_calls(traits: list[Trait]) -> list[Trait]:
 
 
 def can_words(prefix: str, traits: list[Trait]) -> list[str]:
-    # An adapter does not declare it. Go's package goroutines does, and answers its calls.
-    traits = [x for x in traits if x.key != "preempt"]
+    # An adapter does not declare these. Go's package goroutines does, and answers their calls.
+    traits = [x for x in traits if x.key not in ("preempt", "blocking_writes")]
     groups = {
         "Calls": [x.key for x in traits if x.call],
         "Features": [x.key for x in traits if x.kind == "capability" and not x.call],

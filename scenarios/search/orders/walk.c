@@ -130,7 +130,7 @@ static void add_crashes(const orders_walk *w, bool time_flows, orders_moves *out
             continue;
         /* While time flows, writes are under way without any stall. */
         if (p->crashes && !time_flows && !sim_disk_is_held(t, id) &&
-            !sim_engine_of(t)->synchronous_writes)
+            !sim_engine_cannot(sim_engine_of(t), SIM_NEEDS_ASYNC_WRITES))
             add_move(out, ORDERS_STALL, id);
         if (p->just_stalled)
             continue;

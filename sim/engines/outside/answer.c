@@ -17,10 +17,11 @@
 static void begin_write(outside_node *n, sim_action_kind kind)
 {
     const bool is_cut = kind != SIM_DO_HARD_STATE && kind != SIM_DO_APPEND;
-    if (!n->out.todo.writes || (is_cut && n->changes_log)) {
+    if (!n->has_write || (is_cut && n->changes_log)) {
         n->asked++;
         n->changes_log = false;
     }
+    n->has_write = true;
     n->changes_log |= kind != SIM_DO_HARD_STATE;
 }
 
@@ -136,8 +137,8 @@ static void append_entries(outside_node *n, uint64_t index, const sim_entry *e,
     const uint64_t last = index + count - 1;
     n->log = sim_pool_grow(n->config.memory, n->log, &n->log_capacity,
                            (size_t)(last - n->out.view.snapshot.index), sizeof *n->log);
-    begin_write(n, SIM_DO_APPEND);
     sim_outbox_append(&n->out, index, e, count);
+    n->out.actions[n->out.todo.n - 1].total = n->unsaved_n ? SIM_UNSAVED : 0;
     sim_outbox_entry_extras(&n->out, extras);
     for (uint32_t i = 0; i < count; i++)
         know_entry(n, index + i, &e[i], extra_hash(extras, i), n->asked);
@@ -152,6 +153,45 @@ static void append_entries(outside_node *n, uint64_t index, const sim_entry *e,
         sim_outbox_accept(&n->out, known->ticket, known->at.index, known->at.term);
         known->asked = 0;
     }
+}
+
+/* An `append` that repeats unsaved entries writes them, and all before them. */
+static void save_entries(outside_node *n, uint64_t end)
+{
+    const uint64_t first = n->out.view.last.index + 1 - n->unsaved_n;
+    if (end <= first)
+        return;
+    begin_write(n, SIM_DO_APPEND);
+    sim_action *a = sim_outbox_add(&n->out, SIM_DO_SAVE_ENTRIES);
+    n->out.todo.writes = n->out.todo.n;
+    a->index = first;
+    a->n = (uint32_t)(end - first);
+    n->unsaved_n -= a->n;
+}
+
+static void truncate_log(outside_node *n, uint64_t index)
+{
+    const uint64_t gone = n->out.view.last.index + 1 - index;
+    n->unsaved_n -= gone < n->unsaved_n ? gone : n->unsaved_n;
+    add_write(n, SIM_DO_TRUNCATE)->index = index;
+    set_last(n, index - 1);
+}
+
+static void unsaved(outside_node *n, const sim_json *a)
+{
+    const uint64_t index = outside_number(n->child, a, "index");
+    if (index != n->out.view.last.index + 1) {
+        outside_child_contradict(n->child, CONTRADICTS_ANSWER,
+                                 "has 'unsaved' entries at index %" PRIu64
+                                 ", but its log goes on at %" PRIu64,
+                                 index, n->out.view.last.index + 1);
+        return;
+    }
+    uint32_t count;
+    const sim_entry *e = outside_find_entries(n, sim_json_get(a, "entries"), index, &count);
+    n->unsaved_n += count;
+    if (count)
+        append_entries(n, index, e, NULL, count);
 }
 
 static void append(outside_node *n, const sim_json *a)
@@ -174,14 +214,17 @@ static void append(outside_node *n, const sim_json *a)
            is_in_log(n, index + kept, &e[kept], extra_hash(extras, kept)))
         kept++;
     index += kept;
-    if (index <= last) {
-        add_write(n, SIM_DO_TRUNCATE)->index = index;
-        set_last(n, index - 1);
-    }
-    if (kept < count)
+    if (count)
+        save_entries(n, index);
+    const bool only_saves = count && kept == count && index + n->unsaved_n > last;
+    if (index <= last && !only_saves)
+        truncate_log(n, index);
+    if (kept < count) {
+        begin_write(n, SIM_DO_APPEND);
         append_entries(n, index, e + kept, extras ? extras + kept : NULL, count - kept);
-    else if (!n->out.todo.writes)
+    } else if (!n->has_write) {
         add_hard_state(n); /* the library waits for a write */
+    }
     replace_extras(n, index - kept, extras, kept);
 }
 
@@ -278,6 +321,7 @@ static void drop_log(outside_node *n, sim_entry_id last, const sim_membership *m
         n->out.view.last.index > last.index ? n->out.view.last.index - last.index : 0;
     if (left)
         memmove(n->log, n->log + gone, (size_t)left * sizeof *n->log);
+    n->unsaved_n = left < n->unsaved_n ? left : n->unsaved_n;
     n->out.view.snapshot = last;
     n->out.view.first = last.index + 1;
     n->base_members = *members;
@@ -495,6 +539,7 @@ static const struct {
 } acts[] = {
     {"save", save, true, {"term"}},
     {"append", append, true, {"index", "entries"}},
+    {"unsaved", unsaved, false, {"index", "entries"}},
     {"send", send, false, {0}},
     {"timer", timer, false, {0}},
     {"wake", wake, false, {0}},
@@ -629,7 +674,7 @@ static void blame_missing(outside_child *c, const sim_json *a, const char *missi
 /* What it asks for; whether that writes anything. */
 static bool carry_out(outside_node *n, const sim_json *list)
 {
-    bool writes = false;
+    bool writes = n->has_write = false;
     if (list->kind != SIM_JSON_LIST && list->kind != SIM_JSON_NULL)
         outside_child_contradict(n->child, CONTRADICTS_ANSWER,
                                  "answered with a 'do' that is no list: it is %s",

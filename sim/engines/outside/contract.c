@@ -163,6 +163,8 @@ static bool check_append(outside_call *c, const sim_action *a)
     c->may_be_true = a->n > OUTSIDE_BYTES_MAX / sizeof *a->entries;
     if (c->may_be_true)
         return refuse(c, negative, "appends %u entries", a->n);
+    if (a->total == SIM_UNSAVED && !c->is_program)
+        return refuse(c, "", "uses SIM_UNSAVED, which is only for programs,");
     if (!a->entries)
         return refuse(c, ", and their address is NULL", "appends %u entries", a->n);
     return check_entries(c, "appends", a->entries, a->n);
@@ -261,6 +263,8 @@ static bool check_action(outside_call *c, const sim_action *a)
         return check_stop(c, a->stop);
     case SIM_DO_NO_PLACE:
         return check_no_place(c);
+    case SIM_DO_SAVE_ENTRIES:
+        return c->is_program || refuse(c, "", "saves entries that it has not appended");
     case SIM_DO_WRITE_ERROR:
     case SIM_DO_READ_ERROR:
         return check_storage_error(c, a->kind == SIM_DO_READ_ERROR);

@@ -122,7 +122,7 @@ void outside_correct(outside_node *n, const sim_json *answer)
     after now = {.last_index = v->last.index};
     for (const sim_json *a = actions; a; a = a->next) {
         shows_disk &= !does(a, "save") && !does(a, "append") && !does(a, "install");
-        if (!does(a, "append"))
+        if (!does(a, "append") && !does(a, "unsaved"))
             continue;
         const uint64_t next = now.last_index + 1;
         const uint64_t index = n->config.engine->synchronous_writes

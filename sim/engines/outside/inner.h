@@ -125,7 +125,10 @@ typedef struct outside_node {
         uint64_t first, last;
         size_t capacity;
     } last_of;
+    bool has_write;   /* the running answer */
     bool changes_log; /* the write that the running answer adds to */
+    bool has_slow_disk;
+    uint64_t unsaved_n; /* the last entries of its log are in none of its writes */
     uint64_t saved_term, saved_commit;
     sim_id saved_vote;
     sim_text saved_extra;
