@@ -12,7 +12,7 @@ import (
 // goroutines.Name("LeaderCommit", "Committed").
 func main() {
 	goroutines.Run(wavetank.About{
-		Name: "my_raft", Version: "0.1",
+		Name: "my_raft", Version: "0.1", BlockingWrites: true, StorageErrors: true,
 		Reset: true, // remove this if your Raft has global state, or goroutines that outlive Stop
 	}, start)
 }
@@ -25,6 +25,9 @@ type server struct {
 
 // The node starts, for the first time or after a crash, with what its disk holds.
 func start(n *goroutines.Node) *server {
+	if err := n.ReadError("the start"); err != nil { // this library reads only here
+		panic(err)
+	}
 	stored := raft.Stored{Term: n.Disk.Term, Vote: n.Disk.Vote}
 	last, data := n.StoredSnapshot()
 	stored.Snapshot = raft.Snapshot{Index: last.Index, Term: last.Term, Data: data}
@@ -36,7 +39,7 @@ func start(n *goroutines.Node) *server {
 	s.raft = raft.Start(raft.Config{
 		Name: n.Name, Voters: n.Members.Voters,
 		ElectionMin: n.ElectionMin, ElectionMax: n.ElectionMax, Heartbeat: n.HeartbeatEvery,
-		Call: n.Call, Storage: s, Applied: applied,
+		Call: n.Call, Storage: raft.StopOnError(s), Applied: applied,
 	}, stored)
 	goroutines.Handle(n, s.raft.RequestVote)
 	goroutines.Handle(n, s.raft.AppendEntries)
@@ -73,11 +76,17 @@ func (s *server) Snapshot(index uint64, data []byte) error { return s.raft.Compa
 
 func (s *server) Stop() { s.raft.Stop() }
 
-// The library calls the remaining methods to write. Each write is durable at once.
+// The library calls the remaining methods to write. Each returns when the write is durable or has failed.
 
-func (s *server) SaveVote(term uint64, vote string) { s.node.SaveVote(term, vote) }
+func (s *server) SaveVote(term uint64, vote string) error {
+	return s.node.Write(func() { s.node.SaveVote(term, vote) })
+}
 
-func (s *server) SaveEntries(first uint64, entries []raft.Entry) {
+func (s *server) SaveEntries(first uint64, entries []raft.Entry) error {
+	return s.node.Write(func() { s.append(first, entries) })
+}
+
+func (s *server) append(first uint64, entries []raft.Entry) {
 	var converted []wavetank.Entry
 	for _, e := range entries {
 		converted = append(converted, wavetank.Entry{Term: e.Term, Data: e.Command})
@@ -85,7 +94,7 @@ func (s *server) SaveEntries(first uint64, entries []raft.Entry) {
 	s.node.Append(first, converted...)
 }
 
-func (s *server) SaveSnapshot(snapshot raft.Snapshot) {
+func (s *server) SaveSnapshot(snapshot raft.Snapshot) error {
 	last := wavetank.EntryID{Index: snapshot.Index, Term: snapshot.Term}
-	s.node.SaveSnapshot(last, nil, snapshot.Data)
+	return s.node.Write(func() { s.node.SaveSnapshot(last, nil, snapshot.Data) })
 }

@@ -18,6 +18,8 @@ type Answer struct {
 	ending   []byte // the field that ends the run, or nil
 	rejected []byte // the field `refused` or `ignored`, or empty
 	line     []byte
+	hasWrite bool
+	halting
 }
 
 type matchIndex struct {
@@ -26,7 +28,7 @@ type matchIndex struct {
 }
 
 func (a *Answer) begin() {
-	a.hasState, a.ending = false, nil
+	a.hasState, a.hasWrite, a.ending, a.halting = false, false, nil, halting{}
 	a.match, a.actions, a.rejected = a.match[:0], a.actions[:0], a.rejected[:0]
 }
 
@@ -52,7 +54,10 @@ func (a *Answer) end(n *Node) []byte {
 		b = append(append(b, a.ending...), ',')
 	}
 	b = append(b, a.rejected...)
-	if a.actions = assertions.moveTo(a.actions); len(a.actions) > 0 {
+	if a.actions = assertions.moveTo(a.actions); a.haltedAt > 0 {
+		a.actions = a.actions[:a.haltedAt]
+	}
+	if len(a.actions) > 0 {
 		b = closeWith(append(append(b, `"do":[`...), a.actions...), ']')
 	}
 	a.line = append(closeWith(b, '}'), '\n')
@@ -61,6 +66,15 @@ func (a *Answer) end(n *Node) []byte {
 
 // add completes the action that b, an extension of a.actions, ends with.
 func (a *Answer) add(b []byte) { a.actions = append(b, "},"...) }
+
+// addWrite is add for the actions that [Server.Written] confirms.
+func (a *Answer) addWrite(b []byte) {
+	a.hasWrite, a.mayHalt = true, false
+	a.add(b)
+}
+
+// HasWrite reports whether a call of [Server.Written] will follow for the answer so far.
+func (a *Answer) HasWrite() bool { return a.hasWrite }
 
 // State reports the server's state. Call it in every [Server.Answer].
 func (a *Answer) State(s State) { a.state, a.hasState = s, true }
@@ -129,12 +143,18 @@ func (a *Answer) SaveExtra(term uint64, vote string, commit uint64, extra []byte
 	if commit > 0 {
 		b = putNumber(b, `,"commit":`, commit)
 	}
-	a.add(putExtra(b, extra))
+	a.addWrite(putExtra(b, extra))
 }
 
 // Append writes entries, and replaces the log from index on.
 func (a *Answer) Append(index uint64, entries ...Entry) {
-	a.add(putEntries(putNumber(a.actions, `{"do":"append","index":`, index), `,"entries":`, entries))
+	a.addWrite(putEntries(putNumber(a.actions, `{"do":"append","index":`, index), `,"entries":`, entries))
+}
+
+// Unsaved reports entries at the end of the log that the library has not begun to write. index
+// follows the last entry so far. A later [Answer.Append] of the same entries writes them.
+func (a *Answer) Unsaved(index uint64, entries ...Entry) {
+	a.add(putEntries(putNumber(a.actions, `{"do":"unsaved","index":`, index), `,"entries":`, entries))
 }
 
 // Send sends a message whose type is in About.Messages.
@@ -157,6 +177,7 @@ func (a *Answer) Send(m Message) {
 	if m.After != Writes {
 		b = putText(b, `,"after":`, string(m.After))
 	}
+	a.mayHalt = false
 	a.add(b)
 }
 
@@ -185,11 +206,11 @@ func (a *Answer) WakeAt(at time.Duration) {
 func (a *Answer) StopWake() { a.add(append(a.actions, `{"do":"wake","stop":true`...)) }
 
 // Install writes a received snapshot in place of the whole log.
-func (a *Answer) Install(s *Snapshot) { a.add(putInstall(a.actions, s)) }
+func (a *Answer) Install(s *Snapshot) { a.addWrite(putInstall(a.actions, s)) }
 
 // InstallKeepingLog writes a received snapshot and keeps the entries after it.
 func (a *Answer) InstallKeepingLog(s *Snapshot) {
-	a.add(append(putInstall(a.actions, s), `,"keeps_log":true`...))
+	a.addWrite(append(putInstall(a.actions, s), `,"keeps_log":true`...))
 }
 
 func putInstall(b []byte, s *Snapshot) []byte {

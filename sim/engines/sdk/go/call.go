@@ -15,6 +15,7 @@ type call struct {
 	last                 EntryID
 	members, forced      Members
 	lease, more          bool
+	disk                 diskState
 	preemption           Preemption
 	settings             *Node // the fields that only `start` has
 }
@@ -42,6 +43,10 @@ func (c *call) read(r *reader, line []byte) {
 			c.term = r.number()
 		case "more":
 			c.more = r.isTrue() || c.more
+		case "slow_disk":
+			c.disk.isSlow = r.isTrue()
+		case "storage_errors":
+			c.disk.readErrors(r)
 		default:
 			c.readArgument(r, key)
 		}
@@ -121,6 +126,7 @@ func (c *call) newNode() *Node {
 		n = &Node{}
 	}
 	n.Name, n.Members, n.now, n.silent = c.node, c.members, c.now, true
+	n.disk = c.disk
 	return n
 }
 

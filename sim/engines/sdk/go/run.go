@@ -112,9 +112,11 @@ func newRunner[S Server](about About, start func(*Node) S) *runner[S] {
 	return r
 }
 
-func (r *runner[S]) answerOrExit(line []byte) []byte {
+func (r *runner[S]) answerOrExit(line []byte) (answer []byte) {
 	defer func() {
-		if why := recover(); why != nil {
+		if why := recover(); why != nil && r.out.mayHalt {
+			answer = r.haltAfterPanic(why)
+		} else if why != nil {
 			r.call.printFailure(why)
 			os.Exit(1)
 		}
@@ -182,6 +184,7 @@ func (r *runner[S]) answer(line []byte) []byte {
 		n.clock, _ = n.server.(Clock)
 		r.nodes = append(r.nodes, n)
 		n.server.Answer(a)
+		n.mayHalt = a.mayHalt
 		return a.end(node)
 	}
 	i := r.find(c.node)
@@ -189,7 +192,7 @@ func (r *runner[S]) answer(line []byte) []byte {
 		panic(fmt.Errorf("%q for %s, which does not run", c.name, c.node))
 	}
 	n := r.nodes[i]
-	n.now = c.now
+	n.now, n.disk, a.mayHalt = c.now, c.disk, n.mayHalt
 	if n.clock != nil {
 		n.clock.Pass(n.now)
 	}
@@ -199,6 +202,7 @@ func (r *runner[S]) answer(line []byte) []byte {
 	if !c.more || !slices.Contains(r.about.Can, "busy") {
 		n.server.Answer(a)
 	}
+	n.mayHalt = a.mayHalt
 	return a.end(n.Node)
 }
 
@@ -227,7 +231,7 @@ func (r *runner[S]) find(name string) int {
 func (r *runner[S]) stop(name string) {
 	if i := r.find(name); i >= 0 {
 		if stopper, ok := r.nodes[i].server.(Stopper); ok {
-			stopper.Stop()
+			r.nodes[i].callStop(stopper)
 		}
 		r.nodes = slices.Delete(r.nodes, i, i+1)
 	}

@@ -65,6 +65,8 @@ func (p *proposal) isDefinite() bool {
 	switch {
 	case errors.As(p.err, new(definiteError)):
 		return true
+	case errors.Is(p.err, wavetank.ErrStorage): // the library may keep the command, and try again
+		return false
 	case p.mayGoOn, refusal == wavetank.Unknown, errors.Is(p.err, context.DeadlineExceeded),
 		errors.Is(p.err, context.Canceled), errors.Is(p.err, os.ErrDeadlineExceeded):
 		return false

@@ -83,7 +83,8 @@ type (
 )
 
 // Run answers the simulator's calls until it has no more. start creates the library of a node that
-// starts. Run adds the message types, the apply path and synchronous writes to about.
+// starts. Run adds the message types, the apply path and synchronous writes to about. With
+// about.BlockingWrites and about.StorageErrors, writes also take time and fail: see [Node.Write].
 func Run[L Library](about wavetank.About, start func(*Node) L, options ...Option) {
 	if !hasOverlay {
 		fmt.Fprintln(os.Stderr, "this engine needs a changed runtime, which `go build` does not "+
@@ -100,6 +101,7 @@ func Run[L Library](about wavetank.About, start func(*Node) L, options ...Option
 	if !slices.Contains(about.Can, "applied") {
 		about.Can = append(slices.Clip(about.Can), "applied")
 	}
+	withdrawDiskFaults(&about)
 	OfferRaces(&about)
 	// If L is an interface, any of its values may be a Pacer.
 	if none := *new(L); any(none) != nil && !is[Pacer](none) {
@@ -109,6 +111,7 @@ func Run[L Library](about wavetank.About, start func(*Node) L, options ...Option
 	wavetank.Run(about, func(n *wavetank.Node) serverOf[L] {
 		s := boot(n, names, func(n *Node) Library { return start(n) })
 		s.answers = slices.Contains(about.Can, "answers")
+		s.n.mayLag = about.BlockingWrites
 		return serverOf[L]{s}
 	})
 }
@@ -141,6 +144,8 @@ type Node struct {
 	scheduler *Scheduler
 	network
 	disk
+	writes
+	unsavedEntries
 	machine
 	proposals proposals
 	waiters   []chan struct{} // of WaitUntil

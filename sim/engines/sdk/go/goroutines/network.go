@@ -37,6 +37,7 @@ type network struct {
 	appendTerm  uint64                   // of the latest AppendEntries that was sent
 	sentCommit  uint64                   // its commit index
 	heard       leadership               // in this call of the simulator
+	rivalTerm   uint64                   // the highest in which it has heard another leader
 	hasVoted    bool                     // in this call, also for itself
 	votes       []string                 // the peers that have granted their vote in votesTerm
 	offered     []wavetank.EntryID       // the snapshots that leaders have sent
@@ -162,6 +163,9 @@ func (n *Node) post(to string, h header, body reflect.Value, s *summary) {
 	case s.kind == other && !s.isReply:
 		h.isBeat = s.term != 0 && s.term == n.appendTerm
 	}
+	if self().GotError = false; s.isReply {
+		n.forgetErrors()
+	}
 	raw := encode(h, body)
 	n.proposals.noteSent(s, raw)
 	if to == n.Name { // a library may call itself, which needs no network
@@ -169,7 +173,10 @@ func (n *Node) post(to string, h header, body reflect.Value, s *summary) {
 		return
 	}
 	m := n.describe(s)
-	m.To, m.Raw = to, raw
+	n.noteEntries(s)
+	if m.To, m.Raw = to, raw; n.SlowDisk() {
+		m.After = wavetank.Nothing
+	}
 	n.outbox = append(n.outbox, m)
 }
 
@@ -187,7 +194,7 @@ func Handle[Request, Reply any](n *Node, handler func(Request, *Reply) error) {
 		body := reflect.ValueOf(reply).Elem()
 		s := n.names.summarizeReply(body, &asked)
 		h.typeID, h.isReply, h.isBeat = infoOf(body.Type()).id, true, false
-		if s.yes && s.kind != preVote && n.scheduler.Stops() > 0 {
+		if s.yes && s.kind != preVote && (n.scheduler.Stops() > 0 || n.hasBlocked) {
 			// The handler may have read its term before a stop, during which another goroutine
 			// adopted the request's. A vote or an acknowledgment counts for the latter.
 			s.term = max(s.term, asked.term)
@@ -274,6 +281,8 @@ func (n *Node) observe(from string, s *summary) {
 		if s.term >= n.heard.term {
 			n.heard = leadership{from, s.term}
 		}
+		n.rivalTerm = max(n.rivalTerm, s.term)
+		n.noteEntries(s)
 	case s.yes && s.kind == appendEntries && s.match > 0:
 		n.match[from] = s.match
 	case s.yes && s.kind == requestVote && s.term >= n.votesTerm:

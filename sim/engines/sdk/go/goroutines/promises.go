@@ -93,8 +93,8 @@ func (s *server) promiseAnswer(p *proposal) {
 // isAtRest reports whether the node knows a leader, has committed its log, and waits for nobody.
 func (s *server) isAtRest() bool {
 	n := s.n
-	return s.query.done && len(n.calls) == 0 && !s.isPreempted() && s.knowsLeader() &&
-		s.state.Commit == n.snapshot.Last.Index+uint64(len(n.log))
+	return s.query.done && len(n.calls) == 0 && !s.isHeldUp() && s.knowsLeader() &&
+		s.state.Commit == n.lastIndex()
 }
 
 func (s *server) knowsLeader() bool {

@@ -9,7 +9,10 @@ import (
 	"strconv"
 )
 
-type runtimeNode = runtime.WavetankNode
+type (
+	runtimeNode      = runtime.WavetankNode
+	runtimeGoroutine = runtime.WavetankGoroutine
+)
 
 func enterNode(n *runtimeNode)          { runtime.WavetankEnter(n) }
 func self() *runtime.WavetankGoroutine  { return runtime.WavetankSelf() }

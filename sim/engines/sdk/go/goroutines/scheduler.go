@@ -157,7 +157,7 @@ func (s *Scheduler) Proceed() error {
 // Crash lets the stopped goroutines of a crashed node go on, so that they can end. They would have
 // died with their process, so a panic that follows is no fault of the run, and is ignored.
 func (s *Scheduler) Crash() {
-	s.runtime.IgnoresPanics = s.HasStopped()
+	s.runtime.IgnoresPanics = s.runtime.IgnoresPanics || s.HasStopped()
 	_ = s.Proceed() // it never fails
 }
 

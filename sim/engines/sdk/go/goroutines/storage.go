@@ -15,6 +15,9 @@ type disk struct {
 	vote     string
 	snapshot wavetank.Snapshot // at 0@0 if there is none
 	log      []wavetank.Entry  // after the snapshot
+	unsavedN int               // so many of its last entries are only in memory (unsaved.go)
+	// The saved term at the latest Append.
+	appendedIn uint64
 	// No-ops and configurations, also those that have left the log. A goroutine may have read one
 	// before that, and send it, and its fields do not tell it from a command.
 	ownEntries map[wavetank.EntryID]wavetank.Entry
@@ -46,6 +49,10 @@ func (d *disk) noteOwnEntries(first uint64, entries []wavetank.Entry) {
 	}
 }
 
+func (d *disk) lastIndex() uint64 { return d.snapshot.Last.Index + uint64(len(d.log)) }
+
+func (d *disk) lastSaved() uint64 { return d.lastIndex() - uint64(d.unsavedN) }
+
 // entryAt returns nil for an index outside the log.
 func (d *disk) entryAt(index uint64) *wavetank.Entry {
 	if base := d.snapshot.Last.Index; index > base && index-base <= uint64(len(d.log)) {
@@ -74,8 +81,9 @@ func (n *Node) TermAt(index uint64) uint64 {
 }
 
 // SaveVote writes term and vote. The vote is a node's name, or "". Like all writes, it is durable
-// when it returns, and Node.Disk has it at the next start.
+// when it returns, and Node.Disk has it at the next start. See also [Node.Write].
 func (n *Node) SaveVote(term uint64, vote string) {
+	defer n.endWrite()
 	if term != n.term || vote != n.vote {
 		n.term, n.vote = term, vote
 		n.Answer.Save(term, vote)
@@ -85,8 +93,8 @@ func (n *Node) SaveVote(term uint64, vote string) {
 // Append replaces the log from index on, so without entries it truncates the log. The first index
 // is 1. An entry without Data and Kind is a no-op. Entries that the snapshot covers are left out.
 func (n *Node) Append(index uint64, entries ...wavetank.Entry) {
-	base := n.snapshot.Last.Index
-	end := base + uint64(len(n.log)) + 1
+	defer n.endWrite()
+	base, end := n.snapshot.Last.Index, n.lastSaved()+1
 	if index == 0 || index > end && len(entries) > 0 {
 		reportFailure("Append or SaveLog writes index %d, but the first index is 1 and the next free "+
 			"one is %d", index, end)
@@ -101,6 +109,7 @@ func (n *Node) Append(index uint64, entries ...wavetank.Entry) {
 	if len(entries) == 0 && index >= end {
 		return
 	}
+	unsaved := n.unsavedAfter(index, entries)
 	n.log = n.log[:index-base-1]
 	for _, e := range entries {
 		e.Kind, e.Data = kindOf(&e), bytes.Clone(e.Data)
@@ -109,6 +118,11 @@ func (n *Node) Append(index uint64, entries ...wavetank.Entry) {
 	}
 	n.noteOwnEntries(index, n.log[index-base-1:])
 	n.Answer.Append(index, n.log[index-base-1:]...)
+	n.log, n.unsavedN, n.appendedIn = append(n.log, unsaved...), len(unsaved), n.term
+}
+
+func isSameEntry(saved, e *wavetank.Entry) bool {
+	return saved != nil && saved.Term == e.Term && saved.Kind == kindOf(e) && bytes.Equal(saved.Data, e.Data)
 }
 
 func kindOf(e *wavetank.Entry) wavetank.Kind {
@@ -124,8 +138,7 @@ func (n *Node) SaveLog(first uint64, entries []wavetank.Entry) {
 	for ; len(entries) > 0; first, entries = first+1, entries[1:] {
 		e, old := &entries[0], n.entryAt(first)
 		isCovered := first > 0 && first <= n.snapshot.Last.Index
-		if !isCovered && (old == nil || old.Term != e.Term || old.Kind != kindOf(e) ||
-			!bytes.Equal(old.Data, e.Data) || !bytes.Equal(old.Extra, e.Extra)) {
+		if !isCovered && (first > n.lastSaved() || !isSameEntry(old, e) || !bytes.Equal(old.Extra, e.Extra)) {
 			break
 		}
 	}
@@ -139,6 +152,7 @@ func (n *Node) SaveLog(first uint64, entries []wavetank.Entry) {
 // afterwards, and the result is false. A library that does something else then calls Append.
 func (n *Node) SaveSnapshot(last wavetank.EntryID, members *wavetank.Members,
 	data []byte) (keepsLog bool) {
+	defer n.endWrite()
 	old, hasMembers := n.snapshot.Last, members != nil
 	n.newestSaved = max(n.newestSaved, last.Index)
 	keepsLog = last.Index >= old.Index && n.TermAt(last.Index) == last.Term
@@ -170,7 +184,7 @@ func (n *Node) SaveSnapshot(last wavetank.EntryID, members *wavetank.Members,
 	n.snapshot = wavetank.Snapshot{Last: last, Members: *members, Data: state, Extra: []byte(digest)}
 	switch {
 	case !keepsLog:
-		n.log = nil
+		n.log, n.unsavedN = nil, 0
 		n.Answer.Install(&n.snapshot)
 		return false
 	case isRequested && hasMembers:
@@ -181,12 +195,18 @@ func (n *Node) SaveSnapshot(last wavetank.EntryID, members *wavetank.Members,
 		n.Answer.InstallKeepingLog(&n.snapshot)
 	}
 	n.log = n.log[last.Index-old.Index:]
+	if n.unsavedN = min(n.unsavedN, len(n.log)); n.SlowDisk() {
+		n.Answer.Append(n.lastIndex() + 1) // the simulator confirms this, but no compaction
+	}
 	return true
 }
 
 // ReinstallSnapshot says that the library has installed its current snapshot once more, because its
 // leader has sent that again. [Node.SaveSnapshot] cannot tell this from a repeated write.
-func (n *Node) ReinstallSnapshot() { n.Answer.InstallKeepingLog(&n.snapshot) }
+func (n *Node) ReinstallSnapshot() {
+	n.Answer.InstallKeepingLog(&n.snapshot)
+	n.endWrite()
+}
 
 // StoredSnapshot returns the last entry and the data of the snapshot that the node started with.
 // Both are zero if it has none.

@@ -51,9 +51,9 @@ func (s *server) Pass(now time.Duration) {
 func (s *server) hasSent() bool { return len(s.n.outbox) > 0 }
 
 // runUntil runs the clock for something that the library should do, and reports whether it has. It
-// gives up when a goroutine is stopped, because that may be the one which has to do it.
+// gives up when a goroutine is held up, because that may be the one which has to do it.
 func (s *server) runUntil(limit time.Duration, done func() bool) bool {
-	s.n.Clock.RunUntil(limit, func() bool { return done() || s.isPreempted() })
+	s.n.Clock.RunUntil(limit, func() bool { return done() || s.isHeldUp() })
 	return done()
 }
 
@@ -89,7 +89,7 @@ func (s *server) hurry(done func() bool) {
 		s.runUntil(n.ElectionMin, done)
 		return
 	}
-	for end := n.Clock.Elapsed + n.ElectionMin; !n.LeaseReads && !done() && !s.isPreempted(); {
+	for end := n.Clock.Elapsed + n.ElectionMin; !n.LeaseReads && !done() && !s.isHeldUp(); {
 		t := n.Clock.first(s.runsByItself)
 		if t == nil || t.due > end {
 			return

@@ -10,11 +10,13 @@ type runtimeNode struct {
 	Shuffles, IgnoresPanics        bool
 	Order                          uint64
 	Locks, Waiters, LocksOfWaiters int
+	Halt                           func(panicked any, exitCode int)
 }
 
 type runtimeGoroutine struct {
 	Locks      int
 	NeverStops bool
+	GotError   bool
 }
 
 func enterNode(*runtimeNode)            {}

@@ -65,7 +65,8 @@ var raceChanges = []change{
 	{"runtime/runtime2.go", "gcAssistBytes int64", "gcAssistBytes int64; wavetank WavetankGoroutine"},
 	{"runtime/proc.go", "newg.gopc = callerpc", "newg.gopc = callerpc; wavetankBegin(newg)"},
 	after("runtime/proc.go", "func runqget(pp *p) (gp *g, inheritTime bool) {", "wavetankShuffle(pp)"),
-	{"runtime/panic.go", "preprintpanics(&p)", "wavetankForgive(); preprintpanics(&p)"},
+	{"runtime/panic.go", "preprintpanics(&p)", "wavetankForgive(p.arg); preprintpanics(&p)"},
+	after("os/proc.go", "func Exit(code int) {", "runtime.WavetankExit(code)"),
 
 	// Package sync notes the locks that each goroutine holds, so the library keeps its types. The
 	// writer of an RWMutex holds a Mutex inside it.

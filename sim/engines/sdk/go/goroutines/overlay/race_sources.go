@@ -20,6 +20,9 @@ type WavetankNode struct {
 	Locks, Waiters, LocksOfWaiters int // locks that are held, and goroutines that wait for one
 	IgnoresPanics                  bool
 
+	// Halt is called when a goroutine with GotError panics or calls os.Exit.
+	Halt func(panicked any, exitCode int)
+
 	held []wavetankHeld // oldest first
 }
 
@@ -35,6 +38,7 @@ type WavetankGoroutine struct {
 	Node       *WavetankNode // the one that was running when it began
 	Locks      int
 	NeverStops bool
+	GotError   bool // from the storage, and has neither sent nor written since
 	waits      bool // for a lock
 }
 
@@ -150,10 +154,19 @@ func WavetankRelease(lock unsafe.Pointer) {
 	releasem(mp)
 }
 
-// wavetankForgive blocks a goroutine for good whose panic would end the program.
-func wavetankForgive() {
-	if n := WavetankSelf().Node; n != nil && n.IgnoresPanics {
-		block()
+// wavetankForgive precedes the end of the program, and may end only the goroutine instead.
+func wavetankForgive(panicked any) { wavetankEnd(panicked, 0) }
+
+// WavetankExit is the same for os.Exit.
+func WavetankExit(code int) { wavetankEnd(nil, code) }
+
+func wavetankEnd(panicked any, exitCode int) {
+	self := WavetankSelf()
+	if self.GotError && !self.Node.IgnoresPanics {
+		self.Node.Halt(panicked, exitCode)
+	}
+	if self.Node != nil && self.Node.IgnoresPanics {
+		Goexit()
 	}
 }
 
