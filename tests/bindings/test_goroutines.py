@@ -20,7 +20,7 @@ def files_below(t, folder):
     return {str(path.relative_to(top)): path.read_text() for path in paths}
 
 
-@pytest.mark.parametrize(("adapter", "lines_max"), [("new/goroutines", 130), ("hashicorp", 900)])
+@pytest.mark.parametrize(("adapter", "lines_max"), [("new/goroutines", 130), ("hashicorp", 1300)])
 def test_an_adapter_is_short(t, adapter, lines_max):
     sources = Path(ROOT, "sim/engines", adapter).glob("*.go")
     lines = [line for path in sources for line in path.read_text().splitlines()]

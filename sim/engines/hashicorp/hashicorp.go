@@ -5,8 +5,8 @@
 //
 // It supports pre-vote, pipelining, snapshots, single membership changes, learners (nonvoters),
 // transfer, clean shutdown, RecoverCluster, and reads through CommitIndex and VerifyLeader. The
-// library has no lease reads, `campaign` or `step_down`. Writes are synchronous and links are
-// ordered.
+// library has no lease reads, `campaign` or `step_down`. Links are ordered. Writes block and can
+// fail, and store_modes.go has the other kinds of stores.
 //
 // A call fails at the first timer after two round trips and at least one heartbeat interval, so a
 // slow reply counts as lost. In the library's clock a heartbeat interval takes one minute (see
@@ -32,7 +32,9 @@ func main() {
 		Can: []string{"pre_vote", "check_quorum", "disruption_guard", "learners", "demote",
 			"batch_max", "pipeline_max", "answers", "watch_unknown"},
 		AlwaysGuardsLeader: true, AlwaysChecksQuorum: true, OrderedLinks: true, Settings: settings,
-		Modes: []string{modeUnchecked, goroutines.OwnTimers, modeBatching, modePlain},
+		Modes: []string{modeUnchecked, goroutines.OwnTimers, modeBatching, modePlain,
+			modeCache, modeMonotonic, modeCommitTracking, modeTrailing},
+		BlockingWrites: true, StorageErrors: true,
 
 		ForceConfig: goroutines.ForceConfig(recoverCluster),
 	}, start, fieldNames...)
@@ -70,7 +72,11 @@ const batchMax = 1024 // the library rejects a larger MaxAppendEntries
 
 // settings lists where start and the transport depart from DefaultConfig and NetworkTransport.
 var settings = []string{
+	"TrailingLogs=2 if modes=trailing_logs",
 	"TrailingLogs=0",
+	"LogStore=NewLogCache(4) if modes=log_cache",
+	"IsMonotonic=true if modes=monotonic_store",
+	"RestoreCommittedLogs=true if modes=commit_tracking",
 	"PreVoteDisabled=true if pre_vote=off",
 	"ShutdownOnRemove=false",
 	"MaxAppendEntries=1 if batch_max=1",
@@ -92,12 +98,12 @@ func start(n *goroutines.Node) *server {
 	config.PreVoteDisabled = !n.PreVote
 	config.MaxAppendEntries = int(min(cmp.Or(n.Limits["batch_max"], batchMax), batchMax))
 	config.ShutdownOnRemove = false // a scenario may add the server again
-	config.TrailingLogs = 0         // the simulator's disk keeps no entries below a snapshot
 	config.NoSnapshotRestoreOnStart = n.Disk.Snapshot == nil
 	config.NoLegacyTelemetry = true
 	setTimeouts(config, n)
+	logs := s.store.configure(config)
 	var err error
-	s.raft, err = raft.NewRaft(config, s.app.asFSM(), s.store, s.store, s.store, newTransport(n))
+	s.raft, err = raft.NewRaft(config, s.app.asFSM(), logs, s.store, s.store, newTransport(n))
 	must(err)
 	return s
 }
@@ -117,8 +123,8 @@ func (s *server) Status() wavetank.State {
 	_, leader := s.raft.LeaderWithID()
 	members := s.members()
 	return wavetank.State{Role: role, Term: s.raft.CurrentTerm(), Leader: string(leader),
-		// A snapshot advances only the library's applied index.
-		Commit: max(s.raft.CommitIndex(), s.raft.AppliedIndex()), Members: &members}
+		// A snapshot advances only the library's applied index, and not even that if it cannot be read.
+		Commit: max(s.raft.CommitIndex(), s.raft.AppliedIndex(), s.store.snapshotIndex()), Members: &members}
 }
 
 func (s *server) leads() bool { return s.raft.State() == raft.Leader }

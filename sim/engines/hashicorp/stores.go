@@ -20,11 +20,25 @@ const (
 )
 
 // A store is the library's StableStore, LogStore and SnapshotStore. It keeps everything in memory,
-// and repeats each write on the simulator's disk.
+// and makes each write on the simulator's disk first.
 type store struct {
 	*raft.InmemStore
 	node     *goroutines.Node
 	snapshot *snapshot // the newest; nil on a new server that waits to be added
+	// Holds a value during each write. As in BoltDB, there is one at a time, and reads do not wait.
+	writing chan struct{}
+	commits // in the mode commit_tracking
+}
+
+// write reports a write to the simulator, and makes it in memory when it is durable.
+func (s *store) write(name string, report func(), change func() error) error {
+	s.writing <- struct{}{}
+	defer func() { <-s.writing }()
+	if err := s.node.WriteError(name); err != nil {
+		return err
+	}
+	must(s.node.Write(report))
+	return change()
 }
 
 // loadStore fills a store from the simulator's disk.
@@ -33,7 +47,7 @@ type store struct {
 // empty. A snapshot at 0@0 holds that membership instead, so both have the same indexes and terms.
 func loadStore(n *goroutines.Node) *store {
 	memory, disk := raft.NewInmemStore(), &n.Disk
-	s := &store{InmemStore: memory, node: n}
+	s := &store{InmemStore: memory, node: n, writing: make(chan struct{}, 1), commits: loadCommits(disk)}
 	must(memory.SetUint64([]byte(termKey), disk.Term))
 	if disk.Vote != "" {
 		must(memory.SetUint64([]byte(voteTermKey), disk.Term))
@@ -69,31 +83,60 @@ func (s *store) number(key string) uint64 {
 }
 
 func (s *store) SetUint64(key []byte, value uint64) error {
-	if string(key) == termKey && value != s.number(termKey) {
-		s.node.SaveVote(value, "")
-	}
-	return s.InmemStore.SetUint64(key, value)
+	return s.write("SetUint64 "+string(key), func() {
+		if string(key) == termKey && value != s.number(termKey) {
+			s.saveVote(value, "")
+		}
+	}, func() error { return s.InmemStore.SetUint64(key, value) })
 }
 
 // Set completes a vote, whose term the library has just written. If a heartbeat has saved another
-// term in between, that stays, and has no vote.
+// term in between, that stays, and has no vote. If this write fails, the library's two keys name the
+// candidate of an earlier vote for the new term.
 func (s *store) Set(key, candidate []byte) error {
-	if term := s.number(termKey); term == s.number(voteTermKey) {
-		s.node.SaveVote(term, string(candidate))
+	report := func() {
+		if term := s.number(termKey); term == s.number(voteTermKey) {
+			s.saveVote(term, string(candidate))
+		}
 	}
-	return s.InmemStore.Set(key, candidate)
+	err := s.write("Set "+string(key), report, func() error { return s.InmemStore.Set(key, candidate) })
+	if err != nil {
+		candidate, _ = s.Get(key) // nil if there is none
+		goroutines.WithoutStops(report)
+	}
+	return err
 }
 
 /* ---- log ---- */
 
 func (s *store) StoreLog(entry *raft.Log) error { return s.StoreLogs([]*raft.Log{entry}) }
 
-// StoreLogs also truncates the simulator's log: the library deletes a suffix only to replace it.
 func (s *store) StoreLogs(entries []*raft.Log) error {
-	if len(entries) > 0 {
-		s.node.Append(entries[0].Index, toEntries(entries)...)
+	if len(entries) == 0 {
+		return nil
+	} else if err := s.refuseGap(entries[0].Index); err != nil {
+		return err
 	}
-	return s.InmemStore.StoreLogs(entries)
+	return s.write("StoreLogs", func() {
+		s.node.Append(entries[0].Index, toEntries(entries)...)
+		s.saveStagedCommit()
+	}, func() error { return s.InmemStore.StoreLogs(entries) })
+}
+
+// DeleteRange gets either a suffix of the log, or a prefix that has gone with a snapshot already.
+func (s *store) DeleteRange(first, last uint64) error {
+	return s.write("DeleteRange", func() {
+		if last > s.snapshotIndex() {
+			s.node.Append(max(first, s.snapshotIndex()+1))
+		}
+	}, func() error { return s.InmemStore.DeleteRange(first, last) })
+}
+
+func (s *store) GetLog(index uint64, entry *raft.Log) error {
+	if err := s.node.ReadError("GetLog"); err != nil {
+		return err
+	}
+	return s.InmemStore.GetLog(index, entry)
 }
 
 /* ---- snapshots ---- */
@@ -112,6 +155,13 @@ func (s *store) newSnapshot(last wavetank.EntryID, c raft.Configuration, since u
 		Configuration: s.orInitial(c), ConfigurationIndex: since}}
 }
 
+func (s *store) snapshotIndex() uint64 {
+	if s.snapshot == nil {
+		return 0
+	}
+	return s.snapshot.meta.Index
+}
+
 func (s *store) Create(_ raft.SnapshotVersion, index, term uint64, c raft.Configuration,
 	since uint64, _ raft.Transport) (raft.SnapshotSink, error) {
 	return s.newSnapshot(entryID(index, term), c, since), nil
@@ -125,6 +175,9 @@ func (s *store) List() ([]*raft.SnapshotMeta, error) {
 }
 
 func (s *store) Open(string) (*raft.SnapshotMeta, io.ReadCloser, error) {
+	if err := s.node.ReadError("Open"); err != nil {
+		return nil, nil, err
+	}
 	return s.snapshot.describe(), io.NopCloser(bytes.NewReader(s.snapshot.Bytes())), nil
 }
 
@@ -137,27 +190,37 @@ func (s *snapshot) ID() string    { return s.meta.ID }
 func (s *snapshot) Cancel() error { return nil }
 
 func (s *snapshot) Close() error {
-	previous := s.store.snapshot
-	if s.isOwn && previous != nil && previous.meta.Index > s.meta.Index {
-		return nil // the library's own store lists the newest one first
-	}
-	s.store.snapshot = s
-	last, members := entryID(s.meta.Index, s.meta.Term), toMembers(s.meta.Configuration)
-	if previous != nil && previous.meta.ID == s.meta.ID {
-		if !s.isOwn {
-			s.store.node.ReinstallSnapshot()
+	return s.store.write("SnapshotSink.Close", s.report, func() error {
+		if !s.isOutdated() {
+			s.store.snapshot = s
 		}
 		return nil
+	})
+}
+
+// isOutdated follows the library's own store, which lists the newest snapshot first.
+func (s *snapshot) isOutdated() bool { return s.isOwn && s.store.snapshotIndex() > s.meta.Index }
+
+func (s *snapshot) report() {
+	n, previous := s.store.node, s.store.snapshot
+	if s.isOutdated() {
+		return
+	} else if previous != nil && previous.meta.ID == s.meta.ID {
+		if !s.isOwn {
+			n.ReinstallSnapshot()
+		}
+		return
 	}
-	if s.store.node.SaveSnapshot(last, &members, s.Bytes()) {
-		return nil
+	last, members := entryID(s.meta.Index, s.meta.Term), toMembers(s.meta.Configuration)
+	if n.SaveSnapshot(last, &members, s.Bytes()) {
+		return
 	}
 	// The library also keeps entries that follow another entry than the snapshot's last. They
 	// are appended again, so that the run goes on and shows what they do.
 	var kept []*raft.Log
-	for e := new(raft.Log); s.store.GetLog(last.Index+uint64(len(kept))+1, e) == nil; e = new(raft.Log) {
+	memory := s.store.InmemStore
+	for e := new(raft.Log); memory.GetLog(last.Index+uint64(len(kept))+1, e) == nil; e = new(raft.Log) {
 		kept = append(kept, e)
 	}
-	s.store.node.Append(last.Index+1, toEntries(kept)...)
-	return nil
+	n.Append(last.Index+1, toEntries(kept)...)
 }
