@@ -124,6 +124,7 @@ typedef struct sim_forcing {
     sim_extra extra;     /* of that snapshot */
     const char *refusal; /* why the library leaves the disk as it is, or NULL */
     const char *failure; /* as the text of a SIM_DO_FAILED, or NULL */
+    uint64_t applied;    /* given: the last index of this log that its node had applied */
 } sim_forcing;
 
 typedef enum sim_change {

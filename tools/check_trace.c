@@ -6,6 +6,7 @@
 #include "tools/load.h"
 #include "traces/judge.h"
 #include "traces/model/origin.h"
+#include "traces/text/given_up.h"
 #include "traces/text/harm.h"
 #include "traces/waiting/waiting.h"
 
@@ -23,6 +24,7 @@ typedef struct pass {
     uint32_t file_line;  /* of that event */
     sim_text origins[2]; /* of the first fact, and of that event */
     bool failed;         /* an expectation */
+    sim_text given_up;   /* the writes of all losses that are accepted */
     uint64_t now_us, last_index;
     struct progress {
         uint64_t commit, commit_us;
@@ -48,6 +50,8 @@ static void visit(void *self, const trace *t, const trace_record *record)
     pass *p = self;
     if (!p->summary)
         follow_progress(p, &record->is);
+    if (!p->summary && record->is.kind == SIM_EVENT_LOSS)
+        given_up_put(&record->is, UINT32_MAX, "  ", &p->given_up);
     if (!p->summary && record->is.seq == 1 && !trace_is_recording(t))
         p->judging = trace_judge_begin(t, &p->verdict);
     if (!p->seq && p->judging.check &&
@@ -228,6 +232,8 @@ static int report(const char *path, const trace *t, const pass *p, bool quiet)
     }
     if (p->seq && !quiet)
         printf("%s: %s is violated, as its scenario expects\n", path, found->invariant);
+    if (p->given_up.len && !quiet)
+        printf("%s: the run accepts a loss\n%s", path, p->given_up.at);
     if (t->complete || trace_is_recording(t))
         return CMD_OK;
     fprintf(stderr,
@@ -283,6 +289,7 @@ int check_trace(const char *path, bool quiet)
         explain_end(path, t, &code);
     sim_text_free(&p.origins[0]);
     sim_text_free(&p.origins[1]);
+    sim_text_free(&p.given_up);
     trace_free(t);
     return code;
 }

@@ -72,6 +72,7 @@ typedef struct trace_header {
     uint32_t section_count; /* of the scenario, reached or not; 0: at most one, or unknown */
     bool reports_applied; /* the engine has SIM_CAN_APPLIED */
     bool mirrors_memory;  /* it has SIM_CAN_MIRRORS_MEMORY */
+    bool expects_loss;    /* see sim_expect_loss() */
 } trace_header;
 
 /* The last line. */
@@ -261,6 +262,10 @@ static inline bool trace_is_recovery(const trace_event *e)
 {
     return e->kind == SIM_EVENT_RESTART && e->node_id &&
            (e->as->lifecycle.backup || e->as->lifecycle.forced);
+}
+static inline bool trace_accepts_loss(const trace_event *e)
+{
+    return e->kind == SIM_EVENT_RESTART && e->node_id && e->as->lifecycle.accepts_loss;
 }
 /* Whether a restart with forced members is the direct cause of the event. */
 static inline bool trace_is_forced(const trace *t, const trace_event *e)

@@ -57,6 +57,7 @@ static const char *const phrases[] = {
     "durable/commit/applied N",
     "N answers/refusals/delivered/lost/duplicated/delayed/held/skipped",
     "N more named",
+    "N write/writes given up",
     "N in flight",
     "timer/message ignored: Q",
     "+",

@@ -58,8 +58,9 @@ typedef struct matcher {
 static const char more_forms[] = "link A -> B loss PERCENT latency RANGE\n"
                                  "link A -> B latency RANGE loss PERCENT\n"
                                  "restart NODES [wiped] with [OPTION VALUE]…\n"
-                                 "restart NODES [from NAME] [forcing config NODES] with "
-                                 "[OPTION VALUE]…";
+                                 "restart NODES [from NAME] [forcing config NODES] "
+                                 "[accepting loss] with [OPTION VALUE]…\n"
+                                 "restart NODES wiped accepting loss with [OPTION VALUE]…";
 static const char sent_on_any_link[] = "sent [TYPE] [FIELD VALUE]… [[at least|most] N times]";
 static const char ellipsis[] = "…";
 

@@ -1,5 +1,6 @@
 /* interpreter.c - carries a scenario out, step by step, to its end or its first failure. */
 #include "scenarios/lang/commands/commands.h"
+#include "sim/accepted_loss.h"
 #include "sim/base/memory.h"
 
 #include <inttypes.h>
@@ -208,6 +209,8 @@ sim *scenario_cluster(const scenario *s, const scenario_overrides *o,
     free(bugs);
     if (!t)
         lang_report(diags, set_up(s), error.hint, error.text);
+    else if (s->accepts_loss)
+        sim_expect_loss(t);
     return t;
 }
 

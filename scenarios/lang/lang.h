@@ -326,6 +326,7 @@ struct scenario {
     struct lang_option_line *option_lines; /* those that name nodes, in their order */
     const lang_line *missing_engine;       /* the `engine` line, if it names an unknown one */
     const lang_backup *backups;            /* the newest first */
+    bool accepts_loss;                     /* some restart does */
 };
 enum { LANG_FILES_MAX = SCENARIO_INCLUDE_DEPTH_MAX * 4 };
 

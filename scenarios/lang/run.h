@@ -13,6 +13,8 @@
 typedef struct lang_commit {
     uint64_t request; /* its number; 0: none is committed */
     sim_entry_id entry;
+    uint64_t checksum;    /* after a loss, another entry can have its index and term */
+    uint64_t given_up_at; /* the event of that loss, or 0 */
 } lang_commit;
 
 /* A `preempt` with a place that was carried out. */

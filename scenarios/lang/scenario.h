@@ -255,6 +255,8 @@ enum {                                      /* the classes of a command */
        SCENARIO_NOT_REUSED = SCENARIO_OBSERVES | SCENARIO_PLANTS_BUG | SCENARIO_TOLERATES |
                              SCENARIO_STARTS_SECTION,
 };
+/* Whether one of its restarts has `accepting loss`. */
+bool scenario_accepts_loss(const scenario *s);
 /* The classes of the command on a line of scenario_flatten(); 0 if there is no such command. */
 uint32_t scenario_line_classes(const char *line);
 /* The first line with one of the classes, or NULL. */

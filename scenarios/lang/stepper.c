@@ -197,6 +197,6 @@ uint64_t scenario_stepper_fingerprint(const scenario_stepper *r)
     SIM_FOLD(&hash, r->heartbeats, r->heartbeat_senders);
     for (size_t i = 0; i < r->s->followed_n; i++)
         SIM_FOLD(&hash, r->commits[i].request, r->commits[i].entry.index,
-                 r->commits[i].entry.term);
+                 r->commits[i].entry.term | (uint64_t)(r->commits[i].given_up_at != 0) << 63);
     return hash;
 }

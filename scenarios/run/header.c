@@ -156,6 +156,7 @@ void run_header(const scenario *s, const run_options *o, sim_arena *arena, trace
     uint32_t files_n, sections_n;
     out->scenario = o->name ? o->name : scenario_files(s, &files_n)->path;
     out->title = scenario_title(s);
+    out->expects_loss = scenario_accepts_loss(s);
     out->about = scenario_about(s);
     out->cites = scenario_cites(s, &out->cites_n);
     scenario_sections(s, &sections_n);

@@ -4,15 +4,18 @@
 #include "scenarios/run/annotated_text.h"
 #include "scenarios/run/lines_not_run.h"
 #include "scenarios/run/reruns/reruns.h"
+#include "sim/accepted_loss.h"
 #include "sim/base/memory.h"
 #include "traces/io/library_log.h"
 #include "traces/model/reruns.h"
 #include "traces/text/crash_output.h"
+#include "traces/text/given_up.h"
 #include "traces/text/library_text.h"
 #include "traces/text/short_report.h"
 #include "traces/waiting/waiting.h"
 
 #include <assert.h>
+#include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -97,9 +100,20 @@ static const char *describe_omissions(const scenario *s, run *r)
     scenario_outcome *outcome = &r->outcome;
     sim_text words = {0};
     run_put_omissions(s, outcome->skipped, r->only_doubts, &words);
+    if (r->writes_given_up)
+        sim_text_format(&words, "%s%" PRIu64 " acknowledged write%s given up",
+                        words.len ? ", and " : "", r->writes_given_up,
+                        r->writes_given_up == 1 ? " was" : "s were");
     const char *kept = words.len ? sim_arena_text(&outcome->arena, words.at, words.len) : NULL;
     sim_text_free(&words);
     return kept;
+}
+
+static void list_losses(const sim *cluster, run *r)
+{
+    r->writes_given_up = sim_writes_given_up(cluster);
+    for (const sim_loss *loss = sim_losses(cluster); loss; loss = loss->next)
+        given_up_put(&loss->event, UINT32_MAX, "  ", &r->outcome.shown);
 }
 
 /* The report clears a library of what follows a recovery only with this evidence. */
@@ -111,7 +125,7 @@ static void try_on_core(const scenario *s, const run_options *o, run *r)
         return;
     bool has_recovery = false;
     for (uint64_t i = 0; i < t->events_n; i++)
-        has_recovery |= trace_is_recovery(&t->events[i]);
+        has_recovery |= trace_is_recovery(&t->events[i]) || trace_accepts_loss(&t->events[i]);
     if (has_recovery)
         t->on_core = rerun_core_fails_alike(s, &o->over, &r->outcome, t->events_n)
                          ? TRACE_CORE_FAILS_ALIKE
@@ -135,6 +149,8 @@ bool run_scenario(const scenario *s, const run_options *o, scenario_diagnostics 
         scenario_run_with(s, cluster, &over, o->stop, &out->outcome);
         finish(&l, o->record, sim_digest(cluster), out);
         out->only_doubts = sim_library_only_doubts(cluster);
+        if (out->outcome.result == SCENARIO_PASSED)
+            list_losses(cluster, out);
         sim_free(cluster);
         if (o->record != TRACE_SECTIONS) {
             out->spans = line_spans_find(out->trace, s, &out->outcome.arena, &out->spans_n);

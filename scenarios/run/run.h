@@ -44,6 +44,7 @@ typedef struct run {
     const struct line_span *spans;
     size_t spans_n;
     bool only_doubts; /* see sim_library_only_doubts() */
+    uint64_t writes_given_up; /* by a run that has passed; `shown` of its outcome lists them */
     /* What a run has passed without: "lines 5 and 7 never ran", or NULL.  In the same arena. */
     const char *omissions;
 } run;

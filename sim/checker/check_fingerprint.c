@@ -7,7 +7,7 @@
 static void fold_entry(uint64_t *hash, const sim_check *c, const check_entry *e)
 {
     SIM_FOLD(hash, e->term, e->checksum, e->prev_term, check_node_of(e->written),
-             check_is_void(c, e->written, e->term));
+             check_is_void(c, e->written, e->term) || check_seq_of(e->written) < c->loss.seq);
 }
 
 static void fold_index(uint64_t *hash, const sim_check *c, const check_index *at)
@@ -43,6 +43,8 @@ static void fold_node(uint64_t *hash, const check_node *n)
     if (n->recovery_seq)
         SIM_FOLD(hash, n->forced.members.voters, n->forced.index, n->forced.committed,
                  n->unrecovered_last, n->sent_seq > n->recovery_seq);
+    if (n->discarded.first)
+        SIM_FOLD(hash, n->discarded.first, n->discarded.last, n->discarded.is_inherited);
     for (size_t i = 0; i < n->runs_n; i++)
         SIM_FOLD(hash, n->runs[i].first, n->runs[i].term);
     for (size_t i = 0; i < n->truncations_n; i++)
@@ -62,6 +64,10 @@ uint64_t sim_check_fingerprint(const sim_check *c)
     }
     if (c->forcings.seq)
         SIM_FOLD(&hash, c->forcings.term, c->forcings.last);
+    for (size_t i = 0; c->loss.seq && i < c->backups_n; i++)
+        SIM_FOLD(&hash, c->backups[i].discarded.first, c->backups[i].discarded.last);
+    if (c->loss.seq)
+        SIM_FOLD(&hash, c->loss.forgotten, c->forcings.has_members);
     if (c->decided.index > c->committed)
         SIM_FOLD(&hash, c->decided.index, c->decided.term);
     for (uint64_t i = 1; i < c->history_begin && i < CHECK_BEGINNING && c->beginning; i++)

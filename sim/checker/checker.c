@@ -77,6 +77,8 @@ void sim_check_keep_all(sim_check *c)
 static bool rare_disk(sim_check *c, const sim_event *n)
 {
     const sim_disk_op op = n->as.disk.op_id;
+    if (op == SIM_DISK_OP_BACKUP)
+        check_backup_made(c, n);
     /* A write that is torn was not durable, unless the disk had nothing left to do. */
     if ((op == SIM_DISK_OP_DAMAGED && !n->as.disk.what) || /* else it will not start */
         (op == SIM_DISK_OP_TORN && !n->as.disk.write))
@@ -116,6 +118,8 @@ bool sim_check_rare(sim_check *c, const sim_event *n)
     case SIM_EVENT_TRUNCATE:
         return check_truncate(c, n->seq, n->node, n->as.truncate.index);
     case SIM_EVENT_APPLY:
+        if (check_has_discarded(&c->at[n->node], n->as.apply.to))
+            return check_serves_discarded(c, n->seq, n->node, "applied them");
         return (!n->as.apply.session || check_session(c, n)) &&
                sim_check_apply(c, n->seq, n->node, n->as.apply.from, n->as.apply.to,
                                n->as.apply.hashes) &&
@@ -140,6 +144,9 @@ bool sim_check_rare(sim_check *c, const sim_event *n)
     case SIM_EVENT_PREEMPT:
     case SIM_EVENT_PROCEED:
         c->at[n->node].has_stopped_thread = n->kind == SIM_EVENT_PREEMPT;
+        return true;
+    case SIM_EVENT_LOSS:
+        check_loss(c, n);
         return true;
     case SIM_EVENT_REQUEST:
         check_request(c, n);

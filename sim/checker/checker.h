@@ -185,6 +185,7 @@ SIM_INLINE bool sim_check_event(sim_check *c, const sim_event *n)
     case SIM_EVENT_NOTE:
     case SIM_EVENT_PREEMPT:
     case SIM_EVENT_PROCEED:
+    case SIM_EVENT_LOSS:
         break;
     case SIM_EVENT_SECTION:
     case SIM_EVENT_COMMAND:

@@ -71,7 +71,7 @@ bool check_session(sim_check *c, const sim_event *event)
     const bool known = newest->source && newest->number == session;
     if (!took) { /* of a session that was driven out nothing is known */
         const bool before = known ? newest->a >= serial : newest->source != 0;
-        at->effect = before ? EFFECT_REPEATED : EFFECT_MISSING;
+        at->effect = before || c->loss.forgotten ? EFFECT_REPEATED : EFFECT_MISSING;
         return true;
     }
     if (known && newest->a >= serial && !applied_again(c, event, newest))
@@ -245,6 +245,8 @@ bool sim_check_response(sim_check *c, uint64_t seq, sim_id node, uint64_t reques
     if (!SIM_LIKELY(!c->unusual)) {
         if (c->violated)
             return true;
+        if (ok && check_has_discarded(&c->at[node], c->at[node].applied))
+            return check_serves_discarded(c, seq, node, "answered a client from them");
         at = check_rank_committed(c, &c->at[node], at);
         if (ok && c->design.leader_resumes && c->answered < at.index)
             c->answered = at.index;

@@ -250,8 +250,8 @@ bool sim_check_commit(sim_check *c, uint64_t seq, sim_id node, uint64_t to)
 {
     check_node *n = &c->at[node];
     const uint64_t both = to < c->committed ? to : c->committed;
-    if (c->violated)
-        return true;
+    if (c->unusual && (c->violated || check_has_discarded(n, to)))
+        return c->violated || check_serves_discarded(c, seq, node, "committed them");
     if (to < n->commit)
         return commit_falls(c, node, to, seq);
     if (to > n->last)

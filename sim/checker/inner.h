@@ -6,12 +6,14 @@
  *   node_log.c     the log of each node
  *   ranks.c        terms, where leaders are ordered by term and node
  *   disk.c         what is on disks, and whose make a majority
+ *   discarded.c    old members that serve what a recovery has given up
  *   acknowledgments.c  whether a follower has the entries that it acknowledges
  *   elections.c    terms, votes and leaders
  *   log.c          what nodes write to their logs and take back
  *   commit.c       what is committed
  *   unreported_commits.c  what leaders may have committed without showing it
  *   state.c        what is applied, and snapshots
+ *   losses.c       what an operator gives up leaves the history
  *   recoveries.c   restarts from a backup, and with forced members
  *   restart.c      crashes, and what nodes come back with
  *   clients.c      the answers that clients get
@@ -107,6 +109,19 @@ typedef struct check_config { /* an entry that says who is a member */
     bool forgotten;      /* or never known, so what the node reports is taken for true */
 } check_config;
 
+/* The entries of a log that a recovery has given up. */
+typedef struct check_discarded {
+    uint64_t first, last; /* first 0: it has none */
+    uint64_t loss;        /* the event */
+    bool is_inherited;    /* it has got them from an old leader since */
+} check_discarded;
+
+typedef struct check_backup {
+    uint64_t name, seq; /* a hash of its name, and the event that made it */
+    sim_entry_id end;
+    check_discarded discarded;
+} check_backup;
+
 typedef struct check_node {
     /* Its log: runs[0] begins at base, the snapshot's last index; up to there it is the
      * committed log.  base <= last. */
@@ -161,6 +176,7 @@ typedef struct check_node {
     } forced;
     /* The last index on its disk before an operator last recovered it, and that restart. */
     uint64_t unrecovered_last, recovery_seq;
+    check_discarded discarded;
 } check_node;
 
 typedef struct check_past_membership { /* of the leader of a term */
@@ -201,7 +217,7 @@ struct sim_check {
     bool members_from_events; /* nobody promises that a node uses its log for that */
     bool keeps_all, without_disks, without_configs, violated;
     bool commits_with_half;
-    bool unusual; /* violated, or another design: the frequent events test only this */
+    bool unusual; /* violated, a loss, or another design: the frequent events test only this */
     sim_check_design design;
     sim_config_reader *config_reader; /* or NULL */
     const void *config_reader_self;
@@ -218,11 +234,18 @@ struct sim_check {
     char entry_names[CHECK_ENTRY_NAMES][112]; /* while a fact is formatted */
     uint32_t entry_names_used;
     uint64_t answered; /* the highest index in an answer to a client; only if leaders resume */
-    /* Of all restarts with forced members: the last event, or 0; the lowest term; and the
-     * highest index in one of their logs. */
+    /* Of all restarts that force members or accept a loss: the last event, or 0; the lowest
+     * term; and the highest index in a forced log. */
     struct {
         uint64_t seq, term, last;
+        bool has_members; /* one of them has forced any */
     } forcings;
+    struct {
+        uint64_t seq;       /* of the last loss, or restart that accepts one; 0: there is none */
+        uint64_t forgotten; /* because of a loss, the contents up to this index are unknown */
+    } loss;
+    check_backup *backups;
+    size_t backups_capacity, backups_n;
 };
 
 /* ---- violation.c ------------------------------------------------------------------------- */
@@ -342,12 +365,14 @@ void check_log_rebase(check_node *n, sim_entry_id snapshot, bool replaces);
  * crash took the term before it was durable, so that nobody else heard of it, neither of the
  * leader (a sole voter elects itself before its disk is done) nor of its entries.  The same
  * holds for a leadership of which the crash left nothing.  And a node with forced members never
- * hears of the later terms of the old cluster, so it may use those whose leaders are gone. */
+ * hears of the later terms of the old cluster, so it may use those whose leaders are gone,
+ * or belong to a history that is given up. */
 static inline bool check_is_void(const sim_check *c, check_source source, uint64_t term)
 {
     const check_node *n = &c->at[check_node_of(source)];
     if (check_seq_of(source) < c->forcings.seq && term > c->forcings.term &&
-        (n->role != SIM_LEADER || n->role_term != term || n->role_seq > c->forcings.seq))
+        (n->role != SIM_LEADER || n->role_term != term || n->role_seq > c->forcings.seq ||
+         n->discarded.first))
         return true;
     return (n->start_term < term && check_seq_of(source) < n->start_seq) ||
            (n->void_term == term && check_seq_of(source) < n->void_seq);
@@ -400,6 +425,20 @@ void check_note_truncation(check_node *n, uint64_t from);
 /* An operator takes durable data away: the node goes on counting for what it held. */
 void check_disk_damaged(const sim_check *c, check_node *n);
 
+/* ---- discarded.c ------------------------------------------------------------------------- */
+
+/* Whether the node's log up to this index has an entry that a recovery has given up. */
+static inline bool check_has_discarded(const check_node *n, uint64_t index)
+{
+    return n->discarded.first && index >= n->discarded.first;
+}
+/* Reports that.  deed: "leads with them". */
+SIM_COLD bool check_serves_discarded(sim_check *c, uint64_t seq, sim_id node, const char *deed);
+/* Marks a follower that has appended such entries from an old leader. */
+void check_inherit_discarded(sim_check *c, sim_id node, uint64_t index, const sim_entry *entries,
+                             uint32_t n);
+bool check_acknowledges_discarded(const sim_check *c, sim_id node, sim_id to, sim_claim claim);
+
 /* ---- the others: a function for each event ------------------------------------------------
  */
 
@@ -413,6 +452,11 @@ bool check_log_end(sim_check *c, const sim_event *n);
 /* For each restart, before and after the node's log is read. */
 void check_recovery_begin(sim_check *c, const sim_event *restart);
 void check_recovery_end(sim_check *c, const sim_event *restart, uint64_t term);
+void check_loss_replaces_disk(sim_check *c, const sim_event *restart);
+void check_loss_restarts(sim_check *c, const sim_event *restart, uint64_t term);
+void check_loss(sim_check *c, const sim_event *event);
+void check_backup_made(sim_check *c, const sim_event *event);
+void check_library_discard(sim_check *c, uint64_t kept);
 void check_crash(sim_check *c, sim_id node);
 bool check_restart(sim_check *c, const sim_event *n);
 bool check_snapshot(sim_check *c, const sim_event *n);

@@ -115,6 +115,17 @@ void sim_check_library_committed(sim_check *c, const sim_entry *entry)
     SIM_RING_PUSH(c->pool, &l->entries, kept);
 }
 
+void check_library_discard(sim_check *c, uint64_t kept)
+{
+    check_library *l = c->library;
+    if (l->entries.last > kept)
+        l->entries.last = kept + 1;
+    if (l->entries.first > l->entries.last)
+        l->entries.first = l->entries.last;
+    if (l->forgotten_command > kept)
+        l->forgotten_command = 0;
+}
+
 void sim_check_library_snapshot(sim_check *c, uint64_t seq, sim_id node, uint64_t index,
                                 uint64_t checksum)
 {

@@ -44,7 +44,10 @@ SIM_COLD static bool is_same_entry(sim_check *c, check_index *at, sim_id node, u
     if (!first)
         first = check_entry_add(c, at, mine->term);
     const bool same = first->checksum == mine->checksum && first->prev_term == mine->prev_term;
-    if (first->written && !same &&
+    /* After a loss, only the committed entries keep their indexes and terms to themselves. */
+    const bool is_given_up =
+        check_seq_of(first->written) < c->loss.seq && !(at->committed && first == &at->entry);
+    if (first->written && !same && !is_given_up &&
         (at->committed || !check_is_void(c, first->written, mine->term)) &&
         !died_in_crash(c, node, index, first))
         return logs_differ(c, node, index, first, mine);
@@ -109,11 +112,35 @@ SIM_INLINE bool append(sim_check *c, uint64_t seq, sim_id node, uint64_t index,
     return true;
 }
 
+/* What follows a discarded entry is no part of the history, and is not compared with it. */
+static void append_after_discarded(sim_check *c, uint64_t seq, sim_id node,
+                                   const sim_entry *entries, uint32_t n)
+{
+    check_node *me = &c->at[node];
+    me->log_seq = seq;
+    for (uint32_t i = 0; i < n; i++) {
+        if (entries[i].term != check_term_of_rank(c, check_last_term(me)))
+            check_log_add_run(c, me, me->last + 1, check_rank(c, entries[i].term, 0));
+        me->last++;
+    }
+    me->config.forgotten = true;
+}
+
 SIM_COLD static bool append_unusual(sim_check *c, uint64_t seq, sim_id node, uint64_t index,
                                     const sim_entry *entries, uint32_t n)
 {
-    return c->violated ||
-           append(c, seq, node, index, entries, n, c->design.leaders_ordered_by_node);
+    if (c->violated)
+        return true;
+    if (check_has_discarded(&c->at[node], index - 1) && index <= c->at[node].last + 1) {
+        if (!check_truncate(c, seq, node, index))
+            return false;
+        append_after_discarded(c, seq, node, entries, n);
+        return true;
+    }
+    const bool well = append(c, seq, node, index, entries, n, c->design.leaders_ordered_by_node);
+    if (c->loss.seq)
+        check_inherit_discarded(c, node, index, entries, n);
+    return well;
 }
 
 bool sim_check_append(sim_check *c, uint64_t seq, sim_id node, uint64_t index,
@@ -171,6 +198,8 @@ bool check_truncate(sim_check *c, uint64_t seq, sim_id node, uint64_t from)
     check_node *n = &c->at[node];
     if (from > n->last)
         return true;
+    if (from <= n->discarded.first && from > n->commit)
+        n->discarded = (check_discarded){0};
     if (from <= n->commit && !truncates_committed(c, node, from, seq))
         return false;
     if (n->role == SIM_LEADER && n->role_term == n->term &&

@@ -68,7 +68,9 @@ void check_config_find(const sim_check *c, check_node *n)
         n->forced.index = n->last;
     if (n->forced.members.voters && n->config.index <= n->forced.index)
         set(c, n, &(check_config){.index = n->forced.index, .members = n->forced.members});
-    else if (n->config.index <= n->base && n->config.index <= c->forcings.last)
+    else if ((c->forcings.has_members && n->config.index <= n->base &&
+              n->config.index <= c->forcings.last) ||
+             (c->loss.forgotten && n->config.index <= c->loss.forgotten) || n->discarded.first)
         n->config.forgotten = true;
 }
 

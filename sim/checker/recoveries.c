@@ -17,9 +17,11 @@ void check_recovery_begin(sim_check *c, const sim_event *restart)
     const char *how = restart->as.lifecycle.how;
     const bool is_wiped = how && strcmp(how, "wiped") == 0;
     const bool is_recovered = restart->as.lifecycle.backup || restart->as.lifecycle.forced;
+    if (is_wiped || is_recovered)
+        check_disk_damaged(c, n);
+    check_loss_replaces_disk(c, restart);
     if (!is_wiped && !is_recovered)
         return;
-    check_disk_damaged(c, n);
     n->forced.members = (sim_membership){0};
     n->forced.index = 0;
     n->unrecovered_last = is_recovered ? n->synced : 0;
@@ -33,14 +35,18 @@ void check_recovery_begin(sim_check *c, const sim_event *restart)
 void check_recovery_end(sim_check *c, const sim_event *restart, uint64_t term)
 {
     check_node *n = &c->at[restart->node];
-    if (!restart->as.lifecycle.forced)
+    check_loss_restarts(c, restart, term);
+    if (restart->as.lifecycle.forced) {
+        n->forced.members = restart->state.config;
+        n->forced.index = n->last;
+        n->forced.committed = c->committed;
+        c->forcings.has_members = true;
+    } else if (!restart->as.lifecycle.accepts_loss) {
         return;
-    n->forced.members = restart->state.config;
-    n->forced.index = n->last;
-    n->forced.committed = c->committed;
+    }
     if (!c->forcings.seq || term < c->forcings.term)
         c->forcings.term = term;
-    if (n->last > c->forcings.last)
+    if (restart->as.lifecycle.forced && n->last > c->forcings.last)
         c->forcings.last = n->last;
     c->forcings.seq = restart->seq;
 }

@@ -106,6 +106,8 @@ static bool knows_its_term(sim_check *c, sim_id node, uint64_t term, uint64_t se
 
 static bool starts_on_snapshot(sim_check *c, sim_id node, sim_entry_id p, uint64_t seq)
 {
+    if (check_has_discarded(&c->at[node], p.index))
+        return check_serves_discarded(c, seq, node, "started with a state that includes them");
     return !p.index || check_is_committed(c, p) ||
            check_snapshot_is_wrong(c, node, p, CHECK_SNAPSHOT_STARTED_ON, seq);
 }
@@ -175,10 +177,10 @@ bool check_restart(sim_check *c, const sim_event *event)
     forget_idle_leadership(c, node, last, event->seq);
     read_log(c, n, snapshot, last);
     n->synced = n->last;
-    n->log_seq = event->seq;
     if (n->disk_damaged)
         forget_reported(n, s->term);
     check_recovery_end(c, event, s->term);
+    n->log_seq = event->seq;
     if (!knows_its_term(c, node, s->term, event->seq) || !holds_still(c, node, event->seq))
         return false;
     start(n, s, event->seq, node);

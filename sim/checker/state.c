@@ -59,8 +59,8 @@ bool sim_check_apply(sim_check *c, uint64_t seq, sim_id node, uint64_t from, uin
                      const uint64_t *hashes)
 {
     check_node *n = &c->at[node];
-    if (c->violated)
-        return true;
+    if (c->unusual && (c->violated || check_has_discarded(n, to)))
+        return c->violated || check_serves_discarded(c, seq, node, "applied them");
     /* What is committed on a node agrees with all others, so the index is enough. */
     if ((from != n->applied + 1 || to > n->commit) &&
         !applied_wrongly(c, node, to > n->commit ? to : from, seq))
@@ -144,6 +144,8 @@ bool check_snapshot_is_wrong(sim_check *c, sim_id node, sim_entry_id p, check_sn
 static bool taken(sim_check *c, sim_id node, sim_entry_id p, uint64_t earlier, uint64_t seq)
 {
     check_node *n = &c->at[node];
+    if (check_has_discarded(n, p.index))
+        return check_serves_discarded(c, seq, node, "took a snapshot of them");
     if (!check_is_committed(c, p) || !check_agrees(c, n, p.index))
         return check_snapshot_is_wrong(c, node, p, CHECK_SNAPSHOT_TAKEN, seq);
     if (p.index != n->applied && (p.index != earlier || earlier > n->applied)) {
@@ -224,6 +226,8 @@ static bool arrived(sim_check *c, sim_id node, sim_entry_id p, sim_entry_id last
     n->commit_source = check_source_of(seq, node);
     check_log_rebase(n, p, !keeps_log);
     n->log_seq = seq;
+    if (!keeps_log)
+        n->discarded = (check_discarded){0};
     n->forced.members = (sim_membership){0};
     check_config_find(c, n);
     check_forget(c);

@@ -171,6 +171,8 @@ static void read_report(sim *t, const sim_report *r)
         break;
     case SIM_REPORT_ANSWERED:
         assert(open_request(c) == r->request);
+        if (t->loss.is_expected)
+            sim_loss_note_answer(t, r->request);
         c->session = r->session; /* 0: it expired, the next request opens another */
         c->serial++;
         c->leader = r->node;

@@ -129,6 +129,8 @@ static void fold_disk(hasher *h, const sim_disk *d)
         SIM_FOLD(&h->hash, d->write_errors, d->read_errors);
     if (d->forced_voters)
         SIM_FOLD(&h->hash, d->forced_voters);
+    if (h->t->hosted && h->t->engine->force_config)
+        SIM_FOLD(&h->hash, d->applied);
     for (size_t i = 0; i < d->undamaged_n; i++)
         SIM_FOLD(&h->hash, d->undamaged[i].index);
     if (h->scope.details & SIM_DETAIL_LAST_APPEND)
@@ -288,6 +290,8 @@ uint64_t sim_fingerprint(const sim *t, const sim_fingerprint_scope *scope)
              t->streams[0][SIM_CHOOSE_NODE].n);
     if (t->engine->stops_when_removed)
         SIM_FOLD(&h.hash, t->removed);
+    if (t->loss.is_open)
+        SIM_FOLD(&h.hash, t->loss.safe, t->loss.committed);
     for (uint32_t id = 1; id <= t->nodes; id++)
         fold_node(&h, &t->node[id]);
     for (const sim_disk_backup *backup = t->backups; backup; backup = backup->next) {

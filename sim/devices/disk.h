@@ -98,6 +98,7 @@ typedef struct sim_disk {
         uint64_t first, n;
         size_t capacity;
     } unsaved;
+    uint64_t applied;      /* by its node at a stop or a backup; only a recovery asks for it */
 } sim_disk;
 
 static inline uint64_t sim_disk_last(const sim_disk *d) /* the last index that is durable */

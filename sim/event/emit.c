@@ -68,6 +68,8 @@ uint64_t sim_rare_value(const sim_event *n)
     case SIM_EVENT_PROCEED:
         return sim_pair(sim_text_value(n->as.thread.thread),
                         sim_text_value(n->as.thread.place));
+    case SIM_EVENT_LOSS:
+        return sim_pair(n->as.loss.kept, sim_pair(n->as.loss.last, n->as.loss.regained));
     case SIM_EVENT_TIMER:
     case SIM_EVENT_SEND:
     case SIM_EVENT_DELIVER:

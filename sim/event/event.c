@@ -72,6 +72,8 @@ static const char *const section_roles[] = {"section", "prepare", NULL};
 #define HOW(...) MAY("how", TEXT, lifecycle.how, "the circumstances", USUAL(__VA_ARGS__))
 #define PARTS(member, meaning) VALUE(#member, TEXTS, expect.member, meaning, \
     COUNT(expect.member##_n), IF(expect.member##_n), EXTRA)
+#define WRITES(member, meaning) VALUE(#member, TEXTS, loss.member, meaning, \
+    COUNT(loss.member##_n), IF(loss.member##_n), EXTRA)
 #define LINKS VALUE("links", TEXT, links.text, "n1 n2 | n3, n1 -> n2, n1 <-> n2, or all")
 #define THREAD \
     VALUE("thread", TEXT, thread.thread, "the engine's name for the thread"), \
@@ -211,7 +213,9 @@ const sim_event_info sim_event_table[SIM_EVENT_COUNT] = {
         MAY("copied", NUMBER, lifecycle.copied, "the event that made this copy", EXTRA),
         MAY("forced", YESNO, lifecycle.forced,
             "an operator has forced the `config` of its state; the events that it causes commit "
-            "or discard its entries", EXTRA)),
+            "or discard its entries", EXTRA),
+        MAY("accepts_loss", YESNO, lifecycle.accepts_loss,
+            "the operator accepts what this restart loses; a `loss` says what that is", EXTRA)),
     KIND(PAUSE, lifecycle, "The node is frozen.",
         HOW("application failed")),
     KIND(RESUME, lifecycle, "The node continues.",
@@ -261,6 +265,14 @@ const sim_event_info sim_event_table[SIM_EVENT_COUNT] = {
     KIND(PROCEED, thread, "A stopped thread of the node goes on.",
         THREAD,
         VALUE("stopped", NUMBER, thread.stopped, "the event of its stop")),
+    KIND(LOSS, loss, "An operator gives up committed entries, before the node restarts or leads without them.",
+        VALUE("kept", NUMBER, loss.kept, "the last index that stays in the history"),
+        VALUE("last", NUMBER, loss.last, "the last index that was committed", IMPLIED),
+        MAY("regained", NUMBER, loss.regained, "up to this index, entries that were given up count again"),
+        MAY("undoes", NUMBER, loss.undoes, "the event that had given those up", EXTRA),
+        WRITES(requests, "the name or number of each acknowledged write that is given up"),
+        WRITES(commands, "for each write: its command"),
+        WRITES(entries, "for each write: its entry")),
 };
 
 /* In the order of the SIM_STATE_ bits. */

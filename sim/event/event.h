@@ -48,7 +48,8 @@ extern "C" {
     X(EXPECT, "expect")                                                                        \
     X(VIOLATION, "violation")                                                                  \
     X(PREEMPT, "preempt")                                                                      \
-    X(PROCEED, "proceed")
+    X(PROCEED, "proceed")                                                                      \
+    X(LOSS, "loss")
 #define SIM_NAME(name, text) SIM_EVENT_##name,
 typedef enum sim_event_kind { SIM_EVENTS(SIM_NAME) SIM_EVENT_COUNT } sim_event_kind;
 #undef SIM_NAME
@@ -277,6 +278,7 @@ typedef union sim_event_data {
         const char *backup; /* RESTART: the name of the copy that replaces its disk, or NULL */
         uint64_t copied;    /* the event that made this copy */
         bool forced;        /* RESTART: an operator has forced the members of its state */
+        bool accepts_loss;  /* RESTART: the operator accepts what that loses */
     } lifecycle, life; /* life: alias */
     struct {               /* PARTITION, HEAL: the links that changed */
         const char *text;  /* "n1 n2 | n3", "n1 -> n2", "all" */
@@ -350,6 +352,14 @@ typedef union sim_event_data {
         uint64_t asked;   /* PREEMPT: the event of the command, or 0 */
         uint64_t stopped; /* PROCEED: the event of the stop */
     } thread;
+    struct {                 /* LOSS: of committed entries, which an operator accepts */
+        uint64_t kept, last; /* the history ended at `last`, and now ends at `kept` */
+        /* After that it goes on up to `regained` with what the event `undoes` had given up. */
+        uint64_t regained, undoes;
+        /* Of each acknowledged write that is given up: its name or number, "add 1" and "3@2". */
+        const char *const *requests, *const *commands, *const *entries;
+        uint32_t requests_n, commands_n, entries_n;
+    } loss;
 } sim_event_data;
 
 typedef struct sim_event {

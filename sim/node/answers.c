@@ -96,6 +96,27 @@ void sim_proposals_stopped(sim *t, const sim_node *n, bool disk, uint64_t cause)
             end_as_unknown(t, proposal_at(t, i), disk ? disk_failed : "timeout", cause);
 }
 
+void sim_proposals_discard(sim *t, uint64_t kept, uint64_t cause)
+{
+    for (uint64_t i = t->proposals.first; i != t->proposals.last; i++) {
+        sim_proposal *p = proposal_at(t, i);
+        if (p->committed.index <= kept)
+            continue;
+        p->committed = (sim_entry_id){0};
+        if (is_unanswered(p))
+            end_as_unknown(t, p, SIM_OUTCOME_UNKNOWN, cause);
+    }
+    if (t->proposals.followed > kept)
+        t->proposals.followed = kept;
+}
+
+void sim_proposals_release_failures(sim *t)
+{
+    for (uint64_t i = t->proposals.first; i != t->proposals.last; i++)
+        if (proposal_at(t, i)->state == SIM_PROPOSAL_FAILED)
+            proposal_at(t, i)->state = SIM_PROPOSAL_OVER;
+}
+
 /* ---- whose entry is committed ------------------------------------------------------------ */
 
 static bool has_command(const sim_entry *e)

@@ -163,7 +163,7 @@ static uint64_t new_record(sim *t)
     if (t->requests_n == (uint64_t)t->chunks_n * SIM_REQUEST_CHUNK) {
         t->requests = sim_pool_grow(t->pool, t->requests, &t->chunks_capacity, t->chunks_n + 1,
                                     sizeof *t->requests);
-        sim_record_chunk *c = forget(t);
+        sim_record_chunk *c = t->loss.is_expected ? NULL : forget(t);
         if (!c) {
             c = sim_pool_alloc(t->pool, sizeof *c);
             c->texts.arena.pool = t->pool;

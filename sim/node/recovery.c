@@ -9,6 +9,7 @@
  *
  * So the checkers, the conditions and the reports follow it like any other commit. */
 #include "sim/checker/library.h"
+#include "sim/checker/losses.h"
 #include "sim/membership.h"
 #include "sim/node/node.h"
 
@@ -63,6 +64,8 @@ void sim_node_backup(sim *t, sim_node *n, const char *name, uint64_t cause)
         t->backups = backup;
     }
     sim_disk_copy(&backup->disk, &n->disk);
+    if (n->applied > backup->disk.applied)
+        backup->disk.applied = n->applied;
     if (n->extras)
         sim_extras_complete(n->extras, n->disk.done);
     copy_extras(t, &backup->extras, n->extras);
@@ -98,6 +101,16 @@ static void judge_forcing(sim *t, const sim_node *n, const sim_disk *d, sim_set 
     sim_text_format(&text, " (node %s)", t->names[n->id]);
     sim_engine_failed(t, n->id, text.at, t->command);
     sim_text_free(&text);
+}
+
+/* A node may apply entries before they are durable, and its disk then has none or others. */
+static uint64_t applied_index(const sim *t, const sim_node *n, const sim_disk_backup *backup)
+{
+    const sim_check_holding held = backup ? sim_check_backup_holds(t->check, backup->seq)
+                                          : sim_check_node_holds(t->check, n->id, n->view.last);
+    const uint64_t committed = held.discarded ? held.discarded : held.index;
+    const uint64_t applied = backup ? backup->disk.applied : n->disk.applied;
+    return applied < committed ? applied : committed;
 }
 
 /* False: the library refuses, or has failed.  The extra of the result is in the run's arena. */
@@ -224,12 +237,14 @@ bool sim_node_recover(sim *t, sim_node *n, const sim_disk_backup *backup, sim_se
                       uint64_t *restart, sim_error *error)
 {
     assert(n->lifecycle == SIM_CRASHED && (backup || voters));
-    sim_forcing made = {.members.voters = voters};
+    sim_forcing made = {.members.voters = voters, .applied = applied_index(t, n, backup)};
     if (voters && !ask_library(t, n, backup ? &backup->disk : &n->disk,
                                backup ? backup->extras : n->extras, &made, error))
         return t->violation.invariant != NULL;
     t->reuses_entry_ids = true;
     sim_event event = {.kind = SIM_EVENT_RESTART, .node = n->id, .cause = t->command};
+    const sim_recovery how = {backup, !backup, voters, voters ? made.last.index : UINT64_MAX};
+    event.as.lifecycle.accepts_loss = sim_loss_before_restart(t, n, &how);
     if (backup) {
         sim_disk_copy(&n->disk, &backup->disk);
         copy_extras(t, &n->extras, backup->extras);
@@ -243,6 +258,8 @@ bool sim_node_recover(sim *t, sim_node *n, const sim_disk_backup *backup, sim_se
     *restart = sim_node_emit_restart(t, n, &event);
     if (voters && !t->violation.invariant)
         rewrite_disk(t, n, &made, *restart);
+    if (event.as.lifecycle.accepts_loss)
+        sim_loss_after_restart(t, n);
     return true;
 }
 

@@ -122,11 +122,16 @@ def test_the_schema_has_every_kind_of_event_and_no_other():
     assert kinds_of_the_schema(schema) == set(kinds_of_the_tank()) == named
 
 
-def test_the_story_and_a_race_have_every_kind_of_event(t, validator, story):
+def test_the_story_a_race_and_a_recovery_have_every_kind_of_event(t, validator, story):
     run_race(t).expect(0)
     race = t.read("out/json/race.trace.jsonl")
+    t.write("loss.scenario", 'cluster 1\nelect n1\npropose n1 "add 1"\nsettle\ncrash n1\n'
+            "restart n1 wiped accepting loss\n")
+    t.wavetank("run", "loss.scenario").expect(0)
+    loss = t.read("out/json/loss.trace.jsonl")
+    check_none(misfits(validator, loss, "loss", set()))
     known = kinds_of_the_schema(schema_file("trace.schema.json"))
-    check_none(known - {line.get("kind") for line in lines_of(story + race)})
+    check_none(known - {line.get("kind") for line in lines_of(story + race + loss)})
     check_none(misfits(validator, race, "race", set()))
 
 

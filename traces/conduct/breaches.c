@@ -140,7 +140,7 @@ static bool is_servers_event(const trace_event *e)
         return e->kind == SIM_EVENT_DELIVER ||
                (e->kind == SIM_EVENT_SEND && !e->as->message.forged);
     return e->node_id && e->kind != SIM_EVENT_EXPECT && e->kind != SIM_EVENT_VIOLATION &&
-           trace_disk_op(e) != SIM_DISK_OP_BACKUP;
+           e->kind != SIM_EVENT_LOSS && trace_disk_op(e) != SIM_DISK_OP_BACKUP;
 }
 
 static bool is_call(const trace_event *e)
@@ -224,6 +224,10 @@ static void walk(review *r, uint64_t last)
             pass_time(r, e->at_us - e[-1].at_us);
         if (e->kind == SIM_EVENT_COMMAND)
             follow_command(r, r->command = e);
+        if (e->kind == SIM_EVENT_LOSS)
+            r->committed = r->decided = e->as->loss.regained > e->as->loss.kept
+                                            ? e->as->loss.regained
+                                            : e->as->loss.kept;
         if (is_servers_event(e))
             take_event(r, e);
         calls_follow(r, e);

@@ -148,7 +148,7 @@ static enum weight weight_of(const trace_event *e)
         [SIM_EVENT_COMMIT] = true,  [SIM_EVENT_CRASH] = true,   [SIM_EVENT_RESTART] = true,
         [SIM_EVENT_PAUSE] = true,   [SIM_EVENT_RESUME] = true,  [SIM_EVENT_PARTITION] = true,
         [SIM_EVENT_HEAL] = true,    [SIM_EVENT_CONFIG] = true,  [SIM_EVENT_REQUEST] = true,
-        [SIM_EVENT_PREEMPT] = true, [SIM_EVENT_PROCEED] = true,
+        [SIM_EVENT_PREEMPT] = true, [SIM_EVENT_PROCEED] = true, [SIM_EVENT_LOSS] = true,
     };
     if (trace_is_failure(e))
         return FAILURE;

@@ -265,7 +265,7 @@ static void put_effects(builder *b, const moment *m, statement *note)
         add_look(note, p.at[0].look);
         note->fault |= (x->e->kind >= SIM_EVENT_CRASH && x->e->kind <= SIM_EVENT_RESUME) ||
                        x->e->kind == SIM_EVENT_DISK || x->e->kind == SIM_EVENT_PREEMPT ||
-                       x->e->kind == SIM_EVENT_PROCEED;
+                       x->e->kind == SIM_EVENT_PROCEED || x->e->kind == SIM_EVENT_LOSS;
     }
     put_appends(b, appends, UINT64_MAX);
     for (uint32_t i = 0; i < s->focus.losses_n; i++) {

@@ -40,6 +40,24 @@ static void read_entries(trace_commits *c, const trace_model *m, const trace_eve
     }
 }
 
+static void give_up(trace_commits *c, const trace_event *loss)
+{
+    const uint64_t kept = loss->as->loss.kept;
+    while (last_committed(c) > kept) {
+        trace_commit *last = &c->at[c->n - 1];
+        trace_given_up gone = {*last, loss->seq};
+        if (last->first > kept) {
+            c->n--;
+        } else {
+            last->last = kept;
+            gone.entries.first = kept + 1;
+        }
+        c->given_up =
+            sim_grow(c->given_up, &c->given_up_capacity, c->given_up_n + 1, sizeof *c->given_up);
+        c->given_up[c->given_up_n++] = gone;
+    }
+}
+
 typedef struct member_survey {
     uint64_t adopted[SIM_NODES_MAX + 1]; /* the index of each server's configuration, or 0 */
     uint64_t committed;                  /* the index of the newest committed one */
@@ -74,6 +92,11 @@ void trace_commits_find(const trace *t, trace_commits *out)
     for (const trace_event *e = t->events; trace_model_step(m); e++) {
         if (!e->node_id)
             continue;
+        if (e->kind == SIM_EVENT_LOSS) {
+            give_up(out, e);
+            members.committed = members.committed > e->as->loss.kept ? 0 : members.committed;
+            memset(members.adopted, 0, sizeof members.adopted);
+        }
         if (e->delta->changed & SIM_STATE_COMMIT)
             read_entries(out, m, e);
         read_members(out, &members, node_of(m, e->node_id), e);
@@ -85,11 +108,21 @@ void trace_commits_free(trace_commits *c)
 {
     free(c->at);
     free(c->removals);
+    free(c->given_up);
     *c = (trace_commits){0};
+}
+
+static bool includes(const trace_commit *commit, sim_entry_id entry, uint64_t seq)
+{
+    return commit->first <= entry.index && entry.index <= commit->last &&
+           commit->term == entry.term && commit->seq <= seq;
 }
 
 bool trace_commits_have(const trace_commits *c, sim_entry_id entry, uint64_t seq)
 {
+    for (size_t i = 0; i < c->given_up_n; i++)
+        if (seq < c->given_up[i].until && includes(&c->given_up[i].entries, entry, seq))
+            return true;
     size_t low = 0;
     size_t high = c->n;
     while (low < high) {
@@ -99,8 +132,7 @@ bool trace_commits_have(const trace_commits *c, sim_entry_id entry, uint64_t seq
         else
             high = middle;
     }
-    return low < c->n && c->at[low].first <= entry.index && c->at[low].term == entry.term &&
-           c->at[low].seq <= seq;
+    return low < c->n && includes(&c->at[low], entry, seq);
 }
 
 sim_set trace_commits_removed(const trace_commits *c, uint64_t seq)

@@ -17,22 +17,29 @@ typedef struct trace_commit { /* entries of one term that an event is the first 
     uint64_t seq, first, last, term;
 } trace_commit;
 
+typedef struct trace_given_up { /* such entries, until an operator has accepted their loss */
+    trace_commit entries;
+    uint64_t until;
+} trace_given_up;
+
 typedef struct trace_removal { /* from this event on, these former members are none */
     uint64_t seq;
     sim_set removed;
 } trace_removal;
 
-typedef struct trace_commits { /* both lists are in the order of their events */
+typedef struct trace_commits { /* the lists are in the order of their events */
     trace_commit *at;
     size_t n, capacity;
     trace_removal *removals;
     size_t removals_n, removals_capacity;
+    trace_given_up *given_up;
+    size_t given_up_n, given_up_capacity;
 } trace_commits;
 
 void trace_commits_find(const trace *t, trace_commits *out);
 void trace_commits_free(trace_commits *c);
 
-/* Whether some server has committed this entry by event seq. */
+/* Whether some server has committed this entry by event seq, and it is not given up. */
 bool trace_commits_have(const trace_commits *c, sim_entry_id entry, uint64_t seq);
 /* The servers that a committed configuration has removed by event seq. */
 sim_set trace_commits_removed(const trace_commits *c, uint64_t seq);

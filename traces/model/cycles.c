@@ -293,7 +293,8 @@ static const char *turn_detail(const trace_event *e)
     if (e->kind == SIM_EVENT_PREEMPT || e->kind == SIM_EVENT_PROCEED)
         return as->thread.place;
     return e->kind == SIM_EVENT_TERM || e->kind == SIM_EVENT_COMMIT ||
-                   e->kind == SIM_EVENT_TRUNCATE || e->kind == SIM_EVENT_CONFIG
+                   e->kind == SIM_EVENT_TRUNCATE || e->kind == SIM_EVENT_CONFIG ||
+                   e->kind == SIM_EVENT_LOSS
                ? ""
                : NULL;
 }

@@ -135,10 +135,22 @@ static bool answers_snapshot(const trace *t, const trace_event *response)
     return false;
 }
 
+static void give_up_after(entry_history *h, uint64_t kept)
+{
+    h->committed.n = kept < UINT64_MAX ? position_of(&h->committed, kept + 1) : h->committed.n;
+    size_t left = 0;
+    for (size_t i = 0; i < h->acknowledged.n; i++)
+        if (h->acknowledged.at[i].id.index <= kept)
+            h->acknowledged.at[left++] = h->acknowledged.at[i];
+    h->acknowledged.n = left;
+}
+
 static void follow_cluster(entry_history *h, const trace_event *e)
 {
     if (e->kind == SIM_EVENT_COMMIT) {
         add_range(h, &h->committed, e, last_index(&h->committed) + 1, e->as->range.to);
+    } else if (e->kind == SIM_EVENT_LOSS) {
+        give_up_after(h, e->as->loss.kept);
     } else if (e->kind == SIM_EVENT_APPLY) {
         note_effect(&h->committed, e);
     } else if (e->kind == SIM_EVENT_RESPONSE && e->as->request.status == SIM_STATUS_OK &&

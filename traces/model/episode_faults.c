@@ -55,6 +55,7 @@ static bool is_same_fault(const trace_episode *x, const fault_change *c, const t
         return false;
     if (e->kind >= SIM_EVENT_CRASH && e->kind <= SIM_EVENT_RESUME)
         return !(x->nodes & c->nodes) && !trace_is_recovery(first) && !trace_is_recovery(e) &&
+               trace_accepts_loss(first) == trace_accepts_loss(e) &&
                is_same_text(first->as->lifecycle.how, e->as->lifecycle.how);
     if (e->kind == SIM_EVENT_COMMAND)
         return c->kind >= TRACE_FAULT_LINK_HELD && is_same_text(x->fault.type, c->type);
@@ -189,6 +190,8 @@ void episode_read_faults(episode_survey *s, const trace_event *e)
         read_command(s, e);
     else if (e->kind == SIM_EVENT_DISK && e->node_id)
         read_disk(s, e);
+    else if (e->kind == SIM_EVENT_LOSS && e->node_id)
+        episode_add_turn(s, TRACE_EPISODE_ACT, e);
     else if ((e->kind >= SIM_EVENT_CRASH && e->kind <= SIM_EVENT_HEAL) ||
              e->kind == SIM_EVENT_PREEMPT || e->kind == SIM_EVENT_PROCEED)
         read_lasting_fault(s, e);

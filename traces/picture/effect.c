@@ -5,6 +5,7 @@
 #include "traces/model/elections.h"
 #include "traces/model/origin.h"
 #include "traces/picture/entries.h"
+#include "traces/text/given_up.h"
 #include "traces/text/race_sentence.h"
 #include "traces/text/stopped_threads.h"
 #include <string.h>
@@ -66,6 +67,7 @@ bool effect_is_shown(const trace_event *e)
     case SIM_EVENT_NOTE:
     case SIM_EVENT_PREEMPT:
     case SIM_EVENT_PROCEED:
+    case SIM_EVENT_LOSS:
         return true;
     case SIM_EVENT_VOTE: /* a candidate's own vote goes without saying */
         return e->as->vote.candidate != e->node_id;
@@ -203,6 +205,8 @@ static void say_recovery(sim_arena *a, const trace_event *e, pieces *out)
     if (e->as->lifecycle.forced)
         pieces_add(out, LOOK_TROUBLE,
                    words_join(a, "forcing config ", trace_or_empty(e->delta->config_text), NULL));
+    if (e->as->lifecycle.accepts_loss)
+        pieces_add(out, LOOK_PLAIN, "accepting loss");
 }
 
 static void say_removal(excerpt *s, const effect *x, pieces *out)
@@ -481,6 +485,11 @@ void effect_words(excerpt *s, const moment *m, const effect *x, pieces *out)
     case SIM_EVENT_PREEMPT:
     case SIM_EVENT_PROCEED:
         say_thread(s, e, out);
+        break;
+    case SIM_EVENT_LOSS:
+        pieces_add(out, LOOK_TROUBLE, given_up_range(a, e->as));
+        if (e->as->loss.commands_n)
+            pieces_add(out, LOOK_PLAIN, given_up_writes(a, e->as));
         break;
     case SIM_EVENT_SEND: /* that waited for the disk */
         pieces_add(out, LOOK_DIM, "write is on disk");

@@ -4,6 +4,7 @@
 #include "traces/model/typed_fields.h"
 #include "traces/picture/entries.h"
 #include "traces/picture/summary.h"
+#include "traces/text/given_up.h"
 #include "traces/text/stopped_threads.h"
 
 #include <assert.h>
@@ -508,6 +509,8 @@ static void say_circumstances(const teller *w)
     if (e->as->lifecycle.forced)
         say(w, LOOK_TROUBLE,
             JOIN(w, "forcing members ", trace_or_empty(e->delta->config_text)));
+    if (trace_accepts_loss(e))
+        say(w, LOOK_PLAIN, "accepting loss");
     const trace_event *command = e->cause ? &w->s->t->events[e->cause - 1] : NULL;
     if (e->kind == SIM_EVENT_RESTART && trace_verb(command) == SIM_VERB_RESTART &&
         command->as->command.options)
@@ -666,6 +669,10 @@ static void tell_act(const teller *w)
         say(w, LOOK_TROUBLE, JOIN(w, "a ", e->as->disk.what, " of ", e->node, " fails"));
         say(w, LOOK_PLAIN, e->as->disk.during ? JOIN(w, "in ", e->as->disk.during) : "");
         say(w, LOOK_DIM, w->x->count > 1 ? JOIN(w, "×", number(w, w->x->count)) : "");
+    } else if (e->kind == SIM_EVENT_LOSS) {
+        w->row->look = LOOK_TROUBLE;
+        say(w, LOOK_TROUBLE, JOIN(w, "the recovery ", given_up_range(w->a, e->as)));
+        say(w, LOOK_PLAIN, given_up_writes(w->a, e->as));
     } else if (trace_disk_op(e) == SIM_DISK_OP_BACKUP) {
         say(w, LOOK_STRONG, JOIN(w, "the disk of ", e->node, " is backed up"));
         say(w, LOOK_PLAIN, e->as->disk.backup ? JOIN(w, "as ", e->as->disk.backup) : "");

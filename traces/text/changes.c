@@ -41,6 +41,7 @@ struct trace_change_reader {
 typedef struct tally {
     uint64_t first;
     uint64_t kinds[SIM_EVENT_COUNT];
+    uint64_t given_up;       /* acknowledged writes */
     uint64_t cluster_events; /* all but those of the script, and of links */
     uint64_t delayed, skipped;
     const trace_event *command, *input;    /* the last of each */
@@ -341,6 +342,8 @@ static void add_event(trace_change_reader *r, tally *sum, const trace_event *e)
     } else if (e->kind == SIM_EVENT_PREEMPT || e->kind == SIM_EVENT_PROCEED) {
         if (sum->threads_n < THREADS_SHOWN_MAX)
             sum->threads[sum->threads_n++] = e;
+    } else if (e->kind == SIM_EVENT_LOSS) {
+        sum->given_up += e->as->loss.commands_n;
     } else if (e->kind == SIM_EVENT_NOTE) {
         sum->skipped += e->as->text.skipped;
     } else if (e->kind == SIM_EVENT_VIOLATION && !sum->violation) {
@@ -397,6 +400,9 @@ static void describe(trace_change_reader *r, const tally *sum, uint32_t line, ui
     put_messages(r->model, sum, text);
     if (sum->skipped && trace_begin_clause(text))
         sim_text_format(text, "%" PRIu64 " skipped", sum->skipped);
+    if (sum->given_up && trace_begin_clause(text))
+        sim_text_format(text, "%" PRIu64 " write%s given up", sum->given_up,
+                        sim_plural(sum->given_up));
     const uint64_t waited = waited_us(r->t, sum, last);
     if (waited && trace_begin_clause(text)) {
         sim_text_char(text, '+');

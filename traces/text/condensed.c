@@ -5,6 +5,7 @@
 #include "traces/model/moments.h"
 #include "traces/model/typed_fields.h"
 #include "traces/text/cycle_label.h"
+#include "traces/text/given_up.h"
 #include "traces/text/notation.h"
 #include "traces/text/stopped_threads.h"
 #include <inttypes.h>
@@ -211,6 +212,9 @@ static void add_operation(condenser *c, cell *at, const trace_event *e)
         if (!*as->request.name)
             sim_text_format(&c->text, TRACE_REQUEST_SIGN "%" PRIu64, as->request.id);
         sim_text_format(&c->text, "%s%s%s", as->request.name, *what ? ": " : "", what);
+        what = move_text(c);
+    } else if (e->kind == SIM_EVENT_LOSS) {
+        given_up_put_range(as, &c->text);
         what = move_text(c);
     } else if (trace_is_recovery(e)) {
         if (as->lifecycle.backup)

@@ -503,7 +503,7 @@ static void put_recovered_losses(harm *x)
 
 /* Without `recovery`, a harm that names no entry begins with what a recovery has lost. */
 static void describe(const trace *t, const trace_event *violation, sim_text *out,
-                     sim_text *recovery)
+                     sim_text *recovery, sim_text *advice)
 {
     const check_rule rule = rule_of(violation);
     if (rule == RULE_COUNT)
@@ -520,25 +520,27 @@ static void describe(const trace *t, const trace_event *violation, sim_text *out
         put_text(&x, rest);
     if (recovery)
         recovery_sentences(&x.history, violation, recovery);
+    if (advice)
+        recovery_advice(&x.history, violation, advice);
     history_free(&x.history);
 }
 
 void trace_harm(const trace *t, const trace_event *violation, sim_text *out)
 {
-    describe(t, violation, out, out);
+    describe(t, violation, out, out, out);
 }
 
 void trace_harm_briefly(const trace *t, const trace_event *violation, sim_text *out)
 {
-    describe(t, violation, out, NULL);
+    describe(t, violation, out, NULL, NULL);
 }
 
 void trace_harm_report(const trace *t, const trace_event *violation, bool colour, sim_text *out)
 {
-    static const char *const headings[] = {"The harm", "The recovery"};
-    sim_text sentences[2] = {{0}, {0}};
-    describe(t, violation, &sentences[0], &sentences[1]);
-    for (int i = 0; i < 2; i++) {
+    static const char *const headings[] = {"The harm", "The recovery", "To go on"};
+    sim_text sentences[3] = {{0}, {0}, {0}};
+    describe(t, violation, &sentences[0], &sentences[1], &sentences[2]);
+    for (int i = 0; i < 3; i++) {
         if (sentences[i].len) {
             sim_text_format(out, "\n%s%s%s\n", colour ? "\033[1m" : "", headings[i],
                             colour ? "\033[0m" : "");

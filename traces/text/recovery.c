@@ -3,8 +3,11 @@
 #include "sim/checker/rules.h"
 #include "sim/membership.h"
 #include "traces/causes/dependencies.h"
+#include "traces/model/data.h"
+#include "traces/model/typed_fields.h"
 #include "traces/shorthand.h"
 #include "traces/text/entry_words.h"
+#include "traces/text/given_up.h"
 
 #include <assert.h>
 #include <inttypes.h>
@@ -17,6 +20,7 @@ typedef struct account {
     sim_text *out;
     bool shows_damage;
     bool discards_commit; /* the library's own tool does */
+    bool has_given_up;    /* some acknowledged write */
 } account;
 
 static trace_node node_after(const account *a, sim_id id, uint64_t seq)
@@ -271,7 +275,8 @@ static void put_cost(const account *a, sim_set recovered)
     for (sim_id id = 0; (id = sim_next(nodes, id));)
         lost += put_lost_writes(a, id);
     if (!lost)
-        sim_text_put(a->out, "No acknowledged write is lost so far.\n");
+        sim_text_format(a->out, "No %sacknowledged write is lost so far.\n",
+                        a->has_given_up ? "other " : "");
 }
 
 /* Such a run is its own evidence. */
@@ -314,13 +319,64 @@ static void put_verdict(const account *a)
                                  "no fault of the library.\n");
 }
 
+/* ---- losses that are accepted ------------------------------------------------------------ */
+
+static bool is_told(const trace_event *e)
+{
+    return trace_is_recovery(e) || trace_accepts_loss(e);
+}
+
+static void put_accepted_losses(account *a)
+{
+    for (const trace_event *e = a->h->t->events; e < a->h->t->events + a->violation->seq - 1; e++) {
+        if (e->kind != SIM_EVENT_LOSS)
+            continue;
+        const sim_event loss = trace_sim_event(e);
+        given_up_put(&loss, WRITES_SHOWN_MAX, "", a->out);
+        a->has_given_up |= loss.as.loss.commands_n > 0;
+    }
+}
+
+static void put_old_member(const account *a)
+{
+    sim_text_format(a->out,
+                    "%s has entries that were given up. An old member must stay down until it is "
+                    "wiped.\n",
+                    a->violation->node);
+    put_verdict(a);
+}
+
+void recovery_advice(entry_history *h, const trace_event *violation, sim_text *out)
+{
+    const account a = {.h = h, .violation = violation, .out = out};
+    const check_rule rule = check_rule_named(violation->as->violation.rule);
+    const history_entry *lost = history_find(&h->committed, trace_violation_index(violation, 0));
+    if (!lost || rule == RULE_COUNT || rule == RULE_serves_discarded_entries ||
+        stops_over_lost_entries(&a) || trace_is_recording(h->t))
+        return;
+    for (const trace_event *e = h->t->events + (violation->seq - 1); --e > lost->event;) {
+        const bool loses = trace_is_recovery(e) || (e->kind == SIM_EVENT_RESTART &&
+                                                    e->as->lifecycle.how_id == SIM_HOW_WIPED);
+        if (!loses || !lacks(&a, e->node_id, lost, violation->seq - 1))
+            continue;
+        if (!trace_accepts_loss(e))
+            sim_text_format(out,
+                            "If the operator accepts this loss, add `accepting loss` to the "
+                            "restart in line %" PRIu32 ".\n",
+                            e->line);
+        return;
+    }
+}
+
+/* ---- all together ------------------------------------------------------------------------ */
+
 void recovery_sentences(entry_history *h, const trace_event *violation, sim_text *out)
 {
     assert(violation->kind == SIM_EVENT_VIOLATION);
     const trace_event *end = h->t->events + (violation->seq - 1);
     size_t left = 0;
     for (const trace_event *e = h->t->events; e < end; e++)
-        left += trace_is_recovery(e);
+        left += is_told(e);
     if (left > RECOVERIES_SHOWN_MAX)
         sim_text_format(out, "These are the last %d of %zu recoveries.\n", RECOVERIES_SHOWN_MAX,
                         left);
@@ -329,7 +385,7 @@ void recovery_sentences(entry_history *h, const trace_event *violation, sim_text
     size_t n = 0;
     sim_set recovered = 0;
     for (const trace_event *e = h->t->events; e < end; e++) {
-        if (!trace_is_recovery(e))
+        if (!is_told(e))
             continue;
         recovered |= sim_one(e->node_id);
         if (left-- > RECOVERIES_SHOWN_MAX)
@@ -337,10 +393,15 @@ void recovery_sentences(entry_history *h, const trace_event *violation, sim_text
         if (!n || !e->cause || shown[n - 1]->cause != e->cause)
             put_line(&a, e);
         shown[n++] = e;
-        if (e->as->lifecycle.backup)
+        if (e->as->lifecycle.backup && !trace_accepts_loss(e))
             put_rollback(&a, e);
         if (e->as->lifecycle.forced)
             put_forcing(&a, e);
+    }
+    put_accepted_losses(&a);
+    if (check_rule_named(violation->as->violation.rule) == RULE_serves_discarded_entries) {
+        put_old_member(&a);
+        return;
     }
     for (size_t i = 0; i < n; i++)
         if (shown[i]->as->lifecycle.forced && put_split(&a, shown[i]))
@@ -348,6 +409,8 @@ void recovery_sentences(entry_history *h, const trace_event *violation, sim_text
     if (a.shows_damage) {
         put_cost(&a, recovered);
         put_verdict(&a);
+    } else if (n && trace_accepts_loss(shown[n - 1])) {
+        sim_text_put(out, "That loss is accepted, so it need not be the cause.\n");
     } else if (n) {
         sim_text_put(out, "The trace shows no loss and no split by that, so it need not be the "
                           "cause.\n");

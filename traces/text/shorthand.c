@@ -6,6 +6,7 @@
 #include "traces/model/entry_members.h"
 #include "traces/model/refusal.h"
 #include "traces/model/typed_fields.h"
+#include "traces/text/given_up.h"
 #include "traces/text/notation.h"
 #include "traces/text/race_sentence.h"
 #include "traces/text/stopped_threads.h"
@@ -14,7 +15,8 @@
 #include <string.h>
 
 /* The fields that are no plain member. These codes are below the offset of every member. */
-enum { WORDS, SENDER, RECEIVER, NODE, DUE, RELEASED, RANGE, WRITE, WRITTEN, VERDICT, FORCED };
+enum { WORDS, SENDER, RECEIVER, NODE, DUE, RELEASED, RANGE, WRITE, WRITTEN, VERDICT, FORCED,
+       ACCEPTING, GIVEN_UP };
 #define AS(member) offsetof(sim_event, as.member)
 #define ROW(kind, form, meaning, ...)                                                          \
     [SIM_EVENT_##kind] = {SIM_EVENT_##kind, form, meaning, {__VA_ARGS__}}
@@ -63,9 +65,9 @@ const trace_shorthand_row trace_shorthand[SIM_EVENT_COUNT] = {
         WRITTEN, AS(disk.up_to), AS(disk.what)),
     ROW(CRASH, "crash[ ({how})]", "the node stops and forgets what is not on its disk",
         AS(lifecycle.how)),
-    ROW(RESTART, "restart[ ({how})][ from {backup}][ forcing config {members}]",
+    ROW(RESTART, "restart[ ({how})][ from {backup}][ forcing config {members}][ accepting {words}]",
         "the node starts with what its disk holds", AS(lifecycle.how), AS(lifecycle.backup),
-        FORCED),
+        FORCED, ACCEPTING),
     ROW(PAUSE, "pause[ ({how})]", "the node is frozen", AS(lifecycle.how)),
     ROW(RESUME, "resume[ ({how})]", "the node goes on", AS(lifecycle.how)),
     ROW(PARTITION, "cut {links}", "links are cut", AS(links.text)),
@@ -88,6 +90,8 @@ const trace_shorthand_row trace_shorthand[SIM_EVENT_COUNT] = {
         AS(thread.statement), AS(thread.thread)),
     ROW(PROCEED, "proceed from {place}[ in {function}]: {thread}", "a stopped thread goes on",
         AS(thread.place), AS(thread.function), AS(thread.thread)),
+    ROW(LOSS, "loss: {words}[, with the acknowledged {commands}]",
+        "an operator gives up committed entries", GIVEN_UP, AS(loss.commands)),
 };
 
 /* ---- values ---------------------------------------------------------------------------- */
@@ -210,6 +214,10 @@ static void put_field(filler *f, size_t field)
             f->t->names[field == SENDER ? as->message.message->from : as->message.message->to]);
     else if (field == FORCED)
         sim_text_put(f->out, as->lifecycle.forced ? trace_or_empty(e->delta->config_text) : "");
+    else if (field == ACCEPTING)
+        sim_text_put(f->out, as->lifecycle.accepts_loss ? "loss" : "");
+    else if (field == GIVEN_UP)
+        given_up_put_range(as, f->out);
     else if (field == NODE)
         sim_text_put(f->out, e->node);
     else if (field == DUE && as->message.due)

@@ -31,13 +31,16 @@ bool lang_option_names_nodes(const lang_parser *p); /* at the start of an `optio
 /* `NAME VALUE…` to the end of the line.  They become `fields`, and `text` for the event. */
 bool lang_parse_restart_options(lang_parser *p, lang_args *out);
 
-/* recovery.c: `[from NAME] [forcing config NODES]` of `restart`, which become `own`. */
+/* recovery.c: `[from NAME] [forcing config NODES] [accepting loss]` and `wiped accepting loss` of
+ * `restart`, which become `own`. */
 bool lang_starts_recovery(const lang_parser *p);
 bool lang_parse_recovery(lang_parser *p, lang_args *out);
 /* Reports a mistake and returns false if words such as `force config` come next. */
 bool lang_refuse_misspelled_forcing(lang_parser *p);
 /* *out is 0 if the step forces nothing. */
 bool lang_find_forced_voters(lang_run *r, const lang_args *a, sim_set *out);
+/* Tells the simulator whose restarts accept a loss; after them, call it with 0. */
+void lang_announce_recovery(lang_run *r, const lang_args *a, sim_set nodes);
 bool lang_recover(lang_run *r, const lang_args *a, sim_id node, sim_set voters);
 /* The step's nodes.  Of `all`, only those for which its command is possible. */
 sim_set lang_meant_nodes(const lang_run *r, const lang_args *a);

@@ -268,7 +268,8 @@ static bool starts_options(const lang_parser *p, uint32_t at)
     const lang_token *t = &p->tokens[at];
     return lang_is_word(t, "with") &&
            (!lang_node_of(p, t) ||
-            (at + 1 < p->n && !lang_is_nodes(p, t + 1) && !lang_is_word(t + 1, "wiped")));
+            (at + 1 < p->n && !lang_is_nodes(p, t + 1) && !lang_is_word(t + 1, "wiped") &&
+             !lang_is_word(t + 1, "accepting")));
 }
 
 static bool refuse_bare_option(lang_parser *p)
@@ -342,10 +343,12 @@ static bool run_restart_changed(lang_run *r, const lang_args *a)
     sim_set voters;
     if (!lang_find_forced_voters(r, a, &voters))
         return false;
-    for (sim_id id = 0; (id = sim_next(nodes, id));)
-        if (!restart_changed(r, a, id, voters))
-            return false;
-    return true;
+    bool well = true;
+    lang_announce_recovery(r, a, nodes);
+    for (sim_id id = 0; well && (id = sim_next(nodes, id));)
+        well = restart_changed(r, a, id, voters);
+    lang_announce_recovery(r, a, 0);
+    return well;
 }
 
 /* ---- disks ------------------------------------------------------------------------- */
@@ -640,7 +643,9 @@ const scenario_command_info lang_link_commands[] = {
                               .from = 1 << SIM_UP}},
     {.name = "restart",
      .forms = "restart NODES [wiped]\nrestart NODES [wiped] with OPTION VALUE…\n"
-              "restart NODES [from NAME] [forcing config NODES] [with OPTION VALUE…]",
+              "restart NODES wiped accepting loss [with OPTION VALUE…]\n"
+              "restart NODES [from NAME] [forcing config NODES] [accepting loss] "
+              "[with OPTION VALUE…]",
      .summary = "Boots crashed nodes from their disks, from empty ones, or from a backup.",
      .text = "`restart all` starts those that are down. `with` gives the nodes other options "
              "from now on, as in a rolling upgrade; it first shuts a running node down "
@@ -651,7 +656,10 @@ const scenario_command_info lang_link_commands[] = {
              "which replaces the disk with a `backup`, and for `forcing config`, which makes "
              "the given nodes the only members without asking a quorum. Forcing commits or "
              "discards the node's uncommitted entries, and needs an engine with the capability "
-             "`force_config`.",
+             "`force_config`. With `accepting loss`, the entries that such a restart discards "
+             "leave the history, and the run goes on without them. A passing run lists the "
+             "acknowledged writes among them. An old member that serves them again is a "
+             "violation.",
      .example = "cluster 3\n"
                 "preset elected n1\n"
                 "crash n2\n"
@@ -672,6 +680,7 @@ const scenario_command_info lang_link_commands[] = {
           "restart {n1} from monday", "after 'backup NODE as monday' and 'crash'"},
          {"force force-config force-new-cluster unsafe-recovery",
           "restart {n1} forcing config n1", NULL},
+         {"data-loss accept-loss disaster-recovery", "restart {n1} wiped *accepting loss*", NULL},
          {"upgrade reconfigure-node", "restart {n1} with pre_vote on", NULL}),
      .ops = &(const lang_ops){.role = SCENARIO_ROLE_REPAIR,
                               .markers = LANG_MARKERS({"wiped", SCENARIO_RECOVERS, true},

@@ -1,5 +1,7 @@
-/* recovery.c - the command `backup`, and the parts `from` and `forcing config` of `restart`. */
+/* recovery.c - the command `backup`, and the parts `from`, `forcing config` and `accepting loss`
+ * of `restart`. */
 #include "scenarios/lang/commands/commands.h"
+#include "sim/accepted_loss.h"
 
 #include <assert.h>
 #include <string.h>
@@ -73,13 +75,29 @@ static bool run_backup(lang_run *r, const lang_args *a)
 
 typedef struct recovery {
     const char *backup; /* or NULL */
-    bool forces;
+    bool is_wiped, forces, accepts_loss;
     lang_nodes voters;
 } recovery;
 
+bool scenario_accepts_loss(const scenario *s)
+{
+    return s->accepts_loss;
+}
+
+/* Also the words that are probably meant as `accepting loss`. */
+static bool is_acceptance(const lang_parser *p, uint32_t at)
+{
+    if (at >= p->n || p->tokens[at].quoted)
+        return false;
+    const lang_token *t = &p->tokens[at];
+    return lang_has_word("accepting accept accepts accepted loss", t->text) ||
+           (at + 1 < p->n && lang_is_word(t + 1, "loss"));
+}
+
 bool lang_starts_recovery(const lang_parser *p)
 {
-    return lang_next_is(p, "from") || lang_next_is(p, "forcing");
+    return lang_next_is(p, "from") || lang_next_is(p, "forcing") ||
+           is_acceptance(p, p->at + lang_next_is(p, "wiped"));
 }
 
 bool lang_refuse_misspelled_forcing(lang_parser *p)
@@ -102,6 +120,41 @@ static bool parse_source(lang_parser *p, recovery *out)
     return p->dry || is_backup(p->s, name->text) || refuse_unknown(p, name);
 }
 
+static bool parse_acceptance(lang_parser *p, recovery *out)
+{
+    const lang_token *t = lang_peek(p);
+    if (lang_is_word(t, "loss") && lang_is_nodes(p, t - 1) && lang_is_word(t - 1, "accepting"))
+        return lang_mistake(p, t, "to accept a loss here, give that node another name",
+                            "'accepting' is the name of a node");
+    if (!lang_take_if(p, "accepting"))
+        return lang_mistake(p, t, "did you mean 'accepting loss'?", "%s does not belong here",
+                            lang_q(p, t));
+    if (!lang_take_if(p, "loss"))
+        return lang_mistake(p, t, "write: accepting loss", "'loss' must follow 'accepting'");
+    if (!out->backup && !out->forces && !out->is_wiped)
+        return lang_mistake(p, t, "'accepting loss' follows 'wiped', 'from' or 'forcing config'",
+                            "a plain restart loses nothing that could be accepted");
+    out->accepts_loss = true;
+    p->s->accepts_loss |= !p->dry;
+    return true;
+}
+
+/* `accepting loss` is no optional part of its own.  Without it, the recovery itself violates an
+ * invariant, and the shrinker could take that for the failure which it has to keep. */
+static void report_parts(lang_parser *p, uint32_t first, uint32_t forcing, uint32_t acceptance)
+{
+    const uint32_t end = p->at;
+    if (first < forcing && forcing < acceptance) {
+        p->at = forcing;
+        lang_optional(p, first);
+        p->at = acceptance;
+        lang_optional(p, forcing);
+        p->at = end;
+    } else {
+        lang_optional(p, first);
+    }
+}
+
 bool lang_parse_recovery(lang_parser *p, lang_args *out)
 {
     assert(lang_starts_recovery(p));
@@ -109,23 +162,32 @@ bool lang_parse_recovery(lang_parser *p, lang_args *out)
     out->own = parts;
     out->each = NULL;
     p->hints_forms = true;
-    uint32_t first = p->at;
+    const uint32_t first = p->at;
+    parts->is_wiped = lang_take_if(p, "wiped");
     if (lang_take_if(p, "from") &&
         !(parse_source(p, parts) && lang_refuse_misspelled_forcing(p)))
         return false;
-    lang_optional(p, first);
-    first = p->at;
+    const uint32_t forcing = p->at;
     parts->forces = lang_take_if(p, "forcing");
     if (parts->forces) {
         out->needs = SIM_NEEDS_FORCE_CONFIG;
         if (!lang_need_word(p, "config") || !lang_parse_nodes(p, &parts->voters))
             return false;
     }
-    lang_optional(p, first);
+    const uint32_t acceptance = p->at;
+    if (is_acceptance(p, p->at) && !parse_acceptance(p, parts))
+        return false;
+    report_parts(p, first, forcing, acceptance);
     if (lang_starts_recovery(p) || lang_next_is(p, "wiped") || lang_next_is(p, "learners"))
         return lang_mistake(p, lang_peek(p), NULL, "%s does not belong here",
                             lang_q(p, lang_peek(p)));
-    return parts->forces ? lang_done_with_nodes(p) : lang_parse_done(p);
+    return parts->forces && !parts->accepts_loss ? lang_done_with_nodes(p) : lang_parse_done(p);
+}
+
+void lang_announce_recovery(lang_run *r, const lang_args *a, sim_set nodes)
+{
+    const recovery *parts = a->own;
+    sim_accept_loss(r->t, parts && parts->accepts_loss ? nodes : 0);
 }
 
 bool lang_find_forced_voters(lang_run *r, const lang_args *a, sim_set *out)
@@ -145,7 +207,8 @@ bool lang_recover(lang_run *r, const lang_args *a, sim_id node, sim_set voters)
 {
     const recovery *parts = a->own;
     assert(parts && parts->forces == (voters != 0));
-    return sim_recover(r->t, node, parts->backup, voters, &r->error);
+    return parts->is_wiped ? sim_restart(r->t, node, true, &r->error)
+                           : sim_recover(r->t, node, parts->backup, voters, &r->error);
 }
 
 /* ---- the table --------------------------------------------------------------------------- */

@@ -25,6 +25,7 @@ bool lang_has_requests(const scenario_source *source);
 bool lang_no_request(lang_parser *p, const lang_token *t); /* reports the name; false */
 /* Records which followed requests are in the node's log up to a committed index. */
 void lang_record_commits(lang_run *r, sim_id node, uint64_t commit);
+void lang_record_loss(lang_run *r, const sim_event *loss);
 
 /* Warns of counts that are always 0, when the whole file was read. */
 void lang_warn_of_counts(lang_parser *p);

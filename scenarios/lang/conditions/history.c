@@ -87,6 +87,8 @@ bool lang_history_add(lang_run *r, const sim_event *n)
         lang_record_commits(r, n->node, n->state.commit);
     else if (n->kind == SIM_EVENT_RESPONSE && n->as.request.status == SIM_STATUS_OK)
         lang_record_commits(r, n->node, n->as.request.point.index); /* of any attempt */
+    else if (n->kind == SIM_EVENT_LOSS)
+        lang_record_loss(r, n);
     for (size_t i = r->counters; i < r->counters_end; i++) {
         const lang_match *m = r->s->counters[i];
         if (n->kind == m->kind && lang_event_matches(r, m, n)) {

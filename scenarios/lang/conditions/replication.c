@@ -28,12 +28,29 @@ static bool log_holds(const lang_run *r, sim_id node, sim_entry_id id)
            entry.term == id.term && entry.kind != SIM_ENTRY_SESSION;
 }
 
+static uint64_t checksum_at(const lang_run *r, sim_id node, sim_entry_id id)
+{
+    sim_entry entry;
+    return r->source->entry(r->self, node, id.index, &entry) ? entry.checksum : 0;
+}
+
 static void record_commit(lang_run *r, size_t followed, const sim_request *request, sim_id node,
                           uint64_t commit)
 {
     if (r->commits[followed].request != request->id && request->point.index <= commit &&
         log_holds(r, node, request->point))
-        r->commits[followed] = (lang_commit){request->id, request->point};
+        r->commits[followed] = (lang_commit){request->id, request->point,
+                                             .checksum = checksum_at(r, node, request->point)};
+}
+
+void lang_record_loss(lang_run *r, const sim_event *loss)
+{
+    for (lang_commit *c = r->commits; c < r->commits + r->s->followed_n; c++) {
+        if (!c->given_up_at && c->entry.index > loss->as.loss.kept)
+            c->given_up_at = loss->seq;
+        else if (c->given_up_at == loss->as.loss.undoes && c->entry.index <= loss->as.loss.regained)
+            c->given_up_at = 0;
+    }
 }
 
 void lang_record_commits(lang_run *r, sim_id node, uint64_t commit)
@@ -58,7 +75,7 @@ static bool find_entry(lang_run *r, const lang_predicate *t, sim_entry_id *entry
     const lang_commit *commit = &r->commits[t->followed];
     const bool committed = commit->entry.index && commit->request == request.id;
     *entry = committed ? commit->entry : request.point;
-    return committed;
+    return committed && !commit->given_up_at;
 }
 
 static void put_entry(sim_entry_id entry, sim_text *out)
@@ -105,6 +122,10 @@ static bool has_entry(lang_run *r, const lang_predicate *t, sim_id node)
 {
     sim_entry_id entry;
     const bool committed = find_entry(r, t, &entry);
+    const lang_commit *commit = &r->commits[t->followed];
+    if (commit->given_up_at && checksum_at(r, node, entry) != commit->checksum &&
+        commit->entry.index == entry.index && commit->entry.term == entry.term)
+        return false;
     return log_holds(r, node, entry) ||
            (committed && entry.index <= lang_view(r, node)->snapshot.index);
 }

@@ -163,6 +163,8 @@ func (n *Node) readSetting(r *reader, key []byte) {
 		n.Log = r.isTrue()
 	case "modes":
 		n.modes = r.wordList()
+	case "applied":
+		n.Disk.Applied = r.number()
 	case "disk":
 		n.Disk = r.disk()
 	default:

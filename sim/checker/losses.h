@@ -1,0 +1,21 @@
+/* losses.h - how much of the committed history a log holds.  The simulator asks this to decide
+ * what a restart with `accepting loss` gives up (sim/node/accepted_loss.c). */
+#ifndef SIM_CHECKER_LOSSES_H
+#define SIM_CHECKER_LOSSES_H
+#include "sim/checker/checker.h"
+
+typedef struct sim_check_holding {
+    uint64_t index; /* the log has the committed entries up to this one */
+    /* It goes on up to here with entries that the event `loss` has given up; both 0: it has none.
+     */
+    uint64_t discarded, loss;
+} sim_check_holding;
+
+/* on_disk: the last entry there, which counts only if the node is down. */
+sim_check_holding sim_check_node_holds(const sim_check *c, sim_id node, sim_entry_id on_disk);
+/* copied: the event that has made the backup. */
+sim_check_holding sim_check_backup_holds(const sim_check *c, uint64_t copied);
+/* The index at which the session's newest request has taken effect; 0: unknown. */
+uint64_t sim_check_session_index(sim_check *c, uint64_t session);
+
+#endif
