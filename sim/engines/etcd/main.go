@@ -13,6 +13,7 @@
 //     open read is repeated in each new term and after each election timeout.
 //   - A node discards a snapshot that does not list it. A member that joins after a compaction
 //     therefore waits for the leader's next snapshot, and other lagging members wait too.
+//   - `forcing config` imitates the flag --force-new-cluster of etcd's server (recovery.go).
 //   - A heartbeat is shown as an AppendEntries without `prev`. The library answers it before a new
 //     term is durable, which is no fault, because that answer acknowledges nothing.
 package main
@@ -50,7 +51,7 @@ func main() {
 		Can: []string{"learners", "demote", "joint", "pre_vote", "check_quorum", "lease_read", "forged",
 			"batch_bytes_max", "pipeline_max", "inflight_bytes_max", "busy", "follower_reads", "timers",
 			"applied", "match"},
-		Messages: messageTypes, Modes: modes, Settings: settings,
+		Messages: messageTypes, Modes: modes, Settings: settings, ForceConfig: forceNewCluster,
 	}, start)
 }
 

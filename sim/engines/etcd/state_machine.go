@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"errors"
 	"slices"
+	"strings"
 
 	"wavetank"
 
@@ -84,7 +85,8 @@ func (s *server) install(a *wavetank.Answer, snapshot *pb.Snapshot) {
 }
 
 func (s *server) restore(snapshot *pb.Snapshot) {
-	data, digest := wavetank.SplitSnapshot(snapshot.Data)
+	data, extra := wavetank.SplitSnapshot(snapshot.Data)
+	digest := strings.TrimSuffix(extra, forcedMark)
 	index := snapshot.Metadata.GetIndex()
 	s.machine = stateMachine{{index, digest, s.newConfig(snapshot.Metadata.ConfState)}}
 	s.node.Answer.Restored(index, data, digest)

@@ -28,12 +28,14 @@ func (d storage) Snapshot() (*pb.Snapshot, error) {
 	}
 	then := config{state: snapshot.GetMetadata().GetConfState()}
 	now := d.s.config().state
-	for _, id := range slices.Concat(now.Voters, now.Learners) {
-		if !then.votes(id) && !then.learns(id) {
-			return nil, raft.ErrSnapshotTemporarilyUnavailable
-		}
+	joined := slices.DeleteFunc(slices.Concat(now.Voters, now.Learners),
+		func(id uint64) bool { return then.votes(id) || then.learns(id) })
+	if len(joined) == 0 {
+		return snapshot, err
+	} else if isForced(snapshot) {
+		return withLearners(snapshot, joined), err
 	}
-	return snapshot, err
+	return nil, raft.ErrSnapshotTemporarilyUnavailable
 }
 
 func (d storage) Term(index uint64) (uint64, error) {
