@@ -10,7 +10,14 @@
 #define PCRE2_CODE_UNIT_WIDTH 8
 #include <pcre2.h>
 
-enum { HEAP_KIB_MAX = 32 << 10, USES_BEFORE_JIT = 20 };
+enum { HEAP_KIB_MAX = 32 << 10, USES_BEFORE_JIT = 20, NAME_HASH_BITS = 5 };
+
+/* Searching PCRE2's table for the same names in every line would take a tenth of the time. */
+typedef struct known_name {
+    uint64_t letters;       /* of a name of up to eight; 0: the slot is free */
+    PCRE2_SPTR first, last; /* its rows in that table */
+    int step;               /* between them; not positive if there are none */
+} known_name;
 
 struct log_pattern {
     const char *source; /* of a deferred pattern */
@@ -19,6 +26,7 @@ struct log_pattern {
     pcre2_match_context *limits;
     const char *subject;
     uint64_t uses;
+    known_name *names; /* by hash */
 };
 
 static bool compile(log_pattern *pattern, const char *source, log_pattern_error *error)
@@ -35,6 +43,7 @@ static bool compile(log_pattern *pattern, const char *source, log_pattern_error 
     }
     pattern->match = pcre2_match_data_create_from_pattern(pattern->code, NULL);
     pattern->limits = pcre2_match_context_create(NULL);
+    pattern->names = sim_alloc(sizeof *pattern->names << NAME_HASH_BITS);
     assert(pattern->match && pattern->limits);
     pcre2_set_match_limit(pattern->limits, LOG_PATTERN_STEPS_MAX);
     pcre2_set_heap_limit(pattern->limits, HEAP_KIB_MAX);
@@ -64,6 +73,7 @@ void log_pattern_free(log_pattern *pattern)
     pcre2_match_context_free(pattern->limits);
     pcre2_match_data_free(pattern->match);
     pcre2_code_free(pattern->code);
+    free(pattern->names);
     free(pattern);
 }
 
@@ -74,9 +84,12 @@ log_outcome log_pattern_match(log_pattern *pattern, log_span text, size_t from)
     if (++pattern->uses == USES_BEFORE_JIT) /* if this fails, PCRE2 keeps interpreting */
         pcre2_jit_compile(pattern->code, PCRE2_JIT_COMPLETE);
     pattern->subject = text.at;
-    int result = pcre2_match(pattern->code, (PCRE2_SPTR)text.at, text.len, from, 0,
-                             pattern->match, pattern->limits);
-    if (result == PCRE2_ERROR_JIT_STACKLIMIT)
+    assert(text.at && from <= text.len);
+    int result = pattern->uses < USES_BEFORE_JIT
+                     ? PCRE2_ERROR_JIT_BADOPTION /* also the answer where there is no JIT */
+                     : pcre2_jit_match(pattern->code, (PCRE2_SPTR)text.at, text.len, from, 0,
+                                       pattern->match, pattern->limits);
+    if (result == PCRE2_ERROR_JIT_STACKLIMIT || result == PCRE2_ERROR_JIT_BADOPTION)
         result = pcre2_match(pattern->code, (PCRE2_SPTR)text.at, text.len, from, PCRE2_NO_JIT,
                              pattern->match, pattern->limits);
     if (result == PCRE2_ERROR_NOMATCH)
@@ -97,13 +110,28 @@ log_span log_pattern_matched(const log_pattern *pattern)
     return numbered_group(pattern, 0);
 }
 
+static const known_name *look_up(const log_pattern *pattern, const char *name)
+{
+    uint64_t letters = 0;
+    size_t len = 0;
+    for (; name[len]; len++)
+        letters = letters << 8 | (uint8_t)name[len];
+    known_name *known =
+        &pattern->names[letters * UINT64_C(0x9FB21C651E98DF25) >> (64 - NAME_HASH_BITS)];
+    letters = len <= sizeof letters ? letters : 0;
+    if (!letters || known->letters != letters) {
+        known->letters = letters;
+        known->step = pcre2_substring_nametable_scan(pattern->code, (PCRE2_SPTR)name,
+                                                     &known->first, &known->last);
+    }
+    return known;
+}
+
 log_span log_pattern_group(const log_pattern *pattern, const char *name)
 {
-    PCRE2_SPTR row;
-    PCRE2_SPTR last;
-    const int step =
-        pcre2_substring_nametable_scan(pattern->code, (PCRE2_SPTR)name, &row, &last);
-    for (; step > 0 && row <= last; row += step) {
+    const known_name *known = look_up(pattern, name);
+    for (PCRE2_SPTR row = known->first; known->step > 0 && row <= known->last;
+         row += known->step) {
         const log_span group = numbered_group(pattern, (size_t)row[0] << 8 | row[1]);
         if (group.len)
             return group;
