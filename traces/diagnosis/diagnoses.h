@@ -30,7 +30,7 @@
  *   forced_membership    A server logs that its membership is forced.
  *   shared_address       One list of members has an address twice.
  *   unreachable_member   A server that does not campaign keeps failing to reach it, until the
- *                        logs end.
+ *                        logs end. Reports that are minutes apart only suggest this.
  *
  * For example, a leader that loses its quorum only suggests no_majority, and a report of a slow
  * disk at about that time only suggests leader_stalled. */

@@ -63,6 +63,10 @@ typedef struct member_record {
 typedef struct silence {
     const trace_event *first, *latest;
     const trace_event *timed; /* the latest that says for how long, or NULL */
+    /* Earlier series, which only a pause separates from this one. */
+    const trace_event *earliest;
+    uint32_t pauses;
+    uint64_t longest_pause_us;
 } silence;
 
 typedef struct watched_server {

@@ -8,7 +8,11 @@
 enum {
     ABSENT_US = 10 * 1000 * 1000, /* a planned restart can take this long */
     FIRST_TERM = 1,               /* some libraries enter it as they create a cluster */
+    PAUSES_MIN = 2,               /* two reports may well be about two short absences */
 };
+
+#define PAUSE_US_MAX (UINT64_C(2) * 3600 * 1000 * 1000) /* between two reports of one absence  \
+                                                         */
 
 static const trace_diagnosis *diagnosis_at(const investigation *in, size_t place)
 {
@@ -145,14 +149,27 @@ static uint64_t silence_us(const silence *s)
     return told_us > seen_us ? told_us : seen_us;
 }
 
+/* A log that is filtered, sampled or throttled has only a few reports of a long absence. */
+static bool is_sparse(const silence *s)
+{
+    return silence_us(s) < ABSENT_US && s->pauses >= PAUSES_MIN;
+}
+
 /* A campaigning server may be the one that is cut off, so its reports do not count. */
 static void read_unreachable(investigation *in, const trace_event *e)
 {
     silence *s = &in->silences[e->node_id][e->as->text.peer];
     if (sim_has(in->campaigning, e->node_id) || e->as->text.peer == e->node_id)
         return;
-    if (!s->first || e->at_us - s->latest->at_us > RELATED_US)
-        *s = (silence){.first = e};
+    const uint64_t pause_us = s->first ? e->at_us - s->latest->at_us : UINT64_MAX;
+    if (pause_us > PAUSE_US_MAX)
+        *s = (silence){.first = e, .earliest = e};
+    else if (pause_us > RELATED_US)
+        *s = (silence){.first = e,
+                       .earliest = s->earliest,
+                       .pauses = s->pauses + 1,
+                       .longest_pause_us =
+                           pause_us > s->longest_pause_us ? pause_us : s->longest_pause_us};
     s->latest = e;
     s->timed = e->as->text.for_us ? e : s->timed;
 }
@@ -192,8 +209,8 @@ static sim_set missed_at_the_end(const investigation *in, sim_id reporter)
     sim_set missed = 0;
     for (sim_id id = 0; (id = sim_next(in->voters.named & ~in->removed, id));) {
         const silence *s = &in->silences[reporter][id];
-        if (s->first && silence_us(s) >= ABSENT_US &&
-            end->at_us <= s->latest->at_us + RELATED_US)
+        if (s->first && (silence_us(s) >= ABSENT_US || is_sparse(s)) &&
+            end->at_us <= s->latest->at_us + (is_sparse(s) ? s->longest_pause_us : RELATED_US))
             missed |= sim_one(id);
     }
     /* A nonvoter does not campaign when it is cut off. */
@@ -217,7 +234,14 @@ void diagnosis_end_members(investigation *in)
     }
     for (sim_id id = 0; (id = sim_next(in->voters.named, id));) {
         const silence *s = best[id];
-        if (s)
+        if (s && is_sparse(s))
+            diagnosis_add(
+                in, (trace_diagnosis){TRACE_CAUSE_UNREACHABLE, false, id, s->first->node_id,
+                                      .reasoning = "{peer} failed to reach {server} again and "
+                                                   "again, and logged no contact in between",
+                                      .evidence = {s->earliest, s->latest},
+                                      .lasted_us = s->latest->at_us - s->earliest->at_us});
+        else if (s)
             diagnosis_add(
                 in, (trace_diagnosis){TRACE_CAUSE_UNREACHABLE, true, id, s->first->node_id,
                                       .reasoning = "{peer} kept failing to reach {server}",
