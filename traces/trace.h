@@ -66,6 +66,8 @@ typedef struct trace_header {
     trace_date date;
     bool commits_with_half; /* see sim_engine */
     bool groups;            /* imported: each section is a Raft group of the same logs */
+    const char *const *answer; /* imported: the first lines of the import's report */
+    uint32_t answer_n;
     const char *const *option_lines; /* "NAME=LINE" of each `option` for the whole cluster */
     uint32_t option_lines_n;
     bool leaders_ordered_by_node, stores_leader_as_vote, leader_resumes; /* see sim_engine */

@@ -237,7 +237,8 @@ def test_each_cause_needs_its_evidence(t):
         report = imported(t, *write_story(t, BEGINNING + STORIES[story], servers))
         found = [*map(in_short, report["diagnoses"]), "none"][0]
         wrong += [f"{row}: {found}"] if found != expected else []
-        check(len(report["answer"]) <= 5, report["answer"])
+        rest = [x for x in report["answer"] if not x.startswith(("Unexplained", "A coincidence"))]
+        check(len(rest) <= 5, report["answer"])
     check(not wrong, "\n".join(wrong))
 
 

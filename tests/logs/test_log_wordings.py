@@ -42,6 +42,11 @@ WRITTEN = {
     "kraft-recovery": "",
     "nuraft-recovery": "",
     "raft-rs-recovery": "",
+    "etcd-remarks": "a@4",
+    "hashicorp-remarks": "hashicorp-remarks@2",
+    "kraft-remarks": "",
+    "nuraft-remarks": "nuraft-remarks@?",
+    "raft-rs-remarks": "11@7",
 }
 CAPTURED = {
     "etcd-3.6": "s2@2 s1@3 s3@4 s2@5",

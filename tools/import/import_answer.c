@@ -2,7 +2,9 @@
 #include "tools/import/import_answer.h"
 
 #include "sim/base/memory.h"
+#include "tools/import/import_coincidences.h"
 #include "tools/import/import_text.h"
+#include "tools/import/import_unexplained.h"
 #include "traces/model/origin.h"
 
 #include <assert.h>
@@ -25,14 +27,6 @@ typedef struct patterns {
 static const char *certainty(const trace_diagnosis *d)
 {
     return d->proven ? "proven" : "suggested";
-}
-
-static void put_times(size_t n, sim_text *out)
-{
-    if (n > 2)
-        sim_text_format(out, "%zu times", n);
-    else
-        sim_text_put(out, n == 1 ? "once" : "twice");
 }
 
 /* Names the Raft group, test or cluster of a diagnosis, if the logs have several. */
@@ -149,16 +143,18 @@ static void put_changes(const import_summary *s, sim_text *out)
     }
     if (certain || doubtful) {
         sim_text_put(out, certain ? "A leadership ended " : "A leadership may have ended ");
-        put_times(certain ? certain : doubtful, out);
+        import_put_times(certain ? certain : doubtful, out);
     } else if (h->leaderships_n && trace_was_elected(h->leaderships)) {
         sim_text_put(out, "These logs show a leader's election, and no later change of leader");
+    } else if (!h->leaderships_n && s->result->mixtures_n) {
+        sim_text_put(out, "These logs do not show who leads");
     } else {
         sim_text_put(out, h->leaderships_n ? "These logs show no change of leader"
                                            : "These logs show no leader");
     }
     if (certain && doubtful) {
         sim_text_put(out, ", and maybe ");
-        put_times(doubtful, out);
+        import_put_times(doubtful, out);
         sim_text_put(out, " more");
     }
     sim_text_char(out, '.');
@@ -214,7 +210,7 @@ static void put_main_cause(const import_summary *s, const pattern *p, sim_text *
     sim_text_char(out, '.');
     if (p->n > 1 && d->cause) {
         sim_text_put(out, " This happened ");
-        put_times(p->n, out);
+        import_put_times(p->n, out);
         if (p->proven < p->n && p->proven)
             sim_text_format(out, ", of which the logs prove %zu", p->proven);
         sim_text_char(out, '.');
@@ -274,6 +270,43 @@ static void put_other_causes(patterns found, sim_text *out)
     sim_text_put(out, shown ? ".\n" : "");
 }
 
+/* That of the main cause if it has a coincidence, and otherwise the latest that has one. */
+static const trace_leadership *loss_with_coincidence(const import_summary *s,
+                                                     const trace_diagnosis *first)
+{
+    if (first && first->ended && import_coincidences_of(s, first->ended).n)
+        return first->ended;
+    for (size_t i = s->history.leaderships_n; i; i--)
+        if (import_coincidences_of(s, &s->history.leaderships[i - 1]).n)
+            return &s->history.leaderships[i - 1];
+    return NULL;
+}
+
+static void put_coincidences(const import_summary *s, const trace_leadership *l, sim_text *out)
+{
+    const import_coincidences found = import_coincidences_of(s, l);
+    put_section(s->t, &s->diagnoses.at[s->changes[l - s->history.leaderships] - 1], out);
+    sim_text_format(out, "A coincidence, not a proof: the leadership of %s %sended at ",
+                    s->t->names[l->leader], l->may_continue ? "may have " : "");
+    trace_time_text(s->t, import_wall_us(l->ended), out);
+    for (uint32_t i = 0; i < found.n; i++) {
+        sim_text_put(out, i + 1 < found.n ? ", " : ", and ");
+        import_put_coincidence(s, l, &found.at[i], out);
+    }
+    sim_text_put(out, ".\n");
+}
+
+/* Whether the majority may have been lost only because it has changed. */
+static bool follows_change_of_members(const import_summary *s, const trace_diagnosis *d)
+{
+    const import_coincidences found =
+        d && d->ended ? import_coincidences_of(s, d->ended) : (import_coincidences){0};
+    for (uint32_t i = 0; i < found.n; i++)
+        if (found.at[i].kind == IMPORT_MEMBERS)
+            return d->cause == TRACE_CAUSE_CUT_OFF;
+    return false;
+}
+
 /* The servers that are named in a diagnosis come first, because their logs would show most. */
 static sim_set lacking_logs(const import_summary *s, const trace_diagnosis *d)
 {
@@ -289,7 +322,12 @@ static void put_next_step(const import_summary *s, const trace_diagnosis *d, sim
     const bool is_known = d && d->cause;
     if (is_known) {
         sim_text_put(out, "Look at ");
-        trace_put_advice(s->t, d, out);
+        if (follows_change_of_members(s, d))
+            sim_text_put(out,
+                         "whether a majority of the changed members was running and reachable. "
+                         "A new voter counts for the majority even before it starts");
+        else
+            trace_put_advice(s->t, d, out);
         sim_text_put(out, lacking ? ". " : ".\n");
     }
     if (lacking) {
@@ -309,33 +347,75 @@ static void put_next_step(const import_summary *s, const trace_diagnosis *d, sim
     }
 }
 
-/* Without a diagnosis, this is the most useful line of logs that end without a leader. */
-static void put_last_complaint(const import_summary *s, sim_text *out)
+static bool is_about_own_seat(const trace_event *e)
+{
+    return trace_observes(e, SIM_OBSERVED_CANNOT_CAMPAIGN) ||
+           (trace_observes(e, SIM_OBSERVED_NOT_MEMBER) && !e->as->text.peer);
+}
+
+/* Without a diagnosis, this is the most useful line of logs that end without a leader. That a
+ * server cannot campaign says more than any later line. */
+static const trace_event *last_complaint(const import_summary *s)
 {
     const trace_obstacles open = import_latest_complaints(s);
-    if (!open.n)
-        return;
-    sim_text_put(out, "Last complaint: ");
-    trace_put_evidence(s->t, open.at[open.n - 1], out);
-    import_put_citation(s->t, open.at[open.n - 1], out);
+    for (uint32_t i = open.n; i; i--)
+        if (is_about_own_seat(open.at[i - 1]))
+            return open.at[i - 1];
+    return open.n && s->why.lines_n ? open.at[open.n - 1] : NULL;
+}
+
+static void put_mixture(const trace *t, const log_mixture *mixture, sim_text *out)
+{
+    trace_put_source(t, mixture->name, out);
+    sim_text_format(out, " seems to hold several servers, because one server would not %s (",
+                    mixture->contradiction);
+    import_put_cited_line(t, mixture->lines[0], out);
+    sim_text_put(out, " and ");
+    import_put_cited_line(t, mixture->lines[1], out);
+    sim_text_put(out,
+                 "). No leader is taken from it. Give each server its own file or prefix.\n");
 }
 
 void import_put_answer(const import_summary *s, import_gaps gaps, sim_text *out)
 {
     patterns found = find_patterns(s);
+    const trace_diagnosis *first = found.n ? found.at[0].example : NULL;
+    const trace_leadership *loss = loss_with_coincidence(s, first);
+    const bool lacks_leader = s->why.lines_n || !s->history.leaderships_n;
+    const trace_event *complaint =
+        lacks_leader && !(first && first->cause) ? last_complaint(s) : NULL;
     put_changes(s, out);
     put_longest_gap(s, gaps, out);
     put_final_state(s, out);
+    import_put_unexplained_total(s, out);
     sim_text_char(out, '\n');
     if (found.n) {
         put_main_cause(s, &found.at[0], out);
+        if (loss)
+            put_coincidences(s, loss, out);
         put_broken_members(s, &found, out);
         put_other_causes(found, out);
     }
-    if (s->why.lines_n && !(found.n && found.at[0].example->cause))
-        put_last_complaint(s, out);
-    if (found.n || s->why.lines_n)
-        put_next_step(s, found.n ? found.at[0].example : NULL, out);
+    if (complaint) {
+        sim_text_put(out, "Last complaint: ");
+        trace_put_evidence(s->t, complaint, out);
+        import_put_citation(s->t, complaint, out);
+    }
+    for (uint32_t i = 0; i < s->result->mixtures_n; i++)
+        put_mixture(s->t, &s->result->mixtures[i], out);
+    for (size_t i = 0; i < s->unexplained_n && i < IMPORT_QUOTED_MAX; i++)
+        import_put_unexplained(s, &s->unexplained[i], out);
+    if (complaint && is_about_own_seat(complaint))
+        sim_text_format(
+            out,
+            "Look at the voters that %s is configured with, and whether it has joined them.\n",
+            complaint->node);
+    else if (first || s->why.lines_n)
+        put_next_step(s, first, out);
+    else if (!s->result->tally.used && !s->result->mixtures_n)
+        sim_text_put(out,
+                     "No line is about an election. Add the earlier lines, also those of the "
+                     "level INFO, to learn more.\n");
     free(found.at);
 }
 

@@ -4,8 +4,8 @@
 #define TOOLS_IMPORT_IMPORT_ANSWER_H
 #include "tools/import/import_gaps.h"
 
-/* At most five lines: what happened and how often, the main cause, the line with which it
- * began, the other causes, and what to look at. */
+/* What happened and how often, the main cause, the line with which it began, what coincided
+ * with it, the other causes, the gravest unexplained lines, and what to look at. */
 void import_put_answer(const import_summary *s, import_gaps gaps, sim_text *out);
 /* One line, or nothing if the cause of that leadership's end is unknown. */
 void import_put_cause(const import_summary *s, const trace_leadership *l, sim_text *out);

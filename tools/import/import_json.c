@@ -1,6 +1,8 @@
 /* import_json.c - the report of `wavetank import --json`. */
 #include "sim/base/memory.h"
 #include "tools/import/import_answer.h"
+#include "tools/import/import_coincidences.h"
+#include "tools/import/import_unexplained.h"
 #include "traces/model/origin.h"
 #include "traces/out.h"
 
@@ -51,6 +53,46 @@ static json_t *moment(const trace *t, const trace_event *e)
                      "wall_us",
                      known(t->header.date == TRACE_DATE_FULL ? e->origin->wall_us : 0), "event",
                      (json_int_t)e->seq);
+}
+
+/* Has the keys of moment(), but the line need not have an event. */
+static json_t *cited_line(const trace *t, log_cited_line line)
+{
+    sim_text source = {0}, time = {0};
+    const uint64_t wall_us = line.wall_us > 0 ? (uint64_t)line.wall_us : 0;
+    sim_text_format(&source, "%s:", line.file);
+    sim_text_u64(&source, line.line);
+    if (wall_us)
+        trace_wall_text(t, wall_us, &time);
+    return json_pack("{so so so sn}", "source", take(&source), "time", take(&time), "wall_us",
+                     known(t->header.date == TRACE_DATE_FULL ? wall_us : 0), "event");
+}
+
+static json_t *unexplained_of(const import_summary *s)
+{
+    json_t *list = json_array();
+    for (const log_remark *r = s->unexplained; r < s->unexplained + s->unexplained_n; r++)
+        json_array_append_new(
+            list,
+            json_pack("{ss so sI so so so}", "level", import_level_name(r->level), "server",
+                      plain(r->writer), "count", (json_int_t)r->count, "text", plain(r->quote),
+                      "first", cited_line(s->t, r->first), "last", cited_line(s->t, r->last)));
+    return list;
+}
+
+static json_t *coincidences_of(const import_summary *s, const import_coincidences *found)
+{
+    json_t *list = json_array();
+    for (const import_incident *c = found->at; c < found->at + found->n; c++) {
+        sim_text text = {0};
+        import_put_incident(s, c, &text);
+        json_array_append_new(
+            list,
+            json_pack("{ss so so so}", "kind", import_incident_name(c), "server",
+                      plain(c->event ? c->event->node : c->remark->writer), "text", take(&text),
+                      "at", c->event ? moment(s->t, c->event) : cited_line(s->t, c->line)));
+    }
+    return list;
 }
 
 static json_t *servers_of(const log_result *result)
@@ -149,6 +191,9 @@ static void put_leaderships(const import_summary *s, const char *const *groups, 
                                  moment(s->t, l->began), "until", moment(s->t, l->ended),
                                  "ended", take(&ending), "may_continue", l->may_continue,
                                  "observations", observations_of(s, import_observations(s, l)));
+        const import_coincidences near = import_coincidences_of(s, l);
+        if (near.n)
+            json_object_set_new(item, "coincidences", coincidences_of(s, &near));
         put_value(with_group(groups, l->began, item), 0, out);
     }
     sim_text_put(out, "]");
@@ -271,16 +316,14 @@ static void put_diagnoses(const import_summary *s, const char *const *groups, si
 
 static json_t *answer_of(const import_summary *s)
 {
-    const import_gaps gaps = import_find_gaps(s);
     json_t *list = json_array();
     sim_text text = {0};
-    import_put_answer(s, gaps, &text);
+    sim_text_put(&text, s->answer.at);
     for (char *line = text.at, *end; (end = strchr(line, '\n')); line = end + 1) {
         *end = '\0';
         json_array_append_new(list, plain(line));
     }
     sim_text_free(&text);
-    free(gaps.at);
     return list;
 }
 
@@ -346,12 +389,12 @@ void import_print_json(const import_summary *summary)
     put_periods(summary, true, groups, out);
     put_periods(summary, false, groups, out);
     put_diagnoses(summary, groups, out);
-    put_value(json_pack("{so so sb sb so so so so}", "answer", answer_of(summary),
-                        "observations", topics_of(summary), "voters_assumed",
-                        summary->history.voters_assumed, "ends_stuck",
-                        summary->end == TRACE_LOGS_STUCK, "why_it_waits", why, "samples",
-                        samples_of(&r->tally), "warnings", list_of(r->warnings, r->warnings_n),
-                        "next", take(&next)),
+    put_value(json_pack("{so so so sb sb so so so so}", "answer", answer_of(summary),
+                        "unexplained", unexplained_of(summary), "observations",
+                        topics_of(summary), "voters_assumed", summary->history.voters_assumed,
+                        "ends_stuck", summary->end == TRACE_LOGS_STUCK, "why_it_waits", why,
+                        "samples", samples_of(&r->tally), "warnings",
+                        list_of(r->warnings, r->warnings_n), "next", take(&next)),
               JSON_EMBED, out);
     sim_text_put(out, "}\n");
     (void)fputs(text.at, stdout);

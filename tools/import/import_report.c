@@ -1,6 +1,8 @@
 /* import_report.c - the report of `wavetank import` for people. */
 #include "tools/import/import_answer.h"
+#include "tools/import/import_coincidences.h"
 #include "tools/import/import_text.h"
+#include "tools/import/import_unexplained.h"
 #include "traces/import/key_table.h"
 #include "traces/model/origin.h"
 
@@ -286,6 +288,12 @@ static void put_end(const import_summary *s, const trace_leadership *l, sim_text
     import_put_ending(t, l, out);
     import_put_citation(t, cited, out);
     import_put_cause(s, l, out);
+    const import_coincidences near = import_coincidences_of(s, l);
+    for (uint32_t i = 0; i < near.n; i++) {
+        sim_text_put(out, "    coincidence: ");
+        import_put_coincidence(s, l, &near.at[i], out);
+        sim_text_char(out, '\n');
+    }
     const trace_obstacles seen = import_observations(s, l);
     for (uint32_t i = 0; i < seen.n; i++)
         if (!is_same_line(seen.at[i], cited))
@@ -511,6 +519,21 @@ static void put_complaints(const import_summary *s, bool colour, sim_text *out)
         put_note(s->t, "  ", open.at[i - 1], out);
 }
 
+static void put_further_unexplained(const import_summary *s, bool all, bool colour,
+                                    sim_text *out)
+{
+    if (s->unexplained_n <= IMPORT_QUOTED_MAX)
+        return;
+    import_put_heading("Further unexplained lines", colour, out);
+    for (size_t i = IMPORT_QUOTED_MAX; all && i < s->unexplained_n; i++) {
+        sim_text_put(out, "  ");
+        import_put_unexplained(s, &s->unexplained[i], out);
+    }
+    const size_t n = s->unexplained_n - IMPORT_QUOTED_MAX;
+    if (!all)
+        sim_text_format(out, "  %zu more kind%s; list them with --all\n", n, sim_plural(n));
+}
+
 void import_put_samples(const log_result *result, const trace *t, bool colour, sim_text *out)
 {
     const log_tally *tally = &result->tally;
@@ -568,6 +591,7 @@ void import_put_report(const import_summary *summary, bool all, bool colour, sim
         put_complaints(summary, colour, out);
     if (summary->other_groups.len)
         sim_text_format(out, "  %s\n", summary->other_groups.at);
+    put_further_unexplained(summary, all, colour, out);
     import_put_samples(summary->result, summary->t, colour, out);
     import_put_warnings(summary->result, colour, out);
     if (!summary->path)

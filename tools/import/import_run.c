@@ -141,25 +141,22 @@ static void warn_of_nonvoters(log_import *import, const import_summary *s)
     }
 }
 
-static void print_report(const cmd_args *args, log_import *import, trace *t, const char *path)
+static void print_report(const cmd_args *args, log_import *import,
+                         const import_summary *summary)
 {
     const log_result *result = log_import_result(import);
-    if (!args->value[IMPORT_JSON] && !args->value[IMPORT_QUIET])
-        t->source_folder = common_folder(t);
-    import_summary summary = import_summarize(result, t, path);
-    warn_of_nonvoters(import, &summary);
+    warn_of_nonvoters(import, summary);
     sim_text text = {0};
     if (args->value[IMPORT_JSON]) {
-        import_print_json(&summary);
+        import_print_json(summary);
     } else if (args->value[IMPORT_QUIET]) {
         import_put_warnings(result, false, &text);
         fit_print(trace_or_empty(text.at), stderr);
     } else {
-        import_put_report(&summary, args->value[IMPORT_ALL] != NULL, cmd_colour(stdout), &text);
+        import_put_report(summary, args->value[IMPORT_ALL] != NULL, cmd_colour(stdout), &text);
         fit_print(text.at, stdout);
     }
     sim_text_free(&text);
-    import_summary_free(&summary);
 }
 
 /* A shortened list of leaders would hide a split brain, and no list shows a double vote. */
@@ -191,13 +188,20 @@ static int write_recording(const cmd_args *args, log_import *import, const char 
     trace_reader *reader = trace_reader_new(NULL, NULL, &error);
     trace_reader_feed(reader, bytes->at, bytes->len);
     trace *t = trace_reader_finish(reader);
-    if (t)
+    import_summary summary = {0};
+    if (t) {
         warn_of_contradiction(import, t);
+        const bool is_for_people = !args->value[IMPORT_JSON] && !args->value[IMPORT_QUIET];
+        summary = import_summarize(result, t, is_for_people ? common_folder(t) : NULL);
+        log_import_record_answer(import, summary.answer.at);
+    }
     const bool written = files_write(path, FILE_IMPORTED, bytes->at, bytes->len, &failure);
     ticker_stop();
     int code = CMD_OK;
+    summary.path = written ? path : NULL;
     if (t)
-        print_report(args, import, t, written ? path : NULL);
+        print_report(args, import, &summary);
+    import_summary_free(&summary);
     if (!written) {
         (void)fflush(stdout); /* the error comes last, where it is seen */
         code = cmd_write_failed(&failure);

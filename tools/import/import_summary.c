@@ -3,13 +3,16 @@
 
 #include "sim/base/memory.h"
 #include "tools/cmd.h"
+#include "tools/import/import_answer.h"
+#include "tools/import/import_coincidences.h"
+#include "tools/import/import_unexplained.h"
 #include "traces/model/origin.h"
 
 #include <assert.h>
 #include <inttypes.h>
 #include <stdlib.h>
 
-enum { NAMED_GROUPS_MAX = 10 };
+enum { NAMED_GROUPS_MAX = 10, UNSTAMPED_MAX = 16 };
 
 trace_obstacles import_observations(const import_summary *summary,
                                     const trace_leadership *leadership)
@@ -102,15 +105,23 @@ static void name_other_groups(import_summary *s)
         sim_text_put(out, ". --group explains each.");
 }
 
-import_summary import_summarize(const log_result *result, const trace *t, const char *path)
+import_summary import_summarize(const log_result *result, trace *t, const char *folder)
 {
     assert(t->events_n);
-    import_summary s = {result, t, path, .history = trace_leader_history_of(t, t->events_n)};
+    import_summary s = {result, t, .history = trace_leader_history_of(t, t->events_n)};
     diagnose(&s);
     count_topics(&s);
+    import_find_unexplained(&s);
+    import_find_incidents(&s);
+    t->source_folder = folder;
     s.end = trace_why_logs_end(t, &s.history, &s.why);
     if (result->group_sections && s.why.lines_n)
         name_other_groups(&s);
+    const import_gaps gaps = import_find_gaps(&s);
+    t->source_folder = NULL;
+    import_put_answer(&s, gaps, &s.answer);
+    t->source_folder = folder;
+    free(gaps.at);
     return s;
 }
 
@@ -120,11 +131,22 @@ void import_summary_free(import_summary *summary)
     trace_diagnoses_free(&summary->diagnoses);
     free(summary->changes);
     free(summary->topics);
+    free(summary->unexplained);
+    free(summary->incidents);
     sim_text_free(&summary->other_groups);
+    sim_text_free(&summary->answer);
 }
 
-/* The latest leadership that began up to this event, or NULL. */
-static const trace_leadership *leadership_at(const trace_leader_history *h,
+int64_t import_corrected_us(const import_summary *summary, const trace_event *e)
+{
+    const sim_id writer = trace_witness(e) ? trace_witness(e) : e->node_id;
+    /* A line without a stamp has the time of the line before it. */
+    for (int i = 0; i < UNSTAMPED_MAX && !e->origin->wall_us && e > summary->t->events; i++)
+        e--;
+    return (int64_t)e->origin->wall_us + summary->result->servers[writer].clock_shift_us;
+}
+
+const trace_leadership *import_leadership_at(const trace_leader_history *h,
                                              const trace_event *e)
 {
     size_t low = 0;
@@ -141,7 +163,7 @@ static const trace_leadership *leadership_at(const trace_leader_history *h,
 bool import_is_lower_bound(const import_summary *summary, const trace_period *period)
 {
     const trace_leader_history *h = &summary->history;
-    const trace_leadership *before = leadership_at(h, period->from);
+    const trace_leadership *before = import_leadership_at(h, period->from);
     const bool began_there = before && before->ended && !import_ended_unseen(before) &&
                              before->ended->at_us == period->from->at_us;
     const bool turns_unknown =

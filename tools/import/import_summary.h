@@ -11,6 +11,24 @@ typedef struct import_topic {
     size_t count; /* of the leaderships before whose end it was logged */
 } import_topic;
 
+typedef enum import_incident_kind {
+    IMPORT_MEMBERS,
+    IMPORT_RESTART,
+    IMPORT_DISK_ERROR
+} import_incident_kind;
+
+typedef struct import_incident { /* may coincide with the end of a leadership */
+    import_incident_kind kind;
+    int64_t at_us; /* corrected */
+    sim_id server;
+    const trace_event *event; /* either this is set, or `remark` and `line` are */
+    sim_set added, removed;   /* by the event's list of voters */
+    const log_remark *remark;
+    log_cited_line line;
+    bool has_run; /* before this start, as far as the logs show */
+    bool is_redundant;
+} import_incident;
+
 typedef struct import_summary {
     const log_result *result;
     const trace *t;
@@ -20,14 +38,25 @@ typedef struct import_summary {
     uint32_t *changes; /* by leadership: 1 + the position of the diagnosis of its end, or 0 */
     import_topic *topics; /* the most frequent first */
     size_t topics_n;
+    log_remark *unexplained; /* one for each server and kind of line, the gravest first */
+    size_t unexplained_n;
+    import_incident *incidents; /* in the order of time */
+    size_t incidents_n;
     trace_log_end end;
     trace_waiting why;     /* has no lines if the end is quiet */
     sim_text other_groups; /* a last line for `why` if it omits groups that wait; or empty */
+    sim_text answer;       /* with whole paths, for programs and for the recording */
 } import_summary;
 
-/* The arguments are borrowed. The recording has at least one event. */
-import_summary import_summarize(const log_result *result, const trace *t, const char *path);
+/* The arguments are borrowed. The recording has at least one event. `folder` may be NULL. It
+ * becomes the trace's source_folder, which all citations but those of `answer` omit. */
+import_summary import_summarize(const log_result *result, trace *t, const char *folder);
 void import_summary_free(import_summary *summary);
+/* The latest leadership that began up to this event, or NULL. */
+const trace_leadership *import_leadership_at(const trace_leader_history *h,
+                                             const trace_event *e);
+/* The time of an event's line since 1970, after the correction of its server's clock. */
+int64_t import_corrected_us(const import_summary *summary, const trace_event *e);
 /* What the servers logged just before this leadership of the summary ended. */
 trace_obstacles import_observations(const import_summary *summary,
                                     const trace_leadership *leadership);

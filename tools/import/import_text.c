@@ -3,6 +3,8 @@
 
 #include "traces/model/origin.h"
 
+#include <inttypes.h>
+
 void import_put_heading(const char *heading, bool colour, sim_text *out)
 {
     sim_text_format(out, "\n%s%s%s\n", colour ? "\033[1m" : "", heading,
@@ -23,6 +25,22 @@ void import_put_span(const import_summary *s, const char *words, uint64_t us, bo
     if (at_least || coarse)
         sim_text_put(out, at_least ? "at least " : "about ");
     trace_put_duration(us, out);
+}
+
+void import_put_times(uint64_t n, sim_text *out)
+{
+    if (n > 2)
+        sim_text_format(out, "%" PRIu64 " times", n);
+    else
+        sim_text_put(out, n == 1 ? "once" : "twice");
+}
+
+void import_put_cited_line(const trace *t, log_cited_line line, sim_text *out)
+{
+    trace_put_source(t, line.file, out);
+    sim_text_format(out, ":%" PRIu64 "%s", line.line, line.wall_us > 0 ? ", " : "");
+    if (line.wall_us > 0)
+        trace_wall_text(t, (uint64_t)line.wall_us, out);
 }
 
 void import_put_citation(const trace *t, const trace_event *e, sim_text *out)

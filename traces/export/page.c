@@ -493,12 +493,28 @@ static const char *find_reason(const trace *t, const trace_dependencies *d, sim_
     return "Why it fails";
 }
 
-/* [heading, text].  Absent if nothing has failed. */
+/* The answer of an import precedes all reasons but a violation. Returns the heading. */
+static const char *add_answer(const trace *t, const char *heading, sim_text *lines)
+{
+    sim_text all = {0};
+    sim_text_put(&all, t->violated ? trace_or_empty(lines->at) : "");
+    for (uint32_t i = 0; i < t->header.answer_n; i++)
+        sim_text_format(&all, "%s\n", t->header.answer[i]);
+    if (!t->violated && lines->len)
+        sim_text_format(&all, "\n%s\n%s", heading, lines->at);
+    sim_text_free(lines);
+    *lines = all;
+    return t->violated ? heading : "What the logs show";
+}
+
+/* [heading, text].  Absent if nothing has failed and no import has answered. */
 static void put_reason(trace_out *o, const trace *t, const trace_dependencies *d)
 {
     sim_arena arena = {0};
     sim_text lines = {0};
     const char *heading = find_reason(t, d, &arena, &lines);
+    if (t->header.answer_n)
+        heading = add_answer(t, heading, &lines);
     if (trace_guilty_step(d))
         sim_text_format(&lines, "%s\n", trace_guilty_step(d)->deed);
     if (lines.len)

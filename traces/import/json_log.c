@@ -7,7 +7,7 @@
 #include <ctype.h>
 #include <string.h>
 
-enum { OTHER, MESSAGE, ENVELOPE, MODULE, TIME, HOST, PROCESS, DROPPED, MEANINGS };
+enum { OTHER, MESSAGE, ENVELOPE, MODULE, TIME, HOST, PROCESS, LEVEL, DROPPED, MEANINGS };
 
 static int meaning_of(const sim_json *value)
 {
@@ -24,8 +24,8 @@ static int meaning_of(const sim_json *value)
         {"timestamp", TIME},   {"time", TIME},
         {"timeMillis", TIME},  {"__REALTIME_TIMESTAMP", TIME},
         {"_HOSTNAME", HOST},   {"hostname", HOST},
-        {"_PID", PROCESS},     {"level", DROPPED},
-        {"@level", DROPPED},   {"caller", DROPPED},
+        {"_PID", PROCESS},     {"level", LEVEL},
+        {"@level", LEVEL},     {"caller", DROPPED},
         {"@caller", DROPPED},  {"date_time", TIME},
     };
     for (size_t i = 0; value->kind == SIM_JSON_TEXT && i < sizeof keys / sizeof *keys; i++)
@@ -115,7 +115,7 @@ static const char *clickhouse_logger(const sim_json *root)
 bool json_log_flatten(log_span object, sim_arena *arena, json_log *record, sim_text *out)
 {
     const sim_json *root = parse(object, arena);
-    const char *found[MEANINGS] = {"", "", "", "", "", "", "", ""};
+    const char *found[MEANINGS] = {"", "", "", "", "", "", "", "", ""};
     if (!root)
         return false;
     bool has_logger_name = false;
@@ -124,7 +124,11 @@ bool json_log_flatten(log_span object, sim_arena *arena, json_log *record, sim_t
         has_logger_name |= *value->name == 'l' && strcmp(value->name, "logger_name") == 0;
         found[meaning] = *found[meaning] ? found[meaning] : value->text;
     }
-    *record = (json_log){found[TIME], found[HOST], found[PROCESS], *found[MESSAGE] != '\0',
+    *record = (json_log){found[TIME],
+                         found[HOST],
+                         found[PROCESS],
+                         found[LEVEL],
+                         *found[MESSAGE] != '\0',
                          .is_envelope = !*found[MESSAGE] && strpbrk(found[ENVELOPE], " {")};
     if (record->is_envelope) {
         sim_text_put(out, found[ENVELOPE]);
@@ -140,7 +144,7 @@ bool json_log_flatten(log_span object, sim_arena *arena, json_log *record, sim_t
     const char *separator = record->has_message ? ": " : "";
     for (const sim_json *value = root->first; value && !logger; value = value->next) {
         if (value->text == found[MESSAGE] || value->text == found[MODULE] ||
-            value->text == found[TIME] || meaning_of(value) == DROPPED)
+            value->text == found[TIME] || meaning_of(value) >= LEVEL)
             continue;
         assert(value->text);
         const bool quoted = value->first || strchr(value->text, ' ');

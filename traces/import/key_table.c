@@ -36,6 +36,11 @@ uint32_t key_number(key_table *table, const void *key, size_t len)
     return *slot;
 }
 
+bool key_is_known(const key_table *table, const void *key, size_t len)
+{
+    return table->n && *slot_of(table, key, len);
+}
+
 uint32_t *key_value(key_table *table, uint64_t a, uint64_t b, uint64_t c)
 {
     const uint64_t key[] = {a, b, c};

@@ -5,6 +5,7 @@
 #define TRACES_IMPORT_KEY_TABLE_H
 #include "sim/base/arena.h"
 
+#include <stdbool.h>
 #include <stdint.h>
 
 typedef struct key_entry {
@@ -23,6 +24,7 @@ typedef struct key_table {
 
 /* Returns the key's number, and adds the key if it is new. */
 uint32_t key_number(key_table *table, const void *key, size_t len);
+bool key_is_known(const key_table *table, const void *key, size_t len);
 /* Returns the value of a key that consists of three numbers. Valid until the next addition. */
 uint32_t *key_value(key_table *table, uint64_t a, uint64_t b, uint64_t c);
 /* Leaves the table empty and usable. */

@@ -50,6 +50,18 @@ typedef struct log_facts { /* a range of the array */
     size_t n;
 } log_facts;
 
+typedef struct log_run { /* a log_remark in the making */
+    log_fact first;      /* its kind is FACT_REMOVED if the line states no fact */
+    log_stamp last;
+    uint64_t last_line, count, shape;
+    const char *group, *writer;
+    uint32_t earlier_n; /* runs of the same kind */
+    log_level level;
+    log_subject subject;
+    bool has_pauses;
+    bool is_about_raft; /* otherwise any program may have written it */
+} log_run;
+
 typedef struct log_file {
     const char *name;
     uint64_t lines;
@@ -76,6 +88,10 @@ struct log_import {
     log_result result;
     struct log_matcher *matcher;
     log_facts facts;
+    log_run *runs;
+    size_t runs_n, runs_capacity;
+    key_table kinds; /* of similar lines; the value is 1 + the position of the latest run */
+    uint32_t kinds_n[LOG_FORMATS_MAX][LOG_LEVEL_FATAL + 1];
     log_file *files;
     log_part *parts; /* from 1 */
     size_t facts_capacity, files_capacity, parts_capacity;
@@ -143,6 +159,7 @@ bool log_choose_format(log_import *import);
 void log_repair(log_import *import);
 /* log_groups.c: lists the Raft groups, and keeps the selected ones as clusters. */
 bool log_select_groups(log_import *import);
+bool log_group_is_wanted(log_span name, const char *wanted);
 /* log_identity.c: from labels to servers. */
 bool log_identify(log_import *import);
 /* log_history.c: the order of each server's facts. */

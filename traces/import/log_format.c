@@ -213,12 +213,12 @@ static void read_rule(parser *p, log_purpose purpose)
         mistake(p, at, "for example: group shard=(?<group>\\d+)",
                 "the pattern has no group 'group'");
     p->format->group = purpose == PURPOSE_GROUP ? rule : p->format->group;
-    if (rule->pattern && has_facts)
+    if (rule->pattern && (has_facts || purpose == PURPOSE_RAFT_LINE))
         log_pattern_literal(p->scratch.at, &literal);
     if (literal.len >= KEYWORD_BYTES_MIN)
         rule->literal = keep(p, literal.at, literal.len);
     sim_text_free(&literal);
-    p->format->has_raft_lines |= purpose == PURPOSE_RAFT_LINE;
+    p->format->raft_lines_n += purpose == PURPOSE_RAFT_LINE;
     p->next_step = has_facts ? &rule->steps : NULL;
     p->match = rule->pattern;
     p->each = NULL;

@@ -53,7 +53,9 @@ enum {
     X(CLUSTER, "cluster", "id", "")                                                            \
     X(NEW_CLUSTER, "new-cluster", "", "text")                                                  \
     X(SELF, "self", "", "id name address")                                                     \
-    X(ALIAS, "alias", "", "id name address")
+    X(ALIAS, "alias", "", "id name address")                                                   \
+    X(CHANGES_MEMBERS, "changes-members", "text", "")                                          \
+    X(HARMLESS, "harmless", "", "")
 #define LOG_FIELDS(X)                                                                          \
     X(SERVER, "server")                                                                        \
     X(IF, "if")                                                                                \
@@ -121,7 +123,8 @@ typedef struct log_format {
     log_rule rules[LOG_FORMAT_ITEMS_MAX];
     uint32_t rules_n;
     const log_rule *group; /* or NULL */
-    bool has_raft_lines, built_in;
+    uint32_t raft_lines_n;
+    bool built_in;
     sim_arena arena;
 } log_format;
 

@@ -122,11 +122,17 @@ static void remove_facts(log_import *import, log_facts facts)
 }
 
 /* CockroachDB writes range 48 as r48. */
+bool log_group_is_wanted(log_span name, const char *wanted)
+{
+    const size_t len = strlen(wanted);
+    const bool has_prefix =
+        len == name.len + 1 && wanted[0] == 'r' && isdigit((unsigned char)wanted[1]);
+    return len == name.len + has_prefix && memcmp(name.at, wanted + has_prefix, name.len) == 0;
+}
+
 static bool is_wanted(const log_group *group, const char *wanted)
 {
-    return strcmp(group->name, wanted) == 0 ||
-           (wanted[0] == 'r' && isdigit((unsigned char)wanted[1]) &&
-            strcmp(group->name, wanted + 1) == 0);
+    return log_group_is_wanted((log_span){group->name, strlen(group->name)}, wanted);
 }
 
 /* Returns the number of selected groups. */
@@ -159,8 +165,11 @@ static bool refuse_group(log_import *import)
 
 bool log_select_groups(log_import *import)
 {
+    bool has_remarks = false; /* the wanted group may have nothing else */
+    for (size_t i = 0; import->options.group && i < import->runs_n; i++)
+        has_remarks |= import->runs[i].group != NULL;
     if (!import->groups.n)
-        return !import->options.group || refuse_group(import);
+        return !import->options.group || has_remarks || refuse_group(import);
     log_sort(&import->facts, by_group);
     log_facts ungrouped = {import->facts.at, 0};
     while (ungrouped.n < import->facts.n && !ungrouped.at[ungrouped.n].group)
@@ -180,5 +189,5 @@ bool log_select_groups(log_import *import)
             import->facts.at[i].cluster = import->facts.at[i].group;
     }
     log_sort(&import->facts, log_by_order);
-    return selected || !import->options.group || refuse_group(import);
+    return selected || !import->options.group || has_remarks || refuse_group(import);
 }

@@ -20,6 +20,7 @@ typedef struct census {
     node nodes[LOG_SERVER_SLOTS];
     sim_id n;
     sim_set members;
+    bool only_runs; /* no fact shows a node */
 } census;
 
 static sim_id node_of(const census *c, uint32_t label)
@@ -40,6 +41,30 @@ static bool add_node(census *c, uint32_t label)
     return true;
 }
 
+static const log_stream *stream_of(const census *c, const log_fact *fact)
+{
+    return &c->labels.streams[c->labels.import->parts[fact->part].stream];
+}
+
+/* A run of an unknown server stands for its whole stream if there is no other node. */
+static uint32_t label_of_run(const census *c, const log_run *run)
+{
+    return run->first.server ? run->first.server : stream_of(c, &run->first)->place;
+}
+
+/* Logs without a line about an election still have servers. Any beyond the limit keep only
+ * their names. */
+static void add_nodes_of_runs(census *c)
+{
+    const log_import *import = c->labels.import;
+    for (size_t i = 0; i < import->runs_n; i++) {
+        const log_run *run = &import->runs[i];
+        if ((run->subject == LOG_ABOUT_NO_TROUBLE || run->is_about_raft) &&
+            add_node(c, label_of_run(c, run)))
+            c->only_runs = true;
+    }
+}
+
 /* Clients and other programs also stop, or miss a leader. They get no node. */
 static bool add_nodes(census *c)
 {
@@ -52,6 +77,8 @@ static bool add_nodes(census *c)
         for (const log_fact *fact = import->facts.at; fact < end; fact++)
             if (log_is_about_raft(fact) && (clients || fact->kind != FACT_LOST_LEADER))
                 fits &= add_node(c, fact->server);
+    if (!c->n)
+        add_nodes_of_runs(c);
     for (const log_fact *fact = import->facts.at; fact < end; fact++)
         if (node_of(c, fact->server) && fact->kind != FACT_NONVOTER)
             fits &= add_node(c, fact->peer);
@@ -75,7 +102,7 @@ static void describe_nodes(census *c)
     c->members = 0;
     for (const log_fact *fact = import->facts.at; fact < import->facts.at + import->facts.n;
          fact++) {
-        const log_stream *stream = &c->labels.streams[import->parts[fact->part].stream];
+        const log_stream *stream = stream_of(c, fact);
         node *own = &c->nodes[node_of(c, fact->server)];
         const sim_id peer = node_of(c, fact->peer);
         if (!own->stream || fact->at_us < own->first_us)
@@ -88,6 +115,10 @@ static void describe_nodes(census *c)
         own->has_role |= fact->kind <= FACT_CAMPAIGN;
         own->peers |= peer && talks_to_peer(fact) ? sim_one(peer) : 0;
         c->members |= peer && fact->kind == FACT_MEMBER ? sim_one(peer) : 0;
+    }
+    for (size_t i = 0; c->only_runs && i < import->runs_n; i++) {
+        node *own = &c->nodes[node_of(c, label_of_run(c, &import->runs[i]))];
+        own->stream = own->stream ? own->stream : stream_of(c, &import->runs[i].first);
     }
 }
 
@@ -343,6 +374,25 @@ static void rewrite_facts(const census *c)
     key_table_free(&addresses);
 }
 
+/* Another program on the same host may also panic, or find its disk full. */
+static void rewrite_runs(const census *c)
+{
+    log_import *import = c->labels.import;
+    size_t kept = 0;
+    for (size_t i = 0; i < import->runs_n; i++) {
+        log_run run = import->runs[i];
+        const sim_id server = node_of(c, run.first.server);
+        if (c->only_runs && node_of(c, label_of_run(c, &run)))
+            import->logged |= sim_one(node_of(c, label_of_run(c, &run)));
+        if (!server && run.first.server && !run.is_about_raft)
+            continue;
+        run.first.server = server;
+        run.first.peer = node_of(c, run.first.peer);
+        import->runs[kept++] = run;
+    }
+    import->runs_n = kept;
+}
+
 bool log_identify(log_import *import)
 {
     census c = {0};
@@ -358,6 +408,7 @@ bool log_identify(log_import *import)
         sort_nodes(&c);
         report_twins(&c);
         rewrite_facts(&c);
+        rewrite_runs(&c);
     }
     log_labels_free(&c.labels);
     return known;

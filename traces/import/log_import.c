@@ -8,6 +8,7 @@ log_import *log_import_new(const log_options *options)
 {
     log_import *import = sim_alloc(sizeof *import);
     import->options = *options;
+    import->facts.at = sim_grow(NULL, &import->facts_capacity, 1, sizeof *import->facts.at);
     import->matcher = log_matcher_new(options);
     return import;
 }
@@ -50,6 +51,9 @@ void log_import_free(log_import *import)
     key_table_free(&import->groups);
     free(import->result.groups);
     free(import->facts.at);
+    key_table_free(&import->kinds);
+    free(import->runs);
+    free(import->result.remarks);
     free(import->files);
     free(import->parts);
     free(import);

@@ -9,6 +9,7 @@
 #ifndef TRACES_IMPORT_LOG_IMPORT_H
 #define TRACES_IMPORT_LOG_IMPORT_H
 #include "traces/import/log_format.h"
+#include "traces/import/log_level.h"
 #include "traces/import/log_time.h"
 #include "traces/trace.h"
 
@@ -20,6 +21,7 @@ enum {
     LOG_SAMPLES_MAX = 5,
     LOG_WARNINGS_MAX = 20,
     LOG_ALIASES_MAX = 8,
+    LOG_MIXTURES_MAX = 3,
 };
 
 typedef struct log_options {              /* everything is borrowed until log_import_free() */
@@ -55,6 +57,55 @@ typedef struct log_tally { /* of lines, for one format */
     uint32_t samples_n;
 } log_tally;
 
+typedef enum log_subject { /* of a line, by its most telling fact, which is the latest here */
+                           LOG_ABOUT_UNKNOWN, /* no pattern knows the line */
+                           LOG_ABOUT_ROUTINE, /* a pattern knows it, but it states nothing about
+                                                 elections */
+                           LOG_ABOUT_ELECTION,   /* a role, a timeout or a vote */
+                           LOG_ABOUT_CONNECTION, /* a peer seems to be down, cut off or slow */
+                           LOG_ABOUT_ITS_SEAT, /* the server is no voter, or cannot campaign */
+                           LOG_ABOUT_PROBLEM,  /* any other obstacle */
+                           LOG_ABOUT_MEMBERS,  /* a change of members */
+                           LOG_ABOUT_NO_TROUBLE, /* whatever its level is */
+                           LOG_ABOUT_ANYTHING,   /* stands for all lines that exceeded the limit
+                                                    on their kinds */
+} log_subject;
+
+typedef struct log_cited_line {
+    const char *file;
+    uint64_t line;
+    int64_t wall_us; /* by its server's clock; 0: unknown */
+} log_cited_line;
+
+/* A run of similar lines of one server, which ends at a pause of a minute. The lines are
+ * warnings, errors or fatal lines about Raft, or changes of members. The input's first Raft
+ * lines are also kept, so that a recording is never empty. */
+typedef struct log_remark {
+    log_cited_line first, last;
+    uint64_t count;
+    uint64_t shape;      /* the same for similar lines, also of other servers */
+    const char *quote;   /* of the line that was read first */
+    const char *text;    /* of its fact, or "" */
+    const char *group;   /* of a change of members, or NULL */
+    const char *writer;  /* the server's name, also if it is no node; NULL: unknown */
+    sim_id server, peer; /* 0: no node */
+    log_level level;
+    log_subject subject;
+    sim_sign sign;
+    bool is_disk_error;
+    bool has_pauses;  /* there were too many runs to keep them apart */
+    bool may_be_more; /* than `count`, because files overlap in part */
+} log_remark;
+
+/* Whether two runs have the same server and say the same. */
+bool log_remarks_are_alike(const log_remark *a, const log_remark *b);
+
+typedef struct log_mixture { /* lines that cannot all be from one server */
+    const char *name;        /* their file, or the host in their prefix */
+    const char *contradiction;
+    log_cited_line lines[2];
+} log_mixture;
+
 typedef struct log_server {
     const char *name;
     const char *aliases[LOG_ALIASES_MAX];
@@ -84,6 +135,10 @@ typedef struct log_result {
     bool whole_seconds;  /* some changes of role have no finer stamp */
     bool logs_continue;  /* after the selected period */
     log_tally tally;
+    log_remark *remarks; /* alike ones are adjacent, and in the order of time */
+    size_t remarks_n;
+    log_mixture mixtures[LOG_MIXTURES_MAX]; /* each also has a warning */
+    uint32_t mixtures_n;
     const char *warnings[LOG_WARNINGS_MAX];
     uint32_t warnings_n;
     const char *error, *hint; /* NULL unless the input was refused */
@@ -103,6 +158,8 @@ void log_warn(log_import *import, const char *format, ...)
     __attribute__((format(printf, 2, 3)));
 /* Makes the recording. False: refused, see the result. */
 bool log_import_finish(log_import *import);
+/* Adds these lines to the header of the finished recording. Each ends with a newline. */
+void log_import_record_answer(log_import *import, const char *lines);
 /* Valid until log_import_free(). */
 const log_result *log_import_result(const log_import *import);
 void log_import_free(log_import *import);

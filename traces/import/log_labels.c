@@ -82,35 +82,44 @@ static void join_wrappers(log_import *import)
     free(runs_raft);
 }
 
+static log_stream *open_stream(log_labels *labels, const log_fact *fact)
+{
+    log_import *import = labels->import;
+    const log_part *part = &import->parts[fact->part];
+    log_stream *stream = stream_of(labels, fact);
+    if (stream->stem)
+        return stream;
+    const bool is_host =
+        *part->host && !strstr(part->host, ".log") && !strstr(part->host, ".txt");
+    stream->part = fact->part;
+    stream->stem =
+        is_host
+            ? part->host
+            : log_path_stem(import, *part->host ? part->host : log_file_of(import, fact)->name);
+    const char *title = log_path_component(import, stream->stem, 0);
+    sim_text place = {0};
+    sim_text_format(&place, "\n%s\n%s", stream->stem, part->program);
+    stream->place = key_number(&import->labels, place.at, place.len);
+    stream->title = key_number(&import->labels, title, strlen(title));
+    sim_text_free(&place);
+    return stream;
+}
+
 static void find_streams(log_labels *labels)
 {
     log_import *import = labels->import;
-    sim_text place = {0};
     uint32_t first_place = 0;
     for (const log_fact *fact = import->facts.at; fact < import->facts.at + import->facts.n;
          fact++) {
-        const log_part *part = &import->parts[fact->part];
-        log_stream *stream = stream_of(labels, fact);
-        if (!stream->facts_n++) {
-            const bool is_host =
-                *part->host && !strstr(part->host, ".log") && !strstr(part->host, ".txt");
-            stream->part = fact->part;
-            stream->stem =
-                is_host ? part->host
-                        : log_path_stem(import, *part->host ? part->host
-                                                            : log_file_of(import, fact)->name);
-            const char *title = log_path_component(import, stream->stem, 0);
-            sim_text_clear(&place);
-            sim_text_format(&place, "\n%s\n%s", stream->stem, part->program);
-            stream->place = key_number(&import->labels, place.at, place.len);
-            stream->title = key_number(&import->labels, title, strlen(title));
-        }
+        log_stream *stream = open_stream(labels, fact);
+        stream->facts_n++;
         if (log_is_about_raft(fact)) {
             first_place = first_place ? first_place : stream->place;
             labels->split |= stream->place != first_place;
         }
     }
-    sim_text_free(&place);
+    for (size_t i = 0; i < import->runs_n; i++)
+        open_stream(labels, &import->runs[i].first);
 }
 
 /* ---- --server NAME=WORD,WORD ---- */
@@ -384,6 +393,29 @@ static void assign_servers(log_labels *labels)
     free(claimed);
 }
 
+/* A run's server stays 0 where a fact's would be a guess among several. */
+static void assign_writers(const log_labels *labels)
+{
+    log_import *import = labels->import;
+    for (size_t i = 0; i < import->runs_n; i++) {
+        log_run *run = &import->runs[i];
+        log_fact *first = &run->first;
+        const log_stream *stream = stream_of(labels, first);
+        const uint32_t named = first->server;
+        first->kind = first->kind == FACT_START || first->kind == FACT_LEADER ? FACT_REMOVED
+                                                                              : first->kind;
+        first->server = stream->is_mixture ? named : server_of(labels, first, NULL);
+        if (!named && stream->author.second && first->guessed_server)
+            first->server = 0;
+        if (first->server)
+            run->writer = first->server == stream->place
+                              ? import->labels.at[stream->title].text
+                              : import->labels.at[first->server].text;
+        first->server = log_label_root(labels, first->server);
+        first->peer = log_label_root(labels, first->peer);
+    }
+}
+
 bool log_labels_resolve(log_labels *labels, log_import *import)
 {
     *labels =
@@ -413,7 +445,9 @@ bool log_labels_resolve(log_labels *labels, log_import *import)
     link_authors(labels);
     join_links(labels);
     join_places(labels);
+    log_remove_mixtures(labels);
     assign_servers(labels);
+    assign_writers(labels);
     return true;
 }
 

@@ -21,11 +21,12 @@ typedef struct log_author { /* what the lines of a stream or part call their own
 
 typedef struct log_stream {
     log_author author;
-    const char *stem;      /* its host, or its path without extension; NULL: it has no facts */
+    const char *stem;      /* its host, or its path without extension; NULL: it has no lines */
     uint32_t part;         /* its first */
     uint32_t place, title; /* labels: of its stem and program, and of the stem's last word */
     size_t facts_n;
     bool interleaved; /* even one of its parts has lines of several servers */
+    bool is_mixture;  /* its lines name no second server, but contradict each other */
 } log_stream;
 
 typedef struct log_labels {
@@ -43,6 +44,8 @@ bool log_labels_resolve(log_labels *labels, log_import *import);
 uint32_t log_label_root(const log_labels *labels, uint32_t label);
 /* Makes two servers one, unless they have different IDs or different given names. */
 void log_labels_join(log_labels *labels, uint32_t one, uint32_t other);
+/* log_mixtures.c: removes the facts of streams that cannot be from one server. */
+void log_remove_mixtures(log_labels *labels);
 void log_labels_free(log_labels *labels);
 
 #endif

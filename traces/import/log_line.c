@@ -200,6 +200,8 @@ size_t log_line_read(log_line *line, log_span raw)
         line->text = cleaned((log_span){line->flat.at, line->flat.len}, &line->layers[layer]);
     }
     line->is_json = record.has_message;
+    line->json_level =
+        record.has_message ? (log_span){record.level, strlen(record.level)} : (log_span){"", 0};
     line->more = (log_span){line->text.at, record.has_lines ? line->text.len : 0};
     const log_span whole = line->whole;
     log_line_continue(line);
@@ -231,10 +233,25 @@ static bool has_early_clock(log_span text)
 
 static log_stamp stamp_in_groups(log_line *line, const log_pattern *match)
 {
+    if (!match)
+        return stamp_in_field(line, line->json_time);
     const log_span ms = log_pattern_group(match, "ms");
     const log_span time = ms.len ? ms : log_pattern_group(match, "time");
     const log_stamp stamp = stamp_in_field(line, time.len ? time : line->json_time);
     return stamp.form ? stamp : log_stamp_of_count(time, ms.len ? 3 : 6);
+}
+
+log_level log_line_level(const log_line *line)
+{
+    const log_span field = line->json_level;
+    if (field.len != 1)
+        return field.len ? log_level_named(field) : log_level_in(line->text);
+    /* Older versions of ClickHouse write numbers, from 1 for "fatal" to 8 for "trace". */
+    if (*field.at == '1' || *field.at == '2')
+        return LOG_LEVEL_FATAL;
+    if (*field.at == '3' || *field.at == '4')
+        return *field.at == '3' ? LOG_LEVEL_ERROR : LOG_LEVEL_WARNING;
+    return LOG_LEVEL_INFO;
 }
 
 log_stamp log_line_stamp(log_line *line, const log_pattern *match, log_span *message)

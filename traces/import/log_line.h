@@ -2,6 +2,7 @@
 #ifndef TRACES_IMPORT_LOG_LINE_H
 #define TRACES_IMPORT_LOG_LINE_H
 #include "sim/base/arena.h"
+#include "traces/import/log_level.h"
 #include "traces/import/log_time.h"
 
 enum { LOG_LINE_LAYERS_MAX = 3 }; /* JSON in JSON */
@@ -12,7 +13,7 @@ typedef struct log_line {
     log_span whole; /* with prefixes, and JSON as it was written */
     log_span more;  /* the further lines of a JSON record's message */
     log_span host, program, process;
-    log_span outer_time, json_time;
+    log_span outer_time, json_time, json_level;
     bool is_json; /* the server's own line is a JSON record with a message */
     log_pattern *prefix, *stamp;
     sim_text layers[LOG_LINE_LAYERS_MAX], flat;
@@ -27,7 +28,8 @@ size_t log_line_read(log_line *line, log_span raw);
 /* Moves `text` to the next line of a JSON record's message. False: there is none. */
 bool log_line_continue(log_line *line);
 /* Returns the line's time, from the group `time` or `ms` if the matching pattern has one.
- * *message is the text without a leading time stamp. */
+ * `match` may be NULL. *message is the text without a leading time stamp. */
 log_stamp log_line_stamp(log_line *line, const log_pattern *match, log_span *message);
+log_level log_line_level(const log_line *line);
 
 #endif

@@ -6,8 +6,8 @@
 #include "sim/base/memory.h"
 #include "sim/options.h"
 #include "traces/import/keyword_filter.h"
-#include "traces/import/log_facts.h"
 #include "traces/import/log_line.h"
+#include "traces/import/log_remarks.h"
 
 #include <ctype.h>
 #include <inttypes.h>
@@ -25,21 +25,38 @@ enum {
 typedef struct format_state {
     uint64_t keyword_in; /* the latest line with one of its keywords */
     uint64_t raft_facts;
+    uint64_t fit;       /* grows with each line that it recognizes, until any has a Raft fact */
+    bool has_raft_line; /* among those lines */
     uint64_t shapes[LOG_SAMPLES_MAX];
     log_tally tally;
 } format_state;
 
+typedef struct reading {    /* what one format makes of the current line */
+    const log_rule *rule;   /* the latest that matched, or NULL */
+    const log_rule *source; /* of `telling` */
+    log_subject subject;
+    bool has_fact, is_raft_line;
+} reading;
+
 typedef struct log_matcher {
     keyword_filter keywords, literals;
     format_state formats[LOG_FORMATS_MAX];
-    bool examines_all;
+    bool examines_all, has_raft_facts;
     uint64_t serial, order;
+    uint64_t raft_word_in; /* the latest line with that word */
     uint32_t file, cluster;
     const char *heading; /* the file that `tail` named last */
     log_line line;
     log_fact common; /* what the line's facts share; its part is 0 until the first one */
     uint32_t group;  /* of the line, in the current format */
     bool has_group;  /* it has been looked for */
+    reading reading;
+    log_fact telling; /* the fact that gives the reading its subject */
+    log_level level;  /* of the line, if has_level */
+    log_stamp stamp;  /* and the text after it, if has_stamp */
+    log_span message;
+    uint64_t shape; /* of the message; 0: not known yet */
+    bool has_level, has_stamp;
     const log_pattern *match, *each;
     sim_text value;
     bool value_begins_line, value_ends_line;
@@ -52,6 +69,7 @@ log_matcher *log_matcher_new(const log_options *options)
 {
     log_matcher *m = sim_alloc(sizeof *m);
     log_line_init(&m->line);
+    keyword_add(&m->keywords, " raft ", &m->raft_word_in);
     for (uint32_t f = 0; f < options->formats_n; f++) {
         log_format *format = options->formats[f];
         m->examines_all |= !format->keywords.n;
@@ -158,6 +176,7 @@ static uint32_t label_of(log_import *import, const log_step *step, int field, lo
 
 /* ---- keeping facts ---- */
 
+/* A line without a stamp never ends a part, unless it starts a server. */
 static uint32_t part_of_line(log_import *import, log_stamp stamp, bool starts)
 {
     log_matcher *m = import->matcher;
@@ -236,15 +255,25 @@ static uint32_t group_of_line(log_import *import, uint8_t format)
     return m->group;
 }
 
+/* Also sets the matcher's `message`. No built-in pattern captures a time. */
+static log_stamp stamp_of_line(log_import *import, uint8_t format, const log_pattern *match)
+{
+    log_matcher *m = import->matcher;
+    if (!m->has_stamp)
+        m->stamp = log_line_stamp(
+            &m->line, import->options.formats[format]->built_in ? NULL : match, &m->message);
+    m->has_stamp = true;
+    return m->stamp;
+}
+
 static void keep_fact(log_import *import, log_fact fact)
 {
     log_matcher *m = import->matcher;
     if (fact.kind == FACT_NEW_CLUSTER)
         m->cluster = ++import->clusters_n;
     if (!m->common.part) {
-        log_span message;
-        m->common.stamp = log_line_stamp(&m->line, m->match, &message);
-        m->common.quote = shortened(import, message);
+        m->common.stamp = stamp_of_line(import, fact.format, m->match);
+        m->common.quote = shortened(import, m->message);
         m->common.part = part_of_line(import, m->common.stamp, fact.kind == FACT_START);
         import->files[import->result.files_n - 1].has_json |= m->line.is_json;
     }
@@ -256,6 +285,7 @@ static void keep_fact(log_import *import, log_fact fact)
     fact.group = group_of_line(import, fact.format);
     fact.order = ++m->order;
     m->formats[fact.format].raft_facts += log_is_about_raft(&fact);
+    m->has_raft_facts |= log_is_about_raft(&fact);
     const size_t position = position_for(import, &fact);
     if (position < import->facts.n) {
         const uint16_t replaced = import->facts.at[position].replaced;
@@ -307,7 +337,42 @@ static uint64_t number_of(log_matcher *m, const log_step *step)
     return field == FIELD_VOTES && number > SIM_NODES_MAX ? 0 : number;
 }
 
-/* False: the step does not apply to this line. */
+static log_subject subject_of(const log_fact *fact)
+{
+    switch (fact->kind) {
+    case FACT_UNREACHABLE:
+        return LOG_ABOUT_CONNECTION;
+    case FACT_NOT_MEMBER:
+    case FACT_CANNOT_CAMPAIGN:
+        return fact->peer ? LOG_ABOUT_PROBLEM : LOG_ABOUT_ITS_SEAT;
+    case FACT_SLOW_DISK:
+    case FACT_PROBLEM:
+    case FACT_TROUBLE:
+        return LOG_ABOUT_PROBLEM;
+    case FACT_CHANGES_MEMBERS:
+        return LOG_ABOUT_MEMBERS;
+    case FACT_REACHABLE:
+    case FACT_NEW_CLUSTER:
+    case FACT_HARMLESS:
+        return LOG_ABOUT_NO_TROUBLE;
+    default:
+        return fact->kind < FACT_START || fact->kind == FACT_QUORUM ? LOG_ABOUT_ELECTION
+                                                                    : LOG_ABOUT_ROUTINE;
+    }
+}
+
+static void consider_fact(log_matcher *m, const log_fact *fact)
+{
+    const log_subject subject = subject_of(fact);
+    if (subject <= m->reading.subject)
+        return;
+    m->reading.subject = subject;
+    m->reading.source = m->reading.rule;
+    m->reading.has_fact = true;
+    m->telling = *fact;
+}
+
+/* False: the step gives no event for this line. */
 static bool state_fact(log_import *import, const log_step *step, uint8_t format)
 {
     log_matcher *m = import->matcher;
@@ -341,6 +406,9 @@ static bool state_fact(log_import *import, const log_step *step, uint8_t format)
     }
     if (step->required & ~present)
         return false;
+    consider_fact(m, &fact);
+    if (fact.kind == FACT_CHANGES_MEMBERS || fact.kind == FACT_HARMLESS)
+        return false;
     keep_fact(import, fact);
     return true;
 }
@@ -364,6 +432,7 @@ static log_outcome apply_rule(log_import *import, const log_rule *rule, uint8_t 
     if (outcome != LOG_MATCH)
         return outcome;
     m->match = rule->pattern;
+    m->reading.rule = rule;
     m->each = NULL;
     *used |= state_facts(import, rule->steps, format);
     for (const log_step *step = rule->steps; step; step = step->next) {
@@ -405,15 +474,130 @@ static void keep_sample(log_import *import, format_state *state)
         (log_sample){file->name, shortened(import, line->text), file->lines};
 }
 
-static bool is_raft_line(const log_format *format, log_span text)
+/* Sets the reading's is_raft_line. Returns the pattern that says so, or NULL. */
+static const log_pattern *check_raft_line(log_matcher *m, const log_format *format)
 {
+    log_span text = m->line.text;
     text.len = text.len < QUOTE_BYTES_MAX ? text.len : QUOTE_BYTES_MAX;
-    for (const log_rule *rule = format->rules; rule < format->rules + format->rules_n; rule++)
-        if (rule->purpose == PURPOSE_RAFT_LINE &&
-            log_pattern_match(rule->pattern, text, 0) != LOG_NO_MATCH)
-            return true;
-    return !format->has_raft_lines;
+    m->reading.is_raft_line = !format->raft_lines_n;
+    const log_rule *rule = format->rules;
+    for (uint32_t left = format->raft_lines_n; left; rule++) {
+        left -= rule->purpose == PURPOSE_RAFT_LINE;
+        if (rule->purpose != PURPOSE_RAFT_LINE ||
+            (rule->literal && rule->literal_in != m->serial))
+            continue;
+        const log_outcome outcome = log_pattern_match(rule->pattern, text, 0);
+        m->reading.is_raft_line = outcome != LOG_NO_MATCH;
+        if (m->reading.is_raft_line)
+            return outcome == LOG_MATCH ? rule->pattern : NULL;
+    }
+    return NULL;
 }
+
+/* ---- remarks ---- */
+
+static uint64_t hash_of(uint64_t seed, log_span text)
+{
+    return text.len ? sim_hash_bytes(seed, text.at, text.len) : seed;
+}
+
+/* Of length 0 if the line names none. */
+static log_span group_name_of_line(log_matcher *m, const log_format *format)
+{
+    const log_rule *rule = format->group;
+    return rule && log_pattern_match(rule->pattern, m->line.text, 0) == LOG_MATCH
+               ? log_pattern_group(rule->pattern, "group")
+               : (log_span){"", 0};
+}
+
+/* `match` may name the server of a line without a fact. */
+static log_fact fact_of_line(log_import *import, uint8_t format, const log_pattern *match)
+{
+    log_matcher *m = import->matcher;
+    log_fact fact = {.kind = FACT_REMOVED, .format = format, .text = ""};
+    const log_span server =
+        match && !m->reading.has_fact ? log_pattern_group(match, "server") : (log_span){"", 0};
+    if (m->reading.has_fact)
+        fact = m->telling;
+    else if (server.len && server.len <= QUOTE_BYTES_MAX)
+        fact.server = key_number(&import->labels, server.at, server.len);
+    fact.line = current_file(import)->lines;
+    fact.order = m->order;
+    return fact;
+}
+
+static void keep_remark(log_import *import, uint8_t format, const log_pattern *match,
+                        log_counted_line counted)
+{
+    log_matcher *m = import->matcher;
+    const char *wanted = import->options.group;
+    const log_span group = wanted || counted.subject == LOG_ABOUT_MEMBERS
+                               ? group_name_of_line(m, import->options.formats[format])
+                               : (log_span){"", 0};
+    if (wanted && group.len && !log_group_is_wanted(group, wanted))
+        return;
+    log_fact fact = fact_of_line(import, format, match);
+    fact.stamp = stamp_of_line(import, format, match);
+    const log_span message = m->message;
+    const log_span text = {fact.text, strlen(fact.text)};
+    if (counted.subject == LOG_ABOUT_MEMBERS)
+        counted.shape = hash_of(hash_of(0, text), group);
+    else if (counted.level > LOG_LEVEL_INFO && counted.subject > LOG_ABOUT_ROUTINE)
+        counted.shape = log_shape_of(text) + m->reading.source->line;
+    else if (counted.level > LOG_LEVEL_INFO)
+        counted.shape = m->shape = m->shape ? m->shape : log_shape_of(message);
+    counted.fact = &fact;
+    counted.stream = hash_of(
+        hash_of(sim_hash_mix(m->file, (uintptr_t)m->heading), m->line.host), m->line.program);
+    counted.process = hash_of(0, m->line.process);
+    log_run *run = log_count_line(import, &counted);
+    if (!run)
+        return;
+    run->first.quote = shortened(import, message);
+    run->first.part =
+        m->common.part ? m->common.part : part_of_line(import, (log_stamp){0}, false);
+    run->group = group.len ? shortened(import, group) : NULL;
+    run->is_about_raft = m->reading.is_raft_line || log_mentions_raft(m->line.whole);
+}
+
+/* An obstacle is a warning also if a collector has removed its level. */
+static log_level level_of_line(log_matcher *m)
+{
+    const log_subject subject = m->reading.subject;
+    if (subject == LOG_ABOUT_MEMBERS || subject == LOG_ABOUT_NO_TROUBLE)
+        return LOG_LEVEL_INFO;
+    m->level = m->has_level ? m->level : log_line_level(&m->line);
+    m->has_level = true;
+    if (subject >= LOG_ABOUT_CONNECTION &&
+        (!m->level || (m->level == LOG_LEVEL_INFO && m->telling.kind == FACT_TROUBLE)))
+        return LOG_LEVEL_WARNING;
+    return m->level;
+}
+
+/* `match` is the pattern that knows the line, or NULL. is_early: no Raft fact precedes it. */
+static void remark_on_line(log_import *import, uint8_t format, const log_pattern *match,
+                           bool is_early)
+{
+    log_matcher *m = import->matcher;
+    format_state *state = &m->formats[format];
+    const reading *r = &m->reading;
+    const bool is_known = r->rule || r->is_raft_line;
+    const bool is_title = r->has_fact && m->telling.kind == FACT_NEW_CLUSTER;
+    if (is_known && !is_title && (is_early || !state->fit)) {
+        state->fit += 2U * (r->rule != NULL) + r->is_raft_line;
+        state->has_raft_line |= r->is_raft_line;
+        keep_remark(
+            import, format, match,
+            (log_counted_line){.level = LOG_LEVEL_INFO, .subject = LOG_ABOUT_NO_TROUBLE});
+    }
+    const log_level level = level_of_line(m);
+    if (r->subject == LOG_ABOUT_MEMBERS || level == LOG_LEVEL_FATAL ||
+        (level >= LOG_LEVEL_WARNING && (is_known || log_mentions_raft(m->line.whole))))
+        keep_remark(import, format, match,
+                    (log_counted_line){.level = level, .subject = r->subject});
+}
+
+/* ---- lines ---- */
 
 static const char faster_patterns[] = "begin a pattern with literal text, and avoid .* at its "
                                       "start and nested repeats like (a+)+";
@@ -425,8 +609,11 @@ static bool apply_format(log_import *import, uint8_t number, log_span text)
     const log_format *format = import->options.formats[number];
     format_state *state = &m->formats[number];
     bool used = false, understood = false, too_expensive = false;
+    const bool is_early = !m->has_raft_facts;
+    const log_pattern *match = NULL;
     m->group = 0;
     m->has_group = false;
+    m->reading = (reading){0};
     for (const log_rule *rule = format->rules; rule < format->rules + format->rules_n; rule++) {
         if ((rule->literal && rule->literal_in != m->serial) || rule->purpose > PURPOSE_ALSO)
             continue;
@@ -437,7 +624,10 @@ static bool apply_format(log_import *import, uint8_t number, log_span text)
                               ": this pattern exceeds the limit of %d steps on %s:%" PRIu64,
                               format->path, rule->line, LOG_PATTERN_STEPS_MAX,
                               current_file(import)->name, current_file(import)->lines);
-        understood |= outcome == LOG_MATCH && rule->purpose == PURPOSE_MATCH;
+        if (outcome == LOG_MATCH && rule->purpose == PURPOSE_MATCH) {
+            understood = true;
+            match = rule->pattern;
+        }
         too_expensive |= outcome == LOG_TOO_EXPENSIVE;
     }
     /* What looks like a collector's prefix may be a part of the user's own format. */
@@ -447,7 +637,16 @@ static bool apply_format(log_import *import, uint8_t number, log_span text)
         return apply_format(import, number, text);
     }
     m->line.text = text;
-    if (!understood && (too_expensive || is_raft_line(format, m->line.text)))
+    if (!understood || is_early) {
+        const log_pattern *raft_line = check_raft_line(m, format);
+        match = understood ? match : raft_line;
+    }
+    if (understood && !m->reading.subject)
+        m->reading.subject = LOG_ABOUT_ROUTINE;
+    else if (!understood && m->reading.subject <= LOG_ABOUT_ELECTION)
+        m->reading.subject = LOG_ABOUT_UNKNOWN; /* an `also` knows only a part of the line */
+    remark_on_line(import, number, match, is_early);
+    if (!understood && (too_expensive || m->reading.is_raft_line))
         keep_sample(import, state);
     else if (used)
         state->tally.used++;
@@ -479,13 +678,33 @@ static bool apply_formats(log_import *import)
 {
     log_matcher *m = import->matcher;
     m->common.part = 0;
+    m->has_level = m->has_stamp = false;
+    m->shape = 0;
     keyword_search(&m->literals, m->line.text.at, m->line.text.len, m->serial);
-    for (uint32_t f = 0; f < import->options.formats_n && m->line.text.len; f++)
-        if ((m->formats[f].keyword_in == m->serial ||
-             !import->options.formats[f]->keywords.n) &&
-            !apply_format(import, (uint8_t)f, m->line.text))
-            return false;
+    for (uint8_t f = 0; f < import->options.formats_n && m->line.text.len; f++) {
+        const log_format *format = import->options.formats[f];
+        if (m->formats[f].keyword_in == m->serial || !format->keywords.n) {
+            if (!apply_format(import, f, m->line.text))
+                return false;
+        } else if (m->raft_word_in == m->serial && format->built_in &&
+                   (m->formats[f].fit || !m->has_raft_facts)) {
+            m->reading = (reading){0};
+            remark_on_line(import, f, NULL, false);
+        }
+    }
     return true;
+}
+
+/* Many requests and traces have the word "raft", so it counts only in a warning or worse. */
+static bool deserves_look(log_import *import, log_span line)
+{
+    log_matcher *m = import->matcher;
+    if (!keyword_search(&m->keywords, line.at, line.len, ++m->serial) || m->examines_all)
+        return m->examines_all;
+    for (uint32_t f = 0; f < import->options.formats_n; f++)
+        if (m->formats[f].keyword_in == m->serial)
+            return true;
+    return log_level_in(line) >= LOG_LEVEL_WARNING;
 }
 
 static bool examine(log_import *import, log_span rest)
@@ -525,11 +744,20 @@ bool log_match_line(log_import *import, log_span line)
                 shortened(import, (log_span){line.at + 4, (size_t)(end - line.at) - 4});
     }
     m->scanned_bytes += (int64_t)line.len + 1;
-    return !(keyword_search(&m->keywords, line.at, line.len, ++m->serial) || m->examines_all) ||
-           examine(import, line);
+    return !deserves_look(import, line) || examine(import, line);
 }
 
 /* ---- detection ---- */
+
+/* A line such as "no space left on device" fits every format, and so identifies none. */
+static bool is_recognized(const log_import *import, uint32_t best)
+{
+    const format_state *states = import->matcher->formats;
+    bool is_best = states[best].fit > 0;
+    for (uint32_t f = 0; f < import->options.formats_n; f++)
+        is_best &= f == best || states[f].fit < states[best].fit;
+    return import->options.formats[best]->built_in && (is_best || states[best].has_raft_line);
+}
 
 bool log_choose_format(log_import *import)
 {
@@ -538,8 +766,7 @@ bool log_choose_format(log_import *import)
     uint32_t best = 0;
     for (uint32_t f = 1; f < import->options.formats_n; f++)
         if (states[f].raft_facts > states[best].raft_facts ||
-            (!states[best].raft_facts &&
-             states[f].tally.not_understood > states[best].tally.not_understood))
+            (!states[best].raft_facts && states[f].fit > states[best].fit))
             best = f;
     import->format = best;
     result->format = import->options.formats[best];
@@ -555,7 +782,8 @@ bool log_choose_format(log_import *import)
         if (import->facts.at[i].format != best)
             import->facts.at[i].kind = FACT_REMOVED;
     log_sort(&import->facts, log_by_order);
-    result->no_raft_line = !states[best].raft_facts;
+    log_keep_runs_of_format(import);
+    result->no_raft_line = !states[best].raft_facts && !is_recognized(import, best);
     return !result->no_raft_line ||
            log_refuse(import, "describe your own server's log with --format FILE",
                       "no Raft line%s in %" PRIu64 " line%s of input",

@@ -1,6 +1,8 @@
 /* log_recording.c - chooses the period and the first voters, and writes all clusters. */
 #include "traces/import/log_events.h"
+#include "traces/import/log_remarks.h"
 
+#include <assert.h>
 #include <stdlib.h>
 
 /* A bound without a date is the first such time in the logs, or else the nearest. */
@@ -25,12 +27,18 @@ static void choose_period(log_setting *setting, log_import *import)
         first_us = fact->at_us < first_us ? fact->at_us : first_us;
         last_us = fact->at_us > last_us ? fact->at_us : last_us;
     }
+    const int64_t last_fact_us = last_us;
+    for (size_t i = 0; i < import->runs_n; i++) {
+        const log_run *run = &import->runs[i];
+        first_us = run->first.at_us < first_us ? run->first.at_us : first_us;
+        last_us = run->last.us > last_us ? run->last.us : last_us;
+    }
     setting->since_us =
         options->since.form ? bound_us(import, options->since, first_us, last_us) : INT64_MIN;
     first_us = setting->since_us > first_us ? setting->since_us : first_us;
     setting->until_us =
         options->until.form ? bound_us(import, options->until, first_us, last_us) : INT64_MAX;
-    import->result.logs_continue = last_us > setting->until_us;
+    import->result.logs_continue = last_fact_us > setting->until_us;
 }
 
 /* A list of voters would mislead if one of them may also appear as another node. */
@@ -48,13 +56,34 @@ static sim_set first_voters(const log_import *import, int64_t since_us)
     return voters;
 }
 
+/* A recording needs an event. If the facts give none, the earliest remark becomes a note. */
+static void tell_first_remark(event_writer *w)
+{
+    const log_import *import = w->import;
+    const log_remark *first = NULL;
+    for (size_t i = 0; i < import->result.remarks_n; i++) {
+        const log_remark *r = &import->result.remarks[i];
+        first = !first || r->first.wall_us < first->first.wall_us ? r : first;
+    }
+    for (size_t i = 0; first && i < import->runs_n && !w->seq; i++) {
+        if (import->runs[i].first.quote != first->quote)
+            continue;
+        w->fact = &import->runs[i].first;
+        w->muted = false;
+        w->cause = 0;
+        event_begin(w, "note", w->fact->server);
+        event_text(w, "text", "writes a line about Raft");
+    }
+}
+
 /* Returns the number of events. */
 static uint64_t write_clusters(log_import *import)
 {
     const log_facts all = import->facts;
     log_setting setting = {.skew_us = LOG_MINUTE,
-                           .has_sections = all.at[0].cluster != all.at[all.n - 1].cluster ||
-                                           import->result.group_sections};
+                           .has_sections =
+                               (all.n && all.at[0].cluster != all.at[all.n - 1].cluster) ||
+                               import->result.group_sections};
     for (uint32_t id = 1; id <= import->result.servers_n; id++)
         setting.skew_us += llabs(import->result.servers[id].clock_shift_us);
     choose_period(&setting, import);
@@ -66,6 +95,9 @@ static uint64_t write_clusters(log_import *import)
     writer.earliest_us = setting.since_us;
     for (log_facts cluster = {0}; log_next_cluster(all, &cluster);)
         log_tell_cluster(&writer, &setting, cluster);
+    log_list_remarks(import, setting.since_us, setting.until_us);
+    if (!writer.seq)
+        tell_first_remark(&writer);
     event_writer_close(&writer);
     return writer.seq;
 }
@@ -76,11 +108,32 @@ bool log_write_recording(log_import *import)
     if (has_period && !import->stamp_form)
         return log_refuse(import, "omit --since and --until",
                           "the Raft lines have no time stamps");
-    if (import->facts.n && write_clusters(import))
+    if (import->result.servers_n && write_clusters(import))
         return true;
     if (has_period)
         return log_refuse(
             import, "without --since and --until, the report shows the period of the logs",
             "no Raft line lies in this period");
     return log_refuse(import, "include more of the log", "the Raft lines give no event");
+}
+
+void log_import_record_answer(log_import *import, const char *lines)
+{
+    sim_text *recording = &import->result.recording, field = {0};
+    const char *header_end = strchr(recording->at, '\n');
+    assert(header_end && header_end[-1] == '}' && *lines);
+    const size_t place = (size_t)(header_end - 1 - recording->at),
+                 rest = recording->len - place;
+    trace_out *json = trace_out_new(trace_text_sink(&field));
+    for (const char *line = lines, *end; (end = strchr(line, '\n')); line = end + 1) {
+        trace_out_put(json, line == lines ? ",\"answer\":[" : ",");
+        trace_out_json(json, line, (size_t)(end - line));
+    }
+    trace_out_char(json, ']');
+    trace_out_flush(json);
+    trace_out_free(json);
+    sim_text_add(recording, field.at, field.len);
+    memmove(recording->at + place + field.len, recording->at + place, rest);
+    memcpy(recording->at + place, field.at, field.len);
+    sim_text_free(&field);
 }

@@ -9,6 +9,14 @@ enum { CUTS_MAX = 100 };     /* in one file */
 enum { TERM_STEP_MAX = 10 }; /* that is plausible from one line to the next */
 enum { COMMON_YEAR = 2002, LEAP_YEAR = 2004, ANY_DAY = 12000 }; /* for logs without a date */
 
+static void adopt_zone(log_options *options, log_stamp stamp)
+{
+    if (stamp.has_zone && !options->has_zone) {
+        options->has_zone = true;
+        options->zone_minutes = stamp.zone_minutes;
+    }
+}
+
 /* Chooses the zone for stamps without one. Returns the local time of the most complete stamp.
  */
 static int64_t choose_calendar(log_import *import)
@@ -20,10 +28,12 @@ static int64_t choose_calendar(log_import *import)
         best = stamp.form > best.form ? stamp : best;
         import->result.whole_seconds |=
             stamp.whole_seconds && import->facts.at[i].kind <= FACT_CAMPAIGN;
-        if (stamp.has_zone && !options->has_zone) {
-            options->has_zone = true;
-            options->zone_minutes = stamp.zone_minutes;
-        }
+        adopt_zone(options, stamp);
+    }
+    for (size_t i = 0; !import->facts.n && i < import->runs_n; i++) {
+        const log_stamp stamp = import->runs[i].first.stamp;
+        best = stamp.form > best.form ? stamp : best;
+        adopt_zone(options, stamp);
     }
     import->stamp_form = best.form;
     if (best.form == STAMP_NO_YEAR && options->year) {
@@ -54,6 +64,33 @@ static void complete_stamps(const log_import *import, log_facts file, int64_t lo
         fact->at_us = fact->stamp.us =
             local_us -
             LOG_MINUTE * (latest.has_zone ? latest.zone_minutes : import->options.zone_minutes);
+    }
+}
+
+static int64_t utc_near(const log_import *import, log_stamp stamp, int64_t near_us)
+{
+    const int64_t zone_us =
+        LOG_MINUTE * (stamp.has_zone ? stamp.zone_minutes : import->options.zone_minutes);
+    return log_stamp_near(stamp, near_us + zone_us) - zone_us;
+}
+
+/* A run takes its missing date or time from the fact before it, or else from the first one. */
+static void complete_runs(log_import *import, int64_t local_us)
+{
+    const log_facts all = import->facts;
+    size_t next = 0;
+    for (size_t i = 0; i < import->runs_n; i++) {
+        log_run *run = &import->runs[i];
+        while (next < all.n && all.at[next].order <= run->first.order)
+            next++;
+        const log_fact *near = all.n ? &all.at[next ? next - 1 : 0] : NULL;
+        if (near && next < all.n &&
+            log_file_of(import, near) != log_file_of(import, &run->first))
+            near = &all.at[next];
+        const int64_t near_us =
+            near ? near->at_us : local_us - LOG_MINUTE * import->options.zone_minutes;
+        run->first.at_us = run->first.stamp.us = utc_near(import, run->first.stamp, near_us);
+        run->last.us = utc_near(import, run->last, run->first.at_us);
     }
 }
 
@@ -174,16 +211,27 @@ static void reverse_lines(log_facts file)
     }
 }
 
+/* Moves *range to the facts of the next file. It starts zeroed. */
+static bool next_file(const log_import *import, log_facts *range)
+{
+    const log_facts all = import->facts;
+    const size_t first = range->at ? (size_t)(range->at - all.at) + range->n : 0;
+    size_t end = first;
+    while (end < all.n &&
+           log_file_of(import, &all.at[end]) == log_file_of(import, &all.at[first]))
+        end++;
+    *range = (log_facts){all.at + first, end - first};
+    return range->n > 0;
+}
+
 void log_repair(log_import *import)
 {
     const int64_t reference_us = choose_calendar(import);
-    const log_fact *const end = import->facts.at + import->facts.n;
-    for (log_facts facts = {import->facts.at, 0}; (facts.at += facts.n) < end;) {
-        log_file *file = log_file_of(import, facts.at);
-        for (facts.n = 0;
-             facts.at + facts.n < end && log_file_of(import, facts.at + facts.n) == file;)
-            facts.n++;
+    for (log_facts facts = {0}; next_file(import, &facts);)
         complete_stamps(import, facts, reference_us);
+    complete_runs(import, reference_us);
+    for (log_facts facts = {0}; next_file(import, &facts);) {
+        log_file *file = log_file_of(import, facts.at);
         if (file->has_json && !file->has_stamps)
             log_warn(
                 import,

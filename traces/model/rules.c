@@ -55,6 +55,7 @@ const sim_event_value trace_header_rows[] = {
     FIELD(zone, TEXT, "in which times are shown: +01:00, or unknown; absent: UTC", IF(zone), LOGGED),
     FIELD(date, WORD, "how much of the date the logs give", .words = dates, IF(date), LOGGED),
     FIELD(groups, YESNO, "each section is a Raft group of the same logs", IF(groups), LOGGED),
+    FIELD(answer, TEXTS, "the first lines of the import's report", COUNT(answer_n), IF(answer_n), LOGGED),
     {0}};
 #undef OWNER
 #define OWNER trace_source

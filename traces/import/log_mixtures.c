@@ -1,0 +1,236 @@
+/* log_mixtures.c - finds a stream whose lines cannot all come from one server.
+ *
+ * Lines that do not name their server are taken to be from one. If somebody has merged several
+ * logs, that server would lead, time out and vote for itself all at once, and every statement
+ * about it would be false. So such a stream gives no facts.
+ *
+ * A log at the level WARN omits elections, a former leader's threads log late, and an excerpt
+ * may have gaps. Each rule therefore needs lines that are close in time. */
+#include "sim/base/memory.h"
+#include "traces/import/log_labels.h"
+
+#include <stdlib.h>
+
+#define TIMEOUT_US LOG_SECOND /* the shortest default election timeout of the libraries */
+#define RELATED_US (10 * LOG_SECOND)
+
+typedef struct conduct {       /* the latest lines since a start; NULL: there is none */
+    const log_fact *named;     /* gives the server's own name */
+    const log_fact *led;       /* is one of a leader, and no step-down has followed */
+    const log_fact *timed_out; /* and no role has followed */
+    const log_fact *stated;    /* gives the term */
+    const log_fact *voted;
+    bool leaves_office; /* a role or step-down shows that later lines of a leader are late */
+} conduct;
+
+typedef struct contradiction {
+    const char *what; /* that one server would not do; NULL: there is none */
+    const log_fact *one, *other;
+} contradiction;
+
+static bool is_near(const log_fact *earlier, const log_fact *later, int64_t us)
+{
+    return earlier && earlier->stamp.form && later->stamp.form &&
+           llabs(later->at_us - earlier->at_us) < us;
+}
+
+static bool is_same_line(const log_fact *a, const log_fact *b)
+{
+    return a->part == b->part && a->line == b->line;
+}
+
+/* Returns the fact of this kind in the same line, or NULL. */
+static const log_fact *beside(const log_labels *labels, const log_fact *fact, uint8_t kind)
+{
+    const log_facts all = labels->import->facts;
+    while (fact > all.at && is_same_line(fact - 1, fact))
+        fact--;
+    for (const log_fact *other = fact; other < all.at + all.n && is_same_line(other, fact);
+         other++)
+        if (other->kind == kind)
+            return other;
+    return NULL;
+}
+
+/* A leader has no election timeout. To get one, it must step down and then wait for it. */
+static contradiction check_role(const log_labels *labels, conduct *c, const log_fact *fact)
+{
+    static const char what[] = "lead and time out at once";
+    const log_fact *led = c->led, *timed_out = c->timed_out;
+    if (fact->kind == FACT_TIMEOUT) {
+        const log_fact *lost = beside(labels, fact, FACT_LOST_LEADER);
+        c->timed_out = fact;
+        if (is_near(led, fact, TIMEOUT_US) &&
+            (is_near(timed_out, fact, RELATED_US) ||
+             (lost && lost->peer && beside(labels, led, FACT_UNREACHABLE))))
+            return (contradiction){what, led, fact};
+    } else if (fact->kind == FACT_LEADING && !c->leaves_office) {
+        c->led = fact;
+        if (led && is_near(timed_out, fact, RELATED_US) && timed_out->at_us >= led->at_us &&
+            is_near(led, timed_out, led->kind == FACT_LEADER ? LOG_MINUTE : TIMEOUT_US))
+            return (contradiction){what, fact, timed_out};
+    } else if ((fact->kind <= FACT_CAMPAIGN && fact->kind != FACT_TERM) ||
+               (fact->kind >= FACT_STEPS_DOWN && fact->kind <= FACT_LOST_QUORUM)) {
+        c->led = fact->kind == FACT_LEADER ? fact : NULL;
+        c->leaves_office = fact->kind != FACT_LEADER;
+        c->timed_out = NULL;
+    }
+    return (contradiction){0};
+}
+
+/* With a wrong address, a candidate does receive its own request. But it then has no leader. */
+static contradiction check_peer(const log_labels *labels, const conduct *c,
+                                const log_fact *fact)
+{
+    if (fact->server || !fact->peer || !is_near(c->named, fact, RELATED_US) ||
+        log_label_root(labels, fact->peer) != log_label_root(labels, c->named->server))
+        return (contradiction){0};
+    const bool is_asked = fact->kind == FACT_RECEIVES || fact->kind == FACT_REFUSES;
+    const bool has_leader =
+        beside(labels, fact, FACT_LEADING) || beside(labels, fact, FACT_SEES_LEADER);
+    if (fact->kind == FACT_GRANTS || (is_asked && has_leader) ||
+        (fact->kind == FACT_LOST_LEADER && beside(labels, fact, FACT_TIMEOUT)))
+        return (contradiction){"treat itself as another server", c->named, fact};
+    return (contradiction){0};
+}
+
+static uint32_t choice_of(const log_labels *labels, const log_fact *vote)
+{
+    return vote->kind == FACT_GRANTS ? log_label_root(labels, vote->peer) : 0;
+}
+
+/* If each server has its own file, these are violations, which `check` must be able to find. */
+static contradiction check_terms(const log_labels *labels, conduct *c, const log_fact *fact)
+{
+    const log_fact *stated = c->stated, *voted = c->voted;
+    const bool votes = fact->has_term && !fact->pre &&
+                       (fact->kind == FACT_GRANTS || fact->kind == FACT_CANDIDATE ||
+                        fact->kind == FACT_LEADER);
+    const bool states = log_states_term(fact) && fact->kind <= FACT_LEADER;
+    c->stated = states ? fact : stated;
+    c->voted = votes ? fact : voted;
+    if (labels->split)
+        return (contradiction){0};
+    if (states && is_near(stated, fact, RELATED_US) && !(fact->server && stated->server) &&
+        fact->term && fact->term < stated->term && fact->at_us > stated->at_us)
+        return (contradiction){"go back to a lower term without a restart", stated, fact};
+    if (votes && is_near(voted, fact, RELATED_US) && !(fact->server && voted->server) &&
+        fact->term == voted->term && choice_of(labels, fact) != choice_of(labels, voted))
+        return (contradiction){"support two candidates in one term", voted, fact};
+    return (contradiction){0};
+}
+
+static contradiction check(const log_labels *labels, conduct *c, const log_fact *fact)
+{
+    if (fact->kind == FACT_START || fact->kind == FACT_STOP) {
+        *c = (conduct){0};
+        return (contradiction){0};
+    }
+    const contradiction found[] = {check_role(labels, c, fact), check_peer(labels, c, fact),
+                                   check_terms(labels, c, fact)};
+    c->named = fact->server ? fact : c->named;
+    for (size_t i = 0; i < sizeof found / sizeof *found; i++)
+        if (found[i].what && !(found[i].one->server && found[i].other->server))
+            return found[i];
+    return (contradiction){0};
+}
+
+static void report(log_labels *labels, log_stream *stream, contradiction found)
+{
+    log_import *import = labels->import;
+    log_result *result = &import->result;
+    const char *host = import->parts[stream->part].host;
+    const char *name = *host ? host : log_file_of(import, found.one)->name;
+    log_warn(import,
+             "%s seems to hold several servers (%s and %s), and is left out. If it is from one "
+             "server, add %s",
+             name, log_place(import, found.one), log_place(import, found.other),
+             log_server_option(import, name, NULL));
+    if (result->mixtures_n < LOG_MIXTURES_MAX)
+        result->mixtures[result->mixtures_n++] =
+            (log_mixture){name,
+                          found.what,
+                          {{log_file_of(import, found.one)->name, found.one->line, 0},
+                           {log_file_of(import, found.other)->name, found.other->line, 0}}};
+    stream->is_mixture = true;
+}
+
+/* NULL if the fact's stream is not taken for one server, or if the user has said that it is. */
+static log_stream *suspect_of(const log_labels *labels, const log_fact *fact)
+{
+    log_stream *stream = &labels->streams[labels->import->parts[fact->part].stream];
+    return stream->author.second || stream->author.labels[LABEL_GIVEN] || stream->is_mixture ||
+                   fact->group || fact->cluster
+               ? NULL
+               : stream;
+}
+
+static int by_time(const void *a, const void *b)
+{
+    const log_fact *x = *(const log_fact *const *)a, *y = *(const log_fact *const *)b;
+    return x->at_us != y->at_us ? LOG_COMPARE(x->at_us, y->at_us) : log_by_order(x, y);
+}
+
+/* Logs that were joined end to end contradict each other only in the order of time. Terms do
+ * not count here, because they also fall in that order after a clock was set back. */
+static void check_in_time(log_labels *labels)
+{
+    const log_import *import = labels->import;
+    const log_fact **sorted = (const log_fact **)sim_alloc(import->facts.n * sizeof *sorted);
+    conduct *conducts = sim_alloc((import->streams.n + 1) * sizeof *conducts);
+    size_t n = 0;
+    for (size_t i = 0; i < import->facts.n; i++)
+        if (suspect_of(labels, &import->facts.at[i]))
+            sorted[n++] = &import->facts.at[i];
+    qsort((void *)sorted, n, sizeof *sorted, by_time);
+    for (size_t i = 0; i < n; i++) {
+        log_stream *stream = suspect_of(labels, sorted[i]);
+        conduct *c = &conducts[import->parts[sorted[i]->part].stream];
+        c->stated = c->voted = NULL;
+        const contradiction found = stream ? check(labels, c, sorted[i]) : (contradiction){0};
+        if (found.what)
+            report(labels, stream, found);
+    }
+    free(conducts);
+    free((void *)sorted);
+}
+
+static void remove_mixtures(const log_labels *labels)
+{
+    log_import *import = labels->import;
+    for (log_fact *fact = import->facts.at; fact < import->facts.at + import->facts.n; fact++) {
+        if (!labels->streams[import->parts[fact->part].stream].is_mixture)
+            continue;
+        if (fact == import->facts.at || !is_same_line(fact - 1, fact))
+            log_discount_lines(import, 1U + fact->replaced);
+        fact->kind = FACT_REMOVED;
+    }
+    log_sort(&import->facts, log_by_order);
+}
+
+void log_remove_mixtures(log_labels *labels)
+{
+    log_import *import = labels->import;
+    conduct *conducts = sim_alloc((import->parts_n + 1) * sizeof *conducts);
+    bool has_unnamed = false, returns = false;
+    const log_fact *previous = NULL;
+    for (size_t i = 0; i < import->facts.n; i++)
+        has_unnamed |= !import->facts.at[i].server && import->facts.at[i].kind < FACT_START;
+    for (size_t i = 0; has_unnamed && i < import->facts.n; i++) {
+        const log_fact *fact = &import->facts.at[i];
+        log_stream *stream = suspect_of(labels, fact);
+        if (!stream)
+            continue;
+        const contradiction found = check(labels, &conducts[fact->part], fact);
+        if (found.what)
+            report(labels, stream, found);
+        returns |= previous && fact->at_us < previous->at_us &&
+                   import->parts[previous->part].stream == import->parts[fact->part].stream;
+        previous = fact;
+    }
+    free(conducts);
+    if (returns)
+        check_in_time(labels);
+    if (import->result.mixtures_n)
+        remove_mixtures(labels);
+}

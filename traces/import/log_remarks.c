@@ -1,0 +1,259 @@
+/* log_remarks.c - see log_remarks.h. */
+#include "traces/import/log_remarks.h"
+
+#include "sim/base/hash.h"
+#include "sim/base/memory.h"
+
+#include <assert.h>
+#include <stdlib.h>
+#include <strings.h>
+
+#define PAUSE_US     LOG_MINUTE        /* ends a run */
+#define ZONE_STEP_US (15 * LOG_MINUTE) /* every time zone's offset is a multiple of it */
+enum {
+    SHAPE_WORDS_MAX = 24,
+    KINDS_MAX = 400,     /* of each format and level; further lines are only counted */
+    PROCESSES_MAX = 200, /* kinds, after which a server in a crash loop adds no more */
+    RUNS_OF_KIND_MAX = 64,
+    RUNS_MAX = 4096, /* after either of these limits, a pause no longer ends a run */
+};
+
+/* ---- reading ---- */
+
+static bool is_digit(char c)
+{
+    return (unsigned)(c - '0') < 10;
+}
+
+uint64_t log_shape_of(log_span text)
+{
+    const size_t len = text.len;
+    uint64_t shape = 0;
+    for (size_t i = 0, words = 0; i < len && words < SHAPE_WORDS_MAX; i++) {
+        if ((uint8_t)text.at[i] < 'A')
+            continue;
+        const size_t start = i;
+        uint64_t word = 0;
+        for (; i < len && (uint8_t)text.at[i] >= 'A'; i++)
+            word = 33 * word + (uint8_t)text.at[i];
+        const bool touches_digit =
+            (start && is_digit(text.at[start - 1])) || (i < len && is_digit(text.at[i]));
+        if (!touches_digit && ++words <= SHAPE_WORDS_MAX)
+            shape = sim_hash_mix(shape, word);
+    }
+    return shape;
+}
+
+bool log_mentions_raft(log_span text)
+{
+    for (size_t i = 0; i + 4 <= text.len; i++)
+        if ((text.at[i] | 0x20) == 'r' && strncasecmp(text.at + i, "raft", 4) == 0 &&
+            (!i || text.at[i] == 'R' || !strchr("cdgCDG", text.at[i - 1])))
+            return true;
+    return false;
+}
+
+/* The zone and the date of a bound are known only after all lines have been read. But whatever
+ * they are, the bound lies at one of the times that differ from it by whole steps. */
+static bool may_cross(log_stamp bound, int64_t offset_us, int64_t one_us, int64_t other_us)
+{
+    const int64_t origin_us = (bound.us + offset_us) % ZONE_STEP_US - ZONE_STEP_US;
+    return bound.form &&
+           (one_us - origin_us) / ZONE_STEP_US != (other_us - origin_us) / ZONE_STEP_US;
+}
+
+/* False: the line begins another run. Files may have the newest line first. */
+static bool continue_run(const log_import *import, log_run *run, const log_fact *line)
+{
+    const int64_t us = line->stamp.us, first_us = run->first.stamp.us, last_us = run->last.us;
+    if (line->stamp.form && run->first.stamp.form) {
+        const bool pauses = llabs(us - last_us) > PAUSE_US;
+        /* Joined files repeat lines. log_list_remarks() recognizes the second run as a copy. */
+        const bool returns = first_us < last_us ? us >= first_us && us <= last_us - LOG_SECOND
+                                                : us <= first_us && us >= last_us + LOG_SECOND;
+        const bool has_room = run->earlier_n < RUNS_OF_KIND_MAX && import->runs_n < RUNS_MAX;
+        if (((pauses || returns) && has_room) ||
+            may_cross(import->options.since, 0, last_us, us) ||
+            may_cross(import->options.until, 1, last_us, us))
+            return false;
+        run->has_pauses |= pauses;
+        run->last = line->stamp;
+    }
+    run->last_line = line->line;
+    run->count++;
+    return true;
+}
+
+log_run *log_count_line(log_import *import, const log_counted_line *line)
+{
+    const log_fact *fact = line->fact;
+    assert(line->level && fact->format < LOG_FORMATS_MAX);
+    uint32_t *kinds_n = &import->kinds_n[fact->format][line->level];
+    const uint64_t class = (uint64_t)line->level << 8 | fact->format;
+    const uint64_t servers = (uint64_t)fact->server << 32 | fact->peer;
+    const uint64_t shape = sim_hash_mix(sim_hash_mix(line->shape, class), line->subject);
+    const uint64_t process = *kinds_n < PROCESSES_MAX ? line->process : 0;
+    uint64_t key[] = {shape, servers, line->stream ^ process};
+    const bool is_surplus =
+        *kinds_n >= KINDS_MAX && !key_is_known(&import->kinds, key, sizeof key);
+    uint32_t *latest = is_surplus ? key_value(&import->kinds, class, 0, 0)
+                                  : key_value(&import->kinds, key[0], key[1], key[2]);
+    if (*latest && continue_run(import, &import->runs[*latest - 1], fact))
+        return NULL;
+    *kinds_n += !*latest;
+    const uint32_t earlier_n = *latest ? import->runs[*latest - 1].earlier_n + 1 : 0;
+    import->runs = sim_grow(import->runs, &import->runs_capacity, import->runs_n + 1,
+                            sizeof *import->runs);
+    import->runs[import->runs_n] =
+        (log_run){.first = *fact,
+                  .last = fact->stamp,
+                  .last_line = fact->line,
+                  .count = 1,
+                  .shape = is_surplus ? class : shape,
+                  .earlier_n = earlier_n,
+                  .level = line->level,
+                  .subject = is_surplus ? LOG_ABOUT_ANYTHING : line->subject};
+    *latest = (uint32_t)++import->runs_n;
+    return &import->runs[*latest - 1];
+}
+
+void log_keep_runs_of_format(log_import *import)
+{
+    size_t kept = 0;
+    for (size_t i = 0; i < import->runs_n; i++)
+        if (import->runs[i].first.format == import->format)
+            import->runs[kept++] = import->runs[i];
+    import->runs_n = kept;
+    key_table_free(&import->kinds);
+}
+
+/* ---- the result ---- */
+
+typedef struct classifier {
+    log_import *import;
+    log_pattern *ordinary, *disk;
+} classifier;
+
+/* What a connection to a server that is down, cut off or slow ends with. Any other error, such
+ * as an expired certificate, says more than a diagnosis about that server does. */
+static const char ordinary_errors[] =
+    "(?i)^$|refused|time.?out|timed out|deadline|EOF|end of file|reset|broken pipe|closed|"
+    "unreachable|no route|is down|not be established|unanswered|cancel|shutdown|stopped|"
+    "failed to find local node" /* as a server of etcd shuts down */;
+static const char disk_errors[] = "(?i)no space left|input/output error|\\bI/?O "
+                                  "error|read-only file|disk (?:quota|full|error)|"
+                                  "write to its disk|(?:space (?:for its database|exceeded))|"
+                                  "(?:fail|cannot|unable|error).{0,20}\\bf?(?:data)?sync\\b|"
+                                  "\\bf(?:data)?sync.{0,20}(?:fail|error)";
+
+static bool matches(log_pattern *pattern, const char *text)
+{
+    return log_pattern_match(pattern, (log_span){text, strlen(text)}, 0) == LOG_MATCH;
+}
+
+static void classify(const classifier *c, const log_fact *first, log_remark *r)
+{
+    const bool is_obstacle =
+        r->subject == LOG_ABOUT_PROBLEM || r->subject == LOG_ABOUT_CONNECTION;
+    const log_rule *topic =
+        is_obstacle ? log_format_topic(c->import->result.format, r->text, r->quote) : NULL;
+    r->sign = topic ? topic->suggests : SIM_SIGN_NOTHING;
+    r->sign = first->kind == FACT_SLOW_DISK ? SIM_SIGN_STALL : r->sign;
+    if (r->subject == LOG_ABOUT_CONNECTION && !matches(c->ordinary, r->text))
+        r->subject = LOG_ABOUT_PROBLEM;
+    /* A failed connection may pass on the error of the other server's disk. */
+    r->is_disk_error = r->level >= LOG_LEVEL_WARNING && first->kind != FACT_UNREACHABLE &&
+                       (matches(c->disk, r->quote) || matches(c->disk, r->text));
+}
+
+static log_remark remark_of(const classifier *c, const log_run *run)
+{
+    const log_fact *first = &run->first;
+    const char *file = log_file_of(c->import, first)->name;
+    const bool is_dated = first->stamp.form && c->import->stamp_form;
+    const log_cited_line one = {file, first->line, is_dated ? first->stamp.us : 0};
+    const log_cited_line other = {file, run->last_line, is_dated ? run->last.us : 0};
+    const bool is_reversed = other.wall_us < one.wall_us;
+    log_remark r = {.first = is_reversed ? other : one,
+                    .last = is_reversed ? one : other,
+                    .count = run->count,
+                    .shape = run->shape,
+                    .quote = first->quote,
+                    .text = first->text,
+                    .group = run->group,
+                    .writer = first->server ? c->import->result.servers[first->server].name
+                                            : run->writer,
+                    .server = (sim_id)first->server,
+                    .peer = (sim_id)first->peer,
+                    .level = run->level,
+                    .subject = run->subject,
+                    .has_pauses = run->has_pauses};
+    classify(c, first, &r);
+    return r;
+}
+
+static int compare_kinds(const log_remark *x, const log_remark *y)
+{
+    const int by_writer =
+        strcmp(x->writer ? x->writer : x->first.file, y->writer ? y->writer : y->first.file);
+    if (by_writer)
+        return by_writer;
+    return x->shape != y->shape ? LOG_COMPARE(x->shape, y->shape)
+                                : LOG_COMPARE(x->peer, y->peer);
+}
+
+bool log_remarks_are_alike(const log_remark *a, const log_remark *b)
+{
+    return compare_kinds(a, b) == 0;
+}
+
+/* Of two runs with the same beginning, the one that contains the other comes first. */
+static int by_kind_and_time(const void *a, const void *b)
+{
+    const log_remark *x = a, *y = b;
+    if (compare_kinds(x, y))
+        return compare_kinds(x, y);
+    if (x->first.wall_us != y->first.wall_us)
+        return LOG_COMPARE(x->first.wall_us, y->first.wall_us);
+    if (x->count != y->count)
+        return LOG_COMPARE(y->count, x->count);
+    return x->first.file != y->first.file ? strcmp(x->first.file, y->first.file)
+                                          : LOG_COMPARE(x->first.line, y->first.line);
+}
+
+/* Runs of one server that overlap in time come from overlapping files. False: they do not. */
+static bool absorb_copy(log_remark *kept, const log_remark *next)
+{
+    const bool is_inside = next->last.wall_us <= kept->last.wall_us;
+    if (!log_remarks_are_alike(kept, next) || !kept->writer || !kept->first.wall_us ||
+        (!is_inside && next->first.wall_us >= kept->last.wall_us))
+        return false;
+    kept->count = next->count > kept->count ? next->count : kept->count;
+    kept->may_be_more |= !is_inside;
+    kept->last = is_inside ? kept->last : next->last;
+    return true;
+}
+
+void log_list_remarks(log_import *import, int64_t since_us, int64_t until_us)
+{
+    log_result *result = &import->result;
+    const classifier c = {import, log_pattern_deferred(ordinary_errors),
+                          log_pattern_deferred(disk_errors)};
+    log_remark *list = result->remarks = sim_alloc((import->runs_n + 1) * sizeof *list);
+    size_t n = 0;
+    for (size_t i = 0; i < import->runs_n; i++) {
+        const log_remark r = remark_of(&c, &import->runs[i]);
+        const int64_t shift_us = result->servers[r.server].clock_shift_us;
+        /* A line without a stamp, such as a panic, has the time of the line before it. */
+        const int64_t at_us = import->runs[i].first.at_us;
+        if ((r.last.wall_us ? r.last.wall_us : at_us) + shift_us >= since_us &&
+            (r.first.wall_us ? r.first.wall_us : at_us) + shift_us <= until_us)
+            list[n++] = r;
+    }
+    qsort(list, n, sizeof *list, by_kind_and_time);
+    for (size_t i = 0; i < n; i++)
+        if (!i || !absorb_copy(&list[result->remarks_n - 1], &list[i]))
+            list[result->remarks_n++] = list[i];
+    log_pattern_free(c.ordinary);
+    log_pattern_free(c.disk);
+}
