@@ -87,7 +87,8 @@ static bool can(const sim_engine *e, sim_need need)
     case SIM_NEEDS_NO_PRE_VOTE:
         return !e->always_pre_vote;
     case SIM_NEEDS_ASYNC_WRITES:
-        return !e->synchronous_writes || e->set_slow_disk;
+        return !e->synchronous_writes || e->set_slow_disk ||
+               (e->can & SIM_CAN_SYNCS && !e->own_files_mode);
     case SIM_NEEDS_UNORDERED:
         return !e->ordered_links;
     case SIM_NEEDS_CHECK_QUORUM:

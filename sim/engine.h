@@ -107,12 +107,20 @@ typedef struct sim_extra {
 
 enum { SIM_MODES_MAX = 12, SIM_MODES_BYTES = 384 };
 
+typedef struct sim_folder sim_folder;
+
 /* What an engine gets before start().  The extras are valid until start() returns. */
 typedef struct sim_start_details {
     uint32_t modes; /* bit i: sim_engine.modes[i] is on */
     sim_extra vote_extra, snapshot_extra;
     const sim_extra
         *entry_extras; /* one for each of sim_durable.entries; NULL: all are empty */
+    /* In a run with its own files: the node's folder, valid until free().  Else NULL. */
+    const char *folder;
+    /* The library begins to sync the file at `path`, or else the open file `fd`.  Returns the
+     * ticket of a SIM_DO_SYNC, or 0 during start().  sim/own_files.h uses this. */
+    uint64_t (*sync)(sim_folder *handle, const char *path, int fd, bool has_returned);
+    sim_folder *handle;
 } sim_start_details;
 
 /* What force_config() is asked for, and what it has made of a disk (docs/recovery.md). */
@@ -191,6 +199,7 @@ typedef enum sim_action_kind {
     SIM_DO_READ_ERROR,
     SIM_DO_HALT, /* after such an error the node stops, as in a crash; text: why, or NULL */
     SIM_DO_SAVE_ENTRIES,   /* write: n unsaved entries from index on; only from a program */
+    SIM_DO_SYNC, /* of ticket; after_writes: it has returned, else persisted() follows for it */
 } sim_action_kind;
 
 /* The `n` of a SIM_DO_FAILED, if the engine did not answer in time, or if its threads wait for
@@ -198,6 +207,8 @@ typedef enum sim_action_kind {
  * has not stopped on purpose, as it does at an assertion.  It had a memory fault, or it ended
  * with the code 0, or its answer was refused. */
 enum { SIM_FAILED_HUNG = 1, SIM_FAILED_DEADLOCK = 2, SIM_FAILED_FAULT = 3 };
+/* Or the library has loaded a log that it cannot have had, and the text says what is wrong. */
+enum { SIM_FAILED_OTHER_LOG = 4 };
 
 /* A SIM_DO_FAILED whose text starts like this is no fault: the run has reached something that
  * the library does not support, and ends as not applicable. */
@@ -313,6 +324,10 @@ typedef enum sim_ability {
     SIM_CAN_WATCH_UNKNOWN = 1 << 15,
     /* Its writes show the library's memory, so only a restart shows what was saved. */
     SIM_CAN_MIRRORS_MEMORY = 1 << 20,
+    /* Each node has a folder as its only disk, and its writes show the library's memory. */
+    SIM_CAN_OWN_FILES = 1 << 21,
+    /* It reports every sync of those files, so a crash loses what was not synced. */
+    SIM_CAN_SYNCS = 1 << 22,
 } sim_ability;
 
 /* With SIM_CAN_ANSWERS, a proposal that is refused for this reason may still take effect.  Any
@@ -526,6 +541,9 @@ typedef struct sim_engine {
      * disk is slow, a write blocks its thread until persisted(), and the other threads go on.
      * Each message then says itself whether it waits.  In start() and shutdown() it is not. */
     void (*set_slow_disk)(void *self, bool is_slow);
+    /* SIM_CAN_OWN_FILES holds only in runs with this one of its modes.  NULL: in all. */
+    const char *own_files_mode;
+    const struct sim_folders *folders; /* Wavetank provides it for a plug-in */
 } sim_engine;
 
 extern const sim_engine sim_engine_native;

@@ -88,6 +88,8 @@ const sim_trait sim_traits[] = {
     {"preempt", SIM_TRAIT_CAPABILITY, FUNCTION(preempt)},
     {"force_config", SIM_TRAIT_CAPABILITY, FUNCTION(force_config)},
     {"storage_errors", SIM_TRAIT_CAPABILITY, FUNCTION(storage_errors)},
+    {"own_files", SIM_TRAIT_CAPABILITY, CAN(SIM_CAN_OWN_FILES)},
+    {"syncs", SIM_TRAIT_CAPABILITY, CAN(SIM_CAN_SYNCS)},
     {0},
 };
 

@@ -70,7 +70,9 @@ typedef enum sim_toggle { SIM_OFF, SIM_ON, SIM_AUTO } sim_toggle;
     X(advance_limit, COUNT, "100000000", 100000000, 1, UINT64_MAX,                             \
       "maximum events in one advance or await; more end the run with no progress")             \
     X(modes, WORDS, "\"\"", "", 0, 0,                                                          \
-      "the modes of a hosted engine that are on, such as \"ticks advance\"")
+      "the modes of a hosted engine that are on, such as \"ticks advance\"")                 \
+    X(keep_unsynced, TOGGLE, "off", SIM_OFF, 0, 1,                                             \
+      "a crash keeps what a library with its own files has written and not synced")
 
 #define SIM_OPTION_US_MAX (UINT64_C(1000000) * 3600 * 24 * 365)
 /* clang-format off */
@@ -86,6 +88,7 @@ typedef struct sim_options {
     uint64_t sessions_max, session_ttl;
     uint64_t settle_limit, advance_limit;
     char modes[SIM_MODES_BYTES];
+    sim_toggle keep_unsynced;
 } sim_options;
 
 typedef struct sim_option_info {

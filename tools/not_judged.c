@@ -21,6 +21,8 @@ static const struct {
     {"membership_changes", "membership changes", .need = SIM_NEEDS_CHANGE},
     {"transfers", "transfers", .need = SIM_NEEDS_TRANSFER},
     {"storage_errors", "storage errors", .need = SIM_NEEDS_STORAGE_ERRORS},
+    {"storage", "storage", .ability = SIM_CAN_OWN_FILES},
+    {"unsynced_writes", "unsynced writes", .ability = SIM_CAN_SYNCS},
 };
 enum { PARTS = sizeof parts / sizeof *parts };
 
@@ -28,7 +30,9 @@ not_judged_set not_judged_of(const sim_engine *engine)
 {
     assert(engine);
     not_judged_set set = 0;
-    const uint64_t can = engine->can | (search_own_timers_bit(engine) ? SIM_CAN_TIMERS : 0U);
+    uint64_t can = engine->can | (search_own_timers_bit(engine) ? SIM_CAN_TIMERS : 0U);
+    if (!(can & SIM_CAN_OWN_FILES)) /* then `storage` says it all */
+        can |= SIM_CAN_SYNCS;
     /* The built-in core has no threads, and its application and clients are Wavetank's. */
     for (uint32_t i = 0; i < PARTS && engine != &sim_engine_native; i++)
         if (parts[i].ability ? !(can & parts[i].ability)

@@ -1,5 +1,6 @@
 /* header.c - the first line of a trace, from the scenario and what was set over it. */
 #include "scenarios/run/run.h"
+#include "sim/engine_modes.h"
 #include "sim/membership.h"
 
 #include <assert.h>
@@ -61,8 +62,10 @@ static void header_options(const sim_config *config, const scenario_overrides *o
     }
     sim_text_free(&text);
     out->options = at;
-    assert(strcmp(at[n - 1].name, "modes") == 0);
-    out->options_n = *options.modes ? n : n - 1;
+    /* The last two are left out at their defaults. */
+    assert(strcmp(at[n - 2].name, "modes") == 0);
+    out->options_n = options.keep_unsynced ? n : *options.modes ? n - 1 : n - 2;
+    out->mirrors_memory |= sim_engine_owns_files(config->engine, options.modes);
 }
 
 static void header_option_lines(const scenario *s, sim_arena *arena, trace_header *out)

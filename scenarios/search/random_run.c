@@ -146,6 +146,11 @@ static sim_config draw_config(search_generator *g, const search_space *space)
     set_default_options(&config);
     draw_options(g, OPTIONS, &config);
     draw_modes(g, space, &config);
+    /* Otherwise one missing sync would end most runs, and hide all other bugs. */
+    run->keeps_unsynced = config.engine->can & SIM_CAN_SYNCS &&
+                          sim_engine_owns_files(config.engine, config.options.modes) &&
+                          search_one_in(g, 4);
+    config.options.keep_unsynced = run->keeps_unsynced ? SIM_ON : SIM_OFF;
     return config;
 }
 
@@ -162,6 +167,8 @@ static void write_config(const search_run *run, sim_text *out)
     if (run->modes & search_own_timers_bit(sim_engine_used()))
         sim_text_put(out, "option latency " SEARCH_OWN_TIMERS_LATENCY "\n");
     search_write_modes(sim_engine_used(), run->modes, out);
+    if (run->keeps_unsynced)
+        sim_text_put(out, "option keep_unsynced on\n");
     if (run->endless)
         sim_text_format(out, "option settle_limit %d\noption advance_limit %d\n",
                         SEARCH_SETTLE_LIMIT, SEARCH_ADVANCE_LIMIT);

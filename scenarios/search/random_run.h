@@ -46,6 +46,7 @@ typedef struct search_run {
     /* For each row of the table of options, which of its values counting from 1, or 0. */
     uint8_t options[SEARCH_OPTIONS_MAX];
     uint32_t modes;       /* a bit for each mode of the engine */
+    bool keeps_unsynced;  /* it has the option keep_unsynced */
     bool endless;         /* a command passed its limit of events */
     bool needs_more_time; /* a probe did, so the run is played again with longer waits */
     bool was_repeated;    /* for that reason */

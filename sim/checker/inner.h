@@ -15,6 +15,7 @@
  *   state.c        what is applied, and snapshots
  *   losses.c       what an operator gives up leaves the history
  *   recoveries.c   restarts from a backup, and with forced members
+ *   loaded_logs.c  entries that a library has loaded from its own files
  *   restart.c      crashes, and what nodes come back with
  *   clients.c      the answers that clients get
  *   library.c      what a library reports of its own state machine and assertions

@@ -25,6 +25,19 @@ uint64_t sim_check_library_unapplied(const sim_check *c, sim_id node);
  * operator has taken committed entries from this node, or from a follower that it leads. */
 bool sim_check_library_stops(sim_check *c, uint64_t seq, sim_id node);
 
+typedef enum sim_entry_origin {
+    SIM_ORIGIN_WRITTEN, /* some log has had this very entry here, or that is forgotten */
+    SIM_ORIGIN_NEW,     /* none has, but the node itself may have led its term */
+    SIM_ORIGIN_OTHER,   /* it contradicts the logs */
+} sim_entry_origin;
+/* Of an entry that the node's library has loaded, behind one of the term prev_term. */
+sim_entry_origin sim_check_entry_origin(sim_check *c, sim_id node, uint64_t index,
+                                        const sim_entry *entry, uint64_t prev_term);
+/* Its log ended at `had` when it stopped, and at the restart `seq` it has loaded one that it cannot
+ * have had.  False unless that is left out. */
+bool sim_check_other_log(sim_check *c, uint64_t seq, sim_id node, uint64_t crash_seq,
+                         sim_entry_id had, const char *difference);
+
 /* What an engine that answers writes itself has told a client (sim/node/answers.c). */
 typedef struct sim_check_answer {
     sim_id node;

@@ -64,9 +64,13 @@ static void read_log(const sim_check *c, check_node *n, sim_entry_id snapshot,
 
 /* What a node has acknowledged counts for a majority, now or later: a crash must not take of it
  * what is committed (thesis 3.8). */
-static bool holds_still(sim_check *c, sim_id node, uint64_t seq)
+static bool holds_still(sim_check *c, const sim_event *restart)
 {
-    const check_node *n = &c->at[node];
+    const sim_id node = restart->node;
+    check_node *n = &c->at[node];
+    /* A truncation that the library had no time to show would have released it. */
+    if (restart->as.lifecycle.replacing && n->reported_last > n->last && n->commit <= n->last)
+        n->reported_last = n->last;
     const uint64_t high = n->reported_last < c->committed ? n->reported_last : c->committed;
     if (high <= n->last)
         return true;
@@ -75,8 +79,10 @@ static bool holds_still(sim_check *c, sim_id node, uint64_t seq)
                   ", which is committed up to %" PRIu64,
                   check_name(c, node), check_name(c, n->reported_last_to), n->reported_last,
                   c->committed);
-    check_say_other(c, seq, n->last, "%s restarted with a log that ends at %s",
-                    check_name(c, node), check_entry_name(c, n->last, check_last_term(n)));
+    check_say_other(c, restart->seq, n->last, "%s restarted with a log that %s %s",
+                    check_name(c, node),
+                    restart->as.lifecycle.loaded_last.index ? "has other entries after" : "ends at",
+                    check_entry_name(c, n->last, check_last_term(n)));
     return check_violated(c, RULE_restart_loses_acknowledged);
 }
 
@@ -181,7 +187,7 @@ bool check_restart(sim_check *c, const sim_event *event)
         forget_reported(n, s->term);
     check_recovery_end(c, event, s->term);
     n->log_seq = event->seq;
-    if (!knows_its_term(c, node, s->term, event->seq) || !holds_still(c, node, event->seq))
+    if (!knows_its_term(c, node, s->term, event->seq) || !holds_still(c, event))
         return false;
     start(n, s, event->seq, node);
     check_config_find(c, n);

@@ -241,6 +241,8 @@ static void fold_node(hasher *h, const sim_node *n)
     fold_disk(h, &n->disk);
     if (n->extras)
         SIM_FOLD(&h->hash, sim_extras_fingerprint(n->extras, n->disk.done));
+    if (n->files) /* its inputs since its start have decided the rest */
+        SIM_FOLD(&h->hash, n->files->history);
     fold_time(h, n);
     fold_queues(h, n);
 }
@@ -296,6 +298,8 @@ uint64_t sim_fingerprint(const sim *t, const sim_fingerprint_scope *scope)
         fold_node(&h, &t->node[id]);
     for (const sim_disk_backup *backup = t->backups; backup; backup = backup->next) {
         fold_disk(&h, &backup->disk);
+        if (backup->folder)
+            SIM_FOLD(&h.hash, backup->history);
         SIM_FOLD(&h.hash, backup->extras ? sim_extras_fingerprint(backup->extras, 0) : 0);
     }
     fold_network(&h);

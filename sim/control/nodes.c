@@ -310,6 +310,8 @@ bool sim_crash(sim *t, sim_id node, bool torn, sim_error *error)
         sim_hint(error, "restart %s", t->names[node]);
         return false;
     }
+    if (torn && sim_files_refuse(t, node, SIM_FILES_TEAR))
+        return sim_finish(t, error);
     if (torn && !sim_disk_tearable(&n->disk))
         return sim_fail(error, "%s has written nothing that could be torn", t->names[node]);
     sim_node_stop(t, n, torn ? "torn" : NULL, torn, t->command);
@@ -375,7 +377,7 @@ bool sim_backup(sim *t, sim_id node, const char *name, sim_error *error)
         return sim_fail(error, "no node could start from a backup of %s, whose %s is damaged",
                         t->names[node], n->disk.vote_damaged ? "vote" : "snapshot");
     sim_node_backup(t, n, name, t->command);
-    return true;
+    return sim_may_move(t, error);
 }
 
 bool sim_recover(sim *t, sim_id node, const char *backup, sim_set voters, sim_error *error)
@@ -384,6 +386,8 @@ bool sim_recover(sim *t, sim_id node, const char *backup, sim_set voters, sim_er
     sim_node *n = crashed(t, node, error);
     if (!n || (voters && !sim_can(t, SIM_NEEDS_FORCE_CONFIG, error)))
         return false;
+    if (voters && sim_files_refuse(t, node, SIM_FILES_FORCE))
+        return sim_finish(t, error);
     const sim_disk_backup *copy = backup ? sim_backup_named(t, backup) : NULL;
     if (backup && !copy)
         return sim_fail(error, "the backup '%s' has not been made", backup);
@@ -492,6 +496,8 @@ bool sim_disk_hold(sim *t, sim_id node, sim_error *error)
     sim_node *n = movable(t, node, error);
     if (!n || !sim_can(t, SIM_NEEDS_ASYNC_WRITES, error))
         return false;
+    if (sim_files_refuse(t, node, SIM_FILES_STALL))
+        return sim_finish(t, error);
     if (n->disk.held)
         return sim_fail(error, "the disk of %s is held already", t->names[node]);
     n->disk.held = true;
@@ -534,7 +540,8 @@ void sim_disk_set(sim *t, sim_id node, sim_disk_mode mode, sim_us slow)
                                       [SIM_DISK_FULL] = SIM_DISK_OP_FULL,
                                       [SIM_DISK_SLOW] = SIM_DISK_OP_SLOW};
     sim_node *n = movable(t, node, NULL);
-    if (!n)
+    const sim_file_fault fault = mode == SIM_DISK_FULL ? SIM_FILES_FILL : SIM_FILES_STALL;
+    if (!n || (mode != SIM_DISK_OK && sim_files_refuse(t, node, fault)))
         return;
     n->disk.mode = (uint8_t)mode;
     n->disk.slow = mode == SIM_DISK_SLOW ? slow : 0;
@@ -560,6 +567,8 @@ bool sim_disk_corrupt(sim *t, sim_id node, uint64_t index, sim_error *error)
     sim_node *n = movable(t, node, error);
     if (!n)
         return false;
+    if (sim_files_refuse(t, node, SIM_FILES_DAMAGE))
+        return sim_finish(t, error);
     const sim_disk *d = &n->disk;
     if (index <= d->base || index > sim_disk_last(d)) {
         sim_fail(error, "there is no entry %" PRIu64 " on the disk of %s", index,
@@ -583,6 +592,8 @@ bool sim_disk_corrupt_record(sim *t, sim_id node, sim_disk_record record, sim_er
     sim_node *n = movable(t, node, error);
     if (!n)
         return false;
+    if (sim_files_refuse(t, node, SIM_FILES_DAMAGE))
+        return sim_finish(t, error);
     if (record == SIM_RECORD_SNAPSHOT && !n->disk.snapshot_data) {
         sim_fail(error, "there is no snapshot on the disk of %s", t->names[node]);
         sim_hint(error, "take one first: snapshot %s", t->names[node]);
@@ -612,6 +623,8 @@ bool sim_persisted_hold(sim *t, sim_id node, sim_error *error)
     sim_node *n = movable(t, node, error);
     if (!n || !sim_can(t, SIM_NEEDS_ASYNC_WRITES, error))
         return false;
+    if (sim_files_refuse(t, node, SIM_FILES_STALL))
+        return sim_finish(t, error);
     if (n->notify_held)
         return sim_fail(error, "what %s hears of its disk is held already", t->names[node]);
     sim_notifications_hold(t, n);

@@ -394,7 +394,8 @@ static bool boot_all(sim *t, const sim_config *c, sim_error *error)
     for (uint32_t i = 0; i < c->presets_n; i++) {
         if (!preset_is_possible(t, &c->presets[i], error))
             return false;
-        put_preset(t, &c->presets[i]);
+        if (!sim_has_own_files(t))
+            put_preset(t, &c->presets[i]);
     }
     imply_terms(t);
     for (uint32_t id = 1; id <= t->nodes; id++) {
@@ -403,6 +404,8 @@ static bool boot_all(sim *t, const sim_config *c, sim_error *error)
     }
     if (*t->options.modes)
         check_modes(t);
+    if (c->presets_n)
+        sim_files_refuse(t, c->presets[0].node, SIM_FILES_PRESET);
     if (!t->violation.invariant || t->failure || !c->presets_n ||
         check_rule_is_about_reports(check_rule_named(t->violation.rule)))
         return true; /* the first that moves it will be told */
@@ -473,6 +476,7 @@ sim *sim_new(const sim_config *c, sim_error *error)
     }
     make_streams(t);
     make_nodes(t);
+    sim_files_make(t);
     t->check = sim_check_new(pool, t->nodes, t->names, &t->first);
     sim_check_name_requests(t->check, sim_request_name, t);
     sim_check_members(t->check, t->engine->members_count);
@@ -498,6 +502,7 @@ void sim_free(sim *t)
             t->engine->free(t->node[id].engine);
     if (t->engine_shared && t->engine->free_shared)
         t->engine->free_shared(t->engine_shared);
+    sim_files_free(t);
     sim_pool_free(t->pool);
 }
 

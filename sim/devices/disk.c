@@ -146,6 +146,12 @@ void sim_disk_keep_unsaved(sim_disk *d, uint64_t first, uint64_t end)
                 (size_t)d->unsaved.n * sizeof *d->unsaved.at);
 }
 
+void sim_disk_put_sync(sim_disk *d, const char *file)
+{
+    assert(!d->is_open);
+    open_write(d)->file = file;
+}
+
 sim_write *sim_disk_close(sim_disk *d)
 {
     assert(d->is_open);
@@ -299,6 +305,19 @@ const sim_write *sim_disk_complete(sim_disk *d, uint64_t *low)
         d->append_n = w->n;
     }
     d->done++;
+    return w;
+}
+
+sim_write sim_disk_complete_open(sim_disk *d)
+{
+    assert(d->is_open);
+    const sim_write w = *sim_disk_write(d, d->submitted + 1);
+    assert(d->waiting_last - d->waiting_first == w.n);
+    uint64_t low;
+    begin_write(d, &w, &low);
+    take_waiting(d, w.n);
+    d->is_open = false;
+    d->replacing = 0;
     return w;
 }
 

@@ -47,6 +47,7 @@ typedef struct sim_write {
     uint64_t index, n; /* then entries index.. index+n-1 come; n 0: none */
     sim_snapshot_data
         *snapshot_data; /* before all that, it stands for the log up to its last; or NULL */
+    const char *file;   /* it writes nothing, but syncs this file of the library's own; or NULL */
     sim_id vote;
     bool hard_state;
     bool repeats_entries; /* it changes no entry, but the node waits for it as for an append */
@@ -153,6 +154,8 @@ void sim_disk_put_snapshot(sim_disk *d, sim_snapshot_data *snapshot_data, bool i
 void sim_disk_add_unsaved(sim_disk *d, uint64_t index, const sim_entry *entries, uint64_t n);
 /* Leaves only those of them from the index `first` up to the one before `end`. */
 void sim_disk_keep_unsaved(sim_disk *d, uint64_t first, uint64_t end);
+/* Opens a write for a sync. */
+void sim_disk_put_sync(sim_disk *d, const char *file);
 /* Submits the open write.  The caller fills in seq, event_seq and due; valid until the next. */
 sim_write *sim_disk_close(sim_disk *d);
 
@@ -176,6 +179,8 @@ sim_write *sim_disk_first(const sim_disk *d);
 /* Makes it durable.  *low: the lowest last index that the log had meanwhile.  Valid until
  * the next write is submitted; its image is the disk's. */
 const sim_write *sim_disk_complete(sim_disk *d, uint64_t *low);
+/* Makes the open write durable at once.  It overtakes the others, which must all be syncs. */
+sim_write sim_disk_complete_open(sim_disk *d);
 /* All that is not durable is gone, and what the node had in memory. */
 void sim_disk_lose(sim_disk *d);
 

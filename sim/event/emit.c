@@ -157,13 +157,22 @@ void sim_violated(sim *t, sim_id node, uint64_t cause)
     t->violation.seq = sim_emit(t, &n);
 }
 
+const char *sim_keep_engine_text(sim *t, const char *text)
+{
+    char *kept = sim_arena_text(&t->arena, text, strlen(text));
+    if (t->engine->folders)
+        t->engine->folders->hide_paths(kept, strlen(kept));
+    return kept;
+}
+
 void sim_engine_failed(sim *t, sim_id node, const char *text, uint64_t cause)
 {
     if (t->violation.invariant)
         return;
-    const char *first = sim_arena_text(&t->arena, text, strcspn(text, "\n"));
+    const char *whole = sim_keep_engine_text(t, text);
+    const char *first = sim_arena_text(&t->arena, whole, strcspn(whole, "\n"));
     sim_remark_on(t, node, first, cause);
-    t->failure = sim_arena_text(&t->arena, text, strlen(text));
+    t->failure = whole;
     t->violation = (sim_violation_info){
         .invariant = "engine", .cite = "", .one = first, .other = "", .seq = t->seq};
 }

@@ -205,6 +205,8 @@ const char *sim_config_text(sim *t, const sim_membership *m);
 /* The checker has found a violation; it becomes the cluster's.  cause: the event that showed
  * it. */
 SIM_COLD void sim_violated(sim *t, sim_id node, uint64_t cause);
+/* A copy of a text from the engine, in which no path leads to the nodes' folders. */
+const char *sim_keep_engine_text(sim *t, const char *text);
 /* The engine says that it is broken: the cluster stands still as behind a violation. */
 SIM_COLD void sim_engine_failed(sim *t, sim_id node, const char *text, uint64_t cause);
 
@@ -246,6 +248,8 @@ SIM_INLINE void sim_event_disk(sim_event *event, sim_id node, sim_disk_op op,
     event->as.disk.n = w->n;
     event->as.disk.up_to = (sim_entry_id){0};
     event->as.disk.backup = NULL;
+    event->as.disk.file = w->file;
+    event->as.disk.bytes = 0;
     event->as.disk.errors = 0;
     event->as.disk.during = NULL;
 }

@@ -271,6 +271,11 @@ typedef union sim_event_data {
         const char *backup; /* "backup": its name; else NULL */
         uint64_t errors;    /* of this kind that are still to come */
         const char *during; /* the function of the store that has returned the error, or NULL */
+        /* A write with a file is a sync of that file, by a library that keeps its own.  At a
+         * crash, "unsynced" names one that had changes without a sync. */
+        const char *file;
+        uint64_t bytes;       /* "unsynced": of those changes; else 0 */
+        uint64_t kept, since; /* then: the bytes that have survived, and the first step, or 0 */
     } disk;
     struct {             /* CRASH, RESTART, PAUSE, RESUME */
         const char *how; /* "torn", "wiped", …, or NULL */
@@ -279,6 +284,12 @@ typedef union sim_event_data {
         uint64_t copied;    /* the event that made this copy */
         bool forced;        /* RESTART: an operator has forced the members of its state */
         bool accepts_loss;  /* RESTART: the operator accepts what that loses */
+        /* RESTART of a library with its own files.  loaded: its state is what the library has
+         * found.  If that log goes on with entries that the node had not shown, it ends at
+         * loaded_last.  replacing: it had crashed in the middle of a write, by which a later
+         * leader may have been replacing its entries. */
+        bool loaded, replacing;
+        sim_entry_id loaded_last;
     } lifecycle, life; /* life: alias */
     struct {               /* PARTITION, HEAL: the links that changed */
         const char *text;  /* "n1 n2 | n3", "n1 -> n2", "all" */
@@ -447,7 +458,7 @@ typedef struct sim_event_value {
 typedef struct sim_event_info {
     size_t bytes; /* of the member of sim_event_data that this kind uses */
     const char *meaning;
-    sim_event_value values[16];
+    sim_event_value values[20];
 } sim_event_info;
 
 /* The one description of each kind. Readers, writers, schemas and the reference follow it. */

@@ -35,7 +35,8 @@ extern "C" {
     X(FULL, "full")                                                                            \
     X(SLOW, "slow")                                                                            \
     X(BACKUP, "backup")                                                                        \
-    X(ERROR, "error")
+    X(ERROR, "error")                                                                          \
+    X(UNSYNCED, "unsynced")
 #define SIM_NAME(name, text) SIM_DISK_OP_##name,
 typedef enum sim_disk_op {
     SIM_DISK_OP_OTHER,

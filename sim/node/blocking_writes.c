@@ -29,6 +29,12 @@ bool sim_awaits_write(const sim_node *n)
            (sim_disk_busy(&n->disk) || n->notify_pending || sim_notifications_left(n));
 }
 
+bool sim_is_writing(const sim_node *n, const sim_actions *todo)
+{
+    return (n->has_slow_disk && (todo->writes || sim_awaits_write(n))) ||
+           sim_files_block_thread(n);
+}
+
 void sim_set_slow_disk(const sim *t, sim_node *n, bool is_slow)
 {
     if (!t->engine->set_slow_disk || !n->engine || is_slow == n->has_slow_disk)
@@ -39,7 +45,7 @@ void sim_set_slow_disk(const sim *t, sim_node *n, bool is_slow)
 
 void sim_review_disk_speed(const sim *t, sim_node *n)
 {
-    if (t->engine->set_slow_disk)
+    if (t->engine->set_slow_disk && !n->files) /* a sync always takes time */
         sim_set_slow_disk(t, n, is_delayed(n) || sim_awaits_write(n));
 }
 

@@ -67,7 +67,7 @@ static const char *keep_plain(sim *t, const char *text)
 {
     sim_text plain = {0};
     sim_text_plain(&plain, text, strlen(text));
-    const char *kept = sim_arena_text(&t->arena, plain.at, plain.len);
+    const char *kept = sim_keep_engine_text(t, plain.at ? plain.at : "");
     sim_text_free(&plain);
     return kept;
 }
@@ -109,7 +109,9 @@ void sim_library_pass_committed(sim *t, const sim_node *n)
 static bool is_stopped_by_its_disk(const sim *t, const sim_node *n)
 {
     return n->due & SIM_DUE_HALT ||
-           (sim_writes_at_once(t, n) && sim_disk_busy(&n->disk) && sim_storage_will_fail(n));
+           (n->files ? sim_files_will_fail(n)
+                     : sim_writes_at_once(t, n) && sim_disk_busy(&n->disk) &&
+                           sim_storage_will_fail(n));
 }
 
 void sim_library_begin_step(sim *t, const sim_node *n, uint64_t seq)

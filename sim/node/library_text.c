@@ -7,6 +7,8 @@ void sim_library_pass_text(const sim *t, const sim_node *n, uint64_t seq, sim_li
 {
     sim_text plain = {0};
     sim_text_plain(&plain, bytes, len);
+    if (t->engine->folders)
+        plain.len = t->engine->folders->hide_paths(plain.at, plain.len);
     if (plain.len && plain.at[plain.len - 1] != '\n')
         sim_text_char(&plain, '\n');
     if (plain.len && (!seq || seq == t->command)) {

@@ -75,6 +75,8 @@ static bool copy_may_exist(const sim *t, const sim_doubt *write)
     const uint64_t newest = sim_node_at(t, write->node)->view.term;
     if (newest <= write->point.term || t->engine->leaders_ordered_by_node)
         return true; /* its own term, or the newest one, can have another leader */
+    if (sim_has_own_files(t))
+        return true; /* a crash can bring back what was truncated */
     for (sim_id id = 1; id <= t->nodes; id++)
         if (node_may_have(t, sim_node_at(t, id), write, newest))
             return true;

@@ -99,7 +99,7 @@ static bool is_over(const sim *t, const sim_texts *x)
     const sim_network *w = &t->network;
     if (!x->last)
         return true;
-    if (!t->engine->message_claim)
+    if (!t->engine->message_claim || sim_has_own_files(t))
         return false;
     for (uint32_t id = 1; id <= t->nodes; id++)
         if (node_has(t, &t->node[id], x))

@@ -70,6 +70,8 @@ void sim_node_backup(sim *t, sim_node *n, const char *name, uint64_t cause)
         sim_extras_complete(n->extras, n->disk.done);
     copy_extras(t, &backup->extras, n->extras);
     backup->seq = emit_backup(t, n->id, backup, cause);
+    if (n->files)
+        sim_files_back_up(t, n, backup, cause);
 }
 
 /* ---- the library's part of forcing ------------------------------------------------------- */
@@ -127,7 +129,7 @@ static bool ask_library(sim *t, sim_node *n, const sim_disk *d, sim_extras *extr
         t->engine->set_logging(t->library_observer.text != NULL);
     void *tool = t->engine->create(&config);
     if (t->engine->before_start)
-        sim_give_start_details(t, tool, d, extras);
+        sim_give_start_details(t, tool, d, extras, NULL);
     t->engine->force_config(tool, &disk, made);
     if (made->failure)
         sim_engine_failed(t, n->id, made->failure, t->command);
@@ -243,11 +245,20 @@ bool sim_node_recover(sim *t, sim_node *n, const sim_disk_backup *backup, sim_se
         return t->violation.invariant != NULL;
     t->reuses_entry_ids = true;
     sim_event event = {.kind = SIM_EVENT_RESTART, .node = n->id, .cause = t->command};
-    const sim_recovery how = {backup, !backup, voters, voters ? made.last.index : UINT64_MAX};
+    sim_recovery how = {backup, !backup, voters, voters ? made.last.index : UINT64_MAX};
+    if (n->files) { /* the backup's folder may lack entries that its node had shown */
+        assert(backup && !voters);
+        sim_disk_copy(&n->disk, &backup->disk);
+        sim_files_replace(t, n, backup);
+        sim_node_load(t, n, &event);
+        how.last = n->view.last.index;
+    }
     event.as.lifecycle.accepts_loss = sim_loss_before_restart(t, n, &how);
-    if (backup) {
+    if (backup && !n->files) {
         sim_disk_copy(&n->disk, &backup->disk);
         copy_extras(t, &n->extras, backup->extras);
+    }
+    if (backup) {
         event.as.lifecycle.backup = backup->name;
         event.as.lifecycle.copied = backup->seq;
     }
@@ -278,9 +289,15 @@ void sim_node_failed(sim *t, const sim_node *n, const sim_action *failed, uint64
     assert(failed->kind == SIM_DO_FAILED);
     if (t->violation.invariant)
         return;
+    if (failed->n == SIM_FAILED_OTHER_LOG && n->crash_seq &&
+        !sim_check_other_log(t->check, cause, n->id, n->crash_seq, n->view.last,
+                             sim_keep_engine_text(t, failed->text))) {
+        sim_violated(t, n->id, cause);
+        return;
+    }
     if (is_crash(t, failed) && !sim_check_library_stops(t->check, cause, n->id)) {
         sim_violated(t, n->id, cause);
-        t->violation.last_words = sim_arena_text(&t->arena, failed->text, strlen(failed->text));
+        t->violation.last_words = sim_keep_engine_text(t, failed->text);
         return;
     }
     t->hung |= failed->n == SIM_FAILED_HUNG;

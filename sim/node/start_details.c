@@ -6,7 +6,7 @@
 /* The first extra that is not empty creates the store.  Until then all of them are empty. */
 static void put(sim *t, sim_node *n, sim_extra_owner owner, uint64_t index, sim_extra value)
 {
-    if (!n->extras && !value.n)
+    if (!n->extras && (!value.n || n->files)) /* a library's own files have all */
         return;
     if (!n->extras) {
         n->extras = sim_pool_alloc(t->pool, sizeof *n->extras);
@@ -33,10 +33,16 @@ void sim_keep_extras(sim *t, sim_node *n, const sim_action *a)
             put(t, n, SIM_EXTRA_ENTRY, a->index + i, a->extras ? a->extras[i] : (sim_extra){0});
 }
 
-void sim_give_start_details(const sim *t, void *engine, const sim_disk *d, sim_extras *extras)
+void sim_give_start_details(const sim *t, void *engine, const sim_disk *d, sim_extras *extras,
+                            sim_folder *folder)
 {
     sim_start_details details = {.modes = sim_modes_on(t->engine, t->options.modes)};
     if (extras)
         sim_extras_read(extras, d->base, d->log_n, &details);
+    if (folder) {
+        details.folder = t->engine->folders->open(folder);
+        details.sync = t->engine->folders->sync;
+        details.handle = folder;
+    }
     t->engine->before_start(engine, &details);
 }

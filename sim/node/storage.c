@@ -39,13 +39,26 @@ SIM_INLINE void submit(sim *t, sim_node *n, sim_disk_what what, uint64_t cause)
 
 void sim_storage_submit(sim *t, sim_node *n, uint64_t cause)
 {
+    if (SIM_LIKELY(!n->files))
+        submit(t, n, SIM_DISK_WHAT_OTHER, cause);
+    else
+        sim_files_show(t, n, SIM_DISK_WHAT_OTHER, cause);
+}
+
+void sim_storage_submit_sync(sim *t, sim_node *n, const char *file, uint64_t cause)
+{
+    sim_disk_put_sync(&n->disk, file);
+    sim_disk_write(&n->disk, sim_disk_last_number(&n->disk))->number = ++n->files->writes;
     submit(t, n, SIM_DISK_WHAT_OTHER, cause);
 }
 
 /* The built-in core reports its membership before each write, so it needs no mark. */
 void sim_storage_submit_part(sim *t, sim_node *n, uint64_t cause)
 {
-    submit(t, n, t->hosted ? SIM_DISK_WHAT_CONTINUED : SIM_DISK_WHAT_OTHER, cause);
+    if (n->files)
+        sim_files_show(t, n, SIM_DISK_WHAT_CONTINUED, cause);
+    else
+        submit(t, n, t->hosted ? SIM_DISK_WHAT_CONTINUED : SIM_DISK_WHAT_OTHER, cause);
 }
 
 /* Practice: failing disks.  Scenarios: log/failing_disk_stops_the_leader,
@@ -86,9 +99,18 @@ const char *sim_storage_complete(sim *t, sim_node *n, uint64_t *seq)
     *seq = sim_emit(t, &event);
     if (n->lifecycle == SIM_UP)
         sim_storage_release_messages(t, n, *seq);
-    if (log || t->engine->writes_state_alone || w->repeats_entries)
+    if (log || (w->file ? sim_files_end_sync(t, n)
+                        : t->engine->writes_state_alone || w->repeats_entries))
         sim_notify_persisted(t, n, w, *seq);
     return NULL;
+}
+
+bool sim_storage_complete_all(sim *t, sim_node *n)
+{
+    uint64_t seq;
+    while (!t->violation.invariant && sim_disk_busy(&n->disk) && !sim_storage_will_fail(n))
+        sim_storage_complete(t, n, &seq);
+    return !sim_disk_busy(&n->disk);
 }
 
 void sim_storage_release_messages(sim *t, sim_node *n, uint64_t cause)

@@ -274,7 +274,8 @@ static uint64_t change_in_force(const outside_node *n, uint64_t commit)
     if (engine->members_count == SIM_MEMBERS_FROM_APPLY)
         return last_change(n, commit);
     uint64_t index = last_change(n, n->out.view.last.index);
-    if (engine->members_count == SIM_MEMBERS_FROM_DURABLE && !engine->synchronous_writes)
+    if (engine->members_count == SIM_MEMBERS_FROM_DURABLE && !engine->synchronous_writes &&
+        !n->details.folder)
         while (index && place(n, index)->write > n->confirmed)
             index = last_change(n, index - 1);
     return index;
@@ -556,6 +557,7 @@ static const struct {
     {"no_place", no_place, false, {"why"}},
     {"forced", forced, false, {"last", "members"}},
     {"storage_error", storage_error, false, {"op"}},
+    {"sync", outside_read_sync, false, {0}},
     {"halt", halt, false, {0}},
 };
 enum { ACTS = sizeof acts / sizeof *acts };
@@ -733,8 +735,10 @@ void outside_read_answer(outside_node *n, const sim_json *a)
         now.transferring_to = n->earlier_target; /* an answer may omit what has not changed */
     read_state(n, a, &now);
     outside_read_match(n, a);
-    if (carry_out(n, sim_json_get(a, "do")))
+    if (carry_out(n, sim_json_get(a, "do")) && !n->details.folder)
         SIM_RING_PUSH(n->config.memory, &n->last_of, n->asked);
+    if (n->details.folder)
+        outside_end_syncs(n);
     const sim_membership members = {now.voters, now.outgoing, now.learners, n->manual_leave};
     if (starts && (now.role == SIM_FOLLOWER || now.role == SIM_LEARNER))
         v->role = now.role;

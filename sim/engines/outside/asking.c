@@ -74,6 +74,24 @@ static void give_up(outside_node *n, const sim_view *before, const sim_json *ans
     sim_text_free(&text);
 }
 
+/* The answer has the protocol's form, but its entries or its snapshot cannot be true.  At a
+ * restart they come from the library's files, so it is no mistake of the adapter. */
+static void blame_loaded_log(outside_node *n)
+{
+    sim_action *failed = &n->out.actions[0];
+    if (failed->index != CONTRADICTS_NOTHING && failed->index != CONTRADICTS_COMMAND &&
+        failed->index != CONTRADICTS_SNAPSHOT)
+        return;
+    const char *trouble = outside_child_trouble(n->child);
+    sim_text text = {0};
+    sim_text_put(&text, n->checked.may_be_true ? "" : "its library ");
+    sim_text_plain(&text, trouble, strcspn(trouble, "\n"));
+    *failed = (sim_action){.kind = SIM_DO_FAILED,
+                           .n = SIM_FAILED_OTHER_LOG,
+                           .text = sim_arena_text(&n->step, text.at, text.len)};
+    sim_text_free(&text);
+}
+
 const sim_json *outside_ask_line(outside_child *c, const sim_text *line, sim_arena *arena)
 {
     size_t len;
@@ -148,18 +166,25 @@ void outside_ask(outside_node *n)
     const sim_json *answer = n->cluster->remembers
                                  ? outside_ask_remembering(n)
                                  : outside_ask_line(n->child, &n->cluster->line, &n->step);
+    if (n->details.folder)
+        answer = outside_follow_syncs(n, answer);
     if (n->cluster->logs)
         outside_child_new_errors(n->child, outside_capture_text());
     const char *unsupported = answer ? outside_text(n->child, answer, "unsupported", NULL) : "";
+    bool may_have_misloaded = false;
     if (*unsupported) {
         add_unsupported(n, unsupported);
     } else if (answer) {
         check_answer(n, answer);
+        may_have_misloaded = n->checked.loads && outside_child_is_well(n->child);
         outside_correct(n, answer);
         outside_read_answer(n, answer);
         if (outside_child_is_well(n->child))
             check_contract(n);
     }
-    if (!outside_child_is_well(n->child))
-        give_up(n, &before, answer);
+    if (outside_child_is_well(n->child))
+        return;
+    give_up(n, &before, answer);
+    if (may_have_misloaded)
+        blame_loaded_log(n);
 }

@@ -347,7 +347,7 @@ static void check_sole_voter(audit *a, const audit_call *call)
     const audit_node *n = call->node;
     if (!call->confirms_write && n->last > call->last_before && n->view.commit == n->last &&
         n->view.role == SIM_LEADER && n->view.voters == sim_one(n->id) && !n->view.outgoing &&
-        !a->real.synchronous_writes)
+        !a->real.synchronous_writes && !(a->real.can & SIM_CAN_OWN_FILES))
         audit_note(a, n, BREAKS_SYNCHRONOUS,
                    "the sole voter %s commits entry %" PRIu64
                    " in the call that appends it, but the engine does not declare that such a "

@@ -180,7 +180,7 @@ SIM_COLD static bool refuse(outside_call *c, const char *format, ...)
     va_start(args, format);
     sim_text_vformat(&c->mistake, format, args);
     va_end(args);
-    if (!c->is_program)
+    if (!c->is_program && !c->loads)
         sim_text_format(&c->mistake, " (call '%s', node %s)", c->function, c->node);
     c->may_be_true = true;
     return false;
@@ -194,6 +194,12 @@ SIM_COLD static bool refuse_entry(outside_call *c, const sim_entry *e, sim_entry
     char text[SHOWN_BYTES + 1] = "";
     for (uint32_t i = 0; i < e->bytes && i < SHOWN_BYTES; i++)
         text[i] = (char)(e->data[i] >= ' ' && e->data[i] <= '~' ? e->data[i] : '?');
+    if (c->loads && !carrier && first)
+        return refuse(c, "the command '%s' is now " ENTRY_ID ", but was " ENTRY_ID, text, at.index,
+                      at.term, first->index, first->term);
+    if (c->loads && !carrier)
+        return refuse(c, "its entry " ENTRY_ID " is '%s', which nobody has proposed", at.index,
+                      at.term, text);
     if (!first)
         return refuse(c, "gives %s the entry '%s', which nobody has proposed", c->node, text);
     if (carrier) {

@@ -32,6 +32,15 @@ outside_call outside_call_of(const sim_engine *engine, const sim_engine_config *
     return call;
 }
 
+void outside_call_starts(outside_call *call, sim_id node, const sim_start_details *details,
+                         sim_set *started)
+{
+    call->has_folder = details && details->folder;
+    call->loads = sim_has(*started, node) &&
+                  (call->has_folder || call->engine->can & SIM_CAN_MIRRORS_MEMORY);
+    *started |= sim_one(node);
+}
+
 /* ---- nodes and roles ------------------------------------------------------------------- */
 
 SIM_COLD static bool refuse_node(outside_call *c, const char *does, sim_id id)
@@ -220,6 +229,15 @@ static bool check_storage_error(outside_call *c, bool is_read)
                   is_read ? "read" : "write");
 }
 
+static bool check_sync(outside_call *c)
+{
+    if (c->has_folder && c->engine->can & SIM_CAN_SYNCS)
+        return true;
+    c->contradiction = CONTRADICTS_DECLARATION;
+    return refuse(c, c->has_folder ? ", but lacks the capability syncs" : ", but has no folder",
+                  "reports a sync");
+}
+
 /* Any other stop is a crash of the library, which ends the run. */
 static bool check_halt(outside_call *c, const sim_actions *todo, uint32_t at)
 {
@@ -265,6 +283,8 @@ static bool check_action(outside_call *c, const sim_action *a)
         return check_no_place(c);
     case SIM_DO_SAVE_ENTRIES:
         return c->is_program || refuse(c, "", "saves entries that it has not appended");
+    case SIM_DO_SYNC:
+        return check_sync(c);
     case SIM_DO_WRITE_ERROR:
     case SIM_DO_READ_ERROR:
         return check_storage_error(c, a->kind == SIM_DO_READ_ERROR);

@@ -37,6 +37,8 @@ typedef struct outside_call {
     outside_contradiction contradiction; /* if a row of its own describes the mistake */
     sim_storage_errors errors;           /* that the node's store may still return */
     bool has_had_error;                  /* since the node's start */
+    bool has_folder;                     /* its library keeps its own files in this run */
+    bool loads; /* the call is a restart, and only its answer shows what was saved */
 } outside_call;
 
 /* All that a call has left. */
@@ -50,6 +52,9 @@ typedef struct outside_answer {
 
 outside_call outside_call_of(const sim_engine *engine, const sim_engine_config *config,
                              outside_commands *commands);
+/* Sets `has_folder` and `loads` before start().  started: the nodes of the run that have. */
+void outside_call_starts(outside_call *call, sim_id node, const sim_start_details *details,
+                         sim_set *started);
 
 /* Each returns false after it has described the first mistake in call->mistake. */
 bool outside_check_answer(outside_call *call, const outside_answer *answer);

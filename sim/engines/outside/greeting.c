@@ -3,6 +3,7 @@
 #include "sim/engine_modes.h"
 #include "sim/engine_settings.h"
 #include "sim/engine_traits.h"
+#include "sim/engines/outside/folders.h"
 #include "sim/engines/outside/inner.h"
 
 #include <assert.h>
@@ -108,6 +109,11 @@ static void read_greeting(outside_child *c, const sim_json *a, outside_program *
     out->stopping_points = read_texts(c, a, "stopping_points");
     read_traits(c, a, e);
     read_settings(c, a, e);
+    const char *files_mode = outside_text(c, a, "own_files_mode", NULL);
+    e->own_files_mode = *files_mode ? strdup(files_mode) : NULL;
+    const char *wrong = outside_folders_provide(e);
+    if (wrong)
+        outside_child_blame(c, "greets, but %s", wrong);
     outside_read_situations(c, a, e);
     outside_read_messages(c, a, e);
 }

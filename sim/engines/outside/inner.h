@@ -7,6 +7,7 @@
  *     entries.c    what went to the library and is found again when it comes back
  *     messages.c   messages by the table of the greeting, and the library's own bytes
  *     reports.c    what the library applies and asserts, and its match indexes
+ *     syncs.c      the syncs of a library with its own files
  *     answer.c     an answer becomes actions and what inspect() shows
  *     asking.c     one call and its answer, or the program's failure
  *     greeting.c   the first answer becomes an engine
@@ -89,6 +90,7 @@ typedef struct outside_cluster {
     bool logs;         /* the run keeps the program's standard error */
     bool remembers;    /* answers may come from remembered.c */
     bool is_in_engine; /* then: the engine has seen a call of this run */
+    sim_set started;   /* the nodes that have, in this run */
 } outside_cluster;
 
 /* ---- a node ---------------------------------------------------------------------------- */
@@ -148,6 +150,13 @@ typedef struct outside_node {
     bool is_in_engine;
     bool has_stopped_thread;
     uint64_t match[SIM_NODES_MAX + 1]; /* by id, as last reported */
+    /* The tickets of the syncs that the running call has announced, and that no action has taken. */
+    struct {
+        uint64_t *at;
+        uint64_t first, last;
+        size_t capacity;
+    } announced;
+    uint64_t awaited_syncs; /* for which `written` has not come */
 } outside_node;
 
 /* ---- lines.c --------------------------------------------------------------------------- */
@@ -283,6 +292,14 @@ void outside_read_always(outside_node *n, const sim_json *action);
 void outside_read_sometimes(outside_node *n, const sim_json *action);
 void outside_read_match(outside_node *n, const sim_json *answer);
 void outside_read_situations(outside_child *c, const sim_json *greeting, sim_engine *out);
+
+/* ---- syncs.c --------------------------------------------------------------------------- */
+
+/* Answers the lines that announce a sync.  Returns the first other one, as outside_read_line(). */
+const sim_json *outside_follow_syncs(outside_node *n, const sim_json *line);
+void outside_read_sync(outside_node *n, const sim_json *action);
+/* After an answer's actions: blames it if an announced sync had none. */
+void outside_end_syncs(outside_node *n);
 
 /* ---- answer.c -------------------------------------------------------------------------- */
 

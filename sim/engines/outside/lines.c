@@ -1,5 +1,6 @@
 /* lines.c - values as the protocol writes them, there and back. */
 #include "sim/base/hash.h"
+#include "sim/engines/outside/folder_place.h"
 #include "sim/engines/outside/inner.h"
 #include "sim/options.h"
 
@@ -162,8 +163,11 @@ const char *outside_keep(outside_cluster *c, const char *text)
 {
     const size_t len = strlen(text);
     const char **kept = &c->kept[sim_hash_bytes(0, text, len) % OUTSIDE_BUCKETS];
-    if (!*kept || strcmp(*kept, text) != 0)
-        *kept = sim_arena_text(c->arena, text, len);
+    if (!*kept || strcmp(*kept, text) != 0) {
+        char *copy = sim_arena_text(c->arena, text, len);
+        folder_place_hide(copy, len);
+        *kept = copy;
+    }
     return *kept;
 }
 

@@ -6,6 +6,7 @@
 #include "sim/engine_settings.h"
 #include "sim/engines/outside/backtrace.h"
 #include "sim/engines/outside/contract.h"
+#include "sim/engines/outside/folders.h"
 #include "sim/engines/outside/guard.h"
 #include "sim/engines/outside/outside.h"
 #include "sim/os/os.h"
@@ -110,8 +111,11 @@ static const sim_engine *check_and_guard(const char *path, const sim_engine *e,
                             "%s: its engine has no '%s'", path, lacks);
     if (sim_modes_check(e))
         return outside_fail(error, NULL, "%s: %s", path, sim_modes_check(e));
-    return check_types(path, e, error) && check_settings(path, e, error) ? outside_guard(e)
-                                                                         : NULL;
+    if (!check_types(path, e, error) || !check_settings(path, e, error))
+        return NULL;
+    sim_engine provided = *e;
+    const char *wrong = outside_folders_provide(&provided);
+    return wrong ? outside_fail(error, NULL, "%s: %s", path, wrong) : outside_guard(&provided);
 }
 
 /* The length of a plug-in's sim_engine in bytes; 0 if its structs have another layout. */

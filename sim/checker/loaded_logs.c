@@ -1,0 +1,34 @@
+/* loaded_logs.c - what the history says of an entry that a library has loaded from its files. */
+#include "sim/checker/inner.h"
+#include "sim/checker/library.h"
+
+sim_entry_origin sim_check_entry_origin(sim_check *c, sim_id node, uint64_t index,
+                                        const sim_entry *entry, uint64_t prev_term)
+{
+    /* Events do not tell the entries of two leaders of one term apart. */
+    if (c->design.leaders_ordered_by_node || c->design.leader_resumes ||
+        index < c->history_begin)
+        return SIM_ORIGIN_WRITTEN;
+    const check_entry *known = check_entry_at(c, index, entry->term);
+    if (known && known->written && known->checksum == entry->checksum &&
+        known->prev_term == prev_term)
+        return SIM_ORIGIN_WRITTEN;
+    if (known && known->written && !check_is_void(c, known->written, entry->term))
+        return SIM_ORIGIN_OTHER;
+    const check_fact *leader = check_facts_place(c, &c->leaders, entry->term);
+    const bool has_other_leader = leader->source && leader->number == entry->term &&
+                                  check_node_of(leader->source) != node &&
+                                  !check_is_void(c, leader->source, entry->term);
+    return has_other_leader ? SIM_ORIGIN_OTHER : SIM_ORIGIN_NEW;
+}
+
+bool sim_check_other_log(sim_check *c, uint64_t seq, sim_id node, uint64_t crash_seq,
+                         sim_entry_id had, const char *difference)
+{
+    assert(!c->violated);
+    check_say_one(c, crash_seq, node, had.index, "%s stopped with a log that ended at %s",
+                  check_name(c, node), check_entry_name(c, had.index, check_rank(c, had.term, 0)));
+    check_say_other(c, seq, 0, "%s restarted with another log than it had: %.160s",
+                    check_name(c, node), difference);
+    return check_violated(c, RULE_restarts_with_other_log);
+}

@@ -1,0 +1,387 @@
+/* folders.c - implements sim/folders.h: what is written and what is synced in a node's folder.
+ *
+ * Wavetank sees no write.  It reads a file when a sync of it begins, and keeps those bytes as
+ * the synced ones when the sync ends.  At a crash it compares them with the file.
+ *
+ * In most languages a sync returns at once, although the simulator still lets it take time.  The
+ * library then runs ahead: it may rename the file, or overwrite a database because its journal
+ * is safe.  A crash that falls into such a sync would have prevented all that.  So the whole
+ * folder is copied when the sync begins, and the crash starts from that copy. */
+#include "sim/engines/outside/folders.h"
+#include "sim/base/memory.h"
+#include "sim/engine_modes.h"
+#include "sim/engines/outside/folder_image.h"
+#include "sim/engines/outside/folder_place.h"
+
+#include <assert.h>
+#include <errno.h>
+#include <fcntl.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+/* The folder that holds those of a cluster's nodes. */
+typedef struct run_folder {
+    sim_text path;
+    int fd;     /* -1: it could not be made */
+    int reason; /* for that, as errno */
+    pid_t owner;
+    uint32_t holders;
+} run_folder;
+
+typedef struct pending_sync {
+    uint64_t ticket;
+    uint64_t since; /* the step that first changed the file, as far as known */
+    bool has_returned, is_submitted;
+    sim_text name;
+    known_file *file; /* NULL for a folder, or for a file that is not in this one */
+    file_bytes *bytes;
+    folder_image image; /* if it has returned */
+    struct pending_sync *next;
+} pending_sync;
+
+struct sim_folder {
+    run_folder *run;
+    sim_text path;
+    const char *name;    /* the end of the path */
+    folder_image stored; /* while it is closed */
+    bool is_open, has_started;
+    known_files files;
+    pending_sync *syncs; /* the oldest first */
+    uint64_t tickets;
+};
+
+/* ---- making and freeing ------------------------------------------------------------------ */
+
+static run_folder *new_run(void)
+{
+    run_folder *run = sim_alloc(sizeof *run);
+    run->fd = folder_place_make_run(&run->path);
+    run->reason = errno;
+    run->owner = getpid();
+    return run;
+}
+
+static sim_folder *make_folder(sim_folder *sibling, const char *name)
+{
+    sim_folder *f = sim_alloc(sizeof *f);
+    f->run = sibling ? sibling->run : new_run();
+    f->run->holders++;
+    assert(*name && *name != '.' && !strchr(name, '/'));
+    sim_text_format(&f->path, "%s/%s", f->run->fd < 0 ? "/dev/null" : f->run->path.at, name);
+    f->name = f->path.at + f->path.len - strlen(name);
+    return f;
+}
+
+static void remove_sync(pending_sync **link)
+{
+    pending_sync *s = *link;
+    *link = s->next;
+    if (s->file)
+        s->file->holders--;
+    file_bytes_drop(s->bytes);
+    folder_image_free(&s->image);
+    sim_text_free(&s->name);
+    free(s);
+}
+
+static void forget_files(sim_folder *f)
+{
+    while (f->syncs)
+        remove_sync(&f->syncs);
+    known_files_forget(&f->files);
+    f->is_open = f->has_started = false;
+}
+
+static void free_folder(sim_folder *f)
+{
+    run_folder *run = f->run;
+    forget_files(f);
+    folder_image_free(&f->stored);
+    sim_text_free(&f->files.trouble);
+    sim_text_free(&f->path);
+    free(f);
+    if (--run->holders)
+        return;
+    if (run->fd >= 0 && run->owner == getpid())
+        folder_place_remove(AT_FDCWD, run->path.at);
+    if (run->fd >= 0)
+        close(run->fd);
+    sim_text_free(&run->path);
+    free(run);
+}
+
+static const char *trouble_of(const sim_folder *f)
+{
+    return f->files.trouble.len ? f->files.trouble.at : NULL;
+}
+
+/* ---- an open folder ---------------------------------------------------------------------- */
+
+static const char *open_folder(sim_folder *f)
+{
+    assert(!f->is_open);
+    errno = f->run->reason;
+    const bool is_written = f->run->fd >= 0 && folder_place_remove(f->run->fd, f->name) &&
+                            folder_image_write(&f->stored, f->run->fd, f->name);
+    if (!is_written && !trouble_of(f))
+        sim_text_format(&f->files.trouble, "cannot be written: %s; set TMPDIR to another place",
+                        strerror(errno));
+    folder_image_free(&f->stored);
+    f->is_open = true;
+    return f->path.at;
+}
+
+static void read_image(sim_folder *f, folder_image *out, bool with_bytes)
+{
+    assert(f->is_open);
+    if (!trouble_of(f))
+        folder_image_read(out, f->run->fd, f->name, &f->files, with_bytes);
+}
+
+static void replace_bytes(file_bytes **place, file_bytes *bytes)
+{
+    file_bytes_hold(bytes);
+    file_bytes_drop(*place);
+    *place = bytes;
+}
+
+static void note_start(sim_folder *f)
+{
+    folder_image now = {0};
+    read_image(f, &now, true);
+    for (size_t i = 0; i < now.n; i++) {
+        if (!now.at[i].file)
+            continue;
+        replace_bytes(&now.at[i].file->synced, now.at[i].bytes);
+        replace_bytes(&now.at[i].file->syncing, now.at[i].bytes);
+    }
+    folder_image_free(&now);
+    f->has_started = true;
+}
+
+static void measure_folder(sim_folder *f)
+{
+    folder_image now = {0};
+    read_image(f, &now, false);
+    folder_image_free(&now);
+}
+
+/* A run must end alike whether it is watched or not, so a trouble waits for another reading. */
+static void watch_folder(sim_folder *f, uint64_t step)
+{
+    if (trouble_of(f))
+        return;
+    folder_image now = {0};
+    read_image(f, &now, true);
+    for (size_t i = 0; i < now.n; i++) {
+        known_file *file = now.at[i].file;
+        if (file && file_bytes_equal(now.at[i].bytes, file->syncing))
+            file->changed_in = 0;
+        else if (file && !file->changed_in)
+            file->changed_in = step;
+    }
+    folder_image_free(&now);
+    sim_text_clear(&f->files.trouble);
+}
+
+/* ---- syncs ------------------------------------------------------------------------------- */
+
+/* The part of a path that lies below the folder, or NULL if it does not begin with that. */
+static const char *path_below(const sim_folder *f, const char *path)
+{
+    if (!path || *path != '/')
+        return path;
+    if (strncmp(path, f->path.at, f->path.len) != 0)
+        return NULL;
+    const char *rest = path + f->path.len;
+    return !*rest || *rest == '/' ? rest + strspn(rest, "/") : NULL;
+}
+
+/* Only the inode's number is taken from the path.  What is read is a file that was found in the
+ * folder. */
+static bool identify(const sim_folder *f, const char *path, int fd, struct stat *info)
+{
+    if (!path)
+        return fstat(fd, info) == 0;
+    sim_text whole = {0};
+    sim_text_format(&whole, "%s/%s", *path == '/' ? "" : f->path.at, path);
+    const bool exists = stat(whole.at, info) == 0;
+    sim_text_free(&whole);
+    return exists;
+}
+
+static void find_synced_file(sim_folder *f, pending_sync *s, const char *path, int fd)
+{
+    struct stat info;
+    const bool exists = identify(f, path, fd, &info);
+    const bool is_file = exists && S_ISREG(info.st_mode);
+    const char *name = path_below(f, path);
+    s->file = is_file ? known_files_find(&f->files, &info) : NULL;
+    if (s->has_returned || (is_file && (!s->file || !name))) {
+        read_image(f, &s->image, s->has_returned);
+        s->file = is_file ? known_files_find(&f->files, &info) : NULL;
+    }
+    for (size_t i = 0; s->file && i < s->image.n; i++) {
+        if (s->image.at[i].file != s->file)
+            continue;
+        name = s->image.at[i].name;
+        replace_bytes(&s->bytes, s->image.at[i].bytes);
+    }
+    if (!name || !*name)
+        name = exists && S_ISDIR(info.st_mode) ? "a folder" : "a file outside its folder";
+    sim_text_plain(&s->name, name, strlen(name));
+}
+
+static uint64_t begin_sync(sim_folder *f, const char *path, int fd, bool has_returned)
+{
+    if (!f->has_started)
+        return 0;
+    const int reason = errno; /* a plug-in's library is in the middle of its own calls */
+    pending_sync *s = sim_alloc(sizeof *s), **last = &f->syncs;
+    s->ticket = ++f->tickets;
+    s->has_returned = has_returned;
+    find_synced_file(f, s, path, fd);
+    if (s->file) {
+        s->file->holders++;
+        if (!has_returned)
+            s->bytes = known_file_read(&f->files, s->file);
+        replace_bytes(&s->file->syncing, s->bytes);
+        s->since = s->file->changed_in;
+        s->file->changed_in = 0;
+    }
+    if (!has_returned)
+        folder_image_free(&s->image);
+    while (*last)
+        last = &(*last)->next;
+    *last = s;
+    errno = reason;
+    return s->ticket;
+}
+
+static pending_sync **find_sync(sim_folder *f, uint64_t ticket)
+{
+    pending_sync **link = &f->syncs;
+    while (*link && (*link)->ticket != ticket)
+        link = &(*link)->next;
+    return link;
+}
+
+static const char *submit_sync(sim_folder *f, uint64_t ticket, uint64_t step)
+{
+    pending_sync *s = *find_sync(f, ticket);
+    if (!s || s->is_submitted)
+        return NULL;
+    s->is_submitted = true;
+    s->since = s->since ? s->since : step;
+    return s->name.at;
+}
+
+static void complete_sync(sim_folder *f, uint64_t ticket)
+{
+    pending_sync **link = find_sync(f, ticket), *s = *link;
+    assert(s && s->is_submitted);
+    if (s->file && s->file->synced_ticket < ticket) {
+        replace_bytes(&s->file->synced, s->bytes);
+        s->file->synced_ticket = ticket;
+    }
+    remove_sync(link);
+}
+
+/* ---- closing and copying ----------------------------------------------------------------- */
+
+static const pending_sync *first_returned_sync(const sim_folder *f)
+{
+    const pending_sync *s = f->syncs;
+    while (s && !s->has_returned)
+        s = s->next;
+    return s;
+}
+
+static uint64_t unsynced_since(const sim_folder *f, const known_file *file)
+{
+    for (const pending_sync *s = f->syncs; s; s = s->next)
+        if (s->file == file)
+            return s->since;
+    return file->changed_in;
+}
+
+/* What a node would find that crashed now. */
+static void add_survivors(sim_folder *f, const sim_folder_crash *crash, folder_image *out)
+{
+    const pending_sync *interrupted = first_returned_sync(f);
+    folder_image now = {0};
+    if (!interrupted)
+        read_image(f, &now, true);
+    const folder_image *written = interrupted ? &interrupted->image : &now;
+    for (size_t i = 0; i < written->n; i++) {
+        const folder_item *item = &written->at[i];
+        if (!item->file || file_bytes_equal(item->file->synced, item->bytes)) {
+            folder_image_add(out, item, file_bytes_hold(item->bytes));
+            continue;
+        }
+        sim_unsynced_file report = {.name = item->name, .since = unsynced_since(f, item->file)};
+        folder_image_add(out, item,
+                         file_bytes_after_crash(item->file->synced, item->bytes, crash, &report));
+        if (crash->unsynced)
+            crash->unsynced(crash->self, &report);
+    }
+    folder_image_free(&now);
+}
+
+static void close_folder(sim_folder *f, const sim_folder_crash *crash)
+{
+    add_survivors(f, crash, &f->stored);
+    forget_files(f);
+}
+
+static uint64_t choose_nothing(void *self, uint64_t high)
+{
+    (void)self, (void)high;
+    return 0;
+}
+
+static void copy_folder(sim_folder *to, sim_folder *from, bool only_synced)
+{
+    assert(!to->is_open && to != from);
+    folder_image_free(&to->stored);
+    if (from && from->is_open)
+        add_survivors(from, &(sim_folder_crash){.choose = only_synced ? choose_nothing : NULL},
+                      &to->stored);
+    for (size_t i = 0; from && i < from->stored.n; i++)
+        folder_image_add(&to->stored, &from->stored.at[i],
+                         file_bytes_hold(from->stored.at[i].bytes));
+}
+
+/* ---- the table --------------------------------------------------------------------------- */
+
+const char *outside_folders_provide(sim_engine *engine)
+{
+    static const sim_folders table = {
+        .make = make_folder,
+        .free = free_folder,
+        .open = open_folder,
+        .started = note_start,
+        .sync = begin_sync,
+        .submit = submit_sync,
+        .complete = complete_sync,
+        .watch = watch_folder,
+        .measure = measure_folder,
+        .close = close_folder,
+        .copy = copy_folder,
+        .trouble = trouble_of,
+        .hide_paths = folder_place_hide,
+    };
+    engine->folders = NULL;
+    if (!(engine->can & SIM_CAN_OWN_FILES))
+        return engine->can & SIM_CAN_SYNCS || engine->own_files_mode
+                   ? "syncs and own_files_mode need the capability own_files"
+                   : NULL;
+    if (!engine->before_start)
+        return "own_files needs before_start()";
+    if (engine->own_files_mode && !sim_modes_on(engine, engine->own_files_mode))
+        return "its own_files_mode is none of its modes";
+    engine->folders = &table;
+    folder_place_prepare(); /* if that fails, a run that needs a folder says why */
+    return NULL;
+}

@@ -1,0 +1,69 @@
+/* folders.h - what the cluster needs of the real folders in which a library keeps its own files
+ * (docs/own_files.md).
+ *
+ * The cluster has no files, so an engine's host gives it this table, and
+ * engines/outside/folders.c implements it once for plug-ins and programs.  The cluster decides
+ * when a sync ends and what a crash keeps.  The host only copies bytes.
+ *
+ *     path = open(f);  ... the library starts ...  started(f);
+ *     ticket = sync(f, "wal", -1, true);  submit(f, ticket, seq);  complete(f, ticket);
+ *     close(f, &crash);
+ *
+ * While a folder is closed, its files are only in memory.  open() writes them anew, so nothing
+ * that a crashed instance still holds, such as a lock or a buffer, can reach them. */
+#ifndef SIM_FOLDERS_H
+#define SIM_FOLDERS_H
+#include "sim/base/text.h"
+#include "sim/engine.h"
+
+enum {
+    SIM_FOLDER_BYTES_MAX = 64 << 20,
+    SIM_FOLDER_NAMES_MAX = 256, /* of files, links and folders together */
+    SIM_SECTOR_BYTES = 512,
+};
+
+/* A file that differed at a crash from what was synced. */
+typedef struct sim_unsynced_file {
+    const char *name; /* below the folder */
+    uint64_t since;   /* the step that first changed it; 0: nobody has watched */
+    uint64_t bytes;   /* appended, cut off, or in overwritten sectors */
+    uint64_t kept;    /* so many of those changes have survived */
+} sim_unsynced_file;
+
+typedef struct sim_folder_crash {
+    /* A number from 0 to `high`.  NULL: all that was written survives. */
+    uint64_t (*choose)(void *self, uint64_t high);
+    /* Called in the order of the names, unless it is NULL. */
+    void (*unsynced)(void *self, const sim_unsynced_file *file);
+    void *self;
+} sim_folder_crash;
+
+typedef struct sim_folders {
+    /* A closed, empty folder.  sibling: another one of this cluster, or NULL for its first. */
+    sim_folder *(*make)(sim_folder *sibling, const char *name);
+    void (*free)(sim_folder *f);
+    /* Returns the path, which is the same each time. */
+    const char *(*open)(sim_folder *f);
+    /* All that it holds now counts as synced. */
+    void (*started)(sim_folder *f);
+    /* As sim_start_details.sync. */
+    uint64_t (*sync)(sim_folder *f, const char *path, int fd, bool has_returned);
+    /* The sync is part of this step.  Returns its file's name, which is valid until complete(),
+     * or NULL if the ticket is unknown or was submitted before. */
+    const char *(*submit)(sim_folder *f, uint64_t ticket, uint64_t step);
+    void (*complete)(sim_folder *f, uint64_t ticket);
+    /* Notes which files this step has changed.  That costs time, and only reports need it. */
+    void (*watch)(sim_folder *f, uint64_t step);
+    /* Compares the folder with its limits. */
+    void (*measure)(sim_folder *f);
+    void (*close)(sim_folder *f, const sim_folder_crash *crash);
+    /* `to` is closed.  It gets what is synced in `from`, or else all that is written there.
+     * NULL empties it. */
+    void (*copy)(sim_folder *to, sim_folder *from, bool only_synced);
+    /* NULL, or why it does not work: "holds more than 64 MiB". */
+    const char *(*trouble)(const sim_folder *f);
+    /* Shortens each path into a folder to "n1/wal".  Returns the new length. */
+    size_t (*hide_paths)(char *text, size_t len);
+} sim_folders;
+
+#endif

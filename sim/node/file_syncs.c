@@ -1,0 +1,120 @@
+/* file_syncs.c - puts the syncs of a library with its own files into the queue of its disk.
+ *
+ * A sync has one of two forms.  Either the library's thread waits until persisted() says that it
+ * is done.  Then the library keeps its own order, and nothing else is to be done.
+ *
+ * Or the sync has returned at once, and the library has gone on as if it were done.  Then all
+ * that others could see must wait for it.  Messages do so in the node's outbox.  A commit cannot
+ * wait, because clients are answered by it, so it ends those syncs at once.  That is a legal
+ * run too: the disk was faster. */
+#include "sim/base/ring.h"
+#include "sim/node/node.h"
+
+#include <assert.h>
+
+sim_action *sim_files_copy_actions(sim *t, sim_node *n, const sim_actions *todo, uint32_t room)
+{
+    sim_node_files *files = n->files;
+    files->actions = sim_pool_grow(t->pool, files->actions, &files->actions_capacity,
+                                   (size_t)todo->n + room + 1, sizeof *files->actions);
+    for (uint32_t i = 0; i < todo->n; i++)
+        files->actions[room + i] = todo->at[i];
+    files->todo = *todo;
+    files->todo.at = files->actions;
+    files->todo.n += room;
+    return files->actions;
+}
+
+/* The disk's number of the sync at this place of the ring. */
+static uint64_t number_of(const sim_node *n, uint64_t place)
+{
+    return n->disk.done + 1 + (place - n->files->syncs.first);
+}
+
+/* The number of the last sync that has returned and is not done, or 0. */
+static uint64_t last_returned(const sim_node *n)
+{
+    for (uint64_t i = n->files->syncs.last; i-- > n->files->syncs.first;)
+        if (SIM_RING_AT(&n->files->syncs, i)->has_returned)
+            return number_of(n, i);
+    return 0;
+}
+
+const sim_actions *sim_files_begin_step(sim *t, sim_node *n, const sim_actions *todo)
+{
+    sim_node_files *files = n->files;
+    if (!files->has_loaded)
+        sim_files_copy_actions(t, n, todo, 0);
+    files->has_loaded = false;
+    uint64_t awaited = last_returned(n);
+    for (sim_action *a = files->actions; a < files->actions + files->todo.n; a++) {
+        if (a->kind == SIM_DO_SEND)
+            a->index = awaited;
+        if (a->kind != SIM_DO_SYNC || !a->ticket) /* one during the start has none */
+            continue;
+        if (a->after_writes)
+            awaited = number_of(n, files->syncs.last);
+        SIM_RING_PUSH(t->pool, &files->syncs, ((sim_file_sync){a->ticket, a->after_writes}));
+    }
+    return &files->todo;
+}
+
+void sim_files_send(sim *t, sim_node *n, const sim_action *a, uint64_t cause)
+{
+    assert(a->kind == SIM_DO_SEND);
+    if (a->index > n->disk.done)
+        SIM_RING_PUSH(t->pool, &n->outbox, ((sim_waiting){a->message, a->index}));
+    else
+        sim_send(t, a->message, cause, false);
+}
+
+static void submit_syncs(sim *t, sim_node *n, uint64_t cause)
+{
+    sim_node_files *files = n->files;
+    assert(!n->disk.is_open);
+    while (files->syncs.submitted < files->syncs.last && !t->violation.invariant) {
+        const uint64_t ticket = SIM_RING_AT(&files->syncs, files->syncs.submitted++)->ticket;
+        const char *name = t->engine->folders->submit(files->folder, ticket, cause);
+        if (name)
+            sim_storage_submit_sync(t, n, sim_files_keep_name(t, n, name), cause);
+        else
+            sim_engine_failed(t, n->id, "the engine reports a sync that it has not begun", cause);
+    }
+}
+
+bool sim_files_will_fail(const sim_node *n)
+{
+    return last_returned(n) && n->disk.done < n->disk.submitted && sim_storage_will_fail(n);
+}
+
+bool sim_files_finish_syncs(sim *t, sim_node *n, uint64_t cause)
+{
+    bool decides = n->view.commit > sim_check_committed(t->check);
+    for (uint32_t i = 0; i < n->files->todo.n; i++)
+        decides |= n->files->actions[i].kind == SIM_DO_DONE;
+    if (!decides || !last_returned(n))
+        return true;
+    submit_syncs(t, n, cause);
+    uint64_t seq;
+    while (!t->violation.invariant && last_returned(n) && !sim_storage_will_fail(n))
+        sim_storage_complete(t, n, &seq);
+    return !last_returned(n);
+}
+
+void sim_files_end_step(sim *t, sim_node *n, uint64_t cause)
+{
+    enum { STEPS_PER_MEASUREMENT = 256 };
+    sim_node_files *files = n->files;
+    if (!files || t->violation.invariant)
+        return;
+    submit_syncs(t, n, cause);
+    if (sim_files_will_fail(n) || (sim_disk_busy(&n->disk) && !t->timed && !n->disk.held))
+        n->due |= SIM_DUE_DISK;
+    if (n->taking && !sim_is_unfinished(n))
+        sim_snapshot_taken(n, n->taking);
+    if (t->observers_n && sim_reports_syncs(t))
+        t->engine->folders->watch(files->folder, cause);
+    if (++files->steps % STEPS_PER_MEASUREMENT == 0)
+        t->engine->folders->measure(files->folder);
+    sim_files_check(t, n, cause);
+}
