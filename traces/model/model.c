@@ -398,6 +398,8 @@ static void apply_to_node(trace_model *m, trace_node *n, storage *s, const trace
             s->disk = log_of_backup(m, e);
             n->snapshot = n->changed & SIM_STATE_SNAPSHOT ? n->snapshot : (sim_entry_id){0};
         }
+        if (as->lifecycle.loaded && !(n->changed & SIM_STATE_SNAPSHOT))
+            n->snapshot = (sim_entry_id){0};
         log_cut(&s->disk, n->last.index + 1);
         if (s->disk.last != n->last.index) /* the trace does not show these entries */
             log_drop(&s->disk, n->last.index);

@@ -32,6 +32,7 @@ static const struct {
     {SIM_DISK_OP_FAILED, SIM_DISK_WHAT_READ, "read fails", true},
     {SIM_DISK_OP_FAILED, 0, "disk failed", true},
     {SIM_DISK_OP_TORN, 0, "torn write", true},
+    {SIM_DISK_OP_UNSYNCED, 0, "unsynced:", true},
     {SIM_DISK_OP_DAMAGED, SIM_DISK_WHAT_VOTE, "vote damaged on disk", true},
     {SIM_DISK_OP_DAMAGED, SIM_DISK_WHAT_SNAPSHOT, "snapshot damaged on disk", true},
     {SIM_DISK_OP_CORRUPT, SIM_DISK_WHAT_VOTE, "refuses to start: corrupt vote", true},
@@ -189,6 +190,8 @@ static void say_disk(excerpt *s, const moment *m, const trace_event *e, pieces *
     if (!crash || trace_disk_op(e) != SIM_DISK_OP_LOST || !*crash_losses(s, crash))
         pieces_add(out, disks[disk_row(e)].bad ? LOOK_TROUBLE : LOOK_PLAIN,
                    disks[disk_row(e)].words);
+    if (e->as->disk.file)
+        pieces_add(out, LOOK_STRONG, e->as->disk.file);
     if (e->as->disk.backup)
         pieces_add(out, LOOK_STRONG, e->as->disk.backup);
     if (trace_disk_op(e) == SIM_DISK_OP_ERROR && e->as->disk.errors > 1)
@@ -472,7 +475,7 @@ void effect_words(excerpt *s, const moment *m, const effect *x, pieces *out)
             out, LOOK_DIM,
             words_join(a,
                        term_words(a, x->term,
-                                  s->t->header.mirrors_memory ||
+                                  (s->t->header.mirrors_memory && !e->as->lifecycle.loaded) ||
                                       x->e->unknown & ~x->e->delta->changed & SIM_STATE_TERM),
                        " ", how, NULL));
         break;

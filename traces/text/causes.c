@@ -79,6 +79,13 @@ static void put_crash(const trace *t, const trace_loss *loss, sim_text *out)
 static void put_cause(const trace *t, const trace_loss *loss, sim_text *out)
 {
     const trace_event *e = &t->events[loss->seq - 1];
+    if (t->header.mirrors_memory && e->kind == SIM_EVENT_TRUNCATE && e->cause &&
+        t->events[e->cause - 1].kind == SIM_EVENT_RESTART &&
+        loss->cause == TRACE_LOSS_TRUNCATION) { /* that only shows what it has loaded */
+        sim_text_put(out, ": that was lost in the restart");
+        put_line_number(e, out);
+        return;
+    }
     switch (loss->cause) {
     case TRACE_LOSS_TRUNCATION:
         sim_text_format(out, ": it truncates its log from index %" PRIu64,
@@ -210,7 +217,8 @@ static bool is_printed(const step_printer *p, const trace_event *e)
     const uint64_t next = p->d->next[e->seq];
     if (is_named(p->d, e->seq))
         return true;
-    if (p->t->header.mirrors_memory && trace_disk_op(e) == SIM_DISK_OP_DURABLE)
+    if (p->t->header.mirrors_memory && trace_disk_op(e) == SIM_DISK_OP_DURABLE &&
+        !e->as->disk.file)
         return false;
     if (e->kind == SIM_EVENT_TERM)
         return !next || p->t->events[next - 1].kind != SIM_EVENT_VOTE;
@@ -240,7 +248,7 @@ static void put_effect(const step_printer *p, const trace_event *e, sim_text *ou
     if (e->kind == SIM_EVENT_SEND && is_delivery_printed(p, e))
         sim_text_format(out, "send #%" PRIu64 " -> %s", e->as->message.id,
                         p->t->names[trace_envelope_of(e)->head.to]);
-    else if (trace_disk_op(e) == SIM_DISK_OP_DURABLE)
+    else if (trace_disk_op(e) == SIM_DISK_OP_DURABLE && !e->as->disk.file)
         sim_text_put(out, "durable");
     else if (e->kind == SIM_EVENT_PREEMPT || e->kind == SIM_EVENT_PROCEED)
         put_thread(e, out);

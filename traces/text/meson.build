@@ -16,6 +16,7 @@ trace_data_files += files(
   'race_sentence.c',
   'recovery.c',
   'report.c',
+  'restart_changes.c',
   'setting_changes.c',
   'shorthand.c',
   'stopped_threads.c',

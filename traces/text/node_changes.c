@@ -57,7 +57,7 @@ void trace_comparison_add(trace_node_comparison *c, const trace_event *e)
         history->backup = e;
     else if (e->kind == SIM_EVENT_CRASH)
         history->crash = e->as;
-    else if (e->kind == SIM_EVENT_DISK && !e->as->disk.write &&
+    else if (e->kind == SIM_EVENT_DISK && !e->as->disk.write && !e->as->disk.file &&
              trace_disk_op(e) != SIM_DISK_OP_NOTIFIED && trace_disk_op(e) != SIM_DISK_OP_TORN)
         history->disk = e;
 }

@@ -270,11 +270,23 @@ static const char *fill(filler *f, const char *form, bool *whole)
     return form;
 }
 
+static const char *form_of_file(sim_disk_op op)
+{
+    if (op == SIM_DISK_OP_UNSYNCED)
+        return "{file} is unsynced[: {kept} of {bytes} changed bytes survive]";
+    if (op == SIM_DISK_OP_SUBMITTED || op == SIM_DISK_OP_DURABLE)
+        return op == SIM_DISK_OP_DURABLE ? "{file} is synced" : "sync {file}";
+    if (op == SIM_DISK_OP_NOTIFIED)
+        return "the sync of {file} returns";
+    return op == SIM_DISK_OP_FAILED ? "the sync of {file} fails" : "the sync of {file} is lost";
+}
+
 void trace_event_words(const trace *t, const trace_event *e, sim_text *out)
 {
     static const uint16_t record_field[] = {AS(disk.what)};
     static const uint16_t order_fields[] = {AS(disk.what), AS(disk.errors)};
     static const uint16_t error_fields[] = {AS(disk.what), WRITE, AS(disk.during)};
+    static const uint16_t file_fields[] = {AS(disk.file), AS(disk.kept), AS(disk.bytes)};
     static const uint16_t backup_fields[] = {AS(disk.backup), AS(disk.term), AS(disk.vote),
                                              AS(disk.snapshot), AS(disk.up_to)};
     bool whole = true;
@@ -307,6 +319,10 @@ void trace_event_words(const trace *t, const trace_event *e, sim_text *out)
     }
     if (trace_disk_op(e) == SIM_DISK_OP_DURABLE && t->header.mirrors_memory)
         form = "whether that is saved is unknown";
+    if (e->kind == SIM_EVENT_DISK && e->as->disk.file) {
+        form = form_of_file(trace_disk_op(e));
+        f.next = file_fields;
+    }
     (void)fill(&f, form, &whole);
     if (e->kind == SIM_EVENT_PROCEED && trace_stop_of(t, e))
         trace_race_meanwhile(t, trace_stop_of(t, e), e->seq, "; ", out);

@@ -85,7 +85,7 @@ static void put_delta(const trace *t, const trace_event *e, sim_text *out)
         e->kind != SIM_EVENT_RESTART && e->kind != SIM_EVENT_SNAPSHOT &&
         !trace_opens(e->kind, e->unknown, e->delta))
         shown.changed &= ~(uint32_t)SIM_STATE_RAFT;
-    if (t->header.mirrors_memory && e->kind == SIM_EVENT_RESTART)
+    if (t->header.mirrors_memory && e->kind == SIM_EVENT_RESTART && !e->as->lifecycle.loaded)
         shown.changed =
             0; /* it is what the node had, and the next events say what it has lost */
     sim_state_describe(&shown, put_change, &(changes){t, out, " {"});

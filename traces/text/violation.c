@@ -7,6 +7,7 @@
 #include "traces/text/few_steps.h"
 #include "traces/text/harm.h"
 #include "traces/text/notation.h"
+#include "traces/text/restart_changes.h"
 #include "traces/text/short_report.h"
 #include "traces/text/stopped_threads.h"
 #include "traces/waiting/waiting.h"
@@ -97,6 +98,7 @@ static void add_violation(const trace *t, const trace_event *violation, bool is_
     add_fact(t, violation, 0, is_short, colour, out);
     add_fact(t, violation, 1, is_short, colour, out);
     trace_harm_report(t, violation, colour, out);
+    trace_restarts_report(t, violation->seq, colour, out);
     trace_stops_report(t, violation->seq, !is_short, colour, out);
     trace_dependencies d;
     trace_dependencies_of(t, violation, &d);
@@ -125,6 +127,7 @@ static void add_failure(const trace *t, const trace_event *e, bool is_short, boo
     if (waits)
         trace_waiting_print(&why, colour, out);
     trace_reruns_print(t->reruns, colour, out);
+    trace_restarts_report(t, e->seq, colour, out);
     trace_stops_report(t, e->seq, !is_short, colour, out);
     if (!d.distance) {
         trace_bystanders_print(&d, is_short, colour, out);
@@ -160,6 +163,7 @@ void trace_ending_report(const trace *t, bool is_short, bool colour, sim_text *o
 {
     trace_dependencies d;
     trace_dependencies_find(t, &d);
+    trace_restarts_report(t, t->events_n, colour, out);
     trace_stops_report(t, t->events_n, !is_short, colour, out);
     if (d.marks_n) {
         add_heading("How it came to this", colour, out);

@@ -1,0 +1,267 @@
+/* restart_changes.c - see restart_changes.h. */
+#include "traces/text/restart_changes.h"
+#include "traces/model/message_fields.h"
+#include "traces/text/notation.h"
+
+#include <assert.h>
+#include <inttypes.h>
+#include <string.h>
+
+#define ENTRY_ID "%" PRIu64 "@%" PRIu64
+
+/* A node before and after its restart. */
+typedef struct restart {
+    const trace *t;
+    const trace_event *event, *crash;
+    const trace_event *end; /* the last event of its start */
+    trace_node had, has;
+    uint64_t first_lost; /* the first entry that it had and lacks now, or 0 */
+    /* The events by which it had confirmed what it has lost, or NULL. */
+    const trace_event *term, *vote, *entries;
+    bool has_failed; /* the run has ended with this start */
+} restart;
+
+static const trace_event *event_at(const trace *t, uint64_t seq)
+{
+    return &t->events[seq - 1];
+}
+
+/* ---- what the node had, and what it has -------------------------------------------------- */
+
+static trace_node node_after(trace_model *model, const trace_event *e, sim_id node)
+{
+    uint32_t n;
+    trace_model_seek(model, e->seq);
+    return trace_model_nodes(model, &n)[node - 1];
+}
+
+/* 0 if the log does not show that entry. */
+static uint64_t term_after(trace_model *model, const trace_event *e, sim_id node, uint64_t index)
+{
+    uint64_t term;
+    trace_model_seek(model, e->seq);
+    return trace_model_entry(model, node - 1U, index, &term, NULL) ? term : 0;
+}
+
+/* Two logs that agree at an index agree before it, so this goes back from their common end. */
+static uint64_t first_lost(const restart *r, trace_model *model)
+{
+    enum { COMPARED_MAX = 256 };
+    const sim_id node = r->event->node_id;
+    uint64_t same = r->had.last.index < r->has.last.index ? r->had.last.index : r->has.last.index;
+    for (int i = 0; i < COMPARED_MAX && same; i++, same--) {
+        const uint64_t before = term_after(model, r->crash, node, same);
+        const uint64_t after = term_after(model, r->end, node, same);
+        if (!before || !after || before == after)
+            break;
+    }
+    return same < r->had.last.index ? same + 1 : 0;
+}
+
+/* ---- what it had confirmed --------------------------------------------------------------- */
+
+static uint64_t confirmed_index(const trace_event *e)
+{
+    if (e->kind == SIM_EVENT_COMMIT)
+        return e->as->range.causes_n ? e->as->range.to : 0; /* only a leader counts itself */
+    const sim_claim claim = trace_envelope_of(e)->claim;
+    return claim.kind == SIM_CLAIM_HOLDS ? claim.last : 0;
+}
+
+static void note_message(restart *r, const trace_event *send)
+{
+    const trace_envelope *m = trace_envelope_of(send);
+    if (m->claim.kind == SIM_CLAIM_FUTURE || m->term_unknown)
+        return;
+    if (m->head.term > r->has.term)
+        r->term = send;
+    const bool asks = m->rpc == TRACE_RPC_VOTE && !m->reply;
+    if (m->head.term == r->has.term && (asks || m->claim.kind == SIM_CLAIM_VOTE) &&
+        strcmp(r->t->names[asks ? m->head.from : m->head.to], r->has.vote) != 0)
+        r->vote = send;
+}
+
+/* Going back, the earliest confirmation stays.  One before a truncation of those entries, or
+ * before an operator has replaced the disk, no longer binds the node. */
+static void find_confirmations(restart *r)
+{
+    bool entries_bind = r->first_lost != 0;
+    for (const trace_event *e = r->crash; e > r->t->events;) {
+        if ((--e)->node_id != r->event->node_id)
+            continue;
+        if (e->kind == SIM_EVENT_RESTART && (e->as->lifecycle.how || e->as->lifecycle.backup))
+            break;
+        if (e->kind == SIM_EVENT_TRUNCATE && e->as->truncate.index <= r->first_lost)
+            entries_bind = false;
+        const bool sends = e->kind == SIM_EVENT_SEND && !e->as->message.forged;
+        if (sends)
+            note_message(r, e);
+        if (entries_bind && (sends || e->kind == SIM_EVENT_COMMIT) &&
+            confirmed_index(e) >= (r->entries ? confirmed_index(r->entries) : r->first_lost))
+            r->entries = e;
+    }
+}
+
+static bool read_restart(const trace_event *e, uint64_t last, trace_model *model, restart *r)
+{
+    const trace *t = trace_model_trace(model);
+    *r = (restart){.t = t, .event = e, .crash = e, .end = e};
+    while (r->crash > t->events &&
+           (r->crash->kind != SIM_EVENT_CRASH || r->crash->node_id != e->node_id))
+        r->crash--;
+    if (r->crash->kind != SIM_EVENT_CRASH)
+        return false;
+    while (r->end->seq < last && r->end[1].node_id == e->node_id && r->end[1].cause >= e->seq &&
+           r->end[1].kind != SIM_EVENT_TIMER && r->end[1].kind != SIM_EVENT_CRASH)
+        r->end++;
+    r->has_failed = r->end->seq >= last;
+    r->had = node_after(model, r->crash, e->node_id);
+    r->has = node_after(model, r->end, e->node_id);
+    if (e->as->lifecycle.loaded_last.index)
+        r->has.last = e->as->lifecycle.loaded_last;
+    r->first_lost = first_lost(r, model);
+    if (e->as->lifecycle.loaded_last.index && e->delta->last.index < r->had.last.index)
+        r->first_lost = e->delta->last.index + 1;
+    find_confirmations(r);
+    return true;
+}
+
+/* ---- sentences --------------------------------------------------------------------------- */
+
+static void put_sentence(sim_text *sentence, sim_text *out)
+{
+    sim_text plain = {0};
+    sim_text_plain(&plain, sentence->at, sentence->len);
+    sim_text_wrap(out, plain.at, 2, 0);
+    sim_text_free(&plain);
+    sim_text_clear(sentence);
+}
+
+static const char *receiver_of(const restart *r, const trace_event *send)
+{
+    return r->t->names[trace_envelope_of(send)->head.to];
+}
+
+static void put_confirmations(const restart *r, sim_text *s)
+{
+    const char *before = "It had confirmed ";
+    if (r->term) {
+        sim_text_format(s, "%sterm %" PRIu64 " to %s (" TRACE_PRI_EVENT ")", before,
+                        trace_envelope_of(r->term)->head.term, receiver_of(r, r->term),
+                        r->term->seq);
+        before = ", and ";
+    }
+    if (r->vote) {
+        const bool asks = !trace_envelope_of(r->vote)->reply;
+        sim_text_format(s, "%sits vote for %s in term %" PRIu64 " (" TRACE_PRI_EVENT ")", before,
+                        asks ? "itself" : receiver_of(r, r->vote), r->has.term, r->vote->seq);
+        before = ", and ";
+    }
+    if (r->entries) {
+        const bool commits = r->entries->kind == SIM_EVENT_COMMIT;
+        sim_text_format(s, "%sits log up to index %" PRIu64 " %s%s (" TRACE_PRI_EVENT ")", before,
+                        confirmed_index(r->entries), commits ? "by committing it" : "to ",
+                        commits ? "" : receiver_of(r, r->entries), r->entries->seq);
+    }
+    sim_text_char(s, '.');
+}
+
+static void put_state(const char *opening, const trace_node *n, sim_text *s)
+{
+    sim_text_format(s, "%s term %" PRIu64 ", %s%s, and ", opening, n->term,
+                    *n->vote ? "a vote for " : "no vote", n->vote);
+    if (n->last.index)
+        sim_text_format(s, "a log up to " ENTRY_ID ".", n->last.index, n->last.term);
+    else
+        sim_text_put(s, "an empty log.");
+}
+
+static void put_losses(const restart *r, sim_text *s)
+{
+    const uint64_t last = r->had.last.index;
+    if (r->has.term < r->had.term)
+        sim_text_format(s, " Term %" PRIu64 " was lost in the restart.", r->had.term);
+    else if (r->has.term == r->had.term && *r->had.vote && strcmp(r->had.vote, r->has.vote) != 0)
+        sim_text_put(s, " The vote was lost in the restart.");
+    if (r->first_lost && r->first_lost == last)
+        sim_text_format(s, " Entry %" PRIu64 " was lost in the restart.", last);
+    else if (r->first_lost)
+        sim_text_format(s, " Entries %" PRIu64 " to %" PRIu64 " were lost in the restart.",
+                        r->first_lost, last);
+}
+
+static void put_file(const restart *r, const trace_event *e, sim_text *s)
+{
+    const sim_event_data *as = e->as;
+    sim_text_format(s, "Its file \"%s\" was unsynced", as->disk.file ? as->disk.file : "");
+    if (as->disk.since && as->disk.since < e->seq) {
+        const trace_event *step = event_at(r->t, as->disk.since);
+        sim_text_format(s, " since " TRACE_PRI_EVENT, step->seq);
+        if (step->line)
+            sim_text_format(s, " (line %" PRIu32 ")", step->line);
+    }
+    sim_text_format(s, ", and the crash kept %" PRIu64 " of its %" PRIu64 " changed bytes.",
+                    as->disk.kept, as->disk.bytes);
+}
+
+static void put_files(const restart *r, sim_text *s, sim_text *out)
+{
+    enum { SHOWN_MAX = 4 };
+    uint32_t n = 0;
+    for (const trace_event *e = r->crash + 1; e < r->event && e->cause == r->crash->seq; e++) {
+        if (trace_disk_op(e) == SIM_DISK_OP_UNSYNCED && n++ < SHOWN_MAX) {
+            put_file(r, e, s);
+            put_sentence(s, out);
+        }
+    }
+    if (n > SHOWN_MAX)
+        sim_text_format(out, "  %" PRIu32 " more of its files were unsynced.\n", n - SHOWN_MAX);
+}
+
+static void put_restart(const restart *r, sim_text *out)
+{
+    sim_text s = {0};
+    sim_text_format(&s, "%s restarts at " TRACE_PRI_EVENT, r->event->node, r->event->seq);
+    if (r->event->line)
+        sim_text_format(&s, " (line %" PRIu32 ")", r->event->line);
+    put_state(". It had", &r->had, &s);
+    put_sentence(&s, out);
+    if (r->term || r->vote || r->entries) {
+        put_confirmations(r, &s);
+        put_sentence(&s, out);
+    }
+    /* Without `loaded`, the events of the start show only differences, up to a violation. */
+    if (r->event->as->lifecycle.loaded)
+        put_state("It loads", &r->has, &s);
+    put_losses(r, &s);
+    if (s.len)
+        put_sentence(&s, out);
+    put_files(r, &s, out);
+    sim_text_free(&s);
+}
+
+void trace_restarts_report(const trace *t, uint64_t last, bool colour, sim_text *out)
+{
+    enum { SHOWN_MAX = 2, READ_MAX = 32 };
+    assert(last <= t->events_n);
+    if (!t->header.mirrors_memory)
+        return;
+    restart shown[SHOWN_MAX];
+    size_t n = 0, read = 0;
+    trace_model *model = trace_model_new(t);
+    for (uint64_t seq = last; seq && n < SHOWN_MAX && read < READ_MAX; seq--) {
+        const trace_event *e = event_at(t, seq);
+        if (e->kind != SIM_EVENT_RESTART || e->as->lifecycle.how || e->as->lifecycle.backup)
+            continue;
+        read++;
+        restart *r = &shown[n];
+        n += read_restart(e, last, model, r) &&
+             (r->has_failed || r->term || r->vote || r->entries);
+    }
+    if (n)
+        sim_text_format(out, "\n%sWhat the restart%s changed%s\n", colour ? "\033[1m" : "",
+                        sim_plural(n), colour ? "\033[0m" : "");
+    while (n--)
+        put_restart(&shown[n], out);
+    trace_model_free(model);
+}
