@@ -170,6 +170,8 @@ static void take_event(review *r, const trace_event *e)
     }
     if (e->kind == SIM_EVENT_PREEMPT) /* the rest of this reaction comes at `proceed` */
         re->is_alone = re->is_prompt = false;
+    if (trace_is_storage_error(e))
+        s->storage_error = e;
     if (!is_call(e))
         event_list_add(&re->effects, e);
     if (e->kind == SIM_EVENT_SEND && re->is_alone && e == reaction_reply(re)) {

@@ -50,6 +50,21 @@ static void find_terms(const review *r, const server *s, const trace_event *step
         widen_terms(b, re->effects.at[i]);
 }
 
+/* A library may give up the work in which its storage has failed (docs/storage_errors.md). */
+static bool is_excused_by_error(const server *s, figure_2_rule rule, const trace_event *step)
+{
+    const trace_event *error = s->storage_error;
+    if (!error)
+        return false;
+    if (rule == FIGURE_2_role_is_kept) /* it may resign in a later call */
+        return !s->boot || s->boot < error;
+    const bool is_omission = trace_rules[rule].topic >= TRACE_TOPIC_NO_CAMPAIGN ||
+                             trace_rules[rule].topic == TRACE_TOPIC_DISRUPTION ||
+                             rule == FIGURE_2_higher_term_is_adopted ||
+                             rule == FIGURE_2_candidate_follows_leader;
+    return is_omission && (step < error || step->cause == error->cause);
+}
+
 trace_breach *review_accuse(review *r, const server *s, figure_2_rule rule,
                             const trace_event *step, const char *format, ...)
 {
@@ -63,7 +78,8 @@ trace_breach *review_accuse(review *r, const server *s, figure_2_rule rule,
     va_end(args);
     trace_breaches *out = r->out;
     out->at = sim_grow(out->at, &out->capacity, out->n + 1, sizeof *out->at);
-    trace_breach *b = &out->at[out->n++];
+    trace_breach *b = &out->at[out->n];
+    out->n += !is_excused_by_error(s, rule, step);
     *b = (trace_breach){.rule = &trace_rules[rule],
                         .seq = step->seq,
                         .node = s->id,

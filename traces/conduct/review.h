@@ -17,7 +17,8 @@
  * duty remembers the step in which it arose.  That step is accused once the server has had
  * ample time: while timers run, and while it is up and has no write pending.
  *
- * A server with a stopped thread is judged only by history. */
+ * A server with a stopped thread is judged only by history.  A storage error excuses what the
+ * server then omits, and its stepping down, but not what it confirms. */
 #ifndef TRACES_CONDUCT_REVIEW_H
 #define TRACES_CONDUCT_REVIEW_H
 #include "traces/conduct/breaches.h"
@@ -96,6 +97,7 @@ typedef struct server {
     const trace_event *term_step; /* in which it entered its term, or NULL */
     event_list promises;          /* its acknowledgments, and its commits as a leader */
     bool has_had_stop;            /* of a thread */
+    const trace_event *storage_error; /* the latest one, or NULL */
 
     /* What it has received. */
     uint64_t heard_term, heard_commit;

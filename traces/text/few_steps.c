@@ -1,6 +1,7 @@
 /* few_steps.c - see few_steps.h. */
 #include "traces/text/few_steps.h"
 #include "sim/base/memory.h"
+#include "traces/faults.h"
 
 #include <assert.h>
 #include <inttypes.h>
@@ -94,6 +95,17 @@ static void add_context(const trace *t, selection *s)
         try_step(s, order[i], least > LINES_MAX ? least : LINES_MAX);
 }
 
+/* What a library does wrong after a storage error makes no sense without that step. */
+static void show_storage_error(const trace *t, selection *s)
+{
+    for (uint64_t seq = s->d->failure; seq; seq--) {
+        if (trace_is_storage_error(&t->events[seq - 1]) && trace_depends_on(s->d, seq)) {
+            s->is_shown[s->d->step[seq]] = true;
+            return;
+        }
+    }
+}
+
 static uint64_t count_left_out(const trace *t, const selection *s)
 {
     uint64_t all;
@@ -115,6 +127,7 @@ void trace_few_steps_print(const trace *t, const trace_dependencies *d, bool col
         .d = d, .model = trace_model_new(t), .is_shown = sim_alloc((size_t)d->failure + 1)};
     for (uint64_t seq = 1; seq <= d->failure; seq++)
         s.is_shown[seq] = d->step[seq] == seq && trace_mark_of(d, seq);
+    show_storage_error(t, &s);
     add_context(t, &s);
     const uint64_t left_out = count_left_out(t, &s);
     if (left_out)

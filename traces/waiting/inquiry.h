@@ -49,6 +49,7 @@ typedef enum wait_fault { /* the faults of the model, as the sentences tell them
                                           server */
                           WAIT_DISK_HELD,
                           WAIT_REPORTS_HELD, /* some engines reply without the report */
+                          WAIT_STORAGE_ERROR, /* it runs, and has stored nothing since */
                           WAIT_DISK_SLOW,
                           WAIT_APP_FAILS,
                           WAIT_FAULTS

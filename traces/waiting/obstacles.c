@@ -25,6 +25,27 @@ static wait_fault way_down(const inquiry *q, sim_id id, const trace_event **cite
                                         : WAIT_DOWN;
 }
 
+/* The order of the server's latest storage error, unless it has since stored or stopped. */
+static const trace_event *order_of_recent_error(const inquiry *q, sim_id id)
+{
+    if (!trace_model_latest_fault(q->model, TRACE_FAULT_WRITE_ERRORS, id, 0) &&
+        !trace_model_latest_fault(q->model, TRACE_FAULT_READ_ERRORS, id, 0))
+        return NULL;
+    for (uint64_t seq = trace_model_seq(q->model); seq; seq--) {
+        const trace_event *e = &q->t->events[seq - 1];
+        if (e->node_id != id)
+            continue;
+        if (e->kind == SIM_EVENT_CRASH || trace_disk_op(e) == SIM_DISK_OP_SUBMITTED)
+            return NULL;
+        if (!trace_is_storage_error(e))
+            continue;
+        const trace_fault *order =
+            trace_model_latest_fault(q->model, trace_fault_of_error(e), id, 0);
+        return order && order->set < e ? order->set : e;
+    }
+    return NULL;
+}
+
 const trace_event *wait_fault_of(const inquiry *q, sim_id id, wait_fault fault)
 {
     static const trace_fault_kind kinds[WAIT_FAULTS] = {
@@ -36,6 +57,8 @@ const trace_event *wait_fault_of(const inquiry *q, sim_id id, wait_fault fault)
     };
     if (fault == WAIT_SILENT)
         return q->servers[id].silent_since;
+    if (fault == WAIT_STORAGE_ERROR)
+        return order_of_recent_error(q, id);
     if (fault < WAIT_PAUSED) {
         const trace_event *cited;
         return way_down(q, id, &cited) == fault ? cited : NULL;
@@ -97,8 +120,11 @@ sim_set wait_blame_paths(inquiry *q, sim_id caller, sim_set peers, bool writes)
 {
     const sim_set reachable = wait_reachable(q, caller, peers, writes);
     wait_blame(q, peers, WAIT_DOWN, WAIT_SILENT);
-    if (writes)
+    if (writes) {
         wait_blame(q, peers & q->running, WAIT_DISK_HELD, WAIT_DISK_HELD);
+        wait_blame(q, (reachable | sim_one(caller)) & q->running, WAIT_STORAGE_ERROR,
+                   WAIT_STORAGE_ERROR);
+    }
     for (sim_id id = 0; (id = sim_next(peers & q->running & ~reachable, id));) {
         q->explained = q->blocked = true;
         for (wait_link_fault fault = 0; fault < WAIT_LINK_FAULTS; fault++) {
@@ -166,6 +192,7 @@ static void say_together(inquiry *q, sim_set set, wait_fault fault)
                             "cannot write: their disks are held", ""},
         [WAIT_REPORTS_HELD] = {"gets no report from its disk",
                                "get no reports from their disks", "held, "},
+        [WAIT_STORAGE_ERROR] = {"has had a storage error", "have had storage errors", ""},
         [WAIT_DISK_SLOW] = {"has a slow disk", "have slow disks", ""},
         [WAIT_APP_FAILS] = {"cannot apply entries: its application fails",
                             "cannot apply entries: their applications fail", ""},
