@@ -1,4 +1,5 @@
 //! The answer to a call, which is written straight into its line.
+use super::storage_errors::{go_on, Outcome};
 use super::value::{put, put_list, same_name, Base64, Data, Hex};
 use super::{After, Entry, EntryId, EntryRef, Json, Members, Message, Snapshot, Timer, Value};
 
@@ -100,6 +101,7 @@ pub struct Answer {
     members: Tracked<Encoded>,
     matches: Tracked<Encoded>,
     has_matches: bool,
+    has_state: bool,
     unsupported: Tracked<String>,
     mistake: Option<String>,
 }
@@ -115,6 +117,7 @@ impl Answer {
         self.vote.set(vote);
         self.leader.set(leader);
         self.commit.set(commit);
+        self.has_state = true;
     }
     /// The target of a leadership transfer; "" for none.
     #[inline]
@@ -164,6 +167,7 @@ impl Answer {
 
     /// Persists term and vote.
     pub fn save(&mut self, term: u64, vote: &str) {
+        go_on();
         self.open("{\"do\":\"save\"").add(",\"term\":", term).add(",\"vote\":", vote);
         self.storing_action_end = Some(self.line.len());
     }
@@ -180,10 +184,12 @@ impl Answer {
     }
     /// Like `append`, without copies of the entries.
     pub fn append_refs<'a>(&mut self, index: u64, entries: impl IntoIterator<Item = EntryRef<'a>>) {
+        go_on();
         self.open("{\"do\":\"append\"").add(",\"index\":", index).with_entries("entries", entries);
     }
     /// Persists a snapshot from the leader, in place of the whole log and the application's state.
     pub fn install(&mut self, snapshot: Snapshot) {
+        go_on();
         self.open("{\"do\":\"install\"")
             .add(",\"last\":", snapshot.last)
             .add(",\"members\":", &snapshot.members)
@@ -198,6 +204,7 @@ impl Answer {
     }
     /// Discards the log up to `last`, in answer to `Server::snapshot`.
     pub fn compact(&mut self, last: EntryId) {
+        go_on();
         self.open("{\"do\":\"compact\"").add(",\"last\":", last);
         self.storing_action_end = Some(self.line.len());
     }
@@ -244,6 +251,7 @@ impl Answer {
         after: After,
         raw: &[u8],
     ) -> Values<'_> {
+        go_on();
         let sent = match after {
             After::Writes => self.open("{\"do\":\"send\""),
             After::Save => self.open("{\"do\":\"send\",\"after\":\"save\""),
@@ -322,6 +330,7 @@ impl Answer {
     pub(super) fn begin(&mut self) {
         self.line.clear();
         self.storing_action_end = None;
+        self.has_state = false;
     }
 
     /// Wavetank assumes that a transfer has begun until an answer says otherwise.
@@ -333,6 +342,21 @@ impl Answer {
         self.open("");
         self.line.pop();
         self.line.extend_from_slice(action);
+    }
+
+    /// The errors come first, because a write can succeed only after the last failed one.
+    pub(super) fn add_storage_errors(&mut self, outcome: &Outcome) {
+        let others = std::mem::take(&mut self.line);
+        outcome.errors.iter().for_each(|error| self.add_action(error));
+        if let Some(others) = others.strip_prefix(b"{\"do\":[") {
+            self.add_action(others);
+        }
+        if let Some(why) = &outcome.halt {
+            let is_abrupt = !self.has_state;
+            self.open("{\"do\":\"halt\"")
+                .add(",\"why\":", why.as_str())
+                .add(",\"abrupt\":", is_abrupt);
+        }
     }
 
     /// Completes the line. `error` is the key and the text of a refusal.

@@ -1,7 +1,9 @@
 //! Passes each call to the server of its node.
 use super::call::Call;
 use super::value::same_name;
-use super::{current, About, Answer, Done, Server, Snapshot, Timer};
+use super::{current, storage_errors, About, Answer, Done, Server, Snapshot, Timer};
+
+use std::panic::{catch_unwind, resume_unwind, AssertUnwindSafe};
 
 struct Running<S> {
     name: String,
@@ -9,6 +11,8 @@ struct Running<S> {
     /// It remembers the state that Wavetank knows.
     answer: Answer,
     logs: bool,
+    /// Its tasks that have neither sent nor written since a storage error.
+    failed_tasks: Vec<storage_errors::Task>,
 }
 
 /// The servers of a cluster, without any input or output. [`run()`](super::run()) uses one, and so
@@ -17,7 +21,7 @@ pub struct Engine<S> {
     greeting: String,
     batches: bool,
     nodes: Vec<Running<S>>,
-    /// Of `force_config`, which has no running node.
+    /// Of `force_config`, which has no running node, and of a node that has just panicked.
     forced: Answer,
 }
 
@@ -59,15 +63,19 @@ impl<S: Server> Engine<S> {
         self.nodes.retain(|node| node.name != call.node);
         let node = call.take_node();
         let name = node.name.clone();
-        self.nodes.push(Running { name, server: S::new(node), answer: Answer::default(), logs });
+        let (server, answer) = (S::new(node), Answer::default());
+        self.nodes.push(Running { name, server, answer, logs, failed_tasks: Vec::new() });
     }
 
-    fn answer_for_node(&mut self, call: &mut Call) -> &[u8] {
-        if call.name == "start" {
+    /// `at` is the node's place in the list, unless it starts.
+    #[inline]
+    fn serve(&mut self, call: &mut Call, at: Option<usize>) -> (usize, Done) {
+        let at = at.unwrap_or_else(|| {
+            assert!(call.name == "start", "a call to a node that has not started");
             self.start(call);
-        }
-        let node = self.nodes.iter_mut().find(|node| same_name(&node.name, &call.node));
-        let Running { server, answer, logs, .. } = node.expect("a node that has started");
+            self.nodes.len() - 1
+        });
+        let Running { server, answer, logs, .. } = &mut self.nodes[at];
         current::set_logs(*logs);
         answer.begin();
         if call.name == "transfer" {
@@ -77,8 +85,47 @@ impl<S: Server> Engine<S> {
         if !(self.batches && call.get("more").yes()) {
             server.answer(answer);
         }
-        for action in current::end() {
+        (at, done)
+    }
+
+    /// `None`: the node has panicked right after a storage error, and is gone.
+    #[cold]
+    fn serve_with_errors(&mut self, call: &mut Call, at: Option<usize>) -> Option<(usize, Done)> {
+        let served = catch_unwind(AssertUnwindSafe(|| self.serve(call, at)));
+        if !storage_errors::has_panicked() {
+            return Some(served.unwrap_or_else(|panic| resume_unwind(panic)));
+        }
+        if let Some(at) = self.nodes.iter().position(|node| node.name == call.node) {
+            let node = self.nodes.remove(at);
+            drop(catch_unwind(AssertUnwindSafe(|| drop(node)))); // its locks may be poisoned
+        }
+        None
+    }
+
+    fn answer_for_node(&mut self, call: &mut Call) -> &[u8] {
+        let at = self.nodes.iter().position(|node| same_name(&node.name, &call.node));
+        let at = at.filter(|_| call.name != "start");
+        let tasks = at.map_or(Vec::new(), |at| std::mem::take(&mut self.nodes[at].failed_tasks));
+        let served = match storage_errors::begin(call.get("storage_errors"), tasks) {
+            true => self.serve_with_errors(call, at),
+            false => Some(self.serve(call, at)),
+        };
+        let (assertions, outcome) = (current::end(), storage_errors::end());
+        let (at, done) = match served {
+            Some(served) => served,
+            None => {
+                self.forced.begin();
+                self.forced.add_storage_errors(&outcome.unwrap_or_default());
+                return self.forced.finish(None);
+            }
+        };
+        let Running { answer, failed_tasks, .. } = &mut self.nodes[at];
+        for action in assertions {
             answer.add_action(&action);
+        }
+        if let Some(outcome) = outcome {
+            answer.add_storage_errors(&outcome);
+            *failed_tasks = outcome.tasks;
         }
         answer.finish(done.as_ref().err().map(|why| match &*call.name {
             "propose" | "transfer" | "read" | "change" => ("refused", why.as_str()),

@@ -30,12 +30,14 @@
 //! | the node's clock | [`now`] |
 //! | the library's log in reports | [`logs`], [`connect_log!`] |
 //! | assertions in the library | [`always`], [`sometimes`] |
+//! | a store that returns errors | [`write_fails`], [`read_fails`], [`halt`] |
 //! | a faster search, in Wavetank's process | [`shared_library!`] |
 //! | scenarios in `cargo test` | [`scenario_tests!`] |
 //! | a library that runs on tokio | `Tasks`, with the feature `tokio` |
 //!
 //! Printed output goes to standard error and belongs to the current call. A panic in any thread
-//! ends the engine with its stack, even if the library would catch it.
+//! ends the engine with its stack, even if the library would catch it. Only one that comes right
+//! after a storage error stops just its node.
 
 // These files also compile as `mod wavetank;` of an adapter, with this one as `mod.rs`. So they
 // use no `crate::` path and need no feature or dependency, and parts of them may be unused.
@@ -54,6 +56,7 @@ mod panics;
 mod reader;
 mod run;
 mod server;
+mod storage_errors;
 mod test_options;
 mod test_suite;
 pub mod testing;
@@ -75,6 +78,7 @@ pub use macros::{connect_log, scenario_tests, shared_library};
 pub use run::answer_in_process;
 pub use run::run;
 pub use server::{Done, Server};
+pub use storage_errors::{halt, read_fails, write_fails};
 pub use types::{After, Disk, Entry, EntryId, EntryRef, Extra, Kind, Members, Message, Node};
 pub use types::{Snapshot, Timer};
 pub use value::Value;

@@ -1,5 +1,5 @@
 //! Ends the engine at a panic in any thread, with the same text in a program and a shared library.
-use super::current;
+use super::{current, storage_errors};
 
 use std::io::{self, Read, Write};
 use std::os::unix::io::{AsFd, AsRawFd};
@@ -20,13 +20,17 @@ pub fn end_engine_at_panic() {
     static FIRST_PANIC: Mutex<()> = Mutex::new(());
     let (default_hook, answering) = (panic::take_hook(), thread::current().id());
     panic::set_hook(Box::new(move |info| {
-        let _first = FIRST_PANIC.lock();
-        let _ = io::stdout().flush();
         let (thread, payload) = (thread::current(), info.payload());
         let name = if thread.id() == answering { Some("main") } else { thread.name() };
         let location = info.location().map_or(String::new(), ToString::to_string);
         let message = payload.downcast_ref::<String>().map(String::as_str);
         let message = message.or_else(|| payload.downcast_ref::<&str>().copied());
+        let words = || format!("panicked at {}: {}", short_path(&location), message.unwrap_or(""));
+        if thread.id() == answering && storage_errors::take_panic(words) {
+            return;
+        }
+        let _first = FIRST_PANIC.lock();
+        let _ = io::stdout().flush();
         // Naming the frames takes as long as many runs, and a search replays what it reports.
         // In `start`, they tell Wavetank whether the adapter alone has failed.
         let is_standard = is_standard_path(&location);

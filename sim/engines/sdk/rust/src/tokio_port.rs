@@ -1,5 +1,5 @@
 //! The disk and the network as the tasks of one node see them.
-use super::{Answer, Message};
+use super::{storage_errors, Answer, Message};
 
 use ::tokio::sync::oneshot;
 use std::collections::{BTreeMap, VecDeque};
@@ -75,11 +75,13 @@ impl Port {
         action: impl FnOnce(&mut Answer) + Send + 'static,
         durable: impl FnOnce() + Send + 'static,
     ) {
+        storage_errors::go_on();
         self.act(action);
         self.pending().open_write.push(Box::new(durable));
     }
 
     fn post(&self, role: u8, call: u64, mut message: Message) {
+        storage_errors::go_on();
         message.raw.splice(..0, [role].into_iter().chain(call.to_be_bytes()));
         self.pending().messages.push(message);
     }

@@ -21,7 +21,15 @@ public final class Answer {
         Map<String, Object> action = new LinkedHashMap<>();
         action.put("do", what);
         todo.add(action);
+        switch (what) {
+            case "send", "save", "append", "install", "compact" -> StorageErrors.goOn();
+            default -> {}
+        }
         return action;
+    }
+
+    void addFirst(List<Map<String, Object>> actions) {
+        todo.addAll(0, actions);
     }
 
     private static String word(Enum<?> value) {

@@ -173,6 +173,7 @@ public final class Wavetank {
         String node = call.text("node");
         Answer answer = new Answer();
         now = call.number("now");
+        StorageErrors.begin(call);
         current = new Observations(); // dropped, unless the node runs after this call
         try {
             switch (call.text("call")) {
@@ -202,9 +203,16 @@ public final class Wavetank {
                     current.report(answer);
                 }
             }
+        } catch (Exception | AssertionError error) {
+            if (!StorageErrors.excusesException()) {
+                throw error;
+            }
+            StorageErrors.halt(error.toString());
+            answer = new Answer();
         } finally {
             current = null;
         }
+        StorageErrors.report(answer);
         return answer.fields;
     }
 

@@ -84,6 +84,39 @@ public class ProtocolTest {
   }
 
   @Test
+  public void storageErrorsAreCountedDownAndComeFirst() throws Throwable {
+    onAnswer = answer -> {
+      answer.stopWake();
+      while (StorageErrors.writeFails("append")) {
+        calls.add("retry");
+      }
+      assertTrue(!StorageErrors.readFails("entry"));
+    };
+    String error = "{'do':'storage_error','op':'write','what':'append'},";
+    assertEquals("{'do':[" + error + error + "{'do':'wake','stop':true}]}",
+        start(EMPTY + ",'storage_errors':{'writes':2,'reads':0}"));
+    assertEquals("{'do':[{'do':'wake','stop':true}]}", ask("wake", "'now':1"));
+  }
+
+  @Test
+  public void onlyAnExceptionBeforeTheNextWriteHaltsTheNode() throws Throwable {
+    String due = "'storage_errors':{'writes':0,'reads':1}";
+    start(EMPTY);
+    onAnswer = answer -> {
+      StorageErrors.readFails("entry");
+      if (Wavetank.now() == 2) {
+        answer.save(1, "");
+      }
+      throw new IllegalStateException("no disk");
+    };
+    assertEquals("{'do':[{'do':'storage_error','op':'read','what':'entry'},"
+        + "{'do':'halt','why':'java.lang.IllegalStateException: no disk','abrupt':true}]}",
+        ask("wake", "'now':1," + due));
+    assertThrows(IllegalStateException.class, () -> ask("wake", "'now':2," + due));
+    assertThrows(IllegalStateException.class, () -> ask("wake", "'now':3"));
+  }
+
+  @Test
   public void forcingNeedsNoRunningNode() throws Throwable {
     about.forceConfig((node, members) -> {
       if (node.disk().term() == 0) {
