@@ -144,3 +144,30 @@ def test_a_leader_that_has_just_resumed_may_refuse_a_change(t):
         expect probe ok"""
     shrunk = t.wavetank("shrink", "--engine", engine(), t.scenario("x.scenario", text))
     shrunk.expect(1, out="expect", not_out="an idle leader refuses")
+
+
+def test_a_storage_error_stops_only_its_node_in_every_mode(t):
+    story = """cluster 3; option modes {}; elect n1; propose n1 "add 1"; converge
+        disk n3 error write; propose n1 "add 2"; settle; expect n3 crashed
+        propose n1 "add 3"; propose n1 "add 4"; converge; snapshot n1; snapshot n2; crash n2
+        disk n2 error read; restart n2; expect n2 crashed; restart n2; restart n3
+        await all state "10" within 5s
+        disk n1 error write; propose n1 "add 5" as w; expect n1 crashed; expect not w ok"""
+    modes = "saves_commit no_restore transient_machine trailing_logs short_reads early_entries"
+    check_cases(t, engine(), {mode: story.format(mode) for mode in modes.split()})
+
+
+def test_a_panic_is_a_stop_only_in_the_task_that_got_the_error(t):
+    engine()
+    ignored = shutil.ignore_patterns("target", "Cargo.lock")
+    folder = shutil.copytree(Path(ROOT, "sim/engines/sdk/rust"), t.path("sdk"), ignore=ignored)
+    shutil.copy(Path(ROOT, "tests/adapters/failing_store.rs"), t.write("sdk/examples/store.rs", ""))
+    env = {**os.environ, "RUSTFLAGS": "--cfg tokio_unstable", "CARGO_TARGET_DIR": t.path("target")}
+    command = ["cargo", "build", "--example", "store", "--offline", "--features", "tokio"]
+    subprocess.run(command, cwd=folder, env=env, check=True)
+    stops = {1: True, 2: True, 3: True, 4: False, 5: False, 6: False, 7: False, 8: True}
+    for how, is_stop in stops.items():
+        text = f'cluster 2\ndisk n1 error write\npropose n1 "add {how}"\nadvance 50ms\n'
+        path = t.scenario("x.scenario", text + "expect n1 crashed\nrestart n1\nadvance 50ms\n")
+        result = t.wavetank("run", "--engine", "target/debug/examples/store", path)
+        result.expect(int(not is_stop), out="1 passed" if is_stop else "no disk")

@@ -8,12 +8,21 @@
 //! ends it at the new leader, and keeps the outgoing voters as learners.
 //!
 //! The state machine is not durable, so a leader saves its commit index, as the library's default
-//! `enable_leader_restore` requires.
+//! `enable_leader_restore` requires. The other modes are further ways to use the store:
+//!
+//! - `saves_commit`: every node implements `save_committed`, as the documentation recommends.
+//! - `no_restore`: `enable_leader_restore` is off, so a leader need not save its commit index.
+//! - `transient_machine`: openraft itself loads the snapshot into the state machine at a start.
+//! - `trailing_logs`: entries stay behind a snapshot until a restart, and are purged in batches.
+//! - `short_reads`: `limited_get_log_entries` returns only one or two entries.
+//! - `early_entries`: `broadcast_submitted_on_append` is on.
+//!
+//! The store returns a storage error from the function itself, never through `append`'s callback.
 mod network;
 mod store;
 
 use openraft::async_runtime::WatchReceiver;
-use openraft::errors::{ChangeMembershipError, ClientWriteError, ForwardReason, RaftError};
+use openraft::errors::{ChangeMembershipError, ClientWriteError, Fatal, ForwardReason, RaftError};
 use openraft::type_config::alias::VoteOf;
 use openraft::{ChangeMembers, ReadPolicy, ServerState};
 use std::collections::BTreeSet;
@@ -27,7 +36,7 @@ openraft::declare_raft_types!(pub C: D = String, R = (), Node = (), AsyncRuntime
 type Raft = openraft::Raft<C, Store>;
 
 struct Server {
-    /// None if openraft rejects the scenario's timeouts.
+    /// None if openraft rejects the scenario's timeouts, or could not read its store.
     raft: Option<Raft>,
     store: Store,
     tasks: Tasks,
@@ -41,6 +50,9 @@ struct Server {
     changing: Arc<()>,
     /// The leadership that is being transferred, and its target.
     transfer: Option<(VoteOf<C>, u64)>,
+    /// As in the last answer. None: openraft has not started.
+    shown: Option<(&'static str, VoteOf<C>)>,
+    has_config: bool,
 }
 
 fn refusal(error: RaftError<C, ClientWriteError<C>>) -> String {
@@ -59,6 +71,13 @@ fn refusal(error: RaftError<C, ClientWriteError<C>>) -> String {
         _ => "timeout", // the outcome is unknown
     };
     why.into()
+}
+
+/// openraft shuts down at any error of its store. Every other reason is a failure.
+fn halt(fatal: &Fatal<C>) {
+    let why = fatal.to_string();
+    assert!(why.contains(store::ERROR), "openraft has stopped: {why}");
+    wavetank::halt(&why);
 }
 
 impl Server {
@@ -87,7 +106,11 @@ impl Server {
     fn role(&self, metrics: &openraft::RaftMetrics<C>) -> &'static str {
         let mut memory = self.store.memory();
         memory.asking &= !memory.heard;
-        let (vote, saving) = (memory.vote(), memory.vote() > metrics.vote);
+        let (vote, stopped) = (memory.vote(), metrics.running_state.is_err());
+        let saving = stopped || vote > metrics.vote;
+        if let Some((role, _)) = self.shown.filter(|&(_, shown)| stopped && shown == vote) {
+            return role; // the metrics only say that it has shut down
+        }
         match (vote.leader_id.node_id == metrics.id, vote.committed) {
             _ if memory.asking => "pre_candidate",
             (true, true) if saving || metrics.state == ServerState::Leader => "leader",
@@ -117,6 +140,7 @@ impl wavetank::Server for Server {
         if ticks {
             tasks = tasks.with_wake_ups(Duration::from_micros(node.heartbeat / 2));
         }
+        let trails = node.has_mode("trailing_logs");
         let config = openraft::Config {
             election_timeout_min: node.election.0 / 1000,
             election_timeout_max: (node.election.1 / 1000).max(node.election.0 / 1000 + 1),
@@ -125,14 +149,20 @@ impl wavetank::Server for Server {
             enable_elect: false, // see wake()
             enable_pre_vote: node.pre_vote.then_some(true),
             snapshot_policy: openraft::SnapshotPolicy::Never,
-            max_in_snapshot_log_to_keep: 0,
+            max_in_snapshot_log_to_keep: if trails { 2 } else { 0 },
+            purge_batch_size: if trails { 2 } else { 1 },
+            enable_leader_restore: node.has_mode("no_restore").then_some(false),
+            broadcast_submitted_on_append: node.has_mode("early_entries").then_some(true),
             ..Default::default()
         };
         let (id, seed) = (node.id(&node.name), node.seed);
         let store = Store::load(node, tasks.port().clone());
-        let raft = config.validate().ok().filter(|c| c.heartbeat_interval > 0).map(|config| {
+        let config = config.validate().ok().filter(|c| c.heartbeat_interval > 0);
+        let has_config = config.is_some();
+        let raft = config.and_then(|config| {
             let new = Raft::new(id, Arc::new(config), store.clone(), store.clone(), store.clone());
-            tasks.run(Seeded::scope(seed, new)).expect("a start without a write").unwrap()
+            let started = tasks.run(Seeded::scope(seed, new)).expect("a start without a write");
+            started.map_err(|fatal| halt(&fatal)).ok()
         });
         Server {
             raft,
@@ -143,6 +173,8 @@ impl wavetank::Server for Server {
             leased_until: 0,
             changing: Arc::default(),
             transfer: None,
+            shown: None,
+            has_config,
         }
     }
     /// openraft suggests timeouts as short as a heartbeat interval. Late replies lengthen them.
@@ -270,11 +302,17 @@ impl wavetank::Server for Server {
         Ok(())
     }
     fn answer(&mut self, answer: &mut Answer) {
-        let Some(receiver) = self.raft.as_ref().map(Raft::metrics) else {
+        if !self.has_config {
             return answer.unsupported("run with these timeouts, which openraft rejects");
-        };
+        }
+        let Some(receiver) = self.raft.as_ref().map(Raft::metrics) else { return };
         let (metrics, node) = (receiver.borrow_watched(), &self.store.node);
-        metrics.running_state.as_ref().expect("openraft has stopped");
+        if let Err(fatal) = &metrics.running_state {
+            halt(fatal);
+            if self.shown.is_none() {
+                return; // nothing tells whether it had resumed its leadership
+            }
+        }
         self.tasks.answer(answer);
         let role = self.role(&metrics);
         answer.members(self.store.newest_members());
@@ -285,6 +323,7 @@ impl wavetank::Server for Server {
         let follows = vote.committed && voted != node.name && !memory.asking;
         let leader = if leads || follows { voted } else { "" };
         answer.state(role, vote.leader_id.term, voted, leader, memory.commit);
+        self.shown = Some((role, vote));
         self.transfer = self.transfer.filter(|(from, _)| *from == vote || !vote.committed);
         answer.transferring(node.name_of(self.transfer.map_or(0, |(_, to)| to)));
         if let (true, Some(progress)) = (leads && metrics.vote == vote, &metrics.replication) {
@@ -325,16 +364,29 @@ pub fn main() {
             "answers",
             "watch_unknown",
             "match",
+            "storage_errors",
         ],
         settings: &[
-            "enable_tick=false if modes=",
+            "enable_tick=false if modes!=ticks",
             "snapshot_policy=Never",
-            "max_in_snapshot_log_to_keep=0",
+            "max_in_snapshot_log_to_keep=0 if modes!=trailing_logs",
+            "max_in_snapshot_log_to_keep=2 if modes=trailing_logs",
+            "purge_batch_size=2 if modes=trailing_logs",
+            "enable_leader_restore=false if modes=no_restore",
+            "broadcast_submitted_on_append=true if modes=early_entries",
             "enable_pre_vote=true if pre_vote=on",
             "election_timeout={election_timeout} if election_timeout!=150ms..300ms",
             "heartbeat_interval={heartbeat} if heartbeat!=50ms",
         ],
-        modes: &["ticks"],
+        modes: &[
+            "ticks",
+            "saves_commit",
+            "no_restore",
+            "transient_machine",
+            "trailing_logs",
+            "short_reads",
+            "early_entries",
+        ],
         always_guards_leader: true,
         leaders_ordered_by_node: true,
         stores_leader_as_vote: true,

@@ -37,6 +37,8 @@ pub struct Memory {
     /// By index, because Wavetank may ask for a snapshot of an earlier state.
     history: BTreeMap<u64, State>,
     snapshot: Option<SnapshotOf<C, Data>>,
+    /// The write of the snapshot that openraft builds next has failed.
+    snapshot_failed: bool,
 }
 
 impl Memory {
@@ -54,6 +56,21 @@ pub struct Store {
 
 pub fn entry_id(id: Option<&LogIdOf<C>>) -> EntryId {
     id.map_or(EntryId::default(), |id| EntryId { index: id.index, term: id.leader_id.term })
+}
+
+pub const ERROR: &str = "the simulated disk has failed";
+
+/// Returns the error that a scenario has ordered for this function.
+fn may_write(function: &str) -> io::Result<()> {
+    error_if(wavetank::write_fails(function))
+}
+
+fn may_read(function: &str) -> io::Result<()> {
+    error_if(wavetank::read_fails(function))
+}
+
+fn error_if(fails: bool) -> io::Result<()> {
+    (!fails).then_some(()).ok_or_else(|| io::Error::other(ERROR))
 }
 
 impl Store {
@@ -109,8 +126,14 @@ impl Store {
         let mut first = 0;
         if let Some(snapshot) = &node.disk.snapshot {
             let (meta, hash) = serde_json::from_slice(&extra.snapshot).unwrap();
-            store.restore(&meta, (String::from_utf8_lossy(&snapshot.data).into(), hash));
+            let meta: SnapshotMetaOf<C> = meta;
+            let data = (String::from_utf8_lossy(&snapshot.data).into(), hash);
             store.memory().purged = meta.last_log_id;
+            if node.has_mode("transient_machine") {
+                store.memory().snapshot = Some(Snapshot { meta, snapshot: data });
+            } else {
+                store.restore(&meta, data);
+            }
             (first, log) = (snapshot.last.index + 1, vec![]);
         }
         for (entry, leader) in node.disk.entries.iter().zip(&extra.entries) {
@@ -156,6 +179,10 @@ impl Store {
             return false;
         };
         memory.history = memory.history.split_off(&given.last.index);
+        if may_write("build_snapshot").is_err() {
+            memory.snapshot_failed = true;
+            return true;
+        }
         let extra = serde_json::to_vec(&(&meta, hash)).unwrap();
         let snapshot = (String::from_utf8_lossy(&given.data).into(), hash);
         memory.snapshot = Some(Snapshot { meta, snapshot });
@@ -172,16 +199,26 @@ impl RaftLogReader<C> for Store {
     where
         R: RangeBounds<u64> + Clone + Debug + Send,
     {
+        may_read("try_get_log_entries")?;
         Ok(self.memory().log.range(range).map(|(_, entry)| entry.clone()).collect())
     }
     async fn read_vote(&mut self) -> io::Result<Option<VoteOf<C>>> {
         Ok(self.memory().vote)
+    }
+    async fn limited_get_log_entries(
+        &mut self,
+        start: u64,
+        end: u64,
+    ) -> io::Result<Vec<EntryOf<C>>> {
+        let limit = if self.node.has_mode("short_reads") { start + 1 + start % 2 } else { end };
+        self.try_get_log_entries(start..end.min(limit)).await
     }
 }
 
 impl RaftLogStorage<C> for Store {
     type LogReader = Store;
     async fn get_log_state(&mut self) -> io::Result<LogState<C>> {
+        may_read("get_log_state")?;
         let memory = self.memory();
         let last_log_id = memory.log.values().last().map(|entry| entry.log_id).or(memory.purged);
         Ok(LogState { last_purged_log_id: memory.purged, last_log_id })
@@ -190,6 +227,7 @@ impl RaftLogStorage<C> for Store {
         self.clone()
     }
     async fn save_vote(&mut self, &vote: &VoteOf<C>) -> io::Result<()> {
+        may_write("save_vote")?;
         self.memory().vote = Some(vote);
         self.memory().heard = true;
         self.save().await
@@ -197,7 +235,9 @@ impl RaftLogStorage<C> for Store {
     /// A leader that resumes needs this, because the state machine is not durable.
     async fn save_committed(&mut self, committed: Option<LogIdOf<C>>) -> io::Result<()> {
         let index = entry_id(committed.as_ref()).index;
-        if self.memory().vote().leader_id.node_id == self.node.id(&self.node.name) {
+        let leads = self.memory().vote().leader_id.node_id == self.node.id(&self.node.name);
+        if self.node.has_mode("saves_commit") || (leads && !self.node.has_mode("no_restore")) {
+            may_write("save_committed")?;
             self.memory().saved_commit = index;
             self.save().await?;
         }
@@ -213,6 +253,7 @@ impl RaftLogStorage<C> for Store {
     where
         I: IntoIterator<Item = EntryOf<C>> + Send,
     {
+        may_write("append")?;
         let entries: Vec<_> = entries.into_iter().collect();
         let index = entries[0].log_id.index;
         let with_leader = |e: &EntryOf<C>| (self.shown(e), [e.log_id.leader_id.node_id as u8]);
@@ -225,6 +266,7 @@ impl RaftLogStorage<C> for Store {
         Ok(())
     }
     async fn truncate_after(&mut self, last: Option<LogIdOf<C>>) -> io::Result<()> {
+        may_write("truncate_after")?;
         let index = entry_id(last.as_ref()).index + 1;
         if !self.memory().log.split_off(&index).is_empty() {
             self.port.write_then(move |answer| answer.append(index, vec![]), || ());
@@ -233,6 +275,7 @@ impl RaftLogStorage<C> for Store {
     }
     /// On Wavetank's disk, the snapshot's write has done this.
     async fn purge(&mut self, last: LogIdOf<C>) -> io::Result<()> {
+        may_write("purge")?;
         let mut memory = self.memory();
         (memory.log, memory.purged) = (memory.log.split_off(&(last.index + 1)), Some(last));
         Ok(())
@@ -242,6 +285,7 @@ impl RaftLogStorage<C> for Store {
 impl RaftSnapshotBuilder<C> for Store {
     type SnapshotData = Data;
     async fn build_snapshot(&mut self) -> io::Result<SnapshotOf<C, Data>> {
+        error_if(std::mem::take(&mut self.memory().snapshot_failed))?;
         Ok(self.memory().snapshot.clone().expect("take_snapshot() before the trigger"))
     }
 }
@@ -278,6 +322,13 @@ impl RaftStateMachine<C> for Store {
         self.clone()
     }
     async fn install_snapshot(&mut self, meta: &SnapshotMetaOf<C>, data: Data) -> io::Result<()> {
+        // At a start, openraft loads a transient state machine from the stored snapshot.
+        let is_empty = self.memory().state.0.last_log_id.is_none();
+        if is_empty && self.memory().snapshot.is_some() {
+            self.restore(meta, data);
+            return Ok(());
+        }
+        may_write("install_snapshot")?;
         let last = entry_id(meta.last_log_id.as_ref());
         let members = self.members(meta.last_membership.membership());
         let snapshot = wavetank::Snapshot { last, data: data.0.clone().into(), members };
@@ -291,6 +342,7 @@ impl RaftStateMachine<C> for Store {
         Ok(())
     }
     async fn get_current_snapshot(&mut self) -> io::Result<Option<SnapshotOf<C, Data>>> {
+        may_read("get_current_snapshot")?;
         Ok(self.memory().snapshot.clone())
     }
 }
