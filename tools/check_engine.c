@@ -73,6 +73,8 @@ static const struct {
      OFFERED(receive_more), 0},
     {"shutdown", "all nodes shut down cleanly and keep their data", try_shutdown, false,
      OFFERED(shutdown), 0},
+    {"storage_errors", "n2 recovers from a failed write and a failed read", try_storage_errors,
+     false, OFFERED(storage_errors), 0},
     {"applied", "each state machine gets every command once", try_applied, false, 0, 0},
     {"match", "n1 shows how far its followers are", try_match, false, OFFERED(match), 0},
     {"deterministic", "a short run takes the same course again", try_turns_again, false, 0, 0},

@@ -38,6 +38,9 @@ bool try_check_quorum(trial *a);
 bool try_busy(trial *a);
 bool try_shutdown(trial *a);
 
+/* storage_errors.c */
+bool try_storage_errors(trial *a);
+
 /* repeated.c */
 bool try_random_runs(trial *a);
 bool try_turns_again(trial *a);
