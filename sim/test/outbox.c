@@ -135,6 +135,22 @@ START_TEST(a_truncation_a_read_and_a_change_have_calls)
 }
 END_TEST
 
+START_TEST(storage_errors_are_counted_down)
+{
+    world w;
+    begin(&w, &(sim_durable){0});
+    w.out.errors = (sim_storage_errors){.writes = 1, .reads = 1};
+    ck_assert(sim_outbox_write_fails(&w.out, "append"));
+    ck_assert(!sim_outbox_write_fails(&w.out, "append"));
+    ck_assert(sim_outbox_read_fails(&w.out, NULL));
+    ck_assert(!sim_outbox_read_fails(&w.out, NULL));
+    sim_outbox_halt(&w.out, "no disk");
+    EXPECT(&w, 0, SIM_DO_WRITE_ERROR, SIM_DO_READ_ERROR, SIM_DO_HALT);
+    ck_assert_str_eq(w.out.todo.at->text, "append");
+    end(&w);
+}
+END_TEST
+
 int main(void)
 {
     Suite *suite = suite_create("sim outbox");
@@ -143,6 +159,7 @@ int main(void)
     tcase_add_test(tc, entries_take_the_place_of_others);
     tcase_add_test(tc, messages_may_wait_for_the_vote_alone);
     tcase_add_test(tc, numbers_stand_for_entries);
+    tcase_add_test(tc, storage_errors_are_counted_down);
     tcase_add_test(tc, a_truncation_a_read_and_a_change_have_calls);
     suite_add_tcase(suite, tc);
     return suite_main(suite);

@@ -218,10 +218,22 @@ static void put_state(node *n, bool starts)
     sim_outbox_end(&n->out, (sim_role)server_role(s), r->leader, s->commit);
 }
 
+/* Not by the functions of sim/outbox.h, which the released one lacks. */
+static void put_errors(node *n, bool starts)
+{
+    server *s = n->server;
+    server_meet_errors(s, starts);
+    for (uint32_t i = 0; i < s->errors.writes + s->errors.reads; i++)
+        sim_outbox_add(&n->out, i < s->errors.writes ? SIM_DO_WRITE_ERROR : SIM_DO_READ_ERROR);
+    if (s->fate == DIES)
+        abort();
+}
+
 static void answer(node *n, bool starts)
 {
     server *s = n->server;
     server_end(s);
+    put_errors(n, starts);
     for (size_t i = 0; i < s->actions_n; i++)
         put_action(n, &s->actions[i]);
     for (size_t i = 0; i < s->reports_n; i++)
@@ -229,6 +241,8 @@ static void answer(node *n, bool starts)
     if (s->wake_at)
         sim_outbox_wake(&n->out, s->wake_at);
     put_state(n, starts);
+    if (s->fate == HALTS)
+        sim_outbox_add(&n->out, SIM_DO_HALT);
     for (const char *name; (name = server_next_shown(s));)
         sim_outbox_sometimes(&n->out, name);
 }
@@ -326,7 +340,13 @@ static void receive_more(void *self, sim_us now, const sim_message *head)
 
 static void receive(void *self, sim_us now, const sim_message *head)
 {
-    receive_more(self, now, head);
+    node *n = self;
+    const raft_event input = {.kind = RAFT_EV_RECEIVE,
+                              .as.receive = &((const message *)head)->body};
+    if (server_would_skip(n->server, &input))
+        server_skip(begin(self, now)->server, &input);
+    else
+        receive_more(self, now, head);
     answer(self, false);
 }
 
@@ -394,6 +414,11 @@ static void wake(void *self, sim_us now)
 {
     server_wake(begin(self, now)->server);
     answer(self, false);
+}
+
+static void storage_errors(void *self, sim_storage_errors pending)
+{
+    ((node *)self)->server->due_errors = pending;
 }
 
 static const sim_actions *outbox(void *self)
@@ -487,6 +512,7 @@ __attribute__((constructor)) static void declare(void)
     e->stores_leader_as_vote = style_has(set, LEADER_AS_VOTE);
     e->ordered_links = style_has(set, ORDERED_LINKS);
     e->writes_state_alone = style_has(set, STATE_ALONE);
+    e->storage_errors = style_has(set, STORAGE_ERRORS) ? storage_errors : NULL;
     e->receive_more = style_has(set, BATCHES) ? receive_more : NULL;
     e->membership_of = style_has(set, OPAQUE_CHANGES) ? NULL : membership_of;
     e->message_claim = style_has(set, OPAQUE_MESSAGES) ? NULL : message_claim;

@@ -46,6 +46,7 @@ static void put_capabilities(style_set set)
         {"busy", BATCHES, STYLE_COUNT},
         {"applied", APPLY_PATH, STYLE_COUNT},
         {"answers", ANSWERS, STYLE_COUNT},
+        {"storage_errors", STORAGE_ERRORS, STYLE_COUNT},
     };
     sim_text_put(out, "\"can\":[");
     for (size_t i = 0; i < sizeof all / sizeof *all; i++) {
@@ -243,11 +244,28 @@ static void put_wake(const server *s)
     put_end(out, '}');
 }
 
+static void put_errors(const server *s)
+{
+    for (uint32_t i = 0; i < s->errors.writes + s->errors.reads; i++) {
+        begin_action("storage_error");
+        put_text(out, "op", i < s->errors.writes ? "write" : "read");
+        put_end(out, '}');
+    }
+}
+
+static void put_halt(const server *s)
+{
+    begin_action("halt");
+    put_yes(out, "abrupt", s->fate == DIES);
+    put_end(out, '}');
+}
+
 static void put_actions(node *n, fields *f)
 {
     server *s = n->server;
     const bool applies_first = s->reports_n && s->actions_n && server_uses(s, APPLIES_FIRST);
     sim_text_put(out, "\"do\":[");
+    put_errors(s);
     if (applies_first)
         put_reports(s);
     for (size_t i = 0; i < s->actions_n; i++)
@@ -262,6 +280,8 @@ static void put_actions(node *n, fields *f)
         put_text(out, "name", name);
         put_end(out, '}');
     }
+    if (s->fate != GOES_ON)
+        put_halt(s);
     put_end(out, ']');
 }
 
@@ -317,6 +337,7 @@ static void answer(node *n, const sim_json *call)
     fields f = {.ticket = number(call, "ticket"),
                 .can_refuse = transfers || sim_json_get(call, "ticket")->kind};
     server_end(n->server);
+    server_meet_errors(n->server, is(call, "call", "start"));
     put_actions(n, &f);
     put_state(n, transfers);
     if (f.refused)
@@ -353,6 +374,14 @@ static raft_config read_config(const node *n, const sim_json *call)
                          .lease_reads = yes(call, "lease_reads")};
 }
 
+static void begin_call(server *s, const sim_json *call)
+{
+    const sim_json *due = sim_json_get(call, "storage_errors");
+    s->due_errors.writes = (uint32_t)number(due, "writes");
+    s->due_errors.reads = (uint32_t)number(due, "reads");
+    server_begin(s, number(call, "now"));
+}
+
 static node *start(const sim_json *call)
 {
     node *n = sim_alloc(sizeof *n);
@@ -363,7 +392,7 @@ static node *start(const sim_json *call)
     server *s = n->server = server_new(PROGRAM, read_config(n, call), number(call, "seed"));
     for (name = n->names; *name; name++)
         *name = sim_arena_text(&s->lasting, *name, strlen(*name));
-    server_begin(s, number(call, "now"));
+    begin_call(s, call);
     const sim_json *disk = sim_json_get(call, "disk");
     const sim_json *kept = sim_json_get(disk, "snapshot"), *data = sim_json_get(kept, "data");
     raft_event event = {.kind = RAFT_EV_START};
@@ -453,10 +482,14 @@ static void serve_node(const sim_json *call)
     }
     server *s = n->server;
     raft_event event = {.kind = RAFT_EV_RECEIVE};
-    server_begin(s, number(call, "now"));
+    begin_call(s, call);
     if (is(call, "call", "receive")) {
         const message m = read_message(n, call);
-        server_receive(s, &m);
+        const raft_event input = {.kind = RAFT_EV_RECEIVE, .as.receive = &m.body};
+        if (!yes(call, "more") && server_would_skip(s, &input))
+            server_skip(s, &input);
+        else
+            server_receive(s, &m);
     } else if (is(call, "call", "wake") || is(call, "call", "shutdown")) {
         server_wake(s);
     } else {

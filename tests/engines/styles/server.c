@@ -399,6 +399,7 @@ void server_begin(server *s, raft_us now)
 {
     s->now = now;
     s->is_waking = false;
+    s->errors = (sim_storage_errors){0};
     if (s->inputs++)
         return;
     s->actions_n = s->reports_n = 0;
@@ -510,7 +511,9 @@ void server_input(server *s, raft_event *event)
         prepare_for_election(s);
     if (kind == RAFT_EV_PROPOSE && !event->as.propose.ticket)
         server_uses(s, NO_NOOP);
-    if (kind == RAFT_EV_CHANGE)
+    if (server_would_skip(s, event))
+        server_skip(s, event);
+    else if (kind == RAFT_EV_CHANGE)
         change(s, event);
     else if (kind == RAFT_EV_SNAPSHOT)
         take_snapshot(s, event);
@@ -628,7 +631,7 @@ bool server_waits(server *s, const raft_event *input)
     /* Wavetank could not learn of a membership that begins and ends within one answer. */
     const bool hides_members = input->kind == RAFT_EV_CHANGE && server_has(s, OPAQUE_CHANGES) &&
                                server_has(s, SYNCHRONOUS);
-    if (!is_request || hides_members || s->is_late || s->inputs > WAITING_MAX ||
+    if (!is_request || hides_members || s->errors.writes || s->is_late || s->inputs > WAITING_MAX ||
         !server_draw(s, 3) || !server_uses(s, LATE_REQUESTS))
         return false;
     s->wake_at = s->now + 1 + server_draw(s, LATE_US_MAX);
@@ -675,11 +678,23 @@ static void answer_writes(server *s)
     s->writes_n = left;
 }
 
+/* It finds the error in the call after the one that got it. */
+static void resign_after_error(server *s)
+{
+    if (s->has_had_error && s->core->role == RAFT_LEADER && s->reported_role == RAFT_LEADER &&
+        server_uses(s, RESIGNS)) {
+        step(s, (raft_event){.kind = RAFT_EV_STEP_DOWN});
+        run(s);
+    }
+    s->has_had_error = false;
+}
+
 void server_end(server *s)
 {
     if (s->inputs > 1 && !server_has(s, LATE_REQUESTS))
         server_uses(s, BATCHES);
     s->inputs = 0;
+    resign_after_error(s);
     if (s->reports_n && s->core->snapshot.last.index && !server_draw(s, 8) &&
         server_uses(s, REPLAYS))
         replay(s);

@@ -79,6 +79,10 @@ typedef struct server {
         uint8_t *bytes;
         uint64_t digest;
     } arriving;
+    /* Storage errors.  The face sets those that are due, and reports the others. */
+    sim_storage_errors due_errors, errors;
+    bool has_had_error;
+    enum { GOES_ON, HALTS, DIES } fate; /* DIES: it has no answer but its errors */
 } server;
 
 /* config: without `keep`.  The limits that are 0 get the core's usual values. */
@@ -111,5 +115,11 @@ raft_role server_role(server *s);
 action *server_add_action(server *s, raft_effect_kind kind);
 /* arrange.c: puts the actions of an answer into the order of the server's styles. */
 void server_arrange(server *s);
+/* errors.c.  Whether the input's write fails, and the server then gives the input up. */
+bool server_would_skip(const server *s, const raft_event *input);
+/* That input must be answered in this call. */
+void server_skip(server *s, const raft_event *input);
+/* The same file: lets the writes and reads of the answer fail as long as errors are due. */
+void server_meet_errors(server *s, bool starts);
 
 #endif

@@ -46,7 +46,8 @@ typedef enum style_face { PLUGIN = 1, PROGRAM = 2, BOTH = PLUGIN | PROGRAM } sty
     X(LEADER_AS_VOTE,     BOTH,    5, "stores_leader_as_vote") \
     X(STATE_ALONE,        PLUGIN,  2, "writes_state_alone") \
     X(TIMER_AWAITS_VOTE,  PLUGIN,  2, "the election timer waits for the vote") \
-    X(ANSWERS,            BOTH,    2, "the library answers a write")
+    X(ANSWERS,            BOTH,    2, "the library answers a write") \
+    X(STORAGE_ERRORS,     BOTH,    2, "a write or a read is retried after an error")
 #define BOOT_STYLES(X) \
     X(LATE_COMMIT,        BOTH,    2, "a commit is reported in a later call") \
     X(LATE_APPLY,         BOTH,    2, "an entry is applied in a later call") \
@@ -84,7 +85,11 @@ typedef enum style_face { PLUGIN = 1, PROGRAM = 2, BOTH = PLUGIN | PROGRAM } sty
     X(APPLIES_FIRST,      PROGRAM, 2, "applied entries precede the other actions") \
     X(NAMES_INDEX,        BOTH,    2, "a success names its index") \
     X(GIVES_UP,           BOTH,    2, "a write is unknown when its leader steps down") \
-    X(COPIES_DATA,        PLUGIN,  3, "a command's data is copied")
+    X(COPIES_DATA,        PLUGIN,  3, "a command's data is copied") \
+    X(DIES_AT_ERROR,      BOTH,    4, "the library dies at an error") \
+    X(HALTS_AFTER_STEP,   BOTH,    4, "the library halts at the end of a step with an error") \
+    X(SKIPS_WORK,         BOTH,    2, "a request is refused or dropped after an error") \
+    X(RESIGNS,            BOTH,    3, "a leader steps down after an error")
 /* clang-format on */
 
 #define STYLE_ID(id, face, odds, name) id,
