@@ -206,7 +206,7 @@ static void arrange_writes(server *s)
         save_last(s);
     if (server_has(s, WRITES_FIRST) && move_to_front(s, is_write))
         server_uses(s, WRITES_FIRST);
-    if (server_has(s, EAGER_MESSAGES) && !server_has(s, SYNCHRONOUS) &&
+    if (server_has(s, EAGER_MESSAGES) && !server_writes_at_once(s) &&
         move_to_front(s, is_eager))
         server_uses(s, EAGER_MESSAGES);
     split_saves(s, s->saved_term);

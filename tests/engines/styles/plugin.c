@@ -421,6 +421,11 @@ static void storage_errors(void *self, sim_storage_errors pending)
     ((node *)self)->server->due_errors = pending;
 }
 
+static void set_slow_disk(void *self, bool is_slow)
+{
+    ((node *)self)->server->has_slow_disk = is_slow;
+}
+
 static const sim_actions *outbox(void *self)
 {
     return sim_outbox_todo(&((node *)self)->out);
@@ -513,6 +518,7 @@ __attribute__((constructor)) static void declare(void)
     e->ordered_links = style_has(set, ORDERED_LINKS);
     e->writes_state_alone = style_has(set, STATE_ALONE);
     e->storage_errors = style_has(set, STORAGE_ERRORS) ? storage_errors : NULL;
+    e->set_slow_disk = style_has(set, BLOCKING_WRITES) ? set_slow_disk : NULL;
     e->receive_more = style_has(set, BATCHES) ? receive_more : NULL;
     e->membership_of = style_has(set, OPAQUE_CHANGES) ? NULL : membership_of;
     e->message_claim = style_has(set, OPAQUE_MESSAGES) ? NULL : message_claim;

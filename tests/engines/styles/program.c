@@ -47,6 +47,7 @@ static void put_capabilities(style_set set)
         {"applied", APPLY_PATH, STYLE_COUNT},
         {"answers", ANSWERS, STYLE_COUNT},
         {"storage_errors", STORAGE_ERRORS, STYLE_COUNT},
+        {"blocking_writes", BLOCKING_WRITES, STYLE_COUNT},
     };
     sim_text_put(out, "\"can\":[");
     for (size_t i = 0; i < sizeof all / sizeof *all; i++) {
@@ -379,6 +380,7 @@ static void begin_call(server *s, const sim_json *call)
     const sim_json *due = sim_json_get(call, "storage_errors");
     s->due_errors.writes = (uint32_t)number(due, "writes");
     s->due_errors.reads = (uint32_t)number(due, "reads");
+    s->has_slow_disk = yes(call, "slow_disk");
     server_begin(s, number(call, "now"));
 }
 

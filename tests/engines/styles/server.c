@@ -359,7 +359,7 @@ static void run(server *s)
             step(s, (raft_event){.kind = RAFT_EV_INSTALLED,
                                  .as.installed = {r->snapshot.last, s->arriving.bytes,
                                                   r->arriving.total}});
-        } else if (server_has(s, SYNCHRONOUS) && r->stable < r->log.last.index) {
+        } else if (server_writes_at_once(s) && r->stable < r->log.last.index) {
             step(s, (raft_event){.kind = RAFT_EV_PERSISTED, .as.persisted = r->log.last});
             if (r->commit > commit)
                 server_uses(s, SYNCHRONOUS);
@@ -509,6 +509,8 @@ void server_input(server *s, raft_event *event)
                               (kind == RAFT_EV_TIMER && event->as.timer == RAFT_TIMER_ELECTION);
     if (may_campaign && r->role != RAFT_LEADER)
         prepare_for_election(s);
+    if (kind == RAFT_EV_PERSISTED && s->has_slow_disk)
+        server_uses(s, BLOCKING_WRITES);
     if (kind == RAFT_EV_PROPOSE && !event->as.propose.ticket)
         server_uses(s, NO_NOOP);
     if (server_would_skip(s, event))
@@ -519,7 +521,7 @@ void server_input(server *s, raft_event *event)
         take_snapshot(s, event);
     else if (kind == RAFT_EV_READ && r->role != RAFT_LEADER && server_uses(s, REDIRECTS_READS))
         refuse(s, event->as.read.ticket, raft_not_leading(r));
-    else if (kind != RAFT_EV_PERSISTED || !server_has(s, SYNCHRONOUS))
+    else if (kind != RAFT_EV_PERSISTED || !server_writes_at_once(s))
         step(s, *event);
     run(s);
 }
@@ -631,7 +633,9 @@ bool server_waits(server *s, const raft_event *input)
     /* Wavetank could not learn of a membership that begins and ends within one answer. */
     const bool hides_members = input->kind == RAFT_EV_CHANGE && server_has(s, OPAQUE_CHANGES) &&
                                server_has(s, SYNCHRONOUS);
-    if (!is_request || hides_members || s->errors.writes || s->is_late || s->inputs > WAITING_MAX ||
+    /* The disk could turn slow before the answer, which may count a write as durable. */
+    const bool may_block = server_has(s, BLOCKING_WRITES) && server_writes_at_once(s);
+    if (!is_request || hides_members || may_block || s->errors.writes || s->is_late || s->inputs > WAITING_MAX ||
         !server_draw(s, 3) || !server_uses(s, LATE_REQUESTS))
         return false;
     s->wake_at = s->now + 1 + server_draw(s, LATE_US_MAX);

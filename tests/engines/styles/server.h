@@ -49,6 +49,7 @@ typedef struct server {
     sim_arena lasting, call; /* until the node stops; until the next answer begins */
     raft_us now;
     bool is_waking;
+    bool has_slow_disk; /* the face sets it */
 
     /* The answer. */
     action *actions;
@@ -93,7 +94,11 @@ static inline bool server_has(const server *s, style one)
 {
     return style_has(s->styles, one);
 }
-/* The same, and a style that it has is noted as shown. */
+static inline bool server_writes_at_once(const server *s)
+{
+    return server_has(s, SYNCHRONOUS) && !s->has_slow_disk;
+}
+/* Like server_has(), and a style that it has is noted as shown. */
 bool server_uses(server *s, style one);
 /* The next shown style that is not reported yet; NULL: none. */
 const char *server_next_shown(server *s);

@@ -48,8 +48,9 @@ style_set style_declared(style_face face)
 {
     const uint64_t seed = style_seed();
     sim_random random = sim_random_stream(seed, 0, 0);
-    return draw(face, &random, 0, LATE_COMMIT) | (style_set)1 << (MEMBERS_APPENDED + seed % 3) |
-           (seed % 2) << SYNCHRONOUS;
+    const style_set impossible = seed % 2 ? 0 : (style_set)1 << BLOCKING_WRITES;
+    return (draw(face, &random, 0, LATE_COMMIT) & ~impossible) |
+           (style_set)1 << (MEMBERS_APPENDED + seed % 3) | (seed % 2) << SYNCHRONOUS;
 }
 
 style_set style_of_boot(style_face face, sim_random *random)

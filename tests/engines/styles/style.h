@@ -47,7 +47,8 @@ typedef enum style_face { PLUGIN = 1, PROGRAM = 2, BOTH = PLUGIN | PROGRAM } sty
     X(STATE_ALONE,        PLUGIN,  2, "writes_state_alone") \
     X(TIMER_AWAITS_VOTE,  PLUGIN,  2, "the election timer waits for the vote") \
     X(ANSWERS,            BOTH,    2, "the library answers a write") \
-    X(STORAGE_ERRORS,     BOTH,    2, "a write or a read is retried after an error")
+    X(STORAGE_ERRORS,     BOTH,    2, "a write or a read is retried after an error") \
+    X(BLOCKING_WRITES,    BOTH,    2, "a synchronous write waits for a slow disk")
 #define BOOT_STYLES(X) \
     X(LATE_COMMIT,        BOTH,    2, "a commit is reported in a later call") \
     X(LATE_APPLY,         BOTH,    2, "an entry is applied in a later call") \
