@@ -23,12 +23,14 @@ void check_inherit_discarded(sim_check *c, sim_id node, uint64_t index, const si
     check_node *follower = &c->at[node];
     const check_fact *elected = check_facts_place(c, &c->leaders, follower->term);
     const check_node *leader = &c->at[check_node_of(elected->source)];
-    const uint64_t first = leader->discarded.first;
-    if (follower->discarded.first || elected->number != follower->term || !first ||
-        first < index || first - index >= n || first > leader->last ||
-        check_term_of_rank(c, check_term_at(leader, first)) != entries[first - index].term)
+    const uint64_t first = leader->discarded.first > index ? leader->discarded.first : index;
+    if (follower->discarded.first || elected->number != follower->term ||
+        !leader->discarded.first || first - index >= n || first > leader->last ||
+        (first >= leader->base &&
+         check_term_of_rank(c, check_term_at(leader, first)) != entries[first - index].term))
         return;
     follower->discarded = leader->discarded;
+    follower->discarded.first = first;
     follower->discarded.is_inherited = true;
 }
 

@@ -199,6 +199,12 @@ static bool arrived(sim_check *c, sim_id node, sim_entry_id p, sim_entry_id last
 {
     check_node *n = &c->at[node];
     const bool keeps_log = last.index > p.index;
+    if (c->loss.seq && !check_is_committed(c, p)) {
+        check_inherit_discarded(c, node, p.index,
+                                &(sim_entry){.term = check_term_of_rank(c, p.term)}, 1);
+        if (check_has_discarded(n, p.index))
+            return check_serves_discarded(c, seq, node, "installed them with a snapshot");
+    }
     if (!check_is_committed(c, p))
         return check_snapshot_is_wrong(c, node, p, CHECK_SNAPSHOT_INSTALLED, seq);
     if (n->role == SIM_LEADER && n->role_term == n->term &&

@@ -216,6 +216,8 @@ def test_an_old_member_must_not_serve_what_was_given_up(t: Case, deed: str) -> N
 def test_the_restored_node_must_not_get_the_writes_back_from_an_old_leader(t: Case) -> None:
     script = f"{TEN}; crash n2; restart n2 from nightly forcing config n2 accepting loss; converge"
     run(t, script).expect(1, out="n2 still has them")
+    compacted = script.replace("crash n2", "snapshot n1; crash n2")
+    run(t, compacted).expect(1, out="n2 still has them, and installed them with a snapshot")
 
 
 @pytest.mark.parametrize(
