@@ -14,7 +14,8 @@
 /* A long run forgets old entries and requests.  After this call it keeps them, so that a
  * recovery from an old disk is judged exactly, and all writes that it gives up can be named. */
 void sim_expect_loss(sim *t);
-/* These nodes are about to be recovered together, each from the same kind of disk.  0 ends that.
+/* These nodes are about to be recovered together, each from the same kind of disk.  0 ends
+ * that.
  */
 void sim_accept_loss(sim *t, sim_set nodes);
 

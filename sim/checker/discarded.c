@@ -1,4 +1,5 @@
-/* discarded.c - an old member that returns, and serves the entries that a recovery has given up.
+/* discarded.c - an old member that returns, and serves the entries that a recovery has given
+ * up.
  *
  * Having them on disk is no violation, because a leader may overwrite them, or the operator may
  * wipe the node.  It is one when the node leads with them, commits or applies them, answers a
@@ -13,12 +14,13 @@ bool check_serves_discarded(sim_check *c, uint64_t seq, sim_id node, const char 
     assert(mark->first);
     check_say_one(c, mark->loss, 0, mark->first,
                   "a recovery gave up the entries from index %" PRIu64 " on", mark->first);
-    check_say_other(c, seq, mark->first, "%s still has them, and %s", check_name(c, node), deed);
+    check_say_other(c, seq, mark->first, "%s still has them, and %s", check_name(c, node),
+                    deed);
     return check_violated(c, RULE_serves_discarded_entries);
 }
 
-void check_inherit_discarded(sim_check *c, sim_id node, uint64_t index, const sim_entry *entries,
-                             uint32_t n)
+void check_inherit_discarded(sim_check *c, sim_id node, uint64_t index,
+                             const sim_entry *entries, uint32_t n)
 {
     check_node *follower = &c->at[node];
     const check_fact *elected = check_facts_place(c, &c->leaders, follower->term);
@@ -38,7 +40,8 @@ void check_inherit_discarded(sim_check *c, sim_id node, uint64_t index, const si
 bool check_acknowledges_discarded(const sim_check *c, sim_id node, sim_id to, sim_claim claim)
 {
     const check_node *n = &c->at[node];
-    return claim.kind == SIM_CLAIM_HOLDS && check_has_discarded(n, claim.last) && to <= c->nodes &&
+    return claim.kind == SIM_CLAIM_HOLDS && check_has_discarded(n, claim.last) &&
+           to <= c->nodes &&
            (n->discarded.is_inherited ||
             (c->at[to].role == SIM_LEADER && !c->at[to].discarded.first));
 }

@@ -453,6 +453,8 @@ bool check_log_end(sim_check *c, const sim_event *n);
 /* For each restart, before and after the node's log is read. */
 void check_recovery_begin(sim_check *c, const sim_event *restart);
 void check_recovery_end(sim_check *c, const sim_event *restart, uint64_t term);
+/* With its rank.  A backup may be from another node, or older than the node's own log. */
+sim_entry_id check_last_at_restart(const sim_check *c, const sim_event *restart);
 void check_loss_replaces_disk(sim_check *c, const sim_event *restart);
 void check_loss_restarts(sim_check *c, const sim_event *restart, uint64_t term);
 void check_loss(sim_check *c, const sim_event *event);

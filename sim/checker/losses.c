@@ -9,7 +9,8 @@
  * discarded.c judges what a marked node does.
  *
  * A second recovery may start from such a log, and then its entries count again.  Others may
- * have had their indexes and terms meanwhile, so the checker forgets the contents up to there. */
+ * have had their indexes and terms meanwhile, so the checker forgets the contents up to there.
+ */
 #include "sim/checker/losses.h"
 #include "sim/base/hash.h"
 #include "sim/checker/inner.h"
@@ -92,8 +93,8 @@ void check_backup_made(sim_check *c, const sim_event *event)
     while (i < c->backups_n && c->backups[i].name != name)
         i++;
     c->backups_n += i == c->backups_n;
-    c->backups =
-        sim_pool_grow(c->pool, c->backups, &c->backups_capacity, c->backups_n, sizeof *c->backups);
+    c->backups = sim_pool_grow(c->pool, c->backups, &c->backups_capacity, c->backups_n,
+                               sizeof *c->backups);
     c->backups[i] = (check_backup){.name = name,
                                    .seq = event->seq,
                                    .end = check_rank_on_disk(c, n, event->as.disk.up_to),
@@ -109,7 +110,8 @@ static void forget_contents(sim_check *c)
     for (const check_node *n = &c->at[1]; n <= &c->at[c->nodes]; n++)
         last = !n->discarded.first && n->last > last ? n->last : last;
     c->history_begin = c->history_end = last + 1;
-    sim_pool_give(c->pool, c->beginning, c->beginning ? CHECK_BEGINNING * sizeof(check_index) : 0);
+    sim_pool_give(c->pool, c->beginning,
+                  c->beginning ? CHECK_BEGINNING * sizeof(check_index) : 0);
     c->beginning = NULL;
     c->others_n = c->others_free = 0;
     c->configs_n = 0;
@@ -119,8 +121,8 @@ static void forget_contents(sim_check *c)
 
 /* ---- the loss ---------------------------------------------------------------------------- */
 
-static void mark_log(const sim_check *c, check_discarded *mark, sim_entry_id end, uint64_t as_of,
-                     const sim_event *loss)
+static void mark_log(const sim_check *c, check_discarded *mark, sim_entry_id end,
+                     uint64_t as_of, const sim_event *loss)
 {
     const sim_check_holding held = holding_of(c, mark, end, as_of);
     if (held.index <= loss->as.loss.kept)
@@ -146,7 +148,8 @@ static void mark_logs(sim_check *c, const sim_event *loss)
     for (size_t i = 0; i < c->backups_n; i++)
         mark_log(c, &c->backups[i].discarded, c->backups[i].end, c->backups[i].seq, loss);
     for (check_node *n = &c->at[1]; n <= &c->at[c->nodes]; n++) {
-        mark_log(c, &n->discarded, (sim_entry_id){n->last, check_last_term(n)}, n->log_seq, loss);
+        mark_log(c, &n->discarded, (sim_entry_id){n->last, check_last_term(n)}, n->log_seq,
+                 loss);
         if (n->discarded.first)
             limit_disk(c, n);
         n->forced.committed = lower(n->forced.committed, kept);
@@ -229,11 +232,25 @@ void check_loss(sim_check *c, const sim_event *event)
 
 /* ---- restarts ---------------------------------------------------------------------------- */
 
+static const check_backup *backup_of(const sim_check *c, const sim_event *restart)
+{
+    return restart->as.lifecycle.backup ? backup_made_at(c, restart->as.lifecycle.copied)
+                                        : NULL;
+}
+
+sim_entry_id check_last_at_restart(const sim_check *c, const sim_event *restart)
+{
+    const check_backup *backup = backup_of(c, restart);
+    const sim_entry_id last = restart->state.last;
+    const bool is_of_backup = backup && backup->end.index == last.index &&
+                              check_term_of_rank(c, backup->end.term) == last.term;
+    return is_of_backup ? backup->end : check_rank_on_disk(c, &c->at[restart->node], last);
+}
+
 void check_loss_replaces_disk(sim_check *c, const sim_event *restart)
 {
     check_node *n = &c->at[restart->node];
-    const check_backup *backup =
-        restart->as.lifecycle.backup ? backup_made_at(c, restart->as.lifecycle.copied) : NULL;
+    const check_backup *backup = backup_of(c, restart);
     if (restart->as.lifecycle.backup)
         n->discarded = backup ? backup->discarded : (check_discarded){0};
     if (n->discarded.first > restart->state.last.index)
@@ -262,7 +279,8 @@ void check_loss_restarts(sim_check *c, const sim_event *restart, uint64_t term)
         accept(c, restart, term);
     if (!c->loss.seq)
         return;
-    /* What it did in the terms that it has forgotten must not hide its deeds in earlier ones. */
+    /* What it did in the terms that it has forgotten must not hide its deeds in earlier ones.
+     */
     n->truncate_term = lower(n->truncate_term, term);
     if (!n->reported_vote)
         n->reported_vote_term = 0;
@@ -271,8 +289,7 @@ void check_loss_restarts(sim_check *c, const sim_event *restart, uint64_t term)
         return;
     }
     const sim_entry_id end = {n->last, check_last_term(n)};
-    const check_backup *backup =
-        restart->as.lifecycle.backup ? backup_made_at(c, restart->as.lifecycle.copied) : NULL;
+    const check_backup *backup = backup_of(c, restart);
     bool is_unknown = end.index >= c->history_begin && !check_entry_at(c, end.index, end.term);
     if (restart->as.lifecycle.accepts_loss)
         (void)committed_part(c, end, backup ? backup->seq : n->log_seq, &is_unknown);

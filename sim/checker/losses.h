@@ -6,7 +6,8 @@
 
 typedef struct sim_check_holding {
     uint64_t index; /* the log has the committed entries up to this one */
-    /* It goes on up to here with entries that the event `loss` has given up; both 0: it has none.
+    /* It goes on up to here with entries that the event `loss` has given up; both 0: it has
+     * none.
      */
     uint64_t discarded, loss;
 } sim_check_holding;

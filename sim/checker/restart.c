@@ -175,7 +175,7 @@ bool check_restart(sim_check *c, const sim_event *event)
                                       ? check_rank_committed(c, n, s->snapshot)
                                       : (sim_entry_id){0};
     const sim_entry_id last =
-        s->last.index > snapshot.index ? check_rank_on_disk(c, n, s->last) : snapshot;
+        s->last.index > snapshot.index ? check_last_at_restart(c, event) : snapshot;
     check_recovery_begin(c, event);
     if (!starts_on_snapshot(c, node, snapshot, event->seq) ||
         !check_lower_synced(c, node, last.index, event->seq))

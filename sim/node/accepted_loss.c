@@ -69,8 +69,8 @@ typedef struct survivor {
     uint64_t last;
 } survivor;
 
-/* A session's write can be in that log as an earlier attempt, which was never committed.  It will
- * take effect there.  Returns its index, or 0. */
+/* A session's write can be in that log as an earlier attempt, which was never committed.  It
+ * will take effect there.  Returns its index, or 0. */
 static uint64_t find_attempt(const sim_request_args *args, survivor log, uint64_t kept)
 {
     const sim_entry *e;
@@ -127,9 +127,11 @@ static void list_writes(sim *t, sim_event_data *as, survivor log, uint64_t seq)
         char text[48];
         (void)snprintf(text, sizeof text, "%" PRIu64, id);
         requests[i] = keep(t, r->name ? r->name : text);
-        commands[i] = r->args ? sim_arena_text(&t->arena, r->args->query, r->args->query_len)
-                              : sim_arena_text(&t->arena, (const char *)r->command, r->command_len);
-        (void)snprintf(text, sizeof text, "%" PRIu64 "@%" PRIu64, r->point.index, r->point.term);
+        commands[i] = r->args
+                          ? sim_arena_text(&t->arena, r->args->query, r->args->query_len)
+                          : sim_arena_text(&t->arena, (const char *)r->command, r->command_len);
+        (void)snprintf(text, sizeof text, "%" PRIu64 "@%" PRIu64, r->point.index,
+                       r->point.term);
         entries[i++] = keep(t, text);
     }
     as->loss.requests = requests;
@@ -200,7 +202,8 @@ bool sim_loss_before_restart(sim *t, const sim_node *n, const sim_recovery *how)
     sim_proposals_release_failures(t);
     sim_check_holding own = {0};
     if (how->backup || how->keeps_disk)
-        own = how->backup ? sim_check_backup_holds(t->check, how->backup->seq) : holding_of(t, n);
+        own =
+            how->backup ? sim_check_backup_holds(t->check, how->backup->seq) : holding_of(t, n);
     own.index = own.index < how->last ? own.index : how->last;
     own.discarded = own.discarded < how->last ? own.discarded : how->last;
     const uint64_t others = held_by_others(t, n, how);
@@ -222,13 +225,14 @@ bool sim_loss_before_restart(sim *t, const sim_node *n, const sim_recovery *how)
 
 void sim_loss_after_restart(sim *t, const sim_node *n)
 {
+    const sim_set all = sim_first_nodes(t->nodes);
     uint64_t held[SIM_NODES_MAX + 1] = {0};
-    for (sim_id id = 1; id <= t->nodes; id++)
+    for (sim_id id = 0; (id = sim_next(all, id));)
         held[id] = holding_of(t, sim_node_at(t, id)).index;
     t->loss.safe = t->loss.committed = sim_check_committed(t->check);
-    for (sim_id id = 1; id <= t->nodes; id++) {
+    for (sim_id id = 0; (id = sim_next(all, id));) {
         sim_set no_longer = 0;
-        for (sim_id other = 1; other <= t->nodes; other++)
+        for (sim_id other = 0; (other = sim_next(all, other));)
             no_longer |= held[other] <= held[id] ? sim_one(other) : 0;
         if (held[id] < t->loss.safe &&
             sim_is_quorum(no_longer, n->view.voters, n->view.outgoing, false))
@@ -242,8 +246,8 @@ void sim_loss_before_election(sim *t, const sim_node *n, uint64_t cause)
     assert(t->loss.is_open);
     const sim_check_holding own = holding_of(t, n);
     t->loss.is_open = sim_check_committed(t->check) <= t->loss.committed;
-    if (!t->loss.is_open || t->violation.invariant || own.discarded || own.index < t->loss.safe ||
-        own.index >= sim_check_committed(t->check))
+    if (!t->loss.is_open || t->violation.invariant || own.discarded ||
+        own.index < t->loss.safe || own.index >= sim_check_committed(t->check))
         return;
     give_up(t, n, (sim_event_data){.loss.kept = own.index}, (survivor){&n->disk, UINT64_MAX},
             cause);

@@ -160,6 +160,16 @@ def test_annotations_and_pictures_show_the_loss(t: Case) -> None:
             check(label in picture, f"{options}: the picture lacks {label}")
 
 
+def test_the_summary_tells_a_new_write_from_the_one_that_it_repeats(t: Case) -> None:
+    history = 'elect n1; propose n1 "add 5"; converge'
+    script = f"cluster 3; {history}; crash all; restart all wiped accepting loss; {history}"
+    run(t, script).expect(0)
+    t.wavetank("render", "--summary", TRACE).expect(0)
+    words = re.sub("<[^>]*>", "", t.read("out/summary/x.svg"))
+    assert words.count("n1 writes") == 2 and words.count("given up") == 1, words
+    assert words.index("gives up entries") < words.index("given up") and "although" not in words
+
+
 def test_a_stored_trace_is_judged_by_its_loss(t: Case) -> None:
     run(t, RESTORED).expect(0)
     t.write("edited.jsonl", t.read(TRACE).replace('"kept":2', '"kept":3'))
@@ -223,7 +233,8 @@ def test_the_restored_node_must_not_get_the_writes_back_from_an_old_leader(t: Ca
 @pytest.mark.parametrize(
     "script",
     [
-        f'{RESTORED}; propose n1 "add 2"; settle; crash n1; restart n1 from nightly forcing config n1',
+        f"""{RESTORED}; propose n1 "add 2"; settle; crash n1
+        restart n1 from nightly forcing config n1""",
         f"{ALL_RESTORED}; crash n1 n2; restart n1 n2 wiped; isolate n3; timeout n1",
         f"""{FIVE}; crash n1 n2; restart n1 n2 wiped accepting loss; elect n3; converge
         isolate n3; crash n1 n2; restart n1 n2 wiped""",
@@ -273,7 +284,7 @@ def test_each_mistake_is_named(t: Case) -> None:
 
 def test_help_and_the_editor_know_the_words(t: Case) -> None:
     for words in "accepting", "accepting loss":
-        t.wavetank("help", *words.split()).expect(0, out=["restart - ", "[accepting loss]"])
+        t.wavetank("help", *words.split()).expect(0, out=["restart - ", "from NAME accepting loss"])
     for start, word in ("restart n1 wiped ", "accepting"), ("restart n1 from b accepting ", "loss"):
         text = f"cluster 3\nbackup n1 as b\n{start}"
         _, reply = session(t, opened(t, text), ask(t, "completion", 2, len(start)))
@@ -299,7 +310,7 @@ def check_survivors(t: Case, path: str) -> int:
     """The final state has exactly the acknowledged writes that are not given up.  Counts these."""
     indexes: dict[str, int] = {}
     lost: dict[str, int] = {}
-    events = [json.loads(line) for line in t.lines(path) if '"response"' in line or '"loss"' in line]
+    events = [json.loads(line) for line in t.lines(path) if re.search('"(response|loss)"', line)]
     for e in events:
         if e.get("kind") == "loss":
             back = [w for w in lost if lost[w] == e.get("undoes") and indexes[w] <= e["regained"]]
@@ -332,6 +343,13 @@ def test_random_recoveries_pass_and_list_exactly_the_lost_writes(t: Case, seeds:
 @pytest.mark.parametrize("library", ["etcd", "hashicorp"])
 def test_random_recoveries_pass_on_libraries(t: Case, library: str) -> None:
     run_random(t, 8, "--engine", built_engine(library, library))
+
+
+@pytest.mark.slow
+def test_a_backup_keeps_the_leaders_of_its_entries_where_a_term_has_several(t: Case) -> None:
+    script = """cluster 3; elect n2; converge; isolate n3; propose n2 "add 1"; backup n2 as b
+        crash all; heal; restart all from b accepting loss; await all state "1" within 3s"""
+    run(t, script, "--engine", built_engine("openraft", "openraft.so")).expect(0)
 
 
 def after_a_loss(text: str, restart: str) -> str:

@@ -308,7 +308,9 @@ static void compare(loss_search *s, const trace_event *e)
     }
     if (loss.cause == TRACE_LOSS_DAMAGE)
         loss.seq = damage_before(s, e)->seq;
-    if (can_take_entries(s, e))
+    /* What the operator has given up explains no violation, even if it has the same index. */
+    if (can_take_entries(s, e) &&
+        !(trace_accepts_loss(e) && s->failure && s->failure->kind == SIM_EVENT_VIOLATION))
         compare_logs(s, loss);
 }
 

@@ -52,8 +52,8 @@ static void give_up(trace_commits *c, const trace_event *loss)
             last->last = kept;
             gone.entries.first = kept + 1;
         }
-        c->given_up =
-            sim_grow(c->given_up, &c->given_up_capacity, c->given_up_n + 1, sizeof *c->given_up);
+        c->given_up = sim_grow(c->given_up, &c->given_up_capacity, c->given_up_n + 1,
+                               sizeof *c->given_up);
         c->given_up[c->given_up_n++] = gone;
     }
 }

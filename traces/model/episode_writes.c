@@ -558,6 +558,22 @@ static void find_losses(episode_survey *s, const trace_event *e, uint64_t kept)
             set_fate(s, &w->entries[i], TRACE_FATE_LOST, e);
 }
 
+/* They are not followed any further, because new writes may get their indexes and terms. */
+static void give_up_entries(episode_survey *s, const trace_event *loss)
+{
+    write_survey *w = s->writes;
+    const uint64_t kept = loss->as->loss.kept;
+    size_t left = 0;
+    for (size_t i = 0; i < w->entries_n; i++) {
+        if (w->entries[i].is.entry.index > kept && w->entries[i].fate == TRACE_FATE_COMMITTED)
+            set_fate(s, &w->entries[i], TRACE_FATE_LOST, loss);
+        else
+            w->entries[left++] = w->entries[i];
+    }
+    w->entries_n = left;
+    w->committed = kept < w->committed ? kept : w->committed;
+}
+
 /* Whether the node has committed an entry of a later term at this index or before it. */
 static bool excludes(const episode_survey *s, sim_id id, const followed_entry *x)
 {
@@ -605,6 +621,8 @@ void episode_read_writes(episode_survey *s, const trace_event *e)
         read_append(s, e);
     else if (e->kind == SIM_EVENT_SNAPSHOT)
         read_snapshot(s, e);
+    else if (e->kind == SIM_EVENT_LOSS)
+        give_up_entries(s, e);
     if (e->delta->changed & SIM_STATE_COMMIT)
         read_commit(s, e);
     if (removed.index)

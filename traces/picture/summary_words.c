@@ -255,7 +255,9 @@ static void say_outcome(const teller *w)
     const bool by_another = x->asked.committer && x->asked.committer != x->node;
     const bool tells_fate =
         is_lost || (x->asked.committer && (status != SIM_STATUS_OK || by_another));
-    if (is_lost)
+    if (is_lost && x->first->kind == SIM_EVENT_LOSS)
+        say(w, LOOK_TROUBLE, "given up");
+    else if (is_lost)
         say(w, LOOK_TROUBLE,
             x->asked.was_acknowledged ? "lost, although acknowledged" : "lost");
     else if (tells_fate)

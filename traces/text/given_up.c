@@ -44,10 +44,11 @@ const char *given_up_writes(sim_arena *arena, const sim_event_data *as)
     return n ? sim_arena_text(arena, text, strlen(text)) : "";
 }
 
-static void put_start(const sim_event *loss, const char *indent, const char *what, sim_text *out)
+static void put_start(const sim_event *loss, const char *indent, const char *what,
+                      sim_text *out)
 {
-    sim_text_format(out, "%s%s at %s %" PRIu64 ": ", indent, what, loss->line ? "line" : "event",
-                    loss->line ? loss->line : loss->seq);
+    sim_text_format(out, "%s%s at %s %" PRIu64 ": ", indent, what,
+                    loss->line ? "line" : "event", loss->line ? loss->line : loss->seq);
 }
 
 /* A recording may have lists of different lengths. */

@@ -328,7 +328,8 @@ static bool is_told(const trace_event *e)
 
 static void put_accepted_losses(account *a)
 {
-    for (const trace_event *e = a->h->t->events; e < a->h->t->events + a->violation->seq - 1; e++) {
+    for (const trace_event *e = a->h->t->events; e < a->h->t->events + a->violation->seq - 1;
+         e++) {
         if (e->kind != SIM_EVENT_LOSS)
             continue;
         const sim_event loss = trace_sim_event(e);
@@ -339,10 +340,11 @@ static void put_accepted_losses(account *a)
 
 static void put_old_member(const account *a)
 {
-    sim_text_format(a->out,
-                    "%s has entries that were given up. An old member must stay down until it is "
-                    "wiped.\n",
-                    a->violation->node);
+    sim_text_format(
+        a->out,
+        "%s has entries that were given up. An old member must stay down until it is "
+        "wiped.\n",
+        a->violation->node);
     put_verdict(a);
 }
 
@@ -350,7 +352,8 @@ void recovery_advice(entry_history *h, const trace_event *violation, sim_text *o
 {
     const account a = {.h = h, .violation = violation, .out = out};
     const check_rule rule = check_rule_named(violation->as->violation.rule);
-    const history_entry *lost = history_find(&h->committed, trace_violation_index(violation, 0));
+    const history_entry *lost =
+        history_find(&h->committed, trace_violation_index(violation, 0));
     if (!lost || rule == RULE_COUNT || rule == RULE_serves_discarded_entries ||
         stops_over_lost_entries(&a) || trace_is_recording(h->t))
         return;
@@ -410,7 +413,8 @@ void recovery_sentences(entry_history *h, const trace_event *violation, sim_text
         put_cost(&a, recovered);
         put_verdict(&a);
     } else if (n && trace_accepts_loss(shown[n - 1])) {
-        sim_text_put(out, "That loss is accepted, so it need not be the cause.\n");
+        sim_text_put(out,
+                     "What the recovery loses is accepted, so it need not be the cause.\n");
     } else if (n) {
         sim_text_put(out, "The trace shows no loss and no split by that, so it need not be the "
                           "cause.\n");

@@ -14,7 +14,8 @@
 
 /* Appends one sentence per line; none if no node was recovered before the violation. */
 void recovery_sentences(entry_history *h, const trace_event *violation, sim_text *out);
-/* Appends a sentence on `accepting loss` if a restart without it has lost the violation's entry. */
+/* Appends a sentence on `accepting loss` if a restart without it has lost the violation's
+ * entry. */
 void recovery_advice(entry_history *h, const trace_event *violation, sim_text *out);
 
 #endif

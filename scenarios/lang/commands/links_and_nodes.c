@@ -643,8 +643,10 @@ const scenario_command_info lang_link_commands[] = {
                               .from = 1 << SIM_UP}},
     {.name = "restart",
      .forms = "restart NODES [wiped]\nrestart NODES [wiped] with OPTION VALUE…\n"
+              "restart NODES [from NAME] [forcing config NODES] [with OPTION VALUE…]\n"
               "restart NODES wiped accepting loss [with OPTION VALUE…]\n"
-              "restart NODES [from NAME] [forcing config NODES] [accepting loss] "
+              "restart NODES from NAME accepting loss [with OPTION VALUE…]\n"
+              "restart NODES [from NAME] forcing config NODES accepting loss "
               "[with OPTION VALUE…]",
      .summary = "Boots crashed nodes from their disks, from empty ones, or from a backup.",
      .text = "`restart all` starts those that are down. `with` gives the nodes other options "

@@ -155,7 +155,8 @@ bool lang_parse_restart_options(lang_parser *p, lang_args *out)
             return lang_mistake(p, lang_peek(p), "write: restart NODES wiped with OPTION VALUE",
                                 "'wiped' must come before 'with'");
         if (lang_next_is(p, "accepting"))
-            return lang_mistake(p, lang_peek(p), NULL, "'accepting loss' must come before 'with'");
+            return lang_mistake(p, lang_peek(p), NULL,
+                                "'accepting loss' must come before 'with'");
         if (!parse_node_setting(p, &s))
             return false;
         if (seen >> s.row & 1)

@@ -1,5 +1,5 @@
-/* recovery.c - the command `backup`, and the parts `from`, `forcing config` and `accepting loss`
- * of `restart`. */
+/* recovery.c - the command `backup`, and the parts `from`, `forcing config` and `accepting
+ * loss` of `restart`. */
 #include "scenarios/lang/commands/commands.h"
 #include "sim/accepted_loss.h"
 
@@ -132,7 +132,8 @@ static bool parse_acceptance(lang_parser *p, recovery *out)
     if (!lang_take_if(p, "loss"))
         return lang_mistake(p, t, "write: accepting loss", "'loss' must follow 'accepting'");
     if (!out->backup && !out->forces && !out->is_wiped)
-        return lang_mistake(p, t, "'accepting loss' follows 'wiped', 'from' or 'forcing config'",
+        return lang_mistake(p, t,
+                            "'accepting loss' follows 'wiped', 'from' or 'forcing config'",
                             "a plain restart loses nothing that could be accepted");
     out->accepts_loss = true;
     p->s->accepts_loss |= !p->dry;

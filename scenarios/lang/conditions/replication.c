@@ -48,7 +48,8 @@ void lang_record_loss(lang_run *r, const sim_event *loss)
     for (lang_commit *c = r->commits; c < r->commits + r->s->followed_n; c++) {
         if (!c->given_up_at && c->entry.index > loss->as.loss.kept)
             c->given_up_at = loss->seq;
-        else if (c->given_up_at == loss->as.loss.undoes && c->entry.index <= loss->as.loss.regained)
+        else if (c->given_up_at == loss->as.loss.undoes &&
+                 c->entry.index <= loss->as.loss.regained)
             c->given_up_at = 0;
     }
 }
