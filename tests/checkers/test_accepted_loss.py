@@ -8,7 +8,7 @@ from pathlib import Path
 
 import pytest
 import random_recoveries
-from harness import ROOT, Case, Result, check, needs_bugs
+from harness import ROOT, Case, Result, built, check, needs_bugs
 from hosted_library import built_engine
 from lsp_session import ask, opened, session
 from test_recovery import CLEARED, FIVE, LAGGING, TRACE, recovery, run, write
@@ -378,6 +378,20 @@ def test_planted_bugs_are_still_found(t: Case, restart: str) -> None:
     assert count >= 20
     result = t.wavetank("run", "--no-trace", "all").expect(0, out=f"{count} passed")
     assert result.out.count('write "add 128"') >= 40  # a few bugs show before the recovery
+
+
+# ---- a library with its own files ----
+
+
+def test_a_folder_is_restored_and_a_missing_sync_is_still_found(t: Case) -> None:
+    engine = "--engine", built("tests/engines/own_files/own_files.so")
+    restored = f"""{ALL_RESTORED}; elect n2; propose n2 "add 2"; converge; expect all state "3" """
+    assert given_up(run(t, restored, *engine)) == ["add 10"]
+    wiped = f"""{FIVE}; crash all; restart all wiped accepting loss; elect n2; propose n2 "add 2"
+        converge; crash n1 n3; restart n1 n3"""
+    assert given_up(run(t, wiped, *engine)) == ["add 5"]
+    result = t.wavetank("run", *engine, "x.scenario", env={"STORE_BUG": "no_sync"})
+    result.expect(1, out=["line 11: Committed stays", "Given up at line 6"], not_out=CLEARED)
 
 
 # ---- etcd ----
