@@ -29,7 +29,10 @@ STORIES = {
     "added": ([(98, ADDED)], ["a added the member d"]),
     "added long before": ([(30, ADDED)], []),
     "added afterwards": ([(101, ADDED)], []),
-    "replayed at a start": ([(90, STARTS.replace("Raft b", "Raft a")), (90.5, ADDED), (95, WON[1].replace("4", "5"))], []),
+    "replayed at a start": (
+        [(90, STARTS.replace("Raft b", "Raft a")), (90.5, ADDED), (95, WON[1].replace("4", "5"))],
+        [],
+    ),
     "only the lists differ": (
         [(1, VOTERS.format("10 11 12")), (98, VOTERS.format("10 11 13"))],
         ["a added the voter d and removed the voter c"],
@@ -40,10 +43,18 @@ STORIES = {
     ),
     "restart": ([(80, STARTS)], ["b restarted"]),
     "disk": ([(97, BAD_DISK)], ["a logged a disk error"]),
-    "a disk that fails throughout": ([(x, BAD_DISK) for x in range(5, 300, 20)], ["a logged a disk error"]),
+    "a disk that fails throughout": (
+        [(x, BAD_DISK) for x in range(5, 300, 20)],
+        ["a logged a disk error"],
+    ),
     "full disk": ([(97, "C | wal: no space left on device")], ["a logged a disk error"]),
     "each kind precedes a repeated one": (
-        [(70, BAD_DISK), (80, ADDED), (85, ADDED.replace(" d ", " e ")), (90, ADDED.replace(" d ", " f "))],
+        [
+            (70, BAD_DISK),
+            (80, ADDED),
+            (85, ADDED.replace(" d ", " e ")),
+            (90, ADDED.replace(" d ", " f ")),
+        ],
         ["a logged a disk error", "a added the member e", "a added the member f"],
     ),
 }
@@ -73,14 +84,18 @@ def test_the_start_of_a_whole_cluster_is_no_coincidence(t):
 
 
 def test_a_later_line_of_the_same_second_is_no_coincidence(t):
-    lines = [f"Mar 01 10:00:00 ash etcd[7]: {text.split(': ', 1)[1]}\n" for text in (ADDED, LOST[1])]
+    lines = [
+        f"Mar 01 10:00:00 ash etcd[7]: {text.split(': ', 1)[1]}\n" for text in (ADDED, LOST[1])
+    ]
     assert coincidences(t, "".join(lines)) == ["ash added the member d"]
     assert coincidences(t, "".join(lines[::-1])) == []
 
 
 def test_each_library_has_its_change_of_members(t):
     change = "updating configuration: command=AddVoter server-id=elm server-addr=elm:1"
-    text = vault(LEADS, (5, "INFO", change), (6, "WARN", "failed to contact quorum of nodes, stepping down"))
+    text = vault(
+        LEADS, (5, "INFO", change), (6, "WARN", "failed to contact quorum of nodes, stepping down")
+    )
     assert coincidences(t, text) == ["ash:1 changed the members with AddVoter elm"]
     text = KEEPER.format(1, "Information", "server 3 is removed from cluster")
     text += KEEPER.format(2, "Error", "will yield the leadership of this node")
@@ -90,9 +105,15 @@ def test_each_library_has_its_change_of_members(t):
 def test_a_change_counts_only_for_its_own_group(t):
     voters = "incoming: Configuration { voters: {2, 3} }, outgoing: Configuration { voters: {} }"
     text = TIKV.format(1, "INFO", f'switched to configuration"] ["{voters}', 7)
-    text += "".join(TIKV.format(2, "WARN", "stepped down to follower since quorum is not active", x) for x in (7, 8))
+    text += "".join(
+        TIKV.format(2, "WARN", "stepped down to follower since quorum is not active", x)
+        for x in (7, 8)
+    )
     report = imported(t, t.write("x.log", text))
-    assert [(x["group"], "coincidences" in x) for x in report["leaderships"]] == [("7", True), ("8", False)]
+    assert [(x["group"], "coincidences" in x) for x in report["leaderships"]] == [
+        ("7", True),
+        ("8", False),
+    ]
 
 
 CONTACT = "failed to contact: server-id=oak:1 time=502ms"
@@ -106,15 +127,21 @@ def keeper(*texts):
 
 MIXTURES = {
     "leads and times out": vault((1, "WARN", CONTACT), (1.3, "WARN", TIMEOUT)),
-    "an unknown column": vault((1, "WARN", CONTACT + "\tash(r1)"), (1.3, "WARN", TIMEOUT + "\toak(r2)")),
-    "leads again without an election": vault(LEADS, (30, "WARN", TIMEOUT), (31, "WARN", CONTACT)),
+    "an unknown column": vault(
+        (1, "WARN", CONTACT + "\tash(r1)"), (1.3, "WARN", TIMEOUT + "\toak(r2)")
+    ),
+    "leads again without an election": vault(
+        LEADS, (30, "WARN", TIMEOUT.replace("ash", "elm")), (31, "WARN", CONTACT)
+    ),
+    "loses itself as its leader": vault(LEADS, (900, "WARN", TIMEOUT)),
     "joined end to end": vault((1, "WARN", CONTACT), (9, "WARN", CONTACT), (1.4, "WARN", TIMEOUT)),
     "refuses itself": vault(
         (1, "INFO", CAMPAIGNS),
         (1.1, "WARN", "rejecting vote request since we have a leader: from=oak:1 leader=ash:1"),
     ),
     "grants itself": keeper(
-        "[VOTE INIT] my id 1, my role candidate, term 5", "decision: O (grant), voted_for 1, term 5",
+        "[VOTE INIT] my id 1, my role candidate, term 5",
+        "decision: O (grant), voted_for 1, term 5",
         "=== LEADER (term 5) ===",
     ),
     "falling term": keeper("=== LEADER (term 7) ===", "[BECOME FOLLOWER] term 5"),
@@ -143,9 +170,18 @@ def test_one_server_may_lead_and_time_out_in_turn(t):
     late = "aborting pipeline replication: peer=oak:1"
     for lines in (
         [(1, "WARN", CONTACT), (3, "WARN", TIMEOUT), (5, "WARN", CONTACT), (8, "WARN", TIMEOUT)],
-        [(1, "WARN", CONTACT), (1.1, "INFO", "entering follower state"), (1.3, "WARN", TIMEOUT), (1.4, "INFO", late)],
-        [(1, "WARN", CONTACT), (1.1, "INFO", "initial configuration: index=4"), (1.3, "WARN", TIMEOUT)],
-        [LEADS, (3600, "WARN", TIMEOUT), (3601, "WARN", CONTACT)],
+        [
+            (1, "WARN", CONTACT),
+            (1.1, "INFO", "entering follower state"),
+            (1.3, "WARN", TIMEOUT),
+            (1.4, "INFO", late),
+        ],
+        [
+            (1, "WARN", CONTACT),
+            (1.1, "INFO", "initial configuration: index=4"),
+            (1.3, "WARN", TIMEOUT),
+        ],
+        [LEADS, (3600, "WARN", TIMEOUT.replace("ash", "elm")), (3601, "WARN", CONTACT)],
     ):
         report = imported(t, t.write("x.log", vault(*lines)))
         assert report["leaderships"] and "several servers" not in str(report), lines
@@ -163,13 +199,18 @@ def test_sparse_reports_suggest_a_dead_member(t):
         return imported(t, t.write("x.log", vault(*lines)))["diagnoses"]
 
     (d,) = found(5, 20, 35, 45)
-    assert d["text"].startswith("elm:1 was unreachable from ash:1 for at least 40min") and not d["proven"]
+    assert (
+        d["text"].startswith("elm:1 was unreachable from ash:1 for at least 40min")
+        and not d["proven"]
+    )
     assert not found(5, 20) and not found(5, 200, 400)
     assert not found(5, 20, 35, more=[(1500, "INFO", "pipelining replication: peer=elm:1")])
 
 
 def test_a_controller_without_voters_is_named_until_it_finds_a_leader(t):
-    text = KAFKA.format(1, "INFO", "Completed transition to UnattachedState(epoch=3, voters=[], x=1) from null")
+    text = KAFKA.format(
+        1, "INFO", "Completed transition to UnattachedState(epoch=3, voters=[], x=1) from null"
+    )
     report = imported(t, t.write("x.log", text))
     assert "2: cannot campaign: it knows no voters" in report["answer"][1]
     assert "voters" in report["answer"][2] and "cause is unknown" not in str(report)

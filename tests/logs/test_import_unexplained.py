@@ -99,20 +99,26 @@ def test_the_three_gravest_kinds_are_quoted_and_all_are_counted(t):
     assert len(report["unexplained"]) == 5
     t.wavetank("import", "x.log").expect(0, out="\n".join(report["answer"]) + "\n\n")
     t.wavetank("import", "x.log").expect(0, out="2 more kinds; list them with --all")
-    t.wavetank("import", "--all", "x.log").expect(0, out="  Unexplained warning on ash:1, once (x.log:7")
+    t.wavetank("import", "--all", "x.log").expect(
+        0, out="  Unexplained warning on ash:1, once (x.log:7"
+    )
 
 
 def test_one_line_of_three_servers_leaves_room_for_another(t):
     files = [t.write(f"{x}.log", vault((1, "WARN", "moon"), (2, "WARN", "moon"))) for x in "abc"]
     answer = imported(t, *files, t.write("d.log", vault((3, "WARN", "sun"))))["answer"]
     assert [(x.split()[3], x.split()[-1]) for x in answer[1:4]] == [
-        ("a,", "moon"), ("d,", "sun"), ("b,", "moon")
+        ("a,", "moon"),
+        ("d,", "sun"),
+        ("b,", "moon"),
     ]
 
 
 def test_the_warning_of_a_second_leader_is_in_the_answer(t):
     text = "Receive AppendEntriesRequest from another leader (3) with same term"
-    answer = imported(t, t.write("x.log", ELECTED["nuraft"] + KEEPER.format(0, "Warning", text)))["answer"]
+    answer = imported(t, t.write("x.log", ELECTED["nuraft"] + KEEPER.format(0, "Warning", text)))[
+        "answer"
+    ]
     assert "But 1 warning" in answer[0] and "another leader (3)" in answer[1]
 
 
@@ -138,7 +144,9 @@ def test_a_diagnosis_explains_a_refused_connection_but_no_expired_certificate(t)
 def test_the_restart_of_a_peer_explains_the_connections_to_it(t):
     t.write("ash.log", vault(LEADS, (100, "ERROR", REFUSED), (900, "ERROR", REFUSED)))
     follows = 'entering follower state: follower="Node at elm:1 [Follower]"'
-    t.write("elm.log", vault((103, "INFO", "initial configuration: index=5"), (103, "INFO", follows)))
+    t.write(
+        "elm.log", vault((103, "INFO", "initial configuration: index=5"), (103, "INFO", follows))
+    )
     (found,) = imported(t, "ash.log", "elm.log")["unexplained"]
     assert (found["count"], found["first"]["source"]) == (1, "ash.log:3")
 
@@ -173,7 +181,9 @@ def test_another_programs_panic_is_not_about_raft(t):
 
 
 def test_a_line_in_a_file_of_several_servers_goes_to_the_one_that_it_names(t):
-    text = ELECTED["kraft"] + KAFKA.format(1, "INFO", "Completed transition to Candidate(epoch=3, x=1)").replace("id=2", "id=1")
+    text = ELECTED["kraft"] + KAFKA.format(
+        1, "INFO", "Completed transition to Candidate(epoch=3, x=1)"
+    ).replace("id=2", "id=1")
     text += KAFKA.format(2, "ERROR", "moon") + "[2025-03-01 10:00:03,100] ERROR [raft-io] sun\n"
     assert unexplained(t, text) == [("error", "2", 1), ("error", None, 1)]
 
@@ -191,7 +201,9 @@ def test_a_period_selects_and_counts_exactly(t):
 
 
 def test_a_group_selects_its_lines(t):
-    text = ELECTED["raft-rs"] + TIKV.format(1, "WARN", "moon", 7) + TIKV.format(2, "ERROR", "sun", 8)
+    text = (
+        ELECTED["raft-rs"] + TIKV.format(1, "WARN", "moon", 7) + TIKV.format(2, "ERROR", "sun", 8)
+    )
     assert [x[0] for x in unexplained(t, text)] == ["error", "warning"]
     assert [x[0] for x in unexplained(t, text, "--group", "7")] == ["warning"]
     assert [x[0] for x in unexplained(t, text, "--group", "8")] == ["error"]
@@ -205,7 +217,11 @@ def test_copies_count_once_and_the_order_of_a_file_does_not_matter(t):
     assert unexplained(t, text, "x.err.log.gz") == [("warning", "ash:1", 4)]
     assert unexplained(t, text, "--server", "one=x.log") == [("warning", "one", 4)]
     (found,) = imported(t, t.write("x.log", "".join(text.splitlines(True)[::-1])))["unexplained"]
-    assert (found["count"], found["first"]["source"], found["last"]["source"]) == (4, "x.log:4", "x.log:1")
+    assert (found["count"], found["first"]["source"], found["last"]["source"]) == (
+        4,
+        "x.log:4",
+        "x.log:1",
+    )
     t.write("x.log.1", vault(LEADS, *((second, "WARN", "moon") for second in (1, 2, 10, 20))))
     t.write("x.log", text)
     t.wavetank("import", "x.log", "x.log.1").expect(0, out="at least 5 times")
@@ -213,7 +229,9 @@ def test_copies_count_once_and_the_order_of_a_file_does_not_matter(t):
 
 def test_countless_kinds_are_counted_and_hide_no_fatal_line(t):
     words = [a + b + c for a in "ghijklmnop" for b in "ghijklmnop" for c in "ghijklmnop"]
-    report = imported(t, t.write("x.log", vault(LEADS, *((1, "WARN", x) for x in words), (2, "FATAL", "void"))))
+    report = imported(
+        t, t.write("x.log", vault(LEADS, *((1, "WARN", x) for x in words), (2, "FATAL", "void")))
+    )
     assert "1 fatal line and 1000 warnings" in report["answer"][0] and "void" in report["answer"][1]
     assert len(report["unexplained"]) < 500
 
@@ -234,7 +252,9 @@ def test_an_own_format_has_the_same_rule(t):
     t.write("own.format", "match (?<server>\\w+) won\n  leader\nmatch tea\n  harmless\n")
     text = "10:00:00 INFO elm won\n10:00:01 WARN tea is cold\n10:00:02 level=error moon\n"
     assert unexplained(t, text, "--format", "own.format") == [("error", "elm", 1)]
-    t.wavetank("import", "--format", "own.format", "-", stdin="WARN tea\n").expect(2, err="no Raft line")
+    t.wavetank("import", "--format", "own.format", "-", stdin="WARN tea\n").expect(
+        2, err="no Raft line"
+    )
 
 
 def test_the_recording_and_the_page_have_the_answer_as_plain_text(t):

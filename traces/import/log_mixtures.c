@@ -5,7 +5,8 @@
  * about it would be false. So such a stream gives no facts.
  *
  * A log at the level WARN omits elections, a former leader's threads log late, and an excerpt
- * may have gaps. Each rule therefore needs lines that are close in time. */
+ * may have gaps. The rules about roles and terms therefore need lines that are close in time.
+ */
 #include "sim/base/memory.h"
 #include "traces/import/log_labels.h"
 
@@ -82,7 +83,7 @@ static contradiction check_role(const log_labels *labels, conduct *c, const log_
 static contradiction check_peer(const log_labels *labels, const conduct *c,
                                 const log_fact *fact)
 {
-    if (fact->server || !fact->peer || !is_near(c->named, fact, RELATED_US) ||
+    if (fact->server || !fact->peer || !c->named ||
         log_label_root(labels, fact->peer) != log_label_root(labels, c->named->server))
         return (contradiction){0};
     const bool is_asked = fact->kind == FACT_RECEIVES || fact->kind == FACT_REFUSES;
