@@ -5,8 +5,7 @@
 #include "sim/base/hash.h"
 #include "sim/base/memory.h"
 #include "sim/options.h"
-#include "traces/import/keyword_filter.h"
-#include "traces/import/log_line.h"
+#include "traces/import/log_matcher.h"
 #include "traces/import/log_remarks.h"
 
 #include <ctype.h>
@@ -14,56 +13,12 @@
 #include <stdlib.h>
 
 enum {
-    QUOTE_BYTES_MAX = 300,
     CLOCK_EVERY_BYTES = 32 << 10, /* of examined lines */
     PATTERN_US_PER_BYTE = 2,      /* that patterns may take on average */
     LINE_BYTES_EXTRA = 500,       /* so that short lines pass on a slow machine */
     PATTERN_EXCESS_US_MAX = 2000000,
     REPEAT_US = 10000000, /* within which only the first and the last repeat are kept */
 };
-
-typedef struct format_state {
-    uint64_t keyword_in; /* the latest line with one of its keywords */
-    uint64_t raft_facts;
-    uint64_t fit;       /* grows with each line that it recognizes, until any has a Raft fact */
-    bool has_raft_line; /* among those lines */
-    uint64_t shapes[LOG_SAMPLES_MAX];
-    log_tally tally;
-} format_state;
-
-typedef struct reading {    /* what one format makes of the current line */
-    const log_rule *rule;   /* the latest that matched, or NULL */
-    const log_rule *source; /* of `telling` */
-    log_subject subject;
-    bool has_fact, is_raft_line;
-} reading;
-
-typedef struct log_matcher {
-    keyword_filter keywords, literals;
-    format_state formats[LOG_FORMATS_MAX];
-    bool examines_all, has_raft_facts;
-    uint64_t serial, order;
-    uint64_t raft_word_in; /* the latest line with that word */
-    uint32_t file, cluster;
-    const char *heading; /* the file that `tail` named last */
-    log_line line;
-    log_fact common; /* what the line's facts share; its part is 0 until the first one */
-    uint32_t group;  /* of the line, in the current format */
-    bool has_group;  /* it has been looked for */
-    reading reading;
-    log_fact telling; /* the fact that gives the reading its subject */
-    log_level level;  /* of the line, if has_level */
-    log_stamp stamp;  /* and the text after it, if has_stamp */
-    log_span message;
-    uint64_t shape; /* of the message; 0: not known yet */
-    bool has_level, has_stamp;
-    const log_pattern *match, *each;
-    sim_text value;
-    bool value_begins_line, value_ends_line;
-    bool value_runs_into_date; /* "term 52025-03-01": the line had no newline */
-    key_table parts, repeats;
-    int64_t clock_us, excess_us, scanned_bytes, examined_bytes;
-} log_matcher;
 
 log_matcher *log_matcher_new(const log_options *options)
 {
@@ -92,12 +47,7 @@ void log_matcher_free(log_matcher *matcher)
     free(matcher);
 }
 
-static const log_file *current_file(const log_import *import)
-{
-    return &import->files[import->result.files_n - 1];
-}
-
-static const char *shortened(log_import *import, log_span text)
+const char *log_shortened(log_import *import, log_span text)
 {
     size_t len = text.len < QUOTE_BYTES_MAX ? text.len : QUOTE_BYTES_MAX;
     while (len && len < text.len && (text.at[len] & 0xC0) == 0x80)
@@ -176,15 +126,14 @@ static uint32_t label_of(log_import *import, const log_step *step, int field, lo
 
 /* ---- keeping facts ---- */
 
-/* A line without a stamp never ends a part, unless it starts a server. */
-static uint32_t part_of_line(log_import *import, log_stamp stamp, bool starts)
+uint32_t log_part_of_line(log_import *import, log_stamp stamp, bool starts)
 {
     log_matcher *m = import->matcher;
     const log_line *line = &m->line;
     log_part part = {.file = import->result.files_n - 1,
-                     .host = line->host.len ? shortened(import, line->host) : m->heading,
-                     .program = shortened(import, line->program),
-                     .process = shortened(import, line->process)};
+                     .host = line->host.len ? log_shortened(import, line->host) : m->heading,
+                     .program = log_shortened(import, line->program),
+                     .process = log_shortened(import, line->process)};
     const uint64_t key[] = {part.file, m->cluster, *part.host ? (uintptr_t)part.host : 0,
                             (uintptr_t)part.program};
     part.stream = key_number(&import->streams, key, sizeof key);
@@ -255,8 +204,8 @@ static uint32_t group_of_line(log_import *import, uint8_t format)
     return m->group;
 }
 
-/* Also sets the matcher's `message`. No built-in pattern captures a time. */
-static log_stamp stamp_of_line(log_import *import, uint8_t format, const log_pattern *match)
+/* No built-in pattern captures a time. */
+log_stamp log_stamp_of_line(log_import *import, uint8_t format, const log_pattern *match)
 {
     log_matcher *m = import->matcher;
     if (!m->has_stamp)
@@ -272,15 +221,15 @@ static void keep_fact(log_import *import, log_fact fact)
     if (fact.kind == FACT_NEW_CLUSTER)
         m->cluster = ++import->clusters_n;
     if (!m->common.part) {
-        m->common.stamp = stamp_of_line(import, fact.format, m->match);
-        m->common.quote = shortened(import, m->message);
-        m->common.part = part_of_line(import, m->common.stamp, fact.kind == FACT_START);
+        m->common.stamp = log_stamp_of_line(import, fact.format, m->match);
+        m->common.quote = log_shortened(import, m->message);
+        m->common.part = log_part_of_line(import, m->common.stamp, fact.kind == FACT_START);
         import->files[import->result.files_n - 1].has_json |= m->line.is_json;
     }
     fact.stamp = m->common.stamp;
     fact.quote = m->common.quote;
     fact.part = m->common.part;
-    fact.line = current_file(import)->lines;
+    fact.line = log_current_file(import)->lines;
     fact.cluster = m->cluster;
     fact.group = group_of_line(import, fact.format);
     fact.order = ++m->order;
@@ -305,7 +254,7 @@ static bool keep_identity(log_import *import, const log_step *step, log_fact fac
     for (int sort = LABEL_ID; sort <= LABEL_IP; sort++) {
         fact.server = link.other = label_of(import, step, fields[sort], &fact);
         if (!link.other ||
-            (import->matcher->value_ends_line && current_file(import)->unterminated))
+            (import->matcher->value_ends_line && log_current_file(import)->unterminated))
             continue;
         import->labels.at[link.other].value |= 1U << sort;
         if (link.one)
@@ -337,41 +286,6 @@ static uint64_t number_of(log_matcher *m, const log_step *step)
     return field == FIELD_VOTES && number > SIM_NODES_MAX ? 0 : number;
 }
 
-static log_subject subject_of(const log_fact *fact)
-{
-    switch (fact->kind) {
-    case FACT_UNREACHABLE:
-        return LOG_ABOUT_CONNECTION;
-    case FACT_NOT_MEMBER:
-    case FACT_CANNOT_CAMPAIGN:
-        return fact->peer ? LOG_ABOUT_PROBLEM : LOG_ABOUT_ITS_SEAT;
-    case FACT_SLOW_DISK:
-    case FACT_PROBLEM:
-    case FACT_TROUBLE:
-        return LOG_ABOUT_PROBLEM;
-    case FACT_CHANGES_MEMBERS:
-        return LOG_ABOUT_MEMBERS;
-    case FACT_REACHABLE:
-    case FACT_NEW_CLUSTER:
-    case FACT_HARMLESS:
-        return LOG_ABOUT_NO_TROUBLE;
-    default:
-        return fact->kind < FACT_START || fact->kind == FACT_QUORUM ? LOG_ABOUT_ELECTION
-                                                                    : LOG_ABOUT_ROUTINE;
-    }
-}
-
-static void consider_fact(log_matcher *m, const log_fact *fact)
-{
-    const log_subject subject = subject_of(fact);
-    if (subject <= m->reading.subject)
-        return;
-    m->reading.subject = subject;
-    m->reading.source = m->reading.rule;
-    m->reading.has_fact = true;
-    m->telling = *fact;
-}
-
 /* False: the step gives no event for this line. */
 static bool state_fact(log_import *import, const log_step *step, uint8_t format)
 {
@@ -400,13 +314,13 @@ static bool state_fact(log_import *import, const log_step *step, uint8_t format)
                        (fact.number ? 1U << FIELD_VOTES : 0);
     for (int field = FIELD_WHY; field <= FIELD_ADDRESS; field++) {
         if (is_set(m, step, field)) {
-            fact.text = shortened(import, (log_span){m->value.at, m->value.len});
+            fact.text = log_shortened(import, (log_span){m->value.at, m->value.len});
             present |= 1U << field;
         }
     }
     if (step->required & ~present)
         return false;
-    consider_fact(m, &fact);
+    log_consider_fact(m, &fact);
     if (fact.kind == FACT_CHANGES_MEMBERS || fact.kind == FACT_HARMLESS)
         return false;
     keep_fact(import, fact);
@@ -468,10 +382,10 @@ static void keep_sample(log_import *import, format_state *state)
     for (uint32_t i = 0; i < tally->samples_n; i++)
         if (state->shapes[i] == shape)
             return;
-    const log_file *file = current_file(import);
+    const log_file *file = log_current_file(import);
     state->shapes[tally->samples_n] = shape;
     tally->samples[tally->samples_n++] =
-        (log_sample){file->name, shortened(import, line->text), file->lines};
+        (log_sample){file->name, log_shortened(import, line->text), file->lines};
 }
 
 /* Sets the reading's is_raft_line. Returns the pattern that says so, or NULL. */
@@ -493,111 +407,6 @@ static const log_pattern *check_raft_line(log_matcher *m, const log_format *form
     }
     return NULL;
 }
-
-/* ---- remarks ---- */
-
-static uint64_t hash_of(uint64_t seed, log_span text)
-{
-    return text.len ? sim_hash_bytes(seed, text.at, text.len) : seed;
-}
-
-/* Of length 0 if the line names none. */
-static log_span group_name_of_line(log_matcher *m, const log_format *format)
-{
-    const log_rule *rule = format->group;
-    return rule && log_pattern_match(rule->pattern, m->line.text, 0) == LOG_MATCH
-               ? log_pattern_group(rule->pattern, "group")
-               : (log_span){"", 0};
-}
-
-/* `match` may name the server of a line without a fact. */
-static log_fact fact_of_line(log_import *import, uint8_t format, const log_pattern *match)
-{
-    log_matcher *m = import->matcher;
-    log_fact fact = {.kind = FACT_REMOVED, .format = format, .text = ""};
-    const log_span server =
-        match && !m->reading.has_fact ? log_pattern_group(match, "server") : (log_span){"", 0};
-    if (m->reading.has_fact)
-        fact = m->telling;
-    else if (server.len && server.len <= QUOTE_BYTES_MAX)
-        fact.server = key_number(&import->labels, server.at, server.len);
-    fact.line = current_file(import)->lines;
-    fact.order = m->order;
-    return fact;
-}
-
-static void keep_remark(log_import *import, uint8_t format, const log_pattern *match,
-                        log_counted_line counted)
-{
-    log_matcher *m = import->matcher;
-    const char *wanted = import->options.group;
-    const log_span group = wanted || counted.subject == LOG_ABOUT_MEMBERS
-                               ? group_name_of_line(m, import->options.formats[format])
-                               : (log_span){"", 0};
-    if (wanted && group.len && !log_group_is_wanted(group, wanted))
-        return;
-    log_fact fact = fact_of_line(import, format, match);
-    fact.stamp = stamp_of_line(import, format, match);
-    const log_span message = m->message;
-    const log_span text = {fact.text, strlen(fact.text)};
-    if (counted.subject == LOG_ABOUT_MEMBERS)
-        counted.shape = hash_of(hash_of(0, text), group);
-    else if (counted.level > LOG_LEVEL_INFO && counted.subject > LOG_ABOUT_ROUTINE)
-        counted.shape = log_shape_of(text) + m->reading.source->line;
-    else if (counted.level > LOG_LEVEL_INFO)
-        counted.shape = m->shape = m->shape ? m->shape : log_shape_of(message);
-    counted.fact = &fact;
-    counted.stream = hash_of(
-        hash_of(sim_hash_mix(m->file, (uintptr_t)m->heading), m->line.host), m->line.program);
-    counted.process = hash_of(0, m->line.process);
-    log_run *run = log_count_line(import, &counted);
-    if (!run)
-        return;
-    run->first.quote = shortened(import, message);
-    run->first.part =
-        m->common.part ? m->common.part : part_of_line(import, (log_stamp){0}, false);
-    run->group = group.len ? shortened(import, group) : NULL;
-    run->is_about_raft = m->reading.is_raft_line || log_mentions_raft(m->line.whole);
-}
-
-/* An obstacle is a warning also if a collector has removed its level. */
-static log_level level_of_line(log_matcher *m)
-{
-    const log_subject subject = m->reading.subject;
-    if (subject == LOG_ABOUT_MEMBERS || subject == LOG_ABOUT_NO_TROUBLE)
-        return LOG_LEVEL_INFO;
-    m->level = m->has_level ? m->level : log_line_level(&m->line);
-    m->has_level = true;
-    if (subject >= LOG_ABOUT_CONNECTION &&
-        (!m->level || (m->level == LOG_LEVEL_INFO && m->telling.kind == FACT_TROUBLE)))
-        return LOG_LEVEL_WARNING;
-    return m->level;
-}
-
-/* `match` is the pattern that knows the line, or NULL. is_early: no Raft fact precedes it. */
-static void remark_on_line(log_import *import, uint8_t format, const log_pattern *match,
-                           bool is_early)
-{
-    log_matcher *m = import->matcher;
-    format_state *state = &m->formats[format];
-    const reading *r = &m->reading;
-    const bool is_known = r->rule || r->is_raft_line;
-    const bool is_title = r->has_fact && m->telling.kind == FACT_NEW_CLUSTER;
-    if (is_known && !is_title && (is_early || !state->fit)) {
-        state->fit += 2U * (r->rule != NULL) + r->is_raft_line;
-        state->has_raft_line |= r->is_raft_line;
-        keep_remark(
-            import, format, match,
-            (log_counted_line){.level = LOG_LEVEL_INFO, .subject = LOG_ABOUT_NO_TROUBLE});
-    }
-    const log_level level = level_of_line(m);
-    if (r->subject == LOG_ABOUT_MEMBERS || level == LOG_LEVEL_FATAL ||
-        (level >= LOG_LEVEL_WARNING && (is_known || log_mentions_raft(m->line.whole))))
-        keep_remark(import, format, match,
-                    (log_counted_line){.level = level, .subject = r->subject});
-}
-
-/* ---- lines ---- */
 
 static const char faster_patterns[] = "begin a pattern with literal text, and avoid .* at its "
                                       "start and nested repeats like (a+)+";
@@ -623,7 +432,7 @@ static bool apply_format(log_import *import, uint8_t number, log_span text)
                               "%s:%" PRIu32
                               ": this pattern exceeds the limit of %d steps on %s:%" PRIu64,
                               format->path, rule->line, LOG_PATTERN_STEPS_MAX,
-                              current_file(import)->name, current_file(import)->lines);
+                              log_current_file(import)->name, log_current_file(import)->lines);
         if (outcome == LOG_MATCH && rule->purpose == PURPOSE_MATCH) {
             understood = true;
             match = rule->pattern;
@@ -645,7 +454,7 @@ static bool apply_format(log_import *import, uint8_t number, log_span text)
         m->reading.subject = LOG_ABOUT_ROUTINE;
     else if (!understood && m->reading.subject <= LOG_ABOUT_ELECTION)
         m->reading.subject = LOG_ABOUT_UNKNOWN; /* an `also` knows only a part of the line */
-    remark_on_line(import, number, match, is_early);
+    log_remark_on_line(import, number, match, is_early);
     if (!understood && (too_expensive || m->reading.is_raft_line))
         keep_sample(import, state);
     else if (used)
@@ -671,7 +480,8 @@ static bool is_fast_enough(log_import *import)
                import, faster_patterns,
                "%s:%" PRIu64
                ": the format's patterns exceed the limit of %d s per MB plus 1 ms per line",
-               current_file(import)->name, current_file(import)->lines, PATTERN_US_PER_BYTE);
+               log_current_file(import)->name, log_current_file(import)->lines,
+               PATTERN_US_PER_BYTE);
 }
 
 static bool apply_formats(log_import *import)
@@ -689,7 +499,7 @@ static bool apply_formats(log_import *import)
         } else if (m->raft_word_in == m->serial && format->built_in &&
                    (m->formats[f].fit || !m->has_raft_facts)) {
             m->reading = (reading){0};
-            remark_on_line(import, f, NULL, false);
+            log_remark_on_line(import, f, NULL, false);
         }
     }
     return true;
@@ -724,7 +534,7 @@ static bool examine(log_import *import, log_span rest)
     if (import->facts.n > LOG_FACTS_MAX || import->labels.n > LOG_FACTS_MAX)
         return log_refuse(import, "import fewer files, or select a day's lines with grep",
                           "%s:%" PRIu64 ": the logs exceed the limit of %d Raft facts",
-                          current_file(import)->name, current_file(import)->lines,
+                          log_current_file(import)->name, log_current_file(import)->lines,
                           LOG_FACTS_MAX);
     return is_fast_enough(import);
 }
@@ -741,7 +551,7 @@ bool log_match_line(log_import *import, log_span line)
         const char *end = memmem(line.at + 4, line.len - 4, " <==", 4);
         if (end)
             m->heading =
-                shortened(import, (log_span){line.at + 4, (size_t)(end - line.at) - 4});
+                log_shortened(import, (log_span){line.at + 4, (size_t)(end - line.at) - 4});
     }
     m->scanned_bytes += (int64_t)line.len + 1;
     return !deserves_look(import, line) || examine(import, line);
