@@ -74,7 +74,8 @@ def test_an_unknown_line_is_quoted_with_or_without_an_election(t, name, level, l
 
 
 def test_a_warning_of_any_logger_counts_if_it_mentions_raft(t):
-    text = f"{stamp(1)} [ERROR] nomad: cannot add a Raft peer\n{stamp(2)} [ERROR] client: no draft here\n"
+    text = f"{stamp(1)} [ERROR] nomad: cannot add a Raft peer\n"
+    text += f"{stamp(2)} [ERROR] client: no draft here\n"
     text += vault((3, *LEADS[1:])) + f"{stamp(4)} [INFO] nomad: a raft peer is fine\n"
     text += json.dumps({"@level": "warn", "@message": "the raft log is odd", "@timestamp": TIME})
     assert unexplained(t, text + "\n") == [("error", "ash:1", 1), ("warning", "ash:1", 1)]
@@ -94,7 +95,8 @@ def test_the_three_gravest_kinds_are_quoted_and_all_are_counted(t):
     )
     assert [x.split()[-1] for x in report["answer"][1:]] == ["void", "comet", "odd"]
     assert report["answer"][3].startswith(
-        "Unexplained warning on ash:1, 4 times (x.log:2, 2025-03-01 10:00:01 UTC, until 2025-03-01 10:00:04"
+        "Unexplained warning on ash:1, 4 times (x.log:2, 2025-03-01 10:00:01 UTC, "
+        "until 2025-03-01 10:00:04"
     )
     assert len(report["unexplained"]) == 5
     t.wavetank("import", "x.log").expect(0, out="\n".join(report["answer"]) + "\n\n")
@@ -157,6 +159,24 @@ def test_an_election_explains_its_timeout_and_that_a_server_had_no_peers(t):
     lines += [(20, "WARN", "heartbeat timeout reached, starting election: last-leader=")]
     lines += [(20, "INFO", "entering candidate state: term=2"), (21, *LEADS[1:])]
     assert unexplained(t, vault(*lines)) == []
+
+
+def test_an_election_explains_only_recent_timeouts_and_ordinary_refusals(t):
+    timeout = ("WARN", "Election timeout reached, restarting election")
+    won = (600, *LEADS[1:])
+    assert unexplained(t, vault((590, *timeout), won)) == []
+    assert unexplained(t, vault((5, *timeout), (590, *timeout), won)) == [("warning", "ash:1", 1)]
+    refusal = "rejecting vote request since {}: from=elm:1"
+    assert (
+        unexplained(t, vault((599, "WARN", refusal.format("our last term is greater")), won)) == []
+    )
+    assert unexplained(t, vault((599, "WARN", refusal.format("node is not a voter")), won))
+    # A leader that was in office all along explains nothing.
+    t.write("elm.log", vault((1, *timeout)))
+    report = imported(
+        t, "elm.log", t.write("ash.log", vault((2, "INFO", "cluster leadership acquired")))
+    )
+    assert [x["server"] for x in report["unexplained"]] == ["elm"]
 
 
 def test_the_lines_of_a_diagnosis_and_harmless_warnings_are_not_quoted(t):
@@ -257,12 +277,21 @@ def test_an_own_format_has_the_same_rule(t):
     )
 
 
+def page_data(t):
+    t.wavetank("page", OUT, "--out", "x.html")
+    data = base64.b64decode(re.search(r'id="data">([^<]*)<', t.read("x.html"))[1])
+    return json.dumps(json.loads(gzip.decompress(data) if data[0] == 0x1F else data))
+
+
 def test_the_recording_and_the_page_have_the_answer_as_plain_text(t):
     report = imported(t, t.write("x.log", vault(LEADS, (1, "ERROR", 'moon </script>"\x07 \u202e'))))
     assert json.loads(t.lines(OUT)[0])["answer"] == report["answer"]
     assert "\x07" not in report["answer"][1] and "\u202e" not in report["answer"][1]
-    t.wavetank("page", OUT, "--out", "x.html").expect(0)
-    data = base64.b64decode(re.search(r'id="data">([^<]*)<', t.read("x.html"))[1])
-    data = json.loads(gzip.decompress(data) if data[0] == 0x1F else data)
     shown = ["What the logs show", "".join(line + "\n" for line in report["answer"])]
-    assert json.dumps(shown) in json.dumps(data)
+    assert json.dumps(shown) in page_data(t)
+
+
+def test_the_page_shows_a_violation_before_the_answer(t):
+    text = ELECTED["etcd"] + ELECTED["etcd"].replace(" a ", " b ") + SPELLINGS[1][2]
+    imported(t, t.write("x.log", text), verdict=1)
+    assert re.search(r'"Violated: Election Safety", "[^"]*Unexplained fatal line', page_data(t))

@@ -72,11 +72,9 @@ static void add_elections(survey *v)
     for (size_t i = 0; i < h->leaderships_n; i++) {
         const trace_leadership *l = &h->leaderships[i];
         const int64_t began_us = time_of(v, l->began);
-        /* The line that first shows an older leader may itself be the warning. */
-        if (!i || l[-1].began->section != l->began->section)
-            add(v, (occasion){.kind = ELECTION,
-                              i ? began_us - LOG_MINUTE : -ALWAYS_US,
-                              trace_was_elected(l) ? began_us : began_us - MARGIN_US - 1});
+        /* The answer does not say how long a cluster had no leader before its first one. */
+        if (trace_was_elected(l) && (!i || l[-1].began->section != l->began->section))
+            add(v, (occasion){.kind = ELECTION, began_us - LOG_MINUTE, began_us});
         if (!v->s->changes[i])
             continue;
         add(v, (occasion){.kind = ELECTION, time_of(v, l->ended), next_leader_us(v, l->ended)});

@@ -3,7 +3,7 @@
  *
  * A line is unexplained unless one of these accounts for it:
  *
- *   a timeout, a refused vote     a change of leader or a diagnosis at that time
+ *   a timeout, a refused vote     an election or a diagnosis at that time
  *   a refused or lost connection  a diagnosis about one of the two servers, the peer's restart
  *                                 or removal, or the writer's own start if the peer answers
  * later a stall, lost entries         the diagnosis that rests on such lines "I am no voter" a

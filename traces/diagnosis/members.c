@@ -11,8 +11,8 @@ enum {
     PAUSES_MIN = 2,               /* two reports may well be about two short absences */
 };
 
-#define PAUSE_US_MAX (UINT64_C(2) * 3600 * 1000 * 1000) /* between two reports of one absence  \
-                                                         */
+/* Between two reports of one absence. */
+#define PAUSE_US_MAX (UINT64_C(2) * 3600 * 1000 * 1000)
 
 static const trace_diagnosis *diagnosis_at(const investigation *in, size_t place)
 {

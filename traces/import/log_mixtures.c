@@ -177,13 +177,14 @@ static int by_time(const void *a, const void *b)
 static void check_in_time(log_labels *labels)
 {
     const log_import *import = labels->import;
-    const log_fact **sorted = (const log_fact **)sim_alloc(import->facts.n * sizeof *sorted);
+    const log_fact **sorted =
+        (const log_fact **)sim_alloc(import->facts.n * sizeof(const log_fact *));
     conduct *conducts = sim_alloc((import->streams.n + 1) * sizeof *conducts);
     size_t n = 0;
     for (size_t i = 0; i < import->facts.n; i++)
         if (suspect_of(labels, &import->facts.at[i]))
             sorted[n++] = &import->facts.at[i];
-    qsort((void *)sorted, n, sizeof *sorted, by_time);
+    qsort((void *)sorted, n, sizeof(const log_fact *), by_time);
     for (size_t i = 0; i < n; i++) {
         log_stream *stream = suspect_of(labels, sorted[i]);
         conduct *c = &conducts[import->parts[sorted[i]->part].stream];

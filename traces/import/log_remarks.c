@@ -131,7 +131,7 @@ void log_keep_runs_of_format(log_import *import)
 
 typedef struct classifier {
     log_import *import;
-    log_pattern *ordinary, *disk;
+    log_pattern *ordinary, *refusal, *disk;
 } classifier;
 
 /* What a connection to a server that is down, cut off or slow ends with. Any other error, such
@@ -140,6 +140,8 @@ static const char ordinary_errors[] =
     "(?i)^$|refused|time.?out|timed out|deadline|EOF|end of file|reset|broken pipe|closed|"
     "unreachable|no route|is down|not be established|unanswered|cancel|shutdown|stopped|"
     "failed to find local node" /* as a server of etcd shuts down */;
+/* The same for a refused vote, where a candidate that is no member is the unusual case. */
+static const char ordinary_refusals[] = "^$|leader|\\blog\\b|voted|term";
 static const char disk_errors[] = "(?i)no space left|input/output error|\\bI/?O "
                                   "error|read-only file|disk (?:quota|full|error)|"
                                   "write to its disk|(?:space (?:for its database|exceeded))|"
@@ -160,6 +162,10 @@ static void classify(const classifier *c, const log_fact *first, log_remark *r)
     r->sign = topic ? topic->suggests : SIM_SIGN_NOTHING;
     r->sign = first->kind == FACT_SLOW_DISK ? SIM_SIGN_STALL : r->sign;
     if (r->subject == LOG_ABOUT_CONNECTION && !matches(c->ordinary, r->text))
+        r->subject = LOG_ABOUT_PROBLEM;
+    if (r->subject == LOG_ABOUT_ELECTION &&
+        (first->kind == FACT_REFUSES || first->kind == FACT_IGNORES) &&
+        !matches(c->refusal, r->text))
         r->subject = LOG_ABOUT_PROBLEM;
     /* A failed connection may pass on the error of the other server's disk. */
     r->is_disk_error = r->level >= LOG_LEVEL_WARNING && first->kind != FACT_UNREACHABLE &&
@@ -238,6 +244,7 @@ void log_list_remarks(log_import *import, int64_t since_us, int64_t until_us)
 {
     log_result *result = &import->result;
     const classifier c = {import, log_pattern_deferred(ordinary_errors),
+                          log_pattern_deferred(ordinary_refusals),
                           log_pattern_deferred(disk_errors)};
     log_remark *list = result->remarks = sim_alloc((import->runs_n + 1) * sizeof *list);
     size_t n = 0;
@@ -255,5 +262,6 @@ void log_list_remarks(log_import *import, int64_t since_us, int64_t until_us)
         if (!i || !absorb_copy(&list[result->remarks_n - 1], &list[i]))
             list[result->remarks_n++] = list[i];
     log_pattern_free(c.ordinary);
+    log_pattern_free(c.refusal);
     log_pattern_free(c.disk);
 }
