@@ -322,6 +322,8 @@ typedef enum sim_ability {
     SIM_CAN_TIMERS = 1 << 14,
     /* After an unknown answer, the client waits for the node to apply the write's index. */
     SIM_CAN_WATCH_UNKNOWN = 1 << 15,
+    /* shutdown() may come while threads are stopped.  proceed() then follows, and ends it. */
+    SIM_CAN_CONCURRENT_SHUTDOWN = 1 << 26,
     /* Its writes show the library's memory, so only a restart shows what was saved. */
     SIM_CAN_MIRRORS_MEMORY = 1 << 20,
     /* Each node has a folder as its only disk, and its writes show the library's memory. */
@@ -482,7 +484,7 @@ typedef struct sim_engine {
      * postpone its actions and their effect on inspect().  NULL: receive() is called. */
     void (*receive_more)(void *self, sim_us now, const sim_message *m);
     /* A clean shutdown.  All earlier writes are durable and confirmed.  The writes and messages
-     * of this call are completed, and only free() follows. */
+     * of this call are completed, and only free() follows, but see SIM_CAN_CONCURRENT_SHUTDOWN. */
     void (*shutdown)(void *self, sim_us now);
     /* By type, or NULL.  A type with an alias has the name of another type, as a heartbeat is
      * an AppendEntries.  In a scenario the name selects both, and the alias only this one. */

@@ -79,6 +79,7 @@ const sim_trait sim_traits[] = {
      .meaning =
          "Shut down cleanly. Earlier writes are durable and confirmed. The answer may write "
          "and send, and then the node is stopped."},
+    {"concurrent_shutdown", SIM_TRAIT_CAPABILITY, CAN(SIM_CAN_CONCURRENT_SHUTDOWN)},
     {"applied", SIM_TRAIT_CAPABILITY, CAN(SIM_CAN_APPLIED)},
     {"answers", SIM_TRAIT_CAPABILITY, CAN(SIM_CAN_ANSWERS)},
     {"watch_unknown", SIM_TRAIT_CAPABILITY, CAN(SIM_CAN_WATCH_UNKNOWN)},

@@ -363,6 +363,8 @@ bool lang_step_open(lang_run *r, const lang_step *step)
 bool lang_step_close(lang_run *r, bool done)
 {
     r->out->waits += done && r->step->args->role == SCENARIO_ROLE_CHECKED_WAIT;
+    if (r->step + 1 == r->s->steps + r->s->steps_n && r->out->result == SCENARIO_PASSED)
+        sim_violation_raise_deferred(r->t);
     return r->out->result == SCENARIO_PASSED && goes_on(r, done || skip_step(r));
 }
 

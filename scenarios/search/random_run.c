@@ -253,6 +253,7 @@ static search_result play(const search_space *space, uint64_t seed,
     sim_stop_on(t, space->stop);
     if (!g.over && !sim_violation(t))
         (search_has_own_timers(t) ? search_generate_with_own_timers : search_generate)(&g);
+    sim_violation_raise_deferred(t);
     const search_result result = result_of(&g.player, run);
     run->endless = g.player.error.no_progress;
     run->was_repeated = patience != PATIENCE_FOR_LEADER;

@@ -187,6 +187,48 @@ bool sim_check_failure_took_effect(sim_check *c, const sim_check_answer *failure
     return check_violated(c, RULE_library_failure_takes_effect);
 }
 
+bool sim_check_answer_without_request(sim_check *c, const sim_check_answer *answer,
+                                      uint64_t ticket, bool is_for_read)
+{
+    check_say_one(c, 0, 0, 0, "no node was given a %s with the ticket %" PRIu64,
+                  is_for_read ? "read" : "request", ticket);
+    check_say_other(c, answer->seq, 0, "%s %s it", check_name(c, answer->node),
+                    is_for_read ? "confirmed" : "answered");
+    return check_violated(c, RULE_answer_without_request);
+}
+
+bool sim_check_answer_at_other_node(sim_check *c, const sim_check_answer *answer, sim_id asked)
+{
+    assert(asked != answer->node);
+    check_say_one(c, 0, 0, 0, "only the node that was asked answers a request");
+    check_say_other(c, answer->seq, 0, "%s answered request %s, which was given to %s",
+                    check_name(c, answer->node), label(c, 0, answer->request),
+                    check_name(c, asked));
+    return check_violated(c, RULE_answer_at_other_node);
+}
+
+enum { OUTCOME_BYTES = 48 };
+
+static const char *outcome_words(const sim_check_outcome *outcome, char text[OUTCOME_BYTES])
+{
+    if (!outcome->index)
+        return outcome->succeeds ? "succeeded" : "failed";
+    (void)snprintf(text, OUTCOME_BYTES, "succeeded at index %" PRIu64, outcome->index);
+    return text;
+}
+
+bool sim_check_answers_contradict(sim_check *c, const sim_check_answer *answer,
+                                  const sim_check_outcome *first, const sim_check_outcome *later)
+{
+    char text[OUTCOME_BYTES];
+    const char *name = check_name(c, answer->node);
+    check_say_one(c, first->seq, answer->node, first->index, "%s answered that request %s has %s",
+                  name, label(c, 0, answer->request), outcome_words(first, text));
+    check_say_other(c, later->seq, later->index, "%s then answered that it has %s", name,
+                    outcome_words(later, text));
+    return check_violated(c, RULE_answers_contradict);
+}
+
 /* ---- reads (thesis 6.4) ------------------------------------------------------------------ */
 
 /* What was committed then may have been answered to somebody, so a later read has to show it.

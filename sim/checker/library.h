@@ -50,6 +50,17 @@ bool sim_check_success_is_false(sim_check *c, const sim_check_answer *success,
 bool sim_check_failure_took_effect(sim_check *c, const sim_check_answer *failure,
                                    sim_entry_id committed);
 
+/* The same for the rules of sim/node/answer_rules.c. */
+typedef struct sim_check_outcome {
+    bool succeeds;
+    uint64_t index, seq; /* index: that a success names, or 0 */
+} sim_check_outcome;
+bool sim_check_answer_without_request(sim_check *c, const sim_check_answer *answer,
+                                      uint64_t ticket, bool is_for_read);
+bool sim_check_answer_at_other_node(sim_check *c, const sim_check_answer *answer, sim_id asked);
+bool sim_check_answers_contradict(sim_check *c, const sim_check_answer *answer,
+                                  const sim_check_outcome *first, const sim_check_outcome *later);
+
 /* The same for the promises of sim/node/promises.c.  asked: the change as a scenario has it. */
 bool sim_check_other_change(sim_check *c, const sim_check_answer *success, const char *asked,
                             uint64_t asked_seq, const sim_membership *before,
@@ -57,5 +68,13 @@ bool sim_check_other_change(sim_check *c, const sim_check_answer *success, const
 bool sim_check_snapshot_members(sim_check *c, uint64_t seq, sim_id node, uint64_t index,
                                 const sim_membership *logged, const sim_membership *stored);
 bool sim_check_learner_campaigns(sim_check *c, uint64_t seq, sim_id node);
+
+/* The findings of sim/node/victories.c, which wait for sim_check_raise_deferred().  to: the
+ * receiver of the node's AppendEntries, or 0 if the node has taken the leader's role. */
+void sim_check_leads_without_majority(sim_check *c, uint64_t seq, sim_id node, sim_id to,
+                                      uint64_t term, sim_set supporters,
+                                      const sim_membership *members);
+void sim_check_sends_later_entry(sim_check *c, uint64_t seq, const sim_message *m,
+                                 sim_entry_id entry);
 
 #endif

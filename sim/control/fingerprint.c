@@ -219,6 +219,8 @@ static void fold_node(hasher *h, const sim_node *n)
              h->scope.details & SIM_DETAIL_ROLE_CHANGES ? n->role_changes : 0);
     if (h->t->hosted) /* the built-in core does not use its seed, and queues no input */
         SIM_FOLD(&h->hash, n->boots, n->heard_request, sim_members_are_late(h->t, n->id));
+    if (h->t->hosted && n->view.role == SIM_CANDIDATE && n->view.term > n->election.won_term)
+        SIM_FOLD(&h->hash, sim_victory_supporters(h->t, n, n->view.term));
     if (n->threads.requests || n->has_slow_disk)
         SIM_FOLD(&h->hash, n->threads.armed_n, n->threads.stopped_n, n->threads.hidden_vote,
                  n->view.role, n->view.term, n->view.commit);
@@ -262,7 +264,8 @@ static void fold_clients(hasher *h)
                  sim_hash_bytes(1, record->command, record->command_len));
         if (record->args)
             SIM_FOLD(&h->hash, record->args->session, record->args->refused,
-                     record->args->was_in_force);
+                     record->args->was_in_force, record->args->first_answer.is_given,
+                     record->args->first_answer.succeeds);
     }
     for (size_t i = 0; i < t->doubts.n; i++) {
         const sim_doubt *d = &t->doubts.at[i];
@@ -270,6 +273,7 @@ static void fold_clients(hasher *h)
     }
     for (uint64_t i = t->proposals.first; i != t->proposals.last; i++) {
         const sim_proposal *p = SIM_RING_AT(&t->proposals, i);
+        SIM_FOLD(&h->hash, p->first_answer.is_given, p->first_answer.succeeds);
         if (p->state != SIM_PROPOSAL_OVER)
             SIM_FOLD(&h->hash, p->ticket, p->node, p->state, p->placed.index, p->placed.term,
                      p->committed.index, p->newest_index, p->named_index, p->due_index,

@@ -32,12 +32,17 @@ static sim_proposal *proposal_at(const sim *t, uint64_t place)
     return SIM_RING_AT(&t->proposals, place);
 }
 
-static sim_proposal *proposal_of(const sim *t, uint64_t ticket)
+sim_proposal *sim_proposal_of(const sim *t, uint64_t ticket)
 {
     for (uint64_t i = t->proposals.last; i != t->proposals.first; i--)
         if (proposal_at(t, i - 1)->ticket == ticket)
             return proposal_at(t, i - 1);
     return NULL;
+}
+
+bool sim_outcome_is_unknown(const char *why)
+{
+    return strcmp(why, SIM_OUTCOME_UNKNOWN) == 0 || strcmp(why, disk_failed) == 0;
 }
 
 static uint64_t request_of(const sim_proposal *p)
@@ -128,7 +133,7 @@ static bool has_command(const sim_entry *e)
 static sim_proposal *author_of(const sim *t, const sim_entry *e)
 {
     if (t->engine->ticket_of)
-        return proposal_of(t, t->engine->ticket_of(e));
+        return sim_proposal_of(t, t->engine->ticket_of(e));
     for (uint64_t i = t->proposals.last; e->data && i != t->proposals.first; i--)
         if (proposal_at(t, i - 1)->data == e->data &&
             proposal_at(t, i - 1)->checksum == e->checksum)
@@ -312,7 +317,7 @@ static void fail(sim *t, sim_node *n, sim_proposal *p, const sim_action *refusal
 
 bool sim_is_proposal(const sim *t, uint64_t ticket)
 {
-    return proposal_of(t, ticket) != NULL;
+    return sim_proposal_of(t, ticket) != NULL;
 }
 
 bool sim_is_outcome(const sim *t, const sim_action *a)
@@ -323,7 +328,7 @@ bool sim_is_outcome(const sim *t, const sim_action *a)
 
 void sim_proposal_accepted(sim *t, uint64_t ticket, sim_entry_id point)
 {
-    sim_proposal *p = proposal_of(t, ticket);
+    sim_proposal *p = sim_proposal_of(t, ticket);
     assert(p);
     p->placed = point;
     if (is_awaited(t, p))
@@ -334,10 +339,10 @@ void sim_proposal_answered(sim *t, sim_node *n, const sim_action *answer, uint64
 {
     assert(answer->kind == SIM_DO_DONE || answer->kind == SIM_DO_REFUSE);
     follow_commit(t, n, cause);
-    sim_proposal *p = proposal_of(t, answer->ticket);
+    sim_proposal *p = sim_proposal_of(t, answer->ticket);
     assert(p);
     if (t->violation.invariant || p->node != n->id || p->state != SIM_PROPOSAL_OPEN)
-        return; /* its client has had an answer, or waits at another node */
+        return; /* answer_rules.c judges a second answer, and one at another node */
     if (answer->kind == SIM_DO_DONE)
         succeed(t, p, answer->index, cause);
     else if (strcmp(answer->text, SIM_OUTCOME_UNKNOWN) == 0)
@@ -376,7 +381,7 @@ void sim_proposals_watch(sim *t, sim_node *n, const sim_actions *todo)
     for (const sim_action *a = todo->at; a < todo->at + todo->n; a++) {
         if (a->kind != SIM_DO_REFUSE || strcmp(a->text, SIM_OUTCOME_UNKNOWN) != 0)
             continue;
-        sim_proposal *p = proposal_of(t, a->ticket);
+        sim_proposal *p = sim_proposal_of(t, a->ticket);
         if (p && p->node == n->id && p->state == SIM_PROPOSAL_OPEN && is_awaited(t, p) &&
             is_unapplied_in_log(n, p->placed)) {
             t->proposals.has_needless_unknown |= knows_outcome(n, p->placed);

@@ -116,15 +116,15 @@ static bool is_stopped_by_its_disk(const sim *t, const sim_node *n)
 
 void sim_library_begin_step(sim *t, const sim_node *n, uint64_t seq)
 {
+    sim_victory_begin_step(sim_node_at(t, n->id));
     if (n->taking && n->taking_index == n->applied && t->engine->can & SIM_CAN_APPLIED)
         sim_check_library_snapshot(
             t->check, seq, n->id, n->applied,
             sim_entry_checksum(0, n->taking->bytes, (uint32_t)n->taking->n));
 }
 
-void sim_library_end_step(sim *t, const sim_node *n, uint64_t seq)
+static void judge_reports(sim *t, const sim_node *n, uint64_t seq)
 {
-    sim_library_pass_output(t, n, seq);
     if (!t->engine->reports)
         return;
     if (t->engine->can & SIM_CAN_APPLIED && !t->violation.invariant)
@@ -147,6 +147,16 @@ void sim_library_end_step(sim *t, const sim_node *n, uint64_t seq)
             t->engine->members_count == SIM_MEMBERS_FROM_APPLY)
             sim_node_at(t, n->id)->late_change.index = 0;
     }
+}
+
+void sim_library_end_step(sim *t, const sim_node *n, uint64_t seq)
+{
+    sim_library_pass_output(t, n, seq);
+    judge_reports(t, n, seq);
+    if (!t->violation.invariant)
+        sim_victory_end_step(t, sim_node_at(t, n->id), seq);
+    if (!is_stopped_by_its_disk(t, n))
+        sim_answers_judge(t, n, seq);
 }
 
 uint64_t sim_library_unapplied(const sim *t, sim_id node)

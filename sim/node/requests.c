@@ -143,6 +143,13 @@ static bool is_asking_for_transfer(const sim *t)
            record(t, t->asking)->kind == SIM_REQUEST_TRANSFER;
 }
 
+/* Whether this node's answer reaches a client.  give_up() decides that for a session. */
+static bool is_awaited_at(const sim *t, const sim_node *n, uint64_t id)
+{
+    return sim_request_is_pending(t, id) &&
+           (record(t, id)->node == n->id || record(t, id)->kind == SIM_REQUEST_SESSION);
+}
+
 void sim_request_refused(sim *t, sim_node *n, uint64_t id, const char *why, sim_id leader,
                          uint64_t cause)
 {
@@ -150,7 +157,7 @@ void sim_request_refused(sim *t, sim_node *n, uint64_t id, const char *why, sim_
         id = is_asking_for_transfer(t) || !n->transfer ? t->asking : n->transfer;
     if (id == n->transfer)
         n->transfer = 0;
-    if (!sim_request_is_pending(t, id))
+    if (!is_awaited_at(t, n, id))
         return;
     sim_in_progress_remove(&n->in_progress, id);
     if (!leader && strcmp(why, "not_leader") == 0 && !t->guesses_outcomes) {
@@ -264,7 +271,7 @@ void sim_request_done(sim *t, sim_node *n, uint64_t id, bool is_confirmed, uint6
         id = n->transfer || !is_asking_for_transfer(t) ? n->transfer : t->asking;
         n->transfer = 0;
     }
-    if (!sim_request_is_pending(t, id))
+    if (!is_awaited_at(t, n, id))
         return;
     sim_in_progress_remove(&n->in_progress, id);
     sim_request_acknowledge(t, id, &(sim_text){0}, cause);
@@ -284,10 +291,8 @@ static void answer_read(sim *t, sim_node *n, uint64_t id, uint64_t cause)
 
 void sim_read_ready(sim *t, sim_node *n, uint64_t id, uint64_t index, uint64_t cause)
 {
-    if (!sim_request_is_pending(t, id) || record(t, id)->kind != SIM_REQUEST_READ)
+    if (!is_awaited_at(t, n, id) || record(t, id)->kind != SIM_REQUEST_READ)
         return;
-    if (record(t, id)->node != n->id)
-        return; /* its client waits at another node */
     if (n->applied >= index) {
         sim_in_progress_remove(&n->in_progress, id);
         answer_read(t, n, id, cause);

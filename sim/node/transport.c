@@ -167,6 +167,8 @@ void sim_send(sim *t, sim_message *m, uint64_t cause, bool forged)
     if (forged)
         n.as.message.claim = forged_claim(t, m, n.as.message.claim);
     f->event_seq = sim_emit(t, &n);
+    if (t->hosted && !forged)
+        sim_victory_sent(t, m, f->event_seq);
     if (sim_network_is_cut(&t->network, m->from, m->to))
         sim_lose(t, slot, SIM_DROP_CUT, f->event_seq);
     else if (!SIM_LIKELY(!t->network.qualities) && lose_by_chance(t, slot))

@@ -176,7 +176,7 @@ def test_a_change_may_be_refused_in_the_call_that_commits_it(t, members_count):
         ("remove n2", soon(refuse("unknown_node")), "refused unknown_node"),
         ("remove n2", soon(DONE), "ok"),
         ("remove n2", soon(voters="n1"), "ok"),
-        ("remove n2", soon({**DONE, "ticket": 7}, voters="n1"), "pending"),
+        ("remove n2", soon({**DONE, "ticket": 2}, voters="n1"), "pending"),
         ("add n2 learner", soon(refuse("already_member")), "refused already_member"),
     ],
 )

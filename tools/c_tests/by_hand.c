@@ -203,6 +203,7 @@ wavetank_result wavetank_test_end(sim *t)
 {
     recording **link = link_to(t), *r = *link;
     *link = r->next;
+    sim_violation_raise_deferred(t);
     return finish(r, NULL);
 }
 

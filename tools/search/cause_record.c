@@ -2,6 +2,7 @@
 #include "tools/search/cause_record.h"
 #include "scenarios/search/crash_cause.h"
 #include "sim/base/former_wording.h"
+#include "sim/checker/rules.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -106,10 +107,31 @@ static bool has_corrected_step(const char *recorded, const char *cause)
                   "the leader steps down while another node has a higher term") == 0;
 }
 
+/* Up to 0.6.0, adapters asserted what are now rules of the simulator. */
+static bool was_assertion(const char *recorded, const char *cause)
+{
+    static const struct {
+        const char *name;
+        check_rule rule;
+    } moved[] = {
+        {"a leader has the votes of a majority of each set of voters", RULE_leads_without_majority},
+        {"only the winner of a term's election sends requests as its leader",
+         RULE_leads_without_majority},
+        {"a leader's request names no entry of a later term", RULE_sends_later_entry},
+    };
+    if (!skip(&recorded, "assertion: does not hold: "))
+        return false;
+    for (size_t i = 0; i < sizeof moved / sizeof *moved; i++)
+        if (strcmp(recorded, moved[i].name) == 0 && strstr(cause, check_rules[moved[i].rule].cause))
+            return true;
+    return false;
+}
+
 bool cause_record_has(const cause_record *record, const char *cause)
 {
     const char *recorded = record->cause;
-    if (is_cause_or_symptom(recorded, cause) || has_corrected_step(recorded, cause))
+    if (is_cause_or_symptom(recorded, cause) || has_corrected_step(recorded, cause) ||
+        was_assertion(recorded, cause))
         return true;
     /* For a lab, 0.4.0 has recorded "deadlock: deadlock GetState never returns". */
     return skip(&recorded, "deadlock: deadlock ") && skip(&cause, "deadlock: ") &&
