@@ -1,6 +1,6 @@
 # The search for failures: random runs, every message order, shrinking.
 subdir('orders')
-search_lib = static_library('search', 'activity.c', 'blockers.c', 'cause_text.c', 'circling.c',
+search_lib = static_library('search', 'activity.c', 'blockers.c', 'caller_tactics.c', 'cause_text.c', 'circling.c',
   'crash_cause.c', 'failure_words.c', 'outline.c', 'story.c',
   'fairness.c', 'flat_text.c', 'generator.c', 'guilty_step.c', 'move_text.c',
   'moves.c', 'probe_matcher.c', 'random_run.c', 'reason.c', 'shrinker.c', 'situations.c', 'tactics.c',
@@ -15,7 +15,7 @@ if check.found()
   test('random search', executable('test_random_search', 'test/test_random_search.c',
     dependencies: [search_dep, check],
     override_options: test_options), protocol: 'tap', env: tap, suite: 'search')
-  foreach t : ['blockers', 'depositions', 'fairness', 'shrinker', 'stopped_servers', 'variety'] + (planted_bugs ? ['goals', 'verdicts', 'spellings'] : [])
+  foreach t : ['blockers', 'callers', 'depositions', 'fairness', 'shrinker', 'stopped_servers', 'variety'] + (planted_bugs ? ['goals', 'verdicts', 'spellings'] : [])
     test('search ' + t, executable('test_' + t, 'test/test_' + t + '.c',
       dependencies: [search_dep, check],
       override_options: test_options), protocol: 'tap', env: tap, suite: 'search')

@@ -340,7 +340,8 @@ static void die_with_thread(search_generator *g, work w)
 /* A small library needs large shares of its places, and a large one small shares. */
 enum { SPARSITY_MIN = 2, SPARSITIES_DRAWN = 6, ATTEMPTS_MAX = 3 };
 
-static void play_race(search_generator *g)
+/* Returns the work in which a thread has stopped, or else the last that was tried. */
+static work stop_a_thread(search_generator *g)
 {
     if (!search_one_in(g, 4))
         search_heal_all(g);
@@ -353,6 +354,12 @@ static void play_race(search_generator *g)
         work_until_stop(g, w, sparsity);
         sparsity -= sparsity > SPARSITY_MIN;
     }
+    return w;
+}
+
+static void play_race(search_generator *g)
+{
+    const work w = stop_a_thread(g);
     if (search_one_in(g, 8)) {
         die_with_thread(g, w);
         return;
@@ -369,6 +376,21 @@ void search_race(search_generator *g)
     if (g->nodes > 1)
         play_race(g);
     memcpy(g->allowed, allowed, sizeof allowed);
+}
+
+void search_race_with_shutdown(search_generator *g)
+{
+    assert(g->nodes > 1);
+    for (uint32_t left = 1 + search_below(g, 3); left && !g->over; left--) {
+        const sim_id id = stop_a_thread(g).worker;
+        if (search_one_in(g, 3))
+            change_node(g, id);
+        if (search_one_in(g, 2)) /* its callers are waiting then */
+            give_work(g, id);
+        if (step(g, MOVE_SHUTDOWN, id, 0))
+            step(g, MOVE_RESTART, id, 0);
+        step(g, MOVE_SETTLE, 0, 0);
+    }
 }
 
 void search_race_during(search_generator *g, void (*tactic)(search_generator *g))

@@ -13,5 +13,7 @@ bool search_has_races(const sim_engine *engine, uint64_t seed);
 void search_race(search_generator *g);
 /* The same, where the work is another tactic. */
 void search_race_during(search_generator *g, void (*tactic)(search_generator *g));
+/* Shuts nodes down while one of their threads is stopped. */
+void search_race_with_shutdown(search_generator *g);
 
 #endif
