@@ -1,4 +1,4 @@
-"""Invalid changes, and transfers without a target, reach the bundled libraries."""
+"""Requests in every role, invalid changes, and transfers without a target reach the libraries."""
 
 from pathlib import Path
 
@@ -61,3 +61,71 @@ def test_a_search_asks_for_a_transfer_without_a_target(t: Case) -> None:
     t.wavetank(*search, "--engine-log", "log").expect(0)
     calls = [line for line in t.lines("log") if '"call":"transfer"' in line]
     assert {'"to":"n' in call for call in calls} == {False, True}
+
+
+# What the library logs when it gets a request at a node without a leader.
+DROPPED = {
+    "transfer n4 -> n2": "dropping leader transfer msg",
+    'read n4 "get"': "dropping index reading msg",
+    "remove n2 at n4": "dropping proposal",
+}
+
+
+@pytest.mark.parametrize(("adapter", "path"), [("etcd", "etcd"), ("tikv", "tikv.so")])
+def test_the_library_of_a_spare_gets_each_request(t: Case, adapter: str, path: str) -> None:
+    asks = "".join(f"{line} as r{i}\nexpect r{i} retry\n" for i, line in enumerate(DROPPED))
+    scenario = t.scenario("x.scenario", f"cluster 4\nspare n4\n{asks}")
+    logs = {"WAVETANK_ENGINE_LOGS": "logs"}
+    t.wavetank("run", "--engine", built_engine(adapter, path), scenario, env=logs).expect(0)
+    assert [words for words in DROPPED.values() if words not in t.read("logs/n4.log")] == []
+
+
+@pytest.mark.parametrize(
+    ("adapter", "path"),
+    [
+        ("hashicorp", "hashicorp"),
+        ("etcd", "etcd"),
+        ("tikv", "tikv.so"),
+        ("openraft", "openraft.so"),
+    ],
+)
+def test_a_followers_library_sends_its_client_to_the_leader(
+    t: Case, adapter: str, path: str
+) -> None:
+    asks = ['propose n2 "add 1"', "add n4 at n2", "transfer n2 -> n3", "transfer n2 -> n2"]
+    answered = " as asked; expect asked redirect n1; settle; expect n1 leader last 1"
+    cases = {f"asks_{i}": CLUSTER.format("") + line + answered for i, line in enumerate(asks)}
+    check_cases(t, built_engine(adapter, path), cases)
+
+
+def test_etcd_forwards_a_transfer_but_no_change(t: Case) -> None:
+    forwarding = CLUSTER.format('option modes "forwarding"')
+    cases = {
+        "transfer": forwarding + "transfer n2 -> n3; settle; expect n3 leader",
+        "change": forwarding + "add n4 at n2 as c; settle; expect c redirect n1 and n1 last 1",
+    }
+    check_cases(t, built_engine("etcd", "etcd"), cases)
+
+
+def test_hashicorp_answers_requests_and_shuts_down_with_a_stopped_thread(t: Case) -> None:
+    """A follower's main goroutine is stopped, so only the adapter could answer at once."""
+    stopped = CLUSTER.format("") + "preempt n2 at {}; propose n2 \"add 1\"; ".format(
+        '"raft.go:1" in "Raft.runFollower" before "a.respond(ErrNotLeader)"'
+    )
+    waits = " as asked; expect asked pending; proceed n2; expect asked redirect n1"
+    second = "isolate n3; transfer n1 -> n3; transfer n1 -> n2 as second; "
+    cases = {
+        "read": stopped + 'read n2 "get"' + waits,
+        "transfer": CLUSTER.format("")
+        + 'preempt n2 at "raft.go:1" in "Raft.runFollower" before "l.respond(ErrNotLeader)"; '
+        + "transfer n2 -> n3; expect event preempt n2 1 times",
+        "shutdown": stopped + "shutdown n2; restart n2; expect n2 follower last 1",
+        "shutdown_during_a_restore": CLUSTER.format("")
+        + 'isolate n2; propose n1 "add 1"; settle; snapshot n1; heal; '
+        + 'preempt n2 at "fsm.go:211" in "Raft.runFSM" before "lastIndex = meta.Index"; '
+        + 'heartbeat n1; settle; shutdown n2; restart n2; expect n2 state "1"',
+        "second_transfer": CLUSTER.format(UNCHECKED)
+        + second
+        + "expect second refused transferring and n1 transferring n3",
+    }
+    check_cases(t, built_engine("hashicorp", "hashicorp"), cases)

@@ -21,3 +21,12 @@ func (s *server) receiveProposal(m *pb.Message) {
 		_ = s.raft.Step(m) // the library has no reply to a forwarded proposal
 	}
 }
+
+// carries reports whether the transport takes a message. The library forwards a transfer whatever its
+// settings. It also forwards a membership change, which nobody would check at the leader.
+func (s *server) carries(m *pb.Message) bool {
+	if m.GetType() == pb.MsgProp {
+		return m.Entries[0].GetType() == pb.EntryNormal
+	}
+	return m.GetType() != pb.MsgTransferLeader || s.node.Mode(modeForwarding)
+}

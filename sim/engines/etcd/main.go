@@ -3,8 +3,8 @@
 // Each node is a RawNode. The modes in config.go select among the legal ways to use one.
 //
 // The adapter supports pre-vote, check-quorum, snapshots, single and joint membership changes,
-// learners, transfer, reads, busy nodes and clean shutdown. It lacks `step_down`, and never calls
-// TransferLeader on a follower. promises.go asserts what the library promises beyond Raft.
+// learners, transfer, reads, busy nodes and clean shutdown. It lacks `step_down`. Requests reach the
+// library in every role. promises.go asserts what the library promises beyond Raft.
 //
 //   - The library's Storage shows a write only when it is durable.
 //   - A membership change counts when it is applied. Random runs may add a removed node again,
@@ -67,7 +67,7 @@ type server struct {
 	readyLoop
 	background
 	limits
-	candidacy candidacy
+	candidacy uint64            // the last term that checkCampaign has seen
 	forwarded map[string]bool   // the commands that it has taken from followers
 	reports   *transportReports // nil unless that mode is on
 
@@ -204,8 +204,10 @@ func (s *server) Receive(m *wavetank.Message) error {
 		s.receiveProposal(in)
 		return nil
 	}
+	if in.GetType() == pb.MsgTransferLeader {
+		s.proposeCollected() // the library drops proposals during a transfer
+	}
 	s.prev = append(s.prev, in.Index)
-	s.noteVote(in)
 	s.noteAcknowledgment(in)
 	err := s.step(in)
 	if in.GetType() == pb.MsgAppResp {
@@ -238,12 +240,16 @@ func (s *server) Campaign() error {
 }
 
 func (s *server) Transfer(to string) error {
-	if why := s.notLeading(); why != nil {
-		return why
-	}
 	id := s.node.ID(to)
 	if to == "" {
 		id = s.furthest()
+	}
+	if why := s.notLeading(); why != nil {
+		s.raft.TransferLeader(id)
+		if why == wavetank.NotLeader && s.node.Mode(modeForwarding) {
+			return wavetank.Unknown // the library has no reply to a forwarded transfer
+		}
+		return why
 	}
 	if id == s.id || !s.config().votes(id) {
 		if s.node.Mode(modeUnchecked) && id != raft.None && (id == s.id || !s.config().hasVote(id)) {
@@ -262,6 +268,7 @@ func (s *server) Read(ticket uint64, lease bool) error {
 		return wavetank.NoLease
 	}
 	if s.raft.BasicStatus().Lead == raft.None {
+		s.raft.ReadIndex(binary.BigEndian.AppendUint64(nil, ticket)) // it should drop that silently
 		return wavetank.NoLeaderYet
 	}
 	s.reads = append(s.reads, read{ticket: ticket})
@@ -287,7 +294,7 @@ func (s *server) Shutdown() error {
 	return nil
 }
 
-// notLeading says why a request can only come to nothing, as etcd's own server does.
+// notLeading names the reason for which the library drops or forwards a request.
 func (s *server) notLeading() error {
 	status := s.raft.BasicStatus()
 	if status.RaftState == raft.StateLeader {

@@ -75,74 +75,17 @@ func (s *server) confState(m *wavetank.Members) *pb.ConfState {
 	return c
 }
 
-// Change checks what etcd's own server checks before it proposes: the library takes the rest as
-// it comes, and would remove its last voter. The mode unchecked lets those pass that change nothing.
+// Change passes a change to the library in every role.
 func (s *server) Change(ticket uint64, c wavetank.Change) error {
+	change := s.changeFor(c, binary.BigEndian.AppendUint64(nil, ticket))
 	if why := s.notLeading(); why != nil {
+		if err := s.raft.ProposeConfChange(change); why == wavetank.NotLeader {
+			s.checkForwarded(err)
+		}
 		return why
 	}
-	now := s.config()
-	who := s.node.ID(c.Who)
-	context := binary.BigEndian.AppendUint64(nil, ticket)
-	one := func(t pb.ConfChangeType) pb.ConfChangeI {
-		if s.node.Mode(modeChangeV2) {
-			change := &pb.ConfChangeV2{Context: context,
-				Changes: []*pb.ConfChangeSingle{{Type: t.Enum(), NodeId: &who}}}
-			if c.What == "demote" { // no other request reaches the library's LearnersNext
-				change.Transition = pb.ConfChangeTransitionJointImplicit.Enum()
-			}
-			return change
-		}
-		return &pb.ConfChange{Type: t.Enum(), NodeId: &who, Context: context}
-	}
-	unchecked := s.node.Mode(modeUnchecked)
-	var change pb.ConfChangeI
-	switch c.What {
-	case "add_voter", "add_learner":
-		changesRole := now.votes(who) != (c.What == "add_voter")
-		if (now.votes(who) || now.learns(who)) && (changesRole || !unchecked) {
-			return wavetank.AlreadyMember
-		}
-		change = one(pb.ConfChangeAddNode)
-		if c.What == "add_learner" {
-			change = one(pb.ConfChangeAddLearnerNode)
-		}
-	case "promote":
-		if now.votes(who) {
-			return wavetank.AlreadyMember
-		}
-		if !now.learns(who) {
-			return wavetank.UnknownNode
-		}
-		if !s.isReady(who) {
-			return wavetank.NotCaughtUp
-		}
-		change = one(pb.ConfChangeAddNode)
-	case "remove", "demote":
-		if !now.votes(who) && !now.learns(who) && (c.What == "demote" || !unchecked) {
-			return wavetank.UnknownNode
-		}
-		if now.votes(who) && len(now.state.Voters) == 1 {
-			return wavetank.LastVoter
-		}
-		change = one(pb.ConfChangeRemoveNode)
-		if c.What == "demote" {
-			if now.learns(who) {
-				return wavetank.AlreadyMember
-			}
-			change = one(pb.ConfChangeAddLearnerNode)
-		}
-	case "reconfigure":
-		to := s.reconfigure(now.state, &c.Members, context)
-		if len(to.Changes) == 0 {
-			return wavetank.AlreadyMember
-		}
-		change = to
-	case "leave":
-		if len(now.state.VotersOutgoing) == 0 && !unchecked {
-			return wavetank.AlreadyMember
-		}
-		change = &pb.ConfChangeV2{Context: context}
+	if err := s.checkChange(c, change); err != nil {
+		return err
 	}
 	if s.collectsProposals() {
 		s.collectChange(ticket, change)
@@ -152,6 +95,67 @@ func (s *server) Change(ticket uint64, c wavetank.Change) error {
 		return s.refusal()
 	}
 	s.changes = append(s.changes, proposedChange{ticket, s.raft.BasicStatus().GetTerm()})
+	return nil
+}
+
+func (s *server) changeFor(c wavetank.Change, context []byte) pb.ConfChangeI {
+	who, kind := s.node.ID(c.Who), pb.ConfChangeAddNode
+	switch c.What {
+	case "reconfigure":
+		return s.reconfigure(s.config().state, &c.Members, context)
+	case "leave":
+		return &pb.ConfChangeV2{Context: context}
+	case "add_learner", "demote":
+		kind = pb.ConfChangeAddLearnerNode
+	case "remove":
+		kind = pb.ConfChangeRemoveNode
+	}
+	if !s.node.Mode(modeChangeV2) {
+		return &pb.ConfChange{Type: kind.Enum(), NodeId: &who, Context: context}
+	}
+	change := &pb.ConfChangeV2{Context: context,
+		Changes: []*pb.ConfChangeSingle{{Type: kind.Enum(), NodeId: &who}}}
+	if c.What == "demote" { // no other request reaches the library's LearnersNext
+		change.Transition = pb.ConfChangeTransitionJointImplicit.Enum()
+	}
+	return change
+}
+
+// checkChange checks what etcd's own server checks at a leader: the library takes the rest as it
+// comes, and would remove its last voter. The mode unchecked lets those pass that change nothing.
+func (s *server) checkChange(c wavetank.Change, change pb.ConfChangeI) error {
+	now, who, unchecked := s.config(), s.node.ID(c.Who), s.node.Mode(modeUnchecked)
+	votes, learns := now.votes(who), now.learns(who)
+	switch c.What {
+	case "add_voter", "add_learner":
+		if changesRole := votes != (c.What == "add_voter"); (votes || learns) && (changesRole || !unchecked) {
+			return wavetank.AlreadyMember
+		}
+	case "promote":
+		if votes {
+			return wavetank.AlreadyMember
+		} else if !learns {
+			return wavetank.UnknownNode
+		} else if !s.isReady(who) {
+			return wavetank.NotCaughtUp
+		}
+	case "remove", "demote":
+		if !votes && !learns && (c.What == "demote" || !unchecked) {
+			return wavetank.UnknownNode
+		} else if votes && len(now.state.Voters) == 1 {
+			return wavetank.LastVoter
+		} else if c.What == "demote" && learns {
+			return wavetank.AlreadyMember
+		}
+	case "reconfigure":
+		if len(change.AsV2().Changes) == 0 {
+			return wavetank.AlreadyMember
+		}
+	case "leave":
+		if len(now.state.VotersOutgoing) == 0 && !unchecked {
+			return wavetank.AlreadyMember
+		}
+	}
 	return nil
 }
 

@@ -25,6 +25,7 @@ var messageTypes = []wavetank.MessageType{
 	{Name: "ReadIndex", Values: "ticket number"},
 	{Name: "ReadIndexReply", Values: "ticket number, index number"},
 	{Name: "Propose"},
+	{Name: "TransferLeader"},
 }
 
 var names = [64]string{
@@ -34,11 +35,14 @@ var names = [64]string{
 	pb.MsgHeartbeat: "AppendEntries", pb.MsgHeartbeatResp: "AppendEntriesReply",
 	pb.MsgSnap: "InstallSnapshot", pb.MsgTimeoutNow: "TimeoutNow",
 	pb.MsgReadIndex: "ReadIndex", pb.MsgReadIndexResp: "ReadIndexReply", pb.MsgProp: "Propose",
+	pb.MsgTransferLeader: "TransferLeader",
 }
 
 // send reuses its buffers, because Answer keeps nothing.
 func (s *server) send(a *wavetank.Answer, m *pb.Message, after wavetank.After) {
-	if m.GetType() == pb.MsgProp {
+	if !s.carries(m) {
+		return
+	} else if m.GetType() == pb.MsgProp {
 		s.stampProposal(m)
 	}
 	s.checkWindow(m)

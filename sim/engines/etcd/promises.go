@@ -106,46 +106,13 @@ func checkOrder(applied uint64, next *pb.Entry) {
 	}
 }
 
-type candidacy struct {
-	checked  uint64   // the last term that checkCampaign has seen
-	term     uint64   // of the votes
-	votesFor []uint64 // from other servers
-}
-
-func (s *server) noteVote(m *pb.Message) {
-	c := &s.candidacy
-	if m.GetType() != pb.MsgVoteResp || m.GetReject() || m.GetTerm() < c.term {
-		return
-	}
-	if m.GetTerm() > c.term {
-		c.term, c.votesFor = m.GetTerm(), nil
-	}
-	c.votesFor = append(c.votesFor, m.GetFrom())
-}
-
-// checkVictory runs before the Ready that announces the role is applied.
-func (s *server) checkVictory(announced *raft.SoftState) {
-	if announced.RaftState != raft.StateLeader {
-		return
-	}
-	votes := []uint64{s.id}
-	if s.candidacy.term == s.raft.BasicStatus().GetTerm() {
-		votes = append(votes, s.candidacy.votesFor...)
-	}
-	for _, voters := range [][]uint64{s.config().state.Voters, s.config().state.VotersOutgoing} {
-		missing := slices.DeleteFunc(slices.Clone(voters), func(id uint64) bool { return slices.Contains(votes, id) })
-		wavetank.Always("a leader has the votes of a majority of each set of voters",
-			len(voters) == 0 || 2*len(missing) < len(voters))
-	}
-}
-
 // checkCampaign looks at a new candidate. With an outdated membership, its majority may overlap no
 // current one. With pre-vote, the library decides that earlier, and a commit may come in between.
 func (s *server) checkCampaign(status *raft.BasicStatus) {
-	if status.RaftState != raft.StateCandidate || s.candidacy.checked == status.GetTerm() {
+	if status.RaftState != raft.StateCandidate || s.candidacy == status.GetTerm() {
 		return
 	}
-	s.candidacy.checked = status.GetTerm()
+	s.candidacy = status.GetTerm()
 	for i := s.machine.newest().index + 1; i <= min(s.hard.commit, s.lastIndex) && !s.node.PreVote; i++ {
 		wavetank.Always("a node campaigns only when it has applied all committed membership changes",
 			s.entryAt(i).GetType() == pb.EntryNormal)

@@ -54,7 +54,6 @@ func (s *server) handleReady(a *wavetank.Answer) {
 			s.hard = hardState{h.GetTerm(), h.GetVote(), h.GetCommit()}
 		}
 		if ready.SoftState != nil {
-			s.checkVictory(ready.SoftState)
 			s.soft = *ready.SoftState
 		}
 		if s.synchronous {

@@ -30,7 +30,7 @@ func main() {
 	goroutines.Run(wavetank.About{
 		Name: "hashicorp", Version: libraryVersion(), Reset: true,
 		Can: []string{"pre_vote", "check_quorum", "disruption_guard", "learners", "demote",
-			"batch_max", "pipeline_max", "answers", "watch_unknown"},
+			"batch_max", "pipeline_max", "answers", "watch_unknown", "concurrent_shutdown"},
 		AlwaysGuardsLeader: true, AlwaysChecksQuorum: true, OrderedLinks: true, Settings: settings,
 		Modes: []string{modeUnchecked, goroutines.OwnTimers, modeBatching, modePlain,
 			modeCache, modeMonotonic, modeCommitTracking, modeTrailing},

@@ -192,7 +192,9 @@ final class Main implements Server, Transport {
     @Override
     public void transfer(String to) {
         if (!leads()) {
-            throw new Refusal(Refusal.NOT_LEADER);
+            RaftEndpoint named = to.isEmpty() ? state.localEndpoint() : new Messages.Name(to);
+            ask(raft.transferLeadership(named), Refusal.NOT_LEADER, Refusal.NOT_LEADER);
+            return;
         }
         RaftEndpoint target = state.remoteVotingMembers().stream()
                 .filter(voter -> to.isEmpty() || to.equals(Messages.name(voter)))

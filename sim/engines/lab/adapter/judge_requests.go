@@ -1,11 +1,10 @@
 package adapter
 
-// This file judges a leader's requests as they leave the server.
+// This file judges the requests of a leader that the simulator cannot recognize as such.
 //
-// A goroutine may read the term or the entries of its request after the server has stepped down. A
-// follower then takes the wrong server for its leader, and may give up committed entries for it.
-// The simulator sees that only in the few runs where the follower has such entries and gets the
-// request in time. The request itself shows the mistake in every run.
+// A goroutine may read the term or the entries of its request after the server has stepped down. The
+// simulator checks that for a message with the name AppendEntries. But a solution may have other
+// names, and in the lab only a leader sends snapshots.
 
 import (
 	"lab/shape"
@@ -22,8 +21,8 @@ func (d *disk) countVote(term uint64) {
 
 func (s *server) judgeRequest(r *request, to string) {
 	// The kind is guessed from the name, and a follower may have an RPC such as AppendEntriesAck.
-	isLeaders := r.rpc.Method == shape.Append || r.rpc.Method == shape.Install || r.rpc.Log.Entries != nil
-	if !isLeaders || r.term == 0 {
+	isLeaders := r.rpc.Method == shape.Install || r.rpc.Log.Entries != nil
+	if !isLeaders || r.term == 0 || r.rpc.Method == shape.Append {
 		return
 	}
 	if s.disk.votesGot[r.term] < len(s.peers)/2 {
@@ -34,7 +33,7 @@ func (s *server) judgeRequest(r *request, to string) {
 	for _, e := range r.entries {
 		newest = max(newest, e.term)
 	}
-	if newest > r.term {
+	if newest > r.term && r.rpc.Method != shape.Install {
 		wavetank.Always("a leader's request names no entry of a later term", false,
 			s.node.Name, " sends ", r.kind, " of term ", r.term, " to ", to, ", with an entry of term ", newest)
 	}

@@ -11,6 +11,7 @@ class Adapter(observed.Adapter):
     # One line for each type or field of a message that has another name than in the thesis.
     names = {"leaderCommit": "commit"}
     state_machine = StateMachine
+    forwards = ("propose",)  # the library gets these requests in every role
 
     def start(self, node, disk):
         store = raft.Store(disk.term, disk.vote)
@@ -34,6 +35,7 @@ class Adapter(observed.Adapter):
 
     def propose(self, command):
         self.raft.propose(command)
+        return None if self.raft.role == "leader" else "not_leader"
 
     def campaign(self):
         self.raft.campaign()

@@ -98,7 +98,7 @@ impl Server {
             raft.change_membership(how, retain).await.map(drop).map_err(refusal)
         })
     }
-    /// While its core waits for a write, openraft would refuse only later.
+    /// For the requests to which openraft has no answer.
     fn leading(&self) -> Done {
         (self.leads == Some(true)).then_some(()).ok_or("not_leader".into())
     }
@@ -228,7 +228,6 @@ impl wavetank::Server for Server {
         unreachable!("propose_with_ticket() takes its place")
     }
     fn propose_with_ticket(&mut self, ticket: u64, data: Vec<u8>) -> Done {
-        self.leading()?;
         let port = self.store.port.clone();
         let task = self.task(move |raft| async move {
             let written = raft.client_write(String::from_utf8(data).unwrap()).await;
@@ -239,25 +238,28 @@ impl wavetank::Server for Server {
         self.tasks.request(ticket, task)
     }
     fn transfer(&mut self, to: &str) -> Done {
-        self.leading()?;
+        let leading = self.leading();
         let metrics = self.raft().metrics().borrow_watched().clone();
         let voters = metrics.membership_config.voter_ids().filter(|&id| id != metrics.id);
         let best =
             voters.max_by_key(|id| metrics.replication.as_ref().map(|of| of.get(id).copied()));
-        let to = if to.is_empty() { best.ok_or("unknown_node")? } else { self.store.node.id(to) };
-        self.transfer = Some((self.store.memory().vote(), to));
+        let Some(to) = (if to.is_empty() { best } else { Some(self.store.node.id(to)) }) else {
+            return leading.and(Err("unknown_node".into()));
+        };
+        if leading.is_ok() {
+            self.transfer = Some((self.store.memory().vote(), to));
+        }
         let task = self.task(move |raft| async move { raft.trigger().transfer_leader(to).await });
         self.tasks.run(task);
-        Ok(())
+        leading
     }
     fn read(&mut self, ticket: u64, lease: bool) -> Done {
-        self.leading()?;
-        let port = self.store.port.clone();
+        let (port, leads) = (self.store.port.clone(), self.leading().is_ok());
         let policy = if lease { ReadPolicy::LeaseRead } else { ReadPolicy::ReadIndex };
         let task = self.task(move |raft| async move {
             let index = match raft.ensure_linearizable(policy).await {
                 Ok(read) => read.index(),
-                Err(_) if lease => return Err("no_lease".into()),
+                Err(_) if lease && leads => return Err("no_lease".into()),
                 Err(error) if error.forward_to_leader().is_some() => {
                     return Err("not_leader".into())
                 }
@@ -270,7 +272,6 @@ impl wavetank::Server for Server {
     }
     fn change(&mut self, ticket: u64, change: &str, who: &str, members: Members) -> Done {
         use ChangeMembers::*;
-        self.leading()?;
         let nodes = |ids: &BTreeSet<u64>| ids.iter().map(|&id| (id, ())).collect();
         let votes = self.store.newest_members().voters.iter().any(|voter| voter == who);
         let (who, voters) = (self.store.ids(&[who.into()]), self.store.ids(&members.voters));
@@ -286,6 +287,7 @@ impl wavetank::Server for Server {
                 (Batch(vec![AddNodes(nodes(&voters)), ReplaceAllVoters(voters)]), false)
             }
             _ => {
+                self.leading()?;
                 port.act(|answer| answer.unsupported("stay joint, or set learners, in one change"));
                 return Ok(());
             }

@@ -6,7 +6,8 @@
 //! The adapter writes with `advance_append_async`, unless a mode of modes.rs says otherwise. It
 //! supports pre-vote, check-quorum, snapshots, single and joint membership changes, learners,
 //! transfer, reads, busy nodes and clean shutdown. It lacks `step_down`, and never sets a
-//! `priority`, forwards a proposal or calls `request_snapshot`.
+//! `priority` or calls `request_snapshot`. Requests reach the library in every role, but the
+//! transport drops the proposals and transfers that a follower forwards.
 //!
 //! - A membership change counts when it is applied, and a removed leader is made to step down.
 //! - With `lease_reads`, all reads use the lease. `conformance` excuses the catalogue's scenario of
@@ -120,8 +121,9 @@ impl wavetank::Server for Server {
     }
 
     fn propose(&mut self, data: Vec<u8>) -> Done {
-        self.lead()?;
-        self.raft.propose(Vec::new(), data).map_err(|_| self.refusal())
+        let leads = self.lead();
+        let proposed = self.raft.propose(Vec::new(), data);
+        leads.and(proposed.map_err(|_| self.refusal()))
     }
 
     fn campaign(&mut self) -> Done {
@@ -133,7 +135,11 @@ impl wavetank::Server for Server {
     }
 
     fn transfer(&mut self, to: &str) -> Done {
-        self.lead()?;
+        if let Err(why) = self.lead() {
+            let to = self.node.id(to);
+            self.raft.transfer_leader(to);
+            return Err(why);
+        }
         let raft = &self.raft.raft;
         let voters = &self.raft.store().members.voters;
         let others = raft.prs().iter().filter(|(id, _)| **id != raft.id && voters.contains(id));
@@ -151,6 +157,7 @@ impl wavetank::Server for Server {
             return Err("no_lease".into());
         }
         if self.raft.raft.leader_id == 0 {
+            self.raft.read_index(ticket.to_le_bytes().to_vec()); // it should drop that silently
             return Err("no_leader_yet".into());
         }
         self.reads.insert(ticket, Read::default());
@@ -211,7 +218,7 @@ impl Server {
         }
     }
 
-    /// Prepares a request that only a leader takes.
+    /// Prepares a request that only a leader takes, and says why any other node has to refuse it.
     fn lead(&mut self) -> Done {
         self.stop_waiting();
         match (self.raft.raft.state, self.raft.raft.leader_id) {

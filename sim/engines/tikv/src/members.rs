@@ -55,34 +55,18 @@ fn difference(from: &ConfState, voters: &[u64], learners: &[u64]) -> Vec<ConfCha
 }
 
 impl Server {
-    /// Checks what a server has to check before it proposes: the library takes the rest as it comes,
-    /// and puts an empty entry in the place of a change that cannot begin yet.
+    /// Passes a change to the library in every role.
     pub fn propose_change(&mut self, ticket: u64, what: &str, who: &str, to: Members) -> Done {
-        self.lead()?;
+        let leads = self.lead();
         let id = self.node.id(who);
         let now = &self.raft.store().members;
-        let (votes, learns) = (now.voters.contains(&id), now.learners.contains(&id));
-        let is_joint = !now.voters_outgoing.is_empty();
         let mut change =
             ConfChangeV2 { context: ticket.to_le_bytes().to_vec().into(), ..Default::default() };
-        let unchecked = self.modes.unchecked;
         let changes = match what {
-            "add_voter" | "promote" if unchecked && votes => vec![one(id, AddNode)],
-            "add_learner" | "demote" if unchecked && learns => vec![one(id, AddLearnerNode)],
-            "remove" if unchecked && !votes && !learns => vec![one(id, RemoveNode)],
-            "add_voter" | "add_learner" if votes || learns => return Err("already_member".into()),
-            "promote" if votes => return Err("already_member".into()),
-            "demote" if learns => return Err("already_member".into()),
-            "promote" | "demote" | "remove" if !votes && !learns => {
-                return Err("unknown_node".into())
-            }
-            "promote" if !self.has_caught_up(id) => return Err("not_caught_up".into()),
-            "demote" | "remove" if now.voters == [id] => return Err("last_voter".into()),
             "add_voter" | "promote" => vec![one(id, AddNode)],
             "add_learner" | "demote" => vec![one(id, AddLearnerNode)],
             "remove" => vec![one(id, RemoveNode)],
-            "leave" if is_joint => vec![],
-            "leave" => return Err("already_member".into()),
+            "leave" => vec![],
             _ => {
                 let (voters, learners) =
                     (numbers(&self.node, &to.voters), numbers(&self.node, &to.learners));
@@ -93,15 +77,42 @@ impl Server {
                 difference(now, &voters, &learners)
             }
         };
-        if what == "reconfigure" && changes.is_empty() {
-            return Err("already_member".into());
+        if leads.is_ok() {
+            self.check_change(what, id, changes.is_empty())?;
+        }
+        change.changes = changes.into();
+        let proposed = self.raft.propose_conf_change(vec![], change);
+        leads.and(proposed.map_err(|_| self.refusal()))?;
+        self.change = Some(ticket);
+        Ok(())
+    }
+
+    /// Checks what a leader has to check before it proposes: the library takes the rest as it comes,
+    /// and puts an empty entry in the place of a change that cannot begin yet.
+    fn check_change(&self, what: &str, id: u64, is_empty: bool) -> Done {
+        let now = &self.raft.store().members;
+        let (votes, learns) = (now.voters.contains(&id), now.learners.contains(&id));
+        let is_joint = !now.voters_outgoing.is_empty();
+        let unchecked = self.modes.unchecked;
+        match what {
+            "add_voter" | "promote" if unchecked && votes => {}
+            "add_learner" | "demote" if unchecked && learns => {}
+            "remove" if unchecked && !votes && !learns => {}
+            "add_voter" | "add_learner" if votes || learns => return Err("already_member".into()),
+            "promote" if votes => return Err("already_member".into()),
+            "demote" if learns => return Err("already_member".into()),
+            "promote" | "demote" | "remove" if !votes && !learns => {
+                return Err("unknown_node".into())
+            }
+            "promote" if !self.has_caught_up(id) => return Err("not_caught_up".into()),
+            "demote" | "remove" if now.voters == [id] => return Err("last_voter".into()),
+            "leave" if !is_joint => return Err("already_member".into()),
+            "reconfigure" if is_empty => return Err("already_member".into()),
+            _ => {}
         }
         if self.raft.raft.has_pending_conf() || (is_joint && what != "leave") {
             return Err("change_in_progress".into());
         }
-        change.changes = changes.into();
-        self.raft.propose_conf_change(vec![], change).map_err(|_| self.refusal())?;
-        self.change = Some(ticket);
         Ok(())
     }
 

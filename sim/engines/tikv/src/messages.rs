@@ -33,6 +33,9 @@ pub fn entry_refs(entries: &[Entry]) -> impl Iterator<Item = EntryRef<'_>> {
 
 impl Server {
     pub fn send(&mut self, answer: &mut Answer, m: &Message, after: After) {
+        if matches!(m.get_msg_type(), MessageType::MsgPropose | MessageType::MsgTransferLeader) {
+            return; // the client is sent to the leader instead
+        }
         self.buffer.resize(m.compute_size() as usize, 0);
         let mut stream = CodedOutputStream::bytes(&mut self.buffer);
         m.write_to_with_cached_sizes(&mut stream).expect("room for the message");

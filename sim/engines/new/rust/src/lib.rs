@@ -49,11 +49,9 @@ impl wavetank::Server for Server {
     }
 
     fn propose(&mut self, data: Vec<u8>) -> Done {
-        if self.raft.role != Role::Leader {
-            let known = self.raft.leader != 0;
-            return Err(if known { "not_leader" } else { "no_leader_yet" }.into());
+        if !self.raft.propose(data) {
+            return Err("not_leader".into());
         }
-        self.raft.propose(data);
         Ok(())
     }
 

@@ -281,10 +281,14 @@ impl Raft {
 
     // ---- replication ----
 
-    /// Only a leader can.
-    pub fn propose(&mut self, data: Vec<u8>) {
+    /// Returns false unless it leads.
+    pub fn propose(&mut self, data: Vec<u8>) -> bool {
+        if self.role != Role::Leader {
+            return false;
+        }
         self.append(self.last() + 1, &[Entry { term: self.term, data }]);
         self.replicate();
+        true
     }
 
     /// The time for heartbeats has come.

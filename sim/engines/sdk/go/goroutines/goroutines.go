@@ -66,13 +66,16 @@ type (
 	// Transferrer hands the leadership to another voter, and waits until that has ended.
 	Transferrer interface{ Transfer(to string) error }
 	// TargetChooser is a Transferrer whose library can choose the target itself. If ChoosesTarget is
-	// true, a transfer that names no node reaches Transfer with "". It must not block.
+	// true, a transfer that names no node reaches Transfer with "", and a leader's Transfer is also
+	// called while another is open. ChoosesTarget must not block.
 	TargetChooser interface{ ChoosesTarget() bool }
 	// Campaigner starts an election now.
 	Campaigner = wavetank.Campaigner
 	// StepDowner gives up the leadership.
 	StepDowner = wavetank.StepDowner
-	// Shutdowner stops the library cleanly. Its writes and messages count. Stop follows.
+	// Shutdowner stops the library cleanly. Its writes and messages count. Stop follows. If
+	// About.Can has "concurrent_shutdown", it may begin while a scenario has stopped goroutines of the
+	// library. They then go on, and it must return.
 	Shutdowner = wavetank.Shutdowner
 
 	// Pacer replaces the binding's rules for timers, for a library whose durations cannot be

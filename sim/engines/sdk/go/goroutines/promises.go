@@ -87,7 +87,7 @@ func (s *server) promiseChange(c wavetank.Change, isInvalid bool) {
 func (s *server) promiseAnswer(p *proposal) {
 	s.promise(&promise{symptom: "the call for a write never returns, although the write is in no log",
 		isKept: func() bool { return p.done || p.mayGoOn },
-		isDue:  func() bool { return s.transferring == "" && s.openChanges == 0 }})
+		isDue:  func() bool { return s.transferring() == "" && s.openChanges == 0 }})
 }
 
 // isAtRest reports whether the node knows a leader, has committed its log, and waits for nobody.
