@@ -148,6 +148,13 @@ def test_every_output_of_a_passing_run_names_the_loss(t: Case) -> None:
     shown.expect(0, out=["loss: gives up entry 3", "add 10", "forcing config n1 accepting loss"])
 
 
+def test_other_seeds_and_orders_name_the_loss(t: Case) -> None:
+    script = """cluster 3; preset elected n1; backup n1 as b; propose n1 "add 1"; settle; crash all
+        restart n1 n2 from b accepting loss; elect n2; expect n2 state "0" """
+    assert given_up(run(t, script, "--seeds", "1..5")) == ["add 1"]
+    run(t, script, "--every-order").expect(0, out="some order gives up 1 acknowledged write")
+
+
 def test_annotations_and_pictures_show_the_loss(t: Case) -> None:
     annotated = run(t, REBUILT, "--annotate").expect(0, out="1 write given up").out
     again = t.wavetank("run", "--annotate", t.write("again.scenario", annotated)).expect(0)

@@ -1,6 +1,7 @@
 /* each_order.c - `wavetank run --every-order`: reports a search, and writes what it found. */
 #include "scenarios/lang/stepper.h"
 #include "scenarios/search/story.h"
+#include "sim/accepted_loss.h"
 #include "sim/base/memory.h"
 #include "sim/engines/outside/outside.h"
 #include "tools/io/write_scenario.h"
@@ -14,6 +15,7 @@
 /* What the library has answered in any order. */
 typedef struct answers_seen {
     bool only_doubts, has_confirmed;
+    uint64_t most_given_up; /* of its acknowledged writes, by `accepting loss` */
 } answers_seen;
 
 static void note_answers(void *self, const sim *t)
@@ -21,6 +23,8 @@ static void note_answers(void *self, const sim *t)
     answers_seen *seen = self;
     seen->only_doubts |= sim_library_only_doubts(t);
     seen->has_confirmed |= sim_library_has_confirmed(t);
+    if (sim_writes_given_up(t) > seen->most_given_up)
+        seen->most_given_up = sim_writes_given_up(t);
 }
 
 static void name_omissions(const scenario *s, const bool *skipped, answers_seen seen,
@@ -28,6 +32,10 @@ static void name_omissions(const scenario *s, const bool *skipped, answers_seen 
 {
     sim_text words = {0};
     run_put_omissions(s, skipped, seen.only_doubts && !seen.has_confirmed, &words);
+    if (seen.most_given_up)
+        sim_text_format(&words, "%ssome order gives up %" PRIu64 " acknowledged write%s",
+                        words.len ? ", and " : "", seen.most_given_up,
+                        sim_plural(seen.most_given_up));
     snprintf(out->omissions, sizeof out->omissions, "%s", trace_or_empty(words.at));
     sim_text_free(&words);
 }
