@@ -92,6 +92,7 @@ PREFIXED = {
     "journald json": lambda x: json.dumps({"MESSAGE": plain(x), "_HOSTNAME": f"h{x.server}"}),
     "compose": lambda x: f"db-{x.server}  | {plain(x)}",
     "compose colored": lambda x: f"\x1b[3{x.server}mdb_{x.server} |\x1b[0m {plain(x)}\x1b[K",
+    "goreman": lambda x: f"{x.time:%T} db{x.server} | {plain(x)}",
     "kubectl": lambda x: f"[pod/db-{x.server}/db] {iso(x)} {whole_seconds(x)}",
     "stern": lambda x: f"db-{x.server} main {plain(x)}",
     "grep": lambda x: f"logs/s{x.server}.log:17:{plain(x)}",

@@ -22,6 +22,8 @@ static const char prefixes[] =
     "(?<program>[\\w./@-]++)(?:\\[(?<process>\\d+)\\]:|:" OWN_LINE ")"
     /* Docker Compose */
     "|" NO_LEVEL "(?<host>[A-Za-z][\\w.@-]*+) *\\|"
+    /* foreman and goreman */
+    "|\\d\\d:\\d\\d:\\d\\d " NO_LEVEL "(?<host>[A-Za-z][\\w.-]++) ++\\|" OWN_LINE
     /* kubectl logs --prefix, and stern */
     "|\\[pod/(?<host>[^/\\s]++)/(?<program>[^\\]\\s]++)\\]"
     "|(?:[a-z][a-z\\d-]*+ )??" /* the namespace */

@@ -89,7 +89,11 @@ static contradiction check_peer(const log_labels *labels, const conduct *c,
     const bool is_asked = fact->kind == FACT_RECEIVES || fact->kind == FACT_REFUSES;
     const bool has_leader =
         beside(labels, fact, FACT_LEADING) || beside(labels, fact, FACT_SEES_LEADER);
-    if (fact->kind == FACT_GRANTS || (is_asked && has_leader) ||
+    /* A former member may have had the same address, but not the same ID. */
+    const bool misses_itself = fact->kind == FACT_UNREACHABLE &&
+                               labels->at[fact->peer].sort == LABEL_ID &&
+                               fact->peer == c->named->server;
+    if (fact->kind == FACT_GRANTS || misses_itself || (is_asked && has_leader) ||
         (fact->kind == FACT_LOST_LEADER && beside(labels, fact, FACT_TIMEOUT)))
         return (contradiction){"treat itself as another server", c->named, fact};
     return (contradiction){0};
@@ -217,7 +221,8 @@ void log_remove_mixtures(log_labels *labels)
     bool has_unnamed = false, returns = false;
     const log_fact *previous = NULL;
     for (size_t i = 0; i < import->facts.n; i++)
-        has_unnamed |= !import->facts.at[i].server && import->facts.at[i].kind < FACT_START;
+        has_unnamed |=
+            !import->facts.at[i].server && import->facts.at[i].kind <= FACT_UNREACHABLE;
     for (size_t i = 0; has_unnamed && i < import->facts.n; i++) {
         const log_fact *fact = &import->facts.at[i];
         log_stream *stream = suspect_of(labels, fact);
