@@ -83,6 +83,13 @@ def test_the_start_of_a_whole_cluster_is_no_coincidence(t):
     assert coincidences(t, etcd((81, STARTS.replace("Raft b", "Raft c")), *lines)) == []
 
 
+def test_a_coincidence_precedes_an_election_also_if_no_line_names_the_lost_leader(t):
+    campaign = (100, "I | raft: b became candidate at term 5")
+    answer = imported(t, t.write("x.log", etcd((98, ADDED), campaign)))["answer"]
+    assert "b was without a leader at 10:01:40, and b added the member d 2s earlier" in answer[1]
+    assert coincidences(t, etcd((98, STARTS), campaign)) == []
+
+
 def test_a_later_line_of_the_same_second_is_no_coincidence(t):
     lines = [
         f"Mar 01 10:00:00 ash etcd[7]: {text.split(': ', 1)[1]}\n" for text in (ADDED, LOST[1])
@@ -139,6 +146,7 @@ MIXTURES = {
         (1, "INFO", CAMPAIGNS),
         (1.1, "WARN", "rejecting vote request since we have a leader: from=oak:1 leader=ash:1"),
     ),
+    "cannot reach its own ID": etcd(WON, (1, "W | rafthttp: health check for peer a failed")),
     "grants itself": keeper(
         "[VOTE INIT] my id 1, my role candidate, term 5",
         "decision: O (grant), voted_for 1, term 5",

@@ -179,6 +179,20 @@ def test_an_election_explains_only_recent_timeouts_and_ordinary_refusals(t):
     assert [x["server"] for x in report["unexplained"]] == ["elm"]
 
 
+def test_a_majority_that_is_down_explains_the_timeouts_of_the_rest(t):
+    lines = [
+        (1, "INFO", "entering candidate state: term=2"),
+        (1, "DEBUG", "calculated votes needed: needed=2"),
+    ]
+    for peer in ("elm", "oak"):
+        text = f'failed to make requestVote RPC: target={peer}:1 error="connection refused" term=2'
+        lines.append((2, "ERROR", text))
+    lines += [(3, "WARN", "Election timeout reached, restarting election")]
+    lines += [(300, "INFO", "entering candidate state: term=90")]
+    report = imported(t, t.write("x.log", vault(*lines)))
+    assert report["diagnoses"][0]["cause"] == "no_majority" and not report["unexplained"]
+
+
 def test_the_lines_of_a_diagnosis_and_harmless_warnings_are_not_quoted(t):
     text = ELECTED["etcd"] + "2025-03-01 10:00:01.1 W | rafthttp: started streaming with peer b\n"
     assert unexplained(t, text + "panic: tocommit(9) is out of range [lastIndex(0)]\n") == []

@@ -284,14 +284,25 @@ static const trace_leadership *loss_with_coincidence(const import_summary *s,
 
 static void put_coincidences(const import_summary *s, const trace_leadership *l, sim_text *out)
 {
-    const import_coincidences found = import_coincidences_of(s, l);
-    put_section(s->t, &s->diagnoses.at[s->changes[l - s->history.leaderships] - 1], out);
-    sim_text_format(out, "A coincidence, not a proof: the leadership of %s %sended at ",
-                    s->t->names[l->leader], l->may_continue ? "may have " : "");
-    trace_time_text(s->t, import_wall_us(l->ended), out);
+    const trace_event *end = l ? l->ended : NULL;
+    if (!l && s->history.leaderships_n)
+        return;
+    const import_coincidences found =
+        l ? import_coincidences_of(s, l) : import_coincidences_without_leader(s, &end);
+    if (!found.n)
+        return;
+    if (l)
+        put_section(s->t, &s->diagnoses.at[s->changes[l - s->history.leaderships] - 1], out);
+    sim_text_put(out, "A coincidence, not a proof: ");
+    if (l)
+        sim_text_format(out, "the leadership of %s %sended at ", s->t->names[l->leader],
+                        l->may_continue ? "may have " : "");
+    else
+        sim_text_format(out, "%s was without a leader at ", end->node);
+    trace_time_text(s->t, import_wall_us(end), out);
     for (uint32_t i = 0; i < found.n; i++) {
         sim_text_put(out, i + 1 < found.n ? ", " : ", and ");
-        import_put_coincidence(s, l, &found.at[i], out);
+        import_put_coincidence(s, end, &found.at[i], out);
     }
     sim_text_put(out, ".\n");
 }
@@ -389,10 +400,10 @@ void import_put_answer(const import_summary *s, import_gaps gaps, sim_text *out)
     put_final_state(s, out);
     import_put_unexplained_total(s, out);
     sim_text_char(out, '\n');
-    if (found.n) {
+    if (found.n)
         put_main_cause(s, &found.at[0], out);
-        if (loss)
-            put_coincidences(s, loss, out);
+    put_coincidences(s, loss, out);
+    if (found.n) {
         put_broken_members(s, &found, out);
         put_other_causes(found, out);
     }

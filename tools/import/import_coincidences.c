@@ -161,16 +161,16 @@ static bool follows_in_file(log_cited_line line, const trace_event *e)
            line.line > strtoull(source + len + 1, NULL, 10);
 }
 
-static bool precedes_end(const import_summary *s, const trace_leadership *l,
-                         const import_incident *incident)
+static bool precedes(const import_summary *s, const trace_event *end,
+                     const import_incident *incident)
 {
     const trace_event *e = incident->event;
     if (incident->is_redundant)
         return false;
     if (!e)
-        return is_of_group(s, incident->remark->group, l->ended->section) &&
-               !follows_in_file(incident->line, l->ended);
-    return e->section == l->ended->section && e < l->ended;
+        return is_of_group(s, incident->remark->group, end->section) &&
+               !follows_in_file(incident->line, end);
+    return e->section == end->section && e < end;
 }
 
 /* Every server logs the same change of members. */
@@ -206,15 +206,16 @@ static void consider(import_coincidences *found, const import_incident *incident
         found->at[found->n++] = *incident;
 }
 
-import_coincidences import_coincidences_of(const import_summary *s, const trace_leadership *l)
+/* Without a known leader, a restart is not named, because it begins with an election anyway. */
+static import_coincidences coincidences_before(const import_summary *s, const trace_event *end,
+                                               const trace_event *previous)
 {
     import_coincidences found = {0};
-    if (!s->incidents_n || !s->changes[l - s->history.leaderships] || !import_wall_us(l->ended))
+    if (!s->incidents_n || !import_wall_us(end))
         return found;
-    const int64_t end_us = import_corrected_us(s, l->ended);
-    const trace_event *previous = l > s->history.leaderships ? l[-1].ended : NULL;
+    const int64_t end_us = import_corrected_us(s, end);
     int64_t from_us = end_us - TRACE_LEAD_UP_US;
-    if (previous && previous->section == l->ended->section &&
+    if (previous && previous->section == end->section &&
         import_corrected_us(s, previous) >= from_us)
         from_us = import_corrected_us(s, previous) + 1;
     size_t low = 0;
@@ -226,7 +227,8 @@ import_coincidences import_coincidences_of(const import_summary *s, const trace_
             high = middle;
     }
     for (; low && s->incidents[low - 1].at_us >= from_us; low--)
-        if (precedes_end(s, l, &s->incidents[low - 1]))
+        if (precedes(s, end, &s->incidents[low - 1]) &&
+            (s->history.leaderships_n || s->incidents[low - 1].kind != IMPORT_RESTART))
             consider(&found, &s->incidents[low - 1]);
     for (uint32_t i = 0; i < found.n / 2; i++) {
         const import_incident later = found.at[i];
@@ -234,6 +236,23 @@ import_coincidences import_coincidences_of(const import_summary *s, const trace_
         found.at[found.n - 1 - i] = later;
     }
     return found;
+}
+
+import_coincidences import_coincidences_of(const import_summary *s, const trace_leadership *l)
+{
+    if (!s->changes[l - s->history.leaderships])
+        return (import_coincidences){0};
+    return coincidences_before(s, l->ended, l > s->history.leaderships ? l[-1].ended : NULL);
+}
+
+import_coincidences import_coincidences_without_leader(const import_summary *s,
+                                                       const trace_event **sign)
+{
+    assert(!s->history.leaderships_n);
+    for (*sign = s->t->events; *sign < s->t->events + s->t->events_n; ++*sign)
+        if (trace_campaigns(*sign) || trace_observes(*sign, SIM_OBSERVED_NO_LEADER))
+            return coincidences_before(s, *sign, NULL);
+    return (import_coincidences){0};
 }
 
 /* ---- sentences ---- */
@@ -274,7 +293,7 @@ void import_put_incident(const import_summary *s, const import_incident *inciden
     trace_put_server_list(s->t, incident->removed, out);
 }
 
-void import_put_coincidence(const import_summary *s, const trace_leadership *l,
+void import_put_coincidence(const import_summary *s, const trace_event *end,
                             const import_incident *incident, sim_text *out)
 {
     const int64_t shift_us = s->result->servers[incident->server].clock_shift_us;
@@ -282,7 +301,7 @@ void import_put_coincidence(const import_summary *s, const trace_leadership *l,
     const bool goes_on = at_us != incident->at_us;
     import_put_incident(s, incident, out);
     import_put_span(s, goes_on ? " again and again, first " : " ",
-                    (uint64_t)(import_corrected_us(s, l->ended) - at_us), false, out);
+                    (uint64_t)(import_corrected_us(s, end) - at_us), false, out);
     sim_text_put(out, " earlier (");
     if (incident->event)
         trace_origin_text(s->t, incident->event->origin, out);

@@ -291,7 +291,7 @@ static void put_end(const import_summary *s, const trace_leadership *l, sim_text
     const import_coincidences near = import_coincidences_of(s, l);
     for (uint32_t i = 0; i < near.n; i++) {
         sim_text_put(out, "    coincidence: ");
-        import_put_coincidence(s, l, &near.at[i], out);
+        import_put_coincidence(s, l->ended, &near.at[i], out);
         sim_text_char(out, '\n');
     }
     const trace_obstacles seen = import_observations(s, l);

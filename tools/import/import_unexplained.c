@@ -165,7 +165,7 @@ static bool diagnosis_accounts_for(const trace_diagnosis *d, const log_remark *r
         return is_peer || (is_writer && d->cause != TRACE_CAUSE_UNREACHABLE) ||
                (r->peer && d->cause == TRACE_CAUSE_HANDOVER && r->peer == d->peer);
     if (r->subject == LOG_ABOUT_ELECTION)
-        return is_writer || is_peer;
+        return is_writer || is_peer || d->cause == TRACE_CAUSE_MAJORITY_DOWN;
     return r->subject == LOG_ABOUT_ROUTINE && r->level == LOG_LEVEL_WARNING;
 }
 
