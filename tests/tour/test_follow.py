@@ -34,6 +34,7 @@ NEEDS = {
     "docs/fuzzing.md": "long",
     "docs/two_builds.md": "long",
     "docs/goroutines.md": "long go",
+    "docs/go_files.md": "long go",
     "docs/races.md": "long go patch",
     "docs/own_repository.md": "long python3:pytest",
     "docs/python.md": "slow",

@@ -161,6 +161,8 @@ func (n *Node) readSetting(r *reader, key []byte) {
 		n.Seed = r.number()
 	case "log":
 		n.Log = r.isTrue()
+	case "folder":
+		n.Folder = string(r.text())
 	case "modes":
 		n.modes = r.wordList()
 	case "applied":

@@ -24,7 +24,7 @@ func Run[S Server](about About, start func(*Node) S) {
 		debug.SetGCPercent(400)
 	}
 	r := newRunner(about, start)
-	serve(r.answerOrExit)
+	serve(r.withInterludes(r.answerOrExit))
 }
 
 func serveStandardStreams(answer func(call []byte) []byte) {
@@ -104,9 +104,12 @@ type runner[S Server] struct {
 	call   call
 	out    Answer
 	unused []Message // for newMessage
+
+	interludes interludes
 }
 
 func newRunner[S Server](about About, start func(*Node) S) *runner[S] {
+	offerSyncs(&about)
 	r := &runner[S]{about: about, start: start}
 	exitOn(r.types())
 	return r
@@ -180,10 +183,13 @@ func (r *runner[S]) answer(line []byte) []byte {
 		r.stop(c.node)
 		node := c.newNode()
 		node.Answer = a
+		observeFiles(node)
 		n := runningNode{Node: node, server: r.start(node)}
 		n.clock, _ = n.server.(Clock)
 		r.nodes = append(r.nodes, n)
 		n.server.Answer(a)
+		r.showStored(n)
+		r.reportSyncsOf(n)
 		n.mayHalt = a.mayHalt
 		return a.end(node)
 	}
@@ -193,6 +199,9 @@ func (r *runner[S]) answer(line []byte) []byte {
 	}
 	n := r.nodes[i]
 	n.now, n.disk, a.mayHalt = c.now, c.disk, n.mayHalt
+	if observeFiles(n.Node); c.name == "shutdown" {
+		n.reportSync = nil
+	}
 	if n.clock != nil {
 		n.clock.Pass(n.now)
 	}
@@ -202,6 +211,7 @@ func (r *runner[S]) answer(line []byte) []byte {
 	if !c.more || !slices.Contains(r.about.Can, "busy") {
 		n.server.Answer(a)
 	}
+	r.showStored(n)
 	n.mayHalt = a.mayHalt
 	return a.end(n.Node)
 }
@@ -230,9 +240,12 @@ func (r *runner[S]) find(name string) int {
 
 func (r *runner[S]) stop(name string) {
 	if i := r.find(name); i >= 0 {
+		r.nodes[i].reportSync = nil
+		observeFiles(r.nodes[i].Node)
 		if stopper, ok := r.nodes[i].server.(Stopper); ok {
 			r.nodes[i].callStop(stopper)
 		}
+		releaseFiles(r.nodes[i].Node)
 		r.nodes = slices.Delete(r.nodes, i, i+1)
 	}
 	assertions.moveTo(nil) // a crashed server asserts nothing

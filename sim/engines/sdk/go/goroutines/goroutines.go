@@ -149,6 +149,7 @@ type Node struct {
 	disk
 	writes
 	unsavedEntries
+	ownFiles
 	machine
 	proposals proposals
 	waiters   []chan struct{} // of WaitUntil

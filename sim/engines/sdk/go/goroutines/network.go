@@ -172,6 +172,7 @@ func (n *Node) post(to string, h header, body reflect.Value, s *summary) {
 		_ = n.receive(&wavetank.Message{From: to, Raw: raw})
 		return
 	}
+	n.showSent(s)
 	m := n.describe(s)
 	n.noteEntries(s)
 	if m.To, m.Raw = to, raw; n.SlowDisk() {
@@ -200,7 +201,7 @@ func Handle[Request, Reply any](n *Node, handler func(Request, *Reply) error) {
 			s.term = max(s.term, asked.term)
 		}
 		if err != nil {
-			h.problem = cmp.Or(err.Error(), "the handler failed")
+			h.problem = cmp.Or(n.withoutFolder(err.Error()), "the handler failed")
 		}
 		if err != nil && s.term == 0 { // the handler has not filled in the reply
 			s = summary{kind: other, isReply: true}

@@ -235,6 +235,7 @@ func newMachine() machine { return machine{states: []machineState{{0, wavetank.I
 // Apply is the library's state machine. Call it for each command, wherever the library hands that
 // over. term may be 0 if it is unknown. Entries without a command may be left out.
 func (n *Node) Apply(index, term uint64, command []byte) {
+	n.showApplied(wavetank.EntryID{Index: index, Term: term}, command)
 	digest := n.states[len(n.states)-1].digest
 	if len(command) > 0 {
 		digest = wavetank.NextDigest(digest, command)
@@ -245,6 +246,7 @@ func (n *Node) Apply(index, term uint64, command []byte) {
 
 // Restore makes the state machine load the snapshot that ends at index, also at the node's start.
 func (n *Node) Restore(index uint64, data []byte) {
+	n.show()
 	state, digest := wavetank.SplitSnapshot(data)
 	n.states = append(n.states[:0], machineState{index, digest})
 	n.Answer.Restored(index, state, digest)

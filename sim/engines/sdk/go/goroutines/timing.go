@@ -113,8 +113,8 @@ func (s *server) Timer(timer wavetank.Timer) error {
 		s.pacer.Expire(timer)
 		return nil
 	}
-	term, isAlone := n.term, len(s.otherVoters()) == 0
-	hasActed := func() bool { return s.hasSent() || n.term != term }
+	term, asked, isAlone := n.term, n.asked, len(s.otherVoters()) == 0
+	hasActed := func() bool { return s.hasSent() || n.term != term || n.asked != asked }
 	limit := 2 * n.ElectionMax
 	if timer == wavetank.Heartbeat {
 		limit = ShortestDelay

@@ -14,9 +14,10 @@ type runtimeNode struct {
 }
 
 type runtimeGoroutine struct {
-	Locks      int
-	NeverStops bool
-	GotError   bool
+	Locks        int
+	IgnoresLocks bool
+	NeverStops   bool
+	GotError     bool
 }
 
 func enterNode(*runtimeNode)            {}

@@ -73,15 +73,19 @@ func (n *Node) endWrite() {
 
 // awaitWrite blocks until the simulator has confirmed all writes so far.
 func (n *Node) awaitWrite() {
-	if !n.SlowDisk() || n.crashed || self().NeverStops {
+	if !n.SlowDisk() || n.Folder != "" || n.crashed || self().NeverStops {
 		return
 	}
-	w := writer{write: n.asked}
 	if n.Answer.HasWrite() {
-		w.write++
+		n.blockUntil(n.asked + 1)
+	} else {
+		n.blockUntil(n.asked)
 	}
-	if w.write > n.confirmed {
-		w.durable = make(chan struct{})
+}
+
+func (n *Node) blockUntil(write uint64) {
+	if write > n.confirmed {
+		w := writer{write, make(chan struct{})}
 		n.writers, n.hasBlocked = append(n.writers, w), true
 		<-w.durable
 	}
@@ -90,7 +94,7 @@ func (n *Node) awaitWrite() {
 func (n *Node) isWriting() bool { return len(n.writers) > 0 }
 
 func (n *Node) endAnswer(a *wavetank.Answer) {
-	if n.erred = nil; a.HasWrite() {
+	if n.erred = nil; a.HasWrite() && n.Folder == "" { // with own files, only syncs count
 		n.asked++
 	}
 }

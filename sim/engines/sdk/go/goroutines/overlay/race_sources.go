@@ -40,6 +40,8 @@ type WavetankGoroutine struct {
 	NeverStops bool
 	GotError   bool // from the storage, and has neither sent nor written since
 	waits      bool // for a lock
+
+	IgnoresLocks bool // see lockChanges
 }
 
 // A WavetankFile is a source file with points. overlay.Points describes its table.
@@ -249,6 +251,8 @@ func wavetankTried(lock unsafe.Pointer, isLocked bool) bool {
 // An RWMutex has the same address as the Mutex of its writer, so its readers use another one.
 func (m *Mutex) wavetankKey() unsafe.Pointer    { return unsafe.Pointer(m) }
 func (rw *RWMutex) wavetankKey() unsafe.Pointer { return unsafe.Pointer(&rw.readerSem) }
+
+func wavetankIgnoresLocks() bool { return runtime.WavetankSelf().IgnoresLocks }
 
 func wavetankUnlock(lock unsafe.Pointer) { runtime.WavetankRelease(lock) }
 `
