@@ -6,7 +6,7 @@
 // It supports pre-vote, pipelining, snapshots, single membership changes, learners (nonvoters),
 // transfer, clean shutdown, RecoverCluster, and reads through CommitIndex and VerifyLeader. The
 // library has no lease reads, `campaign` or `step_down`. Links are ordered. Writes block and can
-// fail, and store_modes.go has the other kinds of stores.
+// fail, and store_modes.go has the other kinds of stores. files.go has the real ones.
 //
 // A call fails at the first timer after two round trips and at least one heartbeat interval, so a
 // slow reply counts as lost. In the library's clock a heartbeat interval takes one minute (see
@@ -30,11 +30,11 @@ func main() {
 	goroutines.Run(wavetank.About{
 		Name: "hashicorp", Version: libraryVersion(), Reset: true,
 		Can: []string{"pre_vote", "check_quorum", "disruption_guard", "learners", "demote",
-			"batch_max", "pipeline_max", "answers", "watch_unknown", "concurrent_shutdown"},
+			"batch_max", "pipeline_max", "answers", "watch_unknown", "concurrent_shutdown", "own_files"},
 		AlwaysGuardsLeader: true, AlwaysChecksQuorum: true, OrderedLinks: true, Settings: settings,
 		Modes: []string{modeUnchecked, goroutines.OwnTimers, modeBatching, modePlain,
-			modeCache, modeMonotonic, modeCommitTracking, modeTrailing},
-		BlockingWrites: true, StorageErrors: true,
+			modeCache, modeMonotonic, modeCommitTracking, modeTrailing, modeFiles},
+		BlockingWrites: true, StorageErrors: true, OwnFilesMode: modeFiles,
 
 		ForceConfig: goroutines.ForceConfig(recoverCluster),
 	}, start, fieldNames...)
@@ -77,6 +77,8 @@ var settings = []string{
 	"LogStore=NewLogCache(4) if modes=log_cache",
 	"IsMonotonic=true if modes=monotonic_store",
 	"RestoreCommittedLogs=true if modes=commit_tracking",
+	"LogStore=raft-boltdb if modes=files",
+	"SnapshotStore=FileSnapshotStore if modes=files",
 	"PreVoteDisabled=true if pre_vote=off",
 	"ShutdownOnRemove=false",
 	"MaxAppendEntries=1 if batch_max=1",
@@ -98,7 +100,7 @@ func start(n *goroutines.Node) *server {
 	config.PreVoteDisabled = !n.PreVote
 	config.MaxAppendEntries = int(min(cmp.Or(n.Limits["batch_max"], batchMax), batchMax))
 	config.ShutdownOnRemove = false // a scenario may add the server again
-	config.NoSnapshotRestoreOnStart = n.Disk.Snapshot == nil
+	config.NoSnapshotRestoreOnStart = n.Disk.Snapshot == nil && !s.store.hasSnapshotFile()
 	config.NoLegacyTelemetry = true
 	setTimeouts(config, n)
 	logs := s.store.configure(config)
@@ -111,7 +113,10 @@ func start(n *goroutines.Node) *server {
 // Shutdown stops the library and waits for its goroutines.
 func (s *server) Shutdown() error { return s.raft.Shutdown().Error() }
 
-func (s *server) Stop() { must(s.Shutdown()) }
+func (s *server) Stop() {
+	must(s.Shutdown())
+	s.store.close()
+}
 
 func (s *server) Status() wavetank.State {
 	role := wavetank.Follower

@@ -16,7 +16,7 @@ func recoverCluster(n *goroutines.Node, members wavetank.Members) (wavetank.Entr
 		// The library rejects the snapshot at 0@0 here, which stands for BootstrapCluster. That
 		// would also have written a term, by which the library knows that it has some state.
 		s.snapshot = nil
-		must(s.InmemStore.SetUint64([]byte(termKey), max(n.Disk.Term, 1)))
+		must(s.database.SetUint64([]byte(termKey), max(n.Disk.Term, 1)))
 	}
 	config := raft.DefaultConfig()
 	config.LocalID = raft.ServerID(n.Name)

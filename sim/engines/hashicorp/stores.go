@@ -2,6 +2,7 @@ package main
 
 import (
 	"bytes"
+	"cmp"
 	"fmt"
 	"io"
 	"slices"
@@ -22,12 +23,22 @@ const (
 // A store is the library's StableStore, LogStore and SnapshotStore. It keeps everything in memory,
 // and makes each write on the simulator's disk first.
 type store struct {
-	*raft.InmemStore
+	database
+	files    *raft.FileSnapshotStore // nil unless the mode is files
 	node     *goroutines.Node
 	snapshot *snapshot // the newest; nil on a new server that waits to be added
 	// Holds a value during each write. As in BoltDB, there is one at a time, and reads do not wait.
 	writing chan struct{}
 	commits // in the mode commit_tracking
+}
+
+type database interface {
+	raft.LogStore
+	raft.StableStore
+}
+
+func newStore(n *goroutines.Node, d database) *store {
+	return &store{database: d, node: n, writing: make(chan struct{}, 1), commits: loadCommits(&n.Disk)}
 }
 
 // write reports a write to the simulator, and makes it in memory when it is durable.
@@ -42,29 +53,35 @@ func (s *store) write(name string, report func(), change func() error) error {
 }
 
 // loadStore fills a store from the simulator's disk.
-//
-// BootstrapCluster would write the initial membership as entry 1@1, but the simulator's log starts
-// empty. A snapshot at 0@0 holds that membership instead, so both have the same indexes and terms.
 func loadStore(n *goroutines.Node) *store {
+	if n.Folder != "" {
+		return openStore(n)
+	}
 	memory, disk := raft.NewInmemStore(), &n.Disk
-	s := &store{InmemStore: memory, node: n, writing: make(chan struct{}, 1), commits: loadCommits(disk)}
+	s := newStore(n, memory)
 	must(memory.SetUint64([]byte(termKey), disk.Term))
 	if disk.Vote != "" {
 		must(memory.SetUint64([]byte(voteTermKey), disk.Term))
 		must(memory.Set([]byte(voteKey), []byte(disk.Vote)))
 	}
 	last, data := n.StoredSnapshot()
-	members := n.Members
-	if disk.Snapshot != nil {
-		members = disk.Snapshot.Members
-	}
-	if disk.Snapshot != nil || slices.Contains(members.Voters, n.Name) {
+	if disk.Snapshot == nil {
+		s.bootstrap()
+	} else {
 		// The configuration index 0 would mean that there is no configuration.
-		s.snapshot = s.newSnapshot(last, toConfiguration(members), max(last.Index, 1))
+		s.snapshot = s.newSnapshot(last, toConfiguration(disk.Snapshot.Members), max(last.Index, 1))
 		s.snapshot.Write(data)
 	}
 	must(memory.StoreLogs(toLogs(disk.Entries, last.Index+1)))
 	return s
+}
+
+// BootstrapCluster would write the initial membership as entry 1@1, but the simulator's log starts
+// empty. A snapshot at 0@0 holds that membership instead, so both have the same indexes and terms.
+func (s *store) bootstrap() {
+	if members := s.node.Members; slices.Contains(members.Voters, s.node.Name) {
+		s.snapshot = s.newSnapshot(wavetank.EntryID{}, toConfiguration(members), 1)
+	}
 }
 
 // orInitial replaces the empty configuration of a new server with the initial membership.
@@ -87,7 +104,7 @@ func (s *store) SetUint64(key []byte, value uint64) error {
 		if string(key) == termKey && value != s.number(termKey) {
 			s.saveVote(value, "")
 		}
-	}, func() error { return s.InmemStore.SetUint64(key, value) })
+	}, func() error { return s.database.SetUint64(key, value) })
 }
 
 // Set completes a vote, whose term the library has just written. If a heartbeat has saved another
@@ -99,7 +116,7 @@ func (s *store) Set(key, candidate []byte) error {
 			s.saveVote(term, string(candidate))
 		}
 	}
-	err := s.write("Set "+string(key), report, func() error { return s.InmemStore.Set(key, candidate) })
+	err := s.write("Set "+string(key), report, func() error { return s.database.Set(key, candidate) })
 	if err != nil {
 		candidate, _ = s.Get(key) // nil if there is none
 		goroutines.WithoutStops(report)
@@ -120,7 +137,7 @@ func (s *store) StoreLogs(entries []*raft.Log) error {
 	return s.write("StoreLogs", func() {
 		s.node.Append(entries[0].Index, toEntries(entries)...)
 		s.saveStagedCommit()
-	}, func() error { return s.InmemStore.StoreLogs(entries) })
+	}, func() error { return s.database.StoreLogs(entries) })
 }
 
 // DeleteRange gets either a suffix of the log, or a prefix that has gone with a snapshot already.
@@ -129,14 +146,14 @@ func (s *store) DeleteRange(first, last uint64) error {
 		if last > s.snapshotIndex() {
 			s.node.Append(max(first, s.snapshotIndex()+1))
 		}
-	}, func() error { return s.InmemStore.DeleteRange(first, last) })
+	}, func() error { return s.database.DeleteRange(first, last) })
 }
 
 func (s *store) GetLog(index uint64, entry *raft.Log) error {
 	if err := s.node.ReadError("GetLog"); err != nil {
 		return err
 	}
-	return s.InmemStore.GetLog(index, entry)
+	return s.database.GetLog(index, entry)
 }
 
 /* ---- snapshots ---- */
@@ -144,9 +161,10 @@ func (s *store) GetLog(index uint64, entry *raft.Log) error {
 // A snapshot is also the sink that the library writes it to.
 type snapshot struct {
 	bytes.Buffer
-	meta  raft.SnapshotMeta
-	store *store
-	isOwn bool // it is not a leader's
+	meta   raft.SnapshotMeta
+	store  *store
+	isOwn  bool   // it is not a leader's
+	fileID string // in the FileSnapshotStore
 }
 
 func (s *store) newSnapshot(last wavetank.EntryID, c raft.Configuration, since uint64) *snapshot {
@@ -168,15 +186,19 @@ func (s *store) Create(_ raft.SnapshotVersion, index, term uint64, c raft.Config
 }
 
 func (s *store) List() ([]*raft.SnapshotMeta, error) {
-	if s.snapshot == nil {
+	if s.hasSnapshotFile() {
+		return s.files.List()
+	} else if s.snapshot == nil {
 		return nil, nil
 	}
 	return []*raft.SnapshotMeta{s.snapshot.describe()}, nil
 }
 
-func (s *store) Open(string) (*raft.SnapshotMeta, io.ReadCloser, error) {
+func (s *store) Open(id string) (*raft.SnapshotMeta, io.ReadCloser, error) {
 	if err := s.node.ReadError("Open"); err != nil {
 		return nil, nil, err
+	} else if s.hasSnapshotFile() {
+		return s.files.Open(id)
 	}
 	return s.snapshot.describe(), io.NopCloser(bytes.NewReader(s.snapshot.Bytes())), nil
 }
@@ -186,15 +208,16 @@ func (s *snapshot) describe() *raft.SnapshotMeta {
 	return &s.meta
 }
 
-func (s *snapshot) ID() string    { return s.meta.ID }
+func (s *snapshot) ID() string    { return cmp.Or(s.fileID, s.meta.ID) }
 func (s *snapshot) Cancel() error { return nil }
 
 func (s *snapshot) Close() error {
 	return s.store.write("SnapshotSink.Close", s.report, func() error {
-		if !s.isOutdated() {
+		err := s.writeFile()
+		if err == nil && !s.isOutdated() {
 			s.store.snapshot = s
 		}
-		return nil
+		return err
 	})
 }
 
@@ -217,10 +240,13 @@ func (s *snapshot) report() {
 	}
 	// The library also keeps entries that follow another entry than the snapshot's last. They
 	// are appended again, so that the run goes on and shows what they do.
-	var kept []*raft.Log
-	memory := s.store.InmemStore
-	for e := new(raft.Log); memory.GetLog(last.Index+uint64(len(kept))+1, e) == nil; e = new(raft.Log) {
-		kept = append(kept, e)
+	s.store.showEntriesAfter(last.Index)
+}
+
+func (s *store) showEntriesAfter(index uint64) {
+	var entries []*raft.Log
+	for e := new(raft.Log); s.database.GetLog(index+uint64(len(entries))+1, e) == nil; e = new(raft.Log) {
+		entries = append(entries, e)
 	}
-	n.Append(last.Index+1, toEntries(kept)...)
+	s.node.Append(index+1, toEntries(entries)...)
 }
