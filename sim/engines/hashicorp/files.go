@@ -81,7 +81,8 @@ func (s *store) createFile(m *raft.SnapshotMeta) (raft.SnapshotSink, error) {
 	for clock := &s.node.Clock; ; clock.Elapsed += time.Millisecond {
 		name := fmt.Sprintf("%d-%d-%d", m.Term, m.Index, time.Now().UnixMilli())
 		if _, err := os.Stat(filepath.Join(s.node.Folder, "snapshots", name)); err != nil {
-			return s.files.Create(m.Version, m.Index, m.Term, m.Configuration, m.ConfigurationIndex, &transport{})
+			return s.files.Create(m.Version, m.Index, m.Term, m.Configuration, m.ConfigurationIndex,
+				&transport{})
 		}
 	}
 }
