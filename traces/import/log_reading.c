@@ -131,6 +131,8 @@ void log_remark_on_line(log_import *import, uint8_t format, const log_pattern *m
             import, format, match,
             (log_counted_line){.level = LOG_LEVEL_INFO, .subject = LOG_ABOUT_NO_TROUBLE});
     }
+    if (!state->fit && !is_known && m->has_raft_facts)
+        return; /* the logs are in another format */
     const log_level level = level_of_line(m);
     if (r->subject == LOG_ABOUT_MEMBERS || level == LOG_LEVEL_FATAL ||
         (level >= LOG_LEVEL_WARNING && (is_known || log_mentions_raft(m->line.whole))))
