@@ -59,8 +59,20 @@ const char *wavetank_line(const char *call, size_t length, size_t *answer_length
         printf("panic: index out of range\n");
         exit(2);
     }
-    while (is_due("hang", call, length))
-        pause();
+    if (is_due("log", call, length))
+        fputs("a line of the log\n", stderr);
+    if (is_due("hang", call, length)) {
+        if (access("hanging", W_OK) == 0) /* a test waits for this */
+            fclose(fopen("hanging", "w"));
+        for (;;)
+            pause();
+    }
+    static bool was_reset;
+    was_reset |= memmem(call, length, "\"call\":\"reset\"", 14) != NULL;
+    if (was_reset && is_due("leak", call, length)) { /* it ignores the message */
+        *answer_length = 2;
+        return "{}";
+    }
     if (is_due("garbage", call, length)) {
         *answer_length = 7;
         return "garbage";

@@ -3,6 +3,7 @@
 import json
 import os
 import shlex
+import signal
 import subprocess
 import sys
 from pathlib import Path
@@ -15,6 +16,8 @@ FIRST = f"{ROOT}/sim/engines/new/first.scenario"
 LIBRARY = "./relay.so"
 AS_PROGRAM = shlex.join([PROGRAM, "(library host)", LIBRARY]) + " "
 RARE = '"type":"RequestVoteReply"'
+ELECTION = "cluster 3\nelect n1\n"
+LOG = "a line of the log"
 
 
 def build(t):
@@ -42,15 +45,97 @@ def search(t, engine, found, **fault):
     return ran, counts, files
 
 
+def traces(t, folder):
+    """All files below the folder, without the headers."""
+    files = sorted(path for path in Path(t.path(folder), "json").rglob("*") if path.is_file())
+    return [(path.name, path.read_text().splitlines()[1:]) for path in files]
+
+
+@pytest.mark.slow
+def test_run_loads_it_anew_for_each_scenario_and_writes_the_trace_of_the_program(t):
+    build(t)
+    names = [t.scenario(f"{name}.scenario", ELECTION) for name in "ab"]
+    ran = call(t, "run", "-j1", "--engine", LIBRARY, "--out=library", *names, fault="log")
+    assert t.lines("loaded") == ["host", "worker", "worker"]
+    assert not ran.expect(0, not_out=LOG).err
+    call(t, "run", "-j2", "--engine", AS_PROGRAM, "--out=program", *names, fault="log").expect(0)
+    assert traces(t, "library") == traces(t, "program")
+    assert t.read("library/json/a.trace.jsonl").count(LOG) == 2
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("fault", "words"),
+    [
+        ("panic", "index out of range"),
+        pytest.param("garbage", "no object of JSON", marks=pytest.mark.long),
+        pytest.param("hang", "has not answered for 3 s", marks=pytest.mark.long),
+    ],
+)
+def test_run_reports_a_failure_as_for_a_program(t, fault, words):
+    build(t)
+    t.scenario("a.scenario", ELECTION)
+    limit = ["--engine-timeout=3"] if fault == "hang" else []
+    for engine, out in ((LIBRARY, "library"), (AS_PROGRAM, "program")):
+        ran = call(t, "run", "--engine", engine, "--out", out, *limit, "a.scenario", fault=fault)
+        ran.expect(1, out=[words, "replay to it"])
+    assert traces(t, "library") == traces(t, "program")
+
+
+@pytest.mark.slow
+def test_run_does_not_pass_after_a_crash_that_does_not_recur(t):
+    build(t)
+    ran = call(t, "run", "--engine", LIBRARY, t.scenario("a.scenario", ELECTION), fault="panic once")
+    ran.expect(1, out=["not deterministic", "panic: index out of range"])
+
+
+@pytest.mark.slow
+def test_run_does_not_depend_on_its_reset(t):
+    build(t)
+    ran = call(t, "run", "--engine", LIBRARY, t.scenario("a.scenario", ELECTION), fault="leak")
+    ran.expect(0)
+    assert t.lines("loaded") == ["host", "worker", "host"]
+
+
 @pytest.mark.slow
 @pytest.mark.long
-def test_its_trace_is_that_of_the_program(t):
+def test_an_interrupt_ends_a_call_that_hangs(t):
     build(t)
-    for engine, out in ((LIBRARY, "library"), (TEMPLATE, "program")):
-        call(t, "run", "--engine", engine, "--out", out, FIRST).expect(0)
-    traces = [next(Path(t.path(o)).rglob("*.jsonl")) for o in ("library", "program")]
-    check(len({tuple(p.read_text().splitlines()[1:]) for p in traces}) == 1, "traces differ")
-    check(set(t.lines("loaded")) == {"host"}, "only a search loads it")
+    os.mkfifo(t.path("hanging"))
+    env = t.environment(RELAY_ENGINE=TEMPLATE, RELAY_FAULT="hang", RELAY_AT=RARE)
+    command = [PROGRAM, "run", "--engine", LIBRARY, "--engine-timeout=9999", FIRST]
+    with subprocess.Popen(command, cwd=t.folder, env=env, stdout=subprocess.PIPE) as running:
+        t.read("hanging")
+        running.send_signal(signal.SIGINT)
+        assert b"interrupted" in running.stdout.read() and running.wait() == 130
+    assert t.lines("loaded") == ["host", "worker"]
+
+
+@pytest.mark.slow
+@pytest.mark.long
+def test_other_commands_load_it_too(t):
+    """Each has a separate process for its greeting, and `--seeds` for the run that it reports."""
+    build(t)
+    t.scenario("a.scenario", ELECTION)
+    t.scenario("b.scenario", ELECTION + "expect n2 leader\n")
+    for words, code, loaded in (
+        (("shrink", "--engine", LIBRARY, "b.scenario"), 1, "host worker worker"),
+        (("conformance", "-j1", LIBRARY, "--seeds=1..1", "--scenarios=a.scenario"), 0, "host worker"),
+        (("run", "--engine", LIBRARY, "--seeds=1..3", "a.scenario"), 0, "host worker host host"),
+    ):
+        t.write("loaded", "")
+        call(t, *words).expect(code)
+        assert t.lines("loaded") == loaded.split(), words
+
+
+@pytest.mark.slow
+@pytest.mark.long
+def test_shrink_keeps_a_crash(t):
+    build(t)
+    t.scenario("a.scenario", "cluster 2\nheal\ntimeout n1\nsettle\n")
+    ran = call(t, "shrink", "--engine", LIBRARY, "a.scenario", fault="panic")
+    ran.expect(1, out="index out of range")
+    assert "heal" not in t.read("found/a-shrunk.scenario")
 
 
 @pytest.mark.slow

@@ -394,6 +394,8 @@ static void lose(process *p, bool overdue)
     pool_message task = p->task;
     p->task = (pool_message){0};
     release(p);
+    if (repeats && client->repeat)
+        client->repeat(client->self, &p->worker, &loss);
     if (!repeats || !repeat_task(p, &task, limit_us))
         client->lose(client->self, &p->worker, &loss);
     free_message(&task);
@@ -631,6 +633,7 @@ typedef struct single_call {
     pool_message data;
     pool_loss *loss;
     uint64_t limit_s;
+    bool loads; /* a line library */
     bool assigned, answered;
 } single_call;
 
@@ -664,6 +667,7 @@ static void make_call(void *self, pool_message *task)
 {
     (void)task;
     const single_call *call = self;
+    line_library_prefer(call->loads);
     call->function(call->data.head);
     pool_reply(&call->data);
     _exit(CMD_OK); /* exit handlers would cost more than most calls */
@@ -688,6 +692,25 @@ static void lose_call(void *self, pool_worker *w, const pool_loss *loss)
     sim_text_add(&call->loss->output, loss->output.at, loss->output.len);
 }
 
+static bool carry_out_call(single_call call)
+{
+    assert(!cmd_interrupted); /* the caller could not tell that from a loss */
+    outside_reuse(false);     /* the child must not share a waiting program with this process */
+    *call.loss = (pool_loss){0};
+    if (!pool_run(&(pool_client){.jobs = 1,
+                                 .self = &call,
+                                 .schedule = schedule_call,
+                                 .work = make_call,
+                                 .receive = receive_call,
+                                 .lose = lose_call,
+                                 .repeats_tasks = call.loads,
+                                 .describe = describe_call,
+                                 .hides_line = true,
+                                 .logs_progress = calls.activity && !parent.shared}))
+        exit(pool_report_refusal());
+    return call.answered;
+}
+
 bool pool_call(void (*function)(void *data), void *data, size_t bytes, pool_loss *loss)
 {
     return pool_call_within(function, data, bytes, 0, loss);
@@ -696,24 +719,18 @@ bool pool_call(void (*function)(void *data), void *data, size_t bytes, pool_loss
 bool pool_call_within(void (*function)(void *data), void *data, size_t bytes, uint64_t limit_s,
                       pool_loss *loss)
 {
-    single_call call = {.function = function,
-                        .data = {.head = data, .head_bytes = bytes},
-                        .loss = loss,
-                        .limit_s = limit_s};
-    assert(!cmd_interrupted); /* the caller could not tell that from a loss */
-    outside_reuse(false);     /* the child must not share a waiting program with this process */
-    *loss = (pool_loss){0};
-    if (!pool_run(&(pool_client){.jobs = 1,
-                                 .self = &call,
-                                 .schedule = schedule_call,
-                                 .work = make_call,
-                                 .receive = receive_call,
-                                 .lose = lose_call,
-                                 .describe = describe_call,
-                                 .hides_line = true,
-                                 .logs_progress = calls.activity && !parent.shared}))
-        exit(pool_report_refusal());
-    return call.answered;
+    return carry_out_call((single_call){.function = function,
+                                        .data = {.head = data, .head_bytes = bytes},
+                                        .loss = loss,
+                                        .limit_s = limit_s});
+}
+
+bool pool_call_loading(void (*function)(void *data), void *data, size_t bytes, pool_loss *loss)
+{
+    return carry_out_call((single_call){.function = function,
+                                        .data = {.head = data, .head_bytes = bytes},
+                                        .loss = loss,
+                                        .loads = !parent.shared});
 }
 
 void pool_end_unless_engine_failed(const pool_loss *loss)

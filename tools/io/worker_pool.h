@@ -70,6 +70,9 @@ typedef struct pool_client {
     void (*receive)(void *self, pool_worker *w, pool_message *reply);
     /* The worker is no longer running.  It can be started again. */
     void (*lose)(void *self, pool_worker *w, const pool_loss *loss);
+    /* A lost worker's task is about to be repeated (see `repeats_tasks`).  The new worker sees
+     * what this changes.  It may be NULL. */
+    void (*repeat)(void *self, pool_worker *w, const pool_loss *loss);
     /* Appends the progress line, for a terminal.  NULL: there is none. */
     void (*describe)(void *self, sim_text *line);
     bool hides_line; /* even in a terminal */
@@ -126,6 +129,9 @@ bool pool_call(void (*function)(void *data), void *data, size_t bytes, pool_loss
 /* The same with a limit as in pool_assign(). */
 bool pool_call_within(void (*function)(void *data), void *data, size_t bytes, uint64_t limit_s,
                       pool_loss *loss);
+/* The same without a limit.  In the main process, the function may call a line library
+ * directly, and is then repeated as with `repeats_tasks`. */
+bool pool_call_loading(void (*function)(void *data), void *data, size_t bytes, pool_loss *loss);
 /* From now on, the calls of the main process log their progress as "ACTIVITY SUBJECT".  The
  * texts are lent until the next call of this function.  NULL ends that. */
 void pool_describe_calls(const char *activity, const char *subject);

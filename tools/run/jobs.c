@@ -1,8 +1,10 @@
 /* jobs.c - runs many scenarios in the worker pool, and reports them in the order of the list.
  *
- * A worker that dies or hangs costs only the scenario that it was running. */
+ * A worker that dies or hangs costs only the scenario that it was running.  One that has loaded
+ * a line library runs no second scenario, so no trace depends on the scenarios before it. */
 #include "tools/run/jobs.h"
 #include "sim/base/memory.h"
+#include "sim/engines/outside/line_library.h"
 #include "sim/engines/outside/outside.h"
 #include "tools/io/unfinished.h"
 #include "tools/io/worker_pool.h"
@@ -34,6 +36,7 @@ typedef struct batch {
     size_t running[JOBS_MAX]; /* the scenario of each worker */
     bool full;                /* nothing can be written any more, so no other one begins */
     rerun_cost finished_cost, reported_cost; /* of the reruns of those scenarios */
+    sim_text lost_output; /* of the latest worker that a line library has ended */
 } batch;
 
 static bool is_spent(rerun_cost cost)
@@ -88,13 +91,30 @@ static void add_output(const run_settings *s, const sim_text *printed, run_resul
     sim_text_plain(reported ? &r->report : &r->mistakes, printed->at, printed->len);
 }
 
+static void say_failure_vanished(const batch *b, run_result *r)
+{
+    if (r->code != CMD_OK)
+        return;
+    run_result_set(r, RUN_FAILED, CMD_FAILED);
+    sim_text_clear(&r->why);
+    sim_text_put(&r->why, "the engine is not deterministic: it crashed or hung, but not when the "
+                          "run was repeated in a process of its own");
+    add_output(b->settings, &b->lost_output, r);
+}
+
 static void work(void *self, pool_message *message)
 {
     const batch *b = self;
     run_result r;
+    /* After many runs, the reported one must also take its course in a new process. */
+    line_library_prefer(!b->settings->vary);
     run_task(b, *(const task *)message->head, &r);
+    if (pool_failure_vanished())
+        say_failure_vanished(b, &r);
+    r.has_loaded_library = line_library_is_loaded();
     pool_take_output(&r.printed);
-    add_output(b->settings, &r.printed, &r);
+    if (!r.has_loaded_library) /* its output is a program's, which only its trace has */
+        add_output(b->settings, &r.printed, &r);
     sim_text_free(&r.printed);
     pool_message reply = {.head = &r, .head_bytes = sizeof r};
     swap_texts(&r, &reply);
@@ -142,7 +162,17 @@ static void receive(void *self, pool_worker *w, pool_message *reply)
     const size_t i = b->running[w->index];
     b->results[i] = *(run_result *)reply->head;
     swap_texts(&b->results[i], reply);
+    if (b->results[i].has_loaded_library)
+        pool_stop(w);
     finish(b, i);
+}
+
+static void prepare_repetition(void *self, pool_worker *w, const pool_loss *loss)
+{
+    batch *b = self;
+    run_keep_cut_trace(b->settings, &b->list->at[b->running[w->index]], loss->pid);
+    sim_text_clear(&b->lost_output);
+    sim_text_add(&b->lost_output, loss->output.at, loss->output.len);
 }
 
 /* Only a user's engine can fail a scenario in this way.  The built-in core is Wavetank's. */
@@ -196,6 +226,8 @@ void run_all(const run_settings *s, const load_list *list, unsigned jobs, run_re
                             .work = work,
                             .receive = receive,
                             .lose = lose,
+                            .repeats_tasks = true,
+                            .repeat = prepare_repetition,
                             .describe = s->progress ? describe : NULL,
                             .interactive = true});
     /* If no process can be started, the rest runs here.  What never ran is reported, too. */
@@ -203,4 +235,5 @@ void run_all(const run_settings *s, const load_list *list, unsigned jobs, run_re
         if (has_more(&b))
             run_task(&b, next_task(&b), &results[b.next]);
     free(b.finished);
+    sim_text_free(&b.lost_output);
 }

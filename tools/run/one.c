@@ -1,4 +1,5 @@
 /* one.c - one scenario for `wavetank run`: from the file to what stands below --out. */
+#include "sim/engines/outside/line_library.h"
 #include "tools/adapter_mistake.h"
 #include "tools/io/unfinished.h"
 #include "tools/io/worker_pool.h"
@@ -268,9 +269,16 @@ static bool run_again(const run_settings *s, const load *l, run_options options,
     if (out->code != CMD_OK && !s->annotate)
         adapter_mistake_watch(scenario_config(l->scenario)->engine);
     const bool ran_again = run_scenario(l->scenario, &options, &mistakes, &again);
+    assert(ran_again); /* it contradicts itself no more than before */
+    /* A loaded library was only reset, and its `reset` may be all that is wrong. */
+    if (again.trace->footer.digest != digest && line_library_is_loaded() &&
+        line_library_is_preferred()) {
+        run_free(&again);
+        line_library_prefer(false);
+        (void)run_scenario(l->scenario, &options, &mistakes, &again);
+    }
     adapter_mistake_tell(true, &out->report);
     pool_take_output(NULL); /* the same once more */
-    assert(ran_again);      /* it contradicts itself no more than before */
     if (again.trace->footer.digest != digest) {
         run_free(&again);
         say_unlike(s, l, &options, out);

@@ -64,6 +64,12 @@ void outside_capture_use(void (*copy_new)(sim_text *out))
     source = copy_new;
 }
 
+void outside_capture_copy_new(sim_text *out)
+{
+    if (source)
+        source(out);
+}
+
 /* ---- the collector ----------------------------------------------------------------------- */
 
 static bool write_all(int fd, const void *bytes, size_t len)

@@ -20,5 +20,7 @@ void outside_capture_end(void);
 /* For a process whose streams another one collects already.  `copy_new` appends what was
  * printed since its last call. */
 void outside_capture_use(void (*copy_new)(sim_text *out));
+/* Calls that function, if there is one. */
+void outside_capture_copy_new(sim_text *out);
 
 #endif

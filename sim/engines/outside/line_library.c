@@ -92,7 +92,7 @@ static struct {
     char *path; /* a process loads one library only: two Go runtimes would conflict */
     line_function *function;
     pid_t pid; /* that loaded it; its threads are missing in a child */
-    bool acquired;
+    bool acquired, is_preferred;
 } direct;
 
 void line_library_allow(volatile bool *in_use)
@@ -103,6 +103,21 @@ void line_library_allow(volatile bool *in_use)
 bool line_library_is_allowed(void)
 {
     return direct.in_use != NULL;
+}
+
+void line_library_prefer(bool on)
+{
+    direct.is_preferred = on;
+}
+
+bool line_library_is_preferred(void)
+{
+    return direct.is_preferred;
+}
+
+bool line_library_is_loaded(void)
+{
+    return direct.function && direct.pid == getpid();
 }
 
 line_function *line_library_acquire(const char *path)
@@ -117,7 +132,7 @@ line_function *line_library_acquire(const char *path)
         direct.function = load(path);
         outside_guard_loading(false);
     }
-    direct.acquired = direct.function && direct.pid == getpid() && !strcmp(direct.path, path);
+    direct.acquired = line_library_is_loaded() && !strcmp(direct.path, path);
     return direct.acquired ? direct.function : NULL;
 }
 

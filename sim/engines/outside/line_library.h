@@ -1,9 +1,10 @@
 /* line_library.h - a shared library that speaks the engine protocol through one function.
  *
- * Normally a new process of this program loads the library and serves it on its standard input
- * and output, so it behaves exactly like an engine program.  A worker of a search loads it
- * directly, which saves the system calls.  That worker ends at any failure of the library, and
- * the pool repeats the task with a separate process, which then reports the failure. */
+ * A worker of `run`, `fuzz`, `shrink` or `conformance` loads the library directly, which saves
+ * the system calls.  That worker ends at any failure of the library, and the pool repeats the
+ * task with a separate process, which then reports the failure.  That is a new process of this
+ * program, which serves the library on its standard input and output, exactly like an engine
+ * program.  All other commands use such a process from the start. */
 #ifndef SIM_ENGINES_OUTSIDE_LINE_LIBRARY_H
 #define SIM_ENGINES_OUTSIDE_LINE_LIBRARY_H
 #include <stdbool.h>
@@ -29,6 +30,11 @@ void line_library_allow(volatile bool *in_use);
 line_function *line_library_acquire(const char *path);
 void line_library_release(void);
 bool line_library_is_allowed(void);
+/* While on, a run may call the library directly although outside_reuse() is off. */
+void line_library_prefer(bool on);
+bool line_library_is_preferred(void);
+/* Whether this process has loaded a library. */
+bool line_library_is_loaded(void);
 /* Calls the function so that the pool can end a call that takes too long. */
 const char *line_library_call(line_function *function, const char *call, size_t length,
                               size_t *answer_length);
