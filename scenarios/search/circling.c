@@ -88,6 +88,10 @@ void search_judge_circling(sim *cluster, search_circling_test test, search_verdi
 {
     exchange x = {.cluster = cluster};
     sim_stop_on(cluster, NULL);
+    if (test == CIRCLING_HASTY) {
+        test = CIRCLING_GLANCE;
+        (void)goes_on(cluster, test, &x);
+    }
     sim_observe(cluster, (sim_observer){observe, &x});
     const bool is_endless = goes_on(cluster, test, &x);
     uint32_t first = 0; /* a request comes before its reply in an engine's table */

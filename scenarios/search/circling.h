@@ -8,6 +8,7 @@ typedef enum search_circling_test {
     CIRCLING_FULL,
     CIRCLING_BRIEF,  /* for the shrinker, whose first scenario has had the full test */
     CIRCLING_GLANCE, /* only names the messages, to recognize a circle that is known */
+    CIRCLING_HASTY,  /* a glance after the messages that were held up have been answered */
 } search_circling_test;
 
 /* The limit may only have been too low, so this goes on delivering, with no timer firing.  If

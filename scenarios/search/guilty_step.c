@@ -3,13 +3,28 @@
  * That needs a whole trace, which a search cannot afford for each trial.  So the shrinker asks
  * once, for its result, and the scenario is run again with a recorder. */
 #include "scenarios/run/run.h"
-#include "scenarios/search/verdict.h"
+#include "scenarios/search/outline.h"
 #include "traces/causes/dependencies.h"
 
 #include <stdio.h>
 
-void search_find_guilty_step(const search_trial *trial, search_guilty_step *out)
+static void mark_unrelated_lines(const trace *t, const trace_dependencies *d,
+                                 search_line_facts *out)
 {
+    out->n = 0;
+    for (const trace_event *e = t->events; e < t->events + t->events_n; e++) {
+        if (!e->line || e->line > SEARCH_FACT_LINES_MAX)
+            continue;
+        while (out->n < e->line)
+            out->at[out->n++] = (search_line_fact){.is_unrelated = true};
+        out->at[e->line - 1].is_unrelated &= !trace_depends_on(d, e->seq);
+    }
+}
+
+void search_find_guilty_step(const search_trial *trial, search_verdict *verdict)
+{
+    *verdict = (search_verdict){0};
+    search_guilty_step *out = &verdict->guilty;
     run_options options = {.over = {.bugs = trial->bugs, .keep_going = trial->keep_going},
                            .record = TRACE_TYPED,
                            .library_logs = true};
@@ -18,6 +33,7 @@ void search_find_guilty_step(const search_trial *trial, search_guilty_step *out)
     scenario_diagnostics mistakes = {0};
     run ran;
     if (run_text("", trial->text, strlen(trial->text), &options, &mistakes, &ran)) {
+        verdict->events = ran.trace->events_n;
         trace_dependencies d;
         trace_dependencies_find(ran.trace, &d);
         const trace_mark *mark = trace_guilty_step(&d);
@@ -26,6 +42,8 @@ void search_find_guilty_step(const search_trial *trial, search_guilty_step *out)
             (void)snprintf(out->rule, sizeof out->rule, "%s", mark->rule->name);
             (void)snprintf(out->deed, sizeof out->deed, "%s", mark->deed);
         }
+        if (trial->outline)
+            mark_unrelated_lines(ran.trace, &d, &trial->outline->lines);
         trace_dependencies_free(&d);
         run_free(&ran);
     }

@@ -6,6 +6,7 @@ search_lib = static_library('search', 'activity.c', 'blockers.c', 'caller_tactic
   'moves.c', 'probe_matcher.c', 'random_run.c', 'reason.c', 'shrinker.c', 'situations.c', 'tactics.c',
   'error_tactics.c',
   'goals.c', 'majority.c', 'missing_step.c', 'own_timers.c', 'probes.c', 'race_tactics.c',
+  'line_facts.c', 'shrink_cuts.c', 'shrink_haste.c',
   'shrink_trials.c', 'snapshot_tactics.c', 'text_cost.c', 'verdict.c',
   include_directories: root, link_with: [scenario_lib, run_lib], override_options: fast_options)
 search_dep = declare_dependency(link_with: search_lib, include_directories: root,
@@ -15,7 +16,7 @@ if check.found()
   test('random search', executable('test_random_search', 'test/test_random_search.c',
     dependencies: [search_dep, check],
     override_options: test_options), protocol: 'tap', env: tap, suite: 'search')
-  foreach t : ['blockers', 'callers', 'depositions', 'fairness', 'shrinker', 'stopped_servers', 'variety'] + (planted_bugs ? ['goals', 'verdicts', 'spellings'] : [])
+  foreach t : ['blockers', 'callers', 'depositions', 'fairness', 'shrinker', 'stopped_servers', 'variety'] + (planted_bugs ? ['goals', 'shrink_cost', 'verdicts', 'spellings'] : [])
     test('search ' + t, executable('test_' + t, 'test/test_' + t + '.c',
       dependencies: [search_dep, check],
       override_options: test_options), protocol: 'tap', env: tap, suite: 'search')

@@ -432,6 +432,7 @@ static void observe(void *self, const sim_event *e)
         (kind == SIM_EVENT_EXPECT && e->as.expect.passed))
         return;
     w->out->last_us = e->at - w->began;
+    search_line_facts_observe(&w->out->lines, w->cluster, w->began, e);
     w->has_events |= kind != SIM_EVENT_COMMAND && kind != SIM_EVENT_EXPECT;
     if (kind == SIM_EVENT_DELIVER || kind == SIM_EVENT_TIMER || kind == SIM_EVENT_REQUEST ||
         kind == SIM_EVENT_RESTART || (kind == SIM_EVENT_DISK && e->as.disk.write)) {
@@ -468,6 +469,7 @@ static void observe(void *self, const sim_event *e)
 void search_outline_clear(search_outline *outline)
 {
     memset(outline, 0, offsetof(search_outline, phrases));
+    outline->lines.n = 0;
 }
 
 void search_outline_begin(search_outliner *outliner, sim *cluster, search_outline *out)

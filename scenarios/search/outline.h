@@ -4,6 +4,7 @@
  * if the trial asks for it. */
 #ifndef SCENARIOS_SEARCH_OUTLINE_H
 #define SCENARIOS_SEARCH_OUTLINE_H
+#include "scenarios/search/line_facts.h"
 #include "scenarios/search/verdict.h"
 
 enum { OUTLINE_PHRASES_MAX = 48, OUTLINE_STEPS_MAX = 32, OUTLINE_STOPS_MAX = 4 };
@@ -44,6 +45,7 @@ typedef struct search_outline {
     search_phrase phrases[OUTLINE_PHRASES_MAX];
     search_manual_step steps[OUTLINE_STEPS_MAX];
     search_stop stops[OUTLINE_STOPS_MAX]; /* the first ones */
+    search_line_facts lines;
 } search_outline;
 
 /* What a title mentions before the failure.  Faults come first. */

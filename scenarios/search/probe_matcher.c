@@ -224,6 +224,7 @@ static void observe_timeout(search_probe_matcher *m, const sim *t, sim_condition
         m->wait = m->plain;
         m->wait.probe = plain;
     }
+    m->timed_out = true;
     m->failed = search_wait_is_variable(m->wait.probe.verb) ||
                 m->wait.within == search_probe_time(&m->wait.probe);
 }
@@ -286,4 +287,12 @@ void search_probe_observe(search_probe_matcher *m, const sim *cluster, const sim
 const search_symptom *search_probe_symptom(const search_probe_matcher *m, const sim *cluster)
 {
     return m->failed ? search_stall_of(cluster, &m->wait).symptom : NULL;
+}
+
+const search_symptom *search_probe_likely_symptom(const search_probe_matcher *m,
+                                                  const sim *cluster)
+{
+    search_wait wait = m->wait;
+    wait.within = SEARCH_MINUTE;
+    return m->failed || m->timed_out ? search_stall_of(cluster, &wait).symptom : NULL;
 }

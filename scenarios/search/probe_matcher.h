@@ -25,10 +25,14 @@ typedef struct search_probe_matcher { /* zero before the first event */
     search_move joint;                   /* the same, as that probe or none */
     sim_id must_stay, must_stay_at_heal; /* the same; the second outlasts a `heal` */
     bool failed;                         /* `wait` has failed */
+    bool timed_out;                      /* perhaps in less time than its probe gets */
 } search_probe_matcher;
 
 void search_probe_observe(search_probe_matcher *m, const sim *cluster, const sim_event *e);
 /* For a run that has ended with a failure: what is wrong if that was a probe's, else NULL. */
 const search_symptom *search_probe_symptom(const search_probe_matcher *m, const sim *cluster);
+/* The same if the wait had been long enough, and nothing had changed in that time. */
+const search_symptom *search_probe_likely_symptom(const search_probe_matcher *m,
+                                                  const sim *cluster);
 
 #endif

@@ -3,14 +3,51 @@
 #include "scenarios/search/flat_text.h"
 #include "scenarios/search/story.h"
 #include "scenarios/search/text_cost.h"
+#include "sim/base/hash.h"
+#include "sim/base/memory.h"
 
+#include <stdlib.h>
 #include <string.h>
 
 enum {
     EVENTS_PER_TRIAL = 50, /* charged for parsing and booting */
     HANGS_MAX = 20,        /* each takes the engine's whole timeout */
     ENDLESS_DISCOUNT = 8,  /* each trial that still circles runs up to the limit of events */
+    /* A candidate is given up after twice the events of the best text, and this many more. */
+    EVENTS_SLACK = 1000,
+    REFUSALS = 4096, /* a refusal replaces the one in its slot */
 };
+
+void shrink_free(shrinker *s)
+{
+    scenario_editor_free(&s->best);
+    sim_text_free(&s->candidate);
+    sim_text_free(&s->haste.confirmed.text);
+    shrink_forget_refusals(s);
+}
+
+void shrink_save(const shrinker *s, shrink_state *out)
+{
+    sim_text_clear(&out->text);
+    sim_text_put(&out->text, s->best.text);
+    out->verdict = s->verdict;
+    out->outline = s->outline;
+    out->cost = s->cost;
+}
+
+void shrink_restore(shrinker *s, const shrink_state *state)
+{
+    scenario_editor_read(&s->best, state->text.at);
+    s->verdict = state->verdict;
+    s->outline = state->outline;
+    s->cost = state->cost;
+}
+
+void shrink_forget_refusals(shrinker *s)
+{
+    free(s->refusals);
+    s->refusals = NULL;
+}
 
 bool shrink_has_budget(const shrinker *s)
 {
@@ -18,7 +55,7 @@ bool shrink_has_budget(const shrinker *s)
            (s->spent < s->effort && !(s->job->is_late && s->job->is_late(s->job->self)));
 }
 
-static void run_trial(shrinker *s, const search_trial *trial, search_verdict *out)
+void shrink_run_trial(shrinker *s, const search_trial *trial, search_verdict *out)
 {
     s->job->judge(trial, out);
     s->spent += out->hung
@@ -26,27 +63,39 @@ static void run_trial(shrinker *s, const search_trial *trial, search_verdict *ou
                     : out->events / (out->endless ? ENDLESS_DISCOUNT : 1) + EVENTS_PER_TRIAL;
 }
 
+/* The fixed engine runs on past the failure, so its run may be far longer.  A run that has
+ * ended its process has an unknown length. */
+static uint64_t events_max_of(const shrinker *s, bool is_fixed)
+{
+    const uint64_t likely = (2 * s->verdict.events) + EVENTS_SLACK;
+    return is_fixed || !s->outline.last_line || s->events_max < likely ? s->events_max : likely;
+}
+
 void shrink_judge(shrinker *s, search_outline *outline, search_verdict *out)
 {
-    const search_trial trial = {.text = s->candidate.at,
-                                .bugs = s->job->bugs,
-                                .without_bugs = !outline,
-                                .events_max = s->events_max,
-                                .outline = outline};
+    search_trial trial = {.text = s->candidate.at,
+                          .bugs = s->job->bugs,
+                          .without_bugs = !outline,
+                          .events_max = events_max_of(s, !outline),
+                          .outline = outline};
+    sim_text shortened = {0};
     if (outline)
         search_outline_clear(outline);
-    run_trial(s, &trial, out);
+    if (outline && is_hasty(s))
+        shrink_hasten(s, &trial, &shortened);
+    shrink_run_trial(s, &trial, out);
+    sim_text_free(&shortened);
 }
 
 static bool candidate_keeps_reason(shrinker *s)
 {
     search_verdict verdict = {0};
     if (s->proof)
-        run_trial(s,
-                  &(search_trial){.text = s->candidate.at,
-                                  .bugs = s->job->bugs,
-                                  .keeps_reason = &s->reason},
-                  &verdict);
+        shrink_run_trial(s,
+                         &(search_trial){.text = s->candidate.at,
+                                         .bugs = s->job->bugs,
+                                         .keeps_reason = &s->reason},
+                         &verdict);
     return verdict.reason == s->proof;
 }
 
@@ -62,6 +111,8 @@ uint64_t shrink_result_cost(const shrinker *s)
 
 void shrink_report(shrinker *s)
 {
+    if (s->spells_out || is_hasty(s))
+        return;
     if (s->job->story) {
         search_outline outline = s->outline;
         if (!*outline.failure)
@@ -76,33 +127,55 @@ void shrink_report(shrinker *s)
     s->job->improved(s->job->self, s->best.text, &s->verdict, shrink_result_cost(s));
 }
 
-bool shrink_adopt_below(shrinker *s, uint64_t limit)
+/* Without its low limit, a circle of messages takes a hundred times as long. */
+static bool drops_needed_limit(const shrinker *s)
 {
-    search_verdict verdict, fixed = {.result = VERDICT_PASSED};
-    search_outline outline;
-    shrink_judge(s, &outline, &verdict);
-    if (verdict.result <= VERDICT_PASSED || (s->shows_harm && verdict.misses_no_write) ||
-        (s->best.text && (strcmp(verdict.cause, s->verdict.cause) != 0 ||
-                          (verdict.unfair_line && !s->verdict.unfair_line) ||
-                          (verdict.excuse && verdict.excuse != s->verdict.excuse))))
-        return false;
+    return s->verdict.endless && scenario_find_class(&s->best, SCENARIO_LIMITS_SETTLE) &&
+           !scenario_find_line(s->candidate.at, SCENARIO_LIMITS_SETTLE);
+}
+
+/* Runs the candidate.  Returns its cost, or UINT64_MAX unless it fails as the best text does. */
+static uint64_t cost_of_candidate(shrinker *s, search_outline *outline, search_verdict *verdict)
+{
+    search_verdict fixed = {.result = VERDICT_PASSED};
+    shrink_judge(s, outline, verdict);
+    if (verdict->result <= VERDICT_PASSED || (s->shows_harm && verdict->misses_no_write) ||
+        (s->best.text && (strcmp(verdict->cause, s->verdict.cause) != 0 ||
+                          (verdict->unfair_line && !s->verdict.unfair_line) ||
+                          (verdict->excuse && verdict->excuse != s->verdict.excuse))))
+        return UINT64_MAX;
     if (s->planted)
         shrink_judge(s, NULL, &fixed);
     /* An `elect` whose candidate is stopped fails and is skipped, although it has done its
      * part. `timeout` and `settle` tell the reader the truth. */
-    const uint64_t skipping = outline.stops_n ? COST_SKIPPED + COST_COMMAND : COST_SKIPPED;
-    const uint64_t cost = search_text_cost(s->candidate.at) +
-                          (verdict.skipped_n ? skipping : 0) +
-                          (fixed.skipped_n > verdict.skipped_n ? COST_SKIPPED_WHEN_FIXED : 0) +
-                          (fixed.result == VERDICT_PASSED ? 0 : COST_FAILS_WHEN_FIXED);
-    if (cost >= limit || !candidate_keeps_reason(s))
+    const uint64_t skipping = outline->stops_n ? COST_SKIPPED + COST_COMMAND : COST_SKIPPED;
+    return search_text_cost(s->candidate.at) + (verdict->skipped_n ? skipping : 0) +
+           (fixed.skipped_n > verdict->skipped_n ? COST_SKIPPED_WHEN_FIXED : 0) +
+           (fixed.result == VERDICT_PASSED ? 0 : COST_FAILS_WHEN_FIXED);
+}
+
+bool shrink_adopt_below(shrinker *s, uint64_t limit)
+{
+    if (!s->refusals)
+        s->refusals = sim_alloc(REFUSALS * sizeof *s->refusals);
+    const uint64_t hash = sim_hash_final(sim_hash_bytes(0, s->candidate.at, s->candidate.len));
+    shrink_refusal *refusal = &s->refusals[hash % REFUSALS];
+    if ((refusal->hash == hash && refusal->cost >= limit) || drops_needed_limit(s))
         return false;
+    search_verdict verdict;
+    search_outline outline;
+    uint64_t cost = cost_of_candidate(s, &outline, &verdict);
+    if (cost < limit && !candidate_keeps_reason(s))
+        cost = UINT64_MAX;
+    if (cost >= limit) {
+        *refusal = (shrink_refusal){hash, cost};
+        return false;
+    }
     scenario_editor_read(&s->best, s->candidate.at);
     s->verdict = verdict;
     s->outline = outline;
     s->cost = cost;
-    if (!s->spells_out)
-        shrink_report(s);
+    shrink_report(s);
     return true;
 }
 

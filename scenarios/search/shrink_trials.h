@@ -9,13 +9,37 @@
 
 #include <assert.h>
 
+/* A copy of the best text, to which the shrinker can go back. */
+typedef struct shrink_state {
+    sim_text text;
+    search_verdict verdict;
+    search_outline outline;
+    uint64_t cost;
+} shrink_state;
+
+typedef struct shrink_refusal {
+    uint64_t hash; /* of a candidate; 0: the slot is free */
+    uint64_t cost; /* that its trial has shown; UINT64_MAX: it does not fail as it should */
+} shrink_refusal;
+
+/* See shrink_haste.c. */
+typedef struct shrink_haste {
+    uint32_t patience;      /* 0: trials run to their end */
+    uint32_t refuted;       /* the greatest patience with which a prediction was wrong */
+    shrink_state confirmed; /* the latest text that has had a whole trial */
+    uint64_t confirmed_at;  /* the events that were spent by then */
+} shrink_haste;
+
 typedef struct shrinker {
     const search_shrink_job *job;
     scenario_editor best;
     sim_text candidate;
     search_verdict verdict; /* of best */
     search_outline outline; /* of best */
-    uint64_t cost, spent, effort, events_max;
+    uint64_t cost, spent, effort;
+    uint64_t events_max;      /* of any trial; 0: no limit */
+    shrink_refusal *refusals; /* so that no candidate runs twice */
+    shrink_haste haste;
     bool keeps_sections;
     bool spells_out; /* best is tentative, and must not get an `advance` again */
     bool shows_harm; /* a stale read must miss a write */
@@ -49,12 +73,27 @@ static inline uint32_t count_nodes(const shrinker *s)
     return line ? line->head.number : 0;
 }
 
+static inline bool is_hasty(const shrinker *s)
+{
+    return s->haste.patience != 0;
+}
+
+/* ---- shrink_trials.c --------------------------------------------------------------------- */
+
+void shrink_free(shrinker *s);
+void shrink_save(const shrinker *s, shrink_state *out);
+void shrink_restore(shrinker *s, const shrink_state *state);
+/* Call this when trials begin to judge in another way. */
+void shrink_forget_refusals(shrinker *s);
 bool shrink_has_budget(const shrinker *s);
+/* Runs it, and charges the budget. */
+void shrink_run_trial(shrinker *s, const search_trial *trial, search_verdict *out);
 /* Without an outline, it runs the fixed engine. */
 void shrink_judge(shrinker *s, search_outline *outline, search_verdict *out);
 /* An `advance` lets many other lines go, so it is cheap while shrinking.  Among results, one
  * that shows its steps is better, and then one that takes less time. */
 uint64_t shrink_result_cost(const shrinker *s);
+/* Passes the best text on, unless it is tentative. */
 void shrink_report(shrinker *s);
 /* Makes the candidate the best if it has the same cause and costs less than `limit`. */
 bool shrink_adopt_below(shrinker *s, uint64_t limit);
@@ -72,5 +111,29 @@ void shrink_respell(shrinker *s, size_t at, uint32_t word, scenario_span piece,
                     const char *text);
 void shrink_reword_as_advance(shrinker *s, size_t at, sim_us duration);
 bool shrink_try_replace(shrinker *s, size_t from, size_t n, const char *text);
+
+/* ---- shrink_haste.c ---------------------------------------------------------------------- */
+
+/* Makes trials hasty if the best text is stuck, and that saves much. */
+void shrink_hurry(shrinker *s);
+/* Shortens a trial of the candidate.  `text` holds its text afterwards. */
+void shrink_hasten(const shrinker *s, search_trial *trial, sim_text *text);
+/* Gives the best text a whole trial, once the hasty ones have cost several of these.  The best
+ * text may be a longer one afterwards. */
+void shrink_confirm_if_due(shrinker *s);
+/* The same at once.  True: it has stood, and trials are no longer hasty. */
+bool shrink_end_haste(shrinker *s);
+
+/* ---- shrink_cuts.c ----------------------------------------------------------------------- */
+
+typedef bool shrink_line_test(const shrinker *s, size_t at);
+/* Removes all lines that pass the test, in one trial. */
+bool shrink_try_without_all(shrinker *s, shrink_line_test *belongs);
+/* The same, or else as many of them as it can. */
+void shrink_remove_group(shrinker *s, shrink_line_test *belongs);
+/* Removes the lines on whose events a violation does not depend. */
+void shrink_cut_unrelated(shrinker *s);
+/* Replaces as long a beginning as it can with the election of its last leader. */
+void shrink_cut_history(shrinker *s);
 
 #endif

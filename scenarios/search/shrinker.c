@@ -31,48 +31,90 @@ static void cut_last_wait(shrinker *s, sim_us at_least)
 
 /* ---- removing lines ---------------------------------------------------------------------- */
 
-/* Removes the lines that were skipped or never reached. */
-static void remove_unused(shrinker *s)
+static void remove_unreached(shrinker *s)
 {
-    const search_verdict *v = &s->verdict;
-    if (v->line >= s->best.setup_n && v->line < s->best.n)
-        shrink_try_replace(s, v->line, s->best.n - v->line, "");
-    if (!v->skipped_n)
-        return;
-    sim_text_clear(&s->candidate);
-    size_t from = 0;
-    for (uint32_t i = 0; i < v->skipped_n; from = v->skipped[i++])
-        scenario_copy_rows(&s->best, from, v->skipped[i] - 1, &s->candidate);
-    scenario_copy_rows(&s->best, from, s->best.n, &s->candidate);
-    shrink_try_candidate(s);
+    const uint32_t line = s->verdict.line;
+    if (line >= s->best.setup_n && line < s->best.n)
+        shrink_try_replace(s, line, s->best.n - line, "");
 }
 
-static void remove_stretches(shrinker *s)
+/* A `settle` that misses its goal counts as skipped too, but has done its work. */
+static bool was_skipped(const shrinker *s, size_t at)
+{
+    const search_line_fact *fact = search_line_fact_at(&s->outline.lines, at);
+    for (uint32_t i = 0; i < s->verdict.skipped_n; i++)
+        if (s->verdict.skipped[i] == at + 1)
+            return !fact || !fact->delivers;
+    return false;
+}
+
+static void remove_unused(shrinker *s)
+{
+    remove_unreached(s);
+    shrink_try_without_all(s, was_skipped);
+}
+
+static bool is_optional_setup(const shrinker *s, size_t at)
+{
+    return at < s->best.setup_n && role_at(s, at) != SCENARIO_ROLE_TITLE &&
+           !has_class(s, at, SCENARIO_NAMES_NODES | SCENARIO_TOLERATES | SCENARIO_NAMES_ENGINE);
+}
+
+static void remove_stretches_of(shrinker *s, size_t n)
+{
+    for (size_t from = s->best.setup_n; from + n <= s->best.n;) {
+        if (shrink_try_replace(s, from, n, "")) {
+            remove_unused(s);
+            shrink_confirm_if_due(s);
+        } else {
+            from += n;
+        }
+    }
+}
+
+/* The cuts that are worth trying once, the largest first. */
+static void remove_much(shrinker *s)
 {
     remove_unused(s);
     cut_last_wait(s, SLACK_US); /* a trial that no longer fails would run to its end */
-    for (size_t n = (s->best.n - s->best.setup_n + 1) / 2; n; n = n > 4 ? n / 2 : n - 1) {
-        for (size_t from = s->best.setup_n; from + n <= s->best.n;) {
-            if (shrink_try_replace(s, from, n, ""))
-                remove_unused(s);
-            else
-                from += n;
-        }
-    }
+    shrink_cut_history(s);
+    remove_unused(s);
+    shrink_cut_unrelated(s);
+    shrink_hurry(s); /* the cause may show sooner now */
+    for (size_t n = (s->best.n - s->best.setup_n + 1) / 2; n > 1; n = n > 4 ? n / 2 : n - 1)
+        remove_stretches_of(s, n);
+}
+
+static void remove_lines(shrinker *s)
+{
+    remove_unused(s);
+    cut_last_wait(s, SLACK_US);
+    remove_stretches_of(s, 1);
+}
+
+static void remove_setup(shrinker *s)
+{
     for (size_t i = s->best.setup_n; i--;)
-        if (role_at(s, i) != SCENARIO_ROLE_TITLE &&
-            !has_class(s, i, SCENARIO_NAMES_NODES | SCENARIO_TOLERATES | SCENARIO_NAMES_ENGINE))
+        if (is_optional_setup(s, i))
             shrink_try_replace(s, i, 1, "");
 }
 
-/* A fault and its repair can often go only together. */
+/* Neighbors, a fault and a repair, or a node's declaration and a command for it. */
+static bool may_go_together(const shrinker *s, size_t one, size_t other)
+{
+    if (one < s->best.setup_n)
+        return is_optional_setup(s, one) && role_at(s, other) == SCENARIO_ROLE_ADMIN;
+    return other == one + 1 || (role_at(s, one) == SCENARIO_ROLE_FAULT &&
+                                role_at(s, other) == SCENARIO_ROLE_REPAIR) ||
+           (role_at(s, one) == SCENARIO_ROLE_LOOP && role_at(s, other) == SCENARIO_ROLE_END);
+}
+
 static void remove_pairs(shrinker *s)
 {
     for (size_t i = 1; i < s->best.n; i++) {
         for (size_t j = i + 1; j < s->best.n && shrink_has_budget(s); j++) {
-            if (j < s->best.setup_n ||
-                has_class(s, i, SCENARIO_TOLERATES | SCENARIO_NAMES_ENGINE) ||
-                shrink_is_kept_section(s, i) || shrink_is_kept_section(s, j))
+            if (!may_go_together(s, i, j) || shrink_is_kept_section(s, i) ||
+                shrink_is_kept_section(s, j))
                 continue;
             sim_text_clear(&s->candidate);
             scenario_copy_rows(&s->best, 0, i, &s->candidate);
@@ -85,23 +127,57 @@ static void remove_pairs(shrinker *s)
 
 /* ---- simpler lines ----------------------------------------------------------------------- */
 
-static bool try_summary(shrinker *s, size_t from, size_t n)
+static bool try_with_each(shrinker *s, size_t from, size_t n, const char *verb, sim_set nodes)
 {
-    static const char *const verbs[] = {"preset elected", "elect", "timeout", "isolate"};
-    if (shrink_is_kept_section(s, from))
-        return false;
-    if (shrink_try_replace(s, from, n, "settle\n") ||
-        (!s->spells_out && shrink_try_replace(s, from, n, "advance 1s\n")))
-        return true;
-    for (size_t verb = from > s->best.setup_n; verb < sizeof verbs / sizeof *verbs; verb++) {
-        for (unsigned id = 1; id <= count_nodes(s); id++) {
-            char line[LINE_BYTES];
-            snprintf(line, sizeof line, "%s n%u\n", verbs[verb], id);
-            if (shrink_try_replace(s, from, n, line))
-                return true;
-        }
+    for (sim_id id = 0; (id = sim_next(nodes & sim_first_nodes(count_nodes(s)), id));) {
+        char line[LINE_BYTES];
+        (void)snprintf(line, sizeof line, "%s n%u\n", verb, (unsigned)id);
+        if (shrink_try_replace(s, from, n, line))
+            return true;
     }
     return false;
+}
+
+static bool has_role_in(const shrinker *s, size_t from, size_t n, scenario_role role)
+{
+    for (size_t at = from; at < from + n; at++)
+        if (role_at(s, at) == role)
+            return true;
+    return false;
+}
+
+/* The nodes that the faults of a stretch name, or all for a fault that names none. */
+static sim_set victims_of(const shrinker *s, size_t from, size_t n)
+{
+    sim_set victims = 0;
+    for (size_t at = from; at < from + n; at++) {
+        const scenario_parsed_line *line = line_at(s, at);
+        if (line->head.role != SCENARIO_ROLE_FAULT || scenario_stops_thread(line->head))
+            continue;
+        sim_set named = 0;
+        for (const scenario_part *p = line->parts; p < line->parts + line->parts_n; p++)
+            if (p->kind == SCENARIO_PART_NODE && p->value && p->value <= SIM_NODES_MAX)
+                named |= sim_one((sim_id)p->value);
+        victims |= named ? named : ~(sim_set)0;
+    }
+    return victims;
+}
+
+/* Tries the commands that do what the stretch has done.  Only an election can stand in for a
+ * request, because it adds an entry too. */
+static bool try_summary(shrinker *s, size_t from, size_t n)
+{
+    if (from + n > s->best.n || shrink_is_kept_section(s, from))
+        return false;
+    const search_line_fact did = search_line_facts_sum(&s->outline.lines, from, n);
+    const bool is_plain = !has_role_in(s, from, n, SCENARIO_ROLE_REQUEST);
+    return (is_plain && did.delivers && shrink_try_replace(s, from, n, "settle\n")) ||
+           (from == s->best.setup_n && try_with_each(s, from, n, "preset elected", did.elected)) ||
+           try_with_each(s, from, n, "elect", did.elected) ||
+           (is_plain && try_with_each(s, from, n, "timeout", did.campaigned)) ||
+           (is_plain && try_with_each(s, from, n, "isolate", victims_of(s, from, n))) ||
+           (is_plain && did.campaigned && n > 1 && !s->spells_out &&
+            shrink_try_replace(s, from, n, "advance 1s\n"));
 }
 
 /* Replaces a stretch of commands with a single one. */
@@ -219,6 +295,25 @@ static void delay_request(shrinker *s, size_t at)
     shrink_try_candidate(s);
 }
 
+/* Replaces an `await` or a `never` with the time that it has taken. */
+static void remove_condition(shrinker *s, size_t at)
+{
+    const scenario_part *limit = scenario_find_part(line_at(s, at), SCENARIO_PART_DURATION);
+    const search_line_fact *fact = search_line_fact_at(&s->outline.lines, at);
+    const bool is_failing = at + 1 == s->verdict.line && s->verdict.result <= VERDICT_STUCK;
+    if (role_at(s, at) != SCENARIO_ROLE_CHECKED_WAIT || !limit || s->spells_out ||
+        (is_failing && !s->verdict.endless))
+        return;
+    if (fact) {
+        shrink_reword_as_advance(s, at,
+                                 search_round_duration(search_duration_rank(fact->duration)));
+        if (shrink_try_candidate(s))
+            return;
+    }
+    shrink_reword(s, at, 0, limit->first, "advance");
+    shrink_try_candidate(s);
+}
+
 static void simplify_lines(shrinker *s)
 {
     for (size_t i = 0; i < s->best.setup_n; i++)
@@ -229,11 +324,7 @@ static void simplify_lines(shrinker *s)
     for (size_t i = s->best.setup_n; i < s->best.n; i++) {
         if (role_at(s, i) == SCENARIO_ROLE_LOOP)
             reduce_rounds(s, i);
-        const scenario_part *limit = scenario_find_part(line_at(s, i), SCENARIO_PART_DURATION);
-        if (role_at(s, i) == SCENARIO_ROLE_CHECKED_WAIT && limit && !s->spells_out) {
-            shrink_reword(s, i, 0, limit->first, "advance");
-            shrink_try_candidate(s);
-        }
+        remove_condition(s, i);
         while (try_fewer_words(s, i))
             continue;
     }
@@ -264,25 +355,33 @@ static void write_real_places(shrinker *s)
     }
 }
 
-/* Tries to remove each line that steers threads in this role, whatever is left of the budget.
- */
-static void remove_each(shrinker *s, scenario_role role)
+static bool steers_thread(const shrinker *s, size_t at)
+{
+    return has_class(s, at, SCENARIO_STEERS_THREADS);
+}
+
+static bool stops_thread(const shrinker *s, size_t at)
+{
+    return scenario_stops_thread(line_at(s, at)->head);
+}
+
+static bool frees_thread(const shrinker *s, size_t at)
+{
+    return steers_thread(s, at) && role_at(s, at) == SCENARIO_ROLE_REPAIR;
+}
+
+/* A reader takes each stop of a finding for needed, so they are tried beyond the budget.
+ * Without any, the finding should also apply to an engine that has no threads. */
+static void remove_needless_stops(shrinker *s)
 {
     const uint64_t effort = s->effort;
     s->effort = UINT64_MAX;
-    for (size_t i = s->best.n; i-- > s->best.setup_n;)
-        if (has_class(s, i, SCENARIO_STEERS_THREADS) && role_at(s, i) == role)
-            shrink_try_replace(s, i, 1, "");
+    if (!shrink_try_without_all(s, steers_thread)) {
+        shrink_remove_group(s, stops_thread);
+        write_real_places(s);
+        shrink_remove_group(s, frees_thread);
+    }
     s->effort = effort;
-}
-
-/* A reader takes each stop of a finding for needed.  Without any, it should also apply to an
- * engine that has no threads. */
-static void remove_needless_stops(shrinker *s)
-{
-    remove_each(s, SCENARIO_ROLE_FAULT);
-    write_real_places(s);
-    remove_each(s, SCENARIO_ROLE_REPAIR);
 }
 
 /* ---- fewer nodes ------------------------------------------------------------------------- */
@@ -330,24 +429,31 @@ static search_shrink_end finish_short_text(shrinker *s)
     s->effort = s->spent + s->job->effort / 2;
     for (uint64_t before = UINT64_MAX; s->cost < before;) {
         before = s->cost;
-        remove_stretches(s);
+        remove_lines(s);
+        remove_setup(s);
     }
     const search_shrink_end end = shrink_has_budget(s) ? SHRINK_MINIMAL : SHRINK_AT_LIMIT;
     s->effort = effort;
     return end;
 }
 
+/* The cheap passes take turns until none of them helps.  Only then come the others, and after a
+ * success of those, the cheap ones begin again. */
 static search_shrink_end run_passes(shrinker *s)
 {
-    /* Cheap passes come first.  After a success they start again. */
-    static void (*const passes[])(shrinker *) = {remove_stretches, remove_nodes, simplify_lines,
+    static void (*const passes[])(shrinker *) = {remove_lines,        remove_setup,
+                                                 remove_nodes,        simplify_lines,
                                                  summarize_stretches, remove_pairs};
-    for (size_t i = 0; i < sizeof passes / sizeof *passes;) {
+    enum { CHEAP = 4, ALL = sizeof passes / sizeof *passes };
+    for (size_t turn = 0, in_vain = 0; in_vain < ALL; turn++) {
         const uint64_t before = s->cost;
-        passes[i](s);
+        passes[in_vain < CHEAP ? turn % CHEAP : in_vain](s);
+        shrink_confirm_if_due(s);
         if (!shrink_has_budget(s))
-            return i > 0 && s->cost == before ? SHRINK_MINIMAL : finish_short_text(s);
-        i = s->cost < before ? 0 : i + 1;
+            return in_vain >= CHEAP && s->cost == before ? SHRINK_MINIMAL : finish_short_text(s);
+        if (s->cost != before && in_vain >= CHEAP)
+            turn = CHEAP - 1;
+        in_vain = s->cost == before ? in_vain + 1 : 0;
     }
     return SHRINK_FINISHED;
 }
@@ -393,26 +499,20 @@ static bool spell_out(shrinker *s, size_t at)
         if (s->outline.steps[i].line == at + 1)
             sim_text_format(&steps, "%s\n", s->outline.steps[i].text);
     shrink_splice(s, at, at + 1, steps.at);
-    sim_text_clear(&steps);
-    sim_text_put(&steps, s->best.text); /* from here on, the text to go back to */
-    const search_verdict verdict = s->verdict;
-    const search_outline outline = s->outline;
-    const uint64_t cost = s->cost;
+    sim_text_free(&steps);
+    shrink_state before = {0};
+    shrink_save(s, &before);
     const uint64_t to_beat = shrink_result_cost(s);
     s->spells_out = true;
-    if (shrink_adopt_below(s, cost + COST_FAILS_WHEN_FIXED / 2))
+    if (shrink_adopt_below(s, before.cost + COST_FAILS_WHEN_FIXED / 2))
         run_passes(s);
     s->spells_out = false;
     const bool is_better = shrink_result_cost(s) < to_beat;
-    if (is_better) {
+    if (is_better)
         shrink_report(s);
-    } else {
-        scenario_editor_read(&s->best, steps.at);
-        s->verdict = verdict;
-        s->outline = outline;
-        s->cost = cost;
-    }
-    sim_text_free(&steps);
+    else
+        shrink_restore(s, &before);
+    sim_text_free(&before.text);
     return is_better;
 }
 
@@ -479,24 +579,49 @@ static void simplify_load(shrinker *s)
     }
 }
 
+/* The number of a write that the search has made, unless that is 1.  Else it is empty. */
+static scenario_span amount_at(const shrinker *s, size_t at, uint32_t *word)
+{
+    static const char stem[] = "\"add ";
+    const scenario_span write = write_at(s, at, word);
+    if (strncmp(write.at, stem, strlen(stem)) != 0)
+        return (scenario_span){0};
+    const char *digits = write.at + strlen(stem);
+    const size_t len = strspn(digits, "0123456789");
+    return (scenario_span){digits, len == 1 && *digits == '1' ? 0 : len};
+}
+
+static bool try_all_writes_as_one(shrinker *s)
+{
+    const char *copied = s->best.text;
+    sim_text_clear(&s->candidate);
+    for (size_t i = s->best.setup_n; i < s->best.n; i++) {
+        uint32_t word;
+        const scenario_span amount = amount_at(s, i, &word);
+        if (!amount.len)
+            continue;
+        sim_text_format(&s->candidate, "%.*s1", (int)(amount.at - copied), copied);
+        copied = amount.at + amount.len;
+    }
+    sim_text_put(&s->candidate, copied);
+    return copied == s->best.text || shrink_try_same_cost(s);
+}
+
 /* The search makes all writes distinct, and some long.  Most findings need neither. */
 static void simplify_writes(shrinker *s)
 {
-    static const char stem[] = "\"add ";
+    if (s->job->keeps_titles || try_all_writes_as_one(s))
+        return;
     unsigned distinct = 2;
-    for (size_t i = s->best.setup_n; !s->job->keeps_titles && i < s->best.n; i++) {
+    for (size_t i = s->best.setup_n; i < s->best.n; i++) {
         for (int attempt = 0; attempt < 2; attempt++) {
             uint32_t word;
-            const scenario_span write = write_at(s, i, &word);
-            if (strncmp(write.at, stem, strlen(stem)) != 0)
-                break;
-            const char *digits = write.at + strlen(stem);
-            const size_t len = strspn(digits, "0123456789");
-            if (!len || (len == 1 && *digits == '1'))
+            const scenario_span amount = amount_at(s, i, &word);
+            if (!amount.len)
                 break;
             char number[LINE_BYTES];
             (void)snprintf(number, sizeof number, "%u", attempt ? distinct++ : 1);
-            shrink_respell(s, i, word, (scenario_span){digits, len}, number);
+            shrink_respell(s, i, word, amount, number);
             if (shrink_try_same_cost(s))
                 break;
         }
@@ -513,14 +638,15 @@ static void add_missed_write(shrinker *s)
     s->shows_harm = true;
     for (size_t wait = 0; wait < sizeof waits / sizeof *waits; wait++) {
         for (size_t at = s->best.n; at-- > s->best.setup_n;) {
-            for (unsigned id = count_nodes(s); id; id--) {
-                char lines[LINE_BYTES];
-                (void)snprintf(lines, sizeof lines, "propose n%u \"add 1\"\n%s", id,
-                               waits[wait]);
-                shrink_splice(s, at, at, lines);
-                if (!shrink_has_budget(s) || shrink_adopt_below(s, s->cost + COST_HIDDEN_HARM))
-                    return;
-            }
+            const search_line_fact *fact = search_line_fact_at(&s->outline.lines, at);
+            if (!fact || !fact->leader || !count_nodes(s))
+                continue;
+            char lines[LINE_BYTES];
+            (void)snprintf(lines, sizeof lines, "propose n%u \"add 1\"\n%s",
+                           (unsigned)fact->leader, waits[wait]);
+            shrink_splice(s, at, at, lines);
+            if (!shrink_has_budget(s) || shrink_adopt_below(s, s->cost + COST_HIDDEN_HARM))
+                return;
         }
     }
 }
@@ -585,29 +711,31 @@ static void outline_lost_run(shrinker *s)
 }
 
 /* An engine that crashes or hangs may take the process with it, and the trace, too. */
-static void add_guilty_step(shrinker *s)
+static search_guilty_step find_guilty_step(shrinker *s)
 {
-    if (s->verdict.result == VERDICT_CRASH)
+    search_verdict verdict = {0};
+    if (s->verdict.result != VERDICT_CRASH)
+        s->job->judge(&(search_trial){.text = s->best.text,
+                                      .bugs = s->job->bugs,
+                                      .events_max = s->events_max,
+                                      .finds_guilty_step = true},
+                      &verdict);
+    return verdict.guilty;
+}
+
+static void add_guilty_step(shrinker *s, const search_guilty_step *guilty)
+{
+    if (!*guilty->rule)
         return;
-    search_verdict verdict;
-    s->job->judge(&(search_trial){.text = s->best.text,
-                                  .bugs = s->job->bugs,
-                                  .events_max = s->events_max,
-                                  .finds_guilty_step = true},
-                  &verdict);
-    if (!*verdict.guilty.rule)
-        return;
-    s->verdict.guilty = verdict.guilty;
-    search_name_guilty_step(&s->outline, &verdict.guilty);
+    s->verdict.guilty = *guilty;
+    search_name_guilty_step(&s->outline, guilty);
     shrink_report(s);
 }
 
-/* A violation or a crash is its own reason. */
+/* A finding is its own reason: a fair probe, too, can fail only for a bug. */
 static void find_reason(shrinker *s)
 {
-    const search_result result = s->verdict.result;
-    if (!s->job->keeps_reason || s->verdict.endless ||
-        (result != VERDICT_UNMET && result != VERDICT_STUCK))
+    if (!s->job->keeps_reason || s->verdict.endless || s->verdict.result != VERDICT_UNMET)
         return;
     search_verdict verdict;
     s->job->judge(
@@ -637,6 +765,24 @@ static void remove_needless_tolerance(shrinker *s)
     }
 }
 
+/* All that can be done with hasty trials. */
+static search_shrink_end reduce(shrinker *s)
+{
+    s->effort = s->job->effort;
+    shrink_hurry(s);
+    if (!shrink_try_without_all(s, steers_thread))
+        shrink_cut_history(s); /* most stops go with it */
+    remove_needless_stops(s);
+    remove_much(s);
+    const search_shrink_end end = run_passes(s);
+    spend_less_time(s);
+    remove_needless_stops(s);
+    s->effort = s->spent + s->job->effort / TIME_EFFORT_SHARE;
+    simplify_load(s);
+    simplify_writes(s);
+    return end;
+}
+
 search_shrink_end search_shrink(const search_shrink_job *job)
 {
     shrinker s = {.job = job, .effort = job->effort};
@@ -653,23 +799,20 @@ search_shrink_end search_shrink(const search_shrink_job *job)
             shrink_splice(&s, s.best.setup_n, s.best.setup_n, "tolerant\n");
             shrink_adopt_below(&s, s.cost + 1);
         }
-        remove_needless_stops(&s);
-        end = run_passes(&s);
-        spend_less_time(&s);
-        remove_needless_stops(&s);
-        s.effort = s.spent + job->effort / TIME_EFFORT_SHARE;
-        simplify_load(&s);
-        simplify_writes(&s);
+        remove_unreached(&s);
+        do
+            end = reduce(&s);
+        while (!shrink_end_haste(&s));
         add_missed_write(&s);
         s.shows_harm = false;
         spell_out_failing_preset(&s);
         remove_needless_modes(&s);
         remove_needless_tolerance(&s);
+        const search_guilty_step guilty = find_guilty_step(&s); /* while the run is short */
         lengthen_last_wait(&s);
         outline_lost_run(&s);
-        add_guilty_step(&s);
+        add_guilty_step(&s, &guilty);
     }
-    scenario_editor_free(&s.best);
-    sim_text_free(&s.candidate);
+    shrink_free(&s);
     return end;
 }

@@ -19,8 +19,8 @@ typedef struct search_shrink_job {
     void *self;
     sim_text *story;   /* is set to the story (story.h) of each improvement before its call */
     bool keeps_titles; /* the title and the sections of the text are a user's */
-    /* A failed line must keep its reason (reason.h), which takes several runs for each
-     * improvement.  A search does not pay for that: a fair probe has no reason but a bug. */
+    /* A failed expectation or command must keep its reason (reason.h), which takes several runs
+     * for each improvement. */
     bool keeps_reason;
 } search_shrink_job;
 

@@ -13,6 +13,7 @@
 #include "sim/checker/rules.h"
 
 #include <assert.h>
+#include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -417,8 +418,10 @@ static void describe(run_state *w, const scenario_outcome *outcome)
     const sim *t = w->cluster;
     search_verdict *v = w->verdict;
     const sim_violation_info *violation = sim_violation(t);
-    const search_symptom *stuck =
-        outcome->ending == SCENARIO_FAILED ? search_probe_symptom(&w->probes, t) : NULL;
+    const bool is_hasty = w->trial->is_hasty;
+    const search_symptom *stuck = outcome->ending != SCENARIO_FAILED ? NULL
+                                  : is_hasty ? search_probe_likely_symptom(&w->probes, t)
+                                             : search_probe_symptom(&w->probes, t);
     v->events = sim_seq(t);
     v->digest = sim_digest(t);
     v->activity = search_activity_end(&w->activity, t);
@@ -440,13 +443,16 @@ static void describe(run_state *w, const scenario_outcome *outcome)
     } else if (violation && outcome->ending != SCENARIO_PASSED) { /* not an expected one */
         describe_violation(w, violation);
     } else if (stuck) {
-        describe_stuck(w, stuck, true, v);
+        describe_stuck(w, stuck, !is_hasty, v);
     } else if (outcome->result != SCENARIO_STOPPED) {
         note_deviation(w);
         describe_unmet(t, outcome, v);
         if (v->endless)
             search_judge_circling(w->cluster,
-                                  w->trial->events_max ? CIRCLING_BRIEF : CIRCLING_FULL, v);
+                                  is_hasty               ? CIRCLING_HASTY
+                                  : w->trial->events_max ? CIRCLING_BRIEF
+                                                         : CIRCLING_FULL,
+                                  v);
     }
     if (v->result >= VERDICT_UNMET)
         search_name_library(v, sim_engine_of(t), sim_options_of(t));
@@ -554,6 +560,13 @@ static sim *new_cluster(const scenario *s, const search_trial *trial,
     scenario_overrides overrides = {.bugs = trial->bugs};
     while (trial->bugs && trial->bugs[overrides.bugs_n])
         overrides.bugs_n++;
+    char limit[sizeof "settle_limit=4294967295"];
+    const char *const options[] = {limit};
+    if (trial->settle_limit) {
+        (void)snprintf(limit, sizeof limit, "settle_limit=%" PRIu32, trial->settle_limit);
+        overrides.options = options;
+        overrides.options_n = 1;
+    }
     return scenario_cluster(s, &overrides, mistakes);
 }
 
@@ -608,6 +621,10 @@ void search_judge(const search_trial *trial, search_verdict *out)
         search_judge_reason(trial, out);
         return;
     }
+    if (trial->finds_guilty_step) {
+        search_find_guilty_step(trial, out);
+        return;
+    }
     if (trial->outline)
         search_outline_clear(trial->outline);
     judge_once(trial, out);
@@ -615,6 +632,4 @@ void search_judge(const search_trial *trial, search_verdict *out)
     if ((out->excuse == EXCUSE_CLOCK || out->excuse == EXCUSE_CAMPAIGN) &&
         fails_without_lease_faults(trial, out))
         out->excuse = EXCUSE_NONE;
-    if (trial->finds_guilty_step && out->result >= VERDICT_UNMET)
-        search_find_guilty_step(trial, &out->guilty);
 }

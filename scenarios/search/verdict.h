@@ -13,7 +13,13 @@ typedef struct search_trial {
     uint64_t events_max;     /* 0: no limit */
     bool keep_going;         /* past failed expectations; VERDICT_UNMET describes the first */
     struct search_outline *outline; /* gets what happened in the run (outline.h); or NULL */
-    bool finds_guilty_step;         /* it takes a second run */
+    /* The text is known to fail.  Of the verdict, only `events` and `guilty` are set, and of
+     * an outline only which lines are unrelated to the failure. */
+    bool finds_guilty_step;
+    /* The verdict only predicts that of a longer run (shrink_haste.c).  A probe counts as
+     * overdue however briefly it has waited, and circling messages get only a glance. */
+    bool is_hasty;
+    uint32_t settle_limit; /* overrides that option; 0: it does not */
     /* With one of these, the trial is only about the reason of a failed line (reason.h). */
     struct search_reason *finds_reason;
     const struct search_reason *keeps_reason;
@@ -147,8 +153,8 @@ bool search_cause_is_wide(const char *cause);
 
 /* ---- guilty_step.c ----------------------------------------------------------------------- */
 
-/* Runs the trial again.  Leaves *out as it is if no rule is broken. */
-void search_find_guilty_step(const search_trial *trial, search_guilty_step *out);
+/* Serves a trial that has `finds_guilty_step`. */
+void search_find_guilty_step(const search_trial *trial, search_verdict *verdict);
 
 /* ---- cause_text.c ------------------------------------------------------------------------ */
 

@@ -1,0 +1,110 @@
+/* shrink_cuts.c - the shrinker's large cuts, each of which removes many lines in one trial. */
+#include "scenarios/search/shrink_trials.h"
+
+#include <stdio.h>
+
+/* ---- groups of lines --------------------------------------------------------------------- */
+
+static size_t count_group(const shrinker *s, shrink_line_test *belongs, size_t from, size_t to)
+{
+    size_t n = 0;
+    for (size_t at = from; at < to; at++)
+        n += belongs(s, at);
+    return n;
+}
+
+static bool try_without(shrinker *s, shrink_line_test *belongs, size_t from, size_t to)
+{
+    sim_text_clear(&s->candidate);
+    for (size_t at = 0; at < s->best.n; at++)
+        if (at < from || at >= to || !belongs(s, at))
+            scenario_copy_rows(&s->best, at, at + 1, &s->candidate);
+    return count_group(s, belongs, from, to) && shrink_try_candidate(s);
+}
+
+bool shrink_try_without_all(shrinker *s, shrink_line_test *belongs)
+{
+    return try_without(s, belongs, 0, s->best.n);
+}
+
+/* The later half comes first, so that the positions of the earlier one stay valid. */
+static void remove_between(shrinker *s, shrink_line_test *belongs, size_t from, size_t to)
+{
+    const size_t n = count_group(s, belongs, from, to);
+    if (try_without(s, belongs, from, to) || n < 2)
+        return;
+    size_t middle = from;
+    for (size_t before = 0; before < n / 2; middle++)
+        before += belongs(s, middle);
+    remove_between(s, belongs, middle, to);
+    remove_between(s, belongs, from, middle < s->best.n ? middle : s->best.n);
+}
+
+void shrink_remove_group(shrinker *s, shrink_line_test *belongs)
+{
+    remove_between(s, belongs, 0, s->best.n);
+}
+
+/* ---- the history ------------------------------------------------------------------------- */
+
+/* A random run is a series of episodes, and most failures need only the last one or two.  An
+ * episode begins where a leader has nothing in flight.  The short remainders come first,
+ * because their trials are cheap, and each is a third longer than the one before. */
+void shrink_cut_history(shrinker *s)
+{
+    const size_t first = s->best.setup_n;
+    if (!count_nodes(s) || scenario_find_class(&s->best, SCENARIO_PRESETS_LEADER))
+        return;
+    size_t tried = 0; /* the lines of the latest remainder */
+    for (size_t at = s->best.n; at-- > first + 1;) {
+        const search_line_fact *fact = search_line_fact_at(&s->outline.lines, at);
+        const size_t left = s->best.n - at;
+        if (!fact || !fact->leader || !fact->is_calm || line_at(s, at - 1)->depth ||
+            3 * left < 4 * tried)
+            continue;
+        char line[SCENARIO_EDIT_BYTES];
+        (void)snprintf(line, sizeof line, "preset elected n%u\n", (unsigned)fact->leader);
+        if (shrink_try_replace(s, first, at - first, line))
+            return;
+        tried = left;
+    }
+}
+
+/* ---- what the failure does not depend on ------------------------------------------------- */
+
+static bool is_unrelated(const shrinker *s, size_t at)
+{
+    const search_line_fact *fact = search_line_fact_at(&s->outline.lines, at);
+    return at >= s->best.setup_n && at + 1 < s->best.n && fact && fact->is_unrelated;
+}
+
+/* Repairs, elections and deliveries often matter by what they clear away, which no dependency
+ * shows. */
+static bool is_unrelated_input(const shrinker *s, size_t at)
+{
+    return is_unrelated(s, at) && role_at(s, at) != SCENARIO_ROLE_REPAIR &&
+           role_at(s, at) != SCENARIO_ROLE_ELECTION && !s->outline.lines.at[at].delivers;
+}
+
+/* The question takes a run of its own, so it pays only for a long text.  An engine that
+ * crashes may take the trace with it. */
+void shrink_cut_unrelated(shrinker *s)
+{
+    enum { LINES_MIN = 24 };
+    if (s->verdict.result != VERDICT_VIOLATION || s->outline.is_difference ||
+        s->best.n - s->best.setup_n < LINES_MIN || !shrink_has_budget(s))
+        return;
+    search_outline found;
+    search_verdict verdict;
+    search_outline_clear(&found);
+    shrink_run_trial(s,
+                     &(search_trial){.text = s->best.text,
+                                     .bugs = s->job->bugs,
+                                     .outline = &found,
+                                     .finds_guilty_step = true},
+                     &verdict);
+    for (uint32_t i = 0; i < found.lines.n && i < s->outline.lines.n; i++)
+        s->outline.lines.at[i].is_unrelated = found.lines.at[i].is_unrelated;
+    if (!shrink_try_without_all(s, is_unrelated))
+        shrink_try_without_all(s, is_unrelated_input);
+}
