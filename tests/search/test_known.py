@@ -296,3 +296,14 @@ def test_a_file_with_several_records_gets_a_warning(t):
     t.wavetank("fuzz", *ONE_SEED, "--known", "known").expect(0, err="records 2 causes, but can")
     shown = t.wavetank("fuzz", *ONE_SEED, "--known", "known", "--json").expect(0)
     assert json.loads(shown.out)["wide_known_files"] == ["known/a.scenario"] and not shown.err
+
+
+def test_a_shrunk_failed_expectation_is_known_as_long_as_it_fails_as_recorded(t):
+    file = accept(t, "cluster 1\nexpect n1 term 7\n")
+    search = ("fuzz", *ONE_SEED, "--known", "known")
+    assert f"{RECORD}: failed expectation" in t.read(file)
+    assert not t.wavetank(*search).expect(0).err
+    examine = ("conformance", "native", "-j1", "--seeds=none", "--known=known", "--scenarios")
+    assert not t.wavetank(*examine, t.scenario("a.scenario", "cluster 1\n")).expect(0).err
+    t.write(file, t.read(file).replace("  expect n1 term 7", "  expect n1 term 8"))
+    t.wavetank(*search).expect(0, err="shows no finding")

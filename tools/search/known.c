@@ -43,6 +43,16 @@ static bool records_failure(const char *source, const search_verdict *failure)
     return false;
 }
 
+/* `shrink` records a failed expectation or command too.  No search fails in that way, so there
+ * is nothing to hide, but the record still tells a new failure of the file from the old one. */
+static bool records_own_failure(const char *source, const search_verdict *failure)
+{
+    for (cause_record record; cause_record_next(&source, &record);)
+        if (failure->result == VERDICT_UNMET && cause_record_has(&record, failure->cause))
+            return true;
+    return false;
+}
+
 /* ---- running ----------------------------------------------------------------------------- */
 
 /* Leaves `out` empty if the scenario does not parse. */
@@ -237,7 +247,7 @@ void known_learn(known_list *list, const char *path, const char *text,
         warn_of_missing_record(path, verdict);
     } else if (known_is_surprise(path, verdict)) {
         add_surprise(list, path, text, verdict);
-    } else if (list->causes_n == before) {
+    } else if (list->causes_n == before && !records_own_failure(source.at, verdict)) {
         cmd_message("--known: %s shows no finding with %s", path, engine);
     }
     note_fault(list, before, text, verdict);

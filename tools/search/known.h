@@ -61,8 +61,8 @@ void known_run_file(const char *path, const char *const *bugs, search_judge_fn *
  */
 bool known_is_surprise(const char *path, const search_verdict *verdict);
 /* Learns from the result of known_run_file(); `text` may be empty.  It warns if
- * the file hides nothing, or has no record.  `engine` is for these warnings: "this engine", or
- * a name. */
+ * the file has no record, or hides nothing and does not fail as recorded.
+ * `engine` is for these warnings: "this engine", or a name. */
 void known_learn(known_list *list, const char *path, const char *text,
                  const search_verdict *verdict, const char *engine);
 /* Whether a file that has not run yet could turn out to hide this failure. */
