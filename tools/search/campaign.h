@@ -133,8 +133,9 @@ int campaign_merge(campaign *c, char **folders, int n);
 
 /* Writes the scenario file of a finding, unless it is known.  It may change f->path. */
 int campaign_write_finding(const campaign *c, finding *f);
-/* Appends the progress line. */
-void campaign_describe_progress(const campaign *c, bool shrinking, sim_text *line);
+/* Appends the progress line.  `shrunk` is a finding that a job is shrinking, or NULL. */
+void campaign_describe_progress(const campaign *c, bool searching, const finding *shrunk,
+                                sim_text *line);
 /* Writes the scenario files and prints the result.  `junit` is a path or NULL.  Returns
  * CMD_FAILED if there is a new finding or a lost capability, and CMD_USAGE if there were runs
  * and none was judged. */

@@ -5,6 +5,8 @@
 #include "tools/io/junit.h"
 #include "tools/search/builds.h"
 #include "tools/search/campaign.h"
+#include "tools/search/finding_order.h"
+#include "tools/search/library_line.h"
 
 #include <inttypes.h>
 #include <jansson.h>
@@ -134,24 +136,28 @@ static void add_counts(const campaign *c, sim_text *out)
         sim_text_format(out, ", %zu known", known);
 }
 
-void campaign_describe_progress(const campaign *c, bool shrinking, sim_text *line)
+void campaign_describe_progress(const campaign *c, bool searching, const finding *shrunk,
+                                sim_text *line)
 {
-    sim_text_put(line, shrinking ? "shrinking  " : "searching  ");
+    sim_text_put(line, !searching ? "shrinking  "
+                       : shrunk   ? "searching and shrinking  "
+                                  : "searching  ");
     if (c->searches)
         add_counts(c, line);
     else
         sim_text_format(line, "%" PRIu32 " commands left",
                         search_count_commands(c->findings.at->examples->text.at));
-    size_t after_newest = c->findings.n;
-    while (after_newest && c->findings.at[after_newest - 1].known)
-        after_newest--;
-    if (after_newest)
-        sim_text_format(line, " (%s)", c->findings.at[after_newest - 1].title.at);
+    const finding *named = shrunk; /* or else the newest one */
+    for (size_t i = c->findings.n; !named && i--;)
+        named = c->findings.at[i].known ? NULL : &c->findings.at[i];
+    if (named)
+        sim_text_format(line, " (%s)", named->title.at);
 }
 
-/* Appends a line for each thing that is known of a finding besides its message and its file. */
-static void put_circumstances(const campaign *c, const finding *f, const char *before,
-                              sim_text *out)
+/* Appends a line for each thing that is known of a finding besides its message and its file.
+ * `is_listed`: the list names the library. */
+static void put_circumstances(const campaign *c, const finding *f, bool is_listed,
+                              const char *before, sim_text *out)
 {
     const finding_example *e = finding_best_example(f);
     sim_text lines = {0};
@@ -162,7 +168,9 @@ static void put_circumstances(const campaign *c, const finding *f, const char *b
         known_describe_surprise(f->surprise.at, &lines);
         sim_text_char(&lines, '\n');
     }
-    if (e->library.len)
+    if (is_listed)
+        library_line_put_own(&c->findings, f, &lines);
+    else if (e->library.len)
         sim_text_format(&lines, "%s\n", e->library.at);
     if (e->reason == REASON_UNVERIFIED)
         sim_text_format(&lines, "%s\n", unverified);
@@ -187,7 +195,7 @@ static void print_finding(const campaign *c, const finding *f)
     if (c->searches && f->runs)
         printf(", seen %" PRIu64 " time%s", f->runs, sim_plural(f->runs));
     sim_text lines = {0};
-    put_circumstances(c, f, "       ", &lines);
+    put_circumstances(c, f, true, "       ", &lines);
     printf("\n%s", lines.at);
     sim_text_free(&lines);
 }
@@ -248,11 +256,16 @@ static void print_text(const campaign *c, size_t seen)
 {
     for (size_t i = 0; i < seen; i++)
         print_finding(c, &c->findings.at[i]);
+    sim_text library = {0};
+    library_line_put_common(&c->findings, &library);
+    if (library.len)
+        (void)fputs(library.at, stdout);
+    sim_text_free(&library);
     if (c->searches)
         print_summary(c);
     if (count_findings(c, false) && !campaign_compares(c)) {
         sim_text command = {0};
-        campaign_reproducer(c, c->findings.at, &command);
+        campaign_reproducer(c, findings_first_to_read(&c->findings), &command);
         printf("to reproduce:\n%s\n", command.at);
         sim_text_free(&command);
     }
@@ -375,7 +388,7 @@ static void add_finding_case(const campaign *c, const finding *f, junit_suite *s
     sim_text message = {0}, details = {0};
     sim_text_format(&message, "%s%s: %s", f->known ? "not applicable: known finding: " : "",
                     f->title.at, e->message.at);
-    put_circumstances(c, f, "# ", &details);
+    put_circumstances(c, f, false, "# ", &details);
     sim_text_format(&details, "%s\n", e->story.len ? e->story.at : e->text.at);
     campaign_reproducer(c, f, &details);
     junit_add(suite, &(junit_case){.group = "fuzz",
@@ -450,17 +463,6 @@ static int write_junit(const campaign *c, size_t seen, const char *path)
     return written ? CMD_OK : cmd_write_failed(&error);
 }
 
-/* New findings first, then known ones; each by first seed. */
-static int compare_findings(const void *left, const void *right)
-{
-    const finding *a = left, *b = right;
-    const int rank = a->known - b->known;
-    const uint64_t first = a->examples->rank, second = b->examples->rank;
-    if (!rank && first == second) /* both are from files of --known */
-        return strcmp(a->cause.at, b->cause.at);
-    return rank ? rank : (first > second) - (first < second);
-}
-
 static int report_nothing_judged(const campaign *c)
 {
     if (!campaign_compares(c))
@@ -476,8 +478,7 @@ int campaign_report(campaign *c, const char *junit)
 {
     const size_t fresh = count_findings(c, false), seen = c->findings.n;
     int code = fresh || c->lost.n ? CMD_FAILED : CMD_OK;
-    if (seen)
-        qsort(c->findings.at, c->findings.n, sizeof *c->findings.at, compare_findings);
+    findings_sort(&c->findings);
     for (size_t i = 0; i < fresh; i++) {
         cmd_worsen(&code, campaign_write_finding(c, &c->findings.at[i]));
         finding_explain_path(&c->findings.at[i], &c->known_files);

@@ -22,10 +22,11 @@ typedef struct finding_example {
     search_reason_proof reason;
     shown_step step;   /* of a difference, in the run of `story` */
     bool is_from_file; /* it is a file of --known, and no run of a seed */
-    bool taken;        /* a worker has begun to shrink it */
+    bool taken;        /* a worker has begun to shrink it, and was not paused */
     bool shrunk;       /* and has finished */
     bool at_limit;     /* or has given up, because its effort is spent */
     bool out_of_time;  /* or has used up its time (time_budget.h), perhaps with `at_limit` */
+    bool was_paused;   /* its finding had used up its turn (campaign.c) */
     bool isolate;      /* it can kill its process, so each trial needs a new one */
 } finding_example;
 
@@ -34,11 +35,11 @@ typedef struct finding {
     sim_text path;       /* its scenario file; empty until that is chosen or written */
     sim_text usual_path; /* `path` before the first write, which may have gone beside it */
     bool known;          /* the file is one of --known */
-    bool is_violation;   /* of an invariant */
     bool is_hang;        /* a call of the engine did not return; a merge does not know this */
     sim_text surprise;   /* a file of --known that records another cause and has this one */
     uint64_t runs;       /* that failed with this cause */
     sim_text modes;      /* that were on in every failure; `at` is NULL before the first */
+    sim_us shrinking_us; /* of all tasks that have ended */
     uint32_t examples_n, examples_max;
     finding_example examples[FINDING_EXAMPLES_MAX]; /* by ascending rank */
 } finding;
