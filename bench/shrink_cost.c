@@ -101,8 +101,8 @@ static int shrink_files(char **paths)
             (void)fprintf(stderr, "%s cannot be read, or does not fail\n", *paths);
             return 2;
         }
-        printf("%s\t%" PRIu64 "\t%" PRIu64 "\t%" PRIu32 "\n", *paths, spent.events, spent.trials,
-               spent.commands);
+        printf("%s\t%" PRIu64 "\t%" PRIu64 "\t%" PRIu32 "\n", *paths, spent.events,
+               spent.trials, spent.commands);
         (void)fflush(stdout);
     }
     return 0;
@@ -136,8 +136,9 @@ int main(int argc, char **argv)
     }
     if (!use_engine(argv[1]))
         return 2;
-    const int code = writes ? write_runs(strtoull(argv[3], NULL, 10), strtoull(argv[4], NULL, 10))
-                            : shrink_files(argv + 3);
+    const int code = writes
+                         ? write_runs(strtoull(argv[3], NULL, 10), strtoull(argv[4], NULL, 10))
+                         : shrink_files(argv + 3);
     outside_reuse(false);
     return code;
 }

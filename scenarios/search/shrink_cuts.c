@@ -108,3 +108,67 @@ void shrink_cut_unrelated(shrinker *s)
     if (!shrink_try_without_all(s, is_unrelated))
         shrink_try_without_all(s, is_unrelated_input);
 }
+
+/* ---- summaries --------------------------------------------------------------------------- */
+
+static bool try_with_each(shrinker *s, size_t from, size_t n, const char *verb, sim_set nodes)
+{
+    for (sim_id id = 0; (id = sim_next(nodes & sim_first_nodes(count_nodes(s)), id));) {
+        char line[SCENARIO_EDIT_BYTES];
+        (void)snprintf(line, sizeof line, "%s n%u\n", verb, (unsigned)id);
+        if (shrink_try_replace(s, from, n, line))
+            return true;
+    }
+    return false;
+}
+
+static bool has_role_in(const shrinker *s, size_t from, size_t n, scenario_role role)
+{
+    for (size_t at = from; at < from + n; at++)
+        if (role_at(s, at) == role)
+            return true;
+    return false;
+}
+
+/* The nodes that the faults of a stretch name, or all for a fault that names none. */
+static sim_set victims_of(const shrinker *s, size_t from, size_t n)
+{
+    sim_set victims = 0;
+    for (size_t at = from; at < from + n; at++) {
+        const scenario_parsed_line *line = line_at(s, at);
+        if (line->head.role != SCENARIO_ROLE_FAULT || scenario_stops_thread(line->head))
+            continue;
+        sim_set named = 0;
+        for (const scenario_part *p = line->parts; p < line->parts + line->parts_n; p++)
+            if (p->kind == SCENARIO_PART_NODE && p->value && p->value <= SIM_NODES_MAX)
+                named |= sim_one((sim_id)p->value);
+        victims |= named ? named : ~(sim_set)0;
+    }
+    return victims;
+}
+
+/* Tries the commands that do what the stretch has done.  Only an election can stand in for a
+ * request, because it adds an entry too. */
+static bool try_summary(shrinker *s, size_t from, size_t n)
+{
+    if (from + n > s->best.n || shrink_is_kept_section(s, from))
+        return false;
+    const search_line_fact did = search_line_facts_sum(&s->outline.lines, from, n);
+    const bool is_plain = !has_role_in(s, from, n, SCENARIO_ROLE_REQUEST);
+    return (is_plain && did.delivers && shrink_try_replace(s, from, n, "settle\n")) ||
+           (from == s->best.setup_n &&
+            try_with_each(s, from, n, "preset elected", did.elected)) ||
+           try_with_each(s, from, n, "elect", did.elected) ||
+           (is_plain && try_with_each(s, from, n, "timeout", did.campaigned)) ||
+           (is_plain && try_with_each(s, from, n, "isolate", victims_of(s, from, n))) ||
+           (is_plain && did.campaigned && n > 1 && !s->spells_out &&
+            shrink_try_replace(s, from, n, "advance 1s\n"));
+}
+
+void shrink_summarize(shrinker *s)
+{
+    enum { STRETCH_MAX = 5 };
+    for (size_t from = s->best.setup_n; from < s->best.n && shrink_has_budget(s); from++)
+        for (size_t n = STRETCH_MAX; n && !try_summary(s, from, n);)
+            n--;
+}

@@ -134,7 +134,8 @@ static bool drops_needed_limit(const shrinker *s)
            !scenario_find_line(s->candidate.at, SCENARIO_LIMITS_SETTLE);
 }
 
-/* Runs the candidate.  Returns its cost, or UINT64_MAX unless it fails as the best text does. */
+/* Runs the candidate.  Returns its cost, or UINT64_MAX unless it fails as the best text does.
+ */
 static uint64_t cost_of_candidate(shrinker *s, search_outline *outline, search_verdict *verdict)
 {
     search_verdict fixed = {.result = VERDICT_PASSED};

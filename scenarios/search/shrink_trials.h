@@ -135,5 +135,7 @@ void shrink_remove_group(shrinker *s, shrink_line_test *belongs);
 void shrink_cut_unrelated(shrinker *s);
 /* Replaces as long a beginning as it can with the election of its last leader. */
 void shrink_cut_history(shrinker *s);
+/* Replaces stretches of commands with a single one. */
+void shrink_summarize(shrinker *s);
 
 #endif

@@ -8,19 +8,21 @@
 #include <stdlib.h>
 #include <string.h>
 
-typedef enum gravity { /* the gravest first */
-    GRAVITY_DATA,      /* writes can be lost, or nodes disagree about them */
-    GRAVITY_READ,
-    GRAVITY_STATE, /* a node's own state is wrong, which need not reach a client */
-    GRAVITY_CRASH, /* the first that is no violation of safety */
-    GRAVITY_PROGRESS,
+typedef enum gravity {               /* the gravest first */
+                       GRAVITY_DATA, /* writes can be lost, or nodes disagree about them */
+                       GRAVITY_READ,
+                       GRAVITY_STATE, /* a node's own state is wrong, which need not reach a
+                                         client */
+                       GRAVITY_CRASH, /* the first that is no violation of safety */
+                       GRAVITY_PROGRESS,
 } gravity;
 
 /* A title may go on after its name, as in "Election Safety, after a restart". */
 static bool has_name(const finding *f, const char *name)
 {
     const size_t len = strlen(name);
-    return strncmp(f->title.at, name, len) == 0 && (!f->title.at[len] || f->title.at[len] == ',');
+    return strncmp(f->title.at, name, len) == 0 &&
+           (!f->title.at[len] || f->title.at[len] == ',');
 }
 
 static gravity gravity_of_invariant(check_invariant invariant)

@@ -82,10 +82,12 @@ static bool is_common(const finding_list *list, piece setting)
         }
     }
     /* A known finding cannot say that it departs from the line. */
-    return with_key >= all && (first_named(list)->known ? with_value >= all : 2 * with_value > all);
+    return with_key >= all &&
+           (first_named(list)->known ? with_value >= all : 2 * with_value > all);
 }
 
-/* The value that most findings have for the key of this setting; its length is 0 without one. */
+/* The value that most findings have for the key of this setting; its length is 0 without one.
+ */
 static piece common_value(const finding_list *list, piece setting)
 {
     for (const finding *f = list->at; f < list->at + list->n; f++)

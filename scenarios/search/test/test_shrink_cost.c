@@ -34,7 +34,8 @@ static void keep(void *self, const char *text, const search_verdict *verdict, ui
     (void)self, (void)verdict, (void)cost;
     bool has_failed = false;
     for (size_t i = 0; i < seen.n; i++)
-        has_failed |= !seen.trials[i].asked.is_hasty && strcmp(seen.trials[i].text, text) == 0 &&
+        has_failed |= !seen.trials[i].asked.is_hasty &&
+                      strcmp(seen.trials[i].text, text) == 0 &&
                       seen.trials[i].verdict.result > VERDICT_PASSED;
     ck_assert_msg(has_failed, "%s", text);
     (void)snprintf(seen.best, TEXT_BYTES, "%s", text);
@@ -60,7 +61,8 @@ static size_t count_trials_with(const char *words)
 /* ---- on the built-in core ---------------------------------------------------------------- */
 
 #define EPISODE(node)                                                                          \
-    "timeout " node "\nsettle\npropose " node " \"add 5\"\nsettle\nheartbeat " node "\nsettle\n"
+    "timeout " node "\nsettle\npropose " node " \"add 5\"\nsettle\nheartbeat " node "\nsettle" \
+                                                                                    "\n"
 #define HISTORY "cluster 3\ntolerant\n" EPISODE("n1") EPISODE("n2") EPISODE("n1") EPISODE("n3")
 
 static const char isolated_leader[] =
@@ -83,7 +85,8 @@ START_TEST(no_refused_text_runs_twice)
     shrink(isolated_leader, search_judge);
     ck_assert_uint_gt(seen.n, 10);
     for (size_t i = 0; i < seen.n; i++)
-        for (size_t k = i + 1; seen.trials[i].verdict.result == VERDICT_PASSED && k < seen.n; k++)
+        for (size_t k = i + 1; seen.trials[i].verdict.result == VERDICT_PASSED && k < seen.n;
+             k++)
             ck_assert_str_ne(seen.trials[i].text, seen.trials[k].text);
 }
 END_TEST
@@ -138,8 +141,8 @@ static bool has(const search_trial *trial, const char *line)
 
 static void judge_snapshot(const search_trial *trial, search_verdict *out)
 {
-    *out = (search_verdict){.result = has(trial, "snapshot b") ? VERDICT_VIOLATION
-                                                               : VERDICT_PASSED};
+    *out = (search_verdict){.result =
+                                has(trial, "snapshot b") ? VERDICT_VIOLATION : VERDICT_PASSED};
 }
 
 START_TEST(needless_stops_go_together)
@@ -234,8 +237,8 @@ int main(void)
     tcase_add_test(all, a_hasty_trial_names_the_cause_of_the_whole_one);
     tcase_add_test(all, needless_stops_go_together);
     tcase_add_test(all, lines_that_the_failure_does_not_depend_on_go_together);
-    tcase_add_loop_test(all, a_stuck_run_is_shrunk_with_short_waits_and_confirmed_with_its_own, 0,
-                        2);
+    tcase_add_loop_test(all, a_stuck_run_is_shrunk_with_short_waits_and_confirmed_with_its_own,
+                        0, 2);
     tcase_add_test(all, circling_messages_keep_their_limit_and_get_a_lower_one_in_trials);
     suite_add_tcase(suite, all);
     return suite_main(suite);
