@@ -27,7 +27,6 @@ from pathlib import Path
 from typing import NamedTuple
 
 from engine_speed import PROGRAM, ROOT, adopt_orphans, judge, timed
-from figure_record import record
 
 SAMPLES = {"hashicorp": range(1001, 1351), "etcd.so": range(10001, 11501)}
 RUNS_OF_AN_ENGINE = 20
@@ -117,7 +116,6 @@ def compare_events(new: Build, old: Build, scratch: Path, _: argparse.Namespace)
     met = share <= 0.5 and length <= 1.1
     print(f"{'met' if met else 'MISSED':8}shrinking: {share:.2f} times the events for "
           f"{length:.2f} times the commands, required 0.5 and 1.1")  # fmt: skip
-    record("first-search.events", f"{share:.2f} times, for {length:.2f} times the commands")
     return met
 
 
@@ -153,7 +151,6 @@ def ratios(measure: Callable[[Build], float], builds: list[Build], pairs: int,
 def compare_searches(new: Build, old: Build, _: Path, options: argparse.Namespace) -> bool:
     found = ratios(lambda build: search(build, options.seconds), [new, old], options.pairs,
                    options.side_by_side)  # fmt: skip
-    record("first-search.runs", f"{statistics.median(found):.1f} times")
     return judge("runs of a first search", found, 1.5)
 
 
@@ -167,7 +164,6 @@ def compare_runs(new: Build, old: Build, scratch: Path, options: argparse.Namesp
     plain = ratios(lambda build: cpu_s(build, "--no-trace"), [old, new], options.pairs, False)
     traced = statistics.median(ratios(cpu_s, [old, new], options.pairs, False))
     print(f"{'':8}with its trace, `run` is {traced:.2f} times as fast")
-    record("first-search.run", f"{statistics.median(plain):.1f} times as fast")
     return judge("speed of `run --no-trace` on etcd.so", plain, 3)
 
 
