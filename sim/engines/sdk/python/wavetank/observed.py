@@ -300,7 +300,8 @@ class _Host(wavetank.Server):
         self.names.check()
         self.adapter_class.__init__(self.adapter)
         self.adapter.start(self.node, self.disk.contents(self.adapter.first_index))
-        self.disk.check_loaded(self.storage())
+        if not self.node.folder:
+            self.disk.check_loaded(self.storage())
         early, self.early = self.early, None
         for action in early or ():
             action()

@@ -35,6 +35,8 @@ pub struct About {
     pub settings: &'static [&'static str],
     /// Up to 12 other legal ways to use the library; see `Node::has_mode`.
     pub modes: &'static [&'static str],
+    /// The one of `modes` that own_files and syncs are tied to; "" for all runs.
+    pub own_files_mode: &'static str,
     /// Up to 64 names: all that the library passes to [`sometimes`](super::sometimes).
     pub sometimes: &'static [&'static str],
     // generated:fields
@@ -86,6 +88,7 @@ impl Default for About {
             aliases: &[],
             settings: &[],
             modes: &[],
+            own_files_mode: "",
             sometimes: &[],
             // generated:defaults
             no_op: true,
@@ -153,6 +156,9 @@ impl About {
         fields.extend(used.map(|(key, list)| (key, texts(list))));
         let told = flags.into_iter().filter(|&(_, value, default)| value || default);
         fields.extend(told.map(|(key, value, _)| (key, value.into())));
+        if !self.own_files_mode.is_empty() {
+            fields.push(("own_files_mode", self.own_files_mode.into()));
+        }
         object(fields)
     }
 }

@@ -208,6 +208,13 @@ impl Answer {
         self.open("{\"do\":\"compact\"").add(",\"last\":", last);
         self.storing_action_end = Some(self.line.len());
     }
+    /// The next [`sync`](super::sync) of this call stands here, so earlier messages do not wait
+    /// for it.
+    pub fn synced(&mut self) {
+        if super::own_files::take_unplaced() {
+            self.open("{\"do\":\"sync\"");
+        }
+    }
     /// In `Server::force_config`: the library keeps the log up to `last`, and has stored these
     /// members. Wavetank makes a snapshot there, for which `extra` may follow.
     pub fn forced(&mut self, last: EntryId, members: &Members) {
@@ -344,13 +351,18 @@ impl Answer {
         self.line.extend_from_slice(action);
     }
 
-    /// The errors come first, because a write can succeed only after the last failed one.
-    pub(super) fn add_storage_errors(&mut self, outcome: &Outcome) {
+    /// What `add` does precedes the actions so far.
+    pub(super) fn prepend(&mut self, add: impl FnOnce(&mut Answer)) {
         let others = std::mem::take(&mut self.line);
-        outcome.errors.iter().for_each(|error| self.add_action(error));
+        add(self);
         if let Some(others) = others.strip_prefix(b"{\"do\":[") {
             self.add_action(others);
         }
+    }
+
+    /// The errors come first, because a write can succeed only after the last failed one.
+    pub(super) fn add_storage_errors(&mut self, outcome: &Outcome) {
+        self.prepend(|first| outcome.errors.iter().for_each(|error| first.add_action(error)));
         if let Some(why) = &outcome.halt {
             let is_abrupt = !self.has_state;
             self.open("{\"do\":\"halt\"")

@@ -120,6 +120,7 @@ impl<'a> Call<'a> {
             _ => Vec::new(),
         };
         limits.extend([("modes".into(), self.take("modes")), ("disk".into(), stored)]);
+        limits.push(("folder".into(), self.take("folder")));
         let election = self.get("election").list();
         Node {
             name: String::from(&*self.node),

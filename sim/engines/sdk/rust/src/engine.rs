@@ -1,5 +1,6 @@
 //! Passes each call to the server of its node.
 use super::call::Call;
+use super::own_files::{self, Shown};
 use super::value::same_name;
 use super::{current, storage_errors, About, Answer, Done, Server, Snapshot, Timer};
 
@@ -13,6 +14,8 @@ struct Running<S> {
     logs: bool,
     /// Its tasks that have neither sent nor written since a storage error.
     failed_tasks: Vec<storage_errors::Task>,
+    /// Only in a run with a folder.
+    shown: Option<Shown>,
 }
 
 /// The servers of a cluster, without any input or output. [`run()`](super::run()) uses one, and so
@@ -63,8 +66,10 @@ impl<S: Server> Engine<S> {
         self.nodes.retain(|node| node.name != call.node);
         let node = call.take_node();
         let name = node.name.clone();
+        let shown = node.folder().map(|_| Shown::default());
+        own_files::begin(shown.is_some(), false);
         let (server, answer) = (S::new(node), Answer::default());
-        self.nodes.push(Running { name, server, answer, logs, failed_tasks: Vec::new() });
+        self.nodes.push(Running { name, server, answer, logs, failed_tasks: Vec::new(), shown });
     }
 
     /// `at` is the node's place in the list, unless it starts.
@@ -75,15 +80,26 @@ impl<S: Server> Engine<S> {
             self.start(call);
             self.nodes.len() - 1
         });
-        let Running { server, answer, logs, .. } = &mut self.nodes[at];
+        let Running { server, answer, logs, shown, .. } = &mut self.nodes[at];
+        own_files::begin(shown.is_some(), call.name != "start");
         current::set_logs(*logs);
         answer.begin();
         if call.name == "transfer" {
             answer.repeat_transferring();
         }
         let done = pass(call, server);
-        if !(self.batches && call.get("more").yes()) {
+        let is_complete = !(self.batches && call.get("more").yes());
+        if is_complete {
             server.answer(answer);
+        }
+        if let Some(shown) = shown {
+            let stored = is_complete.then(|| server.stored()).flatten();
+            answer.prepend(|first| {
+                if let Some(stored) = stored {
+                    shown.follow(stored, (call.name == "snapshot").then(|| call.last), first);
+                }
+                own_files::end(first);
+            });
         }
         (at, done)
     }
@@ -97,6 +113,7 @@ impl<S: Server> Engine<S> {
         }
         if let Some(at) = self.nodes.iter().position(|node| node.name == call.node) {
             let node = self.nodes.remove(at);
+            own_files::mute();
             drop(catch_unwind(AssertUnwindSafe(|| drop(node)))); // its locks may be poisoned
         }
         None
@@ -115,6 +132,7 @@ impl<S: Server> Engine<S> {
             Some(served) => served,
             None => {
                 self.forced.begin();
+                own_files::end(&mut self.forced);
                 self.forced.add_storage_errors(&outcome.unwrap_or_default());
                 return self.forced.finish(None);
             }

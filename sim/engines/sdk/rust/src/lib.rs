@@ -31,6 +31,7 @@
 //! | the library's log in reports | [`logs`], [`connect_log!`] |
 //! | assertions in the library | [`always`], [`sometimes`] |
 //! | a store that returns errors | [`write_fails`], [`read_fails`], [`halt`] |
+//! | the library's own files | [`Node::folder`], [`sync`], [`Server::stored`] |
 //! | a faster search, in Wavetank's process | [`shared_library!`] |
 //! | scenarios in `cargo test` | [`scenario_tests!`] |
 //! | a library that runs on tokio | `Tasks`, with the feature `tokio` |
@@ -52,6 +53,7 @@ mod current;
 mod engine;
 mod json;
 mod macros;
+mod own_files;
 mod panics;
 mod reader;
 mod run;
@@ -74,6 +76,7 @@ pub use engine::Engine;
 pub use json::{object, Json};
 #[doc(inline)]
 pub use macros::{connect_log, scenario_tests, shared_library};
+pub use own_files::sync;
 #[doc(hidden)]
 pub use run::answer_in_process;
 pub use run::run;

@@ -1,6 +1,6 @@
 //! Connects an engine to Wavetank: by standard input and output, or as a shared library.
 use super::panics::{self, dup2};
-use super::{logs, About, Engine, Server};
+use super::{logs, own_files, About, Engine, Server};
 
 use std::cell::Cell;
 use std::fs::File;
@@ -49,9 +49,14 @@ thread_local! {
 /// answers the calls that `--engine-log FILE` has recorded, for example under a debugger.
 ///
 /// In a [shared library](super::shared_library), it returns at once, and the calls come later.
-pub fn run<S: Server>(about: About) {
+pub fn run<S: Server>(mut about: About) {
+    let is_loaded = matches!(HOST.with(Cell::get), Host::Loading);
+    let syncs = about.can.contains(&"syncs");
+    if is_loaded && syncs {
+        about.can = Vec::leak(about.can.iter().copied().filter(|&it| it != "syncs").collect());
+    }
     let mut engine = Engine::<S>::new(about);
-    if let Host::Loading = HOST.with(Cell::get) {
+    if is_loaded {
         let engine: NonNull<dyn Answering + '_> = NonNull::from(Box::leak(Box::new(engine)));
         // SAFETY: this only extends the lifetime. A server is made from a `Node` alone, so it
         // cannot borrow from the caller. A bound `S: 'static` would break generic callers.
@@ -63,6 +68,9 @@ pub fn run<S: Server>(about: About) {
     }
     let (mut calls, mut answers, mut line) = (calls(), take_stdout(), String::new());
     panics::end_engine_at_panic();
+    if syncs {
+        announce_syncs(&answers);
+    }
     while calls.read_line(&mut line).expect("a line of UTF-8") > 0 {
         if !line.starts_with('<') {
             let answer = engine.answer_or_fail(line.trim_start_matches("> "));
@@ -72,6 +80,20 @@ pub fn run<S: Server>(about: About) {
         }
         line.clear();
     }
+}
+
+/// Any thread may sync, so this reads past the locked buffer of standard input. That is empty
+/// during a call, because Wavetank sends nothing ahead to a node with a folder.
+fn announce_syncs(answers: &File) {
+    let mut out = answers.try_clone().expect("standard output");
+    let input = io::stdin().as_fd().try_clone_to_owned().expect("standard input");
+    let mut replies = BufReader::new(File::from(input));
+    own_files::connect(Box::new(move |line| {
+        let reply = out.write_all(line).and_then(|()| replies.read_line(&mut String::new()));
+        if reply.unwrap_or(0) == 0 {
+            std::process::exit(0); // Wavetank has ended
+        }
+    }));
 }
 
 /// The body of `wavetank_line`.

@@ -75,6 +75,11 @@ pub trait Server {
     {
         unimplemented_call()
     }
+    /// In a run with `Node::folder`, this shows the library's term, vote, log and snapshot after
+    /// each `answer`, which then reports no writes. With `None`, it reports them itself.
+    fn stored(&mut self) -> Option<super::Disk> {
+        None
+    }
     /// The time of `Answer::wake_at` has come.
     fn wake(&mut self) -> Done {
         Ok(())

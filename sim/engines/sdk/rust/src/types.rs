@@ -154,7 +154,7 @@ pub struct Node {
     /// The scenario's option `disruption_guard`, if `About::can` lists it.
     pub disruption_guard: bool,
     /// The limits that `About::can` lists: `limits.get("batch_max").number()`; 0 is unlimited.
-    /// It also holds the data of `has_mode` and `extra`.
+    /// It also holds the data of `has_mode`, `folder` and `extra`.
     pub limits: Json,
 }
 
@@ -171,6 +171,10 @@ impl Node {
     /// Whether this run has turned on one of `About::modes`.
     pub fn has_mode(&self, mode: &str) -> bool {
         self.limits.get("modes").list().iter().any(|on| on.text() == mode)
+    }
+    /// The place for the library's files, in a run with the capability own_files.
+    pub fn folder(&self) -> Option<&std::path::Path> {
+        Some(self.limits.get("folder").text()).filter(|path| !path.is_empty()).map(AsRef::as_ref)
     }
     /// The bytes that `Answer::extra` and `EntryRef::with_extra` have stored on the disk.
     pub fn extra(&self) -> Extra {

@@ -94,6 +94,12 @@ public final class About {
         return this;
     }
 
+    /** Ties own_files and syncs to one of {@link #modes}, so that other runs keep the simulated disk. */
+    public About ownFilesMode(String mode) {
+        fields.put("own_files_mode", mode);
+        return this;
+    }
+
     /** All names that {@link Wavetank#sometimes} is called with (at most 64). */
     public About sometimes(String... names) {
         fields.put("sometimes", List.of(names));

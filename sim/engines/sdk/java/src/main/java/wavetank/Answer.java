@@ -28,6 +28,13 @@ public final class Answer {
         return action;
     }
 
+    /** The next {@link OwnFiles#sync} of this call stands here, so earlier messages do not wait for it. */
+    public void synced() {
+        if (OwnFiles.placeSync()) {
+            add("sync");
+        }
+    }
+
     void addFirst(List<Map<String, Object>> actions) {
         todo.addAll(0, actions);
     }

@@ -81,6 +81,14 @@ public interface Server {
         throw new UnsupportedOperationException("change");
     }
 
+    /**
+     * In a run with {@link OwnFiles#folder}, this shows the library's term, vote, log and snapshot after each
+     * {@link #answer}, which then reports no writes. With null, it reports them itself.
+     */
+    default Node.Disk stored() {
+        return null;
+    }
+
     /** The application was saved: the log may go up to there, and {@link Answer#compact} says so. */
     default void snapshot(Snapshot snapshot) {
         throw new UnsupportedOperationException("snapshot");

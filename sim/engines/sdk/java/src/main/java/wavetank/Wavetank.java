@@ -41,6 +41,7 @@ public final class Wavetank {
     private final Function<Node, Server> start;
     private final Map<String, Server> servers = new HashMap<>();
     private final Map<String, Observations> observations = new HashMap<>();
+    private final Map<String, OwnFiles> files = new HashMap<>();
 
     Wavetank(About about, Function<Node, Server> start) {
         this.about = about;
@@ -125,6 +126,14 @@ public final class Wavetank {
         Thread.setDefaultUncaughtExceptionHandler((thread, error) -> fail("a thread failed", error));
         Wavetank engine = new Wavetank(about, start);
         try (BufferedReader calls = calls(args)) {
+            if (about.can.contains("syncs")) {
+                OwnFiles.announcer = file -> {
+                    StringBuilder line = new StringBuilder();
+                    Json.write(Map.of("sync", file), line);
+                    answers.append(line.append('\n')).flush();
+                    calls.readLine();
+                };
+            }
             for (String line = calls.readLine(); line != null; line = calls.readLine()) {
                 if (!line.startsWith("<")) { // else it was answered when the calls were kept
                     StringBuilder answer = new StringBuilder();
@@ -189,16 +198,19 @@ public final class Wavetank {
                 case "force_config" -> forceConfig(call, answer);
                 case "start" -> {
                     observations.put(node, current);
+                    files.put(node, call.text("folder").isEmpty() ? null : new OwnFiles(call.text("folder")));
+                    OwnFiles.current = files.get(node);
                     setLogging(call.yes("log"));
                     servers.put(node, start.apply(call.node()));
-                    servers.get(node).answer(answer);
+                    complete(call, answer);
                     current.report(answer);
                 }
                 default -> {
                     current = observations.get(node);
+                    OwnFiles.current = files.get(node);
                     ask(servers.get(node), call, answer);
                     if (!(about.can.contains("busy") && call.yes("more"))) {
-                        servers.get(node).answer(answer);
+                        complete(call, answer);
                     }
                     current.report(answer);
                 }
@@ -212,8 +224,17 @@ public final class Wavetank {
         } finally {
             current = null;
         }
+        OwnFiles.endCall(answer);
         StorageErrors.report(answer);
         return answer.fields;
+    }
+
+    private void complete(Call call, Answer answer) {
+        Server server = servers.get(call.text("node"));
+        server.answer(answer);
+        if (OwnFiles.current != null) {
+            OwnFiles.current.follow(server.stored(), call);
+        }
     }
 
     private void forceConfig(Call call, Answer answer) {

@@ -1,0 +1,116 @@
+//! For a library that keeps its own files: its syncs, and the writes that show what it has.
+use super::value::put;
+use super::{write_fails, Answer, Disk, Entry, EntryId, Snapshot};
+
+use std::io;
+use std::path::Path;
+use std::sync::atomic::{AtomicBool, AtomicU32, Ordering::Relaxed};
+use std::sync::{Mutex, PoisonError};
+
+/// Gives Wavetank a line in the middle of a call, and waits for its reply.
+pub type Announcer = Box<dyn FnMut(&[u8]) + Send>;
+
+static ANNOUNCER: Mutex<Option<Announcer>> = Mutex::new(None);
+static HAS_FOLDER: AtomicBool = AtomicBool::new(false);
+static HAS_STARTED: AtomicBool = AtomicBool::new(false);
+/// The syncs of this call that have no place in its answer yet.
+static UNPLACED: AtomicU32 = AtomicU32::new(0);
+
+/// Reports a sync of this file or folder, in place of the real one. It returns at once, and the
+/// messages of the call wait until the simulated disk has done it. List "syncs" in `About::can`.
+/// In a run without a folder it does nothing. A [shared library](super::shared_library) cannot
+/// interrupt a call, so it reports no syncs, and its files survive as written.
+///
+/// # Errors
+/// It fails only with "storage_errors" in `About::can`.
+pub fn sync(file: impl AsRef<Path>) -> io::Result<()> {
+    if HAS_FOLDER.load(Relaxed) && write_fails("sync") {
+        return Err(io::Error::new(io::ErrorKind::Other, "Input/output error"));
+    }
+    let mut announcer = ANNOUNCER.lock().unwrap_or_else(PoisonError::into_inner);
+    if let (true, Some(announce)) = (HAS_STARTED.load(Relaxed), announcer.as_mut()) {
+        let file = file.as_ref();
+        let whole = if file.is_absolute() { file.into() } else { std::env::current_dir()?.join(file) };
+        let mut line = Vec::new();
+        put(&mut line, "{\"sync\":", &*whole.to_string_lossy());
+        line.extend_from_slice(b"}\n");
+        announce(&line);
+        UNPLACED.fetch_add(1, Relaxed);
+    }
+    Ok(())
+}
+
+/// Only a program whose `About::can` has "syncs" does this.
+pub fn connect(announcer: Announcer) {
+    *ANNOUNCER.lock().unwrap_or_else(PoisonError::into_inner) = Some(announcer);
+}
+
+/// Begins a call. Syncs during `start` and `stop` are not reported.
+#[inline]
+pub fn begin(has_folder: bool, has_started: bool) {
+    HAS_FOLDER.store(has_folder, Relaxed);
+    HAS_STARTED.store(has_folder && has_started, Relaxed);
+}
+
+/// What a library syncs while it is dropped is not reported.
+pub fn mute() {
+    begin(false, false);
+}
+
+/// Adds the syncs that the adapter has not placed.
+pub fn end(answer: &mut Answer) {
+    mute();
+    for _ in 0..UNPLACED.load(Relaxed) {
+        answer.synced();
+    }
+}
+
+/// Whether a sync of this call was still without a place.
+pub fn take_unplaced() -> bool {
+    UNPLACED.fetch_update(Relaxed, Relaxed, |count| count.checked_sub(1)).is_ok()
+}
+
+/// What a node has shown of its library since its start.
+#[derive(Default)]
+pub struct Shown {
+    term: u64,
+    vote: String,
+    base: EntryId,
+    log: Vec<Entry>,
+}
+
+impl Shown {
+    /// Adds the writes that lead to `stored`. `asked` is the last entry of the snapshot that this
+    /// call has asked for.
+    pub fn follow(&mut self, stored: Disk, asked: Option<EntryId>, answer: &mut Answer) {
+        if (stored.term, &stored.vote) != (self.term, &self.vote) {
+            answer.save(stored.term, &stored.vote);
+            (self.term, self.vote) = (stored.term, stored.vote);
+        }
+        if let Some(snapshot) = stored.snapshot.filter(|snapshot| snapshot.last != self.base) {
+            self.follow_snapshot(snapshot, asked, answer);
+        }
+        let is_same =
+            |(a, b): &(&Entry, &Entry)| (a.term, a.kind, &a.data) == (b.term, b.kind, &b.data);
+        let same = stored.entries.iter().zip(&self.log).take_while(is_same).count();
+        if same < stored.entries.len().max(self.log.len()) {
+            let index = self.base.index + same as u64 + 1;
+            answer.append_refs(index, stored.entries[same..].iter().map(Into::into));
+        }
+        self.log = stored.entries;
+    }
+
+    fn follow_snapshot(&mut self, snapshot: Snapshot, asked: Option<EntryId>, answer: &mut Answer) {
+        let last = snapshot.last;
+        let covered = last.index.saturating_sub(self.base.index) as usize;
+        let keeps_log =
+            (1..=self.log.len()).contains(&covered) && self.log[covered - 1].term == last.term;
+        match keeps_log {
+            _ if asked == Some(last) => answer.compact(last),
+            true => answer.install_keeping_log(snapshot),
+            false => answer.install(snapshot),
+        }
+        self.log.drain(..if keeps_log { covered } else { self.log.len() });
+        self.base = last;
+    }
+}

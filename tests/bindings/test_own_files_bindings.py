@@ -1,0 +1,69 @@
+"""The folder, the syncs and `stored` of the bindings for Java, Python and Rust."""
+
+import shutil
+import subprocess
+
+import pytest
+from harness import ROOT
+
+TINY, SDK = f"{ROOT}/tests/engines/own_files/tiny", f"{ROOT}/sim/engines/sdk"
+RESTARTS = "cluster 1\nrepeat 8\ntimeout n1\nsettle\ncrash n1\nrestart n1\nend\nexpect n1 term 8\n"
+HELD_DISK = """cluster 2
+hold disk n1
+timeout n1
+expect sent n1 -> n2 Ping 1 times
+release disk n1
+expect sent n1 -> n2 Ping 2 times
+"""
+FAILED_SYNC = """cluster 1
+disk n1 error write
+timeout n1
+expect n1 crashed
+restart n1
+timeout n1
+expect n1 leader
+"""
+
+
+def compile_with(t, *command):
+    if not shutil.which(command[0]):
+        pytest.skip(f"{command[0]} is not installed")
+    subprocess.run(command, cwd=t.folder, check=True)
+
+
+def run(t, engine, script, **env):
+    t.scenario("x.scenario", 'option modes "files"\n' + script)
+    return t.wavetank("run", "--engine", engine, "x.scenario", env=env)
+
+
+def check_engine(t, engine, **env):
+    for script in (RESTARTS, HELD_DISK, FAILED_SYNC):
+        run(t, engine, script, **env).expect(0, out="1 passed")
+    run(t, engine, RESTARTS, NO_SYNC="1", **env).expect(
+        1, out=["Committed stays", 'Its file "log" was unsynced since']
+    )
+
+
+@pytest.mark.slow
+def test_python(t):
+    check_engine(t, f"python3 -S {TINY}/tiny.py", PYTHONPATH=f"{SDK}/python")
+
+
+@pytest.mark.slow
+@pytest.mark.long
+def test_java(t):
+    compile_with(t, "javac", "-d", ".", "-sourcepath", f"{SDK}/java/src/main/java", f"{TINY}/Tiny.java")
+    check_engine(t, "java Tiny")
+
+
+@pytest.mark.slow
+@pytest.mark.long
+def test_rust_and_that_its_shared_library_reports_no_syncs(t):
+    rustc = ("rustc", "--edition=2021", "-L.")
+    compile_with(t, *rustc, "--crate-type=lib", "--crate-name=wavetank", f"{SDK}/rust/src/lib.rs")
+    for kind in ("bin", "cdylib"):
+        compile_with(t, *rustc, "--extern=wavetank", f"--crate-type={kind}", f"{TINY}/tiny.rs")
+    check_engine(t, "./tiny")
+    [library] = (name for name in ("libtiny.so", "libtiny.dylib") if t.exists(name))
+    run(t, f"./{library}", RESTARTS, NO_SYNC="1").expect(0, out="1 passed")
+    run(t, f"./{library}", HELD_DISK).expect(0, out="reports no syncs")
