@@ -5,6 +5,7 @@
     bench/search_targets.py known [LIBRARY...]  whether it finds the known bugs of real libraries
     bench/search_targets.py clean [RUNS]     no finding and flat memory on the correct core
     bench/search_targets.py documented [LIBRARY...]  no cause that is not documented
+    bench/search_targets.py files [RUNS]     libraries in C and in Python with their own files
     bench/search_targets.py speed            runs per second with one job and with two
 
 The program is $WAVETANK, by default build-release/wavetank.  `known` and `documented` need the
@@ -18,6 +19,7 @@ which needs a forged message.
 import json
 import os
 import re
+import shlex
 import statistics
 import subprocess
 import sys
@@ -102,6 +104,7 @@ KNOWN = {
 DOCUMENTED_RUNS = {
     "etcd": 30_000, "tikv": 30_000, "craft": 5_000, "microraft": 5_000, "openraft": 5_000,
 }  # fmt: skip
+STORE_BUGS = "no_sync", "late_sync", "early_rename", "off_by_one", "torn_kept", "vote_forgotten"
 KNOWN_BATCH_RUNS, KNOWN_MISSES = 2500, 2
 PLANTED_RUNS, PLANTED_QUICK_RUNS = 750_000, 60_000
 
@@ -250,6 +253,27 @@ def documented(folder: str, *libraries: str) -> list[bool]:
     return met
 
 
+def files(folder: str, runs: str = "1000") -> list[bool]:
+    """The library in C must be built beside the program.  Its bugs are planted in its storage."""
+    in_c = str(Path(PROGRAM).parent / "tests/engines/own_files/own_files.so")
+    on_sqlite = shlex.join([sys.executable, f"{ROOT}/tests/engines/own_files/sqlite_engine.py"])
+    met = []
+    for bug in STORE_BUGS:
+        for first in range(1, 2000, 100):
+            options = "--engine", in_c, "--seeds", f"{first}..{first + 99}"
+            found = fuzz(f"{folder}/{bug}", *options, wrapper=("env", f"STORE_BUG={bug}")).findings
+            if found:
+                break
+        seed, commands = min(((it["first_seed"], it["commands"]) for it in found), default=(0, 0))
+        met.append(target(0 < commands <= 12, f"{bug}: seed {seed}, {commands} commands"))
+    for name, engine in ("C", in_c), ("Python", on_sqlite):
+        found = fuzz(f"{folder}/{name}", "--engine", engine, "--seeds", f"1..{runs}").findings
+        for finding in found:
+            print(f"{name}, seed {finding['first_seed']}: {finding['message']}")
+        met.append(target(not found, f"{len(found)} causes in {runs} runs of the library in {name}"))
+    return met
+
+
 def speed(folder: str) -> list[bool]:
     """Only reports, because wall time depends on the machine's other work."""
     for jobs in (1, 2) * 3:
@@ -266,7 +290,7 @@ def speed(folder: str) -> list[bool]:
 
 def main() -> int:
     """Runs the part that the command line names."""
-    parts: list[Callable[..., list[bool]]] = [bugs, known, clean, documented, speed]
+    parts: list[Callable[..., list[bool]]] = [bugs, known, clean, documented, files, speed]
     for part in parts:
         if sys.argv[1:2] == [part.__name__]:
             with tempfile.TemporaryDirectory(prefix="wavetank-") as folder:

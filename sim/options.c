@@ -285,6 +285,7 @@ const char *sim_option_is_shared(const char *name)
         [AT_settle_limit] = "it limits a command, not a node",
         [AT_modes] = "all nodes use their library in the same way",
         [AT_advance_limit] = "it limits a command, not a node",
+        [AT_keep_unsynced] = "it holds for every crash of a run",
     };
     const option *at = option_named(name);
     return at ? reasons[at - options] : NULL;

@@ -67,6 +67,8 @@ static void observe(void *self, const sim_event *e)
         mark(c, LOST_WRITE, e->as.disk.op_id == SIM_DISK_OP_LOST);
         mark(c, TORN_WRITE, e->as.disk.op_id == SIM_DISK_OP_TORN);
         mark(c, FAILED_WRITE, e->as.disk.op_id == SIM_DISK_OP_FAILED);
+        if (e->as.disk.op_id == SIM_DISK_OP_UNSYNCED && e->as.disk.kept < e->as.disk.bytes)
+            mark(c, e->as.disk.kept ? TORN_WRITE : LOST_WRITE, true);
     } else if (e->kind == SIM_EVENT_APPLY) {
         mark(c, REPEATED, e->as.apply.session && !e->as.apply.took);
     } else if (e->kind == SIM_EVENT_REQUEST && e->as.request.linearizable) {

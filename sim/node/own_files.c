@@ -187,9 +187,9 @@ static void emit_unsynced(void *self, const sim_unsynced_file *file)
     sim_text_free(&name);
 }
 
-static bool may_lose_unsynced(const sim *t, const sim_node *n)
+static bool may_lose_unsynced(const sim *t)
 {
-    return sim_reports_syncs(t) && n->options->keep_unsynced == SIM_OFF;
+    return sim_reports_syncs(t) && t->options.keep_unsynced == SIM_OFF;
 }
 
 /* Only the leader of a later term than its last entry's makes a follower replace entries. */
@@ -204,7 +204,7 @@ static bool may_have_later_leader(const sim *t, const sim_node *n)
 void sim_files_crash(sim *t, sim_node *n, bool is_in_call, uint64_t seq)
 {
     crash c = {t, n, seq};
-    const sim_folder_crash rules = {.choose = may_lose_unsynced(t, n) ? choose_survivor : NULL,
+    const sim_folder_crash rules = {.choose = may_lose_unsynced(t) ? choose_survivor : NULL,
                                     .unsynced = sim_reports_syncs(t) ? emit_unsynced : NULL,
                                     .self = &c};
     const bool is_midway = is_in_call || n->threads.stopped_n || n->threads.is_writing;
@@ -229,7 +229,7 @@ void sim_files_back_up(sim *t, const sim_node *n, sim_disk_backup *backup, uint6
 {
     if (!backup->folder)
         backup->folder = t->engine->folders->make(n->files->folder, "backup");
-    t->engine->folders->copy(backup->folder, n->files->folder, may_lose_unsynced(t, n));
+    t->engine->folders->copy(backup->folder, n->files->folder, may_lose_unsynced(t));
     backup->history = t->digest;
     sim_files_check(t, n, cause);
 }

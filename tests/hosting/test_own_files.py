@@ -1,12 +1,33 @@
 """A library in C that keeps its own files, with its planted bugs and the tools around a run."""
 
+import json
 import re
 
+import pytest
 from harness import ROOT, built
 
 ENGINE = ("--engine", built("tests/engines/own_files/own_files.so"))
-WRITES = 'cluster 3\ntimeout n1\nsettle\npropose n1 "x=1"\nsettle\n'
+WRITES = 'cluster 3\ntimeout n1\nsettle\npropose n1 "add 1"\nsettle\n'
 RESTARTS = WRITES + "crash n2\nrestart n2\nsettle\n"
+CRASHES_IN_A_SYNC = "cluster 3\nhold disk n1\ntimeout n1\ncrash n1\nrestart n1\n"
+CRASHES_IN_AN_APPEND = WRITES + 'hold disk n2\npropose n1 "add 2"\nsettle\ncrash n2\nrestart n2\n'
+REPLACES = WRITES + """isolate n1
+propose n1 "add 2"
+elect n2
+heal
+converge
+crash n1
+restart n1
+"""
+VOTES_TWICE = """cluster 3
+timeout n1
+timeout n3
+deliver n1 -> n2
+crash n2
+restart n2
+deliver n3 -> n2
+"""
+TRACE = "out/json/x.trace.jsonl"
 
 
 def words(text):
@@ -24,3 +45,88 @@ def test_the_report_says_what_the_manual_shows(t):
     with open(f"{ROOT}/docs/own_files.md", encoding="utf-8") as page:
         shown = page.read().split("```")[1].removeprefix("text")
     assert re.search(".*".join(map(re.escape, words(shown).split("…"))), words(r.out)), r.story()
+
+
+@pytest.mark.parametrize("bug, script, sentence", [
+    ("late_sync", CRASHES_IN_AN_APPEND, "Entry 3 was lost in the restart"),
+    ("early_rename", CRASHES_IN_A_SYNC, "the state file is too short"),
+    ("off_by_one", REPLACES, "n1 restarted with another log than it had"),
+    ("torn_kept", CRASHES_IN_AN_APPEND, "n2 restarted with another log than it had"),
+    ("vote_forgotten", VOTES_TWICE, "It loads term 1, no vote"),
+], ids=lambda value: value.split()[0])
+def test_a_planted_bug_is_a_finding_and_the_correct_library_passes(t, bug, script, sentence):
+    r = run(t, script, "--seeds", "1..6", bug=bug)
+    assert r.code == 1 and sentence in words(r.out), r.story()
+    run(t, script, "--seeds", "1..6").expect(0)
+
+
+def test_a_trace_is_replayed_checked_and_drawn(t):
+    env = {"STORE_BUG": "no_sync"}
+    run(t, RESTARTS, "--svg", bug="no_sync").expect(1)
+    assert "unsynced" in t.read("out/svg/x_1.svg")
+    assert "differs" not in t.wavetank("replay", *ENGINE, TRACE, env=env).out
+    t.wavetank("replay", *ENGINE, TRACE).expect(1)
+    t.wavetank("check", TRACE).expect(1, err="n2 restarted with a log that ends at 0@0")
+
+
+def test_the_debugger_goes_back_over_a_restart_and_branches(t):
+    run(t, RESTARTS).expect(0)
+    [crash] = (e["seq"] for e in map(json.loads, t.lines(TRACE)) if e.get("kind") == "crash")
+    keys = f">\n:goto {crash}\n:do restart n2 wiped\n:do expect n2 last 0\n:save y.scenario\n"
+    t.wavetank("replay", "--step", *ENGINE, TRACE, stdin=keys).expect(0)
+    assert "restart n2 wiped" in t.read("y.scenario")
+    t.wavetank("run", *ENGINE, "y.scenario").expect(0)
+
+
+def test_a_rerun_gets_folders_of_its_own(t):
+    run(t, WRITES + "crash n2\nrestart n2 wiped\nexpect n2 last 2\n").expect(
+        1, out=["What would make it hold", "restart n2"]
+    )
+
+
+def test_a_failed_sync_stops_only_its_node(t):
+    script = WRITES + 'disk n2 error write\npropose n1 "add 2"\nsettle\nexpect n2 crashed\nrestart n2\n'
+    run(t, script + "converge\nexpect n2 commit 3\n").expect(0, out="1 passed")
+
+
+def test_every_order_with_a_crash_finds_the_missing_sync(t):
+    script = 'cluster 2\nelect n1\nsettle\n'
+    options = "--every-order", "--crashes", "1"
+    run(t, script, *options, bug="no_sync").expect(1, out="Committed stays")
+    run(t, script, *options).expect(0)
+
+
+def test_the_shrinker_presets_no_log(t):
+    t.scenario("x.scenario", RESTARTS)
+    r = t.wavetank("shrink", *ENGINE, "x.scenario", env={"STORE_BUG": "no_sync"})
+    assert "restart" in r.out and "preset log" not in r.out, r.story()
+
+
+@pytest.mark.slow
+@pytest.mark.long
+def test_a_missing_sync_does_not_hide_another_bug(t):
+    r = t.wavetank("fuzz", "-j1", *ENGINE, "--seeds", "1..100", env={"STORE_BUG": "no_sync off_by_one"})
+    r.expect(1, out=["Committed stays", "restarted with another log"])
+
+
+@pytest.mark.slow
+def test_a_build_equals_itself_and_all_of_its_runs_are_judged(t):
+    r = t.wavetank("fuzz", "-j2", *ENGINE, "--against", ENGINE[1], "--seeds", "1..6")
+    r.expect(0, out="6 judged to the end")
+    r = t.wavetank("fuzz", "-j1", *ENGINE, "--seeds", "1..1").expect(0)
+    assert not re.search("storage|unsynced", r.out.split("not judged: ")[1])
+
+
+@pytest.mark.slow
+@pytest.mark.long
+def test_it_passes_the_check_of_an_engine_and_conformance(t):
+    t.wavetank("check", *ENGINE).expect(0, out=" 0 wrong")
+    t.wavetank("conformance", "-j1", "--seeds", "1..20", ENGINE[1]).expect(0, out=" 0 failed")
+
+
+@pytest.mark.slow
+def test_a_library_on_sqlite_keeps_its_log_and_reports_no_syncs(t):
+    engine = "--engine", f"python3 {ROOT}/tests/engines/own_files/sqlite_engine.py"
+    t.scenario("x.scenario", RESTARTS + "expect n2 last 2\n")
+    t.wavetank("run", *engine, "x.scenario").expect(0, out="1 passed")
+    t.wavetank("fuzz", "-j1", *engine, "--seeds", "1..1").expect(0, out="unsynced writes")

@@ -107,6 +107,11 @@ def test_a_sync_takes_the_time_of_a_write(t):
     assert first == second == submitted + 7000
 
 
+def test_a_sync_of_the_folder_is_named_so(t):
+    run(t, "timeout n1\n", "sync('.'); wait(folder)")
+    assert {e["file"] for e in events(t, "disk") if "file" in e} == {"a folder"}
+
+
 def test_a_failing_disk_stops_the_node_in_its_sync(t):
     run(t, "disk n1 fail\ntimeout n1\nexpect n1 crashed\nexpect sent n1 -> n2 Ping 0 times\n",
         "put('a', 'x'); sync('a'); ping()")
@@ -129,6 +134,18 @@ def test_a_file_that_a_crashed_instance_holds_open_is_another_file(t):
 def test_unsynced_bytes_can_all_survive(t, setup, plan):
     _, found = run(t, f"{setup}repeat 12\ntimeout n1\n{RESTART}end\n", *["put('a', 'x')"] * 12, **plan)
     assert found[-1] == {"a": "x" * 12}
+
+
+@pytest.mark.slow
+@pytest.mark.long
+def test_a_finding_says_that_it_needs_all_unsynced_bytes(t):
+    writes = "[put(str(i), 'xx') for i in range(30)]"
+    start = "assert not os.listdir() or min(map(os.path.getsize, os.listdir())) < 2"
+    plan = {"steps": [writes] * 2000, "start": start, "stop": "put('after_a_shutdown', '')"}
+    t.write("steps.json", json.dumps(plan))
+    t.wavetank("fuzz", "-j1", "--engine", ENGINE, "--seeds", "1..12").expect(1)
+    found = (t.read(f"found/{name}") for name in os.listdir(t.path("found")))
+    assert any("\noption keep_unsynced on\n" in it for it in found)
 
 
 def test_wiped_backup_and_from_act_on_the_folder(t):

@@ -228,7 +228,7 @@ static void find_synced_file(sim_folder *f, pending_sync *s, const char *path, i
         name = s->image.at[i].name;
         replace_bytes(&s->bytes, s->image.at[i].bytes);
     }
-    if (!name || !*name)
+    if (!name || !*name || strcmp(name, ".") == 0)
         name = exists && S_ISDIR(info.st_mode) ? "a folder" : "a file outside its folder";
     sim_text_plain(&s->name, name, strlen(name));
 }

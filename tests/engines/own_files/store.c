@@ -18,7 +18,7 @@ typedef struct log_head {
 static bool has_bug(const char *name)
 {
     const char *planted = getenv("STORE_BUG");
-    return planted && strcmp(planted, name) == 0;
+    return planted && strstr(planted, name);
 }
 
 static uint64_t checksum_of(const record *r)

@@ -3,7 +3,7 @@
  *     state   term and vote; a temporary file is synced and renamed
  *     log     the snapshot, and then one record for each entry after it
  *
- * The environment variable STORE_BUG plants one of the mistakes that store.c names. */
+ * The environment variable STORE_BUG plants those of the mistakes in store.c that it names. */
 #ifndef TESTS_ENGINES_OWN_FILES_STORE_H
 #define TESTS_ENGINES_OWN_FILES_STORE_H
 #include "sim/engines/new/c/raft.h"
