@@ -46,12 +46,14 @@ def crashes(t, step, times=40):
     return run(t, script, *[empties + step[0], step[1]] * times)[1]
 
 
+@pytest.mark.slow
 def test_appended_bytes_are_cut_anywhere(t):
     left = {it["a"] for it in crashes(t, ("put('a', 'old'); sync('a')", "put('a', 'abcdefgh')"))}
     assert {"old", "oldabcdefgh"} < left and len(left) > 4
     assert all("oldabcdefgh".startswith(it) and len(it) >= 3 for it in left)
 
 
+@pytest.mark.slow
 def test_overwritten_bytes_change_in_whole_sectors(t):
     left = {it["a"] for it in crashes(t, ("put('a', 'o' * 1536); sync('a')",
                                           "put('a', 'n' * 1000, 24)"))}
@@ -59,6 +61,7 @@ def test_overwritten_bytes_change_in_whole_sectors(t):
     assert left == {a + b + "o" * 512 for a in first for b in second}
 
 
+@pytest.mark.slow
 def test_a_truncation_survives_or_not(t):
     left = {it["a"] for it in crashes(t, ("put('a', 'abcdef'); sync('a')", "os.truncate('a', 2)"))}
     assert left == {"ab", "abcdef"}
@@ -71,12 +74,14 @@ def test_names_are_durable_at_once_and_synced_bytes_follow_a_rename(t):
     assert found == [{"e/a": "one", "empty": ""}]
 
 
+@pytest.mark.slow
 def test_a_new_file_does_not_inherit_what_was_synced_under_its_name(t):
     left = {it["a"] for it in crashes(t, ("put('a', 'old'); sync('a')",
                                           "os.remove('a'); put('a', 'new')"))}
     assert "" in left and all("new".startswith(it) for it in left)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("form", ["sync", "wait"])
 def test_a_crash_can_fall_into_a_sync(t, form):
     script = f"repeat 20\nhold disk n1\ntimeout n1\n{RESTART}release disk n1\nend\n"
