@@ -9,16 +9,13 @@ use super::Json;
 use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
-/// A task of tokio. `None` is the code outside of tasks, which ends with its call.
-#[cfg(feature = "tokio")]
-pub type Task = Option<::tokio::task::Id>;
-#[cfg(not(feature = "tokio"))]
-pub type Task = Option<()>;
+/// The ID of a task of tokio. `None` is the code outside of tasks, which ends with its call.
+pub type Task = Option<String>;
 
+#[allow(unreachable_code)] // a copy as a module can have only this form of `cfg`
 fn current_task() -> Task {
     #[cfg(feature = "tokio")]
-    return ::tokio::task::try_id();
-    #[cfg(not(feature = "tokio"))]
+    return ::tokio::task::try_id().map(|id| id.to_string());
     None
 }
 
