@@ -81,13 +81,23 @@ def test_its_design_is_not_accused(t):
     check_cases(t, engine(), cases)
 
 
+def check_that_only_the_task_with_the_error_may_panic(t):
+    stops = {1: True, 2: True, 3: True, 4: False, 5: False, 6: False, 7: False, 8: True}
+    for how, is_stop in stops.items():
+        text = f'cluster 2\ndisk n1 error write\npropose n1 "add {how}"\nadvance 50ms\n'
+        path = t.scenario("x.scenario", text + "expect n1 crashed\nrestart n1\nadvance 50ms\n")
+        result = t.wavetank("run", "--engine", "target/debug/examples/store", path)
+        result.expect(int(not is_stop), out="1 passed" if is_stop else "no disk")
+
+
 def test_the_tokio_layer_passes_its_tests_and_reports_a_failed_task(t):
     engine()  # its build has downloaded tokio
     ignored = shutil.ignore_patterns("target", "Cargo.lock")
     folder = shutil.copytree(Path(ROOT, "sim/engines/sdk/rust"), t.path("sdk"), ignore=ignored)
     t.write("sdk/examples/failing.rs", FAILING_TASK)
+    t.write("sdk/examples/store.rs", t.read(Path(ROOT, "tests/adapters/failing_store.rs")))
     env = {**os.environ, "RUSTFLAGS": "--cfg tokio_unstable", "CARGO_TARGET_DIR": t.path("target")}
-    for args in (["test", "--test", "tokio"], ["build", "--example", "failing"]):
+    for args in (["test", "--test", "tokio"], ["build", "--examples"]):
         command = ["cargo", *args, "--offline", "--features", "tokio"]
         done = subprocess.run(
             command, cwd=folder, env=env, capture_output=True, text=True, check=False
@@ -97,6 +107,7 @@ def test_the_tokio_layer_passes_its_tests_and_reports_a_failed_task(t):
     t.wavetank("run", "--engine", "target/debug/examples/failing", scenario).expect(
         1, out=["no such voter", "at failing::count_votes", "(call 'wake', node n1)"]
     )
+    check_that_only_the_task_with_the_error_may_panic(t)
 
 
 def test_two_servers_that_have_seen_a_newer_log_do_not_campaign_in_step(t):
@@ -155,19 +166,3 @@ def test_a_storage_error_stops_only_its_node_in_every_mode(t):
         disk n1 error write; propose n1 "add 5" as w; expect n1 crashed; expect not w ok"""
     modes = "saves_commit no_restore transient_machine trailing_logs short_reads early_entries"
     check_cases(t, engine(), {mode: story.format(mode) for mode in modes.split()})
-
-
-def test_a_panic_is_a_stop_only_in_the_task_that_got_the_error(t):
-    engine()
-    ignored = shutil.ignore_patterns("target", "Cargo.lock")
-    folder = shutil.copytree(Path(ROOT, "sim/engines/sdk/rust"), t.path("sdk"), ignore=ignored)
-    shutil.copy(Path(ROOT, "tests/adapters/failing_store.rs"), t.write("sdk/examples/store.rs", ""))
-    env = {**os.environ, "RUSTFLAGS": "--cfg tokio_unstable", "CARGO_TARGET_DIR": t.path("target")}
-    command = ["cargo", "build", "--example", "store", "--offline", "--features", "tokio"]
-    subprocess.run(command, cwd=folder, env=env, check=True)
-    stops = {1: True, 2: True, 3: True, 4: False, 5: False, 6: False, 7: False, 8: True}
-    for how, is_stop in stops.items():
-        text = f'cluster 2\ndisk n1 error write\npropose n1 "add {how}"\nadvance 50ms\n'
-        path = t.scenario("x.scenario", text + "expect n1 crashed\nrestart n1\nadvance 50ms\n")
-        result = t.wavetank("run", "--engine", "target/debug/examples/store", path)
-        result.expect(int(not is_stop), out="1 passed" if is_stop else "no disk")
