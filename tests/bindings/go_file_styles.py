@@ -74,6 +74,19 @@ func (f *files) appendDurably(data []byte) error {
     return nil
 }
 
+var published = map[*Raft]Status{}
+
+// Published shows a commit index only when the applier has gone on to look for the next entry.
+func (r *Raft) Published() Status {
+    status := r.Status()
+    if Is("publishes") {
+        status.Commit = published[r].Commit
+    }
+    return status
+}
+
+func (r *Raft) publish() { published[r] = r.Status() }
+
 var leaked = map[string]*os.File{}
 
 // Leak keeps a lock, two descriptors and a map, and fails if those of the last boot still exist.
@@ -112,11 +125,13 @@ def with_goroutines(t):
     replace(t, "mine/raft/files.go", "_, err := f.log.Write(f.addRecords(nil, entries))",
             "err := f.appendDurably(f.addRecords(nil, entries))")
     replace(t, "mine/raft/files.go", "return f.log.Sync()", "return nil")
+    replace(t, "mine/raft/raft.go", "applied = next.Index\n", "applied = next.Index; r.publish()\n")
     for old, new in [
         ('\t"wavetank"\n', '\t"os"\n\t"wavetank"\n'),
         ("Reset: true,", 'Reset: true, UnseenSyncs: os.Getenv("UNSEEN") != "",'),
         ("func start(n *goroutines.Node) server {", """func start(n *goroutines.Node) server {
             if raft.Is("leaks") { raft.Leak(n.Name, n.Folder) }"""),
+        ("status := s.raft.Status()", "status := s.raft.Published()"),
         ("func (s server) Stop()", "func (s server) Shutdown() error { return nil }\nfunc (s server) Stop()"),
         ("\tstored := s.raft.Stored()", """stored := s.raft.Stored()
             if raft.Is("blocks") && stored.Term > 0 { select {} }"""),

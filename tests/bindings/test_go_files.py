@@ -49,6 +49,9 @@ WITH_GOROUTINES = {
         cluster 2; elect n1; heartbeat n1; settle
         preempt n2 at "raft.go:1" in "Raft.Compact" before "r.mu.Lock()"; snapshot n2; elect n2
         proceed n2; expect n2 snapshot 1@1 applied 2""",
+    "publishes a_status_may_lag_while_a_goroutine_is_stopped": """
+        cluster 2; elect n1; preempt n1 at "raft.go:1" in "Raft.applyLoop" before "r.publish()"
+        propose n1 "add 1" as w; settle; expect n1 commit 2; proceed n1; expect w ok""",
     "sends_early a_leader_may_send_what_it_is_syncing": """
         cluster 3; elect n1; hold disk n1; propose n1 "add 1"; settle; expect n2 last 2
         crash n1; release disk n1; restart n1; elect n2; converge; expect all state "1" """,
