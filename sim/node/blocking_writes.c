@@ -51,6 +51,12 @@ void sim_review_disk_speed(const sim *t, sim_node *n)
 
 /* ---- unsaved entries --------------------------------------------------------------------- */
 
+/* The built-in core and older plug-ins do not clear the fields that an action does not use. */
+bool sim_is_unsaved(const sim *t, const sim_action *append)
+{
+    return (t->engine->preempt || t->engine->set_slow_disk) && append->total == SIM_UNSAVED;
+}
+
 void sim_unsaved_follow(sim_node *n, const sim_action *a)
 {
     sim_disk *d = &n->disk;

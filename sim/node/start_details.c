@@ -27,7 +27,7 @@ void sim_keep_extras(sim *t, sim_node *n, const sim_action *a)
         put(t, n, SIM_EXTRA_VOTE, 0, own);
     else if (a->kind == SIM_DO_SNAPSHOT_INSTALL || a->kind == SIM_DO_COMPACT)
         put(t, n, SIM_EXTRA_SNAPSHOT, a->point.index, own);
-    else if ((a->kind == SIM_DO_APPEND && a->total != SIM_UNSAVED) ||
+    else if ((a->kind == SIM_DO_APPEND && !sim_is_unsaved(t, a)) ||
              a->kind == SIM_DO_SAVE_ENTRIES || a->kind == SIM_DO_REPLACE_EXTRAS)
         for (uint32_t i = 0; i < a->n && (a->extras || n->extras); i++)
             put(t, n, SIM_EXTRA_ENTRY, a->index + i, a->extras ? a->extras[i] : (sim_extra){0});

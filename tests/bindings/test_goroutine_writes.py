@@ -53,6 +53,9 @@ PASSING = {
     "parallel a_crash_loses_the_unsaved_entry": f"""
         cluster 3; preset elected n1; {LATE_WRITER}; propose n1 "add 1" as w; settle; crash n1
         restart n1; expect w ok and n1 last 1; elect n2; converge; expect all state "1" """,
+    "parallel a_commit_follows_the_write_of_unsaved_entries": f"""
+        cluster 2; preset elected n1; {LATE_WRITER}; propose n1 "add 1" as w; settle
+        expect w pending; propose n1 "add 2"; expect w ok""",
     "released an_adapter_need_not_opt_in_for_that": f"""
         cluster 3; preset elected n1; {LATE_WRITER}; propose n1 "add 1" as w; settle
         proceed n1; expect w ok""",

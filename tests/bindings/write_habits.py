@@ -1,6 +1,6 @@
 """The template for goroutines with other ways to write, of which $HABIT chooses one.
 
-bench/library_bugs/write_bugs.py searches these libraries too."""
+bench/library_bugs/races.py searches these libraries too."""
 
 MAIN, RAFT = "main.go", "raft/raft.go"
 ELECTION, REPLICATION = "raft/election.go", "raft/replication.go"
@@ -12,126 +12,127 @@ BUGS = ("early_vote", "early_ack", "counts_unsaved", "ignored_error", "stale_las
 FILES = {"raft/habits.go": """package raft
 
 import (
-	"os"
-	"slices"
-	"sync"
+    "os"
+    "slices"
+    "sync"
 )
 
-var habit = os.Getenv("HABIT")
+// Habit is read by the adapter too.
+var Habit = os.Getenv("HABIT")
 
-var writesLater = habit == "parallel" || habit == "groups" || habit == "released" ||
-	habit == "counts_unsaved"
+var writesLater = Habit == "parallel" || Habit == "groups" || Habit == "released" ||
+    Habit == "counts_unsaved"
 
 type writer struct {
-	disk           sync.Mutex // orders the writes that are made without r.mu
-	begun, durable uint64
-	isBusy         bool
-	cachedLast     uint64 // 0: there is none
+    disk           sync.Mutex // orders the writes that are made without r.mu
+    begun, durable uint64
+    isBusy         bool
+    cachedLast     uint64 // 0: there is none
 }
 
 // flush precedes every other write.
 func (r *Raft) flush() {
-	r.disk.Lock()
-	defer r.disk.Unlock()
-	if (writesLater || habit == "early_ack") && r.begun < r.lastIndex() {
-		r.config.Storage.SaveEntries(r.begun+1, r.entriesAfter(r.begun))
-	}
-	r.noteSaved()
+    r.disk.Lock()
+    defer r.disk.Unlock()
+    if (writesLater || Habit == "early_ack") && r.begun < r.lastIndex() {
+        r.config.Storage.SaveEntries(r.begun+1, r.entriesAfter(r.begun))
+    }
+    r.noteSaved()
 }
 
 func (r *Raft) noteSaved() { r.begun, r.durable = r.lastIndex(), r.lastIndex() }
 
 func (r *Raft) write() {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	if r.flush(); r.role == "leader" {
-		r.advanceCommit()
-	}
+    r.mu.Lock()
+    defer r.mu.Unlock()
+    if r.flush(); r.role == "leader" {
+        r.advanceCommit()
+    }
 }
 
 func (r *Raft) writeGroups() {
-	r.mu.Lock()
-	for !r.isBusy && r.begun < r.lastIndex() {
-		term, first, group := r.stored.Term, r.begun+1, slices.Clone(r.entriesAfter(r.begun))
-		last := r.lastIndex()
-		r.begun, r.isBusy = last, true
-		r.disk.Lock()
-		r.mu.Unlock()
-		r.config.Storage.SaveEntries(first, group)
-		r.disk.Unlock()
-		r.mu.Lock()
-		if r.isBusy = false; r.stored.Term == term {
-			r.durable = max(r.durable, last)
-			r.advanceCommit()
-		}
-	}
-	r.mu.Unlock()
+    r.mu.Lock()
+    for !r.isBusy && r.begun < r.lastIndex() {
+        term, first, group := r.stored.Term, r.begun+1, slices.Clone(r.entriesAfter(r.begun))
+        last := r.lastIndex()
+        r.begun, r.isBusy = last, true
+        r.disk.Lock()
+        r.mu.Unlock()
+        r.config.Storage.SaveEntries(first, group)
+        r.disk.Unlock()
+        r.mu.Lock()
+        if r.isBusy = false; r.stored.Term == term {
+            r.durable = max(r.durable, last)
+            r.advanceCommit()
+        }
+    }
+    r.mu.Unlock()
 }
 
 func (r *Raft) saveOwn(e Entry) {
-	disk := r.config.Storage.(stopping).disk
-	switch first := r.lastIndex() + 1; {
-	case writesLater:
-		r.stored.Log = append(r.stored.Log, e)
-		if habit == "groups" {
-			go r.writeGroups()
-		} else {
-			go r.write()
-		}
-	case habit == "refuses":
-		for disk.SaveEntries(first, []Entry{e}) != nil {
-		}
-		r.stored.Log = append(r.stored.Log, e)
-	default:
-		r.saveEntries(first, []Entry{e})
-	}
+    disk := r.config.Storage.(stopping).disk
+    switch first := r.lastIndex() + 1; {
+    case writesLater:
+        r.stored.Log = append(r.stored.Log, e)
+        if Habit == "groups" {
+            go r.writeGroups()
+        } else {
+            go r.write()
+        }
+    case Habit == "refuses":
+        for disk.SaveEntries(first, []Entry{e}) != nil {
+        }
+        r.stored.Log = append(r.stored.Log, e)
+    default:
+        r.saveEntries(first, []Entry{e})
+    }
 }
 
 func (r *Raft) ownCopy() uint64 {
-	if writesLater && habit != "counts_unsaved" {
-		return r.durable
-	}
-	return r.lastIndex()
+    if writesLater && Habit != "counts_unsaved" {
+        return r.durable
+    }
+    return r.lastIndex()
 }
 
 func (r *Raft) grant(term uint64, candidate string) {
-	if habit != "early_vote" {
-		r.saveVote(term, candidate)
-		return
-	}
-	r.stored.Vote = candidate
-	go func() {
-		r.mu.Lock()
-		defer r.mu.Unlock()
-		r.saveVote(r.stored.Term, r.stored.Vote)
-	}()
+    if Habit != "early_vote" {
+        r.saveVote(term, candidate)
+        return
+    }
+    r.stored.Vote = candidate
+    go func() {
+        r.mu.Lock()
+        defer r.mu.Unlock()
+        r.saveVote(r.stored.Term, r.stored.Vote)
+    }()
 }
 
 func (r *Raft) saveReceived(first uint64, entries []Entry) (isSaved bool) {
-	disk, kept := r.config.Storage.(stopping).disk, first-1-r.stored.Snapshot.Index
-	switch habit {
-	case "early_ack":
-		r.begun = min(r.begun, first-1)
-		go r.write()
-	case "ignored_error":
-		_ = disk.SaveEntries(first, entries)
-	case "refuses", "stale_last_index":
-		if habit == "stale_last_index" {
-			r.cachedLast = first + uint64(len(entries)) - 1
-		}
-		if disk.SaveEntries(first, entries) != nil {
-			return false
-		}
-		r.cachedLast = 0
-	case "exits":
-		if disk.SaveEntries(first, entries) != nil {
-			os.Exit(3)
-		}
-	default:
-		r.saveEntries(first, entries)
-	}
-	r.stored.Log = append(r.stored.Log[:kept], entries...)
-	return true
+    disk, kept := r.config.Storage.(stopping).disk, first-1-r.stored.Snapshot.Index
+    switch Habit {
+    case "early_ack":
+        r.begun = min(r.begun, first-1)
+        go r.write()
+    case "ignored_error":
+        _ = disk.SaveEntries(first, entries)
+    case "refuses", "stale_last_index":
+        if Habit == "stale_last_index" {
+            r.cachedLast = first + uint64(len(entries)) - 1
+        }
+        if disk.SaveEntries(first, entries) != nil {
+            return false
+        }
+        r.cachedLast = 0
+    case "exits":
+        if disk.SaveEntries(first, entries) != nil {
+            os.Exit(3)
+        }
+    default:
+        r.saveEntries(first, entries)
+    }
+    r.stored.Log = append(r.stored.Log[:kept], entries...)
+    return true
 }
 """}
 EDITS = [
@@ -151,8 +152,17 @@ EDITS = [
     (REPLICATION, "r.saveEntries(r.lastIndex()+1, []Entry{{r.stored.Term, command}})",
      "r.saveOwn(Entry{r.stored.Term, command})"),
     (REPLICATION, "[]uint64{r.lastIndex()}", "[]uint64{r.ownCopy()}"),
-    (MAIN, '\t"engine/raft"\n', '\t"engine/raft"\n\t"os"\n'),
     (MAIN, "BlockingWrites: true, StorageErrors: true,",
-     'BlockingWrites: os.Getenv("HABIT") != "released",\n'
-     'StorageErrors: os.Getenv("HABIT") != "released",'),
+     'BlockingWrites: raft.Habit != "released", StorageErrors: raft.Habit != "released",\n'
+     'Can: []string{"answers"},'),
+    # A client is answered when its command is applied.
+    (MAIN, "\traft *raft.Raft\n", "\traft *raft.Raft\nseen map[string]bool\nrestores int\n"),
+    (MAIN, "&server{node: n}", "&server{node: n, seen: map[string]bool{}}"),
+    (MAIN, "\t\t\ts.node.Restore(", "s.restores++\ns.node.Restore("),
+    (MAIN, "\t\t\ts.node.Apply(", "s.seen[string(next.Command)] = true\ns.node.Apply("),
+    (MAIN, "wavetank.NotLeader\n\t}\n", '''wavetank.NotLeader\n\t}
+        restores := s.restores
+        s.node.WaitUntil(func() bool { return s.seen[string(command)] || s.restores > restores })
+        if !s.seen[string(command)] { return wavetank.Unknown }
+     '''),
 ]  # fmt: skip

@@ -180,6 +180,12 @@ static void truncate_log(outside_node *n, uint64_t index)
 static void unsaved(outside_node *n, const sim_json *a)
 {
     const uint64_t index = outside_number(n->child, a, "index");
+    if (!n->config.engine->preempt && !n->config.engine->set_slow_disk) {
+        outside_child_contradict(n->child, CONTRADICTS_DECLARATION,
+                                 "has 'unsaved' entries, but neither 'blocking_writes' nor "
+                                 "'preempt' in the greeting's 'can'");
+        return;
+    }
     if (index != n->out.view.last.index + 1) {
         outside_child_contradict(n->child, CONTRADICTS_ANSWER,
                                  "has 'unsaved' entries at index %" PRIu64

@@ -172,7 +172,8 @@ static bool check_append(outside_call *c, const sim_action *a)
     c->may_be_true = a->n > OUTSIDE_BYTES_MAX / sizeof *a->entries;
     if (c->may_be_true)
         return refuse(c, negative, "appends %u entries", a->n);
-    if (a->total == SIM_UNSAVED && !c->is_program)
+    if (a->total == SIM_UNSAVED && !c->is_program &&
+        (c->engine->preempt || c->engine->set_slow_disk))
         return refuse(c, "", "uses SIM_UNSAVED, which is only for programs,");
     if (!a->entries)
         return refuse(c, ", and their address is NULL", "appends %u entries", a->n);

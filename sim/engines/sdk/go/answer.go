@@ -152,7 +152,8 @@ func (a *Answer) Append(index uint64, entries ...Entry) {
 }
 
 // Unsaved reports entries at the end of the log that the library has not begun to write. index
-// follows the last entry so far. A later [Answer.Append] of the same entries writes them.
+// follows the last entry so far. A later [Answer.Append] of the same entries writes them. It
+// needs a library with threads.
 func (a *Answer) Unsaved(index uint64, entries ...Entry) {
 	a.add(putEntries(putNumber(a.actions, `{"do":"unsaved","index":`, index), `,"entries":`, entries))
 }
