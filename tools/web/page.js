@@ -300,6 +300,7 @@ function show(answer) {
 function showReason(run) {
     $('reason').hidden = !run?.reason;
     [$('reason_heading').textContent, $('reason_text').textContent] = run?.reason ?? ['', ''];
+    $('reason').className = run?.reason?.[2] ?? '';
 }
 // The stored run, if it is shown and the worker has to read it first.
 function storedForWorker() {

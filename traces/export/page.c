@@ -507,18 +507,20 @@ static const char *add_answer(const trace *t, const char *heading, sim_text *lin
     return t->violated ? heading : "What the logs show";
 }
 
-/* [heading, text].  Absent if nothing has failed and no import has answered. */
+/* [heading, text], and "calm" if an import's answer has no more to tell than who leads.  Absent
+ * if nothing has failed and no import has answered. */
 static void put_reason(trace_out *o, const trace *t, const trace_dependencies *d)
 {
     sim_arena arena = {0};
     sim_text lines = {0};
     const char *heading = find_reason(t, d, &arena, &lines);
+    const bool is_calm = t->header.answer_n == 1 && !t->violated && !lines.len;
     if (t->header.answer_n)
         heading = add_answer(t, heading, &lines);
     if (trace_guilty_step(d))
         sim_text_format(&lines, "%s\n", trace_guilty_step(d)->deed);
     if (lines.len)
-        put_texts(o, "reason", (const char *[]){heading, lines.at}, 2);
+        put_texts(o, "reason", (const char *[]){heading, lines.at, "calm"}, is_calm ? 3 : 2);
     sim_text_free(&lines);
     sim_arena_free(&arena);
 }
