@@ -282,6 +282,52 @@ def test_lines_without_an_election_are_not_refused(t):
         t.wavetank(*command, OUT, stdin="q\n").expect(0)
 
 
+def zap(level, message, **fields):
+    return json.dumps({"level": level, "ts": TIME, "msg": message} | fields) + "\n"
+
+
+@pytest.mark.parametrize(
+    "name,line",
+    [
+        ("etcd", zap("warn", "alarm raised", alarm="CORRUPT")),
+        ("etcd", zap("warn", "alarm raised", alarm="NOSPACE")),
+        ("etcd", zap("error", "found data inconsistency with peers")),
+        ("etcd", zap("warn", "timed out waiting for read index response")),
+        ("etcd", zap("warn", "waiting for ReadIndex response took too long, retrying")),
+        ("etcd", zap("warn", "failed to revoke lease", error="etcdserver: no leader")),
+        ("etcd", "2025-03-01 10:00:05.1 W | etcdserver: alarm CORRUPT raised by peer b\n"),
+        ("etcd", "2025-03-01 10:00:05.1 W | etcdserver: apply entries took too long [9s]\n"),
+        ("hashicorp", f"{TIME} [ERROR] snapshot: failed to get snapshots: error=moon\n"),
+        ("hashicorp", "==> Error starting agent: Failed to start Raft: moon\n"),
+    ],
+)
+def test_a_line_about_the_replicated_state_counts_with_or_without_an_election(t, name, line):
+    assert len(unexplained(t, ELECTED[name] + line)) == len(unexplained(t, line)) == 1
+
+
+@pytest.mark.parametrize("name", ["etcd", "hashicorp"])
+@pytest.mark.parametrize("line", ["panic: moon\n", "fatal error: concurrent map writes\n"])
+def test_a_leader_that_dies_is_not_said_to_lead_at_the_end(t, name, line):
+    opening = imported(t, t.write("x.log", ELECTED[name] + line))["answer"][0]
+    assert "The last known leader is" in opening and "But 1 fatal line" in opening
+
+
+def test_only_a_fatal_line_of_the_leadership_itself_makes_its_end_unknown(t):
+    def opening(*files):
+        return imported(t, *files)["answer"][0]
+
+    leads = (5, *LEADS[1:])
+    assert "last known" in opening(t.write("a.log", vault(leads, (9, "FATAL", "moon"))))
+    assert "ash:1 leads" in opening(t.write("a.log", vault((1, "FATAL", "moon"), leads)))
+    assert "ash:1 leads" in opening("a.log", t.write("b.log", vault((9, "FATAL", "moon"))))
+
+
+def test_lines_without_a_role_do_not_suggest_that_nobody_leads(t):
+    answer = imported(t, t.write("x.log", vault((1, "ERROR", "the election is odd"))))["answer"]
+    assert answer[0].startswith("These logs do not show who leads.")
+    assert answer[-1].startswith("No line shows a server's role.")
+
+
 def test_an_own_format_has_the_same_rule(t):
     t.write("own.format", "match (?<server>\\w+) won\n  leader\nmatch tea\n  harmless\n")
     text = "10:00:00 INFO elm won\n10:00:01 WARN tea is cold\n10:00:02 level=error moon\n"
@@ -309,3 +355,8 @@ def test_the_page_shows_a_violation_before_the_answer(t):
     text = ELECTED["etcd"] + ELECTED["etcd"].replace(" a ", " b ") + SPELLINGS[1][2]
     imported(t, t.write("x.log", text), verdict=1)
     assert re.search(r'"Violated: Election Safety", "[^"]*Unexplained fatal line', page_data(t))
+
+
+def test_the_page_raises_no_alarm_over_healthy_logs(t):
+    imported(t, t.write("x.log", vault(LEADS)))
+    assert 'ash:1 leads.\\n", "calm"]' in page_data(t)

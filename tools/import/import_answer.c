@@ -146,7 +146,7 @@ static void put_changes(const import_summary *s, sim_text *out)
         import_put_times(certain ? certain : doubtful, out);
     } else if (h->leaderships_n && trace_was_elected(h->leaderships)) {
         sim_text_put(out, "These logs show a leader's election, and no later change of leader");
-    } else if (!h->leaderships_n && s->result->mixtures_n) {
+    } else if (!h->leaderships_n && (s->result->mixtures_n || !s->why.lines_n)) {
         sim_text_put(out, "These logs do not show who leads");
     } else {
         sim_text_put(out, h->leaderships_n ? "These logs show no change of leader"
@@ -178,6 +178,19 @@ static void put_longest_gap(const import_summary *s, import_gaps gaps, sim_text 
     sim_text_char(out, '.');
 }
 
+/* Most servers exit after a fatal line. One without a stamp, such as a panic, may be recent. */
+static bool may_have_died(const import_summary *s, const trace_leadership *l)
+{
+    const log_result *result = s->result;
+    const int64_t began_us =
+        import_corrected_us(s, l->began) - result->servers[l->leader].clock_shift_us;
+    for (const log_remark *r = result->remarks; r < result->remarks + result->remarks_n; r++)
+        if (r->level == LOG_LEVEL_FATAL && r->server == l->leader &&
+            (!r->last.wall_us || r->last.wall_us >= began_us))
+            return true;
+    return false;
+}
+
 static void put_final_state(const import_summary *s, sim_text *out)
 {
     const trace_leader_history *h = &s->history;
@@ -187,7 +200,8 @@ static void put_final_state(const import_summary *s, sim_text *out)
     if (s->end == TRACE_LOGS_STUCK)
         sim_text_put(out, s->result->group_sections ? " A group ends without a leader."
                                                     : " The logs end without a leader.");
-    else if (end && last && !last->ended && !s->result->group_sections)
+    else if (last && !last->ended && !s->result->group_sections &&
+             (end || may_have_died(s, last)))
         sim_text_format(out, " The last known leader is %s.", s->t->names[last->leader]);
     else if (end && last && !s->result->group_sections)
         sim_text_put(out, " At the end, the leader is unknown.");
@@ -407,7 +421,7 @@ void import_put_answer(const import_summary *s, import_gaps gaps, sim_text *out)
         put_broken_members(s, &found, out);
         put_other_causes(found, out);
     }
-    if (complaint) {
+    if (complaint && !import_is_quoted(s, complaint)) {
         sim_text_put(out, "Last complaint: ");
         trace_put_evidence(s->t, complaint, out);
         import_put_citation(s->t, complaint, out);
@@ -425,7 +439,7 @@ void import_put_answer(const import_summary *s, import_gaps gaps, sim_text *out)
         put_next_step(s, first, out);
     else if (!s->result->tally.used && !s->result->mixtures_n)
         sim_text_put(out,
-                     "No line is about an election. Add the earlier lines, also those of the "
+                     "No line shows a server's role. Add the earlier lines, also those of the "
                      "level INFO, to learn more.\n");
     free(found.at);
 }

@@ -300,6 +300,25 @@ void import_find_unexplained(import_summary *s)
     free(v);
 }
 
+static bool is_source(const char *source, log_cited_line line)
+{
+    const size_t len = strlen(line.file);
+    return strncmp(source, line.file, len) == 0 && source[len] == ':' &&
+           strtoull(source + len + 1, NULL, 10) == line.line;
+}
+
+bool import_is_quoted(const import_summary *s, const trace_event *e)
+{
+    const char *source = e->origin ? trace_or_empty(e->origin->source) : "";
+    for (size_t i = 0; i < s->unexplained_n && i < IMPORT_QUOTED_MAX; i++) {
+        const log_remark *r = &s->unexplained[i];
+        if (is_source(source, r->first) ||
+            (r->subject != LOG_ABOUT_ANYTHING && is_source(source, r->last)))
+            return true;
+    }
+    return false;
+}
+
 /* ---- sentences ---- */
 
 const char *import_level_name(log_level level)

@@ -3,12 +3,12 @@
  *
  * A line is unexplained unless one of these accounts for it:
  *
- *   a timeout, a refused vote     an election or a diagnosis at that time
- *   a refused or lost connection  a diagnosis about one of the two servers, the peer's restart
- *                                 or removal, or the writer's own start if the peer answers
- * later a stall, lost entries         the diagnosis that rests on such lines "I am no voter" a
- * later leader or campaign of that server any other known line          a restart or removal,
- * or for a warning also a diagnosis
+ * - A timeout or a refused vote: an election or a diagnosis at that time.
+ * - A refused or lost connection: a diagnosis about one of the two servers, the peer's restart
+ *   or removal, or the writer's own start if the peer answers later.
+ * - A stall or lost entries: the diagnosis that rests on such lines.
+ * - "I am no voter": a later leader or campaign of that server.
+ * - Any other known line: a restart or removal, or for a warning also a diagnosis.
  *
  * So a line that no pattern knows is always unexplained, and the formats need not foresee it.
  */
@@ -20,6 +20,8 @@ enum { IMPORT_QUOTED_MAX = 3 }; /* in the answer */
 
 /* Sets the summary's `unexplained`. Its history and diagnoses are complete. */
 void import_find_unexplained(import_summary *s);
+/* Whether the event's line is the first or last of a kind that the answer quotes. */
+bool import_is_quoted(const import_summary *s, const trace_event *e);
 /* "warning", "error" or "fatal". */
 const char *import_level_name(log_level level);
 /* Appends " But 1 error and 3 warnings about Raft are unexplained.", or nothing. */

@@ -595,7 +595,9 @@ bool log_choose_format(log_import *import)
     log_keep_runs_of_format(import);
     result->no_raft_line = !states[best].raft_facts && !is_recognized(import, best);
     return !result->no_raft_line ||
-           log_refuse(import, "describe your own server's log with --format FILE",
+           log_refuse(import,
+                      "include the lines about Raft, or describe your own server's log with "
+                      "--format FILE",
                       "no Raft line%s in %" PRIu64 " line%s of input",
                       result->tally.used || result->tally.without_event ? " about an election"
                                                                         : " was recognized",
