@@ -214,7 +214,11 @@ static bool parse_nodes(lang_parser *p, bool subjects, lang_nodes *out)
         uint8_t word = id ? 0 : word_of(t);
         const uint64_t let = sim_one((sim_id)lang_let_of(p, t));
         if (sim_has(out->fixed, id) || (out->words & word) || (out->lets & let))
-            return lang_mistake(p, t, NULL, "%s is named twice", lang_q(p, t));
+            return lang_mistake(p, t,
+                                lang_is_word(t, "accepting") && lang_next_is(p, "loss")
+                                    ? "to accept a loss here, give that node another name"
+                                    : NULL,
+                                "%s is named twice", lang_q(p, t));
         out->fixed |= sim_one(id);
         out->words |= let ? LANG_NAMED : word;
         out->lets |= let;
