@@ -273,6 +273,8 @@ def test_a_node_may_be_called_accepting(t: Case) -> None:
     assert [e["node"] for e in events_of(t) if e.get("accepts_loss")] == ["loss"]
     ambiguous = "cluster accepting n2; restart n2 forcing config n2 accepting loss"
     run(t, ambiguous).expect(2, err="'accepting' is the name of a node")
+    twice = ambiguous.replace("config n2", "config accepting n2")
+    run(t, twice).expect(2, err=["'accepting' is named twice", "give that node another name"])
 
 
 def test_each_mistake_is_named(t: Case) -> None:
@@ -418,6 +420,12 @@ def test_etcd_forces_as_its_flag_does(t: Case) -> None:
         write(t, script, f"all/{name}")
     engine = "--engine", built_engine("etcd", "etcd")
     t.wavetank("run", *engine, "all").expect(0, out=["4 passed", LOST_TEN])
+
+
+@pytest.mark.slow
+def test_etcd_is_not_blamed_for_the_saved_commit_index_of_an_old_member(t: Case) -> None:
+    result = run(t, f"{RESTORED}; restart n3", "--engine", built_engine("etcd", "etcd"))
+    result.expect(1, out=["An old member must stay down", CLEARED], not_out="may be at fault")
 
 
 @pytest.mark.slow

@@ -285,6 +285,27 @@ static bool is_of_plain_core(const trace *t)
     return !t->foreign && !t->header.bugs_n && strcmp(t->header.engine, "native") == 0;
 }
 
+static const trace_event *cause_of(const trace *t, const trace_event *e)
+{
+    return e && e->cause ? &t->events[e->cause - 1] : NULL;
+}
+
+/* A library may save its commit index, which the built-in core does not.  An old member then
+ * serves the given-up entries as soon as it starts. */
+static bool resumes_saved_commit(const account *a)
+{
+    const trace *t = a->h->t;
+    const trace_event *commit = cause_of(t, a->violation), *restart = cause_of(t, commit);
+    if (check_rule_named(a->violation->as->violation.rule) != RULE_serves_discarded_entries ||
+        !restart || restart->kind != SIM_EVENT_RESTART || commit->kind != SIM_EVENT_COMMIT)
+        return false;
+    for (const trace_event *e = t->events; e < restart; e++)
+        if (e->kind == SIM_EVENT_COMMIT && e->node_id == commit->node_id &&
+            e->as->range.to >= commit->as->range.to)
+            return true;
+    return false;
+}
+
 /* Returns the sentence that leaves the blame open, or NULL. */
 static const char *doubt_of(const account *a)
 {
@@ -298,7 +319,7 @@ static const char *doubt_of(const account *a)
     if (a->discards_commit)
         return "The library's own tool has discarded a committed entry, so the library may be "
                "at fault.\n";
-    if (stops_over_lost_entries(a) || is_of_plain_core(t) ||
+    if (stops_over_lost_entries(a) || resumes_saved_commit(a) || is_of_plain_core(t) ||
         t->on_core == TRACE_CORE_FAILS_ALIKE)
         return NULL;
     return t->on_core == TRACE_CORE_DIFFERS
