@@ -1,6 +1,7 @@
 """A library in C that keeps its own files, with its planted bugs and the tools around a run."""
 
 import json
+import os
 import re
 
 import pytest
@@ -130,3 +131,11 @@ def test_a_library_on_sqlite_keeps_its_log_and_reports_no_syncs(t):
     t.scenario("x.scenario", RESTARTS + "expect n2 last 2\n")
     t.wavetank("run", *engine, "x.scenario").expect(0, out="1 passed")
     t.wavetank("fuzz", "-j1", *engine, "--seeds", "1..1").expect(0, out="unsynced writes")
+
+
+def test_the_folders_go_when_a_plug_in_aborts(t):
+    t.write("tmp/other", "")
+    t.scenario("x.scenario", CRASHES_IN_A_SYNC)
+    env = {"STORE_BUG": "early_rename", "TMPDIR": t.path("tmp")}
+    t.wavetank("run", *ENGINE, "--seeds", "1..6", "x.scenario", env=env).expect(1, out="Aborted")
+    assert os.listdir(t.path("tmp")) == ["other"]

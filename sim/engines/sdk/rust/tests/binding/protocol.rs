@@ -2,7 +2,7 @@
 use std::cell::RefCell;
 use std::sync::{Mutex, MutexGuard, PoisonError};
 use wavetank::{object, About, After, Answer, Digest, Done, Engine, Entry, EntryId, EntryRef};
-use wavetank::{Json, Kind, Members, Message, Node, Snapshot, Timer};
+use wavetank::{Disk, Json, Kind, Members, Message, Node, Snapshot, Timer};
 
 const START: &str = r#"{"call":"start","node":"n1","now":5,"nodes":["n1","n2"],"members":{"voters":["n1"]},"election":[10,20],"heartbeat":3"#;
 const LAST: EntryId = EntryId { index: 12, term: 3 };
@@ -12,6 +12,7 @@ type Script = Box<dyn FnOnce(&mut Answer)>;
 thread_local! {
     static INPUTS: RefCell<Vec<String>> = RefCell::default();
     static BOOTED: RefCell<Option<Node>> = RefCell::default();
+    static STORED: RefCell<Option<Disk>> = RefCell::default();
     static SCRIPT: RefCell<Option<Script>> = RefCell::default();
 }
 
@@ -50,6 +51,9 @@ impl wavetank::Server for Recorder {
         answer.forced(LAST, &members);
         answer.extra(b"abc");
         Ok(())
+    }
+    fn stored(&mut self) -> Option<Disk> {
+        STORED.with(RefCell::take)
     }
     fn wake(&mut self) -> Done {
         note(format!("wake {} {}", wavetank::now(), wavetank::logs()))
@@ -109,6 +113,33 @@ fn the_greeting_has_the_declarations() {
     assert_eq!(greeting.get("sometimes").texts(), ["split vote"]);
     assert!(greeting.get("leader_resumes").yes() && greeting.get("independent_nodes").yes());
     assert!(!greeting.get("stores_leader_as_vote").yes());
+}
+
+#[test]
+fn only_changes_of_own_files_are_written_and_they_come_first() {
+    let mut cluster = cluster();
+    let mut writes = |call: &str, (index, term): (u64, u64), terms: &[u64]| {
+        let (last, members) = (EntryId { index, term }, Members::default());
+        let snapshot = (index > 0).then(|| Snapshot { last, data: Vec::new(), members });
+        let entries = terms.iter().map(|&term| Entry::new(term, Kind::Noop, Vec::new())).collect();
+        let disk = Disk { term: 2, vote: String::new(), entries, snapshot, commit: 0 };
+        STORED.with(|stored| stored.replace(Some(disk)));
+        SCRIPT.with(|next| next.replace(Some(Box::new(Answer::stop_wake))));
+        let words = |it: &Json| {
+            let number = it.get("index").number() + u64::from(it.get("keeps_log").yes());
+            format!("{}{number} ", it.get("do").text())
+        };
+        Json::read(&cluster.ask(call)).get("do").list().iter().map(words).collect::<String>()
+    };
+    let start = format!(r#"{START},"folder":"/n1"}}"#);
+    let snapshot = r#"{"call":"snapshot","node":"n1","last":"1@1"}"#;
+    let wake = r#"{"call":"wake","node":"n1"}"#;
+    assert_eq!(writes(&start, (0, 0), &[1, 1]), "save0 append1 wake0 ");
+    assert_eq!(writes(snapshot, (1, 1), &[1]), "compact0 wake0 ");
+    assert_eq!(writes(wake, (1, 1), &[2, 2]), "append2 wake0 ");
+    assert_eq!(writes(wake, (2, 2), &[2]), "install1 wake0 ");
+    assert_eq!(writes(wake, (5, 2), &[]), "install0 wake0 ");
+    assert_eq!(writes(wake, (5, 2), &[]), "wake0 ");
 }
 
 #[test]

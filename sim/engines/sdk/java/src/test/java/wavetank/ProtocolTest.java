@@ -10,12 +10,14 @@ import static org.junit.Assert.assertTrue;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.logging.Level;
 import java.util.logging.Logger;
+import java.util.regex.Pattern;
 import org.junit.Test;
 
 /** Plays Wavetank's side of the protocol, in this process. The JSON here has ' for quotes. */
@@ -26,6 +28,7 @@ public class ProtocolTest {
   private final List<String> calls = new ArrayList<>();
   private final Wavetank engine = new Wavetank(about, Recorder::new);
   private Consumer<Answer> onAnswer = answer -> {};
+  private Node.Disk stored;
   private Node started;
 
   private final class Recorder implements Server {
@@ -48,6 +51,14 @@ public class ProtocolTest {
     @Override
     public void wake() {
       calls.add("wake at " + Wavetank.now());
+    }
+
+    @Override
+    public void snapshot(Snapshot snapshot) {}
+
+    @Override
+    public Node.Disk stored() {
+      return stored;
     }
 
     @Override
@@ -114,6 +125,34 @@ public class ProtocolTest {
         ask("wake", "'now':1," + due));
     assertThrows(IllegalStateException.class, () -> ask("wake", "'now':2," + due));
     assertThrows(IllegalStateException.class, () -> ask("wake", "'now':3"));
+  }
+
+  private void store(long index, long term, long... terms) {
+    Members members = new Members(List.of("n1"), List.of(), List.of(), false);
+    Snapshot snapshot = new Snapshot(new EntryId(index, term), members, new byte[0]);
+    List<Entry> entries = Arrays.stream(terms).mapToObj(Entry::noop).toList();
+    stored = new Node.Disk(2, "", 0, index == 0 ? null : snapshot, entries);
+  }
+
+  private static String writes(String answer) {
+    return Pattern.compile("'do':'\\w+'|'index':\\d+|'keeps_log':true")
+        .matcher(answer).results().map(it -> it.group().replaceAll("'do':|'", "")).toList().toString();
+  }
+
+  @Test
+  public void onlyChangesOfOwnFilesAreWrittenAndTheyComeFirst() throws Throwable {
+    onAnswer = Answer::stopWake;
+    store(0, 0, 1, 1);
+    assertEquals("[save, append, index:1, wake]", writes(start(EMPTY + ",'folder':'/n1'")));
+    store(1, 1, 1);
+    assertEquals("[compact, wake]", writes(ask("snapshot", "'last':'1@1'")));
+    store(1, 1, 2, 2);
+    assertEquals("[append, index:2, wake]", writes(ask("wake", "'now':1")));
+    store(2, 2, 2);
+    assertEquals("[install, keeps_log:true, wake]", writes(ask("wake", "'now':1")));
+    store(5, 2);
+    assertEquals("[install, wake]", writes(ask("wake", "'now':1")));
+    assertEquals("[wake]", writes(ask("wake", "'now':1")));
   }
 
   @Test
