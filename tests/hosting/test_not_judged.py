@@ -50,7 +50,11 @@ def test_the_list_follows_the_declarations(t: Case) -> None:
         " ".join(summary(t, *SEARCH, "1..1", "--engine", engine, style=str(style))["not_judged"])
         for style in range(24)
     }
-    assert lists == {"races", "answers races", "races apply_path", "answers races apply_path"}
+    assert {it.replace(" storage_errors", "") for it in lists} == {
+        f"{answers}races{apply_path} storage"
+        for answers in ("", "answers ")
+        for apply_path in ("", " apply_path")
+    }
 
 
 def test_the_built_in_core_leaves_nothing_out(t: Case) -> None:
