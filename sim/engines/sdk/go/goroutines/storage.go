@@ -204,7 +204,9 @@ func (n *Node) SaveSnapshot(last wavetank.EntryID, members *wavetank.Members,
 // ReinstallSnapshot says that the library has installed its current snapshot once more, because its
 // leader has sent that again. [Node.SaveSnapshot] cannot tell this from a repeated write.
 func (n *Node) ReinstallSnapshot() {
-	n.Answer.InstallKeepingLog(&n.snapshot)
+	if len(n.late) == 0 || n.newestSaved == n.snapshot.Last.Index { // else the simulator's is older
+		n.Answer.InstallKeepingLog(&n.snapshot)
+	}
 	n.endWrite()
 }
 
