@@ -68,9 +68,54 @@ def test_the_adapter_times_and_ends_the_librarys_calls(t):
         "entries_inside_the_snapshot_are_stored_again": """
             cluster 3; preset elected n1; cut n3 -> n1; propose n1 "add 1"; advance 950ms
             snapshot n3; heal; crash n3; restart n3; settle; expect n3 snapshot 2@1 last 2@1""",
+        "candidate_that_does_not_give_way_keeps_its_timer": """
+            cluster 3; preset elected n1; transfer n1 -> n3; deliver n1 -> n3 TimeoutNow; isolate n3
+            crash n1; restart n1; elect n1; heal; heartbeat n1; settle
+            expect n1 leader term 2 and n3 candidate term 2; await n3 term 3 within 700ms""",
         "deposed_leader_refuses_its_reads": """
             cluster 3; preset elected n1; isolate n1; read n1 "get" as answer
             await answer refused no_leader_yet within 1s""",
+    })
+
+
+def test_its_writes_block_and_fail(t):
+    check_cases(t, engine(), {
+        "heartbeats_keep_a_leader_with_a_frozen_disk_in_office": """
+            cluster 3; elect n1; converge; hold disk n1; propose n1 "add 1" as w
+            never leader other than n1 within 2s; expect w pending; release disk n1; advance 2s
+            propose leader "add 2" as later; await later ok within 3s""",
+        "a_follower_answers_after_its_slow_write": """
+            cluster 2; preset elected n1; disk n2 slow 30ms; propose n1 "add 1" as w; advance 29ms
+            expect w pending; await w ok within 1s""",
+        "a_leader_steps_down_at_a_failed_append": """
+            cluster 3; preset elected n1; disk n1 error write; propose n1 "add 1"
+            expect n1 follower last 1; await leader within 2s""",
+        "a_failed_write_of_the_term_stops_only_its_node": """
+            cluster 3; disk n2 error write; elect n1; expect n2 crashed; restart n2; converge
+            expect n2 last 1""",
+        "a_snapshot_that_cannot_be_opened_comes_again": """
+            cluster 4; spare n4; preset elected n1; isolate n3; add n4; converge
+            propose n1 "add 1"; converge; snapshot n1; disk n3 error read; heal; heartbeat n1
+            deliver n1 -> n3 InstallSnapshot; await n3 state "1" within 1s""",
+    })
+
+
+def test_each_mode_of_the_store_has_its_effect(t):
+    behind = """preset elected n1; propose n1 "add 1"; converge; isolate n3; propose n1 "add 2"
+        settle; snapshot n1; heal; converge"""
+    unread = 'preset elected n1; disk n2 error read; propose n1 "add 1"; converge'
+    restarted = """preset elected n1; propose n1 "add 1"; settle; propose n1 "add 2"; settle
+        crash n2; restart n2"""
+    check_cases(t, engine(), {
+        "no_trailing_logs": f"cluster 3; {behind}; expect sent InstallSnapshot",
+        "trailing_logs": f"""cluster 3; option modes "trailing_logs"; {behind}
+            expect not sent InstallSnapshot and n3 last 3""",
+        "no_log_cache": f"cluster 2; {unread}; expect event disk n2 op failed",
+        "log_cache": f"""cluster 2; option modes "log_cache"; {unread}
+            expect n2 state "1" and not event disk n2 op failed""",
+        "no_commit_tracking": f"cluster 3; {restarted}; expect n2 commit 0",
+        "commit_tracking": f"""cluster 3; option modes "commit_tracking"; {restarted}
+            expect n2 commit 2""",
     })
 
 

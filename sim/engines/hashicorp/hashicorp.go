@@ -104,8 +104,10 @@ func start(n *goroutines.Node) *server {
 	config.NoLegacyTelemetry = true
 	setTimeouts(config, n)
 	logs := s.store.configure(config)
+	transport := newTransport(n)
+	transport.installed = s.checkEmptiedLog
 	var err error
-	s.raft, err = raft.NewRaft(config, s.app.asFSM(), logs, s.store, s.store, newTransport(n))
+	s.raft, err = raft.NewRaft(config, s.app.asFSM(), logs, s.store, s.store, transport)
 	must(err)
 	return s
 }
@@ -136,6 +138,11 @@ func (s *server) leads() bool { return s.raft.State() == raft.Leader }
 
 func (s *server) members() wavetank.Members {
 	c := s.store.orInitial(s.raft.GetConfiguration().Configuration())
+	if s.raft.AppliedIndex() < s.store.snapshotIndex() && s.store.snapshot.hasFailed {
+		// The library has refused a leader's snapshot after it has stored it, and rightly goes on with
+		// its old log. The simulator has given that log up, and cannot judge its members.
+		c = s.store.storedConfiguration()
+	}
 	if !slices.Equal(c.Servers, s.configuration.Servers) {
 		s.configuration.Servers, s.translated = slices.Clone(c.Servers), toMembers(c)
 	}

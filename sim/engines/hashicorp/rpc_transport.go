@@ -30,6 +30,8 @@ type transport struct {
 	node     *goroutines.Node
 	incoming chan raft.RPC
 	fastPath func(raft.RPC) // handles a heartbeat beside the library's main goroutine
+	// It is called after each InstallSnapshot that has succeeded.
+	installed func()
 }
 
 func newTransport(n *goroutines.Node) *transport {
@@ -39,7 +41,11 @@ func newTransport(n *goroutines.Node) *transport {
 	handle[raft.RequestPreVoteRequest, raft.RequestPreVoteResponse](t)
 	handle[raft.TimeoutNowRequest, raft.TimeoutNowResponse](t)
 	goroutines.Handle(n, func(r *snapshotRequest, reply *raft.InstallSnapshotResponse) error {
-		return serve(t, &r.InstallSnapshotRequest, bytes.NewReader(r.Snapshot), reply)
+		err := serve(t, &r.InstallSnapshotRequest, bytes.NewReader(r.Snapshot), reply)
+		if reply.Success {
+			t.installed()
+		}
+		return err
 	})
 	return t
 }

@@ -6,6 +6,7 @@ import (
 	"fmt"
 
 	"wavetank"
+	"wavetank/goroutines"
 
 	"github.com/hashicorp/raft"
 )
@@ -52,6 +53,20 @@ func (s *store) refuseGap(index uint64) error {
 		return fmt.Errorf("index %d does not follow the last one, %d", index, last)
 	}
 	return nil
+}
+
+// checkEmptiedLog follows a leader's snapshot, after which the library empties a monotonic store. If
+// it still counts on the deleted entries, any later step can go wrong, each with another cause.
+func (s *server) checkEmptiedLog() {
+	if !s.store.IsMonotonic() {
+		return
+	}
+	goroutines.WithoutStops(func() {
+		stored, _ := s.store.LastIndex()
+		last := s.raft.LastIndex()
+		wavetank.Always("the last index is in the log store or in the snapshot",
+			last <= max(stored, s.store.snapshotIndex()), "it is ", last)
+	})
 }
 
 // commits is what the simulator's disk holds beside the log, and the commit index of the next StoreLogs.

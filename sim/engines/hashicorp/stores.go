@@ -146,7 +146,12 @@ func (s *store) DeleteRange(first, last uint64) error {
 		if last > s.snapshotIndex() {
 			s.node.Append(max(first, s.snapshotIndex()+1))
 		}
-	}, func() error { return s.database.DeleteRange(first, last) })
+	}, func() error {
+		if first == 0 { // the log is empty, and InmemStore would take 0-1 for its last index
+			return nil
+		}
+		return s.database.DeleteRange(first, last)
+	})
 }
 
 func (s *store) GetLog(index uint64, entry *raft.Log) error {
@@ -165,6 +170,8 @@ type snapshot struct {
 	store  *store
 	isOwn  bool   // it is not a leader's
 	fileID string // in the FileSnapshotStore
+
+	hasFailed bool // the library could not open it
 }
 
 func (s *store) newSnapshot(last wavetank.EntryID, c raft.Configuration, since uint64) *snapshot {
@@ -178,6 +185,17 @@ func (s *store) snapshotIndex() uint64 {
 		return 0
 	}
 	return s.snapshot.meta.Index
+}
+
+// storedConfiguration returns the newest one after the snapshot, or else that of the snapshot.
+func (s *store) storedConfiguration() raft.Configuration {
+	c, e := s.snapshot.meta.Configuration, new(raft.Log)
+	for index := s.snapshotIndex() + 1; s.database.GetLog(index, e) == nil; index++ {
+		if e.Type == raft.LogConfiguration {
+			c = raft.DecodeConfiguration(e.Data)
+		}
+	}
+	return c
 }
 
 func (s *store) Create(_ raft.SnapshotVersion, index, term uint64, c raft.Configuration,
@@ -196,6 +214,7 @@ func (s *store) List() ([]*raft.SnapshotMeta, error) {
 
 func (s *store) Open(id string) (*raft.SnapshotMeta, io.ReadCloser, error) {
 	if err := s.node.ReadError("Open"); err != nil {
+		s.snapshot.hasFailed = true
 		return nil, nil, err
 	} else if s.hasSnapshotFile() {
 		return s.files.Open(id)
@@ -235,7 +254,7 @@ func (s *snapshot) report() {
 		return
 	}
 	last, members := entryID(s.meta.Index, s.meta.Term), toMembers(s.meta.Configuration)
-	if n.SaveSnapshot(last, &members, s.Bytes()) {
+	if n.SaveSnapshot(last, &members, s.Bytes()) || s.store.IsMonotonic() { // that is emptied next
 		return
 	}
 	// The library also keeps entries that follow another entry than the snapshot's last. They
