@@ -90,11 +90,21 @@ def test_run_does_not_pass_after_a_crash_that_does_not_recur(t):
 
 
 @pytest.mark.slow
-def test_run_does_not_depend_on_its_reset(t):
+@pytest.mark.parametrize("output", ["--no-trace", pytest.param("--svg", marks=pytest.mark.long)])
+def test_run_does_not_depend_on_its_reset(t, output):
     build(t)
-    ran = call(t, "run", "--engine", LIBRARY, t.scenario("a.scenario", ELECTION), fault="leak")
-    ran.expect(0)
+    t.scenario("a.scenario", ELECTION)
+    call(t, "run", "--engine", LIBRARY, output, "a.scenario", fault="leak").expect(0)
     assert t.lines("loaded") == ["host", "worker", "host"]
+
+
+@pytest.mark.slow
+def test_run_notices_answers_that_differ(t):
+    build(t)
+    engine = shlex.join([sys.executable, "-B", f"{ROOT}/tests/engines/edited_engine.py", "random"])
+    t.scenario("a.scenario", "cluster 2\ntimeout n1\n")
+    ran = t.wavetank("run", "--engine", LIBRARY, "a.scenario", env={"RELAY_ENGINE": engine})
+    ran.expect(1, out="is not deterministic")
 
 
 @pytest.mark.slow

@@ -1,5 +1,6 @@
 /* one.c - one scenario for `wavetank run`: from the file to what stands below --out. */
 #include "sim/engines/outside/line_library.h"
+#include "sim/engines/outside/outside.h"
 #include "tools/adapter_mistake.h"
 #include "tools/io/unfinished.h"
 #include "tools/io/worker_pool.h"
@@ -289,6 +290,22 @@ static bool run_again(const run_settings *s, const load *l, run_options options,
     return true;
 }
 
+/* A library that keeps its own files needs more than its calls to take the same course. */
+static bool can_repeat_calls(const run_settings *s, const sim_engine *engine)
+{
+    return !s->vary && outside_resets(engine) && !engine->unrepeatable &&
+           !(engine->can & SIM_CAN_OWN_FILES);
+}
+
+/* False: only a second run can tell. */
+static bool answers_alike_again(void)
+{
+    const line_repetition result = line_library_repeat_calls();
+    if (result == LINE_DIFFERENT) /* its `reset` may be all that is wrong */
+        line_library_prefer(false);
+    return result == LINE_SAME;
+}
+
 static void add_report(const run_settings *s, const load_name *name, const run *ran,
                        const char *trace_path, bool is_short, sim_text *out)
 {
@@ -387,7 +404,7 @@ static void after_run(const run_settings *s, const load_name *name, const load *
     const bool failed = out->code != CMD_OK, whole = failed || s->outputs->n || s->annotate;
     const sim_engine *engine = scenario_config(l->scenario)->engine;
     bool is_whole = engine->unrepeatable;
-    if (!is_whole && (whole || engine->version))
+    if (!is_whole && (whole || (engine->version && !answers_alike_again())))
         is_whole = run_again(s, l, *options, whole, ran, out) && whole;
     if (!is_whole && report_place(s) >= 0 && ran->trace->footer.events <= RUN_RECORDED_EVENTS_MAX)
         say_no_report(name, "the run cannot be repeated", out);
@@ -463,6 +480,8 @@ void run_loaded(const run_settings *s, load *l, const load_name *name, run_resul
         }
     }
     run ran;
+    if (can_repeat_calls(s, scenario_config(l->scenario)->engine))
+        line_library_keep_calls();
     if (!run_scenario(l->scenario, &options, &l->diags, &ran)) {
         files_stream_discard(&file);
         print_mistakes(l, name, out);

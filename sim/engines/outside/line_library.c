@@ -1,5 +1,6 @@
 /* line_library.c - loads and serves a library that speaks the protocol (see line_library.h). */
 #include "sim/engines/outside/line_library.h"
+#include "sim/base/hash.h"
 #include "sim/base/text.h"
 #include "sim/engines/outside/guard.h"
 #include "sim/os/os.h"
@@ -142,13 +143,70 @@ void line_library_release(void)
     direct.acquired = false;
 }
 
-const char *line_library_call(line_function *function, const char *call, size_t length,
-                              size_t *answer_length)
+static const char *call_guarded(line_function *function, const char *call, size_t length,
+                                size_t *answer_length)
 {
-    assert(direct.in_use && direct.acquired);
     *direct.in_use = true;
     outside_guard_loading(true); /* like loading, a call can only be ended with its process */
     const char *answer = function(call, length, answer_length);
     outside_guard_loading(false);
     return without_newline(answer, answer_length);
+}
+
+/* ---- repeating the calls ----------------------------------------------------------------- */
+
+enum { KEPT_BYTES_MAX = 64 << 20 };
+
+typedef struct kept_call { /* its line and a newline follow */
+    size_t length;
+    uint64_t answer_hash;
+} kept_call;
+
+static bool keeps_calls;
+static sim_text kept;
+
+static void forget_calls(void)
+{
+    keeps_calls = false;
+    sim_text_free(&kept);
+}
+
+void line_library_keep_calls(void)
+{
+    forget_calls();
+    keeps_calls = true;
+}
+
+const char *line_library_call(line_function *function, const char *call, size_t length,
+                              size_t *answer_length)
+{
+    assert(direct.in_use && direct.acquired);
+    const char *answer = call_guarded(function, call, length, answer_length);
+    if (kept.len > KEPT_BYTES_MAX)
+        forget_calls();
+    if (keeps_calls) {
+        const kept_call head = {length, sim_hash_bytes(0, answer, *answer_length)};
+        sim_text_add(&kept, (const char *)&head, sizeof head);
+        sim_text_add(&kept, call, length);
+        sim_text_char(&kept, '\n');
+    }
+    return answer;
+}
+
+line_repetition line_library_repeat_calls(void)
+{
+    assert(!kept.len || (line_library_is_loaded() && !direct.acquired));
+    line_repetition result = kept.len ? LINE_SAME : LINE_NOT_REPEATED;
+    for (size_t at = 0; at < kept.len && result == LINE_SAME;) {
+        kept_call head;
+        memcpy(&head, kept.at + at, sizeof head);
+        size_t length = 0;
+        const char *answer =
+            call_guarded(direct.function, kept.at + at + sizeof head, head.length, &length);
+        if (sim_hash_bytes(0, answer, length) != head.answer_hash)
+            result = LINE_DIFFERENT;
+        at += sizeof head + head.length + 1;
+    }
+    forget_calls();
+    return result;
 }

@@ -39,4 +39,15 @@ bool line_library_is_loaded(void);
 const char *line_library_call(line_function *function, const char *call, size_t length,
                               size_t *answer_length);
 
+/* A library that gives the same answers to the same calls takes the same course, so this checks
+ * a run without the simulator.  The first function begins to keep the direct calls.  The second
+ * ends that, and makes them again. */
+typedef enum line_repetition {
+    LINE_NOT_REPEATED, /* there were none, or too many */
+    LINE_SAME,
+    LINE_DIFFERENT, /* the library is left in the middle of a run */
+} line_repetition;
+void line_library_keep_calls(void);
+line_repetition line_library_repeat_calls(void);
+
 #endif
