@@ -1,4 +1,5 @@
 /* shrink_cuts.c - the shrinker's large cuts, each of which removes many lines in one trial. */
+#include "scenarios/search/flat_text.h"
 #include "scenarios/search/shrink_trials.h"
 
 #include <stdio.h>
@@ -165,10 +166,31 @@ static bool try_summary(shrinker *s, size_t from, size_t n)
             shrink_try_replace(s, from, n, "advance 1s\n"));
 }
 
-void shrink_summarize(shrinker *s)
+/* An election or a second of time can also reach the failure in another way. */
+static bool try_other_way(shrinker *s, size_t from, size_t n)
+{
+    return n > 1 && !shrink_is_kept_section(s, from) &&
+           (shrink_try_replace(s, from, n, "advance 1s\n") ||
+            try_with_each(s, from, n, "elect", ~(sim_set)0));
+}
+
+static void replace_stretches(shrinker *s, bool (*try)(shrinker *s, size_t from, size_t n))
 {
     enum { STRETCH_MAX = 5 };
     for (size_t from = s->best.setup_n; from < s->best.n && shrink_has_budget(s); from++)
-        for (size_t n = STRETCH_MAX; n && !try_summary(s, from, n);)
+        for (size_t n = STRETCH_MAX; n && !try(s, from, n);)
             n--;
+}
+
+void shrink_summarize(shrinker *s)
+{
+    replace_stretches(s, try_summary);
+}
+
+void shrink_guess(shrinker *s)
+{
+    enum { READABLE_COMMANDS = 12 };
+    if (!s->spells_out && s->spent < s->job->effort / 2 &&
+        search_count_commands(s->best.text) > READABLE_COMMANDS)
+        replace_stretches(s, try_other_way);
 }

@@ -135,7 +135,10 @@ void shrink_remove_group(shrinker *s, shrink_line_test *belongs);
 void shrink_cut_unrelated(shrinker *s);
 /* Replaces as long a beginning as it can with the election of its last leader. */
 void shrink_cut_history(shrinker *s);
-/* Replaces stretches of commands with a single one. */
+/* Replaces stretches of commands with a single one that does the same. */
 void shrink_summarize(shrinker *s);
+/* The same with commands that do something else.  That rarely helps, so it is tried only if the
+ * text is still too long to read, and half of the budget is left. */
+void shrink_guess(shrinker *s);
 
 #endif

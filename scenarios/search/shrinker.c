@@ -380,9 +380,9 @@ static search_shrink_end finish_short_text(shrinker *s)
  * success of those, the cheap ones begin again. */
 static search_shrink_end run_passes(shrinker *s)
 {
-    static void (*const passes[])(shrinker *) = {remove_lines,     remove_setup,
-                                                 remove_nodes,     simplify_lines,
-                                                 shrink_summarize, remove_pairs};
+    static void (*const passes[])(shrinker *) = {remove_lines,   remove_setup,     remove_nodes,
+                                                 simplify_lines, shrink_summarize, remove_pairs,
+                                                 shrink_guess};
     enum { CHEAP = 4, ALL = sizeof passes / sizeof *passes };
     for (size_t turn = 0, in_vain = 0; in_vain < ALL; turn++) {
         const uint64_t before = s->cost;

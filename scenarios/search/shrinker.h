@@ -11,8 +11,9 @@ typedef struct search_shrink_job {
     const char *const *bugs; /* as in search_trial */
     search_judge_fn *judge;
     uint64_t effort; /* the budget, in simulator events over all trials */
-    /* Receives each improvement, so that the job can be killed at any time.  The last call has
-     * the result.  A lower cost is better.  It is never called if the text does not fail. */
+    /* Receives each improvement that a whole trial has shown, so that the job can be killed at
+     * any time.  The last call has the result.  A lower cost is better.  It is never called if
+     * the text does not fail. */
     void (*improved)(void *self, const char *text, const search_verdict *verdict,
                      uint64_t cost);
     bool (*is_late)(void *self); /* true counts as a spent budget; may be NULL */

@@ -62,7 +62,7 @@ static size_t count_trials_with(const char *words)
 
 #define EPISODE(node)                                                                          \
     "timeout " node "\nsettle\npropose " node " \"add 5\"\nsettle\nheartbeat " node "\nsettle" \
-                                                                                    "\n"
+    "\n"
 #define HISTORY "cluster 3\ntolerant\n" EPISODE("n1") EPISODE("n2") EPISODE("n1") EPISODE("n3")
 
 static const char isolated_leader[] =
@@ -175,6 +175,28 @@ START_TEST(lines_that_the_failure_does_not_depend_on_go_together)
 }
 END_TEST
 
+static const char *writes;
+
+/* The run needs all of its writes, or else some time.  No line has made time pass. */
+static void judge_writes_or_time(const search_trial *trial, search_verdict *out)
+{
+    search_line_facts *facts = trial->outline ? &trial->outline->lines : NULL;
+    for (const char *end = trial->text; facts && (end = strchr(end + 1, '\n'));)
+        facts->at[facts->n++] = (search_line_fact){0};
+    const bool fails = has(trial, "advance 1s\n") || has(trial, writes);
+    *out = (search_verdict){.result = fails ? VERDICT_VIOLATION : VERDICT_PASSED};
+}
+
+START_TEST(only_a_long_text_is_worth_a_guess)
+{
+#define FOUR "propose a \"x\"\npropose a \"x\"\npropose a \"x\"\npropose a \"x\"\n"
+    char text[TEXT_BYTES];
+    writes = _i ? FOUR FOUR FOUR FOUR : FOUR;
+    (void)snprintf(text, sizeof text, "cluster a\n%s", writes);
+    ck_assert_str_eq(shrink(text, judge_writes_or_time), _i ? "cluster a\nadvance 1s\n" : text);
+}
+END_TEST
+
 static bool errs; /* a hasty trial does not see that the run needs `heal` */
 
 static void judge_stuck(const search_trial *trial, search_verdict *out)
@@ -235,6 +257,7 @@ int main(void)
     tcase_add_test(all, only_a_node_that_has_won_is_tried_as_the_elected_one);
     tcase_add_test(all, a_candidate_may_not_run_far_longer_than_the_best_text);
     tcase_add_test(all, a_hasty_trial_names_the_cause_of_the_whole_one);
+    tcase_add_loop_test(all, only_a_long_text_is_worth_a_guess, 0, 2);
     tcase_add_test(all, needless_stops_go_together);
     tcase_add_test(all, lines_that_the_failure_does_not_depend_on_go_together);
     tcase_add_loop_test(all, a_stuck_run_is_shrunk_with_short_waits_and_confirmed_with_its_own,
