@@ -270,7 +270,7 @@ def files(folder: str, runs: str = "1000") -> list[bool]:
         found = fuzz(f"{folder}/{name}", "--engine", engine, "--seeds", f"1..{runs}").findings
         for finding in found:
             print(f"{name}, seed {finding['first_seed']}: {finding['message']}")
-        met.append(target(not found, f"{len(found)} causes in {runs} runs of the library in {name}"))
+        met.append(target(not found, f"{len(found)} causes in {runs} runs of a library in {name}"))
     return met
 
 

@@ -119,8 +119,8 @@ static inline void sim_files_show_log(sim_files *f, const sim_durable *has)
 }
 
 /* Shows the library's term, vote, snapshot and log.  Call it at the end of start() and of every
- * other call.  In snapshot(), call sim_outbox_compact() before it.  The snapshot's bytes must stay
- * valid until the next call. */
+ * other call.  In snapshot(), call sim_outbox_compact() before it.  The snapshot's bytes must
+ * stay valid until the next call. */
 static inline void sim_files_show(sim_files *f, const sim_durable *has)
 {
     sim_outbox *o = f->out;
@@ -130,8 +130,9 @@ static inline void sim_files_show(sim_files *f, const sim_durable *has)
         sim_outbox_save(o, f->term = has->term, f->vote = has->vote);
     const sim_snapshot *s = &has->snapshot;
     if (s->last.index != o->view.snapshot.index || s->last.term != o->view.snapshot.term)
-        sim_outbox_install(o, s->last, s->membership.voters ? &s->membership : &o->config->first,
-                           s->bytes, (uint32_t)s->n);
+        sim_outbox_install(o, s->last,
+                           s->membership.voters ? &s->membership : &o->config->first, s->bytes,
+                           (uint32_t)s->n);
     sim_files_show_log(f, has);
     /* The call's messages rely on these changes, so they go to the front. */
     const uint32_t added = o->todo.n - earlier;

@@ -99,8 +99,8 @@ static uint64_t last_shown(const sim *t, const sim_node *n, const sim_disk *load
     return last;
 }
 
-/* The first loaded entry that the node cannot have had, or 0.  A leader can have written its own
- * entries without showing them, but only behind all that it has shown. */
+/* The first loaded entry that the node cannot have had, or 0.  A leader can have written its
+ * own entries without showing them, but only behind all that it has shown. */
 static uint64_t first_foreign(const sim *t, const sim_node *n, const sim_disk *loaded,
                               uint64_t shown)
 {
@@ -122,9 +122,10 @@ static const char *describe_other_log(sim *t, const sim_node *n, const sim_disk 
     const uint64_t foreign = t->reuses_entry_ids ? 0 : first_foreign(t, n, loaded, shown);
     sim_text text = {0};
     if (foreign) {
-        sim_text_format(&text, "it has an entry %" PRIu64 "@%" PRIu64
-                        " that no leader has written at that place", foreign,
-                        sim_disk_at(loaded, foreign)->term);
+        sim_text_format(&text,
+                        "it has an entry %" PRIu64 "@%" PRIu64
+                        " that no leader has written at that place",
+                        foreign, sim_disk_at(loaded, foreign)->term);
     } else if (gap) {
         sim_text_format(&text, "it goes on at index %" PRIu64 " after index %" PRIu64,
                         gap->index, sim_disk_last(loaded));

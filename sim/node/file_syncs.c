@@ -1,12 +1,12 @@
 /* file_syncs.c - puts the syncs of a library with its own files into the queue of its disk.
  *
- * A sync has one of two forms.  Either the library's thread waits until persisted() says that it
- * is done.  Then the library keeps its own order, and nothing else is to be done.
+ * A sync has one of two forms.  Either the library's thread waits until persisted() says that
+ * it is done.  Then the library keeps its own order, and nothing else is to be done.
  *
  * Or the sync has returned at once, and the library has gone on as if it were done.  Then all
- * that others could see must wait for it.  Messages do so in the node's outbox.  A commit cannot
- * wait, because clients are answered by it, so it ends those syncs at once.  That is a legal
- * run too: the disk was faster. */
+ * that others could see must wait for it.  Messages do so in the node's outbox.  A commit
+ * cannot wait, because clients are answered by it, so it ends those syncs at once.  That is a
+ * legal run too: the disk was faster. */
 #include "sim/base/ring.h"
 #include "sim/node/node.h"
 
@@ -78,7 +78,8 @@ static void submit_syncs(sim *t, sim_node *n, uint64_t cause)
         if (name)
             sim_storage_submit_sync(t, n, sim_files_keep_name(t, n, name), cause);
         else
-            sim_engine_failed(t, n->id, "the engine reports a sync that it has not begun", cause);
+            sim_engine_failed(t, n->id, "the engine reports a sync that it has not begun",
+                              cause);
     }
 }
 

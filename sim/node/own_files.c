@@ -7,7 +7,8 @@
  *   - Its queue holds the library's syncs.  So they take time like writes, and `hold disk`,
  *     `disk slow` and `disk fail` act on them (file_syncs.c).
  *
- * The two kinds overtake each other, so their events are numbered here, and not by the queue. */
+ * The two kinds overtake each other, so their events are numbered here, and not by the queue.
+ */
 #include "sim/base/ring.h"
 #include "sim/choose.h"
 #include "sim/engine_modes.h"
@@ -48,7 +49,7 @@ void sim_files_make(sim *t)
     if (!sim_engine_owns_files(t->engine, t->options.modes))
         return;
     assert(t->engine->folders); /* its host provides them */
-    for (sim_id id = 1; id <= t->nodes; id++) {
+    for (sim_id id = 1; id <= (sim_id)t->nodes; id++) {
         sim_node_files *files = sim_pool_alloc(t->pool, sizeof *files);
         files->folder = make_folder(t, id);
         sim_node_at(t, id)->files = files;
@@ -61,7 +62,7 @@ void sim_files_free(const sim *t)
         return;
     for (const sim_disk_backup *backup = t->backups; backup; backup = backup->next)
         t->engine->folders->free(backup->folder);
-    for (sim_id id = 1; id <= t->nodes; id++)
+    for (sim_id id = 1; id <= (sim_id)t->nodes; id++)
         t->engine->folders->free(sim_node_at(t, id)->files->folder);
 }
 
@@ -98,10 +99,10 @@ bool sim_files_refuse(sim *t, sim_id node, sim_file_fault fault)
     if (sim_files_allow(t, fault))
         return false;
     sim_text why = {0};
-    sim_text_format(&why,
-                    SIM_UNSUPPORTED "the engine '%s' keeps its own files%s, so Wavetank cannot %s",
-                    t->engine->name, fault == SIM_FILES_STALL ? " and reports no syncs" : "",
-                    file_fault_texts[fault]);
+    sim_text_format(
+        &why, SIM_UNSUPPORTED "the engine '%s' keeps its own files%s, so Wavetank cannot %s",
+        t->engine->name, fault == SIM_FILES_STALL ? " and reports no syncs" : "",
+        file_fault_texts[fault]);
     sim_engine_failed(t, node, why.at, t->command);
     sim_text_free(&why);
     return true;
@@ -195,7 +196,7 @@ static bool may_lose_unsynced(const sim *t)
 /* Only the leader of a later term than its last entry's makes a follower replace entries. */
 static bool may_have_later_leader(const sim *t, const sim_node *n)
 {
-    for (sim_id id = 1; id <= t->nodes; id++)
+    for (sim_id id = 1; id <= (sim_id)t->nodes; id++)
         if (sim_node_at(t, id)->view.term > n->view.last.term)
             return true;
     return false;

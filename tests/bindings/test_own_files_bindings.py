@@ -52,7 +52,8 @@ def test_python(t):
 @pytest.mark.slow
 @pytest.mark.long
 def test_java(t):
-    compile_with(t, "javac", "-d", ".", "-sourcepath", f"{SDK}/java/src/main/java", f"{TINY}/Tiny.java")
+    binding = f"{SDK}/java/src/main/java"
+    compile_with(t, "javac", "-d", ".", "-sourcepath", binding, f"{TINY}/Tiny.java")
     check_engine(t, "java Tiny")
 
 

@@ -86,8 +86,8 @@ def test_a_rerun_gets_folders_of_its_own(t):
 
 
 def test_a_failed_sync_stops_only_its_node(t):
-    script = WRITES + 'disk n2 error write\npropose n1 "add 2"\nsettle\nexpect n2 crashed\nrestart n2\n'
-    run(t, script + "converge\nexpect n2 commit 3\n").expect(0, out="1 passed")
+    script = WRITES + 'disk n2 error write\npropose n1 "add 2"\nsettle\nexpect n2 crashed\n'
+    run(t, script + "restart n2\nconverge\nexpect n2 commit 3\n").expect(0, out="1 passed")
 
 
 def test_every_order_with_a_crash_finds_the_missing_sync(t):
@@ -106,7 +106,8 @@ def test_the_shrinker_presets_no_log(t):
 @pytest.mark.slow
 @pytest.mark.long
 def test_a_missing_sync_does_not_hide_another_bug(t):
-    r = t.wavetank("fuzz", "-j1", *ENGINE, "--seeds", "1..100", env={"STORE_BUG": "no_sync off_by_one"})
+    env = {"STORE_BUG": "no_sync off_by_one"}
+    r = t.wavetank("fuzz", "-j1", *ENGINE, "--seeds", "1..100", env=env)
     r.expect(1, out=["Committed stays", "restarted with another log"])
 
 

@@ -28,8 +28,8 @@ def run(t, script, *steps, code=0, options=(), **plan):
 def first_run(t, call, node):
     """A run is repeated to compare it."""
     seen = [json.loads(line) for line in t.lines("seen")]
-    again = [i for i, it in enumerate(seen) if it.get("folder", "") not in ("", seen[0].get("folder"))
-             and it["node"] == "n1"]
+    again = [i for i, it in enumerate(seen)
+             if it.get("folder", "") not in ("", seen[0].get("folder")) and it["node"] == "n1"]
     return [it.get("files") for it in seen[:again[0] if again else None]
             if (it["call"], it["node"]) == (call, node)]
 
@@ -137,7 +137,8 @@ def test_a_file_that_a_crashed_instance_holds_open_is_another_file(t):
 @pytest.mark.parametrize("setup, plan", [("option keep_unsynced on\n", {}),
                                          ("", {"greeting": NO_SYNCS})])
 def test_unsynced_bytes_can_all_survive(t, setup, plan):
-    _, found = run(t, f"{setup}repeat 12\ntimeout n1\n{RESTART}end\n", *["put('a', 'x')"] * 12, **plan)
+    script = f"{setup}repeat 12\ntimeout n1\n{RESTART}end\n"
+    _, found = run(t, script, *["put('a', 'x')"] * 12, **plan)
     assert found[-1] == {"a": "x" * 12}
 
 
@@ -164,7 +165,8 @@ def test_wiped_backup_and_from_act_on_the_folder(t):
 
 def test_no_link_is_followed_out_of_a_folder(t):
     t.write("outside/precious", "safe")
-    step = (f"os.symlink({t.path('outside')!r}, 'd'); os.symlink({t.path('outside/precious')!r}, 'f');"
+    step = (f"os.symlink({t.path('outside')!r}, 'd');"
+            f"os.symlink({t.path('outside/precious')!r}, 'f');"
             f"os.link({t.path('outside/precious')!r}, 'hard'); sync('d/precious'); sync('f')")
     _, found = run(t, "timeout n1\nshutdown n1\nrestart n1\ncrash n1\nrestart n1 wiped\n", step)
     assert found == [{"d": "-> " + t.path("outside"), "f": "-> " + t.path("outside/precious"),
@@ -186,7 +188,7 @@ def test_a_folder_has_limits(t, step, reason):
     ("torn crash n1\n", "cannot tear an entry", {}),
     ("corrupt disk n1 vote\n", "cannot find an entry, a vote or a snapshot in them", {}),
     ("disk n1 full\n", "cannot fill its disk", {}),
-    ("crash n1\nrestart n1 forcing config n1\n", "cannot write the snapshot with the forced members",
+    ("crash n1\nrestart n1 forcing config n1\n", "cannot write the snapshot with the forced",
      {"can": ["own_files", "force_config"]}),
     ("hold disk n1\n", "and reports no syncs, so Wavetank cannot delay or fail", NO_SYNCS),
     ("disk n1 fail\n", "and reports no syncs, so Wavetank cannot delay or fail", NO_SYNCS),

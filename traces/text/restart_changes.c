@@ -36,7 +36,8 @@ static trace_node node_after(trace_model *model, const trace_event *e, sim_id no
 }
 
 /* 0 if the log does not show that entry. */
-static uint64_t term_after(trace_model *model, const trace_event *e, sim_id node, uint64_t index)
+static uint64_t term_after(trace_model *model, const trace_event *e, sim_id node,
+                           uint64_t index)
 {
     uint64_t term;
     trace_model_seek(model, e->seq);
@@ -48,7 +49,8 @@ static uint64_t first_lost(const restart *r, trace_model *model)
 {
     enum { COMPARED_MAX = 256 };
     const sim_id node = r->event->node_id;
-    uint64_t same = r->had.last.index < r->has.last.index ? r->had.last.index : r->has.last.index;
+    uint64_t same =
+        r->had.last.index < r->has.last.index ? r->had.last.index : r->has.last.index;
     for (int i = 0; i < COMPARED_MAX && same; i++, same--) {
         const uint64_t before = term_after(model, r->crash, node, same);
         const uint64_t after = term_after(model, r->end, node, same);
@@ -153,14 +155,16 @@ static void put_confirmations(const restart *r, sim_text *s)
     }
     if (r->vote) {
         const bool asks = !trace_envelope_of(r->vote)->reply;
-        sim_text_format(s, "%sits vote for %s in term %" PRIu64 " (" TRACE_PRI_EVENT ")", before,
-                        asks ? "itself" : receiver_of(r, r->vote), r->has.term, r->vote->seq);
+        sim_text_format(s, "%sits vote for %s in term %" PRIu64 " (" TRACE_PRI_EVENT ")",
+                        before, asks ? "itself" : receiver_of(r, r->vote), r->has.term,
+                        r->vote->seq);
         before = ", and ";
     }
     if (r->entries) {
         const bool commits = r->entries->kind == SIM_EVENT_COMMIT;
-        sim_text_format(s, "%sits log up to index %" PRIu64 " %s%s (" TRACE_PRI_EVENT ")", before,
-                        confirmed_index(r->entries), commits ? "by committing it" : "to ",
+        sim_text_format(s, "%sits log up to index %" PRIu64 " %s%s (" TRACE_PRI_EVENT ")",
+                        before, confirmed_index(r->entries),
+                        commits ? "by committing it" : "to ",
                         commits ? "" : receiver_of(r, r->entries), r->entries->seq);
     }
     sim_text_char(s, '.');
@@ -181,7 +185,8 @@ static void put_losses(const restart *r, sim_text *s)
     const uint64_t last = r->had.last.index;
     if (r->has.term < r->had.term)
         sim_text_format(s, " Term %" PRIu64 " was lost in the restart.", r->had.term);
-    else if (r->has.term == r->had.term && *r->had.vote && strcmp(r->had.vote, r->has.vote) != 0)
+    else if (r->has.term == r->had.term && *r->had.vote &&
+             strcmp(r->had.vote, r->has.vote) != 0)
         sim_text_put(s, " The vote was lost in the restart.");
     if (r->first_lost && r->first_lost == last)
         sim_text_format(s, " Entry %" PRIu64 " was lost in the restart.", last);

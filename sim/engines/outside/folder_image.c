@@ -173,7 +173,7 @@ static file_bytes *read_bytes(known_files *files, known_file *file, size_t size)
 {
     file_bytes *now = new_bytes(size);
     size_t done = 0;
-    for (ssize_t n = 1; n && done < size; done += n > 0 ? (size_t)n : 0) {
+    for (ssize_t n = 1; n && done<size; done += n> 0 ? (size_t)n : 0) {
         n = pread(file->fd, now->at + done, size - done, (off_t)done);
         if (n < 0 && errno != EINTR) {
             note_error(files, "a file");
@@ -214,10 +214,10 @@ void folder_image_add(folder_image *image, const folder_item *item, file_bytes *
 {
     image->at = sim_grow(image->at, &image->capacity, image->n + 1, sizeof *image->at);
     const size_t name_bytes = strlen(item->name) + 1;
-    image->at[image->n++] = (folder_item){
-        .name = memcpy(sim_alloc(name_bytes), item->name, name_bytes),
-        .mode = item->mode,
-        .bytes = bytes};
+    image->at[image->n++] =
+        (folder_item){.name = memcpy(sim_alloc(name_bytes), item->name, name_bytes),
+                      .mode = item->mode,
+                      .bytes = bytes};
 }
 
 static file_bytes *read_link(int parent, const char *name)

@@ -3,7 +3,7 @@
  * Wavetank sees no write.  It reads a file when a sync of it begins, and keeps those bytes as
  * the synced ones when the sync ends.  At a crash it compares them with the file.
  *
- * In most languages a sync returns at once, although the simulator still lets it take time.  The
+ * In most languages a sync returns at once, although the simulator still lets it take time. The
  * library then runs ahead: it may rename the file, or overwrite a database because its journal
  * is safe.  A crash that falls into such a sync would have prevented all that.  So the whole
  * folder is copied when the sync begins, and the crash starts from that copy. */
@@ -321,8 +321,8 @@ static void add_survivors(sim_folder *f, const sim_folder_crash *crash, folder_i
             continue;
         }
         sim_unsynced_file report = {.name = item->name, .since = unsynced_since(f, item->file)};
-        folder_image_add(out, item,
-                         file_bytes_after_crash(item->file->synced, item->bytes, crash, &report));
+        folder_image_add(
+            out, item, file_bytes_after_crash(item->file->synced, item->bytes, crash, &report));
         if (crash->unsynced)
             crash->unsynced(crash->self, &report);
     }

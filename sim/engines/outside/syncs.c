@@ -1,7 +1,7 @@
 /* syncs.c - reads the syncs of a program whose library keeps its own files.
  *
- * A sync that returns at once is announced in the middle of the call, because the folder must be
- * read before the library goes on.  Its action in the answer then only says where it stands
+ * A sync that returns at once is announced in the middle of the call, because the folder must
+ * be read before the library goes on.  Its action in the answer then only says where it stands
  * among the messages:
  *
  *     > {"call":"timer","node":"n1",...}
@@ -50,14 +50,16 @@ void outside_read_sync(outside_node *n, const sim_json *action)
         sync->ticket = *SIM_RING_AT(&n->announced, n->announced.first++);
         sync->after_writes = true;
     } else {
-        outside_child_contradict(n->child, CONTRADICTS_ANSWER,
-                                 "asks to 'sync' without 'file', and has not announced that sync");
+        outside_child_contradict(
+            n->child, CONTRADICTS_ANSWER,
+            "asks to 'sync' without 'file', and has not announced that sync");
     }
 }
 
 void outside_end_syncs(outside_node *n)
 {
     if (n->announced.first < n->announced.last)
-        outside_child_contradict(n->child, CONTRADICTS_ANSWER,
-                                 "has announced a sync, but its answer has no action 'sync' for it");
+        outside_child_contradict(
+            n->child, CONTRADICTS_ANSWER,
+            "has announced a sync, but its answer has no action 'sync' for it");
 }

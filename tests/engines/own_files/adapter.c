@@ -13,17 +13,23 @@ typedef struct message {
     sim_entry entries[]; /* or the bytes of a snapshot */
 } message;
 
-#define VALUE(name, kind, member) {name, SIM_VALUE_##kind, false, offsetof(message, member), 0}
-static const sim_message_value
-    vote[] = {VALUE("last", POINT, point), {0}},
-    voted[] = {VALUE("granted", YESNO, yes), {0}},
-    append[] = {VALUE("prev", POINT, point),
-                VALUE("commit", NUMBER, index),
-                {"entries", SIM_VALUE_ENTRIES, false, offsetof(message, n),
-                 offsetof(message, point)},
-                {0}},
-    appended[] = {VALUE("ok", YESNO, yes), VALUE("match", NUMBER, index), {0}},
-    snapshot[] = {VALUE("last", POINT, point), VALUE("bytes", BYTES, bytes), {0}};
+#define VALUE(name, kind, member)                                                              \
+    {                                                                                          \
+        name, SIM_VALUE_##kind, false, offsetof(message, member), 0                            \
+    }
+static const sim_message_value vote[] = {VALUE("last", POINT, point), {0}},
+                               voted[] = {VALUE("granted", YESNO, yes), {0}},
+                               append[] = {VALUE("prev", POINT, point),
+                                           VALUE("commit", NUMBER, index),
+                                           {"entries", SIM_VALUE_ENTRIES, false,
+                                            offsetof(message, n), offsetof(message, point)},
+                                           {0}},
+                               appended[] = {VALUE("ok", YESNO, yes),
+                                             VALUE("match", NUMBER, index),
+                                             {0}},
+                               snapshot[] = {VALUE("last", POINT, point),
+                                             VALUE("bytes", BYTES, bytes),
+                                             {0}};
 static const sim_message_type types[] = {
     [RAFT_VOTE] = {"RequestVote", vote, sizeof(message)},
     [RAFT_VOTED] = {"RequestVoteReply", voted, sizeof(message)},
@@ -114,7 +120,8 @@ static void send(void *self, const raft_message *m)
 static void wait_for_leader(void *self)
 {
     server *s = self;
-    sim_outbox_timer(&s->out, SIM_TIMER_ELECTION, s->config.election_min, s->config.election_max);
+    sim_outbox_timer(&s->out, SIM_TIMER_ELECTION, s->config.election_min,
+                     s->config.election_max);
 }
 
 static void apply(void *self, uint64_t index, const raft_entry *entry)
@@ -125,7 +132,8 @@ static void apply(void *self, uint64_t index, const raft_entry *entry)
 
 static void restore(void *self, const raft_snapshot *given)
 {
-    sim_outbox_restored(&((server *)self)->out, given->index, given->data, (uint32_t)given->bytes);
+    sim_outbox_restored(&((server *)self)->out, given->index, given->data,
+                        (uint32_t)given->bytes);
 }
 
 /* ---- what the cluster calls -------------------------------------------------------------- */
@@ -159,7 +167,8 @@ static void end(server *s)
     raft_written(r, r->last, r->last ? r->log[r->last].term : 0);
     if (r->role == RAFT_LEADER && s->out.view.role != SIM_LEADER) {
         sim_outbox_stop_timer(&s->out, SIM_TIMER_ELECTION);
-        sim_outbox_timer(&s->out, SIM_TIMER_HEARTBEAT, s->config.heartbeat, s->config.heartbeat);
+        sim_outbox_timer(&s->out, SIM_TIMER_HEARTBEAT, s->config.heartbeat,
+                         s->config.heartbeat);
     }
     show(s);
     sim_outbox_end(&s->out, roles[r->role], (sim_id)r->leader, r->commit);
@@ -167,7 +176,8 @@ static void end(server *s)
 
 static void *create(const sim_engine_config *config)
 {
-    static const raft_io io = {save, append_entries, send, wait_for_leader, install, apply, restore};
+    static const raft_io io = {save,    append_entries, send,   wait_for_leader,
+                               install, apply,          restore};
     server *s = calloc(1, sizeof *s);
     int servers[RAFT_SERVERS_MAX], n = 0;
     for (sim_id id = 0; (id = sim_next(config->first.voters, id));)
@@ -216,18 +226,19 @@ static void receive(void *self, sim_us now, const sim_message *head)
         numbers[i] = sim_outbox_number(&s->out, &m->entries[i]);
         entries[i] = (raft_entry){m->entries[i].term, &numbers[i], sizeof *numbers};
     }
-    raft_receive(s->raft,
-                 &(raft_message){.type = (raft_message_type)head->type,
-                                 .from = head->from,
-                                 .to = head->to,
-                                 .term = head->term,
-                                 .index = head->type == RAFT_APPENDED ? m->index : m->point.index,
-                                 .index_term = m->point.term,
-                                 .commit = m->index,
-                                 .yes = m->yes,
-                                 .entries = entries,
-                                 .n = m->n,
-                                 .snapshot = {m->point.index, m->point.term, m->entries, m->bytes}});
+    raft_receive(
+        s->raft,
+        &(raft_message){.type = (raft_message_type)head->type,
+                        .from = head->from,
+                        .to = head->to,
+                        .term = head->term,
+                        .index = head->type == RAFT_APPENDED ? m->index : m->point.index,
+                        .index_term = m->point.term,
+                        .commit = m->index,
+                        .yes = m->yes,
+                        .entries = entries,
+                        .n = m->n,
+                        .snapshot = {m->point.index, m->point.term, m->entries, m->bytes}});
     free(entries);
     free(numbers);
     end(s);
@@ -256,7 +267,8 @@ static void propose(void *self, sim_us now, uint64_t ticket, const sim_entry *en
     end(s);
 }
 
-static void take_snapshot(void *self, sim_us now, uint64_t index, const uint8_t *bytes, uint64_t n)
+static void take_snapshot(void *self, sim_us now, uint64_t index, const uint8_t *bytes,
+                          uint64_t n)
 {
     server *s = begin(self);
     raft *r = s->raft;
@@ -276,7 +288,8 @@ static void persisted(void *self, sim_us now, sim_entry_id up_to)
     begin(self);
 }
 
-static void installed(void *self, sim_us now, sim_entry_id last, const uint8_t *bytes, uint64_t n)
+static void installed(void *self, sim_us now, sim_entry_id last, const uint8_t *bytes,
+                      uint64_t n)
 {
     (void)now, (void)last, (void)bytes, (void)n;
     begin(self);
@@ -325,4 +338,5 @@ const sim_engine wavetank_engine = {
     .outbox = outbox,
     .inspect = inspect,
 };
+/* NOLINTNEXTLINE(bugprone-implicit-widening-of-multiplication-result) */
 const uint32_t wavetank_engine_version = SIM_ENGINE_VERSION;

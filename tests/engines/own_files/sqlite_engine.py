@@ -15,8 +15,9 @@ from typing import Any
 ENGINES = Path(__file__).resolve().parents[3] / "sim/engines"
 sys.path[:0] = [str(ENGINES / "sdk/python"), str(ENGINES / "new/python")]
 
-import raft  # noqa: E402
 from wavetank import Node, observed  # noqa: E402
+
+import raft  # noqa: E402
 
 
 class Database:
@@ -25,7 +26,7 @@ class Database:
     def __init__(self, path: str) -> None:
         self.db = sqlite3.connect(path)
         self.db.executescript("""
-            CREATE TABLE IF NOT EXISTS state (id PRIMARY KEY, term, vote, base, base_term, snapshot);
+            CREATE TABLE IF NOT EXISTS state (id UNIQUE, term, vote, base, base_term, snapshot);
             CREATE TABLE IF NOT EXISTS log (position INTEGER PRIMARY KEY, term, command);""")
         row = self.db.execute("SELECT term, vote, base, base_term, snapshot FROM state").fetchone()
         term, vote, base, base_term, snapshot = row or (0, None, 0, 0, b"")

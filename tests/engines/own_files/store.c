@@ -105,7 +105,8 @@ bool store_idle(store *s)
     return !syncs || fdatasync(s->log) == 0;
 }
 
-bool store_replace(store *s, const raft_snapshot *snapshot, const raft_entry *entries, uint64_t n)
+bool store_replace(store *s, const raft_snapshot *snapshot, const raft_entry *entries,
+                   uint64_t n)
 {
     const log_head head = {snapshot->index, snapshot->term, snapshot->bytes};
     if (s->log >= 0)
@@ -125,7 +126,8 @@ static void read_state(const store *s, uint64_t state[2])
     const int fd = openat(s->folder, "state", O_RDONLY);
     if (fd < 0)
         return;
-    must(read(fd, state, 2 * sizeof *state) == 2 * sizeof *state, "the state file is too short");
+    must(read(fd, state, 2 * sizeof *state) == 2 * sizeof *state,
+         "the state file is too short");
     close(fd);
     state[1] = has_bug("vote_forgotten") ? 0 : state[1];
 }

@@ -24,7 +24,8 @@ bool store_save(store *s, uint64_t term, int vote);
 /* An entry's data has eight bytes, or none. */
 bool store_append(store *s, uint64_t index, const raft_entry *entries, uint32_t n);
 /* Replaces the log with a snapshot and the entries after it. */
-bool store_replace(store *s, const raft_snapshot *snapshot, const raft_entry *entries, uint64_t n);
+bool store_replace(store *s, const raft_snapshot *snapshot, const raft_entry *entries,
+                   uint64_t n);
 /* The library has handled an input, and sent its messages. */
 bool store_idle(store *s);
 

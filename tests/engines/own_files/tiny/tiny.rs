@@ -58,7 +58,8 @@ impl Server for Tiny {
             answer.synced();
             answer.send(ping);
         }
-        let (leader, commit) = if self.role == "leader" { (&*self.name, self.term) } else { ("", 0) };
+        let (leader, commit) =
+            if self.role == "leader" { (&*self.name, self.term) } else { ("", 0) };
         answer.state(self.role, self.term, self.vote(), leader, commit);
         answer.start_timer(Timer::Election);
     }

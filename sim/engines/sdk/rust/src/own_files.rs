@@ -30,7 +30,8 @@ pub fn sync(file: impl AsRef<Path>) -> io::Result<()> {
     let mut announcer = ANNOUNCER.lock().unwrap_or_else(PoisonError::into_inner);
     if let (true, Some(announce)) = (HAS_STARTED.load(Relaxed), announcer.as_mut()) {
         let file = file.as_ref();
-        let whole = if file.is_absolute() { file.into() } else { std::env::current_dir()?.join(file) };
+        let whole =
+            if file.is_absolute() { file.into() } else { std::env::current_dir()?.join(file) };
         let mut line = Vec::new();
         put(&mut line, "{\"sync\":", &*whole.to_string_lossy());
         line.extend_from_slice(b"}\n");

@@ -136,7 +136,8 @@ public class ProtocolTest {
 
   private static String writes(String answer) {
     return Pattern.compile("'do':'\\w+'|'index':\\d+|'keeps_log':true")
-        .matcher(answer).results().map(it -> it.group().replaceAll("'do':|'", "")).toList().toString();
+        .matcher(answer).results().map(it -> it.group().replaceAll("'do':|'", ""))
+        .toList().toString();
   }
 
   @Test
