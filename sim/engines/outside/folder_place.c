@@ -59,7 +59,6 @@ static _Noreturn void clean_up_after(int life)
     sigset_t all;
     sigfillset(&all);
     sigprocmask(SIG_SETMASK, &all, NULL);
-    setsid();
     dup2(life, STDIN_FILENO);
     close(STDOUT_FILENO);
     os_close_from(STDERR_FILENO + 1);
@@ -94,6 +93,8 @@ static bool start_cleaner(void)
     close(life[0]);
     if (place.cleaner < 0)
         close(life[1]);
+    else /* not in the child, which may get no turn before this process's group is killed */
+        setpgid(place.cleaner, place.cleaner);
     errno = reason;
     return place.cleaner > 0;
 }
