@@ -146,10 +146,11 @@ def test_unsynced_bytes_can_all_survive(t, setup, plan):
 @pytest.mark.long
 def test_a_finding_says_that_it_needs_all_unsynced_bytes(t):
     writes = "[put(str(i), 'xx') for i in range(30)]"
-    start = "assert not os.listdir() or min(map(os.path.getsize, os.listdir())) < 2"
+    start = ("assert min(map(os.path.getsize, os.listdir()), default=0) < 2\n"
+             "for name in os.listdir(): os.remove(name)")
     plan = {"steps": [writes] * 2000, "start": start, "stop": "put('after_a_shutdown', '')"}
     t.write("steps.json", json.dumps(plan))
-    t.wavetank("fuzz", "-j1", "--engine", ENGINE, "--seeds", "1..12").expect(1)
+    t.wavetank("fuzz", "-j1", "--engine", ENGINE, "--seeds", "1..30").expect(1)
     found = (t.read(f"found/{name}") for name in os.listdir(t.path("found")))
     assert any("\noption keep_unsynced on\n" in it for it in found)
 
