@@ -159,7 +159,9 @@ def compare_runs(new: Build, old: Build, scratch: Path, options: argparse.Namesp
 
     def cpu_s(build: Build, *words: str) -> float:
         command = [str(build.program), "run", *words, "--engine", build.engine("etcd.so")]
-        return timed([*command, "steady.scenario"], scratch, (0,)).cpu_s
+        used = timed([*command, "steady.scenario"], scratch, (0,))
+        print(f"{'':8}{build.checkout}: {' '.join(['run', *words])}: {used.cpu_s:.2f} CPU s")
+        return used.cpu_s
 
     plain = ratios(lambda build: cpu_s(build, "--no-trace"), [old, new], options.pairs, False)
     traced = statistics.median(ratios(cpu_s, [old, new], options.pairs, False))

@@ -85,7 +85,8 @@ def test_run_reports_a_failure_as_for_a_program(t, fault, words):
 @pytest.mark.slow
 def test_run_does_not_pass_after_a_crash_that_does_not_recur(t):
     build(t)
-    ran = call(t, "run", "--engine", LIBRARY, t.scenario("a.scenario", ELECTION), fault="panic once")
+    t.scenario("a.scenario", ELECTION)
+    ran = call(t, "run", "--engine", LIBRARY, "a.scenario", fault="panic once")
     ran.expect(1, out=["not deterministic", "panic: index out of range"])
 
 
@@ -126,12 +127,12 @@ def test_an_interrupt_ends_a_call_that_hangs(t):
 def test_other_commands_load_it_too(t):
     """Each has a separate process for its greeting, and `--seeds` for the run that it reports."""
     build(t)
-    t.scenario("a.scenario", ELECTION)
+    t.scenario("a/a.scenario", ELECTION)
     t.scenario("b.scenario", ELECTION + "expect n2 leader\n")
     for words, code, loaded in (
         (("shrink", "--engine", LIBRARY, "b.scenario"), 1, "host worker worker"),
-        (("conformance", "-j1", LIBRARY, "--seeds=1..1", "--scenarios=a.scenario"), 0, "host worker"),
-        (("run", "--engine", LIBRARY, "--seeds=1..3", "a.scenario"), 0, "host worker host host"),
+        (("conformance", "-j1", LIBRARY, "--seeds=1..1", "--scenarios=a"), 0, "host worker"),
+        (("run", "--engine", LIBRARY, "--seeds=1..3", "a"), 0, "host worker host host"),
     ):
         t.write("loaded", "")
         call(t, *words).expect(code)

@@ -37,7 +37,7 @@ def offered(t, out):
 
 def test_violations_come_first_in_every_form(t):
     findings = [(STUCK, 3, ""), (LOST, 3, "", "k.scenario"), (CRASH, 3, ""), (TERM, 3, ""),
-                (READ, 3, ""), (LOST, 3, ""), ("Election Safety, after a restart", 3, "")]  # fmt: skip
+                (READ, 3, ""), (LOST, 3, ""), ("Log Matching, after a restart", 3, "")]  # fmt: skip
     order = [6, 7, 5, 4, 3, 1, 2]
     assert numbers(merge(t, findings, "--junit=all.xml")) == order
     cases = ElementTree.parse(t.path("all.xml")).iter("testcase")

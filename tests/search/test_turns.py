@@ -37,7 +37,7 @@ def start(t, *options, stall_s):
         pytest.skip("this needs cc and glibc's dynamic loader")
     t.write("clock.c", CLOCK)
     t.write("runs", "")
-    subprocess.run(["cc", "-shared", "-fPIC", "-o", "clock.so", "clock.c"], cwd=t.folder, check=True)
+    subprocess.run(["cc", "-shared", "-fPIC", "-oclock.so", "clock.c"], cwd=t.folder, check=True)
     env = t.environment(
         LD_PRELOAD=t.path("clock.so"), ASAN_OPTIONS="verify_asan_link_order=0", STALL_S=str(stall_s)
     )
