@@ -75,7 +75,8 @@ static inline bool trace_fault_is_of_disk(trace_fault_kind kind)
 static inline bool trace_is_storage_error(const trace_event *e)
 {
     return trace_disk_op(e) == SIM_DISK_OP_FAILED &&
-           (e->as->disk.what_id == SIM_DISK_WHAT_WRITE || e->as->disk.what_id == SIM_DISK_WHAT_READ);
+           (e->as->disk.what_id == SIM_DISK_WHAT_WRITE ||
+            e->as->disk.what_id == SIM_DISK_WHAT_READ);
 }
 
 /* The fault that such an error belongs to, or that an event with the op "error" sets. */

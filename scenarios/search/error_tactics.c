@@ -95,7 +95,8 @@ static sim_id in_repair(search_generator *g)
     for (uint32_t rounds = search_below(g, 4); rounds; rounds--)
         if (step(g, MOVE_DELIVER, next, old))
             step(g, MOVE_DELIVER, old, next);
-    /* A thread that waits for its cut lets the error come before the append of the same step. */
+    /* A thread that waits for its cut lets the error come before the append of the same step.
+     */
     const bool waits = sim_engine_of(g->player.cluster)->set_slow_disk &&
                        maybe(g, 2, MOVE_HOLD_PERSISTED, old, 0) && step(g, MOVE_SETTLE, 0, 0);
     fail_either(g, old);

@@ -140,7 +140,9 @@ def test_a_library_may_retry(t, face):
 @pytest.mark.parametrize("face", FACES)
 def test_a_library_may_refuse_or_resign(t, face):
     script = LED + "disk n1 error write; " + WRITE
-    styled(t, face, "SKIPS_WORK", script + "expect w refused disk_failed; expect n1 leader").expect(0)
+    styled(t, face, "SKIPS_WORK", script + "expect w refused disk_failed; expect n1 leader").expect(
+        0
+    )
     styled(t, face, "RESIGNS", script + "expect n1 follower").expect(0)
 
 
@@ -165,14 +167,18 @@ def test_errors_wait_for_a_paused_node_and_end_with_ok(t, face):
 def test_a_legal_reaction_is_not_called_a_broken_rule(t):
     script = "cluster 3; isolate n3; disk n2 error write; elect n1"
     styled(t, "program", "SKIPS_WORK", script).expect(1, not_out=["Raft's rule", "Broken rules"])
-    styled(t, "program", "DIES_AT_ERROR", NEEDS_N2).expect(1, not_out=["Raft's rule", "Broken rules"])
+    styled(t, "program", "DIES_AT_ERROR", NEEDS_N2).expect(
+        1, not_out=["Raft's rule", "Broken rules"]
+    )
 
 
 @pytest.mark.slow
 def test_a_running_node_that_gave_up_is_named(t):
     engine = python_engine("storage_engine", "skips")
     t.wavetank("run", "--engine", engine, scenario(t, NEEDS_N2)).expect(
-        1, out=["n2 has had a storage error (line 6).", "fails in Store.write"], not_out="Raft's rule"
+        1,
+        out=["n2 has had a storage error (line 6).", "fails in Store.write"],
+        not_out="Raft's rule",
     )
 
 
@@ -180,7 +186,8 @@ def test_a_running_node_that_gave_up_is_named(t):
 def test_an_ignored_error_is_a_violation_with_its_step(t):
     engine = python_engine("storage_engine", "ignores")
     t.wavetank("run", "--engine", engine, scenario(t, NEEDS_N2)).expect(
-        1, out=["is violated", "disk error write 2 (line 6)", "! n2 accepts 2@1, but does not write"]
+        1,
+        out=["is violated", "disk error write 2 (line 6)", "! n2 accepts 2@1, but does not write"],
     )
 
 

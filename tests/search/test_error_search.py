@@ -31,7 +31,9 @@ def test_errors_are_ordered_and_have_ended_before_each_goal(t):
     assert summary["outcomes"]["judged"] == 60
     log = t.read("log")
     assert all(log.count(words) > 3 for words in ('"op":"write"', '"op":"read"', '"do":"halt"'))
-    last_calls = re.findall(r'^> (.*)\n< .*\n(?:> \{"call":"stop".*\n< .*\n)+> .*"reset"', log, re.M)
+    last_calls = re.findall(
+        r'^> (.*)\n< .*\n(?:> \{"call":"stop".*\n< .*\n)+> .*"reset"', log, re.M
+    )
     assert last_calls and not any("storage_errors" in call for call in last_calls)
 
 
@@ -45,7 +47,8 @@ def test_a_legal_reaction_is_no_finding(t, variant):
 @pytest.mark.slow
 @pytest.mark.long
 @pytest.mark.parametrize(
-    ("variant", "said"), [("ignores", "is violated"), ("fragile", "stale cache"), ("sulks", "await")]
+    ("variant", "said"),
+    [("ignores", "is violated"), ("fragile", "stale cache"), ("sulks", "await")],
 )
 def test_a_bug_is_found_shrunk_and_replayed(t, variant, said):
     for seed in range(1, 41):  # one at a time, because each finding is shrunk
@@ -63,7 +66,10 @@ def test_a_bug_is_found_shrunk_and_replayed(t, variant, said):
 @pytest.mark.slow
 @pytest.mark.long
 def test_shrinking_keeps_only_the_error_that_matters(t):
-    t.write("x.scenario", LED + 'disk n3 error read\ndisk n2 error write 3\npropose n1 "add 1"\nsettle\n')
+    t.write(
+        "x.scenario",
+        LED + 'disk n3 error read\ndisk n2 error write 3\npropose n1 "add 1"\nsettle\n',
+    )
     t.wavetank("shrink", "--engine", engine("ignores"), "x.scenario").expect(1)
     (path,) = Path(t.path("found")).glob("*.scenario")
     assert re.findall(r"(?m)^ *disk n\d (.*)", path.read_text("utf-8")) == ["error write"]

@@ -94,9 +94,9 @@ typedef struct server {
     uint64_t writes_fail_until; /* a seq before which review_write_completes() is false */
     uint64_t saved_term, saved_last;
     sim_id saved_vote;
-    const trace_event *term_step; /* in which it entered its term, or NULL */
-    event_list promises;          /* its acknowledgments, and its commits as a leader */
-    bool has_had_stop;            /* of a thread */
+    const trace_event *term_step;     /* in which it entered its term, or NULL */
+    event_list promises;              /* its acknowledgments, and its commits as a leader */
+    bool has_had_stop;                /* of a thread */
     const trace_event *storage_error; /* the latest one, or NULL */
 
     /* What it has received. */

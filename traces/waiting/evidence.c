@@ -17,8 +17,7 @@ static bool is_fault_or_repair(const trace_event *e)
     return (e->kind >= SIM_EVENT_CRASH && e->kind <= SIM_EVENT_HEAL) ||
            op == SIM_DISK_OP_HELD || op == SIM_DISK_OP_RELEASED || op == SIM_DISK_OP_SLOW ||
            op == SIM_DISK_OP_FULL || op == SIM_DISK_OP_FAIL || op == SIM_DISK_OP_OK ||
-           op == SIM_DISK_OP_ERROR ||
-           (op == SIM_DISK_OP_CORRUPT && e->as->disk.what);
+           op == SIM_DISK_OP_ERROR || (op == SIM_DISK_OP_CORRUPT && e->as->disk.what);
 }
 
 static void read_command(inquiry *q, const trace_event *e)

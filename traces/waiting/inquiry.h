@@ -48,7 +48,7 @@ typedef enum wait_fault { /* the faults of the model, as the sentences tell them
                           WAIT_SILENT, /* in a recording; the last of the faults that stop a
                                           server */
                           WAIT_DISK_HELD,
-                          WAIT_REPORTS_HELD, /* some engines reply without the report */
+                          WAIT_REPORTS_HELD,  /* some engines reply without the report */
                           WAIT_STORAGE_ERROR, /* it runs, and has stored nothing since */
                           WAIT_DISK_SLOW,
                           WAIT_APP_FAILS,

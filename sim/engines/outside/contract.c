@@ -289,7 +289,7 @@ static bool check_action(outside_call *c, const sim_action *a)
     case SIM_DO_WRITE_ERROR:
     case SIM_DO_READ_ERROR:
         return check_storage_error(c, a->kind == SIM_DO_READ_ERROR);
-    case SIM_DO_HALT: /* check_actions() sees what follows it */
+    case SIM_DO_HALT:     /* check_actions() sees what follows it */
     case SIM_DO_TRUNCATE: /* the checkers judge indexes, and an unknown ticket is ignored */
     case SIM_DO_COMMIT:
     case SIM_DO_ACCEPT:

@@ -635,8 +635,8 @@ bool server_waits(server *s, const raft_event *input)
                                server_has(s, SYNCHRONOUS);
     /* The disk could turn slow before the answer, which may count a write as durable. */
     const bool may_block = server_has(s, BLOCKING_WRITES) && server_writes_at_once(s);
-    if (!is_request || hides_members || may_block || s->errors.writes || s->is_late || s->inputs > WAITING_MAX ||
-        !server_draw(s, 3) || !server_uses(s, LATE_REQUESTS))
+    if (!is_request || hides_members || may_block || s->errors.writes || s->is_late ||
+        s->inputs > WAITING_MAX || !server_draw(s, 3) || !server_uses(s, LATE_REQUESTS))
         return false;
     s->wake_at = s->now + 1 + server_draw(s, LATE_US_MAX);
     return true;

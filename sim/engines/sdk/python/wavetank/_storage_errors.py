@@ -42,15 +42,19 @@ class Errors:
 
     def excuses(self, error: BaseException) -> bool:
         """Whether this exception only stops the node."""
-        return any(task is None or (task.done() and not task.cancelled()
-                                    and task.exception() is error) for task in self.tasks)
+        return any(
+            task is None or (task.done() and not task.cancelled() and task.exception() is error)
+            for task in self.tasks
+        )
 
     def report(self, fields: dict[str, Any]) -> dict[str, Any]:
         """Completes an answer. The errors come first, because a write can succeed only after the
         last failed one."""
         fields["do"][:0] = self.actions
         if self.why_halts is not None:
-            fields["do"].append({"do": "halt", "why": self.why_halts, "abrupt": "role" not in fields})
+            fields["do"].append(
+                {"do": "halt", "why": self.why_halts, "abrupt": "role" not in fields}
+            )
         self.due, self.actions = {}, []
         self.tasks = [task for task in self.tasks if task is not None and not task.done()]
         return fields

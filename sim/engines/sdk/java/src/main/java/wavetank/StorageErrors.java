@@ -11,8 +11,8 @@ import java.util.TreeMap;
  * The errors that a scenario has ordered for the store of the current node. List storage_errors in
  * {@link About#can}.
  *
- * <p>An exception that ends the call is a legal stop of the node, and no crash of the engine, if the
- * calling thread has got such an error and has neither sent nor written since.
+ * <p>An exception that ends the call is a legal stop of the node, and no crash of the engine, if
+ * the calling thread has got such an error and has neither sent nor written since.
  */
 public final class StorageErrors {
   private static final List<Map<String, Object>> ACTIONS = new ArrayList<>();
@@ -37,7 +37,7 @@ public final class StorageErrors {
     return take("write", what);
   }
 
-  /** Like {@link #writeFails}, for a method that reads entries or a snapshot. */
+  /** Like writeFails, for a method that reads entries or a snapshot. */
   public static synchronized boolean readFails(String what) {
     if (reads == 0) {
       return false;
