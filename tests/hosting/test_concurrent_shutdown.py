@@ -61,19 +61,19 @@ var running, draining atomic.Int32
 var drained = make(chan struct{}, 1)
 
 func (r *Raft) Submit(command []byte) bool {
-	running.Add(1)
-	wakes := draining.Load() > 0
-	accepted := r.Propose(command)
-	if running.Add(-1) == 0 && (wakes || WAKES) {
-		drained <- struct{}{}
-	}
-	return accepted
+    running.Add(1)
+    wakes := draining.Load() > 0
+    accepted := r.Propose(command)
+    if running.Add(-1) == 0 && (wakes || WAKES) {
+        drained <- struct{}{}
+    }
+    return accepted
 }
 
 func (r *Raft) Drain() {
-	if draining.Add(1); running.Load() > 0 {
-		<-drained
-	}
+    if draining.Add(1); running.Load() > 0 {
+        <-drained
+    }
 }
 """
 RACE = """cluster 3

@@ -107,7 +107,7 @@ static bool has_corrected_step(const char *recorded, const char *cause)
                   "the leader steps down while another node has a higher term") == 0;
 }
 
-/* Up to 0.6.0, adapters asserted what are now rules of the simulator. */
+/* Up to 0.5.0, adapters asserted what are now rules of the simulator. */
 static bool was_assertion(const char *recorded, const char *cause)
 {
     static const struct {
