@@ -1,13 +1,13 @@
 /* caller_tactics.c - sends every kind of request to nodes in every role.
  *
- * The other tactics ask a leader, because that builds up the state that they aim at.  But a real
- * caller asks whichever node it reaches: an operator promotes a server at a follower, or a
+ * The other tactics ask a leader, because that builds up the state that they aim at.  But a
+ * real caller asks whichever node it reaches: an operator promotes a server at a follower, or a
  * client reads at a node that was removed.  Libraries handle each role on a path of its own,
  * and those paths are rarely tested.
  *
  * So a run chooses a standing, such as "learner", brings a node there if none is, and gives it
- * requests of many kinds.  Mostly it is the run's last tactic.  The node then has a history, and
- * what the earlier tactics find does not depend on this one. */
+ * requests of many kinds.  Mostly it is the run's last tactic.  The node then has a history,
+ * and what the earlier tactics find does not depend on this one. */
 #include "scenarios/search/caller_tactics.h"
 #include "scenarios/search/race_tactics.h"
 #include "scenarios/search/steps.h"

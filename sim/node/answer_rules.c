@@ -2,12 +2,12 @@
  *
  * answers.c judges whether the first answer to a write is true.  But a library can also mix up
  * its callers.  For example, it completes one future twice, first with an error and then with a
- * success, or it hands a follower's confirmed read to the leader.  A client hears only the first
- * answer of the node that it has asked, so no event would show either mistake.
+ * success, or it hands a follower's confirmed read to the leader.  A client hears only the
+ * first answer of the node that it has asked, so no event would show either mistake.
  *
  * So each `done`, `refuse` and `ready` of a hosted engine must be for a request that this node
- * was given, and must agree with the first definite answer.  A read has no effect that an answer
- * could promise, so it may be both confirmed and refused. */
+ * was given, and must agree with the first definite answer.  A read has no effect that an
+ * answer could promise, so it may be both confirmed and refused. */
 #include "sim/checker/library.h"
 #include "sim/node/node.h"
 
@@ -64,12 +64,14 @@ static bool agrees_with_first(sim *t, const asked *request, const sim_action *an
     const bool succeeds = answer->kind == SIM_DO_DONE;
     const sim_definite_answer now = {.is_given = true,
                                      .succeeds = succeeds,
-                                     .index = succeeds && !request->is_change ? answer->index : 0,
+                                     .index =
+                                         succeeds && !request->is_change ? answer->index : 0,
                                      .seq = given->seq};
     sim_definite_answer *first = request->first;
     if (!first->is_given)
         *first = now;
-    if (first->succeeds == succeeds && (!first->index || !now.index || first->index == now.index))
+    if (first->succeeds == succeeds &&
+        (!first->index || !now.index || first->index == now.index))
         return true;
     const sim_check_outcome one = {first->succeeds, first->index, first->seq};
     const sim_check_outcome other = {now.succeeds, now.index, now.seq};

@@ -74,7 +74,8 @@ static bool is_majority(sim_set supporters, const sim_membership *m)
 
 static bool has_won(const sim *t, const sim_node *n, uint64_t term)
 {
-    if (term <= n->election.won_term || (t->engine->leader_resumes && term <= n->resumable_term))
+    if (term <= n->election.won_term ||
+        (t->engine->leader_resumes && term <= n->resumable_term))
         return true;
     const sim_set supporters = sim_victory_supporters(t, n, term);
     const sim_membership now = members_of(&n->view);

@@ -94,7 +94,9 @@ def test_a_scenario_can_expect_it(t):
     t.wavetank("run", "--engine", engine, t.scenario("x.scenario", "\n".join(lines))).expect(0)
 
 
-@pytest.mark.parametrize(("kind", "value"), [("AppendEntries", "prev"), ("InstallSnapshot", "last")])
+@pytest.mark.parametrize(
+    ("kind", "value"), [("AppendEntries", "prev"), ("InstallSnapshot", "last")]
+)
 def test_a_request_names_no_entry_of_a_later_term(t, kind, value):
     late = step("n1", send(kind, "n2", 1, **{value: "1@2"}))
     run(t, [*WINS, late]).expect(1, out="no leader of term 1 can have the entry 1@2")

@@ -56,8 +56,9 @@ START_TEST(every_role_gets_every_kind_of_request)
     }
     for (int standing = 0; standing < STANDINGS; standing++)
         for (int kind = 0; kind < KINDS; kind++)
-            ck_assert_msg(requests[standing][kind] >= REQUESTS_MIN, "standing %d got '%s' %d times",
-                          standing, kinds[kind], requests[standing][kind]);
+            ck_assert_msg(requests[standing][kind] >= REQUESTS_MIN,
+                          "standing %d got '%s' %d times", standing, kinds[kind],
+                          requests[standing][kind]);
 }
 END_TEST
 
