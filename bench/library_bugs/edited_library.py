@@ -17,6 +17,7 @@ from typing import Optional
 ROOT = Path(__file__).resolve().parents[2]
 ENGINES = ROOT / "sim/engines"
 GO_MODULES = {"etcd": "go.etcd.io/raft/v3", "hashicorp": "github.com/hashicorp/raft"}
+CRATES = {"tikv": ("raft", "libtikv.so"), "openraft": ("openraft", "libopenraft_adapter.so")}
 Files = dict[str, bytes]
 
 
@@ -109,11 +110,11 @@ def download(name: str) -> Path:
         return Path(json.loads(answer)["Dir"])
     answer = tool(ENGINES / name, "cargo", "metadata", "--locked", "--format-version=1")
     crates = {crate["name"]: crate["manifest_path"] for crate in json.loads(answer)["packages"]}
-    return Path(crates["raft"]).parent
+    return Path(crates[CRATES[name][0]]).parent
 
 
 class Library:
-    """One of etcd, hashicorp and tikv, with its adapter."""
+    """One of etcd, hashicorp, tikv and openraft, with its adapter."""
 
     def __init__(self, name: str, work: Path) -> None:
         self.name, self.work = name, work / name
@@ -151,7 +152,8 @@ class Library:
         return product
 
     def build_rust(self, adapter: Path, library: Path) -> Path:
-        patch = f"patch.crates-io.raft.path={json.dumps(str(library))}"
+        crate, product = CRATES[self.name]
+        patch = f"patch.crates-io.{crate}.path={json.dumps(str(library))}"
         target = self.work / "target"
         command = [
             "cargo",
@@ -163,7 +165,7 @@ class Library:
             f"--target-dir={target}",
         ]
         tool(adapter, *command, error=DoesNotCompile)
-        return Path(shutil.copy(target / f"release/lib{self.name}.so", self.work / "product"))
+        return Path(shutil.copy(target / "release" / product, self.work / "product"))
 
 
 class GoTemplate:

@@ -50,8 +50,8 @@ class Bug:
         return HERE / "scenarios" / f"{self.name}.scenario"
 
 
-def read_bugs() -> dict[str, Bug]:
-    tables = tomllib.loads((HERE / "bugs.toml").read_text("utf-8"))
+def read_bugs(file: str = "bugs.toml") -> dict[str, Bug]:
+    tables = tomllib.loads((HERE / file).read_text("utf-8"))
     for table in tables.values():
         table["edits"] = [Edit(**edit) for edit in table["edits"]]
     return {name: Bug(name, **table) for name, table in tables.items()}

@@ -237,3 +237,29 @@ def test_each_bug_has_its_fix_and_a_valid_scenario(t):
         check(bug.edits and re.search(r"/commit/[0-9a-f]{40}$", bug.fix), bug)
         check(bug.harm in ("safety", "crash", "liveness"), bug)
     t.wavetank("check", str(HERE / "scenarios")).expect(0)
+
+
+def test_the_unseen_bugs_are_ten_other_fixes(t):
+    needs_tomllib()
+    from real_bugs import read_bugs
+    from unseen_bugs import RUNS
+
+    bugs = read_bugs("unseen_bugs.toml").values()
+    assert len({bug.fix for bug in bugs} - {bug.fix for bug in read_bugs().values()}) == 10
+    for bug in bugs:
+        check(bug.edits and re.search(r"/commit/[0-9a-f]{40}$", bug.fix), bug)
+        check(bug.library in RUNS, bug)
+
+
+@pytest.mark.slow
+@pytest.mark.long
+def test_an_unseen_bug_counts_only_if_the_unchanged_library_passes(t):
+    needs_tomllib()
+    from unseen_bugs import search
+
+    known = Path(t.folder, "known")
+    known.mkdir()
+    assert search(detector(t), "bug", BUG, known, 16).finding
+    assert not search(detector(t, unchanged=BUG), "same", BUG, known, 16).finding
+    assert list(Path(t.folder, "work/unseen/same/known").iterdir())
+    assert not list(known.iterdir())

@@ -1,0 +1,85 @@
+#!/usr/bin/env python3
+"""Measures `wavetank fuzz` on fixed bugs of three libraries that it was not developed on.
+
+Each bug of unseen_bugs.toml is put back into the current release.  The search gets the runs of a
+minute, with the library's documented findings as --known, and stops at the first finding that
+passes without the bug.  So a bug that shows only with a cause of the library counts as missed.
+The bugs were chosen without regard to what the adapters can reach, so no score is required.
+
+Once the search has been changed with knowledge of a miss, this score says nothing about unknown
+bugs.  Move that bug to bugs.toml then, and take the next fix by the rule of the list.
+
+A second call continues the first.  The program is $WAVETANK, by default build-release/wavetank.
+Needs Linux, Go and Cargo.
+"""
+
+import functools
+import shutil
+from collections.abc import Sequence
+from pathlib import Path
+
+from detection import Detector, Result, Results, argument_parser, exit_with, run
+from edited_library import ENGINES, BenchmarkError, Library
+from real_bugs import Bug, read_bugs
+
+from bench.figure_record import record
+
+# Sixty times the runs per second of docs/performance.md.
+RUNS = {"etcd": 14_400, "hashicorp": 1_900, "openraft": 4_100}
+BATCHES = 8
+
+
+def search(detector: Detector, name: str, engine: Sequence[str], known: Path, runs: int) -> Result:
+    """A finding that the unchanged library has too is known in the later batches of seeds."""
+    known = shutil.copytree(known, detector.empty_folder(f"unseen/{name}") / "known")
+    result, size = Result("fuzz", 0, detector.build), -(-runs // BATCHES)
+    for first in range(1, runs + 1, size):
+        folder = detector.empty_folder(f"unseen/{name}/{first}")
+        command = [str(detector.program), "fuzz", "-j1", "--engine-timeout=5", *engine]
+        command += [f"--seeds={first}..{min(first + size - 1, runs)}"]
+        process = run([*command, f"--known={known}", f"--found={folder}"], folder)
+        if process.code not in (0, 1):
+            raise BenchmarkError(f"the search for {name} has failed:\n{process.errors}")
+        result.cpu_s += process.cpu_s
+        for finding in sorted(folder.glob("*.scenario")):
+            if detector.tells_apart(engine, finding):
+                result.finding = str(finding)
+                return result
+            shutil.copy(finding, known)
+    return result
+
+
+def main() -> bool:
+    parser = argument_parser(__doc__, RUNS)
+    options, bugs = parser.parse_args(), read_bugs("unseen_bugs.toml")
+    if unknown := set(options.names) - bugs.keys():
+        parser.error(f"unseen_bugs.toml has no {', '.join(sorted(unknown))}")
+
+    @functools.cache
+    def prepare(name: str) -> tuple[Library, Detector]:
+        library = Library(name, options.work)
+        unchanged = ["--engine", str(library.build())]
+        return library, Detector(options.program, unchanged, library.work, unchanged_runs=0)
+
+    def measure(bug: Bug) -> Result:
+        library, detector = prepare(bug.library)
+        engine = ["--engine", str(library.build(bug.edits))]
+        runs = options.search_runs or RUNS[bug.library]
+        return search(detector, bug.name, engine, ENGINES / bug.library / "found", runs)
+
+    results = Results(options.work / f"unseen-{options.search_runs or 'usual'}-runs.json")
+    found: dict[str, list[bool]] = {}
+    for bug in map(bugs.__getitem__, options.names or bugs):
+        result = results.get(bug.name, bool(options.names), functools.partial(measure, bug))
+        build = prepare(bug.library)[1].build
+        print(f"{bug.name:42}{bug.harm:10}{result.describe(build)}", flush=True)
+        found.setdefault(bug.library, []).append(bool(result.finding))
+    for library, outcomes in found.items():
+        score = f"{sum(outcomes)} of {len(outcomes)}"
+        record(f"unseen-bugs.{library}", score)
+        print(f"{score} bugs of {library} are found")
+    return True
+
+
+if __name__ == "__main__":
+    exit_with(main)
