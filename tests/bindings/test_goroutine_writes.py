@@ -1,4 +1,4 @@
-"""Writes that take time or fail, in the template for goroutines and in the habits of write_habits."""
+"""Writes that take time or fail, in the template for goroutines and in write_habits."""
 
 import pytest
 import write_habits
