@@ -1,10 +1,10 @@
 /* blocking_writes.c - the disk of a library whose threads wait for their writes.
  *
  * Such an engine declares synchronous writes, and these take no time.  That is right for most
- * scenarios, and the stored ones rely on it.  But after `hold disk n1`, a write of n1 must block
- * its thread, while the other threads go on.  So the engine is told whenever the scenario delays
- * a node's disk.  From then on, the node's writes are judged like asynchronous ones, and its
- * state like that of a node with a stopped thread (unfinished_state.c).
+ * scenarios, and the stored ones rely on it.  But after `hold disk n1`, a write of n1 must
+ * block its thread, while the other threads go on.  So the engine is told whenever the scenario
+ * delays a node's disk.  From then on, the node's writes are judged like asynchronous ones, and
+ * its state like that of a node with a stopped thread (unfinished_state.c).
  *
  * With threads, the log in memory can also be ahead of the writes.  A leader may send an entry
  * and commit it with its followers, before its own writer has come to it (thesis 10.2.1).  Such

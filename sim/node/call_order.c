@@ -100,7 +100,8 @@ static bool must_precede_commit(const sim_call_order *o, const sim_action *a,
         return o->term_rose && commit->index > sim_check_committed(o->cluster->check);
     /* A leader may append because it has committed.  Others commit what they append. */
     const bool follows_log = !o->leads_term && is_unplaced(commit) && a < commit;
-    if (a->kind == SIM_DO_APPEND || a->kind == SIM_DO_TRUNCATE || a->kind == SIM_DO_SAVE_ENTRIES)
+    if (a->kind == SIM_DO_APPEND || a->kind == SIM_DO_TRUNCATE ||
+        a->kind == SIM_DO_SAVE_ENTRIES)
         return follows_log || a->index <= commit->index;
     return a->kind == SIM_DO_SNAPSHOT_INSTALL || (a->kind == SIM_DO_COMPACT && follows_log);
 }
