@@ -4,6 +4,7 @@
     bench/engine_speed.py rates            `fuzz` on each engine that tools/engines has built
     bench/engine_speed.py compare FOLDER   against release 0.2.0, in alternating pairs
     bench/engine_speed.py aims FOLDER      against release 0.4.0, on an otherwise idle machine
+    bench/engine_speed.py writes FOLDER    hashicorp/raft against release 0.5.0 and its instant disk
 
 FOLDER is a checkout with the same kind of build in build/wavetank.  `compare` needs
 `tools/engines etcd tikv` in both.  `aims` needs `tools/engines go goroutines hashicorp etcd`, and
@@ -198,6 +199,12 @@ def aims(other: Path) -> bool:
     return all(met)
 
 
+def writes(other: Path) -> bool:
+    now = Search(ROOT, "build/engines/hashicorp", 200)
+    ratios = cpu_ratios(alternate(now, now._replace(checkout=other)))
+    return judge("hashicorp, events per CPU second", ratios, 0.9)
+
+
 def compare(other: Path, folder: str) -> bool:
     met = []
     for name, program in (("etcd", "etcd"), ("tikv", "rust/release/tikv")):
@@ -227,6 +234,8 @@ def main() -> int:
         return 0
     if len(sys.argv) == 3 and sys.argv[1] == "aims":
         return not aims(Path(sys.argv[2]).resolve())
+    if len(sys.argv) == 3 and sys.argv[1] == "writes":
+        return not writes(Path(sys.argv[2]).resolve())
     if len(sys.argv) == 3 and sys.argv[1] == "compare":
         with tempfile.TemporaryDirectory() as folder:
             return not compare(Path(sys.argv[2]).resolve(), folder)

@@ -3,6 +3,7 @@
 import hashlib
 import json
 import shutil
+import sys
 from collections.abc import Sequence
 from dataclasses import dataclass
 from pathlib import Path
@@ -22,8 +23,13 @@ from edited_library import (
     write_files,
 )
 
+sys.path.insert(0, str(ROOT))
+from tests.bindings import write_habits
+
+TEMPLATE = "new/goroutines"
 # The folders of the correct engines, below sim/engines.
-CORRECT = {"lab": "lab", "template": "new/goroutines", "hashicorp": "hashicorp"}
+CORRECT = {"lab": "lab", "template": TEMPLATE, "parallel": TEMPLATE, "hashicorp": "hashicorp"}
+WRITE_BUGS = write_habits.BUGS
 
 
 @dataclass(frozen=True)
@@ -72,6 +78,16 @@ def replaced(files: Files, edits: Sequence[Replacement]) -> Files:
     return result
 
 
+def with_habit(engines: Files, habit: str) -> Files:
+    """Gives the template one of the ways to write that the tests have."""
+    added = {
+        f"{TEMPLATE}/{name}": text.replace('os.Getenv("HABIT")', f'"{habit}"').encode()
+        for name, text in write_habits.FILES.items()
+    }
+    edits = [Replacement(f"{TEMPLATE}/{name}", old, new) for name, old, new in write_habits.EDITS]
+    return replaced({**engines, **added}, edits)
+
+
 class Builder:
     """`build` names the program, the adapters and the lab's solution."""
 
@@ -84,17 +100,20 @@ class Builder:
             if name.startswith(used) and "/found/" not in name
         }
         program_hash = hashlib.sha256(program.read_bytes()).hexdigest()
-        self.build = digest(program_hash, self.engines, self.solution)
+        self.build = digest(program_hash, self.engines, self.solution, write_habits.FILES)
 
     def engine(self, name: str, edits: Sequence[Replacement] = (), stops: bool = True) -> Path:
-        """One of CORRECT, for `--engine`. The edits are those of the lab's solution."""
+        """One of CORRECT or WRITE_BUGS, for `--engine`. The edits are for the lab's solution."""
         engines = replaced(self.engines, [] if stops else [NO_POINTS])
+        if name in ("parallel", *WRITE_BUGS):
+            engines = with_habit(engines, name)
         solution = replaced(self.solution, edits) if name == "lab" else {}
         engine = self.work / "built" / f"{name}-{digest(engines, solution)}" / "engine"
         if engine.exists():
             return engine
         write_files(self.work / "engines", engines)
-        folder, builder = self.work / "engines" / CORRECT[name], "wavetank/goroutines/builder"
+        folder = self.work / "engines" / CORRECT.get(name, TEMPLATE)
+        builder = "wavetank/goroutines/builder"
         if name == "lab":
             write_files(self.work / "solution", solution)
             settings = {"name": "lab", "from": str(self.work / "solution")}

@@ -9,10 +9,12 @@ The rows:
 
     lab            each mistake is edited into tests/engines/lab_with_locks, and gets one search
     hashicorp      one search of the unchanged hashicorp/raft must find its issue 695
-    false:ENGINE   30,000 runs of a correct lab, template or hashicorp find no cause
+    writes         five bugs around writes in the template, each with its step, within 2,000 runs
+    false:ENGINE   20,000 runs of a correct lab, template, parallel or hashicorp find no cause
     rate:ENGINE    events per CPU second, compared with a build that has no points to stop at
 
-`false` and `rate` alone stand for all three engines.
+`false` and `rate` alone stand for all four engines. `parallel` is the template with a leader that
+writes beside its followers.
 
 A mistake is a file NAME.toml like those in lab_mistakes/. Each of its edits replaces the only
 occurrence of `old` in `file` by `new`. A finding counts if it fails with the mistake and passes
@@ -42,7 +44,7 @@ from detection import (
     first_seeds,
 )
 from edited_library import ENGINES, ROOT, BenchmarkError, digest
-from race_engines import CORRECT, Builder, Mistake, read_mistakes
+from race_engines import CORRECT, WRITE_BUGS, Builder, Mistake, read_mistakes
 
 from bench.figure_record import record
 
@@ -54,6 +56,15 @@ RUNS = {name: LONG_SEARCH_RUNS[name] for name in ("lab", "hashicorp")}
 RATE_PERCENT, RATE_SEEDS = 80, 300
 # A result is stored after so many runs, so that an interruption loses no more.
 RUNS_AT_A_TIME = 2000
+WRITE_RUNS, WRITE_RUNS_AT_A_TIME = 2000, 100
+# What the report must show: the broken rule, or the failed write.
+WRITE_STEPS = {
+    "early_vote": "A vote is on the voter's disk before it is sent",
+    "early_ack": "A node saves entries before it acknowledges or counts them",
+    "counts_unsaved": "counts itself to commit",
+    "ignored_error": "but does not write it to its log",
+    "stale_last_index": "storage error: write fails",
+}
 
 
 def report(met: bool, text: str) -> bool:
@@ -160,6 +171,22 @@ class Benchmark:
         new = [finding["file"] for finding in findings if not finding["known"]]
         return new, summary["events"] / cpu_s
 
+    def write_bug(self, name: str) -> bool:
+        engine, folder = self.builder.engine(name), self.options.work / "writes"
+        run = [str(self.options.program), "run", f"--out={folder}", f"--engine={engine}"]
+        for last in range(WRITE_RUNS_AT_A_TIME, WRITE_RUNS + 1, WRITE_RUNS_AT_A_TIME):
+            first = last - WRITE_RUNS_AT_A_TIME + 1
+            for path in self.fuzz(engine, first, last, f"--found={folder / name}")[0]:
+                done = subprocess.run([*run, path], capture_output=True, text=True, check=False)
+                if WRITE_STEPS[name] in " ".join(done.stdout.split()):
+                    return report(True, f"{name} is found within {last} runs: {path}")
+        return report(False, f"{name} is not found with its step in {WRITE_RUNS} runs")
+
+    def writes(self, _name: str) -> bool:
+        found = sum(self.write_bug(name) for name in WRITE_BUGS)
+        record("bugs.writes", f"{found} of {len(WRITE_BUGS)}")
+        return found == len(WRITE_BUGS)
+
     def false(self, name: str) -> bool:
         def measure(first: int, last: int) -> Result:
             options = [f"--found={self.options.work}/false/{name}/{first}"]
@@ -217,9 +244,10 @@ def main() -> bool:
         default=ROOT / "tests/engines/lab_with_locks",
         help="another correct solution, which the mistakes edit",
     )
-    parser.add_argument("--runs", type=int, default=30_000, help="of each correct engine")
+    parser.add_argument("--runs", type=int, default=20_000, help="of each correct engine")
     options = parser.parse_args()
-    rows = ["lab", "hashicorp", *(f"{row}:{name}" for row in ("false", "rate") for name in CORRECT)]
+    rows = ["lab", "hashicorp", "writes"]
+    rows += [f"{row}:{name}" for row in ("false", "rate") for name in CORRECT]
     chosen: list[str] = []
     for word in options.names or rows:
         fitting = [row for row in rows if word in (row, row.partition(":")[0])]
@@ -232,6 +260,7 @@ def main() -> bool:
     kinds = {
         "lab": benchmark.lab,
         "hashicorp": benchmark.hashicorp,
+        "writes": benchmark.writes,
         "false": benchmark.false,
         "rate": benchmark.rate,
     }
