@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"io"
 
 	"github.com/hashicorp/raft"
@@ -46,11 +47,12 @@ func (a batchingApplication) ApplyBatch(entries []*raft.Log) []any {
 	return make([]any, len(entries))
 }
 
-// Restore is not told an index. The library continues after the store's newest snapshot.
+// Restore is not told an index. The library continues after the store's newest snapshot, or
+// after an older one if it could not open that.
 func (a *application) Restore(snapshot io.ReadCloser) error {
 	data, err := io.ReadAll(snapshot)
 	a.applied = 0
-	a.store.node.Restore(a.store.snapshot.meta.Index, data)
+	a.store.node.Restore(cmp.Or(a.store.fallback, a.store.snapshotIndex()), data)
 	return err
 }
 

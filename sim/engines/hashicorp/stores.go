@@ -27,6 +27,7 @@ type store struct {
 	files    *raft.FileSnapshotStore // nil unless the mode is files
 	node     *goroutines.Node
 	snapshot *snapshot // the newest; nil on a new server that waits to be added
+	fallback uint64    // the index of the file that the library has opened after the newest had failed
 	// Holds a value during each write. As in BoltDB, there is one at a time, and reads do not wait.
 	writing chan struct{}
 	commits // in the mode commit_tracking
@@ -217,7 +218,11 @@ func (s *store) Open(id string) (*raft.SnapshotMeta, io.ReadCloser, error) {
 		s.snapshot.hasFailed = true
 		return nil, nil, err
 	} else if s.hasSnapshotFile() {
-		return s.files.Open(id)
+		meta, file, err := s.files.Open(id)
+		if s.fallback = 0; err == nil && s.snapshot.hasFailed {
+			s.fallback = meta.Index
+		}
+		return meta, file, err
 	}
 	return s.snapshot.describe(), io.NopCloser(bytes.NewReader(s.snapshot.Bytes())), nil
 }
