@@ -190,7 +190,7 @@ void shrink_summarize(shrinker *s)
 void shrink_guess(shrinker *s)
 {
     enum { READABLE_COMMANDS = 12 };
-    if (!s->spells_out && s->spent < s->job->effort / 2 &&
+    if (!s->spells_out && s->spent < s->job->effort / 4 &&
         search_count_commands(s->best.text) > READABLE_COMMANDS)
         replace_stretches(s, try_other_way);
 }

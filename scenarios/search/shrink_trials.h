@@ -138,7 +138,7 @@ void shrink_cut_history(shrinker *s);
 /* Replaces stretches of commands with a single one that does the same. */
 void shrink_summarize(shrinker *s);
 /* The same with commands that do something else.  That rarely helps, so it is tried only if the
- * text is still too long to read, and half of the budget is left. */
+ * text is still too long to read, and most of the budget is left. */
 void shrink_guess(shrinker *s);
 
 #endif
