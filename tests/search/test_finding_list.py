@@ -113,6 +113,6 @@ def test_known_findings_alone_name_only_what_all_have(t):
 @pytest.mark.usefixtures("planted_bugs")
 def test_a_comparison_names_its_builds_once(t):
     bugs = ("--bug=vote_twice", "--bug=commit_regresses")
-    search = ("fuzz", *bugs, "--against=native", "--seeds=1..8", "-j1")
+    search = ("fuzz", *bugs, "--against=native", "--seeds=1..40", "-j1")
     out = t.wavetank(*search).expect(1).out
     assert out.count("found  difference") > 1 and out.count("; old: native") == 1, out
