@@ -38,7 +38,8 @@ type ownFiles struct {
 // AwaitSync is that of [wavetank.SyncWaiter].
 func (s *server) AwaitSync(begin func()) error {
 	n := s.n
-	if n.crashed {
+	if n.crashed { // it has halted, so this sync never ends, and nothing after it may reach the files
+		n.blockUntil(n.asked + 1)
 		return nil
 	}
 	if n.keeper != nil && n.FailsNextWrite() { // other adapters have asked before their write
