@@ -52,6 +52,9 @@ WITH_GOROUTINES = {
     "publishes a_status_may_lag_while_a_goroutine_is_stopped": """
         cluster 2; elect n1; preempt n1 at "raft.go:1" in "Raft.applyLoop" before "r.publish()"
         propose n1 "add 1" as w; settle; expect n1 commit 2; proceed n1; expect w ok""",
+    "plain a_halted_node_replaces_no_file": """
+        cluster 2; hold persisted n1; timeout n2; deliver n2 -> n1; timeout n1
+        disk n1 error write; release persisted n1; expect n1 crashed; restart n1; expect n1 term 1""",
     "sends_early a_leader_may_send_what_it_is_syncing": """
         cluster 3; elect n1; hold disk n1; propose n1 "add 1"; settle; expect n2 last 2
         crash n1; release disk n1; restart n1; elect n2; converge; expect all state "1" """,
@@ -116,6 +119,17 @@ def test_a_reply_does_not_wait_for_a_later_sync_under_the_lock(t, threaded):
 
 def test_what_stop_writes_after_a_crash_does_not_count(t, threaded):
     play(t, threaded, ALL_CRASH, STYLE="flush_at_stop").expect(1, out="and an empty log")
+
+
+def test_a_lost_reply_after_its_sync_breaks_no_rule(t, threaded):
+    text = """cluster 3; elect n1; cut n2 -> n1; propose n1 "add 1"; propose n1 "add 2"; settle
+        await n2 last 9 within 10ms"""
+    play(t, threaded, text, "--verbose").expect(1, not_out="while its disk has")
+
+
+def test_an_election_that_shows_after_its_sync_gets_no_wrong_reason(t, threaded):
+    play(t, threaded, "cluster 3; timeout n1; expect n1 candidate").expect(0)
+    check("told to stand" not in t.read("out/json/a.trace.jsonl"), "nobody has told it")
 
 
 def test_unseen_syncs_are_not_judged(t, threaded):

@@ -130,7 +130,8 @@ bool review_write_completes(const review *r, server *s, const trace_event *now)
     const trace_event *submitted = trace_model_unconfirmed(r->model, s->id).newest;
     uint64_t write = submitted ? submitted->as->disk.write : 0;
     const trace_event *e = now;
-    for (; e < r->end && e->cause == now->cause; e++) /* a step submits its write last */
+    /* A step submits its write last.  A message that is lost at once has its fault as cause. */
+    for (; e < r->end && (e->cause == now->cause || e->kind == SIM_EVENT_DROP); e++)
         write = trace_disk_op(e) == SIM_DISK_OP_SUBMITTED ? e->as->disk.write : write;
     if (!write || now->seq < s->writes_fail_until)
         return false;

@@ -756,6 +756,8 @@ void outside_read_answer(outside_node *n, const sim_json *a)
         note_result(n, n->out.members_index, &members);
     const bool by_time = sim_json_same(n->call, "timer") || sim_json_same(n->call, "wake");
     n->out.stands = by_time ? "election timeout" : "told to stand for election";
+    if (n->details.folder && sim_json_same(n->call, "written"))
+        n->out.stands = NULL; /* it has decided that before its sync */
     v->term = now.term;
     v->vote = now.vote;
     v->transferring_to = now.transferring_to;
