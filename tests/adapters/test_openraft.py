@@ -126,6 +126,22 @@ def test_two_servers_that_have_seen_a_newer_log_do_not_campaign_in_step(t):
     t.wavetank("run", "--engine", engine(), t.scenario("x.scenario", text)).expect(0)
 
 
+def test_a_server_that_has_seen_a_newer_log_waits_longer_without_ticks_too(t):
+    story = """cluster 3
+        seed {}
+        preset elected n1
+        isolate n3
+        propose n1 "add 1"
+        settle
+        crash n1
+        heal
+        timeout n3
+        settle
+        await n2 leader within 1min
+        expect n2 term 3"""
+    check_cases(t, engine(), {str(seed): story.format(seed) for seed in range(1, 9)})
+
+
 def test_a_read_may_time_out_if_a_round_trip_outlasts_a_heartbeat(t):
     text = """cluster 2
         seed 13648

@@ -342,6 +342,11 @@ impl wavetank::Server for Server {
             self.restarted = wavetank::now();
             self.restart_timers(answer, leads, follows && heard);
         }
+        // Without ticks, the timer has to do that waiting: openraft's `smaller_log_timeout`.
+        if std::mem::take(&mut memory.behind) && !leads && !follows && !node.has_mode("ticks") {
+            let (min, max) = node.election;
+            answer.start_timer_between(Timer::Election, 2 * max + min, 3 * max);
+        }
     }
 }
 

@@ -55,6 +55,12 @@ impl Peer {
         let reply = tokio::time::timeout(limit, reply).await;
         Ok(parse(&reply.map_err(|elapsed| NetworkError::new(&elapsed))?))
     }
+    async fn ask(&self, kind: &str, rpc: VoteRequest<C>, how: RPCOption) -> Reply<VoteResponse<C>> {
+        let request = message(kind, &rpc.vote, last(&rpc.last_log_id), &rpc);
+        let reply: VoteResponse<C> = self.call(request, how).await?;
+        self.0.memory().behind |= !reply.vote_granted && reply.last_log_id > rpc.last_log_id;
+        Ok(reply)
+    }
 }
 
 impl RaftNetworkV2<C> for Peer {
@@ -73,11 +79,11 @@ impl RaftNetworkV2<C> for Peer {
         self.call(message("AppendEntries", &rpc.vote, values, &rpc), how).await
     }
     async fn vote(&mut self, rpc: VoteRequest<C>, how: RPCOption) -> Reply<VoteResponse<C>> {
-        self.call(message("RequestVote", &rpc.vote, last(&rpc.last_log_id), &rpc), how).await
+        self.ask("RequestVote", rpc, how).await
     }
     async fn pre_vote(&mut self, rpc: VoteRequest<C>, how: RPCOption) -> Reply<VoteResponse<C>> {
         self.0.memory().asking = true;
-        self.call(message("PreVote", &rpc.vote, last(&rpc.last_log_id), &rpc), how).await
+        self.ask("PreVote", rpc, how).await
     }
     async fn transfer_leader(
         &mut self,

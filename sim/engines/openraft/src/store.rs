@@ -27,6 +27,8 @@ pub struct Memory {
     pub heard: bool,
     /// It has sent a PreVote since then. The metrics do not show that.
     pub asking: bool,
+    /// Since the last answer, a voter with a newer log has refused its vote.
+    pub behind: bool,
     vote: Option<VoteOf<C>>,
     /// The least time in microseconds that a call waits for its reply.
     pub patience: u64,
