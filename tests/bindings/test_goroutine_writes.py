@@ -28,6 +28,9 @@ PASSING = {
     "plain a_leader_with_a_frozen_disk_is_replaced": """
         cluster 3; preset elected n1; hold disk n1; propose n1 "add 1"
         await leader other than n1 within 2s; release disk n1; await n1 follower within 1s""",
+    "plain a_candidate_that_appends_its_rivals_entry_does_not_lead": """
+        cluster 6; hold disk n3; timeout n3; timeout n4; timeout n2; timeout n1; settle; timeout n5
+        settle; timeout n6; advance 210ms; release disk n3; expect n3 follower""",
     "plain snapshots_wait_for_the_disk": """
         cluster 3; preset elected n1; isolate n3; propose n1 "add 1"; settle; hold disk n1 n3
         snapshot n1; propose n1 "add 2"; expect n1 last 2; release disk n1; heal; heartbeat n1

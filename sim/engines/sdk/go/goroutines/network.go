@@ -37,7 +37,7 @@ type network struct {
 	appendTerm  uint64                   // of the latest AppendEntries that was sent
 	sentCommit  uint64                   // its commit index
 	heard       leadership               // in this call of the simulator
-	rivalTerm   uint64                   // the highest in which it has heard another leader
+	rivalTerms  []uint64                 // in which it has heard another leader; a message may still be waiting
 	hasVoted    bool                     // in this call, also for itself
 	votes       []string                 // the peers that have granted their vote in votesTerm
 	offered     []wavetank.EntryID       // the snapshots that leaders have sent
@@ -282,7 +282,10 @@ func (n *Node) observe(from string, s *summary) {
 		if s.term >= n.heard.term {
 			n.heard = leadership{from, s.term}
 		}
-		n.rivalTerm = max(n.rivalTerm, s.term)
+		if !slices.Contains(n.rivalTerms, s.term) {
+			isOver := func(term uint64) bool { return term < n.term }
+			n.rivalTerms = append(slices.DeleteFunc(n.rivalTerms, isOver), s.term)
+		}
 		n.noteEntries(s)
 	case s.yes && s.kind == appendEntries && s.match > 0:
 		n.match[from] = s.match
