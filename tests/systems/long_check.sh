@@ -68,7 +68,7 @@ build_release() {
     need "${BUILD_PACKAGES[@]}"
     configure build-release --buildtype=release
     compile build-release wavetank bench/{false_breaches,wavetank-bench} tests/text_widths \
-        tests/engines/styles/styled_{plugin,old_plugin,program}.so
+        tests/engines/styles/styled_{plugin,old_plugin,program}.so tests/engines/own_files/own_files.so
 }
 
 # Sets $WAVETANK to the release build.  build-release also has the helpers that are named above.

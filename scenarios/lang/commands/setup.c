@@ -311,6 +311,7 @@ const scenario_command_info lang_setup_commands[] = {
          {"clock-skew max-drift drift", "option *clock_drift* {1%}", NULL},
          {"max-deliveries", "option *settle_limit* {100000}", NULL},
          {"max-events", "option *advance_limit* {100000}", NULL},
+         {"no-fsync page-cache", "option *keep_unsynced* on", NULL},
          {"mode", "option *modes* {\"ticks\"}", NULL}),
      .ops = &(const lang_ops){.role = SCENARIO_ROLE_OPTION,
                               .markers = LANG_MARKERS(
