@@ -1,5 +1,6 @@
 """Go libraries that keep their own files, with goroutines and with step functions."""
 
+import subprocess
 import sys
 
 import go_file_styles
@@ -146,6 +147,12 @@ def test_descriptors_locks_and_maps_end_with_their_node(t, threaded):
 def test_a_stored_that_blocks_is_the_adapters_mistake(t, threaded):
     result = play(t, threaded, ALL_CRASH, STYLE="blocks")
     check(result.code != 0 and "Stored blocks" in result.out + result.err, result.story())
+
+
+def test_recorded_calls_are_refused(t, threaded):
+    play(t, threaded, "cluster 1; elect n1", "--engine-log", "calls").expect(0)
+    done = subprocess.run([threaded, "--calls", t.path("calls")], capture_output=True, check=False)
+    assert done.returncode and b"--calls cannot replay a run with own files" in done.stderr
 
 
 def test_real_files_leave_a_run_repeatable(t, threaded):

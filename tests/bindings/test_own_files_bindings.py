@@ -36,7 +36,18 @@ def run(t, engine, script, **env):
     return t.wavetank("run", "--engine", engine, "x.scenario", env=env)
 
 
+def check_calls_are_refused(t, engine, **env):
+    t.scenario("x.scenario", 'option modes "files"\ncluster 1\ntimeout n1\n')
+    t.wavetank("run", "--engine", engine, "--engine-log", "calls", "x.scenario", env=env).expect(0)
+    command = [*engine.split(), "--calls", "calls"]
+    done = subprocess.run(
+        command, cwd=t.folder, env=t.environment(**env), capture_output=True, text=True, check=False
+    )
+    assert done.returncode and "--calls cannot replay a run with own files" in done.stderr
+
+
 def check_engine(t, engine, **env):
+    check_calls_are_refused(t, engine, **env)
     for script in (RESTARTS, HELD_DISK, FAILED_SYNC):
         run(t, engine, script, **env).expect(0, out="1 passed")
     run(t, engine, RESTARTS, NO_SYNC="1", **env).expect(

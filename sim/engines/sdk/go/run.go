@@ -36,6 +36,10 @@ func serveStandardStreams(answer func(call []byte) []byte) {
 		if errors.Is(err, io.EOF) {
 			return
 		}
+		if bytes.HasPrefix(line, []byte(`> {"call":"start"`)) && bytes.Contains(line, []byte(`,"folder":`)) {
+			fmt.Fprintln(os.Stderr, "--calls cannot replay a run with own files, because its folders are gone")
+			os.Exit(1)
+		}
 		if err == nil && line[0] != '<' { // an answer in a file of --engine-log
 			_, err = out.Write(answer(bytes.TrimPrefix(line, []byte("> "))))
 		}

@@ -72,6 +72,9 @@ pub fn run<S: Server>(mut about: About) {
         announce_syncs(&answers);
     }
     while calls.read_line(&mut line).expect("a line of UTF-8") > 0 {
+        if line.starts_with(r#"> {"call":"start""#) && line.contains(r#","folder":"#) {
+            exit_with("--calls cannot replay a run with own files, because its folders are gone");
+        }
         if !line.starts_with('<') {
             let answer = engine.answer_or_fail(line.trim_start_matches("> "));
             if answers.write_all(answer).is_err() {

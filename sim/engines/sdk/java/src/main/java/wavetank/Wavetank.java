@@ -135,6 +135,10 @@ public final class Wavetank {
                 };
             }
             for (String line = calls.readLine(); line != null; line = calls.readLine()) {
+                if (line.startsWith("> {\"call\":\"start\"") && line.contains(",\"folder\":")) {
+                    System.err.println("--calls cannot replay a run with own files, because its folders are gone");
+                    System.exit(1);
+                }
                 if (!line.startsWith("<")) { // else it was answered when the calls were kept
                     StringBuilder answer = new StringBuilder();
                     Json.write(engine.answer(line.substring(line.indexOf('{'))), answer);
