@@ -88,8 +88,8 @@ def test_its_writes_block_and_fail(t):
             cluster 2; preset elected n1; disk n2 slow 30ms; propose n1 "add 1" as w; advance 29ms
             expect w pending; await w ok within 1s""",
         "a_leader_steps_down_at_a_failed_append": """
-            cluster 3; preset elected n1; disk n1 error write; propose n1 "add 1"
-            expect n1 follower last 1; await leader within 2s""",
+            cluster 3; preset elected n1; disk n1 error write; propose n1 "add 1" as w
+            expect n1 follower last 1 and w refused disk_failed; await leader within 2s""",
         "a_failed_write_of_the_term_stops_only_its_node": """
             cluster 3; disk n2 error write; elect n1; expect n2 crashed; restart n2; converge
             expect n2 last 1""",

@@ -83,6 +83,8 @@ func (p *proposal) report(a *wavetank.Answer) {
 	switch {
 	case p.err == nil:
 		a.Done(p.ticket)
+	case !p.isDefinite() && errors.Is(p.err, wavetank.ErrStorage):
+		a.Refuse(p.ticket, wavetank.Refusal("disk_failed")) // this leaves the outcome open too
 	case !p.isDefinite():
 		a.Refuse(p.ticket, wavetank.Unknown)
 	case errors.As(p.err, &refusal):
