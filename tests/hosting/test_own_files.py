@@ -85,6 +85,11 @@ def test_a_rerun_gets_folders_of_its_own(t):
     )
 
 
+def test_a_reason_calls_no_entry_durable_whose_sync_is_held(t):
+    script = WRITES + 'hold disk n2 n3\npropose n1 "add 2" as w\nsettle\nexpect w ok\n'
+    run(t, script).expect(1, out="Entry 3@1 is in the log on n1, n2 and n3", not_out="is durable")
+
+
 def test_a_failed_sync_stops_only_its_node(t):
     script = WRITES + 'disk n2 error write\npropose n1 "add 2"\nsettle\nexpect n2 crashed\n'
     run(t, script + "restart n2\nconverge\nexpect n2 commit 3\n").expect(0, out="1 passed")

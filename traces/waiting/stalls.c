@@ -362,7 +362,9 @@ static void explain_commit(inquiry *q, sim_id leader, uint64_t index)
     const uint64_t since = appended_at(q, leader, index);
     if (!q->stuck_append && q->t->events[since].kind == SIM_EVENT_APPEND)
         q->stuck_append = &q->t->events[since];
-    const char *stored = q->t->without_disks ? "stored" : "durable";
+    const char *stored = q->t->without_disks           ? "stored"
+                         : q->t->header.mirrors_memory ? "in the log"
+                                                       : "durable";
     bool others_have_it = false;
     for (sim_id id = 0; (id = sim_next(q->all & ~voters, id));)
         others_have_it |= has_entry(q, id, entry);
