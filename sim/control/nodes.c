@@ -225,6 +225,14 @@ static bool has_rival(const sim *t, sim_id node)
     return false;
 }
 
+static bool other_knows_a_leader(const sim *t, sim_id node)
+{
+    for (sim_id id = 0; (id = sim_next(sim_first_nodes(t->nodes) & ~sim_one(node), id));)
+        if (sim_node_at(t, id)->lifecycle != SIM_CRASHED && sim_view_of(t, id)->leader)
+            return true;
+    return false;
+}
+
 static bool judge_election(const sim *t, sim_id node, sim_error *error)
 {
     const sim_view *v = sim_view_of(t, node);
@@ -242,7 +250,7 @@ static bool judge_election(const sim *t, sim_id node, sim_error *error)
     }
     sim_fail(error, "%s did not become leader, it is %s of term %" PRIu64, t->names[node],
              sim_role_name(v->role), v->term);
-    if (t->engine->always_guards_leader)
+    if (t->engine->always_guards_leader && other_knows_a_leader(t, node))
         sim_hint(error,
                  "the engine '%s' votes for nobody while it hears a leader: timeout the "
                  "others first, or let time flow",

@@ -147,6 +147,19 @@ def test_a_library_may_refuse_or_resign(t, face):
 
 
 @pytest.mark.parametrize("face", FACES)
+def test_a_leader_that_resigns_is_explained_by_its_error(t, face):
+    script = LED + "disk n1 error write; " + WRITE + "expect n1 leader"
+    said = ["n1 stepped down (line 6): it had a storage error", "follower: it had a storage error"]
+    styled(t, face, "RESIGNS", script).expect(1, out=said)
+
+
+def test_a_lost_election_is_not_blamed_on_a_leader_that_nobody_knows(t):
+    styles, hint = "ALWAYS_GUARDS DIES_AT_ERROR", "while it hears a leader"
+    script = "cluster 3; disk n2 n3 error write; elect n1"
+    styled(t, "plugin", styles, script).expect(1, out="storage error", not_out=hint)
+
+
+@pytest.mark.parametrize("face", FACES)
 @pytest.mark.parametrize("style", ["DIES_AT_ERROR", "HALTS_AFTER_STEP"])
 def test_a_stop_ends_only_its_node(t, face, style):
     script = LED + "disk n2 error write; " + WRITE + "expect n2 crashed; expect w ok; "

@@ -68,6 +68,20 @@ static uint64_t term_before(const trace *t, const trace_event *event)
     return 0;
 }
 
+/* Whether the library has got a storage error in the step of this event. */
+static bool has_storage_error(const trace *t, const trace_event *role)
+{
+    const trace_event *input = input_behind(t, role);
+    for (const trace_event *e = input; e && e < t->events + t->events_n; e++) {
+        if (e > role && e->node_id != role->node_id)
+            break;
+        if (e->node_id == role->node_id && trace_is_storage_error(e) &&
+            input_behind(t, e) == input)
+            return true;
+    }
+    return false;
+}
+
 const char *trace_role_reason(const trace *t, const trace_event *role)
 {
     assert(role->kind == SIM_EVENT_ROLE);
@@ -78,9 +92,11 @@ const char *trace_role_reason(const trace *t, const trace_event *role)
     role = &t->events[role->seq - 1]; /* the caller may have a copy */
     if (shutdown_behind(t, role))
         return "it shuts down";
-    return role->as->role.from == SIM_LEADER && deposing_delivery(t, role, term_before(t, role))
-               ? "heard a higher term"
-               : why;
+    if (role->as->role.from != SIM_LEADER)
+        return why;
+    if (deposing_delivery(t, role, term_before(t, role)))
+        return "heard a higher term";
+    return has_storage_error(t, role) ? "it had a storage error" : why;
 }
 
 static bool is_refused(const trace *t, const trace_event *request, uint64_t seq)
