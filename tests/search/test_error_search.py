@@ -48,7 +48,11 @@ def test_a_legal_reaction_is_no_finding(t, variant):
 @pytest.mark.long
 @pytest.mark.parametrize(
     ("variant", "said"),
-    [("ignores", "is violated"), ("fragile", "stale cache"), ("sulks", "await")],
+    [
+        ("ignores", ["is violated", "storage error: write fails"]),
+        ("fragile", ["stale cache", "storage error: write fails"]),
+        ("sulks", ["Why it waits", "has had a storage error (line"]),
+    ],
 )
 def test_a_bug_is_found_shrunk_and_replayed(t, variant, said):
     for seed in range(1, 41):  # one at a time, because each finding is shrunk
@@ -58,9 +62,7 @@ def test_a_bug_is_found_shrunk_and_replayed(t, variant, said):
     *findings, _ = map(json.loads, done.expect(1).out.splitlines())
     text = t.read(findings[0]["file"])
     assert len(re.findall(r"(?m)^ *disk n\d error ", text)) == 1 and "storage error" in text
-    t.wavetank("run", "--engine", engine(variant), findings[0]["file"]).expect(
-        1, out=[said, "storage error: write fails"]
-    )
+    t.wavetank("run", "--engine", engine(variant), findings[0]["file"]).expect(1, out=said)
 
 
 @pytest.mark.slow
