@@ -71,7 +71,7 @@ class Benchmark:
 
     def build(self, place: str, files: Files) -> Path:
         """`place` is the adapter's folder below sim/engines, from which it finds the binding."""
-        engine = self.work / "built" / digest(files, self.binding) / "engine"
+        engine: Path = self.work / "built" / digest(files, self.binding) / "engine"
         if not engine.exists():
             folder = self.work / "engines" / place
             write_files(self.work / "engines/sdk/go", self.binding)
@@ -81,7 +81,8 @@ class Benchmark:
         return engine
 
     def example(self, edits: Sequence[Replacement] = ()) -> Path:
-        files = read_files(ENGINES / "new/goroutines") | read_files(ROOT / "docs/examples/own_files")
+        files = read_files(ENGINES / "new/goroutines")
+        files |= read_files(ROOT / "docs/examples/own_files")
         return self.build("new/goroutines", replaced(files, edits))
 
     def hashicorp(self, edits: Sequence[Replacement]) -> Path:
@@ -159,7 +160,9 @@ class Benchmark:
 
 def main() -> bool:
     parser = argument_parser(__doc__, {"a mistake": SEARCH_RUNS}, names="measure only these rows")
-    parser.add_argument("--mistakes", type=Path, default=HERE / "file_mistakes", help="their folder")
+    parser.add_argument(
+        "--mistakes", type=Path, default=HERE / "file_mistakes", help="their folder"
+    )
     parser.add_argument("--runs", type=int, default=10_000, help="of each correct engine")
     options = parser.parse_args()
     rows = ["bugs", "false:example", "false:hashicorp", "cost"]

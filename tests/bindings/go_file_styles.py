@@ -37,11 +37,12 @@ func (f *files) appendDurably(data []byte) error {
     case Is("msync"):
         file, _ := os.OpenFile(path, os.O_RDWR, 0)
         must(file.Truncate(f.end()))
-        memory, _ := syscall.Mmap(int(file.Fd()), 0, int(f.end()), syscall.PROT_WRITE, syscall.MAP_SHARED)
+        memory, _ := syscall.Mmap(int(file.Fd()), 0, int(f.end()),
+            syscall.PROT_WRITE, syscall.MAP_SHARED)
         file.Close()
         copy(memory[len(memory)-len(data):], data)
-        syscall.Syscall(syscall.SYS_MSYNC, uintptr(unsafe.Pointer(&memory[0])), uintptr(len(memory)),
-            syscall.MS_SYNC)
+        syscall.Syscall(syscall.SYS_MSYNC, uintptr(unsafe.Pointer(&memory[0])),
+            uintptr(len(memory)), syscall.MS_SYNC)
         return syscall.Munmap(memory)
     case Is("renamed_folder"):
         old, _ := os.ReadFile(path)
@@ -118,7 +119,7 @@ func Leak(name, folder string) {
 
 
 def with_goroutines(t):
-    """The manual's example in mine/, in the STYLE of a variable. UNSEEN=1 declares that its syncs are unseen."""
+    """The manual's example in mine/. STYLE names a variation, and UNSEEN=1 sets UnseenSyncs."""
     t.wavetank("new", "--engine", "goroutines", "mine").expect(0)
     shutil.copytree(Path(ROOT, "docs/examples/own_files"), t.path("mine"), dirs_exist_ok=True)
     t.write("mine/raft/styles.go", STYLES)
@@ -132,7 +133,8 @@ def with_goroutines(t):
         ("func start(n *goroutines.Node) server {", """func start(n *goroutines.Node) server {
             if raft.Is("leaks") { raft.Leak(n.Name, n.Folder) }"""),
         ("status := s.raft.Status()", "status := s.raft.Published()"),
-        ("func (s server) Stop()", "func (s server) Shutdown() error { return nil }\nfunc (s server) Stop()"),
+        ("func (s server) Stop()",
+         "func (s server) Shutdown() error { return nil }\nfunc (s server) Stop()"),
         ("\tstored := s.raft.Stored()", """stored := s.raft.Stored()
             if raft.Is("blocks") && stored.Term > 0 { select {} }"""),
     ]:
@@ -196,13 +198,14 @@ def with_steps(t):
         ('[]string{"applied"},', "can(), StorageErrors: true,"),
         ("IndependentNodes: true,", ""),
         ("n.Disk.Term, n.Disk.Vote, snapshot, log,", "f.Term, f.Vote, f.Snapshot, f.Log,"),
-        ("\tmachine := newStateMachine(n)", "machine, f := newStateMachine(n), load(n); _ = snapshot"),
+        ("\tmachine := newStateMachine(n)",
+         "machine, f := newStateMachine(n), load(n); _ = snapshot"),
         ("s.node.Answer.CompactExtra(taken.Last, []byte(digest))", "s.save()"),
         (writes, """if todo.Save || todo.Install || todo.From > 0 {
             s.save()
             last := r.Snapshot.Last
             if len(r.Log) > 0 {
-                last = raft.ID{Index: last.Index + uint64(len(r.Log)), Term: r.Log[len(r.Log)-1].Term}
+                last.Index, last.Term = last.Index+uint64(len(r.Log)), r.Log[len(r.Log)-1].Term
             }
             r.Written(last)
         }

@@ -25,7 +25,8 @@ EITHER_BINDING = {
         cluster 2; elect n1; disk n2 slow 80ms; propose n1 "add 1" as w; advance 79ms
         expect w pending; await w ok within 200ms""",
     "a_crash_falls_into_a_sync": CRASH_IN_SYNC,
-    "a_vote_lasts": "cluster 3; timeout n1; deliver n1 -> n2; crash n2; restart n2; expect n2 vote n1",
+    "a_vote_lasts": """
+        cluster 3; timeout n1; deliver n1 -> n2; crash n2; restart n2; expect n2 vote n1""",
     "snapshots_are_taken_sent_and_loaded": """
         cluster 3; elect n1; isolate n3; propose n1 "add 1"; settle; snapshot n1
         expect n1 snapshot 2@1; propose n1 "add 2"; heal; converge; crash n1 n3; restart n1 n3
@@ -55,14 +56,17 @@ WITH_GOROUTINES = {
         propose n1 "add 1" as w; settle; expect n1 commit 2; proceed n1; expect w ok""",
     "plain a_halted_node_replaces_no_file": """
         cluster 2; hold persisted n1; timeout n2; deliver n2 -> n1; timeout n1
-        disk n1 error write; release persisted n1; expect n1 crashed; restart n1; expect n1 term 1""",
+        disk n1 error write; release persisted n1; expect n1 crashed
+        restart n1; expect n1 term 1""",
     "sends_early a_leader_may_send_what_it_is_syncing": """
         cluster 3; elect n1; hold disk n1; propose n1 "add 1"; settle; expect n2 last 2
         crash n1; release disk n1; restart n1; elect n2; converge; expect all state "1" """,
-    "no_sync the_option_keeps_what_is_unsynced": ALL_CRASH.replace(";", "; option keep_unsynced on;", 1),
+    "no_sync the_option_keeps_what_is_unsynced":
+        ALL_CRASH.replace(";", "; option keep_unsynced on;", 1),
     "no_sync a_shutdown_loses_nothing": ALL_CRASH.replace("crash n1 n2 n3", "shutdown n1 n2 n3"),
     **{f"{style} is_a_sync": ALL_CRASH for style in go_file_styles.SYNCS},
-    **{f"{style} blocks": EITHER_BINDING["a_reply_waits_for_its_sync"] for style in go_file_styles.SYNCS},
+    **{f"{style} blocks": EITHER_BINDING["a_reply_waits_for_its_sync"]
+       for style in go_file_styles.SYNCS},
 }
 
 

@@ -124,7 +124,9 @@ def checks_of(path: str, tidy: list[str]) -> Iterator[Check]:
     elif language == "go":
         yield Check(["gofmt", "-d", path], fails_on=".")
         # Such a file only names packages for `go mod vendor`, so it need not compile.
-        if not Path(path).read_text().startswith("//go:build never_compiled\n"):
+        # An example has no module: its test copies it into a template, and builds that.
+        if not (Path(path).read_text().startswith("//go:build never_compiled\n")
+                or Path(path).resolve().is_relative_to(Path("docs/examples").resolve())):
             yield go_vet(Path(path))
     elif language == "rust":
         yield from rust_checks(path)
