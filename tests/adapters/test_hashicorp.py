@@ -230,13 +230,16 @@ def test_the_mode_files_runs_on_boltdb_and_the_snapshot_files(t):
             expect w pending; crash n2 n3; release disk n2 n3; restart n2 n3; expect n2 last 1
             converge; expect w ok""",
         "snapshots": files + """isolate n3; propose n1 "add 1"; settle; snapshot n1; heal; converge
-            crash n1; shutdown n3; restart n1 n3; expect n1 snapshot 2@1 and n3 snapshot 2@1 state "1" """,
+            crash n1; shutdown n3; restart n1 n3
+            expect n1 snapshot 2@1 and n3 snapshot 2@1 state "1" """,
         "members": files + """remove n3 at n1; settle; crash n1 n2; restart n1 n2; isolate n3
             elect n2; propose n2 "add 1" as w; settle; expect w ok""",
     })
-    trace = t.scenario("trace.scenario", (files + 'propose n1 "add 1"; settle; snapshot n1').replace(";", "\n"))
+    text = files + 'propose n1 "add 1"; settle; snapshot n1'
+    trace = t.scenario("trace.scenario", text.replace(";", "\n"))
     t.wavetank("run", "--engine", engine(), trace).expect(0)
     events = t.read("out/json/trace.trace.jsonl")
     check('"raft.db"' in events and "/state.bin" in events and "/wavetank-" not in events, events)
-    t.wavetank("run", "--engine", engine(), t.scenario("plain.scenario", "cluster 3\nelect n1")).expect(0)
+    plain = t.scenario("plain.scenario", "cluster 3\nelect n1")
+    t.wavetank("run", "--engine", engine(), plain).expect(0)
     check("raft.db" not in t.read("out/json/plain.trace.jsonl"), "another run has files")
