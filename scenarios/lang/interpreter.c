@@ -368,10 +368,23 @@ bool lang_step_close(lang_run *r, bool done)
     return r->out->result == SCENARIO_PASSED && goes_on(r, done || skip_step(r));
 }
 
+/* A library with its own files shows what it holds, and not what a crash would leave of that. */
+static bool is_observable(lang_run *r, const lang_condition *c)
+{
+    if (!c || !sim_has_own_files(r->t) || !(lang_condition_reads(c) & SIM_STATE_DURABLE))
+        return true;
+    r->out->not_applicable = true;
+    return fail(r, SCENARIO_FAILED, "crash and restart the node, and look at its log",
+                lang_format(&r->out->arena,
+                            "the engine '%s' keeps its own files, so Wavetank cannot see what "
+                            "is durable",
+                            sim_engine_of(r->t)->name));
+}
+
 bool lang_step_run(lang_run *r, const lang_step *step)
 {
     const lang_args *a = step->args;
-    return lang_step_close(r, lang_step_open(r, step) &&
+    return lang_step_close(r, lang_step_open(r, step) && is_observable(r, a->condition) &&
                                   (a->each ? on_each(r, a) : step->what->ops->run(r, a)));
 }
 

@@ -85,6 +85,12 @@ def test_a_rerun_gets_folders_of_its_own(t):
     )
 
 
+@pytest.mark.parametrize("line", ["expect n2 durable 3", "await n1 n2 durable 3 within 1s"])
+def test_a_condition_on_what_is_durable_is_not_applicable(t, line):
+    r = run(t, WRITES + f'hold disk n2\npropose n1 "add 2"\nsettle\n{line}\n')
+    assert "not applicable" in r.out and "cannot see what is durable" in words(r.out), r.story()
+
+
 def test_a_reason_calls_no_entry_durable_whose_sync_is_held(t):
     script = WRITES + 'hold disk n2 n3\npropose n1 "add 2" as w\nsettle\nexpect w ok\n'
     run(t, script).expect(1, out="Entry 3@1 is in the log on n1, n2 and n3", not_out="is durable")

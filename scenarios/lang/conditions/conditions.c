@@ -385,6 +385,14 @@ static uint32_t atom_reads(const lang_atom *a)
     return reads;
 }
 
+uint32_t lang_condition_reads(const lang_condition *c)
+{
+    uint32_t reads = 0;
+    for (uint32_t i = 0; i < c->n; i++)
+        reads |= atom_reads(&c->atoms[i]);
+    return reads;
+}
+
 /* The nodes for which a recording lacks a value that the atom reads. */
 static sim_set unknown_nodes(lang_run *r, const lang_atom *a, sim_set named)
 {

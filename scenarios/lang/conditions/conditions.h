@@ -33,6 +33,8 @@ void lang_warn_of_counts(lang_parser *p);
 /* Up to the end or `within`. */
 const lang_condition *lang_parse_condition(lang_parser *p);
 bool lang_holds(lang_run *r, const lang_condition *c);
+/* The parts of a node's state that it depends on, as bits such as SIM_STATE_ROLE. */
+uint32_t lang_condition_reads(const lang_condition *c);
 bool lang_is_met(void *run); /* what the step waits for: a sim_until_fn */
 /* What is so, in the words of the condition; and what was expected of the first atom that
  * does not hold, in each alternative (the whole alternative when one holds). */
