@@ -95,7 +95,7 @@ def test_the_tokio_layer_passes_its_tests_and_reports_a_failed_task(t):
     ignored = shutil.ignore_patterns("target", "Cargo.lock")
     folder = shutil.copytree(Path(ROOT, "sim/engines/sdk/rust"), t.path("sdk"), ignore=ignored)
     t.write("sdk/examples/failing.rs", FAILING_TASK)
-    t.write("sdk/examples/store.rs", t.read(Path(ROOT, "tests/adapters/failing_store.rs")))
+    t.write("sdk/examples/store.rs", t.read(Path(ROOT, "tests/adapters/failing_store/store.rs")))
     env = {**os.environ, "RUSTFLAGS": "--cfg tokio_unstable", "CARGO_TARGET_DIR": t.path("target")}
     for args in (["test", "--test", "tokio"], ["build", "--examples"]):
         command = ["cargo", *args, "--offline", "--features", "tokio"]

@@ -71,6 +71,10 @@ impl Server for Tiny {
 }
 
 fn main() {
+    serve();
+}
+
+fn serve() {
     wavetank::run::<Tiny>(About {
         name: "tiny",
         version: "1",
@@ -82,4 +86,4 @@ fn main() {
     });
 }
 
-wavetank::shared_library!(main);
+wavetank::shared_library!(serve);

@@ -96,7 +96,7 @@ impl<S: Server> Engine<S> {
             let stored = is_complete.then(|| server.stored()).flatten();
             answer.prepend(|first| {
                 if let Some(stored) = stored {
-                    shown.follow(stored, (call.name == "snapshot").then(|| call.last), first);
+                    shown.follow(stored, (call.name == "snapshot").then_some(call.last), first);
                 }
                 own_files::end(first);
             });
