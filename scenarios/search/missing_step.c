@@ -74,7 +74,8 @@ static const char *deposition_of(const search_steps *steps, const sim *t, const 
     for (sim_id id = 1; id <= (sim_id)sim_nodes(t); id++)
         if (id != leader && sim_view_of(t, id)->term > node->elected_term)
             step = older_rival;
-    /* A leader may ignore a candidate, and hashicorp/raft does not adopt the term of a reply. */
+    /* A leader may ignore a candidate, and hashicorp/raft does not adopt the term of a reply.
+     */
     if (step != no_rival && sim_view_of(t, leader)->term == node->elected_term &&
         node->higher_reply_seq < node->elected_seq && node->higher_request_seq != e->cause)
         return not_deposed;

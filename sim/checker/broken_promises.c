@@ -1,4 +1,5 @@
-/* broken_promises.c - describes the violations that sim/node/promises.c and victories.c find. */
+/* broken_promises.c - describes the violations that sim/node/promises.c and victories.c find.
+ */
 #include "sim/checker/inner.h"
 #include "sim/checker/library.h"
 #include "sim/membership.h"
@@ -79,8 +80,8 @@ void sim_check_sends_later_entry(sim_check *c, uint64_t seq, const sim_message *
     if (c->violated)
         return;
     check_say_one(c, 0, 0, entry.index,
-                  "no leader of term %" PRIu64 " can have the entry %" PRIu64 "@%" PRIu64, m->term,
-                  entry.index, entry.term);
+                  "no leader of term %" PRIu64 " can have the entry %" PRIu64 "@%" PRIu64,
+                  m->term, entry.index, entry.term);
     check_say_other(c, seq, entry.index, "%s named it in a request of term %" PRIu64 " to %s",
                     check_name(c, m->from), m->term, check_name(c, m->to));
     check_defer(c, m->from, RULE_sends_later_entry);

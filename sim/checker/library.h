@@ -33,8 +33,8 @@ typedef enum sim_entry_origin {
 /* Of an entry that the node's library has loaded, behind one of the term prev_term. */
 sim_entry_origin sim_check_entry_origin(sim_check *c, sim_id node, uint64_t index,
                                         const sim_entry *entry, uint64_t prev_term);
-/* Its log ended at `had` when it stopped, and at the restart `seq` it has loaded one that it cannot
- * have had.  False unless that is left out. */
+/* Its log ended at `had` when it stopped, and at the restart `seq` it has loaded one that it
+ * cannot have had.  False unless that is left out. */
 bool sim_check_other_log(sim_check *c, uint64_t seq, sim_id node, uint64_t crash_seq,
                          sim_entry_id had, const char *difference);
 
@@ -59,7 +59,8 @@ bool sim_check_answer_without_request(sim_check *c, const sim_check_answer *answ
                                       uint64_t ticket, bool is_for_read);
 bool sim_check_answer_at_other_node(sim_check *c, const sim_check_answer *answer, sim_id asked);
 bool sim_check_answers_contradict(sim_check *c, const sim_check_answer *answer,
-                                  const sim_check_outcome *first, const sim_check_outcome *later);
+                                  const sim_check_outcome *first,
+                                  const sim_check_outcome *later);
 
 /* The same for the promises of sim/node/promises.c.  asked: the change as a scenario has it. */
 bool sim_check_other_change(sim_check *c, const sim_check_answer *success, const char *asked,

@@ -114,7 +114,8 @@ static bool was_assertion(const char *recorded, const char *cause)
         const char *name;
         check_rule rule;
     } moved[] = {
-        {"a leader has the votes of a majority of each set of voters", RULE_leads_without_majority},
+        {"a leader has the votes of a majority of each set of voters",
+         RULE_leads_without_majority},
         {"only the winner of a term's election sends requests as its leader",
          RULE_leads_without_majority},
         {"a leader's request names no entry of a later term", RULE_sends_later_entry},
@@ -122,7 +123,8 @@ static bool was_assertion(const char *recorded, const char *cause)
     if (!skip(&recorded, "assertion: does not hold: "))
         return false;
     for (size_t i = 0; i < sizeof moved / sizeof *moved; i++)
-        if (strcmp(recorded, moved[i].name) == 0 && strstr(cause, check_rules[moved[i].rule].cause))
+        if (strcmp(recorded, moved[i].name) == 0 &&
+            strstr(cause, check_rules[moved[i].rule].cause))
             return true;
     return false;
 }

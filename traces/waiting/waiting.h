@@ -28,9 +28,9 @@ typedef struct trace_waiting_line {
 typedef struct trace_waiting { /* plain data; nothing needs to be freed */
     trace_waiting_line lines[TRACE_WAITING_LOGGED_MAX];
     uint32_t lines_n;
-    bool unknown;   /* no cause was found */
-    bool has_doubt; /* the last line says only that */
-    bool differs;   /* nothing waits, and the lines tell where the actual value comes from */
+    bool unknown;    /* no cause was found */
+    bool has_doubt;  /* the last line says only that */
+    bool differs;    /* nothing waits, and the lines tell where the actual value comes from */
     bool has_failed; /* nothing waits, because the request in question has failed */
     /* The seq of the pending or failed request that is awaited, or 0.  If it is being retried,
      * this is the attempt with which the wait began. */

@@ -122,10 +122,11 @@ const scenario_command_info lang_thread_commands[] = {
     {.name = "proceed",
      .forms = "proceed NODE",
      .summary = "Lets the stopped threads of a node go on, the oldest first.",
-     .text = "It also cancels each `preempt` of the node whose place was not reached. It is no "
-             "error if no thread is stopped. A crash ends a node's stopped threads, and "
-             "`shutdown` lets them go on first. With the capability `concurrent_shutdown`, they "
-             "go on after the library's shutdown has begun.",
+     .text =
+         "It also cancels each `preempt` of the node whose place was not reached. It is no "
+         "error if no thread is stopped. A crash ends a node's stopped threads, and "
+         "`shutdown` lets them go on first. With the capability `concurrent_shutdown`, they "
+         "go on after the library's shutdown has begun.",
      .example = "cluster 3\n"
                 "preempt n1 at \"raft.go:383\"\n"
                 "timeout n1\n"

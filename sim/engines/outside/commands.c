@@ -195,8 +195,8 @@ SIM_COLD static bool refuse_entry(outside_call *c, const sim_entry *e, sim_entry
     for (uint32_t i = 0; i < e->bytes && i < SHOWN_BYTES; i++)
         text[i] = (char)(e->data[i] >= ' ' && e->data[i] <= '~' ? e->data[i] : '?');
     if (c->loads && !carrier && first)
-        return refuse(c, "the command '%s' is now " ENTRY_ID ", but was " ENTRY_ID, text, at.index,
-                      at.term, first->index, first->term);
+        return refuse(c, "the command '%s' is now " ENTRY_ID ", but was " ENTRY_ID, text,
+                      at.index, at.term, first->index, first->term);
     if (c->loads && !carrier)
         return refuse(c, "its entry " ENTRY_ID " is '%s', which nobody has proposed", at.index,
                       at.term, text);
