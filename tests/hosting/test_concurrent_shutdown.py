@@ -104,4 +104,5 @@ def test_a_shutdown_meets_a_running_call(t, wakes, can, code):
     replace(t, "mine/main.go", "Reset: true,", f"Can: []string{{{can}}},")
     go(t, "mine", "run", "wavetank/goroutines/builder")
     result = t.wavetank("run", "--engine", "mine/engine", t.scenario("x.scenario", RACE))
-    result.expect(code, out="Shutdown never returns" if code else None)
+    waits = ["Shutdown never returns", "chan receive blocks Drain (draining.go:20), called by Shut"]
+    result.expect(code, out=waits if code else None, not_out="timerLoop")

@@ -12,12 +12,16 @@ import (
 //
 //	sync.Mutex.Lock blocks persist (raft.go:88), called by Start (raft.go:130)
 //
+// An idle goroutine also waits in a receive, a select or a sleep. So such a wait is shown only for a
+// call that this package has made, such as Shutdown.
+//
 // It leaves out the goroutines of other nodes, if each has a [Scheduler]. It shows only
 // functions whose full name, such as "engine/raft.(*Raft).Start", isShown accepts.
 func Blocked(isShown func(function string) bool) string {
 	const callsMax, stackBytesMax = 4, 4 << 20
 	waits := regexp.MustCompile(
-		`^goroutine (\d+) \[(sync\.\w*Mutex\.\w+|sync.WaitGroup.Wait|semacquire|chan send)`)
+		`^goroutine (\d+) \[(sync\.\w*Mutex\.\w+|sync.WaitGroup.Wait|semacquire|chan send|` +
+			`(chan receive|select|sync.Cond.Wait|sleep))`)
 	frame := regexp.MustCompile(
 		`(?m)^((?:\S*/)?[^\s./]+\.(?:\(.*?\)\.)?([\w.]+))\(.*\n\t.*/(.*\.go:\d+)`)
 	stacks := make([]byte, stackBytesMax)
@@ -25,6 +29,9 @@ func Blocked(isShown func(function string) bool) string {
 	for _, stack := range strings.Split(string(stacks[:runtime.Stack(stacks, true)]), "\n\n") {
 		wait := waits.FindStringSubmatch(stack)
 		if wait == nil || !belongsToNode(wait[1]) {
+			continue
+		}
+		if mayBeIdle := wait[3] != ""; mayBeIdle && !strings.Contains(stack, "/goroutines.spawn") {
 			continue
 		}
 		var calls []string
