@@ -87,15 +87,16 @@ def test_run_does_not_pass_after_a_crash_that_does_not_recur(t):
     build(t)
     t.scenario("a.scenario", ELECTION)
     ran = call(t, "run", "--engine", LIBRARY, "a.scenario", fault="panic once")
-    ran.expect(1, out=["not deterministic", "panic: index out of range"])
+    ran.expect(1, out=["not deterministic", "panic: index out of range"], err="in spite of `reset`")
 
 
 @pytest.mark.slow
 @pytest.mark.parametrize("output", ["--no-trace", pytest.param("--svg", marks=pytest.mark.long)])
-def test_run_does_not_depend_on_its_reset(t, output):
+def test_run_only_warns_of_a_faulty_reset(t, output):
     build(t)
     t.scenario("a.scenario", ELECTION)
-    call(t, "run", "--engine", LIBRARY, output, "a.scenario", fault="leak").expect(0)
+    ran = call(t, "run", "--engine", LIBRARY, output, "a.scenario", fault="leak")
+    ran.expect(0, err="warning: the run repeats in a new process, but not after a reset")
     assert t.lines("loaded") == ["host", "worker", "host"]
 
 

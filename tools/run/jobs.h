@@ -72,6 +72,9 @@ typedef struct run_result {
     bool wants_reruns, lacks_reruns; /* it has a failed line; the budget was spent before it */
 } run_result;
 
+#define RUN_RESET_HINT                                                                         \
+    "the engine may use its own random numbers, or keep state in spite of `reset` (in Go, `Reset`)"
+
 void run_result_set(run_result *out, run_verdict verdict, int code);
 void run_result_system_failed(run_result *out, const load_name *name, const char *text);
 /* A refusal concerns only this scenario; any other failure is the system's. */

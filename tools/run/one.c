@@ -369,6 +369,16 @@ static void say_no_report(const load_name *name, const char *reason, run_result 
                     reason);
 }
 
+/* The verdict does not depend on `reset`.  But a library that draws its own random numbers can
+ * also take the same course in a new process by chance. */
+static void warn_of_reset(const load_name *name, run_result *out)
+{
+    sim_text_format(&out->mistakes,
+                    "wavetank: %s: warning: the run repeats in a new process, but not after a "
+                    "reset\n          = " RUN_RESET_HINT "\n",
+                    name->path.at);
+}
+
 /* A warning ends the report of a failure.  Other runs may print nothing on standard output. */
 static sim_text *warnings_of(const run_settings *s, run_result *out)
 {
@@ -404,8 +414,13 @@ static void after_run(const run_settings *s, const load_name *name, const load *
     const bool failed = out->code != CMD_OK, whole = failed || s->outputs->n || s->annotate;
     const sim_engine *engine = scenario_config(l->scenario)->engine;
     bool is_whole = engine->unrepeatable;
-    if (!is_whole && (whole || (engine->version && !answers_alike_again())))
-        is_whole = run_again(s, l, *options, whole, ran, out) && whole;
+    const bool may_reset = line_library_is_preferred();
+    if (!is_whole && (whole || (engine->version && !answers_alike_again()))) {
+        const bool repeats = run_again(s, l, *options, whole, ran, out);
+        if (repeats && may_reset && !line_library_is_preferred())
+            warn_of_reset(name, out);
+        is_whole = repeats && whole;
+    }
     if (!is_whole && report_place(s) >= 0 && ran->trace->footer.events <= RUN_RECORDED_EVENTS_MAX)
         say_no_report(name, "the run cannot be repeated", out);
     if (s->annotate && is_whole)
