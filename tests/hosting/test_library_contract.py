@@ -55,9 +55,25 @@ def test_a_cause_has_the_settings_of_its_own_run(t):
 def test_the_terminal_and_the_page_show_the_settings_as_plain_text(t):
     text = DEPOSED.format("") + LEASE_READ
     result = conformance(t, text, *READER, "Tag=<b>\x1b", options=())
-    result.expect(1, out="\n  variant 1 with Tag=<b>?\n")
+    result.expect(1, out="\nlibrary: variant 1 with Tag=<b>?\n")
     check("variant 1 with Tag=&lt;b&gt;?" in t.read("out/conformance.html"), "the page lacks it")
-    conformance(t, text, *READER, options=()).expect(1, out="\n  variant 1\n")
+    conformance(t, text, *READER, options=()).expect(1, out="\nlibrary: variant 1\n")
+
+
+@pytest.mark.slow
+def test_the_terminal_names_the_common_settings_once(t):
+    for name, text in {
+        "a": "expect n1 leader",
+        "b": "expect n1 term 7",
+        "c": "option lease_reads on\nexpect n1 commit 7",
+    }.items():
+        t.scenario(f"all/{name}.scenario", f"cluster 1\n{text}\n")
+    chosen = ["-j1", "--seeds=none", "--scenarios=all"]
+    out = t.wavetank("conformance", *chosen, engine(*READER, *SETTINGS)).expect(0).out
+    assert [line for line in out.splitlines() if "=" in line and "--engine" not in line] == [
+        "  with Lease=true",
+        "library, unless a finding says otherwise: variant 1 with Trailing=0, Beat=usual",
+    ]
 
 
 @pytest.mark.slow

@@ -152,7 +152,7 @@ def test_shrinking_and_conformance_keep_their_budget(t: Case) -> None:
     assert all(seconds < 120 for _, seconds in results), [seconds for _, seconds in results]
     shrunk, some, none = (done for done, _ in results)
     shrunk.expect(1, out="(not fully shrunk)", err="reached its limit of 60 s")
-    assert re.search(PROGRESS + r"shrinking +\d+ commands left", shrunk.progress), shrunk.progress
+    assert re.search(PROGRESS + r"shrinking +\d+ commands? left", shrunk.progress), shrunk.progress
     assert "ran out of time" in t.read("found/long-shrunk.scenario")
     words = " ".join(some.expect(0).out.split())
     assert "1 run did not end within 60 s, and is not judged, including own/slow" in words

@@ -4,6 +4,7 @@
 #include "tools/conformance/conformance.h"
 #include "tools/io/fit.h"
 #include "tools/io/terminal.h"
+#include "tools/search/library_line.h"
 #include "tools/search/time_budget.h"
 
 #include <inttypes.h>
@@ -213,6 +214,12 @@ static void print_parts(const conformance_engine *e)
     }
 }
 
+static library_use library_of_cause(const void *causes, size_t i)
+{
+    const conformance_cause *cause = (const conformance_cause *)causes + i;
+    return (library_use){cause->result.library, cause->known};
+}
+
 static void print_causes(const conformance *c, const conformance_engine *e)
 {
     sim_text text = {0};
@@ -224,7 +231,8 @@ static void print_causes(const conformance *c, const conformance_engine *e)
         printf("\n%.*s", (int)e->contradiction.len - 1, e->contradiction.at);
     if (e->lab.is_lab && !e->lab.not_judged)
         print_parts(e);
-    for (size_t i = 0; i < conformance_causes_shown(c, e); i++) {
+    const library_list shown = {e->causes, conformance_causes_shown(c, e), library_of_cause};
+    for (size_t i = 0; i < shown.n; i++) {
         const conformance_cause *cause = &e->causes[i];
         const char *part = conformance_part_of(e, cause);
         const search_verdict *result = &cause->result;
@@ -238,8 +246,6 @@ static void print_causes(const conformance *c, const conformance_engine *e)
             sim_text_put(&text, ")");
         }
         sim_text_format(&text, "\n  %s", result->message);
-        if (*result->library)
-            sim_text_format(&text, "\n  %s", result->library);
         print_paragraph(&text);
         if (cause->race.len) {
             sim_text_lines(&text, cause->race.at, "  ");
@@ -247,6 +253,7 @@ static void print_causes(const conformance *c, const conformance_engine *e)
             sim_text_clear(&text);
         }
         sim_text lines = {0};
+        library_line_put_own(&shown, i, &lines);
         conformance_circumstances(e, cause, &lines);
         conformance_replay_command(c, e, cause, &lines);
         sim_text_lines(&text, lines.at, "  ");
@@ -254,6 +261,9 @@ static void print_causes(const conformance *c, const conformance_engine *e)
         sim_text_free(&lines);
         sim_text_clear(&text);
     }
+    library_line_put_common(&shown, &text);
+    if (text.len)
+        printf("\n%s", text.at);
     putchar('\n');
     sim_text_free(&text);
 }

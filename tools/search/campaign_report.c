@@ -142,16 +142,29 @@ void campaign_describe_progress(const campaign *c, bool searching, const finding
     sim_text_put(line, !searching ? "shrinking  "
                        : shrunk   ? "searching and shrinking  "
                                   : "searching  ");
-    if (c->searches)
+    if (c->searches) {
         add_counts(c, line);
-    else
-        sim_text_format(line, "%" PRIu32 " commands left",
-                        search_count_commands(c->findings.at->examples->text.at));
+    } else {
+        const uint32_t left = search_count_commands(c->findings.at->examples->text.at);
+        sim_text_format(line, "%" PRIu32 " command%s left", left, sim_plural(left));
+    }
     const finding *named = shrunk; /* or else the newest one */
     for (size_t i = c->findings.n; !named && i--;)
         named = c->findings.at[i].known ? NULL : &c->findings.at[i];
     if (named)
         sim_text_format(line, " (%s)", named->title.at);
+}
+
+static library_use library_of_finding(const void *findings, size_t i)
+{
+    const finding *f = (const finding *)findings + i;
+    const sim_text *library = &finding_best_example(f)->library;
+    return (library_use){library->len ? library->at : "", f->known};
+}
+
+static library_list libraries_of(const campaign *c)
+{
+    return (library_list){c->findings.at, c->findings.n, library_of_finding};
 }
 
 /* Appends a line for each thing that is known of a finding besides its message and its file.
@@ -168,8 +181,9 @@ static void put_circumstances(const campaign *c, const finding *f, bool is_liste
         known_describe_surprise(f->surprise.at, &lines);
         sim_text_char(&lines, '\n');
     }
+    const library_list list = libraries_of(c);
     if (is_listed)
-        library_line_put_own(&c->findings, f, &lines);
+        library_line_put_own(&list, (size_t)(f - c->findings.at), &lines);
     else if (e->library.len)
         sim_text_format(&lines, "%s\n", e->library.at);
     if (e->reason == REASON_UNVERIFIED)
@@ -257,7 +271,8 @@ static void print_text(const campaign *c, size_t seen)
     for (size_t i = 0; i < seen; i++)
         print_finding(c, &c->findings.at[i]);
     sim_text library = {0};
-    library_line_put_common(&c->findings, &library);
+    const library_list list = libraries_of(c);
+    library_line_put_common(&list, &library);
     if (library.len)
         (void)fputs(library.at, stdout);
     sim_text_free(&library);

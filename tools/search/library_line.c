@@ -2,6 +2,7 @@
  * because the record of a shard has only that text. */
 #include "tools/search/library_line.h"
 
+#include <assert.h>
 #include <string.h>
 
 static const char opening[] = " with ";
@@ -17,13 +18,18 @@ static bool is_same(piece a, piece b)
     return a.len == b.len && memcmp(a.at, b.at, a.len) == 0;
 }
 
-/* "etcd 3.7.0" */
-static piece name_of(const finding *f)
+static library_use use_at(const library_list *list, size_t i)
 {
-    const sim_text *library = &finding_best_example(f)->library;
-    const char *text = library->len ? library->at : "";
+    assert(i < list->n);
+    return list->use_of(list->findings, i);
+}
+
+/* "etcd 3.7.0" */
+static piece name_of(library_use f)
+{
+    const char *text = f.description;
     const char *end = strstr(text, opening);
-    return (piece){text, end ? (size_t)(end - text) : library->len};
+    return (piece){text, end ? (size_t)(end - text) : strlen(text)};
 }
 
 /* A value may have a comma too, as in "Max=min(3, 64)", but no NAME= follows that. */
@@ -52,27 +58,31 @@ static piece key_of(piece setting)
     return (piece){setting.at, equals ? (size_t)(equals - setting.at) : setting.len};
 }
 
-/* The first finding of those that count, or NULL if none names a library. */
-static const finding *first_named(const finding_list *list)
+/* The first finding of those that count.  Its description is "" if none names a library. */
+static library_use first_named(const library_list *list)
 {
-    for (size_t i = 0; i < list->n; i++)
-        if (name_of(&list->at[i]).len)
-            return &list->at[i];
-    return NULL;
+    library_use first = {.description = "", .known = true};
+    for (size_t i = 0; i < list->n && first.known; i++) {
+        const library_use f = use_at(list, i);
+        if (*f.description && (!*first.description || !f.known))
+            first = f;
+    }
+    return first;
 }
 
-static bool counts(const finding_list *list, const finding *f)
+static bool counts(const library_list *list, library_use f)
 {
-    const finding *first = first_named(list);
-    return first && f->known == first->known && is_same(name_of(f), name_of(first));
+    const library_use first = first_named(list);
+    return *f.description && f.known == first.known && is_same(name_of(f), name_of(first));
 }
 
-static bool is_common(const finding_list *list, piece setting)
+static bool is_common(const library_list *list, piece setting)
 {
     size_t all = 0;
     size_t with_key = 0;
     size_t with_value = 0;
-    for (const finding *f = list->at; f < list->at + list->n; f++) {
+    for (size_t i = 0; i < list->n; i++) {
+        const library_use f = use_at(list, i);
         if (!counts(list, f))
             continue;
         all++;
@@ -83,23 +93,26 @@ static bool is_common(const finding_list *list, piece setting)
     }
     /* A known finding cannot say that it departs from the line. */
     return with_key >= all &&
-           (first_named(list)->known ? with_value >= all : 2 * with_value > all);
+           (first_named(list).known ? with_value >= all : 2 * with_value > all);
 }
 
 /* The value that most findings have for the key of this setting; its length is 0 without one.
  */
-static piece common_value(const finding_list *list, piece setting)
+static piece common_value(const library_list *list, piece setting)
 {
-    for (const finding *f = list->at; f < list->at + list->n; f++)
+    for (size_t i = 0; i < list->n; i++) {
+        const library_use f = use_at(list, i);
         for (piece own = name_of(f); counts(list, f) && next_setting(&own);)
             if (is_same(key_of(own), key_of(setting)) && is_common(list, own))
                 return own;
+    }
     return (piece){0};
 }
 
-void library_line_put_own(const finding_list *list, const finding *f, sim_text *out)
+void library_line_put_own(const library_list *list, size_t i, sim_text *out)
 {
-    if (f->known || !name_of(f).len)
+    const library_use f = use_at(list, i);
+    if (f.known || !name_of(f).len)
         return;
     if (!counts(list, f)) {
         sim_text_format(out, "%s\n", name_of(f).at);
@@ -114,14 +127,14 @@ void library_line_put_own(const finding_list *list, const finding *f, sim_text *
         sim_text_char(out, '\n');
 }
 
-void library_line_put_common(const finding_list *list, sim_text *out)
+void library_line_put_common(const library_list *list, sim_text *out)
 {
-    const finding *first = first_named(list);
-    if (!first)
+    const library_use first = first_named(list);
+    if (!*first.description)
         return;
     sim_text departures = {0};
     for (size_t i = 0; i < list->n; i++)
-        library_line_put_own(list, &list->at[i], &departures);
+        library_line_put_own(list, i, &departures);
     piece own = name_of(first);
     sim_text_format(out, "library%s: %.*s",
                     departures.len ? ", unless a finding says otherwise" : "", (int)own.len,

@@ -12,11 +12,23 @@
  * no new one, and are never shown under it. */
 #ifndef TOOLS_SEARCH_LIBRARY_LINE_H
 #define TOOLS_SEARCH_LIBRARY_LINE_H
-#include "tools/search/findings.h"
+#include "sim/base/text.h"
+
+typedef struct library_use { /* by one finding */
+    const char *description; /* from sim_engine_describe(), or "" */
+    bool known;
+} library_use;
+
+/* The findings of a search, or the causes of `conformance`. */
+typedef struct library_list {
+    const void *findings;
+    size_t n;
+    library_use (*use_of)(const void *findings, size_t i);
+} library_list;
 
 /* Appends the line for the whole list with its newline, or nothing for the built-in core. */
-void library_line_put_common(const finding_list *list, sim_text *out);
+void library_line_put_common(const library_list *list, sim_text *out);
 /* Appends the line with which a finding of the list departs from that, or nothing. */
-void library_line_put_own(const finding_list *list, const finding *f, sim_text *out);
+void library_line_put_own(const library_list *list, size_t i, sim_text *out);
 
 #endif
