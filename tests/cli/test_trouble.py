@@ -218,7 +218,8 @@ def test_a_command_is_no_read_that_can_be_ready(t):
     two_scenarios(t, answer('{"do": [{"do": "ready", "ticket": 1, "index": 0}]}'))
     t.scenario("a.scenario", 'scenario "a"\ncluster 3\npropose n1 "add 1" as one\ntimeout n1\n'
                              'expect one pending\n')
-    t.wavetank("run", "--engine", ENGINE, "a.scenario").expect(0, out="passed       a")
+    t.wavetank("run", "--engine", ENGINE, "a.scenario").expect(
+        1, out=["acknowledged is violated", "no node was given a read with the ticket 1"])
 
 
 @pytest.mark.slow

@@ -342,6 +342,7 @@ MISTAKES = {
     ),
 }
 OTHER_MISTAKES = {
+    "previous_term_is_lost": {".index_term = «term_at(r, next - 1)»": "0"},
     "silent_vote": {
         "«send(r, (raft_message){.type = RAFT_VOTED, .to = m->from, .yes = yes})»": NOTHING
     },
@@ -522,7 +523,7 @@ def test_a_step_that_a_violation_cuts_short_can_be_guilty(t, engine, mistake, sc
 
 
 def test_a_request_with_the_wrong_previous_entry_has_produced_no_entry(t, engine):
-    report = run(t, engine, "request_shows_the_log", WRITES + "expect n2 last 1@1\n", "--no-trace")
+    report = run(t, engine, "previous_term_is_lost", WRITES + "expect n2 last 1@1\n", "--no-trace")
     assert "found n2 last 2@1" in report and not guilty(report) and listed(report), report
 
 

@@ -74,6 +74,17 @@ static const struct {
     [ACKNOWLEDGED] = {0, TOPIC(COMMIT)},
 };
 
+/* If a leader's request is itself the violation, so is whatever is wrong with its entries. */
+static void ask_request(finder *f, uint64_t seq, uint32_t topics)
+{
+    const trace_event *e = seq ? &f->t->events[seq - 1] : NULL;
+    if (!e || e->kind != SIM_EVENT_SEND || trace_envelope_of(e)->reply ||
+        trace_envelope_of(e)->rpc != TRACE_RPC_APPEND)
+        return;
+    const uint64_t step = step_of(f, e);
+    add(f, (concern){topics, f->all, .since = step, .until = step + 1});
+}
+
 static void ask_violation(finder *f)
 {
     check_invariant invariant = 0; /* an older trace has only its name */
@@ -98,6 +109,10 @@ static void ask_violation(finder *f)
         add(f, term);
     if (entry.indexes.max)
         add(f, entry);
+    if (invariant == ELECTION_SAFETY)
+        ask_request(f, f->d->facts[1], TOPIC(ENTRY));
+    if (invariant == LOG_MATCHING) /* a wrong previous entry has the topic NO_COPY */
+        ask_request(f, f->d->facts[1], TOPIC(ENTRY) | TOPIC(NO_COPY));
     /* Of two votes, only the first can have been forgotten. */
     if (invariant == ELECTION_SAFETY && !entry.indexes.max)
         add(f, (concern){TOPIC(UNSAVED), term.whose, .terms = term.terms,
