@@ -86,16 +86,19 @@ static void set_modes(const search_run *run, sim_config *config)
     sim_text_free(&list);
 }
 
-/* A third of the runs use the library in its default way. */
+/* A third of the runs use the library in its default way.  Each mode is on in half of the
+ * others, except the one with real files, in which an event costs more than twice as much. */
 static void draw_modes(search_generator *g, const search_space *space, sim_config *config)
 {
     const sim_engine *engine = config->engine;
     if (!engine->modes || search_one_in(g, 3))
         return;
     const uint32_t own_timers = search_own_timers_bit(engine); /* it has runs of its own */
+    const uint32_t files =
+        engine->own_files_mode ? sim_modes_on(engine, engine->own_files_mode) : 0;
     for (uint32_t i = 0; engine->modes[i]; i++)
         if (1U << i != own_timers)
-            g->run->modes |= (uint32_t)search_one_in(g, 2) << i;
+            g->run->modes |= (uint32_t)search_one_in(g, 1U << i == files ? 12 : 2) << i;
     if (space->steers_no_thread)
         g->run->modes &= ~sim_modes_on(engine, SEARCH_SHUFFLE_MODE);
     set_modes(g->run, config);

@@ -52,6 +52,29 @@ START_TEST(every_limit_is_drawn_at_a_middle_value)
 }
 END_TEST
 
+START_TEST(the_mode_with_real_files_gets_fewer_runs_than_another)
+{
+    static const char *const modes[] = {"cache", "files", NULL};
+    static sim_engine engine;
+    engine = sim_engine_native;
+    engine.name = "with_modes";
+    engine.modes = modes;
+    engine.own_files_mode = "files";
+    ck_assert(sim_engine_use(&engine));
+    int runs_with[4] = {0}; /* by the bits of the modes */
+    for (uint64_t seed = 1; seed <= SEEDS; seed++) {
+        search_run_seed(&(search_space){0}, seed, NULL, &run);
+        runs_with[run.modes]++;
+    }
+    ck_assert(sim_engine_use(&sim_engine_native));
+    const int with_cache = runs_with[1] + runs_with[3],
+              with_files = runs_with[2] + runs_with[3];
+    ck_assert_int_gt(with_cache, SEEDS / 4);
+    ck_assert_msg(with_files > SEEDS / 30 && with_files < SEEDS / 12, "%d runs", with_files);
+    ck_assert(runs_with[2] && runs_with[3]);
+}
+END_TEST
+
 /* ---- states ------------------------------------------------------------------------------ */
 
 enum {
@@ -164,6 +187,7 @@ int main(void)
     TCase *all = tcase_create("all");
     tcase_add_test(all, the_writes_of_a_run_are_distinct_and_differ_in_size);
     tcase_add_test(all, every_limit_is_drawn_at_a_middle_value);
+    tcase_add_test(all, the_mode_with_real_files_gets_fewer_runs_than_another);
     tcase_add_loop_test(all, many_runs_reach_each_state, 0, STATES);
     suite_add_tcase(suite, all);
     return suite_main(suite);
