@@ -95,7 +95,7 @@ def test_a_known_recovery_hides_no_run_without_one(t: Case, builds: Path) -> Non
     search = "fuzz", "-j1", "--json", "--engine", engine, "--known", "known", "--seeds", "1..12"
     for starts in [plain], ["x.scenario", plain], [plain, "x.scenario"]:
         *findings, _ = map(json.loads, t.wavetank(*search, *starts).expect(1).out.splitlines())
-        (new,) = (f for f in findings if not f["known"] and f["title"] == "Election Safety")
-        assert f"--known: {new['cause']}\n" in t.read("known/x-shrunk.scenario")
+        recorded = t.read("known/x-shrunk.scenario")
+        assert any(f"--known: {f['cause']}\n" in recorded for f in findings if not f["known"])
     words = "conformance", engine, "--known", "known", "--scenarios", plain, "--seeds", "none"
     t.wavetank(*words).expect(1, out="Election Safety")

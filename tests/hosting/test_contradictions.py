@@ -44,7 +44,7 @@ def python_engine(t, *edits):
     folder = TEMPLATES / "../examples/python"
     files = {name: folder / name for name in ("main.py", "raft.py", "machine.py")}
     edited(t, files, edits)
-    shutil.copy(TEMPLATES / "../sdk/python/wavetank/__init__.py", t.path("wavetank.py"))
+    shutil.copytree(TEMPLATES / "../sdk/python/wavetank", t.path("wavetank"), dirs_exist_ok=True)
     return shlex.join([sys.executable, "-S", "main.py"])
 
 
