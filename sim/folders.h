@@ -25,7 +25,7 @@ enum {
 /* A file that differed at a crash from what was synced. */
 typedef struct sim_unsynced_file {
     const char *name; /* below the folder */
-    uint64_t since;   /* the step that first changed it; 0: nobody has watched */
+    uint64_t since;   /* the step that first changed it; 0: that is unknown */
     uint64_t bytes;   /* appended, cut off, or in overwritten sectors */
     uint64_t kept;    /* so many of those changes have survived */
 } sim_unsynced_file;

@@ -67,8 +67,9 @@ static inline int sim_files_sync(sim_files *f, int fd)
 }
 
 /* A sim_entry points to its bytes, so the library gets the uint64_t of sim_outbox_number() as
- * its command.  This is the way back, from what the library has in an entry of this term.  No
- * bytes are a no-op, and wrong ones a command that nobody has proposed. */
+ * its command.  This is the way back, from what the library has in an entry of this term.  An
+ * entry without bytes becomes a no-op.  Damaged bytes become a command that no client has
+ * proposed, which Wavetank then reports. */
 static inline sim_entry sim_files_entry(const sim_files *f, uint64_t term, const void *data,
                                         size_t bytes)
 {

@@ -88,7 +88,8 @@ static const char *deposition_of(const search_steps *steps, const sim *t, const 
     return step;
 }
 
-/* A pre-vote and its grant carry a term that nobody has begun (thesis 9.6). */
+/* A pre-vote carries a term that no node has entered yet, so it deposes no leader (thesis
+ * 9.6). */
 static void note_higher_term(struct search_node_steps *node, const sim *t, const sim_event *e)
 {
     const sim_message_kind kind =

@@ -10,7 +10,8 @@
  * whose truncation was not synced, or one that it wrote just before the crash.
  *
  * An engine with only SIM_CAN_MIRRORS_MEMORY starts on what it has shown, and its first writes
- * are the differences.  Both kinds must not load an entry that nobody has written there. */
+ * are the differences.  In both cases, it is a violation if a node loads an entry that it
+ * never had at that index. */
 #include "sim/checker/library.h"
 #include "sim/node/node.h"
 

@@ -123,8 +123,8 @@ def test_the_template_in_the_checkout_has_the_binding_on_its_path(t):
 ], ids=["right", "wrong_index", "false_failure"])
 def test_an_adapters_own_answers_are_judged(t, answer, rule):
     new(t)
-    edit(t, "mine/main.py", '"not_leader"\n', '"not_leader"\n' + ANSWERING.replace("ANSWER",
-         answer))
+    answering = ANSWERING.replace("ANSWER", answer)
+    edit(t, "mine/main.py", '"not_leader"\n', '"not_leader"\n' + answering)
     edit(t, "mine/main.py", "self.raft = ", "self.tickets = {}\n        self.raft = ")
     edit(t, "mine/main.py", "reset=True", 'can=("answers",), reset=True')
     path = t.scenario("x.scenario", 'cluster 3\nelect n1\npropose n1 "add 1" as write\n'

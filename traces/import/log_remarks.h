@@ -1,7 +1,7 @@
 /* log_remarks.h - collects the lines that the answer may have to quote (see log_remark).
  *
- * These lines are kept apart from the facts. A line that nobody understands must not change who
- * is taken for the leader, and a million of them must not need more memory than ten.
+ * These lines are kept apart from the facts. A line that no pattern matches must not change who
+ * is taken for the leader, and a million such lines must not need more memory than ten.
  *
  *     log_run *run = log_count_line(import, &line);
  *     if (run)

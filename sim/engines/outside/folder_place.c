@@ -51,8 +51,9 @@ bool folder_place_remove(int parent, const char *name)
     return unlinkat(parent, name, AT_REMOVEDIR) == 0;
 }
 
-/* It keeps the standard error open, so whoever reads that to its end also waits for this.  An
- * engine that is being killed may still create a file meanwhile. */
+/* The cleaner process waits until the pipe `life` closes, and then removes the folders.  It
+ * keeps the standard error open, so a caller that reads Wavetank's messages to their end also
+ * waits for the removal.  It retries, because a dying engine may still create a file. */
 static _Noreturn void clean_up_after(int life)
 {
     enum { ATTEMPTS = 100, PAUSE_MS = 20 };
