@@ -93,17 +93,18 @@ private_names = ['-DRAFT_PRIVATE_NAMES']
 # Before gcc compiles the two for people, clusters run for a moment in a program that counts which way
 # each branch goes.  They are a fifth faster for that, since what runs often lies together.
 rehearsal = []
+rehearse_files = files('bench/rehearse.c', 'bench/clusters.c')
+generator_files = [] # the part of the search that needs only the simulator
+foreach name : ['caller_tactics', 'error_tactics', 'fairness', 'generator', 'goals', 'majority',
+    'moves', 'own_timers', 'probes', 'race_tactics', 'snapshot_tactics', 'tactics']
+  generator_files += files('scenarios/search' / name + '.c')
+endforeach
 if is_one
   counts = ['-dumpdir', 'profile/'] # where a program writes what it counted, and gcc looks for it
   counted = static_library('counted', raft_files, sim_files, include_directories: root,
     override_options: fast_options,
     c_args: private_names + counts + ['-fprofile-generate', '-Wno-maybe-uninitialized'])
-  rehearse = executable('rehearse', 'bench/rehearse.c', 'bench/clusters.c',
-    'scenarios/search/fairness.c', 'scenarios/search/generator.c', 'scenarios/search/moves.c',
-    'scenarios/search/goals.c', 'scenarios/search/majority.c', 'scenarios/search/probes.c',
-    'scenarios/search/error_tactics.c',
-    'scenarios/search/race_tactics.c', 'scenarios/search/snapshot_tactics.c',
-    'scenarios/search/own_timers.c', 'scenarios/search/tactics.c',
+  rehearse = executable('rehearse', rehearse_files, generator_files,
     include_directories: root, link_with: counted, link_args: '-fprofile-generate')
   rehearsal = custom_target('rehearsal', output: 'rehearsal.h', capture: true,
     command: ['sh', '-c', 'rm -rf profile && exec "$0"', rehearse])
