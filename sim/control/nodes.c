@@ -84,23 +84,27 @@ static bool fail_campaign(const sim *t, const sim_node *n, const char *why, sim_
     return false;
 }
 
+/* Like every request, this one and step_down reach the engine in every role, because a library
+ * must check the role itself.  Only afterwards does a command fail that had nothing to do. */
 static bool campaign(sim *t, sim_id node, bool anyway, sim_error *error)
 {
     sim_node *n = running(t, node, error);
     if (!n)
         return false;
-    if (n->view.role == SIM_LEADER) {
-        sim_fail(error, "%s leads already", t->names[node]);
-        sim_hint(error, "step_down %s first", t->names[node]);
-        return false;
-    }
     if (!sim_can(t, SIM_NEEDS_CAMPAIGN, error)) {
         sim_hint(error, "timeout %s", t->names[node]);
         return false;
     }
+    const bool has_led = n->view.role == SIM_LEADER;
+    const uint64_t term = n->view.term;
     const char *ignored = sim_input_campaign(t, n, anyway, t->command);
     if (!sim_finish(t, error))
         return false;
+    if (has_led && n->view.role == SIM_LEADER && n->view.term == term) {
+        sim_fail(error, "%s leads already", t->names[node]);
+        sim_hint(error, "step_down %s first", t->names[node]);
+        return false;
+    }
     return !ignored || fail_campaign(t, n, ignored, error);
 }
 
@@ -117,15 +121,16 @@ bool sim_campaign_anyway(sim *t, sim_id node, sim_error *error)
 bool sim_step_down(sim *t, sim_id node, sim_error *error)
 {
     sim_node *n = running(t, node, error);
-    if (!n)
+    if (!n || !sim_can(t, SIM_NEEDS_STEP_DOWN, error))
         return false;
-    if (n->view.role == SIM_FOLLOWER || n->view.role == SIM_LEARNER)
-        return sim_fail(error, "%s is %s, it has nothing to give up", t->names[node],
-                        sim_role_name(n->view.role));
-    if (!sim_can(t, SIM_NEEDS_STEP_DOWN, error))
-        return false;
+    const sim_role role = n->view.role;
     sim_input_step_down(t, n, t->command);
-    return sim_finish(t, error);
+    if (!sim_finish(t, error))
+        return false;
+    if (role == SIM_FOLLOWER || role == SIM_LEARNER)
+        return sim_fail(error, "%s is %s, it has nothing to give up", t->names[node],
+                        sim_role_name(role));
+    return true;
 }
 
 bool sim_preempt(sim *t, sim_id node, const sim_place *at, sim_error *error)

@@ -528,10 +528,15 @@ static void craft_change(void *self, sim_us now, uint64_t ticket, sim_change wha
 
 /* ---- the engine ----------------------------------------------------------------------- */
 
+/* The library has no such call, so its election timer stands in.  A leader's would instead check
+ * its quorum. */
 static void craft_campaign(void *self, sim_us now, bool anyway)
 {
     (void)anyway;
-    craft_timer(self, now, SIM_TIMER_ELECTION);
+    if (((server *)self)->raft.state == RAFT_LEADER)
+        sim_outbox_ignored(&begin(self, now)->out, "it leads already");
+    else
+        craft_timer(self, now, SIM_TIMER_ELECTION);
 }
 
 static const sim_actions *craft_outbox(void *self)
