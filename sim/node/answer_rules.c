@@ -78,10 +78,21 @@ static bool agrees_with_first(sim *t, const asked *request, const sim_action *an
     return sim_check_answers_contradict(t->check, given, &one, &other);
 }
 
+/* No client has the ticket 0.  It stands for a transfer, which the library may have begun itself,
+ * and for the substitute no-op.  A refusal with it may also be that of the running call. */
+static bool may_lack_ticket(const sim *t, const sim_action *answer)
+{
+    if (answer->kind == SIM_DO_DONE)
+        return t->engine->transfer || t->engine->lacks & SIM_LACKS_NO_OP;
+    return answer->kind == SIM_DO_REFUSE;
+}
+
 static bool is_proper(sim *t, const sim_node *n, const sim_action *answer, uint64_t seq)
 {
     if (answer->kind == SIM_DO_READ_READY && t->reuses_entry_ids)
         return true; /* a forged message may have brought that ticket */
+    if (!answer->ticket && may_lack_ticket(t, answer))
+        return true;
     const asked request = find_ticket(t, answer);
     const sim_check_answer given = {n->id, sim_ticket_request(answer->ticket), seq};
     if (!request.nodes)
@@ -101,8 +112,7 @@ void sim_answers_judge(sim *t, const sim_node *n, uint64_t seq)
         const sim_action *a = &todo->at[i];
         const bool is_answer =
             a->kind == SIM_DO_DONE || a->kind == SIM_DO_REFUSE || a->kind == SIM_DO_READ_READY;
-        /* The ticket 0 is that of a transfer, or of the substitute no-op. */
-        if (is_answer && a->ticket && !is_proper(t, n, a, seq))
+        if (is_answer && !is_proper(t, n, a, seq))
             sim_violated(t, n->id, seq);
     }
 }

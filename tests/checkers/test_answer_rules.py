@@ -82,6 +82,25 @@ def test_an_answer_needs_a_request(t, asked, answer, words):
     assert_broken(t, run(t, [asked, step("n1", answer)]), "answer_without_request", words)
 
 
+@pytest.mark.parametrize(
+    ("answer", "greeting", "words"),
+    [
+        ({**READY, "ticket": 0}, {"can": ["read", "transfer"]}, "read with the ticket 0"),
+        (done(0), {"can": ["change"]}, "request with the ticket 0"),
+        (done(0), {"can": ["transfer"]}, None),
+        (done(0), {"can": ["answers"], "no_op": False}, None),
+        (refuse("log_full", 0), {"can": []}, None),
+    ],
+    ids=["ready", "done", "done_of_a_transfer", "done_of_a_no_op", "refusal"],
+)
+def test_the_ticket_0_needs_a_call_that_has_no_client(t, answer, greeting, words):
+    result = play(t, ["cluster 2", step("n1", answer)], **greeting)
+    if words:
+        assert_broken(t, result, "answer_without_request", words)
+    else:
+        result.expect(0)
+
+
 REFUSED_WRITE = step("n1", command=WRITE, refused="log_full")
 CONTRADICTIONS = {
     "write_fails_later": [WRITTEN, step("n1", done()), step("n1", refuse("not_leader"))],
