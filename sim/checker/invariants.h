@@ -39,7 +39,9 @@
     X(ACKNOWLEDGED, "acknowledged", "Raft thesis 3.5, 3.8, 6.3", "append commit response.at", \
       "a request that was answered ok is committed at the index that the answer names; " \
       "with a session, it has taken effect there or earlier; a write that its library calls " \
-      "a definite failure is never committed; a change that is ok is the one that was asked for") \
+      "a definite failure is never committed; a change that is ok is the one that was asked " \
+      "for; an answer is for a request that exists, comes at the node that was asked, and " \
+      "agrees with the first definite answer") \
     X(EQUAL_STATE, "equal state", "Raft thesis 3.2, 5.1", "append apply.hashes", \
       "two nodes that have applied the same index have the same state, whether by entries " \
       "or by a snapshot, and a snapshot holds the state at its index") \
