@@ -2,6 +2,7 @@
 #include "scenarios/search/missing_step.h"
 #include "scenarios/search/own_timers.h"
 #include "scenarios/search/verdict.h"
+#include "sim/pre_vote.h"
 
 #include <assert.h>
 
@@ -88,13 +89,13 @@ static const char *deposition_of(const search_steps *steps, const sim *t, const 
     return step;
 }
 
-/* A pre-vote carries a term that no node has entered yet, so it deposes no leader (thesis
- * 9.6). */
+/* A refused pre-vote is not counted, because a leader has no pre-vote open.  If it reacts all
+ * the same, its term shows that. */
 static void note_higher_term(struct search_node_steps *node, const sim *t, const sim_event *e)
 {
     const sim_message_kind kind =
         sim_message_kind_of(sim_engine_of(t), e->as.message.message->type);
-    if (kind.topic != SIM_RPC_PRE_VOTE)
+    if (sim_carries_begun_term(kind, false))
         *(kind.seems_reply ? &node->higher_reply_seq : &node->higher_request_seq) = e->seq;
 }
 

@@ -2,6 +2,7 @@
  *
  * The event of a step-down does not say that for every engine.  hashicorp/raft steps down for a
  * reply with a higher term without adopting that term, and also as a part of shutting down. */
+#include "sim/pre_vote.h"
 #include "sim/quorum.h"
 #include "traces/model/election_reader.h"
 #include "traces/model/node_options.h"
@@ -11,12 +12,11 @@
 
 /* ---- single events ---- */
 
-/* A pre-vote, and a grant of one, carry a term that nobody has begun (thesis 9.6). */
 static bool brings_term_above(const trace_event *e, uint64_t term)
 {
     const trace_envelope *m = e && e->kind == SIM_EVENT_DELIVER ? trace_envelope_of(e) : NULL;
     return m && !m->term_unknown && m->head.term > term &&
-           !(m->kind.topic == SIM_RPC_PRE_VOTE && m->answer != TRACE_NO);
+           sim_carries_begun_term(m->kind, m->answer == TRACE_NO);
 }
 
 /* The delivery of a term above `term` that has made the node change its role, or NULL.  A node
