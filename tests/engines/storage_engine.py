@@ -1,8 +1,9 @@
 """The Raft of design_engine.py on a store that returns errors. The argument says how it reacts.
 
 retries  it tries again until the store works
-halts    it stops, and its state is unknown
+halts    it stops, and its state is unknown; its reason has an address
 skips    it drops the input whose write has failed, and refuses such a proposal
+points   with skips: it refuses with a reason that has an address
 
 These are bugs:
 
@@ -11,9 +12,11 @@ fragile  it retries, but crashes when it next wins an election
 sulks    it skips, and ignores every later input
 deaf     the adapter never asks for errors
 always   with fragile: it needs no error for that
+late     with fragile: it needs no error from term 4 on
 """
 
 import copy
+import secrets
 
 import design_engine
 from design_engine import GREETING, VARIANTS, Fields
@@ -32,6 +35,7 @@ class Server(design_engine.Server):
         self.had_error = "always" in VARIANTS
 
     def lead(self) -> None:
+        self.had_error |= "late" in VARIANTS and self.term >= 4
         assert not (self.had_error and "fragile" in VARIANTS), "stale cache"
         super().lead()
 
@@ -40,7 +44,8 @@ class Server(design_engine.Server):
         if call["call"] == "timer":
             self.restart_timer()
         actions, self.actions = errors("write", 1) + self.actions, []
-        return {"do": actions} | ({"refused": "disk_failed"} if "ticket" in call else {})
+        why = f"no store 0x7f{secrets.token_hex(5)}" if "points" in VARIANTS else "disk_failed"
+        return {"do": actions} | ({"refused": why} if "ticket" in call else {})
 
     def handle(self, call: Fields) -> Fields:
         if self.had_error and "sulks" in VARIANTS:
@@ -56,7 +61,8 @@ class Server(design_engine.Server):
             return answer
         self.had_error = True
         if "halts" in VARIANTS:
-            return {"do": [*errors(op, 1), {"do": "halt", "why": "no disk", "abrupt": True}]}
+            why = f"no disk at 0xc000{secrets.token_hex(3)}, sum 0x1234abcd"
+            return {"do": [*errors(op, 1), {"do": "halt", "why": why, "abrupt": True}]}
         if before and op == "write":
             return self.skip(call, before)
         if "ignores" in VARIANTS and call.get("type") == "AppendEntries":

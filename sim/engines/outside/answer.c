@@ -459,7 +459,7 @@ static void note_refusal(outside_node *n, const char *why)
 static void refuse(outside_node *n, const sim_json *a)
 {
     const uint64_t ticket = outside_number(n->child, a, "ticket");
-    const char *why = outside_keep(n->cluster, outside_text(n->child, a, "why", NULL));
+    const char *why = outside_keep_reason(n->cluster, outside_text(n->child, a, "why", NULL));
     if (ticket) /* 0 is the substitute no-op, which no client waits for */
         sim_outbox_refuse(&n->out, ticket, why, 0);
     if (ticket == n->ticket && n->config.engine->can & SIM_CAN_ANSWERS)
@@ -535,7 +535,8 @@ static void storage_error(outside_node *n, const sim_json *a)
 
 static void halt(outside_node *n, const sim_json *a)
 {
-    sim_outbox_halt(&n->out, optional_text(n, a, "why"));
+    const char *why = optional_text(n, a, "why");
+    sim_outbox_halt(&n->out, why ? outside_keep_reason(n->cluster, why) : NULL);
 }
 
 static const struct {
@@ -646,7 +647,7 @@ static void add_refusal(outside_node *n, const sim_json *a)
     if (*refused) {
         sim_action *r = sim_outbox_add(&n->out, SIM_DO_REFUSE);
         r->ticket = n->ticket;
-        r->text = outside_keep(n->cluster, refused);
+        r->text = outside_keep_reason(n->cluster, refused);
         r->leader = n->out.view.leader == n->config.id ? 0 : n->out.view.leader;
         if (strcmp(n->call, "transfer") == 0)
             n->transfer = n->earlier_transfer;
@@ -654,7 +655,7 @@ static void add_refusal(outside_node *n, const sim_json *a)
     }
     if (*ignored)
         sim_outbox_add(&n->out, SIM_DO_IGNORED)->text = n->out.todo.ignored =
-            outside_keep(n->cluster, ignored);
+            outside_keep_reason(n->cluster, ignored);
 }
 
 static void blame_unknown(outside_child *c, const char *name)

@@ -238,6 +238,9 @@ sim_membership outside_members(outside_child *c, const sim_json *members,
                                const char *const *names);
 /* Lives as long as the cluster; the same ones come again and again. */
 const char *outside_keep(outside_cluster *c, const char *text);
+/* The same for a library's own reason.  A pointer that it prints there differs in each run, and
+ * would make the run look unrepeatable, so it becomes "0x...". */
+const char *outside_keep_reason(outside_cluster *c, const char *text);
 /* The place of a word among others, up to a NULL; n when it is none of them. */
 size_t outside_word(const char *word, const char *const *words);
 

@@ -171,6 +171,27 @@ const char *outside_keep(outside_cluster *c, const char *text)
     return *kept;
 }
 
+const char *outside_keep_reason(outside_cluster *c, const char *text)
+{
+    enum { ADDRESS_DIGITS_MIN = 10, ADDRESS_DIGITS_MAX = 12 }; /* a checksum has 8 or 16 */
+    sim_text shown = {0};
+    for (const char *at; (at = strstr(text, "0x")); text = at) {
+        at += strlen("0x");
+        sim_text_add(&shown, text, (size_t)(at - text));
+        const size_t digits = strspn(at, "0123456789abcdefABCDEF");
+        if (digits >= ADDRESS_DIGITS_MIN && digits <= ADDRESS_DIGITS_MAX) {
+            sim_text_put(&shown, "...");
+            at += digits;
+        }
+    }
+    if (!shown.len)
+        return outside_keep(c, text);
+    sim_text_put(&shown, text);
+    const char *kept = outside_keep(c, shown.at);
+    sim_text_free(&shown);
+    return kept;
+}
+
 size_t outside_word(const char *word, const char *const *words)
 {
     size_t i = 0;

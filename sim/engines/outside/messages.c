@@ -279,7 +279,7 @@ sim_message *outside_message(outside_node *n, const sim_json *a)
     const sim_json *why =
         sim_json_get(a, "why"); /* unless a value of the message has that name */
     if (why->kind == SIM_JSON_TEXT && *why->text && !value_of(t, &m, "why", SIM_VALUE_POINT))
-        m.m.why = outside_keep(n->cluster, why->text);
+        m.m.why = outside_keep_reason(n->cluster, why->text);
     m.m.head.bytes = (uint32_t)(t->bytes + entries_bytes + raw_n);
     char *out = sim_pool_take(n->cluster->pool, m.m.head.bytes);
     memcpy(out, &m, t->bytes);
