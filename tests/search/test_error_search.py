@@ -93,6 +93,31 @@ def test_a_known_cause_with_an_error_hides_no_failure_without_one(t):
 
 @pytest.mark.slow
 @pytest.mark.long
+def test_runs_with_and_without_an_error_are_two_findings_of_one_cause(t):
+    t.write("x.scenario", "cluster 3\ndisk n1 error write\nelect n1\n")
+    t.wavetank("shrink", "--engine", engine("fragile"), "x.scenario").expect(1)
+    Path(t.path("found")).rename(t.path("known"))
+    words = ("--seeds=1..16", "--known", "known", "--engine", engine("fragile", "late"))
+    findings, summary = fuzz(t, 1, *words)
+    known, new = sorted(findings, key=lambda finding: not finding["known"])
+    assert known["cause"] == new["cause"] + ", after a storage error"
+    assert " error " not in t.read(new["file"])
+    assert known["runs"] + new["runs"] + summary["outcomes"]["judged"] == 16
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("variants", "shown"),
+    [(["skips", "points"], "no store 0x..."), (["halts"], "no disk at 0x..., sum 0x1234abcd")],
+)
+def test_an_address_in_a_reason_does_not_make_a_run_unrepeatable(t, variants, shown):
+    t.write("x.scenario", LED + 'disk n1 error write\npropose n1 "add 1"\n')
+    t.wavetank("run", "--engine", engine(*variants), "x.scenario").expect(0)
+    assert shown in t.read("out/json/x.trace.jsonl")
+
+
+@pytest.mark.slow
+@pytest.mark.long
 def test_a_comparison_finds_another_reaction(t):
     compare = ("--seeds=1..12", "--engine", engine("retries"), "--against")
     fuzz(t, 0, *compare, engine("retries", "same"))

@@ -82,7 +82,11 @@ void conformance_count_arrived(const conformance *c, conformance_engine *e)
 conformance_cause *conformance_cause_of(conformance_engine *e, const search_verdict *result,
                                         size_t run)
 {
-    finding *f = findings_add(&e->findings, result->cause, result->title);
+    const bool is_finding = search_is_finding(result->result);
+    sim_text cause = {0};
+    known_put_cause(is_finding ? known_find(&e->known, result) : NULL, result, &cause);
+    finding *f = findings_add(&e->findings, cause.at, result->title);
+    sim_text_free(&cause);
     const size_t i = (size_t)(f - e->findings.at);
     if (i == e->causes_n) {
         e->causes = sim_grow(e->causes, &e->causes_capacity, ++e->causes_n, sizeof *e->causes);

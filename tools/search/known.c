@@ -287,12 +287,18 @@ static bool may_have_moved_to(const known_list *list, const known_cause *known,
            !is_among_surprises(list, failure);
 }
 
+/* Of two files with one cause, the one that needs less counts, and then the one that shows it. */
+static int rank_of(const known_cause *known)
+{
+    return 2 * !(known->needs_fault || known->needs_error) + known->is_shown;
+}
+
 const known_cause *known_find(const known_list *list, const search_verdict *failure)
 {
     const known_cause *found = NULL;
     for (size_t i = 0; i < list->causes_n; i++) {
         const known_cause *known = &list->causes[i];
-        const bool is_better = !found || known->is_shown >= found->is_shown;
+        const bool is_better = !found || rank_of(known) >= rank_of(found);
         if ((known->needs_fault && !follows_fault(failure)) ||
             (known->needs_error && !failure->had_storage_error))
             continue;
@@ -302,6 +308,15 @@ const known_cause *known_find(const known_list *list, const search_verdict *fail
             found = known;
     }
     return found;
+}
+
+void known_put_cause(const known_cause *known, const search_verdict *failure, sim_text *out)
+{
+    sim_text_put(out, failure->cause);
+    if (known && known->needs_fault)
+        sim_text_put(out, ", after a fault outside Raft's model");
+    else if (known && known->needs_error)
+        sim_text_put(out, ", after a storage error");
 }
 
 /* A file without a record hides whatever it fails with. */

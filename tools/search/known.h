@@ -71,6 +71,9 @@ bool known_may_hide(const char *path, const search_verdict *failure);
 void known_trust(known_list *list, const char *path);
 /* Returns the entry that hides this failure, or NULL. */
 const known_cause *known_find(const known_list *list, const search_verdict *failure);
+/* Appends the cause under which this failure is counted; `known` is from known_find().  A run
+ * that is known only for its fault or its error is kept apart from the runs without one. */
+void known_put_cause(const known_cause *known, const search_verdict *failure, sim_text *out);
 /* Appends the sentence that says which file has shown a new finding. */
 void known_describe_surprise(const char *path, sim_text *out);
 void known_free(known_list *list);

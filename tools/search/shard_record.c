@@ -1,4 +1,5 @@
 /* shard_record.c - stores the result of one shard as JSON, and merges such records. */
+#include "scenarios/lang/scenario.h"
 #include "sim/base/hash.h"
 #include "sim/base/memory.h"
 #include "sim/engine_settings.h"
@@ -293,6 +294,15 @@ static bool merge_example(finding *f, json_t *example)
     return true;
 }
 
+static bool all_order_errors(const json_t *examples)
+{
+    for (size_t i = 0; i < json_array_size(examples); i++)
+        if (!scenario_find_line(text_of(json_array_get(examples, i), "text"),
+                                SCENARIO_ORDERS_ERRORS))
+            return false;
+    return true;
+}
+
 /* Records of earlier releases have other causes, which would match no file of --known.  The
  * engine is at hand when there are such files, so the first example shows what the cause is
  * today. */
@@ -310,7 +320,9 @@ static finding *add_with_current_cause(campaign *c, json_t *examples, const char
         !known_find(&c->known, &stored) && !findings_have(&c->findings, cause) &&
         !cmd_interrupted)
         worker_judge_isolated(&(search_trial){.text = text, .bugs = c->bugs}, &now);
-    const bool is_known_now = search_is_finding(now.result) && known_find(&c->known, &now);
+    const known_cause *known =
+        search_is_finding(now.result) ? known_find(&c->known, &now) : NULL;
+    const bool is_known_now = known && (!known->needs_error || all_order_errors(examples));
     return campaign_add_finding(c, is_known_now ? &now : &stored);
 }
 
