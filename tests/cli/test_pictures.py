@@ -57,7 +57,7 @@ def test_a_disk_that_does_not_report_is_not_one_that_is_held(t):
         check(words in drawn, f"no picture says '{words}'")
 
 
-def test_the_readme_opens_with_a_partition_and_an_election(t):
+def test_the_manual_shows_a_partition_and_an_election(t):
     path = os.path.join(ROOT, "docs/partition.svg")  # tests/tour/test_images.py keeps it current
     look_at([path])
     words = words_of(path)
