@@ -27,7 +27,6 @@ from manual_blocks import (
 # checkout, "python3:NAME" is a module of Debian's Python, and any other word is a program.
 NEEDS = {
     "docs/core.md": "slow cc",
-    "docs/extending.md": "git",
     "docs/libraries.md": "build/engines/etcd",
     "docs/engines.md": "slow go",
     "docs/conformance.md": "slow",
@@ -37,7 +36,6 @@ NEEDS = {
     "docs/go_files.md": "long go",
     "docs/races.md": "long go patch",
     "docs/own_repository.md": "long python3:pytest",
-    "docs/python.md": "slow",
     "docs/guide.md": "slow sphinx-build",
     "docs/reference/traces.md": "slow jq python3:pandas",
 }
