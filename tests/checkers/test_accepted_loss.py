@@ -173,8 +173,37 @@ def test_the_summary_tells_a_new_write_from_the_one_that_it_repeats(t: Case) -> 
     run(t, script).expect(0)
     t.wavetank("render", "--summary", TRACE).expect(0)
     words = re.sub("<[^>]*>", "", t.read("out/summary/x.svg"))
-    assert words.count("n1 writes") == 2 and words.count("given up") == 1, words
-    assert words.index("gives up entries") < words.index("given up") and "although" not in words
+    assert words.count("n1 writes") == 2 and words.count("gives up") == 1, words
+    assert "given up" not in words and "although" not in words
+
+
+@pytest.mark.parametrize("writes, told", [
+    (1, '(1 acknowledged write): "add 1"'),
+    (3, '(3 acknowledged writes): "add 1", "add 2", "add 3"'),
+    (5, '(5 acknowledged writes): "add 1" … "add 5"'),
+])  # fmt: skip
+def test_the_summary_tells_what_is_given_up_in_one_row(t: Case, writes: int, told: str) -> None:
+    history = "; ".join(f'propose n1 "add {i + 1}"' for i in range(writes))
+    recovery = "crash all; restart all wiped accepting loss"
+    run(t, f"cluster 3; elect n1; {history}; converge; {recovery}").expect(0)
+    t.wavetank("render", "--summary", "--mermaid", TRACE).expect(0)
+    text = t.read("out/summary/x.mmd").replace("<br/>", " ").replace("#40;", "(")
+    [row] = (line for line in text.splitlines() if re.search("giv|lost", line))
+    assert row.endswith(told), text
+
+
+@pytest.mark.parametrize("later, blames_disk", [
+    ("", False),
+    ("restart n2 wiped; add n2; converge;", False),
+    ("restart n2 wiped; add n2; converge; crash n2; restart n2 wiped;", True),
+])  # fmt: skip
+def test_a_failed_line_blames_no_recovered_disk(t: Case, later: str, blames_disk: bool) -> None:
+    script = f"""cluster 3; elect n1; converge; backup n1 as b; propose n1 "add 10"; converge
+        crash all; restart n1 from b forcing config n1 accepting loss; await n1 leader within 2s
+        converge; {later} expect {"n2 last 9" if blames_disk else 'n1 state "10"'}"""
+    result = run(t, script).expect(1, out="What was lost")
+    assert ("Raft assumes" in result.out) == blames_disk, result.out
+    assert blames_disk or 'the acknowledged write "add 10"' in result.out, result.out
 
 
 def test_a_stored_trace_is_judged_by_its_loss(t: Case) -> None:
@@ -437,3 +466,9 @@ def test_etcd_discards_a_write_that_the_survivor_has_only_stored(t: Case) -> Non
     assert given_up(run(t, f"{stored} accepting loss; elect n2", *engine)) == ["add 5"]
     two = run(t, f"{FIVE}; crash all; restart n1 n2 forcing config n1 n2", *engine)
     two.expect(0, out=["not applicable", "other members than the restarted node alone"])
+
+
+def test_a_failed_line_names_a_given_up_write_that_the_survivor_never_had(t: Case) -> None:
+    script = """cluster 3; elect n1; converge; isolate n3; propose n1 "add 5"; settle; crash all
+        restart n3 forcing config n3 accepting loss; await n3 leader state "5" within 1s"""
+    run(t, script).expect(1, out=["What was lost", 'the acknowledged write "add 5" (2@1'])

@@ -86,8 +86,11 @@ static bool print_dependencies(const trace *t, const trace_event *e, bool colour
         trace_steps_print(t, &d, STEPS_MAX, colour, out);
         sim_text_put(out, "    ");
         trace_event_line(t, e, colour, out);
-        sim_text_put(out, d.losses_n ? "\nWhat was lost\n" : "\n");
-        trace_losses_print(t, &d, colour, out);
+        sim_text losses = {0};
+        trace_losses_print(t, &d, colour, &losses);
+        sim_text_format(out, "\n%s%s", losses.len ? "What was lost\n" : "",
+                        trace_or_empty(losses.at));
+        sim_text_free(&losses);
     }
     trace_bystanders_print(&d, false, colour, out);
     trace_dependencies_free(&d);

@@ -164,7 +164,7 @@ sim_set trace_quorum(const trace *t, const trace_event *e);
 void trace_loss_label(const trace *t, const trace_loss *loss, sim_text *out);
 /* "n1 loses 4@1 here: it installs a snapshot up to 3@1" */
 void trace_loss_sentence(const trace *t, const trace_loss *loss, sim_text *out);
-/* Appends each loss with its event. */
+/* Appends each loss with its event, and for a failed line the writes that were given up. */
 void trace_losses_print(const trace *t, const trace_dependencies *d, bool colour,
                         sim_text *out);
 /* The same without the events. */

@@ -558,18 +558,16 @@ static void find_losses(episode_survey *s, const trace_event *e, uint64_t kept)
             set_fate(s, &w->entries[i], TRACE_FATE_LOST, e);
 }
 
-/* They are not followed any further, because new writes may get their indexes and terms. */
+/* They are not followed any further, because new writes may get their indexes and terms.  The
+ * episode of the loss tells of them, so they get no outcome of their own. */
 static void give_up_entries(episode_survey *s, const trace_event *loss)
 {
     write_survey *w = s->writes;
     const uint64_t kept = loss->as->loss.kept;
     size_t left = 0;
-    for (size_t i = 0; i < w->entries_n; i++) {
-        if (w->entries[i].is.entry.index > kept && w->entries[i].fate == TRACE_FATE_COMMITTED)
-            set_fate(s, &w->entries[i], TRACE_FATE_LOST, loss);
-        else
+    for (size_t i = 0; i < w->entries_n; i++)
+        if (w->entries[i].is.entry.index <= kept || w->entries[i].fate != TRACE_FATE_COMMITTED)
             w->entries[left++] = w->entries[i];
-    }
     w->entries_n = left;
     w->committed = kept < w->committed ? kept : w->committed;
 }

@@ -255,9 +255,7 @@ static void say_outcome(const teller *w)
     const bool by_another = x->asked.committer && x->asked.committer != x->node;
     const bool tells_fate =
         is_lost || (x->asked.committer && (status != SIM_STATUS_OK || by_another));
-    if (is_lost && x->first->kind == SIM_EVENT_LOSS)
-        say(w, LOOK_TROUBLE, "given up");
-    else if (is_lost)
+    if (is_lost)
         say(w, LOOK_TROUBLE,
             x->asked.was_acknowledged ? "lost, although acknowledged" : "lost");
     else if (tells_fate)
@@ -660,6 +658,19 @@ static void tell_messages(const teller *w)
     w->row->arrows.lost = kind == SIM_EVENT_DROP;
 }
 
+/* As in commands_words(), more than three commands are told by the first and the last. */
+static void say_given_up(const teller *w, const sim_event_data *as)
+{
+    const uint32_t n = as->loss.commands_n;
+    say(w, LOOK_TROUBLE, JOIN(w, "the recovery ", given_up_range(w->a, as)));
+    say(w, LOOK_PLAIN, n ? JOIN(w, given_up_writes(w->a, as), ":") : "");
+    for (uint32_t i = 0; i<n; i = n> 3 && !i ? n - 1 : i + 1) {
+        const char *command = as->loss.commands[i];
+        const char *after = i + 1 == n ? "" : n > 3 ? " …" : ",";
+        say(w, LOOK_APPEND, JOIN(w, "\"", shortened(w, command, strlen(command)), "\"", after));
+    }
+}
+
 static void tell_act(const teller *w)
 {
     const trace_event *e = w->x->first;
@@ -675,8 +686,7 @@ static void tell_act(const teller *w)
         say(w, LOOK_DIM, w->x->count > 1 ? JOIN(w, "×", number(w, w->x->count)) : "");
     } else if (e->kind == SIM_EVENT_LOSS) {
         w->row->look = LOOK_TROUBLE;
-        say(w, LOOK_TROUBLE, JOIN(w, "the recovery ", given_up_range(w->a, e->as)));
-        say(w, LOOK_PLAIN, given_up_writes(w->a, e->as));
+        say_given_up(w, e->as);
     } else if (trace_disk_op(e) == SIM_DISK_OP_BACKUP) {
         say(w, LOOK_STRONG, JOIN(w, "the disk of ", e->node, " is backed up"));
         say(w, LOOK_PLAIN, e->as->disk.backup ? JOIN(w, "as ", e->as->disk.backup) : "");

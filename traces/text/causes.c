@@ -4,6 +4,7 @@
 #include "traces/causes/dependencies.h"
 #include "traces/faults.h"
 #include "traces/shorthand.h"
+#include "traces/text/given_up.h"
 #include "traces/text/notation.h"
 #include "traces/text/stopped_threads.h"
 
@@ -130,6 +131,38 @@ void trace_loss_sentence(const trace *t, const trace_loss *loss, sim_text *out)
     put_cause(t, loss, out);
 }
 
+static bool is_about_line(const trace *t, const trace_dependencies *d)
+{
+    return d->failure && t->events[d->failure - 1].kind != SIM_EVENT_VIOLATION;
+}
+
+/* Whether the loss belongs to a recovery with `accepting loss`: it precedes that, or its node
+ * has been down since.  That explains a failed line, but it excuses no violation. */
+static bool is_accepted(const trace *t, const trace_dependencies *d, const trace_loss *loss)
+{
+    if (!is_about_line(t, d))
+        return false;
+    for (const trace_event *e = &t->events[d->failure - 1]; e > t->events; e--) {
+        if (trace_accepts_loss(e))
+            return true;
+        if (e->seq <= loss->seq && e->kind == SIM_EVENT_CRASH && e->node_id == loss->node)
+            break;
+    }
+    return false;
+}
+
+/* The report of a violation has these writes in its account of the recovery. */
+static void put_given_up(const trace *t, const trace_dependencies *d, sim_text *out)
+{
+    enum { WRITES_MAX = 3 };
+    for (const trace_event *e = t->events; is_about_line(t, d) && e->seq < d->failure; e++) {
+        if (e->kind != SIM_EVENT_LOSS)
+            continue;
+        const sim_event loss = trace_sim_event(e);
+        given_up_put(&loss, WRITES_MAX, "  ", out);
+    }
+}
+
 static void put_losses(const trace *t, const trace_dependencies *d, bool with_events,
                        bool colour, sim_text *out)
 {
@@ -140,13 +173,14 @@ static void put_losses(const trace *t, const trace_dependencies *d, bool with_ev
         put_label(t, loss, false, out);
         put_cause(t, loss, out);
         sim_text_put(out, colour ? "\033[0m\n" : "\n");
-        durable |= loss->was_durable;
+        durable |= loss->was_durable && !is_accepted(t, d, loss);
         if (!with_events || (i + 1 < d->losses_n && loss[1].seq == loss->seq))
             continue;
         sim_text_put(out, "    > ");
         trace_event_line(t, &t->events[loss->seq - 1], colour, out);
         sim_text_char(out, '\n');
     }
+    put_given_up(t, d, out);
     if (durable)
         sim_text_put(out, "  Raft assumes that a disk keeps what it has written.\n");
 }

@@ -67,9 +67,13 @@ static void add_heading(const char *text, bool colour, sim_text *out)
 static void add_losses(const trace *t, const trace_dependencies *d, bool is_short, bool colour,
                        sim_text *out)
 {
-    if (d->losses_n)
+    sim_text losses = {0};
+    (is_short ? trace_losses_print_short : trace_losses_print)(t, d, colour, &losses);
+    if (losses.len) {
         add_heading("What was lost", colour, out);
-    (is_short ? trace_losses_print_short : trace_losses_print)(t, d, colour, out);
+        sim_text_put(out, losses.at);
+    }
+    sim_text_free(&losses);
 }
 
 static void add_steps(const trace *t, const trace_dependencies *d, bool is_short, bool colour,
