@@ -50,6 +50,7 @@ void sim_check_read_configs(sim_check *c, sim_config_reader *reader, const void 
 void sim_check_allow_half(sim_check *c, bool allowed);
 typedef struct sim_check_design { /* see sim_engine */
     bool leaders_ordered_by_node, stores_leader_as_vote, leader_resumes;
+    bool mirrors_memory; /* its writes do not show what is durable */
 } sim_check_design;
 /* Call it before the first event. */
 void sim_check_declare(sim_check *c, sim_check_design design);

@@ -83,8 +83,9 @@ void check_say_holders(sim_check *c, sim_set holders, uint64_t index, uint64_t s
     if (!m->outgoing)
         which = holders & ~of ? " voters" : "";
     const check_index *at = check_index_at(c, index);
-    check_say_other(c, seq, index, "%sentry %s is durable %s%s; a quorum is %u of %u%s", why,
+    check_say_other(c, seq, index, "%sentry %s is %s %s%s; a quorum is %u of %u%s", why,
                     check_entry_name(c, index, at ? at->entry.term : 0),
+                    c->design.mirrors_memory ? "in the log" : "durable",
                     holders ? "only on " : "on no node", names,
                     sim_quorum_size(of, c->commits_with_half), sim_count(of), which);
 }

@@ -55,6 +55,16 @@ def test_a_preset_that_the_library_does_not_load_is_not_applicable(t):
     assert said.startswith("not applicable") and "as if it kept its own files" in said
 
 
+def test_a_violation_calls_no_entry_durable(t):
+    t.write("alone.py", ENGINE.format(root=ROOT, loads="log"))
+    t.scenario("x.scenario", "cluster 3\ntimeout n1\nsettle\n")
+    words = "entry 1@1 is in the log only on n1"
+    t.wavetank("run", "--engine", f"{sys.executable} -S alone.py", "x.scenario").expect(
+        1, out=words, not_out="durable only"
+    )
+    t.wavetank("check", "out/json/x.trace.jsonl").expect(1, err=words)
+
+
 def test_shifted_entries_are_another_log(t):
     said = report(t, "log[:2] + log[1:]", RESTARTS, 1)
     assert "n1 restarted with another log than it had" in said

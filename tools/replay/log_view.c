@@ -7,13 +7,13 @@
 
 enum { STRIP_ENTRIES_MIN = 2, ENTRY_BYTES_MAX = 48 };
 
-static const char *progress_of(const trace_node *node, uint64_t index)
+static const char *progress_of(const trace *t, const trace_node *node, uint64_t index)
 {
     if (index <= node->applied)
         return "applied";
     if (index <= node->commit)
         return "committed";
-    if (node->unknown & SIM_STATE_DURABLE)
+    if (node->unknown & SIM_STATE_DURABLE || t->header.mirrors_memory)
         return "appended";
     return index <= node->durable ? "durable" : "not durable";
 }
@@ -50,7 +50,8 @@ void log_view_list(const trace_model *model, uint32_t node, sim_text *out)
             entry_members_put_stored(model, (sim_id)(node + 1), (sim_entry_id){index, term},
                                      &members))
             text = "config ";
-        sim_text_format(out, "  %-11s  %s%s\n", progress_of(server, index), text,
+        sim_text_format(out, "  %-11s  %s%s\n",
+                        progress_of(trace_model_trace(model), server, index), text,
                         trace_or_empty(members.at));
         sim_text_free(&members);
     }

@@ -104,7 +104,9 @@ static uint64_t durable_of(void *self, sim_id node)
 
 static uint32_t unknown_of(void *self, sim_id node)
 {
-    return probe_node(self, node)->unknown;
+    const probe *p = self;
+    return probe_node(self, node)->unknown |
+           (p->trace->header.mirrors_memory ? SIM_STATE_DURABLE : 0U);
 }
 
 static uint64_t role_changes_of(void *self, sim_id node)

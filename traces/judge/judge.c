@@ -35,9 +35,9 @@ trace_judging trace_judge_begin(const trace *t, trace_judgement *out)
     *out = (trace_judgement){.by_logs = t->without_disks};
     sim_check_members(c, t->header.members_count);
     sim_check_allow_half(c, t->header.commits_with_half);
-    sim_check_declare(c, (sim_check_design){t->header.leaders_ordered_by_node,
-                                            t->header.stores_leader_as_vote,
-                                            t->header.leader_resumes});
+    sim_check_declare(c, (sim_check_design){
+                             t->header.leaders_ordered_by_node, t->header.stores_leader_as_vote,
+                             t->header.leader_resumes, t->header.mirrors_memory});
     if (t->violated || trace_is_recording(t)) /* a run may have passed an early finding */
         sim_check_await(c, t->violated);
     sim_check_begin_after(c, t->older_entries);
