@@ -192,7 +192,10 @@ void sim_files_load(sim *t, sim_node *n, sim_event *restart)
         return;
     }
     sim_disk loaded = {.pool = sim_pool_new(t->pool)};
-    const char *other = describe_other_log(t, n, &loaded, follow_writes(t, todo, &loaded));
+    const sim_action *gap = follow_writes(t, todo, &loaded);
+    const char *other = describe_other_log(t, n, &loaded, gap);
+    if (other && !gap)
+        restart->as.lifecycle.loaded_last = sim_disk_point(&loaded, sim_disk_last(&loaded));
     if (other)
         n->files->failed_start = fail_with(t, SIM_FAILED_OTHER_LOG, other);
     else

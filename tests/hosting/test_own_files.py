@@ -61,6 +61,14 @@ def test_a_planted_bug_is_a_finding_and_the_correct_library_passes(t, bug, scrip
     run(t, script, "--seeds", "1..6").expect(0)
 
 
+def test_another_log_is_told_with_what_was_confirmed_loaded_and_unsynced(t):
+    r = run(t, CRASHES_IN_AN_APPEND, "--seeds", "1..6", bug="torn_kept")
+    section = words(r.expect(1, out="another log than it had").out.split("restart changed")[1])
+    assert re.search(
+        r"It had confirmed its log up to index 2 to n1 \(E\d+\)\. It loads another log, which ends "
+        r'at 3@\d+\. Its file "log" was unsynced since E\d+ \(line \d+\)', section), section
+
+
 def test_a_trace_is_replayed_checked_and_drawn(t):
     env = {"STORE_BUG": "no_sync"}
     run(t, RESTARTS, "--svg", bug="no_sync").expect(1)
@@ -94,6 +102,13 @@ def test_a_condition_on_what_is_durable_is_not_applicable(t, line):
 def test_a_reason_calls_no_entry_durable_whose_sync_is_held(t):
     script = WRITES + 'hold disk n2 n3\npropose n1 "add 2" as w\nsettle\nexpect w ok\n'
     run(t, script).expect(1, out="Entry 3@1 is in the log on n1, n2 and n3", not_out="is durable")
+
+
+def test_the_debugger_calls_no_entry_durable_whose_sync_is_held(t):
+    run(t, WRITES + 'hold disk n2\npropose n1 "add 2"\nsettle\n').expect(0)
+    keys = ">\n:log n2\n:print n2 durable\n:print n2 durable 3\n"
+    shown = t.wavetank("replay", "--step", TRACE, stdin=keys).expect(0, out="3@1  appended").out
+    assert shown.count("unknown") == 2 and "\nn2 durable 3" not in shown, shown
 
 
 def test_a_failed_sync_stops_only_its_node(t):

@@ -18,7 +18,8 @@ typedef struct restart {
     uint64_t first_lost; /* the first entry that it had and lacks now, or 0 */
     /* The events by which it had confirmed what it has lost, or NULL. */
     const trace_event *term, *vote, *entries;
-    bool has_failed; /* the run has ended with this start */
+    uint64_t confirmed; /* the last index for which `entries` still binds it */
+    bool has_failed;    /* the run has ended with this start */
 } restart;
 
 static const trace_event *event_at(const trace *t, uint64_t seq)
@@ -84,23 +85,27 @@ static void note_message(restart *r, const trace_event *send)
 }
 
 /* Going back, the earliest confirmation stays.  One before a truncation of those entries, or
- * before an operator has replaced the disk, no longer binds the node. */
-static void find_confirmations(restart *r)
+ * before an operator has replaced the disk, no longer binds the node.  Only entries from the
+ * index `first` on matter, and none if that is 0. */
+static void find_confirmations(restart *r, uint64_t first)
 {
-    bool entries_bind = r->first_lost != 0;
+    uint64_t binding = first ? UINT64_MAX : 0;
     for (const trace_event *e = r->crash; e > r->t->events;) {
         if ((--e)->node_id != r->event->node_id)
             continue;
         if (e->kind == SIM_EVENT_RESTART && (e->as->lifecycle.how || e->as->lifecycle.backup))
             break;
-        if (e->kind == SIM_EVENT_TRUNCATE && e->as->truncate.index <= r->first_lost)
-            entries_bind = false;
+        if (e->kind == SIM_EVENT_TRUNCATE && e->as->truncate.index <= binding)
+            binding = e->as->truncate.index - (e->as->truncate.index > 0);
         const bool sends = e->kind == SIM_EVENT_SEND && !e->as->message.forged;
         if (sends)
             note_message(r, e);
-        if (entries_bind && (sends || e->kind == SIM_EVENT_COMMIT) &&
-            confirmed_index(e) >= (r->entries ? confirmed_index(r->entries) : r->first_lost))
+        uint64_t index = sends || e->kind == SIM_EVENT_COMMIT ? confirmed_index(e) : 0;
+        index = index < binding ? index : binding;
+        if (index && index >= (r->entries ? r->confirmed : first)) {
             r->entries = e;
+            r->confirmed = index;
+        }
     }
 }
 
@@ -124,7 +129,10 @@ static bool read_restart(const trace_event *e, uint64_t last, trace_model *model
     r->first_lost = first_lost(r, model);
     if (e->as->lifecycle.loaded_last.index && e->delta->last.index < r->had.last.index)
         r->first_lost = e->delta->last.index + 1;
-    find_confirmations(r);
+    find_confirmations(r, r->first_lost);
+    /* A start that fails has not shown which entries it still has, so all of them matter. */
+    if (r->has_failed && !e->as->lifecycle.loaded && !r->term && !r->vote && !r->entries)
+        find_confirmations(r, 1);
     return true;
 }
 
@@ -163,8 +171,7 @@ static void put_confirmations(const restart *r, sim_text *s)
     if (r->entries) {
         const bool commits = r->entries->kind == SIM_EVENT_COMMIT;
         sim_text_format(s, "%sits log up to index %" PRIu64 " %s%s (" TRACE_PRI_EVENT ")",
-                        before, confirmed_index(r->entries),
-                        commits ? "by committing it" : "to ",
+                        before, r->confirmed, commits ? "by committing it" : "to ",
                         commits ? "" : receiver_of(r, r->entries), r->entries->seq);
     }
     sim_text_char(s, '.');
@@ -238,6 +245,9 @@ static void put_restart(const restart *r, sim_text *out)
     /* Without `loaded`, the events of the start show only differences, up to a violation. */
     if (r->event->as->lifecycle.loaded)
         put_state("It loads", &r->has, &s);
+    else if (r->event->as->lifecycle.loaded_last.index)
+        sim_text_format(&s, "It loads another log, which ends at " ENTRY_ID ".",
+                        r->has.last.index, r->has.last.term);
     put_losses(r, &s);
     if (s.len)
         put_sentence(&s, out);
