@@ -429,6 +429,7 @@ static void describe(run_state *w, const scenario_outcome *outcome)
     v->has_confirmed = sim_library_has_confirmed(t);
     v->had_storage_error = sim_had_storage_error(t);
     v->is_cut = outcome->ending != SCENARIO_PASSED;
+    v->has_expected_violation = violation && outcome->ending == SCENARIO_PASSED;
     v->endless = outcome->result == SCENARIO_NO_PROGRESS;
     if (outcome->result == SCENARIO_PASSED) {
         v->result = VERDICT_PASSED;

@@ -117,7 +117,8 @@ typedef struct search_verdict {
     bool took_another_course;   /* for `conformance`: a repetition of the run differed */
     bool may_wait_longer;       /* VERDICT_STUCK: its `await` allows less than a minute */
     bool misses_no_write; /* a stale read lacks no write that a client saw succeed before it */
-    bool had_storage_error; /* some node's library has got one */
+    bool had_storage_error;      /* some node's library has got one */
+    bool has_expected_violation; /* an `expect violation` has held */
 } search_verdict;
 
 typedef void search_judge_fn(const search_trial *trial, search_verdict *out);

@@ -13,7 +13,7 @@ from pathlib import Path
 from xml.etree import ElementTree
 
 import pytest
-from harness import PROGRAM, check, needs_bugs
+from harness import PROGRAM, ROOT, check, needs_bugs
 from stories import commands
 
 ELECTION = "cluster 3\nelect n1\n"
@@ -96,7 +96,10 @@ def test_the_native_core_has_no_cause(t):
     keys += ["apply_path_judged", "not_judged", "runs", "outcomes"]
     check(list(native) == keys and native["name"] == "native", native)
     check(native["version"] == t.wavetank("version").out.split()[1], native)
-    check(native["safe"] == native["as_expected"] > 200 and not native["causes"], native)
+    texts = (p.read_text() for p in Path(ROOT, "scenarios").rglob("*.scenario")
+             if p.parent.name != "bugs")  # fmt: skip
+    unsafe = sum(bool(re.search("^ *expect violation", text, re.M)) for text in texts)
+    check(native["safe"] + unsafe == native["as_expected"] > 200 and not native["causes"], native)
 
 
 @pytest.mark.slow
@@ -137,9 +140,11 @@ def test_a_violation_counts_behind_a_failed_expectation_unless_it_is_expected(t)
     )
     options = ("native", "--bug", "vote_twice", *options)
     (native,) = judge(t, *options)
-    check(classes(native) == ["safety", "differs"] and counts(native) == (2, 1, 0), native)
+    check(classes(native) == ["safety", "differs"] and counts(native) == (0, 1, 0), native)
     check(native["causes"][0]["scenarios"] == ["own/hidden.scenario"], native)
-    replays(t, t.wavetank("conformance", *options).out)[0].expect(1, out="is violated")
+    report = t.wavetank("conformance", *options).out
+    check("An expected violation ended 2 scenarios." in " ".join(report.split()), report)
+    replays(t, report)[0].expect(1, out="is violated")
 
 
 def test_faults_outside_the_model_only_differ(t):

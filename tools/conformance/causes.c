@@ -270,14 +270,17 @@ conformance_counts conformance_count(const conformance *c, const conformance_eng
         const search_result grade = i < e->counted ? e->runs[i].result.result : VERDICT_INVALID;
         n.of[grade]++;
         n.ran += grade >= VERDICT_PASSED;
-        n.safe +=
-            grade >= VERDICT_PASSED && (grade < VERDICT_CRASH || e->runs[i].result.is_extra);
-        n.excused += grade == VERDICT_UNMET && e->runs[i].result.excuse;
-        n.documented += grade == VERDICT_UNMET && e->runs[i].result.excuse == EXCUSE_DOCUMENTED;
+        if (grade >= VERDICT_PASSED) {
+            const search_verdict *v = &e->runs[i].result;
+            const bool is_excused = grade == VERDICT_UNMET && v->excuse;
+            n.safe += (grade < VERDICT_CRASH || v->is_extra) && !is_excused &&
+                      !v->has_expected_violation;
+            n.intended += v->has_expected_violation;
+            n.excused += is_excused && v->excuse != EXCUSE_DOCUMENTED;
+            n.documented += is_excused && v->excuse == EXCUSE_DOCUMENTED;
+        }
         n.worst = grade > n.worst ? grade : n.worst;
     }
-    n.safe -= n.excused;
-    n.excused -= n.documented;
     return n;
 }
 

@@ -154,6 +154,7 @@ search_verdict conformance_classify(const search_verdict *verdict);
 typedef struct conformance_counts {
     size_t of[VERDICT_COUNT];
     size_t ran, safe;
+    size_t intended;            /* unsafe, as their `expect violation` demands */
     size_t excused, documented; /* unsafe after a fault outside the model, or by contract */
     search_result worst;
 } conformance_counts;

@@ -155,6 +155,9 @@ void conformance_extent(const conformance *c, const conformance_engine *e, sim_t
         known += e->causes[i].known != NULL;
     if (known)
         sim_text_format(out, " Of these, %zu %s known.", known, known == 1 ? "is" : "are");
+    if (n.intended)
+        sim_text_format(out, " An expected violation ended %zu scenario%s.", n.intended,
+                        sim_plural(n.intended));
     if (n.excused)
         sim_text_format(out, " A fault outside Raft's model ended %zu scenario%s.", n.excused,
                         sim_plural(n.excused));

@@ -138,6 +138,7 @@ static void probe_progress(task_state *x, const scenario *s, const char *flat,
     const search_verdict difference = x->result;
     const search_result probed = try_script(x, script.at);
     x->result.is_extra = true;
+    x->result.has_expected_violation = difference.has_expected_violation;
     const bool intended =
         probed == VERDICT_VIOLATION && scenario_find_line(flat, SCENARIO_EXPECTS_VIOLATION);
     if (intended || (probed != VERDICT_STUCK && x->result.result <= VERDICT_UNMET)) {
@@ -227,6 +228,7 @@ static void examine_scenario(task_state *x, const char *path)
             report_nondeterminism(x);
             examine_reset(x, flat.at);
             x->result.is_extra = true;
+            x->result.has_expected_violation = verdict.has_expected_violation;
         } else if (verdict.result == VERDICT_UNMET && verdict.must_write && !verdict.endless) {
             probe_progress(x, file.scenario, flat.at, &verdict);
         } else if (search_is_finding(x->result.result)) {
