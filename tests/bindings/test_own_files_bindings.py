@@ -48,6 +48,10 @@ def check_calls_are_refused(t, engine, **env):
 
 def check_engine(t, engine, **env):
     check_calls_are_refused(t, engine, **env)
+    check_syncs(t, engine, **env)
+
+
+def check_syncs(t, engine, **env):
     for script in (RESTARTS, HELD_DISK, FAILED_SYNC):
         run(t, engine, script, **env).expect(0, out="1 passed")
     run(t, engine, RESTARTS, NO_SYNC="1", **env).expect(
@@ -70,12 +74,16 @@ def test_java(t):
 
 @pytest.mark.slow
 @pytest.mark.long
-def test_rust_and_that_its_shared_library_reports_no_syncs(t):
+def test_rust_as_a_program_and_as_a_shared_library(t):
     rustc = ("rustc", "--edition=2021", "-L.")
     compile_with(t, *rustc, "--crate-type=lib", "--crate-name=wavetank", f"{SDK}/rust/src/lib.rs")
     for kind in ("bin", "cdylib"):
         compile_with(t, *rustc, "--extern=wavetank", f"--crate-type={kind}", f"{TINY}/tiny.rs")
     check_engine(t, "./tiny")
     [library] = (name for name in ("libtiny.so", "libtiny.dylib") if t.exists(name))
-    run(t, f"./{library}", RESTARTS, NO_SYNC="1").expect(0, out="1 passed")
-    run(t, f"./{library}", HELD_DISK).expect(0, out="reports no syncs")
+    check_syncs(t, f"./{library}")
+    # One loaded library serves runs with and without a folder in turn.
+    t.scenario("y.scenario", "cluster 1\nexpect n1 term 0\n")
+    t.scenario("x.scenario", 'option modes "files"\n' + RESTARTS)
+    options = "--scenarios", "x.scenario", "--scenarios", "y.scenario", "--seeds", "none", "-j1"
+    t.wavetank("conformance", f"./{library}", *options).expect(0, out="2 scenarios")

@@ -25,7 +25,7 @@ impl Tiny {
 
 impl Server for Tiny {
     fn new(node: Node) -> Self {
-        let path = node.folder().unwrap().join("log");
+        let path = node.folder().map_or(PathBuf::new(), |folder| folder.join("log"));
         let term = path.metadata().map_or(0, |file| file.len());
         let is_alone = node.nodes.len() == 1;
         Tiny { path, name: node.name, is_alone, term, role: "follower", stands: false }

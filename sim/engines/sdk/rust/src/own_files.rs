@@ -18,8 +18,7 @@ static UNPLACED: AtomicU32 = AtomicU32::new(0);
 
 /// Reports a sync of this file or folder, in place of the real one. It returns at once, and the
 /// messages of the call wait until the simulated disk has done it. List "syncs" in `About::can`.
-/// In a run without a folder it does nothing. A [shared library](super::shared_library) cannot
-/// interrupt a call, so it reports no syncs, and its files survive as written.
+/// In a run without a folder it does nothing.
 ///
 /// # Errors
 /// It fails only with "storage_errors" in `About::can`.
@@ -41,7 +40,7 @@ pub fn sync(file: impl AsRef<Path>) -> io::Result<()> {
     Ok(())
 }
 
-/// Only a program whose `About::can` has "syncs" does this.
+/// Only an engine whose `About::can` has "syncs" does this.
 pub fn connect(announcer: Announcer) {
     *ANNOUNCER.lock().unwrap_or_else(PoisonError::into_inner) = Some(announcer);
 }

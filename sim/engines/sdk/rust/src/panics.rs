@@ -1,6 +1,7 @@
 //! Ends the engine at a panic in any thread, with the same text in a program and a shared library.
 use super::{current, storage_errors};
 
+use std::cell::Cell;
 use std::io::{self, Read, Write};
 use std::os::unix::io::{AsFd, AsRawFd};
 use std::os::unix::net::UnixStream;
@@ -15,18 +16,29 @@ extern "C" {
 /// Wavetank shows the last 4,096 bytes of standard error, which must include the message.
 const STACK_BYTES_MAX: usize = 2500;
 
+thread_local! {
+    static ANSWERS: Cell<bool> = const { Cell::new(false) };
+}
+
+/// Marks the current thread as one that answers calls.
+pub fn answer_in_this_thread() {
+    ANSWERS.with(|answers| answers.set(true));
+}
+
 /// Installs the hook. The current thread is the one that answers.
 pub fn end_engine_at_panic() {
     static FIRST_PANIC: Mutex<()> = Mutex::new(());
-    let (default_hook, answering) = (panic::take_hook(), thread::current().id());
+    let default_hook = panic::take_hook();
+    answer_in_this_thread();
     panic::set_hook(Box::new(move |info| {
         let (thread, payload) = (thread::current(), info.payload());
-        let name = if thread.id() == answering { Some("main") } else { thread.name() };
+        let answers = ANSWERS.with(Cell::get);
+        let name = if answers { Some("main") } else { thread.name() };
         let location = info.location().map_or(String::new(), ToString::to_string);
         let message = payload.downcast_ref::<String>().map(String::as_str);
         let message = message.or_else(|| payload.downcast_ref::<&str>().copied());
         let words = || format!("panicked at {}: {}", short_path(&location), message.unwrap_or(""));
-        if thread.id() == answering && storage_errors::take_panic(words) {
+        if answers && storage_errors::take_panic(words) {
             return;
         }
         let _first = FIRST_PANIC.lock();

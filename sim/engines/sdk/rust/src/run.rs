@@ -8,6 +8,9 @@ use std::io::{self, BufRead, BufReader, Write};
 use std::os::unix::io::AsFd;
 use std::panic::{catch_unwind, AssertUnwindSafe};
 use std::ptr::NonNull;
+use std::sync::mpsc::{channel, Receiver, Sender};
+use std::sync::{Arc, Mutex, PoisonError};
+use std::thread;
 
 extern "C" {
     fn isatty(file: i32) -> i32;
@@ -33,6 +36,63 @@ impl<S: Server> Answering for Engine<S> {
     }
 }
 
+/// A shared library that reports syncs. A sync interrupts a call, and `wavetank_line` must return to
+/// announce it. So the runs with a folder have an engine in a thread of its own, which waits meanwhile.
+struct Interruptible<S> {
+    /// It serves the runs without a folder, which need no second thread.
+    direct: Engine<S>,
+    has_folder: bool,
+    calls: Sender<String>,
+    answers: Receiver<Vec<u8>>,
+    answer: Vec<u8>,
+}
+
+impl<S: Server> Interruptible<S> {
+    fn new(about: About) -> Self {
+        const STACK_BYTES: usize = 8 << 20; // as the main thread of a program has
+        let ((calls, waiting), (answered, answers)) = (channel(), channel());
+        let direct = Engine::new(About { ..about });
+        // Unlike a closure, a pointer needs no `S: 'static`.
+        let serve: fn(About, Receiver<String>, Sender<Vec<u8>>) = serve_with_folders::<S>;
+        let thread = thread::Builder::new().name("main".into()).stack_size(STACK_BYTES);
+        thread.spawn(move || serve(about, waiting, answered)).expect("a thread for the calls");
+        Interruptible { direct, has_folder: false, calls, answers, answer: Vec::new() }
+    }
+}
+
+impl<S: Server> Answering for Interruptible<S> {
+    fn answer_or_fail(&mut self, line: &str) -> &[u8] {
+        if line.starts_with(r#"{"call":"start""#) {
+            self.has_folder = line.contains(r#","folder":"#);
+        }
+        if !self.has_folder {
+            return self.direct.answer_or_fail(line);
+        }
+        let answer = self.calls.send(line.into()).ok().and_then(|()| self.answers.recv().ok());
+        self.answer = answer.unwrap_or_else(|| panics::fail(""));
+        &self.answer
+    }
+}
+
+/// The line after an announced sync is Wavetank's reply, and goes to the thread that syncs.
+fn serve_with_folders<S: Server>(about: About, calls: Receiver<String>, answers: Sender<Vec<u8>>) {
+    let next = |calls: &Mutex<Receiver<String>>| {
+        calls.lock().unwrap_or_else(PoisonError::into_inner).recv()
+    };
+    let calls = Arc::new(Mutex::new(calls));
+    let (replies, announcements) = (Arc::clone(&calls), answers.clone());
+    own_files::connect(Box::new(move |line| {
+        if announcements.send(line.into()).is_ok() {
+            let _ = next(&replies);
+        }
+    }));
+    panics::answer_in_this_thread();
+    let mut engine = Engine::<S>::new(about);
+    while let Ok(line) = next(&calls) {
+        let _ = answers.send(engine.answer_or_fail(&line).into());
+    }
+}
+
 #[derive(Clone, Copy)]
 enum Host {
     Program,
@@ -48,16 +108,17 @@ thread_local! {
 /// Answers Wavetank's calls until its standard input closes. With the arguments `--calls FILE`, it
 /// answers the calls that `--engine-log FILE` has recorded, for example under a debugger.
 ///
-/// In a [shared library](super::shared_library), it returns at once, and the calls come later.
-pub fn run<S: Server>(mut about: About) {
+/// In a [shared library](super::shared_library), it returns at once, and the calls come later. With
+/// "syncs", the servers of a run with a folder then live in another thread than the caller's.
+pub fn run<S: Server>(about: About) {
     let is_loaded = matches!(HOST.with(Cell::get), Host::Loading);
     let syncs = about.can.contains(&"syncs");
-    if is_loaded && syncs {
-        about.can = Vec::leak(about.can.iter().copied().filter(|&it| it != "syncs").collect());
-    }
-    let mut engine = Engine::<S>::new(about);
     if is_loaded {
-        let engine: NonNull<dyn Answering + '_> = NonNull::from(Box::leak(Box::new(engine)));
+        let engine: Box<dyn Answering + '_> = match syncs {
+            true => Box::new(Interruptible::<S>::new(about)),
+            false => Box::new(Engine::<S>::new(about)),
+        };
+        let engine = NonNull::from(Box::leak(engine));
         // SAFETY: this only extends the lifetime. A server is made from a `Node` alone, so it
         // cannot borrow from the caller. A bound `S: 'static` would break generic callers.
         let engine = unsafe {
@@ -66,6 +127,7 @@ pub fn run<S: Server>(mut about: About) {
         HOST.with(|host| host.set(Host::Loaded(engine)));
         return panics::end_engine_at_panic();
     }
+    let mut engine = Engine::<S>::new(about);
     let (mut calls, mut answers, mut line) = (calls(), take_stdout(), String::new());
     panics::end_engine_at_panic();
     if syncs {
