@@ -37,6 +37,21 @@ func (r *Raft) pings(peer string) bool {
     return true
 }
 
+// Published shows a commit index only when the applier has gone on to look for the next entry.
+func (r *Raft) Published() Status {
+    status := r.Status()
+    if has("publishes") {
+        status.Commit = r.published
+    }
+    return status
+}
+
+func (r *Raft) publish() {
+    if has("publishes") {
+        r.published = r.Status().Commit
+    }
+}
+
 type openCalls struct{ sync.WaitGroup }
 
 func (r *Raft) call(peer string, args, reply any) error {
@@ -56,6 +71,9 @@ func (r *Raft) joinCalls(term uint64) {
 """
 EDITS = [
     (RAFT, "\tstopped chan struct{}\n", "\tstopped chan struct{}\n\topen openCalls\n"),
+    (RAFT, "\topen openCalls\n", "\topen openCalls\n\tpublished uint64\n"),
+    (RAFT, "applied = next.Index\n", "applied = next.Index\nr.publish()\n"),
+    (MAIN, "s.raft.Status()", "s.raft.Published()"),
     (REPLICATION, "r.config.Call(peer, args, reply)", "r.call(peer, args, reply)"),
     (REPLICATION, "*AppendEntriesReply) error {\n", "*AppendEntriesReply) error {\n"
      "r.joinCalls(args.Term)\n"),
@@ -110,3 +128,17 @@ def test_a_no_op_that_has_left_the_log_is_still_sent_as_one(t, engine):
         settle
     """
     t.wavetank("run", "--engine", engine, t.scenario("a.scenario", text)).expect(0)
+
+
+def test_a_status_may_lag_while_a_goroutine_is_stopped(t, engine):
+    text = """cluster 2
+        elect n1
+        preempt n1 at "raft.go:1" in "Raft.applyLoop" before "r.publish()"
+        propose n1 "add 1" as w
+        settle
+        expect n1 commit 2
+        proceed n1
+        expect w ok
+    """
+    t.wavetank("run", "--engine", engine, t.scenario("a.scenario", text),
+               env={"HABIT": "publishes"}).expect(0, out="1 passed")  # fmt: skip
