@@ -141,17 +141,26 @@ static void replace_reports(sim *t, sim_node *n, const sim_view *before, sim_rol
     }
     if (n->view.role != before->role)
         add_role(n, before, why);
-    if (!has_members && !sim_is_unfinished(n))
+    if (!has_members && !n->threads.hides_state)
         add_members(t, n);
     if (n->view.commit > before->commit)
         add_report(n, SIM_DO_COMMIT)->index = n->view.commit;
+}
+
+static bool halts(const sim_actions *todo)
+{
+    for (uint32_t i = 0; i < todo->n; i++)
+        if (todo->at[i].kind == SIM_DO_HALT)
+            return true;
+    return false;
 }
 
 const sim_actions *sim_hide_unfinished_state(sim *t, sim_node *n, const sim_view *before,
                                              const sim_actions *todo)
 {
     const sim_role reported_role = n->view.role;
-    n->threads.hides_state = sim_is_unfinished(n);
+    /* The threads of a node that halts never finish. */
+    n->threads.hides_state = sim_is_unfinished(n) || halts(todo);
     if (n->threads.hides_state)
         hide(t, n, before, todo);
     replace_reports(t, n, before, reported_role, todo);

@@ -34,3 +34,14 @@ def test_an_append_writes_a_part_of_the_unsaved_entries(t):
 def test_unsaved_entries_need_threads_and_follow_the_log(t):
     play(t, [*LEADS, step("n1", unsaved(1, noop(1)))]).expect(1, out="neither 'blocking_writes'")
     play(t, [*LEADS, step("n1", unsaved(2, noop(1)))], **BLOCKING).expect(1, out="goes on at 1")
+
+
+def test_a_node_that_halts_in_a_write_keeps_the_term_that_it_has_saved(t):
+    """Its status still has the old term, because the thread has never got further."""
+    lags = "timeout n1", {"do": [save(1)]}
+    error = {"do": "storage_error", "op": "write", "what": "save"}
+    halts = step("n1", error, {"do": "halt", "why": "panic", "abrupt": True}, call="written",
+                 command="release persisted n1")  # fmt: skip
+    steps = ["cluster 2", "hold persisted n1", lags, "disk n1 error write", halts]
+    play(t, [*steps, "expect n1 crashed term 1"], synchronous_writes=True,
+         can=["blocking_writes", "storage_errors"]).expect(0, out="1 passed")  # fmt: skip
