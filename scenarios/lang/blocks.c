@@ -321,9 +321,12 @@ static bool no_variable(lang_parser *p, const lang_token *t, const char *name, s
         for (uint32_t i = 0; i < f->n && n < PARAMETERS_MAX * 4; i++)
             names[n++] = f->names[i].text;
     const char *word = sim_arena_text(a, name, len), *near = sim_text_nearest(word, names, n);
+    const bool is_let =
+        !t->quoted && lang_let_of(p, &(lang_token){.text = word, .len = (uint32_t)len});
     return lang_mistake(p, t,
-                        near ? lang_format(a, "did you mean '$%s'?", near)
-                             : "a dollar that is none is written \\$",
+                        is_let ? lang_format(a, "a name from 'let' has no dollar: %s", word)
+                        : near ? lang_format(a, "did you mean '$%s'?", near)
+                               : "a dollar that is none is written \\$",
                         "there is no variable %s here",
                         lang_quote(a, lang_format(a, "$%s", word), len + 1));
 }
@@ -609,8 +612,10 @@ static void parse_line(lang_parser *p)
 static void unroll_line(unroller *x, lang_lines *lines, uint32_t at)
 {
     lang_parser *p = x->p;
-    if (!substitute(p))
+    if (!substitute(p)) {
+        lang_keep_names(p);
         return;
+    }
     const lang_token *first = &p->tokens[0];
     definition *d = first->quoted ? NULL : definition_named(x, first->text);
     if (is(p->line, "repeat"))

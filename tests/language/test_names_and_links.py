@@ -307,3 +307,8 @@ def test_a_damaged_record_excuses_no_bug(t):
     needs_bugs(t)
     conformance(t, """cluster 3; preset term all 1; corrupt disk n3 vote; timeout n1; timeout n2
 settle""", "--bug", "vote_twice").expect(1, out="safety")
+
+
+def test_a_dollar_before_a_name_of_let_is_one_mistake(t):
+    text = 'cluster 3; elect n1; let boss = leader; propose $boss "add 1" as w; expect w pending'
+    run(t, text).expect(2, err="a name from 'let' has no dollar: boss", not_err="no request")

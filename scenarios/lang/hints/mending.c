@@ -273,6 +273,14 @@ static void give_names(lang_parser *p, const draft *d)
         lang_let_add(p, sim_arena_text(p->arena, t->text, t->len), false);
 }
 
+void lang_keep_names(lang_parser *p)
+{
+    draft line = {0};
+    for (uint32_t i = 0; i < p->n; i++)
+        draft_add(&line, (draft_word){p->tokens[i], NULL});
+    give_names(p, &line);
+}
+
 /* Withdraws the report about the other end of a block whose first or last line is misspelled.
  */
 static void excuse_block(lang_parser *p, bool looks_ahead)

@@ -14,6 +14,8 @@
 /* The line at hand has just had the mistakes from this position of p->diags on.  This improves
  * the hint, and keeps this line and later ones from reporting the same mistake again. */
 void lang_mend(lang_parser *p, uint32_t first);
+/* The line at hand has a mistake, and is not parsed.  Later lines may still use its names. */
+void lang_keep_names(lang_parser *p);
 
 /* ---- what the files of hints/ share ------------------------------------------------------ */
 
