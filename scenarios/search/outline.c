@@ -221,8 +221,8 @@ static void observe_lifecycle(search_outliner *w, const sim_event *e)
     const sim_how how = e->as.lifecycle.how_id;
     if (e->kind == SIM_EVENT_CRASH && how == SIM_HOW_SHUTDOWN)
         add_fault(w, CONTEXT_NONE, e->node, PARTS("shuts down"));
-    else if (e->kind == SIM_EVENT_CRASH)
-        add_fault(w, CONTEXT_CRASH, e->node,
+    else if (e->kind == SIM_EVENT_CRASH) /* a stop at a storage error is no second fault */
+        add_fault(w, how == SIM_HOW_STORAGE_ERROR ? CONTEXT_NONE : CONTEXT_CRASH, e->node,
                   PARTS(!how                  ? "crashes"
                         : how == SIM_HOW_TORN ? "crashes during a write"
                                               : "stops"));

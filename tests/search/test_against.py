@@ -3,12 +3,13 @@
 import json
 import re
 import shlex
+import sys
 from typing import Any
 from xml.etree import ElementTree
 
 import pytest
 import threaded
-from harness import Case
+from harness import ROOT, Case
 from test_causes import ON_VOTE, plugin
 from test_time_limits import engine
 
@@ -160,3 +161,16 @@ def test_a_plugin_that_ends_its_process_differs(t: Case) -> None:
     assert finding["message"] == "only the old build ends its process"
     assert finding["commands"] <= 3
     t.wavetank("fuzz", "--engine", ending, "--against", ending, SEEDS).expect(0, "not compared")
+
+
+@pytest.mark.slow
+@pytest.mark.long
+def test_a_storage_error_is_called_no_write_and_its_stop_no_second_fault(t: Case) -> None:
+    new, old = (
+        shlex.join([sys.executable, "-S", f"{ROOT}/tests/engines/storage_engine.py", reaction])
+        for reaction in ("halts", "retries")
+    )
+    findings, _ = compare(t, new, old, 20)
+    assert any("new: gets an error from a " in f["cause"] for f in findings), findings
+    titles = [re.findall("^scenario .*", t.read(f["file"]), re.MULTILINE)[0] for f in findings]
+    assert not any("storage error and a crash" in title for title in titles), titles

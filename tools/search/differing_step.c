@@ -1,6 +1,7 @@
 /* differing_step.c - see differing_step.h. */
 #include "tools/search/differing_step.h"
 #include "tools/replay/compare.h"
+#include "traces/faults.h"
 
 #include <assert.h>
 #include <stdio.h>
@@ -138,6 +139,8 @@ static void put_deed(const side *s, sim_text *out)
         sim_text_format(out, "sends %s", trace_envelope_of(e)->type);
     else if (e->kind == SIM_EVENT_ROLE)
         sim_text_format(out, "becomes %s", sim_role_name(e->as->role.to));
+    else if (trace_is_storage_error(e))
+        sim_text_format(out, "gets an error from a %s", e->as->disk.what);
     else if (deeds[e->kind])
         sim_text_put(out, deeds[e->kind]);
     else
