@@ -15,6 +15,7 @@
 #define SIM_FOLDERS_H
 #include "sim/base/text.h"
 #include "sim/engine.h"
+#include "sim/sim.h"
 
 enum {
     SIM_FOLDER_BYTES_MAX = 64 << 20,
@@ -65,5 +66,9 @@ typedef struct sim_folders {
     /* Shortens each path into a folder to "n1/wal".  Returns the new length. */
     size_t (*hide_paths)(char *text, size_t len);
 } sim_folders;
+
+/* For a run that has observers, but gets no report: its events need not say since which step a
+ * file was unsynced.  To know that, each step reads the whole folder. */
+void sim_watch_no_files(sim *t);
 
 #endif

@@ -3,6 +3,7 @@
 #include "scenarios/search/own_timers.h"
 #include "scenarios/search/race_tactics.h"
 #include "sim/engine_modes.h"
+#include "sim/folders.h"
 
 #include <inttypes.h>
 #include <string.h>
@@ -236,6 +237,7 @@ static search_result play(const search_space *space, uint64_t seed,
     config.observers_n = observer != NULL;
     sim *t = sim_new(&config, NULL);
     assert(t);
+    sim_watch_no_files(t);
     g.nodes = (sim_id)config.nodes;
     g.player.cluster = t;
     search_wait missed;

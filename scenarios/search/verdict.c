@@ -11,6 +11,7 @@
 #include "sim/base/hash.h"
 #include "sim/base/memory.h"
 #include "sim/checker/rules.h"
+#include "sim/folders.h"
 
 #include <assert.h>
 #include <inttypes.h>
@@ -581,6 +582,7 @@ static void judge_once(const search_trial *trial, search_verdict *out)
     if (w.cluster) {
         scenario_outcome outcome;
         w.activity = search_activity_begin(w.cluster);
+        sim_watch_no_files(w.cluster);
         sim_observe(w.cluster, (sim_observer){observe, &w});
         search_outliner outliner;
         if (trial->outline)

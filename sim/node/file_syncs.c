@@ -102,6 +102,11 @@ bool sim_files_finish_syncs(sim *t, sim_node *n, uint64_t cause)
     return !last_returned(n);
 }
 
+void sim_watch_no_files(sim *t)
+{
+    t->watches_no_files = true;
+}
+
 void sim_files_end_step(sim *t, sim_node *n, uint64_t cause)
 {
     enum { STEPS_PER_MEASUREMENT = 256 };
@@ -113,7 +118,7 @@ void sim_files_end_step(sim *t, sim_node *n, uint64_t cause)
         n->due |= SIM_DUE_DISK;
     if (n->taking && !sim_is_unfinished(n))
         sim_snapshot_taken(n, n->taking);
-    if (t->observers_n && sim_reports_syncs(t))
+    if (t->observers_n && !t->watches_no_files && sim_reports_syncs(t))
         t->engine->folders->watch(files->folder, cause);
     if (++files->steps % STEPS_PER_MEASUREMENT == 0)
         t->engine->folders->measure(files->folder);

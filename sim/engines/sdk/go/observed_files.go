@@ -27,6 +27,9 @@ type descriptor struct {
 	node        *Node
 	syncsWrites bool         // it has O_SYNC or O_DSYNC
 	close       func() error // that of its os.File, or nil
+
+	file    string // relative to the node's folder,
+	namedAt uint64 // as long as nameChanges has this value
 }
 
 // A memoryMap shows a file of a node. It can outlast its descriptor.
@@ -40,11 +43,13 @@ var (
 	realFolders  = map[*Node]string{}
 	descriptors  = map[uintptr]*descriptor{}
 	memoryMaps   []memoryMap
+	nameChanges  uint64 // the renames and removals so far
 	pathBuffer   [syscall.PathMax]byte
 
 	// Package syscall does not have these numbers.
 	sysCopyFileRange = map[string]uintptr{"amd64": 326, "arm64": 285}[runtime.GOARCH]
 	sysPwritev2      = map[string]uintptr{"amd64": 328, "arm64": 287}[runtime.GOARCH]
+	sysRenameat2     = map[string]uintptr{"amd64": 316, "arm64": 276}[runtime.GOARCH]
 )
 
 // observeFiles precedes each call for a node.
@@ -70,9 +75,12 @@ func noteCall(trap uintptr, args [6]uintptr, result uintptr) (failed bool) {
 	const syncFlagsOfPwritev2 = 2 | 4 // RWF_DSYNC and RWF_SYNC
 	switch fd := args[0]; trap {
 	case syscall.SYS_OPENAT:
-		if _, isOwn := fileOf(observedNode, result); isOwn {
-			descriptors[result] = &descriptor{node: observedNode, syncsWrites: args[2]&syscall.O_DSYNC != 0}
+		if file, isOwn := fileOf(observedNode, result); isOwn {
+			descriptors[result] = &descriptor{node: observedNode, file: file, namedAt: nameChanges,
+				syncsWrites: args[2]&syscall.O_DSYNC != 0}
 		}
+	case syscall.SYS_RENAMEAT, sysRenameat2, syscall.SYS_UNLINKAT:
+		nameChanges++
 	case syscall.SYS_FCNTL:
 		if args[1] == syscall.F_DUPFD || args[1] == syscall.F_DUPFD_CLOEXEC {
 			noteCopy(fd, result)
@@ -106,7 +114,8 @@ func noteCall(trap uintptr, args [6]uintptr, result uintptr) (failed bool) {
 
 func noteCopy(fd, copied uintptr) {
 	if delete(descriptors, copied); descriptors[fd] != nil {
-		descriptors[copied] = &descriptor{node: descriptors[fd].node, syncsWrites: descriptors[fd].syncsWrites}
+		d := *descriptors[fd]
+		d.close, descriptors[copied] = nil, &d
 	}
 }
 
@@ -115,8 +124,14 @@ func noteWrite(fd uintptr, syncs bool) (failed bool) {
 	if d == nil || d.node != observedNode || !syncs && !d.syncsWrites {
 		return false
 	}
-	file, isOwn := fileOf(d.node, fd)
-	return isOwn && d.node.Sync(file) != nil
+	if d.namedAt != nameChanges {
+		file, isOwn := fileOf(d.node, fd)
+		if !isOwn {
+			return false
+		}
+		d.file, d.namedAt = file, nameChanges
+	}
+	return d.node.Sync(d.file) != nil
 }
 
 // noteMapSync asks the kernel for the file's name, because that may have changed since the mmap.
