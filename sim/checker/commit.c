@@ -113,14 +113,14 @@ static inline bool leaders_have(sim_check *c, sim_id node, uint64_t index, uint6
     return true;
 }
 
-static bool is_held_by(sim_check *c, const sim_membership *members, uint64_t index)
+/* Whether these members can have decided the commit up to `index`. */
+static bool is_decided_by(sim_check *c, const sim_membership *members, uint64_t index)
 {
-    const sim_membership in_force = c->members;
-    sim_set holders;
-    c->members = *members;
-    const bool holds = check_quorum_holds(c, index, &holders);
-    c->members = in_force;
-    return holds;
+    if (!check_is_held_by(c, members, index))
+        return false;
+    c->deciders = *members;
+    c->deciders_index = index;
+    return true;
 }
 
 /* A sole voter may commit this entry alone, because it is part of every majority of two. */
@@ -150,19 +150,19 @@ SIM_COLD static bool held_by_other_members(sim_check *c, const check_node *n, ui
     if (to <= n->forced.index) /* the operator has decided it, and no quorum */
         return true;
     for (size_t cursor = 0; (past = check_past_membership_next(c, n, to, &cursor));)
-        if (is_held_by(c, past, to))
+        if (is_decided_by(c, past, to))
             return true;
     for (const check_node *old = &c->at[1]; old <= &c->at[c->nodes]; old++)
-        if (may_have_told(old, n, to) && is_held_by(c, &old->active_members, to))
+        if (may_have_told(old, n, to) && is_decided_by(c, &old->active_members, to))
             return true;
     const check_fact *elected = check_facts_place(c, &c->leaders, n->term);
     const check_node *leader = &c->at[check_node_of(elected->source)];
     const bool follows = elected->source && elected->number == n->term && leader != n;
-    if (follows && is_held_by(c, &leader->active_members, to))
+    if (follows && is_decided_by(c, &leader->active_members, to))
         return true;
     const bool previous_counts = c->members_from_events ? follows || seq == n->active_since + 1
                                                         : adds_second_voter(n, to);
-    return previous_counts && is_held_by(c, &n->previous_members, to);
+    return previous_counts && is_decided_by(c, &n->previous_members, to);
 }
 
 /* Whether a quorum of c->members has the node's entry on disk.  It need not be committed. */

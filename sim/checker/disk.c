@@ -48,6 +48,16 @@ bool check_quorum_holds(const sim_check *c, uint64_t index, sim_set *holders)
     return c->commits_with_half && check_is_quorum(c, *holders);
 }
 
+bool check_is_held_by(sim_check *c, const sim_membership *members, uint64_t index)
+{
+    const sim_membership in_force = c->members;
+    sim_set holders;
+    c->members = *members;
+    const bool holds = check_quorum_holds(c, index, &holders);
+    c->members = in_force;
+    return holds;
+}
+
 sim_set check_voters_lacking(const sim_check *c, uint64_t index)
 {
     sim_set lacking = 0;
@@ -99,6 +109,9 @@ static bool still_held(sim_check *c, sim_id node, uint64_t index, uint64_t seq)
     /* Forced members may never have had a quorum for the entries before them. */
     if (!at || !at->committed || index <= c->forcings.last ||
         check_quorum_holds(c, index, &holders))
+        return true;
+    /* Nor may new members, until they have committed an entry themselves. */
+    if (c->deciders_index == c->committed && check_is_held_by(c, &c->deciders, index))
         return true;
     check_say_committed(c, index);
     check_say_holders(c, holders, index, seq, node);

@@ -247,6 +247,9 @@ struct sim_check {
     } loss;
     check_backup *backups;
     size_t backups_capacity, backups_n;
+    /* The commit up to this index was decided by other members than the committer's own. */
+    uint64_t deciders_index;
+    sim_membership deciders;
 };
 
 /* ---- violation.c ------------------------------------------------------------------------- */
@@ -413,6 +416,8 @@ sim_entry_id check_rank_on_disk(const sim_check *c, const check_node *n, sim_ent
 
 /* Whether enough disks hold the committed entry at index; holders: those that do. */
 bool check_quorum_holds(const sim_check *c, uint64_t index, sim_set *holders);
+/* The same for other members than c->members. */
+bool check_is_held_by(sim_check *c, const sim_membership *members, uint64_t index);
 /* The voters whose disks do not hold the committed entry at index. */
 sim_set check_voters_lacking(const sim_check *c, uint64_t index);
 bool check_is_quorum(const sim_check *c, sim_set set);

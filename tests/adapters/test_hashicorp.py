@@ -234,6 +234,9 @@ def test_the_mode_files_runs_on_boltdb_and_the_snapshot_files(t):
             expect n1 snapshot 2@1 and n3 snapshot 2@1 state "1" """,
         "members": files + """remove n3 at n1; settle; crash n1 n2; restart n1 n2; isolate n3
             elect n2; propose n2 "add 1" as w; settle; expect w ok""",
+        "a_second_voter_loses_what_it_has_not_confirmed": """cluster 2; option modes "files"
+            preset elected n1; remove n2; disk n2 fail; add n2; settle; expect n1 commit 3
+            restart n2; expect n2 last 1; converge""",
     })
     text = files + 'propose n1 "add 1"; settle; snapshot n1'
     trace = t.scenario("trace.scenario", text.replace(";", "\n"))
