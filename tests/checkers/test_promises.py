@@ -73,9 +73,12 @@ def test_another_change_is_a_violation(t: Case, command: str, learners: str) -> 
     assert broken_rule(t) == "other_change_succeeds"
 
 
-def test_a_change_that_is_still_open_may_show_in_the_result_of_another(t: Case) -> None:
+@pytest.mark.parametrize("answer", [{}, {"refused": "timeout"}], ids=["pending", "unknown"])
+def test_a_change_that_is_still_open_may_show_in_the_result_of_another(
+    t: Case, answer: dict[str, str]
+) -> None:
     second = changes("remove n3 as second", "", ticket=2)
-    run(t, step("n1", command="remove n2"), second, "expect second ok").expect(0)
+    run(t, step("n1", command="remove n2", **answer), second, "expect second ok").expect(0)
 
 
 def test_an_earlier_change_excuses_nothing_once_it_is_over(t: Case) -> None:
