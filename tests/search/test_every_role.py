@@ -36,6 +36,30 @@ def test_a_leader_may_obey_a_campaign(t):
     play(t, steps, **GREETING).expect(0)
 
 
+def template_with(t, function):
+    """The options that run the Python template with one more function."""
+    source = f"""import sys
+sys.path.insert(0, "{ROOT}/sim/engines/new/python")
+import main
+from wavetank import observed
+class Adapter(main.Adapter):
+    {function}
+observed.run("mine", "1", Adapter, reset=True)
+"""
+    return "--engine", shlex.join([sys.executable, "-B", t.write("mine.py", source)])
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("call", "command"),
+    [("read", 'read n2 "get"'), ("change", "remove n3 at n2"), ("transfer", "transfer n2 -> n3")],
+)
+def test_a_function_that_is_added_to_the_python_template_gets_a_followers_request(t, call, command):
+    engine = template_with(t, f'def {call}(self, *_): return "log_full"')
+    text = f"cluster 3\nelect n1\n{command} as asked\nexpect asked refused log_full\n"
+    t.wavetank("run", *engine, t.scenario("x.scenario", text)).expect(0, out="1 passed")
+
+
 def count_requests(lines):
     """By kind, and by what the node has last said about itself."""
     counts, nodes = Counter(), {}
@@ -70,20 +94,6 @@ def test_a_search_sends_each_request_to_each_role(t):
 @pytest.mark.long
 @pytest.mark.parametrize(("call", "role"), [("campaign", "leader"), ("step_down", "follower")])
 def test_a_library_that_trusts_its_caller_is_found_and_the_finding_replays(t, call, role):
-    t.write(
-        "trusting.py",
-        f"""import sys
-sys.path.insert(0, "{ROOT}/sim/engines/new/python")
-import main
-from wavetank import observed
-
-class Trusting(main.Adapter):
-    def {call}(self):
-        assert self.raft.role != "{role}", "wrong role"
-
-observed.run("trusting", "1", Trusting, reset=True)
-""",
-    )
-    engine = ("--engine", shlex.join([sys.executable, "-B", "trusting.py"]))
+    engine = template_with(t, f'def {call}(self): assert self.raft.role != "{role}", "wrong role"')
     t.wavetank("fuzz", "-j1", *engine, "--seeds=1..12").expect(1, out="wrong role")
     t.wavetank("run", *engine, "found").expect(1, out="wrong role")

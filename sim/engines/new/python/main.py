@@ -11,7 +11,7 @@ class Adapter(observed.Adapter):
     # One line for each type or field of a message that has another name than in the thesis.
     names = {"leaderCommit": "commit"}
     state_machine = StateMachine
-    forwards = ("propose",)  # the library gets these requests in every role
+    forwards = ("propose", "read", "change", "transfer")  # the library gets them in every role
 
     def start(self, node, disk):
         store = raft.Store(disk.term, disk.vote)

@@ -136,7 +136,8 @@ class Adapter:
                         "Forward": "client_command". A true field preVote makes a vote a pre-vote.
         first_index     The library's index of the first entry that a leader appends.
         state_machine   The class of your StateMachine. The default is a hash of the commands.
-        forwards        The requests that a follower's library gets too, such as ("propose",).
+        forwards        The requests that the library gets in every role. List all four unless it
+                        trusts its caller, or its own checks of the role are not tested.
 
     The module `random` is seeded before each input. Seed any other generator with node.seed.
     """
