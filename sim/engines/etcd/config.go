@@ -34,7 +34,7 @@ const (
 	// Applies entries later, and collects a leader's proposals into one MsgProp. It compacts the log
 	// only while the library reads those entries. See background.go.
 	modeBackground = "background"
-	// Lets followers forward commands and transfers. See forwarding.go.
+	// Lets followers forward commands, membership changes and transfers. See forwarding.go.
 	modeForwarding = "forwarding"
 	// Also passes on requests that change nothing, such as adding a member again, leaving a
 	// configuration that is not joint, a transfer to a learner, or Campaign on a leader.

@@ -68,7 +68,7 @@ type server struct {
 	background
 	limits
 	candidacy uint64            // the last term that checkCampaign has seen
-	forwarded map[string]bool   // the commands that it has taken from followers
+	forwarded map[string]bool   // the proposals that it has taken from followers
 	reports   *transportReports // nil unless that mode is on
 
 	reads   []read
@@ -246,10 +246,7 @@ func (s *server) Transfer(to string) error {
 	}
 	if why := s.notLeading(); why != nil {
 		s.raft.TransferLeader(id)
-		if why == wavetank.NotLeader && s.node.Mode(modeForwarding) {
-			return wavetank.Unknown // the library has no reply to a forwarded transfer
-		}
-		return why
+		return s.outcomeAtNonLeader(why)
 	}
 	if id == s.id || !s.config().votes(id) {
 		if s.node.Mode(modeUnchecked) && id != raft.None && (id == s.id || !s.config().hasVote(id)) {

@@ -82,7 +82,7 @@ func (s *server) Change(ticket uint64, c wavetank.Change) error {
 		if err := s.raft.ProposeConfChange(change); why == wavetank.NotLeader {
 			s.checkForwarded(err)
 		}
-		return why
+		return s.outcomeAtNonLeader(why)
 	}
 	if err := s.checkChange(c, change); err != nil {
 		return err
