@@ -98,13 +98,27 @@ def test_a_followers_library_sends_its_client_to_the_leader(
     check_cases(t, built_engine(adapter, path), cases)
 
 
-def test_etcd_forwards_a_transfer_but_no_change(t: Case) -> None:
+FORWARDED = {
+    "command": '''propose n2 "add 1" as w; duplicate n2 -> n1; settle; heartbeat n1; settle
+        expect w ok "1" and n1 last 2''',
+    "command_of_an_earlier_term": '''propose n2 "add 1"; hold Propose; elect n3; elect n1
+        release n2 -> n1; settle; expect n1 last 3''',
+    "transfer": "transfer n2 -> n3; settle; expect n3 leader",
+    "change": """add n4 at n2 as c; expect c refused timeout; duplicate n2 -> n1; settle
+        expect n1 last 2 config n1 n2 n3 n4""",
+    "joint_change": "reconfigure n1 n2 n4 at n2; advance 1s; expect n1 config n1 n2 n4",
+    "removal_of_the_last_voter": """demote n2; advance 200ms; remove n3; advance 200ms
+        remove n1 at n2; expect message n2 -> n1 Propose; advance 1s; expect n1 last 3 config n1""",
+    "empty_change_of_joint_members": """reconfigure n1 n2 by hand; advance 200ms
+        reconfigure n1 n2 at n2; expect message n2 -> n1 Propose; advance 1s; expect n1 last 2""",
+}
+
+
+@pytest.mark.parametrize(("adapter", "path"), [("etcd", "etcd"), ("tikv", "tikv.so")])
+def test_a_leader_takes_once_what_a_follower_forwards(t: Case, adapter: str, path: str) -> None:
     forwarding = CLUSTER.format('option modes "forwarding"')
-    cases = {
-        "transfer": forwarding + "transfer n2 -> n3; settle; expect n3 leader",
-        "change": forwarding + "add n4 at n2 as c; settle; expect c redirect n1 and n1 last 1",
-    }
-    check_cases(t, built_engine("etcd", "etcd"), cases)
+    cases = {name: forwarding + commands for name, commands in FORWARDED.items()}
+    check_cases(t, built_engine(adapter, path), cases)
 
 
 def test_hashicorp_answers_requests_and_shuts_down_with_a_stopped_thread(t: Case) -> None:

@@ -7,7 +7,7 @@
 //! supports pre-vote, check-quorum, snapshots, single and joint membership changes, learners,
 //! transfer, reads, busy nodes and clean shutdown. It lacks `step_down`, and never sets a
 //! `priority` or calls `request_snapshot`. Requests reach the library in every role, but the
-//! transport drops the proposals and transfers that a follower forwards.
+//! `campaign` of a node that is no voter does so only in the mode `unchecked`.
 //!
 //! - A membership change counts when it is applied, and a removed leader is made to step down.
 //! - With `lease_reads`, all reads use the lease. `conformance` excuses the catalogue's scenario of
@@ -18,6 +18,7 @@
 //! - A scenario can select heartbeats alone as `Heartbeat` and `HeartbeatReply`.
 mod clock;
 mod disk;
+mod forwarding;
 mod library_log;
 mod machine;
 mod members;
@@ -34,7 +35,7 @@ use raft::eraftpb::{Message, MessageType};
 use raft::{RawNode, StateRole};
 use ready::Work;
 use std::cmp::Reverse;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::mem::take;
 use wavetank::{now, About, Answer, Done, EntryId, Members, Node, Timer};
 
@@ -56,6 +57,8 @@ struct Server {
     random: Random,
     /// by ticket
     reads: BTreeMap<u64, Read>,
+    /// the proposals that it has taken from followers
+    forwarded: BTreeSet<Vec<u8>>,
     /// the ticket of the change of members that is under way
     change: Option<u64>,
     /// the ticket of one that has ended in this call
@@ -86,6 +89,7 @@ impl wavetank::Server for Server {
             machine,
             work,
             reads: BTreeMap::new(),
+            forwarded: BTreeSet::new(),
             change: None,
             finished_change: None,
             members_changed: true,
@@ -98,6 +102,9 @@ impl wavetank::Server for Server {
     fn receive(&mut self, message: wavetank::Message) -> Done {
         let message = Message::parse_from_bytes(&message.raw).map_err(|error| error.to_string())?;
         self.stop_waiting();
+        if message.get_msg_type() == MessageType::MsgPropose {
+            return self.receive_proposal(message);
+        }
         if message.get_msg_type() == MessageType::MsgSnapshot {
             self.apply_committed(); // an older change must not be applied to the snapshot's members
         }
@@ -121,24 +128,29 @@ impl wavetank::Server for Server {
     }
 
     fn propose(&mut self, data: Vec<u8>) -> Done {
-        let leads = self.lead();
+        let has_leader = self.lead().or_else(|why| self.forwards().then_some(()).ok_or(why));
         let proposed = self.raft.propose(Vec::new(), data);
-        leads.and(proposed.map_err(|_| self.refusal()))
+        has_leader.and(proposed.map_err(|_| self.refusal()))
     }
 
     fn campaign(&mut self) -> Done {
-        if !self.raft.raft.promotable() {
+        let (votes, term) = (self.raft.raft.promotable(), self.raft.raft.term);
+        if !votes && !self.modes.unchecked {
             return Err("it is not a voter".into()); // the library checks this only in tick()
         }
         self.stop_waiting();
-        self.timed(RawNode::campaign).map_err(|error| error.to_string())
+        let role = self.raft.raft.state;
+        let result = self.timed(RawNode::campaign).map_err(|error| error.to_string());
+        let stands = (self.raft.raft.state, self.raft.raft.term) != (role, term);
+        wavetank::always("a node that is not promotable does not campaign", votes || !stands);
+        result
     }
 
     fn transfer(&mut self, to: &str) -> Done {
         if let Err(why) = self.lead() {
             let to = self.node.id(to);
             self.raft.transfer_leader(to);
-            return Err(why);
+            return self.outcome_at_non_leader(why);
         }
         let raft = &self.raft.raft;
         let voters = &self.raft.store().members.voters;

@@ -82,7 +82,8 @@ impl Server {
         }
         change.changes = changes.into();
         let proposed = self.raft.propose_conf_change(vec![], change);
-        leads.and(proposed.map_err(|_| self.refusal()))?;
+        leads.or_else(|why| self.outcome_at_non_leader(why))?;
+        proposed.map_err(|_| self.refusal())?;
         self.change = Some(ticket);
         Ok(())
     }

@@ -1,4 +1,5 @@
 //! What people see of a message.  The library's own bytes travel beside that.
+use crate::forwarding::is_forwarded;
 use crate::members::names;
 use crate::Server;
 use protobuf::{CodedOutputStream, Message as _};
@@ -16,6 +17,8 @@ pub const TYPES: wavetank::Messages = &[
     ("TimeoutNow", &[]),
     ("ReadIndex", &[]),
     ("ReadIndexReply", &[("index", "number")]),
+    ("Propose", &[]),
+    ("TransferLeader", &[]),
 ];
 
 /// A heartbeat of this library is an AppendEntries without `prev`, and its reply has no `match`.
@@ -33,9 +36,11 @@ pub fn entry_refs(entries: &[Entry]) -> impl Iterator<Item = EntryRef<'_>> {
 
 impl Server {
     pub fn send(&mut self, answer: &mut Answer, m: &Message, after: After) {
-        if matches!(m.get_msg_type(), MessageType::MsgPropose | MessageType::MsgTransferLeader) {
+        if is_forwarded(m) && !self.modes.forwarding {
             return; // the client is sent to the leader instead
         }
+        let stamped = (m.get_msg_type() == MessageType::MsgPropose).then(|| self.stamped(m));
+        let m = stamped.as_ref().unwrap_or(m);
         self.buffer.resize(m.compute_size() as usize, 0);
         let mut stream = CodedOutputStream::bytes(&mut self.buffer);
         m.write_to_with_cached_sizes(&mut stream).expect("room for the message");
@@ -69,6 +74,8 @@ impl Server {
             MessageType::MsgTimeoutNow => send("TimeoutNow"),
             MessageType::MsgReadIndex => send("ReadIndex"),
             MessageType::MsgReadIndexResp => send("ReadIndexReply").with("index", m.index),
+            MessageType::MsgPropose => send("Propose"),
+            MessageType::MsgTransferLeader => send("TransferLeader"),
             other => panic!("{other:?} is not sent here"),
         };
     }

@@ -39,8 +39,11 @@ modes! {
     small_limits,
     /// The transport sometimes reports a failure, although it has sent the message.
     unreachable,
-    /// Also passes on the membership changes that change nothing, such as adding a voter again.
+    /// Also passes on the membership changes that change nothing, such as adding a voter again,
+    /// and the `campaign` of a node that is no voter.
     unchecked,
+    /// The transport carries the commands, changes and transfers that a follower forwards.
+    forwarding,
 }
 
 const UNCOMMITTED_BYTES_MAX: u64 = 64;
