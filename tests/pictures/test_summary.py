@@ -8,6 +8,7 @@ from pathlib import Path
 
 import pytest
 from harness import ROOT, ROUGH, check, check_none, craft_plugin, needs_bugs
+from scripted import play, save, step
 from summary_claims import disagreements, pages_of, random_scenario, rows_of, sentences_of
 from svg_checks import SVG, look_at, words_of
 
@@ -61,7 +62,27 @@ def test_two_failovers_fit_one_slide(t):
     assert root.get("viewBox") == "0 0 528 297"
 
 
+def test_a_storage_error_precedes_the_step_down_that_it_causes(t):
+    error = {"do": "storage_error", "op": "write", "what": "append"}
+    steps = [
+        "cluster 1",
+        step("n1", save(1, "n1"), role="leader", leader="n1"),
+        "disk n1 error write",
+        step("n1", error, role="follower", leader=""),
+    ]
+    play(t, steps, synchronous_writes=True, can=["storage_errors"]).expect(0)
+    t.wavetank("render", "--summary", "out/json/x.trace.jsonl").expect(0)
+    assert sentences_of(t.path("out/summary/x.svg"))[-2:] == [
+        "a write of n1 fails in append",
+        "n1 steps down: it had a storage error",
+    ]
+
+
 STORIES = {
+    "a write whose disk fails": (
+        LED + 'isolate n1\ndisk n1 error write\npropose n1 "add 4"\n',
+        ['write "add 4" (2@1): lost; outcome unknown (disk_failed)'],
+    ),
     "a run of writes": (
         LED + 'repeat 20\npropose n1 "add 1"\nend\nsettle\n',
         ['n1 writes 20× "add 1" to n2 n3: ok, the last returns 20'],

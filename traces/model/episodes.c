@@ -128,6 +128,21 @@ static void join_runs(trace_episodes *all)
     all->n = kept;
 }
 
+/* A hosted step shows its change of role first, even if its storage error is the reason. */
+static void put_errors_first(trace_episodes *all)
+{
+    for (trace_episode *x = all->at; all->n && x < all->at + all->n - 1; x++) {
+        if (x->kind != TRACE_EPISODE_STEP_DOWN || x[1].kind != TRACE_EPISODE_ACT ||
+            !trace_is_storage_error(x[1].first) || x[1].first->node_id != x->node ||
+            x[1].first->cause != x->first->cause)
+            continue;
+        const trace_episode step_down = *x;
+        *x = x[1];
+        x[1] = step_down;
+        x->seq = step_down.seq - 1;
+    }
+}
+
 /* ---- the whole ---- */
 
 static int by_beginning(const void *a, const void *b)
@@ -167,6 +182,7 @@ void trace_episodes_find(const trace *t, trace_episodes *out)
     episode_end_writes(&s);
     episode_end_leaders(&s);
     join_runs(out);
+    put_errors_first(out);
     free(leaders);
     trace_model_free(s.model);
 }

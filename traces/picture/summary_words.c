@@ -236,7 +236,8 @@ static void say_answer(const teller *w, const trace_event *e)
     } else if (status == SIM_STATUS_REDIRECT && e->as->request.leader) {
         say(w, LOOK_TROUBLE, JOIN(w, "redirected to ", w->s->t->names[e->as->request.leader]));
     } else if (status == SIM_STATUS_TIMEOUT) {
-        say(w, LOOK_TROUBLE, "the client times out");
+        say(w, LOOK_TROUBLE, has_value ? "outcome unknown" : "the client times out");
+        say(w, LOOK_PLAIN, has_value ? JOIN(w, "(", answer, ")") : "");
     } else {
         const trace_episode_request *r = &w->x->asked.last;
         const bool is_at_once = w->x->kind == TRACE_EPISODE_REQUEST && !r->append &&
