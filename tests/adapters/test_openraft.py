@@ -179,6 +179,36 @@ def test_a_storage_error_stops_only_its_node_in_every_mode(t):
         propose n1 "add 3"; propose n1 "add 4"; converge; snapshot n1; snapshot n2; crash n2
         disk n2 error read; restart n2; expect n2 crashed; restart n2; restart n3
         await all state "10" within 5s
-        disk n1 error write; propose n1 "add 5" as w; expect n1 crashed; expect not w ok"""
+        disk n1 error write; propose n1 "add 5" as w; expect n1 crashed
+        expect w refused disk_failed"""
     modes = "saves_commit no_restore transient_machine trailing_logs short_reads early_entries"
+    modes += " callback_errors key_log_ids deferred_snapshots"
     check_cases(t, engine(), {mode: story.format(mode) for mode in modes.split()})
+
+
+def test_entries_are_readable_if_only_the_callback_gets_their_error(t):
+    story = """cluster 3; {}; elect n1; hold disk n3; disk n3 error write; propose n1 "add 1"
+        settle; expect n3 crashed and event append n3 index 2 {} times; release disk n3
+        restart n3; expect n3 last 1"""
+    cases = {"callback": story.format("option modes callback_errors", 1)}
+    check_cases(t, engine(), {**cases, "result": story.format("", 0)})
+
+
+def test_a_deferred_snapshot_is_built_at_the_next_trigger(t):
+    story = 'cluster 3; {}; elect n1; isolate n3; propose n1 "add 1"; settle; snapshot n1; '
+    mode = "option modes deferred_snapshots"
+    sent = story.format(mode) + "heal; await n3 snapshot 2@1 within 5s"
+    check_cases(t, engine(), {"is_sent": sent})
+    for option in (mode, ""):  # only the trace of a failure has the library's log
+        text = f"{story.format(option)}expect n1 term 99".replace(";", "\n")
+        t.wavetank("run", "--engine", engine(), t.scenario("x.scenario", text)).expect(1)
+        trace = t.read("out/json/x.trace.jsonl")
+        check(("snapshot building is refused" in trace) == bool(option), f"with '{option}'")
+
+
+def test_a_restart_knows_each_leaders_entries_from_the_stores_own_list(t):
+    story = """cluster 3; option modes key_log_ids; elect n1; propose n1 "add 1"; converge
+        elect n2; propose n2 "add 2"; converge; crash n1 n3; restart n1 n3; advance 100ms
+        elect n3; section "n3 sends from its list"; isolate n1; propose n3 "add 4"; settle; heal
+        await all state "7" within 5s; expect all log "1@1 2@1 3@2 4@2 5@3 6@3" """
+    check_cases(t, engine(), {"restarts": story})

@@ -16,8 +16,11 @@
 //! - `trailing_logs`: entries stay behind a snapshot until a restart, and are purged in batches.
 //! - `short_reads`: `limited_get_log_entries` returns only one or two entries.
 //! - `early_entries`: `broadcast_submitted_on_append` is on.
-//!
-//! The store returns a storage error from the function itself, never through `append`'s callback.
+//! - `callback_errors`: `append` succeeds, and its callback gets the storage error. The entries are
+//!   readable meanwhile, and may reach the disk all the same, as after a failed `fsync`.
+//! - `key_log_ids`: the store has its own `get_key_log_ids`, so a start searches no entries.
+//! - `deferred_snapshots`: `try_create_snapshot_builder` declines at first, and the adapter
+//!   triggers the snapshot again.
 mod network;
 mod store;
 
@@ -68,9 +71,14 @@ fn refusal(error: RaftError<C, ClientWriteError<C>>) -> String {
             _ => "change_in_progress",
         },
         Some(ClientWriteError::PreconditionFailed(_)) => "change_in_progress",
-        _ => "timeout", // the outcome is unknown
+        _ => unknown_outcome(&error),
     };
     why.into()
+}
+
+/// Every fatal error is one of the store, or else `halt` fails.
+fn unknown_outcome<E: std::fmt::Debug>(error: &RaftError<C, E>) -> &'static str {
+    error.fatal().map_or("timeout", |_| "disk_failed")
 }
 
 /// openraft shuts down at any error of its store. Every other reason is a failure.
@@ -259,11 +267,13 @@ impl wavetank::Server for Server {
         let task = self.task(move |raft| async move {
             let index = match raft.ensure_linearizable(policy).await {
                 Ok(read) => read.index(),
-                Err(_) if lease && leads => return Err("no_lease".into()),
+                Err(error) if lease && leads && error.fatal().is_none() => {
+                    return Err("no_lease".into())
+                }
                 Err(error) if error.forward_to_leader().is_some() => {
                     return Err("not_leader".into())
                 }
-                Err(_) => return Err("timeout".into()),
+                Err(error) => return Err(unknown_outcome(&error).into()),
             };
             port.act(move |answer| answer.ready(ticket, index));
             Ok(())
@@ -297,7 +307,11 @@ impl wavetank::Server for Server {
         self.tasks.request(ticket, async move { task.await.map(done) })
     }
     fn snapshot(&mut self, snapshot: wavetank::Snapshot) -> Done {
-        if self.store.take_snapshot(snapshot) {
+        if !self.store.take_snapshot(snapshot) {
+            return Ok(());
+        }
+        let triggers = if self.store.memory().defers_snapshot { 2 } else { 1 };
+        for _ in 0..triggers {
             let task = self.task(move |raft| async move { raft.trigger().snapshot().await });
             self.tasks.run(task);
         }
@@ -393,6 +407,9 @@ pub fn main() {
             "trailing_logs",
             "short_reads",
             "early_entries",
+            "callback_errors",
+            "key_log_ids",
+            "deferred_snapshots",
         ],
         always_guards_leader: true,
         leaders_ordered_by_node: true,

@@ -125,6 +125,9 @@ async fn reply_to(raft: &Raft, store: &Store, request: &Message) -> Option<Messa
             let reply = raft.append_entries(rpc).await.ok()?;
             let vote = if let AppendEntriesResponse::HigherVote(own) = reply { own } else { asked };
             let matched = entry_id(end.as_ref().filter(|_| reply.is_success())).index;
+            let failed = store.memory().first_failed;
+            let is_false = reply.is_success() && failed.is_some() && end >= failed;
+            wavetank::always("an entry whose write has failed is not acknowledged", !is_false);
             let values = object([("ok", reply.is_success().into()), ("match", matched.into())]);
             (message(kind, &vote, values, &reply), vote == asked)
         }

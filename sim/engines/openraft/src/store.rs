@@ -9,8 +9,9 @@ use openraft::type_config::alias::{StoredMembershipOf, VoteOf};
 use openraft::{EntryPayload, LogId, Membership, StoredMembership, Vote};
 use std::collections::{BTreeMap, BTreeSet};
 use std::hash::{DefaultHasher, Hash, Hasher};
+use std::ops::{RangeBounds, RangeInclusive};
 use std::sync::{Arc, Mutex, MutexGuard};
-use std::{fmt::Debug, io, ops::RangeBounds};
+use std::{fmt::Debug, io};
 use wavetank::{Answer, Entry, EntryId, EntryRef, Kind, Members, Node, Port};
 
 /// The text of Wavetank's snapshot, and the state machine's hash.
@@ -41,6 +42,10 @@ pub struct Memory {
     snapshot: Option<SnapshotOf<C, Data>>,
     /// The write of the snapshot that openraft builds next has failed.
     snapshot_failed: bool,
+    /// The next request for a snapshot builder is declined.
+    pub defers_snapshot: bool,
+    /// The first entry for which the callback of `append` has got an error.
+    pub first_failed: Option<LogIdOf<C>>,
 }
 
 impl Memory {
@@ -188,6 +193,7 @@ impl Store {
         let extra = serde_json::to_vec(&(&meta, hash)).unwrap();
         let snapshot = (String::from_utf8_lossy(&given.data).into(), hash);
         memory.snapshot = Some(Snapshot { meta, snapshot });
+        memory.defers_snapshot = self.node.has_mode("deferred_snapshots");
         self.port.act(move |answer| {
             answer.compact(given.last);
             answer.extra(&extra);
@@ -214,6 +220,37 @@ impl RaftLogReader<C> for Store {
     ) -> io::Result<Vec<EntryOf<C>>> {
         let limit = if self.node.has_mode("short_reads") { start + 1 + start % 2 } else { end };
         self.try_get_log_entries(start..end.min(limit)).await
+    }
+    /// openraft needs the last entry of each leader, although it documents the first.
+    async fn get_key_log_ids(
+        &mut self,
+        range: RangeInclusive<LogIdOf<C>>,
+    ) -> io::Result<Vec<LogIdOf<C>>> {
+        if !self.node.has_mode("key_log_ids") {
+            return PlainReader(self.clone()).get_key_log_ids(range).await;
+        }
+        may_read("get_key_log_ids")?;
+        let memory = self.memory();
+        let entries = memory.log.range(range.start().index..=range.end().index);
+        let mut ids: Vec<_> = entries.rev().map(|(_, entry)| entry.log_id).collect();
+        ids.dedup_by_key(|id| id.leader_id);
+        ids.reverse();
+        Ok(ids)
+    }
+}
+
+/// Has openraft's own `get_key_log_ids`, which a reader that replaces it cannot call.
+struct PlainReader(Store);
+
+impl RaftLogReader<C> for PlainReader {
+    async fn try_get_log_entries<R>(&mut self, range: R) -> io::Result<Vec<EntryOf<C>>>
+    where
+        R: RangeBounds<u64> + Clone + Debug + Send,
+    {
+        self.0.try_get_log_entries(range).await
+    }
+    async fn read_vote(&mut self) -> io::Result<Option<VoteOf<C>>> {
+        self.0.read_vote().await
     }
 }
 
@@ -255,16 +292,25 @@ impl RaftLogStorage<C> for Store {
     where
         I: IntoIterator<Item = EntryOf<C>> + Send,
     {
-        may_write("append")?;
+        let error = match may_write("append") {
+            Err(error) if !self.node.has_mode("callback_errors") => return Err(error),
+            result => result.err(),
+        };
         let entries: Vec<_> = entries.into_iter().collect();
-        let index = entries[0].log_id.index;
+        let (first, index) = (entries[0].log_id, entries[0].log_id.index);
         let with_leader = |e: &EntryOf<C>| (self.shown(e), [e.log_id.leader_id.node_id as u8]);
         let shown: Vec<_> = entries.iter().map(with_leader).collect();
         self.memory().log.extend((index..).zip(entries));
         let append = move |answer: &mut Answer| {
             answer.append_refs(index, shown.iter().map(|(e, id)| EntryRef::from(e).with_extra(id)))
         };
-        self.port.write_then(append, || flushed.io_completed(Ok(())));
+        if let Some(error) = error {
+            self.memory().first_failed.get_or_insert(first);
+            self.port.write_then(append, || ()); // lost if the node stops before it is durable
+            flushed.io_completed(Err(error));
+        } else {
+            self.port.write_then(append, || flushed.io_completed(Ok(())));
+        }
         Ok(())
     }
     async fn truncate_after(&mut self, last: Option<LogIdOf<C>>) -> io::Result<()> {
@@ -319,6 +365,9 @@ impl RaftStateMachine<C> for Store {
             responder.into_iter().for_each(|responder| responder.send(()));
         }
         Ok(())
+    }
+    async fn try_create_snapshot_builder(&mut self, force: bool) -> Option<Store> {
+        (force || !std::mem::take(&mut self.memory().defers_snapshot)).then(|| self.clone())
     }
     async fn get_snapshot_builder(&mut self) -> Store {
         self.clone()
