@@ -2,6 +2,7 @@
  * crashes, pauses and comes back. */
 #include "sim/control/control.h"
 #include "sim/node/node.h"
+#include "sim/quorum.h"
 
 #include <assert.h>
 #include <string.h>
@@ -230,12 +231,27 @@ static bool has_rival(const sim *t, sim_id node)
     return false;
 }
 
-static bool other_knows_a_leader(const sim *t, sim_id node)
+static bool could_vote_for(const sim *t, sim_id voter, sim_id node)
 {
-    for (sim_id id = 0; (id = sim_next(sim_first_nodes(t->nodes) & ~sim_one(node), id));)
-        if (sim_node_at(t, id)->lifecycle != SIM_CRASHED && sim_view_of(t, id)->leader)
-            return true;
-    return false;
+    const sim_entry_id own = sim_view_of(t, voter)->last, other = sim_view_of(t, node)->last;
+    return sim_node_at(t, voter)->lifecycle == SIM_UP && !sim_disk_is_held(t, voter) &&
+           sim_reachable(t, node, voter) && sim_reachable(t, voter, node) &&
+           !sim_is_held(t, node, voter) && !sim_is_held(t, voter, node) &&
+           (own.term != other.term ? own.term < other.term : own.index <= other.index);
+}
+
+/* Whether a majority could vote for the node, but only with those that know another leader. */
+static bool is_kept_out_by_leader(const sim *t, sim_id node)
+{
+    const sim_view *v = sim_view_of(t, node);
+    sim_set possible = sim_one(node), loyal = 0;
+    for (sim_id id = 0; (id = sim_next(sim_first_nodes(t->nodes) & ~sim_one(node), id));) {
+        const sim_id leader = sim_view_of(t, id)->leader;
+        possible |= could_vote_for(t, id, node) ? sim_one(id) : 0;
+        loyal |= leader && leader != node ? sim_one(id) : 0;
+    }
+    return sim_is_quorum(possible, v->voters, v->outgoing, false) &&
+           !sim_is_quorum(possible & ~loyal, v->voters, v->outgoing, false);
 }
 
 static bool judge_election(const sim *t, sim_id node, sim_error *error)
@@ -255,7 +271,7 @@ static bool judge_election(const sim *t, sim_id node, sim_error *error)
     }
     sim_fail(error, "%s did not become leader, it is %s of term %" PRIu64, t->names[node],
              sim_role_name(v->role), v->term);
-    if (t->engine->always_guards_leader && other_knows_a_leader(t, node))
+    if (t->engine->always_guards_leader && is_kept_out_by_leader(t, node))
         sim_hint(error,
                  "the engine '%s' votes for nobody while it hears a leader: timeout the "
                  "others first, or let time flow",
