@@ -78,8 +78,8 @@ static bool agrees_with_first(sim *t, const asked *request, const sim_action *an
     return sim_check_answers_contradict(t->check, given, &one, &other);
 }
 
-/* No client has the ticket 0.  It stands for a transfer, which the library may have begun itself,
- * and for the substitute no-op.  A refusal with it may also be that of the running call. */
+/* No client has the ticket 0.  It stands for a transfer, which the library may have begun
+ * itself, and for the substitute no-op.  A refusal may also be that of the running call. */
 static bool may_lack_ticket(const sim *t, const sim_action *answer)
 {
     if (answer->kind == SIM_DO_DONE)

@@ -100,7 +100,8 @@ void sim_change_given(sim *t, const sim_node *n, uint64_t id)
     const sim_record *r = sim_request_record(t, id);
     /* After an unknown answer, the change may still be on its way to the leader. */
     const bool is_refused = r->status != SIM_STATUS_PENDING && r->status != SIM_STATUS_OK &&
-                            r->status != SIM_STATUS_TIMEOUT && !sim_outcome_is_unknown(r->answer);
+                            r->status != SIM_STATUS_TIMEOUT &&
+                            !sim_outcome_is_unknown(r->answer);
     if (is_refused && n->view.last.index == r->args->last_index)
         close_change(t, r->args);
 }

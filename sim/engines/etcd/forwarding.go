@@ -32,8 +32,8 @@ func (s *server) receiveProposal(m *pb.Message) {
 	}
 }
 
-// canApply reports whether ApplyConfChange would take a change. The library leaves that check to its
-// user, and a follower has made the change from members that may be outdated.
+// canApply reports whether ApplyConfChange would take a change. The library leaves that check to
+// its user, and a follower has made the change from members that may be outdated.
 func (c *config) canApply(change *pb.ConfChangeV2) bool {
 	voters := slices.Clone(c.state.Voters)
 	for _, one := range change.Changes {

@@ -1,9 +1,9 @@
 //! The requests that a follower's library forwards to its leader.
 //!
-//! The library has no option for that, so the transport drops them unless the mode `forwarding` is on.
+//! The library has no option for that, so the transport drops them without the mode `forwarding`.
 //!
-//! The simulator's network repeats messages, and each copy of a `MsgPropose` would be committed. So a
-//! leader takes each proposal once, and only in the term in which it was sent.
+//! The simulator's network repeats messages, and each copy of a `MsgPropose` would be committed. So
+//! a leader takes each proposal once, and only in the term in which it was sent.
 use crate::Server;
 use protobuf::Message as _;
 use raft::eraftpb::{ConfChangeType, ConfChangeV2, EntryType, Message, MessageType};
