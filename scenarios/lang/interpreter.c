@@ -363,7 +363,8 @@ bool lang_step_open(lang_run *r, const lang_step *step)
 bool lang_step_close(lang_run *r, bool done)
 {
     r->out->waits += done && r->step->args->role == SCENARIO_ROLE_CHECKED_WAIT;
-    if (r->step + 1 == r->s->steps + r->s->steps_n && r->out->result == SCENARIO_PASSED)
+    const bool is_last = r->step + 1 == r->s->steps + r->s->steps_n && !r->is_head;
+    if (is_last && r->out->result == SCENARIO_PASSED)
         sim_violation_raise_deferred(r->t);
     return r->out->result == SCENARIO_PASSED && goes_on(r, done || skip_step(r));
 }
@@ -445,6 +446,7 @@ void scenario_run_with(const scenario *s, sim *t, const scenario_overrides *o,
                        const volatile bool *stop, scenario_outcome *out)
 {
     lang_run *r = lang_run_new(s, t, stop, out);
+    r->is_head = o && o->is_head;
     bool passed = lang_run_setup(r);
     for (size_t i = 0; passed && i < s->steps_n; i++)
         passed =

@@ -45,6 +45,7 @@ struct lang_run {
     uint64_t failed_seq;           /* the event of its failed expectation, or 0 */
     uint32_t heartbeats;           /* that `converge` has fired */
     sim_set heartbeat_senders;
+    bool is_head; /* see scenario_overrides */
 
     uint32_t section;              /* that the counters are at, 1-based; 0: before the first */
     uint32_t started;              /* sections that were reported */

@@ -145,6 +145,8 @@ typedef struct scenario_overrides {
     sim_library_observer library_observer; /* the same */
     bool counts_replaced_entries;          /* the same */
     bool shares_seeds, guesses_outcomes;   /* the same */
+    /* More lines may follow, so a violation that waits for the end of the run still waits. */
+    bool is_head;
 } scenario_overrides;
 
 /* Applies the overridden options.  False, with *error, if one of them is invalid. */

@@ -14,7 +14,8 @@ POINTS = int(os.environ.get("POINTS", "500"))
 SEED = int(os.environ.get("SEED", "1"))
 SCENARIOS = POINTS // 5
 EVENTS_MAX = 3 * POINTS
-NUMBERING = {"seq", "cause", "causes", "line", "section", "one", "other", "one_seq", "other_seq"}
+NUMBERING = {"seq", "cause", "causes", "line", "section", "copied"}
+NUMBERING |= {"one", "other", "one_seq", "other_seq"}
 
 
 def sample_traces(t, rng):
@@ -103,3 +104,13 @@ def test_conditions_on_a_trace_agree_with_the_simulator(t):
             if not answer.startswith("true"):
                 wrong.append(f"{path} #{expect['seq']} {expect['condition']}: {answer}")
     check(asked > SCENARIOS and not wrong, "\n".join(wrong))
+
+
+def test_a_branch_can_begin_after_a_check_that_the_scenario_defers(t):
+    needs_bugs(t)
+    t.wavetank("run", "-q", f"{ROOT}/scenarios/bugs/commit_old_term.scenario").expect(0)
+    (path,) = Path(t.path("out/json")).rglob("*.jsonl")
+    commit = next(e["seq"] for e in events_of(t, path) if e["kind"] == "commit")
+    script = f'g {commit}\n:do note "here"\n:resume\n'
+    result = t.wavetank("replay", "--step", str(path), stdin=script)
+    result.expect(0, out=["note: here", "Leader Completeness"], not_out="diverges")

@@ -30,11 +30,12 @@ static bool run_parsed(branch_run *out, scenario_diagnostics *mistakes, sim_text
 }
 
 bool branch_run_text(const branch_run *parent, const char *text, const char *awaited,
-                     branch_run *out, sim_text *error)
+                     bool is_head, branch_run *out, sim_text *error)
 {
     scenario_diagnostics mistakes = {0};
     *out = (branch_run){
-        .options = {.awaited = awaited, .over.keep_going = parent->options.over.keep_going}};
+        .options = {.awaited = awaited,
+                    .over = {.keep_going = parent->options.over.keep_going, .is_head = is_head}}};
     out->scenario = scenario_parse(parent->result.trace->header.scenario, text, strlen(text),
                                    NULL, &(scenario_features){0}, &mistakes);
     const bool has_run = run_parsed(out, &mistakes, error);
