@@ -10,7 +10,7 @@ type runtimeNode struct {
 	Shuffles, IgnoresPanics        bool
 	Order                          uint64
 	Locks, Waiters, LocksOfWaiters int
-	Halt                           func(panicked any, exitCode int)
+	Halt                           func(panicked interface{}, exitCode int)
 }
 
 type runtimeGoroutine struct {
