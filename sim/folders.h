@@ -15,7 +15,6 @@
 #define SIM_FOLDERS_H
 #include "sim/base/text.h"
 #include "sim/engine.h"
-#include "sim/sim.h"
 
 enum {
     SIM_FOLDER_BYTES_MAX = 64 << 20,
@@ -67,8 +66,9 @@ typedef struct sim_folders {
     size_t (*hide_paths)(char *text, size_t len);
 } sim_folders;
 
+struct sim;
 /* For a run that has observers, but gets no report: its events need not say since which step a
  * file was unsynced.  To know that, each step reads the whole folder. */
-void sim_watch_no_files(sim *t);
+void sim_watch_no_files(struct sim *t);
 
 #endif

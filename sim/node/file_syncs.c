@@ -8,6 +8,7 @@
  * cannot wait, because clients are answered by it, so it ends those syncs at once.  That is a
  * legal run too: the disk was faster. */
 #include "sim/base/ring.h"
+#include "sim/folders.h"
 #include "sim/node/node.h"
 
 #include <assert.h>

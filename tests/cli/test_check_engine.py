@@ -116,9 +116,9 @@ def another(t, was, becomes):
     """The starting point with one thing changed."""
     needs_good(t)
     found = 0
-    binding = "../../sdk/python/wavetank/__init__.py"
-    for name in ("main.py", "raft.py", "machine.py", "wavetank.py"):
-        source = binding if name == "wavetank.py" else name
+    binding = [f"wavetank/{name}.py" for name in ("__init__", "_own_files", "_storage_errors")]
+    for name in ("main.py", "raft.py", "machine.py", *binding):
+        source = "../../sdk/python/" + name if name in binding else name
         with open(os.path.join(os.path.dirname(GOOD), source), encoding="utf-8") as f:
             text = f.read()
         found += text.count(was)

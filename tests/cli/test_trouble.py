@@ -71,7 +71,7 @@ ANSWERS = {
     '{"members": ["n1"]}': "answered with members that are no object with 'voters'",
     '{"members": {"voters": "n1"}}': "answered with 'voters' that are no list of names",
     '{"do": [{"do": "dance"}]}': "asks to do 'dance', which is nothing that can be done: known "
-                                 "are save append send timer wake install compact ready done",
+                                 "are save append unsaved send timer wake install compact ready done",
     '{"do": [{"do": "append", "index": 1, "entries": [{"term": 1, "kind": "noop"}]}, '
     '{"do": "dance"}]}':
         "asks to do 'dance', which is nothing that can be done",

@@ -34,10 +34,12 @@ class Library(raft.Raft):
     def propose(self, data):
         if not data and "no_noop" in VARIANTS:
             self.replicate()
-            return
-        super().propose(data)
+            return True
+        if not super().propose(data):
+            return False
         if "counts_itself_at_once" in VARIANTS:
             self.on_saved(self._last(), self.term)
+        return True
 
     def _count_matches(self):
         self.match[self.name] = self.saved

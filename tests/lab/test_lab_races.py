@@ -195,8 +195,8 @@ def test_races_in_and_around_the_services_calls_are_judged(t):
     engine = build(t, write(t, "lab", files), "x")
     two_entries = f'{ELECTED}propose n1 "add 1"\npropose n1 "add 2"\nsettle\nheartbeat n1\nsettle'
     for scenario, texts in [
-        (SENDER_IS_DEPOSED, ["n1 sends AppendEntries of term 2", "has not won that term"]),
-        (ENTRIES_ARE_REPLACED, ["n1 sends AppendEntries of term 1", "with an entry of term 2"]),
+        (SENDER_IS_DEPOSED, ["n1 sent AppendEntries of that term", "n1 has not won term 2"]),
+        (ENTRIES_ARE_REPLACED, ["n1 sent AppendEntries of term 1", "can have the entry 2@2"]),
         (SNAPSHOT_IS_OVERTAKEN, ["index out of range", "Snapshot"]),
         (two_entries, ["deadlock", "chan send blocks applier (raft.go:", "Lock blocks GetState"]),
         (

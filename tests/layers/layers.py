@@ -30,12 +30,13 @@ BELOW = {
     "sim/devices": ["sim", "sim/base"],
     "sim/note.": DATA,
     "sim/sim.": DATA + ["sim/note."],
+    "sim/accepted_loss.": DATA + ["sim/sim."],
     "sim/outstanding.": DATA + ["sim/sim."],
     "sim/checker": DATA + ["sim/sim."],
     "sim/cluster.": DATA + ["sim/sim.", "sim/devices"],
     "sim/choose.": DATA + ["sim/cluster."],
     "sim/event": CLUSTER,
-    "sim/node": CLUSTER,
+    "sim/node": CLUSTER + ["sim/accepted_loss."],
     "sim/node/sessions.": CLUSTER + ["sim/node", "raft"], # the table of sessions is the core's
     "sim/client": CLUSTER + ["sim/node"],
     "sim/control": CLUSTER + ["sim/node", "sim/client", "sim/outstanding."],
@@ -169,7 +170,6 @@ PLANTED = [
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_includes_point_down():
     assert len({path for path, *_ in includes(ROOT)}) > 20
     check_none(problems(ROOT))
