@@ -230,13 +230,10 @@ static import_coincidences coincidences_before(const import_summary *s, const tr
         if (precedes(s, end, &s->incidents[low - 1]) &&
             (s->history.leaderships_n || s->incidents[low - 1].kind != IMPORT_RESTART))
             consider(&found, &s->incidents[low - 1]);
-    assert(found.n <= IMPORT_COINCIDENCES_MAX);
-    for (uint32_t i = 0; i < found.n / 2; i++) {
-        const import_incident later = found.at[i];
-        found.at[i] = found.at[found.n - 1 - i];
-        found.at[found.n - 1 - i] = later;
-    }
-    return found;
+    import_coincidences oldest_first = {0};
+    while (found.n)
+        oldest_first.at[oldest_first.n++] = found.at[--found.n];
+    return oldest_first;
 }
 
 import_coincidences import_coincidences_of(const import_summary *s, const trace_leadership *l)
