@@ -118,6 +118,7 @@ typedef struct search_verdict {
     bool may_wait_longer;       /* VERDICT_STUCK: its `await` allows less than a minute */
     bool misses_no_write; /* a stale read lacks no write that a client saw succeed before it */
     bool had_storage_error;      /* some node's library has got one */
+    bool may_have_recovered;     /* its process is lost, and its script has a recovery */
     bool has_expected_violation; /* an `expect violation` has held */
 } search_verdict;
 

@@ -8,6 +8,7 @@ flaw needs only a line in FLAWS, and then meets every column.
 from __future__ import annotations
 
 import json
+import os
 import re
 import shlex
 import signal
@@ -236,7 +237,13 @@ def table(
     def folder(row: Row, column: Column) -> Case:
         return Case(str(tmp_path_factory.mktemp(f"{row.flaw}-{column.__name__}-{row.face}")))
 
-    with ThreadPoolExecutor(2) as busy, ThreadPoolExecutor(2 * (1 + len(columns))) as waiting:
+    with (
+        pytest.MonkeyPatch.context() as patch,
+        ThreadPoolExecutor(2) as busy,
+        ThreadPoolExecutor(2 * (1 + len(columns))) as waiting,
+    ):
+        # ASan would report the memory of a plug-in that has aborted or hung as leaked.
+        patch.setenv("ASAN_OPTIONS", os.environ.get("ASAN_OPTIONS", "") + ":detect_leaks=0")
         for flaw, face in product((*flaws, "correct"), FACES):
             row = Row(builds, face, flaw)
             pool = waiting if flaw == "hangs" else busy

@@ -68,6 +68,16 @@ def test_conformance_excuses_a_stop_but_no_memory_fault(t: Case, builds: Path, f
 
 
 @pytest.mark.slow
+def test_a_plugin_that_ends_the_process_after_a_recovery_can_be_known(
+    t: Case, builds: Path
+) -> None:
+    engine = broken_engine.with_flaw(builds, "plugin", "exits")
+    words = "conformance", engine, "--scenarios", write(t, RESTORE), "--seeds", "none"
+    t.wavetank(*words).expect(1)
+    t.wavetank(*words, "--known", "out/conformance").expect(0, out="1 is known")
+
+
+@pytest.mark.slow
 @pytest.mark.skipif(platform.libc_ver()[0] != "glibc", reason="needs glibc's checks of the heap")
 @pytest.mark.parametrize("face", broken_engine.FACES)
 def test_an_abort_over_a_damaged_heap_is_no_deliberate_stop(

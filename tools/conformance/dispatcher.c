@@ -254,7 +254,7 @@ static void lose(void *self, pool_worker *w, const pool_loss *loss)
         record(d, j->queue, j->index, &got);
         return;
     }
-    worker_describe_loss(loss, &verdict);
+    worker_describe_loss(loss, "", &verdict);
     record(d, j->queue, j->index,
            &(answer){conformance_classify(&verdict), &none, &none, &none});
 }

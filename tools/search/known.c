@@ -121,7 +121,8 @@ void known_run_file(const char *path, const char *const *bugs, search_judge_fn *
 
 static bool follows_fault(const search_verdict *verdict)
 {
-    return verdict->excuse == EXCUSE_DISK || verdict->excuse == EXCUSE_FORGERY;
+    return verdict->excuse == EXCUSE_DISK || verdict->excuse == EXCUSE_FORGERY ||
+           verdict->may_have_recovered;
 }
 
 /* Marks the causes from `first` on.  The text counts too, because a new bug can end the file's

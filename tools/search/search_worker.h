@@ -69,7 +69,8 @@ search_judge_fn worker_judge_isolated;
 search_judge_fn *worker_judge_of(bool isolate);
 /* How many runs of one cause are worth shrinking. */
 uint32_t worker_examples_max(void);
-/* Makes the verdict for a process that the engine has ended, or that was killed. */
-void worker_describe_loss(const pool_loss *loss, search_verdict *out);
+/* Makes the verdict for a process that the engine has ended, or that was killed.  Only the
+ * script, which may be empty, still tells of the run's recoveries and storage errors. */
+void worker_describe_loss(const pool_loss *loss, const char *script, search_verdict *out);
 
 #endif

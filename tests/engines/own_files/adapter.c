@@ -48,6 +48,9 @@ typedef struct server {
     bool has_opened;
     sim_entry *entries; /* on their way to the cluster */
     uint32_t capacity;
+    /* Of the last message.  They are kept here, because a failed sync leaves its call. */
+    uint64_t *received_numbers;
+    raft_entry *received_entries;
 } server;
 
 /* ---- syncs ------------------------------------------------------------------------------- */
@@ -196,6 +199,8 @@ static void destroy(void *self)
     sim_files_end(&s->files);
     sim_outbox_free(&s->out);
     free(s->entries);
+    free(s->received_numbers);
+    free(s->received_entries);
     free(s);
 }
 
@@ -219,8 +224,10 @@ static void receive(void *self, sim_us now, const sim_message *head)
 {
     server *s = begin(self);
     const message *m = (const message *)head;
-    uint64_t *numbers = calloc(m->n + 1, sizeof *numbers);
-    raft_entry *entries = calloc(m->n + 1, sizeof *entries);
+    free(s->received_numbers);
+    free(s->received_entries);
+    uint64_t *numbers = s->received_numbers = calloc(m->n + 1, sizeof *numbers);
+    raft_entry *entries = s->received_entries = calloc(m->n + 1, sizeof *entries);
     (void)now;
     for (uint32_t i = 0; i < m->n; i++) {
         numbers[i] = sim_outbox_number(&s->out, &m->entries[i]);
@@ -239,8 +246,6 @@ static void receive(void *self, sim_us now, const sim_message *head)
                         .entries = entries,
                         .n = m->n,
                         .snapshot = {m->point.index, m->point.term, m->entries, m->bytes}});
-    free(entries);
-    free(numbers);
     end(s);
 }
 
