@@ -1,5 +1,6 @@
 """The protocol of blocking writes and unsaved entries, with a scripted engine."""
 
+from build_folder import built
 from harness import check
 from scripted import append, noop, play, save, step
 
@@ -45,3 +46,12 @@ def test_a_node_that_halts_in_a_write_keeps_the_term_that_it_has_saved(t):
     steps = ["cluster 2", "hold persisted n1", lags, "disk n1 error write", halts]
     play(t, [*steps, "expect n1 crashed term 1"], synchronous_writes=True,
          can=["blocking_writes", "storage_errors"]).expect(0, out="1 passed")  # fmt: skip
+
+
+def test_a_commit_that_divides_a_write_does_not_confirm_the_next_one(t):
+    """In this style, a follower saves its commit index after an append, and votes after `save`."""
+    text = """cluster 4; seed 1180757; preset elected n3; propose n3 "add 1"; settle
+        propose n3 "add 1"; settle; timeout n2; hold disk n4; settle; crash n4; restart n4"""
+    t.scenario("x.scenario", text.replace(";", "\n"))
+    engine = built("tests/engines/styles/styled_program.so")
+    t.wavetank("run", "--engine", engine, "x.scenario", env={"STYLE": "1001"}).expect(0)
