@@ -33,13 +33,6 @@ uint64_t sim_rare_value(const sim_event *n)
         return sim_pair(n->as.message.id, n->as.message.copy);
     case SIM_EVENT_HOLD:
         return sim_pair(n->as.message.id, sim_pair(n->as.message.due, n->as.message.released));
-    case SIM_EVENT_ROLE:
-        return sim_pair(n->as.role.from,
-                        sim_pair(n->as.role.to, sim_text_value(n->as.role.why)));
-    case SIM_EVENT_TERM:
-        return sim_pair(n->as.term.from, n->as.term.to);
-    case SIM_EVENT_VOTE:
-        return sim_pair(n->as.vote.candidate, n->as.vote.term);
     case SIM_EVENT_TRUNCATE:
         return sim_pair(n->as.truncate.index, n->as.truncate.n);
     case SIM_EVENT_CRASH:
@@ -73,6 +66,9 @@ uint64_t sim_rare_value(const sim_event *n)
     case SIM_EVENT_TIMER:
     case SIM_EVENT_SEND:
     case SIM_EVENT_DELIVER:
+    case SIM_EVENT_ROLE:
+    case SIM_EVENT_TERM:
+    case SIM_EVENT_VOTE:
     case SIM_EVENT_APPEND:
     case SIM_EVENT_COMMIT:
     case SIM_EVENT_APPLY:
