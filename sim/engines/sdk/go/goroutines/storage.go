@@ -184,7 +184,7 @@ func (n *Node) SaveSnapshot(last wavetank.EntryID, members *wavetank.Members,
 	n.snapshot = wavetank.Snapshot{Last: last, Members: *members, Data: state, Extra: []byte(digest)}
 	switch {
 	case !keepsLog:
-		n.log, n.unsavedN = nil, 0
+		n.log, n.unsavedN, n.batches = nil, 0, nil // it may have refused those
 		n.Answer.Install(&n.snapshot)
 		return false
 	case isRequested && hasMembers:
