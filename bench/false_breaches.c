@@ -10,23 +10,29 @@
 #include "scenarios/search/random_run.h"
 #include "sim/engines/outside/outside.h"
 #include "traces/conduct/breaches.h"
+#include "traces/faults.h"
 
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 
 typedef struct totals {
     uint64_t runs, events, accused_runs;
 } totals;
 
-/* hashicorp/raft has real races (docs/libraries.md), so a rule that is broken after a stopped
- * thread has gone on may be a true finding. */
-static uint64_t events_before_race(const trace *t)
+/* hashicorp/raft has real races, and real faults after a storage error (docs/libraries.md).  So
+ * a rule that it breaks after one of these may be a true finding. */
+static uint64_t events_to_judge(const trace *t)
 {
-    uint64_t n = 0;
-    while (n < t->events_n && t->events[n].kind != SIM_EVENT_PROCEED)
-        n++;
-    return n;
+    const bool has_faults = strcmp(sim_engine_used()->name, "hashicorp") == 0;
+    for (uint64_t n = 0; n < t->events_n; n++) {
+        if (t->events[n].kind == SIM_EVENT_PROCEED)
+            return n;
+        if (has_faults && trace_is_storage_error(&t->events[n]))
+            return t->events[n].cause - 1; /* without the step that has got the error */
+    }
+    return t->events_n;
 }
 
 /* The beginning of a scenario may be invalid, if a line of it needs a later one. */
@@ -43,7 +49,7 @@ static void judge_text(uint64_t seed, const sim_text *text, bool is_whole, total
         exit(2);
     }
     trace_breaches found;
-    trace_breaches_find(ran.trace, events_before_race(ran.trace), &found);
+    trace_breaches_find(ran.trace, events_to_judge(ran.trace), &found);
     sum->runs++;
     sum->events += ran.trace->events_n;
     if (found.n)

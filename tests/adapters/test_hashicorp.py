@@ -87,6 +87,10 @@ def test_its_writes_block_and_fail(t):
         "a_follower_answers_after_its_slow_write": """
             cluster 2; preset elected n1; disk n2 slow 30ms; propose n1 "add 1" as w; advance 29ms
             expect w pending; await w ok within 1s""",
+        "a_new_leader_restarts_the_timer_when_its_term_is_saved": """
+            cluster 3; preset elected n1; isolate n3; elect n2; hold disk n3; heal; heartbeat n2
+            deliver n2 -> n3; isolate n3; release disk n3; expect n3 follower term 2
+            never n3 candidate within 140ms""",
         "a_leader_steps_down_at_a_failed_append": """
             cluster 3; preset elected n1; disk n1 error write; propose n1 "add 1" as w
             expect n1 follower last 1 and w refused disk_failed; await leader within 2s""",
@@ -102,6 +106,14 @@ def test_its_writes_block_and_fail(t):
             propose n1 "add 1"; converge; snapshot n1; disk n3 error read; heal; heartbeat n1
             deliver n1 -> n3 InstallSnapshot; await n3 state "1" within 1s""",
     })
+
+
+def test_a_follower_may_guard_a_leader_that_it_has_heard_during_a_write(t):
+    text = """cluster 3; hold disk n2; timeout n3; settle; cut n3 -> n2; advance 400ms
+        release disk n2; isolate n3; timeout n1; deliver n1 -> n2; expect n2 term 9"""
+    t.scenario("x.scenario", text.replace(";", "\n"))
+    result = t.wavetank("run", "--verbose", "--engine", engine(), "x.scenario")
+    result.expect(1, out="found n2 term 1", not_out="stays in term")
 
 
 def test_each_mode_of_the_store_has_its_effect(t):

@@ -112,3 +112,11 @@ def test_program_and_library_give_the_same_traces(t):
         traces.append([t.read(path).replace(engine, "ENGINE") for path in paths])
         shutil.rmtree(t.path("out"))
     check(traces[0] and traces[0] == traces[1], "the traces differ")
+
+
+def test_a_jump_of_the_clock_does_not_tell_a_candidate_that_its_vote_is_saved(t):
+    text = """cluster 4; learner n4; option pre_vote on; option persisted_latency 0ms..20ms
+        pause n1; timeout n4; timeout n4; advance 12ms; timeout n4; expect n1 term 99"""
+    t.scenario("a.scenario", text.replace(";", "\n"))
+    result = t.wavetank("run", "--verbose", "--engine", library(), "a.scenario")
+    result.expect(1, out="candidate", not_out="does not ask")

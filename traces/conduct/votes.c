@@ -7,12 +7,14 @@ static sim_id vote_of(const review *r, const trace_node *n)
 }
 
 /* Leader stickiness lasts an election timeout from the last contact or from a boot.  Libraries
- * that count ticks or use a flag keep it for as long as they know a leader. */
+ * that count ticks or use a flag keep it for as long as they know a leader.  One that a server
+ * has learned of after a write shows only with its next input. */
 static bool may_guard(const review *r, const server *s, const trace_event *e)
 {
     const trace_node *n = review_node(r, s->id);
     const trace_event *since = s->contact > s->boot ? s->contact : s->boot;
-    if (*n->leader || n->role_id == SIM_LEADER || s->has_wrong_clock || r->has_own_clock)
+    const bool shows_leader = e->delta->changed & SIM_STATE_LEADER && e->delta->leader;
+    if (*n->leader || shows_leader || n->role_id == SIM_LEADER || s->has_wrong_clock || r->has_own_clock)
         return true;
     return since ? e->at_us - since->at_us <= review_timeout(r, s).high
                  : e->at_us < review_timeout(r, s).low;

@@ -260,12 +260,26 @@ static void update_durable(const trace_model *m, trace_node *n, const storage *s
 /* ---- what the node knows to be durable ----------------------------------------------------
  */
 
-/* A notification has an event only if it comes later than the write. */
-static bool is_notified_after(const trace_model *m, sim_id node, uint64_t waited_us)
+/* `timeout` and `heartbeat` move the clock too, but leave undone what has become due. */
+static bool has_run_beyond(const trace_model *m, const trace_event *from, uint64_t at_us)
 {
+    const trace_event *events = m->t->events;
+    for (const trace_event *e = from + 1; m->now.at_us > at_us && e < events + m->now.seq; e++) {
+        const bool jumps = e->kind == SIM_EVENT_TIMER && e->cause &&
+                           events[e->cause - 1].kind == SIM_EVENT_COMMAND;
+        if (e->at_us > at_us && e->at_us > e[-1].at_us && !jumps)
+            return true;
+    }
+    return false;
+}
+
+/* A notification has an event only if it comes later than the write. */
+static bool is_notified_of(const trace_model *m, const trace_event *durable)
+{
+    const sim_id node = durable->node_id;
     const sim_us latency_us = trace_model_options(m, node)->persisted_latency.high;
     return !fault_in_force(&m->now.faults, TRACE_FAULT_REPORTS_HELD, node, 0) &&
-           (!latency_us || waited_us > latency_us);
+           (!latency_us || has_run_beyond(m, durable, durable->at_us + latency_us));
 }
 
 trace_unconfirmed trace_model_unconfirmed(const trace_model *m, sim_id node)
@@ -275,7 +289,7 @@ trace_unconfirmed trace_model_unconfirmed(const trace_model *m, sim_id node)
     const trace_event *durable = s->newest_durable;
     if (s->unconfirmed.newest && durable &&
         durable->as->disk.write >= s->unconfirmed.newest->as->disk.write &&
-        is_notified_after(m, node, m->now.at_us - durable->at_us))
+        is_notified_of(m, durable))
         return (trace_unconfirmed){0};
     return s->unconfirmed;
 }
@@ -304,7 +318,7 @@ static void follow_confirmations(const trace_model *m, storage *s, const trace_e
     } else if (op == SIM_DISK_OP_DURABLE || op == SIM_DISK_OP_NOTIFIED) {
         s->newest_durable = op == SIM_DISK_OP_DURABLE ? e : s->newest_durable;
         if (s->unconfirmed.oldest &&
-            (op == SIM_DISK_OP_NOTIFIED || is_notified_after(m, e->node_id, 0)))
+            (op == SIM_DISK_OP_NOTIFIED || is_notified_of(m, e)))
             confirm_writes(&s->unconfirmed, e);
     }
 }
