@@ -121,6 +121,13 @@ def test_a_leader_takes_once_what_a_follower_forwards(t: Case, adapter: str, pat
     check_cases(t, built_engine(adapter, path), cases)
 
 
+def test_a_removed_leader_of_etcd_may_keep_its_removed_target(t: Case) -> None:
+    commands = """reconfigure n3 by hand; settle; leave; propose n3 "add 1"; transfer n3 -> n2
+        settle; transfer n1 -> n2 as again; expect again refused unknown_node"""
+    cluster = CLUSTER.format('option modes "forwarding unchecked"')
+    check_cases(t, built_engine("etcd", "etcd"), {"kept": cluster + commands})
+
+
 def test_hashicorp_answers_requests_and_shuts_down_with_a_stopped_thread(t: Case) -> None:
     """A follower's main goroutine is stopped, so only the adapter could answer at once."""
     stopped = CLUSTER.format("") + "preempt n2 at {}; propose n2 \"add 1\"; ".format(

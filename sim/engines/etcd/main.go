@@ -250,8 +250,9 @@ func (s *server) Transfer(to string) error {
 	}
 	if id == s.id || !s.config().votes(id) {
 		if s.node.Mode(modeUnchecked) && id != raft.None && (id == s.id || !s.config().hasVote(id)) {
+			before := s.raft.BasicStatus().LeadTransferee
 			s.raft.TransferLeader(id)
-			s.checkIgnoredTransfer(id)
+			s.checkIgnoredTransfer(id, before)
 		}
 		return wavetank.UnknownNode
 	}

@@ -75,9 +75,10 @@ func (s *server) checkForwarded(err error) {
 		(err != nil) == s.settings.DisableProposalForwarding)
 }
 
-func (s *server) checkIgnoredTransfer(target uint64) {
+// A leader that is removed along with the target of its transfer does not abort that transfer.
+func (s *server) checkIgnoredTransfer(target, before uint64) {
 	wavetank.Always("leadership is transferred only to another voter",
-		s.raft.BasicStatus().LeadTransferee != target)
+		s.raft.BasicStatus().LeadTransferee != target || before == target)
 }
 
 func (s *server) checkForgotten(before *raft.BasicStatus) {
