@@ -16,6 +16,12 @@ static uint64_t texts_value(uint64_t h, const char *const *texts, uint32_t n)
     return h;
 }
 
+/* gcc inlines the next function into an election only as long as that stays small. */
+SIM_COLD static uint64_t loss_value(const sim_event *n)
+{
+    return sim_pair(n->as.loss.kept, sim_pair(n->as.loss.last, n->as.loss.regained));
+}
+
 uint64_t sim_rare_value(const sim_event *n)
 {
     switch (n->kind) {
@@ -33,6 +39,13 @@ uint64_t sim_rare_value(const sim_event *n)
         return sim_pair(n->as.message.id, n->as.message.copy);
     case SIM_EVENT_HOLD:
         return sim_pair(n->as.message.id, sim_pair(n->as.message.due, n->as.message.released));
+    case SIM_EVENT_ROLE:
+        return sim_pair(n->as.role.from,
+                        sim_pair(n->as.role.to, sim_text_value(n->as.role.why)));
+    case SIM_EVENT_TERM:
+        return sim_pair(n->as.term.from, n->as.term.to);
+    case SIM_EVENT_VOTE:
+        return sim_pair(n->as.vote.candidate, n->as.vote.term);
     case SIM_EVENT_TRUNCATE:
         return sim_pair(n->as.truncate.index, n->as.truncate.n);
     case SIM_EVENT_CRASH:
@@ -62,13 +75,10 @@ uint64_t sim_rare_value(const sim_event *n)
         return sim_pair(sim_text_value(n->as.thread.thread),
                         sim_text_value(n->as.thread.place));
     case SIM_EVENT_LOSS:
-        return sim_pair(n->as.loss.kept, sim_pair(n->as.loss.last, n->as.loss.regained));
+        return loss_value(n);
     case SIM_EVENT_TIMER:
     case SIM_EVENT_SEND:
     case SIM_EVENT_DELIVER:
-    case SIM_EVENT_ROLE:
-    case SIM_EVENT_TERM:
-    case SIM_EVENT_VOTE:
     case SIM_EVENT_APPEND:
     case SIM_EVENT_COMMIT:
     case SIM_EVENT_APPLY:

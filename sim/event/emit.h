@@ -92,13 +92,6 @@ SIM_INLINE uint64_t sim_kind_value(const sim *t, const sim_event *n)
         return sim_send_value(t, n);
     case SIM_EVENT_DELIVER:
         return sim_pair(n->as.message.id, sim_text_value(n->as.message.ignored));
-    case SIM_EVENT_ROLE:
-        return sim_pair(n->as.role.from,
-                        sim_pair(n->as.role.to, sim_text_value(n->as.role.why)));
-    case SIM_EVENT_TERM:
-        return sim_pair(n->as.term.from, n->as.term.to);
-    case SIM_EVENT_VOTE:
-        return sim_pair(n->as.vote.candidate, n->as.vote.term);
     case SIM_EVENT_APPEND:
         return sim_append_value(n);
     case SIM_EVENT_COMMIT:
@@ -121,6 +114,9 @@ SIM_INLINE uint64_t sim_kind_value(const sim *t, const sim_event *n)
     case SIM_EVENT_DROP:
     case SIM_EVENT_DUPLICATE:
     case SIM_EVENT_HOLD:
+    case SIM_EVENT_ROLE:
+    case SIM_EVENT_TERM:
+    case SIM_EVENT_VOTE:
     case SIM_EVENT_TRUNCATE:
     case SIM_EVENT_CRASH:
     case SIM_EVENT_RESTART:
