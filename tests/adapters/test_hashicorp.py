@@ -97,10 +97,11 @@ def test_its_writes_block_and_fail(t):
         "a_failed_write_of_the_term_stops_only_its_node": """
             cluster 3; disk n2 error write; elect n1; expect n2 crashed; restart n2; converge
             expect n2 last 1""",
-        "a_start_falls_back_to_an_older_snapshot": """
-            cluster 3; option modes "files"; preset elected n1; propose n1 "add 1"; converge
-            snapshot n3; propose n1 "add 2"; converge; snapshot n3; crash n3; disk n3 error read
-            restart n3; expect n3 follower""",
+        "a_shutdown_may_prevent_the_restore_of_a_stored_snapshot": """
+            cluster 4; spare n4; preset elected n1; isolate n3; add n4; converge
+            propose n1 "add 1"; converge; snapshot n1; heal; heartbeat n1
+            preempt n3 at "raft.go:1" in "Raft.installSnapshot" before "version := getSnapshotVersion(r.protocolVersion)"
+            deliver n1 -> n3 InstallSnapshot; shutdown n3; expect n3 snapshot 3@1""",
         "a_snapshot_that_cannot_be_opened_comes_again": """
             cluster 4; spare n4; preset elected n1; isolate n3; add n4; converge
             propose n1 "add 1"; converge; snapshot n1; disk n3 error read; heal; heartbeat n1

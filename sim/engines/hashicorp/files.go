@@ -11,6 +11,7 @@ import (
 	"path/filepath"
 	"time"
 
+	"wavetank"
 	"wavetank/goroutines"
 
 	"github.com/hashicorp/raft"
@@ -56,6 +57,15 @@ func (s *store) showSnapshot() {
 	_, err = io.Copy(s.snapshot, file)
 	must(cmp.Or(err, file.Close()))
 	s.node.SaveSnapshot(last, &members, s.snapshot.Bytes())
+}
+
+// checkOlderSnapshot follows the start, in which the library takes an older snapshot if it cannot open
+// the newest. If the log does not reach that one, any later step can go wrong, each with another cause.
+func (s *server) checkOlderSnapshot() {
+	if last := s.raft.LastIndex(); s.store.fallback > 0 {
+		wavetank.Always("a node that falls back to an older snapshot has the entries up to the newest",
+			last >= s.store.snapshotIndex(), "its last index is ", last)
+	}
 }
 
 // hasSnapshotFile is false as long as only the initial membership stands in for a snapshot.

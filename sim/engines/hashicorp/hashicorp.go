@@ -109,6 +109,7 @@ func start(n *goroutines.Node) *server {
 	var err error
 	s.raft, err = raft.NewRaft(config, s.app.asFSM(), logs, s.store, s.store, transport)
 	must(err)
+	s.checkOlderSnapshot()
 	return s
 }
 
@@ -138,8 +139,9 @@ func (s *server) leads() bool { return s.raft.State() == raft.Leader }
 
 func (s *server) members() wavetank.Members {
 	c := s.store.orInitial(s.raft.GetConfiguration().Configuration())
-	if s.raft.AppliedIndex() < s.store.snapshotIndex() && s.store.snapshot.hasFailed {
-		// The library has refused a leader's snapshot after it has stored it, and rightly goes on with
+	if s.raft.AppliedIndex() < s.store.snapshotIndex() &&
+		(s.store.snapshot.hasFailed || s.raft.State() == raft.Shutdown) {
+		// The library has stored a leader's snapshot, has not restored it, and rightly goes on with
 		// its old log. The simulator has given that log up, and cannot judge its members.
 		c = s.store.storedConfiguration()
 	}
