@@ -73,7 +73,8 @@ def report(met: bool, text: str) -> bool:
 
 
 def cause_of(scenario: Path) -> str:
-    match = re.search(r"^# Cause for --known: (.*)", scenario.read_text("utf-8"), re.MULTILINE)
+    record_line = r"(?m)^# Cause for --known(?: while this passes)?: (.*)"
+    match = re.search(record_line, scenario.read_text("utf-8"))
     return match[1] if match else ""
 
 
