@@ -46,7 +46,7 @@ from bench.figure_record import record
 
 HERE = Path(__file__).resolve().parent
 SEARCH_RUNS, COMMANDS_MAX, COST_RUNS = 2000, 12, 300
-# Each sync is a write of its own, so the same seeds have 1.7 times the events. The rest is real I/O.
+# Each sync is a write, so the same seeds have 1.7 times the events. The rest is real I/O.
 COST_MAX = 3.5
 RUNS_AT_A_TIME = 50  # a search for a mistake ends with the first such part that finds it
 

@@ -100,7 +100,7 @@ def test_its_writes_block_and_fail(t):
         "a_shutdown_may_prevent_the_restore_of_a_stored_snapshot": """
             cluster 4; spare n4; preset elected n1; isolate n3; add n4; converge
             propose n1 "add 1"; converge; snapshot n1; heal; heartbeat n1
-            preempt n3 at "raft.go:1" in "Raft.installSnapshot" before "version := getSnapshotVersion(r.protocolVersion)"
+            preempt n3 at "raft.go:1894"
             deliver n1 -> n3 InstallSnapshot; shutdown n3; expect n3 snapshot 3@1""",
         "a_snapshot_that_cannot_be_opened_comes_again": """
             cluster 4; spare n4; preset elected n1; isolate n3; add n4; converge
