@@ -195,7 +195,8 @@ static bool repeats(splitter *s, const sim_text *lines, branch_run *trial, uint6
     sim_text text = {0};
     append(&text, &s->before);
     append(&text, lines);
-    const bool has_run = branch_run_text(s->source, text.at, s->point->awaited, true, trial, NULL);
+    const bool has_run =
+        branch_run_text(s->source, text.at, s->point->awaited, true, trial, NULL);
     sim_text_free(&text);
     if (!has_run)
         return false;

@@ -33,9 +33,9 @@ bool branch_run_text(const branch_run *parent, const char *text, const char *awa
                      bool is_head, branch_run *out, sim_text *error)
 {
     scenario_diagnostics mistakes = {0};
-    *out = (branch_run){
-        .options = {.awaited = awaited,
-                    .over = {.keep_going = parent->options.over.keep_going, .is_head = is_head}}};
+    *out = (branch_run){.options = {.awaited = awaited,
+                                    .over = {.keep_going = parent->options.over.keep_going,
+                                             .is_head = is_head}}};
     out->scenario = scenario_parse(parent->result.trace->header.scenario, text, strlen(text),
                                    NULL, &(scenario_features){0}, &mistakes);
     const bool has_run = run_parsed(out, &mistakes, error);

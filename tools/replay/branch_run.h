@@ -17,7 +17,8 @@ bool branch_run_again(const trace *stored, branch_run *out, sim_text *error);
 /* The first half of that: fills the scenario and the options, and runs nothing. */
 bool branch_run_prepare(const trace *stored, branch_run *out, sim_text *error);
 /* Parses and runs a variant of the parent. awaited and is_head: as in run_options. False if
- * the text has a mistake or the run was interrupted; error then explains it, unless it is NULL. */
+ * the text has a mistake or the run was interrupted; error then explains it, unless it is NULL.
+ */
 bool branch_run_text(const branch_run *parent, const char *text, const char *awaited,
                      bool is_head, branch_run *out, sim_text *error);
 /* A new cluster, in the state in which the run began. NULL if the engine fails to start. */

@@ -74,7 +74,8 @@ static bool push(branches *b, const branch_point *point, branch_step step, const
 {
     const branch_run *source = b->top ? &b->top->run : &b->rerun;
     const trace *parent = source->result.trace;
-    if (!branch_run_text(source, point->head.at, point->awaited, !step.resumed, &step.run, error))
+    if (!branch_run_text(source, point->head.at, point->awaited, !step.resumed, &step.run,
+                         error))
         return false;
     const bool repeats =
         (step.run.result.trace->events_n &&

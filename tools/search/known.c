@@ -288,7 +288,8 @@ static bool may_have_moved_to(const known_list *list, const known_cause *known,
            !is_among_surprises(list, failure);
 }
 
-/* Of two files with one cause, the one that needs less counts, and then the one that shows it. */
+/* Of two files with one cause, the one that needs less counts, and then the one that shows it.
+ */
 static int rank_of(const known_cause *known)
 {
     return 2 * !(known->needs_fault || known->needs_error) + known->is_shown;

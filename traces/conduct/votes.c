@@ -14,7 +14,8 @@ static bool may_guard(const review *r, const server *s, const trace_event *e)
     const trace_node *n = review_node(r, s->id);
     const trace_event *since = s->contact > s->boot ? s->contact : s->boot;
     const bool shows_leader = e->delta->changed & SIM_STATE_LEADER && e->delta->leader;
-    if (*n->leader || shows_leader || n->role_id == SIM_LEADER || s->has_wrong_clock || r->has_own_clock)
+    if (*n->leader || shows_leader || n->role_id == SIM_LEADER || s->has_wrong_clock ||
+        r->has_own_clock)
         return true;
     return since ? e->at_us - since->at_us <= review_timeout(r, s).high
                  : e->at_us < review_timeout(r, s).low;
