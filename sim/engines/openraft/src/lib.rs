@@ -7,6 +7,9 @@
 //! test. openraft leaves a joint configuration in place if its leader changes. The adapter then
 //! ends it at the new leader, and keeps the outgoing voters as learners.
 //!
+//! Every node starts with the first membership in its log, also one that has not joined yet. So no
+//! request meets an openraft that is not initialized.
+//!
 //! The state machine is not durable, so a leader saves its commit index, as the library's default
 //! `enable_leader_restore` requires. The other modes are further ways to use the store:
 //!
