@@ -16,12 +16,6 @@ static uint64_t texts_value(uint64_t h, const char *const *texts, uint32_t n)
     return h;
 }
 
-/* gcc inlines the next function into an election only as long as that stays small. */
-SIM_COLD static uint64_t loss_value(const sim_event *n)
-{
-    return sim_pair(n->as.loss.kept, sim_pair(n->as.loss.last, n->as.loss.regained));
-}
-
 uint64_t sim_rare_value(const sim_event *n)
 {
     switch (n->kind) {
@@ -42,10 +36,6 @@ uint64_t sim_rare_value(const sim_event *n)
     case SIM_EVENT_ROLE:
         return sim_pair(n->as.role.from,
                         sim_pair(n->as.role.to, sim_text_value(n->as.role.why)));
-    case SIM_EVENT_TERM:
-        return sim_pair(n->as.term.from, n->as.term.to);
-    case SIM_EVENT_VOTE:
-        return sim_pair(n->as.vote.candidate, n->as.vote.term);
     case SIM_EVENT_TRUNCATE:
         return sim_pair(n->as.truncate.index, n->as.truncate.n);
     case SIM_EVENT_CRASH:
@@ -75,10 +65,12 @@ uint64_t sim_rare_value(const sim_event *n)
         return sim_pair(sim_text_value(n->as.thread.thread),
                         sim_text_value(n->as.thread.place));
     case SIM_EVENT_LOSS:
-        return loss_value(n);
+        return sim_pair(n->as.loss.kept, sim_pair(n->as.loss.last, n->as.loss.regained));
     case SIM_EVENT_TIMER:
     case SIM_EVENT_SEND:
     case SIM_EVENT_DELIVER:
+    case SIM_EVENT_TERM:
+    case SIM_EVENT_VOTE:
     case SIM_EVENT_APPEND:
     case SIM_EVENT_COMMIT:
     case SIM_EVENT_APPLY:

@@ -134,6 +134,11 @@ SIM_INLINE uint64_t sim_kind_value(const sim *t, const sim_event *n)
     case SIM_EVENT_COUNT:
         break;
     }
+    /* As cases of the switch, these two would make every send slower. */
+    if (n->kind == SIM_EVENT_TERM)
+        return sim_pair(n->as.term.from, n->as.term.to);
+    if (n->kind == SIM_EVENT_VOTE)
+        return sim_pair(n->as.vote.candidate, n->as.vote.term);
     return sim_rare_value(n);
 }
 
