@@ -40,11 +40,6 @@ sim_proposal *sim_proposal_of(const sim *t, uint64_t ticket)
     return NULL;
 }
 
-bool sim_outcome_is_unknown(const char *why)
-{
-    return strcmp(why, SIM_OUTCOME_UNKNOWN) == 0 || strcmp(why, disk_failed) == 0;
-}
-
 static uint64_t request_of(const sim_proposal *p)
 {
     return sim_ticket_request(p->ticket);
