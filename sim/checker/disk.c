@@ -110,7 +110,8 @@ static bool still_held(sim_check *c, sim_id node, uint64_t index, uint64_t seq)
     if (!at || !at->committed || index <= c->forcings.last ||
         check_quorum_holds(c, index, &holders))
         return true;
-    /* Nor may new members, until they have committed an entry themselves. */
+    /* A sole voter may commit the addition of a second one alone.  The two then have no quorum
+     * for the earlier entries yet, so the members that decided the last commit count too. */
     if (c->deciders_index == c->committed && check_is_held_by(c, &c->deciders, index))
         return true;
     check_say_committed(c, index);

@@ -416,7 +416,7 @@ sim_entry_id check_rank_on_disk(const sim_check *c, const check_node *n, sim_ent
 
 /* Whether enough disks hold the committed entry at index; holders: those that do. */
 bool check_quorum_holds(const sim_check *c, uint64_t index, sim_set *holders);
-/* The same for other members than c->members. */
+/* Whether a quorum of these members, instead of c->members, holds that entry. */
 bool check_is_held_by(sim_check *c, const sim_membership *members, uint64_t index);
 /* The voters whose disks do not hold the committed entry at index. */
 sim_set check_voters_lacking(const sim_check *c, uint64_t index);
