@@ -278,7 +278,7 @@ def test_an_old_record_of_a_symptom_hides_every_step_with_a_warning(t):
     path = Path(ROOT, "sim/engines/craft/found/timeout_now_too_early.scenario")
     narrow = failing_form(path)
     symptom, step = narrow.split("; step: ")
-    search = ("fuzz", *engine, "--seeds", "58..58", "--found", "new", "--known")
+    search = ("fuzz", *engine, "--seeds", "127..127", "--found", "new", "--known")
     t.write("narrow/a.scenario", narrow)
     t.wavetank(*search, "narrow").expect(0, out="known  no progress", not_err="--known:")
     t.write("wide/a.scenario", f"{symptom}\n")
