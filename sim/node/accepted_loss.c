@@ -86,7 +86,7 @@ static uint64_t find_attempt(const sim_request_args *args, survivor log, uint64_
 static uint32_t mark_writes(sim *t, const sim_event_data *as, survivor log, uint64_t seq)
 {
     t->loss.given_up_at = sim_pool_grow(t->pool, t->loss.given_up_at, &t->loss.capacity,
-                                        t->requests_n + 1, sizeof *t->loss.given_up_at);
+                                        (size_t)t->requests_n + 1, sizeof *t->loss.given_up_at);
     while (t->loss.requests_n <= t->requests_n)
         t->loss.given_up_at[t->loss.requests_n++] = 0;
     uint32_t n = 0;

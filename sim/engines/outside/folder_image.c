@@ -83,7 +83,8 @@ file_bytes *file_bytes_after_crash(file_bytes *synced, file_bytes *written,
         report->kept = surviving(crash, how, new_n - old_n);
     else if (new_n < old_n)
         report->kept = surviving(crash, how, 1) * (old_n - new_n);
-    file_bytes *left = new_bytes(new_n > old_n ? old_n + report->kept : old_n - report->kept);
+    const size_t kept = (size_t)report->kept;
+    file_bytes *left = new_bytes(new_n > old_n ? old_n + kept : old_n - kept);
     if (left->n > common)
         memcpy(left->at + common, (new_n > old_n ? written : synced)->at + common,
                left->n - common);
