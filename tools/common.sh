@@ -149,6 +149,19 @@ configure_tests() {
     CFLAGS="-g1 ${CFLAGS-}" configure "$@" -Ddebug=false
 }
 
+# with_sanitizers COMMAND… : calls a command that ends with Meson's options, and adds those for ASan
+# and UBSan.  What the sanitizers find is a failure in all later commands too.
+#
+# Undefined behavior ends in a trap, whose stack ASan prints.  UBSan's own messages need 14 MB of
+# tables, which more than double the start of each of thousands of processes.  -Og halves the time
+# of the build.  With sanitizers, gcc warns of things that are not so.
+with_sanitizers() {
+    export ASAN_OPTIONS=detect_leaks=1:abort_on_error=0:exitcode=99:handle_sigill=1:handle_sigtrap=1
+    export UBSAN_OPTIONS=halt_on_error=1:print_stacktrace=1:exitcode=99
+    CFLAGS="-fsanitize-undefined-trap-on-error ${CFLAGS-}" "$@" \
+        -Dwerror=false -Db_sanitize=address,undefined -Db_lundef=false -Doptimization=g
+}
+
 # configure FOLDER [--cross-file FILE] OPTION… : makes a build folder, or takes the one that
 # is there, whose machine cannot change.
 configure() {
