@@ -369,14 +369,12 @@ void check_log_rebase(check_node *n, sim_entry_id snapshot, bool replaces);
  * crash took the term before it was durable, so that nobody else heard of it, neither of the
  * leader (a sole voter elects itself before its disk is done) nor of its entries.  The same
  * holds for a leadership of which the crash left nothing.  And a node with forced members never
- * hears of the later terms of the old cluster, so it may use those whose leaders are gone,
- * or belong to a history that is given up. */
+ * hears of the later terms of the old cluster, so it may use those whose leaders are gone. */
 static inline bool check_is_void(const sim_check *c, check_source source, uint64_t term)
 {
     const check_node *n = &c->at[check_node_of(source)];
     if (check_seq_of(source) < c->forcings.seq && term > c->forcings.term &&
-        (n->role != SIM_LEADER || n->role_term != term || n->role_seq > c->forcings.seq ||
-         n->discarded.first))
+        (n->role != SIM_LEADER || n->role_term != term || n->role_seq > c->forcings.seq))
         return true;
     return (n->start_term < term && check_seq_of(source) < n->start_seq) ||
            (n->void_term == term && check_seq_of(source) < n->void_seq);

@@ -369,6 +369,30 @@ static void put_old_member(const account *a)
     put_verdict(a);
 }
 
+static bool leads_term(const trace_node *n, uint64_t term)
+{
+    return !n->crashed && n->role_id == SIM_LEADER && n->term == term;
+}
+
+/* Returns whether the first of a term's two leaders has led since before the restart. */
+static bool put_old_leader(const account *a, const trace_event *restart)
+{
+    if (check_rule_named(a->violation->as->violation.rule) != RULE_two_leaders)
+        return false;
+    const uint64_t term = node_after(a, a->violation->node_id, a->violation->seq - 1).term;
+    for (sim_id id = 1; id <= a->h->t->header.nodes_n; id++) {
+        const trace_node was = node_after(a, id, restart->seq);
+        const trace_node is = node_after(a, id, a->violation->seq - 1);
+        if (id == a->violation->node_id || !leads_term(&was, term) || !leads_term(&is, term))
+            continue;
+        sim_text_format(a->out, "%s has led term %" PRIu64 " since before the recovery. ",
+                        is.name, term);
+        sim_text_put(a->out, "An old leader must be stopped first.\n");
+        return true;
+    }
+    return false;
+}
+
 void recovery_advice(entry_history *h, const trace_event *violation, sim_text *out)
 {
     const account a = {.h = h, .violation = violation, .out = out};
@@ -432,6 +456,8 @@ void recovery_sentences(entry_history *h, const trace_event *violation, sim_text
             break;
     if (a.shows_damage) {
         put_cost(&a, recovered);
+        put_verdict(&a);
+    } else if (n && trace_accepts_loss(shown[n - 1]) && put_old_leader(&a, shown[n - 1])) {
         put_verdict(&a);
     } else if (n && trace_accepts_loss(shown[n - 1])) {
         sim_text_put(out,
