@@ -71,7 +71,8 @@ PASSING = {
         [],
     ),
     "wiped_majority_elects": (
-        f'{FIVE}; isolate n1; crash n2 n3; restart n2 n3 wiped accepting loss; elect n2',
+        f"""{FIVE}; isolate n1; step_down n1; crash n2 n3; restart n2 n3 wiped accepting loss
+        elect n2""",
         ["add 5"],
     ),
     "with_options": (
@@ -259,6 +260,22 @@ def test_an_old_member_must_not_serve_what_was_given_up(t: Case, deed: str) -> N
     t.wavetank("check", TRACE).expect(1, err="still has them")
 
 
+@pytest.mark.parametrize(
+    "script",
+    [
+        f"{FIVE}; crash n2 n3; restart n2 n3 wiped accepting loss; isolate n1; elect n2",
+        """cluster 3; elect n1; converge; backup n3 as b; elect n2; propose n2 "add 1"; converge
+        isolate n3; crash n3; restart n3 from b forcing config n3 accepting loss; elect n3""",
+    ],
+    ids=["wiped", "forced"],
+)
+def test_the_term_of_an_old_leader_that_still_runs_is_not_free(t: Case, script: str) -> None:
+    result = run(t, script)
+    result.expect(1, out=["Election Safety is violated", CLEARED], not_out="add `accepting loss`")
+    assert re.search("An old leader must be stopped first|The cluster is split", result.out)
+    t.wavetank("check", TRACE).expect(1, err="Election Safety is violated")
+
+
 def test_the_restored_node_must_not_get_the_writes_back_from_an_old_leader(t: Case) -> None:
     script = f"{TEN}; crash n2; restart n2 from nightly forcing config n2 accepting loss; converge"
     run(t, script).expect(1, out="n2 still has them")
@@ -314,10 +331,25 @@ def test_each_mistake_is_named(t: Case) -> None:
         "restart n1 forcing config n1 accept loss": "forcing config n1 accepting loss",
         "restart n1 from b accepting loss forcing config n1": "'forcing' does not belong here",
         "restart n1 wiped with pre_vote on accepting loss": "must come before 'with'",
+        "restart n1 accepting loss wiped": "write: wiped accepting loss",
     }
     result = run(t, "; ".join(["cluster 3; backup n1 as b", *mistakes])).expect(2)
     for words in mistakes.values():
         check(words in result.err, f"{words}\n{result.story()}")
+
+
+@pytest.mark.parametrize(
+    "parts, hint",
+    [
+        ("accepting loss forcing config n1", "the order is: from NAME, forcing config NODES,"),
+        ("forcing config n1 from nightly", "the order is: from NAME, forcing config NODES,"),
+        ("form nightly", "did you mean 'from nightly'?"),
+        ("nightly", "did you mean 'from nightly'?"),
+        ("from backup nightly", "did you mean 'from nightly'?"),
+    ],
+)
+def test_a_wrong_restart_gets_its_repair(t: Case, parts: str, hint: str) -> None:
+    run(t, f"cluster 3; backup n1 as nightly; crash n1; restart n1 {parts}").expect(2, err=hint)
 
 
 def test_help_and_the_editor_know_the_words(t: Case) -> None:

@@ -35,8 +35,8 @@ bool lang_parse_restart_options(lang_parser *p, lang_args *out);
  * `restart`, which become `own`. */
 bool lang_starts_recovery(const lang_parser *p);
 bool lang_parse_recovery(lang_parser *p, lang_args *out);
-/* Reports a mistake and returns false if words such as `force config` come next. */
-bool lang_refuse_misspelled_forcing(lang_parser *p);
+/* Reports a mistake and returns false if words such as `force config` or `form NAME` come next. */
+bool lang_refuse_misspelled_recovery(lang_parser *p);
 /* *out is 0 if the step forces nothing. */
 bool lang_find_forced_voters(lang_run *r, const lang_args *a, sim_set *out);
 /* Tells the simulator whose restarts accept a loss; after them, call it with 0. */

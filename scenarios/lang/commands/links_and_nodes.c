@@ -293,7 +293,7 @@ static bool parse_disk_to_start(lang_parser *p, lang_args *out)
         (lang_is_word(second, "from") || lang_is_word(second, "forcing")))
         return lang_mistake(p, lang_peek(p), "leave out 'wiped'",
                             "a wiped disk has nothing to recover");
-    return refuse_bare_option(p) && lang_refuse_misspelled_forcing(p) &&
+    return refuse_bare_option(p) && lang_refuse_misspelled_recovery(p) &&
            lang_parse_last_word(p, "wiped", restart_wiped, out);
 }
 

@@ -28,8 +28,20 @@ static const lang_token *need_name(lang_parser *p)
     return NULL;
 }
 
+/* A hint if the token `at` or the next one names a backup; otherwise NULL. */
+static const char *hint_at_backup(lang_parser *p, uint32_t at)
+{
+    for (uint32_t i = at; i < p->n && i <= at + 1; i++)
+        if (is_backup(p->s, p->tokens[i].text))
+            return lang_format(p->arena, "did you mean 'from %s'?", p->tokens[i].text);
+    return NULL;
+}
+
 static bool refuse_unknown(lang_parser *p, const lang_token *t)
 {
+    const char *meant = hint_at_backup(p, p->at - 1);
+    if (meant)
+        return lang_mistake(p, t, meant, "there is no backup %s", lang_q(p, t));
     enum { COMPARED_MAX = 64 };
     const char *names[COMPARED_MAX];
     size_t n = 0;
@@ -100,15 +112,23 @@ bool lang_starts_recovery(const lang_parser *p)
            is_acceptance(p, p->at + lang_next_is(p, "wiped"));
 }
 
-bool lang_refuse_misspelled_forcing(lang_parser *p)
+bool lang_refuse_misspelled_recovery(lang_parser *p)
 {
     const lang_token *t = lang_peek(p);
-    const bool precedes_config = p->at + 1 < p->n && lang_is_word(t + 1, "config");
-    if (!t || t->quoted || lang_starts_recovery(p) ||
-        !(precedes_config || lang_has_word("force forced force_config config", t->text)))
+    if (!t || t->quoted || lang_starts_recovery(p))
         return true;
-    return lang_mistake(p, t, "did you mean 'forcing config'?", "%s does not belong here",
-                        lang_q(p, t));
+    const bool means_forcing = (p->at + 1 < p->n && lang_is_word(t + 1, "config")) ||
+                               lang_has_word("force forced force_config config", t->text);
+    const char *hint =
+        means_forcing ? "did you mean 'forcing config'?" : hint_at_backup(p, p->at);
+    return !hint || lang_mistake(p, t, hint, "%s does not belong here", lang_q(p, t));
+}
+
+/* Whether the next word begins a part that the restart lacks, and that must come earlier. */
+static bool comes_too_late(const lang_parser *p, const recovery *parts)
+{
+    return !parts->is_wiped && ((lang_next_is(p, "from") && !parts->backup) ||
+                                (lang_next_is(p, "forcing") && !parts->forces));
 }
 
 static bool parse_source(lang_parser *p, recovery *out)
@@ -131,7 +151,9 @@ static bool parse_acceptance(lang_parser *p, recovery *out)
                             lang_q(p, t));
     if (!lang_take_if(p, "loss"))
         return lang_mistake(p, t, "write: accepting loss", "'loss' must follow 'accepting'");
-    if (!out->backup && !out->forces && !out->is_wiped)
+    if (lang_next_is(p, "wiped") && !out->backup && !out->forces && !out->is_wiped)
+        return lang_mistake(p, t, "write: wiped accepting loss", "'wiped' must come first");
+    if (!out->backup && !out->forces && !out->is_wiped && !comes_too_late(p, out))
         return lang_mistake(p, t,
                             "'accepting loss' follows 'wiped', 'from' or 'forcing config'",
                             "a plain restart loses nothing that could be accepted");
@@ -166,7 +188,7 @@ bool lang_parse_recovery(lang_parser *p, lang_args *out)
     const uint32_t first = p->at;
     parts->is_wiped = lang_take_if(p, "wiped");
     if (lang_take_if(p, "from") &&
-        !(parse_source(p, parts) && lang_refuse_misspelled_forcing(p)))
+        !(parse_source(p, parts) && lang_refuse_misspelled_recovery(p)))
         return false;
     const uint32_t forcing = p->at;
     parts->forces = lang_take_if(p, "forcing");
@@ -178,6 +200,10 @@ bool lang_parse_recovery(lang_parser *p, lang_args *out)
     const uint32_t acceptance = p->at;
     if (is_acceptance(p, p->at) && !parse_acceptance(p, parts))
         return false;
+    if (comes_too_late(p, parts))
+        return lang_mistake(p, lang_peek(p),
+                            "the order is: from NAME, forcing config NODES, accepting loss",
+                            "%s does not belong here", lang_q(p, lang_peek(p)));
     report_parts(p, first, forcing, acceptance);
     if (lang_starts_recovery(p) || lang_next_is(p, "wiped") || lang_next_is(p, "learners"))
         return lang_mistake(p, lang_peek(p), NULL, "%s does not belong here",
