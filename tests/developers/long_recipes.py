@@ -37,6 +37,7 @@ def test_an_invariant_and_its_planted_bug_touch_at_most_five_files_besides_tests
 @pytest.mark.parametrize("name", ["reboot", "uncommitted", "flush", "copies"])
 def test_help_has_an_example_of_a_new_word_that_passes(t, name):
     example = t.wavetank("help", name).expect(0).out.partition("For example:\n\n")[2]
+    example = example.partition("\n\n")[0]  # related words may follow
     assert name in example
     t.wavetank("run", t.write("x.scenario", example)).expect(0, out="1 passed")
     assert f"### `{name}`" in in_tree("docs/reference/language.md")
@@ -72,7 +73,7 @@ def test_the_export_and_the_subcommand(t):
 
 
 def test_run_reports_the_invariant_with_its_harm(t):
-    wanted = ["own vote", "n2 voted for n1", "n2 became leader of the same term", "The harm"]
+    wanted = ["own vote", "n2 voted for n1", "n2 became a candidate in the same", "The harm"]
     t.wavetank("run", t.scenario("x.scenario", WRONG_VOTE)).expect(
         1, out=[*wanted, "n2 has given its vote twice"]
     )
@@ -84,13 +85,13 @@ def test_run_reports_the_invariant_with_its_harm(t):
 def test_a_search_saves_the_invariant_with_its_title(t, command):
     t.scenario("x.scenario", WRONG_VOTE)
     t.wavetank(*command).expect(
-        1, out="became leader", not_out="engine failure", not_err="Assertion"
+        1, out="became a candidate", not_out="engine failure", not_err="Assertion"
     )
     (found,) = Path(t.path("found")).iterdir()
     text = found.read_text("utf-8")
-    assert re.search(r"n\d becomes leader although it has voted for a rival", text), text
+    assert re.search(r"n\d becomes a candidate although it has voted for a rival", text), text
     again = t.wavetank("run", "--bug", "own_vote_for_n1", str(found))
-    again.expect(1, out="became leader of the same term")
+    again.expect(1, out="became a candidate in the same term")
 
 
 def test_the_catalogue_has_the_planted_bug_and_no_other_violation_of_the_invariant(t):
