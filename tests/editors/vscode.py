@@ -28,7 +28,9 @@ def test_the_extension_shows_what_the_server_finds(t):
     for settings in ({}, {"path": PROGRAM}):
         shown = use(t, "wavetank-vscode", **settings)
         check(not shown["messages"], shown)
-        check(shown["diagnostics"] == [["expected n1 term 2, found n1 term 1"], []], shown)
+        [message], after_repair = shown["diagnostics"]
+        check(message.startswith("expected n1 term 2, found n1 term 1\nWhy it differs"), shown)
+        check(after_repair == [], shown)
         wanted = ["# n1 leader T1 last 1@1 commit 1", "# old = n1", "# holds"]
         check(shown["hints"] == wanted, shown)
         completion = {"label": "old", "description": "line 4: let old = leader"}
