@@ -100,6 +100,16 @@ def test_a_hint_uses_the_names_of_the_scenario(t: Case) -> None:
     assert list(map(line_of, hints(t, text))) == ["crash $n", "crash $n", "restart ann wiped"]
 
 
+def test_a_hint_uses_the_backups_of_the_scenario(t: Case) -> None:
+    start = "cluster 3\nbackup n2 as nightly\nbackup n2 as weekly\n"
+    found = hints(t, f"{start}restore n2 nightly\nrestore nightly on n2\nrollback n2\n")
+    assert found == [
+        "write: restart n2 from nightly (after 'crash')",
+        "write: restart n2 from nightly (after 'crash')",
+        "write, for instance: restart n2 from weekly (after 'crash')",
+    ]
+
+
 def test_a_number_is_a_node_only_where_it_is_no_count(t: Case) -> None:
     assert hints(t, "cluster nodes=5\n") == ["write: cluster 5"]
     [hint] = hints(t, "cluster 5\ncrash 2 followers\n")

@@ -236,9 +236,31 @@ static void fill_gap(filler *f, const char *gap)
     f->out->is_example |= *example && (is_rest || !lang_has_word("leader all others", example));
 }
 
+/* The example's backup gives way to one that the author names, or else to the newest one. */
+static bool fill_backup(filler *f)
+{
+    const lang_backup *newest = f->mender->parser->s->backups;
+    if (!newest || !f->out->n || !draft_is(f->out, f->out->n - 1, "from"))
+        return false;
+    f->out->note = "after 'crash'";
+    for (const lang_backup *known = newest; known; known = known->next) {
+        for (uint32_t i = 0; i < f->from->n; i++) {
+            if (!f->is_used[i] && strcmp(draft_text(f->from, i), known->name) == 0) {
+                take(f, i);
+                return true;
+            }
+        }
+    }
+    add_example(f, newest->name);
+    f->out->is_example |= newest->next != NULL;
+    return true;
+}
+
 /* The line keeps the direction that the author has written. */
 static void add_literal(filler *f, const char *word)
 {
+    if (fill_backup(f))
+        return;
     const bool is_one_way = strcmp(word, "<->") == 0 && draft_has(f->from, "->");
     add_example(f, is_one_way ? "->" : word);
     for (uint32_t i = 0; i < f->from->n; i++)
