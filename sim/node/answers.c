@@ -25,8 +25,6 @@
 
 enum { PROPOSALS_KEPT = 1 << 14 }; /* an older one is dropped, and ends as unknown */
 
-static const char disk_failed[] = "disk_failed"; /* this reason also leaves the outcome open */
-
 static sim_proposal *proposal_at(const sim *t, uint64_t place)
 {
     return SIM_RING_AT(&t->proposals, place);
@@ -93,7 +91,8 @@ void sim_proposals_stopped(sim *t, const sim_node *n, bool disk, uint64_t cause)
 {
     for (uint64_t i = t->proposals.first; i != t->proposals.last; i++)
         if (proposal_at(t, i)->node == n->id && is_unanswered(proposal_at(t, i)))
-            end_as_unknown(t, proposal_at(t, i), disk ? disk_failed : "timeout", cause);
+            end_as_unknown(t, proposal_at(t, i), disk ? SIM_OUTCOME_DISK_FAILED : "timeout",
+                           cause);
 }
 
 void sim_proposals_discard(sim *t, uint64_t kept, uint64_t cause)
@@ -342,8 +341,8 @@ void sim_proposal_answered(sim *t, sim_node *n, const sim_action *answer, uint64
         succeed(t, p, answer->index, cause);
     else if (strcmp(answer->text, SIM_OUTCOME_UNKNOWN) == 0)
         end_as_unknown(t, p, SIM_OUTCOME_UNKNOWN, cause);
-    else if (strcmp(answer->text, disk_failed) == 0)
-        end_as_unknown(t, p, disk_failed, cause);
+    else if (strcmp(answer->text, SIM_OUTCOME_DISK_FAILED) == 0)
+        end_as_unknown(t, p, SIM_OUTCOME_DISK_FAILED, cause);
     else
         fail(t, n, p, answer, cause);
 }

@@ -438,7 +438,7 @@ void sim_requests_without_members(sim *t, sim_node *n, uint64_t cause)
 
 void sim_requests_stopped(sim *t, sim_node *n, bool disk, uint64_t cause)
 {
-    const char *why = disk ? "disk_failed" : "timeout";
+    const char *why = disk ? SIM_OUTCOME_DISK_FAILED : "timeout";
     sim_in_progress_ring *open = &n->in_progress;
     time_out_up_to(t, n, UINT64_MAX, why, cause);
     while (open->first != open->last)
