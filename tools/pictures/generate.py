@@ -44,7 +44,7 @@ section "The followers get the entry, but n1 cannot commit it"
   settle
   expect n1 commit 1
 """
-DEBUGGER_SIZE, EDITOR_SIZE = (100, 28), (90, 19)
+DEBUGGER_SIZE, EDITOR_SIZE = (100, 28), (88, 19)
 
 
 def example(name: str) -> str:
