@@ -157,19 +157,27 @@ func WavetankRelease(lock unsafe.Pointer) {
 }
 
 // wavetankForgive precedes the end of the program, and may end only the goroutine instead.
-func wavetankForgive(panicked any) { wavetankEnd(panicked, 0) }
+func wavetankForgive(panicked any) {
+	if wavetankEndsAlone(panicked, 0) {
+		// The panic has run every deferred call. Go 1.27 would continue from its last frame.
+		getg()._panic = nil
+		Goexit()
+	}
+}
 
 // WavetankExit is the same for os.Exit.
-func WavetankExit(code int) { wavetankEnd(nil, code) }
+func WavetankExit(code int) {
+	if wavetankEndsAlone(nil, code) {
+		Goexit()
+	}
+}
 
-func wavetankEnd(panicked any, exitCode int) {
+func wavetankEndsAlone(panicked any, exitCode int) bool {
 	self := WavetankSelf()
 	if self.GotError && !self.Node.IgnoresPanics {
 		self.Node.Halt(panicked, exitCode)
 	}
-	if self.Node != nil && self.Node.IgnoresPanics {
-		Goexit()
-	}
+	return self.Node != nil && self.Node.IgnoresPanics
 }
 
 func wavetankDraw(n uint32) uint32 {
