@@ -116,10 +116,25 @@ def test_a_leader_that_always_holds_its_lock_during_a_call_is_only_too_slow(t):
         err := r.config.Call(peer, args, reply)
         r.mu.Unlock()
         if err != nil {"""))
-    t.wavetank("fuzz", "--jobs", "1", "--engine", built, "--seeds", "1..150").expect(
-        1, out=["no leader lasts: leaders keep changing", "1 new finding\n"])
-    (found,) = Path(t.path("found")).glob("*.scenario")
-    assert re.search(r"cluster [5-7]\n(.*\n)*option latency", found.read_text(encoding="utf-8"))
+    t.scenario("slow.scenario", "cluster 7\noption latency 40ms\nawait leader commit 1 within 10s\n")
+    t.wavetank("run", "--engine", built, "slow.scenario").expect(1, out="Leaders stepped down")
+    search = t.wavetank("fuzz", "--jobs", "1", "--engine", built, "--seeds", "1..150")
+    assert "150 runs" in search.out
+    assert not re.search(r"^found  (?!no progress: no leader lasts)", search.out, re.M)
+    # n1 saves the leader's snapshot, and then an old call takes the lock before Status gets it.
+    t.scenario("blocked.scenario", """
+        cluster 3
+        preset elected n1
+        hold persisted n1
+        propose n1 "add 1"
+        elect n2
+        snapshot n2
+        heartbeat n2
+        settle
+        release persisted n1
+        expect n1 snapshot 2@2 commit 2
+    """)
+    t.wavetank("run", "--engine", built, "blocked.scenario").expect(0)
 
 
 def test_a_deadlock_on_a_mutex_is_reported_with_its_place(t):
