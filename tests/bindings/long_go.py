@@ -168,7 +168,7 @@ def test_each_broken_promise_of_etcd_is_an_assertion(t):
          "in.count, in.bytes, bytes = 0, 0, 0", "MaxInflight"),
         ("raft.go", "r.uncommittedSize += s", "r.uncommittedSize += 0", "obeys MaxUncommitted"),
         ("rawnode.go", "pb.MsgForgetLeader.Enum()", "(pb.MsgSnapStatus).Enum()", "ForgetLeader"),
-        ("quorum/joint.go", "if r1 == r2 {", "if true || r1 == r2 {", "each set of voters"),
+        ("quorum/joint.go", "if r1 == r2 {", "if true || r1 == r2 {", "no vote of another node"),
         ("confchange/confchange.go", "c.remove(cfg, trk, cc.GetNodeId())",
          "c.remove(cfg, trk, 99)", "makes the change"),
     )):  # fmt: skip

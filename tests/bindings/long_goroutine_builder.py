@@ -88,7 +88,8 @@ NEVER_STOPS = {
                        "type lazy func()\n"
                        "func (l lazy) MarshalText() ([]byte, error) { l(); return nil, nil }"),
     "a file of the adapter without an import": wrapper(
-        "r.config.Storage.(interface{ Call(func()) }).Call(func() { ok = r.Propose(command) })"
+        "r.config.Storage.(stopping).disk.(interface{ Call(func()) })"
+        ".Call(func() { ok = r.Propose(command) })"
     ) | {"storage.go": "package main\nfunc (s *server) Call(f func()) { f() }\n"},
     "a lock, after it has released one of another goroutine": wrapper("""
         var own, other sync.Mutex
