@@ -68,7 +68,8 @@ void shrink_run_trial(shrinker *s, const search_trial *trial, search_verdict *ou
 static uint64_t events_max_of(const shrinker *s, bool is_fixed)
 {
     const uint64_t likely = (2 * s->verdict.events) + EVENTS_SLACK;
-    return is_fixed || !s->outline.last_line || s->events_max < likely ? s->events_max : likely;
+    const bool is_unlike = is_fixed || s->waits_longer || !s->outline.last_line;
+    return is_unlike || s->events_max < likely ? s->events_max : likely;
 }
 
 void shrink_judge(shrinker *s, search_outline *outline, search_verdict *out)

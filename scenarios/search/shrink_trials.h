@@ -41,8 +41,9 @@ typedef struct shrinker {
     shrink_refusal *refusals; /* so that no candidate runs twice */
     shrink_haste haste;
     bool keeps_sections;
-    bool spells_out; /* best is tentative, and must not get an `advance` again */
-    bool shows_harm; /* a stale read must miss a write */
+    bool spells_out;   /* best is tentative, and must not get an `advance` again */
+    bool waits_longer; /* the candidate may take many times the events of best */
+    bool shows_harm;   /* a stale read must miss a write */
     /* There are planted bugs, and no reason is kept.  A run without them then steers a finding,
      * whose original may fail there too, toward a text that passes once the bug is fixed. */
     bool planted;

@@ -20,6 +20,7 @@ enum {
     SLACK_US = 2000000,     /* the last wait keeps this much, so that lines before it can go */
     SHORT_LINES = 16,
     LINE_BYTES = 96,
+    MINUTE_EVENTS_MAX = 300000,
 };
 
 static void cut_last_wait(shrinker *s, sim_us at_least)
@@ -470,7 +471,8 @@ static void spend_less_time(shrinker *s)
 }
 
 /* Short waits make the trials cheap.  The result gets a minute if it is stuck for that long,
- * so that it says "never" and leaves a repaired engine ample time. */
+ * so that it says "never" and leaves a repaired engine ample time.  It keeps the short wait if
+ * its messages multiply, because the trace of a minute could then fill a disk. */
 static void lengthen_last_wait(shrinker *s)
 {
     if (!s->verdict.may_wait_longer)
@@ -479,7 +481,8 @@ static void lengthen_last_wait(shrinker *s)
     const scenario_part *limit = scenario_find_part(line_at(s, at), SCENARIO_PART_DURATION);
     assert(limit);
     shrink_reword(s, at, limit->first, limit->end, "1min");
-    s->events_max = 0;
+    s->events_max = s->verdict.events + MINUTE_EVENTS_MAX;
+    s->waits_longer = true;
     shrink_adopt_below(s, s->cost + 1);
 }
 

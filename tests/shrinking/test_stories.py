@@ -16,6 +16,7 @@ from pathlib import Path
 import pytest
 from harness import PROGRAM, bugs_that_can_be, check, needs_bugs
 from stories import commands, sections, title
+from test_plugin import build
 
 SEEDS = os.environ.get("STORY_SEEDS", "1..40")
 SHORT = "found/x-shrunk.scenario"
@@ -121,6 +122,15 @@ def test_a_wait_is_spelled_out_or_cut(t):
     text = "cluster 3\noption lease_reads on\npreset elected n2\nisolate n2\nadvance 226ms\n"
     text = shrink(t, text + 'read n2 "get" lease\n', "--bug", "lease_ignores_drift")
     check(re.search(r"advance [12]\d0ms +# n\d is elected", text), text)
+
+
+@pytest.mark.slow
+def test_a_wait_stays_short_if_its_messages_multiply(t):
+    """Each heartbeat starts another endless exchange, so a minute has millions of events."""
+    engine = build(t, "mine", "r->next[m->from]--;", ";")
+    text = "cluster 3\ncrash n3\nelect n1\nshutdown n1\nrestart n1 n3\nadvance 180ms\n"
+    text = shrink(t, text + "await all applied equal within 5s\n", "--engine", engine)
+    check("no progress" in text and commands(text)[-1].endswith("within 5s"), text)
 
 
 @pytest.mark.slow
