@@ -198,6 +198,7 @@ void scenario_write_without_node(const scenario_parsed_line *line, uint32_t gone
             return;
         }
         const scenario_span name = scenario_words(line, node->first, node->end);
+        assert(name.len);
         const bool drops_blank = node->value == gone && name.at[-1] == ' ';
         sim_text_add(out, copied, (size_t)(name.at - drops_blank - copied));
         if (node->value > gone)

@@ -118,10 +118,9 @@ void sim_files_show(sim *t, sim_node *n, sim_disk_what what, uint64_t cause)
     sim_event_disk(&event, n->id, SIM_DISK_OP_SUBMITTED, what, &w, cause);
     const uint64_t submitted = sim_emit(t, &event);
     sim_event_disk(&event, n->id, SIM_DISK_OP_DURABLE, SIM_DISK_WHAT_OTHER, &w, submitted);
-    if (w.truncate || w.n || w.installs) {
+    event.state.durable = sim_disk_last(&n->disk);
+    if (w.truncate || w.n || w.installs)
         event.state.changed = SIM_STATE_DURABLE;
-        event.state.durable = sim_disk_last(&n->disk);
-    }
     sim_emit(t, &event);
     if (w.installs)
         n->due |= SIM_DUE_INSTALLED;

@@ -31,7 +31,7 @@ static void free_twice(void)
     void (*volatile const release)(void *) = free;
     void *block = malloc(1);
     release(block);
-    release(block);
+    release(block); /* NOLINT(clang-analyzer-unix.Malloc) */
 }
 
 /* Called at a rejection and at a later election, so a first election and its writes work. */

@@ -35,6 +35,7 @@ typedef struct survey {
 static void add(survey *v, occasion o)
 {
     v->occasions = sim_grow(v->occasions, &v->capacity, v->n + 1, sizeof o);
+    assert(v->occasions);
     o.from_us -= MARGIN_US;
     o.until_us += MARGIN_US;
     occasion *last = v->n ? &v->occasions[v->n - 1] : NULL;
@@ -266,6 +267,7 @@ static void prefer_variety(log_remark *list, size_t n)
 
 static void add_unexplained(import_summary *s, const log_remark *r)
 {
+    assert(s->unexplained);
     log_remark *last = s->unexplained_n ? &s->unexplained[s->unexplained_n - 1] : NULL;
     if (!last || !log_remarks_are_alike(last, r)) {
         s->unexplained[s->unexplained_n++] = *r;

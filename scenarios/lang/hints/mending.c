@@ -147,6 +147,7 @@ static void keep_examples(mender *m, const draft *d, const draft_verdict *v, uin
     const scenario_command_info *named =
         n == 1 ? lang_condition_named(word, strlen(word)) : NULL;
     for (lang_guess_cursor c = {0}; lang_next_guess(&c);) {
+        assert(c.row);
         const bool is_own_word = c.row == v->command && lang_has_word(c.row->forms, word);
         /* If the parser has stopped at a condition, its own hint is about that. */
         const bool is_meant =

@@ -44,8 +44,9 @@ void file_bytes_drop(file_bytes *bytes)
 
 bool file_bytes_equal(const file_bytes *a, const file_bytes *b)
 {
-    const size_t n = size_of(a);
-    return a == b || (n == size_of(b) && (!n || memcmp(a->at, b->at, n) == 0));
+    if (size_of(a) != size_of(b))
+        return false;
+    return a == b || !a || !b || memcmp(a->at, b->at, a->n) == 0;
 }
 
 /* ---- what a crash leaves ----------------------------------------------------------------- */
