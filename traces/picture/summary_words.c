@@ -163,6 +163,7 @@ static void tell_step_down(const teller *w)
 
 static const char *command_words(const teller *w, const trace_episode_request *r)
 {
+    assert(r->request || r->append);
     size_t bytes = 0;
     const char *text;
     if (r->request) {
