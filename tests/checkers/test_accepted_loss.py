@@ -213,6 +213,22 @@ def test_a_stored_trace_is_judged_by_its_loss(t: Case) -> None:
     t.wavetank("check", "edited.jsonl").expect(1, err="Leader Completeness is violated")
 
 
+def test_a_failed_line_counts_the_writes_that_it_does_not_list(t: Case) -> None:
+    writes = "; ".join(f'propose n1 "add {n}"' for n in (20, 30, 40, 50))
+    script = f"""{TEN}; {writes}; converge; crash all; {RESTORE}; await n1 leader within 2s
+        expect n1 state "151\""""
+    run(t, script).expect(1, out=['write "add 30"', "2 more acknowledged writes."])
+
+
+def test_a_summary_tells_what_a_second_recovery_brings_back(t: Case) -> None:
+    script = f"""{RESTORED}; propose n1 "add 2"; settle; crash n1
+        restart n2 forcing config n2 accepting loss; expect n2 crashed"""
+    run(t, script).expect(1, out="Brought back at line 15")
+    t.wavetank("render", "--summary", "--mermaid", TRACE).expect(0)
+    summary = t.read("out/summary/x.mmd").replace("<br/>", " ")
+    assert "gives up entries 3..4, and brings back the earlier entry 3" in summary
+
+
 def test_a_second_recovery_can_bring_the_writes_back(t: Case) -> None:
     script = f"""{RESTORED}; propose n1 "add 2" as two; settle; crash n1
         restart n2 forcing config n2 accepting loss; await n2 leader state "11" within 2s
