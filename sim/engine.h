@@ -125,10 +125,9 @@ typedef struct sim_start_details {
 
 /* What force_config() is asked for, and what it has made of a disk (docs/recovery.md). */
 typedef struct sim_forcing {
-    sim_membership
-        members; /* given; the engine may replace them with those that it has stored */
-    /* Given as the end of the log.  The entries up to here become committed, and a snapshot
-     * with the members replaces them.  An engine that discards later entries lowers it. */
+    sim_membership members; /* given; the engine may replace them with those that it has stored */
+    /* Given as the end of the log.  The entries up to here become committed, and a snapshot with
+     * the members replaces them.  An engine that discards later entries lowers it. */
     sim_entry_id last;
     sim_extra extra;     /* of that snapshot */
     const char *refusal; /* why the library leaves the disk as it is, or NULL */
@@ -199,7 +198,7 @@ typedef enum sim_action_kind {
     SIM_DO_WRITE_ERROR,    /* observation: the store has returned one; text: where, or NULL */
     SIM_DO_READ_ERROR,
     SIM_DO_HALT, /* after such an error the node stops, as in a crash; text: why, or NULL */
-    SIM_DO_SAVE_ENTRIES, /* write: n unsaved entries from index on; only from a program */
+    SIM_DO_SAVE_ENTRIES,   /* write: n unsaved entries from index on; only from a program */
     SIM_DO_SYNC, /* of ticket; after_writes: it has returned, else persisted() follows for it */
 } sim_action_kind;
 
@@ -236,8 +235,8 @@ typedef struct sim_action {
     const char *text; /* static */
     uint64_t offset, total;
     union {
-        const uint8_t *bytes;        /* HARD_STATE, SNAPSHOT_INSTALL, COMPACT: its extra */
-        const sim_extra *extras;     /* APPEND, REPLACE_EXTRAS: one for each entry, or NULL */
+        const uint8_t *bytes;    /* HARD_STATE, SNAPSHOT_INSTALL, COMPACT: its extra */
+        const sim_extra *extras; /* APPEND, REPLACE_EXTRAS: one for each entry, or NULL */
         const sim_thread_stop *stop; /* PREEMPTED */
     };
     uint32_t n_bytes;
@@ -486,8 +485,7 @@ typedef struct sim_engine {
      * postpone its actions and their effect on inspect().  NULL: receive() is called. */
     void (*receive_more)(void *self, sim_us now, const sim_message *m);
     /* A clean shutdown.  All earlier writes are durable and confirmed.  The writes and messages
-     * of this call are completed, and only free() follows, but see SIM_CAN_CONCURRENT_SHUTDOWN.
-     */
+     * of this call are completed, and only free() follows, but see SIM_CAN_CONCURRENT_SHUTDOWN. */
     void (*shutdown)(void *self, sim_us now);
     /* By type, or NULL.  A type with an alias has the name of another type, as a heartbeat is
      * an AppendEntries.  In a scenario the name selects both, and the alias only this one. */

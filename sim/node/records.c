@@ -184,15 +184,15 @@ bool sim_request_of(const sim *t, uint64_t id, sim_request *out)
     if (!id || id > t->requests_n || !chunk_of(t, id))
         return false;
     const sim_record *r = sim_request_record(t, id);
-    *out =
-        (sim_request){.id = id,
-                      .name = r->name,
-                      .node = r->node,
-                      .status = (sim_status)r->status,
-                      .leader = r->leader,
-                      .point = r->point,
-                      .answer = r->answer,
-                      .lease = r->kind == SIM_REQUEST_READ && r->args->mode == SIM_READ_LEASE};
+    *out = (sim_request){.id = id,
+                         .name = r->name,
+                         .node = r->node,
+                         .status = (sim_status)r->status,
+                         .leader = r->leader,
+                         .point = r->point,
+                         .answer = r->answer,
+                         .lease = r->kind == SIM_REQUEST_READ &&
+                                  r->args->mode == SIM_READ_LEASE};
     return true;
 }
 

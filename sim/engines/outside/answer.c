@@ -346,9 +346,8 @@ static void compact(outside_node *n, const sim_json *a)
         return;
     }
     const sim_json *stored = sim_json_get(a, "members");
-    const sim_membership members = stored->kind
-                                       ? outside_members(n->child, stored, n->cluster->names)
-                                       : n->snapshot_members;
+    const sim_membership members =
+        stored->kind ? outside_members(n->child, stored, n->cluster->names) : n->snapshot_members;
     sim_action *done = add_write(n, SIM_DO_COMPACT);
     done->point = last;
     done->membership = members;
@@ -450,9 +449,9 @@ static void ready(outside_node *n, const sim_json *a)
 /* The running call is refused.  A proposal with an unknown outcome may still reach the log. */
 static void note_refusal(outside_node *n, const char *why)
 {
-    const bool is_unknown = n->config.engine->can & SIM_CAN_ANSWERS &&
-                            (sim_json_same(why, SIM_OUTCOME_UNKNOWN) ||
-                             sim_json_same(why, SIM_OUTCOME_DISK_FAILED));
+    const bool is_unknown =
+        n->config.engine->can & SIM_CAN_ANSWERS &&
+        (sim_json_same(why, SIM_OUTCOME_UNKNOWN) || sim_json_same(why, SIM_OUTCOME_DISK_FAILED));
     if (sim_json_same(n->call, "propose") && !is_unknown)
         outside_refused(n->cluster);
 }
@@ -531,8 +530,7 @@ static void storage_error(outside_node *n, const sim_json *a)
             optional_text(n, a, "what");
     else
         outside_child_contradict(n->child, CONTRADICTS_ANSWER,
-                                 "reports a storage error of a '%s': known are write, read",
-                                 op);
+                                 "reports a storage error of a '%s': known are write, read", op);
 }
 
 static void halt(outside_node *n, const sim_json *a)
