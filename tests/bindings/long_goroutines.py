@@ -116,7 +116,8 @@ def test_a_leader_that_always_holds_its_lock_during_a_call_is_only_too_slow(t):
         err := r.config.Call(peer, args, reply)
         r.mu.Unlock()
         if err != nil {"""))
-    t.scenario("slow.scenario", "cluster 7\noption latency 40ms\nawait leader commit 1 within 10s\n")
+    slow = "cluster 7\noption latency 40ms\nawait leader commit 1 within 10s\n"
+    t.scenario("slow.scenario", slow)
     t.wavetank("run", "--engine", built, "slow.scenario").expect(1, out="Leaders stepped down")
     search = t.wavetank("fuzz", "--jobs", "1", "--engine", built, "--seeds", "1..150")
     assert "150 runs" in search.out
