@@ -35,6 +35,7 @@ from figure_record import record, rounded
 ROOT = Path(__file__).resolve().parents[1]
 PROGRAM = os.path.abspath(os.environ.get("WAVETANK", ROOT / "build/wavetank"))
 PAIRS = 5
+CLOSE_PAIRS = 25  # single pairs differ by a fifth, which is more than the margin of `writes`
 SEARCHES_MAX = 3  # until all findings are known
 CORES = os.sched_getaffinity(0)
 PYTHON = "python3 -B sim/engines/examples/python/main.py"
@@ -130,10 +131,10 @@ def program_of(checkout: Path) -> str:
     return PROGRAM if checkout == ROOT else str(checkout / "build/wavetank")
 
 
-def alternate(*searches: Search) -> list[list[Rates]]:
+def alternate(*searches: Search, pairs: int = PAIRS) -> list[list[Rates]]:
     """Returns one round for each pair, with the rates in the order of the arguments."""
     rounds = []
-    for i in range(PAIRS):
+    for i in range(pairs):
         rates_of = {search: search.measure() for search in searches[:: -1 if i % 2 else 1]}
         rounds.append([rates_of[search] for search in searches])
     return rounds
@@ -201,7 +202,7 @@ def aims(other: Path) -> bool:
 
 def writes(other: Path) -> bool:
     now = Search(ROOT, "build/engines/hashicorp", 200)
-    ratios = cpu_ratios(alternate(now, now._replace(checkout=other)))
+    ratios = cpu_ratios(alternate(now, now._replace(checkout=other), pairs=CLOSE_PAIRS))
     return judge("hashicorp, events per CPU second", ratios, 0.9)
 
 
