@@ -89,7 +89,9 @@ def test_every_planted_bug_shows_both_facts_or_why_it_waits(t):
         drawn = "".join(t.read("out/svg/bugs/" + f) for f in files if f.rsplit("_", 1)[0] == name)
         on_lifelines = "".join(line for line in drawn.splitlines() if "data-node" in line)
         facts = sorted(re.findall(r'class="z"[^>]*>(\d)', on_lifelines))
-        check(facts == ["1", "2"] if "Violated" in drawn else "Why it waits" in drawn, name)
+        has_failed = re.search(r">Request \S+ to \w+ returned", drawn)
+        heading = "Why it failed" if has_failed else "Why it waits"
+        check(facts == ["1", "2"] if "Violated" in drawn else heading in drawn, name)
     says(t, "svg/bugs/leader_drops_0", "Before the first section", "elected by n1 n2")
     says(t, "svg/bugs/pre_vote_clears_vote_2", "from n2", "(section 1)")
     says(t, "svg/bugs/prev_term_ignored_1", "prev 2@2", "appends 3@3")

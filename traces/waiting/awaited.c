@@ -202,11 +202,22 @@ static void explain_log(inquiry *q, const goal *g)
         wait_for_entry(q, g->id, SIM_STATE_LAST, 0);
 }
 
+/* Whether no log has an entry that the server could still apply. */
+static bool has_applied_all(const inquiry *q, sim_id id)
+{
+    for (sim_id other = 0; (other = sim_next(q->all, other));)
+        if (wait_node(q, other)->last.index > wait_node(q, id)->applied)
+            return false;
+    return sim_has(q->running, id) && wait_node(q, id)->applied;
+}
+
 static void explain_application(inquiry *q, const goal *g)
 {
-    wait_for_entry(q, g->id, SIM_STATE_APPLIED, 0);
     const wait_request open = wait_find_request(q, NULL);
-    if (!has_findings(q) && open.attempt && !wait_has_applied(q, g->id, open))
+    const bool is_missing = open.attempt && !wait_has_applied(q, g->id, open);
+    if (is_missing || !has_applied_all(q, g->id)) /* else not even a leader is needed */
+        wait_for_entry(q, g->id, SIM_STATE_APPLIED, 0);
+    if (!has_findings(q) && is_missing)
         wait_for_request(q, open);
 }
 
@@ -448,7 +459,7 @@ const char *wait_past_obstacle(inquiry *q, wait_request r)
 static void say_failed_request(inquiry *q)
 {
     const wait_request r = wait_failed_request(q);
-    if (!r.attempt)
+    if (!r.attempt || wait_is_committed(q, r))
         return;
     wait_cite(q, r.response);
     wait_say(q, WAIT_CONTEXT, "earlier, %s to %s (%s) failed with '%.60s'%s",

@@ -211,8 +211,9 @@ static void say_commands(inquiry *q, sim_id id, const char *verb)
         return;
     const uint32_t listed = count < LISTED_MAX ? (uint32_t)count : LISTED_MAX;
     wait_say(q, WAIT_DETAIL, "%s %s applied %s%s command%s%s%s", n->name, verb,
-             entry.index ? wait_format(q, "a snapshot up to %" PRIu64 ", and ", entry.index)
-                         : "",
+             entry.index
+                 ? wait_format(q, "a snapshot up to %" PRIu64 ", and then ", entry.index)
+                 : "",
              count ? wait_number(q, count) : "no", sim_plural(count ? count : 1),
              !count           ? ""
              : count > listed ? ", the last ones "

@@ -394,6 +394,10 @@ const trace_event *wait_first_stuck_attempt(const inquiry *q, const trace_event 
 wait_request wait_failed_request(const inquiry *q);
 /* False: no message of the request itself, such as a forwarded read, was lost. */
 bool wait_say_lost_message(inquiry *q, wait_request r);
+/* Whether some server has committed the entry of the request, whatever its response says. */
+bool wait_is_committed(const inquiry *q, wait_request r);
+/* Names the storage error behind the answer `disk_failed`.  False: there is none. */
+bool wait_say_failed_write(inquiry *q, wait_request r);
 /* Whether the node has applied the entry of the request, whatever its response says. */
 bool wait_has_applied(const inquiry *q, sim_id id, wait_request r);
 void wait_say_failed_transfer(inquiry *q, wait_request r);

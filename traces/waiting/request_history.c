@@ -1,4 +1,6 @@
 /* request_history.c - tells what became of a request before the end of the run. */
+#include "traces/model/commits.h"
+#include "traces/model/typed_fields.h"
 #include "traces/waiting/inquiry.h"
 
 const char *wait_request_name(inquiry *q, const trace_event *attempt)
@@ -94,13 +96,49 @@ bool wait_say_lost_message(inquiry *q, wait_request r)
     return true;
 }
 
+static sim_entry_id entry_of(wait_request r)
+{
+    return (sim_entry_id){r.index,
+                          r.append->as->append.entries[r.append->as->append.n - 1].term};
+}
+
+bool wait_is_committed(const inquiry *q, wait_request r)
+{
+    if (!r.index)
+        return false;
+    trace_commits commits;
+    trace_commits_find(q->t, &commits);
+    const bool is_committed = trace_commits_have(&commits, entry_of(r), q->seq);
+    trace_commits_free(&commits);
+    return is_committed;
+}
+
 bool wait_has_applied(const inquiry *q, sim_id id, wait_request r)
 {
     if (!r.index || wait_node(q, id)->applied < r.index)
         return false;
     uint64_t term = 0;
     trace_model_entry(q->model, id - 1U, r.index, &term, NULL);
-    return term == r.append->as->append.entries[r.append->as->append.n - 1].term;
+    return term ? term == entry_of(r).term : wait_is_committed(q, r); /* it is in a snapshot */
+}
+
+/* The node may have stored something since, or have been restarted. */
+bool wait_say_failed_write(inquiry *q, wait_request r)
+{
+    if (strcmp(wait_answer(r.response), "disk_failed") != 0)
+        return false;
+    const sim_id id = r.attempt->node_id;
+    const trace_event *error = r.response;
+    while (error > r.attempt && !(error->node_id == id && trace_is_storage_error(error)))
+        error--;
+    if (error == r.attempt)
+        return false;
+    trace_model_seek(q->past, error->seq);
+    const trace_fault *order =
+        trace_model_latest_fault(q->past, trace_fault_of_error(error), id, 0);
+    wait_say(q, WAIT_OBSTACLE, "%s had a storage error (%s)", r.attempt->node,
+             wait_place(q, order ? order->set : error));
+    return true;
 }
 
 static sim_entry_id last_before(const trace_event *first, const trace_event *e, sim_id id)

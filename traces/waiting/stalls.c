@@ -620,6 +620,9 @@ void wait_for_request(inquiry *q, wait_request r)
     const sim_id id = r.attempt->node_id;
     const char *name = wait_request_name(q, r.attempt);
     q->named_request = r.attempt;
+    /* Only a session's client tries again. */
+    const bool has_ended = r.response && !r.response->as->request.session;
+    q->has_failed |= has_ended && !q->sentences_n;
     const char *answer = r.response ? trace_or_empty(r.response->as->request.answer) : "";
     wait_cite(q, r.response ? r.response : r.attempt);
     if (r.response) {
@@ -634,6 +637,8 @@ void wait_for_request(inquiry *q, wait_request r)
     if (r.response && wait_explain_refusal(q, r))
         return;
     const bool stopped = wait_blame(q, sim_one(id), WAIT_DOWN, WAIT_SILENT);
+    if (has_ended && !stopped && wait_say_failed_write(q, r))
+        return;
     const bool leads = !stopped && wait_role_is(q, id, SIM_LEADER);
     const bool is_open = !r.response && !stopped && !q->t->foreign;
     if (is_open && explain_confirmed_read(q, r))
