@@ -70,13 +70,14 @@ def outputs(t, text, *options):
         found[kind] = " ".join(read(path) for path in files)
         for path in files:
             path.unlink()
+    found["mermaid"] = found["mermaid"].replace("#40;", "(")
     return {kind: re.sub(r"(\s|\\n|<br/?>)+", " ", words) for kind, words in found.items()}
 
 
 def all_say(t, text, sentence, *options):
     found = outputs(t, text, *options)
     for kind, words in found.items():
-        place = r" at event \d+" if kind in ("report", ":why") else " here"
+        place = " here" if kind in ("logs", "html") else r" at event \d+"
         pattern = re.escape(sentence).replace(re.escape(" here"), place)
         check(re.search(pattern, words), f"{kind} lacks {sentence!r}: {words[-3000:]}")
     return found

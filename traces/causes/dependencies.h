@@ -164,6 +164,8 @@ sim_set trace_quorum(const trace *t, const trace_event *e);
 void trace_loss_label(const trace *t, const trace_loss *loss, sim_text *out);
 /* "n1 loses 4@1 here: it installs a snapshot up to 3@1" */
 void trace_loss_sentence(const trace *t, const trace_loss *loss, sim_text *out);
+/* The same for a place away from the event: "n1 loses 4@1 at event 125: it installs …" */
+void trace_loss_account(const trace *t, const trace_loss *loss, sim_text *out);
 /* Appends each loss with its event, and for a failed line the writes that were given up. */
 void trace_losses_print(const trace *t, const trace_dependencies *d, bool colour,
                         sim_text *out);

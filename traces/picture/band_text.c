@@ -78,10 +78,14 @@ static const char *fact_words(excerpt *s, const trace_event *e, int fact)
                         fact ? e->as->violation.other_seq : e->as->violation.one_seq);
 }
 
-/* "here" would mislead about a loss in another section. */
+/* It stands at the failure, where "here" would name the wrong moment. */
 static const char *loss_sentence(excerpt *s, const trace_loss *loss)
 {
-    return with_section(s, loss_words(&s->arena, s->t, loss, true), loss->seq);
+    sim_text text = {0};
+    trace_loss_account(s->t, loss, &text);
+    const char *words = words_join(&s->arena, text.at, NULL);
+    sim_text_free(&text);
+    return with_section(s, words, loss->seq);
 }
 
 static void add_breaches(excerpt *s, moment *m)

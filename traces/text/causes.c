@@ -131,6 +131,12 @@ void trace_loss_sentence(const trace *t, const trace_loss *loss, sim_text *out)
     put_cause(t, loss, out);
 }
 
+void trace_loss_account(const trace *t, const trace_loss *loss, sim_text *out)
+{
+    put_label(t, loss, false, out);
+    put_cause(t, loss, out);
+}
+
 static bool is_about_line(const trace *t, const trace_dependencies *d)
 {
     return d->failure && t->events[d->failure - 1].kind != SIM_EVENT_VIOLATION;
@@ -170,8 +176,7 @@ static void put_losses(const trace *t, const trace_dependencies *d, bool with_ev
     for (uint32_t i = 0; i < d->losses_n; i++) {
         const trace_loss *loss = &d->losses[i];
         sim_text_put(out, colour ? "  \033[31m" : "  ");
-        put_label(t, loss, false, out);
-        put_cause(t, loss, out);
+        trace_loss_account(t, loss, out);
         sim_text_put(out, colour ? "\033[0m\n" : "\n");
         durable |= loss->was_durable && !is_accepted(t, d, loss);
         if (!with_events || (i + 1 < d->losses_n && loss[1].seq == loss->seq))
