@@ -227,6 +227,7 @@ def test_a_summary_tells_what_a_second_recovery_brings_back(t: Case) -> None:
     t.wavetank("render", "--summary", "--mermaid", TRACE).expect(0)
     summary = t.read("out/summary/x.mmd").replace("<br/>", " ")
     assert "gives up entries 3..4, and brings back the earlier entry 3" in summary
+    assert 'at the cost of 1 acknowledged write): "add 2"' in summary
 
 
 def test_a_second_recovery_can_bring_the_writes_back(t: Case) -> None:

@@ -39,8 +39,11 @@ const char *given_up_range(sim_arena *arena, const sim_event_data *as)
 const char *given_up_writes(sim_arena *arena, const sim_event_data *as)
 {
     const uint32_t n = as->loss.commands_n;
-    char text[48];
-    (void)snprintf(text, sizeof text, "(%" PRIu32 " acknowledged write%s)", n, sim_plural(n));
+    char text[64];
+    /* After "brings back", these writes would seem to be the ones that return. */
+    (void)snprintf(text, sizeof text, "(%s%" PRIu32 " acknowledged write%s)",
+                   as->loss.regained > as->loss.kept ? "at the cost of " : "", n,
+                   sim_plural(n));
     return n ? sim_arena_text(arena, text, strlen(text)) : "";
 }
 
