@@ -165,12 +165,14 @@ def test_a_plugin_that_ends_its_process_differs(t: Case) -> None:
 
 @pytest.mark.slow
 @pytest.mark.long
-def test_a_storage_error_is_called_no_write_and_its_stop_no_second_fault(t: Case) -> None:
+def test_a_common_storage_error_is_no_difference_and_its_stop_no_second_fault(t: Case) -> None:
     new, old = (
         shlex.join([sys.executable, "-S", f"{ROOT}/tests/engines/storage_engine.py", reaction])
         for reaction in ("halts", "retries")
     )
     findings, _ = compare(t, new, old, 20)
-    assert any("new: gets an error from a " in f["cause"] for f in findings), findings
+    causes = [f["cause"] for f in findings]
+    assert any("new: stops after a storage error" in cause for cause in causes), causes
+    assert not any("gets an error" in cause for cause in causes), causes  # both builds do
     titles = [re.findall("^scenario .*", t.read(f["file"]), re.MULTILINE)[0] for f in findings]
     assert not any("storage error and a crash" in title for title in titles), titles

@@ -67,6 +67,26 @@ static void find_sides(const build_run runs[BUILDS], compare_position at, side o
                         steps[i] == step ? &runs[i].trace->events[at.seq[i] - 1] : NULL};
 }
 
+/* The first event from `e` on that is, or is not, a storage error.  NULL: the step has none. */
+static const trace_event *find_in_step(const trace *t, const trace_event *e, bool is_error)
+{
+    for (; e < t->events + t->events_n && !begins_step(e); e++)
+        if (trace_is_storage_error(e) == is_error)
+            return e;
+    return NULL;
+}
+
+/* A step's new state precedes its storage error in the trace.  So an error that both builds get
+ * can be the first event that differs, although only their reactions do. */
+static side without_common_error(side own, const side *other)
+{
+    if (own.differing && trace_is_storage_error(own.differing) && other->differing &&
+        !trace_is_storage_error(other->differing) &&
+        find_in_step(other->run->trace, other->differing, true))
+        own.differing = find_in_step(own.run->trace, own.differing, false);
+    return own;
+}
+
 static bool is_same_input(const trace_event *a, const trace_event *b)
 {
     if (!a || !b)
@@ -141,6 +161,8 @@ static void put_deed(const side *s, sim_text *out)
         sim_text_format(out, "becomes %s", sim_role_name(e->as->role.to));
     else if (trace_is_storage_error(e))
         sim_text_format(out, "gets an error from a %s", e->as->disk.what);
+    else if (e->kind == SIM_EVENT_CRASH && e->as->lifecycle.how_id == SIM_HOW_STORAGE_ERROR)
+        sim_text_put(out, "stops after a storage error");
     else if (deeds[e->kind])
         sim_text_put(out, deeds[e->kind]);
     else
@@ -173,7 +195,8 @@ static void name_deeds(const side sides[BUILDS], const side *first, sim_text *ca
     const char *nodes[BUILDS];
     put_input(first, "a node", cause);
     for (int i = 0; i < BUILDS; i++) {
-        put_deed(&sides[i], &deeds[i]);
+        const side own = without_common_error(sides[i], &sides[!i]);
+        put_deed(&own, &deeds[i]);
         sim_text_format(cause, "; %s: %s", build_names[i], deeds[i].at);
         nodes[i] = node_of(sides[i].differing ? sides[i].differing : first->differing);
     }
