@@ -34,6 +34,9 @@ bool lang_is_definable(const char *word)
 
 bool lang_is_new_name(lang_parser *p, const lang_token *t, const char *whose)
 {
+    if (t->quoted && lang_is_name(t->text, t->len))
+        return lang_mistake(p, t, lang_format(p->arena, "write it without quotes: %s", t->text),
+                            "the name of a %s has no quotes", whose);
     return (!t->quoted && lang_is_name(t->text, t->len)) ||
            lang_mistake(p, t, "names are letters, digits, _ and -, and begin with a letter",
                         "%s is no name for a %s", lang_q(p, t), whose);

@@ -344,7 +344,7 @@ def test_each_mistake_is_named(t: Case) -> None:
         "backup n1 as with": "a backup cannot be called 'with'",
         "restart n1 from mondy": "did you mean 'monday'?",
         "restart n1 from n2": "first write: backup n2 as NAME",
-        "restart n1 forcing n1": "'config' must stand here",
+        "restart n1 forcing n1": "'config' must follow 'forcing'",
         "restart n1 forcing config n7": "there is no node 'n7'",
         "restart n1 forcing config n1 from monday": "'from' does not belong here",
         "restart n1 wiped forcing config n1": "a wiped disk has nothing to recover",

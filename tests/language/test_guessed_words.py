@@ -110,6 +110,21 @@ def test_a_hint_uses_the_backups_of_the_scenario(t: Case) -> None:
     ]
 
 
+@pytest.mark.parametrize(("line", "hint"), [
+    ("force bob", "write: restart bob forcing config bob"),
+    ("force_new_cluster bob cy", "write: restart bob cy forcing config bob cy"),
+    ("restart bob forcing bob", "write: forcing config NODES"),
+    ('restart bob from "nightly"', "write it without quotes: nightly"),
+    ("back up bob as weekly", "write: backup bob as weekly"),
+    ("storage bob error read", "write: disk bob error read"),
+    ("error disk bob", "write: disk bob error write"),
+    ("disk bob write error", "write: disk bob error write"),
+    ("disk bob fail read", "did you mean 'error'?"),
+])  # fmt: skip
+def test_a_guess_at_a_recovery_or_a_storage_error_is_mended(t: Case, line: str, hint: str) -> None:
+    assert hints(t, f"cluster ann bob cy\nbackup ann as nightly\n{line}\n") == [hint]
+
+
 def test_a_number_is_a_node_only_where_it_is_no_count(t: Case) -> None:
     assert hints(t, "cluster nodes=5\n") == ["write: cluster 5"]
     [hint] = hints(t, "cluster 5\ncrash 2 followers\n")

@@ -390,6 +390,8 @@ static bool parse_disk(lang_parser *p, lang_args *out)
     out->mode = (uint8_t)mode;
     if (mode == DISK_ERROR)
         return parse_disk_error(p, out);
+    if (mode == SIM_DISK_FAIL && (lang_next_is(p, "write") || lang_next_is(p, "read")))
+        return lang_mistake(p, t, "did you mean 'error'?", "'fail' is for the whole disk");
     if (mode == SIM_DISK_OK)
         out->role = SCENARIO_ROLE_REPAIR;
     if (mode == SIM_DISK_SLOW)
@@ -734,9 +736,10 @@ const scenario_command_info lang_link_commands[] = {
           "disk {n1} slow {50ms}", NULL},
          {"disk-fail disk-failure fail-disk broken failing fails failure fail+disk break+disk",
           "disk {n1} *fail*", NULL},
-         {"disk-error io-error eio storage-error write-error errors", "disk {n1} error write",
-          NULL},
-         {"read-error", "disk {n1} error read", NULL},
+         {"disk-error io-error eio storage-error write-error error errors error+disk "
+          "fail-write storage+write disk+write",
+          "disk {n1} error write", NULL},
+         {"read-error fail-read storage+read disk+read", "disk {n1} error read", NULL},
          {"disk-full fill fill-disk enospc out-of-space", "disk {n1} *full*", NULL},
          {"fix-disk repair-disk heal+disk repair+disk fix+disk normal healthy",
           "disk {n1} *ok*", NULL}),

@@ -140,6 +140,15 @@ static bool parse_source(lang_parser *p, recovery *out)
     return p->dry || is_backup(p->s, name->text) || refuse_unknown(p, name);
 }
 
+static bool need_config(lang_parser *p)
+{
+    const lang_token *t = lang_peek(p);
+    if (t && !lang_is_word(t, "config"))
+        return lang_mistake(p, t, "write: forcing config NODES",
+                            "'config' must follow 'forcing'");
+    return lang_need_word(p, "config");
+}
+
 static bool parse_acceptance(lang_parser *p, recovery *out)
 {
     const lang_token *t = lang_peek(p);
@@ -194,7 +203,7 @@ bool lang_parse_recovery(lang_parser *p, lang_args *out)
     parts->forces = lang_take_if(p, "forcing");
     if (parts->forces) {
         out->needs = SIM_NEEDS_FORCE_CONFIG;
-        if (!lang_need_word(p, "config") || !lang_parse_nodes(p, &parts->voters))
+        if (!need_config(p) || !lang_parse_nodes(p, &parts->voters))
             return false;
     }
     const uint32_t acceptance = p->at;
@@ -255,8 +264,8 @@ const scenario_command_info lang_recovery_commands[] = {
                 "crash n3\n"
                 "restart n3 from monday\n"
                 "expect n3 term 1 last 1\n",
-     .guesses =
-         LANG_GUESSES({"copy-disk save-disk checkpoint clone", "backup {n1} as monday", NULL}),
+     .guesses = LANG_GUESSES(
+         {"back-up copy-disk save-disk checkpoint clone", "backup {n1} as monday", NULL}),
      .ops = &(const lang_ops){.role = SCENARIO_ROLE_NAMING,
                               .parse = parse_backup,
                               .run = run_backup}},

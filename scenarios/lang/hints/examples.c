@@ -256,10 +256,21 @@ static bool fill_backup(filler *f)
     return true;
 }
 
+/* The example's only voter is the node that it restarts. */
+static bool fill_voter(filler *f)
+{
+    const draft *out = f->out;
+    if (out->n < 4 || !draft_is(out, out->n - 2, "forcing"))
+        return false;
+    for (uint32_t i = 1; !draft_is(out, i, "forcing"); i++)
+        draft_add(f->out, out->words[i]);
+    return true;
+}
+
 /* The line keeps the direction that the author has written. */
 static void add_literal(filler *f, const char *word)
 {
-    if (fill_backup(f))
+    if (fill_backup(f) || fill_voter(f))
         return;
     const bool is_one_way = strcmp(word, "<->") == 0 && draft_has(f->from, "->");
     add_example(f, is_one_way ? "->" : word);

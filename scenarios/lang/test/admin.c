@@ -64,7 +64,7 @@ static const row mistakes[] = {
     {"clients that are none",
      "cluster 3\nrequest n1 \"add 1\"\nrequest \"alice\" \"add 1\"\nrequest alice add\n",
      "2:9+2 'n1' is a node, not a client | write: request alice \"add 1\", or propose n1 \"add 1\"\n"
-     "3:9+7 'alice' is no name for a client | names are letters, digits, _ and -, and begin with a letter\n"
+     "3:9+7 the name of a client has no quotes | write it without quotes: alice\n"
      "4:15+3 the command must stand in \"quotes\" | write: request CLIENT \"command\" [to NODE] [as NAME]\n"},
     {"a retry of nothing",
      "cluster 3\nrequest alice \"add 1\" as first\nretry frist\nretry\n",

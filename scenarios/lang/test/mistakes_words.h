@@ -327,7 +327,7 @@ static const struct mistake of_words[] = {
      "1:11+2 '1b' is no name for a node | names are letters, digits, _ and -, and begin with a letter\n"
      "1:14+3 a node cannot be called 'all': the word has a meaning\n"
      "1:18+1 there are two nodes 'a'\n"
-     "1:20+3 'x' is no name for a node | names are letters, digits, _ and -, and begin with a letter\n"
+     "1:20+3 the name of a node has no quotes | write it without quotes: x\n"
      "1:24+5 a node cannot be called 'wiped': the word has a meaning\n"},
     {"two clusters",
      TEXT("cluster 5\n"
