@@ -16,6 +16,7 @@ pytestmark = [pytest.mark.slow,
               pytest.mark.skipif(not shutil.which("git"), reason="git is not installed")]
 
 SCRIPTS = (".ci/long", "tools/testing/long_checks.py", "tools/testing/long_results.py",
+           "tools/testing/cpu_time.py",
            "tests/systems/long_check.sh")
 SHARED = 'source "$(dirname "$0")/../systems/long_check.sh"\n'
 CHECKED = "Every gate has passed.\n"

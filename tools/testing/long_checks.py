@@ -20,6 +20,7 @@ from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import NoReturn
 
+from cpu_time import processes
 from long_results import (
     FOLDER,
     ROOT,
@@ -160,11 +161,9 @@ def run_checks(waiting: list[Check], jobs: int) -> Iterator[Result]:
 def descendants() -> list[int]:
     """The processes below this one that have not ended."""
     children: dict[int, list[int]] = {}
-    for path in Path("/proc").glob("[0-9]*/stat"):
-        with contextlib.suppress(OSError, ValueError):  # the process has ended
-            state, parent = path.read_bytes().rpartition(b")")[2].split()[:2]
-            if state != b"Z":
-                children.setdefault(int(parent), []).append(int(path.parent.name))
+    for pid, (state, parent, *_) in processes().items():
+        if state != b"Z":
+            children.setdefault(int(parent), []).append(pid)
     found = [os.getpid()]
     for pid in found:
         found += children.pop(pid, [])

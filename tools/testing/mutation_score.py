@@ -127,6 +127,11 @@ def run(
                         os.kill(pid, signal.SIGKILL)
 
 
+def pytest_selection(name: str) -> list[str]:
+    """A case that is named with -k also runs if it is marked as long."""
+    return [*f"tests/{name}".split(), *(["-m", ""] if " -k " in name else [])]
+
+
 class Build:
     """A meson build folder: its tests and the commands that built it."""
 
@@ -149,7 +154,7 @@ class Build:
         test = self.tests["pytest"]
         command = [test["cmd"][0], "-m", "pytest", "--exitfirst", "--tb=no"]
         env = {**test["env"], "PYTEST_DISABLE_PLUGIN_AUTOLOAD": "1"}
-        return {**test, "cmd": command + f"tests/{name}".split(), "env": env}
+        return {**test, "cmd": command + pytest_selection(name), "env": env}
 
 
 class Variant:
