@@ -244,3 +244,9 @@ def test_check_has_a_trial(t):
 
     assert trial("halts").startswith("ok")
     assert "it reports no storage error" in trial("deaf")
+
+
+def test_a_proposal_ends_if_the_library_stops_at_its_write(t):
+    script = f"{LED}disk n1 error write; {WRITE}expect n1 crashed; expect w refused disk_failed"
+    engine = python_engine("storage_engine", "halts")
+    t.wavetank("run", "--engine", engine, scenario(t, script)).expect(0, out="1 passed")
