@@ -24,6 +24,33 @@ def test_a_refused_request_does_not_wait(t, line):
     assert explanation(t, REFUSED + line) == f"Why it failed: {NOT_LEADER}"
 
 
+def test_a_client_that_opens_its_session_still_waits(t):
+    script = 'request alice "add 1" to n1 as p; settle; expect p ok'
+    assert explanation(t, script).startswith("Why it waits: Request 'p' to n1 returned 'no_leader")
+
+
+@pytest.mark.parametrize("line", ['expect n1 state "6"', 'await n1 state "6" within 1s'])
+@pytest.mark.parametrize("refused", ["transfer n2 -> n3", 'read n2 "get" lease'])
+def test_only_a_write_can_change_a_state(t, refused, line):
+    found = explanation(t, f'elect n1; {refused}; propose n1 "add 5"; converge; {line}')
+    assert found.startswith('Why it differs: n1 has applied 1 command: "add 5"')
+
+
+@pytest.mark.parametrize("condition", ["p committed", "n1 has p"])
+def test_a_write_that_was_given_up_says_so(t, condition):
+    script = 'elect n1; backup n1 as b; propose n1 "add 5" as p; converge; crash all; '
+    script += f"restart n1 from b forcing config n1 accepting loss; advance 2s; expect {condition}"
+    assert explanation(t, script) == (
+        "Why it differs: Entry 2@1 of request 'p' was committed, "
+        "but a recovery gave it up (line 8)."
+    )
+
+
+def test_the_snapshot_of_a_crashed_node_differs(t):
+    script = 'elect n1; propose n1 "add 5"; converge; snapshot n2; crash n2; expect n2 snapshot 1@1'
+    assert explanation(t, script).startswith("Why it differs: n2 took a snapshot (line 6)")
+
+
 def test_an_open_request_waits(t):
     script = 'elect n1; isolate n1; propose n1 "add 1" as p; expect n1 state "1"'
     assert explanation(t, script).startswith("Why it waits: Entry 2@1 is durable only on n1")

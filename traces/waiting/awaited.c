@@ -213,12 +213,20 @@ static bool has_applied_all(const inquiry *q, sim_id id)
 
 static void explain_application(inquiry *q, const goal *g)
 {
-    const wait_request open = wait_find_request(q, NULL);
-    const bool is_missing = open.attempt && !wait_has_applied(q, g->id, open);
-    if (is_missing || !has_applied_all(q, g->id)) /* else not even a leader is needed */
-        wait_for_entry(q, g->id, SIM_STATE_APPLIED, 0);
-    if (!has_findings(q) && is_missing)
+    wait_for_entry(q, g->id, SIM_STATE_APPLIED, 0);
+    const wait_request open = wait_find_write(q);
+    if (!has_findings(q) && open.attempt && !wait_has_applied(q, g->id, open))
         wait_for_request(q, open);
+}
+
+/* If all writes are applied, the state does not even wait for a leader. */
+static void explain_state(inquiry *q, const goal *g)
+{
+    const wait_request open = wait_find_write(q);
+    if (has_applied_all(q, g->id) && (!open.attempt || wait_has_applied(q, g->id, open)))
+        q->is_settled = true;
+    else
+        explain_application(q, g);
 }
 
 static void explain_count(inquiry *q, const goal *g, const char *name)
@@ -325,7 +333,7 @@ static const struct {
     {"commit", .explain = explain_index, .stage = SIM_STATE_COMMIT},
     {"applied", .explain = explain_index, .stage = SIM_STATE_APPLIED},
     {"log", .explain = explain_log},
-    {"state", .explain = explain_application},
+    {"state", .explain = explain_state},
     {"sessions", .explain = explain_sessions},
     {"role_changes", .explain = explain_role_changes, .is_about_election = true},
     {"snapshot", .explain = explain_application},
@@ -390,7 +398,7 @@ static bool explain_condition(inquiry *q, const trace_event *e, bool *waits)
     }
     q->earlier_sentences = 0;
     q->explained = explained;
-    if (has_findings(q) || q->is_about_election) /* else "Why it differs" has the account */
+    if (has_findings(q) || q->is_about_election || q->is_settled) /* see "Why it differs" */
         return true;
     *waits = in_command || (parts.n && !*parts.at[0].about &&
                             is(parts.at[0].found, "pending") && !wait_is_useless(q));

@@ -430,6 +430,8 @@ static inquiry *explain_request(inquiry *q, const sim_condition_part *part)
     const bool is_ok = r.response && r.response->as->request.status == SIM_STATUS_OK;
     if (is(part->subject, "committed") && is(part->found, "holds")) {
         say_commit(q, r.index);
+    } else if (is(part->subject, "committed") && wait_say_given_up(q, r)) {
+        return q;
     } else if (is_ok && wants(part, SIM_STATUS_OK) && !is(part->found, "holds")) {
         const trace *t = q->t;
         wait_close(q);
@@ -463,7 +465,9 @@ static bool why_it_differs(const trace *t, uint64_t seq, trace_waiting *out)
         say_queue(q);
     else if (id && is(part->subject, "has") && is(part->found, "holds"))
         say_arrival(q, id, wait_find_request(q, part->wanted).index);
-    else if (id && !wait_node(q, id)->crashed)
+    else if (id && is(part->subject, "has"))
+        wait_say_given_up(q, wait_find_request(q, part->wanted));
+    else if (id && (!wait_node(q, id)->crashed || is(part->subject, "snapshot")))
         explain_node(q, id, part->subject);
     else if (part && (sim_role_named(part->subject) != SIM_ROLE_COUNT ||
                       (id && is(part->subject, "role_changes"))))

@@ -129,6 +129,7 @@ typedef struct inquiry {
     uint64_t longest_trip_us;
     const wait_counts *counts;        /* see wait_count() */
     bool has_failed;                  /* the condition needs a request that has failed */
+    bool is_settled;                  /* no entry is left that could change its value */
     const trace_event *named_request; /* the attempt that the text is about */
     const trace_event *awaited;       /* see trace_waiting.request */
     const trace_event *stuck_append;  /* see trace_waiting.append */
@@ -394,6 +395,12 @@ const trace_event *wait_first_stuck_attempt(const inquiry *q, const trace_event 
 wait_request wait_failed_request(const inquiry *q);
 /* False: no message of the request itself, such as a forwarded read, was lost. */
 bool wait_say_lost_message(inquiry *q, wait_request r);
+/* Whether it has an answer, and its client makes no further attempt. */
+bool wait_has_ended(const inquiry *q, wait_request r);
+/* As wait_find_request() without a name, unless that has ended and could add no entry. */
+wait_request wait_find_write(const inquiry *q);
+/* False: no recovery has given up the entry of the request. */
+bool wait_say_given_up(inquiry *q, wait_request r);
 /* Whether some server has committed the entry of the request, whatever its response says. */
 bool wait_is_committed(const inquiry *q, wait_request r);
 /* Names the storage error behind the answer `disk_failed`.  False: there is none. */

@@ -35,6 +35,23 @@ const trace_event *wait_first_stuck_attempt(const inquiry *q, const trace_event 
     return since_change ? since_change : latest;
 }
 
+/* A client that is still opening its session has none in its response. */
+bool wait_has_ended(const inquiry *q, wait_request r)
+{
+    return r.response && !r.response->as->request.session &&
+           trace_verb(wait_command_of(q, r.attempt)) != SIM_VERB_REQUEST;
+}
+
+wait_request wait_find_write(const inquiry *q)
+{
+    const wait_request r = wait_find_request(q, NULL);
+    const sim_verb verb =
+        r.response ? trace_verb(wait_command_of(q, r.attempt)) : SIM_VERB_OTHER;
+    return verb == SIM_VERB_READ || verb == SIM_VERB_TRANSFER || verb == SIM_VERB_SNAPSHOT
+               ? (wait_request){0}
+               : r;
+}
+
 wait_request wait_failed_request(const inquiry *q)
 {
     enum { REQUESTS_MAX = 32 }; /* each takes a pass over the later events */
@@ -111,6 +128,27 @@ bool wait_is_committed(const inquiry *q, wait_request r)
     const bool is_committed = trace_commits_have(&commits, entry_of(r), q->seq);
     trace_commits_free(&commits);
     return is_committed;
+}
+
+bool wait_say_given_up(inquiry *q, wait_request r)
+{
+    if (!r.index || wait_is_committed(q, r))
+        return false;
+    const sim_entry_id entry = entry_of(r);
+    const trace_event *loss = NULL;
+    trace_commits commits;
+    trace_commits_find(q->t, &commits);
+    for (size_t i = 0; i < commits.given_up_n; i++) {
+        const trace_given_up *gone = &commits.given_up[i];
+        if (gone->until <= q->seq && gone->entries.term == entry.term &&
+            gone->entries.first <= entry.index && entry.index <= gone->entries.last)
+            loss = &q->t->events[gone->until - 1];
+    }
+    trace_commits_free(&commits);
+    if (loss)
+        wait_say(q, WAIT_DETAIL, "entry %s of %s was committed, but a recovery gave it up (%s)",
+                 wait_entry(q, entry), wait_request_name(q, r.attempt), wait_place(q, loss));
+    return loss != NULL;
 }
 
 bool wait_has_applied(const inquiry *q, sim_id id, wait_request r)

@@ -456,7 +456,7 @@ static void explain_catch_up(inquiry *q, sim_id id, sim_entry_id entry)
 
 static void explain_missing_entry(inquiry *q, sim_id id, uint64_t index)
 {
-    const wait_request open = wait_find_request(q, NULL);
+    const wait_request open = wait_find_write(q);
     wait_blame_paths(q, q->leader, sim_one(id), false);
     if (open.attempt) {
         wait_for_request(q, open);
@@ -620,8 +620,7 @@ void wait_for_request(inquiry *q, wait_request r)
     const sim_id id = r.attempt->node_id;
     const char *name = wait_request_name(q, r.attempt);
     q->named_request = r.attempt;
-    /* Only a session's client tries again. */
-    const bool has_ended = r.response && !r.response->as->request.session;
+    const bool has_ended = wait_has_ended(q, r);
     q->has_failed |= has_ended && !q->sentences_n;
     const char *answer = r.response ? trace_or_empty(r.response->as->request.answer) : "";
     wait_cite(q, r.response ? r.response : r.attempt);
