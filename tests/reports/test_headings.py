@@ -74,3 +74,23 @@ def test_a_failed_write_names_its_storage_error(t):
     assert explanation(t, script, "--engine", python_engine("storage_engine", "skips")) == (
         "Why it failed: Request 'p' to n1 returned 'disk_failed'. n1 had a storage error (line 4)."
     )
+
+
+@pytest.mark.parametrize(("script", "reason"), [
+    ("elect n1; crash n2; await n2 candidate within 1s", "n2 is down (line 4)."),
+    ("expect n2 vote n1", "n1 has not started an election."),
+    ("timeout n1; expect n2 vote n1",
+     "n1 campaigned in term 1 because of `timeout n1` (line 3). "
+     "The RequestVote to n2 is in flight; try `settle`."),
+    ("isolate n3; elect n1; advance 1s; expect n3 follower",
+     "n3 campaigned 4 times in a row, last in term 4 (at 1.07s) without hearing the leader n1: "
+     "the link from n1 to n3 was cut (line 3). n1 leads term 1. "
+     "n3 does not hear n1 (cut, line 3)."),
+])  # fmt: skip
+def test_a_role_or_a_vote_waits(t, script, reason):
+    assert explanation(t, script) == f"Why it waits: {reason}"
+
+
+def test_any_other_wait_is_explained_by_the_cluster(t):
+    script = 'elect n1; crash n2 n3; propose n1 "add 1"; await queue 9 within 1s'
+    assert explanation(t, script).startswith("Why it waits: Request 'add 1' waits on n1. Entry 2@1")

@@ -115,6 +115,12 @@ def test_check_explains_a_recording_that_ends_stuck(t):
     t.wavetank("check", "--quiet", "r.jsonl").expect(0, not_out="Why it waits")
 
 
+def test_a_recording_without_config_events_has_its_members_in_its_entries(t):
+    script = 'cluster 3; elect n1; remove n3; settle; crash n2; propose n1 "add 1"; advance 2s'
+    kinds = "term vote role append truncate commit apply send deliver"
+    check_recorded(t, script, kinds).expect(0, out="a quorum is 2 of the voters n1 and n2")
+
+
 def test_a_leader_that_waits_for_its_own_disk_is_named(t):
     """The built-in core commits without the leader's disk, but etcd does not."""
     script = 'cluster 3; elect n1; hold disk n1; propose n1 "add 1"; settle until n1 commit 2'

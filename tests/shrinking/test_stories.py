@@ -124,6 +124,23 @@ def test_a_wait_is_spelled_out_or_cut(t):
     check(re.search(r"advance [12]\d0ms +# n\d is elected", text), text)
 
 
+def findings_of(t, bug):
+    needs_bugs(t)
+    t.wavetank("fuzz", "-j1", "--seeds", "1..40", "--bug", bug).expect(1)
+    return "".join(path.read_text("utf-8") for path in Path(t.path("found")).glob("*.scenario"))
+
+
+@pytest.mark.slow
+def test_a_write_that_need_not_be_distinct_adds_one(t):
+    assert set(re.findall(r'"add \d+"', findings_of(t, "no_noop"))) == {'"add 1"'}
+
+
+@pytest.mark.slow
+def test_a_title_begins_with_the_guilty_step(t):
+    titles = re.findall("^scenario .*", findings_of(t, "reply_before_durable"), re.MULTILINE)
+    assert any(re.match(r'scenario "n\d acknowledges entry \d+ while', title) for title in titles)
+
+
 @pytest.mark.slow
 def test_a_wait_stays_short_if_its_messages_multiply(t):
     """Each heartbeat starts another endless exchange, so a minute has millions of events."""

@@ -70,7 +70,8 @@ PARTS = [
         "verdicts",
         "search verdicts,search fairness,search blockers,search stopped_servers,"
         "conformance/test_verdicts.py,search/test_causes.py -k stack_trace",
-        "random search,search goals,search spellings,search/test_causes.py",
+        "random search,search goals,search spellings,search/test_causes.py,"
+        "search/test_known.py,search/test_known.py -k line_moves",
     ),
     Part(
         "tools/conformance/classify.c",
@@ -82,14 +83,17 @@ PARTS = [
         "scenarios/search/shrinker.c",
         "shrinker",
         "search shrinker",
-        "shrinking/test_shrink.py,shrinking/test_shrink_reason.py",
+        "shrinking/test_shrink.py,shrinking/test_shrink_reason.py,shrinking/test_stories.py,"
+        "reports/test_finding_report.py",
     ),
     Part(
         "traces/waiting/*.c",
         "waiting",
+        "reports/test_differences.py,reports/test_headings.py,reports/test_election_reasons.py,"
         "reports/test_waiting.py,reports/test_whole_wait.py,logs/test_imported_recordings.py",
         "tour/test_follow.py -k waiting,debugger/test_debugger.py,reports/test_typed_fields.py,"
-        "logs/test_import.py",
+        "logs/test_import.py,reports/test_true_reasons.py,reports/test_evidence.py,"
+        "reports/test_faults_in_force.py",
     ),
 ]
 
