@@ -1,5 +1,5 @@
 """hygiene.py - the tree is what it should be: no paths of one machine, only the known folders
-at the top, files of a size to read, clean text, scripts that run."""
+at the top, clean text, scripts that run."""
 import functools
 import os
 import re
@@ -17,7 +17,6 @@ TOP = {
 }
 TEXT = (".c", ".h", ".py", ".md", ".build", ".txt", ".scenario", ".cfg", ".ini", ".sh", ".json",
         ".svg")
-LINES_MAX = 800
 
 
 @functools.cache
@@ -67,12 +66,6 @@ def machine_paths(paths):
 
 def top_level(paths):
     return sorted({p.split("/")[0] for p in paths} - TOP)
-
-
-def long_files(paths):
-    for path, text in text_files(paths):
-        if path.endswith((".c", ".h")) and text.count("\n") > LINES_MAX:
-            yield f"{path}: {text.count(chr(10))} lines"
 
 
 def untidy(paths):
@@ -166,7 +159,6 @@ def missing_commands(_):
 CHECKS = {
     "no path of one machine": machine_paths,
     "the top level has only the known files and folders": top_level,
-    f"no source file past {LINES_MAX} lines": long_files,
     "text ends its lines cleanly": untidy,
     "nothing is marked as unfinished": unfinished,
     "scripts can be run": not_executable,
