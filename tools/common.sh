@@ -142,6 +142,12 @@ compile() {
     }
 }
 
+# configure_product : calls configure for build/.  tools/demo and a plain tools/test share that
+# folder, so the second of them compiles no file of the product again.
+configure_product() {
+    CFLAGS="-g1 ${CFLAGS-}" configure build
+}
+
 # configure_tests FOLDER OPTION… : calls configure for a build that runs the tests.  Line
 # numbers are enough for a backtrace, and compile much faster than full debug information.  Meson
 # reads CFLAGS only when it creates the folder.

@@ -272,7 +272,26 @@ def test_the_options_choose_the_cases_and_what_is_left_out_is_named(t, options, 
     sentences = [f"{left_out}. To run them: ./tools/test --all"] if left_out else []
     assert section(r, "Left out") == sentences
     assert section(r, "Skipped")[0].startswith("tests/cli/test_example.py::test_lazy: no Go [")
-    assert section(r, "Skipped")[0].endswith("[build-test]" if left_out else "[build-sanitize]")
+    folder = "build" if not options else "build-test" if left_out else "build-sanitize"
+    assert section(r, "Skipped")[0].endswith(f"[{folder}]")
+
+
+@pytest.mark.slow
+def test_after_the_demo_the_product_is_not_compiled_again(t):
+    t.write("main.c", "int main(void) { int unused; return 0; }\n")
+    checkout(t, "test('runs', executable('wavetank', 'main.c'))\n", ", 'c'")
+    shutil.copy(Path(ROOT, "tools/demo"), t.path("tools/demo"))
+    os.makedirs(t.path("out/svg"))
+    run(t, "tools/demo").expect(0)
+
+    def objects():
+        return {path: path.stat().st_mtime_ns for path in Path(t.folder).rglob("main.c.o")}
+
+    compiled = objects()
+    os.utime(t.path("meson.build"))  # as after packages were installed
+    expect_end(run(t, "tools/test"), 0, "1 passed, 0 failed, 0 skipped")
+    assert compiled and objects() == compiled
+    run(t, "tools/test", "--quick").expect(1, out="-Werror")
 
 
 @pytest.mark.slow
