@@ -61,6 +61,8 @@ SLOW = {
     "474b0e62: an adapter on goroutines, upgraded",
     "474b0e62: a Rust adapter with the current binding",
     "474b0e62: a Java adapter with the current binding",
+    "a7f60be9: a plug-in with its own files, with the frozen headers and with the current ones",
+    *(f"a7f60be9: own files and storage errors in {x}" for x in ("Python", "Go", "Rust", "Java")),
 }
 # These folders copy unchanged files instead of linking to them.
 WITH_COPIES = {"6a48c0d", "c5ea910", "5853071", "a45fecb", "2c681fd"}

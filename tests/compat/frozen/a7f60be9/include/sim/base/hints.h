@@ -1,0 +1,1 @@
+../../../../c5ea910/plugin/include/sim/base/hints.h

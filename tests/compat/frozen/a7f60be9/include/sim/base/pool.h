@@ -1,0 +1,1 @@
+../../../../5853071/include/sim/base/pool.h

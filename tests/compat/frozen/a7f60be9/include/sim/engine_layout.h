@@ -1,0 +1,1 @@
+../../../5853071/include/sim/engine_layout.h

@@ -1,0 +1,1 @@
+../../../a45fecb/include/sim/types.h
