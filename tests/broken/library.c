@@ -74,11 +74,14 @@ static void answer_writes(library *l)
     l->writes_n = left;
 }
 
-/* A leader sends its heartbeat several times, as the real clock decides.  That is safe, so
- * nothing is wrong but that the run does not repeat. */
+/* A leader sends extra heartbeats, as the real clock or an earlier run decides.  That is safe,
+ * so nothing is wrong but that the run does not repeat. */
 static void maybe_vary(library *l)
 {
+    static int calls;
     struct timespec now;
+    if (library_is("remembers") && calls++ < 2)
+        raft_heartbeat(l->raft);
     if (!library_is("varies") || clock_gettime(CLOCK_MONOTONIC, &now) != 0)
         return;
     for (uint64_t n = (uint64_t)now.tv_nsec * UINT64_C(0x9E3779B97F4A7C15) >> 61; n; n--)

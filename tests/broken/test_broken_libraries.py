@@ -158,9 +158,36 @@ def shards(t: Case, row: Row) -> str:
     return verdict_of_search(t.wavetank("fuzz", "--json", "--merge", "shards"), row)
 
 
-def run(t: Case, row: Row) -> str:
-    result = t.wavetank("run", "--engine", row.engine, *row.timeout, t.write("x.scenario", STORY))
+def run(t: Case, row: Row, *words: str) -> str:
+    story = t.write("x.scenario", STORY)
+    result = t.wavetank("run", "--engine", row.engine, *row.timeout, *words, story)
     return verdict(row, result, result.out.startswith("not applicable"))
+
+
+def seeds(t: Case, row: Row) -> str:
+    return run(t, row, "--seeds", "1..2")
+
+
+def every_order(t: Case, row: Row) -> str:
+    return run(t, row, "--every-order")
+
+
+def shrink(t: Case, row: Row) -> str:
+    story = t.write("x.scenario", STORY)
+    result = t.wavetank("shrink", "--engine", row.engine, *row.timeout, story)
+    if "no failure to shrink" in result.err:
+        result.code = 0
+    return verdict(row, result, "not applicable" in result.err)
+
+
+def replay(t: Case, row: Row) -> str:
+    """A failure that replays ends with 0 too, so the words count.  A plug-in runs in the only
+    process, and can end it."""
+    story = t.write("x.scenario", STORY)
+    result = t.wavetank("replay", "--engine", row.engine, *row.timeout, story)
+    if result.code or not re.search(", (passed|not applicable), ", result.out):
+        return FAILS
+    return verdict(row, result, "not applicable" in result.out)
 
 
 def after_a_recovery(t: Case, row: Row) -> str:
@@ -196,6 +223,7 @@ def from_check(t: Case, row: Row) -> str:
 
 Column = Callable[[Case, Row], str]
 AFTER_FUZZ = [from_check, run, conformance, check_engine, against, shards, known, after_a_recovery]
+AFTER_FUZZ += [seeds, every_order, shrink, replay]
 Table = dict[tuple[str, str, str], "Future[str]"]
 
 
