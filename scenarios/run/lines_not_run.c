@@ -4,7 +4,6 @@
 #include "scenarios/lang/stepper.h"
 #include "sim/base/memory.h"
 
-#include <assert.h>
 #include <inttypes.h>
 #include <stdlib.h>
 
@@ -33,9 +32,11 @@ static int compare_steps(const void *one, const void *other)
     return compare_places(a, b) ? compare_places(a, b) : a->is_skipped - b->is_skipped;
 }
 
-/* Returns their number.  `lines` has room for one of each step, and gets them ascending. */
-static size_t find_lines(const scenario *s, const bool *skipped, uint32_t *lines)
+void run_lines_find(const scenario *s, const bool *skipped, run_lines *out)
 {
+    out->n = out->more = 0;
+    if (!skipped)
+        return;
     const size_t steps_n = scenario_steps_n(s);
     written_step *steps = sim_alloc((steps_n + 1) * sizeof *steps);
     for (size_t i = 0; i < steps_n; i++) {
@@ -44,34 +45,49 @@ static size_t find_lines(const scenario *s, const bool *skipped, uint32_t *lines
         steps[i] = (written_step){origin.event_line, origin.lines[0].at, skipped[i]};
     }
     qsort(steps, steps_n, sizeof *steps, compare_steps);
-    size_t n = 0;
+    uint32_t latest = 0;
     for (size_t i = 0; i < steps_n; i++) {
         const bool is_first = !i || compare_places(&steps[i - 1], &steps[i]);
-        if (is_first && steps[i].is_skipped && (!n || lines[n - 1] != steps[i].line))
-            lines[n++] = steps[i].line;
+        if (!is_first || !steps[i].is_skipped || steps[i].line == latest)
+            continue;
+        latest = steps[i].line;
+        if (out->n < RUN_LINES_MAX)
+            out->at[out->n++] = latest;
+        else
+            out->more++;
     }
     free(steps);
-    return n;
 }
 
-void lines_not_run_put(const scenario *s, const bool *skipped, sim_text *out)
+void run_lines_intersect(run_lines *lines, const run_lines *other)
 {
-    assert(skipped);
-    uint32_t *lines = sim_alloc((scenario_steps_n(s) + 1) * sizeof *lines);
-    const size_t n = find_lines(s, skipped, lines);
+    uint32_t kept = 0;
+    for (uint32_t i = 0, k = 0; i < lines->n; i++) {
+        while (k < other->n && other->at[k] < lines->at[i])
+            k++;
+        if (k < other->n && other->at[k] == lines->at[i])
+            lines->at[kept++] = lines->at[i];
+    }
+    lines->n = kept;
+    if (kept < RUN_LINES_MAX || lines->more != other->more) /* their overlap is unknown */
+        lines->more = 0;
+}
+
+void run_lines_put(const run_lines *lines, sim_text *out)
+{
+    const size_t n = (size_t)lines->n + lines->more;
     size_t next = 0;
-    for (int ranges = 0; next < n && ranges < RANGES_MAX; ranges++) {
+    for (int ranges = 0; next < lines->n && ranges < RANGES_MAX; ranges++) {
         const size_t first = next++;
-        while (next < n && lines[next] == lines[next - 1] + 1)
+        while (next < lines->n && lines->at[next] == lines->at[next - 1] + 1)
             next++;
         sim_text_put(out, !first ? (n > 1 ? "lines " : "line ") : next < n ? ", " : " and ");
-        sim_text_format(out, "%" PRIu32, lines[first]);
+        sim_text_format(out, "%" PRIu32, lines->at[first]);
         if (next > first + 1)
-            sim_text_format(out, "-%" PRIu32, lines[next - 1]);
+            sim_text_format(out, "-%" PRIu32, lines->at[next - 1]);
     }
     if (next < n)
         sim_text_format(out, " and %zu more", n - next);
     if (n)
         sim_text_put(out, " never ran");
-    free(lines);
 }

@@ -9,9 +9,17 @@
 #define SCENARIOS_RUN_LINES_NOT_RUN_H
 #include "scenarios/lang/scenario.h"
 
-enum { LINES_NOT_RUN_BYTES = 640 }; /* holds the words, which count the lines of a long list */
+enum { RUN_LINES_MAX = 256 };
 
-/* `skipped` is as in scenario_outcome.  Appends nothing if every line has run. */
-void lines_not_run_put(const scenario *s, const bool *skipped, sim_text *out);
+typedef struct run_lines {
+    uint32_t n, more;           /* `more` lines did not fit */
+    uint32_t at[RUN_LINES_MAX]; /* ascending */
+} run_lines;
+
+/* `skipped` is as in scenario_outcome, and may be NULL. */
+void run_lines_find(const scenario *s, const bool *skipped, run_lines *out);
+void run_lines_intersect(run_lines *lines, const run_lines *other);
+/* Appends nothing if there is no line. */
+void run_lines_put(const run_lines *lines, sim_text *out);
 
 #endif

@@ -2,7 +2,6 @@
 #include "scenarios/run/run.h"
 
 #include "scenarios/run/annotated_text.h"
-#include "scenarios/run/lines_not_run.h"
 #include "scenarios/run/reruns/reruns.h"
 #include "sim/accepted_loss.h"
 #include "sim/base/memory.h"
@@ -69,7 +68,7 @@ static void finish(observers *l, trace_detail detail, uint64_t digest, run *out)
 {
     sim_text why = {0};
     const bool is_whole = out->outcome.result != SCENARIO_STOPPED;
-    const char *result = is_whole ? scenario_result_name(out->outcome.result) : NULL;
+    const char *result = is_whole ? run_ending_name(out->judgment.ending) : NULL;
     sim_text_put(&why, "");
     run_why(&out->outcome, &why);
     if (l->writer)
@@ -87,32 +86,20 @@ static void finish(observers *l, trace_detail detail, uint64_t digest, run *out)
 
 void run_put_omissions(const scenario *s, const bool *skipped, bool only_doubts, sim_text *out)
 {
-    const size_t before = out->len;
-    if (skipped)
-        lines_not_run_put(s, skipped, out);
-    if (only_doubts)
-        sim_text_format(out, "%sthe answers were not judged: the library reported no success",
-                        out->len > before ? ", and " : "");
+    run_judgment j = {.caveats.has_doubted = only_doubts};
+    run_lines_find(s, skipped, &j.skipped);
+    run_judgment_put_caveats(&j, out);
 }
 
-static const char *describe_omissions(const scenario *s, run *r)
+static void describe_caveats(const sim *cluster, run *r)
 {
-    scenario_outcome *outcome = &r->outcome;
     sim_text words = {0};
-    run_put_omissions(s, outcome->skipped, r->only_doubts, &words);
-    if (r->writes_given_up)
-        sim_text_format(&words, "%s%" PRIu64 " acknowledged write%s given up",
-                        words.len ? ", and " : "", r->writes_given_up,
-                        r->writes_given_up == 1 ? " was" : "s were");
-    const char *kept = words.len ? sim_arena_text(&outcome->arena, words.at, words.len) : NULL;
+    run_judgment_put_caveats(&r->judgment, &words);
+    r->omissions = words.len ? sim_arena_text(&r->outcome.arena, words.at, words.len) : NULL;
     sim_text_free(&words);
-    return kept;
-}
-
-static void list_losses(const sim *cluster, run *r)
-{
-    r->writes_given_up = sim_writes_given_up(cluster);
-    for (const sim_loss *loss = sim_losses(cluster); loss; loss = loss->next)
+    r->only_doubts = run_caveats_of(cluster).has_doubted;
+    r->writes_given_up = r->judgment.caveats.writes_given_up;
+    for (const sim_loss *loss = sim_losses(cluster); loss && r->judgment.passed; loss = loss->next)
         given_up_put(&loss->event, UINT32_MAX, "  ", &r->outcome.shown);
 }
 
@@ -147,17 +134,14 @@ bool run_scenario(const scenario *s, const run_options *o, scenario_diagnostics 
     if (cluster) {
         sim_violation_await(cluster, o->awaited);
         scenario_run_with(s, cluster, &over, o->stop, &out->outcome);
+        out->judgment = run_judgment_of(s, cluster, &out->outcome);
         finish(&l, o->record, sim_digest(cluster), out);
-        out->only_doubts = sim_library_only_doubts(cluster);
-        if (out->outcome.result == SCENARIO_PASSED)
-            list_losses(cluster, out);
+        describe_caveats(cluster, out);
         sim_free(cluster);
         if (o->record != TRACE_SECTIONS) {
             out->spans = line_spans_find(out->trace, s, &out->outcome.arena, &out->spans_n);
             try_on_core(s, o, out);
         }
-        if (out->outcome.result == SCENARIO_PASSED)
-            out->omissions = describe_omissions(s, out);
     }
     trace_recorder_free(l.recorder);
     trace_writer_free(l.writer);
@@ -181,6 +165,42 @@ void run_free(run *r)
     scenario_outcome_free(&r->outcome);
     trace_free(r->trace);
     *r = (run){0};
+}
+
+typedef struct second_run {
+    const scenario *s;
+    run_options options;
+    run ran;
+} second_run;
+
+static bool play_again(void *self, uint64_t *digest)
+{
+    second_run *again = self;
+    run_free(&again->ran);
+    const bool has_run =
+        run_scenario(again->s, &again->options, &(scenario_diagnostics){0}, &again->ran);
+    assert(has_run); /* it contradicts itself no more than before */
+    *digest = again->ran.judgment.digest;
+    return again->ran.judgment.ending != RUN_END_STOPPED;
+}
+
+run_course run_repeat(const scenario *s, const run_options *o, void (*isolate)(bool on), run *r)
+{
+    second_run again = {.s = s, .options = *o};
+    again.options.library_logs |= o->write.write != NULL; /* so that it gets the same calls */
+    again.options.write = again.options.write_for_comparison = (trace_sink){0};
+    run_course course = run_repeats(&(run_repetition){
+        .digest = r->judgment.digest, .play = play_again, .self = &again, .isolate = isolate});
+    if (course && again.ran.judgment.digest != r->judgment.digest)
+        course = RUN_COURSE_DIFFERS; /* the first run had a new process, too */
+    if (course == RUN_COURSE_UNTESTED || course == RUN_COURSE_DIFFERS) {
+        run_free(&again.ran);
+    } else {
+        run_free(r);
+        *r = again.ran;
+    }
+    run_judgment_set_course(&r->judgment, course);
+    return course;
 }
 
 /* ---- telling ----------------------------------------------------------------------- */

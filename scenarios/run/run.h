@@ -13,7 +13,7 @@
  * Ownership: a run holds nothing of its scenario's and of its options'; run_free() frees it. */
 #ifndef SCENARIOS_RUN_RUN_H
 #define SCENARIOS_RUN_RUN_H
-#include "scenarios/lang/scenario.h"
+#include "scenarios/run/judgment.h"
 #include "traces/trace.h"
 
 #ifdef __cplusplus
@@ -43,10 +43,11 @@ typedef struct run {
     /* The events of each line, for line_effects.h.  They live in the outcome's arena. */
     const struct line_span *spans;
     size_t spans_n;
-    bool only_doubts; /* see sim_library_only_doubts() */
-    uint64_t writes_given_up; /* by a run that has passed; `shown` of its outcome lists them */
+    bool only_doubts;         /* as in the caveats of `judgment` */
+    uint64_t writes_given_up; /* the same; `shown` of the outcome lists some of them */
     /* What a run has passed without: "lines 5 and 7 never ran", or NULL.  In the same arena. */
     const char *omissions;
+    run_judgment judgment;
 } run;
 
 /* Appends those words.  `skipped` is as in scenario_outcome. */
@@ -60,6 +61,10 @@ bool run_scenario(const scenario *s, const run_options *o, scenario_diagnostics 
 bool run_text(const char *path, const char *text, size_t len, const run_options *o,
               scenario_diagnostics *mistakes, run *out);
 void run_free(run *r);
+/* Makes a run that `o` has given again, without writing it, and sets the course in its judgment.
+ * If it repeats, *r becomes the repetition, which has the events of o->record.  `isolate` is as
+ * in run_repetition. */
+run_course run_repeat(const scenario *s, const run_options *o, void (*isolate)(bool on), run *r);
 
 /* What the run came to, on one line: for the trace's footer and for lists.  Nothing when it
  * passed. */

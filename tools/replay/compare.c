@@ -174,7 +174,10 @@ static void compare_headers(comparison *c, const trace_header *a, const trace_he
 
 static void compare_footers(comparison *c, const trace_footer *a, const trace_footer *b)
 {
-    compare_texts(c, "result", a->result, b->result);
+    /* Up to release 0.6.0, a run that was not applicable had "failed" here. */
+    if (!c->across_versions || strcmp(a->result, "failed") != 0 ||
+        strcmp(b->result, "not applicable") != 0)
+        compare_texts(c, "result", a->result, b->result);
     if (c->across_versions || c->reworded) /* both contain the violation's sentences */
         return;
     compare_texts(c, "why", a->why, b->why);

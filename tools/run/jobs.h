@@ -3,7 +3,6 @@
  * Ownership: a result owns its texts until run_result_free(). */
 #ifndef TOOLS_RUN_JOBS_H
 #define TOOLS_RUN_JOBS_H
-#include "scenarios/run/lines_not_run.h"
 #include "scenarios/run/reruns/reruns.h"
 #include "tools/cmd.h"
 #include "tools/load.h"
@@ -58,7 +57,7 @@ typedef struct run_result {
     sim_text why;                 /* one line; empty when a single run passed */
     sim_text trace;               /* the path of its trace; empty when none was written */
     char missing_place[256];      /* that of scenario_outcome, perhaps cut; or empty */
-    char omissions[LINES_NOT_RUN_BYTES]; /* that of its run; or empty */
+    char omissions[1024];         /* the caveats of a result that has passed; or empty */
     sim_text printed;             /* by a plug-in; the worker adds it to one of the above */
     sim_text files;     /* made of the trace: 'A' + its place in outputs, path, NUL, … */
     sim_text annotated; /* the scenario with its effects, for --annotate */
@@ -76,6 +75,10 @@ typedef struct run_result {
     "the engine may use its own random numbers, or keep state in spite of `reset` (in Go, `Reset`)"
 
 void run_result_set(run_result *out, run_verdict verdict, int code);
+/* Sets the verdict, the exit code and the caveats, and warns if `reset` does not work. */
+void run_result_judge(run_result *out, const load_name *name, const run_judgment *j);
+/* Appends to the one line about a run that it does not repeat. */
+void run_put_other_course(const scenario *s, sim_text *why);
 void run_result_system_failed(run_result *out, const load_name *name, const char *text);
 /* A refusal concerns only this scenario; any other failure is the system's. */
 void run_result_write_failed(run_result *out, const load_name *name, const files_error *error);

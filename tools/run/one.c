@@ -193,27 +193,43 @@ static void add_commands(const run_settings *s, const load_name *name, const cha
 
 /* ---- one run -------------------------------------------------------------------------- */
 
-static void say_outcome(const run *ran, run_result *out)
+void run_result_judge(run_result *out, const load_name *name, const run_judgment *j)
 {
     static const struct {
         run_verdict verdict;
         int code;
-    } ends[] = {
-        [SCENARIO_PASSED] = {RUN_PASSED, CMD_OK},
-        [SCENARIO_FAILED] = {RUN_FAILED, CMD_FAILED},
-        [SCENARIO_VIOLATION] = {RUN_FAILED, CMD_FAILED},
-        [SCENARIO_NO_PROGRESS] = {RUN_NO_PROGRESS, CMD_NO_PROGRESS},
-        [SCENARIO_STOPPED] = {RUN_STOPPED, CMD_INTERRUPTED},
+    } ends[RUN_ENDINGS] = {
+        [RUN_END_NOT_APPLICABLE] = {RUN_NOT_APPLICABLE, CMD_OK},
+        [RUN_END_PASSED] = {RUN_PASSED, CMD_OK},
+        [RUN_END_FAILED] = {RUN_FAILED, CMD_FAILED},
+        [RUN_END_VIOLATION] = {RUN_FAILED, CMD_FAILED},
+        [RUN_END_NO_PROGRESS] = {RUN_NO_PROGRESS, CMD_NO_PROGRESS},
+        [RUN_END_STOPPED] = {RUN_STOPPED, CMD_INTERRUPTED},
     };
-    run_result_set(out, ends[ran->outcome.result].verdict, ends[ran->outcome.result].code);
-    if (ran->outcome.not_applicable && !ran->outcome.failures_n)
-        run_result_set(out, RUN_NOT_APPLICABLE, CMD_OK);
-    out->expects = ran->outcome.expects + ran->outcome.waits;
+    sim_text words = {0};
+    run_result_set(out, ends[j->ending].verdict, ends[j->ending].code);
+    out->expects = j->expects;
+    run_judgment_put_caveats(j, &words);
+    snprintf(out->omissions, sizeof out->omissions, "%s", trace_or_empty(words.at));
+    sim_text_free(&words);
+    if (j->course == RUN_COURSE_NEEDS_NEW_PROCESS)
+        sim_text_format(&out->mistakes, "wavetank: %s: warning: %s\n", name->path.at,
+                        run_course_reason(j->course));
+}
+
+void run_put_other_course(const scenario *s, sim_text *why)
+{
+    sim_text_format(why,
+                    "%sthe engine '%s' is not deterministic: the same run took another course",
+                    why->len ? "; " : "", scenario_config(s)->engine->name);
+}
+
+static void say_outcome(const run *ran, const load_name *name, run_result *out)
+{
+    run_result_judge(out, name, &ran->judgment);
     out->events = ran->trace->footer.events;
     snprintf(out->missing_place, sizeof out->missing_place, "%s",
              ran->outcome.missing_place ? ran->outcome.missing_place : "");
-    snprintf(out->omissions, sizeof out->omissions, "%s",
-             trace_or_empty(ran->omissions));
     scenario_outcome brief = ran->outcome; /* the facts of a violation are in the report */
     if (brief.result == SCENARIO_VIOLATION)
         brief.where.text = brief.headline;
@@ -229,26 +245,13 @@ static void say_outcome(const run *ran, run_result *out)
         scenario_diagnostic_show(&ran->outcome.warnings.at[i], false, &out->mistakes);
 }
 
-/* The same run took another course: it has failed, and the report says where. */
-static void say_unlike(const run_settings *s, const load *l, const run_options *options,
-                       run_result *out)
-{
-    const char *engine = scenario_config(l->scenario)->engine->name;
-    out->verdict = RUN_FAILED;
-    cmd_worsen(&out->code, CMD_FAILED);
-    sim_text_format(&out->why,
-                    "%sthe engine '%s' is not deterministic: the same run took another course",
-                    out->why.len ? "; " : "", engine);
-    repeat_compare(l, *options, s->colour, &out->report);
-}
-
 /* Most runs pass and need no more than their trace on the disk.  For a report and for tables a
  * run is made again, now with all its events in memory (whole); it takes the same course.  An
  * engine that is not ours is held to that in any case. */
-static bool run_again(const run_settings *s, const load *l, run_options options, bool whole,
-                      run *ran, run_result *out)
+static bool run_again(const run_settings *s, const load *l, const load_name *name,
+                      run_options options, bool whole, run *ran, run_result *out)
 {
-    const uint64_t events = ran->trace->footer.events, digest = ran->trace->footer.digest;
+    const uint64_t events = ran->trace->footer.events;
     if (whole && events > RUN_RECORDED_EVENTS_MAX) {
         sim_text_format(&out->mistakes,
                         "wavetank: %s: no report and no tables of %" PRIu64
@@ -261,33 +264,24 @@ static bool run_again(const run_settings *s, const load *l, run_options options,
         }
         return false;
     }
-    scenario_diagnostics mistakes = {0};
-    run again;
-    options.library_logs = options.write.write != NULL; /* so that it gets the same calls */
-    options.write = options.write_for_comparison = (trace_sink){0};
+    const sim_engine *engine = scenario_config(l->scenario)->engine;
     options.record = whole ? TRACE_TYPED : options.record;
     pool_take_output(&out->printed);
     if (out->code != CMD_OK && !s->annotate)
-        adapter_mistake_watch(scenario_config(l->scenario)->engine);
-    const bool ran_again = run_scenario(l->scenario, &options, &mistakes, &again);
-    assert(ran_again); /* it contradicts itself no more than before */
-    /* A loaded library was only reset, and its `reset` may be all that is wrong. */
-    if (again.trace->footer.digest != digest && line_library_is_loaded() &&
-        line_library_is_preferred()) {
-        run_free(&again);
-        line_library_prefer(false);
-        (void)run_scenario(l->scenario, &options, &mistakes, &again);
-    }
+        adapter_mistake_watch(engine);
+    run_course course = run_repeat(l->scenario, &options, outside_isolator(engine), ran);
     adapter_mistake_tell(true, &out->report);
     pool_take_output(NULL); /* the same once more */
-    if (again.trace->footer.digest != digest) {
-        run_free(&again);
-        say_unlike(s, l, &options, out);
-        return false;
+    if (course == RUN_COURSE_SAME && line_library_is_loaded() && !line_library_is_preferred())
+        course = ran->judgment.course = RUN_COURSE_NEEDS_NEW_PROCESS; /* its calls differed */
+    run_result_judge(out, name, &ran->judgment);
+    if (course > RUN_COURSE_SAME)
+        line_library_prefer(false);
+    if (course == RUN_COURSE_DIFFERS) {
+        run_put_other_course(l->scenario, &out->why);
+        repeat_compare(l, options, s->colour, &out->report);
     }
-    run_free(ran);
-    *ran = again;
-    return true;
+    return course == RUN_COURSE_SAME || course == RUN_COURSE_NEEDS_NEW_PROCESS;
 }
 
 /* A library that keeps its own files needs more than its calls to take the same course. */
@@ -369,16 +363,6 @@ static void say_no_report(const load_name *name, const char *reason, run_result 
                     reason);
 }
 
-/* The verdict does not depend on `reset`.  But a library that draws its own random numbers can
- * also take the same course in a new process by chance. */
-static void warn_of_reset(const load_name *name, run_result *out)
-{
-    sim_text_format(&out->mistakes,
-                    "wavetank: %s: warning: the run repeats in a new process, but not after a "
-                    "reset\n          = " RUN_RESET_HINT "\n",
-                    name->path.at);
-}
-
 /* A warning ends the report of a failure.  Other runs may print nothing on standard output. */
 static sim_text *warnings_of(const run_settings *s, run_result *out)
 {
@@ -414,13 +398,8 @@ static void after_run(const run_settings *s, const load_name *name, const load *
     const bool failed = out->code != CMD_OK, whole = failed || s->outputs->n || s->annotate;
     const sim_engine *engine = scenario_config(l->scenario)->engine;
     bool is_whole = engine->unrepeatable;
-    const bool may_reset = line_library_is_preferred();
-    if (!is_whole && (whole || (engine->version && !answers_alike_again()))) {
-        const bool repeats = run_again(s, l, *options, whole, ran, out);
-        if (repeats && may_reset && !line_library_is_preferred())
-            warn_of_reset(name, out);
-        is_whole = repeats && whole;
-    }
+    if (!is_whole && (whole || (run_must_repeat(engine) && !answers_alike_again())))
+        is_whole = run_again(s, l, name, *options, whole, ran, out) && whole;
     if (!is_whole && report_place(s) >= 0 && ran->trace->footer.events <= RUN_RECORDED_EVENTS_MAX)
         say_no_report(name, "the run cannot be repeated", out);
     if (s->annotate && is_whole)
@@ -505,7 +484,7 @@ void run_loaded(const run_settings *s, load *l, const load_name *name, run_resul
             files_remove(out->trace.at, FILE_TRACE);
         }
     } else {
-        say_outcome(&ran, out);
+        say_outcome(&ran, name, out);
         if (!files_stream_close(&file) || !ran.written) {
             run_result_system_failed(out, name, file.error.text);
             sim_text_format(&out->mistakes,

@@ -2,7 +2,8 @@
 #include "traces/model/rules.h"
 #include "sim/options.h"
 
-static const char *const results[] = {"passed", "failed", "violation", "error", NULL};
+static const char *const results[] = {"passed", "failed", "violation", "error",
+                                      "not applicable", NULL};
 static const char *const dates[] = {"full", "no_year", "none", NULL};
 static const char *const yes_first[] = {"yes", "no", NULL};
 

@@ -30,6 +30,10 @@ void outside_close_log(void);
  * off ends the waiting program.  Turn it on after fork(), not before.  It is off by default,
  * because only a fresh process shows whether a run is repeatable. */
 void outside_reuse(bool on);
+/* If the engine's runs now share a process and are reset, returns a switch that gives each run a
+ * new one while it is on.  Otherwise returns NULL. */
+typedef void outside_isolate_fn(bool on);
+outside_isolate_fn *outside_isolator(const sim_engine *engine);
 /* While on, the answers of an engine that declares `independent_nodes` are remembered, and it
  * is spared the calls that a node has had before.  Change it only between runs. */
 void outside_remember(bool on);

@@ -1,0 +1,157 @@
+/* judgment.c - see judgment.h. */
+#include "scenarios/run/judgment.h"
+#include "sim/accepted_loss.h"
+
+#include <assert.h>
+#include <inttypes.h>
+
+run_ending run_ending_of(const scenario_outcome *outcome)
+{
+    static const run_ending endings[] = {
+        [SCENARIO_PASSED] = RUN_END_PASSED,       [SCENARIO_FAILED] = RUN_END_FAILED,
+        [SCENARIO_VIOLATION] = RUN_END_VIOLATION, [SCENARIO_NO_PROGRESS] = RUN_END_NO_PROGRESS,
+        [SCENARIO_STOPPED] = RUN_END_STOPPED,
+    };
+    /* With `keep_going`, an expectation can fail before the run meets the engine's limit. */
+    return outcome->not_applicable && !outcome->failures_n ? RUN_END_NOT_APPLICABLE
+                                                           : endings[outcome->result];
+}
+
+const char *run_ending_name(run_ending ending)
+{
+    static const char *const names[RUN_ENDINGS] = {[RUN_END_NOT_APPLICABLE] = "not applicable",
+                                                   [RUN_END_PASSED] = "passed",
+                                                   [RUN_END_FAILED] = "failed",
+                                                   [RUN_END_VIOLATION] = "violation"};
+    return names[ending] ? names[ending] : "error";
+}
+
+run_caveats run_caveats_of(const sim *cluster)
+{
+    return (run_caveats){.has_confirmed = sim_library_has_confirmed(cluster),
+                         .has_doubted = sim_library_only_doubts(cluster),
+                         .writes_given_up = sim_writes_given_up(cluster)};
+}
+
+run_judgment run_judgment_of(const scenario *s, const sim *cluster,
+                             const scenario_outcome *outcome)
+{
+    run_judgment j = {.ending = run_ending_of(outcome),
+                      .runs = 1,
+                      .expects = outcome->expects + outcome->waits,
+                      .seed = sim_seed(cluster),
+                      .digest = sim_digest(cluster),
+                      .line = outcome->line};
+    j.not_applicable = j.ending == RUN_END_NOT_APPLICABLE;
+    j.passed = j.ending == RUN_END_PASSED;
+    if (j.passed) {
+        j.caveats = run_caveats_of(cluster);
+        j.lossy_runs = j.caveats.writes_given_up > 0;
+        j.lossy_seed = j.seed;
+        run_lines_find(s, outcome->skipped, &j.skipped);
+    }
+    return j;
+}
+
+static void merge_caveats(run_judgment *all, const run_judgment *part)
+{
+    all->caveats.has_confirmed |= part->caveats.has_confirmed;
+    all->caveats.has_doubted |= part->caveats.has_doubted;
+    if (part->caveats.writes_given_up > all->caveats.writes_given_up)
+        all->caveats.writes_given_up = part->caveats.writes_given_up;
+    if (part->lossy_runs && (!all->lossy_runs || part->lossy_seed < all->lossy_seed))
+        all->lossy_seed = part->lossy_seed;
+    all->lossy_runs += part->lossy_runs;
+    if (all->passed)
+        run_lines_intersect(&all->skipped, &part->skipped);
+    else
+        all->skipped = part->skipped;
+}
+
+void run_judgment_merge(run_judgment *all, const run_judgment *part)
+{
+    assert(part->passed + part->not_applicable <= part->runs);
+    const bool are_alike = part->ending == all->ending ||
+                           (part->ending > RUN_END_PASSED && all->ending > RUN_END_PASSED);
+    if (are_alike ? part->seed < all->seed : part->ending > all->ending) {
+        all->seed = part->seed;
+        all->digest = part->digest;
+        all->line = part->line;
+    }
+    if (part->passed)
+        merge_caveats(all, part);
+    all->ending = part->ending > all->ending ? part->ending : all->ending;
+    all->course = part->course > all->course ? part->course : all->course;
+    all->runs += part->runs;
+    all->passed += part->passed;
+    all->not_applicable += part->not_applicable;
+    all->repeated += part->repeated;
+    all->expects += part->expects;
+}
+
+void run_judgment_put_caveats(const run_judgment *j, sim_text *out)
+{
+    const size_t start = out->len;
+    const uint64_t writes = j->caveats.writes_given_up;
+    run_lines_put(&j->skipped, out);
+    if (j->caveats.has_doubted && !j->caveats.has_confirmed)
+        sim_text_format(out, "%sthe answers were not judged: the library reported no success",
+                        out->len > start ? ", and " : "");
+    if (writes)
+        sim_text_format(out, "%s%s%" PRIu64 " acknowledged write%s given up",
+                        out->len > start ? ", and " : "",
+                        writes > 1 && j->lossy_runs > 1 ? "up to " : "", writes,
+                        writes == 1 ? " was" : "s were");
+}
+
+/* ---- repeating --------------------------------------------------------------------------- */
+
+bool run_must_repeat(const sim_engine *engine)
+{
+    return engine != &sim_engine_native && !engine->unrepeatable;
+}
+
+static run_course compare_plays(const run_repetition *r, uint64_t digest, uint32_t plays)
+{
+    run_course course = RUN_COURSE_UNTESTED;
+    for (uint64_t again; plays-- && course != RUN_COURSE_DIFFERS && r->play(r->self, &again);)
+        course = again == digest ? RUN_COURSE_SAME : RUN_COURSE_DIFFERS;
+    return course;
+}
+
+run_course run_repeats(const run_repetition *r)
+{
+    /* A library with its own random numbers can take the same course twice by chance. */
+    enum { ISOLATED_REPEATS = 3 };
+    const run_course course = compare_plays(r, r->digest, 1 + r->extra_plays);
+    if (course != RUN_COURSE_DIFFERS || !r->isolate)
+        return course;
+    uint64_t digest;
+    r->isolate(true);
+    const bool repeats_alone = r->play(r->self, &digest) &&
+                               compare_plays(r, digest, ISOLATED_REPEATS) == RUN_COURSE_SAME;
+    r->isolate(false);
+    return repeats_alone ? RUN_COURSE_NEEDS_NEW_PROCESS : RUN_COURSE_DIFFERS;
+}
+
+void run_judgment_set_course(run_judgment *j, run_course course)
+{
+    assert(j->runs == 1);
+    j->course = course;
+    j->repeated = course != RUN_COURSE_UNTESTED;
+    if (course == RUN_COURSE_DIFFERS && j->ending < RUN_END_FAILED) {
+        j->ending = RUN_END_FAILED;
+        j->passed = j->not_applicable = 0;
+    }
+}
+
+const char *run_course_reason(run_course course)
+{
+    assert(course > RUN_COURSE_SAME);
+    return course == RUN_COURSE_DIFFERS
+               ? "the same run took another course; the engine may use a clock, its own random "
+                 "numbers, the order of a hash table, or state from an earlier run"
+               : "the run repeats in a new process, but not after a reset; remove `reset` (in "
+                 "Go, `Reset`), or the state that outlives a run, such as a global random "
+                 "generator";
+}

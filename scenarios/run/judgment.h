@@ -1,0 +1,96 @@
+/* judgment.h - what "passed" means: makes, merges and repeats the result of a run.
+ *
+ *     run_judgment all = {0};
+ *     for each seed:
+ *         const run_judgment one = run_judgment_of(s, cluster, &outcome);
+ *         run_judgment_merge(&all, &one);
+ *     run_judgment_put_caveats(&all, &words);
+ *
+ * Every command takes its verdict from here.  The enums of the released interfaces, the word in
+ * a trace's footer and the exit codes are derived from `run_ending`.  All of it is plain data,
+ * so processes can exchange it, and zero means that there was no run. */
+#ifndef SCENARIOS_RUN_JUDGMENT_H
+#define SCENARIOS_RUN_JUDGMENT_H
+#include "scenarios/run/lines_not_run.h"
+
+#ifdef __cplusplus
+extern "C" {
+#endif
+
+/* Of several runs, the highest ending counts. */
+typedef enum run_ending {
+    RUN_END_NONE,
+    RUN_END_NOT_APPLICABLE, /* it reached something that the engine cannot do */
+    RUN_END_PASSED,
+    RUN_END_FAILED,
+    RUN_END_VIOLATION,
+    RUN_END_NO_PROGRESS,
+    RUN_END_STOPPED,
+    RUN_ENDINGS
+} run_ending;
+
+/* What a repetition of the run has shown.  Here too the highest counts. */
+typedef enum run_course {
+    RUN_COURSE_UNTESTED,
+    RUN_COURSE_SAME,
+    RUN_COURSE_NEEDS_NEW_PROCESS, /* state from an earlier run outlives the engine's `reset` */
+    RUN_COURSE_DIFFERS,
+} run_course;
+
+/* The caveats that a cluster shows, also one that no scenario has moved. */
+typedef struct run_caveats {
+    bool has_confirmed;       /* the library has reported a success */
+    bool has_doubted;         /* it has answered "unknown" where it knew the outcome */
+    uint64_t writes_given_up; /* by `accepting loss`; of several runs, the most */
+} run_caveats;
+
+typedef struct run_judgment {
+    run_ending ending;
+    run_course course;
+    uint64_t runs, passed, not_applicable, repeated, expects;
+    /* The run to show: the failed one with the lowest seed, else such a passed one, else any.
+     * `line` is the line of the user's own file at which it has ended early, or 0. */
+    uint64_t seed, digest;
+    uint32_t line;
+    /* The rest describes only the runs that have passed. */
+    run_caveats caveats;
+    uint64_t lossy_runs, lossy_seed; /* those that have given up a write, and the first */
+    run_lines skipped;               /* in every one of them */
+} run_judgment;
+
+run_ending run_ending_of(const scenario_outcome *outcome);
+const char *run_ending_name(run_ending ending); /* as in a trace's footer */
+run_caveats run_caveats_of(const sim *cluster);
+run_judgment run_judgment_of(const scenario *s, const sim *cluster,
+                             const scenario_outcome *outcome);
+/* The result does not depend on the order or the grouping of the parts. */
+void run_judgment_merge(run_judgment *all, const run_judgment *part);
+/* Appends "line 5 never ran, and 1 acknowledged write was given up", or nothing. */
+void run_judgment_put_caveats(const run_judgment *j, sim_text *out);
+
+/* ---- repeating --------------------------------------------------------------------------- */
+
+typedef struct run_repetition {
+    uint64_t digest; /* of the first run */
+    /* Makes the run again, and sets its digest.  False: it was cut short, and shows nothing. */
+    bool (*play)(void *self, uint64_t *digest);
+    void *self;
+    uint32_t extra_plays; /* after the one that is always made */
+    /* While on, each run gets a new process.  NULL: the runs share none that is reset. */
+    void (*isolate)(bool on);
+} run_repetition;
+
+/* Whether the engine is hosted, and declares that it is deterministic. */
+bool run_must_repeat(const sim_engine *engine);
+/* Decides whether a run repeats, and if not, whether state from an earlier run is the reason.
+ * In that case the latest play was made in a new process, and is the one to judge. */
+run_course run_repeats(const run_repetition *r);
+/* Adds that to the judgment of a single run, which fails if its course differs. */
+void run_judgment_set_course(run_judgment *j, run_course course);
+/* Explains a course that is not the same, in one line. */
+const char *run_course_reason(run_course course);
+
+#ifdef __cplusplus
+}
+#endif
+#endif
