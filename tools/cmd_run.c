@@ -46,7 +46,7 @@ enum {
 
 static const cmd_option options[] = {
     [OUT] = {"out", 'o', "DIR", "write traces and derived files here (default: out)"},
-    [JOBS] = {"jobs", 'j', "N", "scenarios to run in parallel (default: one for each core)"},
+    [JOBS] = {"jobs", 'j', "N", "scenarios or seeds to run in parallel (default: one for each core)"},
     [FILTER] = {"filter", 'f', "TEXT", "run only scenarios with TEXT in their path"},
     [SEED] = {"seed", 's', "N", "use this seed instead of the scenarios' own"},
     [SEEDS] = {"seeds", 0, "A..B", "run with each of these seeds, and report which fail"},
@@ -295,6 +295,7 @@ static bool read_variations(const cmd_args *args, run_variations *out)
         !read_optional(args, MAX_STATES, 1, UINT64_MAX, &out->orders.states_max) ||
         !read_optional(args, MAX_MEMORY, 1, MIB_MAX, &mib))
         return false;
+    out->has_seeds = args->value[SEEDS] != NULL;
     out->orders.drops = (uint32_t)drops;
     out->orders.crashes = (uint32_t)crashes;
     out->orders.bytes_max = mib << 20;
@@ -449,9 +450,7 @@ static int action(const cmd_args *args)
         .progress = !args->value[TAP] && !args->value[QUIET],
         .features = features,
         .foreign = engines.at,
-        .vary = args->value[EVERY_ORDER] ? run_each_order
-                : args->value[SEEDS]     ? run_each_seed
-                                         : NULL,
+        .vary = args->value[EVERY_ORDER] ? run_each_order : NULL,
         .variations = &variations,
         .annotate = args->value[ANNOTATE] != NULL,
     };
@@ -490,7 +489,8 @@ const cmd cmd_run = {
         "--annotate prints the scenario instead of a report, with the effect of each line as "
         "a comment, up to the failure. The output is a scenario with the same events. "
         "Verdicts go to standard error. See docs/editors.md.\n\n"
-        "--seeds lists the failing seeds and reports the first. --every-order tries "
+        "--seeds lists the failing seeds and reports the first. With --engine, each run is made "
+        "twice and must repeat; a range of over 100 seeds repeats only a sample. --every-order tries "
         "each order in which settle, elect and converge can deliver, and writes a failing one "
         "to found/NAME.scenario. With --drops or --crashes, only invariants are judged. A "
         "search that reaches a limit exits with 3. See docs/every_order.md.\n\n"

@@ -1,128 +1,227 @@
-/* each_seed.c - `wavetank run --seeds A..B`: which seeds a scenario fails with. */
-#include "scenarios/lang/stepper.h"
+/* each_seed.c - see each_seed.h. */
+#include "tools/run/each_seed.h"
 #include "sim/base/memory.h"
 #include "sim/engines/outside/outside.h"
 #include "tools/run/variations.h"
 
+#include <assert.h>
 #include <inttypes.h>
 #include <stdlib.h>
 
 enum {
     SEEDS_IN_SUMMARY = 10,
     SEEDS_IN_REPORT = 1000,
+    REPEATED_MAX = 100, /* a longer range repeats one seed of each slice */
+    SLICES = 32,
+    SLICE_SEEDS_MAX = 1000,
+    SEEDS_PER_START = 10, /* a program's start can cost as much as hundreds of runs */
 };
 
-typedef struct seed_tally {
-    uint64_t runs, failures, expects;
-    uint64_t first_failing, not_applicable;
-    bool *skipped;                   /* for each step, whether every run has skipped it */
-    bool only_doubts, has_confirmed; /* of the library, in any run */
-    int code;
-    sim_text summary, report;
-} seed_tally;
+typedef struct seed_failure {
+    uint64_t seed;
+    sim_text why;
+} seed_failure;
 
-static void add_run(seed_tally *tally, const scenario *s, uint64_t seed,
-                    const scenario_outcome *outcome)
+/* Consecutive seeds, of which only the last can have failed.  Its one text says why. */
+typedef struct seed_reply {
+    uint64_t first;
+    run_judgment judgment;
+} seed_reply;
+
+static bool repeats_all(const run_variations *range)
 {
-    if (outcome->not_applicable && !outcome->failures_n) {
-        tally->not_applicable++;
-        return;
-    }
-    for (size_t i = 0; i < scenario_steps_n(s); i++)
-        tally->skipped[i] =
-            outcome->skipped && outcome->skipped[i] && (!tally->runs || tally->skipped[i]);
-    tally->runs++;
-    tally->expects += outcome->expects + outcome->waits;
-    if (outcome->result == SCENARIO_PASSED)
-        return;
-    cmd_worsen(&tally->code,
-               outcome->result == SCENARIO_NO_PROGRESS ? CMD_NO_PROGRESS : CMD_FAILED);
-    if (!tally->failures++)
-        tally->first_failing = seed;
-    if (tally->failures <= SEEDS_IN_SUMMARY)
-        sim_text_format(&tally->summary, "%s %" PRIu64, tally->failures > 1 ? "," : "", seed);
-    if (tally->failures <= SEEDS_IN_REPORT) {
-        sim_text_format(&tally->report, "  seed %" PRIu64 ": ", seed);
-        run_why(outcome, &tally->report);
-        sim_text_char(&tally->report, '\n');
-    }
+    return range->last_seed - range->first_seed < REPEATED_MAX;
 }
 
-/* False: the scenario's cluster cannot be made. */
-static bool try_seed(const run_settings *s, load *l, uint64_t seed, seed_tally *tally)
+/* A plug-in has no `reset`, so a seed that is repeated begins a slice of its own. */
+seed_slice seed_tally_next_slice(seed_tally *tally, const run_settings *s)
 {
-    scenario_overrides over = s->over;
-    over.seed = &seed;
-    sim *cluster = scenario_cluster(l->scenario, &over, &l->diags);
+    assert(!tally->is_given_out);
+    const run_variations *range = s->variations;
+    const uint64_t span = range->last_seed - range->first_seed;
+    uint64_t n = repeats_all(range) ? 1 : (span / SLICES) + 1;
+    n = n < SEEDS_PER_START && outside_resets(sim_engine_used()) ? SEEDS_PER_START : n;
+    n = n < SLICE_SEEDS_MAX ? n : SLICE_SEEDS_MAX;
+    tally->is_given_out = span - tally->given < n;
+    const seed_slice slice = {range->first_seed + tally->given,
+                              tally->is_given_out ? span - tally->given + 1 : n};
+    tally->given += slice.n;
+    return slice;
+}
+
+/* ---- in a worker ------------------------------------------------------------------------- */
+
+typedef struct player {
+    load file;
+    scenario_overrides over;
+    uint64_t seed;
+    run_judgment judgment; /* of the latest run */
+    sim_text why;
+} player;
+
+static bool play(void *self, uint64_t *digest)
+{
+    player *p = self;
+    p->judgment.ending = RUN_END_NONE;
+    sim *cluster = scenario_cluster(p->file.scenario, &p->over, &p->file.diags);
     if (!cluster)
         return false;
     scenario_outcome outcome;
-    scenario_run_with(l->scenario, cluster, &over, &cmd_interrupted, &outcome);
-    if (!cmd_interrupted)
-        add_run(tally, l->scenario, seed, &outcome);
-    tally->only_doubts |= sim_library_only_doubts(cluster);
-    tally->has_confirmed |= sim_library_has_confirmed(cluster);
+    scenario_run_with(p->file.scenario, cluster, &p->over, &cmd_interrupted, &outcome);
+    p->judgment = run_judgment_of(p->file.scenario, cluster, &outcome);
+    *digest = p->judgment.digest;
+    sim_text_clear(&p->why);
+    run_why(&outcome, &p->why);
     scenario_outcome_free(&outcome);
     sim_free(cluster);
-    return true;
+    return !cmd_interrupted;
+}
+
+static void send_reply(seed_reply *reply, sim_text why, bool more)
+{
+    pool_reply(&(pool_message){
+        .head = reply, .head_bytes = sizeof *reply, .texts = {why}, .more = more});
+    *reply = (seed_reply){.first = reply->first + reply->judgment.runs};
+}
+
+/* The seeds to repeat run first, from the last one down, in a program of their own.  So a seed's
+ * two runs differ both in their process and in the runs that came before them. */
+static void judge_slice(const run_settings *s, player *p, seed_slice slice, seed_reply *reply)
+{
+    const sim_engine *engine = scenario_config(p->file.scenario)->engine;
+    const uint64_t repeated = !run_must_repeat(engine) ? 0 : repeats_all(s->variations) ? slice.n : 1;
+    const uint64_t first_repeated = outside_resets(engine) ? slice.n - repeated : 0;
+    uint64_t digests[SLICE_SEEDS_MAX];
+    outside_reuse(true);
+    for (uint64_t i = first_repeated + repeated; i-- > first_repeated;) {
+        p->seed = slice.first + i;
+        if (!play(p, &digests[i]))
+            return;
+    }
+    outside_reuse(false);
+    outside_reuse(true);
+    for (uint64_t i = 0; i < slice.n; i++) {
+        p->seed = slice.first + i;
+        run_course course = RUN_COURSE_UNTESTED;
+        if (i >= first_repeated && i < first_repeated + repeated)
+            course = run_repeats(&(run_repetition){
+                .digest = digests[i], .play = play, .self = p, .isolate = outside_isolator(engine)});
+        else
+            (void)play(p, &digests[i]);
+        if (cmd_interrupted || !p->judgment.ending)
+            return;
+        run_judgment_set_course(&p->judgment, course);
+        if (course == RUN_COURSE_DIFFERS)
+            run_put_other_course(p->file.scenario, &p->why);
+        if (course == RUN_COURSE_NEEDS_NEW_PROCESS)
+            outside_reuse(false);
+        run_judgment_merge(&reply->judgment, &p->judgment);
+        if (s->foreign || p->judgment.ending > RUN_END_PASSED) /* the next seed may kill us */
+            send_reply(reply, p->why, true);
+    }
+}
+
+void seed_slice_run(const run_settings *s, const load_name *name, seed_slice slice)
+{
+    player p = {.over = s->over};
+    seed_reply reply = {.first = slice.first};
+    p.over.seed = &p.seed;
+    if (load_scenario(&p.file, name->path.at, s->features)) /* else the ordinary run says why */
+        judge_slice(s, &p, slice, &reply);
+    outside_reuse(false);
+    if (pool_failure_vanished())
+        reply.judgment.course = RUN_COURSE_DIFFERS;
+    send_reply(&reply, (sim_text){0}, false);
+    load_free(&p.file);
+    sim_text_free(&p.why);
+}
+
+/* ---- in the parent ----------------------------------------------------------------------- */
+
+static void add(seed_tally *tally, seed_slice *rest, const run_judgment *j, const char *why)
+{
+    assert(j->runs <= rest->n);
+    run_judgment_merge(&tally->judgment, j);
+    *rest = (seed_slice){rest->first + j->runs, rest->n - j->runs};
+    if (j->ending <= RUN_END_PASSED)
+        return;
+    seed_failure *all = tally->failures =
+        sim_grow(tally->failures, &tally->capacity, tally->failures_n + 1, sizeof *all);
+    size_t at = tally->failures_n++;
+    for (; at && all[at - 1].seed > j->seed; at--)
+        all[at] = all[at - 1];
+    all[at] = (seed_failure){.seed = j->seed};
+    sim_text_put(&all[at].why, why);
+    if (tally->failures_n > SEEDS_IN_REPORT)
+        sim_text_free(&all[--tally->failures_n].why);
+}
+
+void seed_tally_add(seed_tally *tally, seed_slice *rest, const pool_message *reply)
+{
+    const seed_reply *part = reply->head;
+    if (part->first == rest->first) /* the pool may start a slice again from its beginning */
+        add(tally, rest, &part->judgment, reply->texts[0].at);
+    if (!reply->more && rest->n) { /* the scenario cannot run, or was interrupted */
+        tally->is_given_out = true;
+        rest->n = 0;
+    }
+}
+
+void seed_tally_add_loss(seed_tally *tally, seed_slice *rest, const char *why)
+{
+    add(tally, rest, &(run_judgment){.ending = RUN_END_FAILED, .runs = 1, .seed = rest->first}, why);
 }
 
 /* Puts the list of failing seeds before the report on the first of them. */
-static void report_failures(seed_tally *tally, run_result *out)
+static void report_failures(const seed_tally *tally, run_result *out)
 {
+    const run_judgment *j = &tally->judgment;
+    const uint64_t runs = j->runs - j->not_applicable;
+    const uint64_t failed = runs - j->passed;
+    sim_text report = {0};
     sim_text_clear(&out->why);
-    sim_text_format(&out->why, "%" PRIu64 " of %" PRIu64 " seed%s failed:%s%s", tally->failures,
-                    tally->runs, sim_plural(tally->runs), tally->summary.at,
-                    tally->failures > SEEDS_IN_SUMMARY ? ", ..." : "");
-    if (tally->failures > SEEDS_IN_REPORT)
-        sim_text_format(&tally->report, "  and %" PRIu64 " more\n",
-                        tally->failures - SEEDS_IN_REPORT);
+    sim_text_format(&out->why, "%" PRIu64 " of %" PRIu64 " seed%s failed:", failed, runs,
+                    sim_plural(runs));
+    for (size_t i = 0; i < tally->failures_n; i++) {
+        seed_failure *f = &tally->failures[i];
+        if (i < SEEDS_IN_SUMMARY)
+            sim_text_format(&out->why, "%s %" PRIu64, i ? "," : "", f->seed);
+        sim_text_format(&report, "  seed %" PRIu64 ": %s\n", f->seed, f->why.at);
+        sim_text_free(&f->why);
+    }
+    sim_text_put(&out->why, failed > SEEDS_IN_SUMMARY ? ", ..." : "");
+    if (failed > SEEDS_IN_REPORT)
+        sim_text_format(&report, "  and %" PRIu64 " more\n", failed - SEEDS_IN_REPORT);
     if (out->report.len)
-        sim_text_format(&tally->report, "\nWith --seed %" PRIu64 ":\n%s", tally->first_failing,
-                        out->report.at);
-    out->short_at += tally->report.len - out->report.len;
-    sim_text_clear(&out->report);
-    sim_text_put(&out->report, tally->report.at);
-    if (out->verdict == RUN_PASSED) /* an engine that is not deterministic */
-        out->verdict = RUN_FAILED;
-    cmd_worsen(&out->code, tally->code);
+        sim_text_format(&report, "\nWith --seed %" PRIu64 ":\n%s", j->seed, out->report.at);
+    out->short_at += report.len - out->report.len;
+    sim_text_free(&out->report);
+    out->report = report;
 }
 
-static void report_success(const scenario *s, const seed_tally *tally, run_result *out)
+void seed_tally_finish(seed_tally *tally, const load_name *name, run_result *shown)
 {
-    sim_text_format(&out->why, "holds with %" PRIu64 " seed%s", tally->runs,
-                    sim_plural(tally->runs));
-    if (tally->not_applicable)
-        sim_text_format(&out->why, ", and is not applicable with %" PRIu64,
-                        tally->not_applicable);
-    sim_text lines = {0};
-    run_put_omissions(s, tally->skipped, tally->only_doubts && !tally->has_confirmed, &lines);
-    snprintf(out->omissions, sizeof out->omissions, "%s", trace_or_empty(lines.at));
-    sim_text_free(&lines);
-}
-
-void run_each_seed(const run_settings *s, load *l, const load_name *name, run_result *out)
-{
-    const run_variations *range = s->variations;
-    seed_tally tally = {.skipped = sim_alloc(scenario_steps_n(l->scenario) + 1)};
-    uint64_t seed = range->first_seed;
-    outside_reuse(true);
-    while (try_seed(s, l, seed, &tally) && seed != range->last_seed && !cmd_interrupted)
-        seed++;
-    outside_reuse(false);
-
-    run_settings shown = *s;
-    shown.over.seed = tally.failures ? &tally.first_failing : &range->first_seed;
-    if (cmd_interrupted)
-        run_result_set(out, RUN_STOPPED, CMD_INTERRUPTED);
-    else
-        run_loaded(&shown, l, name, out);
-    out->expects = tally.expects;
-    if (tally.failures)
-        report_failures(&tally, out);
-    else if (!out->why.len)
-        report_success(l->scenario, &tally, out);
-    free(tally.skipped);
-    sim_text_free(&tally.summary);
-    sim_text_free(&tally.report);
+    const run_judgment *j = &tally->judgment;
+    const bool holds = shown->verdict == RUN_PASSED && j->ending == RUN_END_PASSED;
+    if (holds || (tally->failures_n && shown->verdict < RUN_MISTAKES))
+        run_result_judge(shown, name, j);
+    if (tally->failures_n)
+        report_failures(tally, shown);
+    free(tally->failures);
+    if (holds)
+        sim_text_format(&shown->why, "holds with %" PRIu64 " seed%s", j->passed,
+                        sim_plural(j->passed));
+    if (j->not_applicable && (holds || tally->failures_n))
+        sim_text_format(&shown->why, "%s is not applicable with %" PRIu64,
+                        holds ? ", and" : "; it", j->not_applicable);
+    sim_text caveats = {0};
+    sim_text_put(&caveats, shown->omissions);
+    if (j->lossy_runs)
+        sim_text_format(&caveats, " with %" PRIu64 " seed%s (first with --seed %" PRIu64 ")",
+                        j->lossy_runs, sim_plural(j->lossy_runs), j->lossy_seed);
+    if (j->repeated && j->repeated < j->runs)
+        sim_text_format(&caveats, "%sonly a sample of %" PRIu64 " runs was repeated",
+                        caveats.len ? ", and " : "", j->repeated);
+    (void)snprintf(shown->omissions, sizeof shown->omissions, "%s", caveats.at);
+    sim_text_free(&caveats);
 }

@@ -1,13 +1,15 @@
 /* jobs.c - runs many scenarios in the worker pool, and reports them in the order of the list.
  *
- * A worker that dies or hangs costs only the scenario that it was running.  One that has loaded
- * a line library runs no second scenario, so no trace depends on the scenarios before it. */
+ * A worker that dies or hangs costs only the scenario that it was running.  One that has run
+ * a hosted engine gets no second task, so no result depends on the scenarios before it. */
 #include "tools/run/jobs.h"
 #include "sim/base/memory.h"
 #include "sim/engines/outside/line_library.h"
 #include "sim/engines/outside/outside.h"
 #include "tools/io/unfinished.h"
-#include "tools/io/worker_pool.h"
+#include "tools/run/each_seed.h"
+#include "tools/run/variations.h"
+#include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/wait.h>
@@ -23,6 +25,8 @@ enum {
 typedef struct task {
     size_t scenario;
     bool skips_reruns;
+    bool is_slice;    /* of --seeds, and not the ordinary run */
+    seed_slice seeds; /* those that are left of a slice; the first is also that of the run */
 } task;
 
 typedef struct batch {
@@ -33,7 +37,9 @@ typedef struct batch {
     run_done_fn *done;
     void *self;
     size_t next, reported;
-    size_t running[JOBS_MAX]; /* the scenario of each worker */
+    task running[JOBS_MAX];   /* of each worker */
+    seed_tally *tallies;      /* of each scenario; NULL without --seeds */
+    size_t next_sliced;       /* the first scenario with seeds that no worker has got */
     bool full;                /* nothing can be written any more, so no other one begins */
     rerun_cost finished_cost, reported_cost; /* of the reruns of those scenarios */
     sim_text lost_output; /* of the latest worker that a line library has ended */
@@ -56,13 +62,23 @@ static void add_cost(rerun_cost *sum, rerun_cost cost)
  * they can only show that it gets none.  Otherwise finish() decides. */
 static task next_task(const batch *b)
 {
-    return (task){.scenario = b->next, .skips_reruns = is_spent(b->finished_cost)};
+    task t = {.scenario = b->next, .skips_reruns = is_spent(b->finished_cost)};
+    if (b->tallies)
+        t.seeds.first = b->tallies[b->next].judgment.seed;
+    return t;
+}
+
+static run_settings settings_of(const batch *b, const task *t)
+{
+    run_settings settings = *b->settings;
+    settings.skips_reruns = t->skips_reruns;
+    settings.over.seed = b->tallies ? &t->seeds.first : settings.over.seed;
+    return settings;
 }
 
 static void run_task(const batch *b, task t, run_result *out)
 {
-    run_settings settings = *b->settings;
-    settings.skips_reruns = t.skips_reruns;
+    const run_settings settings = settings_of(b, &t);
     run_one(&settings, &b->list->at[t.scenario], out);
 }
 
@@ -106,15 +122,19 @@ static void say_failure_vanished(const batch *b, run_result *r)
 static void work(void *self, pool_message *message)
 {
     const batch *b = self;
+    const task *t = message->head;
+    if (t->is_slice) {
+        seed_slice_run(b->settings, &b->list->at[t->scenario], t->seeds);
+        return;
+    }
     run_result r;
     /* After many runs, the reported one must also take its course in a new process. */
-    line_library_prefer(!b->settings->vary);
-    run_task(b, *(const task *)message->head, &r);
+    line_library_prefer(!b->settings->vary && !b->tallies);
+    run_task(b, *t, &r);
     if (pool_failure_vanished())
         say_failure_vanished(b, &r);
-    r.has_loaded_library = line_library_is_loaded();
     pool_take_output(&r.printed);
-    if (!r.has_loaded_library) /* its output is a program's, which only its trace has */
+    if (!line_library_is_loaded()) /* its output is a program's, which only its trace has */
         add_output(b->settings, &r.printed, &r);
     sim_text_free(&r.printed);
     pool_message reply = {.head = &r, .head_bytes = sizeof r};
@@ -129,22 +149,47 @@ static bool has_more(const batch *b)
     return !cmd_interrupted && !b->full && b->next < b->list->n;
 }
 
+static bool awaits_seeds(const batch *b, size_t scenario)
+{
+    for (const task *t = b->running; t < b->running + JOBS_MAX; t++)
+        if (t->is_slice && t->scenario == scenario)
+            return true;
+    return b->tallies && !b->tallies[scenario].is_given_out;
+}
+
+/* A worker that was lost in a slice goes on with the rest of it. */
 static void schedule(void *self, pool_worker *w)
 {
     batch *b = self;
+    task *t = &b->running[w->index];
     if (w->busy)
         return;
-    if (!has_more(b)) {
+    while (b->tallies && b->next_sliced < b->list->n && b->tallies[b->next_sliced].is_given_out)
+        b->next_sliced++;
+    const bool must_slice = has_more(b) && !t->is_slice && awaits_seeds(b, b->next);
+    if (!has_more(b) || (must_slice && b->next_sliced == b->list->n)) {
         pool_stop(w);
     } else if (pool_start(w, b->settings->foreign)) {
-        task t = next_task(b);
-        b->running[w->index] = b->next++;
-        pool_assign(w, &(pool_message){.head = &t, .head_bytes = sizeof t}, 0);
+        if (must_slice) {
+            *t = (task){.scenario = b->next_sliced, .is_slice = true};
+            t->seeds = seed_tally_next_slice(&b->tallies[t->scenario], b->settings);
+        } else if (!t->is_slice) {
+            *t = next_task(b);
+            b->next++;
+        }
+        pool_assign(w, &(pool_message){.head = t, .head_bytes = sizeof *t}, 0);
     }
 }
 
 static void finish(batch *b, size_t i)
 {
+    if (b->tallies) {
+        if (b->results[i].verdict == RUN_NOT_RUN && b->tallies[i].given && cmd_interrupted)
+            run_result_set(&b->results[i], RUN_STOPPED, CMD_INTERRUPTED);
+        seed_tally_finish(&b->tallies[i], &b->list->at[i], &b->results[i]);
+        if (b->tallies[i].judgment.course == RUN_COURSE_DIFFERS)
+            say_failure_vanished(b, &b->results[i]);
+    }
     b->finished[i] = true;
     b->full |= b->results[i].fatal;
     add_cost(&b->finished_cost, b->results[i].rerun_cost);
@@ -160,18 +205,24 @@ static void finish(batch *b, size_t i)
 static void receive(void *self, pool_worker *w, pool_message *reply)
 {
     batch *b = self;
-    const size_t i = b->running[w->index];
-    b->results[i] = *(run_result *)reply->head;
-    swap_texts(&b->results[i], reply);
-    if (b->results[i].has_loaded_library)
+    task *t = &b->running[w->index];
+    run_result *r = &b->results[t->scenario];
+    if (t->is_slice) {
+        seed_tally_add(&b->tallies[t->scenario], &t->seeds, reply);
+        t->is_slice = reply->more;
+    } else {
+        *r = *(run_result *)reply->head;
+        swap_texts(r, reply);
+        finish(b, t->scenario);
+    }
+    if (!w->busy && b->settings->foreign)
         pool_stop(w);
-    finish(b, i);
 }
 
 static void prepare_repetition(void *self, pool_worker *w, const pool_loss *loss)
 {
     batch *b = self;
-    run_keep_cut_trace(b->settings, &b->list->at[b->running[w->index]], loss->pid);
+    run_keep_cut_trace(b->settings, &b->list->at[b->running[w->index].scenario], loss->pid);
     sim_text_clear(&b->lost_output);
     sim_text_add(&b->lost_output, loss->output.at, loss->output.len);
 }
@@ -180,8 +231,10 @@ static void prepare_repetition(void *self, pool_worker *w, const pool_loss *loss
 static void lose(void *self, pool_worker *w, const pool_loss *loss)
 {
     batch *b = self;
-    const size_t i = b->running[w->index];
-    run_result *r = &b->results[i];
+    task *t = &b->running[w->index];
+    const size_t i = t->scenario;
+    const run_settings settings = settings_of(b, t);
+    run_result lost = {0}, *r = t->is_slice ? &lost : &b->results[i];
     run_keep_cut_trace(b->settings, &b->list->at[i], loss->pid);
     if (WIFEXITED(loss->status) && WEXITSTATUS(loss->status) == CMD_INTERRUPTED) {
         run_result_unfinished(r);
@@ -194,7 +247,8 @@ static void lose(void *self, pool_worker *w, const pool_loss *loss)
                         loss->hung ? "engine hang: %s"
                                    : "the engine's process %s while running it",
                         loss->reason);
-        run_report_loss(b->settings, &b->list->at[i], &loss->output, r);
+        if (!t->is_slice)
+            run_report_loss(&settings, &b->list->at[i], &loss->output, r);
     } else {
         run_result_set(r, RUN_SYSTEM, CMD_SYSTEM);
         if (loss->culprit == OUTSIDE_BY_ENGINE)
@@ -205,7 +259,15 @@ static void lose(void *self, pool_worker *w, const pool_loss *loss)
         sim_text_format(&r->mistakes, "wavetank: %s: %s\n", b->list->at[i].path.at, r->why.at);
     }
     add_output(b->settings, &loss->output, r);
-    finish(b, i);
+    if (!t->is_slice) {
+        finish(b, i);
+        return;
+    }
+    /* The ordinary run of that seed shows the details, and whether Wavetank is to blame. */
+    if (t->seeds.n && !cmd_interrupted)
+        seed_tally_add_loss(&b->tallies[i], &t->seeds, lost.why.at);
+    t->is_slice = t->seeds.n > 0;
+    run_result_free(&lost);
 }
 
 static void describe(void *self, sim_text *line)
@@ -213,6 +275,11 @@ static void describe(void *self, sim_text *line)
     const batch *b = self;
     sim_text_format(line, "[%zu/%zu] %s", b->reported, b->list->n,
                     b->list->at[b->reported].short_name.at);
+    const run_variations *range = b->settings->variations;
+    if (b->tallies)
+        sim_text_format(line, ": %" PRIu64 " of the seeds %" PRIu64 "..%" PRIu64 " are done",
+                        b->tallies[b->reported].judgment.runs, range->first_seed,
+                        range->last_seed);
 }
 
 void run_all(const run_settings *s, const load_list *list, unsigned jobs, run_result *results,
@@ -220,6 +287,8 @@ void run_all(const run_settings *s, const load_list *list, unsigned jobs, run_re
 {
     batch b = {.settings = s, .list = list, .results = results, .done = done, .self = self};
     b.finished = sim_alloc(list->n * sizeof *b.finished);
+    if (s->variations && s->variations->has_seeds)
+        b.tallies = sim_alloc(list->n * sizeof *b.tallies);
     unfinished_share();
     pool_run(&(pool_client){.jobs = jobs < JOBS_MAX ? jobs : JOBS_MAX,
                             .self = &b,
@@ -230,11 +299,16 @@ void run_all(const run_settings *s, const load_list *list, unsigned jobs, run_re
                             .repeats_tasks = true,
                             .repeat = prepare_repetition,
                             .describe = s->progress ? describe : NULL,
+                            .logs_progress = s->progress && b.tallies,
                             .interactive = true});
     /* If no process can be started, the rest runs here.  What never ran is reported, too. */
     for (; b.next < list->n; finish(&b, b.next++))
-        if (has_more(&b))
+        if (has_more(&b) && b.tallies)
+            run_result_system_failed(&results[b.next], &list->at[b.next],
+                                     "cannot start a process for the seeds");
+        else if (has_more(&b))
             run_task(&b, next_task(&b), &results[b.next]);
+    free(b.tallies);
     free(b.finished);
     sim_text_free(&b.lost_output);
 }

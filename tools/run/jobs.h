@@ -67,7 +67,6 @@ typedef struct run_result {
     /* The same bytes, and `full`, without what reruns have found; empty if that is nothing. */
     sim_text plain, plain_full;
     rerun_cost rerun_cost;
-    bool has_loaded_library;         /* a line library, into the worker */
     bool wants_reruns, lacks_reruns; /* it has a failed line; the budget was spent before it */
 } run_result;
 

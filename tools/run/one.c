@@ -436,7 +436,7 @@ void run_report_loss(const run_settings *s, const load_name *name, const sim_tex
     if (place < 0)
         return;
     if (s->vary) {
-        say_no_report(name, "the failing seed or order was lost with the process", out);
+        say_no_report(name, "the failing order was lost with the process", out);
         return;
     }
     load l;

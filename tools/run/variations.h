@@ -8,12 +8,13 @@
 #include "tools/run/jobs.h"
 
 typedef struct run_variations {
+    bool has_seeds; /* see each_seed.h */
     uint64_t first_seed, last_seed;
     orders_options orders; /* the faults and the limits */
     const char *found;     /* the folder for failing orders */
 } run_variations;
 
-/* Values for run_settings.vary. */
-run_loaded_fn run_each_seed, run_each_order;
+/* The value for run_settings.vary. */
+run_loaded_fn run_each_order;
 
 #endif
