@@ -203,6 +203,25 @@ run_course run_repeat(const scenario *s, const run_options *o, void (*isolate)(b
     return course;
 }
 
+run_judgment run_judge(const scenario *s, const scenario_overrides *over,
+                       const volatile bool *stop, sim_text *why)
+{
+    const run_options options = {.over = *over, .stop = stop};
+    scenario_diagnostics mistakes = {0};
+    run ran;
+    if (run_scenario(s, &options, &mistakes, &ran) && ran.judgment.ending <= RUN_END_PASSED &&
+        run_must_repeat(scenario_config(s)->engine))
+        (void)run_repeat(s, &options, NULL, &ran);
+    const run_judgment judgment = ran.judgment;
+    if (why && judgment.passed)
+        run_judgment_put_caveats(&judgment, why);
+    else if (why)
+        run_why(&ran.outcome, why);
+    scenario_diagnostics_free(&mistakes);
+    run_free(&ran);
+    return judgment;
+}
+
 /* ---- telling ----------------------------------------------------------------------- */
 
 void run_why(const scenario_outcome *outcome, sim_text *out)

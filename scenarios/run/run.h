@@ -61,6 +61,11 @@ bool run_scenario(const scenario *s, const run_options *o, scenario_diagnostics 
 bool run_text(const char *path, const char *text, size_t len, const run_options *o,
               scenario_diagnostics *mistakes, run *out);
 void run_free(run *r);
+/* Judges a scenario as `wavetank run` does, so a hosted engine must repeat a run that has not
+ * failed.  `why` may be NULL; it gets the caveats, or else the words of run_why().  The judgment
+ * is zero if the scenario contradicts itself. */
+run_judgment run_judge(const scenario *s, const scenario_overrides *over,
+                       const volatile bool *stop, sim_text *why);
 /* Makes a run that `o` has given again, without writing it, and sets the course in its judgment.
  * If it repeats, *r becomes the repetition, which has the events of o->record.  `isolate` is as
  * in run_repetition. */

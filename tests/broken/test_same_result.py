@@ -26,7 +26,7 @@ SCRIPTS = {
 STATEMENTS = {
     "does not repeat": "not deterministic|not repeatable|differ from event",
     "not applicable at line 8": "not applicable.*line 8:",
-    "gives up a write": "1 acknowledged write was given up|gives up 1 acknowledged write",
+    "gives up a write": "1 acknowledged write was given up",
     "skips line 8": r"lines? (7-)?8 never ran",
     "only doubts": "answers were not judged|not judged: answers",
 }

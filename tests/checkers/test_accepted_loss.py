@@ -153,7 +153,7 @@ def test_other_seeds_and_orders_name_the_loss(t: Case) -> None:
     script = """cluster 3; preset elected n1; backup n1 as b; propose n1 "add 1"; settle; crash all
         restart n1 n2 from b accepting loss; elect n2; expect n2 state "0" """
     assert given_up(run(t, script, "--seeds", "1..5")) == ["add 1"]
-    run(t, script, "--every-order").expect(0, out="some order gives up 1 acknowledged write")
+    run(t, script, "--every-order").expect(0, out="1 acknowledged write was given up in some order")
 
 
 def test_annotations_and_pictures_show_the_loss(t: Case) -> None:

@@ -1,44 +1,12 @@
 /* each_order.c - `wavetank run --every-order`: reports a search, and writes what it found. */
-#include "scenarios/lang/stepper.h"
 #include "scenarios/search/story.h"
-#include "sim/accepted_loss.h"
-#include "sim/base/memory.h"
 #include "sim/engines/outside/outside.h"
 #include "tools/io/write_scenario.h"
 #include "tools/run/order_files.h"
 #include "tools/run/variations.h"
 
 #include <inttypes.h>
-#include <stdlib.h>
 #include <string.h>
-
-/* What the library has answered in any order. */
-typedef struct answers_seen {
-    bool only_doubts, has_confirmed;
-    uint64_t most_given_up; /* of its acknowledged writes, by `accepting loss` */
-} answers_seen;
-
-static void note_answers(void *self, const sim *t)
-{
-    answers_seen *seen = self;
-    seen->only_doubts |= sim_library_only_doubts(t);
-    seen->has_confirmed |= sim_library_has_confirmed(t);
-    if (sim_writes_given_up(t) > seen->most_given_up)
-        seen->most_given_up = sim_writes_given_up(t);
-}
-
-static void name_omissions(const scenario *s, const bool *skipped, answers_seen seen,
-                           run_result *out)
-{
-    sim_text words = {0};
-    run_put_omissions(s, skipped, seen.only_doubts && !seen.has_confirmed, &words);
-    if (seen.most_given_up)
-        sim_text_format(&words, "%ssome order gives up %" PRIu64 " acknowledged write%s",
-                        words.len ? ", and " : "", seen.most_given_up,
-                        sim_plural(seen.most_given_up));
-    snprintf(out->omissions, sizeof out->omissions, "%s", trace_or_empty(words.at));
-    sim_text_free(&words);
-}
 
 static void describe_success(const sim_engine *engine, const orders_options *options,
                              const orders_result *result, sim_text *out)
@@ -70,11 +38,7 @@ static void run_found(const run_settings *s, const load_name *found, run_result 
     plain.vary = NULL;
     plain.over = (scenario_overrides){0}; /* the file has the seed and the bugs */
     run_one(&plain, found, out);
-    if (out->verdict == RUN_NOT_APPLICABLE) {
-        files_remove(found->path.at, FILE_SCENARIO);
-        return;
-    }
-    if (out->verdict == RUN_PASSED) {
+    if (out->code == CMD_OK) {
         run_result_set(out, RUN_FAILED, CMD_FAILED);
         sim_text_put(&out->why, "the search failed there, but a plain run of that file passes");
     }
@@ -120,8 +84,7 @@ static void report_failure(const run_settings *s, const load_name *name, const s
         sim_text_format(&found.short_name, "found/%s%.*s", name->short_name.at,
                         (int)(path.len - usual.len), number);
         run_found(s, &found, out);
-        if (out->verdict != RUN_NOT_APPLICABLE)
-            files_explain_finding(usual.at, path.at, NULL, &out->mistakes);
+        files_explain_finding(usual.at, path.at, NULL, &out->mistakes);
         load_name_free(&found);
     } else {
         run_result_write_failed(out, name, &error);
@@ -136,22 +99,29 @@ void run_each_order(const run_settings *s, load *l, const load_name *name, run_r
     options.over = s->over;
     options.stop = &cmd_interrupted;
     options.engine_is_slow = outside_is_process(scenario_config(l->scenario)->engine);
-    answers_seen seen = {0};
-    options.at_end = note_answers;
-    options.self = &seen;
-    options.skipped = sim_alloc((scenario_steps_n(l->scenario) + 1) * sizeof(bool));
-    orders_result result;
+    orders_result result = {.verdict = ORDERS_UNREPEATABLE};
+    /* The search notices another course only in the part of a run that it has to make again. */
+    const bool repeats = !run_must_repeat(scenario_config(l->scenario)->engine) ||
+                         run_judge(l->scenario, &s->over, &cmd_interrupted, NULL).course !=
+                             RUN_COURSE_DIFFERS;
     outside_reuse(true);
     outside_remember(true);
-    orders_search(l->scenario, &options, &l->diags, &result);
+    if (repeats)
+        orders_search(l->scenario, &options, &l->diags, &result);
     const bool is_dependent = outside_remembered_wrongly();
     outside_remember(false);
     outside_reuse(false);
     switch (is_dependent ? ORDERS_UNREPEATABLE : result.verdict) {
     case ORDERS_HOLDS:
-        run_result_set(out, RUN_PASSED, CMD_OK);
+        run_result_judge(out, name, &result.judgment);
         describe_success(scenario_config(l->scenario)->engine, &options, &result, &out->why);
-        name_omissions(l->scenario, options.skipped, seen, out);
+        if (result.judgment.lossy_runs)
+            strncat(out->omissions, " in some order",
+                    sizeof out->omissions - strlen(out->omissions) - 1);
+        break;
+    case ORDERS_NOT_APPLICABLE:
+        run_result_set(out, RUN_NOT_APPLICABLE, CMD_OK);
+        sim_text_put(&out->why, result.why);
         break;
     case ORDERS_FAILS:
         make_story(&result.script);
@@ -184,7 +154,6 @@ void run_each_order(const run_settings *s, load *l, const load_name *name, run_r
         run_loaded(s, l, name, out); /* reports them */
         break;
     }
-    out->expects = result.expects;
-    free(options.skipped);
+    out->expects = result.judgment.expects;
     sim_text_free(&result.script);
 }

@@ -6,6 +6,7 @@
 #include "scenarios/search/orders/walk.h"
 #include "sim/base/memory.h"
 
+#include <stdio.h>
 #include <stdlib.h>
 
 /* The cost of a state varies a thousandfold with the size of the cluster, so the default limit
@@ -33,6 +34,7 @@ typedef struct search {
     uint64_t *visited; /* fingerprints, by open addressing; 0: free */
     size_t slots;      /* a power of two, at least twice the states */
     uint64_t states;
+    run_judgment judgment;
     orders_verdict verdict; /* HOLDS while the search goes on */
 } search;
 
@@ -167,11 +169,15 @@ static bool is_stopped(const search *s)
 
 static void judge_end(search *s)
 {
+    const run_ending ending = s->walk.judgment.ending;
+    run_judgment_merge(&s->judgment, &s->walk.judgment);
     if (!s->walk.cluster)
         s->verdict = ORDERS_MISTAKES;
-    else if (s->walk.result == SCENARIO_NO_PROGRESS)
+    else if (ending == RUN_END_NOT_APPLICABLE)
+        s->verdict = ORDERS_NOT_APPLICABLE;
+    else if (ending == RUN_END_NO_PROGRESS)
         s->verdict = ORDERS_NO_PROGRESS;
-    else if (s->walk.result != SCENARIO_PASSED)
+    else if (ending != RUN_END_PASSED)
         s->verdict = ORDERS_FAILS;
     else if (s->options->at_end)
         s->options->at_end(s->options->self, s->walk.cluster);
@@ -206,9 +212,13 @@ void orders_search(const scenario *parsed, const orders_options *options,
     else
         explore(&s);
     *out = (orders_result){
-        .states = s.states, .expects = s.walk.expects, .timed_steps = s.walk.timed_steps};
-    for (size_t i = 0; options->skipped && i < s.walk.steps_n; i++)
-        options->skipped[i] = s.walk.was_skipped[i] && !s.walk.has_run[i];
+        .states = s.states, .judgment = s.judgment, .timed_steps = s.walk.timed_steps};
+    /* Orders share their beginnings, so only the walk has seen all lines and expectations. */
+    for (size_t i = 0; i < s.walk.steps_n; i++)
+        s.walk.was_skipped[i] &= !s.walk.has_run[i];
+    run_lines_find(parsed, s.walk.was_skipped, &out->judgment.skipped);
+    out->judgment.expects = s.walk.expects;
+    (void)snprintf(out->why, sizeof out->why, "%s", s.walk.why.len ? s.walk.why.at : "");
     orders_transcript transcript = {0};
     if (s.verdict == ORDERS_FAILS) {
         s.walk.transcript = &transcript;

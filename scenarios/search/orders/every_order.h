@@ -9,7 +9,7 @@
  * `settle` and `elect` leave open which link delivers next.  Each link keeps its own order. */
 #ifndef SCENARIOS_SEARCH_ORDERS_EVERY_ORDER_H
 #define SCENARIOS_SEARCH_ORDERS_EVERY_ORDER_H
-#include "scenarios/lang/scenario.h"
+#include "scenarios/run/judgment.h"
 
 enum { ORDERS_MEMORY_MIB_DEFAULT = 256 };
 
@@ -25,13 +25,12 @@ typedef struct orders_options {
     /* Sees the cluster at the end of each run that passed; or NULL. */
     void (*at_end)(void *self, const sim *t);
     void *self;
-    /* Gets for each step whether some order has skipped it, and none has run it; or NULL. */
-    bool *skipped;
 } orders_options;
 
 typedef enum orders_verdict {
     ORDERS_HOLDS,
     ORDERS_FAILS,
+    ORDERS_NOT_APPLICABLE, /* one order reaches something that the engine cannot do */
     ORDERS_STATE_LIMIT,
     ORDERS_MEMORY_LIMIT,
     ORDERS_NO_PROGRESS,  /* one order passes settle_limit or advance_limit */
@@ -43,9 +42,10 @@ typedef enum orders_verdict {
 typedef struct orders_result {
     orders_verdict verdict;
     uint64_t states;
-    uint64_t expects;     /* expectations checked, in all orders together */
+    run_judgment judgment; /* of the orders that have ended, merged */
     uint64_t timed_steps; /* made while time flowed, in the order that the seed gives */
     sim_text script;      /* FAILS: that order, without a title; the caller frees it */
+    char why[512];        /* NOT_APPLICABLE: the line and the reason */
 } orders_result;
 
 /* Searches depth first, starting with the order of a plain run, up to the first failure. */

@@ -1,5 +1,6 @@
 /* walk.c - which moves are possible at a point of a run, and what each does (see walk.h). */
 #include "scenarios/search/orders/walk.h"
+#include "scenarios/run/run.h"
 #include "sim/base/fold.h"
 #include "sim/base/memory.h"
 #include "sim/fingerprint.h"
@@ -381,7 +382,11 @@ static orders_status take_status(orders_walk *w, bool goes_on)
 {
     for (size_t i = 0; w->outcome.skipped && i < w->steps_n; i++)
         w->was_skipped[i] |= w->outcome.skipped[i];
-    w->result = w->outcome.result;
+    if (!goes_on) {
+        w->judgment = run_judgment_of(w->scenario, w->cluster, &w->outcome);
+        sim_text_clear(&w->why);
+        run_why(&w->outcome, &w->why);
+    }
     w->expects += w->outcome.expects + w->outcome.waits;
     scenario_outcome_free(&w->outcome);
     return goes_on ? ORDERS_WALKING : ORDERS_ENDED;
@@ -426,6 +431,7 @@ void orders_walk_init(orders_walk *w, const scenario *s, const orders_options *o
 void orders_walk_free(orders_walk *w)
 {
     sim_free(w->cluster);
+    sim_text_free(&w->why);
     free(w->steps);
     free(w->has_run);
     free(w->was_skipped);

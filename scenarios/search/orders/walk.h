@@ -30,7 +30,7 @@ typedef struct orders_moves {
 
 typedef enum orders_status {
     ORDERS_WALKING,
-    ORDERS_ENDED,     /* see orders_walk.result */
+    ORDERS_ENDED,     /* see orders_walk.judgment */
     ORDERS_REDUNDANT, /* another sequence of moves covers all that can follow */
 } orders_status;
 
@@ -45,7 +45,8 @@ typedef struct orders_walk {
     scenario_stepper *stepper;
     struct orders_position *position;
     scenario_outcome outcome; /* the stepper's, during a move */
-    scenario_result result;
+    run_judgment judgment;    /* of the run that has ended last */
+    sim_text why;             /* the same */
     uint64_t expects, timed_steps; /* of all runs together */
     bool *has_run, *was_skipped;   /* for each step: in any run */
 } orders_walk;
