@@ -13,7 +13,7 @@
 typedef uint32_t not_judged_set;
 
 not_judged_set not_judged_of(const sim_engine *engine);
-/* What is not judged either until sim_library_has_confirmed() in some run.  A library that
+/* What is not judged either until the library has reported a success.  A library that
  * always answers "unknown" breaks no promise. */
 not_judged_set not_judged_until_success(const sim_engine *engine);
 bool not_judged_has_apply_path(not_judged_set set);

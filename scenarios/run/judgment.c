@@ -33,6 +33,11 @@ run_caveats run_caveats_of(const sim *cluster)
                          .writes_given_up = sim_writes_given_up(cluster)};
 }
 
+bool run_caveats_matter(const run_caveats *caveats)
+{
+    return (caveats->has_doubted && !caveats->has_confirmed) || caveats->writes_given_up;
+}
+
 run_judgment run_judgment_of(const scenario *s, const sim *cluster,
                              const scenario_outcome *outcome)
 {

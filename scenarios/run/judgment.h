@@ -61,6 +61,7 @@ typedef struct run_judgment {
 run_ending run_ending_of(const scenario_outcome *outcome);
 const char *run_ending_name(run_ending ending); /* as in a trace's footer */
 run_caveats run_caveats_of(const sim *cluster);
+bool run_caveats_matter(const run_caveats *caveats); /* whether there are words for them */
 run_judgment run_judgment_of(const scenario *s, const sim *cluster,
                              const scenario_outcome *outcome);
 /* The result does not depend on the order or the grouping of the parts. */

@@ -68,3 +68,12 @@ void search_append_wording(char *cause, const char *text, const char *stops, con
         text += len;
     }
 }
+
+search_verdict search_verdict_of_course(run_course course, const char *title)
+{
+    search_verdict v = {.result = VERDICT_CRASH, .took_another_course = true};
+    (void)snprintf(v.title, sizeof v.title, "%s", title);
+    search_append_line(v.cause, title);
+    search_append_line(v.message, run_course_reason(course));
+    return v;
+}

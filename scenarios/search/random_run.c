@@ -265,7 +265,7 @@ static search_result play(const search_space *space, uint64_t seed,
     run->needs_more_time = g.player.needs_more_time;
     run->events = sim_seq(t);
     run->digest = sim_digest(t);
-    run->has_confirmed = sim_library_has_confirmed(t);
+    run->has_confirmed = run_caveats_of(t).has_confirmed;
     run->library_reached = sim_library_reached(t);
     if (witness && search_is_finding(result))
         search_witness_end(witness, g.player.stuck ? &missed : NULL);

@@ -50,7 +50,7 @@ typedef struct search_run {
     bool endless;         /* a command passed its limit of events */
     bool needs_more_time; /* a probe did, so the run is played again with longer waits */
     bool was_repeated;    /* for that reason */
-    bool has_confirmed;   /* see sim_library_has_confirmed() */
+    bool has_confirmed;   /* see run_caveats */
     uint32_t moves_n;
     search_move moves[SEARCH_MOVES_MAX];
     char unsupported[SEARCH_CAUSE_BYTES]; /* why its result is VERDICT_NOT_APPLICABLE */

@@ -427,18 +427,20 @@ static void describe(run_state *w, const scenario_outcome *outcome)
     v->digest = sim_digest(t);
     v->activity = search_activity_end(&w->activity, t);
     v->line = outcome->line;
-    v->has_confirmed = sim_library_has_confirmed(t);
+    v->caveats = run_caveats_of(t);
     v->had_storage_error = sim_had_storage_error(t);
     v->is_cut = outcome->ending != SCENARIO_PASSED;
     v->has_expected_violation = violation && outcome->ending == SCENARIO_PASSED;
-    v->endless = outcome->result == SCENARIO_NO_PROGRESS;
-    if (outcome->result == SCENARIO_PASSED) {
+    const run_ending ending = run_ending_of(outcome);
+    v->endless = ending == RUN_END_NO_PROGRESS;
+    if (ending == RUN_END_PASSED) {
         v->result = VERDICT_PASSED;
-    } else if (outcome->not_applicable && outcome->failures_n) {
-        describe_unmet(t, outcome, v);
-    } else if (outcome->not_applicable) {
+        v->has_caveats = outcome->skipped || run_caveats_matter(&v->caveats);
+    } else if (ending == RUN_END_NOT_APPLICABLE) {
         v->result = VERDICT_NOT_APPLICABLE;
         search_append_line(v->message, outcome->where.text);
+    } else if (outcome->not_applicable) {
+        describe_unmet(t, outcome, v);
     } else if (sim_failure(t)) {
         search_describe_crash(t, w->inputs, v);
         v->faulted = sim_engine_faulted(t);
@@ -446,7 +448,7 @@ static void describe(run_state *w, const scenario_outcome *outcome)
         describe_violation(w, violation);
     } else if (stuck) {
         describe_stuck(w, stuck, !is_hasty, v);
-    } else if (outcome->result != SCENARIO_STOPPED) {
+    } else if (ending != RUN_END_STOPPED) {
         note_deviation(w);
         describe_unmet(t, outcome, v);
         if (v->endless)

@@ -4,7 +4,7 @@
  * one finding, and the shrinker never changes the cause. */
 #ifndef SCENARIOS_SEARCH_VERDICT_H
 #define SCENARIOS_SEARCH_VERDICT_H
-#include "sim/sim.h"
+#include "scenarios/run/judgment.h"
 
 typedef struct search_trial {
     const char *text;        /* a scenario without includes */
@@ -112,9 +112,11 @@ typedef struct search_verdict {
     search_reason_proof reason; /* the same */
     uint32_t not_judged;        /* for `conformance`, when an engine has started */
     uint32_t until_success;     /* the same */
-    bool has_confirmed;         /* see sim_library_has_confirmed() */
+    run_caveats caveats;
+    bool has_caveats;           /* it has passed, and `wavetank run` would add a "but" */
+    bool has_skipped;           /* for `conformance`: it has passed without some of its lines */
     bool did_not_start;         /* for `conformance`: the engine could not be started */
-    bool took_another_course;   /* for `conformance`: a repetition of the run differed */
+    bool took_another_course;   /* a repetition of the run differed */
     bool may_wait_longer;       /* VERDICT_STUCK: its `await` allows less than a minute */
     bool misses_no_write; /* a stale read lacks no write that a client saw succeed before it */
     bool had_storage_error;      /* some node's library has got one */
@@ -163,6 +165,8 @@ void search_find_guilty_step(const search_trial *trial, search_verdict *verdict)
 /* Sets the result and the title, and begins the cause with that title. */
 void search_begin_verdict(search_verdict *v, search_result result, const char *name,
                           const char *detail);
+/* The finding about an engine whose run does not repeat.  Its title is also its cause. */
+search_verdict search_verdict_of_course(run_course course, const char *title);
 /* Sets v->library and v->modes.  `options` are those of the run, or NULL if they are unknown.
  */
 void search_name_library(search_verdict *v, const sim_engine *engine,

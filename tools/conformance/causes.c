@@ -297,7 +297,7 @@ static tally_end end_of(const conformance_run *run)
         return TALLY_FAILED;
     if (v->excuse)
         return v->excuse == EXCUSE_DOCUMENTED ? TALLY_DOCUMENTED : TALLY_OUTSIDE_MODEL;
-    if (conformance_omissions(v))
+    if (v->has_skipped)
         return TALLY_SKIPPED_LINES;
     return v->endless ? TALLY_CUT_SHORT : v->is_cut ? TALLY_DIVERGED : TALLY_JUDGED;
 }
@@ -316,7 +316,7 @@ tally conformance_tally(const conformance *c, const conformance_engine *e)
 not_judged_set conformance_not_judged(const conformance_engine *e)
 {
     for (size_t i = 0; i < e->counted; i++)
-        if (e->runs[i].result.has_confirmed)
+        if (e->runs[i].result.caveats.has_confirmed)
             return e->not_judged;
     return e->not_judged | e->until_success;
 }

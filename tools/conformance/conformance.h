@@ -109,6 +109,8 @@ int conformance_dispatch(conformance *c, bool shows_progress);
 
 /* ---- worker.c ---------------------------------------------------------------------------- */
 
+enum { CONFORMANCE_REPEATED_SEEDS = 24 }; /* the first ones are played twice */
+
 /* A task comes with one text.  Its answer is a result and up to three texts. */
 typedef enum conformance_task_kind {
     TASK_START,  /* answers with the name and the version */
@@ -140,7 +142,7 @@ bool conformance_same_cause(const search_verdict *a, const search_verdict *b);
 bool conformance_is_slow(const search_verdict *result);
 /* Whether a replay must go past failed expectations to reach this result. */
 bool conformance_keeps_going(const search_verdict *result);
-/* Returns "lines 5 and 7 never ran" for a scenario that has passed without them, or NULL. */
+/* Returns the caveats of a scenario that has passed, such as "line 5 never ran", or NULL. */
 const char *conformance_omissions(const search_verdict *result);
 /* Makes a result whose cause is its title.  The message becomes one printable line. */
 search_verdict conformance_result_of(search_result grade, const char *title,

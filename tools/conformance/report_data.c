@@ -84,12 +84,12 @@ static json_t *json_parts(const lab_result *lab)
     return parts;
 }
 
-static json_t *json_omissions(const conformance *c, const conformance_engine *e)
+static json_t *json_omissions(const conformance *c, const conformance_engine *e, bool only_lines)
 {
     json_t *all = json_array();
     for (size_t i = 0; i < c->scenarios_n && i < e->counted; i++) {
         const char *words = conformance_omissions(&e->runs[i].result);
-        if (words)
+        if (words && (!only_lines || e->runs[i].result.has_skipped))
             json_array_append_new(all, json_pack("{s:o, s:s}", "scenario",
                                                  json_text(c->scenarios[i].name.at), "summary",
                                                  words));
@@ -116,7 +116,8 @@ static json_t *json_engine(const conformance *c, const conformance_engine *e)
     json_object_set_new(object, "runs", json_integer((json_int_t)tally_runs(&ends)));
     json_object_set_new(object, "outcomes", tally_as_json(&ends));
     if (ends.of[TALLY_SKIPPED_LINES])
-        json_object_set_new(object, "skipped_lines", json_omissions(c, e));
+        json_object_set_new(object, "skipped_lines", json_omissions(c, e, true));
+        json_object_set_new(object, "caveats", json_omissions(c, e, false));
     if (e->over_budget)
         json_object_set_new(object, "over_budget", json_integer((json_int_t)e->over_budget));
     if (e->is_interrupted)

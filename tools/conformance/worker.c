@@ -9,6 +9,7 @@
 #include "tools/conformance/conformance.h"
 #include "tools/load.h"
 #include "tools/outside.h"
+#include "tools/search/judge_file.h"
 #include "tools/search/search_worker.h"
 #include "tools/search/time_budget.h"
 #include "traces/picture/picture.h"
@@ -22,7 +23,6 @@ enum {
     SHRINK_EFFORT = 200000,
     TRIAL_COST = 200,
     RESTART_COST = 3000,
-    REPEATED_SEEDS = 24, /* that are played twice, to see that they recur exactly */
     EXTRA_REPEATS = 8,   /* each scenario is repeated once; these are shared if there are few */
     PICTURE_EVENTS = 80, /* that are drawn before a failure */
 };
@@ -74,46 +74,68 @@ static search_result try_script(task_state *x, const char *script)
         sim_text_put(&x->text, script);
     } else if (x->result.result == VERDICT_PASSED) {
         x->result.activity = verdict.activity;
-        x->result.has_confirmed = verdict.has_confirmed;
+        x->result.caveats = verdict.caveats;
     }
     return verdict.result;
 }
 
-static bool must_repeat_exactly(void)
+static void report_course(task_state *x, run_course course)
 {
-    return sim_engine_used() != &sim_engine_native && !sim_engine_used()->unrepeatable;
+    x->result = search_verdict_of_course(course, CONFORMANCE_NOT_DETERMINISTIC);
 }
 
-static void report_nondeterminism(task_state *x)
+/* A scenario's flat text, or else the seed of a random run, that is made again. */
+typedef struct repeated_run {
+    const task_state *x;
+    const search_trial *trial;
+    uint64_t seed;
+    run_repetition repetition;
+    sim_us run_us;
+    run_course course;
+} repeated_run;
+
+static bool play_again(void *self, uint64_t *digest)
 {
-    x->result = conformance_result_of(
-        VERDICT_CRASH, CONFORMANCE_NOT_DETERMINISTIC,
-        "the same run took another course; the engine may use a clock, its own random numbers, "
-        "the order of a hash table, or state from an earlier run");
-    x->result.took_another_course = true;
+    const repeated_run *r = self;
+    search_verdict verdict;
+    if (!has_time_for(r->x, r->run_us))
+        return false;
+    if (r->trial)
+        search_judge(r->trial, &verdict);
+    else
+        search_run_seed(&r->x->space, r->seed, NULL, r->x->played);
+    *digest = r->trial ? verdict.digest : r->x->played->digest;
+    return true;
 }
 
-/* Names `reset` as the reason if the script takes the same course in processes of its own. */
-static void examine_reset(task_state *x, const char *script)
+static void repeat_here(void *data)
 {
-    enum { RUNS = 3 };
-    if (!outside_resets(sim_engine_used()) || !outside_is_process(sim_engine_used()))
-        return;
-    const search_trial trial = {.text = script, .bugs = x->space.bugs, .keep_going = true};
-    search_verdict first, again;
-    outside_reuse(false);
-    judge(&trial, &first);
-    again = first;
-    for (int i = 1; i < RUNS && again.digest == first.digest; i++)
-        judge(&trial, &again);
-    outside_reuse(true);
-    if (again.digest != first.digest)
-        return;
-    x->result = conformance_result_of(
-        VERDICT_CRASH, CONFORMANCE_NOT_DETERMINISTIC,
-        "the run repeats in a new process, but not after a reset; remove `reset` (in Go, "
-        "`Reset`), or the state that outlives a run, such as a global random generator");
-    x->result.took_another_course = true;
+    repeated_run *r = data;
+    r->course = run_repeats(&r->repetition);
+}
+
+/* If so, that is the result: `run` fails such an engine, and none of its causes may replay.  A
+ * plug-in runs at least twice in one child, as in `run`, so that its static variables count. */
+static bool takes_another_course(task_state *x, repeated_run r)
+{
+    if (!run_must_repeat(sim_engine_used()))
+        return false;
+    pool_loss loss = {0};
+    r.x = x;
+    r.run_us = cmd_wall_us() - x->began;
+    r.course = RUN_COURSE_DIFFERS; /* if the child is lost */
+    r.repetition.play = play_again;
+    r.repetition.self = &r;
+    r.repetition.extra_plays += is_plugin();
+    r.repetition.isolate = outside_isolator(sim_engine_used());
+    if (!is_plugin())
+        repeat_here(&r);
+    else if (!pool_call(repeat_here, &r, sizeof r, &loss))
+        pool_end_unless_engine_failed(&loss);
+    sim_text_free(&loss.output);
+    if (r.course > RUN_COURSE_SAME)
+        report_course(x, r.course);
+    return r.course > RUN_COURSE_SAME;
 }
 
 /* ---- scenarios --------------------------------------------------------------------------- */
@@ -149,19 +171,6 @@ static void probe_progress(task_state *x, const scenario *s, const char *flat,
     free(lines.at);
 }
 
-/* `run` fails such an engine, and no cause of it can be trusted to replay. */
-static bool takes_another_course(const task_state *x, const search_trial *trial,
-                                 const search_verdict *first)
-{
-    const size_t repeats = first->endless ? 0 : 1 + EXTRA_REPEATS / x->c->scenarios_n;
-    search_verdict again = *first;
-    const sim_us run_us = cmd_wall_us() - x->began;
-    for (size_t i = 0; i < repeats && again.digest == first->digest && has_time_for(x, run_us);
-         i++)
-        judge(trial, &again);
-    return again.digest != first->digest;
-}
-
 /* Runs it with the planted bugs. */
 static bool run_file(const task_state *x, load *file, run_options options, run *out)
 {
@@ -171,39 +180,17 @@ static bool run_file(const task_state *x, load *file, run_options options, run *
     return run_scenario(file->scenario, &options, &file->diags, out);
 }
 
-typedef struct omissions_call {
-    const task_state *x;
-    load *file;
-    char words[SEARCH_CAUSE_BYTES];
-} omissions_call;
-
-static void call_for_omissions(void *data)
+/* For a scenario that has passed with a caveat, or is not applicable at some line. */
+static void describe_by_file(task_state *x, const char *path)
 {
-    omissions_call *call = data;
-    run ran;
-    if (!run_file(call->x, call->file, (run_options){0}, &ran))
-        return;
-    sim_text words = {0};
-    run_put_omissions(call->file->scenario, ran.outcome.skipped, false, &words);
-    search_append_line(call->words, trace_or_empty(words.at));
-    sim_text_free(&words);
-    run_free(&ran);
-}
-
-/* The flat text has other lines than the file, so this takes a run of the file itself. */
-static void name_omissions(task_state *x, load *file)
-{
-    omissions_call call = {.x = x, .file = file};
-    pool_loss loss = {0};
-    if (!is_plugin()) {
-        call_for_omissions(&call);
-    } else if (!pool_call(call_for_omissions, &call, sizeof call, &loss)) {
-        pool_end_unless_engine_failed(&loss);
-        report_nondeterminism(x);
+    judged_file file = {.path = path, .bugs = x->space.bugs};
+    judge_file(&file, is_plugin());
+    memcpy(x->result.message, file.words, sizeof file.words);
+    x->result.has_skipped = file.judgment.skipped.n > 0;
+    if (file.judgment.course == RUN_COURSE_DIFFERS) {
+        report_course(x, file.judgment.course);
         x->result.is_extra = true;
     }
-    search_append_line(x->result.message, call.words);
-    sim_text_free(&loss.output);
 }
 
 static void examine_scenario(task_state *x, const char *path)
@@ -224,19 +211,19 @@ static void examine_scenario(task_state *x, const char *path)
         x->result = conformance_classify(&verdict);
         const bool has_ended =
             verdict.result == VERDICT_PASSED || verdict.result == VERDICT_UNMET;
-        if (has_ended && must_repeat_exactly() && takes_another_course(x, &trial, &verdict)) {
-            report_nondeterminism(x);
-            examine_reset(x, flat.at);
+        const repeated_run again = {
+            .trial = &trial,
+            .repetition = {.digest = verdict.digest,
+                           .extra_plays = (uint32_t)(EXTRA_REPEATS / x->c->scenarios_n)}};
+        if (has_ended && !verdict.endless && takes_another_course(x, again)) {
             x->result.is_extra = true;
             x->result.has_expected_violation = verdict.has_expected_violation;
         } else if (verdict.result == VERDICT_UNMET && verdict.must_write && !verdict.endless) {
             probe_progress(x, file.scenario, flat.at, &verdict);
         } else if (search_is_finding(x->result.result)) {
             sim_text_put(&x->extra, flat.at);
-        } else if (verdict.result == VERDICT_PASSED &&
-                   (verdict.skipped_n ||
-                    scenario_find_line(flat.at, SCENARIO_EXPECTS_VIOLATION))) {
-            name_omissions(x, &file);
+        } else if (verdict.result == VERDICT_NOT_APPLICABLE || verdict.has_caveats) {
+            describe_by_file(x, path);
         }
         sim_text_free(&flat);
     }
@@ -295,17 +282,13 @@ static void report_unrepeatable(task_state *x, search_result played, const char 
 static void examine_seed(task_state *x, uint64_t seed)
 {
     const search_result played = play_seed(x, seed);
-    const uint64_t digest = x->played->digest;
-    x->result.has_confirmed = x->played->has_confirmed;
+    const repeated_run again = {.seed = seed, .repetition.digest = x->played->digest};
+    x->result.caveats.has_confirmed = x->played->has_confirmed;
     if (played == VERDICT_NOT_APPLICABLE)
         x->result.result = played;
-    if (played == VERDICT_PASSED && seed - x->c->first_seed < REPEATED_SEEDS &&
-        must_repeat_exactly() &&
-        (play_seed(x, seed) != played || x->played->digest != digest)) {
-        report_nondeterminism(x);
+    if (played == VERDICT_PASSED && seed - x->c->first_seed < CONFORMANCE_REPEATED_SEEDS &&
+        takes_another_course(x, again))
         search_run_write(&x->space, x->played, &x->text);
-        examine_reset(x, x->text.at);
-    }
     if (!search_is_finding(played))
         return;
     sim_text script = {0};
@@ -432,7 +415,7 @@ static void report_vanished_failure(task_state *x, size_t index)
     const conformance *c = x->c;
     if (x->result.result > VERDICT_UNMET)
         return;
-    report_nondeterminism(x);
+    report_course(x, RUN_COURSE_DIFFERS);
     x->result.is_extra = index < c->scenarios_n;
     sim_text_clear(&x->text);
     if (index >= c->seeds_from)

@@ -25,7 +25,7 @@ typedef struct campaign_totals {
     uint32_t reached;            /* situations */
     uint64_t recognition_events; /* spent on known causes, besides the runs themselves */
     uint64_t library_reached;    /* a bit for each of campaign.sometimes */
-    bool has_confirmed;          /* see sim_library_has_confirmed() */
+    bool has_confirmed;          /* see run_caveats */
     /* Of the unsupported runs, the one with the lowest seed.  The text is empty without one. */
     uint64_t unsupported_seed;
     char unsupported[SEARCH_CAUSE_BYTES];
