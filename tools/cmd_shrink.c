@@ -33,14 +33,18 @@ static int shrink(campaign *c, const char *path)
     sim_text text = {0};
     search_verdict verdict;
     int code = campaign_judge_file(c, path, &text, &verdict);
+    if (code == CMD_OK && verdict.result == VERDICT_NOT_APPLICABLE)
+        code = cmd_mistake(NULL, "shrink: %s is not applicable: %s", path, verdict.message);
     if (code == CMD_OK && verdict.result == VERDICT_PASSED)
         code = cmd_mistake("give the --engine and --bug with which it fails",
-                           "shrink: %s passes, so there is no failure to shrink", path);
+                           "shrink: %s passes, so there is no failure to shrink%s%s", path,
+                           *verdict.message ? "; but " : "", verdict.message);
     if (code == CMD_OK) {
         finding *f = findings_add(&c->findings, verdict.cause, verdict.title);
         f->runs = 1;
         name_result(c->folder, path, &f->path);
-        finding_add_example(f, 0, text.at, &verdict);
+        finding_example *example = finding_add_example(f, 0, text.at, &verdict);
+        example->taken = example->shrunk = verdict.took_another_course; /* no trial can tell */
         finding_note_modes(f, verdict.modes);
         if (verdict.hung)
             cmd_message("engine hang: %s; shrinking it takes several timeouts",

@@ -11,6 +11,7 @@
 #include "tools/io/file_kind.h"
 #include "tools/load.h"
 #include "tools/outside.h"
+#include "tools/search/judge_file.h"
 #include "tools/search/search_worker.h"
 #include "tools/search/time_budget.h"
 
@@ -129,8 +130,7 @@ static int judge(const campaign *c, const char *path, const char *text, search_v
         *verdict = (search_verdict){0};
         return campaign_report_interrupt(path);
     }
-    return verdict->result == VERDICT_INVALID ||
-                   (verdict->result == VERDICT_NOT_APPLICABLE && !c->searches)
+    return verdict->result == VERDICT_INVALID
                ? cmd_mistake(NULL, "%s: %s", path, verdict->message)
                : CMD_OK;
 }
@@ -159,11 +159,20 @@ static int judge_combination(const campaign *c, const char *path, sim_text *text
                              search_verdict *verdict)
 {
     sim_text flat = {0};
-    const int code = read_flat(path, false, true, &flat);
+    int code = read_flat(path, false, true, &flat);
     search_fold_repeats(flat.at, text);
     sim_text_free(&flat);
     *verdict = (search_verdict){.result = VERDICT_PASSED};
-    return text->len ? judge_without_long_circles(c, path, text, verdict) : code;
+    if (text->len)
+        code = judge_without_long_circles(c, path, text, verdict);
+    if (code != CMD_OK || cmd_interrupted || verdict->result > VERDICT_PASSED)
+        return code;
+    judged_file file = {.path = path, .bugs = c->bugs};
+    judge_file(&file, true);
+    memcpy(verdict->message, file.words, sizeof file.words);
+    if (file.judgment.course == RUN_COURSE_DIFFERS)
+        *verdict = search_verdict_of_course(file.judgment.course, WORKER_NOT_REPEATABLE);
+    return cmd_interrupted ? campaign_report_interrupt(path) : CMD_OK;
 }
 
 /* Of several combinations, takes the first that fails. */
