@@ -87,20 +87,35 @@ static void outline(const char *text, difference *out)
     search_name_failure(o, step->summary);
 }
 
+typedef struct repeated_build {
+    build_side side;
+    const build_trial *trial;
+    const build_run *first;
+} repeated_build;
+
+/* The repetition ends early, so it keeps the first run's digest if it agrees as far as it goes. */
+static bool play_again(void *self, uint64_t *digest)
+{
+    const repeated_build *r = self;
+    build_run again;
+    builds_play(r->side, r->trial, &again);
+    *digest = again.trace && differing_step_exists(r->first, &again) ? again.digest : r->first->digest;
+    trace_free(again.trace);
+    return true;
+}
+
 /* The two builds are two processes, and an engine may be consistent only within a process. */
 static void confirm(const char *text, const build_run runs[BUILDS], difference *out)
 {
     enum { BEYOND_STEP = 100 };
     const build_trial trial = {.text = text, .events_max = out->step.last_common + BEYOND_STEP};
     outside_reuse(false);
-    for (int i = 0; i < REPEATS * BUILDS && !out->step.verdict.took_another_course; i++) {
-        const build_side side = (build_side)(i % BUILDS);
-        build_run again;
-        builds_play(side, &trial, &again);
-        if (again.trace && differing_step_exists(&runs[side], &again))
+    for (build_side side = 0; side < BUILDS && !out->step.verdict.took_another_course; side++)
+        if (run_repeats(&(run_repetition){.digest = runs[side].digest,
+                                          .play = play_again,
+                                          .self = &(repeated_build){side, &trial, &runs[side]},
+                                          .extra_plays = REPEATS - 1}) == RUN_COURSE_DIFFERS)
             report_unrepeatable(side, out);
-        trace_free(again.trace);
-    }
     outside_reuse(true);
 }
 
