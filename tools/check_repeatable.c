@@ -22,6 +22,8 @@ typedef struct history {
     uint64_t *hashes;
     size_t n, capacity;
     size_t ends[RUNS_MAX]; /* of each run */
+    uint64_t digests[RUNS_MAX];
+    uint32_t repeated; /* the run of the second pass */
     size_t at, end;
     uint64_t differs_at; /* an event of the current run; 0: none so far */
     sim_event_kind differing_kind;
@@ -135,27 +137,18 @@ static void record_runs(random_runs *all)
         if (result == VERDICT_VIOLATION && !all->violation.len)
             describe_violation(h, &all->violation);
         h->ends[h->runs] = h->n;
+        h->digests[h->runs] = h->run.digest;
     }
 }
 
-static bool repeat_runs(history *h, uint32_t runs, sim_text *difference)
+static bool play_again(void *self, uint64_t *digest)
 {
-    h->at = 0;
-    const sim_observer observer = {.event = compare_event, .self = h};
-    for (uint32_t i = 0; i < runs && i < h->runs && !cmd_interrupted; i++) {
-        h->end = h->ends[i];
-        search_run_seed(&h->space, i + 1, &observer, &h->run);
-        if (cmd_interrupted || (!h->differs_at && h->at == h->end))
-            continue;
-        sim_text_format(difference, "random run %" PRIu32, i + 1);
-        if (h->differs_at)
-            sim_text_format(difference, " differs from its event %" PRIu64 " (%s) on",
-                            h->differs_at, sim_event_kind_name(h->differing_kind));
-        else
-            sim_text_put(difference, " ends earlier");
-        return false;
-    }
-    return true;
+    history *h = self;
+    h->at = h->repeated ? h->ends[h->repeated - 1] : 0;
+    h->end = h->ends[h->repeated];
+    search_run_seed(&h->space, h->repeated + 1, &(sim_observer){compare_event, h}, &h->run);
+    *digest = h->run.digest;
+    return !cmd_interrupted;
 }
 
 /* Each pass has its own process, because some hash tables are seeded once per process. */
@@ -177,17 +170,28 @@ void check_random_runs(random_runs *runs)
     outside_reuse(false);
 }
 
-bool check_repeatable(random_runs *runs, sim_text *difference)
+/* Both passes have the same order, which hides state that outlives a reset.  So the first runs
+ * are then made once more. */
+run_course check_repeatable(random_runs *runs, sim_text *difference, sim_text *script)
 {
+    history *h = runs->history;
+    run_course course = RUN_COURSE_SAME;
     use_new_process();
-    const bool same = repeat_runs(runs->history, RUNS_MAX, difference);
-    /* Both passes had the same order, which hides state that outlives a reset. */
-    runs->outlives_reset = same && outside_resets(sim_engine_used()) &&
-                           !repeat_runs(runs->history, RUNS_AFTER_RESET, difference);
+    for (uint32_t i = 0; h->runs && i < h->runs + RUNS_AFTER_RESET && course == RUN_COURSE_SAME; i++) {
+        h->repeated = i % h->runs;
+        course = run_repeats(&(run_repetition){
+            .digest = h->digests[h->repeated], .play = play_again, .self = h,
+            .isolate = i < h->runs ? NULL : outside_isolator(sim_engine_used())});
+    }
     outside_reuse(false);
-    if (!same)
-        search_run_write(&runs->history->space, &runs->history->run, &runs->script);
-    return same;
+    if (course != RUN_COURSE_DIFFERS)
+        return course;
+    sim_text_format(difference, "random run %" PRIu32 " differs", h->repeated + 1);
+    if (h->differs_at)
+        sim_text_format(difference, " from its event %" PRIu64 " (%s) on", h->differs_at,
+                        sim_event_kind_name(h->differing_kind));
+    search_run_write(&h->space, &h->run, script);
+    return course;
 }
 
 void random_runs_free(random_runs *runs)

@@ -6,7 +6,7 @@
  * script. They use the engine of sim_engine_used(). */
 #ifndef TOOLS_CHECK_REPEATABLE_H
 #define TOOLS_CHECK_REPEATABLE_H
-#include "sim/base/text.h"
+#include "scenarios/run/judgment.h"
 
 #include <stdint.h>
 
@@ -15,18 +15,17 @@ typedef struct random_runs {
     /* The runs end at the first of these two. */
     sim_text crash;         /* or a hang */
     sim_text contradiction; /* as from outside_audit_end() */
-    sim_text script;        /* of the run that has shown either, or that differs */
+    sim_text script;        /* of the run that has shown either */
     /* The first one.  It fails no check, because the rare bugs of a library are left to `fuzz`.
      */
     sim_text violation;
     uint32_t made, unsupported; /* all runs, and those that the engine has ended as that */
-    bool outlives_reset;        /* the runs repeat in a new process, but not after later runs */
 } random_runs;
 
 /* `runs` is zeroed. */
 void check_random_runs(random_runs *runs);
-/* Repeats these runs.  False: one differs, and `difference` says where. */
-bool check_repeatable(random_runs *runs, sim_text *difference);
+/* Repeats these runs.  If one differs, appends where it does, and its script. */
+run_course check_repeatable(random_runs *runs, sim_text *difference, sim_text *script);
 void random_runs_free(random_runs *runs);
 
 #endif

@@ -40,9 +40,12 @@ static bool differs(trial *a, const char *how)
         "differently");
 }
 
-static bool refute_reset(trial *a)
+static bool accept_course(trial *a, run_course course, const char *difference)
 {
-    return trial_refute(a, CONTRADICTS_RESET,
+    if (course == RUN_COURSE_DIFFERS)
+        return differs(a, difference);
+    sim_text_clear(&a->script); /* no single run shows it */
+    return course <= RUN_COURSE_SAME || trial_refute(a, CONTRADICTS_RESET,
                         "the engine declares `reset`, but a run takes another course after a "
                         "reset than in a new process");
 }
@@ -61,6 +64,12 @@ static uint64_t take_turns(trial *a)
     return sim_digest(a->t);
 }
 
+static bool take_turns_again(void *self, uint64_t *digest)
+{
+    *digest = take_turns(self);
+    return true;
+}
+
 /* The first two runs have processes of their own, and the third follows the second. */
 bool try_turns_again(trial *a)
 {
@@ -71,22 +80,21 @@ bool try_turns_again(trial *a)
     if (has_failed)
         return true;
     outside_reuse(true);
-    if (take_turns(a) != first)
-        return differs(a, "the same run took another course");
-    const bool is_same = !outside_resets(a->engine) || take_turns(a) == first;
-    sim_text_clear(&a->script); /* no single run shows it */
-    return is_same || refute_reset(a);
+    const run_course course = run_repeats(&(run_repetition){.digest = first,
+                                                            .play = take_turns_again,
+                                                            .self = a,
+                                                            .extra_plays = 1,
+                                                            .isolate = outside_isolator(a->engine)});
+    return accept_course(a, course, "the same run took another course");
 }
 
 bool try_random_runs_again(trial *a)
 {
     sim_text difference = {0};
-    const bool same =
-        check_repeatable(&a->session->random, &difference) || differs(a, difference.at);
-    if (!same)
-        sim_text_put(&a->script, a->session->random.script.at);
+    const run_course course = check_repeatable(&a->session->random, &difference, &a->script);
+    const bool is_same = accept_course(a, course, difference.at);
     sim_text_free(&difference);
-    return same && (!a->session->random.outlives_reset || refute_reset(a));
+    return is_same;
 }
 
 /* The second run is answered from the table of remembered.c.  Then each node gets a new input,
