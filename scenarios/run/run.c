@@ -181,14 +181,14 @@ static bool play_again(void *self, uint64_t *digest)
         run_scenario(again->s, &again->options, &(scenario_diagnostics){0}, &again->ran);
     assert(has_run); /* it contradicts itself no more than before */
     *digest = again->ran.judgment.digest;
-    return again->ran.judgment.ending != RUN_END_STOPPED;
+    return again->ran.judgment.ending != RUN_END_STOPPED &&
+           !(again->options.forgives_second_crash && again->ran.outcome.engine_failed);
 }
 
 run_course run_repeat(const scenario *s, const run_options *o, void (*isolate)(bool on), run *r)
 {
     second_run again = {.s = s, .options = *o};
-    again.options.library_logs |= o->write.write != NULL; /* so that it gets the same calls */
-    again.options.write = again.options.write_for_comparison = (trace_sink){0};
+    assert(!isolate || !o->write.write); /* the sink would get several runs */
     run_course course = run_repeats(&(run_repetition){
         .digest = r->judgment.digest, .play = play_again, .self = &again, .isolate = isolate});
     if (course && again.ran.judgment.digest != r->judgment.digest)

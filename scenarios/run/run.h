@@ -34,6 +34,7 @@ typedef struct run_options {
     /* A hosted library logs if the trace is written or recorded whole, or if this is set. */
     bool library_logs;
     trace_sink write_for_comparison; /* like `write`, without the library's text */
+    bool forgives_second_crash;      /* for run_repeat(): it leaves the course untested */
 } run_options;                       /* zero-initialised: the scenario as it stands */
 
 typedef struct run {
@@ -66,7 +67,7 @@ void run_free(run *r);
  * is zero if the scenario contradicts itself. */
 run_judgment run_judge(const scenario *s, const scenario_overrides *over,
                        const volatile bool *stop, sim_text *why);
-/* Makes a run that `o` has given again, without writing it, and sets the course in its judgment.
+/* Makes the run again with these options, and sets the course in its judgment.
  * If it repeats, *r becomes the repetition, which has the events of o->record.  `isolate` is as
  * in run_repetition. */
 run_course run_repeat(const scenario *s, const run_options *o, void (*isolate)(bool on), run *r);

@@ -177,7 +177,7 @@ static wavetank_result finish(recording *r, const char *message)
     wavetank_result result = c_test_result_of_run(&ran);
     sim_text_put(&why, "");
     run_why(&ran.outcome, &why);
-    ran.trace->footer.result = scenario_result_name(ran.outcome.result);
+    ran.trace->footer.result = run_ending_name(run_ending_of(&ran.outcome));
     ran.trace->footer.why = why.at;
     trace_writer_finish(r->writer, ran.trace->footer.result, why.at, digest);
     const bool has_failed = result.verdict == WAVETANK_FAILED;

@@ -10,8 +10,6 @@
 #include "tools/load.h"
 
 #include <assert.h>
-#include <inttypes.h>
-#include <stdlib.h>
 #include <string.h>
 
 typedef struct job {
@@ -46,13 +44,11 @@ static void repeat_in_child(void *self, FILE *parent)
 {
     job *j = self;
     sim_text report = {0};
-    run again;
     record(j);
     outside_audit_begin(scenario_config(j->scenario)->engine);
-    const bool has_run =
-        run_scenario(j->scenario, &j->options, &(scenario_diagnostics){0}, &again);
+    const run_course course = run_repeat(j->scenario, &j->options, NULL, &j->ran);
     outside_audit_end(true, &report);
-    if (!has_run || again.trace->footer.digest != j->ran.trace->footer.digest) {
+    if (course != RUN_COURSE_SAME) {
         add_short_form(j, not_deterministic, &report);
         c_test_send(&report, parent);
         return;
@@ -60,15 +56,15 @@ static void repeat_in_child(void *self, FILE *parent)
     const char *path = j->trace_path.at;
     path = c_test_write_trace(path, &j->bytes, &report) ? path : NULL;
     const size_t beginning = report.len;
-    c_test_report(&again, path, &report);
+    c_test_report(&j->ran, path, &report);
     c_test_send(&report, parent);
-    if (!rerun_applies(&again.outcome))
+    if (!rerun_applies(&j->ran.outcome))
         return;
     rerun_result found;
     rerun_find(j->scenario, &j->options.over, RERUN_EVENTS_MAX, &found);
-    again.trace->reruns = found.has_failed_line ? &found.report : NULL;
+    j->ran.trace->reruns = found.has_failed_line ? &found.report : NULL;
     report.len = beginning;
-    c_test_report(&again, path, &report);
+    c_test_report(&j->ran, path, &report);
     c_test_send(&report, parent);
 }
 
@@ -104,32 +100,29 @@ static void print_report(job *j, const char *why)
 /* ---- a run that has passed --------------------------------------------------------------- */
 
 /* A library that keeps threads may break in a child, so its failure there proves nothing. */
-static void send_second_digest(void *self, FILE *parent)
+static void send_course(void *self, FILE *parent)
 {
-    const job *j = self;
-    sim_text digest = {0};
-    run again;
-    if (!run_scenario(j->scenario, &j->options, &(scenario_diagnostics){0}, &again) ||
-        again.outcome.engine_failed)
+    job *j = self;
+    sim_text course = {0};
+    j->options.forgives_second_crash = true;
+    if (!run_repeat(j->scenario, &j->options, NULL, &j->ran))
         return;
-    sim_text_format(&digest, "%" PRIu64, again.trace->footer.digest);
-    c_test_send(&digest, parent);
+    sim_text_char(&course, (char)j->ran.judgment.course);
+    c_test_send(&course, parent);
 }
 
 static wavetank_result check_repetition(job *j, const char *name)
 {
-    sim_text second = {0}, text = {0};
-    const bool is_in_time =
-        c_test_in_child(&(c_test_task){.run = send_second_digest, .self = j}, &second);
-    const bool differs =
-        second.len && strtoull(second.at, NULL, 10) != j->ran.trace->footer.digest;
-    if (!second.len) {
+    sim_text course = {0}, text = {0};
+    const bool is_in_time = c_test_in_child(&(c_test_task){.run = send_course, .self = j}, &course);
+    const bool differs = course.len && course.at[0] == RUN_COURSE_DIFFERS;
+    if (!course.len) {
         sim_text_format(&text, "%s: not judged: whether the run repeats, %s\n", name,
                         is_in_time ? "because the engine has failed in a child process"
                                    : no_time);
         c_test_print(text.at);
     }
-    sim_text_free(&second);
+    sim_text_free(&course);
     sim_text_free(&text);
     return differs ? c_test_result(WAVETANK_FAILED, 0, "%s", not_deterministic)
                    : (wavetank_result){.verdict = WAVETANK_PASSED};
@@ -182,8 +175,7 @@ static wavetank_result run_loaded(load *l, const load_name *name)
         if (result.verdict == WAVETANK_FAILED) {
             c_test_trace_path(name->short_name.at, &j.trace_path);
             print_report(&j, result.why);
-        } else if (result.verdict == WAVETANK_PASSED && engine != &sim_engine_native &&
-                   !engine->unrepeatable) {
+        } else if (result.verdict == WAVETANK_PASSED && run_must_repeat(engine)) {
             result = check_repetition(&j, name->short_name.at);
         }
         run_free(&j.ran);

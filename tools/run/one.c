@@ -265,6 +265,8 @@ static bool run_again(const run_settings *s, const load *l, const load_name *nam
         return false;
     }
     const sim_engine *engine = scenario_config(l->scenario)->engine;
+    options.library_logs = options.write.write != NULL; /* so that it gets the same calls */
+    options.write = options.write_for_comparison = (trace_sink){0};
     options.record = whole ? TRACE_TYPED : options.record;
     pool_take_output(&out->printed);
     if (out->code != CMD_OK && !s->annotate)
