@@ -177,10 +177,13 @@ run_course check_repeatable(random_runs *runs, sim_text *difference, sim_text *s
     history *h = runs->history;
     run_course course = RUN_COURSE_SAME;
     use_new_process();
-    for (uint32_t i = 0; h->runs && i < h->runs + RUNS_AFTER_RESET && course == RUN_COURSE_SAME; i++) {
+    for (uint32_t i = 0; h->runs && i < h->runs + RUNS_AFTER_RESET && course == RUN_COURSE_SAME;
+         i++) {
         h->repeated = i % h->runs;
         course = run_repeats(&(run_repetition){
-            .digest = h->digests[h->repeated], .play = play_again, .self = h,
+            .digest = h->digests[h->repeated],
+            .play = play_again,
+            .self = h,
             .isolate = i < h->runs ? NULL : outside_isolator(sim_engine_used())});
     }
     outside_reuse(false);

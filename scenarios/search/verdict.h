@@ -113,11 +113,11 @@ typedef struct search_verdict {
     uint32_t not_judged;        /* for `conformance`, when an engine has started */
     uint32_t until_success;     /* the same */
     run_caveats caveats;
-    bool has_caveats;           /* it has passed, and `wavetank run` would add a "but" */
-    bool has_skipped;           /* for `conformance`: it has passed without some of its lines */
-    bool did_not_start;         /* for `conformance`: the engine could not be started */
-    bool took_another_course;   /* a repetition of the run differed */
-    bool may_wait_longer;       /* VERDICT_STUCK: its `await` allows less than a minute */
+    bool has_caveats;         /* it has passed, and `wavetank run` would add a "but" */
+    bool has_skipped;         /* for `conformance`: it has passed without some of its lines */
+    bool did_not_start;       /* for `conformance`: the engine could not be started */
+    bool took_another_course; /* a repetition of the run differed */
+    bool may_wait_longer;     /* VERDICT_STUCK: its `await` allows less than a minute */
     bool misses_no_write; /* a stale read lacks no write that a client saw succeed before it */
     bool had_storage_error;      /* some node's library has got one */
     bool may_have_recovered;     /* its process is lost, and its script has a recovery */

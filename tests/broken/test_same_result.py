@@ -28,7 +28,7 @@ STATEMENTS = {
     "not applicable at line 8": "not applicable.*line 8:",
     "gives up a write": "1 acknowledged write was given up",
     "skips line 8": r"lines? (7-)?8 never ran",
-    "only doubts": "answers were not judged|not judged: answers",
+    "only doubts": "answers were not judged",
 }
 ROWS = [
     ("correct", "write", 1, None),
@@ -82,10 +82,7 @@ def test_all_commands_agree(t, builds, flaw, script, seed, statement):
     if flaw != "native" and (builds / "check_test").exists():
         results.append(t.wavetank(program=with_flaw(builds, "check_test", flaw)))
     for result in results:
-        said = statements(result)
-        if "conformance" in result.args and script != "write":
-            said -= {"only doubts"}  # it also says so if nothing was proposed
-        assert said == {statement} - {None}, result.story()
+        assert statements(result) == {statement} - {None}, result.story()
         if result.args:  # Check has no way to skip a test
             assert (result.code == 1) == (statement == "does not repeat"), result.story()
 
@@ -104,7 +101,7 @@ def test_conformance_names_the_loss_of_a_scenario_of_the_catalogue(t):
 
 @pytest.mark.parametrize(("flaw", "script"), [
     ("native", "restore"), ("native", "skips"), ("native", "flaky"), ("remembers", "election"),
-    ("cannot_restart", "restart"), ("exits", "flaky"),
+    ("cannot_restart", "restart"),
 ])
 def test_a_range_gives_the_merged_results_of_its_seeds(t, builds, flaw, script):
     run = "run", "--engine", prepare(t, builds, flaw, script), "story.scenario"

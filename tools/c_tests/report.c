@@ -64,7 +64,8 @@ wavetank_result c_test_result_of_run(const run *ran)
     sim_text why = {0};
     run_why(&brief, &why);
     const wavetank_result result =
-        c_test_result(run_ending_of(&brief) == RUN_END_NOT_APPLICABLE ? WAVETANK_NOT_APPLICABLE : WAVETANK_FAILED,
+        c_test_result(run_ending_of(&brief) == RUN_END_NOT_APPLICABLE ? WAVETANK_NOT_APPLICABLE
+                                                                      : WAVETANK_FAILED,
                       brief.line, "%s", why.at);
     sim_text_free(&why);
     return result;

@@ -114,7 +114,8 @@ static void send_course(void *self, FILE *parent)
 static wavetank_result check_repetition(job *j, const char *name)
 {
     sim_text course = {0}, text = {0};
-    const bool is_in_time = c_test_in_child(&(c_test_task){.run = send_course, .self = j}, &course);
+    const bool is_in_time =
+        c_test_in_child(&(c_test_task){.run = send_course, .self = j}, &course);
     const bool differs = course.len && course.at[0] == RUN_COURSE_DIFFERS;
     if (!course.len) {
         sim_text_format(&text, "%s: not judged: whether the run repeats, %s\n", name,

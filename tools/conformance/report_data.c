@@ -84,7 +84,8 @@ static json_t *json_parts(const lab_result *lab)
     return parts;
 }
 
-static json_t *json_omissions(const conformance *c, const conformance_engine *e, bool only_lines)
+static json_t *json_omissions(const conformance *c, const conformance_engine *e,
+                              bool only_lines)
 {
     json_t *all = json_array();
     for (size_t i = 0; i < c->scenarios_n && i < e->counted; i++) {
@@ -117,7 +118,7 @@ static json_t *json_engine(const conformance *c, const conformance_engine *e)
     json_object_set_new(object, "outcomes", tally_as_json(&ends));
     if (ends.of[TALLY_SKIPPED_LINES])
         json_object_set_new(object, "skipped_lines", json_omissions(c, e, true));
-        json_object_set_new(object, "caveats", json_omissions(c, e, false));
+    json_object_set_new(object, "caveats", json_omissions(c, e, false));
     if (e->over_budget)
         json_object_set_new(object, "over_budget", json_integer((json_int_t)e->over_budget));
     if (e->is_interrupted)

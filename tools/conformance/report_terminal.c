@@ -164,6 +164,9 @@ void conformance_extent(const conformance *c, const conformance_engine *e, sim_t
     if (n.documented)
         sim_text_format(out, " Behavior that the library documents ended %zu scenario%s.",
                         n.documented, sim_plural(n.documented));
+    if (seeds > CONFORMANCE_REPEATED_SEEDS && !conformance_is_native(e))
+        sim_text_format(out, " No random run after the first %d was repeated.",
+                        CONFORMANCE_REPEATED_SEEDS);
     if (e->over_budget)
         put_over_budget(c, e, out);
     if (e->is_interrupted)

@@ -101,9 +101,9 @@ void run_each_order(const run_settings *s, load *l, const load_name *name, run_r
     options.engine_is_slow = outside_is_process(scenario_config(l->scenario)->engine);
     orders_result result = {.verdict = ORDERS_UNREPEATABLE};
     /* The search notices another course only in the part of a run that it has to make again. */
-    const bool repeats = !run_must_repeat(scenario_config(l->scenario)->engine) ||
-                         run_judge(l->scenario, &s->over, &cmd_interrupted, NULL).course !=
-                             RUN_COURSE_DIFFERS;
+    const bool repeats =
+        !run_must_repeat(scenario_config(l->scenario)->engine) ||
+        run_judge(l->scenario, &s->over, &cmd_interrupted, NULL).course != RUN_COURSE_DIFFERS;
     outside_reuse(true);
     outside_remember(true);
     if (repeats)

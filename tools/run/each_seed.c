@@ -84,12 +84,14 @@ static void send_reply(seed_reply *reply, sim_text why, bool more)
     *reply = (seed_reply){.first = reply->first + reply->judgment.runs};
 }
 
-/* The seeds to repeat run first, from the last one down, in a program of their own.  So a seed's
- * two runs differ both in their process and in the runs that came before them. */
+/* The seeds to repeat run first, from the last one down, in a program of their own.  So a
+ * seed's two runs differ both in their process and in the runs that came before them. */
 static void judge_slice(const run_settings *s, player *p, seed_slice slice, seed_reply *reply)
 {
     const sim_engine *engine = scenario_config(p->file.scenario)->engine;
-    const uint64_t repeated = !run_must_repeat(engine) ? 0 : repeats_all(s->variations) ? slice.n : 1;
+    const uint64_t repeated = !run_must_repeat(engine)     ? 0
+                              : repeats_all(s->variations) ? slice.n
+                                                           : 1;
     const uint64_t first_repeated = outside_resets(engine) ? slice.n - repeated : 0;
     uint64_t digests[SLICE_SEEDS_MAX];
     outside_reuse(true);
@@ -104,8 +106,10 @@ static void judge_slice(const run_settings *s, player *p, seed_slice slice, seed
         p->seed = slice.first + i;
         run_course course = RUN_COURSE_UNTESTED;
         if (i >= first_repeated && i < first_repeated + repeated)
-            course = run_repeats(&(run_repetition){
-                .digest = digests[i], .play = play, .self = p, .isolate = outside_isolator(engine)});
+            course = run_repeats(&(run_repetition){.digest = digests[i],
+                                                   .play = play,
+                                                   .self = p,
+                                                   .isolate = outside_isolator(engine)});
         else
             (void)play(p, &digests[i]);
         if (cmd_interrupted || !p->judgment.ending)
@@ -169,7 +173,8 @@ void seed_tally_add(seed_tally *tally, seed_slice *rest, const pool_message *rep
 
 void seed_tally_add_loss(seed_tally *tally, seed_slice *rest, const char *why)
 {
-    add(tally, rest, &(run_judgment){.ending = RUN_END_FAILED, .runs = 1, .seed = rest->first}, why);
+    add(tally, rest, &(run_judgment){.ending = RUN_END_FAILED, .runs = 1, .seed = rest->first},
+        why);
 }
 
 /* Puts the list of failing seeds before the report on the first of them. */

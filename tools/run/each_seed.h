@@ -1,6 +1,6 @@
 /* each_seed.h - `wavetank run --seeds A..B`: judges a scenario with each seed of a range.
  *
- * The range is cut into slices, which the workers of jobs.c run without recording anything.  The
+ * The range is cut into slices, which the workers of jobs.c run without recording anything. The
  * parent merges their judgments.  Then one seed runs in the ordinary way, for its trace and its
  * report.  A hosted engine gets a new worker for each slice, and the slices depend only on the
  * range, so even an engine that keeps state gives the same result with any number of jobs. */

@@ -149,12 +149,12 @@ static bool has_more(const batch *b)
     return !cmd_interrupted && !b->full && b->next < b->list->n;
 }
 
-static bool awaits_seeds(const batch *b, size_t scenario)
+static bool awaits_seeds(const batch *b, size_t i)
 {
     for (const task *t = b->running; t < b->running + JOBS_MAX; t++)
-        if (t->is_slice && t->scenario == scenario)
+        if (t->is_slice && t->scenario == i)
             return true;
-    return b->tallies && !b->tallies[scenario].is_given_out;
+    return b->tallies && !b->tallies[i].is_given_out;
 }
 
 /* A worker that was lost in a slice goes on with the rest of it. */

@@ -235,6 +235,10 @@ static void print_summary(const campaign *c)
     add_counts(c, &text);
     sim_text_char(&text, '\n');
     put_ends(c, &text);
+    if (!c->merged && run_must_repeat(sim_engine_used()) && c->totals.ends.of[TALLY_JUDGED])
+        sim_text_put(&text, builds_are_compared()
+                                ? "\nrepeated: only runs in which the builds differ"
+                                : "\nrepeated: only a sample of the runs that passed");
     if (c->known_files.n || known_runs(c))
         sim_text_format(
             &text, "\na known cause ended %" PRIu64 " of %" PRIu64 " run%s (%.1f%%)",

@@ -93,13 +93,15 @@ typedef struct repeated_build {
     const build_run *first;
 } repeated_build;
 
-/* The repetition ends early, so it keeps the first run's digest if it agrees as far as it goes. */
+/* The repetition ends early, so it keeps the first run's digest if it agrees as far as it goes.
+ */
 static bool play_again(void *self, uint64_t *digest)
 {
     const repeated_build *r = self;
     build_run again;
     builds_play(r->side, r->trial, &again);
-    *digest = again.trace && differing_step_exists(r->first, &again) ? again.digest : r->first->digest;
+    *digest = again.trace && differing_step_exists(r->first, &again) ? again.digest
+                                                                     : r->first->digest;
     trace_free(again.trace);
     return true;
 }

@@ -25,7 +25,8 @@ void judge_file(judged_file *file, bool isolate)
         judge_here(file);
     } else if (!pool_call(judge_here, file, sizeof *file, &loss)) {
         pool_end_unless_engine_failed(&loss);
-        file->judgment.course = RUN_COURSE_DIFFERS; /* the flat text has not ended its process */
+        file->judgment.course =
+            RUN_COURSE_DIFFERS; /* the flat text has not ended its process */
     }
     sim_text_free(&loss.output);
 }

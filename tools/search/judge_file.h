@@ -1,7 +1,7 @@
 /* judge_file.h - judges a user's own file as `wavetank run` would.
  *
- * `conformance` and `shrink` work on a flat text, which has other lines than the file.  They ask
- * here for the lines and the caveats of a scenario that has not failed. */
+ * `conformance` and `shrink` work on a flat text, which has other lines than the file.  They
+ * ask here for the lines and the caveats of a scenario that has not failed. */
 #ifndef TOOLS_SEARCH_JUDGE_FILE_H
 #define TOOLS_SEARCH_JUDGE_FILE_H
 #include "scenarios/search/verdict.h"

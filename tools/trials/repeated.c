@@ -45,7 +45,8 @@ static bool accept_course(trial *a, run_course course, const char *difference)
     if (course == RUN_COURSE_DIFFERS)
         return differs(a, difference);
     sim_text_clear(&a->script); /* no single run shows it */
-    return course <= RUN_COURSE_SAME || trial_refute(a, CONTRADICTS_RESET,
+    return course <= RUN_COURSE_SAME ||
+           trial_refute(a, CONTRADICTS_RESET,
                         "the engine declares `reset`, but a run takes another course after a "
                         "reset than in a new process");
 }
@@ -80,11 +81,12 @@ bool try_turns_again(trial *a)
     if (has_failed)
         return true;
     outside_reuse(true);
-    const run_course course = run_repeats(&(run_repetition){.digest = first,
-                                                            .play = take_turns_again,
-                                                            .self = a,
-                                                            .extra_plays = 1,
-                                                            .isolate = outside_isolator(a->engine)});
+    const run_course course =
+        run_repeats(&(run_repetition){.digest = first,
+                                      .play = take_turns_again,
+                                      .self = a,
+                                      .extra_plays = 1,
+                                      .isolate = outside_isolator(a->engine)});
     return accept_course(a, course, "the same run took another course");
 }
 

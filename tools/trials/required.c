@@ -191,8 +191,8 @@ bool try_propose(trial *a)
     for (sim_id id = 1; id <= 3; id++)
         if (!trial_shows(a, id, "5"))
             return false;
-    if (!trial_expect(a, !(a->engine->can & SIM_CAN_ANSWERS) ||
-                             run_caveats_of(a->t).has_confirmed,
+    if (!trial_expect(a,
+                      !(a->engine->can & SIM_CAN_ANSWERS) || run_caveats_of(a->t).has_confirmed,
                       "the engine declares `answers`, but n1 reports no success for a command "
                       "that it has committed as the leader"))
         return false;

@@ -43,9 +43,9 @@ typedef struct orders_result {
     orders_verdict verdict;
     uint64_t states;
     run_judgment judgment; /* of the orders that have ended, merged */
-    uint64_t timed_steps; /* made while time flowed, in the order that the seed gives */
-    sim_text script;      /* FAILS: that order, without a title; the caller frees it */
-    char why[512];        /* NOT_APPLICABLE: the line and the reason */
+    uint64_t timed_steps;  /* made while time flowed, in the order that the seed gives */
+    sim_text script;       /* FAILS: that order, without a title; the caller frees it */
+    char why[512];         /* NOT_APPLICABLE: the line and the reason */
 } orders_result;
 
 /* Searches depth first, starting with the order of a plain run, up to the first failure. */

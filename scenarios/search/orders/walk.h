@@ -44,9 +44,9 @@ typedef struct orders_walk {
     sim *cluster;
     scenario_stepper *stepper;
     struct orders_position *position;
-    scenario_outcome outcome; /* the stepper's, during a move */
-    run_judgment judgment;    /* of the run that has ended last */
-    sim_text why;             /* the same */
+    scenario_outcome outcome;      /* the stepper's, during a move */
+    run_judgment judgment;         /* of the run that has ended last */
+    sim_text why;                  /* the same */
     uint64_t expects, timed_steps; /* of all runs together */
     bool *has_run, *was_skipped;   /* for each step: in any run */
 } orders_walk;
