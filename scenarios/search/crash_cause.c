@@ -1,8 +1,8 @@
 /* crash_cause.c - reads assertions, exceptions and stack traces (see crash_cause.h). */
 #include "scenarios/search/crash_cause.h"
+#include "sim/base/stack_trace.h"
 #include "traces/text/crash_output.h"
 
-#include <ctype.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -26,85 +26,65 @@ static void blank_quoted_values(char *line)
     }
 }
 
+static void append_message(char *cause, char *message, bool has_place)
+{
+    if (has_place) /* without one, any word may be all that tells two bugs apart */
+        blank_quoted_values(message);
+    /* A C assertion begins with the names of the program and the file, which can change. */
+    const char *assertion = strstr(message, "Assertion ");
+    search_append_wording(cause, assertion ? assertion : message, "{[\n", NULL);
+}
+
 void search_add_crash_output(search_verdict *verdict, const char *output, bool has_place)
 {
-    char latest[LINE_BYTES];
-    if (!crash_output_message(output, latest))
+    char message[LINE_BYTES];
+    if (!crash_output_message(output, message))
         return;
     search_append_line(verdict->message, ": ");
-    search_append_line(verdict->message, latest);
-    if (has_place) /* without one, any word may be all that tells two bugs apart */
-        blank_quoted_values(latest);
-    /* A C assertion begins with the names of the program and the file, which can change. */
-    const char *assertion = strstr(latest, "Assertion ");
-    search_append_wording(verdict->cause, assertion ? assertion : latest, "{[\n", NULL);
+    search_append_line(verdict->message, message);
+    append_message(verdict->cause, message, has_place);
+    if (*verdict->former_cause && crash_output_last_words(output, message))
+        append_message(verdict->former_cause, message, has_place);
 }
 
 /* ---- where it happened ------------------------------------------------------------------- */
 
-typedef struct crash_place {
-    char line[PLACE_BYTES]; /* "FILE:LINE" */
-    char function[PLACE_BYTES];
-} crash_place;
-
-/* `path` is "PATH:LINE" and anything after that.  `frame` is as for
- * crash_output_only_reports(). */
-static void set_place(crash_place *place, const char *path, const char *function)
+static const sim_frame *first_frame(const sim_stack *stack, size_t from, sim_frame_owner least)
 {
-    function += starts_with(function, "at ") ? strlen("at ") : 0;
-    size_t name =
-        strrchr(function, '(') ? (size_t)(strrchr(function, '(') - function) : strlen(function);
-    while (name && function[name - 1] == ' ')
-        name--;
-    snprintf(place->function, PLACE_BYTES, "%.*s", *function == '?' ? 0 : (int)name, function);
-    size_t len = strcspn(path, ":)");
-    if (path[len] == ':')
-        len += 1 + strspn(path + len + 1, "0123456789");
-    size_t from = len;
-    while (from && path[from - 1] != '/')
-        from--;
-    snprintf(place->line, PLACE_BYTES, "%.*s", (int)(len - from), path + from);
+    for (size_t i = from; i < stack->n; i++)
+        if (stack->at[i].owner >= least && !stack->at[i].only_reports)
+            return &stack->at[i];
+    return NULL;
 }
 
-/* File "PATH", line N, in FUNCTION.  The innermost frame comes last. */
-static void read_python_frame(const char *line, crash_place *place)
+static void append_place(char *to, const char *before, const sim_frame *f)
 {
-    static const char middle[] = "\", line ";
-    const char *path = line + strlen("File \""), *end = strstr(path, middle);
-    const bool is_standard = strstr(path, "/lib/python3") && !strstr(path, "-packages/");
-    char both[LINE_BYTES];
-    if (!end || is_standard || crash_output_only_reports(end))
+    char place[PLACE_BYTES];
+    (void)snprintf(place, sizeof place, "%s%s%.0u",
+                   strrchr(f->file, '/') ? strrchr(f->file, '/') + 1 : f->file,
+                   f->line ? ":" : "", f->line);
+    search_append_line(to, before);
+    search_append_line(to, place);
+}
+
+/* Two bugs can fail in one standard function, or be passed on by one handler.  Release 0.6.0
+ * took such a frame as the place. */
+static void set_place(const sim_stack *stack, uint64_t inputs, search_verdict *verdict)
+{
+    const sim_frame *former = first_frame(stack, 0, SIM_FRAME_STANDARD);
+    const sim_frame *place = first_frame(stack, stack->origin, SIM_FRAME_BINDING);
+    if (!former)
         return;
-    snprintf(both, sizeof both, "%.*s:%s", (int)(end - path), path, end + strlen(middle));
-    const char *function = strstr(end, ", in ");
-    set_place(place, both, function ? function + strlen(", in ") : "");
-}
-
-/* Leaves `place` empty if the text has no stack trace. */
-static void find_place(const char *text, crash_place *place)
-{
-    char line[LINE_BYTES], previous[LINE_BYTES] = "";
-    bool in_goroutine = false;
-    for (size_t indent; crash_output_next_line(&text, line, &indent);
-         memcpy(previous, line, sizeof line)) {
-        const char *rust = strstr(line, "panicked at "), *frame = line + (*line == '\t');
-        if (starts_with(line, "File \"")) {
-            read_python_frame(line, place);
-        } else if (starts_with(line, "Caused by: ")) { /* Java's innermost exception is last */
-            *place = (crash_place){0};
-        } else if (starts_with(line, "goroutine ")) {
-            in_goroutine = strstr(line, "[running") != NULL;
-        } else if (*place->line) {
-            continue;
-        } else if (rust) {
-            set_place(place, rust + strlen("panicked at "), "");
-        } else if (crash_output_is_frame(frame)) {
-            if (!crash_output_only_reports(frame))
-                set_place(place, strrchr(frame, '(') + 1, frame);
-        } else if (in_goroutine && *line == '\t' && !crash_output_only_reports(previous)) {
-            set_place(place, frame, previous);
-        }
-    }
+    place = place ? place : former;
+    verdict->site = (search_crash_site){.has_place = true, .inputs = inputs};
+    char function[SEARCH_CAUSE_BYTES] = "";
+    search_append_line(function, place->function);
+    memcpy(verdict->site.function, function, sizeof verdict->site.function - 1);
+    append_place(verdict->message, "", place);
+    search_append_line(verdict->message, ": ");
+    search_append_line(verdict->former_cause, verdict->cause);
+    append_place(verdict->former_cause, " at ", former);
+    append_place(verdict->cause, " at ", place);
 }
 
 /* Appends the words of a failure that has no stack trace.  If the protocol's reader has refused
@@ -146,7 +126,6 @@ static void describe_deadlock(const sim *cluster, search_verdict *verdict)
 void search_describe_crash(const sim *cluster, uint64_t inputs, search_verdict *verdict)
 {
     const char *text = sim_failure(cluster), *rest = text + strcspn(text, "\n");
-    crash_place place = {0};
     if (sim_engine_deadlocked(cluster)) {
         describe_deadlock(cluster, verdict);
         return;
@@ -154,23 +133,18 @@ void search_describe_crash(const sim *cluster, uint64_t inputs, search_verdict *
     verdict->hung = sim_engine_hung(cluster);
     search_begin_verdict(verdict, VERDICT_CRASH,
                          verdict->hung ? "engine hang" : "engine failure", "");
-    if (!verdict->hung)
-        find_place(rest, &place);
-    if (*place.line) {
-        verdict->site = (search_crash_site){.has_place = true, .inputs = inputs};
-        char function[SEARCH_CAUSE_BYTES] = "";
-        search_append_line(function, place.function);
-        memcpy(verdict->site.function, function, sizeof verdict->site.function - 1);
-        search_append_line(verdict->message, place.line);
-        search_append_line(verdict->message, ": ");
-        search_append_line(verdict->cause, " at ");
-        search_append_line(verdict->cause, place.line);
-    } else {
+    sim_stack stack;
+    sim_stack_read(rest, false, &stack);
+    if (!verdict->hung) /* a loop is caught at another place in each run */
+        set_place(&stack, inputs, verdict);
+    if (!verdict->site.has_place)
         append_failure(verdict->cause, text, cluster);
-    }
     search_append_line(verdict->message, text);
     if (!verdict->hung)
-        search_add_crash_output(verdict, rest, *place.line);
+        search_add_crash_output(verdict, rest, verdict->site.has_place);
+    if (strcmp(verdict->former_cause, verdict->cause) == 0)
+        *verdict->former_cause = '\0';
+    sim_stack_free(&stack);
 }
 
 /* ---- comparing --------------------------------------------------------------------------- */

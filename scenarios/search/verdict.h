@@ -86,7 +86,8 @@ typedef struct search_verdict {
     search_result result;
     char title[96]; /* "Election Safety, after a restart" */
     char cause[SEARCH_CAUSE_BYTES];
-    char message[SEARCH_CAUSE_BYTES]; /* with names and numbers, for people */
+    char former_cause[SEARCH_CAUSE_BYTES]; /* of a crash, if release 0.6.0 had a wider one */
+    char message[SEARCH_CAUSE_BYTES];      /* with names and numbers, for people */
     uint64_t events, digest;
     bool hung;     /* VERDICT_CRASH: a call did not return in time */
     bool faulted;  /* VERDICT_CRASH: it is no deliberate stop; see sim_engine_faulted() */

@@ -140,11 +140,24 @@ bool cause_record_has(const cause_record *record, const char *cause)
            is_cause_or_symptom(recorded, cause);
 }
 
+bool cause_record_is_split(const cause_record *record, const search_verdict *failure)
+{
+    if (strstr(record->cause, " but has had no storage error since its start"))
+        return strstr(failure->cause, " halts without a storage error ") != NULL;
+    /* The handler may have moved.  But a record that also resembles the present cause may be
+     * that of another bug in the same file. */
+    return strcmp(record->cause, failure->former_cause) == 0 ||
+           (search_differ_only_in_line(record->cause, failure->former_cause) &&
+            !search_differ_only_in_line(record->cause, failure->cause));
+}
+
 /* An edit of the library moves a crash to another line, but a second crash in the same function
  * can have the same message, such as "index out of range".  The file tells them apart: as long
  * as the recorded bug exists, another one can only show by ending the run earlier. */
 bool cause_record_matches(const cause_record *record, const search_verdict *failure)
 {
+    if (cause_record_is_split(record, failure))
+        return true;
     if (!search_functions_agree(&record->site, &failure->site))
         return false;
     return cause_record_has(record, failure->cause) ||

@@ -230,7 +230,8 @@ void known_learn(known_list *list, const char *path, const char *text,
         const bool is_shown = fails && cause_record_matches(&record, verdict);
         if (!fails && !(record.while_passing && verdict->result == VERDICT_PASSED))
             continue;
-        const bool is_wide = search_cause_is_wide(record.cause);
+        const bool is_wide =
+            search_cause_is_wide(record.cause) || cause_record_is_split(&record, verdict);
         if (is_shown && !is_wide)
             add_shown_cause(list, path, verdict);
         else
@@ -304,9 +305,10 @@ const known_cause *known_find(const known_list *list, const search_verdict *fail
         if ((known->needs_fault && !follows_fault(failure)) ||
             (known->needs_error && !failure->had_storage_error))
             continue;
-        if (is_better && search_functions_agree(&known->record.site, &failure->site) &&
-            (cause_record_has(&known->record, failure->cause) ||
-             may_have_moved_to(list, known, failure)))
+        if (is_better && (cause_record_is_split(&known->record, failure) ||
+                          (search_functions_agree(&known->record.site, &failure->site) &&
+                           (cause_record_has(&known->record, failure->cause) ||
+                            may_have_moved_to(list, known, failure)))))
             found = known;
     }
     return found;

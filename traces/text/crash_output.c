@@ -1,8 +1,8 @@
 /* crash_output.c - see traces/text/crash_output.h. */
 #include "traces/text/crash_output.h"
+#include "sim/base/stack_trace.h"
 #include "traces/text/library_text.h"
 
-#include <ctype.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -11,7 +11,8 @@ static bool starts_with(const char *text, const char *start)
     return strncmp(text, start, strlen(start)) == 0;
 }
 
-bool crash_output_next_line(const char **text, char line[CRASH_LINE_BYTES], size_t *indent)
+/* Copies the line at *text without its leading spaces, and moves on. False: there is none. */
+static bool next_line(const char **text, char line[CRASH_LINE_BYTES], size_t *indent)
 {
     if (!**text)
         return false;
@@ -22,42 +23,11 @@ bool crash_output_next_line(const char **text, char line[CRASH_LINE_BYTES], size
     return true;
 }
 
-bool crash_output_is_frame(const char *line)
-{
-    const char *open = strrchr(line, '(');
-    return open && (starts_with(line, "at ") ||
-                    (strstr(open, ".go:") && line + strcspn(line, " ") + 1 == open));
-}
-
-bool crash_output_only_reports(const char *frame)
-{
-    static const char *const packages[] = {"runtime.", "testing.", "java.base/"};
-    static const char *const names[] = {"abort",  "assert", "bug",     "check",       "die",
-                                        "ensure", "fail",   "fatal",   "fatalf",      "must",
-                                        "panic",  "panicf", "require", "unreachable", "verify"};
-    const char *end = strrchr(frame, '(') ? strrchr(frame, '(') : frame + strlen(frame);
-    while (end > frame && end[-1] == ' ')
-        end--;
-    char name[16] = "";
-    const char *last = end; /* the last word, as in "raft_assert" or "(*Logger).Panicf" */
-    while (last > frame && isalpha((unsigned char)last[-1]))
-        last--;
-    for (size_t i = 0; last + i < end && i + 1 < sizeof name; i++)
-        name[i] = (char)tolower((unsigned char)last[i]);
-    for (size_t i = 0; i < sizeof packages / sizeof *packages; i++)
-        if (starts_with(frame + (starts_with(frame, "at ") ? strlen("at ") : 0), packages[i]))
-            return true;
-    for (size_t i = 0; i < sizeof names / sizeof *names; i++)
-        if (strcmp(name, names[i]) == 0)
-            return true;
-    return false;
-}
-
 bool crash_output_has_stack(const char *output)
 {
     char line[CRASH_LINE_BYTES];
-    for (size_t indent; crash_output_next_line(&output, line, &indent);)
-        if (crash_output_is_frame(line))
+    for (size_t indent; next_line(&output, line, &indent);)
+        if (sim_stack_line_is_frame(line))
             return true;
     return false;
 }
@@ -78,15 +48,15 @@ static bool names_failure(const char *line)
     return false;
 }
 
-bool crash_output_message(const char *output, char message[CRASH_LINE_BYTES])
+bool crash_output_last_words(const char *output, char message[CRASH_LINE_BYTES])
 {
     char line[CRASH_LINE_BYTES];
     *message = '\0';
     bool follows = false;
-    for (size_t indent; crash_output_next_line(&output, line, &indent);) {
+    for (size_t indent; next_line(&output, line, &indent);) {
         /* Stack frames are indented further, and the protocol's lines begin with < or >. */
         const bool is_prose =
-            indent <= 2 && !strchr("\t<>", *line) && !crash_output_is_frame(line);
+            indent <= 2 && !strchr("\t<>", *line) && !sim_stack_line_is_frame(line);
         if (*line && (follows || (is_prose && names_failure(line)))) {
             memcpy(message, line, sizeof line);
             /* Rust's first line has only a thread and a path, and ends with a colon. */
@@ -94,6 +64,17 @@ bool crash_output_message(const char *output, char message[CRASH_LINE_BYTES])
         }
     }
     return *message != '\0';
+}
+
+/* The functions in the stacks of Go's runtime may look like messages. */
+bool crash_output_message(const char *output, char message[CRASH_LINE_BYTES])
+{
+    char line[CRASH_LINE_BYTES];
+    const bool has_message = crash_output_last_words(output, message);
+    for (size_t indent; next_line(&output, line, &indent);)
+        if (starts_with(line, "panic: ") || starts_with(line, "fatal error: "))
+            memcpy(message, line, sizeof line);
+    return has_message;
 }
 
 bool trace_crash_message(const trace *t, const trace_event *note,
@@ -115,7 +96,7 @@ static const char *start_of_failure(const char *output)
     char line[CRASH_LINE_BYTES];
     const char *start = output;
     size_t indent;
-    for (const char *next = output; crash_output_next_line(&next, line, &indent); start = next)
+    for (const char *next = output; next_line(&next, line, &indent); start = next)
         if (names_failure(line) || starts_with(line, "Traceback "))
             return start;
     return output;

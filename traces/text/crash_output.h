@@ -6,17 +6,12 @@
 
 enum { CRASH_LINE_BYTES = 400 };
 
-/* Copies the line at *text without its leading spaces, and moves on. False: there is none. */
-bool crash_output_next_line(const char **text, char line[CRASH_LINE_BYTES], size_t *indent);
-/* "at f (a.c:7)" of a plug-in, "at a.B.f(B.java:7)", or "a.f (/x/a.go:7)" of the Go binding. */
-bool crash_output_is_frame(const char *line);
-/* Whether a function only reports a failure, so that its callers tell bugs apart.  `frame` has
- * its qualified name, and perhaps its arguments or place in parentheses. */
-bool crash_output_only_reports(const char *frame);
 bool crash_output_has_stack(const char *output);
 /* Whether it quotes the lines of the engine protocol. */
 bool crash_output_has_protocol(const char *output);
 /* Copies the last line that says what went wrong. False: there is none. */
+bool crash_output_last_words(const char *output, char message[CRASH_LINE_BYTES]);
+/* The same, but the first line of a Go panic counts more than its stack. */
 bool crash_output_message(const char *output, char message[CRASH_LINE_BYTES]);
 /* The same without the node and the call, which a binding puts before it. */
 bool crash_output_headline(const char *output, char message[CRASH_LINE_BYTES]);

@@ -50,8 +50,9 @@ static uint32_t kind_of_failure(outside_node *n, const sim_json *answer)
         return SIM_FAILED_DEADLOCK;
     if (outside_child_hung(n->child))
         return SIM_FAILED_HUNG;
-    const bool is_deliberate = (says_so || outside_child_gave_up(n->child)) &&
-                               !tells_bad_access(outside_child_trouble(n->child));
+    const bool is_deliberate =
+        (says_so || n->checked.is_own_stop || outside_child_gave_up(n->child)) &&
+        !tells_bad_access(outside_child_trouble(n->child));
     return is_deliberate ? 0 : SIM_FAILED_FAULT;
 }
 
@@ -185,6 +186,6 @@ void outside_ask(outside_node *n)
     if (outside_child_is_well(n->child))
         return;
     give_up(n, &before, answer);
-    if (may_have_misloaded)
+    if (may_have_misloaded && !n->checked.is_own_stop)
         blame_loaded_log(n);
 }

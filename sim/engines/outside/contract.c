@@ -247,6 +247,11 @@ static bool check_halt(outside_call *c, const sim_actions *todo, uint32_t at)
         goes_on |= todo->at[i].kind == SIM_DO_SEND;
     if (c->has_had_error && !goes_on)
         return true;
+    const char *why = todo->at[at].text;
+    c->is_own_stop = !c->has_had_error && why && *why;
+    if (c->is_own_stop)
+        return refuse(c, "", "halts without a storage error: %.*s", (int)strcspn(why, "\n"),
+                      why);
     c->contradiction = CONTRADICTS_ANSWER;
     return refuse(c,
                   goes_on ? ", but then writes or sends"

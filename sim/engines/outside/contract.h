@@ -38,7 +38,8 @@ typedef struct outside_call {
     sim_storage_errors errors;           /* that the node's store may still return */
     bool has_had_error;                  /* since the node's start */
     bool has_folder;                     /* its library keeps its own files in this run */
-    bool loads; /* the call is a restart, and only its answer shows what was saved */
+    bool loads;       /* the call is a restart, and only its answer shows what was saved */
+    bool is_own_stop; /* `mistake` has the error with which the library itself has halted */
 } outside_call;
 
 /* All that a call has left. */

@@ -1,84 +1,43 @@
 /* program_stack.c - see program_stack.h. */
 #include "sim/engines/outside/program_stack.h"
+#include "sim/base/stack_trace.h"
 
-#include <stdio.h>
 #include <string.h>
-
-enum { LINE_BYTES = 512 };
-
-typedef enum frame_kind { NO_FRAME, OF_RUNTIME, OF_BINDING, OF_USER, UNKNOWN } frame_kind;
-
-static bool starts_with(const char *text, const char *start)
-{
-    return strncmp(text, start, strlen(start)) == 0;
-}
-
-/* `File "PATH", line 7, in f`.  The binding is a folder or a file called wavetank. */
-static frame_kind read_python_frame(char *line, char **file)
-{
-    *file = line + strlen("File \"");
-    (*file)[strcspn(*file, "\"")] = '\0';
-    const char *name = strrchr(*file, '/') ? strrchr(*file, '/') + 1 : *file;
-    const size_t folder = strlen("wavetank/");
-    const bool is_in_folder =
-        (size_t)(name - *file) >= folder && starts_with(name - folder, "wavetank/");
-    return is_in_folder || starts_with(name, "wavetank") ? OF_BINDING : OF_USER;
-}
-
-/* "at a::f (src/a.rs:7:1)".  The Rust binding leaves out its own frames below the adapter, and
- * writes "..." if it leaves out others.  Without debug information, a frame has no file. */
-static frame_kind read_rust_frame(char *line, char **file)
-{
-    line += strspn(line, " ");
-    if (!starts_with(line, "at "))
-        return strcmp(line, "...") == 0 ? UNKNOWN : NO_FRAME;
-    char *open = strrchr(line, '(');
-    if (!open || !strstr(open, ".rs:"))
-        return UNKNOWN;
-    *file = open + 1;
-    (*file)[strcspn(*file, ":")] = '\0';
-    return starts_with(line, "at wavetank::") ? OF_BINDING : OF_USER;
-}
-
-/* "at a.B.f(B.java:7)", or "a.f (/x/a.go:7)" of the Go binding.  Cuts the line after *file. */
-static frame_kind read_frame(char *line, char **file)
-{
-    line += strspn(line, " \t");
-    if (starts_with(line, "File \""))
-        return read_python_frame(line, file);
-    const bool is_java = starts_with(line, "at ");
-    const char *function = line + (is_java ? strlen("at ") : 0);
-    char *open = strrchr(line, '(');
-    if (!open || (!is_java && !strstr(open, ".go:")))
-        return NO_FRAME;
-    *file = open + 1;
-    (*file)[strcspn(*file, ":)")] = '\0';
-    if (starts_with(function, "wavetank.") || starts_with(function, "wavetank/"))
-        return OF_BINDING;
-    return starts_with(function, "java.base/") ? OF_RUNTIME : OF_USER;
-}
 
 bool outside_stack_stays_in_adapter(const char *text)
 {
-    char adapter[LINE_BYTES] = "";
-    size_t user_frames = 0;
-    /* The program has died, so there is no answer with a field; this is the panic's header. */
-    const bool is_rust = strstr(text, "thread 'main' panicked at ") != NULL;
-    bool has_binding = is_rust;
-    for (size_t len; *text; text += len + (text[len] == '\n')) {
-        char line[LINE_BYTES], *file = NULL;
-        len = strcspn(text, "\n");
-        snprintf(line, sizeof line, "%.*s", (int)len, text);
-        const frame_kind kind =
-            is_rust ? read_rust_frame(line, &file) : read_frame(line, &file);
-        if (kind == UNKNOWN)
-            return false;
-        has_binding |= kind == OF_BINDING;
-        if (kind != OF_USER)
+    sim_stack stack;
+    sim_stack_read(text, false, &stack);
+    const char *adapter = NULL;
+    /* The Rust binding leaves out its own frames below the adapter. */
+    bool has_binding = strstr(text, "thread 'main' panicked at ") != NULL;
+    bool stays = !stack.is_partial;
+    for (size_t i = 0; i < stack.n; i++) {
+        const sim_frame *f = &stack.at[i];
+        has_binding |= f->owner == SIM_FRAME_BINDING;
+        if (f->owner != SIM_FRAME_USER || !*f->function)
             continue;
-        if (user_frames++ && strcmp(adapter, file) != 0)
-            return false;
-        snprintf(adapter, sizeof adapter, "%s", file);
+        /* An adapter's goroutine may only pass on what the library has returned. */
+        stays &= f->line && !f->thread && (!adapter || strcmp(adapter, f->file) == 0);
+        adapter = f->file;
     }
-    return has_binding && user_frames;
+    sim_stack_free(&stack);
+    return stays && has_binding && adapter;
+}
+
+void outside_stack_put_running(const char *dump, sim_text *out)
+{
+    enum { FRAMES_MAX = 6 };
+    sim_stack stack;
+    sim_stack_read(dump, true, &stack);
+    for (size_t i = 0, shown = 0, thread = 0; i < stack.n && shown < FRAMES_MAX; i++) {
+        const sim_frame *f = &stack.at[i];
+        if (f->owner != SIM_FRAME_USER || strcmp(f->function, "main.main") == 0 ||
+            (shown && f->thread != thread))
+            continue;
+        thread = f->thread;
+        sim_text_format(out, "%s  at %s (%s:%u)\n", shown++ ? "" : "\nIt was running:\n",
+                        f->function, f->file, f->line);
+    }
+    sim_stack_free(&stack);
 }

@@ -149,8 +149,9 @@ func (c *call) printFailure(why any) {
 		}
 		// The first frame is a finding's cause, and two bugs can panic in one standard function.
 		isStandard := isInnermost && root != "" && strings.HasPrefix(f.File, root)
-		if !strings.HasPrefix(f.Function, "runtime.") && !isStandard {
-			isInnermost = false
+		isRepanic := f.Function == "runtime.gopanic" && !isInnermost // the first panic is below it
+		if isRepanic || !strings.HasPrefix(f.Function, "runtime.") && !isStandard {
+			isInnermost = isRepanic
 			fmt.Fprintf(os.Stderr, "  %s (%s:%d)\n", f.Function, f.File, f.Line)
 		}
 	}

@@ -1,0 +1,176 @@
+/* stack_trace.c - see stack_trace.h. */
+#include "sim/base/stack_trace.h"
+#include "sim/base/memory.h"
+
+#include <ctype.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <strings.h>
+
+enum { LINE_BYTES = 512 };
+
+static bool starts_with(const char *text, const char *start)
+{
+    return strncmp(text, start, strlen(start)) == 0;
+}
+
+/* `starts` has a blank after each word. */
+static bool starts_with_any(const char *text, const char *starts)
+{
+    for (size_t len; (len = strcspn(starts, " ")); starts += len + 1)
+        if (strncmp(text, starts, len) == 0)
+            return true;
+    return false;
+}
+
+/* It goes by the last word, as in "raft_assert" or "(*Logger).Panicf". */
+static bool only_reports(const char *function)
+{
+    static const char *const names[] = {"abort",  "assert", "bug",     "check",       "die",
+                                        "ensure", "fail",   "fatal",   "fatalf",      "must",
+                                        "panic",  "panicf", "require", "unreachable", "verify"};
+    const char *last = function + strlen(function);
+    while (last > function && isalpha((unsigned char)last[-1]))
+        last--;
+    for (size_t i = 0; i < sizeof names / sizeof *names; i++)
+        if (strcasecmp(last, names[i]) == 0)
+            return true;
+    return false;
+}
+
+static sim_frame_owner owner_of(const char *function, const char *file)
+{
+    const char *name = strrchr(file, '/') ? strrchr(file, '/') + 1 : file;
+    const size_t folder = strlen("wavetank/");
+    if (starts_with_any(function, "runtime. testing. java.base/ ") ||
+        starts_with(file, "java.base@") ||
+        (strstr(file, "/lib/python3") && !strstr(file, "-packages/")))
+        return SIM_FRAME_RUNTIME;
+    if (starts_with_any(function, "bytes. container/ encoding/ fmt. internal/ log. maps. math/ "
+                                  "reflect. slices. sort. strconv. strings. sync. time. "))
+        return SIM_FRAME_STANDARD;
+    const bool is_binding =
+        strstr(name, ".py")
+            ? starts_with_any(name, "wavetank.py wavetank_asyncio.py ") ||
+                  ((size_t)(name - file) >= folder && starts_with(name - folder, "wavetank/"))
+            : starts_with_any(function,
+                              "wavetank. wavetank/ wavetank:: lab/adapter. lab/hooks. ") ||
+                  strstr(function, "/wavetank.") || strstr(function, "/wavetank/goroutines.");
+    return is_binding ? SIM_FRAME_BINDING : SIM_FRAME_USER;
+}
+
+typedef struct reader {
+    sim_stack *stack;
+    bool of_hang;
+    bool is_in_goroutine; /* in one that is wanted */
+    bool is_wrapped;      /* Python's next exception was raised `from` the one before it */
+    uint32_t thread;
+} reader;
+
+static const char *join(reader *r, const char *one, const char *gap, const char *other)
+{
+    char text[3 * LINE_BYTES];
+    (void)snprintf(text, sizeof text, "%s%s%s", one, gap, other);
+    return sim_arena_text(&r->stack->arena, text, strlen(text));
+}
+
+/* `call` is a function, perhaps followed by parentheses.  `place` is a path, and its line
+ * follows a colon or a quote.  Go prints the frames of a deferred call above the panic that it
+ * handles. */
+static sim_frame *add_frame(reader *r, size_t at, const char *call, const char *place,
+                            const char *text)
+{
+    sim_stack *s = r->stack;
+    size_t name = strrchr(call, '(') ? (size_t)(strrchr(call, '(') - call) : strlen(call);
+    while (name && call[name - 1] == ' ')
+        name--;
+    const size_t path = strcspn(place, strchr(place, '"') ? "\"" : ":)");
+    sim_frame f = {
+        .function = sim_arena_text(&s->arena, call, *call == '?' ? 0 : name),
+        .file = sim_arena_text(&s->arena, place, path),
+        .line = (uint32_t)strtoul(place + path + strspn(place + path, ":\", line"), NULL, 10),
+        .thread = r->thread,
+        .text = join(r, text, "", "")};
+    f.owner = owner_of(f.function, f.file);
+    f.only_reports = only_reports(f.function);
+    s->at = sim_grow(s->at, &s->capacity, s->n + 1, sizeof f);
+    memmove(s->at + at + 1, s->at + at, (s->n++ - at) * sizeof f);
+    s->at[at] = f;
+    if (strstr(f.file, "runtime/panic.go") &&
+        starts_with_any(f.function, "panic runtime.gopanic "))
+        s->origin = s->n;
+    return &s->at[at];
+}
+
+bool sim_stack_line_is_frame(const char *line)
+{
+    const char *open = strrchr(line, '(');
+    return open && (starts_with(line, "at ") ||
+                    (strstr(open, ".go:") && line + strcspn(line, " ") + 1 == open));
+}
+
+/* Python prints the innermost frame last, except in a dump, and each above its source line.
+ * Go's runtime prints a function and then its place.  Java prints the first exception last. */
+static void read_line(reader *r, char *line, const char *previous, bool is_deeper)
+{
+    sim_stack *s = r->stack;
+    char *frame = line + (*line == '\t');
+    const char *python = starts_with(line, "File \"") ? strstr(line, "\", line ") : NULL;
+    const char *rust = strstr(line, "panicked at ");
+    if (starts_with(line, "Traceback ") || starts_with(line, "Caused by: ")) {
+        r->is_wrapped = starts_with(previous, "The above exception was the direct cause");
+        s->is_partial |= s->n > 0;
+        if (!r->is_wrapped)
+            s->n = s->origin = 0;
+    } else if (starts_with(line, "goroutine ") || *line == '"') {
+        r->thread++;
+        r->is_in_goroutine =
+            strstr(line, "[running") ||
+            (r->of_hang && (strstr(line, "[runnable") || starts_with(line, "goroutine 1 ")));
+    } else if (python) {
+        const char *in = strstr(python, " in ");
+        add_frame(r, r->of_hang ? s->n : 0, in ? in + strlen(" in ") : "",
+                  line + strlen("File \""), line);
+        s->origin += r->is_wrapped;
+    } else if (is_deeper && s->n && starts_with(previous, "File \"")) {
+        s->at[0].text = join(r, previous, ": ", line);
+    } else if (rust) {
+        add_frame(r, s->n, "", rust + strlen("panicked at "), line);
+    } else if (sim_stack_line_is_frame(frame)) {
+        add_frame(r, s->n, frame + (starts_with(frame, "at ") ? strlen("at ") : 0),
+                  strrchr(frame, '(') + 1, frame);
+    } else if (r->is_in_goroutine && *line == '\t' && strstr(line, ".go:") &&
+               !starts_with(previous, "created by ")) {
+        char *number = strstr(frame, ".go:");
+        number[strcspn(number, " ")] = '\0';
+        sim_frame *f = add_frame(r, s->n, previous, frame, "");
+        f->text = join(r, f->function, " ", frame);
+    } else { /* Rust has these without debug information, or in a deep stack */
+        s->is_partial |= starts_with(line, "at ") || strcmp(line, "...") == 0;
+    }
+}
+
+void sim_stack_read(const char *text, bool of_hang, sim_stack *out)
+{
+    *out = (sim_stack){0};
+    reader r = {.stack = out, .of_hang = of_hang};
+    char line[LINE_BYTES];
+    char previous[LINE_BYTES] = "";
+    for (size_t len, previous_indent = 0; *text; text += len + (text[len] == '\n')) {
+        const size_t indent = strspn(text, " ");
+        len = strcspn(text, "\n");
+        if (len == indent)
+            continue;
+        (void)snprintf(line, sizeof line, "%.*s", (int)(len - indent), text + indent);
+        read_line(&r, line, previous, indent > previous_indent);
+        memcpy(previous, line, sizeof line);
+        previous_indent = indent;
+    }
+}
+
+void sim_stack_free(sim_stack *stack)
+{
+    free(stack->at);
+    sim_arena_free(&stack->arena);
+}
