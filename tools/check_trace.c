@@ -24,7 +24,8 @@ typedef struct pass {
     uint32_t file_line;  /* of that event */
     sim_text origins[2]; /* of the first fact, and of that event */
     bool failed;         /* an expectation */
-    sim_text given_up;   /* the writes of all losses that are accepted */
+    given_up_list losses;
+    sim_text given_up; /* the writes of all losses that are accepted */
     uint64_t now_us, last_index;
     struct progress {
         uint64_t commit, commit_us;
@@ -51,7 +52,7 @@ static void visit(void *self, const trace *t, const trace_record *record)
     if (!p->summary)
         follow_progress(p, &record->is);
     if (!p->summary && record->is.kind == SIM_EVENT_LOSS)
-        given_up_put(&record->is, UINT32_MAX, "  ", &p->given_up);
+        given_up_list_add(&p->losses, &record->is, &p->given_up);
     if (!p->summary && record->is.seq == 1 && !trace_is_recording(t))
         p->judging = trace_judge_begin(t, &p->verdict);
     if (!p->seq && p->judging.check &&
@@ -283,6 +284,7 @@ int check_trace(const char *path, bool quiet)
     int code = CMD_OK;
     pass p = {0};
     trace *t = judge_file(path, &p, &code);
+    given_up_list_end(&p.losses, &p.given_up);
     if (t && code == CMD_OK)
         code = report(path, t, &p, quiet);
     if (t && code == CMD_OK && !quiet && !p.seq && may_be_stuck(t, &p))

@@ -258,7 +258,8 @@ bool lang_run_setup(lang_run *r)
     return true;
 }
 
-/* `restart all` means those that are down; when there are none, the first node says so. */
+/* `restart all` means those that are down, even if there are none.  Any other command that finds
+ * no node in the right state fails, and the first node says why. */
 sim_set lang_meant_nodes(const lang_run *r, const lang_args *a)
 {
     const uint8_t from = r->step->what->ops->from;
@@ -266,7 +267,8 @@ sim_set lang_meant_nodes(const lang_run *r, const lang_args *a)
     for (sim_id id = 0; (id = sim_next(r->nodes, id));)
         if (from & 1 << sim_lifecycle_of(r->t, id))
             set |= sim_one(id);
-    return set && (a->nodes.words & LANG_ALL) ? set : r->nodes;
+    const bool is_plain_restart = from == 1 << SIM_CRASHED && !a->own && !a->mode;
+    return (set || is_plain_restart) && (a->nodes.words & LANG_ALL) ? set : r->nodes;
 }
 
 /* Sets the nodes of a command's event, unless one of its selectors matches no node. */

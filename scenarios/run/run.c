@@ -99,8 +99,10 @@ static void describe_caveats(const sim *cluster, run *r)
     sim_text_free(&words);
     r->only_doubts = run_caveats_of(cluster).has_doubted;
     r->writes_given_up = r->judgment.caveats.writes_given_up;
+    given_up_list list = {0};
     for (const sim_loss *loss = sim_losses(cluster); loss && r->judgment.passed; loss = loss->next)
-        given_up_put(&loss->event, UINT32_MAX, "  ", &r->outcome.shown);
+        given_up_list_add(&list, &loss->event, &r->outcome.shown);
+    given_up_list_end(&list, &r->outcome.shown);
 }
 
 /* The report clears a library of what follows a recovery only with this evidence. */

@@ -80,7 +80,7 @@ static void maybe_vary(library *l)
 {
     static int calls;
     struct timespec now;
-    if (library_is("remembers") && calls++ < 2)
+    if (library_is("remembers") && l->raft->role == RAFT_LEADER && calls++ < 2)
         raft_heartbeat(l->raft);
     if (!library_is("varies") || clock_gettime(CLOCK_MONOTONIC, &now) != 0)
         return;

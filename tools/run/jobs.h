@@ -67,6 +67,7 @@ typedef struct run_result {
     /* The same bytes, and `full`, without what reruns have found; empty if that is nothing. */
     sim_text plain, plain_full;
     rerun_cost rerun_cost;
+    bool is_trace_cut;               /* at the size that can be read */
     bool wants_reruns, lacks_reruns; /* it has a failed line; the budget was spent before it */
 } run_result;
 

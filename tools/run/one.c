@@ -9,6 +9,7 @@
 #include "tools/run/isolated_reruns.h"
 #include "tools/run/jobs.h"
 #include "tools/run/repeat.h"
+#include "traces/io/limited_sink.h"
 #include "traces/text/crash_output.h"
 #include <assert.h>
 #include <errno.h>
@@ -120,6 +121,11 @@ static void compare(const run_settings *s, const load_name *name, const sim_text
                     run_result *out)
 {
     files_error error = {0};
+    if (out->is_trace_cut) {
+        run_result_set(out, RUN_MISTAKES, CMD_USAGE);
+        sim_text_format(&out->why, "%sthe trace is too long for --golden", out->why.len ? "; " : "");
+        return;
+    }
     if (golden_check(s, name, bytes, &out->report, &error))
         return;
     if (error.text[0]) {
@@ -256,7 +262,7 @@ static bool run_again(const run_settings *s, const load *l, const load_name *nam
         sim_text_format(&out->mistakes,
                         "wavetank: %s: no report and no tables of %" PRIu64
                         " events: memory does not hold so many\n"
-                        "          = jq, grep and tail read a trace of any length\n",
+                        "          = run less of it, or read its trace with jq, grep and tail\n",
                         options.name, events);
         if (out->code == CMD_OK) {
             run_result_set(out, RUN_MISTAKES, CMD_USAGE);
@@ -324,16 +330,17 @@ static void report(const run_settings *s, const load_name *name, const load *l, 
                    run_result *out)
 {
     rerun_result found = {0};
+    const sim_text *trace_path = out->is_trace_cut ? &(sim_text){0} : &out->trace;
     out->wants_reruns = rerun_applies(&ran->outcome);
     if (out->wants_reruns && !s->skips_reruns)
         rerun_find_isolated(l->scenario, &s->over, &found);
     out->rerun_cost = found.cost;
     if (found.has_failed_line) {
-        add_reports(s, name, ran, &out->trace, &out->plain, &out->plain_full);
+        add_reports(s, name, ran, trace_path, &out->plain, &out->plain_full);
         ran->trace->reruns = &found.report;
     }
     out->short_at = out->report.len;
-    add_reports(s, name, ran, &out->trace, &out->report, &out->full);
+    add_reports(s, name, ran, trace_path, &out->report, &out->full);
     out->short_len = out->report.len - out->short_at;
     ran->trace->reruns = NULL;
     pool_take_output(NULL); /* the report shows the part that matters */
@@ -418,6 +425,12 @@ static void after_run(const run_settings *s, const load_name *name, const load *
     else if (s->golden)
         compare(s, name, bytes, out);
     ran->trace->reruns = NULL;
+    if (out->is_trace_cut && s->out)
+        sim_text_format(&out->mistakes,
+                        "wavetank: %s: the trace stops at %d GiB, the limit of what Wavetank reads; "
+                        "the run went on to its verdict\n"
+                        "          = --no-trace writes no trace\n",
+                        out->trace.at, LOAD_TRACE_BYTES_MAX >> 30);
 }
 
 void run_keep_cut_trace(const run_settings *s, const load_name *name, pid_t worker)
@@ -459,10 +472,12 @@ void run_loaded(const run_settings *s, load *l, const load_name *name, run_resul
     sim_text bytes = {0};
     sim_arena arena = {0};
     run_options options = {.over = s->over, .stop = &cmd_interrupted};
+    trace_limit limits[] = {{files_stream_sink(&file), .room = LOAD_TRACE_BYTES_MAX},
+                            {trace_text_sink(&bytes), .room = LOAD_TRACE_BYTES_MAX}};
     if (s->out)
-        options.write = files_stream_sink(&file);
+        options.write = trace_limited_sink(&limits[0]);
     if (s->golden)
-        options.write_for_comparison = trace_text_sink(&bytes);
+        options.write_for_comparison = trace_limited_sink(&limits[1]);
     load_run_names(l, name, &arena, &options);
     if (scenario_config(l->scenario)->engine->unrepeatable)
         options.record = TRACE_TYPED;
@@ -487,7 +502,8 @@ void run_loaded(const run_settings *s, load *l, const load_name *name, run_resul
         }
     } else {
         say_outcome(&ran, name, out);
-        if (!files_stream_close(&file) || !ran.written) {
+        out->is_trace_cut = limits[0].is_reached || limits[1].is_reached;
+        if (!files_stream_close(&file) || !(ran.written || out->is_trace_cut)) {
             run_result_system_failed(out, name, file.error.text);
             sim_text_format(&out->mistakes,
                             "          = what was finished before is kept; %s %s\n",

@@ -89,3 +89,21 @@ void given_up_put(const sim_event *loss, uint32_t most, const char *indent, sim_
                         as->loss.regained);
     }
 }
+
+void given_up_list_add(given_up_list *list, const sim_event *loss, sim_text *out)
+{
+    enum { SHOWN_MAX = 5 };
+    if (list->shown >= SHOWN_MAX) {
+        list->more += loss->as.loss.commands_n;
+        return;
+    }
+    given_up_put(loss, SHOWN_MAX - list->shown, "  ", out);
+    list->shown += loss->as.loss.commands_n + (loss->as.loss.regained > loss->as.loss.kept);
+}
+
+void given_up_list_end(const given_up_list *list, sim_text *out)
+{
+    if (list->more)
+        sim_text_format(out, "  Given up later: %" PRIu64 " more acknowledged write%s.\n",
+                        list->more, sim_plural(list->more));
+}

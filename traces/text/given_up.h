@@ -9,6 +9,13 @@
 /* Appends one sentence per line, for at most `most` writes of an event of the kind
  * SIM_EVENT_LOSS.  Each line begins with `indent`. */
 void given_up_put(const sim_event *loss, uint32_t most, const char *indent, sim_text *out);
+/* The same for all losses of a run, of which only the first few writes are shown. */
+typedef struct given_up_list {
+    uint32_t shown;
+    uint64_t more;
+} given_up_list;
+void given_up_list_add(given_up_list *list, const sim_event *loss, sim_text *out);
+void given_up_list_end(const given_up_list *list, sim_text *out);
 /* Appends "gives up entries 3..4", or "brings back entries 3..4", or both. */
 void given_up_put_range(const sim_event_data *as, sim_text *out);
 /* The same in the arena. */

@@ -305,9 +305,9 @@ static bool parse_restart(lang_parser *p, lang_args *out)
             p->n = i;
     const bool valid = lang_parse_targets(p, &out->nodes) && parse_disk_to_start(p, out);
     p->n = all;
+    out->mode = out->each == restart_wiped;
     if (!valid || !lang_take_if(p, "with"))
         return valid;
-    out->mode = out->each == restart_wiped;
     out->each = NULL;
     const uint32_t first = p->at - 1;
     return lang_parse_restart_options(p, out) && lang_optional(p, first);

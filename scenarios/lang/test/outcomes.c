@@ -165,6 +165,11 @@ static const struct outcome {
      "crash n1\n"
      "crash n1\n",
      "failed 3 n1 is crashed already"},
+    {"restart all needs no node that is down, unless it wipes",
+     "cluster 3\n"
+     "restart all\n"
+     "restart all wiped\n",
+     "failed 3 n1 is running"},
     {"restarted while it runs",
      "cluster 3\n"
      "restart n1\n",
