@@ -100,7 +100,7 @@ def test_conformance_names_the_loss_of_a_scenario_of_the_catalogue(t):
 
 
 @pytest.mark.parametrize(("flaw", "script"), [
-    ("native", "restore"), ("native", "skips"), ("native", "flaky"), ("remembers", "election"),
+    ("native", "restore"), ("native", "skips"), ("native", "flaky"), ("remembers", "write"),
     ("cannot_restart", "restart"),
 ])
 def test_a_range_gives_the_merged_results_of_its_seeds(t, builds, flaw, script):

@@ -1,6 +1,5 @@
 """Different crashes have different causes, and a hang names the function that runs."""
 
-import json
 import sys
 
 import pytest
@@ -78,12 +77,10 @@ def crash(stack, line, message="bad"):
      "the engine x halts but has had no storage error since its start"),
 ], ids=["repanic", "repanic in a call", "standard function", "raise from", "halt"])
 def test_the_first_failure_is_the_cause_and_the_stored_one_still_hides_it(t, action, cause, former):
-    search = "fuzz", "-j1", "--seeds", "1..1", "--json", "--known", "known"
+    search = "fuzz", "-j1", "--seeds", "1..1", "--known", "known"
     t.write("known/old.scenario",
             f"cluster 1\ntimeout n1\n# Cause for --known: engine failure: {former}\n")
-    result = wavetank(t, action, *search).expect(0, err=["hides every bug with it", cause])
-    finding = json.loads(result.out.splitlines()[0])
-    assert finding["known"] and cause in finding["cause"]
+    wavetank(t, action, *search).expect(0, out="1 known", err=["hides every bug with it", cause])
 
 
 def test_a_halt_is_the_failure_of_the_library(t):

@@ -102,14 +102,13 @@ static void judge_slice(const run_settings *s, player *p, seed_slice slice, seed
     }
     outside_reuse(false);
     outside_reuse(true);
+    outside_isolate_fn *isolate = outside_isolator(engine);
     for (uint64_t i = 0; i < slice.n; i++) {
         p->seed = slice.first + i;
         run_course course = RUN_COURSE_UNTESTED;
         if (i >= first_repeated && i < first_repeated + repeated)
-            course = run_repeats(&(run_repetition){.digest = digests[i],
-                                                   .play = play,
-                                                   .self = p,
-                                                   .isolate = outside_isolator(engine)});
+            course = run_repeats(&(run_repetition){
+                .digest = digests[i], .play = play, .self = p, .isolate = isolate});
         else
             (void)play(p, &digests[i]);
         if (cmd_interrupted || !p->judgment.ending)
