@@ -1,19 +1,22 @@
 /* cmd_diff.c - `wavetank diff`: the first event where two traces part, and both states. */
 #include "tools/cmd.h"
+#include "tools/io/unified_diff.h"
 #include "tools/load.h"
 #include "tools/replay/compare.h"
+#include "traces/export/summary_text.h"
 
 #include <inttypes.h>
 #include <jansson.h>
 #include <stdlib.h>
 #include <string.h>
 
-enum { IGNORE_SCRIPT, JSON };
+enum { IGNORE_SCRIPT, JSON, SUMMARY };
 
 static const cmd_option options[] = {
     [IGNORE_SCRIPT] = {"ignore-script", 0, NULL,
                        "skip sections, commands, notes, expectations and line numbers"},
     [JSON] = {"json", 0, NULL, "print the result as JSON"},
+    [SUMMARY] = {"summary", 0, NULL, "compare the rows of the summaries, as a unified diff"},
     {0},
 };
 
@@ -96,16 +99,41 @@ static int report(const compare_side sides[2], const cmd_args *args)
     return same ? CMD_OK : CMD_FAILED;
 }
 
+static int report_summaries(const compare_side sides[2], const cmd_args *args)
+{
+    sim_text a = {0};
+    sim_text b = {0};
+    sim_text out = {0};
+    trace_summary_story(sides[0].trace, &a);
+    trace_summary_story(sides[1].trace, &b);
+    const bool differ =
+        unified_diff((diff_side){args->rest[0], a.at}, (diff_side){args->rest[1], b.at},
+                     cmd_colour(stdout), &out);
+    if (differ)
+        fputs(out.at, stdout);
+    else
+        printf("%s and %s have the same summary\n", args->rest[0], args->rest[1]);
+    sim_text_free(&a);
+    sim_text_free(&b);
+    sim_text_free(&out);
+    return differ ? CMD_FAILED : CMD_OK;
+}
+
 static int action(const cmd_args *args)
 {
     if (args->rest_n != 2)
         return cmd_mistake("for example: wavetank diff good.trace.jsonl bad.trace.jsonl",
                            "diff: name two traces");
+    for (int option = IGNORE_SCRIPT; args->value[SUMMARY] && option <= JSON; option++)
+        if (args->value[option])
+            return cmd_mistake(NULL, "diff: --summary cannot be combined with --%s",
+                               options[option].name);
     int code = CMD_OK;
     trace *a = load_typed_trace(args->rest[0], &code);
     trace *b = a ? load_typed_trace(args->rest[1], &code) : NULL;
     if (b)
-        code = report((const compare_side[]){{"A", a}, {"B", b}}, args);
+        code = (args->value[SUMMARY] ? report_summaries : report)(
+            (const compare_side[]){{"A", a}, {"B", b}}, args);
     trace_free(a);
     trace_free(b);
     return code;
@@ -119,11 +147,15 @@ const cmd cmd_diff = {
         "Compares two traces or recordings event by event, as replay does. The exit code is 0 "
         "if their events and results are the same, and 1 if they differ. Headers are not "
         "compared.\n\n"
+        "--summary compares what happened instead: the rows of `render --summary --text`, "
+        "without their times, their event numbers and the explanation of a failure.\n\n"
         "--json has the keys same and common_events, and an object for each of a and b with "
         "its result, the seq and event at which it differs, and the state of its nodes.",
-    .examples = "wavetank diff good.trace.jsonl bad.trace.jsonl\tfind where two runs diverge\n"
-                "wavetank diff --ignore-script a.trace.jsonl b.trace.jsonl\tcompare runs of "
-                "different scenarios\n",
+    .examples =
+        "wavetank diff good.trace.jsonl bad.trace.jsonl\tfind where two runs diverge\n"
+        "wavetank diff --summary a.trace.jsonl b.trace.jsonl\tsee what a setting changes\n"
+        "wavetank diff --ignore-script a.trace.jsonl b.trace.jsonl\tcompare runs of "
+        "different scenarios\n",
     .options = options,
     .action = action,
 };

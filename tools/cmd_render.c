@@ -35,6 +35,7 @@ typedef struct render {
     outputs made;
     const char *nodes; /* as they were asked for, or NULL */
     files_list names;  /* of the traces, below out */
+    bool has_several;  /* traces */
     int code;
 } render;
 
@@ -119,6 +120,36 @@ static void print_what_there_is(const trace *t, const char *path, bool sections)
     sim_text_free(&hint);
 }
 
+static void explain_empty_selection(render *r, const trace *t, const char *path)
+{
+    if (r->made.picture.section && r->made.picture.first &&
+        t->events_n && r->made.picture.section <= t->events[t->events_n - 1].section) {
+        cmd_mistake("leave out --events or --section", "%s has no such events in that section",
+                    path);
+        cmd_worsen(&r->code, CMD_USAGE);
+    } else if (r->made.picture.section || r->made.picture.first) {
+        print_what_there_is(t, path, r->made.picture.section != 0);
+        cmd_worsen(&r->code, CMD_USAGE);
+    }
+}
+
+static void print_rows(render *r, trace *t, const char *path)
+{
+    if (!find_nodes(t, path, r->nodes, &r->made.picture)) {
+        cmd_worsen(&r->code, CMD_USAGE);
+        return;
+    }
+    sim_text rows = {0};
+    outputs_put_text(&r->made, t, &rows);
+    if (!rows.len)
+        explain_empty_selection(r, t, path);
+    else if (r->has_several)
+        printf("%s:\n%s\n", path, rows.at);
+    else
+        fputs(rows.at, stdout);
+    sim_text_free(&rows);
+}
+
 static void draw_pictures(render *r, const trace *t, const char *path, const char *name,
                           const outputs_export *is, files_list *written)
 {
@@ -128,14 +159,8 @@ static void draw_pictures(render *r, const trace *t, const char *path, const cha
         cmd_worsen(&r->code, CMD_USAGE);
     } else if (!outputs_write_with(r->out, name, t, is, &r->made.picture, written, &error)) {
         print_unwritten(r, &error);
-    } else if (written->n == before && r->made.picture.section && r->made.picture.first &&
-               t->events_n && r->made.picture.section <= t->events[t->events_n - 1].section) {
-        cmd_mistake("leave out --events or --section", "%s has no such events in that section",
-                    path);
-        cmd_worsen(&r->code, CMD_USAGE);
-    } else if (written->n == before && (r->made.picture.section || r->made.picture.first)) {
-        print_what_there_is(t, path, r->made.picture.section != 0);
-        cmd_worsen(&r->code, CMD_USAGE);
+    } else if (written->n == before) {
+        explain_empty_selection(r, t, path);
     }
 }
 
@@ -161,7 +186,9 @@ static void draw_one(render *r, const char *path)
         return;
     sim_text name = {0};
     outputs_name(t, path, &name);
-    if (files_list_has(&r->names, name.at)) {
+    if (r->made.text)
+        print_rows(r, t, path);
+    if (r->made.n && files_list_has(&r->names, name.at)) {
         cmd_worsen(
             &r->code,
             cmd_mistake("draw them one after the other, each with an --out of its own",
@@ -188,6 +215,7 @@ static void draw_all(render *r, const cmd_args *args)
             &r->code,
             cmd_mistake("traces end in .trace.jsonl; `wavetank run` writes them to out/json",
                         "render: there is no trace below %s", args->rest[0]));
+    r->has_several = paths.n > 1;
     for (size_t i = 0; i < paths.n && !cmd_interrupted; i++)
         draw_one(r, paths.at[i]);
     files_list_free(&paths);
@@ -260,7 +288,7 @@ static int action(const cmd_args *args)
         setenv("WAVETANK_PLANTUML_JAR", args->value[JAR], 1);
     read_retired(args, &r.made);
     warn_of_repeated_node(r.nodes);
-    if (!r.made.n)
+    if (!r.made.n && !r.made.text)
         outputs_want(&r.made, &outputs_svg);
     cmd_catch_interrupt();
     draw_all(&r, args);
@@ -282,13 +310,15 @@ const cmd cmd_render = {
         "folders as with `run`.\n\n"
         "--summary draws the whole run in one diagram, summary/NAME.svg, with a row for each "
         "election, write and fault. With it, --png, --plantuml and --mermaid write the summary "
-        "too, into the same folder.\n\n"
+        "too, into the same folder. --text prints its rows instead, each with its time and "
+        "the event to give to `replay --at`.\n\n"
         "Sequence diagrams are editable text: plantuml/NAME_N.puml, and mermaid/NAME_N.mmd, "
         "which code hosting sites can display directly. --plantuml-svg puts an SVG beside "
         "each .puml file, and one more for each further page. It starts PlantUML only once.",
     .examples =
         "wavetank render out/json/partitions/x.trace.jsonl\tone scenario's pictures\n"
         "wavetank render --summary --for slide x.trace.jsonl\tthe whole run on a slide\n"
+        "wavetank render --summary --text x.trace.jsonl\tthe same rows in the terminal\n"
         "wavetank render --png --for slide --section 3 x.trace.jsonl\tone of them, as slides\n"
         "wavetank render --nodes n3,n1,n2 x.trace.jsonl\tthese columns, in this order\n"
         "wavetank render --logs --timeline x.trace.jsonl\ttwo overviews of the whole run\n"

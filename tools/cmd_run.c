@@ -77,9 +77,11 @@ static const cmd_option options[] = {
     [JUNIT_STRICT] = {"junit-strict", 0, NULL,
                       "with --junit: no file attributes, as Jenkins' xUnit schema requires"},
     [TAP] = {"tap", 0, NULL, "print the results as TAP"},
-    [GOLDEN] = {"golden", 0, "DIR", "compare each trace with DIR/NAME.trace.jsonl"},
+    [GOLDEN] = {"golden", 0, "DIR",
+                "compare each trace with DIR/NAME.trace.jsonl; with --summary --text, compare "
+                "its rows with DIR/NAME.summary.txt"},
     [BLESS] = {"bless", 0, NULL,
-               "with --golden: rewrite the traces that differ, and show the difference"},
+               "with --golden: rewrite the files that differ, and show the difference"},
     [QUIET] = {"quiet", 'q', NULL, "print only what did not pass"},
     [VERBOSE] = {"verbose", 'v', NULL,
                  "print the full report of a failure instead of one screen"},
@@ -93,7 +95,7 @@ static const cmd_option options[] = {
 typedef struct progress {
     const load_list *list;
     bool quiet, tap, line; /* line: one that is rewritten, for a terminal */
-    bool bless;            /* the report of a passed run says how its golden trace changed */
+    bool all_reports;      /* a passed run has rows, or says how its golden file changed */
     bool annotate;         /* standard output is for the scenarios, so verdicts go to stderr */
     int code;
     size_t counts[RUN_VERDICT_COUNT];
@@ -137,7 +139,7 @@ static void print_result(void *self, size_t i, const run_result *r)
         return;
     pool_clear_progress();
     print_verdict(t, i, r);
-    if (r->report.len > 0 && (!t->quiet || t->bless || r->verdict != RUN_PASSED)) {
+    if (r->report.len > 0 && (!t->quiet || t->all_reports || r->verdict != RUN_PASSED)) {
         fit_print(r->report.at, stdout);
         putchar('\n');
     }
@@ -244,7 +246,7 @@ static int run_list(const cmd_args *args, const run_settings *s, const load_list
     progress t = {.list = list,
                   .quiet = args->value[QUIET] != NULL,
                   .tap = args->value[TAP] != NULL,
-                  .bless = s->bless,
+                  .all_reports = s->bless || made->text,
                   .annotate = s->annotate,
                   .line = s->progress && pool_can_show_progress()};
     run_result *results = sim_alloc((list->n + 1) * sizeof *results);
@@ -321,6 +323,9 @@ static int check_options(const cmd_args *args, const outputs *made)
     if (args->value[BLESS] && !args->value[GOLDEN])
         return cmd_mistake("for example: --golden tests/golden --bless",
                            "run: --bless wants --golden DIR beside it");
+    if (made->text && !args->value[GOLDEN] && (args->value[ANNOTATE] || args->value[TAP]))
+        return cmd_mistake(NULL, "run: --text cannot be combined with --%s",
+                           options[args->value[TAP] ? TAP : ANNOTATE].name);
     if (args->value[NO_TRACE] && made->n)
         return cmd_mistake(NULL,
                            "run: --no-trace writes nothing: it does not go with an option that "

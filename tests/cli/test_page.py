@@ -480,6 +480,23 @@ def test_keys_step_through_the_run(t):
 
 
 @pytest.mark.slow
+def test_two_keys_step_by_the_rows_of_the_summary(t):
+    text = 'cluster 3\nelect n1\nisolate n1\npropose n1 "<b>"\nelect n2\nheal\nconverge\n'
+    r = t.wavetank("run", "--html", "--summary", "--text", t.scenario("a.scenario", text))
+    rows = re.findall(r"(?m)^\S+ +E(\d+) +(.*)$", r.expect(0).out)
+    wanted = [[int(e), f"row {i + 1} of {len(rows)}: {x}"] for i, (e, x) in enumerate(rows)]
+    b = window()
+    b.open(t.path("out/html/a.html"))
+    b.wait("$('row').textContent")
+    b.click("[data-key=Home]")
+    seen = []
+    for key in "j" * (len(rows) + 1) + "k" * (len(rows) - 1):
+        b.press(key)
+        seen.append(b.value("[at, $('row').textContent]"))
+    assert seen == wanted + wanted[::-1] and len(rows) > 8 and not b.problems
+
+
+@pytest.mark.slow
 def test_debugger_commands_print_stop_and_list(t):
     b = playground(t, TRAP)
     b.click("[data-key=End]")

@@ -9,8 +9,7 @@ import re
 from pathlib import Path
 from xml.etree import ElementTree
 
-from svg_checks import SVG
-
+SVG = "{http://www.w3.org/2000/svg}"
 NAMES = r"n\d(?:[ –]n\d)*"
 ENTRY = r"\d+@\d+"
 RANGE = rf"({ENTRY})(?:…({ENTRY}))?"

@@ -265,7 +265,8 @@ def test_the_legend_explains_learners_and_removed_nodes_where_there_are_some(t, 
 
     assert "dashes" not in legend(LED)
     both = legend("cluster 3\nlearner n4\nelect n1\nremove n3\nconverge\n")
-    assert "short dashes: learner · long dashes: removed" in both and both.endswith("committed")
+    assert "short dashes: learner" in both and "long dashes: removed" in both
+    assert both.endswith("committed")
 
 
 @pytest.mark.parametrize("before", ["", 'elect n1\nhold n1 -> n3\npropose n1 "add 1"\n'])

@@ -233,6 +233,8 @@ static const struct {
                                RST_TITLED DIGITS " feature" ANY ": what a run can show",
                                RST "Features and scenarios\n=",
                                RST_TITLED "The tables have three columns for each node"}},
+    [FILE_GOLDEN_SUMMARY] = {"golden summary",
+                             .patterns = {FILE_SUMMARY_LINE, "\xEF\xBB\xBF" FILE_SUMMARY_LINE}},
     [FILE_DOCS_KEYS] = {"list of pages", .recognize = is_docs_keys},
     /* It begins with an answer if another process emptied it between a call and its answer. */
     [FILE_ENGINE_LOG] = {"engine log", .patterns = {"> {\"call\":\"", "< {"}},

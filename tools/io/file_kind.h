@@ -31,6 +31,7 @@ typedef enum file_kind {
     FILE_RST,
     FILE_DOCS_KEYS,
     FILE_ENGINE_LOG,
+    FILE_GOLDEN_SUMMARY,
     FILE_REPORT, /* recognized only while its checksum holds */
     FILE_KINDS,
 } file_kind;
@@ -39,6 +40,9 @@ typedef enum file_kind {
  * with its length and CRC, and contains NUL bytes. */
 #define FILE_PNG_MARK "\000\000\000\021tEXtSoftware\000Wavetank\132\145\037\035"
 #define FILE_SVG_MARK "<!-- drawn for wavetank -->"
+
+/* The first line of a golden summary. */
+#define FILE_SUMMARY_LINE "# A summary for wavetank run --summary --text --golden"
 
 /* The last line of a scenario: this text, 16 hex digits and a newline. */
 #define FILE_CHECKSUM_LINE "# Once you edit this file, wavetank will not replace it. Checksum: "

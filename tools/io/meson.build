@@ -8,6 +8,7 @@ tools_files += files(
   'print.c',
   'regular_files.c',
   'terminal.c',
+  'unified_diff.c',
   'worker_pool.c',
   'write_scenario.c',
 )

@@ -9,6 +9,7 @@
 #include "tools/io/terminal.h"
 #include "tools/replay/debugger_commands.h"
 #include "tools/replay/debugger_moves.h"
+#include "tools/replay/debugger_summary.h"
 #include "tools/replay/line_editor.h"
 #include "tools/replay/log_view.h"
 #include <stdlib.h>
@@ -84,6 +85,18 @@ static void effect(debugger *s, const char *a)
 {
     (void)a;
     say(s, trace_or_empty(debugger_go_to_effect(s)));
+}
+
+static void next_row(debugger *s, const char *a)
+{
+    (void)a;
+    say(s, trace_or_empty(debugger_go_to_next_row(s)));
+}
+
+static void previous_row(debugger *s, const char *a)
+{
+    (void)a;
+    say(s, trace_or_empty(debugger_go_to_previous_row(s)));
 }
 
 /* To what caused a fact of the violation, wherever in the trace one stands. */
@@ -185,6 +198,8 @@ static const struct key {
 } keys[] = {
     {{'n', ' ', KEY_RIGHT, KEY_DOWN, '\r'}, "n  space  →", "next event", .by = 1},
     {{'p', KEY_LEFT, KEY_UP, 127, 'b'}, "p  ←", "previous event", .by = -1},
+    {{'j', ']'}, "j  ]", "next row of the summary", .act = next_row},
+    {{'k', '['}, "k  [", "previous row of the summary", .act = previous_row},
     {{'N'}, "N", "next message or section", .by = 1, .wanted = is_message_or_section},
     {{'P'}, "P", "previous message or section", .by = -1, .wanted = is_message_or_section},
     {{'s'}, "s", "next section", .by = 1, .wanted = is_section},

@@ -9,6 +9,7 @@
 #include "tools/replay/debugger_breakpoints.h"
 #include "tools/replay/debugger_lines.h"
 #include "tools/replay/debugger_moves.h"
+#include "tools/replay/debugger_summary.h"
 #include "tools/replay/debugger_values.h"
 #include "tools/replay/debugger_words.h"
 #include "tools/replay/log_view.h"
@@ -415,6 +416,8 @@ static const struct command {
     {"display", "[WHAT]", "the same after each move", command_display,
      TAKES_CONDITION | TAKES_DETAIL, ""},
     {"undisplay", "[N]", "remove one display, or all", command_undisplay, 0, ""},
+    {"summary", "", "list the rows of the summary, and mark the current one",
+     debugger_list_rows, 0, ""},
     {"frame", "", "show the current event", command_frame, 0, "f when"},
     {"list", "[LINE]", "show the scenario, with the effect of each line", command_list, 0, "l"},
     {"info", "[break]", "show all nodes, or the stops", command_info, 0, "i"},

@@ -5,6 +5,7 @@
 #include "tools/io/terminal.h"
 #include "tools/load.h"
 #include "tools/replay/cause_tree.h"
+#include "tools/replay/debugger_summary.h"
 #include "tools/replay/log_view.h"
 #include "tools/replay/node_details.h"
 #include "traces/model/origin.h"
@@ -56,6 +57,7 @@ static void forget_samples(debugger *s)
 void debugger_switch_trace(debugger *s, uint64_t seq)
 {
     forget_samples(s);
+    trace_summary_free(&s->summary);
     s->climbed_n = 0;
     trace_model_free(s->model);
     s->trace = branches_trace(&s->branches);
@@ -70,6 +72,7 @@ void debugger_switch_trace(debugger *s, uint64_t seq)
 void debugger_free(debugger *s)
 {
     forget_samples(s);
+    trace_summary_free(&s->summary);
     trace_model_free(s->model);
     sim_text_free(&s->message);
     sim_text_free(&s->wanted);
@@ -327,7 +330,7 @@ static void add_around(const debugger *s, int rows, int columns, sim_text *out)
 
 /* ---- a table that is too wide ---------------------------------------------------------- */
 
-enum { TABLE_COLUMNS_MAX = 512 };
+enum { TABLE_COLUMNS_MAX = 512, STRIP_COLUMNS_MIN = 20 };
 
 /* The next character of a line that takes room, and its bytes; NULL at the end. */
 static const char *next_place(const char *at, const char *end, size_t *len)
@@ -433,8 +436,9 @@ static int first_shown(const debugger *s, int nodes, int shown)
 }
 
 /* Adds the table of the nodes, as many as fit into the rows; one that is wider than the
- * screen gets one blank between its columns. The logs take the remaining width. */
-static void add_table(const debugger *s, int rows, int columns, sim_text *out)
+ * screen gets one blank between its columns. The logs take the remaining width.  False: it has
+ * no logs. */
+static bool add_table(const debugger *s, int rows, int columns, sim_text *out)
 {
     bool used[TABLE_COLUMNS_MAX] = {false}, hidden[TABLE_COLUMNS_MAX];
     sim_text table = {0};
@@ -445,19 +449,24 @@ static void add_table(const debugger *s, int rows, int columns, sim_text *out)
     const int nodes = (int)s->trace->header.nodes_n;
     const int shown = nodes + 1 <= rows ? nodes : rows > 3 ? rows - 2 : 1;
     const int first = first_shown(s, nodes, shown);
+    bool has_logs = false;
     int row = -1; /* the heads, then the nodes from 0 on */
     for (const char *line = table.at; *line; line += strcspn(line, "\n") + 1, row++) {
         if (row >= 0 && (row < first || row >= first + shown))
             continue;
         const size_t place = add_places(line, hidden, out);
         sim_text_format(out, "%*s", (int)(width - place) + 1, "");
-        log_view_strip(s->model, row, columns - (int)width - 1, out);
+        const size_t before = out->len;
+        if (columns - (int)width >= STRIP_COLUMNS_MIN)
+            log_view_strip(s->model, row, columns - (int)width - 1, out);
+        has_logs |= out->len > before;
         sim_text_char(out, '\n');
     }
     if (shown < nodes)
         sim_text_format(out, "  %sand %d more node%s%s\n", dim(s), nodes - shown,
                         sim_plural((uint64_t)(nodes - shown)), plain(s));
     sim_text_free(&table);
+    return has_logs;
 }
 
 /* ---- whole views ---------------------------------------------------------------------- */
@@ -474,7 +483,7 @@ static void add_footer(const debugger *s, sim_text *out)
         return;
     }
     sim_text_format(
-        out, "%sn next  p back  %s  c cause  o return  / find  : command  h help  q quit%s",
+        out, "%sn next  p back  j k rows  %s  c cause  / find  : command  h help  q quit%s",
         dim(s), debugger_has_failure(s->trace) ? "f failure" : "e expect", plain(s));
     if (!s->trace->complete)
         sim_text_format(out, "  %s(the run was cut short)%s", dim(s), plain(s));
@@ -555,6 +564,23 @@ static void add_details(const debugger *s, int columns, sim_text *out)
     sim_text_free(&line);
 }
 
+/* The logs, unless the table has them, and the row of the summary, as far as they fit. */
+static void add_story(debugger *s, bool with_logs, int rows, int columns, sim_text *out)
+{
+    enum { LOG_LINES_MAX = 5 };
+    sim_text line = {0}, logs = {0};
+    debugger_put_row(s, &line);
+    if (with_logs)
+        log_view_lines(s->model, columns, &logs);
+    const int left = rows - count_lines(out), log_lines = count_lines(&logs);
+    if (log_lines < left && (log_lines <= LOG_LINES_MAX || log_lines < left / 2))
+        sim_text_put(out, trace_or_empty(logs.at));
+    if (left > 0)
+        add_wrapped(trace_or_empty(line.at), rows - count_lines(out) > 1 ? 2 : 1, columns, out);
+    sim_text_free(&line);
+    sim_text_free(&logs);
+}
+
 void debugger_screen(debugger *s, int rows, int columns, sim_text *out)
 {
     enum { LIST_ROWS = 9, TABLE_MIN = 8, WRAPPING_ROWS_MIN = 16 };
@@ -565,10 +591,13 @@ void debugger_screen(debugger *s, int rows, int columns, sim_text *out)
     wrap_answer(s, rows, columns, &answer);
     add_current(s, rows < WRAPPING_ROWS_MIN ? 1 : LINE_ROWS, columns, out);
     const int table_rows = rows - 1 - LIST_ROWS - count_lines(out);
-    add_table(s, table_rows < TABLE_MIN && rows >= 24 ? TABLE_MIN : table_rows, columns, out);
+    const bool has_logs = add_table(
+        s, table_rows < TABLE_MIN && rows >= 24 ? TABLE_MIN : table_rows, columns, out);
+    const int above_answer = rows - 1 - (answer.len ? count_lines(&answer) + 1 : 0);
+    if (rows >= WRAPPING_ROWS_MIN)
+        add_story(s, !has_logs, above_answer, columns, out);
     if (!answer.len)
         add_details(s, columns, out);
-    const int above_answer = rows - 1 - (answer.len ? count_lines(&answer) + 1 : 0);
     s->paging = s->help || (answer.len && count_lines(out) > above_answer);
     if (s->paging) {
         sim_text_clear(out);
@@ -596,6 +625,8 @@ void debugger_print(debugger *s, sim_text *out)
     if (!s->only_answers) {
         add_current(s, 1, INT32_MAX, out);
         trace_model_table(s->model, s->colour, out);
+        if (s->row && s->summary.at && s->summary.at[s->row - 1].seq == s->seq)
+            debugger_put_row(s, out);
         add_queue(s, INT32_MAX, INT32_MAX, out);
     }
     sim_text_char(out, '\n');

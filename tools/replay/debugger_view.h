@@ -5,6 +5,7 @@
 #include "tools/replay/debugger_stops.h"
 #include "tools/replay/overview.h"
 #include "tools/replay/sampled_state.h"
+#include "traces/export/summary_text.h"
 
 enum { DEBUGGER_CLIMBS_MAX = 64, DEBUGGER_DISPLAYS_MAX = 16 };
 
@@ -41,6 +42,8 @@ typedef struct debugger {
     const char
         *displays[DEBUGGER_DISPLAYS_MAX]; /* what :print shows after each move; or NULL */
     const char *repeated;                 /* the last command that moved, or NULL */
+    trace_summary summary; /* of the trace; made when it is first needed */
+    size_t row;            /* that a key has gone to, from 1; or 0 */
 } debugger;
 
 /* Goes to an event of the branches' current trace, after that has changed. */

@@ -1,6 +1,7 @@
 /* log_view.c - prints logs as lists and as strips (see log_view.h). */
 #include "tools/replay/log_view.h"
 #include "traces/model/entry_members.h"
+#include "traces/picture/cuts.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -86,4 +87,51 @@ void log_view_strip(const trace_model *model, int node, int columns, sim_text *o
             snprintf(cell, sizeof cell, "  %s", index <= server->snapshot.index ? "~" : "?");
         sim_text_format(out, "%-*s", width, cell);
     }
+}
+
+/* A log that ends before the part that is shown would look empty. */
+static const char *strip_words(sim_arena *a, const trace_model *model, uint32_t node,
+                               int columns)
+{
+    uint32_t nodes_n;
+    const trace_node *server = &trace_model_nodes(model, &nodes_n)[node];
+    sim_text text = {0};
+    log_view_strip(model, (int)node, columns, &text);
+    if (text.len && !server->last.index)
+        sim_text_put(&text, server->unknown & SIM_STATE_LAST ? " not recorded" : " empty");
+    else if (text.len == strlen("…"))
+        sim_text_format(&text, " ends at %" PRIu64 "@%" PRIu64, server->last.index,
+                        server->last.term);
+    const char *words = sim_arena_text(a, trace_or_empty(text.at), text.len);
+    sim_text_free(&text);
+    return words;
+}
+
+void log_view_lines(const trace_model *model, int columns, sim_text *out)
+{
+    const trace *t = trace_model_trace(model);
+    const int margin = columns / 3;
+    const char *strips[SIM_NODES_MAX + 1];
+    sim_arena arena = {0};
+    sim_set left = sim_first_nodes(t->header.nodes_n);
+    for (sim_id id = 0; (id = sim_next(left, id));)
+        strips[id] = strip_words(&arena, model, id - 1U, columns - margin);
+    for (sim_id first; (first = sim_next(left, 0)) && *strips[first];) {
+        sim_set alike = 0;
+        const char *label = "";
+        for (sim_id id = 0; (id = sim_next(left, id));) {
+            if (strcmp(strips[id], strips[first]) != 0)
+                continue;
+            const char *names = trace_servers_words(&arena, t, alike | sim_one(id));
+            if (alike && strlen("  log of ") + strlen(names) > (size_t)margin)
+                break;
+            alike |= sim_one(id);
+            label = names;
+        }
+        left &= ~alike;
+        sim_text_format(out, "  log of %s", label);
+        sim_text_pad(out, (size_t)margin);
+        sim_text_format(out, "%s\n", strips[first]);
+    }
+    sim_arena_free(&arena);
 }

@@ -10,6 +10,7 @@ debugger_files = files(
   'debugger_lines.c',
   'debugger_moves.c',
   'debugger_stops.c',
+  'debugger_summary.c',
   'debugger_values.c',
   'debugger_view.c',
   'debugger_words.c',

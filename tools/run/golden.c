@@ -1,6 +1,9 @@
-/* golden.c - traces that are kept to be compared with. */
+/* golden.c - traces and summaries that are kept to be compared with. */
+#include "sim/base/input.h"
+#include "tools/io/unified_diff.h"
 #include "tools/replay/compare.h"
 #include "tools/run/jobs.h"
+#include "traces/export/summary_text.h"
 #include <string.h>
 
 enum { GOLDEN_BYTES_MAX = 1 << 30 };
@@ -29,34 +32,69 @@ static bool agree(const sim_text *golden, const sim_text *now, bool colour, sim_
     return same;
 }
 
-bool golden_check(const run_settings *s, const load_name *name, const sim_text *bytes,
-                  sim_text *out, files_error *error)
+/* The rows, without the line by which Wavetank knows its own file. */
+static const char *rows_of(const char *text)
 {
+    const size_t len = strlen(FILE_SUMMARY_LINE);
+    return strncmp(text, FILE_SUMMARY_LINE, len) == 0 ? text + len + (text[len] == '\n') : text;
+}
+
+static bool summaries_agree(sim_text *golden, const sim_text *now, bool colour, sim_text *out)
+{
+    sim_decode_error error;
+    if (!sim_text_decode(golden, &error)) {
+        sim_text_format(out, "  it is no summary: %s\n", error.text);
+        return false;
+    }
+    return !unified_diff((diff_side){"golden", rows_of(trace_or_empty(golden->at))},
+                         (diff_side){"this run", rows_of(now->at)}, colour, out);
+}
+
+static bool check_file(const run_settings *s, const load_name *name, const sim_text *bytes,
+                       sim_text *out, files_error *error)
+{
+    const bool is_summary = s->outputs->text;
+    const char *noun = is_summary ? "summary" : "trace";
     sim_text path = {0}, golden = {0}, difference = {0};
     files_join(&path, s->golden, name->short_name.at);
-    sim_text_put(&path, ".trace.jsonl");
+    sim_text_put(&path, is_summary ? ".summary.txt" : ".trace.jsonl");
     const bool exists = files_exists(path.at);
     bool good = !exists || files_read(path.at, GOLDEN_BYTES_MAX, &golden, error);
     bool same = good && exists && golden.len == bytes->len &&
                 memcmp(golden.at, bytes->at, bytes->len) == 0;
     if (good && exists && !same) /* --bless also renews a trace that only lacks newer fields */
-        same = agree(&golden, bytes, s->colour, &difference) && !s->bless;
+        same = is_summary ? summaries_agree(&golden, bytes, s->colour, &difference)
+                          : agree(&golden, bytes, s->colour, &difference) && !s->bless;
     if (good && !same && s->bless)
-        good = files_write(path.at, FILE_TRACE, bytes->at, bytes->len, error);
+        good = files_write(path.at, is_summary ? FILE_GOLDEN_SUMMARY : FILE_TRACE, bytes->at,
+                           bytes->len, error);
     if (good && !same) {
         good = s->bless;
         if (exists) {
-            sim_text_format(out, "%s: %s the golden trace %s\n", name->path.at,
-                            s->bless ? "rewrote" : "differs from", path.at);
+            sim_text_format(out, "%s: %s the golden %s %s\n", name->path.at,
+                            s->bless ? "rewrote" : "differs from", noun, path.at);
             sim_text_put(out, difference.len ? difference.at : "");
         } else {
-            sim_text_format(out, "%s: %s golden trace %s%s\n", name->path.at,
-                            s->bless ? "new" : "there is no", path.at,
+            sim_text_format(out, "%s: %s golden %s %s%s\n", name->path.at,
+                            s->bless ? "new" : "there is no", noun, path.at,
                             s->bless ? "" : "; --bless writes it");
         }
     }
     sim_text_free(&path);
     sim_text_free(&golden);
     sim_text_free(&difference);
+    return good;
+}
+
+bool golden_check(const run_settings *s, const load_name *name, const trace *t,
+                  const sim_text *bytes, sim_text *out, files_error *error)
+{
+    if (!s->outputs->text)
+        return check_file(s, name, bytes, out, error);
+    sim_text summary = {0};
+    sim_text_put(&summary, FILE_SUMMARY_LINE "\n");
+    trace_summary_story(t, &summary);
+    const bool good = check_file(s, name, &summary, out, error);
+    sim_text_free(&summary);
     return good;
 }

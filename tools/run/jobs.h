@@ -123,9 +123,10 @@ void results_tap(const run_row *rows, size_t n, sim_text *out);
 
 /* ---- golden traces (golden.c) ---------------------------------------------------------- */
 
-/* Compares a trace with GOLDEN/NAME.trace.jsonl, or rewrites that.  False when it differs,
- * which is added to out, or cannot be read or written: then *error, empty before, says why. */
-bool golden_check(const run_settings *s, const load_name *name, const sim_text *bytes,
-                  sim_text *out, files_error *error);
+/* Compares the bytes of a trace with GOLDEN/NAME.trace.jsonl, or for --text the summary of t
+ * with GOLDEN/NAME.summary.txt, or rewrites that.  False when it differs, which is added to
+ * out, or cannot be read or written: then *error, empty before, says why. */
+bool golden_check(const run_settings *s, const load_name *name, const trace *t,
+                  const sim_text *bytes, sim_text *out, files_error *error);
 
 #endif

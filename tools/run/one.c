@@ -117,8 +117,8 @@ static void print_mistakes(const load *l, const load_name *name, run_result *out
         sim_text_format(&out->why, " (and %u more)", d->errors - 1);
 }
 
-static void compare(const run_settings *s, const load_name *name, const sim_text *bytes,
-                    run_result *out)
+static void compare(const run_settings *s, const load_name *name, const trace *t,
+                    const sim_text *bytes, run_result *out)
 {
     files_error error = {0};
     if (out->is_trace_cut) {
@@ -126,7 +126,7 @@ static void compare(const run_settings *s, const load_name *name, const sim_text
         sim_text_format(&out->why, "%sthe trace is too long for --golden", out->why.len ? "; " : "");
         return;
     }
-    if (golden_check(s, name, bytes, &out->report, &error))
+    if (golden_check(s, name, t, bytes, &out->report, &error))
         return;
     if (error.text[0]) {
         run_result_write_failed(out, name, &error);
@@ -136,7 +136,8 @@ static void compare(const run_settings *s, const load_name *name, const sim_text
     out->verdict = RUN_FAILED;
     cmd_worsen(&out->code, CMD_FAILED);
     if (out->why.len == 0)
-        sim_text_put(&out->why, "the trace differs from the golden one");
+        sim_text_format(&out->why, "the %s differs from the golden one",
+                        s->outputs->text ? "summary" : "trace");
 }
 
 /* ---- what a person does next ---------------------------------------------------------- */
@@ -404,13 +405,18 @@ static void after_run(const run_settings *s, const load_name *name, const load *
                       run_result *out)
 {
     files_error error = {0};
-    const bool failed = out->code != CMD_OK, whole = failed || s->outputs->n || s->annotate;
+    const bool failed = out->code != CMD_OK;
+    const bool whole = failed || s->outputs->n || s->outputs->text || s->annotate;
     const sim_engine *engine = scenario_config(l->scenario)->engine;
     bool is_whole = engine->unrepeatable;
     if (!is_whole && (whole || (run_must_repeat(engine) && !answers_alike_again())))
         is_whole = run_again(s, l, name, *options, whole, ran, out) && whole;
     if (!is_whole && report_place(s) >= 0 && ran->trace->footer.events <= RUN_RECORDED_EVENTS_MAX)
         say_no_report(name, "the run cannot be repeated", out);
+    if (s->outputs->text && is_whole && !s->golden) {
+        outputs_put_text(s->outputs, ran->trace, &out->report);
+        sim_text_put(&out->report, failed ? "\n" : "");
+    }
     if (s->annotate && is_whole)
         annotations_make(l->scenario, ran, out);
     else if (failed && is_whole)
@@ -422,8 +428,8 @@ static void after_run(const run_settings *s, const load_name *name, const load *
         outputs_lend_reruns(s->outputs, ran->trace, &found);
     if (s->out && !write_outputs(s, name, l, ran, is_whole, out, &error))
         run_result_write_failed(out, name, &error);
-    else if (s->golden)
-        compare(s, name, bytes, out);
+    else if (s->golden && (is_whole || !s->outputs->text))
+        compare(s, name, ran->trace, bytes, out);
     ran->trace->reruns = NULL;
     if (out->is_trace_cut && s->out)
         sim_text_format(&out->mistakes,
@@ -476,7 +482,7 @@ void run_loaded(const run_settings *s, load *l, const load_name *name, run_resul
                             {trace_text_sink(&bytes), .room = LOAD_TRACE_BYTES_MAX}};
     if (s->out)
         options.write = trace_limited_sink(&limits[0]);
-    if (s->golden)
+    if (s->golden && !s->outputs->text)
         options.write_for_comparison = trace_limited_sink(&limits[1]);
     load_run_names(l, name, &arena, &options);
     if (scenario_config(l->scenario)->engine->unrepeatable)

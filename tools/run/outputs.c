@@ -5,6 +5,7 @@
 #include "tools/replay/branches.h"
 #include "tools/ticker.h"
 #include "tools/web/page.h"
+#include "traces/export/summary_text.h"
 #include <dirent.h>
 #include <string.h>
 
@@ -89,11 +90,12 @@ const cmd_option outputs_options[] = {
     {0},
 };
 
-enum { ALL, FOR, THEME };
+enum { ALL, FOR, THEME, TEXT };
 const cmd_option outputs_picture_options[] = {
     [ALL] = {"all", 0, NULL, "do not fade the events that did not lead to the failure"},
     [FOR] = {"for", 0, "MEDIUM", "size pictures for a slide (16:9) or a paper (85 mm column)"},
     [THEME] = {"theme", 0, "NAME", "light, dark, or auto, which follows the reader's browser"},
+    [TEXT] = {"text", 0, NULL, "with --summary: print its rows, with their times and events"},
     {.more = outputs_options},
 };
 
@@ -152,7 +154,7 @@ static const outputs_export *summary_of(const outputs_export *is)
 static void want_summaries(outputs *o)
 {
     const outputs asked = *o;
-    bool has_format = false;
+    bool has_format = o->text;
     o->n = 0;
     for (uint32_t i = 0; i < asked.n; i++)
         has_format |= summary_of(asked.wanted[i]) != asked.wanted[i];
@@ -170,6 +172,7 @@ bool outputs_read(outputs *o, const cmd_option *options, const cmd_args *args)
         if (row->makes)
             outputs_want(o, row->makes);
         o->picture.all |= row == &outputs_picture_options[ALL];
+        o->text |= row == &outputs_picture_options[TEXT];
         if (row == &outputs_picture_options[FOR] &&
             !read_medium(args->value[i], &o->picture.medium))
             return false;
@@ -177,9 +180,14 @@ bool outputs_read(outputs *o, const cmd_option *options, const cmd_args *args)
             !read_theme(args->value[i], &o->picture.theme))
             return false;
     }
+    if (o->text && place_of(o, &summary) == o->n) {
+        cmd_mistake("for example: wavetank run --summary --text x.scenario",
+                    "--text needs --summary");
+        return false;
+    }
     if (place_of(o, &summary) < o->n)
         want_summaries(o);
-    if (!o->n && (o->picture.all || o->picture.medium || o->picture.theme))
+    if (!o->n && !o->text && (o->picture.all || o->picture.medium || o->picture.theme))
         outputs_want(o, &outputs_svg);
     return true;
 }
@@ -192,6 +200,17 @@ void outputs_lend_reruns(const outputs *o, trace *t, rerun_result *found)
     if (gives_reasons && t->complete && !t->violated && *trace_or_empty(t->footer.why) &&
         branches_find_reruns(&(branches){.original = t}, found))
         t->reruns = &found->report;
+}
+
+void outputs_put_text(const outputs *o, trace *t, sim_text *out)
+{
+    rerun_result found;
+    trace_summary rows;
+    outputs_lend_reruns(&(outputs){.wanted = {&summary}, .n = 1}, t, &found);
+    trace_summary_find(t, &o->picture, &rows);
+    t->reruns = NULL;
+    trace_summary_print(t, &rows, out);
+    trace_summary_free(&rows);
 }
 
 /* Of what was made into something else, that is shown alone. */

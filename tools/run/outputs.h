@@ -34,7 +34,7 @@ typedef struct outputs_export {
 
 extern const cmd_option outputs_options[];         /* one for each export; ends with {0} */
 extern const cmd_option
-    outputs_picture_options[]; /* --all, --for, --theme, then outputs_options */
+    outputs_picture_options[]; /* --all, --for, --theme, --text, then outputs_options */
 extern const outputs_export outputs_metadata, outputs_svg, outputs_logs, outputs_plantuml;
 
 enum { OUTPUTS_MAX = CMD_OPTIONS_MAX };
@@ -43,6 +43,7 @@ typedef struct outputs { /* what the command line asks for, and the files that c
     files_list written[OUTPUTS_MAX];
     uint32_t n;
     trace_picture_options picture;
+    bool text; /* the rows of the summary are printed */
 } outputs;
 
 /* Takes it from the command line, by the table that that was read with. Returns false
@@ -52,6 +53,8 @@ void outputs_want(outputs *o, const outputs_export *is);
 /* The report leaves out the reasons that reruns refute, and so must a picture.  If one is
  * wanted, this reruns a failed scenario and sets t->reruns, which then points into *found. */
 void outputs_lend_reruns(const outputs *o, trace *t, rerun_result *found);
+/* Appends the rows for --text; none if the options select no event. */
+void outputs_put_text(const outputs *o, trace *t, sim_text *out);
 /* Lets other programs do their part, and prints where all is unless quiet. */
 int outputs_finish(outputs *o, const char *out, size_t traces_n, bool quiet);
 void outputs_free(outputs *o);

@@ -161,7 +161,7 @@ function clearRun() {
     shown = null;
     layPictures([]);
     $('names').hidden = true;
-    for (const name of ['overview', 'ring', 'logs', 'nodes', 'now', 'position', 'list', 'library']) $(name).replaceChildren();
+    for (const name of ['overview', 'ring', 'logs', 'nodes', 'now', 'row', 'position', 'list', 'library']) $(name).replaceChildren();
 }
 // A diagram of many nodes has small letters already, so the editor gives way before it shrinks.
 function makeRoom({ nodes, pictures }) {
@@ -239,6 +239,26 @@ function go(seq, remember) {
     moveTo(seq, true);
     if (shown.events.moment[at - 1]) reveal(shown.events.moment[at - 1]);
 }
+// The rows of the summary are [event, text]. Several may begin at one event; then the current one
+// is the one that a key has chosen, or else the first. Before the first row, it is -1.
+let chosenRow = null;
+function currentRow() {
+    if (chosenRow?.[0] !== at || !shown.rows.includes(chosenRow)) chosenRow = shown.rows.find(([seq]) => seq === at);
+    return chosenRow ? shown.rows.indexOf(chosenRow) : shown.rows.findLastIndex(([seq]) => seq < at);
+}
+function stepRow(by) {
+    const here = currentRow();
+    const row = shown.rows[here + (by > 0 || chosenRow ? by : 0)];
+    if (!row) return;
+    chosenRow = row;
+    go(row[0], true);
+}
+function showRow() {
+    const here = currentRow();
+    const text = shown.rows[here]?.[1] ?? '';
+    $('row').replaceChildren(make('i', '', text && `row ${here + 1} of ${shown.rows.length}: `), text);
+    $('row').title = text;
+}
 const ms = us => (us / 1000).toFixed(us % 1000 ? 1 : 0) + ' ms';
 function showMoment() {
     const { at_us, cause, weight, words, origins } = shown.events;
@@ -253,6 +273,7 @@ function showMoment() {
     $('library').textContent = shown.library?.[at] ?? '';
     $('now').className = weight[at - 1] === FAILURE ? 'failed' : '';
     $('to_cause').setAttribute('aria-disabled', !cause[at - 1]); // a line of the scenario has none
+    showRow();
     showNodes();
     drawView();
     showList(true);

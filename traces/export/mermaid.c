@@ -139,6 +139,13 @@ static void put_note(writer *w, const statement *x)
         begin_line(w, "end\n");
 }
 
+/* Of nodes that share a column, a summary shows only the log of the first. */
+static const char *log_owner(excerpt *s, int32_t column)
+{
+    return s->options.summary ? s->t->names[s->columns[column].first]
+                              : statements_column_name(s, column);
+}
+
 /* Notes cannot stand side by side, so all logs share one.  In a summary, equal logs share a
  * line. */
 static void put_logs(writer *w, const statement *x)
@@ -150,12 +157,12 @@ static void put_logs(writer *w, const statement *x)
     for (int32_t i = 0; i < w->s->columns_n; i++) {
         if (sim_has(listed, (sim_id)(i + 1)))
             continue;
-        const char *names = statements_column_name(w->s, i);
+        const char *names = log_owner(w->s, i);
         for (int32_t k = i + 1; w->s->options.summary && k < w->s->columns_n; k++) {
             if (!summary_logs_are_equal(&x->logs[i], &x->logs[k]))
                 continue;
             listed |= sim_one((sim_id)(k + 1));
-            names = words_join(&w->s->arena, names, " ", statements_column_name(w->s, k), NULL);
+            names = words_join(&w->s->arena, names, " ", log_owner(w->s, k), NULL);
         }
         if (w->s->options.summary && x->logs[i].removed)
             names = words_join(&w->s->arena, names, " (removed)", NULL);
@@ -314,6 +321,10 @@ static void put_legend(writer *w)
         w->legend & MARKUP_ENTRIES ? "(index@term) = not committed" : NULL,
         w->legend & MARKUP_UNWRITTEN ? "(index@term)* = not on disk" : NULL,
         w->legend & MARKUP_SNAPSHOT ? "≤ = snapshot" : NULL,
+        w->all.has_leaders ? "green bar = leader" : NULL,
+        w->all.has_votes ? "dashed arrow = votes" : NULL,
+        w->all.has_copies ? "arrow = delivered" : NULL,
+        w->all.has_losses ? "line to × = dropped or held" : NULL,
         w->all.has_loops ? "a loop shows its first round" : NULL,
         w->all.has_pale ? "● = led to the failure" : NULL,
     };

@@ -8,4 +8,5 @@ trace_data_files += files(
   'plantuml.c',
   'shiviz.c',
   'statements.c',
+  'summary_text.c',
 )

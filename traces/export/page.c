@@ -6,6 +6,7 @@
  * a scenario by itself. */
 #include "sim/base/memory.h"
 #include "traces/causes/dependencies.h"
+#include "traces/export/summary_text.h"
 #include "traces/model/commits.h"
 #include "traces/model/origin.h"
 #include "traces/model/typed_fields.h"
@@ -101,6 +102,24 @@ static bool put_pictures(trace_out *o, const trace *t, uint32_t width, uint64_t 
     }
     trace_out_put(o, "],");
     return good;
+}
+
+/* [event, text] of each row of the summary that the explorer stops at. */
+static void put_rows(trace_out *o, const trace *t)
+{
+    trace_summary summary;
+    trace_summary_find(t, NULL, &summary);
+    trace_out_put(o, "\"rows\":[");
+    for (size_t i = 0, n = 0; i < summary.n; i++) {
+        if (summary.at[i].explains)
+            continue;
+        trace_out_put(o, n++ ? ",[" : "[");
+        put_number(o, summary.at[i].seq);
+        trace_out_json_text(o, summary.at[i].text);
+        trace_out_char(o, ']');
+    }
+    trace_out_put(o, "],");
+    trace_summary_free(&summary);
 }
 
 /* An imported log can span days, so its page opens on the timeline. */
@@ -571,6 +590,7 @@ bool trace_export_page(const trace *t, uint32_t width, trace_sink sink)
     trace_dependencies_find(t, &d);
     put_reason(o, t, &d);
     put_harm(o, t);
+    put_rows(o, t);
     put_traffic(o, t);
     put_events(o, t, &d, moments);
     trace_dependencies_free(&d);

@@ -112,10 +112,14 @@ static void put_logs(writer *w, const statement *x)
     }
     for (int32_t i = 0, end; statement_has_entries(w->s, x) && i < w->s->columns_n; i = end) {
         end = i + 1; /* in a summary, neighbors with the same log share a note */
-        while (w->s->options.summary && end < w->s->columns_n &&
-               summary_logs_are_equal(&x->logs[i], &x->logs[end]))
+        while (w->s->options.summary && end < w->s->columns_n && w->s->columns[i].n == 1 &&
+               w->s->columns[end].n == 1 && summary_logs_are_equal(&x->logs[i], &x->logs[end]))
             end++;
         begin_note(w, i > 0, "rnote", i, end - 1, "#FFFFFF");
+        if (w->s->options.summary && w->s->columns[i].n > 1) { /* only its log is shown */
+            markup_text(&plantuml, w->s->t->names[w->s->columns[i].first], "", "", w->out);
+            sim_text_put(w->out, ": ");
+        }
         sim_text_put(w->out,
                      w->s->options.summary && x->logs[i].removed ? "removed node\\n" : "");
         w->legend |= markup_log(&plantuml, w->s, &x->logs[i], 4 * (end - i), w->out);
@@ -253,6 +257,10 @@ static void put_legend(writer *w)
         w->legend & MARKUP_UNWRITTEN ? "(index@term)* = not on disk" : NULL,
         w->legend & MARKUP_SNAPSHOT ? "≤ = snapshot" : NULL,
         w->legend & MARKUP_EVIDENCE ? "red entry = evidence" : NULL,
+        w->all.has_leaders ? "green bar = leader" : NULL,
+        w->all.has_votes ? "dashed arrow = votes" : NULL,
+        w->all.has_copies ? "arrow = delivered" : NULL,
+        w->all.has_losses ? "line to × = dropped or held" : NULL,
         w->all.has_loops ? "a loop shows its first round" : NULL,
         w->all.has_pale ? "gray = did not lead to the failure" : NULL,
     };

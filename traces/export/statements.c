@@ -614,6 +614,9 @@ static bool add_summary_arrows(builder *b, const summary_row *row)
     for (int i = 0; i < 2 && ends[longer ^ i] != hub; i++) {
         const int32_t end = ends[longer ^ i];
         sim_set beyond = 0;
+        *(row->arrows.lost     ? &b->out->has_losses
+          : row->arrows.inward ? &b->out->has_votes
+                               : &b->out->has_copies) = true;
         for (int32_t k = length_min(hub, end); k <= length_max(hub, end); k++)
             beyond |= b->s->columns[k].nodes & row->arrows.peers;
         if (i) {
@@ -668,6 +671,7 @@ static void add_leaders(builder *b, const node_state *after)
 {
     for (int32_t i = 0; i < b->s->columns_n; i++) {
         const bool leads = after && is_leader(&after[i]);
+        b->out->has_leaders |= leads;
         if (leads != is_leader(&b->now[i]))
             add(b, (statement){.kind = leads ? STATEMENT_LEADS : STATEMENT_LEADS_END, .to = i},
                 1);
@@ -687,7 +691,8 @@ static void put_summary_row(builder *b, const summary_row *row)
 static void add_summary(builder *b)
 {
     excerpt *s = b->s;
-    add(b, (statement){.kind = STATEMENT_LOGS, .logs = s->summary_start}, 1);
+    const node_state *no_logs = copy_logs(b); /* a page begins without them, as in the SVG */
+    add(b, (statement){.kind = STATEMENT_LOGS, .logs = no_logs}, 1);
     add_leaders(b, s->summary_start);
     b->frame = frame_of(b, s->cuts);
     for (size_t i = 0; i < s->moments.n; i++) {
@@ -704,7 +709,7 @@ static void add_summary(builder *b)
             continue; /* they share a note */
         if (row->kind != ROW_LOGS && !add_summary_arrows(b, row))
             add_summary_note(b, row);
-        b->out->at[start].logs_before = b->limits.page_px ? copy_logs(b) : NULL;
+        b->out->at[start].logs_before = no_logs;
         b->frame = row->kind == ROW_LINKS ? frame_of(b, m->cuts) : b->frame;
         add_leaders(b, row->after);
     }

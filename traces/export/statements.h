@@ -50,6 +50,7 @@ typedef struct statements {
     statement *at; /* the owner frees it; all that it points to is in the excerpt's arena */
     size_t n, capacity;
     bool has_pages, has_loops, has_pale;
+    bool has_leaders, has_votes, has_copies, has_losses; /* the signs of a summary */
 } statements;
 
 /* For the section that diagram_next() has built. */

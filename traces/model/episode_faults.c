@@ -10,6 +10,25 @@ static sim_set *new_links(episode_survey *s)
     return sim_arena_take(&s->out->arena, s->t->header.nodes_n * sizeof(sim_set));
 }
 
+/* Adds links of one sender to the newest episode. */
+static void add_links(episode_survey *s, sim_id from, sim_set to)
+{
+    episode_at(s, s->out->n)->fault.links[from - 1] |= to;
+    for (sim_id id = 0; (id = sim_next(to, id));)
+        *episode_link(s, from, id) = s->out->n;
+}
+
+static void add_act(episode_survey *s, const trace_event *e)
+{
+    episode_add_turn(s, TRACE_EPISODE_ACT, e);
+    if (e->kind != SIM_EVENT_COMMAND)
+        episode_involve(s, s->out->n, sim_one(e->node_id));
+    else if (trace_command_op(e) == SIM_COMMAND_OP_OPTION)
+        episode_involve(s, s->out->n, trace_command_nodes(s->t, e));
+    else /* it has tampered with messages that are on their way */
+        s->divide = s->out->n;
+}
+
 static bool is_same_text(const char *a, const char *b)
 {
     return strcmp(trace_or_empty(a), trace_or_empty(b)) == 0;
@@ -77,12 +96,13 @@ static void add_fault(episode_survey *s, const fault_change *c, const trace_even
     }
     x->seq = e->seq;
     x->nodes |= c->nodes;
-    for (uint32_t i = 0; of_links && i < s->t->header.nodes_n; i++)
-        x->fault.links[i] |= c->links[i];
-    if (c->ends) /* what the fault has kept back arrives only now */
-        s->divide = e->seq;
-    for (sim_id id = 0; of_links && (id = sim_next(sim_first_nodes(s->t->header.nodes_n), id));)
+    if (!of_links)
+        episode_involve(s, s->out->n, c->nodes);
+    for (sim_id id = 0;
+         of_links && (id = sim_next(sim_first_nodes(s->t->header.nodes_n), id));) {
+        add_links(s, id, c->links[id - 1]);
         s->electors[id].campaigns = 0;
+    }
 }
 
 /* An event is told by the first fault that it begins, or else by the first that it ends.  So a
@@ -131,7 +151,7 @@ static void read_message(episode_survey *s, const trace_event *e)
         x->fault.links = new_links(s);
     }
     x->nodes |= sim_one(m->head.from);
-    x->fault.links[m->head.from - 1] |= sim_one(m->head.to);
+    add_links(s, m->head.from, sim_one(m->head.to));
 }
 
 /* ---- commands and disks ---- */
@@ -145,7 +165,7 @@ static void read_command(episode_survey *s, const trace_event *e)
     if (corrupts_message || verb == SIM_VERB_REORDER ||
         trace_command_op(e) == SIM_COMMAND_OP_OPTION) {
         if (verb != SIM_VERB_RESTART && !trace_command_failed(s->t, e))
-            episode_add_turn(s, TRACE_EPISODE_ACT, e);
+            add_act(s, e);
     } else if (verb == SIM_VERB_HOLD || verb == SIM_VERB_RELEASE || verb == SIM_VERB_LINK ||
                verb == SIM_VERB_SKEW || verb == SIM_VERB_DRIFT || verb == SIM_VERB_FAIL ||
                verb == SIM_VERB_MEND) {
@@ -162,7 +182,7 @@ static void read_storage_error(episode_survey *s, const trace_event *e)
         is_same_text(x->first->as->disk.during, e->as->disk.during))
         x->count++;
     else
-        episode_add_turn(s, TRACE_EPISODE_ACT, e);
+        add_act(s, e);
 }
 
 static void read_disk(episode_survey *s, const trace_event *e)
@@ -178,7 +198,7 @@ static void read_disk(episode_survey *s, const trace_event *e)
         }
     } else if (!e->as->disk.write && op != SIM_DISK_OP_NOTIFIED && !read_lasting_fault(s, e) &&
                (op == SIM_DISK_OP_BACKUP || op == SIM_DISK_OP_CORRUPT)) {
-        episode_add_turn(s, TRACE_EPISODE_ACT, e);
+        add_act(s, e);
     }
 }
 
@@ -191,7 +211,7 @@ void episode_read_faults(episode_survey *s, const trace_event *e)
     else if (e->kind == SIM_EVENT_DISK && e->node_id)
         read_disk(s, e);
     else if (e->kind == SIM_EVENT_LOSS && e->node_id)
-        episode_add_turn(s, TRACE_EPISODE_ACT, e);
+        add_act(s, e);
     else if ((e->kind >= SIM_EVENT_CRASH && e->kind <= SIM_EVENT_HEAL) ||
              e->kind == SIM_EVENT_PREEMPT || e->kind == SIM_EVENT_PROCEED)
         read_lasting_fault(s, e);

@@ -1,4 +1,4 @@
-/* episode_leaders.c - the episodes of elections, failed campaigns and step-downs. */
+/* episode_leaders.c - the episodes of elections and step-downs. */
 #include "sim/base/memory.h"
 #include "traces/causes/dependencies.h"
 #include "traces/model/episode_survey.h"
@@ -18,24 +18,31 @@ static uint64_t known_term(const trace_node *n)
 
 /* ---- leaders ---- */
 
-static trace_episode *add_election(episode_survey *s, const trace_event *e, uint64_t term)
+static trace_episode *add_election(episode_survey *s, const trace_event *e, sim_id leader,
+                                   uint64_t term)
 {
     sim_set deposed = 0;
-    for (const trace_episode *last; (last = episode_if_last(s, TRACE_EPISODE_STEP_DOWN)) &&
-                                    term && last->term.last == term && last->term.first < term;
-         s->out->n--)
+    for (size_t place = s->out->n; place; place--) {
+        trace_episode *last = episode_at(s, place);
+        if (last->kind != TRACE_EPISODE_STEP_DOWN || last->term.last != term ||
+            last->term.first >= term || last->node == leader)
+            break;
         deposed |= sim_one(last->node);
+        last->is_void = true;
+    }
     trace_episode *x = episode_add_turn(s, TRACE_EPISODE_ELECTION, e);
     x->term.first = x->term.last = term;
     x->term.deposed = deposed;
-    s->divide = e->seq;
+    x->node = leader;
+    s->divide = s->out->n;
+    episode_involve(s, s->out->n, sim_one(leader) | deposed);
     return x;
 }
 
 void episode_add_reported_leader(episode_survey *s, const trace_event *e, sim_id leader,
                                  uint64_t term)
 {
-    add_election(s, e, term)->node = leader;
+    add_election(s, e, leader, term);
 }
 
 static void read_election(episode_survey *s, const trace_event *e)
@@ -45,7 +52,9 @@ static void read_election(episode_survey *s, const trace_event *e)
     const sim_set quorum = e->kind == SIM_EVENT_ROLE ? trace_quorum(s->t, e) : 0;
     /* A recording may omit some votes. */
     const sim_set votes = campaign && !s->t->foreign ? campaign->votes : 0;
-    add_election(s, e, known_term(n))->peers = quorum ? quorum : votes;
+    trace_episode *x = add_election(s, e, e->node_id, known_term(n));
+    x->peers = quorum ? quorum : votes;
+    episode_involve(s, s->out->n, x->peers);
     s->electors[e->node_id].term = known_term(n);
 }
 
@@ -67,38 +76,14 @@ static void read_step_down(episode_survey *s, const trace_event *e)
     trace_episode *election = episode_if_last(s, TRACE_EPISODE_ELECTION);
     if (election && from < to && election->term.last == to) {
         election->term.deposed |= sim_one(e->node_id);
+        episode_involve(s, s->out->n, sim_one(e->node_id));
         return;
-    }
-    for (size_t i = s->open_from; i < s->out->n; i++) {
-        trace_episode *x = &s->out->at[i];
-        x->closed = !x->closed && x->node == e->node_id ? e->seq : x->closed;
     }
     trace_episode *x = episode_add(s, TRACE_EPISODE_STEP_DOWN, e);
     x->term.end = s->offices[e->seq] ? s->offices[e->seq]->end : TRACE_OFFICE_UNEXPLAINED;
     x->term.first = from;
     x->term.last = to;
-}
-
-/* ---- campaigns ---- */
-
-/* A node that keeps trying adds to its episode, and others join one that is still open.
- */
-static void add_failed_campaign(episode_survey *s, const trace_campaign *c)
-{
-    size_t *place = &s->electors[c->node].campaigns;
-    if (!*place && episode_if_open(s, s->campaigns_place))
-        *place = s->campaigns_place;
-    if (!*place) {
-        episode_add(s, TRACE_EPISODE_CAMPAIGNS, c->stood)->count = 0;
-        *place = s->campaigns_place = s->out->n;
-    }
-    trace_episode *x = episode_at(s, *place);
-    x->nodes |= sim_one(c->node);
-    x->peers = x->count++ || !c->term ? 0 : c->votes;
-    x->term.pre_votes += !c->term;
-    if (c->term && (!x->term.first || c->term < x->term.first))
-        x->term.first = c->term;
-    x->term.last = c->term > x->term.last ? c->term : x->term.last;
+    episode_involve(s, s->out->n, sim_one(e->node_id));
 }
 
 /* ---- all events ---- */
@@ -114,6 +99,7 @@ void episode_begin_leaders(episode_survey *s)
         (const trace_office **)sim_alloc(((size_t)s->t->events_n + 1) * sizeof(trace_office *));
     for (const trace_office *o = trace_latest_office(s->elections); o; o = o->previous)
         s->offices[o->ended ? o->ended->seq : 0] = o;
+    episode_judge_campaigns(s);
 }
 
 void episode_read_leaders(episode_survey *s, const trace_event *e)
@@ -129,7 +115,7 @@ void episode_read_leaders(episode_survey *s, const trace_event *e)
     else if (leads(&s->before) && is_role)
         read_step_down(s, e);
     if (campaign && !campaign->won)
-        add_failed_campaign(s, campaign);
+        episode_add_failed_campaign(s, campaign);
     else if (n->crashed || (is_role && !trace_campaigns(e)))
         s->electors[e->node_id].campaigns = 0;
 }
@@ -139,4 +125,5 @@ void episode_end_leaders(episode_survey *s)
     trace_elections_free(s->elections);
     free((void *)s->campaigns);
     free((void *)s->offices);
+    free((void *)s->results);
 }

@@ -2,6 +2,8 @@
 #include "traces/model/episode_survey.h"
 #include "sim/base/memory.h"
 
+#include <assert.h>
+
 trace_episode *episode_add(episode_survey *s, trace_episode_kind kind, const trace_event *e)
 {
     trace_episodes *all = s->out;
@@ -18,8 +20,15 @@ trace_episode *episode_add(episode_survey *s, trace_episode_kind kind, const tra
 trace_episode *episode_add_turn(episode_survey *s, trace_episode_kind kind,
                                 const trace_event *e)
 {
-    for (; s->open_from < s->out->n; s->open_from++)
-        if (!s->out->at[s->open_from].closed)
-            s->out->at[s->open_from].closed = e->seq;
+    s->open_from = s->out->n;
     return episode_add(s, kind, e);
+}
+
+void episode_involve(episode_survey *s, size_t place, sim_set nodes)
+{
+    assert(place && place <= s->out->n);
+    for (sim_id id = 0; (id = sim_next(nodes, id));) {
+        assert(s->acted[id] <= place);
+        s->acted[id] = s->turned[id] = place;
+    }
 }

@@ -1,11 +1,19 @@
 /* episode_survey.h - what the files that find episodes share (see episodes.h).
  *
- *     episodes.c         the pass over the events, and the joining of runs
- *     episode_leaders.c  elections, failed campaigns and step-downs
- *     episode_writes.c   requests, their entries, repairs and snapshots
- *     episode_faults.c   faults and their ends
+ *     episodes.c           the pass over the events
+ *     episode_leaders.c    elections and step-downs
+ *     episode_campaigns.c  failed campaigns, and their reasons
+ *     episode_writes.c     requests, and the fate of their entries
+ *     episode_requests.c   which request an entry serves
+ *     episode_copies.c     how entries reach the followers; repairs and snapshots
+ *     episode_faults.c     faults and their ends
+ *     episode_folds.c      afterwards, similar episodes become one
  *
- * An episode is named by its place, which is 1 + its position; 0 is none. */
+ * An episode is named by its place, which is 1 + its position; 0 is none.
+ *
+ * An episode that takes in a later event moves that event up in the story.  One rule keeps the
+ * story true: an event of a node never moves above a later episode of the same node.  So the
+ * survey remembers the latest place of each node and of each link. */
 #ifndef TRACES_MODEL_EPISODE_SURVEY_H
 #define TRACES_MODEL_EPISODE_SURVEY_H
 #include "traces/model/episodes.h"
@@ -15,18 +23,24 @@ typedef struct episode_survey {
     trace_model *model; /* has taken the event that is being read */
     trace_node before;  /* the node of that event, before it */
     trace_episodes *out;
-    size_t open_from; /* the position of the first episode that may be open */
-    /* The latest event across which no message counts for the episode in which it was sent. */
-    uint64_t divide;
+    size_t open_from; /* the position of the latest turning point; all before it are closed */
+    size_t divide;    /* the place of the latest election or failure; no copy moves above it */
+    size_t acted[SIM_NODES_MAX + 1];  /* the latest place that tells of each node */
+    size_t turned[SIM_NODES_MAX + 1]; /* the same, without writes and their copies */
+    size_t *links;                    /* see episode_link() */
     struct {
         uint64_t term;    /* that it has last led; 0: unknown */
         size_t campaigns; /* the place of its failed ones, while it keeps trying */
+        size_t snapshot;  /* the place of the latest that it has taken */
     } electors[SIM_NODES_MAX + 1];
+    sim_set asked_for_snapshot;
     size_t campaigns_place; /* of the latest that have failed */
     trace_elections *elections;
     const trace_office **offices;     /* by the seq at which one ends */
     const trace_campaign **campaigns; /* by the seq at which one is won, or stands in vain */
+    struct campaign_result **results; /* by the seq at which one stands in vain */
     struct write_survey *writes;
+    struct copy_survey *copies;
 } episode_survey;
 
 static inline trace_episode *episode_at(const episode_survey *s, size_t place)
@@ -36,7 +50,7 @@ static inline trace_episode *episode_at(const episode_survey *s, size_t place)
 /* The episode at this place, if it is open; else NULL. */
 static inline trace_episode *episode_if_open(const episode_survey *s, size_t place)
 {
-    return place && !episode_at(s, place)->closed ? episode_at(s, place) : NULL;
+    return place > s->open_from ? episode_at(s, place) : NULL;
 }
 /* The newest episode, if it has this kind; else NULL. */
 static inline trace_episode *episode_if_last(const episode_survey *s, trace_episode_kind kind)
@@ -49,7 +63,23 @@ static inline const trace_node *episode_node(const episode_survey *s, sim_id id)
     uint32_t n;
     return &trace_model_nodes(s->model, &n)[id - 1];
 }
+/* The place of the latest fault between two nodes, in either direction, or of its end. */
+static inline size_t *episode_link(const episode_survey *s, sim_id a, sim_id b)
+{
+    return &s->links[((size_t)(a < b ? a : b) * (s->t->header.nodes_n + 1)) + (a < b ? b : a)];
+}
+static inline size_t episode_later(size_t a, size_t b)
+{
+    return a > b ? a : b;
+}
+/* Whether a summary tells of such an entry by itself. */
+static inline bool episode_is_news(const sim_entry *entry)
+{
+    return entry->kind != SIM_ENTRY_NOOP && entry->kind != SIM_ENTRY_SESSION;
+}
 
+/* Notes that the episode at this place tells of these nodes, other than by a write. */
+void episode_involve(episode_survey *s, size_t place, sim_set nodes);
 /* The result is valid until the next episode is added.  Its place is s->out->n. */
 trace_episode *episode_add(episode_survey *s, trace_episode_kind kind, const trace_event *e);
 /* The same for a turning point of the story, which closes all episodes before it. */
@@ -64,11 +94,24 @@ void episode_add_reported_leader(episode_survey *s, const trace_event *e, sim_id
                                  uint64_t term);
 void episode_read_faults(episode_survey *s, const trace_event *e);
 
+/* Fills s->results from s->elections. */
+void episode_judge_campaigns(episode_survey *s);
+void episode_add_failed_campaign(episode_survey *s, const trace_campaign *c);
+
+void episode_begin_copies(episode_survey *s);
+/* The first entry that the event removes, or index 0.  Call it before the model takes it. */
+sim_entry_id episode_first_removed(const episode_survey *s, const trace_event *e);
+void episode_read_copies(episode_survey *s, const trace_event *e, sim_entry_id removed);
+void episode_end_copies(episode_survey *s);
+
 void episode_begin_writes(episode_survey *s);
-/* Before the model takes the event, which may remove entries. */
-void episode_prepare_writes(episode_survey *s, const trace_event *e);
-void episode_read_writes(episode_survey *s, const trace_event *e);
+void episode_read_writes(episode_survey *s, const trace_event *e, sim_entry_id removed);
+/* Notes that a follower has appended this item.  Returns the place of its write, or 0. */
+size_t episode_note_copy(episode_survey *s, const trace_event *append, uint32_t item);
 /* Adds the writes that can no longer be committed, and frees s->writes. */
 void episode_end_writes(episode_survey *s);
+
+/* Removes the void episodes, and joins those that make a run. */
+void episode_fold(trace_episodes *all);
 
 #endif

@@ -6,8 +6,9 @@
  *
  * Each of these is an episode.  It stands at the place of its first event, and takes in later
  * events for as long as that does not change the order of the story.  A write therefore
- * includes its copies and its answer, unless a fault, an election or a section comes between
- * them.  Then the write is pending, and its copies and its outcome are episodes of their own.
+ * includes its answer, unless a fault, an election or a section comes between them.  It
+ * includes each copy that does not have to follow a later episode, such as the restart of its
+ * receiver.  What it cannot include becomes an episode of its own.
  *
  * Episodes have no text.  They come from the events and the model alone, so they are the same
  * for every engine, and for recordings. */
@@ -20,8 +21,7 @@ typedef enum trace_episode_kind {
     TRACE_EPISODE_NOTE,      /* of the scenario, or an obstacle that a server has logged */
     TRACE_EPISODE_LOGS,      /* they were preset, or one is about to be repaired */
     TRACE_EPISODE_ELECTION,  /* `node` leads `term`; `peers` elected it */
-    TRACE_EPISODE_CAMPAIGNS, /* `nodes` stand `count` times in vain; a single one got the votes
-                                of `peers` */
+    TRACE_EPISODE_CAMPAIGNS, /* `nodes` stand `count` times without being elected */
     TRACE_EPISODE_STEP_DOWN, /* of `node`, unless it is part of an election */
     TRACE_EPISODE_REQUEST,   /* `count` requests at `node`, whose entries reach `peers` */
     TRACE_EPISODE_OUTCOME,   /* what became of `count` earlier requests at `node` */
@@ -48,7 +48,23 @@ typedef enum trace_fate {
     /* No log has the entry any more, or its client was told so, or at the end of the run a
      * committed entry of a later term excludes it. */
     TRACE_FATE_LOST,
+    TRACE_FATE_DISCARDED, /* the entry is lost, but its request has another one, or is retried
+                           */
 } trace_fate;
+
+typedef enum trace_setback { /* why a candidate has not got a node's vote */
+                             TRACE_SETBACK_SPLIT,  /* it has voted for another, and no candidate
+                                                      wins that term */
+                             TRACE_SETBACK_RIVAL,  /* it has voted for another, and one does */
+                             TRACE_SETBACK_LOG,    /* its log is more up to date */
+                             TRACE_SETBACK_TERM,   /* its term is higher */
+                             TRACE_SETBACK_LEADER, /* it still has a leader */
+                             TRACE_SETBACK_REFUSED, /* for a reason that the trace does not show
+                                                     */
+                             TRACE_SETBACK_SILENCE, /* no answer has arrived during the campaign
+                                                     */
+                             TRACE_SETBACK_COUNT
+} trace_setback;
 
 typedef struct trace_episode_request { /* as far as one episode tells it */
     const trace_event *request;        /* NULL: the trace has only the entry */
@@ -75,6 +91,9 @@ typedef struct trace_episode {
             uint32_t pre_votes;   /* among `count` */
             trace_office_end end; /* of a STEP_DOWN */
             sim_set deposed;      /* leaders that an election makes step down at once */
+            uint32_t undecided;   /* among `count`: the run ends while answers can still come */
+            sim_set setbacks[TRACE_SETBACK_COUNT]; /* the voters, of all its campaigns */
+            sim_set *votes; /* of CAMPAIGNS: [id - 1] has those of that node's last election */
         } term;
         struct { /* REQUEST, OUTCOME.  All requests of a run have fared alike. */
             trace_request_kind kind;
@@ -84,12 +103,15 @@ typedef struct trace_episode {
             sim_id committer;             /* that was the first to commit it, or 0 */
             sim_id target;                /* of a transfer, or 0 */
             bool is_uniform;              /* all have the same command */
-            bool is_retried;              /* a client has tried before, without an outcome */
-            bool was_joint;        /* a change has passed through a joint configuration */
-            bool was_acknowledged; /* of a lost write */
+            bool is_retried;              /* an earlier attempt has an entry too */
+            bool leaves_joint;            /* it is the second entry of its change */
+            bool answers_differ;          /* in their values */
+            bool was_acknowledged;        /* of a lost write */
         } asked;
         struct { /* REPAIR.  SNAPSHOTS and INSTALL have only added.last. */
             trace_entry_range added, removed;
+            bool has_only_arrived; /* an INSTALL that still waits for the disk */
+            bool is_ordered;       /* SNAPSHOTS that the scenario has asked for */
         } log;
         struct { /* FAULT, MESSAGES */
             trace_fault_kind kind;
@@ -99,9 +121,9 @@ typedef struct trace_episode {
             sim_set *links;    /* [id - 1] has the receivers of that sender; NULL for servers */
         } fault;
     };
+    bool is_meanwhile; /* an episode above it has events that happen after its first one */
     /* Used only while the episodes are found. */
-    uint64_t closed;   /* the seq from which it takes in nothing new, or 0 */
-    bool is_overtaken; /* a later request has been answered, so it takes in no outcome */
+    size_t follows; /* the place of the previous episode about its request, or 0 */
     bool is_void;
 } trace_episode;
 
@@ -117,8 +139,5 @@ void trace_episodes_free(trace_episodes *episodes);
 
 /* Appends the members that the entry of a change sets, in the words of a `config` event. */
 void trace_episode_members(const trace *t, const trace_episode_request *change, sim_text *out);
-/* Whether the answer is empty, a number or "ok".  Only such answers differ within a run of
- * writes, because any other may be an application's error. */
-bool trace_answer_is_plain(const trace_event *response);
 
 #endif

@@ -31,6 +31,7 @@ trace_data_files += files(
   'strokes.c',
   'style.c',
   'summary.c',
+  'summary_legend.c',
   'summary_logs.c',
   'summary_page.c',
   'summary_words.c',

@@ -29,6 +29,8 @@ static node_state *copy_states(excerpt *s, bool with_commits)
     node_state *states = sim_arena_take(&s->arena, (size_t)s->columns_n * sizeof *states);
     for (int32_t i = 0; i < s->columns_n; i++) {
         states[i] = s->now[s->columns[i].first];
+        states[i].written =
+            UINT64_MAX; /* equal logs share a line, whatever is on their disks */
         if (with_commits)
             states[i].commit = committed_up_to(s, &states[i]);
     }
@@ -147,7 +149,7 @@ static void add_evidence_before(excerpt *s, evidence_list *list, uint64_t seq)
     for (; list->next < list->n && list->at[list->next].seq < seq; list->next++) {
         const evidence *x = &list->at[list->next];
         summary_row row = {.look = LOOK_TROUBLE, .nodes = sim_one(x->node)};
-        row.sign = (row_sign){SIGN_RING, row.nodes, "ring", x->sign};
+        row.sign = (row_sign){SIGN_RING, row.nodes, "ring", x->sign, BOX_NONE};
         pieces_add(&row.words, LOOK_TROUBLE,
                    *x->sign == '!'   ? "!"
                    : *x->sign == '1' ? "①"
@@ -176,7 +178,8 @@ static void add_reasons(excerpt *s, const trace_event *e)
         words_join(&s->arena, trace_picture_reasons(s->t, &s->focus, &why), ":", NULL);
     for (uint32_t i = 0; i < why.lines_n; i++)
         add_verdict(s, e, i ? NULL : heading,
-                    sim_arena_text(&s->arena, why.lines[i].text, strlen(why.lines[i].text)));
+                    sim_arena_text(&s->arena, why.lines[i].text, strlen(why.lines[i].text)))
+            ->explains = true;
 }
 
 static void add_violation(excerpt *s, const trace_event *e)
@@ -191,9 +194,12 @@ static void add_violation(excerpt *s, const trace_event *e)
     sim_text harm = {0};
     if (is_first)
         trace_harm_briefly(s->t, e, &harm);
-    if (harm.len)
-        add_verdict(s, e, "The harm:", sim_arena_text(&s->arena, harm.at, harm.len - 1))
-            ->lines_max = HARM_LINES_MAX;
+    if (harm.len) {
+        summary_row *row =
+            add_verdict(s, e, "The harm:", sim_arena_text(&s->arena, harm.at, harm.len - 1));
+        row->lines_max = HARM_LINES_MAX;
+        row->explains = true;
+    }
     sim_text_free(&harm);
 }
 
@@ -251,7 +257,8 @@ static void add_episode(excerpt *s, const trace_episode *x)
     if (x->kind == TRACE_EPISODE_FAULT && x->fault.kind == TRACE_FAULT_CUT)
         s->cuts = trace_cuts_of(&s->arena, s->model);
     if (x->kind == TRACE_EPISODE_LOGS) {
-        add_logs(s, x->first, x->first->cause != 0);
+        const uint64_t seq = trace_model_seq(s->model);
+        add_logs(s, seq ? &s->t->events[seq - 1] : x->first, x->first->cause != 0);
     } else if (x->kind == TRACE_EPISODE_FAILURE) {
         add_failure(s, x->first, NULL);
         if (x->seq == s->t->first_failure)

@@ -10,11 +10,13 @@
  *
  * With trace_picture_options.summary, diagram_next() gives such rows in the place of a
  * section's moments.  The columns, lifelines, partitions and pages are then those of any other
- * diagram, and so are the writers of PlantUML and Mermaid.
+ * diagram, and so are the writers of PlantUML and Mermaid.  The terminal, the debugger and the
+ * web page get the same rows from traces/export/summary_text.h.
  *
  *     summary.c        episodes (traces/model/episodes.h) and evidence become rows
  *     summary_words.c  the sentence and the signs of an episode
  *     summary_logs.c   the logs of all nodes, aligned by index
+ *     summary_legend.c what the signs of a page mean
  *     summary_page.c   rows become pixels */
 #ifndef TRACES_PICTURE_SUMMARY_H
 #define TRACES_PICTURE_SUMMARY_H
@@ -37,10 +39,23 @@ typedef enum sign_kind {
     SIGN_RING, /* evidence */
 } sign_kind;
 
+typedef enum box_meaning { /* for the legend */
+                           BOX_NONE,
+                           BOX_TERM,
+                           BOX_NO_TERM,
+                           BOX_ENTRY,
+                           BOX_GONE,
+                           BOX_SNAPSHOT,
+                           BOX_READ,
+                           BOX_STOPPED,
+                           BOX_FAULT,
+} box_meaning;
+
 typedef struct row_sign {
     sign_kind kind;
     sim_set nodes;
     const char *css, *text;
+    box_meaning box;
 } row_sign;
 
 typedef struct summary_row {
@@ -56,6 +71,7 @@ typedef struct summary_row {
         bool inward, lost;
     } arrows;
     bool is_detail;    /* a slide leaves it out if that saves a page */
+    bool explains;     /* the failure above it */
     node_state *after; /* by column */
 } summary_row;
 

@@ -1,8 +1,9 @@
 /* summary_page.c - the layout of a summary, and its pages: lifelines at the left, and the
  * sentences beside them.
  *
- * A slide that would overflow is packed in steps: first its logs stand side by side, and then
- * its details are left out.  A step is taken only if it leads to a single slide. */
+ * A slide that would overflow is packed in steps: first its lines move closer and its logs
+ * stand side by side, and then its details are left out.  A step is taken only if it leads to a
+ * single slide. */
 #include "traces/picture/summary_page.h"
 #include "traces/model/origin.h"
 
@@ -16,11 +17,6 @@ enum {
     SCREEN_PAGE = 4000 * PX,
     ROW_LINES_MAX = 14,
 };
-
-static int32_t line_height(const layout *l)
-{
-    return l->compact ? SHEET_LINE : 14 * PX;
-}
 
 static int32_t text_left(const layout *l, const summary_row *row)
 {
@@ -74,7 +70,9 @@ static const char *fill_line(layout *l, const piece *p, const char **rest, int32
     const char *from = *rest;
     const char *line = words_line(a, rest, room, size, strong);
     const bool splits_word = **rest && !strchr(" \n", **rest);
-    if (strncmp(from, line, strlen(line)) == 0 && (is_new || !splits_word))
+    const size_t len = strlen(line); /* a word that is cut may end like "2@1…" does */
+    if (strncmp(from, line, len) == 0 && from + len + strspn(from + len, " \n") >= *rest &&
+        (is_new || !splits_word))
         return line;
     *rest = from;
     return is_new ? words_whole_line(a, rest, strong ? room * 10 / 11 : room, size) : NULL;
@@ -164,7 +162,7 @@ static int32_t place_rows(layout *l, bool with_details)
         r->height = row->kind == ROW_LOGS
                         ? summary_logs_draw(NULL, l, row->after, logs_place(l, 0), l->packed) *
                               summary_log_line(l)
-                        : place_sentence(l, m) * line_height(l);
+                        : place_sentence(l, m) * summary_line(l);
         r->above = least_space(l, row, before);
         r->lead = (l->compact ? 2 : 8) * PX;
         height = length_min(height + (before ? r->above : r->lead) + r->height, INT32_MAX / 2);
@@ -227,46 +225,13 @@ static void draw_head(page *p)
                  words_cut(a, words, l->width - EDGE - l->right - GUTTER, 10, false));
 }
 
-/* Explains the rows from .. to - 1.  Returns its height. */
-static int32_t draw_legend(const layout *l, int32_t from, int32_t to, sim_text *o, int32_t y)
-{
-    enum { LINES_MAX = 3 };
-    bool has_logs = false;
-    bool has_candidates = false;
-    bool has_learners = false;
-    bool has_paused = false;
-    bool has_removed = false;
-    for (int32_t i = from; i < to; i++) {
-        has_logs |= l->rows[i].moments->summary->kind == ROW_LOGS;
-        has_candidates |= l->rows[i].moments->summary->look == LOOK_CANDIDATE;
-    }
-    for (int32_t i = from - 1; i < to;
-         i++) { /* the lifelines begin as the row before left them */
-        const node_state *after =
-            i < 0 ? l->s->summary_start : l->rows[i].moments->summary->after;
-        for (const node_state *n = after; n < after + l->s->columns_n; n++) {
-            has_removed |= node_is_gone(n);
-            has_learners |= !n->down && !node_is_gone(n) && n->role_id == SIM_LEARNER;
-            has_paused |= !n->down && n->paused;
-        }
-    }
-    const char *words =
-        words_join(&l->s->arena, "green: leader", has_candidates ? " · yellow: candidate" : "",
-                   has_learners ? " · short dashes: learner" : "",
-                   has_learners && has_paused ? " or paused" : "",
-                   has_removed ? " · long dashes: removed" : "",
-                   has_logs ? " · 2@1: index 2, term 1 · underlined: committed" : "", NULL);
-    return sheet_paragraph(o, &l->s->arena, (piece){LOOK_DIM, 0, words}, SHEET_EDGE, y,
-                           l->width - (2 * SHEET_EDGE), LINES_MAX);
-}
-
 static int32_t page_room(const layout *l)
 {
     if (!l->compact)
         return SCREEN_PAGE;
+    const int32_t legend = summary_legend_draw(l, 0, l->rows_n, NULL, 0);
     if (layout_is_slide(l))
-        return SLIDE_HEIGHT - head_height(l) - (3 * PX);
-    const int32_t legend = length_max(draw_legend(l, 0, l->rows_n, NULL, 0), 2 * SHEET_LINE);
+        return SLIDE_HEIGHT - head_height(l) - legend - (4 * PX);
     return PAPER_HEIGHT - head_height(l) - SHEET_LINE - legend;
 }
 
@@ -282,7 +247,8 @@ static void pack_slide(layout *l)
     for (size_t i = 0; i < sizeof steps / sizeof *steps; i++) {
         l->packed = steps[i].packed;
         place_columns(l, steps[i].share);
-        if (place_rows(l, steps[i].with_details) <= page_room(l) && l->rows_n)
+        const int32_t height = place_rows(l, steps[i].with_details);
+        if (height <= page_room(l) && l->rows_n)
             return;
     }
 }
@@ -331,9 +297,6 @@ void summary_spread(layout *l, int32_t from, int32_t to)
     int32_t spare = l->rows[from].room - l->rows[from].lead + l->rows[from].above;
     for (const layout_row *r = l->rows + from; r < l->rows + to; r++)
         spare -= r->above + r->height;
-    const int32_t legend =
-        (layout_is_slide(l) ? draw_legend(l, from, to, NULL, 0) : SHEET_LINE) + (2 * PX);
-    spare -= spare > ((to - from) * PX) + legend ? legend : 0;
     const int32_t more = length_min(length_max(spare, 0) / (to - from + 1), MORE_MAX) / 5 * 5;
     for (layout_row *r = l->rows + from; r < l->rows + to; r++) {
         const bool continues = r > l->rows + from && r->moments->summary->kind == ROW_FAILURE &&
@@ -355,7 +318,7 @@ static int32_t box_width(const row_sign *sign)
     return words_width(sign->text, 10, false) + (4 * PX);
 }
 
-static sign_kind kind_that_fits(const layout *l, const row_sign *sign)
+sign_kind summary_sign_kind(const layout *l, const row_sign *sign)
 {
     const int32_t room =
         sim_count(sign->nodes) > 1 ? l->lane - PX : l->lane + (2 * EDGE) - (2 * PX);
@@ -370,7 +333,7 @@ static void draw_dot(sim_text *o, const char *css, int32_t x, int32_t y, int32_t
 static void draw_sign(page *p, const row_sign *sign, int32_t x, int32_t y)
 {
     sim_text *o = &p->sheet.body;
-    const sign_kind kind = kind_that_fits(p->l, sign);
+    const sign_kind kind = summary_sign_kind(p->l, sign);
     const int32_t width = kind == SIGN_BOX ? box_width(sign) : SIGN_HEIGHT;
     if (kind == SIGN_BOX)
         svg_rect(o, sign->css, x - (width / 2), y - (SIGN_HEIGHT / 2), width, SIGN_HEIGHT,
@@ -389,9 +352,9 @@ static void draw_sign(page *p, const row_sign *sign, int32_t x, int32_t y)
 static int32_t hub_reach(const layout *l, const summary_row *row)
 {
     const row_sign *sign = &row->sign;
-    return kind_that_fits(l, sign) == SIGN_BOX ? box_width(sign) / 2
-           : row->arrows.inward                ? BAR_HALF
-                                               : 0;
+    return summary_sign_kind(l, sign) == SIGN_BOX ? box_width(sign) / 2
+           : row->arrows.inward                   ? BAR_HALF
+                                                  : 0;
 }
 
 static void draw_arrow_end(sim_text *o, const summary_row *row, const char *css, stroke s)
@@ -517,7 +480,7 @@ static void draw_row(page *p, int32_t at)
     const moment *m = l->rows[at].moments;
     const summary_row *row = m->summary;
     const int32_t top = top_of(p, at);
-    const int32_t middle = top + (line_height(l) / 2);
+    const int32_t middle = top + (summary_line(l) / 2);
     sim_text_put(o, "<g");
     svg_count(o, "data-seq", m->seq);
     sim_text_char(o, '>');
@@ -531,8 +494,8 @@ static void draw_row(page *p, int32_t at)
         if (row->sign.kind && has_any(l, i, row->sign.nodes))
             draw_sign(p, &row->sign, l->x[i], middle);
     for (const label *line = m->labels; line; line = line->next)
-        svg_pieces(o, text_left(l, row), middle + (line->line * line_height(l)) + 35, SVG_START,
-                   line->at, line->n);
+        svg_pieces(o, text_left(l, row), middle + (line->line * summary_line(l)) + 35,
+                   SVG_START, line->at, line->n);
     sim_text_put(o, "</g>\n");
 }
 
@@ -568,10 +531,9 @@ void summary_page_draw(page *p)
     groups_draw_borders(p);
     partial_cuts_mark(p);
     p->sheet.height = p->end;
-    const int32_t legend = draw_legend(l, p->from, p->to, NULL, 0);
+    const int32_t legend = summary_legend_draw(l, p->from, p->to, NULL, 0);
     const int32_t y = layout_is_slide(l) ? SLIDE_HEIGHT - legend - (2 * PX) : p->end + (6 * PX);
-    if (y >= p->end)
-        draw_legend(l, p->from, p->to, &p->sheet.body, y);
+    summary_legend_draw(l, p->from, p->to, &p->sheet.body, y);
     if (!layout_is_slide(l))
         p->sheet.height += legend + (10 * PX);
 }

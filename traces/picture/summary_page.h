@@ -4,6 +4,10 @@
 #include "traces/picture/page.h"
 #include "traces/picture/summary.h"
 
+static inline int32_t summary_line(const layout *l)
+{
+    return l->packed ? 11 * PX : l->compact ? SHEET_LINE : 14 * PX;
+}
 static inline int32_t summary_log_line(const layout *l)
 {
     return (l->compact ? 13 : 16) * PX;
@@ -14,6 +18,11 @@ static inline int32_t summary_log_line(const layout *l)
  * fit. */
 int32_t summary_logs_draw(sim_text *o, const layout *l, const node_state *columns,
                           occupied place, bool packed);
+
+/* Explains the signs of the rows from .. to - 1, and returns its height.  `o` may be NULL. */
+int32_t summary_legend_draw(const layout *l, int32_t from, int32_t to, sim_text *o, int32_t y);
+/* How the sign is drawn in these columns. */
+sign_kind summary_sign_kind(const layout *l, const row_sign *sign);
 
 /* Sets the columns and the rows. */
 void summary_layout(layout *l, excerpt *s);

@@ -50,6 +50,20 @@ static const char *do_words(const teller *w, sim_set nodes, const char *one,
     return JOIN(w, names(w, nodes), " ", sim_count(nodes) > 1 ? several : one);
 }
 
+/* The text has a % in the place of the nodes.  With a bar, it has the singular and the plural.
+ */
+static const char *with_nodes(const teller *w, sim_set nodes, const char *text)
+{
+    const char *bar = strchr(text, '|');
+    if (bar)
+        text =
+            sim_count(nodes) > 1 ? bar + 1 : sim_arena_text(w->a, text, (size_t)(bar - text));
+    const char *place = strchr(text, '%');
+    assert(place);
+    return JOIN(w, sim_arena_text(w->a, text, (size_t)(place - text)), names(w, nodes),
+                place + 1);
+}
+
 static const char *shortened(const teller *w, const char *text, size_t bytes)
 {
     sim_text plain = {0};
@@ -71,10 +85,15 @@ static const char *range_words(const teller *w, trace_entry_range r)
                 id_words(w, r.last));
 }
 
-static void sign(const teller *w, sign_kind kind, sim_set nodes, const char *css,
-                 const char *text)
+static void dot(const teller *w, sim_set nodes, const char *css)
 {
-    w->row->sign = (row_sign){kind, nodes, css, text};
+    w->row->sign = (row_sign){.kind = SIGN_DOT, .nodes = nodes, .css = css};
+}
+
+static void box(const teller *w, box_meaning meaning, sim_set nodes, const char *css,
+                const char *text)
+{
+    w->row->sign = (row_sign){SIGN_BOX, nodes, css, text, meaning};
 }
 
 static void arrows(const teller *w, sim_id hub, sim_set peers)
@@ -104,43 +123,90 @@ static void tell_election(const teller *w)
         say(w, LOOK_PLAIN, do_words(w, x->term.deposed, "steps down", "step down"));
     }
     w->row->look = LOOK_LEADER;
-    sign(w, SIGN_BOX, sim_one(x->node), "pl leads", JOIN(w, "T", term));
+    box(w, BOX_TERM, sim_one(x->node), "pl leads", JOIN(w, "T", term));
     arrows(w, x->node, x->peers);
     w->row->arrows.inward = true;
+}
+
+static const struct {
+    const char *of_voters;  /* for with_nodes() */
+    const char *in_general; /* for more than one campaign */
+} setback_texts[TRACE_SETBACK_COUNT] = {
+    [TRACE_SETBACK_SPLIT] = {"% voted for another", "split votes"},
+    [TRACE_SETBACK_RIVAL] = {"% voted for another", "a rival wins"},
+    [TRACE_SETBACK_LOG] = {"its log is outdated for %", "an outdated log"},
+    [TRACE_SETBACK_TERM] = {"% has a higher term|% have a higher term", "an outdated term"},
+    [TRACE_SETBACK_LEADER] = {"% still has a leader|% still have a leader",
+                              "voters still have a leader"},
+    [TRACE_SETBACK_REFUSED] = {"refused by %", "refusals"},
+    [TRACE_SETBACK_SILENCE] = {"no answer from %", "missing answers"},
+};
+
+/* "split vote: n1 n2 for n1, n3 n4 for n4" */
+static const char *split_words(const teller *w)
+{
+    const char *words = NULL;
+    for (sim_id id = 0; (id = sim_next(w->x->nodes, id));)
+        if (w->x->term.votes[id - 1])
+            words = JOIN(w, words ? words : "split vote:", words ? ", " : " ",
+                         names(w, w->x->term.votes[id - 1]), " for ", w->s->t->names[id]);
+    assert(words);
+    return words;
+}
+
+static void say_setbacks(const teller *w)
+{
+    const trace_episode *x = w->x;
+    const sim_set votes = x->count == 1 && !w->s->t->foreign ? x->term.votes[x->node - 1] : 0;
+    const char *words = !votes              ? ""
+                        : votes == x->nodes ? "has only its own vote"
+                                            : JOIN(w, "has the votes of ", names(w, votes));
+    for (int i = 0; i < TRACE_SETBACK_COUNT; i++) {
+        const sim_set voters = x->term.setbacks[i];
+        if (!voters)
+            continue;
+        const bool is_one_split = i == TRACE_SETBACK_SPLIT && x->term.first == x->term.last &&
+                                  x->count - x->term.pre_votes > 1;
+        words = JOIN(w, words, *words ? "; " : "",
+                     is_one_split   ? split_words(w)
+                     : x->count > 1 ? setback_texts[i].in_general
+                                    : with_nodes(w, voters, setback_texts[i].of_voters));
+    }
+    say(w, LOOK_DIM, *words ? JOIN(w, "(", words, ")") : "");
+}
+
+static const char *counted(const teller *w, uint32_t n, const char *noun)
+{
+    return n ? JOIN(w, number(w, n), " ", noun, sim_plural(n)) : "";
 }
 
 static void tell_campaigns(const teller *w)
 {
     const trace_episode *x = w->x;
     const uint32_t elections = x->count - x->term.pre_votes;
-    const char *terms = !x->term.last
-                            ? ""
-                            : JOIN(w, x->term.first < x->term.last ? " terms " : " term ",
-                                   words_range(w->a, x->term.first, x->term.last));
-    const char *pre_votes = x->term.pre_votes > 1
-                                ? JOIN(w, number(w, x->term.pre_votes), " pre-votes fail")
-                                : "the pre-vote fails";
-    if (!elections) {
-        say(w, LOOK_VOTE, do_words(w, x->nodes, "wants to stand:", "want to stand:"));
-        say(w, LOOK_PLAIN, pre_votes);
-    } else {
+    if (elections)
         say(w, LOOK_VOTE,
-            JOIN(w, do_words(w, x->nodes, "stands", "stand"), *terms ? " in" : "", terms, ":"));
+            JOIN(w, do_words(w, x->nodes, "stands in term", "stand in term"),
+                 x->term.first < x->term.last ? "s " : " ",
+                 words_range(w->a, x->term.first, x->term.last), ":"));
+    else
+        say(w, LOOK_VOTE, do_words(w, x->nodes, "wants to stand:", "want to stand:"));
+    if (x->count > 1)
         say(w, LOOK_PLAIN,
-            elections > 1 ? JOIN(w, number(w, elections), " elections fail") : "not elected");
-        if (x->peers && !w->s->t->foreign)
-            say(w, LOOK_DIM,
-                x->peers == x->nodes ? "(has only its own vote)"
-                                     : JOIN(w, "(has the votes of ", names(w, x->peers), ")"));
-        if (x->term.pre_votes)
-            say(w, LOOK_DIM,
-                JOIN(w, "(and ", number(w, x->term.pre_votes), " pre-vote",
-                     sim_plural(x->term.pre_votes), ")"));
-    }
+            JOIN(w, counted(w, elections, "election"),
+                 elections && x->term.pre_votes ? " and " : "",
+                 counted(w, x->term.pre_votes, "pre-vote"),
+                 x->term.undecided ? ", none won yet" : " fail"));
+    else
+        say(w, LOOK_PLAIN,
+            x->term.undecided ? "not elected yet"
+            : elections       ? "not elected"
+                              : "the pre-vote fails");
+    say_setbacks(w);
     w->row->look = LOOK_CANDIDATE;
     const bool is_single = x->term.last && x->term.first == x->term.last;
-    sign(w, SIGN_BOX, x->nodes, "pc stands",
-         is_single ? JOIN(w, "T", number(w, x->term.last)) : "?");
+    box(w, is_single ? BOX_TERM : BOX_NO_TERM, x->nodes, "pc stands",
+        is_single ? JOIN(w, "T", number(w, x->term.last)) : "?");
 }
 
 static void tell_step_down(const teller *w)
@@ -155,8 +221,8 @@ static void tell_step_down(const teller *w)
     say(w, LOOK_STRONG, JOIN(w, w->s->t->names[x->node], " steps down", *why ? ":" : ""));
     say(w, LOOK_PLAIN, why);
     w->row->look = LOOK_FOLLOWER;
-    sign(w, SIGN_BOX, sim_one(x->node), "pf rim",
-         x->term.last ? JOIN(w, "T", number(w, x->term.last)) : "T?");
+    box(w, BOX_TERM, sim_one(x->node), "pf rim",
+        x->term.last ? JOIN(w, "T", number(w, x->term.last)) : "T?");
 }
 
 /* ---- requests ---- */
@@ -203,18 +269,19 @@ static void sign_entry(const teller *w)
     const trace_fate fate = w->x->asked.fate;
     const bool is_later = w->x->kind == TRACE_EPISODE_OUTCOME;
     if (!r->append || (is_later && fate == TRACE_FATE_OPEN)) {
-        const bool is_read = w->x->asked.kind == TRACE_REQUEST_READ;
-        sign(w, is_read ? SIGN_BOX : SIGN_DOT, sim_one(w->x->node), is_read ? "e" : "c",
-             "read");
+        if (w->x->asked.kind == TRACE_REQUEST_READ)
+            box(w, BOX_READ, sim_one(w->x->node), "e", "read");
+        else
+            dot(w, sim_one(w->x->node), "c");
         return;
     }
     const char *text = r->append->as->append.texts[r->item];
     const char *letter = entry_variant_letter(&w->s->variants, r->entry, text);
-    sign(w, SIGN_BOX,
-         sim_one(is_later && w->x->asked.committer ? w->x->asked.committer : w->x->node),
-         JOIN(w, "e t", number(w, entry_color(r->entry.term, letter)),
-              fate == TRACE_FATE_LOST ? " gone" : ""),
-         entry_name(w->s, (named_entry){r->entry, text}));
+    box(w, fate >= TRACE_FATE_LOST ? BOX_GONE : BOX_ENTRY,
+        sim_one(is_later && w->x->asked.committer ? w->x->asked.committer : w->x->node),
+        JOIN(w, "e t", number(w, entry_color(r->entry.term, letter)),
+             fate >= TRACE_FATE_LOST ? " gone" : ""),
+        entry_name(w->s, (named_entry){r->entry, text}));
 }
 
 static void say_answer(const teller *w, const trace_event *e)
@@ -230,9 +297,9 @@ static void say_answer(const teller *w, const trace_event *e)
         say(w, LOOK_COMMIT, *answer ? JOIN(w, "returns ", value) : "ok");
     } else if (status == SIM_STATUS_OK) {
         say(w, LOOK_COMMIT, has_value ? "ok," : "ok");
-        const char *which = w->x->count == 1           ? ""
-                            : trace_answer_is_plain(e) ? "the last "
-                                                       : "each ";
+        const char *which = w->x->count == 1             ? ""
+                            : w->x->asked.answers_differ ? "the last "
+                                                         : "each ";
         say(w, LOOK_PLAIN, has_value ? JOIN(w, which, "returns ", value) : "");
     } else if (status == SIM_STATUS_REDIRECT && e->as->request.leader) {
         say(w, LOOK_TROUBLE, JOIN(w, "redirected to ", w->s->t->names[e->as->request.leader]));
@@ -255,11 +322,14 @@ static void say_outcome(const teller *w)
     const sim_status status = answer ? answer->as->request.status : SIM_STATUS_PENDING;
     const bool is_lost = x->asked.fate == TRACE_FATE_LOST;
     const bool by_another = x->asked.committer && x->asked.committer != x->node;
-    const bool tells_fate =
-        is_lost || (x->asked.committer && (status != SIM_STATUS_OK || by_another));
+    const bool tells_fate = x->asked.fate >= TRACE_FATE_LOST ||
+                            (x->asked.committer && (status != SIM_STATUS_OK || by_another));
     if (is_lost)
         say(w, LOOK_TROUBLE,
             x->asked.was_acknowledged ? "lost, although acknowledged" : "lost");
+    else if (x->asked.fate == TRACE_FATE_DISCARDED)
+        say(w, LOOK_PLAIN,
+            x->count > 1 ? "these copies are discarded" : "this copy is discarded");
     else if (tells_fate)
         say(w, LOOK_COMMIT,
             JOIN(w, "committed", by_another ? " by " : NULL,
@@ -319,12 +389,16 @@ static void tell_change(const teller *w)
     const char *node = w->s->t->names[x->node];
     const char *command = r->request ? command_words(w, r) : NULL;
     if (x->kind == TRACE_EPISODE_OUTCOME || !r->append) {
-        say(w, LOOK_APPEND, command ? JOIN(w, "change ", command) : "the change of members");
+        say(w, LOOK_APPEND,
+            command ? JOIN(w, x->asked.leaves_joint ? "step 2 of " : "change ", command)
+                    : "the change of members");
         say(w, LOOK_PLAIN,
             r->append ? JOIN(w, "(", entries_words(w), ")") : JOIN(w, "at ", node));
         return;
     }
-    say(w, LOOK_APPEND, JOIN(w, node, " writes ", command ? command : "a change"));
+    say(w, LOOK_APPEND,
+        JOIN(w, node, " writes ", x->asked.leaves_joint ? "step 2 of " : "",
+             command ? command : "a change"));
     say_copies(w);
 }
 
@@ -333,10 +407,12 @@ static void say_members(const teller *w)
     sim_text text = {0};
     trace_episode_members(w->s->t, &w->x->asked.last, &text);
     pieces members = {0};
-    members_words(w->a, JOIN(w, trace_or_empty(text.at)), &members);
+    /* A library's own encoding of them stays unknown until some node applies it. */
+    if (text.len && trace_node_index(&w->s->t->header, text.at, strcspn(text.at, " ")) >= 0) {
+        members_words(w->a, JOIN(w, text.at), &members);
+        end_with(w, ";");
+    }
     sim_text_free(&text);
-    end_with(w, ";");
-    say(w, LOOK_PLAIN, w->x->asked.was_joint ? "joint, then" : "");
     for (uint32_t i = 0; i < members.n; i++)
         say(w, LOOK_PLAIN, names_short(w->s, members.at[i].text));
 }
@@ -386,7 +462,7 @@ static void tell_repair(const teller *w)
     const char *added = range_words(w, x->log.added);
     w->row->look = LOOK_APPEND;
     arrows(w, x->node, x->peers);
-    sign(w, SIGN_DOT, sim_one(x->node), "a", NULL);
+    dot(w, sim_one(x->node), "a");
     if (!x->log.removed.first.index) {
         say(w, LOOK_APPEND, do_words(w, x->peers, "catches up:", "catch up:"));
         say(w, LOOK_PLAIN, JOIN(w, added, x->node ? " from " : NULL, leader));
@@ -410,7 +486,9 @@ static void tell_snapshots(const teller *w)
     w->row->look = LOOK_SNAPSHOT;
     if (x->kind == TRACE_EPISODE_INSTALL) {
         say(w, LOOK_SNAPSHOT,
-            do_words(w, x->peers, "installs a snapshot", "install a snapshot"));
+            x->log.has_only_arrived
+                ? do_words(w, x->peers, "receives a snapshot", "receive a snapshot")
+                : do_words(w, x->peers, "installs a snapshot", "install a snapshot"));
         say(w, LOOK_PLAIN, x->node ? JOIN(w, "from ", w->s->t->names[x->node]) : "");
         arrows(w, x->node, x->peers);
     } else if (x->count == sim_count(x->nodes) &&
@@ -423,15 +501,19 @@ static void tell_snapshots(const teller *w)
         say(w, LOOK_PLAIN, x->log.added.last.index ? "the newest" : "");
     }
     say(w, LOOK_PLAIN, x->log.added.last.index ? JOIN(w, "up to ", last) : "");
-    sign(w, x->log.added.last.index ? SIGN_BOX : SIGN_DOT,
-         x->nodes ? x->nodes : sim_one(x->node),
-         x->log.added.last.index ? JOIN(w, "e t", number(w, x->log.added.last.term % 8)) : "s",
-         JOIN(w, "≤", number(w, x->log.added.last.index)));
+    const sim_set owners = x->nodes ? x->nodes : x->node ? sim_one(x->node) : x->peers;
+    /* One box would be false for nodes whose snapshots end at different entries. */
+    if (!x->log.added.last.index ||
+        (sim_count(x->nodes) > 1 && x->log.added.first.index != x->log.added.last.index))
+        dot(w, owners, "s");
+    else
+        box(w, BOX_SNAPSHOT, owners, JOIN(w, "e t", number(w, x->log.added.last.term % 8)),
+            JOIN(w, "≤", number(w, x->log.added.last.index)));
 }
 
 /* ---- faults ---- */
 
-/* Each has a place for its nodes.  A text with a bar has the singular and the plural. */
+/* For with_nodes(). */
 static const struct {
     const char *begins, *ends, *sign;
 } fault_texts[TRACE_FAULT_CUT] = {
@@ -464,18 +546,6 @@ static const struct {
     [TRACE_FAULT_REFUSES_START] = {"% refuses to start|% refuse to start", "% starts|% start",
                                    "disk"},
 };
-
-static const char *with_nodes(const teller *w, const char *text)
-{
-    const char *bar = strchr(text, '|');
-    if (bar)
-        text = sim_count(w->x->nodes) > 1 ? bar + 1
-                                          : sim_arena_text(w->a, text, (size_t)(bar - text));
-    const char *place = strchr(text, '%');
-    assert(place);
-    return JOIN(w, sim_arena_text(w->a, text, (size_t)(place - text)), names(w, w->x->nodes),
-                place + 1);
-}
 
 static const char *clock_words(const teller *w)
 {
@@ -530,7 +600,7 @@ static void tell_server_fault(const teller *w)
     const char *text = x->fault.ends ? fault_texts[kind].ends : fault_texts[kind].begins;
     if (e->kind == SIM_EVENT_CRASH && e->as->lifecycle.how_id == SIM_HOW_SHUTDOWN)
         text = "% shuts down|% shut down";
-    say(w, x->fault.ends ? LOOK_STRONG : LOOK_TROUBLE, with_nodes(w, text));
+    say(w, x->fault.ends ? LOOK_STRONG : LOOK_TROUBLE, with_nodes(w, x->nodes, text));
     if (e->kind >= SIM_EVENT_CRASH && e->kind <= SIM_EVENT_RESUME) {
         say_circumstances(w);
     } else if (e->kind == SIM_EVENT_PREEMPT) {
@@ -549,12 +619,14 @@ static void tell_server_fault(const teller *w)
                  kind == TRACE_FAULT_READ_ERRORS ? "read" : "write", is_one ? "" : "s"));
     }
     if (e->kind == SIM_EVENT_CRASH)
-        sign(w, SIGN_CROSS, x->nodes, NULL, NULL);
-    else if (x->fault.ends)
-        sign(w, SIGN_DOT, x->nodes, "b", NULL);
+        w->row->sign = (row_sign){.kind = SIGN_CROSS, .nodes = x->nodes};
+    else if (x->fault.ends || !fault_texts[kind].sign)
+        dot(w, x->nodes, x->fault.ends ? "b" : "r");
     else
-        sign(w, fault_texts[kind].sign ? SIGN_BOX : SIGN_DOT, x->nodes,
-             fault_texts[kind].sign ? "bad" : "r", fault_texts[kind].sign);
+        box(w,
+            kind == TRACE_FAULT_PAUSED || kind == TRACE_FAULT_THREAD_STOPPED ? BOX_STOPPED
+                                                                             : BOX_FAULT,
+            x->nodes, "bad", fault_texts[kind].sign);
 }
 
 static void tell_cuts(const teller *w, const server_cuts *cuts)
@@ -594,8 +666,9 @@ static const char *links_words(const teller *w)
     return is_all ? "on all links" : trace_links_words(w->a, t, w->x->fault.links);
 }
 
-/* One row can show only the arrows of one sender, or those to one receiver. */
-static void draw_links(const teller *w)
+/* An arrow with a head stands for a delivered message, so only those that do not arrive get a
+ * line here.  One row can show the lines of one sender, or those to one receiver. */
+static void draw_links(const teller *w, bool is_lost)
 {
     const trace_episode *x = w->x;
     sim_set receivers = 0;
@@ -603,12 +676,13 @@ static void draw_links(const teller *w)
         receivers |= x->fault.links[id - 1];
     w->row->nodes |= receivers;
     w->row->arrows.inward = sim_count(x->nodes) > 1;
-    if (sim_count(x->nodes) == 1)
+    w->row->arrows.lost = is_lost;
+    if (is_lost && sim_count(x->nodes) == 1)
         arrows(w, sim_next(x->nodes, 0), receivers);
-    else if (sim_count(receivers) == 1)
+    else if (is_lost && sim_count(receivers) == 1)
         arrows(w, sim_next(receivers, 0), x->nodes);
-    else if ((x->nodes | receivers) != sim_first_nodes(w->s->t->header.nodes_n))
-        sign(w, SIGN_DOT, x->nodes | receivers, x->fault.ends ? "b" : "r", NULL);
+    else
+        dot(w, x->nodes | receivers, x->fault.ends ? "b" : "r");
 }
 
 static void tell_link_fault(const teller *w)
@@ -638,8 +712,7 @@ static void tell_link_fault(const teller *w)
         say(w, LOOK_PLAIN,
             e->as->command.latency ? JOIN(w, "latency ", e->as->command.latency) : "");
     }
-    draw_links(w);
-    w->row->arrows.lost = is_hold && !x->fault.ends;
+    draw_links(w, is_hold && !x->fault.ends);
 }
 
 static void tell_messages(const teller *w)
@@ -656,8 +729,7 @@ static void tell_messages(const teller *w)
     say(w, LOOK_PLAIN,
         JOIN(w, x->count > 1 ? JOIN(w, number(w, x->count), " ") : "", what, " ",
              links_words(w)));
-    draw_links(w);
-    w->row->arrows.lost = kind == SIM_EVENT_DROP;
+    draw_links(w, kind == SIM_EVENT_DROP);
 }
 
 /* As in commands_words(), more than three commands are told by the first and the last. */
@@ -698,7 +770,7 @@ static void tell_act(const teller *w)
         say(w, LOOK_PLAIN,
             JOIN(w, "and cuts its log at index ", number(w, e->as->disk.truncate)));
     }
-    sign(w, SIGN_DOT, w->row->nodes, w->row->look == LOOK_TROUBLE ? "r" : "b", NULL);
+    dot(w, w->row->nodes, w->row->look == LOOK_TROUBLE ? "r" : "b");
 }
 
 static void tell_note(const teller *w)
@@ -709,7 +781,7 @@ static void tell_note(const teller *w)
     say(w, LOOK_TROUBLE, e->node_id ? JOIN(w, e->node, ":") : "");
     pieces_add(&w->row->words, e->node_id ? LOOK_PLAIN : LOOK_DIM, JOIN(w, e->as->text.text));
     say(w, LOOK_DIM, w->x->count > 1 ? JOIN(w, "×", number(w, w->x->count)) : "");
-    sign(w, SIGN_DOT, w->row->nodes, "r", NULL);
+    dot(w, w->row->nodes, "r");
 }
 
 void summary_words(excerpt *s, const trace_episode *x, const server_cuts *cuts,
@@ -733,6 +805,7 @@ void summary_words(excerpt *s, const trace_episode *x, const server_cuts *cuts,
     out->nodes = x->nodes ? x->nodes : sim_one(x->node) | x->peers;
     if (x->kind == TRACE_EPISODE_FAULT || x->kind == TRACE_EPISODE_MESSAGES)
         out->look = x->fault.ends ? LOOK_PLAIN : LOOK_TROUBLE;
+    say(&w, LOOK_DIM, x->is_meanwhile ? "meanwhile," : "");
     if (x->kind == TRACE_EPISODE_SECTION) {
         out->kind = ROW_HEADING;
         pieces_add(&out->words, LOOK_STRONG, JOIN(&w, x->first->as->section.title));

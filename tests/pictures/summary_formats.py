@@ -1,0 +1,120 @@
+"""What the SVG, Mermaid and PlantUML of a summary state, compared with its printed rows."""
+
+import re
+from xml.etree import ElementTree
+
+from summary_claims import SVG, names, pages_of, rows_of
+
+IS_LOGS = re.compile("all logs|log of")
+# What a page's markup has, and what its legend then has to say.
+SIGNS = {
+    r'class="(lead|pl) ': "green:",
+    r'class="(can|pc) ': "yellow:",
+    'class="fol slim': "gray:",
+    'class="ln slim': "thin:",
+    'class="ln dot': "dotted:",
+    'class="ln out': "long dashes:",
+    ' thin slim"': "short dashes:",
+    'class="[^"]*edge': "frame:",
+    'class="ribbon': "orange:",
+    r">T\d+<": "T2:",
+    r">\?<": "?:",
+    '<path class="v y"': "dashed arrow:",
+    '<path class="[as]"': "arrow: delivered",
+    '<path class="r y"': "line to ×:",
+    '<path class="r"': "×:",
+    '<rect class="[acrs]"': "dot:",
+    '<rect class="bg act"': "circle:",
+    ">II<": "II:",
+    ">(disk|app)<": "disk, app:",
+    ">read<": "read:",
+    r">≤\d+<": "≤2:",
+    r'middle">[\d–]+@\d+<': "2@1:",
+    ' gone"': "red rim:",
+    ' un open"': "pale:",
+}
+
+
+def unexplained_signs(page):
+    root = ElementTree.parse(page).getroot()
+    legend = " ".join(x.text or "" for x in root.findall(SVG + "text"))
+    body = page.read_text("utf-8").split("</style>")[1]
+    return [words for sign, words in SIGNS.items() if re.search(sign, body) and words not in legend]
+
+
+def entries_of(text):
+    """The entries of "≤2 3–4@1 (5@1)", each as (index, term, is committed, is marked)."""
+    found = re.findall(r"(?<![≤\d])(\(?)(\d+)(?:–(\d+))?@(\d+)\)?(\*?)", text)
+    return {
+        (index, term, not bracket, bool(star))
+        for bracket, first, last, term, star in found
+        for index in range(int(first), int(last or first) + 1)
+    }
+
+
+def logs_of(lines, nodes):
+    logs = {}
+    for line in lines:
+        owners, log = line.split(": ")
+        logs |= dict.fromkeys(names(owners) or nodes, entries_of(log))
+    return logs
+
+
+def svg_logs(row):
+    for group in row.findall(SVG + "g[@data-node]"):
+        boxes = [
+            ("(" if "open" in box.find(SVG + "rect").get("class") else "")
+            + box.find(SVG + "text").text
+            for box in group.findall(SVG + "g")
+        ]
+        yield f"{group.get('data-node')}: {' '.join(boxes)}"
+
+
+def markup_rows(path):
+    """A sentence for each row, or the list of its logs."""
+    rows = []
+    for page in pages_of(path):
+        text = re.sub(r"</?(?:b|color)(?::[^>]*)?>|__|\*\*", "", page.read_text("utf-8"))
+        text = re.sub(r"&?#(\d+);", lambda x: chr(int(x[1])), text)
+        text = re.sub(r"<U\+(\w+)>", lambda x: chr(int(x[1], 16)), text)
+        order = re.findall(r"(?m)^participant \W?(n\d)", text)
+        lines = re.findall(r"(?m)^ *(?:== (.*) ==|(.*?) : (.*))$", text)
+        for heading, head, label in lines[page.suffix == ".mmd" :]:  # without the title
+            words = re.sub(r"\\n|<br/>", " ", heading or label)
+            if "rnote" in head and re.match(r"(removed node )?([(≤…]|\d+@|empty|not a m)", words):
+                ends = [order.index(node) for node in names(head)]
+                rows += [] if head.startswith("$beside") else [[]]
+                rows[-1].append(f"{' '.join(order[min(ends) : max(ends) + 1])}: {words}")
+            elif re.match(r"(n\d ?)+(\(removed\))?: ", words):
+                rows.append(re.split(r"<br/>(?=n\d)", label))
+            elif not re.match(r"Legend:|still cut  |(to|from) n\d", words):
+                rows.append(words)
+    return rows
+
+
+def differences(svg, printed):
+    """A picture may show only the end of a log, but nothing that the text contradicts."""
+    drawn = list(rows_of(svg))
+    if [seq for seq, _, _ in drawn] != [seq for seq, _ in printed]:
+        yield "the SVG has other events"
+    formats = {suffix: markup_rows(svg.with_suffix(suffix)) for suffix in (".mmd", ".puml")}
+    formats[".svg"] = [sentence or list(svg_logs(row)) for _, sentence, row in drawn]
+    for suffix, rows in formats.items():
+        if len(rows) != len(printed):
+            yield f"{suffix} has {len(rows)} rows instead of {len(printed)}"
+            continue
+        for (_, text), row in zip(printed, rows, strict=True):
+            if IS_LOGS.match(text):
+                shown = logs_of(row, [])
+                told = logs_of(text.split("; "), shown)
+                agree = shown.keys() == told.keys() and all(
+                    x in told[node] or ("…" in text and x[0] < min(told[node])[0])
+                    for node in shown
+                    for x in shown[node]
+                )
+            else:
+                agree = row == re.sub("^== (.*) ==$", r"\1", text)
+            if not agree:
+                yield f"{suffix} has {row!r} instead of {text!r}"
+    for page in pages_of(svg):
+        yield from (f"the legend of {page.name} lacks {x!r}" for x in unexplained_signs(page))

@@ -1,0 +1,153 @@
+"""The rows of a summary are true, and keep the order of what they tell."""
+
+import re
+from collections import Counter
+from pathlib import Path
+
+import pytest
+from harness import PROGRAM, check_none
+from summary_formats import differences
+from summary_rules import audit, printed_rows
+from summary_sample import check_run
+
+LED = "cluster 3\nelect n1\n"
+SPARE = "cluster 3\nspare n4\nelect n1\n"
+TRACE = "out/json/a.trace.jsonl"
+
+
+def rows(t, text, *options):
+    r = t.wavetank("run", "--summary", "--text", *options, t.scenario("a.scenario", text))
+    return printed_rows(r.expect(0).out)
+
+
+def story(t, text):
+    return "".join(words + "\n" for _, words in rows(t, text))
+
+
+# In the wanted rows, " ~ " stands for any text, also of several rows.
+STORIES = {
+    "a spare": (
+        SPARE + 'propose n1 "add 1"\nconverge\nadd n4\nconverge\n',
+        '"add 1" to n2 n3: ok ~ n4 catches up: 1@1…2@1 from n1\nn1 writes "add n4" to all: ok',
+    ),
+    "an entry after a snapshot": (
+        SPARE + 'snapshot n1\npropose n1 "add 1"\nconverge\nadd n4\nconverge\n',
+        '"add 1" to n2 n3: ok ~ n4 installs a snapshot from n1 up to 1@1\nn4 catches up: 2@1',
+    ),
+    "a snapshot that waits for the disk": (
+        LED + 'crash n3\npropose n1 "add 1"\nconverge\nsnapshot n1\nrestart n3\nhold disk n3\n'
+        "advance 100ms\nrelease disk n3\nconverge\n",
+        "n3 receives a snapshot from n1 ~ is released\nn3 installs a snapshot up to 2@1",
+    ),
+    "a joint change": (
+        "cluster 3\nspare n4 n5 n6\nelect n1\nreconfigure n4 n5 n6\nadvance 100ms\n",
+        "to all: committed; joint members ~ step 2 of ~ to n4 n5 n6: ok; members n4 n5 n6",
+    ),
+    "a retry": (
+        LED + 'request ann "add 1"\nconverge\nisolate n1\nrequest ann "add 5" as w\n'
+        "await w ok within 5s\nheal\nadvance 200ms\n",
+        '(a retry) to n3: ok, returns 6 ~ write "ann: add 5" (4@1): this copy is discarded',
+    ),
+    "another node's restart": (
+        'cluster 5\nelect n1\ncrash n5\npropose n1 "add 1"\nrestart n5\nadvance 200ms\n',
+        '"add 1" to n2 n3 n4: not committed\nn5 restarts\nn5 catches up',
+    ),
+    "a split vote": (
+        "cluster 4\ntimeout n1\ntimeout n4\ndeliver n1 -> n2\ndeliver n4 -> n3\nsettle\n",
+        "2 elections fail (split vote: n1 n2 for n1, n3 n4 for n4)",
+    ),
+    "an outdated log": (
+        LED + 'isolate n3\npropose n1 "add 1"\nsettle\nheal\ncrash n1\ntimeout n3\nsettle\n',
+        "not elected (has only its own vote; its log is outdated for n2; no answer from n1)",
+    ),
+    "a rival": ("cluster 3\ntimeout n1\ntimeout n2\nsettle\n", "n1 n3 voted for another)"),
+    "an election that has only begun": ("cluster 3\ntimeout n1\n", "term 1: not elected yet"),
+    "a leader that steps down before it stands": (
+        "cluster 3\noption check_quorum on\nelect n1\npartition n1 | n2 | n3\nadvance 2s\n",
+        "\nn2 n3 stand in ~ n1 steps down: it hears no majority\nn1 stands in",
+    ),
+    "snapshots that the scenario orders": (
+        LED + "".join(f'propose n1 "add {n}"\nconverge\nsnapshot n2\n' for n in (1, 2)),
+        'returns 1\nn2 takes a snapshot up to 2@1\nn1 writes "add 2" ~ a snapshot up to 3@1',
+    ),
+    "equal logs on different disks": (
+        LED + 'converge\nhold disk n1\npropose n1 "add 1"\nsettle\n',
+        "ok, returns 1\nall logs: 1–2@1\n",
+    ),
+    "a heal": (
+        LED + 'isolate n3\npropose n1 "add 1"\nsettle\nheal\nconverge\n',
+        "to n2: ok, returns 1\nthe network heals\nn3 catches up",
+    ),
+}
+
+
+@pytest.mark.parametrize("name", STORIES)
+def test_all_formats_tell_it_truly(t, name):
+    text, wanted = STORIES[name]
+    printed = rows(t, text, "--svg", "--mermaid", "--plantuml")
+    said = "".join(words + "\n" for _, words in printed)
+    assert re.search(".*".join(map(re.escape, wanted.split(" ~ "))), said, re.S), said
+    check_none(audit(t.path(TRACE), printed)[0])
+    check_none(differences(Path(t.path("out/summary/a.svg")), printed))
+
+
+@pytest.mark.parametrize(
+    ("name", "edits", "rule"),
+    [
+        ("a spare", {"to n2 n3": "to all", "1@1…2@1": "1@1"}, "precedence"),
+        ("a heal", {"to n2:": "to n2 n3:", "n3 catches": "nobody catches"}, "precedence"),
+        ("a heal", {"from n1": "from n2"}, "entry arrow"),
+        ("a heal", {"ok, returns 1": "the client times out"}, "answer"),
+        ("a joint change", {"to all": "to n4 n5 n6"}, "every copy is told"),
+        ("a retry", {"this copy is discarded": "lost"}, "lost"),
+        (
+            "a leader that steps down before it stands",
+            {"n2 n3 stand": "n1 n2 n3 stand", "n1 stands": ""},
+            "order",
+        ),
+    ],
+)
+def test_the_rules_notice_a_false_row(t, name, edits, rule):
+    printed = rows(t, STORIES[name][0])
+    for true, false in edits.items():
+        printed = [(seq, words.replace(true, false)) for seq, words in printed]
+    assert rule in [problem.split(":")[0] for problem in audit(t.path(TRACE), printed)[0]]
+
+
+@pytest.mark.slow
+def test_random_runs_break_no_rule(t):
+    total = Counter()
+    # In the last two, a client that retries gets its answer or its entry from an earlier attempt.
+    for seed in [*range(1, 13), 18, 347]:
+        wrong, checked = check_run(PROGRAM, t.folder, seed)
+        check_none(f"seed {seed}: {problem}" for problem in wrong)
+        total += checked
+    assert {"lost", "discarded", "precedence", "snapshot arrow", "stand", "hold"} <= set(total)
+
+
+def test_the_loss_of_an_acknowledged_write_has_its_own_row(t):
+    t.scenario("a.scenario", LED + 'propose n1 "add 1"\nconverge\ncrash all\nrestart all wiped\n')
+    said = t.wavetank("run", "--summary", "--text", "a.scenario").out
+    assert re.search(r"ok, returns 1\n(?s:.*)\(2@1\): lost, although acknowledged\n", said), said
+
+
+@pytest.mark.parametrize(
+    ("options", "fault", "targets"),
+    [
+        ("", "crash n3", ["n1"]),
+        ("option snapshot_every 20\n", "isolate n3", ["n1"]),
+        ("option latency 20ms..30ms\n", 'section "Slow"', ["n1"]),
+        ("", "isolate n1", ["n1", "n2", "n3"]),
+    ],
+)
+def test_more_writes_need_no_more_rows(t, options, fault, targets):
+    def told(rounds):
+        writes = "".join(f'propose {node} "add 1"\n' for node in targets)
+        steady = f"repeat {rounds}\n{writes}advance 10ms\nend\n"
+        said = story(t, f"cluster 3\n{options}elect n1\n{steady}{fault}\n{steady}advance 100ms\n")
+        counts = re.findall(r'(?:(\d+)(?:×| writes) )?"add 1".*: ok', said)
+        assert sum(int(n or 1) for n in counts) == t.read(TRACE).count('"status":"ok"'), said
+        return said
+
+    few, many = told(60), told(180)
+    assert many.count("\n") <= few.count("\n") + 2 <= 25, many

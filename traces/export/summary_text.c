@@ -1,0 +1,169 @@
+/* summary_text.c - see summary_text.h. */
+#include "traces/export/summary_text.h"
+
+#include "sim/base/memory.h"
+#include "traces/model/origin.h"
+#include "traces/picture/summary.h"
+#include "traces/text/notation.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+
+enum {
+    RANGES_MAX = 8,                      /* of one log; older ones are left out */
+    WIDTH_FOR_ALL = 100 * SIM_NODES_MAX, /* pixels, with which no nodes share a column */
+};
+
+/* ---- logs ---- */
+
+static const char *letter_of(const excerpt *s, const log_link *e)
+{
+    return entry_variant_letter(&s->variants, e->at, e->kind_and_text);
+}
+
+/* The entry before this one in the node's log, or NULL if that is unknown or compacted. */
+static const log_link *entry_before(const node_state *n, const log_link *e)
+{
+    const log_link *before = e->before;
+    return before && before->at.index + 1 == e->at.index && before->at.index > n->snapshot.index
+               ? before
+               : NULL;
+}
+
+/* "≤3 4–6@1 (7@2)": a snapshot, committed entries, and one that is not. */
+static const char *log_words(excerpt *s, const node_state *n)
+{
+    sim_arena *a = &s->arena;
+    const char *words = "";
+    const log_link *e = n->log && n->log->at.index > n->snapshot.index ? n->log : NULL;
+    uint64_t first = 0;
+    for (int ranges = 0; e && ranges < RANGES_MAX; ranges++) {
+        const log_link *last = e;
+        do {
+            first = e->at.index;
+            e = entry_before(n, e);
+        } while (e && e->at.term == last->at.term && e->at.index != n->commit &&
+                 !*letter_of(s, e) && !*letter_of(s, last));
+        const bool is_open = last->at.index > n->commit;
+        words = words_join(a, is_open ? " (" : " ", words_range(a, first, last->at.index), "@",
+                           words_number(a, last->at.term), letter_of(s, last),
+                           is_open ? ")" : "", words, NULL);
+    }
+    if (first > n->snapshot.index + 1)
+        words = words_join(a, " …", words, NULL);
+    if (n->snapshot.index)
+        words = words_join(a, " ≤", words_number(a, n->snapshot.index), words, NULL);
+    return *words ? words + 1 : s->t->foreign ? "no entries known" : "empty";
+}
+
+/* The nodes are in their own order, because that of the columns depends on the partitions. */
+static void put_logs(excerpt *s, const node_state *columns, sim_text *out)
+{
+    const sim_set all = sim_first_nodes(s->t->header.nodes_n);
+    sim_set left = 0;
+    for (int32_t i = 0; i < s->columns_n; i++)
+        left |= sim_one(s->columns[i].first);
+    for (const char *before = "log of "; left; before = "; ") {
+        const node_state *n = &columns[s->column_of[sim_next(left, 0)]];
+        sim_set alike = 0;
+        for (sim_id id = 0; (id = sim_next(left, id));)
+            alike |= summary_logs_are_equal(n, &columns[s->column_of[id]]) ? sim_one(id) : 0;
+        left &= ~alike;
+        if (alike == all && sim_count(all) > 1)
+            sim_text_put(out, "all logs");
+        else
+            sim_text_format(out, "%s%s", before, trace_servers_words(&s->arena, s->t, alike));
+        sim_text_format(out, "%s: %s", n->removed ? " (removed)" : "", log_words(s, n));
+    }
+}
+
+/* ---- rows ---- */
+
+static const char *line_of(excerpt *s, const summary_row *row, sim_arena *arena)
+{
+    sim_text words = {0};
+    sim_text line = {0};
+    if (row->kind == ROW_LOGS)
+        put_logs(s, row->after, &words);
+    else
+        sim_text_format(&words, row->kind == ROW_HEADING ? "== %s ==" : "%s",
+                        summary_sentence(s, row));
+    sim_text_plain(&line, trace_or_empty(words.at), words.len);
+    for (size_t i = 0; i < line.len; i++)
+        if (line.at[i] == '\n')
+            line.at[i] = ' ';
+    while (line.len && line.at[line.len - 1] == ' ') /* an editor would remove it */
+        line.len--;
+    const char *kept = sim_arena_text(arena, trace_or_empty(line.at), line.len);
+    sim_text_free(&words);
+    sim_text_free(&line);
+    return kept;
+}
+
+void trace_summary_find(const trace *t, const trace_picture_options *options,
+                        trace_summary *out)
+{
+    trace_picture_options chosen = options ? *options : (trace_picture_options){0};
+    chosen.summary = true;
+    chosen.width = WIDTH_FOR_ALL;
+    excerpt *s = sim_alloc(sizeof *s);
+    excerpt_start(s, t, &chosen);
+    *out = (trace_summary){.n = summary_next(s) ? s->moments.n : 0};
+    out->at = sim_arena_take(&out->arena, (out->n + 1) * sizeof *out->at);
+    for (size_t i = 0; i < out->n; i++) {
+        const moment *m = s->moments.at[i];
+        out->at[i] = (trace_summary_row){m->seq, line_of(s, m->summary, &out->arena),
+                                         m->summary->explains};
+    }
+    excerpt_free(s);
+    free(s);
+}
+
+void trace_summary_free(trace_summary *summary)
+{
+    sim_arena_free(&summary->arena);
+    *summary = (trace_summary){0};
+}
+
+/* Replaces the text by the time of an event. */
+static void set_time(const trace *t, uint64_t seq, sim_text *time)
+{
+    const trace_event *e = &t->events[seq - 1];
+    sim_text_clear(time);
+    if (t->imported && e->origin && e->origin->wall_us)
+        trace_time_text(t, e->origin->wall_us, time);
+    else
+        sim_text_us(time, e->at_us);
+}
+
+void trace_summary_print(const trace *t, const trace_summary *summary, sim_text *out)
+{
+    sim_text time = {0};
+    size_t time_width = 0;
+    size_t event_width = strlen("E");
+    for (uint64_t n = t->events_n; n; n /= 10)
+        event_width++;
+    for (size_t i = 0; i < summary->n; i++) {
+        set_time(t, summary->at[i].seq, &time);
+        time_width = time.len > time_width ? time.len : time_width;
+    }
+    for (size_t i = 0; i < summary->n; i++) {
+        set_time(t, summary->at[i].seq, &time);
+        sim_text_format(out, "%-*s  " TRACE_PRI_EVENT, (int)time_width, time.at,
+                        summary->at[i].seq);
+        sim_text_pad(out, time_width + 2 + event_width);
+        sim_text_format(out, "  %s\n", summary->at[i].text);
+    }
+    sim_text_free(&time);
+}
+
+void trace_summary_story(const trace *t, sim_text *out)
+{
+    trace_summary summary;
+    trace_summary_find(t, NULL, &summary);
+    sim_text_put(out, "");
+    for (size_t i = 0; i < summary.n; i++)
+        if (!summary.at[i].explains)
+            sim_text_format(out, "%s\n", summary.at[i].text);
+    trace_summary_free(&summary);
+}

@@ -1,0 +1,129 @@
+/* episode_campaigns.c - the episodes of campaigns that elect nobody, and what the voters had
+ * against them. */
+#include "sim/base/memory.h"
+#include "traces/model/episode_survey.h"
+
+#include <assert.h>
+#include <stdlib.h>
+
+typedef struct campaign_result {
+    sim_set setbacks[TRACE_SETBACK_COUNT];
+    sim_set answered;
+    sim_set awaited; /* the run ends while the request or its answer is on its way */
+    bool has_winner; /* another node leads its term */
+} campaign_result;
+
+static trace_setback setback_of(const trace *t, const trace_call *call, bool has_winner)
+{
+    switch (trace_call_objection(t, call)) {
+    case TRACE_OBJECTION_LOG:
+        return TRACE_SETBACK_LOG;
+    case TRACE_OBJECTION_TERM:
+        return TRACE_SETBACK_TERM;
+    case TRACE_OBJECTION_VOTE:
+        return has_winner ? TRACE_SETBACK_RIVAL : TRACE_SETBACK_SPLIT;
+    case TRACE_OBJECTION_LEADER:
+        return TRACE_SETBACK_LEADER;
+    case TRACE_OBJECTION_UNKNOWN:
+        break;
+    }
+    return call->reply.send ? TRACE_SETBACK_REFUSED : TRACE_SETBACK_SILENCE;
+}
+
+static void read_call(const episode_survey *s, const trace_call *call)
+{
+    const trace_campaign *c = call->campaign;
+    const trace_envelope *asked = trace_envelope_of(call->request.send);
+    const sim_set voter = sim_one(asked->head.to);
+    if (!c || c->won || (asked->rpc == TRACE_RPC_PRE_VOTE) != !c->term || c->votes & voter)
+        return;
+    campaign_result *result = s->results[c->stood->seq];
+    const bool has_arrived =
+        trace_leg_arrived(call->request) && (!c->ended || call->request.end < c->ended);
+    const bool objects = call->reply.send
+                             ? trace_envelope_of(call->reply.send)->answer == TRACE_NO
+                             : trace_call_reason(call) != NULL;
+    const trace_setback setback = has_arrived && objects
+                                      ? setback_of(s->t, call, result->has_winner)
+                                      : TRACE_SETBACK_SILENCE;
+    const trace_event *end = trace_last_leg(call)->end;
+    if (setback != TRACE_SETBACK_SILENCE ||
+        (trace_leg_arrived(call->reply) && (!c->ended || end < c->ended)))
+        result->answered |= voter;
+    else if (!c->ended && !result->has_winner && (!end || end->kind == SIM_EVENT_HOLD))
+        result->awaited |= voter;
+    result->setbacks[setback] |= voter;
+    result->setbacks[TRACE_SETBACK_SILENCE] &= ~result->answered; /* it may be asked twice */
+}
+
+static int by_value(const void *a, const void *b)
+{
+    const uint64_t *one = a;
+    const uint64_t *other = b;
+    return (*one > *other) - (*one < *other);
+}
+
+void episode_judge_campaigns(episode_survey *s)
+{
+    size_t n = 0;
+    for (const trace_office *o = trace_latest_office(s->elections); o; o = o->previous)
+        n++;
+    uint64_t *led = sim_alloc((n + 1) * sizeof *led); /* the terms that have a leader */
+    n = 0;
+    for (const trace_office *o = trace_latest_office(s->elections); o; o = o->previous)
+        led[n++] = o->term;
+    qsort(led, n, sizeof *led, by_value);
+    s->results =
+        (campaign_result **)sim_alloc(((size_t)s->t->events_n + 1) * sizeof(campaign_result *));
+    for (const trace_campaign *c = trace_latest_campaign(s->elections); c; c = c->previous) {
+        campaign_result *result = sim_arena_take(&s->out->arena, sizeof *result);
+        result->has_winner = bsearch(&c->term, led, n, sizeof *led, by_value) != NULL;
+        s->results[c->stood->seq] = result;
+    }
+    free(led);
+    if (s->t->foreign) /* a recording may omit answers */
+        return;
+    const trace_calls *calls = trace_elections_calls(s->elections);
+    const sim_set all = sim_first_nodes(s->t->header.nodes_n);
+    for (sim_id from = 0; (from = sim_next(all, from));)
+        for (sim_id to = 0; (to = sim_next(all, to));)
+            for (const trace_call *call = trace_latest_call(calls, from, to, TRACE_CALL_VOTE);
+                 call; call = call->previous)
+                read_call(s, call);
+}
+
+/* A node that keeps trying adds to its episode, and others join one that is still open. */
+static size_t place_for(episode_survey *s, const trace_campaign *c)
+{
+    const size_t own = s->electors[c->node].campaigns;
+    const size_t earliest = episode_later(s->acted[c->node], s->electors[c->node].snapshot);
+    if (own && own >= earliest)
+        return own;
+    if (!episode_if_open(s, s->campaigns_place) || s->campaigns_place < earliest) {
+        trace_episode *x = episode_add(s, TRACE_EPISODE_CAMPAIGNS, c->stood);
+        x->count = 0;
+        x->term.votes = sim_arena_take(&s->out->arena, s->t->header.nodes_n * sizeof(sim_set));
+        s->campaigns_place = s->out->n;
+    }
+    return s->campaigns_place;
+}
+
+void episode_add_failed_campaign(episode_survey *s, const trace_campaign *c)
+{
+    assert(!c->won);
+    const campaign_result *result = s->results[c->stood->seq];
+    const size_t place = s->electors[c->node].campaigns = place_for(s, c);
+    trace_episode *x = episode_at(s, place);
+    episode_involve(s, place, sim_one(c->node));
+    x->nodes |= sim_one(c->node);
+    x->count++;
+    x->term.undecided += result->awaited != 0;
+    for (int i = 0; i < TRACE_SETBACK_COUNT; i++)
+        x->term.setbacks[i] |= result->setbacks[i];
+    x->term.pre_votes += !c->term;
+    if (!c->term)
+        return;
+    x->term.votes[c->node - 1] = c->votes;
+    x->term.first = x->term.first && x->term.first < c->term ? x->term.first : c->term;
+    x->term.last = c->term > x->term.last ? c->term : x->term.last;
+}

@@ -1,0 +1,229 @@
+/* episode_folds.c - joins similar episodes, so that a thousand writes need only a few.
+ *
+ * An episode joins a similar one above it, if it may pass all that stand between the two.
+ * Usually it passes only the failed campaigns of other nodes, and automatic snapshots.
+ *
+ * That is not enough for a steady client.  Its writes at two nodes alternate, and so do new
+ * writes and the answers to old ones.  Where that would leave many episodes in a row, the
+ * stretch is busy.  There writes pass each other too, as long as each log keeps the order of
+ * its entries, and each write the order of its episodes.  What was passed is marked as
+ * happening meanwhile. */
+#include "sim/base/memory.h"
+#include "traces/model/episode_survey.h"
+
+#include <assert.h>
+#include <stdlib.h>
+
+enum {
+    BUSY_MIN = 12,                  /* changes between unlike writes in one stretch */
+    PASSED_MAX = 2 * SIM_NODES_MAX, /* by one episode, so that folding takes linear time */
+};
+
+static bool is_request(const trace_episode *x)
+{
+    return x->kind == TRACE_EPISODE_REQUEST || x->kind == TRACE_EPISODE_OUTCOME;
+}
+
+static bool is_write(const trace_episode *x)
+{
+    return is_request(x) && x->asked.kind == TRACE_REQUEST_WRITE;
+}
+
+static bool is_automatic_snapshot(const trace_episode *x)
+{
+    return x->kind == TRACE_EPISODE_SNAPSHOTS && !x->log.is_ordered;
+}
+
+/* ---- two episodes ---- */
+
+static const char *value_of(const trace_episode *x)
+{
+    return x->asked.last.answer ? trace_or_empty(x->asked.last.answer->as->request.answer) : "";
+}
+
+/* Any answer but a number or "ok" may be an application's error. */
+static bool is_plain(const char *answer)
+{
+    return !answer[strspn(answer, "-0123456789")] ||
+           strcmp(answer, sim_status_name(SIM_STATUS_OK)) == 0;
+}
+
+static bool have_same_command(const trace_episode *a, const trace_episode *b)
+{
+    const trace_event *one = a->asked.last.request;
+    const trace_event *other = b->asked.last.request;
+    return one && other && strcmp(one->as->request.command, other->as->request.command) == 0;
+}
+
+static bool have_like_answers(const trace_episode *a, const trace_episode *b, bool is_busy)
+{
+    const trace_event *one = a->asked.last.answer;
+    const trace_event *other = b->asked.last.answer;
+    if (!one || !other || one->as->request.status != other->as->request.status)
+        return !one && !other;
+    const sim_status status = one->as->request.status;
+    if (is_write(a) && status == SIM_STATUS_OK &&
+        ((is_plain(value_of(a)) && is_plain(value_of(b))) ||
+         (is_busy && have_same_command(a, b))))
+        return true;
+    return (status == SIM_STATUS_FAILED && a->asked.fate == TRACE_FATE_LOST) ||
+           (one->as->request.leader == other->as->request.leader &&
+            strcmp(value_of(a), value_of(b)) == 0);
+}
+
+static bool fare_alike(const trace_episode *a, const trace_episode *b, bool is_busy)
+{
+    const trace_episode_request *last = &a->asked.last;
+    const trace_episode_request *next = &b->asked.first;
+    if (a->kind != b->kind || a->node != b->node || a->asked.kind != b->asked.kind ||
+        a->asked.fate != b->asked.fate || a->peers != b->peers ||
+        a->asked.committer != b->asked.committer ||
+        a->asked.is_retried != b->asked.is_retried ||
+        a->asked.was_acknowledged != b->asked.was_acknowledged ||
+        !have_like_answers(a, b, is_busy))
+        return false;
+    if (a->asked.kind == TRACE_REQUEST_READ)
+        return have_same_command(a, b) && last->request->as->request.linearizable ==
+                                              next->request->as->request.linearizable;
+    /* The run is named by a range of entries, so they ascend within one term. */
+    return is_write(a) && last->entry.term == next->entry.term &&
+           !last->append == !next->append && last->entry.index <= next->entry.index;
+}
+
+/* Lets `a` tell `b` too, if that is possible. */
+static bool join(trace_episode *a, const trace_episode *b, bool is_busy)
+{
+    if (a->kind != b->kind)
+        return false;
+    if (is_request(a) && fare_alike(a, b, is_busy)) {
+        assert(b->count == 1);
+        a->asked.is_uniform = (a->count == 1 || a->asked.is_uniform) && have_same_command(a, b);
+        a->asked.answers_differ |= strcmp(value_of(a), value_of(b)) != 0;
+        if (a->count++ == 1)
+            a->asked.second = b->asked.first;
+        a->asked.last = b->asked.last;
+        return true;
+    }
+    if (a->kind == TRACE_EPISODE_SNAPSHOTS && a->log.is_ordered == b->log.is_ordered) {
+        a->count++;
+        a->nodes |= b->nodes;
+        if (b->log.added.first.index < a->log.added.first.index)
+            a->log.added.first = b->log.added.first;
+        if (b->log.added.last.index > a->log.added.last.index)
+            a->log.added.last = b->log.added.last;
+        return true;
+    }
+    if ((a->kind == TRACE_EPISODE_REPAIR || a->kind == TRACE_EPISODE_INSTALL) &&
+        a->node == b->node && a->log.has_only_arrived == b->log.has_only_arrived &&
+        memcmp(&a->log.added, &b->log.added, sizeof a->log.added) == 0 &&
+        memcmp(&a->log.removed, &b->log.removed, sizeof a->log.removed) == 0) {
+        a->peers |= b->peers;
+        return true;
+    }
+    return false;
+}
+
+static bool share_a_node(const trace_episode *a, const trace_episode *b)
+{
+    return ((sim_one(a->node) | a->nodes | a->peers) &
+            (sim_one(b->node) | b->nodes | b->peers)) != 0;
+}
+
+static bool appends(const trace_episode *x)
+{
+    return x->kind == TRACE_EPISODE_REQUEST && x->asked.last.append;
+}
+
+static bool may_pass(const trace_episode *x, const trace_episode *above, bool is_busy)
+{
+    if (above->kind == TRACE_EPISODE_CAMPAIGNS)
+        return !share_a_node(x, above) || (is_busy && is_write(x) && !appends(x));
+    if (is_automatic_snapshot(above))
+        return is_write(x) || !share_a_node(x, above);
+    if (!is_busy || !is_write(above))
+        return false;
+    return !appends(above) || !share_a_node(x, above) || (is_write(x) && !appends(x));
+}
+
+/* ---- stretches ---- */
+
+/* The position after the stretch that begins at `first`.  Any other episode than a write and
+ * what goes on beside writes is a stretch by itself. */
+static size_t find_stretch(const trace_episodes *all, size_t first, bool *is_busy)
+{
+    const trace_episode *previous = NULL;
+    size_t changes = 0;
+    size_t end = first;
+    for (; end < all->n; end++) {
+        const trace_episode *x = &all->at[end];
+        if (x->is_void || x->kind == TRACE_EPISODE_CAMPAIGNS || is_automatic_snapshot(x))
+            continue;
+        if (!is_write(x))
+            break;
+        changes += previous && !fare_alike(previous, x, false);
+        previous = x;
+    }
+    *is_busy = changes >= BUSY_MIN;
+    return end > first ? end : first + 1;
+}
+
+/* An outcome stands apart from its write to keep the order of answers, which a busy stretch
+ * does not show. */
+static void return_outcomes(trace_episodes *all, size_t first, size_t end)
+{
+    for (trace_episode *x = all->at + first; x < all->at + end; x++) {
+        if (x->is_void || x->kind != TRACE_EPISODE_OUTCOME || x->follows <= first)
+            continue;
+        if (all->at[x->follows - 1].is_void)
+            x->follows = all->at[x->follows - 1].follows;
+        if (x->follows <= first || x->asked.fate >= TRACE_FATE_LOST)
+            continue;
+        trace_episode *write = &all->at[x->follows - 1];
+        if (write->is_void || write->asked.fate >= TRACE_FATE_LOST)
+            continue;
+        if (x->asked.fate == TRACE_FATE_COMMITTED) {
+            write->asked.fate = x->asked.fate;
+            write->asked.committer = x->asked.committer;
+        }
+        if (x->asked.last.answer)
+            write->asked.first.answer = write->asked.last.answer = x->asked.last.answer;
+        x->is_void = true;
+    }
+}
+
+/* Joins x with one of the episodes after the first `above`, or appends it.  Returns its place.
+ */
+static size_t keep(trace_episodes *kept, const trace_episode *x, size_t above, bool is_busy)
+{
+    for (size_t place = kept->n; place > above && kept->n - place < PASSED_MAX; place--) {
+        if (join(&kept->at[place - 1], x, is_busy)) {
+            for (trace_episode *y = kept->at + place; y < kept->at + kept->n; y++)
+                y->is_meanwhile |= is_write(y) || share_a_node(x, y);
+            return place;
+        }
+        if (!may_pass(x, &kept->at[place - 1], is_busy))
+            break;
+    }
+    kept->at[kept->n++] = *x;
+    return kept->n;
+}
+
+void episode_fold(trace_episodes *all)
+{
+    trace_episodes kept = {.at = all->at};
+    size_t *moved = sim_alloc((all->n + 1) * sizeof *moved); /* from old places to new ones */
+    for (size_t i = 0; i < all->n;) {
+        bool is_busy;
+        const size_t end = find_stretch(all, i, &is_busy);
+        if (is_busy)
+            return_outcomes(all, i, end);
+        for (; i < end; i++) {
+            const trace_episode x = all->at[i];
+            assert(x.follows <= i);
+            moved[i + 1] =
+                x.is_void ? moved[x.follows] : keep(&kept, &x, moved[x.follows], is_busy);
+        }
+    }
+    all->n = kept.n;
+    free(moved);
+}
