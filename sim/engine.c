@@ -1,5 +1,6 @@
 /* engine.c - the engines by name. */
 #include "sim/engine.h"
+#include "sim/disk_kind.h"
 
 #include <assert.h>
 #include <string.h>
@@ -87,8 +88,7 @@ static bool can(const sim_engine *e, sim_need need)
     case SIM_NEEDS_NO_PRE_VOTE:
         return !e->always_pre_vote;
     case SIM_NEEDS_ASYNC_WRITES:
-        return !e->synchronous_writes || e->set_slow_disk ||
-               (e->can & SIM_CAN_SYNCS && !e->own_files_mode);
+        return sim_disk_kind_of(e, "").can_wait;
     case SIM_NEEDS_UNORDERED:
         return !e->ordered_links;
     case SIM_NEEDS_CHECK_QUORUM:

@@ -85,12 +85,6 @@ uint32_t sim_modes_on(const sim_engine *e, const char *list)
     return on;
 }
 
-bool sim_engine_owns_files(const sim_engine *e, const char *list)
-{
-    const char *mode = e->own_files_mode;
-    return e->can & SIM_CAN_OWN_FILES && (!mode || has_word(list, mode, strlen(mode)));
-}
-
 static bool is_declared(const sim_engine *e, const char *word, size_t len)
 {
     for (const char *const *mode = e->modes; mode && *mode; mode++)

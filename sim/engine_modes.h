@@ -15,8 +15,6 @@ const char *sim_modes_check(const sim_engine *e);
 bool sim_modes_include(const char *list, const char *wanted);
 /* Bit i is set if the list has e->modes[i]. */
 uint32_t sim_modes_on(const sim_engine *e, const char *list);
-/* Whether the engine keeps its own files in a run with these modes. */
-bool sim_engine_owns_files(const sim_engine *e, const char *list);
 /* True if the engine lacks a mode of the list; then why completes "the engine cannot". */
 bool sim_modes_lacking(const sim_engine *e, const char *list, sim_text *why);
 

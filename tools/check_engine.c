@@ -7,6 +7,7 @@
 #include "tools/check_engine.h"
 #include "scenarios/search/own_timers.h"
 #include "sim/base/shell.h"
+#include "sim/disk_kind.h"
 #include "sim/engine_modes.h"
 #include "sim/engines/outside/capture.h"
 #include "sim/engines/outside/correction.h"
@@ -95,7 +96,7 @@ static bool is_offered(const sim_engine *e, size_t i)
         memcpy(&function, (const char *)e + trials[i].function, sizeof function);
     const uint32_t lacks = e->lacks & ~(e->always_pre_vote ? SIM_LACKS_PRE_VOTE : 0U);
     return (!trials[i].function || function) && !(lacks & trials[i].lacks) &&
-           (trials[i].try != try_slow_disk || !sim_engine_owns_files(e, "")) && /* it shows memory */
+           (trials[i].try != try_slow_disk || !sim_disk_kind_of(e, "").has_files) &&
            (trials[i].try != try_slow_disk || !sim_engine_cannot(e, SIM_NEEDS_ASYNC_WRITES)) &&
            (trials[i].try != try_applied || e->can & SIM_CAN_APPLIED) &&
            (trials[i].try != try_modes || (e->modes && *e->modes)) &&

@@ -1,6 +1,6 @@
 /* header.c - the first line of a trace, from the scenario and what was set over it. */
 #include "scenarios/run/run.h"
-#include "sim/engine_modes.h"
+#include "sim/disk_kind.h"
 #include "sim/membership.h"
 
 #include <assert.h>
@@ -65,7 +65,7 @@ static void header_options(const sim_config *config, const scenario_overrides *o
     /* The last two are left out at their defaults. */
     assert(strcmp(at[n - 2].name, "modes") == 0);
     out->options_n = options.keep_unsynced ? n : *options.modes ? n - 1 : n - 2;
-    out->mirrors_memory |= sim_engine_owns_files(config->engine, options.modes);
+    out->mirrors_memory = sim_disk_kind_of(config->engine, options.modes).shows_memory;
 }
 
 static void header_option_lines(const scenario *s, sim_arena *arena, trace_header *out)
@@ -140,7 +140,6 @@ void run_header_of_config(const sim_config *config, const run_options *o, sim_ar
         .stores_leader_as_vote = config->engine->stores_leader_as_vote,
         .leader_resumes = config->engine->leader_resumes,
         .reports_applied = config->engine->can & SIM_CAN_APPLIED,
-        .mirrors_memory = config->engine->can & SIM_CAN_MIRRORS_MEMORY,
         .unrepeatable = config->engine->unrepeatable,
         .app = config->app ? config->app->name : "counter",
         .nodes = config->names,

@@ -10,6 +10,7 @@
 #include "scenarios/search/error_tactics.h"
 #include "scenarios/search/steps.h"
 #include "sim/base/hash.h"
+#include "sim/disk_kind.h"
 
 #include <string.h>
 
@@ -97,7 +98,7 @@ static sim_id in_repair(search_generator *g)
             step(g, MOVE_DELIVER, old, next);
     /* A thread that waits for its cut lets the error come before the append of the same step.
      */
-    const bool waits = sim_engine_of(g->player.cluster)->set_slow_disk &&
+    const bool waits = sim_disk_kind_in(g->player.cluster).can_block &&
                        maybe(g, 2, MOVE_HOLD_PERSISTED, old, 0) && step(g, MOVE_SETTLE, 0, 0);
     fail_either(g, old);
     if (waits)

@@ -2,6 +2,7 @@
 #include "scenarios/lang/scenario.h"
 #include "scenarios/search/own_timers.h"
 #include "scenarios/search/race_tactics.h"
+#include "sim/disk_kind.h"
 #include "sim/engine_modes.h"
 #include "sim/folders.h"
 
@@ -95,8 +96,7 @@ static void draw_modes(search_generator *g, const search_space *space, sim_confi
     if (!engine->modes || search_one_in(g, 3))
         return;
     const uint32_t own_timers = search_own_timers_bit(engine); /* it has runs of its own */
-    const uint32_t files =
-        engine->own_files_mode ? sim_modes_on(engine, engine->own_files_mode) : 0;
+    const uint32_t files = sim_disk_kind_of(engine, NULL).files_mode;
     for (uint32_t i = 0; engine->modes[i]; i++)
         if (1U << i != own_timers)
             g->run->modes |= (uint32_t)search_one_in(g, 1U << i == files ? 12 : 2) << i;
@@ -151,8 +151,7 @@ static sim_config draw_config(search_generator *g, const search_space *space)
     draw_options(g, OPTIONS, &config);
     draw_modes(g, space, &config);
     /* Otherwise one missing sync would end most runs, and hide all other bugs. */
-    run->keeps_unsynced = config.engine->can & SIM_CAN_SYNCS &&
-                          sim_engine_owns_files(config.engine, config.options.modes) &&
+    run->keeps_unsynced = sim_disk_kind_of(config.engine, config.options.modes).reports_syncs &&
                           search_one_in(g, 4);
     config.options.keep_unsynced = run->keeps_unsynced ? SIM_ON : SIM_OFF;
     return config;

@@ -474,6 +474,7 @@ sim *sim_new(const sim_config *c, sim_error *error)
         sim_free(t);
         return NULL;
     }
+    t->disk_kind = sim_disk_kind_of(t->engine, t->options.modes);
     make_streams(t);
     make_nodes(t);
     sim_files_make(t);
@@ -482,10 +483,10 @@ sim *sim_new(const sim_config *c, sim_error *error)
     sim_check_members(t->check, t->engine->members_count);
     sim_check_read_configs(t->check, read_config, t->engine);
     sim_check_allow_half(t->check, t->engine->commits_with_half);
-    const bool mirrors_memory = t->engine->can & SIM_CAN_MIRRORS_MEMORY || sim_has_own_files(t);
     sim_check_declare(t->check, (sim_check_design){t->engine->leaders_ordered_by_node,
                                                    t->engine->stores_leader_as_vote,
-                                                   t->engine->leader_resumes, mirrors_memory});
+                                                   t->engine->leader_resumes,
+                                                   t->disk_kind.shows_memory});
     sim_check_await(t->check, NULL);
     if (!boot_all(t, c, error)) {
         sim_free(t);

@@ -37,7 +37,7 @@ bool sim_is_writing(const sim_node *n, const sim_actions *todo)
 
 void sim_set_slow_disk(const sim *t, sim_node *n, bool is_slow)
 {
-    if (!t->engine->set_slow_disk || !n->engine || is_slow == n->has_slow_disk)
+    if (!t->disk_kind.can_block || !n->engine || is_slow == n->has_slow_disk)
         return;
     n->has_slow_disk = is_slow;
     t->engine->set_slow_disk(n->engine, is_slow);
@@ -45,7 +45,7 @@ void sim_set_slow_disk(const sim *t, sim_node *n, bool is_slow)
 
 void sim_review_disk_speed(const sim *t, sim_node *n)
 {
-    if (t->engine->set_slow_disk && !n->files) /* a sync always takes time */
+    if (t->disk_kind.can_block && !n->files) /* a sync always takes time */
         sim_set_slow_disk(t, n, is_delayed(n) || sim_awaits_write(n));
 }
 
@@ -54,7 +54,7 @@ void sim_review_disk_speed(const sim *t, sim_node *n)
 /* The built-in core and older plug-ins do not clear the fields that an action does not use. */
 bool sim_is_unsaved(const sim *t, const sim_action *append)
 {
-    return (t->engine->preempt || t->engine->set_slow_disk) && append->total == SIM_UNSAVED;
+    return (t->engine->preempt || t->disk_kind.can_block) && append->total == SIM_UNSAVED;
 }
 
 void sim_unsaved_follow(sim_node *n, const sim_action *a)

@@ -9,7 +9,7 @@
  * before, and an append follows with the others.  A correct library can have some: an entry
  * whose truncation was not synced, or one that it wrote just before the crash.
  *
- * An engine with only SIM_CAN_MIRRORS_MEMORY starts on what it has shown, and its first writes
+ * An engine that only shows its memory starts on what it has shown, and its first writes
  * are the differences.  In both cases, it is a violation if a node loads an entry that it
  * never had at that index. */
 #include "sim/checker/library.h"

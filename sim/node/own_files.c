@@ -11,7 +11,6 @@
  */
 #include "sim/base/ring.h"
 #include "sim/choose.h"
-#include "sim/engine_modes.h"
 #include "sim/node/node.h"
 
 #include <assert.h>
@@ -20,14 +19,19 @@
 
 /* ---- the folders of a cluster ------------------------------------------------------------ */
 
+sim_disk_kind sim_disk_kind_in(const sim *t)
+{
+    return t->disk_kind;
+}
+
 bool sim_has_own_files(const sim *t)
 {
-    return sim_node_at(t, 1)->files != NULL;
+    return t->disk_kind.has_files;
 }
 
 bool sim_reports_syncs(const sim *t)
 {
-    return sim_has_own_files(t) && t->engine->can & SIM_CAN_SYNCS;
+    return t->disk_kind.reports_syncs;
 }
 
 /* A node's name from a C program can have any character. */
@@ -46,7 +50,7 @@ static sim_folder *make_folder(const sim *t, sim_id id)
 
 void sim_files_make(sim *t)
 {
-    if (!sim_engine_owns_files(t->engine, t->options.modes))
+    if (!sim_has_own_files(t))
         return;
     assert(t->engine->folders); /* its host provides them */
     for (sim_id id = 1; id <= (sim_id)t->nodes; id++) {

@@ -1,4 +1,5 @@
 /* one.c - one scenario for `wavetank run`: from the file to what stands below --out. */
+#include "sim/disk_kind.h"
 #include "sim/engines/outside/line_library.h"
 #include "sim/engines/outside/outside.h"
 #include "tools/adapter_mistake.h"
@@ -297,7 +298,7 @@ static bool run_again(const run_settings *s, const load *l, const load_name *nam
 static bool can_repeat_calls(const run_settings *s, const sim_engine *engine)
 {
     return !s->vary && outside_resets(engine) && !engine->unrepeatable &&
-           !(engine->can & SIM_CAN_OWN_FILES);
+           !sim_disk_kind_of(engine, NULL).has_files;
 }
 
 /* False: only a second run can tell. */

@@ -1,4 +1,5 @@
 /* optional.c - the trials of what an engine may offer. */
+#include "sim/disk_kind.h"
 #include "tools/trials/trials.h"
 
 #include <assert.h>
@@ -129,7 +130,7 @@ static bool takes_no_snapshot(trial *a, uint64_t request)
     sim_request r;
     if (!request || !sim_request_of(a->t, request, &r) || r.status != SIM_STATUS_FAILED)
         return false;
-    if (!(a->engine->can & SIM_CAN_MIRRORS_MEMORY))
+    if (!sim_disk_kind_in(a->t).shows_memory)
         return !trial_expect(a, false,
                              "n1 has applied a command, but takes no snapshot when it is asked "
                              "to: `compact` in the answer to `snapshot`");

@@ -1,5 +1,6 @@
 /* required.c - the trials of what every engine must do: elections, replication and restarts. */
 #include "scenarios/run/judgment.h"
+#include "sim/disk_kind.h"
 #include "sim/message_kind.h"
 #include "tools/trials/trials.h"
 
@@ -68,7 +69,7 @@ bool try_votes(trial *a)
     const sim_view *v = trial_view(a, 1);
     const bool no_op = !(a->engine->lacks & SIM_LACKS_NO_OP);
     /* An adapter that only watches a library's memory cannot know whether it has a no-op. */
-    const bool denies_no_op = !no_op && !(a->engine->can & SIM_CAN_MIRRORS_MEMORY);
+    const bool denies_no_op = !no_op && !sim_disk_kind_in(a->t).shows_memory;
     if (denies_no_op && v->role == SIM_LEADER && v->last.index == a->booted.last.index + 2)
         trial_refute(
             a, CONTRADICTS_DEVIATION,

@@ -180,7 +180,7 @@ static void truncate_log(outside_node *n, uint64_t index)
 static void unsaved(outside_node *n, const sim_json *a)
 {
     const uint64_t index = outside_number(n->child, a, "index");
-    if (!n->config.engine->preempt && !n->config.engine->set_slow_disk) {
+    if (!n->config.engine->preempt && !outside_call_disk(&n->checked).can_block) {
         outside_child_contradict(n->child, CONTRADICTS_DECLARATION,
                                  "has 'unsaved' entries, but neither 'blocking_writes' nor "
                                  "'preempt' in the greeting's 'can'");
@@ -280,8 +280,8 @@ static uint64_t change_in_force(const outside_node *n, uint64_t commit)
     if (engine->members_count == SIM_MEMBERS_FROM_APPLY)
         return last_change(n, commit);
     uint64_t index = last_change(n, n->out.view.last.index);
-    if (engine->members_count == SIM_MEMBERS_FROM_DURABLE && !engine->synchronous_writes &&
-        !n->details.folder)
+    if (engine->members_count == SIM_MEMBERS_FROM_DURABLE &&
+        !outside_call_disk(&n->checked).writes_at_once)
         while (index && place(n, index)->write > n->confirmed)
             index = last_change(n, index - 1);
     return index;

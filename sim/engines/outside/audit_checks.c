@@ -3,6 +3,7 @@
  * Most wrong reports could also be true reports of a wrong library.  So each check asks for a
  * second witness, and its comment says which library it thereby leaves to the checkers. */
 #include "sim/base/memory.h"
+#include "sim/disk_kind.h"
 #include "sim/engines/outside/audit_state.h"
 #include "sim/engines/outside/outside.h"
 #include "sim/message.h"
@@ -61,7 +62,7 @@ static uint64_t index_in_log(const audit_node *n, uint64_t checksum, uint64_t te
 /* Then a wrong value in a write may be just what the library has asked for. */
 static bool may_call_its_storage(const audit *a)
 {
-    return !outside_is_process(&a->real) || a->real.synchronous_writes;
+    return !outside_is_process(&a->real) || sim_disk_kind_of(&a->real, "").writes_at_once;
 }
 
 /* ---- what a message says ----------------------------------------------------------------- */
@@ -347,7 +348,7 @@ static void check_sole_voter(audit *a, const audit_call *call)
     const audit_node *n = call->node;
     if (!call->confirms_write && n->last > call->last_before && n->view.commit == n->last &&
         n->view.role == SIM_LEADER && n->view.voters == sim_one(n->id) && !n->view.outgoing &&
-        !a->real.synchronous_writes && !(a->real.can & SIM_CAN_OWN_FILES))
+        !sim_disk_kind_of(&a->real, NULL).writes_at_once)
         audit_note(a, n, BREAKS_SYNCHRONOUS,
                    "the sole voter %s commits entry %" PRIu64
                    " in the call that appends it, but the engine does not declare that such a "

@@ -32,12 +32,17 @@ outside_call outside_call_of(const sim_engine *engine, const sim_engine_config *
     return call;
 }
 
+sim_disk_kind outside_call_disk(const outside_call *call)
+{
+    return sim_disk_kind_of(call->engine, call->has_folder ? NULL : "");
+}
+
 void outside_call_starts(outside_call *call, sim_id node, const sim_start_details *details,
                          sim_set *started)
 {
     call->has_folder = details && details->folder;
     call->loads = sim_has(*started, node) &&
-                  (call->has_folder || call->engine->can & SIM_CAN_MIRRORS_MEMORY);
+                  outside_call_disk(call).shows_memory;
     *started |= sim_one(node);
 }
 
@@ -173,7 +178,7 @@ static bool check_append(outside_call *c, const sim_action *a)
     if (c->may_be_true)
         return refuse(c, negative, "appends %u entries", a->n);
     if (a->total == SIM_UNSAVED && !c->is_program &&
-        (c->engine->preempt || c->engine->set_slow_disk))
+        (c->engine->preempt || outside_call_disk(c).can_block))
         return refuse(c, "", "uses SIM_UNSAVED, which is only for programs,");
     if (!a->entries)
         return refuse(c, ", and their address is NULL", "appends %u entries", a->n);
@@ -232,7 +237,7 @@ static bool check_storage_error(outside_call *c, bool is_read)
 
 static bool check_sync(outside_call *c)
 {
-    if (c->has_folder && c->engine->can & SIM_CAN_SYNCS)
+    if (outside_call_disk(c).reports_syncs)
         return true;
     c->contradiction = CONTRADICTS_DECLARATION;
     return refuse(c, c->has_folder ? ", but lacks the capability syncs" : ", but has no folder",

@@ -14,6 +14,7 @@
 #ifndef SIM_ENGINES_OUTSIDE_CONTRACT_H
 #define SIM_ENGINES_OUTSIDE_CONTRACT_H
 #include "sim/base/text.h"
+#include "sim/disk_kind.h"
 #include "sim/engine.h"
 #include "sim/engines/outside/commands.h"
 #include "sim/engines/outside/contradictions.h"
@@ -41,6 +42,9 @@ typedef struct outside_call {
     bool loads;       /* the call is a restart, and only its answer shows what was saved */
     bool is_own_stop; /* `mistake` has the error with which the library itself has halted */
 } outside_call;
+
+/* The kind of disk of the node that is called. */
+sim_disk_kind outside_call_disk(const outside_call *call);
 
 /* All that a call has left. */
 typedef struct outside_answer {

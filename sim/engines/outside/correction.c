@@ -125,7 +125,7 @@ void outside_correct(outside_node *n, const sim_json *answer)
         if (!does(a, "append") && !does(a, "unsaved"))
             continue;
         const uint64_t next = now.last_index + 1;
-        const uint64_t index = n->config.engine->synchronous_writes
+        const uint64_t index = outside_call_disk(&n->checked).writes_at_once
                                    ? sim_json_get(a, "index")->number
                                    : correct_number(a, APPEND_INDEX, &next, 0);
         now.last_index = index + sim_json_get(a, "entries")->n - 1;
