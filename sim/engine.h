@@ -121,6 +121,8 @@ typedef struct sim_start_details {
      * ticket of a SIM_DO_SYNC, or 0 during start().  sim/own_files.h uses this. */
     uint64_t (*sync)(sim_folder *handle, const char *path, int fd, bool has_returned);
     sim_folder *handle;
+    /* A sync of the open file `fd` has failed. */
+    void (*sync_failed)(sim_folder *handle, int fd);
 } sim_start_details;
 
 /* What force_config() is asked for, and what it has made of a disk (docs/recovery.md). */

@@ -17,10 +17,20 @@
 #include "sim/engine.h"
 
 enum {
-    SIM_FOLDER_BYTES_MAX = 64 << 20,
-    SIM_FOLDER_NAMES_MAX = 256, /* of files, links and folders together */
+    SIM_FOLDER_BYTES_MAX = 64 << 20, /* holes do not count */
+    SIM_FOLDER_NAMES_MAX = 256,      /* of files, links and folders together */
     SIM_SECTOR_BYTES = 512,
 };
+
+/* The end of the reason for which such a run is not applicable. */
+#define SIM_FILES_OUTSIDE "the library's files are outside the node's folder"
+
+/* What has happened to a file since its last sync that counts. */
+typedef enum sim_file_past {
+    SIM_FILE_WRITTEN,
+    SIM_FILE_EMPTIED,     /* truncated to nothing, and then written */
+    SIM_FILE_SYNC_FAILED, /* and it was synced again without being written again */
+} sim_file_past;
 
 /* A file that differed at a crash from what was synced. */
 typedef struct sim_unsynced_file {
@@ -28,11 +38,15 @@ typedef struct sim_unsynced_file {
     uint64_t since;   /* the step that first changed it; 0: that is unknown */
     uint64_t bytes;   /* appended, cut off, or in overwritten sectors */
     uint64_t kept;    /* so many of those changes have survived */
+    sim_file_past past;
 } sim_unsynced_file;
 
 typedef struct sim_folder_crash {
     /* A number from 0 to `high`.  NULL: all that was written survives. */
     uint64_t (*choose)(void *self, uint64_t high);
+    /* The same, for a cut at an edge.  It draws from another stream, so that the other cuts of
+     * a stored finding stay where they were.  NULL: no cut is moved to an edge. */
+    uint64_t (*choose_edge)(void *self, uint64_t high);
     /* Called in the order of the names, unless it is NULL. */
     void (*unsynced)(void *self, const sim_unsynced_file *file);
     void *self;
@@ -48,6 +62,7 @@ typedef struct sim_folders {
     void (*started)(sim_folder *f);
     /* As sim_start_details.sync. */
     uint64_t (*sync)(sim_folder *f, const char *path, int fd, bool has_returned);
+    void (*sync_failed)(sim_folder *f, int fd);
     /* The sync is part of this step.  Returns its file's name, which is valid until complete(),
      * or NULL if the ticket is unknown or was submitted before. */
     const char *(*submit)(sim_folder *f, uint64_t ticket, uint64_t step);
@@ -60,6 +75,10 @@ typedef struct sim_folders {
     /* `to` is closed.  It gets what is synced in `from`, or else all that is written there.
      * NULL empties it. */
     void (*copy)(sim_folder *to, sim_folder *from, bool only_synced);
+    /* Makes it a trouble if the real file system is full.  failure: the engine's, or NULL. */
+    void (*check_room)(sim_folder *f, const char *failure);
+    /* Whether it held nothing, both before and after the latest start. */
+    bool (*was_empty)(const sim_folder *f);
     /* NULL, or why it does not work: "holds more than 64 MiB". */
     const char *(*trouble)(const sim_folder *f);
     /* Shortens each path into a folder to "n1/wal".  Returns the new length. */

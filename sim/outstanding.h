@@ -24,5 +24,9 @@ bool sim_transfer_is_open(const sim *t, sim_id node);
 bool sim_client_is_waiting(const sim *t);
 /* Whether any node was ever asked for a joint configuration that is left by hand. */
 bool sim_asked_to_leave_by_hand(const sim *t);
+/* The line of the first `disk n1 error` of which no error has arrived, or 0. */
+uint32_t sim_missed_error_line(const sim *t);
+/* Whether a library has not answered a write, although its node has applied that index. */
+bool sim_answer_is_owed(const sim *t);
 
 #endif

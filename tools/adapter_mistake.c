@@ -39,6 +39,8 @@ void adapter_mistake_watch(const sim_engine *engine)
 
 void adapter_mistake_tell(bool is_finding, sim_text *out)
 {
+    if (is_finding)
+        outside_audit_missing_declaration(out);
     if (outside_audit_end(is_finding, out))
         put_advice(out);
 }

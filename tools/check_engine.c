@@ -302,7 +302,8 @@ static bool play(session *s, size_t i)
     const bool offered = is_offered(s->engine, i);
     const bool passes = offered && attempt_twice(s, i, &a);
     /* An unfinished lab solution may only elect a leader, but no engine may do less. */
-    const bool is_excused = a.is_unsupported && (!trials[i].is_basic || a.has_led);
+    const bool is_excused = a.is_unsupported && (!trials[i].is_basic || a.has_led) &&
+                            !not_judged_because(a.remark.len ? a.remark.at : "");
     const bool is_wrong = offered && !passes && !is_excused;
     ++*(passes ? &s->right : is_wrong ? &s->wrong : &s->left_out);
     if (is_wrong && !a.contradiction.len && !a.has_hung && !a.is_unsupported &&

@@ -1,6 +1,7 @@
 /* main.c - the program: which subcommands there are, and the way to each. */
 #include "sim/base/memory.h"
 #include "sim/base/text.h"
+#include "sim/engines/outside/folder_place.h"
 #include "sim/engines/outside/guard.h"
 #include "sim/engines/outside/line_library.h"
 #include "sim/engines/outside/outside.h"
@@ -95,7 +96,11 @@ int main(int argc, char **argv)
     if (strcmp(argv[1], "--version") == 0 || strcmp(argv[1], "-V") == 0)
         argv[1] = version;
     const cmd *c = cmd_find(all, argv[1]);
-    const int code = cmd_flush(c ? cmd_call(c, all, argc - 1, argv + 1) : unknown(argv[1]));
+    folder_place_watch();
+    int code = cmd_flush(c ? cmd_call(c, all, argc - 1, argv + 1) : unknown(argv[1]));
+    if (folder_place_was_full())
+        cmd_worsen(&code, cmd_system_failed("the file system of the nodes' folders is full; "
+                                            "set TMPDIR to another place"));
     outside_limit_exit(code == CMD_OK ? CMD_FAILED : code);
     return code;
 }

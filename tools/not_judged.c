@@ -1,16 +1,41 @@
 /* not_judged.c - see not_judged.h. */
 #include "tools/not_judged.h"
 #include "scenarios/search/own_timers.h"
+#include "sim/disk_kind.h"
+#include "sim/folders.h"
 
 #include <assert.h>
 #include <jansson.h>
 #include <string.h>
 
-/* A part is judged if the engine has the ability, or else if it meets the need. */
+static bool lacks_files(sim_disk_kind disk)
+{
+    return !disk.has_files;
+}
+
+static bool hides_syncs(sim_disk_kind disk)
+{
+    return disk.has_files && !disk.reports_syncs;
+}
+
+static bool has_files(sim_disk_kind disk)
+{
+    return disk.has_files;
+}
+
+static bool reports_syncs(sim_disk_kind disk)
+{
+    return disk.reports_syncs;
+}
+
+/* A part is left out on some kinds of disk, or without an ability, or else if a need is not
+ * met. */
 static const struct {
     const char *name, *words;
+    bool (*is_left_out_on)(sim_disk_kind disk);
     uint64_t ability;
     sim_need need;
+    bool is_limit; /* of Wavetank, so no engine can add it */
 } parts[] = {
     {"answers", "answers", .ability = SIM_CAN_ANSWERS},
     {"timers", "timers", .ability = SIM_CAN_TIMERS},
@@ -21,8 +46,16 @@ static const struct {
     {"membership_changes", "membership changes", .need = SIM_NEEDS_CHANGE},
     {"transfers", "transfers", .need = SIM_NEEDS_TRANSFER},
     {"storage_errors", "storage errors", .need = SIM_NEEDS_STORAGE_ERRORS},
-    {"storage", "storage", .ability = SIM_CAN_OWN_FILES},
-    {"unsynced_writes", "unsynced writes", .ability = SIM_CAN_SYNCS},
+    {"storage", "storage", .is_left_out_on = lacks_files},
+    {"unsynced_writes", "unsynced writes", .is_left_out_on = hides_syncs},
+    {"directories", "changes of directories count as durable", has_files, .is_limit = true},
+    {"damaged_bytes", "no byte is damaged", has_files, .is_limit = true},
+    {"partial_truncations",
+     "a file that is truncated in part and written again counts as overwritten", reports_syncs,
+     .is_limit = true},
+    {"rewritten_bytes",
+     "the bytes of a failed sync count as rewritten if their file is written, read or mapped",
+     reports_syncs, .is_limit = true},
 };
 enum { PARTS = sizeof parts / sizeof *parts };
 
@@ -30,13 +63,13 @@ not_judged_set not_judged_of(const sim_engine *engine)
 {
     assert(engine);
     not_judged_set set = 0;
-    uint64_t can = engine->can | (search_own_timers_bit(engine) ? SIM_CAN_TIMERS : 0U);
-    if (!(can & SIM_CAN_OWN_FILES)) /* then `storage` says it all */
-        can |= SIM_CAN_SYNCS;
+    const uint64_t can = engine->can | (search_own_timers_bit(engine) ? SIM_CAN_TIMERS : 0U);
+    const sim_disk_kind disk = sim_disk_kind_of(engine, NULL);
     /* The built-in core has no threads, and its application and clients are Wavetank's. */
     for (uint32_t i = 0; i < PARTS && engine != &sim_engine_native; i++)
-        if (parts[i].ability ? !(can & parts[i].ability)
-                             : sim_engine_cannot(engine, parts[i].need) != NULL)
+        if (parts[i].is_left_out_on ? parts[i].is_left_out_on(disk)
+            : parts[i].ability      ? !(can & parts[i].ability)
+                                    : sim_engine_cannot(engine, parts[i].need) != NULL)
             set |= 1U << i;
     return set;
 }
@@ -59,19 +92,37 @@ bool not_judged_has_apply_path(not_judged_set set)
     return set & part_of(SIM_CAN_APPLIED);
 }
 
+not_judged_set not_judged_because(const char *unsupported)
+{
+    uint32_t i = 0;
+    while (parts[i].is_left_out_on != lacks_files)
+        i++;
+    return strstr(unsupported, SIM_FILES_OUTSIDE) ? 1U << i : 0;
+}
+
+/* Returns whether the list has any. */
+static bool put_list(not_judged_set set, bool of_limits, const char *opening, sim_text *out)
+{
+    const size_t start = out->len;
+    for (uint32_t i = 0; i < PARTS; i++)
+        if (set >> i & 1 && parts[i].is_limit == of_limits)
+            sim_text_format(out, "%s%s",
+                            out->len == start ? opening
+                            : of_limits       ? "; "
+                                              : ", ",
+                            parts[i].words);
+    return out->len > start;
+}
+
 void not_judged_put(not_judged_set set, sim_text *out)
 {
     assert(set >> PARTS == 0);
-    const char *separator = " ";
     sim_text_put(out, "not judged:");
-    for (uint32_t i = 0; i < PARTS; i++) {
-        if (set >> i & 1) {
-            sim_text_format(out, "%s%s", separator, parts[i].words);
-            separator = ", ";
-        }
-    }
-    sim_text_put(out, set ? ". docs/not_judged.md says how to add each."
-                          : " nothing that an engine can add. See docs/not_judged.md.");
+    const bool can_add = put_list(set, false, " ", out);
+    sim_text_put(out, can_add ? ". docs/not_judged.md says how to add each."
+                              : " nothing that an engine can add. See docs/not_judged.md.");
+    if (put_list(set, true, " On own files, ", out))
+        sim_text_char(out, '.');
 }
 
 json_t *not_judged_as_json(not_judged_set set)

@@ -16,6 +16,8 @@ not_judged_set not_judged_of(const sim_engine *engine);
 /* What is not judged either until the library has reported a success.  A library that
  * always answers "unknown" breaks no promise. */
 not_judged_set not_judged_until_success(const sim_engine *engine);
+/* What is not judged either if a run was not applicable for this reason, which may be "". */
+not_judged_set not_judged_because(const char *unsupported);
 bool not_judged_has_apply_path(not_judged_set set);
 /* Appends the paragraph, without a newline. */
 void not_judged_put(not_judged_set set, sim_text *out);

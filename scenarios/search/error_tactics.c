@@ -147,7 +147,8 @@ static sim_id in_start(search_generator *g)
 
 /* ---- afterwards -------------------------------------------------------------------------- */
 
-/* A restart would clear whatever the error has left in memory, so it is the rare case. */
+/* A restart would clear whatever the error has left in memory, so it is the rare case.  But
+ * only a restart shows what it has left in a file. */
 static void use_what_is_left(search_generator *g, sim_id id)
 {
     const sim *t = g->player.cluster;
@@ -155,7 +156,7 @@ static void use_what_is_left(search_generator *g, sim_id id)
         search_add_verb(g, MOVE_MEND_DISK, id, 0);
     if (sim_lifecycle_of(t, id) == SIM_CRASHED)
         step(g, MOVE_RESTART, id, 0);
-    else if (search_one_in(g, 6))
+    else if (search_one_in(g, sim_reports_syncs(t) ? 2 : 6))
         reboot(g, id);
     const sim_id leader = search_newest_leader(t);
     if (leader && leader != id && search_one_in(g, 3)) {

@@ -25,6 +25,13 @@ uint64_t sim_check_library_unapplied(const sim_check *c, sim_id node);
  * operator has taken committed entries from this node, or from a follower that it leads. */
 bool sim_check_library_stops(sim_check *c, uint64_t seq, sim_id node);
 
+/* The index up to which the node has told a leader that it holds the log. */
+uint64_t sim_check_acknowledged(const sim_check *c, sim_id node);
+/* At the restart `seq`, its library has loaded less than was confirmed when the event `copied`
+ * made the backup.  False unless that is left out. */
+bool sim_check_short_restore(sim_check *c, uint64_t seq, sim_id node, uint64_t copied,
+                             uint64_t confirmed);
+
 typedef enum sim_entry_origin {
     SIM_ORIGIN_WRITTEN, /* some log has had this very entry here, or that is forgotten */
     SIM_ORIGIN_NEW,     /* none has, but the node itself may have led its term */

@@ -3,6 +3,8 @@
 #include "sim/checker/inner.h"
 #include "sim/checker/library.h"
 
+#include <inttypes.h>
+
 sim_entry_origin sim_check_entry_origin(sim_check *c, sim_id node, uint64_t index,
                                         const sim_entry *entry, uint64_t prev_term)
 {
@@ -23,6 +25,11 @@ sim_entry_origin sim_check_entry_origin(sim_check *c, sim_id node, uint64_t inde
     return has_other_leader ? SIM_ORIGIN_OTHER : SIM_ORIGIN_NEW;
 }
 
+uint64_t sim_check_acknowledged(const sim_check *c, sim_id node)
+{
+    return c->at[node].reported_last;
+}
+
 bool sim_check_other_log(sim_check *c, uint64_t seq, sim_id node, uint64_t crash_seq,
                          sim_entry_id had, const char *difference)
 {
@@ -33,4 +40,17 @@ bool sim_check_other_log(sim_check *c, uint64_t seq, sim_id node, uint64_t crash
     check_say_other(c, seq, 0, "%s restarted with another log than it had: %.160s",
                     check_name(c, node), difference);
     return check_violated(c, RULE_restarts_with_other_log);
+}
+
+bool sim_check_short_restore(sim_check *c, uint64_t seq, sim_id node, uint64_t copied,
+                             uint64_t confirmed)
+{
+    const check_node *n = &c->at[node];
+    assert(!c->violated && n->last < confirmed);
+    check_say_one(c, copied, node, confirmed,
+                  "the backup is of a node that had confirmed its log up to index %" PRIu64,
+                  confirmed);
+    check_say_other(c, seq, n->last, "%s restarted from it with a log that ends at %s",
+                    check_name(c, node), check_entry_name(c, n->last, check_last_term(n)));
+    return check_violated(c, RULE_restart_loses_acknowledged);
 }

@@ -161,7 +161,8 @@ static void fold_time(hasher *h, const sim_node *n)
     const sim_random *streams = h->t->streams[n->id];
     const bool timers_matter = sim_has(h->scope.timers, n->id);
     SIM_FOLD(&h->hash, n->clock.since, (uint64_t)n->clock.local, (uint64_t)n->clock.ppm,
-             streams[SIM_CHOOSE_TORN_WRITE].n);
+             streams[SIM_CHOOSE_TORN_WRITE].n +
+                 (h->t->streams[0][SIM_CHOOSE_TORN_WRITE].n << 32));
     for (sim_timer timer = 0; timer < SIM_TIMER_COUNT; timer++) {
         const sim_node_timer *a = &n->timers[timer];
         SIM_FOLD(&h->hash, a->armed, a->armed && timers_matter ? (uint64_t)a->local : 0);

@@ -200,7 +200,9 @@ const sim_event_info sim_event_table[SIM_EVENT_COUNT] = {
         MAY("what", TEXT, disk.what, "persisted: only the disk's reports are held or released; "
             "continued: the same step submits another write; vote, snapshot: this record is "
             "damaged, and corrupt means that the node refuses to start; write, read: error "
-            "orders storage errors of this kind, and failed is one of them",
+            "orders storage errors of this kind, and failed is one of them; emptied: the unsynced "
+            "file was truncated to nothing first, which has survived; retried: it was synced "
+            "again after a failed sync, without a write in between",
             .usual = disk_subjects),
         MAY("errors", NUMBER, disk.errors, "write, read: the errors still to come", EXTRA),
         MAY("during", TEXT, disk.during, "the function that has returned the error", EXTRA),

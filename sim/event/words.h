@@ -51,7 +51,9 @@ typedef enum sim_disk_op {
     X(VOTE, "vote")                                                                            \
     X(SNAPSHOT, "snapshot")                                                                    \
     X(WRITE, "write")                                                                          \
-    X(READ, "read")
+    X(READ, "read")                                                                            \
+    X(EMPTIED, "emptied")                                                                      \
+    X(RETRIED, "retried")
 #define SIM_NAME(name, text) SIM_DISK_WHAT_##name,
 typedef enum sim_disk_what {
     SIM_DISK_WHAT_OTHER,

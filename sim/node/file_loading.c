@@ -114,6 +114,47 @@ static uint64_t first_foreign(const sim *t, const sim_node *n, const sim_disk *l
     return 0;
 }
 
+static void put_entry(const char *before, const sim_disk *d, uint64_t index, sim_text *out)
+{
+    sim_text_format(out, "%s%" PRIu64 "@%" PRIu64, before, index,
+                    sim_disk_point(d, index).term);
+}
+
+static void put_log_around(const sim_disk *d, uint64_t index, sim_text *out)
+{
+    enum { SHOWN_MAX = 4 };
+    const uint64_t first = index > d->base + 1 ? index - 1 : d->base + 1,
+                   last = sim_disk_last(d);
+    sim_text_put(out, first > 1 ? " ..." : last ? "" : " empty");
+    for (uint64_t i = first; i <= last && i < first + SHOWN_MAX; i++)
+        put_entry(" ", d, i, out);
+    sim_text_put(out, last >= first + SHOWN_MAX ? " ..." : "");
+}
+
+/* The logs first differ at `index`.  The entry there may be one that the node once had, and
+ * only the later one at `foreign` proves the fault. */
+static void put_difference(const sim_disk *had, const sim_disk *loaded, uint64_t index,
+                           uint64_t foreign, sim_text *out)
+{
+    assert(loaded->base < index && index <= foreign);
+    const sim_entry *now = sim_disk_at(loaded, index);
+    const bool had_one = had->base < index && index <= sim_disk_last(had);
+    if (had_one && sim_disk_at(had, index)->term != now->term) {
+        put_entry("it has ", loaded, index, out);
+        put_entry(" in place of ", had, index, out);
+    } else if (had_one && sim_disk_at(had, index)->checksum != now->checksum) {
+        put_entry("it has other data in ", loaded, index, out);
+    } else {
+        index = foreign;
+        put_entry("no leader has written this ", loaded, index, out);
+        put_entry(" after ", loaded, index - 1, out);
+    }
+    sim_text_put(out, "; the log was");
+    put_log_around(had, index, out);
+    sim_text_put(out, ", and is now");
+    put_log_around(loaded, index, out);
+}
+
 /* NULL if the library can have had this log. */
 static const char *describe_other_log(sim *t, const sim_node *n, const sim_disk *loaded,
                                       const sim_action *gap)
@@ -123,10 +164,7 @@ static const char *describe_other_log(sim *t, const sim_node *n, const sim_disk 
     const uint64_t foreign = t->reuses_entry_ids ? 0 : first_foreign(t, n, loaded, shown);
     sim_text text = {0};
     if (foreign) {
-        sim_text_format(&text,
-                        "it has an entry %" PRIu64 "@%" PRIu64
-                        " that no leader has written at that place",
-                        foreign, sim_disk_at(loaded, foreign)->term);
+        put_difference(&n->disk, loaded, shown + 1, foreign, &text);
     } else if (gap) {
         sim_text_format(&text, "it goes on at index %" PRIu64 " after index %" PRIu64,
                         gap->index, sim_disk_last(loaded));
@@ -196,7 +234,12 @@ void sim_files_load(sim *t, sim_node *n, sim_event *restart)
     const char *other = describe_other_log(t, n, &loaded, gap);
     if (other && !gap)
         restart->as.lifecycle.loaded_last = sim_disk_point(&loaded, sim_disk_last(&loaded));
-    if (other)
+    if (loaded.term > n->files->first_term && t->engine->folders->was_empty(n->files->folder))
+        n->files->failed_start = fail_with(
+            t, 0,
+            SIM_UNSUPPORTED
+            "a node has loaded its term although its folder is empty, so " SIM_FILES_OUTSIDE);
+    else if (other)
         n->files->failed_start = fail_with(t, SIM_FAILED_OTHER_LOG, other);
     else
         take_over(t, n, &loaded, restart);

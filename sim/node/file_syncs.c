@@ -94,13 +94,17 @@ bool sim_files_finish_syncs(sim *t, sim_node *n, uint64_t cause)
     bool decides = n->view.commit > sim_check_committed(t->check);
     for (uint32_t i = 0; i < n->files->todo.n; i++)
         decides |= n->files->actions[i].kind == SIM_DO_DONE;
-    if (!decides || !last_returned(n))
+    if (!decides)
         return true;
-    submit_syncs(t, n, cause);
+    if (last_returned(n))
+        submit_syncs(t, n, cause);
     uint64_t seq;
     while (!t->violation.invariant && last_returned(n) && !sim_storage_will_fail(n))
         sim_storage_complete(t, n, &seq);
-    return !last_returned(n);
+    if (last_returned(n))
+        return false;
+    sim_files_note_commit(t, n);
+    return true;
 }
 
 void sim_watch_no_files(sim *t)
@@ -121,6 +125,8 @@ void sim_files_end_step(sim *t, sim_node *n, uint64_t cause)
         sim_snapshot_taken(n, n->taking);
     if (t->observers_n && !t->watches_no_files && sim_reports_syncs(t))
         t->engine->folders->watch(files->folder, cause);
+    if (!files->steps)
+        files->first_term = n->view.term;
     if (++files->steps % STEPS_PER_MEASUREMENT == 0)
         t->engine->folders->measure(files->folder);
     sim_files_check(t, n, cause);

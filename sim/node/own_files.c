@@ -56,6 +56,7 @@ void sim_files_make(sim *t)
     for (sim_id id = 1; id <= (sim_id)t->nodes; id++) {
         sim_node_files *files = sim_pool_alloc(t->pool, sizeof *files);
         files->folder = make_folder(t, id);
+        files->acknowledged = sim_pool_alloc(t->pool, (t->nodes + 1) * sizeof(uint64_t));
         sim_node_at(t, id)->files = files;
     }
 }
@@ -176,14 +177,23 @@ static uint64_t choose_survivor(void *self, uint64_t high)
     return sim_choose(c->t, SIM_CHOOSE_TORN_WRITE, c->n->id, 0, high);
 }
 
+static uint64_t choose_edge(void *self, uint64_t high)
+{
+    const crash *c = self;
+    return sim_choose(c->t, SIM_CHOOSE_TORN_WRITE, 0, 0, high);
+}
+
 static void emit_unsynced(void *self, const sim_unsynced_file *file)
 {
+    static const sim_disk_what pasts[] = {[SIM_FILE_WRITTEN] = SIM_DISK_WHAT_OTHER,
+                                          [SIM_FILE_EMPTIED] = SIM_DISK_WHAT_EMPTIED,
+                                          [SIM_FILE_SYNC_FAILED] = SIM_DISK_WHAT_RETRIED};
     const crash *c = self;
     sim_text name = {0};
     sim_text_plain(&name, file->name, strlen(file->name));
     const sim_write about = {.file = name.at};
     sim_event event;
-    sim_event_disk(&event, c->n->id, SIM_DISK_OP_UNSYNCED, SIM_DISK_WHAT_OTHER, &about, c->seq);
+    sim_event_disk(&event, c->n->id, SIM_DISK_OP_UNSYNCED, pasts[file->past], &about, c->seq);
     event.as.disk.since = file->since;
     event.as.disk.bytes = file->bytes;
     event.as.disk.kept = file->kept;
@@ -191,7 +201,7 @@ static void emit_unsynced(void *self, const sim_unsynced_file *file)
     sim_text_free(&name);
 }
 
-static bool may_lose_unsynced(const sim *t)
+bool sim_files_may_be_lost(const sim *t)
 {
     return sim_reports_syncs(t) && t->options.keep_unsynced == SIM_OFF;
 }
@@ -208,7 +218,9 @@ static bool may_have_later_leader(const sim *t, const sim_node *n)
 void sim_files_crash(sim *t, sim_node *n, bool is_in_call, uint64_t seq)
 {
     crash c = {t, n, seq};
-    const sim_folder_crash rules = {.choose = may_lose_unsynced(t) ? choose_survivor : NULL,
+    const sim_folder_crash rules = {.choose = sim_files_may_be_lost(t) ? choose_survivor : NULL,
+                                    .choose_edge =
+                                        sim_files_may_be_lost(t) ? choose_edge : NULL,
                                     .unsynced = sim_reports_syncs(t) ? emit_unsynced : NULL,
                                     .self = &c};
     const bool is_midway = is_in_call || n->threads.stopped_n || n->threads.is_writing;
@@ -225,21 +237,4 @@ void sim_files_shut_down(sim *t, sim_node *n, uint64_t seq)
     n->files->was_replacing = false;
     n->files->history = t->digest;
     sim_files_check(t, n, seq);
-}
-
-/* ---- operators --------------------------------------------------------------------------- */
-
-void sim_files_back_up(sim *t, const sim_node *n, sim_disk_backup *backup, uint64_t cause)
-{
-    if (!backup->folder)
-        backup->folder = t->engine->folders->make(n->files->folder, "backup");
-    t->engine->folders->copy(backup->folder, n->files->folder, may_lose_unsynced(t));
-    backup->history = t->digest;
-    sim_files_check(t, n, cause);
-}
-
-void sim_files_replace(const sim *t, sim_node *n, const sim_disk_backup *backup)
-{
-    t->engine->folders->copy(n->files->folder, backup ? backup->folder : NULL, false);
-    n->files->history = backup ? backup->history : 0;
 }

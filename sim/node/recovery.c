@@ -251,7 +251,8 @@ bool sim_node_recover(sim *t, sim_node *n, const sim_disk_backup *backup, sim_se
         sim_disk_copy(&n->disk, &backup->disk);
         sim_files_replace(t, n, backup);
         sim_node_load(t, n, &event);
-        how.last = n->view.last.index;
+        how.last =
+            n->view.last.index > backup->confirmed ? n->view.last.index : backup->confirmed;
     }
     event.as.lifecycle.accepts_loss = sim_loss_before_restart(t, n, &how);
     if (backup && !n->files) {
@@ -267,6 +268,8 @@ bool sim_node_recover(sim *t, sim_node *n, const sim_disk_backup *backup, sim_se
     if (voters)
         show_forced_members(n, &made.members);
     *restart = sim_node_emit_restart(t, n, &event);
+    if (n->files)
+        sim_files_judge_restore(t, n, backup, *restart);
     if (voters && !t->violation.invariant)
         rewrite_disk(t, n, &made, *restart);
     if (event.as.lifecycle.accepts_loss)
@@ -287,6 +290,10 @@ static bool is_crash(const sim *t, const sim_action *failed)
 void sim_node_failed(sim *t, const sim_node *n, const sim_action *failed, uint64_t cause)
 {
     assert(failed->kind == SIM_DO_FAILED);
+    if (n->files) {
+        t->engine->folders->check_room(n->files->folder, failed->text);
+        sim_files_check(t, n, cause);
+    }
     if (t->violation.invariant)
         return;
     if (failed->n == SIM_FAILED_OTHER_LOG && n->crash_seq &&

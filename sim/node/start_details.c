@@ -42,6 +42,7 @@ void sim_give_start_details(const sim *t, void *engine, const sim_disk *d, sim_e
     if (folder) {
         details.folder = t->engine->folders->open(folder);
         details.sync = t->engine->folders->sync;
+        details.sync_failed = t->engine->folders->sync_failed;
         details.handle = folder;
     }
     t->engine->before_start(engine, &details);

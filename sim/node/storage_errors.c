@@ -13,6 +13,7 @@
  * The built-in core has no store of its own.  It stops at a failed write, and reads only when
  * it starts (inputs.c). */
 #include "sim/node/node.h"
+#include "sim/outstanding.h"
 
 #include <assert.h>
 #include <string.h>
@@ -32,9 +33,46 @@ static void begin_event(sim_event *event, sim_node *n, sim_disk_op op, bool of_r
     event->as.disk.errors = *count_of(n, of_reads);
 }
 
+/* The list has the orders of which no error has arrived so far, the newest first. */
+typedef struct sim_error_order {
+    uint32_t line;
+    sim_id node;
+    bool of_reads;
+    bool is_replaced; /* by a later order */
+    struct sim_error_order *next;
+} sim_error_order;
+
+static sim_error_order **open_order(sim *t, const sim_node *n, bool of_reads)
+{
+    sim_error_order **link = &t->error_orders;
+    while (*link &&
+           ((*link)->node != n->id || (*link)->of_reads != of_reads || (*link)->is_replaced))
+        link = &(*link)->next;
+    return link;
+}
+
+static void note_order(sim *t, const sim_node *n, bool of_reads)
+{
+    sim_error_order *earlier = *open_order(t, n, of_reads);
+    if (earlier)
+        earlier->is_replaced = true;
+    sim_error_order *order = sim_arena_take(&t->arena, sizeof *order);
+    *order = (sim_error_order){t->line, n->id, of_reads, false, t->error_orders};
+    t->error_orders = order;
+}
+
+uint32_t sim_missed_error_line(const sim *t)
+{
+    const sim_error_order *order = t->error_orders;
+    while (order && order->next)
+        order = order->next;
+    return order ? order->line : 0;
+}
+
 void sim_errors_order(sim *t, sim_node *n, bool of_reads, uint32_t count)
 {
     assert(count);
+    note_order(t, n, of_reads);
     *count_of(n, of_reads) = count;
     sim_event event;
     begin_event(&event, n, SIM_DISK_OP_ERROR, of_reads, NULL, t->command);
@@ -55,6 +93,9 @@ uint64_t sim_errors_take(sim *t, sim_node *n, bool of_reads, const sim_write *w,
     uint32_t *count = count_of(n, of_reads);
     assert(*count); /* engines/outside/contract.c refuses any further one */
     --*count;
+    sim_error_order **order = open_order(t, n, of_reads);
+    if (*order)
+        *order = (*order)->next;
     sim_text plain = {0};
     if (during)
         sim_text_plain(&plain, during, strcspn(during, "\n"));

@@ -2,6 +2,7 @@
 
 import shutil
 import subprocess
+import sys
 
 import pytest
 from harness import ROOT
@@ -16,6 +17,9 @@ release disk n1
 expect sent n1 -> n2 Ping 2 times
 """
 FAILED_SYNC = """cluster 1
+timeout n1
+crash n1
+restart n1
 disk n1 error write
 timeout n1
 expect n1 crashed
@@ -57,6 +61,10 @@ def check_syncs(t, engine, **env):
     run(t, engine, RESTARTS, NO_SYNC="1", **env).expect(
         1, out=["Committed stays", 'Its file "log" was unsynced since']
     )
+    errors = RESTARTS.replace("timeout", "disk n1 error write\ntimeout")
+    run(t, engine, errors, RETRY="write", **env).expect(0, out="1 passed")
+    if sys.platform == "linux":
+        run(t, engine, errors, RETRY="sync", **env).expect(1, out="Committed stays")
 
 
 @pytest.mark.slow

@@ -69,6 +69,14 @@ def test_another_log_is_told_with_what_was_confirmed_loaded_and_unsynced(t):
         r'at 3@\d+\. Its file "log" was unsynced since E\d+ \(line \d+\)', section), section
 
 
+@pytest.mark.parametrize("node", ["n1", "n2"])
+def test_a_restore_gives_up_nothing_that_the_backup_has(t, node):
+    script = WRITES + f"backup {node} as b\ncrash all\nrestart all from b accepting loss\n"
+    run(t, script, bug="last_forgotten").expect(
+        1, out=["Committed stays", "had confirmed its log up to index 2"], not_out="No fault")
+    run(t, script).expect(0, out="1 passed")
+
+
 def test_a_trace_is_replayed_checked_and_drawn(t):
     env = {"STORE_BUG": "no_sync"}
     run(t, RESTARTS, "--svg", bug="no_sync").expect(1)

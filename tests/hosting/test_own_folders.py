@@ -2,8 +2,11 @@
 
 import json
 import os
+import shutil
 import signal
 import subprocess
+import sys
+from pathlib import Path
 
 import pytest
 from harness import PROGRAM, ROOT
@@ -65,6 +68,74 @@ def test_overwritten_bytes_change_in_whole_sectors(t):
 def test_a_truncation_survives_or_not(t):
     left = {it["a"] for it in crashes(t, ("put('a', 'abcdef'); sync('a')", "os.truncate('a', 2)"))}
     assert left == {"ab", "abcdef"}
+
+
+@pytest.mark.slow
+def test_a_cut_favors_the_first_and_the_last_byte(t):
+    left = crashes(t, ("put('a', '')", "put('a', 'x' * 3000)"))
+    assert {0, 1, 2999, 3000} < {len(it["a"]) for it in left}
+
+
+@pytest.mark.slow
+@pytest.mark.skipif(sys.platform != "linux", reason="only there a truncation is seen")
+@pytest.mark.parametrize("new", ["old", "newer"])
+def test_a_truncation_can_survive_without_the_write_after_it(t, new):
+    left = {it["a"] for it in crashes(t, ("put('a', 'old'); sync('a')",
+                                          f"os.truncate('a', 0); put('a', '{new}')"))}
+    assert {"", "old"} < left and all(new.startswith(it) for it in left - {"old"})
+
+
+def test_a_sync_ends_the_danger_of_a_truncation(t):
+    steps = "put('a', 'old'); sync('a')", "os.truncate('a', 0); put('a', 'new'); wait('a')"
+    assert {it["a"] for it in crashes(t, steps, 10)} == {"new"}
+
+
+def test_holes_do_not_count_and_a_preallocation_is_not_cut(t):
+    left = crashes(t, ("open('a', 'w').truncate(1 << 32); put('a', 'x', 1 << 31); sync('a')",
+                       "open('b', 'w').truncate(1 << 32)"), 10)
+    whole = f"{1 << 32} bytes"
+    assert {(it["a"], it["b"]) for it in left} == {(whole, ""), (whole, whole)}
+
+
+def test_hard_links_stay_one_file(t):
+    _, found = run(t, f"repeat 9\ntimeout n1\n{RESTART}end\n", "put('b', ''); os.link('b', 'a')",
+                   *["put('b', 'x'); sync('b'); put('a', 'torn')"] * 8)
+    assert all(it["a"] == it["b"] for it in found) and found[-1]["a"].count("x") == 8
+
+
+def test_a_file_beside_the_folder_is_named_by_every_command(t):
+    words = "files are outside the node's folder"
+    r, _ = run(t, "timeout n1\n", start="put(folder + 'state', 'x')")
+    r.expect(0, out=["not applicable", '"n1state"', words])
+    assert words in " ".join(t.wavetank("check", "--engine", ENGINE).expect(1).out.split())
+    r = t.wavetank("fuzz", "-j1", "--json", "--engine", ENGINE, "--seeds", "1..2").expect(2)
+    assert "storage" in json.loads(r.out)["not_judged"]
+
+
+def test_a_term_that_outlasts_an_empty_folder_is_from_another_place(t):
+    start = "actions.append({'do': 'save', 'term': 1, 'vote': ''}) if kept else None"
+    r, _ = run(t, RESTART, stop="kept['term'] = 1", start=start)
+    r.expect(0, out=["not applicable", "although its folder is empty"])
+
+
+@pytest.mark.parametrize("command", ["run x.scenario", "fuzz -j2 --seeds 1..4"])
+@pytest.mark.parametrize("start", [
+    "try: put('a', 'x' * 99999)\nexcept OSError: sys.exit(1)",
+    "os.posix_fallocate(os.open('a', os.O_CREAT | os.O_RDWR), 0, 99999)"], ids=["write", "allocate"])
+def test_a_full_file_system_is_a_failure_of_the_system(t, command, start):
+    def on_small_disk(*words):
+        script = 'mount -t tmpfs -o size=60k none small && TMPDIR=small "$@"'
+        return subprocess.run(["unshare", "-rm", "sh", "-c", script, "sh", *words], cwd=t.folder,
+                              env=t.environment(), capture_output=True, text=True, check=False)
+
+    os.mkdir(t.path("small"))
+    if not shutil.which("unshare") or on_small_disk("true").returncode:
+        pytest.skip("a small file system cannot be mounted")
+    t.write("steps.json", json.dumps({"start": start}))
+    t.scenario("x.scenario", "cluster 1\ntimeout n1\n")
+    done = on_small_disk(PROGRAM, *command.split(), "--engine", ENGINE)
+    assert done.returncode == 4 and "TMPDIR" in done.stderr, done
+    assert not list(Path(t.folder).glob("found/*.scenario"))
 
 
 def test_names_are_durable_at_once_and_synced_bytes_follow_a_rename(t):
@@ -176,7 +247,7 @@ def test_no_link_is_followed_out_of_a_folder(t):
 
 
 @pytest.mark.parametrize("step, reason", [
-    ("open('a', 'w').truncate(65 << 20); sync('a')", "the folder of n1 holds more than 64 MiB"),
+    ("put('a', 'x' * (65 << 20)); sync('a')", "the folder of n1 holds more than 64 MiB"),
     ("[put(str(i), '') for i in range(257)]", "the folder of n1 holds more than 256 files"),
 ])
 def test_a_folder_has_limits(t, step, reason):

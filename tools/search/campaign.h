@@ -78,7 +78,8 @@ static inline bool campaign_compares(const campaign *c)
 /* What the engine leaves out, or its runs have not shown. */
 static inline not_judged_set campaign_not_judged(const campaign *c)
 {
-    return c->not_judged | (c->totals.has_confirmed ? 0 : c->until_success);
+    return c->not_judged | not_judged_because(c->totals.unsupported) |
+           (c->totals.has_confirmed ? 0 : c->until_success);
 }
 
 /* ---- campaign_inputs.c ------------------------------------------------------------------- */

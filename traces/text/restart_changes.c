@@ -214,6 +214,12 @@ static void put_file(const restart *r, const trace_event *e, sim_text *s)
     }
     sim_text_format(s, ", and the crash kept %" PRIu64 " of its %" PRIu64 " changed bytes.",
                     as->disk.kept, as->disk.bytes);
+    if (as->disk.what_id == SIM_DISK_WHAT_EMPTIED)
+        sim_text_put(s,
+                     " The library had truncated the file first, so its old content is gone.");
+    else if (as->disk.what_id == SIM_DISK_WHAT_RETRIED)
+        sim_text_put(s, " Their sync had failed, and another sync saves them only if they are "
+                        "written again.");
 }
 
 static void put_files(const restart *r, sim_text *s, sim_text *out)

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 
@@ -25,9 +26,12 @@ func forceNewCluster(n *wavetank.Node, members wavetank.Members) (*wavetank.Snap
 		n.Answer.Unsupported("force other members than the restarted node alone")
 	}
 	last, digest := wavetank.EntryID{}, wavetank.InitialDigest
+	had := n.Members
 	if base := n.Disk.Snapshot; base != nil {
+		had = base.Members
 		last, digest = base.Last, strings.TrimSuffix(string(base.Extra), forcedMark)
 	}
+	isLearner := slices.Contains(had.Learners, n.Name)
 	for _, e := range toLibrary(n.Disk.Entries, last.Index+1) {
 		if e.GetIndex() > max(n.Disk.Commit, n.Disk.Applied) {
 			break
@@ -36,6 +40,17 @@ func forceNewCluster(n *wavetank.Node, members wavetank.Members) (*wavetank.Snap
 		if e.GetType() == pb.EntryNormal && len(e.Data) > 0 {
 			digest = wavetank.NextDigest(digest, e.Data)
 		}
+		if e.GetType() == pb.EntryNormal {
+			continue
+		}
+		for _, change := range changeIn(e).AsV2().Changes {
+			if change.GetNodeId() == n.ID(n.Name) {
+				isLearner = change.GetType() == pb.ConfChangeAddLearnerNode
+			}
+		}
+	}
+	if isLearner { // etcd removes the others and does not promote itself, so its library panics
+		return nil, fmt.Errorf("%s is a learner and no voter, so no voter would remain", n.Name)
 	}
 	return &wavetank.Snapshot{Last: last, Members: members, Extra: []byte(digest + forcedMark)}, nil
 }

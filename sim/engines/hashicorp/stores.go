@@ -235,9 +235,17 @@ func (s *snapshot) describe() *raft.SnapshotMeta {
 func (s *snapshot) ID() string    { return cmp.Or(s.fileID, s.meta.ID) }
 func (s *snapshot) Cancel() error { return nil }
 
+// With files, a report takes effect at once. So a leader's snapshot is reported after its syncs.
 func (s *snapshot) Close() error {
-	return s.store.write("SnapshotSink.Close", s.report, func() error {
+	before, after := s.report, func() {}
+	if s.store.files != nil && !s.isOwn {
+		before, after = after, before
+	}
+	return s.store.write("SnapshotSink.Close", before, func() error {
 		err := s.writeFile()
+		if err == nil {
+			after()
+		}
 		if err == nil && !s.isOutdated() {
 			s.store.snapshot = s
 		}

@@ -318,6 +318,22 @@ bool outside_audit_broken_rule(bool has_failed, sim_text *out)
     return put_first(&running, true, has_failed, out);
 }
 
+void outside_audit_missing_declaration(sim_text *out)
+{
+    if (!running.found[BREAKS_BLOCKING].order)
+        return;
+    sim_text text = {0};
+    sim_text_format(
+        &text,
+        "%s. A library may do that if it saves its entries later, as in groups. Its "
+        "adapter must then declare `blocking_writes` (About.BlockingWrites in Go), "
+        "and this one does not. See docs/engine_protocol.md#blocking-writes.",
+        running.found[BREAKS_BLOCKING].facts.at);
+    sim_text_wrap(out, text.at, 0, 0);
+    sim_text_char(out, '\n');
+    sim_text_free(&text);
+}
+
 bool outside_audit_end(bool has_failed, sim_text *out)
 {
     audit *a = &running;

@@ -26,5 +26,8 @@ bool outside_audit_broken_rule(bool has_failed, sim_text *out);
 /* Appends two lines: what contradicts what; and which report is wrong, with its place in the
  * manual. */
 void outside_contradiction_put(outside_contradiction kind, const char *facts, sim_text *out);
+/* Before the end of a run that has failed: appends a paragraph if the library may be correct,
+ * and only a declaration is missing. */
+void outside_audit_missing_declaration(sim_text *out);
 
 #endif

@@ -356,6 +356,17 @@ static void check_sole_voter(audit *a, const audit_call *call)
                    n->name, n->last);
 }
 
+/* A leader that saves in groups can commit by its followers alone (thesis 10.2.1). */
+static void check_unwritten_commit(audit *a, const audit_node *n)
+{
+    const sim_disk_kind disk = sim_disk_kind_of(&a->real, "");
+    if (n->view.commit > n->view.last.index && disk.writes_at_once && !disk.can_block &&
+        !disk.shows_memory && outside_is_process(&a->real))
+        audit_note(a, n, BREAKS_BLOCKING,
+                   "%s commits entry %" PRIu64 ", which it has not written", n->name,
+                   n->view.commit);
+}
+
 /* ---- snapshots --------------------------------------------------------------------------- */
 
 /* The snapshot that was given at this index, with this data if `checksum` is not NULL. */
@@ -772,11 +783,13 @@ void audit_check_call(audit *a, const audit_call *call)
     audit_withdraw(a, NULL, CONTRADICTS_COMMIT);
     audit_withdraw(a, NULL, CONTRADICTS_NO_RESTORED);
     audit_withdraw(a, NULL, BREAKS_SYNCHRONOUS);
+    audit_withdraw(a, NULL, BREAKS_BLOCKING);
     check_save(a, call);
     check_needless_save(a, call);
     check_first_commit(a, call);
     check_timers(a, call);
     check_sole_voter(a, call);
+    check_unwritten_commit(a, call->node);
     check_own_entry(a, call);
     if (call->proposal)
         check_proposal(a, call);

@@ -70,7 +70,8 @@
     X(NEEDLESS_SAVE, CLUE, "`save`, which is for a change only", "docs/engines.md#write-the-adapter") \
     X(HOLE,        CLUE,  "the index of `append`",             "docs/engines.md#write-the-adapter") \
     X(REFUSAL,     CLUE,  "the refusal",                       "docs/engines.md#write-the-adapter") \
-    X(SYNCHRONOUS, CLUE,  "the commit, unless `synchronous_writes` is missing", "docs/engines.md#synchronous-storage")
+    X(SYNCHRONOUS, CLUE,  "the commit, unless `synchronous_writes` is missing", "docs/engines.md#synchronous-storage") \
+    X(BLOCKING,    CLUE,  "the commit, unless `blocking_writes` is missing", "docs/engine_protocol.md#blocking-writes")
 /* clang-format on */
 
 /* A host of engines puts one into the `index` of a SIM_DO_FAILED that it has made. */

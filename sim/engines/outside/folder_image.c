@@ -11,94 +11,9 @@
 #include <string.h>
 #include <unistd.h>
 
-/* ---- bytes ------------------------------------------------------------------------------- */
-
-static size_t size_of(const file_bytes *bytes)
-{
-    return bytes ? bytes->n : 0;
-}
-
-/* The caller fills them in. */
-static file_bytes *new_bytes(size_t n)
-{
-    file_bytes *bytes = malloc(sizeof *bytes + n + 1);
-    if (!bytes)
-        abort();
-    *bytes = (file_bytes){.holders = 1, .n = n};
-    bytes->at[n] = '\0';
-    return bytes;
-}
-
-file_bytes *file_bytes_hold(file_bytes *bytes)
-{
-    if (bytes)
-        bytes->holders++;
-    return bytes;
-}
-
-void file_bytes_drop(file_bytes *bytes)
-{
-    if (bytes && --bytes->holders == 0)
-        free(bytes);
-}
-
-bool file_bytes_equal(const file_bytes *a, const file_bytes *b)
-{
-    if (size_of(a) != size_of(b))
-        return false;
-    return a == b || !a || !b || memcmp(a->at, b->at, a->n) == 0;
-}
-
-/* ---- what a crash leaves ----------------------------------------------------------------- */
-
-typedef enum survival { NOTHING_SURVIVES, PART_SURVIVES, ALL_SURVIVES } survival;
-
-static survival choose_survival(const sim_folder_crash *crash)
-{
-    static const survival shares[] = {NOTHING_SURVIVES, NOTHING_SURVIVES, PART_SURVIVES,
-                                      PART_SURVIVES, ALL_SURVIVES};
-    const uint64_t last = sizeof shares / sizeof *shares - 1;
-    return crash->choose ? shares[crash->choose(crash->self, last)] : ALL_SURVIVES;
-}
-
-/* So many of `whole` parts survive. */
-static size_t surviving(const sim_folder_crash *crash, survival how, size_t whole)
-{
-    if (how == PART_SURVIVES)
-        return (size_t)crash->choose(crash->self, whole);
-    return how == ALL_SURVIVES ? whole : 0;
-}
-
-/* Appended bytes are cut anywhere, a truncation survives or not, and each overwritten sector is
- * old or new. */
-file_bytes *file_bytes_after_crash(file_bytes *synced, file_bytes *written,
-                                   const sim_folder_crash *crash, sim_unsynced_file *report)
-{
-    assert(!file_bytes_equal(synced, written));
-    const survival how = choose_survival(crash);
-    const size_t old_n = size_of(synced), new_n = size_of(written);
-    const size_t common = old_n < new_n ? old_n : new_n;
-    report->bytes = old_n + new_n - 2 * common;
-    report->kept = 0;
-    if (new_n > old_n)
-        report->kept = surviving(crash, how, new_n - old_n);
-    else if (new_n < old_n)
-        report->kept = surviving(crash, how, 1) * (old_n - new_n);
-    const size_t kept = (size_t)report->kept;
-    file_bytes *left = new_bytes(new_n > old_n ? old_n + kept : old_n - kept);
-    if (left->n > common)
-        memcpy(left->at + common, (new_n > old_n ? written : synced)->at + common,
-               left->n - common);
-    for (size_t at = 0; at < common; at += SIM_SECTOR_BYTES) {
-        const size_t n = common - at < SIM_SECTOR_BYTES ? common - at : SIM_SECTOR_BYTES;
-        const size_t changed = memcmp(synced->at + at, written->at + at, n) == 0 ? 0 : n;
-        const bool is_new = changed && surviving(crash, how, 1);
-        memcpy(left->at + at, (is_new ? written : synced)->at + at, n);
-        report->bytes += changed;
-        report->kept += is_new ? changed : 0;
-    }
-    return left;
-}
+#ifndef O_NOATIME
+#define O_NOATIME 0
+#endif
 
 /* ---- known files ------------------------------------------------------------------------- */
 
@@ -130,6 +45,7 @@ static void forget_file(known_file **link)
     known_file *file = *link;
     assert(!file->holders);
     *link = file->next;
+    truncation_mark_remove(&file->mark);
     close(file->fd);
     file_bytes_drop(file->read);
     file_bytes_drop(file->synced);
@@ -162,7 +78,10 @@ static known_file *get_to_know(known_files *files, int parent, const char *name,
     if (file)
         return file;
     forget_removed_files(files);
-    const int fd = openat(parent, name, O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC);
+    const int flags = O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC;
+    int fd = openat(parent, name, flags | O_NOATIME); /* keeps the mark of a failed sync */
+    if (fd < 0 && errno == EPERM)                     /* another user owns it */
+        fd = openat(parent, name, flags);
     if (fd < 0)
         return NULL;
     file = sim_alloc(sizeof *file);
@@ -171,35 +90,22 @@ static known_file *get_to_know(known_files *files, int parent, const char *name,
     return files->first = file;
 }
 
-static file_bytes *read_bytes(known_files *files, known_file *file, size_t size)
+file_bytes *known_file_read(known_files *files, known_file *file, const struct stat *info)
 {
-    file_bytes *now = new_bytes(size);
-    size_t done = 0;
-    for (ssize_t n = 1; n && done<size; done += n> 0 ? (size_t)n : 0) {
-        n = pread(file->fd, now->at + done, size - done, (off_t)done);
-        if (n < 0 && errno != EINTR) {
-            note_error(files, "a file");
-            break;
-        }
-    }
-    now->n = done;
-    if (file_bytes_equal(now, file->read)) { /* pending syncs then share one copy */
-        file_bytes_drop(now);
-    } else {
-        file_bytes_drop(file->read);
-        file->read = now;
-    }
-    return file_bytes_hold(file->read);
+    assert(info->st_ino == file->inode);
+    file_bytes *now = file_bytes_read(file->fd, (uint64_t)info->st_size, file->read);
+    if (!now)
+        note_error(files, "a file");
+    fits(files, file_bytes_used(now), 0);
+    file_bytes_drop(file->read);
+    file->read = now;
+    return file_bytes_hold(now);
 }
 
-file_bytes *known_file_read(known_files *files, known_file *file)
+uint64_t known_file_generation(const known_file *file)
 {
-    struct stat info;
-    if (fstat(file->fd, &info) != 0)
-        note_error(files, "a file");
-    else if (fits(files, (uint64_t)info.st_size, 0))
-        return read_bytes(files, file, (size_t)info.st_size);
-    return NULL;
+    return file->syncing_generation +
+           truncation_mark_is_lost(&file->mark, file_bytes_has_first_block(file->read));
 }
 
 /* ---- reading a folder -------------------------------------------------------------------- */
@@ -207,28 +113,45 @@ file_bytes *known_file_read(known_files *files, known_file *file)
 typedef struct reader {
     folder_image *image;
     known_files *files;
-    bool with_bytes;
+    bool with_bytes, has_hard_links;
     uint64_t bytes; /* so far */
     sim_text name;  /* of the item that is being read */
 } reader;
 
+static char *copy_of(const char *text)
+{
+    return text ? memcpy(sim_alloc(strlen(text) + 1), text, strlen(text) + 1) : NULL;
+}
+
 void folder_image_add(folder_image *image, const folder_item *item, file_bytes *bytes)
 {
     image->at = sim_grow(image->at, &image->capacity, image->n + 1, sizeof *image->at);
-    const size_t name_bytes = strlen(item->name) + 1;
-    image->at[image->n++] =
-        (folder_item){.name = memcpy(sim_alloc(name_bytes), item->name, name_bytes),
-                      .mode = item->mode,
-                      .bytes = bytes};
+    image->at[image->n++] = (folder_item){.name = copy_of(item->name),
+                                          .mode = item->mode,
+                                          .target = copy_of(item->target),
+                                          .bytes = bytes};
 }
 
-static file_bytes *read_link(int parent, const char *name)
+static void read_link(reader *r, folder_item item, int parent, const char *name)
 {
     char target[PATH_MAX];
-    const ssize_t n = readlinkat(parent, name, target, sizeof target);
-    file_bytes *bytes = new_bytes(n > 0 ? (size_t)n : 0);
-    memcpy(bytes->at, target, bytes->n);
-    return bytes;
+    const ssize_t n = readlinkat(parent, name, target, sizeof target - 1);
+    target[n > 0 ? n : 0] = '\0';
+    item.target = target;
+    folder_image_add(r->image, &item, NULL);
+}
+
+static void read_file(reader *r, folder_item *item, known_file *file, const struct stat *info)
+{
+    item->file = file;
+    file->holders++;
+    r->has_hard_links |= info->st_nlink > 1;
+    if (!r->with_bytes)
+        return;
+    item->bytes = known_file_read(r->files, file, info);
+    item->generation = known_file_generation(file);
+    r->bytes += file_bytes_used(item->bytes);
+    fits(r->files, r->bytes, 0);
 }
 
 static void read_folder(reader *r, int parent, const char *name);
@@ -243,11 +166,10 @@ static void read_item(reader *r, int parent, const char *name)
         return;
     }
     const folder_item item = {.name = r->name.at, .mode = info.st_mode};
-    r->bytes += S_ISREG(info.st_mode) ? (uint64_t)info.st_size : 0;
     if (!fits(r->files, r->bytes, r->image->n + 1))
         return;
     if (S_ISLNK(info.st_mode)) {
-        folder_image_add(r->image, &item, read_link(parent, name));
+        read_link(r, item, parent, name);
     } else if (S_ISDIR(info.st_mode)) {
         folder_image_add(r->image, &item, NULL);
         sim_text_char(&r->name, '/');
@@ -258,11 +180,8 @@ static void read_item(reader *r, int parent, const char *name)
             note_error(r->files, r->name.at);
             return;
         }
-        folder_image_add(r->image, &item,
-                         r->with_bytes ? read_bytes(r->files, file, (size_t)info.st_size)
-                                       : NULL);
-        r->image->at[r->image->n - 1].file = file;
-        file->holders++;
+        folder_image_add(r->image, &item, NULL);
+        read_file(r, &r->image->at[r->image->n - 1], file, &info);
     }
 }
 
@@ -294,6 +213,22 @@ static int compare_items(const void *a, const void *b)
     return strcmp(((const folder_item *)a)->name, ((const folder_item *)b)->name);
 }
 
+/* Only the first name of a file keeps its bytes. */
+static void join_hard_links(folder_image *image)
+{
+    for (folder_item *item = image->at; item < image->at + image->n; item++) {
+        const folder_item *first = image->at;
+        while (first->file != item->file)
+            first++;
+        if (!item->file || first == item)
+            continue;
+        item->file->holders--;
+        file_bytes_drop(item->bytes);
+        *item = (folder_item){
+            .name = item->name, .mode = item->mode, .target = copy_of(first->name)};
+    }
+}
+
 void folder_image_read(folder_image *out, int parent, const char *name, known_files *files,
                        bool with_bytes)
 {
@@ -303,6 +238,8 @@ void folder_image_read(folder_image *out, int parent, const char *name, known_fi
     sim_text_free(&r.name);
     if (out->n)
         qsort(out->at, out->n, sizeof *out->at, compare_items);
+    if (r.has_hard_links)
+        join_hard_links(out);
 }
 
 /* ---- writing it -------------------------------------------------------------------------- */
@@ -313,17 +250,11 @@ static bool write_file(int folder, const folder_item *item)
                           item->mode & (S_IRWXU | S_IRWXG | S_IRWXO));
     if (fd < 0)
         return false;
-    size_t done = 0;
-    while (done < size_of(item->bytes)) {
-        const ssize_t n = write(fd, item->bytes->at + done, item->bytes->n - done);
-        if (n < 0 && errno != EINTR)
-            break;
-        done += n > 0 ? (size_t)n : 0;
-    }
+    const bool is_written = file_bytes_write(item->bytes, fd);
     const int reason = errno;
     close(fd);
     errno = reason;
-    return done == size_of(item->bytes);
+    return is_written;
 }
 
 /* Each name leads only through folders that were made here, and so through no link. */
@@ -332,7 +263,9 @@ static bool write_item(int folder, const folder_item *item)
     if (S_ISDIR(item->mode))
         return mkdirat(folder, item->name, S_IRWXU) == 0;
     if (S_ISLNK(item->mode))
-        return symlinkat((const char *)item->bytes->at, folder, item->name) == 0;
+        return symlinkat(item->target, folder, item->name) == 0;
+    if (item->target)
+        return linkat(folder, item->target, folder, item->name, 0) == 0;
     return write_file(folder, item);
 }
 
@@ -358,6 +291,7 @@ void folder_image_free(folder_image *image)
 {
     for (size_t i = 0; i < image->n; i++) {
         free(image->at[i].name);
+        free(image->at[i].target);
         file_bytes_drop(image->at[i].bytes);
         if (image->at[i].file)
             image->at[i].file->holders--;

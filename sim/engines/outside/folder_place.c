@@ -10,6 +10,7 @@
 #include <signal.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/mman.h>
 #include <sys/stat.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -19,6 +20,7 @@ static const char run_pattern[] = "/XXXXXX";
 static struct {
     char path[PATH_MAX]; /* "": there is none yet */
     pid_t owner, cleaner;
+    bool *was_full; /* shared with all jobs; NULL: nobody asks */
 } place;
 
 /* ---- removing ---------------------------------------------------------------------------- */
@@ -142,6 +144,26 @@ int folder_place_make_run(sim_text *path)
         return -1;
     sim_text_format(path, "%s%s", place.path, run_pattern);
     return mkdtemp(path->at) ? open(path->at, O_RDONLY | O_DIRECTORY | O_CLOEXEC) : -1;
+}
+
+/* ---- a full file system ------------------------------------------------------------------ */
+
+void folder_place_watch(void)
+{
+    void *shared =
+        mmap(NULL, sizeof(bool), PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+    place.was_full = shared == MAP_FAILED ? NULL : shared;
+}
+
+void folder_place_note_full(void)
+{
+    if (place.was_full)
+        *place.was_full = true;
+}
+
+bool folder_place_was_full(void)
+{
+    return place.was_full && *place.was_full;
 }
 
 /* ---- hiding ------------------------------------------------------------------------------ */

@@ -17,6 +17,11 @@ bool folder_place_prepare(void);
 int folder_place_make_run(sim_text *path);
 /* Removes a file, or a folder with all in it, and follows no link.  It need not exist. */
 bool folder_place_remove(int parent, const char *name);
+/* A full file system is a failure of the system, in whichever job it shows.  The main process
+ * calls folder_place_watch() before it starts any job, and asks at its end. */
+void folder_place_watch(void);
+void folder_place_note_full(void);
+bool folder_place_was_full(void);
 /* As sim_folders.hide_paths. */
 size_t folder_place_hide(char *text, size_t len);
 

@@ -14,10 +14,12 @@
 #include "sim/engines/outside/folder_place.h"
 
 #include <assert.h>
+#include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/statvfs.h>
 #include <unistd.h>
 
 /* The folder that holds those of a cluster's nodes. */
@@ -27,6 +29,7 @@ typedef struct run_folder {
     int reason; /* for that, as errno */
     pid_t owner;
     uint32_t holders;
+    sim_text names; /* of the nodes, as "/n1//n2/" */
 } run_folder;
 
 typedef struct pending_sync {
@@ -34,8 +37,9 @@ typedef struct pending_sync {
     uint64_t since; /* the step that first changed the file, as far as known */
     bool has_returned, is_submitted;
     sim_text name;
-    known_file *file; /* NULL for a folder, or for a file that is not in this one */
+    known_file *file; /* NULL if it saves nothing, as for a folder */
     file_bytes *bytes;
+    uint64_t generation; /* of `bytes` */
     folder_image image; /* if it has returned */
     struct pending_sync *next;
 } pending_sync;
@@ -46,6 +50,7 @@ struct sim_folder {
     const char *name;    /* the end of the path */
     folder_image stored; /* while it is closed */
     bool is_open, has_started;
+    bool was_empty; /* before and after the latest start */
     known_files files;
     pending_sync *syncs; /* the oldest first */
     uint64_t tickets;
@@ -69,6 +74,7 @@ static sim_folder *make_folder(sim_folder *sibling, const char *name)
     f->run->holders++;
     assert(*name && *name != '.' && !strchr(name, '/'));
     sim_text_format(&f->path, "%s/%s", f->run->fd < 0 ? "/dev/null" : f->run->path.at, name);
+    sim_text_format(&f->run->names, "/%s/", name);
     f->name = f->path.at + f->path.len - strlen(name);
     return f;
 }
@@ -108,12 +114,72 @@ static void free_folder(sim_folder *f)
     if (run->fd >= 0)
         close(run->fd);
     sim_text_free(&run->path);
+    sim_text_free(&run->names);
     free(run);
 }
 
 static const char *trouble_of(const sim_folder *f)
 {
     return f->files.trouble.len ? f->files.trouble.at : NULL;
+}
+
+/* ---- what is no fault of the library ------------------------------------------------------
+ */
+
+static void note_no_room(sim_folder *f)
+{
+    folder_place_note_full();
+    sim_text_clear(&f->files.trouble);
+    sim_text_put(&f->files.trouble, "is on a full file system; set TMPDIR to another place");
+}
+
+/* A library that has failed may have removed what it could not complete, so its last words
+ * count too.  No simulated error has these. */
+static void check_room(sim_folder *f, const char *failure)
+{
+    struct statvfs room;
+    const bool is_full =
+        fstatvfs(f->run->fd, &room) == 0 &&
+        ((room.f_blocks && !room.f_bavail) || (room.f_files && !room.f_favail));
+    if (is_full || (failure && (strcasestr(failure, "no space left on device") ||
+                                strcasestr(failure, "disk quota exceeded"))))
+        note_no_room(f);
+}
+
+/* An empty file, such as a lock, holds no state. */
+static bool is_stray(const run_folder *run, const char *name)
+{
+    sim_text listed = {0};
+    sim_text_format(&listed, "/%s/", name);
+    const bool is_known = strstr(run->names.at, listed.at) || strstr("/./../", listed.at);
+    sim_text_free(&listed);
+    struct stat info;
+    return !is_known && fstatat(run->fd, name, &info, AT_SYMLINK_NOFOLLOW) == 0 && info.st_size;
+}
+
+/* A path that lacks its slash, as in folder + "state", leads to such a file. */
+static void find_stray_file(sim_folder *f)
+{
+    DIR *all = trouble_of(f) ? NULL : opendir(f->run->path.at);
+    if (!all)
+        return;
+    sim_text first = {0};
+    for (const struct dirent *e; (e = readdir(all));) {
+        if (is_stray(f->run, e->d_name) && (!first.len || strcmp(e->d_name, first.at) < 0)) {
+            sim_text_clear(&first);
+            sim_text_put(&first, e->d_name);
+        }
+    }
+    closedir(all);
+    if (first.len)
+        sim_text_format(&f->files.trouble, "has \"%s\" beside it, so " SIM_FILES_OUTSIDE,
+                        first.at);
+    sim_text_free(&first);
+}
+
+static bool was_empty(const sim_folder *f)
+{
+    return f->was_empty;
 }
 
 /* ---- an open folder ---------------------------------------------------------------------- */
@@ -124,9 +190,12 @@ static const char *open_folder(sim_folder *f)
     errno = f->run->reason;
     const bool is_written = f->run->fd >= 0 && folder_place_remove(f->run->fd, f->name) &&
                             folder_image_write(&f->stored, f->run->fd, f->name);
+    if (!is_written && (errno == ENOSPC || errno == EDQUOT))
+        note_no_room(f);
     if (!is_written && !trouble_of(f))
         sim_text_format(&f->files.trouble, "cannot be written: %s; set TMPDIR to another place",
                         strerror(errno));
+    f->was_empty = !f->stored.n;
     folder_image_free(&f->stored);
     f->is_open = true;
     return f->path.at;
@@ -146,6 +215,18 @@ static void replace_bytes(file_bytes **place, file_bytes *bytes)
     *place = bytes;
 }
 
+/* The file has just been read. */
+static void note_syncing(known_file *file)
+{
+    replace_bytes(&file->syncing, file->read);
+    file->syncing_generation = known_file_generation(file);
+    file->changed_in = 0;
+    if (file_bytes_has_first_block(file->read))
+        truncation_mark_set(&file->mark, file->fd);
+    else
+        truncation_mark_remove(&file->mark);
+}
+
 static void note_start(sim_folder *f)
 {
     folder_image now = {0};
@@ -154,17 +235,20 @@ static void note_start(sim_folder *f)
         if (!now.at[i].file)
             continue;
         replace_bytes(&now.at[i].file->synced, now.at[i].bytes);
-        replace_bytes(&now.at[i].file->syncing, now.at[i].bytes);
+        note_syncing(now.at[i].file);
     }
+    f->was_empty &= !now.n;
     folder_image_free(&now);
+    find_stray_file(f);
     f->has_started = true;
 }
 
 static void measure_folder(sim_folder *f)
 {
     folder_image now = {0};
-    read_image(f, &now, false);
+    read_image(f, &now, true);
     folder_image_free(&now);
+    check_room(f, NULL);
 }
 
 /* A run must end alike whether it is watched or not, so a trouble waits for another reading. */
@@ -176,7 +260,8 @@ static void watch_folder(sim_folder *f, uint64_t step)
     read_image(f, &now, true);
     for (size_t i = 0; i < now.n; i++) {
         known_file *file = now.at[i].file;
-        if (file && file_bytes_equal(now.at[i].bytes, file->syncing))
+        if (file && file_bytes_equal(now.at[i].bytes, file->syncing) &&
+            now.at[i].generation == file->syncing_generation)
             file->changed_in = 0;
         else if (file && !file->changed_in)
             file->changed_in = step;
@@ -211,6 +296,23 @@ static bool identify(const sim_folder *f, const char *path, int fd, struct stat 
     return exists;
 }
 
+/* Linux marks the pages of a failed sync as clean, so the next sync does not write them.  Any
+ * write since then may have covered them, and Wavetank cannot see whether it has. */
+static void take_bytes(sim_folder *f, pending_sync *s, const struct stat *info)
+{
+    known_file *file = s->file;
+    file->has_void_sync = failed_sync_mark_is_on(info);
+    if (file->has_void_sync) {
+        s->file = NULL;
+        return;
+    }
+    file->holders++;
+    s->bytes = s->bytes ? s->bytes : known_file_read(&f->files, file, info);
+    s->since = file->changed_in;
+    note_syncing(file);
+    s->generation = file->syncing_generation;
+}
+
 static void find_synced_file(sim_folder *f, pending_sync *s, const char *path, int fd)
 {
     struct stat info;
@@ -231,6 +333,8 @@ static void find_synced_file(sim_folder *f, pending_sync *s, const char *path, i
     if (!name || !*name || strcmp(name, ".") == 0)
         name = exists && S_ISDIR(info.st_mode) ? "a folder" : "a file outside its folder";
     sim_text_plain(&s->name, name, strlen(name));
+    if (s->file)
+        take_bytes(f, s, &info);
 }
 
 static uint64_t begin_sync(sim_folder *f, const char *path, int fd, bool has_returned)
@@ -242,14 +346,7 @@ static uint64_t begin_sync(sim_folder *f, const char *path, int fd, bool has_ret
     s->ticket = ++f->tickets;
     s->has_returned = has_returned;
     find_synced_file(f, s, path, fd);
-    if (s->file) {
-        s->file->holders++;
-        if (!has_returned)
-            s->bytes = known_file_read(&f->files, s->file);
-        replace_bytes(&s->file->syncing, s->bytes);
-        s->since = s->file->changed_in;
-        s->file->changed_in = 0;
-    }
+    check_room(f, NULL);
     if (!has_returned)
         folder_image_free(&s->image);
     while (*last)
@@ -257,6 +354,16 @@ static uint64_t begin_sync(sim_folder *f, const char *path, int fd, bool has_ret
     *last = s;
     errno = reason;
     return s->ticket;
+}
+
+static void fail_sync(sim_folder *f, int fd)
+{
+    struct stat info;
+    if (!f->has_started || fstat(fd, &info) != 0)
+        return;
+    measure_folder(f); /* only a file of the folder may get a mark */
+    if (known_files_find(&f->files, &info))
+        failed_sync_mark_set(fd, &info);
 }
 
 static pending_sync **find_sync(sim_folder *f, uint64_t ticket)
@@ -284,6 +391,7 @@ static void complete_sync(sim_folder *f, uint64_t ticket)
     if (s->file && s->file->synced_ticket < ticket) {
         replace_bytes(&s->file->synced, s->bytes);
         s->file->synced_ticket = ticket;
+        s->file->synced_generation = s->generation;
     }
     remove_sync(link);
 }
@@ -306,6 +414,13 @@ static uint64_t unsynced_since(const sim_folder *f, const known_file *file)
     return file->changed_in;
 }
 
+static sim_file_past past_of(const folder_item *item)
+{
+    if (item->generation != item->file->synced_generation)
+        return SIM_FILE_EMPTIED;
+    return item->file->has_void_sync ? SIM_FILE_SYNC_FAILED : SIM_FILE_WRITTEN;
+}
+
 /* What a node would find that crashed now. */
 static void add_survivors(sim_folder *f, const sim_folder_crash *crash, folder_image *out)
 {
@@ -316,11 +431,13 @@ static void add_survivors(sim_folder *f, const sim_folder_crash *crash, folder_i
     const folder_image *written = interrupted ? &interrupted->image : &now;
     for (size_t i = 0; i < written->n; i++) {
         const folder_item *item = &written->at[i];
-        if (!item->file || file_bytes_equal(item->file->synced, item->bytes)) {
+        if (!item->file || (past_of(item) != SIM_FILE_EMPTIED &&
+                            file_bytes_equal(item->file->synced, item->bytes))) {
             folder_image_add(out, item, file_bytes_hold(item->bytes));
             continue;
         }
-        sim_unsynced_file report = {.name = item->name, .since = unsynced_since(f, item->file)};
+        sim_unsynced_file report = {
+            .name = item->name, .since = unsynced_since(f, item->file), .past = past_of(item)};
         folder_image_add(
             out, item, file_bytes_after_crash(item->file->synced, item->bytes, crash, &report));
         if (crash->unsynced)
@@ -332,6 +449,8 @@ static void add_survivors(sim_folder *f, const sim_folder_crash *crash, folder_i
 static void close_folder(sim_folder *f, const sim_folder_crash *crash)
 {
     add_survivors(f, crash, &f->stored);
+    check_room(f, NULL);
+    find_stray_file(f);
     forget_files(f);
 }
 
@@ -363,12 +482,15 @@ const char *outside_folders_provide(sim_engine *engine)
         .open = open_folder,
         .started = note_start,
         .sync = begin_sync,
+        .sync_failed = fail_sync,
         .submit = submit_sync,
         .complete = complete_sync,
         .watch = watch_folder,
         .measure = measure_folder,
         .close = close_folder,
         .copy = copy_folder,
+        .check_room = check_room,
+        .was_empty = was_empty,
         .trouble = trouble_of,
         .hide_paths = folder_place_hide,
     };

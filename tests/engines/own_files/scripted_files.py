@@ -58,6 +58,8 @@ def contents(folder: str) -> dict[str, str]:
             name = str(path.relative_to(folder))
             if path.is_symlink():
                 found[name] = "-> " + os.readlink(path)
+            elif path.stat().st_size > 1 << 20:
+                found[name] = f"{path.stat().st_size} bytes"
             elif path.is_file():
                 found[name] = path.read_text("utf-8")
     return found

@@ -156,6 +156,7 @@ static void start_from_log(store *s, raft *r, const uint64_t state[2])
     for (record *at = records; read_record(s, at); at++)
         entries[n++] = (raft_entry){at->term, at->has_command ? &at->command : NULL,
                                     at->has_command ? sizeof at->command : 0};
+    n -= n && has_bug("last_forgotten");
     cut_log(s, s->base + n);
     raft_start(r, state[0], (int)state[1],
                &(raft_snapshot){head.index, head.term, data, head.bytes}, entries, n);

@@ -11,6 +11,7 @@ package wavetank
 
 import (
 	"fmt"
+	"io"
 	"os"
 	"path/filepath"
 	"runtime"
@@ -91,13 +92,23 @@ func noteCall(trap uintptr, args [6]uintptr, result uintptr) (failed bool) {
 		delete(descriptors, fd)
 	case syscall.SYS_FSYNC, syscall.SYS_FDATASYNC:
 		return noteWrite(fd, true)
-	case syscall.SYS_WRITE, syscall.SYS_PWRITE64, syscall.SYS_WRITEV, syscall.SYS_PWRITEV,
-		syscall.SYS_SENDFILE, syscall.SYS_FTRUNCATE:
+	case syscall.SYS_PWRITE64, syscall.SYS_PWRITEV, syscall.SYS_FTRUNCATE:
 		return noteWrite(fd, false)
+	case syscall.SYS_WRITE, syscall.SYS_WRITEV, syscall.SYS_SENDFILE:
+		if failed = noteWrite(fd, false); failed {
+			moveBack(fd, result)
+		}
 	case sysPwritev2:
-		return noteWrite(fd, args[5]&syncFlagsOfPwritev2 != 0)
+		if failed = noteWrite(fd, args[5]&syncFlagsOfPwritev2 != 0); failed && int(args[3]) == -1 {
+			moveBack(fd, result)
+		}
 	case sysCopyFileRange:
-		return noteWrite(args[2], false)
+		if failed = noteWrite(args[2], false); failed && args[3] == 0 {
+			moveBack(args[2], result)
+		}
+		if failed && args[1] == 0 {
+			moveBack(fd, result)
+		}
 	case syscall.SYS_MMAP:
 		if d := descriptors[args[4]]; d != nil && args[3]&syscall.MAP_ANON == 0 {
 			memoryMaps = append(memoryMaps, memoryMap{d.node, result, args[1]})
@@ -109,8 +120,12 @@ func noteCall(trap uintptr, args [6]uintptr, result uintptr) (failed bool) {
 			return noteMapSync(args[0])
 		}
 	}
-	return false
+	return failed
 }
+
+// moveBack follows a write whose sync has failed. Linux then leaves the bytes in its cache, and the
+// file's offset where it was.
+func moveBack(fd, written uintptr) { _, _ = syscall.Seek(int(fd), -int64(written), io.SeekCurrent) }
 
 func noteCopy(fd, copied uintptr) {
 	if delete(descriptors, copied); descriptors[fd] != nil {

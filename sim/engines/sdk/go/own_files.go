@@ -5,7 +5,11 @@ package wavetank
 
 import (
 	"bytes"
+	"os"
+	"path/filepath"
 	"slices"
+	"strings"
+	"time"
 )
 
 // A FileKeeper is a server whose library keeps its own files. It needs no [Answer.Save],
@@ -34,7 +38,8 @@ type ownFiles struct {
 
 // Sync stands for an fsync of a file in [Node.Folder], so a crash can no longer lose what the file
 // holds now. Call it in place of the real one, and list "syncs" in About.Can. With
-// About.StorageErrors, it can return [ErrStorage], and the file then stays unsynced.
+// About.StorageErrors, it can return [ErrStorage], and the file then stays unsynced until it has
+// been written and synced again.
 //
 // A program that the builder has built (see package goroutines) needs neither on Linux, because the
 // binding sees the library's own syncs there.
@@ -42,7 +47,29 @@ func (n *Node) Sync(file string) error {
 	if n.reportSync == nil {
 		return nil
 	}
-	return n.reportSync(file)
+	err := n.reportSync(file)
+	if err != nil {
+		n.markFailedSync(file)
+	}
+	return err
+}
+
+// markFailedSync sets the file's times, by which the simulator sees whether it is written again. A
+// store into a memory map need not change them, so a node with such a map gets no mark.
+func (n *Node) markFailedSync(file string) {
+	if !filepath.IsAbs(file) {
+		file = filepath.Join(n.Folder, file)
+	}
+	file, _ = filepath.EvalSymlinks(file) // "" if it is gone
+	table, err := os.ReadFile("/proc/self/maps")
+	isWritableMap := func(line string) bool {
+		return strings.Contains(line, "w-s ") && strings.Contains(line, n.Folder+"/")
+	}
+	if err == nil && strings.HasPrefix(file, n.Folder+"/") &&
+		!slices.ContainsFunc(strings.Split(string(table), "\n"), isWritableMap) {
+		mark := time.Unix(1_000_000_000, 0)
+		_ = os.Chtimes(file, mark, mark) // without it, the next sync counts
+	}
 }
 
 // offerSyncs adds the capability "syncs" if the binding sees them.

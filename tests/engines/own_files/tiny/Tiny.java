@@ -53,10 +53,23 @@ public final class Tiny implements Server {
     try {
       Files.writeString(path, "x", StandardOpenOption.CREATE, StandardOpenOption.APPEND);
       if (System.getenv("NO_SYNC") == null) {
-        OwnFiles.sync(path);
+        sync();
       }
     } catch (IOException error) {
       throw new UncheckedIOException(error);
+    }
+  }
+
+  private void sync() throws IOException {
+    try {
+      OwnFiles.sync(path);
+    } catch (IOException error) {
+      if (System.getenv("RETRY") == null) {
+        throw error;
+      } else if (System.getenv("RETRY").equals("write")) {
+        Files.writeString(path, "x".repeat((int) term), StandardOpenOption.WRITE);
+      }
+      OwnFiles.sync(path);
     }
   }
 

@@ -3,17 +3,20 @@ Ping before the sync and one after it. A node that is alone leads, and each byte
 
 from __future__ import annotations
 
+import gc
 import os
 from pathlib import Path
 
 import wavetank
 
 os.fsync = wavetank.sync
+RETRY = os.environ.get("RETRY")  # after a failed sync: "sync", or "write" and sync
 
 
 class Tiny(wavetank.Server):
     def __init__(self, node: wavetank.Node) -> None:
         self.node, self.path = node, Path(node.folder, "log")
+        gc.collect()
         self.path.touch()
         self.term, self.role = self.path.stat().st_size, "follower"
         self.is_alone, self.stands = len(node.nodes) == 1, False
@@ -26,6 +29,25 @@ class Tiny(wavetank.Server):
     def timer(self, name: str) -> None:
         self.stands = True
 
+    def sync(self, fd: int) -> None:
+        try:
+            os.fsync(fd)
+        except OSError:
+            if not RETRY:
+                raise
+            if RETRY == "write":
+                with open(self.path, "r+b") as file:
+                    file.write(b"x" * self.term)
+            os.fsync(fd)
+
+    def on_stop(self) -> None:
+        """No restart may find what this removes, or a later finalizer."""
+        self.path.unlink(missing_ok=True)
+        self.cycle = self
+
+    def __del__(self) -> None:
+        self.path.unlink(missing_ok=True)
+
     def stand(self, answer: wavetank.Answer) -> None:
         self.term += 1
         self.role = "leader" if self.is_alone else "candidate"
@@ -34,7 +56,7 @@ class Tiny(wavetank.Server):
         with open(self.path, "ab", buffering=0) as file:
             file.write(b"x")
             if not os.environ.get("NO_SYNC"):
-                os.fsync(file.fileno())
+                self.sync(file.fileno())
         if not self.is_alone:
             answer.send("n2", "Ping", self.term)
 

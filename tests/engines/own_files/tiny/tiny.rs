@@ -23,6 +23,14 @@ impl Tiny {
     }
 }
 
+/// A crash does not run this, so no restart may find the file removed.
+impl Drop for Tiny {
+    fn drop(&mut self) {
+        let _ = std::fs::remove_file(&self.path);
+        assert!(!self.stands, "the node has panicked in the middle of a call");
+    }
+}
+
 impl Server for Tiny {
     fn new(node: Node) -> Self {
         let path = node.folder().map_or(PathBuf::new(), |folder| folder.join("log"));
@@ -45,7 +53,11 @@ impl Server for Tiny {
         self.stands = true;
         let mut file = OpenOptions::new().create(true).append(true).open(&self.path).unwrap();
         file.write_all(b"x").unwrap();
-        if std::env::var_os("NO_SYNC").is_none() {
+        if std::env::var_os("NO_SYNC").is_none() && wavetank::sync(&self.path).is_err() {
+            if std::env::var("RETRY").unwrap() == "write" {
+                let mut file = OpenOptions::new().write(true).open(&self.path).unwrap();
+                file.write_all(&vec![b'x'; self.term as usize]).unwrap();
+            }
             wavetank::sync(&self.path).unwrap();
         }
         Ok(())

@@ -35,6 +35,7 @@ type proposal struct {
 	command []byte
 	done    bool // Propose has returned err
 	err     error
+	index   uint64 // of its entry in this node's log, or 0
 
 	isLate  bool // it has not returned at once
 	hasLed  bool // its node has led meanwhile
@@ -44,9 +45,11 @@ type proposal struct {
 // proposals are the open ones, oldest first.
 type proposals []*proposal
 
-func (open proposals) noteAppended(command []byte) {
+func (open proposals) noteAppended(index uint64, command []byte) {
 	for _, p := range open {
-		p.mayGoOn = p.mayGoOn || bytes.Equal(command, p.command)
+		if bytes.Equal(command, p.command) {
+			p.mayGoOn, p.index = true, index
+		}
 	}
 }
 
@@ -109,8 +112,9 @@ func (s *server) ProposeWithTicket(ticket uint64, command []byte) error {
 		s.awaitEntry()
 	}
 	if p.hasLed {
-		s.promiseAnswer(p)
+		s.promiseEntry(p)
 	}
+	s.promiseAnswer(p)
 	return nil
 }
 

@@ -21,6 +21,7 @@ type promise struct {
 	isDue   func() bool // the work that it waits for is done
 	// The call has returned, so nothing waits and a broken promise is no deadlock.
 	hasReturned bool
+	grace       time.Duration // on the simulator's clock, if two election timeouts are too short
 
 	wasDue bool
 	since  time.Duration // on the simulator's clock
@@ -83,11 +84,24 @@ func (s *server) promiseChange(c wavetank.Change, isInvalid bool) {
 	}
 }
 
-// promiseAnswer follows a write at a leader. The simulator judges it once it is in the log.
-func (s *server) promiseAnswer(p *proposal) {
+// promiseEntry follows a write at a leader. One that loses its office may have had the entry only in
+// its memory, and may then wait for that index, which lies behind those of the other open writes.
+func (s *server) promiseEntry(p *proposal) {
+	term, latest := s.state.Term, s.n.lastIndex()+uint64(len(s.n.proposals)+s.openChanges)+1
 	s.promise(&promise{symptom: "the call for a write never returns, although the write is in no log",
 		isKept: func() bool { return p.done || p.mayGoOn },
-		isDue:  func() bool { return s.transferring() == "" && s.openChanges == 0 }})
+		isDue: func() bool {
+			return s.transferring() == "" && s.openChanges == 0 &&
+				(s.leads() && s.state.Term == term || s.n.appliedIndex() >= latest)
+		}})
+}
+
+// promiseAnswer lets a write wait until its outcome is certain. Many libraries then leave a replaced
+// entry to a timeout, and running a follower's clock for that would start an election.
+func (s *server) promiseAnswer(p *proposal) {
+	s.promise(&promise{symptom: "the call for a write never returns, although its node has applied that index",
+		isKept: func() bool { return p.done }, grace: blockedMax,
+		isDue: func() bool { return p.index > 0 && s.n.appliedIndex() >= p.index }})
 }
 
 // isAtRest reports whether the node knows a leader, has committed its log, and waits for nobody.
@@ -111,7 +125,7 @@ func (s *server) judgePromises() (hasRun bool) {
 			p.wasDue, p.since = isDue, s.simulated
 			return false
 		}
-		if hasRun || s.simulated-p.since < 2*s.n.ElectionMax || !s.isAtRest() {
+		if hasRun || s.simulated-p.since < max(p.grace, 2*s.n.ElectionMax) || !s.isAtRest() {
 			return false
 		}
 		if hasRun = true; !p.hasReturned {

@@ -114,7 +114,7 @@ func (n *Node) Append(index uint64, entries ...wavetank.Entry) {
 	for _, e := range entries {
 		e.Kind, e.Data = kindOf(&e), bytes.Clone(e.Data)
 		n.log = append(n.log, e)
-		n.proposals.noteAppended(e.Data)
+		n.proposals.noteAppended(n.lastIndex(), e.Data)
 	}
 	n.noteOwnEntries(index, n.log[index-base-1:])
 	n.Answer.Append(index, n.log[index-base-1:]...)

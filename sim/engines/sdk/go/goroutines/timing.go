@@ -26,9 +26,10 @@ const (
 )
 
 type timing struct {
-	pacer     Pacer         // nil if the library is none
-	simulated time.Duration // the simulator's time at the last call
-	followed  leadership    // since the last election timeout
+	pacer      Pacer         // nil if the library is none
+	simulated  time.Duration // the simulator's time at the last call
+	followed   leadership    // since the last election timeout
+	isExpiring bool          // a timer has expired, and the library still writes before it sends
 
 	// What the simulator has been told.
 	role          wavetank.Role
@@ -123,12 +124,19 @@ func (s *server) Timer(timer wavetank.Timer) error {
 	if timer == wavetank.Heartbeat {
 		n.Clock.RunUntil(0, nil) // each peer may have a timer of its own
 	}
-	n.failOverdueCalls(func(peer string) bool { return !n.isInOutbox(peer) })
+	s.failStuckCalls()
 	if len(n.calls) > 0 || timer == wavetank.Heartbeat && isAlone ||
 		s.runUntil(max(patience, limit), hasActed) {
 		return nil
 	}
 	return errors.New("the library sent nothing")
+}
+
+// failStuckCalls follows a timeout. A candidate saves its vote before it calls anybody, so it shows
+// only after that write whether it is stuck behind its old calls.
+func (s *server) failStuckCalls() {
+	s.isExpiring = s.n.isWriting() && !s.hasSent()
+	s.n.failOverdueCalls(func(peer string) bool { return !s.isExpiring && !s.n.isInOutbox(peer) })
 }
 
 // runsByItself reports whether a timer with this delay is a wake-up.

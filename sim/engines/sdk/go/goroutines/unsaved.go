@@ -92,6 +92,7 @@ func (n *Node) adopt(b *batch, upTo uint64, state *wavetank.State) {
 		}
 		e = wavetank.Entry{Term: e.Term, Kind: kindOf(&e), Data: slices.Clone(e.Data)}
 		n.log, n.unsavedN = append(n.log, e), n.unsavedN+1
+		n.proposals.noteAppended(id.Index, e.Data)
 		n.Answer.Unsaved(id.Index, e)
 	}
 }

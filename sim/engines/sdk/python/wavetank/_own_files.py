@@ -5,6 +5,7 @@ Wavetank's docs/own_files.md is the guide.
 
 from __future__ import annotations
 
+import contextlib
 import errno
 import os
 from typing import TYPE_CHECKING, Any, Callable
@@ -21,13 +22,14 @@ current: OwnFiles | None = None
 
 
 def sync(file: Any) -> None:
-    """Reports a sync, in place of the real one. `file` is a path, a descriptor or an open file,
-    so `os.fsync = wavetank.sync` serves a library that calls os.fsync(). It returns at once, and
+    """Reports a sync, in place of the real one. `file` is a path, a descriptor or an open file.
+    The binding calls it for os.fsync() and the like (docs/own_files.md). It returns at once, and
     later messages wait until the simulated disk has done it. With "storage_errors" in About.can,
     it can raise OSError. In a run without a folder it does nothing."""
     if not current:
         return
     if write_fails("sync"):
+        current.mark_failed_sync(current.path_of(file))
         raise OSError(errno.EIO, os.strerror(errno.EIO))
     if current.answer and announce:
         announce(current.path_of(file))
@@ -52,12 +54,22 @@ class OwnFiles:
         """No portable call gives the path of a descriptor, so this searches the folder."""
         if isinstance(file, (str, bytes, os.PathLike)):
             return os.path.abspath(os.fsdecode(file))
-        wanted = os.fstat(file if isinstance(file, int) else file.fileno())
+        wanted = file if isinstance(file, os.stat_result) else os.fstat(
+            file if isinstance(file, int) else file.fileno())
         for folder, _, names in os.walk(self.folder):
             for path in (folder, *(os.path.join(folder, name) for name in names)):
                 if os.path.samestat(os.lstat(path), wanted):
                     return path
         return os.devnull
+
+    def mark_failed_sync(self, path: str) -> None:
+        """Sets the file's times, by which Wavetank sees whether it is written again. A store into
+        a memory map need not change them, so a node with such a map gets no mark."""
+        inside = self.folder + "/"
+        with contextlib.suppress(OSError), open("/proc/self/maps", "rb") as maps:
+            is_mapped = any(b"w-s " in line and os.fsencode(inside) in line for line in maps)
+            if os.path.realpath(path).startswith(inside) and not is_mapped:
+                os.utime(path, (10**9, 10**9))
 
     def show(self, stored: Disk, asked: EntryID | None, answer: Answer) -> None:
         """Puts the changes before the call's messages, which rely on them. `asked` is the last

@@ -24,6 +24,9 @@ pub struct Engine<S> {
     greeting: String,
     batches: bool,
     nodes: Vec<Running<S>>,
+    /// It has panicked after a storage error. A crash runs no `Drop`, so it stays until the next
+    /// call, when Wavetank has taken its files.
+    halted: Option<Running<S>>,
     /// Of `force_config`, which has no running node, and of a node that has just panicked.
     forced: Answer,
 }
@@ -33,7 +36,7 @@ impl<S: Server> Engine<S> {
     pub fn new(about: About) -> Self {
         let greeting = format!("{}\n", about.greeting());
         let batches = about.can.contains(&"busy");
-        Engine { greeting, batches, nodes: Vec::new(), forced: Answer::default() }
+        Engine { greeting, batches, nodes: Vec::new(), halted: None, forced: Answer::default() }
     }
 
     /// Answers a line of the engine protocol with a line of JSON, which ends with a newline.
@@ -41,6 +44,9 @@ impl<S: Server> Engine<S> {
     pub fn answer(&mut self, line: &str) -> &[u8] {
         let mut call = Call::read(line);
         current::begin(&call.node, &call.name, call.now);
+        if let Some(node) = self.halted.take() {
+            storage_errors::ignoring_panics(|| drop(node)); // its locks may be poisoned
+        }
         match &*call.name {
             "hello" | "reset" => self.nodes.clear(),
             "stop" => self.nodes.retain(|node| node.name != call.node),
@@ -66,7 +72,7 @@ impl<S: Server> Engine<S> {
         self.nodes.retain(|node| node.name != call.node);
         let node = call.take_node();
         let name = node.name.clone();
-        let shown = node.folder().map(|_| Shown::default());
+        let shown = node.folder().map(Shown::new);
         own_files::begin(shown.is_some(), false);
         let (server, answer) = (S::new(node), Answer::default());
         self.nodes.push(Running { name, server, answer, logs, failed_tasks: Vec::new(), shown });
@@ -112,9 +118,7 @@ impl<S: Server> Engine<S> {
             return Some(served.unwrap_or_else(|panic| resume_unwind(panic)));
         }
         if let Some(at) = self.nodes.iter().position(|node| node.name == call.node) {
-            let node = self.nodes.remove(at);
-            own_files::mute();
-            drop(catch_unwind(AssertUnwindSafe(|| drop(node)))); // its locks may be poisoned
+            self.halted = Some(self.nodes.remove(at));
         }
         None
     }

@@ -2,8 +2,11 @@
 use super::value::put;
 use super::{write_fails, Answer, Disk, Entry, EntryId, Snapshot};
 
+use std::ffi::CString;
 use std::io;
-use std::path::Path;
+use std::os::raw::{c_char, c_int, c_long};
+use std::os::unix::ffi::OsStrExt;
+use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicBool, AtomicU32, Ordering::Relaxed};
 use std::sync::{Mutex, PoisonError};
 
@@ -11,6 +14,8 @@ use std::sync::{Mutex, PoisonError};
 pub type Announcer = Box<dyn FnMut(&[u8]) + Send>;
 
 static ANNOUNCER: Mutex<Option<Announcer>> = Mutex::new(None);
+/// The folder that holds those of the running nodes.
+static RUN_FOLDER: Mutex<Option<PathBuf>> = Mutex::new(None);
 static HAS_FOLDER: AtomicBool = AtomicBool::new(false);
 static HAS_STARTED: AtomicBool = AtomicBool::new(false);
 /// The syncs of this call that have no place in its answer yet.
@@ -24,6 +29,7 @@ static UNPLACED: AtomicU32 = AtomicU32::new(0);
 /// It fails only with "storage_errors" in `About::can`.
 pub fn sync(file: impl AsRef<Path>) -> io::Result<()> {
     if HAS_FOLDER.load(Relaxed) && write_fails("sync") {
+        mark_failed_sync(file.as_ref());
         return Err(io::Error::new(io::ErrorKind::Other, "Input/output error"));
     }
     let mut announcer = ANNOUNCER.lock().unwrap_or_else(PoisonError::into_inner);
@@ -40,6 +46,23 @@ pub fn sync(file: impl AsRef<Path>) -> io::Result<()> {
     Ok(())
 }
 
+/// Sets the file's times, by which Wavetank sees whether it is written again. A store into a memory
+/// map need not change them, so a library with such a map gets no mark.
+fn mark_failed_sync(file: &Path) -> Option<()> {
+    extern "C" {
+        fn utime(path: *const c_char, times: *const [c_long; 2]) -> c_int;
+    }
+    let run = RUN_FOLDER.lock().ok()?.clone()?;
+    let (file, run) = (file.canonicalize().ok()?, run.to_str()?);
+    let maps = std::fs::read_to_string("/proc/self/maps").ok()?;
+    let is_mapped = maps.lines().any(|line| line.contains("w-s ") && line.contains(run));
+    let path = CString::new(file.as_os_str().as_bytes()).ok()?;
+    (file.starts_with(run) && !is_mapped).then(|| {
+        // SAFETY: both arguments outlive the call, and a `utimbuf` is two longs.
+        unsafe { utime(path.as_ptr(), &[1_000_000_000; 2]) };
+    })
+}
+
 /// Only an engine whose `About::can` has "syncs" does this.
 pub fn connect(announcer: Announcer) {
     *ANNOUNCER.lock().unwrap_or_else(PoisonError::into_inner) = Some(announcer);
@@ -52,14 +75,9 @@ pub fn begin(has_folder: bool, has_started: bool) {
     HAS_STARTED.store(has_folder && has_started, Relaxed);
 }
 
-/// What a library syncs while it is dropped is not reported.
-pub fn mute() {
-    begin(false, false);
-}
-
 /// Adds the syncs that the adapter has not placed.
 pub fn end(answer: &mut Answer) {
-    mute();
+    begin(false, false);
     for _ in 0..UNPLACED.load(Relaxed) {
         answer.synced();
     }
@@ -80,6 +98,13 @@ pub struct Shown {
 }
 
 impl Shown {
+    /// For a node that starts in this folder.
+    pub fn new(folder: &Path) -> Self {
+        *RUN_FOLDER.lock().unwrap_or_else(PoisonError::into_inner) =
+            folder.parent().map(Into::into);
+        Shown::default()
+    }
+
     /// Adds the writes that lead to `stored`. `asked` is the last entry of the snapshot that this
     /// call has asked for.
     pub fn follow(&mut self, stored: Disk, asked: Option<EntryId>, answer: &mut Answer) {

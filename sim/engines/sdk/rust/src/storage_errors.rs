@@ -119,6 +119,15 @@ pub fn take_panic(message: impl FnOnce() -> String) -> bool {
     outcome.has_panicked
 }
 
+/// Runs what still follows from a panic that has stopped a node.
+#[cold]
+pub fn ignoring_panics(work: impl FnOnce()) {
+    state().outcome.has_panicked = true;
+    IS_USED.store(true, Relaxed);
+    drop(std::panic::catch_unwind(std::panic::AssertUnwindSafe(work)));
+    end();
+}
+
 #[inline]
 pub fn has_panicked() -> bool {
     IS_USED.load(Relaxed) && state().outcome.has_panicked

@@ -1,7 +1,10 @@
 package wavetank;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributeView;
+import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -58,6 +61,7 @@ public final class OwnFiles {
       return;
     }
     if (StorageErrors.writeFails("sync")) {
+      files.markFailedSync(file);
       throw new IOException("Input/output error");
     }
     synchronized (files) {
@@ -65,6 +69,21 @@ public final class OwnFiles {
         announcer.announce(file.toAbsolutePath().toString());
         files.unplaced++;
       }
+    }
+  }
+
+  /**
+   * Sets the file's times, by which Wavetank sees whether it is written again. A store into a
+   * memory map need not change them, so a node with such a map gets no mark.
+   */
+  private void markFailedSync(Path file) throws IOException {
+    Path maps = Path.of("/proc/self/maps");
+    if (Files.exists(maps)
+        && file.toRealPath().startsWith(folder)
+        && Files.readAllLines(maps).stream()
+            .noneMatch(line -> line.contains("w-s ") && line.contains(folder + "/"))) {
+      FileTime mark = FileTime.fromMillis(1_000_000_000_000L);
+      Files.getFileAttributeView(file, BasicFileAttributeView.class).setTimes(mark, mark, null);
     }
   }
 

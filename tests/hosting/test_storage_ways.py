@@ -1,0 +1,77 @@
+"""Runs the table of storage_ways.py. tests/bindings/test_own_files_bindings.py has Java and Rust."""
+
+import shutil
+import sys
+
+import pytest
+from go_projects import go
+from harness import ROOT, Case, built
+from storage_ways import GO_STORE, RIGHT, UNSEEN, WRONG, variables
+
+pytestmark = [pytest.mark.slow, pytest.mark.skipif(sys.platform != "linux", reason="needs Linux")]
+
+# Crashes in the sync of a vote and of an entry, after a failed sync, and at rest.
+CRASHES = """cluster 2; tolerant; elect n1; repeat {}
+    hold disk n2; timeout n2; crash n2; release disk n2; restart n2
+    crash n1; restart n1; elect n1; converge
+    hold disk n2; propose n1 "add 1"; settle; crash n2; release disk n2; restart n2; converge
+    disk n2 error write; propose n1 "add 1"; settle; crash n2; restart n2; converge
+    crash n2; restart n2
+end""".replace(";", "\n")
+
+
+@pytest.fixture(scope="module", params=["c", "go", "python"])
+def engine(request, tmp_path_factory):
+    if request.param == "c":
+        return built("tests/engines/own_files/ways.so")
+    if request.param == "python":
+        return f"python3 -S {ROOT}/tests/engines/own_files/ways/way_engine.py"
+    t = Case(str(tmp_path_factory.mktemp("ways")))
+    t.wavetank("new", "--engine", "goroutines", "mine").expect(0)
+    shutil.copy(f"{ROOT}/docs/examples/own_files/main.go", t.path("mine"))
+    t.write("mine/raft/files.go", GO_STORE)
+    go(t, "mine", "run", "wavetank/goroutines/builder", "-ldflags=-w")
+    return t.path("mine/engine")
+
+
+def crash(t, engine, way, times):
+    scenario = t.scenario("x.scenario", CRASHES.format(times))
+    return t.wavetank("run", "--no-trace", "--engine", engine, scenario, env=variables(way))
+
+
+def search(t, engine, way, seeds):
+    return t.wavetank("fuzz", "-j1", "--engine", engine, "--seeds", seeds, env=variables(way))
+
+
+@pytest.mark.parametrize("name", RIGHT)
+def test_a_right_way_survives_crashes(t, engine, name):
+    crash(t, engine, RIGHT[name], 5).expect(0, out="1 passed")
+
+
+@pytest.mark.parametrize("name", WRONG)
+def test_a_wrong_way_loses_what_was_confirmed(t, engine, name):
+    report = " ".join(crash(t, engine, WRONG[name], 20).expect(1, out="is violated").out.split())
+    assert "lost in the restart" in report, report
+    assert ("had truncated the file" in report) == ("truncated" in name), report
+    assert ("sync had failed" in report) == ("error" in name), report
+
+
+@pytest.mark.parametrize("name", UNSEEN)
+def test_a_doubt_counts_for_the_library_and_is_named(t, engine, name):
+    way, words = UNSEEN[name]
+    crash(t, engine, way, 5).expect(0, out="1 passed")
+    limits = " ".join(search(t, engine, way, "1..1").expect(0).out.split()).split("not judged:")[1]
+    assert words in limits and "no byte is damaged" in limits
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("name", RIGHT)
+def test_a_search_finds_nothing_in_a_right_way(t, engine, name):
+    search(t, engine, RIGHT[name], "1..40").expect(0, out="40 judged to the end")
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("name", WRONG)
+def test_a_search_finds_a_wrong_way(t, engine, name):
+    assert any(search(t, engine, WRONG[name], f"{first}..{first + 9}").code == 1
+               for first in range(1, 500, 10))
