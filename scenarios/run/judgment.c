@@ -1,6 +1,7 @@
 /* judgment.c - see judgment.h. */
 #include "scenarios/run/judgment.h"
 #include "sim/accepted_loss.h"
+#include "sim/outstanding.h"
 
 #include <assert.h>
 #include <inttypes.h>
@@ -30,12 +31,14 @@ run_caveats run_caveats_of(const sim *cluster)
 {
     return (run_caveats){.has_confirmed = sim_library_has_confirmed(cluster),
                          .has_doubted = sim_library_only_doubts(cluster),
-                         .writes_given_up = sim_writes_given_up(cluster)};
+                         .writes_given_up = sim_writes_given_up(cluster),
+                         .missed_error = sim_missed_error_line(cluster)};
 }
 
 bool run_caveats_matter(const run_caveats *caveats)
 {
-    return (caveats->has_doubted && !caveats->has_confirmed) || caveats->writes_given_up;
+    return (caveats->has_doubted && !caveats->has_confirmed) || caveats->writes_given_up ||
+           caveats->missed_error;
 }
 
 run_judgment run_judgment_of(const scenario *s, const sim *cluster,
@@ -66,6 +69,9 @@ static void merge_caveats(run_judgment *all, const run_judgment *part)
         all->caveats.writes_given_up = part->caveats.writes_given_up;
     if (part->lossy_runs && (!all->lossy_runs || part->lossy_seed < all->lossy_seed))
         all->lossy_seed = part->lossy_seed;
+    const uint32_t missed = part->caveats.missed_error;
+    if (missed && (!all->caveats.missed_error || missed < all->caveats.missed_error))
+        all->caveats.missed_error = missed;
     all->lossy_runs += part->lossy_runs;
     if (all->passed)
         run_lines_intersect(&all->skipped, &part->skipped);
@@ -107,6 +113,10 @@ void run_judgment_put_caveats(const run_judgment *j, sim_text *out)
                         out->len > start ? ", and " : "",
                         writes > 1 && j->lossy_runs > 1 ? "up to " : "", writes,
                         writes == 1 ? " was" : "s were");
+    if (j->caveats.missed_error)
+        sim_text_format(out, "%sthe storage error of line %" PRIu32 " never arrived%s",
+                        out->len > start ? ", and " : "", j->caveats.missed_error,
+                        j->passed > 1 ? " in at least one run" : "");
 }
 
 /* ---- repeating --------------------------------------------------------------------------- */

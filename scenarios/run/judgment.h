@@ -42,6 +42,7 @@ typedef struct run_caveats {
     bool has_confirmed;       /* the library has reported a success */
     bool has_doubted;         /* it has answered "unknown" where it knew the outcome */
     uint64_t writes_given_up; /* by `accepting loss`; of several runs, the most */
+    uint32_t missed_error;    /* the first line whose `disk n1 error` never arrived, or 0 */
 } run_caveats;
 
 typedef struct run_judgment {

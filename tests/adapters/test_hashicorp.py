@@ -245,6 +245,10 @@ def test_the_mode_files_runs_on_boltdb_and_the_snapshot_files(t):
         "snapshots": files + """isolate n3; propose n1 "add 1"; settle; snapshot n1; heal; converge
             crash n1; shutdown n3; restart n1 n3
             expect n1 snapshot 2@1 and n3 snapshot 2@1 state "1" """,
+        "snapshot_on_a_held_disk": files + """isolate n3; propose n1 "add 5"; converge
+            snapshot n1 n2; hold disk n3; heal; heartbeat n1
+            await event deliver n3 type InstallSnapshot within 1s; expect n3 state "0"
+            release disk n3; converge; expect n3 state "5" """,
         "members": files + """remove n3 at n1; settle; crash n1 n2; restart n1 n2; isolate n3
             elect n2; propose n2 "add 1" as w; settle; expect w ok""",
         "a_second_voter_loses_what_it_has_not_confirmed": """cluster 2; option modes "files"

@@ -128,6 +128,17 @@ def test_a_removed_leader_of_etcd_may_keep_its_removed_target(t: Case) -> None:
     check_cases(t, built_engine("etcd", "etcd"), {"kept": cluster + commands})
 
 
+@pytest.mark.parametrize("setup, code", [("learner n4; elect n1", 1),
+                                         ("spare n4; elect n1; add n4 learner", 1),
+                                         ("learner n4; elect n1; converge; promote n4", 0)])
+def test_etcd_forces_no_new_cluster_on_a_learner(t: Case, setup: str, code: int) -> None:
+    text = f"cluster 3; {setup}; converge; crash all; restart n4 forcing config n4"
+    scenario = t.scenario("x.scenario", text.replace(";", "\n"))
+    t.wavetank("run", "--engine", built_engine("etcd", "etcd"), scenario).expect(
+        code, out="n4 is a learner and no voter" if code else "1 passed")
+    t.wavetank("run", scenario).expect(0, out="1 passed")
+
+
 def test_hashicorp_answers_requests_and_shuts_down_with_a_stopped_thread(t: Case) -> None:
     """A follower's main goroutine is stopped, so only the adapter could answer at once."""
     stopped = CLUSTER.format("") + "preempt n2 at {}; propose n2 \"add 1\"; ".format(
