@@ -191,6 +191,10 @@ static void put_leaderships(const import_summary *s, const char *const *groups, 
                                  moment(s->t, l->began), "until", moment(s->t, l->ended),
                                  "ended", take(&ending), "may_continue", l->may_continue,
                                  "observations", observations_of(s, import_observations(s, l)));
+        if (l->first_skipped)
+            json_object_set_new(
+                item, "skipped_terms",
+                json_pack("[oo]", known(l->first_skipped), known(l->last_skipped)));
         const import_coincidences near = import_coincidences_of(s, l);
         if (near.n)
             json_object_set_new(item, "coincidences", coincidences_of(s, &near));

@@ -271,6 +271,16 @@ static void put_resignation(const trace *t, const trace_leadership *l, sim_text 
     import_put_citation(t, e, out);
 }
 
+static void put_skipped_terms(const trace_leadership *l, sim_text *out)
+{
+    const bool is_one = l->first_skipped == l->last_skipped;
+    sim_text_format(out, "    lines are missing for term%s %" PRIu64, is_one ? "" : "s",
+                    l->first_skipped);
+    if (!is_one)
+        sim_text_format(out, " to %" PRIu64, l->last_skipped);
+    sim_text_put(out, ", so it may have ended earlier\n");
+}
+
 static void put_end(const import_summary *s, const trace_leadership *l, sim_text *out)
 {
     const trace *t = s->t;
@@ -282,11 +292,14 @@ static void put_end(const import_summary *s, const trace_leadership *l, sim_text
     const trace_event *cited = import_ending_event(l);
     sim_text_put(out, l->may_continue ? "    may have ended" : "    ended");
     if (trace_was_elected(l) && import_wall_us(l->began))
-        import_put_span(s, l->reason == TRACE_RESTARTED ? " within " : " after ",
-                        l->ended->at_us - l->began->at_us, false, out);
+        import_put_span(
+            s, l->reason == TRACE_RESTARTED || l->first_skipped ? " within " : " after ",
+            l->ended->at_us - l->began->at_us, false, out);
     sim_text_put(out, ": ");
     import_put_ending(t, l, out);
     import_put_citation(t, cited, out);
+    if (l->first_skipped)
+        put_skipped_terms(l, out);
     import_put_cause(s, l, out);
     const import_coincidences near = import_coincidences_of(s, l);
     for (uint32_t i = 0; i < near.n; i++) {

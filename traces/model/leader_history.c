@@ -353,7 +353,8 @@ static bool leader_is_known(const sweep *s, const trace_event *now, sim_set cove
         return false; /* a majority is about to vote for its successor */
     if (now < l->shown && l->term && !(none & ~s->down))
         return true; /* a term has one leadership, which a later line still shows */
-    if (now >= l->shown && l->ended && trace_observes(l->ended, SIM_OBSERVED_HAD_LEADER))
+    if (now >= l->shown && l->ended &&
+        (l->first_skipped || trace_observes(l->ended, SIM_OBSERVED_HAD_LEADER)))
         return false; /* its successor took over at an unknown time */
     sim_set witnesses = covered & ~s->restarting & ~s->deserted & ~s->campaigning & ~s->down;
     for (sim_id id = 0; !witnesses && (id = sim_next(s->logged, id));) {

@@ -277,6 +277,40 @@ static void confirm_handovers(const succession *s)
     }
 }
 
+static bool is_same_line(const trace_event *a, const trace_event *b)
+{
+    return a->origin && b->origin && a->node_id == b->node_id &&
+           strcmp(a->origin->source, b->origin->source) == 0;
+}
+
+/* The term in which the line of this event shows its server time out, campaign or lead; or 0.
+ */
+static uint64_t term_of_campaign(const trace_event *first, const trace_event *end)
+{
+    uint64_t term = 0;
+    bool campaigns = false;
+    for (const trace_event *e = first; e < end && is_same_line(e, first); e++) {
+        term = e->delta->changed & SIM_STATE_TERM ? e->delta->term : term;
+        campaigns |= e->kind == SIM_EVENT_TIMER || trace_campaigns(e) ||
+                     (e->kind == SIM_EVENT_ROLE && e->as->role.to == SIM_LEADER);
+    }
+    return campaigns ? term : 0;
+}
+
+/* A follower can learn any higher term at once, but a candidate raises its term only by one. */
+static void find_skipped_terms(trace_leadership *l, const trace_event *end)
+{
+    const uint64_t term = l->term && l->ended ? term_of_campaign(l->ended, end) : 0;
+    uint64_t highest = l->term;
+    for (const trace_event *e = l->began; term > highest && e < l->ended; e++)
+        if (e->delta->changed & SIM_STATE_TERM && e->delta->term > highest)
+            highest = e->delta->term;
+    if (term > highest && term - highest > 1) {
+        l->first_skipped = highest + 1;
+        l->last_skipped = term - 1;
+    }
+}
+
 const trace_event *trace_leadership_place(const trace *t, const trace_leadership *leadership)
 {
     const trace_event *began = leadership->began, *e = began;
@@ -297,6 +331,8 @@ trace_leadership *trace_leaderships_until(const trace *t, uint64_t seq, size_t *
             read_event(&s, &t->events[i]);
     end_if_silent(&s);
     confirm_handovers(&s);
+    for (size_t i = 0; t->imported && i < s.n; i++)
+        find_skipped_terms(&s.all[i], t->events + seq);
     *n = s.n;
     return s.all;
 }
