@@ -52,6 +52,7 @@ struct lang_parser {
     bool cluster_missed;  /* that was reported */
     bool acted, stopped;
     const lang_line *title_at, *about_at, *seed_at, *app_at, *engine_at, *cluster_at;
+    bool has_suggested_app;
     const lang_line *members_at;                   /* the last `spare` or `learner` */
     const lang_line *options_at[LANG_OPTIONS_MAX]; /* by row of sim_option_table */
     sim_preset presets[SIM_NODES_MAX];

@@ -1,5 +1,6 @@
 /* clients.c - the commands of clients: requests and reads. */
 #include "scenarios/lang/commands/commands.h"
+#include "scenarios/lang/hints/mending.h"
 #include "sim/base/input.h"
 
 #include <string.h>
@@ -37,11 +38,38 @@ static void normalize_spaces(lang_parser *p, lang_args *out)
     out->text = text;
 }
 
+/* A new bank understands a deposit, although it refuses it for want of an account. */
+static bool app_understands(const sim_app *app, const lang_args *a)
+{
+    return lang_app_has_command(app, a->text) || app_accepts(app, a->text, a->len);
+}
+
+/* A request is `ok` even if the application answers with an error, so a scenario that lacks its
+ * line `app` would pass in silence. */
+static void suggest_app(lang_parser *p, const lang_args *a)
+{
+    if (p->app_at || p->has_suggested_app || p->dry || app_understands(p->s->config.app, a))
+        return;
+    const char *lines = NULL;
+    for (const char *const *name = sim_app_names; *name; name++)
+        if (app_understands(sim_app_find(*name), a))
+            lines = lang_format(p->arena, "%s%s'app %s'", lines ? lines : "",
+                                lines ? " or " : "", *name);
+    if (!lines)
+        return;
+    const lang_token *t = &p->tokens[p->at - 1];
+    p->has_suggested_app = true;
+    lang_warn_in_runs(p->diags, (lang_place){p->line, t->column, t->width, p->frame},
+                      lang_format(p->arena, "it is understood with %s in the set-up", lines),
+                      "the default application, a counter, answers this command with an error");
+}
+
 static bool parse_command(lang_parser *p, const char *what, lang_args *out)
 {
     if (!lang_parse_text(p, what, &out->text, &out->len))
         return false;
     normalize_spaces(p, out);
+    suggest_app(p, out);
     return out->len <= COMMAND_BYTES_MAX ||
            lang_mistake(p, &p->tokens[p->at - 1], NULL, "a command has at most %d bytes",
                         COMMAND_BYTES_MAX);

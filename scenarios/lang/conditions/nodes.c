@@ -544,8 +544,8 @@ const scenario_command_info lang_node_conditions[] = {
      .summary = "The nodes are candidates.",
      .text = "",
      .example = "cluster 3\ntimeout n1\nexpect n1 candidate\n",
-     .guesses = LANG_GUESSES(
-         {"candidates campaigning campaigns", "expect n1 *candidate*", NULL}),
+     .guesses =
+         LANG_GUESSES({"candidates campaigning campaigns", "expect n1 *candidate*", NULL}),
      .ops = &(const lang_ops){WORD(role), .reads = SIM_STATE_ROLE}},
     {.name = "learner",
      .forms = "NODES learner",
@@ -566,7 +566,7 @@ const scenario_command_info lang_node_conditions[] = {
                 "isolate n1\nawait leader other than n1 within 2s\nexpect n1 leader\n",
      .guesses = LANG_GUESSES(
          {"leads leading master primary wins elected is-leader one-leader single-leader "
-          "some-leader any-leader has-leader leader-elected",
+          "1-leader some-leader any-leader has-leader leader-elected",
           "expect n1 *leader*", NULL},
          {"new-leader another-leader different-leader other-leader leader-change "
           "leader-changes leader-changed",
@@ -588,8 +588,8 @@ const scenario_command_info lang_node_conditions[] = {
      .summary = "The candidate that the nodes voted for in their current term.",
      .text = "",
      .example = "cluster 3\ntimeout n1\nexpect n1 vote n1\nexpect n2 vote nobody\n",
-     .guesses = LANG_GUESSES(
-         {"voted voted-for votes-for vote-for", "expect n1 *vote* n2", NULL}),
+     .guesses =
+         LANG_GUESSES({"voted voted-for votes-for vote-for", "expect n1 *vote* n2", NULL}),
      .ops = &(const lang_ops){NODE(vote), .reads = SIM_STATE_VOTE}},
     {.name = "follows",
      .forms = "NODES follows NODE\nNODES follows nobody",
@@ -598,9 +598,9 @@ const scenario_command_info lang_node_conditions[] = {
              "all others follow it.",
      .example = "cluster 3\nelect n1\nexpect n2 n3 follows n1\nexpect n1 follows nobody\n"
                 "expect followers follows leader\nexpect all follows n1\n",
-     .guesses = LANG_GUESSES(
-         {"knows following follow follower-of leader-is leader-id knows-leader",
-          "expect n2 *follows* n1", NULL}),
+     .guesses =
+         LANG_GUESSES({"knows following follow follower-of leader-is leader-id knows-leader",
+                       "expect n2 *follows* n1", NULL}),
      .ops = &(const lang_ops){.value = followed,
                               .reads = SIM_STATE_ROLE | SIM_STATE_LEADER,
                               .node_parse = parse_node,
@@ -641,10 +641,10 @@ const scenario_command_info lang_node_conditions[] = {
      .summary = "The index and term of the last entry in the nodes' logs.",
      .text = "0, or 0@0, is the empty log.",
      .example = "cluster 3\nexpect all last 0@0\nelect n1\nexpect all last 1@1\n",
-     .guesses = LANG_GUESSES(
-         {"last-index last-log-index log-length log-len log-size length entries",
-          "expect n1 *last* 2", NULL},
-         {"last-term last-entry", "expect n1 last 2@1", "index@term"}),
+     .guesses =
+         LANG_GUESSES({"last-index last-log-index log-length log-len log-size length entries",
+                       "expect n1 *last* 2", NULL},
+                      {"last-term last-entry", "expect n1 last 2@1", "index@term"}),
      .ops = &(const lang_ops){.node_parse = parse_last,
                               .reads = SIM_STATE_LAST,
                               .node_holds = is_last,
@@ -664,8 +664,8 @@ const scenario_command_info lang_node_conditions[] = {
              "the log has replaced do not count, even while the disk still has them.",
      .example = "cluster 3\npreset elected n1\nhold disk n2\npropose n1 \"add 1\"\nsettle\n"
                 "expect n2 last 2 durable 1\n",
-     .guesses = LANG_GUESSES(
-         {"persisted flushed stable on-disk", "expect n1 *durable* 2", NULL}),
+     .guesses =
+         LANG_GUESSES({"persisted flushed stable on-disk", "expect n1 *durable* 2", NULL}),
      .ops = &(const lang_ops){NUMBER(durable), .reads = SIM_STATE_DURABLE}},
     {.name = "log",
      .forms = "NODES log \"1@1 2@1 …\"",
@@ -703,9 +703,8 @@ const scenario_command_info lang_node_conditions[] = {
          "not one of them.",
      .example = "cluster 3\nspare n4\npreset elected n1\nexpect n1 config n1 n2 n3\n"
                 "add n4\nsettle\nexpect n1 config n1 n2 n3 n4\n",
-     .guesses = LANG_GUESSES(
-         {"voters voter member members membership configuration peers",
-          "expect n1 *config* n1 n2 n3", NULL}),
+     .guesses = LANG_GUESSES({"voters voter member members membership configuration peers",
+                              "expect n1 *config* n1 n2 n3", NULL}),
      .ops = &(const lang_ops){.node_parse = parse_members,
                               .reads = SIM_STATE_CONFIG,
                               .node_holds = is_config,
@@ -773,8 +772,8 @@ const scenario_command_info lang_node_conditions[] = {
                 "began.",
      .text = "",
      .example = "cluster 3\nelect n1\nexpect n1 role_changes 2\nexpect n2 role_changes 0\n",
-     .guesses = LANG_GUESSES(
-         {"elections transitions flaps", "expect n1 *role_changes* 2", NULL}),
+     .guesses =
+         LANG_GUESSES({"elections transitions flaps", "expect n1 *role_changes* 2", NULL}),
      .ops = &(const lang_ops){NUMBER(role_changes), .available = has_role_changes}},
     {0},
 };

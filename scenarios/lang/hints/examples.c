@@ -108,33 +108,12 @@ static bool fill_nodes(filler *f, const char *example)
     return all > 0;
 }
 
-/* The same number of words, and a number for each N. */
-static bool fits_usage(const char *usage, const char *words)
-{
-    if (strncmp(usage, words, strcspn(usage, " ") + 1) != 0)
-        return false;
-    while ((usage = strchr(usage, ' ')) && (words = strchr(words, ' '))) {
-        usage++;
-        words++;
-        if (usage[0] == 'N' && strchr(" ", usage[1]) && !strchr("0123456789-$", *words))
-            return false;
-    }
-    return !usage && !strchr(words, ' ');
-}
-
-static bool has_command(const sim_app *app, const draft_word *text)
-{
-    for (const sim_app_command *c = app->commands; c->usage; c++)
-        if (fits_usage(c->usage, text->token.text))
-            return true;
-    return false;
-}
-
 /* The scenario's own application if it has this command, or else the first that has. */
 static const sim_app *app_with(const filler *f, const draft_word *text)
 {
     const sim_app *app = f->mender->parser->s->config.app;
-    for (const char *const *name = sim_app_names; app && !has_command(app, text); name++)
+    for (const char *const *name = sim_app_names;
+         app && !lang_app_has_command(app, text->token.text); name++)
         app = *name ? sim_app_find(*name) : NULL;
     return app;
 }

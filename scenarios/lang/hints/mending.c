@@ -185,7 +185,7 @@ static bool show_examples(mender *m, const draft *d, const draft_verdict *v, dra
 
 /* ---- the hint ---------------------------------------------------------------------------- */
 
-static const char *write_hint(mender *m, const drafts *found)
+static const char *write_hint(mender *m, const draft *written, const drafts *found)
 {
     sim_text hint = {0};
     const draft *first = found->at;
@@ -194,8 +194,9 @@ static const char *write_hint(mender *m, const drafts *found)
                  first->is_example || first->ignored_n ? "write, for instance: " : "write: ");
     for (const draft *d = first; d <= last; d++) {
         sim_text_format(&hint, "%s%s", d == first ? "" : ", or ", draft_line(m, d));
-        if (d->note)
-            sim_text_format(&hint, " (%s)", d->note);
+        const char *note = d->note ? d->note : draft_difference(written, d);
+        if (note)
+            sim_text_format(&hint, " (%s)", note);
         if (is_late(m, d))
             sim_text_put(&hint, " (before the first action)");
     }
@@ -244,7 +245,7 @@ static const char *find_hint(mender *m, drafts *out)
     out->n = v.is_valid;
     if (first.n &&
         (v.is_valid || rewrite(m, &first, &v, 0, out) || show_examples(m, &first, &v, out)))
-        return write_hint(m, out);
+        return write_hint(m, &first, out);
     *out = (drafts){{respelled}, stands};
     return has_similar && !stands ? p->similar.otherwise : NULL;
 }

@@ -16,6 +16,8 @@
 void lang_mend(lang_parser *p, uint32_t first);
 /* The line at hand has a mistake, and is not parsed.  Later lines may still use its names. */
 void lang_keep_names(lang_parser *p);
+/* Whether the text has the form of one of the application's commands. */
+bool lang_app_has_command(const sim_app *app, const char *text);
 
 /* ---- what the files of hints/ share ------------------------------------------------------ */
 
@@ -91,6 +93,11 @@ draft_rule draft_use_sign, draft_drop_filler, draft_name_node, draft_use_variabl
     draft_put_nodes_first, draft_use_bound, draft_add_quotes, draft_add_keyword,
     draft_split_word, draft_end_fault, draft_change_command, draft_put_not_first,
     draft_drop_verb;
+
+/* meanings.c */
+
+/* A note if the mended line means something else than the written one, or NULL. */
+const char *draft_difference(const draft *written, const draft *mended);
 
 /* examples.c */
 
