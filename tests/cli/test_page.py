@@ -1122,11 +1122,26 @@ def picture_example(name):
 
 
 @pytest.mark.slow
+def test_the_repairs_need_no_scrolling_and_expectations_count_as_in_run(t):
+    b = playground(t, "cluster 3\nawait leader within 1s\nnever no leader within 100ms\n"
+                      "settle until leader\nconverge\nrepeat 3\nexpect leader\nend\n")
+    count = re.search(r"\d+ expectations", t.wavetank("run", "a.scenario").expect(0).out)[0]
+    b.wait(f"$('why').textContent.startsWith({count!r})")
+    text = "cluster 3\nelect n1\ncut n1 <-> n2\nadvance 1s\nexpect all follows n1\n"
+    b.value(f"$('text').value = {text!r}; run()")
+    b.wait("!$('changes').hidden")
+    b.value("$('reason_text').textContent += '\\nA longer reason.'.repeat(20)")
+    bottom = "$('{}').getBoundingClientRect().bottom".format
+    assert b.value(f"{bottom('changes')} <= {bottom('explained')} + 1")
+    assert not b.problems
+
+
+@pytest.mark.slow
 def test_the_reason_of_a_failure_needs_no_click_and_is_that_of_the_report(t):
     b = playground(t, 'cluster 5\nelect n1\ncrash n5\nsection "Alone"\npartition n1 | n2 n3 n4 n5\n'
                       'propose n1 "add 1" as a\nsettle\nexpect a ok\n')  # reruns clear the crash
     report = t.wavetank("run", "a.scenario").expect(1).out
-    reason = re.search(r"^Why it waits\n((?:  .*\n)+)", report, re.M)[1].split()
+    reason = re.search(r"^Why it failed\n((?:  .*\n)+)", report, re.M)[1].split()
     b.wait(f"$('reason_text').textContent.trim().split(/\\s+/).join(' ') === {' '.join(reason)!r}")
     assert is_in_view(b, "#reason") and "n5 is down" not in b.value("$('overview').textContent")
     b.value(f"$('text').value = {ELECTS!r}; run()")

@@ -136,10 +136,10 @@ def test_why_an_expectation_failed_is_an_event(t):
 
 def test_the_report_tells_why_what_was_awaited_never_came(t):
     t.scenario("a.scenario", "cluster 3\npartition n1 | others\nawait leader n1 within 1s\n")
-    t.wavetank("run", "a.scenario").expect(
+    t.wavetank("run", "--verbose", "a.scenario").expect(
         1, out=["How it came to this", "  leader n2", "candidate -> leader"])
     t.scenario("a.scenario", "cluster 3\npartition n1 | others\nnever leader n2 within 1s\n")
-    t.wavetank("run", "a.scenario").expect(
+    t.wavetank("run", "--verbose", "a.scenario").expect(
         1, out=["it came to hold: leader n2", "How it came to this", "candidate -> leader"])
 
 

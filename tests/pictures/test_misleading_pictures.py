@@ -52,7 +52,7 @@ def test_a_picture_gives_the_reasons_of_the_report(t, command, text):
     report = run(t, text, *(["--svg"] if command == "run" else [])).expect(1).out
     if command == "render":
         t.wavetank("render", "out/json/a.trace.jsonl").expect(0)
-    reasons = " ".join(re.search(r"^Why it waits\n(  .*\n)+", report, re.M)[0].split())
+    reasons = " ".join(re.search(r"^Why it \w+\n(  .*\n)+", report, re.M)[0].split())
     assert reasons in " ".join(map(words_of, pictures(t)))
     assert text != IDLE_CRASH or "n5 is down" not in reasons
 

@@ -30,7 +30,7 @@ def debug(t, script, *commands):
 
 def why(t, script):
     """The explanation, and the steps."""
-    return debug(t, script, ":why").split("Why it waits")[-1].split("Causes")
+    return debug(t, script, ":why").split("Why it ")[-1].split("Causes")
 
 
 def annotation(t, script):

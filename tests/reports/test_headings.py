@@ -25,7 +25,7 @@ def test_a_refused_request_does_not_wait(t, line):
 
 
 def test_a_client_that_opens_its_session_still_waits(t):
-    script = 'request alice "add 1" to n1 as p; settle; expect p ok'
+    script = 'request alice "add 1" to n1 as p; settle until p ok'
     assert explanation(t, script).startswith("Why it waits: Request 'p' to n1 returned 'no_leader")
 
 
@@ -52,12 +52,12 @@ def test_the_snapshot_of_a_crashed_node_differs(t):
 
 
 def test_an_open_request_waits(t):
-    script = 'elect n1; isolate n1; propose n1 "add 1" as p; expect n1 state "1"'
+    script = 'elect n1; isolate n1; propose n1 "add 1" as p; settle until n1 state "1"'
     assert explanation(t, script).startswith("Why it waits: Entry 2@1 is durable only on n1")
 
 
 def test_a_state_waits_for_a_leader_while_an_entry_is_left(t):
-    script = 'elect n1; propose n1 "add 1"; settle; crash n1; expect n2 state "1"'
+    script = 'elect n1; propose n1 "add 1"; settle; crash n1; settle until n2 state "1"'
     assert explanation(t, script).startswith("Why it waits: ")
 
 
@@ -88,7 +88,8 @@ def test_a_failed_write_names_its_storage_error(t):
      "n3 does not hear n1 (cut, line 3)."),
 ])  # fmt: skip
 def test_a_role_or_a_vote_waits(t, script, reason):
-    assert explanation(t, script) == f"Why it waits: {reason}"
+    heading = "Why it waits" if "await" in script else "Why it failed"
+    assert explanation(t, script) == f"{heading}: {reason}"
 
 
 def test_any_other_wait_is_explained_by_the_cluster(t):

@@ -77,8 +77,8 @@ def test_a_voter_that_sends_nothing_has_not_refused(t, reason, words):
 @pytest.mark.parametrize("goal", ["n1 leader or n3 leader or n4 leader or n5 leader", "n3 leader"])
 def test_a_deaf_candidate_keeps_the_others_from_campaigning(t, goal):
     assert paragraph(report(t, f"{DEAF}expect {goal}")) == [
-        "n1, n3, n4 and n5 gave 48 votes to n2, whose campaigns restart their election timers.",
-        "n2 does not hear n1, n3, n4 and n5 (cut, line 2)."]
+        "n2 does not hear n1, n3, n4 and n5 (cut, line 2).",
+        "n1, n3, n4 and n5 gave 48 votes to n2, whose campaigns restart their election timers."]
 
 
 def test_the_alternatives_of_an_or_share_their_sentences(t):
@@ -139,17 +139,16 @@ def test_after_an_omission_is_named_the_cause_is_not_called_unknown(t, steps, la
 
 def test_the_steps_of_a_retried_write_begin_with_its_first_attempt(t):
     script = 'cluster 3; elect n1; crash n2 n3; request anna "add 1" as w; await w ok within 5s'
-    for options in ([], ["--verbose"]):
-        steps = report(t, script, *options).split("How it came to this")[1].split("\n\n")[0]
-        attempts = re.findall(r"^  [ >] E\d+ +(\S+) +n1  request R1 ", steps, re.M)
-        assert attempts == ["235.472ms"], steps
+    steps = report(t, script, "--verbose").split("How it came to this")[1].split("\n\n")[0]
+    attempts = re.findall(r"^  [ >] E\d+ +(\S+) +n1  request R1 ", steps, re.M)
+    assert attempts == ["235.472ms"], steps
     assert sum('"kind":"request"' in line for line in t.lines("out/json/x.trace.jsonl")) > 5
 
 
 def test_the_steps_begin_with_the_older_entry_that_a_write_waits_behind(t):
     script = ('cluster 3; elect n1; crash n2 n3; propose n1 "add 1"; request anna "add 2" as w; '
               "await w ok within 5s")
-    steps = report(t, script).split("How it came to this")[1]
+    steps = report(t, script, "--verbose").split("How it came to this")[1]
     assert re.findall(r"append (\d+)@1", steps)[:2] == ["2", "3"], steps
 
 

@@ -42,6 +42,7 @@ class Files:
         return self.lines[path.rsplit("/", 1)[-1] if path else self.main]
 
     def apply(self, change: str) -> None:
+        change = re.sub(r": it holds after \S+$", "", change)
         if found := re.match(r"with seed (\d+) ", change):
             self.arguments += ["--seed", found[1]]
         elif found := re.fullmatch(r"with `(option [^`]*)`", change):

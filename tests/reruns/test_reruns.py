@@ -42,7 +42,7 @@ CASES = {
     ),
     "a short await": (
         "cluster 3\n  await leader within 100ms  # too soon\n",
-        ["with `await leader within 300ms` in place of line 2"],
+        ["with `await leader within 300ms` in place of line 2: it holds after 237ms"],
     ),
     "a short advance": (
         "cluster 3\nadvance 10ms\nexpect leader\n", ["with `advance 2s` in place of line 2"]
@@ -111,7 +111,7 @@ def test_the_paragraph_follows_why_it_waits_and_is_left_out_when_empty(t: Case) 
     t.write("wrong.scenario", CASES["a wrong value"][0])
     for arguments in [], ["--verbose"], ["--keep-going"], ["--junit", "x.xml"]:
         out = t.wavetank("run", *arguments, "x.scenario").expect(1).out
-        assert re.search(rf"\nWhy it waits\n(  .*\n)+\n{HEADING}\n", out), out
+        assert re.search(rf"\nWhy it failed\n(  .*\n)+\n{HEADING}\n", out), out
     assert ITS_CHANGES[0] in t.read("x.xml")
     t.wavetank("run", "wrong.scenario").expect(1, not_out=HEADING)
 
@@ -163,7 +163,7 @@ def test_a_time_by_luck_does_not_point_to_let(t: Case) -> None:
     t.write("x.scenario", "cluster 3\nawait leader within 190ms\n")
     seed, wait = changes_in(t.wavetank("run", "--seeds", "1..20", "x.scenario").expect(1).out)
     assert seed.endswith(": the result depends on the seed"), seed
-    assert wait == "with `await leader within 570ms` in place of line 2"
+    assert wait == "with `await leader within 570ms` in place of line 2: it holds after 237ms"
 
 
 # ---- faults without an effect --------------------------------------------------------------------
@@ -279,7 +279,7 @@ def test_the_debugger_shows_them_at_the_failure(t: Case, name: str) -> None:
     text, wanted = CASES[name]
     changes(t, text)
     assert changes_in(why(t, "f")) == wanted
-    assert name == "never" or "Why it waits" in why(t, "f")
+    assert name == "never" or "Why it " in why(t, "f")
     assert HEADING not in why(t, "g 5")
 
 

@@ -173,7 +173,8 @@ void run_put_settings(const run_settings *s, sim_text *out)
         sim_text_put(out, s->foreign);
 }
 
-/* A trace holds all that its run was given; a scenario has to be given it again. */
+/* A trace holds all that its run was given, apart from the engine.  A scenario has to be given
+ * all of it again. */
 static void add_commands(const run_settings *s, const load_name *name, const char *trace_path,
                          uint64_t seq, bool is_short, sim_text *out)
 {
@@ -183,7 +184,8 @@ static void add_commands(const run_settings *s, const load_name *name, const cha
     sim_text_put(&again, "");
     if (!trace_path)
         run_put_settings(s, &again);
-    sim_text_format(&at, "%s --at %" PRIu64, again.at, seq);
+    sim_text_format(&at, "%s --at %" PRIu64, trace_path ? trace_or_empty(s->foreign) : again.at,
+                    seq);
     sim_text_format(out, "\n%sWhat next%s\n", s->colour ? "\033[1m" : "",
                     s->colour ? "\033[0m" : "");
     if (trace_path || !(over->options_n || over->keep_going)) { /* replay lacks these options */

@@ -339,7 +339,7 @@ function showCombinations(answer) {
 const heldLines = ({ events }) => new Set(events.line.filter((_, i) => events.weight[i] === HELD));
 function sayResult(run) {
     const { result, why, events } = run;
-    const held = heldLines(run).size;
+    const held = run.expectations;
     const counted =
         (held ? plural(held, 'expectation') + ' ✓, ' : '') + plural(events.words.length, 'event');
     const violates = run.traffic.some(row => row[1] === 'violation');

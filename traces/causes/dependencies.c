@@ -442,6 +442,8 @@ static bool finish(const trace *t, const trace_event *failure, const trace_waiti
     blamed_faults_add(t, d);
     marks_add_symptoms(t, d);
     d->blames = is_violation || crash || circles || trace_guilty_step(d);
+    if (!d->blames && failure && trace_is_failure(failure))
+        losses_set_aside(t, &t->events[failure->seq - 1], d);
     d->reason = failure && !is_violation ? trace_reason(t, failure) : 0;
     /* A crash or a circle may come from any earlier state, and a breach does not say what else
      * mattered. */
@@ -569,7 +571,7 @@ void trace_dependencies_free(trace_dependencies *d)
     d->step = d->next = NULL;
     d->idle = NULL;
     d->blames = false;
-    d->lines_n = d->losses_n = d->handling_n = d->marks_n = 0;
+    d->lines_n = d->losses_n = d->other_losses_n = d->handling_n = d->marks_n = 0;
 }
 
 /* ---- the nearest steps ---- */

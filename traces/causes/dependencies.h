@@ -1,4 +1,4 @@
-/* dependencies.h - the events that a failure depends on (docs/explanations.md).
+/* dependencies.h - the events that a failure depends on (docs/reports.md).
  *
  *     trace_dependencies d;
  *     trace_dependencies_find(t, &d);
@@ -75,6 +75,9 @@ typedef struct trace_dependencies {
     trace_waiting waiting; /* at `end`; it has no lines unless the run is stuck */
     trace_loss losses[TRACE_LOSSES_MAX]; /* of what the failure is about, oldest first */
     uint32_t losses_n;
+    /* These follow them in the array.  No step is to blame, and the failed line is not about
+     * them, so only a full report has them. */
+    uint32_t other_losses_n;
     /* For each other rule that another step breaks, the first such step.  These are valid even
      * without `distance`. */
     trace_mark bystanders[TRACE_BYSTANDERS_MAX];
@@ -169,7 +172,7 @@ void trace_loss_account(const trace *t, const trace_loss *loss, sim_text *out);
 /* Appends each loss with its event, and for a failed line the writes that were given up. */
 void trace_losses_print(const trace *t, const trace_dependencies *d, bool colour,
                         sim_text *out);
-/* The same without the events. */
+/* The same without the events, and without what the failed line is not about. */
 void trace_losses_print_short(const trace *t, const trace_dependencies *d, bool colour,
                               sim_text *out);
 /* "Raft's rule (Figure 2, Candidates): A candidate with …" */

@@ -6,6 +6,7 @@
 #include "traces/causes/losses.h"
 #include "sim/base/memory.h"
 #include "traces/faults.h"
+#include "traces/model/typed_fields.h"
 
 #include <stdlib.h>
 
@@ -337,4 +338,58 @@ void losses_find(const trace *t, const trace_event *failure, trace_dependencies 
     trace_model_free(s->before);
     trace_model_free(s->after);
     free(s);
+}
+
+/* ---- failed lines ---- */
+
+static bool is_about_promise(const char *subject)
+{
+    return strcmp(subject, "term") == 0 || strcmp(subject, "vote") == 0;
+}
+
+static bool is_about_entries(const char *subject)
+{
+    static const char *const others[] = {"follows", "role_changes", "transferring",
+                                         "up",      "crashed",      "paused"};
+    for (size_t i = 0; i < sizeof others / sizeof *others; i++)
+        if (strcmp(subject, others[i]) == 0)
+            return false;
+    return !is_about_promise(subject) && sim_role_named(subject) == SIM_ROLE_COUNT;
+}
+
+/* A read has no entry that could be lost. */
+static bool is_read(const trace *t, const trace_event *e, const char *request)
+{
+    while (*request && e-- > t->events)
+        if (e->kind == SIM_EVENT_COMMAND && strcmp(trace_command_request(e), request) == 0)
+            return trace_verb(e) == SIM_VERB_READ;
+    return false;
+}
+
+void losses_set_aside(const trace *t, const trace_event *expectation, trace_dependencies *d)
+{
+    if (expectation->kind != SIM_EVENT_EXPECT)
+        return;
+    sim_arena arena = {0};
+    trace_parts parts;
+    trace_parts_of(t, expectation, &arena, &parts);
+    bool entries = !parts.n;
+    bool promises = !parts.n;
+    bool only_reads = parts.n > 0;
+    for (uint32_t i = 0; i < parts.n; i++) {
+        entries |= is_about_entries(parts.at[i].subject);
+        promises |= is_about_promise(parts.at[i].subject);
+        only_reads &= is_read(t, expectation, parts.at[i].about);
+    }
+    sim_arena_free(&arena);
+    trace_loss others[TRACE_LOSSES_MAX];
+    uint32_t kept = 0;
+    for (const trace_loss *loss = d->losses; loss < d->losses + d->losses_n; loss++) {
+        if (loss->first.index ? entries && (loss->was_durable || !only_reads) : promises)
+            d->losses[kept++] = *loss;
+        else
+            others[d->other_losses_n++] = *loss;
+    }
+    memcpy(d->losses + kept, others, d->other_losses_n * sizeof *others);
+    d->losses_n = kept;
 }

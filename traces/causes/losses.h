@@ -7,4 +7,7 @@
  * from the failure alone. `failure` is NULL for a stuck run. */
 void losses_find(const trace *t, const trace_event *failure, trace_dependencies *d);
 
+/* Moves the losses that the failed expectation is not about to `other_losses_n`. */
+void losses_set_aside(const trace *t, const trace_event *expectation, trace_dependencies *d);
+
 #endif

@@ -558,6 +558,20 @@ static void put_harm(trace_out *o, const trace *t)
     sim_text_free(&sentences);
 }
 
+/* As `run` counts them in a run that passes.  An `await` or a `never` that holds has only the
+ * event of its command. */
+static uint64_t count_expectations(const trace *t)
+{
+    uint64_t n = 0;
+    for (const trace_event *e = t->events; e < t->events + t->events_n; e++) {
+        const sim_verb verb = trace_verb(e);
+        n +=
+            e->kind == SIM_EVENT_EXPECT ||
+            ((verb == SIM_VERB_AWAIT || verb == SIM_VERB_NEVER) && !trace_command_failed(t, e));
+    }
+    return n;
+}
+
 /* ---- the whole ------------------------------------------------------------------------ */
 
 bool trace_export_page(const trace *t, uint32_t width, trace_sink sink)
@@ -573,7 +587,9 @@ bool trace_export_page(const trace *t, uint32_t width, trace_sink sink)
     put_text(o, "text", source.at);
     put_text(o, "result", t->complete ? t->footer.result : "cut short");
     put_text(o, "why", t->complete ? t->footer.why : "");
-    trace_out_put(o, "\"seed\":\"");
+    trace_out_put(o, "\"expectations\":");
+    trace_out_u64(o, count_expectations(t));
+    trace_out_put(o, ",\"seed\":\"");
     trace_out_u64(o, t->header.seed);
     trace_out_put(o, "\",");
     put_texts(o, "nodes", t->header.nodes, t->header.nodes_n);

@@ -21,7 +21,18 @@ static void put_log_at(const trace_model *model, uint32_t node, uint64_t index, 
                         receiver->last.term);
 }
 
-void trace_refusal_compared(const trace *t, const trace_event *delivery, sim_text *out)
+/* The consistency check of an append (thesis 3.5). */
+static const char *mismatch_of(const trace_model *model, uint32_t node, sim_entry_id prev)
+{
+    uint32_t n;
+    uint64_t term = 0;
+    if (prev.index > trace_model_nodes(model, &n)[node].last.index)
+        return "missing entry";
+    trace_model_entry(model, node, prev.index, &term, NULL);
+    return term && prev.term && term != prev.term ? "conflicting entry" : NULL;
+}
+
+const char *trace_refusal_compared(const trace *t, const trace_event *delivery, sim_text *out)
 {
     assert(delivery->kind == SIM_EVENT_DELIVER);
     const trace_envelope *m = trace_envelope_of(delivery);
@@ -32,17 +43,21 @@ void trace_refusal_compared(const trace *t, const trace_event *delivery, sim_tex
     uint32_t n;
     const trace_node *receiver = &trace_model_nodes(model, &n)[m->head.to - 1];
     const sim_entry_id id = is_append ? f.prev : f.last;
+    const char *reason = NULL;
     if (!m->term_unknown && !(receiver->unknown & SIM_STATE_TERM) &&
         m->head.term < receiver->term) {
         sim_text_format(out, "term %" PRIu64 " against its term %" PRIu64, m->head.term,
                         receiver->term);
+        reason = is_append ? "outdated term" : NULL;
     } else if ((is_append ? f.has_prev : f.has_last) && !(receiver->unknown & SIM_STATE_LAST) &&
                !t->imported) {
         sim_text_format(out, "%s %" PRIu64 "@%" PRIu64 " against ", is_append ? "prev" : "last",
                         id.index, id.term);
         put_log_at(model, m->head.to - 1U, is_append ? id.index : 0, out);
+        reason = is_append && !t->foreign ? mismatch_of(model, m->head.to - 1U, id) : NULL;
     }
     trace_model_free(model);
+    return reason;
 }
 
 bool trace_field_is_shown(const trace_envelope *message, const trace_value *field)

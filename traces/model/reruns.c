@@ -19,6 +19,14 @@ bool trace_fault_is_idle(const trace *t, uint32_t line)
     return false;
 }
 
+bool trace_line_decides(const trace *t, uint32_t line)
+{
+    for (uint32_t i = 0; t->reruns && i < t->reruns->deciding_lines_n; i++)
+        if (t->reruns->deciding_lines[i] == line)
+            return true;
+    return false;
+}
+
 void trace_reruns_print(const trace_reruns *reruns, bool colour, sim_text *out)
 {
     if (!reruns || !reruns->changes_n)

@@ -1,4 +1,4 @@
-/* reruns.h - what reruns of a scenario have shown about its failed line (docs/reruns.md).
+/* reruns.h - what reruns of a scenario have shown about its failed line (docs/reports.md).
  *
  * A trace has only one run, so it cannot say what would have happened without a fault.  Whoever
  * can run the scenario again (scenarios/run/reruns/reruns.h) lends the result to the trace
@@ -17,6 +17,7 @@ enum {
     TRACE_REMEDIES_MAX = 3,
     TRACE_REMEDY_TEXT_BYTES = 512,
     TRACE_IDLE_FAULTS_MAX = 32,
+    TRACE_DECIDING_LINES_MAX = 8,
 };
 
 typedef enum trace_remedy_kind {
@@ -44,6 +45,10 @@ typedef struct trace_reruns { /* plain data */
      * same way.  Nor does their removal let a wait succeed that otherwise does not. */
     uint32_t idle_faults[TRACE_IDLE_FAULTS_MAX];
     uint32_t idle_faults_n;
+    /* Lines of faults and options.  Without any one of them, or with another value, the failed
+     * line holds. */
+    uint32_t deciding_lines[TRACE_DECIDING_LINES_MAX];
+    uint32_t deciding_lines_n;
     /* The line also failed after `settle`, after `converge`, and with more time. */
     bool waiting_is_useless;
 } trace_reruns;
@@ -52,6 +57,8 @@ typedef struct trace_reruns { /* plain data */
 bool trace_reruns_found(const trace *t, trace_remedy_kind kind);
 /* Whether reruns have shown that the fault of this line has no effect on the failure. */
 bool trace_fault_is_idle(const trace *t, uint32_t line);
+/* Whether reruns have shown that the failure depends on the fault or option of this line. */
+bool trace_line_decides(const trace *t, uint32_t line);
 /* Appends an empty line, the heading "What would make it hold" and the indented changes.
  * Appends nothing if `reruns` is NULL or has no change. */
 void trace_reruns_print(const trace_reruns *reruns, bool colour, sim_text *out);

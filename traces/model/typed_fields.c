@@ -417,6 +417,13 @@ bool trace_heals_all(const trace_event *e)
     return e->kind == SIM_EVENT_HEAL && strcmp(e->as->links.text, "all") == 0;
 }
 
+bool trace_command_checks(const trace_event *e)
+{
+    const sim_verb verb = trace_verb(e);
+    return verb == SIM_VERB_AWAIT || verb == SIM_VERB_NEVER ||
+           (verb == SIM_VERB_SETTLE && strstr(e->as->text.text, " until "));
+}
+
 bool trace_command_is_about_noop(const trace_event *e)
 {
     const char *text = e->kind == SIM_EVENT_COMMAND ? e->as->text.text : "";

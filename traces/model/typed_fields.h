@@ -59,6 +59,8 @@ const char *trace_violation_words(const trace_event *violation, int fact, sim_ar
 #define TRACE_USUAL_LATENCY "default"
 /* Whether the event is that of a plain `heal`, which also resets loss and latency. */
 bool trace_heals_all(const trace_event *e);
+/* Whether the command checks a condition: `await`, `never` or `settle until`. */
+bool trace_command_checks(const trace_event *e);
 /* Whether it is a `hold noop` or a `release noop`. */
 bool trace_command_is_about_noop(const trace_event *e);
 /* The microseconds of a `skew`, or the parts per million of a `drift`.  False: it has none. */

@@ -169,17 +169,18 @@ static void put_given_up(const trace *t, const trace_dependencies *d, sim_text *
     }
 }
 
-static void put_losses(const trace *t, const trace_dependencies *d, bool with_events,
-                       bool colour, sim_text *out)
+static void put_losses(const trace *t, const trace_dependencies *d, bool is_full, bool colour,
+                       sim_text *out)
 {
     bool durable = false;
-    for (uint32_t i = 0; i < d->losses_n; i++) {
+    const uint32_t n = d->losses_n + (is_full ? d->other_losses_n : 0);
+    for (uint32_t i = 0; i < n; i++) {
         const trace_loss *loss = &d->losses[i];
         sim_text_put(out, colour ? "  \033[31m" : "  ");
         trace_loss_account(t, loss, out);
         sim_text_put(out, colour ? "\033[0m\n" : "\n");
         durable |= loss->was_durable && !is_accepted(t, d, loss);
-        if (!with_events || (i + 1 < d->losses_n && loss[1].seq == loss->seq))
+        if (!is_full || (i + 1 < n && loss[1].seq == loss->seq))
             continue;
         sim_text_put(out, "    > ");
         trace_event_line(t, &t->events[loss->seq - 1], colour, out);

@@ -3,6 +3,7 @@
 #include "sim/base/memory.h"
 #include "sim/checker/rules.h"
 #include "traces/causes/dependencies.h"
+#include "traces/model/typed_fields.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -168,8 +169,22 @@ void trace_guilty_output(const trace *t, const trace_event *failure, const char 
     put_output(t, failure, shown, false, colour, out);
 }
 
+/* Whether a line has failed, and the short report shows no step for it. */
+static bool is_blameless(const trace *t, const trace_event *failure)
+{
+    trace_dependencies d;
+    if (failure && trace_is_failure(failure))
+        trace_dependencies_of(t, failure, &d);
+    else
+        trace_dependencies_find(t, &d);
+    const bool blames = d.blames || t->violated || trace_engine_failure(t);
+    trace_dependencies_free(&d);
+    return !blames;
+}
+
 void trace_guilty_output_short(const trace *t, const trace_event *failure, const char *shown,
                                bool colour, sim_text *out)
 {
-    put_output(t, failure, shown, true, colour, out);
+    if (has_library_text(t) && !is_blameless(t, failure))
+        put_output(t, failure, shown, true, colour, out);
 }

@@ -4,7 +4,9 @@
  * lines.  The short one has the same sentences, all marked steps, and as many of the nearest
  * other steps as fit a few lines.  It says how many steps it leaves out.  Cutting the full
  * report after some lines would not do, because its steps are in the order of time, and the
- * marked ones are usually the last. */
+ * marked ones are usually the last.
+ *
+ * If a line fails and no step is to blame, the short report has no steps at all. */
 #ifndef TRACES_TEXT_SHORT_REPORT_H
 #define TRACES_TEXT_SHORT_REPORT_H
 #include "traces/trace.h"

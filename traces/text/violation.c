@@ -115,6 +115,18 @@ static void add_violation(const trace *t, const trace_event *violation, bool is_
     trace_dependencies_free(&d);
 }
 
+static void add_reason(const trace *t, const trace_event *e, const trace_dependencies *d,
+                       bool colour, sim_text *out)
+{
+    trace_waiting why;
+    if (!e->as->expect.passed && trace_why_it_fails(t, e->seq, &why)) {
+        if (trace_guilty_step(d))
+            trace_waiting_drop_doubt(&why);
+        trace_waiting_print(&why, colour, out);
+    }
+    trace_reruns_print(t->reruns, colour, out);
+}
+
 static void add_failure(const trace *t, const trace_event *e, bool is_short, bool colour,
                         sim_text *out)
 {
@@ -124,25 +136,23 @@ static void add_failure(const trace *t, const trace_event *e, bool is_short, boo
         return;
     trace_dependencies d;
     trace_dependencies_of(t, e, &d);
-    trace_waiting why;
-    const bool waits = !e->as->expect.passed && trace_why_it_fails(t, e->seq, &why);
-    if (waits && trace_guilty_step(&d))
-        trace_waiting_drop_doubt(&why);
-    if (waits)
-        trace_waiting_print(&why, colour, out);
-    trace_reruns_print(t->reruns, colour, out);
+    /* Without steps, the reason comes last, where a terminal still shows it. */
+    const bool has_steps = !is_short || d.blames;
+    if (has_steps)
+        add_reason(t, e, &d, colour, out);
     trace_restarts_report(t, e->seq, colour, out);
     trace_stops_report(t, e->seq, !is_short, colour, out);
-    if (!d.distance) {
-        trace_bystanders_print(&d, is_short, colour, out);
-        return;
+    if (d.distance)
+        add_losses(t, &d, is_short, colour, out);
+    if (d.distance && has_steps) {
+        add_heading("How it came to this", colour, out);
+        if (!is_short) /* it stands a few lines above */
+            sim_text_format(out, "  %s\n", e->as->expect.actual);
+        add_steps(t, &d, is_short, colour, out);
     }
-    add_losses(t, &d, is_short, colour, out);
-    add_heading("How it came to this", colour, out);
-    if (!is_short) /* it stands a few lines above */
-        sim_text_format(out, "  %s\n", e->as->expect.actual);
-    add_steps(t, &d, is_short, colour, out);
     trace_bystanders_print(&d, is_short, colour, out);
+    if (!has_steps)
+        add_reason(t, e, &d, colour, out);
     trace_dependencies_free(&d);
 }
 
@@ -169,7 +179,7 @@ void trace_ending_report(const trace *t, bool is_short, bool colour, sim_text *o
     trace_dependencies_find(t, &d);
     trace_restarts_report(t, t->events_n, colour, out);
     trace_stops_report(t, t->events_n, !is_short, colour, out);
-    if (d.marks_n) {
+    if (d.marks_n && (d.blames || !is_short)) {
         add_heading("How it came to this", colour, out);
         add_steps(t, &d, is_short, colour, out);
     }

@@ -307,11 +307,12 @@ static void explain_request(inquiry *q, const goal *g)
         q->awaited = pending ? wait_first_stuck_attempt(q, request.attempt) : request.attempt;
     q->has_failed |= !pending && request.response;
     wait_for_request(q, request);
-    const char *then =
-        request.response && request.index && !q->blocked ? wait_past_obstacle(q, request) : "";
+    const bool has_waited =
+        request.response && (request.index || request.attempt->as->request.linearizable);
+    const char *then = has_waited && !q->blocked ? wait_past_obstacle(q, request) : "";
     if (*then)
-        wait_say(q, WAIT_DETAIL, "%s could not commit its entry%s", request.attempt->node,
-                 then);
+        wait_say(q, WAIT_DETAIL, "%s could not %s%s", request.attempt->node,
+                 request.index ? "commit its entry" : "confirm the read", then);
 }
 
 /* Each function says nothing if its server has reached or passed the goal. */
@@ -348,6 +349,14 @@ static const struct {
     {"pending", .explain = explain_request, .needs_no_node = true},
     {"committed", .explain = explain_request, .needs_no_node = true},
 };
+
+bool wait_is_about_election(const char *subject)
+{
+    for (size_t i = 0; i < sizeof explanations / sizeof *explanations; i++)
+        if (is(subject, explanations[i].subject))
+            return explanations[i].is_about_election;
+    return false;
+}
 
 static void explain_part(inquiry *q, const sim_condition_part *part)
 {
@@ -449,7 +458,8 @@ const char *wait_past_obstacle(inquiry *q, wait_request r)
 {
     inquiry *past = wait_open(q->t, decisive_moment(q, r));
     const char *text = "";
-    if (r.response->at_us > r.attempt->at_us) {
+    if (r.response->at_us > r.attempt->at_us ||
+        (r.attempt->as->request.linearizable && r.response->line != r.attempt->line)) {
         const wait_request pending = wait_request_of(past, r.attempt);
         wait_for_request(past, pending);
         excuse_disks(past, pending);
@@ -469,10 +479,30 @@ static void say_failed_request(inquiry *q)
     const wait_request r = wait_failed_request(q);
     if (!r.attempt || wait_is_committed(q, r))
         return;
+    /* A failed transfer or change of members can decide a role, but a client's request cannot.
+     */
+    const sim_verb verb = trace_verb(wait_command_of(q, r.attempt));
+    const bool has_client = wait_has_client(q, r.attempt);
+    if (q->is_about_election &&
+        (has_client || verb == SIM_VERB_PROPOSE || verb == SIM_VERB_READ))
+        return;
+    if (has_client && r.response->as->request.status != SIM_STATUS_FAILED)
+        return; /* only one attempt has failed */
     wait_cite(q, r.response);
     wait_say(q, WAIT_CONTEXT, "earlier, %s to %s (%s) failed with '%.60s'%s",
              wait_request_name(q, r.attempt), r.attempt->node, wait_place(q, r.attempt),
              wait_answer(r.response), wait_past_obstacle(q, r));
+}
+
+/* Whether the inquiry is about a failed line that has only looked at the cluster. */
+static bool is_plain_expect(const inquiry *q)
+{
+    const trace_event *e = q->seq ? &q->t->events[q->seq - 1] : NULL;
+    if (!e || e->kind != SIM_EVENT_EXPECT || e->as->expect.passed ||
+        trace_is_failed_converge(e))
+        return false;
+    /* All lines of an included definition have the number of its call. */
+    return !q->command || q->command->line != e->line || !trace_command_checks(q->command);
 }
 
 static bool conclude(inquiry *q, bool waits, bool certain, trace_waiting *out)
@@ -486,8 +516,15 @@ static bool conclude(inquiry *q, bool waits, bool certain, trace_waiting *out)
     if (waits)
         wait_say_obstacles(q);
     const bool found = (is_explained && !wait_has_only_idle_causes(q)) || q->named;
+    if (waits) {
+        wait_say_non_voters(q);
+        wait_say_scripted_options(q);
+        /* Without any other sentence, differences.c takes over. */
+        if (q->sentences_n)
+            wait_say_scripted_faults(q, q->is_about_election || !certain);
+    }
     *out = (trace_waiting){.unknown = waits && !(found && certain),
-                           .has_failed = q->has_failed,
+                           .has_failed = q->has_failed || is_plain_expect(q),
                            .request = wait_seq(q->awaited),
                            .append = wait_seq(q->stuck_append)};
     const bool is_doubtful = out->unknown && !(q->t->reruns && q->t->reruns->changes_n);

@@ -12,20 +12,12 @@ static uint64_t earlier(uint64_t seq, const trace_event *e)
     return e && e->seq < seq ? e->seq : seq;
 }
 
-static const trace_event *first_attempt(const inquiry *q, const trace_event *attempt)
-{
-    for (const trace_event *e = q->t->events; attempt && e < attempt; e++)
-        if (e->kind == SIM_EVENT_REQUEST && e->as->request.id == attempt->as->request.id)
-            return e;
-    return attempt;
-}
-
 /* The oldest of: the waiting command, an open request, and the leader's uncommitted entries.
  * What happened before the last fault or repair may have had another cause. */
 static uint64_t first_event_of_wait(const inquiry *q)
 {
     uint64_t seq = earlier(q->seq, q->command);
-    seq = earlier(seq, first_attempt(q, wait_find_request(q, NULL).attempt));
+    seq = earlier(seq, wait_first_attempt(q, wait_find_request(q, NULL).attempt));
     if (q->leader && wait_node(q, q->leader)->commit < wait_node(q, q->leader)->last.index)
         seq = earlier(seq, q->servers[q->leader].backlog);
     return seq > q->changed ? seq : q->changed;

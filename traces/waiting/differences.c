@@ -148,15 +148,40 @@ static void say_commit(inquiry *q, uint64_t index)
                  index, wait_moment(q, e), wait_names(q, quorum));
 }
 
-static void say_arrival(inquiry *q, sim_id id, uint64_t index)
+/* The delivery of the request that brought the entry to the node, or NULL. */
+static const trace_event *arrival_of(const inquiry *q, sim_id id, sim_entry_id entry)
 {
-    sim_entry_id entry = {index, 0};
-    kind_at(q, id, &entry);
     const trace_event *e = q->t->events + q->seq;
     while (e > q->t->events && !(e[-1].node_id == id && writes(&e[-1], entry)))
         e--;
     const trace_event *delivery = e > q->t->events ? trace_delivery_behind(q->t, &e[-1]) : NULL;
-    if (!delivery || trace_envelope_of(delivery)->reply)
+    return delivery && !trace_envelope_of(delivery)->reply ? delivery : NULL;
+}
+
+/* A leader sends a snapshot only in place of entries that it no longer has (thesis 5.1).
+ * False: it said nothing. */
+static bool say_needless_snapshot(inquiry *q, sim_id id)
+{
+    sim_entry_id entry = {0};
+    for (sim_id other = 0; (other = sim_next(q->all, other));)
+        if (wait_node(q, other)->snapshot.index > entry.index)
+            entry = wait_node(q, other)->snapshot;
+    const trace_event *delivery = entry.index ? arrival_of(q, id, entry) : NULL;
+    if (delivery)
+        wait_say(
+            q, WAIT_DETAIL,
+            "it needed none: the leader %s still had the entries up to %s, and sent them (%s)",
+            trace_send_of(q->t, delivery)->node, wait_entry(q, entry),
+            wait_moment(q, trace_send_of(q->t, delivery)));
+    return delivery != NULL;
+}
+
+static void say_arrival(inquiry *q, sim_id id, uint64_t index)
+{
+    sim_entry_id entry = {index, 0};
+    kind_at(q, id, &entry);
+    const trace_event *delivery = arrival_of(q, id, entry);
+    if (!delivery)
         return;
     const trace_event *send = trace_send_of(q->t, delivery);
     const char *sent = wait_moment(q, send);
@@ -399,7 +424,9 @@ static void explain_node(inquiry *q, sim_id id, const char *subject)
         say_arrival(q, id, index);
     } else if (is(subject, "snapshot") || is(subject, "first")) {
         say_snapshot(q, id);
-        say_kinds(q, id, n->last.index);
+        if (n->snapshot.index || latest_of(q, id, SIM_EVENT_SNAPSHOT) ||
+            !say_needless_snapshot(q, id))
+            say_kinds(q, id, n->last.index);
     } else if (is(subject, "sees")) {
         say_kinds(q, id, n->last.index);
     } else if (is(subject, "state")) {
@@ -472,6 +499,9 @@ static bool why_it_differs(const trace *t, uint64_t seq, trace_waiting *out)
     else if (part && (sim_role_named(part->subject) != SIM_ROLE_COUNT ||
                       (id && is(part->subject, "role_changes"))))
         explain_missing_role(q, id);
+    q->is_about_election |= part && wait_is_about_election(part->subject);
+    wait_say_scripted_options(q);
+    wait_say_scripted_faults(q, true);
     wait_pack(q, NULL, out);
     out->differs = true;
     wait_close(q);

@@ -16,11 +16,6 @@ enum { CALLS_MAX = 32 };  /* the latest ones, which are examined */
 
 static void say_office_end(inquiry *q, wait_rank rank, const trace_office *o, int depth);
 
-static const char *command_words(inquiry *q, const trace_event *command)
-{
-    return wait_format(q, "`%.60s` (%s)", command->as->text.text, wait_place(q, command));
-}
-
 /* ---- silences ---- */
 
 static const char *link_words(inquiry *q, sim_set from, sim_set to, const char *state)
@@ -212,7 +207,7 @@ static const char *motive_words(inquiry *q, const trace_campaign *c)
 {
     switch (c->motive) {
     case TRACE_MOTIVE_COMMAND:
-        return wait_format(q, " because of %s", command_words(q, c->trigger));
+        return wait_format(q, " because of %s", wait_command_words(q, c->trigger));
     case TRACE_MOTIVE_TRANSFER:
         return wait_format(q, " because %s handed over to it (%s)",
                            wait_name(q, trace_envelope_of(c->trigger)->head.from),
@@ -470,6 +465,15 @@ void wait_say_forgotten_term(inquiry *q, sim_id id)
         }
 }
 
+/* If another node that kept campaigning has deposed the leader, that node has driven the term
+ * up. */
+static const trace_campaign *driver_of_term(const trace_campaign *c)
+{
+    const trace_campaign *rival =
+        c && c->silence.cause == TRACE_SILENCE_NO_OFFICE ? c->missed->rival : NULL;
+    return rival && rival->count > 1 && rival->node != c->node ? rival : c;
+}
+
 void wait_say_term(inquiry *q, sim_id id)
 {
     const trace_event *e = wait_elector(q, id)->new_term;
@@ -480,7 +484,7 @@ void wait_say_term(inquiry *q, sim_id id)
     const trace_event *send = delivery ? trace_send_of(q->t, delivery) : NULL;
     const trace_campaign *own = wait_elector(q, id)->campaign;
     if (own && own->term == term) {
-        wait_say_campaign(q, WAIT_DETAIL, own);
+        wait_say_campaign(q, WAIT_DETAIL, driver_of_term(own));
     } else if (send && trace_envelope_of(send)->head.term == term) {
         const sim_id messenger = trace_envelope_of(send)->head.from;
         const trace_campaign *c = trace_term_origin(q->account, term, messenger);
@@ -491,7 +495,7 @@ void wait_say_term(inquiry *q, sim_id id)
             wait_say(q, WAIT_DETAIL, "%s has term %" PRIu64 " from %s (%s)", e->node, term,
                      wait_name(q, messenger), wait_moment(q, e));
         if (!send->as->message.forged)
-            wait_say_campaign(q, WAIT_DETAIL, c);
+            wait_say_campaign(q, WAIT_DETAIL, driver_of_term(c));
     } else if (!e->cause) {
         wait_say(q, WAIT_DETAIL, "%s has term %" PRIu64 " from a `preset`", e->node, term);
     }

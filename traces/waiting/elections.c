@@ -172,7 +172,11 @@ static bool explain_too_few(inquiry *q, sim_id informed)
     if (!lacking)
         return false;
     wait_blame(q, wait_voters(q, informed), WAIT_DOWN, WAIT_SILENT);
-    wait_say(q, WAIT_DETAIL, "%s %s left to vote; %s",
+    const sim_membership *members = &q->servers[informed].members;
+    const char *half = !members->outgoing           ? ""
+                       : lacking == members->voters ? "of the new voters, "
+                                                    : "of the old voters, ";
+    wait_say(q, WAIT_DETAIL, "%s%s %s left to vote; %s", half,
              left ? wait_format(q, "only %s", wait_names(q, left)) : "no node",
              sim_count(left) > 1 ? "are" : "is", wait_quorum(q, informed, q->running, false));
     return true;

@@ -4,8 +4,8 @@
  * cannot hear the replies, and campaigns again and again, keeps all the others from
  * campaigning:
  *
- *     n1 and n3 gave 24 votes to n2, whose campaigns restart their election timers.
  *     n2 does not hear n1 and n3 (cut, line 3).
+ *     n1 and n3 gave 24 votes to n2, whose campaigns restart their election timers.
  *
  * The path of such a voter to a quorum is free, so following only its own calls finds no fault.
  */

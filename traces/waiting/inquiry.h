@@ -9,6 +9,8 @@
  *     election_history.c  words the account: why a node campaigned, or an office ended
  *     quorums.c     says how many servers must agree, and that no side has so many
  *     obstacles.c   names the faults that the scenario has put between them
+ *     scripted_faults.c   names the faults that no other part has cited
+ *     scenario_settings.c does the same for options, and finds their lines
  *     replies.c     says what became of the calls on a path without such a fault
  *     replication.c finds the single message that an entry still waits for
  *     counts.c      counts what each server did during the whole wait
@@ -99,11 +101,12 @@ typedef enum wait_rank { /* in the order of the text */
                          WAIT_OMISSION, /* a server has not done what was its turn; it stands
                                            with the subjects, and the search for faults goes on
                                          */
-                         WAIT_COUNTED,  /* in the whole wait */
                          WAIT_OBSTACLE,
+                         WAIT_SCRIPTED, /* what a line has done, which may not be the cause */
                          WAIT_DETAIL,
                          WAIT_SYMPTOM, /* a detail of the last messages, which a counted
                                           omission replaces */
+                         WAIT_COUNTED, /* in the whole wait */
                          WAIT_CONTEXT,
 } wait_rank;
 enum { WAIT_SENTENCES_MAX = 24 };
@@ -127,19 +130,21 @@ typedef struct inquiry {
     uint64_t changed,
         step_downs; /* the seq of the last fault or repair; step-downs since then */
     uint64_t longest_trip_us;
-    const wait_counts *counts;        /* see wait_count() */
-    bool has_failed;                  /* the condition needs a request that has failed */
-    bool is_settled;                  /* no entry is left that could change its value */
+    const wait_counts *counts; /* see wait_count() */
+    bool has_failed;           /* the condition needs a request that has failed */
+    bool is_settled;           /* no entry is left that could change its value */
+    bool has_overshot;         /* the awaited number has been passed, so nothing hinders it */
     const trace_event *named_request; /* the attempt that the text is about */
     const trace_event *awaited;       /* see trace_waiting.request */
     const trace_event *stuck_append;  /* see trace_waiting.append */
 
     sim_set blamed[WAIT_FAULTS];
-    sim_set counted;    /* the subjects of WAIT_COUNTED sentences */
-    bool explained;     /* a cause was found */
-    bool named;         /* an omission was found */
-    uint32_t idle_line; /* of a fault that was blamed, and then left out; or 0 */
-    bool blocked;       /* that cause is more than work in progress */
+    sim_id short_of_voters; /* a server of which the text says that it lacks a quorum, or 0 */
+    sim_set counted;        /* the subjects of WAIT_COUNTED sentences */
+    bool explained;         /* a cause was found */
+    bool named;             /* an omission was found */
+    uint32_t idle_line;     /* of a fault that was blamed, and then left out; or 0 */
+    bool blocked;           /* that cause is more than work in progress */
     trace_waiting_line sentences[WAIT_SENTENCES_MAX], draft;
     wait_rank ranks[WAIT_SENTENCES_MAX];
     uint32_t sentences_n;
@@ -252,6 +257,8 @@ wait_request wait_find_request(const inquiry *q, const char *name);
 /* "; the obstacle then: " and the first fault that kept the request waiting until it had to
  * fail; or "". */
 const char *wait_past_obstacle(inquiry *q, wait_request r);
+/* Whether a condition with this subject is about a role, a term or a leader. */
+bool wait_is_about_election(const char *subject);
 
 /* ---- stalls.c: each function explains why something has not happened ---- */
 
@@ -297,6 +304,10 @@ void wait_say_term(inquiry *q, sim_id id);
 /* The voters of this server, new or old, of which the set is no quorum; 0: it is one of both.
  */
 sim_set wait_lacking_quorum(const inquiry *q, sim_id id, sim_set set, bool to_commit);
+/* ", since `remove n3` (line 3)" for a node that is no voter of `informed`, or "". */
+const char *wait_no_vote_since(inquiry *q, sim_id id, sim_id informed);
+/* After wait_quorum(): names the running nodes that do not count toward that quorum. */
+void wait_say_non_voters(inquiry *q);
 /* "a quorum is 2 of 3", for a set that is none. */
 const char *wait_quorum(inquiry *q, sim_id id, sim_set set, bool to_commit);
 /* No fault in force keeps a quorum from answering this server. */
@@ -321,6 +332,16 @@ void wait_say_obstacles(inquiry *q);
 /* After wait_say_obstacles(): it has left out such a fault, and no sentence states a cause. */
 bool wait_has_only_idle_causes(const inquiry *q);
 bool wait_has_stopped_thread(const inquiry *q); /* on any server */
+
+/* ---- scripted_faults.c and scenario_settings.c: these come after all other sentences ---- */
+
+/* expects_effect: the author may have counted on a fault, so one without an effect is named
+ * too. */
+void wait_say_scripted_faults(inquiry *q, bool expects_effect);
+void wait_say_scripted_options(inquiry *q);
+/* Whether the scenario makes the messages between the two slow or lossy.  A correct library
+ * then repeats its requests, and gets outdated ones. */
+bool wait_is_slowed(const inquiry *q, sim_id a, sim_id b);
 
 /* ---- replies.c ---- */
 
@@ -389,6 +410,9 @@ void wait_say_passed(inquiry *q, const char *what, const char *words);
 
 const char *wait_request_name(inquiry *q, const trace_event *attempt); /* "request 'w'" */
 const char *wait_answer(const trace_event *response);
+const trace_event *wait_first_attempt(const inquiry *q, const trace_event *attempt);
+/* Whether a client makes the request, and so tries again until it has a result. */
+bool wait_has_client(const inquiry *q, const trace_event *attempt);
 /* Of a request that is retried, the attempt with which the present wait began. */
 const trace_event *wait_first_stuck_attempt(const inquiry *q, const trace_event *latest);
 /* The latest one that is older than the request that the text is about. */
@@ -447,12 +471,16 @@ bool wait_for_logged_leader(inquiry *q);
 const char *wait_format(inquiry *q, const char *format, ...)
     __attribute__((format(printf, 2, 3)));
 /* Adds a sentence that rests on the events cited since the last one. Any rank but WAIT_SUBJECT,
- * WAIT_OMISSION and WAIT_CONTEXT states a cause. */
+ * WAIT_OMISSION, WAIT_SCRIPTED and WAIT_CONTEXT states a cause. */
 void wait_say(inquiry *q, wait_rank rank, const char *format, ...)
     __attribute__((format(printf, 3, 4)));
 /* Removes the sentence that was said with this text, if it still stands alone. */
 void wait_retract(inquiry *q, const char *text);
 void wait_forget_symptoms(inquiry *q);
+/* Whether a sentence shows the reader this line of the scenario. */
+bool wait_has_cited_line(const inquiry *q, uint32_t line);
+/* Cites it: "`crash n1` (line 5)". */
+const char *wait_command_words(inquiry *q, const trace_event *command);
 const char *wait_number(inquiry *q, uint64_t n);          /* "1,200" */
 void wait_cite(inquiry *q, const trace_event *e);         /* NULL is fine */
 const char *wait_place(inquiry *q, const trace_event *e); /* cites it: "line 5", "at 1.2s" */

@@ -16,6 +16,7 @@ trace_data_files += files(
   'request_history.c',
   'request_progress.c',
   'scenario_settings.c',
+  'scripted_faults.c',
   'sentences.c',
   'stalls.c',
   'unmet.c',

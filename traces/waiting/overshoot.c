@@ -76,6 +76,7 @@ void wait_say_overshoot(inquiry *q, sim_id id, const char *subject, uint32_t val
 {
     if (!wanted || wait_value_of(wait_node(q, id), value) <= wanted || !is_waiting_command(q))
         return;
+    q->has_overshot = value != SIM_STATE_TERM; /* a fault may have driven a term up */
     const jump over = find_jump(q, id, value, wanted);
     const char *hint = wait_format(q, "try `%s at least %" PRIu64 "`", subject, wanted);
     wait_cite(q, over.first);

@@ -1,5 +1,6 @@
 /* quorums.c - says how many servers must agree, and that no side of a cut has so many. */
 #include "traces/model/majorities.h"
+#include "traces/model/typed_fields.h"
 #include "traces/waiting/inquiry.h"
 
 #include <assert.h>
@@ -22,6 +23,7 @@ const char *wait_quorum(inquiry *q, sim_id id, sim_set set, bool to_commit)
 {
     const trace_shortfall lacking = shortfall(q, id, set, to_commit);
     assert(lacking.voters);
+    q->short_of_voters = id;
     if (lacking.half != TRACE_HALF_ONLY)
         return wait_format(q,
                            "the %s voters of the joint configuration must agree too: %u of %s",
@@ -91,4 +93,55 @@ void wait_say_no_majority(inquiry *q, sim_set candidates)
         wait_say(q, WAIT_DETAIL, "no side has a majority%s; %s", sides, quorum);
     else
         wait_say(q, WAIT_DETAIL, "no node reaches a majority; %s", quorum);
+}
+
+/* ---- nodes that do not count ---- */
+
+/* The latest request that made the node a learner and was not refused, or NULL. */
+static const trace_event *request_for_learner(const inquiry *q, sim_id id)
+{
+    for (const trace_event *e = q->t->events + q->seq; e-- > q->t->events;) {
+        const sim_verb verb =
+            trace_verb(e->kind == SIM_EVENT_REQUEST ? wait_command_of(q, e) : NULL);
+        sim_membership members = {0};
+        if ((verb != SIM_VERB_ADD && verb != SIM_VERB_DEMOTE) ||
+            !trace_request_change(q->t, e, &members) || !sim_has(members.learners, id))
+            continue;
+        const wait_request r = wait_request_of(q, e);
+        if (!wait_is_answered_at_once(r) || r.response->as->request.status == SIM_STATUS_OK)
+            return e;
+    }
+    return NULL;
+}
+
+const char *wait_no_vote_since(inquiry *q, sim_id id, sim_id informed)
+{
+    const trace_event *request = sim_has(q->servers[informed].members.learners, id)
+                                     ? request_for_learner(q, id)
+                                     : trace_removal_of(q->t, q->seq, id);
+    return request ? wait_format(q, ", since `%.60s` (%s)", request->as->request.command,
+                                 wait_place(q, request))
+                   : "";
+}
+
+void wait_say_non_voters(inquiry *q)
+{
+    const sim_id informed = q->short_of_voters;
+    if (!informed || q->t->foreign || !(q->blocked || q->timers_run))
+        return;
+    sim_set others = 0;
+    q->draft.events_n = 0;
+    for (sim_id id = 0; (id = sim_next(q->running & ~wait_voters(q, informed), id));) {
+        const bool learns = sim_has(q->servers[informed].members.learners, id);
+        const char *since = wait_no_vote_since(q, id, informed);
+        if (learns || *since)
+            wait_say(q, WAIT_SCRIPTED, "%s is %s%s", wait_name(q, id),
+                     learns ? "only a learner" : "not a voter", since);
+        else
+            others |= sim_one(id);
+    }
+    if (others && q->blocked)
+        wait_say(q, WAIT_SCRIPTED, "%s %s not in the configuration of %s",
+                 wait_names(q, others), wait_verb(others, "runs, but is", "run, but are"),
+                 wait_name(q, informed));
 }

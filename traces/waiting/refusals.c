@@ -212,18 +212,35 @@ static const char *ask_at(inquiry *q, wait_request request, uint64_t seq,
     return text;
 }
 
+/* Whether a search from e through its step ends at this event. */
+static bool is_other_step(const trace_event *e, const trace_event *other)
+{
+    return other->node_id != e->node_id || other->at_us != e->at_us ||
+           other->kind == SIM_EVENT_DELIVER || other->kind == SIM_EVENT_TIMER ||
+           other->kind == SIM_EVENT_REQUEST;
+}
+
 /* The last event of the server's step that contains this one. */
 static uint64_t end_of_step(const inquiry *q, const trace_event *e)
 {
     uint64_t seq = e->seq;
-    for (; seq < q->seq; seq++) {
-        const trace_event *next = &q->t->events[seq];
-        if (next->node_id != e->node_id || next->at_us != e->at_us ||
-            next->kind == SIM_EVENT_DELIVER || next->kind == SIM_EVENT_TIMER ||
-            next->kind == SIM_EVENT_REQUEST)
-            break;
-    }
+    while (seq < q->seq && !is_other_step(e, &q->t->events[seq]))
+        seq++;
     return seq;
+}
+
+/* A node ends its open requests while it changes its term or its role.  At that point it knows
+ * no leader, although the states before and after the step may both have one. */
+static bool loses_leader_in_step(const inquiry *q, const trace_event *response)
+{
+    for (uint64_t seq = end_of_step(q, response); seq; seq--) {
+        const trace_event *e = &q->t->events[seq - 1];
+        if (is_other_step(response, e))
+            break;
+        if (e->kind == SIM_EVENT_TERM || e->kind == SIM_EVENT_ROLE)
+            return true;
+    }
+    return false;
 }
 
 /* A leader knows of a log only what the acknowledgments have told it.  So its refusal is right
@@ -256,6 +273,9 @@ bool wait_explain_refusal(inquiry *q, wait_request r)
                  ask_at(q, r, before, given->state));
         return given->is_final;
     }
+    if ((given->doubt == doubt_no_leader || given->doubt == doubt_not_leader) &&
+        loses_leader_in_step(q, r.response))
+        return false;
     /* An engine may report its answer and its new state in either order. */
     const char *doubt = ask_at(q, r, before, given->doubt);
     if (doubt && given->doubt == doubt_lag && say_missing_acknowledgments(q, r))

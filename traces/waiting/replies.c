@@ -49,7 +49,11 @@ static const trace_call *slower_call(const inquiry *q, const trace_call *latest,
 {
     if (!latest || latest->reply.send || !oldest->reply.send)
         return latest;
-    return wait_link_latency(q, oldest->reply.send) ? oldest : latest;
+    const sim_message *m = &trace_envelope_of(oldest->reply.send)->head;
+    return wait_link_latency(q, oldest->reply.send) ||
+                   trace_model_setting(q->model, m->from, TRACE_OPTION_latency)->line
+               ? oldest
+               : latest;
 }
 
 /* The latest call with the most frequent fate. Calls from before the last fault or repair
@@ -99,13 +103,13 @@ static const char *reply_fields(inquiry *q, const trace_call *call)
     return text;
 }
 
-/* "; prev 5@2 against 5@1 in its log", or "". */
-static const char *compared_values(inquiry *q, const trace_call *call)
+/* "; prev 5@2 against 5@1 in its log", or "".  Sets *rule if they demand a refusal. */
+static const char *compared_values(inquiry *q, const trace_call *call, const char **rule)
 {
     sim_text values = {0};
     if (!call->is_reply_unpaired && call->request.end &&
         call->request.end->kind == SIM_EVENT_DELIVER)
-        trace_refusal_compared(q->t, call->request.end, &values);
+        *rule = trace_refusal_compared(q->t, call->request.end, &values);
     const char *text = values.len ? wait_format(q, "; %s", values.at) : "";
     sim_text_free(&values);
     return text;
@@ -164,16 +168,18 @@ static clause has_voted(inquiry *q, const trace_call *call)
     return verbs(q, had, had, wait_name(q, call->voter.vote));
 }
 
-/* No rule of Raft explains it, so the engine's reason is quoted. */
+/* No rule of elections explains it, so the engine's reason is quoted, if it gives one. */
 static clause other_refusal(inquiry *q, const trace_call *call)
 {
     const trace_envelope *m = trace_envelope_of(call->request.send);
     const char *why = trace_call_reason(call);
+    const char *rule = NULL;
+    const char *values = compared_values(q, call, &rule);
     const bool is_stale = !m->term_unknown && m->head.term < call->voter.term;
     if (!call->reply.send && why)
         return verbs(q, "ignores", "ignore",
                      wait_format(q, " %s (%s%s)", m->type, why,
-                                 is_stale || !call->campaign ? compared_values(q, call) : ""));
+                                 is_stale || !call->campaign ? values : ""));
     /* A known leader may be the reason, but only the engine can say so. */
     const char *leader =
         call->voter.leader && !why
@@ -183,9 +189,12 @@ static clause other_refusal(inquiry *q, const trace_call *call)
         return verbs(q, "has", "have",
                      wait_format(q, " not answered %s%s", m->type,
                                  leader ? wait_format(q, " (%s)", leader) : ""));
-    const char *rest = wait_format(q, " %s (%s%s%s%s)", m->type, why ? why : "reason unknown",
-                                   leader ? wait_format(q, "; %s", leader) : "",
-                                   compared_values(q, call), reply_fields(q, call));
+    const char *rest = wait_format(q, " %s (%s%s%s%s)", m->type,
+                                   why    ? why
+                                   : rule ? rule
+                                          : "reason unknown",
+                                   leader ? wait_format(q, "; %s", leader) : "", values,
+                                   reply_fields(q, call));
     return verbs(q, "refuses", "refuse", rest);
 }
 
@@ -241,8 +250,9 @@ const char *wait_loss(inquiry *q, sim_id from, sim_id to, const trace_event *dro
     if (reason == SIM_DROP_CUT && cut.set)
         return wait_format(q, " was lost (cut, %s)", wait_place(q, cut.set));
     if (reason == SIM_DROP_LOSSY && !q->t->foreign && drop->cause) {
-        const bool some_arrive =
+        const trace_event *heard =
             trace_model_heard(q->model, to, from, TRACE_REQUESTS(trace_envelope_of(drop)->rpc));
+        const bool some_arrive = heard && trace_send_of(q->t, heard)->seq > drop->cause;
         return wait_format(q, " was %slost (lossy link, %s)",
                            q->timers_run && some_arrive ? "often " : "",
                            wait_place(q, &q->t->events[drop->cause - 1]));

@@ -35,11 +35,23 @@ const trace_event *wait_first_stuck_attempt(const inquiry *q, const trace_event 
     return since_change ? since_change : latest;
 }
 
+const trace_event *wait_first_attempt(const inquiry *q, const trace_event *attempt)
+{
+    for (const trace_event *e = q->t->events; attempt && e < attempt; e++)
+        if (e->kind == SIM_EVENT_REQUEST && e->as->request.id == attempt->as->request.id)
+            return e;
+    return attempt;
+}
+
+bool wait_has_client(const inquiry *q, const trace_event *attempt)
+{
+    return trace_verb(wait_command_of(q, wait_first_attempt(q, attempt))) == SIM_VERB_REQUEST;
+}
+
 /* A client that is still opening its session has none in its response. */
 bool wait_has_ended(const inquiry *q, wait_request r)
 {
-    return r.response && !r.response->as->request.session &&
-           trace_verb(wait_command_of(q, r.attempt)) != SIM_VERB_REQUEST;
+    return r.response && !r.response->as->request.session && !wait_has_client(q, r.attempt);
 }
 
 wait_request wait_find_write(const inquiry *q)

@@ -1,5 +1,5 @@
 /* scenario_settings.c - finds the commands that gave a link its latency, or a server its own
- * option. */
+ * option, and names the options that no other sentence has cited. */
 #include "traces/waiting/inquiry.h"
 
 #include <assert.h>
@@ -42,4 +42,71 @@ const char *wait_option(inquiry *q, trace_option_id option, sim_set nodes)
                                  setting->line);
     }
     return text;
+}
+
+static bool is_overridden(const inquiry *q, trace_option_id option)
+{
+    const char *name = sim_option_table[option].name;
+    for (uint32_t i = 0; i < q->t->header.overrides_n; i++) {
+        const char *setting = q->t->header.overrides[i];
+        if (wait_starts_with(setting, name) && setting[strlen(name)] == '=')
+            return true;
+    }
+    return false;
+}
+
+/* Whether the user has set the option such that it delays a round trip by an election timeout,
+ * or by half of the wait. */
+static bool is_long_delay(const inquiry *q, sim_id id, trace_option_id option)
+{
+    if (!q->counts || !q->counts->lasted_us ||
+        !(trace_model_setting(q->model, id, option)->line || is_overridden(q, option)))
+        return false;
+    const sim_options *o = trace_model_options(q->model, id);
+    const uint64_t us = option == TRACE_OPTION_latency             ? 2 * o->latency.high
+                        : option == TRACE_OPTION_disk_latency      ? o->disk_latency.high
+                        : option == TRACE_OPTION_persisted_latency ? o->persisted_latency.high
+                                                                   : 0;
+    return us >= o->election_timeout.low || 2 * us >= q->counts->lasted_us;
+}
+
+bool wait_is_slowed(const inquiry *q, sim_id a, sim_id b)
+{
+    return wait_poorly_linked(q, a, sim_one(b)) || is_long_delay(q, a, TRACE_OPTION_latency);
+}
+
+/* A trace has "400ms..400ms" for a range that was given as "400ms". */
+static const char *value_words(const char *value)
+{
+    const char *dots = strstr(value, "..");
+    const size_t len = dots ? (size_t)(dots - value) : 0;
+    return dots && strlen(dots + 2) == len && strncmp(value, dots + 2, len) == 0 ? dots + 2
+                                                                                 : value;
+}
+
+static void say_setting(inquiry *q, const trace_setting *s)
+{
+    const bool is_for_all = !s->command || s->nodes == q->all;
+    wait_say(q, WAIT_SCRIPTED, "the option %s is %s%s (%s)", sim_option_table[s->option].name,
+             value_words(s->value),
+             is_for_all ? "" : wait_format(q, " for %s", wait_names(q, s->nodes)),
+             s->line ? wait_format(q, "line %u", s->line) : "from --option");
+}
+
+void wait_say_scripted_options(inquiry *q)
+{
+    bool has_deciding = q->blocked && q->counted; /* the fault behind the counts is named */
+    for (uint32_t i = 0; q->t->reruns && i < q->t->reruns->deciding_lines_n; i++)
+        has_deciding |= wait_has_cited_line(q, q->t->reruns->deciding_lines[i]);
+    const uint32_t end = q->sentences_n + OPTION_LINES_MAX;
+    q->draft.events_n = 0;
+    for (trace_option_id option = 0; option < TRACE_OPTION_COUNT; option++) {
+        for (sim_id id = 0; q->sentences_n < end && (id = sim_next(q->all, id));) {
+            const trace_setting *s = trace_model_setting(q->model, id, option);
+            const bool decides = !has_deciding && trace_line_decides(q->t, s->line);
+            if (s->value && (decides || is_long_delay(q, id, option)) &&
+                !wait_has_cited_line(q, s->line))
+                say_setting(q, s);
+        }
+    }
 }

@@ -3,6 +3,8 @@
 #include "traces/model/typed_fields.h"
 #include "traces/waiting/inquiry.h"
 
+#include <stdlib.h>
+
 enum { NAMES_MAX = 8 };
 
 static const char *keep(inquiry *q, sim_text *text)
@@ -124,6 +126,38 @@ const char *wait_places(inquiry *q)
     return keep(q, &text);
 }
 
+const char *wait_command_words(inquiry *q, const trace_event *command)
+{
+    return wait_format(q, "`%.60s` (%s)", command->as->text.text, wait_place(q, command));
+}
+
+/* A sentence rests on more events than it shows, and an option has no event.  So only the words
+ * of wait_place() and wait_places() tell which lines the reader gets. */
+static bool shows_line(const char *text, uint32_t line)
+{
+    for (const char *at = text; (at = strstr(at, "line"));) {
+        at += strlen("line");
+        const bool is_list = *at == 's';
+        char *end;
+        for (at += is_list; *at == ' ' && at[1] >= '1' && at[1] <= '9';) {
+            if (strtoul(at, &end, 10) == line)
+                return true;
+            at = end + (!is_list                        ? 0
+                        : wait_starts_with(end, " and") ? strlen(" and")
+                                                        : *end == ',');
+        }
+    }
+    return false;
+}
+
+bool wait_has_cited_line(const inquiry *q, uint32_t line)
+{
+    for (uint32_t i = 0; i < q->sentences_n; i++)
+        if (shows_line(q->sentences[i].text, line))
+            return true;
+    return false;
+}
+
 /* ---- lines ---- */
 
 /* Replaces control characters, and ends a text that is too long with an ellipsis. */
@@ -218,7 +252,8 @@ void wait_say(inquiry *q, wait_rank rank, const char *format, ...)
     q->draft.events_n = 0;
     append(&sentence, text.at);
     sim_text_free(&text);
-    q->explained |= place_of(rank) != WAIT_SUBJECT && rank != WAIT_CONTEXT;
+    q->explained |=
+        place_of(rank) != WAIT_SUBJECT && rank != WAIT_SCRIPTED && rank != WAIT_CONTEXT;
     q->named |= rank == WAIT_OMISSION;
     for (uint32_t i = 0; i < q->sentences_n; i++)
         if (strcmp(q->sentences[i].text, sentence.text) == 0)

@@ -127,20 +127,11 @@ static bool explain_administration(inquiry *q, sim_id leader)
     return true;
 }
 
-/* ", since `remove n3` (line 3)", or "". */
-static const char *removal_words(inquiry *q, sim_id id)
-{
-    const trace_event *request = trace_removal_of(q->t, q->seq, id);
-    return request ? wait_format(q, ", since `%.60s` (%s)", request->as->request.command,
-                                 wait_place(q, request))
-                   : "";
-}
-
 static void say_no_voter(inquiry *q, sim_id id, sim_id informed)
 {
     const bool learns = sim_has(q->servers[informed].members.learners, id);
     wait_say(q, WAIT_DETAIL, "%s is %snot a voter%s", wait_name(q, id),
-             learns ? "a learner, " : "", removal_words(q, id));
+             learns ? "a learner, " : "", wait_no_vote_since(q, id, informed));
 }
 
 /* What precedes every wait for a campaign of this server.  False: that explains all. */
@@ -180,11 +171,13 @@ void wait_for_leadership(inquiry *q, sim_id id)
 {
     if (!may_campaign(q, id))
         return;
-    if (q->leader && q->step_downs < WAIT_UNSTABLE_STEP_DOWNS)
-        wait_say_campaign(q, WAIT_SUBJECT,
-                          wait_elector(q, q->leader)->office
-                              ? wait_elector(q, q->leader)->office->campaign
-                              : NULL);
+    const trace_office *office = q->leader ? wait_elector(q, q->leader)->office : NULL;
+    const trace_campaign *won = office ? office->campaign : NULL;
+    /* The end of its own office has been told, and the timeouts after that only follow from it.
+     */
+    if (won && q->step_downs < WAIT_UNSTABLE_STEP_DOWNS &&
+        !(wait_deposed(q, id) && won->motive == TRACE_MOTIVE_TIMER))
+        wait_say_campaign(q, WAIT_SUBJECT, won);
     wait_for_election(q, sim_one(id));
     if (wait_reaches_quorum(q, id))
         wait_say_objections(q, id);
@@ -206,6 +199,7 @@ static bool explain_lost_quorum(inquiry *q, sim_id leader)
 {
     if (wait_reaches_quorum(q, leader))
         return false;
+    q->short_of_voters = leader;
     wait_blame_paths(q, leader, wait_voters(q, leader), true);
     const char *value = trace_model_setting(q->model, leader, TRACE_OPTION_check_quorum)->value;
     const char *setting = value ? wait_format(q, " (check_quorum is %s)", value) : "";
@@ -263,7 +257,8 @@ static bool explain_outsider(inquiry *q, sim_id id)
         return false;
     if (!leader->catch_up || !explain_administration(q, q->leader))
         wait_say(q, WAIT_DETAIL, "%s is not a member%s; the voters are %s", wait_name(q, id),
-                 removal_words(q, id), wait_names(q, wait_voters(q, q->leader)));
+                 wait_no_vote_since(q, id, q->leader),
+                 wait_names(q, wait_voters(q, q->leader)));
     return true;
 }
 
@@ -549,6 +544,7 @@ static void explain_read(inquiry *q, sim_id id, wait_request r, const trace_even
                  "a read needs a committed entry of term %" PRIu64 ", and %s has appended none",
                  n->term, n->name);
     } else if (r.response || wait_lacking_quorum(q, id, confirmers, true)) {
+        q->short_of_voters = id;
         wait_say(q, WAIT_SUBJECT, "a quorum must confirm that %s still leads", n->name);
         explain_calls(q, id, wait_voters(q, id), false, r.response ? 0 : arrival->seq);
     } else if (confirmers == sim_one(id)) {

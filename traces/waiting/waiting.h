@@ -1,4 +1,4 @@
-/* waiting.h - explains why something has not happened (docs/waiting.md).
+/* waiting.h - explains why something has not happened (docs/reports.md).
  *
  *     trace_waiting why;
  *     if (trace_why_waiting(t, trace_failing_seq(t), &why))
@@ -28,10 +28,11 @@ typedef struct trace_waiting_line {
 typedef struct trace_waiting { /* plain data; nothing needs to be freed */
     trace_waiting_line lines[TRACE_WAITING_LOGGED_MAX];
     uint32_t lines_n;
-    bool unknown;    /* no cause was found */
-    bool has_doubt;  /* the last line says only that */
-    bool differs;    /* nothing waits, and the lines tell where the actual value comes from */
-    bool has_failed; /* nothing waits, because the request in question has failed */
+    bool unknown;   /* no cause was found */
+    bool has_doubt; /* the last line says only that */
+    bool differs;   /* nothing waits, and the lines tell where the actual value comes from */
+    bool
+        has_failed; /* nothing waits: the line is a plain `expect`, or its request has failed */
     /* The seq of the pending or failed request that is awaited, or 0.  If it is being retried,
      * this is the attempt with which the wait began. */
     uint64_t request;

@@ -39,12 +39,18 @@ static bool say_unanswered(inquiry *q, sim_id id, trace_rpc rpc)
     uint64_t requests = 0, outdated = 0;
     for (sim_id from = 0; (from = sim_next(q->all, from));) {
         const wait_link_counts *link = &s->from[from][rpc];
-        if (!link->answers && link->requests - link->ignored >= OFTEN) {
+        /* A library may ignore outdated requests.  That matters only while it keeps their
+         * sender behind. */
+        const bool is_excused =
+            link->outdated == link->requests &&
+            (wait_is_slowed(q, from, id) || wait_node(q, from)->term >= wait_node(q, id)->term);
+        if (!link->answers && link->requests - link->ignored >= OFTEN && !is_excused) {
             callers |= sim_one(from);
             requests += link->requests;
             outdated += link->outdated;
         }
     }
+
     /* A server that has a leader may ignore candidates (thesis 4.2.3). */
     if (!callers || (rpc <= TRACE_RPC_VOTE && q->leader && *wait_node(q, id)->leader))
         return false;
@@ -94,6 +100,9 @@ static bool say_silent_leader(inquiry *q, sim_id id)
     if (replicates_otherwise(q))
         return false;
     if (s->timers[SIM_TIMER_WAKE] && !unasked) /* its own clock times its heartbeats */
+        return false;
+    /* A library may derive its interval from the election timeout, as hashicorp/raft does. */
+    if (!fired && s->led_us < trace_model_options(q->model, id)->election_timeout.low)
         return false;
     if (!fired)
         wait_say(q, WAIT_COUNTED, "%s led for %s %s, and its heartbeat timer never fired%s",
@@ -199,6 +208,7 @@ static const trace_call *futile_call(const inquiry *q, const trace_series *serie
         return NULL;
     const trace_envelope *m = trace_envelope_of(last);
     if (m->reply || m->rpc < TRACE_RPC_APPEND || !sim_has(able, m->head.from) ||
+        wait_is_slowed(q, m->head.from, m->head.to) ||
         !wait_reachable(q, m->head.from, sim_one(m->head.to) & able, true))
         return NULL;
     const trace_call *call = answered_call(q, series);

@@ -86,6 +86,8 @@ void rerun_offer_without_override(rerun_candidates *out, uint32_t index)
 rerun_end rerun_try_candidate(rerun_subject *x, rerun_change *change)
 {
     const rerun_observation seen = rerun_try(x, change, x->seed);
+    if (change->move == RERUN_WAIT_LONGER && scenario_same_place(change->edits->at, x->line))
+        change->waited_us = seen.waited_us;
     if (change->move != RERUN_REMOVE || !seen.failed_repair.line ||
         scenario_same_place(seen.failed_repair, x->line))
         return seen.end;

@@ -55,6 +55,8 @@ rerun_lister rerun_list_durations;
 rerun_lister rerun_list_other_values;
 rerun_lister rerun_list_fewer_options;
 rerun_lister rerun_list_more_options;
+/* A longer election timeout, if the scenario makes messages or writes slow. */
+rerun_lister rerun_list_longer_timeouts;
 
 /* ---- candidates.c ------------------------------------------------------------------------ */
 

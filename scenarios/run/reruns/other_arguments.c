@@ -258,3 +258,39 @@ void rerun_list_more_options(rerun_candidates *out)
     if (o->disruption_guard == SIM_AUTO && (o->pre_vote || o->check_quorum || o->lease_reads))
         offer_option(out, "disruption_guard", "off");
 }
+
+static bool has_slow_link(const rerun_subject *x)
+{
+    for (size_t step = rerun_first_step(x); step < x->step; step++)
+        if (rerun_role_of(x, step) == SCENARIO_ROLE_FAULT &&
+            strstr(scenario_step_at(x->s, step).text, " latency "))
+            return true;
+    return false;
+}
+
+static void offer_timeout(rerun_candidates *out, sim_range timeout, int factor)
+{
+    sim_text range = {0};
+    sim_text_us(&range, scale(timeout.low, factor));
+    sim_text_put(&range, "..");
+    sim_text_us(&range, scale(timeout.high, factor));
+    offer_option(out, "election_timeout", range.at);
+    sim_text_free(&range);
+}
+
+/* The timeout must be well above a round trip (thesis 3.9).  The latency is often a fact of the
+ * author's network, and then only the timeout can change. */
+void rerun_list_longer_timeouts(rerun_candidates *out)
+{
+    const sim_options *o = &scenario_config(out->subject->s)->options;
+    const sim_us round_trip = 2 * (o->latency.high + o->disk_latency.high);
+    if (round_trip < o->election_timeout.low && !has_slow_link(out->subject))
+        return;
+    static const int factors[] = {3, 5, 10};
+    /* Those above a round trip come first.  A shorter one may still be needed for a short wait.
+     */
+    for (int pass = 0; pass < 2; pass++)
+        for (size_t i = 0; i < sizeof factors / sizeof *factors; i++)
+            if (pass || scale(o->election_timeout.low, factors[i]) > round_trip)
+                offer_timeout(out, o->election_timeout, factors[i]);
+}

@@ -13,8 +13,10 @@
  * Many changes make a line hold without being its reason, so there are guards:
  *
  * - If the line holds without a planted bug, or on the built-in core, no edit is tried.  Any
- *   edit that helped would only hide the engine's bug.
- * - An election, a request or a wait is never removed.  They are what the scenario is about.
+ *   edit that helped would only hide the engine's bug.  The exception is more time for a failed
+ *   `await`, which tells a slow engine from a stuck one.
+ * - An election, a client's request or a wait is never removed.  They are what the scenario is
+ * about.
  * - An edit must also work with other seeds with which the line fails.  Almost every edit
  *   changes the random delays, and so can help by luck.
  *
@@ -30,7 +32,7 @@ enum {
     RERUN_EVENTS_MAX = 1000000,
     RERUN_LIBRARY_EVENT_COST = 10, /* an event of a library counts as so many */
     RERUN_SEEDS_MAX = 6,           /* with which a change is confirmed */
-    RERUN_CHANGES_MAX = 14,
+    RERUN_CHANGES_MAX = 15,
 };
 
 typedef struct rerun_cost {
@@ -75,6 +77,8 @@ typedef struct rerun_change {
     uint64_t seed;     /* of TRACE_REMEDY_SEED */
     uint64_t seeds[RERUN_SEEDS_MAX]; /* other seeds with which it has worked too */
     uint32_t seeds_n;
+    uint64_t
+        waited_us; /* a longer `within` in the failed line: how much of it was needed; else 0 */
 } rerun_change;
 
 /* The commands just before the failed line that only let the cluster work. */

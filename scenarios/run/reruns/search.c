@@ -64,6 +64,19 @@ static void publish(search *s)
     out->report.changes_n = n;
 }
 
+/* For a change that has made the failed line hold. */
+static void note_deciding_line(search *s, const rerun_change *change)
+{
+    trace_reruns *report = &s->out->report;
+    const scenario_edit *edit = change->edits;
+    if (!change->edits_n || edit->op == SCENARIO_INSERT || edit->at.file ||
+        report->deciding_lines_n == TRACE_DECIDING_LINES_MAX)
+        return;
+    const scenario_role role = scenario_editor_line(&s->subject.text, edit->at)->head.role;
+    if (role == SCENARIO_ROLE_FAULT || role == SCENARIO_ROLE_OPTION)
+        report->deciding_lines[report->deciding_lines_n++] = edit->at.line;
+}
+
 /* Keeps the changes in the order of their moves. */
 static void add_found(search *s, const rerun_change *change, rerun_seed_tally seeds)
 {
@@ -76,6 +89,8 @@ static void add_found(search *s, const rerun_change *change, rerun_seed_tally se
     }
     out->changes[at] = *change;
     s->tallies[at] = seeds;
+    if (change->move != RERUN_REMOVE) /* try_removals() notes these */
+        note_deciding_line(s, change);
     publish(s);
 }
 
@@ -179,7 +194,8 @@ static rerun_candidates *list(search *s, rerun_lister *lister)
 static bool is_found(const search *s, const rerun_change *change)
 {
     for (const rerun_change *c = s->out->changes; c < s->out->changes + s->out->changes_n; c++)
-        if (c->kind == TRACE_REMEDY_STEP && strcmp(c->edits->text, change->edits->text) == 0)
+        if ((c->kind == TRACE_REMEDY_STEP || c->move == RERUN_OTHER_VALUE) &&
+            strcmp(c->edits->text, change->edits->text) == 0)
             return true;
     return false;
 }
@@ -208,13 +224,18 @@ static void try_near_waits(search *s, bool suggests)
     const scenario_step failed = scenario_step_at(x->s, x->step);
     bool all_fail = failed.awaits || list(s, rerun_list_await)->n;
     rerun_list_await(list(s, rerun_list_near_waits));
+    const rerun_change *longer = NULL; /* a `within` that is enough with the own seed */
     for (rerun_change *change = s->list.at; change < s->list.at + s->list.n; change++) {
         const rerun_end end = rerun_try_candidate(x, change);
         all_fail &= end != RERUN_HOLDS && end != RERUN_UNKNOWN;
         s->await_holds = end == RERUN_HOLDS && change->move == RERUN_AWAIT;
+        longer = !longer && end == RERUN_HOLDS && change->waited_us ? change : longer;
         if (suggests ? end == RERUN_HOLDS && !s->await_holds && confirm(s, change) : !all_fail)
             break;
     }
+    /* This run is slow and not stuck, whatever other seeds or engines do. */
+    if (longer && !count_found(s, TRACE_REMEDY_WAIT))
+        add_found(s, longer, (rerun_seed_tally){0});
     s->out->report.waiting_is_useless = all_fail;
 }
 
@@ -236,6 +257,8 @@ static void try_removals(search *s, bool suggests)
     list(s, rerun_list_removals);
     for (rerun_change *change = s->list.at; change < s->list.at + s->list.n; change++) {
         const rerun_end end = rerun_try_candidate(&s->subject, change);
+        if (end == RERUN_HOLDS)
+            note_deciding_line(s, change);
         if (end == RERUN_SAME)
             s->idle.at[s->idle.n++] = *change;
         if (suggests && end == RERUN_HOLDS &&
@@ -262,6 +285,7 @@ static void try_edits(search *s)
     s->reserved_runs = s->idle.n ? RESERVED_RUNS / 3 : 0;
     if (!try_list(s, rerun_list_other_values))
         try_list(s, rerun_list_fewer_options);
+    try_list(s, rerun_list_longer_timeouts);
     try_list(s, rerun_list_more_options);
     if (!has_near_wait && !try_list(s, rerun_list_far_waits) && s->await_holds)
         try_list(s, rerun_list_await);

@@ -22,6 +22,7 @@ typedef struct watcher {
     volatile bool stop;
     rerun_observation seen;
     uint32_t winners_n;
+    size_t timed_step;
     rerun_moment *moments; /* gets them, or is NULL */
 } watcher;
 
@@ -93,8 +94,11 @@ static void run_steps(const scenario *s, sim *cluster, size_t steps_n, watcher *
     for (; stepper && out->step < steps_n; out->step++) {
         if (w->moments)
             w->moments[out->step % RERUN_MOMENTS_MAX] = moment_of(cluster, w);
+        const sim_us began = sim_now(cluster);
         if (!scenario_stepper_run(stepper, out->step))
             break;
+        if (out->step == w->timed_step)
+            w->seen.waited_us = sim_now(cluster) - began;
     }
     out->is_known =
         outcome.result != SCENARIO_STOPPED && !outcome.engine_failed && !outcome.not_applicable;
@@ -228,7 +232,7 @@ static uint64_t parsing_cost(const scenario *s)
 static rerun_observation run_edited(rerun_subject *x, const scenario_edit *edits, size_t n,
                                     const sim_engine *engine, const scenario_overrides *over)
 {
-    watcher w = {.seen.end = RERUN_UNKNOWN};
+    watcher w = {.seen.end = RERUN_UNKNOWN, .timed_step = x->step};
     x->cost->events += rerun_has_budget(x) ? parsing_cost(x->s) : 0;
     scenario *s = rerun_has_budget(x) ? scenario_edited(x->s, edits, n, engine) : NULL;
     const scenario_place line = scenario_place_after(x->line, edits, n);

@@ -20,6 +20,7 @@ typedef struct rerun_observation {
     scenario_place failed_repair;      /* the line that has failed, if it is a repair */
     sim_id winners[RERUN_WINNERS_MAX]; /* of the first elections; 0: there was none */
     sim_set leaders;                   /* of any election */
+    uint64_t waited_us;                /* in the step that has the number of the failed one */
 } rerun_observation;
 
 static inline bool rerun_fails_at_line(rerun_end end)

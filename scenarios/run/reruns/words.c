@@ -71,6 +71,16 @@ static void put_seed(uint64_t seed, const rerun_seed_tally *seeds, sim_text *out
                           : "the result depends on the seed");
 }
 
+/* Rounds up to three digits, so that the time is enough as a `within`. */
+static void put_wait(uint64_t us, sim_text *out)
+{
+    uint64_t unit = 1;
+    while (us / unit >= 1000)
+        unit *= 10;
+    sim_text_put(out, ": it holds after ");
+    sim_text_us(out, (us + unit - 1) / unit * unit);
+}
+
 static void put_change(const rerun_subject *x, const rerun_change *change,
                        const rerun_seed_tally *seeds, sim_text *out)
 {
@@ -86,6 +96,8 @@ static void put_change(const rerun_subject *x, const rerun_change *change,
         sim_text_put(out, i ? ", and " : "");
         put_edit(x, change->kind, &change->edits[i], out);
     }
+    if (change->waited_us)
+        put_wait(change->waited_us, out);
 }
 
 void rerun_describe(const rerun_subject *x, const rerun_change *change,

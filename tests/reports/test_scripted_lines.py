@@ -1,0 +1,163 @@
+"""The report of a failed line is short, and names the scenario's own lines on every engine."""
+
+import re
+import shlex
+from pathlib import Path
+
+import pytest
+from hosted_library import built_engine
+from report_samples import cited_lines, fits, reason_in
+from rerun_changes import changes_in
+
+ENGINES = ["core", *(pytest.param(name, marks=pytest.mark.slow) for name in ("etcd", "hashicorp"))]
+WRITE = 'propose n1 "add 1" as w'
+FAR_APART = "cluster 3; option latency 350ms..400ms; await leader within 5s"
+LOST_WRITE = f"cluster 3; elect n1; isolate n1; {WRITE}; elect n2; heal; converge; "
+ACCUSATIONS = ["answered none", "heartbeat timer never", "although", "engine's reason", "unknown"]
+
+# A script, the line that its reason must cite, and words of that reason.
+ON_EVERY_ENGINE = {
+    "latency of all links": (FAR_APART, 2, "replies take"),
+    "slow majority": ("cluster 3; option election_timeout 1s..2s; elect n1; "
+                      f"link n1 <-> n2 n3 latency 80ms; {WRITE}; await w ok within 100ms", 4, ""),
+    "slow follower": ("cluster 3; elect n1; link n3 <-> n2 n1 latency 400ms; advance 1s; "
+                      "expect all follows n1", 3, ""),
+    "rejoin": ("cluster 3; elect n1; isolate n3; advance 1s; heal; advance 500ms; "
+               "expect n1 leader term 1", 3, ""),
+    "no write yet": ("cluster 3; elect n1; disk n3 fail; advance 100ms; expect n3 crashed", 3,
+                     "acts at the next write, and n3 has written nothing since"),
+}  # fmt: skip
+ON_THE_CORE = {
+    "deposed read": ("cluster 5; elect n1; partition n1 n2 | n3 n4 n5; elect n3; "
+                     'read n1 "get" as r; heal; converge; expect r ok', 3,
+                     "n1 could not confirm the read"),
+    "joint voters": ("cluster 3; spare n4 n5; elect n1; add n4 learner; settle; add n5 learner; "
+                     "settle; hold n2 n3 -> n1; reconfigure n1 n4 n5; settle; crash n1 n2 n3; "
+                     "restart n1; await leader within 1s", 11,
+                     "Of the old voters, only n1 is left"),
+    "short pause": ("cluster 3; elect n1; pause n1; advance 50ms; resume n1; advance 500ms; "
+                    "expect leader other than n1", 3, "lasted 50ms, and no election began"),
+    "short cut": (f"cluster 3; elect n1; isolate n3; heal; {WRITE}; converge; expect n3 commit 1",
+                  3, "lasted until line 4, and no message was lost to it"),
+    "healed after the answer": (f'cluster 3; elect n1; isolate n3; {WRITE}; converge; '
+                                'read n3 "get" stale as r; heal; expect r ok "1"', 3,
+                                "was in force at the time of the answer"),
+    "total loss": (f"cluster 3; elect n1; link n1 -> n2 n3 loss 100%; {WRITE}; "
+                   "await w ok within 100ms", 3, "was lost (lossy link"),
+    "mended disk": ("cluster 3; elect n1; disk n3 full; disk n3 ok; expect n3 crashed", 3,
+                    "ended before n3 wrote anything"),
+    "no start yet": (f"cluster 3; elect n1; {WRITE}; converge; corrupt disk n2 entry 2; "
+                     "expect n2 last 1", 5, "acts at the next start"),
+    "skew": ("cluster 3; elect n1; skew n2 n3 -10s; crash n1; await leader within 600ms", 3,
+             "to a later time. The election timer of n2 and n3 never fired"),
+    "slow disks": ("cluster 3; option disk_latency 400ms; await leader within 3s", 2,
+                   "The option disk_latency is 400ms (line 2)."),
+    "learner": ("cluster 3; spare n4; elect n1; add n4 learner; converge; crash n1 n2; "
+                "await leader within 1s", 4, "n4 is only a learner"),
+    "demoted": (f"cluster 3; elect n1; demote n3; converge; crash n2; {WRITE}; settle; expect w ok",
+                3, "n3 is only a learner"),
+    "removed": ('cluster 3; elect n1; remove n3; converge; crash n2; read n1 "get" as r; settle; '
+                "expect r ok", 3, "n3 is not a voter"),
+    "spare": ("cluster 3; spare n4; elect n1; crash n1 n2; await leader within 1s", 4,
+              "n4 runs, but is not in the configuration"),
+    "no snapshot needed": (f"cluster 3; elect n1; crash n3; {WRITE}; converge; snapshot n1; "
+                           "transfer n1 -> n2; settle; restart n3; converge; "
+                           "expect n3 snapshot 2@1", 10,
+                           "the leader n2 still had the entries up to 2@1, and sent them"),
+}  # fmt: skip
+
+
+def report(t, script, *options, engine="core", columns=None):
+    t.write("x.scenario", script.replace("; ", "\n") + "\n")
+    if engine != "core":
+        options += ("--engine", built_engine(engine, engine))
+    return t.wavetank("run", *options, "x.scenario", env={"COLUMNS": columns}).expect(1).out
+
+
+def check_reason(text, line, words):
+    reason = reason_in(text)
+    assert line in cited_lines(reason), reason
+    assert words in reason
+    assert not [accusation for accusation in ACCUSATIONS if accusation in reason], reason
+
+
+@pytest.mark.parametrize("engine", ENGINES)
+@pytest.mark.parametrize("name", ON_EVERY_ENGINE)
+def test_a_correct_engine_is_not_accused_of_what_the_scenario_ordered(t, name, engine):
+    script, line, words = ON_EVERY_ENGINE[name]
+    check_reason(report(t, script, engine=engine), line, words)
+
+
+@pytest.mark.parametrize("name", ON_THE_CORE)
+def test_the_reason_names_the_line(t, name):
+    script, line, words = ON_THE_CORE[name]
+    check_reason(report(t, script), line, words)
+
+
+def test_a_fault_is_not_named_when_only_a_delivery_is_missing(t):
+    script = f"cluster 3; elect n1; isolate n3; heal; {WRITE}; expect w ok"
+    assert cited_lines(reason_in(report(t, script))) == set()
+
+
+def test_a_latency_from_the_command_line_is_named(t):
+    text = report(t, "cluster 3; await leader within 1s", "--option", "latency=400ms")
+    assert text.count("The option latency is 400ms (from --option).") == 1
+
+
+def test_a_client_that_still_tries_has_not_failed(t):
+    script = 'cluster 3; crash n2 n3; request ann "add 1" as w; await {} within 1s'
+    assert "\nWhy it waits\n" in report(t, script.format("w ok"))
+    assert "failed" not in reason_in(report(t, script.format("n1 commit 2")))
+
+
+def test_without_a_guilty_step_only_verbose_has_steps(t):
+    script = f'cluster 3; elect n1; {WRITE}; converge; cut n1 -> n3; read n3 "get" as r; settle; '
+    short = report(t, script + "expect r ok", columns="80")
+    headings = re.findall(r"^[A-Z].*", short, re.MULTILINE)
+    assert headings == ["Why it failed", "What would make it hold", "What next"]
+    assert fits(short)
+    assert "How it came to this" in report(t, script + "expect r ok", "--verbose")
+
+
+@pytest.mark.parametrize(("line", "is_about_it"), [("n1 leader", False), ("w ok", True)])
+def test_a_loss_is_told_only_if_the_line_is_about_it(t, line, is_about_it):
+    script = f"{LOST_WRITE}expect {line}"
+    assert ("lost" in report(t, script, "--summary")) == is_about_it
+    picture = next(Path(t.path("out")).rglob("*.svg")).read_text("utf-8")
+    assert ("loses" in picture) == is_about_it
+    assert "n1 loses 2@1" in report(t, script, "--verbose")
+
+
+def test_a_slow_network_is_also_offered_a_longer_timeout(t):
+    assert "with `option election_timeout 1.5s..3s`" in changes_in(report(t, FAR_APART))
+
+
+def test_a_longer_wait_says_how_much_of_it_is_needed(t):
+    script = f"cluster 3; elect n1; disk n2 n3 slow 200ms; {WRITE}; await w ok within "
+    ms = int(re.search(r"it holds after (\d+)ms", report(t, script + "100ms"))[1])
+    report(t, f"{script}{ms - 1}ms")
+    t.write("x.scenario", f"{script}{ms}ms\n".replace("; ", "\n"))
+    t.wavetank("run", "x.scenario").expect(0)
+
+
+@pytest.mark.slow
+def test_a_library_that_is_slower_than_the_core_is_not_stuck(t):
+    writes = 'repeat 20; propose {} "add 1"; end'.format
+    script = f"cluster 3; elect n1; converge; isolate n1; {writes('n1')}; elect n2; "
+    script += f"{writes('n2')}; settle; elect n3; heal; link n1 <-> n3 latency 20ms; "
+    script += 'await n1 state "20" within 500ms'
+    text = report(t, script, engine="hashicorp")
+    check_reason(text, 15, "conflicting entry")
+    core, longer = changes_in(text)
+    assert "the engines differ" in core
+    assert re.search(r"within 1.5s` in place of line 16: it holds after \d+ms", longer)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("options", [[], ["--no-trace"], ["--verbose"]], ids=str)
+def test_the_printed_commands_work_on_a_library(t, options):
+    text = report(t, "cluster 3; elect n1; expect n2 leader", *options, engine="etcd")
+    commands = re.findall(r"  wavetank (.*)", text.partition("\nWhat next\n")[2])
+    runs = {c: t.wavetank(*shlex.split(c), stdin=":do crash n3\n").expect(0) for c in commands}
+    (stepped,) = (run for command, run in runs.items() if "--step" in command)
+    stepped.expect(0, out="crashed", not_out="--engine", not_err="--engine")

@@ -1,0 +1,289 @@
+/* scripted_faults.c - names the scenario's faults that no other sentence has cited.
+ *
+ *     `isolate e` (line 3) lasted 2s, and 76 messages were lost to it.
+ *     `disk n3 fail` (line 3) acts at the next write, and n3 has written nothing since.
+ *
+ * The other parts follow a failure back through the last messages.  That chain can end before
+ * it reaches a fault, and where it ends depends on the engine.  This part starts from the
+ * faults instead.  It says what each one has done, and does not claim that it is the cause. */
+#include "traces/model/message_fields.h"
+#include "traces/model/typed_fields.h"
+#include "traces/waiting/inquiry.h"
+
+#include <assert.h>
+
+enum {
+    NAMED_MAX = 2,
+    EXAMINED_MAX = 32, /* of the latest faults; each takes a pass over the later events */
+};
+
+/* All that one command has set. */
+typedef struct scripted_fault {
+    const trace_event *command;
+    trace_fault_kind kind;    /* only if it has nodes; `drop`, for example, has none */
+    const trace_event *ended; /* the end of its last part; NULL: some part is in force */
+    bool has_ended_part, is_replaced;
+    uint32_t parts_n;
+    sim_set nodes; /* of a link: the senders */
+    sim_set receivers[SIM_NODES_MAX + 1];
+} scripted_fault;
+
+static bool is_of_link(trace_fault_kind kind)
+{
+    return kind >= TRACE_FAULT_CUT;
+}
+
+/* ---- which commands are faults ---- */
+
+static void add_parts(const trace_model *model, scripted_fault *f, trace_fault_kind kind,
+                      sim_id node, sim_id peer)
+{
+    size_t n;
+    const trace_fault *parts = trace_model_faults(model, kind, node, peer, &n);
+    for (size_t i = 0; i < n; i++) {
+        const trace_fault *part = &parts[i];
+        if (!part->set || part->because ||
+            (part->set != f->command && part->set->cause != f->command->seq))
+            continue;
+        if (!f->nodes || !part->ended || (f->ended && part->ended > f->ended))
+            f->ended = part->ended;
+        f->has_ended_part |= part->ended != NULL;
+        f->parts_n++;
+        f->kind = kind;
+        f->nodes |= sim_one(node);
+        f->receivers[node] |= peer ? sim_one(peer) : 0;
+    }
+}
+
+static scripted_fault fault_in(const inquiry *q, const trace_model *model,
+                               const trace_event *command)
+{
+    scripted_fault f = {.command = command, .kind = TRACE_FAULT_COUNT, .ended = command};
+    for (trace_fault_kind kind = 0; kind < TRACE_FAULT_COUNT && !f.nodes; kind++) {
+        if (kind == TRACE_FAULT_THREAD_STOPPED || kind == TRACE_FAULT_REFUSES_START)
+            continue; /* obstacles.c names these */
+        for (sim_id id = 0; (id = sim_next(q->all, id));) {
+            add_parts(model, &f, kind, id, 0);
+            for (sim_id peer = 0; is_of_link(kind) && (peer = sim_next(q->all, peer));)
+                add_parts(model, &f, kind, id, peer);
+        }
+    }
+    return f;
+}
+
+/* The model keeps only the latest fault of a place.  If a later command has replaced a part of
+ * this one, its duration and its effects are unknown. */
+static scripted_fault fault_of(const inquiry *q, const trace_event *command)
+{
+    scripted_fault f = fault_in(q, q->model, command);
+    if (!f.nodes)
+        return f;
+    uint64_t end = command->seq;
+    while (end < q->seq && q->t->events[end].kind != SIM_EVENT_COMMAND)
+        end++;
+    trace_model_seek(q->past, end);
+    f.is_replaced = fault_in(q, q->past, command).parts_n != f.parts_n;
+    return f;
+}
+
+/* `pause`, `disk` and `shutdown` have no verb of their own. */
+static bool may_set_fault(const trace_event *e)
+{
+    static const bool verbs[SIM_VERB_COUNT] = {
+        [SIM_VERB_OTHER] = true,     [SIM_VERB_CORRUPT] = true, [SIM_VERB_CRASH] = true,
+        [SIM_VERB_CUT] = true,       [SIM_VERB_DRIFT] = true,   [SIM_VERB_FAIL] = true,
+        [SIM_VERB_HOLD] = true,      [SIM_VERB_ISOLATE] = true, [SIM_VERB_LINK] = true,
+        [SIM_VERB_PARTITION] = true, [SIM_VERB_SKEW] = true,
+    };
+    return verbs[trace_verb(e)];
+}
+
+/* ---- what a fault has done ---- */
+
+typedef struct effects { /* while it was in force */
+    uint64_t lost;
+    bool has_write, has_campaign;
+} effects;
+
+static bool is_lost_to(const scripted_fault *f, const trace_event *drop)
+{
+    const sim_message *m = &trace_envelope_of(drop)->head;
+    const sim_drop reason = drop->as->message.drop;
+    if (f->kind == TRACE_FAULT_DOWN)
+        return reason == SIM_DROP_CRASHED && sim_has(f->nodes, m->to);
+    return sim_has(f->receivers[m->from], m->to) &&
+           ((f->kind == TRACE_FAULT_CUT && reason == SIM_DROP_CUT) ||
+            (f->kind == TRACE_FAULT_LOSSY && reason == SIM_DROP_LOSSY));
+}
+
+static effects effects_of(const inquiry *q, const scripted_fault *f)
+{
+    effects seen = {0};
+    const trace_event *end = f->ended ? f->ended : q->t->events + q->seq;
+    for (const trace_event *e = f->command; e < end; e++) {
+        const sim_disk_op op = trace_disk_op(e);
+        seen.lost += e->kind == SIM_EVENT_DROP && is_lost_to(f, e);
+        seen.has_write |= sim_has(f->nodes, e->node_id) &&
+                          (op == SIM_DISK_OP_SUBMITTED || op == SIM_DISK_OP_DURABLE ||
+                           op == SIM_DISK_OP_FAILED || e->kind == SIM_EVENT_CRASH);
+    }
+    for (const trace_campaign *c = trace_latest_campaign(q->account); c; c = c->previous)
+        seen.has_campaign |= c->began > f->command && c->began < end;
+    trace_model_seek(q->past, f->command->seq);
+    for (sim_id id = 0; (id = sim_next(f->nodes, id));)
+        seen.has_write |= trace_model_is_writing(q->past, id);
+    return seen;
+}
+
+static const char *duration_words(inquiry *q, const scripted_fault *f)
+{
+    const uint64_t us = (f->ended ? f->ended->at_us : q->now_us) - f->command->at_us;
+    if (!f->ended && f->has_ended_part)
+        return "is still in force in part";
+    if (!f->ended)
+        return us ? wait_format(q, "has been in force for %s", wait_time(q, us))
+                  : "is in force";
+    return us ? wait_format(q, "lasted %s", wait_time(q, us))
+              : wait_format(q, "lasted until %s", wait_place(q, f->ended));
+}
+
+/* NULL: the fault does not wait for an occasion, or has had one. */
+static const char *dormant_words(inquiry *q, const scripted_fault *f, effects seen)
+{
+    const char *names = wait_names(q, f->nodes);
+    const char *have = wait_verb(f->nodes, "has", "have");
+    const bool needs_write =
+        f->kind >= TRACE_FAULT_DISK_HELD && f->kind <= TRACE_FAULT_WRITE_ERRORS;
+    const bool is_damage =
+        f->kind >= TRACE_FAULT_ENTRY_DAMAGED && f->kind <= TRACE_FAULT_SNAPSHOT_DAMAGED;
+    if (needs_write && !seen.has_write)
+        return f->ended
+                   ? wait_format(q, "ended before %s wrote anything", names)
+                   : wait_format(q, "acts at the next write, and %s %s written nothing since",
+                                 names, have);
+    if (is_damage && !f->ended &&
+        !trace_model_fault(q->model, TRACE_FAULT_REFUSES_START, sim_next(f->nodes, 0), 0))
+        return wait_format(q, "acts at the next start, and %s %s not restarted since", names,
+                           have);
+    return NULL;
+}
+
+static const char *clock_words(inquiry *q, const scripted_fault *f)
+{
+    int64_t amount = 0;
+    trace_clock_change(f->command, &amount);
+    return wait_format(q, "%s the timers of %s %s",
+                       f->kind == TRACE_FAULT_CLOCK_SKEWED ? "moved" : "made",
+                       wait_names(q, f->nodes),
+                       f->kind == TRACE_FAULT_CLOCK_SKEWED
+                           ? (amount > 0 ? "to an earlier time" : "to a later time")
+                           : (amount > 0 ? "run fast" : "run slow"));
+}
+
+static const char *effect_words(inquiry *q, const scripted_fault *f)
+{
+    assert(f->nodes);
+    if (f->kind == TRACE_FAULT_CLOCK_SKEWED || f->kind == TRACE_FAULT_CLOCK_DRIFTS)
+        return clock_words(q, f);
+    /* differences.c explains an answer at its own moment, and the fault may have ended since.
+     */
+    if (!f->ended && q->t->events[q->seq - 1].kind == SIM_EVENT_RESPONSE)
+        return "was in force at the time of the answer";
+    const effects seen = effects_of(q, f);
+    const char *dormant = dormant_words(q, f, seen);
+    if (dormant)
+        return dormant;
+    const char *duration = duration_words(q, f);
+    const bool took_time = (f->ended ? f->ended->at_us : q->now_us) > f->command->at_us;
+    if (q->is_about_election && !seen.has_campaign &&
+        !trace_line_decides(q->t, f->command->line))
+        return wait_format(q, "%s, and no %s", duration,
+                           took_time ? "election began in that time" : "time passed meanwhile");
+    if (!seen.lost && f->kind != TRACE_FAULT_CUT && f->kind != TRACE_FAULT_LOSSY)
+        return duration;
+    return wait_format(q, "%s, and %s %s lost to it", duration,
+                       seen.lost ? wait_number(q, seen.lost) : "no",
+                       seen.lost > 1 ? "messages were" : "message was");
+}
+
+static void say_fault(inquiry *q, const scripted_fault *f)
+{
+    const char *command = wait_command_words(q, f->command);
+    if (f->nodes && !f->is_replaced)
+        wait_say(q, WAIT_SCRIPTED, "%s %s", command, effect_words(q, f));
+    else
+        wait_say(q, WAIT_SCRIPTED, "the failure depends on %s", command);
+}
+
+/* ---- which faults are named ---- */
+
+/* A sentence about a restart also tells of the crash. */
+static bool is_cited(const inquiry *q, const scripted_fault *f)
+{
+    return wait_has_cited_line(q, f->command->line) ||
+           (f->kind == TRACE_FAULT_DOWN && f->ended && wait_has_cited_line(q, f->ended->line));
+}
+
+/* Whether the fault has done less than an author may expect of it. */
+static bool falls_short(inquiry *q, const scripted_fault *f)
+{
+    const effects seen = effects_of(q, f);
+    if (!q->sentences_n || dormant_words(q, f, seen))
+        return true;
+    if (q->is_about_election)
+        return !seen.has_campaign && (f->kind != TRACE_FAULT_DOWN ||
+                                      (f->ended && f->ended->at_us > f->command->at_us));
+    return f->kind != TRACE_FAULT_DOWN && !(f->ended && seen.lost);
+}
+
+typedef struct paragraph {
+    bool expects_effect;
+    bool has_fault;    /* it cites one, or will */
+    bool has_deciding; /* it cites one without which the line holds */
+} paragraph;
+
+static bool is_worth_naming(inquiry *q, const scripted_fault *f, paragraph p)
+{
+    if (f->kind == TRACE_FAULT_DOWN && f->has_ended_part && !f->ended)
+        return false; /* obstacles.c names those of its nodes that are still in the way */
+    if (trace_line_decides(q->t, f->command->line))
+        return !p.has_deciding || !f->ended;
+    if (!f->nodes || f->is_replaced)
+        return false;
+    /* A count must not accuse a node of what its fault may explain. */
+    if (!f->ended && f->kind != TRACE_FAULT_DOWN &&
+        !trace_fault_is_idle(q->t, f->command->line) && (!p.has_fault || f->nodes & q->counted))
+        return true;
+    return p.expects_effect &&
+           (p.has_fault ? !p.has_deciding && dormant_words(q, f, effects_of(q, f))
+                        : falls_short(q, f));
+}
+
+void wait_say_scripted_faults(inquiry *q, bool expects_effect)
+{
+    if (q->t->foreign || q->has_overshot)
+        return;
+    paragraph p = {.expects_effect =
+                       expects_effect && !trace_reruns_found(q->t, TRACE_REMEDY_BUGS)};
+    scripted_fault *faults = sim_arena_take(&q->arena, EXAMINED_MAX * sizeof *faults);
+    uint32_t n = 0;
+    for (const trace_event *e = q->t->events + q->seq;
+         e-- > q->t->events && n < EXAMINED_MAX;) {
+        if (e->kind != SIM_EVENT_COMMAND || !e->line)
+            continue;
+        const bool decides = trace_line_decides(q->t, e->line);
+        if (!decides && !may_set_fault(e))
+            continue;
+        scripted_fault *f = &faults[n++];
+        *f = fault_of(q, e);
+        p.has_fault |= decides || (f->nodes && is_cited(q, f));
+        p.has_deciding |= decides && is_cited(q, f);
+    }
+    q->draft.events_n = 0;
+    for (uint32_t i = 0, named = 0; i < n && named < NAMED_MAX; i++) {
+        if (!is_cited(q, &faults[i]) && is_worth_naming(q, &faults[i], p)) {
+            say_fault(q, &faults[i]);
+            named++;
+        }
+    }
+}
