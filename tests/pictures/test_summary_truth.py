@@ -125,6 +125,12 @@ def test_random_runs_break_no_rule(t):
     assert {"lost", "discarded", "precedence", "snapshot arrow", "stand", "hold"} <= set(total)
 
 
+def test_a_long_log_is_whole_after_a_restart_and_a_catch_up(t):
+    writes = 'repeat 150\npropose n1 "add 1"\nend\nsettle\n'
+    text = f"cluster 3\noption batch_max 200\nelect n1\ncrash n3\n{writes}crash n2\n"
+    assert story(t, text + "restart n2 n3\nconverge\n").endswith("all logs: 1–151@1\n")
+
+
 def test_the_loss_of_an_acknowledged_write_has_its_own_row(t):
     t.scenario("a.scenario", LED + 'propose n1 "add 1"\nconverge\ncrash all\nrestart all wiped\n')
     said = t.wavetank("run", "--summary", "--text", "a.scenario").out

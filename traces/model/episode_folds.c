@@ -16,6 +16,7 @@
 
 enum {
     BUSY_MIN = 12,                  /* changes between unlike writes in one stretch */
+    STEADY_MIN = 100,               /* writes of a run in which every stretch counts as busy */
     PASSED_MAX = 2 * SIM_NODES_MAX, /* by one episode, so that folding takes linear time */
 };
 
@@ -48,6 +49,12 @@ static bool is_plain(const char *answer)
            strcmp(answer, sim_status_name(SIM_STATUS_OK)) == 0;
 }
 
+/* As the built-in applications word it. */
+static bool is_error(const char *answer)
+{
+    return strncmp(answer, "error", strlen("error")) == 0;
+}
+
 static bool have_same_command(const trace_episode *a, const trace_episode *b)
 {
     const trace_event *one = a->asked.last.request;
@@ -64,7 +71,7 @@ static bool have_like_answers(const trace_episode *a, const trace_episode *b, bo
     const sim_status status = one->as->request.status;
     if (is_write(a) && status == SIM_STATUS_OK &&
         ((is_plain(value_of(a)) && is_plain(value_of(b))) ||
-         (is_busy && have_same_command(a, b))))
+         (is_busy && is_error(value_of(a)) == is_error(value_of(b)))))
         return true;
     return (status == SIM_STATUS_FAILED && a->asked.fate == TRACE_FATE_LOST) ||
            (one->as->request.leader == other->as->request.leader &&
@@ -189,6 +196,14 @@ static void return_outcomes(trace_episodes *all, size_t first, size_t end)
             write->asked.first.answer = write->asked.last.answer = x->asked.last.answer;
         x->is_void = true;
     }
+    size_t highest = end; /* the first place to which a later outcome has returned */
+    for (size_t i = end; i-- > first;) {
+        trace_episode *x = &all->at[i];
+        if (x->kind == TRACE_EPISODE_OUTCOME && x->is_void && x->follows > first)
+            highest = x->follows < highest ? x->follows : highest;
+        else if (x->kind == TRACE_EPISODE_OUTCOME)
+            x->is_meanwhile = highest <= i;
+    }
 }
 
 /* Joins x with one of the episodes after the first `above`, or appends it.  Returns its place.
@@ -212,9 +227,13 @@ void episode_fold(trace_episodes *all)
 {
     trace_episodes kept = {.at = all->at};
     size_t *moved = sim_alloc((all->n + 1) * sizeof *moved); /* from old places to new ones */
+    size_t writes = 0;
+    for (size_t i = 0; i < all->n; i++)
+        writes += is_write(&all->at[i]) && !all->at[i].follows;
     for (size_t i = 0; i < all->n;) {
         bool is_busy;
         const size_t end = find_stretch(all, i, &is_busy);
+        is_busy |= writes >= STEADY_MIN && (end > i + 1 || is_write(&all->at[i]));
         if (is_busy)
             return_outcomes(all, i, end);
         for (; i < end; i++) {

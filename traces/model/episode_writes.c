@@ -124,6 +124,8 @@ static void tell_commit(episode_survey *s, followed_entry *x, const trace_event 
         *place = add_outcome(s, *place, e);
     episode_at(s, *place)->asked.fate = x->fate = TRACE_FATE_COMMITTED;
     episode_at(s, *place)->asked.committer = e->node_id;
+    if (*place != x->written) /* what the node commits after it stands below it */
+        s->writes->answered_by[e->node_id] = *place;
 }
 
 /* A loss belongs to the request: a write is not lost while another entry or a retry has it. */

@@ -87,7 +87,13 @@ static const log_link *log_now(excerpt *s, uint32_t node, uint64_t last)
     while (first > 0 && last - first < LOG_SHOWN_MAX &&
            trace_model_entry(s->model, node, first, NULL, NULL))
         first--;
-    const log_link *log = NULL;
+    /* A summary folds a log instead of cutting it, so it keeps the older part. */
+    const log_link *log = s->options.summary ? s->now[node + 1].log : NULL;
+    while (log && log->at.index > first)
+        log = log->before;
+    if (log && (log->at.index != first || !trace_model_entry(s->model, node, first, &term, NULL) ||
+                term != log->at.term))
+        log = NULL;
     while (first < last) {
         if (trace_model_entry(s->model, node, ++first, &term, &what))
             log = push(s, log, (sim_entry_id){first, term}, what);
@@ -100,7 +106,8 @@ static const log_link *log_appended(excerpt *s, const log_link *log, const sim_e
     const uint32_t n = as->append.n;
     while (log && log->at.index >= as->append.index)
         log = log->before;
-    for (uint32_t i = n > LOG_SHOWN_MAX ? n - LOG_SHOWN_MAX : 0; i < n; i++)
+    const bool is_cut = n > LOG_SHOWN_MAX && !s->options.summary;
+    for (uint32_t i = is_cut ? n - LOG_SHOWN_MAX : 0; i < n; i++)
         log = push(s, log, (sim_entry_id){as->append.index + i, as->append.entries[i].term},
                    as->append.texts[i]);
     return log;
