@@ -330,6 +330,9 @@ class Audit:
                     self.acts[e["node"]].append((e["seq"], own[-1]))
             self.require("every row has its act", not unused or act == "stand", act, unused)
         for row in self.rows:
+            if found := re.fullmatch(r"stale read .* at (n\d): returns \d+", row.text):
+                answer = self.answers[self.events[row.seq - 1]["id"]]
+                self.acts[found[1]].append((answer["seq"], row))
             if found := re.search(r"takes? (\d+) snapshots", row.text):
                 self.require("count", int(found[1]) == counts[row.number], row)
 

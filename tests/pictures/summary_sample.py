@@ -36,7 +36,7 @@ def random_step(rng, nodes, amounts, can_all):
             (f"reconfigure {' '.join(mixed[:3])}" if can_all else f"add {nodes[-1]}", ""),
             (f"{rng.choice(['remove', 'timeout'])} {one}", ""),
             (f"{rng.choice(['drop', 'duplicate' if can_all else 'drop'])} leader -> {other}", ""),
-            (f'read {node} "get"', ""),
+            (f'read {node} "get"' + " stale" * (border % 2), ""),
             (f'section "Part {next(amounts)}"', ""),
         ]
     )

@@ -60,6 +60,23 @@ STORIES = {
         LED + 'isolate n3\npropose n1 "add 1"\nsettle\nheal\ncrash n1\ntimeout n3\nsettle\n',
         "not elected (has only its own vote; its log is outdated for n2; no answer from n1)",
     ),
+    "votes that a partition splits": (
+        "cluster 4\npartition n1 n2 | n3 n4\ntimeout n1\ntimeout n3\nsettle\n",
+        "(split vote: n1 n2 for n1, n3 n4 for n3; missing answers)",
+    ),
+    "a read before a late copy": (
+        LED + 'link n1 -> n3 latency 90ms\npropose n1 "add 1"\nadvance 20ms\n'
+        'read n3 "get" stale\nadvance 100ms\n',
+        'to n2: ok, returns 1\nstale read "get" at n3: returns 0\nn3 catches up',
+    ),
+    "two writes that one step commits": (
+        LED + 'isolate n1\npropose n1 "add 1"\npropose n1 "add 2"\nheal\nconverge\n',
+        'from n1\n2 writes "add 1", "add 2" (2@1…3@1): ok, the last returns 3',
+    ),
+    "requests between the elections of their node": (
+        LED + 'isolate n3\ntimeout n3\nsnapshot n3\ntimeout n3\npropose n3 "add 1"\ntimeout n3\n',
+        "in term 2: ~ snapshot at n3: refused ~ in terms 3–4: ~ meanwhile, write",
+    ),
     "a rival": ("cluster 3\ntimeout n1\ntimeout n2\nsettle\n", "n1 n3 voted for another)"),
     "an election that has only begun": ("cluster 3\ntimeout n1\n", "term 1: not elected yet"),
     "a leader that steps down before it stands": (

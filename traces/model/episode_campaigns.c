@@ -96,7 +96,8 @@ void episode_judge_campaigns(episode_survey *s)
 static size_t place_for(episode_survey *s, const trace_campaign *c)
 {
     const size_t own = s->electors[c->node].campaigns;
-    const size_t earliest = episode_later(s->acted[c->node], s->electors[c->node].snapshot);
+    const size_t earliest = episode_later(
+        s->acted[c->node], episode_later(s->electors[c->node].served, s->ordered_snapshot));
     if (own && own >= earliest)
         return own;
     if (!episode_if_open(s, s->campaigns_place) || s->campaigns_place < earliest) {
@@ -115,6 +116,8 @@ void episode_add_failed_campaign(episode_survey *s, const trace_campaign *c)
     const size_t place = s->electors[c->node].campaigns = place_for(s, c);
     trace_episode *x = episode_at(s, place);
     episode_involve(s, place, sim_one(c->node));
+    if (s->electors[c->node].refused > place) /* a steady client must not split the episode */
+        episode_at(s, s->electors[c->node].refused)->is_meanwhile = true;
     x->nodes |= sim_one(c->node);
     x->count++;
     x->term.undecided += result->awaited != 0;
@@ -123,6 +126,10 @@ void episode_add_failed_campaign(episode_survey *s, const trace_campaign *c)
     x->term.pre_votes += !c->term;
     if (!c->term)
         return;
+    /* Candidates can split the votes without hearing each other, as in a partition. */
+    if (c->term == x->term.last && !result->has_winner && !x->term.undecided &&
+        sim_count(c->votes) > 1)
+        x->term.setbacks[TRACE_SETBACK_SPLIT] |= c->votes;
     x->term.votes[c->node - 1] = c->votes;
     x->term.first = x->term.first && x->term.first < c->term ? x->term.first : c->term;
     x->term.last = c->term > x->term.last ? c->term : x->term.last;

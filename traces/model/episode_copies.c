@@ -216,9 +216,11 @@ static void read_snapshot(episode_survey *s, const trace_event *e)
         x->log.added.first = x->log.added.last = e->as->snapshot.last;
         x->log.is_ordered = sim_has(s->asked_for_snapshot, node);
         s->asked_for_snapshot &= ~x->nodes;
-        s->electors[node].snapshot = s->out->n;
-        if (x->log.is_ordered)
+        s->electors[node].served = s->out->n;
+        if (x->log.is_ordered) {
+            s->ordered_snapshot = s->out->n;
             episode_involve(s, s->out->n, x->nodes);
+        }
     }
 }
 

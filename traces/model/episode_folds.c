@@ -202,7 +202,7 @@ static void return_outcomes(trace_episodes *all, size_t first, size_t end)
         if (x->kind == TRACE_EPISODE_OUTCOME && x->is_void && x->follows > first)
             highest = x->follows < highest ? x->follows : highest;
         else if (x->kind == TRACE_EPISODE_OUTCOME)
-            x->is_meanwhile = highest <= i;
+            x->is_meanwhile |= highest <= i;
     }
 }
 
@@ -212,6 +212,7 @@ static size_t keep(trace_episodes *kept, const trace_episode *x, size_t above, b
 {
     for (size_t place = kept->n; place > above && kept->n - place < PASSED_MAX; place--) {
         if (join(&kept->at[place - 1], x, is_busy)) {
+            kept->at[place - 1].is_meanwhile |= x->is_meanwhile && place == kept->n;
             for (trace_episode *y = kept->at + place; y < kept->at + kept->n; y++)
                 y->is_meanwhile |= is_write(y) || share_a_node(x, y);
             return place;

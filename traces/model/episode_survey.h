@@ -31,10 +31,12 @@ typedef struct episode_survey {
     struct {
         uint64_t term;    /* that it has last led; 0: unknown */
         size_t campaigns; /* the place of its failed ones, while it keeps trying */
-        size_t snapshot;  /* the place of the latest that it has taken */
+        size_t served;  /* the place of its latest snapshot, or answer other than to a write */
+        size_t refused; /* the place of its latest answer to a write */
     } electors[SIM_NODES_MAX + 1];
     sim_set asked_for_snapshot;
-    size_t campaigns_place; /* of the latest that have failed */
+    size_t ordered_snapshot; /* the place of the latest */
+    size_t campaigns_place;  /* of the latest that have failed */
     trace_elections *elections;
     const trace_office **offices;     /* by the seq at which one ends */
     const trace_campaign **campaigns; /* by the seq at which one is won, or stands in vain */

@@ -26,6 +26,7 @@ typedef struct write_survey {
     /* The latest places with an answer: any, one to another request than a write, and one of
      * each node. */
     size_t answered, answered_other, answered_by[SIM_NODES_MAX + 1];
+    size_t committed_by[SIM_NODES_MAX + 1]; /* the place of each node's latest commit */
     sim_arena arena;
 } write_survey;
 
@@ -91,7 +92,9 @@ static bool takes_outcome(const episode_survey *s, size_t place, const trace_eve
     if (!x || x->is_void || place < s->turned[x->node] || place < s->turned[e->node_id])
         return false;
     return place >= w->answered_by[e->node_id] &&
-           place >= (x->asked.kind == TRACE_REQUEST_WRITE ? w->answered_other : w->answered);
+           place >= (x->asked.kind == TRACE_REQUEST_WRITE || x->asked.last.append
+                         ? w->answered_other
+                         : w->answered);
 }
 
 /* Continues the episode at this place in a new one, and returns the place of that. */
@@ -116,16 +119,17 @@ static size_t *latest_place(followed_entry *x)
 
 static void tell_commit(episode_survey *s, followed_entry *x, const trace_event *e)
 {
+    write_survey *w = s->writes;
     size_t *place = latest_place(x);
     const sim_set quorum = e->kind == SIM_EVENT_COMMIT ? trace_quorum(s->t, e) : 0;
     const sim_set repaired = x->copies & ~episode_at(s, x->written)->peers;
     const bool needs_repair = (quorum ? repaired & quorum : repaired) != 0;
-    if (needs_repair || !takes_outcome(s, *place, e))
+    if (needs_repair || *place < w->committed_by[e->node_id] || !takes_outcome(s, *place, e))
         *place = add_outcome(s, *place, e);
     episode_at(s, *place)->asked.fate = x->fate = TRACE_FATE_COMMITTED;
     episode_at(s, *place)->asked.committer = e->node_id;
-    if (*place != x->written) /* what the node commits after it stands below it */
-        s->writes->answered_by[e->node_id] = *place;
+    w->committed_by[e->node_id] = *place;
+    w->answered = episode_later(w->answered, *place); /* a read may see it from now on */
 }
 
 /* A loss belongs to the request: a write is not lost while another entry or a retry has it. */
@@ -206,8 +210,15 @@ static void tell_answer(episode_survey *s, followed_request *r, const trace_even
         x->node = e->node_id;
     w->answered = episode_later(w->answered, *place);
     w->answered_by[e->node_id] = *place;
-    if (r->kind != TRACE_REQUEST_WRITE)
+    if (r->kind != TRACE_REQUEST_WRITE) {
         w->answered_other = *place;
+        s->electors[e->node_id].served = episode_later(s->electors[e->node_id].served, *place);
+    } else {
+        s->electors[e->node_id].refused = *place;
+    }
+    /* An entry that arrives later must not stand above the read that has missed it. */
+    if (r->kind == TRACE_REQUEST_READ && e->as->request.status == SIM_STATUS_OK)
+        s->acted[e->node_id] = episode_later(s->acted[e->node_id], *place);
 }
 
 static void read_response(episode_survey *s, const trace_event *e)
