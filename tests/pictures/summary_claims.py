@@ -212,7 +212,7 @@ def write_claims(run, seq, text, told):
 
 def row_claims(run, seq, until, text, told):
     """Yields (name, what the trace shows, what the row says).  `until`: the next row's event."""
-    e = run.events[seq - 1]
+    e, text = run.events[seq - 1], text.removeprefix("meanwhile, ")
     for pattern, fault in SERVER_FAULTS.items():
         if found := re.fullmatch(pattern % NAMES, text):
             told["faults"] += [(node, *fault) for node in names(found[1])]
