@@ -30,6 +30,7 @@ scenario_files = files(
   'lang/conditions/conditions.c',
   'lang/conditions/event_values.c',
   'lang/conditions/history.c',
+  'lang/conditions/measures.c',
   'lang/conditions/nodes.c',
   'lang/conditions/numbers.c',
   'lang/conditions/replication.c',

@@ -7,6 +7,7 @@
 enum { NAME_BYTES_MAX = SIM_MODES_BYTES / SIM_MODES_MAX - 1 };
 static_assert(NAME_BYTES_MAX == 31 && SIM_MODES_MAX == 12, "as the messages say");
 
+static const char own_timers[] = "own_timers";
 static const char too_many[] = "there can be at most 12 modes";
 static const char bad_name[] = "a mode is a word of at most 31 letters, digits, _ and -";
 static const char repeated[] = "a mode is listed twice";
@@ -106,4 +107,26 @@ bool sim_modes_lacking(const sim_engine *e, const char *list, sim_text *why)
     if (!e->modes || !*e->modes)
         sim_text_put(why, " no modes");
     return true;
+}
+
+const char *sim_modes_of_own_timers(const sim_engine *e)
+{
+    return sim_modes_on(e, own_timers) ? own_timers : sim_modes_on(e, "ticks") ? "ticks" : NULL;
+}
+
+void sim_modes_resolve(const sim_engine *e, char list[SIM_MODES_BYTES])
+{
+    const char *meant = sim_modes_of_own_timers(e);
+    if (meant == own_timers || (!meant && e != &sim_engine_native))
+        return;
+    sim_text words = {0};
+    sim_text_put(&words, "");
+    const char *at = list;
+    for (size_t len; (len = next_word(&at)); at += len)
+        if (!has_word(own_timers, at, len))
+            sim_text_format(&words, "%.*s ", (int)len, at);
+        else if (meant && !sim_modes_include(list, meant))
+            sim_text_format(&words, "%s ", meant);
+    (void)sim_modes_parse(words.at, list);
+    sim_text_free(&words);
 }

@@ -11,6 +11,11 @@
 const char *sim_modes_parse(const char *text, char out[SIM_MODES_BYTES]);
 /* What is wrong with the modes that an engine declares, or NULL. */
 const char *sim_modes_check(const sim_engine *e);
+/* The mode in which the library runs its own timers: "own_timers", "ticks", or NULL. */
+const char *sim_modes_of_own_timers(const sim_engine *e);
+/* So that one scenario can compare engines, "own_timers" in the list becomes that mode.  On the
+ * built-in core, whose own timers are the simulator's, it is removed. */
+void sim_modes_resolve(const sim_engine *e, char list[SIM_MODES_BYTES]);
 /* Whether the list has every mode of wanted.  An empty wanted asks for an empty list. */
 bool sim_modes_include(const char *list, const char *wanted);
 /* Bit i is set if the list has e->modes[i]. */

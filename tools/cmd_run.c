@@ -6,6 +6,7 @@
 #include "tools/outside.h"
 #include "tools/run/annotations.h"
 #include "tools/run/finding_report.h"
+#include "tools/run/measure.h"
 #include "tools/run/order_files.h"
 #include "tools/run/variations.h"
 #include "tools/run/watch.h"
@@ -20,6 +21,7 @@ enum {
     FILTER,
     SEED,
     SEEDS,
+    MEASURE,
     EVERY_ORDER,
     DROPS,
     CRASHES,
@@ -50,6 +52,8 @@ static const cmd_option options[] = {
     [FILTER] = {"filter", 'f', "TEXT", "run only scenarios with TEXT in their path"},
     [SEED] = {"seed", 's', "N", "use this seed instead of the scenarios' own"},
     [SEEDS] = {"seeds", 0, "A..B", "run with each of these seeds, and report which fail"},
+    [MEASURE] = {"measure", 0, NULL,
+                 "print and plot how long the cluster was down, on each --engine"},
     [EVERY_ORDER] = {"every-order", 0, NULL,
                      "try every delivery order that a scenario leaves open"},
     [DROPS] = {"drops", 0, "N", "with --every-order: also lose up to N messages"},
@@ -253,6 +257,8 @@ static int run_list(const cmd_args *args, const run_settings *s, const load_list
     cmd_catch_interrupt();
     run_all(s, list, jobs, results, print_result, &t);
     cmd_worsen(&t.code, write_results(args, list, results));
+    if (s->measure && !cmd_interrupted)
+        cmd_worsen(&t.code, measure_report(s, results, t.tap || t.annotate ? stderr : stdout));
     if (t.annotate)
         print_annotated(&t, results);
     else
@@ -301,8 +307,35 @@ static bool read_variations(const cmd_args *args, run_variations *out)
     out->orders.drops = (uint32_t)drops;
     out->orders.crashes = (uint32_t)crashes;
     out->orders.bytes_max = mib << 20;
-    return !args->value[SEEDS] ||
-           cmd_range("seeds", args->value[SEEDS], &out->first_seed, &out->last_seed);
+    if (out->has_seeds &&
+        !cmd_range("seeds", args->value[SEEDS], &out->first_seed, &out->last_seed))
+        return false;
+    return !args->value[MEASURE] || out->last_seed - out->first_seed < MEASURE_SEEDS_MAX ||
+           !cmd_mistake("measure several ranges, each with its own --out, and join their CSV files",
+                        "run: --measure takes at most %d seeds", MEASURE_SEEDS_MAX);
+}
+
+static bool is_given(const cmd_args *args, const char *name)
+{
+    uint32_t i = 0;
+    for (const cmd_option *row = options; strcmp(row->name, name) != 0; row = cmd_option_next(row))
+        i++;
+    return args->value[i] != NULL;
+}
+
+/* With --measure, the options --png, --for and --theme are meant for the plot.  They do not ask for
+ * the pictures of the sections, of which a run under load has hundreds. */
+static bool read_outputs(const cmd_args *args, outputs *made)
+{
+    if (!outputs_read(made, options, args))
+        return false;
+    uint32_t kept = 0;
+    for (uint32_t i = 0; i < made->n; i++)
+        if (!args->value[MEASURE] || is_given(args, "svg") ||
+            (made->wanted[i] != &outputs_svg && made->wanted[i]->from != &outputs_svg))
+            made->wanted[kept++] = made->wanted[i];
+    made->n = kept;
+    return true;
 }
 
 /* The exit code that options have which do not go together. */
@@ -311,7 +344,8 @@ static int check_options(const cmd_args *args, const outputs *made)
     static const int exclusive[][2] = {
         {SEEDS, SEED},           {SEEDS, EVERY_ORDER},      {SEEDS, GOLDEN},
         {EVERY_ORDER, GOLDEN},   {EVERY_ORDER, KEEP_GOING}, {ANNOTATE, SEEDS},
-        {ANNOTATE, EVERY_ORDER}, {ANNOTATE, GOLDEN},        {ANNOTATE, TAP}};
+        {ANNOTATE, EVERY_ORDER}, {ANNOTATE, GOLDEN},        {ANNOTATE, TAP},
+        {MEASURE, EVERY_ORDER}};
     for (size_t i = 0; i < sizeof exclusive / sizeof *exclusive; i++)
         if (args->value[exclusive[i][0]] && args->value[exclusive[i][1]])
             return cmd_mistake(NULL, "run: --%s cannot be combined with --%s",
@@ -371,7 +405,7 @@ static int run_paths(const cmd_args *args, run_settings settings, unsigned jobs,
 {
     load_list list = {0};
     outputs made = {0};
-    outputs_read(&made, options, args);
+    read_outputs(args, &made);
     settings.outputs = &made;
     settings.list = &list;
     int code = load_find_overridden(args->rest, args->rest_n, &settings.over, &list);
@@ -382,6 +416,8 @@ static int run_paths(const cmd_args *args, run_settings settings, unsigned jobs,
         run_order_files_skip(found, args->rest, args->rest_n, &list);
     if (watch)
         run_watch_begin(watch, &list, found);
+    if (settings.measure)
+        measure_expand(settings.measure, &list);
     if (list.n > 0)
         cmd_worsen(&code, run_list(args, &settings, &list, jobs, &made));
     else if (code == CMD_OK)
@@ -404,20 +440,21 @@ static int watch_paths(const cmd_args *args, const run_settings *settings, unsig
     return CMD_INTERRUPTED;
 }
 
-static int action(const cmd_args *args)
+static int read_and_run(const cmd_args *args, measure_plan *measure)
 {
     uint64_t seed = 0, jobs = 1;
     bugs_list bugs;
     run_variations variations;
     outputs made = {0};
-    if (!outputs_read(&made, options, args))
+    if (!read_outputs(args, &made))
         return CMD_USAGE;
     if (check_options(args, &made) != CMD_OK || !read_numbers(args, &seed, &jobs) ||
         !read_variations(args, &variations))
         return CMD_USAGE;
     int given = cmd_check_output(args->value[JUNIT], FILE_JUNIT);
     if (given == CMD_OK)
-        given = outside_given("run", args, ENGINE);
+        given = measure ? measure_load_engines(measure, args, ENGINE)
+                        : outside_given("run", args, ENGINE);
     if (given != CMD_OK)
         return given;
     if (!bugs_given("run", args, BUG, &bugs))
@@ -430,7 +467,8 @@ static int action(const cmd_args *args)
                                      .bugs_n = bugs.n,
                                      .options = overridden,
                                      .options_n = cmd_values(args, OPTION, overridden),
-                                     .keep_going = args->value[KEEP_GOING] != NULL};
+                                     .keep_going = args->value[KEEP_GOING] != NULL,
+                                     .measures = measure != NULL};
     if (check_overrides(&over) != CMD_OK)
         return CMD_USAGE;
     files_error error;
@@ -457,6 +495,7 @@ static int action(const cmd_args *args)
         .foreign = engines.at,
         .vary = args->value[EVERY_ORDER] ? run_each_order : NULL,
         .variations = &variations,
+        .measure = measure,
         .annotate = args->value[ANNOTATE] != NULL,
     };
     const int code = args->value[WATCH] ? watch_paths(args, &settings, (unsigned)jobs)
@@ -465,6 +504,14 @@ static int action(const cmd_args *args)
     outputs_free(&made);
     if (features)
         feature_registry_free(features);
+    return code;
+}
+
+static int action(const cmd_args *args)
+{
+    measure_plan plan = {.wants_png = is_given(args, "png")};
+    const int code = read_and_run(args, args->value[MEASURE] ? &plan : NULL);
+    sim_arena_free(&plan.arena);
     return code;
 }
 
@@ -499,6 +546,10 @@ const cmd cmd_run = {
         "each order in which settle, elect and converge can deliver, and writes a failing one "
         "to found/NAME.scenario. With --drops or --crashes, only invariants are judged. A "
         "search that reaches a limit exits with 3. See docs/every_order.md.\n\n"
+        "--measure prints a table of outages, waits, elections and messages, and writes "
+        "measures/NAME.csv and the plot measures/NAME.svg, to which --for, --theme and --png "
+        "apply. A scenario that names no engine then runs on each --engine. See "
+        "docs/measures.md.\n\n"
         "The exit code is the worst of all scenarios: 130 (interrupted), 4, 2, 3, 1, 0. A "
         "scenario with mistakes does not run; the others still do. A scenario that needs a "
         "capability that the engine lacks is reported as not applicable, and does not affect "
@@ -514,6 +565,8 @@ const cmd cmd_run = {
         "wavetank run --bug vote_twice scenarios\tsee which scenarios notice a broken rule\n"
         "wavetank run -k --option pre_vote=on scenarios/elections\tsee what pre-vote changes\n"
         "wavetank run --seeds 1..100 scenarios/elections\tsee which seeds fail\n"
+        "wavetank run --measure --seeds 1..100 scenarios/partitions/cost_of_a_cut.scenario\tsee how "
+        "long clients wait\n"
         "wavetank run --every-order scenarios/reads\ttry every order of the messages\n"
         "wavetank run --engine ./mine.so scenarios\trun your own Raft (see docs/engines.md)\n",
     .options = options,

@@ -4,6 +4,7 @@
 #include "sim/engines/outside/outside.h"
 #include "tools/io/files.h"
 #include "tools/io/worker_pool.h"
+#include <assert.h>
 #include <string.h>
 
 static const char *nearest(const char *name)
@@ -41,7 +42,19 @@ const sim_engine *outside_use(const char *what, sim_error *error)
     return e;
 }
 
-static int read_settings(const char *command, const cmd_args *args, int option)
+void outside_switch(const sim_engine *engine)
+{
+    const sim_engine *used = sim_engine_used();
+    if (used == engine)
+        return;
+    sim_engine_use(&sim_engine_native);
+    if (used != &sim_engine_native)
+        sim_engine_forget(used);
+    const bool is_known = sim_engine_use(engine);
+    assert(is_known); /* its name was free when it was loaded */
+}
+
+int outside_read_settings(const char *command, const cmd_args *args, int option)
 {
     const char *log = args->value[option + 1], *timeout = args->value[option + 2];
     uint64_t timeout_s = OUTSIDE_TIMEOUT_S;
@@ -91,7 +104,7 @@ int outside_use_option(const char *command, const char *option, const char *what
 
 int outside_given(const char *command, const cmd_args *args, int option)
 {
-    int code = read_settings(command, args, option);
+    int code = outside_read_settings(command, args, option);
     const char *given[CMD_GIVEN_MAX];
     const uint32_t n = cmd_values(args, option, given);
     for (uint32_t i = 0; i < n && code == CMD_OK; i++)

@@ -38,4 +38,9 @@ int outside_given(const char *command, const cmd_args *args, int option);
  * that was reported. */
 bool outside_of_trace(const char *path, const trace_header *header);
 
+/* The part of outside_given() that reads --engine-log and --engine-timeout. */
+int outside_read_settings(const char *command, const cmd_args *args, int option);
+/* Uses this engine, and frees the name of the one before it.  So two builds can share a name. */
+void outside_switch(const sim_engine *engine);
+
 #endif

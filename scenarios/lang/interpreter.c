@@ -2,6 +2,7 @@
 #include "scenarios/lang/commands/commands.h"
 #include "sim/accepted_loss.h"
 #include "sim/base/memory.h"
+#include "sim/measures.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -387,8 +388,14 @@ static bool is_observable(lang_run *r, const lang_condition *c)
 bool lang_step_run(lang_run *r, const lang_step *step)
 {
     const lang_args *a = step->args;
-    return lang_step_close(r, lang_step_open(r, step) && is_observable(r, a->condition) &&
-                                  (a->each ? on_each(r, a) : step->what->ops->run(r, a)));
+    const bool changes = a->role == SCENARIO_ROLE_FAULT || a->role == SCENARIO_ROLE_REPAIR;
+    if (changes)
+        sim_measure_before_change(r->t);
+    const bool done = lang_step_open(r, step) && is_observable(r, a->condition) &&
+                      (a->each ? on_each(r, a) : step->what->ops->run(r, a));
+    if (changes)
+        sim_measure_after_change(r->t, a->role == SCENARIO_ROLE_REPAIR);
+    return lang_step_close(r, done);
 }
 
 lang_run *lang_run_new(const scenario *s, sim *t, const volatile bool *stop,
@@ -409,6 +416,8 @@ lang_run *lang_run_new(const scenario *s, sim *t, const volatile bool *stop,
     lang_history_init(r, a);
     if (s->counters_n || s->followed_n)
         sim_observe(t, (sim_observer){lang_count, r});
+    if (s->asks_measures)
+        sim_measure(t);
     sim_stop_on(t, stop);
     await_violation(r);
     return r;
@@ -444,11 +453,29 @@ static void combine_verdicts(scenario_outcome *out)
         out->result = SCENARIO_FAILED;
 }
 
+/* A run that fails at its last expectations has done all that there is to measure.  Otherwise an
+ * `await` that was to run again might have taken longer. */
+static void read_measures(const lang_run *r, bool has_ended_early)
+{
+    const lang_step *end = r->s->steps + r->s->steps_n;
+    const lang_step *first_left = !has_ended_early ? end : r->step ? r->step : r->s->steps;
+    bool is_cut = sim_violation(r->t) != NULL;
+    for (const lang_step *step = first_left; step < end; step++)
+        is_cut |= step->args->role < SCENARIO_ROLE_NAMING;
+    const sim_measured *m = r->out->measured =
+        sim_measures_read(r->t, r->out->result != SCENARIO_PASSED, is_cut, &r->out->arena);
+    for (const lang_step *step = first_left; step < end; step++)
+        for (size_t i = 0; step->args->role == SCENARIO_ROLE_CHECKED_WAIT && i < m->n; i++)
+            m->at[i].is_lower_bound |= m->at[i].line == step->trace_line;
+}
+
 void scenario_run_with(const scenario *s, sim *t, const scenario_overrides *o,
                        const volatile bool *stop, scenario_outcome *out)
 {
     lang_run *r = lang_run_new(s, t, stop, out);
     r->is_head = o && o->is_head;
+    if (o && o->measures)
+        sim_measure(t);
     bool passed = lang_run_setup(r);
     for (size_t i = 0; passed && i < s->steps_n; i++)
         passed =
@@ -457,6 +484,8 @@ void scenario_run_with(const scenario *s, sim *t, const scenario_overrides *o,
         start_sections(r, (uint32_t)s->sections_n);
     lang_warn_of_places(r);
     combine_verdicts(out);
+    if (o && o->measures)
+        read_measures(r, !passed);
     r->out = NULL;
     sim_stop_on(t, NULL);
 }

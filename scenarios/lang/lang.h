@@ -327,6 +327,8 @@ struct scenario {
     const lang_line *missing_engine;       /* the `engine` line, if it names an unknown one */
     const lang_backup *backups;            /* the newest first */
     bool accepts_loss;                     /* some restart does */
+    bool has_load;                         /* in the lines so far */
+    bool asks_measures;                    /* some condition does */
 };
 enum { LANG_FILES_MAX = SCENARIO_INCLUDE_DEPTH_MAX * 4 };
 
@@ -334,6 +336,7 @@ enum { LANG_FILES_MAX = SCENARIO_INCLUDE_DEPTH_MAX * 4 };
 
 typedef struct lang_parser lang_parser;
 typedef struct lang_run lang_run;
+struct lang_parts;
 
 typedef enum lang_phase {
     LANG_ACT,      /* becomes a step; conditions belong to steps */
@@ -391,6 +394,7 @@ typedef struct lang_ops {
     bool (*cluster_holds)(lang_run *r, const lang_predicate *t);
     void (*cluster_actual)(lang_run *r, const lang_predicate *t, sim_text *out);
     bool (*cluster_pending)(lang_run *r, const lang_predicate *t); /* nothing yet; or NULL */
+    void (*cluster_evidence)(lang_run *r, struct lang_parts *out); /* more parts; or NULL */
 } lang_ops;
 
 /* Whether the word, in small letters, stands in the forms of a row. */

@@ -147,6 +147,7 @@ typedef struct scenario_overrides {
     bool shares_seeds, guesses_outcomes;   /* the same */
     /* More lines may follow, so a violation that waits for the end of the run still waits. */
     bool is_head;
+    bool measures; /* the outcome gets `measured` */
 } scenario_overrides;
 
 /* Applies the overridden options.  False, with *error, if one of them is invalid. */
@@ -200,6 +201,7 @@ typedef struct scenario_outcome {
     const char *missing_place; /* the warning, if the place of a `preempt` does not exist */
     /* For each step, whether `tolerant` or an expected violation has skipped it; NULL: none. */
     bool *skipped;
+    const struct sim_measured *measured; /* sim/measures.h; NULL unless it was asked for */
 } scenario_outcome;
 
 /* Runs to the end or the first failure.  stop, when not NULL, is looked at between

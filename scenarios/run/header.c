@@ -49,6 +49,7 @@ static void header_options(const sim_config *config, const scenario_overrides *o
     if (!config->options_set && sim_options_are_zero(&options))
         sim_options_default(&options);
     scenario_override_options(over, &options, &(sim_error){0}); /* the run reports an error */
+    sim_modes_resolve(config->engine, options.modes);
     out->overrides = over->options;
     out->overrides_n = over->options_n;
     uint32_t n = 0;

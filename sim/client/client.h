@@ -29,4 +29,11 @@ static inline bool sim_finish(sim *t, sim_error *error)
 void sim_clients_schedule(sim *t);
 bool sim_client_due(sim *t, const sim_scheduled *e);
 
+/* ---- the load ---------------------------------------------------------------------- */
+
+/* Makes the writes that are due now. */
+void sim_load_propose(sim *t);
+/* The leader with the highest term that has not crashed, or 0. */
+sim_id sim_newest_leader(const sim *t);
+
 #endif

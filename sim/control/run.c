@@ -158,7 +158,21 @@ static timed_end run_timed(sim *t, sim_us end, sim_until_fn *until, void *self,
     if (until && until(self))
         return TIMED_HELD;
     begin_timed(t);
-    timed_end result = run_schedule(t, end, until, self, &limit, error);
+    timed_end result = TIMED_OVER;
+    while (result == TIMED_OVER) {
+        /* A timer that was fired by hand can have moved the clock past the load's time. */
+        const sim_us due = t->load.due > t->now ? t->load.due : t->now;
+        const bool has_write = t->load.every && due < end;
+        result = run_schedule(t, has_write ? due : end, until, self, &limit, error);
+        if (!has_write || result != TIMED_OVER)
+            break;
+        t->now = due;
+        sim_load_propose(t);
+        if (!sim_finish(t, error) || !sim_limit_count(t, &limit, error))
+            result = TIMED_FAILED;
+        else if (until && until(self))
+            result = TIMED_HELD;
+    }
     if (result == TIMED_OVER && t->now < end)
         t->now = end;
     t->timed = false;
@@ -457,6 +471,8 @@ sim *sim_new(const sim_config *c, sim_error *error)
     if (has_options(c)) {
         t->options = c->options;
         wrong = sim_options_check(&t->options);
+        if (!wrong && *t->options.modes)
+            sim_modes_resolve(t->engine, t->options.modes);
     } else {
         sim_options_default(&t->options);
     }

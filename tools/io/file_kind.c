@@ -190,6 +190,8 @@ static const struct {
                                     "\",\n  \"program\": " ANY "\n  \"scenario\": "}},
     [FILE_CSV] = {"table", .patterns = {CSV_COLUMNS}},
     [FILE_DIGEST_CSV] = {"digest table", .patterns = {"original_" CSV_COLUMNS}},
+    [FILE_MEASURES] = {"table of measures",
+                       .patterns = {"run,engine,seed,measure,value,complete\n"}},
     [FILE_SHIVIZ] = {"ShiViz log",
                      .patterns = {"(?<event>.*)\\n(?<host>\\S*) (?<clock>{.*})\n\n"}},
     [FILE_CHROME] = {"Chrome trace",

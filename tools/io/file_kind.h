@@ -17,6 +17,7 @@ typedef enum file_kind {
     FILE_METADATA,
     FILE_CSV,
     FILE_DIGEST_CSV,
+    FILE_MEASURES,
     FILE_SHIVIZ,
     FILE_CHROME,
     FILE_SVG,

@@ -21,7 +21,7 @@
 #include <string.h>
 #include <sys/types.h>
 
-enum { POOL_TEXTS = 9 };
+enum { POOL_TEXTS = 10 };
 
 /* A struct of plain data, and texts.  The pool frees a message that it has received when the
  * callback returns, so the callback may move texts out.  Received texts are never NULL. */

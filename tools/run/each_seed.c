@@ -22,7 +22,7 @@ typedef struct seed_failure {
     sim_text why;
 } seed_failure;
 
-/* Consecutive seeds, of which only the last can have failed.  Its one text says why. */
+/* Consecutive seeds, of which only the last can have failed.  The texts of the message are the reason for that, and the measures. */
 typedef struct seed_reply {
     uint64_t first;
     run_judgment judgment;
@@ -57,6 +57,8 @@ typedef struct player {
     uint64_t seed;
     run_judgment judgment; /* of the latest run */
     sim_text why;
+    sim_text measures; /* of the runs since the last reply */
+    size_t judged_len; /* of these, without the latest run */
 } player;
 
 static bool play(void *self, uint64_t *digest)
@@ -72,15 +74,19 @@ static bool play(void *self, uint64_t *digest)
     *digest = p->judgment.digest;
     sim_text_clear(&p->why);
     run_why(&outcome, &p->why);
+    p->measures.len = p->judged_len;
+    run_put_measures(&outcome, &p->measures);
     scenario_outcome_free(&outcome);
     sim_free(cluster);
     return !cmd_interrupted;
 }
 
-static void send_reply(seed_reply *reply, sim_text why, bool more)
+static void send_reply(seed_reply *reply, player *p, bool more)
 {
+    p->measures.len = p->judged_len;
+    p->judged_len = 0;
     pool_reply(&(pool_message){
-        .head = reply, .head_bytes = sizeof *reply, .texts = {why}, .more = more});
+        .head = reply, .head_bytes = sizeof *reply, .texts = {p->why, p->measures}, .more = more});
     *reply = (seed_reply){.first = reply->first + reply->judgment.runs};
 }
 
@@ -116,11 +122,13 @@ static void judge_slice(const run_settings *s, player *p, seed_slice slice, seed
         run_judgment_set_course(&p->judgment, course);
         if (course == RUN_COURSE_DIFFERS)
             run_put_other_course(p->file.scenario, &p->why);
+        else
+            p->judged_len = p->measures.len;
         if (course == RUN_COURSE_NEEDS_NEW_PROCESS)
             outside_reuse(false);
         run_judgment_merge(&reply->judgment, &p->judgment);
         if (s->foreign || p->judgment.ending > RUN_END_PASSED) /* the next seed may kill us */
-            send_reply(reply, p->why, true);
+            send_reply(reply, p, true);
     }
 }
 
@@ -134,9 +142,10 @@ void seed_slice_run(const run_settings *s, const load_name *name, seed_slice sli
     outside_reuse(false);
     if (pool_failure_vanished())
         reply.judgment.course = RUN_COURSE_DIFFERS;
-    send_reply(&reply, (sim_text){0}, false);
+    send_reply(&reply, &p, false);
     load_free(&p.file);
     sim_text_free(&p.why);
+    sim_text_free(&p.measures);
 }
 
 /* ---- in the parent ----------------------------------------------------------------------- */
@@ -162,8 +171,10 @@ static void add(seed_tally *tally, seed_slice *rest, const run_judgment *j, cons
 void seed_tally_add(seed_tally *tally, seed_slice *rest, const pool_message *reply)
 {
     const seed_reply *part = reply->head;
-    if (part->first == rest->first) /* the pool may start a slice again from its beginning */
+    if (part->first == rest->first) { /* the pool may start a slice again from its beginning */
         add(tally, rest, &part->judgment, reply->texts[0].at);
+        sim_text_add(&tally->measures, reply->texts[1].at, reply->texts[1].len);
+    }
     if (!reply->more && rest->n) { /* the scenario cannot run, or was interrupted */
         tally->is_given_out = true;
         rest->n = 0;
@@ -212,6 +223,10 @@ void seed_tally_finish(seed_tally *tally, const load_name *name, run_result *sho
     if (tally->failures_n)
         report_failures(tally, shown);
     free(tally->failures);
+    sim_text_free(&shown->measures);
+    shown->measures = tally->measures;
+    shown->measured_runs = j->runs - j->not_applicable;
+    shown->failed_runs = shown->measured_runs - j->passed;
     if (holds)
         sim_text_format(&shown->why, "holds with %" PRIu64 " seed%s", j->passed,
                         sim_plural(j->passed));

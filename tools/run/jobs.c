@@ -7,7 +7,9 @@
 #include "sim/engines/outside/line_library.h"
 #include "sim/engines/outside/outside.h"
 #include "tools/io/unfinished.h"
+#include "tools/outside.h"
 #include "tools/run/each_seed.h"
+#include "tools/run/measure.h"
 #include "tools/run/variations.h"
 #include <inttypes.h>
 #include <stdlib.h>
@@ -68,11 +70,16 @@ static task next_task(const batch *b)
     return t;
 }
 
+/* With --measure, this also makes the engine of the task the one that is used. */
 static run_settings settings_of(const batch *b, const task *t)
 {
     run_settings settings = *b->settings;
     settings.skips_reruns = t->skips_reruns;
     settings.over.seed = b->tallies ? &t->seeds.first : settings.over.seed;
+    if (settings.measure) {
+        settings.foreign = settings.measure->rows[t->scenario].engine->option;
+        outside_switch(settings.measure->rows[t->scenario].engine->engine);
+    }
     return settings;
 }
 
@@ -87,7 +94,8 @@ static void swap_texts(run_result *r, pool_message *m)
 {
     sim_text *const texts[POOL_TEXTS] = {&r->report, &r->mistakes, &r->why,
                                          &r->trace,  &r->files,    &r->annotated,
-                                         &r->full,   &r->plain,    &r->plain_full};
+                                         &r->full,   &r->plain,    &r->plain_full,
+                                         &r->measures};
     for (int i = 0; i < POOL_TEXTS; i++) {
         const sim_text text = *texts[i];
         *texts[i] = m->texts[i];
@@ -124,7 +132,8 @@ static void work(void *self, pool_message *message)
     const batch *b = self;
     const task *t = message->head;
     if (t->is_slice) {
-        seed_slice_run(b->settings, &b->list->at[t->scenario], t->seeds);
+        const run_settings settings = settings_of(b, t);
+        seed_slice_run(&settings, &b->list->at[t->scenario], t->seeds);
         return;
     }
     run_result r;
@@ -172,7 +181,8 @@ static void schedule(void *self, pool_worker *w)
     } else if (pool_start(w, b->settings->foreign)) {
         if (must_slice) {
             *t = (task){.scenario = b->next_sliced, .is_slice = true};
-            t->seeds = seed_tally_next_slice(&b->tallies[t->scenario], b->settings);
+            const run_settings settings = settings_of(b, t);
+            t->seeds = seed_tally_next_slice(&b->tallies[t->scenario], &settings);
         } else if (!t->is_slice) {
             *t = next_task(b);
             b->next++;

@@ -33,6 +33,7 @@ typedef struct run_settings {
     bool annotate;         /* the annotated scenario takes the place of the report */
     bool skips_reruns;     /* the command's budget for them is spent */
     const load_list *list; /* all scenarios of the command, or NULL */
+    struct measure_plan *measure; /* or NULL; it says which engine each of them runs on */
 } run_settings;
 
 typedef enum run_verdict {
@@ -69,6 +70,8 @@ typedef struct run_result {
     rerun_cost rerun_cost;
     bool is_trace_cut;               /* at the size that can be read */
     bool wants_reruns, lacks_reruns; /* it has a failed line; the budget was spent before it */
+    sim_text measures;               /* for --measure: an array of sim_measure_value */
+    uint64_t measured_runs, failed_runs;
 } run_result;
 
 #define RUN_RESET_HINT                                                                         \
@@ -77,6 +80,8 @@ typedef struct run_result {
 void run_result_set(run_result *out, run_verdict verdict, int code);
 /* Sets the verdict, the exit code and the caveats, and warns if `reset` does not work. */
 void run_result_judge(run_result *out, const load_name *name, const run_judgment *j);
+/* Appends the measures of a run, unless it is not applicable. */
+void run_put_measures(const scenario_outcome *outcome, sim_text *out);
 /* Appends to the one line about a run that it does not repeat. */
 void run_put_other_course(const scenario *s, sim_text *why);
 void run_result_system_failed(run_result *out, const load_name *name, const char *text);

@@ -9,6 +9,7 @@ tools_files += files(
   'isolated_reruns.c',
   'jobs.c',
   'machine_paths.c',
+  'measure.c',
   'one.c',
   'order_files.c',
   'outputs.c',

@@ -2,6 +2,7 @@
 #include "sim/disk_kind.h"
 #include "sim/engines/outside/line_library.h"
 #include "sim/engines/outside/outside.h"
+#include "sim/measures.h"
 #include "tools/adapter_mistake.h"
 #include "tools/io/unfinished.h"
 #include "tools/io/worker_pool.h"
@@ -38,6 +39,7 @@ void run_result_free(run_result *r)
     sim_text_free(&r->printed);
     sim_text_free(&r->files);
     sim_text_free(&r->annotated);
+    sim_text_free(&r->measures);
     sim_text_free(&r->full);
     sim_text_free(&r->plain);
     sim_text_free(&r->plain_full);
@@ -219,12 +221,23 @@ void run_result_judge(run_result *out, const load_name *name, const run_judgment
     sim_text words = {0};
     run_result_set(out, ends[j->ending].verdict, ends[j->ending].code);
     out->expects = j->expects;
+    out->measured_runs = j->runs - j->not_applicable;
+    out->failed_runs = out->measured_runs - j->passed;
+    if (j->course == RUN_COURSE_DIFFERS)
+        sim_text_clear(&out->measures);
     run_judgment_put_caveats(j, &words);
     snprintf(out->omissions, sizeof out->omissions, "%s", trace_or_empty(words.at));
     sim_text_free(&words);
     if (j->course == RUN_COURSE_NEEDS_NEW_PROCESS)
         sim_text_format(&out->mistakes, "wavetank: %s: warning: %s\n", name->path.at,
                         run_course_reason(j->course));
+}
+
+void run_put_measures(const scenario_outcome *outcome, sim_text *out)
+{
+    const sim_measured *m = outcome->measured;
+    if (m && run_ending_of(outcome) != RUN_END_NOT_APPLICABLE)
+        sim_text_add(out, (const char *)m->at, m->n * sizeof *m->at);
 }
 
 void run_put_other_course(const scenario *s, sim_text *why)
@@ -237,6 +250,7 @@ void run_put_other_course(const scenario *s, sim_text *why)
 static void say_outcome(const run *ran, const load_name *name, run_result *out)
 {
     run_result_judge(out, name, &ran->judgment);
+    run_put_measures(&ran->outcome, &out->measures);
     out->events = ran->trace->footer.events;
     snprintf(out->missing_place, sizeof out->missing_place, "%s",
              ran->outcome.missing_place ? ran->outcome.missing_place : "");

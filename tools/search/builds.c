@@ -16,22 +16,9 @@ static scenario_overrides planted[BUILDS];
 
 /* ---- the pair ---------------------------------------------------------------------------- */
 
-static void free_name(void)
-{
-    const sim_engine *used = sim_engine_used();
-    sim_engine_use(&sim_engine_native);
-    if (used != &sim_engine_native)
-        sim_engine_forget(used);
-}
-
 static void use(build_side side)
 {
-    if (sim_engine_used() == engines[side])
-        return;
-    free_name();
-    const bool is_known = sim_engine_use(engines[side]);
-    assert(is_known); /* its name was free when it was loaded */
-    (void)is_known;
+    outside_switch(engines[side]);
 }
 
 void builds_prepare(void)
@@ -52,7 +39,7 @@ int builds_compare_with(const char *command, const char *const *bugs)
     planted[BUILD_NEW].bugs = bugs;
     while (bugs[planted[BUILD_NEW].bugs_n])
         planted[BUILD_NEW].bugs_n++;
-    free_name();
+    outside_switch(&sim_engine_native);
     const int code = outside_use_option("fuzz", "against", command);
     engines[BUILD_OLD] = code == CMD_OK ? sim_engine_used() : NULL;
     use(BUILD_NEW);

@@ -251,7 +251,9 @@ static void remove_shuffling(sim_text *flat)
     scenario_editor e = {0};
     scenario_editor_read(&e, flat->at);
     const sim_config *config = scenario_config(e.parsed);
-    const uint32_t kept = sim_modes_on(config->engine, config->options.modes) &
+    sim_options options = config->options;
+    sim_modes_resolve(config->engine, options.modes);
+    const uint32_t kept = sim_modes_on(config->engine, options.modes) &
                           ~sim_modes_on(config->engine, SEARCH_SHUFFLE_MODE);
     sim_text_clear(flat);
     for (size_t i = 0; i < e.n; i++) {

@@ -2,6 +2,7 @@
 #include "scenarios/lang/commands/commands.h"
 #include "scenarios/lang/hints/mending.h"
 #include "sim/base/input.h"
+#include "sim/load.h"
 
 #include <string.h>
 
@@ -91,6 +92,29 @@ static bool run_propose(lang_run *r, const lang_args *a)
 {
     return lang_keep_request(
         r, a, sim_propose(r->t, r->node, a->text, a->len, lang_request_name(r, a), &r->error));
+}
+
+static bool parse_load(lang_parser *p, lang_args *out)
+{
+    if (lang_take_if(p, "off"))
+        return lang_parse_done(p);
+    p->s->has_load = true;
+    if (!parse_write(p, out) || !lang_need_word(p, "every") ||
+        !lang_parse_us(p, "the interval", &out->us))
+        return false;
+    if (!out->us)
+        return lang_mistake(p, &p->tokens[p->at - 1], "write, for instance: every 10ms",
+                            "the interval must be longer than 0");
+    const uint32_t first = p->at;
+    return (!lang_take_if(p, "to") ||
+            (lang_parse_nodes(p, &out->nodes) && lang_optional(p, first))) &&
+           lang_parse_done(p);
+}
+
+static bool run_load(lang_run *r, const lang_args *a)
+{
+    sim_load(r->t, a->text, a->len, a->us, r->nodes);
+    return true;
 }
 
 static bool parse_client(lang_parser *p, const char **out)
@@ -201,6 +225,24 @@ const scenario_command_info lang_client_commands[] = {
      .ops = &(const lang_ops){.role = SCENARIO_ROLE_REQUEST,
                               .parse = parse_propose,
                               .run = run_propose}},
+    {.name = "load",
+     .forms = "load \"command\" every DURATION [to NODES]\nload off",
+     .summary = "Starts a steady client, which proposes once in each interval while time flows.",
+     .text = "It lasts until `load off` or the next `load`. Each write goes to every node that "
+             "NODES means at this line, or else to the leader with the highest term. Without a "
+             "leader, that write is unserved. The client never retries. It finds a new leader at "
+             "once, so real clients wait longer. See `outage`, and `wavetank run --measure`.",
+     .example = "cluster 3\n"
+                "elect n1\n"
+                "load \"add 1\" every 100ms\n"
+                "advance 1s\n"
+                "load off\n"
+                "advance 1s\n"
+                "expect all state \"10\"\n",
+     .guesses = LANG_GUESSES({"workload traffic", "load {\"add 1\"} every {10ms}", NULL}),
+     .ops = &(const lang_ops){.role = SCENARIO_ROLE_REQUEST,
+                              .parse = parse_load,
+                              .run = run_load}},
     {.name = "request",
      .forms = "request CLIENT \"command\" [to NODE] [as NAME]",
      .summary = "Submits a command from a client with a session (thesis 6.3).",

@@ -1,5 +1,6 @@
 /* time.c - the commands that let time flow. */
 #include "scenarios/lang/commands/commands.h"
+#include "sim/measures.h"
 
 static bool parse_advance(lang_parser *p, lang_args *out)
 {
@@ -27,7 +28,10 @@ static bool parse_never(lang_parser *p, lang_args *out)
 static bool run_await(lang_run *r, const lang_args *a)
 {
     r->awaited = a->condition;
-    return sim_await(r->t, a->us, lang_is_met, r, &r->error);
+    const sim_us began = sim_now(r->t);
+    const bool came = sim_await(r->t, a->us, lang_is_met, r, &r->error);
+    sim_measure_wait(r->t, r->step->trace_line, began, came);
+    return came;
 }
 
 static bool run_never(lang_run *r, const lang_args *a)

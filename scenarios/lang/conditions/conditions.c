@@ -14,6 +14,7 @@ const scenario_group scenario_conditions[] = {
     {"History conditions", lang_history_conditions},
     {"Request conditions", lang_request_conditions},
     {"Replication conditions", lang_replication_conditions},
+    {"Measures", lang_measure_conditions},
     {NULL, NULL},
 };
 
@@ -568,6 +569,8 @@ static void add_predicate(lang_run *r, const lang_predicate *t, sim_id node, boo
     if (!node && ops->cluster_pending && ops->cluster_pending(r, t))
         part.found = "pending";
     lang_add_part(out, part, number);
+    if (ops->cluster_evidence)
+        ops->cluster_evidence(r, out);
 }
 
 static void add_atom(lang_run *r, const lang_atom *a, sim_set named, lang_parts *out)

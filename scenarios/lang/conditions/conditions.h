@@ -9,7 +9,8 @@
 
 /* The groups, each a file: rows up to one without a name. */
 extern const scenario_command_info lang_node_conditions[], lang_cluster_conditions[],
-    lang_history_conditions[], lang_request_conditions[], lang_replication_conditions[];
+    lang_history_conditions[], lang_request_conditions[], lang_replication_conditions[],
+    lang_measure_conditions[];
 
 bool lang_parse_bound(lang_parser *p, lang_predicate *out); /* [at least|most] */
 bool lang_parse_value(lang_parser *p, lang_predicate *out);

@@ -1,0 +1,315 @@
+/* measures.c - see sim/measures.h. */
+#include "sim/measures.h"
+#include "sim/base/fold.h"
+#include "sim/client/client.h"
+#include "sim/engine_modes.h"
+
+#include <assert.h>
+#include <stdlib.h>
+
+#define ROW(name, text, is_duration) {text, is_duration},
+const sim_measure_info sim_measure_table[SIM_MEASURE_COUNT] = {SIM_MEASURES(ROW)};
+#undef ROW
+
+typedef struct load_write {
+    sim_us due;
+    bool is_of_load, counts;
+} load_write;
+
+typedef struct sim_meter {
+    sim *t;
+    bool is_on, was_on;
+    bool has_timer_by_hand;
+    uint64_t term, elections, messages;
+    sim_outage longest, current; /* the length of `current` is not kept up to date */
+    uint64_t writes_due;
+    load_write *writes; /* by request */
+    size_t writes_n, writes_capacity;
+    sim_us *latencies;
+    size_t latencies_n, latencies_capacity;
+    sim_measure_value *waits;
+    size_t waits_n, waits_capacity;
+    uint64_t committed; /* on any node, at any time */
+    uint32_t faults_before;
+    struct {
+        bool applies, is_running, has_ended;
+        sim_us began, length;
+        uint64_t index;
+        sim_set arrived; /* the nodes that have applied it */
+    } catch_up;
+} sim_meter;
+
+/* ---- the load ---------------------------------------------------------------------------- */
+
+static sim_outage longest_outage(const sim_meter *m, bool stays_open)
+{
+    const sim_us length = m->t->now - m->current.began;
+    return m->current.is_open && length > m->longest.length
+               ? (sim_outage){m->current.began, length, stays_open}
+               : m->longest;
+}
+
+static void end_outage(sim_meter *m, bool is_acknowledged)
+{
+    m->longest = longest_outage(m, !is_acknowledged);
+    m->current = (sim_outage){0};
+}
+
+void sim_measure_write(sim *t, uint64_t request)
+{
+    sim_meter *m = t->meter;
+    if (!m)
+        return;
+    m->writes_due += m->is_on;
+    if (m->is_on && !m->current.is_open)
+        m->current = (sim_outage){.began = t->now, .is_open = true};
+    if (!request)
+        return;
+    m->writes = sim_pool_grow(t->pool, m->writes, &m->writes_capacity, (size_t)request + 1,
+                              sizeof *m->writes);
+    while (m->writes_n < request)
+        m->writes[m->writes_n++] = (load_write){0};
+    m->writes[m->writes_n++] = (load_write){t->now, true, m->is_on};
+}
+
+void sim_measure_load_ends(sim *t)
+{
+    if (t->meter)
+        end_outage(t->meter, false);
+}
+
+static void take_success(sim_meter *m, uint64_t request)
+{
+    if (request >= m->writes_n || !m->writes[request].is_of_load)
+        return;
+    end_outage(m, true);
+    if (!m->writes[request].counts)
+        return;
+    m->latencies = sim_pool_grow(m->t->pool, m->latencies, &m->latencies_capacity,
+                                 m->latencies_n + 1, sizeof *m->latencies);
+    m->latencies[m->latencies_n++] = m->t->now - m->writes[request].due;
+}
+
+/* ---- catching up ------------------------------------------------------------------------- */
+
+static uint32_t count_faults(const sim *t)
+{
+    const sim_network *w = &t->network;
+    uint32_t n = 0;
+    for (sim_id id = 1; id <= t->nodes; id++) {
+        const bool faults[] = {sim_lifecycle_of(t, id) != SIM_UP, sim_disk_is_held(t, id),
+                               sim_persisted_is_held(t, id), sim_disk_has_errors(t, id),
+                               sim_disk_mode_of(t, id) != SIM_DISK_OK, sim_app_is_failing(t, id),
+                               sim_noop_is_held(t, id), sim_is_preempted(t, id)};
+        for (size_t i = 0; i < sizeof faults / sizeof *faults; i++)
+            n += faults[i];
+        n += sim_count(w->cut[id]) + sim_count(w->held[id]);
+        for (uint32_t type = 0; w->held_types && type < t->engine->type_count; type++)
+            n += sim_count(w->held_types[type][id]);
+        for (sim_id to = 1; w->qualities && to <= t->nodes; to++)
+            n += sim_link_quality_at(t, id, to)->loss_ppm || sim_link_quality_at(t, id, to)->has_latency;
+    }
+    return n;
+}
+
+/* Without a leader, the node that has committed most knows the members best. */
+static sim_set running_members(const sim *t)
+{
+    sim_set running = 0;
+    const sim_view *best = &t->node[1].view;
+    for (const sim_node *n = t->node + 1; n <= t->node + t->nodes; n++) {
+        running |= n->lifecycle == SIM_UP ? sim_one(n->id) : 0;
+        best = n->view.voters && (!best->voters || n->view.commit > best->commit) ? &n->view : best;
+    }
+    const sim_id leader = sim_newest_leader(t);
+    best = leader ? &t->node[leader].view : best;
+    return running & (best->voters | best->outgoing | best->learners);
+}
+
+static void stop_catch_up(sim_meter *m, bool has_ended)
+{
+    m->catch_up.is_running = false;
+    m->catch_up.has_ended = has_ended;
+    m->catch_up.length = m->t->now - m->catch_up.began;
+}
+
+static void check_catch_up(sim_meter *m)
+{
+    if (!(running_members(m->t) & ~m->catch_up.arrived))
+        stop_catch_up(m, true);
+}
+
+void sim_measure_before_change(sim *t)
+{
+    if (t->meter)
+        t->meter->faults_before = count_faults(t);
+}
+
+void sim_measure_after_change(sim *t, bool is_repair)
+{
+    sim_meter *m = t->meter;
+    if (!m || !m->is_on || count_faults(t) == m->faults_before)
+        return;
+    m->catch_up.applies = m->catch_up.is_running = is_repair;
+    m->catch_up.began = t->now;
+    m->catch_up.index = m->committed;
+    m->catch_up.arrived = 0;
+    for (sim_id id = 1; id <= t->nodes; id++)
+        m->catch_up.arrived |= t->node[id].applied >= m->committed ? sim_one(id) : 0;
+    if (is_repair)
+        check_catch_up(m);
+}
+
+/* ---- events ------------------------------------------------------------------------------ */
+
+#define KIND(name) (UINT64_C(1) << SIM_EVENT_##name)
+#define MEASURED_KINDS                                                                         \
+    (KIND(SECTION) | KIND(SEND) | KIND(RESPONSE) | KIND(TERM) | KIND(TIMER) | KIND(COMMIT) |   \
+     KIND(LOSS) | KIND(APPLY) | KIND(SNAPSHOT) | KIND(CONFIG) | KIND(CRASH))
+
+static void begin_section(sim_meter *m, bool prepares)
+{
+    m->is_on = !prepares;
+    m->was_on |= m->is_on;
+    if (prepares)
+        end_outage(m, false);
+    if (prepares && m->catch_up.is_running)
+        stop_catch_up(m, false);
+}
+
+static void observe(void *self, const sim_event *e)
+{
+    sim_meter *m = self;
+    if (e->kind == SIM_EVENT_SEND) {
+        m->messages += m->is_on && !e->as.message.forged;
+    } else if (e->kind == SIM_EVENT_COMMIT) {
+        m->committed = e->as.range.to > m->committed ? e->as.range.to : m->committed;
+    } else if (e->kind == SIM_EVENT_RESPONSE) {
+        if (e->as.request.status == SIM_STATUS_OK)
+            take_success(m, e->as.request.id);
+    } else if (e->kind == SIM_EVENT_TIMER) {
+        m->has_timer_by_hand |= m->is_on && !m->t->timed && e->as.timer.timer != SIM_TIMER_WAKE;
+    } else if (e->kind == SIM_EVENT_TERM && e->as.term.to > m->term) {
+        m->elections += m->is_on ? e->as.term.to - m->term : 0;
+        m->term = e->as.term.to;
+    } else if (e->kind == SIM_EVENT_SECTION) {
+        begin_section(m, e->as.section.prepare);
+    } else if (e->kind == SIM_EVENT_LOSS) {
+        m->committed = e->as.loss.regained > e->as.loss.kept ? e->as.loss.regained : e->as.loss.kept;
+        m->catch_up.index = m->catch_up.index < m->committed ? m->catch_up.index : m->committed;
+    } else if (m->catch_up.is_running) {
+        if (e->state.changed & SIM_STATE_APPLIED && e->state.applied >= m->catch_up.index)
+            m->catch_up.arrived |= sim_one(e->node);
+        check_catch_up(m);
+    }
+}
+
+void sim_measure(sim *t)
+{
+    if (t->meter)
+        return;
+    sim_meter *m = t->meter = sim_pool_alloc(t->pool, sizeof *m);
+    m->t = t;
+    for (const sim_node *n = t->node + 1; n <= t->node + t->nodes; n++)
+        m->term = n->view.term > m->term ? n->view.term : m->term;
+    sim_sample(t, (sim_observer){observe, m}, MEASURED_KINDS);
+}
+
+void sim_measure_wait(sim *t, uint32_t line, sim_us began, bool has_ended)
+{
+    sim_meter *m = t->meter;
+    if (!m || !m->is_on)
+        return;
+    size_t i = 0;
+    while (i < m->waits_n && m->waits[i].line != line)
+        i++;
+    if (i == m->waits_n) {
+        m->waits = sim_pool_grow(t->pool, m->waits, &m->waits_capacity, ++m->waits_n, sizeof *m->waits);
+        m->waits[i] = (sim_measure_value){.kind = SIM_MEASURE_AWAIT, .line = line};
+    }
+    if (t->now - began > m->waits[i].value)
+        m->waits[i].value = t->now - began;
+    m->waits[i].is_lower_bound |= !has_ended;
+}
+
+/* ---- reading ----------------------------------------------------------------------------- */
+
+sim_outage sim_measured_outage(const sim *t)
+{
+    assert(t->meter);
+    return longest_outage(t->meter, true);
+}
+
+uint64_t sim_measured_elections(const sim *t)
+{
+    assert(t->meter);
+    return t->meter->elections;
+}
+
+uint64_t sim_measures_fingerprint(const sim *t)
+{
+    const sim_meter *m = t->meter;
+    uint64_t hash = 0;
+    SIM_FOLD(&hash, m->term, m->elections, m->longest.length, m->current.is_open, m->current.began);
+    return hash;
+}
+
+static int compare_times(const void *one, const void *other)
+{
+    const sim_us a = *(const sim_us *)one;
+    const sim_us b = *(const sim_us *)other;
+    return (a > b) - (a < b);
+}
+
+static uint8_t circumstances_of(const sim *t)
+{
+    const char *own = sim_modes_of_own_timers(t->engine);
+    const unsigned timers = !t->hosted ? SIM_MEASURED_CORE_TIMERS
+                            : !own     ? SIM_MEASURED_ONLY_OUR_TIMERS
+                            : sim_modes_include(t->options.modes, own) ? SIM_MEASURED_OWN_TIMERS
+                                                                       : SIM_MEASURED_OUR_TIMERS;
+    return (uint8_t)(timers | (t->meter->has_timer_by_hand ? SIM_MEASURED_TIMER_BY_HAND : 0) |
+                     (sim_disks_are_instant(t) ? SIM_MEASURED_INSTANT_DISK : 0));
+}
+
+static void add(sim_measured *to, sim_measure_kind kind, uint64_t value, bool is_lower_bound)
+{
+    to->at[to->n++] = (sim_measure_value){
+        .kind = (uint8_t)kind, .value = value, .is_lower_bound = is_lower_bound};
+}
+
+const sim_measured *sim_measures_read(const sim *t, bool has_failed, bool is_cut, sim_arena *arena)
+{
+    const sim_meter *m = t->meter;
+    assert(m && m->latencies_n <= m->writes_due);
+    sim_measured *out = sim_arena_take(arena, sizeof *out);
+    out->at = sim_arena_take(arena, (m->waits_n + SIM_MEASURE_COUNT) * sizeof *out->at);
+    for (out->n = 0; out->n < m->waits_n; out->n++)
+        out->at[out->n] = m->waits[out->n];
+    const sim_outage outage = sim_measured_outage(t);
+    const size_t served = m->latencies_n;
+    if (m->writes_due) {
+        add(out, SIM_MEASURE_OUTAGE, outage.length, outage.is_open || is_cut);
+        add(out, SIM_MEASURE_UNSERVED_WRITES, m->writes_due - served, is_cut);
+    }
+    if (served && !is_cut) { /* the median of a part of the run is no bound for the whole */
+        qsort(m->latencies, served, sizeof *m->latencies, compare_times);
+        add(out, SIM_MEASURE_WRITE_LATENCY,
+            (m->latencies[(served - 1) / 2] + m->latencies[served / 2]) / 2, false);
+    }
+    if (m->was_on)
+        add(out, SIM_MEASURE_ELECTIONS, m->elections, is_cut);
+    if (m->catch_up.applies && m->catch_up.is_running)
+        add(out, SIM_MEASURE_CATCH_UP, t->now - m->catch_up.began, true);
+    else if (m->catch_up.applies)
+        add(out, SIM_MEASURE_CATCH_UP, m->catch_up.length, !m->catch_up.has_ended);
+    if (m->was_on)
+        add(out, SIM_MEASURE_MESSAGES, m->messages, is_cut);
+    const uint8_t circumstances = circumstances_of(t);
+    for (size_t i = 0; i < out->n; i++) {
+        out->at[i].seed = t->seed;
+        out->at[i].circumstances = circumstances;
+        out->at[i].has_failed = has_failed;
+    }
+    return out;
+}

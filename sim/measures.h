@@ -1,0 +1,86 @@
+/* measures.h - the observer that measures how well a cluster serves (docs/measures.md).
+ *
+ *     sim_measure(t);
+ *     ... a section begins, and the cluster runs under sim_load() ...
+ *     const sim_measured *result = sim_measures_read(t, false, false, &arena);
+ *
+ * It measures only within sections that do not prepare.  It is the cluster's sampler, and lives in
+ * the cluster's memory.  Until sim_measure() is called, the calls that tell it something do
+ * nothing. */
+#ifndef SIM_MEASURES_H
+#define SIM_MEASURES_H
+#include "sim/sim.h"
+
+/* The name, and whether the value is a duration in microseconds instead of a count. */
+#define SIM_MEASURES(X)                                                                        \
+    X(AWAIT, "await", true)                                                                    \
+    X(OUTAGE, "outage", true)                                                                  \
+    X(UNSERVED_WRITES, "unserved_writes", false)                                               \
+    X(WRITE_LATENCY, "write_latency", true)                                                    \
+    X(ELECTIONS, "elections", false)                                                           \
+    X(CATCH_UP, "catch_up", true)                                                              \
+    X(MESSAGES, "messages", false)
+#define SIM_NAME(name, text, is_duration) SIM_MEASURE_##name,
+typedef enum sim_measure_kind { SIM_MEASURES(SIM_NAME) SIM_MEASURE_COUNT } sim_measure_kind;
+#undef SIM_NAME
+
+typedef struct sim_measure_info {
+    const char *name;
+    bool is_duration;
+} sim_measure_info;
+extern const sim_measure_info sim_measure_table[SIM_MEASURE_COUNT];
+
+/* What a reader must know to compare the figures with those of a real cluster. */
+enum {
+    SIM_MEASURED_CORE_TIMERS = 1 << 0,
+    SIM_MEASURED_OWN_TIMERS = 1 << 1,
+    SIM_MEASURED_OUR_TIMERS = 1 << 2,        /* on a library that could run its own */
+    SIM_MEASURED_ONLY_OUR_TIMERS = 1 << 3,   /* on one that could not */
+    SIM_MEASURED_INSTANT_DISK = 1 << 4,
+    SIM_MEASURED_TIMER_BY_HAND = 1 << 5,
+};
+
+/* Plain data. */
+typedef struct sim_measure_value {
+    uint64_t seed, value;
+    uint32_t line; /* of an `await`; else 0 */
+    uint8_t kind;  /* a sim_measure_kind */
+    bool is_lower_bound;
+    uint8_t circumstances; /* SIM_MEASURED_ bits of its run */
+    bool has_failed;       /* that run */
+} sim_measure_value;
+
+typedef struct sim_measured {
+    sim_measure_value *at; /* those that apply, in the order of their kinds */
+    size_t n;
+} sim_measured;
+
+/* In an `expect` event, a part about `outage` is followed by parts with these subjects.  Their
+ * `wanted` is a time in microseconds, or "" for 0. */
+#define SIM_PART_OUTAGE_BEGAN "outage_began"
+#define SIM_PART_OUTAGE_ENDED "outage_ended"
+
+typedef struct sim_outage {
+    sim_us began, length;
+    bool is_open; /* no acknowledgment has ended it */
+} sim_outage;
+
+void sim_measure(sim *t);
+/* The longest so far, and the rise of the highest term so far. */
+sim_outage sim_measured_outage(const sim *t);
+uint64_t sim_measured_elections(const sim *t);
+/* `is_cut`: the run has ended early, so most values are only lower bounds. */
+const sim_measured *sim_measures_read(const sim *t, bool has_failed, bool is_cut, sim_arena *arena);
+uint64_t sim_measures_fingerprint(const sim *t); /* of all that a condition can ask */
+
+/* ---- what no event tells ----------------------------------------------------------------- */
+
+/* A write of the load is due.  `request` 0: there is no leader to take it. */
+void sim_measure_write(sim *t, uint64_t request);
+void sim_measure_load_ends(sim *t);
+void sim_measure_wait(sim *t, uint32_t line, sim_us began, bool has_ended);
+/* Around a command that orders a fault or a repair.  One without effect changes nothing. */
+void sim_measure_before_change(sim *t);
+void sim_measure_after_change(sim *t, bool is_repair);
+
+#endif

@@ -1,0 +1,224 @@
+/* measure.c - see measure.h. */
+#include "tools/run/measure.h"
+#include "sim/base/memory.h"
+#include "tools/io/png.h"
+#include "tools/outside.h"
+#include "traces/measures/measurement.h"
+#include "traces/picture/words.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+/* Empties the text. */
+static const char *keep(measure_plan *plan, sim_text *text)
+{
+    const char *kept = sim_arena_text(&plan->arena, trace_or_empty(text->at), text->len);
+    sim_text_free(text);
+    return kept;
+}
+
+/* ---- engines ----------------------------------------------------------------------------- */
+
+int measure_load_engines(measure_plan *plan, const cmd_args *args, int option)
+{
+    const char *given[CMD_GIVEN_MAX];
+    const uint32_t n = cmd_values(args, option, given);
+    uint32_t plugins = 0;
+    for (uint32_t i = 0; i < n; i++)
+        plugins += outside_names_plugin(given[i]);
+    if (plugins > 1)
+        os_separate_libraries();
+    int code = outside_read_settings("run", args, option);
+    for (uint32_t i = 0; i < n && code == CMD_OK; i++) {
+        sim_text words = {0};
+        sim_text_put(&words, " --engine ");
+        cmd_shell_word(given[i], &words);
+        outside_switch(&sim_engine_native);
+        code = outside_use_option("run", "engine", given[i]);
+        measure_engine *added = &plan->engines[plan->engines_n++];
+        *added = (measure_engine){sim_engine_used(), sim_engine_used()->name, keep(plan, &words)};
+        for (uint32_t k = 0; k < i && code == CMD_OK; k++) {
+            if (strcmp(given[k], given[i]) == 0)
+                code = cmd_mistake(NULL, "run: --engine %s is given twice", given[i]);
+            if (strcmp(plan->engines[k].engine->name, added->engine->name) != 0)
+                continue;
+            plan->engines[k].label = given[k];
+            added->label = given[i];
+        }
+    }
+    return code;
+}
+
+/* Sets the title, and returns the engine that the scenario names, or NULL. */
+static const sim_engine *read_scenario(measure_plan *plan, const char *path, measure_row *row)
+{
+    const sim_engine *named = NULL;
+    bool is_loaded = false;
+    for (uint32_t i = 0; !is_loaded && i <= plan->engines_n; i++) {
+        load file;
+        sim_text setup = {0};
+        outside_switch(i < plan->engines_n ? plan->engines[i].engine : &sim_engine_native);
+        is_loaded = load_scenario(&file, path, NULL);
+        if (is_loaded) {
+            row->title = words_join(&plan->arena, scenario_title(file.scenario), NULL);
+            row->combination = words_join(&plan->arena, scenario_combination(file.scenario), NULL);
+            scenario_flatten(file.scenario, &setup);
+        }
+        if (setup.len && scenario_find_line(setup.at, SCENARIO_NAMES_ENGINE))
+            named = scenario_config(file.scenario)->engine;
+        sim_text_free(&setup);
+        load_free(&file);
+    }
+    return named;
+}
+
+/* Each engine needs its own trace, so with several the name becomes "cut@etcd" or "cut@etcd.2". */
+static void add_entry(measure_plan *plan, const load_name *name, measure_row row, load_list *to)
+{
+    to->at = sim_grow(to->at, &to->capacity, to->n + 1, sizeof *to->at);
+    plan->rows[to->n] = row;
+    load_name *copy = &to->at[to->n++];
+    *copy = (load_name){0};
+    sim_text_put(&copy->path, name->path.at);
+    sim_text_put(&copy->root, trace_or_empty(name->root.at));
+    sim_text_put(&copy->file, name->file.at);
+    sim_text_put(&copy->short_name, row.run);
+    if (plan->engines_n > 1)
+        sim_text_format(&copy->short_name, "@%s", row.engine->engine->name);
+    if (strcmp(row.engine->label, row.engine->engine->name) != 0)
+        sim_text_format(&copy->short_name, ".%td", row.engine - plan->engines + 1);
+}
+
+void measure_expand(measure_plan *plan, load_list *list)
+{
+    static const measure_engine core = {&sim_engine_native, "native", NULL};
+    const sim_engine *used = sim_engine_used();
+    load_list all = {0};
+    plan->rows = sim_arena_take(&plan->arena, (list->n + 1) * (plan->engines_n + 1) * sizeof *plan->rows);
+    for (size_t i = 0; i < list->n; i++) {
+        const load_name *name = &list->at[i];
+        measure_row row = {.combination = "",
+                           .run = sim_arena_text(&plan->arena, name->short_name.at, name->short_name.len)};
+        const sim_engine *named = read_scenario(plan, name->path.at, &row);
+        const size_t before = all.n;
+        for (row.engine = plan->engines; row.engine < plan->engines + plan->engines_n; row.engine++)
+            if (!named || strcmp(named->name, row.engine->engine->name) == 0)
+                add_entry(plan, name, row, &all);
+        row.engine = &core;
+        if (all.n == before)
+            add_entry(plan, name, row, &all);
+    }
+    outside_switch(used);
+    load_list_free(list);
+    *list = all;
+}
+
+/* ---- results ----------------------------------------------------------------------------- */
+
+/* The length of the name without its combination. */
+static size_t name_len(const measure_row *row)
+{
+    const size_t len = strlen(row->run);
+    const size_t suffix = strlen(row->combination);
+    return suffix && suffix < len ? len - suffix - 1 : len;
+}
+
+static measure_series series_of(const run_settings *s, size_t i, const run_result *result)
+{
+    measure_plan *plan = s->measure;
+    const measure_row *row = &plan->rows[i];
+    const char *engine = plan->engines_n > 1 ? row->engine->label : "";
+    run_settings alone = *s;
+    alone.over.seed = NULL;
+    alone.foreign = row->engine->option;
+    sim_text command = {0};
+    cmd_shell_word(os_program_name(), &command);
+    sim_text_put(&command, " run ");
+    cmd_shell_word(s->list->at[i].path.at, &command);
+    run_put_settings(&alone, &command);
+    return (measure_series){
+        .run = row->run,
+        .engine = row->engine->label,
+        .label = words_join(&plan->arena, engine, *engine && *row->combination ? ", " : "", row->combination, NULL),
+        .command = keep(plan, &command),
+        .runs = result->measured_runs,
+        .failed = result->failed_runs,
+        .values = (sim_measure_value *)(void *)result->measures.at,
+        .values_n = result->measures.len / sizeof(sim_measure_value)};
+}
+
+static int write_files(const run_settings *s, const char *name, const measurement *m, files_list *written)
+{
+    sim_text path = {0};
+    sim_text svg = {0};
+    files_stream csv = {0};
+    files_list plots = {0};
+    outputs_path(s->out, "measures", name, ".csv", &path);
+    files_list_add(written, path.at);
+    bool is_written = files_stream_open(&csv, written->at[0], FILE_MEASURES);
+    if (is_written) {
+        is_written = measurement_csv(m, files_stream_sink(&csv));
+        is_written &= files_stream_close(&csv);
+    }
+    outputs_path(s->out, "measures", name, ".png", &path);
+    files_remove(path.at, FILE_PNG); /* that of an earlier measurement */
+    outputs_path(s->out, "measures", name, ".svg", &path);
+    measurement_plot(m, &s->outputs->picture, &svg);
+    if (svg.len) {
+        is_written = is_written && files_write(path.at, FILE_SVG, svg.at, svg.len, &csv.error);
+        files_list_add(written, path.at);
+        files_list_add(&plots, path.at);
+    } else {
+        files_remove(path.at, FILE_SVG);
+    }
+    const int code = !is_written             ? cmd_write_failed(&csv.error)
+                     : s->measure->wants_png ? png_draw(s->out, &plots, written)
+                                             : CMD_OK;
+    files_list_free(&plots);
+    sim_text_free(&path);
+    sim_text_free(&svg);
+    return code;
+}
+
+static int report_file(const run_settings *s, const measure_row *row, measurement *m, FILE *tables)
+{
+    const char *name = sim_arena_text(&s->measure->arena, row->run, name_len(row));
+    sim_text text = {0};
+    files_list written = {0};
+    m->title = row->title ? row->title : name;
+    measurement_sort(m);
+    measurement_table(m, &text);
+    const int code = s->out ? write_files(s, name, m, &written) : CMD_OK;
+    for (size_t i = 0; i < written.n && code == CMD_OK; i++)
+        sim_text_format(&text, "%s\n", written.at[i]);
+    sim_text plain = {0};
+    sim_text_plain(&plain, text.at, text.len);
+    (void)fprintf(tables, "\n%s\n", plain.at);
+    files_list_free(&written);
+    sim_text_free(&text);
+    sim_text_free(&plain);
+    return code;
+}
+
+/* The combinations of one file are neighbors in the list. */
+int measure_report(const run_settings *s, const run_result *results, FILE *tables)
+{
+    const measure_row *first = NULL;
+    measurement m = {.series = sim_alloc(s->list->n * sizeof *m.series)};
+    int code = CMD_OK;
+    for (size_t i = 0; i < s->list->n; i++) {
+        const measure_row *row = &s->measure->rows[i];
+        if (!results[i].measured_runs)
+            continue;
+        if (first && (name_len(row) != name_len(first) || memcmp(row->run, first->run, name_len(row)) != 0)) {
+            cmd_worsen(&code, report_file(s, first, &m, tables));
+            m.series_n = 0;
+        }
+        first = m.series_n ? first : row;
+        m.series[m.series_n++] = series_of(s, i, &results[i]);
+    }
+    if (first)
+        cmd_worsen(&code, report_file(s, first, &m, tables));
+    free(m.series);
+    return code;
+}

@@ -1,0 +1,37 @@
+/* measure.h - `wavetank run --measure`: runs each scenario on each engine, and shows the measures. */
+#ifndef TOOLS_RUN_MEASURE_H
+#define TOOLS_RUN_MEASURE_H
+#include "tools/run/jobs.h"
+
+enum { MEASURE_SEEDS_MAX = 1000000 }; /* every value is kept in memory */
+
+typedef struct measure_engine {
+    const sim_engine *engine;
+    const char *label; /* its name, or its argument if another engine has that name too */
+    const char *option; /* as in run_settings.foreign */
+} measure_engine;
+
+/* One entry of the list of scenarios. */
+typedef struct measure_row {
+    const measure_engine *engine;
+    const char *run;         /* its name with the combination, but without the engine */
+    const char *combination; /* or "" */
+    const char *title;
+} measure_row;
+
+typedef struct measure_plan {
+    measure_engine engines[CMD_GIVEN_MAX];
+    uint32_t engines_n;
+    measure_row *rows;
+    bool wants_png;
+    sim_arena arena;
+} measure_plan;
+
+/* Loads the engines of --engine, which may share a name.  Returns an exit code. */
+int measure_load_engines(measure_plan *plan, const cmd_args *args, int option);
+/* Repeats each entry for each engine, unless its scenario names one, and makes the rows. */
+void measure_expand(measure_plan *plan, load_list *list);
+/* Prints a table for each file of the list, and writes its CSV file and its plot. */
+int measure_report(const run_settings *s, const run_result *results, FILE *tables);
+
+#endif

@@ -1,0 +1,36 @@
+/* measurement.h - the measures of one scenario over many seeds, as a table, a CSV file and a plot.
+ *
+ * A series is one combination of `with` on one engine.  The caller owns all memory. */
+#ifndef TRACES_MEASURES_MEASUREMENT_H
+#define TRACES_MEASURES_MEASUREMENT_H
+#include "sim/measures.h"
+#include "traces/picture/picture.h"
+
+typedef struct measure_series {
+    const char *run, *engine; /* "cut@cluster=5", "etcd" */
+    const char *label;        /* what tells it from the others; may be "" if it is alone */
+    const char *command;      /* that runs it, without --seed; or NULL */
+    uint64_t runs, failed;    /* without those that were not applicable */
+    sim_measure_value *values;
+    size_t values_n;
+} measure_series;
+
+typedef struct measurement {
+    const char *title;
+    measure_series *series;
+    size_t series_n;
+} measurement;
+
+/* Call this first.  It sorts the values by measure, and then by seed. */
+void measurement_sort(const measurement *m);
+void measurement_table(const measurement *m, sim_text *out);
+/* Appends the last lines of that table: whose timers ran, and how many runs have failed. */
+void measure_put_circumstances(const measurement *m, sim_text *out);
+bool measurement_csv(const measurement *m, trace_sink sink);
+/* Draws the cumulative distribution of each duration.  Of the options, the medium, the theme and
+ * `bare` apply.  Appends nothing if no duration was measured. */
+void measurement_plot(const measurement *m, const trace_picture_options *options, sim_text *svg);
+/* Appends "326ms" or "940", rounded to three digits.  A count is given in hundredths. */
+void measure_put_value(sim_measure_kind kind, uint64_t value, sim_text *out);
+
+#endif

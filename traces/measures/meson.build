@@ -1,0 +1,1 @@
+trace_data_files += files('plot.c', 'statistics.c', 'table.c')

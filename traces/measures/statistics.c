@@ -1,0 +1,167 @@
+/* statistics.c - see statistics.h. */
+#include "traces/measures/statistics.h"
+#include "sim/base/memory.h"
+
+#include <assert.h>
+#include <stdlib.h>
+#include <string.h>
+
+static uint64_t rank_of(unsigned kind, uint32_t line)
+{
+    return (uint64_t)kind << 32 | line;
+}
+
+static int compare_numbers(const void *one, const void *other)
+{
+    const uint64_t a = *(const uint64_t *)one;
+    const uint64_t b = *(const uint64_t *)other;
+    return (a > b) - (a < b);
+}
+
+static int compare_values(const void *one, const void *other)
+{
+    const sim_measure_value *a = one;
+    const sim_measure_value *b = other;
+    const uint64_t ranks[] = {rank_of(a->kind, a->line), rank_of(b->kind, b->line)};
+    return ranks[0] != ranks[1] ? compare_numbers(ranks, ranks + 1) : compare_numbers(&a->seed, &b->seed);
+}
+
+void measurement_sort(const measurement *m)
+{
+    for (const measure_series *s = m->series; s < m->series + m->series_n; s++)
+        if (s->values_n)
+            qsort(s->values, s->values_n, sizeof *s->values, compare_values);
+}
+
+/* The position of the first value with at least this rank. */
+static size_t position_of(const measure_series *s, uint64_t rank)
+{
+    size_t low = 0;
+    for (size_t high = s->values_n; low < high;) {
+        const size_t middle = low + ((high - low) / 2);
+        if (rank_of(s->values[middle].kind, s->values[middle].line) < rank)
+            low = middle + 1;
+        else
+            high = middle;
+    }
+    return low;
+}
+
+bool measure_key_next(const measurement *m, measure_key *key)
+{
+    const uint64_t least = rank_of(key->kind, key->line) + 1;
+    key->kind = SIM_MEASURE_COUNT;
+    for (const measure_series *s = m->series; s < m->series + m->series_n; s++) {
+        const size_t i = position_of(s, least);
+        if (i < s->values_n && rank_of(s->values[i].kind, s->values[i].line) < rank_of(key->kind, key->line))
+            *key = (measure_key){(sim_measure_kind)s->values[i].kind, s->values[i].line};
+    }
+    return key->kind != SIM_MEASURE_COUNT;
+}
+
+void measure_key_put(measure_key key, sim_text *out)
+{
+    sim_text_put(out, sim_measure_table[key.kind].name);
+    if (!key.line)
+        return;
+    sim_text_char(out, ':');
+    sim_text_u64(out, key.line);
+}
+
+measure_sample measure_sample_of(const measure_series *series, measure_key key)
+{
+    const size_t first = position_of(series, rank_of(key.kind, key.line));
+    const size_t end = position_of(series, rank_of(key.kind, key.line) + 1);
+    assert(end - first <= series->runs);
+    const size_t bytes = ((size_t)series->runs + 1) * sizeof(uint64_t);
+    measure_sample s = {.complete = sim_alloc(bytes), .all = sim_alloc(bytes), .has_values = first < end};
+    size_t missing = (size_t)series->failed;
+    for (size_t i = first, worst = first; i < end; i++) {
+        const sim_measure_value *v = &series->values[i];
+        const uint64_t value = v->value * (sim_measure_table[key.kind].is_duration ? 1 : 100);
+        s.all[s.all_n++] = value;
+        if (!v->is_lower_bound)
+            s.complete[s.complete_n++] = value;
+        missing -= v->has_failed;
+        worst = v->value > series->values[worst].value ? i : worst;
+        s.worst_seed = series->values[worst].seed;
+    }
+    s.all_n += missing;
+    assert(s.all_n <= series->runs);
+    qsort(s.complete, s.complete_n, sizeof *s.complete, compare_numbers);
+    if (s.complete_n == s.all_n)
+        memcpy(s.all, s.complete, bytes);
+    else
+        qsort(s.all, s.all_n, sizeof *s.all, compare_numbers);
+    return s;
+}
+
+void measure_sample_free(measure_sample *sample)
+{
+    free(sample->complete);
+    free(sample->all);
+}
+
+/* How many of the lowest values a statistic depends on. */
+static size_t values_needed(measure_statistic statistic, size_t n)
+{
+    return statistic == MEASURE_MEDIAN ? (n / 2) + 1 : statistic == MEASURE_P99 ? n - (n / 100) : n;
+}
+
+static uint64_t statistic_of(measure_statistic statistic, const uint64_t *sorted, size_t n)
+{
+    assert(n);
+    if (statistic == MEASURE_MEDIAN)
+        return (sorted[(n - 1) / 2] + sorted[n / 2]) / 2;
+    if (statistic != MEASURE_MEAN)
+        return sorted[values_needed(statistic, n) - 1];
+    uint64_t whole = 0;
+    uint64_t rest = n / 2;
+    for (size_t i = 0; i < n; i++) { /* the sum itself could overflow */
+        whole += sorted[i] / n;
+        rest += sorted[i] % n;
+    }
+    return whole + (rest / n);
+}
+
+static void put_rounded(sim_measure_kind kind, uint64_t value, bool rounds_down, sim_text *out)
+{
+    const bool is_duration = sim_measure_table[kind].is_duration;
+    uint64_t unit = 1;
+    while (value / unit >= 1000 && (is_duration || unit < 100))
+        unit *= 10;
+    value = (value + (rounds_down ? 0 : unit / 2)) / unit * unit;
+    if (is_duration)
+        sim_text_us(out, value);
+    else
+        sim_text_decimal(out, value, 100);
+}
+
+void measure_put_value(sim_measure_kind kind, uint64_t value, sim_text *out)
+{
+    put_rounded(kind, value, false, out);
+}
+
+/* An incomplete run ranks above all others.  If the figure then depends on it, only a bound is
+ * known, and that is shown unless it looks better than the complete runs do. */
+void measure_put_statistic(const measure_sample *sample, sim_measure_kind kind,
+                           measure_statistic statistic, sim_text *out)
+{
+    const size_t n = sample->all_n;
+    const size_t known = sample->complete_n;
+    if (!n || (statistic == MEASURE_P99 && n < MEASURE_P99_RUNS)) {
+        sim_text_char(out, '-');
+        return;
+    }
+    if (values_needed(statistic, n) <= known) {
+        measure_put_value(kind, statistic_of(statistic, sample->complete, n), out);
+        return;
+    }
+    const uint64_t bound = statistic_of(statistic, sample->all, n);
+    if (!bound || (known && bound < statistic_of(statistic, sample->complete, known))) {
+        sim_text_put(out, "unknown");
+        return;
+    }
+    sim_text_char(out, '>');
+    put_rounded(kind, bound, true, out);
+}

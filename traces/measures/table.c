@@ -1,0 +1,191 @@
+/* table.c - a measurement as a table for the terminal, and as a CSV file. */
+#include "traces/measures/statistics.h"
+#include "traces/out.h"
+
+#include <inttypes.h>
+
+enum { NAME_COLUMNS = 15, LABEL_COLUMNS_MAX = 44, CELL_COLUMNS = 8 };
+
+typedef struct table {
+    const measurement *m;
+    int label_columns;
+    uint64_t runs; /* of the longest series */
+    bool has_incomplete;
+    sim_text *out;
+} table;
+
+static bool has_column(const table *t, measure_statistic statistic)
+{
+    return t->runs == 1 ? statistic == MEASURE_MAXIMUM
+                        : statistic != MEASURE_P99 || t->runs >= MEASURE_P99_RUNS;
+}
+
+static void put_label(const table *t, int indent, const char *label)
+{
+    const int room = t->label_columns - indent;
+    sim_text_format(t->out, "%*s%-*s", indent, "", room, label);
+    if ((int)strlen(label) > room)
+        sim_text_format(t->out, "\n%*s", t->label_columns, "");
+}
+
+static void put_figures(table *t, const measure_sample *sample, sim_measure_kind kind)
+{
+    for (measure_statistic statistic = 0; statistic < MEASURE_STATISTICS; statistic++) {
+        sim_text cell = {0};
+        measure_put_statistic(sample, kind, statistic, &cell);
+        if (has_column(t, statistic))
+            sim_text_format(t->out, " %*s", CELL_COLUMNS - 1, cell.at);
+        sim_text_free(&cell);
+    }
+    const size_t incomplete = sample->all_n - sample->complete_n;
+    t->has_incomplete |= incomplete > 0;
+    if (t->runs > 1 && sample->has_values)
+        sim_text_format(t->out, "  %10" PRIu64, sample->worst_seed);
+    if (t->runs > 1 && incomplete)
+        sim_text_format(t->out, "  (%zu incomplete)", incomplete);
+    sim_text_char(t->out, '\n');
+}
+
+static void put_measure(table *t, measure_key key, sim_text *commands)
+{
+    const measurement *m = t->m;
+    const measure_series *worst = NULL;
+    uint64_t worst_value = 0;
+    uint64_t worst_seed = 0;
+    sim_text name = {0};
+    measure_key_put(key, &name);
+    if (m->series_n > 1)
+        sim_text_format(t->out, "%s\n", name.at);
+    for (const measure_series *s = m->series; s < m->series + m->series_n; s++) {
+        measure_sample sample = measure_sample_of(s, key);
+        put_label(t, m->series_n > 1 ? 2 : 0, m->series_n > 1 ? s->label : name.at);
+        put_figures(t, &sample, key.kind);
+        if (sample.has_values && (!worst || sample.all[sample.all_n - 1] > worst_value)) {
+            worst = s;
+            worst_value = sample.all[sample.all_n - 1];
+            worst_seed = sample.worst_seed;
+        }
+        measure_sample_free(&sample);
+    }
+    if (t->runs > 1 && worst && worst->command)
+        sim_text_format(commands, "  %-*s  %s --seed %" PRIu64 "\n", NAME_COLUMNS, name.at,
+                        worst->command, worst_seed);
+    sim_text_free(&name);
+}
+
+static bool has_circumstance(const measure_series *s, unsigned bit)
+{
+    for (size_t i = 0; i < s->values_n; i++)
+        if (s->values[i].circumstances & bit)
+            return true;
+    return false;
+}
+
+/* A sentence names an engine if it is true of all its series, and otherwise those series. */
+static void put_circumstance(const measurement *m, unsigned bit, const char *sentence, sim_text *out)
+{
+    const measure_series *end = m->series + m->series_n;
+    sim_text names = {0};
+    size_t n = 0;
+    for (const measure_series *s = m->series; s < end; s++) {
+        if (!has_circumstance(s, bit))
+            continue;
+        bool is_of_engine = true;
+        bool is_first = true;
+        for (const measure_series *other = m->series; other < end; other++) {
+            const bool is_same = strcmp(other->engine, s->engine) == 0;
+            is_of_engine &= !is_same || has_circumstance(other, bit);
+            is_first &= !is_same || other >= s;
+        }
+        if (is_first || !is_of_engine)
+            sim_text_format(&names, "%s%s", n ? "; " : "", is_of_engine ? s->engine : s->label);
+        n++;
+    }
+    if (n && n < m->series_n)
+        sim_text_format(out, "%s: ", names.at);
+    if (n)
+        sim_text_format(out, "%s\n", sentence);
+    sim_text_free(&names);
+}
+
+void measure_put_circumstances(const measurement *m, sim_text *out)
+{
+    static const struct {
+        unsigned bit;
+        const char *sentence;
+    } rows[] = {
+        {SIM_MEASURED_CORE_TIMERS, "The built-in core ran on Wavetank's timers."},
+        {SIM_MEASURED_OWN_TIMERS, "The library's own timers ran."},
+        {SIM_MEASURED_OUR_TIMERS, "Wavetank's timers ran, so real times can differ. For those of "
+                                  "the library, add: option modes \"own_timers\""},
+        {SIM_MEASURED_ONLY_OUR_TIMERS, "Wavetank's timers ran, so real times can differ."},
+        {SIM_MEASURED_INSTANT_DISK, "The disk was instant."},
+        {SIM_MEASURED_TIMER_BY_HAND, "A command fired a timer by hand."},
+    };
+    for (size_t i = 0; i < sizeof rows / sizeof *rows; i++)
+        put_circumstance(m, rows[i].bit, rows[i].sentence, out);
+    for (const measure_series *s = m->series; s < m->series + m->series_n; s++)
+        if (s->failed)
+            sim_text_format(out, "%s%s%" PRIu64 " of %" PRIu64 " run%s failed.\n", s->label,
+                            *s->label ? ": " : "", s->failed, s->runs, sim_plural(s->runs));
+}
+
+void measurement_table(const measurement *m, sim_text *out)
+{
+    static const char *const heads[MEASURE_STATISTICS] = {"median", "mean", "p99", "max"};
+    table t = {.m = m, .label_columns = NAME_COLUMNS, .out = out};
+    for (const measure_series *s = m->series; s < m->series + m->series_n; s++) {
+        const int columns = m->series_n > 1 ? (int)strlen(s->label) + 2 : 0;
+        if (columns > t.label_columns && columns <= LABEL_COLUMNS_MAX)
+            t.label_columns = columns;
+        t.runs = s->runs > t.runs ? s->runs : t.runs;
+    }
+    sim_text_format(out, "%s (%" PRIu64 " seed%s)\n", m->title, t.runs, sim_plural(t.runs));
+    if (!measure_key_next(m, &(measure_key){0})) {
+        sim_text_put(out, "Nothing was measured, because no run got past its `prepare` sections.\n");
+        return;
+    }
+    put_label(&t, 0, "");
+    for (measure_statistic statistic = 0; statistic < MEASURE_STATISTICS; statistic++)
+        if (has_column(&t, statistic))
+            sim_text_format(out, "%*s", CELL_COLUMNS, t.runs > 1 ? heads[statistic] : "value");
+    sim_text_put(out, t.runs > 1 ? "  worst seed\n" : "\n");
+    sim_text commands = {0};
+    for (measure_key key = {0}; measure_key_next(m, &key);)
+        put_measure(&t, key, &commands);
+    measure_put_circumstances(m, out);
+    if (t.has_incomplete)
+        sim_text_put(out, "An incomplete run failed or ended first, and counts as the worst. "
+                          "'>' marks a lower bound.\n");
+    if (commands.len)
+        sim_text_format(out, "To replay the worst seed:\n%s", commands.at);
+    sim_text_free(&commands);
+}
+
+bool measurement_csv(const measurement *m, trace_sink sink)
+{
+    trace_out *o = trace_out_new(sink);
+    sim_text rest = {0};
+    trace_out_put(o, "run,engine,seed,measure,value,complete\n");
+    for (const measure_series *s = m->series; s < m->series + m->series_n; s++) {
+        for (size_t i = 0; i < s->values_n; i++) {
+            const sim_measure_value *v = &s->values[i];
+            trace_out_csv(o, s->run, strlen(s->run));
+            trace_out_char(o, ',');
+            trace_out_csv(o, s->engine, strlen(s->engine));
+            trace_out_char(o, ',');
+            trace_out_u64(o, v->seed);
+            trace_out_char(o, ',');
+            sim_text_clear(&rest);
+            measure_key_put((measure_key){(sim_measure_kind)v->kind, v->line}, &rest);
+            sim_text_char(&rest, ',');
+            sim_text_decimal(&rest, v->value, sim_measure_table[v->kind].is_duration ? 1000 : 1);
+            trace_out_bytes(o, rest.at, rest.len);
+            trace_out_put(o, v->is_lower_bound ? ",no\n" : ",yes\n");
+        }
+    }
+    const bool is_written = trace_out_flush(o);
+    trace_out_free(o);
+    sim_text_free(&rest);
+    return is_written;
+}
