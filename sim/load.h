@@ -10,8 +10,8 @@
 #define SIM_LOAD_H
 #include "sim/sim.h"
 
-/* Replaces the load so far.  `every` 0: there is none any more.  `nodes` 0: each write goes to the
- * leader with the highest term.  The command must live as long as the cluster. */
+/* Replaces the load so far.  `every` 0: there is none any more.  `nodes` 0: each write goes to
+ * the leader with the highest term.  The command must live as long as the cluster. */
 void sim_load(sim *t, const char *command, size_t len, sim_us every, sim_set nodes);
 
 #endif

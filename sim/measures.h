@@ -4,8 +4,8 @@
  *     ... a section begins, and the cluster runs under sim_load() ...
  *     const sim_measured *result = sim_measures_read(t, false, false, &arena);
  *
- * It measures only within sections that do not prepare.  It is the cluster's sampler, and lives in
- * the cluster's memory.  Until sim_measure() is called, the calls that tell it something do
+ * It measures only within sections that do not prepare.  It is the cluster's sampler, and lives
+ * in the cluster's memory.  Until sim_measure() is called, the calls that tell it something do
  * nothing. */
 #ifndef SIM_MEASURES_H
 #define SIM_MEASURES_H
@@ -34,8 +34,8 @@ extern const sim_measure_info sim_measure_table[SIM_MEASURE_COUNT];
 enum {
     SIM_MEASURED_CORE_TIMERS = 1 << 0,
     SIM_MEASURED_OWN_TIMERS = 1 << 1,
-    SIM_MEASURED_OUR_TIMERS = 1 << 2,        /* on a library that could run its own */
-    SIM_MEASURED_ONLY_OUR_TIMERS = 1 << 3,   /* on one that could not */
+    SIM_MEASURED_OUR_TIMERS = 1 << 2,      /* on a library that could run its own */
+    SIM_MEASURED_ONLY_OUR_TIMERS = 1 << 3, /* on one that could not */
     SIM_MEASURED_INSTANT_DISK = 1 << 4,
     SIM_MEASURED_TIMER_BY_HAND = 1 << 5,
 };
@@ -70,7 +70,8 @@ void sim_measure(sim *t);
 sim_outage sim_measured_outage(const sim *t);
 uint64_t sim_measured_elections(const sim *t);
 /* `is_cut`: the run has ended early, so most values are only lower bounds. */
-const sim_measured *sim_measures_read(const sim *t, bool has_failed, bool is_cut, sim_arena *arena);
+const sim_measured *sim_measures_read(const sim *t, bool has_failed, bool is_cut,
+                                      sim_arena *arena);
 uint64_t sim_measures_fingerprint(const sim *t); /* of all that a condition can ask */
 
 /* ---- what no event tells ----------------------------------------------------------------- */

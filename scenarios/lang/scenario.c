@@ -149,8 +149,10 @@ void scenario_flatten(const scenario *s, sim_text *out)
     sim_text_add(out, s->setup.at, s->setup.len);
     for (size_t i = 0; i < s->steps_n; i++) {
         const lang_step *step = &s->steps[i];
-        if (s->counters_n && (!i || step->section != step[-1].section))
-            sim_text_format(out, "section \"%u\"\n", step->section + 1);
+        if ((s->counters_n || s->asks_measures) && (!i || step->section != step[-1].section))
+            sim_text_format(out, "%s \"%u\"\n",
+                            s->sections[step->section].prepare ? "prepare" : "section",
+                            step->section + 1);
         for (const char *at = step->text; *at; at++) {
             sim_text_put(out, *at == '$' ? "\\" : "");
             sim_text_char(out, *at);

@@ -46,7 +46,7 @@ bool scenario_names_section(const scenario *s, uint32_t section)
 
 bool scenario_counts_events(const scenario *s)
 {
-    return s->counters_n > 0;
+    return s->counters_n > 0 || s->asks_measures;
 }
 
 size_t scenario_steps_n(const scenario *s)

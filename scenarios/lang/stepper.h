@@ -40,7 +40,8 @@ typedef struct scenario_step {
 /* Whether the text has a `scenario` line, and a line that starts this section. */
 bool scenario_has_title(const scenario *s);
 bool scenario_names_section(const scenario *s, uint32_t section);
-/* Whether a condition counts events, which it does from the start of its section. */
+/* Whether a condition counts events, which it does from the start of its section, or asks for a
+ * measure, which leaves out the sections that prepare. */
 bool scenario_counts_events(const scenario *s);
 
 size_t scenario_steps_n(const scenario *s);

@@ -9,8 +9,12 @@
 void sim_load(sim *t, const char *command, size_t len, sim_us every, sim_set nodes)
 {
     sim_measure_load_ends(t);
-    t->load = (sim_steady_client){.command = command, .len = len, .every = every, .due = t->now,
-                                  .cause = t->command, .nodes = nodes};
+    t->load = (sim_steady_client){.command = command,
+                                  .len = len,
+                                  .every = every,
+                                  .due = t->now,
+                                  .cause = t->command,
+                                  .nodes = nodes};
 }
 
 sim_id sim_newest_leader(const sim *t)

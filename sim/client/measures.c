@@ -19,7 +19,7 @@ typedef struct load_write {
 typedef struct sim_meter {
     sim *t;
     bool is_on, was_on;
-    bool has_timer_by_hand;
+    bool has_timer_by_hand, had_disk_time;
     uint64_t term, elections, messages;
     sim_outage longest, current; /* the length of `current` is not kept up to date */
     uint64_t writes_due;
@@ -38,6 +38,15 @@ typedef struct sim_meter {
         sim_set arrived; /* the nodes that have applied it */
     } catch_up;
 } sim_meter;
+
+static bool disks_are_instant(const sim *t)
+{
+    const bool ignores_latency = t->engine->synchronous_writes && !sim_reports_syncs(t);
+    for (const sim_node *n = t->node + 1; n <= t->node + t->nodes; n++)
+        if (ignores_latency ? n->has_slow_disk : n->options->disk_latency.high || n->disk.slow)
+            return false;
+    return true;
+}
 
 /* ---- the load ---------------------------------------------------------------------------- */
 
@@ -97,17 +106,22 @@ static uint32_t count_faults(const sim *t)
     const sim_network *w = &t->network;
     uint32_t n = 0;
     for (sim_id id = 1; id <= t->nodes; id++) {
-        const bool faults[] = {sim_lifecycle_of(t, id) != SIM_UP, sim_disk_is_held(t, id),
-                               sim_persisted_is_held(t, id), sim_disk_has_errors(t, id),
-                               sim_disk_mode_of(t, id) != SIM_DISK_OK, sim_app_is_failing(t, id),
-                               sim_noop_is_held(t, id), sim_is_preempted(t, id)};
+        const bool faults[] = {sim_lifecycle_of(t, id) != SIM_UP,
+                               sim_disk_is_held(t, id),
+                               sim_persisted_is_held(t, id),
+                               sim_disk_has_errors(t, id),
+                               sim_disk_mode_of(t, id) != SIM_DISK_OK,
+                               sim_app_is_failing(t, id),
+                               sim_noop_is_held(t, id),
+                               sim_is_preempted(t, id)};
         for (size_t i = 0; i < sizeof faults / sizeof *faults; i++)
             n += faults[i];
         n += sim_count(w->cut[id]) + sim_count(w->held[id]);
         for (uint32_t type = 0; w->held_types && type < t->engine->type_count; type++)
             n += sim_count(w->held_types[type][id]);
         for (sim_id to = 1; w->qualities && to <= t->nodes; to++)
-            n += sim_link_quality_at(t, id, to)->loss_ppm || sim_link_quality_at(t, id, to)->has_latency;
+            n += sim_link_quality_at(t, id, to)->loss_ppm ||
+                 sim_link_quality_at(t, id, to)->has_latency;
     }
     return n;
 }
@@ -119,7 +133,8 @@ static sim_set running_members(const sim *t)
     const sim_view *best = &t->node[1].view;
     for (const sim_node *n = t->node + 1; n <= t->node + t->nodes; n++) {
         running |= n->lifecycle == SIM_UP ? sim_one(n->id) : 0;
-        best = n->view.voters && (!best->voters || n->view.commit > best->commit) ? &n->view : best;
+        best = n->view.voters && (!best->voters || n->view.commit > best->commit) ? &n->view
+                                                                                  : best;
     }
     const sim_id leader = sim_newest_leader(t);
     best = leader ? &t->node[leader].view : best;
@@ -141,8 +156,10 @@ static void check_catch_up(sim_meter *m)
 
 void sim_measure_before_change(sim *t)
 {
-    if (t->meter)
-        t->meter->faults_before = count_faults(t);
+    if (!t->meter)
+        return;
+    t->meter->faults_before = count_faults(t);
+    t->meter->had_disk_time |= !disks_are_instant(t);
 }
 
 void sim_measure_after_change(sim *t, bool is_repair)
@@ -195,7 +212,8 @@ static void observe(void *self, const sim_event *e)
     } else if (e->kind == SIM_EVENT_SECTION) {
         begin_section(m, e->as.section.prepare);
     } else if (e->kind == SIM_EVENT_LOSS) {
-        m->committed = e->as.loss.regained > e->as.loss.kept ? e->as.loss.regained : e->as.loss.kept;
+        m->committed =
+            e->as.loss.regained > e->as.loss.kept ? e->as.loss.regained : e->as.loss.kept;
         m->catch_up.index = m->catch_up.index < m->committed ? m->catch_up.index : m->committed;
     } else if (m->catch_up.is_running) {
         if (e->state.changed & SIM_STATE_APPLIED && e->state.applied >= m->catch_up.index)
@@ -224,7 +242,8 @@ void sim_measure_wait(sim *t, uint32_t line, sim_us began, bool has_ended)
     while (i < m->waits_n && m->waits[i].line != line)
         i++;
     if (i == m->waits_n) {
-        m->waits = sim_pool_grow(t->pool, m->waits, &m->waits_capacity, ++m->waits_n, sizeof *m->waits);
+        m->waits = sim_pool_grow(t->pool, m->waits, &m->waits_capacity, ++m->waits_n,
+                                 sizeof *m->waits);
         m->waits[i] = (sim_measure_value){.kind = SIM_MEASURE_AWAIT, .line = line};
     }
     if (t->now - began > m->waits[i].value)
@@ -250,7 +269,8 @@ uint64_t sim_measures_fingerprint(const sim *t)
 {
     const sim_meter *m = t->meter;
     uint64_t hash = 0;
-    SIM_FOLD(&hash, m->term, m->elections, m->longest.length, m->current.is_open, m->current.began);
+    SIM_FOLD(&hash, m->term, m->elections, m->longest.length, m->current.is_open,
+             m->current.began);
     return hash;
 }
 
@@ -266,10 +286,13 @@ static uint8_t circumstances_of(const sim *t)
     const char *own = sim_modes_of_own_timers(t->engine);
     const unsigned timers = !t->hosted ? SIM_MEASURED_CORE_TIMERS
                             : !own     ? SIM_MEASURED_ONLY_OUR_TIMERS
-                            : sim_modes_include(t->options.modes, own) ? SIM_MEASURED_OWN_TIMERS
-                                                                       : SIM_MEASURED_OUR_TIMERS;
+                            : sim_modes_include(t->options.modes, own)
+                                ? SIM_MEASURED_OWN_TIMERS
+                                : SIM_MEASURED_OUR_TIMERS;
     return (uint8_t)(timers | (t->meter->has_timer_by_hand ? SIM_MEASURED_TIMER_BY_HAND : 0) |
-                     (sim_disks_are_instant(t) ? SIM_MEASURED_INSTANT_DISK : 0));
+                     (!t->meter->had_disk_time && disks_are_instant(t)
+                          ? SIM_MEASURED_INSTANT_DISK
+                          : 0));
 }
 
 static void add(sim_measured *to, sim_measure_kind kind, uint64_t value, bool is_lower_bound)
@@ -278,7 +301,8 @@ static void add(sim_measured *to, sim_measure_kind kind, uint64_t value, bool is
         .kind = (uint8_t)kind, .value = value, .is_lower_bound = is_lower_bound};
 }
 
-const sim_measured *sim_measures_read(const sim *t, bool has_failed, bool is_cut, sim_arena *arena)
+const sim_measured *sim_measures_read(const sim *t, bool has_failed, bool is_cut,
+                                      sim_arena *arena)
 {
     const sim_meter *m = t->meter;
     assert(m && m->latencies_n <= m->writes_due);

@@ -22,7 +22,8 @@ typedef struct seed_failure {
     sim_text why;
 } seed_failure;
 
-/* Consecutive seeds, of which only the last can have failed.  The texts of the message are the reason for that, and the measures. */
+/* Consecutive seeds, of which only the last can have failed.  The texts of the message are the
+ * reason for that, and the measures. */
 typedef struct seed_reply {
     uint64_t first;
     run_judgment judgment;
@@ -85,8 +86,10 @@ static void send_reply(seed_reply *reply, player *p, bool more)
 {
     p->measures.len = p->judged_len;
     p->judged_len = 0;
-    pool_reply(&(pool_message){
-        .head = reply, .head_bytes = sizeof *reply, .texts = {p->why, p->measures}, .more = more});
+    pool_reply(&(pool_message){.head = reply,
+                               .head_bytes = sizeof *reply,
+                               .texts = {p->why, p->measures},
+                               .more = more});
     *reply = (seed_reply){.first = reply->first + reply->judgment.runs};
 }
 

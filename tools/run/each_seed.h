@@ -17,7 +17,7 @@ typedef struct seed_slice {
 typedef struct seed_tally {
     run_judgment judgment;
     sim_text measures; /* as in run_result */
-    uint64_t given; /* how many seeds were given out */
+    uint64_t given;    /* how many seeds were given out */
     bool is_given_out;
     struct seed_failure *failures; /* those with the lowest seeds, ascending */
     size_t failures_n, capacity;

@@ -36,7 +36,8 @@ int measure_load_engines(measure_plan *plan, const cmd_args *args, int option)
         outside_switch(&sim_engine_native);
         code = outside_use_option("run", "engine", given[i]);
         measure_engine *added = &plan->engines[plan->engines_n++];
-        *added = (measure_engine){sim_engine_used(), sim_engine_used()->name, keep(plan, &words)};
+        *added =
+            (measure_engine){sim_engine_used(), sim_engine_used()->name, keep(plan, &words)};
         for (uint32_t k = 0; k < i && code == CMD_OK; k++) {
             if (strcmp(given[k], given[i]) == 0)
                 code = cmd_mistake(NULL, "run: --engine %s is given twice", given[i]);
@@ -61,7 +62,8 @@ static const sim_engine *read_scenario(measure_plan *plan, const char *path, mea
         is_loaded = load_scenario(&file, path, NULL);
         if (is_loaded) {
             row->title = words_join(&plan->arena, scenario_title(file.scenario), NULL);
-            row->combination = words_join(&plan->arena, scenario_combination(file.scenario), NULL);
+            row->combination =
+                words_join(&plan->arena, scenario_combination(file.scenario), NULL);
             scenario_flatten(file.scenario, &setup);
         }
         if (setup.len && scenario_find_line(setup.at, SCENARIO_NAMES_ENGINE))
@@ -72,7 +74,8 @@ static const sim_engine *read_scenario(measure_plan *plan, const char *path, mea
     return named;
 }
 
-/* Each engine needs its own trace, so with several the name becomes "cut@etcd" or "cut@etcd.2". */
+/* Each engine needs its own trace, so with several the name becomes "cut@etcd" or "cut@etcd.2".
+ */
 static void add_entry(measure_plan *plan, const load_name *name, measure_row row, load_list *to)
 {
     to->at = sim_grow(to->at, &to->capacity, to->n + 1, sizeof *to->at);
@@ -94,14 +97,17 @@ void measure_expand(measure_plan *plan, load_list *list)
     static const measure_engine core = {&sim_engine_native, "native", NULL};
     const sim_engine *used = sim_engine_used();
     load_list all = {0};
-    plan->rows = sim_arena_take(&plan->arena, (list->n + 1) * (plan->engines_n + 1) * sizeof *plan->rows);
+    plan->rows = sim_arena_take(&plan->arena,
+                                (list->n + 1) * (plan->engines_n + 1) * sizeof *plan->rows);
     for (size_t i = 0; i < list->n; i++) {
         const load_name *name = &list->at[i];
-        measure_row row = {.combination = "",
-                           .run = sim_arena_text(&plan->arena, name->short_name.at, name->short_name.len)};
+        measure_row row = {
+            .combination = "",
+            .run = sim_arena_text(&plan->arena, name->short_name.at, name->short_name.len)};
         const sim_engine *named = read_scenario(plan, name->path.at, &row);
         const size_t before = all.n;
-        for (row.engine = plan->engines; row.engine < plan->engines + plan->engines_n; row.engine++)
+        for (row.engine = plan->engines; row.engine < plan->engines + plan->engines_n;
+             row.engine++)
             if (!named || strcmp(named->name, row.engine->engine->name) == 0)
                 add_entry(plan, name, row, &all);
         row.engine = &core;
@@ -136,18 +142,20 @@ static measure_series series_of(const run_settings *s, size_t i, const run_resul
     sim_text_put(&command, " run ");
     cmd_shell_word(s->list->at[i].path.at, &command);
     run_put_settings(&alone, &command);
-    return (measure_series){
-        .run = row->run,
-        .engine = row->engine->label,
-        .label = words_join(&plan->arena, engine, *engine && *row->combination ? ", " : "", row->combination, NULL),
-        .command = keep(plan, &command),
-        .runs = result->measured_runs,
-        .failed = result->failed_runs,
-        .values = (sim_measure_value *)(void *)result->measures.at,
-        .values_n = result->measures.len / sizeof(sim_measure_value)};
+    return (measure_series){.run = row->run,
+                            .engine = row->engine->label,
+                            .label = words_join(&plan->arena, engine,
+                                                *engine && *row->combination ? ", " : "",
+                                                row->combination, NULL),
+                            .command = keep(plan, &command),
+                            .runs = result->measured_runs,
+                            .failed = result->failed_runs,
+                            .values = (sim_measure_value *)(void *)result->measures.at,
+                            .values_n = result->measures.len / sizeof(sim_measure_value)};
 }
 
-static int write_files(const run_settings *s, const char *name, const measurement *m, files_list *written)
+static int write_files(const run_settings *s, const char *name, const measurement *m,
+                       files_list *written)
 {
     sim_text path = {0};
     sim_text svg = {0};
@@ -180,7 +188,8 @@ static int write_files(const run_settings *s, const char *name, const measuremen
     return code;
 }
 
-static int report_file(const run_settings *s, const measure_row *row, measurement *m, FILE *tables)
+static int report_file(const run_settings *s, const measure_row *row, measurement *m,
+                       FILE *tables)
 {
     const char *name = sim_arena_text(&s->measure->arena, row->run, name_len(row));
     sim_text text = {0};
@@ -210,7 +219,8 @@ int measure_report(const run_settings *s, const run_result *results, FILE *table
         const measure_row *row = &s->measure->rows[i];
         if (!results[i].measured_runs)
             continue;
-        if (first && (name_len(row) != name_len(first) || memcmp(row->run, first->run, name_len(row)) != 0)) {
+        if (first && (name_len(row) != name_len(first) ||
+                      memcmp(row->run, first->run, name_len(row)) != 0)) {
             cmd_worsen(&code, report_file(s, first, &m, tables));
             m.series_n = 0;
         }

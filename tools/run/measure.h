@@ -1,4 +1,5 @@
-/* measure.h - `wavetank run --measure`: runs each scenario on each engine, and shows the measures. */
+/* measure.h - `wavetank run --measure`: runs each scenario on each engine, and shows the
+ * measures. */
 #ifndef TOOLS_RUN_MEASURE_H
 #define TOOLS_RUN_MEASURE_H
 #include "tools/run/jobs.h"
@@ -7,7 +8,7 @@ enum { MEASURE_SEEDS_MAX = 1000000 }; /* every value is kept in memory */
 
 typedef struct measure_engine {
     const sim_engine *engine;
-    const char *label; /* its name, or its argument if another engine has that name too */
+    const char *label;  /* its name, or its argument if another engine has that name too */
     const char *option; /* as in run_settings.foreign */
 } measure_engine;
 

@@ -1,4 +1,5 @@
-/* measurement.h - the measures of one scenario over many seeds, as a table, a CSV file and a plot.
+/* measurement.h - the measures of one scenario over many seeds, as a table, a CSV file and a
+ * plot.
  *
  * A series is one combination of `with` on one engine.  The caller owns all memory. */
 #ifndef TRACES_MEASURES_MEASUREMENT_H
@@ -27,9 +28,10 @@ void measurement_table(const measurement *m, sim_text *out);
 /* Appends the last lines of that table: whose timers ran, and how many runs have failed. */
 void measure_put_circumstances(const measurement *m, sim_text *out);
 bool measurement_csv(const measurement *m, trace_sink sink);
-/* Draws the cumulative distribution of each duration.  Of the options, the medium, the theme and
- * `bare` apply.  Appends nothing if no duration was measured. */
-void measurement_plot(const measurement *m, const trace_picture_options *options, sim_text *svg);
+/* Draws the cumulative distribution of each duration.  Of the options, the medium, the theme
+ * and `bare` apply.  Appends nothing if no duration was measured. */
+void measurement_plot(const measurement *m, const trace_picture_options *options,
+                      sim_text *svg);
 /* Appends "326ms" or "940", rounded to three digits.  A count is given in hundredths. */
 void measure_put_value(sim_measure_kind kind, uint64_t value, sim_text *out);
 

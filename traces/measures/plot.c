@@ -14,8 +14,8 @@ enum {
     SCREEN_WIDTH = 600 * PX,
     PANEL_HEIGHT = 150 * PX,
     PANEL_HEIGHT_MIN = 80 * PX,
-    AXIS_WIDTH = 34 * PX,  /* for "100%" */
-    TICK_WIDTH = 40 * PX,  /* for "500ms" */
+    AXIS_WIDTH = 34 * PX,   /* for "100%" */
+    TICK_WIDTH = 40 * PX,   /* for "500ms" */
     SAMPLE_WIDTH = 44 * PX, /* of a curve in the legend */
     LOGARITHMIC_RATIO = 20,
     COLORS = 6,
@@ -129,8 +129,10 @@ static void put_step(sim_text *o, char direction, int32_t to)
 static void begin_curve(sim_text *o, size_t series, int32_t x, int32_t y)
 {
     static const char *const dashes[] = {"none", "6 2", "2 2", "7 2 2 2"};
-    sim_text_format(o, "<path class=\"%s\" style=\"fill:none;stroke-width:1.5\" stroke-dasharray=\"%s\" d=\"",
-                    color_of(series), dashes[series % (sizeof dashes / sizeof *dashes)]);
+    sim_text_format(
+        o,
+        "<path class=\"%s\" style=\"fill:none;stroke-width:1.5\" stroke-dasharray=\"%s\" d=\"",
+        color_of(series), dashes[series % (sizeof dashes / sizeof *dashes)]);
     put_step(o, 'M', x);
     put_step(o, ' ', y);
 }
@@ -175,7 +177,8 @@ static void label_curve(plot *g, const panel *p, size_t series, const measure_sa
         draw_number(g, series, x_of(p, s->complete[run]),
                     p->y + p->height - (int32_t)((uint64_t)p->height * place / places));
     else
-        draw_number(g, series, p->x + p->width - ((int32_t)(series % 8) * 10 * PX), y_of(p, s, s->complete_n));
+        draw_number(g, series, p->x + p->width - ((int32_t)(series % 8) * 10 * PX),
+                    y_of(p, s, s->complete_n));
 }
 
 static void draw_panel(plot *g, measure_key key, panel p)
@@ -194,8 +197,9 @@ static void draw_panel(plot *g, measure_key key, panel p)
     sim_text name = {0};
     measure_key_put(key, &name);
     svg_text(&g->sheet.body, "b", p.x, p.y - (5 * PX), SVG_START, name.at);
-    const char *remark = words_join(&g->arena, has_incomplete ? "some incomplete" : "",
-                                    has_incomplete && p.low ? "; " : "", p.low ? "log scale" : "", NULL);
+    const char *remark =
+        words_join(&g->arena, has_incomplete ? "some incomplete" : "",
+                   has_incomplete && p.low ? "; " : "", p.low ? "log scale" : "", NULL);
     svg_text(&g->sheet.body, "d", p.x + p.width, p.y - (5 * PX), SVG_END,
              words_cut(&g->arena, remark, p.width - words_width(name.at, 11, true), 10, false));
     for (size_t i = 0; i < n; i++)
@@ -283,27 +287,36 @@ void measurement_plot(const measurement *m, const trace_picture_options *options
     if (!panels)
         return;
     const trace titled = {.header.title = m->title};
-    plot g = {.m = m, .sheet = {.t = &titled, .options = options, .subject = "measures",
-                                .small = true, .enlarged = true}};
+    plot g = {.m = m,
+              .sheet = {.t = &titled,
+                        .options = options,
+                        .subject = "measures",
+                        .small = true,
+                        .enlarged = true}};
     sheet *s = &g.sheet;
     s->width = sheet_width(s, SCREEN_WIDTH);
     const int32_t room = s->width - (2 * SHEET_EDGE);
     const int32_t top = draw_legend(&g, sheet_title(s, &g.arena, m->title));
     const piece caption = caption_of(&g);
-    const int32_t foot = sheet_paragraph(NULL, &g.arena, caption, 0, 0, room, CAPTION_LINES) + SHEET_EDGE;
+    const int32_t foot =
+        sheet_paragraph(NULL, &g.arena, caption, 0, 0, room, CAPTION_LINES) + SHEET_EDGE;
     const bool is_slide = options->medium == TRACE_PICTURE_SLIDE;
     const int32_t columns = !is_slide ? 1 : panels == 4 ? 2 : length_min(panels, 3);
     const int32_t rows = (panels + columns - 1) / columns;
-    const int32_t height = is_slide ? length_max((SLIDE_HEIGHT - top - foot) / rows, PANEL_HEIGHT_MIN)
-                           : panels == 1 ? PANEL_HEIGHT * 3 / 2 : PANEL_HEIGHT;
+    const int32_t height =
+        is_slide      ? length_max((SLIDE_HEIGHT - top - foot) / rows, PANEL_HEIGHT_MIN)
+        : panels == 1 ? PANEL_HEIGHT * 3 / 2
+                      : PANEL_HEIGHT;
     int32_t i = 0;
     for (measure_key key = {0}; next_duration(m, &key); i++)
-        draw_panel(&g, key, (panel){.x = SHEET_EDGE + (i % columns * (room / columns)) + AXIS_WIDTH,
-                                    .y = top + (i / columns * height) + ABOVE,
-                                    .width = (room / columns) - AXIS_WIDTH - BESIDE,
-                                    .height = height - ABOVE - BELOW});
+        draw_panel(&g, key,
+                   (panel){.x = SHEET_EDGE + (i % columns * (room / columns)) + AXIS_WIDTH,
+                           .y = top + (i / columns * height) + ABOVE,
+                           .width = (room / columns) - AXIS_WIDTH - BESIDE,
+                           .height = height - ABOVE - BELOW});
     s->height = top + (rows * height) + foot;
-    sheet_paragraph(&s->body, &g.arena, caption, SHEET_EDGE, s->height - foot + (2 * PX), room, CAPTION_LINES);
+    sheet_paragraph(&s->body, &g.arena, caption, SHEET_EDGE, s->height - foot + (2 * PX), room,
+                    CAPTION_LINES);
     (void)sheet_write(s, (trace_files){open_text, close_text, svg}, "");
     sim_arena_free(&g.arena);
 }

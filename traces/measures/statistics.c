@@ -23,7 +23,8 @@ static int compare_values(const void *one, const void *other)
     const sim_measure_value *a = one;
     const sim_measure_value *b = other;
     const uint64_t ranks[] = {rank_of(a->kind, a->line), rank_of(b->kind, b->line)};
-    return ranks[0] != ranks[1] ? compare_numbers(ranks, ranks + 1) : compare_numbers(&a->seed, &b->seed);
+    return ranks[0] != ranks[1] ? compare_numbers(ranks, ranks + 1)
+                                : compare_numbers(&a->seed, &b->seed);
 }
 
 void measurement_sort(const measurement *m)
@@ -53,7 +54,8 @@ bool measure_key_next(const measurement *m, measure_key *key)
     key->kind = SIM_MEASURE_COUNT;
     for (const measure_series *s = m->series; s < m->series + m->series_n; s++) {
         const size_t i = position_of(s, least);
-        if (i < s->values_n && rank_of(s->values[i].kind, s->values[i].line) < rank_of(key->kind, key->line))
+        if (i < s->values_n &&
+            rank_of(s->values[i].kind, s->values[i].line) < rank_of(key->kind, key->line))
             *key = (measure_key){(sim_measure_kind)s->values[i].kind, s->values[i].line};
     }
     return key->kind != SIM_MEASURE_COUNT;
@@ -74,7 +76,8 @@ measure_sample measure_sample_of(const measure_series *series, measure_key key)
     const size_t end = position_of(series, rank_of(key.kind, key.line) + 1);
     assert(end - first <= series->runs);
     const size_t bytes = ((size_t)series->runs + 1) * sizeof(uint64_t);
-    measure_sample s = {.complete = sim_alloc(bytes), .all = sim_alloc(bytes), .has_values = first < end};
+    measure_sample s = {
+        .complete = sim_alloc(bytes), .all = sim_alloc(bytes), .has_values = first < end};
     size_t missing = (size_t)series->failed;
     for (size_t i = first, worst = first; i < end; i++) {
         const sim_measure_value *v = &series->values[i];
@@ -105,7 +108,9 @@ void measure_sample_free(measure_sample *sample)
 /* How many of the lowest values a statistic depends on. */
 static size_t values_needed(measure_statistic statistic, size_t n)
 {
-    return statistic == MEASURE_MEDIAN ? (n / 2) + 1 : statistic == MEASURE_P99 ? n - (n / 100) : n;
+    return statistic == MEASURE_MEDIAN ? (n / 2) + 1
+           : statistic == MEASURE_P99  ? n - (n / 100)
+                                       : n;
 }
 
 static uint64_t statistic_of(measure_statistic statistic, const uint64_t *sorted, size_t n)

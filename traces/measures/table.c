@@ -82,7 +82,8 @@ static bool has_circumstance(const measure_series *s, unsigned bit)
 }
 
 /* A sentence names an engine if it is true of all its series, and otherwise those series. */
-static void put_circumstance(const measurement *m, unsigned bit, const char *sentence, sim_text *out)
+static void put_circumstance(const measurement *m, unsigned bit, const char *sentence,
+                             sim_text *out)
 {
     const measure_series *end = m->series + m->series_n;
     sim_text names = {0};
@@ -116,8 +117,9 @@ void measure_put_circumstances(const measurement *m, sim_text *out)
     } rows[] = {
         {SIM_MEASURED_CORE_TIMERS, "The built-in core ran on Wavetank's timers."},
         {SIM_MEASURED_OWN_TIMERS, "The library's own timers ran."},
-        {SIM_MEASURED_OUR_TIMERS, "Wavetank's timers ran, so real times can differ. For those of "
-                                  "the library, add: option modes \"own_timers\""},
+        {SIM_MEASURED_OUR_TIMERS,
+         "Wavetank's timers ran, so real times can differ. For those of "
+         "the library, add: option modes \"own_timers\""},
         {SIM_MEASURED_ONLY_OUR_TIMERS, "Wavetank's timers ran, so real times can differ."},
         {SIM_MEASURED_INSTANT_DISK, "The disk was instant."},
         {SIM_MEASURED_TIMER_BY_HAND, "A command fired a timer by hand."},
@@ -142,7 +144,8 @@ void measurement_table(const measurement *m, sim_text *out)
     }
     sim_text_format(out, "%s (%" PRIu64 " seed%s)\n", m->title, t.runs, sim_plural(t.runs));
     if (!measure_key_next(m, &(measure_key){0})) {
-        sim_text_put(out, "Nothing was measured, because no run got past its `prepare` sections.\n");
+        sim_text_put(out,
+                     "Nothing was measured, because no run got past its `prepare` sections.\n");
         return;
     }
     put_label(&t, 0, "");
@@ -179,7 +182,8 @@ bool measurement_csv(const measurement *m, trace_sink sink)
             sim_text_clear(&rest);
             measure_key_put((measure_key){(sim_measure_kind)v->kind, v->line}, &rest);
             sim_text_char(&rest, ',');
-            sim_text_decimal(&rest, v->value, sim_measure_table[v->kind].is_duration ? 1000 : 1);
+            sim_text_decimal(&rest, v->value,
+                             sim_measure_table[v->kind].is_duration ? 1000 : 1);
             trace_out_bytes(o, rest.at, rest.len);
             trace_out_put(o, v->is_lower_bound ? ",no\n" : ",yes\n");
         }

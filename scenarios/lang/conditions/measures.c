@@ -51,7 +51,8 @@ static void show_outage(lang_run *r, const lang_predicate *t, sim_text *out)
 static void add_times(lang_run *r, lang_parts *out)
 {
     const sim_outage outage = sim_measured_outage(r->t);
-    lang_add_part(out, (sim_condition_part){SIM_PART_OUTAGE_BEGAN, "", "", "holds"}, outage.began);
+    lang_add_part(out, (sim_condition_part){SIM_PART_OUTAGE_BEGAN, "", "", "holds"},
+                  outage.began);
     lang_add_part(out, (sim_condition_part){SIM_PART_OUTAGE_ENDED, "", "", "holds"},
                   outage.began + outage.length);
 }
@@ -90,8 +91,9 @@ const scenario_command_info lang_measure_conditions[] = {
     {.name = "elections",
      .forms = "elections [at least|most] N",
      .summary = "How much the highest term has risen so far.",
-     .text = "An election without a winner counts, and a pre-vote does not. Neither do `prepare` "
-             "sections and presets.",
+     .text =
+         "An election without a winner counts, and a pre-vote does not. Neither do `prepare` "
+         "sections and presets.",
      .example = "cluster 3\npreset elected n1\nadvance 1s\nexpect elections 0\nelect n2\n"
                 "expect elections at least 1\n",
      .ops = &(const lang_ops){.available = is_simulated,

@@ -165,11 +165,6 @@ static const struct outcome {
      "crash n1\n"
      "crash n1\n",
      "failed 3 n1 is crashed already"},
-    {"restart all needs no node that is down, unless it wipes",
-     "cluster 3\n"
-     "restart all\n"
-     "restart all wiped\n",
-     "failed 3 n1 is running"},
     {"restarted while it runs",
      "cluster 3\n"
      "restart n1\n",
@@ -389,8 +384,9 @@ static const struct outcome {
      "restart n3\n"
      "restart all wiped\n"
      "expect all up\n"
-     "restart all\n",
-     "failed 12 n1 is running"},
+     "restart all\n"
+     "restart all wiped\n",
+     "failed 13 n1 is running"},
     {"a for from nought, and far up",
      "cluster 1\n"
      "elect n1\n"
