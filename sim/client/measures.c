@@ -2,6 +2,7 @@
 #include "sim/measures.h"
 #include "sim/base/fold.h"
 #include "sim/client/client.h"
+#include "sim/disk_kind.h"
 #include "sim/engine_modes.h"
 
 #include <assert.h>
@@ -41,7 +42,8 @@ typedef struct sim_meter {
 
 static bool disks_are_instant(const sim *t)
 {
-    const bool ignores_latency = t->engine->synchronous_writes && !sim_reports_syncs(t);
+    const sim_disk_kind kind = sim_disk_kind_in(t);
+    const bool ignores_latency = kind.has_files ? !kind.reports_syncs : kind.writes_at_once;
     for (const sim_node *n = t->node + 1; n <= t->node + t->nodes; n++)
         if (ignores_latency ? n->has_slow_disk : n->options->disk_latency.high || n->disk.slow)
             return false;

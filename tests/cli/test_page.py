@@ -1172,3 +1172,23 @@ def test_five_nodes_are_readable_on_a_laptop_below_their_summary(t):
     assert "cut" in b.value("$('now').textContent")
     b.value(f"$('text').value = {ELECTS!r}; run()")
     b.wait("!$('overview').firstChild")
+
+
+@pytest.mark.slow
+def test_the_page_measures_as_the_program_does(t):
+    b = playground(t, "with cluster 3 5\npreset elected n1\ncrash n1\nawait leader within 9s\n")
+    b.click("#measure")
+    b.wait("$('measures').textContent.includes('1000 of 1000 seeds')")
+    printed = t.wavetank("run", "--measure", "--seeds", "1..1000", "a.scenario").expect(0).out
+    assert b.value("$('measures').querySelector('pre').textContent") in printed
+    paths = b.value("Array.from($('measures').querySelectorAll('path'), p => p.getAttribute('d'))")
+    assert paths == re.findall(r' d="([^"]*)"', t.read("out/measures/a.svg")) and not b.problems
+
+
+@pytest.mark.slow
+def test_the_page_answers_during_a_long_measurement(t):
+    b = playground(t, 'cluster 5\nload "add 1" every 10ms\nadvance 1s\n')
+    b.click("#measure")
+    b.wait("!!$('measures').querySelector('svg')")
+    b.click("#measures button")
+    assert not b.value("$('measures').open") and "n1" in ask(b, "print n1")

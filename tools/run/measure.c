@@ -9,10 +9,15 @@
 #include <stdlib.h>
 #include <string.h>
 
+static const char *copy(measure_plan *plan, const char *text)
+{
+    return sim_arena_text(&plan->arena, text, strlen(text));
+}
+
 /* Empties the text. */
 static const char *keep(measure_plan *plan, sim_text *text)
 {
-    const char *kept = sim_arena_text(&plan->arena, trace_or_empty(text->at), text->len);
+    const char *kept = copy(plan, trace_or_empty(text->at));
     sim_text_free(text);
     return kept;
 }
@@ -61,9 +66,12 @@ static const sim_engine *read_scenario(measure_plan *plan, const char *path, mea
         outside_switch(i < plan->engines_n ? plan->engines[i].engine : &sim_engine_native);
         is_loaded = load_scenario(&file, path, NULL);
         if (is_loaded) {
-            row->title = words_join(&plan->arena, scenario_title(file.scenario), NULL);
-            row->combination =
-                words_join(&plan->arena, scenario_combination(file.scenario), NULL);
+            row->title = copy(plan, scenario_title(file.scenario));
+            row->combination = copy(plan, scenario_combination(file.scenario));
+            if (*row->combination) /* the title ends with it, in parentheses */
+                row->title = sim_arena_text(&plan->arena, row->title,
+                                            strlen(row->title) - strlen(row->combination) -
+                                                strlen(" ()"));
             scenario_flatten(file.scenario, &setup);
         }
         if (setup.len && scenario_find_line(setup.at, SCENARIO_NAMES_ENGINE))
@@ -80,16 +88,16 @@ static void add_entry(measure_plan *plan, const load_name *name, measure_row row
 {
     to->at = sim_grow(to->at, &to->capacity, to->n + 1, sizeof *to->at);
     plan->rows[to->n] = row;
-    load_name *copy = &to->at[to->n++];
-    *copy = (load_name){0};
-    sim_text_put(&copy->path, name->path.at);
-    sim_text_put(&copy->root, trace_or_empty(name->root.at));
-    sim_text_put(&copy->file, name->file.at);
-    sim_text_put(&copy->short_name, row.run);
+    load_name *added = &to->at[to->n++];
+    *added = (load_name){0};
+    sim_text_put(&added->path, name->path.at);
+    sim_text_put(&added->root, trace_or_empty(name->root.at));
+    sim_text_put(&added->file, name->file.at);
+    sim_text_put(&added->short_name, row.run);
     if (plan->engines_n > 1)
-        sim_text_format(&copy->short_name, "@%s", row.engine->engine->name);
+        sim_text_format(&added->short_name, "@%s", row.engine->engine->name);
     if (strcmp(row.engine->label, row.engine->engine->name) != 0)
-        sim_text_format(&copy->short_name, ".%td", row.engine - plan->engines + 1);
+        sim_text_format(&added->short_name, ".%td", row.engine - plan->engines + 1);
 }
 
 void measure_expand(measure_plan *plan, load_list *list)

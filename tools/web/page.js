@@ -74,8 +74,9 @@ let isRerunning = false;
 let words = new Map();
 let commands = []; // of the language
 
+const newWorker = () => new Worker(URL.createObjectURL(new Blob([WORKER], { type: 'text/javascript' })));
 function startWorker() {
-    worker = new Worker(URL.createObjectURL(new Blob([WORKER], { type: 'text/javascript' })));
+    worker = newWorker();
     worker.onmessage = ({ data }) => {
         if (data.help !== undefined) return showHelp(data.help);
         clearTimeout(timer);
@@ -114,13 +115,19 @@ function runSoon() {
     waiting = null;
     pausing = setTimeout(run, PAUSE_MS);
 }
+const bugsOf = text => [...(subject.bugs ?? []), ...hiddenBug(text)].join(' ');
+function measure() {
+    const [own, text] = [newWorker(), $('text').value];
+    own.postMessage({ module });
+    showMeasures($('measures'), own, { text, bugs: bugsOf(text), overrides: subject.overrides?.join(' ') }, pictureStyle);
+}
 function run() {
     if (!module) return;
     clearTimeout(pausing);
     wantsReruns = false;
     const text = $('text').value;
     const seed = /^\s*(with\s+)?seed\s/m.test(text) ? '' : (subject.seed ?? '');
-    const bugs = [...(subject.bugs ?? []), ...hiddenBug(text)].join(' ');
+    const bugs = bugsOf(text);
     const stored = subject.events?.words.length ?? 0; // a longer one may be changed, too
     const eventsMax = Math.max(EVENTS_MAX, 2 * stored);
     const settings = { combination, overrides: subject.overrides?.join(' '), keepGoing: subject.keep_going };
@@ -214,7 +221,7 @@ function open(chosen) {
     showGoal(false);
     for (const name of ['reported', 'combination', 'reason', 'harm', 'changes', 'command', 'reply']) $(name).hidden = true;
     $('moves').hidden = !module || !subject.text;
-    $('plant').hidden = $('moves').hidden || !!gap;
+    $('plant').hidden = $('measure').hidden = $('moves').hidden || !!gap;
     const start = gap ? gap.before.length : 0;
     $('text').setSelectionRange(start, start);
     lineAtHand = caret().line;
@@ -578,6 +585,7 @@ function listen() {
     $('undo').onclick = undo;
     attachCommandLine($('command'), runCommand);
     $('new').onclick = offerClusters;
+    $('measure').onclick = measure;
     $('plant').onclick = offerBugs;
     $('export').onclick = offerExports;
     $('show_keys').onclick = pageKeys['?'];

@@ -8,7 +8,7 @@ import re
 import sys
 
 HERE = os.path.dirname(os.path.abspath(__file__))
-MODULES = ("traffic", "ring", "menu", "actions", "downloads", "commands")
+MODULES = ("traffic", "ring", "menu", "actions", "downloads", "commands", "measures")
 
 
 def read(name):

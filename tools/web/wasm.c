@@ -11,6 +11,7 @@
 #include "scenarios/run/line_effects.h"
 #include "sim/base/memory.h"
 #include "tools/web/wasm_debugger.h"
+#include "tools/web/wasm_measures.h"
 #include "traces/judge.h"
 #include "traces/out.h"
 
@@ -293,6 +294,24 @@ EXPORT(bool, page_trace, const char *name, const char *combination, const char *
         run_free(&r);
     scenario_diagnostics_free(&mistakes);
     return good;
+}
+
+/* ---- measures --------------------------------------------------------------------------- */
+
+EXPORT(bool, page_measure, const char *text, size_t len, char *bugs, char *overrides)
+{
+    const char *names[BUGS_MAX], *overridden[BUGS_MAX];
+    return wasm_measure_seed(path, text, len,
+                             (scenario_overrides){.bugs = names,
+                                                  .bugs_n = split(bugs, names),
+                                                  .options = overridden,
+                                                  .options_n = split(overrides, overridden)});
+}
+
+EXPORT(void, page_measured, bool as_plot)
+{
+    start_answer();
+    wasm_measures_put(as_plot, &answer);
 }
 
 /* ---- the language ----------------------------------------------------------------------- */

@@ -61,6 +61,12 @@ async function openWavetank(module) {
             withTexts([line], at => c.page_command(at, seq));
             return JSON.parse(answer());
         },
+        measureSeed: ({ text, bugs, overrides = '' }) =>
+            withTexts([text, bugs, overrides], (at, len, planted, _, options) => c.page_measure(at, len, planted, options)),
+        measured(asPlot) {
+            c.page_measured(asPlot);
+            return answer();
+        },
         help: word => (withTexts([word], at => c.page_help(at)) ? answer() : ''),
         words() {
             c.page_words();

@@ -44,6 +44,15 @@ function runCommand(wavetank, job) {
     session = job.session;
     return wavetank.command(job.command, job.seq);
 }
+// This takes a worker of its own, which shows what it has twice a second.
+function measure(wavetank, job) {
+    for (let seed = 1, shownAt = -Infinity; seed <= job.seeds; seed++) {
+        if (!wavetank.measureSeed(job)) return postMessage({ problem: 'The scenario has mistakes.' });
+        if (seed < job.seeds && performance.now() < shownAt + 500) continue;
+        postMessage({ seed, table: wavetank.measured(false), plot: wavetank.measured(true) });
+        shownAt = performance.now();
+    }
+}
 onmessage = async ({ data }) => {
     if (data.module) opened = openWavetank(data.module);
     const wavetank = await opened;
@@ -59,7 +68,8 @@ onmessage = async ({ data }) => {
         postMessage({ help: exact ?? texts.find(text => text) ?? '' });
     } else {
         try {
-            if (data.command) postMessage({ id: data.id, reply: runCommand(wavetank, data) });
+            if (data.seeds) measure(wavetank, data);
+            else if (data.command) postMessage({ id: data.id, reply: runCommand(wavetank, data) });
             else if (data.reruns) postMessage({ id: data.id, reruns: findReruns(wavetank, data) });
             else if (data.stored) postMessage({ id: data.id, drawn: redraw(wavetank, data) });
             else postMessage({ id: data.id, answer: runScenario(wavetank, data) });

@@ -17,7 +17,7 @@ typedef struct measure_series {
 } measure_series;
 
 typedef struct measurement {
-    const char *title;
+    const char *title; /* without a combination */
     measure_series *series;
     size_t series_n;
 } measurement;

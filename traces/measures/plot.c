@@ -129,10 +129,8 @@ static void put_step(sim_text *o, char direction, int32_t to)
 static void begin_curve(sim_text *o, size_t series, int32_t x, int32_t y)
 {
     static const char *const dashes[] = {"none", "6 2", "2 2", "7 2 2 2"};
-    sim_text_format(
-        o,
-        "<path class=\"%s\" style=\"fill:none;stroke-width:1.5\" stroke-dasharray=\"%s\" d=\"",
-        color_of(series), dashes[series % (sizeof dashes / sizeof *dashes)]);
+    sim_text_format(o, "<path class=\"%s\" fill-opacity=\"0\" stroke-dasharray=\"%s\" d=\"",
+                    color_of(series), dashes[series % (sizeof dashes / sizeof *dashes)]);
     put_step(o, 'M', x);
     put_step(o, ' ', y);
 }

@@ -4,13 +4,14 @@
 
 #include <inttypes.h>
 
-enum { NAME_COLUMNS = 15, LABEL_COLUMNS_MAX = 44, CELL_COLUMNS = 8 };
+enum { NAME_COLUMNS = 15, LABEL_COLUMNS_MAX = 36, CELL_COLUMNS = 8 };
 
 typedef struct table {
     const measurement *m;
     int label_columns;
     uint64_t runs; /* of the longest series */
     bool has_incomplete;
+    bool shortens_labels;
     sim_text *out;
 } table;
 
@@ -20,15 +21,46 @@ static bool has_column(const table *t, measure_statistic statistic)
                         : statistic != MEASURE_P99 || t->runs >= MEASURE_P99_RUNS;
 }
 
+/* A short label has only the values: "etcd, cluster=3,pre_vote=on" becomes "etcd, 3, on". */
+static void put_label_text(const table *t, const char *label, sim_text *out)
+{
+    sim_text_put(out, t->shortens_labels ? "" : label);
+    for (size_t len; t->shortens_labels && (len = strcspn(label, ","));
+         label += len + strspn(label + len, ", ")) {
+        const size_t name = strcspn(label, "=,") < len ? strcspn(label, "=") + 1 : 0;
+        sim_text_format(out, "%.*s%s", (int)(len - name), label + name, label[len] ? ", " : "");
+    }
+}
+
 static void put_label(const table *t, int indent, const char *label)
 {
     const int room = t->label_columns - indent;
-    sim_text_format(t->out, "%*s%-*s", indent, "", room, label);
-    if ((int)strlen(label) > room)
+    sim_text text = {0};
+    put_label_text(t, label, &text);
+    sim_text_format(t->out, "%*s%-*s", indent, "", room, text.at);
+    if ((int)text.len > room)
         sim_text_format(t->out, "\n%*s", t->label_columns, "");
+    sim_text_free(&text);
 }
 
-static void put_figures(table *t, const measure_sample *sample, sim_measure_kind kind)
+static void choose_widths(table *t)
+{
+    const measure_series *end = t->m->series + t->m->series_n;
+    for (const measure_series *s = t->m->series; s < end; s++) {
+        t->shortens_labels |= strlen(s->label) + 2 > LABEL_COLUMNS_MAX;
+        t->runs = s->runs > t->runs ? s->runs : t->runs;
+    }
+    for (const measure_series *s = t->m->series; s < end && t->m->series_n > 1; s++) {
+        sim_text text = {0};
+        put_label_text(t, s->label, &text);
+        if ((int)text.len + 2 > t->label_columns && text.len + 2 <= LABEL_COLUMNS_MAX)
+            t->label_columns = (int)text.len + 2;
+        sim_text_free(&text);
+    }
+}
+
+static void put_figures(table *t, const measure_sample *sample, sim_measure_kind kind,
+                        uint64_t failed)
 {
     for (measure_statistic statistic = 0; statistic < MEASURE_STATISTICS; statistic++) {
         sim_text cell = {0};
@@ -41,8 +73,10 @@ static void put_figures(table *t, const measure_sample *sample, sim_measure_kind
     t->has_incomplete |= incomplete > 0;
     if (t->runs > 1 && sample->has_values)
         sim_text_format(t->out, "  %10" PRIu64, sample->worst_seed);
-    if (t->runs > 1 && incomplete)
-        sim_text_format(t->out, "  (%zu incomplete)", incomplete);
+    if (t->runs > 1 && failed)
+        sim_text_format(t->out, "  %" PRIu64 " failed", failed);
+    if (t->runs > 1 && incomplete && incomplete != failed)
+        sim_text_format(t->out, "%s%zu incomplete", failed ? ", " : "  ", incomplete);
     sim_text_char(t->out, '\n');
 }
 
@@ -59,7 +93,7 @@ static void put_measure(table *t, measure_key key, sim_text *commands)
     for (const measure_series *s = m->series; s < m->series + m->series_n; s++) {
         measure_sample sample = measure_sample_of(s, key);
         put_label(t, m->series_n > 1 ? 2 : 0, m->series_n > 1 ? s->label : name.at);
-        put_figures(t, &sample, key.kind);
+        put_figures(t, &sample, key.kind, s->failed);
         if (sample.has_values && (!worst || sample.all[sample.all_n - 1] > worst_value)) {
             worst = s;
             worst_value = sample.all[sample.all_n - 1];
@@ -126,22 +160,22 @@ void measure_put_circumstances(const measurement *m, sim_text *out)
     };
     for (size_t i = 0; i < sizeof rows / sizeof *rows; i++)
         put_circumstance(m, rows[i].bit, rows[i].sentence, out);
-    for (const measure_series *s = m->series; s < m->series + m->series_n; s++)
-        if (s->failed)
-            sim_text_format(out, "%s%s%" PRIu64 " of %" PRIu64 " run%s failed.\n", s->label,
-                            *s->label ? ": " : "", s->failed, s->runs, sim_plural(s->runs));
+    uint64_t runs = 0;
+    uint64_t failed = 0;
+    for (const measure_series *s = m->series; s < m->series + m->series_n; s++) {
+        runs += s->runs;
+        failed += s->failed;
+    }
+    if (failed)
+        sim_text_format(out, "%" PRIu64 " of %" PRIu64 " run%s failed.\n", failed, runs,
+                        sim_plural(runs));
 }
 
 void measurement_table(const measurement *m, sim_text *out)
 {
     static const char *const heads[MEASURE_STATISTICS] = {"median", "mean", "p99", "max"};
     table t = {.m = m, .label_columns = NAME_COLUMNS, .out = out};
-    for (const measure_series *s = m->series; s < m->series + m->series_n; s++) {
-        const int columns = m->series_n > 1 ? (int)strlen(s->label) + 2 : 0;
-        if (columns > t.label_columns && columns <= LABEL_COLUMNS_MAX)
-            t.label_columns = columns;
-        t.runs = s->runs > t.runs ? s->runs : t.runs;
-    }
+    choose_widths(&t);
     sim_text_format(out, "%s (%" PRIu64 " seed%s)\n", m->title, t.runs, sim_plural(t.runs));
     if (!measure_key_next(m, &(measure_key){0})) {
         sim_text_put(out,
@@ -158,8 +192,8 @@ void measurement_table(const measurement *m, sim_text *out)
         put_measure(&t, key, &commands);
     measure_put_circumstances(m, out);
     if (t.has_incomplete)
-        sim_text_put(out, "An incomplete run failed or ended first, and counts as the worst. "
-                          "'>' marks a lower bound.\n");
+        sim_text_put(
+            out, "'>' marks a lower bound. A run that ended too early counts as the worst.\n");
     if (commands.len)
         sim_text_format(out, "To replay the worst seed:\n%s", commands.at);
     sim_text_free(&commands);

@@ -561,7 +561,8 @@ bool trace_why_waiting(const trace *t, uint64_t seq, trace_waiting *out)
     seq = seq < t->events_n ? seq : t->events_n;
     const trace_event *e = seq ? &t->events[seq - 1] : NULL;
     const bool failed = e && e->kind == SIM_EVENT_EXPECT && !e->as->expect.passed;
-    return explain_moment(t, seq, failed ? e : NULL, out);
+    return (failed && wait_explain_measure(t, e, out)) ||
+           explain_moment(t, seq, failed ? e : NULL, out);
 }
 
 bool trace_why_command_waits(const trace *t, sim_verb verb, trace_waiting *out)

@@ -466,6 +466,11 @@ bool wait_explain_refusal(inquiry *q, wait_request r);
 /* False: there is a leader, or the logs do not show that one is missing. */
 bool wait_for_logged_leader(inquiry *q);
 
+/* ---- measures.c ---- */
+
+/* False: the failed expectation is not about `outage` or `elections`. */
+bool wait_explain_measure(const trace *t, const trace_event *e, trace_waiting *out);
+
 /* ---- sentences.c ---- */
 
 const char *wait_format(inquiry *q, const char *format, ...)

@@ -7,6 +7,7 @@ trace_data_files += files(
   'evidence.c',
   'idle_voters.c',
   'logged.c',
+  'measures.c',
   'obstacles.c',
   'overshoot.c',
   'quorums.c',

@@ -1,0 +1,22 @@
+"""Runs `wavetank run --measure`, and reads its values."""
+
+from __future__ import annotations
+
+import csv
+import os
+import subprocess
+import tempfile
+from pathlib import Path
+
+
+def measured(scenario: str, seeds: int, *options: str) -> dict[str, list[float]]:
+    """The values of each measure, by seed.  The scenario's one `await` is called "await"."""
+    values: dict[str, list[float]] = {}
+    with tempfile.TemporaryDirectory() as folder:
+        Path(folder, "x.scenario").write_text(scenario, "utf-8")
+        command = [os.environ["WAVETANK"], "run", "--measure", f"--seeds=1..{seeds}", *options]
+        subprocess.run([*command, "x.scenario"], cwd=folder, stdout=subprocess.PIPE, check=True)
+        with open(f"{folder}/out/measures/x.csv", encoding="utf-8") as file:
+            for row in csv.DictReader(file):
+                values.setdefault(row["measure"].split(":")[0], []).append(float(row["value"]))
+    return values
