@@ -1,6 +1,7 @@
 /* header.c - the first line of a trace, from the scenario and what was set over it. */
 #include "scenarios/run/run.h"
 #include "sim/disk_kind.h"
+#include "sim/engine_modes.h"
 #include "sim/membership.h"
 
 #include <assert.h>

@@ -247,7 +247,7 @@ def test_an_old_backup_outlasts_what_a_long_run_forgets(t: Case) -> None:
         converge; backup n3 as b; repeat 2200; propose n1 "add 1"; settle; end; crash all
         restart all from b accepting loss; elect n2; propose n2 "add 1"; converge
         expect all state "71" """
-    assert len(given_up(run(t, script))) == 2200
+    run(t, script).expect(0, out=["2200 acknowledged writes were", "2195 more"])
     t.wavetank("check", TRACE).expect(0)
 
 

@@ -68,7 +68,7 @@ def test_a_load_meets_the_limit_of_events(t):
 @pytest.mark.slow
 def test_a_failed_bound_says_when_and_why(t):
     result = run(t, f"{CUT}; expect outage at most 50ms")
-    result.expect(1, out=["`isolate n1` (line 6)", "won term 2"])
+    result.expect(1, out=["`isolate n1` (line 6)", "won term 2"], not_out="..\n")
     times = re.search(r"found outage \S+, from (\S+)ms to (\S+)ms", result.out).groups()
     wanted = [events(t, kind)[0][0] for kind in ("request", "response")]
     assert [round(float(ms) * 1000) for ms in times] == wanted

@@ -26,6 +26,7 @@ from manual_blocks import (
 # What a page needs besides the program: "slow" or "long" is its mark, a path is a file of the
 # checkout, "python3:NAME" is a module of Debian's Python, and any other word is a program.
 NEEDS = {
+    "docs/measures.md": "slow",
     "docs/core.md": "slow cc",
     "docs/libraries.md": "build/engines/etcd",
     "docs/engines.md": "slow go",

@@ -62,6 +62,20 @@ def drawn(shop: Workshop, scenario: str, output: str, *options: str) -> str:
     return shop.read("out/" + output)
 
 
+def measures(shop: Workshop) -> str:
+    options = "--measure", "--seeds", "1..100", "--for", "slide"
+    return drawn(shop, example("three_sites"), "measures/x.svg", *options)
+
+
+def failovers(shop: Workshop) -> str:
+    options = ["--measure", "--seeds", "1..300"]
+    for name in "etcd", "hashicorp", "tikv", "openraft":
+        if not (engine := ROOT / "build/engines" / name).exists():
+            raise Missing(f"tools/engines has not built {name}")
+        options += ["--engine", str(engine)]
+    return drawn(shop, example("failover"), "measures/x.svg", *options)
+
+
 def violation(shop: Workshop) -> str:
     shop.wavetank("run", "--svg", str(ROOT / "scenarios/bugs/vote_twice.scenario"))
     return shop.read("out/svg/bugs/vote_twice_1.svg")
@@ -180,6 +194,7 @@ IMAGES = [
         "pictures/slide.svg",
         lambda shop: drawn(shop, example("split"), "svg/x_3.svg", "--svg", "--for", "slide"),
     ),
+    Image("pictures/measures.svg", measures),
     Image("pictures/violation.svg", violation),
     Image("pictures/imported_timeline.svg", imported_timeline),
     Image(

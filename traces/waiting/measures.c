@@ -65,7 +65,7 @@ static void say_faults(inquiry *q, uint64_t since_us)
         words = wait_format(q, "%s%s`%.60s` (%s)", words, i ? ", " : "",
                             lines.at[i]->as->text.text, wait_place(q, lines.at[i]));
     if (lines.n)
-        wait_say(q, WAIT_SUBJECT, "The faults of that time: %s%s.", words,
+        wait_say(q, WAIT_SUBJECT, "The faults of that time: %s%s", words,
                  lines.has_more ? ", and earlier ones" : "");
 }
 
@@ -84,21 +84,21 @@ static void say_elections(inquiry *q, uint64_t since_us)
                                               wait_number(q, lost), sim_plural(lost))
                                 : "";
     if (first && first->began->at_us > since_us)
-        wait_say(q, WAIT_DETAIL, "%s was the first to stand for election, after %s%s.",
+        wait_say(q, WAIT_DETAIL, "%s was the first to stand for election, after %s%s",
                  wait_name(q, first->node), wait_time(q, first->began->at_us - since_us),
                  first->motive == TRACE_MOTIVE_TIMER
                      ? wait_option(q, TRACE_OPTION_election_timeout, sim_one(first->node))
                      : "");
     if (office && office->began->at_us > since_us)
-        wait_say(q, WAIT_DETAIL, "%s%s won term %" PRIu64 " after %s.", failures,
+        wait_say(q, WAIT_DETAIL, "%s%s won term %" PRIu64 " after %s", failures,
                  wait_name(q, office->leader), office->term,
                  wait_time(q, office->began->at_us - since_us));
     else if (office && !office->ended)
-        wait_say(q, WAIT_DETAIL, "%s%s led term %" PRIu64 " all that time%s.", failures,
+        wait_say(q, WAIT_DETAIL, "%s%s led term %" PRIu64 " all that time%s", failures,
                  wait_name(q, office->leader), office->term,
                  wait_option(q, TRACE_OPTION_latency, q->all));
     else
-        wait_say(q, WAIT_DETAIL, "%s%s node was elected.", failures, lost ? "no" : "No");
+        wait_say(q, WAIT_DETAIL, "%s%s node was elected", failures, lost ? "no" : "No");
 }
 
 static inquiry *explain_outage(const trace *t, uint64_t seq, uint64_t began_us,
@@ -122,9 +122,9 @@ static inquiry *explain_outage(const trace *t, uint64_t seq, uint64_t began_us,
              ack ? wait_format(q, "until %s answered at %s (E%" PRIu64 ")", ack->node,
                                wait_time(q, ended_us), ack->seq)
                  : wait_format(q, "to %s", wait_time(q, ended_us)),
-             writes ? wait_format(q, "The load gave %s write%s to %s.", wait_number(q, writes),
+             writes ? wait_format(q, "The load gave %s write%s to %s", wait_number(q, writes),
                                   sim_plural(writes), wait_names(q, asked))
-                    : "The load found no leader.");
+                    : "The load found no leader");
     say_faults(q, began_us);
     say_elections(q, began_us);
     return q;
@@ -147,9 +147,9 @@ static inquiry *explain_elections(const trace *t, uint64_t seq)
         last = counts ? e : last;
     }
     if (!first)
-        wait_say(q, WAIT_SUBJECT, "No term has begun outside the sections that prepare.");
+        wait_say(q, WAIT_SUBJECT, "No term has begun outside the sections that prepare");
     for (const trace_event *e = first; e; e = e == last ? NULL : last) {
-        wait_say(q, WAIT_SUBJECT, "%s began term %" PRIu64 " (%s).", e->node, e->as->term.to,
+        wait_say(q, WAIT_SUBJECT, "%s began term %" PRIu64 " (%s)", e->node, e->as->term.to,
                  wait_moment(q, e));
         for (const trace_campaign *c = trace_latest_campaign(q->account); c; c = c->previous)
             if (c->term == e->as->term.to && c->node == e->node_id)
@@ -173,7 +173,7 @@ bool wait_explain_measure(const trace *t, const trace_event *e, trace_waiting *o
                 : wait_open(t, e->seq);
         if (!q->sentences_n)
             wait_say(q, WAIT_SUBJECT,
-                     "No write of a load has waited outside the sections that prepare.");
+                     "No write of a load has waited outside the sections that prepare");
     } else if (parts.n && strcmp(parts.at[0].subject,
                                  sim_measure_table[SIM_MEASURE_ELECTIONS].name) == 0) {
         q = explain_elections(t, e->seq);
