@@ -128,7 +128,7 @@ def test_why_an_expectation_failed_is_an_event(t):
         r = t.wavetank("replay", "--step", trace, stdin="f\n").expect(0)
         reason = re.findall(r"^  because of (.*)", r.out, re.M)[-1]
         check(why in reason, f"{expected}: {reason}")
-        report = t.wavetank("run", "scenarios").expect(1).out
+        report = t.wavetank("run", "--verbose", "scenarios").expect(1).out
         told = report.partition("How it came to this")[2]
         words = why.split("  ")[-1].replace("term 0 -> 1", "in term 1")
         check(words in told or (not told and why == "the script"), (reason, told))

@@ -83,11 +83,10 @@ def test_each_call_has_its_event(t):
 @pytest.mark.slow
 @pytest.mark.long
 def test_a_report_has_the_output_of_the_guilty_steps(t):
-    for commands in (
-        "timeout n1; timeout n2; timeout n1",
-        "timeout n1; timeout n2; expect n1 term 2",
-    ):
-        shown = section(run(t, commands).expect(1).out, "What the library printed in these steps")
+    blameless = "timeout n1; timeout n2; expect n1 term 2"
+    run(t, blameless).expect(1, not_out="What the library printed")
+    for done in (run(t, "timeout n1; timeout n2; timeout n1"), run(t, blameless, "--verbose")):
+        shown = section(done.expect(1).out, "What the library printed in these steps")
         check("election timer\n      | timer of n1" in shown and "of n2" not in shown, shown)
     shown = section(run(t, "timeout n1; timeout n3").expect(1).out, "What the library printed last")
     check(re.search(r"n3  election timer\n.*timer of n3.*\n +\| it gives up", shown), shown)

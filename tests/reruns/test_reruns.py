@@ -232,7 +232,7 @@ def test_a_rerun_that_crashes_or_hangs_does_not_cost_the_report(t: Case, deed: s
     subprocess.run(["make", "-C", t.path("mine"), "CFLAGS=-O0"], check=True, capture_output=True)
     t.write("x.scenario", CUT_OFF)
     r = t.wavetank("run", "--engine", "mine/mine.so", "--engine-timeout", "1", "x.scenario")
-    r.expect(1, out=["expected n3 commit 2", "Why it waits", "What next"], not_out="trapped")
+    r.expect(1, out=["expected n3 commit 2", "Why it failed", "What next"], not_out="trapped")
     assert t.exists("met")
     assert not changes_in(r.out)
     assert not r.err
@@ -303,7 +303,7 @@ def test_the_debugger_needs_the_engine(t: Case) -> None:
     wanted = changes(t, ONE_IS_MISSING, *engine)
     assert changes_in(why(t, "f", *engine)) == wanted
     out = why(t, "f")
-    assert "Why it waits" in out
+    assert "Why it failed" in out
     assert HEADING not in out
 
 
