@@ -194,7 +194,7 @@ def test_conformance_names_the_lines_of_the_file_that_never_ran(t: Case) -> None
     assert {x["scenario"]: x["summary"] for x in found["skipped_lines"]} == named
     assert "line 10 never ran" in t.read("j.xml")
     said = t.wavetank(*words).expect(0, out="s/t.scenario passed, but line 6 never ran").out
-    assert "the lines of 1 more" in said and "s/v.scenario" not in said
+    assert "the caveats of 1 more" in said and "s/v.scenario" not in said
 
 
 @pytest.mark.slow

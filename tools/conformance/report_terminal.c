@@ -116,7 +116,7 @@ static void put_omissions(const conformance *c, const conformance_engine *e, sim
             sim_text_format(out, "%s passed, but %s\n", c->scenarios[i].name.at, words);
     }
     if (n > NAMED_MAX)
-        sim_text_format(out, "--json names %zu more.\n", n - NAMED_MAX);
+        sim_text_format(out, "--json names the caveats of %zu more.\n", n - NAMED_MAX);
 }
 
 static size_t count_left_out(const conformance *c, const conformance_engine *e)

@@ -278,7 +278,7 @@ const scenario_command_info lang_describe_commands[] = {
                 "  expect queue $n\n"
                 "end\n"
                 "settle_and_count 0\n",
-     .guesses = LANG_GUESSES({"import load require-file", "include \"common.inc\"", NULL}),
+     .guesses = LANG_GUESSES({"import require-file", "include \"common.inc\"", NULL}),
      .ops = &(const lang_ops){.role = SCENARIO_ROLE_DEFINITION, .phase = LANG_BLOCK}},
     {0},
 };
