@@ -258,7 +258,7 @@ static trace_request_kind kind_of(const trace *t, const trace_event *e)
     const char *command = e->as->request.command;
     sim_membership members = {0};
     size_t bytes;
-    if (verb == SIM_VERB_PROPOSE)
+    if (verb == SIM_VERB_PROPOSE || verb == SIM_VERB_LOAD)
         return TRACE_REQUEST_WRITE;
     if (verb == SIM_VERB_SNAPSHOT)
         return TRACE_REQUEST_SNAPSHOT;
