@@ -2,7 +2,7 @@
 """Measures whether the kind of disk hides a bug of the protocol, and what sparse files cost.
 
     bench/library_bugs/disk_kinds.py                  all rows
-    bench/library_bugs/disk_kinds.py late_vote        one bug of tests/bindings/planted_goroutines.py
+    bench/library_bugs/disk_kinds.py late_vote        a bug of tests/bindings/planted_goroutines.py
     bench/library_bugs/disk_kinds.py sparse           two sparse files of 64 MB for each node
 
 Each bug gets the same seeds on an instant disk, with blocking writes and on own files. It must be

@@ -52,7 +52,8 @@ OTHERS = {
     "term_after_sync": [
         (RAFT, "Status() Status {",
          "Status() Status {\nif ON { return Status{r.role, r.stored.Term, r.commit} }"),
-        (RAFT, SAVES, f"if ON {{ r.config.Storage.SaveVote(term, vote); {SAVES}; return }}\n{SAVES}"),
+        (RAFT, SAVES,
+         f"if ON {{ r.config.Storage.SaveVote(term, vote); {SAVES}; return }}\n{SAVES}"),
     ],
     "size_limit": [("main.go", "if !s.raft.Propose(", """if raft.ON && len(command) > 112 {
         return wavetank.Refusal("too_large") } else if !s.raft.Propose(""")],
@@ -63,7 +64,8 @@ OTHERS = {
             return
         }
         r.config.Storage.SaveEntries(first, entries)"""),
-        (REPLICATION, "[]uint64{r.lastIndex()}", "[]uint64{r.lastIndex()}; if ON { indexes[0] = 0 }")],
+        (REPLICATION, "[]uint64{r.lastIndex()}",
+         "[]uint64{r.lastIndex()}; if ON { indexes[0] = 0 }")],
 }
 LOADED = "\t}\n\treturn f.rewriteLog(stored)"
 OF_BUILD = {

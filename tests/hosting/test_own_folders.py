@@ -90,6 +90,15 @@ def test_a_sync_ends_the_danger_of_a_truncation(t):
     assert {it["a"] for it in crashes(t, steps, 10)} == {"new"}
 
 
+@pytest.mark.skipif(sys.platform != "linux", reason="only there the mark lasts")
+@pytest.mark.parametrize("change, left", [("put('a', 'er')", {"old", "older"}),
+                                          ("os.truncate('a', 1)", {"o"}),
+                                          ("os.truncate('a', 4)", {"old\0"})])
+def test_a_sync_after_a_failed_one_saves_a_size_but_no_data(t, change, left):
+    steps = "put('a', 'old'); sync('a')", f"{change}; os.utime('a', (1e9, 1e9)); sync('a')"
+    assert {it["a"] for it in crashes(t, steps, 15)} == left
+
+
 def test_holes_do_not_count_and_a_preallocation_is_not_cut(t):
     left = crashes(t, ("open('a', 'w').truncate(1 << 32); put('a', 'x', 1 << 31); sync('a')",
                        "open('b', 'w').truncate(1 << 32)"), 10)
@@ -121,7 +130,8 @@ def test_a_term_that_outlasts_an_empty_folder_is_from_another_place(t):
 @pytest.mark.parametrize("command", ["run x.scenario", "fuzz -j2 --seeds 1..4"])
 @pytest.mark.parametrize("start", [
     "try: put('a', 'x' * 99999)\nexcept OSError: sys.exit(1)",
-    "os.posix_fallocate(os.open('a', os.O_CREAT | os.O_RDWR), 0, 99999)"], ids=["write", "allocate"])
+    "os.posix_fallocate(os.open('a', os.O_CREAT | os.O_RDWR), 0, 99999)"],
+    ids=["write", "allocate"])
 def test_a_full_file_system_is_a_failure_of_the_system(t, command, start):
     def on_small_disk(*words):
         script = 'mount -t tmpfs -o size=60k none small && TMPDIR=small "$@"'

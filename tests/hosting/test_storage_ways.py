@@ -1,4 +1,4 @@
-"""Runs the table of storage_ways.py. tests/bindings/test_own_files_bindings.py has Java and Rust."""
+"""Runs the table of storage_ways.py. test_own_files_bindings.py has Java and Rust."""
 
 import shutil
 import sys

@@ -106,6 +106,20 @@ bool file_bytes_has_first_block(const file_bytes *bytes)
     return content_at(or_empty(bytes), 0) != zeros;
 }
 
+bool file_bytes_add_data(const file_bytes *old, const file_bytes *now)
+{
+    old = or_empty(old);
+    now = or_empty(now);
+    for (size_t i = 0; i < now->n; i++) {
+        const block *b = now->blocks[i];
+        const size_t common = (size_t)lower(b->n, old->size - lower(old->size, b->offset));
+        if (memcmp(b->at, content_at(old, b->offset), common) != 0 ||
+            memcmp(b->at + common, zeros, b->n - common) != 0)
+            return true;
+    }
+    return false;
+}
+
 static void add_block(file_bytes *to, uint64_t offset, const uint8_t *at,
                       const file_bytes *earlier)
 {

@@ -14,6 +14,8 @@ typedef struct file_bytes file_bytes;
 file_bytes *file_bytes_hold(file_bytes *bytes);
 void file_bytes_drop(file_bytes *bytes);
 bool file_bytes_equal(const file_bytes *a, const file_bytes *b);
+/* Whether `now` has data that `old` lacks, and is not only shorter or extended by zeros. */
+bool file_bytes_add_data(const file_bytes *old, const file_bytes *now);
 /* Without the blocks of zeros. */
 uint64_t file_bytes_used(const file_bytes *bytes);
 bool file_bytes_has_first_block(const file_bytes *bytes);

@@ -297,17 +297,19 @@ static bool identify(const sim_folder *f, const char *path, int fd, struct stat 
 }
 
 /* Linux marks the pages of a failed sync as clean, so the next sync does not write them.  Any
- * write since then may have covered them, and Wavetank cannot see whether it has. */
+ * write since then may have covered them, and Wavetank cannot see whether it has.  A new size
+ * alone needs no page. */
 static void take_bytes(sim_folder *f, pending_sync *s, const struct stat *info)
 {
     known_file *file = s->file;
-    file->has_void_sync = failed_sync_mark_is_on(info);
+    s->bytes = s->bytes ? s->bytes : known_file_read(&f->files, file, info);
+    file->has_void_sync =
+        failed_sync_mark_is_on(info) && file_bytes_add_data(file->syncing, s->bytes);
     if (file->has_void_sync) {
         s->file = NULL;
         return;
     }
     file->holders++;
-    s->bytes = s->bytes ? s->bytes : known_file_read(&f->files, file, info);
     s->since = file->changed_in;
     note_syncing(file);
     s->generation = file->syncing_generation;
