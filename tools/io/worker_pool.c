@@ -31,7 +31,7 @@ enum {
     TICK_US = 100 * MS,
     TICK_MAX_US = 2 * TICK_US,
     GRACE_US = 500 * MS,  /* from the signal that should end a call to SIGKILL */
-    EXIT_US = 3 * SECOND, /* that an idle worker has to end by itself */
+    EXIT_US = 3 * SECOND, /* that a worker has to end by itself */
     LOG_FIRST_US = 10 * SECOND,
     LOG_PAUSE_MAX_US = 60 * SECOND,
 };
@@ -40,6 +40,7 @@ typedef struct shared_state {
     outside_watch watch;
     atomic_bool has_output;     /* the parent holds output of the worker */
     atomic_bool has_new_output; /* of which the worker has no copy */
+    atomic_bool is_dismissed;   /* the parent was interrupted, and wants no further reply */
     volatile bool uses_library; /* its task has called a line library directly */
     /* The worker has ended because it has lost a child of its own in this way. */
     volatile bool passes_on_loss;
@@ -142,11 +143,30 @@ static void free_message(pool_message *m)
 
 /* ---- the worker -------------------------------------------------------------------------- */
 
-void pool_reply(const pool_message *reply)
+/* Lets a program see the end of its input, and runs a plug-in's exit handlers. */
+static _Noreturn void leave(void)
+{
+    outside_reuse(false);
+    exit(CMD_OK);
+}
+
+static void leave_if_dismissed(void)
+{
+    if (parent.shared && parent.shared->is_dismissed)
+        leave();
+}
+
+static void send_to_parent(const pool_message *m)
 {
     assert(parent.shared);
-    if (!send_message(parent.channel, reply))
+    if (!send_message(parent.channel, m))
         _exit(CMD_SYSTEM);
+}
+
+void pool_reply(const pool_message *reply)
+{
+    leave_if_dismissed();
+    send_to_parent(reply);
 }
 
 static void ask_for_output(bool only_new, sim_text *out)
@@ -159,7 +179,7 @@ static void ask_for_output(bool only_new, sim_text *out)
          !(only_new ? parent.shared->has_new_output : parent.shared->has_output)))
         return;
     pool_message answer = {.about_output = true, .only_new = only_new};
-    pool_reply(&answer);
+    send_to_parent(&answer);
     if (!receive_message(parent.channel, &answer))
         _exit(CMD_SYSTEM);
     if (out)
@@ -174,6 +194,7 @@ bool pool_failure_vanished(void)
 
 void pool_take_output(sim_text *out)
 {
+    leave_if_dismissed();
     ask_for_output(false, out);
 }
 
@@ -250,8 +271,7 @@ static _Noreturn void serve(const process *p, int channel, int output)
         client->work(client->self, &task);
     }
     free_message(&task);
-    outside_reuse(false);
-    exit(CMD_OK);
+    leave();
 }
 
 /* ---- starting and ending ----------------------------------------------------------------- */
@@ -424,6 +444,14 @@ static void enforce_deadline(process *p, uint64_t passed_us)
     }
 }
 
+static void answer_about_output(process *p, pool_message *m)
+{
+    (m->only_new ? outside_output_copy_new : outside_output_take)(&p->output, &m->texts[0]);
+    p->shared->has_output = p->output.kept.len > 0;
+    p->shared->has_new_output = false;
+    send_message(p->channel, m);
+}
+
 static void receive(process *p)
 {
     const pool_client *client = p->supervisor->client;
@@ -431,10 +459,7 @@ static void receive(process *p)
     if (!receive_message(p->channel, &m)) {
         lose(p, false);
     } else if (m.about_output) {
-        (m.only_new ? outside_output_copy_new : outside_output_take)(&p->output, &m.texts[0]);
-        p->shared->has_output = p->output.kept.len > 0;
-        p->shared->has_new_output = false;
-        send_message(p->channel, &m);
+        answer_about_output(p, &m);
     } else {
         p->worker.busy = m.more;
         client->receive(client->self, &p->worker, &m);
@@ -466,6 +491,39 @@ static void attend(process *p, const struct pollfd files[2], uint64_t tick_us)
         kill(p->child.pid, SIGTERM);
     if (p->worker.busy && tick_us)
         enforce_deadline(p, tick_us);
+}
+
+/* Drops the replies of a dismissed worker until it has ended or is idle, or the time is up. */
+static void await_dismissed(process *p, uint64_t until_us)
+{
+    for (bool is_open = true; is_open && p->worker.busy && cmd_wall_us() < until_us;) {
+        struct pollfd files[] = {{.fd = p->channel, .events = POLLIN},
+                                 {.fd = p->output.pipe, .events = POLLIN}};
+        poll(files, 2, TICK_US / MS);
+        outside_output_read(&p->output);
+        if (!files[0].revents)
+            continue;
+        pool_message m;
+        is_open = receive_message(p->channel, &m);
+        if (m.about_output)
+            answer_about_output(p, &m);
+        else if (is_open)
+            p->worker.busy = m.more;
+        free_message(&m);
+    }
+}
+
+/* A library that was built for coverage writes its counters only when its process exits.  So
+ * after an interrupt, the workers of a user's engine may finish their current runs. */
+static void dismiss_workers(supervisor *s)
+{
+    const uint64_t until_us = cmd_wall_us() + EXIT_US;
+    for (process *p = s->processes; p < s->processes + s->jobs; p++)
+        if (p->worker.busy)
+            p->shared->is_dismissed = true;
+    for (process *p = s->processes; p < s->processes + s->jobs; p++)
+        if (p->child.guard)
+            await_dismissed(p, until_us);
 }
 
 /* ---- the progress line ------------------------------------------------------------------- */
@@ -589,6 +647,7 @@ bool pool_run(const pool_client *client)
             if (s.processes[i].worker.running)
                 attend(&s.processes[i], &files[2 * i], tick_us);
     }
+    dismiss_workers(&s);
     for (size_t i = 0; i < jobs; i++)
         pool_stop(&s.processes[i].worker);
     if (shows)

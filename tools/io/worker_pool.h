@@ -78,8 +78,9 @@ typedef struct pool_client {
     bool hides_line; /* even in a terminal */
     /* Where that line is not shown, standard error gets it now and then. */
     bool logs_progress;
-    /* true: an interrupt is passed on, and the workers still reply.  false: it kills them, and
-     * because their engine is expected to crash often, they dump no core. */
+    /* true: an interrupt is passed on, and the workers still reply.  false: they exit at their
+     * next pool_reply() or pool_take_output(), or are killed after a few seconds.  Because
+     * their engine is expected to crash often, they also dump no core. */
     bool interactive;
     /* Workers may call a line library directly.  If it ends one, the task begins again in a new
      * worker, with the library in a separate process, and `lose` is not called. */
