@@ -31,7 +31,7 @@ NEEDS = {
     "docs/libraries.md": "build/engines/etcd",
     "docs/engines.md": "slow go",
     "docs/conformance.md": "slow",
-    "docs/fuzzing.md": "long",
+    "docs/fuzzing.md": "long cc gcov gdb go make",
     "docs/two_builds.md": "long",
     "docs/goroutines.md": "long go",
     "docs/go_files.md": "long go",
