@@ -339,3 +339,22 @@ bool sim_asked_to_leave_by_hand(const sim *t)
 {
     return t->asked_to_leave_by_hand;
 }
+
+uint32_t sim_missed_error_line(const sim *t)
+{
+    const sim_error_order *order = t->error_orders;
+    while (order && order->next)
+        order = order->next;
+    return order ? order->line : 0;
+}
+
+bool sim_answer_is_owed(const sim *t)
+{
+    for (uint64_t i = t->proposals.first; i != t->proposals.last; i++) {
+        const sim_proposal *p = SIM_RING_AT(&t->proposals, i);
+        if (p->state == SIM_PROPOSAL_OPEN && p->placed.index &&
+            p->placed.index <= sim_node_at(t, p->node)->applied)
+            return true;
+    }
+    return false;
+}

@@ -19,7 +19,6 @@
 #include "sim/base/ring.h"
 #include "sim/checker/library.h"
 #include "sim/node/node.h"
-#include "sim/outstanding.h"
 
 #include <assert.h>
 #include <string.h>
@@ -358,17 +357,6 @@ static bool is_unapplied_in_log(const sim_node *n, sim_entry_id at)
 static bool knows_outcome(const sim_node *n, sim_entry_id at)
 {
     return n->view.role == SIM_LEADER && n->view.term == at.term && n->view.commit >= at.index;
-}
-
-bool sim_answer_is_owed(const sim *t)
-{
-    for (uint64_t i = t->proposals.first; i != t->proposals.last; i++) {
-        const sim_proposal *p = proposal_at(t, i);
-        if (p->state == SIM_PROPOSAL_OPEN && p->placed.index &&
-            p->placed.index <= sim_node_at(t, p->node)->applied)
-            return true;
-    }
-    return false;
 }
 
 bool sim_library_has_confirmed(const sim *t)

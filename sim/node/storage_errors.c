@@ -13,7 +13,6 @@
  * The built-in core has no store of its own.  It stops at a failed write, and reads only when
  * it starts (inputs.c). */
 #include "sim/node/node.h"
-#include "sim/outstanding.h"
 
 #include <assert.h>
 #include <string.h>
@@ -33,15 +32,6 @@ static void begin_event(sim_event *event, sim_node *n, sim_disk_op op, bool of_r
     event->as.disk.errors = *count_of(n, of_reads);
 }
 
-/* The list has the orders of which no error has arrived so far, the newest first. */
-typedef struct sim_error_order {
-    uint32_t line;
-    sim_id node;
-    bool of_reads;
-    bool is_replaced; /* by a later order */
-    struct sim_error_order *next;
-} sim_error_order;
-
 static sim_error_order **open_order(sim *t, const sim_node *n, bool of_reads)
 {
     sim_error_order **link = &t->error_orders;
@@ -59,14 +49,6 @@ static void note_order(sim *t, const sim_node *n, bool of_reads)
     sim_error_order *order = sim_arena_take(&t->arena, sizeof *order);
     *order = (sim_error_order){t->line, n->id, of_reads, false, t->error_orders};
     t->error_orders = order;
-}
-
-uint32_t sim_missed_error_line(const sim *t)
-{
-    const sim_error_order *order = t->error_orders;
-    while (order && order->next)
-        order = order->next;
-    return order ? order->line : 0;
 }
 
 void sim_errors_order(sim *t, sim_node *n, bool of_reads, uint32_t count)
