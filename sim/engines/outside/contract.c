@@ -41,8 +41,7 @@ void outside_call_starts(outside_call *call, sim_id node, const sim_start_detail
                          sim_set *started)
 {
     call->has_folder = details && details->folder;
-    call->loads = sim_has(*started, node) &&
-                  outside_call_disk(call).shows_memory;
+    call->loads = sim_has(*started, node) && outside_call_disk(call).shows_memory;
     *started |= sim_one(node);
 }
 

@@ -40,11 +40,11 @@ uint64_t known_file_generation(const known_file *file);
 void known_files_forget(known_files *files);
 
 typedef struct folder_item {
-    char *name;        /* below the folder: "snapshots/3/meta" */
-    mode_t mode;       /* with its kind: a folder, a regular file or a link */
-    char *target;      /* of a symbolic link; or the earlier name of a hard link; or NULL */
-    file_bytes *bytes; /* of a regular file without a target */
-    known_file *file;  /* likewise, or NULL */
+    char *name;          /* below the folder: "snapshots/3/meta" */
+    mode_t mode;         /* with its kind: a folder, a regular file or a link */
+    char *target;        /* of a symbolic link; or the earlier name of a hard link; or NULL */
+    file_bytes *bytes;   /* of a regular file without a target */
+    known_file *file;    /* likewise, or NULL */
     uint64_t generation; /* of `file` */
 } folder_item;
 

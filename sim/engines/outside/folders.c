@@ -40,7 +40,7 @@ typedef struct pending_sync {
     known_file *file; /* NULL if it saves nothing, as for a folder */
     file_bytes *bytes;
     uint64_t generation; /* of `bytes` */
-    folder_image image; /* if it has returned */
+    folder_image image;  /* if it has returned */
     struct pending_sync *next;
 } pending_sync;
 
