@@ -17,6 +17,7 @@ sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
 import sqlite_engine as base
 
 SEGMENT_BYTES, SLOT_BYTES, FILLER_BYTES = 64_000_000, 32_000_000, 600
+RECORD_BYTES_MAX = 1 << 20
 HEAD = struct.Struct("III")
 
 
@@ -29,8 +30,8 @@ def scan(path: Path) -> tuple[int, int, bytes]:
             file.seek(start)
             while len(head := file.read(HEAD.size)) == HEAD.size:
                 number, size, checksum = HEAD.unpack(head)
-                data = file.read(min(size, SLOT_BYTES))
-                if not size or zlib.crc32(data, number) != checksum:
+                data = file.read(size) if size < RECORD_BYTES_MAX else b""
+                if not data or zlib.crc32(data, number) != checksum:
                     break
                 newest = max(newest, (number, file.tell(), data))
     return newest
