@@ -36,6 +36,7 @@ scenario_files = files(
   'lang/conditions/replication.c',
   'lang/conditions/requests.c',
   'lang/diagnostics.c',
+  'lang/disturbances.c',
   'lang/editor.c',
   'lang/edits.c',
   'lang/help.c',

@@ -98,6 +98,7 @@ static int action(const cmd_args *args)
 {
     campaign c = {
         .folder = args->value[FOUND] ? args->value[FOUND] : "found",
+        .space.drills = args->value[AGAINST] ? DRILLS_TO_COMPARE : DRILLS_WITH_RULES,
         .searches = true,
         .json = args->value[JSON] != NULL,
         .sharded = args->value[SHARD] != NULL,
@@ -141,7 +142,9 @@ const cmd cmd_fuzz = {
         "With --against, each run is also played on the old build, and no thread is stopped or "
         "shuffled. "
         "A finding is then a difference in what the nodes send, store or answer, which need "
-        "not be a bug. It is shown as the first differing step in both builds. --bug plants "
+        "not be a bug. It is shown as the first differing step in both builds. Before these, "
+        "the lines 'worse' and 'better' say how the builds serve a steady client under faults. "
+        "Only 'worse' is a finding. --bug plants "
         "in the new build only. See docs/two_builds.md.\n\n"
         "The files of --known are run first, for at most half of --for. Any other is run "
         "when a finding appears that it may hide. At least one run is finished, however "

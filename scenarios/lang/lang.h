@@ -15,6 +15,7 @@
 #ifndef SCENARIOS_LANG_LANG_H
 #define SCENARIOS_LANG_LANG_H
 #include "scenarios/lang/condition_source.h"
+#include "scenarios/lang/disturbances.h"
 #include "scenarios/lang/hints/guesses.h"
 #include "scenarios/lang/roles.h"
 #include "scenarios/lang/stepper.h"
@@ -360,6 +361,7 @@ typedef struct lang_ops {
     /* Of a fault that lasts: the commands that end it, one a line, the most exact one first.
      * TARGET stands for that part of the fault's line. */
     const char *undo;
+    const lang_disturbance *disturbances; /* for the drills of a search, or NULL */
     uint32_t classes;           /* besides those that follow from the other members */
     const lang_marker *markers; /* or NULL */
     scenario_step_kind step;    /* for stepper.h; parse may say more */

@@ -1,5 +1,6 @@
 /* random_run.c - sets up the cluster of a seed, from scratch or from a starting scenario. */
 #include "scenarios/lang/scenario.h"
+#include "scenarios/search/flat_text.h"
 #include "scenarios/search/own_timers.h"
 #include "scenarios/search/race_tactics.h"
 #include "sim/disk_kind.h"
@@ -157,6 +158,36 @@ static sim_config draw_config(search_generator *g, const search_space *space)
     return config;
 }
 
+uint32_t search_timers_mode(const sim_engine *engine)
+{
+    const char *mode = sim_modes_of_own_timers(engine);
+    return mode ? sim_modes_on(engine, mode) : 0;
+}
+
+/* Leases would need equal clocks, and a full log refuses the load. */
+static void draw_drill(search_generator *g, const search_space *space)
+{
+    search_run *run = g->run;
+    sim_config config = {.engine = sim_engine_used()};
+    search_draw_drill(g, space->drills);
+    const bool checks_rule = run->drill.checks_rule;
+    set_default_options(&config);
+    if (!checks_rule) {
+        draw_options(g, OPTIONS, &config);
+        draw_modes(g, space, &config);
+    }
+    const bool has_pair = search_one_in(g, 2) || checks_rule;
+    for (uint32_t i = 0; i < OPTIONS; i++) {
+        if (options[i].need == SIM_NEEDS_LEASE_READ || options[i].need == SIM_NEEDS_LOG_MAX)
+            run->options[i] = 0;
+        else if (i < PAIRED_OPTIONS && has_pair)
+            run->options[i] = !sim_engine_cannot(config.engine, options[i].need);
+    }
+    run->modes &= ~sim_disk_kind_of(config.engine, NULL).files_mode;
+    if (!search_one_in(g, 5))
+        run->modes |= search_timers_mode(config.engine);
+}
+
 static void write_config(const search_run *run, sim_text *out)
 {
     sim_text_format(out, "cluster %" PRIu32 "\n", run->nodes);
@@ -167,7 +198,8 @@ static void write_config(const search_run *run, sim_text *out)
         if (run->options[i])
             sim_text_format(out, "option %s %s\n", options[i].name,
                             options[i].values[run->options[i] - 1]);
-    if (run->modes & search_own_timers_bit(sim_engine_used()))
+    const bool has_goals = !run->drill.purpose || run->drill.checks_rule;
+    if (has_goals && run->modes & search_own_timers_bit(sim_engine_used()))
         sim_text_put(out, "option latency " SEARCH_OWN_TIMERS_LATENCY "\n");
     search_write_modes(sim_engine_used(), run->modes, out);
     if (run->keeps_unsynced)
@@ -215,13 +247,81 @@ static search_result result_of(const search_player *p, search_run *run)
     return p->stuck || p->error.no_progress ? VERDICT_STUCK : VERDICT_PASSED;
 }
 
-static search_result play(const search_space *space, uint64_t seed,
-                          const sim_observer *observer, search_patience patience,
-                          search_run *run)
+static void begin_record(search_run *run, uint64_t seed)
 {
     memset(run, 0, offsetof(search_run, moves));
     run->seed = seed;
     *run->unsupported = '\0';
+}
+
+static sim *new_cluster(const search_space *space, sim_config config,
+                        const sim_observer *observer)
+{
+    config.bugs = space->bugs;
+    config.observers = observer;
+    config.observers_n = observer != NULL;
+    sim *t = sim_new(&config, NULL);
+    assert(t);
+    sim_watch_no_files(t);
+    return t;
+}
+
+static void end_record(search_run *run, const sim *t)
+{
+    run->events = sim_seq(t);
+    run->digest = sim_digest(t);
+    run->has_confirmed = run_caveats_of(t).has_confirmed;
+    run->library_reached = sim_library_reached(t);
+}
+
+/* Any failed line counts as VERDICT_STUCK, and search_judge() decides whether it is a goal. */
+static search_result play_drill(const search_space *space, const scenario *s,
+                                const sim_observer *observer, search_run *run)
+{
+    sim_config config = *scenario_config(s);
+    config.options.settle_limit = SEARCH_SETTLE_LIMIT;
+    config.options.advance_limit = SEARCH_ADVANCE_LIMIT;
+    sim *t = new_cluster(space, config, observer);
+    scenario_outcome outcome;
+    scenario_run(s, t, space->stop, &outcome);
+    if (outcome.not_applicable)
+        search_append_line(run->unsupported, outcome.where.text);
+    run->endless = outcome.result == SCENARIO_NO_PROGRESS;
+    const search_result result = result_of(
+        &(search_player){.cluster = t, .stuck = outcome.result != SCENARIO_PASSED}, run);
+    end_record(run, t);
+    scenario_outcome_free(&outcome);
+    sim_free(t);
+    return result;
+}
+
+static search_result run_drill(const search_space *space, uint64_t seed,
+                               const sim_observer *observer, search_run *run)
+{
+    begin_record(run, seed);
+    draw_drill(
+        &(search_generator){.run = run, .random = sim_random_stream(seed, GENERATOR_STREAM, 0)},
+        space);
+    sim_text text = {0};
+    scenario_diagnostics mistakes = {0};
+    search_run_write(space, run, &text);
+    run->commands = search_count_commands(text.at);
+    scenario *s = scenario_parse("", text.at, text.len, NULL, NULL, &mistakes);
+    if (mistakes.errors)
+        search_append_line(run->unsupported, mistakes.at[0].text);
+    const search_result result =
+        mistakes.errors ? VERDICT_NOT_APPLICABLE : play_drill(space, s, observer, run);
+    scenario_free(s);
+    scenario_diagnostics_free(&mistakes);
+    sim_text_free(&text);
+    return result;
+}
+
+static search_result play(const search_space *space, uint64_t seed,
+                          const sim_observer *observer, search_patience patience,
+                          search_run *run)
+{
+    begin_record(run, seed);
     search_generator g = {.run = run,
                           .random = sim_random_stream(seed, GENERATOR_STREAM, 0),
                           .stop = space->stop,
@@ -231,12 +331,7 @@ static search_result play(const search_space *space, uint64_t seed,
     run->start_bytes = start ? draw_start_bytes(&g, start) : 0;
     scenario *opening = start ? parse_start(start, run) : NULL;
     sim_config config = start ? *scenario_config(opening) : draw_config(&g, space);
-    config.bugs = space->bugs;
-    config.observers = observer;
-    config.observers_n = observer != NULL;
-    sim *t = sim_new(&config, NULL);
-    assert(t);
-    sim_watch_no_files(t);
+    sim *t = new_cluster(space, config, observer);
     g.nodes = (sim_id)config.nodes;
     g.player.cluster = t;
     search_wait missed;
@@ -262,10 +357,8 @@ static search_result play(const search_space *space, uint64_t seed,
     run->endless = g.player.error.no_progress;
     run->was_repeated = patience != PATIENCE_FOR_LEADER;
     run->needs_more_time = g.player.needs_more_time;
-    run->events = sim_seq(t);
-    run->digest = sim_digest(t);
-    run->has_confirmed = run_caveats_of(t).has_confirmed;
-    run->library_reached = sim_library_reached(t);
+    run->commands = run->moves_n;
+    end_record(run, t);
     if (witness && search_is_finding(result))
         search_witness_end(witness, g.player.stuck ? &missed : NULL);
     sim_free(t);
@@ -277,6 +370,8 @@ static search_result play(const search_space *space, uint64_t seed,
 search_result search_run_seed(const search_space *space, uint64_t seed,
                               const sim_observer *observer, search_run *run)
 {
+    if (!space->starts_n && search_is_drill(space->drills, seed))
+        return run_drill(space, seed, observer, run);
     search_result result = play(space, seed, observer, PATIENCE_FOR_LEADER, run);
     if (!run->needs_more_time)
         return result;
@@ -293,6 +388,8 @@ void search_run_write(const search_space *space, const search_run *run, sim_text
         sim_text_add(out, start->text.at, run->start_bytes);
     else
         write_config(run, out);
+    if (run->drill.purpose)
+        search_write_drill(run, out);
     for (uint32_t i = 0; i < run->moves_n; i++)
         search_move_write(&run->moves[i], start ? scenario_config(opening) : &plain, out);
     scenario_free(opening);

@@ -8,6 +8,7 @@
  * A run depends only on the space, the seed and the engine of sim_engine_used(). */
 #ifndef SCENARIOS_SEARCH_RANDOM_RUN_H
 #define SCENARIOS_SEARCH_RANDOM_RUN_H
+#include "scenarios/search/drill.h"
 #include "scenarios/search/moves.h"
 #include "scenarios/search/verdict.h"
 
@@ -29,6 +30,7 @@ typedef struct search_space {
     /* Threads are neither stopped nor shuffled.  Any edit of a library moves its stopping
      * points and shifts its scheduler's random numbers, so equal builds would differ. */
     bool steers_no_thread;
+    search_drills drills; /* there are none with starting scenarios */
 } search_space;
 
 /* Far below the defaults, so that messages that circle forever cost little time. */
@@ -51,7 +53,8 @@ typedef struct search_run {
     bool needs_more_time; /* a probe did, so the run is played again with longer waits */
     bool was_repeated;    /* for that reason */
     bool has_confirmed;   /* see run_caveats */
-    uint32_t moves_n;
+    search_drill drill;   /* it stands in the place of the moves */
+    uint32_t commands, moves_n;
     search_move moves[SEARCH_MOVES_MAX];
     char unsupported[SEARCH_CAUSE_BYTES]; /* why its result is VERDICT_NOT_APPLICABLE */
 } search_run;
@@ -60,6 +63,8 @@ typedef struct search_run {
  * wait that had to be made longer.  search_judge() has the last word on a finding. */
 search_result search_run_seed(const search_space *space, uint64_t seed,
                               const sim_observer *observer, search_run *run);
+/* The bit of `own_timers`, or else of `ticks`, or 0. */
+uint32_t search_timers_mode(const sim_engine *engine);
 /* Appends the line that turns on these modes, a bit for each; nothing if there is none. */
 void search_write_modes(const sim_engine *engine, uint32_t modes, sim_text *out);
 /* Appends the run as a tolerant scenario. */

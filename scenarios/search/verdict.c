@@ -5,6 +5,7 @@
 #include "scenarios/search/blockers.h"
 #include "scenarios/search/circling.h"
 #include "scenarios/search/crash_cause.h"
+#include "scenarios/search/drill_rules.h"
 #include "scenarios/search/outline.h"
 #include "scenarios/search/probe_matcher.h"
 #include "scenarios/search/reason.h"
@@ -30,6 +31,7 @@ typedef struct run_state {
     bool deviated; /* an expectation has failed */
     search_excuse lease_excuse;
     search_probe_matcher probes;
+    drill_watch drill;
     search_traffic traffic;
     search_activity activity;
     sim_us now;
@@ -202,6 +204,7 @@ static void observe(void *self, const sim_event *e)
     note_excuse(w, e);
     note_skipped_timers(w, e);
     search_probe_observe(&w->probes, w->cluster, e);
+    drill_watch_observe(&w->drill, w->cluster, e);
     search_activity_follow(&w->activity, w->cluster, e);
     if (e->kind == SIM_EVENT_COMMAND) {
         note_subject(w, e->as.command.verb, "");
@@ -449,6 +452,8 @@ static void describe(run_state *w, const scenario_outcome *outcome)
         v->faulted = sim_engine_faulted(t);
     } else if (violation && outcome->ending != SCENARIO_PASSED) { /* not an expected one */
         describe_violation(w, violation);
+    } else if (w->drill.is_broken && outcome->ending == SCENARIO_FAILED && outcome->actual) {
+        drill_watch_describe(&w->drill, outcome->actual, v);
     } else if (stuck) {
         describe_stuck(w, stuck, !is_hasty, v);
     } else if (ending != RUN_END_STOPPED) {

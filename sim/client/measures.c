@@ -263,8 +263,7 @@ sim_outage sim_measured_outage(const sim *t)
 
 uint64_t sim_measured_elections(const sim *t)
 {
-    assert(t->meter);
-    return t->meter->elections;
+    return t->meter ? t->meter->elections : 0;
 }
 
 uint64_t sim_measures_fingerprint(const sim *t)

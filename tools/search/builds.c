@@ -7,6 +7,7 @@
 #include "tools/outside.h"
 
 #include <assert.h>
+#include <stdio.h>
 #include <string.h>
 
 const char *const build_names[BUILDS] = {"new", "old"};
@@ -61,6 +62,18 @@ const sim_engine *builds_engine(build_side side)
     return engines[side];
 }
 
+void builds_name(search_verdict *v)
+{
+    for (build_side side = 0; side < BUILDS; side++) {
+        const sim_engine *engine = builds_engine(side);
+        char name[SEARCH_CAUSE_BYTES / 2];
+        (void)snprintf(name, sizeof name, "%s%s: %.100s%s%.100s", side ? "; " : "",
+                       build_names[side], engine->name, engine->version ? " " : "",
+                       trace_or_empty(engine->version));
+        search_append_line(v->library, name);
+    }
+}
+
 void builds_list_lost(files_list *out)
 {
     /* These add checks, and no command needs them. */
@@ -104,6 +117,13 @@ static void watch_limit(void *self, const sim_event *e)
         (trial->stop && *trial->stop);
 }
 
+static bool has_hung(const sim *cluster)
+{
+    search_verdict crash = {0};
+    search_describe_crash(cluster, 0, &crash);
+    return crash.hung;
+}
+
 static void play_on(sim *cluster, const scenario *s, limit *l, build_run *out)
 {
     search_outliner outliner;
@@ -115,9 +135,7 @@ static void play_on(sim *cluster, const scenario *s, limit *l, build_run *out)
     out->is_cut = outcome.result == SCENARIO_STOPPED || outcome.not_applicable;
     out->digest = sim_digest(cluster);
     if (sim_failure(cluster) && !outcome.not_applicable) {
-        search_verdict crash = {0};
-        search_describe_crash(cluster, 0, &crash);
-        out->hung = crash.hung;
+        out->hung = has_hung(cluster);
         out->failure = sim_violation(cluster)->seq;
     }
     if (l->trial->outline)
@@ -160,6 +178,44 @@ void builds_play(build_side side, const build_trial *trial, build_run *out)
     scenario *s = scenario_parse("", trial->text, strlen(trial->text), NULL, NULL, &mistakes);
     if (!mistakes.errors)
         record(side, s, trial, out);
+    scenario_diagnostics_free(&mistakes);
+    scenario_free(s);
+    use(BUILD_NEW);
+}
+
+static void measure_on(sim *cluster, const scenario *s, const scenario_overrides *overrides,
+                       const volatile bool *stop, build_measures *out)
+{
+    scenario_outcome outcome;
+    scenario_run_with(s, cluster, overrides, stop, &outcome);
+    out->has_failed = outcome.result != SCENARIO_PASSED;
+    out->hung = sim_failure(cluster) && !outcome.not_applicable && has_hung(cluster);
+    const sim_measured *all = outcome.measured;
+    for (size_t i = 0; outcome.ending == SCENARIO_PASSED && i < all->n; i++) {
+        out->has[all->at[i].kind] = true;
+        out->values[all->at[i].kind] = all->at[i];
+    }
+    scenario_outcome_free(&outcome);
+}
+
+void builds_measure(build_side side, const build_trial *trial, uint64_t seed,
+                    build_measures *out)
+{
+    static const char *const limits[] = {"advance_limit=200000"};
+    *out = (build_measures){.has_failed = true};
+    use(side);
+    scenario_overrides overrides = planted[side];
+    overrides.seed = &seed;
+    overrides.options = limits;
+    overrides.options_n = 1;
+    overrides.measures = overrides.keep_going = true;
+    scenario_diagnostics mistakes = {0};
+    scenario *s = scenario_parse("", trial->text, strlen(trial->text), NULL, NULL, &mistakes);
+    sim *cluster = mistakes.errors ? NULL : scenario_cluster(s, &overrides, &mistakes);
+    if (cluster) {
+        measure_on(cluster, s, &overrides, trial->stop, out);
+        sim_free(cluster);
+    }
     scenario_diagnostics_free(&mistakes);
     scenario_free(s);
     use(BUILD_NEW);

@@ -6,6 +6,7 @@
 #ifndef TOOLS_SEARCH_BUILDS_H
 #define TOOLS_SEARCH_BUILDS_H
 #include "scenarios/search/outline.h"
+#include "sim/measures.h"
 #include "tools/io/files.h"
 #include "traces/trace.h"
 
@@ -23,6 +24,9 @@ const sim_engine *builds_engine(build_side side);
 /* Adds what only the old build can do, in words that complete "it can".  The new build decides
  * what a random run does, so no run would show such a loss. */
 void builds_list_lost(files_list *out);
+
+/* Sets v->library to the names and versions of both. */
+void builds_name(search_verdict *v);
 
 typedef struct build_run {
     trace *trace; /* NULL if the scenario is not valid for this build */
@@ -43,5 +47,15 @@ typedef struct build_trial {
 
 /* Runs a scenario in this process.  The caller frees out->trace. */
 void builds_play(build_side side, const build_trial *trial, build_run *out);
+
+typedef struct build_measures {
+    bool has[SIM_MEASURE_COUNT]; /* none if the run has ended early */
+    sim_measure_value values[SIM_MEASURE_COUNT];
+    bool has_failed, hung;
+} build_measures;
+
+/* The same with another seed, and without a trace.  Of the trial, `text` and `stop` apply. */
+void builds_measure(build_side side, const build_trial *trial, uint64_t seed,
+                    build_measures *out);
 
 #endif

@@ -21,7 +21,15 @@ static size_t count_findings(const campaign *c, bool known)
 {
     size_t n = 0;
     for (size_t i = 0; i < c->findings.n; i++)
-        n += c->findings.at[i].known == known;
+        n += c->findings.at[i].known == known && !finding_is_better(&c->findings.at[i]);
+    return n;
+}
+
+static size_t count_new(const campaign *c, const char *title)
+{
+    size_t n = 0;
+    for (size_t i = 0; i < c->findings.n; i++)
+        n += !c->findings.at[i].known && strcmp(c->findings.at[i].title.at, title) == 0;
     return n;
 }
 
@@ -73,8 +81,36 @@ static void put_difference(const campaign *c, const finding *f, sim_text *out)
     }
 }
 
+static void put_measure_command(const finding *f, const char *one, const char *other,
+                                sim_text *out)
+{
+    const finding_seeds seeds = finding_best_example(f)->seeds;
+    cmd_shell_word(os_program_name(), out);
+    sim_text_format(out, " run --measure --seeds %" PRIu64 "..%" PRIu64 "%s%s ", seeds.first,
+                    seeds.first + seeds.n - 1, one, other);
+    cmd_shell_word(f->path.at, out);
+}
+
+/* One command would plant a bug in both builds, so each gets a line of its own then. */
+static void put_measure_commands(const campaign *c, const finding *f, sim_text *out)
+{
+    const char *subject = c->subject.at;
+    if (strstr(subject, " --bug ")) {
+        put_measure_command(f, c->old_subject.at, " --out out/old", out);
+        sim_text_char(out, '\n');
+        put_measure_command(f, subject, " --out out/new", out);
+    } else {
+        put_measure_command(f, c->old_subject.at,
+                            strstr(subject, " --engine ") ? subject : " --engine native", out);
+    }
+}
+
 static void campaign_reproducer(const campaign *c, const finding *f, sim_text *out)
 {
+    if (finding_is_measured(f)) {
+        put_measure_commands(c, f, out);
+        return;
+    }
     if (campaign_compares(c)) {
         put_replay_command(c, f, BUILD_NEW, out);
         return;
@@ -128,12 +164,16 @@ int campaign_write_finding(const campaign *c, finding *f)
 
 static void add_counts(const campaign *c, sim_text *out)
 {
-    const size_t fresh = count_findings(c, false), known = count_findings(c, true);
+    const size_t worse = count_new(c, FINDING_WORSE), better = count_new(c, FINDING_BETTER);
+    const size_t fresh = count_findings(c, false) - worse, known = count_findings(c, true);
     sim_text_format(out, "%" PRIu64 " run%s in %.1f s: %zu new %s%s", c->totals.runs,
                     sim_plural(c->totals.runs), (double)c->elapsed / 1e6, fresh,
                     campaign_compares(c) ? "difference" : "finding", sim_plural(fresh));
     if (known)
         sim_text_format(out, ", %zu known", known);
+    if (worse || better)
+        sim_text_format(out, "; worse in %zu measure%s, better in %zu", worse,
+                        sim_plural(worse), better);
 }
 
 void campaign_describe_progress(const campaign *c, bool searching, const finding *shrunk,
@@ -188,8 +228,12 @@ static void put_circumstances(const campaign *c, const finding *f, bool is_liste
         sim_text_format(&lines, "%s\n", e->library.at);
     if (e->reason == REASON_UNVERIFIED)
         sim_text_format(&lines, "%s\n", unverified);
-    if (campaign_compares(c) && !f->known)
+    if (finding_is_measured(f) && !f->known) {
+        put_measure_commands(c, f, &lines);
+        sim_text_char(&lines, '\n');
+    } else if (campaign_compares(c) && !f->known) {
         put_difference(c, f, &lines);
+    }
     sim_text_put(out, "");
     if (lines.len)
         sim_text_lines(out, lines.at, before);
@@ -201,8 +245,12 @@ static void print_finding(const campaign *c, const finding *f)
     const finding_example *e = finding_best_example(f);
     const uint32_t commands = search_count_commands(e->text.at);
     const bool red = !f->known && !campaign_compares(c) && cmd_colour(stdout);
-    printf("%-7s%s%s%s: %s\n       %s", f->known ? "known" : "found", red ? "\033[1;31m" : "",
-           f->title.at, red ? "\033[0m" : "", e->message.at, f->path.at);
+    if (finding_is_measured(f) && !f->known)
+        printf("%-7s%s\n       %s", f->title.at, e->message.at, f->path.at);
+    else
+        printf("%-7s%s%s%s: %s\n       %s", f->known ? "known" : "found",
+               red ? "\033[1;31m" : "", f->title.at, red ? "\033[0m" : "", e->message.at,
+               f->path.at);
     if (!f->known)
         printf(", %" PRIu32 " command%s%s", commands, sim_plural(commands),
                e->shrunk ? "" : " (not fully shrunk)");
@@ -321,17 +369,19 @@ static void add_json_difference(const campaign *c, const finding *f, json_t *lin
     json_object_set_new(line, "values", json_of_lines(step->values));
 }
 
-static void print_json_finding(const campaign *c, const finding *f)
+static json_t *json_of_finding(const campaign *c, const finding *f)
 {
     const finding_example *e = finding_best_example(f);
     sim_text command = {0};
     campaign_reproducer(c, f, &command);
     json_t *line = json_pack(
-        "{s:s, s:s, s:s, s:s, s:b, s:o?, s:i, s:b, s:I, s:o*, s:o?, s:s*}", "kind", "finding",
-        "title", f->title.at, "message", e->message.at, "cause", f->cause.at, "known", f->known,
-        "file", json_string(f->path.at), "commands", (int)search_count_commands(e->text.at),
-        "shrunk", e->shrunk && !f->known, "runs", (json_int_t)f->runs, "first_seed",
-        c->searches && f->runs ? json_sprintf("%" PRIu64, f->examples->rank) : NULL,
+        "{s:s, s:s, s:s, s:s, s:b, s:o?, s:i, s:b, s:I, s:o*, s:o?, s:s*}", "kind",
+        finding_is_better(f) ? FINDING_BETTER : "finding", "title", f->title.at, "message",
+        e->message.at, "cause", f->cause.at, "known", f->known, "file", json_string(f->path.at),
+        "commands", (int)search_count_commands(e->text.at), "shrunk", e->shrunk && !f->known,
+        "runs", (json_int_t)f->runs, "first_seed",
+        c->searches && (f->runs || e->seeds.n) ? json_sprintf("%" PRIu64, f->examples->rank)
+                                               : NULL,
         "reproduce", json_string(command.at), "library", e->library.len ? e->library.at : NULL);
     json_t *modes = finding_modes_as_json(f);
     if (modes)
@@ -345,14 +395,27 @@ static void print_json_finding(const campaign *c, const finding *f)
         json_object_set_new(line, "shown_by", json_string(f->surprise.at));
     if (campaign_compares(c))
         add_json_difference(c, f, line);
-    print_line(line);
+    if (e->seeds.n)
+        json_object_set_new(line, "seeds", finding_seeds_as_json(e));
     sim_text_free(&command);
+    return line;
+}
+
+/* They are in the summary, because programs take every other line for a finding. */
+static json_t *json_of_improvements(const campaign *c)
+{
+    json_t *all = json_array();
+    for (size_t i = 0; i < c->findings.n; i++)
+        if (finding_is_better(&c->findings.at[i]))
+            json_array_append_new(all, json_of_finding(c, &c->findings.at[i]));
+    return all;
 }
 
 static void print_json(const campaign *c, size_t seen)
 {
     for (size_t i = 0; i < seen; i++)
-        print_json_finding(c, &c->findings.at[i]);
+        if (!finding_is_better(&c->findings.at[i]))
+            print_line(json_of_finding(c, &c->findings.at[i]));
     if (!c->searches)
         return;
     json_t *unreached = json_array(), *missing = json_array();
@@ -386,6 +449,7 @@ static void print_json(const campaign *c, size_t seen)
                             json_integer((json_int_t)ends[TALLY_FAILED_ALIKE]));
         json_object_set_new(summary, "not_compared",
                             json_integer((json_int_t)ends[TALLY_NOT_COMPARED]));
+        json_object_set_new(summary, "better", json_of_improvements(c));
         json_object_set_new(summary, "lost_capabilities", campaign_list_as_json(&c->lost));
     }
     if (c->known_not_run)
@@ -413,7 +477,9 @@ static void add_finding_case(const campaign *c, const finding *f, junit_suite *s
     junit_add(suite, &(junit_case){.group = "fuzz",
                                    .name = slash ? slash + 1 : f->path.at,
                                    .outcome = f->known ? JUNIT_SKIPPED : JUNIT_FAILURE,
-                                   .type = campaign_compares(c) ? "difference" : "failed",
+                                   .type = finding_is_measured(f) ? FINDING_WORSE
+                                           : campaign_compares(c) ? "difference"
+                                                                  : "failed",
                                    .message = message.at,
                                    .details = details.at});
     sim_text_free(&message);
@@ -460,7 +526,8 @@ static int write_junit(const campaign *c, size_t seen, const char *path)
 {
     junit_suite suite = {.name = "wavetank", .timed = true};
     for (size_t i = 0; i < seen; i++)
-        add_finding_case(c, &c->findings.at[i], &suite);
+        if (!finding_is_better(&c->findings.at[i]))
+            add_finding_case(c, &c->findings.at[i], &suite);
     for (size_t i = 0; i < c->lost.n; i++)
         add_lost_case(c->lost.at[i], &suite);
     add_search_case(c, &suite);
@@ -498,7 +565,7 @@ int campaign_report(campaign *c, const char *junit)
     const size_t fresh = count_findings(c, false), seen = c->findings.n;
     int code = fresh || c->lost.n ? CMD_FAILED : CMD_OK;
     findings_sort(&c->findings);
-    for (size_t i = 0; i < fresh; i++) {
+    for (size_t i = 0; i < seen && !c->findings.at[i].known; i++) {
         cmd_worsen(&code, campaign_write_finding(c, &c->findings.at[i]));
         finding_explain_path(&c->findings.at[i], &c->known_files);
     }

@@ -29,18 +29,6 @@ static void free_runs(build_run runs[BUILDS])
 
 /* ---- verdicts ---------------------------------------------------------------------------- */
 
-static void name_builds(search_verdict *v)
-{
-    for (build_side side = 0; side < BUILDS; side++) {
-        const sim_engine *engine = builds_engine(side);
-        char name[SEARCH_CAUSE_BYTES / 2];
-        (void)snprintf(name, sizeof name, "%s%s: %.100s%s%.100s", side ? "; " : "",
-                       build_names[side], engine->name, engine->version ? " " : "",
-                       trace_or_empty(engine->version));
-        search_append_line(v->library, name);
-    }
-}
-
 static void name_unrepeatable(const char *which, search_verdict *v)
 {
     *v = (search_verdict){.took_another_course = true};
@@ -50,7 +38,7 @@ static void name_unrepeatable(const char *which, search_verdict *v)
                    "%s differs from itself; it may use a clock, its own random numbers, the "
                    "order of a hash table, or state from an earlier run",
                    which);
-    name_builds(v);
+    builds_name(v);
 }
 
 void difference_blame_chance(search_verdict *out)
@@ -129,7 +117,7 @@ static void judge_runs(const build_run runs[BUILDS], difference *out)
     search_outline_clear(&out->outline);
     if (have_run && differing_step_exists(&runs[BUILD_NEW], &runs[BUILD_OLD])) {
         differing_step_find(runs, &out->step);
-        name_builds(v);
+        builds_name(v);
     } else {
         const bool is_whole = have_run && !runs[BUILD_NEW].is_cut && !runs[BUILD_OLD].is_cut;
         v->result = is_whole ? VERDICT_PASSED : VERDICT_NOT_APPLICABLE;
@@ -221,7 +209,7 @@ static void judge_loss(isolated_call *call, bool hung, difference *out)
                    build_names[is_lost[BUILD_OLD]], hung ? "hangs" : "ends its process");
     search_append_line(v->cause, " ");
     search_append_line(v->cause, v->message);
-    name_builds(v);
+    builds_name(v);
     out->outline.is_difference = true;
     search_name_failure(&out->outline, v->message);
 }

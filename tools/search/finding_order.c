@@ -62,11 +62,15 @@ static int compare(const void *left, const void *right)
     const finding *b = right;
     if (a->known != b->known)
         return a->known - b->known;
+    if (finding_is_measured(a) != finding_is_measured(b))
+        return finding_is_measured(b) - finding_is_measured(a);
+    if (finding_is_better(a) != finding_is_better(b))
+        return finding_is_better(a) - finding_is_better(b);
     if (gravity_of(a) != gravity_of(b))
         return finding_is_graver(a, b) ? -1 : 1;
     if (a->examples->rank != b->examples->rank)
         return a->examples->rank < b->examples->rank ? -1 : 1;
-    return strcmp(a->cause.at, b->cause.at); /* both are from files of --known */
+    return strcmp(a->cause.at, b->cause.at); /* from one drill, or from files of --known */
 }
 
 void findings_sort(finding_list *list)

@@ -50,6 +50,16 @@ bool findings_have(const finding_list *list, const char *cause)
     return false;
 }
 
+bool finding_is_better(const finding *f)
+{
+    return strcmp(f->title.at, FINDING_BETTER) == 0;
+}
+
+bool finding_is_measured(const finding *f)
+{
+    return finding_is_better(f) || strcmp(f->title.at, FINDING_WORSE) == 0;
+}
+
 static void drop_last_example(finding *f)
 {
     finding_example *e = &f->examples[--f->examples_n];
@@ -109,6 +119,12 @@ json_t *finding_guilty_step_as_json(const finding_example *e)
     return rule ? json_pack("{s:s, s:s, s:s, s:s}", "node", e->guilty.node, "rule", rule->name,
                             "statement", rule->statement, "deed", e->guilty.deed)
                 : NULL;
+}
+
+json_t *finding_seeds_as_json(const finding_example *e)
+{
+    return json_pack("{s:o, s:I}", "first", json_sprintf("%" PRIu64, e->seeds.first), "count",
+                     (json_int_t)e->seeds.n);
 }
 
 finding_example *finding_add_example(finding *f, uint64_t rank, const char *text,

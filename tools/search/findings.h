@@ -10,6 +10,15 @@
 
 enum { FINDING_EXAMPLES_MAX = 8 };
 
+/* The titles of the changes that service.h finds.  `better` is kept like a finding, but fails
+ * no search.  Neither ends a run, which counts for its difference. */
+#define FINDING_WORSE  "worse"
+#define FINDING_BETTER "better"
+
+typedef struct finding_seeds { /* that prove such a change */
+    uint64_t first, n;
+} finding_seeds;
+
 typedef struct finding_example {
     uint64_t rank; /* the lowest are kept: a seed in `fuzz`, a length in `conformance` */
     uint64_t cost;
@@ -20,6 +29,7 @@ typedef struct finding_example {
     search_crash_site site;
     search_guilty_step guilty;
     search_reason_proof reason;
+    finding_seeds seeds;
     shown_step step;   /* of a difference, in the run of `story` */
     bool is_from_file; /* it is a file of --known, and no run of a seed */
     bool taken;        /* a worker has begun to shrink it, and was not paused */
@@ -54,6 +64,9 @@ finding *findings_add(finding_list *list, const char *cause, const char *title);
 bool findings_have(const finding_list *list, const char *cause);
 void findings_free(finding_list *list);
 
+bool finding_is_better(const finding *f);
+bool finding_is_measured(const finding *f); /* worse or better */
+
 /* Call this for each failure, with the modes that were on in it. */
 void finding_note_modes(finding *f, const char *modes);
 /* Appends "only in the mode ticks", or nothing.  A finding needs a mode if that was on in every
@@ -71,6 +84,7 @@ void finding_improve(finding_example *e, const char *text, const search_verdict 
 void finding_set_story(finding_example *e, const char *story);
 /* The guilty step of an example, or NULL if none is known. */
 struct json_t *finding_guilty_step_as_json(const finding_example *e);
+struct json_t *finding_seeds_as_json(const finding_example *e);
 /* Returns the cheapest example.  The finding must have one. */
 const finding_example *finding_best_example(const finding *f);
 /* Writes the best example, with its message, its library, `remarks` and the record of its cause

@@ -5,7 +5,9 @@
  * finding is called new. */
 #include "sim/base/memory.h"
 #include "sim/engines/outside/outside.h"
+#include "tools/load.h"
 #include "tools/search/search_worker.h"
+#include "tools/search/service.h"
 
 #include <assert.h>
 #include <stdlib.h>
@@ -42,6 +44,22 @@ static void schedule(void *self, pool_worker *w)
         pool_assign(w, &(pool_message){.head = &r->next, .head_bytes = sizeof r->next}, 0);
 }
 
+/* False: the file records no change of a measure. */
+static bool measure_file(const char *path, search_verdict *verdict)
+{
+    load file;
+    uint32_t files_n;
+    const char *text =
+        load_scenario(&file, path, NULL) ? scenario_files(file.scenario, &files_n)->text : "";
+    const char *rest = text;
+    cause_record record;
+    const bool is_change = cause_record_next(&rest, &record) && service_has_cause(record.cause);
+    if (is_change)
+        service_judge(text, scenario_config(file.scenario)->seed, record.cause, verdict);
+    load_free(&file);
+    return is_change;
+}
+
 /* A program such as a JVM takes far longer to start than to run a file, so one instance runs
  * them all.  A plug-in could damage its process, and starts quickly.  A surprise must also show
  * in a process of its own. */
@@ -55,7 +73,9 @@ static void work(void *self, pool_message *task)
     sim_text text = {0};
     search_verdict verdict;
     outside_reuse(shares_process);
-    known_run_file(path, c->bugs, worker_judge_of(!shares_process), &text, &verdict);
+    sim_text_put(&text, "");
+    if (!builds_are_compared() || !measure_file(path, &verdict))
+        known_run_file(path, c->bugs, worker_judge_of(!shares_process), &text, &verdict);
     if (shares_process && known_is_surprise(path, &verdict))
         known_run_file(path, c->bugs, worker_judge_of(true), &text, &verdict);
     pool_reply(

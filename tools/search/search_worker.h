@@ -14,6 +14,7 @@ typedef enum worker_message_kind {
     WORKER_REPEAT,   /* task: judge the run that killed the previous worker of the slot */
     WORKER_SHRINK,   /* task: shrink the text */
     WORKER_FOUND,    /* the run of the seed failed */
+    WORKER_MEASURED, /* its drill has shown that the new build is worse or better */
     WORKER_IMPROVED, /* a shorter text */
     WORKER_DONE,
 } worker_message_kind;
@@ -27,7 +28,8 @@ typedef struct worker_message {
     size_t slot;      /* of a task */
     uint64_t seed, cost;
     search_verdict verdict;
-    shown_step step; /* of a difference */
+    finding_seeds seeds; /* WORKER_MEASURED */
+    shown_step step;     /* of a difference */
 } worker_message;
 
 enum { WORKER_KNOWN_MAX = 128 };

@@ -93,6 +93,8 @@ static json_t *pack_finding(const finding *f)
             json_object_set_new(example, "guilty_step", finding_guilty_step_as_json(e));
         if (*e->step.events[BUILD_NEW])
             json_object_set_new(example, "step", pack_step(&e->step));
+        if (e->seeds.n)
+            json_object_set_new(example, "seeds", finding_seeds_as_json(e));
         if (e->is_from_file)
             json_object_set_new(example, "from_file", json_true());
         json_array_append_new(examples, example);
@@ -287,6 +289,10 @@ static bool merge_example(finding *f, json_t *example)
         e->shrunk = shrunk;
         finding_set_story(e, json_string_value(json_object_get(example, "story")));
         unpack_step(json_object_get(example, "step"), &e->step);
+        const json_t *seeds = json_object_get(example, "seeds");
+        const char *first = text_of(seeds, "first");
+        if (sim_parse_u64(first, strlen(first), &e->seeds.first))
+            e->seeds.n = (uint64_t)json_integer_value(json_object_get(seeds, "count"));
         e->at_limit = json_is_true(json_object_get(example, "at_limit"));
         e->out_of_time = json_is_true(json_object_get(example, "out_of_time"));
         e->is_from_file = json_is_true(json_object_get(example, "from_file"));

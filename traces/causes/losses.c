@@ -349,8 +349,9 @@ static bool is_about_promise(const char *subject)
 
 static bool is_about_entries(const char *subject)
 {
-    static const char *const others[] = {"follows", "role_changes", "transferring", "up",
-                                         "crashed", "paused",       "outage",       "elections"};
+    static const char *const others[] = {"follows", "role_changes", "transferring",
+                                         "up",      "crashed",      "paused",
+                                         "outage",  "elections"};
     for (size_t i = 0; i < sizeof others / sizeof *others; i++)
         if (strcmp(subject, others[i]) == 0)
             return false;

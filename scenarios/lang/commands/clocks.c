@@ -98,10 +98,13 @@ const scenario_command_info lang_clock_commands[] = {
                 "drift n2 -5%\n"
                 "await leader within 5s\n",
      .guesses = LANG_GUESSES({"clock clocks clock-drift clock-rate", "drift {n1} {1%}", NULL}),
-     .ops = &(const lang_ops){.role = SCENARIO_ROLE_FAULT,
-                              .undo = "drift TARGET 0%",
-                              .parse = parse_drift,
-                              .run = run_drift,
-                              .fault = SIM_FAULT_CLOCK}},
+     .ops =
+         &(const lang_ops){.role = SCENARIO_ROLE_FAULT,
+                           .undo = "drift TARGET 0%",
+                           .disturbances = LANG_DISTURBANCES(
+                               {.line = "drift {NODE} 40%", .words = "NODE's clock runs fast"}),
+                           .parse = parse_drift,
+                           .run = run_drift,
+                           .fault = SIM_FAULT_CLOCK}},
     {0},
 };

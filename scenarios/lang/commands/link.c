@@ -169,6 +169,11 @@ const scenario_command_info lang_link_quality_commands[] = {
          {"reliable reset-link normal link+up", "link {all} <-> {all} *ok*", NULL}),
      .ops = &(const lang_ops){.role = SCENARIO_ROLE_FAULT,
                               .undo = "link TARGET ok\nheal",
+                              .disturbances = LANG_DISTURBANCES(
+                                  {.line = "link {NODE <-> others} loss 30%",
+                                   .words = "NODE loses messages"},
+                                  {.line = "link {NODE <-> others} latency 20ms..40ms",
+                                   .words = "NODE has slow links"}),
                               .parse = parse_link,
                               .begin = begin_link,
                               .run = run_link}},

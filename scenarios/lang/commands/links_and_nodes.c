@@ -455,6 +455,9 @@ const scenario_command_info lang_link_commands[] = {
          {"disconnect disconnect-node unplug offline cut-off cutoff", "isolate {n1}", NULL}),
      .ops = &(const lang_ops){.role = SCENARIO_ROLE_FAULT,
                               .undo = "heal TARGET\nheal",
+                              .disturbances = LANG_DISTURBANCES(
+                                  {.line = "isolate {NODE}",
+                                   .words = "NODE is cut off"}),
                               .parse = lang_parse_several,
                               .run = run_isolate}},
     {.name = "cut",
@@ -474,6 +477,11 @@ const scenario_command_info lang_link_commands[] = {
           "cut {n1} <-> {others}", NULL}),
      .ops = &(const lang_ops){.role = SCENARIO_ROLE_FAULT,
                               .undo = "heal TARGET\nheal",
+                              .disturbances = LANG_DISTURBANCES(
+                                  {.line = "cut {others -> NODE}",
+                                   .words = "NODE hears nothing"},
+                                  {.line = "cut {NODE -> others}",
+                                   .words = "NODE is not heard"}),
                               .parse = parse_cut,
                               .run = run_cut}},
     {.name = "hold",
@@ -514,6 +522,9 @@ const scenario_command_info lang_link_commands[] = {
           "hold disk {n1}", NULL}),
      .ops = &(const lang_ops){.role = SCENARIO_ROLE_FAULT,
                               .undo = "release TARGET",
+                              .disturbances = LANG_DISTURBANCES(
+                                  {.line = "hold {NODE <-> others}",
+                                   .words = "NODE's messages are held up"}),
                               .parse = parse_hold,
                               .run = run_hold}},
     {.name = "release",
@@ -579,6 +590,9 @@ const scenario_command_info lang_link_commands[] = {
          {"freeze suspend sigstop pause-node hang gc gc-pause", "pause {...n1}", NULL}),
      .ops = &(const lang_ops){.role = SCENARIO_ROLE_FAULT,
                               .undo = "resume TARGET\nresume all",
+                              .disturbances = LANG_DISTURBANCES(
+                                  {.line = "pause {NODE}",
+                                   .words = "NODE is paused"}),
                               .parse = lang_parse_several,
                               .each = sim_pause,
                               .from = 1 << SIM_UP}},
@@ -618,6 +632,9 @@ const scenario_command_info lang_link_commands[] = {
           "crash {...n1}", NULL}),
      .ops = &(const lang_ops){.role = SCENARIO_ROLE_FAULT,
                               .undo = "restart TARGET\nrestart all",
+                              .disturbances = LANG_DISTURBANCES(
+                                  {.line = "crash {NODE}",
+                                   .words = "NODE crashes"}),
                               .parse = lang_parse_several,
                               .each = crash,
                               .from = 1 << SIM_UP | 1 << SIM_PAUSED}},
@@ -690,6 +707,9 @@ const scenario_command_info lang_link_commands[] = {
                               .markers = LANG_MARKERS({"wiped", SCENARIO_RECOVERS, true},
                                                       {"from", SCENARIO_RECOVERS, true},
                                                       {"forcing", SCENARIO_RECOVERS, true}),
+                              .disturbances = LANG_DISTURBANCES(
+                                  {.line = "crash NODE\nrestart NODE",
+                                   .words = "NODE restarts"}),
                               .parse = parse_restart,
                               .begin = begin_restart,
                               .each = restart,
@@ -747,6 +767,10 @@ const scenario_command_info lang_link_commands[] = {
                               .undo = "disk TARGET ok\nrestart TARGET",
                               .markers = LANG_MARKERS({"slow", SCENARIO_SLOWS_DISK, true},
                                                       {"error", SCENARIO_ORDERS_ERRORS, true}),
+                              .disturbances = LANG_DISTURBANCES(
+                                  {.line = "disk {NODE} slow 20ms",
+                                   .words = "NODE has a slow disk",
+                                   .need = SIM_NEEDS_ASYNC_WRITES}),
                               .parse = parse_disk,
                               .run = run_disk,
                               .depends_on_engine = true}},

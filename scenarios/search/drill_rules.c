@@ -1,0 +1,104 @@
+/* drill_rules.c - see drill_rules.h. */
+#include "scenarios/search/drill_rules.h"
+#include "scenarios/lang/disturbances.h"
+#include "scenarios/search/moves.h"
+#include "sim/measures.h"
+
+#include <assert.h>
+#include <string.h>
+
+static bool is_calm(const sim *t)
+{
+    const sim_id leader = search_newest_leader(t);
+    return leader && sim_count(sim_view_of(t, leader)->voters) >= 3 &&
+           search_is_fair(t, &(search_move){.verb = MOVE_PROBE_STAY, .node = leader}) &&
+           !sim_options_of(t)->snapshot_every && sim_options_of(t)->catch_up_rounds >= 10;
+}
+
+/* Whether the command is a request that must succeed, or else a follower's fault or repair. */
+static bool is_disturbance(const sim *t, const char *command, bool is_request)
+{
+    const sim_id leader = search_newest_leader(t);
+    const sim_id last = (sim_id)sim_nodes(t);
+    const bool has_spare = leader && !sim_has(search_members(sim_view_of(t, leader)), last);
+    sim_text lines = {0};
+    sim_text wanted = {0};
+    sim_text_char(&lines, '\n');
+    sim_text_format(&wanted, "\n%s\n", command);
+    for (uint32_t number = 1; lang_disturbance_at(number); number++) {
+        const lang_disturbance *d = lang_disturbance_at(number);
+        const bool adds = d->target == LANG_TARGET_SPARE;
+        if ((is_request ? !d->must_succeed : lang_is_operation(number)) || (adds && !has_spare))
+            continue;
+        lang_put_disturbance(number, adds ? sim_name(t, last) : DRILL_FOLLOWER, &lines);
+        sim_text_put(&lines, is_request ? " as " DRILL_REQUEST "\n" : "\n");
+        lang_put_repair(number, DRILL_FOLLOWER, &lines);
+    }
+    const bool is_listed = strstr(lines.at, wanted.at) != NULL;
+    sim_text_free(&lines);
+    sim_text_free(&wanted);
+    return is_listed;
+}
+
+/* Returns whether the promise still holds. */
+static bool follow_command(drill_watch *w, const sim *t, sim_verb verb, const char *text)
+{
+    if (verb == SIM_VERB_ADVANCE || verb == SIM_VERB_AWAIT) {
+        w->has_waited = w->request && strcmp(text, DRILL_AWAITS_ANSWER) == 0;
+        return true;
+    }
+    if (!w->has_begun) {
+        w->has_begun = true;
+        return strcmp(text, DRILL_NAMES_FOLLOWER) == 0 && is_calm(t) &&
+               !sim_measured_elections(t);
+    }
+    if (verb == SIM_VERB_LOAD) {
+        w->has_load = strcmp(text, "load off") != 0;
+        return true;
+    }
+    if (w->request)
+        return false;
+    if (w->has_load && !w->has_trouble && is_disturbance(t, text, true)) {
+        w->request = verb;
+        return true;
+    }
+    w->has_trouble = true;
+    return is_disturbance(t, text, false);
+}
+
+void drill_watch_observe(drill_watch *w, const sim *cluster, const sim_event *e)
+{
+    if (w->is_void)
+        return;
+    if (e->kind == SIM_EVENT_COMMAND) {
+        w->is_void =
+            !follow_command(w, cluster, e->as.command.verb_id, e->as.command.head.text);
+    } else if (e->kind == SIM_EVENT_EXPECT && !e->as.expect.passed) {
+        const char *condition = e->as.expect.condition;
+        w->is_void = true;
+        if (w->request)
+            w->is_broken =
+                w->has_waited && (strcmp(condition, DRILL_SUCCESS) == 0 ||
+                                  strstr(condition, "not " DRILL_REQUEST " pending"));
+        else
+            w->is_broken = w->has_trouble && strcmp(condition, DRILL_NO_TERM) == 0 &&
+                           search_tolerates_cuts(cluster);
+    }
+}
+
+void drill_watch_describe(const drill_watch *w, const char *found, search_verdict *out)
+{
+    assert(w->is_broken);
+    const char *cause =
+        !w->request ? "one follower's trouble begins a term despite pre-vote and check-quorum"
+        : w->request == SIM_VERB_TRANSFER
+            ? "a leadership transfer under load does not succeed, although there is no fault"
+            : "a membership change under load does not succeed, although there is no fault";
+    search_begin_verdict(out, VERDICT_STUCK,
+                         w->request ? "failed request" : "needless election", "");
+    search_append_line(out->cause, " ");
+    search_append_line(out->cause, cause);
+    search_append_line(out->message, cause);
+    search_append_line(out->message, ": ");
+    search_append_line(out->message, found);
+}

@@ -1,0 +1,32 @@
+/* drill_rules.h - recognizes a broken rule of the drills in the events of a scenario.
+ *
+ * Both rules are for three or more voters under load, whose leader is idle at the beginning:
+ *
+ *   - Without a fault, a transfer or a membership change succeeds.
+ *   - With pre-vote and check-quorum, one follower's trouble begins no term.
+ *
+ * Any command that a drill would not have ends the promise.  So the shrinker cannot arrive at a
+ * scenario that a correct engine fails.  Stored findings have the lines below, and the lines of
+ * the disturbances, so those must not change. */
+#ifndef SCENARIOS_SEARCH_DRILL_RULES_H
+#define SCENARIOS_SEARCH_DRILL_RULES_H
+#include "scenarios/search/verdict.h"
+
+#define DRILL_FOLLOWER       "peer"
+#define DRILL_NAMES_FOLLOWER "let " DRILL_FOLLOWER " = any follower"
+#define DRILL_NO_TERM        "elections 0"
+#define DRILL_REQUEST        "order"
+#define DRILL_AWAITS_ANSWER  "await not " DRILL_REQUEST " pending within 1min"
+#define DRILL_SUCCESS        DRILL_REQUEST " ok"
+
+typedef struct drill_watch { /* zero before the first event */
+    bool is_void;            /* the run is no such drill */
+    bool has_begun, has_load, has_trouble, has_waited, is_broken;
+    sim_verb request; /* SIM_VERB_OTHER: none yet */
+} drill_watch;
+
+void drill_watch_observe(drill_watch *w, const sim *cluster, const sim_event *e);
+/* For a run whose watch has `is_broken`. */
+void drill_watch_describe(const drill_watch *w, const char *found, search_verdict *out);
+
+#endif

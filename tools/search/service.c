@@ -1,0 +1,298 @@
+/* service.c - see service.h. */
+#include "tools/search/service.h"
+#include "scenarios/search/story.h"
+#include "sim/base/hash.h"
+#include "sim/base/memory.h"
+#include "tools/search/sign_test.h"
+#include "traces/measures/measurement.h"
+
+#include <assert.h>
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+
+enum {
+    SEEDS_MAX = 1000, /* of one test, which gives up long before */
+    PROMISING = 30,   /* the evidence for which a drill is worth simplifying */
+    STILL_THERE = 9,  /* and for which a simpler one is kept */
+    CLAIMS = 2 * SIM_MEASURE_COUNT,
+};
+
+/* A smaller change does not count.  They are in microseconds, or in hundredths of a count. */
+static const uint64_t floors[SIM_MEASURE_COUNT] = {
+    [SIM_MEASURE_AWAIT] = 2000,          [SIM_MEASURE_OUTAGE] = 20000,
+    [SIM_MEASURE_UNSERVED_WRITES] = 150, [SIM_MEASURE_WRITE_LATENCY] = 1000,
+    [SIM_MEASURE_ELECTIONS] = 25,        [SIM_MEASURE_CATCH_UP] = 10000,
+    [SIM_MEASURE_MESSAGES] = 1000,
+};
+
+/* That one build has the higher values of a measure. */
+typedef struct claim {
+    sim_measure_kind kind;
+    build_side high, low;
+} claim;
+
+static claim claim_at(int i)
+{
+    return (claim){(sim_measure_kind)(i / 2), i % 2 ? BUILD_OLD : BUILD_NEW,
+                   i % 2 ? BUILD_NEW : BUILD_OLD};
+}
+
+static const char *direction_of(build_side high)
+{
+    return high == BUILD_NEW ? FINDING_WORSE : FINDING_BETTER;
+}
+
+static search_verdict verdict_of(claim c)
+{
+    search_verdict v = {0};
+    search_begin_verdict(&v, VERDICT_STUCK, direction_of(c.high), "");
+    search_append_line(v.cause, " ");
+    search_append_line(v.cause, sim_measure_table[c.kind].name);
+    return v;
+}
+
+/* ---- pairs of runs ----------------------------------------------------------------------- */
+
+typedef struct pair {
+    uint64_t text_hash, seed;
+    build_measures of[BUILDS];
+} pair;
+
+/* The claims about one drill mostly ask for the same runs. */
+typedef struct player {
+    const volatile bool *stop;
+    bool has_given_up;
+    pair *played;
+    size_t n, capacity;
+} player;
+
+/* The result is valid until the next call. */
+static const pair *play(player *p, const char *text, uint64_t seed)
+{
+    const uint64_t hash = sim_hash_bytes(0, text, strlen(text));
+    for (size_t i = 0; i < p->n; i++)
+        if (p->played[i].text_hash == hash && p->played[i].seed == seed)
+            return &p->played[i];
+    p->played = sim_grow(p->played, &p->capacity, p->n + 1, sizeof *p->played);
+    pair *added = &p->played[p->n++];
+    *added = (pair){.text_hash = hash, .seed = seed};
+    for (build_side side = 0; side < BUILDS; side++)
+        builds_measure(side, &(build_trial){.text = text, .stop = p->stop}, seed,
+                       &added->of[side]);
+    p->has_given_up |= p->stop && *p->stop;
+    return added;
+}
+
+static uint64_t value_of(const pair *x, build_side side, sim_measure_kind kind)
+{
+    return x->of[side].values[kind].value * (sim_measure_table[kind].is_duration ? 1 : 100);
+}
+
+static bool has_both(const pair *x, sim_measure_kind kind)
+{
+    return x->of[BUILD_NEW].has[kind] && x->of[BUILD_OLD].has[kind];
+}
+
+static bool is_above(uint64_t high, uint64_t low, sim_measure_kind kind)
+{
+    return high >= low + floors[kind] && high >= low + (low / 10);
+}
+
+static bool supports(const pair *x, claim c)
+{
+    return has_both(x, c.kind) && !x->of[c.low].values[c.kind].is_lower_bound &&
+           is_above(value_of(x, c.high, c.kind), value_of(x, c.low, c.kind), c.kind);
+}
+
+/* ---- evidence ---------------------------------------------------------------------------- */
+
+typedef struct evidence {
+    sign_test test;
+    uint32_t measured; /* the pairs that have both values, and make the sums */
+    uint64_t sum[BUILDS], unserved[BUILDS];
+    uint32_t failed[BUILDS];
+    bool has_lower_bound[BUILDS];
+} evidence;
+
+static void add_pair(evidence *e, const pair *x, claim c)
+{
+    e->test.pairs++;
+    e->test.wins += supports(x, c);
+    e->test.losses += supports(x, (claim){c.kind, c.low, c.high});
+    e->measured += has_both(x, c.kind);
+    for (build_side side = 0; side < BUILDS; side++) {
+        e->failed[side] += x->of[side].has_failed;
+        if (has_both(x, SIM_MEASURE_UNSERVED_WRITES))
+            e->unserved[side] += value_of(x, side, SIM_MEASURE_UNSERVED_WRITES);
+        if (!has_both(x, c.kind))
+            continue;
+        e->sum[side] += value_of(x, side, c.kind);
+        e->has_lower_bound[side] |= x->of[side].values[c.kind].is_lower_bound;
+    }
+}
+
+/* A build that does less work needs fewer messages and less time for it.  That never makes the
+ * new build better, and makes it worse only if the work is about the same. */
+static bool matters(const evidence *e, claim c)
+{
+    assert(e->measured);
+    const uint64_t high = e->sum[c.high] / e->measured;
+    const uint64_t low = e->sum[c.low] / e->measured;
+    if (!is_above(high, low, c.kind))
+        return false;
+    if (c.high == BUILD_OLD)
+        return high - low >= high / 10 && e->unserved[BUILD_NEW] <= e->unserved[BUILD_OLD] &&
+               e->failed[BUILD_NEW] <= e->failed[BUILD_OLD] && !e->has_lower_bound[BUILD_NEW];
+    return c.kind != SIM_MEASURE_MESSAGES ||
+           !is_above(e->unserved[BUILD_OLD] / e->test.pairs,
+                     e->unserved[BUILD_NEW] / e->test.pairs, SIM_MEASURE_UNSERVED_WRITES);
+}
+
+/* Plays the seeds from `first` on, and returns whether the evidence has reached `wanted`. */
+static bool gather(player *p, const char *text, uint64_t first, claim c, double wanted,
+                   evidence *e)
+{
+    *e = (evidence){0};
+    while (!p->has_given_up && !sign_test_is_futile(&e->test)) {
+        if (sign_test_evidence(&e->test) >= wanted)
+            return matters(e, c);
+        assert(e->test.pairs < SEEDS_MAX);
+        const pair *x = play(p, text, first + e->test.pairs);
+        if (x->of[BUILD_NEW].hung || x->of[BUILD_OLD].hung) /* each hang takes seconds */
+            break;
+        add_pair(e, x, c);
+    }
+    return false;
+}
+
+/* The first seed of the proof.  The seeds of the earlier tests come SEEDS_MAX later. */
+static uint64_t first_fresh_seed(uint64_t seed)
+{
+    return seed < UINT64_MAX - (UINT64_C(2) * SEEDS_MAX) ? seed + 1 : 1;
+}
+
+/* ---- a drill ----------------------------------------------------------------------------- */
+
+typedef struct comparison {
+    const search_space *space;
+    player player;
+    sim_text text; /* of the drill that was tested last */
+    evidence evidence;
+} comparison;
+
+static bool test_drill(comparison *x, const search_run *run, claim c, double wanted)
+{
+    sim_text_clear(&x->text);
+    search_run_write(x->space, run, &x->text);
+    return gather(&x->player, x->text.at,
+                  first_fresh_seed(run->seed) + (wanted < SIGN_TEST_PROOF ? SEEDS_MAX : 0), c,
+                  wanted, &x->evidence);
+}
+
+static void simplify(comparison *x, search_run *run, claim c)
+{
+    for (uint32_t part = 0; part < DRILL_PARTS; part++) {
+        search_run simpler = *run;
+        if (search_simplify_drill(&simpler, part) && test_drill(x, &simpler, c, STILL_THERE))
+            *run = simpler;
+    }
+}
+
+static void put_mean(const evidence *e, build_side side, sim_measure_kind kind, sim_text *out)
+{
+    sim_text_put(out, e->has_lower_bound[side] ? ">" : "");
+    measure_put_value(kind, e->sum[side] / e->measured, out);
+}
+
+static void put_message(const evidence *e, const search_run *run, claim c, sim_text *out)
+{
+    sim_text_format(out, "%s: ", sim_measure_table[c.kind].name);
+    put_mean(e, BUILD_OLD, c.kind, out);
+    sim_text_put(out, " -> ");
+    put_mean(e, BUILD_NEW, c.kind, out);
+    sim_text_put(out, c.kind == SIM_MEASURE_AWAIT ? " for a read at the end when " : " when ");
+    search_describe_drill(&run->drill, out);
+    sim_text_format(out, "; %s with %" PRIu32 " of %" PRIu32 " seeds, %s with %" PRIu32,
+                    direction_of(c.high), e->test.wins, e->test.pairs, direction_of(c.low),
+                    e->test.losses);
+}
+
+static void report(const comparison *x, const search_run *run, claim c,
+                   const service_client *client)
+{
+    service_change change = {.verdict = verdict_of(c),
+                             .seeds = {first_fresh_seed(run->seed), x->evidence.test.pairs},
+                             .text = x->text.at};
+    sim_text words = {0};
+    put_message(&x->evidence, run, c, &words);
+    search_append_line(change.verdict.message, words.at);
+    builds_name(&change.verdict);
+    sim_text_clear(&words);
+    sim_text_format(&words, "the new build is %s in %s when ", direction_of(c.high),
+                    sim_measure_table[c.kind].name);
+    search_describe_drill(&run->drill, &words);
+    search_outline outline;
+    search_outline_clear(&outline);
+    search_name_failure(&outline, words.at);
+    sim_text_clear(&words);
+    search_write_story(x->text.at, &outline, &words);
+    change.story = words.at;
+    client->report(run->seed, &change);
+    sim_text_free(&words);
+}
+
+void service_compare(const search_space *space, const search_run *run,
+                     const service_client *client)
+{
+    comparison x = {.space = space, .player.stop = space->stop};
+    search_run_write(space, run, &x.text);
+    const pair own = *play(&x.player, x.text.at, run->seed);
+    for (int i = 0; i < CLAIMS; i++) {
+        const claim c = claim_at(i);
+        const search_verdict suspected = verdict_of(c);
+        if (!supports(&own, c) || !client->is_wanted(suspected.cause) ||
+            !test_drill(&x, run, c, PROMISING))
+            continue;
+        search_run simple = *run;
+        simplify(&x, &simple, c);
+        if (test_drill(&x, &simple, c, SIGN_TEST_PROOF))
+            report(&x, &simple, c, client);
+        else if (test_drill(&x, run, c, SIGN_TEST_PROOF))
+            report(&x, run, c, client);
+    }
+    sim_text_free(&x.text);
+    free(x.player.played);
+}
+
+/* ---- a stored scenario ------------------------------------------------------------------- */
+
+/* CLAIMS if there is none. */
+static int claim_with_cause(const char *cause)
+{
+    int i = 0;
+    for (; i < CLAIMS; i++) {
+        const search_verdict v = verdict_of(claim_at(i));
+        if (strcmp(v.cause, cause) == 0)
+            break;
+    }
+    return i;
+}
+
+bool service_has_cause(const char *cause)
+{
+    return claim_with_cause(cause) < CLAIMS;
+}
+
+void service_judge(const char *text, uint64_t seed, const char *cause, search_verdict *out)
+{
+    assert(service_has_cause(cause));
+    const claim c = claim_at(claim_with_cause(cause));
+    player p = {0};
+    evidence e;
+    *out =
+        c.high == BUILD_OLD || gather(&p, text, first_fresh_seed(seed), c, SIGN_TEST_PROOF, &e)
+            ? verdict_of(c)
+            : (search_verdict){.result = VERDICT_PASSED};
+    free(p.played);
+}

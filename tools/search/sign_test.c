@@ -1,0 +1,28 @@
+/* sign_test.c - see sign_test.h. */
+#include "tools/search/sign_test.h"
+
+/* pow() may round differently on the machine of another shard. */
+static double power(double base, uint32_t exponent)
+{
+    double result = 1;
+    while (exponent--)
+        result *= base;
+    return result;
+}
+
+double sign_test_evidence(const sign_test *test)
+{
+    static const double stakes[] = {0.98, 0.8, 0.55};
+    enum { GAMBLERS = sizeof stakes / sizeof *stakes };
+    double coins = 0;
+    for (int i = 0; i < GAMBLERS; i++)
+        coins += power(1 + stakes[i], test->wins) * power(1 - stakes[i], test->losses);
+    return coins / GAMBLERS;
+}
+
+bool sign_test_is_futile(const sign_test *test)
+{
+    /* A long test gets more slack, because more would be lost with it. */
+    const double slack = 1.4 + ((double)test->wins * test->wins / 2);
+    return sign_test_evidence(test) * slack < power(1.15, test->pairs);
+}
