@@ -153,7 +153,11 @@ void search_describe_drill(const search_drill *drill, sim_text *out)
         if (!drill->acts[i].number)
             continue;
         sim_text_put(out, out->len == start ? "" : i == DRILL_LATER ? ", and later " : " and ");
-        lang_put_disturbance_words(drill->acts[i].number, targets[drill->acts[i].target], out);
+        const lang_target target = drill->acts[i].target;
+        const bool is_same =
+            i == DRILL_SECOND && has_target(drill->acts, drill->acts + i, target);
+        lang_put_disturbance_words(drill->acts[i].number,
+                                   is_same ? "that node" : targets[target], out);
     }
     sim_text_put(out, out->len == start ? "nothing is disturbed"
                       : drill->is_idle  ? " before the load begins"

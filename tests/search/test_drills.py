@@ -1,0 +1,169 @@
+"""Drills say which of two builds serves better, and hold one build to two rules."""
+
+import csv
+import json
+import re
+import shlex
+import statistics
+from pathlib import Path
+from xml.etree import ElementTree
+
+import pytest
+from test_causes import fuzz, plugin
+
+pytestmark = pytest.mark.usefixtures("planted_bugs")
+BUG = "--bug=transfer_takes_writes"
+TRANSFER = ("--seeds=98..98", BUG, "--against=native")
+ELECTION_TIMER = "sim_outbox_timer(&s->out, SIM_TIMER_ELECTION, s->config.election_min,"
+LINE = re.compile(
+    r"(?m)^(worse |better) (\w+): >?([\d.]+)m?s? -> >?([\d.]+)m?s? when .+; "
+    r"\w+ with (\d+) of (\d+) seeds, \w+ with (\d+)\n.*\n((?: +wavetank run .*\n)+)"
+)
+SET_UP = "cluster 3\noption pre_vote on\noption check_quorum on\n"
+CALM = 'prepare "calm"\nawait leader within 2s\nadvance 125ms\nlet peer = any follower\n'
+LOAD = 'section "drill"\nload "add 1" every 3ms\n'
+ORDER = "transfer leader -> peer as order\nawait not order pending within 1min\nexpect order ok\n"
+
+
+def with_timer(t, name, code):
+    return plugin(t, name, file=f"{name}.c", timer=(ELECTION_TIMER, code))
+
+
+def worse(findings):
+    return {f["cause"]: f for f in findings if f["title"] == "worse"}
+
+
+def values(t, folder, measure):
+    """By engine."""
+    found = {}
+    (table,) = Path(t.path(folder), "measures").rglob("*.csv")
+    for row in csv.DictReader(table.read_text().splitlines()):
+        if row["measure"] == measure:
+            found.setdefault(row["engine"], []).append(float(row["value"]))
+    return found
+
+
+def test_the_core_passes_its_drills(t):
+    _, summary = fuzz(t, "-j1", "--seeds=1..1480", "--shard=37/37", code=0)
+    assert summary["outcomes"] == {"judged": 40, "failed": 0, "not_judged": {}}
+
+
+@pytest.mark.slow
+def test_a_line_comes_first_and_its_commands_give_its_figures(t):
+    shown = t.wavetank("fuzz", *TRANSFER, "--junit=j.xml").expect(1, out="0 judged to the end, 1 f")
+    assert shown.out.startswith("worse  ") and "\nfound  difference" in shown.out
+    line = next(line for line in LINE.findall(shown.out) if line[1] == "elections")
+    for command in line[7].splitlines():
+        t.wavetank(*shlex.split(command)[1:]).expect(0)
+    old, new = (values(t, f"out/{side}", "elections")["native"] for side in ("old", "new"))
+    means = [statistics.mean(old), statistics.mean(new)]
+    assert means == pytest.approx([float(line[2]), float(line[3])], abs=0.011)
+    changes = [new[i] - before for i, before in enumerate(old)]
+    counts = [sum(c > 0 for c in changes), len(changes), sum(c < 0 for c in changes)]
+    assert counts == [int(number) for number in line[4:7]]
+    types = [f.get("type") for f in ElementTree.parse(t.path("j.xml")).iter("failure")]
+    assert types == ["worse"] * shown.out.count("worse  ") + ["difference"]
+
+
+@pytest.mark.slow
+@pytest.mark.long
+def test_a_kept_file_hides_its_measure_while_it_shows_it(t):
+    first = worse(fuzz(t, *TRANSFER, "--found=kept")[0])
+    findings, summary = fuzz(t, *TRANSFER, "--known=kept", code=0)
+    assert worse(findings).keys() == first.keys() and summary["known"] == len(findings)
+    path = first["worse: outage"]["file"]
+    t.write(path, t.read(path).replace("transfer leader -> peer", "").replace("\n", "\r\n"))
+    findings, _ = fuzz(t, *TRANSFER, "--known=kept")
+    assert [f["cause"] for f in findings if not f["known"]] == ["worse: outage"]
+
+
+@pytest.mark.slow
+@pytest.mark.long
+def test_jobs_and_shards_do_not_change_the_lines(t):
+    def lines(*words):
+        findings, summary = fuzz(t, *words)
+        return [*worse(findings).values(), *summary["better"]]
+
+    search = ("--seeds=770..860", *TRANSFER[1:])
+    whole = lines("-j1", *search)
+    assert {line["kind"] for line in whole} == {"finding", "better"}
+    assert lines("-j3", *search) == whole
+    for shard in (1, 2):
+        t.wavetank("fuzz", *search, f"--shard={shard}/2", f"--found=shards/{shard}")
+    assert lines("--merge", "shards") == whole
+
+
+@pytest.mark.slow
+@pytest.mark.long
+def test_an_improvement_is_shown_but_is_no_finding(t):
+    late = ELECTION_TIMER.replace("s->config.election_min,", "400000, 500000); if (0)")
+    old, new = with_timer(t, "slow", late), plugin(t, "quick")
+    search = ("--seeds=1..70", "--shard=7/7", f"--engine={new}", f"--against={old}")
+    findings, summary = fuzz(t, *search, "--found=kept")
+    assert summary["new"] == len(findings) and "worse: outage" not in worse(findings)
+    shown = t.wavetank("fuzz", *search, "--known=kept", "--junit=j.xml").expect(0)
+    assert not shown.err and "better-" not in t.read("j.xml")
+    line = next(line for line in LINE.findall(shown.out) if line[:2] == ("better", "outage"))
+    t.wavetank(*shlex.split(line[7])[1:]).expect(0)
+    assert [len(each) for each in values(t, "out", "outage").values()] == [int(line[5])] * 2
+
+
+@pytest.mark.slow
+@pytest.mark.long
+def test_a_build_that_serves_less_is_not_better_for_its_fewer_messages(t):
+    late = ELECTION_TIMER.replace("s->config.election_min,", "600000, 690000); if (0)")
+    new, old = with_timer(t, "slow", late), plugin(t, "quick")
+    findings, summary = fuzz(t, "--seeds=1..70", "--shard=7/7", "--engine", new, "--against", old)
+    t.wavetank(*shlex.split(worse(findings)["worse: unserved_writes"]["reproduce"])[1:]).expect(0)
+    before, now = map(sum, values(t, "out", "messages").values())
+    assert now < 0.9 * before
+    seed = worse(findings)["worse: unserved_writes"]["first_seed"]
+    assert seed not in [line["first_seed"] for line in summary["better"]]
+
+
+@pytest.mark.slow
+@pytest.mark.long
+def test_other_random_numbers_are_neither_worse_nor_better(t):
+    new = with_timer(t, "twice", f"{ELECTION_TIMER} s->config.election_max);")
+    builds = ("--engine", new, "--against", plugin(t, "once"))
+    findings, summary = fuzz(t, "--seeds=1..700", "--shard=7/7", *builds)
+    assert summary["outcomes"]["failed"] > 90 and not worse(findings) and not summary["better"]
+
+
+@pytest.mark.slow
+def test_a_failed_transfer_is_a_finding_that_the_fix_passes(t):
+    (finding,), _ = fuzz(t, "--seeds=74..74", BUG, "--found=kept")
+    assert finding["cause"].startswith("failed request: a leadership transfer under load")
+    t.wavetank("run", BUG, finding["file"]).expect(1)
+    t.wavetank("run", "--seeds=1..20", finding["file"]).expect(0)
+    assert fuzz(t, "--seeds=74..74", BUG, "--known=kept", code=0)[1]["known"] == 1
+
+
+@pytest.mark.parametrize(
+    ("text", "is_finding"),
+    [
+        (SET_UP + CALM + LOAD + ORDER, True),
+        (SET_UP + CALM + LOAD + "isolate peer\n" + ORDER, False),
+        (SET_UP + CALM + LOAD + ORDER.replace("1min", "1ms"), False),
+        (SET_UP + "option latency 30ms..40ms\n" + CALM + LOAD + ORDER, False),
+        (SET_UP + CALM + LOAD + "crash leader\nadvance 1s\nexpect elections 0\n", False),
+        ("cluster 3\n" + CALM + LOAD + "isolate peer\nadvance 1s\nexpect elections 0\n", False),
+        (SET_UP + CALM.replace("prepare", "section") + "pause peer\nexpect elections 0\n", False),
+    ],
+)
+def test_a_rule_holds_only_where_raft_promises_it(t, text, is_finding):
+    t.wavetank("run", "--no-trace", BUG, t.scenario("kept/x.scenario", text)).expect(1)
+    shown = t.wavetank("fuzz", "--json", "--seeds=1..1", BUG, "--known=kept").expect(0)
+    assert json.loads(shown.out)["runs"] == 1
+    assert ("shows no finding" not in shown.err) == is_finding, shown.err
+
+
+@pytest.mark.slow
+@pytest.mark.long
+def test_a_follower_that_begins_a_term_despite_pre_vote_is_a_finding(t):
+    claims = (".timer = timer,", ".always_pre_vote = true, .always_checks_quorum = true,")
+    engine = plugin(t, "boastful", file="boastful.c", traits=claims)
+    findings, _ = fuzz(t, "--seeds=1..740", "--shard=37/37", "--engine", engine)
+    assert [f["title"] for f in findings] == ["needless election"]
+    assert findings[0]["commands"] <= 8
+    t.wavetank("run", "--option=pre_vote=on", findings[0]["file"]).expect(0)
