@@ -33,6 +33,7 @@ scenario_files = files(
   'lang/conditions/measures.c',
   'lang/conditions/nodes.c',
   'lang/conditions/numbers.c',
+  'lang/conditions/parts.c',
   'lang/conditions/replication.c',
   'lang/conditions/requests.c',
   'lang/diagnostics.c',

@@ -17,16 +17,6 @@ void sim_load(sim *t, const char *command, size_t len, sim_us every, sim_set nod
                                   .nodes = nodes};
 }
 
-sim_id sim_newest_leader(const sim *t)
-{
-    const sim_node *leader = NULL;
-    for (const sim_node *n = t->node + 1; n <= t->node + t->nodes; n++)
-        if (n->view.role == SIM_LEADER && n->lifecycle != SIM_CRASHED &&
-            (!leader || n->view.term > leader->view.term))
-            leader = n;
-    return leader ? leader->id : 0;
-}
-
 void sim_load_propose(sim *t)
 {
     sim_steady_client *load = &t->load;

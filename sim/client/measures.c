@@ -107,7 +107,7 @@ static uint32_t count_faults(const sim *t)
 {
     const sim_network *w = &t->network;
     uint32_t n = 0;
-    for (sim_id id = 1; id <= t->nodes; id++) {
+    for (sim_id id = 1; id <= (sim_id)t->nodes; id++) {
         const bool faults[] = {sim_lifecycle_of(t, id) != SIM_UP,
                                sim_disk_is_held(t, id),
                                sim_persisted_is_held(t, id),
@@ -121,11 +121,21 @@ static uint32_t count_faults(const sim *t)
         n += sim_count(w->cut[id]) + sim_count(w->held[id]);
         for (uint32_t type = 0; w->held_types && type < t->engine->type_count; type++)
             n += sim_count(w->held_types[type][id]);
-        for (sim_id to = 1; w->qualities && to <= t->nodes; to++)
+        for (sim_id to = 1; w->qualities && to <= (sim_id)t->nodes; to++)
             n += sim_link_quality_at(t, id, to)->loss_ppm ||
                  sim_link_quality_at(t, id, to)->has_latency;
     }
     return n;
+}
+
+sim_id sim_newest_leader(const sim *t)
+{
+    const sim_node *leader = NULL;
+    for (const sim_node *n = t->node + 1; n <= t->node + t->nodes; n++)
+        if (n->view.role == SIM_LEADER && n->lifecycle != SIM_CRASHED &&
+            (!leader || n->view.term > leader->view.term))
+            leader = n;
+    return leader ? leader->id : 0;
 }
 
 /* Without a leader, the node that has committed most knows the members best. */
@@ -173,7 +183,7 @@ void sim_measure_after_change(sim *t, bool is_repair)
     m->catch_up.began = t->now;
     m->catch_up.index = m->committed;
     m->catch_up.arrived = 0;
-    for (sim_id id = 1; id <= t->nodes; id++)
+    for (sim_id id = 1; id <= (sim_id)t->nodes; id++)
         m->catch_up.arrived |= t->node[id].applied >= m->committed ? sim_one(id) : 0;
     if (is_repair)
         check_catch_up(m);

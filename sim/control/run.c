@@ -557,12 +557,3 @@ void sim_observe(sim *t, sim_observer observer)
     t->observers[t->observers_n++] = observer;
     t->shown_kinds = UINT64_MAX;
 }
-
-void sim_sample(sim *t, sim_observer sampler, uint64_t kinds)
-{
-    static_assert(SIM_EVENT_COUNT <= 64, "each kind needs a bit");
-    assert(!t->sampler.event && sampler.event);
-    t->sampler = sampler;
-    t->sampled_kinds = kinds;
-    t->shown_kinds |= kinds;
-}

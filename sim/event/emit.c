@@ -237,3 +237,12 @@ bool sim_fail_violated(const sim *t, sim_error *error)
     sim_hint(error, "the cluster stands still since event %" PRIu64, t->violation.seq);
     return false;
 }
+
+void sim_sample(sim *t, sim_observer sampler, uint64_t kinds)
+{
+    static_assert(SIM_EVENT_COUNT <= 64, "each kind needs a bit");
+    assert(!t->sampler.event && sampler.event);
+    t->sampler = sampler;
+    t->sampled_kinds = kinds;
+    t->shown_kinds |= kinds;
+}

@@ -223,7 +223,7 @@ expect one ok "1"
 @pytest.mark.slow
 def test_the_report_has_the_librarys_log_and_a_leader_shows_its_match_indexes(t, engine):
     t.scenario("wrong.scenario", 'cluster 3\nisolate n3\nelect n1\nexpect n1 follower\n')
-    t.wavetank("run", "--engine", engine, "--engine-log", "calls", "wrong.scenario").expect(
+    t.wavetank("run", "--engine", engine, "--verbose", "--engine-log", "calls", "wrong.scenario").expect(
         1, out="INFO: 1 became leader at term 1")
     check('"match":{"n2":1,"n3":0}' in t.read("calls"), t.read("calls"))
 

@@ -86,7 +86,7 @@ def test_a_wrong_line_is_refused(t, line, said):
 
 
 def test_the_report_names_the_error_and_its_repair(t):
-    t.wavetank("run", scenario(t, NEEDS_N2)).expect(
+    t.wavetank("run", "--verbose", scenario(t, NEEDS_N2)).expect(
         1,
         out=[
             "n2 is down (storage error, line 6).",
@@ -150,7 +150,7 @@ def test_a_library_may_refuse_or_resign(t, face):
 def test_a_leader_that_resigns_is_explained_by_its_error(t, face):
     script = LED + "disk n1 error write; " + WRITE + "expect n1 leader"
     said = ["n1 stepped down (line 6): it had a storage error", "follower: it had a storage error"]
-    styled(t, face, "RESIGNS", script).expect(1, out=said)
+    styled(t, face, "RESIGNS", script, "--verbose").expect(1, out=said, not_out="wrote anything")
 
 
 def test_a_lost_election_is_not_blamed_on_a_leader_that_nobody_knows(t):
@@ -188,7 +188,7 @@ def test_a_legal_reaction_is_not_called_a_broken_rule(t):
 @pytest.mark.slow
 def test_a_running_node_that_gave_up_is_named(t):
     engine = python_engine("storage_engine", "skips")
-    t.wavetank("run", "--engine", engine, scenario(t, NEEDS_N2)).expect(
+    t.wavetank("run", "--verbose", "--engine", engine, scenario(t, NEEDS_N2)).expect(
         1,
         out=["n2 has had a storage error (line 6).", "fails in Store.write"],
         not_out="Raft's rule",

@@ -44,7 +44,8 @@ def microseconds(text):
 def measures_of_load(events, start, end):
     loads = [e for e in events if e["kind"] == "command" and e["verb"] == "load"]
     asked = {e["id"]: e for e in events if e["kind"] == "request" and e["command"] == "add 1"}
-    acks = [e for e in events if e["kind"] == "response" and e["status"] == "ok" and e["id"] in asked]
+    answers = [e for e in events if e["kind"] == "response" and e["id"] in asked]
+    acks = [e for e in answers if e["status"] == "ok"]
     due, outages = 0, []
     for load, stop in zip(loads, [*(e["at_us"] for e in loads[1:]), end]):
         if load["text"] == "load off":
@@ -54,7 +55,8 @@ def measures_of_load(events, start, end):
                 due += 2 if " to " in load["text"] else 1
                 ack = next((e["at_us"] for e in acks if at < e["at_us"] <= stop), None)
                 outages.append(((ack or stop) - at, ack is not None))
-    took = [e["at_us"] - asked[e["id"]]["at_us"] for e in acks if asked[e["id"]]["seq"] > start["seq"]]
+    counted = [e for e in acks if asked[e["id"]]["seq"] > start["seq"]]
+    took = [e["at_us"] - asked[e["id"]]["at_us"] for e in counted]
     result = {"outage": max(outages), "unserved_writes": (due - len(took), True)} if due else {}
     return result | ({"write_latency": (int(statistics.median(took)), True)} if took else {})
 

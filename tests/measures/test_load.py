@@ -86,7 +86,8 @@ def test_shrinking_keeps_the_bound_and_its_fault(t, bound):
 
 
 def test_prepare_is_left_out_in_every_command(t):
-    script = f'cluster 2; prepare "a"; elect n1; section "b"; {LOAD}; advance 30ms; expect elections 0'
+    script = f'cluster 2; prepare "a"; elect n1; section "b"; {LOAD}; advance 30ms'
+    script += "; expect elections 0"
     run(t, script, "--every-order").expect(0)
     t.wavetank("shrink", "x.scenario").expect(2, err="passes")
 

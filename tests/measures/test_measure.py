@@ -57,7 +57,8 @@ def test_a_wait_that_does_not_end_counts_as_longer_than_its_limit(t):
 
 
 def test_a_run_that_fails_early_improves_no_figure(t):
-    script = f"{FAILOVER}; expect n2 leader; advance 1s; crash n2; restart all; await leader within 5s"
+    script = f"{FAILOVER}; expect n2 leader; advance 1s; crash n2; restart all"
+    script += "; await leader within 5s"
     result = measure(t, script, "--seeds", "1..20").expect(1)
     assert cells(result, "messages")[1] == cells(result, "await:9")[1] == "unknown"
 

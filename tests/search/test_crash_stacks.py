@@ -89,7 +89,7 @@ def test_a_halt_is_the_failure_of_the_library(t):
 
 
 def test_a_hang_in_python_names_the_function(t):
-    wavetank(t, "__import__('time').sleep(99)", "run", "--engine-timeout", "1", "x.scenario").expect(
+    wavetank(t, "__import__('time').sleep(99)", "run", "--engine-timeout=1", "x.scenario").expect(
         1, out="It was running:\n  at act (", not_out="not deterministic"
     )
 

@@ -69,7 +69,7 @@ def measures(shop: Workshop) -> str:
 
 def failovers(shop: Workshop) -> str:
     options = ["--measure", "--seeds", "1..300"]
-    for name in "etcd", "hashicorp", "tikv", "openraft":
+    for name in "etcd.so", "hashicorp", "tikv.so", "openraft.so":
         if not (engine := ROOT / "build/engines" / name).exists():
             raise Missing(f"tools/engines has not built {name}")
         options += ["--engine", str(engine)]
@@ -195,6 +195,7 @@ IMAGES = [
         lambda shop: drawn(shop, example("split"), "svg/x_3.svg", "--svg", "--for", "slide"),
     ),
     Image("pictures/measures.svg", measures),
+    Image("pictures/failovers.svg", failovers, deterministic=False),
     Image("pictures/violation.svg", violation),
     Image("pictures/imported_timeline.svg", imported_timeline),
     Image(

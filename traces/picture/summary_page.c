@@ -313,18 +313,6 @@ static bool has_any(const layout *l, int32_t column, sim_set nodes)
     return (l->s->columns[column].nodes & nodes) != 0;
 }
 
-static int32_t box_width(const row_sign *sign)
-{
-    return words_width(sign->text, 10, false) + (4 * PX);
-}
-
-sign_kind summary_sign_kind(const layout *l, const row_sign *sign)
-{
-    const int32_t room =
-        sim_count(sign->nodes) > 1 ? l->lane - PX : l->lane + (2 * EDGE) - (2 * PX);
-    return sign->kind == SIGN_BOX && box_width(sign) > room ? SIGN_DOT : sign->kind;
-}
-
 static void draw_dot(sim_text *o, const char *css, int32_t x, int32_t y, int32_t radius)
 {
     svg_rect(o, css, x - radius, y - radius, 2 * radius, 2 * radius, radius);
@@ -334,7 +322,7 @@ static void draw_sign(page *p, const row_sign *sign, int32_t x, int32_t y)
 {
     sim_text *o = &p->sheet.body;
     const sign_kind kind = summary_sign_kind(p->l, sign);
-    const int32_t width = kind == SIGN_BOX ? box_width(sign) : SIGN_HEIGHT;
+    const int32_t width = kind == SIGN_BOX ? summary_box_width(sign) : SIGN_HEIGHT;
     if (kind == SIGN_BOX)
         svg_rect(o, sign->css, x - (width / 2), y - (SIGN_HEIGHT / 2), width, SIGN_HEIGHT,
                  2 * PX);
@@ -352,7 +340,7 @@ static void draw_sign(page *p, const row_sign *sign, int32_t x, int32_t y)
 static int32_t hub_reach(const layout *l, const summary_row *row)
 {
     const row_sign *sign = &row->sign;
-    return summary_sign_kind(l, sign) == SIGN_BOX ? box_width(sign) / 2
+    return summary_sign_kind(l, sign) == SIGN_BOX ? summary_box_width(sign) / 2
            : row->arrows.inward                   ? BAR_HALF
                                                   : 0;
 }

@@ -21,8 +21,19 @@ int32_t summary_logs_draw(sim_text *o, const layout *l, const node_state *column
 
 /* Explains the signs of the rows from .. to - 1, and returns its height.  `o` may be NULL. */
 int32_t summary_legend_draw(const layout *l, int32_t from, int32_t to, sim_text *o, int32_t y);
+
+static inline int32_t summary_box_width(const row_sign *sign)
+{
+    return words_width(sign->text, 10, false) + (4 * PX);
+}
+
 /* How the sign is drawn in these columns. */
-sign_kind summary_sign_kind(const layout *l, const row_sign *sign);
+static inline sign_kind summary_sign_kind(const layout *l, const row_sign *sign)
+{
+    const int32_t room =
+        sim_count(sign->nodes) > 1 ? l->lane - PX : l->lane + (2 * EDGE) - (2 * PX);
+    return sign->kind == SIGN_BOX && summary_box_width(sign) > room ? SIGN_DOT : sign->kind;
+}
 
 /* Sets the columns and the rows. */
 void summary_layout(layout *l, excerpt *s);

@@ -118,7 +118,8 @@ static bool is_lost_to(const scripted_fault *f, const trace_event *drop)
 
 static effects effects_of(const inquiry *q, const scripted_fault *f)
 {
-    effects seen = {0};
+    /* Ordered errors end with the write that gets the last of them. */
+    effects seen = {.has_write = f->ended && trace_disk_op(f->ended) == SIM_DISK_OP_FAILED};
     const trace_event *end = f->ended ? f->ended : q->t->events + q->seq;
     for (const trace_event *e = f->command; e < end; e++) {
         const sim_disk_op op = trace_disk_op(e);

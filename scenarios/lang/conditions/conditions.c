@@ -525,20 +525,6 @@ void lang_describe(lang_run *r, const lang_condition *c, sim_text *expected, sim
 
 /* ---- typed parts ------------------------------------------------------------------- */
 
-void lang_add_part(lang_parts *parts, sim_condition_part part, uint64_t number)
-{
-    const uint32_t i = parts->n;
-    if (i == LANG_PARTS_MAX)
-        return;
-    if (number)
-        snprintf(parts->digits[i], sizeof parts->digits[i], "%" PRIu64, number);
-    parts->subjects[i] = part.subject;
-    parts->about[i] = part.about;
-    parts->wanted[i] = number ? parts->digits[i] : part.wanted;
-    parts->found[i] = part.found;
-    parts->n++;
-}
-
 /* node: 0 for a condition on the cluster. */
 static void add_predicate(lang_run *r, const lang_predicate *t, sim_id node, bool holds,
                           lang_parts *out)

@@ -82,6 +82,7 @@ const scenario_command_info lang_measure_conditions[] = {
              "`prepare` sections do not count.",
      .example = "cluster 3\nelect n1\nload \"add 1\" every 10ms\ncrash n1\nadvance 2s\n"
                 "expect outage at least 100ms\nexpect outage at most 1s\n",
+     .guesses = LANG_GUESSES({"downtime unavailability", "expect *outage* at most {1s}", NULL}),
      .ops = &(const lang_ops){.available = is_simulated,
                               .cluster_parse = parse_outage,
                               .cluster_holds = outage_holds,
@@ -96,6 +97,7 @@ const scenario_command_info lang_measure_conditions[] = {
          "sections and presets.",
      .example = "cluster 3\npreset elected n1\nadvance 1s\nexpect elections 0\nelect n2\n"
                 "expect elections at least 1\n",
+     .guesses = LANG_GUESSES({"election-count", "expect *elections* at most {2}", NULL}),
      .ops = &(const lang_ops){.available = is_simulated,
                               .cluster_parse = parse_elections,
                               .cluster_holds = elections_hold,
