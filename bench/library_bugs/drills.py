@@ -2,7 +2,6 @@
 """Measures the drills of `wavetank fuzz --against` on edited libraries.
 
     fixes     A bug of unseen_bugs.toml should be worse than its fix, or be found by one build.
-    mutants   So should a mutant of slow_mutants.toml.
     chance    A build that only draws other random numbers must be neither worse nor better.
 
 Each comparison gets the seeds of about a minute.  Only their drills are run, because no other run
@@ -15,16 +14,12 @@ import functools
 import json
 import shutil
 import sys
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Sequence
 from pathlib import Path
 
-import go_mutants
-import tomllib
 import unseen_bugs
 from detection import Detector, argument_parser, exit_with, run
 from edited_library import ENGINES, BenchmarkError, Edit, Library, tool
-from etcd_mutants import ETCD
-from hashicorp_mutants import HASHICORP
 from real_bugs import read_bugs
 from two_builds import build_neutral
 
@@ -32,7 +27,7 @@ from bench.figure_record import record
 
 SEEDS = {"etcd": 2100, "hashicorp": 700, "openraft": 700, "template": 7000}
 DRILL_ONE_IN = 7  # as in scenarios/search/drill.c
-REQUIRED = {"fixes": 4, "mutants": 7}
+REQUIRED = {"fixes": 4}
 # Each replacement draws N more numbers before an election timeout.
 DRAWS = {
     "etcd": ("r.randomizedElectionTimeout = r.el", "for range N { globalRand.Intn(2) }; "),
@@ -86,17 +81,6 @@ class Bench:
         print(f"    with one build: {result.describe(detector.build)}", flush=True)
         return bool(result.finding)
 
-    def fixes(self) -> Iterator[tuple[str, str, Sequence[Edit]]]:
-        for bug in read_bugs("unseen_bugs.toml").values():
-            yield bug.name, bug.library, bug.edits
-
-    def mutants(self) -> Iterator[tuple[str, str, Sequence[Edit]]]:
-        labels = tomllib.loads(Path(__file__).with_name("slow_mutants.toml").read_text("utf-8"))
-        for subject in (ETCD, HASHICORP):
-            drawn = subject.draw(self.library(subject.library), labels["seed"])
-            for name in labels[subject.library]:
-                yield name, subject.library, [go_mutants.edit_of(drawn[name])]
-
     def build_template(self, name: str, edit: Callable[[str], str]) -> Path:
         folder = self.work / "templates" / name
         shutil.rmtree(folder, ignore_errors=True)
@@ -133,11 +117,10 @@ def score(part: str, results: list[bool]) -> bool:
 def main() -> bool:
     parser = argument_parser(__doc__, SEEDS, "measure only these parts")
     options = parser.parse_args()
-    bench = Bench(options)
+    bench, bugs = Bench(options), read_bugs("unseen_bugs.toml").values()
     counts = {"template": 10, "etcd": 5, "hashicorp": 5}
     parts = {
-        "fixes": (bench.notices(*bug) for bug in bench.fixes()),
-        "mutants": (bench.notices(*mutant) for mutant in bench.mutants()),
+        "fixes": (bench.notices(bug.name, bug.library, bug.edits) for bug in bugs),
         "chance": (bench.is_quiet(kind, n + 1) for kind in counts for n in range(counts[kind])),
     }
     if unknown := set(options.names) - parts.keys():

@@ -222,8 +222,11 @@ static void write_ending(const search_drill *d, sim_text *out)
 {
     sim_text_put(out, "load off\n");
     if (d->checks_rule) {
-        sim_text_put(out, has_fault(d) ? "expect " DRILL_NO_TERM "\n"
-                                       : DRILL_AWAITS_ANSWER "\nexpect " DRILL_SUCCESS "\n");
+        const bool is_transfer =
+            lang_disturbance_at(d->acts[DRILL_FIRST].number)->need == SIM_NEEDS_TRANSFER;
+        sim_text_put(out, has_fault(d)  ? "expect " DRILL_NO_TERM "\n"
+                          : is_transfer ? DRILL_AWAITS_TRANSFER "\n"
+                                        : DRILL_AWAITS_CHANGE "\n");
         return;
     }
     const bool times_read = d->has[DRILL_READS] && d->purpose == DRILLS_TO_COMPARE;

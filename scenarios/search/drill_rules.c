@@ -7,10 +7,16 @@
 #include <assert.h>
 #include <string.h>
 
+static sim_set voters_of(const sim *t)
+{
+    const sim_id leader = search_newest_leader(t);
+    return leader ? sim_view_of(t, leader)->voters : 0;
+}
+
 static bool is_calm(const sim *t)
 {
     const sim_id leader = search_newest_leader(t);
-    return leader && sim_count(sim_view_of(t, leader)->voters) >= 3 &&
+    return sim_count(voters_of(t)) >= 3 &&
            search_is_fair(t, &(search_move){.verb = MOVE_PROBE_STAY, .node = leader}) &&
            !sim_options_of(t)->snapshot_every && sim_options_of(t)->catch_up_rounds >= 10;
 }
@@ -44,7 +50,9 @@ static bool is_disturbance(const sim *t, const char *command, bool is_request)
 static bool follow_command(drill_watch *w, const sim *t, sim_verb verb, const char *text)
 {
     if (verb == SIM_VERB_ADVANCE || verb == SIM_VERB_AWAIT) {
-        w->has_waited = w->request && strcmp(text, DRILL_AWAITS_ANSWER) == 0;
+        w->is_waiting = w->request && strcmp(text, w->request == SIM_VERB_TRANSFER
+                                                       ? DRILL_AWAITS_TRANSFER
+                                                       : DRILL_AWAITS_CHANGE) == 0;
         return true;
     }
     if (!w->has_begun) {
@@ -60,6 +68,7 @@ static bool follow_command(drill_watch *w, const sim *t, sim_verb verb, const ch
         return false;
     if (w->has_load && !w->has_trouble && is_disturbance(t, text, true)) {
         w->request = verb;
+        w->voters = voters_of(t);
         return true;
     }
     w->has_trouble = true;
@@ -71,15 +80,15 @@ void drill_watch_observe(drill_watch *w, const sim *cluster, const sim_event *e)
     if (w->is_void)
         return;
     if (e->kind == SIM_EVENT_COMMAND) {
+        w->line = e->line;
         w->is_void =
             !follow_command(w, cluster, e->as.command.verb_id, e->as.command.head.text);
     } else if (e->kind == SIM_EVENT_EXPECT && !e->as.expect.passed) {
         const char *condition = e->as.expect.condition;
         w->is_void = true;
-        if (w->request)
+        if (w->request) /* a change may have succeeded without such an answer */
             w->is_broken =
-                w->has_waited && (strcmp(condition, DRILL_SUCCESS) == 0 ||
-                                  strstr(condition, "not " DRILL_REQUEST " pending"));
+                w->is_waiting && e->line == w->line && voters_of(cluster) == w->voters;
         else
             w->is_broken = w->has_trouble && strcmp(condition, DRILL_NO_TERM) == 0 &&
                            search_tolerates_cuts(cluster);

@@ -16,12 +16,15 @@
 #define DRILL_NAMES_FOLLOWER "let " DRILL_FOLLOWER " = any follower"
 #define DRILL_NO_TERM        "elections 0"
 #define DRILL_REQUEST        "order"
-#define DRILL_AWAITS_ANSWER  "await not " DRILL_REQUEST " pending within 1min"
-#define DRILL_SUCCESS        DRILL_REQUEST " ok"
+/* A library may answer a transfer before its outcome is known, so the target's role decides. */
+#define DRILL_AWAITS_TRANSFER "await " DRILL_FOLLOWER " leader within 1min"
+#define DRILL_AWAITS_CHANGE   "await " DRILL_REQUEST " ok within 1min"
 
 typedef struct drill_watch { /* zero before the first event */
     bool is_void;            /* the run is no such drill */
-    bool has_begun, has_load, has_trouble, has_waited, is_broken;
+    bool has_begun, has_load, has_trouble, is_waiting, is_broken;
+    uint32_t line;    /* of the latest command */
+    sim_set voters;   /* at the request */
     sim_verb request; /* SIM_VERB_OTHER: none yet */
 } drill_watch;
 

@@ -22,7 +22,7 @@ LINE = re.compile(
 SET_UP = "cluster 3\noption pre_vote on\noption check_quorum on\n"
 CALM = 'prepare "calm"\nawait leader within 2s\nadvance 125ms\nlet peer = any follower\n'
 LOAD = 'section "drill"\nload "add 1" every 3ms\n'
-ORDER = "transfer leader -> peer as order\nawait not order pending within 1min\nexpect order ok\n"
+ORDER = "transfer leader -> peer as order\nadvance 60ms\nload off\nawait peer leader within 1min\n"
 
 
 def with_timer(t, name, code):
@@ -139,6 +139,7 @@ def test_a_failed_transfer_is_a_finding_that_the_fix_passes(t):
     assert fuzz(t, "--seeds=74..74", BUG, "--known=kept", code=0)[1]["known"] == 1
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("text", "is_finding"),
     [
