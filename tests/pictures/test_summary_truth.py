@@ -79,6 +79,10 @@ STORIES = {
     ),
     "a rival": ("cluster 3\ntimeout n1\ntimeout n2\nsettle\n", "n1 n3 voted for another)"),
     "an election that has only begun": ("cluster 3\ntimeout n1\n", "term 1: not elected yet"),
+    "an election whose requests are not sent yet": (
+        "cluster 3\nawait n1 candidate or n2 candidate or n3 candidate within 1s\n",
+        "term 1: not elected yet",
+    ),
     "a leader that steps down before it stands": (
         "cluster 3\noption check_quorum on\nelect n1\npartition n1 | n2 | n3\nadvance 2s\n",
         "\nn2 n3 stand in ~ n1 steps down: it hears no majority\nn1 stands in",

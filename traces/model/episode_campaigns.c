@@ -11,6 +11,7 @@ typedef struct campaign_result {
     sim_set answered;
     sim_set awaited; /* the run ends while the request or its answer is on its way */
     bool has_winner; /* another node leads its term */
+    bool is_unsent;  /* the run ends before its first request leaves */
 } campaign_result;
 
 static trace_setback setback_of(const trace *t, const trace_call *call, bool has_winner)
@@ -38,6 +39,7 @@ static void read_call(const episode_survey *s, const trace_call *call)
     if (!c || c->won || (asked->rpc == TRACE_RPC_PRE_VOTE) != !c->term || c->votes & voter)
         return;
     campaign_result *result = s->results[c->stood->seq];
+    result->is_unsent = false;
     const bool has_arrived =
         trace_leg_arrived(call->request) && (!c->ended || call->request.end < c->ended);
     const bool objects = call->reply.send
@@ -78,6 +80,7 @@ void episode_judge_campaigns(episode_survey *s)
     for (const trace_campaign *c = trace_latest_campaign(s->elections); c; c = c->previous) {
         campaign_result *result = sim_arena_take(&s->out->arena, sizeof *result);
         result->has_winner = bsearch(&c->term, led, n, sizeof *led, by_value) != NULL;
+        result->is_unsent = !c->ended && !result->has_winner && !s->t->foreign;
         s->results[c->stood->seq] = result;
     }
     free(led);
@@ -120,7 +123,7 @@ void episode_add_failed_campaign(episode_survey *s, const trace_campaign *c)
         episode_at(s, s->electors[c->node].refused)->is_meanwhile = true;
     x->nodes |= sim_one(c->node);
     x->count++;
-    x->term.undecided += result->awaited != 0;
+    x->term.undecided += result->awaited || result->is_unsent;
     for (int i = 0; i < TRACE_SETBACK_COUNT; i++)
         x->term.setbacks[i] |= result->setbacks[i];
     x->term.pre_votes += !c->term;
