@@ -85,6 +85,18 @@ def test_shrinking_keeps_the_bound_and_its_fault(t, bound):
     t.wavetank("run", "found").expect(1, out=f"expected {bound}")
 
 
+@pytest.mark.parametrize("target", ["n1", "n2"])
+def test_a_report_cites_the_load_for_its_writes(t, target):
+    result = run(t, f'cluster 3; elect n1; {LOAD} to {target}; advance 30ms; expect n1 state "99"')
+    result.expect(1, out="line 3)", not_out="line 4)")
+
+
+def test_an_outage_is_not_blamed_on_a_fault_that_ended_before_it(t):
+    result = run(t, f"cluster 3; elect n1; isolate n3; heal; {LOAD}; crash n1; restart n1; "
+                    "advance 50ms; expect outage at most 20ms")
+    result.expect(1, out="The faults of that time: `crash n1` (line 6).")
+
+
 def test_prepare_is_left_out_in_every_command(t):
     script = f'cluster 2; prepare "a"; elect n1; section "b"; {LOAD}; advance 30ms'
     script += "; expect elections 0"

@@ -468,6 +468,7 @@ bool wait_for_logged_leader(inquiry *q);
 
 /* ---- measures.c ---- */
 
+bool wait_is_of_load(const trace *t, const trace_event *request); /* a write of a `load` */
 /* False: the failed expectation is not about `outage` or `elections`. */
 bool wait_explain_measure(const trace *t, const trace_event *e, trace_waiting *out);
 

@@ -13,7 +13,7 @@ typedef struct fault_lines {
     bool has_more;
 } fault_lines;
 
-static bool is_of_load(const trace *t, const trace_event *request)
+bool wait_is_of_load(const trace *t, const trace_event *request)
 {
     return request->kind == SIM_EVENT_REQUEST && request->cause &&
            trace_verb(&t->events[request->cause - 1]) == SIM_VERB_LOAD;
@@ -44,9 +44,27 @@ static void add_fault(const trace *t, const trace_fault *fault, fault_lines *lin
         lines->at[i] = i + 1 < at ? lines->at[i + 1] : e;
 }
 
+/* The command that lets time pass from this moment on. */
+static const trace_event *command_at(const inquiry *q, uint64_t us)
+{
+    const trace_event *e = &q->t->events[q->seq - 1];
+    while (e > q->t->events && (e->kind != SIM_EVENT_COMMAND || e->at_us > us))
+        e--;
+    return e;
+}
+
+/* A link that an earlier line has healed hinders no write, even if no time has passed since.
+ * But a node that has just restarted has lost its role. */
+static bool lasts_until(trace_fault_kind kind, const trace_event *ended, uint64_t us,
+                        const trace_event *command)
+{
+    return !ended || (ended->at_us >= us && (ended > command || kind == TRACE_FAULT_DOWN));
+}
+
 static void say_faults(inquiry *q, uint64_t since_us)
 {
     const uint32_t nodes = q->t->header.nodes_n;
+    const trace_event *command = command_at(q, since_us);
     fault_lines lines = {0};
     for (trace_fault_kind kind = 0; kind < TRACE_FAULT_COUNT; kind++) {
         const bool is_of_link = kind >= TRACE_FAULT_CUT;
@@ -56,7 +74,7 @@ static void say_faults(inquiry *q, uint64_t since_us)
                 trace_model_faults(q->model, kind, (sim_id)((place % nodes) + 1),
                                    (sim_id)(is_of_link ? (place / nodes) + 1 : 0), &n);
             for (size_t i = 0; i < n; i++)
-                if (faults[i].set && (!faults[i].ended || faults[i].ended->at_us >= since_us))
+                if (faults[i].set && lasts_until(kind, faults[i].ended, since_us, command))
                     add_fault(q->t, &faults[i], &lines);
         }
     }
@@ -109,7 +127,8 @@ static inquiry *explain_outage(const trace *t, uint64_t seq, uint64_t began_us,
     const trace_event *ack = NULL;
     const trace_event *e = t->events;
     for (; e < t->events + seq && e->at_us <= ended_us && !ack; e++) {
-        const bool counts = e->at_us >= began_us && e->at_us < ended_us && is_of_load(t, e);
+        const bool counts =
+            e->at_us >= began_us && e->at_us < ended_us && wait_is_of_load(t, e);
         asked |= counts ? sim_one(e->node_id) : 0;
         writes += counts;
         if (e->at_us == ended_us && e->kind == SIM_EVENT_RESPONSE &&

@@ -86,11 +86,17 @@ void wait_cite(inquiry *q, const trace_event *e)
         add_number(&q->draft, e->seq);
 }
 
+/* A write of a load happens during a later line, which only lets time pass. */
+static uint32_t line_of(const inquiry *q, const trace_event *e)
+{
+    return wait_is_of_load(q->t, e) ? q->t->events[e->cause - 1].line : e->line;
+}
+
 const char *wait_place(inquiry *q, const trace_event *e)
 {
     wait_cite(q, e);
     if (e->line)
-        return wait_format(q, "line %u", e->line);
+        return wait_format(q, "line %u", line_of(q, e));
     if (!e->origin || !*e->origin->source)
         return wait_format(q, "at %s", wait_time(q, e->at_us));
     if (!q->t->imported)
@@ -116,7 +122,7 @@ const char *wait_places(inquiry *q)
 {
     trace_waiting_line lines = {0};
     for (uint32_t i = 0; i < q->draft.events_n; i++)
-        add_number(&lines, q->t->events[q->draft.events[i] - 1].line);
+        add_number(&lines, line_of(q, &q->t->events[q->draft.events[i] - 1]));
     if (!lines.events[0])
         return wait_place(q, &q->t->events[q->draft.events[q->draft.events_n - 1] - 1]);
     sim_text text = {0};
