@@ -175,6 +175,9 @@ static timed_end run_timed(sim *t, sim_us end, sim_until_fn *until, void *self,
     }
     if (result == TIMED_OVER && t->now < end)
         t->now = end;
+    /* An outage grows without any event. */
+    if (result == TIMED_OVER && t->load.every && until && until(self))
+        result = TIMED_HELD;
     t->timed = false;
     sim_limit_end(&limit);
     return result;

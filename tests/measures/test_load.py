@@ -120,3 +120,21 @@ def test_own_timers_change_nothing_on_the_core(t):
     plain = events(t, "deliver", "timer")
     run(t, CUT, "--option", "modes=own_timers").expect(0, out="1 passed")
     assert events(t, "deliver", "timer") == plain
+
+
+@pytest.mark.parametrize(("verb", "code"), [("never", 1), ("await", 0)])
+def test_a_wait_sees_an_outage_that_grows_without_events(t, verb, code):
+    script = 'cluster 3; crash all; load "add 1" every 1s'
+    run(t, f"{script}; {verb} outage at least 100ms within 500ms").expect(code)
+
+
+@pytest.mark.parametrize("bound", ["outage at most 1ms", "elections 0"])
+def test_a_bound_before_anything_is_measured_is_a_mistake(t, bound):
+    script = f'cluster 3; prepare "a"; {LOAD}; advance 1s; expect {bound}'
+    run(t, script).expect(2, err="nothing is measured in a 'prepare' section")
+
+
+def test_the_only_run_that_passed_is_not_the_worst(t):
+    script = f'cluster 3; prepare "a"; await leader within 180ms; section "b"; {LOAD}; advance 99ms'
+    shown = run(t, script, "--measure", "--seeds=1..6").expect(1, not_out="replay the worst")
+    assert re.search(r"(?m)^outage .* -  5 failed$", shown.out), shown.out

@@ -4,6 +4,7 @@
 #include "scenarios/search/crash_cause.h"
 #include "sim/engine_modes.h"
 #include "sim/engines/outside/outside.h"
+#include "tools/io/worker_pool.h"
 #include "tools/outside.h"
 
 #include <assert.h>
@@ -203,6 +204,7 @@ void builds_measure(build_side side, const build_trial *trial, uint64_t seed,
 {
     static const char *const limits[] = {"advance_limit=200000"};
     *out = (build_measures){.has_failed = true};
+    pool_take_output(NULL); /* an interrupted worker ends here */
     use(side);
     scenario_overrides overrides = planted[side];
     overrides.seed = &seed;

@@ -32,6 +32,9 @@ typedef struct worker_message {
     shown_step step;     /* of a difference */
 } worker_message;
 
+/* A task and WORKER_DONE consist only of these first bytes. */
+enum { WORKER_BRIEF_BYTES = offsetof(worker_message, seed) };
+
 enum { WORKER_KNOWN_MAX = 128 };
 
 #define WORKER_NOT_REPEATABLE "not repeatable" /* the title and the cause of that finding */

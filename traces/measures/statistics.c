@@ -76,8 +76,7 @@ measure_sample measure_sample_of(const measure_series *series, measure_key key)
     const size_t end = position_of(series, rank_of(key.kind, key.line) + 1);
     assert(end - first <= series->runs);
     const size_t bytes = ((size_t)series->runs + 1) * sizeof(uint64_t);
-    measure_sample s = {
-        .complete = sim_alloc(bytes), .all = sim_alloc(bytes), .has_values = first < end};
+    measure_sample s = {.complete = sim_alloc(bytes), .all = sim_alloc(bytes)};
     size_t missing = (size_t)series->failed;
     for (size_t i = first, worst = first; i < end; i++) {
         const sim_measure_value *v = &series->values[i];
@@ -86,9 +85,12 @@ measure_sample measure_sample_of(const measure_series *series, measure_key key)
         if (!v->is_lower_bound)
             s.complete[s.complete_n++] = value;
         missing -= v->has_failed;
-        worst = v->value > series->values[worst].value ? i : worst;
+        const sim_measure_value *w = &series->values[worst];
+        if (v->is_lower_bound == w->is_lower_bound ? v->value > w->value : v->is_lower_bound)
+            worst = i;
         s.worst_seed = series->values[worst].seed;
     }
+    s.has_worst = first < end && (!missing || s.complete_n < s.all_n);
     s.all_n += missing;
     assert(s.all_n <= series->runs);
     qsort(s.complete, s.complete_n, sizeof *s.complete, compare_numbers);

@@ -20,7 +20,7 @@ typedef struct measure_sample {
     uint64_t *complete, *all; /* ascending; counts are in hundredths; a missing value is 0 */
     size_t complete_n, all_n;
     uint64_t worst_seed;
-    bool has_values;
+    bool has_worst; /* else the worst run has failed before it had a value */
 } measure_sample;
 
 measure_sample measure_sample_of(const measure_series *series, measure_key key);

@@ -71,8 +71,10 @@ static void put_figures(table *t, const measure_sample *sample, sim_measure_kind
     }
     const size_t incomplete = sample->all_n - sample->complete_n;
     t->has_incomplete |= incomplete > 0;
-    if (t->runs > 1 && sample->has_values)
+    if (t->runs > 1 && sample->has_worst)
         sim_text_format(t->out, "  %10" PRIu64, sample->worst_seed);
+    else if (t->runs > 1)
+        sim_text_format(t->out, "  %10s", "-");
     if (t->runs > 1 && failed)
         sim_text_format(t->out, "  %" PRIu64 " failed", failed);
     if (t->runs > 1 && incomplete && incomplete != failed)
@@ -94,7 +96,7 @@ static void put_measure(table *t, measure_key key, sim_text *commands)
         measure_sample sample = measure_sample_of(s, key);
         put_label(t, m->series_n > 1 ? 2 : 0, m->series_n > 1 ? s->label : name.at);
         put_figures(t, &sample, key.kind, s->failed);
-        if (sample.has_values && (!worst || sample.all[sample.all_n - 1] > worst_value)) {
+        if (sample.has_worst && (!worst || sample.all[sample.all_n - 1] > worst_value)) {
             worst = s;
             worst_value = sample.all[sample.all_n - 1];
             worst_seed = sample.worst_seed;
@@ -133,7 +135,8 @@ static void put_circumstance(const measurement *m, unsigned bit, const char *sen
             is_first &= !is_same || other >= s;
         }
         if (is_first || !is_of_engine)
-            sim_text_format(&names, "%s%s", n ? "; " : "", is_of_engine ? s->engine : s->label);
+            sim_text_format(&names, "%s%s", n ? " and " : "",
+                            is_of_engine ? s->engine : s->label);
         n++;
     }
     if (n && n < m->series_n)
@@ -178,8 +181,8 @@ void measurement_table(const measurement *m, sim_text *out)
     choose_widths(&t);
     sim_text_format(out, "%s (%" PRIu64 " seed%s)\n", m->title, t.runs, sim_plural(t.runs));
     if (!measure_key_next(m, &(measure_key){0})) {
-        sim_text_put(out,
-                     "Nothing was measured, because no run got past its `prepare` sections.\n");
+        sim_text_put(out, "Nothing was measured. A run must get past any `prepare` sections, "
+                          "and must repeat.\n");
         return;
     }
     put_label(&t, 0, "");
@@ -193,7 +196,9 @@ void measurement_table(const measurement *m, sim_text *out)
     measure_put_circumstances(m, out);
     if (t.has_incomplete)
         sim_text_put(
-            out, "'>' marks a lower bound. A run that ended too early counts as the worst.\n");
+            out,
+            "A run that ended too early counts as the worst. A figure that depends on it is\n"
+            "a lower bound ('>'), or unknown.\n");
     if (commands.len)
         sim_text_format(out, "To replay the worst seed:\n%s", commands.at);
     sim_text_free(&commands);

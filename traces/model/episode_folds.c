@@ -52,7 +52,7 @@ static bool is_plain(const char *answer)
 /* As the built-in applications word it. */
 static bool is_error(const char *answer)
 {
-    return strncmp(answer, "error", strlen("error")) == 0;
+    return strstr(answer, "error") == answer;
 }
 
 static bool have_same_command(const trace_episode *a, const trace_episode *b)

@@ -9,11 +9,22 @@ static bool is_simulated(const scenario_source *source)
     return source == &lang_simulated_source;
 }
 
+/* Before the first measured section, a bound could not fail. */
+static bool ask_measures(lang_parser *p)
+{
+    p->s->asks_measures = true;
+    bool is_measured = p->dry || !p->s->sections_n;
+    for (size_t i = 0; !is_measured && i < p->s->sections_n; i++)
+        is_measured = !p->s->sections[i].prepare;
+    return is_measured || lang_mistake(p, &p->tokens[p->at - 1],
+                                       "begin a 'section' before the lines to measure",
+                                       "nothing is measured in a 'prepare' section");
+}
+
 static bool parse_outage(lang_parser *p, lang_predicate *out)
 {
     const lang_token *name = &p->tokens[p->at - 1];
-    p->s->asks_measures = true;
-    if (!lang_parse_bound(p, out))
+    if (!ask_measures(p) || !lang_parse_bound(p, out))
         return false;
     if (!out->at_least && !out->at_most)
         return lang_mistake(p, name, "write, for instance: expect outage at most 1s",
@@ -59,8 +70,7 @@ static void add_times(lang_run *r, lang_parts *out)
 
 static bool parse_elections(lang_parser *p, lang_predicate *out)
 {
-    p->s->asks_measures = true;
-    return lang_parse_value(p, out);
+    return ask_measures(p) && lang_parse_value(p, out);
 }
 
 static bool elections_hold(lang_run *r, const lang_predicate *t)
