@@ -43,7 +43,7 @@ NEEDS = {
 
 LINKED = ("scenarios", "features", "docs", "tests", "raft", "sim", "bench", "build/engines")
 # Only a command whose output shows one of these may exit with another code than 0.
-FAILURE = re.compile(r"failed|found |safety |crash |stuck |error|wrong|differ|stale|violat|FAIL")
+FAILURE = re.compile(r"failed|found |worse |safety |crash |stuck |error|wrong|differ|stale|violat|FAIL")
 END = "=== exit code "
 
 

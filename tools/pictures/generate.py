@@ -73,7 +73,8 @@ def failovers(shop: Workshop) -> str:
         if not (engine := ROOT / "build/engines" / name).exists():
             raise Missing(f"tools/engines has not built {name}")
         options += ["--engine", str(engine)]
-    return drawn(shop, example("failover"), "measures/x.svg", *options)
+    scenario = example("failover").replace("option check_quorum on\n", "")  # openraft lacks it
+    return drawn(shop, scenario, "measures/x.svg", *options)
 
 
 def violation(shop: Workshop) -> str:

@@ -88,9 +88,12 @@ func main() {
 	for range *count {
 		time.Sleep(200 * time.Millisecond)
 		all.Go(func() {
-			if !failOver() && !failOver() {
-				log.Fatal("no leader lasts; is the machine too busy?")
+			for range 5 {
+				if failOver() {
+					return
+				}
 			}
+			log.Fatal("no leader lasts; is the machine too busy?")
 		})
 	}
 	all.Wait()
