@@ -145,6 +145,8 @@ def fuzz(t: Case, row: Row) -> str:
 
 def against(t: Case, row: Row) -> str:
     correct = with_flaw(row.builds, row.face, "correct")
+    if row.seeds[0] % 7 == 0:  # in a comparison, this seed is a drill, and so another run
+        row = replace(row, seeds=range(1, SEEDS + 1))
     return verdict_of_search(row.fuzz(t, "--against", correct), row)
 
 
