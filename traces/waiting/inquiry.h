@@ -468,7 +468,6 @@ bool wait_for_logged_leader(inquiry *q);
 
 /* ---- measures.c ---- */
 
-bool wait_is_of_load(const trace *t, const trace_event *request); /* a write of a `load` */
 /* False: the failed expectation is not about `outage` or `elections`. */
 bool wait_explain_measure(const trace *t, const trace_event *e, trace_waiting *out);
 
@@ -490,6 +489,7 @@ const char *wait_command_words(inquiry *q, const trace_event *command);
 const char *wait_number(inquiry *q, uint64_t n);          /* "1,200" */
 void wait_cite(inquiry *q, const trace_event *e);         /* NULL is fine */
 const char *wait_place(inquiry *q, const trace_event *e); /* cites it: "line 5", "at 1.2s" */
+bool wait_is_of_load(const trace *t, const trace_event *request); /* a write of a `load` */
 /* Cites it: "line 5", or "at 1.2s" if that line lets time pass. */
 const char *wait_moment(inquiry *q, const trace_event *e);
 const char *wait_places(inquiry *q);                 /* of all cited: "lines 5 and 6" */

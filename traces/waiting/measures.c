@@ -13,12 +13,6 @@ typedef struct fault_lines {
     bool has_more;
 } fault_lines;
 
-bool wait_is_of_load(const trace *t, const trace_event *request)
-{
-    return request->kind == SIM_EVENT_REQUEST && request->cause &&
-           trace_verb(&t->events[request->cause - 1]) == SIM_VERB_LOAD;
-}
-
 /* If there are too many, the latest stay. */
 static void add_fault(const trace *t, const trace_fault *fault, fault_lines *lines)
 {

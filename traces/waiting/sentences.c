@@ -86,6 +86,12 @@ void wait_cite(inquiry *q, const trace_event *e)
         add_number(&q->draft, e->seq);
 }
 
+bool wait_is_of_load(const trace *t, const trace_event *request)
+{
+    return request->kind == SIM_EVENT_REQUEST && request->cause &&
+           trace_verb(&t->events[request->cause - 1]) == SIM_VERB_LOAD;
+}
+
 /* A write of a load happens during a later line, which only lets time pass. */
 static uint32_t line_of(const inquiry *q, const trace_event *e)
 {
