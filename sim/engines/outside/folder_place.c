@@ -20,7 +20,7 @@ static const char run_pattern[] = "/XXXXXX";
 static struct {
     char path[PATH_MAX]; /* "": there is none yet */
     pid_t owner, cleaner;
-    bool *was_full; /* shared with all jobs; NULL: nobody asks */
+    bool *was_full; /* shared with all jobs; NULL if it is not watched */
 } place;
 
 /* ---- removing ---------------------------------------------------------------------------- */
