@@ -141,7 +141,9 @@ static void check_room(sim_folder *f, const char *failure)
     const bool is_full =
         fstatvfs(f->run->fd, &room) == 0 &&
         ((room.f_blocks && !room.f_bavail) || (room.f_files && !room.f_favail));
-    if (is_full || (failure && (strcasestr(failure, "no space left on device") ||
+    /* Another job may have filled the file system, and has freed that room by now. */
+    if (is_full || (failure && (folder_place_was_full() ||
+                                strcasestr(failure, "no space left on device") ||
                                 strcasestr(failure, "disk quota exceeded"))))
         note_no_room(f);
 }
