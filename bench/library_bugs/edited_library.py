@@ -6,11 +6,12 @@ their paths and unchanged files keep their times, so the compilers' caches serve
 
 import hashlib
 import json
+import re
 import shutil
 import subprocess
 import zlib
 from collections.abc import Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Optional
 
@@ -18,6 +19,7 @@ ROOT = Path(__file__).resolve().parents[2]
 ENGINES = ROOT / "sim/engines"
 GO_MODULES = {"etcd": "go.etcd.io/raft/v3", "hashicorp": "github.com/hashicorp/raft"}
 CRATES = {"tikv": ("raft", "libtikv.so"), "openraft": ("openraft", "libopenraft_adapter.so")}
+DEFINITION = r"(?:func (?:\(.*?\) )?|[^/]*\bfn )(\w+)"  # of a function in Go or Rust
 Files = dict[str, bytes]
 
 
@@ -57,9 +59,20 @@ class Edit:
         return line.replace(self.anchor, self.text, 1) if self.anchor else f"{self.text}\n{line}"
 
 
+def located(edit: Edit, source: str) -> Edit:
+    """Another release may have the line elsewhere.  It must then be unique in its function."""
+    function, places = "", []
+    for number, line in enumerate(source.split("\n"), 1):
+        function = found[1] if (found := re.match(DEFINITION, line)) else function
+        if function == edit.function and checksum(line) == edit.checksum:
+            places.append(number)
+    return replace(edit, line=places[0]) if len(places) == 1 else edit
+
+
 def edited(files: Files, edits: Sequence[Edit]) -> Files:
     """Line numbers are those of the original, whatever the order of the edits."""
     result = dict(files)
+    edits = [located(edit, files.get(edit.file, b"").decode()) for edit in edits]
     for edit in sorted(edits, key=lambda edit: -edit.line):
         lines = result.get(edit.file, b"").decode().split("\n")
         if not 0 < edit.line <= len(lines):

@@ -23,6 +23,7 @@ typedef struct lang_disturbance {
     const char *words; /* they follow "when" */
     lang_target target;
     sim_need need;
+    bool silences;     /* the node runs on, but no other node hears it */
     bool must_succeed; /* it is a request, which a healthy cluster has no reason to refuse */
 } lang_disturbance;
 

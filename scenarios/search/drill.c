@@ -1,6 +1,7 @@
 /* drill.c - see drill.h. */
 #include "scenarios/search/drill_rules.h"
 #include "scenarios/search/generator.h"
+#include "scenarios/search/own_timers.h"
 #include "sim/disk_kind.h"
 
 #include <assert.h>
@@ -10,6 +11,7 @@
 
 /* In milliseconds.  The default election timeout is at most 300. */
 enum { FAULT_MS = 700, RECOVERY_MS = 500, OPERATION_MS = 400, BURST_MS = 60, DRAIN_MS = 100 };
+enum { BRIEF_FAULT_MS = 110, SLOW_MOTION_FACTOR = 6 };
 enum { DENSE_MS = 3 }; /* between writes, so that one meets each step of an operation */
 
 /* Both are primes, so that the shards get equal shares.  A drill costs several other runs. */
@@ -20,7 +22,7 @@ bool search_is_drill(search_drills drills, uint64_t seed)
 
 /* ---- drawing ----------------------------------------------------------------------------- */
 
-typedef enum act_kind { ANY_ACT, FAULT, SURE_REQUEST } act_kind;
+typedef enum act_kind { ANY_ACT, FAULT, SILENCE, SURE_REQUEST } act_kind;
 
 static bool suits(uint32_t number, act_kind kind)
 {
@@ -29,7 +31,8 @@ static bool suits(uint32_t number, act_kind kind)
     if (sim_engine_cannot(sim_engine_used(), d->need) ||
         (d->need == SIM_NEEDS_ASYNC_WRITES && disk.has_files && !disk.reports_syncs))
         return false;
-    return kind == ANY_ACT || (kind == FAULT ? !lang_is_operation(number) : d->must_succeed);
+    return kind == ANY_ACT || (kind == FAULT && !lang_is_operation(number)) ||
+           (kind == SILENCE && d->silences) || (kind == SURE_REQUEST && d->must_succeed);
 }
 
 static drill_act draw_act(search_generator *g, act_kind kind, bool hits_leader)
@@ -43,9 +46,9 @@ static drill_act draw_act(search_generator *g, act_kind kind, bool hits_leader)
     return act;
 }
 
-static bool has_fault(const search_drill *d)
+static bool has_fault(const search_drill *d, int first, int last)
 {
-    for (int i = DRILL_FIRST; i <= DRILL_SECOND; i++)
+    for (int i = first; i <= last; i++)
         if (d->acts[i].number && !lang_is_operation(d->acts[i].number))
             return true;
     return false;
@@ -66,6 +69,10 @@ static void count_nodes(search_run *run)
 
 static void draw_freely(search_generator *g, search_drill *d)
 {
+    static const uint8_t extra_one_in[DRILL_EXTRAS] = {
+        [DRILL_WRITES_TO_ALL] = 4, [DRILL_UNEQUAL_TIMEOUTS] = 5, [DRILL_READS] = 5,
+        [DRILL_BRIEF_FAULTS] = 6,  [DRILL_NO_REST] = 2,          [DRILL_SLOW_MOTION] = 12,
+        [DRILL_LAST_WRITE] = 2};
     const bool hits_leader = search_one_in(g, 2);
     if (search_one_in(g, 5)) /* there are few of these, and much can go wrong in them */
         d->acts[DRILL_FIRST] = draw_act(g, SURE_REQUEST, hits_leader);
@@ -74,11 +81,39 @@ static void draw_freely(search_generator *g, search_drill *d)
     if (search_one_in(g, 3))
         d->acts[DRILL_SECOND] = draw_act(g, FAULT, !hits_leader);
     d->is_idle = search_one_in(g, 6);
-    if (!d->is_idle && search_one_in(g, 5))
-        d->acts[DRILL_LATER] = draw_act(g, FAULT, search_one_in(g, 2));
+    if (!d->is_idle && search_one_in(g, 3)) {
+        const act_kind kind = search_one_in(g, 3) ? SURE_REQUEST : FAULT;
+        d->acts[DRILL_LATER] = draw_act(g, kind, search_one_in(g, 2));
+    }
     for (int i = 0; i < DRILL_EXTRAS; i++)
-        d->has[i] = search_one_in(g, 5);
+        d->has[i] = search_one_in(g, extra_one_in[i]);
     d->has[DRILL_READS] &= !sim_engine_cannot(sim_engine_used(), SIM_NEEDS_READ);
+    d->has[DRILL_NO_REST] &= d->acts[DRILL_LATER].number != 0;
+    d->has[DRILL_SLOW_MOTION] &= search_own_timers_bit(sim_engine_used()) != 0;
+}
+
+/* A leader that is not heard goes on to append writes.  Its successor begins to probe where the
+ * logs still agree, so only a third leader has to search for that place. */
+static void draw_divergence(search_generator *g, search_drill *d)
+{
+    d->acts[DRILL_FIRST] = draw_act(g, SILENCE, true);
+    d->acts[DRILL_LATER] = draw_act(g, search_one_in(g, 2) ? SURE_REQUEST : FAULT, true);
+    d->has[DRILL_WRITES_TO_ALL] = d->has[DRILL_NO_REST] = true;
+}
+
+static drill_timing draw_timing(search_generator *g, drill_act *request)
+{
+    const sim_engine *engine = sim_engine_used();
+    const bool reads = !sim_engine_cannot(engine, SIM_NEEDS_READ);
+    if (search_one_in(g, 2)) {
+        *request = draw_act(g, SURE_REQUEST, search_one_in(g, 3));
+        return request->number ? DRILL_TIMES_REQUEST : DRILL_TIMES_WRITE;
+    }
+    if (!reads || search_one_in(g, 3))
+        return DRILL_TIMES_WRITE;
+    return engine->can & SIM_CAN_FOLLOWER_READS && search_one_in(g, 2)
+               ? DRILL_TIMES_FOLLOWER_READ
+               : DRILL_TIMES_READ;
 }
 
 void search_draw_drill(search_generator *g, search_drills purpose)
@@ -89,13 +124,15 @@ void search_draw_drill(search_generator *g, search_drills purpose)
     *d = (search_drill){.purpose = purpose, .warm_up_ms = 100 + search_below(g, 150)};
     d->checks_rule = purpose == DRILLS_WITH_RULES && !search_one_in(g, 3);
     if (!d->checks_rule)
-        draw_freely(g, d);
+        (search_one_in(g, 10) ? draw_divergence : draw_freely)(g, d);
     else if (search_one_in(g, 2))
         d->acts[DRILL_FIRST] = draw_act(g, SURE_REQUEST, false);
     if (!d->acts[DRILL_FIRST].number)
         d->acts[DRILL_FIRST] = draw_act(g, FAULT, false);
+    if (purpose == DRILLS_TO_COMPARE && !search_one_in(g, 3))
+        d->timing = draw_timing(g, &d->acts[DRILL_TIMED]);
     d->every_ms = intervals[search_below(g, sizeof intervals)];
-    if (d->is_idle || (!has_fault(d) && !d->acts[DRILL_LATER].number))
+    if (d->is_idle || !has_fault(d, DRILL_FIRST, DRILL_LATER))
         d->every_ms = DENSE_MS;
     g->run->voters = sizes[search_below(g, sizeof sizes - d->checks_rule)];
     count_nodes(g->run);
@@ -113,10 +150,17 @@ static bool clear(void *memory, size_t bytes)
     return was_set;
 }
 
+void search_drop_timed_step(search_run *run)
+{
+    run->drill.timing = DRILL_TIMES_NOTHING;
+    run->drill.acts[DRILL_TIMED] = (drill_act){0};
+    count_nodes(run);
+}
+
 bool search_simplify_drill(search_run *run, uint32_t part)
 {
     enum {
-        ALL_OPTIONS = DRILL_ACTS,
+        ALL_OPTIONS = DRILL_LATER + 1,
         EXTRAS,
         OPTIONS = EXTRAS + DRILL_EXTRAS,
         MODES = OPTIONS + SEARCH_OPTIONS_MAX,
@@ -143,25 +187,50 @@ bool search_simplify_drill(search_run *run, uint32_t part)
 
 /* ---- writing ----------------------------------------------------------------------------- */
 
+static const char *const target_words[] = {[LANG_TARGET_LEADER] = "the leader",
+                                           [LANG_TARGET_FOLLOWER] = "a follower",
+                                           [LANG_TARGET_SPARE] = "a new node"};
+
+static const struct {
+    const char *line, *condition, *words;
+} timings[] = {
+    [DRILL_TIMES_READ] = {"read leader \"get\"", "", "a read is answered"},
+    [DRILL_TIMES_FOLLOWER_READ] = {"read " DRILL_FOLLOWER " \"get\"", "",
+                                   "a follower answers a read"},
+    [DRILL_TIMES_WRITE] = {"propose leader \"add 1\"", " and all applied equal",
+                           "all nodes have applied a write"},
+    [DRILL_TIMES_REQUEST] = {.condition = ""},
+};
+
 void search_describe_drill(const search_drill *drill, sim_text *out)
 {
-    static const char *const targets[] = {[LANG_TARGET_LEADER] = "the leader",
-                                          [LANG_TARGET_FOLLOWER] = "a follower",
-                                          [LANG_TARGET_SPARE] = "a new node"};
     const size_t start = out->len;
-    for (int i = 0; i < DRILL_ACTS; i++) {
+    for (int i = 0; i <= DRILL_LATER; i++) {
         if (!drill->acts[i].number)
             continue;
-        sim_text_put(out, out->len == start ? "" : i == DRILL_LATER ? ", and later " : " and ");
+        if (out->len > start)
+            sim_text_put(out, i < DRILL_LATER             ? " and "
+                              : drill->has[DRILL_NO_REST] ? ", and then "
+                                                          : ", and later ");
         const lang_target target = drill->acts[i].target;
         const bool is_same =
             i == DRILL_SECOND && has_target(drill->acts, drill->acts + i, target);
         lang_put_disturbance_words(drill->acts[i].number,
-                                   is_same ? "that node" : targets[target], out);
+                                   is_same ? "that node" : target_words[target], out);
     }
     sim_text_put(out, out->len == start ? "nothing is disturbed"
                       : drill->is_idle  ? " before the load begins"
                                         : "");
+}
+
+void search_describe_timing(const search_drill *drill, sim_text *out)
+{
+    assert(drill->timing);
+    const drill_act *request = &drill->acts[DRILL_TIMED];
+    if (drill->timing == DRILL_TIMES_REQUEST)
+        lang_put_disturbance_words(request->number, target_words[request->target], out);
+    else
+        sim_text_put(out, timings[drill->timing].words);
 }
 
 static void write_names(const drill_act *first, const drill_act *end, bool needs_follower,
@@ -185,20 +254,26 @@ static void write_acts(const search_run *run, int first, int last, bool repairs,
             lang_put_repair(a->number, node, out);
         } else if (a->number) {
             lang_put_disturbance(a->number, node, out);
-            const bool is_awaited = run->drill.checks_rule && lang_is_operation(a->number);
+            const bool is_awaited = first == DRILL_TIMED ||
+                                    (run->drill.checks_rule && lang_is_operation(a->number));
             sim_text_put(out, is_awaited ? " as " DRILL_REQUEST "\n" : "\n");
         }
     }
 }
 
-static void write_wait(uint32_t ms, sim_text *out)
+static uint32_t paced(const search_drill *d, uint32_t ms)
 {
-    sim_text_format(out, "advance %" PRIu32 "ms\n", ms);
+    return d->has[DRILL_SLOW_MOTION] ? SLOW_MOTION_FACTOR * ms : ms;
+}
+
+static void write_wait(const search_drill *d, uint32_t ms, sim_text *out)
+{
+    sim_text_format(out, "advance %" PRIu32 "ms\n", paced(d, ms));
 }
 
 static void write_load(const search_drill *d, sim_text *out)
 {
-    sim_text_format(out, "load \"add 1\" every %" PRIu32 "ms%s\n", d->every_ms,
+    sim_text_format(out, "load \"add 1\" every %" PRIu32 "ms%s\n", paced(d, d->every_ms),
                     d->has[DRILL_WRITES_TO_ALL] ? " to all" : "");
 }
 
@@ -206,35 +281,54 @@ static void write_round(const search_run *run, int first, int last, sim_text *ou
 {
     const search_drill *d = &run->drill;
     write_acts(run, first, last, false, out);
-    if (first == DRILL_FIRST && !has_fault(d)) {
-        write_wait(d->checks_rule ? BURST_MS : OPERATION_MS, out);
+    const bool rests =
+        !d->has[DRILL_NO_REST] || first == DRILL_LATER || !d->acts[DRILL_LATER].number;
+    if (!has_fault(d, first, last)) {
+        write_wait(d, d->checks_rule || !rests ? BURST_MS : OPERATION_MS, out);
         return;
     }
-    write_wait(FAULT_MS, out);
+    write_wait(d, d->has[DRILL_BRIEF_FAULTS] ? BRIEF_FAULT_MS : FAULT_MS, out);
     write_acts(run, first, last, true, out);
     /* A deposed leader has not heard of its successor yet. */
     if (d->has[DRILL_READS] && has_target(d->acts, d->acts + last + 1, LANG_TARGET_LEADER))
         sim_text_put(out, "read boss \"get\"\n");
-    write_wait(RECOVERY_MS, out);
+    if (rests)
+        write_wait(d, RECOVERY_MS, out);
 }
 
-static void write_ending(const search_drill *d, sim_text *out)
+/* It comes last, so that a wait that fails or lasts longer takes nothing from the load. */
+static void write_timed_step(const search_run *run, sim_text *out)
 {
+    const search_drill *d = &run->drill;
+    write_names(d->acts + DRILL_TIMED, d->acts + DRILL_ACTS,
+                d->timing == DRILL_TIMES_FOLLOWER_READ, out);
+    if (d->has[DRILL_LAST_WRITE])
+        sim_text_put(out, "propose leader \"add 1\"\n");
+    if (d->timing == DRILL_TIMES_REQUEST)
+        write_acts(run, DRILL_TIMED, DRILL_TIMED, false, out);
+    else
+        sim_text_format(out, "%s as " DRILL_REQUEST "\n", timings[d->timing].line);
+    sim_text_format(out, "await " DRILL_REQUEST " ok%s within %" PRIu32 "ms\n",
+                    timings[d->timing].condition, paced(d, RECOVERY_MS));
+}
+
+static void write_ending(const search_run *run, sim_text *out)
+{
+    const search_drill *d = &run->drill;
     sim_text_put(out, "load off\n");
     if (d->checks_rule) {
         const bool is_transfer =
             lang_disturbance_at(d->acts[DRILL_FIRST].number)->need == SIM_NEEDS_TRANSFER;
-        sim_text_put(out, has_fault(d)  ? "expect " DRILL_NO_TERM "\n"
-                          : is_transfer ? DRILL_AWAITS_TRANSFER "\n"
-                                        : DRILL_AWAITS_CHANGE "\n");
+        sim_text_put(out, has_fault(d, DRILL_FIRST, DRILL_FIRST) ? "expect " DRILL_NO_TERM "\n"
+                          : is_transfer                          ? DRILL_AWAITS_TRANSFER "\n"
+                                                                 : DRILL_AWAITS_CHANGE "\n");
         return;
     }
-    const bool times_read = d->has[DRILL_READS] && d->purpose == DRILLS_TO_COMPARE;
-    if (d->has[DRILL_READS] && !times_read)
+    if (d->has[DRILL_READS])
         sim_text_put(out, "read leader \"get\"\n");
-    write_wait(DRAIN_MS, out);
-    if (times_read)
-        sim_text_put(out, "read leader \"get\" as query\nawait query ok within 1s\n");
+    write_wait(d, DRAIN_MS, out);
+    if (d->timing)
+        write_timed_step(run, out);
 }
 
 void search_write_drill(const search_run *run, sim_text *out)
@@ -243,7 +337,7 @@ void search_write_drill(const search_run *run, sim_text *out)
     if (d->has[DRILL_UNEQUAL_TIMEOUTS])
         sim_text_put(out, "option n2 election_timeout 300ms..600ms\n");
     sim_text_put(out, "prepare \"A leader is elected\"\nawait leader within 20s\n");
-    write_wait(d->warm_up_ms, out);
+    write_wait(d, d->warm_up_ms, out);
     write_names(d->acts, d->acts + DRILL_LATER, d->checks_rule, out);
     sim_text_put(out, "section \"");
     const size_t title = out->len;
@@ -254,12 +348,12 @@ void search_write_drill(const search_run *run, sim_text *out)
         write_load(d, out);
     write_round(run, DRILL_FIRST, DRILL_SECOND, out);
     if (d->acts[DRILL_LATER].number) {
-        write_names(d->acts + DRILL_LATER, d->acts + DRILL_ACTS, false, out);
+        write_names(d->acts + DRILL_LATER, d->acts + DRILL_TIMED, false, out);
         write_round(run, DRILL_LATER, DRILL_LATER, out);
     }
     if (d->is_idle) {
         write_load(d, out);
-        write_wait(BURST_MS, out);
+        write_wait(d, BURST_MS, out);
     }
-    write_ending(d, out);
+    write_ending(run, out);
 }

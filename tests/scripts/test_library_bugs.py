@@ -66,6 +66,13 @@ def test_edits_insert_replace_and_delete_at_the_original_lines(t):
     check(result == {"a.go": b"new\nlines\none\n2 two\n\n", "b.go": b"other\n"}, result)
 
 
+def test_an_edit_follows_its_line_if_that_is_unique_in_its_function(t):
+    files = {"a.go": b"func f() {\nx\n}\nfunc (r *R) g() {\nx\ny\ny\n}\n"}
+    result = edited(files, [Edit("a.go", "g", 2, checksum("x"), "x", "z")])
+    check(result["a.go"].split(b"\n")[1::3][:2] == [b"x", b"z"], result)
+    check("has changed" in refusal(edited, files, [Edit("a.go", "g", 5, checksum("y"))]), "y")
+
+
 def test_an_edit_of_a_changed_library_is_refused(t):
     files = {"a.go": b"one\n"}
     for edit, text in [

@@ -211,7 +211,12 @@ static void put_message(const evidence *e, const search_run *run, claim c, sim_t
     put_mean(e, BUILD_OLD, c.kind, out);
     sim_text_put(out, " -> ");
     put_mean(e, BUILD_NEW, c.kind, out);
-    sim_text_put(out, c.kind == SIM_MEASURE_AWAIT ? " for a read at the end when " : " when ");
+    if (c.kind == SIM_MEASURE_AWAIT) {
+        sim_text_put(out, " until ");
+        search_describe_timing(&run->drill, out);
+        sim_text_put(out, " at the end,");
+    }
+    sim_text_put(out, " when ");
     search_describe_drill(&run->drill, out);
     sim_text_format(out, "; %s with %" PRIu32 " of %" PRIu32 " seeds, %s with %" PRIu32,
                     direction_of(c.high), e->test.wins, e->test.pairs, direction_of(c.low),
@@ -242,6 +247,21 @@ static void report(const comparison *x, const search_run *run, claim c,
     sim_text_free(&words);
 }
 
+static void examine(comparison *x, search_run run, claim c, const service_client *client)
+{
+    /* A build that needs longer for the timed step would also send more heartbeats meanwhile. */
+    if (c.kind != SIM_MEASURE_AWAIT)
+        search_drop_timed_step(&run);
+    if (!test_drill(x, &run, c, PROMISING))
+        return;
+    search_run simple = run;
+    simplify(x, &simple, c);
+    if (test_drill(x, &simple, c, SIGN_TEST_PROOF))
+        report(x, &simple, c, client);
+    else if (test_drill(x, &run, c, SIGN_TEST_PROOF))
+        report(x, &run, c, client);
+}
+
 void service_compare(const search_space *space, const search_run *run,
                      const service_client *client)
 {
@@ -251,15 +271,8 @@ void service_compare(const search_space *space, const search_run *run,
     for (int i = 0; i < CLAIMS; i++) {
         const claim c = claim_at(i);
         const search_verdict suspected = verdict_of(c);
-        if (!supports(&own, c) || !client->is_wanted(suspected.cause) ||
-            !test_drill(&x, run, c, PROMISING))
-            continue;
-        search_run simple = *run;
-        simplify(&x, &simple, c);
-        if (test_drill(&x, &simple, c, SIGN_TEST_PROOF))
-            report(&x, &simple, c, client);
-        else if (test_drill(&x, run, c, SIGN_TEST_PROOF))
-            report(&x, run, c, client);
+        if (supports(&own, c) && client->is_wanted(suspected.cause))
+            examine(&x, *run, c, client);
     }
     sim_text_free(&x.text);
     free(x.player.played);
