@@ -8,7 +8,8 @@
 
 void sim_load(sim *t, const char *command, size_t len, sim_us every, sim_set nodes)
 {
-    sim_measure_load_ends(t);
+    if (!every) /* a load that replaces another also takes over its outage */
+        sim_measure_load_ends(t);
     t->load = (sim_steady_client){.command = command,
                                   .len = len,
                                   .every = every,

@@ -50,11 +50,13 @@ def measures_of_load(events, start, end):
     for load, stop in zip(loads, [*(e["at_us"] for e in loads[1:]), end]):
         if load["text"] == "load off":
             continue
+        later = [e for e in loads if e["seq"] > load["seq"]]
+        off = next((e["at_us"] for e in later if e["text"] == "load off"), end)
         for at in range(load["at_us"], stop, microseconds(load["text"])):
             if at >= start["at_us"]:
                 due += 2 if " to " in load["text"] else 1
-                ack = next((e["at_us"] for e in acks if at < e["at_us"] <= stop), None)
-                outages.append(((ack or stop) - at, ack is not None))
+                ack = next((e["at_us"] for e in acks if at < e["at_us"] <= off), None)
+                outages.append(((ack or off) - at, ack is not None))
     counted = [e for e in acks if asked[e["id"]]["seq"] > start["seq"]]
     took = [e["at_us"] - asked[e["id"]]["at_us"] for e in counted]
     result = {"outage": max(outages), "unserved_writes": (due - len(took), True)} if due else {}

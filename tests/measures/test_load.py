@@ -97,6 +97,13 @@ def test_an_outage_is_not_blamed_on_a_fault_that_ended_before_it(t):
     result.expect(1, out="The faults of that time: `crash n1` (line 6).")
 
 
+@pytest.mark.parametrize(("between", "length"), [("", "200ms"), ("load off; ", "100ms")])
+def test_an_outage_outlasts_a_change_of_the_load(t, between, length):
+    script = f'cluster 3; crash all; {LOAD}; advance 100ms; {between}load "add 2" every 7ms'
+    bounds = f"outage at least {length} and outage at most {length}"
+    run(t, f"{script}; advance 100ms; expect {bounds}").expect(0)
+
+
 def test_prepare_is_left_out_in_every_command(t):
     script = f'cluster 2; prepare "a"; elect n1; section "b"; {LOAD}; advance 30ms'
     script += "; expect elections 0"
