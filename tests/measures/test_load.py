@@ -104,6 +104,12 @@ def test_an_outage_outlasts_a_change_of_the_load(t, between, length):
     run(t, f"{script}; advance 100ms; expect {bounds}").expect(0)
 
 
+def test_the_times_of_an_election_say_from_when_they_count(t):
+    script = f"cluster 3; elect n1; {LOAD}; crash n1; advance 1s; expect outage at most 50ms"
+    said = " ".join(run(t, script).expect(1).out.split())
+    assert len(re.findall(r"(stand for election|won term 2), \d+ms into the outage", said)) == 2
+
+
 def test_prepare_is_left_out_in_every_command(t):
     script = f'cluster 2; prepare "a"; elect n1; section "b"; {LOAD}; advance 30ms'
     script += "; expect elections 0"

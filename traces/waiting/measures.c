@@ -85,9 +85,11 @@ static void say_elections(inquiry *q, uint64_t since_us)
 {
     const trace_campaign *first = NULL;
     const trace_office *office = trace_latest_office(q->account);
+    const trace_event *command = command_at(q, since_us); /* earlier lines may take no time */
     uint64_t lost = 0;
     for (const trace_campaign *c = trace_latest_campaign(q->account);
-         c && (!c->ended || c->ended->at_us > since_us || c->began->at_us >= since_us);
+         c && (!c->ended || c->ended->at_us > since_us ||
+               (c->began->at_us >= since_us && c->began > command));
          c = c->previous) {
         first = c;
         lost += c->ended && !c->won;
@@ -96,13 +98,13 @@ static void say_elections(inquiry *q, uint64_t since_us)
                                               wait_number(q, lost), sim_plural(lost))
                                 : "";
     if (first && first->began->at_us > since_us)
-        wait_say(q, WAIT_DETAIL, "%s was the first to stand for election, after %s%s",
+        wait_say(q, WAIT_DETAIL, "%s was the first to stand for election, %s into the outage%s",
                  wait_name(q, first->node), wait_time(q, first->began->at_us - since_us),
                  first->motive == TRACE_MOTIVE_TIMER
                      ? wait_option(q, TRACE_OPTION_election_timeout, sim_one(first->node))
                      : "");
     if (office && office->began->at_us > since_us)
-        wait_say(q, WAIT_DETAIL, "%s%s won term %" PRIu64 " after %s", failures,
+        wait_say(q, WAIT_DETAIL, "%s%s won term %" PRIu64 ", %s into the outage", failures,
                  wait_name(q, office->leader), office->term,
                  wait_time(q, office->began->at_us - since_us));
     else if (office && !office->ended)
