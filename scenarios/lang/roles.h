@@ -71,6 +71,7 @@ typedef enum scenario_part_kind {
     SCENARIO_PART_REQUEST,  /* a request's name; value: its number in the scenario */
     SCENARIO_PART_NEW_NAME, /* that the line gives to nodes */
     SCENARIO_PART_VALUE,    /* of an option; value: its row in sim_option_table */
+    SCENARIO_PART_MEASURE,  /* the name of a measure that a condition bounds */
 } scenario_part_kind;
 
 typedef struct scenario_part {

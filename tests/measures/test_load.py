@@ -110,6 +110,14 @@ def test_the_times_of_an_election_say_from_when_they_count(t):
     assert len(re.findall(r"(stand for election|won term 2), \d+ms into the outage", said)) == 2
 
 
+@pytest.mark.slow
+@pytest.mark.parametrize("bound", ["outage at most 100ms", "elections at most 0"])
+def test_a_repair_may_shorten_a_fault_but_not_the_measurement(t, bound):
+    script = f"cluster 3; preset elected n1; {LOAD}; isolate n1; advance 600ms"
+    run(t, f"{script}; expect {bound}").expect(1, out="without line 4", not_out="in place of")
+    run(t, f"{script}; heal; advance 1s; expect {bound}").expect(1, out="in place of line 5")
+
+
 def test_prepare_is_left_out_in_every_command(t):
     script = f'cluster 2; prepare "a"; elect n1; section "b"; {LOAD}; advance 30ms'
     script += "; expect elections 0"

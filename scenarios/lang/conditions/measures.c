@@ -13,6 +13,7 @@ static bool is_simulated(const scenario_source *source)
 static bool ask_measures(lang_parser *p)
 {
     p->s->asks_measures = true;
+    lang_part(p, SCENARIO_PART_MEASURE, p->at - 1, 0);
     bool is_measured = p->dry || !p->s->sections_n;
     for (size_t i = 0; !is_measured && i < p->s->sections_n; i++)
         is_measured = !p->s->sections[i].prepare;

@@ -166,16 +166,25 @@ static void offer_scaled(rerun_candidates *out, rerun_idea idea, const scenario_
     sim_text_free(&word);
 }
 
-/* The duration of a checked wait is a part of its demand.  Longer waits are in other lists. */
+/* The duration of a checked wait is a part of its demand.  Longer waits are in other lists.
+ *
+ * Any bound on a measure holds if the run ends early enough, or if the load writes too rarely.
+ * So for such a bound, only a fault's duration may change, or a wait before its repair. */
 void rerun_list_durations(rerun_candidates *out)
 {
     const rerun_subject *x = out->subject;
+    const bool is_bound = scenario_find_part(rerun_line_of(x, x->step), SCENARIO_PART_MEASURE);
+    bool repair_follows = false;
     for (size_t step = x->step; step-- > rerun_first_step(x) && !rerun_is_full(out);) {
         const scenario_parsed_line *line = rerun_line_of(x, step);
         const scenario_part *part = scenario_find_part(line, SCENARIO_PART_DURATION);
-        if (part && line->head.role != SCENARIO_ROLE_CHECKED_WAIT)
+        const scenario_role role = line->head.role;
+        repair_follows |= role == SCENARIO_ROLE_REPAIR;
+        const bool times_a_fault =
+            role == SCENARIO_ROLE_FAULT || (role == SCENARIO_ROLE_WAIT && repair_follows);
+        if (part && role != SCENARIO_ROLE_CHECKED_WAIT && (!is_bound || times_a_fault))
             offer_scaled(out, (rerun_idea){RERUN_OTHER_DURATION, line, 0}, part,
-                         line->head.role != SCENARIO_ROLE_WAIT);
+                         role != SCENARIO_ROLE_WAIT);
     }
 }
 
