@@ -116,6 +116,12 @@ def test_the_first_change(t: Case, name: str) -> None:
     assert removals == sorted(removals)
 
 
+@pytest.mark.parametrize("delay", ["link all <-> all latency 400ms", "disk all slow 400ms"])
+def test_any_delay_suggests_a_longer_timeout(t: Case, delay: str) -> None:
+    found = changes(t, f"cluster 3\n{delay}\nawait leader within 10s\n")
+    assert any(change.startswith("with `option election_timeout") for change in found), found
+
+
 def test_a_wait_for_a_leader_excludes_the_one_that_is_cut_off(t: Case) -> None:
     text = "cluster 3\nawait leader within 2s\nlet old = leader\nisolate old\n"
     found = changes(t, text + "await leader within 2s\nexpect leader other than old\n")

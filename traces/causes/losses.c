@@ -151,7 +151,7 @@ static bool narrow_to_membership(const loss_search *s, trace_loss *loss)
          index >= loss->first.index &&
          trace_model_entry(s->before, loss->node - 1U, index, &term, &what);
          index--) {
-        if (strncmp(what, "config", strlen("config")) == 0) {
+        if (trace_entry_kind(what) == SIM_ENTRY_CONFIG) {
             loss->first = loss->last = (sim_entry_id){index, term};
             return true;
         }

@@ -3,6 +3,7 @@
  * A panel is the column of one section. Panels that do not fit side by side continue below. */
 #include "sim/base/memory.h"
 #include "traces/causes/dependencies.h"
+#include "traces/model/typed_fields.h"
 #include "traces/model/written.h"
 #include "traces/picture/cuts.h"
 #include "traces/picture/excerpt.h"
@@ -220,7 +221,7 @@ static void draw_entry(strip *s, const panel *p, sim_id id, uint64_t index, int3
              entry_color(term, letter),
              words_join(a, unwritten ? " mem" : "", is_new ? " new" : "", NULL), x, y, p->box,
              0);
-    if (strncmp(text, "config", strlen("config")) == 0)
+    if (trace_entry_kind(text) == SIM_ENTRY_CONFIG)
         svg_corner(o, "d", x, y, 5 * PX);
     sim_text_put(o, "</g>");
 }

@@ -67,7 +67,7 @@ static void say_membership_delay(inquiry *q, sim_id id)
          entry.index > reached && entry.index > q->servers[id].config_index; entry.index--) {
         const char *text = NULL;
         trace_model_entry(q->model, id - 1U, entry.index, &entry.term, &text);
-        if (!wait_starts_with(text, "config"))
+        if (trace_entry_kind(text) != SIM_ENTRY_CONFIG)
             continue;
         wait_say(q, WAIT_SUBJECT,
                  "%s has the change %s in its log, but in this engine it counts only when it "

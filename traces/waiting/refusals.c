@@ -60,7 +60,7 @@ static bool has_unapplied_change(const refusal *r)
         uint64_t term;
         const char *text = NULL;
         trace_model_entry(r->then->model, r->id - 1U, index, &term, &text);
-        if (wait_starts_with(text, "config"))
+        if (trace_entry_kind(text) == SIM_ENTRY_CONFIG)
             return true;
     }
     return false;

@@ -268,11 +268,12 @@ void rerun_list_more_options(rerun_candidates *out)
         offer_option(out, "disruption_guard", "off");
 }
 
-static bool has_slow_link(const rerun_subject *x)
+/* A fault with a duration, such as a link's latency or a slow disk. */
+static bool has_delay(const rerun_subject *x)
 {
     for (size_t step = rerun_first_step(x); step < x->step; step++)
         if (rerun_role_of(x, step) == SCENARIO_ROLE_FAULT &&
-            strstr(scenario_step_at(x->s, step).text, " latency "))
+            scenario_find_part(rerun_line_of(x, step), SCENARIO_PART_DURATION))
             return true;
     return false;
 }
@@ -293,7 +294,7 @@ void rerun_list_longer_timeouts(rerun_candidates *out)
 {
     const sim_options *o = &scenario_config(out->subject->s)->options;
     const sim_us round_trip = 2 * (o->latency.high + o->disk_latency.high);
-    if (round_trip < o->election_timeout.low && !has_slow_link(out->subject))
+    if (round_trip < o->election_timeout.low && !has_delay(out->subject))
         return;
     static const int factors[] = {3, 5, 10};
     /* Those above a round trip come first.  A shorter one may still be needed for a short wait.
