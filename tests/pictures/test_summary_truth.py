@@ -187,3 +187,9 @@ def test_more_writes_need_no_more_rows(t, options, fault, targets):
 
     few, many = told(60), told(180)
     assert many.count("\n") <= few.count("\n") + 2 <= 25, many
+
+
+@pytest.mark.parametrize("writes", [2, 4])
+def test_a_short_load_has_one_row_for_each_node(t, writes):
+    said = story(t, f'{LED}load "add 1" every 50ms to all\nadvance {50 * writes}ms\n')
+    assert re.findall(r'(\d+)(?:×| writes) "add 1"', said) == [str(writes)] * 3, said

@@ -7,7 +7,8 @@
  * writes and the answers to old ones.  Where that would leave many episodes in a row, the
  * stretch is busy.  There writes pass each other too, as long as each log keeps the order of
  * its entries, and each write the order of its episodes.  What was passed is marked as
- * happening meanwhile. */
+ * happening meanwhile.  In a run with a `load`, or with very many writes, every stretch is
+ * busy. */
 #include "sim/base/memory.h"
 #include "traces/model/episode_survey.h"
 
@@ -224,17 +225,18 @@ static size_t keep(trace_episodes *kept, const trace_episode *x, size_t above, b
     return kept->n;
 }
 
-void episode_fold(trace_episodes *all)
+void episode_fold(trace_episodes *all, bool has_load)
 {
     trace_episodes kept = {.at = all->at};
     size_t *moved = sim_alloc((all->n + 1) * sizeof *moved); /* from old places to new ones */
     size_t writes = 0;
     for (size_t i = 0; i < all->n; i++)
         writes += is_write(&all->at[i]) && !all->at[i].follows;
+    const bool is_steady = has_load || writes >= STEADY_MIN;
     for (size_t i = 0; i < all->n;) {
         bool is_busy;
         const size_t end = find_stretch(all, i, &is_busy);
-        is_busy |= writes >= STEADY_MIN && (end > i + 1 || is_write(&all->at[i]));
+        is_busy |= is_steady && (end > i + 1 || is_write(&all->at[i]));
         if (is_busy)
             return_outcomes(all, i, end);
         for (; i < end; i++) {

@@ -114,6 +114,6 @@ size_t episode_note_copy(episode_survey *s, const trace_event *append, uint32_t 
 void episode_end_writes(episode_survey *s);
 
 /* Removes the void episodes, and joins those that make a run. */
-void episode_fold(trace_episodes *all);
+void episode_fold(trace_episodes *all, bool has_load);
 
 #endif
