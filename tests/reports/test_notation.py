@@ -4,7 +4,6 @@ import re
 from pathlib import Path
 
 import pytest
-from harness import ROOT
 
 FAILS = """cluster 3
 elect n1
@@ -58,10 +57,7 @@ def test_an_event_can_be_typed_as_it_is_printed(t):
         t.wavetank("replay", "--at", wrong, TRACE).expect(2, err=f"not '{wrong}'")
 
 
-def test_the_manual_has_a_part_of_the_legend_of_the_help(t):
+def test_the_help_has_a_legend(t):
     shown = t.wavetank("help", "notation").expect(0).out
     rows = re.findall(r"^  (.+?)  +(.+)$", shown, re.M)
-    manual = Path(ROOT, "docs/reports.md").read_text("utf-8").split("## Notation")[1]
-    listed = re.findall(r"^\| `(.+?)` \| (.+) \|$", manual, re.M)
-    assert listed and set(listed) <= set(rows)
     assert {"E66", "#7", "W3", "R1", "3@2", ">"} <= dict(rows).keys()

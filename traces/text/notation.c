@@ -10,7 +10,6 @@ const char *trace_event_digits(const char *typed)
     return typed + has_sign;
 }
 
-/* docs/reports.md has the same rows; a test compares them. */
 static const struct {
     const char *example, *meaning;
 } legend[] = {
