@@ -4,20 +4,25 @@ import csv
 import json
 import re
 import shlex
+import signal
 import statistics
+import subprocess
+import time
 from pathlib import Path
 from xml.etree import ElementTree
 
 import pytest
+from harness import PROGRAM
 from test_causes import fuzz, plugin
+from test_own_timers import faulty_template
 
 pytestmark = pytest.mark.usefixtures("planted_bugs")
 BUG = "--bug=transfer_takes_writes"
-TRANSFER = ("--seeds=98..98", BUG, "--against=native")
+TRANSFER = ("--seeds=21..21", BUG, "--against=native")
 ELECTION_TIMER = "sim_outbox_timer(&s->out, SIM_TIMER_ELECTION, s->config.election_min,"
 LINE = re.compile(
     r"(?m)^(worse |better) (\w+): >?([\d.]+)m?s? -> >?([\d.]+)m?s? when .+; "
-    r"\w+ with (\d+) of (\d+) seeds, \w+ with (\d+)\n.*\n((?: +wavetank run .*\n)+)"
+    r"\w+ with (\d+) of (\d+) seeds, \w+ with (\d+)\n.*\n((?: +\S*wavetank run .*\n)+)"
 )
 SET_UP = "cluster 3\noption pre_vote on\noption check_quorum on\n"
 CALM = 'prepare "calm"\nawait leader within 2s\nadvance 125ms\nlet peer = any follower\n'
@@ -51,6 +56,7 @@ def test_the_core_passes_its_drills(t):
 @pytest.mark.slow
 def test_a_line_comes_first_and_its_commands_give_its_figures(t):
     shown = t.wavetank("fuzz", *TRANSFER, "--junit=j.xml").expect(1, out="0 judged to the end, 1 f")
+    assert "new: native with transfer_takes_writes; old: native\n" in shown.out
     assert shown.out.startswith("worse  ") and "\nfound  difference" in shown.out
     line = next(line for line in LINE.findall(shown.out) if line[1] == "elections")
     for command in line[7].splitlines():
@@ -84,7 +90,7 @@ def test_jobs_and_shards_do_not_change_the_lines(t):
         findings, summary = fuzz(t, *words)
         return [*worse(findings).values(), *summary["better"]]
 
-    search = ("--seeds=770..860", *TRANSFER[1:])
+    search = ("--seeds=2655..2680", *TRANSFER[1:])
     whole = lines("-j1", *search)
     assert {line["kind"] for line in whole} == {"finding", "better"}
     assert lines("-j3", *search) == whole
@@ -128,6 +134,48 @@ def test_other_random_numbers_are_neither_worse_nor_better(t):
     builds = ("--engine", new, "--against", plugin(t, "once"))
     findings, summary = fuzz(t, "--seeds=1..700", "--shard=7/7", *builds)
     assert summary["outcomes"]["failed"] > 90 and not worse(findings) and not summary["better"]
+
+
+@pytest.mark.slow
+@pytest.mark.long
+def test_a_slower_last_step_shows_in_its_wait_and_in_no_other_measure(t):
+    announce = "uint64_t c = r->commit; count_copies(r); if (r->commit > c) raft_heartbeat(r);"
+    old = plugin(t, "prompt", announce=("count_copies(r);\n    } else if", announce))
+    builds = ("--engine", plugin(t, "late"), "--against", old)
+    findings, summary = fuzz(t, "--seeds=1..70", "--shard=7/7", *builds)
+    timed = worse(findings)["worse: await"]
+    assert " until all nodes have applied a write at the end, when " in timed["message"]
+    t.wavetank(*shlex.split(timed["reproduce"])[1:])
+    (table,) = Path(t.path("out/measures")).rglob("*.csv")
+    (measure,) = set(re.findall(r"await:\d+", table.read_text()))
+    before, now = map(sum, values(t, "out", measure).values())
+    assert now > 1.1 * before
+    assert "better: messages" in [line["cause"] for line in summary["better"]]
+    for line in [*worse(findings).values(), *summary["better"]]:
+        assert ("await order" in t.read(line["file"])) == line["cause"].endswith("await")
+
+
+@pytest.mark.slow
+@pytest.mark.long
+def test_a_library_with_timeouts_of_a_second_fails_over_in_some_drills(t):
+    engine = faulty_template(t)
+    builds = (f"--engine=env FIXED=1500ms {engine}", f"--against=env FIXED=1s {engine}")
+    findings, _ = fuzz(t, "--seeds=217..217", *builds)
+    before = re.match(r"outage: ([\d.]+)s -> ", worse(findings)["worse: outage"]["message"])
+    assert 1 < float(before[1]) < 2.5
+
+
+@pytest.mark.slow
+@pytest.mark.long
+def test_an_interrupted_search_prints_what_it_has_confirmed(t):
+    command = [PROGRAM, "fuzz", "--for=9min", *TRANSFER[1:]]
+    with subprocess.Popen(command, cwd=t.folder, stdout=subprocess.PIPE, text=True) as search:
+        while not any(Path(t.folder).glob("found/worse-*.scenario")) and search.poll() is None:
+            time.sleep(0.01)
+        search.send_signal(signal.SIGINT)
+        lines = LINE.findall(search.stdout.read())
+        assert search.wait() == 130
+    assert lines[0][0] == "worse " and all(int(line[4]) >= 36 for line in lines)
 
 
 @pytest.mark.slow

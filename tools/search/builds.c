@@ -72,6 +72,10 @@ void builds_name(search_verdict *v)
                        build_names[side], engine->name, engine->version ? " " : "",
                        trace_or_empty(engine->version));
         search_append_line(v->library, name);
+        for (size_t i = 0; i < planted[side].bugs_n; i++) {
+            search_append_line(v->library, i ? " and " : " with ");
+            search_append_line(v->library, planted[side].bugs[i]);
+        }
     }
 }
 
