@@ -2,6 +2,7 @@
 """Measures the drills of `wavetank fuzz --against` on edited libraries.
 
     fixes     A bug of unseen_bugs.toml should be worse than its fix, or be found by one build.
+    mutants   So should a mutant of slower_mutants.toml, compared with its library.
     chance    A build that only draws other random numbers must be neither worse nor better.
 
 Each comparison gets the seeds of about a minute.  Only their drills are run, because no other run
@@ -17,6 +18,7 @@ import sys
 from collections.abc import Callable, Sequence
 from pathlib import Path
 
+import slower_mutants
 import unseen_bugs
 from detection import Detector, argument_parser, exit_with, run
 from edited_library import ENGINES, BenchmarkError, Edit, Library, tool
@@ -27,7 +29,7 @@ from bench.figure_record import record
 
 SEEDS = {"etcd": 2100, "hashicorp": 700, "openraft": 700, "template": 7000}
 DRILL_ONE_IN = 7  # as in scenarios/search/drill.c
-REQUIRED = {"fixes": 4}
+REQUIRED = {"fixes": 4, "mutants": 7}
 # Each replacement draws N more numbers before an election timeout.
 DRAWS = {
     "etcd": ("r.randomizedElectionTimeout = r.el", "for range N { globalRand.Intn(2) }; "),
@@ -121,6 +123,11 @@ def main() -> bool:
     counts = {"template": 10, "etcd": 5, "hashicorp": 5}
     parts = {
         "fixes": (bench.notices(bug.name, bug.library, bug.edits) for bug in bugs),
+        "mutants": (
+            bench.notices(f"{kind}-{name}", kind, [edit])
+            for kind in slower_mutants.SUBJECTS
+            for name, edit in slower_mutants.labelled(bench.library(kind))
+        ),
         "chance": (bench.is_quiet(kind, n + 1) for kind in counts for n in range(counts[kind])),
     }
     if unknown := set(options.names) - parts.keys():
