@@ -28,8 +28,9 @@ void measurement_table(const measurement *m, sim_text *out);
 /* Appends the last lines of that table: whose timers ran, and how many runs have failed. */
 void measure_put_circumstances(const measurement *m, sim_text *out);
 bool measurement_csv(const measurement *m, trace_sink sink);
-/* Draws the cumulative distribution of each duration.  Of the options, the medium, the theme
- * and `bare` apply.  Appends nothing if no duration was measured. */
+/* Draws the cumulative distribution of each duration, and of each count if the series differ in
+ * their engines.  Of the options, the medium, the theme and `bare` apply.  Appends nothing if
+ * no such measure applies. */
 void measurement_plot(const measurement *m, const trace_picture_options *options,
                       sim_text *svg);
 /* Appends "326ms" or "940", rounded to three digits.  A count is given in hundredths. */

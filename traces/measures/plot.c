@@ -1,14 +1,16 @@
 /* plot.c - the cumulative distribution of each duration, as in chapter 9 of the thesis.
  *
- * Each duration has a panel, with a curve for each series.  A curve has a color, a pattern of
- * dashes and a number, which the legend explains.  It stays below 100% by its incomplete runs.
- * Lengths are tenths of a pixel. */
+ * Each duration has a panel.  So has each count if engines are compared, because `fuzz
+ * --against` refers to this plot for every measure.  A panel has a curve for each series.  A
+ * curve has a color, a pattern of dashes and a number, which the legend explains.  It stays
+ * below 100% by its incomplete runs. Lengths are tenths of a pixel. */
 #include "sim/base/memory.h"
 #include "traces/measures/statistics.h"
 #include "traces/picture/sheet.h"
 
 #include <assert.h>
 #include <stdlib.h>
+#include <string.h>
 
 enum {
     SCREEN_WIDTH = 600 * PX,
@@ -29,7 +31,8 @@ typedef struct plot {
 
 typedef struct panel {
     int32_t x, y, width, height; /* inside the axes */
-    uint64_t low, high;          /* microseconds; low 0: the axis is linear */
+    uint64_t low, high;          /* microseconds or hundredths; low 0: the axis is linear */
+    sim_measure_kind kind;
 } panel;
 
 /* ---- the time axis ----------------------------------------------------------------------- */
@@ -71,7 +74,7 @@ static uint64_t round_range(panel *p)
 {
     const uint64_t low = p->low;
     const uint64_t high = p->high ? p->high : 1000;
-    uint64_t step = 1;
+    uint64_t step = sim_measure_table[p->kind].is_duration ? 1 : 100;
     if (low && high / low >= LOGARITHMIC_RATIO) {
         for (p->low = 1; next_round(p->low) <= low;)
             p->low = next_round(p->low);
@@ -104,7 +107,7 @@ static void draw_axes(plot *g, panel *p)
         if (x < free_from)
             continue;
         sim_text label = {0};
-        sim_text_us(&label, us);
+        measure_put_value(p->kind, us, &label);
         svg_text(o, "d", x, bottom + SHEET_LINE, SVG_MIDDLE, us ? label.at : "0");
         sim_text_free(&label);
         free_from = x + TICK_WIDTH - PX;
@@ -185,6 +188,7 @@ static void draw_panel(plot *g, measure_key key, panel p)
     measure_sample *samples = sim_alloc(n * sizeof *samples);
     bool has_incomplete = false;
     p.low = UINT64_MAX;
+    p.kind = key.kind;
     for (size_t i = 0; i < n; i++) {
         const measure_sample s = samples[i] = measure_sample_of(&g->m->series[i], key);
         p.low = s.complete_n && s.complete[0] < p.low ? s.complete[0] : p.low;
@@ -239,14 +243,24 @@ static int32_t draw_legend(plot *g, int32_t y)
     return bottom;
 }
 
+static bool compares_engines(const measurement *m)
+{
+    for (size_t i = 1; i < m->series_n; i++)
+        if (strcmp(m->series[i].engine, m->series[0].engine) != 0)
+            return true;
+    return false;
+}
+
 static piece caption_of(plot *g)
 {
     uint64_t runs = 0;
     for (size_t i = 0; i < g->m->series_n; i++)
         runs = g->m->series[i].runs > runs ? g->m->series[i].runs : runs;
     sim_text text = {0};
-    sim_text_format(&text, "The share of %s run%s that took at most this long. ",
-                    words_number(&g->arena, runs), sim_plural(runs));
+    sim_text_format(&text, "The share of %s run%s that %s. ", words_number(&g->arena, runs),
+                    sim_plural(runs),
+                    compares_engines(g->m) ? "had at most this value"
+                                           : "took at most this long");
     measure_put_circumstances(g->m, &text);
     for (char *at = text.at; (at = strchr(at, '\n'));)
         *at = ' ';
@@ -268,10 +282,10 @@ static bool close_text(void *svg)
     return true;
 }
 
-static bool next_duration(const measurement *m, measure_key *key)
+static bool next_panel(const measurement *m, measure_key *key)
 {
     while (measure_key_next(m, key))
-        if (sim_measure_table[key->kind].is_duration)
+        if (sim_measure_table[key->kind].is_duration || compares_engines(m))
             return true;
     return false;
 }
@@ -280,7 +294,7 @@ void measurement_plot(const measurement *m, const trace_picture_options *options
 {
     enum { CAPTION_LINES = 6, ABOVE = 20 * PX, BELOW = 16 * PX, BESIDE = 14 * PX };
     int32_t panels = 0;
-    for (measure_key key = {0}; next_duration(m, &key);)
+    for (measure_key key = {0}; next_panel(m, &key);)
         panels++;
     if (!panels)
         return;
@@ -299,14 +313,16 @@ void measurement_plot(const measurement *m, const trace_picture_options *options
     const int32_t foot =
         sheet_paragraph(NULL, &g.arena, caption, 0, 0, room, CAPTION_LINES) + SHEET_EDGE;
     const bool is_slide = options->medium == TRACE_PICTURE_SLIDE;
-    const int32_t columns = !is_slide ? 1 : panels == 4 ? 2 : length_min(panels, 3);
+    const int32_t columns = !is_slide     ? 1
+                            : panels <= 3 ? panels
+                                          : length_min((panels + 1) / 2, 4);
     const int32_t rows = (panels + columns - 1) / columns;
     const int32_t height =
         is_slide      ? length_max((SLIDE_HEIGHT - top - foot) / rows, PANEL_HEIGHT_MIN)
         : panels == 1 ? PANEL_HEIGHT * 3 / 2
                       : PANEL_HEIGHT;
     int32_t i = 0;
-    for (measure_key key = {0}; next_duration(m, &key); i++)
+    for (measure_key key = {0}; next_panel(m, &key); i++)
         draw_panel(&g, key,
                    (panel){.x = SHEET_EDGE + (i % columns * (room / columns)) + AXIS_WIDTH,
                            .y = top + (i / columns * height) + ABOVE,
