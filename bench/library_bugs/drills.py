@@ -33,7 +33,7 @@ REQUIRED = {"fixes": 4, "mutants": 7}
 # Each replacement draws N more numbers before an election timeout.
 DRAWS = {
     "etcd": ("r.randomizedElectionTimeout = r.el", "for range N { globalRand.Intn(2) }; "),
-    "hashicorp": ("extra := time.Duration(rand", "for range N { rand.Int63() }; "),
+    "hashicorp": ("extra := time.Duration(rand", "for i := 0; i < N; i++ { rand.Int63() }; "),
     "template": (
         "sim_outbox_timer(&s->out, SIM_TIMER_ELECTION,",
         "for (int i = 0; i <= N; i++) ",
