@@ -24,9 +24,19 @@ bool search_is_drill(search_drills drills, uint64_t seed)
 
 typedef enum act_kind { ANY_ACT, FAULT, SILENCE, SURE_REQUEST } act_kind;
 
-static bool suits(uint32_t number, act_kind kind)
+static bool has_target(const drill_act *first, const drill_act *end, lang_target target)
+{
+    while (first < end && (!first->number || first->target != target))
+        first++;
+    return first < end;
+}
+
+static bool suits(const search_drill *drill, uint32_t number, act_kind kind)
 {
     const lang_disturbance *d = lang_disturbance_at(number);
+    if (d->target == LANG_TARGET_SPARE && /* there is only one */
+        has_target(drill->acts, drill->acts + DRILL_ACTS, LANG_TARGET_SPARE))
+        return false;
     const sim_disk_kind disk = sim_disk_kind_of(sim_engine_used(), "");
     if (sim_engine_cannot(sim_engine_used(), d->need) ||
         (d->need == SIM_NEEDS_ASYNC_WRITES && disk.has_files && !disk.reports_syncs))
@@ -39,7 +49,7 @@ static drill_act draw_act(search_generator *g, act_kind kind, bool hits_leader)
 {
     drill_act act = {0};
     for (uint32_t number = 1, seen = 0; lang_disturbance_at(number); number++)
-        if (suits(number, kind) && search_one_in(g, ++seen))
+        if (suits(&g->run->drill, number, kind) && search_one_in(g, ++seen))
             act = (drill_act){number, lang_disturbance_at(number)->target};
     if (act.target == LANG_TARGET_ANY)
         act.target = hits_leader ? LANG_TARGET_LEADER : LANG_TARGET_FOLLOWER;
@@ -52,13 +62,6 @@ static bool has_fault(const search_drill *d, int first, int last)
         if (d->acts[i].number && !lang_is_operation(d->acts[i].number))
             return true;
     return false;
-}
-
-static bool has_target(const drill_act *first, const drill_act *end, lang_target target)
-{
-    while (first < end && (!first->number || first->target != target))
-        first++;
-    return first < end;
 }
 
 static void count_nodes(search_run *run)
@@ -160,17 +163,24 @@ void search_drop_timed_step(search_run *run)
 bool search_simplify_drill(search_run *run, uint32_t part)
 {
     enum {
-        ALL_OPTIONS = DRILL_LATER + 1,
+        VOTERS = DRILL_LATER + 1,
+        ALL_OPTIONS,
         EXTRAS,
         OPTIONS = EXTRAS + DRILL_EXTRAS,
         MODES = OPTIONS + SEARCH_OPTIONS_MAX,
     };
     _Static_assert(MODES + SIM_MODES_MAX <= DRILL_PARTS, "each part has a number");
-    if (part < ALL_OPTIONS) {
+    if (part < VOTERS) {
         uint32_t *number = &run->drill.acts[DRILL_LATER - part].number;
         const bool had_it = clear(number, sizeof *number);
         count_nodes(run);
         return had_it;
+    }
+    if (part == VOTERS) {
+        const bool was_unusual = run->voters != DRILL_USUAL_VOTERS;
+        run->voters = DRILL_USUAL_VOTERS;
+        count_nodes(run);
+        return was_unusual;
     }
     if (part == ALL_OPTIONS)
         return clear(run->options, sizeof run->options);
@@ -254,9 +264,8 @@ static void write_acts(const search_run *run, int first, int last, bool repairs,
             lang_put_repair(a->number, node, out);
         } else if (a->number) {
             lang_put_disturbance(a->number, node, out);
-            const bool is_awaited = first == DRILL_TIMED ||
-                                    (run->drill.checks_rule && lang_is_operation(a->number));
-            sim_text_put(out, is_awaited ? " as " DRILL_REQUEST "\n" : "\n");
+            const bool is_request = lang_disturbance_at(a->number)->must_succeed;
+            sim_text_put(out, is_request ? " as " DRILL_REQUEST "\n" : "\n");
         }
     }
 }

@@ -74,7 +74,7 @@ void search_describe_timing(const search_drill *drill, sim_text *out);
 
 void search_drop_timed_step(struct search_run *run);
 
-enum { DRILL_PARTS = 80 };
+enum { DRILL_USUAL_VOTERS = 3, DRILL_PARTS = 80 };
 /* Leaves out one of the parts, of which the larger ones come first.  False: it lacks that. */
 bool search_simplify_drill(struct search_run *run, uint32_t part);
 

@@ -34,6 +34,19 @@ def with_timer(t, name, code):
     return plugin(t, name, file=f"{name}.c", timer=(ELECTION_TIMER, code))
 
 
+def slow_plugin_with(t, code):
+    """It runs the code whenever it creates a node."""
+    late = ELECTION_TIMER.replace("s->config.election_min,", "400000, 500000); if (0)")
+    return plugin(
+        t,
+        "slow",
+        flags="-D_GNU_SOURCE -include signal.h -include unistd.h",
+        file="slow.c",
+        timer=(ELECTION_TIMER, late),
+        create=("server *s = calloc(1, sizeof *s);", code),
+    )
+
+
 def worse(findings):
     return {f["cause"]: f for f in findings if f["title"] == "worse"}
 
@@ -63,7 +76,7 @@ def test_a_line_comes_first_and_its_commands_give_its_figures(t):
         t.wavetank(*shlex.split(command)[1:]).expect(0)
     old, new = (values(t, f"out/{side}", "elections")["native"] for side in ("old", "new"))
     means = [statistics.mean(old), statistics.mean(new)]
-    assert means == pytest.approx([float(line[2]), float(line[3])], abs=0.011)
+    assert means == pytest.approx([float(line[2]), float(line[3])], abs=0.0051)
     changes = [new[i] - before for i, before in enumerate(old)]
     counts = [sum(c > 0 for c in changes), len(changes), sum(c < 0 for c in changes)]
     assert counts == [int(number) for number in line[4:7]]
@@ -78,7 +91,7 @@ def test_a_kept_file_hides_its_measure_while_it_shows_it(t):
     findings, summary = fuzz(t, *TRANSFER, "--known=kept", code=0)
     assert worse(findings).keys() == first.keys() and summary["known"] == len(findings)
     path = first["worse: outage"]["file"]
-    t.write(path, t.read(path).replace("transfer leader -> peer", "").replace("\n", "\r\n"))
+    t.write(path, t.read(path).replace("transfer leader -> peer as order", "").replace("\n", "\r\n"))
     findings, _ = fuzz(t, *TRANSFER, "--known=kept")
     assert [f["cause"] for f in findings if not f["known"]] == ["worse: outage"]
 
@@ -150,6 +163,7 @@ def test_a_slower_last_step_shows_in_its_wait_and_in_no_other_measure(t):
     (measure,) = set(re.findall(r"await:\d+", table.read_text()))
     before, now = map(sum, values(t, "out", measure).values())
     assert now > 1.1 * before
+    assert ">messages<" in table.with_suffix(".svg").read_text()
     assert "better: messages" in [line["cause"] for line in summary["better"]]
     for line in [*worse(findings).values(), *summary["better"]]:
         assert ("await order" in t.read(line["file"])) == line["cause"].endswith("await")
@@ -167,6 +181,27 @@ def test_a_library_with_timeouts_of_a_second_fails_over_in_some_drills(t):
 
 @pytest.mark.slow
 @pytest.mark.long
+def test_a_search_that_ends_within_a_proof_names_the_seed(t):
+    """The new build interrupts the search in its 20th run, when seed 7 has shown a promising change."""
+    stop = "static int runs; if (config->id == 1 && ++runs == 20) kill(getppid(), SIGINT), pause();"
+    new = slow_plugin_with(t, stop)
+    search = ("--engine-timeout=1", "--seeds=7..7", f"--engine={new}", "--against")
+    findings, summary = fuzz(t, *search, plugin(t, "quick"), code=130)
+    assert [f["title"] for f in findings] == ["difference"] and summary["unconfirmed_seed"] == "7"
+
+
+@pytest.mark.slow
+@pytest.mark.long
+def test_a_process_that_ends_within_a_proof_leaves_one_run_and_no_line(t):
+    stop = "static int runs; if (config->id == 1 && ++runs == 20) _Exit(3);"
+    new = slow_plugin_with(t, stop)
+    findings, summary = fuzz(t, "--seeds=7..7", f"--engine={new}", "--against", plugin(t, "quick"))
+    assert [(f["title"], f["runs"]) for f in findings] == [("difference", 1)]
+    assert summary["runs"] == 1 and "unconfirmed_seed" not in summary
+
+
+@pytest.mark.slow
+@pytest.mark.long
 def test_an_interrupted_search_prints_what_it_has_confirmed(t):
     command = [PROGRAM, "fuzz", "--for=9min", *TRANSFER[1:]]
     with subprocess.Popen(command, cwd=t.folder, stdout=subprocess.PIPE, text=True) as search:
@@ -176,6 +211,36 @@ def test_an_interrupted_search_prints_what_it_has_confirmed(t):
         lines = LINE.findall(search.stdout.read())
         assert search.wait() == 130
     assert lines[0][0] == "worse " and all(int(line[4]) >= 36 for line in lines)
+
+
+@pytest.mark.slow
+@pytest.mark.long
+@pytest.mark.parametrize(
+    ("change", "title"),
+    [
+        (("if (n > r->servers_n / 2)\n            r->commit", "n++;"), "Committed stays"),
+        (("save(r, r->term + 1, r->id);", "if (r->term && r->last > 3) abort();"), "engine failure"),
+    ],
+)
+def test_a_failure_in_a_drill_is_not_hidden_by_an_earlier_difference(t, change, title):
+    early = ("append(r, r->last + 1, &(raft_entry){.term", "raft_heartbeat(r);")
+    builds = ("--seeds=1..70", "--shard=7/7", "--against", plugin(t, "old"), "--engine")
+    fuzz(t, *builds, plugin(t, "early", early=early), "--found=kept")
+    builds += (plugin(t, "broken", early=early, change=change), "--known=kept")
+    findings, _ = fuzz(t, *builds, "--junit=j.xml", "--found=kept/more")
+    (failure,) = [f for f in findings if f["title"] == title]
+    assert failure["shrunk"] and 'type="failed"' in t.read("j.xml")
+    t.wavetank(*shlex.split(failure["reproduce"])[1:]).expect(1)
+    t.wavetank("run", "--engine=old/old.so", failure["file"]).expect(0)
+    t.wavetank("fuzz", *builds).expect(0, out=f"known  {title}: ", not_err="--known")
+
+
+@pytest.mark.slow
+@pytest.mark.long
+def test_a_build_that_refuses_requests_is_not_better_for_the_work_that_it_saves(t):
+    search = ("--seeds=1..420", "--shard=7/7", "--bug=no_noop", "--against=native")
+    findings, summary = fuzz(t, *search)
+    assert "worse: await" in worse(findings) and not summary["better"]
 
 
 @pytest.mark.slow

@@ -188,15 +188,27 @@ void builds_play(build_side side, const build_trial *trial, build_run *out)
     use(BUILD_NEW);
 }
 
+static void count_requests(const sim *cluster, build_measures *out)
+{
+    for (uint64_t id = 1; id <= sim_seq(cluster); id++) { /* each request is an event too */
+        sim_request r;
+        if (!sim_request_of(cluster, id, &r) || !r.name)
+            continue;
+        out->successes += r.status == SIM_STATUS_OK;
+        out->refusals += r.status == SIM_STATUS_FAILED || r.status == SIM_STATUS_REDIRECT ||
+                         r.status == SIM_STATUS_RETRY;
+    }
+}
+
 static void measure_on(sim *cluster, const scenario *s, const scenario_overrides *overrides,
                        const volatile bool *stop, build_measures *out)
 {
     scenario_outcome outcome;
     scenario_run_with(s, cluster, overrides, stop, &outcome);
-    out->has_failed = outcome.result != SCENARIO_PASSED;
-    out->hung = sim_failure(cluster) && !outcome.not_applicable && has_hung(cluster);
+    out->is_whole = outcome.ending == SCENARIO_PASSED;
+    count_requests(cluster, out);
     const sim_measured *all = outcome.measured;
-    for (size_t i = 0; outcome.ending == SCENARIO_PASSED && i < all->n; i++) {
+    for (size_t i = 0; out->is_whole && i < all->n; i++) {
         out->has[all->at[i].kind] = true;
         out->values[all->at[i].kind] = all->at[i];
     }
@@ -207,7 +219,7 @@ void builds_measure(build_side side, const build_trial *trial, uint64_t seed,
                     build_measures *out)
 {
     static const char *const limits[] = {"advance_limit=200000"};
-    *out = (build_measures){.has_failed = true};
+    *out = (build_measures){0};
     pool_take_output(NULL); /* an interrupted worker ends here */
     use(side);
     scenario_overrides overrides = planted[side];

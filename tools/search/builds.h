@@ -49,9 +49,10 @@ typedef struct build_trial {
 void builds_play(build_side side, const build_trial *trial, build_run *out);
 
 typedef struct build_measures {
-    bool has[SIM_MEASURE_COUNT]; /* none if the run has ended early */
+    bool has[SIM_MEASURE_COUNT];
     sim_measure_value values[SIM_MEASURE_COUNT];
-    bool has_failed, hung;
+    uint32_t successes, refusals; /* of the requests that have a name */
+    bool is_whole;                /* else the run has ended early, and has no values */
 } build_measures;
 
 /* The same with another seed, and without a trace.  Of the trial, `text` and `stop` apply. */

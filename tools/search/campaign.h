@@ -49,6 +49,7 @@ typedef struct campaign {
     uint32_t situations; /* that the engine supports */
     char sometimes[SIM_SOMETIMES_MAX][SIM_LIBRARY_NAME_BYTES + 1]; /* the library's own */
     uint32_t sometimes_n;
+    uint64_t unconfirmed_seed; /* of a drill whose proof the search's end has cut short; or 0 */
     bool lacks_stopping_points; /* the library has threads, but none can be stopped */
     not_judged_set not_judged;
     not_judged_set until_success; /* see not_judged_until_success() */
@@ -74,6 +75,8 @@ static inline bool campaign_compares(const campaign *c)
 {
     return c->old_subject.len > 0;
 }
+
+bool campaign_is_difference(const campaign *c, const finding *f);
 
 /* What the engine leaves out, or its runs have not shown. */
 static inline not_judged_set campaign_not_judged(const campaign *c)

@@ -25,12 +25,10 @@ static size_t count_findings(const campaign *c, bool known)
     return n;
 }
 
-static size_t count_new(const campaign *c, const char *title)
+/* Whether it is about one build, as every finding of a search without --against is. */
+static bool is_failure(const campaign *c, const finding *f)
 {
-    size_t n = 0;
-    for (size_t i = 0; i < c->findings.n; i++)
-        n += !c->findings.at[i].known && strcmp(c->findings.at[i].title.at, title) == 0;
-    return n;
+    return !finding_is_measured(f) && !campaign_is_difference(c, f);
 }
 
 static uint64_t known_runs(const campaign *c)
@@ -111,7 +109,7 @@ static void campaign_reproducer(const campaign *c, const finding *f, sim_text *o
         put_measure_commands(c, f, out);
         return;
     }
-    if (campaign_compares(c)) {
+    if (campaign_is_difference(c, f)) {
         put_replay_command(c, f, BUILD_NEW, out);
         return;
     }
@@ -140,9 +138,9 @@ int campaign_write_finding(const campaign *c, finding *f)
         sim_text_put(&remarks, "\nFound by wavetank fuzz in a file of --known.");
     else if (c->searches)
         sim_text_format(&remarks, "\nFound by wavetank fuzz with seed %" PRIu64 ".", e->rank);
-    if (campaign_compares(c) && ran_out_of_time(f))
+    if (campaign_is_difference(c, f) && ran_out_of_time(f))
         sim_text_put(&remarks, "\nShrinking ran out of time.");
-    else if (campaign_compares(c))
+    else if (campaign_is_difference(c, f))
         sim_text_put(&remarks, e->shrunk ? "" : "\nShrinking was cut short.");
     else if (ran_out_of_time(f))
         sim_text_put(&remarks, "\nShrinking ran out of time; wavetank shrink continues it.");
@@ -164,11 +162,21 @@ int campaign_write_finding(const campaign *c, finding *f)
 
 static void add_counts(const campaign *c, sim_text *out)
 {
-    const size_t worse = count_new(c, FINDING_WORSE), better = count_new(c, FINDING_BETTER);
-    const size_t fresh = count_findings(c, false) - worse, known = count_findings(c, true);
+    size_t differences = 0, failures = 0, worse = 0, better = 0;
+    for (size_t i = 0; i < c->findings.n; i++) {
+        const finding *f = &c->findings.at[i];
+        differences += !f->known && campaign_is_difference(c, f);
+        failures += !f->known && is_failure(c, f);
+        better += finding_is_better(f);
+        worse += finding_is_measured(f) && !finding_is_better(f);
+    }
+    const size_t fresh = campaign_compares(c) ? differences : failures;
+    const size_t known = count_findings(c, true);
     sim_text_format(out, "%" PRIu64 " run%s in %.1f s: %zu new %s%s", c->totals.runs,
                     sim_plural(c->totals.runs), (double)c->elapsed / 1e6, fresh,
                     campaign_compares(c) ? "difference" : "finding", sim_plural(fresh));
+    if (campaign_compares(c) && failures)
+        sim_text_format(out, ", %zu new failure%s", failures, sim_plural(failures));
     if (known)
         sim_text_format(out, ", %zu known", known);
     if (worse || better)
@@ -231,8 +239,12 @@ static void put_circumstances(const campaign *c, const finding *f, bool is_liste
     if (finding_is_measured(f) && !f->known) {
         put_measure_commands(c, f, &lines);
         sim_text_char(&lines, '\n');
-    } else if (campaign_compares(c) && !f->known) {
+    } else if (campaign_is_difference(c, f) && !f->known) {
         put_difference(c, f, &lines);
+    } else if (campaign_compares(c) && !f->known) {
+        sim_text_put(&lines, "the new build fails: ");
+        campaign_reproducer(c, f, &lines);
+        sim_text_char(&lines, '\n');
     }
     sim_text_put(out, "");
     if (lines.len)
@@ -244,7 +256,7 @@ static void print_finding(const campaign *c, const finding *f)
 {
     const finding_example *e = finding_best_example(f);
     const uint32_t commands = search_count_commands(e->text.at);
-    const bool red = !f->known && !campaign_compares(c) && cmd_colour(stdout);
+    const bool red = !f->known && is_failure(c, f) && cmd_colour(stdout);
     if (finding_is_measured(f) && !f->known)
         printf("%-7s%s\n       %s", f->title.at, e->message.at, f->path.at);
     else
@@ -293,6 +305,12 @@ static void print_summary(const campaign *c)
             known_runs(c), c->totals.runs, sim_plural(c->totals.runs), 100 * known_share(c));
     for (size_t i = 0; i < c->lost.n; i++)
         sim_text_format(&text, "\nnot compared: only the old build can %s", c->lost.at[i]);
+    if (c->unconfirmed_seed)
+        sim_text_format(
+            &text,
+            "\nnot confirmed: a drill looked worse or better when the search ended; "
+            "search --seeds %" PRIu64 "..%" PRIu64,
+            c->unconfirmed_seed, c->unconfirmed_seed);
     if (c->lacks_stopping_points)
         sim_text_put(&text, "\nno race was tried, because the library has no stopping points");
     sim_text_put(&text, "\nsituations never reached:");
@@ -452,6 +470,9 @@ static void print_json(const campaign *c, size_t seen)
         json_object_set_new(summary, "better", json_of_improvements(c));
         json_object_set_new(summary, "lost_capabilities", campaign_list_as_json(&c->lost));
     }
+    if (c->unconfirmed_seed)
+        json_object_set_new(summary, "unconfirmed_seed",
+                            json_sprintf("%" PRIu64, c->unconfirmed_seed));
     if (c->known_not_run)
         json_object_set_new(summary, "known_files_not_run",
                             json_integer((json_int_t)c->known_not_run));
@@ -477,9 +498,9 @@ static void add_finding_case(const campaign *c, const finding *f, junit_suite *s
     junit_add(suite, &(junit_case){.group = "fuzz",
                                    .name = slash ? slash + 1 : f->path.at,
                                    .outcome = f->known ? JUNIT_SKIPPED : JUNIT_FAILURE,
-                                   .type = finding_is_measured(f) ? FINDING_WORSE
-                                           : campaign_compares(c) ? "difference"
-                                                                  : "failed",
+                                   .type = finding_is_measured(f)         ? FINDING_WORSE
+                                           : campaign_is_difference(c, f) ? "difference"
+                                                                          : "failed",
                                    .message = message.at,
                                    .details = details.at});
     sim_text_free(&message);

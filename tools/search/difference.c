@@ -41,6 +41,15 @@ static void name_unrepeatable(const char *which, search_verdict *v)
     builds_name(v);
 }
 
+bool difference_has_cause(const char *cause)
+{
+    static const char *const titles[] = {"difference", "not repeatable"};
+    for (size_t i = 0; i < sizeof titles / sizeof *titles; i++)
+        if (strncmp(cause, titles[i], strlen(titles[i])) == 0)
+            return true;
+    return false;
+}
+
 void difference_blame_chance(search_verdict *out)
 {
     name_unrepeatable("one of the builds", out);

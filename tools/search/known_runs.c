@@ -6,6 +6,7 @@
 #include "sim/base/memory.h"
 #include "sim/engines/outside/outside.h"
 #include "tools/load.h"
+#include "tools/search/difference.h"
 #include "tools/search/search_worker.h"
 #include "tools/search/service.h"
 
@@ -44,8 +45,9 @@ static void schedule(void *self, pool_worker *w)
         pool_assign(w, &(pool_message){.head = &r->next, .head_bytes = sizeof r->next}, 0);
 }
 
-/* False: the file records no change of a measure. */
-static bool measure_file(const char *path, search_verdict *verdict)
+/* In a comparison, a file is judged in the way that found its first recorded cause.  Returns
+ * whether that is a difference, and sets the verdict if it is a change of a measure. */
+static bool choose_comparison(const char *path, bool *is_measured, search_verdict *verdict)
 {
     load file;
     uint32_t files_n;
@@ -53,11 +55,12 @@ static bool measure_file(const char *path, search_verdict *verdict)
         load_scenario(&file, path, NULL) ? scenario_files(file.scenario, &files_n)->text : "";
     const char *rest = text;
     cause_record record;
-    const bool is_change = cause_record_next(&rest, &record) && service_has_cause(record.cause);
-    if (is_change)
+    const bool has_record = cause_record_next(&rest, &record);
+    *is_measured = has_record && service_has_cause(record.cause);
+    if (*is_measured)
         service_judge(text, scenario_config(file.scenario)->seed, record.cause, verdict);
     load_free(&file);
-    return is_change;
+    return !has_record || difference_has_cause(record.cause);
 }
 
 /* A program such as a JVM takes far longer to start than to run a file, so one instance runs
@@ -74,10 +77,14 @@ static void work(void *self, pool_message *task)
     search_verdict verdict;
     outside_reuse(shares_process);
     sim_text_put(&text, "");
-    if (!builds_are_compared() || !measure_file(path, &verdict))
-        known_run_file(path, c->bugs, worker_judge_of(!shares_process), &text, &verdict);
+    bool is_measured = false;
+    const bool compares =
+        builds_are_compared() && choose_comparison(path, &is_measured, &verdict);
+    if (!is_measured)
+        known_run_file(path, c->bugs, worker_judge_of(compares, !shares_process), &text,
+                       &verdict);
     if (shares_process && known_is_surprise(path, &verdict))
-        known_run_file(path, c->bugs, worker_judge_of(true), &text, &verdict);
+        known_run_file(path, c->bugs, worker_judge_of(compares, true), &text, &verdict);
     pool_reply(
         &(pool_message){.head = &verdict, .head_bytes = sizeof verdict, .texts = {text}});
     sim_text_free(&text);

@@ -23,6 +23,7 @@ typedef enum worker_message_kind {
 typedef struct worker_message {
     worker_message_kind kind;
     bool isolate;
+    bool compares;    /* WORKER_SHRINK: the finding is a difference */
     bool at_limit;    /* WORKER_DONE: shrinking has used up its effort */
     bool out_of_time; /* WORKER_DONE: shrinking has used up its time */
     size_t slot;      /* of a task */
@@ -45,6 +46,8 @@ typedef struct worker_slot {
     search_run run;         /* the current one */
     uint64_t seed;          /* the same, set before the run begins */
     campaign_totals before; /* the totals without it */
+    bool is_measuring;      /* the run is reported, and its drill is played with other seeds */
+    volatile uint64_t proving; /* see service_client */
     /* The known causes that the slot has reported.  Its seeds ascend, so a further run is no
      * better example, and is only counted. */
     _Atomic uint32_t known_n;
@@ -70,8 +73,8 @@ search_judge_fn worker_judge_here;
 /* Like search_judge() in a new process.  If the engine ends that process, the verdict is a
  * crash or a hang.  Any other loss of it ends the caller, too. */
 search_judge_fn worker_judge_isolated;
-/* Returns one of these two, or its counterpart if two builds are compared. */
-search_judge_fn *worker_judge_of(bool isolate);
+/* Returns one of these two, or its counterpart that compares two builds. */
+search_judge_fn *worker_judge_of(bool compares, bool isolate);
 /* How many runs of one cause are worth shrinking. */
 uint32_t worker_examples_max(void);
 /* Makes the verdict for a process that the engine has ended, or that was killed.  Only the

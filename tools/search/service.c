@@ -89,9 +89,12 @@ static uint64_t value_of(const pair *x, build_side side, sim_measure_kind kind)
     return x->of[side].values[kind].value * (sim_measure_table[kind].is_duration ? 1 : 100);
 }
 
+/* A `catch_up` of zero only says that there was nothing to catch up on. */
 static bool has_both(const pair *x, sim_measure_kind kind)
 {
-    return x->of[BUILD_NEW].has[kind] && x->of[BUILD_OLD].has[kind];
+    return x->of[BUILD_NEW].has[kind] && x->of[BUILD_OLD].has[kind] &&
+           (kind != SIM_MEASURE_CATCH_UP ||
+            (value_of(x, BUILD_NEW, kind) && value_of(x, BUILD_OLD, kind)));
 }
 
 static bool is_above(uint64_t high, uint64_t low, sim_measure_kind kind)
@@ -107,12 +110,16 @@ static bool supports(const pair *x, claim c)
 
 /* ---- evidence ---------------------------------------------------------------------------- */
 
+/* One build's part in all pairs of a test. */
+typedef struct totals {
+    uint64_t sum[SIM_MEASURE_COUNT];
+    uint32_t values[SIM_MEASURE_COUNT], lower_bounds[SIM_MEASURE_COUNT];
+    uint32_t successes, refusals;
+} totals;
+
 typedef struct evidence {
     sign_test test;
-    uint32_t measured; /* the pairs that have both values, and make the sums */
-    uint64_t sum[BUILDS], unserved[BUILDS];
-    uint32_t failed[BUILDS];
-    bool has_lower_bound[BUILDS];
+    totals of[BUILDS];
 } evidence;
 
 static void add_pair(evidence *e, const pair *x, claim c)
@@ -120,36 +127,62 @@ static void add_pair(evidence *e, const pair *x, claim c)
     e->test.pairs++;
     e->test.wins += supports(x, c);
     e->test.losses += supports(x, (claim){c.kind, c.low, c.high});
-    e->measured += has_both(x, c.kind);
     for (build_side side = 0; side < BUILDS; side++) {
-        e->failed[side] += x->of[side].has_failed;
-        if (has_both(x, SIM_MEASURE_UNSERVED_WRITES))
-            e->unserved[side] += value_of(x, side, SIM_MEASURE_UNSERVED_WRITES);
-        if (!has_both(x, c.kind))
-            continue;
-        e->sum[side] += value_of(x, side, c.kind);
-        e->has_lower_bound[side] |= x->of[side].values[c.kind].is_lower_bound;
+        totals *t = &e->of[side];
+        t->successes += x->of[side].successes;
+        t->refusals += x->of[side].refusals;
+        for (sim_measure_kind kind = 0; kind < SIM_MEASURE_COUNT; kind++) {
+            t->sum[kind] += value_of(x, side, kind);
+            t->values[kind] += x->of[side].has[kind];
+            t->lower_bounds[kind] += x->of[side].values[kind].is_lower_bound;
+        }
     }
 }
 
-/* A build that does less work needs fewer messages and less time for it.  That never makes the
- * new build better, and makes it worse only if the work is about the same. */
-static bool matters(const evidence *e, claim c)
+static uint64_t mean_of(const totals *t, sim_measure_kind kind)
 {
-    assert(e->measured);
-    const uint64_t high = e->sum[c.high] / e->measured;
-    const uint64_t low = e->sum[c.low] / e->measured;
-    if (!is_above(high, low, c.kind))
-        return false;
-    if (c.high == BUILD_OLD)
-        return high - low >= high / 10 && e->unserved[BUILD_NEW] <= e->unserved[BUILD_OLD] &&
-               e->failed[BUILD_NEW] <= e->failed[BUILD_OLD] && !e->has_lower_bound[BUILD_NEW];
-    return c.kind != SIM_MEASURE_MESSAGES ||
-           !is_above(e->unserved[BUILD_OLD] / e->test.pairs,
-                     e->unserved[BUILD_NEW] / e->test.pairs, SIM_MEASURE_UNSERVED_WRITES);
+    return t->values[kind] ? (t->sum[kind] + (t->values[kind] / 2)) / t->values[kind] : 0;
 }
 
-/* Plays the seeds from `first` on, and returns whether the evidence has reached `wanted`. */
+static bool has_higher_mean(const totals *one, const totals *other, sim_measure_kind kind)
+{
+    return is_above(mean_of(one, kind), mean_of(other, kind), kind);
+}
+
+/* Whether the build with the lower values owes them to work that it has left undone.  A leader
+ * that refuses to be removed causes no outage, and a cluster that commits nothing during a
+ * fault has nothing to catch up on. */
+static bool low_does_less(const evidence *e, claim c)
+{
+    const totals *low = &e->of[c.low];
+    const totals *high = &e->of[c.high];
+    const uint32_t by_chance = e->test.pairs / 10;
+    if (low->successes + by_chance < high->successes ||
+        low->refusals > high->refusals + by_chance)
+        return true;
+    if (c.low == BUILD_OLD && c.kind != SIM_MEASURE_MESSAGES && c.kind != SIM_MEASURE_CATCH_UP)
+        return false; /* the others do not grow with the work that is done */
+    return has_higher_mean(low, high, SIM_MEASURE_UNSERVED_WRITES) ||
+           has_higher_mean(low, high, SIM_MEASURE_OUTAGE) ||
+           low->lower_bounds[SIM_MEASURE_CATCH_UP] >
+               high->lower_bounds[SIM_MEASURE_CATCH_UP] + by_chance;
+}
+
+static bool matters(const evidence *e, claim c)
+{
+    const totals *low = &e->of[c.low];
+    const totals *high = &e->of[c.high];
+    if (!has_higher_mean(high, low, c.kind) || low_does_less(e, c))
+        return false;
+    /* `better` may be taken for a permission, so it needs more. */
+    return c.low == BUILD_OLD ||
+           (mean_of(low, c.kind) * 10 <= mean_of(high, c.kind) * 9 &&
+            !low->lower_bounds[c.kind] &&
+            low->sum[SIM_MEASURE_UNSERVED_WRITES] <= high->sum[SIM_MEASURE_UNSERVED_WRITES]);
+}
+
+/* Plays the seeds from `first` on, and returns whether the evidence has reached `wanted`.  If a
+ * build crashes or breaks an invariant, its mean is unknown, and so is the change. */
 static bool gather(player *p, const char *text, uint64_t first, claim c, double wanted,
                    evidence *e)
 {
@@ -159,7 +192,7 @@ static bool gather(player *p, const char *text, uint64_t first, claim c, double 
             return matters(e, c);
         assert(e->test.pairs < SEEDS_MAX);
         const pair *x = play(p, text, first + e->test.pairs);
-        if (x->of[BUILD_NEW].hung || x->of[BUILD_OLD].hung) /* each hang takes seconds */
+        if (!x->of[BUILD_NEW].is_whole || !x->of[BUILD_OLD].is_whole)
             break;
         add_pair(e, x, c);
     }
@@ -201,8 +234,8 @@ static void simplify(comparison *x, search_run *run, claim c)
 
 static void put_mean(const evidence *e, build_side side, sim_measure_kind kind, sim_text *out)
 {
-    sim_text_put(out, e->has_lower_bound[side] ? ">" : "");
-    measure_put_value(kind, e->sum[side] / e->measured, out);
+    sim_text_put(out, e->of[side].lower_bounds[kind] ? ">" : "");
+    measure_put_value(kind, mean_of(&e->of[side], kind), out);
 }
 
 static void put_message(const evidence *e, const search_run *run, claim c, sim_text *out)
@@ -218,6 +251,8 @@ static void put_message(const evidence *e, const search_run *run, claim c, sim_t
     }
     sim_text_put(out, " when ");
     search_describe_drill(&run->drill, out);
+    if (run->voters != DRILL_USUAL_VOTERS)
+        sim_text_format(out, ", with %" PRIu32 " voters", run->voters);
     sim_text_format(out, "; %s with %" PRIu32 " of %" PRIu32 " seeds, %s with %" PRIu32,
                     direction_of(c.high), e->test.wins, e->test.pairs, direction_of(c.low),
                     e->test.losses);
@@ -249,17 +284,22 @@ static void report(const comparison *x, const search_run *run, claim c,
 
 static void examine(comparison *x, search_run run, claim c, const service_client *client)
 {
-    /* A build that needs longer for the timed step would also send more heartbeats meanwhile. */
+    /* A build that needs longer for the timed step would also send more heartbeats meanwhile.
+     */
     if (c.kind != SIM_MEASURE_AWAIT)
         search_drop_timed_step(&run);
     if (!test_drill(x, &run, c, PROMISING))
         return;
+    *client->proving = run.seed;
     search_run simple = run;
     simplify(x, &simple, c);
     if (test_drill(x, &simple, c, SIGN_TEST_PROOF))
         report(x, &simple, c, client);
     else if (test_drill(x, &run, c, SIGN_TEST_PROOF))
         report(x, &run, c, client);
+    else if (x->player.has_given_up)
+        return;
+    *client->proving = 0;
 }
 
 void service_compare(const search_space *space, const search_run *run,

@@ -21,6 +21,9 @@ typedef struct service_change {
 typedef struct service_client {
     bool (*is_wanted)(const char *cause);
     void (*report)(uint64_t seed, const service_change *change);
+    /* Has the drill's seed while a promising change is being proved, and else 0.  It keeps the
+     * seed if the search is stopped meanwhile. */
+    volatile uint64_t *proving;
 } service_client;
 
 /* The run is a drill.  It is played in this process. */
