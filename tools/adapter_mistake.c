@@ -89,7 +89,8 @@ static bool inquire_in_worker(inquiry *q)
     pool_loss loss = {0};
     pool_describe_calls("checking", "the adapter");
     if (!cmd_interrupted)
-        pool_call_within(inquire, q, sizeof *q, q->findings->limit_s, &loss);
+        pool_call((pool_function){inquire, q, sizeof *q, .limit_s = q->findings->limit_s},
+                  &loss);
     pool_describe_calls(NULL, NULL);
     sim_text_free(&loss.output);
     if (loss.over_limit)

@@ -80,7 +80,8 @@ static void load_plugin(void *path)
 static bool survives_loading(const char *what, sim_error *error)
 {
     pool_loss loss;
-    if (!outside_names_plugin(what) || pool_call(load_plugin, &what, sizeof what, &loss))
+    if (!outside_names_plugin(what) ||
+        pool_call((pool_function){.call = load_plugin, .data = &what}, &loss))
         return true;
     if (loss.culprit != OUTSIDE_BY_EITHER) /* then its table is unreadable, and was just read */
         pool_end_unless_engine_failed(&loss);

@@ -56,6 +56,15 @@ static bool is_plugin(void)
     return sim_engine_used() != &sim_engine_native && !outside_is_process(sim_engine_used());
 }
 
+/* `data` stays as it is if a plug-in ends its process. */
+static void call_engine(void (*function)(void *data), void *data, size_t bytes)
+{
+    if (is_plugin())
+        pool_survives(function, data, bytes, NULL);
+    else
+        function(data);
+}
+
 static void judge(const search_trial *trial, search_verdict *out)
 {
     (is_plugin() ? worker_judge_isolated : search_judge)(trial, out);
@@ -120,7 +129,6 @@ static bool takes_another_course(task_state *x, repeated_run r)
 {
     if (!run_must_repeat(sim_engine_used()))
         return false;
-    pool_loss loss = {0};
     r.x = x;
     r.run_us = cmd_wall_us() - x->began;
     r.course = RUN_COURSE_DIFFERS; /* if the child is lost */
@@ -128,11 +136,7 @@ static bool takes_another_course(task_state *x, repeated_run r)
     r.repetition.self = &r;
     r.repetition.extra_plays += is_plugin();
     r.repetition.isolate = outside_isolator(sim_engine_used());
-    if (!is_plugin())
-        repeat_here(&r);
-    else if (!pool_call(repeat_here, &r, sizeof r, &loss))
-        pool_end_unless_engine_failed(&loss);
-    sim_text_free(&loss.output);
+    call_engine(repeat_here, &r, sizeof r);
     if (r.course > RUN_COURSE_SAME)
         report_course(x, r.course);
     return r.course > RUN_COURSE_SAME;
@@ -260,12 +264,7 @@ static void call_seed(void *data)
 static search_result play_seed(task_state *x, uint64_t seed)
 {
     seed_call call = {x, seed, VERDICT_CRASH};
-    pool_loss loss = {0};
-    if (!is_plugin())
-        call_seed(&call);
-    else if (!pool_call(call_seed, &call, sizeof call, &loss))
-        pool_end_unless_engine_failed(&loss);
-    sim_text_free(&loss.output);
+    call_engine(call_seed, &call, sizeof call);
     return call.result;
 }
 

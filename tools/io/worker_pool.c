@@ -64,7 +64,8 @@ typedef struct supervisor {
     const pool_client *client;
     process *processes;
     size_t jobs;
-    int refusal; /* errno of a start that failed in this turn */
+    int refusal;      /* errno of a start that failed in this turn */
+    bool is_assigned; /* the one task of a client without `schedule` */
 } supervisor;
 
 /* In a worker: its connection to the parent. */
@@ -462,7 +463,8 @@ static void receive(process *p)
         answer_about_output(p, &m);
     } else {
         p->worker.busy = m.more;
-        client->receive(client->self, &p->worker, &m);
+        if (client->receive)
+            client->receive(client->self, &p->worker, &m);
     }
     free_message(&m);
 }
@@ -605,8 +607,13 @@ static bool schedule_all(supervisor *s, struct pollfd *files)
     const pool_client *client = s->client;
     bool busy = false;
     s->refusal = 0;
-    for (size_t i = 0; i < s->jobs; i++)
+    for (size_t i = 0; client->schedule && i < s->jobs; i++)
         client->schedule(client->self, &s->processes[i].worker);
+    pool_worker *first = &s->processes[0].worker;
+    if (!client->schedule && !s->is_assigned && pool_start(first, client->foreign)) {
+        pool_assign(first, &(pool_message){0}, client->limit_s);
+        s->is_assigned = true;
+    }
     for (const process *p = s->processes; p < s->processes + s->jobs; p++) {
         const bool running = p->worker.running;
         *files++ = (struct pollfd){.fd = running ? p->channel : -1, .events = POLLIN};
@@ -620,7 +627,7 @@ bool pool_run(const pool_client *client)
 {
     /* A worker takes three descriptors, and this process needs some for its own files. */
     const size_t descriptors = (size_t)sysconf(_SC_OPEN_MAX), most = descriptors / 4 + 1;
-    const size_t jobs = client->jobs < most ? client->jobs : most;
+    const size_t jobs = !client->schedule ? 1 : client->jobs < most ? client->jobs : most;
     supervisor s = {
         .client = client, .jobs = jobs, .processes = sim_alloc(jobs * sizeof *s.processes)};
     struct pollfd *files = sim_alloc(2 * jobs * sizeof *files);
@@ -688,12 +695,9 @@ int pool_report_loss(const pool_loss *loss, const char *during)
 /* ---- a single call ----------------------------------------------------------------------- */
 
 typedef struct single_call {
-    void (*function)(void *data);
-    pool_message data;
+    pool_function function;
     pool_loss *loss;
-    uint64_t limit_s;
-    bool loads; /* a line library */
-    bool assigned, answered;
+    bool answered;
 } single_call;
 
 static struct {
@@ -713,30 +717,21 @@ static void describe_call(void *self, sim_text *line)
     sim_text_format(line, "%s %s", calls.activity, calls.subject);
 }
 
-static void schedule_call(void *self, pool_worker *w)
-{
-    single_call *call = self;
-    if (!call->assigned && pool_start(w, true)) {
-        pool_assign(w, &(pool_message){0}, call->limit_s);
-        call->assigned = true;
-    }
-}
-
 static void make_call(void *self, pool_message *task)
 {
     (void)task;
-    const single_call *call = self;
-    line_library_prefer(call->loads);
-    call->function(call->data.head);
-    pool_reply(&call->data);
+    const pool_function *f = &((const single_call *)self)->function;
+    line_library_prefer(f->loads);
+    f->call(f->data);
+    pool_reply(&(pool_message){.head = f->data, .head_bytes = f->bytes});
     _exit(CMD_OK); /* exit handlers would cost more than most calls */
 }
 
 static void receive_call(void *self, pool_worker *w, pool_message *reply)
 {
     single_call *call = self;
-    assert(reply->head_bytes == call->data.head_bytes);
-    memcpy(call->data.head, reply->head, reply->head_bytes);
+    assert(reply->head_bytes == call->function.bytes);
+    memcpy(call->function.data, reply->head, reply->head_bytes);
     call->answered = true;
     w->busy = true; /* there is no orderly exit to wait for */
     pool_stop(w);
@@ -751,18 +746,20 @@ static void lose_call(void *self, pool_worker *w, const pool_loss *loss)
     sim_text_add(&call->loss->output, loss->output.at, loss->output.len);
 }
 
-static bool carry_out_call(single_call call)
+bool pool_call(pool_function function, pool_loss *loss)
 {
     assert(!cmd_interrupted); /* the caller could not tell that from a loss */
     outside_reuse(false);     /* the child must not share a waiting program with this process */
-    *call.loss = (pool_loss){0};
-    if (!pool_run(&(pool_client){.jobs = 1,
-                                 .self = &call,
-                                 .schedule = schedule_call,
+    function.loads &= !parent.shared;
+    single_call call = {.function = function, .loss = loss};
+    *loss = (pool_loss){0};
+    if (!pool_run(&(pool_client){.self = &call,
+                                 .foreign = true,
+                                 .limit_s = function.limit_s,
                                  .work = make_call,
                                  .receive = receive_call,
                                  .lose = lose_call,
-                                 .repeats_tasks = call.loads,
+                                 .repeats_tasks = function.loads,
                                  .describe = describe_call,
                                  .hides_line = true,
                                  .logs_progress = calls.activity && !parent.shared}))
@@ -770,26 +767,16 @@ static bool carry_out_call(single_call call)
     return call.answered;
 }
 
-bool pool_call(void (*function)(void *data), void *data, size_t bytes, pool_loss *loss)
+bool pool_survives(void (*call)(void *data), void *data, size_t bytes, bool *hung)
 {
-    return pool_call_within(function, data, bytes, 0, loss);
-}
-
-bool pool_call_within(void (*function)(void *data), void *data, size_t bytes, uint64_t limit_s,
-                      pool_loss *loss)
-{
-    return carry_out_call((single_call){.function = function,
-                                        .data = {.head = data, .head_bytes = bytes},
-                                        .loss = loss,
-                                        .limit_s = limit_s});
-}
-
-bool pool_call_loading(void (*function)(void *data), void *data, size_t bytes, pool_loss *loss)
-{
-    return carry_out_call((single_call){.function = function,
-                                        .data = {.head = data, .head_bytes = bytes},
-                                        .loss = loss,
-                                        .loads = !parent.shared});
+    pool_loss loss;
+    if (pool_call((pool_function){.call = call, .data = data, .bytes = bytes}, &loss))
+        return true;
+    pool_end_unless_engine_failed(&loss);
+    if (hung)
+        *hung |= loss.hung;
+    sim_text_free(&loss.output);
+    return false;
 }
 
 void pool_end_unless_engine_failed(const pool_loss *loss)

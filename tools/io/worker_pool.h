@@ -63,11 +63,13 @@ typedef struct pool_client {
     size_t jobs;
     void *self; /* for all callbacks */
     /* Called for each worker, before each wait and at least ten times a second.  The pool ends
-     * when no worker is busy afterwards. */
+     * when no worker is busy afterwards.  NULL: one worker gets one empty task. */
     void (*schedule)(void *self, pool_worker *w);
+    bool foreign;     /* for that one task, as in pool_start() */
+    uint64_t limit_s; /* for that one task, as in pool_assign() */
     /* Runs in the worker, and ends with a pool_reply() without `more`. */
     void (*work)(void *self, pool_message *task);
-    void (*receive)(void *self, pool_worker *w, pool_message *reply);
+    void (*receive)(void *self, pool_worker *w, pool_message *reply); /* may be NULL */
     /* The worker is no longer running.  It can be started again. */
     void (*lose)(void *self, pool_worker *w, const pool_loss *loss);
     /* A lost worker's task is about to be repeated (see `repeats_tasks`).  The new worker sees
@@ -124,15 +126,22 @@ bool pool_failure_vanished(void);
 
 /* ---- a single call ----------------------------------------------------------------------- */
 
-/* Calls `function` in a new worker, and copies the `bytes` at `data` back.  Returns false if
- * the worker was lost; the caller then frees loss->output.  A worker may call this, too. */
-bool pool_call(void (*function)(void *data), void *data, size_t bytes, pool_loss *loss);
-/* The same with a limit as in pool_assign(). */
-bool pool_call_within(void (*function)(void *data), void *data, size_t bytes, uint64_t limit_s,
-                      pool_loss *loss);
-/* The same without a limit.  In the main process, the function may call a line library
- * directly, and is then repeated as with `repeats_tasks`. */
-bool pool_call_loading(void (*function)(void *data), void *data, size_t bytes, pool_loss *loss);
+typedef struct pool_function {
+    void (*call)(void *data);
+    void *data;
+    size_t bytes;     /* at `data`, which are copied back */
+    uint64_t limit_s; /* as in pool_assign() */
+    /* In the main process, it may call a line library directly, and is then repeated as with
+     * `repeats_tasks`. */
+    bool loads;
+} pool_function;
+
+/* Calls the function in a new worker.  Returns false if the worker was lost; the caller then
+ * frees loss->output.  A worker may call this, too. */
+bool pool_call(pool_function function, pool_loss *loss);
+/* The same with pool_end_unless_engine_failed().  After a hang it sets *hung, unless that is
+ * NULL. */
+bool pool_survives(void (*call)(void *data), void *data, size_t bytes, bool *hung);
 /* From now on, the calls of the main process log their progress as "ACTIVITY SUBJECT".  The
  * texts are lent until the next call of this function.  NULL ends that. */
 void pool_describe_calls(const char *activity, const char *subject);

@@ -18,19 +18,9 @@ enum { SECONDS_MAX = 5, MEMORY_MIB_MAX = 1024 };
 
 typedef struct job {
     const lsp_document *document, *all;
-    bool assigned;
     json_t *result;
     sim_text problem; /* why there is none */
 } job;
-
-static void schedule(void *self, pool_worker *w)
-{
-    job *j = self;
-    if (!j->assigned && pool_start(w, false)) {
-        pool_assign(w, &(pool_message){0}, SECONDS_MAX);
-        j->assigned = true;
-    }
-}
 
 static void send_result(const json_t *result, bool more)
 {
@@ -80,12 +70,8 @@ static void lose(void *self, pool_worker *w, const pool_loss *loss)
 json_t *lsp_analyze_isolated(const lsp_document *document, const lsp_document *all)
 {
     job j = {.document = document, .all = all};
-    pool_run(&(pool_client){.jobs = 1,
-                            .self = &j,
-                            .schedule = schedule,
-                            .work = work,
-                            .receive = receive,
-                            .lose = lose});
+    pool_run(&(pool_client){
+        .self = &j, .limit_s = SECONDS_MAX, .work = work, .receive = receive, .lose = lose});
     if (!j.result) {
         sim_text message = {0};
         sim_text_format(&message, "this scenario was not checked: %s",

@@ -11,17 +11,8 @@ typedef struct job {
     const scenario *scenario;
     const scenario_overrides *over;
     rerun_result *shared;
-    bool assigned, hung;
+    bool hung;
 } job;
-
-static void schedule(void *self, pool_worker *w)
-{
-    job *j = self;
-    if (!j->assigned && pool_start(w, scenario_config(j->scenario)->engine->version != NULL)) {
-        pool_assign(w, &(pool_message){0}, 0);
-        j->assigned = true;
-    }
-}
 
 static void work(void *self, pool_message *task)
 {
@@ -31,11 +22,6 @@ static void work(void *self, pool_message *task)
     outside_reuse(true);
     rerun_find(j->scenario, j->over, RERUN_EVENTS_MAX, j->shared);
     pool_reply(&(pool_message){0});
-}
-
-static void receive(void *self, pool_worker *w, pool_message *reply)
-{
-    (void)self, (void)w, (void)reply;
 }
 
 static void lose(void *self, pool_worker *w, const pool_loss *loss)
@@ -52,12 +38,8 @@ void rerun_find_isolated(const scenario *s, const scenario_overrides *over, reru
     if (!j.shared)
         return;
     outside_reuse(false); /* the child must not share a waiting program with this process */
-    pool_run(&(pool_client){.jobs = 1,
-                            .self = &j,
-                            .schedule = schedule,
-                            .work = work,
-                            .receive = receive,
-                            .lose = lose});
+    const bool foreign = scenario_config(s)->engine->version != NULL;
+    pool_run(&(pool_client){.self = &j, .foreign = foreign, .work = work, .lose = lose});
     if (!cmd_interrupted) /* that may have come while the child was writing */
         *out = *j.shared;
     out->cost.hung |= j.hung;

@@ -191,13 +191,8 @@ static void play_alone(void *data)
 /* False: a build has ended the process, or has hung so that it was killed. */
 static bool survives(void (*function)(void *data), isolated_call *call, bool *hung)
 {
-    pool_loss loss = {0};
-    if (cmd_interrupted || pool_call(function, call, sizeof *call, &loss))
-        return !cmd_interrupted;
-    pool_end_unless_engine_failed(&loss);
-    *hung |= loss.hung;
-    sim_text_free(&loss.output);
-    return false;
+    return !cmd_interrupted && pool_survives(function, call, sizeof *call, hung) &&
+           !cmd_interrupted;
 }
 
 /* Without its process, a run leaves no events to compare. */

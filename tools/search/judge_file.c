@@ -20,13 +20,8 @@ static void judge_here(void *data)
 
 void judge_file(judged_file *file, bool isolate)
 {
-    pool_loss loss = {0};
-    if (!isolate) {
+    if (!isolate)
         judge_here(file);
-    } else if (!pool_call(judge_here, file, sizeof *file, &loss)) {
-        pool_end_unless_engine_failed(&loss);
-        file->judgment.course =
-            RUN_COURSE_DIFFERS; /* the flat text has not ended its process */
-    }
-    sim_text_free(&loss.output);
+    else if (!pool_survives(judge_here, file, sizeof *file, NULL))
+        file->judgment.course = RUN_COURSE_DIFFERS; /* the flat text has survived */
 }
