@@ -25,11 +25,9 @@ void search_find_guilty_step(const search_trial *trial, search_verdict *verdict)
 {
     *verdict = (search_verdict){0};
     search_guilty_step *out = &verdict->guilty;
-    run_options options = {.over = {.bugs = trial->bugs, .keep_going = trial->keep_going},
-                           .record = TRACE_TYPED,
-                           .library_logs = true};
-    while (trial->bugs && trial->bugs[options.over.bugs_n])
-        options.over.bugs_n++;
+    run_options options = {
+        .over = search_planting(trial->bugs), .record = TRACE_TYPED, .library_logs = true};
+    options.over.keep_going = trial->keep_going;
     scenario_diagnostics mistakes = {0};
     run ran;
     if (run_text("", trial->text, strlen(trial->text), &options, &mistakes, &ran)) {

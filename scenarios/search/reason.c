@@ -131,9 +131,7 @@ void search_judge_reason(const search_trial *trial, search_verdict *out)
 {
     assert(!trial->finds_reason != !trial->keeps_reason);
     memset(out, 0, sizeof *out);
-    scenario_overrides over = {.bugs = trial->bugs};
-    while (trial->bugs && trial->bugs[over.bugs_n])
-        over.bugs_n++;
+    const scenario_overrides over = search_planting(trial->bugs);
     scenario_diagnostics mistakes = {0};
     scenario *s = scenario_parse("", trial->text, strlen(trial->text), NULL, NULL, &mistakes);
     if (!mistakes.errors && trial->finds_reason) {

@@ -561,6 +561,14 @@ const search_verdict *search_witness_verdict(const search_witness *witness)
 
 /* ---- running ----------------------------------------------------------------------------- */
 
+scenario_overrides search_planting(const char *const *bugs)
+{
+    scenario_overrides over = {.bugs = bugs};
+    while (bugs && bugs[over.bugs_n])
+        over.bugs_n++;
+    return over;
+}
+
 static sim *new_cluster(const scenario *s, const search_trial *trial,
                         scenario_diagnostics *mistakes)
 {
@@ -569,9 +577,7 @@ static sim *new_cluster(const scenario *s, const search_trial *trial,
         config.bugs = NULL;
         return sim_new(&config, NULL);
     }
-    scenario_overrides overrides = {.bugs = trial->bugs};
-    while (trial->bugs && trial->bugs[overrides.bugs_n])
-        overrides.bugs_n++;
+    scenario_overrides overrides = search_planting(trial->bugs);
     char limit[sizeof "settle_limit=4294967295"];
     const char *const options[] = {limit};
     if (trial->settle_limit) {

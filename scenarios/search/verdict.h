@@ -125,6 +125,9 @@ typedef struct search_verdict {
     bool has_expected_violation; /* an `expect violation` has held */
 } search_verdict;
 
+/* Plants a NULL-terminated list of bugs, which may be NULL. */
+scenario_overrides search_planting(const char *const *bugs);
+
 typedef void search_judge_fn(const search_trial *trial, search_verdict *out);
 /* Runs the trial in this process, on the engine of sim_engine_used(). */
 search_judge_fn search_judge;

@@ -9,7 +9,6 @@
 #include "tools/conformance/conformance.h"
 #include "tools/load.h"
 #include "tools/outside.h"
-#include "tools/search/judge_file.h"
 #include "tools/search/search_worker.h"
 #include "tools/search/time_budget.h"
 #include "traces/picture/picture.h"
@@ -175,28 +174,6 @@ static void probe_progress(task_state *x, const scenario *s, const char *flat,
     free(lines.at);
 }
 
-/* Runs it with the planted bugs. */
-static bool run_file(const task_state *x, load *file, run_options options, run *out)
-{
-    options.over.bugs = x->space.bugs;
-    while (x->space.bugs && x->space.bugs[options.over.bugs_n])
-        options.over.bugs_n++;
-    return run_scenario(file->scenario, &options, &file->diags, out);
-}
-
-/* For a scenario that has passed with a caveat, or is not applicable at some line. */
-static void describe_by_file(task_state *x, const char *path)
-{
-    judged_file file = {.path = path, .bugs = x->space.bugs};
-    judge_file(&file, is_plugin());
-    memcpy(x->result.message, file.words, sizeof file.words);
-    x->result.has_skipped = file.judgment.skipped.n > 0;
-    if (file.judgment.course == RUN_COURSE_DIFFERS) {
-        report_course(x, file.judgment.course);
-        x->result.is_extra = true;
-    }
-}
-
 static void examine_scenario(task_state *x, const char *path)
 {
     load file;
@@ -226,8 +203,11 @@ static void examine_scenario(task_state *x, const char *path)
             probe_progress(x, file.scenario, flat.at, &verdict);
         } else if (search_is_finding(x->result.result)) {
             sim_text_put(&x->extra, flat.at);
-        } else if (verdict.result == VERDICT_NOT_APPLICABLE || verdict.has_caveats) {
-            describe_by_file(x, path);
+        } else if ((verdict.result == VERDICT_NOT_APPLICABLE || verdict.has_caveats) &&
+                   worker_judge_file(path, x->space.bugs, is_plugin(), &x->result) ==
+                       RUN_COURSE_DIFFERS) {
+            report_course(x, RUN_COURSE_DIFFERS);
+            x->result.is_extra = true;
         }
         sim_text_free(&flat);
     }
@@ -373,15 +353,14 @@ static bool confirms(const scenario_outcome *outcome, search_result grade)
  * not recur. */
 static void replay(task_state *x, const char *path)
 {
-    const run_options options = {
-        .over = {.keep_going = conformance_keeps_going(&x->result)},
-        .record = TRACE_TYPED,
-    };
+    run_options options = {.over = search_planting(x->space.bugs), .record = TRACE_TYPED};
+    options.over.keep_going = conformance_keeps_going(&x->result);
     load file;
     run ran;
     bool confirmed = false;
     outside_reuse(false);
-    if (load_scenario(&file, path, NULL) && run_file(x, &file, options, &ran)) {
+    if (load_scenario(&file, path, NULL) &&
+        run_scenario(file.scenario, &options, &file.diags, &ran)) {
         confirmed = confirms(&ran.outcome, x->result.result);
         if (confirmed) {
             run_report_short(&ran, false, &x->text);

@@ -11,7 +11,6 @@
 #include "tools/io/file_kind.h"
 #include "tools/load.h"
 #include "tools/outside.h"
-#include "tools/search/judge_file.h"
 #include "tools/search/search_worker.h"
 #include "tools/search/time_budget.h"
 
@@ -78,19 +77,6 @@ int campaign_read_old_build(campaign *c, const cmd_args *args, int engine, const
     return code;
 }
 
-/* Whether the scenario's only mistake is that it needs something which the engine lacks. */
-static bool is_valid_natively(const char *path)
-{
-    const sim_engine *used = sim_engine_used();
-    load file;
-    sim_engine_use(&sim_engine_native);
-    const bool valid = used != &sim_engine_native && load_scenario(&file, path, NULL);
-    if (used != &sim_engine_native)
-        load_free(&file);
-    sim_engine_use(used);
-    return valid;
-}
-
 static void flatten_with_titles(const scenario *s, sim_text *out)
 {
     uint32_t n;
@@ -106,7 +92,7 @@ static int read_flat(const char *path, bool optional, bool with_titles, sim_text
     sim_text_put(out, "");
     if (load_scenario(&file, path, NULL))
         (with_titles ? flatten_with_titles : scenario_flatten)(file.scenario, out);
-    else if (!optional || !is_valid_natively(path))
+    else if (!optional || !load_suits_core(path, NULL, load_features(NULL)))
         code = load_print_mistakes(&file);
     load_free(&file);
     return code;
@@ -167,11 +153,8 @@ static int judge_combination(const campaign *c, const char *path, sim_text *text
         code = judge_without_long_circles(c, path, text, verdict);
     if (code != CMD_OK || cmd_interrupted || verdict->result > VERDICT_PASSED)
         return code;
-    judged_file file = {.path = path, .bugs = c->bugs};
-    judge_file(&file, true);
-    memcpy(verdict->message, file.words, sizeof file.words);
-    if (file.judgment.course == RUN_COURSE_DIFFERS)
-        *verdict = search_verdict_of_course(file.judgment.course, WORKER_NOT_REPEATABLE);
+    if (worker_judge_file(path, c->bugs, true, verdict) == RUN_COURSE_DIFFERS)
+        *verdict = search_verdict_of_course(RUN_COURSE_DIFFERS, WORKER_NOT_REPEATABLE);
     return cmd_interrupted ? campaign_report_interrupt(path) : CMD_OK;
 }
 
