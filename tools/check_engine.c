@@ -339,7 +339,7 @@ static bool play_all(session *s)
     for (size_t i = 0; i < TRIALS && goes_on && !cmd_interrupted; i++)
         goes_on = (s->is_short && is_long(i)) || play(s, i);
     outside_reuse(false);
-    random_runs_free(&s->random);
+    trial_free_random_runs(s);
     return goes_on;
 }
 

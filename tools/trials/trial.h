@@ -9,7 +9,6 @@
 #define TOOLS_TRIALS_TRIAL_H
 #include "sim/engines/outside/contradictions.h"
 #include "sim/sim.h"
-#include "tools/check_repeatable.h"
 
 /* What the trials of one engine share. */
 typedef struct session {
@@ -18,7 +17,7 @@ typedef struct session {
     bool is_short;       /* it only looks for a contradiction, and prints nothing */
     bool quiet;          /* it prints only what is wrong */
     bool reuses;         /* a program serves one trial after another, if it offers `reset` */
-    random_runs random;
+    struct history *random_runs; /* see repeated.c; NULL before that trial */
     size_t right, wrong, left_out;
     bool has_tried_correction;
     sim_text contradiction;

@@ -46,5 +46,6 @@ bool try_random_runs(trial *a);
 bool try_turns_again(trial *a);
 bool try_random_runs_again(trial *a);
 bool try_independent(trial *a);
+void trial_free_random_runs(session *s);
 
 #endif
