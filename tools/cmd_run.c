@@ -8,7 +8,6 @@
 #include "tools/run/finding_report.h"
 #include "tools/run/measure.h"
 #include "tools/run/order_files.h"
-#include "tools/run/variations.h"
 #include "tools/run/watch.h"
 #include <inttypes.h>
 #include <stdlib.h>
@@ -303,6 +302,7 @@ static bool read_variations(const cmd_args *args, run_variations *out)
         !read_optional(args, MAX_STATES, 1, UINT64_MAX, &out->orders.states_max) ||
         !read_optional(args, MAX_MEMORY, 1, MIB_MAX, &mib))
         return false;
+    out->every_order = args->value[EVERY_ORDER] != NULL;
     out->has_seeds = args->value[SEEDS] != NULL;
     out->orders.drops = (uint32_t)drops;
     out->orders.crashes = (uint32_t)crashes;
@@ -411,7 +411,7 @@ static int run_paths(const cmd_args *args, run_settings settings, unsigned jobs,
     int code = load_find_overridden(args->rest, args->rest_n, &settings.over, &list);
     if (args->value[FILTER])
         filter(&list, args->value[FILTER]);
-    const char *found = args->value[EVERY_ORDER] ? settings.variations->found : NULL;
+    const char *found = args->value[EVERY_ORDER] ? settings.vary.found : NULL;
     if (found)
         run_order_files_skip(found, args->rest, args->rest_n, &list);
     if (watch)
@@ -493,8 +493,7 @@ static int read_and_run(const cmd_args *args, measure_plan *measure)
         .progress = !args->value[TAP] && !args->value[QUIET],
         .features = features,
         .foreign = engines.at,
-        .vary = args->value[EVERY_ORDER] ? run_each_order : NULL,
-        .variations = &variations,
+        .vary = variations,
         .measure = measure,
         .annotate = args->value[ANNOTATE] != NULL,
     };

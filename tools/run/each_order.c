@@ -2,8 +2,8 @@
 #include "scenarios/search/story.h"
 #include "sim/engines/outside/outside.h"
 #include "tools/io/write_scenario.h"
+#include "tools/run/jobs.h"
 #include "tools/run/order_files.h"
-#include "tools/run/variations.h"
 
 #include <inttypes.h>
 #include <string.h>
@@ -35,7 +35,7 @@ static void report_limit(const orders_result *result, const char *limit, const c
 static void run_found(const run_settings *s, const load_name *found, run_result *out)
 {
     run_settings plain = *s;
-    plain.vary = NULL;
+    plain.vary.every_order = false;
     plain.over = (scenario_overrides){0}; /* the file has the seed and the bugs */
     run_one(&plain, found, out);
     if (out->code == CMD_OK) {
@@ -71,7 +71,7 @@ static void report_failure(const run_settings *s, const load_name *name, const s
     sim_text usual = {0}, path = {0};
     files_error error;
     load_name found;
-    run_order_file(s->variations->found, name, &usual);
+    run_order_file(s->vary.found, name, &usual);
     if (files_are_same(usual.at, name->path.at)) {
         run_result_set(out, RUN_MISTAKES, CMD_USAGE);
         sim_text_put(&out->why, "a failing order would overwrite the scenario itself; choose "
@@ -95,7 +95,7 @@ static void report_failure(const run_settings *s, const load_name *name, const s
 
 void run_each_order(const run_settings *s, load *l, const load_name *name, run_result *out)
 {
-    orders_options options = s->variations->orders;
+    orders_options options = s->vary.orders;
     options.over = s->over;
     options.stop = &cmd_interrupted;
     options.engine_is_slow = outside_is_process(scenario_config(l->scenario)->engine);

@@ -2,7 +2,6 @@
 #include "tools/run/each_seed.h"
 #include "sim/base/memory.h"
 #include "sim/engines/outside/outside.h"
-#include "tools/run/variations.h"
 
 #include <assert.h>
 #include <inttypes.h>
@@ -38,7 +37,7 @@ static bool repeats_all(const run_variations *range)
 seed_slice seed_tally_next_slice(seed_tally *tally, const run_settings *s)
 {
     assert(!tally->is_given_out);
-    const run_variations *range = s->variations;
+    const run_variations *range = &s->vary;
     const uint64_t span = range->last_seed - range->first_seed;
     uint64_t n = repeats_all(range) ? 1 : (span / SLICES) + 1;
     n = n < SEEDS_PER_START && outside_resets(sim_engine_used()) ? SEEDS_PER_START : n;
@@ -99,7 +98,7 @@ static void judge_slice(const run_settings *s, player *p, seed_slice slice, seed
 {
     const sim_engine *engine = scenario_config(p->file.scenario)->engine;
     const uint64_t repeated = !run_must_repeat(engine)     ? 0
-                              : repeats_all(s->variations) ? slice.n
+                              : repeats_all(&s->vary) ? slice.n
                                                            : 1;
     const uint64_t first_repeated = outside_resets(engine) ? slice.n - repeated : 0;
     uint64_t digests[SLICE_SEEDS_MAX];

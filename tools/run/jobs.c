@@ -10,7 +10,6 @@
 #include "tools/outside.h"
 #include "tools/run/each_seed.h"
 #include "tools/run/measure.h"
-#include "tools/run/variations.h"
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
@@ -138,7 +137,7 @@ static void work(void *self, pool_message *message)
     }
     run_result r;
     /* After many runs, the reported one must also take its course in a new process. */
-    line_library_prefer(!b->settings->vary && !b->tallies);
+    line_library_prefer(!b->settings->vary.every_order && !b->tallies);
     run_task(b, *t, &r);
     if (pool_failure_vanished())
         say_failure_vanished(b, &r);
@@ -285,7 +284,7 @@ static void describe(void *self, sim_text *line)
     const batch *b = self;
     sim_text_format(line, "[%zu/%zu] %s", b->reported, b->list->n,
                     b->list->at[b->reported].short_name.at);
-    const run_variations *range = b->settings->variations;
+    const run_variations *range = &b->settings->vary;
     if (b->tallies)
         sim_text_format(line, ": %" PRIu64 " of the seeds %" PRIu64 "..%" PRIu64 " are done",
                         b->tallies[b->reported].judgment.runs, range->first_seed,
@@ -297,7 +296,7 @@ void run_all(const run_settings *s, const load_list *list, unsigned jobs, run_re
 {
     batch b = {.settings = s, .list = list, .results = results, .done = done, .self = self};
     b.finished = sim_alloc(list->n * sizeof *b.finished);
-    if (s->variations && s->variations->has_seeds)
+    if (s->vary.has_seeds)
         b.tallies = sim_alloc(list->n * sizeof *b.tallies);
     unfinished_share();
     pool_run(&(pool_client){.jobs = jobs < JOBS_MAX ? jobs : JOBS_MAX,

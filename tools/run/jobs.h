@@ -4,15 +4,20 @@
 #ifndef TOOLS_RUN_JOBS_H
 #define TOOLS_RUN_JOBS_H
 #include "scenarios/run/reruns/reruns.h"
+#include "scenarios/search/orders/every_order.h"
 #include "tools/cmd.h"
 #include "tools/load.h"
 #include "tools/run/outputs.h"
 
-struct run_settings;
-struct run_result;
-/* Runs a scenario that was loaded without mistakes, and fills in its result. */
-typedef void run_loaded_fn(const struct run_settings *s, load *l, const load_name *name,
-                           struct run_result *out);
+/* Many runs of each scenario.  Both kinds look for a failing one without recording anything, and
+ * then make that one in the ordinary way, for its trace and its report. */
+typedef struct run_variations {
+    bool has_seeds; /* see each_seed.h */
+    uint64_t first_seed, last_seed;
+    bool every_order;
+    orders_options orders; /* the faults and the limits */
+    const char *found;     /* the folder for failing orders */
+} run_variations;
 
 typedef struct run_settings {
     const char *out;            /* the output folder; NULL: nothing is written */
@@ -28,8 +33,7 @@ typedef struct run_settings {
     /* All that --engine said, as it is typed again: such an engine may print, and take its
      * process down.  NULL: ours runs. */
     const char *foreign;
-    run_loaded_fn *vary; /* from variations.h; NULL: each scenario runs once */
-    const struct run_variations *variations;
+    run_variations vary;   /* zero: each scenario runs once */
     bool annotate;         /* the annotated scenario takes the place of the report */
     bool skips_reruns;     /* the command's budget for them is spent */
     const load_list *list; /* all scenarios of the command, or NULL */
@@ -101,7 +105,9 @@ void run_put_settings(const run_settings *s, sim_text *out);
 
 /* Runs one scenario and writes what belongs below --out.  cmd_interrupted ends the run. */
 void run_one(const run_settings *s, const load_name *name, run_result *out);
-run_loaded_fn run_loaded; /* one ordinary run */
+/* For a scenario that was loaded without mistakes: one ordinary run, or --every-order. */
+void run_loaded(const run_settings *s, load *l, const load_name *name, run_result *out);
+void run_each_order(const run_settings *s, load *l, const load_name *name, run_result *out);
 /* For the parent of a worker that ended in the middle of a scenario: puts the cut trace in its
  * place, and removes what was made of an earlier one. */
 void run_keep_cut_trace(const run_settings *s, const load_name *name, pid_t worker);

@@ -313,7 +313,7 @@ static bool run_again(const run_settings *s, const load *l, const load_name *nam
 /* A library that keeps its own files needs more than its calls to take the same course. */
 static bool can_repeat_calls(const run_settings *s, const sim_engine *engine)
 {
-    return !s->vary && outside_resets(engine) && !engine->unrepeatable &&
+    return !s->vary.every_order && outside_resets(engine) && !engine->unrepeatable &&
            !sim_disk_kind_of(engine, NULL).has_files;
 }
 
@@ -473,7 +473,7 @@ void run_report_loss(const run_settings *s, const load_name *name, const sim_tex
     const int place = report_place(s);
     if (place < 0)
         return;
-    if (s->vary) {
+    if (s->vary.every_order) {
         say_no_report(name, "the failing order was lost with the process", out);
         return;
     }
@@ -560,7 +560,7 @@ void run_one(const run_settings *s, const load_name *name, run_result *out)
     uint64_t began = cmd_wall_us();
     load l;
     if (load_scenario(&l, name->path.at, s->features))
-        (s->vary ? s->vary : run_loaded)(s, &l, name, out);
+        (s->vary.every_order ? run_each_order : run_loaded)(s, &l, name, out);
     else if (l.diags.n > 0 && load_suits_core(name->path.at, NULL, load_features(s->features)))
         say_beyond_engine(&l.diags.at[0], out);
     else
