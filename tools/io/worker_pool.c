@@ -135,7 +135,7 @@ static pool_message copy_message(const pool_message *m)
     return copy;
 }
 
-static void free_message(pool_message *m)
+void pool_message_free(pool_message *m)
 {
     free(m->head);
     for (int i = 0; i < POOL_TEXTS; i++)
@@ -185,7 +185,7 @@ static void ask_for_output(bool only_new, sim_text *out)
         _exit(CMD_SYSTEM);
     if (out)
         sim_text_add(out, answer.texts[0].at, answer.texts[0].len);
-    free_message(&answer);
+    pool_message_free(&answer);
 }
 
 bool pool_failure_vanished(void)
@@ -264,14 +264,14 @@ static _Noreturn void serve(const process *p, int channel, int output)
         setrlimit(RLIMIT_CORE, &(struct rlimit){0});
     }
     pool_message task;
-    for (; receive_message(parent.channel, &task); free_message(&task)) {
+    for (; receive_message(parent.channel, &task); pool_message_free(&task)) {
         const bool is_direct = client->repeats_tasks && !task.is_repeated;
         parent.repeats_task = task.is_repeated;
         p->shared->uses_library = false;
         line_library_allow(is_direct ? &p->shared->uses_library : NULL);
         client->work(client->self, &task);
     }
-    free_message(&task);
+    pool_message_free(&task);
     leave();
 }
 
@@ -283,7 +283,7 @@ static void release(process *p)
     outside_output_close(&p->output);
     if (p->shared)
         munmap(p->shared, sizeof *p->shared);
-    free_message(&p->task);
+    pool_message_free(&p->task);
     *p = (process){.worker.index = p->worker.index, .supervisor = p->supervisor};
 }
 
@@ -323,7 +323,7 @@ void pool_assign(pool_worker *w, const pool_message *task, uint64_t limit_s)
     p->task_us = 0;
     p->limit_us = limit_s * SECOND;
     if (p->supervisor->client->repeats_tasks) {
-        free_message(&p->task);
+        pool_message_free(&p->task);
         p->task = copy_message(task);
     }
     send_message(p->channel, task); /* the next wait notices a failure */
@@ -419,7 +419,7 @@ static void lose(process *p, bool overdue)
         client->repeat(client->self, &p->worker, &loss);
     if (!repeats || !repeat_task(p, &task, limit_us))
         client->lose(client->self, &p->worker, &loss);
-    free_message(&task);
+    pool_message_free(&task);
     sim_text_free(&loss.output);
 }
 
@@ -466,7 +466,7 @@ static void receive(process *p)
         if (client->receive)
             client->receive(client->self, &p->worker, &m);
     }
-    free_message(&m);
+    pool_message_free(&m);
 }
 
 /* `files`: the results of poll() for its channel and its output.  `tick_us`: the time that
@@ -511,7 +511,7 @@ static void await_dismissed(process *p, uint64_t until_us)
             answer_about_output(p, &m);
         else if (is_open)
             p->worker.busy = m.more;
-        free_message(&m);
+        pool_message_free(&m);
     }
 }
 

@@ -35,6 +35,8 @@ typedef struct pool_message {
     bool is_repeated;  /* of a task: a line library ended the worker that had it first */
 } pool_message;
 
+void pool_message_free(pool_message *m);
+
 /* Lends a string to a message that is to be sent. */
 static inline sim_text pool_text(const char *string)
 {

@@ -26,7 +26,7 @@ static void describe_success(const sim_engine *engine, const orders_options *opt
 static void report_limit(const orders_result *result, const char *limit, const char *advice,
                          run_result *out)
 {
-    run_result_set(out, RUN_NO_PROGRESS, CMD_NO_PROGRESS);
+    run_result_set(out, RUN_NO_PROGRESS);
     sim_text_format(&out->why, "incomplete: reached %s after %" PRIu64 " states; %s", limit,
                     result->states, advice);
 }
@@ -39,7 +39,7 @@ static void run_found(const run_settings *s, const load_name *found, run_result 
     plain.over = (scenario_overrides){0}; /* the file has the seed and the bugs */
     run_one(&plain, found, out);
     if (out->code == CMD_OK) {
-        run_result_set(out, RUN_FAILED, CMD_FAILED);
+        run_result_set(out, RUN_FAILED);
         sim_text_put(&out->why, "the search failed there, but a plain run of that file passes");
     }
     sim_text why = {0};
@@ -73,7 +73,7 @@ static void report_failure(const run_settings *s, const load_name *name, const s
     load_name found;
     run_order_file(s->vary.found, name, &usual);
     if (files_are_same(usual.at, name->path.at)) {
-        run_result_set(out, RUN_MISTAKES, CMD_USAGE);
+        run_result_set(out, RUN_MISTAKES);
         sim_text_put(&out->why, "a failing order would overwrite the scenario itself; choose "
                                 "another folder with --found");
     } else if (files_write_finding(usual.at, script->at, NULL, &path, &error) &&
@@ -120,7 +120,7 @@ void run_each_order(const run_settings *s, load *l, const load_name *name, run_r
                     sizeof out->omissions - strlen(out->omissions) - 1);
         break;
     case ORDERS_NOT_APPLICABLE:
-        run_result_set(out, RUN_NOT_APPLICABLE, CMD_OK);
+        run_result_set(out, RUN_NOT_APPLICABLE);
         sim_text_put(&out->why, result.why);
         break;
     case ORDERS_FAILS:
@@ -138,7 +138,7 @@ void run_each_order(const run_settings *s, load *l, const load_name *name, run_r
                      "in one order, messages may go round without end", out);
         break;
     case ORDERS_UNREPEATABLE:
-        run_result_set(out, RUN_FAILED, CMD_FAILED);
+        run_result_set(out, RUN_FAILED);
         sim_text_format(
             &out->why, "the engine '%s' %s, so its orders cannot be searched",
             scenario_config(l->scenario)->engine->name,
@@ -147,7 +147,7 @@ void run_each_order(const run_settings *s, load *l, const load_name *name, run_r
                 : "is not deterministic");
         break;
     case ORDERS_STOPPED:
-        run_result_set(out, RUN_STOPPED, CMD_INTERRUPTED);
+        run_result_set(out, RUN_STOPPED);
         sim_text_format(&out->why, "after %" PRIu64 " states", result.states);
         break;
     case ORDERS_MISTAKES:

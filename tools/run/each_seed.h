@@ -6,7 +6,6 @@
  * range, so even an engine that keeps state gives the same result with any number of jobs. */
 #ifndef TOOLS_RUN_EACH_SEED_H
 #define TOOLS_RUN_EACH_SEED_H
-#include "tools/io/worker_pool.h"
 #include "tools/run/jobs.h"
 
 typedef struct seed_slice {

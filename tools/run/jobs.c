@@ -88,20 +88,6 @@ static void run_task(const batch *b, task t, run_result *out)
     run_one(&settings, &b->list->at[t.scenario], out);
 }
 
-/* Moves the texts of a result to a message, or back. */
-static void swap_texts(run_result *r, pool_message *m)
-{
-    sim_text *const texts[POOL_TEXTS] = {&r->report, &r->mistakes, &r->why,
-                                         &r->trace,  &r->files,    &r->annotated,
-                                         &r->full,   &r->plain,    &r->plain_full,
-                                         &r->measures};
-    for (int i = 0; i < POOL_TEXTS; i++) {
-        const sim_text text = *texts[i];
-        *texts[i] = m->texts[i];
-        m->texts[i] = text;
-    }
-}
-
 /* What an engine prints goes with the scenario: into the report, if there is one. */
 static void add_output(const run_settings *s, const sim_text *printed, run_result *r)
 {
@@ -118,7 +104,7 @@ static void say_failure_vanished(const batch *b, run_result *r)
 {
     if (r->code != CMD_OK)
         return;
-    run_result_set(r, RUN_FAILED, CMD_FAILED);
+    run_result_set(r, RUN_FAILED);
     sim_text_clear(&r->why);
     sim_text_put(&r->why, "the engine is not deterministic: it crashed or hung, but not when the "
                           "run was repeated in a process of its own");
@@ -146,9 +132,9 @@ static void work(void *self, pool_message *message)
         add_output(b->settings, &r.printed, &r);
     sim_text_free(&r.printed);
     pool_message reply = {.head = &r, .head_bytes = sizeof r};
-    swap_texts(&r, &reply);
+    run_result_swap_texts(&r, &reply);
     pool_reply(&reply);
-    swap_texts(&r, &reply);
+    run_result_swap_texts(&r, &reply);
     run_result_free(&r);
 }
 
@@ -194,7 +180,7 @@ static void finish(batch *b, size_t i)
 {
     if (b->tallies) {
         if (b->results[i].verdict == RUN_NOT_RUN && b->tallies[i].given && cmd_interrupted)
-            run_result_set(&b->results[i], RUN_STOPPED, CMD_INTERRUPTED);
+            run_result_set(&b->results[i], RUN_STOPPED);
         seed_tally_finish(&b->tallies[i], &b->list->at[i], &b->results[i]);
         if (b->tallies[i].judgment.course == RUN_COURSE_DIFFERS)
             say_failure_vanished(b, &b->results[i]);
@@ -221,7 +207,7 @@ static void receive(void *self, pool_worker *w, pool_message *reply)
         t->is_slice = reply->more;
     } else {
         *r = *(run_result *)reply->head;
-        swap_texts(r, reply);
+        run_result_swap_texts(r, reply);
         finish(b, t->scenario);
     }
     if (!w->busy && b->settings->foreign)
@@ -248,10 +234,10 @@ static void lose(void *self, pool_worker *w, const pool_loss *loss)
     if (WIFEXITED(loss->status) && WEXITSTATUS(loss->status) == CMD_INTERRUPTED) {
         run_result_unfinished(r);
     } else if (loss->hung && !loss->call) { /* a task of `run` has no other limit */
-        run_result_set(r, RUN_STOPPED, CMD_INTERRUPTED);
+        run_result_set(r, RUN_STOPPED);
         sim_text_put(&r->why, "during a call of the engine");
     } else if (b->settings->foreign && loss->culprit == OUTSIDE_BY_ENGINE) {
-        run_result_set(r, RUN_FAILED, CMD_FAILED);
+        run_result_set(r, RUN_FAILED);
         sim_text_format(&r->why,
                         loss->hung ? "engine hang: %s"
                                    : "the engine's process %s while running it",
@@ -259,7 +245,7 @@ static void lose(void *self, pool_worker *w, const pool_loss *loss)
         if (!t->is_slice)
             run_report_loss(&settings, &b->list->at[i], &loss->output, r);
     } else {
-        run_result_set(r, RUN_SYSTEM, CMD_SYSTEM);
+        run_result_set(r, RUN_SYSTEM);
         if (loss->culprit == OUTSIDE_BY_ENGINE)
             sim_text_format(&r->why, "wavetank %s while running it: the built-in core failed",
                             loss->reason);

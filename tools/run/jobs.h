@@ -6,6 +6,7 @@
 #include "scenarios/run/reruns/reruns.h"
 #include "scenarios/search/orders/every_order.h"
 #include "tools/cmd.h"
+#include "tools/io/worker_pool.h"
 #include "tools/load.h"
 #include "tools/run/outputs.h"
 
@@ -81,7 +82,7 @@ typedef struct run_result {
 #define RUN_RESET_HINT                                                                         \
     "the engine may use its own random numbers, or keep state in spite of `reset` (in Go, `Reset`)"
 
-void run_result_set(run_result *out, run_verdict verdict, int code);
+void run_result_set(run_result *out, run_verdict verdict); /* and its exit code */
 /* Sets the verdict, the exit code and the caveats, and warns if `reset` does not work. */
 void run_result_judge(run_result *out, const load_name *name, const run_judgment *j);
 /* Appends the measures of a run, unless it is not applicable. */
@@ -92,6 +93,10 @@ void run_result_system_failed(run_result *out, const load_name *name, const char
 /* A refusal concerns only this scenario; any other failure is the system's. */
 void run_result_write_failed(run_result *out, const load_name *name, const files_error *error);
 void run_result_free(run_result *r);
+/* Moves the texts of a result to a message, or back. */
+void run_result_swap_texts(run_result *r, pool_message *m);
+/* Appends the report, with `form` in the place of its short form unless that text is empty. */
+void run_result_put_report(const run_result *r, const sim_text *form, sim_text *out);
 /* Makes it the result that it would be with run_settings.skips_reruns. */
 void run_result_drop_reruns(run_result *r);
 /* Adds the files that were made of its trace to those of all. */

@@ -5,7 +5,6 @@
 #include "sim/measures.h"
 #include "tools/adapter_mistake.h"
 #include "tools/io/unfinished.h"
-#include "tools/io/worker_pool.h"
 #include "tools/run/annotations.h"
 #include "tools/run/finding_report.h"
 #include "tools/run/isolated_reruns.h"
@@ -19,31 +18,55 @@
 #include <string.h>
 #include <unistd.h>
 
+static const struct {
+    const char *name;
+    int code;
+} verdicts[RUN_VERDICT_COUNT] = {
+    [RUN_NOT_RUN] = {"not run", CMD_OK},
+    [RUN_PASSED] = {"passed", CMD_OK},
+    [RUN_NOT_APPLICABLE] = {"not applicable", CMD_OK},
+    [RUN_FAILED] = {"failed", CMD_FAILED},
+    [RUN_NO_PROGRESS] = {"no progress", CMD_NO_PROGRESS},
+    [RUN_MISTAKES] = {"mistakes", CMD_USAGE},
+    [RUN_SYSTEM] = {"error", CMD_SYSTEM},
+    [RUN_STOPPED] = {"interrupted", CMD_INTERRUPTED},
+};
+
 const char *run_verdict_name(run_verdict v)
 {
-    static const char *const names[RUN_VERDICT_COUNT] = {
-        [RUN_NOT_RUN] = "not run",     [RUN_PASSED] = "passed",
-        [RUN_FAILED] = "failed",       [RUN_NO_PROGRESS] = "no progress",
-        [RUN_MISTAKES] = "mistakes",   [RUN_SYSTEM] = "error",
-        [RUN_STOPPED] = "interrupted", [RUN_NOT_APPLICABLE] = "not applicable",
-    };
-    return names[v];
+    return verdicts[v].name;
+}
+
+void run_result_swap_texts(run_result *r, pool_message *m)
+{
+    sim_text *const texts[POOL_TEXTS] = {&r->report, &r->mistakes, &r->why,
+                                         &r->trace,  &r->files,    &r->annotated,
+                                         &r->full,   &r->plain,    &r->plain_full,
+                                         &r->measures};
+    for (int i = 0; i < POOL_TEXTS; i++) {
+        const sim_text text = *texts[i];
+        *texts[i] = m->texts[i];
+        m->texts[i] = text;
+    }
 }
 
 void run_result_free(run_result *r)
 {
-    sim_text_free(&r->report);
-    sim_text_free(&r->mistakes);
-    sim_text_free(&r->why);
-    sim_text_free(&r->trace);
+    pool_message texts = {0};
+    run_result_swap_texts(r, &texts);
+    pool_message_free(&texts);
     sim_text_free(&r->printed);
-    sim_text_free(&r->files);
-    sim_text_free(&r->annotated);
-    sim_text_free(&r->measures);
-    sim_text_free(&r->full);
-    sim_text_free(&r->plain);
-    sim_text_free(&r->plain_full);
     *r = (run_result){0};
+}
+
+void run_result_put_report(const run_result *r, const sim_text *form, sim_text *out)
+{
+    const size_t end = r->short_at + (form->len ? r->short_len : 0);
+    assert(end <= r->report.len);
+    sim_text_add(out, r->report.at, r->short_at);
+    sim_text_add(out, form->at, form->len);
+    if (end < r->report.len)
+        sim_text_add(out, r->report.at + end, r->report.len - end);
 }
 
 void run_result_drop_reruns(run_result *r)
@@ -51,12 +74,8 @@ void run_result_drop_reruns(run_result *r)
     r->lacks_reruns = r->wants_reruns;
     if (!r->plain.len)
         return;
-    const size_t end = r->short_at + r->short_len;
-    assert(end <= r->report.len);
     sim_text report = {0};
-    sim_text_add(&report, r->report.at, r->short_at);
-    sim_text_add(&report, r->plain.at, r->plain.len);
-    sim_text_add(&report, r->report.at + end, r->report.len - end);
+    run_result_put_report(r, &r->plain, &report);
     sim_text_free(&r->report);
     sim_text_free(&r->full);
     r->report = report;
@@ -72,23 +91,23 @@ void run_result_files(const run_result *r, outputs *all)
         files_list_add(&all->written[r->files.at[at] - 'A'], r->files.at + at + 1);
 }
 
-void run_result_set(run_result *out, run_verdict verdict, int code)
+void run_result_set(run_result *out, run_verdict verdict)
 {
     out->verdict = verdict;
-    out->code = code;
+    out->code = verdicts[verdict].code;
 }
 
 void run_result_unfinished(run_result *r)
 {
     run_result_free(r);
-    run_result_set(r, RUN_STOPPED, CMD_INTERRUPTED);
+    run_result_set(r, RUN_STOPPED);
     sim_text_put(&r->why, "not all that is made from its trace was written");
 }
 
 /* Standard error says why the system failed; nobody else needs to try to write. */
 void run_result_system_failed(run_result *out, const load_name *name, const char *text)
 {
-    run_result_set(out, RUN_SYSTEM, CMD_SYSTEM);
+    run_result_set(out, RUN_SYSTEM);
     out->fatal = true;
     sim_text_format(&out->mistakes, "wavetank: %s: %s\n", name->path.at, text);
     sim_text_clear(&out->why);
@@ -100,7 +119,7 @@ void run_result_write_failed(run_result *out, const load_name *name, const files
     run_result_system_failed(out, name, error->text);
     if (!error->refused)
         return;
-    run_result_set(out, RUN_MISTAKES, CMD_USAGE);
+    run_result_set(out, RUN_MISTAKES);
     out->fatal = false;
     sim_text_put(&out->mistakes, "          = " CMD_REFUSED_HINT "\n");
 }
@@ -108,7 +127,7 @@ void run_result_write_failed(run_result *out, const load_name *name, const files
 static void print_mistakes(const load *l, const load_name *name, run_result *out)
 {
     int code = load_add_mistakes(l, false, &out->mistakes);
-    run_result_set(out, code == CMD_SYSTEM ? RUN_SYSTEM : RUN_MISTAKES, code);
+    run_result_set(out, code == CMD_SYSTEM ? RUN_SYSTEM : RUN_MISTAKES);
     const scenario_diagnostics *d = &l->diags;
     if (d->n > 0 && strcmp(d->at[0].file, name->path.at) != 0) /* one that it includes */
         sim_text_format(&out->why, "%s:", d->at[0].file);
@@ -125,7 +144,7 @@ static void compare(const run_settings *s, const load_name *name, const trace *t
 {
     files_error error = {0};
     if (out->is_trace_cut) {
-        run_result_set(out, RUN_MISTAKES, CMD_USAGE);
+        run_result_set(out, RUN_MISTAKES);
         sim_text_format(&out->why, "%sthe trace is too long for --golden", out->why.len ? "; " : "");
         return;
     }
@@ -207,19 +226,16 @@ static void add_commands(const run_settings *s, const load_name *name, const cha
 
 void run_result_judge(run_result *out, const load_name *name, const run_judgment *j)
 {
-    static const struct {
-        run_verdict verdict;
-        int code;
-    } ends[RUN_ENDINGS] = {
-        [RUN_END_NOT_APPLICABLE] = {RUN_NOT_APPLICABLE, CMD_OK},
-        [RUN_END_PASSED] = {RUN_PASSED, CMD_OK},
-        [RUN_END_FAILED] = {RUN_FAILED, CMD_FAILED},
-        [RUN_END_VIOLATION] = {RUN_FAILED, CMD_FAILED},
-        [RUN_END_NO_PROGRESS] = {RUN_NO_PROGRESS, CMD_NO_PROGRESS},
-        [RUN_END_STOPPED] = {RUN_STOPPED, CMD_INTERRUPTED},
+    static const run_verdict ends[RUN_ENDINGS] = {
+        [RUN_END_NOT_APPLICABLE] = RUN_NOT_APPLICABLE,
+        [RUN_END_PASSED] = RUN_PASSED,
+        [RUN_END_FAILED] = RUN_FAILED,
+        [RUN_END_VIOLATION] = RUN_FAILED,
+        [RUN_END_NO_PROGRESS] = RUN_NO_PROGRESS,
+        [RUN_END_STOPPED] = RUN_STOPPED,
     };
     sim_text words = {0};
-    run_result_set(out, ends[j->ending].verdict, ends[j->ending].code);
+    run_result_set(out, ends[j->ending]);
     out->expects = j->expects;
     out->measured_runs = j->runs - j->not_applicable;
     out->failed_runs = out->measured_runs - j->passed;
@@ -283,7 +299,7 @@ static bool run_again(const run_settings *s, const load *l, const load_name *nam
                         "          = run less of it, or read its trace with jq, grep and tail\n",
                         options.name, events);
         if (out->code == CMD_OK) {
-            run_result_set(out, RUN_MISTAKES, CMD_USAGE);
+            run_result_set(out, RUN_MISTAKES);
             sim_text_put(&out->why, "too many events for the tables and diagrams asked for");
         }
         return false;
@@ -550,7 +566,7 @@ void run_loaded(const run_settings *s, load *l, const load_name *name, run_resul
 
 static void say_beyond_engine(const scenario_diagnostic *first, run_result *out)
 {
-    run_result_set(out, RUN_NOT_APPLICABLE, CMD_OK);
+    run_result_set(out, RUN_NOT_APPLICABLE);
     sim_text_format(&out->why, "line %u: %s", first->line, first->text);
 }
 

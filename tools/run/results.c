@@ -1,7 +1,6 @@
 /* results.c - what a run came to, for other programs: JUnit's XML and TAP. */
 #include "tools/io/junit.h"
 #include "tools/run/jobs.h"
-#include <assert.h>
 #include <inttypes.h>
 #include <string.h>
 
@@ -29,16 +28,6 @@ static void add_reason(const run_result *r, sim_text *out)
         sim_text_format(out, " without its stop, because %s", r->missing_place);
 }
 
-static void add_full_report(const run_result *r, sim_text *out)
-{
-    const size_t end = r->short_at + (r->full.len ? r->short_len : 0);
-    assert(end <= r->report.len);
-    sim_text_add(out, r->report.at, r->short_at);
-    sim_text_add(out, r->full.at, r->full.len);
-    if (end < r->report.len)
-        sim_text_add(out, r->report.at + end, r->report.len - end);
-}
-
 static void add_case(const run_row *row, bool strict, junit_suite *suite)
 {
     const run_result *r = row->result;
@@ -49,7 +38,7 @@ static void add_case(const run_row *row, bool strict, junit_suite *suite)
     if (!strict)
         load_source_path(row->name->path.at, &file);
     add_reason(r, &reason);
-    add_full_report(r, &details);
+    run_result_put_report(r, &r->full, &details);
     sim_text_add(&details, r->mistakes.at, r->mistakes.len);
     const bool failed = r->verdict == RUN_FAILED || r->verdict == RUN_NO_PROGRESS;
     const char *remark = *r->omissions ? r->omissions : NULL;
