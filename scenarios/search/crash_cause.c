@@ -1,12 +1,11 @@
 /* crash_cause.c - reads assertions, exceptions and stack traces (see crash_cause.h). */
 #include "scenarios/search/crash_cause.h"
 #include "sim/base/stack_trace.h"
-#include "traces/text/crash_output.h"
 
 #include <stdio.h>
 #include <string.h>
 
-enum { LINE_BYTES = CRASH_LINE_BYTES, PLACE_BYTES = 96 };
+enum { PLACE_BYTES = 96 };
 
 static bool starts_with(const char *text, const char *start)
 {
@@ -35,16 +34,24 @@ static void append_message(char *cause, char *message, bool has_place)
     search_append_wording(cause, assertion ? assertion : message, "{[\n", NULL);
 }
 
-void search_add_crash_output(search_verdict *verdict, const char *output, bool has_place)
+/* `has_place`: the cause already says where the crash happened. */
+static void add_message(sim_stack *stack, bool has_place, search_verdict *verdict)
 {
-    char message[LINE_BYTES];
-    if (!crash_output_message(output, message))
+    if (!*stack->message)
         return;
     search_append_line(verdict->message, ": ");
-    search_append_line(verdict->message, message);
-    append_message(verdict->cause, message, has_place);
-    if (*verdict->former_cause && crash_output_last_words(output, message))
-        append_message(verdict->former_cause, message, has_place);
+    search_append_line(verdict->message, stack->message);
+    append_message(verdict->cause, stack->message, has_place);
+    if (*verdict->former_cause)
+        append_message(verdict->former_cause, stack->last_words, has_place);
+}
+
+void search_add_crash_output(search_verdict *verdict, const char *output)
+{
+    sim_stack stack;
+    sim_stack_read(output, false, &stack);
+    add_message(&stack, false, verdict);
+    sim_stack_free(&stack);
 }
 
 /* ---- where it happened ------------------------------------------------------------------- */
@@ -141,7 +148,7 @@ void search_describe_crash(const sim *cluster, uint64_t inputs, search_verdict *
         append_failure(verdict->cause, text, cluster);
     search_append_line(verdict->message, text);
     if (!verdict->hung)
-        search_add_crash_output(verdict, rest, verdict->site.has_place);
+        add_message(&stack, verdict->site.has_place, verdict);
     if (strcmp(verdict->former_cause, verdict->cause) == 0)
         *verdict->former_cause = '\0';
     sim_stack_free(&stack);

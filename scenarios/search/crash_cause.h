@@ -10,9 +10,8 @@
 /* Fills in the verdict of a cluster whose engine has crashed or hung.  `inputs` is as in
  * search_crash_site. */
 void search_describe_crash(const sim *cluster, uint64_t inputs, search_verdict *verdict);
-/* Adds the assertion or exception in a crashed engine's output to the message and the cause.
- * `has_place`: the cause already says where the crash happened. */
-void search_add_crash_output(search_verdict *verdict, const char *output, bool has_place);
+/* Adds the assertion or exception in a crashed engine's output to the message and the cause. */
+void search_add_crash_output(search_verdict *verdict, const char *output);
 /* Whether two causes are crashes with the same message in the same file.  For a plug-in without
  * debug information, the offset in its code takes the place of the line. */
 bool search_differ_only_in_line(const char *cause, const char *other);

@@ -65,6 +65,7 @@ typedef struct reader {
     bool of_hang;
     bool is_in_goroutine; /* in one that is wanted */
     bool is_wrapped;      /* Python's next exception was raised `from` the one before it */
+    bool message_follows; /* on the next line */
     uint32_t thread;
 } reader;
 
@@ -103,7 +104,8 @@ static sim_frame *add_frame(reader *r, size_t at, const char *call, const char *
     return &s->at[at];
 }
 
-bool sim_stack_line_is_frame(const char *line)
+/* "at f (a.c:7)" of a plug-in, "at a.B.f(B.java:7)", or "a.f (/x/a.go:7)" of the Go binding. */
+static bool is_frame(const char *line)
 {
     const char *open = strrchr(line, '(');
     return open && (starts_with(line, "at ") ||
@@ -137,7 +139,7 @@ static void read_line(reader *r, char *line, const char *previous, bool is_deepe
         s->at[0].text = join(r, previous, ": ", line);
     } else if (rust) {
         add_frame(r, s->n, "", rust + strlen("panicked at "), line);
-    } else if (sim_stack_line_is_frame(frame)) {
+    } else if (is_frame(frame)) {
         add_frame(r, s->n, frame + (starts_with(frame, "at ") ? strlen("at ") : 0),
                   strrchr(frame, '(') + 1, frame);
     } else if (r->is_in_goroutine && *line == '\t' && strstr(line, ".go:") &&
@@ -148,6 +150,38 @@ static void read_line(reader *r, char *line, const char *previous, bool is_deepe
         f->text = join(r, f->function, " ", frame);
     } else { /* Rust has these without debug information, or in a deep stack */
         s->is_partial |= starts_with(line, "at ") || strcmp(line, "...") == 0;
+    }
+}
+
+static bool names_failure(const char *line)
+{
+    static const char *const signs[] = {
+        "ssert",     "panic",       "fatal error", "Error",
+        "Exception", "the call \"", "SUMMARY: ",   ": runtime error: "};
+    for (size_t i = 0; i < sizeof signs / sizeof *signs; i++)
+        if (strstr(line, signs[i]))
+            return true;
+    return false;
+}
+
+/* `at` is the place of the line in the text. */
+static void read_words(reader *r, const char *at, size_t indent, const char *whole)
+{
+    sim_stack *s = r->stack;
+    char line[SIM_STACK_MESSAGE_BYTES] = "";
+    memcpy(line, whole, strnlen(whole, sizeof line - 1));
+    const bool is_failure = names_failure(line);
+    if (!s->start && (is_failure || starts_with(line, "Traceback ")))
+        s->start = at;
+    if (starts_with(line, "panic: ") || starts_with(line, "fatal error: "))
+        memcpy(s->message, line, sizeof line);
+    /* Stack frames are indented further, and the protocol's lines begin with < or >. */
+    if (r->message_follows ||
+        (is_failure && indent <= 2 && !strchr("\t<>", *line) && !is_frame(line))) {
+        memcpy(s->last_words, line, sizeof line);
+        /* Rust's first line has only a thread and a path, and ends with a colon. */
+        r->message_follows = !r->message_follows && starts_with(line, "thread ") &&
+                             line[strlen(line) - 1] == ':';
     }
 }
 
@@ -163,10 +197,13 @@ void sim_stack_read(const char *text, bool of_hang, sim_stack *out)
         if (len == indent)
             continue;
         (void)snprintf(line, sizeof line, "%.*s", (int)(len - indent), text + indent);
+        read_words(&r, text, indent, line);
         read_line(&r, line, previous, indent > previous_indent);
         memcpy(previous, line, sizeof line);
         previous_indent = indent;
     }
+    if (!*out->message || !*out->last_words)
+        memcpy(out->message, out->last_words, sizeof out->message);
 }
 
 void sim_stack_free(sim_stack *stack)

@@ -1,5 +1,5 @@
-/* stack_trace.h - the only reader of the stacks that C plug-ins, Go, Java, Python and Rust
- * print.
+/* stack_trace.h - the only reader of the stacks and the messages that C plug-ins, Go, Java,
+ * Python and Rust print when they fail.
  *
  *     sim_stack stack;
  *     sim_stack_read(output, false, &stack);
@@ -31,19 +31,23 @@ typedef struct sim_frame {
     const char *text;  /* one line for a report */
 } sim_frame;
 
+enum { SIM_STACK_MESSAGE_BYTES = 400 };
+
 typedef struct sim_stack {
     sim_frame *at; /* the innermost first */
     size_t n, capacity;
     size_t origin;   /* the frames before this one have only passed the failure on */
     bool is_partial; /* some frames are missing, or have no file */
+    /* The last line that says what went wrong, or "".  The functions in the stacks of Go's
+     * runtime may look like that, so for `message` the first line of a Go panic counts more. */
+    char last_words[SIM_STACK_MESSAGE_BYTES], message[SIM_STACK_MESSAGE_BYTES];
+    const char *start; /* of the panic or exception in the text; NULL: no line names one */
     sim_arena arena;
 } sim_stack;
 
 /* Reads the stack of the thread that has failed.  With `of_hang`, the text is a dump of all
  * threads, and those are read that can keep a call from returning. */
 void sim_stack_read(const char *text, bool of_hang, sim_stack *out);
-void sim_stack_free(sim_stack *stack);
-/* "at f (a.c:7)" of a plug-in, "at a.B.f(B.java:7)", or "a.f (/x/a.go:7)" of the Go binding. */
-bool sim_stack_line_is_frame(const char *line);
+void sim_stack_free(sim_stack *stack); /* frees the frames; the other members stay valid */
 
 #endif

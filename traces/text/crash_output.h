@@ -2,16 +2,15 @@
  * panics. */
 #ifndef TRACES_TEXT_CRASH_OUTPUT_H
 #define TRACES_TEXT_CRASH_OUTPUT_H
+#include "sim/base/stack_trace.h"
 #include "traces/trace.h"
 
-enum { CRASH_LINE_BYTES = 400 };
+enum { CRASH_LINE_BYTES = SIM_STACK_MESSAGE_BYTES };
 
 bool crash_output_has_stack(const char *output);
 /* Whether it quotes the lines of the engine protocol. */
 bool crash_output_has_protocol(const char *output);
-/* Copies the last line that says what went wrong. False: there is none. */
-bool crash_output_last_words(const char *output, char message[CRASH_LINE_BYTES]);
-/* The same, but the first line of a Go panic counts more than its stack. */
+/* Copies the line that says what went wrong. False: there is none. */
 bool crash_output_message(const char *output, char message[CRASH_LINE_BYTES]);
 /* The same without the node and the call, which a binding puts before it. */
 bool crash_output_headline(const char *output, char message[CRASH_LINE_BYTES]);

@@ -2,7 +2,6 @@
  *
  * The whole output has the library's earlier log, the frames of loggers and of the binding, and
  * the last calls of the protocol.  The message is then often on the second screen. */
-#include "sim/base/stack_trace.h"
 #include "traces/text/crash_output.h"
 
 #include <assert.h>
@@ -33,24 +32,21 @@ static void put_line(const char *margin, const char *line, sim_text *out)
 bool crash_summary_print(const char *output, bool colour, sim_text *out)
 {
     assert(output);
-    char message[CRASH_LINE_BYTES];
     sim_stack stack;
     sim_text frames = {0};
-    if (!crash_output_message(output, message))
-        return false;
     size_t lines = 0;
     for (const char *at = output; (at = strchr(at, '\n')); at++)
         lines++;
     sim_stack_read(output, false, &stack);
-    for (size_t i = stack.origin, shown = 0; i < stack.n; i++)
+    for (size_t i = stack.origin, shown = 0; *stack.message && i < stack.n; i++)
         if (stack.at[i].owner == SIM_FRAME_USER && !stack.at[i].only_reports &&
             shown++ < FRAMES_MAX)
             put_line("    ", stack.at[i].text, &frames);
     sim_stack_free(&stack);
-    if (!frames.len && lines <= SHORT_OUTPUT_LINES)
+    if (!*stack.message || (!frames.len && lines <= SHORT_OUTPUT_LINES))
         return false;
     sim_text_format(out, "\n%sThe crash%s\n", colour ? "\033[1m" : "", colour ? "\033[0m" : "");
-    put_line("  ", message, out);
+    put_line("  ", stack.message, out);
     sim_text_add(out, frames.at, frames.len);
     sim_text_free(&frames);
     sim_text_put(out,

@@ -240,7 +240,7 @@ static const char *const crashes[][2] = {
 START_TEST(the_cause_of_a_crash_is_its_assertion)
 {
     search_verdict verdict = {0};
-    search_add_crash_output(&verdict, crashes[_i][0], false);
+    search_add_crash_output(&verdict, crashes[_i][0]);
     ck_assert_str_eq(verdict.cause, crashes[_i][1]);
 }
 END_TEST
