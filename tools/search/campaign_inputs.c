@@ -158,7 +158,8 @@ static int judge_combination(const campaign *c, const char *path, sim_text *text
     return cmd_interrupted ? campaign_report_interrupt(path) : CMD_OK;
 }
 
-/* Of several combinations, takes the first that fails. */
+/* Of several combinations, takes the first that fails.  Otherwise one that passes counts more
+ * than one that is not applicable, and one with caveats counts most. */
 int campaign_judge_file(const campaign *c, const char *path, sim_text *text,
                         search_verdict *verdict)
 {
@@ -169,7 +170,11 @@ int campaign_judge_file(const campaign *c, const char *path, sim_text *text,
     for (size_t i = 0; i < paths.n && code == CMD_OK && verdict->result <= VERDICT_PASSED;
          i++) {
         sim_text_clear(text);
-        code = judge_combination(c, paths.at[i], text, verdict);
+        search_verdict one;
+        code = judge_combination(c, paths.at[i], text, &one);
+        if (!i || one.result > verdict->result ||
+            (one.result == verdict->result && !*verdict->message))
+            *verdict = one;
     }
     files_list_free(&paths);
     return code;
