@@ -109,14 +109,21 @@ void run_judgment_put_caveats(const run_judgment *j, sim_text *out)
         sim_text_format(out, "%sthe answers were not judged: the library reported no success",
                         out->len > start ? ", and " : "");
     if (writes)
-        sim_text_format(out, "%s%s%" PRIu64 " acknowledged write%s given up",
+        sim_text_format(out, "%s%s%" PRIu64 " acknowledged write%s given up%s",
                         out->len > start ? ", and " : "",
                         writes > 1 && j->lossy_runs > 1 ? "up to " : "", writes,
-                        writes == 1 ? " was" : "s were");
+                        writes == 1 ? " was" : "s were",
+                        j->spread == RUN_OVER_ORDERS ? " in some order" : "");
+    if (writes && j->spread == RUN_OVER_SEEDS)
+        sim_text_format(out, " with %" PRIu64 " seed%s (first with --seed %" PRIu64 ")",
+                        j->lossy_runs, sim_plural(j->lossy_runs), j->lossy_seed);
     if (j->caveats.missed_error)
         sim_text_format(out, "%sthe storage error of line %" PRIu32 " never arrived%s",
                         out->len > start ? ", and " : "", j->caveats.missed_error,
                         j->passed > 1 ? " in at least one run" : "");
+    if (j->repeated && j->repeated < j->runs)
+        sim_text_format(out, "%sonly a sample of %" PRIu64 " runs was repeated",
+                        out->len > start ? ", and " : "", j->repeated);
 }
 
 /* ---- repeating --------------------------------------------------------------------------- */

@@ -37,6 +37,9 @@ typedef enum run_course {
     RUN_COURSE_DIFFERS,
 } run_course;
 
+/* In what the merged runs differ.  Only the words of the caveats depend on it. */
+typedef enum run_spread { RUN_SINGLE, RUN_OVER_SEEDS, RUN_OVER_ORDERS } run_spread;
+
 /* The caveats that a cluster shows, also one that no scenario has moved. */
 typedef struct run_caveats {
     bool has_confirmed;       /* the library has reported a success */
@@ -48,6 +51,7 @@ typedef struct run_caveats {
 typedef struct run_judgment {
     run_ending ending;
     run_course course;
+    run_spread spread; /* set by the command; merging leaves it as it is */
     uint64_t runs, passed, not_applicable, repeated, expects;
     /* The run to show: the failed one with the lowest seed, else such a passed one, else any.
      * `line` is the line of the user's own file at which it has ended early, or 0. */

@@ -138,6 +138,23 @@ def test_only_a_range_of_over_100_seeds_repeats_a_sample(t, builds, face):
     t.wavetank(*run, "--seeds", "1..101").expect(0, out="only a sample of")
 
 
+def test_every_order_says_that_it_repeats_only_the_first_order(t, builds):
+    run = "run", "--every-order", "story.scenario", "--engine"
+    words = "only the first order was repeated"
+    t.wavetank(*run, prepare(t, builds, "correct", "election")).expect(0, out=words)
+    t.wavetank(*run, "native").expect(0, out="holds in every order", not_out=words)
+
+
+@pytest.mark.parametrize("sizes", ["1 3", "3 1"])
+def test_the_order_of_combinations_does_not_change_what_shrink_says(t, builds, sizes):
+    """A single node gets no message after its restart, so only the other size is not applicable."""
+    lines = f"with cluster {sizes}; elect n1; crash n1; restart n1; elect n1; expect n1 leader\n"
+    t.write("x.scenario", lines.replace("; ", "\n"))
+    engine = "--engine", with_flaw(builds, "plugin", "cannot_restart")
+    t.wavetank("run", *engine, "x.scenario").expect(0, out="1 passed, 0 failed, 1 not applicable")
+    t.wavetank("shrink", *engine, "x.scenario").expect(2, err="passes, so there is no failure")
+
+
 def test_state_that_outlives_a_reset_is_a_warning(t, builds):
     engine = prepare(t, builds, "remembers", "write", face="program")
     t.wavetank("run", "--engine", engine, "--seeds", "1..3", "story.scenario").expect(

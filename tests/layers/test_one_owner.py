@@ -47,6 +47,17 @@ def test_one_file_reads_it(pattern):
     assert readers == OWNERS[pattern]
 
 
+def test_only_the_judgment_asks_a_cluster_for_its_caveats():
+    calls = r"\bsim_(?:library_only_doubts|library_has_confirmed|writes_given_up)\("
+    callers = {
+        path.relative_to(ROOT).as_posix()
+        for layer in ("traces", "features", "scenarios", "tools")
+        for path in Path(ROOT, layer).rglob("*.[ch]")
+        if path.parent.name != "test" and re.search(calls, path.read_text("utf-8"))
+    }
+    assert callers == {"scenarios/run/judgment.c"}
+
+
 @pytest.mark.parametrize("folder", ["scenarios", "sim/engines", "tools", "traces"])
 def test_a_short_readme_names_every_subfolder(folder):
     text = Path(ROOT, folder, "README.md").read_text("utf-8")

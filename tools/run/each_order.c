@@ -19,6 +19,8 @@ static void describe_success(const sim_engine *engine, const orders_options *opt
             options->crashes == 1 ? "" : "es");
     if (result->timed_steps)
         sim_text_put(out, "; while time flows, only in the seed's order");
+    if (run_must_repeat(engine))
+        sim_text_put(out, "; only the first order was repeated to its end");
     if (outside_has_independent_nodes(engine))
         sim_text_put(out, "; assuming that the nodes share no state (independent_nodes)");
 }
@@ -113,11 +115,9 @@ void run_each_order(const run_settings *s, load *l, const load_name *name, run_r
     outside_reuse(false);
     switch (is_dependent ? ORDERS_UNREPEATABLE : result.verdict) {
     case ORDERS_HOLDS:
+        result.judgment.spread = RUN_OVER_ORDERS;
         run_result_judge(out, name, &result.judgment);
         describe_success(scenario_config(l->scenario)->engine, &options, &result, &out->why);
-        if (result.judgment.lossy_runs)
-            strncat(out->omissions, " in some order",
-                    sizeof out->omissions - strlen(out->omissions) - 1);
         break;
     case ORDERS_NOT_APPLICABLE:
         run_result_set(out, RUN_NOT_APPLICABLE);

@@ -97,9 +97,9 @@ static void send_reply(seed_reply *reply, player *p, bool more)
 static void judge_slice(const run_settings *s, player *p, seed_slice slice, seed_reply *reply)
 {
     const sim_engine *engine = scenario_config(p->file.scenario)->engine;
-    const uint64_t repeated = !run_must_repeat(engine)     ? 0
-                              : repeats_all(&s->vary) ? slice.n
-                                                           : 1;
+    const uint64_t repeated = !run_must_repeat(engine) ? 0
+                              : repeats_all(&s->vary)  ? slice.n
+                                                       : 1;
     const uint64_t first_repeated = outside_resets(engine) ? slice.n - repeated : 0;
     uint64_t digests[SLICE_SEEDS_MAX];
     outside_reuse(true);
@@ -218,7 +218,8 @@ static void report_failures(const seed_tally *tally, run_result *out)
 
 void seed_tally_finish(seed_tally *tally, const load_name *name, run_result *shown)
 {
-    const run_judgment *j = &tally->judgment;
+    run_judgment *j = &tally->judgment;
+    j->spread = RUN_OVER_SEEDS;
     const bool holds = shown->verdict == RUN_PASSED && j->ending == RUN_END_PASSED;
     if (holds || (tally->failures_n && shown->verdict < RUN_MISTAKES))
         run_result_judge(shown, name, j);
@@ -235,14 +236,4 @@ void seed_tally_finish(seed_tally *tally, const load_name *name, run_result *sho
     if (j->not_applicable && (holds || tally->failures_n))
         sim_text_format(&shown->why, "%s is not applicable with %" PRIu64,
                         holds ? ", and" : "; it", j->not_applicable);
-    sim_text caveats = {0};
-    sim_text_put(&caveats, shown->omissions);
-    if (j->lossy_runs)
-        sim_text_format(&caveats, " with %" PRIu64 " seed%s (first with --seed %" PRIu64 ")",
-                        j->lossy_runs, sim_plural(j->lossy_runs), j->lossy_seed);
-    if (j->repeated && j->repeated < j->runs)
-        sim_text_format(&caveats, "%sonly a sample of %" PRIu64 " runs was repeated",
-                        caveats.len ? ", and " : "", j->repeated);
-    (void)snprintf(shown->omissions, sizeof shown->omissions, "%s", caveats.at);
-    sim_text_free(&caveats);
 }

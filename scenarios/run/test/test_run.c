@@ -122,6 +122,25 @@ START_TEST(without_its_scenario_a_trace_has_spans_only_for_lines_that_ran_once)
 }
 END_TEST
 
+START_TEST(the_seeds_of_a_loss_follow_that_loss_and_no_other_caveat)
+{
+    const run_judgment j = {.spread = RUN_OVER_SEEDS,
+                            .runs = 200,
+                            .passed = 200,
+                            .repeated = 20,
+                            .lossy_runs = 2,
+                            .lossy_seed = 3,
+                            .caveats = {.writes_given_up = 1, .missed_error = 8}};
+    sim_text words = {0};
+    run_judgment_put_caveats(&j, &words);
+    ck_assert_str_eq(words.at,
+                     "1 acknowledged write was given up with 2 seeds (first with --seed 3), "
+                     "and the storage error of line 8 never arrived in at least one run, "
+                     "and only a sample of 20 runs was repeated");
+    sim_text_free(&words);
+}
+END_TEST
+
 int main(void)
 {
     Suite *s = suite_create("run");
@@ -132,6 +151,7 @@ int main(void)
     tcase_add_test(c, a_mistake_is_told_and_nothing_runs);
     tcase_add_test(c, who_may_stop_it_gets_a_trace_that_is_cut_short);
     tcase_add_test(c, without_its_scenario_a_trace_has_spans_only_for_lines_that_ran_once);
+    tcase_add_test(c, the_seeds_of_a_loss_follow_that_loss_and_no_other_caveat);
     suite_add_tcase(s, c);
     return suite_main(s);
 }
