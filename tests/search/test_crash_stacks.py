@@ -1,5 +1,7 @@
 """Different crashes have different causes, and a hang names the function that runs."""
 
+import shutil
+import subprocess
 import sys
 
 import pytest
@@ -91,6 +93,48 @@ def test_a_halt_is_the_failure_of_the_library(t):
 def test_a_hang_in_python_names_the_function(t):
     wavetank(t, "__import__('time').sleep(99)", "run", "--engine-timeout=1", "x.scenario").expect(
         1, out="It was running:\n  at act (", not_out="not deterministic"
+    )
+
+
+def break_template(t, kind, path, before, after):
+    t.wavetank("new", "--engine", kind, "mine").expect(0)
+    source = t.read(f"mine/{path}")
+    assert before in source
+    t.write(f"mine/{path}", source.replace(before, after))
+    t.write("x.scenario", "cluster 3\ntimeout n1\n")
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("loop", ["for (volatile int i = 1; i;) {}", "for (;;) pause();"])
+def test_a_hang_in_a_plug_in_names_the_function(t, loop):
+    if not shutil.which("addr2line"):
+        pytest.skip("addr2line is not installed")
+    elect = "void raft_elect(raft *r)\n{\n"
+    stall = f"#include <unistd.h>\nstatic void stall(void) {{ {loop} }}\n{elect}    stall();\n"
+    break_template(t, "c", "raft.c", elect, stall)
+    subprocess.run(["make", "-s"], cwd=t.path("mine"), check=True)
+    for command in ("run", "x.scenario"), ("check",):
+        t.wavetank(*command, "--engine", "mine/mine.so", "--engine-timeout", "1").expect(
+            1, out=["did not return from timer()", "at stall (raft.c:", "at raft_elect (raft.c:"]
+        )
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("loop", [
+    "while (term >= 0) {}", "new java.util.concurrent.Semaphore(0).acquireUninterruptibly();"
+], ids=["spins", "waits"])
+def test_a_hang_in_java_names_the_function(t, loop):
+    if not shutil.which("javac"):
+        pytest.skip("javac is not installed")
+    campaign = "    public void campaign() {\n"
+    stall = f"    private void stall() {{ {loop} }}\n{campaign}        stall();\n"
+    break_template(t, "java", "tinyraft/Raft.java", campaign, stall)
+    javac = "javac", "-J-XX:TieredStopAtLevel=1", "-d", "../classes", "Main.java"
+    subprocess.run(javac, cwd=t.path("mine"), check=True)
+    t.wavetank("run", "--engine", "java @mine/engine", "--engine-timeout=3", "x.scenario").expect(
+        1,
+        out=["It was running:\n  at tinyraft.Raft.stall (Raft.java:", "at Main.timer (Main.java:"],
+        not_out=["not deterministic", "java.util", "at wavetank."],
     )
 
 
