@@ -148,10 +148,11 @@ run_course run_repeats(const run_repetition *r)
     const run_course course = compare_plays(r, r->digest, 1 + r->extra_plays);
     if (course != RUN_COURSE_DIFFERS || !r->isolate)
         return course;
-    uint64_t digest;
+    uint64_t digest = r->digest;
     r->isolate(true);
-    const bool repeats_alone = r->play(r->self, &digest) &&
-                               compare_plays(r, digest, ISOLATED_REPEATS) == RUN_COURSE_SAME;
+    const bool repeats_alone =
+        (r->was_isolated || r->play(r->self, &digest)) &&
+        compare_plays(r, digest, r->was_isolated ? 1 : ISOLATED_REPEATS) == RUN_COURSE_SAME;
     r->isolate(false);
     return repeats_alone ? RUN_COURSE_NEEDS_NEW_PROCESS : RUN_COURSE_DIFFERS;
 }

@@ -77,7 +77,8 @@ void run_judgment_put_caveats(const run_judgment *j, sim_text *out);
 /* ---- repeating --------------------------------------------------------------------------- */
 
 typedef struct run_repetition {
-    uint64_t digest; /* of the first run */
+    uint64_t digest;   /* of the first run */
+    bool was_isolated; /* that run had a new process, so an isolated play must equal it */
     /* Makes the run again, and sets its digest.  False: it was cut short, and shows nothing. */
     bool (*play)(void *self, uint64_t *digest);
     void *self;

@@ -191,10 +191,11 @@ run_course run_repeat(const scenario *s, const run_options *o, void (*isolate)(b
 {
     second_run again = {.s = s, .options = *o};
     assert(!isolate || !o->write.write); /* the sink would get several runs */
-    run_course course = run_repeats(&(run_repetition){
-        .digest = r->judgment.digest, .play = play_again, .self = &again, .isolate = isolate});
-    if (course && again.ran.judgment.digest != r->judgment.digest)
-        course = RUN_COURSE_DIFFERS; /* the first run had a new process, too */
+    const run_course course = run_repeats(&(run_repetition){.digest = r->judgment.digest,
+                                                            .was_isolated = true,
+                                                            .play = play_again,
+                                                            .self = &again,
+                                                            .isolate = isolate});
     if (course == RUN_COURSE_UNTESTED || course == RUN_COURSE_DIFFERS) {
         run_free(&again.ran);
     } else {
