@@ -93,7 +93,7 @@ def test_the_native_core_has_no_cause(t):
     t.scenario("scenarios/unrelated.scenario", "cluster 3\nexpect leader\n")
     (native,) = judge(t, "native", code=0)
     keys = ["name", "version", "safe", "as_expected", "not_applicable", "causes"]
-    keys += ["apply_path_judged", "not_judged", "runs", "outcomes"]
+    keys += ["apply_path_judged", "not_judged", "runs", "outcomes", "caveats"]
     check(list(native) == keys and native["name"] == "native", native)
     check(native["version"] == t.wavetank("version").out.split()[1], native)
     texts = (p.read_text() for p in Path(ROOT, "scenarios").rglob("*.scenario")
@@ -260,9 +260,11 @@ def test_the_path_of_a_program_needs_no_inner_quotes(t):
 @pytest.mark.slow
 @pytest.mark.long
 def test_each_run_of_a_plugin_has_its_own_process(t):
-    fault = 'static int calls; puts("noise"); if (r->id == 3) _exit(7); assert(!calls++);'
-    twice = ELECTION + "elect n2\n"
-    options = own(t, a=ELECTION, b=twice, c="cluster 3\nelect n3\n", d=ELECTION, seeds="1..3")
+    """A process survives the elections of only one node, so a run can be repeated in it."""
+    fault = 'static int calls, first; puts("noise"); if (r->id == 3) _exit(7);'
+    fault += "assert(!calls++ || first == r->id); first = r->id;"
+    twice, other = ELECTION + "elect n2\n", "cluster 3\nelect n2\n"
+    options = own(t, a=ELECTION, b=twice, c="cluster 3\nelect n3\n", d=other, seeds="1..3")
     (result,) = judge(t, plugin(t, "mine", fault), "-j1", *options)
     summaries = " ".join(cause["summary"] for cause in result["causes"])
     check(set(classes(result)) == {"crash"} and counts(result) == (2, 2, 0), result)
