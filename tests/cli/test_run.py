@@ -197,7 +197,8 @@ def test_tap_is_all_that_is_on_standard_output(t):
 def test_golden_traces_are_compared_and_blessed(t):
     t.write("scenarios/a.scenario", PASSING)
     run = ("run", "--golden", "golden", "scenarios")
-    t.wavetank(*run).expect(1, out="there is no golden trace golden/a.trace.jsonl")
+    t.wavetank(*run).expect(1, out="there is no golden trace golden/a.trace.jsonl",
+                            not_out="differs")
     t.wavetank(*run, "--bless").expect(0, out="new golden trace")
     t.wavetank(*run).expect(0, out="1 passed")
     t.write("scenarios/a.scenario", PASSING.replace("timeout n1", "timeout n2")

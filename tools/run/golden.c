@@ -51,8 +51,9 @@ static bool summaries_agree(sim_text *golden, const sim_text *now, bool colour, 
 }
 
 static bool check_file(const run_settings *s, const load_name *name, const sim_text *bytes,
-                       sim_text *out, files_error *error)
+                       run_result *result, files_error *error)
 {
+    sim_text *out = &result->report;
     const bool is_summary = s->outputs->text;
     const char *noun = is_summary ? "summary" : "trace";
     sim_text path = {0}, golden = {0}, difference = {0};
@@ -70,6 +71,10 @@ static bool check_file(const run_settings *s, const load_name *name, const sim_t
                            bytes->len, error);
     if (good && !same) {
         good = s->bless;
+        if (!good && !result->why.len)
+            sim_text_format(
+                &result->why,
+                exists ? "the %s differs from the golden one" : "there is no golden %s", noun);
         if (exists) {
             sim_text_format(out, "%s: %s the golden %s %s\n", name->path.at,
                             s->bless ? "rewrote" : "differs from", noun, path.at);
@@ -87,7 +92,7 @@ static bool check_file(const run_settings *s, const load_name *name, const sim_t
 }
 
 bool golden_check(const run_settings *s, const load_name *name, const trace *t,
-                  const sim_text *bytes, sim_text *out, files_error *error)
+                  const sim_text *bytes, run_result *out, files_error *error)
 {
     if (!s->outputs->text)
         return check_file(s, name, bytes, out, error);

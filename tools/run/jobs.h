@@ -140,9 +140,9 @@ void results_tap(const run_row *rows, size_t n, sim_text *out);
 /* ---- golden traces (golden.c) ---------------------------------------------------------- */
 
 /* Compares the bytes of a trace with GOLDEN/NAME.trace.jsonl, or for --text the summary of t
- * with GOLDEN/NAME.summary.txt, or rewrites that.  False when it differs, which is added to
- * out, or cannot be read or written: then *error, empty before, says why. */
+ * with GOLDEN/NAME.summary.txt, or rewrites that.  False when it is missing or differs, which
+ * `out` then says, or cannot be read or written: then *error, empty before, says why. */
 bool golden_check(const run_settings *s, const load_name *name, const trace *t,
-                  const sim_text *bytes, sim_text *out, files_error *error);
+                  const sim_text *bytes, run_result *out, files_error *error);
 
 #endif

@@ -148,7 +148,7 @@ static void compare(const run_settings *s, const load_name *name, const trace *t
         sim_text_format(&out->why, "%sthe trace is too long for --golden", out->why.len ? "; " : "");
         return;
     }
-    if (golden_check(s, name, t, bytes, &out->report, &error))
+    if (golden_check(s, name, t, bytes, out, &error))
         return;
     if (error.text[0]) {
         run_result_write_failed(out, name, &error);
@@ -157,9 +157,6 @@ static void compare(const run_settings *s, const load_name *name, const trace *t
     }
     out->verdict = RUN_FAILED;
     cmd_worsen(&out->code, CMD_FAILED);
-    if (out->why.len == 0)
-        sim_text_format(&out->why, "the %s differs from the golden one",
-                        s->outputs->text ? "summary" : "trace");
 }
 
 /* ---- what a person does next ---------------------------------------------------------- */
