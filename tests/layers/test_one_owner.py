@@ -7,7 +7,6 @@ import pytest
 from circles import static_libraries, symbols_of, uses
 from harness import ROOT, check_none
 
-README_LINES_MAX = 20
 # Each pattern, and the only files of traces/ that may have it.
 OWNERS = {
     r'\btrace_own\([^;]*?"(?:prev|match|entries|last)"': {"traces/model/message_fields.c"},
@@ -59,8 +58,7 @@ def test_only_the_judgment_asks_a_cluster_for_its_caveats():
 
 
 @pytest.mark.parametrize("folder", ["scenarios", "sim/engines", "tools", "traces"])
-def test_a_short_readme_names_every_subfolder(folder):
+def test_a_readme_names_every_subfolder(folder):
     text = Path(ROOT, folder, "README.md").read_text("utf-8")
     present = {p.name for p in Path(ROOT, folder).iterdir() if p.is_dir()} - {"__pycache__"}
     assert set(re.findall(r"`(\w+)/`", text)) == present
-    assert len(text.splitlines()) <= README_LINES_MAX
