@@ -91,7 +91,8 @@ def test_a_kept_file_hides_its_measure_while_it_shows_it(t):
     findings, summary = fuzz(t, *TRANSFER, "--known=kept", code=0)
     assert worse(findings).keys() == first.keys() and summary["known"] == len(findings)
     path = first["worse: outage"]["file"]
-    t.write(path, t.read(path).replace("transfer leader -> peer as order", "").replace("\n", "\r\n"))
+    harmless = t.read(path).replace("transfer leader -> peer as order", "")
+    t.write(path, harmless.replace("\n", "\r\n"))
     findings, _ = fuzz(t, *TRANSFER, "--known=kept")
     assert [f["cause"] for f in findings if not f["known"]] == ["worse: outage"]
 
@@ -182,7 +183,7 @@ def test_a_library_with_timeouts_of_a_second_fails_over_in_some_drills(t):
 @pytest.mark.slow
 @pytest.mark.long
 def test_a_search_that_ends_within_a_proof_names_the_seed(t):
-    """The new build interrupts the search in its 20th run, when seed 7 has shown a promising change."""
+    """The new build interrupts the search in its 20th run, when a change looks promising."""
     stop = "static int runs; if (config->id == 1 && ++runs == 20) kill(getppid(), SIGINT), pause();"
     new = slow_plugin_with(t, stop)
     search = ("--engine-timeout=1", "--seeds=7..7", f"--engine={new}", "--against")
@@ -219,7 +220,7 @@ def test_an_interrupted_search_prints_what_it_has_confirmed(t):
     ("change", "title"),
     [
         (("if (n > r->servers_n / 2)\n            r->commit", "n++;"), "Committed stays"),
-        (("save(r, r->term + 1, r->id);", "if (r->term && r->last > 3) abort();"), "engine failure"),
+        (("save(r, r->term + 1, r->id);", "if (r->last > 3) abort();"), "engine failure"),
     ],
 )
 def test_a_failure_in_a_drill_is_not_hidden_by_an_earlier_difference(t, change, title):

@@ -33,7 +33,7 @@ START_TEST(drills_use_every_disturbance_and_timing_and_reach_divergent_logs_and_
         reached r = {0};
         const search_result result =
             search_run_seed(&space, n * DRILL_ONE_IN, &(sim_observer){watch, &r}, &run);
-        /* The timed step may fail, as when it removes the node that a first round has removed. */
+        /* The timed step may fail, as when a cluster of two has lost a member. */
         ck_assert_msg(result == VERDICT_PASSED || (result == VERDICT_STUCK && run.drill.timing),
                       "seed %llu: %s", (unsigned long long)run.seed, run.unsupported);
         disturbances |= UINT64_C(1) << run.drill.acts[DRILL_FIRST].number;
