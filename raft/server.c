@@ -180,6 +180,18 @@ void raft_set_hard_state(raft *r, raft_term term, raft_id vote)
     e->as.hard_state.vote = RAFT_BUG(r, VOTE_NOT_DURABLE) ? 0 : vote;
 }
 
+/* A leader can send entries and then append one in the same step, as when a new server has
+ * caught up.  If the log has moved for that entry, those messages point to freed memory. */
+static void follow_moved_log(raft *r)
+{
+    for (uint32_t i = 0; i < r->fx.n; i++) {
+        raft_msg *m = &r->fx.at[i].as.send.msg;
+        if (r->fx.at[i].kind == RAFT_FX_SEND && m->kind == RAFT_MSG_APPEND_ENTRIES &&
+            m->as.append.n > 0)
+            m->as.append.entries = raft_log_entry(&r->log, m->as.append.prev.index + 1);
+    }
+}
+
 void raft_log_grow(raft *r, const raft_entry *entries, uint32_t n)
 {
     assert(!r->grew); /* effects of this step point into the log, it must not move */
@@ -187,7 +199,10 @@ void raft_log_grow(raft *r, const raft_entry *entries, uint32_t n)
     r->grew = true;
     r->hard_at = RAFT_NO_EFFECT;
     const raft_index first = raft_log_last_index(&r->log) + 1;
+    const uint64_t capacity = r->log.capacity;
     raft_log_append(&r->log, entries, n);
+    if (r->log.capacity != capacity)
+        follow_moved_log(r);
     raft_effect *e = raft_emit(r, RAFT_FX_APPEND);
     e->as.append.first = first;
     e->as.append.at = raft_log_entry(&r->log, first);

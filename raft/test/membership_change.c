@@ -430,6 +430,37 @@ START_TEST(who_is_catching_up_does_not_count)
 }
 END_TEST
 
+static void *resize_by_moving(void *self, void *old, size_t old_bytes, size_t bytes)
+{
+    (void)self;
+    void *moved = bytes ? malloc(bytes) : NULL;
+    if (moved && old)
+        memcpy(moved, old, old_bytes < bytes ? old_bytes : bytes);
+    free(old);
+    return moved;
+}
+
+/* The newcomer's snapshot ends its round.  The leader sends it the next entries, and then
+ * appends the change, for which the log needs more memory. */
+START_TEST(entries_that_were_sent_follow_the_log_when_the_same_step_moves_it)
+{
+    rig g;
+    raft_config config = rig_config(1, 3);
+    config.memory.resize = resize_by_moving;
+    rig_lead(&g, &config);
+    rig_snapshot(&g, 1, "state", 5);
+    rig_change(&g, 5, RAFT_CHANGE_ADD_VOTER, 4);
+    rig_refused(&g, 4, 1, 1, 0, 0);
+    while (g.r->log.n < g.r->log.capacity)
+        rig_propose(&g, 1);
+    ck_assert_ptr_nonnull(strstr(rig_chunk_reply(&g, 4, 1, 1, 1, 5, true), "accept #5"));
+    const raft_effect *first = g.r->fx.at;
+    ck_assert(first->kind == RAFT_FX_SEND && first->as.send.msg.as.append.n > 0);
+    ck_assert_ptr_eq(first->as.send.msg.as.append.entries, raft_entry_at(g.r, 2));
+    rig_free(&g);
+}
+END_TEST
+
 START_TEST(slow_rounds_are_followed_by_others)
 {
     rig g;
@@ -737,6 +768,7 @@ int main(void)
     tcase_add_test(t, a_new_voter_catches_up_before_it_votes);
     tcase_add_test(t, who_has_everything_needs_no_news_to_join);
     tcase_add_test(t, who_is_catching_up_does_not_count);
+    tcase_add_test(t, entries_that_were_sent_follow_the_log_when_the_same_step_moves_it);
     tcase_add_loop_test(t, slow_rounds_are_followed_by_others, 0, 3);
     tcase_add_test(t, a_newcomer_that_does_not_answer_is_given_up);
     tcase_add_test(t, a_clock_that_goes_back_does_not_end_a_round_early);
