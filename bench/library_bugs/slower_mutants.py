@@ -2,8 +2,8 @@
 """The mutants of two libraries that only cost time, elections or messages, for drills.py.
 
 A score says something about unknown changes only until the drills are changed with knowledge of the
-sample.  After such a change, raise SEED, and run this script, which prints the new sample.  Read its
-mutants in that order, and replace the labels in slower_mutants.toml before any run.
+sample.  After such a change, raise SEED, and run this script, which prints the new sample.  Read
+its mutants in that order, and replace the labels in slower_mutants.toml before any run.
 """
 
 import sys
