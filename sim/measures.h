@@ -38,6 +38,7 @@ enum {
     SIM_MEASURED_ONLY_OUR_TIMERS = 1 << 3, /* on one that could not */
     SIM_MEASURED_INSTANT_DISK = 1 << 4,
     SIM_MEASURED_TIMER_BY_HAND = 1 << 5,
+    SIM_MEASURED_HURRIED_SYNCS = 1 << 6, /* on a disk that is not instant */
 };
 
 /* Plain data. */

@@ -300,10 +300,12 @@ static uint8_t circumstances_of(const sim *t)
                             : sim_modes_include(t->options.modes, own)
                                 ? SIM_MEASURED_OWN_TIMERS
                                 : SIM_MEASURED_OUR_TIMERS;
-    return (uint8_t)(timers | (t->meter->has_timer_by_hand ? SIM_MEASURED_TIMER_BY_HAND : 0) |
-                     (!t->meter->had_disk_time && disks_are_instant(t)
-                          ? SIM_MEASURED_INSTANT_DISK
-                          : 0));
+    const unsigned disk = !t->meter->had_disk_time && disks_are_instant(t)
+                              ? SIM_MEASURED_INSTANT_DISK
+                          : t->has_hurried_syncs ? SIM_MEASURED_HURRIED_SYNCS
+                                                 : 0;
+    return (uint8_t)(timers | disk |
+                     (t->meter->has_timer_by_hand ? SIM_MEASURED_TIMER_BY_HAND : 0));
 }
 
 static void add(sim_measured *to, sim_measure_kind kind, uint64_t value, bool is_lower_bound)

@@ -96,8 +96,10 @@ bool sim_files_finish_syncs(sim *t, sim_node *n, uint64_t cause)
         decides |= n->files->actions[i].kind == SIM_DO_DONE;
     if (!decides)
         return true;
-    if (last_returned(n))
+    if (last_returned(n)) {
+        t->has_hurried_syncs = true;
         submit_syncs(t, n, cause);
+    }
     uint64_t seq;
     while (!t->violation.invariant && last_returned(n) && !sim_storage_will_fail(n))
         sim_storage_complete(t, n, &seq);

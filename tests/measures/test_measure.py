@@ -88,7 +88,25 @@ def test_a_file_of_the_user_is_not_replaced(t):
 
 def test_the_circumstances_are_named(t):
     measure(t, FAILOVER).expect(0, out="Wavetank's timers", not_out=["by hand", "instant"])
+
+
+@pytest.mark.parametrize(("latency", "is_named"), [("80ms", True), ("0ms", False)])
+def test_syncs_that_a_commit_has_ended_early_are_named(t, latency, is_named):
+    script = f'cluster 3; option disk_latency {latency}; load "add 1" every 50ms; advance 3s'
+    result = measure(t, script, "--engine", built("tests/engines/own_files/own_files.so"))
+    result.expect(0)
+    assert ("ended syncs early" in result.out) == is_named
+    measure(t, script).expect(0, not_out="ended syncs early")
     measure(t, "cluster 3; option disk_latency 0ms; elect n1").expect(0, out=["by hand", "instant"])
+
+
+@pytest.mark.parametrize(("latency", "is_named"), [("80ms", True), ("0ms", False)])
+def test_syncs_that_a_commit_has_ended_early_are_named(t, latency, is_named):
+    script = f'cluster 3; option disk_latency {latency}; load "add 1" every 50ms; advance 3s'
+    result = measure(t, script, "--engine", built("tests/engines/own_files/own_files.so"))
+    result.expect(0)
+    assert ("ended syncs early" in result.out) == is_named
+    measure(t, script).expect(0, not_out="ended syncs early")
 
 
 @pytest.mark.slow

@@ -159,6 +159,9 @@ void measure_put_circumstances(const measurement *m, sim_text *out)
          "the library, add: option modes \"own_timers\""},
         {SIM_MEASURED_ONLY_OUR_TIMERS, "Wavetank's timers ran, so real times can differ."},
         {SIM_MEASURED_INSTANT_DISK, "The disk was instant."},
+        {SIM_MEASURED_HURRIED_SYNCS,
+         "Commits ended syncs early, because this binding cannot wait for one. "
+         "Real times can be longer."},
         {SIM_MEASURED_TIMER_BY_HAND, "A command fired a timer by hand."},
     };
     for (size_t i = 0; i < sizeof rows / sizeof *rows; i++)
