@@ -2,6 +2,8 @@
 #include "tools/io/files.h"
 #include "tools/outside.h"
 #include "tools/search/campaign.h"
+#include "tools/search/difference.h"
+#include "tools/search/service.h"
 
 #include <inttypes.h>
 #include <string.h>
@@ -28,6 +30,19 @@ static void name_result(const char *folder, const char *original, sim_text *out)
     sim_text_put(out, "-shrunk.scenario");
 }
 
+/* A finding of `fuzz --against` passes with each of the two builds. */
+static const char *hint_for_passing(const char *path)
+{
+    known_list recorded = {0};
+    known_trust(&recorded, path);
+    const char *cause = recorded.causes_n ? recorded.causes->record.cause : "";
+    const bool compares = difference_has_cause(cause) || service_has_cause(cause);
+    known_free(&recorded);
+    return compares ? "it shows a change between two builds, and fuzz --against has already "
+                      "shortened it"
+                    : "give the --engine and --bug with which it fails";
+}
+
 static int shrink(campaign *c, const char *path)
 {
     sim_text text = {0};
@@ -36,7 +51,7 @@ static int shrink(campaign *c, const char *path)
     if (code == CMD_OK && verdict.result == VERDICT_NOT_APPLICABLE)
         code = cmd_mistake(NULL, "shrink: %s is not applicable: %s", path, verdict.message);
     if (code == CMD_OK && verdict.result == VERDICT_PASSED)
-        code = cmd_mistake("give the --engine and --bug with which it fails",
+        code = cmd_mistake(hint_for_passing(path),
                            "shrink: %s passes, so there is no failure to shrink%s%s", path,
                            *verdict.message ? "; but " : "", verdict.message);
     if (code == CMD_OK) {

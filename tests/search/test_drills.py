@@ -66,6 +66,12 @@ def test_the_core_passes_its_drills(t):
     assert summary["outcomes"] == {"judged": 40, "failed": 0, "not_judged": {}}
 
 
+@pytest.mark.parametrize("cause", ["worse: outage", "difference: n1 appends entries"])
+def test_shrink_says_why_a_finding_of_two_builds_passes(t, cause):
+    t.write("x.scenario", f"cluster 3\nelect n1\n# Cause for --known: {cause}\n")
+    t.wavetank("shrink", "x.scenario").expect(2, err="a change between two builds")
+
+
 @pytest.mark.slow
 def test_a_line_comes_first_and_its_commands_give_its_figures(t):
     shown = t.wavetank("fuzz", *TRANSFER, "--junit=j.xml").expect(1, out="0 judged to the end, 1 f")
