@@ -59,6 +59,9 @@ PASSING = {
     "parallel a_commit_follows_the_write_of_unsaved_entries": f"""
         cluster 2; preset elected n1; {LATE_WRITER}; propose n1 "add 1" as w; settle
         expect w pending; propose n1 "add 2"; expect w ok""",
+    "parallel a_write_whose_entry_is_replaced_returns": """
+        cluster 3; preset elected n1; propose n1 "add 1" as w; drop all; elect n2; converge
+        advance 70s; expect w timeout""",
     "released an_adapter_need_not_opt_in_for_that": f"""
         cluster 3; preset elected n1; {LATE_WRITER}; propose n1 "add 1" as w; settle
         proceed n1; expect w ok""",

@@ -155,14 +155,24 @@ EDITS = [
     (MAIN, "BlockingWrites: true, StorageErrors: true,",
      'BlockingWrites: raft.Habit != "released", StorageErrors: raft.Habit != "released",\n'
      'Can: []string{"answers"},'),
-    # A client is answered when its command is applied.
-    (MAIN, "\traft *raft.Raft\n", "\traft *raft.Raft\nseen map[string]bool\nrestores int\n"),
-    (MAIN, "&server{node: n}", "&server{node: n, seen: map[string]bool{}}"),
+    # A client is answered when its command is applied, or another entry with its index.
+    (MAIN, "\traft *raft.Raft\n",
+     "\traft *raft.Raft\nseen map[string]bool\nindexOf map[string]uint64\n"
+     "applied uint64\nrestores int\n"),
+    (MAIN, "&server{node: n}",
+     "&server{node: n, seen: map[string]bool{}, indexOf: map[string]uint64{}}"),
+    (MAIN, "\tfor _, e := range entries {\n",
+     "for i, e := range entries {\ns.indexOf[string(e.Command)] = first + uint64(i)\n"),
     (MAIN, "\t\t\ts.node.Restore(", "s.restores++\ns.node.Restore("),
-    (MAIN, "\t\t\ts.node.Apply(", "s.seen[string(next.Command)] = true\ns.node.Apply("),
+    (MAIN, "\t\t\ts.node.Apply(",
+     "s.seen[string(next.Command)], s.applied = true, next.Index\ns.node.Apply("),
     (MAIN, "wavetank.NotLeader\n\t}\n", '''wavetank.NotLeader\n\t}
         restores := s.restores
-        s.node.WaitUntil(func() bool { return s.seen[string(command)] || s.restores > restores })
+        s.node.WaitUntil(func() bool {
+            index := s.indexOf[string(command)]
+            isDecided := 0 < index && index <= s.applied
+            return isDecided || s.seen[string(command)] || s.restores > restores
+        })
         if !s.seen[string(command)] { return wavetank.Unknown }
      '''),
 ]  # fmt: skip
