@@ -189,7 +189,8 @@ def test_its_log_has_no_silence_that_is_longer_than_the_run(t):
 
 def test_the_report_has_the_librarys_log(t):
     t.scenario("wrong.scenario", "cluster 3\nelect n1\nexpect n1 follower\n")
-    t.wavetank("run", "--engine", engine(), "wrong.scenario").expect(1, out="election won")
+    shown = t.wavetank("run", "--verbose", "--engine", engine(), "wrong.scenario")
+    shown.expect(1, out="election won")
 
 
 def test_a_deposed_leader_does_not_send_the_adapters_initial_snapshot(t):
