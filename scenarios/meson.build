@@ -38,6 +38,7 @@ scenario_files = files(
   'lang/conditions/requests.c',
   'lang/diagnostics.c',
   'lang/disturbances.c',
+  'lang/drill_lines.c',
   'lang/editor.c',
   'lang/edits.c',
   'lang/help.c',

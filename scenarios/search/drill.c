@@ -1,5 +1,5 @@
 /* drill.c - see drill.h. */
-#include "scenarios/search/drill_rules.h"
+#include "scenarios/lang/drill_lines.h"
 #include "scenarios/search/generator.h"
 #include "scenarios/search/own_timers.h"
 #include "sim/disk_kind.h"

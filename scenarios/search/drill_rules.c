@@ -1,11 +1,10 @@
 /* drill_rules.c - see drill_rules.h. */
 #include "scenarios/search/drill_rules.h"
-#include "scenarios/lang/disturbances.h"
+#include "scenarios/lang/drill_lines.h"
 #include "scenarios/search/moves.h"
 #include "sim/measures.h"
 
 #include <assert.h>
-#include <string.h>
 
 static sim_set voters_of(const sim *t)
 {
@@ -21,58 +20,42 @@ static bool is_calm(const sim *t)
            !sim_options_of(t)->snapshot_every && sim_options_of(t)->catch_up_rounds >= 10;
 }
 
-/* Whether the command is a request that must succeed, or else a follower's fault or repair. */
-static bool is_disturbance(const sim *t, const char *command, bool is_request)
+static drill_line line_of(const sim *t, const char *text)
 {
     const sim_id leader = search_newest_leader(t);
     const sim_id last = (sim_id)sim_nodes(t);
     const bool has_spare = leader && !sim_has(search_members(sim_view_of(t, leader)), last);
-    sim_text lines = {0};
-    sim_text wanted = {0};
-    sim_text_char(&lines, '\n');
-    sim_text_format(&wanted, "\n%s\n", command);
-    for (uint32_t number = 1; lang_disturbance_at(number); number++) {
-        const lang_disturbance *d = lang_disturbance_at(number);
-        const bool adds = d->target == LANG_TARGET_SPARE;
-        if ((is_request ? !d->must_succeed : lang_is_operation(number)) || (adds && !has_spare))
-            continue;
-        lang_put_disturbance(number, adds ? sim_name(t, last) : DRILL_FOLLOWER, &lines);
-        sim_text_put(&lines, is_request ? " as " DRILL_REQUEST "\n" : "\n");
-        lang_put_repair(number, DRILL_FOLLOWER, &lines);
-    }
-    const bool is_listed = strstr(lines.at, wanted.at) != NULL;
-    sim_text_free(&lines);
-    sim_text_free(&wanted);
-    return is_listed;
+    return drill_line_of(text, has_spare ? sim_name(t, last) : NULL);
 }
 
 /* Returns whether the promise still holds. */
 static bool follow_command(drill_watch *w, const sim *t, sim_verb verb, const char *text)
 {
     if (verb == SIM_VERB_ADVANCE || verb == SIM_VERB_AWAIT) {
-        w->is_waiting = w->request && strcmp(text, w->request == SIM_VERB_TRANSFER
-                                                       ? DRILL_AWAITS_TRANSFER
-                                                       : DRILL_AWAITS_CHANGE) == 0;
+        w->is_waiting = w->request && line_of(t, text) == (w->request == SIM_VERB_TRANSFER
+                                                               ? DRILL_LINE_AWAITS_TRANSFER
+                                                               : DRILL_LINE_AWAITS_CHANGE);
         return true;
     }
     if (!w->has_begun) {
         w->has_begun = true;
-        return strcmp(text, DRILL_NAMES_FOLLOWER) == 0 && is_calm(t) &&
-               !sim_measured_elections(t);
+        return verb == SIM_VERB_LET && line_of(t, text) == DRILL_LINE_NAMES_FOLLOWER &&
+               is_calm(t) && !sim_measured_elections(t);
     }
     if (verb == SIM_VERB_LOAD) {
-        w->has_load = strcmp(text, "load off") != 0;
+        w->has_load = line_of(t, text) != DRILL_LINE_ENDS_LOAD;
         return true;
     }
     if (w->request)
         return false;
-    if (w->has_load && !w->has_trouble && is_disturbance(t, text, true)) {
+    const drill_line line = line_of(t, text);
+    if (w->has_load && !w->has_trouble && line == DRILL_LINE_REQUEST) {
         w->request = verb;
         w->voters = voters_of(t);
         return true;
     }
     w->has_trouble = true;
-    return is_disturbance(t, text, false);
+    return line == DRILL_LINE_TROUBLE;
 }
 
 void drill_watch_observe(drill_watch *w, const sim *cluster, const sim_event *e)
@@ -90,7 +73,8 @@ void drill_watch_observe(drill_watch *w, const sim *cluster, const sim_event *e)
             w->is_broken =
                 w->is_waiting && e->line == w->line && voters_of(cluster) == w->voters;
         else
-            w->is_broken = w->has_trouble && strcmp(condition, DRILL_NO_TERM) == 0 &&
+            w->is_broken = w->has_trouble &&
+                           line_of(cluster, condition) == DRILL_LINE_NO_TERM &&
                            search_tolerates_cuts(cluster);
     }
 }

@@ -6,19 +6,10 @@
  *   - With pre-vote and check-quorum, one follower's trouble begins no term.
  *
  * Any command that a drill would not have ends the promise.  So the shrinker cannot arrive at a
- * scenario that a correct engine fails.  Stored findings have the lines below, and the lines of
- * the disturbances, so those must not change. */
+ * scenario that a correct engine fails. */
 #ifndef SCENARIOS_SEARCH_DRILL_RULES_H
 #define SCENARIOS_SEARCH_DRILL_RULES_H
 #include "scenarios/search/verdict.h"
-
-#define DRILL_FOLLOWER       "peer"
-#define DRILL_NAMES_FOLLOWER "let " DRILL_FOLLOWER " = any follower"
-#define DRILL_NO_TERM        "elections 0"
-#define DRILL_REQUEST        "order"
-/* A library may answer a transfer before its outcome is known, so the target's role decides. */
-#define DRILL_AWAITS_TRANSFER "await " DRILL_FOLLOWER " leader within 1min"
-#define DRILL_AWAITS_CHANGE   "await " DRILL_REQUEST " ok within 1min"
 
 typedef struct drill_watch { /* zero before the first event */
     bool is_void;            /* the run is no such drill */
