@@ -9,6 +9,10 @@
 #define SCENARIOS_RUN_LINES_NOT_RUN_H
 #include "scenarios/lang/scenario.h"
 
+#ifdef __cplusplus
+extern "C" {
+#endif
+
 enum { RUN_LINES_MAX = 256 };
 
 typedef struct run_lines {
@@ -22,4 +26,7 @@ void run_lines_intersect(run_lines *lines, const run_lines *other);
 /* Appends nothing if there is no line. */
 void run_lines_put(const run_lines *lines, sim_text *out);
 
+#ifdef __cplusplus
+}
+#endif
 #endif
