@@ -88,6 +88,7 @@ def test_a_file_of_the_user_is_not_replaced(t):
 
 def test_the_circumstances_are_named(t):
     measure(t, FAILOVER).expect(0, out="Wavetank's timers", not_out=["by hand", "instant"])
+    measure(t, "cluster 3; option disk_latency 0ms; elect n1").expect(0, out=["by hand", "instant"])
 
 
 @pytest.mark.parametrize(("latency", "is_named"), [("80ms", True), ("0ms", False)])
