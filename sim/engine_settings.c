@@ -129,6 +129,19 @@ void sim_engine_describe(const sim_engine *e, const sim_options *options, sim_te
     }
 }
 
+void sim_engine_explain_modes(const sim_engine *e, const sim_options *options, sim_text *out)
+{
+    static const char on_mode[] = " if modes=";
+    for (const char *const *setting = e->settings; setting && *setting; setting++) {
+        const char *condition = strstr(*setting, on_mode);
+        const char *mode = condition ? condition + strlen(on_mode) : NULL;
+        if (mode && applies(*setting, options) && !sim_modes_on(e, mode)) {
+            sim_text_format(out, "; the mode '%s' needs ", mode);
+            expand(*setting, options, out);
+        }
+    }
+}
+
 bool sim_library_name_is_valid(const char *name)
 {
     const size_t len = strlen(name);

@@ -112,6 +112,9 @@ def main(subject: Subject, description: str) -> bool:
         for name in names:
             print(f"{name}{'' if name in labels else ' (no label)'}: {drawn[name]}")
         return True
+    if any(label.get("seed") == options.seed and x not in drawn for x, label in labels.items()):
+        parser.error(f"the labels of seed {options.seed} do not fit this version of the library; "
+                     "draw a new sample, as --help explains")  # fmt: skip
     unchanged, runs = ["--engine", str(library.build())], options.search_runs or usual_runs
     detector = Detector(options.program, unchanged, library.work, usual_runs)
     results = Results(library.work / f"mutants-{runs}-runs.json")

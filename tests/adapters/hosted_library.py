@@ -58,19 +58,24 @@ def check_cases(t, engine, cases):
     )
 
 
-def check_found(t, engine, adapter, crashes):
-    """The scenarios named in `crashes` fail with the given pattern, and the others pass."""
+def check_found(t, engine, adapter, crashes, lacking_mode=""):
+    """The scenarios named in `crashes` fail with the given pattern, those with a mode that the
+    engine lacks are not applicable, and the others pass."""
+    lacking = [p for p in files_of(adapter) if f'modes "{lacking_mode}"' in p.read_text("utf-8")]
     found = sorted(Path(ROOT, "sim/engines", adapter, "found").glob("*.scenario"))
     check(set(crashes) < {path.stem for path in found}, "a scenario is missing")
     manual = Path(ROOT, "docs/libraries.md").read_text(encoding="utf-8")
     for path in found:
         check(f"{adapter}/found/{path.name}" in manual, f"docs/libraries.md lacks {path.name}")
         result = t.wavetank("run", "--no-trace", "--engine", engine, str(path))
+        if path in lacking:
+            check(result.out.startswith("not applicable"), result.story())
+            continue
         result.expect(int(path.stem in crashes))
         check(re.search(crashes.get(path.stem, "1 passed"), result.out), result.story())
-    check_no_contradiction(t, engine, found)
+    check_no_contradiction(t, engine, [path for path in found if path not in lacking])
     if not (sanitizers() and "AddressSanitizer" in str(crashes)):  # its report is another cause
-        check_records(t, engine, adapter)
+        check_records(t, engine, adapter, lacking)
 
 
 def check_no_contradiction(t, engine, found):
@@ -82,12 +87,13 @@ def check_no_contradiction(t, engine, found):
         1, out=f"0 passed, {len(found)} failed", not_out="contradiction:")
 
 
-def check_records(t, engine, adapter):
+def check_records(t, engine, adapter, not_applicable=()):
     """Each documented finding shows the one cause that it records."""
     known = ("--known", str(Path(ROOT, "sim/engines", adapter, "found")))
     result = t.wavetank("fuzz", "--engine", engine, "--seeds", "1..1", *known)
-    result.expect(0, not_err="--known:")
-    for path in files_of(adapter):
+    warned = re.findall(r"--known: (\S+)", result.expect(0).err)
+    check(sorted(map(Path, warned)) == list(not_applicable), result.story())
+    for path in set(files_of(adapter)) - set(not_applicable):
         t.write(f"shown/{path.name}", failing_form(path))
     # A file that passes gets a warning, and one with another cause is a new finding.
     t.wavetank("fuzz", "--engine", engine, "--seeds", "1..1", "--known", "shown").expect(

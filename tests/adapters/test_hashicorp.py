@@ -1,11 +1,16 @@
 """hashicorp/raft as an engine. tests/long/every-case builds it and runs these tests."""
 import re
+import subprocess
 from pathlib import Path
 
+import pytest
 from harness import ROOT, check
 from hosted_library import built_engine, check_cases, check_found, pass_list
 
 ADAPTER = Path(ROOT, "sim/engines/hashicorp")
+VERSION = re.findall(r"hashicorp/raft v(\S+)", (ADAPTER / "go.mod").read_text())[0]
+RESTARTED = """preset elected n1; propose n1 "add 1"; settle; propose n1 "add 2"; settle
+    crash n2; restart n2"""
 
 
 def engine():
@@ -13,8 +18,7 @@ def engine():
 
 
 def test_every_call_works_and_the_version_is_the_librarys(t):
-    version = re.findall(r"hashicorp/raft v(\S+)", (ADAPTER / "go.mod").read_text())[0]
-    t.wavetank("check", "--engine", engine()).expect(0, out=[f"hashicorp {version}:", " 0 wrong"])
+    t.wavetank("check", "--engine", engine()).expect(0, out=[f"hashicorp {VERSION}:", " 0 wrong"])
 
 
 def test_the_listed_scenarios_pass(t):
@@ -24,7 +28,14 @@ def test_the_listed_scenarios_pass(t):
 
 
 def test_the_findings_are_found_again(t):
-    check_found(t, engine(), "hashicorp", {})
+    check_found(t, engine(), "hashicorp", {}, "" if has_commit_tracking() else "commit_tracking")
+
+
+def test_the_reproductions_and_the_manual_name_the_adapters_version():
+    for path, form in (("sim/engines/hashicorp/found/reproductions/go.mod", "hashicorp/raft v{}"),
+                       ("docs/libraries.md", "| hashicorp/raft {} |"),
+                       ("docs/conformance.md", "| hashicorp | {} |")):
+        check(form.format(VERSION) in Path(ROOT, path).read_text("utf-8"), path)
 
 
 def test_a_repeated_snapshot_takes_no_entry_from_the_log(t):
@@ -100,7 +111,7 @@ def test_its_writes_block_and_fail(t):
         "a_shutdown_may_prevent_the_restore_of_a_stored_snapshot": """
             cluster 4; spare n4; preset elected n1; isolate n3; add n4; converge
             propose n1 "add 1"; converge; snapshot n1; heal; heartbeat n1
-            preempt n3 at "raft.go:1894"
+            preempt n3 at "raft.go:1905"
             deliver n1 -> n3 InstallSnapshot; shutdown n3; expect n3 snapshot 3@1""",
         "a_snapshot_that_cannot_be_opened_comes_again": """
             cluster 4; spare n4; preset elected n1; isolate n3; add n4; converge
@@ -121,8 +132,6 @@ def test_each_mode_of_the_store_has_its_effect(t):
     behind = """preset elected n1; propose n1 "add 1"; converge; isolate n3; propose n1 "add 2"
         settle; snapshot n1; heal; converge"""
     unread = 'preset elected n1; disk n2 error read; propose n1 "add 1"; converge'
-    restarted = """preset elected n1; propose n1 "add 1"; settle; propose n1 "add 2"; settle
-        crash n2; restart n2"""
     check_cases(t, engine(), {
         "no_trailing_logs": f"cluster 3; {behind}; expect sent InstallSnapshot",
         "trailing_logs": f"""cluster 3; option modes "trailing_logs"; {behind}
@@ -130,10 +139,27 @@ def test_each_mode_of_the_store_has_its_effect(t):
         "no_log_cache": f"cluster 2; {unread}; expect event disk n2 op failed",
         "log_cache": f"""cluster 2; option modes "log_cache"; {unread}
             expect n2 state "1" and not event disk n2 op failed""",
-        "no_commit_tracking": f"cluster 3; {restarted}; expect n2 commit 0",
-        "commit_tracking": f"""cluster 3; option modes "commit_tracking"; {restarted}
-            expect n2 commit 2""",
+        "no_commit_tracking": f"cluster 3; {RESTARTED}; expect n2 commit 0",
     })
+
+
+def has_commit_tracking():
+    return tuple(map(int, VERSION.split(".")[:2])) >= (1, 8)
+
+
+def test_commit_tracking_has_its_effect_or_says_what_it_needs(t):
+    t.scenario("x.scenario", f"""cluster 3; option modes "commit_tracking"; {RESTARTED}
+        expect n2 commit 2""".replace(";", "\n"))
+    out = t.wavetank("run", "--engine", engine(), "x.scenario").out
+    needs = "not applicable .* needs RestoreCommittedLogs=true .hashicorp/raft v1.8.0 or later"
+    check(re.match("passed" if has_commit_tracking() else needs, out), out)
+
+
+@pytest.mark.slow
+@pytest.mark.long
+def test_commit_tracking_depends_on_a_field_of_the_librarys_config():
+    engine()
+    subprocess.run(["go", "test", "-vet=off", "."], cwd=ADAPTER, check=True)
 
 
 def test_the_snapshot_loop_has_one_cause_also_when_it_blocks_a_write(t):

@@ -32,12 +32,19 @@ func main() {
 		Can: []string{"pre_vote", "check_quorum", "disruption_guard", "learners", "demote",
 			"batch_max", "pipeline_max", "answers", "watch_unknown", "concurrent_shutdown", "own_files"},
 		AlwaysGuardsLeader: true, AlwaysChecksQuorum: true, OrderedLinks: true, Settings: settings,
-		Modes: []string{modeUnchecked, goroutines.OwnTimers, modeBatching, modePlain,
-			modeCache, modeMonotonic, modeCommitTracking, modeTrailing, modeFiles},
-		BlockingWrites: true, StorageErrors: true, OwnFilesMode: modeFiles,
+		Modes: modesOf(&raft.Config{}), BlockingWrites: true, StorageErrors: true, OwnFilesMode: modeFiles,
 
 		ForceConfig: goroutines.ForceConfig(recoverCluster),
 	}, start, fieldNames...)
+}
+
+// modesOf returns the modes that a library with this *Config can run in.
+func modesOf(config any) []string {
+	modes := []string{modeUnchecked, goroutines.OwnTimers, modeBatching, modePlain,
+		modeCache, modeMonotonic, modeCommitTracking, modeTrailing, modeFiles}
+	return slices.DeleteFunc(modes, func(mode string) bool {
+		return mode == modeCommitTracking && !restoreCommittedLogs(config).IsValid()
+	})
 }
 
 func libraryVersion() string {
@@ -76,7 +83,7 @@ var settings = []string{
 	"TrailingLogs=0",
 	"LogStore=NewLogCache(4) if modes=log_cache",
 	"IsMonotonic=true if modes=monotonic_store",
-	"RestoreCommittedLogs=true if modes=commit_tracking",
+	"RestoreCommittedLogs=true (hashicorp/raft v1.8.0 or later) if modes=commit_tracking",
 	"LogStore=raft-boltdb if modes=files",
 	"SnapshotStore=FileSnapshotStore if modes=files",
 	"PreVoteDisabled=true if pre_vote=off",

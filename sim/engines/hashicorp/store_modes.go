@@ -4,6 +4,7 @@ package main
 
 import (
 	"fmt"
+	"reflect"
 
 	"wavetank"
 	"wavetank/goroutines"
@@ -32,10 +33,17 @@ func (s *store) configure(config *raft.Config) raft.LogStore {
 		must(err)
 		logs = cache
 	}
-	if config.RestoreCommittedLogs = s.node.Mode(modeCommitTracking); config.RestoreCommittedLogs {
+	if s.node.Mode(modeCommitTracking) {
+		restoreCommittedLogs(config).SetBool(true)
 		return trackingLog{logs, &s.commits}
 	}
 	return logs
+}
+
+// restoreCommittedLogs finds that field in a *raft.Config. The result is not valid before v1.8.0 of
+// the library. Reflection lets the adapter compile with whichever version go.mod names.
+func restoreCommittedLogs(config any) reflect.Value {
+	return reflect.ValueOf(config).Elem().FieldByName("RestoreCommittedLogs")
 }
 
 type monotonicLog interface {
