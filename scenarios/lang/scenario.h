@@ -148,6 +148,7 @@ typedef struct scenario_overrides {
     /* More lines may follow, so a violation that waits for the end of the run still waits. */
     bool is_head;
     bool measures; /* the outcome gets `measured` */
+    bool tears_evenly; /* see sim_config */
 } scenario_overrides;
 
 /* Applies the overridden options.  False, with *error, if one of them is invalid. */
@@ -201,7 +202,8 @@ typedef struct scenario_outcome {
     const char *missing_place; /* the warning, if the place of a `preempt` does not exist */
     /* For each step, whether `tolerant` or an expected violation has skipped it; NULL: none. */
     bool *skipped;
-    const struct sim_measured *measured; /* sim/measures.h; NULL unless it was asked for */
+    /* For `run --measure`, and opaque to other programs.  NULL unless it was asked for. */
+    const struct sim_measured *measured;
 } scenario_outcome;
 
 /* Runs to the end or the first failure.  stop, when not NULL, is looked at between

@@ -4,6 +4,7 @@
 #include "sim/client/client.h"
 #include "sim/control/control.h"
 #include "sim/engine_modes.h"
+#include "sim/engine_settings.h"
 #include "sim/node/node.h"
 
 #include <assert.h>
@@ -398,8 +399,10 @@ SIM_COLD static void check_modes(sim *t)
 {
     sim_text why = {0};
     sim_text_format(&why, SIM_UNSUPPORTED "the engine '%s' cannot ", t->engine->name);
-    if (sim_modes_lacking(t->engine, t->options.modes, &why))
+    if (sim_modes_lacking(t->engine, t->options.modes, &why)) {
+        sim_engine_explain_modes(t->engine, &t->options, &why);
         sim_engine_failed(t, 1, why.at, 0);
+    }
     sim_text_free(&why);
 }
 
@@ -462,6 +465,7 @@ sim *sim_new(const sim_config *c, sim_error *error)
     t->counts_replaced_entries = c->counts_replaced_entries;
     t->shares_seeds = c->shares_seeds;
     t->guesses_outcomes = c->guesses_outcomes;
+    t->tears_evenly = c->tears_evenly;
     t->chooser = c->chooser;
     t->library_observer = c->library_observer;
     t->first.learners = c->learners & ~c->spares;

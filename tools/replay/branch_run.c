@@ -78,7 +78,8 @@ scenario_overrides branch_run_overrides(const trace_header *header)
                                 .seeds_by_event = has_seeds_by_event(header->program),
                                 .counts_replaced_entries = is_old,
                                 .shares_seeds = is_old,
-                                .guesses_outcomes = is_old};
+                                .guesses_outcomes = is_old,
+                                .tears_evenly = strncmp(header->program, "0.6.", 4) == 0};
 }
 
 bool branch_run_prepare(const trace *stored, branch_run *out, sim_text *error)

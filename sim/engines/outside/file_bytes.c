@@ -241,7 +241,7 @@ static uint64_t surviving_size(const file_bytes *old, const file_bytes *now,
 {
     if (now->size <= old->size)
         return now->size < old->size && surviving(crash, how, 1) ? now->size : old->size;
-    if (now->size - end_of_data(now) >= FILE_BLOCK_BYTES)
+    if (crash->choose_edge && now->size - end_of_data(now) >= FILE_BLOCK_BYTES)
         return surviving(crash, how, now->size - old->size) ? now->size : old->size;
     return old->size + surviving_of_append(crash, how, now->size - old->size);
 }
