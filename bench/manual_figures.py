@@ -51,6 +51,12 @@ def has_been_seen(sample: str, figure: Figure, commit: str) -> bool:
     return git("diff", "--quiet", figure["commit"], commit, "--", *SEARCH) is None
 
 
+def release_of(commit: str) -> str:
+    """The version that the program had at this commit."""
+    found = re.search(r"\bversion: '(.+?)'", git("show", f"{commit}:meson.build") or "")
+    return found[1] if found else "unknown"
+
+
 def take_results(figures: Figures, results: Iterable[Result]) -> Iterator[str]:
     """Replaces each value for which there is a newer one, and yields what it has done."""
     for result in (result for result in results if not result.objection):
@@ -68,16 +74,20 @@ def take_results(figures: Figures, results: Iterable[Result]) -> Iterator[str]:
                 yield f"{name}: {value} (was {old['value']})"
                 old.pop("copied_by_hand", None)
                 old.update(value=value, date=date, commit=result.commit[:12])
+                old.update(release=release_of(result.commit))
                 old.update({"sample": sample} if sample else {})
 
 
 def table(old: str, group: str, figures: Figures) -> str:
-    """The header is the page's own.  It has a column for the label, and may have one "Command"."""
+    """The header is the page's own.  It has a column for the label, and may have one "Command",
+    and a last one "Release"."""
     header, rule, *_ = old.splitlines()
     rows = []
     for figure in (figures[name] for name in figures if name.startswith(f"{group}.")):
         cells = [figure["label"], *([f"`{figure['command']}`"] if "| Command |" in header else [])]
-        rows.append(f"| {' | '.join(cells)} | {figure['value'] or 'not measured yet'} |")
+        cells.append(figure["value"] or "not measured yet")
+        cells += [figure.get("release", "")] if header.endswith("| Release |") else []
+        rows.append(f"| {' | '.join(cells)} |")
         if figure["value"] and rows[-1].count("|") != header.count("|"):
             raise ValueError(f"this row does not fit its table:\n{header}\n{rows[-1]}")
     if not rows:

@@ -90,6 +90,7 @@ def test_each_figure_stands_beside_the_long_check_that_measures_it(t):
     for name, figure in figures.items():
         script = Path(ROOT, figure["command"].replace(".ci/long ", "tests/long/"))
         assert os.access(script, os.X_OK), name
+        assert not figure["value"] or re.fullmatch(r"\d+\.\d+\.\d+", figure["release"]), name
         is_measured = bool(figure["value"] and not figure.get("copied_by_hand"))
         assert is_measured == bool(figure["commit"]) == bool(figure["date"]), name
 
