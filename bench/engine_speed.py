@@ -4,12 +4,14 @@
     bench/engine_speed.py rates            `fuzz` on each engine that tools/engines has built
     bench/engine_speed.py compare FOLDER   against release 0.2.0, in alternating pairs
     bench/engine_speed.py aims FOLDER      against release 0.4.0, on an otherwise idle machine
-    bench/engine_speed.py writes FOLDER    hashicorp/raft against release 0.5.0 and its instant disk
 
 FOLDER is a checkout with the same kind of build in build/wavetank.  `compare` needs
 `tools/engines etcd tikv` in both.  `aims` needs `tools/engines go goroutines hashicorp etcd`, and
 also measures each other engine that both have built.  A comparison exits with 1 if a ratio is
 below the required one.  The program is $WAVETANK, by default build/wavetank.
+
+Before you build hashicorp's adapter in FOLDER, give its go.mod this checkout's version of the
+library.  Otherwise two libraries are compared.
 
 Shrinking is not measured.  Each checkout keeps its findings in build/engine-speed/, so only the
 first use spends time on them.
@@ -35,7 +37,6 @@ from figure_record import record, rounded
 ROOT = Path(__file__).resolve().parents[1]
 PROGRAM = os.path.abspath(os.environ.get("WAVETANK", ROOT / "build/wavetank"))
 PAIRS = 5
-CLOSE_PAIRS = 25  # single pairs differ by a fifth, which is more than the margin of `writes`
 SEARCHES_MAX = 3  # until all findings are known
 CORES = os.sched_getaffinity(0)
 PYTHON = "python3 -B sim/engines/examples/python/main.py"
@@ -131,10 +132,10 @@ def program_of(checkout: Path) -> str:
     return PROGRAM if checkout == ROOT else str(checkout / "build/wavetank")
 
 
-def alternate(*searches: Search, pairs: int = PAIRS) -> list[list[Rates]]:
+def alternate(*searches: Search) -> list[list[Rates]]:
     """Returns one round for each pair, with the rates in the order of the arguments."""
     rounds = []
-    for i in range(pairs):
+    for i in range(PAIRS):
         rates_of = {search: search.measure() for search in searches[:: -1 if i % 2 else 1]}
         rounds.append([rates_of[search] for search in searches])
     return rounds
@@ -200,12 +201,6 @@ def aims(other: Path) -> bool:
     return all(met)
 
 
-def writes(other: Path) -> bool:
-    now = Search(ROOT, "build/engines/hashicorp", 200)
-    ratios = cpu_ratios(alternate(now, now._replace(checkout=other), pairs=CLOSE_PAIRS))
-    return judge("hashicorp, events per CPU second", ratios, 0.9)
-
-
 def compare(other: Path, folder: str) -> bool:
     met = []
     for name, program in (("etcd", "etcd"), ("tikv", "rust/release/tikv")):
@@ -235,8 +230,6 @@ def main() -> int:
         return 0
     if len(sys.argv) == 3 and sys.argv[1] == "aims":
         return not aims(Path(sys.argv[2]).resolve())
-    if len(sys.argv) == 3 and sys.argv[1] == "writes":
-        return not writes(Path(sys.argv[2]).resolve())
     if len(sys.argv) == 3 and sys.argv[1] == "compare":
         with tempfile.TemporaryDirectory() as folder:
             return not compare(Path(sys.argv[2]).resolve(), folder)

@@ -11,6 +11,9 @@
 The program is $WAVETANK, by default build-release/wavetank.  `known` and `documented` need the
 adapters that tools/engines builds, in $ENGINES, by default build/engines.
 
+The searches for false findings begin at $FIRST_SEED, and `documented` makes $PERCENT_OF_RUNS of its
+runs.  Findings are kept if $FINDINGS names a folder.
+
 Each search gets a number of runs, so that a slower machine gives the same verdict.  CPU time is
 only reported.  `bugs` misses match_regresses, which only delays a commit, and rolls_back_committed,
 which needs a forged message.
@@ -34,6 +37,8 @@ from figure_record import record
 ROOT = Path(__file__).resolve().parents[1]
 PROGRAM = os.environ.get("WAVETANK", "build-release/wavetank")
 ENGINES = os.environ.get("ENGINES", "build/engines")
+FIRST_SEED = int(os.environ.get("FIRST_SEED", "1"))
+PERCENT_OF_RUNS = int(os.environ.get("PERCENT_OF_RUNS", "100"))
 Json = dict[str, Any]
 
 LEASES = {
@@ -127,6 +132,11 @@ def fuzz(folder: str, *options: str, jobs: int = 1, wrapper: tuple[str, ...] = (
         sys.exit(f"{' '.join(command)}: exit code {done.returncode}")
     *findings, summary = map(json.loads, done.stdout.splitlines())
     return Search(findings, summary, sum(os.times()[2:4]) - before)
+
+
+def seeds(runs: int) -> str:
+    """The range of a search for false findings."""
+    return f"{FIRST_SEED}..{FIRST_SEED + runs - 1}"
 
 
 def target(met: bool, text: str) -> bool:
@@ -223,7 +233,7 @@ def clean(folder: str, runs: str = "10000000") -> list[bool]:
     log = os.path.join(folder, "peak")
     peaks = []
     for last in (int(runs) // 100, int(runs)):
-        search = fuzz(folder, "--seeds", f"1..{last}", wrapper=("time", "-f%M", "-qo", log))
+        search = fuzz(folder, "--seeds", seeds(last), wrapper=("time", "-f%M", "-qo", log))
         with open(log, encoding="utf-8") as file:
             peaks.append(int(file.read()))
     for finding in search.findings:
@@ -240,9 +250,9 @@ def documented(folder: str, *libraries: str) -> list[bool]:
     """A cause that sim/engines/*/found does not have is a false finding, or a new bug."""
     met = []
     for library in libraries or DOCUMENTED_RUNS:
-        runs = DOCUMENTED_RUNS[library]
+        runs = DOCUMENTED_RUNS[library] * PERCENT_OF_RUNS // 100
         engine = KNOWN[library][0] if library in KNOWN else f"{{}}/{library}.so"
-        options = ["--engine", engine.format(ENGINES), "--seeds", f"1..{runs}"]
+        options = ["--engine", engine.format(ENGINES), "--seeds", seeds(runs)]
         options += ["--known", str(ROOT / "sim/engines" / library / "found")]
         search = fuzz(os.path.join(folder, library), *options)
         new = [finding for finding in search.findings if not finding["known"]]
@@ -267,7 +277,7 @@ def files(folder: str, runs: str = "1000") -> list[bool]:
         seed, commands = min(((it["first_seed"], it["commands"]) for it in found), default=(0, 0))
         met.append(target(0 < commands <= 12, f"{bug}: seed {seed}, {commands} commands"))
     for name, engine in ("C", in_c), ("Python", on_sqlite):
-        found = fuzz(f"{folder}/{name}", "--engine", engine, "--seeds", f"1..{runs}").findings
+        found = fuzz(f"{folder}/{name}", "--engine", engine, "--seeds", seeds(int(runs))).findings
         for finding in found:
             print(f"{name}, seed {finding['first_seed']}: {finding['message']}")
         met.append(target(not found, f"{len(found)} causes in {runs} runs of a library in {name}"))
@@ -294,7 +304,7 @@ def main() -> int:
     for part in parts:
         if sys.argv[1:2] == [part.__name__]:
             with tempfile.TemporaryDirectory(prefix="wavetank-") as folder:
-                return 0 if all(part(folder, *sys.argv[2:])) else 1
+                return 0 if all(part(os.environ.get("FINDINGS", folder), *sys.argv[2:])) else 1
     print(__doc__)
     return 0 if "--help" in sys.argv else 2
 

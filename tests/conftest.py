@@ -53,6 +53,9 @@ def pytest_sessionstart(session):
 
 def pytest_collection_modifyitems(items):
     """A file runs in one process, so the longest starts first.  Otherwise it would end alone."""
+    if path := os.environ.pop("WAVETANK_PASSED_CASES", ""):  # .ci/long every-case sets it
+        passed = set(Path(path).read_text("utf-8").splitlines())
+        items[:] = [item for item in items if item.nodeid not in passed]
     items.sort(key=lambda item: not item.nodeid.startswith("tests/compat/test_released.py"))
 
 

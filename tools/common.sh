@@ -148,6 +148,11 @@ configure_product() {
     CFLAGS="-g1 ${CFLAGS-}" configure build
 }
 
+# configure_release FOLDER : calls configure for the build that is packaged and measured.
+configure_release() {
+    configure "$1" --buildtype=release --prefix=/usr --libdir=lib
+}
+
 # configure_tests FOLDER OPTION… : calls configure for a build that runs the tests.  Line
 # numbers are enough for a backtrace, and compile much faster than full debug information.  Meson
 # reads CFLAGS only when it creates the folder.

@@ -196,8 +196,9 @@ class Benchmark:
             return Result("fuzz", 0, self.builder.build, "\n".join(new))
 
         causes: dict[str, str] = {}
-        for first in range(1, self.options.runs + 1, RUNS_AT_A_TIME):
-            last = min(first + RUNS_AT_A_TIME - 1, self.options.runs)
+        end = self.options.first_seed + self.options.runs
+        for first in range(self.options.first_seed, end, RUNS_AT_A_TIME):
+            last = min(first + RUNS_AT_A_TIME, end) - 1
             part = functools.partial(measure, first, last)
             for path in self.stored(
                 f"false {name} {first}..{last}", False, part
@@ -246,6 +247,7 @@ def main() -> bool:
         help="another correct solution, which the mistakes edit",
     )
     parser.add_argument("--runs", type=int, default=20_000, help="of each correct engine")
+    parser.add_argument("--first-seed", type=int, default=1, help="of those runs")
     options = parser.parse_args()
     rows = ["lab", "hashicorp", "writes"]
     rows += [f"{row}:{name}" for row in ("false", "rate") for name in CORRECT]

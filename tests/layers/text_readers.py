@@ -70,7 +70,6 @@ HELPER = function("strchr(e, '@')", "helper")
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_no_other_file_reads_scenario_text_or_a_report():
     found = readers_in_tree()
     check_none(f"{path}: {name}()" for path, name in found if not path.startswith((*READERS,)))

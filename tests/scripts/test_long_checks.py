@@ -16,7 +16,7 @@ pytestmark = [pytest.mark.slow,
               pytest.mark.skipif(not shutil.which("git"), reason="git is not installed")]
 
 SCRIPTS = (".ci/long", "tools/testing/long_checks.py", "tools/testing/long_results.py",
-           "tools/testing/cpu_time.py",
+           "tools/testing/cpu_time.py", "tools/testing/builds.sh",
            "tests/systems/long_check.sh")
 SHARED = 'source "$(dirname "$0")/../systems/long_check.sh"\n'
 CHECKED = "Every gate has passed.\n"
@@ -99,6 +99,28 @@ def test_a_release_waits_only_for_the_gates(t):
     c.long("--release").expect(2, err="the purpose of undeclared must be one of gate, area")
 
 
+def test_only_a_known_failure_of_a_soak_blocks_a_release(t):
+    c = Checkout(t, gate="", search="# purpose: soak\ntest -f repaired")
+    c.long("--release").expect(0)
+    c.long("search").expect(1)
+    c.commit("touch repaired")
+    c.long("--release").expect(1, out=["blocked until this soak passes again: .ci/long search"])
+    c.long("--release", "--status").expect(1, out="not checked: search has failed.")
+    c.long("search").expect(0)
+    c.long("--release", "--status").expect(0, out=CHECKED, not_out="search")
+
+
+def test_soaks_run_one_at_a_time_with_the_seeds_of_their_commit(t):
+    path = "tests/systems/searches.sh"
+    t.write(path, Path(ROOT, path).read_bytes())
+    soak = f"# purpose: soak\n# includes: soak\nmkdir build-busy || exit\nsource {path}\nas_soak"
+    c = Checkout(t, a=f"{soak}\nrmdir build-busy", b=f"{soak}\nrmdir build-busy")
+    for _ in range(2):
+        first = int(c.commit("true")[:6], 16) * 10_000_000 + 1
+        c.long("soak", WAVETANK_LONG_JOBS="2").expect(0, out="\n2 passed")
+        assert f"The seeds begin at {first}." in t.read("build-long/a.log")
+
+
 @pytest.mark.long
 def test_a_name_also_runs_the_gate_that_was_split_from_it(t):
     c = Checkout(t, score="# purpose: benchmark", false="# includes: score", other="")
@@ -108,7 +130,7 @@ def test_a_name_also_runs_the_gate_that_was_split_from_it(t):
 
 @pytest.mark.long
 def test_each_check_declares_its_purpose():
-    declared = re.compile(r"^# purpose: (gate|benchmark|area, for .+)$", re.M)
+    declared = re.compile(r"^# purpose: (gate|soak|benchmark|area, for .+)$", re.M)
     check_none(path.name for path in Path(ROOT, "tests/long").iterdir()
                if not declared.search(path.read_text("utf-8")))
 
@@ -333,7 +355,7 @@ def test_every_name_that_a_release_or_the_manual_had_is_known():
         diagrams editors engine-logs engine-speed etcd-logs etcd-mutants every-case explanations
         go-engines hashicorp-raft lab macos many-machines musl mutants newest-gcc own-repository
         package real-bugs reproductions rust-logging sanitizers search-targets slowest-cases
-        stuck-runs subproject"""
+        stuck-runs subproject first-search"""
     pages = "".join(path.read_text("utf-8") for path in Path(ROOT, "docs").rglob("*.md"))
     known = set()
     for path in Path(ROOT, "tests/long").iterdir():

@@ -33,14 +33,16 @@ def checkout(t, tests, languages=""):
         pytest.skip("meson is not in PATH")
     t.write("meson.build", f"project('example'{languages})\n{SETUPS}{tests}")
     shutil.copytree(Path(ROOT, "tools/testing"), t.path("tools/testing"), dirs_exist_ok=True)
-    for path in ("tools/test", ".ci/run", "tests/long/every-case", "tests/systems/long_check.sh"):
+    for path in ("tools/test", ".ci/run", "tests/long/every-case", "tests/long/coverage",
+                 "tests/systems/long_check.sh"):
         shutil.copy(Path(ROOT, path), t.path(t.write(path, "")))
     t.write("tools/common.sh", Path(ROOT, "tools/common.sh").read_bytes() +
             b"need() { :; }\nmissing_packages() { :; }\n")
 
 
-def run(t, script, *args):
-    env = t.environment(PATH=f"{t.path('bin')}:{os.environ['PATH']}", WAVETANK_CACHE=t.path("kept"))
+def run(t, script, *args, **variables):
+    env = t.environment(PATH=f"{t.path('bin')}:{os.environ['PATH']}", WAVETANK_CACHE=t.path("kept"),
+                        **variables)
     done = subprocess.run([t.path(script), *args], env=env, capture_output=True, text=True,
                           check=False)
     return Result((script, *args), done.returncode, done.stdout, done.stderr, 0)
@@ -174,7 +176,7 @@ def test_ci_ends_with_the_summary_after_an_early_failure(t):
     check(stages(r) == ["Linters (failed)", "in total"], r.story())
 
 
-def every_case(t, tests, coverage_code=0):
+def gate_checkout(t, tests):
     """The case test_plant runs only in the second build."""
     plant = """import os, pytest
 def test_plant():
@@ -184,11 +186,10 @@ def test_plant():
     for tool in ("go", "cargo", "javac", "mvn", "vim", "npm"):
         stub(t, f"bin/{tool}")
     stub(t, "tools/engines", 'mkdir -p build/engines && cd build/engines && touch "$@"')
-    t.write("tests/cli/test_covered.py", "def test_it_is_not_run_again(): assert False\n")
-    case = '<a><testcase classname="tests.cli.test_{}" name="test_x">{}</testcase></a>'
-    t.write("build-coverage/coverage/fast.junit.xml", case.format("covered", ""))
-    t.write("build-coverage/coverage/slow.junit.xml", case.format("plant", "<skipped/>"))
-    stub(t, "tools/coverage", f"exit {coverage_code}")
+
+
+def every_case(t, tests):
+    gate_checkout(t, tests)
     return run(t, "tests/long/every-case")
 
 
@@ -208,7 +209,36 @@ def test_the_long_check_fails_for_a_failed_case(t):
 @pytest.mark.slow
 @pytest.mark.long
 def test_the_long_check_fails_if_the_run_with_coverage_fails(t):
-    every_case(t, GOOD, coverage_code=1).expect(1, out=["0 failed", ", 0 never ran"])
+    gate_checkout(t, GOOD)
+    stub(t, "tools/coverage", "echo below its figure; exit 1")
+    run(t, "tests/long/coverage").expect(1, out="below its figure")
+
+
+@pytest.mark.slow
+@pytest.mark.long
+def test_the_long_check_fails_for_a_collected_case_without_a_result(t):
+    t.write("tests/cli/test_lost.py", 'import os\nif "BUILD" not in os.environ:\n'
+                                      "    def test_lost(): pass\n")
+    every_case(t, GOOD).expect(1, out="test_lost.py::test_lost: it has no result")
+
+
+@pytest.mark.slow
+@pytest.mark.long
+def test_the_long_check_repeats_no_case_that_has_passed_on_this_commit(t):
+    gate_checkout(t, shell_test("unit", f"echo unit >>{t.path('ran')}", "exitcode"))
+    case = 'def test_{0}(): print("{0}", file=open("ran", "a"))\n'.format
+    t.write("tests/cli/test_some.py", f"import pytest\n{case('fast')}@pytest.mark.slow\n"
+            f"{case('slow')}@pytest.mark.slow\n@pytest.mark.long\n{case('long')}")
+    t.write(".gitignore", "*\n")
+    commit = "git init -q; git -c user.name=t -c user.email=t@t.invalid commit --allow-empty -m t"
+    subprocess.run(commit, shell=True, cwd=t.folder, check=True)
+    own = [name for name in t.environment() if name not in ("PATH", "HOME", "WAVETANK_CACHE")]
+    run(t, "tools/test", "--all", **dict.fromkeys(own)).expect(0)
+    for expected in (["long"], ["fast", "long", "slow", "unit"]):
+        t.write("ran", "")
+        run(t, "tests/long/every-case").expect(0, out=", 0 never ran")
+        assert sorted(t.lines("ran")) == expected
+        subprocess.run(commit, shell=True, cwd=t.folder, check=True)
 
 
 CASES = """

@@ -6,11 +6,12 @@
 # it writes only to $WORK and to folders that no other check uses.  .ci/long reads these lines in a
 # check's opening comment:
 #
-#   # purpose: gate      or `benchmark`, or `area, for …` with what it covers; see .ci/long --help
+#   # purpose: gate      or `soak`, `benchmark`, or `area, for …` with what it covers
 #   # minutes: 20        an estimate of its time, for the order of the first run
 #   # alone: REASON      no other check may run beside it
 #   # includes: NAME…    these names run it too, because it has taken over their work or a part of it
 source "$(dirname "${BASH_SOURCE[0]}")/../../tools/common.sh"
+source tools/testing/builds.sh
 
 CACHE=${WAVETANK_CACHE:-${XDG_CACHE_HOME:-$HOME/.cache}/wavetank}
 WORK=$ROOT/build-long/$(basename "$0")
@@ -66,7 +67,7 @@ once() {
 build_release() {
     unset CFLAGS # the manual's figures are measured with this folder
     need "${BUILD_PACKAGES[@]}"
-    configure build-release --buildtype=release
+    configure_release build-release
     compile build-release wavetank bench/{false_breaches,wavetank-bench} tests/text_widths \
         tests/engines/styles/styled_{plugin,old_plugin,program}.so tests/engines/own_files/own_files.so
 }
@@ -90,19 +91,35 @@ need_engines() {
     for name; do once "engine-$name" tools/engines "$name"; done
 }
 
-# The packages are built from their own source archive, which is also in out/packages/.
+# These two folders are those of tools/test, so nothing is compiled after .ci/run.
+build_for_tests() {
+    need "${BUILD_PACKAGES[@]}" "${TEST_PACKAGES[@]}" "${DRAW_PACKAGES[@]}" "${PAGE_PACKAGES[@]}"
+    build_tests "$@"
+    [ "$1" != build-test ] || build_webassembly build-test
+}
+need_test_build() { CFLAGS='' once tests build_for_tests build-test "${PLAIN_TEST_OPTIONS[@]}"; }
+need_sanitizer_build() { CFLAGS='' with_sanitizers once sanitizers build_for_tests build-sanitize; }
+
 build_package() {
-    rm -rf "$PACKAGE" "$SHARED/unpacked"
-    mkdir "$PACKAGE"
-    tar -xzf "$(tools/package --source | tail -n 1)" -C "$PACKAGE" --strip-components=1
-    "$PACKAGE/tools/package"
-    dpkg-deb -x "$PACKAGE"/out/packages/*.deb "$SHARED/unpacked"
+    rm -rf "$PACKAGES" "$SHARED/unpacked"
+    mkdir "$PACKAGES"
+    WAVETANK_RELEASE_BUILD=build-release tools/package | tee "$SHARED/package.log"
+    grep '^out/packages/' "$SHARED/package.log" | xargs cp -t "$PACKAGES"
+    dpkg-deb -x "$PACKAGES"/*.deb "$SHARED/unpacked"
 }
 
-# Builds the packages in $PACKAGE/out/packages/, and unpacks the .deb into $SHARED/unpacked.
+# Puts the source archive and the release build's .deb into $PACKAGES, and unpacks the .deb into
+# $SHARED/unpacked.
 need_package() {
-    PACKAGE=$SHARED/package
+    PACKAGES=$SHARED/packages
+    once release build_release
     once package build_package
+}
+
+unpack_source_archive() { # FOLDER
+    need_package
+    mkdir "$1"
+    tar -xzf "$PACKAGES"/*.tar.gz -C "$1" --strip-components=1
 }
 
 # run_pytest ARGUMENT… : runs Python tests against $WAVETANK.  A skipped case fails.
@@ -128,6 +145,14 @@ need_editors() {
     command -v npm >/dev/null || need npm
     cached textmate again npm install --silent vscode-textmate@9.4.0 vscode-oniguruma@2.0.1 --prefix
     export NODE_PATH=$CACHE/textmate/node_modules
+}
+
+# What some test cases need beyond the packages of tools/test.
+need_optional_parts() {
+    need_toolchains
+    need_editors
+    need jq gdb
+    need_engines etcd tikv hashicorp craft microraft openraft
 }
 
 from_pypi() { # PACKAGE FOLDER

@@ -118,8 +118,6 @@ PAGES = [page for page in handwritten_pages() if page != "docs/first_adapter.md"
 
 
 @pytest.mark.parametrize("page", [with_marks(page) for page in PAGES])
-@pytest.mark.slow
-@pytest.mark.long
 def test_the_page_can_be_followed(t, page):
     text = Path(ROOT, page).read_text("utf-8")
     if "--bug" in text or "\nbug " in text:

@@ -36,7 +36,7 @@ from long_results import (
 )
 
 SKIPPED_CODE = 77
-PURPOSES = ("gate", "area", "benchmark")
+PURPOSES = ("gate", "area", "benchmark", "soak")
 DEFAULT_MINUTES = 10
 LOG_LINES = 30
 CLEAN_UP_S = 10  # between SIGTERM and SIGKILL
@@ -59,6 +59,10 @@ class Check:
     def purpose(self) -> str:
         """A release waits for a check that does not say otherwise."""
         return self.field("purpose").partition(",")[0].strip() or "gate"
+
+    @property
+    def runs_alone(self) -> bool:
+        return self.purpose == "soak" or bool(self.field("alone"))
 
     @property
     def log(self) -> Path:
@@ -91,7 +95,7 @@ def in_order(checks: Sequence[Check], results: Sequence[Result]) -> list[Check]:
     def seconds(check: Check) -> float:
         return measured.get(check.name, 60 * int(check.field("minutes") or DEFAULT_MINUTES))
 
-    return sorted(checks, key=lambda check: (bool(check.field("alone")), -seconds(check)))
+    return sorted(checks, key=lambda check: (check.runs_alone, -seconds(check)))
 
 
 class Running:
@@ -147,7 +151,7 @@ def run_checks(waiting: list[Check], jobs: int) -> Iterator[Result]:
 
     def may_start(check: Check) -> bool:
         together = [check, *(other.check for other in running.values())]
-        return len(together) <= (1 if any(c.field("alone") for c in together) else jobs)
+        return len(together) <= (1 if any(c.runs_alone for c in together) else jobs)
 
     while waiting or running:
         while waiting and may_start(waiting[0]):
@@ -265,16 +269,25 @@ def named(checks: Sequence[Check], words: Sequence[str]) -> list[Check]:
     return list(dict.fromkeys(chosen))
 
 
+def failed_soaks(checks: Sequence[Check]) -> list[Check]:
+    """A release need not wait for a soak, but a known failure of one blocks it."""
+    commit, results = Tree.now().commit, stored()
+    soaks = [check for check in checks if check.purpose == "soak"]
+    return [soak for soak in soaks if status_of(soak.name, commit, results).state == "failed"]
+
+
 def main() -> bool:
     checks, words = find_checks(), sys.argv[1:]
+    blockers = []
     if is_release := "--release" in words:
+        blockers = failed_soaks(checks)
         checks = [check for check in checks if check.purpose == "gate"]
         words.remove("--release")
     if words == ["--list"]:
         print(*(check.name for check in checks), sep="\n")
         return True
     if words == ["--status"]:
-        return print_status({check.name: check.purpose for check in checks})
+        return print_status({check.name: check.purpose for check in checks + blockers})
     if {"--list", "--status"} & set(words):
         fail(2, "--list and --status take no other argument than --release")
     if is_release and words:
@@ -283,9 +296,11 @@ def main() -> bool:
     if not jobs.isdecimal() or int(jobs) < 1:
         fail(2, f"WAVETANK_LONG_JOBS must be a positive number, not '{jobs}'")
     chosen = named(checks, words) or checks
+    for soak in blockers:
+        print(f"The release is blocked until this soak passes again: .ci/long {soak.name}")
     with only_run():
         states = run_and_report(chosen, bool(words), int(jobs))
-    return "failed" not in states and not (is_release and "skipped" in states)
+    return not (blockers or "failed" in states or (is_release and "skipped" in states))
 
 
 if __name__ == "__main__":

@@ -210,11 +210,14 @@ def elapsed_seconds(results: Iterable[Result]) -> float:
     return total
 
 
-def release_verdict(gates: Sequence[Status], tree: Tree) -> str:
+def release_verdict(statuses: Sequence[Status], purposes: Mapping[str, str], tree: Tree) -> str:
+    gates = [status for status in statuses if purposes[status.name] == "gate"]
+    soaks = [status for status in statuses if purposes[status.name] == "soak"]
+    failures = [f"{soak.name} has failed" for soak in soaks if soak.state == "failed"]
     inherited = sum(gate.state == "ancestor" for gate in gates)
     missing = sum(gate.state not in ("passed", "ancestor") for gate in gates)
     not_passed = f"{missing} of {len(gates)} gates have not passed" if missing else ""
-    if problem := joined(not_passed, tree.objection()):
+    if problem := joined(not_passed, *failures, tree.objection()):
         return f"The release is not checked: {problem}."
     if inherited:
         return (
@@ -239,5 +242,5 @@ def print_status(purposes: Mapping[str, str]) -> bool:
     )
     counts = [(sum(status.state == state for status in statuses), state) for state in STATES]
     print(", ".join(f"{count} {state}" for count, state in counts if count))
-    print(release_verdict([s for s in statuses if purposes[s.name] == "gate"], tree))
+    print(release_verdict(statuses, purposes, tree))
     return len(passed) == len(statuses) and not tree.objection()

@@ -1,0 +1,54 @@
+# shellcheck shell=bash
+# searches.sh - the searches for false findings.  A gate makes a tenth of their runs, always from
+# seed 1.  A soak makes all of them, with other seeds on each commit.  Findings stay in $WORK.
+source "$(dirname "${BASH_SOURCE[0]}")/long_check.sh"
+
+as_gate() {
+    export FIRST_SEED=1 PERCENT_OF_RUNS=10
+    unset WAVETANK_LONG_FIGURES # the manual has the figures of the soak
+}
+
+# Each commit has ten million seeds of its own.
+as_soak() {
+    export FIRST_SEED=${FIRST_SEED:-$((0x$(git rev-parse HEAD | cut -c1-6) * 10000000 + 1))}
+    export PERCENT_OF_RUNS=100
+    say "The seeds begin at $FIRST_SEED. To repeat them on another commit, set FIRST_SEED"
+}
+
+share_of() { echo $(($1 * PERCENT_OF_RUNS / 100)); }
+
+false_breaches() { # RUNS [ENGINE]
+    build-release/bench/false_breaches "$FIRST_SEED" $((FIRST_SEED + $(share_of "$1") - 1)) "${@:2}"
+}
+
+search_false_findings() {
+    local style engine
+    need_toolchains
+    need python3 time
+    need_release
+    need_engines etcd tikv hashicorp craft microraft openraft
+    export FINDINGS=$WORK
+
+    say "No broken rule of Figure 2"
+    false_breaches 20000
+    for style in {1..40}; do
+        STYLE=$style false_breaches 500 build-release/tests/engines/styles/styled_plugin.so
+    done
+    for engine in etcd hashicorp rust/release/tikv; do
+        false_breaches 1000 "$ROOT/build/engines/$engine"
+    done
+    say "No other cause in the libraries"
+    bench/search_targets.py documented
+    say "No cause in libraries with their own files"
+    bench/search_targets.py files "$(share_of 300)"
+    say "The correct core"
+    bench/search_targets.py clean "${RUNS:-$(share_of 10000000)}"
+}
+
+search_false_races() {
+    command -v go >/dev/null || skip "Go is not installed"
+    need python3
+    need_release
+    python3 -B bench/library_bugs/races.py --work "$WORK" --first-seed "$FIRST_SEED" \
+        --runs "${RUNS:-$(share_of 20000)}" false
+}

@@ -1,0 +1,90 @@
+"""Lets a release run each test case once: in `.ci/run`, or else in the gate every-case.
+
+    remaining_cases.py record STAGES_FILE      keeps the results of a whole `tools/test --all`
+    remaining_cases.py passed                  prints the cases that have passed on this commit
+    remaining_cases.py tests FOLDER            prints the Meson tests that have other cases
+    remaining_cases.py compare LIST FOLDER…    fails if a case has neither passed nor run there
+
+LIST is the output of `pytest --collect-only -q`. Check cannot list its cases, but each of them is
+either fast or slow, and `tools/test --all` runs both kinds.
+"""
+
+import json
+import sys
+import time
+from collections.abc import Sequence
+from dataclasses import asdict
+from pathlib import Path
+
+from long_results import FOLDER, Tree, variables_objection
+from meson_cases import Case, read_cases
+from summary import cases_of_stage, read_stages
+
+RECORD = FOLDER / "cases.json"
+
+
+def record(stages_file: Path) -> None:
+    """Results count under the same conditions as those of a long check."""
+    stages, tree = read_stages(stages_file), Tree.now()
+    start_ns = time.time_ns() - 10**9 * (sum(stage.seconds for stage in stages) - 1)
+    was_edited = any(written_ns > start_ns for _, written_ns in tree.written_ns)
+    is_whole = all(stage.folder for stage in stages if stage.code)
+    if is_whole and not (was_edited or tree.objection() or variables_objection("")):
+        cases = [asdict(case) for stage in stages for case in cases_of_stage(stage)]
+        FOLDER.mkdir(exist_ok=True)
+        RECORD.write_text(json.dumps({tree.commit: cases}), "utf-8")
+
+
+def recorded() -> list[Case]:
+    tree = Tree.now()
+    if tree.objection() or not RECORD.exists():
+        return []
+    return [Case(**case) for case in json.loads(RECORD.read_bytes()).get(tree.commit, [])]
+
+
+def remaining_tests(folder: Path) -> list[str]:
+    """The test "pytest" is always among them, because its cases are named after their files.
+    A unit test without slow cases is skipped as a whole in one of the two builds."""
+    cases = recorded()
+    done = {case.test for case in cases if case.verdict == "passed"}
+    done -= {c.test for c in cases if c.verdict == "failed" or (c.name and c.verdict == "skipped")}
+    tests = json.loads((folder / "meson-info/intro-tests.json").read_bytes())
+    return sorted({test["name"] for test in tests} - done)
+
+
+def compare(listing: Path, folders: Sequence[str]) -> bool:
+    cases = [case for case in recorded() if case.verdict == "passed"]
+    earlier = len({case.title for case in cases})
+    for folder in folders:
+        if not (found := read_cases(Path(folder))):
+            print(f"no test ran in {folder}")
+            return False
+        cases += found
+    collected = [line for line in listing.read_text("utf-8").splitlines() if ".py::" in line]
+    reasons = dict.fromkeys(collected, "it has no result")
+    reasons |= {case.title: case.detail[0] for case in cases if case.verdict == "skipped"}
+    has_run = {case.title for case in cases if case.verdict != "skipped"}
+    missing = [title for title in reasons if title not in has_run]
+    for title in missing:
+        print(f"never ran: {title}: {reasons[title]}")
+    print(f"{len(has_run)} cases ran ({earlier} of them in .ci/run), {len(missing)} never ran")
+    return not missing
+
+
+def main() -> int:
+    match sys.argv[1:]:
+        case ["record", stages_file]:
+            record(Path(stages_file))
+        case ["passed"]:
+            print(*(case.title for case in recorded() if case.verdict == "passed"), sep="\n")
+        case ["tests", folder]:
+            print(*remaining_tests(Path(folder)), sep="\n")
+        case ["compare", listing, *folders]:
+            return not compare(Path(listing), folders)
+        case _:
+            sys.exit(__doc__)
+    return 0
+
+
+if __name__ == "__main__":
+    sys.exit(main())
