@@ -193,6 +193,8 @@ static void print_interrupted(const progress *t, const run_settings *s,
                               const run_result *results)
 {
     size_t whole = t->list->n - t->counts[RUN_STOPPED] - t->counts[RUN_NOT_RUN];
+    for (size_t i = 0; i < t->list->n; i++)
+        whole -= results[i].lacks_seeds;
     cmd_message("interrupted: %zu of %zu scenario%s %s run to the end%s%s", whole, t->list->n,
                 sim_plural(t->list->n), t->list->n == 1 ? "was" : "were",
                 s->out ? "; what they wrote is kept below " : "", s->out ? s->out : "");
@@ -256,7 +258,7 @@ static int run_list(const cmd_args *args, const run_settings *s, const load_list
     cmd_catch_interrupt();
     run_all(s, list, jobs, results, print_result, &t);
     cmd_worsen(&t.code, write_results(args, list, results));
-    if (s->measure && !cmd_interrupted)
+    if (s->measure)
         cmd_worsen(&t.code, measure_report(s, results, t.tap || t.annotate ? stderr : stdout));
     if (t.annotate)
         print_annotated(&t, results);

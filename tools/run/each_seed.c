@@ -221,7 +221,8 @@ void seed_tally_finish(seed_tally *tally, const load_name *name, run_result *sho
     run_judgment *j = &tally->judgment;
     j->spread = RUN_OVER_SEEDS;
     const bool holds = shown->verdict == RUN_PASSED && j->ending == RUN_END_PASSED;
-    if (holds || (tally->failures_n && shown->verdict < RUN_MISTAKES))
+    shown->lacks_seeds = tally->failures_n && shown->verdict == RUN_STOPPED;
+    if (holds || shown->lacks_seeds || (tally->failures_n && shown->verdict < RUN_MISTAKES))
         run_result_judge(shown, name, j);
     if (tally->failures_n)
         report_failures(tally, shown);

@@ -32,11 +32,20 @@ static bool agree(const sim_text *golden, const sim_text *now, bool colour, sim_
     return same;
 }
 
-/* The rows, without the line by which Wavetank knows its own file. */
-static const char *rows_of(const char *text)
+/* Copies the text without what editors add or remove at the ends of lines and of the file. */
+static void put_trimmed(const char *text, sim_text *out)
 {
-    const size_t len = strlen(FILE_SUMMARY_LINE);
-    return strncmp(text, FILE_SUMMARY_LINE, len) == 0 ? text + len + (text[len] == '\n') : text;
+    size_t end = 0;
+    sim_text_put(out, "");
+    for (size_t len; *text; text += len + (text[len] == '\n')) {
+        size_t kept = len = strcspn(text, "\n");
+        while (kept && strchr(" \t", text[kept - 1]))
+            kept--;
+        sim_text_add(out, text, kept);
+        sim_text_char(out, '\n');
+        end = kept ? out->len : end;
+    }
+    out->at[out->len = end] = '\0';
 }
 
 static bool summaries_agree(sim_text *golden, const sim_text *now, bool colour, sim_text *out)
@@ -46,8 +55,16 @@ static bool summaries_agree(sim_text *golden, const sim_text *now, bool colour, 
         sim_text_format(out, "  it is no summary: %s\n", error.text);
         return false;
     }
-    return !unified_diff((diff_side){"golden", rows_of(trace_or_empty(golden->at))},
-                         (diff_side){"this run", rows_of(now->at)}, colour, out);
+    sim_text was = {0}, is = {0};
+    put_trimmed(trace_or_empty(golden->at), &was);
+    /* The line by which Wavetank knows its own file may be missing. */
+    const size_t mark = strlen(FILE_SUMMARY_LINE "\n");
+    put_trimmed(now->at + (strncmp(was.at, now->at, mark) == 0 ? 0 : mark), &is);
+    const bool differ = unified_diff((diff_side){"golden", was.at},
+                                     (diff_side){"this run", is.at}, colour, out);
+    sim_text_free(&was);
+    sim_text_free(&is);
+    return !differ;
 }
 
 static bool check_file(const run_settings *s, const load_name *name, const sim_text *bytes,

@@ -82,6 +82,15 @@ static const sim_engine *read_scenario(measure_plan *plan, const char *path, mea
     return named;
 }
 
+static const char *as_part_of_file_name(measure_plan *plan, const char *name)
+{
+    char *part = sim_arena_text(&plan->arena, name, strlen(name));
+    for (char *at = part; *at; at++)
+        if (*at == '/' || *at == '\\' || (unsigned char)*at < ' ')
+            *at = '_';
+    return part;
+}
+
 /* Each engine needs its own trace, so with several the name becomes "cut@etcd" or "cut@etcd.2".
  */
 static void add_entry(measure_plan *plan, const load_name *name, measure_row row, load_list *to)
@@ -94,9 +103,11 @@ static void add_entry(measure_plan *plan, const load_name *name, measure_row row
     sim_text_put(&added->root, trace_or_empty(name->root.at));
     sim_text_put(&added->file, name->file.at);
     sim_text_put(&added->short_name, row.run);
+    const char *engine = as_part_of_file_name(plan, row.engine->engine->name);
     if (plan->engines_n > 1)
-        sim_text_format(&added->short_name, "@%s", row.engine->engine->name);
-    if (strcmp(row.engine->label, row.engine->engine->name) != 0)
+        sim_text_format(&added->short_name, "@%s", engine);
+    if (strcmp(row.engine->label, row.engine->engine->name) != 0 ||
+        (plan->engines_n > 1 && strcmp(engine, row.engine->label) != 0))
         sim_text_format(&added->short_name, ".%td", row.engine - plan->engines + 1);
 }
 
@@ -217,26 +228,34 @@ static int report_file(const run_settings *s, const measure_row *row, measuremen
     return code;
 }
 
-/* The combinations of one file are neighbors in the list. */
+static bool is_same_file(const measure_row *a, const measure_row *b)
+{
+    return name_len(a) == name_len(b) && memcmp(a->run, b->run, name_len(a)) == 0;
+}
+
 int measure_report(const run_settings *s, const run_result *results, FILE *tables)
 {
-    const measure_row *first = NULL;
-    measurement m = {.series = sim_alloc(s->list->n * sizeof *m.series)};
+    const measure_row *rows = s->measure->rows;
+    const size_t n = s->list->n;
+    measurement m = {.series = sim_alloc(n * sizeof *m.series)};
+    bool *is_left = sim_alloc(n * sizeof *is_left);
     int code = CMD_OK;
-    for (size_t i = 0; i < s->list->n; i++) {
-        const measure_row *row = &s->measure->rows[i];
-        if (!results[i].measured_runs)
+    for (size_t i = 0; i < n; i++)
+        is_left[i] = results[i].measured_runs && results[i].verdict != RUN_STOPPED &&
+                     !results[i].lacks_seeds;
+    for (size_t first = 0; first < n; first++) {
+        if (!is_left[first])
             continue;
-        if (first && (name_len(row) != name_len(first) ||
-                      memcmp(row->run, first->run, name_len(row)) != 0)) {
-            cmd_worsen(&code, report_file(s, first, &m, tables));
-            m.series_n = 0;
+        m.series_n = 0;
+        for (size_t i = first; i < n; i++) {
+            if (!is_left[i] || !is_same_file(&rows[first], &rows[i]))
+                continue;
+            is_left[i] = false;
+            m.series[m.series_n++] = series_of(s, i, &results[i]);
         }
-        first = m.series_n ? first : row;
-        m.series[m.series_n++] = series_of(s, i, &results[i]);
+        cmd_worsen(&code, report_file(s, &rows[first], &m, tables));
     }
-    if (first)
-        cmd_worsen(&code, report_file(s, first, &m, tables));
+    free(is_left);
     free(m.series);
     return code;
 }

@@ -208,7 +208,9 @@ int campaign_read_known(campaign *c, const char *const *folders, uint32_t folder
 static int make_start(const campaign *c, const char *path, const char *flat, search_start *out)
 {
     search_lines lines = {0};
-    const uint32_t left_out = SCENARIO_NOT_REUSED | SCENARIO_NAMES_ENGINE |
+    /* A flat text has sections only if its conditions depend on them. */
+    const uint32_t left_out = (SCENARIO_NOT_REUSED & ~SCENARIO_STARTS_SECTION) |
+                              SCENARIO_NAMES_ENGINE |
                               (c->space.steers_no_thread ? SCENARIO_STEERS_THREADS : 0);
     search_lines_split(&lines, flat);
     for (size_t i = 0; i <= lines.n; i++) {
