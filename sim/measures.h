@@ -1,7 +1,7 @@
 /* measures.h - the observer that measures how well a cluster serves (docs/measures.md).
  *
  *     sim_measure(t);
- *     ... a section begins, and the cluster runs under sim_load() ...
+ *     ... a section begins, and the cluster runs under a load ...
  *     const sim_measured *result = sim_measures_read(t, false, false, &arena);
  *
  * It measures only within sections that do not prepare.  It is the cluster's sampler, and lives
@@ -9,6 +9,7 @@
  * nothing. */
 #ifndef SIM_MEASURES_H
 #define SIM_MEASURES_H
+#include "sim/service.h"
 #include "sim/sim.h"
 
 /* The name, and whether the value is a duration in microseconds instead of a count. */
@@ -17,6 +18,9 @@
     X(OUTAGE, "outage", true)                                                                  \
     X(UNSERVED_WRITES, "unserved_writes", false)                                               \
     X(WRITE_LATENCY, "write_latency", true)                                                    \
+    X(SLOWEST_WRITE, "slowest_write", true)                                                    \
+    X(UNSERVED_READS, "unserved_reads", false)                                                 \
+    X(READ_LATENCY, "read_latency", true)                                                      \
     X(ELECTIONS, "elections", false)                                                           \
     X(CATCH_UP, "catch_up", true)                                                              \
     X(MESSAGES, "messages", false)
@@ -39,7 +43,13 @@ enum {
     SIM_MEASURED_INSTANT_DISK = 1 << 4,
     SIM_MEASURED_TIMER_BY_HAND = 1 << 5,
     SIM_MEASURED_HURRIED_SYNCS = 1 << 6, /* on a disk that is not instant */
+    SIM_MEASURED_ASYNC_WRITES = 1 << 7,  /* on a stalled disk, although a mode would wait */
 };
+
+/* In this mode of an engine, a node does nothing else until its write is durable. */
+#define SIM_MODE_OF_WAITING_WRITES "advance"
+
+enum { SIM_LOAD_NAME_BYTES = 32 };
 
 /* Plain data. */
 typedef struct sim_measure_value {
@@ -49,26 +59,42 @@ typedef struct sim_measure_value {
     bool is_lower_bound;
     uint8_t circumstances; /* SIM_MEASURED_ bits of its run */
     bool has_failed;       /* that run */
+    char client[SIM_LOAD_NAME_BYTES]; /* the name of a load; "" for all loads together */
 } sim_measure_value;
 
 typedef struct sim_measured {
-    sim_measure_value *at; /* those that apply, in the order of their kinds */
+    sim_measure_value *at; /* those that apply */
     size_t n;
 } sim_measured;
 
-/* In an `expect` event, a part about `outage` is followed by parts with these subjects.  Their
- * `wanted` is a time in microseconds, or "" for 0. */
+/* In an `expect` event, a part about a load is followed by parts with these subjects, for its
+ * longest gap.  Their `about` is that gap's client, and `wanted` is microseconds, or "" for 0. */
 #define SIM_PART_OUTAGE_BEGAN "outage_began"
 #define SIM_PART_OUTAGE_ENDED "outage_ended"
 
-typedef struct sim_outage {
-    sim_us began, length;
-    bool is_open; /* no acknowledgment has ended it */
-} sim_outage;
+enum { SIM_WRITERS = 1 << 0, SIM_READERS = 1 << 1 };
+
+/* The accounts of some loads together, so far. */
+typedef struct sim_load_total {
+    uint64_t intervals, unserved, under_way; /* under_way <= unserved <= intervals */
+    sim_gap longest;
+    const char *client; /* of that gap */
+    bool is_incomplete; /* some gap is */
+} sim_load_total;
+
+/* Why a bound that holds may say less than it seems to. */
+typedef enum sim_bound_doubt {
+    SIM_BOUND_UNMEASURED,
+    SIM_BOUND_INCOMPLETE,
+    SIM_BOUND_DOUBTS
+} sim_bound_doubt;
 
 void sim_measure(sim *t);
-/* The longest so far, and the rise of the highest term so far. */
-sim_outage sim_measured_outage(const sim *t);
+void sim_measure_ignore_skips(sim *t); /* see sim_service */
+/* Of the load with this name, or of all with NULL.  `sorts`: SIM_WRITERS, SIM_READERS or both. */
+sim_load_total sim_measured_loads(const sim *t, const char *name, unsigned sorts);
+uint32_t sim_doubted_bound_line(const sim *t, sim_bound_doubt doubt); /* the first, or 0 */
+/* The rise of the highest term so far. */
 uint64_t sim_measured_elections(const sim *t);
 /* `is_cut`: the run has ended early, so most values are only lower bounds. */
 const sim_measured *sim_measures_read(const sim *t, bool has_failed, bool is_cut,
@@ -77,9 +103,8 @@ uint64_t sim_measures_fingerprint(const sim *t); /* of all that a condition can 
 
 /* ---- what no event tells ----------------------------------------------------------------- */
 
-/* A write of the load is due.  `request` 0: there is no leader to take it. */
-void sim_measure_write(sim *t, uint64_t request);
-void sim_measure_load_ends(sim *t);
+/* The upper bound in this line has held for that total. */
+void sim_measure_bound(sim *t, uint32_t line, const sim_load_total *total);
 void sim_measure_wait(sim *t, uint32_t line, sim_us began, bool has_ended);
 /* Around a command that orders a fault or a repair.  One without effect changes nothing. */
 void sim_measure_before_change(sim *t);

@@ -126,6 +126,22 @@ bool lang_choose(lang_parser *p, const lang_token *t, const char *const *names, 
 }
 
 /* "write: cut A -> B, or cut A <-> B"; the lines inside a block are no forms. */
+const char *lang_app_example(lang_parser *p, bool is_query)
+{
+    const sim_app_command *c = p->s->config.app->commands;
+    while (c->query != is_query && c[1].usage)
+        c++;
+    const char *optional = strstr(c->usage, " [");
+    char *text = sim_arena_text(p->arena, c->usage,
+                                optional ? (size_t)(optional - c->usage) : strlen(c->usage));
+    for (char *at = text + 1; *at; at++)
+        if (*at == 'N' && at[-1] == ' ' && strchr(" ", at[1]))
+            *at = '1';
+        else if (*at >= 'A' && *at <= 'Z')
+            *at = (char)(*at - 'A' + 'a');
+    return text;
+}
+
 const char *lang_hint_forms(lang_parser *p)
 {
     const scenario_command_info *of = p->condition ? p->condition : p->command;

@@ -74,6 +74,8 @@ const char *lang_hint_nearest(lang_parser *p, const lang_token *t, const char *c
                               size_t n, const char *otherwise);
 const char *lang_hint_list(lang_parser *p, const char *lead, const char *const *names);
 const char *lang_hint_forms(lang_parser *p);
+/* A command or a query that the scenario's application understands: "put k v". */
+const char *lang_app_example(lang_parser *p, bool is_query);
 /* The place of the word among the names, which end with a NULL.  If it is none of them that is
  * reported: the complaint and the word, with the nearest name as a hint, or the lead and
  * all of them (NULL: the usage). */
@@ -208,6 +210,8 @@ bool lang_is_free_name(lang_parser *p, const lang_token *t, const char *whose);
 bool lang_is_reserved(const char *word, bool for_node);
 /* Whether a `define` may take the name.  It then hides a command of that name. */
 bool lang_is_definable(const char *word);
+const lang_load *lang_load_named(const scenario *s, const char *name); /* or NULL */
+bool lang_need_load(lang_parser *p, const lang_token *t); /* an earlier line has that name */
 /* `[at NODE] [as NAME]`, in either order, to the end of the line; at NULL: only `as`. */
 bool lang_parse_at_as(lang_parser *p, lang_args *out, const char *at);
 

@@ -367,6 +367,8 @@ bool lang_step_open(lang_run *r, const lang_step *step)
 bool lang_step_close(lang_run *r, bool done)
 {
     r->out->waits += done && r->step->args->role == SCENARIO_ROLE_CHECKED_WAIT;
+    if (r->s->asks_measures && done && r->step->args->condition)
+        lang_note_bounds(r);
     const bool is_last = r->step + 1 == r->s->steps + r->s->steps_n && !r->is_head;
     if (is_last && r->out->result == SCENARIO_PASSED)
         sim_violation_raise_deferred(r->t);
@@ -477,6 +479,8 @@ void scenario_run_with(const scenario *s, sim *t, const scenario_overrides *o,
     r->is_head = o && o->is_head;
     if (o && o->measures)
         sim_measure(t);
+    if (o && o->ignores_skips)
+        sim_measure_ignore_skips(t);
     bool passed = lang_run_setup(r);
     for (size_t i = 0; passed && i < s->steps_n; i++)
         passed =

@@ -190,10 +190,11 @@ typedef struct lang_predicate {
     lang_nodes old;        /* config: the old voters of joint consensus */
     lang_nodes excluded;   /* leader: the nodes after `other than` */
     bool given;            /* an optional part was there */
+    bool is_share;         /* the number is in millionths */
     uint8_t status;        /* of a request: sim_status, or LANG_REFUSED */
     uint32_t request;      /* its place in the scenario's request names */
     uint32_t followed;     /* committed, has: its place in the scenario's `followed` */
-    const char *text;      /* state, answer */
+    const char *text;      /* state, answer; the load after `of` */
     const char *invariant; /* violation */
     const sim_entry_id *points;
     uint64_t points_n;
@@ -274,6 +275,13 @@ typedef struct lang_backup {
     const struct lang_backup *next;
 } lang_backup;
 
+/* A name that `load` has given. */
+typedef struct lang_load {
+    const char *name;
+    bool reads;
+    const struct lang_load *next;
+} lang_load;
+
 /* A `with` line. */
 typedef struct lang_axis {
     const char *name;
@@ -328,7 +336,8 @@ struct scenario {
     const lang_line *missing_engine;       /* the `engine` line, if it names an unknown one */
     const lang_backup *backups;            /* the newest first */
     bool accepts_loss;                     /* some restart does */
-    bool has_load;                         /* in the lines so far */
+    const lang_load *loads;                /* those with a name, the newest first */
+    bool has_writer, has_reader;           /* among the loads of the lines so far */
     bool asks_measures;                    /* some condition does */
 };
 enum { LANG_FILES_MAX = SCENARIO_INCLUDE_DEPTH_MAX * 4 };
@@ -396,7 +405,9 @@ typedef struct lang_ops {
     bool (*cluster_holds)(lang_run *r, const lang_predicate *t);
     void (*cluster_actual)(lang_run *r, const lang_predicate *t, sim_text *out);
     bool (*cluster_pending)(lang_run *r, const lang_predicate *t); /* nothing yet; or NULL */
-    void (*cluster_evidence)(lang_run *r, struct lang_parts *out); /* more parts; or NULL */
+    /* Completes the newest part, which is its own, and adds more; or NULL. */
+    void (*cluster_evidence)(lang_run *r, const lang_predicate *t, struct lang_parts *out);
+    unsigned loads; /* that it measures: SIM_WRITERS, SIM_READERS, both or none */
 } lang_ops;
 
 /* Whether the word, in small letters, stands in the forms of a row. */

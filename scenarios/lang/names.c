@@ -1,5 +1,6 @@
 /* names.c - the names that a scenario gives, to nodes, requests and clients. */
 #include "scenarios/lang/conditions/conditions.h"
+#include "sim/service.h"
 
 #include <string.h>
 
@@ -48,6 +49,27 @@ bool lang_is_free_name(lang_parser *p, const lang_token *t, const char *whose)
            (!lang_is_reserved(t->text, !strcmp(whose, "node")) ||
             lang_mistake(p, t, NULL, "a %s cannot be called %s: the word has a meaning", whose,
                          lang_q(p, t)));
+}
+
+const lang_load *lang_load_named(const scenario *s, const char *name)
+{
+    const lang_load *load = s->loads;
+    while (load && strcmp(load->name, name) != 0)
+        load = load->next;
+    return load;
+}
+
+bool lang_need_load(lang_parser *p, const lang_token *t)
+{
+    if (p->dry || (!t->quoted && lang_load_named(p->s, t->text)))
+        return true;
+    const char *names[SIM_NAMED_LOADS_MAX] = {0};
+    size_t n = 0;
+    for (const lang_load *load = p->s->loads; load; load = load->next)
+        names[n++] = load->name;
+    return lang_mistake(
+        p, t, lang_hint_nearest(p, t, names, n, "load NAME \"command\" every 10ms starts one"),
+        "no load is called %s up to here", lang_q(p, t));
 }
 
 static bool parse_as(lang_parser *p, uint32_t *request)

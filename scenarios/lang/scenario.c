@@ -57,6 +57,8 @@ static void finish(lang_parser *p, const char *path)
     if (!p->diags->errors) {
         lang_warn_of_half_cut_links(p);
         lang_warn_of_counts(p);
+        lang_warn_of_replaced_loads(p);
+        lang_warn_of_reset_latencies(p);
     }
 }
 

@@ -148,6 +148,7 @@ typedef struct scenario_overrides {
     /* More lines may follow, so a violation that waits for the end of the run still waits. */
     bool is_head;
     bool measures; /* the outcome gets `measured` */
+    bool ignores_skips; /* as in 0.7.0, time that a hand-fired timer skips begins no outage */
     bool tears_evenly; /* see sim_config */
 } scenario_overrides;
 

@@ -1,6 +1,7 @@
 /* judgment.c - see judgment.h. */
 #include "scenarios/run/judgment.h"
 #include "sim/accepted_loss.h"
+#include "sim/measures.h"
 #include "sim/outstanding.h"
 
 #include <assert.h>
@@ -29,16 +30,19 @@ const char *run_ending_name(run_ending ending)
 
 run_caveats run_caveats_of(const sim *cluster)
 {
-    return (run_caveats){.has_confirmed = sim_library_has_confirmed(cluster),
-                         .has_doubted = sim_library_only_doubts(cluster),
-                         .writes_given_up = sim_writes_given_up(cluster),
-                         .missed_error = sim_missed_error_line(cluster)};
+    return (run_caveats){
+        .has_confirmed = sim_library_has_confirmed(cluster),
+        .has_doubted = sim_library_only_doubts(cluster),
+        .writes_given_up = sim_writes_given_up(cluster),
+        .missed_error = sim_missed_error_line(cluster),
+        .unmeasured_bound = sim_doubted_bound_line(cluster, SIM_BOUND_UNMEASURED),
+        .incomplete_bound = sim_doubted_bound_line(cluster, SIM_BOUND_INCOMPLETE)};
 }
 
 bool run_caveats_matter(const run_caveats *caveats)
 {
     return (caveats->has_doubted && !caveats->has_confirmed) || caveats->writes_given_up ||
-           caveats->missed_error;
+           caveats->missed_error || caveats->unmeasured_bound || caveats->incomplete_bound;
 }
 
 run_judgment run_judgment_of(const scenario *s, const sim *cluster,
@@ -61,6 +65,12 @@ run_judgment run_judgment_of(const scenario *s, const sim *cluster,
     return j;
 }
 
+static void keep_first_line(uint32_t *first, uint32_t line)
+{
+    if (line && (!*first || line < *first))
+        *first = line;
+}
+
 static void merge_caveats(run_judgment *all, const run_judgment *part)
 {
     all->caveats.has_confirmed |= part->caveats.has_confirmed;
@@ -69,9 +79,9 @@ static void merge_caveats(run_judgment *all, const run_judgment *part)
         all->caveats.writes_given_up = part->caveats.writes_given_up;
     if (part->lossy_runs && (!all->lossy_runs || part->lossy_seed < all->lossy_seed))
         all->lossy_seed = part->lossy_seed;
-    const uint32_t missed = part->caveats.missed_error;
-    if (missed && (!all->caveats.missed_error || missed < all->caveats.missed_error))
-        all->caveats.missed_error = missed;
+    keep_first_line(&all->caveats.missed_error, part->caveats.missed_error);
+    keep_first_line(&all->caveats.unmeasured_bound, part->caveats.unmeasured_bound);
+    keep_first_line(&all->caveats.incomplete_bound, part->caveats.incomplete_bound);
     all->lossy_runs += part->lossy_runs;
     if (all->passed)
         run_lines_intersect(&all->skipped, &part->skipped);
@@ -117,10 +127,19 @@ void run_judgment_put_caveats(const run_judgment *j, sim_text *out)
     if (writes && j->spread == RUN_OVER_SEEDS)
         sim_text_format(out, " with %" PRIu64 " seed%s (first with --seed %" PRIu64 ")",
                         j->lossy_runs, sim_plural(j->lossy_runs), j->lossy_seed);
-    if (j->caveats.missed_error)
-        sim_text_format(out, "%sthe storage error of line %" PRIu32 " never arrived%s",
-                        out->len > start ? ", and " : "", j->caveats.missed_error,
-                        j->passed > 1 ? " in at least one run" : "");
+    const struct {
+        uint32_t line;
+        const char *before, *after;
+    } lines[] = {
+        {j->caveats.missed_error, "the storage error of line", " never arrived"},
+        {j->caveats.unmeasured_bound, "nothing was measured for the bound of line", ""},
+        {j->caveats.incomplete_bound, "the bound of line", " saw an outage that had not ended"},
+    };
+    for (size_t i = 0; i < sizeof lines / sizeof *lines; i++)
+        if (lines[i].line)
+            sim_text_format(out, "%s%s %" PRIu32 "%s%s", out->len > start ? ", and " : "",
+                            lines[i].before, lines[i].line, lines[i].after,
+                            j->passed > 1 ? " in at least one run" : "");
     if (j->repeated && j->repeated < j->runs)
         sim_text_format(out, "%sonly a sample of %" PRIu64 " runs was repeated",
                         out->len > start ? ", and " : "", j->repeated);

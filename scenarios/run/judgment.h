@@ -46,6 +46,9 @@ typedef struct run_caveats {
     bool has_doubted;         /* it has answered "unknown" where it knew the outcome */
     uint64_t writes_given_up; /* by `accepting loss`; of several runs, the most */
     uint32_t missed_error;    /* the first line whose `disk n1 error` never arrived, or 0 */
+    /* The first line with a bound that held only in these circumstances, or 0. */
+    uint32_t unmeasured_bound; /* no interval of its loads was due */
+    uint32_t incomplete_bound; /* service had not returned */
 } run_caveats;
 
 typedef struct run_judgment {

@@ -126,9 +126,8 @@ static void observe_command(search_outliner *w, const sim_event *e)
                         verb == SIM_VERB_DRIFT ? " drifts" : " jumps"));
         w->has_events = true;
     } else if (verb == SIM_VERB_LOAD) {
-        add_phrase(
-            w, false, 0,
-            PARTS(is(e->as.command.head.text, "load off") ? "the load ends" : "a load begins"));
+        add_phrase(w, false, 0,
+                   PARTS(e->as.command.ends_load ? "the load ends" : "a load begins"));
         w->has_events = true;
     } else if (e->as.command.op_id == SIM_COMMAND_OP_FAIL_APP) {
         add_fault(w, CONTEXT_APPLICATION, 0,

@@ -188,6 +188,7 @@ SIM_INLINE bool sim_check_event(sim_check *c, const sim_event *n)
     case SIM_EVENT_PROCEED:
     case SIM_EVENT_LOSS:
         break;
+    case SIM_EVENT_CLIENT:
     case SIM_EVENT_SECTION:
     case SIM_EVENT_COMMAND:
     case SIM_EVENT_TIMER:

@@ -2,6 +2,7 @@
  * would write it. */
 #include "sim/client/client.h"
 #include "sim/membership.h"
+#include "sim/node/node.h"
 
 #include <assert.h>
 
@@ -94,15 +95,10 @@ uint64_t sim_snapshot_now(sim *t, sim_id node, const char *name, sim_error *erro
 uint64_t sim_read(sim *t, sim_id node, const char *query, size_t len, sim_read_mode mode,
                   const char *name, sim_error *error)
 {
-    static const char *const modes[] = {
-        [SIM_READ_INDEX] = "index", [SIM_READ_LEASE] = "lease", [SIM_READ_STALE] = "stale"};
     if (!sim_can(t, sim_read_needs(mode), error))
         return 0;
     const sim_request_args args = {.mode = mode, .query = query, .query_len = len};
     sim_text shown = {0};
-    sim_text_put(&shown, "read \"");
-    sim_text_add(&shown, query, len);
-    sim_text_put(&shown, "\" ");
-    sim_text_put(&shown, modes[mode]);
+    sim_read_put(&args, &shown);
     return submit_shown(t, node, SIM_REQUEST_READ, &args, &shown, name, error);
 }

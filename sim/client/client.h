@@ -9,6 +9,13 @@
 uint64_t sim_submit(sim *t, sim_id node, sim_request_kind kind, const sim_request_args *args,
                     const char *command, size_t len, const char *name, sim_error *error);
 
+/* Whether a client goes straight on to the leader that a server has named; counts that hop.
+ * Servers with stale views can redirect in a circle. */
+static inline bool sim_follows_redirect(const sim *t, sim_id server, sim_id leader, uint32_t *hops)
+{
+    return leader && leader != server && (*hops)++ < t->nodes;
+}
+
 /* ---- clients with sessions --------------------------------------------------------- */
 
 void sim_clients_read(sim *t);
@@ -29,10 +36,16 @@ static inline bool sim_finish(sim *t, sim_error *error)
 void sim_clients_schedule(sim *t);
 bool sim_client_due(sim *t, const sim_scheduled *e);
 
-/* ---- the load ---------------------------------------------------------------------- */
+/* ---- loads ------------------------------------------------------------------------- */
 
-/* Makes the writes that are due now. */
-void sim_load_propose(sim *t);
+/* When the next interval of any load begins; SIM_US_MAX: never. */
+sim_us sim_loads_due(const sim *t);
+void sim_loads_begin_interval(sim *t); /* of the first load that is due now */
+uint64_t sim_loads_fingerprint(const sim *t);
+void sim_named_loads_read(sim *t, const sim_report *r);
+/* In timed mode their requests travel, and time out. */
+void sim_named_loads_schedule(sim *t);
+bool sim_named_load_due(sim *t, const sim_scheduled *e);
 /* The leader with the highest term that has not crashed, or 0. */
 sim_id sim_newest_leader(const sim *t);
 

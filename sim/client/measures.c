@@ -1,6 +1,7 @@
 /* measures.c - see sim/measures.h. */
 #include "sim/measures.h"
 #include "sim/base/fold.h"
+#include "sim/base/memory.h"
 #include "sim/client/client.h"
 #include "sim/disk_kind.h"
 #include "sim/engine_modes.h"
@@ -12,22 +13,13 @@
 const sim_measure_info sim_measure_table[SIM_MEASURE_COUNT] = {SIM_MEASURES(ROW)};
 #undef ROW
 
-typedef struct load_write {
-    sim_us due;
-    bool is_of_load, counts;
-} load_write;
-
 typedef struct sim_meter {
     sim *t;
     bool is_on, was_on;
-    bool has_timer_by_hand, had_disk_time;
+    bool has_timer_by_hand, had_disk_time, had_stalled_disk;
     uint64_t term, elections, messages;
-    sim_outage longest, current; /* the length of `current` is not kept up to date */
-    uint64_t writes_due;
-    load_write *writes; /* by request */
-    size_t writes_n, writes_capacity;
-    sim_us *latencies;
-    size_t latencies_n, latencies_capacity;
+    sim_service service;
+    uint32_t doubted_lines[SIM_BOUND_DOUBTS];
     sim_measure_value *waits;
     size_t waits_n, waits_capacity;
     uint64_t committed; /* on any node, at any time */
@@ -50,55 +42,56 @@ static bool disks_are_instant(const sim *t)
     return true;
 }
 
-/* ---- the load ---------------------------------------------------------------------------- */
+/* ---- loads ------------------------------------------------------------------------------- */
 
-static sim_outage longest_outage(const sim_meter *m, bool stays_open)
+static bool is_meant(const sim_service_client *c, const char *name, unsigned sorts)
 {
-    const sim_us length = m->t->now - m->current.began;
-    return m->current.is_open && length > m->longest.length
-               ? (sim_outage){m->current.began, length, stays_open}
-               : m->longest;
+    return sorts & (c->reads ? SIM_READERS : SIM_WRITERS) &&
+           (!name || strcmp(c->name, name) == 0);
 }
 
-static void end_outage(sim_meter *m, bool is_acknowledged)
+sim_load_total sim_measured_loads(const sim *t, const char *name, unsigned sorts)
 {
-    m->longest = longest_outage(m, !is_acknowledged);
-    m->current = (sim_outage){0};
+    assert(t->meter);
+    sim_service *s = &t->meter->service;
+    sim_load_total total = {.client = name ? name : ""};
+    sim_service_pass(s, t->now);
+    for (size_t i = 0; i < s->clients_n; i++) {
+        const sim_service_client *c = &s->clients[i];
+        if (!is_meant(c, name, sorts))
+            continue;
+        const sim_gap gap = sim_service_longest_gap(c);
+        total.intervals += c->intervals;
+        total.unserved += c->intervals - c->served;
+        total.under_way += c->under_way;
+        total.is_incomplete |= sim_service_incomplete_gap(c).is_incomplete;
+        if (sim_gap_length(&gap) > sim_gap_length(&total.longest)) {
+            total.longest = gap;
+            total.client = c->name;
+        }
+    }
+    assert(total.under_way <= total.unserved && total.unserved <= total.intervals);
+    return total;
 }
 
-void sim_measure_write(sim *t, uint64_t request)
+void sim_measure_bound(sim *t, uint32_t line, const sim_load_total *total)
 {
-    sim_meter *m = t->meter;
-    if (!m)
-        return;
-    m->writes_due += m->is_on;
-    if (m->is_on && !m->current.is_open)
-        m->current = (sim_outage){.began = t->now, .is_open = true};
-    if (!request)
-        return;
-    m->writes = sim_pool_grow(t->pool, m->writes, &m->writes_capacity, (size_t)request + 1,
-                              sizeof *m->writes);
-    while (m->writes_n < request)
-        m->writes[m->writes_n++] = (load_write){0};
-    m->writes[m->writes_n++] = (load_write){t->now, true, m->is_on};
+    uint32_t *first =
+        &t->meter
+             ->doubted_lines[total->intervals ? SIM_BOUND_INCOMPLETE : SIM_BOUND_UNMEASURED];
+    if (!*first && (!total->intervals || total->is_incomplete))
+        *first = line;
 }
 
-void sim_measure_load_ends(sim *t)
+uint32_t sim_doubted_bound_line(const sim *t, sim_bound_doubt doubt)
+{
+    return t->meter ? t->meter->doubted_lines[doubt] : 0;
+}
+
+void sim_measure_ignore_skips(sim *t)
 {
     if (t->meter)
-        end_outage(t->meter, false);
-}
-
-static void take_success(sim_meter *m, uint64_t request)
-{
-    if (request >= m->writes_n || !m->writes[request].is_of_load)
-        return;
-    end_outage(m, true);
-    if (!m->writes[request].counts)
-        return;
-    m->latencies = sim_pool_grow(m->t->pool, m->latencies, &m->latencies_capacity,
-                                 m->latencies_n + 1, sizeof *m->latencies);
-    m->latencies[m->latencies_n++] = m->t->now - m->writes[request].due;
+        t->meter->service.ignores_skips = true;
 }
 
 /* ---- catching up ------------------------------------------------------------------------- */
@@ -177,6 +170,8 @@ void sim_measure_before_change(sim *t)
 void sim_measure_after_change(sim *t, bool is_repair)
 {
     sim_meter *m = t->meter;
+    for (sim_id id = 1; m && id <= (sim_id)t->nodes; id++)
+        m->had_stalled_disk |= sim_disk_is_held(t, id) || t->node[id].disk.slow;
     if (!m || !m->is_on || count_faults(t) == m->faults_before)
         return;
     m->catch_up.applies = m->catch_up.is_running = is_repair;
@@ -193,15 +188,13 @@ void sim_measure_after_change(sim *t, bool is_repair)
 
 #define KIND(name) (UINT64_C(1) << SIM_EVENT_##name)
 #define MEASURED_KINDS                                                                         \
-    (KIND(SECTION) | KIND(SEND) | KIND(RESPONSE) | KIND(TERM) | KIND(TIMER) | KIND(COMMIT) |   \
-     KIND(LOSS) | KIND(APPLY) | KIND(SNAPSHOT) | KIND(CONFIG) | KIND(CRASH))
+    (KIND(SECTION) | KIND(SEND) | KIND(TERM) | KIND(TIMER) | KIND(COMMIT) | KIND(LOSS) |       \
+     KIND(APPLY) | KIND(SNAPSHOT) | KIND(CONFIG) | KIND(CRASH))
 
 static void begin_section(sim_meter *m, bool prepares)
 {
     m->is_on = !prepares;
     m->was_on |= m->is_on;
-    if (prepares)
-        end_outage(m, false);
     if (prepares && m->catch_up.is_running)
         stop_catch_up(m, false);
 }
@@ -209,13 +202,12 @@ static void begin_section(sim_meter *m, bool prepares)
 static void observe(void *self, const sim_event *e)
 {
     sim_meter *m = self;
+    if (sim_service_kinds >> e->kind & 1)
+        sim_service_take(&m->service, e);
     if (e->kind == SIM_EVENT_SEND) {
         m->messages += m->is_on && !e->as.message.forged;
     } else if (e->kind == SIM_EVENT_COMMIT) {
         m->committed = e->as.range.to > m->committed ? e->as.range.to : m->committed;
-    } else if (e->kind == SIM_EVENT_RESPONSE) {
-        if (e->as.request.status == SIM_STATUS_OK)
-            take_success(m, e->as.request.id);
     } else if (e->kind == SIM_EVENT_TIMER) {
         m->has_timer_by_hand |= m->is_on && !m->t->timed && e->as.timer.timer != SIM_TIMER_WAKE;
     } else if (e->kind == SIM_EVENT_TERM && e->as.term.to > m->term) {
@@ -227,7 +219,7 @@ static void observe(void *self, const sim_event *e)
         m->committed =
             e->as.loss.regained > e->as.loss.kept ? e->as.loss.regained : e->as.loss.kept;
         m->catch_up.index = m->catch_up.index < m->committed ? m->catch_up.index : m->committed;
-    } else if (m->catch_up.is_running) {
+    } else if (m->catch_up.is_running && MEASURED_KINDS >> e->kind & 1) {
         if (e->state.changed & SIM_STATE_APPLIED && e->state.applied >= m->catch_up.index)
             m->catch_up.arrived |= sim_one(e->node);
         check_catch_up(m);
@@ -240,9 +232,10 @@ void sim_measure(sim *t)
         return;
     sim_meter *m = t->meter = sim_pool_alloc(t->pool, sizeof *m);
     m->t = t;
+    m->service.pool = t->pool;
     for (const sim_node *n = t->node + 1; n <= t->node + t->nodes; n++)
         m->term = n->view.term > m->term ? n->view.term : m->term;
-    sim_sample(t, (sim_observer){observe, m}, MEASURED_KINDS);
+    sim_sample(t, (sim_observer){observe, m}, MEASURED_KINDS | sim_service_kinds);
 }
 
 void sim_measure_wait(sim *t, uint32_t line, sim_us began, bool has_ended)
@@ -265,12 +258,6 @@ void sim_measure_wait(sim *t, uint32_t line, sim_us began, bool has_ended)
 
 /* ---- reading ----------------------------------------------------------------------------- */
 
-sim_outage sim_measured_outage(const sim *t)
-{
-    assert(t->meter);
-    return longest_outage(t->meter, true);
-}
-
 uint64_t sim_measured_elections(const sim *t)
 {
     return t->meter ? t->meter->elections : 0;
@@ -280,8 +267,9 @@ uint64_t sim_measures_fingerprint(const sim *t)
 {
     const sim_meter *m = t->meter;
     uint64_t hash = 0;
-    SIM_FOLD(&hash, m->term, m->elections, m->longest.length, m->current.is_open,
-             m->current.began);
+    sim_service_pass(&t->meter->service, t->now);
+    SIM_FOLD(&hash, m->term, m->elections, m->doubted_lines[SIM_BOUND_UNMEASURED],
+             m->doubted_lines[SIM_BOUND_INCOMPLETE], sim_service_fingerprint(&m->service));
     return hash;
 }
 
@@ -304,7 +292,10 @@ static uint8_t circumstances_of(const sim *t)
                               ? SIM_MEASURED_INSTANT_DISK
                           : t->has_hurried_syncs ? SIM_MEASURED_HURRIED_SYNCS
                                                  : 0;
-    return (uint8_t)(timers | disk |
+    const bool could_wait =
+        t->meter->had_stalled_disk && sim_modes_on(t->engine, SIM_MODE_OF_WAITING_WRITES) &
+                                          ~sim_modes_on(t->engine, t->options.modes);
+    return (uint8_t)(timers | disk | (could_wait ? SIM_MEASURED_ASYNC_WRITES : 0) |
                      (t->meter->has_timer_by_hand ? SIM_MEASURED_TIMER_BY_HAND : 0));
 }
 
@@ -314,26 +305,65 @@ static void add(sim_measured *to, sim_measure_kind kind, uint64_t value, bool is
         .kind = (uint8_t)kind, .value = value, .is_lower_bound = is_lower_bound};
 }
 
+static void add_latencies(const sim_service *s, const char *name, unsigned sort, bool is_cut,
+                          sim_measured *out)
+{
+    sim_us *all = NULL;
+    size_t n = 0;
+    size_t capacity = 0;
+    for (size_t i = 0; i < s->clients_n; i++) {
+        const sim_service_client *c = &s->clients[i];
+        if (!is_meant(c, name, sort) || !c->latencies_n)
+            continue;
+        all = sim_grow(all, &capacity, n + c->latencies_n, sizeof *all);
+        memcpy(all + n, c->latencies, c->latencies_n * sizeof *all);
+        n += c->latencies_n;
+    }
+    if (!all)
+        return;
+    qsort(all, n, sizeof *all, compare_times);
+    if (!is_cut) /* the median of a part of the run is no bound for the whole */
+        add(out, sort == SIM_READERS ? SIM_MEASURE_READ_LATENCY : SIM_MEASURE_WRITE_LATENCY,
+            (all[(n - 1) / 2] + all[n / 2]) / 2, false);
+    if (sort == SIM_WRITERS)
+        add(out, SIM_MEASURE_SLOWEST_WRITE, all[n - 1], is_cut);
+    free(all);
+}
+
+static void add_loads(const sim *t, const char *name, bool is_cut, sim_measured *out)
+{
+    const size_t first = out->n;
+    const sim_load_total all = sim_measured_loads(t, name, SIM_WRITERS | SIM_READERS);
+    if (!all.intervals)
+        return;
+    add(out, SIM_MEASURE_OUTAGE, sim_gap_length(&all.longest), all.is_incomplete || is_cut);
+    for (unsigned sort = SIM_WRITERS; sort <= SIM_READERS; sort++) {
+        const sim_load_total total = sim_measured_loads(t, name, sort);
+        if (total.intervals)
+            add(out,
+                sort == SIM_READERS ? SIM_MEASURE_UNSERVED_READS : SIM_MEASURE_UNSERVED_WRITES,
+                total.unserved, is_cut);
+        add_latencies(&t->meter->service, name, sort, is_cut, out);
+    }
+    assert(!name || strlen(name) < SIM_LOAD_NAME_BYTES);
+    for (size_t i = first; name && i < out->n; i++)
+        memcpy(out->at[i].client, name, strlen(name) + 1);
+}
+
 const sim_measured *sim_measures_read(const sim *t, bool has_failed, bool is_cut,
                                       sim_arena *arena)
 {
     const sim_meter *m = t->meter;
-    assert(m && m->latencies_n <= m->writes_due);
+    assert(m);
     sim_measured *out = sim_arena_take(arena, sizeof *out);
-    out->at = sim_arena_take(arena, (m->waits_n + SIM_MEASURE_COUNT) * sizeof *out->at);
+    const size_t most = m->waits_n + ((m->service.clients_n + 1) * SIM_MEASURE_COUNT);
+    out->at = sim_arena_take(arena, most * sizeof *out->at);
     for (out->n = 0; out->n < m->waits_n; out->n++)
         out->at[out->n] = m->waits[out->n];
-    const sim_outage outage = sim_measured_outage(t);
-    const size_t served = m->latencies_n;
-    if (m->writes_due) {
-        add(out, SIM_MEASURE_OUTAGE, outage.length, outage.is_open || is_cut);
-        add(out, SIM_MEASURE_UNSERVED_WRITES, m->writes_due - served, is_cut);
-    }
-    if (served && !is_cut) { /* the median of a part of the run is no bound for the whole */
-        qsort(m->latencies, served, sizeof *m->latencies, compare_times);
-        add(out, SIM_MEASURE_WRITE_LATENCY,
-            (m->latencies[(served - 1) / 2] + m->latencies[served / 2]) / 2, false);
-    }
+    add_loads(t, NULL, is_cut, out);
+    for (size_t i = 0; i < m->service.clients_n; i++)
+        if (*m->service.clients[i].name)
+            add_loads(t, m->service.clients[i].name, is_cut, out);
     if (m->was_on)
         add(out, SIM_MEASURE_ELECTIONS, m->elections, is_cut);
     if (m->catch_up.applies && m->catch_up.is_running)

@@ -161,6 +161,8 @@ static void read_report(sim *t, const sim_report *r)
 {
     sim_client *c = client_of(t, r->request);
     switch (r->kind) {
+    case SIM_REPORT_RESPONSE:
+        break;
     case SIM_REPORT_OPENED:
         if (c->session)
             break; /* by an earlier attempt: this one is of no use to anybody */
@@ -184,7 +186,7 @@ static void read_report(sim *t, const sim_report *r)
         break;
     case SIM_REPORT_REFUSED:
         c->leader = r->leader;
-        if (r->leader && r->leader != r->node && c->hops++ < t->nodes)
+        if (sim_follows_redirect(t, r->node, r->leader, &c->hops))
             attempt(t, c, r->leader, r->cause);
         break;
     }
@@ -195,7 +197,10 @@ void sim_clients_read(sim *t)
     sim_report_ring *r = &t->reports;
     while (r->first != r->last && !t->violation.invariant) {
         const sim_report next = *SIM_RING_AT(r, r->first++); /* the ring may grow meanwhile */
-        read_report(t, &next);
+        if (next.kind == SIM_REPORT_RESPONSE)
+            sim_named_loads_read(t, &next);
+        else
+            read_report(t, &next);
     }
 }
 

@@ -5,6 +5,7 @@
 #include "sim/fingerprint.h"
 #include "sim/base/fold.h"
 #include "sim/base/ring.h"
+#include "sim/client/client.h"
 #include "sim/control/control.h"
 #include "sim/measures.h"
 #include "sim/node/node.h"
@@ -308,8 +309,8 @@ uint64_t sim_fingerprint(const sim *t, const sim_fingerprint_scope *scope)
             SIM_FOLD(&h.hash, backup->history);
         SIM_FOLD(&h.hash, backup->extras ? sim_extras_fingerprint(backup->extras, 0) : 0);
     }
-    if (t->load.every)
-        SIM_FOLD(&h.hash, t->load.due - t->now, t->load.nodes);
+    if (t->loads_n)
+        SIM_FOLD(&h.hash, sim_loads_fingerprint(t));
     if (t->meter)
         SIM_FOLD(&h.hash, sim_measures_fingerprint(t));
     fold_network(&h);

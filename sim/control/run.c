@@ -84,6 +84,8 @@ static void begin_timed(sim *t)
         sim_notifications_schedule(t, &t->node[id]);
     }
     sim_clients_schedule(t);
+    if (t->has_named_load)
+        sim_named_loads_schedule(t);
 }
 
 /* False: the record was stale, nothing happened. */
@@ -118,6 +120,8 @@ static bool run_scheduled(sim *t, const sim_scheduled *e, sim_limit *limit)
         return true;
     case SIM_SCHEDULED_CLIENT:
         return sim_client_due(t, e);
+    case SIM_SCHEDULED_LOAD:
+        return sim_named_load_due(t, e);
     case SIM_SCHEDULED_WAKE: /* one without effect does not count toward the limit */
         return sim_wake_due(t, e) && sim_input_wake(t, sim_node_at(t, (sim_id)e->who));
     }
@@ -161,14 +165,13 @@ static timed_end run_timed(sim *t, sim_us end, sim_until_fn *until, void *self,
     begin_timed(t);
     timed_end result = TIMED_OVER;
     while (result == TIMED_OVER) {
-        /* A timer that was fired by hand can have moved the clock past the load's time. */
-        const sim_us due = t->load.due > t->now ? t->load.due : t->now;
-        const bool has_write = t->load.every && due < end;
+        const sim_us due = t->loads_n ? sim_loads_due(t) : SIM_US_MAX;
+        const bool has_write = due < end;
         result = run_schedule(t, has_write ? due : end, until, self, &limit, error);
         if (!has_write || result != TIMED_OVER)
             break;
         t->now = due;
-        sim_load_propose(t);
+        sim_loads_begin_interval(t);
         if (!sim_finish(t, error) || !sim_limit_count(t, &limit, error))
             result = TIMED_FAILED;
         else if (until && until(self))
@@ -177,7 +180,7 @@ static timed_end run_timed(sim *t, sim_us end, sim_until_fn *until, void *self,
     if (result == TIMED_OVER && t->now < end)
         t->now = end;
     /* An outage grows without any event. */
-    if (result == TIMED_OVER && t->load.every && until && until(self))
+    if (result == TIMED_OVER && t->loads_n && until && until(self))
         result = TIMED_HELD;
     t->timed = false;
     sim_limit_end(&limit);

@@ -26,7 +26,8 @@ typedef enum sim_scheduled_kind {
     SIM_SCHEDULED_DISK,
     SIM_SCHEDULED_CLIENT,
     SIM_SCHEDULED_PERSISTED,
-    SIM_SCHEDULED_WAKE
+    SIM_SCHEDULED_WAKE,
+    SIM_SCHEDULED_LOAD,
 } sim_scheduled_kind;
 
 typedef struct sim_scheduled {

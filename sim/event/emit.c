@@ -64,6 +64,9 @@ uint64_t sim_rare_value(const sim_event *n)
     case SIM_EVENT_PROCEED:
         return sim_pair(sim_text_value(n->as.thread.thread),
                         sim_text_value(n->as.thread.place));
+    case SIM_EVENT_CLIENT:
+        return sim_pair(sim_pair(sim_text_value(n->as.client.name), n->as.client.id),
+                        sim_pair(n->as.client.outcome, n->as.client.server));
     case SIM_EVENT_LOSS:
         return sim_pair(n->as.loss.kept, sim_pair(n->as.loss.last, n->as.loss.regained));
     case SIM_EVENT_TIMER:

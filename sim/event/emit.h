@@ -131,6 +131,7 @@ SIM_INLINE uint64_t sim_kind_value(const sim *t, const sim_event *n)
     case SIM_EVENT_PREEMPT:
     case SIM_EVENT_PROCEED:
     case SIM_EVENT_LOSS:
+    case SIM_EVENT_CLIENT:
     case SIM_EVENT_COUNT:
         break;
     }

@@ -37,6 +37,7 @@ static const char *const disk_ops[] = {SIM_DISK_OPS(SIM_NAME) NULL};
 static const char *const disk_subjects[] = {SIM_DISK_SUBJECTS(SIM_NAME) NULL};
 static const char *const snapshot_ops[] = {SIM_SNAPSHOT_OPS(SIM_NAME) NULL};
 static const char *const verbs[] = {SIM_VERBS(SIM_NAME) NULL};
+static const char *const client_outcomes[] = {SIM_CLIENT_OUTCOMES(SIM_NAME) NULL};
 static const char *const hows[] = {SIM_HOWS(SIM_NAME) NULL};
 static const char *const command_ops[] = {SIM_COMMAND_OPS(SIM_NAME) NULL};
 #undef SIM_NAME
@@ -114,7 +115,13 @@ const sim_event_info sim_event_table[SIM_EVENT_COUNT] = {
         MAY("name", TEXT, command.name, "let: the name that its nodes get", EXTRA),
         MAY("loss", TEXT, command.loss, "link: the share of messages lost from now on", EXTRA),
         MAY("latency", TEXT, command.latency, "link: the new range, or default", EXTRA),
-        MAY("options", TEXT, command.options, "the options that its nodes get", EXTRA)),
+        MAY("options", TEXT, command.options, "the options that its nodes get", EXTRA),
+        MAY("load", TEXT, command.load, "load: its name", EXTRA),
+        MAY("every_us", NUMBER, command.every_us, "load: its interval", EXTRA),
+        MAY("timeout_us", NUMBER, command.timeout_us, "load: how long it waits for an answer", EXTRA),
+        MAY("site", NODE, command.site, "load: the node whose links it shares", EXTRA),
+        MAY("reads", YESNO, command.reads, "load: it reads instead of writing", EXTRA),
+        MAY("off", YESNO, command.ends_load, "load: it ends; without a name, all loads do", EXTRA)),
     KIND(TIMER, timer, "A timer of the node fires.",
         VALUE("timer", WORD, timer.timer, "which timer; wake: a wake-up that had an effect", .words = timers),
         MAY("ignored", TEXT, timer.ignored, "why it had no effect", EXPLAINS)),
@@ -284,6 +291,13 @@ const sim_event_info sim_event_table[SIM_EVENT_COUNT] = {
         WRITES(requests, "the name or number of each acknowledged write that is given up"),
         WRITES(commands, "for each write: its command"),
         WRITES(entries, "for each write: its entry")),
+    KIND(CLIENT, client, "A request of a named load ends for its client, or is lost on the way.",
+        VALUE("name", TEXT, client.name, "the load's name"),
+        VALUE("outcome", WORD, client.outcome, "unknown: the server cannot tell; down: it is "
+              "crashed; after a cut, the client still waits for its timeout", .words = client_outcomes),
+        VALUE("server", NODE, client.server, "the server that it has asked last"),
+        MAY("id", NUMBER, client.id, "the request of that attempt; absent: no server has taken it"),
+        VALUE("began_us", NUMBER, client.began_us, "the time of its first attempt")),
 };
 
 /* In the order of the SIM_STATE_ bits. */

@@ -49,7 +49,8 @@ extern "C" {
     X(VIOLATION, "violation")                                                                  \
     X(PREEMPT, "preempt")                                                                      \
     X(PROCEED, "proceed")                                                                      \
-    X(LOSS, "loss")
+    X(LOSS, "loss")                                                                            \
+    X(CLIENT, "client")
 #define SIM_NAME(name, text) SIM_EVENT_##name,
 typedef enum sim_event_kind { SIM_EVENTS(SIM_NAME) SIM_EVENT_COUNT } sim_event_kind;
 #undef SIM_NAME
@@ -75,6 +76,19 @@ typedef enum sim_drop { SIM_DROPS(SIM_NAME) SIM_DROP_COUNT } sim_drop;
     X(TIMEOUT, "timeout")
 #define SIM_NAME(name, text) SIM_STATUS_##name,
 typedef enum sim_status { SIM_STATUSES(SIM_NAME) SIM_STATUS_COUNT } sim_status;
+#undef SIM_NAME
+
+/* What became of a named load's request.  After a cut, the client still waits for its timeout. */
+#define SIM_CLIENT_OUTCOMES(X)                                                                 \
+    X(SERVED, "served")                                                                        \
+    X(REFUSED, "refused")                                                                      \
+    X(UNKNOWN, "unknown")                                                                      \
+    X(DOWN, "down")                                                                            \
+    X(TIMEOUT, "timeout")                                                                      \
+    X(REQUEST_CUT, "request_cut")                                                              \
+    X(ANSWER_CUT, "answer_cut")
+#define SIM_NAME(name, text) SIM_CLIENT_##name,
+typedef enum sim_client_outcome { SIM_CLIENT_OUTCOMES(SIM_NAME) } sim_client_outcome;
 #undef SIM_NAME
 
 /* What a note says in a recording that was imported from logs. */
@@ -354,6 +368,11 @@ typedef union sim_event_data {
         const char *options;        /* of the nodes of `on`: "pre_vote on, heartbeat 20ms" */
         sim_verb verb_id;           /* of `verb`, or else of the first word of the text */
         sim_command_op op_id;       /* of head.op */
+        /* `load`; all zero if it fails.  Without a name, `ends_load` means all loads. */
+        const char *load; /* its name, or NULL */
+        sim_us every_us, timeout_us;
+        sim_id site;
+        bool reads, ends_load;
     } command;
     struct { /* PREEMPT, PROCEED; see sim_thread_stop */
         const char *thread, *place;
@@ -371,6 +390,13 @@ typedef union sim_event_data {
         const char *const *requests, *const *commands, *const *entries;
         uint32_t requests_n, commands_n, entries_n;
     } loss;
+    struct { /* CLIENT */
+        const char *name;
+        sim_client_outcome outcome;
+        sim_id server;   /* that it has asked last */
+        uint64_t id;     /* of that attempt; 0: it has not reached a running server */
+        sim_us began_us; /* of the first attempt */
+    } client;
 } sim_event_data;
 
 typedef struct sim_event {
@@ -458,7 +484,7 @@ typedef struct sim_event_value {
 typedef struct sim_event_info {
     size_t bytes; /* of the member of sim_event_data that this kind uses */
     const char *meaning;
-    sim_event_value values[20];
+    sim_event_value values[24];
 } sim_event_info;
 
 /* The one description of each kind. Readers, writers, schemas and the reference follow it. */

@@ -224,6 +224,16 @@ uint64_t sim_request_new(sim *t, sim_request_kind kind, const sim_request_args *
     return id;
 }
 
+void sim_read_put(const sim_request_args *read, sim_text *out)
+{
+    static const char *const modes[] = {
+        [SIM_READ_INDEX] = "index", [SIM_READ_LEASE] = "lease", [SIM_READ_STALE] = "stale"};
+    sim_text_put(out, "read \"");
+    sim_text_add(out, read->query, read->query_len);
+    sim_text_put(out, "\" ");
+    sim_text_put(out, modes[read->mode]);
+}
+
 sim_record *sim_request_close(sim *t, uint64_t id, sim_status status)
 {
     sim_record *r = sim_request_record(t, id);

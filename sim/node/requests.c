@@ -31,11 +31,27 @@ static uint64_t emit_response(sim *t, uint64_t id, const sim_record *r, sim_stat
     return sim_emit(t, &n);
 }
 
+static void report(sim *t, sim_report r)
+{
+    SIM_RING_PUSH(t->pool, &t->reports, r);
+}
+
+SIM_COLD static void report_response(sim *t, uint64_t id, const sim_record *r, uint64_t seq)
+{
+    report(t, (sim_report){.kind = SIM_REPORT_RESPONSE,
+                           .leader = r->leader,
+                           .status = r->status,
+                           .request = id,
+                           .cause = seq});
+}
+
 static void respond(sim *t, uint64_t id, sim_status status, const char *answer, size_t len,
                     uint64_t cause)
 {
     const sim_record *r = sim_request_close(t, id, status);
-    emit_response(t, id, r, status, answer, len, r->leader, cause);
+    const uint64_t seq = emit_response(t, id, r, status, answer, len, r->leader, cause);
+    if (t->has_named_load)
+        report_response(t, id, r, seq);
 }
 
 /* why is static, or in the arena. */
@@ -43,11 +59,6 @@ static void respond_why(sim *t, uint64_t id, sim_status status, const char *why,
 {
     record(t, id)->answer = why;
     respond(t, id, status, why, strlen(why), cause);
-}
-
-static void report(sim *t, sim_report r)
-{
-    SIM_RING_PUSH(t->pool, &t->reports, r);
 }
 
 /* Nothing comes of it on this node: that is the answer, but for a client with a session, who

@@ -130,9 +130,7 @@ SIM_NOINLINE static sim_claim claim_by_names(const sim *t, const sim_message *m)
 
 SIM_INLINE sim_us choose_latency(sim *t, const sim_message *m)
 {
-    const sim_link_quality *quality = sim_link_quality_at(t, m->from, m->to);
-    const sim_range *range =
-        SIM_LIKELY(!quality) || !quality->has_latency ? &t->options.latency : &quality->latency;
+    const sim_range *range = sim_link_latency(t, m->from, m->to);
     return sim_choose(t, SIM_CHOOSE_LATENCY, m->from, range->low, range->high);
 }
 

@@ -5,12 +5,12 @@ It shares no code with the observer, and works from the definitions in docs/meas
 import csv
 import json
 import random
-import re
-import statistics
 from pathlib import Path
+from unittest.mock import ANY
 
 import pytest
 from harness import ROOT
+from load_account import clients_of, ranges_of
 
 FAULTS = [
     ("isolate X", "heal"), ("crash X", "restart all"), ("pause X", "resume all"),
@@ -37,30 +37,12 @@ def random_scenario(seed):
     return "\n".join([*lines, ""])
 
 
-def microseconds(text):
-    return int(re.search(r"every (\d+)ms", text)[1]) * 1000
-
-
-def measures_of_load(events, start, end):
-    loads = [e for e in events if e["kind"] == "command" and e["verb"] == "load"]
-    asked = {e["id"]: e for e in events if e["kind"] == "request" and e["command"] == "add 1"}
-    answers = [e for e in events if e["kind"] == "response" and e["id"] in asked]
-    acks = [e for e in answers if e["status"] == "ok"]
-    due, outages = 0, []
-    for load, stop in zip(loads, [*(e["at_us"] for e in loads[1:]), end]):
-        if load["text"] == "load off":
-            continue
-        later = [e for e in loads if e["seq"] > load["seq"]]
-        off = next((e["at_us"] for e in later if e["text"] == "load off"), end)
-        for at in range(load["at_us"], stop, microseconds(load["text"])):
-            if at >= start["at_us"]:
-                due += 2 if " to " in load["text"] else 1
-                ack = next((e["at_us"] for e in acks if at < e["at_us"] <= off), None)
-                outages.append(((ack or off) - at, ack is not None))
-    counted = [e for e in acks if asked[e["id"]]["seq"] > start["seq"]]
-    took = [e["at_us"] - asked[e["id"]]["at_us"] for e in counted]
-    result = {"outage": max(outages), "unserved_writes": (due - len(took), True)} if due else {}
-    return result | ({"write_latency": (int(statistics.median(took)), True)} if took else {})
+def measures_of_load(events):
+    clients = clients_of(events)
+    # test_random_loads.py checks which outages without an end are incomplete.
+    has_ended = all(is_served for _, _, is_served in clients[""].gaps())
+    return {name: (value, True if has_ended or name != "outage" else ANY)
+            for name, (value, _) in ranges_of(clients).items()}
 
 
 def catch_up(events, nodes, end):
@@ -89,7 +71,7 @@ def measures_of(lines):
     return {
         **{f"await:{e['line']}": (after["at_us"] - e["at_us"], True)
            for e, after in zip(commands, commands[1:]) if e["verb"] == "await"},
-        **measures_of_load(events, start, end),
+        **measures_of_load(events),
         "elections": (highest_term(events) - highest_term(events[:start["seq"]]), True),
         "catch_up": catch_up(events, header["nodes"], end),
         "messages": (sum(e["kind"] == "send" for e in measured), True),

@@ -79,6 +79,7 @@ scenario_overrides branch_run_overrides(const trace_header *header)
                                 .counts_replaced_entries = is_old,
                                 .shares_seeds = is_old,
                                 .guesses_outcomes = is_old,
+                                .ignores_skips = strncmp(header->program, "0.7.", 4) == 0,
                                 .tears_evenly = strncmp(header->program, "0.6.", 4) == 0};
 }
 

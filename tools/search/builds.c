@@ -209,6 +209,9 @@ static void measure_on(sim *cluster, const scenario *s, const scenario_overrides
     count_requests(cluster, out);
     const sim_measured *all = outcome.measured;
     for (size_t i = 0; out->is_whole && i < all->n; i++) {
+        /* The slowest write would only repeat each finding about the outage. */
+        if (*all->at[i].client || all->at[i].kind == SIM_MEASURE_SLOWEST_WRITE)
+            continue;
         out->has[all->at[i].kind] = true;
         out->values[all->at[i].kind] = all->at[i];
     }

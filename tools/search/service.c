@@ -23,7 +23,8 @@ static const uint64_t floors[SIM_MEASURE_COUNT] = {
     [SIM_MEASURE_AWAIT] = 2000,          [SIM_MEASURE_OUTAGE] = 20000,
     [SIM_MEASURE_UNSERVED_WRITES] = 150, [SIM_MEASURE_WRITE_LATENCY] = 1000,
     [SIM_MEASURE_ELECTIONS] = 25,        [SIM_MEASURE_CATCH_UP] = 10000,
-    [SIM_MEASURE_MESSAGES] = 1000,
+    [SIM_MEASURE_MESSAGES] = 1000,       [SIM_MEASURE_UNSERVED_READS] = 150,
+    [SIM_MEASURE_READ_LATENCY] = 1000,
 };
 
 /* That one build has the higher values of a measure. */

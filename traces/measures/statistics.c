@@ -6,9 +6,18 @@
 #include <stdlib.h>
 #include <string.h>
 
-static uint64_t rank_of(unsigned kind, uint32_t line)
+measure_key measure_key_of(const sim_measure_value *v)
 {
-    return (uint64_t)kind << 32 | line;
+    return (measure_key){(sim_measure_kind)v->kind, v->line, v->client};
+}
+
+static int compare_keys(measure_key a, measure_key b)
+{
+    if (a.kind != b.kind)
+        return a.kind < b.kind ? -1 : 1;
+    if (a.line != b.line)
+        return a.line < b.line ? -1 : 1;
+    return strcmp(a.client ? a.client : "", b.client ? b.client : "");
 }
 
 static int compare_numbers(const void *one, const void *other)
@@ -22,9 +31,8 @@ static int compare_values(const void *one, const void *other)
 {
     const sim_measure_value *a = one;
     const sim_measure_value *b = other;
-    const uint64_t ranks[] = {rank_of(a->kind, a->line), rank_of(b->kind, b->line)};
-    return ranks[0] != ranks[1] ? compare_numbers(ranks, ranks + 1)
-                                : compare_numbers(&a->seed, &b->seed);
+    const int order = compare_keys(measure_key_of(a), measure_key_of(b));
+    return order ? order : compare_numbers(&a->seed, &b->seed);
 }
 
 void measurement_sort(const measurement *m)
@@ -34,13 +42,14 @@ void measurement_sort(const measurement *m)
             qsort(s->values, s->values_n, sizeof *s->values, compare_values);
 }
 
-/* The position of the first value with at least this rank. */
-static size_t position_of(const measure_series *s, uint64_t rank)
+/* Where the values of this measure begin, or end. */
+static size_t position_of(const measure_series *s, measure_key key, bool is_end)
 {
     size_t low = 0;
     for (size_t high = s->values_n; low < high;) {
         const size_t middle = low + ((high - low) / 2);
-        if (rank_of(s->values[middle].kind, s->values[middle].line) < rank)
+        const int order = compare_keys(measure_key_of(&s->values[middle]), key);
+        if (order < 0 || (is_end && !order))
             low = middle + 1;
         else
             high = middle;
@@ -50,13 +59,12 @@ static size_t position_of(const measure_series *s, uint64_t rank)
 
 bool measure_key_next(const measurement *m, measure_key *key)
 {
-    const uint64_t least = rank_of(key->kind, key->line) + 1;
+    const measure_key previous = *key;
     key->kind = SIM_MEASURE_COUNT;
     for (const measure_series *s = m->series; s < m->series + m->series_n; s++) {
-        const size_t i = position_of(s, least);
-        if (i < s->values_n &&
-            rank_of(s->values[i].kind, s->values[i].line) < rank_of(key->kind, key->line))
-            *key = (measure_key){(sim_measure_kind)s->values[i].kind, s->values[i].line};
+        const size_t i = position_of(s, previous, true);
+        if (i < s->values_n && compare_keys(measure_key_of(&s->values[i]), *key) < 0)
+            *key = measure_key_of(&s->values[i]);
     }
     return key->kind != SIM_MEASURE_COUNT;
 }
@@ -64,6 +72,8 @@ bool measure_key_next(const measurement *m, measure_key *key)
 void measure_key_put(measure_key key, sim_text *out)
 {
     sim_text_put(out, sim_measure_table[key.kind].name);
+    if (key.client && *key.client)
+        sim_text_format(out, ":%s", key.client);
     if (!key.line)
         return;
     sim_text_char(out, ':');
@@ -72,8 +82,8 @@ void measure_key_put(measure_key key, sim_text *out)
 
 measure_sample measure_sample_of(const measure_series *series, measure_key key)
 {
-    const size_t first = position_of(series, rank_of(key.kind, key.line));
-    const size_t end = position_of(series, rank_of(key.kind, key.line) + 1);
+    const size_t first = position_of(series, key, false);
+    const size_t end = position_of(series, key, true);
     assert(end - first <= series->runs);
     const size_t bytes = ((size_t)series->runs + 1) * sizeof(uint64_t);
     measure_sample s = {.complete = sim_alloc(bytes), .all = sim_alloc(bytes)};

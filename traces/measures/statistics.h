@@ -10,11 +10,13 @@
 typedef struct measure_key {
     sim_measure_kind kind;
     uint32_t line;
+    const char *client; /* NULL or "": all loads */
 } measure_key;
 
+measure_key measure_key_of(const sim_measure_value *v); /* it points into the value */
 /* Moves to the next measure that some series has.  Start with zero.  False: there is none. */
 bool measure_key_next(const measurement *m, measure_key *key);
-void measure_key_put(measure_key key, sim_text *out); /* "await:8", "outage" */
+void measure_key_put(measure_key key, sim_text *out); /* "await:8", "outage:alice" */
 
 typedef struct measure_sample {
     uint64_t *complete, *all; /* ascending; counts are in hundredths; a missing value is 0 */

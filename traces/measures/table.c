@@ -8,9 +8,9 @@ enum { NAME_COLUMNS = 15, LABEL_COLUMNS_MAX = 36, CELL_COLUMNS = 8 };
 
 typedef struct table {
     const measurement *m;
-    int label_columns;
+    int name_columns, label_columns;
     uint64_t runs; /* of the longest series */
-    bool has_incomplete;
+    bool has_incomplete, has_medians;
     bool shortens_labels;
     sim_text *out;
 } table;
@@ -45,6 +45,13 @@ static void put_label(const table *t, int indent, const char *label)
 
 static void choose_widths(table *t)
 {
+    for (measure_key key = {0}; measure_key_next(t->m, &key);) {
+        sim_text name = {0};
+        measure_key_put(key, &name);
+        t->name_columns = (int)name.len > t->name_columns ? (int)name.len : t->name_columns;
+        sim_text_free(&name);
+    }
+    t->label_columns = t->m->series_n > 1 ? NAME_COLUMNS : t->name_columns;
     const measure_series *end = t->m->series + t->m->series_n;
     for (const measure_series *s = t->m->series; s < end; s++) {
         t->shortens_labels |= strlen(s->label) + 2 > LABEL_COLUMNS_MAX;
@@ -90,6 +97,8 @@ static void put_measure(table *t, measure_key key, sim_text *commands)
     uint64_t worst_seed = 0;
     sim_text name = {0};
     measure_key_put(key, &name);
+    t->has_medians |=
+        key.kind == SIM_MEASURE_WRITE_LATENCY || key.kind == SIM_MEASURE_READ_LATENCY;
     if (m->series_n > 1)
         sim_text_format(t->out, "%s\n", name.at);
     for (const measure_series *s = m->series; s < m->series + m->series_n; s++) {
@@ -104,7 +113,7 @@ static void put_measure(table *t, measure_key key, sim_text *commands)
         measure_sample_free(&sample);
     }
     if (t->runs > 1 && worst && worst->command)
-        sim_text_format(commands, "  %-*s  %s --seed %" PRIu64 "\n", NAME_COLUMNS, name.at,
+        sim_text_format(commands, "  %-*s  %s --seed %" PRIu64 "\n", t->name_columns, name.at,
                         worst->command, worst_seed);
     sim_text_free(&name);
 }
@@ -162,6 +171,9 @@ void measure_put_circumstances(const measurement *m, sim_text *out)
         {SIM_MEASURED_HURRIED_SYNCS,
          "Commits ended syncs early, because this binding cannot wait for one. "
          "Real times can be longer."},
+        {SIM_MEASURED_ASYNC_WRITES,
+         "Writes were asynchronous, so a node went on while its disk stalled. To make it wait, "
+         "add \"" SIM_MODE_OF_WAITING_WRITES "\" to the option modes."},
         {SIM_MEASURED_TIMER_BY_HAND, "A command fired a timer by hand."},
     };
     for (size_t i = 0; i < sizeof rows / sizeof *rows; i++)
@@ -180,7 +192,7 @@ void measure_put_circumstances(const measurement *m, sim_text *out)
 void measurement_table(const measurement *m, sim_text *out)
 {
     static const char *const heads[MEASURE_STATISTICS] = {"median", "mean", "p99", "max"};
-    table t = {.m = m, .label_columns = NAME_COLUMNS, .out = out};
+    table t = {.m = m, .name_columns = NAME_COLUMNS, .out = out};
     choose_widths(&t);
     sim_text_format(out, "%s (%" PRIu64 " seed%s)\n", m->title, t.runs, sim_plural(t.runs));
     if (!measure_key_next(m, &(measure_key){0})) {
@@ -196,6 +208,8 @@ void measurement_table(const measurement *m, sim_text *out)
     sim_text commands = {0};
     for (measure_key key = {0}; measure_key_next(m, &key);)
         put_measure(&t, key, &commands);
+    if (t.has_medians)
+        sim_text_put(out, "A latency is the median of one run's successful requests.\n");
     measure_put_circumstances(m, out);
     if (t.has_incomplete)
         sim_text_put(
@@ -222,7 +236,7 @@ bool measurement_csv(const measurement *m, trace_sink sink)
             trace_out_u64(o, v->seed);
             trace_out_char(o, ',');
             sim_text_clear(&rest);
-            measure_key_put((measure_key){(sim_measure_kind)v->kind, v->line}, &rest);
+            measure_key_put(measure_key_of(v), &rest);
             sim_text_char(&rest, ',');
             sim_text_decimal(&rest, v->value,
                              sim_measure_table[v->kind].is_duration ? 1000 : 1);

@@ -43,6 +43,7 @@ trace_data_files += files(
   'requests.c',
   'reruns.c',
   'rules.c',
+  'service.c',
   'silences.c',
   'steps.c',
   'thread_places.c',

@@ -50,6 +50,35 @@ const char *trace_command_messages(const trace *t, const trace_event *command)
     return last && trace_node_of(t, last + 1) < 0 ? last + 1 : "";
 }
 
+void trace_complete_load(const trace *t, const trace_event *command, sim_event_data *as)
+{
+    static const char every[] = "\" every ";
+    if (trace_verb(command) != SIM_VERB_LOAD || as->command.every_us || as->command.ends_load ||
+        trace_command_failed(t, command))
+        return;
+    const char *rest = strrchr(as->text.text, '"');
+    as->command.ends_load = !rest;
+    if (rest && strncmp(rest, every, strlen(every)) == 0) {
+        rest += strlen(every);
+        (void)sim_parse_us(rest, strcspn(rest, " "), &as->command.every_us);
+    }
+}
+
+sim_us trace_end_us(const trace *t)
+{
+    const trace_event *command = trace_last_command(t);
+    const sim_us last = t->events_n ? t->events[t->events_n - 1].at_us : 0;
+    if (!command || !t->complete || t->violated || strcmp(t->footer.result, "passed") != 0 ||
+        (trace_verb(command) != SIM_VERB_ADVANCE && trace_verb(command) != SIM_VERB_NEVER))
+        return last;
+    const char *blank = strrchr(command->as->text.text, ' ');
+    sim_us span = 0;
+    return blank && sim_parse_us(blank + 1, strlen(blank + 1), &span) &&
+                   command->at_us + span > last
+               ? command->at_us + span
+               : last;
+}
+
 /* ---- conditions ---- */
 
 typedef const char *const *words;

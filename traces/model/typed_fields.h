@@ -23,6 +23,10 @@ sim_command_op trace_command_op(const trace_event *command);
 bool trace_command_is_resolved(const trace *t, const trace_event *command);
 /* Whether it was skipped, or has ended the run.  It may still have done a part of its work. */
 bool trace_command_failed(const trace *t, const trace_event *command);
+/* Adds `every_us` or `ends_load` to a copy of a command's values, if it is a `load` of 0.7.0. */
+void trace_complete_load(const trace *t, const trace_event *command, sim_event_data *as);
+/* When the run ended.  After a final `advance`, that is later than its last event. */
+sim_us trace_end_us(const trace *t);
 /* The line that sets this option for the cluster, or 0, if the header has no `option_lines`. */
 uint32_t trace_option_line_in_source(const trace *t, const char *name);
 /* Whether the engine reports what its library's state machine gets.  Before 0.5.0, the header

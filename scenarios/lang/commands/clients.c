@@ -2,7 +2,6 @@
 #include "scenarios/lang/commands/commands.h"
 #include "scenarios/lang/hints/mending.h"
 #include "sim/base/input.h"
-#include "sim/load.h"
 
 #include <string.h>
 
@@ -94,29 +93,6 @@ static bool run_propose(lang_run *r, const lang_args *a)
         r, a, sim_propose(r->t, r->node, a->text, a->len, lang_request_name(r, a), &r->error));
 }
 
-static bool parse_load(lang_parser *p, lang_args *out)
-{
-    if (lang_take_if(p, "off"))
-        return lang_parse_done(p);
-    p->s->has_load = true;
-    if (!parse_write(p, out) || !lang_need_word(p, "every") ||
-        !lang_parse_us(p, "the interval", &out->us))
-        return false;
-    if (!out->us)
-        return lang_mistake(p, &p->tokens[p->at - 1], "write, for instance: every 10ms",
-                            "the interval must be longer than 0");
-    const uint32_t first = p->at;
-    return (!lang_take_if(p, "to") ||
-            (lang_parse_nodes(p, &out->nodes) && lang_optional(p, first))) &&
-           lang_parse_done(p);
-}
-
-static bool run_load(lang_run *r, const lang_args *a)
-{
-    sim_load(r->t, a->text, a->len, a->us, r->nodes);
-    return true;
-}
-
 static bool parse_client(lang_parser *p, const char **out)
 {
     const lang_token *t = lang_need(p, "the name of a client");
@@ -173,7 +149,8 @@ static bool run_retry(lang_run *r, const lang_args *a)
     return sim_retry(r->t, id, r->to, &r->error);
 }
 
-static bool parse_read(lang_parser *p, lang_args *out)
+/* next: the word that may follow instead of a kind. */
+static bool parse_read_kind(lang_parser *p, const char *next, lang_args *out)
 {
     static const char *const modes[] = {
         [SIM_READ_INDEX] = "index",
@@ -182,16 +159,38 @@ static bool parse_read(lang_parser *p, lang_args *out)
         NULL,
     };
     uint32_t mode = SIM_READ_INDEX;
-    if (!lang_parse_asked(p, &out->nodes) || !parse_command(p, "the query", out))
-        return false;
     const uint32_t first = p->at;
-    if (lang_peek(p) && !lang_next_is(p, "as") &&
+    if (lang_peek(p) && !lang_next_is(p, next) &&
         !lang_choose(p, lang_take(p), modes, &mode, NULL, "there is no read"))
         return false;
     lang_optional(p, first);
     out->mode = (uint8_t)mode;
     out->needs = sim_read_needs((sim_read_mode)mode);
-    return lang_parse_at_as(p, out, NULL);
+    return true;
+}
+
+static bool parse_read(lang_parser *p, lang_args *out)
+{
+    return lang_parse_asked(p, &out->nodes) && parse_command(p, "the query", out) &&
+           parse_read_kind(p, "as", out) && lang_parse_at_as(p, out, NULL);
+}
+
+/* A single wrong command can be a test of the application.  A load of them is hardly meant. */
+bool lang_parse_steady_request(lang_parser *p, bool reads, lang_args *out)
+{
+    const sim_app *app = p->s->config.app;
+    if (!(reads ? parse_command(p, "the query", out) : parse_write(p, out)))
+        return false;
+    const lang_token *t = &p->tokens[p->at - 1];
+    if (!p->dry && !p->has_suggested_app && !app_understands(app, out))
+        lang_warn_in_runs(
+            p->diags, (lang_place){p->line, t->column, t->width, p->frame},
+            lang_format(p->arena, "write, for instance: \"%s\"", lang_app_example(p, reads)),
+            lang_format(p->arena,
+                        "the application '%s' does not understand this load, and answers each "
+                        "request with an error",
+                        app->name));
+    return !reads || parse_read_kind(p, "every", out);
 }
 
 static bool run_read(lang_run *r, const lang_args *a)
@@ -225,24 +224,6 @@ const scenario_command_info lang_client_commands[] = {
      .ops = &(const lang_ops){.role = SCENARIO_ROLE_REQUEST,
                               .parse = parse_propose,
                               .run = run_propose}},
-    {.name = "load",
-     .forms = "load \"command\" every DURATION [to NODES]\nload off",
-     .summary = "Starts a steady client, which proposes once in each interval while time flows.",
-     .text = "It lasts until `load off` or the next `load`. Each write goes to every node that "
-             "NODES means at this line, or else to the leader with the highest term. Without a "
-             "leader, that write is unserved. The client never retries. It finds a new leader at "
-             "once, so real clients wait longer. See `outage`, and `wavetank run --measure`.",
-     .example = "cluster 3\n"
-                "elect n1\n"
-                "load \"add 1\" every 100ms\n"
-                "advance 1s\n"
-                "load off\n"
-                "advance 1s\n"
-                "expect all state \"10\"\n",
-     .guesses = LANG_GUESSES({"workload traffic", "load {\"add 1\"} every {10ms}", NULL}),
-     .ops = &(const lang_ops){.role = SCENARIO_ROLE_REQUEST,
-                              .parse = parse_load,
-                              .run = run_load}},
     {.name = "request",
      .forms = "request CLIENT \"command\" [to NODE] [as NAME]",
      .summary = "Submits a command from a client with a session (thesis 6.3).",
@@ -255,9 +236,8 @@ const scenario_command_info lang_client_commands[] = {
                 "request alice \"add 1\" as one\n"
                 "settle\n"
                 "expect one ok \"1\"\n",
-     .guesses = LANG_GUESSES(
-         {"client clients session client-request client-write request",
-          "request alice {\"add 1\"}", NULL}),
+     .guesses = LANG_GUESSES({"client clients session client-request client-write request",
+                              "request alice {\"add 1\"}", NULL}),
      .ops = &(const lang_ops){.role = SCENARIO_ROLE_REQUEST,
                               .parse = parse_request,
                               .run = run_request}},
@@ -297,13 +277,12 @@ const scenario_command_info lang_client_commands[] = {
                 "settle\n"
                 "expect answer ok \"3\"\n",
      .guesses = LANG_GUESSES(
-         {"read get query lookup read-index linearizable-read",
-          "read {leader} {\"get\"}", NULL},
+         {"read get query lookup read-index linearizable-read", "read {leader} {\"get\"}",
+          NULL},
          {"linearizable strong quorum-read", "read {leader} {\"get\"} *index*", NULL},
          {"lease-read", "read {leader} {\"get\"} *lease*", NULL},
          {"stale-read local-read local dirty", "read {n1} {\"get\"} *stale*", NULL}),
-     .ops = &(const lang_ops){.role = SCENARIO_ROLE_REQUEST,
-                              .parse = parse_read,
-                              .run = run_read}},
+     .ops = &(
+         const lang_ops){.role = SCENARIO_ROLE_REQUEST, .parse = parse_read, .run = run_read}},
     {0},
 };

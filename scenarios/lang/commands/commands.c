@@ -11,7 +11,8 @@ const scenario_group scenario_commands[] = {
     {"Links and nodes", lang_link_commands}, {"Links and nodes", lang_clock_commands},
     {"Links and nodes", lang_recovery_commands}, {"Timers", lang_timer_commands},
     {"Threads", lang_thread_commands},       {"Raft administration", lang_admin_commands},
-    {"Clients", lang_client_commands},       {"Time", lang_time_commands},
+    {"Clients", lang_client_commands},       {"Clients", lang_load_commands},
+    {"Time", lang_time_commands},
     {"Expectations", lang_expect_commands},  {"Inspection", lang_show_commands},
     {"Repeat", lang_block_commands},         {NULL, NULL},
 };

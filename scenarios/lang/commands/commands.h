@@ -10,7 +10,7 @@ extern const scenario_command_info lang_describe_commands[], lang_setup_commands
     lang_expect_commands[], lang_block_commands[], lang_with_commands[],
     lang_converge_commands[], lang_show_commands[], lang_let_commands[],
     lang_link_quality_commands[], lang_thread_commands[], lang_recovery_commands[],
-    lang_clock_commands[];
+    lang_clock_commands[], lang_load_commands[];
 
 /* The first `preempt` or `proceed`, or NULL. */
 const lang_step *lang_first_thread_step(const scenario *s);
@@ -23,6 +23,11 @@ void lang_members_finish(lang_parser *p); /* somebody votes */
 void lang_presets_finish(lang_parser *p); /* whoever voted did so in a term */
 /* The same, when there was no mistake: a cluster that can be left without a leader. */
 void lang_warn_of_half_cut_links(lang_parser *p);
+void lang_warn_of_replaced_loads(lang_parser *p);
+void lang_warn_of_reset_latencies(lang_parser *p);
+
+/* clients.c: the text of a load's request, and the kind of a read. */
+bool lang_parse_steady_request(lang_parser *p, bool reads, lang_args *out);
 
 /* options.c */
 bool lang_parse_option(lang_parser *p, lang_args *out);

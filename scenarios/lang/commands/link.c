@@ -1,6 +1,7 @@
 /* link.c - `link`: lossy and slow links. */
 #include "scenarios/lang/commands/commands.h"
 
+#include <inttypes.h>
 #include <string.h>
 
 enum { ALL_PPM = 1000000, PERCENT_PPM = 10000 };
@@ -142,6 +143,37 @@ static bool run_link(lang_run *r, const lang_args *a)
                 set_link(r->t, y, x, a->own);
         }
     return true;
+}
+
+/* Latencies that a `prepare` section sets are distances.  A plain `heal` after a cut is meant
+ * to end that cut, but also moves all sites together. */
+void lang_warn_of_reset_latencies(lang_parser *p)
+{
+    const lang_step *prepared = NULL;
+    bool has_cut = false;
+    for (size_t i = 0; i < p->s->steps_n; i++) {
+        const lang_step *step = &p->s->steps[i];
+        const link_args *link =
+            step->what == lang_link_quality_commands ? step->args->own : NULL;
+        if (!prepared && link && link->latency && p->s->sections[step->section].prepare)
+            prepared = step;
+        const sim_verb verb = prepared ? sim_verb_named(step->what->name) : SIM_VERB_OTHER;
+        has_cut |=
+            verb == SIM_VERB_CUT || verb == SIM_VERB_ISOLATE || verb == SIM_VERB_PARTITION;
+        if (verb != SIM_VERB_HEAL || !step->args->all)
+            continue;
+        if (has_cut)
+            lang_warn_in_runs(
+                p->diags, lang_place_of(step->line, step->frame),
+                "to keep them, name the nodes whose cuts end, or write: heal all <-> all",
+                lang_format(
+                    p->arena,
+                    "this also resets the latencies that were prepared from line %" PRIu32
+                    " on",
+                    prepared->trace_line));
+        prepared = NULL;
+        has_cut = false;
+    }
 }
 
 const scenario_command_info lang_link_quality_commands[] = {

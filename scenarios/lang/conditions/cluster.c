@@ -19,6 +19,18 @@ static bool same_entry(const lang_run *r, sim_id a, sim_id b, uint64_t index)
            one.kind == other.kind && one.checksum == other.checksum;
 }
 
+/* The checker has compared the entries that both nodes have applied.  Without that, a wait
+ * under load would compare whole logs after each event. */
+static uint64_t agreed_up_to(const lang_run *r, sim_id a, sim_id b)
+{
+    if (r->source->agreed)
+        return r->source->agreed(r->self, a, b);
+    if (!r->t || r->s->accepts_loss || sim_violation(r->t))
+        return 0;
+    const uint64_t one = sim_applied(r->t, a), other = sim_applied(r->t, b);
+    return one < other ? one : other;
+}
+
 /* Where the logs of two nodes differ; 0: nowhere.  What a snapshot stands for is committed,
  * and so the same in all. */
 static uint64_t difference(const lang_run *r, sim_id a, sim_id b)
@@ -28,7 +40,7 @@ static uint64_t difference(const lang_run *r, sim_id a, sim_id b)
                    first = one.first > other.first ? one.first : other.first;
     if (last != other.last.index)
         return (last < other.last.index ? last : other.last.index) + 1;
-    const uint64_t agreed = r->source->agreed ? r->source->agreed(r->self, a, b) : 0;
+    const uint64_t agreed = agreed_up_to(r, a, b);
     for (uint64_t i = last; i >= first && i > agreed; i--)
         if (!same_entry(r, a, b, i))
             return i;

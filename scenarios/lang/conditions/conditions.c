@@ -555,8 +555,8 @@ static void add_predicate(lang_run *r, const lang_predicate *t, sim_id node, boo
     if (!node && ops->cluster_pending && ops->cluster_pending(r, t))
         part.found = "pending";
     lang_add_part(out, part, number);
-    if (ops->cluster_evidence)
-        ops->cluster_evidence(r, out);
+    if (ops->cluster_evidence && out->n < LANG_PARTS_MAX)
+        ops->cluster_evidence(r, t, out);
 }
 
 static void add_atom(lang_run *r, const lang_atom *a, sim_set named, lang_parts *out)

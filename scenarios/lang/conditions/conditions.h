@@ -28,6 +28,9 @@ bool lang_no_request(lang_parser *p, const lang_token *t); /* reports the name; 
 void lang_record_commits(lang_run *r, sim_id node, uint64_t commit);
 void lang_record_loss(lang_run *r, const sim_event *loss);
 
+/* After a step with a condition has passed: notes the caveats of its bounds on loads. */
+void lang_note_bounds(lang_run *r);
+
 /* Warns of counts that are always 0, when the whole file was read. */
 void lang_warn_of_counts(lang_parser *p);
 

@@ -1,8 +1,10 @@
-/* measures.c - the conditions that bound a measure: `outage` and `elections`. */
+/* measures.c - the conditions that bound a measure, such as `outage` and `elections`. */
 #include "sim/measures.h"
 #include "scenarios/lang/conditions/conditions.h"
 
 #include <inttypes.h>
+
+enum { ALL_PPM = 1000000 };
 
 static bool is_simulated(const scenario_source *source)
 {
@@ -22,52 +24,185 @@ static bool ask_measures(lang_parser *p)
                                        "nothing is measured in a 'prepare' section");
 }
 
+/* ---- loads ------------------------------------------------------------------------------- */
+
+/* `[of NAME]` */
+static bool parse_client(lang_parser *p, lang_predicate *out)
+{
+    if (!lang_take_if(p, "of"))
+        return true;
+    const lang_token *t = lang_need(p, "the name of a load");
+    if (!t || !lang_need_load(p, t))
+        return false;
+    const lang_load *load = lang_load_named(p->s, t->text);
+    out->text = t->text;
+    return !load || out->what->ops->loads & (load->reads ? SIM_READERS : SIM_WRITERS) ||
+           lang_mistake(p, t,
+                        load->reads ? "ask for its 'unserved_reads'"
+                                    : "ask for its 'unserved_writes'",
+                        "%s only %s", lang_q(p, t), load->reads ? "reads" : "writes");
+}
+
+static bool need_load(lang_parser *p, const lang_token *name, unsigned sorts)
+{
+    if (p->dry || (sorts & SIM_WRITERS && p->s->has_writer) ||
+        (sorts & SIM_READERS && p->s->has_reader))
+        return true;
+    const bool reads = sorts == SIM_READERS;
+    return lang_mistake(p, name,
+                        lang_format(p->arena,
+                                    "write before the fault: load %s\"%s\" every 10ms",
+                                    reads ? "alice read " : "", lang_app_example(p, reads)),
+                        "%s needs a 'load' %sin an earlier line", lang_q(p, name),
+                        reads              ? "that reads "
+                        : p->s->has_reader ? "that writes "
+                                           : "");
+}
+
+static sim_load_total total_of(const lang_run *r, const lang_predicate *t)
+{
+    return sim_measured_loads(r->t, t->text, t->what->ops->loads);
+}
+
+static void put_subject(const lang_predicate *t, const char *client, sim_text *out)
+{
+    sim_text_format(out, "%s ", t->what->name);
+    if (client && *client)
+        sim_text_format(out, "of %s ", client);
+}
+
+static bool is_short(lang_run *r, const lang_predicate *t)
+{
+    return t->at_least && !t->what->ops->cluster_holds(r, t);
+}
+
+static void add_gap(const sim_load_total *total, const char *about, lang_parts *out)
+{
+    out->about[out->n - 1] = about ? about : "";
+    lang_add_part(out, (sim_condition_part){SIM_PART_OUTAGE_BEGAN, total->client, "", "holds"},
+                  total->longest.began);
+    lang_add_part(out, (sim_condition_part){SIM_PART_OUTAGE_ENDED, total->client, "", "holds"},
+                  total->longest.ended);
+}
+
+/* More time without service cannot refute `at least`, so only upper bounds get a caveat. */
+void lang_note_bounds(lang_run *r)
+{
+    const lang_args *a = r->step->args;
+    for (uint32_t i = 0; i < a->condition->n; i++) {
+        const lang_predicate *t = a->condition->atoms[i].predicates;
+        const bool must_hold = a->condition->atoms[i].negated == a->passes_unmet;
+        if (!t->what->ops->loads || t->what->ops->cluster_holds(r, t) != must_hold)
+            continue;
+        const sim_load_total total = total_of(r, t);
+        if (!total.intervals || must_hold != t->at_least)
+            sim_measure_bound(r->t, r->step->trace_line, &total);
+    }
+}
+
+/* ---- outage ------------------------------------------------------------------------------ */
+
 static bool parse_outage(lang_parser *p, lang_predicate *out)
 {
     const lang_token *name = &p->tokens[p->at - 1];
-    if (!ask_measures(p) || !lang_parse_bound(p, out))
+    if (!ask_measures(p) || !parse_client(p, out) || !lang_parse_bound(p, out))
         return false;
     if (!out->at_least && !out->at_most)
-        return lang_mistake(p, name, "write, for instance: expect outage at most 1s",
-                            "'at most' or 'at least' must follow 'outage'");
+        return lang_mistake(
+            p, name,
+            p->s->loads
+                ? lang_format(p->arena, "write, for instance: expect outage of %s at most 1s",
+                              p->s->loads->name)
+                : "write, for instance: expect outage at most 1s",
+            "'at most' or 'at least' must follow 'outage'");
     return lang_parse_us(p, "the outage", &out->number) &&
-           (p->s->has_load || p->dry ||
-            lang_mistake(p, name, "write before the fault: load \"add 1\" every 10ms",
-                         "'outage' needs a 'load' in an earlier line"));
+           need_load(p, name, out->what->ops->loads);
 }
 
 static bool outage_holds(lang_run *r, const lang_predicate *t)
 {
-    return lang_number_is(t, sim_measured_outage(r->t).length);
-}
-
-static bool outage_is_short(lang_run *r, const lang_predicate *t)
-{
-    return t->at_least && !outage_holds(r, t);
+    const sim_load_total total = total_of(r, t);
+    return lang_number_is(t, sim_gap_length(&total.longest));
 }
 
 static void show_outage(lang_run *r, const lang_predicate *t, sim_text *out)
 {
-    (void)t;
-    const sim_outage outage = sim_measured_outage(r->t);
-    sim_text_put(out, "outage ");
-    sim_text_us(out, outage.length);
-    if (!outage.length)
+    const sim_load_total total = total_of(r, t);
+    const sim_gap *gap = &total.longest;
+    put_subject(t, total.client, out);
+    sim_text_us(out, sim_gap_length(gap));
+    if (!sim_gap_length(gap))
         return;
     sim_text_put(out, ", from ");
-    sim_text_us(out, outage.began);
-    sim_text_put(out, outage.is_open ? " and still at " : " to ");
-    sim_text_us(out, outage.began + outage.length);
+    sim_text_us(out, gap->began);
+    sim_text_put(out, gap->is_served ? " to " : " and still at ");
+    sim_text_us(out, gap->ended);
+    sim_text_put(out, gap->unobserved ? ", without the skipped time" : "");
 }
 
-static void add_times(lang_run *r, lang_parts *out)
+static void add_outage(lang_run *r, const lang_predicate *t, lang_parts *out)
 {
-    const sim_outage outage = sim_measured_outage(r->t);
-    lang_add_part(out, (sim_condition_part){SIM_PART_OUTAGE_BEGAN, "", "", "holds"},
-                  outage.began);
-    lang_add_part(out, (sim_condition_part){SIM_PART_OUTAGE_ENDED, "", "", "holds"},
-                  outage.began + outage.length);
+    const sim_load_total total = total_of(r, t);
+    add_gap(&total, total.client, out);
 }
+
+/* ---- unserved writes and reads ----------------------------------------------------------- */
+
+static bool parse_amount(lang_parser *p, lang_predicate *out)
+{
+    const lang_token *t = lang_peek(p);
+    out->is_share = t && !t->quoted && strpbrk(t->text, "%/");
+    if (!out->is_share)
+        return lang_parse_number(p, "the count", 0, UINT64_MAX, &out->number);
+    lang_take(p);
+    return (sim_parse_ppm(t->text, t->len, &out->number) && out->number <= ALL_PPM) ||
+           lang_mistake(p, t, "write a count such as 5, or a share such as 0.5%",
+                        "%s is no share from 0%% to 100%%", lang_q(p, t));
+}
+
+static bool parse_unserved(lang_parser *p, lang_predicate *out)
+{
+    const lang_token *name = &p->tokens[p->at - 1];
+    return ask_measures(p) && parse_client(p, out) && lang_parse_bound(p, out) &&
+           parse_amount(p, out) && need_load(p, name, out->what->ops->loads);
+}
+
+static bool unserved_holds(lang_run *r, const lang_predicate *t)
+{
+    const sim_load_total total = total_of(r, t);
+    if (!t->is_share || !total.intervals)
+        return lang_number_is(t, total.unserved);
+    /* The share as a count, in two parts so that no product overflows. */
+    const uint64_t rest = total.intervals % ALL_PPM * t->number;
+    const uint64_t count = (total.intervals / ALL_PPM * t->number) + (rest / ALL_PPM);
+    return (t->at_least || total.unserved <= count) &&
+           (t->at_most || total.unserved >= count + (rest % ALL_PPM != 0));
+}
+
+static void show_unserved(lang_run *r, const lang_predicate *t, sim_text *out)
+{
+    const sim_load_total total = total_of(r, t);
+    put_subject(t, t->text, out);
+    sim_text_format(out, "%" PRIu64 " of %" PRIu64, total.unserved, total.intervals);
+    if (total.unserved) {
+        sim_text_put(out, " (");
+        sim_text_decimal(
+            out, ((total.unserved * 10000) + (total.intervals / 2)) / total.intervals, 100);
+        sim_text_put(out, "%)");
+    }
+    if (total.under_way)
+        sim_text_format(out, ", with %" PRIu64 " still under way", total.under_way);
+}
+
+static void add_unserved(lang_run *r, const lang_predicate *t, lang_parts *out)
+{
+    const sim_load_total total = total_of(r, t);
+    if (t->is_share)
+        out->wanted[out->n - 1] = "";
+    add_gap(&total, t->text, out);
+}
+
+/* ---- elections --------------------------------------------------------------------------- */
 
 static bool parse_elections(lang_parser *p, lang_predicate *out)
 {
@@ -87,19 +222,55 @@ static void show_elections(lang_run *r, const lang_predicate *t, sim_text *out)
 
 const scenario_command_info lang_measure_conditions[] = {
     {.name = "outage",
-     .forms = "outage at least|most DURATION",
-     .summary = "The longest time that the `load` has gone without an acknowledgment so far.",
-     .text = "It begins when a write is due, and ends when any write of the load succeeds. "
-             "`prepare` sections do not count.",
+     .forms = "outage [of NAME] at least|most DURATION",
+     .summary = "The longest time that a `load` has gone without a success so far.",
+     .text =
+         "It begins when a request is due, and ends when any request of that load succeeds. "
+         "Without `of`, it is the longest of any load. `prepare` sections do not count. An "
+         "upper bound passes with a caveat if nothing was measured, or if service has not "
+         "returned.",
      .example = "cluster 3\nelect n1\nload \"add 1\" every 10ms\ncrash n1\nadvance 2s\n"
                 "expect outage at least 100ms\nexpect outage at most 1s\n",
      .guesses = LANG_GUESSES({"downtime unavailability", "expect *outage* at most {1s}", NULL}),
      .ops = &(const lang_ops){.available = is_simulated,
+                              .loads = SIM_WRITERS | SIM_READERS,
                               .cluster_parse = parse_outage,
                               .cluster_holds = outage_holds,
-                              .cluster_pending = outage_is_short,
+                              .cluster_pending = is_short,
                               .cluster_actual = show_outage,
-                              .cluster_evidence = add_times}},
+                              .cluster_evidence = add_outage}},
+    {.name = "unserved_writes",
+     .forms = "unserved_writes [of NAME] [at least|most] N|PERCENT",
+     .summary = "The intervals of a `load` in which its write has not succeeded so far.",
+     .text =
+         "A share refers to all of its intervals. Without `of`, all loads that write count "
+         "together. Writes that are still under way count too, so for an exact figure, turn "
+         "the load off and let them finish. The caveats are those of `outage`.",
+     .example = "cluster 3\nelect n1\nload \"add 1\" every 50ms\ncrash n1\nadvance 2s\n"
+                "expect unserved_writes at least 1\nexpect unserved_writes at most 50%\n",
+     .guesses = LANG_GUESSES({"unserved failed-writes error-rate availability",
+                              "expect *unserved_writes* at most {1%}", NULL}),
+     .ops = &(const lang_ops){.available = is_simulated,
+                              .loads = SIM_WRITERS,
+                              .cluster_parse = parse_unserved,
+                              .cluster_holds = unserved_holds,
+                              .cluster_pending = is_short,
+                              .cluster_actual = show_unserved,
+                              .cluster_evidence = add_unserved}},
+    {.name = "unserved_reads",
+     .forms = "unserved_reads [of NAME] [at least|most] N|PERCENT",
+     .summary = "The intervals of a `load` in which its read has not succeeded so far.",
+     .text = "It is like `unserved_writes`, for the loads that read.",
+     .example = "cluster 3\nelect n1\nload carol read \"get\" every 50ms\nadvance 1s\n"
+                "expect unserved_reads of carol at most 1%\n",
+     .guesses = LANG_GUESSES({"failed-reads", "expect *unserved_reads* at most {1%}", NULL}),
+     .ops = &(const lang_ops){.available = is_simulated,
+                              .loads = SIM_READERS,
+                              .cluster_parse = parse_unserved,
+                              .cluster_holds = unserved_holds,
+                              .cluster_pending = is_short,
+                              .cluster_actual = show_unserved,
+                              .cluster_evidence = add_unserved}},
     {.name = "elections",
      .forms = "elections [at least|most] N",
      .summary = "How much the highest term has risen so far.",

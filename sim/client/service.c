@@ -1,0 +1,486 @@
+/* service.c - see sim/service.h. */
+#include "sim/service.h"
+#include "sim/base/fold.h"
+
+#include <assert.h>
+
+#define KIND(name) (UINT64_C(1) << SIM_EVENT_##name)
+const uint64_t sim_service_kinds = KIND(SECTION) | KIND(COMMAND) | KIND(REQUEST) |
+                                   KIND(RESPONSE) | KIND(CLIENT) | KIND(TERM) | KIND(CRASH);
+#undef KIND
+
+/* How long a request may wait and still be simply under way; see has_stalled(). */
+enum { PATIENCE_AT_END = 1, PATIENCE_AT_SKIP = 4, PATIENCE_WITHOUT_FAULT = 10 };
+
+typedef struct sim_service_request {
+    uint64_t id;
+    size_t client, turn;
+    bool is_answered;
+} sim_service_request;
+
+/* A clock that stands still while hand-fired timers skip time. */
+static sim_us flowed(const sim_service *s)
+{
+    return s->now - s->skipped;
+}
+
+/* ---- gaps -------------------------------------------------------------------------------- */
+
+static sim_gap *open_gap(const sim_service_client *c)
+{
+    return c->gaps_n && !c->gaps[c->gaps_n - 1].ended_by ? &c->gaps[c->gaps_n - 1] : NULL;
+}
+
+/* A leader that is cut off refuses nothing, so only the length of the wait shows that it does
+ * not serve.  After a fault, that wait is compared with the last success.  Without one,
+ * latencies vary by chance, and it must be far longer than every earlier one. */
+static bool has_stalled(const sim_service *s, const sim_service_client *c, unsigned patience)
+{
+    const sim_gap *gap = open_gap(c);
+    if (!gap)
+        return false;
+    const sim_us waited = flowed(s) - c->gap_flowed;
+    const sim_us since_fault =
+        c->success.is_disturbed ? flowed(s) - c->success.disturbed_at : 0;
+    return gap->failed || !c->success.node ||
+           waited / PATIENCE_WITHOUT_FAULT > c->success.took_most ||
+           (waited < since_fault ? waited : since_fault) / patience > c->success.took;
+}
+
+/* `best` and the result are 1 + the position of a gap, or 0. */
+static size_t longer_gap(const sim_service_client *c, size_t best, size_t at,
+                         bool if_incomplete)
+{
+    const sim_gap *gap = &c->gaps[at];
+    const bool counts = gap->is_measured && (gap->is_incomplete || !if_incomplete);
+    return counts && (!best || sim_gap_length(gap) > sim_gap_length(&c->gaps[best - 1]))
+               ? at + 1
+               : best;
+}
+
+/* Brings the open gap and the longest ones up to the present. */
+static void update_gaps(const sim_service *s, sim_service_client *c)
+{
+    sim_gap *gap = open_gap(c);
+    if (gap) {
+        gap->ended = s->now;
+        gap->is_incomplete = gap->skipped || has_stalled(s, c, PATIENCE_AT_END);
+    }
+    for (; !c->skip.is_undecided && c->settled_n + (gap != NULL) < c->gaps_n; c->settled_n++) {
+        c->longest = longer_gap(c, c->longest, c->settled_n, false);
+        c->incomplete = longer_gap(c, c->incomplete, c->settled_n, true);
+    }
+}
+
+static void cut_gap(const sim_service *s, sim_service_client *c, const sim_event *e)
+{
+    sim_gap *gap = open_gap(c);
+    if (!gap)
+        return;
+    if (has_stalled(s, c, PATIENCE_AT_SKIP))
+        c->success.node = 0; /* the next gap goes on with the same trouble */
+    gap->ended_by = e->seq;
+    c->skip.is_undecided = false;
+}
+
+static sim_gap find_gap(const sim_service_client *c, size_t best, bool if_incomplete)
+{
+    for (size_t i = c->settled_n; i < c->gaps_n; i++)
+        best = longer_gap(c, best, i, if_incomplete);
+    return best ? c->gaps[best - 1] : (sim_gap){0};
+}
+
+sim_gap sim_service_longest_gap(const sim_service_client *c)
+{
+    return find_gap(c, c->longest, false);
+}
+
+sim_gap sim_service_incomplete_gap(const sim_service_client *c)
+{
+    return find_gap(c, c->incomplete, true);
+}
+
+uint64_t sim_service_fingerprint(const sim_service *s)
+{
+    uint64_t hash = 0;
+    for (size_t i = 0; i < s->clients_n; i++) {
+        const sim_service_client *c = &s->clients[i];
+        SIM_FOLD(&hash, c->intervals, c->served, c->under_way, c->incomplete != 0,
+                 c->longest ? sim_gap_length(&c->gaps[c->longest - 1]) : 0, c->success.node,
+                 c->success.term, c->success.took, c->success.took_most, c->skip.is_undecided,
+                 c->success.is_disturbed ? c->success.disturbed_at + 1 : 0);
+        for (size_t k = c->settled_n; k < c->gaps_n; k++)
+            SIM_FOLD(&hash, c->gaps[k].began, c->gaps[k].ended, c->gaps[k].skipped,
+                     c->gaps[k].failed);
+    }
+    return hash;
+}
+
+/* ---- intervals --------------------------------------------------------------------------- */
+
+/* Gives the next n intervals to this turn. */
+static void add_intervals(const sim_service *s, sim_service_client *c, size_t at, uint64_t n)
+{
+    assert(n && at < c->turns_n);
+    sim_turn *turn = &c->turns[at];
+    if (!open_gap(c)) {
+        c->gaps =
+            sim_pool_grow(s->pool, c->gaps, &c->gaps_capacity, c->gaps_n + 1, sizeof *c->gaps);
+        c->gaps[c->gaps_n++] = (sim_gap){.began = c->due,
+                                         .ended = c->due,
+                                         .after = s->seq,
+                                         .first_turn = at,
+                                         .is_measured = s->is_measured};
+        c->gap_flowed = turn->fate == SIM_TURN_SKIPPED ? flowed(s) : c->due - s->skipped;
+    }
+    sim_gap *gap = &c->gaps[c->gaps_n - 1];
+    gap->first_turn = at < gap->first_turn ? at : gap->first_turn;
+    gap->turns_n = c->turns_n - gap->first_turn;
+    const uint64_t measured = s->is_measured ? n : 0;
+    turn->intervals += n;
+    turn->measured += measured;
+    c->intervals += measured;
+    c->under_way += turn->fate == SIM_TURN_UNDER_WAY ? measured : 0;
+    c->due += n * c->every;
+    turn->ended = c->due - c->every;
+}
+
+static void begin_turn(const sim_service *s, sim_service_client *c, sim_turn_fate fate,
+                       uint64_t n)
+{
+    c->turns =
+        sim_pool_grow(s->pool, c->turns, &c->turns_capacity, c->turns_n + 1, sizeof *c->turns);
+    c->turns[c->turns_n++] = (sim_turn){
+        .due = c->due, .command = c->command, .skipped_before = s->skipped, .fate = fate};
+    add_intervals(s, c, c->turns_n - 1, n);
+    c->gaps[c->gaps_n - 1].failed += fate == SIM_TURN_NO_LEADER;
+    if (*c->name && fate == SIM_TURN_UNDER_WAY)
+        c->waiting = c->turns_n;
+}
+
+static void set_fate(sim_service_client *c, size_t at, sim_turn_fate fate)
+{
+    sim_turn *turn = &c->turns[at];
+    sim_gap *gap = open_gap(c);
+    assert(turn->fate != SIM_TURN_SERVED);
+    if (gap && at >= gap->first_turn) {
+        gap->failed += fate == SIM_TURN_FAILED;
+        gap->failed -= turn->fate == SIM_TURN_FAILED;
+    }
+    c->under_way += fate == SIM_TURN_UNDER_WAY ? turn->measured : 0;
+    c->under_way -= turn->fate == SIM_TURN_UNDER_WAY ? turn->measured : 0;
+    c->served += fate == SIM_TURN_SERVED ? turn->measured : 0;
+    c->intervals -= fate == SIM_TURN_UNOBSERVED ? turn->measured : 0;
+    turn->fate = fate;
+}
+
+static void end_turn(sim_service_client *c, size_t at, sim_turn_fate fate, const sim_event *e)
+{
+    set_fate(c, at, fate);
+    c->turns[at].answer = e->seq;
+    c->turns[at].ended = e->at;
+}
+
+/* An interval begins after all other events of its instant, so the one at `now` is not due yet.
+ */
+static uint64_t intervals_before(const sim_service_client *c, sim_us now)
+{
+    return c->every && c->due < now ? ((now - c->due - 1) / c->every) + 1 : 0;
+}
+
+/* Intervals have passed without an event of this load. */
+static void flow(const sim_service *s, sim_service_client *c, sim_us now)
+{
+    const uint64_t n = intervals_before(c, now);
+    if (!n)
+        return;
+    const sim_turn *last = open_gap(c) ? &c->turns[c->turns_n - 1] : NULL;
+    if (c->waiting)
+        add_intervals(s, c, c->waiting - 1, n);
+    else if (last && last->fate == SIM_TURN_NO_LEADER && last->command == c->command)
+        add_intervals(s, c, c->turns_n - 1, n);
+    else
+        begin_turn(s, c, *c->name ? SIM_TURN_UNDER_WAY : SIM_TURN_NO_LEADER, n);
+}
+
+/* ---- skipped time ------------------------------------------------------------------------ */
+
+static void skip(const sim_service *s, sim_service_client *c, sim_us now)
+{
+    const uint64_t n = intervals_before(c, now);
+    const size_t first_turn = c->skip.is_undecided ? c->skip.first_turn : c->turns_n;
+    c->is_overdue |= n > 0;
+    if (n && !s->ignores_skips)
+        begin_turn(s, c, SIM_TURN_SKIPPED, n);
+    sim_gap *gap = open_gap(c);
+    if (!gap || s->ignores_skips)
+        return;
+    c->skip.is_undecided = !has_stalled(s, c, PATIENCE_AT_SKIP);
+    c->skip.first_turn = first_turn;
+    gap->skipped += now - (gap->began > s->now ? gap->began : s->now);
+    gap->skipped_by = gap->skipped_by ? gap->skipped_by : s->command;
+}
+
+/* A term has one leader, so two successes in one term have the same.  A request from before the
+ * skip proves nothing, because its acknowledgments may have been in flight all that time. */
+static void decide_skip(const sim_service *s, sim_service_client *c, const sim_turn *served,
+                        sim_id node)
+{
+    if (s->terms[node] != c->success.term || has_stalled(s, c, PATIENCE_AT_SKIP))
+        c->skip.is_undecided = false;
+    if (!c->skip.is_undecided || served->skipped_before != s->skipped)
+        return;
+    c->skip.is_undecided = false;
+    for (size_t i = c->skip.first_turn; i < c->turns_n; i++)
+        if (c->turns[i].fate == SIM_TURN_SKIPPED)
+            set_fate(c, i, SIM_TURN_UNOBSERVED);
+    for (size_t i = c->settled_n; i < c->gaps_n; i++) {
+        c->gaps[i].unobserved = c->gaps[i].skipped;
+        c->gaps[i].skipped = 0;
+    }
+}
+
+void sim_service_pass(sim_service *s, sim_us now)
+{
+    if (now <= s->now)
+        return;
+    for (size_t i = 0; i < s->clients_n; i++)
+        (s->is_flowing ? flow : skip)(s, &s->clients[i], now);
+    s->skipped += s->is_flowing ? 0 : now - s->now;
+    s->now = now;
+    for (size_t i = 0; i < s->clients_n; i++)
+        update_gaps(s, &s->clients[i]);
+}
+
+/* ---- requests ---------------------------------------------------------------------------- */
+
+static void add_latency(const sim_service *s, sim_service_client *c, sim_us took, uint64_t seq)
+{
+    c->latencies = sim_pool_grow(s->pool, c->latencies, &c->latencies_capacity,
+                                 c->latencies_n + 1, sizeof *c->latencies);
+    c->latencies[c->latencies_n++] = took;
+    if (!c->slowest_answer || took > c->slowest) {
+        c->slowest = took;
+        c->slowest_answer = seq;
+    }
+}
+
+static void take_success(const sim_service *s, sim_service_client *c, size_t at, sim_id node,
+                         const sim_event *e)
+{
+    const sim_turn *turn = &c->turns[at];
+    if (c->skip.is_undecided)
+        decide_skip(s, c, turn, node);
+    if (turn->fate != SIM_TURN_SERVED)
+        end_turn(c, at, SIM_TURN_SERVED, e);
+    if (turn->measured)
+        add_latency(s, c, s->now - turn->due, e->seq);
+    sim_gap *gap = open_gap(c);
+    if (gap) {
+        gap->ended_by = e->seq;
+        gap->is_served = true;
+        gap->is_incomplete = false;
+    }
+    const sim_us began = turn->due - turn->skipped_before;
+    c->success.node = node;
+    c->success.term = s->terms[node];
+    c->success.took = flowed(s) - began;
+    if (c->success.took > c->success.took_most)
+        c->success.took_most = c->success.took;
+    c->success.is_disturbed &= began < s->disturbed_at;
+}
+
+/* The writes that one interval gives to several nodes are one turn. */
+static void take_write(sim_service *s, sim_service_client *c, const sim_event *e)
+{
+    const sim_turn *last = c->turns_n ? &c->turns[c->turns_n - 1] : NULL;
+    if (!last || last->due != s->now || last->command != c->command) {
+        c->due = s->now;
+        begin_turn(s, c, SIM_TURN_UNDER_WAY, 1);
+        c->turns[c->turns_n - 1].request = e->seq;
+    } else if (last->fate == SIM_TURN_FAILED) {
+        set_fate(c, c->turns_n - 1, SIM_TURN_UNDER_WAY);
+        c->turns[c->turns_n - 1].answer = 0;
+    }
+    c->turns[c->turns_n - 1].open++;
+    s->requests = sim_pool_grow(s->pool, s->requests, &s->requests_capacity, s->requests_n + 1,
+                                sizeof *s->requests);
+    s->requests[s->requests_n++] = (sim_service_request){
+        .id = e->as.request.id, .client = (size_t)(c - s->clients), .turn = c->turns_n - 1};
+}
+
+/* An event shows that a named load has a request, which may have begun in this instant. */
+static bool find_named_turn(const sim_service *s, sim_service_client *c)
+{
+    if (!c->waiting && c->every && c->due == s->now)
+        begin_turn(s, c, SIM_TURN_UNDER_WAY, 1);
+    return c->waiting != 0;
+}
+
+static void take_request(sim_service *s, const sim_event *e)
+{
+    for (size_t i = 0; i < s->clients_n; i++) {
+        sim_service_client *c = &s->clients[i];
+        if (e->cause != (c->waiting ? c->turns[c->waiting - 1].command : c->command))
+            continue;
+        if (!*c->name)
+            take_write(s, c, e);
+        else if (find_named_turn(s, c) && !c->turns[c->waiting - 1].request)
+            c->turns[c->waiting - 1].request = e->seq;
+    }
+}
+
+static sim_service_request *find_write(const sim_service *s, uint64_t id)
+{
+    size_t low = 0;
+    for (size_t high = s->requests_n; low < high;) {
+        const size_t middle = low + ((high - low) / 2);
+        if (s->requests[middle].id < id)
+            low = middle + 1;
+        else
+            high = middle;
+    }
+    return low < s->requests_n && s->requests[low].id == id ? &s->requests[low] : NULL;
+}
+
+static void take_response(const sim_service *s, const sim_event *e)
+{
+    sim_service_request *write = find_write(s, e->as.request.id);
+    if (!write || write->is_answered)
+        return;
+    sim_service_client *c = &s->clients[write->client];
+    sim_turn *turn = &c->turns[write->turn];
+    write->is_answered = true;
+    turn->open--;
+    if (e->as.request.status == SIM_STATUS_OK)
+        take_success(s, c, write->turn, e->node, e);
+    else if (!turn->open && turn->fate == SIM_TURN_UNDER_WAY)
+        end_turn(c, write->turn, SIM_TURN_FAILED, e);
+}
+
+static sim_service_client *find_client(const sim_service *s, const char *name)
+{
+    for (size_t i = 0; i < s->clients_n; i++)
+        if (strcmp(s->clients[i].name, name) == 0)
+            return &s->clients[i];
+    return NULL;
+}
+
+const sim_service_client *sim_service_client_named(const sim_service *s, const char *name)
+{
+    return find_client(s, name);
+}
+
+static void take_outcome(const sim_service *s, const sim_event *e)
+{
+    const sim_client_outcome outcome = e->as.client.outcome;
+    sim_service_client *c = find_client(s, e->as.client.name);
+    if (!c || !find_named_turn(s, c))
+        return;
+    if (outcome == SIM_CLIENT_REQUEST_CUT || outcome == SIM_CLIENT_ANSWER_CUT) {
+        c->success.node = 0; /* it still waits, but in vain */
+        return;
+    }
+    if (outcome == SIM_CLIENT_SERVED)
+        take_success(s, c, c->waiting - 1, e->as.client.server, e);
+    else
+        end_turn(c, c->waiting - 1, SIM_TURN_FAILED, e);
+    c->waiting = 0;
+}
+
+/* ---- the scenario ------------------------------------------------------------------------ */
+
+static void end_loads(const sim_service *s, const sim_event *e)
+{
+    for (size_t i = 0; i < s->clients_n; i++) {
+        sim_service_client *c = &s->clients[i];
+        if (e->as.command.load && strcmp(c->name, e->as.command.load) != 0)
+            continue;
+        cut_gap(s, c, e);
+        c->every = c->success.term = 0;
+    }
+}
+
+static void begin_load(sim_service *s, const sim_event *e)
+{
+    const char *name = e->as.command.load ? e->as.command.load : "";
+    sim_service_client *c = find_client(s, name);
+    if (!c && s->clients_n > SIM_NAMED_LOADS_MAX)
+        return; /* no scenario has made this trace */
+    if (!c) {
+        s->clients = sim_pool_grow(s->pool, s->clients, &s->clients_capacity, s->clients_n + 1,
+                                   sizeof *s->clients);
+        c = &s->clients[s->clients_n++];
+        const size_t bytes = strlen(name) + 1;
+        *c = (sim_service_client){.name = memcpy(sim_pool_take(s->pool, bytes), name, bytes),
+                                  .reads = e->as.command.reads};
+    }
+    c->command = e->seq;
+    c->every = e->as.command.every_us;
+    c->due = s->now;
+}
+
+static void disturb(sim_service *s, sim_id crashed)
+{
+    s->disturbed_at = flowed(s);
+    for (size_t i = 0; i < s->clients_n; i++) {
+        sim_service_client *c = &s->clients[i];
+        if (!c->success.is_disturbed)
+            c->success.disturbed_at = flowed(s);
+        c->success.is_disturbed = true;
+        if (crashed == c->success.node)
+            c->success.term = 0; /* some libraries lead the same term again after a restart */
+    }
+}
+
+static void take_command(sim_service *s, const sim_event *e)
+{
+    static const bool is_harmless[SIM_VERB_COUNT] = {
+        [SIM_VERB_HEARTBEAT] = true, [SIM_VERB_SETTLE] = true, [SIM_VERB_CONVERGE] = true,
+        [SIM_VERB_DELIVER] = true,   [SIM_VERB_LET] = true,    [SIM_VERB_PROPOSE] = true,
+        [SIM_VERB_REQUEST] = true,   [SIM_VERB_READ] = true,   [SIM_VERB_LOAD] = true};
+    const sim_verb verb = sim_verb_named(e->as.command.verb);
+    s->command = e->seq;
+    s->is_flowing =
+        verb == SIM_VERB_ADVANCE || verb == SIM_VERB_AWAIT || verb == SIM_VERB_NEVER;
+    if (verb == SIM_VERB_LOAD && e->as.command.every_us)
+        begin_load(s, e);
+    else if (verb == SIM_VERB_LOAD && e->as.command.ends_load)
+        end_loads(s, e);
+    else if (!s->is_flowing && !is_harmless[verb])
+        disturb(s, 0);
+    for (size_t i = 0; s->is_flowing && i < s->clients_n; i++) {
+        sim_service_client *c = &s->clients[i];
+        c->due = c->is_overdue ? s->now : c->due;
+        c->is_overdue = false;
+    }
+}
+
+static void take_section(sim_service *s, const sim_event *e)
+{
+    for (size_t i = 0; s->is_measured == e->as.section.prepare && i < s->clients_n; i++)
+        cut_gap(s, &s->clients[i], e);
+    s->is_measured = !e->as.section.prepare;
+}
+
+void sim_service_take(sim_service *s, const sim_event *e)
+{
+    sim_service_pass(s, e->at);
+    if (e->kind == SIM_EVENT_REQUEST)
+        take_request(s, e);
+    else if (e->kind == SIM_EVENT_RESPONSE)
+        take_response(s, e);
+    else if (e->kind == SIM_EVENT_CLIENT)
+        take_outcome(s, e);
+    else if (e->kind == SIM_EVENT_COMMAND)
+        take_command(s, e);
+    else if (e->kind == SIM_EVENT_SECTION)
+        take_section(s, e);
+    else if (e->kind == SIM_EVENT_CRASH)
+        disturb(s, e->node);
+    else if (e->kind == SIM_EVENT_TERM)
+        s->terms[e->node] = e->as.term.to;
+    s->seq = e->seq;
+    for (size_t i = 0; i < s->clients_n; i++)
+        update_gaps(s, &s->clients[i]);
+}

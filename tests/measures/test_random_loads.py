@@ -1,0 +1,119 @@
+"""Random runs with several loads, hand-fired timers, `load off` and `prepare`, against
+load_account.py.  FIRST_SEED in the environment chooses other seeds."""
+
+import csv
+import json
+import os
+import random
+import re
+from pathlib import Path
+
+import pytest
+from harness import ROOT
+from load_account import clients_of, ranges_of
+
+STEPS = [
+    "isolate X", "crash X", "pause X", "cut X -> others", "cut others -> X", "crash all",
+    "partition n1 n2 | others", "link X <-> others latency 10ms..30ms",
+    "link X <-> others loss 30%", "heal", "restart all", *["heal\nrestart all\nresume all"] * 5,
+    "load off", 'prepare "p"', 'section "s"', 'section "s"', "settle",
+]
+BY_HAND = ["elect n2", "elect n3", "timeout n1", "timeout n3", "heartbeat leader", "heartbeat leader"]
+LONGEST_HEALTHY_WAIT_US = 400_000
+
+
+def random_load(r, name):
+    every = f"every {r.choice([13, 40, 110])}ms" + r.choice(["", "", " to n2 n3", " to all"])
+    if not name:
+        return f'load "add 1" {every}'
+    text = 'read "get"' + r.choice(["", "", " stale"]) if name == "carol" else '"add 1"'
+    return (f"load {name} {text} {every}" + r.choice(["", " at n1", " at n3"])
+            + r.choice(["", " timeout 35ms", " timeout 220ms"]))
+
+
+def random_scenario(seed):
+    r = random.Random(seed)
+    names = r.choice([[""], r.sample(["", "alice", "bob", "carol"], r.randint(1, 3))])
+    steps = STEPS + BY_HAND * r.randrange(3)
+    lines = [f"cluster {r.choice([3, 5])}", f"seed {seed}", "tolerant", 'prepare "p"',
+             "await leader within 20s", *(random_load(r, name) for name in names),
+             f"advance {r.choice([0, 95])}ms", 'section "s"']
+    for _ in range(r.randint(2, 8)):
+        name = r.choice(names)
+        step = r.choice([*steps, *[random_load(r, name)] * 2, f"load {name} off"])
+        lines.append(step.replace("X", r.choice(["leader", "n1", "n2"])))
+        lines += [f"advance {r.randrange(r.choice([30, 500]))}ms"] if r.random() < 0.8 else []
+    return "\n".join([*lines, "expect outage at most 1h", ""])
+
+
+def check_conduct(nodes, events):
+    """A named load asks the right servers, one at a time, and repeats only a redirected write."""
+    loads, attempts, answers, ended, next_server = {}, {}, {}, {}, {}
+    for e in events:
+        if "load" in e and "every_us" in e:
+            loads.setdefault(e["load"], []).append(e)
+        elif e["kind"] == "response":
+            answers[e["id"]] = e
+        elif e["kind"] == "request" and (name := events[e["cause"] - 1].get("load")):
+            if earlier := attempts.setdefault(name, []):
+                assert answers[earlier[-1]["id"]]["leader"] == e["node"]
+            earlier.append(e)
+        elif e["kind"] == "client" and not e["outcome"].endswith("_cut"):
+            load = [x for x in loads[e["name"]] if x["at_us"] <= e["began_us"]][-1]
+            servers = load["on"].split() if "on" in load else nodes
+            asked = attempts.pop(e["name"], [])
+            first = asked[0]["node"] if asked else e["server"]
+            home = load["site"] if load.get("site") in servers else servers[0]
+            assert first == next_server.get(load["seq"], home)
+            assert e["began_us"] >= ended.get(e["name"], 0)
+            assert (e["outcome"] == "timeout") == (e["at_us"] - e["began_us"] >= load["timeout_us"])
+            ended[e["name"]] = e["at_us"]
+            next_server[load["seq"]] = next((x for x in servers if x > first), servers[0])
+            if e["outcome"] == "served":
+                answer = answers[asked[-1]["id"]]
+                assert answer["status"] == "ok"
+                is_near = load.get("site", answer["node"]) == answer["node"]
+                assert is_near == (answer["at_us"] == e["at_us"])
+                next_server[load["seq"]] = answer["node"]
+
+
+def check_run(t, seed, verdict):
+    """Returns a time for which some load was certainly not served."""
+    header, *events, _ = map(json.loads, t.lines(f"out/json/{seed}.trace.jsonl"))
+    check_conduct(header["nodes"], events)
+    clients = clients_of(events)
+    ranges = ranges_of(clients)
+    given = {row["measure"]: row for row in csv.DictReader(t.lines(f"out/measures/{seed}.csv"))}
+    assert given.keys() - {"elections", "catch_up", "messages"} == ranges.keys(), seed
+    for name, (least, most) in ranges.items():
+        value = round(float(given[name]["value"]) * (1 if name.startswith("unserved") else 1000))
+        assert least <= value <= most, (seed, name)
+    unended = [b - a for c in clients.values() for a, b, is_served in c.gaps() if not is_served]
+    assert ("nothing was measured" in verdict) == (not ranges), seed
+    if "had not ended" in verdict:
+        assert unended and given["outage"]["complete"] == "no", seed
+    else:
+        assert max(unended, default=0) < LONGEST_HEALTHY_WAIT_US, seed
+    return ranges["outage"][0] if ranges else 0
+
+
+@pytest.mark.parametrize(("engine", "runs"), [
+    ("native", 4),
+    pytest.param("native", 60, marks=pytest.mark.slow),
+    *(pytest.param(*row, marks=[pytest.mark.slow, pytest.mark.long])
+      for row in (("native", 1000), ("etcd.so", 100), ("hashicorp", 100))),
+])
+def test_no_bound_passes_below_what_the_trace_shows(t, engine, runs):
+    if engine != "native" and not Path(engine := f"{ROOT}/build/engines/{engine}").exists():
+        pytest.skip(f"tools/engines has not built {Path(engine).name}")
+    first = int(os.environ.get("FIRST_SEED", "0"))
+    seeds = range(first, first + runs)
+    for seed in seeds:
+        t.write(f"{seed}.scenario", random_scenario(seed))
+    out = t.wavetank("run", "--measure", "--engine", engine, ".").expect(0, out=f"{runs} passed").out
+    verdicts = dict(re.findall(r"(?m)^passed +(\d+) (.*)", out))
+    for seed in seeds:
+        if least := check_run(t, seed, verdicts[str(seed)]):
+            bound = f"expect not outage at most {least - 1}us\n"
+            t.write(f"bounds/{seed}.scenario", random_scenario(seed) + bound)
+    t.wavetank("run", "--no-trace", "--engine", engine, "bounds").expect(0)

@@ -1,0 +1,29 @@
+/* service.c - see service.h. */
+#include "traces/model/service.h"
+#include "traces/model/data.h"
+#include "traces/model/typed_fields.h"
+
+sim_service *trace_service_new(const trace *t, uint64_t up_to_seq)
+{
+    sim_pool *pool = sim_pool_new(NULL);
+    sim_service *s = sim_pool_alloc(pool, sizeof *s);
+    s->pool = pool;
+    for (uint64_t i = 0; i < t->events_n && i < up_to_seq; i++) {
+        const trace_event *e = &t->events[i];
+        if (!s->clients_n && !(sim_service_kinds >> e->kind & 1))
+            continue;
+        sim_event event = trace_sim_event(e);
+        if (e->kind == SIM_EVENT_COMMAND)
+            trace_complete_load(t, e, &event.as);
+        sim_service_take(s, &event);
+    }
+    if (up_to_seq >= t->events_n && s->clients_n)
+        sim_service_pass(s, trace_end_us(t));
+    return s;
+}
+
+void trace_service_free(sim_service *s)
+{
+    if (s)
+        sim_pool_free(s->pool);
+}
