@@ -15,6 +15,8 @@
  * does not.  A `hold` of several links can fail halfway.  model/faults.c has these rules once,
  * and scenarios/run/test/test_model_faults.c compares them with the simulator.
  *
+ * model/fault_history.h lists the faults of a period.
+ *
  * The model knows only the faults that events show.  Where a recording or a log shows none,
  * there may still be one. */
 #ifndef TRACES_FAULTS_H
@@ -65,10 +67,16 @@ typedef struct trace_fault {
     int64_t amount;
 } trace_fault;
 
-static inline bool trace_fault_is_of_disk(trace_fault_kind kind)
-{
-    return kind >= TRACE_FAULT_DISK_HELD && kind <= TRACE_FAULT_REFUSES_START;
-}
+typedef struct trace_fault_traits {
+    bool is_of_link, is_of_disk;
+    bool waits_for_write; /* it does nothing until its node writes */
+    bool is_damage;       /* it does nothing until its node starts */
+    bool holds_messages;
+    bool only_slows; /* all work still gets done, without a retry or a repair */
+    bool has_value;  /* such as a latency, so a second one in its place replaces it */
+} trace_fault_traits;
+/* Ask this table, and do not rely on the order of the kinds. */
+extern const trace_fault_traits trace_fault_kinds[TRACE_FAULT_COUNT];
 
 /* Whether a write or a read of the node fails in this event, because the scenario has ordered
  * storage errors. */

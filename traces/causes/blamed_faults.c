@@ -168,9 +168,9 @@ static void blame_disk(fault_history *h, sim_id id)
     for (write_fault *f = h->at[id].disk; f < h->at[id].disk + WRITE_FAULTS; f++)
         if (!f->distance || h->distance < f->distance)
             f->distance = h->distance;
-    for (trace_fault_kind kind = TRACE_FAULT_ENTRY_DAMAGED; trace_fault_is_of_disk(kind);
-         kind++)
-        blame(h, seq_of(trace_model_fault(h->model, kind, id, 0)));
+    for (trace_fault_kind kind = 0; kind < TRACE_FAULT_COUNT; kind++)
+        if (trace_fault_kinds[kind].is_damage || kind == TRACE_FAULT_REFUSES_START)
+            blame(h, seq_of(trace_model_fault(h->model, kind, id, 0)));
 }
 
 /* Selects the faults that shaped a selected event. */

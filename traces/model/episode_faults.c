@@ -48,7 +48,7 @@ typedef struct fault_change {
 static bool find_change(const episode_survey *s, const trace_event *e, fault_change *c)
 {
     const uint32_t nodes_n = s->t->header.nodes_n;
-    const bool of_links = c->kind >= TRACE_FAULT_CUT;
+    const bool of_links = trace_fault_kinds[c->kind].is_of_link;
     for (sim_id id = 0; (id = sim_next(sim_first_nodes(nodes_n), id));) {
         for (uint32_t peer = of_links; peer <= (of_links ? nodes_n : 0); peer++) {
             size_t n;
@@ -77,7 +77,7 @@ static bool is_same_fault(const trace_episode *x, const fault_change *c, const t
                trace_accepts_loss(first) == trace_accepts_loss(e) &&
                is_same_text(first->as->lifecycle.how, e->as->lifecycle.how);
     if (e->kind == SIM_EVENT_COMMAND)
-        return c->kind >= TRACE_FAULT_LINK_HELD && is_same_text(x->fault.type, c->type);
+        return trace_fault_kinds[c->kind].holds_messages && is_same_text(x->fault.type, c->type);
     if (e->kind == SIM_EVENT_PARTITION || e->kind == SIM_EVENT_HEAL)
         return first->at_us == e->at_us;
     return e->kind == SIM_EVENT_DISK && first->cause == e->cause;
@@ -85,7 +85,7 @@ static bool is_same_fault(const trace_episode *x, const fault_change *c, const t
 
 static void add_fault(episode_survey *s, const fault_change *c, const trace_event *e)
 {
-    const bool of_links = c->kind >= TRACE_FAULT_CUT;
+    const bool of_links = trace_fault_kinds[c->kind].is_of_link;
     trace_episode *x = episode_if_last(s, TRACE_EPISODE_FAULT);
     if (!x || !is_same_fault(x, c, e)) {
         x = episode_add_turn(s, TRACE_EPISODE_FAULT, e);
@@ -109,9 +109,10 @@ static void add_fault(episode_survey *s, const fault_change *c, const trace_even
  * crash does not also end a pause. */
 static bool read_lasting_fault(episode_survey *s, const trace_event *e)
 {
-    const bool is_of_links = !e->node_id;
     for (int ends = 0; ends < 2; ends++) {
-        for (int kind = 0; kind < (is_of_links ? TRACE_FAULT_COUNT : TRACE_FAULT_CUT); kind++) {
+        for (int kind = 0; kind < TRACE_FAULT_COUNT; kind++) {
+            if (e->node_id && trace_fault_kinds[kind].is_of_link)
+                continue;
             fault_change c = {.kind = (trace_fault_kind)kind, .ends = ends};
             if (find_change(s, e, &c)) {
                 add_fault(s, &c, e);

@@ -4,6 +4,30 @@
 
 #include <assert.h>
 
+#define DISK  .is_of_disk = true
+#define WRITE .is_of_disk = true, .waits_for_write = true
+#define LINK  .is_of_link = true
+const trace_fault_traits trace_fault_kinds[TRACE_FAULT_COUNT] = {
+    [TRACE_FAULT_CLOCK_DRIFTS] = {.has_value = true},
+    [TRACE_FAULT_DISK_HELD] = {WRITE},
+    [TRACE_FAULT_REPORTS_HELD] = {WRITE},
+    [TRACE_FAULT_DISK_SLOW] = {WRITE, .only_slows = true, .has_value = true},
+    [TRACE_FAULT_DISK_FULL] = {WRITE},
+    [TRACE_FAULT_DISK_FAILS] = {WRITE},
+    [TRACE_FAULT_WRITE_ERRORS] = {WRITE, .has_value = true},
+    [TRACE_FAULT_READ_ERRORS] = {DISK, .has_value = true},
+    [TRACE_FAULT_ENTRY_DAMAGED] = {DISK, .is_damage = true},
+    [TRACE_FAULT_VOTE_DAMAGED] = {DISK, .is_damage = true},
+    [TRACE_FAULT_SNAPSHOT_DAMAGED] = {DISK, .is_damage = true},
+    [TRACE_FAULT_REFUSES_START] = {DISK},
+    [TRACE_FAULT_CUT] = {LINK},
+    [TRACE_FAULT_LOSSY] = {LINK, .has_value = true},
+    [TRACE_FAULT_OWN_LATENCY] = {LINK, .only_slows = true, .has_value = true},
+    [TRACE_FAULT_LINK_HELD] = {LINK, .holds_messages = true},
+    [TRACE_FAULT_TYPE_HELD] = {LINK, .holds_messages = true},
+    [TRACE_FAULT_MESSAGE_HELD] = {LINK, .holds_messages = true},
+};
+
 static uint32_t place_of(trace_fault_kind kind, sim_id node, sim_id peer)
 {
     return (uint32_t)kind << 16 | (uint32_t)node << 8 | peer;
@@ -25,8 +49,7 @@ static size_t first_from(const fault_table *table, uint32_t place)
     return low;
 }
 
-/* For two faults of the same place. */
-static int compare(const trace_fault *a, const trace_fault *b)
+int fault_compare(const trace_fault *a, const trace_fault *b)
 {
     if (a->number != b->number)
         return a->number < b->number ? -1 : 1;
@@ -57,25 +80,36 @@ trace_fault *fault_find(const fault_table *table, const trace_fault *key)
     size_t n;
     trace_fault *faults = faults_at(table, key->kind, key->node, key->peer, &n);
     for (size_t i = 0; i < n; i++)
-        if (!faults[i].ended && compare(&faults[i], key) == 0)
+        if (!faults[i].ended && fault_compare(&faults[i], key) == 0)
             return &faults[i];
     return NULL;
 }
 
 void fault_begin(fault_table *table, trace_fault fault)
 {
-    assert(fault.node && (fault.peer != 0) == (fault.kind >= TRACE_FAULT_CUT));
+    assert(fault.node && (fault.peer != 0) == trace_fault_kinds[fault.kind].is_of_link);
     assert(fault.set || fault.ended);
     const uint32_t place = place_of(fault.kind, fault.node, fault.peer);
     const size_t end = first_from(table, place + 1);
     size_t i = first_from(table, place);
-    while (i < end && compare(&table->at[i], &fault) < 0)
+    while (i < end && fault_compare(&table->at[i], &fault) < 0)
         i++;
-    if (i == end || compare(&table->at[i], &fault) != 0) {
+    if (i == end || fault_compare(&table->at[i], &fault) != 0) {
         table->at = sim_grow(table->at, &table->capacity, table->n + 1, sizeof fault);
         memmove(table->at + i + 1, table->at + i, (table->n++ - i) * sizeof fault);
+    } else if (table->history) {
+        fault_history_add(table->history, &table->at[i]);
     }
     table->at[i] = fault;
+}
+
+void faults_clear(fault_table *table, const trace_event *e)
+{
+    for (size_t i = 0; table->history && i < table->n; i++) {
+        table->at[i].ended = table->at[i].ended ? table->at[i].ended : e;
+        fault_history_add(table->history, &table->at[i]);
+    }
+    table->n = 0;
 }
 
 void faults_end(fault_table *table, trace_fault_kind kind, sim_id node, sim_id peer,

@@ -5,11 +5,21 @@
  * large. */
 #ifndef TRACES_MODEL_FAULT_TABLE_H
 #define TRACES_MODEL_FAULT_TABLE_H
-#include "traces/faults.h"
+#include "traces/model/fault_history.h"
+
+typedef struct fault_history { /* zero-initialized is empty */
+    trace_fault *parts;
+    size_t parts_n, parts_capacity;
+    trace_fault_span *spans;
+    size_t spans_n;
+    bool is_read;
+} fault_history;
 
 typedef struct fault_table { /* zero-initialized is empty; the owner frees `at` */
     trace_fault *at;
     size_t n, capacity;
+    bool has_held_message;  /* ever; without one, a message needs no search */
+    fault_history *history; /* gets each occurrence that leaves the table; or NULL */
 } fault_table;
 
 /* ---- fault_table.c ---- */
@@ -27,6 +37,19 @@ void fault_begin(fault_table *table, trace_fault fault);
 /* Ends all that are in force. */
 void faults_end(fault_table *table, trace_fault_kind kind, sim_id node, sim_id peer,
                 const trace_event *e);
+/* Empties the table.  e: the event that ends those in force, or NULL. */
+void faults_clear(fault_table *table, const trace_event *e);
+/* The order of two faults of the same kind and place. */
+int fault_compare(const trace_fault *a, const trace_fault *b);
+
+/* ---- fault_history.c ---- */
+
+void fault_history_add(fault_history *h, const trace_fault *part);
+void fault_history_finish(fault_history *h); /* after the last part */
+/* See trace_model_fault_during(). */
+const trace_fault_span *fault_history_next(const fault_history *h, uint64_t first,
+                                           uint64_t last, const trace_fault_span *previous);
+void fault_history_free(fault_history *h);
 
 /* ---- faults.c ---- */
 

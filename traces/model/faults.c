@@ -271,8 +271,10 @@ static void hold_one_message(fault_table *table, const trace *t, flight_list fli
         const sim_message *m = &trace_envelope_of(flights.at[i].send)->head;
         const trace_fault hold = {TRACE_FAULT_MESSAGE_HELD, m->from, m->to, id, .set = e};
         if (flights.at[i].id == id && m->from && m->to && !fault_find(table, &hold) &&
-            (!trace_command_failed(t, e) || fails_after_link(t, e, m)))
+            (!trace_command_failed(t, e) || fails_after_link(t, e, m))) {
             fault_begin(table, hold);
+            table->has_held_message = true;
+        }
     }
 }
 
@@ -306,8 +308,7 @@ static void read_message(fault_table *table, const trace_event *e)
 {
     const bool ends_hold = e->kind == SIM_EVENT_DELIVER || e->kind == SIM_EVENT_DROP ||
                            (e->kind == SIM_EVENT_HOLD && e->as->message.released);
-    /* These faults come last in the table, so most runs need no search. */
-    if (!ends_hold || !table->n || table->at[table->n - 1].kind != TRACE_FAULT_MESSAGE_HELD)
+    if (!ends_hold || !table->has_held_message)
         return;
     const sim_message *m = &trace_envelope_of(e)->head;
     trace_fault *held = fault_find(table, &(trace_fault){TRACE_FAULT_MESSAGE_HELD, m->from,
@@ -394,5 +395,5 @@ void faults_step(fault_table *table, const trace *t, flight_list flights, const 
     else if (e->kind == SIM_EVENT_COMMAND)
         read_command(table, t, flights, e);
     else if (e->kind == SIM_EVENT_SECTION && t->imported) /* another cluster begins */
-        table->n = 0;
+        faults_clear(table, e);
 }

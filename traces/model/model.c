@@ -62,6 +62,7 @@ typedef struct stored_backup {
 typedef struct whole_trace {
     option_history options;
     pairing replies;
+    fault_history faults;
 } whole_trace;
 
 struct trace_model {
@@ -606,6 +607,7 @@ void trace_model_free(trace_model *m)
     cluster_free(&m->now);
     option_history_free(&m->whole->options);
     pairing_free(&m->whole->replies);
+    fault_history_free(&m->whole->faults);
     free(m->whole);
     free(m->checkpoints);
     free(m->backups);
@@ -690,6 +692,23 @@ const trace_fault *trace_model_latest_fault(const trace_model *m, trace_fault_ki
     const trace_fault *fault = trace_model_faults(m, kind, node, peer, &n);
     assert(n <= 1);
     return fault;
+}
+
+const trace_fault_span *trace_model_fault_during(const trace_model *m, uint64_t first,
+                                                 uint64_t last,
+                                                 const trace_fault_span *previous)
+{
+    fault_history *history = &m->whole->faults;
+    if (!history->is_read) {
+        trace_model *reader = trace_model_new(m->t);
+        reader->now.faults.history = history;
+        while (trace_model_step(reader))
+            continue;
+        faults_clear(&reader->now.faults, NULL);
+        trace_model_free(reader);
+        fault_history_finish(history);
+    }
+    return fault_history_next(history, first, last, previous);
 }
 
 const trace_event *trace_model_holder(const trace_model *m, const trace_event *message)

@@ -516,7 +516,7 @@ static void tell_snapshots(const teller *w)
 /* For with_nodes(). */
 static const struct {
     const char *begins, *ends, *sign;
-} fault_texts[TRACE_FAULT_CUT] = {
+} fault_texts[TRACE_FAULT_COUNT] = {
     [TRACE_FAULT_DOWN] = {"% crashes|% crash", "% restarts|% restart", NULL},
     [TRACE_FAULT_PAUSED] = {"% is paused|% are paused", "% resumes|% resume", "II"},
     [TRACE_FAULT_APP_FAILS] = {"the application of % fails", "the application of % is mended",
@@ -690,7 +690,7 @@ static void tell_link_fault(const teller *w)
     const trace_episode *x = w->x;
     const trace_event *e = x->first;
     const look as = x->fault.ends ? LOOK_STRONG : LOOK_TROUBLE;
-    const bool is_hold = x->fault.kind >= TRACE_FAULT_LINK_HELD;
+    const bool is_hold = trace_fault_kinds[x->fault.kind].holds_messages;
     if (is_hold) {
         const char *what = x->fault.kind == TRACE_FAULT_MESSAGE_HELD ? "a message"
                            : x->fault.type                           ? x->fault.type
@@ -813,7 +813,7 @@ void summary_words(excerpt *s, const trace_episode *x, const server_cuts *cuts,
         tellers[x->kind](&w);
     } else if (x->fault.kind == TRACE_FAULT_CUT) {
         tell_cuts(&w, cuts);
-    } else if (x->fault.kind > TRACE_FAULT_CUT) {
+    } else if (trace_fault_kinds[x->fault.kind].is_of_link) {
         tell_link_fault(&w);
     } else {
         tell_server_fault(&w);

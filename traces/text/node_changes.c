@@ -210,7 +210,7 @@ static const trace_event *next_disk_change(const trace_node_comparison *c, sim_i
         return NULL;
     for (trace_fault_kind kind = 0; kind < TRACE_FAULT_COUNT; kind++) {
         const trace_event *e =
-            trace_fault_is_of_disk(kind) ? disk_news(c->model, kind, id) : NULL;
+            trace_fault_kinds[kind].is_of_disk ? disk_news(c->model, kind, id) : NULL;
         next = e && e->seq > seq && (!next || e < next) ? e : next;
     }
     return next;

@@ -313,8 +313,9 @@ static bool is_released(const trace_settings *s, const char *messages, sim_id fr
     if (has_hold(s->after, messages, from, to))
         return false;
     bool released = has_hold(s->before, messages, from, to);
-    for (trace_fault_kind kind = TRACE_FAULT_TYPE_HELD;
-         !*messages && kind <= TRACE_FAULT_MESSAGE_HELD; kind++) {
+    for (trace_fault_kind kind = 0; !*messages && kind < TRACE_FAULT_COUNT; kind++) {
+        if (!trace_fault_kinds[kind].holds_messages || kind == TRACE_FAULT_LINK_HELD)
+            continue;
         size_t n;
         const trace_fault *holds = trace_model_faults(s->before, kind, from, to, &n);
         for (size_t i = 0; i < n; i++)

@@ -466,10 +466,12 @@ const char *wait_past_obstacle(inquiry *q, wait_request r)
         wait_say_obstacles(past);
     }
     for (uint32_t i = 0; !*text && i < past->sentences_n; i++)
-        if (past->ranks[i] == WAIT_OBSTACLE)
+        if (past->ranks[i] == WAIT_OBSTACLE) {
+            wait_cite_sentence(q, &past->sentences[i]);
             text =
                 wait_format(q, "; the obstacle then: %.*s",
                             (int)strlen(past->sentences[i].text) - 1, past->sentences[i].text);
+        }
     wait_close(past);
     return text;
 }

@@ -71,7 +71,7 @@ static void explain_candidates(inquiry *q, sim_set candidates)
     const char *results[SIM_NODES_MAX + 1] = {0};
     for (sim_id id = 0; (id = sim_next(candidates, id));)
         results[id] = election_result(q, id);
-    q->draft.events_n = 0;
+    wait_drop_citations(q);
     for (sim_id first; (first = sim_next(candidates, 0));) {
         sim_set alike = 0;
         uint64_t campaigns = 0;

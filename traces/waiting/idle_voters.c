@@ -87,7 +87,7 @@ sim_set wait_say_quiet_timers(inquiry *q, sim_set idle, uint64_t since)
         const quiet_group g = group_of(q, timers, servers, reason);
         if (g.servers & idle)
             say[reason](q, g);
-        q->draft.events_n = 0;
+        wait_drop_citations(q);
         told |= g.servers & idle;
     }
     return told;

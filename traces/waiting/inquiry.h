@@ -482,6 +482,11 @@ void wait_say(inquiry *q, wait_rank rank, const char *format, ...)
 /* Removes the sentence that was said with this text, if it still stands alone. */
 void wait_retract(inquiry *q, const char *text);
 void wait_forget_symptoms(inquiry *q);
+/* Forgets what was cited since the last sentence, for words that are not used. */
+void wait_drop_citations(inquiry *q);
+/* Cites all that a sentence of another inquiry does, for one that quotes it. */
+void wait_cite_sentence(inquiry *q, const trace_waiting_line *sentence);
+const char *wait_line(inquiry *q, uint32_t line); /* cites it: "line 5" */
 /* Whether a sentence shows the reader this line of the scenario. */
 bool wait_has_cited_line(const inquiry *q, uint32_t line);
 /* Cites it: "`crash n1` (line 5)". */

@@ -333,7 +333,7 @@ bool wait_has_stopped_thread(const inquiry *q)
 
 void wait_say_obstacles(inquiry *q)
 {
-    q->draft.events_n = 0;
+    wait_drop_citations(q);
     for (wait_fault fault = 0; fault < WAIT_FAULTS; fault++)
         say_servers(q, fault);
     for (sim_id id = 0; (id = sim_next(q->all, id));)

@@ -130,7 +130,7 @@ void wait_say_non_voters(inquiry *q)
     if (!informed || q->t->foreign || !(q->blocked || q->timers_run))
         return;
     sim_set others = 0;
-    q->draft.events_n = 0;
+    wait_drop_citations(q);
     for (sim_id id = 0; (id = sim_next(q->running & ~wait_voters(q, informed), id));) {
         const bool learns = sim_has(q->servers[informed].members.learners, id);
         const char *since = wait_no_vote_since(q, id, informed);

@@ -230,7 +230,7 @@ void wait_say_failed_transfer(inquiry *q, wait_request r)
                 "%s sent TimeoutNow to %s while its own log ended at %s and that of %s at %s",
                 r.attempt->node, wait_name(q, target), wait_entry(q, own), wait_name(q, target),
                 wait_entry(q, theirs));
-        q->draft.events_n = 0;
+        wait_drop_citations(q);
     }
     if (order && appended)
         wait_say(q, WAIT_DETAIL, "%s appended %s more entr%s during the transfer",

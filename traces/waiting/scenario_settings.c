@@ -36,10 +36,10 @@ const char *wait_option(inquiry *q, trace_option_id option, sim_set nodes)
             continue;
         if (cited++ == OPTION_LINES_MAX)
             return wait_format(q, "%s (and further lines)", text);
+        const char *line = wait_line(q, setting->line);
         text = setting->nodes == q->all
-                   ? wait_format(q, "%s (option %s, line %u)", text, name, setting->line)
-                   : wait_format(q, "%s (%s of %s, line %u)", text, name, wait_names(q, same),
-                                 setting->line);
+                   ? wait_format(q, "%s (option %s, %s)", text, name, line)
+                   : wait_format(q, "%s (%s of %s, %s)", text, name, wait_names(q, same), line);
     }
     return text;
 }
@@ -90,7 +90,7 @@ static void say_setting(inquiry *q, const trace_setting *s)
     wait_say(q, WAIT_SCRIPTED, "the option %s is %s%s (%s)", sim_option_table[s->option].name,
              value_words(s->value),
              is_for_all ? "" : wait_format(q, " for %s", wait_names(q, s->nodes)),
-             s->line ? wait_format(q, "line %u", s->line) : "from --option");
+             s->line ? wait_line(q, s->line) : "from --option");
 }
 
 void wait_say_scripted_options(inquiry *q)
@@ -99,7 +99,7 @@ void wait_say_scripted_options(inquiry *q)
     for (uint32_t i = 0; q->t->reruns && i < q->t->reruns->deciding_lines_n; i++)
         has_deciding |= wait_has_cited_line(q, q->t->reruns->deciding_lines[i]);
     const uint32_t end = q->sentences_n + OPTION_LINES_MAX;
-    q->draft.events_n = 0;
+    wait_drop_citations(q);
     for (trace_option_id option = 0; option < TRACE_OPTION_COUNT; option++) {
         for (sim_id id = 0; q->sentences_n < end && (id = sim_next(q->all, id));) {
             const trace_setting *s = trace_model_setting(q->model, id, option);

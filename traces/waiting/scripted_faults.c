@@ -6,6 +6,7 @@
  * The other parts follow a failure back through the last messages.  That chain can end before
  * it reaches a fault, and where it ends depends on the engine.  This part starts from the
  * faults instead.  It says what each one has done, and does not claim that it is the cause. */
+#include "traces/model/fault_history.h"
 #include "traces/model/message_fields.h"
 #include "traces/model/typed_fields.h"
 #include "traces/waiting/inquiry.h"
@@ -17,72 +18,31 @@ enum {
     EXAMINED_MAX = 32, /* of the latest faults; each takes a pass over the later events */
 };
 
-/* All that one command has set. */
+/* What one command has set, as far as it is known at the inquiry's moment. */
 typedef struct scripted_fault {
     const trace_event *command;
-    trace_fault_kind kind;    /* only if it has nodes; `drop`, for example, has none */
-    const trace_event *ended; /* the end of its last part; NULL: some part is in force */
-    bool has_ended_part, is_replaced;
-    uint32_t parts_n;
+    const trace_fault_span *span; /* NULL: it sets no lasting fault, like `drop` */
+    trace_fault_kind kind;        /* TRACE_FAULT_COUNT without a span */
+    const trace_event *ended;     /* the end of its last part; NULL: some part is in force */
+    bool has_ended_part;
     sim_set nodes; /* of a link: the senders */
-    sim_set receivers[SIM_NODES_MAX + 1];
 } scripted_fault;
-
-static bool is_of_link(trace_fault_kind kind)
-{
-    return kind >= TRACE_FAULT_CUT;
-}
 
 /* ---- which commands are faults ---- */
 
-static void add_parts(const trace_model *model, scripted_fault *f, trace_fault_kind kind,
-                      sim_id node, sim_id peer)
-{
-    size_t n;
-    const trace_fault *parts = trace_model_faults(model, kind, node, peer, &n);
-    for (size_t i = 0; i < n; i++) {
-        const trace_fault *part = &parts[i];
-        if (!part->set || part->because ||
-            (part->set != f->command && part->set->cause != f->command->seq))
-            continue;
-        if (!f->nodes || !part->ended || (f->ended && part->ended > f->ended))
-            f->ended = part->ended;
-        f->has_ended_part |= part->ended != NULL;
-        f->parts_n++;
-        f->kind = kind;
-        f->nodes |= sim_one(node);
-        f->receivers[node] |= peer ? sim_one(peer) : 0;
-    }
-}
-
-static scripted_fault fault_in(const inquiry *q, const trace_model *model,
-                               const trace_event *command)
-{
-    scripted_fault f = {.command = command, .kind = TRACE_FAULT_COUNT, .ended = command};
-    for (trace_fault_kind kind = 0; kind < TRACE_FAULT_COUNT && !f.nodes; kind++) {
-        if (kind == TRACE_FAULT_THREAD_STOPPED || kind == TRACE_FAULT_REFUSES_START)
-            continue; /* obstacles.c names these */
-        for (sim_id id = 0; (id = sim_next(q->all, id));) {
-            add_parts(model, &f, kind, id, 0);
-            for (sim_id peer = 0; is_of_link(kind) && (peer = sim_next(q->all, peer));)
-                add_parts(model, &f, kind, id, peer);
-        }
-    }
-    return f;
-}
-
-/* The model keeps only the latest fault of a place.  If a later command has replaced a part of
- * this one, its duration and its effects are unknown. */
 static scripted_fault fault_of(const inquiry *q, const trace_event *command)
 {
-    scripted_fault f = fault_in(q, q->model, command);
-    if (!f.nodes)
-        return f;
-    uint64_t end = command->seq;
-    while (end < q->seq && q->t->events[end].kind != SIM_EVENT_COMMAND)
-        end++;
-    trace_model_seek(q->past, end);
-    f.is_replaced = fault_in(q, q->past, command).parts_n != f.parts_n;
+    const trace_fault_span *span = NULL;
+    while ((span = trace_model_fault_during(q->model, command->seq, q->seq, span)))
+        if (span->command == command && span->kind != TRACE_FAULT_THREAD_STOPPED &&
+            span->kind != TRACE_FAULT_REFUSES_START) /* obstacles.c names these */
+            break;
+    if (!span)
+        return (scripted_fault){command, .kind = TRACE_FAULT_COUNT, .ended = command};
+    scripted_fault f = {command, span, span->kind, .nodes = span->nodes};
+    f.ended = wait_seq(span->ended) <= q->seq ? span->ended : NULL;
+    for (size_t i = 0; i < span->parts_n; i++)
+        f.has_ended_part |= span->parts[i].ended && span->parts[i].ended->seq <= q->seq;
     return f;
 }
 
@@ -110,8 +70,8 @@ static bool is_lost_to(const scripted_fault *f, const trace_event *drop)
     const sim_message *m = &trace_envelope_of(drop)->head;
     const sim_drop reason = drop->as->message.drop;
     if (f->kind == TRACE_FAULT_DOWN)
-        return reason == SIM_DROP_CRASHED && sim_has(f->nodes, m->to);
-    return sim_has(f->receivers[m->from], m->to) &&
+        return reason == SIM_DROP_CRASHED && trace_fault_covers(f->span, m->to, 0, drop->seq);
+    return trace_fault_covers(f->span, m->from, m->to, drop->seq) &&
            ((f->kind == TRACE_FAULT_CUT && reason == SIM_DROP_CUT) ||
             (f->kind == TRACE_FAULT_LOSSY && reason == SIM_DROP_LOSSY));
 }
@@ -153,16 +113,12 @@ static const char *dormant_words(inquiry *q, const scripted_fault *f, effects se
 {
     const char *names = wait_names(q, f->nodes);
     const char *have = wait_verb(f->nodes, "has", "have");
-    const bool needs_write =
-        f->kind >= TRACE_FAULT_DISK_HELD && f->kind <= TRACE_FAULT_WRITE_ERRORS;
-    const bool is_damage =
-        f->kind >= TRACE_FAULT_ENTRY_DAMAGED && f->kind <= TRACE_FAULT_SNAPSHOT_DAMAGED;
-    if (needs_write && !seen.has_write)
+    if (trace_fault_kinds[f->kind].waits_for_write && !seen.has_write)
         return f->ended
                    ? wait_format(q, "ended before %s wrote anything", names)
                    : wait_format(q, "acts at the next write, and %s %s written nothing since",
                                  names, have);
-    if (is_damage && !f->ended &&
+    if (trace_fault_kinds[f->kind].is_damage && !f->ended &&
         !trace_model_fault(q->model, TRACE_FAULT_REFUSES_START, sim_next(f->nodes, 0), 0))
         return wait_format(q, "acts at the next start, and %s %s not restarted since", names,
                            have);
@@ -210,7 +166,7 @@ static const char *effect_words(inquiry *q, const scripted_fault *f)
 static void say_fault(inquiry *q, const scripted_fault *f)
 {
     const char *command = wait_command_words(q, f->command);
-    if (f->nodes && !f->is_replaced)
+    if (f->nodes)
         wait_say(q, WAIT_SCRIPTED, "%s %s", command, effect_words(q, f));
     else
         wait_say(q, WAIT_SCRIPTED, "the failure depends on %s", command);
@@ -249,7 +205,7 @@ static bool is_worth_naming(inquiry *q, const scripted_fault *f, paragraph p)
         return false; /* obstacles.c names those of its nodes that are still in the way */
     if (trace_line_decides(q->t, f->command->line))
         return !p.has_deciding || !f->ended;
-    if (!f->nodes || f->is_replaced)
+    if (!f->nodes)
         return false;
     /* A count must not accuse a node of what its fault may explain. */
     if (!f->ended && f->kind != TRACE_FAULT_DOWN &&
@@ -266,7 +222,7 @@ void wait_say_scripted_faults(inquiry *q, bool expects_effect)
         return;
     paragraph p = {.expects_effect =
                        expects_effect && !trace_reruns_found(q->t, TRACE_REMEDY_BUGS)};
-    scripted_fault *faults = sim_arena_take(&q->arena, EXAMINED_MAX * sizeof *faults);
+    scripted_fault faults[EXAMINED_MAX];
     uint32_t n = 0;
     for (const trace_event *e = q->t->events + q->seq;
          e-- > q->t->events && n < EXAMINED_MAX;) {
@@ -280,7 +236,7 @@ void wait_say_scripted_faults(inquiry *q, bool expects_effect)
         p.has_fault |= decides || (f->nodes && is_cited(q, f));
         p.has_deciding |= decides && is_cited(q, f);
     }
-    q->draft.events_n = 0;
+    wait_drop_citations(q);
     for (uint32_t i = 0, named = 0; i < n && named < NAMED_MAX; i++) {
         if (!is_cited(q, &faults[i]) && is_worth_naming(q, &faults[i], p)) {
             say_fault(q, &faults[i]);

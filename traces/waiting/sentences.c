@@ -3,8 +3,6 @@
 #include "traces/model/typed_fields.h"
 #include "traces/waiting/inquiry.h"
 
-#include <stdlib.h>
-
 enum { NAMES_MAX = 8 };
 
 static const char *keep(inquiry *q, sim_text *text)
@@ -68,22 +66,45 @@ const char *wait_time(inquiry *q, uint64_t us)
 /* ---- places ---- */
 
 /* Keeps the numbers sorted and distinct. */
-static void add_number(trace_waiting_line *line, uint64_t number)
+static void add_number(uint64_t *numbers, uint32_t *n, uint64_t number)
 {
     uint32_t i = 0;
-    while (i < line->events_n && line->events[i] < number)
+    while (i < *n && numbers[i] < number)
         i++;
-    if (line->events_n == TRACE_WAITING_EVENTS_MAX ||
-        (i < line->events_n && line->events[i] == number))
+    if (*n == TRACE_WAITING_EVENTS_MAX || (i < *n && numbers[i] == number))
         return;
-    memmove(line->events + i + 1, line->events + i, (line->events_n++ - i) * sizeof number);
-    line->events[i] = number;
+    memmove(numbers + i + 1, numbers + i, ((*n)++ - i) * sizeof number);
+    numbers[i] = number;
+}
+
+static void add_citations(trace_waiting_line *to, const trace_waiting_line *from)
+{
+    for (uint32_t i = 0; i < from->events_n; i++)
+        add_number(to->events, &to->events_n, from->events[i]);
+    for (uint32_t i = 0; i < from->shown_n; i++)
+        add_number(to->shown, &to->shown_n, from->shown[i]);
 }
 
 void wait_cite(inquiry *q, const trace_event *e)
 {
     if (e)
-        add_number(&q->draft, e->seq);
+        add_number(q->draft.events, &q->draft.events_n, e->seq);
+}
+
+void wait_cite_sentence(inquiry *q, const trace_waiting_line *sentence)
+{
+    add_citations(&q->draft, sentence);
+}
+
+void wait_drop_citations(inquiry *q)
+{
+    q->draft.events_n = q->draft.shown_n = 0;
+}
+
+const char *wait_line(inquiry *q, uint32_t line)
+{
+    add_number(q->draft.shown, &q->draft.shown_n, line);
+    return wait_format(q, "line %u", line);
 }
 
 bool wait_is_of_load(const trace *t, const trace_event *request)
@@ -102,7 +123,7 @@ const char *wait_place(inquiry *q, const trace_event *e)
 {
     wait_cite(q, e);
     if (e->line)
-        return wait_format(q, "line %u", line_of(q, e));
+        return wait_line(q, line_of(q, e));
     if (!e->origin || !*e->origin->source)
         return wait_format(q, "at %s", wait_time(q, e->at_us));
     if (!q->t->imported)
@@ -128,13 +149,14 @@ const char *wait_places(inquiry *q)
 {
     trace_waiting_line lines = {0};
     for (uint32_t i = 0; i < q->draft.events_n; i++)
-        add_number(&lines, line_of(q, &q->t->events[q->draft.events[i] - 1]));
-    if (!lines.events[0])
+        add_number(lines.shown, &lines.shown_n, line_of(q, &q->t->events[q->draft.events[i] - 1]));
+    if (!lines.shown[0])
         return wait_place(q, &q->t->events[q->draft.events[q->draft.events_n - 1] - 1]);
+    wait_cite_sentence(q, &lines);
     sim_text text = {0};
-    sim_text_format(&text, "line%s ", sim_plural(lines.events_n));
-    for (uint32_t i = 0; i < lines.events_n; i++)
-        sim_text_format(&text, "%s%" PRIu64, separator(i, lines.events_n), lines.events[i]);
+    sim_text_format(&text, "line%s ", sim_plural(lines.shown_n));
+    for (uint32_t i = 0; i < lines.shown_n; i++)
+        sim_text_format(&text, "%s%" PRIu64, separator(i, lines.shown_n), lines.shown[i]);
     return keep(q, &text);
 }
 
@@ -143,30 +165,12 @@ const char *wait_command_words(inquiry *q, const trace_event *command)
     return wait_format(q, "`%.60s` (%s)", command->as->text.text, wait_place(q, command));
 }
 
-/* A sentence rests on more events than it shows, and an option has no event.  So only the words
- * of wait_place() and wait_places() tell which lines the reader gets. */
-static bool shows_line(const char *text, uint32_t line)
-{
-    for (const char *at = text; (at = strstr(at, "line"));) {
-        at += strlen("line");
-        const bool is_list = *at == 's';
-        char *end;
-        for (at += is_list; *at == ' ' && at[1] >= '1' && at[1] <= '9';) {
-            if (strtoul(at, &end, 10) == line)
-                return true;
-            at = end + (!is_list                        ? 0
-                        : wait_starts_with(end, " and") ? strlen(" and")
-                                                        : *end == ',');
-        }
-    }
-    return false;
-}
-
 bool wait_has_cited_line(const inquiry *q, uint32_t line)
 {
     for (uint32_t i = 0; i < q->sentences_n; i++)
-        if (shows_line(q->sentences[i].text, line))
-            return true;
+        for (uint32_t k = 0; k < q->sentences[i].shown_n; k++)
+            if (q->sentences[i].shown[k] == line)
+                return true;
     return false;
 }
 
@@ -207,8 +211,7 @@ static void join_shortest(inquiry *q)
     trace_waiting_line *first = &q->sentences[best], *second = first + 1;
     append(first, " ");
     append(first, second->text);
-    for (uint32_t i = 0; i < second->events_n; i++)
-        add_number(first, second->events[i]);
+    add_citations(first, second);
     q->sentences_n--;
     for (uint32_t i = best + 1; i < q->sentences_n; i++) {
         q->sentences[i] = q->sentences[i + 1];
@@ -261,7 +264,7 @@ void wait_say(inquiry *q, wait_rank rank, const char *format, ...)
     if (subject < 0 && text.at[0] >= 'a' && text.at[0] <= 'z')
         text.at[0] = (char)(text.at[0] - 'a' + 'A');
     trace_waiting_line sentence = q->draft;
-    q->draft.events_n = 0;
+    wait_drop_citations(q);
     append(&sentence, text.at);
     sim_text_free(&text);
     q->explained |=

@@ -23,6 +23,10 @@ typedef struct trace_waiting_line {
     char text[TRACE_WAITING_TEXT_BYTES];       /* printable UTF-8: "n2 is down (line 6)." */
     uint64_t events[TRACE_WAITING_EVENTS_MAX]; /* the seq of each event that it rests on */
     uint32_t events_n;                         /* 0 if the line states an absence */
+    /* The lines of the scenario that its text shows.  It rests on more events than it shows, and
+     * an option has no event. */
+    uint64_t shown[TRACE_WAITING_EVENTS_MAX];
+    uint32_t shown_n;
 } trace_waiting_line;
 
 typedef struct trace_waiting { /* plain data; nothing needs to be freed */

@@ -8,7 +8,7 @@
 #include "scenarios/run/test/random_runs.h"
 #include "sim/node/node.h"
 #include "tests/suite.h"
-#include "traces/faults.h"
+#include "traces/model/fault_history.h"
 
 #include <stdlib.h>
 
@@ -48,8 +48,12 @@ static const char *const commands[] = {
 static void generate(uint64_t seed, sim_text *text)
 {
     sim_text_format(text, "cluster %d\ntolerant\nelect n1\npropose n1 \"add 1\"\n", NODES);
-    for (int i = 0; i < COMMANDS; i++)
+    const uint64_t first = seed;
+    for (int i = 0; i < COMMANDS; i++) {
+        if (first % 4 == 0 && i == COMMANDS / 2) /* the same faults come again */
+            seed = first;
         RANDOM_LINE(&seed, commands, text);
+    }
 }
 
 /* ---- a moment, from either side --------------------------------------------------------- */
@@ -113,7 +117,7 @@ static uint64_t damaged_entries(const sim_disk *d)
 static void look_at_server(const witness *w, sim_id id, moment *out)
 {
     const sim_node *n = sim_node_at(w->cluster, id);
-    const uint64_t faults[TRACE_FAULT_CUT] = {
+    const uint64_t faults[TRACE_FAULT_COUNT] = {
         [TRACE_FAULT_DOWN] = n->lifecycle == SIM_CRASHED,
         [TRACE_FAULT_PAUSED] = n->lifecycle == SIM_PAUSED,
         [TRACE_FAULT_APP_FAILS] = n->app_fails,
@@ -132,7 +136,7 @@ static void look_at_server(const witness *w, sim_id id, moment *out)
         [TRACE_FAULT_SNAPSHOT_DAMAGED] = n->disk.snapshot_damaged,
         [TRACE_FAULT_REFUSES_START] = sim_has(w->refusing, id),
     };
-    for (int kind = 0; kind < TRACE_FAULT_CUT; kind++)
+    for (int kind = 0; kind < TRACE_FAULT_COUNT; kind++)
         out->faults[kind][id][0] = faults[kind];
     out->durable[id] = sim_durable_last(w->cluster, id);
     if (n->lifecycle != SIM_CRASHED && out->durable[id] < sim_disk_last(&n->disk))
@@ -195,6 +199,7 @@ typedef struct comparison {
 } comparison;
 
 static uint64_t occurrences[TRACE_FAULT_COUNT], overlaps, replacements, compared;
+static uint64_t repeats[TRACE_FAULT_COUNT];
 
 #define REQUIRE(c, condition, ...)                                                             \
     do {                                                                                       \
@@ -221,6 +226,44 @@ static bool was_set_then(const comparison *c, const trace_fault *f)
            (f->set->kind == SIM_EVENT_COMMAND || f->set->kind == SIM_EVENT_PARTITION ||
             f->set->node_id == f->node) &&
            f->set->line == t->events[c->moments[i].seq - 1].line;
+}
+
+/* The history is read at the end of the run, when later faults have taken many of the places. */
+static void compare_history(const comparison *c)
+{
+    const moment *real = &c->moments[c->now];
+    uint32_t listed[TRACE_FAULT_COUNT][NODES + 1][NODES + 1] = {0};
+    for (const trace_fault_span *f = NULL;
+         (f = trace_model_fault_during(c->model, real->seq, real->seq, f));) {
+        for (const trace_fault *p = f->parts; p < f->parts + f->parts_n; p++) {
+            if (!trace_fault_covers(f, p->node, p->peer, real->seq))
+                continue;
+            const uint32_t earlier = listed[f->kind][p->node][p->peer]++;
+            REQUIRE(c, was_set_then(c, p) && p->set->line == f->command->line, p->node);
+            REQUIRE(c, !earlier || !trace_fault_kinds[f->kind].has_value, p->node);
+        }
+    }
+    for (int kind = 0; kind < TRACE_FAULT_COUNT; kind++) {
+        for (int place = 0; place < (NODES + 1) * (NODES + 1); place++) {
+            const int id = place / (NODES + 1);
+            const int peer = place % (NODES + 1);
+            const uint64_t value = real->faults[kind][id][peer];
+            REQUIRE(c, value == UINT64_MAX || !value == !listed[kind][id][peer], id, peer, kind);
+        }
+    }
+}
+
+/* Counts the faults whose place has had the same kind before. */
+static void count_repeats(const trace_model *model)
+{
+    sim_set seen[TRACE_FAULT_COUNT][NODES + 1] = {0};
+    for (const trace_fault_span *f = NULL;
+         (f = trace_model_fault_during(model, 0, UINT64_MAX, f));) {
+        for (const trace_fault *p = f->parts; p < f->parts + f->parts_n; p++) {
+            repeats[f->kind] += sim_has(seen[f->kind][p->peer], p->node);
+            seen[f->kind][p->peer] |= sim_one(p->node);
+        }
+    }
 }
 
 static void compare_place(const comparison *c, trace_fault_kind kind, sim_id id, sim_id peer)
@@ -253,8 +296,9 @@ static uint64_t seq_of(const trace_event *e)
 static void compare_link(const comparison *c, const trace_node *n, sim_id id, sim_id peer)
 {
     const moment *real = &c->moments[c->now];
-    for (trace_fault_kind kind = TRACE_FAULT_CUT; kind < TRACE_FAULT_COUNT; kind++)
-        compare_place(c, kind, id, peer);
+    for (trace_fault_kind kind = 0; kind < TRACE_FAULT_COUNT; kind++)
+        if (trace_fault_kinds[kind].is_of_link)
+            compare_place(c, kind, id, peer);
     REQUIRE(c, sim_has(n->cut_to, peer) == real->faults[TRACE_FAULT_CUT][id][peer], id, peer);
     const trace_event *any = trace_model_heard(c->model, id, peer, TRACE_ANY_MESSAGE);
     const trace_event *append =
@@ -270,8 +314,9 @@ static void compare_moment(const comparison *c)
     const trace_node *nodes = trace_model_nodes(c->model, &nodes_n);
     for (sim_id id = 1; id <= (sim_id)NODES; id++) {
         const trace_node *n = &nodes[id - 1];
-        for (trace_fault_kind kind = 0; kind < TRACE_FAULT_CUT; kind++)
-            compare_place(c, kind, id, 0);
+        for (trace_fault_kind kind = 0; kind < TRACE_FAULT_COUNT; kind++)
+            if (!trace_fault_kinds[kind].is_of_link)
+                compare_place(c, kind, id, 0);
         REQUIRE(c, n->crashed == real->faults[TRACE_FAULT_DOWN][id][0], id);
         REQUIRE(c, n->paused == real->faults[TRACE_FAULT_PAUSED][id][0], id);
         /* No event says where a write of several entries tears, unless a restart shows it. */
@@ -342,7 +387,9 @@ static void compare_run(uint64_t seed, moment *moments)
     for (; c.now < n; c.now++) {
         trace_model_seek(model, moments[c.now].seq);
         compare_moment(&c);
+        compare_history(&c);
     }
+    count_repeats(model);
     trace_model_free(model);
     trace_free(t);
     scenario_free(s);
@@ -373,6 +420,9 @@ START_TEST(a_thousand_runs_with_every_fault_agree_after_every_command)
         ck_assert_msg(occurrences[kind] >= OCCURRENCES_MIN ||
                           kind == TRACE_FAULT_THREAD_STOPPED,
                       "fault %d began only %d times", kind, (int)occurrences[kind]);
+    for (int kind = 0; kind < TRACE_FAULT_COUNT; kind++)
+        ck_assert_msg(repeats[kind] || kind == TRACE_FAULT_THREAD_STOPPED,
+                      "fault %d never came twice in one place", kind);
     ck_assert_uint_ge(overlaps, OCCURRENCES_MIN);
     ck_assert_uint_ge(replacements, OCCURRENCES_MIN);
     ck_assert_uint_ge(compared, (uint64_t)RUNS * COMMANDS * 9 / 10); /* few runs end early */

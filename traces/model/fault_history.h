@@ -1,0 +1,36 @@
+/* fault_history.h - every fault of a run, with its command, its places, its beginning and end.
+ *
+ *     for (const trace_fault_span *f = NULL; (f = trace_model_fault_during(m, 40, 90, f));)
+ *         printf("line %u was in force between these events\n", f->command->line);
+ *
+ * traces/faults.h has the faults of one moment, and keeps only the latest of each place.  This
+ * list covers the whole trace, wherever the model is, and lives as long as the model.
+ *
+ * `disk n2 slow 1ms` ends an earlier `disk n2 slow 1s`, because it replaces its value.  A
+ * second `cut n1 -> n2` replaces nothing, so both cuts last until the link heals. */
+#ifndef TRACES_MODEL_FAULT_HISTORY_H
+#define TRACES_MODEL_FAULT_HISTORY_H
+#include "traces/faults.h"
+
+/* All faults of one kind that one command has set. */
+typedef struct trace_fault_span {
+    trace_fault_kind kind;
+    /* If no command has set it, this is `began`.  An example is a node that its full disk has
+     * stopped, whose part has that fault as `because`. */
+    const trace_event *command;
+    const trace_event *began;
+    const trace_event *ended; /* the end of its last part; NULL: some part never ends */
+    sim_set nodes, peers;     /* of links: the senders and the receivers */
+    const trace_fault *parts; /* one for each place, by node and peer, each with its own end */
+    size_t parts_n;
+} trace_fault_span;
+
+/* The next fault that is in force after some event from `first` to `last`, or NULL.  They come
+ * in the order of their commands.  previous: NULL at first. */
+const trace_fault_span *trace_model_fault_during(const trace_model *m, uint64_t first,
+                                                 uint64_t last,
+                                                 const trace_fault_span *previous);
+/* Whether the fault is in force at this place after event seq.  peer: 0 for a server. */
+bool trace_fault_covers(const trace_fault_span *f, sim_id node, sim_id peer, uint64_t seq);
+
+#endif
