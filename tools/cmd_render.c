@@ -1,8 +1,8 @@
 /* cmd_render.c - `wavetank render`: pictures, diagrams and tables of traces. */
 #include "sim/base/memory.h"
 #include "tools/load.h"
+#include "tools/replay/event_place.h"
 #include "tools/run/outputs.h"
-#include "traces/text/notation.h"
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
@@ -14,7 +14,7 @@ static const cmd_option options[] = {
     [WIDTH] = {"width", 0, "PIXELS",
                "picture width; wider if the text needs it (default: 900)"},
     [SECTION] = {"section", 0, "N", "draw only this section"},
-    [EVENTS] = {"events", 0, "A..B", "draw only these events, by their numbers"},
+    [EVENTS] = {"events", 0, "A..B", "draw only these events, by their numbers or times: 2.2s..2.5s"},
     [NODES] = {"nodes", 0, "LIST", "draw only these nodes, in this order: n3,n1,n2"},
     [PREPARE] = {"prepare", 0, NULL, "also draw 'prepare' sections"},
     [JAR] = {"jar", 0, "FILE",
@@ -36,6 +36,7 @@ typedef struct render {
     const char *nodes; /* as they were asked for, or NULL */
     files_list names;  /* of the traces, below out */
     bool has_several;  /* traces */
+    event_place first, last; /* of --events; zero: not given */
     int code;
 } render;
 
@@ -116,6 +117,10 @@ static void print_what_there_is(const trace *t, const char *path, bool sections)
         sim_text_format(&hint, "its last section is %" PRIu32, last ? last->section : 0);
     else
         sim_text_format(&hint, "its last event is %" PRIu64, t->events_n);
+    if (!sections && last) {
+        sim_text_put(&hint, ", at ");
+        sim_text_us(&hint, last->at_us);
+    }
     cmd_mistake(hint.at, "%s has no such %s", path, sections ? "section" : "events");
     sim_text_free(&hint);
 }
@@ -179,6 +184,16 @@ static void write_outputs(render *r, const trace *t, const char *path, const cha
     }
 }
 
+/* A time means other events in each trace.  A range without events begins after the last one. */
+static void select_events(render *r, const trace *t)
+{
+    trace_picture_options *o = &r->made.picture;
+    o->first = event_place_first(t, r->first);
+    o->last = event_place_last(t, r->last);
+    if ((r->last.is_time || o->last) && o->last < o->first)
+        o->first = o->last = t->events_n + 1;
+}
+
 static void draw_one(render *r, const char *path)
 {
     trace *t = read_trace(r, path);
@@ -186,6 +201,7 @@ static void draw_one(render *r, const char *path)
         return;
     sim_text name = {0};
     outputs_name(t, path, &name);
+    select_events(r, t);
     if (r->made.text)
         print_rows(r, t, path);
     if (r->made.n && files_list_has(&r->names, name.at)) {
@@ -223,8 +239,17 @@ static void draw_all(render *r, const cmd_args *args)
 
 /* ---- the command --------------------------------------------------------------------- */
 
-/* "12..40"; one of the two may be missing. */
-static bool read_events(const char *text, uint64_t *first, uint64_t *last)
+static bool read_place(const char *text, uint64_t lowest, event_place *out)
+{
+    if (event_place_parse(text, out) && (out->is_time || out->number >= lowest))
+        return true;
+    cmd_message("--events wants a whole number from %" PRIu64 " on, or a time such as 2.2s, not '%s'",
+                lowest, text);
+    return false;
+}
+
+/* "12..40" or "2.2s..2.5s"; one of the two may be missing. */
+static bool read_events(const char *text, event_place *first, event_place *last)
 {
     const char *dots = text ? strstr(text, "..") : NULL;
     if (!text)
@@ -235,11 +260,13 @@ static bool read_events(const char *text, uint64_t *first, uint64_t *last)
     }
     sim_text from = {0};
     sim_text_add(&from, text, (size_t)(dots - text));
-    *first = 1;
-    bool good = (!from.len ||
-                 cmd_number("events", trace_event_digits(from.at), 1, UINT64_MAX, first)) &&
-                (!dots[2] ||
-                 cmd_number("events", trace_event_digits(dots + 2), *first, UINT64_MAX, last));
+    first->number = 1;
+    bool good = (!from.len || read_place(from.at, 1, first)) &&
+                (!dots[2] || read_place(dots + 2, first->is_time ? 1 : first->number, last));
+    if (good && first->is_time && last->is_time && last->number < first->number) {
+        cmd_mistake("give the earlier time first", "--events: '%s' is no range", text);
+        good = false;
+    }
     sim_text_free(&from);
     return good;
 }
@@ -247,8 +274,7 @@ static bool read_events(const char *text, uint64_t *first, uint64_t *last)
 static bool read_picture(const cmd_args *args, trace_picture_options *o)
 {
     uint64_t section = 0, width = 0;
-    if (!read_events(args->value[EVENTS], &o->first, &o->last) ||
-        (args->value[SECTION] &&
+    if ((args->value[SECTION] &&
          !cmd_number("section", args->value[SECTION], 1, UINT32_MAX, &section)) ||
         (args->value[WIDTH] && !cmd_number("width", args->value[WIDTH], TRACE_PICTURE_WIDTH_MIN,
                                            TRACE_PICTURE_WIDTH_MAX, &width)))
@@ -279,7 +305,8 @@ static int action(const cmd_args *args)
                            "render: name a trace, or a folder of traces");
     render r = {.out = args->value[OUT] ? args->value[OUT] : "out",
                 .nodes = args->value[NODES]};
-    if (!read_picture(args, &r.made.picture) || !outputs_read(&r.made, options, args))
+    if (!read_events(args->value[EVENTS], &r.first, &r.last) ||
+        !read_picture(args, &r.made.picture) || !outputs_read(&r.made, options, args))
         return CMD_USAGE;
     if (r.made.picture.medium && r.made.picture.width)
         return cmd_mistake("--for sets the width",

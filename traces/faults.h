@@ -72,6 +72,10 @@ typedef struct trace_fault_traits {
     bool waits_for_write; /* it does nothing until its node writes */
     bool is_damage;       /* it does nothing until its node starts */
     bool holds_messages;
+    /* How a request can wait on it.  With none of these, it acts only through other events,
+     * such as a lost message, a crash or an election. */
+    bool blocks;     /* its node or its link does nothing */
+    bool can_delay;  /* it stops some work, which a request may or may not need */
     bool only_slows; /* all work still gets done, without a retry or a repair */
     bool has_value;  /* such as a latency, so a second one in its place replaces it */
 } trace_fault_traits;

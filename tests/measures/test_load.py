@@ -68,7 +68,7 @@ def test_a_load_meets_the_limit_of_events(t):
 @pytest.mark.slow
 def test_a_failed_bound_says_when_and_why(t):
     result = run(t, f"{CUT}; expect outage at most 50ms")
-    result.expect(1, out=["`isolate n1` (line 6)", "won term 2"], not_out="..\n")
+    result.expect(1, out=["(cut, line 6)", "won term 2"], not_out="..\n")
     times = re.search(r"found outage \S+, from (\S+)ms to (\S+)ms", result.out).groups()
     wanted = [events(t, kind)[0][0] for kind in ("request", "response")]
     assert [round(float(ms) * 1000) for ms in times] == wanted
@@ -94,7 +94,7 @@ def test_a_report_cites_the_load_for_its_writes(t, target):
 def test_an_outage_is_not_blamed_on_a_fault_that_ended_before_it(t):
     result = run(t, f"cluster 3; elect n1; isolate n3; heal; {LOAD}; crash n1; restart n1; "
                     "advance 50ms; expect outage at most 20ms")
-    result.expect(1, out="The faults of that time: `crash n1` (line 6).")
+    result.expect(1, out="until it crashed (line 6).", not_out="line 3")
 
 
 @pytest.mark.parametrize(("between", "length"), [("", "200ms"), ("load off; ", "100ms")])

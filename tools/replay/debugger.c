@@ -432,6 +432,8 @@ int debugger_walk(const trace *t, const char *path, uint64_t seq, bool hide_bug)
         const uint64_t end = debugger_has_failure(t) ? trace_failing_seq(t) : t->events_n;
         if ((!seq || seq == end) && !t->imported && debugger_explain_wait(&s))
             s.seq = end;
+        else if (seq != end && seq == trace_replay_seq(t, end))
+            debugger_explain_wait(&s);
         code = walk_screen(&s);
         terminal_close();
     } else {

@@ -198,9 +198,15 @@ static void explain_event(debugger *d, const trace_reruns *reruns)
     add_reruns(d, reruns);
     sim_text_put(&d->answer, "Causes\n");
     cause_tree_print(t, d->seq, d->colour, &d->answer);
+    for (uint32_t i = 0; at_failure && i < why.trail.n; i++) {
+        trace_event_line(t, &t->events[why.trail.at[i] - 1], d->colour, &d->answer);
+        sim_text_char(&d->answer, '\n');
+    }
+    if (!at_failure)
+        debugger_explain_outages(d->outages, d->seq, d->colour, &d->answer);
     if (trace_is_failure(e) && !waits && !is_view)
         focus_on_event(d, e);
-    if (waits && !at_failure) {
+    if (waits && !at_failure && !why.trail.n) {
         sim_text_format(&d->answer, "\nThe run is stuck at event %" PRIu64 ".\n",
                         trace_failing_seq(t));
         add_waiting(d, &why);
@@ -397,7 +403,7 @@ static const struct command {
     {"up", "[N]", "go to the cause", debugger_up, MOVES | REPEATS, ""},
     {"down", "[N]", "go back from :up, or to the first effect", debugger_down, MOVES | REPEATS,
      ""},
-    {"goto", "EVENT", "go to an event, or to the send of a message", debugger_goto, MOVES,
+    {"goto", "EVENT", "go to an event, a time, or a message's send", debugger_goto, MOVES,
      "seek"},
     {"run", "[EVENT]", "go from the start to the first stop", debugger_run, MOVES, "r"},
     {"break", "[PLACE]", "stop there, such as: 12 if n3 leader; alone: list", debugger_break,

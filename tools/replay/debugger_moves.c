@@ -1,9 +1,7 @@
 /* debugger_moves.c - see debugger_moves.h. */
 #include "tools/replay/debugger_moves.h"
-#include "sim/options.h"
 #include "tools/replay/debugger_words.h"
-#include "traces/reason.h"
-#include "traces/text/notation.h"
+#include "tools/replay/event_place.h"
 
 #include <inttypes.h>
 #include <string.h>
@@ -68,7 +66,8 @@ static const char *previous_command(debugger *d)
 
 const char *debugger_go_to_cause(debugger *d)
 {
-    const uint64_t seq = trace_reason(d->trace, &d->trace->events[d->seq - 1]);
+    bool is_of_outage;
+    const uint64_t seq = debugger_cause(d->outages, d->seq, &is_of_outage);
     if (!seq)
         return trace_is_recording(d->trace) ? "its cause was not recorded"
                                             : "its cause is the script itself";
@@ -167,13 +166,16 @@ bool debugger_goto(debugger *d, const char *place)
             d->seq++;
         return true;
     }
-    const char *digits = trace_event_digits(place);
-    if (sim_parse_u64(digits, strlen(digits), &number) && number &&
-        number <= d->trace->events_n) {
-        d->seq = number;
+    event_place at;
+    if (event_place_parse(place, &at) && (at.number || at.is_time) &&
+        event_place_exists(d->trace, at)) {
+        number = event_place_last(d->trace, at);
+        d->seq = number ? number : 1;
         return true;
     }
-    sim_text_format(&d->answer, "there is no event '%s': 1 to %" PRIu64 "\n", place,
+    sim_text_format(&d->answer, "there is no event '%s': 1 to %" PRIu64 ", or ", place,
                     d->trace->events_n);
+    event_place_put_times(d->trace, &d->answer);
+    sim_text_char(&d->answer, '\n');
     return false;
 }

@@ -9,7 +9,6 @@
 #include "tools/replay/log_view.h"
 #include "tools/replay/node_details.h"
 #include "traces/model/origin.h"
-#include "traces/reason.h"
 #include "traces/text/harm.h"
 #include "traces/text/library_text.h"
 #include "traces/text/notation.h"
@@ -58,10 +57,12 @@ void debugger_switch_trace(debugger *s, uint64_t seq)
 {
     forget_samples(s);
     trace_summary_free(&s->summary);
+    debugger_outages_free(s->outages);
     s->climbed_n = 0;
     trace_model_free(s->model);
     s->trace = branches_trace(&s->branches);
     s->model = trace_model_new(s->trace);
+    s->outages = debugger_outages_new(s->trace);
     s->seq = seq;
     s->jumps_n = 0;
     s->overview.width = 0;
@@ -73,6 +74,7 @@ void debugger_free(debugger *s)
 {
     forget_samples(s);
     trace_summary_free(&s->summary);
+    debugger_outages_free(s->outages);
     trace_model_free(s->model);
     sim_text_free(&s->message);
     sim_text_free(&s->wanted);
@@ -210,8 +212,10 @@ static void add_event(const debugger *s, uint64_t seq, sim_text *out)
 
 static void add_cause(const debugger *s, sim_text *out)
 {
-    sim_text_format(out, "%s  because of%s ", dim(s), plain(s));
-    const uint64_t seq = trace_reason(s->trace, current(s));
+    bool is_of_outage;
+    const uint64_t seq = debugger_cause(s->outages, s->seq, &is_of_outage);
+    debugger_put_outages(s->outages, s->seq, out);
+    sim_text_format(out, "%s  %s%s ", dim(s), is_of_outage ? "the outage goes back to" : "because of", plain(s));
     if (seq == 0)
         sim_text_format(out, "%s%s%s\n", dim(s),
                         trace_is_recording(s->trace) ? "what was not recorded" : "the script",

@@ -2,6 +2,7 @@
 #ifndef TOOLS_REPLAY_DEBUGGER_VIEW_H
 #define TOOLS_REPLAY_DEBUGGER_VIEW_H
 #include "scenarios/run/line_effects.h"
+#include "tools/replay/debugger_outages.h"
 #include "tools/replay/debugger_stops.h"
 #include "tools/replay/overview.h"
 #include "tools/replay/sampled_state.h"
@@ -44,6 +45,7 @@ typedef struct debugger {
     const char *repeated;                 /* the last command that moved, or NULL */
     trace_summary summary; /* of the trace; made when it is first needed */
     size_t row;            /* that a key has gone to, from 1; or 0 */
+    debugger_outages *outages; /* of the trace */
 } debugger;
 
 /* Goes to an event of the branches' current trace, after that has changed. */

@@ -12,6 +12,7 @@
 #include "tools/run/repeat.h"
 #include "traces/io/limited_sink.h"
 #include "traces/text/crash_output.h"
+#include "traces/waiting/waiting.h"
 #include <assert.h>
 #include <errno.h>
 #include <inttypes.h>
@@ -343,7 +344,8 @@ static void add_report(const run_settings *s, const load_name *name, const run *
                        const char *trace_path, bool is_short, sim_text *out)
 {
     (is_short ? run_report_short : run_report)(ran, s->colour, out);
-    add_commands(s, name, trace_path, run_failing_seq(ran), is_short, out);
+    add_commands(s, name, trace_path, trace_replay_seq(ran->trace, run_failing_seq(ran)),
+                 is_short, out);
 }
 
 static void add_reports(const run_settings *s, const load_name *name, const run *ran,
@@ -366,7 +368,7 @@ static void report(const run_settings *s, const load_name *name, const load *l, 
     if (out->wants_reruns && !s->skips_reruns)
         rerun_find_isolated(l->scenario, &s->over, &found);
     out->rerun_cost = found.cost;
-    if (found.has_failed_line) {
+    if (found.has_failed_line || found.report.has_ended_early) {
         add_reports(s, name, ran, trace_path, &out->plain, &out->plain_full);
         ran->trace->reruns = &found.report;
     }

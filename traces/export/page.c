@@ -223,6 +223,16 @@ static void add_losses(const trace *t, const trace_dependencies *d, uint64_t seq
     }
 }
 
+/* As in the debugger, a failed bound leads to its outage, and that to its fault. */
+static uint64_t cause_of(const trace *t, const trace_dependencies *d, const trace_event *e)
+{
+    const trace_trail *trail = &d->waiting.trail;
+    for (uint32_t i = 0; i < trail->n; i++)
+        if (e->seq == (i ? trail->at[i - 1] : d->end))
+            return trail->at[i];
+    return trace_is_failure(e) ? trace_reason(t, e) : e->cause;
+}
+
 /* A column each: a browser reads and searches them ten times as fast as rows. */
 static void put_events(trace_out *o, const trace *t, const trace_dependencies *d,
                        const uint64_t *moments)
@@ -237,7 +247,7 @@ static void put_events(trace_out *o, const trace *t, const trace_dependencies *d
         trace_out_put(o, ":[");
         for (uint64_t i = 0; i < t->events_n; i++) {
             const trace_event *e = &t->events[i];
-            const uint64_t cause = trace_is_failure(e) ? trace_reason(t, e) : e->cause;
+            const uint64_t cause = cause_of(t, d, e);
             const uint64_t row[] = {e->at_us,     e->line,    cause,
                                     weight_of(e), e->node_id, moments[i]};
             trace_out_put(o, i ? "," : "");

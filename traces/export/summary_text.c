@@ -113,7 +113,7 @@ void trace_summary_find(const trace *t, const trace_picture_options *options,
     for (size_t i = 0; i < out->n; i++) {
         const moment *m = s->moments.at[i];
         out->at[i] = (trace_summary_row){m->seq, line_of(s, m->summary, &out->arena),
-                                         m->summary->explains};
+                                         m->summary->explains, m->summary->is_outage};
     }
     excerpt_free(s);
     free(s);
@@ -163,7 +163,7 @@ void trace_summary_story(const trace *t, sim_text *out)
     trace_summary_find(t, NULL, &summary);
     sim_text_put(out, "");
     for (size_t i = 0; i < summary.n; i++)
-        if (!summary.at[i].explains)
+        if (!summary.at[i].explains && !summary.at[i].is_outage)
             sim_text_format(out, "%s\n", summary.at[i].text);
     trace_summary_free(&summary);
 }

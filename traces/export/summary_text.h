@@ -13,6 +13,7 @@ typedef struct trace_summary_row {
     uint64_t seq;     /* the event at which it begins; rows may share one */
     const char *text; /* one printable line */
     bool explains;    /* the failure above it, with times and events in its text */
+    bool is_outage;   /* its text has times too */
 } trace_summary_row;
 
 typedef struct trace_summary { /* zero-initialized, it is empty */
@@ -29,7 +30,8 @@ void trace_summary_free(trace_summary *summary);
 
 /* Appends a line for each row, with its time and its event. */
 void trace_summary_print(const trace *t, const trace_summary *summary, sim_text *out);
-/* Appends what two runs are compared by: the rows without times, events and explanations. */
+/* Appends what two runs are compared by: the rows without times, events, outages and
+ * explanations. */
 void trace_summary_story(const trace *t, sim_text *out);
 
 #endif

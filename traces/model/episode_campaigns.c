@@ -1,7 +1,9 @@
 /* episode_campaigns.c - the episodes of campaigns that elect nobody, and what the voters had
  * against them. */
 #include "sim/base/memory.h"
+#include "traces/causes/dependencies.h"
 #include "traces/model/episode_survey.h"
+#include "traces/model/typed_fields.h"
 
 #include <assert.h>
 #include <stdlib.h>
@@ -16,6 +18,8 @@ typedef struct campaign_result {
 
 static trace_setback setback_of(const trace *t, const trace_call *call, bool has_winner)
 {
+    if (trace_reason_is_membership(trace_or_empty(trace_call_reason(call))))
+        return TRACE_SETBACK_MEMBER;
     switch (trace_call_objection(t, call)) {
     case TRACE_OBJECTION_LOG:
         return TRACE_SETBACK_LOG;
@@ -31,6 +35,13 @@ static trace_setback setback_of(const trace *t, const trace_call *call, bool has
     return call->reply.send ? TRACE_SETBACK_REFUSED : TRACE_SETBACK_SILENCE;
 }
 
+/* A candidate that gives up at a refusal has not been waiting for the other answers. */
+static bool ends_at_refusal(const trace *t, const trace_campaign *c)
+{
+    const trace_event *delivery = c->ended ? trace_delivery_behind(t, c->ended) : NULL;
+    return delivery && trace_envelope_of(delivery)->answer == TRACE_NO;
+}
+
 static void read_call(const episode_survey *s, const trace_call *call)
 {
     const trace_campaign *c = call->campaign;
@@ -40,8 +51,11 @@ static void read_call(const episode_survey *s, const trace_call *call)
         return;
     campaign_result *result = s->results[c->stood->seq];
     result->is_unsent = false;
-    const bool has_arrived =
-        trace_leg_arrived(call->request) && (!c->ended || call->request.end < c->ended);
+    const bool is_answered =
+        trace_leg_arrived(call->reply) &&
+        (!c->ended || call->reply.end < c->ended || ends_at_refusal(s->t, c));
+    const bool has_arrived = is_answered || (trace_leg_arrived(call->request) &&
+                                             (!c->ended || call->request.end < c->ended));
     const bool objects = call->reply.send
                              ? trace_envelope_of(call->reply.send)->answer == TRACE_NO
                              : trace_call_reason(call) != NULL;
@@ -49,8 +63,7 @@ static void read_call(const episode_survey *s, const trace_call *call)
                                       ? setback_of(s->t, call, result->has_winner)
                                       : TRACE_SETBACK_SILENCE;
     const trace_event *end = trace_last_leg(call)->end;
-    if (setback != TRACE_SETBACK_SILENCE ||
-        (trace_leg_arrived(call->reply) && (!c->ended || end < c->ended)))
+    if (setback != TRACE_SETBACK_SILENCE || is_answered)
         result->answered |= voter;
     else if (!c->ended && !result->has_winner && (!end || end->kind == SIM_EVENT_HOLD))
         result->awaited |= voter;

@@ -77,7 +77,8 @@ static bool is_same_fault(const trace_episode *x, const fault_change *c, const t
                trace_accepts_loss(first) == trace_accepts_loss(e) &&
                is_same_text(first->as->lifecycle.how, e->as->lifecycle.how);
     if (e->kind == SIM_EVENT_COMMAND)
-        return trace_fault_kinds[c->kind].holds_messages && is_same_text(x->fault.type, c->type);
+        return trace_fault_kinds[c->kind].holds_messages &&
+               is_same_text(x->fault.type, c->type);
     if (e->kind == SIM_EVENT_PARTITION || e->kind == SIM_EVENT_HEAL)
         return first->at_us == e->at_us;
     return e->kind == SIM_EVENT_DISK && first->cause == e->cause;

@@ -8,7 +8,7 @@
  * stretch is busy.  There writes pass each other too, as long as each log keeps the order of
  * its entries, and each write the order of its episodes.  What was passed is marked as
  * happening meanwhile.  In a run with a `load`, or with very many writes, every stretch is
- * busy. */
+ * busy.  The reads of a load are treated like writes without an entry. */
 #include "sim/base/memory.h"
 #include "traces/model/episode_survey.h"
 
@@ -18,6 +18,7 @@
 enum {
     BUSY_MIN = 12,                  /* changes between unlike writes in one stretch */
     STEADY_MIN = 100,               /* writes of a run in which every stretch counts as busy */
+    RECURRING_MIN = 3,              /* snapshots that one node installs in one stretch */
     PASSED_MAX = 2 * SIM_NODES_MAX, /* by one episode, so that folding takes linear time */
 };
 
@@ -26,14 +27,26 @@ static bool is_request(const trace_episode *x)
     return x->kind == TRACE_EPISODE_REQUEST || x->kind == TRACE_EPISODE_OUTCOME;
 }
 
-static bool is_write(const trace_episode *x)
+/* A write, or a read of a load. */
+static bool is_traffic(const trace_episode *x)
 {
-    return is_request(x) && x->asked.kind == TRACE_REQUEST_WRITE;
+    return is_request(x) && (x->asked.kind == TRACE_REQUEST_WRITE || x->asked.reader);
 }
 
 static bool is_automatic_snapshot(const trace_episode *x)
 {
     return x->kind == TRACE_EPISODE_SNAPSHOTS && !x->log.is_ordered;
+}
+
+static bool is_recurring_install(const trace_episode *x)
+{
+    return x->kind == TRACE_EPISODE_INSTALL && x->log.is_recurring;
+}
+
+static bool goes_on_beside_writes(const trace_episode *x)
+{
+    return x->is_void || x->kind == TRACE_EPISODE_CAMPAIGNS || is_automatic_snapshot(x) ||
+           is_recurring_install(x);
 }
 
 /* ---- two episodes ---- */
@@ -70,7 +83,7 @@ static bool have_like_answers(const trace_episode *a, const trace_episode *b, bo
     if (!one || !other || one->as->request.status != other->as->request.status)
         return !one && !other;
     const sim_status status = one->as->request.status;
-    if (is_write(a) && status == SIM_STATUS_OK &&
+    if (is_traffic(a) && status == SIM_STATUS_OK &&
         ((is_plain(value_of(a)) && is_plain(value_of(b))) ||
          (is_busy && is_error(value_of(a)) == is_error(value_of(b)))))
         return true;
@@ -88,13 +101,14 @@ static bool fare_alike(const trace_episode *a, const trace_episode *b, bool is_b
         a->asked.committer != b->asked.committer ||
         a->asked.is_retried != b->asked.is_retried ||
         a->asked.was_acknowledged != b->asked.was_acknowledged ||
+        strcmp(trace_or_empty(a->asked.reader), trace_or_empty(b->asked.reader)) != 0 ||
         !have_like_answers(a, b, is_busy))
         return false;
     if (a->asked.kind == TRACE_REQUEST_READ)
         return have_same_command(a, b) && last->request->as->request.linearizable ==
                                               next->request->as->request.linearizable;
     /* The run is named by a range of entries, so they ascend within one term. */
-    return is_write(a) && last->entry.term == next->entry.term &&
+    return is_traffic(a) && last->entry.term == next->entry.term &&
            !last->append == !next->append && last->entry.index <= next->entry.index;
 }
 
@@ -121,6 +135,14 @@ static bool join(trace_episode *a, const trace_episode *b, bool is_busy)
             a->log.added.last = b->log.added.last;
         return true;
     }
+    if (is_recurring_install(a) || is_recurring_install(b)) {
+        if (a->log.is_recurring != b->log.is_recurring || a->node != b->node ||
+            a->peers != b->peers)
+            return false;
+        a->count++;
+        a->log.added = b->log.added;
+        return true;
+    }
     if ((a->kind == TRACE_EPISODE_REPAIR || a->kind == TRACE_EPISODE_INSTALL) &&
         a->node == b->node && a->log.has_only_arrived == b->log.has_only_arrived &&
         memcmp(&a->log.added, &b->log.added, sizeof a->log.added) == 0 &&
@@ -145,15 +167,46 @@ static bool appends(const trace_episode *x)
 static bool may_pass(const trace_episode *x, const trace_episode *above, bool is_busy)
 {
     if (above->kind == TRACE_EPISODE_CAMPAIGNS)
-        return !share_a_node(x, above) || (is_busy && is_write(x) && !appends(x));
+        return !share_a_node(x, above) || (is_busy && is_traffic(x) && !appends(x));
+    if (is_recurring_install(above) ||
+        is_recurring_install(x)) { /* only its receiver changes */
+        const trace_episode *other = is_recurring_install(x) ? above : x;
+        const sim_set receiver = (other == x ? above : x)->peers;
+        return (is_traffic(other) || goes_on_beside_writes(other)) &&
+               !((sim_one(other->node) | other->nodes | other->peers) & receiver);
+    }
     if (is_automatic_snapshot(above))
-        return is_write(x) || !share_a_node(x, above);
-    if (!is_busy || !is_write(above))
+        return is_traffic(x) || !share_a_node(x, above);
+    if (!is_busy || !is_traffic(above))
         return false;
-    return !appends(above) || !share_a_node(x, above) || (is_write(x) && !appends(x));
+    return !appends(above) || !share_a_node(x, above) || (is_traffic(x) && !appends(x));
 }
 
 /* ---- stretches ---- */
+
+static bool is_single_install(const trace_episode *x)
+{
+    return x->kind == TRACE_EPISODE_INSTALL && !x->is_void && x->node &&
+           sim_count(x->peers) == 1 && !x->log.has_only_arrived;
+}
+
+/* A follower that is slower than the writes needs one snapshot after another. */
+static void mark_recurring_installs(trace_episodes *all)
+{
+    for (size_t first = 0, end = 0; first < all->n; first = ++end) {
+        uint32_t counts[SIM_NODES_MAX + 1] = {0};
+        for (; end < all->n; end++) {
+            const trace_episode *x = &all->at[end];
+            if (is_single_install(x))
+                counts[sim_next(x->peers, 0)]++;
+            else if (!is_traffic(x) && !goes_on_beside_writes(x))
+                break;
+        }
+        for (trace_episode *x = all->at + first; x < all->at + end; x++)
+            if (is_single_install(x))
+                x->log.is_recurring = counts[sim_next(x->peers, 0)] >= RECURRING_MIN;
+    }
+}
 
 /* The position after the stretch that begins at `first`.  Any other episode than a write and
  * what goes on beside writes is a stretch by itself. */
@@ -164,9 +217,9 @@ static size_t find_stretch(const trace_episodes *all, size_t first, bool *is_bus
     size_t end = first;
     for (; end < all->n; end++) {
         const trace_episode *x = &all->at[end];
-        if (x->is_void || x->kind == TRACE_EPISODE_CAMPAIGNS || is_automatic_snapshot(x))
+        if (goes_on_beside_writes(x))
             continue;
-        if (!is_write(x))
+        if (!is_traffic(x))
             break;
         changes += previous && !fare_alike(previous, x, false);
         previous = x;
@@ -215,7 +268,7 @@ static size_t keep(trace_episodes *kept, const trace_episode *x, size_t above, b
         if (join(&kept->at[place - 1], x, is_busy)) {
             kept->at[place - 1].is_meanwhile |= x->is_meanwhile && place == kept->n;
             for (trace_episode *y = kept->at + place; y < kept->at + kept->n; y++)
-                y->is_meanwhile |= is_write(y) || share_a_node(x, y);
+                y->is_meanwhile |= is_traffic(y) || share_a_node(x, y);
             return place;
         }
         if (!may_pass(x, &kept->at[place - 1], is_busy))
@@ -231,12 +284,14 @@ void episode_fold(trace_episodes *all, bool has_load)
     size_t *moved = sim_alloc((all->n + 1) * sizeof *moved); /* from old places to new ones */
     size_t writes = 0;
     for (size_t i = 0; i < all->n; i++)
-        writes += is_write(&all->at[i]) && !all->at[i].follows;
+        writes += is_traffic(&all->at[i]) && !all->at[i].follows;
     const bool is_steady = has_load || writes >= STEADY_MIN;
+    if (has_load)
+        mark_recurring_installs(all);
     for (size_t i = 0; i < all->n;) {
         bool is_busy;
         const size_t end = find_stretch(all, i, &is_busy);
-        is_busy |= is_steady && (end > i + 1 || is_write(&all->at[i]));
+        is_busy |= is_steady && (end > i + 1 || is_traffic(&all->at[i]));
         if (is_busy)
             return_outcomes(all, i, end);
         for (; i < end; i++) {

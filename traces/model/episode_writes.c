@@ -7,6 +7,7 @@
 #include "traces/model/entry_members.h"
 #include "traces/model/episode_requests.h"
 #include "traces/model/episode_survey.h"
+#include "traces/model/outages.h"
 #include "traces/model/typed_fields.h"
 
 #include <assert.h>
@@ -77,6 +78,8 @@ static trace_episode *add_about(episode_survey *s, trace_episode_kind kind,
                                 trace_episode_request is)
 {
     trace_episode *x = episode_add(s, kind, e);
+    const trace_event *load = is.request ? trace_load_of(s->t, is.request) : NULL;
+    x->asked.reader = load && load->as->command.reads ? load->as->command.load : NULL;
     x->asked.kind = request_kind;
     x->asked.first = x->asked.last = is;
     return x;
@@ -208,6 +211,8 @@ static void tell_answer(episode_survey *s, followed_request *r, const trace_even
     x->asked.first.answer = x->asked.last.answer = e;
     if (!x->asked.last.append)
         x->node = e->node_id;
+    if (x->asked.reader) /* its reads are folded, so their order among the writes is not told */
+        return;
     w->answered = episode_later(w->answered, *place);
     w->answered_by[e->node_id] = *place;
     if (r->kind != TRACE_REQUEST_WRITE) {
@@ -258,6 +263,8 @@ static trace_request_kind kind_of(const trace *t, const trace_event *e)
     const char *command = e->as->request.command;
     sim_membership members = {0};
     size_t bytes;
+    if (verb == SIM_VERB_LOAD && t->events[e->cause - 1].as->command.reads)
+        return TRACE_REQUEST_READ;
     if (verb == SIM_VERB_PROPOSE || verb == SIM_VERB_LOAD)
         return TRACE_REQUEST_WRITE;
     if (verb == SIM_VERB_SNAPSHOT)

@@ -3,6 +3,7 @@
 #include "traces/model/episode_survey.h"
 #include "traces/model/leaderships.h"
 #include "traces/model/origin.h"
+#include "traces/model/outages.h"
 #include "traces/model/typed_fields.h"
 
 #include <stdlib.h>
@@ -67,14 +68,6 @@ static int by_beginning(const void *a, const void *b)
     return one->leader - other->leader;
 }
 
-static bool has_load(const trace *t)
-{
-    for (size_t i = 0; i < t->events_n; i++)
-        if (trace_verb(&t->events[i]) == SIM_VERB_LOAD)
-            return true;
-    return false;
-}
-
 void trace_episodes_find(const trace *t, trace_episodes *out)
 {
     *out = (trace_episodes){0};
@@ -107,7 +100,7 @@ void trace_episodes_find(const trace *t, trace_episodes *out)
     episode_end_writes(&s);
     episode_end_leaders(&s);
     episode_end_copies(&s);
-    episode_fold(out, has_load(t));
+    episode_fold(out, trace_has_load(t));
     put_errors_first(out);
     free(leaders);
     free(s.links);

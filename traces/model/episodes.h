@@ -59,6 +59,7 @@ typedef enum trace_setback { /* why a candidate has not got a node's vote */
                              TRACE_SETBACK_LOG,    /* its log is more up to date */
                              TRACE_SETBACK_TERM,   /* its term is higher */
                              TRACE_SETBACK_LEADER, /* it still has a leader */
+                             TRACE_SETBACK_MEMBER, /* it does not count the candidate as one */
                              TRACE_SETBACK_REFUSED, /* for a reason that the trace does not show
                                                      */
                              TRACE_SETBACK_SILENCE, /* no answer has arrived during the campaign
@@ -102,6 +103,7 @@ typedef struct trace_episode {
             trace_episode_request second; /* if `count` is at least 2 */
             sim_id committer;             /* that was the first to commit it, or 0 */
             sim_id target;                /* of a transfer, or 0 */
+            const char *reader;           /* the name of the load that reads, or NULL */
             bool is_uniform;              /* all have the same command */
             bool is_retried;              /* an earlier attempt has an entry too */
             bool leaves_joint;            /* it is the second entry of its change */
@@ -111,6 +113,7 @@ typedef struct trace_episode {
         struct { /* REPAIR.  SNAPSHOTS and INSTALL have only added.last. */
             trace_entry_range added, removed;
             bool has_only_arrived; /* an INSTALL that still waits for the disk */
+            bool is_recurring;     /* one of many INSTALLs under steady writes */
             bool is_ordered;       /* SNAPSHOTS that the scenario has asked for */
         } log;
         struct { /* FAULT, MESSAGES */

@@ -46,14 +46,6 @@ static int by_command(const void *one, const void *other)
     return a != b ? COMPARE(a, b) : by_identity_and_time(one, other);
 }
 
-void fault_history_add(fault_history *h, const trace_fault *part)
-{
-    if (!part->set) /* a recording has only its end */
-        return;
-    h->parts = sim_grow(h->parts, &h->parts_capacity, h->parts_n + 1, sizeof *part);
-    h->parts[h->parts_n++] = *part;
-}
-
 /* For the parts that were still in force when their place got the same fault again. */
 static void end_repeated_parts(fault_history *h)
 {

@@ -8,23 +8,28 @@
 #define WRITE .is_of_disk = true, .waits_for_write = true
 #define LINK  .is_of_link = true
 const trace_fault_traits trace_fault_kinds[TRACE_FAULT_COUNT] = {
+    [TRACE_FAULT_DOWN] = {.blocks = true},
+    [TRACE_FAULT_PAUSED] = {.blocks = true},
+    [TRACE_FAULT_APP_FAILS] = {.can_delay = true},
+    [TRACE_FAULT_NOOP_HELD] = {.can_delay = true},
+    [TRACE_FAULT_THREAD_STOPPED] = {.can_delay = true},
     [TRACE_FAULT_CLOCK_DRIFTS] = {.has_value = true},
-    [TRACE_FAULT_DISK_HELD] = {WRITE},
-    [TRACE_FAULT_REPORTS_HELD] = {WRITE},
+    [TRACE_FAULT_DISK_HELD] = {WRITE, .can_delay = true},
+    [TRACE_FAULT_REPORTS_HELD] = {WRITE, .can_delay = true},
     [TRACE_FAULT_DISK_SLOW] = {WRITE, .only_slows = true, .has_value = true},
     [TRACE_FAULT_DISK_FULL] = {WRITE},
     [TRACE_FAULT_DISK_FAILS] = {WRITE},
-    [TRACE_FAULT_WRITE_ERRORS] = {WRITE, .has_value = true},
+    [TRACE_FAULT_WRITE_ERRORS] = {WRITE, .can_delay = true, .has_value = true},
     [TRACE_FAULT_READ_ERRORS] = {DISK, .has_value = true},
     [TRACE_FAULT_ENTRY_DAMAGED] = {DISK, .is_damage = true},
     [TRACE_FAULT_VOTE_DAMAGED] = {DISK, .is_damage = true},
     [TRACE_FAULT_SNAPSHOT_DAMAGED] = {DISK, .is_damage = true},
     [TRACE_FAULT_REFUSES_START] = {DISK},
-    [TRACE_FAULT_CUT] = {LINK},
+    [TRACE_FAULT_CUT] = {LINK, .blocks = true},
     [TRACE_FAULT_LOSSY] = {LINK, .has_value = true},
     [TRACE_FAULT_OWN_LATENCY] = {LINK, .only_slows = true, .has_value = true},
-    [TRACE_FAULT_LINK_HELD] = {LINK, .holds_messages = true},
-    [TRACE_FAULT_TYPE_HELD] = {LINK, .holds_messages = true},
+    [TRACE_FAULT_LINK_HELD] = {LINK, .blocks = true, .holds_messages = true},
+    [TRACE_FAULT_TYPE_HELD] = {LINK, .can_delay = true, .holds_messages = true},
     [TRACE_FAULT_MESSAGE_HELD] = {LINK, .holds_messages = true},
 };
 
@@ -85,6 +90,14 @@ trace_fault *fault_find(const fault_table *table, const trace_fault *key)
     return NULL;
 }
 
+static void add_to_history(fault_history *h, const trace_fault *part)
+{
+    if (!part->set) /* a recording has only its end */
+        return;
+    h->parts = sim_grow(h->parts, &h->parts_capacity, h->parts_n + 1, sizeof *part);
+    h->parts[h->parts_n++] = *part;
+}
+
 void fault_begin(fault_table *table, trace_fault fault)
 {
     assert(fault.node && (fault.peer != 0) == trace_fault_kinds[fault.kind].is_of_link);
@@ -98,7 +111,7 @@ void fault_begin(fault_table *table, trace_fault fault)
         table->at = sim_grow(table->at, &table->capacity, table->n + 1, sizeof fault);
         memmove(table->at + i + 1, table->at + i, (table->n++ - i) * sizeof fault);
     } else if (table->history) {
-        fault_history_add(table->history, &table->at[i]);
+        add_to_history(table->history, &table->at[i]);
     }
     table->at[i] = fault;
 }
@@ -107,7 +120,7 @@ void faults_clear(fault_table *table, const trace_event *e)
 {
     for (size_t i = 0; table->history && i < table->n; i++) {
         table->at[i].ended = table->at[i].ended ? table->at[i].ended : e;
-        fault_history_add(table->history, &table->at[i]);
+        add_to_history(table->history, &table->at[i]);
     }
     table->n = 0;
 }

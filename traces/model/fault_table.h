@@ -44,7 +44,6 @@ int fault_compare(const trace_fault *a, const trace_fault *b);
 
 /* ---- fault_history.c ---- */
 
-void fault_history_add(fault_history *h, const trace_fault *part);
 void fault_history_finish(fault_history *h); /* after the last part */
 /* See trace_model_fault_during(). */
 const trace_fault_span *fault_history_next(const fault_history *h, uint64_t first,

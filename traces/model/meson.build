@@ -36,6 +36,7 @@ trace_data_files += files(
   'offices.c',
   'option_history.c',
   'origin.c',
+  'outages.c',
   'pairing.c',
   'quiet_timers.c',
   'reason.c',

@@ -29,6 +29,9 @@ bool trace_line_decides(const trace *t, uint32_t line)
 
 void trace_reruns_print(const trace_reruns *reruns, bool colour, sim_text *out)
 {
+    static const char early[] = "The search for repairs ended early.";
+    if (reruns && !reruns->changes_n && reruns->has_ended_early)
+        sim_text_format(out, "\n%s A shorter scenario gets more reruns.\n", early);
     if (!reruns || !reruns->changes_n)
         return;
     assert(reruns->changes_n <= TRACE_REMEDIES_MAX);
@@ -36,4 +39,6 @@ void trace_reruns_print(const trace_reruns *reruns, bool colour, sim_text *out)
                     colour ? "\033[0m" : "");
     for (uint32_t i = 0; i < reruns->changes_n; i++)
         sim_text_format(out, "  %s\n", reruns->changes[i].text);
+    if (reruns->has_ended_early)
+        sim_text_format(out, "\n%s Other changes may work too.\n", early);
 }

@@ -51,6 +51,7 @@ typedef struct trace_reruns { /* plain data */
     uint32_t deciding_lines_n;
     /* The line also failed after `settle`, after `converge`, and with more time. */
     bool waiting_is_useless;
+    bool has_ended_early; /* the budget did not last for all changes */
 } trace_reruns;
 
 /* Whether a change of this kind makes the line hold.  False if there were no reruns. */
@@ -60,7 +61,8 @@ bool trace_fault_is_idle(const trace *t, uint32_t line);
 /* Whether reruns have shown that the failure depends on the fault or option of this line. */
 bool trace_line_decides(const trace *t, uint32_t line);
 /* Appends an empty line, the heading "What would make it hold" and the indented changes.
- * Appends nothing if `reruns` is NULL or has no change. */
+ * Appends nothing if `reruns` is NULL or has no change, except that the search has ended early.
+ */
 void trace_reruns_print(const trace_reruns *reruns, bool colour, sim_text *out);
 
 #endif

@@ -512,6 +512,11 @@ bool trace_reason_is_leader(const char *why)
     return false;
 }
 
+bool trace_reason_is_membership(const char *why)
+{
+    return strcmp(why, "the candidate is not a member") == 0;
+}
+
 const char *trace_read_query(const char *command, size_t *bytes)
 {
     static const char start[] = "read \"";

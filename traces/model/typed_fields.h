@@ -23,7 +23,8 @@ sim_command_op trace_command_op(const trace_event *command);
 bool trace_command_is_resolved(const trace *t, const trace_event *command);
 /* Whether it was skipped, or has ended the run.  It may still have done a part of its work. */
 bool trace_command_failed(const trace *t, const trace_event *command);
-/* Adds `every_us` or `ends_load` to a copy of a command's values, if it is a `load` of 0.7.0. */
+/* Adds `every_us` or `ends_load` to a copy of a command's values, if it is a `load` of 0.7.0.
+ */
 void trace_complete_load(const trace *t, const trace_event *command, sim_event_data *as);
 /* When the run ended.  After a final `advance`, that is later than its last event. */
 sim_us trace_end_us(const trace *t);
@@ -77,6 +78,8 @@ bool trace_texts_are_equal(const trace_event *a, const trace_event *b);
 bool trace_note_adds_error(const trace_event *note, const trace_event *other);
 /* Whether a reason for a refusal is exactly one by which a node says that it knows a leader. */
 bool trace_reason_is_leader(const char *why);
+/* The same for a node that says that the candidate is not a member. */
+bool trace_reason_is_membership(const char *why);
 /* The other servers that a transfer or a membership change waits for; 0 for other requests. */
 sim_set trace_request_targets(const trace *t, const trace_event *request, sim_set voters);
 /* Changes the members as the request asks.  False: it is no change of members. */

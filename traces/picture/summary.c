@@ -6,6 +6,7 @@
 #include "traces/picture/band_text.h"
 #include "traces/picture/sheet.h"
 #include "traces/text/harm.h"
+#include "traces/waiting/outage_words.h"
 
 #include <assert.h>
 #include <stdlib.h>
@@ -233,6 +234,55 @@ static void add_ending(excerpt *s, bool has_failed)
         add_verdict(s, last, "The run was cut short here.", NULL);
 }
 
+/* ---- outages ---- */
+
+static void add_outage(excerpt *s, const trace_outage *o)
+{
+    enum { FATES_MAX = 2 };
+    const char *name = o->client->name;
+    summary_row row = {.look = LOOK_TROUBLE, .is_outage = true};
+    sim_text text = {0};
+    sim_text_format(&text, "outage%s%s for %s", *name ? " of " : "", name,
+                    o->gap->is_served ? "" : "at least ");
+    sim_text_us(&text, sim_gap_length(o->gap));
+    pieces_add(&row.words, LOOK_TROUBLE, words_join(&s->arena, text.at, ",", NULL));
+    sim_text_clear(&text);
+    sim_text_put(&text, "from ");
+    sim_text_us(&text, o->gap->began);
+    sim_text fates = {0};
+    trace_outage_fates(s->t, o, FATES_MAX, &fates);
+    sim_text_format(&text, "%s%s", fates.len ? ": " : "", fates.at);
+    if (o->unreached)
+        sim_text_format(&text, "; %s does not reach the leader %s", *name ? name : "the load",
+                        s->t->names[o->unreached]);
+    pieces_add(&row.words, LOOK_PLAIN, sim_arena_text(&s->arena, text.at, text.len));
+    const summary_row *above = s->summary.n ? s->summary.at[s->summary.n - 1]->summary : NULL;
+    summary_row *added = add_row(s, o->began, row);
+    if (above) /* it changes no node */
+        added->after = above->after;
+    sim_text_free(&fates);
+    sim_text_free(&text);
+}
+
+/* *next: the first outage that has no row yet. */
+static void add_rows_before(excerpt *s, evidence_list *list, const trace_outages *outages,
+                            size_t *next, uint64_t seq)
+{
+    for (; *next < outages->n && outages->at[*next].began->seq < seq; ++*next) {
+        add_evidence_before(s, list, outages->at[*next].began->seq);
+        add_outage(s, &outages->at[*next]);
+    }
+    add_evidence_before(s, list, seq);
+}
+
+static bool has_only_outages(const excerpt *s)
+{
+    for (size_t i = 0; i < s->summary.n; i++)
+        if (!s->summary.at[i]->summary->is_outage)
+            return false;
+    return true;
+}
+
 /* ---- episodes ---- */
 
 /* Without these, a reader would not understand the nodes that are shown. */
@@ -299,20 +349,23 @@ static void add_rows(excerpt *s)
     trace_episodes_find(t, &episodes);
     evidence_list found = {.n = 0};
     find_evidence(s, &found);
+    trace_outages outages;
+    size_t next_outage = 0;
+    trace_outages_find(t, t->events_n, &outages);
     s->section = t->events;
     s->summary_start = copy_states(s, false);
     bool has_failed = false;
     for (const trace_episode *x = episodes.at; episodes.n && x < episodes.at + episodes.n;
          x++) {
-        add_evidence_before(s, &found, x->first->seq);
+        add_rows_before(s, &found, &outages, &next_outage, x->first->seq);
         add_episode(s, x);
         has_failed |= x->kind == TRACE_EPISODE_FAILURE;
     }
-    add_evidence_before(s, &found, UINT64_MAX);
+    add_rows_before(s, &found, &outages, &next_outage, UINT64_MAX);
     skip_to_row(s, t->events_n);
     add_ending(s, has_failed);
     add_logs(s, &t->events[t->events_n - 1], false);
-    if (!s->summary.n) {
+    if (has_only_outages(s)) {
         summary_row row = {0};
         pieces_add(&row.words, LOOK_DIM, "no election, request or fault");
         const trace_event *e = &t->events[t->events_n - 1];
@@ -321,6 +374,7 @@ static void add_rows(excerpt *s)
         add_row(s, e, row);
     }
     show_removals(s);
+    trace_outages_free(&outages);
     trace_episodes_free(&episodes);
 }
 

@@ -70,8 +70,9 @@ typedef struct summary_row {
         sim_set peers;
         bool inward, lost;
     } arrows;
-    bool is_detail;    /* a slide leaves it out if that saves a page */
-    bool explains;     /* the failure above it */
+    bool is_detail; /* a slide leaves it out if that saves a page */
+    bool explains;  /* the failure above it */
+    bool is_outage;
     node_state *after; /* by column */
 } summary_row;
 

@@ -138,6 +138,7 @@ static const struct {
     [TRACE_SETBACK_TERM] = {"% has a higher term|% have a higher term", "an outdated term"},
     [TRACE_SETBACK_LEADER] = {"% still has a leader|% still have a leader",
                               "voters still have a leader"},
+    [TRACE_SETBACK_MEMBER] = {"it is not a member for %", "not a member"},
     [TRACE_SETBACK_REFUSED] = {"refused by %", "refusals"},
     [TRACE_SETBACK_SILENCE] = {"no answer from %", "missing answers"},
 };
@@ -294,7 +295,9 @@ static void say_answer(const teller *w, const trace_event *e)
     const char *value =
         answer[strspn(answer, "-0123456789")] ? JOIN(w, "\"", answer, "\"") : answer;
     if (status == SIM_STATUS_OK && kind == TRACE_REQUEST_READ) {
-        say(w, LOOK_COMMIT, *answer ? JOIN(w, "returns ", value) : "ok");
+        say(w, LOOK_COMMIT,
+            *answer ? JOIN(w, w->x->asked.answers_differ ? "the last " : "", "returns ", value)
+                    : "ok");
     } else if (status == SIM_STATUS_OK) {
         say(w, LOOK_COMMIT, has_value ? "ok," : "ok");
         const char *which = w->x->count == 1             ? ""
@@ -433,8 +436,8 @@ static void tell_request(const teller *w)
             JOIN(w, x->count > 1 ? JOIN(w, number(w, x->count), " ") : "",
                  x->asked.last.request->as->request.linearizable || w->s->t->foreign ? ""
                                                                                      : "stale ",
-                 "read", sim_plural(x->count), " ", command_words(w, &x->asked.last), " at ",
-                 node));
+                 "read", sim_plural(x->count), " ", command_words(w, &x->asked.last),
+                 x->asked.reader ? JOIN(w, " of ", x->asked.reader) : "", " at ", node));
     else if (x->asked.kind == TRACE_REQUEST_SNAPSHOT)
         say(w, LOOK_SNAPSHOT, JOIN(w, "snapshot at ", node));
     else
@@ -484,7 +487,12 @@ static void tell_snapshots(const teller *w)
     const trace_episode *x = w->x;
     const char *last = id_words(w, x->log.added.last);
     w->row->look = LOOK_SNAPSHOT;
-    if (x->kind == TRACE_EPISODE_INSTALL) {
+    if (x->kind == TRACE_EPISODE_INSTALL && x->log.is_recurring && x->count > 1) {
+        say(w, LOOK_SNAPSHOT,
+            JOIN(w, names(w, x->peers), " installs ", number(w, x->count), " snapshots"));
+        say(w, LOOK_PLAIN, JOIN(w, "from ", w->s->t->names[x->node], ", the newest"));
+        arrows(w, x->node, x->peers);
+    } else if (x->kind == TRACE_EPISODE_INSTALL) {
         say(w, LOOK_SNAPSHOT,
             x->log.has_only_arrived
                 ? do_words(w, x->peers, "receives a snapshot", "receive a snapshot")

@@ -375,6 +375,7 @@ static void explain_part(inquiry *q, const sim_condition_part *part)
     if (is(part->wanted, "equal") && !is(part->subject, "has")) {
         explain_laggard(q, is(part->subject, "logs") ? SIM_STATE_LAST : SIM_STATE_APPLIED);
         wait_blame(q, members_of_leader(q), WAIT_DOWN, WAIT_PAUSED);
+        wait_say_running_load(q);
         return;
     }
     for (size_t i = 0; i < sizeof explanations / sizeof *explanations; i++) {

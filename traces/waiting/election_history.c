@@ -12,7 +12,6 @@
 #include <assert.h>
 
 enum { OFFICES_MAX = 2 }; /* that one chain of causes goes through */
-enum { CALLS_MAX = 32 };  /* the latest ones, which are examined */
 
 static void say_office_end(inquiry *q, wait_rank rank, const trace_office *o, int depth);
 
@@ -403,17 +402,22 @@ static void say_missed_entry(inquiry *q, sim_id id, const trace_call *refused)
     const trace_call *call = o ? wait_latest_call(q, o->leader, id, TRACE_CALL_LOG) : NULL;
     while (call && call->request.send > refused->request.send)
         call = call->previous;
-    for (int i = 0; call && i < CALLS_MAX && call->request.send > o->began;
-         i++, call = call->previous) {
-        if (trace_leg_arrived(call->request))
-            return;
-        if (!call->request.end)
-            continue;
+    /* The first call that could have brought the entry counts.  A later one may have met
+     * another fault. */
+    const trace_event *appended = refused->request.send;
+    while (call && appended > o->began &&
+           !(appended->kind == SIM_EVENT_APPEND && appended->node_id == o->leader &&
+             appended->as->append.index <= entry.index))
+        appended--;
+    const trace_call *missed = NULL;
+    for (; call && call->request.send > (missed ? appended : o->began) &&
+           !trace_leg_arrived(call->request);
+         call = call->previous)
+        missed = call->request.end ? call : missed;
+    if (missed)
         wait_say(q, WAIT_DETAIL, "%s %s entry %s: %s", wait_name(q, id),
                  trace_log_is_ahead(entry, wait_node(q, id)->last) ? "lacks" : "lacked",
-                 wait_entry(q, entry), wait_undelivered(q, call->request));
-        return;
-    }
+                 wait_entry(q, entry), wait_undelivered(q, missed->request));
 }
 
 void wait_say_objections(inquiry *q, sim_id id)

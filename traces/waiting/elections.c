@@ -201,7 +201,7 @@ void wait_for_election(inquiry *q, sim_set candidates)
     for (sim_id id = 0; (id = sim_next(hindered, id));)
         if (!wait_blame(q, sim_one(id), WAIT_DISK_HELD, WAIT_DISK_HELD))
             wait_blame_paths(q, id, wait_voters(q, id), true);
-    if (!able && q->is_about_election)
+    if (!able && (q->is_about_election || q->is_in_outage))
         wait_say_no_majority(q, candidates);
     wait_say_instability(q);
     explain_candidates(q, able & started);

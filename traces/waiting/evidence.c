@@ -8,8 +8,7 @@
 /* The calls or elections that a recorded server misses to count as silent. */
 enum { MISSED_MIN = 3 };
 
-/* Whether the event changes the conditions under which the servers call each other. */
-static bool is_fault_or_repair(const trace_event *e)
+bool wait_is_fault_or_repair(const trace_event *e)
 {
     const sim_disk_op op = trace_disk_op(e);
     if (e->kind == SIM_EVENT_COMMAND)
@@ -193,7 +192,7 @@ inquiry *wait_open(const trace *t, uint64_t seq)
             read_message(q, e);
         else if (e->kind == SIM_EVENT_COMMAND)
             read_command(q, e);
-        if (is_fault_or_repair(e)) {
+        if (wait_is_fault_or_repair(e)) {
             q->changed = e->seq;
             q->step_downs = 0;
         }

@@ -21,6 +21,8 @@
  *     request_progress.c  tells how far a pending request has got
  *     refusals.c    compares an engine's reason for a refusal with the events
  *     differences.c tells where a value comes from, if nothing waits
+ *     measures.c    finds the outage or the elections behind a failed bound
+ *     outage_story.c      asks the other parts about the moments of an outage
  *     logged.c      replaces all of these for a recording that was imported from logs
  *     sentences.c   formats the findings and packs them into four lines
  *     unmet.c       words the failed condition itself (traces/waiting/unmet.h)
@@ -32,6 +34,7 @@
 #include "traces/model/elections.h"
 #include "traces/model/message_fields.h"
 #include "traces/model/node_options.h"
+#include "traces/model/outages.h"
 #include "traces/model/replies.h"
 #include "traces/model/reruns.h"
 #include "traces/waiting/waiting.h"
@@ -155,6 +158,7 @@ typedef struct inquiry {
     /* The condition is about a role, a term or a leader.  A fault that keeps a node from being
      * elected is then a reason, even if it would not be elected without that fault either. */
     bool is_about_election;
+    bool is_in_outage; /* its sentences become a part of the story of one */
     sim_arena arena;
 } inquiry;
 
@@ -228,6 +232,8 @@ static inline uint64_t wait_seq(const trace_event *e)
 /* Reads the events up to seq. The caller frees the result with wait_close(). */
 inquiry *wait_open(const trace *t, uint64_t seq);
 void wait_close(inquiry *q);
+/* Whether the event changes the conditions under which the servers call each other. */
+bool wait_is_fault_or_repair(const trace_event *e);
 /* Whether the latest command is an `await` in which the clock has not moved. */
 bool wait_took_no_time(const inquiry *q);
 /* What has become of this message so far. */
@@ -468,8 +474,17 @@ bool wait_for_logged_leader(inquiry *q);
 
 /* ---- measures.c ---- */
 
-/* False: the failed expectation is not about `outage` or `elections`. */
+/* False: the failed expectation is not about a measure. */
 bool wait_explain_measure(const trace *t, const trace_event *e, trace_waiting *out);
+/* For a condition that needs the cluster to come to rest: names a load that still writes. */
+void wait_say_running_load(inquiry *q);
+
+/* ---- outage_story.c: the inquiry is at the end of the outage, or at the answer ---- */
+
+void wait_tell_outage(inquiry *q, const trace_outage *o, trace_trail *trail);
+/* What a successful request has waited for. */
+void wait_tell_slow_request(inquiry *q, const sim_service_client *client, const sim_turn *turn,
+                            trace_trail *trail);
 
 /* ---- sentences.c ---- */
 
@@ -494,13 +509,13 @@ const char *wait_command_words(inquiry *q, const trace_event *command);
 const char *wait_number(inquiry *q, uint64_t n);          /* "1,200" */
 void wait_cite(inquiry *q, const trace_event *e);         /* NULL is fine */
 const char *wait_place(inquiry *q, const trace_event *e); /* cites it: "line 5", "at 1.2s" */
-bool wait_is_of_load(const trace *t, const trace_event *request); /* a write of a `load` */
 /* Cites it: "line 5", or "at 1.2s" if that line lets time pass. */
 const char *wait_moment(inquiry *q, const trace_event *e);
 const char *wait_places(inquiry *q);                 /* of all cited: "lines 5 and 6" */
 const char *wait_names(inquiry *q, sim_set set);     /* "n1, n2 and n3" */
 const char *wait_entry(inquiry *q, sim_entry_id id); /* "2@1" */
 const char *wait_time(inquiry *q, uint64_t us);      /* with three significant digits */
+uint64_t wait_round(uint64_t us);                    /* the time that this shows */
 /* The command that gave the link its own latency before this was sent, or NULL. */
 const trace_event *wait_link_latency(const inquiry *q, const trace_event *send);
 /* " (link latency, line 5)" if the link had its own latency when this was sent, else "". */

@@ -1,149 +1,148 @@
-/* measures.c - says why an outage was so long, or why there were so many elections. */
+/* measures.c - finds the outage, the slow request or the elections behind a failed bound. */
 #include "sim/measures.h"
+#include "traces/model/event_times.h"
 #include "traces/model/rules.h"
 #include "traces/model/typed_fields.h"
 #include "traces/waiting/inquiry.h"
+#include "traces/waiting/outage_words.h"
 
-enum { FAULT_LINES_MAX = 4 };
+/* ---- the service of a load ---- */
 
-/* The commands whose faults were in force at some time of an outage, in their order. */
-typedef struct fault_lines {
-    const trace_event *at[FAULT_LINES_MAX];
-    size_t n;
-    bool has_more;
-} fault_lines;
-
-/* If there are too many, the latest stay. */
-static void add_fault(const trace *t, const trace_fault *fault, fault_lines *lines)
+void trace_why_outage(const trace *t, const trace_outage *outage, trace_waiting *out)
 {
-    const trace_event *e = fault->because ? fault->because : fault->set;
-    while (e->kind != SIM_EVENT_COMMAND && e->cause)
-        e = &t->events[e->cause - 1];
-    size_t at = 0;
-    for (size_t i = 0; i < lines->n; i++) {
-        if (lines->at[i]->line == e->line)
-            return;
-        at += lines->at[i]->seq < e->seq;
-    }
-    if (e->kind != SIM_EVENT_COMMAND)
-        return;
-    if (lines->n < FAULT_LINES_MAX) {
-        for (size_t i = lines->n++; i > at; i--)
-            lines->at[i] = lines->at[i - 1];
-        lines->at[at] = e;
-        return;
-    }
-    lines->has_more = true;
-    for (size_t i = 0; i < at; i++)
-        lines->at[i] = i + 1 < at ? lines->at[i + 1] : e;
+    *out = (trace_waiting){0};
+    inquiry *q = wait_open(t, outage->last->seq);
+    wait_tell_outage(q, outage, &out->trail);
+    wait_pack(q, NULL, out);
+    wait_close(q);
 }
 
-/* The command that lets time pass from this moment on. */
-static const trace_event *command_at(const inquiry *q, uint64_t us)
+typedef struct bound {
+    bool is_on_length; /* of one outage; else it counts requests */
+    const char *client;
+    uint64_t began_us; /* of the longest gap */
+} bound;
+
+static bool read_bound(const trace_parts *parts, bound *out)
 {
-    const trace_event *e = &q->t->events[q->seq - 1];
-    while (e > q->t->events && (e->kind != SIM_EVENT_COMMAND || e->at_us > us))
-        e--;
-    return e;
+    if (parts->n < 2 || strcmp(parts->at[1].subject, SIM_PART_OUTAGE_BEGAN) != 0)
+        return false;
+    *out =
+        (bound){strcmp(parts->at[0].subject, sim_measure_table[SIM_MEASURE_OUTAGE].name) == 0,
+                *parts->at[1].about ? parts->at[1].about : parts->at[0].about, 0};
+    trace_parse_u64(parts->at[1].wanted, &out->began_us);
+    return true;
 }
 
-/* A link that an earlier line has healed hinders no write, even if no time has passed since.
- * But a node that has just restarted has lost its role. */
-static bool lasts_until(trace_fault_kind kind, const trace_event *ended, uint64_t us,
-                        const trace_event *command)
+/* NULL if nothing was measured.  Release 0.7.0 left out skipped time, so its bound may name a
+ * later beginning. */
+static const sim_gap *gap_of(const sim_service_client *c, const bound *b)
 {
-    return !ended || (ended->at_us >= us && (ended > command || kind == TRACE_FAULT_DOWN));
+    for (size_t i = 0; c && i < c->gaps_n; i++)
+        if (c->gaps[i].is_measured && c->gaps[i].began <= b->began_us &&
+            b->began_us < c->gaps[i].ended)
+            return &c->gaps[i];
+    return NULL;
 }
 
-static void say_faults(inquiry *q, uint64_t since_us)
+/* is_alone: the client has no outage, so its slowest request is not that of an outage. */
+static inquiry *explain_slowness(const trace *t, const trace_outage *o, bool is_alone,
+                                 trace_trail *trail)
 {
-    const uint32_t nodes = q->t->header.nodes_n;
-    const trace_event *command = command_at(q, since_us);
-    fault_lines lines = {0};
-    for (trace_fault_kind kind = 0; kind < TRACE_FAULT_COUNT; kind++) {
-        const bool is_of_link = kind >= TRACE_FAULT_CUT;
-        for (uint32_t place = 0; place < (is_of_link ? nodes * nodes : nodes); place++) {
-            size_t n;
-            const trace_fault *faults =
-                trace_model_faults(q->model, kind, (sim_id)((place % nodes) + 1),
-                                   (sim_id)(is_of_link ? (place / nodes) + 1 : 0), &n);
-            for (size_t i = 0; i < n; i++)
-                if (faults[i].set && lasts_until(kind, faults[i].ended, since_us, command))
-                    add_fault(q->t, &faults[i], &lines);
-        }
-    }
-    const char *words = "";
-    for (size_t i = 0; i < lines.n; i++)
-        words = wait_format(q, "%s%s`%.60s` (%s)", words, i ? ", " : "",
-                            lines.at[i]->as->text.text, wait_place(q, lines.at[i]));
-    if (lines.n)
-        wait_say(q, WAIT_SUBJECT, "The faults of that time: %s%s", words,
-                 lines.has_more ? ", and earlier ones" : "");
-}
-
-static void say_elections(inquiry *q, uint64_t since_us)
-{
-    const trace_campaign *first = NULL;
-    const trace_office *office = trace_latest_office(q->account);
-    const trace_event *command = command_at(q, since_us); /* earlier lines may take no time */
-    uint64_t lost = 0;
-    for (const trace_campaign *c = trace_latest_campaign(q->account);
-         c && (!c->ended || c->ended->at_us > since_us ||
-               (c->began->at_us >= since_us && c->began > command));
-         c = c->previous) {
-        first = c;
-        lost += c->ended && !c->won;
-    }
-    const char *failures = lost ? wait_format(q, "%s campaign%s failed, and ",
-                                              wait_number(q, lost), sim_plural(lost))
-                                : "";
-    if (first && first->began->at_us > since_us)
-        wait_say(q, WAIT_DETAIL, "%s was the first to stand for election, %s into the outage%s",
-                 wait_name(q, first->node), wait_time(q, first->began->at_us - since_us),
-                 first->motive == TRACE_MOTIVE_TIMER
-                     ? wait_option(q, TRACE_OPTION_election_timeout, sim_one(first->node))
-                     : "");
-    if (office && office->began->at_us > since_us)
-        wait_say(q, WAIT_DETAIL, "%s%s won term %" PRIu64 ", %s into the outage", failures,
-                 wait_name(q, office->leader), office->term,
-                 wait_time(q, office->began->at_us - since_us));
-    else if (office && !office->ended)
-        wait_say(q, WAIT_DETAIL, "%s%s led term %" PRIu64 " all that time%s", failures,
-                 wait_name(q, office->leader), office->term,
-                 wait_option(q, TRACE_OPTION_latency, q->all));
-    else
-        wait_say(q, WAIT_DETAIL, "%s%s node was elected", failures, lost ? "no" : "No");
-}
-
-static inquiry *explain_outage(const trace *t, uint64_t seq, uint64_t began_us,
-                               uint64_t ended_us)
-{
-    sim_set asked = 0;
-    uint64_t writes = 0;
-    const trace_event *ack = NULL;
-    const trace_event *e = t->events;
-    for (; e < t->events + seq && e->at_us <= ended_us && !ack; e++) {
-        const bool counts =
-            e->at_us >= began_us && e->at_us < ended_us && wait_is_of_load(t, e);
-        asked |= counts ? sim_one(e->node_id) : 0;
-        writes += counts;
-        if (e->at_us == ended_us && e->kind == SIM_EVENT_RESPONSE &&
-            e->as->request.status == SIM_STATUS_OK)
-            ack = e;
-    }
-    inquiry *q = wait_open(t, e[-1].seq);
-    wait_cite(q, ack);
-    wait_say(q, WAIT_SUBJECT, "No write succeeded from %s %s. %s", wait_time(q, began_us),
-             ack ? wait_format(q, "until %s answered at %s (E%" PRIu64 ")", ack->node,
-                               wait_time(q, ended_us), ack->seq)
-                 : wait_format(q, "to %s", wait_time(q, ended_us)),
-             writes ? wait_format(q, "The load gave %s write%s to %s", wait_number(q, writes),
-                                  sim_plural(writes), wait_names(q, asked))
-                    : "The load found no leader");
-    say_faults(q, began_us);
-    say_elections(q, began_us);
+    const sim_service_client *c = o->client;
+    const uint64_t answer = is_alone && c->slowest_answer ? c->slowest_answer : o->last->seq;
+    const sim_turn *turn = NULL;
+    for (size_t i = 0; i < c->turns_n; i++)
+        turn = c->turns[i].answer == answer && c->turns[i].request ? &c->turns[i] : turn;
+    if (!turn)
+        return NULL;
+    inquiry *q = wait_open(t, answer);
+    const char *noun =
+        wait_format(q, "%s%s%s", trace_request_noun(c), *c->name ? " of " : "", c->name);
+    wait_cite(q, &t->events[turn->request - 1]);
+    wait_say(q, WAIT_SUBJECT, "%s took %s, from %s (E%" PRIu64 ") to %s (E%" PRIu64 ")",
+             answer == c->slowest_answer
+                 ? wait_format(q, "service was slow, but not interrupted. The slowest %s", noun)
+                 : wait_format(q, "service was slow at that time. A %s", noun),
+             wait_time(q, turn->ended - turn->due), wait_time(q, turn->due), turn->request,
+             wait_time(q, turn->ended), answer);
+    wait_tell_slow_request(q, c, turn, trail);
     return q;
 }
+
+static inquiry *explain_gap(const trace *t, const trace_outages *all, const bound *b,
+                            trace_outage gap, trace_trail *trail)
+{
+    const trace_outage *longest = NULL;
+    uint64_t n = 0;
+    uint64_t total_us = 0;
+    for (size_t i = 0; i < all->n; i++) {
+        const trace_outage *o = &all->at[i];
+        if (o->client != gap.client || !o->gap->is_measured)
+            continue;
+        n++;
+        total_us += sim_gap_length(o->gap);
+        if (b->is_on_length ? o->gap == gap.gap
+                            : !longest || sim_gap_length(o->gap) > sim_gap_length(longest->gap))
+            longest = o;
+    }
+    inquiry *q = longest || !gap.gap->is_served ? NULL : explain_slowness(t, &gap, !n, trail);
+    if (q)
+        return q;
+    q = wait_open(t, (longest ? longest : &gap)->last->seq);
+    if (n > 1 && longest)
+        wait_say(q, WAIT_SUBJECT, "this is the longest of %s outages, which took %s together",
+                 wait_number(q, n), wait_time(q, total_us));
+    wait_tell_outage(q, longest ? longest : &gap, trail);
+    return q;
+}
+
+static inquiry *explain_service(const trace *t, uint64_t seq, const bound *b,
+                                trace_trail *trail)
+{
+    trace_outages all;
+    trace_outages_find(t, seq, &all);
+    const sim_service_client *client =
+        all.service ? sim_service_client_named(all.service, b->client) : NULL;
+    const sim_gap *gap = gap_of(client, b);
+    inquiry *q = gap ? explain_gap(t, &all, b, trace_outage_of_gap(t, seq, client, gap), trail)
+                     : wait_open(t, seq);
+    if (!gap)
+        wait_say(q, WAIT_SUBJECT, "no %s of %s has waited outside the sections that prepare",
+                 client ? trace_request_noun(client) : "write",
+                 *b->client ? b->client : "a load");
+    trace_outages_free(&all);
+    return q;
+}
+
+trace_trail trace_trail_of(const trace *t, uint64_t seq)
+{
+    const trace_event *e = trace_event_numbered(t, seq);
+    trace_waiting why;
+    const bool is_bound = e && e->kind == SIM_EVENT_EXPECT && !e->as->expect.passed &&
+                          wait_explain_measure(t, e, &why);
+    return is_bound ? why.trail : (trace_trail){0};
+}
+
+uint64_t trace_replay_seq(const trace *t, uint64_t seq)
+{
+    trace stored = *t; /* as the debugger will read it */
+    stored.reruns = NULL;
+    const trace_trail trail = trace_trail_of(&stored, seq);
+    return trail.n ? trail.at[0] : seq;
+}
+
+void wait_say_running_load(inquiry *q)
+{
+    const trace_event *append = q->leader ? q->servers[q->leader].appended : NULL;
+    const trace_event *request = append ? trace_event_numbered(q->t, append->cause) : NULL;
+    const trace_event *load = request ? trace_load_of(q->t, request) : NULL;
+    if (load && q->command && append > q->command)
+        wait_say(q, WAIT_DETAIL, "%s is still on, so the leader keeps getting new entries",
+                 wait_command_words(q, load));
+}
+
+/* ---- elections ---- */
 
 /* The campaigns that began the first and the last of the terms that count. */
 static inquiry *explain_elections(const trace *t, uint64_t seq)
@@ -178,17 +177,11 @@ bool wait_explain_measure(const trace *t, const trace_event *e, trace_waiting *o
     sim_arena arena = {0};
     trace_parts parts;
     trace_parts_of(t, e, &arena, &parts);
-    uint64_t times[2] = {0};
+    bound b;
+    trace_trail trail = {0};
     inquiry *q = NULL;
-    if (parts.n >= 3 && strcmp(parts.at[1].subject, SIM_PART_OUTAGE_BEGAN) == 0) {
-        trace_parse_u64(parts.at[1].wanted, &times[0]);
-        trace_parse_u64(parts.at[2].wanted, &times[1]);
-        q = times[1] > times[0] && times[1] >= t->events->at_us
-                ? explain_outage(t, e->seq, times[0], times[1])
-                : wait_open(t, e->seq);
-        if (!q->sentences_n)
-            wait_say(q, WAIT_SUBJECT,
-                     "No write of a load has waited outside the sections that prepare");
+    if (read_bound(&parts, &b)) {
+        q = explain_service(t, e->seq, &b, &trail);
     } else if (parts.n && strcmp(parts.at[0].subject,
                                  sim_measure_table[SIM_MEASURE_ELECTIONS].name) == 0) {
         q = explain_elections(t, e->seq);
@@ -196,7 +189,7 @@ bool wait_explain_measure(const trace *t, const trace_event *e, trace_waiting *o
     sim_arena_free(&arena);
     if (!q)
         return false;
-    *out = (trace_waiting){.has_failed = true};
+    *out = (trace_waiting){.has_failed = true, .trail = trail};
     wait_pack(q, NULL, out);
     wait_close(q);
     return true;

@@ -9,6 +9,8 @@ trace_data_files += files(
   'logged.c',
   'measures.c',
   'obstacles.c',
+  'outage_story.c',
+  'outage_words.c',
   'overshoot.c',
   'quorums.c',
   'refusals.c',

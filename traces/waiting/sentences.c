@@ -53,13 +53,18 @@ const char *wait_number(inquiry *q, uint64_t n)
                     : wait_format(q, "%s,%03" PRIu64, wait_number(q, n / 1000), n % 1000);
 }
 
-const char *wait_time(inquiry *q, uint64_t us)
+uint64_t wait_round(uint64_t us)
 {
     uint64_t unit = 1;
     while (us / unit >= 1000)
         unit *= 10;
+    return us / unit * unit;
+}
+
+const char *wait_time(inquiry *q, uint64_t us)
+{
     sim_text text = {0};
-    sim_text_us(&text, us / unit * unit);
+    sim_text_us(&text, wait_round(us));
     return keep(q, &text);
 }
 
@@ -107,16 +112,10 @@ const char *wait_line(inquiry *q, uint32_t line)
     return wait_format(q, "line %u", line);
 }
 
-bool wait_is_of_load(const trace *t, const trace_event *request)
-{
-    return request->kind == SIM_EVENT_REQUEST && request->cause &&
-           trace_verb(&t->events[request->cause - 1]) == SIM_VERB_LOAD;
-}
-
 /* A write of a load happens during a later line, which only lets time pass. */
 static uint32_t line_of(const inquiry *q, const trace_event *e)
 {
-    return wait_is_of_load(q->t, e) ? q->t->events[e->cause - 1].line : e->line;
+    return trace_load_of(q->t, e) ? q->t->events[e->cause - 1].line : e->line;
 }
 
 const char *wait_place(inquiry *q, const trace_event *e)
@@ -149,7 +148,8 @@ const char *wait_places(inquiry *q)
 {
     trace_waiting_line lines = {0};
     for (uint32_t i = 0; i < q->draft.events_n; i++)
-        add_number(lines.shown, &lines.shown_n, line_of(q, &q->t->events[q->draft.events[i] - 1]));
+        add_number(lines.shown, &lines.shown_n,
+                   line_of(q, &q->t->events[q->draft.events[i] - 1]));
     if (!lines.shown[0])
         return wait_place(q, &q->t->events[q->draft.events[q->draft.events_n - 1] - 1]);
     wait_cite_sentence(q, &lines);
@@ -286,8 +286,9 @@ void wait_say(inquiry *q, wait_rank rank, const char *format, ...)
 
 void wait_pack(inquiry *q, const char *doubt, trace_waiting *out)
 {
-    const uint32_t lines_max =
-        q->t->imported ? TRACE_WAITING_LOGGED_MAX : TRACE_WAITING_LINES_MAX;
+    const uint32_t lines_max = q->t->imported ? TRACE_WAITING_LOGGED_MAX
+                               : out->trail.n ? TRACE_OUTAGE_LINES_MAX
+                                              : TRACE_WAITING_LINES_MAX;
     while (q->sentences_n + (doubt != NULL) > lines_max)
         join_shortest(q);
     if (doubt) {
@@ -303,6 +304,8 @@ void wait_pack(inquiry *q, const char *doubt, trace_waiting *out)
 
 const char *trace_waiting_heading(const trace_waiting *why)
 {
+    if (why->trail.n && !why->has_failed)
+        return "The outage";
     return why->differs ? "Why it differs" : why->has_failed ? "Why it failed" : "Why it waits";
 }
 

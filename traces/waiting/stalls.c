@@ -113,8 +113,11 @@ static bool explain_administration(inquiry *q, sim_id leader)
             ? ""
             : wait_format(q, "; %s has not given this up in %s", e->node, wait_time(q, lasted));
     if (s->transfer)
-        wait_say(q, WAIT_SUBJECT, "%s is transferring leadership to %s%s", e->node,
-                 wait_name(q, target), overdue);
+        wait_say(q, WAIT_SUBJECT, "%s is transferring leadership to %s%s%s", e->node,
+                 wait_name(q, target),
+                 q->is_in_outage && request ? wait_format(q, " (%s)", wait_place(q, request))
+                                            : "",
+                 overdue);
     else
         wait_say(q, WAIT_SUBJECT, "%s must catch up first (round %u of %u)%s",
                  wait_name(q, target), e->delta->round, e->delta->rounds, overdue);
@@ -659,6 +662,8 @@ void wait_for_request(inquiry *q, wait_request r)
         explain_no_leader(q);
     /* A client may retry a write elsewhere, but a read stays with a server that leads. */
     if (q->leader && q->leader != id &&
+        !(q->is_in_outage && wait_reaches_quorum(q, q->leader) &&
+          !wait_reachable(q, q->leader, sim_one(id), false)) &&
         (!leads || (q->timers_run && !r.attempt->as->request.linearizable)))
         explain_leader(q, q->leader, r,
                        read.arrival && read.arrival->node_id == q->leader ? read.arrival

@@ -13,6 +13,8 @@
 
 enum {
     TRACE_WAITING_LINES_MAX = 4,
+    TRACE_OUTAGE_LINES_MAX = 6,
+    TRACE_TRAIL_MAX = 6,
     TRACE_WAITING_LOGGED_MAX = 12, /* lines about logs, where each has a long citation */
     TRACE_WAITING_TEXT_BYTES = 640,
     TRACE_WAITING_EVENTS_MAX = 32,
@@ -23,11 +25,17 @@ typedef struct trace_waiting_line {
     char text[TRACE_WAITING_TEXT_BYTES];       /* printable UTF-8: "n2 is down (line 6)." */
     uint64_t events[TRACE_WAITING_EVENTS_MAX]; /* the seq of each event that it rests on */
     uint32_t events_n;                         /* 0 if the line states an absence */
-    /* The lines of the scenario that its text shows.  It rests on more events than it shows, and
-     * an option has no event. */
+    /* The lines of the scenario that its text shows.  It rests on more events than it shows,
+     * and an option has no event. */
     uint64_t shown[TRACE_WAITING_EVENTS_MAX];
     uint32_t shown_n;
 } trace_waiting_line;
+
+/* The way from the beginning of an outage back to its fault, as events with falling numbers. */
+typedef struct trace_trail {
+    uint64_t at[TRACE_TRAIL_MAX];
+    uint32_t n;
+} trace_trail;
 
 typedef struct trace_waiting { /* plain data; nothing needs to be freed */
     trace_waiting_line lines[TRACE_WAITING_LOGGED_MAX];
@@ -44,6 +52,7 @@ typedef struct trace_waiting { /* plain data; nothing needs to be freed */
         append; /* the seq at which a leader appended the entry that it cannot commit, or 0 */
     sim_set counted;        /* the servers of which a line counts messages or timers */
     uint64_t counted_since; /* the seq from which it counts */
+    trace_trail trail;      /* empty unless it is about the service of a load */
 } trace_waiting;
 
 /* Explains the moment after event seq, in time linear in seq. False: nothing waits there.
@@ -63,6 +72,13 @@ bool trace_why_command_waits(const trace *t, sim_verb verb, trace_waiting *out);
 /* Explains the end of a trace that ends stuck: a run at its failed expectation, a recording at
  * its last event. A recording that merely stops in the middle of its work is not stuck. */
 bool trace_ends_stuck(const trace *t, trace_waiting *out);
+struct trace_outage;
+/* Tells what began an outage, what became of its requests, and what ended it. */
+void trace_why_outage(const trace *t, const struct trace_outage *outage, trace_waiting *out);
+/* For a failed bound on the service of a load.  It is empty for any other event, and for 0. */
+trace_trail trace_trail_of(const trace *t, uint64_t seq);
+/* Where a replay of the failure at seq should begin: at its outage, or else at seq. */
+uint64_t trace_replay_seq(const trace *t, uint64_t seq);
 typedef enum trace_log_end {
     TRACE_LOGS_QUIET,   /* no server's last lines show that it lacks a leader */
     TRACE_LOGS_UNCLEAR, /* some do, but the cluster may have one */
@@ -80,7 +96,7 @@ static inline void trace_waiting_drop_doubt(trace_waiting *why)
         why->lines_n--;
     why->unknown = why->has_doubt = false;
 }
-/* "Why it waits", "Why it failed" or "Why it differs". */
+/* "Why it waits", "Why it failed", "Why it differs" or "The outage". */
 const char *trace_waiting_heading(const trace_waiting *why);
 /* Appends an empty line, the heading and the indented lines, if there are any. */
 void trace_waiting_print(const trace_waiting *why, bool colour, sim_text *out);

@@ -17,6 +17,11 @@ scenario_role rerun_role_of(const rerun_subject *x, size_t step)
     return scenario_step_at(x->s, step).role;
 }
 
+bool rerun_is_about_bound(const rerun_subject *x)
+{
+    return scenario_find_part(rerun_line_of(x, x->step), SCENARIO_PART_MEASURE) != NULL;
+}
+
 static trace_remedy_kind kind_of(rerun_move move)
 {
     assert(move != RERUN_NO_EDIT);

@@ -30,6 +30,8 @@ typedef void rerun_lister(rerun_candidates *out);
 rerun_lister rerun_list_ends_before_next;
 /* Ends a fault that lasts until the failed line, as late as possible. */
 rerun_lister rerun_list_ends;
+/* `load off`, so that the cluster can come to rest. */
+rerun_lister rerun_list_load_ends;
 /* An election before a step that needs a leader, and has none within reach. */
 rerun_lister rerun_list_elections;
 /* The vote request of a candidate that has lost a race is delivered first. */
@@ -88,6 +90,8 @@ static inline size_t rerun_first_step(const rerun_subject *x)
 
 const scenario_parsed_line *rerun_line_of(const rerun_subject *x, size_t step);
 scenario_role rerun_role_of(const rerun_subject *x, size_t step);
+/* Whether the failed line is a bound on a measure. */
+bool rerun_is_about_bound(const rerun_subject *x);
 /* Adds a change of one edit, unless the list has it or the text is too long. */
 void rerun_offer(rerun_candidates *out, rerun_idea idea, scenario_edit_op op, scenario_place at,
                  const char *text);

@@ -123,11 +123,14 @@ static void offer_undos(rerun_candidates *out, rerun_idea idea, const fault *f, 
     }
 }
 
-/* A fault that ends before anything else happens is as good as removed. */
+/* A fault that ends before anything else happens is as good as removed.  A measure sees
+ * only the faults during which time flows. */
 static bool has_had_effect(const rerun_subject *x, const fault *f, size_t step)
 {
+    const bool needs_time = rerun_is_about_bound(x);
     for (size_t between = f->step + 1; between < step; between++)
-        if (rerun_role_of(x, between) != SCENARIO_ROLE_FAULT)
+        if (needs_time ? scenario_step_at(x->s, between).kind == SCENARIO_STEP_FLOW
+                       : rerun_role_of(x, between) != SCENARIO_ROLE_FAULT)
             return true;
     return false;
 }
@@ -186,6 +189,24 @@ void rerun_list_ends(rerun_candidates *out)
                 offer_undos(out, (rerun_idea){RERUN_END_FAULT, f->line, 0}, f, step);
     }
     free(all);
+}
+
+/* Any bound on a measure holds if the load ends early enough. */
+void rerun_list_load_ends(rerun_candidates *out)
+{
+    const rerun_subject *x = out->subject;
+    size_t wait = SIZE_MAX; /* the last one */
+    bool has_written = false;
+    for (size_t step = x->step + 1; step-- > rerun_first_step(x);) {
+        const scenario_step own = scenario_step_at(x->s, step);
+        if (own.kind == SCENARIO_STEP_FLOW) {
+            has_written = wait != SIZE_MAX;
+            wait = has_written ? wait : step;
+        } else if (own.verb == SIM_VERB_LOAD && has_written && !rerun_is_about_bound(x)) {
+            offer_before(out, (rerun_idea){.move = RERUN_END_LOAD}, wait, "load off");
+            return;
+        }
+    }
 }
 
 /* ---- elections --------------------------------------------------------------------------- */

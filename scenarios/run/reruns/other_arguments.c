@@ -173,7 +173,7 @@ static void offer_scaled(rerun_candidates *out, rerun_idea idea, const scenario_
 void rerun_list_durations(rerun_candidates *out)
 {
     const rerun_subject *x = out->subject;
-    const bool is_bound = scenario_find_part(rerun_line_of(x, x->step), SCENARIO_PART_MEASURE);
+    const bool is_bound = rerun_is_about_bound(x);
     bool repair_follows = false;
     for (size_t step = x->step; step-- > rerun_first_step(x) && !rerun_is_full(out);) {
         const scenario_parsed_line *line = rerun_line_of(x, step);

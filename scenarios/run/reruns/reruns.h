@@ -32,7 +32,7 @@ enum {
     RERUN_EVENTS_MAX = 1000000,
     RERUN_LIBRARY_EVENT_COST = 10, /* an event of a library counts as so many */
     RERUN_SEEDS_MAX = 6,           /* with which a change is confirmed */
-    RERUN_CHANGES_MAX = 15,
+    RERUN_CHANGES_MAX = 16,
 };
 
 typedef struct rerun_cost {
@@ -44,6 +44,7 @@ typedef struct rerun_cost {
 typedef enum rerun_move {
     RERUN_NO_EDIT, /* another engine or seed, or no planted bug */
     /* A missing step. */
+    RERUN_END_LOAD,
     RERUN_END_BEFORE_NEXT,
     RERUN_END_FAULT,
     RERUN_HEAD_START,

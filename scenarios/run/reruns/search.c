@@ -22,7 +22,7 @@ typedef struct search {
     uint32_t failing_seeds_n;
     bool holds_with_other_seeds;
     bool await_holds; /* the failed `expect`, as an `await` */
-    uint64_t reserved_runs;
+    uint64_t reserved_runs, reserved_events;
     rerun_candidates list;
     rerun_candidates idle; /* removals after which the line fails in the same way */
 } search;
@@ -206,8 +206,11 @@ static bool try_list(search *s, rerun_lister *lister)
     rerun_subject *x = &s->subject;
     for (rerun_change *change = list(s, lister)->at; change < s->list.at + s->list.n;
          change++) {
-        if (x->cost->runs + s->reserved_runs >= RERUN_RUNS_MAX)
+        if (x->cost->runs + s->reserved_runs >= RERUN_RUNS_MAX ||
+            x->cost->events + s->reserved_events >= x->events_max) {
+            x->was_denied = true;
             break;
+        }
         if (!is_found(s, change) && rerun_try_candidate(x, change) == RERUN_HOLDS &&
             confirm(s, change))
             return true;
@@ -272,6 +275,7 @@ static void try_removals(search *s, bool suggests)
  * does not depend on this one. */
 static void try_edits(search *s)
 {
+    try_list(s, rerun_list_load_ends);
     try_near_waits(s, true);
     const bool has_near_wait = count_found(s, TRACE_REMEDY_WAIT);
     s->reserved_runs = RESERVED_RUNS;
@@ -294,6 +298,30 @@ static void try_edits(search *s)
     if (!count_found(s, TRACE_REMEDY_WAIT) && !count_found(s, TRACE_REMEDY_STEP))
         try_list(s, rerun_list_pauses);
     try_list(s, rerun_list_durations);
+}
+
+/* Runs under load are long, so the budget often lasts for only a few changes.  Those that keep
+ * the scenario's fault get it first.  More time rarely helps, because a measure only grows. */
+static void try_edits_for_bound(search *s)
+{
+    s->reserved_runs = RESERVED_RUNS;
+    try_list(s, rerun_list_fewer_parts);
+    try_list(s, rerun_list_more_options);
+    /* That is enough to try two removals, and to confirm one. */
+    s->reserved_events =
+        (s->failing_seeds_n + 3) * (s->subject.cost->events / s->subject.cost->runs);
+    try_list(s, rerun_list_ends_before_next);
+    if (!try_list(s, rerun_list_other_values))
+        try_list(s, rerun_list_fewer_options);
+    try_list(s, rerun_list_longer_timeouts);
+    try_list(s, rerun_list_ends);
+    try_list(s, rerun_list_other_nodes);
+    try_list(s, rerun_list_durations);
+    try_removals(s, true);
+    try_near_waits(s, true);
+    s->reserved_runs = s->reserved_events = 0;
+    if (s->await_holds && !count_found(s, TRACE_REMEDY_WAIT))
+        try_list(s, rerun_list_await);
 }
 
 /* ---- faults without an effect ------------------------------------------------------------ */
@@ -414,9 +442,12 @@ static void try_all(search *s)
     if (control == RERUN_HOLDS || control == RERUN_UNKNOWN) {
         try_near_waits(s, false);
         try_removals(s, false);
+    } else if (rerun_is_about_bound(&s->subject)) {
+        try_edits_for_bound(s);
     } else {
         try_edits(s);
     }
+    s->out->report.has_ended_early = s->subject.was_denied;
     report_idle_faults(s);
 }
 
@@ -428,6 +459,8 @@ void rerun_find(const scenario *s, const scenario_overrides *over, uint64_t even
     state->out = out;
     state->list.subject = &state->subject;
     out->has_failed_line = rerun_begin(&state->subject, s, over, events_max, &out->cost);
+    /* This stands if the engine crashes in a rerun. */
+    out->report.has_ended_early = out->has_failed_line || state->subject.was_denied;
     out->digest = state->subject.digest;
     out->events = state->subject.events;
     if (out->has_failed_line) {

@@ -22,7 +22,7 @@ static bool still_holds(rerun_subject *x, const rerun_change *original)
         rerun_list_pauses,           rerun_list_other_nodes,  rerun_list_fewer_parts,
         rerun_list_durations,        rerun_list_other_values, rerun_list_fewer_options,
         rerun_list_more_options,     rerun_list_head_starts,  rerun_list_removals,
-        rerun_list_longer_timeouts};
+        rerun_list_longer_timeouts,  rerun_list_load_ends};
     if (original->move == RERUN_NO_EDIT) {
         const uint64_t seed = original->kind == TRACE_REMEDY_SEED ? original->seed : x->seed;
         return rerun_try(x, original, seed).end == RERUN_HOLDS &&

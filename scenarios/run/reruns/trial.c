@@ -135,6 +135,7 @@ static ending run_charged(rerun_subject *x, const scenario *s, scenario_override
     }
     scenario_diagnostics_free(&mistakes);
     x->cost->events += w->events * event_cost(s);
+    x->was_denied |= w->stop && (w->moments || !rerun_has_budget(x));
     return end;
 }
 
@@ -234,6 +235,7 @@ static rerun_observation run_edited(rerun_subject *x, const scenario_edit *edits
 {
     watcher w = {.seen.end = RERUN_UNKNOWN, .timed_step = x->step};
     x->cost->events += rerun_has_budget(x) ? parsing_cost(x->s) : 0;
+    x->was_denied |= !rerun_has_budget(x);
     scenario *s = rerun_has_budget(x) ? scenario_edited(x->s, edits, n, engine) : NULL;
     const scenario_place line = scenario_place_after(x->line, edits, n);
     size_t steps_n = s ? scenario_steps_n(s) : 0;

@@ -51,6 +51,7 @@ typedef struct rerun_subject {
     uint64_t digest, events;                 /* of the unchanged run */
     uint64_t events_max, run_events_max;     /* of all reruns, and of a single one */
     rerun_cost *cost;
+    bool was_denied; /* the budget has prevented a run, or has cut one short */
 } rerun_subject;
 
 /* Runs the scenario unchanged.  False: it does not fail at a line.  Either way,

@@ -228,7 +228,8 @@ static bool was_set_then(const comparison *c, const trace_fault *f)
            f->set->line == t->events[c->moments[i].seq - 1].line;
 }
 
-/* The history is read at the end of the run, when later faults have taken many of the places. */
+/* The history is read at the end of the run, when later faults have taken many of the places.
+ */
 static void compare_history(const comparison *c)
 {
     const moment *real = &c->moments[c->now];
@@ -248,7 +249,8 @@ static void compare_history(const comparison *c)
             const int id = place / (NODES + 1);
             const int peer = place % (NODES + 1);
             const uint64_t value = real->faults[kind][id][peer];
-            REQUIRE(c, value == UINT64_MAX || !value == !listed[kind][id][peer], id, peer, kind);
+            REQUIRE(c, value == UINT64_MAX || !value == !listed[kind][id][peer], id, peer,
+                    kind);
         }
     }
 }

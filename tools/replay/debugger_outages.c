@@ -1,0 +1,105 @@
+/* debugger_outages.c - see debugger_outages.h. */
+#include "tools/replay/debugger_outages.h"
+#include "sim/base/memory.h"
+#include "traces/model/outages.h"
+#include "traces/reason.h"
+
+#include <stdlib.h>
+
+struct debugger_outages {
+    const trace *t;
+    trace_outages all;
+    uint64_t start; /* the failed bound or the beginning of an outage that was last visited */
+    trace_trail trail;
+};
+
+static void visit_failure(debugger_outages *d, uint64_t seq)
+{
+    const trace_trail trail = trace_trail_of(d->t, seq);
+    if (trail.n) {
+        d->trail = trail;
+        d->start = seq;
+    }
+}
+
+debugger_outages *debugger_outages_new(const trace *t)
+{
+    debugger_outages *d = sim_alloc(sizeof *d);
+    d->t = t;
+    trace_outages_find(t, t->events_n, &d->all);
+    visit_failure(d, t->first_failure);
+    return d;
+}
+
+void debugger_outages_free(debugger_outages *d)
+{
+    if (d)
+        trace_outages_free(&d->all);
+    free(d);
+}
+
+static bool is_on_trail(const debugger_outages *d, uint64_t seq)
+{
+    for (uint32_t i = 0; i < d->trail.n; i++)
+        if (d->trail.at[i] == seq)
+            return true;
+    return seq == d->start;
+}
+
+uint64_t debugger_cause(debugger_outages *d, uint64_t seq, bool *is_of_outage)
+{
+    const trace_event *e = &d->t->events[seq - 1];
+    if (!is_on_trail(d, seq))
+        visit_failure(d, seq);
+    for (size_t i = 0; i < d->all.n && !is_on_trail(d, seq); i++) {
+        if (d->all.at[i].began != e)
+            continue;
+        trace_waiting why;
+        trace_why_outage(d->t, &d->all.at[i], &why);
+        d->trail = why.trail;
+        d->start = seq;
+    }
+    const uint64_t own = trace_reason(d->t, e);
+    uint64_t next = seq == d->start && d->trail.n ? d->trail.at[0] : own;
+    for (uint32_t i = 0; i < d->trail.n; i++)
+        if (d->trail.at[i] == seq)
+            next = i + 1 < d->trail.n ? d->trail.at[i + 1] : own;
+    *is_of_outage = next != own && !trace_is_failure(e);
+    return next;
+}
+
+static bool goes_on_at(const trace_outage *o, uint64_t seq)
+{
+    return o->began->seq <= seq && seq < o->last->seq;
+}
+
+void debugger_put_outages(const debugger_outages *d, uint64_t seq, sim_text *out)
+{
+    const size_t before = out->len;
+    for (size_t i = 0; i < d->all.n; i++) {
+        const trace_outage *o = &d->all.at[i];
+        if (!goes_on_at(o, seq))
+            continue;
+        sim_text_format(out, "%soutage%s%s from ", out->len > before ? "; " : "  ",
+                        *o->client->name ? " of " : "", o->client->name);
+        sim_text_us(out, o->gap->began);
+        sim_text_put(out, o->gap->is_served ? " to " : " and still at ");
+        sim_text_us(out, o->gap->ended);
+        if (o->unreached)
+            sim_text_format(out, ", in which it does not reach the leader %s",
+                            d->t->names[o->unreached]);
+    }
+    sim_text_put(out, out->len > before ? "\n" : "");
+}
+
+void debugger_explain_outages(const debugger_outages *d, uint64_t seq, bool colour,
+                              sim_text *out)
+{
+    for (size_t i = 0; i < d->all.n; i++) {
+        if (!goes_on_at(&d->all.at[i], seq))
+            continue;
+        trace_waiting why;
+        trace_why_outage(d->t, &d->all.at[i], &why);
+        trace_waiting_print(&why, colour, out);
+    }
+}

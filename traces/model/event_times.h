@@ -1,0 +1,27 @@
+/* event_times.h - finds events by their numbers and by their times. */
+#ifndef TRACES_MODEL_EVENT_TIMES_H
+#define TRACES_MODEL_EVENT_TIMES_H
+#include "traces/trace.h"
+
+/* NULL for 0. */
+static inline const trace_event *trace_event_numbered(const trace *t, uint64_t seq)
+{
+    return seq ? &t->events[seq - 1] : NULL;
+}
+
+/* The number of the last event at this time or before it; 0: there is none. */
+static inline uint64_t trace_events_until(const trace *t, uint64_t us)
+{
+    uint64_t low = 0;
+    uint64_t high = t->events_n;
+    while (low < high) {
+        const uint64_t middle = low + ((high - low) / 2);
+        if (t->events[middle].at_us <= us)
+            low = middle + 1;
+        else
+            high = middle;
+    }
+    return low;
+}
+
+#endif

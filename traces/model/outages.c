@@ -1,0 +1,299 @@
+/* outages.c - see outages.h.
+ *
+ * The account says which requests have failed.  What remains is whether a request has waited on
+ * a fault.  That a fault is in force is not enough: one crashed follower of three delays
+ * nobody. The faults must leave the server without a sound quorum, and the wait must be
+ * unusually long.
+ */
+#include "traces/model/outages.h"
+#include "sim/base/memory.h"
+#include "traces/model/event_times.h"
+#include "traces/model/fault_history.h"
+#include "traces/model/majorities.h"
+#include "traces/model/node_options.h"
+#include "traces/model/service.h"
+#include "traces/model/typed_fields.h"
+
+#include <stdlib.h>
+
+enum { UNUSUAL_FACTOR = 2 }; /* of the usual latency, or of the load's interval */
+
+const trace_event *trace_load_of(const trace *t, const trace_event *request)
+{
+    const trace_event *cause =
+        request->kind == SIM_EVENT_REQUEST ? trace_event_numbered(t, request->cause) : NULL;
+    return trace_verb(cause) == SIM_VERB_LOAD ? cause : NULL;
+}
+
+bool trace_is_request_of(const trace *t, const trace_event *e, const sim_service_client *client)
+{
+    const trace_event *load = trace_load_of(t, e);
+    return load && strcmp(trace_or_empty(load->as->command.load), client->name) == 0;
+}
+
+bool trace_brings_request_of(const trace *t, const trace_event *e,
+                             const sim_service_client *client)
+{
+    if (e->kind == SIM_EVENT_DELIVER && trace_envelope_of(e)->rpc == TRACE_RPC_OTHER)
+        e = trace_event_numbered(t, trace_send_of(t, e)->cause);
+    return e && trace_is_request_of(t, e, client);
+}
+
+/* The first event in which the server of this request stops leading, or else `last`. */
+static const trace_event *end_of_office(const trace_event *request, const trace_event *last)
+{
+    for (const trace_event *e = request; e && e < last; e++)
+        if (e->node_id == request->node_id &&
+            (e->kind == SIM_EVENT_CRASH ||
+             (e->kind == SIM_EVENT_ROLE && e->as->role.from == SIM_LEADER)))
+            return e;
+    return last;
+}
+
+trace_outage trace_outage_of_gap(const trace *t, uint64_t seq, const sim_service_client *client,
+                                 const sim_gap *gap)
+{
+    trace_outage o = {client, gap,
+                      .last = &t->events[(gap->ended_by ? gap->ended_by : seq) - 1]};
+    o.began =
+        trace_event_numbered(t, gap->turns_n ? client->turns[gap->first_turn].request : 0);
+    if (!o.began || o.began->at_us != gap->began)
+        o.began = trace_event_numbered(t, trace_events_until(t, gap->began));
+    if (!o.began || o.began > o.last)
+        o.began = o.last;
+    const sim_turn *first = &client->turns[gap->first_turn];
+    if (gap->first_turn && first->fate == SIM_TURN_NO_LEADER &&
+        first[-1].fate == SIM_TURN_SERVED && first[-1].command == first->command)
+        o.began = end_of_office(trace_event_numbered(t, first[-1].request), o.began);
+    return o;
+}
+
+typedef struct survey { /* of one client's gaps, in their order */
+    const trace *t;
+    trace_model *model;
+    const trace_node *nodes;
+    sim_set all;
+    const trace_fault_span *taken; /* the last fault that has been put into `faults` */
+    trace_fault_span *faults;      /* those of the present gap */
+    size_t faults_n, faults_capacity;
+    size_t turn;             /* the first one that has not been looked at */
+    uint64_t served_request; /* the event of the latest request that has succeeded, or 0 */
+    sim_us usual;            /* the latest latency outside an outage, or 0 */
+    sim_us recovered;        /* the end of the latest outage */
+} survey;
+
+/* The one with the highest term among these nodes, or 0.  It may be paused. */
+static sim_id leader_among(const survey *s, sim_set nodes)
+{
+    sim_id best = 0;
+    for (sim_id id = 0; (id = sim_next(nodes, id));) {
+        const trace_node *n = &s->nodes[id - 1];
+        if (!n->crashed && n->role_id == SIM_LEADER &&
+            (!best || n->term > s->nodes[best - 1].term))
+            best = id;
+    }
+    return best;
+}
+
+static bool can_commit(const survey *s, sim_id leader, sim_set sound)
+{
+    return sim_has(sound, leader) && !trace_lacking_quorum(&s->nodes[leader - 1].members, sound,
+                                                           s->t->header.commits_with_half)
+                                          .voters;
+}
+
+/* ---- waiting on a fault ---- */
+
+static void read_successes(survey *s, const trace_outage *o)
+{
+    for (; s->turn < o->gap->first_turn; s->turn++) {
+        const sim_turn *turn = &o->client->turns[s->turn];
+        if (turn->fate != SIM_TURN_SERVED)
+            continue;
+        if (turn->ended > o->gap->began)
+            break;
+        s->served_request = turn->request;
+        s->usual = turn->due >= s->recovered ? turn->ended - turn->due : s->usual;
+    }
+}
+
+static void read_faults(survey *s, const trace_outage *o)
+{
+    for (const trace_fault_span *f;
+         (f = trace_model_fault_during(s->model, 0, o->last->seq, s->taken)); s->taken = f) {
+        s->faults = sim_grow(s->faults, &s->faults_capacity, s->faults_n + 1, sizeof *f);
+        s->faults[s->faults_n++] = *f;
+    }
+    size_t kept = 0;
+    for (size_t i = 0; i < s->faults_n; i++)
+        if (!s->faults[i].ended || s->faults[i].ended > o->began)
+            s->faults[kept++] = s->faults[i];
+    s->faults_n = kept;
+}
+
+/* A latency with which the client has been served, or has begun, is just its network. */
+static bool delays(const survey *s, const trace_outage *o, const trace_fault_span *f)
+{
+    const trace_fault_traits *is = &trace_fault_kinds[f->kind];
+    if (!is->only_slows)
+        return is->can_delay;
+    const bool is_new = f->began->seq > s->served_request;
+    if (is->is_of_link)
+        return is_new && s->served_request;
+    uint64_t intervals = 0;
+    for (size_t i = 0; i < o->gap->turns_n; i++)
+        intervals += o->client->turns[o->gap->first_turn + i].intervals;
+    return is_new || intervals > UNUSUAL_FACTOR;
+}
+
+/* The other end of a link of the leader; 0 for any other link. */
+static sim_set peer_on_link(sim_id leader, sim_id from, sim_id to)
+{
+    return from == leader ? sim_one(to) : to == leader ? sim_one(from) : 0;
+}
+
+/* The nodes that a fault has kept from working with the leader at some time of the gap.  The
+ * leader's next heartbeat repairs a small loss or delay, so those count only in a longer gap.
+ */
+static sim_set hindered_nodes(const survey *s, const trace_outage *o, sim_id leader)
+{
+    const bool is_long =
+        sim_gap_length(o->gap) > trace_model_options(s->model, leader)->heartbeat;
+    sim_set hindered = 0;
+    for (size_t i = 0; i < s->faults_n; i++) {
+        const trace_fault_span *f = &s->faults[i];
+        if (f->began->at_us >= o->gap->ended ||
+            !(trace_fault_kinds[f->kind].blocks || (is_long && delays(s, o, f))))
+            continue;
+        for (const trace_fault *p = f->parts; p < f->parts + f->parts_n; p++)
+            if (!p->ended || p->ended > o->began)
+                hindered |= p->peer ? peer_on_link(leader, p->node, p->peer) : sim_one(p->node);
+    }
+    for (const trace_event *e = o->began; is_long && e < o->last; e++)
+        if (e->kind == SIM_EVENT_DROP || e->kind == SIM_EVENT_HOLD)
+            hindered |= peer_on_link(leader, trace_envelope_of(e)->head.from,
+                                     trace_envelope_of(e)->head.to);
+    /* A follower that has to stand in for another may have to catch up first. */
+    for (sim_id id = 0; is_long && hindered && s->usual && (id = sim_next(s->all, id));)
+        hindered |= s->nodes[id - 1].last.index < s->nodes[leader - 1].commit ? sim_one(id) : 0;
+    return hindered;
+}
+
+static bool waits_on_fault(survey *s, const trace_outage *o)
+{
+    read_successes(s, o);
+    if (sim_gap_length(o->gap) <= UNUSUAL_FACTOR * s->usual)
+        return false;
+    sim_set asked = 0;
+    for (const trace_event *e = o->began; e <= o->last; e++) {
+        if ((e->kind == SIM_EVENT_ROLE && e->as->role.to == SIM_LEADER) ||
+            trace_is_cut_of(e, o->client))
+            return true;
+        asked |= trace_is_request_of(s->t, e, o->client) ? sim_one(e->node_id) : 0;
+    }
+    read_faults(s, o);
+    trace_model_seek(s->model, o->began->seq);
+    const sim_id leader = leader_among(s, leader_among(s, asked) ? asked : s->all);
+    if (!asked || !leader)
+        return asked && !o->gap->is_served;
+    const sim_set sound = s->all & ~hindered_nodes(s, o, leader);
+    return !(asked & sound) || !can_commit(s, leader, sound);
+}
+
+/* ---- a leader elsewhere ---- */
+
+bool trace_is_cut_of(const trace_event *e, const sim_service_client *client)
+{
+    return e->kind == SIM_EVENT_CLIENT && strcmp(e->as->client.name, client->name) == 0 &&
+           (e->as->client.outcome == SIM_CLIENT_REQUEST_CUT ||
+            e->as->client.outcome == SIM_CLIENT_ANSWER_CUT);
+}
+
+/* The load without a name finds every leader by itself, unless `to` excludes that. */
+static bool can_miss(const trace *t, const sim_turn *turn, sim_id leader)
+{
+    const trace_event *load = &t->events[turn->command - 1];
+    const sim_set nodes = trace_command_nodes(t, load);
+    return load->as->command.load || (nodes && !sim_has(nodes, leader));
+}
+
+static void find_unreached_leader(const survey *s, trace_outage *o)
+{
+    sim_set asked = 0; /* since they last changed their roles */
+    const trace_event *e = o->began;
+    for (size_t i = 0; i < o->gap->turns_n && !o->unreached; i++) {
+        const sim_turn *turn = &o->client->turns[o->gap->first_turn + i];
+        if (turn->fate != SIM_TURN_FAILED && turn->fate != SIM_TURN_UNDER_WAY)
+            continue;
+        for (; e < o->last && (!turn->answer || e->seq < turn->answer); e++) {
+            asked &= e->kind == SIM_EVENT_ROLE ? ~sim_one(e->node_id) : s->all;
+            asked |= trace_brings_request_of(s->t, e, o->client) ? sim_one(e->node_id) : 0;
+        }
+        trace_model_seek(s->model, e->seq);
+        const sim_id leader = leader_among(s, s->all);
+        if (leader && !sim_has(asked, leader) && can_miss(s->t, turn, leader) &&
+            can_commit(s, leader, trace_model_reachable(s->model, leader, s->all))) {
+            o->unreached = leader;
+            o->unreached_at = e;
+        }
+    }
+}
+
+/* ---- the list ---- */
+
+static int by_beginning(const void *one, const void *other)
+{
+    const trace_outage *a = one;
+    const trace_outage *b = other;
+    if (a->began != b->began)
+        return a->began < b->began ? -1 : 1;
+    if (a->client != b->client)
+        return a->client < b->client ? -1 : 1;
+    return (a->gap > b->gap) - (a->gap < b->gap);
+}
+
+bool trace_has_load(const trace *t)
+{
+    for (size_t i = 0; i < t->events_n; i++)
+        if (trace_verb(&t->events[i]) == SIM_VERB_LOAD)
+            return true;
+    return false;
+}
+
+void trace_outages_find(const trace *t, uint64_t seq, trace_outages *out)
+{
+    *out = (trace_outages){0};
+    if (!trace_has_load(t))
+        return;
+    out->service = trace_service_new(t, seq);
+    trace_model *model = trace_model_new(t);
+    uint32_t nodes_n;
+    const trace_node *nodes = trace_model_nodes(model, &nodes_n);
+    size_t capacity = 0;
+    for (size_t i = 0; i < out->service->clients_n; i++) {
+        const sim_service_client *client = &out->service->clients[i];
+        survey s = {t, model, nodes, .all = sim_first_nodes(nodes_n)};
+        for (size_t k = 0; k < client->gaps_n; k++) {
+            const sim_gap *gap = &client->gaps[k];
+            trace_outage o = trace_outage_of_gap(t, seq, client, gap);
+            if (!sim_gap_length(gap) ||
+                !(gap->failed || gap->skipped || waits_on_fault(&s, &o)))
+                continue;
+            find_unreached_leader(&s, &o);
+            s.recovered = gap->ended;
+            out->at = sim_grow(out->at, &capacity, out->n + 1, sizeof o);
+            out->at[out->n++] = o;
+        }
+        free(s.faults);
+    }
+    trace_model_free(model);
+    if (out->n)
+        qsort(out->at, out->n, sizeof *out->at, by_beginning);
+}
+
+void trace_outages_free(trace_outages *outages)
+{
+    trace_service_free(outages->service);
+    free(outages->at);
+    *outages = (trace_outages){0};
+}
