@@ -6,9 +6,9 @@
  * The load without a name always knows the leader, and never waits for an answer.  A named load
  * knows only what a client can know (client/named_load.c).
  *
- * An interval begins after all other events of its instant, when time moves on from there.  So two
- * short waits have the same events as one long wait.  The cause of each request is the command
- * that was running at sim_load_begin(). */
+ * An interval begins after all other events of its instant, when time moves on from there.  So
+ * two short waits have the same events as one long wait.  The cause of each request is the
+ * command that was running at sim_load_begin(). */
 #ifndef SIM_LOAD_H
 #define SIM_LOAD_H
 #include "sim/sim.h"
@@ -19,8 +19,8 @@ typedef struct sim_load {
     const char *text; /* the command, or the query */
     size_t len;
     sim_us every;
-    /* Without a name, each of these gets every write, and 0 is the leader with the highest term.
-     * With one, they are the servers that it tries by itself, and 0 is all. */
+    /* Without a name, each of these gets every write, and 0 is the leader with the highest
+     * term. With one, they are the servers that it tries by itself, and 0 is all. */
     sim_set nodes;
     /* The rest needs a name. */
     sim_id site; /* the node whose cuts and latencies it shares, or 0 */

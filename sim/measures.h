@@ -57,8 +57,8 @@ typedef struct sim_measure_value {
     uint32_t line; /* of an `await`; else 0 */
     uint8_t kind;  /* a sim_measure_kind */
     bool is_lower_bound;
-    uint8_t circumstances; /* SIM_MEASURED_ bits of its run */
-    bool has_failed;       /* that run */
+    uint8_t circumstances;            /* SIM_MEASURED_ bits of its run */
+    bool has_failed;                  /* that run */
     char client[SIM_LOAD_NAME_BYTES]; /* the name of a load; "" for all loads together */
 } sim_measure_value;
 
@@ -68,7 +68,7 @@ typedef struct sim_measured {
 } sim_measured;
 
 /* In an `expect` event, a part about a load is followed by parts with these subjects, for its
- * longest gap.  Their `about` is that gap's client, and `wanted` is microseconds, or "" for 0. */
+ * longest gap.  Their `about` is its client, and `wanted` is microseconds, or "" for 0. */
 #define SIM_PART_OUTAGE_BEGAN "outage_began"
 #define SIM_PART_OUTAGE_ENDED "outage_ended"
 
@@ -91,7 +91,7 @@ typedef enum sim_bound_doubt {
 
 void sim_measure(sim *t);
 void sim_measure_ignore_skips(sim *t); /* see sim_service */
-/* Of the load with this name, or of all with NULL.  `sorts`: SIM_WRITERS, SIM_READERS or both. */
+/* Of the load with this name, or of all with NULL.  `sorts` has the bits above. */
 sim_load_total sim_measured_loads(const sim *t, const char *name, unsigned sorts);
 uint32_t sim_doubted_bound_line(const sim *t, sim_bound_doubt doubt); /* the first, or 0 */
 /* The rise of the highest term so far. */

@@ -6,9 +6,9 @@
  *     const sim_gap longest = sim_service_longest_gap(&service.clients[0]);
  *
  * This is the only owner of that rule.  It reads nothing but events, so a running cluster
- * (sim/measures.h) and a stored trace (traces/model/service.h) get the same account.  An interval
- * without a leader has no event, and neither has one that a hand-fired timer skips.  Both follow
- * from the load's command and the clock.  All memory is in the pool. */
+ * (sim/measures.h) and a stored trace (traces/model/service.h) get the same account.  An
+ * interval without a leader has no event, and neither has one that a hand-fired timer skips.
+ * Both follow from the load's command and the clock.  All memory is in the pool. */
 #ifndef SIM_SERVICE_H
 #define SIM_SERVICE_H
 #include "sim/base/pool.h"
@@ -25,29 +25,30 @@ typedef enum sim_turn_fate {
     SIM_TURN_UNOBSERVED, /* skipped, but the same leader served just before and after */
 } sim_turn_fate;
 
-/* Intervals that share one fate: one write of the load without a name, to however many nodes; one
- * request of a named load, with the intervals in which it waits; or a series without requests. */
+/* Intervals that share one fate: one write of the load without a name, to however many nodes;
+ * one request of a named load, with the intervals in which it waits; or a series without
+ * requests. */
 typedef struct sim_turn {
     sim_us due;   /* of its first interval */
     sim_us ended; /* the time of `answer`; without that, when its last interval was due */
     uint64_t intervals, measured; /* measured: those outside `prepare` */
     uint64_t command;             /* the event of its `load` */
-    uint64_t request; /* its first REQUEST event; 0: none has reached a server */
-    uint64_t answer;  /* the RESPONSE that decided it, or a named load's CLIENT event; or 0 */
-    sim_us skipped_before; /* by all hand-fired timers up to `due` */
-    uint32_t open;         /* requests without a response, of the load without a name */
+    uint64_t request;             /* its first REQUEST event; 0: none has reached a server */
+    uint64_t answer;              /* the RESPONSE or CLIENT event that decided it, or 0 */
+    sim_us skipped_before;        /* by all hand-fired timers up to `due` */
+    uint32_t open;                /* requests without a response, of the load without a name */
     sim_turn_fate fate;
 } sim_turn;
 
-/* A time without a success.  It begins when an interval is due, and ends when any request of the
- * load succeeds.  So a healthy load has a short gap for each request. */
+/* A time without a success.  It begins when an interval is due, and ends when any request of
+ * the load succeeds.  So a healthy load has a short gap for each request. */
 typedef struct sim_gap {
     sim_us began, ended; /* `ended` of an open gap is the present */
     sim_us skipped;      /* the part that hand-fired timers have skipped, and that counts */
     sim_us unobserved;   /* the skipped part that does not count */
     uint64_t skipped_by; /* the command that has skipped first, if `skipped` is not 0 */
     uint64_t after;      /* the last event that the account had taken when it began */
-    uint64_t ended_by;   /* the success, or the `load off` or section that cut it; 0: it is open */
+    uint64_t ended_by;   /* a success, a `load off` or a section; 0: it is open */
     size_t first_turn, turns_n; /* those with an interval that was due in it */
     uint64_t failed;            /* how many of them have failed or found no leader in it */
     bool is_measured;           /* it lies outside `prepare` */
@@ -78,10 +79,10 @@ typedef struct sim_service_client {
 
     /* The rest is private. */
     uint64_t command;
-    sim_us every, due; /* every 0: it is off */
-    bool is_overdue;   /* its next interval begins as soon as time flows */
-    size_t waiting;    /* 1 + the turn of a named load's request under way, or 0 */
-    size_t settled_n;  /* so many gaps cannot change any more */
+    sim_us every, due;          /* every 0: it is off */
+    bool is_overdue;            /* its next interval begins as soon as time flows */
+    size_t waiting;             /* 1 + the turn of a named load's request under way, or 0 */
+    size_t settled_n;           /* so many gaps cannot change any more */
     size_t longest, incomplete; /* 1 + the longest such gap among those, or 0 */
     sim_us gap_flowed;          /* the beginning of the last gap, without skipped time */
     struct {                    /* the newest success; durations are without skipped time */

@@ -63,13 +63,15 @@ bool lang_need_load(lang_parser *p, const lang_token *t)
 {
     if (p->dry || (!t->quoted && lang_load_named(p->s, t->text)))
         return true;
-    const char *names[SIM_NAMED_LOADS_MAX] = {0};
+    const char *names[SIM_NAMED_LOADS_MAX + 1] = {0};
     size_t n = 0;
     for (const lang_load *load = p->s->loads; load; load = load->next)
         names[n++] = load->name;
-    return lang_mistake(
-        p, t, lang_hint_nearest(p, t, names, n, "load NAME \"command\" every 10ms starts one"),
-        "no load is called %s up to here", lang_q(p, t));
+    return lang_mistake(p, t,
+                        lang_hint_nearest(p, t, names, n,
+                                          n ? lang_hint_list(p, "the loads are", names)
+                                            : "load NAME \"command\" every 10ms starts one"),
+                        "no load is called %s up to here", lang_q(p, t));
 }
 
 static bool parse_as(lang_parser *p, uint32_t *request)

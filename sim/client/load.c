@@ -1,5 +1,4 @@
-/* load.c - the intervals of all loads, and the writes of the one without a name (sim/load.h).
- */
+/* load.c - the intervals of all loads, and the writes of the one without a name. */
 #include "sim/base/fold.h"
 #include "sim/client/steady_client.h"
 #include "sim/node/node.h"

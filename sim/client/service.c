@@ -181,8 +181,7 @@ static void end_turn(sim_service_client *c, size_t at, sim_turn_fate fate, const
     c->turns[at].ended = e->at;
 }
 
-/* An interval begins after all other events of its instant, so the one at `now` is not due yet.
- */
+/* An interval begins last in its instant, so the one at `now` is not due yet. */
 static uint64_t intervals_before(const sim_service_client *c, sim_us now)
 {
     return c->every && c->due < now ? ((now - c->due - 1) / c->every) + 1 : 0;

@@ -150,3 +150,14 @@ def test_a_small_screen_has_the_row_and_the_logs_of_five_nodes(t):
     shown = " ".join(frame(t, 80, "j" * 7, traced(t, SPLIT)).split())
     assert "log of n1 n2 1@1 2@1 (3@1) log of n3 n4 n5 1@1 2@1 3@2 4@2" in shown
     assert re.search(r"row 7 of \d+: the network heals", shown)
+
+
+def test_a_golden_summary_ignores_trailing_blanks_and_counts_the_lines_of_its_file(t):
+    command = "run", "--summary", "--text", "--golden", "g", "x.scenario"
+    t.write("x.scenario", "cluster 3\nelect n1\nelect n2\nelect n3\ncrash n1\n")
+    t.wavetank(*command, "--bless").expect(0)
+    lines = t.lines("g/x.summary.txt")
+    t.write("g/x.summary.txt", " \t\n".join(lines) + "\n\n\n")
+    t.wavetank(*command).expect(0)
+    t.write("g/x.summary.txt", "\n".join([*lines, "more"]))
+    t.wavetank(*command).expect(1, out=f"@@ -{len(lines) - 2},4 ")

@@ -2,20 +2,18 @@
 
 import json
 import re
+import shutil
 
 import pytest
+from build_folder import sanitizers
+from harness import PROGRAM
+from one_line import LOAD, events_of, run
 
-LOAD = 'load "add 1" every 10ms'
 CUT = f'cluster 3; prepare "a"; elect n1; section "b"; {LOAD}; isolate n1; advance 600ms'
 
 
-def run(t, script, *options):
-    return t.wavetank("run", *options, t.write("x.scenario", script.replace("; ", "\n") + "\n"))
-
-
 def events(t, *kinds):
-    return [(e["at_us"], e["kind"], e["node"])
-            for e in map(json.loads, t.lines("out/json/x.trace.jsonl")[1:-1]) if e["kind"] in kinds]
+    return [(e["at_us"], e["kind"], e["node"]) for e in events_of(t, *kinds)]
 
 
 @pytest.mark.parametrize(("lines", "asked"), [
@@ -159,3 +157,17 @@ def test_the_only_run_that_passed_is_not_the_worst(t):
     script = f'cluster 3; prepare "a"; await leader within 180ms; section "b"; {LOAD}; advance 99ms'
     shown = run(t, script, "--measure", "--seeds=1..6").expect(1, not_out="replay the worst")
     assert re.search(r"(?m)^outage .* -  5 failed$", shown.out), shown.out
+
+
+@pytest.mark.slow
+@pytest.mark.long
+@pytest.mark.skipif(not shutil.which("valgrind") or bool(sanitizers()), reason="no valgrind here")
+def test_waiting_for_equal_logs_takes_linear_time(t):
+    counts = []
+    for span in "3s", "30s":
+        script = f"cluster 3\nelect n1\n{LOAD}\nisolate n3\nadvance 20ms\n"
+        t.write("x.scenario", f"{script}never logs equal within {span}\n")
+        command = "--tool=callgrind", PROGRAM, "run", "--no-trace", "x.scenario"
+        result = t.wavetank(*command, program=shutil.which("valgrind")).expect(0)
+        counts.append(max(map(int, re.findall(r"Collected : (\d+)", result.err))))
+    assert counts[1] <= 12 * counts[0]

@@ -1,27 +1,28 @@
 """The table, the CSV file and the plot of `run --measure`."""
 
-import csv
+import os
+import pty
 import re
 import shlex
 import shutil
+import signal
 import statistics
+import subprocess
 import sys
+from contextlib import suppress
+from pathlib import Path
 from xml.etree import ElementTree
 
 import pytest
 from build_folder import built
-from harness import ROOT
+from harness import PROGRAM, ROOT
+from one_line import rows, run
 
 FAILOVER = "cluster 3; preset elected n1; crash n1; await leader within 5s"
 
 
 def measure(t, script, *options):
-    t.write("x.scenario", script.replace("; ", "\n") + "\n")
-    return t.wavetank("run", "--measure", *options, "x.scenario")
-
-
-def rows(t, name):
-    return [row for row in csv.DictReader(t.lines("out/measures/x.csv")) if row["measure"] == name]
+    return run(t, script, "--measure", *options)
 
 
 def cells(result, name):
@@ -116,3 +117,54 @@ def test_own_timers_means_ticks(t):
     engine = f"{sys.executable} {ROOT}/tests/engines/design_engine.py"
     measure(t, script, "--engine", engine, "--engine-log", "log").expect(0, out="own timers ran")
     assert '"modes":["ticks"]' in t.read("log")
+
+
+def test_combinations_need_not_be_neighbors(t):
+    t.write("x.scenario", "with cluster 1 2\nadvance 1ms\n")
+    t.write("y.scenario", "cluster 1\nadvance 1ms\n")
+    names = "x@cluster=1.scenario", "y.scenario", "x@cluster=2.scenario"
+    t.wavetank("run", "--measure", *names).expect(0)
+    assert [row["run"] for row in rows(t, "messages")] == ["x@cluster=1", "x@cluster=2"]
+
+
+@pytest.mark.slow
+def test_the_name_of_an_engine_is_one_part_of_a_file_name(t):
+    source = Path(ROOT, "tests/engines/design_engine.py")
+    t.write("e.py", f"import sys\n__file__ = '{source}'\nsys.path[0] = '{source.parent}'\n"
+            + source.read_text().replace('"name": "designs"', '"name": "a/../../b"'))
+    engines = "--engine", "native", "--engine", f"{sys.executable} e.py"
+    measure(t, "cluster 1; advance 1ms", *engines).expect(0)
+    traces = Path(t.folder).rglob("*.trace.jsonl")
+    assert [str(path.parent) for path in traces] == [t.path("out/json")] * 2
+
+
+@pytest.mark.slow
+def test_an_interrupt_keeps_finished_tables_and_failed_seeds(t):
+    t.write("x.scenario", "cluster 1\nadvance 1ms\n")
+    t.write("y.scenario", "cluster 9\nadvance 1min\nexpect no leader\n")
+    command = [PROGRAM, "run", "-j1", "--measure", "--seeds=1..5000", "--junit=x.xml", "."]
+    screen, terminal = pty.openpty()  # only a terminal shows the progress at once
+    with subprocess.Popen(command, cwd=t.folder, env=t.environment(TERM="xterm"), stdout=terminal,
+                          stderr=terminal) as process:
+        os.close(terminal)
+        shown = b""
+        while not re.search(rb"y: [1-9]\d* of the seeds", shown):
+            shown += os.read(screen, 4096)
+        process.send_signal(signal.SIGINT)
+        with suppress(OSError):  # which ends a terminal's output
+            while more := os.read(screen, 4096):
+                shown += more
+    os.close(screen)
+    assert process.returncode == 130 and b"x (5000 seeds)" in shown and b"1 of 2 scenarios" in shown
+    assert len(rows(t, "messages")) == 5000 and not t.exists("out/measures/y.csv")
+    assert 'failures="1"' in t.read("x.xml")
+
+
+@pytest.mark.slow
+def test_asynchronous_writes_on_a_stalled_disk_are_named(t):
+    if not Path(engine := f"{ROOT}/build/engines/etcd.so").exists():
+        pytest.skip("tools/engines has not built etcd.so")
+    script = "cluster 3; elect n1; hold disk n1; advance 10ms"
+    measure(t, script, "--engine", engine).expect(0, out=["asynchronous", '"advance"'])
+    measure(t, script, "--engine", engine, "--option=modes=advance").expect(0, not_out="asynch")
+    measure(t, FAILOVER, "--engine", engine).expect(0, not_out="asynch")

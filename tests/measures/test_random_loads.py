@@ -18,7 +18,7 @@ STEPS = [
     "link X <-> others loss 30%", "heal", "restart all", *["heal\nrestart all\nresume all"] * 5,
     "load off", 'prepare "p"', 'section "s"', 'section "s"', "settle",
 ]
-BY_HAND = ["elect n2", "elect n3", "timeout n1", "timeout n3", "heartbeat leader", "heartbeat leader"]
+BY_HAND = ["elect n2", "elect n3", "timeout n1", "timeout n3", *["heartbeat leader"] * 2]
 LONGEST_HEALTHY_WAIT_US = 400_000
 
 
@@ -110,8 +110,8 @@ def test_no_bound_passes_below_what_the_trace_shows(t, engine, runs):
     seeds = range(first, first + runs)
     for seed in seeds:
         t.write(f"{seed}.scenario", random_scenario(seed))
-    out = t.wavetank("run", "--measure", "--engine", engine, ".").expect(0, out=f"{runs} passed").out
-    verdicts = dict(re.findall(r"(?m)^passed +(\d+) (.*)", out))
+    ran = t.wavetank("run", "--measure", "--engine", engine, ".").expect(0, out=f"{runs} passed")
+    verdicts = dict(re.findall(r"(?m)^passed +(\d+) (.*)", ran.out))
     for seed in seeds:
         if least := check_run(t, seed, verdicts[str(seed)]):
             bound = f"expect not outage at most {least - 1}us\n"

@@ -196,6 +196,10 @@ IMAGES = [
         lambda shop: drawn(shop, example("split"), "svg/x_3.svg", "--svg", "--for", "slide"),
     ),
     Image("pictures/measures.svg", measures),
+    Image(
+        "pictures/two_sides.svg",
+        lambda shop: drawn(shop, example("two_sides"), "timeline/x.svg", "--timeline"),
+    ),
     Image("pictures/failovers.svg", failovers, deterministic=False),
     Image("pictures/violation.svg", violation),
     Image("pictures/imported_timeline.svg", imported_timeline),

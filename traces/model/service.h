@@ -4,8 +4,8 @@
 #include "sim/service.h"
 #include "traces/trace.h"
 
-/* As it stood after the event `up_to_seq`.  With the last event or more, it also covers the time
- * that a final `advance` let pass after that event. */
+/* As it stood after the event `up_to_seq`.  With the last event or more, it also covers the
+ * time that a final `advance` let pass after that event. */
 sim_service *trace_service_new(const trace *t, uint64_t up_to_seq);
 void trace_service_free(sim_service *s);
 

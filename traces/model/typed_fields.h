@@ -23,7 +23,7 @@ sim_command_op trace_command_op(const trace_event *command);
 bool trace_command_is_resolved(const trace *t, const trace_event *command);
 /* Whether it was skipped, or has ended the run.  It may still have done a part of its work. */
 bool trace_command_failed(const trace *t, const trace_event *command);
-/* Adds `every_us` or `ends_load` to a copy of a command's values, if it is a `load` of 0.7.0.
+/* Adds `every_us` or `ends_load` to a copy of a command's values, for a `load` of 0.7.0.
  */
 void trace_complete_load(const trace *t, const trace_event *command, sim_event_data *as);
 /* When the run ended.  After a final `advance`, that is later than its last event. */

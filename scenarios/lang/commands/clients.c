@@ -175,6 +175,14 @@ static bool parse_read(lang_parser *p, lang_args *out)
            parse_read_kind(p, "as", out) && lang_parse_at_as(p, out, NULL);
 }
 
+static bool is_write(const sim_app *app, const char *text)
+{
+    for (const sim_app_command *c = app->commands; c->usage; c++)
+        if (strncmp(c->usage, text, strcspn(c->usage, " ") + 1) == 0)
+            return !c->query;
+    return false;
+}
+
 /* A single wrong command can be a test of the application.  A load of them is hardly meant. */
 bool lang_parse_steady_request(lang_parser *p, bool reads, lang_args *out)
 {
@@ -182,7 +190,8 @@ bool lang_parse_steady_request(lang_parser *p, bool reads, lang_args *out)
     if (!(reads ? parse_command(p, "the query", out) : parse_write(p, out)))
         return false;
     const lang_token *t = &p->tokens[p->at - 1];
-    if (!p->dry && !p->has_suggested_app && !app_understands(app, out))
+    if (!p->dry && !p->has_suggested_app &&
+        (!app_understands(app, out) || (reads && is_write(app, out->text))))
         lang_warn_in_runs(
             p->diags, (lang_place){p->line, t->column, t->width, p->frame},
             lang_format(p->arena, "write, for instance: \"%s\"", lang_app_example(p, reads)),

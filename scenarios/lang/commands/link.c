@@ -150,7 +150,7 @@ static bool run_link(lang_run *r, const lang_args *a)
 void lang_warn_of_reset_latencies(lang_parser *p)
 {
     const lang_step *prepared = NULL;
-    bool has_cut = false;
+    const lang_step *cut = NULL;
     for (size_t i = 0; i < p->s->steps_n; i++) {
         const lang_step *step = &p->s->steps[i];
         const link_args *link =
@@ -158,21 +158,24 @@ void lang_warn_of_reset_latencies(lang_parser *p)
         if (!prepared && link && link->latency && p->s->sections[step->section].prepare)
             prepared = step;
         const sim_verb verb = prepared ? sim_verb_named(step->what->name) : SIM_VERB_OTHER;
-        has_cut |=
-            verb == SIM_VERB_CUT || verb == SIM_VERB_ISOLATE || verb == SIM_VERB_PARTITION;
+        if (verb == SIM_VERB_CUT || verb == SIM_VERB_ISOLATE || verb == SIM_VERB_PARTITION)
+            cut = step;
         if (verb != SIM_VERB_HEAL || !step->args->all)
             continue;
-        if (has_cut)
+        if (cut)
             lang_warn_in_runs(
                 p->diags, lang_place_of(step->line, step->frame),
-                "to keep them, name the nodes whose cuts end, or write: heal all <-> all",
+                lang_format(p->arena, "to keep them, name what was cut off: heal %s",
+                            sim_verb_named(cut->what->name) == SIM_VERB_PARTITION ||
+                                    cut->args->nodes.words & (LANG_LEADER | LANG_FOLLOWERS)
+                                ? "NODES"
+                                : cut->text + strlen(cut->what->name) + 1),
                 lang_format(
                     p->arena,
                     "this also resets the latencies that were prepared from line %" PRIu32
                     " on",
                     prepared->trace_line));
-        prepared = NULL;
-        has_cut = false;
+        prepared = cut = NULL;
     }
 }
 

@@ -1,0 +1,127 @@
+"""Every interval of a load is accounted for, and a bound says when it has seen too little."""
+
+import pytest
+from one_line import LOAD, TRACE, rows, run, values
+
+SERVING = f"cluster 3; preset elected n1; {LOAD}; advance 100ms"
+UNENDED = "saw an outage that had not ended"
+UNMEASURED = "nothing was measured"
+
+
+@pytest.mark.parametrize(("lines", "bound"), [
+    ("crash n1; elect n2; advance 100ms", "at least 100ms"),
+    ("crash n1; elect n2", "at least 100ms"),
+    ("elect n2; advance 100ms", "at least 100ms"),
+    ("crash n1; restart n1; elect n1; advance 100ms", "at least 100ms"),
+    ("isolate n1; advance 60ms; heartbeat n1; heal; advance 100ms", "at least 90ms"),
+    ("heartbeat n1; heartbeat n1; settle; advance 100ms", "at most 20ms"),
+    ("crash n3; advance 1ms; heartbeat n1; heartbeat n1; advance 100ms", "at most 20ms"),
+])
+@pytest.mark.parametrize("load", ["load", "load alice"])
+def test_skipped_time_counts_unless_the_same_leader_serves_around_it(t, load, lines, bound):
+    script = f"{SERVING.replace('load', load)}; {lines}; expect outage {bound}"
+    unserved = "at least 3" if "least" in bound else "at most 2"
+    run(t, f"{script} and unserved_writes {unserved}").expect(0, not_out="but")
+
+
+@pytest.mark.parametrize("lines", [
+    "crash n1; advance 1s; crash leader; advance 50ms",
+    "crash n2 n3; advance 20ms",
+    "crash all; advance 50ms; load off; restart all; advance 1s",
+    'isolate n1; advance 50ms; prepare "p"; heal; advance 100ms; section "s"; advance 100ms',
+    "crash n1; elect n2",
+    'isolate n3; load bob "add 1" every 10ms to n1 at n3; advance 1ms',
+])
+def test_an_outage_without_an_end_is_incomplete(t, lines):
+    run(t, f"{SERVING}; {lines}; expect outage at most 1s", "--measure").expect(0, out=UNENDED)
+    assert rows(t, "outage")[0]["complete"] == "no"
+
+
+@pytest.mark.parametrize(("line", "has_caveat"), [
+    ("expect unserved_writes at most 90%", True),
+    ("expect not outage at least 1s", True),
+    ("never outage at least 1s within 10ms", True),
+    ("expect outage at least 10ms", False),
+    ("expect outage at most 1ms or n1 crashed", False),
+])
+def test_only_a_bound_that_more_time_could_refute_has_that_caveat(t, line, has_caveat):
+    result = run(t, f"{SERVING}; crash all; advance 50ms; {line}").expect(0)
+    assert (UNENDED in result.out) == has_caveat
+
+
+@pytest.mark.parametrize(("script", "caveat"), [
+    (f"{LOAD}; crash all; settle", UNMEASURED),
+    (f'prepare "p"; {LOAD}; advance 20ms; load off; section "s"; advance 1s', UNMEASURED),
+    (f"{LOAD}; crash all; advance 20ms", UNENDED),
+])
+def test_every_command_gives_the_caveat(t, script, caveat):
+    script = f"cluster 1; {script}; expect outage at most 1s"
+    for option in "--seeds=1..3", "--every-order", "--tap", "--no-trace", "--junit=x.xml":
+        run(t, script, option).expect(0, out=caveat)
+    assert caveat in t.read("x.xml")
+    t.wavetank("replay", TRACE).expect(0, out=caveat)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("load", [LOAD, f"{LOAD} to all", 'load bob "add 1" every 10ms at n2'])
+@pytest.mark.parametrize("fault", ["", "crash n3; "])
+def test_writes_that_are_simply_under_way_are_no_caveat(t, load, fault):
+    script = f"cluster 3; option latency 20ms..40ms; preset elected n1; {load}; {fault}advance 1s"
+    result = run(t, f"{script}; expect outage at most 1s", "--measure", "--seeds=1..100")
+    result.expect(0, not_out=["but", "unknown", ">"])
+
+
+def test_an_interval_that_one_node_has_served_is_served(t):
+    script = 'cluster 3; elect n1; load "add 1" every 50ms to all; advance 500ms'
+    run(t, f"{script}; expect unserved_writes 0").expect(0)
+
+
+def test_a_share_is_compared_exactly(t):
+    script = f"cluster 1; preset elected n1; {LOAD}; advance 20ms; crash n1; advance 10ms"
+    holds = ["1", "at most 33.34%", "at least 33.33%", "at most 1/2"]
+    fails = ["at most 0", "at most 33.33%", "at least 33.34%", "33%"]
+    lines = [f"expect {'not ' * (x in fails)}unserved_writes {x}" for x in holds + fails]
+    run(t, "; ".join([script, *lines])).expect(0)
+    run(t, f"{script}; expect unserved_writes at most 1%").expect(1, out="1 of 3 (33.33%)")
+
+
+def test_the_slowest_write_shows_what_the_median_hides(t):
+    script = f"{SERVING}; disk all slow 100ms; advance 10ms; disk all ok; advance 300ms"
+    run(t, script, "--measure").expect(0, out="median of one run")
+    assert values(t, "write_latency")[0] < 15 < 100 < values(t, "slowest_write")[0]
+
+
+@pytest.mark.parametrize("app", ["counter", "kv", "bank", "queue", "lock"])
+@pytest.mark.parametrize("measure", ["unserved_writes", "unserved_reads"])
+def test_the_hint_for_a_missing_load_suits_the_application(t, app, measure):
+    hint = run(t, f"cluster 1; app {app}; expect {measure} 0").expect(2).err
+    load = hint.split("before the fault: ")[1].splitlines()[0]
+    run(t, f"cluster 1; app {app}; {load}; expect {measure} 0").expect(0, not_err="warning")
+
+
+FAR = 'prepare "p"; link all <-> all latency 30ms; elect n1; section "s"; isolate n3'
+
+
+@pytest.mark.parametrize(("lines", "warning"), [
+    (f"app kv; {LOAD}", "'kv' does not understand this load"),
+    ('app queue; load bob read "get t" every 1s', "'queue' does not understand this load"),
+    (f"{LOAD}; settle; {LOAD}", "replaces the load of line 2"),
+    (f"{FAR}; heal", ["latencies that were prepared from line 3", "cut off: heal n3"]),
+])
+def test_warnings(t, lines, warning):
+    run(t, f"cluster 3; {lines}", "--seeds=1..2").expect(0, err=warning)
+
+
+@pytest.mark.parametrize("lines", [
+    f'{LOAD}; load bob "add 1" every 1s; advance 1ms; {LOAD}',
+    f"{FAR}; heal n3; {LOAD}; advance 200ms; expect outage at least 60ms",
+])
+def test_what_the_warnings_suggest_has_none(t, lines):
+    run(t, f"cluster 3; {lines}").expect(0, not_err="warning")
+
+
+@pytest.mark.slow
+def test_a_search_can_start_from_a_scenario_with_a_bound(t):
+    script = f'cluster 3; prepare "p"; elect n1; section "s"; {LOAD}; crash n1'
+    run(t, f"{script}; await elections at least 1 within 2s").expect(0)
+    t.wavetank("fuzz", "--seeds=1..2", "x.scenario").expect(0, out="2 judged")
