@@ -13,7 +13,7 @@ static const char *before(const char *line)
     return head.classes & SCENARIO_SETS_UP
                ? "cluster 3\n"
                : "cluster 4\npropose n1 \"add 1\" as w\nbackup n1 as monday\n"
-                 "load \"add 1\" every 1s\n";
+                 "load \"add 1\" every 1s\nload carol read \"get\" every 1s\n";
 }
 
 static void tell(const char *start, const char *line, sim_text *out)
