@@ -34,36 +34,80 @@ def story(t, script, *options):
 STORIES = {
     "replaced slowness": (
         f"{START}; disk n2 n3 slow 500ms; advance 200ms; disk n2 n3 slow 1ms; advance 500ms",
-        ["slow disks (line 5)"], "disk n2 n3 slow 500ms"),
+        ["slow disks (line 5)"],
+        "disk n2 n3 slow 500ms",
+    ),
     "replaced loss": (
-        f"{START}; link n1 -> n2 n3 loss 100%; advance 100ms; link n1 -> n2 n3 loss 1%; advance 200ms",
-        ["lossy link, line 5"], "link n1 -> n2 n3 loss 100%"),
+        f"{START}; link n1 -> n2 n3 loss 100%; advance 100ms; link n1 -> n2 n3 loss 1%; "
+        "advance 200ms",
+        ["lossy link, line 5"],
+        "link n1 -> n2 n3 loss 100%",
+    ),
     "repeated crash": (
         f"{START}; crash n2 n3; advance 1s; restart all; advance 1ms; crash n3 n2; advance 10ms; "
-        "restart all; advance 200ms", ["are down (line 5)", "(line 7) ended"], "crash n2 n3"),
-    "return": (RETURN, ["n3 returned with a higher term", "cut (line 5)", "won term"], "isolate n3"),
+        "restart all; advance 200ms",
+        ["are down (line 5)", "(line 7) ended"],
+        "crash n2 n3",
+    ),
+    "return": (
+        RETURN,
+        ["n3 returned with a higher term", "cut (line 5)", "won term"],
+        "isolate n3",
+    ),
     "handover": (
-        f"option pre_vote on; {START}; cut n1 <-> n3; advance 90ms; transfer n1 -> n3; advance 400ms",
-        ["to n3 (line 8)", "with 'transferring'"], "transfer n1 -> n3"),
+        f"option pre_vote on; {START}; cut n1 <-> n3; advance 90ms; transfer n1 -> n3; "
+        "advance 400ms",
+        ["to n3 (line 8)", "with 'transferring'"],
+        "transfer n1 -> n3",
+    ),
     "follower": (
         f"cluster 3; elect n1; {LOAD} to n2; advance 200ms",
-        ["n2 redirected all 10 writes", "follows no redirect"], f"{LOAD} to n2"),
+        ["n2 redirected all 10 writes", "follows no redirect"],
+        f"{LOAD} to n2",
+    ),
     "pinned": (
         f"cluster 3; elect n1; {LOAD} to n1; isolate n1; advance 500ms; heal; advance 300ms",
-        ["were lost; n1 redirected", "did not reach it"], "isolate n1"),
+        ["were lost; n1 redirected", "did not reach it"],
+        "isolate n1",
+    ),
     "no majority": (
         f"{START}; partition n1 | n2 | n3; advance 600ms",
-        ["No side has a majority", "had not returned"], "partition n1 | n2 | n3"),
+        ["No side has a majority", "had not returned"],
+        "partition n1 | n2 | n3",
+    ),
     "by hand": (f"{START}; crash n1; elect n2; advance 50ms", ["`await", "(line 6)"], "crash n1"),
     "timeout": (
         'cluster 3; elect n1; load ann "add 1" every 50ms; pause n1; advance 1200ms',
-        ["No write of ann", "n1 is paused", "timed out", "ann did not reach it until"], "pause n1"),
+        ["No write of ann", "n1 is paused", "timed out", "ann did not reach it until"],
+        "pause n1",
+    ),
     "site": (
         'cluster 3; option pre_vote on; elect n1; load bob "add 1" every 50ms at n3; advance 90ms; '
-        "isolate n3; advance 500ms", ["site of n3", "the leader n1, but bob"], "isolate n3"),
+        "isolate n3; advance 500ms",
+        ["site of n3", "the leader n1, but bob"],
+        "isolate n3",
+    ),
+    "impatient": (
+        'cluster 3; elect n1; load ann "add 1" every 50ms timeout 2ms; advance 200ms',
+        ["timeout of ann is 2ms", "came too late"],
+        'load ann "add 1" every 50ms timeout 2ms',
+    ),
+    "far site": (
+        "cluster 3; option election_timeout 2s..3s; elect n1; link n1 <-> n3 latency 90ms; "
+        'load ann "add 1" every 50ms at n3 timeout 150ms; advance 600ms',
+        ["latency of its link with n1 (line 4)"],
+        "link n1 <-> n3 latency 90ms",
+    ),
+    "former leader": (
+        f"cluster 3; elect n1; {LOAD} to n1; advance 50ms; transfer n1 -> n2; advance 300ms",
+        ["handed over to n2", "follows no redirect"],
+        "transfer n1 -> n2",
+    ),
     "reader": (
         'cluster 3; elect n1; load cy read "get" every 50ms; advance 90ms; isolate n1; advance 2s',
-        ["No read of cy", "must confirm"], "isolate n1"),
+        ["No read of cy", "must confirm"],
+        "isolate n1",
+    ),
 }
 
 
@@ -75,7 +119,9 @@ def test_the_story_of_an_outage_leads_to_its_fault(t, script, said, fault):
 
 
 def test_a_harmless_crash_is_not_named(t):
-    told, _ = story(t, f"cluster 5; elect n1; crash n5; {LOAD}; advance 50ms; remove n1; advance 1s")
+    told, _ = story(
+        t, f"cluster 5; elect n1; crash n5; {LOAD}; advance 50ms; remove n1; advance 1s"
+    )
     assert "no voter any more (line 6)" in told and "line 3" not in told
 
 
@@ -88,19 +134,30 @@ def test_a_library_gets_the_same_story(t, engine):
     assert "deposed n1" in told and "(line 5)" in told and reached == "isolate n3"
 
 
-@pytest.mark.parametrize(("faults", "outages"), [
-    ("crash n3", 0), ("disk n3 slow 1s", 0), ("link n1 <-> n3 loss 30%", 0),
-    ("isolate n1; heal", 0), ("heartbeat n1; settle", 0),
-    ("crash n1", 1), ("isolate n1", 1), ("hold disk n2 n3", 1),
-    ("pause n1; advance 60ms; resume n1", 1), ("link n1 <-> n2 n3 latency 50ms", 1),
-    ("repeat 2; crash n2 n3; advance 100ms; restart all; advance 200ms; end", 2),
-])
+@pytest.mark.parametrize(
+    ("faults", "outages"),
+    [
+        ("crash n3", 0),
+        ("disk n3 slow 1s", 0),
+        ("link n1 <-> n3 loss 30%", 0),
+        ("isolate n1; heal", 0),
+        ("heartbeat n1; settle", 0),
+        ("crash n1", 1),
+        ("isolate n1", 1),
+        ("hold disk n2 n3", 1),
+        ("pause n1; advance 60ms; resume n1", 1),
+        ("link n1 <-> n2 n3 latency 50ms", 1),
+        ("repeat 2; crash n2 n3; advance 100ms; restart all; advance 200ms; end", 2),
+    ],
+)
 def test_only_a_gap_with_a_reason_is_an_outage(t, faults, outages):
     script = f"option pre_vote on; {START}; {faults}; advance 500ms"
     assert rows(t, script).count(" outage for ") == outages
 
 
-@pytest.mark.parametrize("network", ["option latency 1ms..200ms", "link all <-> all latency 1ms..200ms"])
+@pytest.mark.parametrize(
+    "network", ["option latency 1ms..200ms", "link all <-> all latency 1ms..200ms"]
+)
 @pytest.mark.parametrize("load", [LOAD, f"{LOAD} to all", 'load ann "add 1" every 20ms at n2'])
 def test_a_slow_network_has_no_outage(t, network, load):
     script = f"cluster 3; option election_timeout 2s..3s; {network}; elect n1; {load}; advance 2s"
@@ -114,8 +171,11 @@ def test_golden_summaries_leave_outages_out(t):
 
 
 def test_the_rows_of_several_clients_stay_few(t):
-    out = rows(t, 'cluster 3; elect n1; load ann "add 1" every 20ms; load cy read "get" every 15ms; '
-                  "advance 500ms; pause n1; advance 1500ms")
+    out = rows(
+        t,
+        'cluster 3; elect n1; load ann "add 1" every 20ms; load cy read "get" every 15ms; '
+        "advance 500ms; pause n1; advance 1500ms",
+    )
     assert "outage of ann" in out and "cy does not reach the leader" in out
     assert 'reads "get" of cy at n1: the last returns' in out and out.count("\n") < 25
 
@@ -126,40 +186,50 @@ def test_a_bound_without_an_outage_leads_to_the_slowest_write(t):
     result = t.wavetank("run", write(t, script))
     events = [json.loads(line) for line in t.lines(TRACE)[1:-1]]
     asked = {e["id"]: e for e in events if e["kind"] == "request"}
-    slowest = max((e for e in events if e["kind"] == "response"),
-                  key=lambda e: e["at_us"] - asked[e["id"]]["at_us"])
+    slowest = max(
+        (e for e in events if e["kind"] == "response"),
+        key=lambda e: e["at_us"] - asked[e["id"]]["at_us"],
+    )
     result.expect(1, out=["The slowest write", "line 2", f"--at {asked[slowest['id']]['seq']}\n"])
 
 
 @pytest.mark.slow
 def test_the_report_leads_to_the_outage_and_keeps_the_fault_first(t):
-    out = t.wavetank("run", write(t, f"{RETURN}; expect unserved_writes at most 1%")).expect(1).out
+    out = t.wavetank("run", write(t, f"{RETURN}; expect unserved_writes at most 3%")).expect(1).out
     assert out.index("option pre_vote on") < out.index("without line 5")
-    assert "ended early" not in out and "load off" not in out
+    assert "ended early" not in out and "load off" not in out and "of line 8" not in out
     event = json.loads(t.lines(TRACE)[int(re.search(r"--at (\d+)", out)[1])])
     assert (event["kind"], event["from"]) == ("role", "leader")
 
 
 @pytest.mark.slow
 def test_a_load_that_is_still_on(t):
-    script = ("cluster 3; option snapshot_every 5; option election_timeout 1s..2s; elect n1; "
-              f"{LOAD}; isolate n3; advance 300ms; heal; link n1 <-> n3 latency 200ms; "
-              "await all applied equal within 1500ms")
+    script = (
+        "cluster 3; option snapshot_every 5; option election_timeout 1s..2s; elect n1; "
+        f"{LOAD}; isolate n3; advance 300ms; heal; link n1 <-> n3 latency 200ms; "
+        "await all applied equal within 1500ms"
+    )
     result = t.wavetank("run", "--summary", "--text", write(t, script))
     result.expect(1, out=["(line 5) is still on", "with `load off` before line 10"])
     assert len(re.findall(r"n3 installs", result.out)) == 1
 
 
 def test_a_removed_candidate_has_all_its_answers(t):
-    out = rows(t, "cluster 5; option pre_vote on; elect n1; isolate n5; remove n5 as out; "
-                  "await out ok within 1s; heal; advance 500ms")
+    out = rows(
+        t,
+        "cluster 5; option pre_vote on; elect n1; isolate n5; remove n5 as out; "
+        "await out ok within 1s; heal; advance 500ms",
+    )
     assert "(it is not a member for n1 n2 n3 n4)" in out
 
 
 @pytest.mark.slow
 def test_a_missing_entry_is_blamed_on_the_first_fault(t):
-    script = ('cluster 5; option pre_vote on; elect n1; load "add 1" every 50ms; '
-              "partition n1 n2 n3 | n4 n5; advance 1s; heal; isolate n1; await n5 leader within 300ms")
+    script = (
+        'cluster 5; option pre_vote on; elect n1; load "add 1" every 50ms; '
+        "partition n1 n2 n3 | n4 n5; advance 1s; heal; isolate n1; "
+        "await n5 leader within 300ms"
+    )
     t.wavetank("run", write(t, script)).expect(1, out="to n5 was lost (cut, line 5")
 
 
@@ -172,7 +242,9 @@ def test_a_time_stands_for_an_event(t):
         return [
             t.wavetank("replay", "--at", end, TRACE).expect(0).out,
             t.wavetank("replay", "--step", TRACE, stdin=f":goto {end}\n").out.splitlines()[-8:],
-            t.wavetank("render", "--summary", "--text", f"--events={begin}..{end}", TRACE).expect(0).out,
+            t.wavetank("render", "--summary", "--text", f"--events={begin}..{end}", TRACE)
+            .expect(0)
+            .out,
         ]
 
     assert outputs("260ms", "0.6s") == outputs(str(first), str(last))
@@ -192,5 +264,23 @@ def test_a_trace_of_an_earlier_release_has_its_outages(t, name):
 
 @pytest.mark.slow
 def test_a_report_says_that_the_search_for_repairs_ended_early(t):
-    script = f'cluster 5; elect n1; load "add 1" every 1ms; advance 2s; crash n1; advance 1s; {BOUND}'
+    script = (
+        f'cluster 5; elect n1; load "add 1" every 1ms; advance 2s; crash n1; advance 1s; {BOUND}'
+    )
     t.wavetank("run", "--no-trace", write(t, script)).expect(1, out="for repairs ended early")
+
+
+SAMPLE = Path(__file__).with_name("outages.txt").read_text().splitlines()
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("row", [row for row in SAMPLE if not row.startswith("#")])
+def test_the_story_cites_the_line_that_causes_the_outage(t, row):
+    engine, script = row.split(": ", 1)
+    if engine != "native" and not Path(engine := f"{ROOT}/build/engines/{engine}").exists():
+        pytest.skip(f"tools/engines has not built {Path(engine).name}")
+    cause = 1 + script[: script.index("!")].count("; ")
+    path = write(t, script.replace("!", ""))
+    options = [] if engine == "native" else ["--engine", engine]
+    out = t.wavetank("replay", "--step", *options, path, stdin="f\nc\n:why\n").expect(0).out
+    assert re.search(rf"lines? (\d+(, | and ))*{cause}\b", out.partition("The outage")[2]), out

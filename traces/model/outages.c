@@ -17,6 +17,7 @@
 #include <stdlib.h>
 
 enum { UNUSUAL_FACTOR = 2 }; /* of the usual latency, or of the load's interval */
+enum { TRAVEL_SHARE = 10 };  /* a request that arrives in this first part of a gap begins it */
 
 const trace_event *trace_load_of(const trace *t, const trace_event *request)
 {
@@ -57,7 +58,8 @@ trace_outage trace_outage_of_gap(const trace *t, uint64_t seq, const sim_service
                       .last = &t->events[(gap->ended_by ? gap->ended_by : seq) - 1]};
     o.began =
         trace_event_numbered(t, gap->turns_n ? client->turns[gap->first_turn].request : 0);
-    if (!o.began || o.began->at_us != gap->began)
+    if (!o.began || o.began->at_us < gap->began ||
+        o.began->at_us > gap->began + (sim_gap_length(gap) / TRAVEL_SHARE))
         o.began = trace_event_numbered(t, trace_events_until(t, gap->began));
     if (!o.began || o.began > o.last)
         o.began = o.last;

@@ -61,8 +61,8 @@ static inquiry *explain_slowness(const trace *t, const trace_outage *o, bool is_
         wait_format(q, "%s%s%s", trace_request_noun(c), *c->name ? " of " : "", c->name);
     wait_cite(q, &t->events[turn->request - 1]);
     wait_say(q, WAIT_SUBJECT, "%s took %s, from %s (E%" PRIu64 ") to %s (E%" PRIu64 ")",
-             answer == c->slowest_answer
-                 ? wait_format(q, "service was slow, but not interrupted. The slowest %s", noun)
+             is_alone && answer == c->slowest_answer
+                 ? wait_format(q, "service was not interrupted. The slowest %s", noun)
                  : wait_format(q, "service was slow at that time. A %s", noun),
              wait_time(q, turn->ended - turn->due), wait_time(q, turn->due), turn->request,
              wait_time(q, turn->ended), answer);
@@ -87,6 +87,10 @@ static inquiry *explain_gap(const trace *t, const trace_outages *all, const boun
             longest = o;
     }
     inquiry *q = longest || !gap.gap->is_served ? NULL : explain_slowness(t, &gap, !n, trail);
+    if (q && !b->is_on_length && gap.client->under_way)
+        wait_say(q, WAIT_SUBJECT, "%s %s%s had no answer yet at the failed line",
+                 wait_number(q, gap.client->under_way), trace_request_noun(gap.client),
+                 sim_plural(gap.client->under_way));
     if (q)
         return q;
     q = wait_open(t, (longest ? longest : &gap)->last->seq);
@@ -132,12 +136,22 @@ uint64_t trace_replay_seq(const trace *t, uint64_t seq)
     return trail.n ? trail.at[0] : seq;
 }
 
+static bool is_on(const trace_event *load, const trace_event *now)
+{
+    for (const trace_event *e = load + 1; load->as->command.load && e < now; e++)
+        if (trace_verb(e) == SIM_VERB_LOAD &&
+            (e->as->command.load ? strcmp(e->as->command.load, load->as->command.load) == 0
+                                 : e->as->command.ends_load))
+            return false; /* its last request was still on its way */
+    return true;
+}
+
 void wait_say_running_load(inquiry *q)
 {
     const trace_event *append = q->leader ? q->servers[q->leader].appended : NULL;
     const trace_event *request = append ? trace_event_numbered(q->t, append->cause) : NULL;
     const trace_event *load = request ? trace_load_of(q->t, request) : NULL;
-    if (load && q->command && append > q->command)
+    if (load && q->command && request > q->command && is_on(load, q->command))
         wait_say(q, WAIT_DETAIL, "%s is still on, so the leader keeps getting new entries",
                  wait_command_words(q, load));
 }

@@ -142,6 +142,7 @@ static void ask_about(inquiry *then, const trace_outage *o, uint64_t phase_us)
 {
     const wait_request open = open_request(then, o);
     const sim_id server = open.attempt ? open.attempt->node_id : 0;
+    const trace_office *office = trace_latest_office(then->account);
     const sim_us timeout = trace_model_options(then->model, 1)->election_timeout.high;
     then->is_in_outage = true;
     if (server && wait_blame(then, sim_one(server), WAIT_PAUSED, WAIT_PAUSED))
@@ -150,8 +151,12 @@ static void ask_about(inquiry *then, const trace_outage *o, uint64_t phase_us)
         wait_for_step_down(then, then->leader);
     } else if (then->leader && server) {
         wait_for_request(then, open);
+        if (!then->blocked && trace_model_is_writing(then->model, then->leader))
+            wait_blame(then, sim_one(then->leader), WAIT_DISK_SLOW, WAIT_DISK_SLOW);
     } else if (!then->leader && (!can_elect(then) || phase_us > 2 * timeout)) {
         wait_for_election(then, then->all);
+    } else if (!then->leader && office && !office->ended) {
+        wait_blame(then, sim_one(office->leader), WAIT_PAUSED, WAIT_PAUSED);
     }
 }
 
@@ -173,8 +178,8 @@ static void quote(story *s, inquiry *then, uint64_t at_us)
         wait_cite_sentence(s->q, x);
     }
     if (*text && is_news) {
+        s->has_cause |= s->q->draft.shown_n || then->blocked || then->named;
         SAY(s, "at %s:%.*s", wait_time(s->q, at_us), (int)strlen(text) - 1, text);
-        s->has_cause |= then->explained || then->named;
         s->q->blocked |= !can_elect(then);
     }
     wait_drop_citations(s->q);
@@ -269,7 +274,7 @@ static void say_fates(const story *s)
     sim_text fates = {0};
     trace_outage_fates(s->q->t, s->o, FATES_MAX, &fates);
     if (fates.len)
-        SAY(s, "the %ss of that time: %s", trace_request_noun(s->o->client), fates.at);
+        SAY(s, "%s", fates.at);
     sim_text_free(&fates);
 }
 
@@ -290,10 +295,10 @@ static void say_first_failure(story *s, const sim_turn *turn)
         if (then->leader && then->leader != server &&
             !wait_reachable(then, then->leader, sim_one(server), false))
             wait_for_contact(then, server);
-        else if (r.response && r.response->as->request.status != SIM_STATUS_REDIRECT)
-            wait_for_request(then, r);
         else if (wait_deposed(then, server))
             wait_say_office_end(then, wait_elector(then, server)->office);
+        else if (r.response && r.response->as->request.status != SIM_STATUS_REDIRECT)
+            wait_for_request(then, r);
     }
     quote(s, then, answer->at_us);
     wait_close(then);
@@ -322,6 +327,33 @@ static void say_cut_site(story *s, const trace_event *load)
     s->has_cause = true;
 }
 
+static void say_distant_site(story *s, const trace_event *load)
+{
+    inquiry *q = s->q;
+    const sim_id site = load->as->command.site;
+    const trace_event *slow = NULL;
+    const trace_event *e = s->o->began;
+    for (; site && e < s->o->last && !slow; e++) {
+        if (!trace_is_request_of(q->t, e, s->o->client))
+            continue;
+        trace_model_seek(q->past, e->seq);
+        slow = trace_model_fault(q->past, TRACE_FAULT_OWN_LATENCY, site, e->node_id);
+        slow =
+            slow ? slow : trace_model_fault(q->past, TRACE_FAULT_OWN_LATENCY, e->node_id, site);
+    }
+    if (slow)
+        SAY(s,
+            "the client %s is at the site of %s, and shares the latency of its link with %s "
+            "(%s)",
+            client_words(s), wait_name(q, site), e[-1].node, wait_place(q, slow));
+}
+
+/* " until 1.2s", or "" for NULL. */
+static const char *time_words(inquiry *q, const char *word, const trace_event *e)
+{
+    return e ? wait_format(q, " %s %s", word, wait_time(q, e->at_us)) : "";
+}
+
 static void say_unreached_leader(story *s, const trace_event *load)
 {
     inquiry *q = s->q;
@@ -344,19 +376,32 @@ static void say_unreached_leader(story *s, const trace_event *load)
                               : ": it writes only to %s (%s), and follows no redirect",
                           wait_names(q, nodes), wait_place(q, load));
     wait_cite(q, office->began);
-    SAY(s, "the cluster had the leader %s%s, but %s did not reach it%s%s",
+    const bool has_ended = office->ended && office->ended < e;
+    const bool is_reached = !has_ended && (e < o->last || o->gap->is_served);
+    SAY(s, "the cluster had the leader %s%s%s, but %s did not reach it%s%s",
         wait_name(q, o->unreached),
-        office->began > o->began
-            ? wait_format(q, " from %s", wait_time(q, office->began->at_us))
-            : "",
-        client_words(s),
-        e < o->last || o->gap->is_served ? wait_format(q, " until %s", wait_time(q, e->at_us))
-                                         : "",
-        why);
+        time_words(q, "from", office->began > o->began ? office->began : NULL),
+        time_words(q, "until", has_ended ? office->ended : NULL), client_words(s),
+        time_words(q, "until", is_reached ? e : NULL), why);
     s->has_cause |= *why != '\0';
 }
 
-static void say_timeout(const story *s)
+/* The server may have done its work, but too slowly for this client. */
+static void say_late_answer(story *s, const sim_turn *turn)
+{
+    const trace *t = s->q->t;
+    const uint64_t id = t->events[turn->answer - 1].as->client.id;
+    for (const trace_event *e = s->o->began; e < s->o->last && !s->has_cause; e++) {
+        s->has_cause = e->kind == SIM_EVENT_RESPONSE && e->as->request.id == id &&
+                       e->as->request.status == SIM_STATUS_OK;
+        if (s->has_cause)
+            SAY(s, "%s completed one such %s %s after it was due, and the answer came too late",
+                e->node, trace_request_noun(s->o->client),
+                wait_time(s->q, e->at_us - turn->due));
+    }
+}
+
+static void say_timeout(story *s)
 {
     for (size_t i = 0; i < s->o->gap->turns_n; i++) {
         const sim_turn *turn = &s->o->client->turns[s->o->gap->first_turn + i];
@@ -365,6 +410,8 @@ static void say_timeout(const story *s)
             const trace_event *load = &s->q->t->events[turn->command - 1];
             SAY(s, "the timeout of %s is %s (%s)", client_words(s),
                 wait_time(s->q, load->as->command.timeout_us), wait_place(s->q, load));
+            if (!s->has_cause)
+                say_late_answer(s, turn);
             return;
         }
     }
@@ -385,7 +432,7 @@ static void say_skipped_time(story *s)
 
 /* ---- faults, and the end ---- */
 
-/* Names the faults of the outage that reruns have shown to matter.  If no cause has been found,
+/* Names the faults of the outage that reruns have shown to matter.  If no line has been found,
  * it names all that reruns have not ruled out. */
 static void say_other_faults(const story *s)
 {
@@ -393,13 +440,16 @@ static void say_other_faults(const story *s)
     const char *words = "";
     uint32_t n = 0;
     uint32_t line = 0;
+    bool has_line = false;
+    for (uint32_t i = 0; s->has_cause && i < q->sentences_n; i++)
+        has_line |= q->sentences[i].shown_n != 0;
     for (const trace_fault_span *f = NULL;
          (f = trace_model_fault_during(q->model, s->o->began->seq, q->seq, f));) {
         if (f->command->kind != SIM_EVENT_COMMAND || f->command->line == line)
             continue;
         line = f->command->line;
         if (wait_has_cited_line(q, line) || trace_fault_is_idle(q->t, line) ||
-            (s->has_cause && !trace_line_decides(q->t, line)) || n++ >= COMMANDS_MAX)
+            (has_line && !trace_line_decides(q->t, line)) || n++ >= COMMANDS_MAX)
             continue;
         words = wait_format(q, "%s%s%s", words, n > 1 ? ", " : "",
                             wait_command_words(q, f->command));
@@ -512,7 +562,10 @@ static void find_trail(const story *s, const trace_event *load, trace_trail *tra
         fault = fault_named_by(s->q, &s->q->sentences[i]);
     const trace_office *office = s->onset;
     /* The first request may have been under way when the trouble began. */
-    const trace_event *onset = office ? office->ended : fault;
+    const sim_gap *gap = s->o->gap;
+    const bool is_early =
+        office && office->ended->at_us <= gap->began + (sim_gap_length(gap) / PHASE_SHARE);
+    const trace_event *onset = is_early ? office->ended : fault;
     const trace_event *began = s->o->began;
     add_to_trail(trail, onset && onset > began ? onset : began);
     if (office) {
@@ -549,6 +602,8 @@ void wait_tell_outage(inquiry *q, const trace_outage *o, trace_trail *trail)
     say_skipped_time(&s);
     if (load)
         say_cut_site(&s, load);
+    if (load && !s.has_cause)
+        say_distant_site(&s, load);
     if (first && !s.has_cause)
         say_first_failure(&s, first);
     say_fates(&s);
@@ -571,10 +626,8 @@ void wait_tell_slow_request(inquiry *q, const sim_service_client *client, const 
     const sim_gap gap = {.began = request->at_us, .ended = turn->ended};
     const trace_outage o = {client, &gap, request, .last = &q->t->events[turn->answer - 1]};
     story s = {.q = q, .o = &o};
+    say_distant_site(&s, &q->t->events[turn->command - 1]);
     say_phases(&s);
-    s.has_cause = false; /* a latency may have slowed it at another moment */
-    for (uint32_t i = 0; i < q->sentences_n; i++)
-        s.has_cause |= q->sentences[i].shown_n != 0;
     say_other_faults(&s);
     add_to_trail(trail, request);
     find_trail(&s, NULL, trail);

@@ -300,6 +300,14 @@ static void try_edits(search *s)
     try_list(s, rerun_list_durations);
 }
 
+/* Any share of unserved requests becomes small if the run goes on for long enough. */
+static bool is_about_share(const rerun_subject *x)
+{
+    const scenario_parsed_line *line = rerun_line_of(x, x->step);
+    const scenario_span words = scenario_words(line, 0, line->words_n);
+    return memchr(words.at, '%', words.len) != NULL;
+}
+
 /* Runs under load are long, so the budget often lasts for only a few changes.  Those that keep
  * the scenario's fault get it first.  More time rarely helps, because a measure only grows. */
 static void try_edits_for_bound(search *s)
@@ -318,7 +326,8 @@ static void try_edits_for_bound(search *s)
     try_list(s, rerun_list_other_nodes);
     try_list(s, rerun_list_durations);
     try_removals(s, true);
-    try_near_waits(s, true);
+    if (!is_about_share(&s->subject))
+        try_near_waits(s, true);
     s->reserved_runs = s->reserved_events = 0;
     if (s->await_holds && !count_found(s, TRACE_REMEDY_WAIT))
         try_list(s, rerun_list_await);
