@@ -118,6 +118,12 @@ def test_the_story_of_an_outage_leads_to_its_fault(t, script, said, fault):
     assert reached == fault
 
 
+def test_a_node_may_not_know_the_new_leader_yet(t):
+    script = 'cluster 3; await leader within 1s; load ann "add 1" every 90ms to followers'
+    told, _ = story(t, f"{script}; advance 200ms")
+    assert "does not know the leader" in told and "unknown" not in told
+
+
 def test_a_harmless_crash_is_not_named(t):
     told, _ = story(
         t, f"cluster 5; elect n1; crash n5; {LOAD}; advance 50ms; remove n1; advance 1s"

@@ -297,6 +297,12 @@ static void say_first_failure(story *s, const sim_turn *turn)
             wait_for_contact(then, server);
         else if (wait_deposed(then, server))
             wait_say_office_end(then, wait_elector(then, server)->office);
+        else if (then->leader && then->leader != server && wait_elected(then, then->leader) &&
+                 !*wait_node(then, server)->leader)
+            wait_say(then, WAIT_OMISSION,
+                     "%s does not know the leader %s, which was elected at %s",
+                     wait_name(then, server), wait_name(then, then->leader),
+                     wait_time(then, wait_elected(then, then->leader)->at_us));
         else if (r.response && r.response->as->request.status != SIM_STATUS_REDIRECT)
             wait_for_request(then, r);
     }
