@@ -93,6 +93,23 @@ static void put_entry(const markup *is, excerpt *s, const shown_entry *e, sim_te
     sim_text_put(out, e->evidence ? is->evidence[1] : "");
 }
 
+/* A range takes the room of two entries. */
+static void put_ranges(const markup *is, excerpt *s, const node_state *n, int32_t per_line,
+                       sim_text *out)
+{
+    log_ranges log;
+    log_find_ranges(s, n, &log);
+    sim_text_put(out, n->snapshot.index ? " " : "");
+    sim_text_put(out, log.earlier ? "… " : "");
+    for (int32_t i = 0; i < log.n; i++) {
+        const bool committed = log.at[log.n - 1 - i].committed;
+        sim_text_put(out, !i ? "" : 2 * i % per_line == 0 ? is->line_break : " ");
+        sim_text_put(out, committed ? is->committed[0] : "(");
+        sim_text_put(out, log.at[log.n - 1 - i].words);
+        sim_text_put(out, committed ? is->committed[1] : ")");
+    }
+}
+
 uint32_t markup_log(const markup *is, excerpt *s, const node_state *n, int32_t per_line,
                     sim_text *out)
 {
@@ -104,6 +121,10 @@ uint32_t markup_log(const markup *is, excerpt *s, const node_state *n, int32_t p
         sim_text_put(out, "≤");
         sim_text_put(out, entry_name(s, (named_entry){n->snapshot, ""}));
         shows |= MARKUP_SNAPSHOT;
+    }
+    if (s->options.summary && log.n && (log.earlier || log.later)) {
+        put_ranges(is, s, n, per_line, out);
+        return shows;
     }
     sim_text_put(out, !log.earlier ? "" : out->len > start ? " …" : "…");
     for (int32_t i = 0; i < log.n; i++) {

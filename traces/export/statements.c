@@ -3,6 +3,7 @@
 
 #include "sim/base/memory.h"
 #include "traces/export/mermaid.h"
+#include "traces/model/origin.h"
 #include "traces/picture/entries.h"
 #include "traces/picture/sheet.h"
 #include "traces/picture/summary.h"
@@ -24,6 +25,7 @@ typedef struct builder {
     node_state now[SIM_NODES_MAX]; /* by column */
     const char *frame;
     uint64_t folded_us; /* the end of the latest fold */
+    uint64_t stated_ms; /* the latest time in a summary */
     sim_text text;      /* of the next statement */
 } builder;
 
@@ -679,10 +681,28 @@ static void add_leaders(builder *b, const node_state *after)
     }
 }
 
-static void put_summary_row(builder *b, const summary_row *row)
+/* As in the margin of the SVG, a time is not repeated. */
+static void put_time(builder *b, const moment *m)
 {
+    const trace *t = b->s->t;
+    const trace_origin *origin = m->head.first->origin;
+    if (m->at_us / 1000 == b->stated_ms || (t->imported && !(origin && origin->wall_us)))
+        return;
+    b->stated_ms = m->at_us / 1000;
+    if (t->imported)
+        trace_time_text(t, origin->wall_us, &b->text);
+    else
+        sim_text_u64(&b->text, b->stated_ms);
+    sim_text_put(&b->text, t->imported ? " · " : " ms · ");
+}
+
+static void put_summary_row(builder *b, const moment *m)
+{
+    const summary_row *row = m->summary;
     const paragraph harm = {.text = row->words.at[1].text, .lines_max = row->lines_max};
     begin_line(b);
+    if (row->kind != ROW_HEADING)
+        put_time(b, m);
     sim_text_put(&b->text, row->lines_max ? words_join(&b->s->arena, row->words.at[0].text,
                                                        "\n", few_lines(b, &harm), NULL)
                                           : summary_sentence(b->s, row));
@@ -703,7 +723,7 @@ static void add_summary(builder *b)
         if (row->kind == ROW_LOGS)
             add(b, (statement){.kind = STATEMENT_LOGS, .logs = row->after}, 1);
         else
-            put_summary_row(b, row);
+            put_summary_row(b, m);
         if (row->kind == ROW_FAILURE && i + 1 < s->moments.n &&
             s->moments.at[i + 1]->summary->kind == ROW_FAILURE)
             continue; /* they share a note */
@@ -721,7 +741,7 @@ void statements_make(excerpt *s, statement_limits limits, statements *out)
 {
     *out = (statements){.at = out->at, .capacity = out->capacity};
     builder *b = sim_alloc(sizeof *b);
-    *b = (builder){.s = s, .limits = limits, .out = out};
+    *b = (builder){.s = s, .limits = limits, .out = out, .stated_ms = UINT64_MAX};
     if (s->options.summary)
         add_summary(b);
     else

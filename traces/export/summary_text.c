@@ -3,53 +3,28 @@
 
 #include "sim/base/memory.h"
 #include "traces/model/origin.h"
+#include "traces/picture/entries.h"
 #include "traces/picture/summary.h"
 #include "traces/text/notation.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
 
-enum {
-    RANGES_MAX = 8,                      /* of one log; older ones are left out */
-    WIDTH_FOR_ALL = 100 * SIM_NODES_MAX, /* pixels, with which no nodes share a column */
-};
+enum { WIDTH_FOR_ALL = 100 * SIM_NODES_MAX }; /* pixels, with which no nodes share a column */
 
 /* ---- logs ---- */
-
-static const char *letter_of(const excerpt *s, const log_link *e)
-{
-    return entry_variant_letter(&s->variants, e->at, e->kind_and_text);
-}
-
-/* The entry before this one in the node's log, or NULL if that is unknown or compacted. */
-static const log_link *entry_before(const node_state *n, const log_link *e)
-{
-    const log_link *before = e->before;
-    return before && before->at.index + 1 == e->at.index && before->at.index > n->snapshot.index
-               ? before
-               : NULL;
-}
 
 /* "≤3 4–6@1 (7@2)": a snapshot, committed entries, and one that is not. */
 static const char *log_words(excerpt *s, const node_state *n)
 {
     sim_arena *a = &s->arena;
     const char *words = "";
-    const log_link *e = n->log && n->log->at.index > n->snapshot.index ? n->log : NULL;
-    uint64_t first = 0;
-    for (int ranges = 0; e && ranges < RANGES_MAX; ranges++) {
-        const log_link *last = e;
-        do {
-            first = e->at.index;
-            e = entry_before(n, e);
-        } while (e && e->at.term == last->at.term && e->at.index != n->commit &&
-                 !*letter_of(s, e) && !*letter_of(s, last));
-        const bool is_open = last->at.index > n->commit;
-        words = words_join(a, is_open ? " (" : " ", words_range(a, first, last->at.index), "@",
-                           words_number(a, last->at.term), letter_of(s, last),
-                           is_open ? ")" : "", words, NULL);
-    }
-    if (first > n->snapshot.index + 1)
+    log_ranges log;
+    log_find_ranges(s, n, &log);
+    for (int32_t i = 0; i < log.n; i++)
+        words = words_join(a, log.at[i].committed ? " " : " (", log.at[i].words,
+                           log.at[i].committed ? "" : ")", words, NULL);
+    if (log.earlier)
         words = words_join(a, " …", words, NULL);
     if (n->snapshot.index)
         words = words_join(a, " ≤", words_number(a, n->snapshot.index), words, NULL);

@@ -100,3 +100,37 @@ const char *variants_words(excerpt *s, const node_state *columns)
     }
     return words;
 }
+
+static const char *letter_of(const excerpt *s, const log_link *e)
+{
+    return entry_variant_letter(&s->variants, e->at, e->kind_and_text);
+}
+
+/* The entry before this one in the node's log, or NULL if that is unknown or compacted. */
+static const log_link *entry_before(const node_state *n, const log_link *e)
+{
+    const log_link *before = e->before;
+    return before && before->at.index + 1 == e->at.index && before->at.index > n->snapshot.index
+               ? before
+               : NULL;
+}
+
+void log_find_ranges(excerpt *s, const node_state *n, log_ranges *out)
+{
+    sim_arena *a = &s->arena;
+    const log_link *e = n->log && n->log->at.index > n->snapshot.index ? n->log : NULL;
+    uint64_t first = 0;
+    for (out->n = 0; e && out->n < LOG_RANGES_MAX; out->n++) {
+        const log_link *last = e;
+        do {
+            first = e->at.index;
+            e = entry_before(n, e);
+        } while (e && e->at.term == last->at.term && e->at.index != n->commit &&
+                 !*letter_of(s, e) && !*letter_of(s, last));
+        out->at[out->n].committed = last->at.index <= n->commit;
+        out->at[out->n].words =
+            words_join(a, words_range(a, first, last->at.index), "@",
+                       words_number(a, last->at.term), letter_of(s, last), NULL);
+    }
+    out->earlier = first > n->snapshot.index + 1;
+}

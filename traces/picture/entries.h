@@ -43,6 +43,18 @@ typedef struct shown_log {
  * evidence. */
 void log_select(const excerpt *s, const node_state *n, int32_t most, shown_log *out);
 
+enum { LOG_RANGES_MAX = 8 };
+typedef struct log_ranges { /* the entries after the snapshot, as a summary gives them */
+    struct {
+        const char *words; /* "4–6@1" */
+        bool committed;
+    } at[LOG_RANGES_MAX]; /* newest first */
+    int32_t n;
+    bool earlier; /* entries are left out there */
+} log_ranges;
+
+void log_find_ranges(excerpt *s, const node_state *n, log_ranges *out);
+
 /* `2@1a is command "add 2" · 2@1b is command "add 1"`, for the entries with several versions in
  * the columns' logs. NULL if there are none. */
 const char *variants_words(excerpt *s, const node_state *columns);
