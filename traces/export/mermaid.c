@@ -9,25 +9,26 @@
 
 #include <stdlib.h>
 
-/* A longer diagram keeps its two ends, and between them the faults that led to a failure. */
+/* A longer diagram keeps its two ends, and between them its faults and elections.  The ends give
+ * up as many as `spare_bytes` for those. */
 typedef struct size_limit {
-    size_t head_bytes, tail_bytes;
+    size_t head_bytes, tail_bytes, spare_bytes;
     const char *reason;
 } size_limit;
 
 /* Mermaid draws no text of more than 50,000 characters. */
-static const size_limit of_file = {26000, 18000, "because Mermaid draws no more"};
-static const size_limit of_summary = {SIZE_MAX, SIZE_MAX, NULL}; /* it has pages instead */
-static const size_limit of_report = {4000, 8000,
+static const size_limit of_file = {26000, 18000, 36000, "because Mermaid draws no more"};
+static const size_limit of_summary = {SIZE_MAX, SIZE_MAX, 0, NULL}; /* it has pages instead */
+static const size_limit of_report = {4000, 8000, 3000,
                                      "to keep this report short.<br/>"
                                      "The option --mermaid draws more."};
-static const size_limit of_outline = {0, 0,
+static const size_limit of_outline = {0, 0, 0,
                                       "to keep this report short.<br/>"
                                       "The option --mermaid draws more."};
 
 enum {
-    CAUSES_BYTES = 2500, /* for the faults between the two ends */
-    CAUSE_BYTES = 130,   /* the markup around one of them, and the note after it */
+    MIDDLE_BYTES = 2500, /* that the statements between the two ends have in any case */
+    GAP_BYTES = 60,      /* of the note that counts what is left out after one of them */
     LANE_COLUMNS = 24,   /* a note across lifelines does not grow with its text */
     BAND_COLUMNS_MIN = 30,
     BAND_COLUMNS_MAX = 96,
@@ -61,7 +62,7 @@ static const markup mermaid = {
 typedef struct writer {
     excerpt *s;
     sim_text *out;
-    const size_limit *limit;
+    size_limit limit;
     statements all;
     const char *frame; /* that is open */
     bool in_loop;
@@ -237,7 +238,7 @@ static size_t find_tail(const writer *w, size_t first)
     for (size_t i = w->all.n; i-- > first;) {
         const statement *x = &w->all.at[i];
         put_statement(&trial, x);
-        if (text.len > w->limit->tail_bytes)
+        if (text.len > w->limit.tail_bytes)
             break;
         in_loop = x->kind == STATEMENT_LOOP_END || (in_loop && x->kind != STATEMENT_LOOP);
         tail = in_loop ? tail : i;
@@ -246,27 +247,67 @@ static size_t find_tail(const writer *w, size_t first)
     return tail;
 }
 
-/* Marks the statements from `first` to `end` that stay. If not all have room, those on a
- * lifeline come before cuts, and later ones before earlier ones. */
-static void find_causes(const writer *w, size_t first, size_t end, bool *stays)
+typedef enum rank { /* in the middle of a long diagram; the last one is left out first */
+                    RANK_CAUSE,
+                    RANK_CUT_CAUSE,
+                    RANK_FAULT_OR_LEADER,
+                    RANK_ROLE,
+                    RANK_NONE,
+} rank;
+
+static rank rank_of(const writer *w, const statement *x)
+{
+    if (x->fault && !x->pale && w->s->focus.end)
+        return x->kind == STATEMENT_LINKS ? RANK_CUT_CAUSE : RANK_CAUSE;
+    if (x->fault || (x->kind == STATEMENT_BAND && x->band == MOMENT_SETTING) ||
+        (x->role && x->look == LOOK_LEADER))
+        return RANK_FAULT_OR_LEADER;
+    return x->role ? RANK_ROLE : RANK_NONE;
+}
+
+static size_t bytes_in_middle(const writer *w, const statement *x)
+{
+    sim_text text = {0};
+    writer trial = *w;
+    trial.out = &text;
+    put_note(&trial, x);
+    const size_t bytes = text.len + GAP_BYTES;
+    sim_text_free(&text);
+    return bytes;
+}
+
+/* Marks the statements from `first` to `end` that stay.  Within a rank, later ones come first. */
+static void choose_middle(const writer *w, size_t first, size_t end, bool *stays)
 {
     size_t bytes = 0;
-    for (int pass = 0; pass < 2 && w->s->focus.end; pass++) {
+    for (rank wanted = 0; wanted < RANK_NONE; wanted++) {
         for (size_t i = end; i-- > first;) {
-            const statement *x = &w->all.at[i];
-            if (!x->fault || x->pale || (x->kind == STATEMENT_LINKS) != (pass == 1))
+            if (rank_of(w, &w->all.at[i]) != wanted)
                 continue;
-            bytes += strlen(x->text) + CAUSE_BYTES;
-            stays[i - first] = bytes <= CAUSES_BYTES;
+            bytes += bytes_in_middle(w, &w->all.at[i]);
+            stays[i - first] = bytes <= MIDDLE_BYTES + w->limit.spare_bytes;
         }
     }
+}
+
+/* Takes from the two ends what the middle may need, and leaves that amount in `spare_bytes`. */
+static void shorten_ends(writer *w)
+{
+    size_limit *limit = &w->limit;
+    size_t needed = 0;
+    for (const statement *x = w->all.at; x < w->all.at + w->all.n; x++)
+        needed += rank_of(w, x) < RANK_NONE ? bytes_in_middle(w, x) : 0;
+    needed = needed > MIDDLE_BYTES ? needed - MIDDLE_BYTES : 0;
+    limit->spare_bytes = needed < limit->spare_bytes ? needed : limit->spare_bytes;
+    limit->tail_bytes -= limit->spare_bytes / 3;
+    limit->head_bytes -= limit->spare_bytes - (limit->spare_bytes / 3);
 }
 
 static void put_middle(writer *w, size_t first, size_t end)
 {
     bool *stays = sim_arena_take(&w->s->arena, (end - first) * sizeof *stays),
          explained = false;
-    find_causes(w, first, end, stays);
+    choose_middle(w, first, end, stays);
     set_frame(w, NULL, false);
     size_t left_out = 0;
     for (size_t i = first; i <= end; i++) {
@@ -280,7 +321,7 @@ static void put_middle(writer *w, size_t first, size_t end)
                 sim_text_format(w->out, "… %zu more left out …\n", left_out);
             else
                 sim_text_format(w->out, "%zu arrows and notes are left out,<br/>%s\n", left_out,
-                                w->limit->reason);
+                                w->limit.reason);
             explained = true;
         }
         if (i < end)
@@ -289,24 +330,39 @@ static void put_middle(writer *w, size_t first, size_t end)
     }
 }
 
-static void put_statements(writer *w, size_t start)
+/* Returns the number of statements that fit. */
+static size_t put_head(writer *w, size_t start)
 {
     size_t i = 0;
     writer fitting = *w; /* before the statement or loop that is being written */
     size_t fitting_i = 0, fitting_len = w->out->len;
-    while (i < w->all.n && w->out->len - start <= w->limit->head_bytes) {
+    while (i < w->all.n && w->out->len - start <= w->limit.head_bytes) {
         put_statement(w, &w->all.at[i++]);
-        if (w->in_loop || w->out->len - start > w->limit->head_bytes)
+        if (w->in_loop || w->out->len - start > w->limit.head_bytes)
             continue;
         fitting = *w;
         fitting_i = i;
         fitting_len = w->out->len;
     }
     *w = fitting;
-    i = fitting_i;
     w->out->len = fitting_len;
     w->out->at[fitting_len] = '\0';
-    const size_t tail = find_tail(w, i);
+    return fitting_i;
+}
+
+static void put_statements(writer *w, size_t start)
+{
+    const writer before = *w;
+    const size_t len = w->out->len;
+    size_t i = put_head(w, start);
+    size_t tail = find_tail(w, i);
+    if (tail > i) {
+        *w = before;
+        w->out->len = len;
+        shorten_ends(w);
+        i = put_head(w, start);
+        tail = find_tail(w, i);
+    }
     if (tail > i)
         put_middle(w, i, tail);
     for (i = tail; i < w->all.n; i++)
@@ -345,7 +401,7 @@ static void put_legend(writer *w)
 
 static void write_section(excerpt *s, const size_limit *limit, sim_text *out)
 {
-    writer w = {.s = s, .out = out, .limit = limit};
+    writer w = {.s = s, .out = out, .limit = *limit};
     const size_t start = out->len;
     const size_t columns = (size_t)length_min(
         length_max((s->columns_n - 1) * LANE_COLUMNS + 6, BAND_COLUMNS_MIN), BAND_COLUMNS_MAX);
