@@ -5,6 +5,7 @@
  */
 #include "traces/model/commits.h"
 #include "traces/model/leader_history.h"
+#include "traces/model/majorities.h"
 #include "traces/model/origin.h"
 #include "traces/model/typed_fields.h"
 #include "traces/picture/cuts.h"
@@ -59,7 +60,7 @@ typedef struct sample {
 
 typedef struct pixel {
     const char *section, *cuts; /* NULL: none */
-    sim_set cut_off;            /* outside the largest group */
+    sim_set cut_off;            /* in a group without a majority */
     struct {
         uint64_t length;          /* on the axis */
         const trace_event *since; /* the beginning of such a period, or NULL */
@@ -83,6 +84,7 @@ typedef struct timeline {
     pixel *pixels;
     trace_commits commits;
     sim_set removed;                    /* at the event that is being sampled */
+    const server_cuts *cuts;            /* likewise */
     sample *samples[SIM_NODES_MAX + 1]; /* by server and pixel */
     bool seen[PHASE_COUNT], has_cuts, has_groups, has_sections, has_commits;
     /* The rest is for a recording that was imported from logs. */
@@ -244,13 +246,34 @@ static void add_sample(timeline *l, sim_id id, int32_t x, const trace_node *node
     l->highest = now.has_commit && now.commit > l->highest ? now.commit : l->highest;
 }
 
+/* The members are those of the node that has committed most. */
+static sim_set without_majority(const trace_model *model, const server_cuts *cuts)
+{
+    uint32_t n;
+    const trace_node *nodes = trace_model_nodes(model, &n);
+    const trace_node *newest = nodes;
+    for (uint32_t i = 1; i < n; i++)
+        newest = nodes[i].commit > newest->commit ? &nodes[i] : newest;
+    const sim_membership members =
+        newest->members.voters ? newest->members : (sim_membership){.voters = sim_first_nodes(n)};
+    sim_set found = 0;
+    for (sim_id id = 0; cuts && (id = sim_next(sim_first_nodes(n), id));)
+        found |= trace_lacking_quorum(&members, cuts[id].group, false).voters ? sim_one(id) : 0;
+    return found;
+}
+
+static void take_groups(timeline *l, const trace_model *model, pixel *now)
+{
+    now->cut_off = without_majority(model, l->cuts);
+    l->has_groups |= now->cut_off != 0;
+}
+
 static void take_cuts(timeline *l, const trace_model *model, pixel *now)
 {
-    const server_cuts *cuts = trace_cuts_of(&l->arena, model);
-    now->cuts = cuts ? trace_cuts_words(&l->arena, l->sheet.t, cuts) : NULL;
-    now->cut_off = cuts ? trace_cuts_outside(l->sheet.t, cuts) : 0;
-    l->has_cuts |= cuts != NULL;
-    l->has_groups |= now->cut_off != 0;
+    l->cuts = trace_cuts_of(&l->arena, model);
+    now->cuts = l->cuts ? trace_cuts_words(&l->arena, l->sheet.t, l->cuts) : NULL;
+    l->has_cuts |= l->cuts != NULL;
+    take_groups(l, model, now);
 }
 
 static void take_samples(timeline *l)
@@ -285,6 +308,8 @@ static void take_samples(timeline *l)
                 l->samples[e->node_id][x].elected = true;
             if (e->kind == SIM_EVENT_PARTITION || e->kind == SIM_EVENT_HEAL)
                 take_cuts(l, model, &now);
+            if (e->kind == SIM_EVENT_CONFIG)
+                take_groups(l, model, &now);
             if (e->kind == SIM_EVENT_PARTITION) {
                 l->pixels[x].cuts = now.cuts;
                 l->pixels[x].cut_off = now.cut_off;
@@ -326,6 +351,8 @@ static const char *period_words(timeline *l, int32_t from, int32_t to, bool cuts
     const char *words = text_at(l, from, cuts);
     if (cuts && l->pixels[from].cut_off && words_width(words, 10, false) > room) {
         const char *names = trace_servers_words(&l->arena, l->sheet.t, l->pixels[from].cut_off);
+        if (sim_count(l->pixels[from].cut_off) == l->sheet.t->header.nodes_n)
+            return words_cut(&l->arena, "no majority", room, 10, false);
         words = words_join(&l->arena, names, " cut off", NULL);
         words = words_width(words, 10, false) > room ? names : words;
     }
