@@ -161,25 +161,76 @@ static measure_series series_of(const run_settings *s, size_t i, const run_resul
     sim_text_put(&command, " run ");
     cmd_shell_word(s->list->at[i].path.at, &command);
     run_put_settings(&alone, &command);
+    sim_text_put(&command, " --timeline");
+    const bool is_single = result->measured_runs == 1 && result->trace.len && !result->is_trace_cut;
     return (measure_series){.run = row->run,
                             .engine = row->engine->label,
                             .label = words_join(&plan->arena, engine,
                                                 *engine && *row->combination ? ", " : "",
                                                 row->combination, NULL),
                             .command = keep(plan, &command),
+                            .trace_path = is_single ? result->trace.at : NULL,
+                            .trace_name = s->list->at[i].short_name.at,
                             .runs = result->measured_runs,
                             .failed = result->failed_runs,
                             .values = (sim_measure_value *)(void *)result->measures.at,
                             .values_n = result->measures.len / sizeof(sim_measure_value)};
 }
 
+static int draw_timeline(const run_settings *s, const measure_series *series, const char *name,
+                         const outputs_export *as, files_list *drawn)
+{
+    int code = CMD_OK;
+    files_error error = {0};
+    trace *t = load_typed_trace(series->trace_path, &code);
+    if (t && !outputs_write_with(s->out, name, t, as, &s->outputs->picture, drawn, &error) &&
+        !cmd_interrupted)
+        code = cmd_write_failed(&error);
+    trace_free(t);
+    return code;
+}
+
+static int draw_plot(const run_settings *s, const char *name, const measurement *m,
+                     files_list *drawn)
+{
+    sim_text path = {0};
+    sim_text svg = {0};
+    files_error error;
+    int code = CMD_OK;
+    outputs_path(s->out, "measures", name, ".svg", &path);
+    measurement_plot(m, &s->outputs->picture, &svg);
+    if (!svg.len)
+        files_remove(path.at, FILE_SVG);
+    else if (files_write(path.at, FILE_SVG, svg.at, svg.len, &error))
+        files_list_add(drawn, path.at);
+    else
+        code = cmd_write_failed(&error);
+    sim_text_free(&path);
+    sim_text_free(&svg);
+    return code;
+}
+
+/* A single run has no distribution, so its timeline takes the place of the plot.  If several are
+ * compared, the plot stays, and each has its timeline in the usual folder. */
+static int draw(const run_settings *s, const char *name, const measurement *m, files_list *drawn)
+{
+    outputs_export as_plot = outputs_timeline;
+    as_plot.kind = "measures";
+    if (m->series_n == 1 && m->series->trace_path)
+        return draw_timeline(s, m->series, name, &as_plot, drawn);
+    int code = draw_plot(s, name, m, drawn);
+    for (const measure_series *series = m->series; series < m->series + m->series_n; series++)
+        if (series->trace_path && code == CMD_OK)
+            code = draw_timeline(s, series, series->trace_name, &outputs_timeline, drawn);
+    return code;
+}
+
 static int write_files(const run_settings *s, const char *name, const measurement *m,
                        files_list *written)
 {
     sim_text path = {0};
-    sim_text svg = {0};
     files_stream csv = {0};
-    files_list plots = {0};
+    files_list drawn = {0};
     outputs_path(s->out, "measures", name, ".csv", &path);
     files_list_add(written, path.at);
     bool is_written = files_stream_open(&csv, written->at[0], FILE_MEASURES);
@@ -189,21 +240,13 @@ static int write_files(const run_settings *s, const char *name, const measuremen
     }
     outputs_path(s->out, "measures", name, ".png", &path);
     files_remove(path.at, FILE_PNG); /* that of an earlier measurement */
-    outputs_path(s->out, "measures", name, ".svg", &path);
-    measurement_plot(m, &s->outputs->picture, &svg);
-    if (svg.len) {
-        is_written = is_written && files_write(path.at, FILE_SVG, svg.at, svg.len, &csv.error);
-        files_list_add(written, path.at);
-        files_list_add(&plots, path.at);
-    } else {
-        files_remove(path.at, FILE_SVG);
-    }
-    const int code = !is_written             ? cmd_write_failed(&csv.error)
-                     : s->measure->wants_png ? png_draw(s->out, &plots, written)
-                                             : CMD_OK;
-    files_list_free(&plots);
+    int code = is_written ? draw(s, name, m, &drawn) : cmd_write_failed(&csv.error);
+    for (size_t i = 0; i < drawn.n; i++)
+        files_list_add(written, drawn.at[i]);
+    if (code == CMD_OK && s->measure->wants_png)
+        code = png_draw(s->out, &drawn, written);
+    files_list_free(&drawn);
     sim_text_free(&path);
-    sim_text_free(&svg);
     return code;
 }
 

@@ -21,13 +21,14 @@ const outputs_export outputs_metadata = {"metadata", ".json", FILE_METADATA,
                      outputs_logs = {"logs",        ".svg",
                                      FILE_SVG,      .draw = trace_export_logs,
                                      .paged = true, .typed = true},
+                     outputs_timeline = {"timeline",    ".svg",
+                                         FILE_SVG,      .draw = trace_export_timeline,
+                                         .paged = true, .typed = true},
                      outputs_plantuml = {"plantuml",    ".puml",
                                          FILE_PLANTUML, .draw = trace_export_plantuml_with,
                                          .typed = true, .explains = true};
 static const outputs_export
     png = {"png", ".png", FILE_PNG, .convert = png_draw, .from = &outputs_svg},
-    timeline = {"timeline",    ".svg",       FILE_SVG, .draw = trace_export_timeline,
-                .paged = true, .typed = true},
     html = {"html",        ".html",         FILE_PAGE, .whole = page_of_trace,
             .typed = true, .explains = true},
     csv = {"csv", ".csv", FILE_CSV, .whole = trace_export_csv, .typed = true},
@@ -72,8 +73,8 @@ const cmd_option outputs_options[] = {
      .makes = &summary},
     {"logs", 0, NULL, "draw all logs after each section in one picture",
      .makes = &outputs_logs},
-    {"timeline", 0, NULL, "draw roles and commit index over time in one picture",
-     .makes = &timeline},
+    {"timeline", 0, NULL, "draw roles, commit index, latencies and outages over time",
+     .makes = &outputs_timeline},
     {"html", 0, NULL, "write a page to step through the run", .makes = &html},
     {"csv", 0, NULL, "write a table of every event", .makes = &csv},
     {"digest-csv", 0, NULL,
@@ -386,9 +387,10 @@ static bool has_source(const char *out, const char *name, const char *suffix,
 }
 
 /* Removes OUT/KIND/NAME_N + ending, whatever N: a section that is gone must not leave its
- * diagram behind.  Those of `current` stay, or for a converted export, those with a source. */
+ * diagram behind.  Those of `current` stay, or for a converted export, those with a source.
+ * With `trace_path`, those stay that are not older than that file. */
 static void remove_old(const char *out, const char *name, const outputs_export *is,
-                       const files_list *current)
+                       const files_list *current, const char *trace_path)
 {
     sim_text folder = {0}, path = {0};
     outputs_path(out, is->kind, name, "", &folder);
@@ -402,8 +404,9 @@ static void remove_old(const char *out, const char *name, const outputs_export *
             continue;
         sim_text_clear(&path);
         files_join(&path, folder.at, e->d_name);
-        if (is->from ? !has_source(out, name, e->d_name + base_len, is)
-                     : !files_list_has(current, path.at))
+        if (trace_path ? files_is_older(path.at, trace_path)
+            : current  ? !files_list_has(current, path.at)
+                       : !has_source(out, name, e->d_name + base_len, is))
             files_remove(path.at, is->file);
     }
     if (at)
@@ -439,7 +442,8 @@ static bool write_sections(const char *out, const char *name, const trace *t,
     if (good && is->paged)
         remove_pages_from(out, name, is, n ? n + 1 : 2);
     else if (good && (!options || (!options->section && !options->first)))
-        remove_old(out, name, is, &(files_list){.at = n ? &written->at[before] : NULL, .n = n});
+        remove_old(out, name, is, &(files_list){.at = n ? &written->at[before] : NULL, .n = n},
+                   NULL);
     *error = d.error;
     sim_text_free(&d.path);
     return good;
@@ -460,7 +464,7 @@ bool outputs_write_with(const char *out, const char *name, const trace *t,
     if (is->convert && is->paged)
         remove_pages_from(out, name, is, 2);
     else if (is->convert)
-        remove_old(out, name, is, NULL);
+        remove_old(out, name, is, NULL, NULL);
     if (is->convert)
         return true; /* its turn comes with outputs_finish() */
     if (!is->typed)
@@ -482,6 +486,8 @@ static void remove_whole(const char *out, const char *name, const outputs_export
 {
     sim_text path = {0};
     outputs_path(out, is->kind, name, is->ending, &path);
+    if ((is->draw || is->convert) && !is->paged)
+        remove_old(out, name, is, &(files_list){0}, trace_path);
     if ((is->whole || is->paged) && (!trace_path || files_is_older(path.at, trace_path))) {
         files_remove(path.at, is->file);
         if (is->paged)

@@ -35,7 +35,8 @@ typedef struct outputs_export {
 extern const cmd_option outputs_options[];         /* one for each export; ends with {0} */
 extern const cmd_option
     outputs_picture_options[]; /* --all, --for, --theme, --text, then outputs_options */
-extern const outputs_export outputs_metadata, outputs_svg, outputs_logs, outputs_plantuml;
+extern const outputs_export outputs_metadata, outputs_svg, outputs_logs, outputs_timeline,
+    outputs_plantuml;
 
 enum { OUTPUTS_MAX = CMD_OPTIONS_MAX };
 typedef struct outputs { /* what the command line asks for, and the files that came of it */
@@ -72,7 +73,7 @@ bool outputs_write(const char *out, const char *name, const trace *t, const outp
 bool outputs_write_with(const char *out, const char *name, const trace *t,
                         const outputs_export *is, const trace_picture_options *options,
                         files_list *written, files_error *error);
-/* Removes what was made of an earlier trace as a whole.  Unless `renewed` is NULL, its exports
+/* Removes what was made of an earlier trace.  Unless `renewed` is NULL, its exports
  * and the metadata stay, because they are about to be replaced. */
 void outputs_remove(const char *out, const char *name, const outputs *renewed);
 /* The same when it is unknown which were replaced: removes those older than the trace. */

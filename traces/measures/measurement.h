@@ -14,6 +14,8 @@ typedef struct measure_series {
     uint64_t runs, failed;    /* without those that were not applicable */
     sim_measure_value *values;
     size_t values_n;
+    const char *trace_path; /* of its only run; else NULL */
+    const char *trace_name; /* of the files that are made of it */
 } measure_series;
 
 typedef struct measurement {
