@@ -82,7 +82,9 @@ def markup_rows(path):
         for heading, head, label in lines[page.suffix == ".mmd" :]:  # without the title
             words = re.sub(r"\\n|<br/>", " ", heading or label)
             words = re.sub(r"^\d+ ms · ", "", words)
-            if "rnote" in head and re.match(r"(removed node )?([(≤…]|[\d–]+@|empty|not a m)", words):
+            if "rnote" in head and re.match(
+                r"(removed node )?([(≤…]|[\d–]+@|empty|not a m)", words
+            ):
                 ends = [order.index(node) for node in names(head)]
                 rows += [] if head.startswith("$beside") else [[]]
                 rows[-1].append(f"{' '.join(order[min(ends) : max(ends) + 1])}: {words}")

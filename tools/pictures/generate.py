@@ -67,6 +67,14 @@ def measures(shop: Workshop) -> str:
     return drawn(shop, example("three_sites"), "measures/x.svg", *options)
 
 
+def outage(shop: Workshop, output: str, *options: str) -> str:
+    """The tutorial's scenario, with the longer of its timeouts."""
+    tutorial = (ROOT / "docs/first_measurement.md").read_text("utf-8")
+    scenario = tutorial.split("```scenario\n")[1].split("```")[0]
+    scenario = re.sub(r"with (\w+) \S+", r"option \1", scenario)
+    return drawn(shop, scenario, output, "--seed", "4", *options)
+
+
 def failovers(shop: Workshop) -> str:
     options = ["--measure", "--seeds", "1..300"]
     for name in "etcd.so", "hashicorp", "tikv.so", "openraft.so":
@@ -195,6 +203,8 @@ IMAGES = [
         "pictures/slide.svg",
         lambda shop: drawn(shop, example("split"), "svg/x_3.svg", "--svg", "--for", "slide"),
     ),
+    Image("pictures/outage.svg", lambda shop: outage(shop, "timeline/x.svg", "--timeline")),
+    Image("pictures/load.svg", lambda shop: outage(shop, "svg/x_2.svg", "--svg")),
     Image("pictures/measures.svg", measures),
     Image(
         "pictures/two_sides.svg",

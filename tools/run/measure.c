@@ -162,7 +162,8 @@ static measure_series series_of(const run_settings *s, size_t i, const run_resul
     cmd_shell_word(s->list->at[i].path.at, &command);
     run_put_settings(&alone, &command);
     sim_text_put(&command, " --timeline");
-    const bool is_single = result->measured_runs == 1 && result->trace.len && !result->is_trace_cut;
+    const bool is_single =
+        result->measured_runs == 1 && result->trace.len && !result->is_trace_cut;
     return (measure_series){.run = row->run,
                             .engine = row->engine->label,
                             .label = words_join(&plan->arena, engine,
@@ -210,9 +211,10 @@ static int draw_plot(const run_settings *s, const char *name, const measurement 
     return code;
 }
 
-/* A single run has no distribution, so its timeline takes the place of the plot.  If several are
- * compared, the plot stays, and each has its timeline in the usual folder. */
-static int draw(const run_settings *s, const char *name, const measurement *m, files_list *drawn)
+/* A single run has no distribution, so its timeline takes the place of the plot.  If several
+ * are compared, the plot stays, and each has its timeline in the usual folder. */
+static int draw(const run_settings *s, const char *name, const measurement *m,
+                files_list *drawn)
 {
     outputs_export as_plot = outputs_timeline;
     as_plot.kind = "measures";

@@ -201,7 +201,8 @@ function showRun(run, fromStart) {
     layPictures(run.pictures);
     $('view_timeline').innerHTML = run.timeline?.join('') ?? '';
     $('tab_timeline').hidden = !run.timeline;
-    if (run.timeline ? fromStart : view === 'timeline') chooseTab(run.timeline ? 'timeline' : 'diagram');
+    if (run.opens_on_timeline && fromStart) chooseTab('timeline');
+    else if (!run.timeline && view === 'timeline') chooseTab('diagram');
     $('main').scrollTop = fromStart ? 0 : hadMore;
     showMoment();
     following = true;

@@ -9,8 +9,8 @@
 
 #include <stdlib.h>
 
-/* A longer diagram keeps its two ends, and between them its faults and elections.  The ends give
- * up as many as `spare_bytes` for those. */
+/* A longer diagram keeps its two ends, and between them its faults and elections.  The ends
+ * give up as many as `spare_bytes` for those. */
 typedef struct size_limit {
     size_t head_bytes, tail_bytes, spare_bytes;
     const char *reason;
@@ -276,7 +276,8 @@ static size_t bytes_in_middle(const writer *w, const statement *x)
     return bytes;
 }
 
-/* Marks the statements from `first` to `end` that stay.  Within a rank, later ones come first. */
+/* Marks the statements from `first` to `end` that stay.  Within a rank, later ones come first.
+ */
 static void choose_middle(const writer *w, size_t first, size_t end, bool *stays)
 {
     size_t bytes = 0;

@@ -122,10 +122,19 @@ static void put_rows(trace_out *o, const trace *t)
     trace_summary_free(&summary);
 }
 
+static bool has_load(const trace *t)
+{
+    for (uint64_t i = 0; i < t->events_n; i++)
+        if (trace_verb(&t->events[i]) == SIM_VERB_LOAD)
+            return true;
+    return false;
+}
+
 /* An imported log can span days, so its page opens on the timeline. */
 static bool put_timeline(trace_out *o, const trace *t)
 {
     pictures p = {.o = o};
+    trace_out_put(o, t->imported ? "\"opens_on_timeline\":true," : "");
     trace_out_put(o, "\"timeline\":[");
     const bool good = trace_export_timeline(t, &(trace_picture_options){.bare = true},
                                             (trace_files){open_picture, close_picture, &p});
@@ -609,7 +618,7 @@ bool trace_export_page(const trace *t, uint32_t width, trace_sink sink)
     if (t->header.keep_going)
         trace_out_put(o, "\"keep_going\":true,");
     const bool good = put_pictures(o, t, width, moments) &&
-                      (!t->imported || put_timeline(o, t)) &&
+                      (!(t->imported || has_load(t)) || put_timeline(o, t)) &&
                       put_diagrams(o, t, "plantuml", trace_export_plantuml) &&
                       put_diagrams(o, t, "mermaid", trace_export_mermaid);
     trace_dependencies d;

@@ -153,7 +153,7 @@ static void put_band(writer *w, const statement *x)
         [MOMENT_FOLD] = "#FFFFFF",    [MOMENT_PASSED] = "#E6F6EA", [MOMENT_SETTING] = "#F3F6FA",
         [MOMENT_FAILURE] = "#FFD7D3", [MOMENT_NOTE] = "#FFF8D6",   [MOMENT_REASONS] = "#FDECEA",
         [MOMENT_CLIENTS] = "#DDF4F5"};
-    const bool has_heading = look_is_strong(x->look);
+    const bool has_heading = look_is_strong(x->look) && x->band != MOMENT_FOLD;
     begin_note(w, false, x->band == MOMENT_NOTE || x->band == MOMENT_PASSED ? "note" : "rnote",
                0, w->s->columns_n - 1, band_fills[x->band]);
     sim_text_put(w->out, !has_heading              ? ""

@@ -572,6 +572,8 @@ static size_t add_step(builder *b, size_t first)
         take_state(b, folded);
     if (m->fold.all && m->fold.all_last->at_us > b->folded_us)
         b->folded_us = m->fold.all_last->at_us;
+    if (m->fold.until_us > b->folded_us)
+        b->folded_us = m->fold.until_us;
     b->frame = changes_links ? frame_of(b, m->cuts) : b->frame;
     return end;
 }

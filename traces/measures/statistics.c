@@ -1,6 +1,7 @@
 /* statistics.c - see statistics.h. */
 #include "traces/measures/statistics.h"
 #include "sim/base/memory.h"
+#include "traces/picture/words.h"
 
 #include <assert.h>
 #include <stdlib.h>
@@ -144,10 +145,10 @@ static uint64_t statistic_of(measure_statistic statistic, const uint64_t *sorted
 static void put_rounded(sim_measure_kind kind, uint64_t value, bool rounds_down, sim_text *out)
 {
     const bool is_duration = sim_measure_table[kind].is_duration;
-    uint64_t unit = 1;
-    while (value / unit >= 1000 && (is_duration || unit < 100))
-        unit *= 10;
-    value = (value + (rounds_down ? 0 : unit / 2)) / unit * unit;
+    if (is_duration || value < 100000)
+        value = words_three_digits(value, rounds_down);
+    else /* a count keeps all its whole digits */
+        value = (value + (rounds_down ? 0 : 50)) / 100 * 100;
     if (is_duration)
         sim_text_us(out, value);
     else

@@ -149,6 +149,11 @@ static bool is_kept(const finder *f, const trace_event *e)
     return trace_is_failure(e) || (f->range->keeps && f->range->keeps(f->range->self, e));
 }
 
+static bool is_skipped(const finder *f, const trace_event *e)
+{
+    return f->range->skips && f->range->skips(f->range->self, e);
+}
+
 static uint32_t add_cycle(finder *f, const trace_cycle *cycle)
 {
     trace_cycles *out = f->out;
@@ -209,6 +214,8 @@ static void end_repeats(finder *f, turn_reader *r, uint64_t end)
     if (count >= TURNS_MIN || (count >= LONG_TURNS_MIN && r->repeated_steps >= LONG_STEPS)) {
         const uint32_t cycle = add_cycle(f, &r->repeats);
         for (uint64_t seq = r->repeats.rounds.first->seq; seq < end; seq++) {
+            if (is_skipped(f, event_at(f, seq)))
+                continue;
             count_in_turn(f, &f->out->at[cycle - 1], event_at(f, seq));
             f->out->of[seq - f->range->first] = cycle;
         }
@@ -340,6 +347,8 @@ static void find_turns(finder *f)
                              .first = event_at(f, f->range->first),
                              .is_new = true}};
     for (const trace_event *e = r.now.first; e; e = event_at(f, e->seq + 1)) {
+        if (is_skipped(f, e))
+            continue;
         find_turn_border(f, &r, e);
         read_in_turn(f, &seen, &r.now, e);
     }
@@ -722,7 +731,7 @@ void trace_cycles_find(const trace *t, const trace_cycle_range *range, trace_cyc
     f.notes = sim_alloc((size_t)out->events_n * sizeof *f.notes);
     find_turns(&f);
     for (const trace_event *e = event_at(&f, range->first); e; e = event_at(&f, e->seq + 1))
-        if (e->kind != SIM_EVENT_EXPECT || !e->as->expect.passed)
+        if ((e->kind != SIM_EVENT_EXPECT || !e->as->expect.passed) && !is_skipped(&f, e))
             read_in_exchange(&f, e);
     group_exchanges(&f);
     out->typical = sim_alloc((size_t)out->events_n * sizeof *out->typical);

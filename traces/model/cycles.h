@@ -75,6 +75,9 @@ typedef struct trace_cycle_range {
     /* Whether an event must be shown even if it repeats. May be NULL. */
     bool (*keeps)(const void *self, const trace_event *e);
     const void *self;
+    /* Whether the caller folds an event in another way, as it does the requests of a load. Such
+     * an event neither belongs to a cycle nor ends one. May be NULL. */
+    bool (*skips)(const void *self, const trace_event *e);
 } trace_cycle_range;
 
 typedef struct trace_cycles {

@@ -2,6 +2,7 @@
 #include "traces/picture/band_text.h"
 
 #include "traces/model/typed_fields.h"
+#include "traces/picture/routine.h"
 #include "traces/text/crash_output.h"
 
 /* ---- operations of clients ---- */
@@ -184,6 +185,8 @@ void band_add_text(excerpt *s, moment *m)
         add_operations(s, m);
     else if (m->kind == MOMENT_FAILURE)
         add_failure(s, m);
+    else if (m->fold.routine)
+        routine_words(s, m);
     else if (m->kind == MOMENT_FOLD)
         moment_add_text(s, m, LOOK_DIM, NULL, fold_words(s, m));
     else

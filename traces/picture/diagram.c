@@ -28,19 +28,6 @@ typedef struct listed_line { /* an expectation or a setting, with its repeats */
     uint32_t count;
 } listed_line;
 
-/* A command whose effect no moment shows, or shows without its cause. */
-static bool is_setting(const trace_event *e)
-{
-    if (e->kind != SIM_EVENT_COMMAND)
-        return false;
-    const sim_verb verb = trace_verb(e);
-    if (verb == SIM_VERB_SKEW || verb == SIM_VERB_DRIFT || verb == SIM_VERB_STEP_DOWN ||
-        verb == SIM_VERB_CAMPAIGN)
-        return true;
-    return *trace_let_choice(e) || e->as->text.op || e->as->command.loss ||
-           e->as->command.latency || e->as->command.options;
-}
-
 /* A folded loop passes the same lines many times. Each is listed once, with its count. */
 static void count_line(excerpt *s, listed_line **list, listed_line **last, const trace_event *e)
 {
@@ -96,7 +83,8 @@ static void add_lines(excerpt *s, moment_list *out, uint64_t first, uint64_t las
     listed_line *lines = NULL, *end = NULL;
     for (uint64_t seq = first; seq <= last; seq++) {
         const trace_event *e = &s->t->events[seq - 1];
-        if (e->kind == SIM_EVENT_EXPECT ? e->as->expect.passed : !has_margin && is_setting(e))
+        if (e->kind == SIM_EVENT_EXPECT ? e->as->expect.passed
+                                        : !has_margin && script_is_setting(e))
             count_line(s, &lines, &end, e);
     }
     moment *band = NULL;
@@ -149,9 +137,12 @@ static void add_cuts_and_silences(excerpt *s)
     for (size_t i = 0; i < s->moments.n; i++) {
         moment *m = s->moments.at[i];
         m->cuts = cuts = m->kind == MOMENT_LINKS || m->fold.has_links ? m->cuts : cuts;
-        for (; e->seq < m->seq && e->seq < s->t->events_n; e++)
-            if (e->kind == SIM_EVENT_REQUEST && e->at_us > until_us)
+        for (; e->seq < m->seq && e->seq < s->t->events_n; e++) {
+            const moment *own = moments_of(&s->index, e->seq);
+            if ((e->kind == SIM_EVENT_REQUEST || (own && own->load.part == LOAD_ROUTINE)) &&
+                e->at_us > until_us)
                 until_us = e->at_us;
+        }
         const bool begins_row = !i || s->moments.at[i - 1]->row != m->row;
         if (begins_row && m->at_us > until_us && m->at_us - until_us >= SILENCE_US)
             m->silence_us = m->at_us - until_us;

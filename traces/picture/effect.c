@@ -302,12 +302,19 @@ static bool opens_session(const trace *t, const trace_event *request)
            next->as->append.entries[0].kind == SIM_ENTRY_SESSION;
 }
 
+/* The name of its load.  Answers that are told at once may go to several clients. */
+static const char *client_name(const excerpt *s, const effect *x)
+{
+    const trace_event *load = x->count == 1 ? excerpt_load_of(s, x->e) : NULL;
+    return load && load->as->command.load ? load->as->command.load : "client";
+}
+
 static void say_request(excerpt *s, const effect *x, pieces *out)
 {
     sim_arena *a = &s->arena;
     const char *first = x->e->as->request.command, *last = x->last->as->request.command;
     pieces_add(out, LOOK_CLIENT,
-               words_join(a, "client asks", times_words(a, x->count), ": ", first,
+               words_join(a, client_name(s, x), " asks", times_words(a, x->count), ": ", first,
                           x->differ ? " … " : NULL, last, NULL));
     if (opens_session(s->t, x->e))
         pieces_add(out, LOOK_DIM, "first opens a session");
@@ -342,8 +349,9 @@ static void say_response(excerpt *s, const moment *m, const effect *x, pieces *o
     const char *between = x->count == 2 ? ", " : " … ";
     const bool good = x->e->as->request.status == SIM_STATUS_OK;
     pieces_add(out, good ? LOOK_CLIENT : LOOK_TROUBLE,
-               words_join(a, "client told", times_words(a, x->count), ": ", answer_words(x->e),
-                          x->differ ? between : NULL, answer_words(x->last), NULL));
+               words_join(a, client_name(s, x), " told", times_words(a, x->count), ": ",
+                          answer_words(x->e), x->differ ? between : NULL, answer_words(x->last),
+                          NULL));
     /* A reader takes an answer for that of the latest request. */
     const trace_event *request =
         x->count == 1 && (!good || m->marks) ? overtaken_request(s->t, x->e) : NULL;
@@ -637,4 +645,16 @@ bool effects_join(moment *m, effect *more)
     if (told)
         told->next = NULL;
     return true;
+}
+
+void effects_join_answers(moment *m)
+{
+    for (effect *x = m->effects; x; x = x->next) {
+        while (x->e->kind == SIM_EVENT_RESPONSE && x->next && x->next->e->kind == x->e->kind &&
+               x->next->e->as->request.status == x->e->as->request.status) {
+            join_result(&x, &x, x->next);
+            x->next = x->next->next;
+        }
+        m->effects_last = x;
+    }
 }

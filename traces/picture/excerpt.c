@@ -163,7 +163,9 @@ void excerpt_catch_up(const excerpt *s, node_state *columns, uint64_t seq, size_
     for (; *cursor < s->silent_n && s->silent[*cursor].after.seq < seq; ++*cursor) {
         const silent_change *change = &s->silent[*cursor];
         node_state *n = &columns[s->column_of[change->node]];
-        if (n->seq < change->after.seq && n->log == change->after.log)
+        if (n->seq < change->after.seq && change->is_routine)
+            *n = change->after;
+        else if (n->seq < change->after.seq && n->log == change->after.log)
             n->written = change->after.written;
     }
 }
@@ -465,7 +467,7 @@ static moment *read_node(excerpt *s, const trace_event *e, sim_id node,
         if (before->written != s->now[node].written) {
             s->silent =
                 sim_grow(s->silent, &s->silent_capacity, s->silent_n + 1, sizeof *s->silent);
-            s->silent[s->silent_n++] = (silent_change){node, s->now[node]};
+            s->silent[s->silent_n++] = (silent_change){node, s->now[node], false};
         }
         return cause;
     }
@@ -534,6 +536,21 @@ static void read_name(excerpt *s, const trace_event *e)
                                   trace_let_choice(s->lets[i]), NULL);
 }
 
+/* The moment of a node shows any other outcome. */
+static moment *read_client(excerpt *s, const trace_event *e)
+{
+    const bool is_down = e->as->client.outcome == SIM_CLIENT_DOWN;
+    if (!is_down && e->as->client.outcome != SIM_CLIENT_TIMEOUT)
+        return NULL;
+    const char *words =
+        words_join(&s->arena, trace_or_empty(e->as->client.name),
+                   is_down ? " finds " : " times out, with no answer from ",
+                   s->t->names[e->as->client.server], is_down ? " down" : "", NULL);
+    moment *m = new_moment(s, MOMENT_SETTING, EVERYWHERE, e);
+    moment_add_text(s, m, LOOK_PLAIN, NULL, words);
+    return m;
+}
+
 static moment *read_event(excerpt *s, const trace_event *e, sim_id node,
                           const node_state *before)
 {
@@ -559,6 +576,8 @@ static moment *read_event(excerpt *s, const trace_event *e, sim_id node,
         return read_send(s, e, node, before);
     case SIM_EVENT_DROP:
         return read_loss(s, e);
+    case SIM_EVENT_CLIENT:
+        return read_client(s, e);
     case SIM_EVENT_SECTION:
     case SIM_EVENT_DUPLICATE:
     case SIM_EVENT_HOLD:
@@ -728,6 +747,10 @@ void excerpt_start(excerpt *s, const trace *t, const trace_picture_options *opti
     trace_commits_find(t, &s->commits);
     s->model = trace_model_new(t);
     s->cycles_model = trace_model_new(t);
+    if (!s->options.summary)
+        trace_outages_find(t, t->events_n, &s->outages);
+    if (s->outages.service)
+        request_table_fill(&s->requests, t);
     for (uint32_t i = 0; i <= SIM_NODES_MAX; i++) {
         s->column_of[i] = EVERYWHERE;
         s->now[i] = (node_state){.role_id = SIM_FOLLOWER, .vote = ""};
@@ -745,6 +768,8 @@ void excerpt_free(excerpt *s)
     trace_model_free(s->model);
     trace_model_free(s->cycles_model);
     trace_dependencies_free(&s->focus);
+    trace_outages_free(&s->outages);
+    request_table_free(&s->requests);
     trace_commits_free(&s->commits);
     sim_arena_free(&s->arena);
     sim_arena_free(&s->kept);

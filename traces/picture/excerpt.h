@@ -7,7 +7,9 @@
 #define TRACES_PICTURE_EXCERPT_H
 #include "traces/causes/dependencies.h"
 #include "traces/model/commits.h"
+#include "traces/model/episode_requests.h"
 #include "traces/model/moments.h"
+#include "traces/model/outages.h"
 #include "traces/picture/cuts.h"
 #include "traces/picture/picture.h"
 #include "traces/picture/script.h"
@@ -55,6 +57,7 @@ static inline bool node_is_gone(const node_state *n)
 typedef struct silent_change { /* a write that ended outside of all moments */
     sim_id node;
     node_state after;
+    bool is_routine; /* instead, it is a whole moment that a band of routine stands for */
 } silent_change;
 
 typedef struct excerpt_column { /* one node, or several that fare alike */
@@ -76,6 +79,7 @@ typedef struct message {
     const char *objection; /* of a request that has arrived: see refusal_objection() */
     bool held, delayed, copied, forged;
     bool waits; /* its receiver was paused */
+    bool followed; /* under load: it is drawn even if its arrival is not */
 } message;
 
 typedef struct crash_states {
@@ -122,7 +126,22 @@ typedef enum fold_kind {
     FOLD_CYCLE,   /* the repeats of a trace_cycle */
     FOLD_CHUNKS,  /* of a snapshot */
     FOLD_TRAFFIC, /* that commits nothing at the leader, where there is much */
+    FOLD_ROUTINE, /* of a load; see routine.h */
 } fold_kind;
+
+typedef enum load_part {            /* of a moment in a run under load */
+                         LOAD_NONE, /* no load runs */
+                         LOAD_ROUTINE,
+                         LOAD_DRAWN, /* unless it repeats in a cycle */
+                         LOAD_KEPT,  /* even then */
+} load_part;
+
+typedef struct load_turn { /* one request of a load */
+    struct load_turn *next;
+    const sim_service_client *client;
+    const sim_turn *turn;
+    bool ends_outage;
+} load_turn;
 
 typedef struct moment {
     moment_head head;
@@ -160,7 +179,17 @@ typedef struct moment {
         const char *label;             /* of a CYCLE */
         uint64_t first, last;          /* what was committed; 0: nothing */
         struct moment *all, *all_last; /* by next_folded */
+        struct moment *routine;        /* of a ROUTINE, which has these in the place of `all` */
+        uint64_t until_us;             /* of a ROUTINE */
     } fold;
+    struct {
+        load_part part;
+        uint32_t stage;
+        load_turn *turns; /* that begin here */
+        message *answer;  /* to its message, if that is known */
+        bool catches_up;  /* it appends what was committed before its stage */
+        bool divides;     /* its request fares unlike the earlier ones of its stage */
+    } load;
     const struct summary_row *summary; /* of a SUMMARY */
     const server_cuts *cuts; /* in force after it */
     sim_set *links; /* of a LINKS that joins several events: the receivers of each sender */
@@ -195,6 +224,8 @@ typedef struct excerpt {
     trace_model *cycles_model; /* follows it, for trace_cycles_find() */
     trace_dependencies focus;
     trace_commits commits;
+    trace_outages outages;
+    request_table requests; /* zero in a run without a load */
     entry_variants variants;
     const trace_event *engine_failure;      /* or NULL */
     bool has_harm;                          /* only the first violation shows its harm */
@@ -272,6 +303,15 @@ static inline message *excerpt_message(const excerpt *s, const trace_event *e)
     return m;
 }
 
+/* The `load` command of a request or a response; NULL for any other event. */
+static inline const trace_event *excerpt_load_of(const excerpt *s, const trace_event *e)
+{
+    if (!s->requests.t || (e->kind != SIM_EVENT_REQUEST && e->kind != SIM_EVENT_RESPONSE))
+        return NULL;
+    const followed_request *r = request_table_find(&s->requests, e);
+    return r ? trace_load_of(s->t, r->last_attempt) : NULL;
+}
+
 /* Where a message goes on this picture. */
 static inline sim_id message_to(const message *m)
 {
@@ -300,6 +340,10 @@ static inline const char *excerpt_title(const excerpt *s)
 /* ---- folding, rows --------------------------------------------------------------------- */
 
 void excerpt_fold(excerpt *s);
+/* A fold that stands at the place of `like`. */
+moment *fold_new_line(excerpt *s, const moment *like, fold_kind kind);
+/* Moves the lines of the script, and counts those that `to` has already. */
+void fold_add_script(moment *to, moment *from);
 /* Gives each moment a row, and sorts them by it; what says the same as the last one of its node
  * joins that. Returns the number of rows. */
 int32_t excerpt_rows(excerpt *s, moment_list *list);
@@ -346,6 +390,8 @@ bool effects_same(const effect *a, const effect *b);              /* all of them
 /* Tells both lists at once, when they are commits and answers, or when one does what the other
  * did, a term later.  False, and nothing is changed, when there is more to say. */
 bool effects_join(moment *m, effect *more);
+/* Tells answers with one status at once, where they follow each other. */
+void effects_join_answers(moment *m);
 
 /* The message of a moment: its name, and the one or two fields that matter. */
 void message_words(excerpt *s, const moment *m, pieces *out);

@@ -1,8 +1,9 @@
 /* fold.c - replaces runs of moments by one line each: the repeats of a cycle (see
- * traces/model/cycles.h), the chunks of a snapshot, and traffic that decides nothing. */
+ * traces/model/cycles.h), the routine of a load (routine.h), the chunks of a snapshot, and
+ * traffic that decides nothing. */
 #include "sim/base/memory.h"
 #include "traces/model/origin.h"
-#include "traces/picture/excerpt.h"
+#include "traces/picture/routine.h"
 #include "traces/text/cycle_label.h"
 #include <stdlib.h>
 #include <string.h>
@@ -43,48 +44,6 @@ static void mark_exchange(const excerpt *s, moment *m)
 }
 
 /* ---- lines ----------------------------------------------------------------------------- */
-
-static moment *new_line(excerpt *s, const moment *like, fold_kind kind)
-{
-    moment *m = sim_arena_take(&s->arena, sizeof *m);
-    *m = (moment){.kind = MOMENT_FOLD, .column = EVERYWHERE, .count = 1};
-    m->head.first = like->head.first;
-    m->seq = like->seq;
-    m->at_us = like->at_us;
-    m->fold.kind = kind;
-    m->names = like->names;
-    return m;
-}
-
-/* In a loop, one line of the file can give different commands: `as w2`, `as w3`. */
-static void count_again(script_line *line, const script_line *again)
-{
-    line->count += again->count;
-    if (!script_is_same(line->e, again->e))
-        line->variant = again->e;
-    if (again->variant && !script_is_same(line->e, again->variant))
-        line->variant = again->variant;
-}
-
-/* A line that stands there already is counted. Only the first few lines and the last one are
- * drawn, so the list stays short. */
-static void add_script(moment *to, moment *from)
-{
-    enum { LINES_KEPT = 32 };
-    for (script_line *l = from->script, *next; l; l = next) {
-        script_line **at = &to->script;
-        next = l->next;
-        l->next = NULL;
-        for (int i = 0; i < LINES_KEPT && *at && ((*at)->e->line != l->e->line || !l->e->line);
-             i++)
-            at = &(*at)->next;
-        if (*at && l->e->line && (*at)->e->line == l->e->line)
-            count_again(*at, l);
-        else if (!*at || (*at)->e->line <= l->e->line)
-            *at = l;
-    }
-    from->script = NULL;
-}
 
 static void put_into(moment *line, moment *m)
 {
@@ -161,8 +120,16 @@ static bool must_be_drawn(const void *self, const trace_event *e)
     const excerpt *s = rule->s;
     const moment *m = moments_of(&s->index, e->seq);
     const bool is_cause = m && s->focus.distance && m->led;
-    return m && (m->marks || (is_cause && m->kind == MOMENT_LINKS) ||
-                 ((is_cause || trace_is_recording(s->t)) && is_turning_point(rule, e)));
+    return m &&
+           (m->marks || m->load.part == LOAD_KEPT || (is_cause && m->kind == MOMENT_LINKS) ||
+            ((is_cause || trace_is_recording(s->t)) && is_turning_point(rule, e)));
+}
+
+static bool is_routine(const void *self, const trace_event *e)
+{
+    const drawing_rule *rule = self;
+    const moment *m = moments_of(&rule->s->index, e->seq);
+    return m ? m->load.part == LOAD_ROUTINE : e->kind == SIM_EVENT_CLIENT;
 }
 
 /* A moment may end one round and begin the next. It is folded only if both are repeats, and
@@ -199,7 +166,7 @@ static bool stays_drawn(const void *self, const trace_event *e)
 static moment *cycle_line(excerpt *s, const moment *m, const trace_cycles *cycles)
 {
     sim_text label = {0};
-    moment *line = new_line(s, m, FOLD_CYCLE);
+    moment *line = fold_new_line(s, m, FOLD_CYCLE);
     trace_cycle_label(s->t, cycles, &cycles->at[m->cycle - 1], &label);
     line->fold.label = words_join(&s->arena, label.at, NULL);
     line->fold.rounds = cycles->at[m->cycle - 1].rounds.count;
@@ -222,7 +189,8 @@ static bool overtakes_script(const moment *m, const moment *fold, const moment *
 static void fold_cycles(excerpt *s)
 {
     const drawing_rule rule = {s, first_turning_election(s)};
-    const trace_cycle_range range = {s->first, s->last, s->cycles_model, must_be_drawn, &rule};
+    const trace_cycle_range range = {s->first,      s->last, s->cycles_model,
+                                     must_be_drawn, &rule,   is_routine};
     trace_cycles cycles;
     trace_cycles_find(s->t, &range, &cycles);
     assign_cycles(s, &cycles);
@@ -232,11 +200,11 @@ static void fold_cycles(excerpt *s)
     const moment *lowest = NULL; /* of those that are drawn with a script */
     for (size_t i = 0; i < s->moments.n; i++) {
         moment *m = s->moments.at[i];
-        if (m->shown_in)
+        if (m->shown_in || m->load.part == LOAD_ROUTINE)
             continue;
         const bool is_empty = is_root(m) && !m->ignored && !m->marks && !m->sent && !m->effects;
         if (hidden->script || is_empty) {
-            add_script(hidden, m);
+            fold_add_script(hidden, m);
             m->script = is_empty ? NULL : hidden->script;
             hidden->script = is_empty ? hidden->script : NULL;
         }
@@ -245,7 +213,7 @@ static void fold_cycles(excerpt *s)
         } else if (m->cycle) {
             lines[m->cycle] = lines[m->cycle] ? lines[m->cycle] : cycle_line(s, m, &cycles);
             moment *line = lines[m->cycle];
-            add_script(overtakes_script(m, line, lowest) ? hidden : line, m);
+            fold_add_script(overtakes_script(m, line, lowest) ? hidden : line, m);
             put_into(line, m);
         }
         const moment *drawn = m->shown_in ? m->shown_in : m;
@@ -267,7 +235,7 @@ static bool is_request(const moment *m)
 
 static bool is_lone_request(const moment *m)
 {
-    return is_root(m) && is_request(m) && !m->effects->next;
+    return is_root(m) && is_request(m) && !m->effects->next && !m->load.part;
 }
 
 /* A transfer or a membership change among writes must stay visible. */
@@ -292,7 +260,7 @@ static void fold_requests(excerpt *s, size_t i)
         moment *m = shown(all->at[end]);
         if (m && is_lone_request(m) && asks_alike(first, m))
             requests++;
-        else if (m && (m->kind != MOMENT_LOSS || m->script))
+        else if (m && (m->kind != MOMENT_LOSS || m->script || m->load.part))
             break;
     }
     for (size_t j = i + 1; requests >= REQUESTS_MIN && j < end; j++) {
@@ -315,7 +283,7 @@ static void fold_requests(excerpt *s, size_t i)
         moment_take_appends(first, m);
         first->effects->count++;
         first->after = m->after;
-        add_script(first, m);
+        fold_add_script(first, m);
     }
 }
 
@@ -334,7 +302,7 @@ static void fold_chunks(excerpt *s, size_t i)
         end++;
     if (end - i < CHUNKS_MIN)
         return;
-    moment *line = new_line(s, at[i + 1], FOLD_CHUNKS);
+    moment *line = fold_new_line(s, at[i + 1], FOLD_CHUNKS);
     sim_set senders = 0;
     for (size_t j = i + 1; j + 1 < end; j++) {
         if (message_is_answer(at[j]->received->send))
@@ -365,7 +333,7 @@ enum { BUSY_MIN = 40 /* milliseconds with something in them */, TRAFFIC_MIN = 3 
 static bool is_traffic(const moment *m)
 {
     bool traffic = m->kind == MOMENT_NODE && !m->script && !m->marks && !m->decisive &&
-                   (!m->received || message_is_append(m->received->send));
+                   !m->load.part && (!m->received || message_is_append(m->received->send));
     for (const effect *x = m->effects; x; x = x->next)
         traffic &=
             x->e->kind == SIM_EVENT_SEND ||
@@ -391,7 +359,7 @@ static void fold_traffic(excerpt *s)
                       (at[end]->shown_in || is_traffic(at[end]));
              end++)
             n += !at[end]->shown_in && at[end]->received;
-        moment *line = n >= TRAFFIC_MIN ? new_line(s, at[i], FOLD_TRAFFIC) : NULL;
+        moment *line = n >= TRAFFIC_MIN ? fold_new_line(s, at[i], FOLD_TRAFFIC) : NULL;
         for (size_t j = i; line && j < end; j++)
             put_into(line, at[j]);
         if (line)
@@ -448,8 +416,11 @@ void excerpt_fold(excerpt *s)
     for (size_t i = 0; i < s->moments.n; i++)
         if (changes_role_or_term(s->moments.at[i]))
             mark_exchange(s, s->moments.at[i]);
+    const bool has_routine = routine_choose(s);
     fold_rows(s, is_lone_request, fold_requests);
     fold_cycles(s);
+    if (has_routine)
+        routine_fold(s);
     fold_rows(s, is_chunk, fold_chunks);
     fold_traffic(s);
     const moment_list in = s->moments;
@@ -458,6 +429,8 @@ void excerpt_fold(excerpt *s)
         moment *m = in.at[i];
         if (m->effects && m->effects->next && m->effects->next->next)
             effects_join(m, NULL); /* many commits and answers are told at once */
+        if (s->outages.service)
+            effects_join_answers(m);
         if (shown(m))
             moments_add(&out, shown(m));
         if (m->kind == MOMENT_LOSS && !m->shown_in)
@@ -467,6 +440,7 @@ void excerpt_fold(excerpt *s)
     }
     free(in.at);
     s->moments = out;
+    routine_add_unasked(s);
 }
 
 /* ---- words ----------------------------------------------------------------------------- */
@@ -485,6 +459,7 @@ const char *fold_words(excerpt *s, const moment *line)
                           line->fold.last ? ": followers commit " : NULL,
                           words_range(a, line->fold.first, line->fold.last), NULL);
     case FOLD_CYCLE:
+    case FOLD_ROUTINE:
         break;
     }
     return line->fold.label;

@@ -134,8 +134,10 @@ static int32_t below_causes(const moment *m, int32_t row)
 static bool is_retry(const excerpt *s, const moment *m)
 {
     const trace_event *e = m->head.first;
-    return e && e->kind == SIM_EVENT_REQUEST && e->cause &&
-           s->t->events[e->cause - 1].kind == SIM_EVENT_RESPONSE;
+    const trace_event *cause =
+        e && e->kind == SIM_EVENT_REQUEST && e->cause ? &s->t->events[e->cause - 1] : NULL;
+    return cause && (cause->kind == SIM_EVENT_RESPONSE ||
+                     (trace_verb(cause) == SIM_VERB_LOAD && cause->as->command.load));
 }
 
 /* A loss at the sender stands where the sender's other arrows would fan out. So those leave

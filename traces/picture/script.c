@@ -48,3 +48,15 @@ const char *script_line_words(sim_arena *a, const script_line *line)
     return line->count > 1 ? words_join(a, words_number(a, line->count), "× ", words, NULL)
                            : words;
 }
+
+bool script_is_setting(const trace_event *e)
+{
+    if (e->kind != SIM_EVENT_COMMAND)
+        return false;
+    const sim_verb verb = trace_verb(e);
+    if (verb == SIM_VERB_SKEW || verb == SIM_VERB_DRIFT || verb == SIM_VERB_STEP_DOWN ||
+        verb == SIM_VERB_CAMPAIGN)
+        return true;
+    return *trace_let_choice(e) || e->as->text.op || e->as->command.loss ||
+           e->as->command.latency || e->as->command.options;
+}

@@ -17,4 +17,7 @@ bool script_is_same(const trace_event *a, const trace_event *b);
 /* With its count, and the first and last of the words that vary: `4× propose n1 as w2 … w5`. */
 const char *script_line_words(sim_arena *a, const script_line *line);
 
+/* A command whose effect no moment shows, or shows without its cause. */
+bool script_is_setting(const trace_event *e);
+
 #endif

@@ -1,4 +1,5 @@
-/* timeline.c - each server's role and commit index over time.
+/* timeline.c - each server's role and commit index over time, below the lanes of the clients
+ * (timeline_loads.h).
  *
  * The run is sampled once for each pixel, so the size of the picture does not depend on its
  * length. A pixel shows the most notable role within it, which keeps short elections visible.
@@ -9,7 +10,7 @@
 #include "traces/model/origin.h"
 #include "traces/model/typed_fields.h"
 #include "traces/picture/cuts.h"
-#include "traces/picture/sheet.h"
+#include "traces/picture/timeline_loads.h"
 #include "traces/text/notation.h"
 
 #include <stdlib.h>
@@ -18,6 +19,7 @@ enum {
     TIMELINE_WIDTH = 660 * PX,
     BAR = 13 * PX,
     LANE_MIN = 30 * PX,
+    LANE_MIN_UNDER_LOAD = 22 * PX,
     LANE_MAX = 48 * PX,
     SPACE = 5 * PX,
     FOOT = 62 * PX, /* the axis, the failure and the legend */
@@ -87,20 +89,14 @@ typedef struct timeline {
     const server_cuts *cuts;            /* likewise */
     sample *samples[SIM_NODES_MAX + 1]; /* by server and pixel */
     bool seen[PHASE_COUNT], has_cuts, has_groups, has_sections, has_commits;
+    load_lanes loads;
+    size_t loads_drawn; /* on the pages so far */
     /* The rest is for a recording that was imported from logs. */
     uint64_t wall_start;  /* 0: the axis has no wall clock */
     lane_change *changes; /* by seq */
     lane_change lanes;    /* in force at the event that is being sampled */
     bool has_periods[2];
 } timeline;
-
-/* length * part / whole, for part <= whole of any size. */
-static int32_t scaled(int32_t length, uint64_t part, uint64_t whole)
-{
-    for (part = part < whole ? part : whole; whole >> 32; whole >>= 1)
-        part >>= 1;
-    return whole ? (int32_t)((uint64_t)length * part / whole) : 0;
-}
 
 static uint64_t position_of(const timeline *l, const trace_event *e)
 {
@@ -110,7 +106,7 @@ static uint64_t position_of(const timeline *l, const trace_event *e)
 /* The last pixel is left for the final state. */
 static int32_t pixel_of(const timeline *l, const trace_event *e)
 {
-    return scaled(l->pixels_n - 2, position_of(l, e), l->span);
+    return timeline_scaled(l->pixels_n - 2, position_of(l, e), l->span);
 }
 
 static uint64_t pixel_span(const timeline *l)
@@ -254,8 +250,9 @@ static sim_set without_majority(const trace_model *model, const server_cuts *cut
     const trace_node *newest = nodes;
     for (uint32_t i = 1; i < n; i++)
         newest = nodes[i].commit > newest->commit ? &nodes[i] : newest;
-    const sim_membership members =
-        newest->members.voters ? newest->members : (sim_membership){.voters = sim_first_nodes(n)};
+    const sim_membership members = newest->members.voters
+                                       ? newest->members
+                                       : (sim_membership){.voters = sim_first_nodes(n)};
     sim_set found = 0;
     for (sim_id id = 0; cuts && (id = sim_next(sim_first_nodes(n), id));)
         found |= trace_lacking_quorum(&members, cuts[id].group, false).voters ? sim_one(id) : 0;
@@ -390,7 +387,7 @@ static int32_t draw_leader_periods(timeline *l, bool proven, int32_t y)
         trace_origin_text(l->sheet.t, since->origin, &hint);
         const uint64_t length = l->pixels[from].periods[proven].length;
         draw_span(l, proven ? "ring" : "pf rim", from, to, y,
-                  3 * PX + scaled(BAR - 4 * PX, length, pixel_span(l)), hint.at, "");
+                  3 * PX + timeline_scaled(BAR - 4 * PX, length, pixel_span(l)), hint.at, "");
     }
     sim_text_free(&hint);
     svg_text(&l->sheet.body, proven ? "r" : "d", SHEET_EDGE, y + 10 * PX, SVG_START,
@@ -452,7 +449,7 @@ static void draw_commits(timeline *l, const sample *samples, int32_t base, int32
     for (int32_t x = 0, previous = -1; x <= l->pixels_n; x++) {
         const int32_t level =
             x < l->pixels_n && samples[x].has_commit
-                ? scaled(height, samples[x].commit - l->lowest, l->highest - l->lowest)
+                ? timeline_scaled(height, samples[x].commit - l->lowest, l->highest - l->lowest)
                 : -1;
         if (level == previous)
             continue;
@@ -469,7 +466,8 @@ static void draw_commits(timeline *l, const sample *samples, int32_t base, int32
     sim_text_put(o, "\"/>");
     const sample *last = &samples[l->pixels_n - 1];
     if (last->has_commit)
-        svg_text(o, "a", l->left + l->pixels_n * PX + SPACE, base, SVG_START,
+        svg_text(o, "a", l->left + l->pixels_n * PX + SPACE,
+                 base + length_max(10 * PX - height, 0), SVG_START,
                  words_number(&l->arena, last->commit));
 }
 
@@ -526,7 +524,8 @@ static void draw_axis(timeline *l, int32_t top, int32_t y)
     const uint64_t step = tick_step(l), first = (step - start % step) % step;
     int32_t free_from = 0;
     for (uint64_t i = 0; first <= l->span && i <= (l->span - first) / step; i++) {
-        const int32_t x = l->left + scaled(l->pixels_n - 2, first + i * step, l->span) * PX;
+        const int32_t x =
+            l->left + timeline_scaled(l->pixels_n - 2, first + i * step, l->span) * PX;
         const char *words = tick_words(l, start + first + i * step, step);
         const int32_t half = words_width(words, 10, false) / 2 + PX;
         svg_line(&l->sheet.body, "ln half", x, top, x, y);
@@ -556,37 +555,48 @@ static int32_t draw_failure(timeline *l, int32_t top, int32_t y)
     return SHEET_LINE;
 }
 
+typedef struct legend_place {
+    int32_t x, y;
+} legend_place;
+
+/* Without a class, its sign is a cross. */
+static void draw_key(timeline *l, legend_place *at, const char *css, int32_t height,
+                     const char *words)
+{
+    const int32_t width = words_width(words, 10, false) + 26 * PX;
+    if (at->x + width > l->sheet.width)
+        *at = (legend_place){SHEET_EDGE, at->y + BAR + 2 * PX};
+    if (css)
+        svg_rect(&l->sheet.body, css, at->x, at->y + (BAR - height) / 2, 14 * PX, height, 0);
+    else
+        svg_cross(&l->sheet.body, at->x + 10 * PX, at->y + BAR / 2, height);
+    svg_text(&l->sheet.body, "d", at->x + 18 * PX, at->y + 10 * PX, SVG_START, words);
+    at->x += width;
+}
+
 /* Returns its lower edge. */
 static int32_t draw_legend(timeline *l, int32_t y)
 {
-    int32_t x = SHEET_EDGE;
-    for (int i = 0; i <= PHASE_COUNT + 1; i++) {
-        const bool role = i < PHASE_COUNT, cut = i == PHASE_COUNT;
-        if (role ? !l->seen[i] : cut ? !l->has_groups : !l->has_commits)
-            continue;
-        const char *words =
-            role  ? phases[i].name
-            : cut ? "cut off"
-                  : words_join(&l->arena, "commit index ",
-                               words_range(&l->arena, l->lowest, l->highest), NULL);
-        const int32_t width = words_width(words, 10, false) + 26 * PX,
-                      height = role ? phases[i].height : BAR;
-        if (x + width > l->sheet.width) {
-            x = SHEET_EDGE;
-            y += BAR + 2 * PX;
-        }
-        svg_rect(&l->sheet.body,
-                 role  ? phases[i].css
-                 : cut ? "ribbon"
-                       : "t1 area",
-                 x, y + (BAR - height) / 2, 14 * PX, height, 0);
-        svg_text(&l->sheet.body, "d", x + 18 * PX, y + 10 * PX, SVG_START, words);
-        x += width;
-    }
-    return y + BAR + SPACE;
+    legend_place at = {SHEET_EDGE, y};
+    if (l->loads.has_served)
+        draw_key(l, &at, "a", 2 * PX, "latency");
+    if (l->loads.has_failed)
+        draw_key(l, &at, NULL, 4 * PX, "not served");
+    if (l->loads.has_outage)
+        draw_key(l, &at, "t7", BAR, "outage");
+    for (int i = 0; i < PHASE_COUNT; i++)
+        if (l->seen[i])
+            draw_key(l, &at, phases[i].css, phases[i].height, phases[i].name);
+    if (l->has_groups)
+        draw_key(l, &at, "ribbon", BAR, "cut off");
+    if (l->has_commits)
+        draw_key(l, &at, "t1 area", BAR,
+                 words_join(&l->arena, "commit index ",
+                            words_range(&l->arena, l->lowest, l->highest), NULL));
+    return at.y + BAR + SPACE;
 }
 
-/* Draws as many of the servers as fit a page, and returns the others. */
+/* Draws as many of the clients and servers as fit a page, and returns the other servers. */
 static sim_set draw_page(timeline *l, sim_set servers)
 {
     sim_text *o = &l->sheet.body;
@@ -596,12 +606,22 @@ static sim_set draw_page(timeline *l, sim_set servers)
     y += l->has_cuts ? draw_periods(l, true, y) : 0;
     y += l->has_periods[true] ? draw_leader_periods(l, true, y) : 0;
     y += l->has_periods[false] ? draw_leader_periods(l, false, y) : 0;
-    const int32_t top = y, room = sheet_height_max(&l->sheet) - FOOT - top,
-                  n = (int32_t)sim_count(servers);
-    const int32_t lane =
-        length_max(LANE_MIN, length_min(l->has_commits ? LANE_MAX : 0, room / n));
-    const int32_t bottom = top + length_min(n, room / lane) * lane;
+    y += load_lanes_n(&l->loads) ? load_lanes_draw_faults(&l->loads, y) : 0;
+    const int32_t top = y, n = (int32_t)sim_count(servers);
+    const int32_t least = load_lanes_n(&l->loads) ? LANE_MIN_UNDER_LOAD : LANE_MIN;
+    int32_t room = length_max(sheet_height_max(&l->sheet) - FOOT - top, LOAD_LANE_MIN);
+    const int32_t loads =
+        length_min((int32_t)(load_lanes_n(&l->loads) - l->loads_drawn), room / LOAD_LANE_MIN);
+    const int32_t load_lane = length_max(
+        LOAD_LANE_MIN, length_min(LOAD_LANE_MAX, (room - n * least) / length_max(loads, 1)));
+    room -= loads * load_lane;
+    const int32_t lane = length_max(least, length_min(l->has_commits ? LANE_MAX : 0, room / n));
+    const bool has_servers = l->loads_drawn + (size_t)loads == load_lanes_n(&l->loads);
+    const int32_t middle = top + loads * load_lane;
+    const int32_t bottom = middle + (has_servers ? length_min(n, room / lane) * lane : 0);
     draw_axis(l, top, bottom);
+    for (; y < middle; y += load_lane)
+        load_lane_draw(&l->loads, l->loads_drawn++, y, load_lane);
     for (sim_id id; y < bottom && (id = sheet_first_node(&l->sheet, servers)); y += lane) {
         const int32_t bar = y + lane - BAR - SPACE;
         servers &= ~sim_one(id);
@@ -616,10 +636,44 @@ static sim_set draw_page(timeline *l, sim_set servers)
         draw_commits(l, l->samples[id], bar - PX, lane - BAR - SPACE - 2 * PX);
         sim_text_put(o, "</g>\n");
     }
+    load_lanes_draw_edges(&l->loads, middle - SPACE, bottom);
     y += SHEET_LINE;
     y += l->failure ? draw_failure(l, top, y) : 0;
     l->sheet.height = draw_legend(l, y + SPACE);
     return servers;
+}
+
+/* A load goes on after the last event, if no node is left to answer it. */
+static void find_axis(timeline *l)
+{
+    const trace *t = l->sheet.t;
+    uint64_t end_us = l->last->at_us;
+    trace_outages_find(t, t->events_n, &l->loads.outages);
+    if (load_lanes_n(&l->loads) && l->last->seq == t->events_n)
+        end_us = trace_end_us(t);
+    l->timed = end_us > l->first->at_us;
+    l->start = l->timed ? l->first->at_us : l->first->seq;
+    l->span = (l->timed ? end_us : l->last->seq) - l->start;
+    if (!l->timed) {
+        trace_outages_free(&l->loads.outages);
+        l->loads.outages = (trace_outages){0};
+    }
+}
+
+static void place_axis(timeline *l, uint64_t commit_max)
+{
+    int32_t names =
+        length_max(sheet_names_width(&l->sheet), (l->sheet.t->imported ? 82 : 20) * PX);
+    int32_t scale = words_width(words_number(&l->arena, commit_max), 10, true);
+    for (size_t i = 0; i < load_lanes_n(&l->loads); i++) {
+        const int32_t name = words_width(load_lane_name(&l->loads, i), 10, true);
+        names = length_max(length_max(names, 32 * PX), length_min(name, l->sheet.width / 4));
+        scale = length_max(scale, LOAD_SCALE_WIDTH);
+    }
+    l->left = SHEET_EDGE + names + SPACE;
+    l->pixels_n = length_max((l->sheet.width - l->left - SPACE - scale - SHEET_EDGE) / PX, 3);
+    l->loads = (load_lanes){&l->sheet, &l->arena, l->loads.outages,         l->start,
+                            l->span,   l->left,   .pixels = l->pixels_n - 2};
 }
 
 bool trace_export_timeline(const trace *t, const trace_picture_options *options,
@@ -638,15 +692,9 @@ bool trace_export_timeline(const trace *t, const trace_picture_options *options,
     }
     if (!l.first)
         return true;
-    l.timed = l.last->at_us > l.first->at_us;
-    l.start = l.timed ? l.first->at_us : l.first->seq;
-    l.span = (l.timed ? l.last->at_us : l.last->seq) - l.start;
     l.sheet.width = sheet_width(&l.sheet, TIMELINE_WIDTH);
-    l.left = SHEET_EDGE +
-             length_max(sheet_names_width(&l.sheet), (t->imported ? 82 : 20) * PX) + SPACE;
-    const int32_t right =
-        SPACE + words_width(words_number(&l.arena, commit_max), 10, true) + SHEET_EDGE;
-    l.pixels_n = length_max((l.sheet.width - l.left - right) / PX, 3);
+    find_axis(&l);
+    place_axis(&l, commit_max);
     l.pixels = sim_arena_take(&l.arena, (size_t)l.pixels_n * sizeof(pixel));
     if (t->imported) {
         read_history(&l);
@@ -663,6 +711,7 @@ bool trace_export_timeline(const trace *t, const trace_picture_options *options,
         servers = draw_page(&l, servers);
         good = sheet_write(&l.sheet, files, words_number(&l.arena, ++pages));
     }
+    trace_outages_free(&l.loads.outages);
     sim_arena_free(&l.arena);
     return good;
 }

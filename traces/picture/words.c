@@ -275,3 +275,11 @@ piece piece_cut(sim_arena *a, const piece *p, int32_t room, bool small)
                          looks[p->look].strong);
     return cut;
 }
+
+uint64_t words_three_digits(uint64_t value, bool down)
+{
+    uint64_t unit = 1;
+    while (value / unit >= 1000)
+        unit *= 10;
+    return (value + (down ? 0 : unit / 2)) / unit * unit;
+}

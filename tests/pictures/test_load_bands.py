@@ -1,0 +1,233 @@
+"""A run under load is drawn in a few pages, and what its bands count is true.
+
+The counts are derived again from the trace file.  LOAD_SEEDS chooses other random runs."""
+
+import os
+import re
+from collections import Counter, defaultdict
+from pathlib import Path
+
+import pytest
+from harness import check_none
+from hosted_library import built_engine
+from label_claims import of_kind
+from load_runs import CLIENTS, CRASH, CUT_OFF, RETURNS, random_scenario
+from svg_checks import look_at, pictures, words_of
+from test_folded_labels import FAULTS, Run, fold_claims
+
+FIRST_SEED, LAST_SEED = map(int, os.environ.get("LOAD_SEEDS", "1..12").split(".."))
+TRACE = "out/json/a.trace.jsonl"
+OUTCOME = r'ok|unanswered|redirected|timed out|found the node down|told "[^"]+"'
+REQUESTS = re.compile(
+    r"(?:(\w+): )?(\d+) more (write|read)s?, ([\d.]+) s(?: to ([\d.]+) s)?: "
+    rf"((?:(?:, )?(?:all |\d+ )?(?:{OUTCOME}))+)"
+)
+
+
+def draw(t, text, *options, code=0):
+    t.wavetank("run", "-q", "--svg", *options, t.write("a.scenario", text)).expect(code)
+    return [words_of(path) for path in pictures(t.path("out/svg"))]
+
+
+def outcome_of(response):
+    words = {"ok": "ok", "redirect": "redirected"}
+    return words.get(response["status"], f"told {response['answer'] or response['status']}")
+
+
+def requests_of(run):
+    """By the event at which it first shows: its client, its time if known, and its outcomes."""
+    answers, found, waiting, instants = defaultdict(list), {}, {}, defaultdict(list)
+    for e in of_kind(run.events, "response"):
+        answers[e["id"]].append(outcome_of(e))
+    for e in run.events:
+        cause = run.events[e["cause"] - 1] if e["cause"] else {}
+        if e["kind"] == "request" and cause.get("verb") == "load":
+            name = cause["text"].split()[1]
+            if name.startswith('"'):
+                instants[e["at_us"]].append(e)
+            elif name not in waiting:
+                waiting[name] = e["seq"]
+                found[e["seq"]] = name, None, "unanswered"
+        elif e["kind"] == "client" and "cut" not in e["outcome"]:
+            words = {"timeout": "timed out", "down": "found the node down", "served": "ok"}
+            outcome = words.get(e["outcome"]) or outcome_of(cause)
+            found[waiting.pop(e["name"], e["seq"])] = e["name"], e["began_us"], outcome
+    for us, attempts in instants.items():
+        told = [x for e in attempts for x in answers[e["id"]] or ["unanswered"]]
+        outcome = next((x for x in ("ok", "unanswered") if x in told), told[0])
+        found[attempts[0]["seq"]] = "", us, outcome
+    return found
+
+
+def kind_of(outcome):
+    """The nodes may refuse one write for different reasons."""
+    return "refused" if outcome.startswith(("told", "redirected")) else outcome
+
+
+def request_claims(words, folded):
+    said = {found[0]: found[1:] for found in REQUESTS.findall(words)}
+    yield "clients", set(said), {name for name, _, _ in folded}
+    for name, (count, noun, first, last, outcomes) in said.items():
+        own = [x for x in folded if x[0] == name]
+        yield "requests", int(count), len(own)
+        yield "kind", noun, "read" if name == "carol" else "write"
+        for seconds, (_, us, _) in zip((first, last or first), own[:1] + own[-1:], strict=False):
+            if us is not None:
+                yield "time", round(float(seconds) * 1000), us // 1000
+        counts = Counter()
+        for n, outcome in re.findall(rf"(?:(\d+) )?({OUTCOME})", outcomes):
+            counts[kind_of(outcome)] += int(n or count)
+        yield "outcomes", counts, Counter(kind_of(x[2]) for x in own)
+
+
+def traffic_claims(run, words, events, rises):
+    def number(pattern):
+        return sum(map(int, re.findall(rf"(\d+) {pattern}", words)))
+
+    arrived = [run.sends[e["id"]] for e in of_kind(events, "deliver")]
+    yield "lost", number(r"messages? (?:to [\w ]+ )?lost"), len(of_kind(events, "drop"))
+    yield "refusals", number("refused append"), sum(e.get("ok") == "no" for e in arrived)
+    yield "chunks", number("snapshot chunk"), sum(e["type"] == "InstallSnapshot" for e in arrived)
+    yield "snapshots", number("more snapshot"), sum(e.get("op") == "taken" for e in events)
+    if "more message" in words:
+        yield "messages", number("more message"), len(arrived) + len(of_kind(events, "drop"))
+    own = [rises[e["seq"]] for e in events if e["seq"] in rises]
+    said = [tuple(map(int, x)) for x in re.findall(r"commit (\d+) to (\d+)", words)]
+    yield "commit", said, [(own[0][0], own[-1][1])] if own else []
+    notable = (*FAULTS, "role", "term", "vote", "truncate")
+    yield "hidden", [e for e in events if e["kind"] in notable or e.get("op") == "installed"], []
+
+
+def leaderless_claims(run):
+    loads = [e["text"] for e in run.events if e.get("text", "").startswith('load "')]
+    pattern = r">(\d+) writes?, ([\d.]+) s(?: to ([\d.]+) s)?: no leader"
+    for count, first, last in re.findall(pattern, "".join(run.data["pictures"])):
+        ms = [round(float(x) * 1000) for x in (first, last or first)]
+        every = int(re.search(r"every (\d+)", loads[0])[1])
+        yield "leaderless writes", int(count), (ms[1] - ms[0]) // every + 1
+        for due in range(ms[0], ms[1] + 1, every):
+            seqs = [sum(e["at_us"] < (due + late) * 1000 for e in run.events) for late in (0, 1)]
+            states = [[run.state(node, seq) for node in run.nodes] for seq in seqs]
+            led = [any(x["role"] == "leader" and not x["down"] for x in now) for now in states]
+            yield "no leader", all(led), False
+
+
+def claims_of(run):
+    requests, rises, highest = requests_of(run), {}, 0
+    for e in of_kind(run.events, "commit"):
+        if e["to"] > highest:
+            rises[e["seq"]], highest = (highest, e["to"]), e["to"]
+    missing = set(requests)
+    for words, kind, events in run.labels():
+        seqs = [e["seq"] for e in events if e["seq"] in requests]
+        if kind is fold_claims and re.search(r"more (write|read|message)", words):
+            yield from ((x, words) for x in request_claims(words, [requests[x] for x in seqs]))
+            yield from ((x, words) for x in traffic_claims(run, words, events, rises))
+            missing -= set(seqs)
+        elif re.search("asks|times out|finds", words):
+            missing -= set(seqs)
+    yield ("drawn or counted", missing, set()), ""
+    yield from ((x, "") for x in leaderless_claims(run))
+
+
+@pytest.mark.slow
+def test_the_bands_of_random_runs_are_true(t):
+    checked, wrong = Counter(), []
+    for seed in range(FIRST_SEED, LAST_SEED + 1):
+        path = t.write("a.scenario", random_scenario(seed))
+        t.wavetank("run", "-q", "--html", path, env={"PATH": t.folder}).expect(0)  # without gzip
+        run = Run(Path(t.path(TRACE)), Path(t.path("out/html/a.html")), is_plain=False)
+        for (claim, said, true), words in claims_of(run):
+            checked[claim] += 1
+            if said != true:
+                wrong.append(f"seed {seed}, {claim}: {said}, but {true} in {words}")
+    print(f"# {checked.total()} claims: {dict(checked)}")
+    check_none(wrong[:30])
+    assert checked["outcomes"] > 30 and checked["no leader"]
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("engine", ["native", "etcd", "hashicorp"])
+def test_a_leader_that_is_cut_off_takes_two_pages(t, engine):
+    options = [] if engine == "native" else ["--engine", built_engine(engine, engine)]
+    pages = draw(t, CUT_OFF.format(after="2s"), *options)
+    assert len(pages) <= 2 and "client told: 1 " in " ".join(pages)
+
+
+@pytest.mark.slow
+def test_ten_times_the_steady_service_takes_at_most_one_more_page(t):
+    short, long = (draw(t, RETURNS.format(every="20ms", steady=x)) for x in ("500ms", "5s"))
+    assert len(short) <= 3 and len(long) <= len(short) + 1
+    assert "removed" in " ".join(long)
+
+
+def test_writes_that_are_lost_alike_share_one_outcome(t):
+    words = " ".join(draw(t, RETURNS.format(every="20ms", steady="100ms")))
+    assert 'all told "lost" (answered later, by ' in words
+
+
+@pytest.mark.slow
+def test_the_outages_of_a_lossy_link_are_counted(t):
+    text = CRASH.replace("crash n1", "link n2 n3 -> n1 loss 80%").replace(
+        "restart n1", "advance 5s"
+    )
+    pages = draw(t, text)
+    assert len(pages) <= 2 and "more outages" in " ".join(pages)
+
+
+def test_all_formats_have_the_same_bands(t):
+    texts = [" ".join(draw(t, CRASH, "--plantuml", "--mermaid"))]
+    look_at(list(pictures(t.path("out/svg"))))
+    texts += [t.read("out/plantuml/a_1.puml"), t.read("out/mermaid/a_1.mmd")]
+    texts.append(" ".join(draw(t, CRASH, "--for", "slide")))
+    look_at(list(pictures(t.path("out/svg"))), compact=True)
+    texts = [re.sub(r"\\n|<br/>", " ", text) for text in texts]
+    for text in texts:
+        assert sorted(REQUESTS.findall(text)) == sorted(REQUESTS.findall(texts[0]))
+        for words in "49 more writes", "crash", "no leader", "client told: 51", "restart":
+            assert words in text
+
+
+def test_a_short_range_shows_every_write(t):
+    draw(t, CUT_OFF.format(after="400ms"))
+    t.wavetank("render", "--mermaid", "--events", "1..", TRACE).expect(0)
+    asked = t.read(TRACE).count('"kind":"request"')
+    assert t.read("out/mermaid/a_2.mmd").count("client asks: add 1") == asked == 40
+
+
+def test_bands_and_examples_name_their_clients(t):
+    words = " ".join(draw(t, CLIENTS))
+    assert {x[0] for x in REQUESTS.findall(words)} == {"alice", "bob", "carol"}
+    assert "alice asks" in words and "carol told" in words and "bob times out" in words
+
+
+def test_changes_of_members_and_snapshots_are_drawn(t):
+    text = CRASH.replace("elect", "option snapshot_every 60\nelect") + "remove n1\nadvance 200ms\n"
+    words = " ".join(draw(t, text))
+    assert words.count("taken") == t.read(TRACE).count('"op":"taken"') > 3
+    assert "installed" in words and "members n2 n3" in words
+
+
+def test_a_long_mermaid_diagram_keeps_its_faults_and_elections(t):
+    writes = 'propose leader "add 1"\nsettle\n' * 90
+    text = f"cluster 3\nelect n1\n{writes}crash n1\nelect n2\n{writes}"
+    t.wavetank("run", "--mermaid", t.write("a.scenario", text)).expect(0)
+    diagram = t.read("out/mermaid/a_1.mmd")
+    assert re.search("are left out.*crash.*leader T2.*more left out", diagram, re.S)
+    assert len(diagram) < 50000
+
+
+def test_the_text_formats_of_a_summary_have_times_and_ranges(t):
+    path = t.write("a.scenario", CRASH)
+    t.wavetank("run", "--summary", "--mermaid", "--plantuml", path).expect(0)
+    ms = int(re.search(r'"at_us":(\d+).*"kind":"crash"', t.read(TRACE))[1]) // 1000
+    for text in t.read("out/summary/a.mmd"), t.read("out/summary/a.puml"):
+        assert f"{ms} ms · n1 crashes" in text and "1–51@1" in text
+
+
+def test_a_run_removes_every_picture_of_the_earlier_trace(t):
+    draw(t, "cluster 3\nelect n1\n", "--mermaid", "--plantuml", "--timeline", "--logs")
+    t.write("out/svg/a_7.svg", "<svg>my own</svg>")
+    t.wavetank("run", "a.scenario").expect(0)
+    left = {Path(path).name for path in pictures(t.path("out"))}
+    assert left == {"a.trace.jsonl", "a.json", "a_7.svg"}

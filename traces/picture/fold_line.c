@@ -1,0 +1,44 @@
+/* fold_line.c - the line that stands for folded moments, and the script beside it. */
+#include "traces/picture/excerpt.h"
+
+moment *fold_new_line(excerpt *s, const moment *like, fold_kind kind)
+{
+    moment *m = sim_arena_take(&s->arena, sizeof *m);
+    *m = (moment){.kind = MOMENT_FOLD, .column = EVERYWHERE, .count = 1};
+    m->head.first = like->head.first;
+    m->seq = like->seq;
+    m->at_us = like->at_us;
+    m->fold.kind = kind;
+    m->names = like->names;
+    return m;
+}
+
+/* In a loop, one line of the file can give different commands: `as w2`, `as w3`. */
+static void count_again(script_line *line, const script_line *again)
+{
+    line->count += again->count;
+    if (!script_is_same(line->e, again->e))
+        line->variant = again->e;
+    if (again->variant && !script_is_same(line->e, again->variant))
+        line->variant = again->variant;
+}
+
+/* A line that stands there already is counted. Only the first few lines and the last one are
+ * drawn, so the list stays short. */
+void fold_add_script(moment *to, moment *from)
+{
+    enum { LINES_KEPT = 32 };
+    for (script_line *l = from->script, *next; l; l = next) {
+        script_line **at = &to->script;
+        next = l->next;
+        l->next = NULL;
+        for (int i = 0; i < LINES_KEPT && *at && ((*at)->e->line != l->e->line || !l->e->line);
+             i++)
+            at = &(*at)->next;
+        if (*at && l->e->line && (*at)->e->line == l->e->line)
+            count_again(*at, l);
+        else if (!*at || (*at)->e->line <= l->e->line)
+            *at = l;
+    }
+    from->script = NULL;
+}

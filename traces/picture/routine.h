@@ -1,0 +1,38 @@
+/* routine.h - the part of the folding (fold.c) that deals with a run under load.
+ *
+ *     client asks: add 1 … client told: 1
+ *     ( 312 more writes, 2.2 s to 5.3 s: all ok, commit 27 to 339 )
+ *     n1 crashes
+ *
+ * Requests overlap, and one message carries many, so they do not divide into rounds as
+ * heartbeats do.  Instead, while a load runs, its requests and all replication are *routine*,
+ * and are folded unless there is a reason to draw them.  The cycles are then found among what
+ * is left.
+ *
+ * A *stage* lasts from one fault, repair or new leader to the next.  Each stage draws the first
+ * request of each client, unless that is served as before, and the first with each other
+ * outcome.
+ *
+ *     routine.c        chooses the moments that are drawn
+ *     routine_bands.c  puts the others into bands
+ *     routine_words.c  counts what a band stands for
+ *
+ * What became of a request is known only to the model (traces/model/outages.h). */
+#ifndef TRACES_PICTURE_ROUTINE_H
+#define TRACES_PICTURE_ROUTINE_H
+#include "traces/picture/excerpt.h"
+
+/* Sets `load` in each moment.  Returns false if no moment is routine. */
+bool routine_choose(excerpt *s);
+/* Replaces the routine moments by bands.  The cycles must have been folded. */
+void routine_fold(excerpt *s);
+/* Adds a band for each series of writes that found no leader, and so have no event. */
+void routine_add_unasked(excerpt *s);
+
+/* Gives a band its text. */
+void routine_words(excerpt *s, moment *band);
+const char *routine_unasked_words(excerpt *s, const sim_turn *turn);
+/* "ok", "redirected", "timed out": requests with the same words have fared alike. */
+const char *routine_outcome(excerpt *s, const sim_turn *turn);
+
+#endif

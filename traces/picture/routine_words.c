@@ -1,0 +1,215 @@
+/* routine_words.c - counts what a band of routine stands for; see routine.h.
+ *
+ * A request counts for the band in which it begins, with the outcome that it has in the end. */
+#include "traces/picture/routine.h"
+
+enum {
+    OUTCOMES_NAMED = 4,
+    LATE_US = 100000, /* answers that follow a band more closely are not worth a remark */
+};
+
+/* ---- one request ---- */
+
+static const char *client_outcome(const trace_event *e)
+{
+    return e->as->client.outcome == SIM_CLIENT_TIMEOUT ? "timed out"
+           : e->as->client.outcome == SIM_CLIENT_DOWN  ? "found the node down"
+                                                       : NULL;
+}
+
+const char *routine_outcome(excerpt *s, const sim_turn *turn)
+{
+    if (turn->fate == SIM_TURN_SERVED || !turn->answer)
+        return turn->answer ? "ok" : "unanswered";
+    const trace_event *e = &s->t->events[turn->answer - 1];
+    if (e->kind == SIM_EVENT_CLIENT && client_outcome(e))
+        return client_outcome(e);
+    if (e->kind == SIM_EVENT_CLIENT && e->cause)
+        e = &s->t->events[e->cause - 1];
+    if (e->kind != SIM_EVENT_RESPONSE)
+        return "failed";
+    if (e->as->request.status == SIM_STATUS_REDIRECT)
+        return "redirected";
+    const char *answer = answer_words(e); /* details follow a colon: "lost: replaced by 9@2" */
+    return words_join(&s->arena, "told \"",
+                      sim_arena_text(&s->arena, answer, strcspn(answer, ":")), "\"", NULL);
+}
+
+/* ---- times and counts ---- */
+
+static const char *seconds_words(sim_arena *a, uint64_t us)
+{
+    sim_text text = {0};
+    sim_text_decimal(&text, us / 1000, 1000);
+    const char *words = words_join(a, text.at, " s", NULL);
+    sim_text_free(&text);
+    return words;
+}
+
+static const char *period_words(sim_arena *a, uint64_t from_us, uint64_t to_us)
+{
+    return words_join(a, seconds_words(a, from_us),
+                      to_us / 1000 > from_us / 1000 ? " to " : NULL, seconds_words(a, to_us),
+                      NULL);
+}
+
+static const char *count_words(sim_arena *a, uint64_t n, const char *noun)
+{
+    return words_join(a, words_number(a, n), " ", noun, sim_plural(n), NULL);
+}
+
+static const char *listed(sim_arena *a, const char *list, const char *item)
+{
+    return words_join(a, list, *list && *item ? ", " : "", item, NULL);
+}
+
+const char *routine_unasked_words(excerpt *s, const sim_turn *turn)
+{
+    sim_arena *a = &s->arena;
+    return words_join(a, count_words(a, turn->intervals, "write"), ", ",
+                      period_words(a, turn->due, turn->ended), ": no leader", NULL);
+}
+
+/* ---- the requests of one client ---- */
+
+typedef struct tally {
+    const sim_turn *first, *last;
+    uint64_t n, served;
+    uint64_t late, late_until_us; /* answered after the band's last moment */
+    const char *outcomes[OUTCOMES_NAMED + 1];
+    uint64_t counts[OUTCOMES_NAMED + 1];
+} tally;
+
+static void count_turn(excerpt *s, tally *to, const sim_turn *turn, uint64_t end_us)
+{
+    const char *outcome = routine_outcome(s, turn);
+    size_t i = 0;
+    while (i < OUTCOMES_NAMED && to->counts[i] && strcmp(to->outcomes[i], outcome) != 0)
+        i++;
+    to->outcomes[i] = i < OUTCOMES_NAMED ? outcome : "with other outcomes";
+    to->counts[i]++;
+    to->first = to->n++ ? to->first : turn;
+    to->last = turn;
+    to->served += turn->fate == SIM_TURN_SERVED;
+    if (turn->answer && turn->ended > end_us) {
+        to->late++;
+        to->late_until_us = turn->ended > to->late_until_us ? turn->ended : to->late_until_us;
+    }
+}
+
+static const char *tally_words(excerpt *s, const sim_service_client *c, const tally *of,
+                               uint64_t end_us)
+{
+    sim_arena *a = &s->arena;
+    const char *outcomes = "";
+    for (size_t i = 0; i <= OUTCOMES_NAMED && of->counts[i]; i++) {
+        const char *count = of->counts[i] < of->n ? words_number(a, of->counts[i]) : "all";
+        outcomes = of->n == 1
+                       ? of->outcomes[i]
+                       : listed(a, outcomes, words_join(a, count, " ", of->outcomes[i], NULL));
+    }
+    if (of->late && of->late_until_us - end_us >= LATE_US)
+        outcomes =
+            words_join(a, outcomes, " (", of->late < of->n ? words_number(a, of->late) : "",
+                       of->late < of->n ? " " : "", "answered later, by ",
+                       seconds_words(a, of->late_until_us), ")", NULL);
+    return words_join(a, c->name, *c->name ? ": " : "",
+                      count_words(a, of->n, c->reads ? "more read" : "more write"), ", ",
+                      period_words(a, of->first->due, of->last->due), ": ", outcomes, NULL);
+}
+
+/* ---- the nodes ---- */
+
+typedef struct traffic {
+    uint64_t messages, lost, refusals, chunks, snapshots, outages;
+    sim_set missed, catching_up; /* missed: the receivers of the lost messages */
+    uint64_t end_us;
+} traffic;
+
+static traffic traffic_of(const moment *band)
+{
+    traffic sum = {0};
+    for (const moment *m = band->fold.routine; m; m = m->next_folded) {
+        sum.end_us = m->at_us;
+        for (const load_turn *x = m->load.turns; x; x = x->next)
+            sum.outages += x->ends_outage;
+        sum.catching_up |= m->load.catches_up ? sim_one(m->head.node) : 0;
+        for (const effect *x = m->effects; x; x = x->next)
+            sum.snapshots += x->e->kind == SIM_EVENT_SNAPSHOT;
+        if (!m->received)
+            continue;
+        const trace_event *send = m->received->send;
+        sum.messages++;
+        if (m->kind == MOMENT_LOSS) {
+            sum.lost++;
+            sum.missed |= sim_one(message_to(m->received));
+        } else {
+            sum.refusals += message_is_refusal(send);
+            sum.chunks += message_look(send) == LOOK_SNAPSHOT && !message_is_answer(send);
+        }
+    }
+    return sum;
+}
+
+/* "n3 gets missed entries, 12 messages to n1 lost", or "". */
+static const char *traffic_words(excerpt *s, const traffic *of)
+{
+    sim_arena *a = &s->arena;
+    const char *words = "";
+    if (of->catching_up)
+        words = words_join(a, trace_servers_words(a, s->t, of->catching_up),
+                           sim_count(of->catching_up) > 1 ? " get" : " gets", " missed entries",
+                           NULL);
+    if (of->outages)
+        words = listed(a, words, count_words(a, of->outages, "more outage"));
+    if (of->lost)
+        words =
+            listed(a, words,
+                   words_join(a, count_words(a, of->lost, "message"),
+                              sim_count(of->missed) > 2
+                                  ? ""
+                                  : words_join(a, " to ",
+                                               trace_servers_words(a, s->t, of->missed), NULL),
+                              " lost", NULL));
+    if (of->refusals)
+        words = listed(a, words, count_words(a, of->refusals, "refused append"));
+    if (of->chunks)
+        words = listed(a, words, count_words(a, of->chunks, "snapshot chunk"));
+    if (of->snapshots)
+        words = listed(a, words, count_words(a, of->snapshots, "more snapshot"));
+    return words;
+}
+
+void routine_words(excerpt *s, moment *band)
+{
+    sim_arena *a = &s->arena;
+    const traffic sum = traffic_of(band);
+    tally *tallies = sim_arena_take(a, s->outages.service->clients_n * sizeof *tallies);
+    for (const moment *m = band->fold.routine; m; m = m->next_folded)
+        for (const load_turn *x = m->load.turns; x; x = x->next)
+            count_turn(s, &tallies[x->client - s->outages.service->clients], x->turn,
+                       sum.end_us);
+    for (size_t i = 0; i < s->outages.service->clients_n; i++)
+        if (tallies[i].n)
+            moment_add_text(
+                s, band, tallies[i].served ? LOOK_CLIENT : LOOK_TROUBLE, NULL,
+                tally_words(s, &s->outages.service->clients[i], &tallies[i], sum.end_us));
+    if (!band->text)
+        moment_add_text(s, band, LOOK_DIM, NULL,
+                        words_join(a,
+                                   sum.messages ? count_words(a, sum.messages, "more message")
+                                                : "no message arrives",
+                                   ", ", period_words(a, band->fold.routine->at_us, sum.end_us),
+                                   NULL));
+    const char *rest = traffic_words(s, &sum);
+    const char *commit = band->fold.last
+                             ? words_join(a, "commit ", words_number(a, band->fold.first - 1),
+                                          " to ", words_number(a, band->fold.last), NULL)
+                             : "";
+    if (band->text->next)
+        rest = listed(a, commit, rest);
+    else
+        band->text->text = listed(a, band->text->text, commit);
+    if (*rest)
+        moment_add_text(s, band, LOOK_DIM, NULL, rest);
+}
