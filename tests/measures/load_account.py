@@ -85,7 +85,7 @@ def add_successes(clients, events):
             success = Success(e["at_us"], e["seq"], asked[e["id"]], terms[e["node"]])
             clients[""].successes.append(success)
         elif e["kind"] == "client" and e["outcome"] == "served":
-            success = Success(e["at_us"], e["seq"], e["began_us"], terms.get(e["server"], 0))
+            success = Success(e["at_us"], e["seq"], e["began_us"], terms.get(e["to"], 0))
             clients[e["name"]].successes.append(success)
 
 

@@ -28,7 +28,7 @@ SIDES = ('cluster 5; elect n1; load alice "add 1" every 100ms timeout 2s; '
 ])
 def test_what_the_client_sees(t, lines, seen):
     run(t, f"cluster 3; preset elected n2; {lines}; advance 59ms").expect(0)
-    assert ", ".join(f"{e['outcome']} {e['server']}" for e in events_of(t, "client")) == seen
+    assert ", ".join(f"{e['outcome']} {e['to']}" for e in events_of(t, "client")) == seen
 
 
 def test_a_late_success_takes_effect_once_and_serves_nobody(t):

@@ -62,7 +62,7 @@ def check_conduct(nodes, events):
             load = [x for x in loads[e["name"]] if x["at_us"] <= e["began_us"]][-1]
             servers = load["on"].split() if "on" in load else nodes
             asked = attempts.pop(e["name"], [])
-            first = asked[0]["node"] if asked else e["server"]
+            first = asked[0]["node"] if asked else e["to"]
             home = load["site"] if load.get("site") in servers else servers[0]
             assert first == next_server.get(load["seq"], home)
             assert e["began_us"] >= ended.get(e["name"], 0)

@@ -93,7 +93,7 @@ const trace_shorthand_row trace_shorthand[SIM_EVENT_COUNT] = {
         AS(thread.place), AS(thread.function), AS(thread.thread)),
     ROW(LOSS, "loss: {words}[, with the acknowledged {commands}]",
         "an operator gives up committed entries", GIVEN_UP, AS(loss.commands)),
-    ROW(CLIENT, "client {name}: {outcome}, asked {server}[ as " TRACE_REQUEST_SIGN "{id}]",
+    ROW(CLIENT, "client {name}: {outcome}, asked {to}[ as " TRACE_REQUEST_SIGN "{id}]",
         "a request of a named load ends, or is lost on the way", AS(client.name),
         AS(client.outcome), AS(client.server), AS(client.id)),
 };

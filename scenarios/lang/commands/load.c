@@ -213,10 +213,10 @@ const scenario_command_info lang_load_commands[] = {
          "Without a name, it is an ideal client. Each write goes to every node that NODES "
          "means at this line, or else to the leader with the highest term. Without a leader, "
          "that write is unserved. With a name, it is a real client, which has one request "
-         "under way at a time. It stays with the server that served it, and follows "
+         "under way at a time. It stays with the node that served it, and follows "
          "redirects. After a refusal or its timeout (1s by default), it waits for its next "
-         "interval, and tries the server after the one at which that request began. `to` "
-         "limits the servers that it tries by itself. `at` puts it at a node's site, where it "
+         "interval, and tries the node after the one at which that request began. `to` "
+         "limits the nodes that it tries by itself. `at` puts it at a node's site, where it "
          "begins, and shares the cuts and latencies of that node's links. A load lasts until "
          "it is turned off, or replaced by one of the same name. `load off` ends all loads. A "
          "scenario can have 16 names. See `outage`, and `wavetank run --measure`.",
