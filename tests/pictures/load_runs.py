@@ -76,6 +76,6 @@ def random_scenario(seed):
             ]
         )
         for step in steps:
-            lines += [f'section "{i}: {step}"'] * (draw.random() < 0.15)
+            lines += [f'section "{i}: {step.split()[0]}"'] * (draw.random() < 0.15)
             lines += [step, f"advance {draw.choice([93, 600, 1200])}ms"]
     return "\n".join(lines) + "\n"

@@ -17,7 +17,7 @@ from test_folded_labels import FAULTS, Run, fold_claims
 
 FIRST_SEED, LAST_SEED = map(int, os.environ.get("LOAD_SEEDS", "1..12").split(".."))
 TRACE = "out/json/a.trace.jsonl"
-OUTCOME = r'ok|unanswered|redirected|timed out|found the node down|told "[^"]+"'
+OUTCOME = r'ok|unanswered|still under way|redirected|timed out|found the node down|told "[^"]+"'
 REQUESTS = re.compile(
     r"(?:(\w+): )?(\d+) more (write|read)s?, ([\d.]+) s(?: to ([\d.]+) s)?: "
     rf"((?:(?:, )?(?:all |\d+ )?(?:{OUTCOME}))+)"
@@ -61,6 +61,7 @@ def requests_of(run):
 
 def kind_of(outcome):
     """The nodes may refuse one write for different reasons."""
+    outcome = outcome.replace("still under way", "unanswered")
     return "refused" if outcome.startswith(("told", "redirected")) else outcome
 
 
@@ -173,6 +174,18 @@ def test_the_outages_of_a_lossy_link_are_counted(t):
     )
     pages = draw(t, text)
     assert len(pages) <= 2 and "more outages" in " ".join(pages)
+
+
+def test_a_leader_that_goes_on_after_a_pause_does_not_send_a_tangle(t):
+    draw(t, CRASH.replace("crash", "pause").replace("restart", "resume"), "--mermaid")
+    after = t.read("out/mermaid/a_1.mmd").split("goes on")[1]
+    assert after.count("AppendEntries T1") == 2 and "removes" in after
+
+
+def test_overlapping_writes_share_a_band_and_the_last_are_no_failures(t):
+    text = CRASH.replace("elect", "option latency 20ms\nelect").split("crash", maxsplit=1)[0]
+    (page,) = draw(t, text)
+    assert re.search(r"49 more writes, [^:]*: 4\d ok, \d still under way", page)
 
 
 def test_all_formats_have_the_same_bands(t):

@@ -155,7 +155,8 @@ static void put_band(writer *w, const statement *x)
         [MOMENT_CLIENTS] = "#DDF4F5"};
     const bool has_heading = look_is_strong(x->look) && x->band != MOMENT_FOLD;
     begin_note(w, false, x->band == MOMENT_NOTE || x->band == MOMENT_PASSED ? "note" : "rnote",
-               0, w->s->columns_n - 1, band_fills[x->band]);
+               0, w->s->columns_n - 1,
+               x->band == MOMENT_FOLD && fills[x->look] ? fills[x->look] : band_fills[x->band]);
     sim_text_put(w->out, !has_heading              ? ""
                          : x->look == LOOK_TROUBLE ? "<b><color:" RED ">"
                                                    : "<b>");

@@ -27,3 +27,12 @@ void trace_service_free(sim_service *s)
     if (s)
         sim_pool_free(s->pool);
 }
+
+size_t trace_first_under_way(const sim_service_client *c)
+{
+    size_t first = c->turns_n;
+    while (first && !(c->gaps_n && c->gaps[c->gaps_n - 1].is_incomplete) &&
+           c->turns[first - 1].fate == SIM_TURN_UNDER_WAY)
+        first--;
+    return first;
+}

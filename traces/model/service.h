@@ -9,4 +9,7 @@
 sim_service *trace_service_new(const trace *t, uint64_t up_to_seq);
 void trace_service_free(sim_service *s);
 
+/* From this turn on, one without an answer is simply under way at the end of the run. */
+size_t trace_first_under_way(const sim_service_client *c);
+
 #endif

@@ -28,6 +28,13 @@ typedef struct listed_line { /* an expectation or a setting, with its repeats */
     uint32_t count;
 } listed_line;
 
+/* Under load, the repair of a disk divides two bands, so it must be seen too. */
+static bool is_setting(const excerpt *s, const trace_event *e)
+{
+    return script_is_setting(e) || (s->outages.service && e->kind == SIM_EVENT_COMMAND &&
+                                    e->seq < s->last && trace_disk_op(e + 1) == SIM_DISK_OP_OK);
+}
+
 /* A folded loop passes the same lines many times. Each is listed once, with its count. */
 static void count_line(excerpt *s, listed_line **list, listed_line **last, const trace_event *e)
 {
@@ -84,7 +91,7 @@ static void add_lines(excerpt *s, moment_list *out, uint64_t first, uint64_t las
     for (uint64_t seq = first; seq <= last; seq++) {
         const trace_event *e = &s->t->events[seq - 1];
         if (e->kind == SIM_EVENT_EXPECT ? e->as->expect.passed
-                                        : !has_margin && script_is_setting(e))
+                                        : !has_margin && is_setting(s, e))
             count_line(s, &lines, &end, e);
     }
     moment *band = NULL;

@@ -68,12 +68,22 @@ static bool begins_stage(const trace_event *e)
            (e->kind == SIM_EVENT_ROLE && e->as->role.to == SIM_LEADER);
 }
 
+/* It was committed before the stage began, and before the message was sent. */
+static bool appends_missed_entry(const excerpt *s, const moment *m, const trace_event *e,
+                                 uint64_t began)
+{
+    if (e->kind != SIM_EVENT_APPEND || !e->as->append.n || !m->received)
+        return false;
+    const sim_entry_id first = {e->as->append.index, e->as->append.entries[0].term};
+    const uint64_t sent = m->received->send->seq;
+    return trace_commits_have(&s->commits, first, sent < began ? sent : began);
+}
+
 /* Also finds the moments that catch up, and where each message is answered. */
 static void find_stages(excerpt *s)
 {
     uint32_t stage = 1;
     uint64_t began = s->first;
-    size_t commits_n = 0; /* before the stage */
     for (uint64_t seq = s->first; seq <= s->last; seq++) {
         const trace_event *e = event_at(s, seq);
         moment *m = moments_of(&s->index, seq);
@@ -81,15 +91,11 @@ static void find_stages(excerpt *s)
             stage++;
             began = seq;
         }
-        while (commits_n < s->commits.n && s->commits.at[commits_n].seq < began)
-            commits_n++;
         if (!m)
             continue;
         if (m->seq == seq || e->kind == SIM_EVENT_ROLE)
             m->load.stage = stage;
-        m->load.catches_up |= e->kind == SIM_EVENT_APPEND && e->as->append.n && commits_n &&
-                              e->as->append.index <= s->commits.at[commits_n - 1].last &&
-                              m->received && m->received->send->seq > began;
+        m->load.catches_up |= appends_missed_entry(s, m, e, began);
         const trace_event *asked = e->kind == SIM_EVENT_SEND && message_is_answer(e)
                                        ? trace_model_request(s->model, e)
                                        : NULL;
@@ -143,13 +149,18 @@ static void draw_exchange(const excerpt *s, moment *m, load_part part)
     draw(asked ? moments_of(&s->index, asked->seq) : NULL, part);
 }
 
-/* The same, and the exchanges that the moment begins. */
+/* The same, and the first exchange that the moment begins with each node.  A leader that goes
+ * on after a pause may begin hundreds. */
 static void draw_with_sends(const excerpt *s, moment *m, load_part part)
 {
     draw_exchange(s, m, part);
-    for (message *x = m ? m->sent : NULL; x; x = x->next_sent)
-        if (!message_is_answer(x->send) && draw_arrival(x, part))
-            draw_answer(x->to, part);
+    message *first[SIM_NODES_MAX + 1] = {0};
+    for (message *x = m ? m->sent : NULL; x; x = x->next_sent) /* newest first */
+        if (!message_is_answer(x->send))
+            first[message_to(x)] = x;
+    for (uint32_t id = 1; id <= s->t->header.nodes_n; id++)
+        if (first[id] && draw_arrival(first[id], part))
+            draw_answer(first[id]->to, part);
 }
 
 /* One attempt and its answer.  In full, it also has the copies of its entry between the two. */
@@ -261,6 +272,10 @@ static void draw_examples(excerpt *s)
     uint64_t busy_until_us = 0;
     for (size_t i = 0; i < s->moments.n; i++) {
         moment *m = s->moments.at[i];
+        if (m->head.first->kind == SIM_EVENT_REQUEST && !excerpt_load_of(s, m->head.first)) {
+            busy_stage = m->load.stage;
+            busy_until_us = m->at_us;
+        }
         for (load_turn *x = m->load.turns; x; x = x->next) {
             examples *seen = &all[x->client - service->clients];
             const uint64_t answer = x->turn->answer;

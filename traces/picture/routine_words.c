@@ -3,6 +3,8 @@
  * A request counts for the band in which it begins, with the outcome that it has in the end. */
 #include "traces/picture/routine.h"
 
+#include "traces/model/service.h"
+
 enum {
     OUTCOMES_NAMED = 4,
     LATE_US = 100000, /* answers that follow a band more closely are not worth a remark */
@@ -74,15 +76,19 @@ const char *routine_unasked_words(excerpt *s, const sim_turn *turn)
 
 typedef struct tally {
     const sim_turn *first, *last;
+    const sim_turn *under_way; /* from this one on */
     uint64_t n, served;
     uint64_t late, late_until_us; /* answered after the band's last moment */
     const char *outcomes[OUTCOMES_NAMED + 1];
     uint64_t counts[OUTCOMES_NAMED + 1];
 } tally;
 
-static void count_turn(excerpt *s, tally *to, const sim_turn *turn, uint64_t end_us)
+static void count_turn(excerpt *s, tally *to, const load_turn *x, uint64_t end_us)
 {
-    const char *outcome = routine_outcome(s, turn);
+    const sim_turn *turn = x->turn;
+    if (!to->n)
+        to->under_way = x->client->turns + trace_first_under_way(x->client);
+    const char *outcome = turn >= to->under_way ? "still under way" : routine_outcome(s, turn);
     size_t i = 0;
     while (i < OUTCOMES_NAMED && to->counts[i] && strcmp(to->outcomes[i], outcome) != 0)
         i++;
@@ -108,11 +114,10 @@ static const char *tally_words(excerpt *s, const sim_service_client *c, const ta
                        ? of->outcomes[i]
                        : listed(a, outcomes, words_join(a, count, " ", of->outcomes[i], NULL));
     }
+    const char *late = of->late < of->n || of->counts[1] ? words_number(a, of->late) : "";
     if (of->late && of->late_until_us - end_us >= LATE_US)
-        outcomes =
-            words_join(a, outcomes, " (", of->late < of->n ? words_number(a, of->late) : "",
-                       of->late < of->n ? " " : "", "answered later, by ",
-                       seconds_words(a, of->late_until_us), ")", NULL);
+        outcomes = words_join(a, outcomes, " (", late, *late ? " " : "", "answered later, by ",
+                              seconds_words(a, of->late_until_us), ")", NULL);
     return words_join(a, c->name, *c->name ? ": " : "",
                       count_words(a, of->n, c->reads ? "more read" : "more write"), ", ",
                       period_words(a, of->first->due, of->last->due), ": ", outcomes, NULL);
@@ -187,8 +192,7 @@ void routine_words(excerpt *s, moment *band)
     tally *tallies = sim_arena_take(a, s->outages.service->clients_n * sizeof *tallies);
     for (const moment *m = band->fold.routine; m; m = m->next_folded)
         for (const load_turn *x = m->load.turns; x; x = x->next)
-            count_turn(s, &tallies[x->client - s->outages.service->clients], x->turn,
-                       sum.end_us);
+            count_turn(s, &tallies[x->client - s->outages.service->clients], x, sum.end_us);
     for (size_t i = 0; i < s->outages.service->clients_n; i++)
         if (tallies[i].n)
             moment_add_text(

@@ -2,6 +2,7 @@
 #include "traces/picture/timeline_loads.h"
 
 #include "traces/model/fault_history.h"
+#include "traces/model/service.h"
 
 enum {
     COLUMN = 3,           /* pixels whose latencies share a stroke */
@@ -124,21 +125,11 @@ static void draw_latencies(load_lanes *l, const sim_service_client *c, int32_t t
 
 /* ---- failures ---- */
 
-/* From this turn on, one without an answer is simply under way at the end of the run. */
-static size_t first_under_way(const sim_service_client *c)
-{
-    size_t first = c->turns_n;
-    while (first && !(c->gaps_n && c->gaps[c->gaps_n - 1].is_incomplete) &&
-           c->turns[first - 1].fate == SIM_TURN_UNDER_WAY)
-        first--;
-    return first;
-}
-
 static void draw_failures(load_lanes *l, const sim_service_client *c, int32_t y)
 {
     sim_text path = {0};
     int32_t free_from = 0;
-    for (size_t i = 0, end = first_under_way(c); i < end; i++) {
+    for (size_t i = 0, end = trace_first_under_way(c); i < end; i++) {
         const sim_turn *turn = &c->turns[i];
         const bool is_series =
             turn->fate == SIM_TURN_NO_LEADER || turn->fate == SIM_TURN_SKIPPED;
