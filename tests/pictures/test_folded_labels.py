@@ -264,6 +264,8 @@ def fold_claims(run, words, events):
     """Each claim has a name, what the label says, and what the events say."""
     if events[0]["kind"] in ("note", "expect", "violation"):
         return
+    if re.search(r"\d+ more (write|read|message)", words):
+        return  # the bands of a load have their claims in test_load_bands.py
     if found := re.fullmatch(r"(cut|healed) (.*?)(; still cut .*)?", words):
         links = [e["links"].replace("<->", "↔").replace("->", "→") for e in events]
         yield "kind of links", found[1] == "cut", events[0]["kind"] == "partition"

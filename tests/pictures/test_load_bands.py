@@ -8,7 +8,7 @@ from collections import Counter, defaultdict
 from pathlib import Path
 
 import pytest
-from harness import check_none
+from harness import check_none, needs_bugs
 from hosted_library import built_engine
 from label_claims import of_kind
 from load_runs import CLIENTS, CRASH, CUT_OFF, RETURNS, random_scenario
@@ -138,6 +138,7 @@ def test_the_bands_of_random_runs_are_true(t):
         path = t.write("a.scenario", random_scenario(seed))
         t.wavetank("run", "-q", "--html", path, env={"PATH": t.folder}).expect(0)  # without gzip
         run = Run(Path(t.path(TRACE)), Path(t.path("out/html/a.html")), is_plain=False)
+        assert run.data["timeline"]
         for (claim, said, true), words in claims_of(run):
             checked[claim] += 1
             if said != true:
@@ -186,6 +187,19 @@ def test_overlapping_writes_share_a_band_and_the_last_are_no_failures(t):
     text = CRASH.replace("elect", "option latency 20ms\nelect").split("crash", maxsplit=1)[0]
     (page,) = draw(t, text)
     assert re.search(r"49 more writes, [^:]*: 4\d ok, \d still under way", page)
+
+
+def test_the_stale_read_of_a_steady_reader_is_drawn(t):
+    needs_bugs(t)
+    text = CRASH.replace("crash n1", 'load carol read "get" every 20ms at n1\nisolate n1')
+    pages = draw(t, text, "--bug", "read_unconfirmed", code=1)
+    assert re.search("more reads.*commits 51–52.*carol told: 50.*Violated", " ".join(pages))
+
+
+def test_a_loop_under_load_keeps_the_count_of_its_lines(t):
+    loop = 'repeat 20\nread n1 "get"\nadvance 33ms\nend\n'
+    (page,) = draw(t, CRASH.split("advance", maxsplit=1)[0] + loop)
+    assert sum(int(n or 1) for n in re.findall(r"(?:(\d+)× )?advance 33ms", page)) == 20
 
 
 def test_all_formats_have_the_same_bands(t):

@@ -199,11 +199,13 @@ static void draw_panel(plot *g, measure_key key, panel p)
     sim_text name = {0};
     measure_key_put(key, &name);
     svg_text(&g->sheet.body, "b", p.x, p.y - (5 * PX), SVG_START, name.at);
+    const int32_t room = p.width - words_width(name.at, 11, true);
+    const char *scale = words_width("log scale", 10, false) <= room ? "log scale" : "log";
     const char *remark =
         words_join(&g->arena, has_incomplete ? "some incomplete" : "",
-                   has_incomplete && p.low ? "; " : "", p.low ? "log scale" : "", NULL);
+                   has_incomplete && p.low ? "; " : "", p.low ? scale : "", NULL);
     svg_text(&g->sheet.body, "d", p.x + p.width, p.y - (5 * PX), SVG_END,
-             words_cut(&g->arena, remark, p.width - words_width(name.at, 11, true), 10, false));
+             words_cut(&g->arena, remark, room, 10, false));
     for (size_t i = 0; i < n; i++)
         if (samples[i].all_n)
             draw_curve(g, &p, i, &samples[i]);

@@ -7,6 +7,7 @@
 
 #include "sim/base/memory.h"
 
+#include <assert.h>
 #include <stdlib.h>
 
 enum { LONG_STRETCH = 24 }; /* messages and requests */
@@ -93,6 +94,7 @@ static void add_bands_of_group(excerpt *s, stretch *first, const stretch *end, b
 static void fill_band(excerpt *s, const stretch *x)
 {
     moment *band = x->band;
+    assert(band); /* the last group always has one */
     for (size_t i = x->end; i-- > x->first;) {
         moment *m = s->moments.at[i];
         if (!is_routine(m))
@@ -199,8 +201,8 @@ void routine_fold(excerpt *s)
 {
     add_bands(s);
     moment_list out = {0};
-    moment waiting = {0};        /* has the lines of the script that have no row yet */
-    const moment *lowest = NULL; /* of the rows so far */
+    moment waiting = {0};  /* has the lines of the script that have no row yet */
+    moment *lowest = NULL; /* of the rows so far */
     for (size_t i = 0; i < s->moments.n; i++) {
         moment *m = s->moments.at[i];
         moment *row = m->shown_in ? m->shown_in : m;
@@ -216,7 +218,7 @@ void routine_fold(excerpt *s)
             drop_routine_sends(m);
             continue;
         }
-        fold_add_script(row == lowest ? row : &waiting, m);
+        fold_add_script(lowest && lowest->kind == MOMENT_FOLD ? lowest : &waiting, m);
         keep_state(s, m);
         moment *sender = split_off_sends(s, m);
         if (sender)

@@ -5,6 +5,8 @@
 
 #include "traces/model/service.h"
 
+#include <assert.h>
+
 enum {
     OUTCOMES_NAMED = 4,
     LATE_US = 100000, /* answers that follow a band more closely are not worth a remark */
@@ -77,7 +79,7 @@ const char *routine_unasked_words(excerpt *s, const sim_turn *turn)
 typedef struct tally {
     const sim_turn *first, *last;
     const sim_turn *under_way; /* from this one on */
-    uint64_t n, served;
+    uint64_t n, failed;
     uint64_t late, late_until_us; /* answered after the band's last moment */
     const char *outcomes[OUTCOMES_NAMED + 1];
     uint64_t counts[OUTCOMES_NAMED + 1];
@@ -96,7 +98,7 @@ static void count_turn(excerpt *s, tally *to, const load_turn *x, uint64_t end_u
     to->counts[i]++;
     to->first = to->n++ ? to->first : turn;
     to->last = turn;
-    to->served += turn->fate == SIM_TURN_SERVED;
+    to->failed += turn->fate != SIM_TURN_SERVED && turn < to->under_way;
     if (turn->answer && turn->ended > end_us) {
         to->late++;
         to->late_until_us = turn->ended > to->late_until_us ? turn->ended : to->late_until_us;
@@ -188,6 +190,7 @@ static const char *traffic_words(excerpt *s, const traffic *of)
 void routine_words(excerpt *s, moment *band)
 {
     sim_arena *a = &s->arena;
+    assert(band->fold.routine);
     const traffic sum = traffic_of(band);
     tally *tallies = sim_arena_take(a, s->outages.service->clients_n * sizeof *tallies);
     for (const moment *m = band->fold.routine; m; m = m->next_folded)
@@ -196,7 +199,7 @@ void routine_words(excerpt *s, moment *band)
     for (size_t i = 0; i < s->outages.service->clients_n; i++)
         if (tallies[i].n)
             moment_add_text(
-                s, band, tallies[i].served ? LOOK_CLIENT : LOOK_TROUBLE, NULL,
+                s, band, tallies[i].failed < tallies[i].n ? LOOK_CLIENT : LOOK_TROUBLE, NULL,
                 tally_words(s, &s->outages.service->clients[i], &tallies[i], sum.end_us));
     if (!band->text)
         moment_add_text(s, band, LOOK_DIM, NULL,
