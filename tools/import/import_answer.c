@@ -8,6 +8,7 @@
 #include "traces/model/origin.h"
 
 #include <assert.h>
+#include <inttypes.h>
 #include <stdlib.h>
 
 enum { PATTERNS_SHOWN = 5, MEMBERS_SHOWN = 5, AFTERMATH_MAX = 8 };
@@ -129,6 +130,29 @@ static patterns find_patterns(const import_summary *s)
 
 /* ---- the first lines ---- */
 
+/* A server has voted for this leader in its term, before any line shows it in office. */
+static bool shows_vote_for(const trace *t, const trace_leadership *l)
+{
+    for (const trace_event *e = t->events; e < l->began; e++)
+        if (e->kind == SIM_EVENT_VOTE && e->section == l->began->section && l->term &&
+            e->as->vote.candidate == l->leader && e->as->vote.term == l->term)
+            return true;
+    return false;
+}
+
+/* Returns the event of the earlier line. */
+static const trace_event *put_conflict(const import_summary *s, sim_text *out)
+{
+    const sim_check_finding *c = &s->conflict;
+    const trace_event *one = &s->t->events[c->one_seq - 1];
+    sim_text_format(out, "Two lines contradict %s: %s, and %s.\nFirst line",
+                    c->invariant, c->one, c->other);
+    import_put_citation(s->t, one, out);
+    sim_text_put(out, "Second line");
+    import_put_citation(s->t, &s->t->events[c->other_seq - 1], out);
+    return one;
+}
+
 static void put_changes(const import_summary *s, sim_text *out)
 {
     const trace_leader_history *h = &s->history;
@@ -146,6 +170,11 @@ static void put_changes(const import_summary *s, sim_text *out)
         import_put_times(certain ? certain : doubtful, out);
     } else if (h->leaderships_n && trace_was_elected(h->leaderships)) {
         sim_text_put(out, "These logs show a leader's election, and no later change of leader");
+    } else if (h->leaderships_n && shows_vote_for(s->t, h->leaderships)) {
+        sim_text_format(out,
+                        "These logs show that %s was elected in term %" PRIu64
+                        ", and no later change of leader",
+                        s->t->names[h->leaderships->leader], h->leaderships->term);
     } else if (!h->leaderships_n && (s->result->mixtures_n || !s->why.lines_n)) {
         sim_text_put(out, "These logs do not show who leads");
     } else {
@@ -404,6 +433,11 @@ static void put_mixture(const trace *t, const log_mixture *mixture, sim_text *ou
 void import_put_answer(const import_summary *s, import_gaps gaps, sim_text *out)
 {
     patterns found = find_patterns(s);
+    const trace_event *conflict = s->conflict.invariant ? put_conflict(s, out) : NULL;
+    /* A guess about the end of a leadership assumes that its term had no second leader. */
+    if (found.n && !found.at[0].proven && found.at[0].example->ended &&
+        found.at[0].example->ended->began == conflict)
+        found.n = 0;
     const trace_diagnosis *first = found.n ? found.at[0].example : NULL;
     const trace_leadership *loss = loss_with_coincidence(s, first);
     const bool lacks_leader = s->why.lines_n || !s->history.leaderships_n;
@@ -435,6 +469,9 @@ void import_put_answer(const import_summary *s, import_gaps gaps, sim_text *out)
             out,
             "Look at the voters that %s is configured with, and whether it has joined them.\n",
             complaint->node);
+    else if (conflict && !first)
+        sim_text_put(out, "Look at whether these logs are from one cluster, and whether a "
+                          "server has lost its data or was given other members.\n");
     else if (first || s->why.lines_n)
         put_next_step(s, first, out);
     else if (!s->result->tally.used && !s->result->mixtures_n)

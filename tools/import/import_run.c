@@ -6,7 +6,6 @@
 #include "tools/io/fit.h"
 #include "tools/load.h"
 #include "tools/ticker.h"
-#include "traces/judge.h"
 #include "traces/model/origin.h"
 
 #include <stdio.h>
@@ -160,17 +159,17 @@ static void print_report(const cmd_args *args, log_import *import,
 }
 
 /* A shortened list of leaders would hide a split brain, and no list shows a double vote. */
-static void warn_of_contradiction(log_import *import, const trace *t)
+static void warn_of_contradiction(log_import *import, const import_summary *s)
 {
-    trace_judgement judgement;
-    if (trace_judge(t, &judgement))
+    const trace *t = s->t;
+    if (!s->conflict.invariant)
         return;
     sim_text places = {0};
-    trace_origin_text(t, t->events[judgement.found.one_seq - 1].origin, &places);
+    trace_origin_text(t, t->events[s->conflict.one_seq - 1].origin, &places);
     sim_text_put(&places, " and ");
-    trace_origin_text(t, t->events[judgement.found.other_seq - 1].origin, &places);
+    trace_origin_text(t, t->events[s->conflict.other_seq - 1].origin, &places);
     log_warn(import, "Two lines conflict (%s): %s, and %s. Run `check` for the verdict.",
-             places.at, judgement.found.one, judgement.found.other);
+             places.at, s->conflict.one, s->conflict.other);
     sim_text_free(&places);
 }
 
@@ -190,9 +189,9 @@ static int write_recording(const cmd_args *args, log_import *import, const char 
     trace *t = trace_reader_finish(reader);
     import_summary summary = {0};
     if (t) {
-        warn_of_contradiction(import, t);
         const bool is_for_people = !args->value[IMPORT_JSON] && !args->value[IMPORT_QUIET];
         summary = import_summarize(result, t, is_for_people ? common_folder(t) : NULL);
+        warn_of_contradiction(import, &summary);
         log_import_record_answer(import, summary.answer.at);
     }
     const bool written = files_write(path, FILE_IMPORTED, bytes->at, bytes->len, &failure);

@@ -109,6 +109,9 @@ import_summary import_summarize(const log_result *result, trace *t, const char *
 {
     assert(t->events_n);
     import_summary s = {result, t, .history = trace_leader_history_of(t, t->events_n)};
+    trace_judgement judgement;
+    if (!trace_judge(t, &judgement))
+        s.conflict = judgement.found;
     diagnose(&s);
     count_topics(&s);
     import_find_unexplained(&s);

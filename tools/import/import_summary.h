@@ -3,6 +3,7 @@
 #define TOOLS_IMPORT_IMPORT_SUMMARY_H
 #include "traces/diagnosis/diagnoses.h"
 #include "traces/import/log_import.h"
+#include "traces/judge.h"
 #include "traces/model/logged_obstacles.h"
 #include "traces/waiting/waiting.h"
 
@@ -42,6 +43,7 @@ typedef struct import_summary {
     size_t unexplained_n;
     import_incident *incidents; /* in the order of time */
     size_t incidents_n;
+    sim_check_finding conflict; /* of two lines; its invariant is NULL if there is none */
     trace_log_end end;
     trace_waiting why;     /* has no lines if the end is quiet */
     sim_text other_groups; /* a last line for `why` if it omits groups that wait; or empty */
