@@ -26,6 +26,9 @@ CASES = {
     "lost_read_is_repeated_after_a_timeout": """
         cluster 3; preset elected n1; read n2 "get" as r; drop n2 -> n1 ReadIndex
         never r ok within 290ms; await r ok within 100ms; expect all term 1""",
+    "removed_leader_has_no_full_log": """
+        cluster 3; elect n1; remove n1 as gone; settle; expect gone ok; propose n1 "add 1" as late
+        expect not late refused log_full; expect not late pending; expect not late ok""",
     "heartbeat_is_an_append": """
         cluster 3; elect n1; heartbeat n1; deliver n1 -> n2 AppendEntries
         deliver n2 -> n1 AppendEntriesReply""",

@@ -311,6 +311,9 @@ func (s *server) refusal() error {
 	if s.raft.BasicStatus().LeadTransferee != raft.None {
 		return wavetank.Transferring
 	}
+	if _, isMember := s.raft.Status().Progress[s.id]; !isMember {
+		return wavetank.NotLeader // it has applied its own removal, and drops all proposals
+	}
 	s.checkDropped()
 	return wavetank.LogFull
 }
