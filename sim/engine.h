@@ -123,7 +123,15 @@ typedef struct sim_start_details {
     sim_folder *handle;
     /* A sync of the open file `fd` has failed. */
     void (*sync_failed)(sim_folder *handle, int fd);
+    bool has_tcp; /* the run has `option network tcp`, so only call_failed() ends a call early */
 } sim_start_details;
+
+/* The call that a message belongs to (docs/tcp.md). */
+typedef struct sim_call {
+    uint64_t number;   /* the caller never uses it twice, even after a restart; 0: no call */
+    bool is_reply;
+    bool is_pipelined; /* it shares a connection with the open pipelined calls to that node */
+} sim_call;
 
 /* What force_config() is asked for, and what it has made of a disk (docs/recovery.md). */
 typedef struct sim_forcing {
@@ -549,6 +557,11 @@ typedef struct sim_engine {
     /* SIM_CAN_OWN_FILES holds only in runs with this one of its modes.  NULL: in all. */
     const char *own_files_mode;
     const struct sim_folders *folders; /* Wavetank provides it for a plug-in */
+    /* For a library that makes calls, which get pooled connections with `option network tcp`.  An
+     * engine has both functions, or neither.  The second is an input: the connection of a call
+     * is reset, or its time is over. */
+    sim_call (*message_call)(const sim_message *m);
+    void (*call_failed)(void *self, sim_us now, uint64_t number);
 } sim_engine;
 
 extern const sim_engine sim_engine_native;

@@ -44,10 +44,22 @@ enum {
     SIM_MEASURED_TIMER_BY_HAND = 1 << 5,
     SIM_MEASURED_HURRIED_SYNCS = 1 << 6, /* on a disk that is not instant */
     SIM_MEASURED_ASYNC_WRITES = 1 << 7,  /* on a stalled disk, although a mode would wait */
+    SIM_MEASURED_WITHOUT_TCP = 1 << 8,   /* although a cut was healed, or a link was lossy */
+    SIM_MEASURED_LOSS = 1 << 9,
+    SIM_MEASURED_UNPOOLED_CALLS = 1 << 10, /* with TCP, on an engine with threads */
+    SIM_MEASURED_NO_PRE_VOTE = 1 << 11,
+    SIM_MEASURED_NO_CHECK_QUORUM = 1 << 12,
+    SIM_MEASURED_NO_GUARDS = 1 << 13, /* in the place of the last two together */
+    /* The load without a name has written only to followers, which have redirected it. */
+    SIM_MEASURED_REDIRECTS = 1 << 14,
+    SIM_MEASURED_COULD_FORWARD = 1 << 15, /* the same, although a mode would forward them */
+    SIM_MEASURED_PAST_VIOLATION = 1 << 16,
 };
 
 /* In this mode of an engine, a node does nothing else until its write is durable. */
 #define SIM_MODE_OF_WAITING_WRITES "advance"
+/* In this one, a follower passes a write on to its leader. */
+#define SIM_MODE_OF_FORWARDING "forwarding"
 
 enum { SIM_LOAD_NAME_BYTES = 32 };
 
@@ -57,8 +69,8 @@ typedef struct sim_measure_value {
     uint32_t line; /* of an `await`; else 0 */
     uint8_t kind;  /* a sim_measure_kind */
     bool is_lower_bound;
-    uint8_t circumstances;            /* SIM_MEASURED_ bits of its run */
-    bool has_failed;                  /* that run */
+    bool has_failed;                  /* its run */
+    uint32_t circumstances;           /* SIM_MEASURED_ bits of that run */
     char client[SIM_LOAD_NAME_BYTES]; /* the name of a load; "" for all loads together */
 } sim_measure_value;
 

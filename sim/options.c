@@ -14,6 +14,7 @@ typedef enum option_kind {
     TOGGLE,
     TOGGLE3,
     WORDS,
+    NETWORK,
     KINDS
 } option_kind;
 
@@ -25,6 +26,7 @@ static const char *const kind_expects[KINDS] = {
     [PPM] = "expected a ratio such as 5%, 0.5% or 1/200",
     [TOGGLE] = "expected on or off",
     [TOGGLE3] = "expected on, off or auto",
+    [NETWORK] = "expected messages or tcp",
 };
 
 typedef struct option {
@@ -67,6 +69,7 @@ static const sim_need needs[OPTIONS][SIM_AUTO + 1] = {
 #define KIND_PPM      "ratio"
 #define KIND_TOGGLE   "on|off"
 #define KIND_TOGGLE3  "on|off|auto"
+#define KIND_NETWORK  "messages|tcp"
 #define KIND_WORDS    "words"
 #define OPTION(field, kind, standard, value, lowest, highest, help)                            \
     {#field, KIND_##kind, standard, help},
@@ -116,6 +119,12 @@ static bool parse_toggle(const char *s, bool with_auto, uint64_t *out)
     return *out != SIM_AUTO || (with_auto && !strcmp(s, "auto"));
 }
 
+static bool parse_network(const char *s, uint64_t *out)
+{
+    *out = strcmp(s, "tcp") == 0 ? SIM_NETWORK_TCP : SIM_NETWORK_MESSAGES;
+    return *out == SIM_NETWORK_TCP || strcmp(s, "messages") == 0;
+}
+
 static bool value_parse(option_kind kind, const char *s, sim_range *v)
 {
     const size_t len = strlen(s);
@@ -124,6 +133,7 @@ static bool value_parse(option_kind kind, const char *s, sim_range *v)
                       : kind == COUNT    ? sim_parse_u64(s, len, &v->low)
                       : kind == BYTES    ? sim_parse_bytes(s, len, &v->low)
                       : kind == PPM      ? sim_parse_ppm(s, len, &v->low)
+                      : kind == NETWORK  ? parse_network(s, &v->low)
                                          : parse_toggle(s, kind == TOGGLE3, &v->low);
     v->high = kind == RANGE ? v->high : v->low;
     return well;
@@ -164,6 +174,9 @@ static void put_number(sim_text *t, option_kind kind, uint64_t v)
     case TOGGLE:
     case TOGGLE3:
         sim_text_put(t, v == SIM_ON ? "on" : v == SIM_OFF ? "off" : "auto");
+        break;
+    case NETWORK:
+        sim_text_put(t, v == SIM_NETWORK_TCP ? "tcp" : "messages");
         break;
     case WORDS:
     case KINDS:
@@ -275,6 +288,13 @@ sim_need sim_options_beyond(const sim_options *o, const sim_engine *e)
     return SIM_NEEDS_NOTHING;
 }
 
+const char *sim_options_rule_out(const sim_options *o, sim_need need)
+{
+    return need == SIM_NEEDS_UNORDERED && o->network == SIM_NETWORK_TCP
+               ? "with 'option network tcp', a connection never reorders or duplicates messages"
+               : NULL;
+}
+
 const char *sim_option_is_shared(const char *name)
 {
     static const char *const reasons[OPTIONS] = {
@@ -286,6 +306,8 @@ const char *sim_option_is_shared(const char *name)
         [AT_modes] = "all nodes use their library in the same way",
         [AT_advance_limit] = "it limits a command, not a node",
         [AT_keep_unsynced] = "it holds for every crash of a run",
+        [AT_network] = "all nodes are on one network",
+        [AT_reconnect_after] = "both ends of a connection use the same value",
     };
     const option *at = option_named(name);
     return at ? reasons[at - options] : NULL;

@@ -16,10 +16,11 @@ typedef struct sim_range {
 } sim_range;
 
 typedef enum sim_toggle { SIM_OFF, SIM_ON, SIM_AUTO } sim_toggle;
+enum { SIM_NETWORK_MESSAGES, SIM_NETWORK_TCP };
 
 /* field, kind, default as a scenario writes it, and as a value, lowest, highest, help.
  * Kinds: RANGE and DURATION in microseconds, COUNT, BYTES, PPM (a ratio in millionths),
- * TOGGLE (on, off), TOGGLE3 (on, off, auto), WORDS (engine_modes.h). */
+ * TOGGLE (on, off), TOGGLE3 (on, off, auto), WORDS (engine_modes.h), NETWORK (messages, tcp). */
 #define SIM_OPTIONS(X)                                                                         \
     X(election_timeout, RANGE, "150ms..300ms", SIM_SPAN(150000, 300000), 1, SIM_OPTION_US_MAX, \
       "how long a follower waits for a leader before it starts an election")                   \
@@ -72,7 +73,13 @@ typedef enum sim_toggle { SIM_OFF, SIM_ON, SIM_AUTO } sim_toggle;
     X(modes, WORDS, "\"\"", "", 0, 0,                                                          \
       "the modes of a hosted engine that are on, such as \"ticks advance\"")                 \
     X(keep_unsynced, TOGGLE, "off", SIM_OFF, 0, 1,                                             \
-      "a crash keeps what a library with its own files has written and not synced")
+      "a crash keeps what a library with its own files has written and not synced")            \
+    X(network, NETWORK, "messages", SIM_NETWORK_MESSAGES, 0, 1,                                \
+      "messages: a cut loses them; tcp: a cut or a loss stalls their connection until a "      \
+      "retransmission gets through")                                                           \
+    X(reconnect_after, DURATION, "0ms", 0, 0, SIM_OPTION_US_MAX,                               \
+      "with network tcp, the application gives up a silent connection or a call after this "   \
+      "time; 0: never")
 
 #define SIM_OPTION_US_MAX (UINT64_C(1000000) * 3600 * 24 * 365)
 /* clang-format off */
@@ -89,6 +96,8 @@ typedef struct sim_options {
     uint64_t settle_limit, advance_limit;
     char modes[SIM_MODES_BYTES];
     sim_toggle keep_unsynced;
+    uint64_t network;
+    sim_us reconnect_after;
 } sim_options;
 
 typedef struct sim_option_info {
@@ -109,6 +118,8 @@ bool sim_options_are_zero(const sim_options *o);
 sim_need sim_option_needs(const sim_options *o, size_t row);
 /* The first of these that the engine cannot do, for options that are not at their defaults. */
 sim_need sim_options_beyond(const sim_options *o, const sim_engine *e);
+/* Why these options make it impossible on any engine; NULL if they do not. */
+const char *sim_options_rule_out(const sim_options *o, sim_need need);
 /* Why all nodes must share this option; NULL if a node can have its own value. */
 const char *sim_option_is_shared(const char *name);
 /* The value in force, as a scenario would write it, but without quotes. */

@@ -63,6 +63,9 @@ bool lang_engine_can(lang_parser *p, const lang_token *at, sim_need need)
 {
     const sim_engine *e = p->s->config.engine;
     const char *what = sim_engine_cannot(e, need);
+    const char *ruled_out = sim_options_rule_out(&p->s->config.options, need);
+    if (ruled_out)
+        return lang_mistake(p, at, "remove that option, or this line", "%s", ruled_out);
     return !what || lang_mistake(p, at, NULL, "the engine '%s' cannot %s", e->name, what);
 }
 

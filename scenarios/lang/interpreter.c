@@ -371,7 +371,7 @@ bool lang_step_close(lang_run *r, bool done)
         lang_note_bounds(r);
     const bool is_last = r->step + 1 == r->s->steps + r->s->steps_n && !r->is_head;
     if (is_last && r->out->result == SCENARIO_PASSED)
-        sim_violation_raise_deferred(r->t);
+        r->fails_after_end = sim_violation_raise_deferred(r->t) && done;
     return r->out->result == SCENARIO_PASSED && goes_on(r, done || skip_step(r));
 }
 
@@ -462,7 +462,7 @@ static void read_measures(const lang_run *r, bool has_ended_early)
 {
     const lang_step *end = r->s->steps + r->s->steps_n;
     const lang_step *first_left = !has_ended_early ? end : r->step ? r->step : r->s->steps;
-    bool is_cut = sim_violation(r->t) != NULL;
+    bool is_cut = sim_violation(r->t) && !sim_violation_was_deferred(r->t);
     for (const lang_step *step = first_left; step < end; step++)
         is_cut |= step->args->role < SCENARIO_ROLE_NAMING;
     const sim_measured *m = r->out->measured =
@@ -490,7 +490,7 @@ void scenario_run_with(const scenario *s, sim *t, const scenario_overrides *o,
     lang_warn_of_places(r);
     combine_verdicts(out);
     if (o && o->measures)
-        read_measures(r, !passed);
+        read_measures(r, !passed && !r->fails_after_end);
     r->out = NULL;
     sim_stop_on(t, NULL);
 }

@@ -64,9 +64,12 @@ static void header_options(const sim_config *config, const scenario_overrides *o
     }
     sim_text_free(&text);
     out->options = at;
-    /* The last two are left out at their defaults. */
-    assert(strcmp(at[n - 2].name, "modes") == 0);
-    out->options_n = options.keep_unsynced ? n : *options.modes ? n - 1 : n - 2;
+    /* From `modes` on, the last ones are left out at their defaults. */
+    assert(strcmp(at[n - 4].name, "modes") == 0);
+    out->options_n = options.network || options.reconnect_after ? n
+                     : options.keep_unsynced                    ? n - 2
+                     : *options.modes                           ? n - 3
+                                                                : n - 4;
     out->mirrors_memory = sim_disk_kind_of(config->engine, options.modes).shows_memory;
 }
 

@@ -130,8 +130,9 @@ bool search_limits_catch_up(const sim *t)
 static bool has_blocked_link(const sim *t)
 {
     sim_queued_message queued;
-    for (uint64_t cursor = 0;
-         sim_engine_of(t)->ordered_links && sim_queue_next(t, &cursor, &queued);)
+    const bool is_ordered = sim_engine_of(t)->ordered_links ||
+                            sim_options_rule_out(sim_options_of(t), SIM_NEEDS_UNORDERED);
+    for (uint64_t cursor = 0; is_ordered && sim_queue_next(t, &cursor, &queued);)
         if (queued.due > sim_now(t) + SEARCH_SECOND)
             return true;
     return false;
@@ -279,10 +280,19 @@ static bool is_fair_with_own_timers(const sim *t, const search_move *m)
     return is_undisputed(t, m->node, majority.present);
 }
 
+/* A TCP connection is as silent as a cut one until its next retransmission.  Only the probes
+ * that can wait for a minute, and for another leader, have time for that. */
+static bool connections_recover_in_time(const sim *t, search_verb verb)
+{
+    const bool is_patient =
+        verb == MOVE_PROBE_WRITE || verb == MOVE_PROBE_CATCH_UP || verb == MOVE_PROBE_FOLLOW;
+    return sim_connections_recover_at(t) <= sim_now(t) + (is_patient ? 10 * SEARCH_SECOND : 0);
+}
+
 static bool probe_is_fair(const sim *t, const search_move *m)
 {
     const sim_options *o = search_common_options(t);
-    if (!o || !options_allow_progress(o))
+    if (!o || !options_allow_progress(o) || !connections_recover_in_time(t, m->verb))
         return false;
     if (search_has_own_timers(t))
         return is_fair_with_own_timers(t, m);
@@ -319,7 +329,9 @@ bool search_is_fair(const sim *cluster, const search_move *move)
 {
     const search_verb verb = move->verb;
     if (verb == MOVE_INJECT) /* it stands for a heartbeat that was overtaken */
-        return !sim_engine_of(cluster)->ordered_links && heartbeat_is_legal(cluster, move);
+        return !sim_engine_of(cluster)->ordered_links &&
+               !sim_options_rule_out(sim_options_of(cluster), SIM_NEEDS_UNORDERED) &&
+               heartbeat_is_legal(cluster, move);
     if (verb == MOVE_TORN_CRASH) /* without a pending write, it would damage durable data */
         return sim_log_outgrows_disk(cluster, move->node);
     if (verb == MOVE_SKEW_FORWARD || verb == MOVE_SKEW_BACK || verb == MOVE_DRIFT)

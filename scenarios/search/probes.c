@@ -36,7 +36,7 @@ static sim_us latest_timer(const sim *t)
     return latest;
 }
 
-/* How long healed faults still have an effect: on timers, messages and disks. */
+/* How long healed faults still have an effect: on timers, connections, messages and disks. */
 static sim_us backlog(const sim *t)
 {
     sim_us end = longer(latest_timer(t), sim_now(t) + timeout_of(t)) - timeout_of(t);
@@ -45,7 +45,7 @@ static sim_us backlog(const sim *t)
         end = longer(end, queued.due);
     for (sim_id id = 1; id <= (sim_id)sim_nodes(t); id++)
         end = longer(end, sim_disk_idle_at(t, id));
-    return end - sim_now(t);
+    return longer(end, sim_connections_recover_at(t)) - sim_now(t);
 }
 
 /* A simple leader needs a heartbeat and two round trips for each entry, one to find that the

@@ -196,6 +196,7 @@ SIM_INLINE bool sim_check_event(sim_check *c, const sim_event *n)
     case SIM_EVENT_DROP:
     case SIM_EVENT_DUPLICATE:
     case SIM_EVENT_HOLD:
+    case SIM_EVENT_CONNECTION:
     case SIM_EVENT_PAUSE:
     case SIM_EVENT_RESUME:
     case SIM_EVENT_PARTITION:

@@ -3,6 +3,7 @@
 #include "sim/base/fold.h"
 #include "sim/base/memory.h"
 #include "sim/client/client.h"
+#include "sim/client/steady_client.h"
 #include "sim/disk_kind.h"
 #include "sim/engine_modes.h"
 
@@ -17,6 +18,7 @@ typedef struct sim_meter {
     sim *t;
     bool is_on, was_on;
     bool has_timer_by_hand, had_disk_time, had_stalled_disk;
+    bool had_cut, had_heal, had_loss, had_redirect;
     uint64_t term, elections, messages;
     sim_service service;
     uint32_t doubted_lines[SIM_BOUND_DOUBTS];
@@ -172,6 +174,8 @@ void sim_measure_after_change(sim *t, bool is_repair)
     sim_meter *m = t->meter;
     for (sim_id id = 1; m && id <= (sim_id)t->nodes; id++)
         m->had_stalled_disk |= sim_disk_is_held(t, id) || t->node[id].disk.slow;
+    for (uint32_t i = 0; m && t->network.qualities && i < t->nodes * t->nodes; i++)
+        m->had_loss |= t->network.qualities[i].loss_ppm > 0;
     if (!m || !m->is_on || count_faults(t) == m->faults_before)
         return;
     m->catch_up.applies = m->catch_up.is_running = is_repair;
@@ -189,7 +193,7 @@ void sim_measure_after_change(sim *t, bool is_repair)
 #define KIND(name) (UINT64_C(1) << SIM_EVENT_##name)
 #define MEASURED_KINDS                                                                         \
     (KIND(SECTION) | KIND(SEND) | KIND(TERM) | KIND(TIMER) | KIND(COMMIT) | KIND(LOSS) |       \
-     KIND(APPLY) | KIND(SNAPSHOT) | KIND(CONFIG) | KIND(CRASH))
+     KIND(APPLY) | KIND(SNAPSHOT) | KIND(CONFIG) | KIND(CRASH) | KIND(PARTITION) | KIND(HEAL))
 
 static void begin_section(sim_meter *m, bool prepares)
 {
@@ -197,6 +201,20 @@ static void begin_section(sim_meter *m, bool prepares)
     m->was_on |= m->is_on;
     if (prepares && m->catch_up.is_running)
         stop_catch_up(m, false);
+}
+
+/* The load without a name has a write redirected to a node to which it never writes. */
+static bool is_pinned_to_follower(const sim_meter *m, const sim_event *answer)
+{
+    if (answer->as.request.status != SIM_STATUS_REDIRECT)
+        return false;
+    const sim_service_client *c = sim_service_client_named(&m->service, "");
+    for (size_t i = 0; c && c->turns_n && i < m->t->loads_n; i++) {
+        const sim_load *load = &m->t->loads[i].load;
+        if (!load->name && load->nodes && !sim_has(load->nodes, answer->as.request.leader))
+            return c->turns[c->turns_n - 1].answer == answer->seq;
+    }
+    return false;
 }
 
 static void observe(void *self, const sim_event *e)
@@ -215,6 +233,11 @@ static void observe(void *self, const sim_event *e)
         m->term = e->as.term.to;
     } else if (e->kind == SIM_EVENT_SECTION) {
         begin_section(m, e->as.section.prepare);
+    } else if (e->kind == SIM_EVENT_PARTITION || e->kind == SIM_EVENT_HEAL) {
+        m->had_heal |= m->is_on && m->had_cut && e->kind == SIM_EVENT_HEAL;
+        m->had_cut |= e->kind == SIM_EVENT_PARTITION;
+    } else if (e->kind == SIM_EVENT_RESPONSE) {
+        m->had_redirect |= m->is_on && is_pinned_to_follower(m, e);
     } else if (e->kind == SIM_EVENT_LOSS) {
         m->committed =
             e->as.loss.regained > e->as.loss.kept ? e->as.loss.regained : e->as.loss.kept;
@@ -280,7 +303,34 @@ static int compare_times(const void *one, const void *other)
     return (a > b) - (a < b);
 }
 
-static uint8_t circumstances_of(const sim *t)
+static bool has_unused_mode(const sim *t, const char *mode)
+{
+    return sim_modes_on(t->engine, mode) & ~sim_modes_on(t->engine, t->options.modes);
+}
+
+static unsigned network_circumstances(const sim *t)
+{
+    const sim_meter *m = t->meter;
+    const bool may_call = t->engine->preempt || t->engine->set_slow_disk;
+    return (!t->tcp && (m->had_heal || m->had_loss) ? SIM_MEASURED_WITHOUT_TCP : 0) |
+           (m->had_loss ? SIM_MEASURED_LOSS : 0) |
+           (t->tcp && may_call && !t->engine->call_failed ? SIM_MEASURED_UNPOOLED_CALLS : 0);
+}
+
+static unsigned election_circumstances(const sim *t)
+{
+    bool has_pre_vote = t->engine->always_pre_vote;
+    bool checks_quorum = t->engine->always_checks_quorum;
+    for (const sim_node *n = t->node + 1; n <= t->node + t->nodes; n++) {
+        has_pre_vote |= n->options->pre_vote == SIM_ON;
+        checks_quorum |= n->options->check_quorum == SIM_ON;
+    }
+    if (has_pre_vote)
+        return checks_quorum ? 0 : SIM_MEASURED_NO_CHECK_QUORUM;
+    return checks_quorum ? SIM_MEASURED_NO_PRE_VOTE : SIM_MEASURED_NO_GUARDS;
+}
+
+static uint32_t circumstances_of(const sim *t)
 {
     const char *own = sim_modes_of_own_timers(t->engine);
     const unsigned timers = !t->hosted ? SIM_MEASURED_CORE_TIMERS
@@ -293,10 +343,15 @@ static uint8_t circumstances_of(const sim *t)
                           : t->has_hurried_syncs ? SIM_MEASURED_HURRIED_SYNCS
                                                  : 0;
     const bool could_wait =
-        t->meter->had_stalled_disk && sim_modes_on(t->engine, SIM_MODE_OF_WAITING_WRITES) &
-                                          ~sim_modes_on(t->engine, t->options.modes);
-    return (uint8_t)(timers | disk | (could_wait ? SIM_MEASURED_ASYNC_WRITES : 0) |
-                     (t->meter->has_timer_by_hand ? SIM_MEASURED_TIMER_BY_HAND : 0));
+        t->meter->had_stalled_disk && has_unused_mode(t, SIM_MODE_OF_WAITING_WRITES);
+    const unsigned redirects = has_unused_mode(t, SIM_MODE_OF_FORWARDING)
+                                   ? SIM_MEASURED_COULD_FORWARD
+                                   : SIM_MEASURED_REDIRECTS;
+    return timers | disk | network_circumstances(t) | election_circumstances(t) |
+           (could_wait ? SIM_MEASURED_ASYNC_WRITES : 0) |
+           (t->meter->had_redirect ? redirects : 0) |
+           (sim_violation_was_deferred(t) ? SIM_MEASURED_PAST_VIOLATION : 0) |
+           (t->meter->has_timer_by_hand ? SIM_MEASURED_TIMER_BY_HAND : 0);
 }
 
 static void add(sim_measured *to, sim_measure_kind kind, uint64_t value, bool is_lower_bound)
@@ -372,7 +427,7 @@ const sim_measured *sim_measures_read(const sim *t, bool has_failed, bool is_cut
         add(out, SIM_MEASURE_CATCH_UP, m->catch_up.length, !m->catch_up.has_ended);
     if (m->was_on)
         add(out, SIM_MEASURE_MESSAGES, m->messages, is_cut);
-    const uint8_t circumstances = circumstances_of(t);
+    const uint32_t circumstances = circumstances_of(t);
     for (size_t i = 0; i < out->n; i++) {
         out->at[i].seed = t->seed;
         out->at[i].circumstances = circumstances;

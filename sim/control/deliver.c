@@ -112,6 +112,8 @@ static bool fail_stuck(const sim *t, uint32_t slot, sim_error *error)
         sim_hint(error, "it is held: release %s -> %s", from, to);
     } else if (f->held & SIM_HELD_ALONE) {
         sim_hint(error, "it is held: release #%" PRIu64, f->id);
+    } else if (f->held & SIM_HELD_STALLED) {
+        sim_hint(error, "its TCP connection is stalled, and still cut: heal");
     } else if (f->held) {
         sim_hint(error, "it is held: release %s -> %s %s", from, to,
                  t->engine->types[m->type].name);
@@ -146,12 +148,14 @@ SIM_COLD static bool fail_overtaking(const sim *t, uint32_t slot, sim_error *err
     sim_hint(error, "deliver or drop%s first", ahead.at);
     sim_text_free(&ahead);
     if (error)
-        error->not_applicable = true;
+        error->not_applicable = !t->tcp;
     return false;
 }
 
 bool sim_deliver(sim *t, const sim_filter *f, sim_error *error)
 {
+    if (t->tcp)
+        sim_tcp_hurry(t);
     if (!sim_may_move(t, error))
         return false;
     const uint32_t oldest = sim_network_oldest(&t->network);
@@ -211,17 +215,29 @@ static uint32_t next_to_settle(const sim *t, uint32_t passed, sim_set only, uint
     return slot;
 }
 
+/* With TCP, a crash removes messages that were passed over, and a lossy link stalls new ones.
+ * So the search always starts at the oldest.  The cap on a connection's queue bounds its cost. */
+SIM_COLD static uint32_t next_on_connections(sim *t, sim_set only)
+{
+    uint32_t passed;
+    const uint32_t slot = next_to_settle(t, 0, only, &passed);
+    return slot || !sim_tcp_recover(t) ? slot : next_to_settle(t, 0, only, &passed);
+}
+
 static bool settle(sim *t, sim_set only, sim_until_fn *until, void *self, sim_limit *limit,
                    sim_error *error)
 {
     uint32_t passed = 0, slot; /* slot 0 is the list's head */
+    if (t->tcp)
+        sim_tcp_hurry(t);
     settle_disks(t, only);
     for (;;) {
         if (!sim_may_move(t, error) || sim_is_stopped(t, error))
             return false;
         if (until && until(self))
             return true;
-        slot = next_to_settle(t, passed, only, &passed);
+        slot = SIM_LIKELY(!t->tcp) ? next_to_settle(t, passed, only, &passed)
+                                   : next_on_connections(t, only);
         if (!slot)
             break;
         if (!sim_limit_count(t, limit, error))

@@ -16,11 +16,11 @@ static bool set_hold_bits(sim *t, sim_in_flight *f, uint8_t bits, bool hold)
 {
     const uint8_t before = f->held;
     f->held = (uint8_t)(hold ? before | bits : before & ~bits);
-    if (!before && f->held) {
+    if (!(before & SIM_HELD_BY_SCRIPT) && f->held & SIM_HELD_BY_SCRIPT) {
         sim_in_flight undelayed = *f;
         undelayed.until = 0; /* a delay has its own event */
         sim_emit_hold(t, &undelayed, t->command);
-    } else if (before && !f->held) {
+    } else if (before & SIM_HELD_BY_SCRIPT && !(f->held & SIM_HELD_BY_SCRIPT)) {
         sim_emit_release(t, f, t->command);
     }
     return f->held != before;
@@ -85,7 +85,7 @@ static bool change_hold(sim *t, const sim_filter *f, bool both, bool hold, sim_e
     changed |= !f->id && both && set_hold_rule(t, &back, hold);
     uint8_t bits = f->id ? SIM_HELD_ALONE : f->type ? SIM_HELD_TYPE : SIM_HELD_LINK;
     if (!hold && bits != SIM_HELD_TYPE)
-        bits = SIM_HELD_LINK | SIM_HELD_TYPE | SIM_HELD_ALONE;
+        bits = SIM_HELD_BY_SCRIPT;
     const sim_network *w = &t->network;
     for (uint32_t slot = sim_network_oldest(w); slot; slot = w->slots[slot].younger) {
         sim_in_flight *it = &w->slots[slot];
@@ -98,7 +98,9 @@ static bool change_hold(sim *t, const sim_filter *f, bool both, bool hold, sim_e
 
 bool sim_hold_messages(sim *t, const sim_filter *f, bool both, sim_error *error)
 {
-    return change_hold(t, f, both, true, error);
+    const bool lets_others_pass = t->tcp && (f->type || f->id);
+    return (!lets_others_pass || sim_can(t, SIM_NEEDS_UNORDERED, error)) &&
+           change_hold(t, f, both, true, error);
 }
 
 bool sim_release_messages(sim *t, const sim_filter *f, bool both, sim_error *error)
@@ -129,7 +131,8 @@ bool sim_is_held(const sim *t, sim_id from, sim_id to)
         held |= sim_has(w->held_types[type][from], to);
     for (uint32_t slot = sim_network_oldest(w); slot; slot = w->slots[slot].younger) {
         const sim_in_flight *it = &w->slots[slot];
-        held |= it->held && it->message->from == from && it->message->to == to;
+        held |=
+            it->held & SIM_HELD_BY_SCRIPT && it->message->from == from && it->message->to == to;
     }
     return held;
 }

@@ -2,6 +2,7 @@
  *
  * node/transport.c applies both when a message is sent. */
 #include "sim/control/control.h"
+#include "sim/node/node.h"
 
 #include <assert.h>
 
@@ -23,6 +24,8 @@ void sim_link_set_loss(sim *t, sim_id from, sim_id to, uint32_t loss_ppm)
     sim_link_quality *quality = quality_to_change(t, from, to);
     quality->loss_ppm = loss_ppm;
     quality->loss_cause = t->command;
+    if (t->tcp)
+        sim_tcp_links_changed(t, t->command);
 }
 
 void sim_link_set_latency(sim *t, sim_id from, sim_id to, const sim_range *latency)

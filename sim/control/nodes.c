@@ -481,6 +481,8 @@ bool sim_busy(sim *t, sim_id node, sim_error *error)
     const sim_node *n = running(t, node, error);
     if (!n)
         return false;
+    if (t->tcp)
+        sim_tcp_recover(t);
     uint32_t slot = next_for(t, node, 0);
     if (!slot) {
         sim_fail(error, "no message can reach %s now", t->names[node]);

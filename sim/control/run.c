@@ -113,6 +113,8 @@ static bool run_scheduled(sim *t, const sim_scheduled *e, sim_limit *limit)
             return false;
         sim_input_write(t, sim_node_at(t, (sim_id)e->who));
         return true;
+    case SIM_SCHEDULED_TCP:
+        return sim_tcp_due(t, e);
     case SIM_SCHEDULED_PERSISTED:
         if (!sim_notification_due(t, e))
             return false;
@@ -503,6 +505,8 @@ sim *sim_new(const sim_config *c, sim_error *error)
     t->disk_kind = sim_disk_kind_of(t->engine, t->options.modes);
     make_streams(t);
     make_nodes(t);
+    if (t->options.network == SIM_NETWORK_TCP)
+        sim_tcp_make(t);
     sim_files_make(t);
     t->check = sim_check_new(pool, t->nodes, t->names, &t->first);
     sim_check_name_requests(t->check, sim_request_name, t);

@@ -65,5 +65,11 @@ bool sim_violation_raise_deferred(sim *t)
     const sim_id node = t->violation.invariant ? 0 : sim_check_raise_deferred(t->check);
     if (node)
         sim_violated(t, node, sim_check_violation(t->check)->other_seq);
+    t->was_deferred |= node != 0;
     return node != 0;
+}
+
+bool sim_violation_was_deferred(const sim *t)
+{
+    return t->was_deferred;
 }

@@ -21,6 +21,10 @@
 #include <assert.h>
 
 enum { SIM_HELD_LINK = 1 << 0, SIM_HELD_TYPE = 1 << 1, SIM_HELD_ALONE = 1 << 2 };
+enum {
+    SIM_HELD_BY_SCRIPT = SIM_HELD_LINK | SIM_HELD_TYPE | SIM_HELD_ALONE,
+    SIM_HELD_STALLED = 1 << 3, /* in its TCP connection (node/tcp.h) */
+};
 
 typedef struct sim_in_flight {
     uint64_t id;        /* 1, 2, 3, … in the order of sending */

@@ -28,6 +28,7 @@ typedef enum sim_scheduled_kind {
     SIM_SCHEDULED_PERSISTED,
     SIM_SCHEDULED_WAKE,
     SIM_SCHEDULED_LOAD,
+    SIM_SCHEDULED_TCP,
 } sim_scheduled_kind;
 
 typedef struct sim_scheduled {
@@ -35,7 +36,7 @@ typedef struct sim_scheduled {
     uint64_t seq;
     uint32_t kind; /* sim_scheduled_kind */
     uint32_t who;  /* MESSAGE: its slot; TIMER: node * SIM_TIMER_COUNT + timer; DISK,
-                    * PERSISTED, WAKE: node; CLIENT: its place among the clients */
+                    * PERSISTED, WAKE: node; CLIENT: its place among the clients; TCP: a stream */
 } sim_scheduled;
 
 enum { SIM_SCHEDULE_NEAR = 32 };

@@ -60,6 +60,11 @@ uint64_t sim_rare_value(const sim_event *n)
                      sim_pair(n->as.snapshot.hash, sim_text_value(n->as.snapshot.wrong))));
     case SIM_EVENT_CONFIG:
         return sim_pair(n->as.config.index, sim_text_value(n->as.config.why));
+    case SIM_EVENT_CONNECTION:
+        return sim_pair(sim_pair(sim_pair(n->as.connection.op, n->as.connection.why),
+                                 sim_pair(n->as.connection.from, n->as.connection.to)),
+                        sim_pair(sim_pair(n->as.connection.message, n->as.connection.retry_us),
+                                 sim_pair(n->as.connection.of_call, n->as.connection.dials)));
     case SIM_EVENT_PREEMPT:
     case SIM_EVENT_PROCEED:
         return sim_pair(sim_text_value(n->as.thread.thread),
@@ -228,6 +233,8 @@ void sim_hint(sim_error *error, const char *format, ...)
 bool sim_can(const sim *t, sim_need need, sim_error *error)
 {
     const char *what = sim_engine_cannot(t->engine, need);
+    if (sim_options_rule_out(&t->options, need))
+        return sim_fail(error, "%s", sim_options_rule_out(&t->options, need));
     return !what || sim_fail(error, "the engine '%s' cannot %s", t->engine->name, what);
 }
 

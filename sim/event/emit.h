@@ -114,6 +114,7 @@ SIM_INLINE uint64_t sim_kind_value(const sim *t, const sim_event *n)
     case SIM_EVENT_DROP:
     case SIM_EVENT_DUPLICATE:
     case SIM_EVENT_HOLD:
+    case SIM_EVENT_CONNECTION:
     case SIM_EVENT_ROLE:
     case SIM_EVENT_TERM:
     case SIM_EVENT_VOTE:

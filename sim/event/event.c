@@ -33,6 +33,8 @@ static const char *const roles[] = {SIM_ROLES(SIM_NAME) NULL};
 static const char *const observations[] = {SIM_OBSERVATIONS(SIM_NAME) NULL};
 static const char *const signs[] = {SIM_SIGNS(SIM_NAME) NULL};
 static const char *const drops[] = {SIM_DROPS(SIM_NAME) NULL};
+static const char *const connection_ops[] = {SIM_CONNECTION_OPS(SIM_NAME) NULL};
+static const char *const connection_whys[] = {SIM_CONNECTION_WHYS(SIM_NAME) NULL};
 static const char *const disk_ops[] = {SIM_DISK_OPS(SIM_NAME) NULL};
 static const char *const disk_subjects[] = {SIM_DISK_SUBJECTS(SIM_NAME) NULL};
 static const char *const snapshot_ops[] = {SIM_SNAPSHOT_OPS(SIM_NAME) NULL};
@@ -275,6 +277,17 @@ const sim_event_info sim_event_table[SIM_EVENT_COUNT] = {
         MAY("one_index", NUMBER, violation.one_index, "the log index of the first fact", EXTRA),
         MAY("other_index", NUMBER, violation.other_index, "that of the second fact", EXTRA),
         MAY("indirect", YESNO, violation.indirect, "a fact is from another node's log", LOGGED)),
+    KIND(CONNECTION, connection, "One direction of a TCP connection stalls, resumes or is reset.",
+        VALUE("op", WORD, connection.op, "waits: its cause has ended the fault, but it is still stalled",
+              .words = connection_ops),
+        VALUE("from", NODE, connection.from, "the sender"),
+        VALUE("to", NODE, connection.to, "the receiver"),
+        MAY("why", WORD, connection.why, "the fault, or what resumes or resets it", .words = connection_whys),
+        MAY("of_call", YESNO, connection.of_call, "it carries a call, and not all messages of the link"),
+        MAY("message", NUMBER, connection.message, "the id of the first message that waits"),
+        MAY("stall", NUMBER, connection.stall, "the event at which it has stalled", EXTRA),
+        MAY("retry_us", NUMBER, connection.retry_us, "the time of its next attempt"),
+        MAY("dials", YESNO, connection.dials, "that attempt is for a new connection")),
     KIND(PREEMPT, thread, "One thread of the node stops, and its other threads go on.",
         THREAD,
         VALUE("stack", TEXTS, thread.stack, "its calls, innermost first", COUNT(thread.stack_n),

@@ -50,7 +50,8 @@ extern "C" {
     X(PREEMPT, "preempt")                                                                      \
     X(PROCEED, "proceed")                                                                      \
     X(LOSS, "loss")                                                                            \
-    X(CLIENT, "client")
+    X(CLIENT, "client")                                                                        \
+    X(CONNECTION, "connection")
 #define SIM_NAME(name, text) SIM_EVENT_##name,
 typedef enum sim_event_kind { SIM_EVENTS(SIM_NAME) SIM_EVENT_COUNT } sim_event_kind;
 #undef SIM_NAME
@@ -61,9 +62,37 @@ typedef enum sim_event_kind { SIM_EVENTS(SIM_NAME) SIM_EVENT_COUNT } sim_event_k
     X(LOSSY, "lossy")                                                                          \
     X(SCRIPT, "script")                                                                        \
     X(CRASHED, "crashed")                                                                      \
-    X(CORRUPT, "corrupt")
+    X(CORRUPT, "corrupt")                                                                      \
+    X(RESET, "reset")                                                                          \
+    X(OVERFLOW, "overflow")
 #define SIM_NAME(name, text) SIM_DROP_##name,
 typedef enum sim_drop { SIM_DROPS(SIM_NAME) SIM_DROP_COUNT } sim_drop;
+#undef SIM_NAME
+
+/* What happens to a TCP connection.  WAITS: its fault has ended, and it is still stalled. */
+#define SIM_CONNECTION_OPS(X)                                                                  \
+    X(STALLED, "stalled")                                                                      \
+    X(WAITS, "waits")                                                                          \
+    X(RESUMED, "resumed")                                                                      \
+    X(RESET, "reset")
+#define SIM_NAME(name, text) SIM_CONNECTION_##name,
+typedef enum sim_connection_op { SIM_CONNECTION_OPS(SIM_NAME) } sim_connection_op;
+#undef SIM_NAME
+
+/* Why it stalls or waits (LOSS, and the graver CUT), resumes (RETRY to HAND) or is reset. */
+#define SIM_CONNECTION_WHYS(X)                                                                 \
+    X(NOTHING, "nothing")                                                                      \
+    X(LOSS, "loss")                                                                            \
+    X(CUT, "cut")                                                                              \
+    X(RETRY, "retransmission")                                                                 \
+    X(DIAL, "dial")                                                                            \
+    X(HAND, "manual")                                                                          \
+    X(SILENCE, "silence")                                                                      \
+    X(CRASH, "crash")                                                                          \
+    X(RESTART, "restart")                                                                      \
+    X(PEER, "peer")
+#define SIM_NAME(name, text) SIM_CONNECTION_BY_##name,
+typedef enum sim_connection_why { SIM_CONNECTION_WHYS(SIM_NAME) } sim_connection_why;
 #undef SIM_NAME
 
 /* What a request came to. */
@@ -374,6 +403,16 @@ typedef union sim_event_data {
         sim_id site;
         bool reads, ends_load;
     } command;
+    struct { /* CONNECTION: one direction of it, with `option network tcp` */
+        sim_connection_op op;
+        sim_connection_why why;
+        sim_id from, to;
+        bool of_call;     /* it carries a call or a pipeline, and not all messages of the link */
+        bool dials;       /* WAITS: the next attempt is for a new connection */
+        uint64_t message; /* STALLED: the id of the first message that waits */
+        uint64_t stall;   /* the event STALLED that this one continues or ends, or 0 */
+        sim_us retry_us;  /* WAITS: the time of the next attempt */
+    } connection;
     struct { /* PREEMPT, PROCEED; see sim_thread_stop */
         const char *thread, *place;
         const char *function, *statement; /* or NULL */

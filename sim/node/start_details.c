@@ -36,7 +36,8 @@ void sim_keep_extras(sim *t, sim_node *n, const sim_action *a)
 void sim_give_start_details(const sim *t, void *engine, const sim_disk *d, sim_extras *extras,
                             sim_folder *folder)
 {
-    sim_start_details details = {.modes = sim_modes_on(t->engine, t->options.modes)};
+    sim_start_details details = {.modes = sim_modes_on(t->engine, t->options.modes),
+                                 .has_tcp = t->tcp != NULL};
     if (extras)
         sim_extras_read(extras, d->base, d->log_n, &details);
     if (folder) {

@@ -130,8 +130,12 @@ def test_the_story_a_race_and_a_recovery_have_every_kind_of_event(t, validator, 
     t.wavetank("run", "loss.scenario").expect(0)
     loss = t.read("out/json/loss.trace.jsonl")
     check_none(misfits(validator, loss, "loss", set()))
+    t.write("tcp.scenario", "cluster 2\noption network tcp\nisolate n1\ntimeout n1\nheal\nsettle\n")
+    t.wavetank("run", "tcp.scenario").expect(0)
+    tcp = t.read("out/json/tcp.trace.jsonl")
+    check_none(misfits(validator, tcp, "tcp", set()))
     known = kinds_of_the_schema(schema_file("trace.schema.json"))
-    check_none(known - {line.get("kind") for line in lines_of(story + race + loss)})
+    check_none(known - {line.get("kind") for line in lines_of(story + race + loss + tcp)})
     check_none(misfits(validator, race, "race", set()))
 
 

@@ -145,8 +145,8 @@ static const trace_event *put_conflict(const import_summary *s, sim_text *out)
 {
     const sim_check_finding *c = &s->conflict;
     const trace_event *one = &s->t->events[c->one_seq - 1];
-    sim_text_format(out, "Two lines contradict %s: %s, and %s.\nFirst line",
-                    c->invariant, c->one, c->other);
+    sim_text_format(out, "Two lines contradict %s: %s, and %s.\nFirst line", c->invariant,
+                    c->one, c->other);
     import_put_citation(s->t, one, out);
     sim_text_put(out, "Second line");
     import_put_citation(s->t, &s->t->events[c->other_seq - 1], out);

@@ -123,6 +123,11 @@ void run_each_order(const run_settings *s, load *l, const load_name *name, run_r
         run_result_set(out, RUN_NOT_APPLICABLE);
         sim_text_put(&out->why, result.why);
         break;
+    case ORDERS_OVER_TCP:
+        run_result_set(out, RUN_MISTAKES);
+        sim_text_put(&out->why, "--every-order cannot search with 'option network tcp'; add "
+                                "--option network=messages");
+        break;
     case ORDERS_FAILS:
         make_story(&result.script);
         report_failure(s, name, &result.script, out);

@@ -175,6 +175,25 @@ void measure_put_circumstances(const measurement *m, sim_text *out)
          "Writes were asynchronous, so a node went on while its disk stalled. To make it wait, "
          "add \"" SIM_MODE_OF_WAITING_WRITES "\" to the option modes."},
         {SIM_MEASURED_TIMER_BY_HAND, "A command fired a timer by hand."},
+        {SIM_MEASURED_WITHOUT_TCP,
+         "The default network met a heal or a loss. Real connections recover at other times, "
+         "so add: option network tcp"},
+        {SIM_MEASURED_LOSS, "Figures under loss are rough, even with TCP."},
+        {SIM_MEASURED_UNPOOLED_CALLS,
+         "Each link had one connection. An adapter on the package goroutines gets pooled "
+         "calls after: wavetank new --upgrade FOLDER"},
+        {SIM_MEASURED_NO_GUARDS,
+         "Pre-vote and check-quorum were off (options pre_vote and check_quorum)."},
+        {SIM_MEASURED_NO_PRE_VOTE, "Pre-vote was off (option pre_vote)."},
+        {SIM_MEASURED_NO_CHECK_QUORUM, "Check-quorum was off (option check_quorum)."},
+        {SIM_MEASURED_REDIRECTS,
+         "A follower refused writes with a redirect, which only a named load follows."},
+        {SIM_MEASURED_COULD_FORWARD,
+         "A follower refused writes. To let it pass them on, add \"" SIM_MODE_OF_FORWARDING
+         "\" to the option modes."},
+        {SIM_MEASURED_PAST_VIOLATION,
+         "A run went on after a violation that did not stop its cluster. It fails, but its "
+         "figures count."},
     };
     for (size_t i = 0; i < sizeof rows / sizeof *rows; i++)
         put_circumstance(m, rows[i].bit, rows[i].sentence, out);

@@ -16,7 +16,7 @@
 
 /* The fields that are no plain member. These codes are below the offset of every member. */
 enum { WORDS, SENDER, RECEIVER, NODE, DUE, RELEASED, RANGE, WRITE, WRITTEN, VERDICT, FORCED,
-       ACCEPTING, GIVEN_UP };
+       ACCEPTING, GIVEN_UP, RETRY };
 #define AS(member) offsetof(sim_event, as.member)
 #define ROW(kind, form, meaning, ...)                                                          \
     [SIM_EVENT_##kind] = {SIM_EVENT_##kind, form, meaning, {__VA_ARGS__}}
@@ -93,6 +93,9 @@ const trace_shorthand_row trace_shorthand[SIM_EVENT_COUNT] = {
         AS(thread.place), AS(thread.function), AS(thread.thread)),
     ROW(LOSS, "loss: {words}[, with the acknowledged {commands}]",
         "an operator gives up committed entries", GIVEN_UP, AS(loss.commands)),
+    ROW(CONNECTION, "tcp {from} -> {to} {op}[: {why}][, next attempt at {time}]",
+        "a connection stalls, still waits after a heal, resumes or is reset",
+        AS(connection.from), AS(connection.to), AS(connection.op), AS(connection.why), RETRY),
     ROW(CLIENT, "client {name}: {outcome}, asked {to}[ as " TRACE_REQUEST_SIGN "{id}]",
         "a request of a named load ends, or is lost on the way", AS(client.name),
         AS(client.outcome), AS(client.server), AS(client.id)),
@@ -224,6 +227,8 @@ static void put_field(filler *f, size_t field)
         given_up_put_range(as, f->out);
     else if (field == NODE)
         sim_text_put(f->out, e->node);
+    else if (field == RETRY && as->connection.retry_us)
+        sim_text_us(f->out, as->connection.retry_us);
     else if (field == DUE && as->message.due)
         sim_text_us(f->out, as->message.due);
     else if (field == RELEASED && as->message.released)

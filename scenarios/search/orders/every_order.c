@@ -199,6 +199,13 @@ static void explore(search *s)
 void orders_search(const scenario *parsed, const orders_options *options,
                    scenario_diagnostics *mistakes, orders_result *out)
 {
+    /* A state's fingerprint leaves the connections out, so unequal states would be merged. */
+    sim_options values = scenario_config(parsed)->options;
+    scenario_override_options(&options->over, &values, &(sim_error){0});
+    if (values.network == SIM_NETWORK_TCP) {
+        *out = (orders_result){.verdict = ORDERS_OVER_TCP};
+        return;
+    }
     search s = {
         .options = options,
         .mistakes = mistakes,

@@ -37,6 +37,7 @@ typedef enum orders_verdict {
     ORDERS_UNREPEATABLE, /* the engine answered the same inputs differently */
     ORDERS_STOPPED,
     ORDERS_MISTAKES, /* the cluster cannot be made */
+    ORDERS_OVER_TCP, /* the scenario has `option network tcp`, which is not searched */
 } orders_verdict;
 
 typedef struct orders_result {

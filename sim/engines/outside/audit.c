@@ -262,6 +262,7 @@ AUDITED(app_mended, (void *self, sim_us now), NULL, now)
 AUDITED(shutdown, (void *self, sim_us now), NULL, now)
 AUDITED(wake, (void *self, sim_us now), NULL, now)
 AUDITED(preempt, (void *self, sim_us now, const sim_place *at), NULL, now, at)
+AUDITED(call_failed, (void *self, sim_us now, uint64_t number), NULL, now, number)
 AUDITED(proceed, (void *self, sim_us now), NULL, now)
 
 /* ---- the whole --------------------------------------------------------------------------- */
@@ -296,6 +297,7 @@ void outside_audit_begin(const sim_engine *engine)
     REPLACE(wake);
     REPLACE(preempt);
     REPLACE(proceed);
+    REPLACE(call_failed);
     REPLACE(force_config);
 #undef REPLACE
 }

@@ -283,6 +283,7 @@ bool outside_read_messages(outside_child *c, const sim_json *greeting, sim_engin
 /* What `send` says; NULL: it is to blame. */
 sim_message *outside_message(outside_node *n, const sim_json *action);
 const char *outside_reason(const sim_message *m);
+sim_call outside_message_call(const sim_message *m);
 sim_claim outside_claim(const sim_message *m);
 /* Writes what `receive` says of one. */
 void outside_put_message(outside_cluster *c, const sim_message *m);

@@ -17,9 +17,10 @@ typedef struct message {
     bool is_sent; /* by the library; else it was forged */
     sim_claim claim;
     const char *why; /* of a refusal, or NULL */
+    sim_call call;
 } message;
 
-enum { TYPE_BYTES_MAX = 512 }; /* without entries and raw bytes */
+enum { TYPE_BYTES_MAX = 512 + sizeof(sim_call) }; /* without entries and raw bytes */
 
 /* ---- the table --------------------------------------------------------------------------- */
 
@@ -241,6 +242,21 @@ const char *outside_reason(const sim_message *m)
     return ((const message *)m)->why;
 }
 
+sim_call outside_message_call(const sim_message *m)
+{
+    return ((const message *)m)->call;
+}
+
+static sim_call read_call(outside_node *n, const sim_json *send)
+{
+    const sim_json *call = sim_json_get(send, "call");
+    if (call->kind != SIM_JSON_OBJECT)
+        return (sim_call){0};
+    return (sim_call){.number = outside_number(n->child, call, "number"),
+                      .is_reply = outside_yes(n->child, call, "reply"),
+                      .is_pipelined = outside_yes(n->child, call, "pipelined")};
+}
+
 sim_message *outside_message(outside_node *n, const sim_json *a)
 {
     const sim_engine *e = &n->cluster->program->engine;
@@ -269,6 +285,8 @@ sim_message *outside_message(outside_node *n, const sim_json *a)
             entries_n = *(uint32_t *)(void *)(m.bytes + v->offset);
         }
     }
+    if (n->details.has_tcp)
+        m.m.call = read_call(n, a);
     size_t raw_n;
     const char *raw = outside_text(n->child, a, "raw", &raw_n);
     if (!outside_child_is_well(n->child))

@@ -1,0 +1,464 @@
+/* tcp_streams.c - ordered streams of messages, which retransmit as Linux does.  See tcp.h.
+ *
+ * Each message is one segment.  The fates of a segment and of its acknowledgment are both drawn
+ * when it leaves, so a healthy stream needs no timer. */
+#include "sim/choose.h"
+#include "sim/node/tcp.h"
+
+enum {
+    RTO_MIN_US = 200000,     /* Linux's TCP_RTO_MIN, which it adds to the round trip */
+    RTO_MAX_US = 120000000,  /* TCP_RTO_MAX */
+    TAIL_PROBES = 1,         /* RFC 8985, 7: the first retry does not count as a timeout */
+    SYN_RTO_US = 1000000,    /* RFC 6298, 2.1 */
+    SYN_LINEAR_RETRIES = 4,  /* tcp_syn_linear_timeouts */
+    DIAL_MAX_US = 131000000, /* tcp_syn_retries = 6 */
+    WINDOW = 10,             /* RFC 6928 */
+    WAITING_MAX = 4096,      /* the largest send buffer of tcp_wmem, at 1 KiB for a message */
+};
+
+tcp_stream *tcp_stream_new(sim *t, sim_id from, sim_id to)
+{
+    sim_tcp *tcp = t->tcp;
+    tcp_stream *s = sim_pool_alloc(t->pool, sizeof *s);
+    *s = (tcp_stream){.from = from, .to = to, .index = (uint32_t)tcp->streams_n};
+    tcp->streams = sim_pool_grow(t->pool, tcp->streams, &tcp->streams_capacity,
+                                 tcp->streams_n + 1, sizeof(tcp_stream *));
+    return tcp->streams[tcp->streams_n++] = s;
+}
+
+void sim_tcp_make(sim *t)
+{
+    t->tcp = sim_pool_alloc(t->pool, sizeof *t->tcp);
+    t->tcp->connections =
+        sim_pool_alloc(t->pool, (size_t)t->nodes * t->nodes * sizeof(tcp_connection *));
+    t->ordered_links = true;
+    /* An engine that makes calls may never send a plain message. */
+    for (sim_id from = 1; from <= (sim_id)t->nodes; from++)
+        for (sim_id to = 1; to <= (sim_id)t->nodes; to++)
+            tcp_stream_new(t, from, to)->needs_dial = t->engine->call_failed != NULL;
+}
+
+/* ---- the links below a stream ------------------------------------------------------------ */
+
+static uint32_t loss_ppm(const sim *t, sim_id from, sim_id to)
+{
+    const sim_link_quality *q = sim_link_quality_at(t, from, to);
+    return sim_network_is_cut(&t->network, from, to) ? SIM_LOSS_ALL : q ? q->loss_ppm : 0;
+}
+
+static bool passes(sim *t, sim_id from, sim_id to)
+{
+    const uint32_t loss = loss_ppm(t, from, to);
+    return !loss || (loss < SIM_LOSS_ALL &&
+                     sim_choose(t, SIM_CHOOSE_LOSS, from, 0, SIM_LOSS_ALL - 1) >= loss);
+}
+
+bool tcp_is_cut(const sim *t, const tcp_stream *s)
+{
+    return loss_ppm(t, s->from, s->to) == SIM_LOSS_ALL ||
+           loss_ppm(t, s->to, s->from) == SIM_LOSS_ALL;
+}
+
+static sim_connection_why fault_below(const sim *t, const tcp_stream *s)
+{
+    if (sim_network_is_cut(&t->network, s->from, s->to) ||
+        sim_network_is_cut(&t->network, s->to, s->from))
+        return SIM_CONNECTION_BY_CUT;
+    return loss_ppm(t, s->from, s->to) || loss_ppm(t, s->to, s->from)
+               ? SIM_CONNECTION_BY_LOSS
+               : SIM_CONNECTION_BY_NOTHING;
+}
+
+static sim_range latency(const sim *t, sim_id from, sim_id to)
+{
+    const sim_link_quality *q = sim_link_quality_at(t, from, to);
+    return q && q->has_latency ? q->latency : t->options.latency;
+}
+
+static sim_us round_trip(const sim *t, const tcp_stream *s)
+{
+    const sim_range out = latency(t, s->from, s->to), back = latency(t, s->to, s->from);
+    return (out.low + out.high + back.low + back.high) / 2;
+}
+
+/* ---- events ------------------------------------------------------------------------------ */
+
+static uint32_t first_waiting(const sim *t, const tcp_stream *s)
+{
+    uint32_t slot = s->waiting ? s->last : 0;
+    for (uint32_t i = 1; i < s->waiting; i++)
+        slot = t->tcp->places[slot].ahead;
+    return slot;
+}
+
+static uint64_t emit(sim *t, const tcp_stream *s, sim_connection_op op, sim_connection_why why,
+                     uint64_t cause)
+{
+    sim_event e = {.kind = SIM_EVENT_CONNECTION, .cause = cause};
+    e.as.connection.op = op;
+    e.as.connection.why = why;
+    e.as.connection.from = s->from;
+    e.as.connection.to = s->to;
+    e.as.connection.of_call = s->connection != NULL;
+    e.as.connection.stall = s->stalled;
+    if (op == SIM_CONNECTION_STALLED)
+        e.as.connection.message = t->network.slots[first_waiting(t, s)].id;
+    if (op == SIM_CONNECTION_WAITS) {
+        e.as.connection.retry_us = s->sender.timer.at;
+        e.as.connection.dials = s->needs_dial || s->sender.timer.at == s->sender.gives_up_at;
+    }
+    return sim_emit(t, &e);
+}
+
+static void note_wait_after_heal(sim *t, const tcp_stream *s)
+{
+    const tcp_sender *sender = &s->sender;
+    if (s->stalled && sender->healed && !sender->is_answered && sender->timer.at > t->now)
+        emit(t, s, SIM_CONNECTION_WAITS, sender->fault, sender->healed);
+}
+
+static void note_stall(sim *t, tcp_stream *s, uint64_t cause)
+{
+    if (s->stalled || !s->waiting)
+        return;
+    s->stalled = emit(t, s, SIM_CONNECTION_STALLED, s->sender.fault, cause);
+    note_wait_after_heal(t, s);
+}
+
+/* ---- the queue --------------------------------------------------------------------------- */
+
+static void join(sim *t, tcp_stream *s, uint32_t slot)
+{
+    tcp_place *places = t->tcp->places;
+    places[slot] = (tcp_place){.stream = s, .ahead = s->last};
+    if (s->last)
+        places[s->last].behind = slot;
+    s->last = slot;
+}
+
+void sim_tcp_remove(sim *t, uint32_t slot, uint64_t lost)
+{
+    const sim_in_flight *f = &t->network.slots[slot];
+    tcp_place *places = t->tcp->places;
+    const tcp_place place = places[slot];
+    tcp_stream *s = place.stream;
+    if (!s)
+        return;
+    if (place.ahead)
+        places[place.ahead].behind = place.behind;
+    *(place.behind ? &places[place.behind].ahead : &s->last) = place.ahead;
+    s->waiting -= (f->held & SIM_HELD_STALLED) != 0;
+    if (s->connection)
+        tcp_connection_note(t, s->connection, f->message, lost);
+}
+
+const sim_in_flight *sim_tcp_ahead(const sim *t, const sim_in_flight *f)
+{
+    const uint32_t ahead = t->tcp->places[f - t->network.slots].ahead;
+    return ahead ? &t->network.slots[ahead] : NULL;
+}
+
+static void hold_back(tcp_stream *s, sim_in_flight *f)
+{
+    f->held |= SIM_HELD_STALLED;
+    s->waiting++;
+}
+
+/* The waiting messages up to this one travel as one segment. */
+static void release(sim *t, tcp_stream *s, uint64_t last_id, sim_connection_why why)
+{
+    const sim_range range = latency(t, s->from, s->to);
+    const sim_us due =
+        t->now + sim_choose(t, SIM_CHOOSE_LATENCY, s->from, range.low, range.high);
+    for (uint32_t slot = first_waiting(t, s); slot && t->network.slots[slot].id <= last_id;
+         slot = t->tcp->places[slot].behind) {
+        sim_in_flight *f = &t->network.slots[slot];
+        f->held &= (uint8_t)~SIM_HELD_STALLED;
+        f->due = due > f->until ? due : f->until;
+        f->seq = ++t->sequence;
+        s->waiting--;
+        sim_plan_message(t, slot);
+    }
+    s->sender.lost_id = 0;
+    if (s->stalled && !s->waiting) {
+        emit(t, s, SIM_CONNECTION_RESUMED, why, s->stalled);
+        s->stalled = 0;
+    }
+}
+
+uint64_t tcp_stream_reset(sim *t, tcp_stream *s, sim_connection_why why, uint64_t cause)
+{
+    const uint64_t seq = emit(t, s, SIM_CONNECTION_RESET, why, cause ? cause : s->stalled);
+    for (uint32_t slot = first_waiting(t, s), next; slot; slot = next) {
+        next = t->tcp->places[slot].behind;
+        sim_lose(t, slot, SIM_DROP_RESET, seq);
+    }
+    s->stalled = 0;
+    s->sender = (tcp_sender){0};
+    return seq;
+}
+
+/* ---- sending and retransmitting ---------------------------------------------------------- */
+
+void tcp_timer_start(sim *t, tcp_timer *timer, const tcp_stream *s, sim_us at)
+{
+    *timer = (tcp_timer){++t->sequence, at};
+    sim_schedule_push(&t->schedule, at, timer->seq, SIM_SCHEDULED_TCP, s->index);
+}
+
+static void plan_retry(sim *t, tcp_stream *s)
+{
+    tcp_sender *sender = &s->sender;
+    if (!sender->timer.seq) {
+        sender->gives_up_at =
+            t->now + tcp_patience(t, s->needs_dial ? DIAL_MAX_US : TCP_SILENCE_MAX_US);
+        sender->peer_boots = sim_node_at(t, s->to)->boots;
+    }
+    sender->fault = fault_below(t, s);
+    sender->healed = 0;
+    sim_us wait = s->needs_dial ? SYN_RTO_US : round_trip(t, s) + RTO_MIN_US;
+    for (uint32_t i = s->needs_dial ? SYN_LINEAR_RETRIES : TAIL_PROBES; i < sender->retries;
+         i++)
+        wait = 2 * wait < RTO_MAX_US ? 2 * wait : RTO_MAX_US;
+    const sim_us at = t->now + wait;
+    tcp_timer_start(t, &sender->timer, s, at < sender->gives_up_at ? at : sender->gives_up_at);
+}
+
+/* The peer has restarted, and no longer knows the segments that are unacknowledged. */
+static bool is_stale(const sim *t, const tcp_stream *s)
+{
+    return s->sender.timer.seq && !s->needs_dial &&
+           s->sender.peer_boots != sim_node_at(t, s->to)->boots;
+}
+
+/* Sends a new segment, which ends with the youngest message.  True: it arrives. */
+static bool transmit(sim *t, tcp_stream *s)
+{
+    tcp_sender *sender = &s->sender;
+    const bool arrives = passes(t, s->from, s->to);
+    if (arrives && passes(t, s->to, s->from)) {
+        *sender = (tcp_sender){0};
+        return true;
+    }
+    if (sender->is_answered) /* that answer covers only the earlier segments */
+        *sender = (tcp_sender){0};
+    if (!sender->timer.seq)
+        plan_retry(t, s);
+    sender->unacked++;
+    sender->lost_id = arrives ? 0 : t->network.slots[s->last].id;
+    return arrives;
+}
+
+/* Sends the first SYN, unless an earlier one is still being repeated. */
+static bool dial(sim *t, tcp_stream *s)
+{
+    if (s->sender.timer.seq)
+        return false;
+    s->needs_dial = !passes(t, s->from, s->to) || !passes(t, s->to, s->from);
+    if (s->needs_dial)
+        plan_retry(t, s);
+    return !s->needs_dial;
+}
+
+/* After a timeout, the window is one segment (RFC 5681, 3.1). */
+static bool may_transmit(const sim *t, const tcp_stream *s)
+{
+    return !s->needs_dial && !s->stalled && s->sender.unacked < WINDOW &&
+           s->sender.retries <= TAIL_PROBES && !is_stale(t, s);
+}
+
+void sim_tcp_send(sim *t, uint32_t slot, bool forged)
+{
+    sim_tcp *tcp = t->tcp;
+    sim_in_flight *f = &t->network.slots[slot];
+    const sim_message *m = f->message;
+    const bool may_call = t->engine->call_failed && t->engine->message_call && !forged;
+    const sim_call call = may_call ? t->engine->message_call(m) : (sim_call){0};
+    tcp_stream *s =
+        call.number ? tcp_call_stream(t, m, call) : tcp->streams[tcp_pair(t, m->from, m->to)];
+    tcp->places = sim_pool_grow(t->pool, tcp->places, &tcp->places_capacity, slot + 1,
+                                sizeof *tcp->places);
+    tcp->places[slot] = (tcp_place){0};
+    if (s)
+        join(t, s, slot);
+    if (!s || s->waiting >= WAITING_MAX) {
+        sim_lose(t, slot, s ? SIM_DROP_OVERFLOW : SIM_DROP_RESET,
+                 s ? s->stalled : f->event_seq);
+        return;
+    }
+    if (f->held)
+        sim_emit_hold(t, f, f->event_seq);
+    if (s->needs_dial && dial(t, s))
+        f->due += round_trip(t, s);
+    if (!may_transmit(t, s) || !transmit(t, s))
+        hold_back(s, f);
+    note_stall(t, s, f->event_seq);
+    sim_plan_message(t, slot);
+}
+
+/* A library may call again as soon as a call has failed, so a signal takes some time even on a
+ * link without latency.  One tick of a kernel with HZ = 1000 is enough. */
+void tcp_stream_signal(sim *t, tcp_stream *s)
+{
+    enum { TICK_US = 1000 };
+    if (s->sender.timer.seq)
+        return;
+    plan_retry(t, s);
+    s->sender.is_answered = passes(t, s->from, s->to);
+    if (s->sender.is_answered)
+        tcp_timer_start(t, &s->sender.timer, s, t->now + round_trip(t, s) / 2 + TICK_US);
+}
+
+/* A stream for plain messages dials again.  Nothing is said of a dial that fails unnoticed. */
+static void give_up(sim *t, tcp_stream *s, sim_connection_why why, uint64_t cause)
+{
+    if (s->connection) {
+        tcp_connection_reset(t, s->connection, why, cause);
+        return;
+    }
+    if (s->stalled || (s->sender.timer.seq && !s->needs_dial))
+        tcp_stream_reset(t, s, why, cause);
+    s->sender = (tcp_sender){0};
+    s->needs_dial = true;
+    if (sim_node_at(t, s->from)->lifecycle != SIM_CRASHED)
+        dial(t, s);
+}
+
+/* All segments so far have arrived, so whatever waits is sent as one more. */
+static void take_answer(sim *t, tcp_stream *s, bool is_by_hand)
+{
+    if (is_stale(t, s)) {
+        give_up(t, s, SIM_CONNECTION_BY_RESTART, 0);
+        return;
+    }
+    const sim_connection_why why = is_by_hand      ? SIM_CONNECTION_BY_HAND
+                                   : s->needs_dial ? SIM_CONNECTION_BY_DIAL
+                                                   : SIM_CONNECTION_BY_RETRY;
+    s->sender = (tcp_sender){0};
+    s->needs_dial = false;
+    if (s->stalled && (is_by_hand || !s->waiting || transmit(t, s)))
+        release(t, s, UINT64_MAX, why);
+    if (s->connection && !s->stalled)
+        tcp_connection_acknowledged(t, s);
+}
+
+static void retry(sim *t, tcp_stream *s)
+{
+    tcp_sender *sender = &s->sender;
+    sender->retries++;
+    const bool arrives = passes(t, s->from, s->to);
+    if (arrives && sender->lost_id && !is_stale(t, s))
+        release(t, s, sender->lost_id, SIM_CONNECTION_BY_RETRY);
+    sender->is_answered = arrives && passes(t, s->to, s->from);
+    if (sender->is_answered)
+        tcp_timer_start(t, &sender->timer, s, t->now + round_trip(t, s));
+    else
+        plan_retry(t, s);
+}
+
+bool sim_tcp_due(sim *t, const sim_scheduled *e)
+{
+    tcp_stream *s = t->tcp->streams[e->who];
+    if (s->sender.timer.seq != e->seq)
+        return tcp_connection_due(t, s, e);
+    t->now = t->now < e->at ? e->at : t->now;
+    if (s->sender.is_answered)
+        take_answer(t, s, false);
+    else if (t->now >= s->sender.gives_up_at)
+        give_up(t, s, SIM_CONNECTION_BY_SILENCE, 0);
+    else
+        retry(t, s);
+    return true;
+}
+
+/* ---- what a script does ------------------------------------------------------------------ */
+
+/* The messages that are on the wire are lost to a cut, and must be sent again.  Those that wait
+ * for a paused receiver have already reached its kernel. */
+static void lose_segments(sim *t, tcp_stream *s)
+{
+    const bool is_paused = sim_node_at(t, s->to)->lifecycle == SIM_PAUSED;
+    uint32_t slot = s->waiting ? t->tcp->places[first_waiting(t, s)].ahead : s->last;
+    for (; slot && !(is_paused && t->network.slots[slot].due <= t->now);
+         slot = t->tcp->places[slot].ahead) {
+        hold_back(s, &t->network.slots[slot]);
+        if (s->sender.is_answered)
+            s->sender = (tcp_sender){0};
+        s->sender.lost_id = t->network.slots[slot].id;
+    }
+}
+
+static void change_link(sim *t, tcp_stream *s, uint64_t cause)
+{
+    tcp_sender *sender = &s->sender;
+    const sim_connection_why fault = fault_below(t, s);
+    if (sim_network_is_cut(&t->network, s->from, s->to))
+        lose_segments(t, s);
+    if (sender->timer.seq && fault >= sender->fault) {
+        sender->fault = fault;
+        sender->healed = 0;
+    } else if (sender->timer.seq && !sender->healed) {
+        sender->healed = cause;
+        note_wait_after_heal(t, s);
+    }
+    /* An application that watches for silence sends keepalives, so an idle link notices too. */
+    const bool is_watched = t->options.reconnect_after && !s->connection && !s->needs_dial;
+    if (!sender->timer.seq && (s->waiting || (is_watched && tcp_is_cut(t, s)))) {
+        sender->unacked++;
+        plan_retry(t, s);
+    }
+    note_stall(t, s, cause);
+    if (s->waiting && sim_node_at(t, s->from)->lifecycle == SIM_CRASHED)
+        give_up(t, s, SIM_CONNECTION_BY_CRASH, 0);
+}
+
+void sim_tcp_links_changed(sim *t, uint64_t cause)
+{
+    for (size_t i = 0; i < t->tcp->streams_n; i++)
+        change_link(t, t->tcp->streams[i], cause);
+}
+
+void sim_tcp_node_changed(sim *t, const sim_node *n)
+{
+    for (size_t i = 0; i < t->tcp->streams_n; i++) {
+        tcp_stream *s = t->tcp->streams[i];
+        if (!s->connection && s->from == n->id && n->lifecycle == SIM_CRASHED)
+            give_up(t, s, SIM_CONNECTION_BY_CRASH, n->crash_seq);
+        tcp_connection_node_changed(t, s, n);
+    }
+}
+
+bool sim_tcp_recover(sim *t)
+{
+    bool has_resumed = false;
+    for (size_t i = 0; i < t->tcp->streams_n; i++) {
+        tcp_stream *s = t->tcp->streams[i];
+        if (s->sender.timer.seq && !tcp_is_cut(t, s)) {
+            has_resumed |= s->waiting > 0;
+            take_answer(t, s, true);
+        }
+    }
+    return has_resumed;
+}
+
+void sim_tcp_hurry(sim *t)
+{
+    if (!sim_may_move(t, NULL))
+        return;
+    sim_tcp_recover(t);
+    for (size_t i = 0; i < t->tcp->streams_n; i++)
+        tcp_connection_end_calls(t, t->tcp->streams[i]);
+}
+
+sim_us sim_connections_recover_at(const sim *t)
+{
+    sim_us latest = t->now;
+    for (size_t i = 0; t->tcp && i < t->tcp->streams_n; i++) {
+        const tcp_stream *s = t->tcp->streams[i];
+        const sim_us at = (s->sender.timer.at > t->now ? s->sender.timer.at : t->now) +
+                          2 * round_trip(t, s) + 1;
+        if (s->sender.timer.seq && !tcp_is_cut(t, s) && at > latest)
+            latest = at;
+    }
+    return latest;
+}
