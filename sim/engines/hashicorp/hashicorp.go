@@ -11,7 +11,8 @@
 // A call fails at the first timer after two round trips and at least one heartbeat interval, so a
 // slow reply counts as lost. In the library's clock a heartbeat interval takes one minute (see
 // timeouts.go). That hides its retry backoff. In the mode own_timers, the library has real
-// durations, with its jitter and its backoff.
+// durations, with its jitter and its backoff. With `option network tcp`, calls have pooled
+// connections and the timeout reconnect_after, as with the library's NetworkTransport.
 package main
 
 import (
@@ -41,7 +42,7 @@ func main() {
 // modesOf returns the modes that a library with this *Config can run in.
 func modesOf(config any) []string {
 	modes := []string{modeUnchecked, goroutines.OwnTimers, modeBatching, modePlain,
-		modeCache, modeMonotonic, modeCommitTracking, modeTrailing, modeFiles}
+		modeCache, modeMonotonic, modeCommitTracking, modeTrailing, modeFiles, modeDefaultLease}
 	return slices.DeleteFunc(modes, func(mode string) bool {
 		return mode == modeCommitTracking && !restoreCommittedLogs(config).IsValid()
 	})
@@ -93,8 +94,10 @@ var settings = []string{
 	"MaxRPCsInFlight={pipeline_max} if pipeline_max!=2",
 	"SnapshotThreshold=never",
 	"HeartbeatTimeout and ElectionTimeout={election_timeout}",
+	"LeaderLeaseTimeout=half of the shortest of these if modes=default_lease",
 	"LeaderLeaseTimeout=the shortest of these",
 	"CommitTimeout={heartbeat}",
+	"RPC timeout={reconnect_after} if network=tcp",
 	"RPC timeout=two round trips (at least {heartbeat})",
 }
 

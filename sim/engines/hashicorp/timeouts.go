@@ -22,11 +22,23 @@ const (
 
 const shortestTimeout = 5 * time.Millisecond // that the library accepts
 
+// In this mode the lease has the same ratio to the election timeout as in DefaultConfig.
+const modeDefaultLease = "default_lease"
+
+func leaseOf(n *goroutines.Node) time.Duration {
+	if !n.Mode(modeDefaultLease) {
+		return n.ElectionMin
+	}
+	usual := raft.DefaultConfig()
+	return n.ElectionMin / (usual.ElectionTimeout / usual.LeaderLeaseTimeout)
+}
+
 func setTimeouts(config *raft.Config, n *goroutines.Node) {
 	config.SnapshotInterval, config.SnapshotThreshold = 1000*tick, math.MaxUint64 // never
 	if n.Mode(goroutines.OwnTimers) {
 		timeout := max(n.ElectionMin, shortestTimeout)
-		config.HeartbeatTimeout, config.ElectionTimeout, config.LeaderLeaseTimeout = timeout, timeout, timeout
+		config.HeartbeatTimeout, config.ElectionTimeout = timeout, timeout
+		config.LeaderLeaseTimeout = max(leaseOf(n), shortestTimeout)
 		config.CommitTimeout = max(n.HeartbeatEvery, time.Millisecond)
 		return
 	}
@@ -36,7 +48,7 @@ func setTimeouts(config *raft.Config, n *goroutines.Node) {
 	n.HeartbeatEvery = max(n.HeartbeatEvery, n.ElectionMin/leaseTicksMax)
 	config.HeartbeatTimeout, config.ElectionTimeout = electionTimeout, electionTimeout
 	config.CommitTimeout = sendInterval
-	leaseTicks := (n.ElectionMin-1)/n.HeartbeatEvery + 1
+	leaseTicks := max(leaseOf(n)-1, 0)/n.HeartbeatEvery + 1
 	config.LeaderLeaseTimeout = min(leaseTicks, leaseTicksMax) * tick
 }
 

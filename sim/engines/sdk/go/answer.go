@@ -159,7 +159,10 @@ func (a *Answer) Unsaved(index uint64, entries ...Entry) {
 }
 
 // Send sends a message whose type is in About.Messages.
-func (a *Answer) Send(m Message) {
+func (a *Answer) Send(m Message) { a.SendCall(m, CallPart{}) }
+
+// SendCall is [Answer.Send] for the request or the reply of a call. See [Caller].
+func (a *Answer) SendCall(m Message, call CallPart) {
 	t := a.typeNamed(m.Type)
 	if t == nil {
 		name := strconv.Quote(m.Type)
@@ -174,7 +177,7 @@ func (a *Answer) Send(m Message) {
 	if len(m.Raw) > 0 {
 		b = putBase64(b, `,"raw":`, m.Raw)
 	}
-	b = t.putValues(b, m.Values)
+	b = call.put(t.putValues(b, m.Values))
 	if m.After != Writes {
 		b = putText(b, `,"after":`, string(m.After))
 	}

@@ -87,7 +87,7 @@ func (c *call) readArgument(r *reader, key []byte) {
 		c.last = r.entryID()
 	case "writes":
 		c.writes = r.number()
-	case "ticket":
+	case "ticket", "number":
 		c.ticket = r.number()
 	case "data":
 		c.data = bytes.Clone(r.text())
@@ -161,6 +161,8 @@ func (n *Node) readSetting(r *reader, key []byte) {
 		n.Seed = r.number()
 	case "log":
 		n.Log = r.isTrue()
+	case "tcp":
+		n.TCP = r.isTrue()
 	case "folder":
 		n.Folder = string(r.text())
 	case "modes":

@@ -311,6 +311,8 @@ func (r *runner[S]) deliver(s Server, line []byte) error {
 		return s.(Preempter).Preempt(c.preemption)
 	case "proceed":
 		return s.(Preempter).Proceed()
+	case "call_failed":
+		return s.(Caller).CallFailed(c.ticket)
 	case "transfer":
 		return s.(Transferrer).Transfer(c.to)
 	case "read":

@@ -101,8 +101,10 @@ func Run[L Library](about wavetank.About, start func(*Node) L, options ...Option
 		about.Settings = append(slices.Clip(about.Settings), "Repeatable=no ("+why+")")
 	}
 	about.Messages, about.SynchronousWrites = messageTypes, true
-	if !slices.Contains(about.Can, "applied") {
-		about.Can = append(slices.Clip(about.Can), "applied")
+	for _, word := range []string{"applied", "calls"} {
+		if !slices.Contains(about.Can, word) {
+			about.Can = append(slices.Clip(about.Can), word)
+		}
 	}
 	withdrawDiskFaults(&about)
 	OfferRaces(&about)

@@ -99,7 +99,7 @@ func TestAMessageWithoutAReplyReachesItsListener(t *testing.T) {
 	}
 	voter, candidate := newNode("n2"), newNode("n1")
 	voter.Send("n1", &requestVoteResponse{3, true})
-	m := voter.outbox[0]
+	m := voter.outbox[0].Message
 	m.From = "n2"
 	equal(t, []any{m.Type, m.Term, m.Values}, []any{"RequestVoteReply", uint64(3), []any{true}})
 	equal(t, candidate.receive(&m), nil)

@@ -23,7 +23,7 @@ type network struct {
 	names    *vocabulary
 	handlers map[uint64]func(from string, h header, body *decoder) // by the ID of a type
 	calls    []*Call                                               // the open ones, oldest first
-	outbox   []wavetank.Message
+	outbox   []outgoing
 	lastCall uint64
 	handling int // the handlers of Handle that have not returned
 	closed   bool
@@ -45,6 +45,11 @@ type network struct {
 	hasNewVote  bool
 }
 
+type outgoing struct {
+	wavetank.Message
+	call wavetank.CallPart // only over TCP
+}
+
 type leadership struct {
 	leader string
 	term   uint64
@@ -58,6 +63,8 @@ type header struct {
 	isReply bool
 	isBeat  bool   // a leader's request of an unknown type, which may be its heartbeat
 	problem string // the handler's error
+
+	isPipelined bool // only the sender knows this
 }
 
 func newNetwork(n *wavetank.Node, names *vocabulary) network {
@@ -102,11 +109,16 @@ func (c *Call) end(err error) {
 // If the library holds its lock during a call, the call also fails when a client waits for
 // that lock. In the mode [OwnTimers], a call fails after a heartbeat interval, or after twice the
 // time of the slowest reply so far.
-func (n *Node) Call(to string, request, reply any) error { return n.Begin(to, request, reply).Wait() }
+//
+// With `option network tcp`, there are no such timeouts. A call takes an idle connection or dials
+// another, and fails when that is reset, or after the option reconnect_after.
+func (n *Node) Call(to string, request, reply any) error {
+	return n.begin(to, request, reply, false).Wait()
+}
 
 // CallContext is [Node.Call], but also ends with ctx.
 func (n *Node) CallContext(ctx context.Context, to string, request, reply any) error {
-	c := n.Begin(to, request, reply)
+	c := n.begin(to, request, reply, false)
 	select {
 	case <-c.done:
 	case <-ctx.Done():
@@ -117,20 +129,23 @@ func (n *Node) CallContext(ctx context.Context, to string, request, reply any) e
 	return c.err
 }
 
-// Begin is [Node.Call] without the waiting, for a pipeline.
-func (n *Node) Begin(to string, request, reply any) *Call {
+// Begin is [Node.Call] without the waiting, for a pipeline. Over TCP, such calls to one node share
+// a connection, so they arrive in their order.
+func (n *Node) Begin(to string, request, reply any) *Call { return n.begin(to, request, reply, true) }
+
+func (n *Node) begin(to string, request, reply any, isPipelined bool) *Call {
 	if v := reflect.ValueOf(reply); v.Kind() != reflect.Pointer || v.IsNil() {
 		panic(fmt.Errorf("the reply of a call is a %T, but must be a pointer to a value", reply))
 	}
 	n.lastCall++
-	c := &Call{header: header{call: n.lastCall, sentAt: n.Now()}, to: to, reply: reply,
-		done: make(chan struct{})}
+	c := &Call{header: header{call: n.lastCall, sentAt: n.Now(), isPipelined: isPipelined},
+		to: to, reply: reply, done: make(chan struct{})}
 	if n.closed {
 		time.Sleep(ShortestDelay) // a loop that retries at once would never let another goroutine run
 		c.end(os.ErrClosed)
 		return c
 	}
-	if n.calls = append(n.calls, c); n.hasOwnTimers {
+	if n.calls = append(n.calls, c); n.hasOwnTimers && (!n.TCP || to == n.Name) {
 		n.limit(c)
 	}
 	c.request = n.send(to, c.header, request)
@@ -178,7 +193,11 @@ func (n *Node) post(to string, h header, body reflect.Value, s *summary) {
 	if m.To, m.Raw = to, raw; n.SlowDisk() {
 		m.After = wavetank.Nothing
 	}
-	n.outbox = append(n.outbox, m)
+	var call wavetank.CallPart
+	if n.TCP {
+		call = wavetank.CallPart{Number: h.call, IsReply: h.isReply, IsPipelined: h.isPipelined}
+	}
+	n.outbox = append(n.outbox, outgoing{m, call})
 }
 
 // Handle serves the requests of one type, in the style of net/rpc. Request is a struct or a pointer
@@ -311,7 +330,7 @@ func (n *Node) take(number uint64) *Call {
 }
 
 // failOverdueCalls ends the calls that have waited for two round trips, if isStuck holds for their
-// peer. The simulator does not retransmit as TCP does, so a long fixed timeout would silence a link
+// peer. The default network does not retransmit, so a long fixed timeout would silence a link
 // after each lost message. A round trip can take no time in a scenario, so each call gets at least
 // a heartbeat interval.
 func (n *Node) failOverdueCalls(isStuck func(peer string) bool) {
@@ -320,7 +339,7 @@ func (n *Node) failOverdueCalls(isStuck func(peer string) bool) {
 		if isStuck(c.to) {
 			timeout = max(min(2*n.roundTrip[c.to], n.ElectionMax), n.HeartbeatEvery)
 		}
-		isOverdue := n.Now()-c.sentAt >= timeout
+		isOverdue := n.Now()-c.sentAt >= timeout && (!n.TCP || c.to == n.Name)
 		if isOverdue {
 			c.end(os.ErrDeadlineExceeded)
 		}
@@ -346,16 +365,16 @@ func (n *Node) close() {
 }
 
 func (n *Node) isInOutbox(peer string) bool {
-	return slices.ContainsFunc(n.outbox, func(m wavetank.Message) bool { return m.To == peer })
+	return slices.ContainsFunc(n.outbox, func(m outgoing) bool { return m.To == peer })
 }
 
 // flush sends the new messages in the order of their receivers.
 func (n *Node) flush(a *wavetank.Answer) {
-	slices.SortStableFunc(n.outbox, func(x, y wavetank.Message) int {
+	slices.SortStableFunc(n.outbox, func(x, y outgoing) int {
 		return cmp.Compare(n.ID(x.To), n.ID(y.To))
 	})
 	for _, m := range n.outbox {
-		a.Send(m)
+		a.SendCall(m.Message, m.call)
 	}
 	n.outbox = n.outbox[:0]
 }
