@@ -2,6 +2,7 @@
 #include "traces/causes/blamed_faults.h"
 #include "sim/base/memory.h"
 #include "traces/faults.h"
+#include "traces/model/connections.h"
 #include "traces/model/message_fields.h"
 #include "traces/model/rules.h"
 #include "traces/model/typed_fields.h"
@@ -233,6 +234,17 @@ static void blame_message_fault(fault_history *h, const trace_event *e)
     }
 }
 
+/* A message that TCP holds back is missed like a lost one, or else arrives late. */
+static void blame_stall(fault_history *h, const trace_event *send)
+{
+    const trace_stall *stall = trace_model_stall_of(h->model, send, send->seq + 1);
+    const trace_fault *fault = stall ? trace_model_stall_fault(h->model, stall) : NULL;
+    if (!fault || !is_selected(h, send->cause))
+        return;
+    h->distance = h->d->distance[send->cause] + 3U;
+    blame(h, fault->set->seq);
+}
+
 /* A clock has no events. Its faults can only explain what is decided by time: a lease. */
 static bool moves_clock_of_read(const fault_history *h, const trace_event *e)
 {
@@ -260,7 +272,9 @@ void blamed_faults_add(const trace *t, trace_dependencies *d)
         if (e->kind == SIM_EVENT_DROP || e->kind == SIM_EVENT_HOLD ||
             e->kind == SIM_EVENT_DUPLICATE)
             blame_message_fault(h, e);
-        else if (e->kind != SIM_EVENT_SEND && is_selected(h, step))
+        else if (e->kind == SIM_EVENT_SEND)
+            blame_stall(h, e);
+        else if (is_selected(h, step))
             distance_lower(d, e->seq, d->distance[step] + 1U);
         else if (moves_clock_of_read(h, e))
             distance_lower(d, e->seq, 2);

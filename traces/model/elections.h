@@ -36,7 +36,8 @@ typedef struct trace_silence {
     trace_silence_cause cause;
     sim_id peer;
     trace_fault fault;
-    trace_leg message; /* as it was then */
+    trace_leg message; /* as it was then, after the event seq */
+    uint64_t seq;
 } trace_silence;
 
 typedef enum trace_motive { /* the comments describe the event `trigger` */

@@ -10,6 +10,7 @@
  *
  * Seeking leaves checkpoints, so a step back costs the same anywhere in a trace. */
 #include "sim/base/memory.h"
+#include "traces/model/connections.h"
 #include "traces/model/fault_table.h"
 #include "traces/model/hindrances.h"
 #include "traces/model/log.h"
@@ -63,6 +64,8 @@ typedef struct whole_trace {
     option_history options;
     pairing replies;
     fault_history faults;
+    trace_stalls stalls;
+    bool has_stalls;
 } whole_trace;
 
 struct trace_model {
@@ -608,6 +611,7 @@ void trace_model_free(trace_model *m)
     option_history_free(&m->whole->options);
     pairing_free(&m->whole->replies);
     fault_history_free(&m->whole->faults);
+    free(m->whole->stalls.at);
     free(m->whole);
     free(m->checkpoints);
     free(m->backups);
@@ -709,6 +713,14 @@ const trace_fault_span *trace_model_fault_during(const trace_model *m, uint64_t 
         fault_history_finish(history);
     }
     return fault_history_next(history, first, last, previous);
+}
+
+const trace_stalls *trace_model_stalls(const trace_model *m)
+{
+    if (!m->whole->has_stalls)
+        trace_stalls_read(m->t, &m->whole->stalls);
+    m->whole->has_stalls = true;
+    return &m->whole->stalls;
 }
 
 const trace_event *trace_model_holder(const trace_model *m, const trace_event *message)

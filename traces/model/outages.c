@@ -7,6 +7,7 @@
  */
 #include "traces/model/outages.h"
 #include "sim/base/memory.h"
+#include "traces/model/connections.h"
 #include "traces/model/event_times.h"
 #include "traces/model/fault_history.h"
 #include "traces/model/majorities.h"
@@ -82,6 +83,9 @@ typedef struct survey { /* of one client's gaps, in their order */
     uint64_t served_request; /* the event of the latest request that has succeeded, or 0 */
     sim_us usual;            /* the latest latency outside an outage, or 0 */
     sim_us recovered;        /* the end of the latest outage */
+    size_t stall;            /* the first that is not in the next member */
+    /* By the two ends of a TCP connection: the latest end of a stall that has begun so far. */
+    uint64_t stalled_until[SIM_NODES_MAX][SIM_NODES_MAX];
 } survey;
 
 /* The one with the highest term among these nodes, or 0.  It may be paused. */
@@ -133,6 +137,17 @@ static void read_faults(survey *s, const trace_outage *o)
     s->faults_n = kept;
 }
 
+static void read_stalls(survey *s, const trace_outage *o)
+{
+    const trace_stalls *all = trace_model_stalls(s->model);
+    for (; s->stall < all->n && all->at[s->stall].began < o->last; s->stall++) {
+        const trace_stall *x = &all->at[s->stall];
+        const uint64_t end = x->ended ? x->ended->seq : UINT64_MAX;
+        uint64_t *until = &s->stalled_until[x->from - 1][x->to - 1];
+        s->stalled_until[x->to - 1][x->from - 1] = *until = end > *until ? end : *until;
+    }
+}
+
 /* A latency with which the client has been served, or has begun, is just its network. */
 static bool delays(const survey *s, const trace_outage *o, const trace_fault_span *f)
 {
@@ -175,6 +190,8 @@ static sim_set hindered_nodes(const survey *s, const trace_outage *o, sim_id lea
         if (e->kind == SIM_EVENT_DROP || e->kind == SIM_EVENT_HOLD)
             hindered |= peer_on_link(leader, trace_envelope_of(e)->head.from,
                                      trace_envelope_of(e)->head.to);
+    for (sim_id id = 0; (id = sim_next(s->all, id));)
+        hindered |= s->stalled_until[leader - 1][id - 1] > o->began->seq ? sim_one(id) : 0;
     /* A follower that has to stand in for another may have to catch up first. */
     for (sim_id id = 0; is_long && hindered && s->usual && (id = sim_next(s->all, id));)
         hindered |= s->nodes[id - 1].last.index < s->nodes[leader - 1].commit ? sim_one(id) : 0;
@@ -194,6 +211,7 @@ static bool waits_on_fault(survey *s, const trace_outage *o)
         asked |= trace_is_request_of(s->t, e, o->client) ? sim_one(e->node_id) : 0;
     }
     read_faults(s, o);
+    read_stalls(s, o);
     trace_model_seek(s->model, o->began->seq);
     const sim_id leader = leader_among(s, leader_among(s, asked) ? asked : s->all);
     if (!asked || !leader)

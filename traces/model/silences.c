@@ -2,6 +2,7 @@
  *
  * The fault may be over when the timer expires, so the faults in force are not enough.  A cut
  * that was healed a moment ago is the reason if it has lost a message, and otherwise not. */
+#include "traces/model/connections.h"
 #include "traces/model/election_reader.h"
 
 enum { CALLS_MAX = 32 }; /* the latest ones, which are examined */
@@ -75,10 +76,12 @@ static bool finds_message(search *s, trace_leg leg)
     const sim_message *m = &trace_envelope_of(leg.send)->head;
     const sim_drop drop =
         leg.end && leg.end->kind == SIM_EVENT_DROP ? leg.end->as->message.drop : SIM_DROP_COUNT;
+    s->found.seq = trace_model_seq(s->a->model);
+    const trace_stall *stall = trace_model_stall_of(s->a->model, leg.send, s->found.seq);
     if ((drop == SIM_DROP_CUT && finds(s, TRACE_FAULT_CUT, m->from, m->to, true)) ||
         (drop == SIM_DROP_LOSSY && finds(s, TRACE_FAULT_LOSSY, m->from, m->to, true)) ||
         (drop == SIM_DROP_CRASHED && finds_stop(s, m->to)) ||
-        (!leg.end && finds(s, TRACE_FAULT_OWN_LATENCY, m->from, m->to, false)))
+        (!leg.end && !stall && finds(s, TRACE_FAULT_OWN_LATENCY, m->from, m->to, false)))
         return true;
     const trace_event *holder = leg.end && leg.end->kind == SIM_EVENT_HOLD
                                     ? trace_model_holder(s->a->model, leg.send)

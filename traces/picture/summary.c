@@ -5,6 +5,7 @@
 #include "traces/model/typed_fields.h"
 #include "traces/picture/band_text.h"
 #include "traces/picture/sheet.h"
+#include "traces/text/connection_words.h"
 #include "traces/text/harm.h"
 #include "traces/waiting/outage_words.h"
 
@@ -236,6 +237,28 @@ static void add_ending(excerpt *s, bool has_failed)
 
 /* ---- outages ---- */
 
+/* A row that changes no node. */
+static void add_remark(excerpt *s, const trace_event *e, summary_row row)
+{
+    const summary_row *above = s->summary.n ? s->summary.at[s->summary.n - 1]->summary : NULL;
+    summary_row *added = add_row(s, e, row);
+    if (above)
+        added->after = above->after;
+}
+
+/* It is an outage of links, and has times like that of a client. */
+static void add_silence(excerpt *s, const trace_event *heal)
+{
+    summary_row row = {.look = LOOK_TROUBLE, .is_outage = true};
+    sim_text text = {0};
+    if (trace_put_silence_after(s->model, heal, &text)) {
+        pieces_add(&row.words, LOOK_TROUBLE, "TCP:");
+        pieces_add(&row.words, LOOK_PLAIN, sim_arena_text(&s->arena, text.at, text.len));
+        add_remark(s, heal, row);
+    }
+    sim_text_free(&text);
+}
+
 static void add_outage(excerpt *s, const trace_outage *o)
 {
     enum { FATES_MAX = 2 };
@@ -256,10 +279,7 @@ static void add_outage(excerpt *s, const trace_outage *o)
         sim_text_format(&text, "; %s does not reach the leader %s", *name ? name : "the load",
                         s->t->names[o->unreached]);
     pieces_add(&row.words, LOOK_PLAIN, sim_arena_text(&s->arena, text.at, text.len));
-    const summary_row *above = s->summary.n ? s->summary.at[s->summary.n - 1]->summary : NULL;
-    summary_row *added = add_row(s, o->began, row);
-    if (above) /* it changes no node */
-        added->after = above->after;
+    add_remark(s, o->began, row);
     sim_text_free(&fates);
     sim_text_free(&text);
 }
@@ -351,6 +371,7 @@ static void add_rows(excerpt *s)
     find_evidence(s, &found);
     trace_outages outages;
     size_t next_outage = 0;
+    uint64_t told = 0; /* the silences after so many events have their rows */
     trace_outages_find(t, t->events_n, &outages);
     s->section = t->events;
     s->summary_start = copy_states(s, false);
@@ -359,6 +380,8 @@ static void add_rows(excerpt *s)
          x++) {
         add_rows_before(s, &found, &outages, &next_outage, x->first->seq);
         add_episode(s, x);
+        for (; x->kind == TRACE_EPISODE_FAULT && told < x->seq; told++)
+            add_silence(s, &t->events[told]);
         has_failed |= x->kind == TRACE_EPISODE_FAILURE;
     }
     add_rows_before(s, &found, &outages, &next_outage, UINT64_MAX);

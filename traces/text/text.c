@@ -4,6 +4,7 @@
  * value has a star. */
 #include "sim/base/memory.h"
 #include "sim/membership.h"
+#include "traces/model/connections.h"
 #include "traces/faults.h"
 #include "traces/model/data.h"
 #include "traces/model/origin.h"
@@ -316,6 +317,8 @@ void trace_model_queue_lines(const trace_model *m, bool colour, sim_text *out)
         trace_message_words(send, out);
         if (queue[i].held)
             put_hold(&queue[i], colour, out);
+        else if (trace_model_stall_of(m, send, trace_model_seq(m)))
+            sim_text_put(out, " (stalled)");
         sim_text_char(out, '\n');
     }
     if (!n)

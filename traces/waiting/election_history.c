@@ -64,7 +64,10 @@ static const char *message_words(inquiry *q, const trace_silence *s, sim_id lead
     const trace_event *end = s->message.end;
     const char *fate;
     wait_cite(q, s->message.send);
-    if (!end)
+    const char *stall = end ? NULL : wait_stall(q, s->message.send, s->seq);
+    if (stall)
+        fate = wait_format(q, " was waiting %s", stall);
+    else if (!end)
         fate = wait_format(q, " was still in flight%s%s",
                            wait_option(q, TRACE_OPTION_latency, sim_one(waiting)),
                            timing_options(q, leader, waiting));

@@ -356,6 +356,13 @@ bool wait_is_slowed(const inquiry *q, sim_id a, sim_id b);
 const char *wait_replies(inquiry *q, sim_id caller, sim_set peers, trace_call_topic topic,
                          uint64_t since, sim_set *unasked);
 
+/* stalled_messages.c: "in a stalled TCP connection (cut, line 5)"; NULL if the message is in
+ * none after event seq. */
+const char *wait_stall(inquiry *q, const trace_event *send, uint64_t seq);
+const char *wait_loss_with_connection(inquiry *q, const trace_event *drop);
+/* For the latest heal after which a connection was still stalled at or after the event `since`.
+ */
+void wait_say_silence_after_heal(inquiry *q, wait_rank rank, uint64_t since);
 /* " was dropped (line 5)" or the like. */
 const char *wait_loss(inquiry *q, sim_id from, sim_id to, const trace_event *drop);
 
@@ -515,7 +522,9 @@ const char *wait_places(inquiry *q);                 /* of all cited: "lines 5 a
 const char *wait_names(inquiry *q, sim_set set);     /* "n1, n2 and n3" */
 const char *wait_entry(inquiry *q, sim_entry_id id); /* "2@1" */
 const char *wait_time(inquiry *q, uint64_t us);      /* with three significant digits */
-uint64_t wait_round(uint64_t us);                    /* the time that this shows */
+/* For a point in time.  Late in a run, three digits would not tell two of them apart. */
+const char *wait_instant(inquiry *q, uint64_t at_us);
+uint64_t wait_round(uint64_t us); /* the time that this shows */
 /* The command that gave the link its own latency before this was sent, or NULL. */
 const trace_event *wait_link_latency(const inquiry *q, const trace_event *send);
 /* " (link latency, line 5)" if the link had its own latency when this was sent, else "". */

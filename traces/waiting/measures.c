@@ -64,8 +64,8 @@ static inquiry *explain_slowness(const trace *t, const trace_outage *o, bool is_
              is_alone && answer == c->slowest_answer
                  ? wait_format(q, "service was not interrupted. The slowest %s", noun)
                  : wait_format(q, "service was slow at that time. A %s", noun),
-             wait_time(q, turn->ended - turn->due), wait_time(q, turn->due), turn->request,
-             wait_time(q, turn->ended), answer);
+             wait_time(q, turn->ended - turn->due), wait_instant(q, turn->due), turn->request,
+             wait_instant(q, turn->ended), answer);
     wait_tell_slow_request(q, c, turn, trail);
     return q;
 }

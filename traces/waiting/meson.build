@@ -21,6 +21,7 @@ trace_data_files += files(
   'scenario_settings.c',
   'scripted_faults.c',
   'sentences.c',
+  'stalled_messages.c',
   'stalls.c',
   'unmet.c',
   'whole_wait.c',

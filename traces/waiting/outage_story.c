@@ -179,7 +179,7 @@ static void quote(story *s, inquiry *then, uint64_t at_us)
     }
     if (*text && is_news) {
         s->has_cause |= s->q->draft.shown_n || then->blocked || then->named;
-        SAY(s, "at %s:%.*s", wait_time(s->q, at_us), (int)strlen(text) - 1, text);
+        SAY(s, "at %s:%.*s", wait_instant(s->q, at_us), (int)strlen(text) - 1, text);
         s->q->blocked |= !can_elect(then);
     }
     wait_drop_citations(s->q);
@@ -302,7 +302,7 @@ static void say_first_failure(story *s, const sim_turn *turn)
             wait_say(then, WAIT_OMISSION,
                      "%s does not know the leader %s, which was elected at %s",
                      wait_name(then, server), wait_name(then, then->leader),
-                     wait_time(then, wait_elected(then, then->leader)->at_us));
+                     wait_instant(then, wait_elected(then, then->leader)->at_us));
         else if (r.response && r.response->as->request.status != SIM_STATUS_REDIRECT)
             wait_for_request(then, r);
     }
@@ -357,7 +357,7 @@ static void say_distant_site(story *s, const trace_event *load)
 /* " until 1.2s", or "" for NULL. */
 static const char *time_words(inquiry *q, const char *word, const trace_event *e)
 {
-    return e ? wait_format(q, " %s %s", word, wait_time(q, e->at_us)) : "";
+    return e ? wait_format(q, " %s %s", word, wait_instant(q, e->at_us)) : "";
 }
 
 static void say_unreached_leader(story *s, const trace_event *load)
@@ -594,14 +594,14 @@ void wait_tell_outage(inquiry *q, const trace_outage *o, trace_trail *trail)
     wait_cite(q, o->began);
     wait_cite(q, o->last);
     SAY(&s, "no %s%s%s succeeded from %s %s", trace_request_noun(o->client),
-        *o->client->name ? " of " : "", o->client->name, wait_time(q, o->gap->began),
+        *o->client->name ? " of " : "", o->client->name, wait_instant(q, o->gap->began),
         o->gap->is_served
             ? wait_format(q, "until %s answered at %s (E%" PRIu64 ")",
                           o->last->kind == SIM_EVENT_CLIENT
                               ? wait_name(q, o->last->as->client.server)
                               : o->last->node,
-                          wait_time(q, o->gap->ended), o->last->seq)
-            : wait_format(q, "to %s%s", wait_time(q, o->gap->ended),
+                          wait_instant(q, o->gap->ended), o->last->seq)
+            : wait_format(q, "to %s%s", wait_instant(q, o->gap->ended),
                           o->gap->is_incomplete ? ", and service had not returned by then"
                                                 : ""));
     say_phases(&s);
@@ -620,6 +620,7 @@ void wait_tell_outage(inquiry *q, const trace_outage *o, trace_trail *trail)
     find_trail(&s, load, trail);
     if (o->gap->is_served)
         say_repair(&s);
+    wait_say_silence_after_heal(q, WAIT_DETAIL, o->began->seq);
     say_elections(&s);
     if (!s.has_cause)
         SAY(&s, "the cause is unknown");

@@ -263,6 +263,8 @@ const char *wait_loss(inquiry *q, sim_id from, sim_id to, const trace_event *dro
         return wait_format(q, " was lost while the receiver was down%s",
                            down ? wait_format(q, " (%s)", wait_place(q, down)) : "");
     }
+    if (reason == SIM_DROP_RESET || reason == SIM_DROP_OVERFLOW)
+        return wait_loss_with_connection(q, drop);
     if (reason == SIM_DROP_CORRUPT)
         return wait_format(q, " was corrupt (%s)", wait_place(q, corruption_behind(q, drop)));
     return wait_format(q, " was dropped (%s)", wait_place(q, drop));
@@ -281,6 +283,7 @@ static clause undelivered(inquiry *q, const trace_call *call, fate f)
     const trace_envelope *m = trace_envelope_of(leg->send);
     const trace_event *holder = f == HELD ? trace_model_holder(q->model, leg->send) : NULL;
     const bool is_useless = wait_is_useless(q) || (call->campaign && call->campaign->ended);
+    const char *stall = f == IN_FLIGHT ? wait_stall(q, leg->send, q->seq) : NULL;
     const char *rest = " is in flight";
     bool needs_settle = false;
     assert(f != HELD || leg->end);
@@ -291,6 +294,8 @@ static clause undelivered(inquiry *q, const trace_call *call, fate f)
                            wait_time(q, leg->end->as->message.due), wait_place(q, leg->end));
     else if (f == HELD)
         rest = wait_format(q, " is held (%s)", wait_place(q, holder ? holder : leg->end));
+    else if (stall)
+        rest = wait_format(q, " waits %s", stall);
     else if (q->t->foreign)
         rest = " has no recorded delivery";
     else if (q->endless)

@@ -62,7 +62,7 @@ static bool may_set_fault(const trace_event *e)
 
 typedef struct effects { /* while it was in force */
     uint64_t lost;
-    bool has_write, has_campaign;
+    bool has_write, has_campaign, has_stall;
 } effects;
 
 static bool is_lost_to(const scripted_fault *f, const trace_event *drop)
@@ -76,6 +76,15 @@ static bool is_lost_to(const scripted_fault *f, const trace_event *drop)
             (f->kind == TRACE_FAULT_LOSSY && reason == SIM_DROP_LOSSY));
 }
 
+static bool is_stalled_by(const scripted_fault *f, const trace_event *e)
+{
+    const sim_id from = e->as->connection.from, to = e->as->connection.to;
+    return (f->kind == TRACE_FAULT_CUT || f->kind == TRACE_FAULT_LOSSY) &&
+           e->as->connection.op == SIM_CONNECTION_STALLED &&
+           (trace_fault_covers(f->span, from, to, e->seq) ||
+            trace_fault_covers(f->span, to, from, e->seq));
+}
+
 static effects effects_of(const inquiry *q, const scripted_fault *f)
 {
     /* Ordered errors end with the write that gets the last of them. */
@@ -84,6 +93,7 @@ static effects effects_of(const inquiry *q, const scripted_fault *f)
     for (const trace_event *e = f->command; e < end; e++) {
         const sim_disk_op op = trace_disk_op(e);
         seen.lost += e->kind == SIM_EVENT_DROP && is_lost_to(f, e);
+        seen.has_stall |= e->kind == SIM_EVENT_CONNECTION && is_stalled_by(f, e);
         seen.has_write |= sim_has(f->nodes, e->node_id) &&
                           (op == SIM_DISK_OP_SUBMITTED || op == SIM_DISK_OP_DURABLE ||
                            op == SIM_DISK_OP_FAILED || e->kind == SIM_EVENT_CRASH);
@@ -156,7 +166,10 @@ static const char *effect_words(inquiry *q, const scripted_fault *f)
         !trace_line_decides(q->t, f->command->line))
         return wait_format(q, "%s, and no %s", duration,
                            took_time ? "election began in that time" : "time passed meanwhile");
-    if (!seen.lost && f->kind != TRACE_FAULT_CUT && f->kind != TRACE_FAULT_LOSSY)
+    if (seen.has_stall)
+        return wait_format(q, "%s, and stalled TCP connections", duration);
+    if (!seen.lost && (trace_model_options(q->model, 1)->network == SIM_NETWORK_TCP ||
+                       (f->kind != TRACE_FAULT_CUT && f->kind != TRACE_FAULT_LOSSY)))
         return duration;
     return wait_format(q, "%s, and %s %s lost to it", duration,
                        seen.lost ? wait_number(q, seen.lost) : "no",
@@ -220,6 +233,8 @@ void wait_say_scripted_faults(inquiry *q, bool expects_effect)
 {
     if (q->t->foreign || q->has_overshot)
         return;
+    wait_drop_citations(q);
+    wait_say_silence_after_heal(q, WAIT_SCRIPTED, q->seq);
     paragraph p = {.expects_effect =
                        expects_effect && !trace_reruns_found(q->t, TRACE_REMEDY_BUGS)};
     scripted_fault faults[EXAMINED_MAX];

@@ -68,6 +68,15 @@ const char *wait_time(inquiry *q, uint64_t us)
     return keep(q, &text);
 }
 
+const char *wait_instant(inquiry *q, uint64_t at_us)
+{
+    enum { UNIT_MAX_US = 10000 };
+    const uint64_t finer = at_us / UNIT_MAX_US * UNIT_MAX_US;
+    sim_text text = {0};
+    sim_text_us(&text, finer > wait_round(at_us) ? finer : wait_round(at_us));
+    return keep(q, &text);
+}
+
 /* ---- places ---- */
 
 /* Keeps the numbers sorted and distinct. */

@@ -1,0 +1,123 @@
+/* connections.c - see connections.h. */
+#include "traces/model/connections.h"
+#include "sim/base/memory.h"
+
+/* A library that makes calls can have thousands of stalls at once.  No question looks at more.
+ */
+enum { EXAMINED_MAX = 1024 };
+
+/* How many stalls have begun up to this event. */
+static size_t begun_until(const trace_stalls *all, uint64_t seq)
+{
+    size_t low = 0;
+    for (size_t high = all->n; low < high;) {
+        const size_t middle = low + ((high - low) / 2);
+        if (all->at[middle].began->seq <= seq)
+            low = middle + 1;
+        else
+            high = middle;
+    }
+    return low;
+}
+
+static size_t oldest_examined(size_t n)
+{
+    return n > EXAMINED_MAX ? n - EXAMINED_MAX : 0;
+}
+
+static void read_cut(const trace_stalls *all, const trace_event *e)
+{
+    const sim_set *cut = e->as->links.to;
+    for (size_t i = oldest_examined(all->n); cut && i < all->n; i++) {
+        trace_stall *s = &all->at[i];
+        if (s->waits && !s->ended && !s->cut_again &&
+            (sim_has(cut[s->from - 1], s->to) || sim_has(cut[s->to - 1], s->from)))
+            s->cut_again = e;
+    }
+}
+
+static void read_connection(trace_stalls *all, const trace_event *e)
+{
+    const sim_event_data *as = e->as;
+    const size_t n = begun_until(all, as->connection.stall);
+    trace_stall *s =
+        n && all->at[n - 1].began->seq == as->connection.stall ? &all->at[n - 1] : NULL;
+    if (as->connection.op == SIM_CONNECTION_STALLED) {
+        all->at = sim_grow(all->at, &all->capacity, all->n + 1, sizeof *all->at);
+        all->at[all->n++] = (trace_stall){as->connection.from, as->connection.to, .began = e};
+    } else if (s && as->connection.op == SIM_CONNECTION_WAITS) {
+        s->waits = e->cause && e->cause < e->seq ? e : NULL;
+        s->cut_again = NULL;
+    } else if (s) {
+        s->ended = e;
+    }
+}
+
+void trace_stalls_read(const trace *t, trace_stalls *out)
+{
+    *out = (trace_stalls){0};
+    for (size_t i = 0; i < t->events_n; i++) {
+        const trace_event *e = &t->events[i];
+        if (e->kind == SIM_EVENT_CONNECTION && e->as->connection.from && e->as->connection.to)
+            read_connection(out, e);
+        else if (e->kind == SIM_EVENT_PARTITION)
+            read_cut(out, e);
+    }
+}
+
+const trace_stall *trace_model_stall_of(const trace_model *m, const trace_event *send,
+                                        uint64_t seq)
+{
+    const trace_stalls *all = trace_model_stalls(m);
+    const sim_message *head = &trace_envelope_of(send)->head;
+    const uint64_t id = send->as->message.id;
+    const size_t n = begun_until(all, seq);
+    for (size_t i = n; i-- > oldest_examined(n);) {
+        const trace_stall *s = &all->at[i];
+        const uint64_t first = s->began->as->connection.message;
+        if (s->from == head->from && s->to == head->to && (!s->ended || s->ended->seq > seq) &&
+            (s->began->as->connection.of_call ? first == id : first <= id))
+            return s;
+    }
+    return NULL;
+}
+
+const trace_fault *trace_model_stall_fault(const trace_model *m, const trace_stall *stall)
+{
+    const trace_fault_kind kind = stall->began->as->connection.why == SIM_CONNECTION_BY_LOSS
+                                      ? TRACE_FAULT_LOSSY
+                                      : TRACE_FAULT_CUT;
+    const trace_fault *out = trace_model_latest_fault(m, kind, stall->from, stall->to);
+    const trace_fault *back = trace_model_latest_fault(m, kind, stall->to, stall->from);
+    const bool is_back =
+        !out || (back && out->ended && (!back->ended || back->ended > out->ended));
+    const trace_fault *found = is_back ? back : out;
+    return found && found->set ? found : NULL;
+}
+
+const trace_event *trace_stall_wait(const trace_stall *stall, uint64_t seq)
+{
+    const trace_event *waits = stall->waits;
+    if (!waits || waits->seq > seq || (stall->cut_again && stall->cut_again->seq <= seq))
+        return NULL;
+    const trace_event *end = stall->ended && stall->ended->seq <= seq ? stall->ended : NULL;
+    return end && (end->at_us < waits->as->connection.retry_us ||
+                   end->as->connection.why == SIM_CONNECTION_BY_HAND)
+               ? NULL
+               : waits;
+}
+
+bool trace_stall_is_told(const trace_stalls *all, const trace_stall *stall)
+{
+    const trace_event *waits = trace_stall_wait(stall, UINT64_MAX);
+    const size_t n = waits ? begun_until(all, waits->seq) : 0;
+    for (size_t i = oldest_examined(n); i < n; i++) {
+        const trace_stall *s = &all->at[i];
+        const trace_event *other = trace_stall_wait(s, UINT64_MAX);
+        if (other && other->cause == waits->cause && s->from == stall->from &&
+            s->to == stall->to &&
+            other->as->connection.retry_us < waits->as->connection.retry_us + (s < stall))
+            return false;
+    }
+    return waits != NULL;
+}

@@ -1,0 +1,43 @@
+/* connections.h - the stalls of the TCP connections of a run with `option network tcp`.
+ *
+ *     const trace_stall *stall = trace_model_stall_of(m, send, seq);
+ *     if (stall && trace_stall_wait(stall, seq))
+ *         ...the fault is over, and the message still waits for a retransmission
+ *
+ * A stalled message has no event of its own, so without this list it only looks slow.  The list
+ * covers the whole trace, wherever the model is, and lives as long as the model. */
+#ifndef TRACES_MODEL_CONNECTIONS_H
+#define TRACES_MODEL_CONNECTIONS_H
+#include "traces/faults.h"
+
+typedef struct trace_stall {
+    sim_id from, to;
+    const trace_event *began;
+    const trace_event *ended; /* it resumed or was reset; NULL: never */
+    /* The last event `waits`: its cause has ended the fault, and it has the time of the next
+     * attempt.  NULL: the stall has not outlasted its fault. */
+    const trace_event *waits;
+    const trace_event *cut_again; /* the cut that has made that attempt futile, or NULL */
+} trace_stall;
+
+typedef struct trace_stalls { /* by their beginnings */
+    trace_stall *at;
+    size_t n, capacity;
+} trace_stalls;
+
+void trace_stalls_read(const trace *t, trace_stalls *out); /* the caller frees out->at */
+const trace_stalls *trace_model_stalls(const trace_model *m);
+/* The stall in which this message waits after event seq, as far as the trace shows; or NULL. */
+const trace_stall *trace_model_stall_of(const trace_model *m, const trace_event *send,
+                                        uint64_t seq);
+/* The cut or the loss behind a stall, in either direction; or NULL.  The model must be at or
+ * after its beginning. */
+const trace_fault *trace_model_stall_fault(const trace_model *m, const trace_stall *stall);
+/* Its `waits`, if that tells the truth for a reader at event seq; else NULL.  It does not if
+ * manual mode or a crash has ended the stall before the attempt, or the link is cut again. */
+const trace_event *trace_stall_wait(const trace_stall *stall, uint64_t seq);
+/* Of the stalls that outlast one heal on one link, only the first to make its attempt is told.
+ */
+bool trace_stall_is_told(const trace_stalls *all, const trace_stall *stall);
+
+#endif

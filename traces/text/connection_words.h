@@ -1,0 +1,11 @@
+/* connection_words.h - the sentence that explains the silence after a heal, for all outputs. */
+#ifndef TRACES_TEXT_CONNECTION_WORDS_H
+#define TRACES_TEXT_CONNECTION_WORDS_H
+#include "traces/model/connections.h"
+
+/* Appends, for the links that this event leaves silent: "the cut ended at 5s (line 9), but n1
+ * retransmits only at 6.6s (to n2 n3), n2 reconnects only at 7s (to n1)".  Returns the time of
+ * the last attempt; 0, with nothing appended, if the event leaves no link silent. */
+sim_us trace_put_silence_after(const trace_model *m, const trace_event *heal, sim_text *out);
+
+#endif
