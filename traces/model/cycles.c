@@ -4,6 +4,7 @@
 
 #include "sim/base/hash.h"
 #include "sim/base/memory.h"
+#include "traces/model/connections.h"
 #include "traces/model/message_fields.h"
 #include "traces/model/replies.h"
 #include "traces/model/typed_fields.h"
@@ -96,7 +97,8 @@ static uint64_t mix_text(uint64_t hash, const char *text)
 
 /* ---- the search ---- */
 
-typedef enum flight { FLYING, PARKED, HELD, ENDED } flight; /* parked at a paused server */
+/* A message is parked at a paused server, or behind a stalled connection. */
+typedef enum flight { FLYING, PARKED, HELD, ENDED } flight;
 
 typedef struct event_note {
     const trace_event *parent; /* an earlier event whose exchange it continues, or NULL */
@@ -109,7 +111,7 @@ typedef struct event_note {
 typedef struct exchange {
     const trace_event *first;
     uint64_t types, term;
-    sim_set asked, heard, refusers;
+    sim_set asked, heard, refusers, stalled;
     sim_set flying_to, flying_from; /* when its epoch ended */
     uint32_t events, flying, requests, answers;
     uint32_t cycle;      /* as in trace_cycles.of */
@@ -518,7 +520,11 @@ static void read_send(finder *f, exchange *x, const trace_event *e)
         return;
     }
     trace_model_seek(f->range->model, e->seq);
+    const sim_id peer = from == node ? to : from;
+    if (trace_model_stall_of(f->range->model, e, e->seq + 1)) /* it may begin the stall */
+        x->stalled |= sim_one(peer);
     const bool is_parked =
+        sim_has(x->stalled, peer) ||
         trace_model_fault(f->range->model, TRACE_FAULT_PAUSED, to, 0) != NULL;
     note_of(f, e)->flight = is_parked ? PARKED : FLYING;
     note_of(f, e)->epoch = f->epoch;
@@ -653,9 +659,11 @@ static void add_repeat(finder *f, exchange *x, size_t open)
     trace_cycle *c = &f->out->at[open];
     trace_rhythm_add(&c->rounds, x->first);
     c->term = x->term > c->term ? x->term : c->term;
-    c->refusers &= x->refusers;
+    c->refusers &= x->refusers & ~x->stalled;
     c->all_answered &= x->answers >= x->requests;
-    for (sim_id id = 0; (id = sim_next(x->asked & ~x->heard, id));) {
+    for (sim_id id = 0; (id = sim_next(x->stalled, id));)
+        c->stalled[id]++;
+    for (sim_id id = 0; (id = sim_next(x->asked & ~x->heard & ~x->stalled, id));) {
         uint64_t *rounds = sim_has(x->flying_to, id)     ? c->flying_to
                            : sim_has(x->flying_from, id) ? c->flying_from
                                                          : c->unanswered;
@@ -700,6 +708,14 @@ static bool is_of_turns(const trace_cycle *c)
     return c->kind == TRACE_CYCLE_RETRIES || c->kind == TRACE_CYCLE_LOOP;
 }
 
+/* Such an event happens long after the rest of its round. */
+static bool is_behind_stall(const exchange *x, const trace_event *e)
+{
+    return (e->node_id && sim_has(x->stalled, e->node_id)) ||
+           (x->stalled && e->kind == SIM_EVENT_DELIVER && trace_envelope_of(e)->head.from &&
+            sim_has(x->stalled, trace_envelope_of(e)->head.from));
+}
+
 static void describe_rounds(finder *f)
 {
     trace_cycles *out = f->out;
@@ -710,7 +726,8 @@ static void describe_rounds(finder *f)
         const exchange *x = &f->exchanges[f->notes[i].exchange - 1];
         trace_cycle *c = &out->at[out->of[i] - 1];
         if (!is_of_turns(c)) {
-            out->typical[i] = x->first == c->rounds.first;
+            out->typical[i] =
+                x->first == c->rounds.first && !is_behind_stall(x, event_at(f, out->first + i));
             continue;
         }
         const bool beats = is_timed_heartbeat(f, x);

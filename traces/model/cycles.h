@@ -58,6 +58,9 @@ typedef struct trace_cycle {
     /* Rounds that got no answer either, but whose request or answer was still in flight at the
      * fault or repair that ends the cycle. They are not in `unanswered`. */
     uint64_t flying_to[SIM_NODES_MAX + 1], flying_from[SIM_NODES_MAX + 1];
+    /* Rounds whose request or answer entered a stalled TCP connection, whatever became of it
+     * later. They are in none of the other counts. */
+    uint64_t stalled[SIM_NODES_MAX + 1];
 
     /* Of turns. */
     trace_campaign_counts campaigns;

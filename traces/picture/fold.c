@@ -2,7 +2,9 @@
  * traces/model/cycles.h), the routine of a load (routine.h), the chunks of a snapshot, and
  * traffic that decides nothing. */
 #include "sim/base/memory.h"
+#include "traces/model/connections.h"
 #include "traces/model/origin.h"
+#include "traces/picture/connection_bands.h"
 #include "traces/picture/routine.h"
 #include "traces/text/cycle_label.h"
 #include <stdlib.h>
@@ -129,7 +131,8 @@ static bool is_routine(const void *self, const trace_event *e)
 {
     const drawing_rule *rule = self;
     const moment *m = moments_of(&rule->s->index, e->seq);
-    return m ? m->load.part == LOAD_ROUTINE : e->kind == SIM_EVENT_CLIENT;
+    return m ? m->load.part == LOAD_ROUTINE
+             : e->kind == SIM_EVENT_CLIENT || e->kind == SIM_EVENT_CONNECTION;
 }
 
 /* A moment may end one round and begin the next. It is folded only if both are repeats, and
@@ -391,6 +394,8 @@ static void add_in_flight(excerpt *s, moment_list *out, moment *m)
         stub->in_flight = true;
         stub->led = trace_depends_on(&s->focus, x->send->seq);
         stub->reason = x->waits ? "paused" : "in flight";
+        if (trace_model_stall_of(s->model, x->send, x->send->seq + 1))
+            stub->reason = "stalled";
         if (trace_fate_unknown(s->t, x->send))
             stub->reason = "fate unknown";
         stub->received = stub->received_last = x;
@@ -441,6 +446,7 @@ void excerpt_fold(excerpt *s)
     free(in.at);
     s->moments = out;
     routine_add_unasked(s);
+    connection_bands_add(s);
 }
 
 /* ---- words ----------------------------------------------------------------------------- */

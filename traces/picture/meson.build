@@ -4,6 +4,7 @@ trace_data_files += files(
   'beside.c',
   'cards.c',
   'columns.c',
+  'connection_bands.c',
   'cuts.c',
   'diagram.c',
   'effect.c',

@@ -34,5 +34,7 @@ void routine_words(excerpt *s, moment *band);
 const char *routine_unasked_words(excerpt *s, const sim_turn *turn);
 /* "ok", "redirected", "timed out": requests with the same words have fared alike. */
 const char *routine_outcome(excerpt *s, const sim_turn *turn);
+/* "2.2 s to 5.3 s" */
+const char *routine_period_words(sim_arena *a, uint64_t from_us, uint64_t to_us);
 
 #endif

@@ -50,7 +50,7 @@ static const char *seconds_words(sim_arena *a, uint64_t us)
     return words;
 }
 
-static const char *period_words(sim_arena *a, uint64_t from_us, uint64_t to_us)
+const char *routine_period_words(sim_arena *a, uint64_t from_us, uint64_t to_us)
 {
     return words_join(a, seconds_words(a, from_us),
                       to_us / 1000 > from_us / 1000 ? " to " : NULL, seconds_words(a, to_us),
@@ -71,7 +71,7 @@ const char *routine_unasked_words(excerpt *s, const sim_turn *turn)
 {
     sim_arena *a = &s->arena;
     return words_join(a, count_words(a, turn->intervals, "write"), ", ",
-                      period_words(a, turn->due, turn->ended), ": no leader", NULL);
+                      routine_period_words(a, turn->due, turn->ended), ": no leader", NULL);
 }
 
 /* ---- the requests of one client ---- */
@@ -122,7 +122,7 @@ static const char *tally_words(excerpt *s, const sim_service_client *c, const ta
                               seconds_words(a, of->late_until_us), ")", NULL);
     return words_join(a, c->name, *c->name ? ": " : "",
                       count_words(a, of->n, c->reads ? "more read" : "more write"), ", ",
-                      period_words(a, of->first->due, of->last->due), ": ", outcomes, NULL);
+                      routine_period_words(a, of->first->due, of->last->due), ": ", outcomes, NULL);
 }
 
 /* ---- the nodes ---- */
@@ -206,7 +206,7 @@ void routine_words(excerpt *s, moment *band)
                         words_join(a,
                                    sum.messages ? count_words(a, sum.messages, "more message")
                                                 : "no message arrives",
-                                   ", ", period_words(a, band->fold.routine->at_us, sum.end_us),
+                                   ", ", routine_period_words(a, band->fold.routine->at_us, sum.end_us),
                                    NULL));
     const char *rest = traffic_words(s, &sum);
     const char *commit = band->fold.last

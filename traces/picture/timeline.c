@@ -11,6 +11,7 @@
 #include "traces/model/typed_fields.h"
 #include "traces/picture/cuts.h"
 #include "traces/picture/timeline_loads.h"
+#include "traces/text/connection_words.h"
 #include "traces/text/notation.h"
 
 #include <stdlib.h>
@@ -67,6 +68,9 @@ typedef struct pixel {
         uint64_t length;          /* on the axis */
         const trace_event *since; /* the beginning of such a period, or NULL */
     } periods[2];                 /* with an unknown leader, and provably without one */
+    const char *silence;          /* explains the longest one after a heal in this pixel */
+    sim_us silence_us;
+    int32_t silence_end; /* a pixel */
 } pixel;
 
 typedef struct lane_change { /* at an event: what a server's own role does not show */
@@ -273,6 +277,20 @@ static void take_cuts(timeline *l, const trace_model *model, pixel *now)
     take_groups(l, model, now);
 }
 
+static void take_silence(timeline *l, const trace_model *model, const trace_event *e)
+{
+    sim_text text = {0};
+    const sim_us until = l->timed ? trace_put_silence_after(model, e, &text) : 0;
+    pixel *p = &l->pixels[pixel_of(l, e)];
+    if (until > l->start && until > e->at_us + p->silence_us) {
+        const uint64_t end = until - l->start < l->span ? until - l->start : l->span;
+        p->silence = words_join(&l->arena, text.at, NULL);
+        p->silence_us = until - e->at_us;
+        p->silence_end = timeline_scaled(l->pixels_n - 2, end, l->span) + 1;
+    }
+    sim_text_free(&text);
+}
+
 static void take_samples(timeline *l)
 {
     trace_model *model = trace_model_new(l->sheet.t);
@@ -296,6 +314,7 @@ static void take_samples(timeline *l)
         for (; e <= l->last && pixel_of(l, e) <= x; e++) {
             trace_model_step(model);
             follow_lanes(l, e);
+            take_silence(l, model, e);
             l->removed = trace_commits_removed(&l->commits, e->seq);
             for (sim_id id = 0; l->changes && (id = sim_next(l->changes[e->seq].reported, id));)
                 l->samples[id][x].elected = true;
@@ -370,6 +389,26 @@ static int32_t draw_periods(timeline *l, bool cuts, int32_t y)
     if (cuts)
         svg_text(&l->sheet.body, "r", SHEET_EDGE, y + 10 * PX, SVG_START, "cut");
     return BAR + SPACE;
+}
+
+/* A bar from each heal to the last retransmission, and the sentence of the longest. Returns the
+ * row's height. */
+static int32_t draw_silences(timeline *l, int32_t y)
+{
+    const pixel *longest = NULL;
+    for (int32_t x = 0; x < l->pixels_n; x++) {
+        const pixel *p = &l->pixels[x];
+        if (!p->silence)
+            continue;
+        draw_span(l, "note", x, p->silence_end, y, BAR, p->silence, "waits");
+        longest = longest && longest->silence_us >= p->silence_us ? longest : p;
+    }
+    if (!longest)
+        return 0;
+    svg_text(&l->sheet.body, "d", SHEET_EDGE, y + 10 * PX, SVG_START, "TCP");
+    return BAR + SPACE +
+           sheet_paragraph(&l->sheet.body, &l->arena, (piece){LOOK_DIM, 0, longest->silence},
+                           l->left, y + BAR, l->sheet.width - l->left - SHEET_EDGE, 4);
 }
 
 /* A bar's height is the share of its time in such periods. Returns the row's height. */
@@ -604,6 +643,7 @@ static sim_set draw_page(timeline *l, sim_set servers)
     y += l->wall_start ? draw_period_of_logs(l, y) : 0;
     y += l->has_sections ? draw_periods(l, false, y) : 0;
     y += l->has_cuts ? draw_periods(l, true, y) : 0;
+    y += draw_silences(l, y);
     y += l->has_periods[true] ? draw_leader_periods(l, true, y) : 0;
     y += l->has_periods[false] ? draw_leader_periods(l, false, y) : 0;
     y += load_lanes_n(&l->loads) ? load_lanes_draw_faults(&l->loads, y) : 0;

@@ -61,6 +61,7 @@ static bool put_unanswered(const trace *t, const trace_cycle *c, sim_text *out)
     const clause clauses[] = {
         {c->unanswered, ~c->late, "no answer from", "with no answer from"},
         {c->unanswered, c->late, "no immediate answer from", "with no immediate answer from"},
+        {c->stalled, all, "stalled on the link with", "stalled on the link with"},
         {c->flying_to, all, "still in flight to", "still in flight to"},
         {c->flying_from, all, "answer still in flight from",
          "with the answer still in flight from"},

@@ -1,0 +1,91 @@
+/* connection_bands.c - see connection_bands.h. */
+#include "traces/picture/connection_bands.h"
+
+#include "traces/model/typed_fields.h"
+#include "traces/picture/routine.h"
+#include "traces/text/connection_words.h"
+
+#include <stdlib.h>
+
+/* A fault or repair, unless it is folded into a loop. */
+static bool begins_stage(const excerpt *s, const trace_event *e)
+{
+    const moment *m = moments_of(&s->index, e->seq);
+    return trace_verb(e) == SIM_VERB_LINK ||
+           (e->kind >= SIM_EVENT_CRASH && e->kind <= SIM_EVENT_HEAL && m && !m->shown_in);
+}
+
+static bool is_counted(const excerpt *s, const trace_event *e)
+{
+    return e->kind == SIM_EVENT_CONNECTION && e->as->connection.op != SIM_CONNECTION_WAITS &&
+           s->column_of[e->as->connection.from] >= 0 && s->column_of[e->as->connection.to] >= 0;
+}
+
+/* "TCP: 4 stalls, 1.2 s to 2.5 s: n1 ↔ n2 n3" */
+static const char *band_words(excerpt *s, const trace_event *first)
+{
+    sim_arena *a = &s->arena;
+    const sim_connection_op op = first->as->connection.op;
+    sim_set links[SIM_NODES_MAX] = {0};
+    uint64_t n = 0;
+    uint64_t until_us = 0;
+    for (const trace_event *e = first; e < s->t->events + s->last && !begins_stage(s, e); e++) {
+        if (!is_counted(s, e) || e->as->connection.op != op)
+            continue;
+        links[e->as->connection.from - 1] |= sim_one(e->as->connection.to);
+        until_us = e->at_us;
+        n++;
+    }
+    const char *ending = op == SIM_CONNECTION_RESET ? " reset" : " resumption";
+    return words_join(a, "TCP: ", words_number(a, n),
+                      op == SIM_CONNECTION_STALLED ? " stall" : ending, sim_plural(n), ", ",
+                      routine_period_words(a, first->at_us, until_us), ": ",
+                      trace_links_words(a, s->t, links), NULL);
+}
+
+/* NULL if the event leaves no link silent. */
+static const char *silence_words(excerpt *s, const trace_event *e)
+{
+    sim_text text = {0};
+    const char *words =
+        trace_put_silence_after(s->model, e, &text) ? words_join(&s->arena, text.at, NULL) : NULL;
+    sim_text_free(&text);
+    return words;
+}
+
+void connection_bands_add(excerpt *s)
+{
+    moment_list out = {0};
+    size_t at = 0;
+    uint32_t told = 0; /* in this stage, as bits by sim_connection_op */
+    for (uint64_t seq = s->first; seq <= s->last; seq++) {
+        const trace_event *e = &s->t->events[seq - 1];
+        const char *words = NULL;
+        if (begins_stage(s, e)) {
+            told = 0;
+            words = silence_words(s, e);
+        } else if (is_counted(s, e) && !(told & 1U << e->as->connection.op)) {
+            told |= 1U << e->as->connection.op;
+            words = band_words(s, e);
+        }
+        if (!words)
+            continue;
+        while (at < s->moments.n && s->moments.at[at]->seq <= seq)
+            moments_add(&out, s->moments.at[at++]);
+        moment *band = sim_arena_take(&s->arena, sizeof *band);
+        *band = (moment){.head.first = e,
+                         .kind = e->kind == SIM_EVENT_CONNECTION ? MOMENT_SETTING : MOMENT_NOTE,
+                         .column = EVERYWHERE,
+                         .seq = seq,
+                         .at_us = e->at_us,
+                         .names = at ? s->moments.at[at - 1]->names : s->names_at_start,
+                         .count = 1,
+                         .led = true};
+        moment_add_text(s, band, LOOK_PLAIN, NULL, words);
+        moments_add(&out, band);
+    }
+    while (at < s->moments.n)
+        moments_add(&out, s->moments.at[at++]);
+    free(s->moments.at);
+    s->moments = out;
+}
