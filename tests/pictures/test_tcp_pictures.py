@@ -56,3 +56,22 @@ def test_stalled_heartbeats_fold_and_are_not_called_acknowledged(t, end):
     during = " ".join(pages).split("healed")[0]
     assert len(pages) <= 2 and "stalled on the link with n3" in during
     assert "all acknowledged" not in during
+
+
+def test_a_fold_does_not_show_the_state_in_which_its_messages_arrive(t):
+    writes = 'propose leader "add 1"\nadvance 200ms\n' * 12
+    text = scenario("isolate n1\nadvance 2s\n", writes, "heal\nadvance 4s\n")
+    draw(t, text, "--plantuml")
+    during = t.read("out/plantuml/a_1.puml").split("healed")[0]
+    assert set(re.findall(r"hnote over n1 \S+ : (\w+ T\d)", during.split("newpage")[1])) == {
+        "leader T1"
+    }
+
+
+def test_the_exports_name_resets(t):
+    text = scenario(LOAD, CUT, option="option reconnect_after 1s\n")
+    draw(t, text, "--csv", "--chrome", "--shiviz")
+    for folder in "csv", "chrome", "shiviz":
+        text = "".join(x.read_text() for x in Path(t.path(f"out/{folder}")).iterdir())
+        assert "tcp n1 -> n3 reset" in text
+    assert set(re.findall(r"^tcp .*\n(\S+)", text, re.M)) == {"network"}

@@ -17,7 +17,7 @@ static uint32_t host_of(const trace *t, const trace_event *e)
 {
     const uint32_t nodes = t->header.nodes_n;
     if (e->kind == SIM_EVENT_DROP || e->kind == SIM_EVENT_HOLD ||
-        e->kind == SIM_EVENT_DUPLICATE)
+        e->kind == SIM_EVENT_DUPLICATE || e->kind == SIM_EVENT_CONNECTION)
         return nodes + NETWORK;
     return e->node_id ? e->node_id - 1U : nodes + SCRIPT;
 }

@@ -4,6 +4,7 @@
 #include "sim/base/memory.h"
 #include "traces/export/mermaid.h"
 #include "traces/model/origin.h"
+#include "traces/picture/connection_bands.h"
 #include "traces/picture/entries.h"
 #include "traces/picture/sheet.h"
 #include "traces/picture/summary.h"
@@ -356,7 +357,7 @@ static void add_band(builder *b, const moment *m)
         (statement){.kind = m->kind == MOMENT_LINKS ? STATEMENT_LINKS : STATEMENT_BAND,
                     .look = m->text->look,
                     .pale = moment_is_pale(b->s, m),
-                    .fault = m->kind == MOMENT_LINKS,
+                    .fault = m->kind == MOMENT_LINKS || connection_band_is_silence(m),
                     .band = m->kind},
         b->limits.band_columns);
 }

@@ -47,10 +47,16 @@ static const char *band_words(excerpt *s, const trace_event *first)
 static const char *silence_words(excerpt *s, const trace_event *e)
 {
     sim_text text = {0};
-    const char *words =
-        trace_put_silence_after(s->model, e, &text) ? words_join(&s->arena, text.at, NULL) : NULL;
+    const char *words = trace_put_silence_after(s->model, e, &text)
+                            ? words_join(&s->arena, text.at, NULL)
+                            : NULL;
     sim_text_free(&text);
     return words;
+}
+
+bool connection_band_is_silence(const moment *m)
+{
+    return m->kind == MOMENT_NOTE && !m->reason && m->head.first->kind != SIM_EVENT_NOTE;
 }
 
 void connection_bands_add(excerpt *s)

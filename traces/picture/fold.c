@@ -189,6 +189,20 @@ static bool overtakes_script(const moment *m, const moment *fold, const moment *
     return true;
 }
 
+/* Over TCP, an exchange may end long after its line, which must not show the state of that time.
+ */
+static void put_into_cycle(excerpt *s, moment *line, moment *m, const trace_cycle *cycle)
+{
+    if (!cycle->node || m->typical || m->head.first->kind == SIM_EVENT_TIMER ||
+        !trace_model_stalls(s->model)->n) {
+        put_into(line, m);
+        return;
+    }
+    m->shown_in = line;
+    line->led |= m->led;
+    routine_keep_state(s, m);
+}
+
 static void fold_cycles(excerpt *s)
 {
     const drawing_rule rule = {s, first_turning_election(s)};
@@ -217,7 +231,7 @@ static void fold_cycles(excerpt *s)
             lines[m->cycle] = lines[m->cycle] ? lines[m->cycle] : cycle_line(s, m, &cycles);
             moment *line = lines[m->cycle];
             fold_add_script(overtakes_script(m, line, lowest) ? hidden : line, m);
-            put_into(line, m);
+            put_into_cycle(s, line, m, &cycles.at[m->cycle - 1]);
         }
         const moment *drawn = m->shown_in ? m->shown_in : m;
         if (!is_empty && drawn->script && (!lowest || drawn->seq > lowest->seq))
@@ -416,6 +430,13 @@ static void lift_above_failure(moment_list *out)
     }
 }
 
+static int by_seq(const void *a, const void *b)
+{
+    const uint64_t one = ((const silent_change *)a)->after.seq;
+    const uint64_t other = ((const silent_change *)b)->after.seq;
+    return (one > other) - (one < other);
+}
+
 void excerpt_fold(excerpt *s)
 {
     for (size_t i = 0; i < s->moments.n; i++)
@@ -426,6 +447,8 @@ void excerpt_fold(excerpt *s)
     fold_cycles(s);
     if (has_routine)
         routine_fold(s);
+    if (s->silent_n)
+        qsort(s->silent, s->silent_n, sizeof *s->silent, by_seq);
     fold_rows(s, is_chunk, fold_chunks);
     fold_traffic(s);
     const moment_list in = s->moments;

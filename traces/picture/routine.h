@@ -26,6 +26,9 @@
 bool routine_choose(excerpt *s);
 /* Replaces the routine moments by bands.  The cycles must have been folded. */
 void routine_fold(excerpt *s);
+/* A band need not stand at the place of its moments, so the logs follow these one by one.  The
+ * caller sorts s->silent afterwards. */
+void routine_keep_state(excerpt *s, const moment *m);
 /* Adds a band for each series of writes that found no leader, and so have no event. */
 void routine_add_unasked(excerpt *s);
 

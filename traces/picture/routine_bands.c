@@ -181,20 +181,12 @@ static void drop_routine_sends(moment *m)
     }
 }
 
-/* A band need not stand at the place of its moments, so the logs follow these one by one. */
-static void keep_state(excerpt *s, const moment *m)
+void routine_keep_state(excerpt *s, const moment *m)
 {
     if (m->kind != MOMENT_NODE)
         return;
     s->silent = sim_grow(s->silent, &s->silent_capacity, s->silent_n + 1, sizeof *s->silent);
     s->silent[s->silent_n++] = (silent_change){m->head.node, m->after, true};
-}
-
-static int by_seq(const void *a, const void *b)
-{
-    const uint64_t one = ((const silent_change *)a)->after.seq;
-    const uint64_t other = ((const silent_change *)b)->after.seq;
-    return (one > other) - (one < other);
 }
 
 void routine_fold(excerpt *s)
@@ -219,15 +211,13 @@ void routine_fold(excerpt *s)
             continue;
         }
         fold_add_script(lowest && lowest->kind == MOMENT_FOLD ? lowest : &waiting, m);
-        keep_state(s, m);
+        routine_keep_state(s, m);
         moment *sender = split_off_sends(s, m);
         if (sender)
             moments_add(&out, sender);
     }
     free(s->moments.at);
     s->moments = out;
-    if (s->silent_n)
-        qsort(s->silent, s->silent_n, sizeof *s->silent, by_seq);
 }
 
 /* ---- writes without an event ---- */

@@ -122,7 +122,8 @@ static const char *tally_words(excerpt *s, const sim_service_client *c, const ta
                               seconds_words(a, of->late_until_us), ")", NULL);
     return words_join(a, c->name, *c->name ? ": " : "",
                       count_words(a, of->n, c->reads ? "more read" : "more write"), ", ",
-                      routine_period_words(a, of->first->due, of->last->due), ": ", outcomes, NULL);
+                      routine_period_words(a, of->first->due, of->last->due), ": ", outcomes,
+                      NULL);
 }
 
 /* ---- the nodes ---- */
@@ -202,12 +203,13 @@ void routine_words(excerpt *s, moment *band)
                 s, band, tallies[i].failed < tallies[i].n ? LOOK_CLIENT : LOOK_TROUBLE, NULL,
                 tally_words(s, &s->outages.service->clients[i], &tallies[i], sum.end_us));
     if (!band->text)
-        moment_add_text(s, band, LOOK_DIM, NULL,
-                        words_join(a,
-                                   sum.messages ? count_words(a, sum.messages, "more message")
-                                                : "no message arrives",
-                                   ", ", routine_period_words(a, band->fold.routine->at_us, sum.end_us),
-                                   NULL));
+        moment_add_text(
+            s, band, LOOK_DIM, NULL,
+            words_join(a,
+                       sum.messages ? count_words(a, sum.messages, "more message")
+                                    : "no message arrives",
+                       ", ", routine_period_words(a, band->fold.routine->at_us, sum.end_us),
+                       NULL));
     const char *rest = traffic_words(s, &sum);
     const char *commit = band->fold.last
                              ? words_join(a, "commit ", words_number(a, band->fold.first - 1),
