@@ -85,18 +85,27 @@ def traffic_claims(run, words, events, rises):
     def number(pattern):
         return sum(map(int, re.findall(rf"(\d+) {pattern}", words)))
 
+    notable = (*FAULTS, "role", "term", "vote", "truncate")
+    yield "hidden", [e for e in events if e["kind"] in notable or e.get("op") == "installed"], []
+    ms = [round(float(x) * 1000) for found in REQUESTS.findall(words) for x in found[3:5] if x]
+    events = [e for e in events if e["at_us"] // 1000 >= min(ms, default=0)]
+    drops = of_kind(events, "drop")
+    if ms and drops:
+        by = re.search(r"\(by ([\d.]+) s", words)
+        end = round(float(by[1]) * 1000) if by else max(ms) + 100
+        yield "lost within the period", drops[-1]["at_us"] // 1000 <= end, True
+    for receivers in re.findall(r"messages? to ([\w ]+) lost", words):
+        yield "receivers", set(receivers.split()), {e["to"] for e in drops}
     arrived = [run.sends[e["id"]] for e in of_kind(events, "deliver")]
-    yield "lost", number(r"messages? (?:to [\w ]+ )?lost"), len(of_kind(events, "drop"))
+    yield "lost", number(r"messages? (?:to [\w ]+ )?lost"), len(drops)
     yield "refusals", number("refused append"), sum(e.get("ok") == "no" for e in arrived)
     yield "chunks", number("snapshot chunk"), sum(e["type"] == "InstallSnapshot" for e in arrived)
     yield "snapshots", number("more snapshot"), sum(e.get("op") == "taken" for e in events)
     if "more message" in words:
-        yield "messages", number("more message"), len(arrived) + len(of_kind(events, "drop"))
+        yield "messages", number("more message"), len(arrived) + len(drops)
     own = [rises[e["seq"]] for e in events if e["seq"] in rises]
     said = [tuple(map(int, x)) for x in re.findall(r"commit (\d+) to (\d+)", words)]
     yield "commit", said, [(own[0][0], own[-1][1])] if own else []
-    notable = (*FAULTS, "role", "term", "vote", "truncate")
-    yield "hidden", [e for e in events if e["kind"] in notable or e.get("op") == "installed"], []
 
 
 def leaderless_claims(run):
@@ -161,6 +170,29 @@ def test_ten_times_the_steady_service_takes_at_most_one_more_page(t):
     short, long = (draw(t, RETURNS.format(every="20ms", steady=x)) for x in ("500ms", "5s"))
     assert len(short) <= 3 and len(long) <= len(short) + 1
     assert "removed" in " ".join(long)
+
+
+def test_a_band_counts_no_commit_from_before_its_period(t):
+    (page,) = draw(t, 'cluster 5\nawait leader within 2s\nload "add 1" every 20ms\nadvance 1s\n')
+    assert "49 more writes, 0.204 s to 1.164 s: all ok, commit 2 to 51" in page
+
+
+def test_a_band_counts_no_loss_from_before_its_period(t):
+    text = 'cluster 3\nelect n1\nload "add 1" every 20ms\nadvance 1s\n'
+    pages = draw(t, text + "crash n1 n2\nadvance 3s\nrestart n1\nadvance 1s\n")
+    assert "19 messages to n2 lost" in " ".join(pages)
+
+
+def test_a_write_after_a_drawn_row_counts_for_the_band_below(t):
+    words = " ".join(draw(t, CRASH.replace("elect", "option snapshot_every 20\nelect")))
+    assert re.search("18 more writes, 0.245 s to 0.415 s.*commits 20.*writes, 0.425 s", words)
+
+
+def test_a_refusal_is_drawn_with_its_request(t):
+    loads = 'load alice "add 1" every 30ms at n1\nload bob read "get" every 50ms at n2\n'
+    draw(t, f"cluster 3\nelect n1\n{loads}advance 300ms\n", "--mermaid")
+    before = re.search("bob asks.*n2 -->> n1 : refused", t.read("out/mermaid/a_1.mmd"), re.S)[0]
+    assert before.count("n1 ->> n2") == 2
 
 
 def test_writes_that_are_lost_alike_share_one_outcome(t):
@@ -252,9 +284,11 @@ def test_the_text_formats_of_a_summary_have_times_and_ranges(t):
         assert f"{ms} ms · n1 crashes" in text and "1–51@1" in text
 
 
-def test_a_run_removes_every_picture_of_the_earlier_trace(t):
+def test_a_run_removes_every_earlier_picture_but_no_editable_text(t):
     draw(t, "cluster 3\nelect n1\n", "--mermaid", "--plantuml", "--timeline", "--logs")
     t.write("out/svg/a_7.svg", "<svg>my own</svg>")
+    for path in "out/mermaid/a_1.mmd", "out/plantuml/a_1.puml":
+        t.write(path, t.read(path).replace("leader", "primary"))
     t.wavetank("run", "a.scenario").expect(0)
     left = {Path(path).name for path in pictures(t.path("out"))}
-    assert left == {"a.trace.jsonl", "a.json", "a_7.svg"}
+    assert left == {"a.trace.jsonl", "a.json", "a_7.svg", "a_1.mmd", "a_1.puml"}

@@ -181,6 +181,7 @@ typedef struct moment {
         struct moment *all, *all_last; /* by next_folded */
         struct moment *routine;        /* of a ROUTINE, which has these in the place of `all` */
         uint64_t until_us;             /* of a ROUTINE */
+        const sim_turn *earliest;      /* of the requests of a ROUTINE, or NULL */
     } fold;
     struct {
         load_part part;

@@ -372,6 +372,18 @@ static void draw_if_notable(const excerpt *s, moment *m, node_notes *node)
         draw_exchange(s, m, part);
 }
 
+/* A refusal has an arrow whenever its arrival is drawn, and makes no sense without its request.
+ */
+static void draw_refused_request(const excerpt *s, const moment *m)
+{
+    if (m->load.part == LOAD_ROUTINE || !m->received || !message_is_refusal(m->received->send))
+        return;
+    const trace_event *asked = trace_model_request(s->model, m->received->send);
+    moment *arrival = asked ? moments_of(&s->index, asked->seq) : NULL;
+    if (arrival && arrival->load.part == LOAD_ROUTINE)
+        draw(arrival, m->load.part ? m->load.part : LOAD_DRAWN);
+}
+
 bool routine_choose(excerpt *s)
 {
     const size_t turns = s->outages.service ? place_turns(s) : 0;
@@ -393,5 +405,7 @@ bool routine_choose(excerpt *s)
     for (size_t i = 0; i < s->moments.n; i++)
         if (s->moments.at[i]->load.part)
             draw_if_notable(s, s->moments.at[i], &nodes[s->moments.at[i]->head.node]);
+    for (size_t i = 0; i < s->moments.n; i++)
+        draw_refused_request(s, s->moments.at[i]);
     return true;
 }

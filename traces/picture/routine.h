@@ -26,6 +26,9 @@
 bool routine_choose(excerpt *s);
 /* Replaces the routine moments by bands.  The cycles must have been folded. */
 void routine_fold(excerpt *s);
+/* Whether the band of a routine moment counts it.  A band also hides stray messages from before
+ * the period that it names. */
+bool routine_is_counted(const moment *m);
 /* A band need not stand at the place of its moments, so the logs follow these one by one.  The
  * caller sorts s->silent afterwards. */
 void routine_keep_state(excerpt *s, const moment *m);

@@ -2,7 +2,7 @@
  *
  * Routine goes on between the rows of an election or of an example.  A band in each of those
  * gaps would tear them apart.  So only a long stretch that no arrow crosses gets a band of its
- * own, and the other stretches count for a neighboring band of their stage. */
+ * own, and the other stretches count for the next band of their stage, or else for its last. */
 #include "traces/picture/routine.h"
 
 #include "sim/base/memory.h"
@@ -87,6 +87,8 @@ static void add_bands_of_group(excerpt *s, stretch *first, const stretch *end, b
     }
     if (!has_band && (has_turns || is_last || weight >= LONG_STRETCH))
         add_band(s, heaviest);
+    for (ptrdiff_t i = end - first - 1; i > 0; i--)
+        first[i - 1].band = first[i - 1].band ? first[i - 1].band : first[i].band;
     for (stretch *x = first + 1; x < end; x++)
         x->band = x->band ? x->band : x[-1].band;
 }
@@ -103,7 +105,16 @@ static void fill_band(excerpt *s, const stretch *x)
         m->next_folded = band->fold.routine;
         band->fold.routine = m;
         band->led |= m->led;
+        for (const load_turn *own = m->load.turns; own; own = own->next)
+            if (!band->fold.earliest || own->turn->due < band->fold.earliest->due)
+                band->fold.earliest = own->turn;
     }
+}
+
+bool routine_is_counted(const moment *m)
+{
+    const sim_turn *earliest = m->shown_in->fold.earliest;
+    return !earliest || m->at_us / 1000 >= earliest->due / 1000;
 }
 
 static void add_bands(excerpt *s)
@@ -124,7 +135,7 @@ static void add_bands(excerpt *s)
     for (size_t i = 0; i < s->commits.n; i++) {
         const trace_commit *c = &s->commits.at[i];
         const moment *m = moments_of(&s->index, c->seq);
-        if (!m || !is_routine(m))
+        if (!m || !is_routine(m) || !routine_is_counted(m))
             continue;
         m->shown_in->fold.first = m->shown_in->fold.last ? m->shown_in->fold.first : c->first;
         m->shown_in->fold.last = c->last;

@@ -9,7 +9,7 @@
 
 enum {
     OUTCOMES_NAMED = 4,
-    LATE_US = 100000, /* answers that follow a band more closely are not worth a remark */
+    LATE_US = 100000, /* what follows a band more closely is not worth a remark */
 };
 
 /* ---- one request ---- */
@@ -131,7 +131,7 @@ static const char *tally_words(excerpt *s, const sim_service_client *c, const ta
 typedef struct traffic {
     uint64_t messages, lost, refusals, chunks, snapshots, outages;
     sim_set missed, catching_up; /* missed: the receivers of the lost messages */
-    uint64_t end_us;
+    uint64_t last_due_us, end_us;
 } traffic;
 
 static traffic traffic_of(const moment *band)
@@ -139,8 +139,12 @@ static traffic traffic_of(const moment *band)
     traffic sum = {0};
     for (const moment *m = band->fold.routine; m; m = m->next_folded) {
         sum.end_us = m->at_us;
-        for (const load_turn *x = m->load.turns; x; x = x->next)
+        if (!routine_is_counted(m))
+            continue;
+        for (const load_turn *x = m->load.turns; x; x = x->next) {
             sum.outages += x->ends_outage;
+            sum.last_due_us = x->turn->due > sum.last_due_us ? x->turn->due : sum.last_due_us;
+        }
         sum.catching_up |= m->load.catches_up ? sim_one(m->head.node) : 0;
         for (const effect *x = m->effects; x; x = x->next)
             sum.snapshots += x->e->kind == SIM_EVENT_SNAPSHOT;
@@ -211,6 +215,8 @@ void routine_words(excerpt *s, moment *band)
                        ", ", routine_period_words(a, band->fold.routine->at_us, sum.end_us),
                        NULL));
     const char *rest = traffic_words(s, &sum);
+    if (*rest && band->fold.earliest && sum.end_us >= sum.last_due_us + LATE_US)
+        rest = words_join(a, rest, " (by ", seconds_words(a, sum.end_us), ")", NULL);
     const char *commit = band->fold.last
                              ? words_join(a, "commit ", words_number(a, band->fold.first - 1),
                                           " to ", words_number(a, band->fold.last), NULL)
