@@ -58,7 +58,6 @@ def test_each_build_gets_its_own_library_of_one_name(t: Case, way: str) -> None:
     t.wavetank(*compare(builds[0], builds[0])).expect(0)
 
 
-@pytest.mark.long
 def test_the_builds_share_no_value_of_a_thread(t: Case) -> None:
     """The two copies of libc would give out the same key."""
     needs_namespaces()
@@ -83,7 +82,6 @@ def test_a_comparison_never_shuffles(t: Case) -> None:
     t.wavetank(*compare(other, old, 1), start).expect(1, out="found  difference")
 
 
-@pytest.mark.long
 def test_a_lost_capability_fails_in_every_output(t: Case) -> None:
     old = adapter(t, "old", (NAME, NAME + '.modes = (const char *const[]){"other", NULL},'))
     new = adapter(t, "new", (".snapshot = take_snapshot,", ""), (".can = SIM_CAN_APPLIED,", ""))

@@ -64,7 +64,6 @@ def test_an_unknown_outcome_promises_nothing(t: Case, why: str) -> None:
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_a_client_may_watch_the_log_after_an_unknown_answer(t: Case) -> None:
     def watching(*steps: Step) -> Result:
         result: Result = play(t, steps, can=["answers", "watch_unknown"], synchronous_writes=True)

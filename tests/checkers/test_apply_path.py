@@ -111,7 +111,6 @@ def test_a_search_shrinks_each_break_and_the_repair_passes(t):
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_a_state_machine_that_lags_forever_is_stuck(t):
     engine = plugin(t, "lags", {"r->applied < r->commit &&": "r->applied + 1 < r->commit &&"})
     findings, _ = fuzz(t, "--engine", engine, "--seeds", "1..60")
@@ -121,7 +120,6 @@ def test_a_state_machine_that_lags_forever_is_stuck(t):
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_conformance_says_what_it_has_not_judged(t):
     silent = {".can = SIM_CAN_APPLIED,": "", APPLY: "", RESTORE: ""}
     engine, sentence = plugin(t, "silent", silent), "the apply path"
@@ -134,7 +132,6 @@ def test_conformance_says_what_it_has_not_judged(t):
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_reports_cannot_get_lost(t):
     t.scenario("x.scenario", CATCH_UP)
     lacking = {".reports = reports,": ""}
@@ -145,7 +142,6 @@ def test_reports_cannot_get_lost(t):
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_each_assertion_is_a_cause(t):
     asserts = """sim_outbox_always(&s->out, "rule 1", s->config.id != 1 || !s->raft->commit, "one");
         sim_outbox_always(&s->out, "rule 2", s->config.id != 2 || !s->raft->commit, NULL);"""
@@ -169,7 +165,6 @@ def test_an_assertion_may_fail_before_the_first_event(t):
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_situations_add_up_across_workers_and_shards(t):
     listed = '.sometimes = (const char *const[]){"five servers", "never", NULL},'
     reach = 'if (s->raft->servers_n == 5) sim_outbox_sometimes(&s->out, "five servers");'
@@ -187,7 +182,6 @@ def test_situations_add_up_across_workers_and_shards(t):
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_every_order_finds_a_command_that_is_applied_twice(t):
     if_n3_is_first = "if (r->role == RAFT_LEADER && r->match[2] < r->applied) "
     engine = plugin(t, "race", {APPLY: APPLY + if_n3_is_first + APPLY})

@@ -50,7 +50,6 @@ def findings(t, variants, seeds):
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_a_higher_node_displaces_the_leader_of_its_term(t):
     text = DISPLACED + RELEASE + 'propose n3 "add 2"\nconverge\n'
     text += "expect all term 1 commit 2 and first failed\n"
@@ -81,7 +80,6 @@ def test_bugs_of_ordered_leaders_are_found(t):
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_a_follower_stores_its_leader(t):
     text = RIVALS + "settle\nexpect n1 leader and n3 vote n1\ncrash n3\nrestart n3\nconverge\n"
     expect(t, STORES, text, "passed")
@@ -93,7 +91,6 @@ def test_a_follower_stores_its_leader(t):
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_a_second_vote_after_the_stored_leader_is_found(t):
     text = "cluster 5\ntimeout n1\ndeliver n1 -> n2\ndeliver n1 -> n3\ntimeout n4\ntimeout n5\n"
     text += "hold n5 -> n4\nhold disk n4\nsettle\nrelease n5 -> n4\nsettle\n"
@@ -102,7 +99,6 @@ def test_a_second_vote_after_the_stored_leader_is_found(t):
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_a_leader_resumes_its_term(t):
     text = "cluster 3\nelect n1\n" + 2 * (REBOOT + 'propose n1 "add 1"\nconverge\n')
     expect(t, RESUMES, text + "expect n1 leader term 1 commit 5\n", "passed")
@@ -127,7 +123,6 @@ def test_bugs_of_a_resumed_leader_are_found(t):
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_a_resumed_leader_must_read_what_a_client_was_told(t):
     def read_after_restart(written):
         lead = [save(1, "n1"), append(1, noop(1))]

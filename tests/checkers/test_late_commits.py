@@ -78,7 +78,6 @@ def older_term(voters, own_entry_on):
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_an_older_entry_is_safe_by_the_earlier_quorum_of_the_own_term(t):
     play(t, older_term(5, "n2 n3 n4"), **APPLIED).expect(0, out="1 passed")
     play(t, older_term(5, "n2 n3"), **APPLIED).expect(1, out="by counting replicas")
@@ -101,14 +100,12 @@ def appended(commit):
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_an_appended_change_counts_from_its_own_entry_on(t):
     play(t, appended(2)).expect(0, out="1 passed")
     play(t, appended(3)).expect(1, out=TOO_FEW)
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_a_recording_without_config_events_is_judged_alike(t):
     for commit, code in ((2, 0), (3, 1)):
         play(t, appended(commit))
@@ -123,7 +120,6 @@ def test_a_recording_without_config_events_is_judged_alike(t):
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_a_candidate_may_show_a_commit_of_a_leader_that_is_still_in_office(t):
     """n2 applies a change that leaves only n3, after n1 has committed by the old members."""
     steps = [

@@ -96,7 +96,6 @@ def test_a_snapshot_has_the_members_of_its_index(t: Case, learners: str, code: i
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_a_learner_does_not_campaign_unless_it_may_have_been_promoted(t: Case) -> None:
     def campaigns() -> Step:
         made: Step = step("n2", save(2, "n2"), role="candidate")

@@ -217,7 +217,6 @@ def test_a_library_that_stops_over_lost_entries_is_not_blamed(t: Case) -> None:
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_only_a_stop_with_missing_entries_is_excused(t: Case) -> None:
     example = Path(ROOT, "sim/engines/examples/python")
     t.write(
@@ -258,7 +257,6 @@ def test_a_library_may_discard_entries(t: Case) -> None:
 
 
 @pytest.mark.slow
-@pytest.mark.long
 @pytest.mark.parametrize(
     ("style", "words"),
     [
@@ -312,7 +310,6 @@ def test_a_plugin_forces_its_members(t: Case) -> None:
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_backups_work_where_forcing_is_not_applicable(t: Case) -> None:
     engine = "--engine", f"{sys.executable} -B {ROOT}/sim/engines/examples/python/main.py"
     extras = f"""{FIVE}; snapshot n1; backup n1 as b; propose n1 "add 1"; converge; snapshot n2

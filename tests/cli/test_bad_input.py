@@ -495,7 +495,6 @@ def test_an_interrupt_does_not_wait_for_files_and_leaves_none_in_half(t):
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_an_interrupt_leaves_no_table_in_half(t):
     t.write("scenarios/a.scenario", 'scenario "long"\ncluster 3\nelect n1\nadvance 20min\n')
     earlier_run(t, "a", "--digest-csv")

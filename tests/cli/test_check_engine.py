@@ -217,7 +217,6 @@ def test_each_mistake_is_told(t):
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_each_mistake_of_a_program_is_told(t):
     needs_good(t)
     for change, trial, says in MISTAKES_OF_PROGRAMS:

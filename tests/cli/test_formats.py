@@ -109,7 +109,6 @@ def test_shiviz_finds_every_event_and_every_clock_ticks(t):
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_trace_events_have_what_their_phase_needs(t):
     arrows = 0
     for name, text in written(t, "chrome"):

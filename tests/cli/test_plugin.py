@@ -35,7 +35,6 @@ def build(t, name, old="", new=""):
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_from_nothing_to_a_picture_of_an_election(t):
     """What `new` tells to type."""
     needs_compiler()
@@ -54,7 +53,6 @@ def test_a_starting_point_has_a_name_and_overwrites_nothing(t):
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_a_plug_in_lives_through_rough_weather(t):
     t.scenario("rough.scenario", ROUGH)
     plug_in = build(t, "mine")
@@ -190,7 +188,6 @@ def test_what_a_plug_in_leaves_wrongly_is_told(t):
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_an_impossible_timer_is_the_plug_ins_mistake(t):
     for name, was, becomes, told in (
             ("turned", "s->config.election_min,", "s->config.election_max + 1,",

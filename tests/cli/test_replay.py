@@ -112,7 +112,6 @@ def test_stepping_goes_to_the_failure_and_its_cause(t):
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_why_an_expectation_failed_is_an_event(t):
     cases = [("n3 term 9", "n3  term 0 -> 1"),
              ("n2 follower vote n3", "n2  votes for n1 in term 1"),

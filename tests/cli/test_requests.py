@@ -81,7 +81,6 @@ def text_of(name, act):
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_every_refusal_reaches_the_client_and_the_trace(t):
     wanted = {}
     for name, acts in REFUSALS.items():

@@ -99,7 +99,6 @@ def breaks(t, engine, error):
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_c_can_what_the_others_can(t):
     if not shutil.which("cc") or not shutil.which("make"):
         pytest.skip("cc and make are not both installed")

@@ -177,7 +177,6 @@ def test_a_program(t, trouble):
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_a_wrong_answer_is_told_in_plain_words(t):
     for line, says in ANSWERS.items():
         two_scenarios(t, answer(line))

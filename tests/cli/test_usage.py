@@ -57,7 +57,6 @@ def test_no_scenario_is_written_over_when_the_name_of_a_file_is_forgotten(t):
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_each_script_tells_what_it_does_before_it_does_anything(t):
     folder = os.path.join(ROOT, "tools")
     scripts = [n for n in os.listdir(folder) if os.access(os.path.join(folder, n), os.X_OK) and
@@ -226,7 +225,6 @@ def test_a_new_scenario_passes_and_is_not_overwritten(t):
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_features_are_shown_and_named(t):
     needs_bugs(t)
     t.wavetank("features").expect(0, out=["leader_election", "split_vote_scenario"])

@@ -74,7 +74,6 @@ def plugin(t, name, statement, definitions=""):
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_a_plugin_that_hangs_or_dies_while_loading_does_not_start(t):
     loading = "__attribute__((constructor)) static void load(void) { %s; }\n"
     engines = [
@@ -88,7 +87,6 @@ def test_a_plugin_that_hangs_or_dies_while_loading_does_not_start(t):
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_the_native_core_has_no_cause(t):
     t.scenario("scenarios/unrelated.scenario", "cluster 3\nexpect leader\n")
     (native,) = judge(t, "native", code=0)
@@ -103,7 +101,6 @@ def test_the_native_core_has_no_cause(t):
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_a_trap_finds_a_bug_that_the_catalogue_only_calls_a_difference(t):
     needs_bugs(t)
     shown = t.wavetank("conformance", "native", "--bug", "vote_counted_twice", "--seeds", "none")
@@ -114,7 +111,6 @@ def test_a_trap_finds_a_bug_that_the_catalogue_only_calls_a_difference(t):
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_random_runs_are_shrunk_and_jobs_change_nothing(t):
     needs_bugs(t)
     options = ("native", "--bug", "vote_twice", *own(t, seeds="1..30", a=ELECTION))
@@ -199,7 +195,6 @@ def test_differences_are_grouped_by_the_first_and_none_is_stuck(t):
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_an_engine_that_never_elects_is_stuck_and_given_up(t):
     options = own(t, seeds="1..500", **dict.fromkeys("bcdefghijklmn", ELECTION))
     shown = t.wavetank("conformance", plugin(t, "idle", "return;"), *options)
@@ -248,7 +243,6 @@ def test_a_program_that_dies_or_does_not_start_costs_only_its_own_results(t):
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_the_path_of_a_program_needs_no_inner_quotes(t):
     path = "Bo O'Neil/engine"
     t.write(path, f"#!/bin/sh\nexec {program(t, 'mine')}\n")
@@ -258,7 +252,6 @@ def test_the_path_of_a_program_needs_no_inner_quotes(t):
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_each_run_of_a_plugin_has_its_own_process(t):
     """A process survives the elections of only one node, so a run can be repeated in it."""
     fault = 'static int calls, first; puts("noise"); if (r->id == 3) _exit(7);'
@@ -343,7 +336,6 @@ def test_what_an_engine_declines_is_not_applicable(t):
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_a_scenario_that_names_an_engine_applies_to_no_other(t):
     options = own(t, a="engine mine\n" + ELECTION, b="engine native\ncluster 3\nexpect leader\n")
     mine, native = judge(t, program(t, "mine"), "native", *options, code=0)

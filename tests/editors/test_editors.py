@@ -84,7 +84,6 @@ def in_vim(t, command, expression):
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_vim_highlights_the_language(t):
     samples = write_samples(t)
     columns = "map(range(1, 60), {_, c -> synIDattr(synID(l, c, 1), 'name')})"

@@ -368,7 +368,6 @@ def test_only_its_own_outdated_files_are_removed(t):
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_output_is_recognized_whatever_its_title_and_options(t):
     event = '{"seq":1,"kind":"term","node":"a","to":1}\n'
     for title in ("", "two\\nlines", "<&>\\u0001größer", "long " * 20000):

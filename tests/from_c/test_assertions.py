@@ -37,7 +37,6 @@ def test_a_passing_test_writes_nothing_and_leaves_the_process_as_it_was(t: Case,
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_the_report_and_the_trace_are_those_of_wavetank_run(t: Case) -> None:
     text = ELECTS + 'isolate n3\npropose n1 "add 1"\nsettle\nexpect n3 commit 2\n'
     output = run(t, "text", TEXT=text)

@@ -79,7 +79,6 @@ def test_a_library_keeps_a_function_whose_name_we_use_too(t: Case, kind: str) ->
 
 
 @pytest.mark.slow
-@pytest.mark.long
 @pytest.mark.skipif(sys.platform != "linux", reason="internal names get their prefix on Linux")
 @pytest.mark.parametrize("words", ["gcc -flto", "gcc -flto -ffat-lto-objects", "clang -flto"])
 def test_objects_with_link_time_optimization_get_the_prefix_too(t: Case, words: str) -> None:
@@ -97,7 +96,6 @@ def test_objects_with_link_time_optimization_get_the_prefix_too(t: Case, words: 
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_the_template_with_the_released_link_line(t: Case) -> None:
     source = """
     #include "sim/sim.h"

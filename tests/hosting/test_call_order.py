@@ -33,7 +33,6 @@ def test_a_save_that_the_same_write_replaces_is_no_vote(t):
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_a_replaced_save_counts_if_a_message_carries_it(t):
     for name in ("RequestVoteReply", "Ballot"):
         twice = step("n2", save(1, "n1"), grant(1, "n1", name), save(1, "n3"), grant(1, "n3", name))
@@ -51,7 +50,6 @@ def test_the_last_save_of_a_call_counts(t):
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_a_replaced_save_counts_if_a_crash_can_expose_it(t):
     writes = [save(1, "n3"), append(1, noop(1)), append(1, noop(2)), save(2, "n3")]
     play(t, [*VOTED, step("n2", *writes)]).expect(1, out=TWO_VOTES)
@@ -59,7 +57,6 @@ def test_a_replaced_save_counts_if_a_crash_can_expose_it(t):
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_a_sole_voter_leads_the_term_that_it_saves_later_in_the_call(t):
     stop = {"do": "timer", "timer": "heartbeat", "stop": True}
     before = ["cluster 1", step("n1", save(1, "n1"), role="leader"), "crash n1", "restart n1"]
@@ -97,7 +94,6 @@ def test_the_membership_is_compared_after_the_last_write_of_a_call(t):
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_one_call_may_commit_before_and_after_a_change(t):
     log = [noop(1), config(1, "n1 n2 n3 n4"), noop(1)]
     four = {"voters": "n1 n2 n3 n4"}
@@ -135,7 +131,6 @@ def plugin(t, *flags):
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_a_plugin_may_leave_the_order_of_commit_and_change_to_the_outbox(t):
     text = 'cluster 4\nelect n1\npropose n1 "add 1"\n{}remove n4\nexpect n1 commit 2\n'
     two = t.scenario("two.scenario", text.format("settle only n1 n2\n"))
@@ -152,7 +147,6 @@ DONE = {"do": "done", "ticket": 1}
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_a_reply_follows_its_commit_although_the_leader_is_deposed_in_that_call(t):
     add = step("n1", append(2, config(1)), command="add n2 learner at n1 as change")
     batch = [DONE, append(3, noop(1)), save(2)]
@@ -166,7 +160,6 @@ def test_a_reply_follows_its_commit_although_the_leader_is_deposed_in_that_call(
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_a_commit_follows_the_snapshot_that_replaces_its_entries(t):
     install = {"do": "install", "last": "2@2", "members": members("n1 n2 n3")}
     stale = step("n1", save(1, "n1"), append(1, noop(1), noop(1)), role="leader")
@@ -178,7 +171,6 @@ def test_a_commit_follows_the_snapshot_that_replaces_its_entries(t):
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_a_new_commit_belongs_to_the_term_that_is_saved_later_in_the_call(t):
     """n1 still leads term 2 without the entry. n3 leads term 3, and has not shown its commit."""
     steps = [
@@ -193,7 +185,6 @@ def test_a_new_commit_belongs_to_the_term_that_is_saved_later_in_the_call(t):
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_a_leader_is_elected_after_the_writes_of_earlier_terms(t):
     steps = ["cluster 1", step("n1", save(1), append(1, noop(1)))]
     writes = [append(1, noop(2)), save(3, "n1"), append(2, noop(3))]
@@ -205,7 +196,6 @@ def test_a_leader_is_elected_after_the_writes_of_earlier_terms(t):
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_a_leader_may_begin_a_change_before_it_reports_the_commit_of_the_last(t):
     log = [noop(1), config(1, "n1 n2 n3 n4")]
     four = {"voters": "n1 n2 n3 n4"}
@@ -221,7 +211,6 @@ def test_a_leader_may_begin_a_change_before_it_reports_the_commit_of_the_last(t)
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_a_synchronous_leader_may_pass_a_membership_within_a_call(t):
     changes = append(2, config(1, "n1")), append(3, config(1, "n1 n3"), noop(1))
     steps = ["cluster 3", "spare n3", LEADS_ALONE]
@@ -232,7 +221,6 @@ def test_a_synchronous_leader_may_pass_a_membership_within_a_call(t):
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_a_term_may_be_saved_in_a_later_call(t):
     steps = ["cluster 1", LEADS_ALONE, "crash n1", "restart n1"]
     leads = step("n1", role="leader", term=3, vote="n1")
@@ -253,7 +241,6 @@ def test_a_core_that_saves_no_term_has_no_leaders_of_term_0(t):
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_entries_that_are_appended_again_after_a_snapshot_never_leave_the_disk(t):
     log = [noop(1), noop(1), noop(1)]
     steps = [
@@ -274,7 +261,6 @@ def test_entries_that_are_appended_again_after_a_snapshot_never_leave_the_disk(t
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_a_deposed_leader_has_led_while_it_appended_in_its_term(t):
     """It commits 1 by the old members, and begins a change before it hears of term 2."""
     steps = ["cluster 3", LEADS_ALONE, step("n2", save(1), append(1, noop(1)))]
@@ -307,7 +293,6 @@ def test_nothing_is_judged_after_a_synchronous_write_that_fails(t):
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_a_follower_may_apply_a_change_and_elect_itself_by_it(t):
     """n1 has committed the change by two of three, and has not reported that."""
     log = [noop(1), config(1, "n2")]

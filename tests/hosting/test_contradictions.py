@@ -319,7 +319,6 @@ def expect_contradiction(t, engine, says, place):
 
 
 @pytest.mark.slow
-@pytest.mark.long
 @pytest.mark.parametrize(("old", "new", "says", "place"), rows(IN_C, fast=FAST_IN_C))
 @pytest.mark.usefixtures("plugin_crashes")
 def test_a_mistake_of_a_plugin(t, request, old, new, says, place):
@@ -330,7 +329,6 @@ def test_a_mistake_of_a_plugin(t, request, old, new, says, place):
 
 @pytest.mark.parametrize(("old", "new", "says", "place"), rows(IN_PYTHON, fast=FAST_IN_PYTHON))
 @pytest.mark.slow
-@pytest.mark.long
 def test_a_mistake_of_a_program(t, old, new, says, place):
     expect_contradiction(t, python_engine(t, (old, new)), says, place)
 
@@ -437,7 +435,6 @@ def test_a_broken_rule_is_named_without_blaming_the_adapter(t, old, new, says):
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_saving_in_every_answer_is_a_broken_rule(t):
     t.wavetank("check", "--engine", python_engine(t, ("if ready.save_state:", "if True:"))).expect(
         1, out="n1 is told that its term 0 is durable, and reports no", not_out="contradiction"
@@ -462,7 +459,6 @@ PROGRAM_BUGS = {
 
 
 @pytest.mark.slow
-@pytest.mark.long
 @pytest.mark.parametrize(("old", "new"), rows(PROGRAM_BUGS, fast=["starts with commit -1"]))
 def test_a_bug_of_a_programs_library_is_no_contradiction(t, old, new):
     t.wavetank("check", "--engine", python_engine(t, (old, new))).expect(1, not_out="contradiction")
@@ -505,7 +501,6 @@ def test_an_exception_precedes_the_protocol(t):
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_a_command_that_is_lost_in_a_programs_bytes_is_no_contradiction(t):
     """The library of a program may encode its messages itself."""
     receive = "self.raft.receive(pickle.loads(message.raw))"
@@ -519,7 +514,6 @@ def test_a_command_that_is_lost_in_a_programs_bytes_is_no_contradiction(t):
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_a_contradiction_is_told_before_the_findings(t):
     engine = c_engine(t, APPLIED_TOO_LOW)
     told = "contradiction: n1 reports a command as applied at index 1, but has appended it at 2\n"
@@ -584,7 +578,6 @@ def test_a_message_is_described_with_an_entry_that_its_sender_lacks(t):
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_nothing_else_of_the_check_is_mentioned(t):
     engine = c_engine(t, VOTES_TWICE)
     t.wavetank("check", "--engine", engine).expect(1, out="wrong   second vote")
@@ -632,7 +625,6 @@ def test_undefined_behavior_is_named_by_the_sanitizers_line(t):
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_the_first_message_with_other_bytes_is_named(t):
     random_raw = (
         "pickle.dumps(message) + __import__('os').urandom(4 * (message.type == 'AppendEntries')),"

@@ -26,7 +26,6 @@ def test_a_server_that_stops_when_removed_cannot_be_added_again(t):
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_a_promotion_that_adds_a_stopped_node_again_is_not_applicable(t):
     def promote(*actions, **answer):
         steps = [

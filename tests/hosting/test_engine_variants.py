@@ -32,7 +32,6 @@ def fuzz(t, variants, seeds):
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_a_synchronous_leader_commits_in_the_call_that_appends(t):
     text = 'cluster 1\nawait leader within 1s\npropose n1 "add 1" as one\nexpect one ok\n'
     run(t, "counts_itself_at_once", text).expect(1, out="is durable on no node")
@@ -51,7 +50,6 @@ def test_ordered_links_keep_order_under_random_latency(t):
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_a_delayed_message_holds_up_its_ordered_link(t):
     text = f"{ELECTED}{PROPOSE}delay n1 -> n2 20ms\n{PROPOSE}settle\nadvance 10ms\n"
     text += "expect n2 last 1 and n3 last 3\nadvance 20ms\nexpect n2 last 3\n"
@@ -59,7 +57,6 @@ def test_a_delayed_message_holds_up_its_ordered_link(t):
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_scenarios_that_contradict_a_declaration_are_not_applicable(t):
     cases = {
         "go on while a write is pending": [
@@ -97,7 +94,6 @@ def test_searches_respect_the_declarations(t):
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_half_of_four_voters_commit_only_if_that_is_declared(t):
     text = f"cluster 4\nelect n1\nisolate n3 n4\n{PROPOSE}settle\nexpect n1 commit 2\n"
     run(t, "counts_half", text).expect(1, out="a quorum is 3 of 4")
@@ -115,7 +111,6 @@ def test_fuzz_finds_the_bug_of_a_busy_server(t):
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_a_clean_shutdown_completes_the_last_answer(t):
     text = f"{ELECTED}hold disk n1\nshutdown n1\nexpect queue 2\nexpect event crash how shutdown\n"
     text += "disk n2 fail\nshutdown n2\nexpect event disk n2 op failed\n"
@@ -130,7 +125,6 @@ def test_fuzz_finds_the_bug_of_a_clean_shutdown(t):
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_a_withheld_noop_follows_its_release(t):
     text = "cluster 3\nhold noop all\nelect n1\nelect n2\nrelease noop n1\nexpect all last 0\n"
     text += "pause n2\nrelease noop n2\nexpect n2 last 0\nresume n2\nsettle\nexpect n2 commit 1\n"
@@ -170,7 +164,6 @@ def test_a_read_can_fail_in_a_later_call(t):
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_a_log_may_begin_with_a_configuration_and_a_proposal_may_wait(t):
     text = f'{ELECTED}propose n1 "add 1" as one\nexpect n1 last 2\nawait one ok within 1s\n'
     run(t, "first_configuration appends_later", text + "crash n2\nrestart n2\n").expect(0)
@@ -178,7 +171,6 @@ def test_a_log_may_begin_with_a_configuration_and_a_proposal_may_wait(t):
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_a_busy_server_may_acknowledge_entries_that_it_replaces_unwritten(t):
     text = f"cluster 5\nelect n1\npause n5\ncut n1 <-> n2 n3 n4\n{PROPOSE * 3}elect n2\n"
     text += 'resume n5\nbusy n5\ncrash n5\npropose n2 "add 1"\nsettle\nrestart n5\n'

@@ -102,7 +102,6 @@ def test_the_built_in_core_names_no_library(t):
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_a_malformed_setting_is_refused(t):
     for settings, reason in [
         ("A=1", "no list of strings"),

@@ -221,7 +221,6 @@ def test_an_entry_may_be_applied_before_it_is_durable_there(t):
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_the_substitute_noop_may_be_reported_or_left_out(t):
     steps = [
         "cluster 1",

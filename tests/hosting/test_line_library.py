@@ -110,7 +110,6 @@ def test_run_notices_answers_that_differ(t):
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_an_interrupt_ends_a_call_that_hangs(t):
     build(t)
     os.mkfifo(t.path("hanging"))
@@ -124,7 +123,6 @@ def test_an_interrupt_ends_a_call_that_hangs(t):
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_other_commands_load_it_too(t):
     """Each has a separate process for its greeting, and `--seeds` for the run that it reports."""
     build(t)
@@ -141,7 +139,6 @@ def test_other_commands_load_it_too(t):
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_shrink_keeps_a_crash(t):
     build(t)
     t.scenario("a.scenario", "cluster 2\nheal\ntimeout n1\nsettle\n")
@@ -151,7 +148,6 @@ def test_shrink_keeps_a_crash(t):
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_a_search_calls_it_directly(t):
     build(t)
     ran, counts, _ = search(t, LIBRARY, "library")

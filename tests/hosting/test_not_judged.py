@@ -43,7 +43,6 @@ def test_three_commands_name_the_same_parts(t: Case) -> None:
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_the_list_follows_the_declarations(t: Case) -> None:
     engine = built("tests/engines/styles/styled_program.so")
     lists = {
@@ -74,7 +73,6 @@ def test_a_merge_has_the_list_of_its_shards_or_none(t: Case) -> None:
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_the_share_of_runs_that_a_known_cause_ended(t: Case) -> None:
     needs_bugs(t)
     search = (*SEARCH, "1..200", "--bug", "vote_twice")

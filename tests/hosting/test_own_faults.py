@@ -157,7 +157,6 @@ static sim_claim claim(const sim_message *m) { assert(!"in a claim"); return unu
 
 
 @pytest.mark.slow
-@pytest.mark.long
 @pytest.mark.parametrize(
     ("name", "function"), [("timer", THREAD), ("claim", CLAIM)], ids=["thread", "claim"]
 )

@@ -110,7 +110,6 @@ def test_an_engine_that_ends_the_process_gets_a_report(t):
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_endless_elections_are_folded(t):
     silent = "if (r->servers[i] != r->id)\n            replicate"
     engine = build(t, (silent, silent.replace(")\n", " && r->match[r->servers[i]] < r->last)")))

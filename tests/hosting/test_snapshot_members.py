@@ -20,7 +20,6 @@ def given(t, steps, members_count):
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_a_lagging_application_gets_the_membership_of_its_own_index(t):
     """The application of n2 fails at the command, and its library applies both changes."""
     for position, wanted in ((1, ("1@1", FIRST)), (3, ("3@1", SECOND))):

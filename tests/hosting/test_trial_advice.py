@@ -10,7 +10,6 @@ LOGS = (ELECTS, ELECTS + '    fprintf(stderr, "n%d stands\\n", r->id);\n')
 pytestmark = pytest.mark.slow
 
 
-@pytest.mark.long
 def test_a_follower_that_asks_for_pre_votes_is_told_its_role(t):
     asks = '        return self._send("n2", "PreVote")\n'
     engine = python_engine(
@@ -39,7 +38,6 @@ def test_the_log_of_a_correct_plugin_is_not_shown(t):
     )
 
 
-@pytest.mark.long
 def test_the_log_stands_beside_a_failure(t):
     engine = c_engine(t, HEADERS, LOGS, (" && (!r->vote || r->vote == m->from)", ""))
     out = t.wavetank("check", "--engine", engine).expect(1, not_err="n1 stands\n").out

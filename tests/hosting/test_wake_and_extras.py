@@ -89,7 +89,6 @@ def test_a_request_replaces_or_cancels_the_earlier_one(t):
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_idle_wake_ups_leave_no_event_and_pass_no_limit(t):
     waker(t, "now + 1000", "option advance_limit 10\nadvance 1s\n").expect(0, out="1 passed")
     check(len(calls(t, "wake")) == 2000 and '"timer"' not in t.read(TRACE), t.read(TRACE))
@@ -98,7 +97,6 @@ def test_idle_wake_ups_leave_no_event_and_pass_no_limit(t):
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_an_engine_that_never_lets_time_pass_fails(t):
     past = "asked 1000 times in a row to be woken at a time that is not in the future"
     for next_time in ("now", "0"):
@@ -189,7 +187,6 @@ def test_a_snapshot_keeps_its_extra(t):
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_an_installed_snapshot_can_keep_the_entries_after_it(t):
     entries = [noop(1) | {"extra": text} for text in "ab"]
     taken = [step("n1", save(1, "n1"), append(1, *entries), role="leader", commit=0)]

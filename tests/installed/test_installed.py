@@ -120,14 +120,12 @@ def build_starting_point(t, program):
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_the_starting_point_builds_with_the_installed_header(t, program):
     build_starting_point(t, program)
     assert t.exists("mine/mine.so")
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_the_starting_point_elects_a_leader(t, program):
     build_starting_point(t, program)
     succeeds(program, "run", "--engine", "./mine.so", "first.scenario", cwd=t.path("mine"))
@@ -220,7 +218,6 @@ def test_the_bindings_are_installed_without_build_output(prefix):
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_each_languages_engine_is_the_same_as_from_the_checkout(t, prefix):
     """That holds whatever was built in the installation or in the checkout."""
     languages = ("go", "java", "python", "rust")

@@ -53,7 +53,6 @@ def test_the_alias_selects_only_its_own_messages(t):
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_holds_follow_the_same_rule(t):
     for word, held in (("AppendEntries", 4), ("Heartbeat", 2)):
         three = sends("AppendEntries", "Heartbeat", "TimeoutNow")

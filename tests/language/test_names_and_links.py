@@ -59,7 +59,6 @@ def test_the_leader_trap_holds_for_100_seeds_on_etcd(t):
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_a_program_gets_each_servers_own_options(t):
     t.wavetank("new", "--engine", "python", "mine").expect(0)
     engine = "python3 " + t.path("mine/main.py")

@@ -60,7 +60,6 @@ preempt n1 at "{PLACE}"
 
 
 @pytest.mark.slow
-@pytest.mark.long
 @pytest.mark.parametrize("options", [[], ["--seeds", "1..2"]])
 def test_a_race_whose_place_is_gone_is_skipped_for_test_runners(t, options):
     def results(text, *mistakes, code=0):
@@ -82,7 +81,6 @@ def engine_with(t, field):
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_check_lists_the_packages_with_stopping_points_as_plain_text(t):
     def check(points):
         """This engine does nothing, so only the first trials are made."""
@@ -190,7 +188,6 @@ def stopping(answer):
 
 @pytest.mark.parametrize("case", HALF_DONE)
 @pytest.mark.slow
-@pytest.mark.long
 def test_half_finished_state_is_judged_only_if_it_stays(t, case):
     first, half, finished, invariant = HALF_DONE[case]
     lines = ["timeout n2"] * bool(first) + ['preempt n1 at "a:1"', "timeout n1", "proceed n1"]

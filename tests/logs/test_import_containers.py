@@ -70,7 +70,6 @@ def expect_all(report, case):
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_plain_and_gzipped_logs_can_be_joined_in_any_order(t):
     pack = gzip.compress
     for case, joined in {
@@ -112,7 +111,6 @@ def test_text_after_a_damaged_member_is_read(t):
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_another_compression_is_refused_wherever_it_begins(t):
     line = NEW.count(b"\n") + 1
     for name, packed in {**FOREIGN, "gzip": gzip.compress(OLD)}.items():

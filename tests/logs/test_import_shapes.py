@@ -31,7 +31,6 @@ NOISE = "2025-03-01T10:00:00.000Z [INFO]  http: GET /drafts/😀 200\n"
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_every_prefix_tells_the_servers_apart(t):
     lines, leaders = history(hashicorp_election)
     for name, style in PREFIXED.items():

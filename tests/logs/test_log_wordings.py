@@ -103,7 +103,6 @@ def test_every_written_line_gives_its_events(t):
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_every_pattern_matches_a_line(t):
     """Replaces each rule's facts by a note with the rule's line number."""
     for path in FORMATS.glob("*.format"):

@@ -38,7 +38,6 @@ def check_sizes(t, servers, least):
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_figure_8_is_unambiguous_and_takes_at_most_15_slides(t):
     t.wavetank("run", "-q", str(FIGURE_8)).expect(0)
     check_sizes(t, ["S1", "S2", "S3", "S4", "S5"], 50)
@@ -146,7 +145,6 @@ def partitioned_scenario(nodes, seed, sections):
 
 
 @pytest.mark.slow
-@pytest.mark.long
 @pytest.mark.parametrize("n", range(3, 10))
 def test_random_partitions_and_cuts(t, n):
     nodes = [f"n{i + 1}" for i in range(n)]

@@ -127,7 +127,6 @@ def test_the_harm_names_the_write_that_a_recovery_has_lost(t):
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_no_harm_of_the_catalogue_has_more_lines(t):
     needs_bugs(t)
     t.wavetank("run", "-q", "--mermaid", "--plantuml", f"{ROOT}/scenarios/bugs").expect(0)

@@ -79,7 +79,6 @@ def test_heartbeats_before_the_cause_are_pale(t):
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_every_planted_bug_shows_both_facts_or_why_it_waits(t):
     needs_bugs(t)
     run_catalogue(t, "--svg --logs", "bugs")
@@ -195,7 +194,6 @@ def test_overviews_of_a_recording_invent_no_state(t):
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_slides_and_papers_have_large_text(t):
     needs_bugs(t)
     names = [

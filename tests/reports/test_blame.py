@@ -31,7 +31,6 @@ def run_subclass(t, text, methods, env=None):
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_a_crash_has_only_the_list_of_broken_rules(t):
     campaign = "        self._save(self.term + 1, self.name)"
     report = run_edited(
@@ -47,7 +46,6 @@ def test_a_crash_has_only_the_list_of_broken_rules(t):
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_a_failed_start_is_not_blamed_on_the_election_before_it(t):
     votes = "        self.votes: set[str] = set()"
     report = run_edited(
@@ -61,7 +59,6 @@ def test_a_failed_start_is_not_blamed_on_the_election_before_it(t):
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_a_former_leader_is_guilty_of_a_commit_for_which_it_had_no_majority(t):
     report = run_edited(
         t,

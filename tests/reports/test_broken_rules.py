@@ -554,7 +554,6 @@ def test_a_commit_index_that_falls_is_not_shown_as_a_range(t, engine):
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_the_same_scenarios_accuse_no_correct_server(t, engine):
     for i, scenario in enumerate(sorted({scenario for scenario, _, _ in MISTAKES.values()})):
         t.scenario(f"all/{i}.scenario", scenario + "expect n1 term 99\n")

@@ -60,7 +60,6 @@ def test_progress_is_never_a_repeat(t):
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_a_minute_of_retries_takes_one_picture(t):
     needs_bugs(t)
     (words,), events = draw(t, TRANSFER, "--bug", "transfer_never_ends", code=1)

@@ -100,7 +100,6 @@ def test_a_trial_elects_its_node_although_the_other_timer_expires_at_the_same_ti
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_a_leader_whose_followers_pull_is_not_accused_of_silence(t):
     text = ('cluster 3\nelect n1\npause n2\ncrash n3\npropose n1 "add 1" as w\n'
             "await w ok within 2s\n")
@@ -236,7 +235,6 @@ def test_a_crash_shows_the_frames_of_the_library(t, language):
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_a_long_list_of_disks_is_visibly_shortened(t):
     command = template(t, ("raft.py", "majority = len(self.voters) // 2 + 1",
                            "majority = (len(self.voters) + 1) // 2"))

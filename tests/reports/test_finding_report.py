@@ -85,7 +85,6 @@ def hosted(t, *arguments):
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_it_has_all_that_a_maintainer_needs(t):
     text, script = hosted(t)
     check("**Library:** forgetful 2.5 with Memory=short\n" in text, text)
@@ -204,7 +203,6 @@ def test_the_evidence_and_the_log_have_the_steps_of_a_pending_request(t):
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_the_title_of_a_stored_finding_is_quoted_as_the_scenarios_statement(t):
     needs_bugs(t)
     script = 'scenario "A leader commits nothing"; cluster 3; elect n1; expect n1 commit 0'

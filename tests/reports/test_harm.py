@@ -73,7 +73,6 @@ def rule_ids():
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_a_harm_is_whole_sentences_even_if_the_trace_has_no_details(t):
     rules = rule_ids()
     check(len(rules) > 50, rules)
@@ -193,7 +192,6 @@ def wait_of_plugin(t, old, new, script):
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_a_refused_vote_shows_the_entry_as_the_request_carried_it(t):
     script = "cluster 3\npreset elected n1\ncrash n1\nawait leader within 2s\n"
     wait = wait_of_plugin(t, ".index_term = term_at(r, r->last)});", ".index_term = 0});", script)

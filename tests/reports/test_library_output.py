@@ -109,7 +109,6 @@ def test_the_debugger_and_the_page_show_it(t):
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_no_comparison_sees_it(t):
     run(t, "timeout n1", "--golden", "golden", "--bless").expect(0)
     check("library_output" not in t.read("golden/x.trace.jsonl"), "a golden trace has output")
@@ -186,7 +185,6 @@ def plugin(t, statement, *more_flags):
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_both_streams_of_a_plugin_are_kept(t):
     flood = 'for (int i = 0; i < 9000; i++) puts("more than a pipe holds")'
     mine = plugin(t, f'if (logs) {{ {flood}; fputs("error\\n", stderr); printf("no newline"); }}')
@@ -214,7 +212,6 @@ def test_the_last_words_of_a_plugin_outlive_the_process(t):
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_a_preloaded_sanitizer_checks_a_plugin(t):
     read = "char *p = malloc(1); free(p); if (s->config.id == 2) putchar(*p)"
     runtime = subprocess.getoutput("cc -print-file-name=libasan.so")

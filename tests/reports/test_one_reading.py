@@ -102,7 +102,6 @@ def test_the_lease_of_a_sole_voter_is_unknown(t):
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_the_header_says_whether_the_engine_reports_its_state_machine(t):
     write(t, "cluster 3; elect n1")
     t.wavetank("new", "--engine", "python", "mine").expect(0)

@@ -19,7 +19,6 @@ def conformance(t, text, mistake, *options):
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_the_sentence_names_the_stop_the_change_and_what_followed(t):
     printed = conformance(t, RACE, "office", "--junit", "x.xml", "--html", "x.html").out
     for report in (printed, t.read("x.xml"), t.read("x.html")):
@@ -27,7 +26,6 @@ def test_the_sentence_names_the_stop_the_change_and_what_followed(t):
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_a_thread_that_never_goes_on_is_not_said_to_act(t):
     text = RACE.split("isolate")[0] + 'propose n1 "add 1"\n'
     [result] = json.loads(conformance(t, text, "deadlock", "--json").out)["engines"]

@@ -97,7 +97,6 @@ def check_recorded(t, script, kinds="term vote role append commit send deliver")
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_check_explains_a_recording_that_ends_stuck(t):
     write = 'propose n1 "add 1"; advance 2s'
     for script, wanted in {

@@ -73,7 +73,6 @@ def test_retries_of_a_client_do_not_split_a_count(t):
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_a_loss_that_is_never_repaired_is_found_behind_many_heartbeats(t):
     sends_once = """static uint64_t sent[8];
         if (sent[to] == r->last) { send(r, (raft_message){.type = RAFT_APPEND, .to = to}); return; }

@@ -219,7 +219,6 @@ def test_reruns_add_nothing_to_the_trace_or_the_engine_log(t: Case) -> None:
 
 
 @pytest.mark.slow
-@pytest.mark.long
 @pytest.mark.usefixtures("plugin_crashes")
 @pytest.mark.parametrize("deed", ["abort()", "raise(SIGKILL)", "for (;;) pause()"])
 def test_a_rerun_that_crashes_or_hangs_does_not_cost_the_report(t: Case, deed: str) -> None:

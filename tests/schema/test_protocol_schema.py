@@ -78,7 +78,6 @@ def schema():
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_a_real_exchange_fits_the_schema(schema):
     check_none(misfits(schema, exchange(SHOWN) + exchange(MORE)))
 

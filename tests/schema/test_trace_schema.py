@@ -144,7 +144,6 @@ def test_every_line_of_the_story_fits(validator, story):
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_a_broken_line_does_not_fit(validator, story):
     check_none(f"{line.get('kind', 'header or footer')} {what}" for line in lines_of(story)
                for what, bad in broken(validator, copy.deepcopy(line))

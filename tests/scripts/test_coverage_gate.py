@@ -61,7 +61,6 @@ def test_a_folder_without_a_threshold_fails(t):
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_a_folder_without_data_fails_unless_it_is_optional(t):
     t.write("plugin/p.c", "")
     expect_failures(gate(t), "plugin lines")

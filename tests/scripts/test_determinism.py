@@ -75,7 +75,6 @@ def expect(code, out, wanted, *lines):
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_the_one_that_differs_is_named(t):
     code, out = Stage(t.folder, ("gcc", "clang")).run("--quick", DIFFERS="gcc-O3")
     expect(code, out, 1, "DIFFERS   gcc-O3 ", "a.trace.jsonl differ",
@@ -83,7 +82,6 @@ def test_the_one_that_differs_is_named(t):
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_a_run_that_fails_is_named(t):
     code, out = Stage(t.folder, ("gcc", "clang")).run("--quick", FAILS="gcc-O3")
     expect(code, out, 1, "FAILED    gcc-O3", "the catalogue does not pass",

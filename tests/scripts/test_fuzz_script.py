@@ -15,7 +15,6 @@ PLAYED = {"meson": "", "ninja": "", "apt-get": "exit 1", "dpkg": "echo amd64",
 
 @pytest.mark.parametrize(("start", "code"), [("0", 0), ("__INT_MAX__", 1)])
 @pytest.mark.slow
-@pytest.mark.long
 def test_undefined_behavior_fails_the_script(t, start, code):
     folder = Path(t.folder)
     for name in ("tools", "bin", "build-fuzz/tests"):

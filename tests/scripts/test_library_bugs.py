@@ -123,7 +123,6 @@ def test_a_scenario_counts_only_if_the_edit_makes_it_fail(t):
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_a_search_stops_at_the_first_finding_that_counts(t):
     result = detector(t).fuzz("bug", BUG, 10**12)
     check(result.finding and not result.shared_cause, result)
@@ -132,7 +131,6 @@ def test_a_search_stops_at_the_first_finding_that_counts(t):
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_findings_of_the_unchanged_library_do_not_count(t):
     result = detector(t, unchanged=BUG).fuzz("same", BUG, 30)
     check(list(Path(t.folder, "work/fuzz/same").glob("*.scenario")), "the search found nothing")
@@ -170,7 +168,6 @@ def test_a_cause_of_the_unchanged_library_counts_last_and_is_marked(t):
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_conformance_counts_a_violation_but_no_difference(t):
     judge = detector(t)
     for name, text, bug, counts in [

@@ -57,7 +57,6 @@ def test_a_warning_fails_unless_an_old_header_causes_it(t):
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_only_the_wrong_file_of_a_folder_fails(t):
     release(t, "clang-tidy", "clang-format")
     t.write("a.c", "int a;\n")
@@ -125,7 +124,6 @@ def test_a_type_error_in_each_tagged_file_of_the_go_binding_fails(t):
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_a_go_file_that_was_not_checked_is_skipped(t):
     release(t, "go", "gofmt")
     t.write("go.mod", "module mine\n\ngo 1.22\n")

@@ -121,21 +121,18 @@ def test_soaks_run_one_at_a_time_with_the_seeds_of_their_commit(t):
         assert f"The seeds begin at {first}." in t.read("build-long/a.log")
 
 
-@pytest.mark.long
 def test_a_name_also_runs_the_gate_that_was_split_from_it(t):
     c = Checkout(t, score="# purpose: benchmark", false="# includes: score", other="")
     c.long("score").expect(0, out="score also runs false.")
     assert sorted(c.started()) == ["false", "score"]
 
 
-@pytest.mark.long
 def test_each_check_declares_its_purpose():
     declared = re.compile(r"^# purpose: (gate|soak|benchmark|area, for .+)$", re.M)
     check_none(path.name for path in Path(ROOT, "tests/long").iterdir()
                if not declared.search(path.read_text("utf-8")))
 
 
-@pytest.mark.long
 def test_a_skipped_check_fails_no_run_but_leaves_the_release_unchecked(t):
     c = Checkout(t, unable="exit 77")
     c.long().expect(0)
@@ -210,7 +207,6 @@ def test_the_nearest_ancestor_decides_and_another_branch_is_none(t):
         "b": ("stale", f"passed on {branch}, which is no ancestor")}
 
 
-@pytest.mark.long
 def test_a_variable_that_changes_a_check_keeps_it_from_counting(t):
     c = Checkout(t, a='echo "${OWN_SIZE:-9}"')
     names = "BLESS, FIRST_SEED, OWN_SIZE, PYTEST_ADDOPTS, RUNS, SEEDS, WAVETANK, WAVETANK_PREFIX"
@@ -241,7 +237,6 @@ def test_uncommitted_changes_do_not_count_and_hide_no_result(t, path):
      "docs/page.md"),
     ("echo edit >>meson.build", "meson.build"),
 ])
-@pytest.mark.long
 def test_a_change_during_a_check_keeps_it_from_counting(t, edit, what):
     c = Checkout(t, a=edit)
     c.long().expect(0)
@@ -249,14 +244,12 @@ def test_a_change_during_a_check_keeps_it_from_counting(t, edit, what):
         "a": ("not counted", f"passed on {c.first}, but {what} changed during the check")}
 
 
-@pytest.mark.long
 def test_installing_a_package_is_no_change(t):
     c = Checkout(t, a="touch -d 2001-01-01 meson.build")
     c.long().expect(0)
     c.status(0)
 
 
-@pytest.mark.long
 def test_nothing_counts_without_git(t):
     c = Checkout(t, a="")
     shutil.rmtree(t.path(".git"))
@@ -264,7 +257,6 @@ def test_nothing_counts_without_git(t):
     assert c.status(1) == {"a": ("not counted", "passed, but git knows no commit here")}
 
 
-@pytest.mark.long
 def test_times_are_added_up_and_a_line_that_was_cut_off_is_ignored(t):
     c = Checkout(t, a="", b="", c="")
     c.long().expect(0)
@@ -291,7 +283,6 @@ def test_the_longest_start_first_and_a_former_name_still_works(t):
     c.long(WAVETANK_LONG_JOBS="0").expect(2, err="positive number")
 
 
-@pytest.mark.long
 def test_checks_run_side_by_side_except_those_that_must_be_alone(t):
     meet = "timeout 60 sh -c '{} build-long/pipe'"
     alone = "# alone: it is timed\n"
@@ -326,7 +317,6 @@ def test_an_interrupt_stops_every_child_and_the_next_run_continues(t, number):
     assert c.started() == ["b", "c"]
 
 
-@pytest.mark.long
 def test_a_shared_build_is_made_once_in_a_run_and_again_after_a_change(t):
     build = f"{SHARED}build() {{ echo built >>build-long/builds; }}\nonce thing build\n"
     c = Checkout(t, a=build, b=build, c=f"{build}git commit -q --allow-empty -m change",
@@ -337,7 +327,6 @@ def test_a_shared_build_is_made_once_in_a_run_and_again_after_a_change(t):
     assert len(t.lines("build-long/builds")) == 3
 
 
-@pytest.mark.long
 def test_a_shared_build_that_fails_halfway_fails_every_check_that_needs_it(t):
     build = f"{SHARED}build() {{ false; true; }}\nonce thing build\n"
     Checkout(t, a=build, b=build).long().expect(1, out="\n0 passed, 2 failed")

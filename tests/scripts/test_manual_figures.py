@@ -95,7 +95,6 @@ def test_a_sample_gives_no_new_score_once_the_search_has_changed(t):
      ("docs/performance.md", TABLE.replace("Found |", "Found | Missed |"))],
 )
 @pytest.mark.slow
-@pytest.mark.long
 def test_a_page_that_does_not_fit_the_figures_is_refused(t, page, text):
     m = Manual(t)
     t.write(page, text)
@@ -105,7 +104,6 @@ def test_a_page_that_does_not_fit_the_figures_is_refused(t, page, text):
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_a_rate_has_two_digits_and_a_benchmark_outside_a_check_records_nothing(t, monkeypatch):
     assert list(map(rounded, (432100, 7949, 100, 19.4, 1.48, 2.0, 0.031))) == [
         "430,000", "7,900", "100", "19", "1.5", "2", "0.031"]

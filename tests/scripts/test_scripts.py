@@ -49,7 +49,6 @@ def script(t, *args, **variables):
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_each_package_manager_gets_the_line_for_what_is_missing(t):
     prepare(t, ninja=None)
     lines = [
@@ -76,7 +75,6 @@ def test_a_missing_optional_package_is_named_and_the_script_continues(t):
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_the_demo_is_short_on_a_complete_system_and_can_run_again(t):
     prepare(t, dnf="")
     for _ in range(2):
@@ -93,7 +91,6 @@ def test_the_demo_compiles_once(t):
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_the_demo_survives_java_without_plantuml(t):
     prepare(t, apk="", java="")
     script(t, "tools/demo", WAVETANK_PLANTUML_JAR="none.jar").expect(

@@ -168,7 +168,6 @@ def test_ci_prints_the_time_of_each_stage_and_counts_failed_ones(t):
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_ci_ends_with_the_summary_after_an_early_failure(t):
     ci_checkout(t, lint="exit 3")
     r = run(t, ".ci/run")
@@ -207,7 +206,6 @@ def test_the_long_check_fails_for_a_failed_case(t):
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_the_long_check_fails_if_the_run_with_coverage_fails(t):
     gate_checkout(t, GOOD)
     stub(t, "tools/coverage", "echo below its figure; exit 1")

@@ -35,7 +35,6 @@ def test_a_build_does_not_differ_from_itself(t: Case) -> None:
 
 
 @pytest.mark.slow
-@pytest.mark.long
 @pytest.mark.usefixtures("planted_bugs")
 def test_a_difference_is_shrunk_and_shown_in_both_builds(t: Case) -> None:
     done = t.wavetank("fuzz", *SECOND_VOTE, SEEDS, "--junit=results.xml")
@@ -55,7 +54,6 @@ def test_a_difference_is_shrunk_and_shown_in_both_builds(t: Case) -> None:
 
 
 @pytest.mark.slow
-@pytest.mark.long
 @pytest.mark.usefixtures("planted_bugs")
 def test_a_known_difference_hides_no_other(t: Case) -> None:
     fuzz(t, *SECOND_VOTE, SEEDS, "--found=accepted")
@@ -124,7 +122,6 @@ def test_an_engine_that_differs_from_itself_is_not_repeatable(t: Case, new: str,
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_no_thread_is_stopped(t: Case) -> None:
     """The mistake shows only in a race, and the starting scenario has that race."""
     t.write("race.scenario", threaded.RACE)
@@ -140,7 +137,6 @@ def test_a_crash_is_named_although_the_state_differs_first(t: Case) -> None:
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_a_lost_capability_is_named(t: Case) -> None:
     builds = ("--engine", engine("no_snapshots"), "--against", engine())
     done = t.wavetank("fuzz", "-j1", *builds, "--seeds=1..1")

@@ -215,7 +215,6 @@ def test_a_programs_crash_has_the_place_of_its_stack_trace(t):
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_a_quoted_value_does_not_split_a_crash(t):
     t.write("mock.py", DYING)
     t.scenario("a.scenario", "cluster 1\ntimeout n1\n")
@@ -289,7 +288,6 @@ def test_a_skipped_timer_excuses_no_read_without_a_lease(t):
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_a_search_finds_a_stale_lease_without_a_clock_fault_and_counts_the_others(t):
     needs_bugs(t)
     bug = ("--bug", "lease_ignores_drift")

@@ -66,7 +66,6 @@ def test_a_bug_is_found_shrunk_and_replayed(t, variant, said):
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_shrinking_keeps_only_the_error_that_matters(t):
     t.write(
         "x.scenario",

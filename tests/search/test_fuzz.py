@@ -65,7 +65,6 @@ def test_the_correct_core_has_no_finding(t):
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_the_last_line_reproduces_a_finding_that_passes_after_the_fix(t):
     needs_bugs(t)
     out = t.wavetank("fuzz", *LOST_VOTE, "--seeds", "1..500", "--found", "a b").expect(1).out
@@ -189,7 +188,6 @@ def test_each_assertion_of_a_plugin_is_a_finding(t):
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_the_search_outlives_a_plugin_that_ends_the_process(t):
     engine = plugin(t, "mine", "if (r->term == 1) _exit(7);")
     (finding,), summary = fuzz(t, *engine, "--seeds", "1..10")

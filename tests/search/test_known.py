@@ -91,7 +91,6 @@ def test_a_record_survives_edits(t, edit):
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_a_passing_file_hides_only_what_it_records_for_that(t):
     file = accept(t, "cluster 3\ntimeout n1\ntimeout n2\nsettle\n", "--bug", "vote_twice")
     record = re.search(f"{RECORD}(: .*)", t.read(file))[1]
@@ -107,7 +106,6 @@ def test_a_passing_file_hides_only_what_it_records_for_that(t):
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_shards_carry_a_changed_file_and_list_new_findings_first(t):
     file = accept(t, TWO_VOTES, *LOST_VOTE)
     t.write(file, t.read(file).replace("cluster 2\n", f"cluster 2\nbug {LOST_TERM[1]}\n"))
@@ -135,7 +133,6 @@ def test_a_frequent_known_cause_is_not_run_twice(t):
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_a_known_stall_in_every_run_takes_less_than_a_fifth(t):
     engine = plugin(t, "mine", "-O0", deaf=(ON_REPLY, "if (r->last) return;"))
     records = "".join(f"{RECORD} while this passes: {cause}\n" for cause in STALLS)

@@ -37,7 +37,6 @@ def search_until_found(t, mistake):
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_shrinking_leaves_one_stop_at_its_real_place(t):
     lines = [f"preempt n1 pick {pick_of('count_vote')}", "timeout n1", "settle", "elect n2"]
     lines += ["preempt n2 pick 0", "proceed n2", "proceed n1"]
@@ -49,7 +48,6 @@ def test_shrinking_leaves_one_stop_at_its_real_place(t):
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_the_search_stops_threads_of_a_correct_engine(t):
     search = ("fuzz", "--engine", engine("dense"), "--seeds", "1..10", "-j1")
     t.wavetank(*search, "--engine-log", "log").expect(0)

@@ -47,7 +47,6 @@ def test_a_search_without_time_makes_one_run(t: Case) -> None:
 @pytest.mark.usefixtures("planted_bugs")
 @pytest.mark.parametrize("has_record", [True, False])
 @pytest.mark.slow
-@pytest.mark.long
 def test_a_file_that_had_no_time_still_hides_its_cause(t: Case, has_record: bool) -> None:
     search = ("fuzz", "--bug", "commit_regresses", "--json", "-j1")
     finding = lines_of(t.wavetank(*search, "--seeds", "1..20").expect(1))[0]
@@ -63,7 +62,6 @@ def test_a_file_that_had_no_time_still_hides_its_cause(t: Case, has_record: bool
 
 @pytest.mark.usefixtures("planted_bugs")
 @pytest.mark.slow
-@pytest.mark.long
 def test_a_file_that_had_no_time_and_passes_hides_nothing(t: Case) -> None:
     search = ("fuzz", "--bug", "commit_regresses", "--json", "-j1")
     finding = lines_of(t.wavetank(*search, "--seeds", "1..20").expect(1))[0]
@@ -186,7 +184,6 @@ int clock_gettime(clockid_t clock, struct timespec *now)
 
 
 @pytest.mark.slow
-@pytest.mark.long
 @pytest.mark.usefixtures("planted_bugs")
 def test_a_finding_that_depends_on_the_speed_says_so(t: Case) -> None:
     if not shutil.which("cc") or b"/ld-linux" not in Path(PROGRAM).read_bytes():
@@ -220,7 +217,6 @@ def test_a_finding_that_depends_on_the_speed_says_so(t: Case) -> None:
     "words", [("--seeds=1..100",), ("--seeds=1..12", "--against=native")], ids=["one", "two"]
 )
 @pytest.mark.slow
-@pytest.mark.long
 def test_a_finding_says_that_another_of_its_examples_ran_out_of_time(
     t: Case, words: tuple[str, ...]
 ) -> None:

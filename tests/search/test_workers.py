@@ -142,7 +142,6 @@ def test_a_folder_is_refused_as_a_report_before_the_work(t):
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_a_death_is_no_hang_although_a_child_of_the_plugin_lives(t):
     engine = plugin(t, f"if (fork()) _exit(7); {WAIT}")
     t.wavetank(*commands(t, engine, 500)["run"]).expect(1, out="ended with code 7")
@@ -199,7 +198,6 @@ def test_only_the_end_of_a_programs_output_is_kept(t):
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_only_the_end_of_a_plugins_output_is_kept(t):
     flood = (
         "static char line[1024]; memset(line, 'x', 1023); line[1023] = 10; "

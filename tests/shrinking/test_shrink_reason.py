@@ -48,7 +48,6 @@ def test_luck_stays_luck(t: Case) -> None:
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_without_a_known_change_the_reasons_of_waiting_stay(t: Case) -> None:
     """Neither a majority nor more time is enough alone."""
     text = MINORITY + "crash n3\ncrash n4\ncrash n5\nnote \"all is lost\"\nsettle\nexpect w ok\n"
@@ -69,7 +68,6 @@ def test_the_result_passes_without_the_bug_of_a_library(t: Case) -> None:
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_a_library_keeps_the_heartbeats_that_the_core_does_not_need(t: Case) -> None:
     broken = python_library(t, "broken", WAITS_FOR_ALL)
     shrink(t, ONE_IS_MISSING.replace("expect", "heartbeat n1\nsettle\nexpect"), *broken)

@@ -48,7 +48,6 @@ def scenario(t, name):
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_the_next_steps_after_a_failed_run(t):
     for name in NAMES:
         scenario(t, name)
@@ -110,7 +109,6 @@ def test_the_next_steps_after_import_and_check(t):
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_the_server_options_of_import(t):
     address = 'entering follower state: follower="Node at 10.0.0.{}:8300 [Follower]"'
     timeout = UNNAMED.format(1, "heartbeat timeout reached, starting election")
