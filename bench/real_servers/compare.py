@@ -31,7 +31,7 @@ from bench.real_servers.staged_faults import SCORED, Fault  # noqa: E402
 HEADER = "system,fault,measure,values_ms"
 MEASURES = "outage", "catch_up"
 ENGINES = {"etcd": "etcd.so", "hashicorp": "hashicorp"}
-SEEDS, TRIALS, SIDE_BY_SIDE, ATTEMPTS_MAX = 21, 15, 12, 5
+SEEDS, TRIALS, SIDE_BY_SIDE, ATTEMPTS_MAX = 21, 11, 12, 5
 CLOSE_MS, CLOSE_SHARE = 150, 0.2
 
 
@@ -93,7 +93,7 @@ def measure(rig: Path, faults: Sequence[str]) -> None:
 
     def run(number: int) -> dict[str, float]:
         time.sleep(2 * number if number < SIDE_BY_SIDE else 0)
-        command = "unshare --net --mount --pid --fork --kill-child".split()
+        command = ["unshare", "--net", "--mount", "--pid", "--fork", "--kill-child"]
         command += [sys.executable, "-B", f"{HERE}/trial.py", str(rig), *kinds[number % len(kinds)]]
         for _ in range(ATTEMPTS_MAX):
             if values := json.loads(subprocess.check_output(command, timeout=180)):
@@ -110,8 +110,8 @@ def measure(rig: Path, faults: Sequence[str]) -> None:
 
 def score(found: Sequence[Pair]) -> bool:
     for p in found:
-        remarks = ["scored"] * p.is_scored + ["MISS"] * (not p.is_close)
-        print(f"{p.system:10}{p.fault.name:13}{p.measure:9}{p.predicted:7.0f}{p.real:7.0f}", *remarks)
+        notes = ["scored"] * p.is_scored + ["MISS"] * (not p.is_close)
+        print(f"{p.system:10}{p.fault.name:13}{p.measure:9}{p.predicted:7.0f}{p.real:7.0f}", *notes)
     cuts = [p for p in found if p.is_scored and p.fault.kind != "loss"]
     lossy = [p for p in found if p.is_scored and p.fault.kind == "loss" and p.measure == "outage"]
     rows = [(system, 0.6, [p.is_close for p in cuts if p.system == system]) for system in SCORED]
@@ -124,18 +124,18 @@ def score(found: Sequence[Pair]) -> bool:
 
 
 def main() -> int:
-    match sys.argv[1:]:
-        case ["predict"]:
-            print(HEADER)
-            predict()
-        case ["measure", rig, *faults]:
-            print(HEADER)
-            measure(Path(rig).resolve(), faults)
-        case ["score", predicted, real]:
-            return not score(pairs(Path(predicted), Path(real)))
-        case _:
-            print(__doc__)
-            return 0 if "--help" in sys.argv else 2
+    step, *rest = sys.argv[1:] or [""]
+    if step == "predict" and not rest:
+        print(HEADER)
+        predict()
+    elif step == "measure" and rest:
+        print(HEADER)
+        measure(Path(rest[0]).resolve(), rest[1:])
+    elif step == "score" and len(rest) == 2:
+        return not score(pairs(*map(Path, rest)))
+    else:
+        print(__doc__)
+        return 0 if "--help" in sys.argv else 2
     return 0
 
 

@@ -1,7 +1,7 @@
 """The faults that are staged both on real servers and in a scenario.
 
-A fault has a name such as leader_5s or loss30_20s. `old` is the leader at its beginning, and `a` and
-`b` are the followers.
+A fault has a name such as leader_5s or loss30_20s. `old` is the leader at its beginning, and `a`
+and `b` are the followers.
 """
 
 from dataclasses import dataclass
@@ -20,8 +20,8 @@ LINKS = {
 # The model was developed on the other faults of the data files. These were predicted first, and
 # measured afterwards.
 SCORED = {
-    "etcd": "leader_8s follower_4s total_4s mute_6s deaf_4s loss20_15s".split(),
-    "hashicorp": "leader_7s follower_4s total_6s deaf_5s pause_3s loss20_15s".split(),
+    "etcd": ["leader_8s", "follower_4s", "total_4s", "mute_6s", "deaf_4s", "loss20_15s"],
+    "hashicorp": ["leader_7s", "follower_4s", "total_6s", "deaf_5s", "pause_3s", "loss20_15s"],
 }
 BEFORE_S, AFTER_S = 0.55, 15  # the client also writes for so long around the fault
 

@@ -1,7 +1,9 @@
 """What `--measure` says about real servers, and whether its figures are those of real ones."""
 
+import json
 import statistics
 import sys
+from dataclasses import replace
 from pathlib import Path
 
 import pytest
@@ -74,8 +76,10 @@ def test_the_default_lease_is_half_a_timeout(t, modes, code):
 @pytest.mark.parametrize(("system", "fault"), [("etcd", "leader_5s"), ("hashicorp", "leader_3s")])
 def test_an_example_predicts_its_real_servers(t, system, fault):
     engine = built_engine(system, compare.ENGINES[system])
-    table(t, Path(ROOT, f"docs/examples/real_{system}.scenario").read_text("utf-8"),
-          "--seeds=1..7", "--engine", engine)
+    meets_documented_bug = system == "hashicorp"
+    said = table(t, Path(ROOT, f"docs/examples/real_{system}.scenario").read_text("utf-8"),
+                 "--seeds=1..7", "--engine", engine, code=int(meets_documented_bug))
+    assert ("mixes the log of a later leader" in said) == meets_documented_bug
     rows = [row.split(",") for row in t.lines("out/measures/x.csv")]
     for measure in compare.MEASURES:
         real = compare.medians(compare.HERE / "real.csv")[system, fault, measure]
@@ -89,3 +93,24 @@ def test_the_manual_shows_the_figures_of_its_first_example(t):
     ((command, shown),) = commands_of(block)
     printed = t.wavetank(*command.split()[1:], "--out", t.folder, cwd=ROOT).expect(0).out
     assert matches(shown, printed), printed
+
+
+def test_the_stored_times_give_the_published_score(capsys):
+    found = compare.pairs()
+    assert compare.score(found)
+    printed = capsys.readouterr().out
+    figures = json.loads(Path(ROOT, "bench/manual_figures.json").read_text("utf-8"))
+    for row in "etcd", "hashicorp", "both", "loss":
+        assert f"{row}: {figures[f'real-servers.{row}']['value']};" in printed
+    assert not compare.score([replace(pair, predicted=2 * pair.predicted) for pair in found])
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("system", ["etcd", "hashicorp"])
+def test_a_followers_cut_still_costs_what_it_costs_a_real_one(t, system):
+    example = Path(ROOT, f"docs/examples/real_{system}.scenario").read_text("utf-8")
+    table(t, example.partition("\nsection ")[0] + "\n" + compare.Fault("follower_4s").section(),
+          "--seeds=1..3", "--engine", built_engine(system, compare.ENGINES[system]))
+    ours = [float(row.split(",")[4]) for row in t.lines("out/measures/x.csv") if "catch_up" in row]
+    real = compare.medians(compare.HERE / "real.csv")[system, "follower_4s", "catch_up"]
+    assert statistics.median(ours) == pytest.approx(real, rel=compare.CLOSE_SHARE)

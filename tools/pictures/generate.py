@@ -23,6 +23,7 @@ import terminal  # noqa: E402
 from workshop import ROOT, Missing, Workshop, require  # noqa: E402
 
 sys.path[:0] = [str(ROOT / "tests/cli"), str(ROOT / "tests/support")]  # browser, build_folder
+sys.path.append(str(ROOT))  # bench
 
 PARTITION = """scenario "A leader is cut off, and the other nodes elect a new one"
 cluster 3
@@ -211,6 +212,7 @@ IMAGES = [
         lambda shop: drawn(shop, example("two_sides"), "timeline/x.svg", "--timeline"),
     ),
     Image("pictures/failovers.svg", failovers, deterministic=False),
+    Image("pictures/real_servers.svg", lambda _: import_module("bench.real_servers.plot").svg()),
     Image("pictures/violation.svg", violation),
     Image("pictures/imported_timeline.svg", imported_timeline),
     Image(
