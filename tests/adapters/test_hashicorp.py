@@ -247,7 +247,7 @@ def test_shrinking_removes_a_stop_that_only_delays_a_request(t):
     t.scenario("late.scenario", """
 cluster 3
 preset elected n1
-preempt n1 at "api.go:875"
+preempt n1 at "api.go:844"
 propose n1 "add 1"
 isolate n1
 elect n2
