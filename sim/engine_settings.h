@@ -19,8 +19,8 @@ bool sim_engine_settings_check(const sim_engine *e, sim_text *mistake);
  * them are left out.  The settings must have passed the check. */
 void sim_engine_describe(const sim_engine *e, const sim_options *options, sim_text *out);
 
-/* Appends "; the mode 'x' needs Feature=true" for each setting that ends with "if modes=x", where
- * x is on in `options` and is none of the engine's modes. */
+/* Appends "; the mode 'x' needs Feature=true" for each setting that ends with "if modes=x",
+ * where x is on in `options` and is none of the engine's modes. */
 void sim_engine_explain_modes(const sim_engine *e, const sim_options *options, sim_text *out);
 
 /* For the name of an assertion or a situation.  It is shown in reports, and is part of causes.

@@ -6,7 +6,7 @@
  *
  * A stream is one direction of a connection.  Each ordered pair of nodes has one for plain
  * messages (tcp_streams.c).  A call takes a connection with two more, for its request and its
- * reply (tcp_calls.c).  Only those two files include this header; node.h has the entrances.
+ * reply (tcp_calls.c).  tcp.c chooses between the two.  Others use them through node.h.
  *
  * Bandwidth, congestion control and fast retransmission are deliberately absent.
  *
@@ -20,6 +20,13 @@
 #define TCP_SILENCE_MAX_US UINT64_C(924600000)
 
 typedef struct tcp_connection tcp_connection;
+typedef struct tcp_stream tcp_stream;
+
+/* What a stream tells the connection that it belongs to. */
+typedef struct tcp_owner {
+    void (*acknowledged)(sim *t, const tcp_stream *s); /* all of its segments */
+    void (*reset)(sim *t, tcp_connection *c, sim_connection_why why, uint64_t cause);
+} tcp_owner;
 
 typedef struct tcp_timer {
     uint64_t seq; /* of its record in the schedule; 0: it does not run */
@@ -32,22 +39,23 @@ typedef struct tcp_sender {
     bool is_answered; /* an acknowledgment is on its way */
     uint32_t unacked, retries;
     uint64_t lost_id; /* the last message of the first lost segment; 0: none was lost */
-    sim_us gives_up_at;
+    sim_us retries_at, gives_up_at;
     uint64_t peer_boots;      /* when the timer began */
     sim_connection_why fault; /* the cut or the loss that has made it wait */
     uint64_t healed;          /* the event that has ended that fault since the last retry */
 } tcp_sender;
 
-typedef struct tcp_stream {
+struct tcp_stream {
     sim_id from, to;
     bool needs_dial;
     uint32_t index;             /* in sim_tcp.streams */
     tcp_connection *connection; /* NULL for plain messages */
+    const tcp_owner *owner;     /* the same */
     uint32_t last;              /* the slot of its youngest message; 0: it has none */
     uint32_t waiting;           /* so many of its youngest messages have SIM_HELD_STALLED */
     uint64_t stalled;           /* the event that began its present stall, or 0 */
     tcp_sender sender;
-} tcp_stream;
+};
 
 /* Where a message stands in its stream. */
 typedef struct tcp_place {
@@ -79,14 +87,18 @@ static inline sim_us tcp_patience(const sim *t, sim_us of_kernel)
 /* ---- tcp_streams.c ---- */
 
 tcp_stream *tcp_stream_new(sim *t, sim_id from, sim_id to);
+void tcp_stream_send(sim *t, tcp_stream *s, uint32_t slot);
+void tcp_stream_remove(sim *t, tcp_stream *s, uint32_t slot);
+void tcp_stream_due(sim *t, tcp_stream *s);
+/* The sender of a stream of plain messages has crashed, or has resumed. */
+void tcp_stream_sender_changed(sim *t, tcp_stream *s, const sim_node *n);
 /* The record names this stream, whether the timer is its own or its connection's. */
 void tcp_timer_start(sim *t, tcp_timer *timer, const tcp_stream *s, sim_us at);
 /* Whether no packet can get through in one of the two directions. */
 bool tcp_is_cut(const sim *t, const tcp_stream *s);
 /* Emits the reset, loses the waiting messages, and forgets all segments.  Returns the event. */
 uint64_t tcp_stream_reset(sim *t, tcp_stream *s, sim_connection_why why, uint64_t cause);
-/* Sends a segment without a message until it is acknowledged, and then calls
- * tcp_connection_acknowledged(). */
+/* Sends a segment without a message until it is acknowledged. */
 void tcp_stream_signal(sim *t, tcp_stream *s);
 
 /* ---- tcp_calls.c ---- */
@@ -95,9 +107,6 @@ void tcp_stream_signal(sim *t, tcp_stream *s);
 tcp_stream *tcp_call_stream(sim *t, const sim_message *m, sim_call call);
 /* A message of this connection has arrived.  Or it is lost, in the event `lost`. */
 void tcp_connection_note(sim *t, tcp_connection *c, const sim_message *m, uint64_t lost);
-void tcp_connection_acknowledged(sim *t, const tcp_stream *s);
-/* Closes it, and lets its calls fail as soon as their node can take an input. */
-void tcp_connection_reset(sim *t, tcp_connection *c, sim_connection_why why, uint64_t cause);
 /* These three act on the connection whose requests travel on `s`, if there is one. */
 bool tcp_connection_due(sim *t, const tcp_stream *s, const sim_scheduled *e);
 void tcp_connection_end_calls(sim *t, const tcp_stream *s);

@@ -48,15 +48,38 @@ static void forget_segments(const tcp_connection *c)
     c->requests->sender = c->replies->sender = (tcp_sender){0};
 }
 
+/* Closes it, and lets its calls fail as soon as their node can take an input. */
+static void reset_connection(sim *t, tcp_connection *c, sim_connection_why why, uint64_t cause)
+{
+    c->is_open = false;
+    if (c->replies->stalled)
+        c->reset = tcp_stream_reset(t, c->replies, why, cause);
+    else if (c->calls_n && !c->requests->stalled)
+        c->reset = tcp_stream_reset(t, c->requests, why, cause);
+    if (c->requests->stalled)
+        c->reset = tcp_stream_reset(t, c->requests, why, cause);
+    forget_segments(c);
+    tcp_timer_start(t, &c->deadline, c->requests, t->now);
+}
+
+static void take_acknowledgment(sim *t, const tcp_stream *s)
+{
+    tcp_connection *c = s->connection;
+    if (c->is_open && c->broken_by && s == c->replies)
+        reset_connection(t, c, SIM_CONNECTION_BY_PEER, c->broken_by);
+}
+
 /* ---- choosing a connection --------------------------------------------------------------- */
 
 static tcp_connection *new_connection(sim *t, sim_id caller, sim_id peer)
 {
+    static const tcp_owner owner = {take_acknowledgment, reset_connection};
     tcp_connection **first = &t->tcp->connections[tcp_pair(t, caller, peer)];
     tcp_connection *c = sim_pool_alloc(t->pool, sizeof *c);
     c->requests = tcp_stream_new(t, caller, peer);
     c->replies = tcp_stream_new(t, peer, caller);
     c->requests->connection = c->replies->connection = c;
+    c->requests->owner = c->replies->owner = &owner;
     c->next = *first;
     return *first = c;
 }
@@ -122,26 +145,6 @@ void tcp_connection_note(sim *t, tcp_connection *c, const sim_message *m, uint64
     }
 }
 
-void tcp_connection_acknowledged(sim *t, const tcp_stream *s)
-{
-    tcp_connection *c = s->connection;
-    if (c->is_open && c->broken_by && s == c->replies)
-        tcp_connection_reset(t, c, SIM_CONNECTION_BY_PEER, c->broken_by);
-}
-
-void tcp_connection_reset(sim *t, tcp_connection *c, sim_connection_why why, uint64_t cause)
-{
-    c->is_open = false;
-    if (c->replies->stalled)
-        c->reset = tcp_stream_reset(t, c->replies, why, cause);
-    else if (c->calls_n && !c->requests->stalled)
-        c->reset = tcp_stream_reset(t, c->requests, why, cause);
-    if (c->requests->stalled)
-        c->reset = tcp_stream_reset(t, c->requests, why, cause);
-    forget_segments(c);
-    tcp_timer_start(t, &c->deadline, c->requests, t->now);
-}
-
 void tcp_connection_end_calls(sim *t, const tcp_stream *s)
 {
     tcp_connection *c = connection_of(s);
@@ -149,7 +152,7 @@ void tcp_connection_end_calls(sim *t, const tcp_stream *s)
     if (!c || !c->calls_n || caller->lifecycle != SIM_UP)
         return;
     if (c->is_open && c->calls->ends_at <= t->now)
-        tcp_connection_reset(t, c, SIM_CONNECTION_BY_SILENCE, 0);
+        reset_connection(t, c, SIM_CONNECTION_BY_SILENCE, 0);
     /* After the last failure, the library may at once dial this connection again. */
     while (!c->is_open && c->calls_n && caller->lifecycle == SIM_UP && sim_may_move(t, NULL)) {
         const uint64_t number = c->calls->number;
@@ -192,7 +195,7 @@ void tcp_connection_node_changed(sim *t, const tcp_stream *s, const sim_node *n)
     const bool has_crashed = n->lifecycle == SIM_CRASHED;
     if (c && s->from == n->id && has_crashed) {
         c->calls_n = 0;
-        tcp_connection_reset(t, c, SIM_CONNECTION_BY_CRASH, n->crash_seq);
+        reset_connection(t, c, SIM_CONNECTION_BY_CRASH, n->crash_seq);
     } else if (c && s->from == n->id && c->calls_n && !c->deadline.seq) {
         tcp_timer_start(t, &c->deadline, s, t->now); /* it has expired during a pause */
     } else if (c && s->to == n->id && has_crashed && c->is_open) {

@@ -26,18 +26,6 @@ tcp_stream *tcp_stream_new(sim *t, sim_id from, sim_id to)
     return tcp->streams[tcp->streams_n++] = s;
 }
 
-void sim_tcp_make(sim *t)
-{
-    t->tcp = sim_pool_alloc(t->pool, sizeof *t->tcp);
-    t->tcp->connections =
-        sim_pool_alloc(t->pool, (size_t)t->nodes * t->nodes * sizeof(tcp_connection *));
-    t->ordered_links = true;
-    /* An engine that makes calls may never send a plain message. */
-    for (sim_id from = 1; from <= (sim_id)t->nodes; from++)
-        for (sim_id to = 1; to <= (sim_id)t->nodes; to++)
-            tcp_stream_new(t, from, to)->needs_dial = t->engine->call_failed != NULL;
-}
-
 /* ---- the links below a stream ------------------------------------------------------------ */
 
 static uint32_t loss_ppm(const sim *t, sim_id from, sim_id to)
@@ -136,26 +124,15 @@ static void join(sim *t, tcp_stream *s, uint32_t slot)
     s->last = slot;
 }
 
-void sim_tcp_remove(sim *t, uint32_t slot, uint64_t lost)
+void tcp_stream_remove(sim *t, tcp_stream *s, uint32_t slot)
 {
     const sim_in_flight *f = &t->network.slots[slot];
     tcp_place *places = t->tcp->places;
     const tcp_place place = places[slot];
-    tcp_stream *s = place.stream;
-    if (!s)
-        return;
     if (place.ahead)
         places[place.ahead].behind = place.behind;
     *(place.behind ? &places[place.behind].ahead : &s->last) = place.ahead;
     s->waiting -= (f->held & SIM_HELD_STALLED) != 0;
-    if (s->connection)
-        tcp_connection_note(t, s->connection, f->message, lost);
-}
-
-const sim_in_flight *sim_tcp_ahead(const sim *t, const sim_in_flight *f)
-{
-    const uint32_t ahead = t->tcp->places[f - t->network.slots].ahead;
-    return ahead ? &t->network.slots[ahead] : NULL;
 }
 
 static void hold_back(tcp_stream *s, sim_in_flight *f)
@@ -220,8 +197,10 @@ static void plan_retry(sim *t, tcp_stream *s)
     for (uint32_t i = s->needs_dial ? SYN_LINEAR_RETRIES : TAIL_PROBES; i < sender->retries;
          i++)
         wait = 2 * wait < RTO_MAX_US ? 2 * wait : RTO_MAX_US;
-    const sim_us at = t->now + wait;
-    tcp_timer_start(t, &sender->timer, s, at < sender->gives_up_at ? at : sender->gives_up_at);
+    sender->retries_at = t->now + wait;
+    const bool gives_up =
+        t->now < sender->gives_up_at && sender->gives_up_at < sender->retries_at;
+    tcp_timer_start(t, &sender->timer, s, gives_up ? sender->gives_up_at : sender->retries_at);
 }
 
 /* The peer has restarted, and no longer knows the segments that are unacknowledged. */
@@ -267,23 +246,12 @@ static bool may_transmit(const sim *t, const tcp_stream *s)
            s->sender.retries <= TAIL_PROBES && !is_stale(t, s);
 }
 
-void sim_tcp_send(sim *t, uint32_t slot, bool forged)
+void tcp_stream_send(sim *t, tcp_stream *s, uint32_t slot)
 {
-    sim_tcp *tcp = t->tcp;
     sim_in_flight *f = &t->network.slots[slot];
-    const sim_message *m = f->message;
-    const bool may_call = t->engine->call_failed && t->engine->message_call && !forged;
-    const sim_call call = may_call ? t->engine->message_call(m) : (sim_call){0};
-    tcp_stream *s =
-        call.number ? tcp_call_stream(t, m, call) : tcp->streams[tcp_pair(t, m->from, m->to)];
-    tcp->places = sim_pool_grow(t->pool, tcp->places, &tcp->places_capacity, slot + 1,
-                                sizeof *tcp->places);
-    tcp->places[slot] = (tcp_place){0};
-    if (s)
-        join(t, s, slot);
-    if (!s || s->waiting >= WAITING_MAX) {
-        sim_lose(t, slot, s ? SIM_DROP_OVERFLOW : SIM_DROP_RESET,
-                 s ? s->stalled : f->event_seq);
+    join(t, s, slot);
+    if (s->waiting >= WAITING_MAX) {
+        sim_lose(t, slot, SIM_DROP_OVERFLOW, s->stalled);
         return;
     }
     if (f->held)
@@ -313,7 +281,7 @@ void tcp_stream_signal(sim *t, tcp_stream *s)
 static void give_up(sim *t, tcp_stream *s, sim_connection_why why, uint64_t cause)
 {
     if (s->connection) {
-        tcp_connection_reset(t, s->connection, why, cause);
+        s->owner->reset(t, s->connection, why, cause);
         return;
     }
     if (s->stalled || (s->sender.timer.seq && !s->needs_dial))
@@ -339,7 +307,7 @@ static void take_answer(sim *t, tcp_stream *s, bool is_by_hand)
     if (s->stalled && (is_by_hand || !s->waiting || transmit(t, s)))
         release(t, s, UINT64_MAX, why);
     if (s->connection && !s->stalled)
-        tcp_connection_acknowledged(t, s);
+        s->owner->acknowledged(t, s);
 }
 
 static void retry(sim *t, tcp_stream *s)
@@ -356,19 +324,19 @@ static void retry(sim *t, tcp_stream *s)
         plan_retry(t, s);
 }
 
-bool sim_tcp_due(sim *t, const sim_scheduled *e)
+/* The kernel of a paused node goes on retransmitting, but its application cannot give up. */
+void tcp_stream_due(sim *t, tcp_stream *s)
 {
-    tcp_stream *s = t->tcp->streams[e->who];
-    if (s->sender.timer.seq != e->seq)
-        return tcp_connection_due(t, s, e);
-    t->now = t->now < e->at ? e->at : t->now;
+    const bool cannot_give_up =
+        t->options.reconnect_after && sim_node_at(t, s->from)->lifecycle == SIM_PAUSED;
     if (s->sender.is_answered)
         take_answer(t, s, false);
-    else if (t->now >= s->sender.gives_up_at)
+    else if (t->now >= s->sender.gives_up_at && !cannot_give_up)
         give_up(t, s, SIM_CONNECTION_BY_SILENCE, 0);
+    else if (t->now < s->sender.retries_at)
+        tcp_timer_start(t, &s->sender.timer, s, s->sender.retries_at);
     else
         retry(t, s);
-    return true;
 }
 
 /* ---- what a script does ------------------------------------------------------------------ */
@@ -418,14 +386,12 @@ void sim_tcp_links_changed(sim *t, uint64_t cause)
         change_link(t, t->tcp->streams[i], cause);
 }
 
-void sim_tcp_node_changed(sim *t, const sim_node *n)
+void tcp_stream_sender_changed(sim *t, tcp_stream *s, const sim_node *n)
 {
-    for (size_t i = 0; i < t->tcp->streams_n; i++) {
-        tcp_stream *s = t->tcp->streams[i];
-        if (!s->connection && s->from == n->id && n->lifecycle == SIM_CRASHED)
-            give_up(t, s, SIM_CONNECTION_BY_CRASH, n->crash_seq);
-        tcp_connection_node_changed(t, s, n);
-    }
+    if (n->lifecycle == SIM_CRASHED)
+        give_up(t, s, SIM_CONNECTION_BY_CRASH, n->crash_seq);
+    else if (s->sender.timer.seq && !s->sender.is_answered && t->now >= s->sender.gives_up_at)
+        tcp_timer_start(t, &s->sender.timer, s, t->now);
 }
 
 bool sim_tcp_recover(sim *t)
@@ -439,15 +405,6 @@ bool sim_tcp_recover(sim *t)
         }
     }
     return has_resumed;
-}
-
-void sim_tcp_hurry(sim *t)
-{
-    if (!sim_may_move(t, NULL))
-        return;
-    sim_tcp_recover(t);
-    for (size_t i = 0; i < t->tcp->streams_n; i++)
-        tcp_connection_end_calls(t, t->tcp->streams[i]);
 }
 
 sim_us sim_connections_recover_at(const sim *t)

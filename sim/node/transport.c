@@ -33,8 +33,8 @@ void sim_emit_release(sim *t, const sim_in_flight *f, uint64_t cause)
 const sim_in_flight *sim_message_ahead(const sim *t, const sim_in_flight *f)
 {
     const sim_message *m = f->message;
-    if (t->tcp)
-        return sim_tcp_ahead(t, f);
+    if (t->carrier)
+        return t->carrier->ahead(t, f);
     while (t->ordered_links && f->older) {
         f = &t->network.slots[f->older];
         if (f->message->from == m->from && f->message->to == m->to)
@@ -169,8 +169,8 @@ void sim_send(sim *t, sim_message *m, uint64_t cause, bool forged)
     f->event_seq = sim_emit(t, &n);
     if (t->hosted && !forged)
         sim_victory_sent(t, m, f->event_seq);
-    if (!SIM_LIKELY(!t->tcp))
-        sim_tcp_send(t, slot, forged);
+    if (!SIM_LIKELY(!t->carrier))
+        t->carrier->send(t, slot, forged);
     else if (sim_network_is_cut(&t->network, m->from, m->to))
         sim_lose(t, slot, SIM_DROP_CUT, f->event_seq);
     else if (!SIM_LIKELY(!t->network.qualities) && lose_by_chance(t, slot))
@@ -245,7 +245,7 @@ void sim_lose(sim *t, uint32_t slot, sim_drop why, uint64_t cause)
     begin_event(&n, SIM_EVENT_DROP, &f, f.message->to, cause);
     n.as.message.drop = why;
     const uint64_t seq = sim_emit(t, &n);
-    if (t->tcp)
-        sim_tcp_remove(t, slot, seq);
+    if (t->carrier)
+        t->carrier->remove(t, slot, seq);
     sim_message_free(t->pool, f.message);
 }

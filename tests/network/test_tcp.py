@@ -5,6 +5,7 @@ import random
 
 import pytest
 from harness import ROOT
+from hosted_library import built_engine
 
 CALLING = f"--engine=python3 -S {ROOT}/tests/engines/calling_engine.py"
 # No follower times out, a round trip takes 2 ms, and the first message is sent at the cut.
@@ -178,3 +179,23 @@ def test_the_reply_to_a_failed_call_is_lost(t):
     run(t, "cluster 2; option reconnect_after 1s; pause n2; campaign n1; advance 2s; resume n2; "
            "advance 1s", CALLING)
     assert times_ms(t, kind="drop", type="Reply", reason="reset") == [2000]
+
+
+def test_a_paused_application_gives_up_only_when_it_resumes(t):
+    run(t, f"option reconnect_after 1s; {CUT}; pause n1; advance 2s; resume n1; advance 1ms")
+    assert times_ms(t, op="reset", to="n2") == [2000]
+
+
+def test_a_line_that_lowers_a_loss_is_not_blamed_for_a_stall(t):
+    script = (f'{QUIET}; link n1 -> n2 loss 100%; propose n1 "add 1"; advance 4s; '
+              "link n1 -> n2 loss 1%; await n2 last 2 within 300ms")
+    assert "stalled TCP connection (lossy link, line 6)" in said(run(t, script, code=1))
+
+
+@pytest.mark.slow
+def test_a_leader_whose_calls_are_stalled_is_not_accused_of_silence(t):
+    script = ('cluster 3; option modes "own_timers"; option pre_vote on; await leader within 5s; '
+              'let f = any follower; load "add 1" every 100ms; advance 300ms; isolate f; '
+              "advance 2s; heal; load off; await f applied 20 within 300ms")
+    report = said(run(t, script, "--engine", built_engine("hashicorp", "hashicorp"), code=1))
+    assert "retransmits only at" in report and "heartbeat timer" not in report

@@ -237,7 +237,8 @@ static void blame_message_fault(fault_history *h, const trace_event *e)
 /* A message that TCP holds back is missed like a lost one, or else arrives late. */
 static void blame_stall(fault_history *h, const trace_event *send)
 {
-    const trace_stall *stall = trace_model_stall_of(h->model, send, send->seq + 1);
+    const trace_stall *stall =
+        trace_stall_of(trace_model_stalls(h->model), send, send->seq + 1);
     const trace_fault *fault = stall ? trace_model_stall_fault(h->model, stall) : NULL;
     if (!fault || !is_selected(h, send->cause))
         return;

@@ -65,10 +65,9 @@ void trace_stalls_read(const trace *t, trace_stalls *out)
     }
 }
 
-const trace_stall *trace_model_stall_of(const trace_model *m, const trace_event *send,
-                                        uint64_t seq)
+const trace_stall *trace_stall_of(const trace_stalls *all, const trace_event *send,
+                                  uint64_t seq)
 {
-    const trace_stalls *all = trace_model_stalls(m);
     const sim_message *head = &trace_envelope_of(send)->head;
     const uint64_t id = send->as->message.id;
     const size_t n = begun_until(all, seq);
@@ -80,19 +79,6 @@ const trace_stall *trace_model_stall_of(const trace_model *m, const trace_event 
             return s;
     }
     return NULL;
-}
-
-const trace_fault *trace_model_stall_fault(const trace_model *m, const trace_stall *stall)
-{
-    const trace_fault_kind kind = stall->began->as->connection.why == SIM_CONNECTION_BY_LOSS
-                                      ? TRACE_FAULT_LOSSY
-                                      : TRACE_FAULT_CUT;
-    const trace_fault *out = trace_model_latest_fault(m, kind, stall->from, stall->to);
-    const trace_fault *back = trace_model_latest_fault(m, kind, stall->to, stall->from);
-    const bool is_back =
-        !out || (back && out->ended && (!back->ended || back->ended > out->ended));
-    const trace_fault *found = is_back ? back : out;
-    return found && found->set ? found : NULL;
 }
 
 const trace_event *trace_stall_wait(const trace_stall *stall, uint64_t seq)

@@ -1,6 +1,6 @@
 /* connections.h - the stalls of the TCP connections of a run with `option network tcp`.
  *
- *     const trace_stall *stall = trace_model_stall_of(m, send, seq);
+ *     const trace_stall *stall = trace_stall_of(trace_model_stalls(m), send, seq);
  *     if (stall && trace_stall_wait(stall, seq))
  *         ...the fault is over, and the message still waits for a retransmission
  *
@@ -28,8 +28,8 @@ typedef struct trace_stalls { /* by their beginnings */
 void trace_stalls_read(const trace *t, trace_stalls *out); /* the caller frees out->at */
 const trace_stalls *trace_model_stalls(const trace_model *m);
 /* The stall in which this message waits after event seq, as far as the trace shows; or NULL. */
-const trace_stall *trace_model_stall_of(const trace_model *m, const trace_event *send,
-                                        uint64_t seq);
+const trace_stall *trace_stall_of(const trace_stalls *all, const trace_event *send,
+                                  uint64_t seq);
 /* The cut or the loss behind a stall, in either direction; or NULL.  The model must be at or
  * after its beginning. */
 const trace_fault *trace_model_stall_fault(const trace_model *m, const trace_stall *stall);

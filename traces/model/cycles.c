@@ -521,7 +521,8 @@ static void read_send(finder *f, exchange *x, const trace_event *e)
     }
     trace_model_seek(f->range->model, e->seq);
     const sim_id peer = from == node ? to : from;
-    if (trace_model_stall_of(f->range->model, e, e->seq + 1)) /* it may begin the stall */
+    if (trace_stall_of(trace_model_stalls(f->range->model), e,
+                       e->seq + 1)) /* it may begin the stall */
         x->stalled |= sim_one(peer);
     const bool is_parked =
         sim_has(x->stalled, peer) ||

@@ -19,6 +19,7 @@ trace_data_files += files(
   'episode_survey.c',
   'episode_writes.c',
   'episodes.c',
+  'connection_words.c',
   'connections.c',
   'fault_history.c',
   'fault_table.c',

@@ -268,7 +268,8 @@ static void update_durable(const trace_model *m, trace_node *n, const storage *s
 static bool has_run_beyond(const trace_model *m, const trace_event *from, uint64_t at_us)
 {
     const trace_event *events = m->t->events;
-    for (const trace_event *e = from + 1; m->now.at_us > at_us && e < events + m->now.seq; e++) {
+    for (const trace_event *e = from + 1; m->now.at_us > at_us && e < events + m->now.seq;
+         e++) {
         const bool jumps = e->kind == SIM_EVENT_TIMER && e->cause &&
                            events[e->cause - 1].kind == SIM_EVENT_COMMAND;
         if (e->at_us > at_us && e->at_us > e[-1].at_us && !jumps)
@@ -321,8 +322,7 @@ static void follow_confirmations(const trace_model *m, storage *s, const trace_e
         s->unconfirmed = (trace_unconfirmed){oldest ? oldest : e, e};
     } else if (op == SIM_DISK_OP_DURABLE || op == SIM_DISK_OP_NOTIFIED) {
         s->newest_durable = op == SIM_DISK_OP_DURABLE ? e : s->newest_durable;
-        if (s->unconfirmed.oldest &&
-            (op == SIM_DISK_OP_NOTIFIED || is_notified_of(m, e)))
+        if (s->unconfirmed.oldest && (op == SIM_DISK_OP_NOTIFIED || is_notified_of(m, e)))
             confirm_writes(&s->unconfirmed, e);
     }
 }
@@ -721,6 +721,19 @@ const trace_stalls *trace_model_stalls(const trace_model *m)
         trace_stalls_read(m->t, &m->whole->stalls);
     m->whole->has_stalls = true;
     return &m->whole->stalls;
+}
+
+const trace_fault *trace_model_stall_fault(const trace_model *m, const trace_stall *stall)
+{
+    const trace_fault_kind kind = stall->began->as->connection.why == SIM_CONNECTION_BY_LOSS
+                                      ? TRACE_FAULT_LOSSY
+                                      : TRACE_FAULT_CUT;
+    const trace_fault *out = trace_model_latest_fault(m, kind, stall->from, stall->to);
+    const trace_fault *back = trace_model_latest_fault(m, kind, stall->to, stall->from);
+    const bool is_back =
+        !out || (back && out->ended && (!back->ended || back->ended > out->ended));
+    const trace_fault *found = is_back ? back : out;
+    return found && found->set ? found : NULL;
 }
 
 const trace_event *trace_model_holder(const trace_model *m, const trace_event *message)

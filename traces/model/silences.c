@@ -77,7 +77,8 @@ static bool finds_message(search *s, trace_leg leg)
     const sim_drop drop =
         leg.end && leg.end->kind == SIM_EVENT_DROP ? leg.end->as->message.drop : SIM_DROP_COUNT;
     s->found.seq = trace_model_seq(s->a->model);
-    const trace_stall *stall = trace_model_stall_of(s->a->model, leg.send, s->found.seq);
+    const trace_stall *stall =
+        trace_stall_of(trace_model_stalls(s->a->model), leg.send, s->found.seq);
     if ((drop == SIM_DROP_CUT && finds(s, TRACE_FAULT_CUT, m->from, m->to, true)) ||
         (drop == SIM_DROP_LOSSY && finds(s, TRACE_FAULT_LOSSY, m->from, m->to, true)) ||
         (drop == SIM_DROP_CRASHED && finds_stop(s, m->to)) ||

@@ -1,9 +1,9 @@
 /* connection_bands.c - see connection_bands.h. */
 #include "traces/picture/connection_bands.h"
 
+#include "traces/model/connection_words.h"
 #include "traces/model/typed_fields.h"
 #include "traces/picture/routine.h"
-#include "traces/text/connection_words.h"
 
 #include <stdlib.h>
 

@@ -408,7 +408,7 @@ static void add_in_flight(excerpt *s, moment_list *out, moment *m)
         stub->in_flight = true;
         stub->led = trace_depends_on(&s->focus, x->send->seq);
         stub->reason = x->waits ? "paused" : "in flight";
-        if (trace_model_stall_of(s->model, x->send, x->send->seq + 1))
+        if (trace_stall_of(trace_model_stalls(s->model), x->send, x->send->seq + 1))
             stub->reason = "stalled";
         if (trace_fate_unknown(s->t, x->send))
             stub->reason = "fate unknown";

@@ -2,10 +2,10 @@
  */
 #include "traces/picture/summary.h"
 
+#include "traces/model/connection_words.h"
 #include "traces/model/typed_fields.h"
 #include "traces/picture/band_text.h"
 #include "traces/picture/sheet.h"
-#include "traces/text/connection_words.h"
 #include "traces/text/harm.h"
 #include "traces/waiting/outage_words.h"
 

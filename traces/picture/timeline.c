@@ -5,13 +5,13 @@
  * length. A pixel shows the most notable role within it, which keeps short elections visible.
  */
 #include "traces/model/commits.h"
+#include "traces/model/connection_words.h"
 #include "traces/model/leader_history.h"
 #include "traces/model/majorities.h"
 #include "traces/model/origin.h"
 #include "traces/model/typed_fields.h"
 #include "traces/picture/cuts.h"
 #include "traces/picture/timeline_loads.h"
-#include "traces/text/connection_words.h"
 #include "traces/text/notation.h"
 
 #include <stdlib.h>

@@ -7,7 +7,6 @@ trace_data_files += files(
   'cycle_label.c',
   'entry_words.c',
   'few_steps.c',
-  'connection_words.c',
   'given_up.c',
   'harm.c',
   'library_text.c',

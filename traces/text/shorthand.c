@@ -1,6 +1,6 @@
 /* shorthand.c - the table of forms, and how a form is filled in. */
-#include "traces/faults.h"
 #include "traces/shorthand.h"
+#include "traces/faults.h"
 #include "traces/model/data.h"
 #include "traces/model/elections.h"
 #include "traces/model/entry_members.h"
@@ -15,8 +15,22 @@
 #include <string.h>
 
 /* The fields that are no plain member. These codes are below the offset of every member. */
-enum { WORDS, SENDER, RECEIVER, NODE, DUE, RELEASED, RANGE, WRITE, WRITTEN, VERDICT, FORCED,
-       ACCEPTING, GIVEN_UP, RETRY };
+enum {
+    WORDS,
+    SENDER,
+    RECEIVER,
+    NODE,
+    DUE,
+    RELEASED,
+    RANGE,
+    WRITE,
+    WRITTEN,
+    VERDICT,
+    FORCED,
+    ACCEPTING,
+    GIVEN_UP,
+    RETRY
+};
 #define AS(member) offsetof(sim_event, as.member)
 #define ROW(kind, form, meaning, ...)                                                          \
     [SIM_EVENT_##kind] = {SIM_EVENT_##kind, form, meaning, {__VA_ARGS__}}

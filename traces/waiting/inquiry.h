@@ -360,6 +360,8 @@ const char *wait_replies(inquiry *q, sim_id caller, sim_set peers, trace_call_to
  * none after event seq. */
 const char *wait_stall(inquiry *q, const trace_event *send, uint64_t seq);
 const char *wait_loss_with_connection(inquiry *q, const trace_event *drop);
+/* The peers with which a connection of this node is stalled, so that its calls may wait. */
+sim_set wait_stalled_peers(const inquiry *q, sim_id id);
 /* For the latest heal after which a connection was still stalled at or after the event `since`.
  */
 void wait_say_silence_after_heal(inquiry *q, wait_rank rank, uint64_t since);

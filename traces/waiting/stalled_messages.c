@@ -1,11 +1,13 @@
 /* stalled_messages.c - says why a message waits in its TCP connection, or was lost with it. */
-#include "traces/text/connection_words.h"
+#include "traces/model/connection_words.h"
 #include "traces/waiting/inquiry.h"
 
 /* " (cut, line 7)", or "" if the trace does not show the fault. */
 static const char *fault_words(inquiry *q, const trace_stall *stall, uint64_t seq)
 {
-    trace_model_seek(q->past, seq);
+    /* A later `link` may have lowered the loss, and is not to blame. */
+    const bool is_by_loss = stall && stall->began->as->connection.why == SIM_CONNECTION_BY_LOSS;
+    trace_model_seek(q->past, is_by_loss ? stall->began->seq : seq);
     const trace_fault *f = stall ? trace_model_stall_fault(q->past, stall) : NULL;
     if (!f)
         return "";
@@ -15,7 +17,7 @@ static const char *fault_words(inquiry *q, const trace_stall *stall, uint64_t se
 
 const char *wait_stall(inquiry *q, const trace_event *send, uint64_t seq)
 {
-    const trace_stall *stall = trace_model_stall_of(q->model, send, seq);
+    const trace_stall *stall = trace_stall_of(trace_model_stalls(q->model), send, seq);
     if (!stall)
         return NULL;
     wait_cite(q, stall->began);
@@ -27,7 +29,7 @@ const char *wait_loss_with_connection(inquiry *q, const trace_event *drop)
     const bool is_full = drop->as->message.drop == SIM_DROP_OVERFLOW;
     const uint64_t before = is_full || !drop->cause ? drop->seq : drop->cause - 1;
     const trace_stall *stall =
-        trace_model_stall_of(q->model, trace_send_of(q->t, drop), before);
+        trace_stall_of(trace_model_stalls(q->model), trace_send_of(q->t, drop), before);
     wait_cite(q, drop);
     return wait_format(q, " was lost, because its TCP connection was %s%s",
                        is_full ? "full" : "reset", fault_words(q, stall, before));
@@ -49,4 +51,16 @@ void wait_say_silence_after_heal(inquiry *q, wait_rank rank, uint64_t since)
         wait_say(q, rank, "%s", text.at);
     }
     sim_text_free(&text);
+}
+
+sim_set wait_stalled_peers(const inquiry *q, sim_id id)
+{
+    const trace_stalls *all = trace_model_stalls(q->model);
+    sim_set peers = 0;
+    for (size_t i = 0; i < all->n && all->at[i].began->seq <= q->seq; i++) {
+        const trace_stall *s = &all->at[i];
+        if ((!s->ended || s->ended->seq > q->seq) && (s->from == id || s->to == id))
+            peers |= sim_one(s->from == id ? s->to : s->from);
+    }
+    return peers;
 }

@@ -93,7 +93,7 @@ static bool say_silent_leader(inquiry *q, sim_id id)
     const uint64_t fired = s->timers[SIM_TIMER_HEARTBEAT];
     const sim_set members = peers_of(q, id) | q->servers[id].members.learners;
     const sim_set unasked = members & q->all & ~sim_one(id) & ~s->asked[TRACE_RPC_APPEND] &
-                            ~s->asked[TRACE_RPC_SNAPSHOT];
+                            ~s->asked[TRACE_RPC_SNAPSHOT] & ~wait_stalled_peers(q, id);
     if (!(members & ~sim_one(id)) ||
         s->longest_term_us < 2 * trace_model_options(q->model, id)->heartbeat)
         return false;

@@ -1,5 +1,5 @@
 /* connection_words.c - see connection_words.h. */
-#include "traces/text/connection_words.h"
+#include "traces/model/connection_words.h"
 #include "sim/base/memory.h"
 
 #include <stdlib.h>

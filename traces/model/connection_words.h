@@ -1,6 +1,6 @@
 /* connection_words.h - the sentence that explains the silence after a heal, for all outputs. */
-#ifndef TRACES_TEXT_CONNECTION_WORDS_H
-#define TRACES_TEXT_CONNECTION_WORDS_H
+#ifndef TRACES_MODEL_CONNECTION_WORDS_H
+#define TRACES_MODEL_CONNECTION_WORDS_H
 #include "traces/model/connections.h"
 
 /* Appends, for the links that this event leaves silent: "the cut ended at 5s (line 9), but n1
