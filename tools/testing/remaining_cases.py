@@ -72,17 +72,17 @@ def compare(listing: Path, folders: Sequence[str]) -> bool:
 
 
 def main() -> int:
-    match sys.argv[1:]:
-        case ["record", stages_file]:
-            record(Path(stages_file))
-        case ["passed"]:
-            print(*(case.title for case in recorded() if case.verdict == "passed"), sep="\n")
-        case ["tests", folder]:
-            print(*remaining_tests(Path(folder)), sep="\n")
-        case ["compare", listing, *folders]:
-            return not compare(Path(listing), folders)
-        case _:
-            sys.exit(__doc__)
+    step, *rest = sys.argv[1:] or [""]
+    if step == "record" and rest:
+        record(Path(rest[0]))
+    elif step == "passed":
+        print(*(case.title for case in recorded() if case.verdict == "passed"), sep="\n")
+    elif step == "tests" and rest:
+        print(*remaining_tests(Path(rest[0])), sep="\n")
+    elif step == "compare" and rest:
+        return not compare(Path(rest[0]), rest[1:])
+    else:
+        sys.exit(__doc__)
     return 0
 
 
