@@ -40,11 +40,10 @@ static bool has_stalled(const sim_service *s, const sim_service_client *c, unsig
     if (!gap)
         return false;
     const sim_us waited = flowed(s) - c->gap_flowed;
-    const sim_us since_fault =
-        c->success.is_disturbed ? flowed(s) - c->success.disturbed_at : 0;
+    const bool is_after_fault = c->success.is_disturbed && flowed(s) > c->success.disturbed_at;
     return gap->failed || !c->success.node ||
            waited / PATIENCE_WITHOUT_FAULT > c->success.took_most ||
-           (waited < since_fault ? waited : since_fault) / patience > c->success.took;
+           (is_after_fault && waited / patience > c->success.took);
 }
 
 /* `best` and the result are 1 + the position of a gap, or 0. */

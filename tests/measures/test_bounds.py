@@ -31,6 +31,8 @@ def test_skipped_time_counts_unless_the_same_leader_serves_around_it(t, load, li
     'isolate n1; advance 50ms; prepare "p"; heal; advance 100ms; section "s"; advance 100ms',
     "crash n1; elect n2",
     'isolate n3; load bob "add 1" every 10ms to n1 at n3; advance 1ms',
+    'load off; advance 50ms; load bob "add 1" every 50ms; disk all slow 300ms; advance 600ms; '
+    "pause all; advance 150ms",
 ])
 def test_an_outage_without_an_end_is_incomplete(t, lines):
     run(t, f"{SERVING}; {lines}; expect outage at most 1s", "--measure").expect(0, out=UNENDED)

@@ -118,6 +118,53 @@ def test_the_story_of_an_outage_leads_to_its_fault(t, script, said, fault):
     assert reached == fault
 
 
+ANN = 'cluster 3; preset elected n1; load ann "add 1" every 50ms'
+
+
+@pytest.mark.parametrize("later", ["advance 300ms; crash n1", "advance 1s; heal"])
+def test_a_cut_that_begins_the_outage_is_told_first(t, later):
+    told, reached = story(t, f"{ANN} at n3; advance 200ms; isolate n3; {later}; advance 500ms")
+    assert "site of n3" in re.split(r"\.\s", told)[1] and "stepped down" not in told
+    assert reached == "isolate n3"
+
+
+def test_a_timeout_after_the_end_of_the_load_is_no_part_of_the_outage(t):
+    told, _ = story(t, f"{ANN}; advance 200ms; pause n1; advance 500ms; load ann off; advance 1s")
+    assert "`load ann off` (line 7) ended" in told and not re.search("timed out|timeout", told)
+
+
+@pytest.mark.slow
+def test_a_client_that_waits_on_the_new_leader_has_reached_it(t):
+    if not (path := Path(f"{ROOT}/build/engines/etcd.so")).exists():
+        pytest.skip("tools/engines has not built etcd.so")
+    script = (
+        'cluster 3; option modes "own_timers forwarding"; elect n1; '
+        'load ann "add 1" every 50ms at n2; advance 300ms; crash n1; advance 2s'
+    )
+    told, _ = story(t, script, "--engine", str(path))
+    assert "n2 forwarded a write to n1" in told and "n2 won" in told and "not reach" not in told
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("timeout", ["", " timeout 900ms"])
+def test_a_shorter_timeout_of_the_client_is_a_repair(t, timeout):
+    script = f"{ANN}{timeout}; advance 200ms; pause n1; advance 2s; expect outage at most 600ms"
+    t.wavetank("run", write(t, script)).expect(1, out="every 50ms timeout 300ms")
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("script", "said"),
+    [
+        (f"option latency 30ms..40ms; {START}; advance 200ms", "`load off` and a short `advance`"),
+        (f"{ANN}; repeat 2; crash leader; advance 1s; restart all; end", "outage accounts for"),
+    ],
+)
+def test_the_report_says_where_the_unserved_writes_are(t, script, said):
+    result = t.wavetank("run", write(t, f"{script}; expect unserved_writes 0"))
+    result.expect(1, out=said, not_out="waits on")
+
+
 def test_a_node_may_not_know_the_new_leader_yet(t):
     script = 'cluster 3; await leader within 1s; load ann "add 1" every 90ms to followers'
     told, _ = story(t, f"{script}; advance 200ms")
@@ -262,7 +309,7 @@ def test_a_time_stands_for_an_event(t):
 
 @pytest.mark.parametrize("name", ["failover", "by_hand"])
 def test_a_trace_of_an_earlier_release_has_its_outages(t, name):
-    path = f"{ROOT}/tests/compat/frozen/cc1988d3/{name}.trace.jsonl"
+    path = f"{ROOT}/tests/compat/frozen/cc1988d3/traces/{name}.trace.jsonl"
     out = t.wavetank("render", "--summary", "--text", path).expect(0).out
     event = re.search(r"(E\d+) +outage for", out)[1]
     t.wavetank("replay", "--step", "--at", event, path, stdin=":why\n").expect(0, out="won term")

@@ -245,12 +245,18 @@ static void find_unreached_leader(const survey *s, trace_outage *o)
         const sim_turn *turn = &o->client->turns[o->gap->first_turn + i];
         if (turn->fate != SIM_TURN_FAILED && turn->fate != SIM_TURN_UNDER_WAY)
             continue;
+        const trace_event *open = NULL; /* the request for whose response the client waits */
         for (; e < o->last && (!turn->answer || e->seq < turn->answer); e++) {
+            if (open && e->kind == SIM_EVENT_RESPONSE &&
+                e->as->request.id == open->as->request.id)
+                open = NULL;
+            open = trace_is_request_of(s->t, e, o->client) ? e : open;
             asked &= e->kind == SIM_EVENT_ROLE ? ~sim_one(e->node_id) : s->all;
             asked |= trace_brings_request_of(s->t, e, o->client) ? sim_one(e->node_id) : 0;
         }
         trace_model_seek(s->model, e->seq);
         const sim_id leader = leader_among(s, s->all);
+        asked |= open ? sim_one(open->node_id) : 0;
         if (leader && !sim_has(asked, leader) && can_miss(s->t, turn, leader) &&
             can_commit(s, leader, trace_model_reachable(s->model, leader, s->all))) {
             o->unreached = leader;

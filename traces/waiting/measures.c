@@ -45,9 +45,10 @@ static const sim_gap *gap_of(const sim_service_client *c, const bound *b)
     return NULL;
 }
 
-/* is_alone: the client has no outage, so its slowest request is not that of an outage. */
+/* is_alone: the client has no outage, so its slowest request is not that of an outage.
+ * under_way: the requests without an answer that the bound has counted. */
 static inquiry *explain_slowness(const trace *t, const trace_outage *o, bool is_alone,
-                                 trace_trail *trail)
+                                 uint64_t under_way, trace_trail *trail)
 {
     const sim_service_client *c = o->client;
     const uint64_t answer = is_alone && c->slowest_answer ? c->slowest_answer : o->last->seq;
@@ -59,6 +60,12 @@ static inquiry *explain_slowness(const trace *t, const trace_outage *o, bool is_
     inquiry *q = wait_open(t, answer);
     const char *noun =
         wait_format(q, "%s%s%s", trace_request_noun(c), *c->name ? " of " : "", c->name);
+    if (under_way)
+        wait_say(q, WAIT_SUBJECT,
+                 "%s %s%s still under way at the failed line, which counts as unserved. To "
+                 "wait for the answers, write `load off` and a short `advance` before it",
+                 wait_number(q, under_way), trace_request_noun(c),
+                 under_way == 1 ? " was" : "s were");
     wait_cite(q, &t->events[turn->request - 1]);
     wait_say(q, WAIT_SUBJECT, "%s took %s, from %s (E%" PRIu64 ") to %s (E%" PRIu64 ")",
              is_alone && answer == c->slowest_answer
@@ -66,8 +73,26 @@ static inquiry *explain_slowness(const trace *t, const trace_outage *o, bool is_
                  : wait_format(q, "service was slow at that time. A %s", noun),
              wait_time(q, turn->ended - turn->due), wait_instant(q, turn->due), turn->request,
              wait_instant(q, turn->ended), answer);
-    wait_tell_slow_request(q, c, turn, trail);
+    if (under_way)
+        *trail = (trace_trail){{turn->request}, 1};
+    else
+        wait_tell_slow_request(q, c, turn, trail);
     return q;
+}
+
+static void say_share_of_unserved(inquiry *q, const trace_outage *o)
+{
+    const sim_service_client *c = o->client;
+    uint64_t n = 0;
+    for (size_t i = 0; i < o->gap->turns_n; i++) {
+        const sim_turn *turn = &c->turns[o->gap->first_turn + i];
+        if (turn->fate != SIM_TURN_SERVED && turn->fate != SIM_TURN_UNOBSERVED)
+            n += turn->measured;
+    }
+    if (n && n < c->intervals - c->served)
+        wait_say(q, WAIT_SUBJECT, "this outage accounts for %s of the %s unserved %ss%s%s",
+                 wait_number(q, n), wait_number(q, c->intervals - c->served),
+                 trace_request_noun(c), *c->name ? " of " : "", c->name);
 }
 
 static inquiry *explain_gap(const trace *t, const trace_outages *all, const bound *b,
@@ -86,17 +111,17 @@ static inquiry *explain_gap(const trace *t, const trace_outages *all, const boun
                             : !longest || sim_gap_length(o->gap) > sim_gap_length(longest->gap))
             longest = o;
     }
-    inquiry *q = longest || !gap.gap->is_served ? NULL : explain_slowness(t, &gap, !n, trail);
-    if (q && !b->is_on_length && gap.client->under_way)
-        wait_say(q, WAIT_SUBJECT, "%s %s%s had no answer yet at the failed line",
-                 wait_number(q, gap.client->under_way), trace_request_noun(gap.client),
-                 sim_plural(gap.client->under_way));
+    const uint64_t under_way = b->is_on_length ? 0 : gap.client->under_way;
+    const bool is_slow = gap.gap->is_served || (under_way && !gap.gap->is_incomplete);
+    inquiry *q = !longest && is_slow ? explain_slowness(t, &gap, !n, under_way, trail) : NULL;
     if (q)
         return q;
     q = wait_open(t, (longest ? longest : &gap)->last->seq);
     if (n > 1 && longest)
         wait_say(q, WAIT_SUBJECT, "this is the longest of %s outages, which took %s together",
                  wait_number(q, n), wait_time(q, total_us));
+    if (longest && !b->is_on_length)
+        say_share_of_unserved(q, longest);
     wait_tell_outage(q, longest ? longest : &gap, trail);
     return q;
 }

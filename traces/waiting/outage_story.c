@@ -22,6 +22,7 @@ typedef struct story {
     const trace_outage *o;
     const trace_office *told;  /* the latest office whose end has been told, or NULL */
     const trace_office *onset; /* whose end began the outage, or NULL */
+    const trace_event *cut;    /* the loss at the client's site that began it, or NULL */
     bool has_cause;
 } story;
 
@@ -37,6 +38,12 @@ static const char *offset_words(const story *s, const trace_event *e)
 {
     return wait_format(s->q, "%s into the outage",
                        wait_time(s->q, e->at_us - s->o->gap->began));
+}
+
+/* The first request may have been under way when the trouble began. */
+static bool is_early(const story *s, const trace_event *e)
+{
+    return e->at_us <= s->o->gap->began + (sim_gap_length(s->o->gap) / PHASE_SHARE);
 }
 
 /* The command during which an event happened, or NULL. */
@@ -217,12 +224,15 @@ static bool begins_phase(const trace_event *e)
            (e->kind == SIM_EVENT_COMMAND && e->as->text.nodes);
 }
 
+/* What happens while the last answer travels to the client has not caused the outage. */
 static phase_list find_phases(const trace_outage *o)
 {
+    const uint64_t answered =
+        o->gap->is_served && o->last->kind == SIM_EVENT_CLIENT ? o->last->cause : o->last->seq;
     phase_list list = {.n = 0};
     phase p = {o->began, o->gap->began, 0};
     for (const trace_event *e = o->began + 1; e <= o->last + 1; e++) {
-        if (e <= o->last && !begins_phase(e))
+        if (e <= o->last && (e->seq > answered || !begins_phase(e)))
             continue;
         const uint64_t end_us = e <= o->last ? e->at_us : o->gap->ended;
         p.us = end_us > p.from_us ? end_us - p.from_us : 0;
@@ -310,14 +320,31 @@ static void say_first_failure(story *s, const sim_turn *turn)
     wait_close(then);
 }
 
-static void say_cut_site(story *s, const trace_event *load)
+/* The first loss of a request or an answer at a cut of the client's site, or NULL. */
+static const trace_event *first_cut(const trace *t, const trace_outage *o)
+{
+    const trace_event *e = o->began;
+    while (e > t->events && e[-1].at_us >= o->gap->began)
+        e--; /* other clients may have acted later in the same instant */
+    for (; e <= o->last; e++)
+        if (trace_is_cut_of(e, o->client))
+            return e;
+    return NULL;
+}
+
+/* Whether the first request was lost in this event, while a leader was in office. */
+static bool begins_outage(const story *s, const trace_event *cut, const sim_turn *first)
+{
+    const trace_office *office = office_at(s->q, cut);
+    return is_early(s, cut) && (!first->answer || cut->seq < first->answer) && office &&
+           (!office->ended || office->ended > cut);
+}
+
+static void say_cut_site(story *s, const trace_event *load, const trace_event *e)
 {
     inquiry *q = s->q;
-    const trace_event *e = s->o->began;
-    while (e < s->o->last && !trace_is_cut_of(e, s->o->client))
-        e++;
     const sim_id site = load->as->command.site;
-    if (!site || !trace_is_cut_of(e, s->o->client))
+    if (!site)
         return;
     const bool is_request = e->as->client.outcome == SIM_CLIENT_REQUEST_CUT;
     const sim_id from = is_request ? site : e->as->client.server;
@@ -331,6 +358,29 @@ static void say_cut_site(story *s, const trace_event *load)
         client_words(s), wait_name(q, site), wait_name(q, from), wait_name(q, to),
         wait_place(q, cut->set));
     s->has_cause = true;
+}
+
+/* The first request that a follower has passed on in vain. */
+static void say_lost_forwarding(story *s)
+{
+    inquiry *q = s->q;
+    for (const trace_event *e = s->o->began; e < s->o->last; e++) {
+        if (e->kind != SIM_EVENT_DROP || trace_envelope_of(e)->rpc != TRACE_RPC_OTHER)
+            continue;
+        const trace_event *asked = trace_event_numbered(q->t, trace_send_of(q->t, e)->cause);
+        if (!asked || asked < s->o->began || !trace_is_request_of(q->t, asked, s->o->client))
+            continue;
+        uint32_t n;
+        trace_model_seek(q->past, asked->seq);
+        if (trace_model_nodes(q->past, &n)[asked->node_id - 1].role_id == SIM_LEADER)
+            continue;
+        const sim_id to = trace_envelope_of(e)->head.to;
+        SAY(s, "%s forwarded a %s to %s, and that message%s", asked->node,
+            trace_request_noun(s->o->client), wait_name(q, to),
+            wait_loss(q, asked->node_id, to, e));
+        s->has_cause = true;
+        return;
+    }
 }
 
 static void say_distant_site(story *s, const trace_event *load)
@@ -412,7 +462,8 @@ static void say_timeout(story *s)
     for (size_t i = 0; i < s->o->gap->turns_n; i++) {
         const sim_turn *turn = &s->o->client->turns[s->o->gap->first_turn + i];
         const trace_event *e = trace_event_numbered(s->q->t, turn->answer);
-        if (e && e->kind == SIM_EVENT_CLIENT && e->as->client.outcome == SIM_CLIENT_TIMEOUT) {
+        if (e && e <= s->o->last && e->kind == SIM_EVENT_CLIENT &&
+            e->as->client.outcome == SIM_CLIENT_TIMEOUT) {
             const trace_event *load = &s->q->t->events[turn->command - 1];
             SAY(s, "the timeout of %s is %s (%s)", client_words(s),
                 wait_time(s->q, load->as->command.timeout_us), wait_place(s->q, load));
@@ -567,13 +618,11 @@ static void find_trail(const story *s, const trace_event *load, trace_trail *tra
     for (uint32_t i = 0; !fault && i < s->q->sentences_n; i++)
         fault = fault_named_by(s->q, &s->q->sentences[i]);
     const trace_office *office = s->onset;
-    /* The first request may have been under way when the trouble began. */
-    const sim_gap *gap = s->o->gap;
-    const bool is_early =
-        office && office->ended->at_us <= gap->began + (sim_gap_length(gap) / PHASE_SHARE);
-    const trace_event *onset = is_early ? office->ended : fault;
+    const trace_event *onset = office && is_early(s, office->ended) ? office->ended : fault;
+    onset = s->cut ? s->cut : onset;
     const trace_event *began = s->o->began;
     add_to_trail(trail, onset && onset > began ? onset : began);
+    add_to_trail(trail, s->cut);
     if (office) {
         add_to_trail(trail, office->ended);
         if (office->end == TRACE_OFFICE_HIGHER_TERM)
@@ -604,14 +653,19 @@ void wait_tell_outage(inquiry *q, const trace_outage *o, trace_trail *trail)
             : wait_format(q, "to %s%s", wait_instant(q, o->gap->ended),
                           o->gap->is_incomplete ? ", and service had not returned by then"
                                                 : ""));
+    const trace_event *cut = load ? first_cut(q->t, o) : NULL;
+    s.cut = cut && begins_outage(&s, cut, first) ? cut : NULL;
+    if (s.cut)
+        say_cut_site(&s, load, cut);
     say_phases(&s);
     say_skipped_time(&s);
-    if (load)
-        say_cut_site(&s, load);
+    if (cut && !s.cut)
+        say_cut_site(&s, load, cut);
     if (load && !s.has_cause)
         say_distant_site(&s, load);
     if (first && !s.has_cause)
         say_first_failure(&s, first);
+    say_lost_forwarding(&s);
     say_fates(&s);
     say_timeout(&s);
     if (load && o->unreached)
@@ -622,6 +676,8 @@ void wait_tell_outage(inquiry *q, const trace_outage *o, trace_trail *trail)
         say_repair(&s);
     wait_say_silence_after_heal(q, WAIT_DETAIL, o->began->seq);
     say_elections(&s);
+    if (o->gap->ended_by && trace_verb(o->last) == SIM_VERB_LOAD)
+        SAY(&s, "%s ended the measurement of this outage", wait_command_words(q, o->last));
     if (!s.has_cause)
         SAY(&s, "the cause is unknown");
 }

@@ -76,6 +76,8 @@ static group fate_of(const trace *t, const trace_outage *o, const sim_turn *turn
 {
     const trace_event *answer = trace_event_numbered(t, turn->answer);
     const trace_event *refusal = trace_turn_refusal(t, turn);
+    if (*o->client->name && turn->fate == SIM_TURN_FAILED && turn->answer > o->last->seq)
+        return (group){UNDER_WAY, .count = 1}; /* it failed only after the outage */
     if (refusal)
         return fate_of_response(t, refusal);
     if (turn->fate == SIM_TURN_NO_LEADER || turn->fate == SIM_TURN_SKIPPED)

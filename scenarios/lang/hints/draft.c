@@ -139,6 +139,9 @@ static lang_parser *new_scratch(const lang_parser *real, const draft *d,
     memcpy(s->lets, real->s->lets, sizeof s->lets);
     s->lets_n = real->s->lets_n;
     s->backups = real->s->backups;
+    s->loads = real->s->loads;
+    s->has_writer = real->s->has_writer;
+    s->has_reader = real->s->has_reader;
     s->missing_engine = real->s->missing_engine;
     p->features = real->features;
     p->any_fields = real->any_fields;

@@ -381,6 +381,34 @@ bool draft_add_quotes(mender *m, const draft *d, const draft_verdict *v, uint32_
     return end > v->at;
 }
 
+/* `load off bob`, `outage:bob`, and a load with a setting that needs a name. */
+bool draft_name_load(mender *m, const draft *d, const draft_verdict *v, uint32_t choice,
+                     draft *out)
+{
+    const scenario *s = m->parser->s;
+    if (choice)
+        return false;
+    if (draft_is(d, 0, "load") && draft_is(d, v->at, "at timeout") && v->at > 3 &&
+        d->words[1].token.quoted) {
+        *out = draft_replace(m, d, 1, 0, "alice");
+        out->is_example = true;
+        return true;
+    }
+    for (uint32_t i = 1; i + 1 < d->n; i++) {
+        const char *name = draft_text(d, i + 1);
+        if (!lang_load_named(s, name))
+            continue;
+        if (draft_is(d, i, "outage unserved_writes unserved_reads"))
+            *out = draft_replace(m, d, i + 1, 0, "of");
+        else if (draft_is(d, i - 1, "load") && draft_is(d, i, "off"))
+            *out = draft_replace(m, d, i, 2, lang_format(&m->arena, "%s off", name));
+        else
+            continue;
+        return true;
+    }
+    return false;
+}
+
 static bool is_used_later(const lang_parser *p, const char *name)
 {
     const lang_lines *lines = &p->s->lines[p->line->file - p->s->files];

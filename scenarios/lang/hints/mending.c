@@ -85,10 +85,10 @@ static bool apply_rules(mender *m, const draft *d, const draft_verdict *v, uint3
 {
     /* A rule that reads more into the words comes later. */
     static draft_rule *const rules[] = {
-        draft_use_variable, draft_use_guess,       draft_end_fault,     draft_use_bound,
-        draft_use_sign,     draft_drop_filler,     use_similar_name,    draft_name_node,
-        draft_split_word,   draft_put_nodes_first, draft_put_not_first, draft_add_keyword,
-        draft_add_quotes,   draft_change_command};
+        draft_name_load,   draft_use_variable, draft_use_guess,       draft_end_fault,
+        draft_use_bound,   draft_use_sign,     draft_drop_filler,     use_similar_name,
+        draft_name_node,   draft_split_word,   draft_put_nodes_first, draft_put_not_first,
+        draft_add_keyword, draft_add_quotes,   draft_change_command};
     out->n = 1;
     for (size_t i = 0; i < sizeof rules / sizeof *rules; i++)
         for (uint32_t choice = 0; m->trials_left && rules[i](m, d, v, choice, out->at);
@@ -235,7 +235,10 @@ static const char *find_hint(mender *m, drafts *out)
     const bool stands = has_similar &&
                         (again.is_valid || again.at > own.at + 1 || again.at == p->n) &&
                         (own.at || !is_late(m, &respelled));
-    if (stands && again.is_valid && !is_guess(&own, p->tokens[own.at].text, p->similar.name)) {
+    /* `outage:bob` is two words, and no slip for `outage`. */
+    const char *colon = stands ? strchr(p->tokens[own.at].text, ':') : NULL;
+    if (stands && again.is_valid && !(colon && colon[1]) &&
+        !is_guess(&own, p->tokens[own.at].text, p->similar.name)) {
         *out = (drafts){{respelled}, 1};
         return NULL;
     }

@@ -166,10 +166,30 @@ static void offer_scaled(rerun_candidates *out, rerun_idea idea, const scenario_
     sim_text_free(&word);
 }
 
+/* A named load that gives up sooner also tries another node sooner.  Its first duration is the
+ * interval, and its second one the timeout. */
+static void offer_client_timeouts(rerun_candidates *out, const scenario_parsed_line *line)
+{
+    const rerun_idea idea = {RERUN_OTHER_DURATION, line, 0};
+    if (!line->head.command || strcmp(line->head.command->name, "load") != 0 ||
+        *scenario_words(line, 1, 2).at == '"')
+        return;
+    uint32_t durations = 0;
+    for (const scenario_part *part = line->parts; part < line->parts + line->parts_n; part++) {
+        if (part->kind == SCENARIO_PART_DURATION && ++durations == 2) {
+            offer_scaled(out, idea, part, false);
+            return;
+        }
+    }
+    rerun_offer_variant(out, idea, line->words_n, line->words_n, "timeout 300ms");
+    rerun_offer_variant(out, idea, line->words_n, line->words_n, "timeout 100ms");
+}
+
 /* The duration of a checked wait is a part of its demand.  Longer waits are in other lists.
  *
  * Any bound on a measure holds if the run ends early enough, or if the load writes too rarely.
- * So for such a bound, only a fault's duration may change, or a wait before its repair. */
+ * So for such a bound, only a fault's duration may change, a wait before its repair, or a
+ * client's timeout. */
 void rerun_list_durations(rerun_candidates *out)
 {
     const rerun_subject *x = out->subject;
@@ -185,6 +205,8 @@ void rerun_list_durations(rerun_candidates *out)
         if (part && role != SCENARIO_ROLE_CHECKED_WAIT && (!is_bound || times_a_fault))
             offer_scaled(out, (rerun_idea){RERUN_OTHER_DURATION, line, 0}, part,
                          role != SCENARIO_ROLE_WAIT);
+        else if (part && is_bound)
+            offer_client_timeouts(out, line);
     }
 }
 
