@@ -363,7 +363,7 @@ LIBRARY_BUGS = {
     "never writes a received snapshot": ("        r->io->install(r->program, s);\n", ""),
     "writes an entry that it never had": (
         "index, &r->log[index], n)",
-        "index, index == 1 ? &(raft_entry){0} : &r->log[index], n)",
+        "index, index == 1 && n == 1 ? &(raft_entry){0} : &r->log[index], n)",
     ),
     "applies its newest entry": (
         "r->applied, &r->log[r->applied])",
