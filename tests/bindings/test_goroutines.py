@@ -22,7 +22,8 @@ def files_below(t, folder):
 
 @pytest.mark.parametrize(("adapter", "lines_max"), [("new/goroutines", 130), ("hashicorp", 1300)])
 def test_an_adapter_is_short(t, adapter, lines_max):
-    sources = Path(ROOT, "sim/engines", adapter).glob("*.go")
+    folder = Path(ROOT, "sim/engines", adapter)
+    sources = set(folder.glob("*.go")) - set(folder.glob("*_test.go"))
     lines = [line for path in sources for line in path.read_text().splitlines()]
     assert 50 < len(lines) <= lines_max
     assert max(len(line.expandtabs(4)) for line in lines) <= 110

@@ -11,8 +11,7 @@
 // A call fails at the first timer after two round trips and at least one heartbeat interval, so a
 // slow reply counts as lost. In the library's clock a heartbeat interval takes one minute (see
 // timeouts.go). That hides its retry backoff. In the mode own_timers, the library has real
-// durations, with its jitter and its backoff. With `option network tcp`, calls have pooled
-// connections and the timeout reconnect_after, as with the library's NetworkTransport.
+// durations, with its jitter and its backoff. With `network tcp`, a call ends after reconnect_after.
 package main
 
 import (

@@ -21,16 +21,13 @@ const (
 )
 
 const shortestTimeout = 5 * time.Millisecond // that the library accepts
-
-// In this mode the lease has the same ratio to the election timeout as in DefaultConfig.
-const modeDefaultLease = "default_lease"
+const modeDefaultLease = "default_lease"     // DefaultConfig's ratio of lease to election timeout
 
 func leaseOf(n *goroutines.Node) time.Duration {
-	if !n.Mode(modeDefaultLease) {
-		return n.ElectionMin
+	if usual := raft.DefaultConfig(); n.Mode(modeDefaultLease) {
+		return n.ElectionMin / (usual.ElectionTimeout / usual.LeaderLeaseTimeout)
 	}
-	usual := raft.DefaultConfig()
-	return n.ElectionMin / (usual.ElectionTimeout / usual.LeaderLeaseTimeout)
+	return n.ElectionMin
 }
 
 func setTimeouts(config *raft.Config, n *goroutines.Node) {
