@@ -111,12 +111,6 @@ static void fill_band(excerpt *s, const stretch *x)
     }
 }
 
-bool routine_is_counted(const moment *m)
-{
-    const sim_turn *earliest = m->shown_in->fold.earliest;
-    return !earliest || m->at_us / 1000 >= earliest->due / 1000;
-}
-
 static void add_bands(excerpt *s)
 {
     stretches all = {0};

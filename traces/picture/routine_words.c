@@ -50,6 +50,12 @@ static const char *seconds_words(sim_arena *a, uint64_t us)
     return words;
 }
 
+bool routine_is_counted(const moment *m)
+{
+    const sim_turn *earliest = m->shown_in->fold.earliest;
+    return !earliest || m->at_us / 1000 >= earliest->due / 1000;
+}
+
 const char *routine_period_words(sim_arena *a, uint64_t from_us, uint64_t to_us)
 {
     return words_join(a, seconds_words(a, from_us),
