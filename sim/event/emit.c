@@ -33,9 +33,6 @@ uint64_t sim_rare_value(const sim_event *n)
         return sim_pair(n->as.message.id, n->as.message.copy);
     case SIM_EVENT_HOLD:
         return sim_pair(n->as.message.id, sim_pair(n->as.message.due, n->as.message.released));
-    case SIM_EVENT_ROLE:
-        return sim_pair(n->as.role.from,
-                        sim_pair(n->as.role.to, sim_text_value(n->as.role.why)));
     case SIM_EVENT_TRUNCATE:
         return sim_pair(n->as.truncate.index, n->as.truncate.n);
     case SIM_EVENT_CRASH:
@@ -77,6 +74,7 @@ uint64_t sim_rare_value(const sim_event *n)
     case SIM_EVENT_TIMER:
     case SIM_EVENT_SEND:
     case SIM_EVENT_DELIVER:
+    case SIM_EVENT_ROLE:
     case SIM_EVENT_TERM:
     case SIM_EVENT_VOTE:
     case SIM_EVENT_APPEND:

@@ -136,12 +136,16 @@ SIM_INLINE uint64_t sim_kind_value(const sim *t, const sim_event *n)
     case SIM_EVENT_COUNT:
         break;
     }
-    /* As cases of the switch, these two would make every send slower. */
+    /* As cases of the switch, these three would make every send slower. */
     if (n->kind == SIM_EVENT_TERM)
         return sim_pair(n->as.term.from, n->as.term.to);
     if (n->kind == SIM_EVENT_VOTE)
         return sim_pair(n->as.vote.candidate, n->as.vote.term);
-    return sim_rare_value(n);
+    if (n->kind == SIM_EVENT_ROLE)
+        return sim_pair(n->as.role.from,
+                        sim_pair(n->as.role.to, sim_text_value(n->as.role.why)));
+    const sim_event whole = *n; /* so that the other kinds need not be in memory */
+    return sim_rare_value(&whole);
 }
 
 /* What a kind's own values say already need not be folded again as state. */
