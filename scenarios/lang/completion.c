@@ -15,6 +15,8 @@ void scenario_own_names(const scenario *s, scenario_name_fn *fn, void *self)
         fn(self, "request", s->names[i]);
     for (const lang_backup *backup = s->backups; backup; backup = backup->next)
         fn(self, "backup", backup->name);
+    for (const lang_load *load = s->loads; load; load = load->next)
+        fn(self, "load", load->name);
     for (const lang_lines *file = s->lines; file < s->lines + s->files_n; file++)
         for (size_t i = 0; i < file->n; i++)
             if (lang_is_word(&file->at[i].tokens[0], "define") && file->at[i].n > 1)
@@ -132,7 +134,8 @@ static const char *kind_of(const char *placeholder, const char *keyword)
         {"N", NULL, "number"},        {"N@T", NULL, "number"},
         {"#ID", NULL, "number"},      {"DURATION", NULL, "number"},
         {"RANGE", NULL, "number"},    {"PERCENT", NULL, "number"},
-        {"NAME", "from", "backup"},
+        {"NAME", "from", "backup"},   {"NAME", "load", "load"},
+        {"NAME", "of", "load"},
     };
     for (size_t i = 0; i < sizeof rows / sizeof *rows; i++)
         if (strcmp(placeholder, rows[i].placeholder) == 0 &&

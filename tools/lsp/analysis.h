@@ -2,7 +2,7 @@
  *
  *     {"diagnostics": [Diagnostic], "hints": [InlayHint], "includes": {path: line},
  *      "on_disk": {path: fingerprint},
- *      "names": {"node": [name], "request": [name], "backup": [name],
+ *      "names": {"node": [name], "request": [name], "backup": [name], "load": [name],
  *                "definition": [name]}}
  *
  * The run uses the built-in core, because no other engine is ever registered in the server. */
