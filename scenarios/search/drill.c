@@ -10,8 +10,10 @@
 #include <string.h>
 
 /* In milliseconds.  The default election timeout is at most 300. */
-enum { FAULT_MS = 700, RECOVERY_MS = 500, OPERATION_MS = 400, BURST_MS = 60, DRAIN_MS = 100 };
-enum { BRIEF_FAULT_MS = 110, SLOW_MOTION_FACTOR = 6 };
+enum { RECOVERY_MS = 500, OPERATION_MS = 400, BURST_MS = 60, DRAIN_MS = 100 };
+static const uint32_t fault_ms[DRILL_LENGTHS] = {700, 800, 570};
+static const uint32_t brief_fault_ms[DRILL_LENGTHS] = {110, 125, 90};
+enum { SLOW_MOTION_FACTOR = 6 };
 enum { DENSE_MS = 3 }; /* between writes, so that one meets each step of an operation */
 
 /* Both are primes, so that the shards get equal shares.  A drill costs several other runs. */
@@ -62,6 +64,11 @@ static bool has_fault(const search_drill *d, int first, int last)
         if (d->acts[i].number && !lang_is_operation(d->acts[i].number))
             return true;
     return false;
+}
+
+bool search_drill_has_fault(const search_drill *drill)
+{
+    return has_fault(drill, DRILL_FIRST, DRILL_LATER);
 }
 
 static void count_nodes(search_run *run)
@@ -135,7 +142,7 @@ void search_draw_drill(search_generator *g, search_drills purpose)
     if (purpose == DRILLS_TO_COMPARE && !search_one_in(g, 3))
         d->timing = draw_timing(g, &d->acts[DRILL_TIMED]);
     d->every_ms = intervals[search_below(g, sizeof intervals)];
-    if (d->is_idle || !has_fault(d, DRILL_FIRST, DRILL_LATER))
+    if (d->is_idle || !search_drill_has_fault(d))
         d->every_ms = DENSE_MS;
     g->run->voters = sizes[search_below(g, sizeof sizes - d->checks_rule)];
     count_nodes(g->run);
@@ -296,7 +303,7 @@ static void write_round(const search_run *run, int first, int last, sim_text *ou
         write_wait(d, d->checks_rule || !rests ? BURST_MS : OPERATION_MS, out);
         return;
     }
-    write_wait(d, d->has[DRILL_BRIEF_FAULTS] ? BRIEF_FAULT_MS : FAULT_MS, out);
+    write_wait(d, (d->has[DRILL_BRIEF_FAULTS] ? brief_fault_ms : fault_ms)[d->length], out);
     write_acts(run, first, last, true, out);
     /* A deposed leader has not heard of its successor yet. */
     if (d->has[DRILL_READS] && has_target(d->acts, d->acts + last + 1, LANG_TARGET_LEADER))

@@ -56,6 +56,7 @@ typedef struct search_drill {
     bool checks_rule;
     bool is_idle; /* the load begins only after the repair */
     uint32_t warm_up_ms, every_ms;
+    uint32_t length; /* of its faults: below DRILL_LENGTHS, and 0 as drawn */
 } search_drill;
 
 struct search_generator;
@@ -74,7 +75,10 @@ void search_describe_timing(const search_drill *drill, sim_text *out);
 
 void search_drop_timed_step(struct search_run *run);
 
-enum { DRILL_USUAL_VOTERS = 3, DRILL_PARTS = 80 };
+/* Whether `length` matters.  An operator's request has none. */
+bool search_drill_has_fault(const search_drill *drill);
+
+enum { DRILL_USUAL_VOTERS = 3, DRILL_LENGTHS = 3, DRILL_PARTS = 80 };
 /* Leaves out one of the parts, of which the larger ones come first.  False: it lacks that. */
 bool search_simplify_drill(struct search_run *run, uint32_t part);
 

@@ -12,9 +12,10 @@
 #include <string.h>
 
 enum {
-    SEEDS_MAX = 1000, /* of one test, which gives up long before */
-    PROMISING = 30,   /* the evidence for which a drill is worth simplifying */
-    STILL_THERE = 9,  /* and for which a simpler one is kept */
+    SEEDS_MAX = 1000,  /* of one test, which gives up long before */
+    PROMISING = 30,    /* the evidence for which a drill is worth simplifying */
+    STILL_THERE = 9,   /* and for which a simpler one is kept */
+    LENGTH_SEEDS = 12, /* for each other length of a fault */
     CLAIMS = 2 * SIM_MEASURE_COUNT,
 };
 
@@ -233,6 +234,33 @@ static void simplify(comparison *x, search_run *run, claim c)
     }
 }
 
+/* Whether the other build has the higher values, both in the mean and with clearly more seeds.
+ */
+static bool is_reversed(player *p, const char *text, uint64_t first, claim c)
+{
+    evidence e = {0};
+    for (uint64_t i = 0; i < LENGTH_SEEDS && !p->has_given_up; i++) {
+        const pair *x = play(p, text, first + i);
+        if (x->of[BUILD_NEW].is_whole && x->of[BUILD_OLD].is_whole)
+            add_pair(&e, x, c);
+    }
+    return e.test.losses > 2 * (e.test.wins + 1) &&
+           has_higher_mean(&e.of[c.low], &e.of[c.high], c.kind);
+}
+
+/* With a back-off, the build whose next attempt happens to follow the repair wins with every
+ * seed.  A fault of another length then favors the other build. */
+static bool depends_on_length(comparison *x, search_run run, claim c)
+{
+    while (search_drill_has_fault(&run.drill) && ++run.drill.length < DRILL_LENGTHS) {
+        sim_text_clear(&x->text);
+        search_run_write(x->space, &run, &x->text);
+        if (is_reversed(&x->player, x->text.at, first_fresh_seed(run.seed) + SEEDS_MAX, c))
+            return true;
+    }
+    return false;
+}
+
 static void put_mean(const evidence *e, build_side side, sim_measure_kind kind, sim_text *out)
 {
     sim_text_put(out, e->of[side].lower_bounds[kind] ? ">" : "");
@@ -294,13 +322,15 @@ static void examine(comparison *x, search_run run, claim c, const service_client
     *client->proving = run.seed;
     search_run simple = run;
     simplify(x, &simple, c);
-    if (test_drill(x, &simple, c, SIGN_TEST_PROOF))
-        report(x, &simple, c, client);
-    else if (test_drill(x, &run, c, SIGN_TEST_PROOF))
-        report(x, &run, c, client);
-    else if (x->player.has_given_up)
-        return;
-    *client->proving = 0;
+    const search_run *const drills[] = {&simple, &run};
+    bool is_proved = false;
+    for (size_t i = 0; i < 2 && !is_proved && !depends_on_length(x, *drills[i], c); i++) {
+        is_proved = test_drill(x, drills[i], c, SIGN_TEST_PROOF);
+        if (is_proved)
+            report(x, drills[i], c, client);
+    }
+    if (is_proved || !x->player.has_given_up)
+        *client->proving = 0;
 }
 
 void service_compare(const search_space *space, const search_run *run,
