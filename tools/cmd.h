@@ -74,6 +74,14 @@ bool cmd_number(const char *option, const char *text, uint64_t low, uint64_t hig
 /* "A..B" with A <= B.  False: the mistake was reported. */
 bool cmd_range(const char *option, const char *text, uint64_t *first, uint64_t *last);
 
+/* A heading in the help, for subcommands or options.  A table of groups ends with one that has
+ * no names, and that one gets all the rest. */
+enum { CMD_GROUP_NAMES_MAX = 12 };
+typedef struct cmd_group {
+    const char *title;
+    const char *names[CMD_GROUP_NAMES_MAX + 1];
+} cmd_group;
+
 /* A subcommand: the row that stands at the end of its file. */
 typedef struct cmd {
     const char *name, *summary;
@@ -85,6 +93,7 @@ typedef struct cmd {
     /* Old options that are accepted but not shown; NULL: none. Their values follow those of
      * options in cmd_args.value. */
     const cmd_option *retired;
+    const cmd_group *groups; /* of its options; NULL: one list */
 } cmd;
 enum { CMD_SUBCOMMANDS_MAX = 64 };
 
@@ -99,7 +108,13 @@ const char *cmd_nearest(const cmd *const *all, const char *name);
 
 /* Prints `wavetank NAME --help`. */
 void cmd_usage(const cmd *c, FILE *to);
-/* Its pieces, for `wavetank help`: "-o, --out DIR"; each example as before COMMAND between TEXT
+/* Calls add for each subcommand, or each option, in the order of their groups.  title is NULL
+ * unless a group begins there. */
+void cmd_list_subcommands(const cmd *const *all, sim_text *out,
+                          void (*add)(const char *title, const cmd *, sim_text *));
+void cmd_list_options(const cmd *c, sim_text *out,
+                      void (*add)(const char *title, const cmd_option *, sim_text *));
+/* Pieces for `wavetank help`: "-o, --out DIR"; each example as before COMMAND between TEXT
  * after. */
 void cmd_option_form(const cmd_option *o, sim_text *out);
 void cmd_examples(const char *examples, const char *before, const char *between,

@@ -31,17 +31,23 @@ static const char exit_codes[] =
     "4   the system failed (a full disk, an unreadable file, no memory), or wavetank did\n"
     "130 interrupted\n";
 
+static void add_summary(const char *title, const cmd *c, sim_text *out)
+{
+    if (title)
+        sim_text_format(out, "\n%s:\n", title);
+    sim_text_format(out, "  %-12s %s\n", c->name, c->summary);
+}
+
 static void add_overview(const cmd *const *all, sim_text *out)
 {
     sim_text_put(out,
                  "Usage: wavetank SUBCOMMAND [OPTIONS] …\n\n"
                  "A deterministic simulator for Raft: scripted scenarios in, traces and "
                  "diagrams out.\n\nTo begin:\n"
-                 "  wavetank new first                  writes first.scenario\n"
-                 "  wavetank run --svg first.scenario   runs it, and draws it below out/svg\n"
-                 "\nSubcommands:\n");
-    for (const cmd *const *c = all; *c; c++)
-        sim_text_format(out, "  %-10s %s\n", (*c)->name, (*c)->summary);
+                 "  wavetank new first                      writes first.scenario\n"
+                 "  wavetank run --svg first.scenario       runs it, and draws it below out/svg\n"
+                 "  wavetank replay --step first.scenario   steps through it\n");
+    cmd_list_subcommands(all, out, add_summary);
     sim_text_put(out,
                  "\n  wavetank SUBCOMMAND --help   its options\n"
                  "  wavetank help WORD           a word of the scenario language\n"
@@ -244,8 +250,10 @@ static void add_roff(const char *text, sim_text *out)
     }
 }
 
-static void add_roff_option(const cmd_option *o, sim_text *out)
+static void add_roff_option(const char *title, const cmd_option *o, sim_text *out)
 {
+    if (title)
+        sim_text_format(out, ".PP\n%s:\n", title);
     sim_text form = {0};
     cmd_option_form(o, &form);
     sim_text_put(out, ".TP\n.B ");
@@ -256,6 +264,17 @@ static void add_roff_option(const cmd_option *o, sim_text *out)
     sim_text_free(&form);
 }
 
+static void add_roff_subcommand(const char *title, const cmd *c, sim_text *out)
+{
+    (void)title;
+    sim_text_format(out, ".SS \"%s ", c->name);
+    add_roff(c->usage, out);
+    sim_text_put(out, "\"\n");
+    add_roff(c->text, out);
+    sim_text_char(out, '\n');
+    cmd_list_options(c, out, add_roff_option);
+}
+
 static void add_man(const cmd *const *all, sim_text *out)
 {
     sim_text_format(out,
@@ -263,15 +282,7 @@ static void add_man(const cmd *const *all, sim_text *out)
                     "wavetank \\- a deterministic simulator for Raft\n.SH SYNOPSIS\n"
                     ".B wavetank\nSUBCOMMAND [OPTIONS] …\n.SH SUBCOMMANDS\n",
                     TRACE_PROGRAM_VERSION);
-    for (const cmd *const *c = all; *c; c++) {
-        sim_text_format(out, ".SS \"%s ", (*c)->name);
-        add_roff((*c)->usage, out);
-        sim_text_put(out, "\"\n");
-        add_roff((*c)->text, out);
-        sim_text_char(out, '\n');
-        for (const cmd_option *o = (*c)->options; o->name; o = cmd_option_next(o))
-            add_roff_option(o, out);
-    }
+    cmd_list_subcommands(all, out, add_roff_subcommand);
     sim_text_put(out, ".SH EXIT STATUS\n.nf\n");
     add_roff(exit_codes, out);
     sim_text_put(out, ".fi\n.SH ENVIRONMENT\n.TP\n.B WAVETANK_FEATURES\n"
@@ -281,25 +292,32 @@ static void add_man(const cmd *const *all, sim_text *out)
                       ".TP\n.B NO_COLOR\nno colour when set\n");
 }
 
+static void add_markdown_option(const char *title, const cmd_option *o, sim_text *out)
+{
+    if (title)
+        sim_text_format(out, "\n| %s | |\n|---|---|\n", title);
+    sim_text_put(out, "| `");
+    cmd_option_form(o, out);
+    sim_text_format(out, "` | %s |\n", o->help);
+}
+
+static void add_markdown_subcommand(const char *title, const cmd *c, sim_text *out)
+{
+    (void)title;
+    sim_text_format(out, "\n## wavetank %s\n\n    wavetank %s %s\n\n%s\n", c->name, c->name,
+                    c->usage, c->text);
+    cmd_list_options(c, out, add_markdown_option);
+    if (c->examples) {
+        sim_text_char(out, '\n');
+        cmd_examples(c->examples, "- `", "`: ", "\n", out);
+    }
+}
+
 static void add_commands_reference(const cmd *const *all, sim_text *out)
 {
     sim_text_put(out, "# The program\n\nMade by `wavetank help --commands` from the table of "
                       "subcommands.\n");
-    for (const cmd *const *c = all; *c; c++) {
-        sim_text_format(out, "\n## wavetank %s\n\n    wavetank %s %s\n\n%s\n", (*c)->name,
-                        (*c)->name, (*c)->usage, (*c)->text);
-        if ((*c)->options[0].name)
-            sim_text_put(out, "\n| option | |\n|---|---|\n");
-        for (const cmd_option *o = (*c)->options; o->name; o = cmd_option_next(o)) {
-            sim_text_put(out, "| `");
-            cmd_option_form(o, out);
-            sim_text_format(out, "` | %s |\n", o->help);
-        }
-        if ((*c)->examples) {
-            sim_text_char(out, '\n');
-            cmd_examples((*c)->examples, "- `", "`: ", "\n", out);
-        }
-    }
+    cmd_list_subcommands(all, out, add_markdown_subcommand);
     sim_text_put(out, "\n## Exit codes\n\n");
     sim_text_lines(out, exit_codes, "    ");
 }

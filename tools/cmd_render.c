@@ -23,6 +23,16 @@ static const cmd_option options[] = {
     {.more = outputs_picture_options},
 };
 
+static const cmd_group groups[] = {
+    {"Draw sequence diagrams",
+     {"svg", "png", "summary", "text", "mermaid", "plantuml", "plantuml-svg"}},
+    {"Show the run in other ways", {"timeline", "logs", "html"}},
+    {"Choose what is drawn", {"section", "events", "nodes", "prepare", "all"}},
+    {"Choose the size and the colors", {"for", "width", "theme"}},
+    {"Export the events", {"csv", "digest-csv", "shiviz", "chrome"}},
+    {.title = "Other options"},
+};
+
 static const cmd_option retired[] = {
     {"puml-only", 0, NULL, "the same as --plantuml", .makes = &outputs_plantuml},
     {"heartbeats", 0, NULL, "has no effect", .makes = NULL},
@@ -351,6 +361,7 @@ const cmd cmd_render = {
         "wavetank render --logs --timeline x.trace.jsonl\ttwo overviews of the whole run\n"
         "wavetank render --mermaid out/json\tdiagrams for a code hosting site\n",
     .options = options,
+    .groups = groups,
     .action = action,
     .retired = retired,
 };

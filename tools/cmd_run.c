@@ -95,6 +95,22 @@ static const cmd_option options[] = {
     {.more = outputs_picture_options},
 };
 
+static const cmd_group groups[] = {
+    {"Write and run scenarios",
+     {"annotate", "watch", "keep-going", "filter", "seed", "seeds", "option", "bug"}},
+    {"Read and replay a failure", {"verbose", "html", "report"}},
+    {"Draw a run",
+     {"svg", "png", "summary", "text", "timeline", "logs", "mermaid", "plantuml", "plantuml-svg",
+      "for", "theme", "all"}},
+    {"Measure outages", {"measure"}},
+    {"Test your own Raft", {"engine", "engine-log", "engine-timeout"}},
+    {"Try every order of the messages",
+     {"every-order", "drops", "crashes", "max-states", "max-memory", "found"}},
+    {"Run in CI", {"junit", "junit-strict", "tap", "golden", "bless"}},
+    {"Export the events", {"csv", "digest-csv", "shiviz", "chrome"}},
+    {.title = "Other options"},
+};
+
 typedef struct progress {
     const load_list *list;
     bool quiet, tap, line; /* line: one that is rewritten, for a terminal */
@@ -574,5 +590,6 @@ const cmd cmd_run = {
         "wavetank run --every-order scenarios/reads\ttry every order of the messages\n"
         "wavetank run --engine ./mine.so scenarios\trun your own Raft (see docs/engines.md)\n",
     .options = options,
+    .groups = groups,
     .action = action,
 };

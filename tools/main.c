@@ -13,7 +13,7 @@
 #include <string.h>
 #include <unistd.h>
 
-/* In the order of `wavetank help`.  Each is cmd_NAME in a file of its own. */
+/* Each is cmd_NAME in a file of its own.  help_groups.c sorts them by job. */
 #define SUBCOMMANDS(X)                                                                         \
     X(run)                                                                                     \
     X(fuzz)                                                                                    \

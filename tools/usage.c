@@ -13,9 +13,11 @@ void cmd_option_form(const cmd_option *o, sim_text *out)
 
 static const cmd_option help_option = {.name = "help", .letter = 'h', .help = "print this"};
 
-static void add_option(const cmd_option *o, sim_text *out)
+static void add_option(const char *title, const cmd_option *o, sim_text *out)
 {
     enum { COLUMN = 24 };
+    if (title)
+        sim_text_format(out, "\n%s:\n", title);
     sim_text form = {0};
     sim_text_put(&form, o->letter ? "  " : "      ");
     cmd_option_form(o, &form);
@@ -53,10 +55,8 @@ void cmd_usage(const cmd *c, FILE *to)
     sim_text_format(&out, "Usage: wavetank %s%s%s\n\n", c->name, *c->usage ? " " : "",
                     c->usage);
     sim_text_wrap(&out, c->text, 0, 0);
-    sim_text_put(&out, "\nOptions:\n");
-    for (const cmd_option *o = c->options; o->name; o = cmd_option_next(o))
-        add_option(o, &out);
-    add_option(&help_option, &out);
+    cmd_list_options(c, &out, add_option);
+    add_option(c->options->name ? NULL : "Options", &help_option, &out);
     if (c->examples) {
         sim_text_put(&out, "\nExamples:\n");
         cmd_examples(c->examples, "  ", "\n      ", "\n", &out);
