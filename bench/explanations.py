@@ -28,8 +28,6 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
-from figure_record import record
-
 ROOT = Path(__file__).resolve().parents[1]
 PROGRAM = os.environ.get("WAVETANK") or str(ROOT / "build/wavetank")
 INPUTS = {"deliver", "timer", "request", "crash", "restart", "resume", "command"}
@@ -257,8 +255,6 @@ def print_scores(scores: dict[str, Score]) -> bool:
                 f"  median share of the steps shown     {statistics.median(score.step_shares):.0%}"
             )
     print(f"guilty steps shown in all: {both.figure('guilty steps', 'violations')}")
-    found = scores["findings"].counts
-    record("explanations.planted", f"{found['guilty steps']} of {found['violations']}")
     others = scores["catalogue"]
     return (
         scores["findings"].share("sound runs", "runs") == 1

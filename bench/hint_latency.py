@@ -16,8 +16,6 @@ import time
 from pathlib import Path
 from typing import Any
 
-from figure_record import record, rounded
-
 TARGET_MS = 50
 CATALOGUE = Path(__file__).resolve().parent.parent / "scenarios"
 Json = dict[str, Any]
@@ -101,7 +99,6 @@ def main() -> int:
             f"slowest {times[slowest]:.1f} ms ({slowest.relative_to(folder)})"
         )
         longest = max(longest, times[slowest])
-    record("speeds.hints", f"{rounded(longest)} ms")
     return 0 if longest <= TARGET_MS else 1
 
 

@@ -70,7 +70,6 @@ def growth(seconds: int, seeds: int, to: str = "") -> float:
 
 def is_within(name: str, ratio: float, limit: float) -> bool:
     print(f"{name}: {ratio:.2f} times, at most {limit}")
-    record(f"measure-cost.{name}", f"{ratio:.2f}")
     return ratio <= limit
 
 

@@ -103,7 +103,7 @@ def report_adapters(results: list[Result]) -> bool:
     for name, of in groups.items():
         fails, contradicts = sum(it.fails for it in of), sum(it.contradicts for it in of)
         print(f"{name:10}{len(of):16}{fails:13}{contradicts:15}")
-        if name in ("unread", "all"):
+        if name == "unread":
             record(f"mistakes.{name}-fail", f"{fails} of {len(of)}")
             record(f"mistakes.{name}-contradict", f"{contradicts} of {len(of)}")
     return fails >= FAILS_MIN * len(results) and contradicts >= CONTRADICTS_MIN * len(results)
@@ -118,7 +118,6 @@ def report_rafts(results: list[Result]) -> bool:
     print(f"{len(claimed)}, of which {len(claimed) - len(wrongly)} are labelled.")
     for mutant in wrongly:
         print(f"false claim, or a label is missing for {name_of(mutant)}: {mutant}")
-    record("mistakes.library-contradicts", f"{len(claimed)} of {len(results)}")
     record("mistakes.library-wrongly", f"{len(wrongly)} of {len(results)}")
     return not wrongly
 

@@ -16,7 +16,6 @@ import tempfile
 from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[2]))
-from bench.figure_record import record, rounded
 from bench.reruns import mistakes
 
 TARGETS_S = {"native": 0.1, "etcd": 1.0}
@@ -63,7 +62,6 @@ def main() -> int:
         added = measure(str(args.wavetank.resolve()), engine, args.seed, args.count)
         median = statistics.median(added)
         print(f"{name}: {len(added)} failures, median {median:.3f} s, longest {max(added):.3f} s")
-        record(f"reruns.time-{name}", f"{rounded(median)} s")
         is_fast &= median <= TARGETS_S[name]
     return 0 if is_fast else 1
 

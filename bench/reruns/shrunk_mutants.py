@@ -21,7 +21,6 @@ from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[2]))
 from bench.adapter_mistakes import template_mutants
-from bench.figure_record import record
 from bench.reruns import mistakes
 from tools.testing.mutants import Mutant
 
@@ -106,7 +105,6 @@ def main() -> int:
     found = results(str(args.wavetank.resolve()), args.work.resolve(), args.seed)
     kept = list(itertools.islice(found, args.count))
     print(f"{sum(kept)} of {len(kept)} shrunk scenarios pass without the mutant")
-    record("reruns.shrunk", f"{sum(kept)} of {len(kept)}")
     return 0 if len(kept) == args.count and sum(kept) >= TARGET * len(kept) else 1
 
 

@@ -15,9 +15,6 @@ import sys
 import tempfile
 from pathlib import Path
 
-sys.path.append(str(Path(__file__).resolve().parents[2]))
-from bench.figure_record import record
-
 ROWS, COLUMNS = 23, 80
 FAULTS = [
     "crash {a}", "shutdown {a}", "pause {a}", "isolate {a}", "partition {a} | {b} {c}",
@@ -128,7 +125,6 @@ def main() -> int:
             results = sample(args, ["", *args.libraries])
             score = f"{sum(results)} of {len(results)}"
             print(f"{name}: {score}")
-            record(f"explanations.{name}", score)
             is_good &= bool(results) and 100 * sum(results) >= percent * len(results)
     return int(not is_good)
 

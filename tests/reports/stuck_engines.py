@@ -18,9 +18,6 @@ from pathlib import Path
 from broken_template import template_runs
 from waiting_claims import explain, score
 
-sys.path.append(str(Path(__file__).resolve().parents[2]))
-from bench.figure_record import record
-
 ROOT = Path(__file__).resolve().parents[2]
 # The message that each planted bug mishandles or, if there is none, what it mishandles.
 PLANTED = {
@@ -102,8 +99,6 @@ def main():
         print(*missed, *wrong, sep="\n")
     for name, (stuck, missed, wrong) in scores.items():
         print(f"{name}: {stuck - len(missed)} of {stuck} name the fault; {len(wrong)} false counts")
-    stuck, missed, _ = scores["template"]
-    record("explanations.template", f"{stuck - len(missed)} of {stuck}")
     stuck, missed, wrong = ([s[i] for s in scores.values()] for i in range(3))
     return any(wrong) or 10 * sum(map(len, missed)) > sum(stuck)
 

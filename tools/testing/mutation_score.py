@@ -30,9 +30,6 @@ from cpu_time import session
 from mutants import Mutant, draw
 from mutation_workload import ROOT
 
-sys.path.append(str(ROOT))
-from bench.figure_record import record
-
 REQUIRED_PERCENT = 90
 # A test's limit is far above its usual time, or a busy machine would seem to catch a mutant.
 COMMAND_CPU_S, QUICK_CPU_S, SLOW_CPU_S, WALL_S, POLL_S = 5, 15, 90, 600, 0.5
@@ -316,7 +313,6 @@ def main() -> None:
     changing = counts[CAUGHT] + counts[SURVIVED]
     print(f"\nNot counted: {counts[SAME]} with no change shown, {counts[INVALID]} do not compile")
     print(f"The tests catch {counts[CAUGHT]} of {changing} mutants that change behavior")
-    record("own-tests.mutants", f"{counts[CAUGHT]} of {changing}")
     sys.exit(not changing or 100 * counts[CAUGHT] < REQUIRED_PERCENT * changing)
 
 
