@@ -20,7 +20,7 @@ typedef enum sim_turn_fate {
     SIM_TURN_UNDER_WAY,
     SIM_TURN_SERVED,
     SIM_TURN_FAILED,     /* at each node that was asked; the event `answer` says how */
-    SIM_TURN_NO_LEADER,  /* the load without a name had nobody to ask */
+    SIM_TURN_NO_LEADER,  /* the load without a name found no leader */
     SIM_TURN_SKIPPED,    /* by a hand-fired timer; it counts as not served */
     SIM_TURN_UNOBSERVED, /* skipped, but the same leader served just before and after */
 } sim_turn_fate;

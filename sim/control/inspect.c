@@ -260,6 +260,7 @@ bool sim_queue_next(const sim *t, uint64_t *cursor, sim_queued_message *out)
                                 .delayed = f->until > t->now,
                                 .paused = sim_lifecycle_of(t, m->to) == SIM_PAUSED,
                                 .corrupt = f->corrupt};
+    out->stalled = t->tcp && out->held && !(f->held & ~SIM_HELD_STALLED);
     *cursor = slot;
     return true;
 }

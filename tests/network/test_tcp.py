@@ -199,3 +199,8 @@ def test_a_leader_whose_calls_are_stalled_is_not_accused_of_silence(t):
               "advance 2s; heal; load off; await f applied 20 within 300ms")
     report = said(run(t, script, "--engine", built_engine("hashicorp", "hashicorp"), code=1))
     assert "retransmits only at" in report and "heartbeat timer" not in report
+
+
+def test_the_queue_tells_a_stalled_message_from_a_held_one(t):
+    run(t, f"{CUT}; show queue").expect(0, out="term 1, stalled", not_out="held")
+    run(t, f"{QUIET}; hold n1 -> n2; heartbeat n1; show queue").expect(0, out="term 1, held")

@@ -5,6 +5,7 @@ import sys
 
 import pytest
 import scripted
+from hosted_library import built_engine
 from stuck_runs import paragraph
 
 LEARNER = ('cluster 3; learner n4; elect n1; isolate n4; propose n1 "add 1"; settle; snapshot n1; '
@@ -223,3 +224,10 @@ def test_a_sentence_advises_settle_once(t):
     said = " ".join(report(t, "cluster 5; timeout n1; deliver n1 -> n2; expect n1 leader").split())
     assert re.search(r"is in flight; the [^.;]* is in flight; try `settle`\.", said), said
     assert said.count("try `settle`") == 1
+
+
+def test_a_library_that_always_checks_its_quorum_is_not_said_to_lack_that(t):
+    t.write("x.scenario", "cluster 3\nelect n1\nisolate n1\nawait n1 follower within 10ms\n")
+    t.wavetank("run", "x.scenario").expect(1, out="reaches no quorum (check_quorum is off).")
+    t.wavetank("run", "--engine", built_engine("hashicorp", "hashicorp"), "x.scenario").expect(
+        1, out="reaches no quorum.")

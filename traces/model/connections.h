@@ -36,8 +36,8 @@ const trace_fault *trace_model_stall_fault(const trace_model *m, const trace_sta
 /* Its `waits`, if that tells the truth for a reader at event seq; else NULL.  It does not if
  * manual mode or a crash has ended the stall before the attempt, or the link is cut again. */
 const trace_event *trace_stall_wait(const trace_stall *stall, uint64_t seq);
-/* Of the stalls that outlast one heal on one link, only the first to make its attempt is told.
- */
+/* Of the stalls that outlast one heal on one link, outputs mention only the one that
+ * retransmits first. */
 bool trace_stall_is_told(const trace_stalls *all, const trace_stall *stall);
 
 #endif

@@ -33,6 +33,9 @@ typedef struct trace_setting {
 const sim_options *trace_model_options(const trace_model *m, sim_id node);
 const trace_setting *trace_model_setting(const trace_model *m, sim_id node,
                                          trace_option_id option);
+/* Whether a node lacks a behavior when its option is off.  A library may have pre-vote or a
+ * check of its quorum regardless, and its trace does not say so. */
+bool trace_obeys_options(const trace *t);
 /* The options that any single node gets in the whole trace, in the order of first mention. */
 const trace_option_id *trace_model_own_options(const trace_model *m, size_t *n);
 

@@ -2,9 +2,8 @@
  *
  * The account says which requests have failed.  What remains is whether a request has waited on
  * a fault.  That a fault is in force is not enough: one crashed follower of three delays
- * nobody. The faults must leave the server without a sound quorum, and the wait must be
- * unusually long.
- */
+ * no request.  The faults must leave the server without a sound quorum, and the wait must be
+ * unusually long. */
 #include "traces/model/outages.h"
 #include "sim/base/memory.h"
 #include "traces/model/connections.h"

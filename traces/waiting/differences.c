@@ -393,7 +393,7 @@ static void say_role(inquiry *q, sim_id id, sim_role named)
     else
         wait_say_role(q, id);
     if (named == SIM_PRE_CANDIDATE && n->role_id != SIM_PRE_CANDIDATE &&
-        trace_model_options(q->model, id)->pre_vote != SIM_ON)
+        trace_obeys_options(q->t) && trace_model_options(q->model, id)->pre_vote != SIM_ON)
         wait_say(q, WAIT_DETAIL, "the option pre_vote is off for %s", n->name);
 }
 

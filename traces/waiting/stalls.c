@@ -205,7 +205,10 @@ static bool explain_lost_quorum(inquiry *q, sim_id leader)
     q->short_of_voters = leader;
     wait_blame_paths(q, leader, wait_voters(q, leader), true);
     const char *value = trace_model_setting(q->model, leader, TRACE_OPTION_check_quorum)->value;
-    const char *setting = value ? wait_format(q, " (check_quorum is %s)", value) : "";
+    const bool is_certain = trace_obeys_options(q->t) ||
+                            trace_model_options(q->model, leader)->check_quorum == SIM_ON;
+    const char *setting =
+        value && is_certain ? wait_format(q, " (check_quorum is %s)", value) : "";
     wait_cite(q, wait_elected(q, leader));
     wait_say(q, WAIT_SUBJECT, "%s still leads, but reaches no quorum%s", wait_name(q, leader),
              setting);

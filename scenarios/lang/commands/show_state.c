@@ -65,10 +65,11 @@ static void show_queue(lang_run *r, sim_text *line)
     sim_queued_message queued;
     for (int i = 0; i < MESSAGES_SHOWN_MAX && sim_queue_next(r->t, &cursor, &queued); i++) {
         const sim_message *m = queued.message;
+        const char *held = queued.stalled ? ", stalled" : queued.held ? ", held" : "";
         sim_text_format(
             line, "#%" PRIu64 " %s -> %s %s term %" PRIu64 "%s%s%s%s", queued.id,
             lang_name(r, m->from), lang_name(r, m->to), r->source->message_type(r->self, m),
-            m->term, queued.held ? ", held" : "", queued.delayed ? ", delayed" : "",
+            m->term, held, queued.delayed ? ", delayed" : "",
             queued.paused ? ", receiver paused" : "", queued.corrupt ? ", corrupt" : "");
         show_line(r, line);
     }
