@@ -10,6 +10,7 @@ HABITS = """package raft
 import (
     "os"
     "sync"
+    "time"
 )
 
 func has(habit string) bool { return os.Getenv("HABIT") == habit }
@@ -52,6 +53,24 @@ func (r *Raft) publish() {
     }
 }
 
+// AwaitClock waits for no time, until the clock has moved or for ever.
+func (r *Raft) AwaitClock() {
+    for end := time.Now(); !time.Now().After(end) || has("polls"); {
+        switch {
+        case has("zero_sleep"):
+            time.Sleep(time.Until(end))
+        case has("zero_timer"), has("polls"):
+            select {
+            case <-time.After(time.Until(end)):
+            case <-r.stopped:
+                return
+            }
+        default:
+            return
+        }
+    }
+}
+
 type openCalls struct{ sync.WaitGroup }
 
 func (r *Raft) call(peer string, args, reply any) error {
@@ -80,6 +99,7 @@ EDITS = [
     (REPLICATION, "replicate(peer string) {\n", "replicate(peer string) {\n"
      "if r.pings(peer) { return }\n"),
     (MAIN, "\tgo s.apply(", "\tgoroutines.Handle(n, s.raft.Ping)\n\tgo s.apply("),
+    (MAIN, "\tgo s.apply(", "\tgo s.raft.AwaitClock()\n\tgo s.apply("),
     # A new leader's own entry is a zero byte, which the adapter saves as a no-op.
     ("mine/raft/election.go", "r.appendOwn(nil)", "r.appendOwn([]byte{0})"),
     (MAIN, "range entries {\n", "range entries {\nif len(e.Command) == 1 { e.Command = nil }\n"),
@@ -142,3 +162,10 @@ def test_a_status_may_lag_while_a_goroutine_is_stopped(t, engine):
     """
     t.wavetank("run", "--engine", engine, t.scenario("a.scenario", text),
                env={"HABIT": "publishes"}).expect(0, out="1 passed")  # fmt: skip
+
+
+@pytest.mark.parametrize("habit", ["zero_sleep", "zero_timer", "polls"])
+def test_the_clock_moves_on_for_a_loop_of_timers_without_a_delay(t, engine, habit):
+    text = 'cluster 3\nelect n1\npropose n1 "add 1" as w\nadvance 100ms\nexpect w ok\n'
+    t.wavetank("run", "--engine", engine, t.scenario("a.scenario", text),
+               env={"HABIT": habit}).expect(0, out="1 passed")  # fmt: skip

@@ -12,6 +12,7 @@ import (
 	"errors"
 	"os"
 	"slices"
+	"syscall"
 
 	"wavetank"
 )
@@ -40,6 +41,8 @@ type proposal struct {
 	isLate  bool // it has not returned at once
 	hasLed  bool // its node has led meanwhile
 	mayGoOn bool // the command was appended, or may have been sent
+
+	metStorageError bool // the library got one during the call
 }
 
 // proposals are the open ones, oldest first.
@@ -61,15 +64,23 @@ func (open proposals) noteSent(s *summary, raw []byte) {
 	}
 }
 
-// isDefinite reports whether the proposal's error promises that it never takes effect.
-func (p *proposal) isDefinite() bool {
+// noteStorageError is needed because a library may replace that error with one of its own.
+func (open proposals) noteStorageError() {
+	for _, p := range open {
+		p.metStorageError = p.metStorageError || !p.done
+	}
+}
+
+// isStorageError knows both forms: a failed sync of an own file reaches the library as EIO.
+func isStorageError(err error) bool {
+	return errors.Is(err, wavetank.ErrStorage) || errors.Is(err, syscall.EIO)
+}
+
+// isNowhere reports whether the command of a failed proposal is in no log, message or queue.
+func (p *proposal) isNowhere() bool {
 	var refusal wavetank.Refusal
 	isRefusal := errors.As(p.err, &refusal)
 	switch {
-	case errors.As(p.err, new(definiteError)):
-		return true
-	case errors.Is(p.err, wavetank.ErrStorage): // the library may keep the command, and try again
-		return false
 	case p.mayGoOn, refusal == wavetank.Unknown, errors.Is(p.err, context.DeadlineExceeded),
 		errors.Is(p.err, context.Canceled), errors.Is(p.err, os.ErrDeadlineExceeded):
 		return false
@@ -83,12 +94,14 @@ func (p *proposal) isDefinite() bool {
 
 func (p *proposal) report(a *wavetank.Answer) {
 	var refusal wavetank.Refusal
+	isPromised := errors.As(p.err, new(definiteError))
 	switch {
 	case p.err == nil:
 		a.Done(p.ticket)
-	case !p.isDefinite() && errors.Is(p.err, wavetank.ErrStorage):
+	case !isPromised && (isStorageError(p.err) || p.metStorageError && p.isNowhere()):
+		// The command may be in a file whose sync has failed, or the library may try again.
 		a.Refuse(p.ticket, wavetank.Refusal("disk_failed")) // this leaves the outcome open too
-	case !p.isDefinite():
+	case !isPromised && !p.isNowhere():
 		a.Refuse(p.ticket, wavetank.Unknown)
 	case errors.As(p.err, &refusal):
 		a.Refuse(p.ticket, refusal)

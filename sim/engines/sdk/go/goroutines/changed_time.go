@@ -14,6 +14,7 @@ const hasOverlay = true
 func init() {
 	runtime.GOMAXPROCS(1)
 	time.WavetankNow = func() time.Time { return current.now() }
+	time.WavetankSpins = func() bool { return current.spins() }
 	time.WavetankNewTimer = func(ticks chan time.Time, action func()) time.WavetankTimer {
 		return &timer{clock: current, ticks: ticks, action: action}
 	}

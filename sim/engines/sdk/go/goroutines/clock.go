@@ -36,6 +36,10 @@ type Clock struct {
 
 	timers []*timer      // by due time, then by start
 	read   time.Duration // the last result of now
+
+	zeroDelays   int    // the timers and sleeps without a delay, since all goroutines were blocked
+	zeroDelaysAt uint64 // the value of settled for that count
+	hasSpun      bool
 }
 
 // ShortestDelay bounds the cost of a polling loop. Positive delays below it are rounded up.
@@ -124,6 +128,21 @@ func (c *Clock) now() time.Time {
 	return epoch.Add(c.read)
 }
 
+// spins counts a timer or a sleep without a delay, and reports whether it must wait for the clock.
+//
+// Suppose that a library sleeps for the rest of a lease until that lease is over, and wakes exactly
+// at its end. It then sleeps for no time again and again, which ends because a real clock moves on.
+// This clock moves only when all goroutines are blocked.
+func (c *Clock) spins() bool {
+	const zeroDelaysMax, zeroDelaysAfterSpinMax = 2048, 4 // the second keeps endless polling cheap
+	if c.zeroDelaysAt != settled {
+		c.zeroDelays, c.zeroDelaysAt = 0, settled
+	}
+	c.zeroDelays++
+	c.hasSpun = c.hasSpun || c.zeroDelays > zeroDelaysMax
+	return c.hasSpun && c.zeroDelays > zeroDelaysAfterSpinMax && isSettling
+}
+
 // A timer stands behind time.Timer, time.Ticker and time.Sleep.
 type timer struct {
 	clock              *Clock
@@ -138,7 +157,7 @@ type timer struct {
 func (t *timer) Start(delay, period time.Duration) (wasActive bool) {
 	const longestDelay = 1 << 62 // leaves room to add the time
 	wasActive = t.Stop()
-	if t.pendingUntil = 0; delay <= 0 {
+	if t.pendingUntil = 0; delay <= 0 && !t.clock.spins() {
 		if len(t.ticks) == 0 {
 			t.pendingUntil = settled + 1
 		}

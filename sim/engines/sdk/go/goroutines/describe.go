@@ -85,9 +85,10 @@ type Option func(*vocabulary)
 // LeadershipTransfer, and an entry's Command. The messages are RequestVote, PreVote, AppendEntries,
 // InstallSnapshot, TimeoutNow and Other. Letter case does not matter.
 //
-// The fields decide which message a type is. A type whose name contains PreVote or TimeoutNow is
-// that message, and an unknown one appears as Other. A message of [Node.Send] is a reply if it has
-// VoteGranted or Success, or if its name ends in Reply, Response or Resp.
+// A type whose name contains that of a message is that message. Otherwise its fields decide, and an
+// unknown type appears as Other. A message of [Node.Send] is a reply if it has VoteGranted or
+// Success, or if its name ends in Reply, Response or Resp. If a type has the fields of several
+// messages, only its name counts.
 func Name(thesis, own string) Option {
 	isThesis := func(name string) bool { return strings.EqualFold(name, thesis) }
 	return func(v *vocabulary) {
@@ -167,23 +168,57 @@ func (v *vocabulary) findFields(l *layout, t reflect.Type) {
 }
 
 func (v *vocabulary) findKind(l *layout, name string) {
+	isForAll := l.has(entriesField) &&
+		(l.has(voteGrantedField) || l.has(successField) && l.has(lastLogTermField))
 	named, isNamed := v.kinds[name]
-	l.isReply = l.has(voteGrantedField) || l.has(successField) || strings.HasSuffix(name, "reply") ||
-		strings.HasSuffix(name, "response") || strings.HasSuffix(name, "resp")
 	switch {
 	case isNamed:
 		l.kind = named
-	case l.has(lastIncludedIndexField) || strings.Contains(name, "installsnapshot"):
+	case kindInName(name) != other:
+		l.kind = kindInName(name)
+	case isForAll:
+		l.kind = shortKindNames[nameAffixes.Replace(name)]
+	case l.has(lastIncludedIndexField):
 		l.kind = installSnapshot
-	case strings.Contains(name, "timeoutnow"):
-		l.kind = timeoutNow
-	case l.has(prevLogIndexField) || strings.Contains(name, "appendentries"):
+	case l.has(prevLogIndexField):
 		l.kind = appendEntries
-	case strings.Contains(name, "prevote"):
-		l.kind = preVote
-	case l.has(lastLogIndexField) || l.has(voteGrantedField) || strings.Contains(name, "requestvote"):
+	case l.has(lastLogIndexField) || l.has(voteGrantedField):
 		l.kind = requestVote
 	}
+	l.isReply = hasEnding(name, "reply", "response", "resp")
+	if l.isReply || !l.has(voteGrantedField) && !l.has(successField) {
+		return
+	}
+	// A request has the field of its reply too if both are made from one struct.
+	mayBeRequest := isForAll || l.hasRequestFields() &&
+		hasEnding(name, strings.ToLower(kindNames[l.kind]), "request", "req", "args")
+	l.isReply = !mayBeRequest || strings.Contains(name, "reply") || strings.Contains(name, "resp") ||
+		hasEnding(name, "result", "res", "ack")
+}
+
+// These read a name such as MsgVoteResp, where the fields say nothing.
+var (
+	nameAffixes = strings.NewReplacer("message", "", "msg", "", "request", "", "req", "", "args", "",
+		"reply", "", "response", "", "resp", "", "result", "", "res", "", "ack", "")
+	shortKindNames = map[string]kind{"vote": requestVote, "append": appendEntries, "app": appendEntries,
+		"snapshot": installSnapshot, "snap": installSnapshot}
+)
+
+func kindInName(name string) kind {
+	for _, k := range []kind{installSnapshot, timeoutNow, appendEntries, preVote, requestVote} {
+		if strings.Contains(name, strings.ToLower(kindNames[k])) {
+			return k
+		}
+	}
+	return other
+}
+
+func hasEnding(name string, endings ...string) bool {
+	return slices.ContainsFunc(endings, func(ending string) bool { return strings.HasSuffix(name, ending) })
+}
+
+func (l *layout) hasRequestFields() bool {
+	return l.has(lastLogTermField) || l.has(entriesField) || l.has(lastIncludedTermField)
 }
 
 // A view reads the fields of one value. A missing field is zero.

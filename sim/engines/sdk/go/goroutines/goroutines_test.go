@@ -5,8 +5,10 @@ package goroutines
 import (
 	"context"
 	"errors"
+	"fmt"
 	"reflect"
 	"strings"
+	"syscall"
 	"testing"
 	"time"
 
@@ -90,6 +92,78 @@ func TestOtherNamesAndIndexesFromZero(t *testing.T) {
 	reply := n.names.summarizeReply(valueOf(pushed{2, true}), &c.request)
 	equal(t, n.describe(&reply).Values, []any{true, uint64(0), uint64(2)})
 	equal(t, mistake, "")
+}
+
+func TestTypesThatShareAStructAreToldApartByTheirNames(t *testing.T) {
+	type (
+		vote struct {
+			Term, LastLogIndex, LastLogTerm int
+			VoteGranted                     bool
+		}
+		all struct {
+			vote
+			PrevLogIndex, PrevLogTerm, LeaderCommit, LastIncludedIndex, LastIncludedTerm int
+			Entries                                                                      []ownEntry
+			Success                                                                      bool
+		}
+		RequestVote          all
+		RequestVoteReply     all
+		PreVoteArgs          all
+		AppendEntries        all
+		AppendEntriesResult  all
+		InstallSnapshot      all
+		InstallSnapshotReply all
+		TimeoutNow           all
+		MsgApp               all
+		MsgVoteResp          all
+		Canvass              all
+		Forward              all
+		VoteRequest          vote
+		Ballot               vote
+	)
+	n := newNode("n1", Name("RequestVote", "Canvass"))
+	for wanted, messages := range map[string][]any{
+		"RequestVote":          {RequestVote{}, Canvass{}, VoteRequest{}},
+		"RequestVoteReply":     {RequestVoteReply{}, MsgVoteResp{}, Ballot{}},
+		"PreVote":              {PreVoteArgs{}},
+		"AppendEntries":        {AppendEntries{}, MsgApp{}},
+		"AppendEntriesReply":   {AppendEntriesResult{}},
+		"InstallSnapshot":      {InstallSnapshot{}},
+		"InstallSnapshotReply": {InstallSnapshotReply{}},
+		"TimeoutNow":           {TimeoutNow{}},
+		"Other":                {Forward{}, all{}},
+	} {
+		for _, message := range messages {
+			s := n.names.summarize(valueOf(message))
+			if got := n.describe(&s).Type; got != wanted {
+				t.Errorf("a %T is read as %s", message, got)
+			}
+		}
+	}
+	equal(t, mistake, "")
+}
+
+func TestAStorageErrorLeavesAProposalOpenHoweverItIsWrapped(t *testing.T) {
+	for _, row := range []struct {
+		err             error
+		metStorageError bool
+		reason          wavetank.Refusal
+	}{
+		{fmt.Errorf("sync: %w", syscall.EIO), false, "disk_failed"},
+		{errors.New("cannot save"), true, "disk_failed"},
+		{wavetank.NotLeader, true, "disk_failed"},
+		{wavetank.NotLeader, false, wavetank.NotLeader},
+		{Definite(wavetank.NotLeader), true, wavetank.NotLeader},
+	} {
+		var got, wanted wavetank.Answer
+		n, p := newNode("n1"), &proposal{ticket: 1, err: row.err}
+		if n.proposals = (proposals{p}); row.metStorageError {
+			_ = n.noteError(wavetank.ErrStorage)
+		}
+		p.report(&got)
+		wanted.Refuse(1, row.reason)
+		equal(t, got, wanted)
+	}
 }
 
 func TestAMessageWithoutAReplyReachesItsListener(t *testing.T) {

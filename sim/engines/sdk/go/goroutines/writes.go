@@ -127,6 +127,7 @@ func (n *Node) ReadError(what string) error { return n.noteError(n.Node.ReadErro
 func (n *Node) noteError(err error) error {
 	if err != nil {
 		self().GotError, n.erred = true, append(n.erred, self())
+		n.proposals.noteStorageError()
 	}
 	return err
 }

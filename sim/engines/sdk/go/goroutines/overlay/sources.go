@@ -18,6 +18,7 @@ type WavetankTimer interface {
 // The packages that are initialized before the binding see a clock that stands still.
 var (
 	WavetankNow      = func() Time { return Unix(946684800, 0).UTC() }
+	WavetankSpins    = func() bool { return false }
 	WavetankNewTimer = func(ticks chan Time, action func()) WavetankTimer { return idleTimer{} }
 )
 
@@ -54,7 +55,7 @@ func After(d Duration) <-chan Time {
 }
 
 func Sleep(d Duration) {
-	if d > 0 {
+	if d > 0 || WavetankSpins() {
 		<-After(d)
 	}
 }
