@@ -127,9 +127,11 @@ static void read_line(reader *r, char *line, const char *previous, bool is_deepe
             s->n = s->origin = 0;
     } else if (starts_with(line, "goroutine ") || *line == '"') {
         r->thread++;
-        r->is_in_goroutine =
-            strstr(line, "[running") ||
-            (r->of_hang && (strstr(line, "[runnable") || starts_with(line, "goroutine 1 ")));
+        /* A shared library serves its calls on the thread of its host. */
+        const bool serves_calls =
+            starts_with(line, "goroutine 1 ") || strstr(line, ", locked to thread");
+        r->is_in_goroutine = strstr(line, "[running") ||
+                             (r->of_hang && (strstr(line, "[runnable") || serves_calls));
     } else if (python) {
         const char *in = strstr(python, " in ");
         add_frame(r, r->of_hang ? s->n : 0, in ? in + strlen(" in ") : "",

@@ -10,6 +10,10 @@ import "C"
 
 import (
 	"errors"
+	"os"
+	"os/signal"
+	"runtime"
+	"syscall"
 	"unsafe"
 )
 
@@ -23,7 +27,23 @@ var (
 	answerMemory []byte // from malloc, because C may not keep a pointer to Go's memory
 )
 
+// printStacksAtQuit does what Go's runtime does only in a program. Wavetank sends SIGQUIT to learn
+// where an engine hangs. Afterwards the signal has the effect that the host has given it.
+func printStacksAtQuit() {
+	const dumpBytesMax = 1 << 20
+	quit := make(chan os.Signal, 1)
+	signal.Notify(quit, syscall.SIGQUIT)
+	go func() {
+		<-quit
+		dump := make([]byte, dumpBytesMax)
+		_, _ = os.Stderr.Write(dump[:runtime.Stack(dump, true)])
+		signal.Stop(quit)
+		_ = syscall.Kill(os.Getpid(), syscall.SIGQUIT)
+	}()
+}
+
 func startAdapter() {
+	printStacksAtQuit()
 	started := make(chan struct{})
 	serve = func(answer func([]byte) []byte) {
 		redirectOutput()
