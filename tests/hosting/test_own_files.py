@@ -61,6 +61,15 @@ def test_a_planted_bug_is_a_finding_and_the_correct_library_passes(t, bug, scrip
     run(t, script, "--seeds", "1..6").expect(0)
 
 
+def test_a_temporary_file_may_have_another_name_in_a_replay(t):
+    run(t, CRASHES_IN_A_SYNC).expect(0)
+    trace = t.read(TRACE)
+    assert '"file":"new"' in trace
+    t.write("other.trace.jsonl", trace.replace('"file":"new"', '"file":"new.4711"'))
+    t.wavetank("replay", *ENGINE, "other.trace.jsonl").expect(0, out="the same again")
+    t.wavetank("diff", TRACE, "other.trace.jsonl").expect(0)
+
+
 def test_another_log_is_told_with_what_was_confirmed_loaded_and_unsynced(t):
     r = run(t, CRASHES_IN_AN_APPEND, "--seeds", "1..6", bug="torn_kept")
     section = words(r.expect(1, out="another log than it had").out.split("restart changed")[1])

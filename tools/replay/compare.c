@@ -88,6 +88,12 @@ static bool is_retitled(const comparison *c, const sim_event_value *table, const
            sim_wording_is_equal(a, b);
 }
 
+/* A library's temporary files may have other names in each run.  The digest omits them too. */
+static bool is_file_name(const sim_event_value *table, const char *name)
+{
+    return table == sim_event_values(SIM_EVENT_DISK) && strcmp(name, "file") == 0;
+}
+
 /* Only the stored fields count, so a field that a later version adds is no difference. */
 static void compare_fields(comparison *c, const sim_event_value *table,
                            const trace_value *stored, uint32_t stored_n,
@@ -116,7 +122,7 @@ static void compare_fields(comparison *c, const sim_event_value *table,
             compare_numbers(c, name, a->number, b->number);
         else if (a->kind != TRACE_TEXT)
             compare_lists(c, name, a->texts, a->n, b->texts, b->n);
-        else if (!is_retitled(c, table, a->text, b->text))
+        else if (!is_retitled(c, table, a->text, b->text) && !is_file_name(table, name))
             compare_texts(c, name, a->text, b->text);
     }
 }
