@@ -199,6 +199,19 @@ def test_handled_and_expected_exceptions_are_no_failures(simulate):
     assert simulator.engine.servers["n1"].kept.done()
 
 
+def test_the_clock_moves_on_for_sleeps_without_a_delay_and_does_not_go_back(simulate):
+    async def main(server):
+        end = server.loop.time()
+        while server.loop.time() <= end:
+            await asyncio.sleep(end - server.loop.time())
+        return wavetank.now()
+
+    simulator = simulate(hosting(main))
+    simulator.ask("start")
+    simulator.ask("wake")
+    assert wavetank.now() == simulator.engine.servers["n1"].task.result() > simulator.now
+
+
 def test_a_task_that_never_waits_is_named(simulate, monkeypatch):
     async def spinner(_):
         while True:

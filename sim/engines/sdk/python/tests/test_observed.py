@@ -356,6 +356,7 @@ class AppendEntriesArgs:
     ({}, {"lastIncludedIndex": 7, "lastIncludedTerm": 2},
      {"type": "InstallSnapshot", "last": "7@2"}),
     ({}, {"type": "client_reply", "success": True}, {"type": "Other"}),
+    ({}, {"type": 7, "voteGranted": False, "prevLogIndex": 0}, {"type": "Other"}),
     ({}, b"opaque", {"type": "Other"}),
     ({"Forward": ("ask", "tell")}, {"type": "tell"}, {"type": "Forward"}),
     ({"type": "kind", "AppendEntriesReply": Kind.ACK, "success": "yes",

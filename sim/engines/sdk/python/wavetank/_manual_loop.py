@@ -39,6 +39,7 @@ class Loop(VirtualLoop):
         return self._delay
 
     def before_call(self, call: dict[str, Any]) -> None:
+        super().before_call(call)
         self._delay = None
         self._may_fire = call["call"] in ("timer", "wake") or not self._waits_for_timer
         if call["call"] == "timer" and self._borrows_heartbeat:

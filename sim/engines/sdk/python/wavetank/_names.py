@@ -178,6 +178,8 @@ class Names:
             return all(not callable(self.fields.get(name)) and self.find(message, name) is not None
                        for name in names)
 
+        if has("voteGranted", "prevLogIndex"):  # one class has the fields of all messages
+            return "Other"
         if has("voteGranted"):
             return "RequestVoteReply"
         if has("success"):  # other replies have such a field, too

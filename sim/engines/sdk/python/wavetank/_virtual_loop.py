@@ -14,6 +14,9 @@ from typing import Any, NamedTuple, NoReturn
 import wavetank
 
 CALLBACKS_MAX = 200_000  # without becoming idle
+# A task may sleep for no time again and again until a deadline has passed.  So a busy loop takes
+# time, as a real one does.
+CALLBACKS_PER_STEP, STEP_MICROSECONDS = 2000, 100
 CANCELLATIONS_MAX = 10  # of a task that catches them while its loop closes
 
 
@@ -51,6 +54,7 @@ class VirtualLoop(asyncio.BaseEventLoop):
         self._tasks: dict[asyncio.Task[Any], None] = {}  # a set with a fixed order
         self._failed: list[asyncio.Future[Any]] = []
         self._errors: list[BaseException] = []
+        self._spent = range(0)  # the times that a busy loop has left behind
         self._has_node = wavetank._hooks is not None
         if wavetank._hooks is not None:
             wavetank._hooks.append(self)
@@ -127,6 +131,8 @@ class VirtualLoop(asyncio.BaseEventLoop):
 
     def before_call(self, call: dict[str, Any]) -> None:
         """A call to the loop's node begins."""
+        if wavetank.now() in self._spent:
+            wavetank._now = self._spent.stop
 
     def after_call(self, answer: wavetank.Answer) -> None:
         """The call ends."""
@@ -155,14 +161,21 @@ class VirtualLoop(asyncio.BaseEventLoop):
         if not self._ready:
             return
         with self._running():
-            for _ in range(CALLBACKS_MAX):
+            for count in range(1, CALLBACKS_MAX + 1):
                 if not self._ready:
                     return
+                if count % CALLBACKS_PER_STEP == 0:
+                    self._spend_time()
                 handle = self._ready.popleft()
                 if not handle.cancelled():
                     handle._run()
         if self._ready:
             self._fail_busy()
+
+    def _spend_time(self) -> None:
+        now = wavetank.now()
+        wavetank._now = now + STEP_MICROSECONDS
+        self._spent = range(self._spent.start if now == self._spent.stop else now, wavetank.now())
 
     def _fail_busy(self) -> NoReturn:
         owner = getattr(self._ready[0]._callback, "__self__", None)  # type: ignore[attr-defined]

@@ -53,6 +53,7 @@ class Request(wavetank.Message):
 
 class _NodeLoop(VirtualLoop):
     def before_call(self, call: dict[str, Any]) -> None:
+        super().before_call(call)
         self.set_running(True)
 
     def after_call(self, answer: wavetank.Answer) -> None:
