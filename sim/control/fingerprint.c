@@ -267,8 +267,8 @@ static void fold_clients(hasher *h)
                  sim_hash_bytes(1, record->command, record->command_len));
         if (record->args)
             SIM_FOLD(&h->hash, record->args->session, record->args->refused,
-                     record->args->was_in_force, record->args->first_answer.is_given,
-                     record->args->first_answer.succeeds);
+                     record->args->was_in_force + 2U * record->args->takes_steps,
+                     record->args->first_answer.is_given, record->args->first_answer.succeeds);
     }
     for (size_t i = 0; i < t->doubts.n; i++) {
         const sim_doubt *d = &t->doubts.at[i];

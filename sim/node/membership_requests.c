@@ -8,6 +8,9 @@
  * library may commit "add n2" in one call, and reject it in a later one.  So there the change
  * waits until the engine answers, or reports the members that were asked for.
  *
+ * A library may also take several entries for one change: "add n4" makes n4 a learner, and a
+ * voter when it has caught up.  Then the entry with the requested members decides.
+ *
  * A node that the change leaves out may never learn the outcome.  When it leads no more, the
  * request ends as `timeout`. */
 #include "sim/base/ring.h"
@@ -90,6 +93,47 @@ static bool is_confirmed(const sim *t, const sim_node *n, uint64_t id)
     return is_its_result;
 }
 
+/* ---- changes of several entries ---------------------------------------------------------- */
+
+/* Whether m is on the way to the requested members.  promises.c judges any other result. */
+static bool is_halfway(const sim_request_args *change, const sim_membership *m)
+{
+    const sim_set before = change->before.voters, wanted = change->wanted.voters;
+    switch (change->what) {
+    case SIM_CHANGE_ADD_VOTER:
+    case SIM_CHANGE_PROMOTE:
+        return sim_has(m->learners & ~before, change->who);
+    case SIM_CHANGE_REMOVE:
+        return sim_has(m->learners & before, change->who);
+    case SIM_CHANGE_RECONFIGURE:
+        return m->voters != wanted && !((m->voters ^ before) & ~(wanted ^ before));
+    case SIM_CHANGE_ADD_LEARNER:
+    case SIM_CHANGE_DEMOTE:
+    case SIM_CHANGE_LEAVE:
+        break;
+    }
+    return false;
+}
+
+/* A library may also give up, remove its learner again, and only then refuse the request. */
+static bool lacks_last_step(const sim_request_args *change, const sim_membership *m)
+{
+    /* Libraries differ in the learners that stay after `reconfigure`. */
+    return change->takes_steps &&
+           (change->what == SIM_CHANGE_RECONFIGURE ? m->voters != change->wanted.voters
+                                                   : !sim_change_is_met(m, change));
+}
+
+/* The library has applied a first step, and a learner may take any time to catch up. */
+static bool is_between_steps(const sim_node *n, const sim_request_args *change)
+{
+    const sim_membership m = {.voters = n->view.voters, .learners = n->view.learners};
+    const sim_set changed =
+        (m.voters ^ change->before.voters) | (m.learners ^ change->before.learners);
+    return n->view.role == SIM_LEADER && is_halfway(change, &m) &&
+           (change->who ? sim_has(changed, change->who) : changed != 0);
+}
+
 /* ---- answers ----------------------------------------------------------------------------- */
 
 /* Its entry may still be committed, so this is no refusal.  The reason says why n cannot tell.
@@ -119,9 +163,15 @@ void sim_change_applied(sim *t, sim_node *n, uint64_t id, uint64_t cause)
     sim_membership m;
     const uint64_t index = sim_request_record(t, id)->point.index;
     const sim_entry *e = sim_disk_written(&n->disk, index);
-    if (!e || !sim_config_of(t, n, e, &m) || !goes_on(&m)) {
+    const bool has_members = e && sim_config_of(t, n, e, &m);
+    const bool is_done = answers_to(t, n, id).is_done;
+    sim_request_args *change = sim_request_record(t, id)->args;
+    if (has_members && t->hosted && !t->guesses_outcomes && !waits_for_library(t))
+        change->takes_steps = !is_done && (change->takes_steps || is_halfway(change, &m));
+    sim_in_progress_remove(&n->in_progress, id); /* it may wait there since an earlier step */
+    if (!has_members || (!goes_on(&m) && !lacks_last_step(change, &m))) {
         sim_request_acknowledge(t, id, &(sim_text){0}, cause);
-        sim_change_succeeded(t, n, id, answers_to(t, n, id).is_done);
+        sim_change_succeeded(t, n, id, is_done);
         return;
     }
     SIM_RING_PUSH(t->pool, &n->in_progress, ((sim_in_progress){.id = id}));
@@ -137,7 +187,8 @@ void sim_changes_settled(sim *t, sim_node *n, uint64_t index, const sim_membersh
     for (uint64_t i = n->in_progress.first; i < n->in_progress.last; i++) {
         const sim_in_progress change = *SIM_RING_AT(&n->in_progress, i);
         const uint64_t at = place_of(t, change.id);
-        if (!at || at >= index || change.until || answers_to(t, n, change.id).is_refused)
+        if (!at || at >= index || change.until || answers_to(t, n, change.id).is_refused ||
+            lacks_last_step(sim_request_record(t, change.id)->args, m))
             continue;
         /* Those before it move up by one. */
         sim_request_done(t, n, change.id, answers_to(t, n, change.id).is_done, cause);
@@ -160,7 +211,8 @@ void sim_changes_review(sim *t, sim_node *n, uint64_t cause)
             sim_request_done(t, n, id, false, cause); /* those before it move up by one */
         } else if (n->view.role != SIM_LEADER && !is_member(n)) {
             abandon(t, n, id, cause);
-        } else if (change->until && change->until <= t->now) {
+        } else if (change->until && change->until <= t->now &&
+                   !is_between_steps(n, sim_request_record(t, id)->args)) {
             sim_in_progress_remove(&n->in_progress, id);
             sim_request_time_out(t, n, id, "timeout", cause);
         }

@@ -27,9 +27,8 @@ static sim_set difference(const sim_membership *a, const sim_membership *b)
 
 /* ---- membership changes (thesis 4.1) ----------------------------------------------------- */
 
-bool sim_change_is_in_force(const sim_node *n, const sim_request_args *change)
+bool sim_change_is_met(const sim_membership *v, const sim_request_args *change)
 {
-    const sim_view *v = &n->view;
     switch (change->what) {
     case SIM_CHANGE_ADD_VOTER:
     case SIM_CHANGE_PROMOTE:
@@ -46,6 +45,12 @@ bool sim_change_is_in_force(const sim_node *n, const sim_request_args *change)
         break;
     }
     return !v->outgoing;
+}
+
+bool sim_change_is_in_force(const sim_node *n, const sim_request_args *change)
+{
+    const sim_membership members = members_of(&n->view);
+    return sim_change_is_met(&members, change);
 }
 
 static sim_set named_nodes(const sim *t, const sim_request_args *change)
