@@ -24,6 +24,8 @@ enum {
 
 /* The end of the reason for which such a run is not applicable. */
 #define SIM_FILES_OUTSIDE "the library's files are outside the node's folder"
+/* Stands for the name in the sync of a folder whose path is unknown. */
+#define SIM_SYNCED_FOLDER "a folder"
 
 /* What has happened to a file since its last sync that counts. */
 typedef enum sim_file_past {

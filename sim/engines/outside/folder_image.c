@@ -40,17 +40,33 @@ known_file *known_files_find(const known_files *files, const struct stat *info)
     return file;
 }
 
-static void forget_file(known_file **link)
+static void free_if_unused(known_file *file)
 {
-    known_file *file = *link;
-    assert(!file->holders);
-    *link = file->next;
-    truncation_mark_remove(&file->mark);
-    close(file->fd);
+    if (file->holders || file->fd >= 0)
+        return;
     file_bytes_drop(file->read);
     file_bytes_drop(file->synced);
     file_bytes_drop(file->syncing);
     free(file);
+}
+
+void known_file_release(known_file *file)
+{
+    assert(file->holders);
+    file->holders--;
+    free_if_unused(file);
+}
+
+/* Its holders need only its bytes.  On a slow disk, thousands of pending syncs can each hold a
+ * file that has since been replaced, so those must not stay open. */
+static void forget_file(known_file **link)
+{
+    known_file *file = *link;
+    *link = file->next;
+    truncation_mark_remove(&file->mark);
+    close(file->fd);
+    file->fd = -1;
+    free_if_unused(file);
 }
 
 void known_files_forget(known_files *files)
@@ -63,7 +79,7 @@ static void forget_removed_files(known_files *files)
 {
     struct stat info;
     for (known_file **link = &files->first; *link;) {
-        if (!(*link)->holders && fstat((*link)->fd, &info) == 0 && !info.st_nlink)
+        if (fstat((*link)->fd, &info) == 0 && !info.st_nlink)
             forget_file(link);
         else
             link = &(*link)->next;
@@ -294,7 +310,7 @@ void folder_image_free(folder_image *image)
         free(image->at[i].target);
         file_bytes_drop(image->at[i].bytes);
         if (image->at[i].file)
-            image->at[i].file->holders--;
+            known_file_release(image->at[i].file);
     }
     free(image->at);
     *image = (folder_image){0};

@@ -11,7 +11,7 @@
 typedef struct known_file {
     dev_t device;
     ino_t inode;
-    int fd;
+    int fd;                 /* -1: it was removed, and only its holders know it */
     uint32_t holders;       /* images and syncs; without any, it goes when it is removed */
     file_bytes *read;       /* when it was last read */
     file_bytes *synced;     /* by the newest complete sync */
@@ -32,6 +32,8 @@ typedef struct known_files {
 } known_files;
 
 known_file *known_files_find(const known_files *files, const struct stat *info);
+/* One of its holders lets it go, which may free it. */
+void known_file_release(known_file *file);
 /* Its content now, held once. */
 file_bytes *known_file_read(known_files *files, known_file *file, const struct stat *info);
 /* Its generation, right after it was read. */

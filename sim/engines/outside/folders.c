@@ -52,7 +52,8 @@ struct sim_folder {
     bool is_open, has_started, ignores_past;
     bool was_empty; /* before and after the latest start */
     known_files files;
-    pending_sync *syncs; /* the oldest first */
+    pending_sync *syncs;     /* the oldest first */
+    pending_sync *submitted; /* the last of them that was submitted, or NULL */
     uint64_t tickets;
 };
 
@@ -80,12 +81,14 @@ static sim_folder *make_folder(sim_folder *sibling, const char *name, bool ignor
     return f;
 }
 
-static void remove_sync(pending_sync **link)
+static void remove_sync(sim_folder *f, pending_sync **link)
 {
     pending_sync *s = *link;
     *link = s->next;
+    if (f->submitted == s)
+        f->submitted = NULL;
     if (s->file)
-        s->file->holders--;
+        known_file_release(s->file);
     file_bytes_drop(s->bytes);
     folder_image_free(&s->image);
     sim_text_free(&s->name);
@@ -95,7 +98,7 @@ static void remove_sync(pending_sync **link)
 static void forget_files(sim_folder *f)
 {
     while (f->syncs)
-        remove_sync(&f->syncs);
+        remove_sync(f, &f->syncs);
     known_files_forget(&f->files);
     f->is_open = f->has_started = false;
 }
@@ -336,10 +339,21 @@ static void find_synced_file(sim_folder *f, pending_sync *s, const char *path, i
         replace_bytes(&s->bytes, s->image.at[i].bytes);
     }
     if (!name || !*name || strcmp(name, ".") == 0)
-        name = exists && S_ISDIR(info.st_mode) ? "a folder" : "a file outside its folder";
+        name =
+            exists && S_ISDIR(info.st_mode) ? SIM_SYNCED_FOLDER : "a file outside its folder";
     sim_text_plain(&s->name, name, strlen(name));
     if (s->file)
         take_bytes(f, s, &info);
+}
+
+/* Returns the end of the list for an unknown ticket. */
+static pending_sync **find_sync(sim_folder *f, uint64_t ticket)
+{
+    const bool is_newer = f->submitted && f->submitted->ticket < ticket;
+    pending_sync **link = is_newer ? &f->submitted->next : &f->syncs;
+    while (*link && (*link)->ticket != ticket)
+        link = &(*link)->next;
+    return link;
 }
 
 static uint64_t begin_sync(sim_folder *f, const char *path, int fd, bool has_returned)
@@ -347,16 +361,14 @@ static uint64_t begin_sync(sim_folder *f, const char *path, int fd, bool has_ret
     if (!f->has_started)
         return 0;
     const int reason = errno; /* a plug-in's library is in the middle of its own calls */
-    pending_sync *s = sim_alloc(sizeof *s), **last = &f->syncs;
+    pending_sync *s = sim_alloc(sizeof *s);
     s->ticket = ++f->tickets;
     s->has_returned = has_returned;
     find_synced_file(f, s, path, fd);
     check_room(f, NULL);
     if (!has_returned)
         folder_image_free(&s->image);
-    while (*last)
-        last = &(*last)->next;
-    *last = s;
+    *find_sync(f, s->ticket) = s;
     errno = reason;
     return s->ticket;
 }
@@ -371,20 +383,13 @@ static void fail_sync(sim_folder *f, int fd)
         failed_sync_mark_set(fd, &info);
 }
 
-static pending_sync **find_sync(sim_folder *f, uint64_t ticket)
-{
-    pending_sync **link = &f->syncs;
-    while (*link && (*link)->ticket != ticket)
-        link = &(*link)->next;
-    return link;
-}
-
 static const char *submit_sync(sim_folder *f, uint64_t ticket, uint64_t step)
 {
     pending_sync *s = *find_sync(f, ticket);
     if (!s || s->is_submitted)
         return NULL;
     s->is_submitted = true;
+    f->submitted = s;
     s->since = s->since ? s->since : step;
     return s->name.at;
 }
@@ -398,7 +403,7 @@ static void complete_sync(sim_folder *f, uint64_t ticket)
         s->file->synced_ticket = ticket;
         s->file->synced_generation = s->generation;
     }
-    remove_sync(link);
+    remove_sync(f, link);
 }
 
 /* ---- closing and copying ----------------------------------------------------------------- */
