@@ -52,7 +52,7 @@ RUNS_AT_A_TIME = 50  # a search for a mistake ends with the first such part that
 
 # The search turns a mode on only in some runs. These edits give all runs files, or none.
 NO_MODE = [
-    Replacement("hashicorp.go", ", modeFiles}", "}"),
+    Replacement("hashicorp.go", "modeTrailing, modeFiles,", "modeTrailing,"),
     Replacement("hashicorp.go", "OwnFilesMode: modeFiles,", ""),
 ]
 NO_FILES = [*NO_MODE, Replacement("hashicorp.go", ', "own_files"', "")]
