@@ -13,6 +13,7 @@ scenario_files = files(
   'lang/commands/let.c',
   'lang/commands/link.c',
   'lang/commands/load.c',
+  'lang/commands/disks.c',
   'lang/commands/links_and_nodes.c',
   'lang/commands/messages.c',
   'lang/commands/options.c',

@@ -9,6 +9,14 @@ sim_us sim_role_since(const sim *t, sim_id node);
 /* No further write is durable before this in timed mode, even if `settle` has completed the
  * earlier ones. */
 sim_us sim_disk_idle_at(const sim *t, sim_id node);
+/* How many syncs of its own files the node has begun that are not done. */
+uint64_t sim_pending_syncs(const sim *t, sim_id node);
+/* Whether a thread waits for one of them.  It may begin another when that is done. */
+bool sim_thread_awaits_sync(const sim *t, sim_id node);
+/* When those of them are done that have returned at once; 0: there are none. */
+sim_us sim_returned_syncs_end_at(const sim *t, sim_id node);
+/* The most syncs that have returned at once in one step of any node so far, and at least 1. */
+uint32_t sim_syncs_in_a_row(const sim *t);
 /* Whether the node's log is longer than the one on its disk. */
 bool sim_log_outgrows_disk(const sim *t, sim_id node);
 /* Whether the node has a membership change that is neither answered nor in its log. */

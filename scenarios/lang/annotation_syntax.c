@@ -32,7 +32,7 @@ static const char *const phrases[] = {
     "healed",
     "cut @",
     "holding/released/reordered/corrupted",
-    "crashed/restarted/backup Q",
+    "crashed/restarted/backup/synced Q",
     "crashed/restarted/paused/resumed",
     "disk W Q",
     "disk/persisted W",

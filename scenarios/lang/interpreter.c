@@ -200,6 +200,7 @@ sim *scenario_cluster(const scenario *s, const scenario_overrides *o,
         config.shares_seeds = o->shares_seeds;
         config.guesses_outcomes = o->guesses_outcomes;
         config.tears_evenly = o->tears_evenly;
+        config.overlaps_syncs = o->overlaps_syncs;
         config.observers = o->observers;
         config.observers_n = o->observers_n;
         config.library_observer = o->library_observer;

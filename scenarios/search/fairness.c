@@ -60,7 +60,8 @@ bool search_timing_is_equal(const sim *t)
  * A leader is idle if all present members follow it and have its whole log, it has applied that
  * log, and no message, write, change or transfer is pending.  The network is fast if a
  * heartbeat interval and six hops are shorter than the shortest election timeout.  A hop is the
- * sum of the highest `latency`, `disk_latency` and `persisted_latency`.
+ * sum of the highest `latency`, `disk_latency` and `persisted_latency`.  The disk counts once
+ * for each sync that a step has made without waiting.
  *
  * With the library's own timers (own_timers.h), only two goals are fair, and a hop must take at
  * most 3 ms.  The present nodes follow a leader.  A leader stays in office if all nodes are
@@ -68,11 +69,11 @@ bool search_timing_is_equal(const sim *t)
 
 /* A starting scenario can set options under which Raft promises no progress, or none within
  * the probes' time limits. */
-static bool options_allow_progress(const sim_options *o)
+static bool options_allow_progress(const sim *t, const sim_options *o)
 {
     const sim_range timeout = o->election_timeout;
     return timeout.high <= SEARCH_SECOND && timeout.high >= timeout.low + timeout.low / 2 &&
-           search_hop_time(o) + o->heartbeat < timeout.low && !o->log_max;
+           search_hop_time(t, o) + o->heartbeat < timeout.low && !o->log_max;
 }
 
 /* All present nodes agree with this leader, so none is about to depose it. */
@@ -104,19 +105,19 @@ static bool transfer_must_succeed(const sim *t, sim_id leader, sim_id target, si
     for (sim_id id = 0; (id = sim_next(peers, id));) {
         const sim_view *v = sim_view_of(t, id);
         if (sim_deadline(t, id, SIM_TIMER_ELECTION) <
-                sim_now(t) + o->heartbeat + 4 * search_hop_time(o) ||
+                sim_now(t) + o->heartbeat + 4 * search_hop_time(t, o) ||
             v->last.term != l->term || v->last.index + 1 < l->last.index ||
             v->last.index < l->snapshot.index)
             return false;
     }
     sim_queued_message queued;
     for (uint64_t cursor = 0; sim_queue_next(t, &cursor, &queued);)
-        if (queued.delayed || queued.sent + search_hop_time(o) < sim_now(t) ||
+        if (queued.delayed || queued.sent + search_hop_time(t, o) < sim_now(t) ||
             queued.due > queued.sent + o->latency.high)
             return false;
     return sim_has(peers, target) &&
            sim_deadline(t, leader, SIM_TIMER_HEARTBEAT) > sim_now(t) && !o->snapshot_every &&
-           o->heartbeat + 12 * search_hop_time(o) < o->election_timeout.low;
+           o->heartbeat + 12 * search_hop_time(t, o) < o->election_timeout.low;
 }
 
 /* Any other engine may wait for an absent new voter indefinitely. */
@@ -138,12 +139,21 @@ static bool has_blocked_link(const sim *t)
     return false;
 }
 
+/* The same holds for syncs that have queued up while a disk was slow. */
+static bool has_backlog_of_syncs(const sim *t)
+{
+    for (sim_id id = sim_reports_syncs(t) ? (sim_id)sim_nodes(t) : 0; id; id--)
+        if (sim_returned_syncs_end_at(t, id) > sim_now(t) + SEARCH_SECOND)
+            return true;
+    return false;
+}
+
 /* No voter of these starts an election before the next heartbeat has come, and some hops more.
  */
 static bool timers_are_far(const sim *t, sim_id leader, sim_set nodes, uint32_t hops)
 {
     const sim_options *o = sim_node_options_of(t, leader);
-    const sim_us time = o->heartbeat + hops * search_hop_time(o);
+    const sim_us time = o->heartbeat + hops * search_hop_time(t, o);
     nodes &= sim_view_of(t, leader)->voters & ~sim_one(leader);
     for (sim_id id = 0; (id = sim_next(nodes, id));)
         if (sim_deadline(t, id, SIM_TIMER_ELECTION) < sim_now(t) + time)
@@ -169,7 +179,7 @@ static bool is_idle(const sim *t, sim_id leader, sim_set present)
         may_have_just_resumed(t, leader))
         return false;
     const sim_view *l = sim_view_of(t, leader);
-    const sim_us soon = sim_now(t) + 2 * search_hop_time(sim_node_options_of(t, leader));
+    const sim_us soon = sim_now(t) + 2 * search_hop_time(t, sim_node_options_of(t, leader));
     for (sim_id id = 0; (id = sim_next(present, id));) {
         const sim_view *v = sim_view_of(t, id);
         if (v->term > l->term || sim_disk_is_busy(t, id) || sim_disk_idle_at(t, id) > soon ||
@@ -266,7 +276,8 @@ static bool is_fair_with_own_timers(const sim *t, const search_move *m)
 {
     const search_majority majority = search_majority_of(t);
     if (!majority.present || majority.has_cuts || has_blocked_link(t) ||
-        search_hop_time(search_common_options(t)) > SEARCH_OWN_TIMERS_HOP_US)
+        search_hop_time(t, search_common_options(t)) >
+            (sim_us)sim_syncs_in_a_row(t) * SEARCH_OWN_TIMERS_HOP_US)
         return false;
     if (m->verb == MOVE_PROBE_FOLLOW)
         return m->nodes && !(m->nodes & ~majority.present);
@@ -292,7 +303,8 @@ static bool connections_recover_in_time(const sim *t, search_verb verb)
 static bool probe_is_fair(const sim *t, const search_move *m)
 {
     const sim_options *o = search_common_options(t);
-    if (!o || !options_allow_progress(o) || !connections_recover_in_time(t, m->verb))
+    if (!o || !options_allow_progress(t, o) || !connections_recover_in_time(t, m->verb) ||
+        has_backlog_of_syncs(t))
         return false;
     if (search_has_own_timers(t))
         return is_fair_with_own_timers(t, m);

@@ -2,6 +2,7 @@
  */
 #ifndef SCENARIOS_SEARCH_MAJORITY_H
 #define SCENARIOS_SEARCH_MAJORITY_H
+#include "sim/outstanding.h"
 #include "sim/sim.h"
 
 typedef struct search_majority {
@@ -42,9 +43,10 @@ static inline sim_set search_members(const sim_view *v)
 }
 
 /* The longest time from sending a message until its receiver knows that it is stored. */
-static inline sim_us search_hop_time(const sim_options *o)
+static inline sim_us search_hop_time(const sim *t, const sim_options *o)
 {
-    return o->latency.high + o->disk_latency.high + o->persisted_latency.high;
+    return o->latency.high + sim_syncs_in_a_row(t) * o->disk_latency.high +
+           o->persisted_latency.high;
 }
 
 #endif

@@ -56,6 +56,7 @@ static void write_value(char placeholder, const search_move *m, const sim_config
         sim_text_format(out, "%" PRId64 "%%", m->amount);
         break;
     case 'h':
+    case 'u':
         sim_text_u64(out, (uint64_t)m->amount);
         break;
     case 'x':

@@ -66,7 +66,7 @@ static sim_us leader_time(const sim *t, const search_move *probe)
     /* A client may ask each node twice before it asks the leader (sim/client/session.c). */
     const uint64_t attempts = probe->verb == MOVE_PROBE_WRITE ? 2 * sim_nodes(t) + 2 : 0;
     return (LEADER_TIMEOUTS + attempts) * timeout_of(t) + backlog(t) +
-           (entries + chunks) * (o->heartbeat + 4 * search_hop_time(o));
+           (entries + chunks) * (o->heartbeat + 4 * search_hop_time(t, o));
 }
 
 /* Votes rarely split, and no server with an outdated membership disrupts them (thesis 4.2.3).
@@ -85,7 +85,7 @@ static bool elections_are_quick(const sim *t)
     }
     /* If the higher node wins each tie, a lower one with the newest log can need many tries. */
     return !sim_engine_of(t)->leaders_ordered_by_node &&
-           10 * search_hop_time(o) <= o->election_timeout.high - o->election_timeout.low;
+           10 * search_hop_time(t, o) <= o->election_timeout.high - o->election_timeout.low;
 }
 
 bool search_wait_is_variable(search_verb probe)

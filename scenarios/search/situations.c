@@ -1,5 +1,6 @@
 /* situations.c - recognizes notable situations in the event stream of any engine. */
 #include "scenarios/search/situations.h"
+#include "sim/disk_kind.h"
 
 #include <string.h>
 
@@ -20,12 +21,14 @@
     X(LEADER_REMOVED, "a leader that removes itself", CHANGE) \
     X(JOINT, "joint consensus", JOINT) \
     X(INSTALLED, "an installed snapshot", SNAPSHOT) \
-    X(RESTORED, "a restart from a snapshot", SNAPSHOT)
+    X(RESTORED, "a restart from a snapshot", SNAPSHOT) \
+    X(BETWEEN_SYNCS, "a crash between two syncs of one step", NOTHING)
 /* clang-format on */
 
 #define NAME(name, text, need) name,
 #define ROW(name, text, need)  {text, SIM_NEEDS_##need},
 enum { SITUATIONS(NAME) SITUATION_COUNT };
+enum { SEVERAL_SYNCS = 30 }; /* a bit without a name: BETWEEN_SYNCS was possible */
 static const struct {
     const char *text;
     sim_need need;
@@ -41,12 +44,42 @@ uint32_t search_situations_of(const sim_engine *engine)
     uint32_t bits = 0;
     for (uint32_t i = 0; i < SITUATION_COUNT; i++)
         bits |= (uint32_t)!sim_engine_cannot(engine, situations[i].need) << i;
-    return bits;
+    return sim_disk_kind_of(engine, NULL).reports_syncs ? bits : bits & ~(1U << BETWEEN_SYNCS);
+}
+
+uint32_t search_situations_missed(uint32_t supported, uint32_t reached)
+{
+    const uint32_t impossible = reached >> SEVERAL_SYNCS & 1 ? 0 : 1U << BETWEEN_SYNCS;
+    return supported & ~impossible & ~reached;
 }
 
 static void mark(search_coverage *c, uint32_t situation, bool reached)
 {
     c->reached |= (uint32_t)reached << situation;
+}
+
+/* A sync continues a step if it has the same cause as the one before, or if the end of a sync
+ * has caused it.  A crash falls into the oldest pending sync. */
+static void observe_sync(search_coverage *c, const sim_event *e)
+{
+    search_syncs *s = &c->syncs[e->node];
+    const sim_disk_op op = e->as.disk.op_id;
+    if (op == SIM_DISK_OP_SUBMITTED) {
+        const bool continues = e->cause && (e->cause == s->cause || e->cause == s->ended);
+        mark(c, SEVERAL_SYNCS, continues);
+        if (s->pending < 64)
+            s->continuing |= (uint64_t)continues << s->pending;
+        s->pending++;
+        s->cause = e->cause;
+    } else if (op == SIM_DISK_OP_LOST) {
+        mark(c, BETWEEN_SYNCS, s->continuing & 1);
+        *s = (search_syncs){0};
+    } else if (op == SIM_DISK_OP_DURABLE || op == SIM_DISK_OP_NOTIFIED) {
+        const bool leaves_queue = op == SIM_DISK_OP_DURABLE && s->pending;
+        s->continuing >>= leaves_queue;
+        s->pending -= leaves_queue;
+        s->ended = e->seq;
+    }
 }
 
 static void observe(void *self, const sim_event *e)
@@ -69,6 +102,8 @@ static void observe(void *self, const sim_event *e)
         mark(c, FAILED_WRITE, e->as.disk.op_id == SIM_DISK_OP_FAILED);
         if (e->as.disk.op_id == SIM_DISK_OP_UNSYNCED && e->as.disk.kept < e->as.disk.bytes)
             mark(c, e->as.disk.kept ? TORN_WRITE : LOST_WRITE, true);
+        if (e->as.disk.file)
+            observe_sync(c, e);
     } else if (e->kind == SIM_EVENT_APPLY) {
         mark(c, REPEATED, e->as.apply.session && !e->as.apply.took);
     } else if (e->kind == SIM_EVENT_REQUEST && e->as.request.linearizable) {

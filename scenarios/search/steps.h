@@ -166,4 +166,24 @@ void search_heal_all(search_generator *g);
 /* Heals all, and demands that every node catches up without a further write (goals.c). */
 void search_demand_recovery(search_generator *g);
 
+static inline void calm(search_generator *g)
+{
+    search_heal_all(g);
+    step(g, MOVE_HEARTBEAT, find_leader(g), 0);
+    step(g, MOVE_SETTLE, 0, 0);
+}
+
+static inline void let_time_flow(search_generator *g, uint32_t most_ms)
+{
+    const int64_t ms = most_ms / 4 + search_below(g, most_ms - most_ms / 4);
+    search_add(g, (search_move){.verb = MOVE_ADVANCE, .amount = ms * SEARCH_MS});
+}
+
+/* By the view of a random node. */
+static inline sim_id any_voter(search_generator *g)
+{
+    const sim_set voters = view(g, search_any_node(g))->voters & all_nodes(g);
+    return one_of(g, voters ? voters : all_nodes(g));
+}
+
 #endif

@@ -291,7 +291,33 @@ sim_us sim_role_since(const sim *t, sim_id node)
 
 sim_us sim_disk_idle_at(const sim *t, sim_id node)
 {
-    return node_of(t, node)->disk.last_due;
+    const sim_us writes = node_of(t, node)->disk.last_due;
+    const sim_us syncs = sim_returned_syncs_end_at(t, node);
+    return writes > syncs ? writes : syncs;
+}
+
+sim_us sim_returned_syncs_end_at(const sim *t, sim_id node)
+{
+    return sim_files_returned_due(node_of(t, node));
+}
+
+uint32_t sim_syncs_in_a_row(const sim *t)
+{
+    uint32_t most = 1;
+    for (const sim_node *n = t->node + 1; n <= t->node + t->nodes && n->files; n++)
+        most = n->files->syncs_in_step_max > most ? n->files->syncs_in_step_max : most;
+    return most;
+}
+
+uint64_t sim_pending_syncs(const sim *t, sim_id node)
+{
+    const sim_node *n = node_of(t, node);
+    return n->files ? n->disk.submitted - n->disk.done : 0;
+}
+
+bool sim_thread_awaits_sync(const sim *t, sim_id node)
+{
+    return sim_pending_syncs(t, node) && sim_files_block_thread(node_of(t, node));
 }
 
 bool sim_log_outgrows_disk(const sim *t, sim_id node)

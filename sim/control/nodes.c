@@ -550,18 +550,58 @@ bool sim_disk_release(sim *t, sim_id node, sim_error *error)
     return sim_finish(t, error);
 }
 
-bool sim_disk_sync(sim *t, sim_id node, sim_error *error)
+static sim_node *syncable(sim *t, sim_id node, sim_error *error)
 {
     sim_node *n = movable(t, node, error);
+    if (!n || n->lifecycle != SIM_CRASHED)
+        return n;
+    sim_fail(error, "%s is crashed, nothing is on its way to its disk", t->names[node]);
+    sim_hint(error, "restart %s", t->names[node]);
+    return NULL;
+}
+
+bool sim_disk_sync(sim *t, sim_id node, sim_error *error)
+{
+    sim_node *n = syncable(t, node, error);
     if (!n)
         return false;
-    if (n->lifecycle == SIM_CRASHED) {
-        sim_fail(error, "%s is crashed, nothing is on its way to its disk", t->names[node]);
-        sim_hint(error, "restart %s", t->names[node]);
-        return false;
-    }
     sim_input_disk(t, n, true);
     return sim_finish(t, error);
+}
+
+static bool fail_too_few_writes(const sim *t, const sim_node *n, uint64_t done, uint64_t count,
+                                sim_error *error)
+{
+    const char *name = t->names[n->id], *noun = n->files ? "sync" : "write";
+    if (done)
+        sim_fail(error, "%s had only %" PRIu64 " pending %s%s, not %" PRIu64, name, done, noun,
+                 sim_plural(done), count);
+    else
+        sim_fail(error, "%s has no pending %s", name, noun);
+    if (!n->disk.held)
+        sim_hint(error, "put 'hold disk %s' before the step that writes", name);
+    else if (!done && n->view.role == SIM_LEADER && t->has_hurried_syncs)
+        sim_hint(error, "a commit ends the leader's pending syncs, even on a held disk");
+    else if (done)
+        sim_hint(error, "'sync %s' completes all of them", name);
+    return false;
+}
+
+bool sim_disk_sync_n(sim *t, sim_id node, uint64_t count, sim_error *error)
+{
+    sim_node *n = syncable(t, node, error);
+    if (!n || !sim_can(t, SIM_NEEDS_ASYNC_WRITES, error))
+        return false;
+    if (sim_files_refuse(t, node, SIM_FILES_STALL))
+        return sim_finish(t, error);
+    for (uint64_t done = 0; done < count && n->lifecycle != SIM_CRASHED; done++) {
+        if (!sim_disk_busy(&n->disk))
+            return fail_too_few_writes(t, n, done, count, error);
+        sim_input_one_write(t, n);
+        if (!sim_finish(t, error))
+            return false;
+    }
+    return true;
 }
 
 void sim_disk_set(sim *t, sim_id node, sim_disk_mode mode, sim_us slow)

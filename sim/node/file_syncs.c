@@ -4,9 +4,9 @@
  * it is done.  Then the library keeps its own order, and nothing else is to be done.
  *
  * Or the sync has returned at once, and the library has gone on as if it were done.  Then all
- * that others could see must wait for it.  Messages do so in the node's outbox.  A commit
- * cannot wait, because clients are answered by it, so it ends those syncs at once.  That is a
- * legal run too: the disk was faster. */
+ * that others could see must wait for it.  Messages do so in the node's outbox, and the next
+ * sync begins only when this one ends.  A commit cannot wait, because clients are answered by
+ * it, so it ends those syncs at once.  That is a legal run too: the disk was faster. */
 #include "sim/base/ring.h"
 #include "sim/folders.h"
 #include "sim/node/node.h"
@@ -32,13 +32,24 @@ static uint64_t number_of(const sim_node *n, uint64_t place)
     return n->disk.done + 1 + (place - n->files->syncs.first);
 }
 
-/* The number of the last sync that has returned and is not done, or 0. */
-static uint64_t last_returned(const sim_node *n)
+/* The number of the last sync before this place that has returned and is not done, or 0. */
+static uint64_t returned_before(const sim_node *n, uint64_t place)
 {
-    for (uint64_t i = n->files->syncs.last; i-- > n->files->syncs.first;)
+    for (uint64_t i = place; i-- > n->files->syncs.first;)
         if (SIM_RING_AT(&n->files->syncs, i)->has_returned)
             return number_of(n, i);
     return 0;
+}
+
+static uint64_t last_returned(const sim_node *n)
+{
+    return returned_before(n, n->files->syncs.last);
+}
+
+sim_us sim_files_returned_due(const sim_node *n)
+{
+    const uint64_t number = n->files ? returned_before(n, n->files->syncs.submitted) : 0;
+    return number ? sim_disk_write(&n->disk, number)->due : 0;
 }
 
 const sim_actions *sim_files_begin_step(sim *t, sim_node *n, const sim_actions *todo)
@@ -48,6 +59,7 @@ const sim_actions *sim_files_begin_step(sim *t, sim_node *n, const sim_actions *
         sim_files_copy_actions(t, n, todo, 0);
     files->has_loaded = false;
     uint64_t awaited = last_returned(n);
+    uint32_t returned = 0;
     for (sim_action *a = files->actions; a < files->actions + files->todo.n; a++) {
         if (a->kind == SIM_DO_SEND)
             a->index = awaited;
@@ -55,8 +67,11 @@ const sim_actions *sim_files_begin_step(sim *t, sim_node *n, const sim_actions *
             continue;
         if (a->after_writes)
             awaited = number_of(n, files->syncs.last);
+        returned += a->after_writes;
         SIM_RING_PUSH(t->pool, &files->syncs, ((sim_file_sync){a->ticket, a->after_writes}));
     }
+    if (returned > files->syncs_in_step_max)
+        files->syncs_in_step_max = returned;
     return &files->todo;
 }
 
@@ -74,10 +89,11 @@ static void submit_syncs(sim *t, sim_node *n, uint64_t cause)
     sim_node_files *files = n->files;
     assert(!n->disk.is_open);
     while (files->syncs.submitted < files->syncs.last && !t->violation.invariant) {
+        const sim_us begins = t->overlaps_syncs ? 0 : sim_files_returned_due(n);
         const uint64_t ticket = SIM_RING_AT(&files->syncs, files->syncs.submitted++)->ticket;
         const char *name = t->engine->folders->submit(files->folder, ticket, cause);
         if (name)
-            sim_storage_submit_sync(t, n, sim_files_keep_name(t, n, name), cause);
+            sim_storage_submit_sync(t, n, sim_files_keep_name(t, n, name), begins, cause);
         else
             sim_engine_failed(t, n->id, "the engine reports a sync that it has not begun",
                               cause);

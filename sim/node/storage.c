@@ -20,17 +20,22 @@ void sim_storage_schedule(sim *t, sim_node *n)
     queue_disk(t, n);
 }
 
-SIM_INLINE void submit(sim *t, sim_node *n, sim_disk_what what, uint64_t cause)
+/* With `begins`, the write takes its time from then on, unless that has passed. */
+SIM_INLINE void submit(sim *t, sim_node *n, sim_disk_what what, sim_us begins, uint64_t cause)
 {
     sim_disk *d = &n->disk;
     sim_write *w = sim_disk_close(d);
     w->seq = ++t->sequence;
-    w->due = t->now + d->slow +
-             sim_choose(t, SIM_CHOOSE_DISK_LATENCY, n->id, n->options->disk_latency.low,
-                        n->options->disk_latency.high);
+    const sim_us duration =
+        d->slow + sim_choose(t, SIM_CHOOSE_DISK_LATENCY, n->id, n->options->disk_latency.low,
+                             n->options->disk_latency.high);
+    w->due = t->now + duration;
     if (w->due < d->last_due) /* first in, first out */
         w->due = d->last_due;
     d->last_due = w->due;
+    /* This wait is not in last_due, because it ends when `settle` or a commit ends the syncs. */
+    if (begins && w->due < begins + duration)
+        w->due = begins + duration;
     sim_event event;
     sim_event_disk(&event, n->id, SIM_DISK_OP_SUBMITTED, what, w, cause);
     w->event_seq = sim_emit(t, &event);
@@ -40,16 +45,17 @@ SIM_INLINE void submit(sim *t, sim_node *n, sim_disk_what what, uint64_t cause)
 void sim_storage_submit(sim *t, sim_node *n, uint64_t cause)
 {
     if (SIM_LIKELY(!n->files))
-        submit(t, n, SIM_DISK_WHAT_OTHER, cause);
+        submit(t, n, SIM_DISK_WHAT_OTHER, 0, cause);
     else
         sim_files_show(t, n, SIM_DISK_WHAT_OTHER, cause);
 }
 
-void sim_storage_submit_sync(sim *t, sim_node *n, const char *file, uint64_t cause)
+void sim_storage_submit_sync(sim *t, sim_node *n, const char *file, sim_us begins,
+                             uint64_t cause)
 {
     sim_disk_put_sync(&n->disk, file);
     sim_disk_write(&n->disk, sim_disk_last_number(&n->disk))->number = ++n->files->writes;
-    submit(t, n, SIM_DISK_WHAT_OTHER, cause);
+    submit(t, n, SIM_DISK_WHAT_OTHER, begins, cause);
 }
 
 /* The built-in core reports its membership before each write, so it needs no mark. */
@@ -58,7 +64,7 @@ void sim_storage_submit_part(sim *t, sim_node *n, uint64_t cause)
     if (n->files)
         sim_files_show(t, n, SIM_DISK_WHAT_CONTINUED, cause);
     else
-        submit(t, n, t->hosted ? SIM_DISK_WHAT_CONTINUED : SIM_DISK_WHAT_OTHER, cause);
+        submit(t, n, t->hosted ? SIM_DISK_WHAT_CONTINUED : SIM_DISK_WHAT_OTHER, 0, cause);
 }
 
 /* Practice: failing disks.  Scenarios: log/failing_disk_stops_the_leader,

@@ -190,7 +190,7 @@ def test_a_sync_takes_the_time_of_a_write(t):
     run(t, "option disk_latency 7ms\noption election_timeout 1s\nhold disk n1\ntimeout n1\n"
            "release disk n1\nadvance 101s\n", "", "put('a', 'x'); sync('a'); wait('a')")
     submitted, _, first, second = [e["at_us"] for e in events(t, "disk") if "file" in e][:4]
-    assert first == second == submitted + 7000
+    assert (first, second) == (submitted + 7000, submitted + 14000)
 
 
 def test_a_sync_of_the_folder_is_named_so(t):

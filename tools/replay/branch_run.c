@@ -69,6 +69,8 @@ static bool is_before_0_4(const char *version)
 scenario_overrides branch_run_overrides(const trace_header *header)
 {
     const bool is_old = is_before_0_4(header->program);
+    const bool is_0_6 = strncmp(header->program, "0.6.", 4) == 0; /* the first with own files */
+    const bool is_0_7 = strncmp(header->program, "0.7.", 4) == 0;
     return (scenario_overrides){.seed = &header->seed,
                                 .bugs = header->bugs,
                                 .bugs_n = header->bugs_n,
@@ -79,8 +81,9 @@ scenario_overrides branch_run_overrides(const trace_header *header)
                                 .counts_replaced_entries = is_old,
                                 .shares_seeds = is_old,
                                 .guesses_outcomes = is_old,
-                                .ignores_skips = strncmp(header->program, "0.7.", 4) == 0,
-                                .tears_evenly = strncmp(header->program, "0.6.", 4) == 0};
+                                .ignores_skips = is_0_7,
+                                .tears_evenly = is_0_6,
+                                .overlaps_syncs = is_0_6 || is_0_7};
 }
 
 bool branch_run_prepare(const trace *stored, branch_run *out, sim_text *error)

@@ -46,7 +46,7 @@ static double known_share(const campaign *c)
 
 static uint32_t never_reached(const campaign *c)
 {
-    return c->situations & ~c->totals.reached;
+    return search_situations_missed(c->situations, c->totals.reached);
 }
 
 /* Appends the command that steps through a difference in one build. */

@@ -9,6 +9,7 @@ trace_data_files += files(
   'few_steps.c',
   'given_up.c',
   'harm.c',
+  'interrupted_syncs.c',
   'library_text.c',
   'link_words.c',
   'node_changes.c',

@@ -41,6 +41,8 @@ void trace_comparison_add(trace_node_comparison *c, const trace_event *e)
     c->link_events += e->kind == SIM_EVENT_PARTITION || e->kind == SIM_EVENT_HEAL;
     if (e->kind == SIM_EVENT_PARTITION)
         c->last_cut = e;
+    if (e->kind == SIM_EVENT_COMMAND)
+        c->is_in_sync = trace_verb(e) == SIM_VERB_SYNC;
     if (!e->node_id)
         return;
     trace_node_history *history = &c->history[e->node_id - 1];
@@ -49,6 +51,8 @@ void trace_comparison_add(trace_node_comparison *c, const trace_event *e)
         history->written_from = written;
     if (e->kind == SIM_EVENT_RESTART && history->disk && ends_at_restart(history->disk->as))
         history->disk = NULL;
+    if (c->is_in_sync && trace_disk_op(e) == SIM_DISK_OP_DURABLE && e->as->disk.file)
+        history->synced[history->synced_n++ % TRACE_SYNCED_MAX] = e->as->disk.file;
     if (trace_is_recovery(e))
         history->recovery = e;
     if (e->kind == SIM_EVENT_RESTART)
@@ -216,6 +220,19 @@ static const trace_event *next_disk_change(const trace_node_comparison *c, sim_i
     return next;
 }
 
+static void put_synced(const trace_node_history *history, sim_text *out)
+{
+    const uint64_t n = history->synced_n,
+                   first = n > TRACE_SYNCED_MAX ? n - TRACE_SYNCED_MAX : 0;
+    for (uint64_t i = first; i < n; i++) {
+        sim_text_put(out, i > first ? ", " : first ? " synced (..., " : " synced (");
+        /* A name must end neither the list nor the line. */
+        for (const char *at = history->synced[i % TRACE_SYNCED_MAX]; *at; at++)
+            sim_text_add(out, strchr("()\\\n", *at) ? "?" : at, 1);
+    }
+    sim_text_put(out, n ? ")" : "");
+}
+
 static void put_disk_changes(const trace_node_comparison *c, sim_id id, sim_text *out)
 {
     for (const trace_event *e = next_disk_change(c, id, c->since); e;
@@ -368,9 +385,10 @@ void trace_put_node_changes(const trace_node_comparison *c, sim_text *out)
     for (uint32_t i = 0; i < n; i++) {
         const sim_id id = (sim_id)(i + 1);
         const bool damaged = trace_model_fault(c->model, TRACE_FAULT_ENTRY_DAMAGED, id, 0);
-        shown[i] = shown_of(&c->before[i], &c->after[i], &c->history[i], damaged) |
-                   bit_if(next_disk_change(c, id, c->since) != NULL, SHOWS_DISK) |
-                   bit_if(c->history[i].backup != NULL, SHOWS_BACKUP);
+        shown[i] =
+            shown_of(&c->before[i], &c->after[i], &c->history[i], damaged) |
+            bit_if(next_disk_change(c, id, c->since) || c->history[i].synced_n, SHOWS_DISK) |
+            bit_if(c->history[i].backup != NULL, SHOWS_BACKUP);
         if (shown[i] & SIM_STATE_ROLE && is_leader(&c->after[i]) &&
             (!elected || c->after[i].term > elected->term))
             elected = &c->after[i];
@@ -384,6 +402,7 @@ void trace_put_node_changes(const trace_node_comparison *c, sim_text *out)
             continue;
         put_lifecycle(&c->after[i], &c->history[i], shown[i], &words[i]);
         put_disk_changes(c, (sim_id)(i + 1), &words[i]);
+        put_synced(&c->history[i], &words[i]);
         put_values(&c->after[i], shown[i], &words[i]);
         if (shown[i] & SHOWS_BACKUP)
             put_backup(c->history[i].backup->as, &words[i]);

@@ -3,6 +3,8 @@
 #define TRACES_TEXT_NODE_CHANGES_H
 #include "traces/trace.h"
 
+enum { TRACE_SYNCED_MAX = 4 };
+
 /* What happened to a node between the moments, as far as its state does not show it. */
 typedef struct trace_node_history {
     bool restarted;
@@ -11,6 +13,8 @@ typedef struct trace_node_history {
     const sim_event_data *crash; /* its last crash, or NULL */
     const trace_event *disk;     /* the last change of the disk itself, or NULL */
     uint64_t written_from;       /* the lowest index at which its log was changed, or 0 */
+    const char *synced[TRACE_SYNCED_MAX]; /* a ring: the last files that `sync` has completed */
+    uint64_t synced_n;
 } trace_node_history;
 
 typedef struct trace_node_comparison {
@@ -22,6 +26,7 @@ typedef struct trace_node_comparison {
     trace_node_history history[SIM_NODES_MAX];
     const trace_event *last_cut;
     uint64_t link_events;
+    bool is_in_sync; /* the latest command is `sync` */
 } trace_node_comparison;
 
 /* Starts a new range.  The caller moves the second model to its end. */

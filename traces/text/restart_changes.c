@@ -1,6 +1,7 @@
 /* restart_changes.c - see restart_changes.h. */
 #include "traces/text/restart_changes.h"
 #include "traces/model/message_fields.h"
+#include "traces/text/interrupted_syncs.h"
 #include "traces/text/notation.h"
 
 #include <assert.h>
@@ -257,6 +258,9 @@ static void put_restart(const restart *r, sim_text *out)
     put_losses(r, &s);
     if (s.len)
         put_sentence(&s, out);
+    trace_interrupted_syncs_put(r->t, r->crash, &s);
+    if (s.len)
+        put_sentence(&s, out);
     put_files(r, &s, out);
     sim_text_free(&s);
 }
@@ -277,7 +281,8 @@ void trace_restarts_report(const trace *t, uint64_t last, bool colour, sim_text 
         read++;
         restart *r = &shown[n];
         n += read_restart(e, last, model, r) &&
-             (r->has_failed || r->term || r->vote || r->entries);
+             (r->has_failed || r->term || r->vote || r->entries ||
+              (!n && trace_crash_is_between_syncs(t, r->crash)));
     }
     if (n)
         sim_text_format(out, "\n%sWhat the restart%s changed%s\n", colour ? "\033[1m" : "",

@@ -10,7 +10,8 @@
 #include "traces/trace.h"
 
 /* A report's paragraph about the restarts before the event `last`, at which the run has failed.
- * It is left out unless one has lost something confirmed, or the failure belongs to it. */
+ * It is left out unless one has lost something confirmed, follows a crash between two syncs, or
+ * the failure belongs to it. */
 void trace_restarts_report(const trace *t, uint64_t last, bool colour, sim_text *out);
 
 #endif

@@ -10,7 +10,7 @@ extern const scenario_command_info lang_describe_commands[], lang_setup_commands
     lang_expect_commands[], lang_block_commands[], lang_with_commands[],
     lang_converge_commands[], lang_show_commands[], lang_let_commands[],
     lang_link_quality_commands[], lang_thread_commands[], lang_recovery_commands[],
-    lang_clock_commands[], lang_load_commands[];
+    lang_clock_commands[], lang_load_commands[], lang_disk_commands[];
 
 /* The first `preempt` or `proceed`, or NULL. */
 const lang_step *lang_first_thread_step(const scenario *s);

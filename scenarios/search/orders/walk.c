@@ -4,6 +4,7 @@
 #include "sim/base/fold.h"
 #include "sim/base/memory.h"
 #include "sim/fingerprint.h"
+#include "sim/outstanding.h"
 
 #include <stdlib.h>
 
@@ -17,6 +18,7 @@ typedef struct orders_position {
     uint32_t drops, crashes; /* that may still be added */
     sim_set stalled;         /* nodes whose crash is already counted */
     sim_set just_stalled;    /* those of them that stalled since the last ordinary move */
+    sim_id syncing;          /* after ORDERS_SYNC: the node that is about to crash */
     uint64_t *inputs;        /* by node id, see hash_input(); NULL for the native engine */
 } orders_position;
 
@@ -93,6 +95,8 @@ uint64_t orders_walk_fingerprint(const orders_walk *w)
     uint64_t hash = sim_fingerprint(w->cluster, &scope);
     SIM_FOLD(&hash, scenario_stepper_fingerprint(w->stepper), p->step, p->drops, p->crashes,
              p->stalled, p->just_stalled);
+    if (p->syncing)
+        SIM_FOLD(&hash, p->syncing);
     /* With the count of deliveries, messages that go round in a circle reach settle_limit
      * instead of a state that looks finished. */
     if (p->is_open)
@@ -122,6 +126,15 @@ static void add_link_heads(const orders_walk *w, orders_move_kind kind, orders_m
     }
 }
 
+static void add_ways_to_crash(const sim *t, sim_id id, orders_moves *out)
+{
+    add_move(out, ORDERS_CRASH, id);
+    if (sim_disk_is_busy(t, id) && sim_files_allow(t, SIM_FILES_TEAR))
+        add_move(out, ORDERS_TORN_CRASH, id);
+    if (sim_pending_syncs(t, id) > 1 || sim_thread_awaits_sync(t, id))
+        add_move(out, ORDERS_SYNC, id);
+}
+
 static void add_crashes(const orders_walk *w, bool time_flows, orders_moves *out)
 {
     const orders_position *p = w->position;
@@ -131,13 +144,11 @@ static void add_crashes(const orders_walk *w, bool time_flows, orders_moves *out
             continue;
         /* While time flows, writes are under way without any stall. */
         if (p->crashes && !time_flows && !sim_disk_is_held(t, id) &&
+            sim_files_allow(t, SIM_FILES_STALL) &&
             !sim_engine_cannot(sim_engine_of(t), SIM_NEEDS_ASYNC_WRITES))
             add_move(out, ORDERS_STALL, id);
-        if (p->just_stalled)
-            continue;
-        add_move(out, ORDERS_CRASH, id);
-        if (sim_disk_is_busy(t, id))
-            add_move(out, ORDERS_TORN_CRASH, id);
+        if (!p->just_stalled)
+            add_ways_to_crash(t, id, out);
     }
 }
 
@@ -146,6 +157,10 @@ void orders_walk_moves(const orders_walk *w, orders_moves *out)
     const orders_position *p = w->position;
     const scenario_step_kind kind = current_step(w)->kind;
     const bool may_drop = p->drops && !p->just_stalled;
+    if (p->syncing) {
+        add_ways_to_crash(w->cluster, p->syncing, out);
+        return;
+    }
     if (p->is_open && kind != SCENARIO_STEP_FLOW) {
         /* Losing a message earlier than at its delivery makes no difference. */
         add_link_heads(w, ORDERS_DELIVER, out);
@@ -344,6 +359,7 @@ static bool crash(orders_walk *w, sim_id node, bool torn)
     else if (sim_disk_release(w->cluster, node, NULL))
         orders_transcript_node(w->transcript, "release disk", node, ORDERS_ADDED);
     p->stalled &= ~sim_one(node);
+    p->syncing = 0;
     orders_transcript_node(w->transcript, "restart", node, ORDERS_ADDED);
     sim_restart(w->cluster, node, false, NULL);
     return continue_step(w);
@@ -371,6 +387,10 @@ static bool make_move(orders_walk *w, orders_move move)
         p->just_stalled |= sim_one(node);
         orders_transcript_node(w->transcript, "hold disk", node, ORDERS_ADDED);
         return sim_disk_hold(w->cluster, node, NULL);
+    case ORDERS_SYNC:
+        p->syncing = node;
+        orders_transcript_node(w->transcript, "sync", node, " 1" ORDERS_ADDED);
+        return sim_disk_sync_n(w->cluster, node, 1, NULL) || continue_step(w);
     case ORDERS_CRASH:
     case ORDERS_TORN_CRASH:
         break;
@@ -405,6 +425,8 @@ orders_status orders_walk_move(orders_walk *w, orders_move move)
         w->timed_steps += sim_steps(w->cluster) - steps_before;
     if (status == ORDERS_ENDED || move.kind == ORDERS_STALL)
         return status;
+    if (move.kind == ORDERS_SYNC && !sim_disk_is_busy(w->cluster, (sim_id)move.target))
+        return ORDERS_REDUNDANT; /* no later sync is left for the crash */
     /* A stall that has caught no write could as well begin one move later. */
     for (sim_id id = 0; (id = sim_next(w->position->just_stalled, id));)
         if (!sim_disk_is_busy(w->cluster, id))

@@ -16,6 +16,7 @@ typedef enum orders_move_kind {
     ORDERS_STALL, /* the first half of a crash: from here on no write becomes durable */
     ORDERS_CRASH, /* the node crashes and restarts */
     ORDERS_TORN_CRASH,
+    ORDERS_SYNC, /* one sync of an own file ends, and the crash falls into a later one */
 } orders_move_kind;
 
 typedef struct orders_move {

@@ -58,11 +58,11 @@ START_TEST(every_verb_is_generated_and_its_text_does_the_same)
     }
     ck_assert_int_lt(repeated, 30);
     /* This engine appends its own no-op, reads at followers, leaves a joint configuration at
-     * once, and has no threads. */
+     * once, and has no threads or files. */
     for (int verb = 0; verb < MOVE_COUNT; verb++)
         ck_assert_msg(used[verb] || verb == MOVE_HOLD_NOOP || verb == MOVE_RELEASE_NOOP ||
                           verb == MOVE_PROBE_REDIRECT || verb == MOVE_PROBE_LEAVE_JOINT ||
-                          search_verbs[verb].need == SIM_NEEDS_PREEMPT ||
+                          verb == MOVE_SYNC || search_verbs[verb].need == SIM_NEEDS_PREEMPT ||
                           search_verbs[verb].need == SIM_NEEDS_STORAGE_ERRORS,
                       "no run has: %s", search_verbs[verb].text);
     ck_assert(!used[MOVE_HOLD_NOOP] && !used[MOVE_PROBE_REDIRECT]);

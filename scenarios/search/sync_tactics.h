@@ -1,0 +1,9 @@
+/* sync_tactics.h - the tactics of tactics.c that crash a library during its syncs. */
+#ifndef SCENARIOS_SEARCH_SYNC_TACTICS_H
+#define SCENARIOS_SEARCH_SYNC_TACTICS_H
+#include "scenarios/search/generator.h"
+
+void search_torn_and_written_again(search_generator *g);
+void search_crashes_between_syncs(search_generator *g);
+
+#endif
