@@ -30,3 +30,18 @@ def test_a_change_is_pending_until_its_last_step(t, habit, change, node, outcome
     """)
     env = {"HABIT": habit, "PYTHONPATH": f"{ROOT}/sim/engines/new/python"}
     t.wavetank("run", "--engine", ENGINE, scenario, env=env).expect(0, out="1 passed")
+
+
+def test_a_refusal_between_two_steps_is_not_doubted(t):
+    scenario = t.scenario("a.scenario", """cluster 3
+        spare n4
+        elect n1
+        isolate n4
+        add n4
+        settle
+        remove n3 as second
+        expect second ok
+    """)
+    env = {"HABIT": "", "PYTHONPATH": f"{ROOT}/sim/engines/new/python"}
+    result = t.wavetank("run", "--engine", ENGINE, scenario, env=env)
+    result.expect(1, out="was still open then", not_out="engine's reason")

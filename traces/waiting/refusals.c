@@ -66,6 +66,20 @@ static bool has_unapplied_change(const refusal *r)
     return false;
 }
 
+/* An earlier request for a change that the node has not answered, or NULL.  If a change takes
+ * several entries, the log does not show that it is still open. */
+static const trace_event *open_change(const refusal *r)
+{
+    const inquiry *then = r->then;
+    for (const trace_event *e = r->attempt; e-- > then->t->events;)
+        if (e->kind == SIM_EVENT_REQUEST && e->node_id == r->id &&
+            trace_request_targets(then->t, e, wait_voters(then, r->id)) &&
+            trace_verb(wait_command_of(then, e)) != SIM_VERB_TRANSFER &&
+            !wait_request_of(then, e).response)
+            return e;
+    return NULL;
+}
+
 static const char *doubt_change(const refusal *r)
 {
     const wait_server *s = &r->then->servers[r->id];
@@ -73,7 +87,7 @@ static const char *doubt_change(const refusal *r)
     trace_model_entry(r->then->model, r->id - 1U, r->node->commit, &committed_term, NULL);
     /* A new leader cannot know whether its predecessor has begun a change (thesis 4.1). */
     if (s->members.outgoing || s->catch_up || committed_term < r->node->term ||
-        has_unapplied_change(r))
+        has_unapplied_change(r) || open_change(r))
         return NULL;
     return wait_format(r->q, "%s had applied every membership change in its log",
                        r->node->name);
@@ -136,14 +150,9 @@ static const char *state_lease(const refusal *r)
 static const char *evidence_change(const refusal *r)
 {
     const inquiry *then = r->then;
-    for (const trace_event *e = r->attempt; e-- > then->t->events;) {
-        if (e->kind != SIM_EVENT_REQUEST || e->node_id != r->id ||
-            !trace_request_targets(then->t, e, wait_voters(then, r->id)) ||
-            trace_verb(wait_command_of(then, e)) == SIM_VERB_TRANSFER ||
-            wait_request_of(then, e).response)
-            continue;
-        return wait_format(r->q, "the change of %s was still open then", wait_place(r->q, e));
-    }
+    const trace_event *open = open_change(r);
+    if (open)
+        return wait_format(r->q, "the change of %s was still open then", wait_place(r->q, open));
     if (then->servers[r->id].members.outgoing)
         return wait_format(r->q, "%s still had a joint configuration then", r->node->name);
     return has_unapplied_change(r)
