@@ -204,3 +204,36 @@ def test_a_leader_whose_calls_are_stalled_is_not_accused_of_silence(t):
 def test_the_queue_tells_a_stalled_message_from_a_held_one(t):
     run(t, f"{CUT}; show queue").expect(0, out="term 1, stalled", not_out="held")
     run(t, f"{QUIET}; hold n1 -> n2; heartbeat n1; show queue").expect(0, out="term 1, held")
+
+
+@pytest.mark.parametrize("ending", ["settle; expect w ok", "await w ok within 200ms"])
+def test_a_report_names_the_delayed_message_behind_which_another_waits(t, ending):
+    script = f'{QUIET}; heartbeat n1; delay n1 -> n2 1s; propose n1 "add 1" as w; {ending}'
+    report = said(run(t, script, code=1))
+    assert "which is delayed until 3601.1s (line 7)" in report and "in flight" not in report
+
+
+@pytest.mark.slow
+def test_a_pipeline_waits_behind_a_delayed_call_that_a_heartbeat_overtakes(t):
+    script = ('cluster 2; elect n1; heartbeat n1; delay n1 -> n2 1s; propose n1 "add 1" as w; '
+              "settle; expect w ok")
+    report = said(run(t, script, "--engine", built_engine("hashicorp", "hashicorp"), code=1))
+    assert "waits behind #" in report and "try `settle`" not in report
+
+
+def test_a_delay_that_has_ended_is_not_blamed(t):
+    script = (f'{QUIET}; heartbeat n1; delay n1 -> n2 1ms; heartbeat n1; propose n1 "add 1" as w; '
+              "expect w ok")
+    report = said(run(t, script, code=1))
+    assert "is in flight" in report and "behind #" not in report
+
+
+@pytest.mark.parametrize("nodes", ["", "to n1"])
+def test_a_retransmission_explains_an_outage_only_if_the_client_needed_it(t, nodes):
+    script = f"""cluster 3; option pre_vote on; option check_quorum on; elect n1; advance 200ms
+        load ann "add 1" every 100ms {nodes} at n1 timeout 500ms; advance 500ms
+        isolate n1; campaign n3 anyway; advance 2s; heal; advance 3s
+        expect outage at most 1s"""
+    report = said(run(t, script, code=1))
+    assert ("retransmits only" in report) == bool(nodes)
+    assert nodes or "site of n1, and the links from n1 to n2 and n3 were cut (line 9)" in report

@@ -356,8 +356,8 @@ bool wait_is_slowed(const inquiry *q, sim_id a, sim_id b);
 const char *wait_replies(inquiry *q, sim_id caller, sim_set peers, trace_call_topic topic,
                          uint64_t since, sim_set *unasked);
 
-/* stalled_messages.c: "in a stalled TCP connection (cut, line 5)"; NULL if the message is in
- * none after event seq. */
+/* stalled_messages.c: "in a stalled TCP connection (cut, line 5)", or "behind" a delayed
+ * message; NULL if its connection does not hold the message back after event seq. */
 const char *wait_stall(inquiry *q, const trace_event *send, uint64_t seq);
 const char *wait_loss_with_connection(inquiry *q, const trace_event *drop);
 /* The peers with which a connection of this node is stalled, so that its calls may wait. */

@@ -353,11 +353,26 @@ static void say_cut_site(story *s, const trace_event *load, const trace_event *e
     const trace_fault *cut = trace_model_latest_fault(q->past, TRACE_FAULT_CUT, from, to);
     if (!cut)
         return;
+    /* The first loss may concern a follower, but the way to the leader matters more. */
+    sim_set targets = sim_one(to);
+    const sim_id leader = s->o->unreached;
+    if (is_request && leader &&
+        trace_model_fault(q->past, TRACE_FAULT_CUT, site, leader) == cut->set)
+        targets |= sim_one(leader);
     wait_cite(q, e);
-    SAY(s, "the client %s is at the site of %s, and the link from %s to %s was cut (%s)",
-        client_words(s), wait_name(q, site), wait_name(q, from), wait_name(q, to),
+    SAY(s, "the client %s is at the site of %s, and the link%s from %s to %s %s cut (%s)",
+        client_words(s), wait_name(q, site), sim_plural(sim_count(targets)), wait_name(q, from),
+        wait_names(q, targets), sim_count(targets) > 1 ? "were" : "was",
         wait_place(q, cut->set));
     s->has_cause = true;
+}
+
+/* A client shares the cuts of its site, but not its TCP connections.  So after a heal, it can
+ * reach the leader while its site still waits for a retransmission. */
+static bool is_served_despite_stall(const story *s, const trace_event *load)
+{
+    return s->o->gap->is_served && s->o->unreached &&
+           wait_stalled_peers(s->q, load->as->command.site) & sim_one(s->o->unreached);
 }
 
 /* The first request that a follower has passed on in vain. */
@@ -674,7 +689,8 @@ void wait_tell_outage(inquiry *q, const trace_outage *o, trace_trail *trail)
     find_trail(&s, load, trail);
     if (o->gap->is_served)
         say_repair(&s);
-    wait_say_silence_after_heal(q, WAIT_DETAIL, o->began->seq);
+    if (!cut || !is_served_despite_stall(&s, load))
+        wait_say_silence_after_heal(q, WAIT_DETAIL, o->began->seq);
     say_elections(&s);
     if (o->gap->ended_by && trace_verb(o->last) == SIM_VERB_LOAD)
         SAY(&s, "%s ended the measurement of this outage", wait_command_words(q, o->last));

@@ -291,7 +291,7 @@ static clause undelivered(inquiry *q, const trace_call *call, fate f)
         rest = wait_loss(q, m->head.from, m->head.to, leg->end);
     else if (f == HELD && leg->end->as->message.due)
         rest = wait_format(q, " is delayed until %s (%s)",
-                           wait_time(q, leg->end->as->message.due), wait_place(q, leg->end));
+                           wait_instant(q, leg->end->as->message.due), wait_place(q, leg->end));
     else if (f == HELD)
         rest = wait_format(q, " is held (%s)", wait_place(q, holder ? holder : leg->end));
     else if (stall)

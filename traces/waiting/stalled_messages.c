@@ -15,11 +15,54 @@ static const char *fault_words(inquiry *q, const trace_stall *stall, uint64_t se
                        f->node == stall->from ? "" : " on the way back", wait_place(q, f->set));
 }
 
+static bool is_on_link(const trace_event *e, const sim_message *link)
+{
+    const sim_message *head = &trace_envelope_of(e)->head;
+    return head->from == link->from && head->to == link->to;
+}
+
+/* "behind #5, which is delayed until 1s (line 7)", or NULL.  A trace does not say which calls
+ * share a connection.  So if others have overtaken the delayed message, it is blamed only for
+ * a message that is overdue, even with a handshake. */
+static const char *behind_delay(inquiry *q, const trace_event *send, uint64_t seq)
+{
+    const sim_message *link = &trace_envelope_of(send)->head;
+    const sim_options *options = trace_model_options(q->model, link->from);
+    if (options->network != SIM_NETWORK_TCP)
+        return NULL;
+    const uint64_t now_us = seq == q->seq ? q->now_us : q->t->events[seq - 1].at_us;
+    uint32_t n;
+    trace_model_seek(q->past, seq);
+    const trace_in_flight *f = trace_model_queue(q->past, &n);
+    while (n && !(f->due_us > now_us && is_on_link(f->send, link))) {
+        f++;
+        n--;
+    }
+    if (!n || f->send >= send)
+        return NULL;
+    const trace_event *delay = f->send;
+    bool is_overtaken = false;
+    bool is_overdue = now_us - send->at_us > 3 * options->latency.high &&
+                      !trace_model_fault(q->past, TRACE_FAULT_OWN_LATENCY, link->from, link->to);
+    for (const trace_event *e = f->send; e < q->t->events + seq; e++) {
+        is_overtaken |=
+            e->kind == SIM_EVENT_DELIVER && e->as->message.id > f->id && is_on_link(e, link);
+        is_overdue |= e > send && trace_verb(e) == SIM_VERB_SETTLE;
+        if (e->kind == SIM_EVENT_HOLD && e->as->message.id == f->id &&
+            e->as->message.due == f->due_us && delay == f->send)
+            delay = e;
+    }
+    if (is_overtaken && !is_overdue)
+        return NULL;
+    return wait_format(q, "behind #%" PRIu64 ", which is delayed until %s (%s)", f->id,
+                       wait_instant(q, f->due_us), wait_place(q, delay));
+}
+
 const char *wait_stall(inquiry *q, const trace_event *send, uint64_t seq)
 {
     const trace_stall *stall = trace_stall_of(trace_model_stalls(q->model), send, seq);
     if (!stall)
-        return NULL;
+        return behind_delay(q, send, seq);
     wait_cite(q, stall->began);
     return wait_format(q, "in a stalled TCP connection%s", fault_words(q, stall, seq));
 }
