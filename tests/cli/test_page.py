@@ -817,6 +817,12 @@ def labels(b, selector):
     return b.value(f"[...document.querySelectorAll('#ring {selector}')].map(x => x.ariaLabel)")
 
 
+@pytest.mark.slow
+def test_the_ring_shows_that_a_message_stalls_at_a_cut(t):
+    b = ring(t, "cluster 3\noption network tcp\nisolate n3\ntimeout n1\n")
+    assert labels(b, ".message") == ["#1 RequestVote n1 -> n2", "#2 RequestVote n1 -> n3 stalled"]
+
+
 def downloaded(t, b, label, ending):
     folder = tempfile.mkdtemp(dir=t.folder)
     b.call("Page.setDownloadBehavior", behavior="allow", downloadPath=folder)

@@ -101,19 +101,21 @@ let lastPlaces = new Map();
 
 /**
  * Messages keep to the right and queue behind older ones. The link's menu lists those that do not fit.
- * @param {Element} svg @param {Server[]} servers @param {Point[]} centers @param {Message[]} messages
+ * @param {Element} svg @param {Server[]} servers @param {Point[]} centers @param {Traffic} traffic
  * @param {number} at
  */
-function drawMessages(svg, servers, centers, messages, at) {
+function drawMessages(svg, servers, centers, traffic, at) {
+    const isCut = traffic.cutsAt(at);
     const margin = SERVER_RADIUS + MESSAGE_RADIUS;
     const duration = matchMedia('(prefers-reduced-motion: reduce)').matches ? 0 : 200;
     /** @type {Map<number, Point>} */
     const places = new Map();
-    for (const message of messages) {
+    for (const message of traffic.messagesAt(at)) {
         const { id, from, to, type, sent, end } = message;
         const [a, b] = [centers[from], centers[to]];
         const progress = end === Infinity ? 0.7 : ((at - sent + 1) / (end - sent + 1)) * (message.lost ? 0.5 : 1);
-        const wanted = margin + progress * (distance(a, b) - 2 * margin);
+        const stalls = isCut(from, to) && !message.lost; // only over TCP
+        const wanted = margin + (stalls ? 0 : progress) * (distance(a, b) - 2 * margin);
         const taken = [...places.values()];
         const place = [0, -12, -24, -36, -48, -72, -96, 12, 24, 48]
             .map(shift => wanted + shift)
@@ -122,7 +124,7 @@ function drawMessages(svg, servers, centers, messages, at) {
             .find(point => taken.every(other => distance(point, other) > 2 * MESSAGE_RADIUS));
         if (!place) continue;
         places.set(id, place);
-        const state = message.lost && at === end ? 'lost' : isHeld(message, at) ? 'held' : '';
+        const state = message.lost && at === end ? 'lost' : isHeld(message, at) ? 'held' : stalls ? 'stalled' : '';
         const letter = /Vote/.test(type) ? 'V' : /Snap/.test(type) ? 'S' : /App/.test(type) ? 'A' : type[0];
         const label = `#${id} ${type} ${servers[from].name} -> ${servers[to].name} ${state}`.trim();
         const css = `message ${letter === 'V' ? 'vote' : ''} ${message.reply ? 'reply' : ''} ${state}`;
@@ -154,7 +156,7 @@ export function drawRing(svg, servers, traffic, at) {
     svg.replaceChildren();
     servers.forEach((server, i) => drawServer(svg, server, i, centers[i]));
     drawLinks(svg, servers, centers, traffic.cutsAt(at));
-    drawMessages(svg, servers, centers, traffic.messagesAt(at), at);
+    drawMessages(svg, servers, centers, traffic, at);
     if (focused) focusPart(svg, focused);
 }
 
