@@ -352,8 +352,8 @@ const scenario_command_info lang_link_commands[] = {
      .forms = "partition NODES | NODES [| NODES]…",
      .summary = "Cuts every link between the groups.",
      .text = "Nodes that the line does not name form one more group. Messages in flight on a "
-             "cut link are lost, and so are those sent on it until `heal`. `others` selects "
-             "the nodes that the line does not name.",
+             "cut link are lost, and so are those sent on it until `heal`. With `option network "
+             "tcp`, they wait instead. `others` selects the nodes that the line does not name.",
      .example = "cluster 5\n"
                 "preset elected n1\n"
                 "partition n1 n2 | others\n"
@@ -393,8 +393,9 @@ const scenario_command_info lang_link_commands[] = {
     {.name = "cut",
      .forms = "cut A -> B\ncut A <-> B",
      .summary = "Cuts a link, one way or both.",
-     .text = "Messages in flight on it are lost, and so are those sent on it later. Each side "
-             "may be several nodes: `cut n1 -> n2 n3`.",
+     .text = "Messages in flight on it are lost, and so are those sent on it later. With "
+             "`option network tcp`, they wait instead. Each side may be several nodes: "
+             "`cut n1 -> n2 n3`.",
      .example = "cluster 3\n"
                 "cut n1 -> n2\n"
                 "timeout n1\n"
