@@ -152,7 +152,8 @@ static const char *evidence_change(const refusal *r)
     const inquiry *then = r->then;
     const trace_event *open = open_change(r);
     if (open)
-        return wait_format(r->q, "the change of %s was still open then", wait_place(r->q, open));
+        return wait_format(r->q, "the change of %s was still open then",
+                           wait_place(r->q, open));
     if (then->servers[r->id].members.outgoing)
         return wait_format(r->q, "%s still had a joint configuration then", r->node->name);
     return has_unapplied_change(r)

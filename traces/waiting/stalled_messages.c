@@ -42,8 +42,9 @@ static const char *behind_delay(inquiry *q, const trace_event *send, uint64_t se
         return NULL;
     const trace_event *delay = f->send;
     bool is_overtaken = false;
-    bool is_overdue = now_us - send->at_us > 3 * options->latency.high &&
-                      !trace_model_fault(q->past, TRACE_FAULT_OWN_LATENCY, link->from, link->to);
+    bool is_overdue =
+        now_us - send->at_us > 3 * options->latency.high &&
+        !trace_model_fault(q->past, TRACE_FAULT_OWN_LATENCY, link->from, link->to);
     for (const trace_event *e = f->send; e < q->t->events + seq; e++) {
         is_overtaken |=
             e->kind == SIM_EVENT_DELIVER && e->as->message.id > f->id && is_on_link(e, link);
