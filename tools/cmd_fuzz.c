@@ -7,7 +7,7 @@
 
 #include <string.h>
 
-enum { FOR, SEEDS, SHARD, JOBS, FOUND, KNOWN, MERGE, JSON, JUNIT, BUG, AGAINST, ENGINE };
+enum { FOR, SEEDS, SHARD, JOBS, FOUND, KNOWN, MERGE, JSON, JUNIT, BUG, AGAINST, ALLOW, ENGINE };
 
 static const cmd_option options[] = {
     [FOR] = {"for", 0, "DURATION", "search this long (default without --seeds: 10s)"},
@@ -20,8 +20,9 @@ static const cmd_option options[] = {
     [JSON] = {"json", 0, NULL, "print a line of JSON for each finding, then a summary line"},
     [JUNIT] = {"junit", 0, "FILE", "write the findings as JUnit XML"},
     [BUG] = {"bug", 0, "NAME", "plant this bug; may be given several times"},
-    [AGAINST] = {"against", 0, "WHAT",
-                 "search for differences from this build of the engine, instead of failures"},
+    [AGAINST] = {"against", 0, "WHAT", "compare the engine with this older build of it"},
+    [ALLOW] = {"allow-differences", 0, NULL,
+               "with --against: fail only for 'introduced' and 'worse'"},
     OUTSIDE_OPTIONS(ENGINE),
     {0},
 };
@@ -41,6 +42,10 @@ static int read_options(campaign *c, const cmd_args *args)
     if (args->value[MERGE] && (duration || seeds || shard || !args->rest_n))
         return cmd_mistake("for example: wavetank fuzz --merge shards/* --found found",
                            "fuzz: --merge takes folders, and no --for, --seeds or --shard");
+    if (args->value[ALLOW] && !args->value[AGAINST] && !args->value[MERGE])
+        return cmd_mistake("for example: wavetank fuzz --engine ./new.so --against ./old.so "
+                           "--allow-differences",
+                           "fuzz: --allow-differences needs --against or --merge");
     if (!duration && !seeds)
         duration = "10s";
     if (duration && (!sim_parse_us(duration, strlen(duration), &c->duration) || !c->duration))
@@ -101,6 +106,7 @@ static int action(const cmd_args *args)
         .space.drills = args->value[AGAINST] ? DRILLS_TO_COMPARE : DRILLS_WITH_RULES,
         .searches = true,
         .json = args->value[JSON] != NULL,
+        .allows_differences = args->value[ALLOW] != NULL,
         .sharded = args->value[SHARD] != NULL,
         .first_seed = 1,
         .last_seed = UINT64_MAX,
@@ -139,13 +145,12 @@ const cmd cmd_fuzz = {
         "A finding is a violated invariant, a crash or hang of the engine, or no progress "
         "after all faults are healed. Findings are grouped by cause. Each is shrunk and "
         "written below --found as a scenario that fails until the bug is fixed.\n\n"
-        "With --against, each run is also played on the old build, and no thread is stopped or "
-        "shuffled. "
-        "A finding is then a difference in what the nodes send, store or answer, which need "
-        "not be a bug. It is shown as the first differing step in both builds. Before these, "
-        "the lines 'worse' and 'better' say how the builds serve a steady client under faults. "
-        "Only 'worse' is a finding. --bug plants "
-        "in the new build only. See docs/two_builds.md.\n\n"
+        "With --against, each run is judged on both builds, and no thread is stopped or "
+        "shuffled. Each cause of a failure is 'introduced', 'fixed', 'in both' or 'undecided'. "
+        "The lines 'worse' and 'better' say how the builds serve a steady client under faults. "
+        "Then come the differences in what the nodes send, store or answer, which need not be "
+        "bugs, but are findings unless you give --allow-differences. The last line is the "
+        "verdict. --bug plants in the new build only. See docs/two_builds.md.\n\n"
         "The files of --known are run first, for at most half of --for. Any other is run "
         "when a finding appears that it may hide. At least one run is finished, however "
         "long that takes. Shrinking a run takes at most a minute.\n\n"
@@ -159,13 +164,14 @@ const cmd cmd_fuzz = {
         "The exit code is 1 for a new finding, or for a capability that only the old build "
         "has. It is 2 if there were runs and none was judged or failed. SIGINT and SIGTERM "
         "keep all findings and exit with 130.",
-    .examples = "wavetank fuzz --bug vote_not_durable --seeds 1..500\tfind a planted bug\n"
-                "wavetank fuzz --engine ./mine.so --for 10min\tsearch your own Raft\n"
-                "wavetank fuzz --bug vote_twice --against native --seeds 1..100\tshow what a "
-                "change alters\n"
-                "wavetank fuzz --seeds 1..1000 --shard 3/8 --found shards/3\trun one of eight "
-                "parts\n"
-                "wavetank fuzz --merge shards --found found\tcombine the parts\n",
+    .examples =
+        "wavetank fuzz --bug vote_not_durable --seeds 1..500\tfind a planted bug\n"
+        "wavetank fuzz --engine ./mine.so --for 10min\tsearch your own Raft\n"
+        "wavetank fuzz --bug vote_twice --against native --allow-differences --seeds 1..100"
+        "\tjudge a change\n"
+        "wavetank fuzz --seeds 1..1000 --shard 3/8 --found shards/3\trun one of eight "
+        "parts\n"
+        "wavetank fuzz --merge shards --found found\tcombine the parts\n",
     .options = options,
     .action = action,
 };

@@ -87,6 +87,14 @@ not_judged_set not_judged_until_success(const sim_engine *engine)
     return engine->can & SIM_CAN_ANSWERS ? part_of(SIM_CAN_ANSWERS) : 0;
 }
 
+not_judged_set not_judged_races(void)
+{
+    uint32_t i = 0;
+    while (parts[i].need != SIM_NEEDS_PREEMPT)
+        i++;
+    return 1U << i;
+}
+
 bool not_judged_has_apply_path(not_judged_set set)
 {
     return set & part_of(SIM_CAN_APPLIED);
@@ -114,11 +122,16 @@ static bool put_list(not_judged_set set, bool of_limits, const char *opening, si
     return out->len > start;
 }
 
+bool not_judged_put_parts(not_judged_set set, sim_text *out)
+{
+    return put_list(set, false, " ", out);
+}
+
 void not_judged_put(not_judged_set set, sim_text *out)
 {
     assert(set >> PARTS == 0);
     sim_text_put(out, "not judged:");
-    const bool can_add = put_list(set, false, " ", out);
+    const bool can_add = not_judged_put_parts(set, out);
     sim_text_put(out, can_add ? ". docs/not_judged.md says how to add each."
                               : " nothing that an engine can add. See docs/not_judged.md.");
     if (put_list(set, true, " On own files, ", out))

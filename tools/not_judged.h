@@ -18,9 +18,12 @@ not_judged_set not_judged_of(const sim_engine *engine);
 not_judged_set not_judged_until_success(const sim_engine *engine);
 /* What is not judged either if a run was not applicable for this reason, which may be "". */
 not_judged_set not_judged_because(const char *unsupported);
+not_judged_set not_judged_races(void);
 bool not_judged_has_apply_path(not_judged_set set);
 /* Appends the paragraph, without a newline. */
 void not_judged_put(not_judged_set set, sim_text *out);
+/* Appends only " answers, timers, races", and returns whether there is any such part. */
+bool not_judged_put_parts(not_judged_set set, sim_text *out);
 /* A new JSON array of the names. */
 struct json_t *not_judged_as_json(not_judged_set set);
 /* The other way round.  A name of a later release is left out. */

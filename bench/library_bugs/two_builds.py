@@ -117,6 +117,7 @@ def main() -> bool:
         else:
             new = build_neutral(library, NEUTRAL[name][1])
             *findings, summary = compare(options.program, new, old, range(1, runs + 1), folder)
+            findings += summary["fixed"] + summary["undecided"]
             quiet.append(not findings and not summary["not_compared"])
             print(
                 f"{name:38}{len(findings)} differences in {summary['runs']} runs, "

@@ -113,6 +113,14 @@ def test_to_judge_no_run_is_no_success(t: Case, builds: Path) -> None:
 
 
 @pytest.mark.slow
+def test_a_build_that_refuses_every_run_passes_no_gate(t: Case, builds: Path) -> None:
+    new, old = (broken_engine.with_flaw(builds, "plugin", f) for f in ("unsupported", "correct"))
+    search = "fuzz", "--engine", new, "--against", old, "--seeds", "2..2"
+    assert counts(t, 1, *search)["not_judged"] == {"unsupported": 1}
+    t.wavetank(*search, "--allow-differences").expect(2, out="verdict: unknown")
+
+
+@pytest.mark.slow
 def test_answers_are_judged_only_after_a_success(t: Case, builds: Path) -> None:
     idle = t.scenario("idle.scenario", "cluster 3\nelect n1\n")
     for flaw, is_named in ("gives_up", True), ("correct", False):

@@ -122,7 +122,8 @@ def verdict_of_counts(row: Row, result: Result, counts: dict, runs: int) -> str:
     not_judged = sum(outcomes["not_judged"].values())
     check(outcomes["judged"] + outcomes["failed"] + not_judged == counts["runs"], result.story())
     check(counts["runs"] == runs, result.story())
-    check(result.code != 1 or outcomes["failed"], result.story())  # and not only a file of --known
+    has_runs = outcomes["failed"] or counts.get("differing_runs")
+    check(result.code != 1 or has_runs, result.story())  # and not only a file of --known
     return verdict(row, result, not_judged > 0)
 
 

@@ -79,7 +79,7 @@ def test_a_comparison_never_shuffles(t: Case) -> None:
     start = t.scenario("start.scenario", 'cluster 3\noption modes "shuffle other"\nelect n1\n')
     t.wavetank(*compare(new, old), start).expect(0)
     other = adapter(t, "other", modes, (BOOT, in_mode.format(2)))
-    t.wavetank(*compare(other, old, 1), start).expect(1, out="found  difference")
+    t.wavetank(*compare(other, old, 1), start).expect(1, out="introduced  crash")
 
 
 def test_a_lost_capability_fails_in_every_output(t: Case) -> None:

@@ -29,6 +29,10 @@ def compare(t: Case, new: str, old: str, seeds: int, code: int = 1) -> tuple[lis
     return fuzz(t, "--engine", new, "--against", old, f"--seeds=1..{seeds}", code=code)
 
 
+def differences(findings: list[Json]) -> list[Json]:
+    return [finding for finding in findings if finding["title"] == "difference"]
+
+
 def test_a_build_does_not_differ_from_itself(t: Case) -> None:
     findings, summary = fuzz(t, "--against", "native", "--seeds=1..20", code=0)
     assert not findings and (summary["runs"], summary["not_compared"]) == (20, 0)
@@ -38,14 +42,12 @@ def test_a_build_does_not_differ_from_itself(t: Case) -> None:
 @pytest.mark.usefixtures("planted_bugs")
 def test_a_difference_is_shrunk_and_shown_in_both_builds(t: Case) -> None:
     done = t.wavetank("fuzz", *SECOND_VOTE, SEEDS, "--junit=results.xml")
-    done.expect(1, out=["found  difference: when n", "1 new difference"], not_out="to reproduce")
-    assert re.search(r"new build: .*\n.* deliver .*\n +> .* votes for", done.out), done.out
-    assert re.search(r"old build: .*\n.* deliver .*\n +> .* not granted", done.out), done.out
-    failure = ElementTree.parse(t.path("results.xml")).find(".//failure")
-    assert failure is not None and failure.get("type") == "difference"
-    assert "old build: " in (failure.text or "")
+    done.expect(1, out="1 new difference", not_out="to reproduce")
+    shown = ElementTree.parse(t.path("results.xml")).findtext(".//failure[@type='difference']", "")
+    assert re.search(r"new build: .*\n.* deliver .*\n# +> .* votes for", shown), shown
+    assert re.search(r"old build: .*\n.* deliver .*\n# +> .* not granted", shown), shown
 
-    (finding,), _ = fuzz(t, *SECOND_VOTE, SEEDS)
+    (finding,) = differences(fuzz(t, *SECOND_VOTE, SEEDS)[0])
     assert finding["cause"] == VOTES and finding["shrunk"] and finding["commands"] <= 3
     assert 'section "Difference: ' in t.read(finding["file"])
     for build in finding["new"], finding["old"]:
@@ -57,7 +59,7 @@ def test_a_difference_is_shrunk_and_shown_in_both_builds(t: Case) -> None:
 @pytest.mark.usefixtures("planted_bugs")
 def test_a_known_difference_hides_no_other(t: Case) -> None:
     fuzz(t, *SECOND_VOTE, SEEDS, "--found=accepted")
-    (finding,), _ = fuzz(t, *SECOND_VOTE, SEEDS, "--known=accepted", code=0)
+    (finding,) = differences(fuzz(t, *SECOND_VOTE, SEEDS, "--known=accepted", code=0)[0])
     assert finding["known"] and finding["file"].startswith("accepted/")
     other = ("--bug", "commit_regresses", "--against", "native")
     assert not fuzz(t, *other, "--seeds=1..10", "--known=accepted")[0][0]["known"]
@@ -108,7 +110,8 @@ def test_logs_versions_encodings_and_the_place_of_a_crash_are_ignored(t: Case) -
 )
 def test_a_harmless_or_fatal_edit_is_a_short_difference(t: Case, edit: str, words: str) -> None:
     findings, _ = compare(t, engine(edit), engine(), 12)
-    assert {finding["title"] for finding in findings} == {"difference"}
+    others = [finding["class"] for finding in findings if finding["title"] != "difference"]
+    assert others == ["introduced"] * (edit == "crashes")
     assert any(words in f["message"] and f["commands"] <= 10 for f in findings), findings
 
 
@@ -132,7 +135,7 @@ def test_no_thread_is_stopped(t: Case) -> None:
 @pytest.mark.slow
 @pytest.mark.long
 def test_a_crash_is_named_although_the_state_differs_first(t: Case) -> None:
-    findings, _ = compare(t, engine("crashes_at_new_leader"), engine(), 3)
+    findings = differences(compare(t, engine("crashes_at_new_leader"), engine(), 3)[0])
     assert findings and all("fails in the new build" in f["message"] for f in findings), findings
 
 

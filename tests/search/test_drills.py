@@ -74,7 +74,7 @@ def test_shrink_says_why_a_finding_of_two_builds_passes(t, cause):
 
 @pytest.mark.slow
 def test_a_line_comes_first_and_its_commands_give_its_figures(t):
-    shown = t.wavetank("fuzz", *TRANSFER, "--junit=j.xml").expect(1, out="0 judged to the end, 1 f")
+    shown = t.wavetank("fuzz", *TRANSFER, "--junit=j.xml").expect(1, out="1 judged to the end, 0 f")
     assert "new: native with transfer_takes_writes; old: native\n" in shown.out
     assert shown.out.startswith("worse  ") and "\nfound  difference" in shown.out
     line = next(line for line in LINE.findall(shown.out) if line[1] == "elections")
@@ -147,13 +147,41 @@ def test_a_build_that_serves_less_is_not_better_for_its_fewer_messages(t):
     assert seed not in [line["first_seed"] for line in summary["better"]]
 
 
+def backing_off(t, name, first, last):
+    """Of the heartbeats since a follower's latest reply, a leader leaves out this range."""
+    count = "r->match[RAFT_SERVERS_MAX - {}]".format  # no drill has that many nodes
+    silent = count("r->servers[i]")
+    tick = "for (int i = 1; i <= 5; i++) s->raft->match[RAFT_SERVERS_MAX - i]++;\n"
+    skip = f"if ({silent} < {first} || {silent} > {last})"
+    engine = plugin(
+        t,
+        name,
+        skip=("replicate(r, r->servers[i]);", skip),
+        reset=("    if (m->yes && m->index > r->match", f"{count('m->from')} = 0;"),
+    )
+    path, anchor = f"{name}/{name}.c", "    if (which == SIM_TIMER_ELECTION)"
+    t.write(path, t.read(path).replace(anchor, tick + anchor))
+    subprocess.run(["make", "-sB"], cwd=t.path(name), check=True, capture_output=True)
+    return engine
+
+
+@pytest.mark.slow
+@pytest.mark.long
+def test_a_change_that_another_length_of_the_fault_reverses_gives_no_line(t):
+    """A fault of 700 ms ends in the new build's gap, and one of 570 ms in the old build's."""
+    new = f"--engine={backing_off(t, 'new', 14, 15)}"
+    search = ("--seeds=161..161", new, "--against")
+    assert "worse: outage" in worse(fuzz(t, *search, plugin(t, "steady"))[0])
+    assert not worse(fuzz(t, *search, backing_off(t, "old", 11, 13))[0])
+
+
 @pytest.mark.slow
 @pytest.mark.long
 def test_other_random_numbers_are_neither_worse_nor_better(t):
     new = with_timer(t, "twice", f"{ELECTION_TIMER} s->config.election_max);")
     builds = ("--engine", new, "--against", plugin(t, "once"))
     findings, summary = fuzz(t, "--seeds=1..700", "--shard=7/7", *builds)
-    assert summary["outcomes"]["failed"] > 90 and not worse(findings) and not summary["better"]
+    assert summary["differing_runs"] > 90 and not worse(findings) and not summary["better"]
 
 
 @pytest.mark.slow
@@ -189,8 +217,8 @@ def test_a_library_with_timeouts_of_a_second_fails_over_in_some_drills(t):
 @pytest.mark.slow
 @pytest.mark.long
 def test_a_search_that_ends_within_a_proof_names_the_seed(t):
-    """The new build interrupts the search in its 20th run, when a change looks promising."""
-    stop = "static int runs; if (config->id == 1 && ++runs == 20) kill(getppid(), SIGINT), pause();"
+    """The new build interrupts the search in its 24th run, when a change looks promising."""
+    stop = "static int runs; if (config->id == 1 && ++runs == 24) kill(getppid(), SIGINT), pause();"
     new = slow_plugin_with(t, stop)
     search = ("--engine-timeout=1", "--seeds=7..7", f"--engine={new}", "--against")
     findings, summary = fuzz(t, *search, plugin(t, "quick"), code=130)
@@ -200,7 +228,7 @@ def test_a_search_that_ends_within_a_proof_names_the_seed(t):
 @pytest.mark.slow
 @pytest.mark.long
 def test_a_process_that_ends_within_a_proof_leaves_one_run_and_no_line(t):
-    stop = "static int runs; if (config->id == 1 && ++runs == 20) _Exit(3);"
+    stop = "static int runs; if (config->id == 1 && ++runs == 24) _Exit(3);"
     new = slow_plugin_with(t, stop)
     findings, summary = fuzz(t, "--seeds=7..7", f"--engine={new}", "--against", plugin(t, "quick"))
     assert [(f["title"], f["runs"]) for f in findings] == [("difference", 1)]

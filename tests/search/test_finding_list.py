@@ -115,4 +115,4 @@ def test_a_comparison_names_its_builds_once(t):
     bugs = ("--bug=vote_twice", "--bug=commit_regresses")
     search = ("fuzz", *bugs, "--against=native", "--seeds=1..40", "-j1")
     out = t.wavetank(*search).expect(1).out
-    assert out.count("found  difference") > 1 and out.count("; old: native") == 1, out
+    assert out.count("introduced  ") > 1 and out.count("; old: native") == 1, out

@@ -18,7 +18,7 @@ static scenario_overrides planted[BUILDS];
 
 /* ---- the pair ---------------------------------------------------------------------------- */
 
-static void use(build_side side)
+void builds_use(build_side side)
 {
     outside_switch(engines[side]);
 }
@@ -44,7 +44,7 @@ int builds_compare_with(const char *command, const char *const *bugs)
     outside_switch(&sim_engine_native);
     const int code = outside_use_option("fuzz", "against", command);
     engines[BUILD_OLD] = code == CMD_OK ? sim_engine_used() : NULL;
-    use(BUILD_NEW);
+    builds_use(BUILD_NEW);
     if (is_plugin(engines[BUILD_NEW]) && is_plugin(engines[BUILD_OLD]) &&
         !os_libraries_are_separate())
         cmd_message("fuzz: --against: the plug-ins cannot be loaded apart here, so a shared "
@@ -61,6 +61,11 @@ const sim_engine *builds_engine(build_side side)
 {
     assert(builds_are_compared() && side < BUILDS);
     return engines[side];
+}
+
+const char *const *builds_bugs(build_side side)
+{
+    return planted[side].bugs;
 }
 
 void builds_name(search_verdict *v)
@@ -138,6 +143,7 @@ static void play_on(sim *cluster, const scenario *s, limit *l, build_run *out)
     scenario_run_with(s, cluster, &(scenario_overrides){.keep_going = true}, &l->is_reached,
                       &outcome);
     out->is_cut = outcome.result == SCENARIO_STOPPED || outcome.not_applicable;
+    out->has_passed = run_ending_of(&outcome) == RUN_END_PASSED;
     out->digest = sim_digest(cluster);
     if (sim_failure(cluster) && !outcome.not_applicable) {
         out->hung = has_hung(cluster);
@@ -178,14 +184,14 @@ void builds_play(build_side side, const build_trial *trial, build_run *out)
 {
     assert(builds_are_compared());
     *out = (build_run){0};
-    use(side);
+    builds_use(side);
     scenario_diagnostics mistakes = {0};
     scenario *s = scenario_parse("", trial->text, strlen(trial->text), NULL, NULL, &mistakes);
     if (!mistakes.errors)
         record(side, s, trial, out);
     scenario_diagnostics_free(&mistakes);
     scenario_free(s);
-    use(BUILD_NEW);
+    builds_use(BUILD_NEW);
 }
 
 static void count_requests(const sim *cluster, build_measures *out)
@@ -224,7 +230,7 @@ void builds_measure(build_side side, const build_trial *trial, uint64_t seed,
     static const char *const limits[] = {"advance_limit=200000"};
     *out = (build_measures){0};
     pool_take_output(NULL); /* an interrupted worker ends here */
-    use(side);
+    builds_use(side);
     scenario_overrides overrides = planted[side];
     overrides.seed = &seed;
     overrides.options = limits;
@@ -239,5 +245,5 @@ void builds_measure(build_side side, const build_trial *trial, uint64_t seed,
     }
     scenario_diagnostics_free(&mistakes);
     scenario_free(s);
-    use(BUILD_NEW);
+    builds_use(BUILD_NEW);
 }

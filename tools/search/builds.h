@@ -13,6 +13,11 @@
 typedef enum build_side { BUILD_NEW, BUILD_OLD, BUILDS } build_side;
 extern const char *const build_names[BUILDS]; /* "new", "old" */
 
+static inline build_side builds_other(build_side side)
+{
+    return side == BUILD_NEW ? BUILD_OLD : BUILD_NEW;
+}
+
 /* Call this before the new build is loaded, so that the two will share no library. */
 void builds_prepare(void);
 /* Loads or starts the old build.  `bugs` are planted in the new one only, and are not copied.
@@ -21,6 +26,10 @@ int builds_compare_with(const char *command, const char *const *bugs);
 /* Whether that has succeeded.  All functions below need it. */
 bool builds_are_compared(void);
 const sim_engine *builds_engine(build_side side);
+/* The bugs that are planted in it, as in search_trial. */
+const char *const *builds_bugs(build_side side);
+/* Makes it the engine of sim_engine_used().  The caller returns to the new build afterwards. */
+void builds_use(build_side side);
 /* Adds what only the old build can do, in words that complete "it can".  The new build decides
  * what a random run does, so no run would show such a loss. */
 void builds_list_lost(files_list *out);
@@ -33,7 +42,7 @@ typedef struct build_run {
     /* It was stopped, or has reached something that the build cannot do.  So the lack of a
      * further event says nothing about the build. */
     bool is_cut;
-    bool hung;
+    bool hung, has_passed;
     uint64_t digest;
     uint64_t failure; /* the event at which the engine has crashed or hung, or 0 */
 } build_run;

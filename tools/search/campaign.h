@@ -20,7 +20,8 @@ enum { CAMPAIGN_SHARDS_MAX = 100000 };
 
 typedef struct campaign_totals {
     uint64_t runs, commands, events;
-    /* A worker leaves TALLY_FAILED at 0, because the findings count their runs. */
+    /* With one build, a worker leaves TALLY_FAILED at 0, because the findings count their runs.
+     * In a comparison, a run can have several findings, and fails if the new build does. */
     tally ends;
     uint32_t reached;            /* situations */
     uint64_t recognition_events; /* spent on known causes, besides the runs themselves */
@@ -41,6 +42,7 @@ typedef struct campaign {
     const char *folder;
     bool searches; /* false: it only shrinks the given examples */
     bool json;
+    bool allows_differences;
     bool sharded; /* it keeps a record for --merge */
     uint64_t first_seed, last_seed, shard, shards, jobs;
     sim_us duration;     /* 0: no limit */
@@ -77,11 +79,14 @@ static inline bool campaign_compares(const campaign *c)
 }
 
 bool campaign_is_difference(const campaign *c, const finding *f);
+/* Whether it is a failure of one of two builds. */
+bool campaign_is_compared_failure(const campaign *c, const finding *f);
 
 /* What the engine leaves out, or its runs have not shown. */
 static inline not_judged_set campaign_not_judged(const campaign *c)
 {
     return c->not_judged | not_judged_because(c->totals.unsupported) |
+           (campaign_compares(c) ? not_judged_races() : 0) |
            (c->totals.has_confirmed ? 0 : c->until_success);
 }
 
@@ -112,7 +117,7 @@ int campaign_run_known_for(campaign *c, const search_verdict *failure);
 /* ---- campaign.c -------------------------------------------------------------------------- */
 
 /* Returns the finding of this failure's cause.  It is added if necessary, perhaps as known. */
-finding *campaign_add_finding(campaign *c, const search_verdict *failure);
+finding *campaign_add_finding(campaign *c, const search_verdict *failure, build_side side);
 /* Adds the failures of the files of --known that record other causes. */
 int campaign_add_surprises(campaign *c);
 /* Searches and shrinks until the seeds or the time run out, or until an interrupt. */
@@ -133,6 +138,19 @@ int campaign_write_record(const campaign *c);
 /* Adds up the records below these folders. */
 int campaign_merge(campaign *c, char **folders, int n);
 
+/* ---- comparison_verdict.c: after cause_class_conclude() ---------------------------------- */
+
+/* Whether this finding makes the search fail.  With one build, each new one does. */
+bool campaign_fails_for(const campaign *c, const finding *f);
+/* Appends "in 4 of 51 runs, and in none on the old build". */
+void campaign_put_cause_counts(const campaign *c, const finding *f, sim_text *out);
+/* Appends what is known of the cause on the other build. */
+void campaign_put_cross_check(const finding *f, sim_text *out);
+/* "passed", "failed" or "unknown", for an exit code. */
+const char *campaign_verdict_word(int code);
+/* Appends the last line of a comparison, without a newline. */
+void campaign_put_verdict(const campaign *c, int code, sim_text *out);
+
 /* ---- campaign_report.c ------------------------------------------------------------------- */
 
 /* Writes the scenario file of a finding, unless it is known.  It may change f->path. */
@@ -141,8 +159,8 @@ int campaign_write_finding(const campaign *c, finding *f);
 void campaign_describe_progress(const campaign *c, bool searching, const finding *shrunk,
                                 sim_text *line);
 /* Writes the scenario files and prints the result.  `junit` is a path or NULL.  Returns
- * CMD_FAILED if there is a new finding or a lost capability, and CMD_USAGE if there were runs
- * and none was judged. */
+ * CMD_FAILED if a finding or a lost capability fails the search, and CMD_USAGE if there were
+ * runs and none was judged. */
 int campaign_report(campaign *c, const char *junit);
 
 #endif

@@ -5,6 +5,7 @@
 #include "tools/io/junit.h"
 #include "tools/search/builds.h"
 #include "tools/search/campaign.h"
+#include "tools/search/cause_class.h"
 #include "tools/search/finding_order.h"
 #include "tools/search/library_line.h"
 
@@ -17,25 +18,41 @@ static const char unverified[] =
     "The reason could not be verified: no change is known that makes the line hold.\n"
     "Shrinking has kept only the reasons of \"Why it waits\".";
 
+enum { DIFFERENCES_IN_FULL = 3 };
+
+/* Whether it does not speak against the new build.  JSON has these in its summary, because
+ * programs take every other line for a finding. */
+static bool is_remark(const campaign *c, const finding *f)
+{
+    return (f->class == CLASS_BETTER || f->class == CLASS_FIXED || f->class == CLASS_IN_BOTH ||
+            f->class == CLASS_UNDECIDED) &&
+           !finding_is_listed_as_known(f) && !campaign_fails_for(c, f);
+}
+
 static size_t count_findings(const campaign *c, bool known)
 {
     size_t n = 0;
     for (size_t i = 0; i < c->findings.n; i++)
-        n += c->findings.at[i].known == known && !finding_is_better(&c->findings.at[i]);
+        n += c->findings.at[i].known == known && !is_remark(c, &c->findings.at[i]);
     return n;
-}
-
-/* Whether it is about one build, as every finding of a search without --against is. */
-static bool is_failure(const campaign *c, const finding *f)
-{
-    return !finding_is_measured(f) && !campaign_is_difference(c, f);
 }
 
 static uint64_t known_runs(const campaign *c)
 {
     uint64_t runs = 0;
+    for (size_t i = 0; i < c->findings.n; i++) {
+        const finding *f = &c->findings.at[i];
+        if (f->known)
+            runs += finding_is_compared_cause(f) ? f->lone_runs : f->runs;
+    }
+    return runs;
+}
+
+static uint64_t differing_runs(const campaign *c)
+{
+    uint64_t runs = 0;
     for (size_t i = 0; i < c->findings.n; i++)
-        runs += c->findings.at[i].known ? c->findings.at[i].runs : 0;
+        runs += campaign_is_difference(c, &c->findings.at[i]) ? c->findings.at[i].runs : 0;
     return runs;
 }
 
@@ -114,7 +131,7 @@ static void campaign_reproducer(const campaign *c, const finding *f, sim_text *o
         return;
     }
     cmd_shell_word(os_program_name(), out);
-    sim_text_format(out, " run%s ", c->subject.at);
+    sim_text_format(out, " run%s ", f->side == BUILD_NEW ? c->subject.at : c->old_subject.at);
     cmd_shell_word(f->path.at, out);
 }
 
@@ -147,6 +164,8 @@ int campaign_write_finding(const campaign *c, finding *f)
     else if (e->at_limit)
         sim_text_format(&remarks, "\nShrinking reached its limit%s.",
                         c->searches ? "; wavetank shrink has a higher one" : "");
+    else if (!e->shrunk && f->class == CLASS_IN_BOTH)
+        sim_text_put(&remarks, "\nBoth builds have this cause; wavetank shrink shortens it.");
     else if (!e->shrunk)
         sim_text_put(&remarks, "\nShrinking was cut short; wavetank shrink continues it.");
     if (e->reason == REASON_UNVERIFIED)
@@ -162,26 +181,16 @@ int campaign_write_finding(const campaign *c, finding *f)
 
 static void add_counts(const campaign *c, sim_text *out)
 {
-    size_t differences = 0, failures = 0, worse = 0, better = 0;
-    for (size_t i = 0; i < c->findings.n; i++) {
-        const finding *f = &c->findings.at[i];
-        differences += !f->known && campaign_is_difference(c, f);
-        failures += !f->known && is_failure(c, f);
-        better += finding_is_better(f);
-        worse += finding_is_measured(f) && !finding_is_better(f);
+    sim_text_format(out, "%" PRIu64 " run%s in %.1f s: ", c->totals.runs,
+                    sim_plural(c->totals.runs), (double)c->elapsed / 1e6);
+    if (campaign_compares(c)) {
+        sim_text_format(out, "%" PRIu64 " with a difference", differing_runs(c));
+        return;
     }
-    const size_t fresh = campaign_compares(c) ? differences : failures;
-    const size_t known = count_findings(c, true);
-    sim_text_format(out, "%" PRIu64 " run%s in %.1f s: %zu new %s%s", c->totals.runs,
-                    sim_plural(c->totals.runs), (double)c->elapsed / 1e6, fresh,
-                    campaign_compares(c) ? "difference" : "finding", sim_plural(fresh));
-    if (campaign_compares(c) && failures)
-        sim_text_format(out, ", %zu new failure%s", failures, sim_plural(failures));
+    const size_t fresh = count_findings(c, false), known = count_findings(c, true);
+    sim_text_format(out, "%zu new finding%s", fresh, sim_plural(fresh));
     if (known)
         sim_text_format(out, ", %zu known", known);
-    if (worse || better)
-        sim_text_format(out, "; worse in %zu measure%s, better in %zu", worse,
-                        sim_plural(worse), better);
 }
 
 void campaign_describe_progress(const campaign *c, bool searching, const finding *shrunk,
@@ -241,10 +250,6 @@ static void put_circumstances(const campaign *c, const finding *f, bool is_liste
         sim_text_char(&lines, '\n');
     } else if (campaign_is_difference(c, f) && !f->known) {
         put_difference(c, f, &lines);
-    } else if (campaign_compares(c) && !f->known) {
-        sim_text_put(&lines, "the new build fails: ");
-        campaign_reproducer(c, f, &lines);
-        sim_text_char(&lines, '\n');
     }
     sim_text_put(out, "");
     if (lines.len)
@@ -256,7 +261,7 @@ static void print_finding(const campaign *c, const finding *f)
 {
     const finding_example *e = finding_best_example(f);
     const uint32_t commands = search_count_commands(e->text.at);
-    const bool red = !f->known && is_failure(c, f) && cmd_colour(stdout);
+    const bool red = !f->known && f->class == CLASS_NONE && cmd_colour(stdout);
     if (finding_is_measured(f) && !f->known)
         printf("%-7s%s\n       %s", f->title.at, e->message.at, f->path.at);
     else
@@ -274,6 +279,58 @@ static void print_finding(const campaign *c, const finding *f)
     sim_text_free(&lines);
 }
 
+/* A crash is named by its function, because its line may differ between the builds. */
+static void put_cause(const finding *f, sim_text *out)
+{
+    const finding_example *e = finding_best_example(f);
+    if (*e->site.function && !finding_is_listed_as_known(f))
+        sim_text_format(out, "crash in %s", e->site.function);
+    else
+        sim_text_format(out, "%s: %s", f->title.at, e->message.at);
+}
+
+static void print_cause(const campaign *c, const finding *f)
+{
+    static const char indent[] = "            ";
+    const bool red = f->class == CLASS_INTRODUCED && cmd_colour(stdout);
+    const bool known = finding_is_listed_as_known(f);
+    sim_text text = {0};
+    if (known)
+        sim_text_put(&text, "known  ");
+    else
+        sim_text_format(&text, "%s%-12s%s", red ? "\033[1;31m" : "",
+                        cause_class_words(f->class), red ? "\033[0m" : "");
+    put_cause(f, &text);
+    sim_text_format(&text, "; %s%s", known ? cause_class_words(f->class) : "",
+                    known ? ", " : "");
+    campaign_put_cause_counts(c, f, &text);
+    sim_text_format(&text, "\n%s", known ? "       " : indent);
+    campaign_reproducer(c, f, &text);
+    sim_text_put(&text, "  # ");
+    campaign_put_cross_check(f, &text);
+    sim_text_char(&text, '\n');
+    put_circumstances(c, f, true, indent, &text);
+    (void)fputs(text.at, stdout);
+    sim_text_free(&text);
+}
+
+static void print_findings(const campaign *c)
+{
+    size_t differences = 0;
+    for (size_t i = 0; i < c->findings.n; i++) {
+        const finding *f = &c->findings.at[i];
+        if (f->only_shows_cause && !f->known)
+            continue;
+        if (finding_is_compared_cause(f))
+            print_cause(c, f);
+        else if (f->class != CLASS_DIFFERENCE || ++differences <= DIFFERENCES_IN_FULL)
+            print_finding(c, f);
+        else
+            printf("%-7s%s: %s; %s\n", f->known ? "known" : "found", f->title.at,
+                   finding_best_example(f)->message.at, f->path.at);
+    }
+}
+
 static void put_ends(const campaign *c, sim_text *out)
 {
     const campaign_totals *t = &c->totals;
@@ -286,7 +343,7 @@ static void put_ends(const campaign *c, sim_text *out)
     sim_text_free(&example);
 }
 
-static void print_summary(const campaign *c)
+static void print_summary(const campaign *c, int code)
 {
     sim_text text = {0};
     for (uint64_t i = 0; c->merged && i < c->shards; i++)
@@ -328,7 +385,10 @@ static void print_summary(const campaign *c)
         }
     }
     sim_text_put(&text, *separator == ',' ? "" : " none");
-    if (c->knows_not_judged && !campaign_compares(c)) {
+    if (campaign_compares(c)) {
+        sim_text_char(&text, '\n');
+        campaign_put_verdict(c, code, &text);
+    } else if (c->knows_not_judged) {
         sim_text_char(&text, '\n');
         not_judged_put(campaign_not_judged(c), &text);
     }
@@ -336,10 +396,9 @@ static void print_summary(const campaign *c)
     sim_text_free(&text);
 }
 
-static void print_text(const campaign *c, size_t seen)
+static void print_text(const campaign *c, int code)
 {
-    for (size_t i = 0; i < seen; i++)
-        print_finding(c, &c->findings.at[i]);
+    print_findings(c);
     sim_text library = {0};
     const library_list list = libraries_of(c);
     library_line_put_common(&list, &library);
@@ -347,7 +406,7 @@ static void print_text(const campaign *c, size_t seen)
         (void)fputs(library.at, stdout);
     sim_text_free(&library);
     if (c->searches)
-        print_summary(c);
+        print_summary(c, code);
     if (count_findings(c, false) && !campaign_compares(c)) {
         sim_text command = {0};
         campaign_reproducer(c, findings_first_to_read(&c->findings), &command);
@@ -373,7 +432,7 @@ static json_t *json_of_lines(const char *text)
     return lines;
 }
 
-static void add_json_difference(const campaign *c, const finding *f, json_t *line)
+static void add_json_comparison(const campaign *c, const finding *f, json_t *line)
 {
     const shown_step *step = &finding_best_example(f)->step;
     for (build_side side = 0; side < BUILDS; side++) {
@@ -385,6 +444,14 @@ static void add_json_difference(const campaign *c, const finding *f, json_t *lin
         sim_text_free(&command);
     }
     json_object_set_new(line, "values", json_of_lines(step->values));
+    json_object_set_new(line, "class", json_string(cause_class_key(f->class)));
+    json_object_set_new(line, "fails", json_boolean(campaign_fails_for(c, f)));
+    if (f->only_shows_cause)
+        json_object_set_new(line, "only_shows_cause", json_true());
+    if (finding_is_compared_cause(f))
+        json_object_set_new(line, "runs_on",
+                            json_pack("{s:I, s:I}", "new", (json_int_t)f->runs_on[BUILD_NEW],
+                                      "old", (json_int_t)f->runs_on[BUILD_OLD]));
 }
 
 static json_t *json_of_finding(const campaign *c, const finding *f)
@@ -394,10 +461,10 @@ static json_t *json_of_finding(const campaign *c, const finding *f)
     campaign_reproducer(c, f, &command);
     json_t *line = json_pack(
         "{s:s, s:s, s:s, s:s, s:b, s:o?, s:i, s:b, s:I, s:o*, s:o?, s:s*}", "kind",
-        finding_is_better(f) ? FINDING_BETTER : "finding", "title", f->title.at, "message",
-        e->message.at, "cause", f->cause.at, "known", f->known, "file", json_string(f->path.at),
-        "commands", (int)search_count_commands(e->text.at), "shrunk", e->shrunk && !f->known,
-        "runs", (json_int_t)f->runs, "first_seed",
+        is_remark(c, f) ? cause_class_key(f->class) : "finding", "title", f->title.at,
+        "message", e->message.at, "cause", f->cause.at, "known", f->known, "file",
+        json_string(f->path.at), "commands", (int)search_count_commands(e->text.at), "shrunk",
+        e->shrunk && !f->known, "runs", (json_int_t)f->runs, "first_seed",
         c->searches && (f->runs || e->seeds.n) ? json_sprintf("%" PRIu64, f->examples->rank)
                                                : NULL,
         "reproduce", json_string(command.at), "library", e->library.len ? e->library.at : NULL);
@@ -412,27 +479,31 @@ static json_t *json_of_finding(const campaign *c, const finding *f)
     if (f->surprise.len)
         json_object_set_new(line, "shown_by", json_string(f->surprise.at));
     if (campaign_compares(c))
-        add_json_difference(c, f, line);
+        add_json_comparison(c, f, line);
     if (e->seeds.n)
         json_object_set_new(line, "seeds", finding_seeds_as_json(e));
     sim_text_free(&command);
     return line;
 }
 
-/* They are in the summary, because programs take every other line for a finding. */
-static json_t *json_of_improvements(const campaign *c)
+static void add_json_remarks(const campaign *c, json_t *summary)
 {
-    json_t *all = json_array();
-    for (size_t i = 0; i < c->findings.n; i++)
-        if (finding_is_better(&c->findings.at[i]))
-            json_array_append_new(all, json_of_finding(c, &c->findings.at[i]));
-    return all;
+    static const finding_class classes[] = {CLASS_FIXED, CLASS_IN_BOTH, CLASS_UNDECIDED,
+                                            CLASS_BETTER};
+    for (size_t i = 0; i < sizeof classes / sizeof *classes; i++)
+        json_object_set_new(summary, cause_class_key(classes[i]), json_array());
+    for (size_t i = 0; i < c->findings.n; i++) {
+        const finding *f = &c->findings.at[i];
+        if (is_remark(c, f))
+            json_array_append_new(json_object_get(summary, cause_class_key(f->class)),
+                                  json_of_finding(c, f));
+    }
 }
 
-static void print_json(const campaign *c, size_t seen)
+static void print_json(const campaign *c, int code)
 {
-    for (size_t i = 0; i < seen; i++)
-        if (!finding_is_better(&c->findings.at[i]))
+    for (size_t i = 0; i < c->findings.n; i++)
+        if (!is_remark(c, &c->findings.at[i]))
             print_line(json_of_finding(c, &c->findings.at[i]));
     if (!c->searches)
         return;
@@ -467,7 +538,10 @@ static void print_json(const campaign *c, size_t seen)
                             json_integer((json_int_t)ends[TALLY_FAILED_ALIKE]));
         json_object_set_new(summary, "not_compared",
                             json_integer((json_int_t)ends[TALLY_NOT_COMPARED]));
-        json_object_set_new(summary, "better", json_of_improvements(c));
+        json_object_set_new(summary, "differing_runs",
+                            json_integer((json_int_t)differing_runs(c)));
+        json_object_set_new(summary, "verdict", json_string(campaign_verdict_word(code)));
+        add_json_remarks(c, summary);
         json_object_set_new(summary, "lost_capabilities", campaign_list_as_json(&c->lost));
     }
     if (c->unconfirmed_seed)
@@ -490,26 +564,37 @@ static void add_finding_case(const campaign *c, const finding *f, junit_suite *s
     const finding_example *e = finding_best_example(f);
     const char *slash = strrchr(f->path.at, '/');
     sim_text message = {0}, details = {0};
-    sim_text_format(&message, "%s%s: %s", f->known ? "not applicable: known finding: " : "",
-                    f->title.at, e->message.at);
+    sim_text_put(&message, f->known ? "not applicable: known finding: " : "");
+    if (finding_is_compared_cause(f))
+        sim_text_format(&message, "%s: ", cause_class_words(f->class));
+    sim_text_format(&message, "%s: %s", f->title.at, e->message.at);
+    if (finding_is_compared_cause(f)) {
+        sim_text_put(&message, "; ");
+        campaign_put_cause_counts(c, f, &message);
+        sim_text_format(&details, "# %s\n", message.at);
+    }
     put_circumstances(c, f, false, "# ", &details);
     sim_text_format(&details, "%s\n", e->story.len ? e->story.at : e->text.at);
     campaign_reproducer(c, f, &details);
-    junit_add(suite, &(junit_case){.group = "fuzz",
-                                   .name = slash ? slash + 1 : f->path.at,
-                                   .outcome = f->known ? JUNIT_SKIPPED : JUNIT_FAILURE,
-                                   .type = finding_is_measured(f)         ? FINDING_WORSE
-                                           : campaign_is_difference(c, f) ? "difference"
-                                                                          : "failed",
-                                   .message = message.at,
-                                   .details = details.at});
+    junit_add(suite,
+              &(junit_case){.group = "fuzz",
+                            .name = slash ? slash + 1 : f->path.at,
+                            .outcome = campaign_fails_for(c, f)  ? JUNIT_FAILURE
+                                       : f->class == CLASS_FIXED ? JUNIT_PASSED
+                                                                 : JUNIT_SKIPPED,
+                            .type = finding_is_compared_cause(f) ? "failed"
+                                                                 : cause_class_key(f->class),
+                            .message = message.at,
+                            .details = details.at});
     sim_text_free(&message);
     sim_text_free(&details);
 }
 
+/* A difference is a result, unless it is allowed. */
 static bool has_judged_nothing(const campaign *c)
 {
-    return tally_judged_none(&c->totals.ends) && !cmd_interrupted;
+    return tally_judged_none(&c->totals.ends) && !cmd_interrupted &&
+           (c->allows_differences || !differing_runs(c));
 }
 
 static void add_search_case(const campaign *c, junit_suite *suite)
@@ -530,27 +615,28 @@ static void add_search_case(const campaign *c, junit_suite *suite)
     sim_text_free(&counts);
 }
 
-static void add_lost_case(const char *lost, junit_suite *suite)
+static void add_lost_case(const campaign *c, const char *lost, junit_suite *suite)
 {
     sim_text words = {0};
     sim_text_format(&words, "only the old build can %s", lost);
-    junit_add(suite, &(junit_case){.group = "fuzz",
-                                   .name = words.at,
-                                   .outcome = JUNIT_FAILURE,
-                                   .type = "lost capability",
-                                   .message = words.at});
+    junit_add(suite,
+              &(junit_case){.group = "fuzz",
+                            .name = words.at,
+                            .outcome = c->allows_differences ? JUNIT_SKIPPED : JUNIT_FAILURE,
+                            .type = "lost capability",
+                            .message = words.at});
     sim_text_free(&words);
 }
 
 /* One test case for each finding, each lost capability, the search, and each missing shard. */
-static int write_junit(const campaign *c, size_t seen, const char *path)
+static int write_junit(const campaign *c, const char *path)
 {
     junit_suite suite = {.name = "wavetank", .timed = true};
-    for (size_t i = 0; i < seen; i++)
+    for (size_t i = 0; i < c->findings.n; i++)
         if (!finding_is_better(&c->findings.at[i]))
             add_finding_case(c, &c->findings.at[i], &suite);
     for (size_t i = 0; i < c->lost.n; i++)
-        add_lost_case(c->lost.at[i], &suite);
+        add_lost_case(c, c->lost.at[i], &suite);
     add_search_case(c, &suite);
     for (uint64_t i = 0; c->merged && i < c->shards; i++) {
         char missing[64];
@@ -572,7 +658,7 @@ static int write_junit(const campaign *c, size_t seen, const char *path)
 
 static int report_nothing_judged(const campaign *c)
 {
-    if (!campaign_compares(c))
+    if (!campaign_compares(c) || differing_runs(c))
         return cmd_mistake("the summary gives the reasons", "fuzz: no run was judged");
     return cmd_mistake(c->totals.ends.of[TALLY_NOT_COMPARED]
                            ? "both builds must declare the same capabilities and modes, and "
@@ -583,21 +669,23 @@ static int report_nothing_judged(const campaign *c)
 
 int campaign_report(campaign *c, const char *junit)
 {
-    const size_t fresh = count_findings(c, false), seen = c->findings.n;
-    int code = fresh || c->lost.n ? CMD_FAILED : CMD_OK;
+    int code = c->lost.n && !c->allows_differences ? CMD_FAILED : CMD_OK;
+    if (campaign_compares(c))
+        cause_class_conclude(&c->findings);
     findings_sort(&c->findings);
-    for (size_t i = 0; i < seen && !c->findings.at[i].known; i++) {
+    for (size_t i = 0; i < c->findings.n; i++) {
+        cmd_worsen(&code, campaign_fails_for(c, &c->findings.at[i]) ? CMD_FAILED : CMD_OK);
         cmd_worsen(&code, campaign_write_finding(c, &c->findings.at[i]));
         finding_explain_path(&c->findings.at[i], &c->known_files);
     }
     if (junit)
-        cmd_worsen(&code, write_junit(c, seen, junit));
+        cmd_worsen(&code, write_junit(c, junit));
     if (has_judged_nothing(c))
         cmd_worsen(&code, report_nothing_judged(c));
     if (cmd_interrupted) {
         cmd_message("interrupted; all findings so far are kept");
         code = CMD_INTERRUPTED;
     }
-    (c->json ? print_json : print_text)(c, seen);
+    (c->json ? print_json : print_text)(c, code);
     return code;
 }

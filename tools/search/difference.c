@@ -132,6 +132,7 @@ static void judge_runs(const build_run runs[BUILDS], difference *out)
         v->result = is_whole ? VERDICT_PASSED : VERDICT_NOT_APPLICABLE;
     }
     v->events = events_of(&runs[BUILD_NEW]) + events_of(&runs[BUILD_OLD]);
+    out->old_has_passed = runs[BUILD_OLD].has_passed;
     v->hung = runs[BUILD_NEW].hung || runs[BUILD_OLD].hung;
 }
 
@@ -206,6 +207,8 @@ static void judge_loss(isolated_call *call, bool hung, difference *out)
     search_outline_clear(&out->outline);
     *v = (search_verdict){
         .result = VERDICT_NOT_APPLICABLE, .events = LOST_RUN_EVENTS, .hung = hung};
+    out->old_has_passed = false;
+    memcpy(out->step.fails, is_lost, sizeof is_lost);
     if (is_lost[BUILD_NEW] == is_lost[BUILD_OLD])
         return;
     search_begin_verdict(v, VERDICT_VIOLATION, "difference", "");

@@ -22,6 +22,7 @@ typedef struct difference_trial {
 typedef struct difference {
     differing_step step; /* only its verdict is set unless that is a difference */
     search_outline outline;
+    bool old_has_passed;
 } difference;
 
 void difference_find(const difference_trial *trial, difference *out);

@@ -311,6 +311,16 @@ static void place_in_script(const trace *t, const trace_event *differing, differ
     }
 }
 
+static bool fails_in_step(const side *s)
+{
+    const trace *t = s->run->trace;
+    for (const trace_event *e = s->differing;
+         e && e < t->events + t->events_n && (e == s->input || !begins_step(e)); e++)
+        if (e->kind == SIM_EVENT_VIOLATION || e->seq == s->run->failure)
+            return true;
+    return false;
+}
+
 void differing_step_find(const build_run runs[BUILDS], differing_step *out)
 {
     memset(out, 0, sizeof *out);
@@ -323,6 +333,8 @@ void differing_step_find(const build_run runs[BUILDS], differing_step *out)
     name_step(sides, first, out);
     place_in_script(first->run->trace, first->differing, out);
     show_step(sides, first, values.at, &out->shown);
+    for (int i = 0; i < BUILDS; i++)
+        out->fails[i] = fails_in_step(&sides[i]);
     out->last_common = first->differing->seq - 1;
     sim_text_free(&values);
 }

@@ -24,6 +24,7 @@ typedef struct differing_step {
     uint64_t last_common; /* the new build's last event before the difference */
     sim_us into_command;  /* the time that has passed in the command of verdict.line */
     char summary[128];    /* "the builds differ when n2 receives RequestVote" */
+    bool fails[BUILDS];   /* it crashes, hangs or violates an invariant within this step */
     shown_step shown;
 } differing_step;
 

@@ -60,12 +60,10 @@ static int compare(const void *left, const void *right)
 {
     const finding *a = left;
     const finding *b = right;
-    if (a->known != b->known)
-        return a->known - b->known;
-    if (finding_is_measured(a) != finding_is_measured(b))
-        return finding_is_measured(b) - finding_is_measured(a);
-    if (finding_is_better(a) != finding_is_better(b))
-        return finding_is_better(a) - finding_is_better(b);
+    if (finding_is_listed_as_known(a) != finding_is_listed_as_known(b))
+        return finding_is_listed_as_known(a) ? 1 : -1;
+    if (a->class != b->class)
+        return a->class < b->class ? -1 : 1;
     if (gravity_of(a) != gravity_of(b))
         return finding_is_graver(a, b) ? -1 : 1;
     if (a->examples->rank != b->examples->rank)

@@ -6,7 +6,7 @@
 /* Whether `one` is graver than `other`: a violation of safety is graver than a crash, and that
  * is graver than a lack of progress. */
 bool finding_is_graver(const finding *one, const finding *other);
-/* Puts the new findings before the known ones, each by gravity and then by first seed. */
+/* Puts the new findings before the known ones, each by class, gravity and first seed. */
 void findings_sort(finding_list *list);
 /* The new finding that a user should look at first, or NULL.  The list must be sorted. */
 const finding *findings_first_to_read(const finding_list *list);

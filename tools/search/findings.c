@@ -29,25 +29,36 @@ static void choose_path(finding *f, const char *folder)
     sim_text_free(&name);
 }
 
-finding *findings_add(finding_list *list, const char *cause, const char *title)
+finding *findings_find(const finding_list *list, const char *cause, build_side side)
 {
     for (size_t i = 0; i < list->n; i++)
-        if (strcmp(list->at[i].cause.at, cause) == 0)
+        if (list->at[i].side == side && strcmp(list->at[i].cause.at, cause) == 0)
             return &list->at[i];
+    return NULL;
+}
+
+finding *findings_add_on(finding_list *list, const char *cause, const char *title,
+                         build_side side)
+{
+    finding *f = findings_find(list, cause, side);
+    if (f)
+        return f;
     list->at = sim_grow(list->at, &list->capacity, list->n + 1, sizeof *list->at);
-    finding *f = &list->at[list->n++];
-    *f = (finding){.examples_max = 1};
+    f = &list->at[list->n++];
+    *f = (finding){.examples_max = 1, .side = side};
     sim_text_put(&f->cause, cause);
     sim_text_put(&f->title, title);
     return f;
 }
 
+finding *findings_add(finding_list *list, const char *cause, const char *title)
+{
+    return findings_add_on(list, cause, title, BUILD_NEW);
+}
+
 bool findings_have(const finding_list *list, const char *cause)
 {
-    for (size_t i = 0; i < list->n; i++)
-        if (strcmp(list->at[i].cause.at, cause) == 0)
-            return true;
-    return false;
+    return findings_find(list, cause, BUILD_NEW) != NULL;
 }
 
 bool finding_is_better(const finding *f)
@@ -60,13 +71,42 @@ bool finding_is_measured(const finding *f)
     return finding_is_better(f) || strcmp(f->title.at, FINDING_WORSE) == 0;
 }
 
-static void drop_last_example(finding *f)
+bool finding_is_compared_cause(const finding *f)
 {
-    finding_example *e = &f->examples[--f->examples_n];
-    sim_text_free(&e->text);
-    sim_text_free(&e->story);
-    sim_text_free(&e->message);
-    sim_text_free(&e->library);
+    return f->class >= CLASS_INTRODUCED && f->class <= CLASS_UNDECIDED;
+}
+
+bool finding_is_listed_as_known(const finding *f)
+{
+    return f->known && f->class != CLASS_IN_BOTH;
+}
+
+void finding_keep_examples(finding *f, uint32_t n)
+{
+    while (f->examples_n > n) {
+        finding_example *e = &f->examples[--f->examples_n];
+        sim_text_free(&e->text);
+        sim_text_free(&e->story);
+        sim_text_free(&e->message);
+        sim_text_free(&e->library);
+        sim_text_free(&e->original);
+        sim_text_free(&e->original_message);
+    }
+}
+
+void finding_keep_first_run(finding *f)
+{
+    finding_example *e = f->examples;
+    finding_example first = {.rank = e->rank,
+                             .cost = COST_NOT_SHRUNK,
+                             .site = e->site,
+                             .is_from_file = e->is_from_file};
+    first.site.inputs = 0; /* it may be that of the shrunk text */
+    sim_text_put(&first.text, e->original.at);
+    sim_text_put(&first.message, e->original_message.at);
+    sim_text_put(&first.library, e->library.at);
+    finding_keep_examples(f, 0);
+    f->examples[f->examples_n++] = first;
 }
 
 void finding_set_story(finding_example *e, const char *story)
@@ -135,12 +175,13 @@ finding_example *finding_add_example(finding *f, uint64_t rank, const char *text
         at++;
     if (at >= f->examples_max || (at < f->examples_n && f->examples[at].rank == rank))
         return NULL;
-    if (f->examples_n >= f->examples_max)
-        drop_last_example(f);
+    finding_keep_examples(f, f->examples_max - 1);
     finding_example *e = &f->examples[at];
     memmove(e + 1, e, (f->examples_n++ - at) * sizeof *e);
     *e = (finding_example){.rank = rank, .cost = COST_NOT_SHRUNK};
     finding_improve(e, text, verdict);
+    sim_text_put(&e->original, text);
+    sim_text_put(&e->original_message, e->message.at);
     return e;
 }
 
@@ -263,18 +304,25 @@ void finding_explain_path(const finding *f, const files_list *kept)
     sim_text_free(&note);
 }
 
+void findings_remove(finding_list *list, size_t at)
+{
+    finding *f = &list->at[at];
+    finding_keep_examples(f, 0);
+    sim_text_free(&f->cause);
+    sim_text_free(&f->title);
+    sim_text_free(&f->path);
+    sim_text_free(&f->usual_path);
+    sim_text_free(&f->surprise);
+    sim_text_free(&f->modes);
+    for (build_side side = 0; side < BUILDS; side++)
+        files_list_free(&f->shows[side]);
+    memmove(f, &list->at[--list->n], sizeof *f);
+}
+
 void findings_free(finding_list *list)
 {
-    for (finding *f = list->at; list->n; f++, list->n--) {
-        while (f->examples_n)
-            drop_last_example(f);
-        sim_text_free(&f->cause);
-        sim_text_free(&f->title);
-        sim_text_free(&f->path);
-        sim_text_free(&f->usual_path);
-        sim_text_free(&f->surprise);
-        sim_text_free(&f->modes);
-    }
+    while (list->n)
+        findings_remove(list, list->n - 1);
     free(list->at);
     *list = (finding_list){0};
 }

@@ -6,6 +6,7 @@
 #define TOOLS_SEARCH_FINDINGS_H
 #include "scenarios/search/verdict.h"
 #include "tools/io/files.h"
+#include "tools/search/cross_check.h"
 #include "tools/search/differing_step.h"
 
 enum { FINDING_EXAMPLES_MAX = 8 };
@@ -14,6 +15,19 @@ enum { FINDING_EXAMPLES_MAX = 8 };
  * no search.  Neither ends a run, which counts for its difference. */
 #define FINDING_WORSE  "worse"
 #define FINDING_BETTER "better"
+
+/* In the order of the report.  cause_class.h explains the classes of failures. */
+typedef enum finding_class {
+    CLASS_NONE, /* no builds are compared */
+    CLASS_INTRODUCED,
+    CLASS_FIXED,
+    CLASS_IN_BOTH,
+    CLASS_UNDECIDED,
+    CLASS_WORSE,
+    CLASS_BETTER,
+    CLASS_DIFFERENCE,
+    FINDING_CLASSES
+} finding_class;
 
 typedef struct finding_seeds { /* that prove such a change */
     uint64_t first, n;
@@ -38,6 +52,10 @@ typedef struct finding_example {
     bool out_of_time;  /* or has used up its time (time_budget.h), perhaps with `at_limit` */
     bool was_paused;   /* its finding had used up its turn (campaign.c) */
     bool isolate;      /* it can kill its process, so each trial needs a new one */
+    sim_text original, original_message; /* before it was shrunk */
+    /* Of a failure in a comparison: */
+    cross_check check;
+    bool is_check_taken; /* a worker has begun that */
 } finding_example;
 
 typedef struct finding {
@@ -52,6 +70,16 @@ typedef struct finding {
     sim_us shrinking_us; /* of all tasks that have ended */
     uint32_t examples_n, examples_max;
     finding_example examples[FINDING_EXAMPLES_MAX]; /* by ascending rank */
+
+    /* What a comparison has seen. */
+    build_side side;       /* of a failure: the build that has it */
+    uint64_t lone_runs;    /* of the new build's failure: those that count for no difference */
+    uint64_t showing_runs; /* of a difference: those in which a build fails in that step */
+    files_list shows[BUILDS]; /* the causes of these failures */
+    /* What cause_class_conclude() has made of that. */
+    finding_class class;
+    uint64_t runs_on[BUILDS];
+    bool only_shows_cause; /* a difference that is nothing but an introduced or a fixed cause */
 } finding;
 
 typedef struct finding_list {
@@ -61,11 +89,22 @@ typedef struct finding_list {
 
 /* Returns the finding of that cause, which is added if necessary.  Adding moves the others. */
 finding *findings_add(finding_list *list, const char *cause, const char *title);
+/* The same for one of two builds.  All else belongs to the new one. */
+finding *findings_add_on(finding_list *list, const char *cause, const char *title,
+                         build_side side);
+/* NULL if there is none. */
+finding *findings_find(const finding_list *list, const char *cause, build_side side);
 bool findings_have(const finding_list *list, const char *cause);
+/* The last finding takes its place. */
+void findings_remove(finding_list *list, size_t at);
 void findings_free(finding_list *list);
 
 bool finding_is_better(const finding *f);
 bool finding_is_measured(const finding *f); /* worse or better */
+/* Whether its class is that of a failure in a comparison. */
+bool finding_is_compared_cause(const finding *f);
+/* A cause that both builds have keeps that name, even if it is known. */
+bool finding_is_listed_as_known(const finding *f);
 
 /* Call this for each failure, with the modes that were on in it. */
 void finding_note_modes(finding *f, const char *modes);
@@ -78,6 +117,10 @@ struct json_t *finding_modes_as_json(const finding *f);
 /* Returns NULL if the finding has this rank already, or enough lower ones. */
 finding_example *finding_add_example(finding *f, uint64_t rank, const char *text,
                                      const search_verdict *verdict);
+/* Drops all but the first `n` examples. */
+void finding_keep_examples(finding *f, uint32_t n);
+/* Leaves only the first example, as it was before any shrinking. */
+void finding_keep_first_run(finding *f);
 /* Gives an example a shorter text, without a story. */
 void finding_improve(finding_example *e, const char *text, const search_verdict *verdict);
 /* `story` may be NULL. */

@@ -63,6 +63,23 @@ static bool choose_comparison(const char *path, bool *is_measured, search_verdic
     return !has_record || difference_has_cause(record.cause);
 }
 
+/* Whether the old build fails as the file records. */
+static bool fails_on_old_build(const char *path, bool isolate)
+{
+    sim_text text = {0};
+    search_verdict verdict;
+    builds_use(BUILD_OLD);
+    known_run_file(path, NULL, worker_judge_of(false, isolate), &text, &verdict);
+    builds_use(BUILD_NEW);
+    sim_text_free(&text);
+    return search_is_finding(verdict.result) && !known_is_surprise(path, &verdict);
+}
+
+typedef struct known_result {
+    search_verdict verdict;
+    bool is_fixed; /* by the new build, so it hides nothing, and needs no warning */
+} known_result;
+
 /* A program such as a JVM takes far longer to start than to run a file, so one instance runs
  * them all.  A plug-in could damage its process, and starts quickly.  A surprise must also show
  * in a process of its own. */
@@ -85,13 +102,17 @@ static void work(void *self, pool_message *task)
                        &verdict);
     if (shares_process && known_is_surprise(path, &verdict))
         known_run_file(path, c->bugs, worker_judge_of(compares, true), &text, &verdict);
-    pool_reply(
-        &(pool_message){.head = &verdict, .head_bytes = sizeof verdict, .texts = {text}});
+    known_result result = {.verdict = verdict};
+    if (builds_are_compared() && !compares && !is_measured &&
+        !search_is_finding(verdict.result))
+        result.is_fixed = fails_on_old_build(path, !shares_process);
+    pool_reply(&(pool_message){.head = &result, .head_bytes = sizeof result, .texts = {text}});
     sim_text_free(&text);
 }
 
-static void learn(known_runner *r, const char *text, const search_verdict *verdict)
+static void learn(known_runner *r, const char *text, const known_result *result)
 {
+    const search_verdict *verdict = &result->verdict;
     campaign *c = r->campaign;
     assert(r->next < c->known_files.n && !c->known_has_run[r->next]);
     const char *path = c->known_files.at[r->next];
@@ -100,7 +121,7 @@ static void learn(known_runner *r, const char *text, const search_verdict *verdi
     c->known.is_quiet = c->json; /* scripts rely on an empty standard error */
     if (verdict->result == VERDICT_INVALID && *verdict->message)
         r->code = cmd_mistake(NULL, "%s: %s", path, verdict->message);
-    else
+    else if (!result->is_fixed)
         known_learn(&c->known, path, text, verdict,
                     builds_are_compared() ? "these builds" : "this engine");
 }

@@ -13,13 +13,16 @@ typedef enum worker_message_kind {
     WORKER_SEARCH,   /* task: run seeds for a moment */
     WORKER_REPEAT,   /* task: judge the run that killed the previous worker of the slot */
     WORKER_SHRINK,   /* task: shrink the text */
+    WORKER_CHECK,    /* task: cross-check the text, which its original follows */
+    WORKER_CHECKED,  /* the result of that */
     WORKER_FOUND,    /* the run of the seed failed */
     WORKER_MEASURED, /* its drill has shown that the new build is worse or better */
     WORKER_IMPROVED, /* a shorter text */
     WORKER_DONE,
 } worker_message_kind;
 
-/* A scenario text follows each message, and its story each result. */
+/* A scenario text follows each message, and its story each result.  After a difference
+ * come the causes with which the new and the old build fail in that step, or empty texts. */
 typedef struct worker_message {
     worker_message_kind kind;
     bool isolate;
@@ -27,14 +30,17 @@ typedef struct worker_message {
     bool at_limit;    /* WORKER_DONE: shrinking has used up its effort */
     bool out_of_time; /* WORKER_DONE: shrinking has used up its time */
     size_t slot;      /* of a task */
+    build_side side;  /* of a failure in a comparison */
     uint64_t seed, cost;
     search_verdict verdict;
     finding_seeds seeds; /* WORKER_MEASURED */
     shown_step step;     /* of a difference */
+    bool is_lone;        /* see finding.lone_runs */
+    cross_check check;
 } worker_message;
 
 /* A task and WORKER_DONE consist only of these first bytes. */
-enum { WORKER_BRIEF_BYTES = offsetof(worker_message, seed) };
+enum { WORKER_BRIEF_BYTES = offsetof(worker_message, cost) };
 
 enum { WORKER_KNOWN_MAX = 128 };
 
@@ -46,6 +52,7 @@ typedef struct worker_slot {
     search_run run;         /* the current one */
     uint64_t seed;          /* the same, set before the run begins */
     campaign_totals before; /* the totals without it */
+    bool has_differed;      /* the current run */
     bool is_measuring;      /* the run is reported, and its drill is played with other seeds */
     volatile uint64_t proving; /* see service_client */
     /* The known causes that the slot has reported.  Its seeds ascend, so a further run is no
@@ -80,6 +87,8 @@ search_judge_fn *worker_judge_of(bool compares, bool isolate);
  * Returns whether the run repeats.  `isolate`: in a new process. */
 run_course worker_judge_file(const char *path, const char *const *bugs, bool isolate,
                              search_verdict *verdict);
+/* TALLY_FAILED, or the reason why this failure is no finding. */
+tally_end worker_end_of(const search_verdict *verdict);
 /* How many runs of one cause are worth shrinking. */
 uint32_t worker_examples_max(void);
 /* Makes the verdict for a process that the engine has ended, or that was killed.  Only the

@@ -4,6 +4,7 @@
 #include "sim/base/memory.h"
 #include "sim/engine_settings.h"
 #include "tools/io/files.h"
+#include "tools/search/cause_class.h"
 #include "tools/search/search_worker.h"
 
 #include <inttypes.h>
@@ -19,7 +20,30 @@ enum { RECORD_BYTES_MAX = 256 << 20 };
 #define STEP    "{s:[I, s], s:[I, s], s:s}"
 #define FINDING "{s:s, s:s, s:s, s:I, s:i, s:o}"
 #define AGAINST "{s:s, s:I, s:I}"
+#define CHECK   "{s:s, s:I, s:s, s:s, s:s}"
 #define RECORD  "{s:s, s:s, s:i, s:i, s:b, s:I, s:I, s:I, s:I, s:I, s:i, s:i, s:o}"
+
+static const char *const cross_results[CROSS_RESULTS] = {
+    [CROSS_NOT_TRIED] = "not_tried",   [CROSS_NOT_REPEATED] = "not_repeated",
+    [CROSS_UNPLAYABLE] = "unplayable", [CROSS_MASKED] = "masked",
+    [CROSS_ABSENT] = "absent",         [CROSS_REACHED] = "reached"};
+
+/* Empty if the object has no such text. */
+static const char *text_of(const json_t *object, const char *key)
+{
+    return trace_or_empty(json_string_value(json_object_get(object, key)));
+}
+
+static uint64_t count_of(const json_t *object, const char *key)
+{
+    return (uint64_t)json_integer_value(json_object_get(object, key));
+}
+
+static build_side side_of(const json_t *stored)
+{
+    return strcmp(text_of(stored, "build"), build_names[BUILD_OLD]) == 0 ? BUILD_OLD
+                                                                         : BUILD_NEW;
+}
 
 void campaign_add_totals(campaign_totals *sum, const campaign_totals *part)
 {
@@ -66,7 +90,25 @@ static json_t *pack_step(const shown_step *step)
                      "values", step->values);
 }
 
-static json_t *pack_finding(const finding *f)
+/* The class is the shard's own.  A merge does not read it. */
+static json_t *pack_comparison(const campaign *c, const finding *f)
+{
+    return json_pack("{s:s, s:s, s:I, s:I, s:{s:o, s:o}}", "class",
+                     cause_class_key(cause_class_of(&c->findings, f)), "build",
+                     build_names[f->side], "lone_runs", (json_int_t)f->lone_runs,
+                     "showing_runs", (json_int_t)f->showing_runs, "shows", "new",
+                     campaign_list_as_json(&f->shows[BUILD_NEW]), "old",
+                     campaign_list_as_json(&f->shows[BUILD_OLD]));
+}
+
+static json_t *pack_check(const finding_example *e)
+{
+    return json_pack(CHECK, "result", cross_results[e->check.result], "runs",
+                     (json_int_t)e->check.runs, "cause", e->check.cause, "original",
+                     e->original.at, "original_message", e->original_message.at);
+}
+
+static json_t *pack_finding(const campaign *c, const finding *f)
 {
     json_t *examples = json_array();
     for (const finding_example *e = f->examples; e < f->examples + f->examples_n; e++) {
@@ -97,6 +139,8 @@ static json_t *pack_finding(const finding *f)
             json_object_set_new(example, "seeds", finding_seeds_as_json(e));
         if (e->is_from_file)
             json_object_set_new(example, "from_file", json_true());
+        if (campaign_is_compared_failure(c, f))
+            json_object_set_new(example, "cross_check", pack_check(e));
         json_array_append_new(examples, example);
     }
     json_t *stored = json_pack(FINDING, "cause", f->cause.at, "title", f->title.at, "known",
@@ -106,6 +150,8 @@ static json_t *pack_finding(const finding *f)
         json_object_set_new(stored, "modes", json_string(f->modes.at));
     if (f->surprise.len)
         json_object_set_new(stored, "shown_by", json_string(f->surprise.at));
+    if (campaign_compares(c))
+        json_object_update_new(stored, pack_comparison(c, f));
     return stored;
 }
 
@@ -147,16 +193,16 @@ int campaign_write_record(const campaign *c)
     json_t *findings = json_array();
     for (size_t i = 0; i < c->findings.n; i++)
         if (!c->findings.at[i].known)
-            json_array_append_new(findings, pack_finding(&c->findings.at[i]));
+            json_array_append_new(findings, pack_finding(c, &c->findings.at[i]));
     for (size_t i = 0; !c->complete && i < json_array_size(c->earlier); i++) {
         json_t *stored = json_array_get(c->earlier, i);
         const char *cause = json_string_value(json_object_get(stored, "cause"));
-        if (cause && !findings_have(&c->findings, cause))
+        if (cause && !findings_find(&c->findings, cause, side_of(stored)))
             json_array_append(findings, stored);
     }
     for (size_t i = 0; i < c->findings.n; i++)
         if (c->findings.at[i].known)
-            json_array_append_new(findings, pack_finding(&c->findings.at[i]));
+            json_array_append_new(findings, pack_finding(c, &c->findings.at[i]));
     sim_text search = {0}, path = {0};
     describe_search(c, &search);
     const campaign_totals *t = &c->totals;
@@ -231,11 +277,13 @@ int campaign_begin_record(campaign *c)
 
 /* ---- merging ----------------------------------------------------------------------------- */
 
-/* Empty if the object has no such text. */
-static const char *text_of(const json_t *object, const char *key)
+static void merge_list(files_list *list, const json_t *stored)
 {
-    const char *text = json_string_value(json_object_get(object, key));
-    return text ? text : "";
+    for (size_t i = 0; i < json_array_size(stored); i++) {
+        const char *words = json_string_value(json_array_get(stored, i));
+        if (words && !files_list_has(list, words))
+            files_list_add(list, words);
+    }
 }
 
 /* Sets the parts of a verdict that an example stores. */
@@ -271,6 +319,24 @@ static void unpack_step(json_t *stored, shown_step *out)
     (void)snprintf(out->values, sizeof out->values, "%s", values);
 }
 
+static void unpack_check(json_t *stored, finding_example *e)
+{
+    const char *result, *cause, *original, *message;
+    json_int_t runs;
+    if (json_unpack(stored, CHECK, "result", &result, "runs", &runs, "cause", &cause,
+                    "original", &original, "original_message", &message) != 0)
+        return;
+    for (cross_result i = 0; i < CROSS_RESULTS; i++)
+        if (strcmp(result, cross_results[i]) == 0)
+            e->check.result = i;
+    e->check.runs = (uint32_t)runs;
+    search_append_line(e->check.cause, cause);
+    sim_text_clear(&e->original);
+    sim_text_put(&e->original, original);
+    sim_text_clear(&e->original_message);
+    sim_text_put(&e->original_message, message);
+}
+
 static bool merge_example(finding *f, json_t *example)
 {
     const char *digits, *message, *text;
@@ -289,6 +355,7 @@ static bool merge_example(finding *f, json_t *example)
         e->shrunk = shrunk;
         finding_set_story(e, json_string_value(json_object_get(example, "story")));
         unpack_step(json_object_get(example, "step"), &e->step);
+        unpack_check(json_object_get(example, "cross_check"), e);
         const json_t *seeds = json_object_get(example, "seeds");
         const char *first = text_of(seeds, "first");
         if (sim_parse_u64(first, strlen(first), &e->seeds.first))
@@ -313,7 +380,7 @@ static bool all_order_errors(const json_t *examples)
  * engine is at hand when there are such files, so the first example shows what the cause is
  * today. */
 static finding *add_with_current_cause(campaign *c, json_t *examples, const char *cause,
-                                       const char *title)
+                                       const char *title, build_side side)
 {
     const json_t *first = json_array_get(examples, 0);
     const char *text = text_of(first, "text");
@@ -329,7 +396,19 @@ static finding *add_with_current_cause(campaign *c, json_t *examples, const char
     const known_cause *known =
         search_is_finding(now.result) ? known_find(&c->known, &now) : NULL;
     const bool is_known_now = known && (!known->needs_error || all_order_errors(examples));
-    return campaign_add_finding(c, is_known_now ? &now : &stored);
+    return campaign_add_finding(c, is_known_now ? &now : &stored, side);
+}
+
+/* Up to release 0.7.0, a run that counted for a failure had no other finding. */
+static void merge_comparison(const campaign *c, finding *f, const json_t *stored)
+{
+    if (campaign_is_compared_failure(c, f))
+        f->lone_runs +=
+            count_of(stored, json_object_get(stored, "build") ? "lone_runs" : "runs");
+    f->showing_runs += count_of(stored, "showing_runs");
+    for (build_side side = 0; side < BUILDS; side++)
+        merge_list(&f->shows[side],
+                   json_object_get(json_object_get(stored, "shows"), build_names[side]));
 }
 
 static bool merge_finding(campaign *c, json_t *stored)
@@ -342,7 +421,9 @@ static bool merge_finding(campaign *c, json_t *stored)
                     &runs, "examples_max", &most, "examples", &examples) != 0 ||
         most < 1 || most > FINDING_EXAMPLES_MAX)
         return false;
-    finding *f = add_with_current_cause(c, examples, cause, title);
+    finding *f = add_with_current_cause(c, examples, cause, title, side_of(stored));
+    if (campaign_compares(c))
+        merge_comparison(c, f, stored);
     f->runs += (uint64_t)runs;
     if (f->examples_max < (uint32_t)most)
         f->examples_max = (uint32_t)most;
@@ -388,20 +469,6 @@ static bool merge_against(campaign *c, json_t *stored)
         return false;
     sim_text_put(&c->old_subject, c->old_subject.len ? "" : subject);
     return true;
-}
-
-static void merge_lost(campaign *c, const json_t *lost)
-{
-    for (size_t i = 0; i < json_array_size(lost); i++) {
-        const char *words = json_string_value(json_array_get(lost, i));
-        if (words && !files_list_has(&c->lost, words))
-            files_list_add(&c->lost, words);
-    }
-}
-
-static uint64_t count_of(const json_t *object, const char *key)
-{
-    return (uint64_t)json_integer_value(json_object_get(object, key));
 }
 
 /* Up to release 0.5.0, a record does not tell a run that passed from an unsupported one. */
@@ -488,7 +555,7 @@ static int merge_record(campaign *c, const char *path, json_t *record, sim_text 
     c->not_judged &= not_judged; /* one shard may have judged what another has not */
     c->elapsed += (sim_us)elapsed;
     c->lacks_stopping_points |= json_is_true(json_object_get(record, "no_stopping_points"));
-    merge_lost(c, json_object_get(record, "lost_capabilities"));
+    merge_list(&c->lost, json_object_get(record, "lost_capabilities"));
     if (!merge_totals(c, record) || !merge_sometimes(c, json_object_get(record, "sometimes")) ||
         !merge_against(c, json_object_get(record, "against")))
         return damaged(path);

@@ -19,8 +19,7 @@ static const struct {
                           "stale lease reads, which the library documents as possible"},
     [TALLY_NO_PROMISE] = {"no_promise",
                           "drills that missed a goal which Raft did not promise there"},
-    [TALLY_FAILED_ALIKE] = {"failed_alike", "runs that fail in the same step in both builds, "
-                                            "which a search without --against examines"},
+    [TALLY_FAILED_ALIKE] = {"failed_alike", "runs that fail in the same step in both builds"},
     [TALLY_NOT_COMPARED] = {"not_compared", "runs that were not compared to their end, because "
                                             "a build cannot play them"},
     [TALLY_OUTSIDE_MODEL] = {"outside_model", "failed after a fault outside Raft's model"},

@@ -1,0 +1,142 @@
+/* cause_class.c - see cause_class.h. */
+#include "tools/search/cause_class.h"
+#include "scenarios/search/crash_cause.h"
+#include "tools/search/difference.h"
+
+#include <string.h>
+
+const char *cause_class_key(finding_class class)
+{
+    static const char *const keys[FINDING_CLASSES] = {
+        [CLASS_NONE] = "failed",         [CLASS_INTRODUCED] = "introduced",
+        [CLASS_FIXED] = "fixed",         [CLASS_IN_BOTH] = "in_both",
+        [CLASS_UNDECIDED] = "undecided", [CLASS_WORSE] = FINDING_WORSE,
+        [CLASS_BETTER] = FINDING_BETTER, [CLASS_DIFFERENCE] = "difference"};
+    return keys[class];
+}
+
+const char *cause_class_words(finding_class class)
+{
+    return class == CLASS_IN_BOTH ? "in both" : cause_class_key(class);
+}
+
+/* ---- pairs of findings ------------------------------------------------------------------- */
+
+static const finding *twin_of(const finding_list *list, const finding *f)
+{
+    return findings_find(list, f->cause.at, builds_other(f->side));
+}
+
+static uint32_t deciding_position(const finding *f)
+{
+    uint32_t best = 0;
+    for (uint32_t i = 1; i < f->examples_n; i++)
+        if (f->examples[i].check.result > f->examples[best].check.result)
+            best = i;
+    return best;
+}
+
+const cross_check *cause_class_evidence(const finding *f)
+{
+    return &f->examples[deciding_position(f)].check;
+}
+
+static bool is_reached(const finding *f)
+{
+    return cause_class_evidence(f)->result == CROSS_REACHED;
+}
+
+bool cause_class_is_settled(const finding_list *list, const finding *f, uint32_t position)
+{
+    return twin_of(list, f) || (is_reached(f) && deciding_position(f) < position);
+}
+
+/* The other build's finding that shows this cause, or NULL. */
+static const finding *counterpart_of(const finding_list *list, const finding *f)
+{
+    if (twin_of(list, f) || !is_reached(f))
+        return twin_of(list, f);
+    return findings_find(list, cause_class_evidence(f)->cause, builds_other(f->side));
+}
+
+/* A new crash can come just before an old one, in the same step.  So the old build's scenario
+ * speaks for a crash of the new build only if that has merely moved within its function. */
+static bool old_build_has(const finding_list *list, const finding *f)
+{
+    for (const finding *old = list->at; old < list->at + list->n; old++)
+        if (old->side == BUILD_OLD && counterpart_of(list, old) == f &&
+            search_differ_only_in_line(old->cause.at, f->cause.at) &&
+            search_functions_agree(&old->examples->site, &f->examples->site))
+            return true;
+    return twin_of(list, f) || is_reached(f);
+}
+
+/* The new build's finding under which this one of the old build is reported, or NULL. */
+static const finding *reported_under(const finding_list *list, const finding *old)
+{
+    const finding *found = counterpart_of(list, old);
+    if (found && old_build_has(list, found))
+        return found;
+    found = NULL;
+    for (const finding *f = list->at; f < list->at + list->n; f++)
+        if (f->side == BUILD_NEW && counterpart_of(list, f) == old &&
+            (!found || strcmp(f->cause.at, found->cause.at) < 0))
+            found = f;
+    return found;
+}
+
+finding_class cause_class_of(const finding_list *list, const finding *f)
+{
+    if (finding_is_measured(f))
+        return finding_is_better(f) ? CLASS_BETTER : CLASS_WORSE;
+    if (difference_has_cause(f->title.at))
+        return CLASS_DIFFERENCE;
+    if (f->side == BUILD_NEW
+            ? old_build_has(list, f)
+            : reported_under(list, f) || (is_reached(f) && !counterpart_of(list, f)))
+        return CLASS_IN_BOTH;
+    if (cause_class_evidence(f)->result != CROSS_ABSENT)
+        return CLASS_UNDECIDED;
+    return f->side == BUILD_NEW ? CLASS_INTRODUCED : CLASS_FIXED;
+}
+
+/* ---- the end of a search ----------------------------------------------------------------- */
+
+static bool only_shows_changed_causes(const finding_list *list, const finding *f)
+{
+    for (build_side side = 0; side < BUILDS; side++) {
+        for (size_t i = 0; i < f->shows[side].n; i++) {
+            const finding *shown = findings_find(list, f->shows[side].at[i], side);
+            if (!shown || (shown->class != CLASS_INTRODUCED && shown->class != CLASS_FIXED))
+                return false;
+        }
+    }
+    return f->showing_runs && f->showing_runs == f->runs;
+}
+
+/* How much was shrunk before a cause was settled depends on the jobs, so that work is dropped.
+ */
+static void keep_needed_examples(const finding_list *list, finding *f)
+{
+    if (twin_of(list, f))
+        finding_keep_first_run(f);
+    else if (is_reached(f))
+        finding_keep_examples(f, deciding_position(f) + 1);
+}
+
+void cause_class_conclude(finding_list *list)
+{
+    for (size_t i = 0; i < list->n; i++) {
+        finding *f = &list->at[i];
+        const finding *under = f->side == BUILD_OLD ? reported_under(list, f) : NULL;
+        f->class = under ? CLASS_NONE : cause_class_of(list, f);
+        list->at[(under ? under : f) - list->at].runs_on[f->side] += f->runs;
+    }
+    for (size_t i = 0; i < list->n; i++) {
+        list->at[i].only_shows_cause = only_shows_changed_causes(list, &list->at[i]);
+        keep_needed_examples(list, &list->at[i]);
+    }
+    for (size_t i = list->n; i--;)
+        if (list->at[i].class == CLASS_NONE)
+            findings_remove(list, i);
+}

@@ -1,0 +1,112 @@
+/* comparison_verdict.c - says what the classes of a comparison mean for the change. */
+#include "tools/search/cause_class.h"
+#include "tools/search/search_worker.h"
+
+#include <inttypes.h>
+#include <string.h>
+
+/* Without --allow-differences, a run with a difference counts only for that difference, so that
+ * a known one fails nothing. */
+bool campaign_fails_for(const campaign *c, const finding *f)
+{
+    if (f->known)
+        return false;
+    if (f->class == CLASS_NONE || f->class == CLASS_WORSE)
+        return true;
+    if (c->allows_differences)
+        return f->class == CLASS_INTRODUCED;
+    return f->class == CLASS_DIFFERENCE || f->surprise.len ||
+           (f->class != CLASS_IN_BOTH && f->lone_runs);
+}
+
+/* ---- one cause --------------------------------------------------------------------------- */
+
+void campaign_put_cause_counts(const campaign *c, const finding *f, sim_text *out)
+{
+    sim_text_format(out, "in %" PRIu64,
+                    f->class == CLASS_IN_BOTH ? f->runs_on[BUILD_NEW] : f->runs);
+    if (f->class == CLASS_IN_BOTH)
+        sim_text_format(out, " and %" PRIu64, f->runs_on[BUILD_OLD]);
+    sim_text_format(out, " of %" PRIu64 " run%s", c->totals.runs, sim_plural(c->totals.runs));
+    if (f->class == CLASS_INTRODUCED)
+        sim_text_put(out, ", and in none on the old build");
+    else if (f->class != CLASS_IN_BOTH)
+        sim_text_format(out, " on the %s build", build_names[f->side]);
+}
+
+void campaign_put_cross_check(const finding *f, sim_text *out)
+{
+    const cross_check *check = cause_class_evidence(f);
+    const build_side other = builds_other(f->side);
+    const char *name = build_names[other];
+    if (f->runs_on[other])
+        sim_text_format(out, "the %s build has this cause too", name);
+    else if (f->class == CLASS_IN_BOTH)
+        sim_text_format(out, "the %s build has this cause too, in a further run", name);
+    else if (check->result == CROSS_ABSENT)
+        sim_text_format(out, "not reached in %" PRIu32 " further runs of the %s build",
+                        check->runs, name);
+    else if (check->result == CROSS_NOT_TRIED)
+        sim_text_format(out, "the search ended before it was tried on the %s build", name);
+    else if (check->result == CROSS_NOT_REPEATED)
+        sim_text_put(out, "it did not fail when it was repeated");
+    else if (check->result == CROSS_UNPLAYABLE)
+        sim_text_format(out, "the %s build cannot play it", name);
+    else
+        sim_text_format(out, "the %s build fails it in another way, which may hide this cause",
+                        name);
+}
+
+/* ---- the last line ----------------------------------------------------------------------- */
+
+const char *campaign_verdict_word(int code)
+{
+    if (code == CMD_OK)
+        return "passed";
+    return code == CMD_FAILED ? "failed" : "unknown";
+}
+
+static void put_class_counts(const campaign *c, sim_text *out)
+{
+    size_t counts[FINDING_CLASSES] = {0};
+    size_t known = 0;
+    for (size_t i = 0; i < c->findings.n; i++) {
+        const finding *f = &c->findings.at[i];
+        ++*(finding_is_listed_as_known(f) ? &known : &counts[f->class]);
+    }
+    for (finding_class class = CLASS_INTRODUCED; class < CLASS_DIFFERENCE; class ++)
+        if (counts[class])
+            sim_text_format(out, "%zu %s, ", counts[class], cause_class_words(class));
+    sim_text_format(out, "%zu new difference%s", counts[CLASS_DIFFERENCE],
+                    sim_plural(counts[CLASS_DIFFERENCE]));
+    if (counts[CLASS_DIFFERENCE] && c->allows_differences)
+        sim_text_put(out, " (allowed)");
+    if (known)
+        sim_text_format(out, ", %zu known", known);
+}
+
+static bool has_unrepeatable_build(const campaign *c)
+{
+    for (size_t i = 0; i < c->findings.n; i++)
+        if (strcmp(c->findings.at[i].title.at, WORKER_NOT_REPEATABLE) == 0)
+            return true;
+    return false;
+}
+
+void campaign_put_verdict(const campaign *c, int code, sim_text *out)
+{
+    const uint64_t not_compared = c->totals.ends.of[TALLY_NOT_COMPARED];
+    sim_text_format(out, "verdict: %s; ", campaign_verdict_word(code));
+    put_class_counts(c, out);
+    sim_text_put(out, "; not judged:");
+    not_judged_put_parts(campaign_not_judged(c), out);
+    if (not_compared)
+        sim_text_format(out, ", the differences in %" PRIu64 " run%s", not_compared,
+                        sim_plural(not_compared));
+    if (c->lost.n || c->totals.ends.of[TALLY_UNSUPPORTED])
+        sim_text_put(out, ", what only the old build can do");
+    if (has_unrepeatable_build(c))
+        sim_text_put(out, ", the runs that are not repeatable");
+    if (!c->complete)
+        sim_text_put(out, ", the unfinished part of the search");
+}

@@ -1,0 +1,95 @@
+/* paired_run.c - see paired_run.h. */
+#include "tools/search/paired_run.h"
+#include "tools/search/search_worker.h"
+
+void paired_run_judge_text(build_side side, bool isolate, judged_run *run)
+{
+    const search_trial trial = {.text = run->text.at, .bugs = builds_bugs(side)};
+    builds_use(side);
+    worker_judge_of(false, isolate)(&trial, &run->verdict);
+    builds_use(BUILD_NEW);
+    run->fails =
+        search_is_finding(run->verdict.result) && worker_end_of(&run->verdict) == TALLY_FAILED;
+}
+
+/* A drill that compares builds has no goal.  If its last wait fails, that is only a figure. */
+bool paired_run_is_suspect(const search_run *run, search_result result)
+{
+    return run->drill.purpose == DRILLS_TO_COMPARE ? result > VERDICT_STUCK
+                                                   : search_is_finding(result);
+}
+
+void paired_run_judge_seed(build_side side, search_space space, uint64_t seed, judged_run *out)
+{
+    search_run run;
+    space.bugs = builds_bugs(side);
+    out->fails = false;
+    sim_text_clear(&out->text);
+    builds_use(side);
+    out->verdict = (search_verdict){.result = search_run_seed(&space, seed, NULL, &run)};
+    if (paired_run_is_suspect(&run, out->verdict.result)) {
+        search_run_write(&space, &run, &out->text);
+        paired_run_judge_text(side, false, out);
+    }
+    builds_use(BUILD_NEW);
+    out->verdict.events += run.events;
+}
+
+static void judge_on(build_side side, const search_space *space, const search_run *run,
+                     paired_run *pair)
+{
+    judged_run *own = &pair->on[side];
+    search_run limited = *run;
+    limited.endless = true; /* the text gets the low limits, in case the old build circles */
+    search_run_write(space, &limited, &own->text);
+    paired_run_judge_text(side, pair->isolate, own);
+    own->fails &= paired_run_is_suspect(run, own->verdict.result);
+    /* The goals name the new build's leader, for example.  If they do not suit the old build,
+     * the seed chooses others for it. */
+    if (side == BUILD_OLD && own->verdict.result == VERDICT_UNMET && !own->verdict.endless &&
+        !run->drill.purpose && !pair->isolate) {
+        search_space plain = *space;
+        plain.drills = DRILLS_NONE;
+        paired_run_judge_seed(side, plain, run->seed, own);
+    }
+}
+
+void paired_run_judge(const search_space *space, const search_run *run, paired_run *pair)
+{
+    for (build_side side = 0; side < BUILDS; side++)
+        judge_on(side, space, run, pair);
+}
+
+/* A lost process leaves no digest. */
+static bool fail_with_equal_events(const judged_run on[BUILDS])
+{
+    return on[BUILD_NEW].fails && on[BUILD_OLD].fails && on[BUILD_NEW].verdict.digest &&
+           on[BUILD_NEW].verdict.digest == on[BUILD_OLD].verdict.digest;
+}
+
+/* Equal builds play each run once more each, whether it passes or fails. */
+void paired_run_compare(const search_space *space, const search_run *run, bool is_suspect,
+                        paired_run *pair)
+{
+    search_verdict *compared = &pair->compared.step.verdict;
+    search_run_write(space, run, &pair->text);
+    if (is_suspect)
+        paired_run_judge(space, run, pair);
+    if (fail_with_equal_events(pair->on)) {
+        compared->result = VERDICT_PASSED;
+        return;
+    }
+    difference_find(&(difference_trial){.text = pair->text.at,
+                                        .stop = space->stop,
+                                        .isolate = pair->isolate},
+                    &pair->compared);
+    if (!is_suspect && search_is_finding(compared->result) && !pair->compared.old_has_passed)
+        judge_on(BUILD_OLD, space, run, pair);
+}
+
+void paired_run_free(paired_run *pair)
+{
+    for (build_side side = 0; side < BUILDS; side++)
+        sim_text_free(&pair->on[side].text);
+    sim_text_free(&pair->text);
+}

@@ -1,0 +1,39 @@
+/* paired_run.h - judges one random run to its end on both builds, and compares its events.
+ *
+ * The run was generated on the new build, and is only played on the old one.  The result
+ * depends on nothing but the run.  These functions are for workers. */
+#ifndef TOOLS_SEARCH_PAIRED_RUN_H
+#define TOOLS_SEARCH_PAIRED_RUN_H
+#include "scenarios/search/random_run.h"
+#include "tools/search/difference.h"
+
+typedef struct judged_run { /* on one build; zero if there was no need to judge it */
+    bool fails;             /* with a finding that nothing excuses */
+    search_verdict verdict;
+    sim_text text;
+} judged_run;
+
+/* Zero but for `isolate` at first.  It owns its texts until paired_run_free(). */
+typedef struct paired_run {
+    bool isolate; /* each play needs a new process */
+    judged_run on[BUILDS];
+    sim_text text;       /* that was compared */
+    difference compared; /* after paired_run_compare() */
+} paired_run;
+
+/* Judges run->text. */
+void paired_run_judge_text(build_side side, bool isolate, judged_run *run);
+/* Generates the run of a seed on that build, in this process, and judges it if it fails.
+ * verdict.events is set in any case. */
+void paired_run_judge_seed(build_side side, search_space space, uint64_t seed, judged_run *out);
+
+/* Whether this result of search_run_seed() needs a verdict. */
+bool paired_run_is_suspect(const search_run *run, search_result result);
+/* Judges the run on both builds. */
+void paired_run_judge(const search_space *space, const search_run *run, paired_run *pair);
+/* The same with a comparison.  Unless `is_suspect`, the new build is known to pass. */
+void paired_run_compare(const search_space *space, const search_run *run, bool is_suspect,
+                        paired_run *pair);
+void paired_run_free(paired_run *pair);
+
+#endif
