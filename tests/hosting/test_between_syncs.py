@@ -1,6 +1,7 @@
 """Steps with several syncs: their times, and a crash in each of them."""
 
 import json
+import re
 import resource
 
 import pytest
@@ -126,7 +127,8 @@ def test_a_count_ends_at_a_failing_disk(t):
 
 def test_the_run_is_annotated_drawn_replayed_and_branched(t):
     run(t, CUT_FIRST, "--svg").expect(0)
-    assert "sync n1 2" in t.read("out/svg/x_1.svg")
+    picture = " ".join(re.sub("<.*?>", " ", t.read("out/svg/x_1.svg")).split())
+    assert "sync n1 2" in picture and "in the sync of L.new" in picture, picture
     t.wavetank("replay", *ENGINE, TRACE).expect(0, out="the same again")
     r = run(t, CUT_FIRST, "--annotate").expect(0)
     assert "sync n1 2 # n1 synced (N.new, a folder)" in words(r), r.story()

@@ -94,7 +94,8 @@ def test_the_circumstances_are_named(t):
 
 @pytest.mark.parametrize(("latency", "is_named"), [("80ms", True), ("0ms", False)])
 def test_syncs_that_a_commit_has_ended_early_are_named(t, latency, is_named):
-    script = f'cluster 3; option disk_latency {latency}; load "add 1" every 50ms; advance 3s'
+    script = f'cluster 3; option disk_latency {latency}; elect n1; '
+    script += 'load "add 1" every 50ms; advance 3s'
     result = measure(t, script, "--engine", built("tests/engines/own_files/own_files.so"))
     result.expect(0)
     assert ("ended syncs early" in result.out) == is_named

@@ -187,7 +187,9 @@ static void say_crash(excerpt *s, const effect *x, const char *how, pieces *out)
 static void say_disk(excerpt *s, const moment *m, const trace_event *e, pieces *out)
 {
     const crash_states *crash = m->effects->crash;
-    if (!crash || trace_disk_op(e) != SIM_DISK_OP_LOST || !*crash_losses(s, crash))
+    if (trace_disk_op(e) == SIM_DISK_OP_LOST && e->as->disk.file)
+        pieces_add(out, LOOK_TROUBLE, "in the sync of");
+    else if (!crash || trace_disk_op(e) != SIM_DISK_OP_LOST || !*crash_losses(s, crash))
         pieces_add(out, disks[disk_row(e)].bad ? LOOK_TROUBLE : LOOK_PLAIN,
                    disks[disk_row(e)].words);
     if (e->as->disk.file)

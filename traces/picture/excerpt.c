@@ -369,6 +369,10 @@ static bool replaces(const trace_event *e, const trace_event *before)
 static void add_effect(moment *m, const trace_event *e, const node_state *before,
                        const node_state *after, excerpt *s)
 {
+    const bool loses_sync = trace_disk_op(e) == SIM_DISK_OP_LOST && e->as->disk.file;
+    for (const effect *x = m->effects; x && loses_sync; x = x->next)
+        if (trace_disk_op(x->e) == SIM_DISK_OP_LOST)
+            return; /* the crash fell into the first */
     for (effect *term = m->effects; term && e->kind == SIM_EVENT_ROLE; term = term->next) {
         if (term->e->kind != SIM_EVENT_TERM)
             continue;
