@@ -1,6 +1,7 @@
 /* stalled_messages.c - says why a message waits in its TCP connection, or was lost with it. */
 #include "traces/model/connection_words.h"
 #include "traces/waiting/inquiry.h"
+#include <string.h>
 
 /* " (cut, line 7)", or "" if the trace does not show the fault. */
 static const char *fault_words(inquiry *q, const trace_stall *stall, uint64_t seq)
@@ -22,8 +23,8 @@ static bool is_on_link(const trace_event *e, const sim_message *link)
 }
 
 /* "behind #5, which is delayed until 1s (line 7)", or NULL.  A trace does not say which calls
- * share a connection.  So if others have overtaken the delayed message, it is blamed only for
- * a message that is overdue, even with a handshake. */
+ * share a connection.  So for a library, the delay is blamed only for a message that is
+ * overdue, even with a handshake, and that no stall or pause can have kept. */
 static const char *behind_delay(inquiry *q, const trace_event *send, uint64_t seq)
 {
     const sim_message *link = &trace_envelope_of(send)->head;
@@ -41,19 +42,19 @@ static const char *behind_delay(inquiry *q, const trace_event *send, uint64_t se
     if (!n || f->send >= send)
         return NULL;
     const trace_event *delay = f->send;
-    bool is_overtaken = false;
     bool is_overdue =
         now_us - send->at_us > 3 * options->latency.high &&
         !trace_model_fault(q->past, TRACE_FAULT_OWN_LATENCY, link->from, link->to);
     for (const trace_event *e = f->send; e < q->t->events + seq; e++) {
-        is_overtaken |=
-            e->kind == SIM_EVENT_DELIVER && e->as->message.id > f->id && is_on_link(e, link);
         is_overdue |= e > send && trace_verb(e) == SIM_VERB_SETTLE;
         if (e->kind == SIM_EVENT_HOLD && e->as->message.id == f->id &&
             e->as->message.due == f->due_us && delay == f->send)
             delay = e;
     }
-    if (is_overtaken && !is_overdue)
+    const bool may_make_calls = strcmp(q->t->header.engine, "native") != 0;
+    if ((may_make_calls && !is_overdue) ||
+        sim_has(wait_stalled_peers(q, link->from), link->to) ||
+        trace_model_fault(q->past, TRACE_FAULT_PAUSED, link->to, 0))
         return NULL;
     return wait_format(q, "behind #%" PRIu64 ", which is delayed until %s (%s)", f->id,
                        wait_instant(q, f->due_us), wait_place(q, delay));
