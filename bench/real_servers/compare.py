@@ -112,6 +112,9 @@ def score(found: Sequence[Pair]) -> bool:
     for p in found:
         notes = ["scored"] * p.is_scored + ["MISS"] * (not p.is_close)
         print(f"{p.system:10}{p.fault.name:13}{p.measure:9}{p.predicted:7.0f}{p.real:7.0f}", *notes)
+        if p.is_scored and p.fault.kind == "leader":
+            cells = (f"{ms / 1000:.1f} s" for ms in (p.predicted, p.real))
+            record(f"cut-leader.{p.system}-{p.measure}", *cells)
     cuts = [p for p in found if p.is_scored and p.fault.kind != "loss"]
     lossy = [p for p in found if p.is_scored and p.fault.kind == "loss" and p.measure == "outage"]
     rows = [(system, 0.6, [p.is_close for p in cuts if p.system == system]) for system in SCORED]

@@ -95,13 +95,13 @@ def test_the_manual_shows_the_figures_of_its_first_example(t):
     assert matches(shown, printed), printed
 
 
-def test_the_stored_times_give_the_published_score(capsys):
-    found = compare.pairs()
+def test_the_stored_times_give_the_published_score(monkeypatch):
+    found, recorded = compare.pairs(), {}
+    monkeypatch.setattr(compare, "record", lambda name, *cells: recorded.update({name: cells}))
     assert compare.score(found)
-    printed = capsys.readouterr().out
     figures = json.loads(Path(ROOT, "bench/manual_figures.json").read_text("utf-8"))
-    for row in "etcd", "hashicorp", "both", "loss":
-        assert f"{row}: {figures[f'real-servers.{row}']['value']};" in printed
+    assert recorded == {name: tuple(x["value"].split(" | ")) for name, x in figures.items()
+                        if x["command"] == ".ci/long real-servers"}
     assert not compare.score([replace(pair, predicted=2 * pair.predicted) for pair in found])
 
 
