@@ -131,7 +131,8 @@ static bool is_between_steps(const sim_node *n, const sim_request_args *change)
     const sim_set changed =
         (m.voters ^ change->before.voters) | (m.learners ^ change->before.learners);
     return n->view.role == SIM_LEADER && is_halfway(change, &m) &&
-           (change->who ? sim_has(changed, change->who) : changed != 0);
+           (change->what == SIM_CHANGE_RECONFIGURE ? changed != 0
+                                                   : sim_has(changed, change->who));
 }
 
 /* ---- answers ----------------------------------------------------------------------------- */

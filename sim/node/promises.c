@@ -55,7 +55,8 @@ bool sim_change_is_in_force(const sim_node *n, const sim_request_args *change)
 
 static sim_set named_nodes(const sim *t, const sim_request_args *change)
 {
-    return change->who ? sim_one(change->who) : sim_first_nodes(t->nodes);
+    const bool names_one = change->who && change->what != SIM_CHANGE_RECONFIGURE;
+    return names_one ? sim_one(change->who) : sim_first_nodes(t->nodes);
 }
 
 /* Whether the node's members are the result of all changes in its log. */

@@ -1,6 +1,12 @@
-"""The template `python`, whose leader adds or removes a voter in two entries.  In between, that
-node is a learner.  With any $HABIT it never answers, and with `gives_up` it removes a new learner
-again."""
+"""The template `python`, whose leader takes several entries for a change of membership.  The first
+makes learners of the nodes that join, or of the one to remove.  Each later one changes one node,
+once it has caught up.  $HABIT has any of these words:
+
+silent    it never answers
+gives_up  it removes a new learner again
+applied   members count when their entry is applied
+slow      it lets 20 heartbeats pass before the second entry
+"""
 
 import json
 import os
@@ -11,13 +17,14 @@ from wavetank import observed
 
 import raft
 
-HABIT = os.environ.get("HABIT")
+HABIT = os.environ.get("HABIT", "").split()
 
 
 class Raft(raft.Raft):
     def look(self):
-        changes = [e.command for e in self.store.log if e.command[:1] == b"["]
-        self.voters, self.learners = json.loads(changes[-1]) if changes else (self.first, [])
+        log = self.store.log[:self.commit] if "applied" in HABIT else self.store.log
+        changes = [e.command for e in log if e.command[:1] == b"["]
+        self.voters, self.learners = json.loads(changes[-1]) if changes else self.first
         self.peers = [name for name in self.voters + self.learners if name != self.name]
         for name in self.peers:
             self.next.setdefault(name, 1)
@@ -26,6 +33,10 @@ class Raft(raft.Raft):
     def heartbeat(self):
         self.look()
         super().heartbeat()
+
+    def _count_votes(self):
+        self.votes &= set(self.voters)
+        super()._count_votes()
 
     def _count_matches(self):
         held = sorted(self.match.get(name, self._last()) for name in self.voters)
@@ -36,12 +47,15 @@ class Raft(raft.Raft):
 
 class Adapter(main.Adapter):
     ticket = None
+    snapshot = None  # it would lose the members
+    beats = 0
 
     def start(self, node, disk):
         store = raft.Store(disk.term, disk.vote, [raft.Entry(e.term, e.data) for e in disk.log])
         self.raft = Raft(node.name, node.members.voters, store, self.send,
                          lambda command, index: command[:1] == b"[" or self.apply(command, index))
-        self.raft.first = node.members.voters
+        self.raft.first = node.members.voters, node.members.learners
+        self.raft.look()
 
     def entry(self, own):
         if own.command[:1] != b"[":
@@ -51,12 +65,32 @@ class Adapter(main.Adapter):
         return wavetank.Entry(own.term, own.command, "config", members)
 
     def change(self, ticket, change, who, members):
-        if self.ticket:
+        r = self.raft
+        if r.role != "leader":
+            return "not_leader"
+        if self.ticket or r.commit < r._last():
             return "change_in_progress"
-        others = [name for name in self.raft.voters if name != who]
-        self.ticket = ticket
-        self.wanted = others if change == "remove" or HABIT == "gives_up" else [*others, who]
-        return self.propose(json.dumps([others, [who]]).encode())
+        stays = r.name in members.voters if change == "reconfigure" else r.name != who
+        if change == "leave" or not stays:
+            return "invalid"
+        voters, learners = set(r.voters), set(r.learners)
+        if change == "reconfigure":
+            joining, leaving = set(members.voters) - voters, voters - set(members.voters)
+        else:
+            joining = {who} if change in ("add_voter", "promote") else set()
+            leaving = {who} if change == "remove" else set()
+            voters -= leaving
+            learners.add(who)
+        self.ticket, self.beats = ticket, 20 if "slow" in HABIT else 0
+        self.joining, self.todo = joining, sorted(joining) + sorted(leaving)
+        return self.propose_members(voters, (learners | joining) - voters)
+
+    def propose_members(self, voters, learners):
+        return self.propose(json.dumps([sorted(voters), sorted(learners)]).encode())
+
+    def heartbeat_timeout(self):
+        self.beats -= 1
+        super().heartbeat_timeout()
 
     def election_timeout(self):
         if self.raft.name in self.raft.voters:
@@ -65,13 +99,18 @@ class Adapter(main.Adapter):
     def step(self):
         r = self.raft
         r.look()
-        if self.ticket and r.commit == r._last():
-            if not r.learners:
-                if not HABIT:
-                    self.answer.done(self.ticket)
-                self.ticket = None
-            elif r.match[r.learners[0]] == r.commit:
-                r.propose(json.dumps([self.wanted, []]).encode())
+        if r.role != "leader":
+            self.ticket = None
+        if not self.ticket or r.commit < r._last():
+            return
+        if not self.todo:
+            if "silent" not in HABIT:
+                self.answer.done(self.ticket)
+            self.ticket = None
+        elif self.beats <= 0 and r.match.get(self.todo[0]) == r.commit:
+            who = {self.todo.pop(0)}
+            joins = set() if "gives_up" in HABIT else who & self.joining
+            self.propose_members(set(r.voters) - who | joins, set(r.learners) - who)
 
     def memory(self):
         r = self.raft
@@ -79,4 +118,5 @@ class Adapter(main.Adapter):
                                          members=wavetank.Members(r.voters, [], r.learners))
 
 
-observed.run("two_steps", "1", Adapter, can=("learners",))
+observed.run("two_steps", "1", Adapter, can=("learners", "joint"), reset=True,
+             members_count="applied" if "applied" in HABIT else "appended")
