@@ -164,6 +164,8 @@ def test_a_cause_that_was_not_tried_on_the_old_build_is_undecided(t):
 def test_a_comparison_finds_what_the_drills_of_a_plain_search_find(t):
     search = ("--bug=transfer_takes_writes", "--against=native", "--seeds=74..74", GATE)
     t.wavetank("fuzz", *search).expect(1, out="introduced  failed request")
+    # That run is not compared, so it could have a known difference.
+    t.wavetank("fuzz", *search[:-1]).expect(0, out=f"1 introduced (fails with {GATE}), ")
 
 
 @pytest.mark.slow

@@ -66,7 +66,7 @@ const char *campaign_verdict_word(int code)
     return code == CMD_FAILED ? "failed" : "unknown";
 }
 
-static void put_class_counts(const campaign *c, sim_text *out)
+static void put_class_counts(const campaign *c, int code, sim_text *out)
 {
     size_t counts[FINDING_CLASSES] = {0};
     size_t known = 0;
@@ -74,9 +74,12 @@ static void put_class_counts(const campaign *c, sim_text *out)
         const finding *f = &c->findings.at[i];
         ++*(finding_is_listed_as_known(f) ? &known : &counts[f->class]);
     }
-    for (finding_class class = CLASS_INTRODUCED; class < CLASS_DIFFERENCE; class ++)
-        if (counts[class])
-            sim_text_format(out, "%zu %s, ", counts[class], cause_class_words(class));
+    for (finding_class k = CLASS_INTRODUCED; k < CLASS_DIFFERENCE; k++)
+        if (counts[k])
+            sim_text_format(out, "%zu %s%s, ", counts[k], cause_class_words(k),
+                            k == CLASS_INTRODUCED && code == CMD_OK
+                                ? " (fails with --allow-differences)"
+                                : "");
     sim_text_format(out, "%zu new difference%s", counts[CLASS_DIFFERENCE],
                     sim_plural(counts[CLASS_DIFFERENCE]));
     if (counts[CLASS_DIFFERENCE] && c->allows_differences)
@@ -97,7 +100,7 @@ void campaign_put_verdict(const campaign *c, int code, sim_text *out)
 {
     const uint64_t not_compared = c->totals.ends.of[TALLY_NOT_COMPARED];
     sim_text_format(out, "verdict: %s; ", campaign_verdict_word(code));
-    put_class_counts(c, out);
+    put_class_counts(c, code, out);
     sim_text_put(out, "; not judged:");
     not_judged_put_parts(campaign_not_judged(c), out);
     if (not_compared)

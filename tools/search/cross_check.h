@@ -9,17 +9,15 @@
 #include "scenarios/search/random_run.h"
 #include "tools/search/builds.h"
 
-typedef enum cross_result { /* of several examples, the highest counts */
-                            CROSS_NOT_TRIED,
-                            CROSS_NOT_REPEATED, /* the scenario does not fail again on its own
-                                                   build */
-                            CROSS_UNPLAYABLE,   /* the new build cannot play the old one's
-                                                   scenario */
-                            CROSS_MASKED, /* the other build fails in another way, which may
-                                             hide this cause */
-                            CROSS_ABSENT,
-                            CROSS_REACHED,
-                            CROSS_RESULTS
+/* Of several examples, the highest result counts. */
+typedef enum cross_result {
+    CROSS_NOT_TRIED,
+    CROSS_NOT_REPEATED, /* the scenario does not fail again on its own build */
+    CROSS_UNPLAYABLE,   /* the new build cannot play the old one's scenario */
+    CROSS_MASKED,       /* the other build fails in another way, which may hide this cause */
+    CROSS_ABSENT,
+    CROSS_REACHED,
+    CROSS_RESULTS
 } cross_result;
 
 typedef struct cross_check { /* plain data */
