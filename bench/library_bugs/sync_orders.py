@@ -21,6 +21,7 @@ from detection import exit_with
 from edited_library import ENGINES, ROOT, BenchmarkError
 from races import report
 
+from bench.figure_record import record
 from tests.hosting.order_labels import ORDERS
 
 SAFE_RUNS, UNSAFE_RUNS, BATCH_RUNS, FOUND_SHARE_MIN = 2000, 500, 20, 0.9
@@ -68,6 +69,7 @@ def main() -> bool:
         clean = [report(not has_finding(engine, order, options.first, SAFE_RUNS),
                         f"{order} is safe, and must pass {SAFE_RUNS} runs")
                  for order in orders if not ORDERS[order]]
+    record("bugs.sync-orders", f"{sum(found)} of {len(found)}")
     return report(sum(found) >= FOUND_SHARE_MIN * len(found),
                   f"{sum(found)} of {len(found)} unsafe orders are found") and all(clean)
 

@@ -133,7 +133,6 @@ class Bench:
 
 
 def is_within(part: str, value: float, most: float) -> bool:
-    record(f"verdicts.{part}", f"{value:g}")
     print(f"{'met' if value <= most else 'MISSED':8}{part}: {value:g}; at most {most} is allowed")
     return value <= most
 
