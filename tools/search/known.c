@@ -216,6 +216,16 @@ bool known_is_surprise(const char *path, const search_verdict *verdict)
     return surprises;
 }
 
+static void warn_of_no_finding(const char *path, const search_verdict *verdict,
+                               const char *engine)
+{
+    if (verdict->result == VERDICT_NOT_APPLICABLE && *verdict->message)
+        cmd_message("--known: %s shows no finding with %s, because it is not applicable: %s",
+                    path, engine, verdict->message);
+    else
+        cmd_message("--known: %s shows no finding with %s", path, engine);
+}
+
 void known_learn(known_list *list, const char *path, const char *text,
                  const search_verdict *verdict, const char *engine)
 {
@@ -250,7 +260,7 @@ void known_learn(known_list *list, const char *path, const char *text,
     } else if (known_is_surprise(path, verdict)) {
         add_surprise(list, path, text, verdict);
     } else if (list->causes_n == before && !records_own_failure(source.at, verdict)) {
-        cmd_message("--known: %s shows no finding with %s", path, engine);
+        warn_of_no_finding(path, verdict, engine);
     }
     note_fault(list, before, text, verdict);
     sim_text_free(&source);

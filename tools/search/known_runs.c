@@ -7,6 +7,7 @@
 #include "sim/engines/outside/outside.h"
 #include "tools/load.h"
 #include "tools/search/difference.h"
+#include "tools/search/paired_run.h"
 #include "tools/search/search_worker.h"
 #include "tools/search/service.h"
 
@@ -75,6 +76,17 @@ static bool fails_on_old_build(const char *path, bool isolate)
     return search_is_finding(verdict.result) && !known_is_surprise(path, &verdict);
 }
 
+/* A comparison does not say why a build cannot play a file, but a run on that build does. */
+static void explain_not_applicable(sim_text text, bool isolate, search_verdict *verdict)
+{
+    judged_run alone = {.text = text};
+    for (build_side side = 0; side < BUILDS && !*verdict->message; side++) {
+        paired_run_judge_text(side, isolate, &alone);
+        if (alone.verdict.result == VERDICT_NOT_APPLICABLE)
+            *verdict = alone.verdict;
+    }
+}
+
 typedef struct known_result {
     search_verdict verdict;
     bool is_fixed; /* by the new build, so it hides nothing, and needs no warning */
@@ -102,9 +114,11 @@ static void work(void *self, pool_message *task)
                        &verdict);
     if (shares_process && known_is_surprise(path, &verdict))
         known_run_file(path, c->bugs, worker_judge_of(compares, true), &text, &verdict);
+    if (compares && verdict.result == VERDICT_NOT_APPLICABLE)
+        explain_not_applicable(text, !shares_process, &verdict);
     known_result result = {.verdict = verdict};
     if (builds_are_compared() && !compares && !is_measured &&
-        !search_is_finding(verdict.result))
+        verdict.result != VERDICT_NOT_APPLICABLE && !search_is_finding(verdict.result))
         result.is_fixed = fails_on_old_build(path, !shares_process);
     pool_reply(&(pool_message){.head = &result, .head_bytes = sizeof result, .texts = {text}});
     sim_text_free(&text);
