@@ -3,10 +3,12 @@
 import json
 import re
 import shlex
+import subprocess
 from pathlib import Path
 from xml.etree import ElementTree
 
 import pytest
+from harness import ROOT
 from test_causes import ON_APPEND, ON_VOTE, fuzz, plugin
 from test_time_limits import engine
 
@@ -117,6 +119,27 @@ def test_an_old_bug_that_other_timers_expose_is_in_both_for_any_jobs_and_shards(
     for words in ("-j3", *search), ("--merge", "shards", GATE):
         again, summary = fuzz(t, *words, code=0)
         assert (again, summary["in_both"]) == (findings, whole["in_both"])
+
+
+def test_a_heartbeat_that_only_the_new_leader_could_send_blames_no_old_build(t):
+    """With two no-ops, the new leader has a commit index that the old one never reaches."""
+    template = ROOT / "sim/engines/new/c"
+    no_op = "append(r, r->last + 1, &(raft_entry){.term = r->term}, 1);"
+    t.write("adapter.c", (template / "my_raft.c").read_text().replace("| SIM_LACKS_FORGED", ""))
+    for name, n in ("new", 2), ("old", 1):
+        t.write("raft.c", (template / "raft.c").read_text().replace(no_op, no_op * n))
+        words = ["cc", "-shared", "-fPIC", f"-I{ROOT}", f"-I{template}", "adapter.c", "raft.c"]
+        subprocess.run([*words, "-o", f"{name}.so"], cwd=t.path("."), check=True)
+    assert not causes(t, 0, "--engine=./new.so", "--against=./old.so", "--seeds=153..163", GATE)
+
+
+def test_a_known_file_that_is_not_applicable_gets_the_reason(t):
+    lacking, whole = without(t, "old", ".snapshot = take_snapshot"), build(t, "new")
+    t.scenario("kept/a.scenario", "cluster 1\nelect n1\nsettle\nsnapshot n1\n")
+    reason = ["shows no finding", "because it is not applicable: ", "cannot take snapshots"]
+    for engines in (lacking,), (whole, "--against", lacking):
+        done = t.wavetank("fuzz", "--seeds=1..1", "--known=kept", "--engine", *engines)
+        assert all(part in done.err for part in reason), done.err
 
 
 @pytest.mark.slow

@@ -53,6 +53,8 @@ static bool fails_on_own_build(const checker *x, const char *text, search_verdic
 static bool shows_cause(checker *x, bool is_shrunk)
 {
     const search_verdict *found = &x->tried.verdict;
+    if (paired_run_became_unfair(found, &x->wanted))
+        return false;
     if (strcmp(found->cause, x->wanted.cause) == 0)
         return true;
     if (is_shrunk)

@@ -35,6 +35,20 @@ void paired_run_judge_seed(build_side side, search_space space, uint64_t seed, j
     out->verdict.events += run.events;
 }
 
+bool paired_run_became_unfair(const search_verdict *played, const search_verdict *original)
+{
+    return played->excuse && played->excuse != original->excuse;
+}
+
+/* The steps were chosen for the new build.  The goals name its leader, for example. */
+static bool suits_old_build(const paired_run *pair)
+{
+    const judged_run *old = &pair->on[BUILD_OLD];
+    if (old->fails)
+        return !paired_run_became_unfair(&old->verdict, &pair->on[BUILD_NEW].verdict);
+    return old->verdict.result != VERDICT_UNMET || old->verdict.endless;
+}
+
 static void judge_on(build_side side, const search_space *space, const search_run *run,
                      paired_run *pair)
 {
@@ -44,10 +58,10 @@ static void judge_on(build_side side, const search_space *space, const search_ru
     search_run_write(space, &limited, &own->text);
     paired_run_judge_text(side, pair->isolate, own);
     own->fails &= paired_run_is_suspect(run, own->verdict.result);
-    /* The goals name the new build's leader, for example.  If they do not suit the old build,
-     * the seed chooses others for it. */
-    if (side == BUILD_OLD && own->verdict.result == VERDICT_UNMET && !own->verdict.endless &&
-        !run->drill.purpose && !pair->isolate) {
+    if (side == BUILD_NEW || run->drill.purpose || suits_old_build(pair))
+        return;
+    own->fails = false;
+    if (!pair->isolate) { /* the seed chooses other steps for the old build */
         search_space plain = *space;
         plain.drills = DRILLS_NONE;
         paired_run_judge_seed(side, plain, run->seed, own);

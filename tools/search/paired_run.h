@@ -27,6 +27,9 @@ void paired_run_judge_text(build_side side, bool isolate, judged_run *run);
  * verdict.events is set in any case. */
 void paired_run_judge_seed(build_side side, search_space space, uint64_t seed, judged_run *out);
 
+/* Whether a scenario has left Raft's model on another build, or with other timing.  For
+ * example, it injects a heartbeat that only the original run's leader could have sent. */
+bool paired_run_became_unfair(const search_verdict *played, const search_verdict *original);
 /* Whether this result of search_run_seed() needs a verdict. */
 bool paired_run_is_suspect(const search_run *run, search_result result);
 /* Judges the run on both builds. */
