@@ -3,6 +3,7 @@
 import json
 import re
 import shlex
+import shutil
 import subprocess
 from pathlib import Path
 from xml.etree import ElementTree
@@ -123,7 +124,9 @@ def test_an_old_bug_that_other_timers_expose_is_in_both_for_any_jobs_and_shards(
 
 def test_a_heartbeat_that_only_the_new_leader_could_send_blames_no_old_build(t):
     """With two no-ops, the new leader has a commit index that the old one never reaches."""
-    template = ROOT / "sim/engines/new/c"
+    if not shutil.which("cc"):
+        pytest.skip("cc is not installed")
+    template = Path(ROOT, "sim/engines/new/c")
     no_op = "append(r, r->last + 1, &(raft_entry){.term = r->term}, 1);"
     t.write("adapter.c", (template / "my_raft.c").read_text().replace("| SIM_LACKS_FORGED", ""))
     for name, n in ("new", 2), ("old", 1):

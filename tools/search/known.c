@@ -55,8 +55,9 @@ static bool records_own_failure(const char *source, const search_verdict *failur
 
 /* ---- running ----------------------------------------------------------------------------- */
 
-/* Leaves `out` empty if the scenario does not parse. */
-static void read_flat(const char *path, sim_text *out)
+/* Leaves `out` empty if the scenario does not parse.  If it only asks for something that the
+ * engine cannot do, `verdict` says so. */
+static void read_flat(const char *path, sim_text *out, search_verdict *verdict)
 {
     load file;
     sim_text flat = {0};
@@ -67,6 +68,9 @@ static void read_flat(const char *path, sim_text *out)
         while (scenario_remove_line(&flat, SCENARIO_EXPECTS_VIOLATION, NULL))
             continue;
         search_fold_repeats(flat.at, out);
+    } else if (file.diags.n && load_suits_core(path, NULL, (scenario_features){0})) {
+        verdict->result = VERDICT_NOT_APPLICABLE;
+        search_append_line(verdict->message, file.diags.at[0].text);
     }
     sim_text_free(&flat);
     load_free(&file);
@@ -104,7 +108,7 @@ void known_run_file(const char *path, const char *const *bugs, search_judge_fn *
     *verdict = (search_verdict){.result = VERDICT_NOT_APPLICABLE};
     for (size_t i = 0; i < combinations.n && !cmd_interrupted; i++) {
         search_verdict result = {.result = VERDICT_INVALID};
-        read_flat(combinations.at[i], text);
+        read_flat(combinations.at[i], text, &result);
         if (text->len && !cmd_interrupted)
             judge(&(search_trial){.text = text->at, .bugs = bugs}, &result);
         if (result.result == VERDICT_UNMET)

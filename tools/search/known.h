@@ -54,7 +54,8 @@ typedef struct known_list {
 int known_find_files(const char *const *folders, uint32_t folders_n, files_list *out);
 /* Runs a file on the engine of sim_engine_used(), without its `expect violation`.  Of several
  * combinations, the first that does not pass gives the verdict, and `text` is its flat text.
- * If one does not parse, the verdict is VERDICT_INVALID and `text` is empty. */
+ * If one does not parse, `text` is empty, and the verdict is VERDICT_INVALID, or
+ * VERDICT_NOT_APPLICABLE if the engine lacks something. */
 void known_run_file(const char *path, const char *const *bugs, search_judge_fn *judge,
                     sim_text *text, search_verdict *verdict);
 /* Whether this is a failure of the file that none of its records names, although it has some.

@@ -82,8 +82,8 @@ static void explain_not_applicable(sim_text text, bool isolate, search_verdict *
     judged_run alone = {.text = text};
     for (build_side side = 0; side < BUILDS && !*verdict->message; side++) {
         paired_run_judge_text(side, isolate, &alone);
-        if (alone.verdict.result == VERDICT_NOT_APPLICABLE)
-            *verdict = alone.verdict;
+        if (alone.verdict.result < VERDICT_PASSED)
+            search_append_line(verdict->message, alone.verdict.message);
     }
 }
 
