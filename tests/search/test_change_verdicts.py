@@ -45,7 +45,6 @@ def test_the_option_needs_a_comparison(t):
     assert done.out.endswith("\nverdict: passed; 0 new differences; not judged: races\n")
 
 
-@pytest.mark.slow
 @pytest.mark.usefixtures("planted_bugs")
 def test_an_introduced_cause_comes_first_and_is_in_every_output(t):
     out = t.wavetank("fuzz", *SECOND_VOTE, GATE, "--shard=1/1").expect(1).out
