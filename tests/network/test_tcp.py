@@ -237,3 +237,21 @@ def test_a_retransmission_explains_an_outage_only_if_the_client_needed_it(t, nod
     report = said(run(t, script, code=1))
     assert ("retransmits only" in report) == bool(nodes)
     assert nodes or "site of n1, and the links from n1 to n2 and n3 were cut (line 9)" in report
+
+
+def test_a_retransmission_is_not_promised_on_a_link_that_is_cut_again(t):
+    script = (f'{CUT}; propose n1 "add 1"; advance 4s; heal; advance 100ms; cut n1 -> n2; '
+              "await n2 last 2 within 3s")
+    report = said(run(t, script, code=1))
+    assert "(cut, line 12)" in report and "retransmits only" not in report
+
+
+def test_a_message_that_a_reset_has_lost_is_traced_to_its_cut(t):
+    script = (f'option reconnect_after 1s; option heartbeat 1min; {QUIET}; isolate n2; '
+              'propose n1 "add 1"; advance 2s; heal; await n2 last 2 within 3s')
+    assert "its TCP connection was reset (cut, line 8)" in said(run(t, script, code=1))
+
+
+def test_a_cut_that_only_stalled_messages_has_had_an_effect(t):
+    script = f'{CUT}; propose n1 "add 1"; advance 1s; heal; advance 2s; expect n1 commit 1'
+    assert "stalled TCP connections" in said(run(t, script, code=1))

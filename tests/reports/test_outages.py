@@ -337,3 +337,10 @@ def test_the_story_cites_the_line_that_causes_the_outage(t, row):
     options = [] if engine == "native" else ["--engine", engine]
     out = t.wavetank("replay", "--step", *options, path, stdin="f\nc\n:why\n").expect(0).out
     assert re.search(rf"lines? (\d+(, | and ))*{cause}\b", out.partition("The outage")[2]), out
+
+
+def test_a_named_load_is_still_on_after_another_has_ended(t):
+    script = ('cluster 3; elect n1; load ann "add 1" every 10ms; load bob "add 1" every 10ms; '
+              "link n1 -> n3 latency 50ms; advance 100ms; load bob off; "
+              "await all applied equal within 200ms")
+    t.wavetank("run", write(t, script)).expect(1, out="(line 3) is still on")

@@ -796,8 +796,3 @@ bool trace_model_acknowledged(const trace_model *m, const trace_event *reply, ui
     assert(sim_event_is_message(reply->kind) && trace_envelope_of(reply)->answer != TRACE_NO);
     return pairing_acknowledged(&m->whole->replies, m->t, trace_send_of(m->t, reply), index);
 }
-
-bool trace_obeys_options(const trace *t)
-{
-    return t->foreign || strcmp(t->header.engine, "native") == 0;
-}

@@ -179,3 +179,8 @@ void option_history_free(option_history *h)
         free(h->own[id].at);
     sim_arena_free(&h->arena);
 }
+
+bool trace_obeys_options(const trace *t)
+{
+    return t->foreign || strcmp(t->header.engine, "native") == 0;
+}
