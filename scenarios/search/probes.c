@@ -469,7 +469,10 @@ static const search_symptom *proposal_symptom(const sim *t, const search_wait *w
                        all_role_changes(t) == wait->role_changes
                    ? &no_follower_write
                    : NULL;
-    if (!sim_has(v->voters, wait->probe.node))
+    /* A later leader may have removed it, and then sends it nothing that would depose it. */
+    const sim_id newest = search_newest_leader(t);
+    if (!sim_has(v->voters, wait->probe.node) ||
+        (newest && !sim_has(search_members(sim_view_of(t, newest)), wait->probe.node)))
         return NULL;
     return request_of(t, wait).point.index ? &no_finish : &no_write;
 }
