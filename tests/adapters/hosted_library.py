@@ -11,6 +11,10 @@ from recorded_causes import failing_form, files_of
 
 # Scenarios for etcd and raft-rs, which have the same design. A semicolon ends a line.
 READY_CASES = {
+    "a_replaced_change_is_not_done": """
+        cluster 4; preset elected n2; remove n1 as replaced; timeout n3
+        settle only n1 n3 n4 until n3 leader; remove n4; settle only n2 n3; timeout n2
+        settle only n1 n2 n3; expect not replaced ok""",
     "busy_server_writes_once": """
         cluster 3; preset elected n1; section "two appends"; propose n1 "add 1"; propose n1 "add 2"
         busy n2; expect n2 last 3 and event disk n2 op submitted 1 times""",

@@ -59,8 +59,8 @@ struct Server {
     reads: BTreeMap<u64, Read>,
     /// the proposals that it has taken from followers
     forwarded: BTreeSet<Vec<u8>>,
-    /// the ticket of the change of members that is under way
-    change: Option<u64>,
+    /// the ticket and the term of the change of members that is under way
+    change: Option<(u64, u64)>,
     /// the ticket of one that has ended in this call
     finished_change: Option<u64>,
     members_changed: bool,

@@ -84,7 +84,7 @@ impl Server {
         let proposed = self.raft.propose_conf_change(vec![], change);
         leads.or_else(|why| self.outcome_at_non_leader(why))?;
         proposed.map_err(|_| self.refusal())?;
-        self.change = Some(ticket);
+        self.change = Some((ticket, self.raft.raft.term));
         Ok(())
     }
 
@@ -127,9 +127,12 @@ impl Server {
     pub fn apply_change(&mut self, entry: &Entry) {
         let change = ConfChangeV2::parse_from_bytes(&entry.data).expect("a change of members");
         let now = self.raft.apply_conf_change(&change).expect("a change that can be made");
+        // A later leader may have replaced the entry with a change of its own.
+        self.change = self.change.filter(|&(_, term)| term == entry.term);
         if !now.auto_leave {
             // else the library goes on by itself
-            self.finished_change = self.finished_change.or(self.change.take());
+            let ticket = self.change.take().map(|(ticket, _)| ticket);
+            self.finished_change = self.finished_change.or(ticket);
         }
         // The library would lead on; TiKV removes the whole server.
         let raft = &mut self.raft.raft;
