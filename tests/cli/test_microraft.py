@@ -8,6 +8,18 @@ from hosted_library import built_engine, check_records
 SOURCE = os.path.join(ROOT, "sim/engines/microraft")
 
 ADAPTER_SCENARIOS = {
+    "sole_voter_promotes_before_its_term_is_saved": """cluster 2
+spare n3
+option modes "unchecked"
+preset elected n2
+remove n2
+settle
+hold disk n1
+elect n1
+promote n3
+settle
+expect n1 commit 2
+""",
     "added_voter_restarts_as_a_voter": """
 cluster 2
 spare n3

@@ -79,6 +79,8 @@ final class Main implements Server, Transport {
     private final RaftNodeImpl raft;
     private final RaftState state;
     private final boolean unchecked;
+    /** It has led as the sole voter, and its term is not durable yet. It may have more voters by now. */
+    private boolean holdsCommit;
     /** It has just been made, and no election timer has run out since. */
     private boolean boots = true;
     /** The election timer starts anew. */
@@ -255,7 +257,8 @@ final class Main implements Server, Transport {
             tasks.runFlushes();
         }
         // A sole voter saves its term, flushes and commits in one task. A real store would block that task.
-        if (!leads() || !state.remoteVotingMembers().isEmpty() || store.isTermDurable()) {
+        holdsCommit = leads() && !store.isTermDurable() && (holdsCommit || state.remoteVotingMembers().isEmpty());
+        if (!holdsCommit) {
             reportedCommit = state.commitIndex();
         }
         if (failed) {
