@@ -201,6 +201,7 @@ sim *scenario_cluster(const scenario *s, const scenario_overrides *o,
         config.guesses_outcomes = o->guesses_outcomes;
         config.tears_evenly = o->tears_evenly;
         config.overlaps_syncs = o->overlaps_syncs;
+        config.trusts_refusals = o->trusts_refusals;
         config.observers = o->observers;
         config.observers_n = o->observers_n;
         config.library_observer = o->library_observer;

@@ -10,6 +10,7 @@
  * answer could promise, so it may be both confirmed and refused. */
 #include "sim/checker/library.h"
 #include "sim/node/node.h"
+#include "sim/refusals.h"
 
 #include <assert.h>
 #include <string.h>

@@ -10,6 +10,7 @@
 #include "sim/checker/library.h"
 #include "sim/membership.h"
 #include "sim/node/node.h"
+#include "sim/refusals.h"
 
 #include <assert.h>
 

@@ -252,8 +252,3 @@ void sim_request_placed(sim *t, uint64_t id, sim_entry_id point)
     if (point.index > x->last)
         x->last = point.index;
 }
-
-bool sim_outcome_is_unknown(const char *why)
-{
-    return strcmp(why, SIM_OUTCOME_UNKNOWN) == 0 || strcmp(why, SIM_OUTCOME_DISK_FAILED) == 0;
-}

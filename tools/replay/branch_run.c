@@ -56,34 +56,30 @@ static bool use_engine(const trace_header *header, sim_text *error)
     return false;
 }
 
-static bool has_seeds_by_event(const char *version)
+/* Whether a release from 0.first to 0.last has written the trace. */
+static bool is_of_release(const trace_header *header, int first, int last)
 {
-    return strncmp(version, "0.1.", 4) == 0 || strncmp(version, "0.2.", 4) == 0;
-}
-
-static bool is_before_0_4(const char *version)
-{
-    return has_seeds_by_event(version) || strncmp(version, "0.3.", 4) == 0;
+    const char *v = header->program;
+    return strncmp(v, "0.", 2) == 0 && v[2] >= '0' + first && v[2] <= '0' + last && v[3] == '.';
 }
 
 scenario_overrides branch_run_overrides(const trace_header *header)
 {
-    const bool is_old = is_before_0_4(header->program);
-    const bool is_0_6 = strncmp(header->program, "0.6.", 4) == 0; /* the first with own files */
-    const bool is_0_7 = strncmp(header->program, "0.7.", 4) == 0;
+    const bool is_old = is_of_release(header, 1, 3);
     return (scenario_overrides){.seed = &header->seed,
                                 .bugs = header->bugs,
                                 .bugs_n = header->bugs_n,
                                 .options = header->overrides,
                                 .options_n = header->overrides_n,
                                 .keep_going = header->keep_going,
-                                .seeds_by_event = has_seeds_by_event(header->program),
+                                .seeds_by_event = is_of_release(header, 1, 2),
                                 .counts_replaced_entries = is_old,
                                 .shares_seeds = is_old,
                                 .guesses_outcomes = is_old,
-                                .ignores_skips = is_0_7,
-                                .tears_evenly = is_0_6,
-                                .overlaps_syncs = is_0_6 || is_0_7};
+                                .ignores_skips = is_of_release(header, 7, 7),
+                                .tears_evenly = is_of_release(header, 6, 6),
+                                .overlaps_syncs = is_of_release(header, 6, 7),
+                                .trusts_refusals = is_of_release(header, 1, 7)};
 }
 
 bool branch_run_prepare(const trace *stored, branch_run *out, sim_text *error)

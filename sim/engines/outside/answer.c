@@ -6,6 +6,7 @@
 #include "sim/base/ring.h"
 #include "sim/engines/outside/inner.h"
 #include "sim/membership.h"
+#include "sim/refusals.h"
 
 #include <inttypes.h>
 #include <string.h>
@@ -449,10 +450,9 @@ static void ready(outside_node *n, const sim_json *a)
 /* The running call is refused.  A proposal with an unknown outcome may still reach the log. */
 static void note_refusal(outside_node *n, const char *why)
 {
-    const bool is_unknown =
-        n->config.engine->can & SIM_CAN_ANSWERS &&
-        (sim_json_same(why, SIM_OUTCOME_UNKNOWN) || sim_json_same(why, SIM_OUTCOME_DISK_FAILED));
-    if (sim_json_same(n->call, "propose") && !is_unknown)
+    const sim_actions so_far = {.at = n->out.actions, .n = n->out.todo.n};
+    if (sim_json_same(n->call, "propose") &&
+        !sim_refused_write_may_survive(n->config.engine, n->details.folder, &so_far, why))
         outside_refused(n->cluster);
 }
 

@@ -1,0 +1,45 @@
+"""What a client is told if an engine without `answers` refuses its write."""
+
+import json
+
+import pytest
+from harness import ROOT
+
+ENGINE = f"python3 -S {ROOT}/tests/engines/scripted_engine.py script.json"
+TRACE = "out/json/x.trace.jsonl"
+FILES = ["own_files", "syncs"]
+ERROR = {"do": "storage_error", "op": "write"}
+
+
+def refuse(t, can, actions, why, outcome):
+    answer = {"do": actions, "refused": why}
+    script = {"greeting": {"can": ["storage_errors", *can]}, "answers": [answer]}
+    t.write("script.json", json.dumps(script))
+    text = f'cluster 1\ndisk n1 error write\npropose n1 "add 1" as w\nexpect w {outcome}\n'
+    t.wavetank("run", "--engine", ENGINE, t.scenario("x.scenario", text)).expect(0)
+
+
+@pytest.mark.parametrize(
+    ("can", "actions", "why", "outcome"),
+    [
+        pytest.param([], [ERROR], "disk_failed", "timeout", id="it names its disk"),
+        pytest.param([], [], "timeout", "timeout", id="it does not know"),
+        pytest.param([], [ERROR], "cannot save", "failed", id="its store has saved nothing"),
+        pytest.param(FILES, [ERROR], "cannot save", "timeout", id="a sync has failed"),
+        pytest.param(FILES, [], "log_full", "failed", id="no sync has failed"),
+        pytest.param([*FILES, "answers"], [ERROR], "cannot save", "failed", id="it promises"),
+    ],
+)
+def test_a_write_that_may_take_effect_has_not_failed(t, can, actions, why, outcome):
+    refuse(t, can, actions, why, outcome)
+    events = map(json.loads, t.lines(TRACE))
+    assert [e["answer"] for e in events if e.get("kind") == "response"] == [why]
+
+
+def test_a_trace_of_an_earlier_release_replays_with_its_failure(t):
+    refuse(t, [], [ERROR], "disk_failed", "refused")
+    failed = t.read(TRACE).replace('"status":"timeout"', '"status":"failed"')
+    version = json.loads(t.lines(TRACE)[0])["program"]
+    for release, code in (("0.6.0", 0), ("0.7.0", 0), ("0.8.0", 1)):
+        t.write("old.trace.jsonl", failed.replace(f'"{version}"', f'"{release}"'))
+        t.wavetank("replay", "--engine", ENGINE, "old.trace.jsonl").expect(code)
