@@ -260,6 +260,20 @@ def test_bands_and_examples_name_their_clients(t):
     assert "alice asks" in words and "carol told" in words and "bob times out" in words
 
 
+@pytest.mark.parametrize(
+    ("fault", "said"),
+    [
+        ("cut n3 -> n1", "bob times out: the request to n1 was lost at a cut"),
+        ("cut n1 -> n3", "bob times out: the answer from n1 was lost at a cut"),
+        ("pause n1", "bob times out, with no answer from n1"),
+    ],
+)
+def test_a_timeout_says_what_a_cut_has_taken(t, fault, said):
+    text = 'cluster 3\npreset elected n1\nload bob "add 1" every 50ms at n3 timeout 40ms\n'
+    words = " ".join(draw(t, f"{text}advance 80ms\n{fault}\nadvance 65ms\n"))
+    assert said in words and words.count("times out") == 1
+
+
 def test_changes_of_members_and_snapshots_are_drawn(t):
     text = CRASH.replace("elect", "option snapshot_every 60\nelect") + "remove n1\nadvance 200ms\n"
     words = " ".join(draw(t, text))

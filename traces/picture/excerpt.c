@@ -540,16 +540,35 @@ static void read_name(excerpt *s, const trace_event *e)
                                   trace_let_choice(s->lets[i]), NULL);
 }
 
+/* A request that is lost on its way has no arrow, so the client's timeout names the loss. */
+static const char *timeout_words(excerpt *s, const trace_event *timeout)
+{
+    const char *name = trace_or_empty(timeout->as->client.name);
+    const char *server = s->t->names[timeout->as->client.server];
+    for (const trace_event *e = timeout;
+         e-- > s->t->events && e->at_us >= timeout->as->client.began_us;) {
+        if (e->kind != SIM_EVENT_CLIENT || strcmp(trace_or_empty(e->as->client.name), name) != 0)
+            continue;
+        const bool is_request = e->as->client.outcome == SIM_CLIENT_REQUEST_CUT;
+        if (!is_request && e->as->client.outcome != SIM_CLIENT_ANSWER_CUT)
+            break;
+        return words_join(&s->arena, name, " times out: the ",
+                          is_request ? "request to " : "answer from ", server,
+                          " was lost at a cut", NULL);
+    }
+    return words_join(&s->arena, name, " times out, with no answer from ", server, NULL);
+}
+
 /* The moment of a node shows any other outcome. */
 static moment *read_client(excerpt *s, const trace_event *e)
 {
     const bool is_down = e->as->client.outcome == SIM_CLIENT_DOWN;
     if (!is_down && e->as->client.outcome != SIM_CLIENT_TIMEOUT)
         return NULL;
-    const char *words =
-        words_join(&s->arena, trace_or_empty(e->as->client.name),
-                   is_down ? " finds " : " times out, with no answer from ",
-                   s->t->names[e->as->client.server], is_down ? " down" : "", NULL);
+    const char *words = is_down
+                            ? words_join(&s->arena, trace_or_empty(e->as->client.name), " finds ",
+                                         s->t->names[e->as->client.server], " down", NULL)
+                            : timeout_words(s, e);
     moment *m = new_moment(s, MOMENT_SETTING, EVERYWHERE, e);
     moment_add_text(s, m, LOOK_PLAIN, NULL, words);
     return m;
