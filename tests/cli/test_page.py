@@ -823,6 +823,15 @@ def test_the_ring_shows_that_a_message_stalls_at_a_cut(t):
     assert labels(b, ".message") == ["#1 RequestVote n1 -> n2", "#2 RequestVote n1 -> n3 stalled"]
 
 
+@pytest.mark.slow
+def test_a_message_stalls_in_the_ring_until_its_connection_resumes(t):
+    b = ring(t, "cluster 3\noption network tcp\nisolate n3\ntimeout n1\nheal\n")
+    assert labels(b, ".message.stalled") == ["#2 RequestVote n1 -> n3 stalled"]
+    b = ring(t, "cluster 3\noption network tcp\nisolate n3\ntimeout n1\nheal\ndeliver n1 -> n3\n")
+    b.value("go(traffic.stalls[0].end)")
+    assert labels(b, ".message") == ["#1 RequestVote n1 -> n2", "#2 RequestVote n1 -> n3"]
+
+
 def downloaded(t, b, label, ending):
     folder = tempfile.mkdtemp(dir=t.folder)
     b.call("Page.setDownloadBehavior", behavior="allow", downloadPath=folder)

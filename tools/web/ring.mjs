@@ -105,7 +105,7 @@ let lastPlaces = new Map();
  * @param {number} at
  */
 function drawMessages(svg, servers, centers, traffic, at) {
-    const isCut = traffic.cutsAt(at);
+    const isStalled = traffic.stallsAt(at);
     const margin = SERVER_RADIUS + MESSAGE_RADIUS;
     const duration = matchMedia('(prefers-reduced-motion: reduce)').matches ? 0 : 200;
     /** @type {Map<number, Point>} */
@@ -114,7 +114,7 @@ function drawMessages(svg, servers, centers, traffic, at) {
         const { id, from, to, type, sent, end } = message;
         const [a, b] = [centers[from], centers[to]];
         const progress = end === Infinity ? 0.7 : ((at - sent + 1) / (end - sent + 1)) * (message.lost ? 0.5 : 1);
-        const stalls = isCut(from, to) && !message.lost; // only over TCP
+        const stalls = isStalled(message);
         const wanted = margin + (stalls ? 0 : progress) * (distance(a, b) - 2 * margin);
         const taken = [...places.values()];
         const place = [0, -12, -24, -36, -48, -72, -96, 12, 24, 48]

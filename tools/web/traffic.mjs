@@ -21,6 +21,8 @@ export class Traffic {
         this.messages = [];
         /** @type {{seq: number, links: string[]}[]} */
         this.cuts = [];
+        /** @type {{seq: number, first: number, from: number, to: number, end: number, ofCall: boolean}[]} */
+        this.stalls = [];
         /** @type {number[]} */
         this.commands = [];
         /** @type {{seq: number, number: number}[]} */
@@ -29,12 +31,16 @@ export class Traffic {
         this.violation = '';
         /** @type {Map<number, Message>} */
         const byId = new Map();
-        for (const [seq, kind, value, from, to, type, reply] of rows) {
+        for (const [seq, kind, value, from, to, ...rest] of rows) {
             const message = byId.get(value);
             if (kind === 'send') {
+                const [type, reply] = rest;
                 const added = { id: value, from, to, type, reply, sent: seq, end: Infinity, lost: false, holds: [] };
                 byId.set(value, added);
                 this.messages.push(added);
+            } else if (kind === 'stall') {
+                const [end, ofCall] = rest;
+                this.stalls.push({ seq, first: value, from, to, end: end || Infinity, ofCall });
             } else if (kind === 'links') this.cuts.push({ seq, links: value });
             else if (kind === 'command') this.commands.push(seq);
             else if (kind === 'section') this.sections.push({ seq, number: value });
@@ -53,6 +59,13 @@ export class Traffic {
     cutsAt(at) {
         const links = this.cuts.filter(cut => cut.seq <= at).at(-1)?.links;
         return (from, to) => links?.[from][to] === '1';
+    }
+
+    /** @param {number} at @returns {(message: Message) => boolean} whether TCP keeps a message back */
+    stallsAt(at) {
+        const open = this.stalls.filter(stall => stall.seq <= at && at < stall.end);
+        return ({ id, from, to }) =>
+            open.some(s => s.from === from && s.to === to && (s.ofCall ? s.first === id : s.first <= id));
     }
 
     /** The section's number; a preset counts as part of the first. @param {number} at */

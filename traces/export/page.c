@@ -8,6 +8,7 @@
 #include "traces/causes/dependencies.h"
 #include "traces/export/summary_text.h"
 #include "traces/model/commits.h"
+#include "traces/model/connections.h"
 #include "traces/model/origin.h"
 #include "traces/model/typed_fields.h"
 #include "traces/out.h"
@@ -450,6 +451,19 @@ static void put_links(trace_out *o, trace_model *m, const trace_event *e)
     trace_out_put(o, "\"]");
 }
 
+static void put_stalls(trace_out *o, const trace_stalls *stalls)
+{
+    for (size_t i = 0; i < stalls->n; i++) {
+        const trace_stall *s = &stalls->at[i];
+        next_row(o, s->began, "stall");
+        put_number(o, s->began->as->connection.message);
+        put_number(o, s->from - 1U);
+        put_number(o, s->to - 1U);
+        put_number(o, s->ended ? s->ended->seq : 0);
+        trace_out_put(o, s->began->as->connection.of_call ? "true" : "false");
+    }
+}
+
 static void put_traffic(trace_out *o, const trace *t)
 {
     trace_model *m = trace_model_new(t);
@@ -477,6 +491,7 @@ static void put_traffic(trace_out *o, const trace *t)
             trace_out_json_text(o, e->as->violation.invariant);
         }
     }
+    put_stalls(o, trace_model_stalls(m));
     trace_out_put(o, "]],");
     trace_model_free(m);
 }
