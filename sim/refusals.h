@@ -1,8 +1,8 @@
 /* refusals.h - which refusals leave the outcome of a request unknown.
  *
- * A leader appends a command to its log file, the sync fails, and the library refuses the write.
- * The bytes may reach the disk all the same, and the node commits the command after a restart.
- * So the client of such a write is told `timeout`, and not `failed`. */
+ * A leader appends a command to its log file, the sync fails, and the library refuses the
+ * write. The bytes may reach the disk all the same, and the node commits the command after a
+ * restart. So the client of such a write is told `timeout`, and not `failed`. */
 #ifndef SIM_REFUSALS_H
 #define SIM_REFUSALS_H
 #include "sim/engine.h"
