@@ -3,7 +3,8 @@
  *
  * A copy is attributed by the message that carried it.  It belongs to its write unless a later
  * episode has to precede it.  That is an episode of the receiver, such as its restart or its
- * snapshot, or one of the sender or the link from before the message left, such as a heal.
+ * snapshot, or one of the sender or the link from before the message left, such as a heal.  A
+ * message that was held, or that waited for a TCP connection, leaves only when that ends.
  * What happens to other nodes meanwhile makes no difference. */
 #include "sim/base/memory.h"
 #include "traces/causes/dependencies.h"
@@ -21,6 +22,7 @@ typedef struct follower {
     /* The latest deliveries that had entries, in a ring, and that of the latest snapshot. */
     const trace_event *deliveries[DELIVERIES_KEPT], *snapshot;
     size_t deliveries_n;
+    uint64_t resumed[SIM_NODES_MAX + 1]; /* by sender: the latest end of a TCP stall, or 0 */
 } follower;
 
 typedef struct copy_survey {
@@ -44,7 +46,9 @@ static void read_message(episode_survey *s, const trace_event *e)
     size_t *earliest = &s->copies->earliest[m->send];
     if (e->kind == SIM_EVENT_SEND)
         *earliest = s->turned[m->head.from];
-    if (e->kind == SIM_EVENT_SEND || e->kind == SIM_EVENT_HOLD)
+    const bool has_stalled =
+        e->kind == SIM_EVENT_DELIVER && trace_send_of(s->t, e)->seq < f->resumed[m->head.from];
+    if (e->kind == SIM_EVENT_SEND || e->kind == SIM_EVENT_HOLD || has_stalled)
         *earliest = episode_later(*earliest, *episode_link(s, m->head.from, m->head.to));
     if (e->kind != SIM_EVENT_DELIVER || m->reply)
         return;
@@ -250,6 +254,8 @@ void episode_read_copies(episode_survey *s, const trace_event *e, sim_entry_id r
 {
     if (sim_event_is_message(e->kind))
         read_message(s, e);
+    if (e->kind == SIM_EVENT_CONNECTION && e->as->connection.op == SIM_CONNECTION_RESUMED)
+        s->copies->followers[e->as->connection.to].resumed[e->as->connection.from] = e->seq;
     if (!e->node_id)
         return;
     if (removed.index)
