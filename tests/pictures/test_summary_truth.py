@@ -99,6 +99,15 @@ STORIES = {
         LED + 'isolate n3\npropose n1 "add 1"\nsettle\nheal\nconverge\n',
         "to n2: ok, returns 1\nthe network heals\nn3 catches up",
     ),
+    "a message that TCP keeps until the heal": (
+        "option network tcp\n" + LED + 'isolate n3\npropose n1 "add 1"\nsettle\nheal\nsettle\n',
+        "to n2: ok, returns 1\nthe network heals\n ~ n3 catches up: 2@1 from n1",
+    ),
+    "a pre-vote that an election overtakes": (
+        "cluster 3\noption pre_vote on\ntimeout n2\ndeliver n2 -> n3\ndeliver n3 -> n2\n"
+        "timeout n1\ndeliver n2 -> n1 RequestVote\nsettle\n",
+        "n1 wants to stand: the pre-vote fails\n",
+    ),
 }
 
 

@@ -42,6 +42,13 @@ static bool ends_at_refusal(const trace *t, const trace_campaign *c)
     return delivery && trace_envelope_of(delivery)->answer == TRACE_NO;
 }
 
+/* Such as by the request of a real candidate.  The answers on their way are not what it lacked.
+ */
+static bool is_overtaken_pre_vote(const trace *t, const trace_campaign *c)
+{
+    return !c->term && c->ended && trace_delivery_behind(t, c->ended);
+}
+
 static void read_call(const episode_survey *s, const trace_call *call)
 {
     const trace_campaign *c = call->campaign;
@@ -63,7 +70,8 @@ static void read_call(const episode_survey *s, const trace_call *call)
                                       ? setback_of(s->t, call, result->has_winner)
                                       : TRACE_SETBACK_SILENCE;
     const trace_event *end = trace_last_leg(call)->end;
-    if (setback != TRACE_SETBACK_SILENCE || is_answered)
+    if (setback != TRACE_SETBACK_SILENCE || is_answered ||
+        (trace_leg_arrived(call->reply) && is_overtaken_pre_vote(s->t, c)))
         result->answered |= voter;
     else if (!c->ended && !result->has_winner && (!end || end->kind == SIM_EVENT_HOLD))
         result->awaited |= voter;
