@@ -75,6 +75,18 @@ STORIES = {
         ["No side has a majority", "had not returned"],
         "partition n1 | n2 | n3",
     ),
+    "no majority, between two requests": (
+        'cluster 3; preset elected n1; load ann "add 1" every 50ms timeout 100ms; advance 200ms; '
+        "partition n1 | n2 | n3; advance 900ms",
+        ["No side has a majority"],
+        "partition n1 | n2 | n3",
+    ),
+    "behind a write that was given up": (
+        "cluster 3; option election_timeout 5s..6s; elect n1; "
+        'load ann "add 1" every 50ms to n1 timeout 100ms; advance 60ms; isolate n1; advance 500ms',
+        ["waits on n1. Earlier entries must commit first"],
+        "isolate n1",
+    ),
     "by hand": (f"{START}; crash n1; elect n2; advance 50ms", ["`await", "(line 6)"], "crash n1"),
     "timeout": (
         'cluster 3; elect n1; load ann "add 1" every 50ms; pause n1; advance 1200ms',

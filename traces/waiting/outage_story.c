@@ -113,26 +113,28 @@ static void say_vacancy(story *s, const trace_event *e)
 
 /* ---- one moment ---- */
 
-/* The client's oldest open request at the server that it has asked last.  If it asks several at
- * once, that is the leader. */
+/* The client's open request at the server that it has asked last, or else at the leader.  A
+ * load without a name has many, of which the oldest says most.  If it asks several servers at
+ * once, the leader counts as the last.  A named load has given up all but its newest. */
 static wait_request open_request(const inquiry *then, const trace_outage *o)
 {
     const trace_event *now = &then->t->events[then->seq - 1];
-    const trace_event *oldest[SIM_NODES_MAX + 1] = {0};
+    const trace_event *waiting[SIM_NODES_MAX + 1] = {0};
     const trace_event *latest = NULL;
     for (const trace_event *e = o->began; e <= now; e++) {
-        const trace_event **open = &oldest[e->node_id];
+        const trace_event **open = &waiting[e->node_id];
         if (e->kind == SIM_EVENT_RESPONSE && *open &&
             (*open)->as->request.id == e->as->request.id)
             *open = NULL;
         if (!trace_is_request_of(then->t, e, o->client))
             continue;
-        *open = *open ? *open : e;
+        *open = *open && !*o->client->name ? *open : e;
         if (!latest || latest->at_us < e->at_us ||
             !wait_role_is(then, latest->node_id, SIM_LEADER))
             latest = e;
     }
-    return wait_request_of(then, latest ? oldest[latest->node_id] : NULL);
+    const trace_event *at_latest = latest ? waiting[latest->node_id] : NULL;
+    return wait_request_of(then, at_latest ? at_latest : waiting[then->leader]);
 }
 
 static bool can_elect(const inquiry *q)

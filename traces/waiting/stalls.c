@@ -603,6 +603,9 @@ static void explain_leader(inquiry *q, sim_id id, wait_request r, const trace_ev
         if (q->timers_run) /* another leader could answer */
             wait_blame_paths(q, id, wait_voters(q, id), true);
     } else if (n->commit < n->last.index && !(targets && r.response)) {
+        if (q->is_in_outage && id == r.attempt->node_id && !r.response &&
+            r.index > n->commit + 1)
+            wait_say(q, WAIT_SUBJECT, "earlier entries must commit first");
         explain_commit(
             q, id, r.index > n->commit && r.index <= n->last.index ? r.index : n->commit + 1);
     } else if (targets) {
