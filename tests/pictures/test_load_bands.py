@@ -197,7 +197,7 @@ def test_a_refusal_is_drawn_with_its_request(t):
 
 def test_writes_that_are_lost_alike_share_one_outcome(t):
     words = " ".join(draw(t, RETURNS.format(every="20ms", steady="100ms")))
-    assert 'all told "lost" (answered later, by ' in words
+    assert 'all told "lost" (ended later, by ' in words
 
 
 @pytest.mark.slow
@@ -272,6 +272,25 @@ def test_a_timeout_says_what_a_cut_has_taken(t, fault, said):
     text = 'cluster 3\npreset elected n1\nload bob "add 1" every 50ms at n3 timeout 40ms\n'
     words = " ".join(draw(t, f"{text}advance 80ms\n{fault}\nadvance 65ms\n"))
     assert said in words and words.count("times out") == 1
+
+
+def test_a_gap_has_the_time_between_its_rows(t):
+    text = 'cluster 3\noption network tcp\nelect n1\nload bob "add 1" every 100ms timeout 500ms\n'
+    draw(t, text + "advance 450ms\nisolate n1\nadvance 1s\n")
+    gaps = 0
+    for path in pictures(t.path("out/svg")):
+        labels = re.findall(r'<text class="d" x="(?:42|8)"[^>]*>(\+?)(\d+)(?: ms)?<', t.read(path))
+        triples = zip(labels, labels[1:], labels[2:], strict=False)
+        for (_, before), (_, after), (plus, gap) in triples:
+            gaps += bool(plus)
+            assert not plus or abs(int(before) + int(gap) - int(after)) <= 1, labels
+    assert gaps > 1
+
+
+def test_a_timeout_after_a_band_is_not_called_an_answer(t):
+    text = 'cluster 3\nelect n1\nload bob "add 1" every 50ms to n1 timeout 300ms\nadvance 220ms\n'
+    words = " ".join(draw(t, text + "pause all\nadvance 1s\nresume n2\nadvance 1s\n"))
+    assert "timed out (1 ended later, by" in words and "answered later" not in words
 
 
 def test_changes_of_members_and_snapshots_are_drawn(t):

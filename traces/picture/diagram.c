@@ -135,23 +135,28 @@ static void add_all_lines(excerpt *s)
 
 /* ---- the whole ---- */
 
-/* The time of a fold is no silence, nor is that of several requests in one row. */
+/* The time of a fold is no silence, nor is that of several requests in one row.  Under a load,
+ * hidden traffic can come before a silence.  Its label still has all the time since the
+ * previous row, because a reader compares it with the times of the two rows. */
 static void add_cuts_and_silences(excerpt *s)
 {
     const server_cuts *cuts = s->cuts;
     const trace_event *e = &s->t->events[s->first - 1];
-    uint64_t until_us = e->at_us;
+    uint64_t until_us = e->at_us; /* of the rows so far */
+    uint64_t hidden_us = 0;
     for (size_t i = 0; i < s->moments.n; i++) {
         moment *m = s->moments.at[i];
         m->cuts = cuts = m->kind == MOMENT_LINKS || m->fold.has_links ? m->cuts : cuts;
         for (; e->seq < m->seq && e->seq < s->t->events_n; e++) {
             const moment *own = moments_of(&s->index, e->seq);
-            if ((e->kind == SIM_EVENT_REQUEST || (own && own->load.part == LOAD_ROUTINE)) &&
-                e->at_us > until_us)
+            if (own && own->load.part == LOAD_ROUTINE)
+                hidden_us = e->at_us;
+            else if (e->kind == SIM_EVENT_REQUEST && e->at_us > until_us)
                 until_us = e->at_us;
         }
         const bool begins_row = !i || s->moments.at[i - 1]->row != m->row;
-        if (begins_row && m->at_us > until_us && m->at_us - until_us >= SILENCE_US)
+        const uint64_t busy_us = hidden_us > until_us ? hidden_us : until_us;
+        if (begins_row && m->at_us > busy_us && m->at_us - busy_us >= SILENCE_US)
             m->silence_us = m->at_us - until_us;
         const uint64_t end_us = m->fold.all   ? m->fold.all_last->at_us
                                 : m->until_us ? m->until_us

@@ -86,7 +86,7 @@ typedef struct tally {
     const sim_turn *first, *last;
     const sim_turn *under_way; /* from this one on */
     uint64_t n, failed;
-    uint64_t late, late_until_us; /* answered after the band's last moment */
+    uint64_t late, late_until_us; /* ended after the band's last moment */
     const char *outcomes[OUTCOMES_NAMED + 1];
     uint64_t counts[OUTCOMES_NAMED + 1];
 } tally;
@@ -124,7 +124,7 @@ static const char *tally_words(excerpt *s, const sim_service_client *c, const ta
     }
     const char *late = of->late < of->n || of->counts[1] ? words_number(a, of->late) : "";
     if (of->late && of->late_until_us - end_us >= LATE_US)
-        outcomes = words_join(a, outcomes, " (", late, *late ? " " : "", "answered later, by ",
+        outcomes = words_join(a, outcomes, " (", late, *late ? " " : "", "ended later, by ",
                               seconds_words(a, of->late_until_us), ")", NULL);
     return words_join(a, c->name, *c->name ? ": " : "",
                       count_words(a, of->n, c->reads ? "more read" : "more write"), ", ",
