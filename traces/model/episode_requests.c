@@ -37,10 +37,15 @@ static int by_id_and_attempt(const void *a, const void *b)
     return by_id(a, b) ? by_id(a, b) : (one > other) - (one < other);
 }
 
+static followed_request *find_id(const request_table *table, uint64_t id)
+{
+    const followed_request key = {.id = id};
+    return bsearch(&key, table->requests, table->requests_n, sizeof key, by_id);
+}
+
 followed_request *request_table_find(const request_table *table, const trace_event *e)
 {
-    const followed_request key = {.id = e->as->request.id};
-    return bsearch(&key, table->requests, table->requests_n, sizeof key, by_id);
+    return find_id(table, e->as->request.id);
 }
 
 void request_note_attempt(request_table *table, followed_request *r, const trace_event *e)
@@ -130,6 +135,17 @@ followed_request *request_table_owner(request_table *table, const trace_event *a
     return best ? best : retried_request(table, append, item, false);
 }
 
+/* A client also times out after a cut has taken its answer. */
+static void note_miss(const request_table *table, const trace_event *client)
+{
+    const sim_client_outcome outcome = client->as->client.outcome;
+    followed_request *r = client->as->client.id ? find_id(table, client->as->client.id) : NULL;
+    if (r && !r->miss)
+        r->miss = outcome == SIM_CLIENT_ANSWER_CUT ? TRACE_MISS_CUT
+                  : outcome == SIM_CLIENT_TIMEOUT  ? TRACE_MISS_LATE
+                                                   : TRACE_MISS_NONE;
+}
+
 static void find_outcomes(const trace *t, const request_table *table)
 {
     for (uint64_t i = 0; i < t->events_n; i++) {
@@ -139,6 +155,8 @@ static void find_outcomes(const trace *t, const request_table *table)
         if (r && e > r->last_attempt &&
             (!r->outcome || r->outcome->as->request.status != SIM_STATUS_OK))
             r->outcome = e;
+        if (e->kind == SIM_EVENT_CLIENT)
+            note_miss(table, e);
     }
 }
 

@@ -11,6 +11,7 @@ typedef struct followed_request {
     const trace_event *last_attempt; /* of the whole run */
     const trace_event *outcome; /* after that: its first success, or else its last answer */
     const trace_event *attempt; /* the latest so far, or NULL */
+    trace_miss miss;            /* of `outcome` */
     trace_request_kind kind;
     size_t place;                 /* of the episode that has last told of it */
     struct followed_entry *entry; /* its newest, or NULL */

@@ -80,6 +80,8 @@ static trace_episode *add_about(episode_survey *s, trace_episode_kind kind,
     trace_episode *x = episode_add(s, kind, e);
     const trace_event *load = is.request ? trace_load_of(s->t, is.request) : NULL;
     x->asked.reader = load && load->as->command.reads ? load->as->command.load : NULL;
+    if (load)
+        x->asked.miss = request_table_find(&s->writes->requests, is.request)->miss;
     x->asked.kind = request_kind;
     x->asked.first = x->asked.last = is;
     return x;

@@ -52,6 +52,12 @@ typedef enum trace_fate {
                            */
 } trace_fate;
 
+typedef enum trace_miss { /* why a node's answer has not reached its client */
+                          TRACE_MISS_NONE,
+                          TRACE_MISS_CUT,
+                          TRACE_MISS_LATE, /* the client had timed out */
+} trace_miss;
+
 typedef enum trace_setback { /* why a candidate has not got a node's vote */
                              TRACE_SETBACK_SPLIT,  /* it has voted for another, and no candidate
                                                       wins that term */
@@ -72,7 +78,7 @@ typedef struct trace_episode_request { /* as far as one episode tells it */
     const trace_event *append;         /* the leader's; NULL: it has no entry */
     uint32_t item;                     /* among the entries of `append` */
     sim_entry_id entry;
-    const trace_event *answer; /* the last one that its client gets, or NULL */
+    const trace_event *answer; /* the last one that a node gives, or NULL */
 } trace_episode_request;
 
 typedef struct trace_entry_range { /* index 0: none */
@@ -99,6 +105,7 @@ typedef struct trace_episode {
         struct { /* REQUEST, OUTCOME.  All requests of a run have fared alike. */
             trace_request_kind kind;
             trace_fate fate;
+            trace_miss miss; /* of their answers, if they have any */
             trace_episode_request first, last;
             trace_episode_request second; /* if `count` is at least 2 */
             sim_id committer;             /* that was the first to commit it, or 0 */

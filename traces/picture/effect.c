@@ -328,6 +328,11 @@ const char *answer_words(const trace_event *e)
     return *answer ? answer : sim_status_name(e->as->request.status);
 }
 
+const char *miss_words(trace_miss miss)
+{
+    return miss == TRACE_MISS_CUT ? "the answer is lost at a cut" : "too late for the client";
+}
+
 enum { REQUEST_DISTANCE_MAX = 20000 }; /* events between a request and its response */
 
 /* The request of a response, if the node has received another one since; else NULL. */
@@ -349,11 +354,14 @@ static void say_response(excerpt *s, const moment *m, const effect *x, pieces *o
 {
     sim_arena *a = &s->arena;
     const char *between = x->count == 2 ? ", " : " … ";
-    const bool good = x->e->as->request.status == SIM_STATUS_OK;
+    const bool good = x->e->as->request.status == SIM_STATUS_OK && !x->miss;
+    const char *client = client_name(s, x);
     pieces_add(out, good ? LOOK_CLIENT : LOOK_TROUBLE,
-               words_join(a, client_name(s, x), " told", times_words(a, x->count), ": ",
-                          answer_words(x->e), x->differ ? between : NULL, answer_words(x->last),
-                          NULL));
+               words_join(a, x->miss ? "answers " : "", client, x->miss ? "" : " told",
+                          times_words(a, x->count), ": ", answer_words(x->e),
+                          x->differ ? between : NULL, answer_words(x->last), NULL));
+    if (x->miss)
+        pieces_add(out, LOOK_TROUBLE, miss_words(x->miss));
     /* A reader takes an answer for that of the latest request. */
     const trace_event *request =
         x->count == 1 && (!good || m->marks) ? overtaken_request(s->t, x->e) : NULL;
@@ -549,7 +557,7 @@ static bool loses_nothing(const crash_states *crash)
 
 static bool effect_same(const effect *a, const effect *b)
 {
-    if (a->e->kind != b->e->kind || a->count != b->count)
+    if (a->e->kind != b->e->kind || a->count != b->count || a->miss != b->miss)
         return false;
     if (a->e->kind == SIM_EVENT_APPEND ||
         (a->crash && !(loses_nothing(a->crash) && loses_nothing(b->crash))))
@@ -591,7 +599,7 @@ static bool are_results(const effect *x)
 {
     for (; x; x = x->next) {
         if (x->e->kind == SIM_EVENT_COMMIT ? x->e->as->range.to < x->e->as->range.from
-                                           : x->e->kind != SIM_EVENT_RESPONSE)
+                                           : x->e->kind != SIM_EVENT_RESPONSE || x->miss)
             return false;
     }
     return true;
@@ -653,7 +661,8 @@ void effects_join_answers(moment *m)
 {
     for (effect *x = m->effects; x; x = x->next) {
         while (x->e->kind == SIM_EVENT_RESPONSE && x->next && x->next->e->kind == x->e->kind &&
-               x->next->e->as->request.status == x->e->as->request.status) {
+               x->next->e->as->request.status == x->e->as->request.status &&
+               x->next->miss == x->miss) {
             join_result(&x, &x, x->next);
             x->next = x->next->next;
         }

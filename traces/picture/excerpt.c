@@ -390,6 +390,8 @@ static void add_effect(moment *m, const trace_event *e, const node_state *before
     }
     effect *x = sim_arena_take(&s->arena, sizeof *x);
     *x = (effect){.e = e, .last = e, .count = 1, .term = after->term, .log = before->log};
+    if (e->kind == SIM_EVENT_RESPONSE && excerpt_load_of(s, e))
+        x->miss = request_table_find(&s->requests, e)->miss;
     if (e->kind == SIM_EVENT_CRASH) {
         crash_states *states = sim_arena_take(&s->arena, sizeof *states);
         *states = (crash_states){*before, &m->after};

@@ -95,6 +95,7 @@ typedef struct effect { /* what a node did, to be said beside its lifeline */
     uint64_t term;                    /* the node's, after it */
     const log_link *log;              /* the node's, before it */
     const struct crash_states *crash; /* of a CRASH */
+    trace_miss miss;                  /* of a RESPONSE */
     const char *again;                /* why a candidate stands once more, or NULL */
 } effect;
 
@@ -373,6 +374,7 @@ bool effect_is_shown(const trace_event *e);
 const char *
 effect_detail(const trace_event *e);            /* the word that tells events of a kind apart */
 const char *answer_words(const trace_event *e); /* of a response */
+const char *miss_words(trace_miss miss);
 /* Adds nothing if another effect of the moment says it all. */
 void effect_words(excerpt *s, const moment *m, const effect *x, pieces *out);
 /* "appends 2@1…5@1" for a list of appends, up to `end`, which may be NULL. */

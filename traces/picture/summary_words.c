@@ -341,6 +341,8 @@ static void say_outcome(const teller *w)
         if (tells_fate)
             end_with(w, ";");
         say_answer(w, answer);
+        if (x->asked.miss && status != SIM_STATUS_TIMEOUT)
+            say(w, LOOK_TROUBLE, JOIN(w, "(", miss_words(x->asked.miss), ")"));
     } else if (!tells_fate) {
         say(w, LOOK_DIM, x->asked.last.append ? "not committed" : "no answer yet");
     }

@@ -1,0 +1,66 @@
+"""No picture says that a client was told what a cut or its own timeout has kept from it."""
+
+import json
+import random
+import re
+from collections import Counter
+
+import pytest
+from summary_rules import printed_rows
+from test_load_bands import TRACE, draw
+
+CUT, LATE = "the answer is lost at a cut", "too late for the client"
+START = 'cluster 3\npreset elected n1\nload bob "add 1" every 100ms at n3 timeout 40ms\n'
+MISSES = {
+    CUT: "advance 50ms\ncut n1 -> n3\nadvance 95ms\n",
+    LATE: "advance 50ms\ndisk all slow 50ms\nadvance 120ms\n",
+}
+
+
+def rows(t):
+    printed = t.wavetank("render", "--summary", "--text", TRACE).expect(0).out
+    return [words for _, words in printed_rows(printed)]
+
+
+@pytest.mark.parametrize("mark", MISSES)
+def test_a_missed_answer_is_marked(t, mark):
+    words = " ".join(draw(t, START + MISSES[mark], "--mermaid"))
+    assert "bob told: 1" in words and "told: 2" not in words
+    assert f"answers bob: 2 {mark}" in words
+    assert mark in t.read("out/mermaid/a_1.mmd").replace("<br/>", " ")
+    assert [row.partition(": ")[2] for row in rows(t) if "n1 writes" in row] == [
+        "ok, returns 1",
+        f"ok, returns 2 ({mark})",
+    ]
+
+
+def random_scenario(seed):
+    chance = random.Random(seed)
+    lines = ["cluster 3", f"seed {seed}", "option network " + chance.choice(["tcp", "messages"])]
+    lines += ["tolerant", "preset elected n1"]
+    for name in "alice", "bob":
+        site, timeout = chance.choice(["n2", "n3"]), chance.choice([15, 120, 400])
+        lines.append(f'load {name} "add 1" every 50ms at {site} timeout {timeout}ms')
+    one = chance.choice(["n1", "n2", "n3"])
+    fault = chance.choice([f"cut n1 -> {site}", f"isolate {one}", f"pause {one}"])
+    lines += ["advance 120ms", fault, f"advance {chance.randint(100, 900)}ms", "heal"]
+    return "\n".join([*lines, "resume all", "advance 1s", "load off", "advance 1s\n"])
+
+
+@pytest.mark.slow
+def test_a_summary_has_a_plain_ok_for_each_request_that_was_served(t):
+    marks = Counter()
+    for seed in range(1, 13):
+        t.wavetank("run", "-q", t.write("a.scenario", random_scenario(seed))).expect(0)
+        events = list(map(json.loads, t.lines(TRACE)))
+        served = sum(e.get("outcome") == "served" for e in events)
+        succeeded = sum(e.get("status") == "ok" for e in events)
+        said = Counter()
+        for row in rows(t):
+            if re.search(r"[:;] ok\b", row):
+                count = re.search(r"\b(\d+)(?:×| writes)", row)
+                mark = next((x for x in MISSES if row.endswith(f"({x})")), "")
+                said[mark] += int(count[1]) if count else 1
+        assert (said[""], said.total()) == (served, succeeded), seed
+        marks += said
+    assert marks[CUT] and marks[LATE]
