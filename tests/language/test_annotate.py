@@ -179,6 +179,11 @@ def test_a_block_shows_the_final_settings_that_differ(t):
     )
 
 
+def test_a_release_by_number_names_the_message_that_it_frees(t):
+    found = annotate(t, "cluster 3\nhold n1 -> n2\ntimeout n1\nrelease #1\n")
+    assert found.endswith("# released #1; 2 in flight\n")
+
+
 def test_cuts_and_heals_do_not_hide_other_faults(t):
     expect_effects(
         t,

@@ -34,6 +34,13 @@ def said(result):
     return " ".join(result.out.split())
 
 
+def test_the_queue_of_a_replay_marks_a_message_that_stalls(t):
+    run(t, "cluster 3; isolate n3; timeout n1")
+    shown = t.wavetank("replay", "--at", str(len(events(t))), "out/json/x.trace.jsonl").expect(0)
+    queue = [line for line in shown.out.splitlines() if line.startswith("  #")]
+    assert [line.endswith("(stalled)") for line in queue] == [False, True]
+
+
 @pytest.mark.parametrize(("cut_ms", "retry_ms"), [(100, 202), (203, 404), (500, 808), (3200, 3232),
                                                   (3300, 6464), (210_000, 326_848)])
 def test_a_link_is_silent_until_the_first_retransmission_after_the_heal(t, cut_ms, retry_ms):
