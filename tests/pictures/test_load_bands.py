@@ -276,15 +276,18 @@ def test_a_timeout_says_what_a_cut_has_taken(t, fault, said):
 
 def test_a_gap_has_the_time_between_its_rows(t):
     text = 'cluster 3\noption network tcp\nelect n1\nload bob "add 1" every 100ms timeout 500ms\n'
-    draw(t, text + "advance 450ms\nisolate n1\nadvance 1s\n")
+    draw(t, text + "advance 450ms\nisolate n1\nadvance 1s\npause all\nadvance 1s\n")
     gaps = 0
     for path in pictures(t.path("out/svg")):
         labels = re.findall(r'<text class="d" x="(?:42|8)"[^>]*>(\+?)(\d+)(?: ms)?<', t.read(path))
-        triples = zip(labels, labels[1:], labels[2:], strict=False)
-        for (_, before), (_, after), (plus, gap) in triples:
-            gaps += bool(plus)
-            assert not plus or abs(int(before) + int(gap) - int(after)) <= 1, labels
-    assert gaps > 1
+        times = []
+        for plus, number in labels:  # a gap is written after the row below it
+            if not plus:
+                times.append(int(number))
+            elif len(times) > 1:
+                gaps += 1
+                assert abs(times[-2] + int(number) - times[-1]) <= 1, labels
+    assert gaps
 
 
 def test_a_timeout_after_a_band_is_not_called_an_answer(t):

@@ -135,9 +135,9 @@ static void add_all_lines(excerpt *s)
 
 /* ---- the whole ---- */
 
-/* The time of a fold is no silence, nor is that of several requests in one row.  Under a load,
- * hidden traffic can come before a silence.  Its label still has all the time since the
- * previous row, because a reader compares it with the times of the two rows. */
+/* The time of a fold is no silence, nor is that of several requests in one row.  A silence
+ * lasts from one row to the next, so there is none if a load's hidden traffic comes between
+ * them. */
 static void add_cuts_and_silences(excerpt *s)
 {
     const server_cuts *cuts = s->cuts;
@@ -155,8 +155,7 @@ static void add_cuts_and_silences(excerpt *s)
                 until_us = e->at_us;
         }
         const bool begins_row = !i || s->moments.at[i - 1]->row != m->row;
-        const uint64_t busy_us = hidden_us > until_us ? hidden_us : until_us;
-        if (begins_row && m->at_us > busy_us && m->at_us - busy_us >= SILENCE_US)
+        if (begins_row && hidden_us <= until_us && m->at_us >= until_us + SILENCE_US)
             m->silence_us = m->at_us - until_us;
         const uint64_t end_us = m->fold.all   ? m->fold.all_last->at_us
                                 : m->until_us ? m->until_us
