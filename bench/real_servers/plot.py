@@ -8,6 +8,8 @@ from bench.real_servers.compare import CLOSE_MS, CLOSE_SHARE, Pair, pairs
 LEFT, TOP, SIDE, LIST_LEFT, WIDTH, HEIGHT, ROW = 70, 20, 460, 560, 1000, 530, 21
 LOW_MS, HIGH_MS = 20, 20_000
 COLOURS = {"etcd": "#0072b2", "hashicorp": "#d55e00"}
+ENOUGH_ROOM = 24
+LABEL_OFFSETS = (13, 0), (-13, 0), (0, 12), (0, -12), (10, 10), (-10, -10), (10, -10), (-10, 10)
 
 
 def place(real: float, predicted: float) -> tuple[int, int]:
@@ -57,11 +59,19 @@ def legend() -> Iterator[str]:
     yield text(WIDTH - 15, TOP + 4 * ROW, "real", "end")
 
 
+def label_places(misses: list[Pair], found: list[Pair]) -> Iterator[tuple[int, int]]:
+    """Each number stands beside its dot, away from the other dots and numbers."""
+    taken = [place(p.real, p.predicted) for p in found]
+    for p in misses:
+        x, y = place(p.real, p.predicted)
+        others = [point for point in taken if point != (x, y)]
+        around = [(x + dx, y + dy) for dx, dy in LABEL_OFFSETS]
+        room = {at: min(ENOUGH_ROOM, *(math.dist(at, it) for it in others)) for at in around}
+        taken.append(max(around, key=room.__getitem__))
+        yield taken[-1]
+
+
 def miss(number: int, p: Pair) -> Iterator[str]:
-    x, y = place(p.real, p.predicted)
-    side = -1 if p.predicted > p.real else 1
-    dx, dy = (14, 0) if number % 2 else (6, 12)  # neighbours' numbers must not cover each other
-    yield text(x + side * dx, y + side * dy, number, "middle")
     y = TOP + ROW * (number + 4)
     yield dot(LIST_LEFT, y, p.system, p.is_scored) + text(LIST_LEFT + 26, y, number, "end")
     yield text(LIST_LEFT + 34, y, f"{p.system}, {p.fault.name}, {p.measure}")
@@ -81,6 +91,7 @@ def svg() -> str:
         *axes(),
         *legend(),
         *(dot(*place(p.real, p.predicted), p.system, p.is_scored) for p in found),
+        *(text(*at, number, "middle") for number, at in enumerate(label_places(misses, found), 1)),
         *(part for number, p in enumerate(misses, 1) for part in miss(number, p)),
     ]
     return "\n".join([*parts, "</svg>\n"])
