@@ -262,3 +262,16 @@ def test_a_message_that_a_reset_has_lost_is_traced_to_its_cut(t):
 def test_a_cut_that_only_stalled_messages_has_had_an_effect(t):
     script = f'{CUT}; propose n1 "add 1"; advance 1s; heal; advance 2s; expect n1 commit 1'
     assert "stalled TCP connections" in said(run(t, script, code=1))
+
+
+@pytest.mark.parametrize(("network", "fault", "hears"), [
+    ("tcp", "cut n2 n3 -> n1", False),
+    ("messages", "cut n2 n3 -> n1", True),
+    ("messages", "link n1 -> n2 n3 loss 100%", False),
+    ("messages", "link n1 -> n2 n3 loss 10%", True),
+])
+def test_a_follower_hears_no_leader_whose_messages_stall_or_are_lost(t, network, fault, hears):
+    script = (f"cluster 3; option election_timeout 2s..4s; preset elected n1; {fault}; "
+              "await leader other than n1 within 1500ms")
+    report = run(t, script, "--option", f"network={network}", code=1).out
+    assert ("still hear" in report) == hears, report

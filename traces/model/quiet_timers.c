@@ -1,5 +1,6 @@
 /* quiet_timers.c - see quiet_timers.h. */
 #include "traces/model/quiet_timers.h"
+#include "traces/model/connections.h"
 #include "traces/model/contacts.h"
 #include "traces/model/election_reader.h"
 #include "traces/model/node_options.h"
@@ -25,6 +26,24 @@ static void add_restart(restarts *r, const trace_event *e, sim_id sender)
     r->why.shown = r->why.count++ ? r->why.shown : e;
 }
 
+/* Whether the leader's messages since the one that was heard are stalled, or lost in a row. */
+static bool misses_messages(const trace_elections *a, sim_id leader, sim_id node)
+{
+    enum { LOSSES_MIN = 3 }; /* fewer are ordinary on a lossy link */
+    const uint64_t now = trace_model_seq(a->model);
+    const trace_event *sent = NULL;
+    uint32_t losses = 0;
+    for (const trace_event *e = a->electors[node].shown.heard; e < a->t->events + now; e++) {
+        if (!sim_event_is_message(e->kind) || trace_envelope_of(e)->head.from != leader ||
+            trace_envelope_of(e)->head.to != node)
+            continue;
+        sent = e->kind == SIM_EVENT_SEND ? e : sent;
+        losses += e->kind == SIM_EVENT_DROP;
+    }
+    return losses >= LOSSES_MIN ||
+           (sent && trace_stall_of(trace_model_stalls(a->model), sent, now));
+}
+
 static bool hears_leader(const trace_elections *a, sim_id node, uint64_t timeout_us)
 {
     const trace_elector *s = &a->electors[node].shown;
@@ -35,7 +54,8 @@ static bool hears_leader(const trace_elections *a, sim_id node, uint64_t timeout
            trace_model_at_us(a->model) - s->heard->at_us < timeout_us &&
            !a->nodes[office->leader - 1].paused &&
            !trace_model_fault(a->model, TRACE_FAULT_CUT, office->leader, node) &&
-           !trace_model_fault(a->model, TRACE_FAULT_LINK_HELD, office->leader, node);
+           !trace_model_fault(a->model, TRACE_FAULT_LINK_HELD, office->leader, node) &&
+           !misses_messages(a, office->leader, node);
 }
 
 /* The candidate whose request has brought the node into this term, if it got no vote; or 0. */
