@@ -99,6 +99,19 @@ STORIES = {
         ["site of n3", "the leader n1, but bob"],
         "isolate n3",
     ),
+    "site, cut twice": (
+        "cluster 3; option network tcp; option pre_vote on; preset elected n1; "
+        'load bob "add 1" every 100ms timeout 300ms at n1; isolate n1; advance 1s; heal; '
+        "advance 100ms; isolate n1; advance 2s; heal; advance 1s",
+        ["was cut (line 6)", "lost too (cut, line 10).", "(line 12) ended the fault of line 10"],
+        "isolate n1",
+    ),
+    "served without the leader": (
+        'cluster 3; preset elected n1; load cy read "get" stale every 100ms to n3; advance 250ms; '
+        "crash n3; advance 1s; restart n3; isolate n3; advance 100ms",
+        ["but cy did not reach it: by itself"],
+        "crash n3",
+    ),
     "impatient": (
         'cluster 3; elect n1; load ann "add 1" every 50ms timeout 2ms; advance 200ms',
         ["timeout of ann is 2ms", "came too late"],

@@ -342,31 +342,54 @@ static bool begins_outage(const story *s, const trace_event *cut, const sim_turn
            (!office->ended || office->ended > cut);
 }
 
+/* The cut that has taken a request or an answer in this event, or NULL. */
+static const trace_fault *cut_behind(inquiry *q, sim_id site, const trace_event *e)
+{
+    const bool is_request = e->as->client.outcome == SIM_CLIENT_REQUEST_CUT;
+    const sim_id server = e->as->client.server;
+    trace_model_seek(q->past, e->seq);
+    return site ? trace_model_latest_fault(q->past, TRACE_FAULT_CUT, is_request ? site : server,
+                                           is_request ? server : site)
+                : NULL;
+}
+
 static void say_cut_site(story *s, const trace_event *load, const trace_event *e)
 {
     inquiry *q = s->q;
     const sim_id site = load->as->command.site;
-    if (!site)
-        return;
-    const bool is_request = e->as->client.outcome == SIM_CLIENT_REQUEST_CUT;
-    const sim_id from = is_request ? site : e->as->client.server;
-    const sim_id to = is_request ? e->as->client.server : site;
-    trace_model_seek(q->past, e->seq);
-    const trace_fault *cut = trace_model_latest_fault(q->past, TRACE_FAULT_CUT, from, to);
+    const trace_fault *cut = cut_behind(q, site, e);
     if (!cut)
         return;
     /* The first loss may concern a follower, but the way to the leader matters more. */
-    sim_set targets = sim_one(to);
+    sim_set targets = sim_one(cut->peer);
     const sim_id leader = s->o->unreached;
-    if (is_request && leader &&
+    if (cut->node == site && leader &&
         trace_model_fault(q->past, TRACE_FAULT_CUT, site, leader) == cut->set)
         targets |= sim_one(leader);
     wait_cite(q, e);
     SAY(s, "the client %s is at the site of %s, and the link%s from %s to %s %s cut (%s)",
-        client_words(s), wait_name(q, site), sim_plural(sim_count(targets)), wait_name(q, from),
-        wait_names(q, targets), sim_count(targets) > 1 ? "were" : "was",
-        wait_place(q, cut->set));
+        client_words(s), wait_name(q, site), sim_plural(sim_count(targets)),
+        wait_name(q, cut->node), wait_names(q, targets),
+        sim_count(targets) > 1 ? "were" : "was", wait_place(q, cut->set));
     s->has_cause = true;
+}
+
+/* The first cut may have been a short one. */
+static void say_further_cuts(const story *s, const trace_event *load, const trace_event *first)
+{
+    inquiry *q = s->q;
+    const trace_event *cited = NULL;
+    for (const trace_event *e = first; e <= s->o->last; e++) {
+        const trace_fault *cut =
+            trace_is_cut_of(e, s->o->client) ? cut_behind(q, load->as->command.site, e) : NULL;
+        if (!cut || cut->set == cited || wait_has_cited_line(q, cut->set->line))
+            continue;
+        cited = cut->set;
+        wait_cite(q, cited);
+    }
+    if (cited)
+        SAY(s, "further requests of %s, or their answers, were lost too (cut, %s)",
+            client_words(s), wait_places(q));
 }
 
 /* A client shares the cuts of its site, but not its TCP connections.  So after a heal, it can
@@ -450,7 +473,7 @@ static void say_unreached_leader(story *s, const trace_event *load)
                           wait_names(q, nodes), wait_place(q, load));
     wait_cite(q, office->began);
     const bool has_ended = office->ended && office->ended < e;
-    const bool is_reached = !has_ended && (e < o->last || o->gap->is_served);
+    const bool is_reached = !has_ended && e < o->last;
     SAY(s, "the cluster had the leader %s%s%s, but %s did not reach it%s%s",
         wait_name(q, o->unreached),
         time_words(q, "from", office->began > o->began ? office->began : NULL),
@@ -678,6 +701,8 @@ void wait_tell_outage(inquiry *q, const trace_outage *o, trace_trail *trail)
     say_skipped_time(&s);
     if (cut && !s.cut)
         say_cut_site(&s, load, cut);
+    if (cut)
+        say_further_cuts(&s, load, cut);
     if (load && !s.has_cause)
         say_distant_site(&s, load);
     if (first && !s.has_cause)
