@@ -34,6 +34,15 @@ def test_a_missed_answer_is_marked(t, mark):
     ]
 
 
+@pytest.mark.parametrize(("time", "arrives"), [("80ms", False), ("150ms", True)])
+def test_an_answer_is_not_told_before_it_arrives(t, time, arrives):
+    text = "cluster 3\npreset elected n1\nlink n1 <-> n2 latency 50ms\n"
+    words = " ".join(draw(t, f'{text}load bob "add 1" every 1s at n2 to n1\nadvance {time}\n'))
+    assert ("bob told: 1" in words) == arrives
+    assert ("answers bob: 1 the answer is still on its way" in words) != arrives
+    assert any(row.endswith("ok, returns 1") for row in rows(t)) == arrives
+
+
 def random_scenario(seed):
     chance = random.Random(seed)
     lines = ["cluster 3", f"seed {seed}", "option network " + chance.choice(["tcp", "messages"])]

@@ -55,7 +55,8 @@ typedef enum trace_fate {
 typedef enum trace_miss { /* why a node's answer has not reached its client */
                           TRACE_MISS_NONE,
                           TRACE_MISS_CUT,
-                          TRACE_MISS_LATE, /* the client had timed out */
+                          TRACE_MISS_LATE,      /* the client had timed out */
+                          TRACE_MISS_UNDER_WAY, /* when the run ends */
 } trace_miss;
 
 typedef enum trace_setback { /* why a candidate has not got a node's vote */
