@@ -328,3 +328,10 @@ def test_a_run_removes_every_earlier_picture_but_no_editable_text(t):
     t.wavetank("run", "a.scenario").expect(0)
     left = {Path(path).name for path in pictures(t.path("out"))}
     assert left == {"a.trace.jsonl", "a.json", "a_7.svg", "a_1.mmd", "a_1.puml"}
+
+
+def test_a_band_of_more_writes_follows_the_first_such_write(t):
+    text = 'cluster 3\npreset elected n1\nload alice "add 1" every 100ms at n2\nadvance 250ms\n'
+    draw(t, text + "crash n1\nadvance 1s\n", "--mermaid")
+    diagram = t.read("out/mermaid/a_1.mmd")
+    assert diagram.index("alice finds n1 down") < diagram.index("found the node down")

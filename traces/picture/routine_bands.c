@@ -78,7 +78,9 @@ static void add_bands_of_group(excerpt *s, stretch *first, const stretch *end, b
     bool has_band = false;
     bool has_turns = false;
     for (stretch *x = first; x < end; x++) {
-        heaviest = x->weight > heaviest->weight ? x : heaviest;
+        /* A band does not stand before the first of its requests. */
+        if (x->weight > heaviest->weight || (x->has_turns && !has_turns))
+            heaviest = x;
         weight += x->weight;
         has_turns |= x->has_turns;
         if (x->weight >= LONG_STRETCH && !x->is_crossed)
