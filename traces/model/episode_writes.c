@@ -7,6 +7,7 @@
 #include "traces/model/entry_members.h"
 #include "traces/model/episode_requests.h"
 #include "traces/model/episode_survey.h"
+#include "traces/model/message_fields.h"
 #include "traces/model/outages.h"
 #include "traces/model/typed_fields.h"
 
@@ -28,6 +29,7 @@ typedef struct write_survey {
      * each node. */
     size_t answered, answered_other, answered_by[SIM_NODES_MAX + 1];
     size_t committed_by[SIM_NODES_MAX + 1]; /* the place of each node's latest commit */
+    const trace_envelope *heard[SIM_NODES_MAX + 1]; /* the latest request from a leader */
     sim_arena arena;
 } write_survey;
 
@@ -122,18 +124,19 @@ static size_t *latest_place(followed_entry *x)
     return x->request && x->request->entry == x ? &x->request->place : &x->told;
 }
 
-static void tell_commit(episode_survey *s, followed_entry *x, const trace_event *e)
+static void tell_commit(episode_survey *s, followed_entry *x, const trace_event *e,
+                        sim_id committer)
 {
     write_survey *w = s->writes;
     size_t *place = latest_place(x);
     const sim_set quorum = e->kind == SIM_EVENT_COMMIT ? trace_quorum(s->t, e) : 0;
     const sim_set repaired = x->copies & ~episode_at(s, x->written)->peers;
     const bool needs_repair = (quorum ? repaired & quorum : repaired) != 0;
-    if (needs_repair || *place < w->committed_by[e->node_id] || !takes_outcome(s, *place, e))
+    if (needs_repair || *place < w->committed_by[committer] || !takes_outcome(s, *place, e))
         *place = add_outcome(s, *place, e);
     episode_at(s, *place)->asked.fate = x->fate = TRACE_FATE_COMMITTED;
-    episode_at(s, *place)->asked.committer = e->node_id;
-    w->committed_by[e->node_id] = *place;
+    episode_at(s, *place)->asked.committer = committer;
+    w->committed_by[committer] = *place;
     w->answered = episode_later(w->answered, *place); /* a read may see it from now on */
 }
 
@@ -439,6 +442,18 @@ static bool is_anywhere(const episode_survey *s, const followed_entry *x)
     return false;
 }
 
+/* A library can send a commit index before it reports it, so a follower's event can be first.
+ */
+static sim_id committer_of(const episode_survey *s, const followed_entry *x,
+                           const trace_event *e)
+{
+    const trace_envelope *heard = s->writes->heard[e->node_id];
+    return heard && trace_fields_of(heard).commit >= x->is.entry.index &&
+                   has_in_log(s, heard->head.from, x)
+               ? heard->head.from
+               : e->node_id;
+}
+
 static void read_commit(episode_survey *s, const trace_event *e)
 {
     write_survey *w = s->writes;
@@ -451,7 +466,7 @@ static void read_commit(episode_survey *s, const trace_event *e)
         if (x && x->fate == TRACE_FATE_LOST)
             retract_loss(s, x);
         if (x && x->fate == TRACE_FATE_OPEN)
-            tell_commit(s, x, e);
+            tell_commit(s, x, e, committer_of(s, x, e));
     }
     w->committed = commit > w->committed ? commit : w->committed;
 }
@@ -545,6 +560,9 @@ void episode_read_writes(episode_survey *s, const trace_event *e, sim_entry_id r
         read_append(s, e);
     else if (e->kind == SIM_EVENT_LOSS)
         give_up_entries(s, e);
+    else if (e->kind == SIM_EVENT_DELIVER &&
+             sim_is_request(trace_envelope_of(e)->kind, SIM_RPC_APPEND))
+        s->writes->heard[e->node_id] = trace_envelope_of(e);
     if (e->delta->changed & SIM_STATE_COMMIT)
         read_commit(s, e);
     if (removed.index)
