@@ -1,6 +1,7 @@
 /* nodes.c - what a script does to a node: its timers and clock, its disk, its application; it
  * crashes, pauses and comes back. */
 #include "sim/control/control.h"
+#include "sim/engine_modes.h"
 #include "sim/node/node.h"
 #include "sim/quorum.h"
 
@@ -39,7 +40,10 @@ static bool fire(sim *t, sim_id node, sim_timer timer, sim_error *error)
     if (!a->armed) {
         sim_fail(error, "the %s timer of %s is not running, it is %s", sim_timer_name(timer),
                  t->names[node], sim_role_name(n->view.role));
-        if (timer == SIM_TIMER_HEARTBEAT)
+        if (sim_modes_include(t->options.modes, "own_timers"))
+            sim_hint(error, "in the mode own_timers, no timer can be fired by hand; write "
+                            "`await leader within 10s` or `advance`");
+        else if (timer == SIM_TIMER_HEARTBEAT)
             sim_hint(error, "only a leader sends heartbeats");
         else if (n->view.role == SIM_LEADER)
             sim_hint(error, "a leader waits for nobody, unless check_quorum is on");

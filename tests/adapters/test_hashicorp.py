@@ -290,3 +290,12 @@ def test_the_mode_files_runs_on_boltdb_and_the_snapshot_files(t):
     plain = t.scenario("plain.scenario", "cluster 3\nelect n1")
     t.wavetank("run", "--engine", engine(), plain).expect(0)
     check("raft.db" not in t.read("out/json/plain.trace.jsonl"), "another run has files")
+
+
+def test_firing_one_of_its_own_timers_gets_advice_that_works(t):
+    start = 'cluster 3\noption modes "own_timers"\n'
+    for line in "elect n1", "timeout n1", "heartbeat n1":
+        t.wavetank("run", "--engine", engine(), t.write("x.scenario", f"{start}{line}\n")).expect(
+            1, out=["mode own_timers", "`await leader within 10s`"], not_out="try `timeout"
+        )
+    check_cases(t, engine(), {"advised": start + "await leader within 10s"})

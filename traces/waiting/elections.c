@@ -2,14 +2,17 @@
  *
  * A candidate needs three things, and the first that it lacks is the reason: a path to a
  * majority, a timer that expires, and the votes. */
+#include "sim/engine_modes.h"
 #include "traces/waiting/inquiry.h"
 
 void wait_say_no_timer(inquiry *q, const char *command, sim_id id)
 {
     if (q->endless || wait_is_useless(q)) /* a timer would not end endless messages */
         return;
-    wait_say(q, WAIT_DETAIL, "no timer fires while time stands still; try `%s %s` or `advance`",
-             command, wait_name(q, id));
+    const bool are_own =
+        sim_modes_include(trace_model_options(q->model, id)->modes, "own_timers");
+    wait_say(q, WAIT_DETAIL, "no timer fires while time stands still; try %s`advance`",
+             are_own ? "" : wait_format(q, "`%s %s` or ", command, wait_name(q, id)));
 }
 
 /* ---- candidates ---- */
