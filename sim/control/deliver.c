@@ -113,7 +113,7 @@ static bool fail_stuck(const sim *t, uint32_t slot, sim_error *error)
     } else if (f->held & SIM_HELD_ALONE) {
         sim_hint(error, "it is held: release #%" PRIu64, f->id);
     } else if (f->held & SIM_HELD_STALLED) {
-        sim_hint(error, "its TCP connection is stalled, and still cut: heal");
+        sim_hint(error, "its TCP connection is stalled, and no packet gets through: heal");
     } else if (f->held) {
         sim_hint(error, "it is held: release %s -> %s %s", from, to,
                  t->engine->types[m->type].name);

@@ -832,6 +832,15 @@ def test_a_message_stalls_in_the_ring_until_its_connection_resumes(t):
     assert labels(b, ".message") == ["#1 RequestVote n1 -> n2", "#2 RequestVote n1 -> n3"]
 
 
+@pytest.mark.slow
+@pytest.mark.parametrize(("number", "verbs"), [(1, ["deliver", "drop"]), (2, ["drop"]), (3, ["drop"])])
+def test_the_ring_offers_only_what_tcp_allows(t, number, verbs):
+    b = ring(t, "cluster 3\noption network tcp\nisolate n3\ntimeout n1\ntimeout n1\n")
+    b.click(f"[data-part='message {number}']")
+    offered = b.value("[...document.querySelectorAll('#menu [data-label]')].map(x => x.dataset.label)")
+    assert [label for label in offered if "#" in label] == [f"{verb} #{number}" for verb in verbs]
+
+
 def downloaded(t, b, label, ending):
     folder = tempfile.mkdtemp(dir=t.folder)
     b.call("Page.setDownloadBehavior", behavior="allow", downloadPath=folder)

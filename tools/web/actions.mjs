@@ -108,11 +108,16 @@ function messageMenu(stage, message) {
     const origin = { label: 'Go to where it was sent', act: () => stage.go(sent) };
     if (!place) return { title, note: 'No new line can intercept this message.', items: [origin] };
     const held = isHeld(message, place.at);
+    const { traffic, at } = place;
+    const { from, to } = message;
+    const isCut = traffic.cutsAt(at);
+    const isBehind = traffic.isTcp && traffic.messagesAt(at).some(m => m.from === from && m.to === to && m.id < id);
+    const waits = held || isBehind || (traffic.stallsAt(at)(message) && (isCut(from, to) || isCut(to, from)));
     const items = offer(place, [
-        !held && place.servers[message.to].role !== 'paused' && [`deliver #${id}`, 'let it arrive'],
+        !waits && place.servers[to].role !== 'paused' && [`deliver #${id}`, 'let it arrive'],
         [`drop #${id}`, 'lose it'],
-        [`duplicate #${id}`, 'send a copy'],
-        held ? [`release #${id}`, 'stop holding it'] : [`hold #${id}`, 'make it wait'],
+        !traffic.isTcp && [`duplicate #${id}`, 'send a copy'],
+        !traffic.isTcp && (held ? [`release #${id}`, 'stop holding it'] : [`hold #${id}`, 'make it wait']),
     ]);
     return { title, note: place === stage ? '' : `The action goes before line ${place.line}.`, items: [...items, origin] };
 }

@@ -23,6 +23,7 @@ export class Traffic {
         this.cuts = [];
         /** @type {{seq: number, first: number, from: number, to: number, end: number, ofCall: boolean}[]} */
         this.stalls = [];
+        this.isTcp = false;
         /** @type {number[]} */
         this.commands = [];
         /** @type {{seq: number, number: number}[]} */
@@ -42,6 +43,7 @@ export class Traffic {
                 const [end, ofCall] = rest;
                 this.stalls.push({ seq, first: value, from, to, end: end || Infinity, ofCall });
             } else if (kind === 'links') this.cuts.push({ seq, links: value });
+            else if (kind === 'tcp') this.isTcp = true;
             else if (kind === 'command') this.commands.push(seq);
             else if (kind === 'section') this.sections.push({ seq, number: value });
             else if (kind === 'violation') this.violation ||= value;

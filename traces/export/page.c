@@ -9,6 +9,7 @@
 #include "traces/export/summary_text.h"
 #include "traces/model/commits.h"
 #include "traces/model/connections.h"
+#include "traces/model/node_options.h"
 #include "traces/model/origin.h"
 #include "traces/model/typed_fields.h"
 #include "traces/out.h"
@@ -490,6 +491,11 @@ static void put_traffic(trace_out *o, const trace *t)
             next_row(o, e, "violation");
             trace_out_json_text(o, e->as->violation.invariant);
         }
+    }
+    if (t->events_n && t->header.nodes_n &&
+        trace_model_options(m, 1)->network == SIM_NETWORK_TCP) {
+        next_row(o, t->events, "tcp");
+        trace_out_put(o, "true");
     }
     put_stalls(o, trace_model_stalls(m));
     trace_out_put(o, "]],");

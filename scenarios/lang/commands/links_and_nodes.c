@@ -422,7 +422,8 @@ const scenario_command_info lang_link_commands[] = {
      .summary = "Postpones messages, disk writes or persisted notifications.",
      .text = "Unlike a cut link, a held link loses nothing: messages wait until `release`. "
              "With a type, only messages of that type wait, including later ones, and other "
-             "types overtake them. `#12` holds one message that is in flight. A held disk "
+             "types overtake them. `#12` holds one message that is in flight. With "
+             "`option network tcp`, only a whole link can be held. A held disk "
              "accepts writes but does not make them durable: a crash before `release disk` or "
              "`sync` loses them, and messages that depend on them are not sent. With `hold "
              "persisted`, writes become durable and the messages that waited for them are "

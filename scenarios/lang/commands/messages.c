@@ -222,9 +222,9 @@ const scenario_command_info lang_message_commands[] = {
      .forms = "deliver [A -> B] [TYPE] [#ID]\ndeliver N",
      .summary = "Delivers the oldest matching message, or the next N messages.",
      .text = "Without a filter, it takes the oldest deliverable message. A message is not "
-             "deliverable if it is held, delayed, or addressed to a paused node. If no "
-             "message matches, the scenario fails. Messages are numbered #1, #2 and so on in "
-             "sending order, as in traces.",
+             "deliverable if it is held, delayed, stalled by TCP, or addressed to a paused "
+             "node. If no message matches, the scenario fails. Messages are numbered #1, #2 "
+             "and so on in sending order, as in traces.",
      .example = "cluster 3\n"
                 "timeout n1\n"
                 "deliver n1 -> n2 RequestVote\n"
@@ -312,7 +312,8 @@ const scenario_command_info lang_message_commands[] = {
     {.name = "duplicate",
      .forms = "duplicate [all] [A -> B] [TYPE] [#ID]",
      .summary = "Duplicates a message; the copy joins the end of the queue.",
-     .text = "Raft must tolerate duplicates (thesis 3.7): every handler is idempotent.",
+     .text = "Raft must tolerate duplicates (thesis 3.7): every handler is idempotent. "
+             "With `option network tcp`, this command is refused.",
      .example = "cluster 3\n"
                 "timeout n1\n"
                 "duplicate n1 -> n2 RequestVote\n"
@@ -347,7 +348,8 @@ const scenario_command_info lang_message_commands[] = {
     {.name = "reorder",
      .forms = "reorder A -> B",
      .summary = "Moves the newest message of a link ahead of its other messages.",
-     .text = "When the link holds fewer than two messages, the scenario fails.",
+     .text = "When the link holds fewer than two messages, the scenario fails. "
+             "With `option network tcp`, this command is refused.",
      .example = "cluster 3\n"
                 "preset elected n1\n"
                 "propose n1 \"add 1\"\n"
