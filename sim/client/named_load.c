@@ -143,8 +143,6 @@ static void go_on(sim *t, sim_steady_client *c)
            !t->violation.invariant) {
         if (t->now >= trip->began + trip->load.timeout)
             finish(t, c, SIM_CLIENT_TIMEOUT);
-        else if (lose_at_cut(t, trip))
-            break;
         else if (trip->stage == SIM_TRIP_OUTWARD)
             reach_server(t, trip);
         else if (sim_follows_redirect(t, trip->server, trip->leader, &trip->hops))
@@ -181,6 +179,16 @@ void sim_named_loads_read(sim *t, const sim_report *r)
         assert(!r->leader || r->status == SIM_STATUS_REDIRECT);
         travel(t, trip, SIM_TRIP_HOMEWARD);
         go_on(t, &t->loads[i]);
+    }
+}
+
+void sim_named_loads_meet_cut(sim *t)
+{
+    for (size_t i = 0; i < t->loads_n; i++) {
+        sim_steady_client *c = &t->loads[i];
+        if ((c->trip.stage == SIM_TRIP_OUTWARD || c->trip.stage == SIM_TRIP_HOMEWARD) &&
+            lose_at_cut(t, &c->trip))
+            plan(t, c);
     }
 }
 

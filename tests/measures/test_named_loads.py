@@ -22,6 +22,8 @@ SIDES = ('cluster 5; elect n1; load alice "add 1" every 100ms timeout 2s; '
     (f"cut n2 -> n1; {BOB} at n1", "answer_cut n2"),
     (f"crash n1; isolate n1; {BOB} at n1", "down n1, request_cut n2"),
     (f"link n1 <-> n2 latency 20ms; {BOB} at n1", "served n2"),
+    (f"link n1 <-> n2 latency 20ms; {BOB} at n1; advance 5ms; isolate n1; heal", "request_cut n2"),
+    (f"link n1 <-> n2 latency 20ms; {BOB} at n1; advance 39ms; isolate n1; heal", "answer_cut n2"),
     (f"{BOB} at leader; advance 1ms; crash n2; load off", "unknown n2"),
     (f"{BOB}; advance 1ms; load bob off", "served n2"),
     ('load bob read "get" stale every 1s at n3; isolate n3', "served n3"),
