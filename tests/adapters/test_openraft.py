@@ -186,6 +186,19 @@ def test_a_storage_error_stops_only_its_node_in_every_mode(t):
     check_cases(t, engine(), {mode: story.format(mode) for mode in modes.split()})
 
 
+def test_an_error_of_the_state_machine_halts_a_node_that_has_more_to_apply(t):
+    story = """cluster 1; preset elected n1; disk n1 error read; hold disk n1; propose n1 "add 1"
+        propose n1 "add 1"; release disk n1; expect n1 crashed"""
+    check_cases(t, engine(), {"halts": story})
+
+
+def test_a_follower_that_reports_a_commit_first_is_not_called_its_committer(t):
+    path = t.write("x.scenario", 'cluster 3\nelect n1\nload "add 1" every 20ms\nadvance 1s\n')
+    t.wavetank("run", "--summary", "--text", "--engine", engine(), path).expect(
+        0, out="n1 writes", not_out="committed by"
+    )
+
+
 def test_entries_are_readable_if_only_the_callback_gets_their_error(t):
     story = """cluster 3; {}; elect n1; hold disk n3; disk n3 error write; propose n1 "add 1"
         settle; expect n3 crashed and event append n3 index 2 {} times; release disk n3

@@ -85,9 +85,9 @@ fn unknown_outcome<E: std::fmt::Debug>(error: &RaftError<C, E>) -> &'static str 
 }
 
 /// openraft shuts down at any error of its store. Every other reason is a failure.
-fn halt(fatal: &Fatal<C>) {
+fn halt(store: &Store, fatal: &Fatal<C>) {
     let why = fatal.to_string();
-    assert!(why.contains(store::ERROR), "openraft has stopped: {why}");
+    assert!(store.has_caused(&why), "openraft has stopped: {why}");
     wavetank::halt(&why);
 }
 
@@ -173,7 +173,7 @@ impl wavetank::Server for Server {
         let raft = config.and_then(|config| {
             let new = Raft::new(id, Arc::new(config), store.clone(), store.clone(), store.clone());
             let started = tasks.run(Seeded::scope(seed, new)).expect("a start without a write");
-            started.map_err(|fatal| halt(&fatal)).ok()
+            started.map_err(|fatal| halt(&store, &fatal)).ok()
         });
         Server {
             raft,
@@ -327,7 +327,7 @@ impl wavetank::Server for Server {
         let Some(receiver) = self.raft.as_ref().map(Raft::metrics) else { return };
         let (metrics, node) = (receiver.borrow_watched(), &self.store.node);
         if let Err(fatal) = &metrics.running_state {
-            halt(fatal);
+            halt(&self.store, fatal);
             if self.shown.is_none() {
                 return; // nothing tells whether it had resumed its leadership
             }

@@ -10,6 +10,7 @@ use openraft::{EntryPayload, LogId, Membership, StoredMembership, Vote};
 use std::collections::{BTreeMap, BTreeSet};
 use std::hash::{DefaultHasher, Hash, Hasher};
 use std::ops::{RangeBounds, RangeInclusive};
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard};
 use std::{fmt::Debug, io};
 use wavetank::{Answer, Entry, EntryId, EntryRef, Kind, Members, Node, Port};
@@ -59,28 +60,32 @@ pub struct Store {
     pub node: Arc<Node>,
     pub port: Port,
     memory: Arc<Mutex<Memory>>,
+    has_failed: Arc<AtomicBool>,
 }
 
 pub fn entry_id(id: Option<&LogIdOf<C>>) -> EntryId {
     id.map_or(EntryId::default(), |id| EntryId { index: id.index, term: id.leader_id.term })
 }
 
-pub const ERROR: &str = "the simulated disk has failed";
-
-/// Returns the error that a scenario has ordered for this function.
-fn may_write(function: &str) -> io::Result<()> {
-    error_if(wavetank::write_fails(function))
-}
-
-fn may_read(function: &str) -> io::Result<()> {
-    error_if(wavetank::read_fails(function))
-}
-
-fn error_if(fails: bool) -> io::Result<()> {
-    (!fails).then_some(()).ok_or_else(|| io::Error::other(ERROR))
-}
+const ERROR: &str = "the simulated disk has failed";
 
 impl Store {
+    /// Returns the error that a scenario has ordered for this function.
+    fn may_write(&self, function: &str) -> io::Result<()> {
+        self.error_if(wavetank::write_fails(function))
+    }
+    fn may_read(&self, function: &str) -> io::Result<()> {
+        self.error_if(wavetank::read_fails(function))
+    }
+    fn error_if(&self, fails: bool) -> io::Result<()> {
+        self.has_failed.fetch_or(fails, Ordering::Relaxed);
+        (!fails).then_some(()).ok_or_else(|| io::Error::other(ERROR))
+    }
+    /// An error ends the state machine's task, and the core may first notice its closed channel.
+    pub fn has_caused(&self, fatal: &str) -> bool {
+        let has_failed = self.has_failed.load(Ordering::Relaxed);
+        fatal.contains(ERROR) || (has_failed && fatal.ends_with("channel closed"))
+    }
     pub fn memory(&self) -> MutexGuard<'_, Memory> {
         self.memory.lock().unwrap()
     }
@@ -122,7 +127,8 @@ impl Store {
 
     /// Every node is initialized with entry 0, the first membership. Wavetank's log begins at 1.
     pub fn load(node: Node, port: Port) -> Store {
-        let store = Store { node: Arc::new(node), port, memory: Arc::default() };
+        let (memory, has_failed) = Default::default();
+        let store = Store { node: Arc::new(node), port, memory, has_failed };
         let (node, extra) = (&store.node, store.node.extra());
         let leader_id = LeaderId { term: node.disk.term, node_id: node.id(&node.disk.vote) };
         let vote = Vote { leader_id, committed: extra.state == b"committed" };
@@ -186,7 +192,7 @@ impl Store {
             return false;
         };
         memory.history = memory.history.split_off(&given.last.index);
-        if may_write("build_snapshot").is_err() {
+        if self.may_write("build_snapshot").is_err() {
             memory.snapshot_failed = true;
             return true;
         }
@@ -207,7 +213,7 @@ impl RaftLogReader<C> for Store {
     where
         R: RangeBounds<u64> + Clone + Debug + Send,
     {
-        may_read("try_get_log_entries")?;
+        self.may_read("try_get_log_entries")?;
         Ok(self.memory().log.range(range).map(|(_, entry)| entry.clone()).collect())
     }
     async fn read_vote(&mut self) -> io::Result<Option<VoteOf<C>>> {
@@ -229,7 +235,7 @@ impl RaftLogReader<C> for Store {
         if !self.node.has_mode("key_log_ids") {
             return PlainReader(self.clone()).get_key_log_ids(range).await;
         }
-        may_read("get_key_log_ids")?;
+        self.may_read("get_key_log_ids")?;
         let memory = self.memory();
         let entries = memory.log.range(range.start().index..=range.end().index);
         let mut ids: Vec<_> = entries.rev().map(|(_, entry)| entry.log_id).collect();
@@ -257,7 +263,7 @@ impl RaftLogReader<C> for PlainReader {
 impl RaftLogStorage<C> for Store {
     type LogReader = Store;
     async fn get_log_state(&mut self) -> io::Result<LogState<C>> {
-        may_read("get_log_state")?;
+        self.may_read("get_log_state")?;
         let memory = self.memory();
         let last_log_id = memory.log.values().last().map(|entry| entry.log_id).or(memory.purged);
         Ok(LogState { last_purged_log_id: memory.purged, last_log_id })
@@ -266,7 +272,7 @@ impl RaftLogStorage<C> for Store {
         self.clone()
     }
     async fn save_vote(&mut self, &vote: &VoteOf<C>) -> io::Result<()> {
-        may_write("save_vote")?;
+        self.may_write("save_vote")?;
         self.memory().vote = Some(vote);
         self.memory().heard = true;
         self.save().await
@@ -276,7 +282,7 @@ impl RaftLogStorage<C> for Store {
         let index = entry_id(committed.as_ref()).index;
         let leads = self.memory().vote().leader_id.node_id == self.node.id(&self.node.name);
         if self.node.has_mode("saves_commit") || (leads && !self.node.has_mode("no_restore")) {
-            may_write("save_committed")?;
+            self.may_write("save_committed")?;
             self.memory().saved_commit = index;
             self.save().await?;
         }
@@ -292,7 +298,7 @@ impl RaftLogStorage<C> for Store {
     where
         I: IntoIterator<Item = EntryOf<C>> + Send,
     {
-        let error = match may_write("append") {
+        let error = match self.may_write("append") {
             Err(error) if !self.node.has_mode("callback_errors") => return Err(error),
             result => result.err(),
         };
@@ -314,7 +320,7 @@ impl RaftLogStorage<C> for Store {
         Ok(())
     }
     async fn truncate_after(&mut self, last: Option<LogIdOf<C>>) -> io::Result<()> {
-        may_write("truncate_after")?;
+        self.may_write("truncate_after")?;
         let index = entry_id(last.as_ref()).index + 1;
         if !self.memory().log.split_off(&index).is_empty() {
             self.port.write_then(move |answer| answer.append(index, vec![]), || ());
@@ -323,7 +329,7 @@ impl RaftLogStorage<C> for Store {
     }
     /// On Wavetank's disk, the snapshot's write has done this.
     async fn purge(&mut self, last: LogIdOf<C>) -> io::Result<()> {
-        may_write("purge")?;
+        self.may_write("purge")?;
         let mut memory = self.memory();
         (memory.log, memory.purged) = (memory.log.split_off(&(last.index + 1)), Some(last));
         Ok(())
@@ -333,7 +339,7 @@ impl RaftLogStorage<C> for Store {
 impl RaftSnapshotBuilder<C> for Store {
     type SnapshotData = Data;
     async fn build_snapshot(&mut self) -> io::Result<SnapshotOf<C, Data>> {
-        error_if(std::mem::take(&mut self.memory().snapshot_failed))?;
+        self.error_if(std::mem::take(&mut self.memory().snapshot_failed))?;
         Ok(self.memory().snapshot.clone().expect("take_snapshot() before the trigger"))
     }
 }
@@ -379,7 +385,7 @@ impl RaftStateMachine<C> for Store {
             self.restore(meta, data);
             return Ok(());
         }
-        may_write("install_snapshot")?;
+        self.may_write("install_snapshot")?;
         let last = entry_id(meta.last_log_id.as_ref());
         let members = self.members(meta.last_membership.membership());
         let snapshot = wavetank::Snapshot { last, data: data.0.clone().into(), members };
@@ -393,7 +399,7 @@ impl RaftStateMachine<C> for Store {
         Ok(())
     }
     async fn get_current_snapshot(&mut self) -> io::Result<Option<SnapshotOf<C, Data>>> {
-        may_read("get_current_snapshot")?;
+        self.may_read("get_current_snapshot")?;
         Ok(self.memory().snapshot.clone())
     }
 }
