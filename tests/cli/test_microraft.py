@@ -8,6 +8,13 @@ from hosted_library import built_engine, check_records
 SOURCE = os.path.join(ROOT, "sim/engines/microraft")
 
 ADAPTER_SCENARIOS = {
+    "transfer_just_before_a_heartbeat": """cluster 2
+preset elected n1
+advance 49ms
+propose n1 "add 1"
+transfer n1 -> n2
+await n2 leader within 1s
+""",
     "sole_voter_promotes_before_its_term_is_saved": """cluster 2
 spare n3
 option modes "unchecked"

@@ -3,6 +3,7 @@ import io.microraft.executor.RaftNodeExecutor;
 import io.microraft.impl.task.HeartbeatTask;
 import io.microraft.impl.task.LeaderElectionTimeoutTask;
 import io.microraft.impl.task.PreVoteTimeoutTask;
+import io.microraft.impl.task.TransferLeadershipTask;
 import java.time.Clock;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -39,6 +40,7 @@ final class Tasks extends Clock implements RaftNodeExecutor {
     private Runnable retry = () -> {};
     private long scheduled;
     private long scheduleMillis;
+    private boolean inHeartbeat;
 
     Tasks(long heartbeat) {
         this.heartbeat = heartbeat;
@@ -67,12 +69,14 @@ final class Tasks extends Clock implements RaftNodeExecutor {
     /** Runs the tasks of one heartbeat period. */
     void heartbeat(boolean leads) {
         long end = scheduleMillis + HEARTBEAT_MILLIS;
+        inHeartbeat = true;
         while (isDueBy(end)) {
             Task task = later.poll();
             scheduleMillis = task.due;
             execute(task.run);
             run();
         }
+        inHeartbeat = false;
         scheduleMillis = end;
         if (leads) {
             execute(periodic);
@@ -107,7 +111,10 @@ final class Tasks extends Clock implements RaftNodeExecutor {
         } else if (task instanceof PreVoteTimeoutTask || task instanceof LeaderElectionTimeoutTask) {
             retry = task;
         } else {
-            later.add(new Task(scheduleMillis + unit.toMillis(delay), scheduled++, task));
+            // The next heartbeat may come at once, which would waste one of a transfer's few attempts.
+            boolean skipsHeartbeat = !inHeartbeat && task.getClass().getNestHost() == TransferLeadershipTask.class;
+            long millis = unit.toMillis(delay) + (skipsHeartbeat ? HEARTBEAT_MILLIS : 0);
+            later.add(new Task(scheduleMillis + millis, scheduled++, task));
         }
     }
 
