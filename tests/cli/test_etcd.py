@@ -165,6 +165,19 @@ def test_what_was_found_in_etcd_is_found_again(t, engine):
 
 
 @pytest.mark.slow
+def test_a_reply_may_name_a_commit_index_that_is_not_reported_yet(t, engine):
+    """n3 has not applied the change when the copy of an earlier request arrives."""
+    script = """cluster 3; spare n4; option batch_bytes_max 1; option modes "background"
+        preset elected n1; isolate n3; add n4 learner; propose n1 "add 1"; advance 100ms
+        elect n2; heal; heartbeat n2; deliver n2 -> n3; deliver n3 -> n2; deliver n2 -> n3
+        deliver n3 -> n2; duplicate n2 -> n3; deliver n2 -> n3; deliver n3 -> n2
+        reorder n2 -> n3; reorder n2 -> n3; deliver n2 -> n3; reorder n2 -> n3; deliver n2 -> n3
+        expect n3 last 3 commit 1; expect n3 paused"""
+    t.wavetank("run", "--engine", engine, t.scenario("x.scenario", script.replace(";", "\n"))).expect(
+        1, out="expected n3 paused", not_out="acknowledges index")
+
+
+@pytest.mark.slow
 def test_it_reports_the_version_of_the_module(t, engine):
     module = go("list", "-m", "go.etcd.io/raft/v3", cwd=ETCD).stdout
     check_version(t, engine, module.split(" v")[1].strip())

@@ -152,10 +152,12 @@ static void judge_match(review *r, server *s, const trace_fields *f, uint64_t ma
     const reaction *re = &s->reaction;
     const trace_node *after = review_node(r, s->id);
     uint64_t term;
+    const bool may_be_commit =
+        match == after->commit || (match > after->commit && match <= s->allowed_commit);
     const bool is_verified =
-        match <= after->commit || match <= after->snapshot.index ||
+        may_be_commit || match < after->commit || match <= after->snapshot.index ||
         (review_term_at(r, s->id, match, &term) && term == re->message->head.term);
-    const bool names_commit = match == after->commit && f->prev.index < match;
+    const bool names_commit = may_be_commit && f->prev.index < match;
     const bool has_all =
         !names_commit && f->prev.index >= re->before.commit &&
         f->prev.index >= re->before.snapshot.index && review_term_at(r, s->id, f->end, &term) &&
@@ -241,6 +243,9 @@ static void on_reaction(review *r, server *s)
     judge_deletion(r, s, &f, review_node(r, s->id));
     judge_acceptance(r, s, &f, reply);
     judge_refusal(r, s, &f, reply);
+    const uint64_t allowed = f.is_bare || f.commit < f.end ? f.commit : f.end;
+    if ((f.is_bare || re->fit == FIT_MATCHES) && allowed > s->allowed_commit)
+        s->allowed_commit = allowed;
 }
 
 const subject review_appends = {.event = on_event, .reaction = on_reaction};

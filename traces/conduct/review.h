@@ -101,6 +101,7 @@ typedef struct server {
 
     /* What it has received. */
     uint64_t heard_term, heard_commit;
+    uint64_t allowed_commit; /* the highest commit index that a matching request has given it */
     sim_entry_id offered;                 /* the newest entry of any request */
     event_list requests;                  /* the deliveries of AppendEntries with entries */
     sim_set unreadable;                   /* senders of messages that may mean anything */
