@@ -269,9 +269,13 @@ def test_a_cut_that_only_stalled_messages_has_had_an_effect(t):
     ("messages", "cut n2 n3 -> n1", True),
     ("messages", "link n1 -> n2 n3 loss 100%", False),
     ("messages", "link n1 -> n2 n3 loss 10%", True),
+    ("messages", "hold AppendEntries", False),
+    ("messages", "link n1 -> n2 n3 latency 5s", False),
+    ("messages", "link n1 -> n2 n3 latency 200ms", True),
 ])
 def test_a_follower_hears_no_leader_whose_messages_stall_or_are_lost(t, network, fault, hears):
     script = (f"cluster 3; option election_timeout 2s..4s; preset elected n1; {fault}; "
               "await leader other than n1 within 1500ms")
-    report = run(t, script, "--option", f"network={network}", code=1).out
+    path = t.write("x.scenario", script.replace("; ", "\n") + "\n")
+    report = t.wavetank("run", "--option", f"network={network}", path).expect(1).out
     assert ("still hear" in report) == hears, report

@@ -1,9 +1,9 @@
 /* quiet_timers.c - see quiet_timers.h. */
 #include "traces/model/quiet_timers.h"
-#include "traces/model/connections.h"
 #include "traces/model/contacts.h"
 #include "traces/model/election_reader.h"
 #include "traces/model/node_options.h"
+#include "traces/model/origin.h"
 
 #include <assert.h>
 
@@ -26,22 +26,19 @@ static void add_restart(restarts *r, const trace_event *e, sim_id sender)
     r->why.shown = r->why.count++ ? r->why.shown : e;
 }
 
-/* Whether the leader's messages since the one that was heard are stalled, or lost in a row. */
+/* Whether the leader has been sending in vain for longer than a heartbeat, for whatever reason.
+ */
 static bool misses_messages(const trace_elections *a, sim_id leader, sim_id node)
 {
-    enum { LOSSES_MIN = 3 }; /* fewer are ordinary on a lossy link */
-    const uint64_t now = trace_model_seq(a->model);
-    const trace_event *sent = NULL;
-    uint32_t losses = 0;
-    for (const trace_event *e = a->electors[node].shown.heard; e < a->t->events + now; e++) {
-        if (!sim_event_is_message(e->kind) || trace_envelope_of(e)->head.from != leader ||
-            trace_envelope_of(e)->head.to != node)
-            continue;
-        sent = e->kind == SIM_EVENT_SEND ? e : sent;
-        losses += e->kind == SIM_EVENT_DROP;
-    }
-    return losses >= LOSSES_MIN ||
-           (sent && trace_stall_of(trace_model_stalls(a->model), sent, now));
+    const trace_event *end = a->t->events + trace_model_seq(a->model);
+    for (const trace_event *e = a->electors[node].shown.heard; e < end; e++)
+        if (e->kind == SIM_EVENT_SEND && e->node_id == leader &&
+            trace_envelope_of(e)->head.to == node &&
+            trace_envelope_of(e)->rpc == TRACE_RPC_APPEND)
+            return !trace_fate_unknown(a->t, e) &&
+                   trace_model_at_us(a->model) - e->at_us >
+                       trace_model_options(a->model, leader)->heartbeat;
+    return false;
 }
 
 static bool hears_leader(const trace_elections *a, sim_id node, uint64_t timeout_us)
