@@ -39,8 +39,34 @@ def test_an_answer_is_not_told_before_it_arrives(t, time, arrives):
     text = "cluster 3\npreset elected n1\nlink n1 <-> n2 latency 50ms\n"
     words = " ".join(draw(t, f'{text}load bob "add 1" every 1s at n2 to n1\nadvance {time}\n'))
     assert ("bob told: 1" in words) == arrives
-    assert ("answers bob: 1 the answer is still on its way" in words) != arrives
+    assert ("answers bob: 1 the client still waits" in words) != arrives
     assert any(row.endswith("ok, returns 1") for row in rows(t)) == arrives
+
+
+FAR = "cluster 3\npreset elected n1\nlink n2 <-> n3 latency 30ms\n"
+FAR += 'load bob "add 1" every 1s to n3 at n2 timeout 200ms\n'
+
+
+@pytest.mark.parametrize(("lines", "said"), [
+    ("advance 40ms", "answers bob: not_leader the client still waits"),
+    ("advance 90ms", "bob told: not_leader"),
+    ("crash n3\ncut n3 -> n2\nadvance 210ms", "bob times out: n3 was down, behind a cut"),
+])
+def test_what_a_client_learns_from_a_follower(t, lines, said):
+    assert said in " ".join(draw(t, f"{FAR}{lines}\n"))
+
+
+def test_a_crash_is_not_the_timeout_of_a_named_load(t):
+    draw(t, START + "hold disk all\nadvance 20ms\ncrash n1\n")
+    assert 'write "add 1" (2@1): outcome unknown' in rows(t)
+
+
+@pytest.mark.parametrize(("time", "is_named"), [("20ms", False), ("900ms", True)])
+def test_one_lost_request_does_not_label_a_long_outage(t, time, is_named):
+    faults = f"advance 90ms\ndisk all slow 2s\ncut n3 -> n1\nadvance {time}\nheal\nadvance 700ms\n"
+    draw(t, START + faults, "--timeline")
+    assert any("does not reach the leader" in row for row in rows(t)) == is_named
+    assert ("not reach" in t.read("out/timeline/a.svg")) == is_named
 
 
 def random_scenario(seed):

@@ -112,6 +112,19 @@ STORIES = {
         ["but cy did not reach it: by itself"],
         "crash n3",
     ),
+    "down, behind a cut": (
+        "cluster 3; preset elected n1; crash n3; cut n3 -> n2; "
+        'load bob "add 1" every 100ms to n3 at n2 timeout 200ms; advance 500ms',
+        ["was cut (line 4)", "n3 is down (line 3)"],
+        "cut n3 -> n2",
+    ),
+    "an answer that travels": (
+        "cluster 3; preset elected n1; link n1 -> n2 latency 100ms; "
+        'load bob "add 1" every 100ms to n1 at n2 timeout 300ms; cut n2 -> n1; advance 10ms; '
+        "heal n2 -> n1; advance 450ms",
+        ["until the answer of n1 arrived at 695ms"],
+        "cut n2 -> n1",
+    ),
     "impatient": (
         'cluster 3; elect n1; load ann "add 1" every 50ms timeout 2ms; advance 200ms',
         ["timeout of ann is 2ms", "came too late"],

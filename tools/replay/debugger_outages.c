@@ -85,7 +85,7 @@ void debugger_put_outages(const debugger_outages *d, uint64_t seq, sim_text *out
         sim_text_us(out, o->gap->began);
         sim_text_put(out, o->gap->is_served ? " to " : " and still at ");
         sim_text_us(out, o->gap->ended);
-        if (o->unreached)
+        if (o->is_mostly_unreached)
             sim_text_format(out, ", in which it does not reach the leader %s",
                             d->t->names[o->unreached]);
     }

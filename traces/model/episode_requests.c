@@ -141,19 +141,26 @@ static void note_miss(const request_table *table, const trace_event *client)
 {
     const sim_client_outcome outcome = client->as->client.outcome;
     followed_request *r = client->as->client.id ? find_id(table, client->as->client.id) : NULL;
-    if (r && (!r->miss || r->miss == TRACE_MISS_UNDER_WAY))
+    if (r && !r->miss)
         r->miss = outcome == SIM_CLIENT_ANSWER_CUT ? TRACE_MISS_CUT
                   : outcome == SIM_CLIENT_TIMEOUT  ? TRACE_MISS_LATE
                                                    : TRACE_MISS_NONE;
 }
 
-/* Whether the response goes to another site, where a `client` event will show its arrival.  A
- * redirect that the client follows has no such event. */
-static bool travels(const trace *t, const followed_request *r, const trace_event *response)
+/* Whether the response goes to another site, and the run ends before its client acts again. */
+static bool ends_under_way(const trace *t, const followed_request *r,
+                           const trace_event *response)
 {
     const trace_event *load = trace_load_of(t, r->last_attempt);
-    return load && load->as->command.site && load->as->command.site != response->node_id &&
-           response->as->request.status != SIM_STATUS_REDIRECT;
+    if (!load || !load->as->command.site || load->as->command.site == response->node_id)
+        return false;
+    for (const trace_event *e = response; e < t->events + t->events_n; e++)
+        if (trace_load_of(t, e) == load ||
+            (e->kind == SIM_EVENT_CLIENT &&
+             strcmp(trace_or_empty(e->as->client.name),
+                    trace_or_empty(load->as->command.load)) == 0))
+            return false;
+    return true;
 }
 
 static void find_outcomes(const trace *t, const request_table *table)
@@ -162,7 +169,7 @@ static void find_outcomes(const trace *t, const request_table *table)
         const trace_event *e = &t->events[i];
         followed_request *r =
             e->kind == SIM_EVENT_RESPONSE ? request_table_find(table, e) : NULL;
-        if (r && !r->outcome && !r->miss && travels(t, r, e))
+        if (r && !r->outcome && !r->miss && ends_under_way(t, r, e))
             r->miss = TRACE_MISS_UNDER_WAY;
         if (r && e > r->last_attempt &&
             (!r->outcome || r->outcome->as->request.status != SIM_STATUS_OK))

@@ -236,6 +236,17 @@ static bool can_miss(const trace *t, const sim_turn *turn, sim_id leader)
     return load->as->command.load || (nodes && !sim_has(nodes, leader));
 }
 
+static void note_unreached(const trace *t, trace_outage *o, sim_id leader, const trace_event *e)
+{
+    o->unreached = leader;
+    o->unreached_at = e;
+    while (e < o->last && !(e->node_id == leader && trace_brings_request_of(t, e, o->client)))
+        e++;
+    o->unreached_until = e;
+    o->is_mostly_unreached =
+        e == o->last || e->at_us >= o->gap->began + (sim_gap_length(o->gap) / 2);
+}
+
 static void find_unreached_leader(const survey *s, trace_outage *o)
 {
     sim_set asked = 0; /* since they last changed their roles */
@@ -257,10 +268,8 @@ static void find_unreached_leader(const survey *s, trace_outage *o)
         const sim_id leader = leader_among(s, s->all);
         asked |= open ? sim_one(open->node_id) : 0;
         if (leader && !sim_has(asked, leader) && can_miss(s->t, turn, leader) &&
-            can_commit(s, leader, trace_model_reachable(s->model, leader, s->all))) {
-            o->unreached = leader;
-            o->unreached_at = e;
-        }
+            can_commit(s, leader, trace_model_reachable(s->model, leader, s->all)))
+            note_unreached(s->t, o, leader, e);
     }
 }
 

@@ -26,6 +26,8 @@ typedef struct trace_outage {
      * or the run ended.  `unreached_at` is that event.  0: there was none. */
     sim_id unreached;
     const trace_event *unreached_at;
+    const trace_event *unreached_until; /* the next request that it got, or else `last` */
+    bool is_mostly_unreached; /* that is in the second half, so a label may name this leader */
 } trace_outage;
 
 typedef struct trace_outages { /* zero-initialized, it is empty */

@@ -332,7 +332,7 @@ const char *miss_words(trace_miss miss)
 {
     return miss == TRACE_MISS_CUT    ? "the answer is lost at a cut"
            : miss == TRACE_MISS_LATE ? "too late for the client"
-                                     : "the answer is still on its way";
+                                     : "the client still waits";
 }
 
 enum { REQUEST_DISTANCE_MAX = 20000 }; /* events between a request and its response */

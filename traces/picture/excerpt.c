@@ -554,6 +554,9 @@ static const char *timeout_words(excerpt *s, const trace_event *timeout)
         const bool is_request = e->as->client.outcome == SIM_CLIENT_REQUEST_CUT;
         if (!is_request && e->as->client.outcome != SIM_CLIENT_ANSWER_CUT)
             break;
+        if (!is_request && !e->as->client.id)
+            return words_join(&s->arena, name, " times out: ", server,
+                              " was down, behind a cut", NULL);
         return words_join(&s->arena, name, " times out: the ",
                           is_request ? "request to " : "answer from ", server,
                           " was lost at a cut", NULL);

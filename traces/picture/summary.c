@@ -275,7 +275,7 @@ static void add_outage(excerpt *s, const trace_outage *o)
     sim_text fates = {0};
     trace_outage_fates(s->t, o, FATES_MAX, &fates);
     sim_text_format(&text, "%s%s", fates.len ? ": " : "", fates.at);
-    if (o->unreached)
+    if (o->is_mostly_unreached)
         sim_text_format(&text, "; %s does not reach the leader %s", *name ? name : "the load",
                         s->t->names[o->unreached]);
     pieces_add(&row.words, LOOK_PLAIN, sim_arena_text(&s->arena, text.at, text.len));

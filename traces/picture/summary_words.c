@@ -307,7 +307,11 @@ static void say_answer(const teller *w, const trace_event *e)
     } else if (status == SIM_STATUS_REDIRECT && e->as->request.leader) {
         say(w, LOOK_TROUBLE, JOIN(w, "redirected to ", w->s->t->names[e->as->request.leader]));
     } else if (status == SIM_STATUS_TIMEOUT) {
-        say(w, LOOK_TROUBLE, has_value ? "outcome unknown" : "the client times out");
+        const trace_event *request = w->x->asked.last.request;
+        const trace_event *load = request ? trace_load_of(w->s->t, request) : NULL;
+        const bool has_own_timeout = load && load->as->command.load;
+        say(w, LOOK_TROUBLE,
+            has_value || has_own_timeout ? "outcome unknown" : "the client times out");
         say(w, LOOK_PLAIN, has_value ? JOIN(w, "(", answer, ")") : "");
     } else {
         const trace_episode_request *r = &w->x->asked.last;

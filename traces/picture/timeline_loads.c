@@ -191,7 +191,7 @@ static const char *outage_words(const load_lanes *l, const trace_outage *x, word
     const char *words = words_join(
         l->arena, how > WORDING_LENGTH ? "outage " : "", x->gap->is_served ? "" : ">",
         time_words(l, words_three_digits(sim_gap_length(x->gap), !x->gap->is_served)), NULL);
-    if (!x->unreached || how < WORDING_BRIEF)
+    if (!x->is_mostly_unreached || how < WORDING_BRIEF)
         return words;
     if (how == WORDING_BRIEF)
         return words_join(l->arena, words, ", leader ", l->sheet->t->names[x->unreached],

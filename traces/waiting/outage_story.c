@@ -372,6 +372,12 @@ static void say_cut_site(story *s, const trace_event *load, const trace_event *e
         wait_name(q, cut->node), wait_names(q, targets),
         sim_count(targets) > 1 ? "were" : "was", wait_place(q, cut->set));
     s->has_cause = true;
+    if (cut->peer == site && !e->as->client.id) { /* only a refused connection was lost */
+        inquiry *then = wait_open(q->t, e->seq);
+        wait_blame(then, sim_one(cut->node), WAIT_DOWN, WAIT_DOWN);
+        quote(s, then, e->at_us);
+        wait_close(then);
+    }
 }
 
 /* The first cut may have been a short one. */
@@ -459,10 +465,7 @@ static void say_unreached_leader(story *s, const trace_event *load)
         office = office->previous;
     if (!office)
         return;
-    const trace_event *e = o->unreached_at;
-    while (e < o->last &&
-           !(e->node_id == o->unreached && trace_brings_request_of(q->t, e, o->client)))
-        e++;
+    const trace_event *e = o->unreached_until;
     const sim_set nodes = trace_command_nodes(q->t, load);
     const char *why = "";
     if (nodes && !sim_has(nodes, o->unreached))
@@ -675,6 +678,18 @@ static void find_trail(const story *s, const trace_event *load, trace_trail *tra
 
 /* ---- the whole ---- */
 
+static const char *answer_words(inquiry *q, const trace_outage *o)
+{
+    const bool is_named = o->last->kind == SIM_EVENT_CLIENT;
+    const trace_event *response = is_named ? trace_event_numbered(q->t, o->last->cause) : NULL;
+    return wait_format(q,
+                       response && response->at_us < o->last->at_us
+                           ? "until the answer of %s arrived at %s (E%" PRIu64 ")"
+                           : "until %s answered at %s (E%" PRIu64 ")",
+                       is_named ? wait_name(q, o->last->as->client.server) : o->last->node,
+                       wait_instant(q, o->gap->ended), o->last->seq);
+}
+
 void wait_tell_outage(inquiry *q, const trace_outage *o, trace_trail *trail)
 {
     story s = {.q = q, .o = o};
@@ -685,11 +700,7 @@ void wait_tell_outage(inquiry *q, const trace_outage *o, trace_trail *trail)
     SAY(&s, "no %s%s%s succeeded from %s %s", trace_request_noun(o->client),
         *o->client->name ? " of " : "", o->client->name, wait_instant(q, o->gap->began),
         o->gap->is_served
-            ? wait_format(q, "until %s answered at %s (E%" PRIu64 ")",
-                          o->last->kind == SIM_EVENT_CLIENT
-                              ? wait_name(q, o->last->as->client.server)
-                              : o->last->node,
-                          wait_instant(q, o->gap->ended), o->last->seq)
+            ? answer_words(q, o)
             : wait_format(q, "to %s%s", wait_instant(q, o->gap->ended),
                           o->gap->is_incomplete ? ", and service had not returned by then"
                                                 : ""));
