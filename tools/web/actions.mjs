@@ -110,9 +110,8 @@ function messageMenu(stage, message) {
     const held = isHeld(message, place.at);
     const { traffic, at } = place;
     const { from, to } = message;
-    const isCut = traffic.cutsAt(at);
     const isBehind = traffic.isTcp && traffic.messagesAt(at).some(m => m.from === from && m.to === to && m.id < id);
-    const waits = held || isBehind || (traffic.stallsAt(at)(message) && (isCut(from, to) || isCut(to, from)));
+    const waits = held || isBehind || traffic.stallsAt(at)(message);
     const items = offer(place, [
         !waits && place.servers[to].role !== 'paused' && [`deliver #${id}`, 'let it arrive'],
         [`drop #${id}`, 'lose it'],
