@@ -465,7 +465,8 @@ const scenario_command_info lang_link_commands[] = {
               "release disk NODES\nrelease persisted NODES\nrelease noop NODES",
      .summary = "Ends a hold.",
      .text = "It takes the same filter as `hold`. A link without a type ends every hold on "
-             "that link. `#12` releases that message, even if its link or type stays held. A "
+             "that link. `#12` releases that message, even if its link or type stays held. "
+             "With `option network tcp`, only a whole link can be released. A "
              "released disk makes its writes durable. The node gets one notification for each "
              "write, with the log position that this write made durable; its log may have "
              "changed since. A node that still leads gets its withheld no-op.",

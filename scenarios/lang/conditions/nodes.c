@@ -609,9 +609,10 @@ const scenario_command_info lang_node_conditions[] = {
     {.name = "commit",
      .forms = "NODES commit [at least|most] N",
      .summary = "The nodes' commit index.",
-     .text = "The no-op that each new leader appends counts too. The commit index is not "
-             "stored on disk: a restarted node begins at 0 (thesis 3.8). One message can "
-             "commit several entries and skip a value, so use `at least` with `await`.",
+     .text = "The no-op that each new leader appends counts too. The built-in core does not "
+             "save this index, so it restarts at 0 or at its snapshot (thesis 3.8). One "
+             "message can commit several entries and skip a value, so use `at least` with "
+             "`await`.",
      .example = "cluster 3\nelect n1\nexpect n1 commit 1 and n2 commit 0\n"
                 "propose n1 \"add 1\"\npropose n1 \"add 2\"\n"
                 "await n2 commit at least 2 within 1s\nexpect all commit at most 3\n",
