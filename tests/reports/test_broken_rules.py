@@ -10,6 +10,7 @@ import subprocess
 from pathlib import Path
 
 import pytest
+from build_folder import built
 from harness import ROOT
 from stories import title
 from svg_checks import words_of
@@ -716,4 +717,15 @@ def test_a_sole_voter_is_not_said_to_ask_nobody(t, engine):
     assert (
         finding["guilty_step"]["deed"]
         == "n1 is a majority by itself in term 1, and stays candidate."
+    )
+
+
+def test_a_node_may_ignore_a_candidate_whose_removal_it_reports_in_that_step(t):
+    script = """cluster 4; learner n4; seed 9072130000316; timeout n3; settle; remove n1 at n3
+        settle; reconfigure n3 n4 at n3; settle; hold disk n1; crash n2; restart n2; timeout n1
+        timeout n1; release disk n1; settle; expect n1 paused"""
+    styled = built("tests/engines/styles/styled_plugin.so")
+    path = t.write("x.scenario", script.replace(";", "\n"))
+    t.wavetank("run", "--engine", styled, path, env={"STYLE": "17"}).expect(
+        1, out="expected n1 paused", not_out="stays in term"
     )

@@ -201,7 +201,7 @@ static void judge_refusal(review *r, server *s, const trace_fields *f, const tra
     const reaction *re = &s->reaction;
     const char *leader = r->t->names[re->message->head.from];
     if (re->input->as->message.ignored || r->has_other_votes ||
-        !sim_has(voters_of(&re->before), re->message->head.from))
+        !sim_has(certain_voters(re), re->message->head.from))
         return;
     if (!reply && re->is_complete && !reaction_effect(re, SIM_EVENT_SEND) && f->has_prev) {
         trace_breach *b = review_accuse(

@@ -221,6 +221,11 @@ static inline sim_set voters_of(const trace_node *n)
 {
     return n->members.voters | n->members.outgoing;
 }
+/* A server may have changed its members before the step in which it reports that. */
+static inline sim_set certain_voters(const reaction *re)
+{
+    return reaction_effect(re, SIM_EVENT_CONFIG) ? 0 : voters_of(&re->before);
+}
 
 /* Does nothing if the duty is open already. */
 static inline void duty_open(duty *d, const server *s, const trace_event *step, uint64_t index)

@@ -39,7 +39,7 @@ static void on_event(review *r, server *s, const trace_event *e)
 static bool must_heed_term(const reaction *re)
 {
     const trace_envelope *m = re->message;
-    if (re->input->as->message.ignored || !sim_has(voters_of(&re->before), m->head.from))
+    if (re->input->as->message.ignored || !sim_has(certain_voters(re), m->head.from))
         return false;
     if (!m->reply)
         return m->rpc != TRACE_RPC_VOTE || !re->may_guard;

@@ -133,7 +133,7 @@ static bool owes_vote(const review *r, const server *s, sim_id earlier_vote)
     return m->term >= re->before.term && !earlier_vote && f.has_last &&
            !is_behind(f.last, re->before.last) &&
            (!re->may_guard || (enters_term && !has_leader)) &&
-           (voters_of(&re->before) & both) == both && !re->input->as->message.ignored;
+           (certain_voters(re) & both) == both && !re->input->as->message.ignored;
 }
 
 static void on_reaction(review *r, server *s)
