@@ -78,7 +78,7 @@ def test_a_comparison_never_shuffles(t: Case) -> None:
     t.wavetank(*compare(new, old, 12)).expect(0)
     start = t.scenario("start.scenario", 'cluster 3\noption modes "shuffle other"\nelect n1\n')
     t.wavetank(*compare(new, old), start).expect(0)
-    other = adapter(t, "other", modes, (BOOT, in_mode.format(2)))
+    other = adapter(t, "other", modes, (BOOT, in_mode.format(2)), flags=("-g1",))
     t.wavetank(*compare(other, old, 1), start).expect(1, out="introduced  crash")
 
 
