@@ -11,6 +11,9 @@ from recorded_causes import failing_form, files_of
 
 # Scenarios for etcd and raft-rs, which have the same design. A semicolon ends a line.
 READY_CASES = {
+    "an_outgoing_voter_gets_no_snapshot_that_lacks_it": """
+        cluster 2; spare n3; preset elected n2; snapshot n2; add n3; settle
+        reconfigure n2 by hand; propose n2 "add 1"; settle; expect not sent InstallSnapshot""",
     "a_replaced_change_is_not_done": """
         cluster 4; preset elected n2; remove n1 as replaced; timeout n3
         settle only n1 n3 n4 until n3 leader; remove n4; settle only n2 n3; timeout n2

@@ -30,6 +30,12 @@ func (d storage) Snapshot() (*pb.Snapshot, error) {
 	now := d.s.config().state
 	joined := slices.DeleteFunc(slices.Concat(now.Voters, now.Learners),
 		func(id uint64) bool { return then.votes(id) || then.learns(id) })
+	for _, id := range now.VotersOutgoing {
+		if !then.votes(id) && !then.learns(id) &&
+			!slices.Contains(slices.Concat(joined, then.state.VotersOutgoing), id) {
+			joined = append(joined, id)
+		}
+	}
 	if len(joined) == 0 {
 		return snapshot, err
 	} else if isForced(snapshot) {
