@@ -102,9 +102,9 @@ typedef struct server {
     /* What it has received. */
     uint64_t heard_term, heard_commit;
     uint64_t allowed_commit; /* the highest commit index that a matching request has given it */
-    sim_entry_id offered;                 /* the newest entry of any request */
-    event_list requests;                  /* the deliveries of AppendEntries with entries */
-    sim_set unreadable;                   /* senders of messages that may mean anything */
+    sim_entry_id offered;    /* the newest entry of any request */
+    event_list requests;     /* the deliveries of AppendEntries with entries */
+    sim_set unreadable;      /* senders of messages that may mean anything */
     uint64_t asked_in[SIM_NODES_MAX + 1]; /* by candidate: the highest term */
     calls calls[SIM_NODES_MAX + 1];       /* by peer */
     const trace_event *contact;           /* the latest message that may be a leader's */

@@ -28,7 +28,7 @@ typedef struct write_survey {
     /* The latest places with an answer: any, one to another request than a write, and one of
      * each node. */
     size_t answered, answered_other, answered_by[SIM_NODES_MAX + 1];
-    size_t committed_by[SIM_NODES_MAX + 1]; /* the place of each node's latest commit */
+    size_t committed_by[SIM_NODES_MAX + 1];         /* the place of each node's latest commit */
     const trace_envelope *heard[SIM_NODES_MAX + 1]; /* the latest request from a leader */
     sim_arena arena;
 } write_survey;
