@@ -152,6 +152,7 @@ search_wait search_wait_begin(const sim *t, const search_move *probe)
                          .began_seq = sim_seq(t),
                          .term = probe->node ? sim_view_of(t, probe->node)->term : 0,
                          .role_changes = all_role_changes(t),
+                         .has_rival = sim_client_is_waiting(t),
                          .began = sim_now(t),
                          .within = search_probe_time(probe),
                          .leader_time = is_variable ? leader_time(t, probe) : 0,
@@ -464,8 +465,9 @@ static const search_symptom *proposal_symptom(const sim *t, const search_wait *w
     const sim_view *v = sim_view_of(t, wait->probe.node);
     if (v->term != wait->term)
         return NULL;
+    /* A leader that another write has just filled up drops a forwarded one without a reply. */
     if (v->role != SIM_LEADER)
-        return wait->probe.verb == MOVE_PROBE_PROPOSE &&
+        return wait->probe.verb == MOVE_PROBE_PROPOSE && !wait->has_rival &&
                        all_role_changes(t) == wait->role_changes
                    ? &no_follower_write
                    : NULL;

@@ -19,6 +19,7 @@ typedef struct search_wait {
     sim_us began, within;
     sim_us leader_time;   /* that a leader in office gets */
     bool quick_elections; /* they have a bound too */
+    bool has_rival;       /* another client may send a write meanwhile */
 } search_wait;
 
 /* The probe that awaits this earlier write; not a probe if the write has its answer. */

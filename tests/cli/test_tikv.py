@@ -57,3 +57,13 @@ def test_a_server_that_a_pending_change_removes_need_not_follow_a_leader(t):
         await n1 n2 n3 follows leader within 1min"""
     shrunk = t.wavetank("shrink", "--engine", engine(), t.scenario("x.scenario", text))
     shrunk.expect(1, out="expect", not_out="no progress")
+
+
+def test_a_forwarded_write_may_be_dropped_behind_that_of_another_client(t):
+    script = f"""cluster 4; spare n4; option modes "ticks skip_bcast_commit small_limits forwarding"
+        crash n3; request a "add 1"; advance 320ms; shutdown n2; request a "add {15:060}"
+        restart n3; restart n2; timeout n3; advance 50ms; heartbeat n2; advance 100ms; heartbeat n2
+        heartbeat n2; settle; propose n1 "add 1" as probe; await not probe pending within 1min"""
+    path = t.scenario("known/x.scenario", script.replace(";", "\n"))
+    tikv(t, "run", "--no-trace", path).expect(1, out="found probe pending")
+    tikv(t, "fuzz", "--seeds", "1..1", "--known", "known").expect(0, err="shows no finding")
