@@ -267,10 +267,11 @@ static const char *stale_read_circumstance(const run_state *w)
     const sim_view *v = sim_view_of(w->cluster, id);
     const sim_set voters = v->voters | v->outgoing;
     const sim_set heard = id == w->culprit ? w->nodes[id].heard_since_read : 0;
+    /* That leader may have resigned before the follower has answered. */
+    if (voters && !sim_has(voters, id) && (v->role == SIM_LEADER || id != w->culprit))
+        return ", at a leader that is no voter";
     if (v->role != SIM_LEADER || !voters)
         return "";
-    if (!sim_has(voters, id))
-        return ", at a leader that is no voter";
     if (voters == sim_one(id))
         return ", at a sole voter";
     return heard & v->learners && !sim_is_quorum(heard | sim_one(id), v->voters, v->outgoing,
