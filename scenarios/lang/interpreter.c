@@ -202,6 +202,7 @@ sim *scenario_cluster(const scenario *s, const scenario_overrides *o,
         config.tears_evenly = o->tears_evenly;
         config.overlaps_syncs = o->overlaps_syncs;
         config.trusts_refusals = o->trusts_refusals;
+        config.forgets_misses = o->forgets_misses;
         config.observers = o->observers;
         config.observers_n = o->observers_n;
         config.library_observer = o->library_observer;

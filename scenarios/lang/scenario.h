@@ -149,7 +149,7 @@ typedef struct scenario_overrides {
     bool is_head;
     bool measures; /* the outcome gets `measured` */
     bool ignores_skips; /* as in 0.7.0, time that a hand-fired timer skips begins no outage */
-    bool tears_evenly, overlaps_syncs, trusts_refusals; /* see sim_config */
+    bool tears_evenly, overlaps_syncs, trusts_refusals, forgets_misses; /* see sim_config */
 } scenario_overrides;
 
 /* Applies the overridden options.  False, with *error, if one of them is invalid. */

@@ -473,6 +473,7 @@ sim *sim_new(const sim_config *c, sim_error *error)
     t->tears_evenly = c->tears_evenly;
     t->overlaps_syncs = c->overlaps_syncs;
     t->trusts_refusals = c->trusts_refusals;
+    t->forgets_misses = c->forgets_misses;
     t->chooser = c->chooser;
     t->library_observer = c->library_observer;
     t->first.learners = c->learners & ~c->spares;

@@ -1,5 +1,6 @@
 """etcd's Raft library as an engine, where Go is and can fetch it."""
 import os
+import re
 import shutil
 import subprocess
 import tempfile
@@ -175,6 +176,18 @@ def test_a_reply_may_name_a_commit_index_that_is_not_reported_yet(t, engine):
         expect n3 last 3 commit 1; expect n3 paused"""
     t.wavetank("run", "--engine", engine, t.scenario("x.scenario", script.replace(";", "\n"))).expect(
         1, out="expected n3 paused", not_out="acknowledges index")
+
+
+@pytest.mark.slow
+def test_a_client_finds_a_leader_that_a_removed_node_keeps_deposing(t, engine):
+    """n4 redirects to n2, so the client's own rotation never gets to n1."""
+    script = """cluster 4; learner n4; option pipeline_max 1; preset elected n2; remove n3; settle
+        demote n2; settle; partition n2 n4 | others; request a "add 1" as w; await w ok within 20s"""
+    t.wavetank("run", "--engine", engine, t.scenario("x.scenario", script.replace(";", "\n"))).expect(0)
+    trace = t.read("out/json/x.trace.jsonl")
+    for release, code in ("0.8.0", 0), ("0.7.0", 1):  # the older client goes on in its rotation
+        t.write("y.trace.jsonl", re.sub('"program":"[^"]*"', f'"program":"{release}"', trace))
+        t.wavetank("replay", "--engine", engine, "y.trace.jsonl").expect(code)
 
 
 @pytest.mark.slow

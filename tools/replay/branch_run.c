@@ -79,7 +79,8 @@ scenario_overrides branch_run_overrides(const trace_header *header)
                                 .ignores_skips = is_of_release(header, 7, 7),
                                 .tears_evenly = is_of_release(header, 6, 6),
                                 .overlaps_syncs = is_of_release(header, 6, 7),
-                                .trusts_refusals = is_of_release(header, 1, 7)};
+                                .trusts_refusals = is_of_release(header, 1, 7),
+                                .forgets_misses = is_of_release(header, 1, 7)};
 }
 
 bool branch_run_prepare(const trace *stored, branch_run *out, sim_text *error)
