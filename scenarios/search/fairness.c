@@ -229,6 +229,11 @@ static bool must_leave_joint(const sim *t, sim_id leader)
     return l && l->outgoing && l->config_index <= l->commit && !sim_asked_to_leave_by_hand(t);
 }
 
+static bool have_same_members(const sim_view *a, const sim_view *b)
+{
+    return a->voters == b->voters && a->outgoing == b->outgoing && a->learners == b->learners;
+}
+
 /* For a cluster in which no link among the present nodes is cut. */
 static bool healed_probe_is_fair(const sim *t, const search_move *m, sim_set present)
 {
@@ -266,6 +271,9 @@ static bool healed_probe_is_fair(const sim *t, const search_move *m, sim_set pre
     if (search_is_change_probe(verb))
         return change_is_valid(t, m, present);
     assert(verb == MOVE_PROBE_HANDOVER || verb == MOVE_PROBE_BUSY_HANDOVER);
+    /* A target may refuse to campaign until it has applied the latest membership change. */
+    if (!have_same_members(sim_view_of(t, leader), sim_view_of(t, m->other)))
+        return false;
     /* A client's retry could arrive during the transfer, and under load a transfer may fail. */
     return sim_has(present & sim_view_of(t, leader)->voters & ~sim_one(leader), m->other) &&
            timers_are_far(t, leader, present, 6) && !sim_client_is_waiting(t);
