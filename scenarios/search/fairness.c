@@ -271,11 +271,10 @@ static bool healed_probe_is_fair(const sim *t, const search_move *m, sim_set pre
     if (search_is_change_probe(verb))
         return change_is_valid(t, m, present);
     assert(verb == MOVE_PROBE_HANDOVER || verb == MOVE_PROBE_BUSY_HANDOVER);
-    /* A target may refuse to campaign until it has applied the latest membership change. */
-    if (!have_same_members(sim_view_of(t, leader), sim_view_of(t, m->other)))
-        return false;
-    /* A client's retry could arrive during the transfer, and under load a transfer may fail. */
+    /* A client's retry could arrive during the transfer, and under load a transfer may fail.
+     * A target may refuse to campaign until it has applied the latest membership change. */
     return sim_has(present & sim_view_of(t, leader)->voters & ~sim_one(leader), m->other) &&
+           have_same_members(sim_view_of(t, leader), sim_view_of(t, m->other)) &&
            timers_are_far(t, leader, present, 6) && !sim_client_is_waiting(t);
 }
 
