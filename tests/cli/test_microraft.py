@@ -8,6 +8,18 @@ from hosted_library import built_engine, check_records
 SOURCE = os.path.join(ROOT, "sim/engines/microraft")
 
 ADAPTER_SCENARIOS = {
+    "blocked_sole_voter_takes_no_change": """cluster 2
+learner n2
+hold disk n1
+propose n1 "add 1"
+settle
+crash n1
+restart n1
+add n2 as change
+advance 200ms
+release disk n1
+expect change refused and n1 commit 2
+""",
     "transfer_just_before_a_heartbeat": """cluster 2
 preset elected n1
 advance 49ms

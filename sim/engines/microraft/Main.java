@@ -79,8 +79,6 @@ final class Main implements Server, Transport {
     private final RaftNodeImpl raft;
     private final RaftState state;
     private final boolean unchecked;
-    /** It has led as the sole voter, and its term is not durable yet. It may have more voters by now. */
-    private boolean holdsCommit;
     /** It has just been made, and no election timer has run out since. */
     private boolean boots = true;
     /** The election timer starts anew. */
@@ -218,6 +216,9 @@ final class Main implements Server, Transport {
 
     @Override
     public void change(long ticket, String change, String who, Members members) {
+        if (isBlocked()) {
+            throw new Refusal(Refusal.CHANGE_IN_PROGRESS); // as before a new leader's first commit
+        }
         RaftEndpoint endpoint = new Messages.Name(who);
         boolean member = state.isKnownMember(endpoint);
         if (leads() && !member && change.equals("promote") && !unchecked) {
@@ -245,6 +246,11 @@ final class Main implements Server, Transport {
         }
     }
 
+    /** A sole voter saves its term, flushes and commits in one task. A real store would block that task. */
+    private boolean isBlocked() {
+        return leads() && state.remoteVotingMembers().isEmpty() && !store.isTermDurable();
+    }
+
     private boolean leads() {
         return state.role() == RaftRole.LEADER;
     }
@@ -256,9 +262,7 @@ final class Main implements Server, Transport {
         if (store.isDurable()) {
             tasks.runFlushes();
         }
-        // A sole voter saves its term, flushes and commits in one task. A real store would block that task.
-        holdsCommit = leads() && !store.isTermDurable() && (holdsCommit || state.remoteVotingMembers().isEmpty());
-        if (!holdsCommit) {
+        if (!isBlocked()) {
             reportedCommit = state.commitIndex();
         }
         if (failed) {
