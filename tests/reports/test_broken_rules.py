@@ -720,12 +720,27 @@ def test_a_sole_voter_is_not_said_to_ask_nobody(t, engine):
     )
 
 
-def test_a_node_may_ignore_a_candidate_whose_removal_it_reports_in_that_step(t):
-    script = """cluster 4; learner n4; seed 9072130000316; timeout n3; settle; remove n1 at n3
-        settle; reconfigure n3 n4 at n3; settle; hold disk n1; crash n2; restart n2; timeout n1
-        timeout n1; release disk n1; settle; expect n1 paused"""
+LATE_MEMBERS = """cluster 4; learner n4; seed 9072130000316; timeout n3; settle; remove n1 at n3
+    settle; reconfigure n3 n4 at n3; settle; hold disk n1; crash n2; restart n2; timeout n1
+    timeout n1; release disk n1; settle; expect n1 paused"""
+LATE_TERM = """cluster 3; seed 146533600000030; option latency 1ms..40ms
+    option disk_latency 0ms..25ms; timeout n1; settle; heartbeat n1; settle
+    isolate n1; timeout n3; heal; settle; demote n1 at n3; timeout n1
+    settle only n1 n2 n3 until n1 leader; propose n1 "add 24"; settle only n1 n2
+    crash n1; restart n1; timeout n1; settle only n1 n3 until n1 leader
+    propose n1 "add 43"; heartbeat n1; settle; timeout n2; settle; propose n2 "add 50"
+    crash n2; restart n2; timeout n2; settle only n2 n3 until n2 leader
+    propose n2 "add 63"; heartbeat n2; settle; transfer n2 -> n1
+    deliver n2 -> n1 TimeoutNow; isolate n1; timeout n1; heal
+    await n1 n2 n3 follows leader within 32s; expect n1 paused"""
+
+
+@pytest.mark.parametrize(
+    "style, script", [("17", LATE_MEMBERS), ("21", LATE_TERM)], ids=["members", "term"]
+)
+def test_a_node_may_refuse_for_a_state_that_it_reports_only_in_that_step(t, style, script):
     styled = built("tests/engines/styles/styled_plugin.so")
     path = t.write("x.scenario", script.replace(";", "\n"))
-    t.wavetank("run", "--engine", styled, path, env={"STYLE": "17"}).expect(
-        1, out="expected n1 paused", not_out="stays in term"
+    t.wavetank("run", "--engine", styled, path, env={"STYLE": style}).expect(
+        1, out="expected n1 paused", not_out=BYSTANDERS
     )

@@ -200,7 +200,7 @@ static void judge_refusal(review *r, server *s, const trace_fields *f, const tra
 {
     const reaction *re = &s->reaction;
     const char *leader = r->t->names[re->message->head.from];
-    if (re->input->as->message.ignored || r->has_other_votes ||
+    if (re->input->as->message.ignored || r->has_other_votes || is_of_passed_term(r, s) ||
         !sim_has(certain_voters(re), re->message->head.from))
         return;
     if (!reply && re->is_complete && !reaction_effect(re, SIM_EVENT_SEND) && f->has_prev) {

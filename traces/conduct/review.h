@@ -221,6 +221,12 @@ static inline sim_set voters_of(const trace_node *n)
 {
     return n->members.voters | n->members.outgoing;
 }
+/* Whether the input is stale by a term that the server has heard before, and saves only now. */
+static inline bool is_of_passed_term(const review *r, const server *s)
+{
+    const uint64_t term = review_node(r, s->id)->term;
+    return s->reaction.message->head.term < term && term <= s->heard_term;
+}
 /* A server may have changed its members before the step in which it reports that. */
 static inline sim_set certain_voters(const reaction *re)
 {

@@ -130,8 +130,8 @@ static bool owes_vote(const review *r, const server *s, sim_id earlier_vote)
     const bool enters_term =
         m->term > re->before.term && review_node(r, s->id)->term == m->term;
     const bool has_leader = *re->before.leader || re->before.role_id == SIM_LEADER;
-    return m->term >= re->before.term && !earlier_vote && f.has_last &&
-           !is_behind(f.last, re->before.last) &&
+    return m->term >= re->before.term && !is_of_passed_term(r, s) && !earlier_vote &&
+           f.has_last && !is_behind(f.last, re->before.last) &&
            (!re->may_guard || (enters_term && !has_leader)) &&
            (certain_voters(re) & both) == both && !re->input->as->message.ignored;
 }
