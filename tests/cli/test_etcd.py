@@ -191,6 +191,15 @@ def test_a_client_finds_a_leader_that_a_removed_node_keeps_deposing(t, engine):
 
 
 @pytest.mark.slow
+def test_a_leader_that_cannot_commit_need_not_append(t, engine):
+    script = """cluster 5; option modes "advance quotas background"; timeout n5; settle
+        partition n1 n5 | others; request client_z "add 73" as w; await w ok within 10s
+        expect n1 paused"""
+    t.wavetank("run", "--engine", engine, t.scenario("x.scenario", script.replace(";", "\n"))).expect(
+        1, out="expected n1 paused", not_out="neither appends")
+
+
+@pytest.mark.slow
 def test_it_reports_the_version_of_the_module(t, engine):
     module = go("list", "-m", "go.etcd.io/raft/v3", cwd=ETCD).stdout
     check_version(t, engine, module.split(" v")[1].strip())

@@ -334,7 +334,9 @@ static void on_time(review *r, server *s)
             breach_set_entries(b, id, p->entries.index, p->entries.index);
         }
     }
-    if (duty_expires(&s->command, s, review_patience(r, s)))
+    /* A leader may keep a command back while its earlier entries are not committed. */
+    const trace_node *n = review_node(r, s->id);
+    if (duty_expires(&s->command, s, review_patience(r, s)) && n->commit == n->last.index)
         review_accuse(r, s, FIGURE_2_command_is_appended, s->command.step,
                       "leads, and neither appends nor refuses the command in %s",
                       review_duration(r, review_patience(r, s)));
