@@ -102,7 +102,6 @@ typedef enum sim_bound_doubt {
 } sim_bound_doubt;
 
 void sim_measure(sim *t);
-void sim_measure_ignore_skips(sim *t); /* see sim_service */
 /* Of the load with this name, or of all with NULL.  `sorts` has the bits above. */
 sim_load_total sim_measured_loads(const sim *t, const char *name, unsigned sorts);
 uint32_t sim_doubted_bound_line(const sim *t, sim_bound_doubt doubt); /* the first, or 0 */

@@ -195,14 +195,8 @@ sim *scenario_cluster(const scenario *s, const scenario_overrides *o,
     const char **bugs = NULL;
     if (o) {
         config.seed = o->seed ? *o->seed : config.seed;
-        config.seeds_by_event = o->seeds_by_event;
-        config.counts_replaced_entries = o->counts_replaced_entries;
-        config.shares_seeds = o->shares_seeds;
-        config.guesses_outcomes = o->guesses_outcomes;
-        config.tears_evenly = o->tears_evenly;
-        config.overlaps_syncs = o->overlaps_syncs;
-        config.trusts_refusals = o->trusts_refusals;
-        config.forgets_misses = o->forgets_misses;
+        config.old_behaviors = o->old_behaviors | SIM_OLD_BEHAVIORS_IN_FIELDS(o) |
+                               (sim_old_behaviors)o->ignores_skips << SIM_OLD_IGNORES_SKIPS;
         config.observers = o->observers;
         config.observers_n = o->observers_n;
         config.library_observer = o->library_observer;
@@ -482,8 +476,6 @@ void scenario_run_with(const scenario *s, sim *t, const scenario_overrides *o,
     r->is_head = o && o->is_head;
     if (o && o->measures)
         sim_measure(t);
-    if (o && o->ignores_skips)
-        sim_measure_ignore_skips(t);
     bool passed = lang_run_setup(r);
     for (size_t i = 0; passed && i < s->steps_n; i++)
         passed =

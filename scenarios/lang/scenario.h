@@ -148,8 +148,9 @@ typedef struct scenario_overrides {
     /* More lines may follow, so a violation that waits for the end of the run still waits. */
     bool is_head;
     bool measures; /* the outcome gets `measured` */
-    bool ignores_skips; /* as in 0.7.0, time that a hand-fired timer skips begins no outage */
+    bool ignores_skips; /* adds SIM_OLD_IGNORES_SKIPS to `old_behaviors` */
     bool tears_evenly, overlaps_syncs, trusts_refusals, forgets_misses; /* see sim_config */
+    sim_old_behaviors old_behaviors;                                    /* the same */
 } scenario_overrides;
 
 /* Applies the overridden options.  False, with *error, if one of them is invalid. */

@@ -90,12 +90,6 @@ uint32_t sim_doubted_bound_line(const sim *t, sim_bound_doubt doubt)
     return t->meter ? t->meter->doubted_lines[doubt] : 0;
 }
 
-void sim_measure_ignore_skips(sim *t)
-{
-    if (t->meter)
-        t->meter->service.ignores_skips = true;
-}
-
 /* ---- catching up ------------------------------------------------------------------------- */
 
 static uint32_t count_faults(const sim *t)
@@ -256,6 +250,7 @@ void sim_measure(sim *t)
     sim_meter *m = t->meter = sim_pool_alloc(t->pool, sizeof *m);
     m->t = t;
     m->service.pool = t->pool;
+    m->service.ignores_skips = sim_behaves_old(t, SIM_OLD_IGNORES_SKIPS);
     for (const sim_node *n = t->node + 1; n <= t->node + t->nodes; n++)
         m->term = n->view.term > m->term ? n->view.term : m->term;
     sim_sample(t, (sim_observer){observe, m}, MEASURED_KINDS | sim_service_kinds);

@@ -99,7 +99,8 @@ static sim_id choose_for_retry(const sim *t, sim_client *c)
     for (const sim_node *n = t->node + 1; n <= t->node + t->nodes; n++)
         if (n->view.role == SIM_LEADER && (!newest || n->view.term > newest->view.term))
             newest = n;
-    if (newest || t->forgets_misses) /* no single office may last for two rounds */
+    /* No single office may last for two rounds. */
+    if (newest || sim_behaves_old(t, SIM_OLD_FORGETS_MISSES))
         c->misses = newest && newest->id != c->asked ? c->misses + 1 : 0;
     return newest && c->misses > 2 * t->nodes ? newest->id : choose_node(t, c);
 }

@@ -466,14 +466,7 @@ sim *sim_new(const sim_config *c, sim_error *error)
     t->answer.pool = t->wrong.pool = t->config.pool = t->entry.pool = pool;
     t->nodes = c->nodes;
     t->seed = c->seed;
-    t->seeds_by_event = c->seeds_by_event;
-    t->counts_replaced_entries = c->counts_replaced_entries;
-    t->shares_seeds = c->shares_seeds;
-    t->guesses_outcomes = c->guesses_outcomes;
-    t->tears_evenly = c->tears_evenly;
-    t->overlaps_syncs = c->overlaps_syncs;
-    t->trusts_refusals = c->trusts_refusals;
-    t->forgets_misses = c->forgets_misses;
+    t->old_behaviors = c->old_behaviors | SIM_OLD_BEHAVIORS_IN_FIELDS(c);
     t->chooser = c->chooser;
     t->library_observer = c->library_observer;
     t->first.learners = c->learners & ~c->spares;

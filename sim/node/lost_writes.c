@@ -91,7 +91,7 @@ static bool copy_may_exist(const sim *t, const sim_doubt *write)
 
 sim_entry_fate sim_write_fate(const sim *t, const sim_doubt *write)
 {
-    if (t->guesses_outcomes)
+    if (sim_behaves_old(t, SIM_OLD_GUESSES_OUTCOMES))
         return SIM_ENTRY_LOST;
     const sim_entry_fate fate = sim_check_fate(t->check, write->point, write->node);
     return fate == SIM_ENTRY_OPEN && !copy_may_exist(t, write) ? SIM_ENTRY_LOST : fate;
@@ -102,7 +102,7 @@ sim_entry_fate sim_write_fate(const sim *t, const sim_doubt *write)
 
 void sim_lost_write_note(sim *t, const sim_doubt *write)
 {
-    if (t->guesses_outcomes)
+    if (sim_behaves_old(t, SIM_OLD_GUESSES_OUTCOMES))
         return;
     if (!t->lost.n || write->point.index < t->lowest_lost)
         t->lowest_lost = write->point.index;

@@ -45,7 +45,8 @@ static sim_folder *make_folder(const sim *t, sim_id id)
     (void)snprintf(numbered, sizeof numbered, "node-%u", id);
     const bool is_plain = !name[strspn(name, allowed)] && strlen(name) <= NAME_BYTES_MAX;
     return t->engine->folders->make(id > 1 ? sim_node_at(t, 1)->files->folder : NULL,
-                                    is_plain ? name : numbered, t->tears_evenly);
+                                    is_plain ? name : numbered,
+                                    sim_behaves_old(t, SIM_OLD_TEARS_EVENLY));
 }
 
 void sim_files_make(sim *t)
@@ -218,7 +219,8 @@ static bool may_have_later_leader(const sim *t, const sim_node *n)
 void sim_files_crash(sim *t, sim_node *n, bool is_in_call, uint64_t seq)
 {
     crash c = {t, n, seq};
-    const bool has_edges = sim_files_may_be_lost(t) && !t->tears_evenly;
+    const bool has_edges =
+        sim_files_may_be_lost(t) && !sim_behaves_old(t, SIM_OLD_TEARS_EVENLY);
     const sim_folder_crash rules = {.choose = sim_files_may_be_lost(t) ? choose_survivor : NULL,
                                     .choose_edge = has_edges ? choose_edge : NULL,
                                     .unsynced = sim_reports_syncs(t) ? emit_unsynced : NULL,

@@ -171,7 +171,8 @@ void sim_request_refused(sim *t, sim_node *n, uint64_t id, const char *why, sim_
     if (!is_awaited_at(t, n, id))
         return;
     sim_in_progress_remove(&n->in_progress, id);
-    if (!leader && strcmp(why, "not_leader") == 0 && !t->guesses_outcomes) {
+    if (!leader && strcmp(why, "not_leader") == 0 &&
+        !sim_behaves_old(t, SIM_OLD_GUESSES_OUTCOMES)) {
         /* The engine says whom it follows in its state, and need not repeat that here. */
         leader = n->view.leader == n->id ? 0 : n->view.leader;
         why = n->view.leader ? why : "no_leader_yet";
@@ -395,7 +396,7 @@ void sim_doubts_appended(sim *t, sim_node *n, uint64_t first, const sim_entry *e
         sim_doubt write = t->doubts.at[i];
         const uint64_t index = write.point.index;
         const bool is_reached = write.node == n->id && index < first + entries_n;
-        if (is_reached && index >= first && !t->guesses_outcomes &&
+        if (is_reached && index >= first && !sim_behaves_old(t, SIM_OLD_GUESSES_OUTCOMES) &&
             sim_check_log_has(t->check, n->id, write.point, n->id)) {
             wait_for_entry(t, n, write.id, write.point);
             continue;

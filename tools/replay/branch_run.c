@@ -56,31 +56,15 @@ static bool use_engine(const trace_header *header, sim_text *error)
     return false;
 }
 
-/* Whether a release from 0.first to 0.last has written the trace. */
-static bool is_of_release(const trace_header *header, int first, int last)
-{
-    const char *v = header->program;
-    return strncmp(v, "0.", 2) == 0 && v[2] >= '0' + first && v[2] <= '0' + last && v[3] == '.';
-}
-
 scenario_overrides branch_run_overrides(const trace_header *header)
 {
-    const bool is_old = is_of_release(header, 1, 3);
     return (scenario_overrides){.seed = &header->seed,
                                 .bugs = header->bugs,
                                 .bugs_n = header->bugs_n,
                                 .options = header->overrides,
                                 .options_n = header->overrides_n,
                                 .keep_going = header->keep_going,
-                                .seeds_by_event = is_of_release(header, 1, 2),
-                                .counts_replaced_entries = is_old,
-                                .shares_seeds = is_old,
-                                .guesses_outcomes = is_old,
-                                .ignores_skips = is_of_release(header, 7, 7),
-                                .tears_evenly = is_of_release(header, 6, 6),
-                                .overlaps_syncs = is_of_release(header, 6, 7),
-                                .trusts_refusals = is_of_release(header, 1, 7),
-                                .forgets_misses = is_of_release(header, 1, 7)};
+                                .old_behaviors = sim_old_behaviors_of(header->program)};
 }
 
 bool branch_run_prepare(const trace *stored, branch_run *out, sim_text *error)

@@ -1,0 +1,64 @@
+/* old_behaviors.h - what earlier releases did differently, so that their traces still replay.
+ *
+ * A trace of 0.7.0 runs again with sim_config.old_behaviors = sim_old_behaviors_of("0.7.0").
+ * When a fix changes events, add a row here, and let the corrected place ask
+ * sim_behaves_old(t, SIM_OLD_NAME). */
+#ifndef SIM_OLD_BEHAVIORS_H
+#define SIM_OLD_BEHAVIORS_H
+#include <stdint.h>
+
+#ifdef __cplusplus
+extern "C" {
+#endif
+
+/* X(NAME, FIRST, LAST): the releases from 0.FIRST to 0.LAST had this behavior. */
+#define SIM_OLD_BEHAVIORS(X)                                                                   \
+    /* An engine's seed depends on the restart's event number. */                              \
+    X(SEEDS_BY_EVENT, 1, 2)                                                                    \
+    /* sim_durable_last() is the last index on the disk, even if the log has replaced it. */   \
+    X(COUNTS_REPLACED_ENTRIES, 1, 3)                                                           \
+    /* Two boots can get one seed. */                                                          \
+    X(SHARES_SEEDS, 1, 3)                                                                      \
+    /* A write is lost when its node truncates it, and a change is ok when it is applied. */   \
+    X(GUESSES_OUTCOMES, 1, 3)                                                                  \
+    /* A crash cuts an own file at any byte with the same chance, and it makes no difference   \
+     * whether the file was emptied, preallocated, or had a failed sync. */                    \
+    X(TEARS_EVENLY, 6, 6)                                                                      \
+    /* A sync does not wait for the previous one to end. */                                    \
+    X(OVERLAPS_SYNCS, 6, 7)                                                                    \
+    /* Time that a hand-fired timer skips begins no outage. */                                 \
+    X(IGNORES_SKIPS, 7, 7)                                                                     \
+    /* Without SIM_CAN_ANSWERS, every refusal of a write is definite. */                       \
+    X(TRUSTS_REFUSALS, 1, 7)                                                                   \
+    /* Without a leader, a client forgets how often it has missed one. */                      \
+    X(FORGETS_MISSES, 1, 7)
+
+typedef enum sim_old_behavior {
+#define SIM_OLD_VALUE(name, first, last) SIM_OLD_##name,
+    SIM_OLD_BEHAVIORS(SIM_OLD_VALUE)
+#undef SIM_OLD_VALUE
+        SIM_OLD_BEHAVIORS_N
+} sim_old_behavior;
+
+/* A set with the bit `1 << behavior` for each member.  Zero is today's behavior. */
+typedef uint32_t sim_old_behaviors;
+
+/* The behaviors of a release such as "0.7.0".  Any other text has none. */
+sim_old_behaviors sim_old_behaviors_of(const char *release);
+
+/* The behaviors that the released single fields of a sim_config or a scenario_overrides ask
+ * for.  A new behavior gets no such field. */
+#define SIM_OLD_BEHAVIORS_IN_FIELDS(p)                                                         \
+    ((sim_old_behaviors)(p)->seeds_by_event << SIM_OLD_SEEDS_BY_EVENT |                        \
+     (sim_old_behaviors)(p)->counts_replaced_entries << SIM_OLD_COUNTS_REPLACED_ENTRIES |      \
+     (sim_old_behaviors)(p)->shares_seeds << SIM_OLD_SHARES_SEEDS |                            \
+     (sim_old_behaviors)(p)->guesses_outcomes << SIM_OLD_GUESSES_OUTCOMES |                    \
+     (sim_old_behaviors)(p)->tears_evenly << SIM_OLD_TEARS_EVENLY |                            \
+     (sim_old_behaviors)(p)->overlaps_syncs << SIM_OLD_OVERLAPS_SYNCS |                        \
+     (sim_old_behaviors)(p)->trusts_refusals << SIM_OLD_TRUSTS_REFUSALS |                      \
+     (sim_old_behaviors)(p)->forgets_misses << SIM_OLD_FORGETS_MISSES)
+
+#ifdef __cplusplus
+}
+#endif
+#endif
