@@ -190,6 +190,7 @@ system_libraries = cc.has_function('dlopen') ? [] : ['-ldl', '-pthread'] # glibc
 released_libraries = []
 if is_top and not meson.is_cross_build()
   released_libraries += custom_target(output: 'libraries.stamp', capture: true,
+    build_by_default: true,
     input: [sim_public_lib, raft_lib], command: [files('tools/install/copy_archives'),
       '@INPUT0@', 'sim/libsim.a', '@INPUT1@', 'raft/libraft.a'])
 endif
@@ -198,9 +199,9 @@ endif
 wavetank_deps = [search_dep, orders_dep, run_dep, scenario_dep, feature_dep, trace_dep,
   outside_dep, sim_dep, import_dep, libedit, jansson, declare_dependency(link_with: files_lib)]
 wavetank = executable('wavetank', tools_files, include_directories: root,
-  dependencies: wavetank_deps, # `wavetank new --engine c` names the library, so it must exist
-  link_depends: [wavetank_lib, raft_lib, released_libraries],
-  build_by_default: is_top, install: is_top)
+  dependencies: wavetank_deps, build_by_default: is_top, install: is_top)
+# Packing the libraries takes seconds, so the program does not wait for them after each edit.
+alias_target('libraries', wavetank_lib, raft_lib, released_libraries)
 
 # This file beside the program leads it to the checkout (load_beside_program() in tools/load.h).
 # The path is relative, so a checkout can be moved or copied together with its build folder.

@@ -213,6 +213,20 @@ static bool stands_for_binding(const char *path)
            strcmp(path, "wavetank.py") == 0 || strcmp(path, "wavetank_asyncio.py") == 0;
 }
 
+/* A build folder gets the library from `ninja libraries`, which may still be to come. */
+static void find_library(sim_text *out)
+{
+    static const char library[] = "libwavetank.a", marker[] = "wavetank.checkout";
+    if (load_beside_program(marker, marker, NULL, out)) {
+        sim_text path = {0};
+        sim_text_format(&path, "%.*s%s", (int)(out->len - strlen(marker)), out->at, library);
+        sim_text_free(out);
+        *out = path;
+    } else if (!load_beside_program(library, WAVETANK_LIBDIR "/libwavetank.a", NULL, out)) {
+        sim_text_put(out, "-lwavetank"); /* as with an absolute --libdir */
+    }
+}
+
 /* The folder of the language, and the scenario that stands beside it for all. */
 static int copy_template(const char *engines, const char *language, const char *path,
                          const char *name, const char *include)
@@ -222,8 +236,7 @@ static int copy_template(const char *engines, const char *language, const char *
     sim_text_format(&from, "%s/new/%s", engines, language);
     sim_text_format(&binding, "../../sdk/%s", language);
     sim_text library = {0}, programs = {0};
-    if (!load_beside_program("libwavetank.a", WAVETANK_LIBDIR "/libwavetank.a", NULL, &library))
-        sim_text_put(&library, "-lwavetank"); /* as with an absolute --libdir */
+    find_library(&library);
     const char *program = os_program_path(), *slash = strrchr(program, '/');
     sim_text_add(&programs, program, slash ? (size_t)(slash - program) : 0);
     const file_set_replacement replacements[] = {{"my_raft", name},

@@ -14,7 +14,7 @@ import subprocess
 import tempfile
 
 import pytest
-from build_folder import PROGRAM, ROOT, built, has_target
+from build_folder import NAMED_PROGRAM, PROGRAM, ROOT, built, has_target
 
 # Time flows, and one after the other is cut off or crashes.
 ROUGH = """
@@ -109,6 +109,8 @@ class Case:
     def wavetank(self, *args, stdin="", env=None, cwd=None, limits=None, program=PROGRAM):
         if limits:  # a write that a limit cuts off would corrupt the coverage data of all tests
             env = dict(env or {}, GCOV_PREFIX=os.devnull, GCOV_ERROR_FILE=os.devnull)
+        if args[:3] == ("new", "--engine", "c") and not NAMED_PROGRAM:
+            built("libwavetank.a")  # the folder's tests link it
         before = cpu_of_children()
         done = subprocess.run([program, *args], cwd=cwd or self.folder, capture_output=True,
                               env=self.environment(**(env or {})), input=stdin.encode(),

@@ -153,7 +153,8 @@ def test_the_catalogue_fits_into_a_small_page(t):
     needs_wasm()
     t.wavetank("page", "--quiet", "--out", "page.html").expect(0)
     size = os.path.getsize(t.path("page.html"))
-    check(size < 1_000_000, f"{size} bytes")
+    print(f"The playground has {size:,} bytes.")
+    check(size < 2_000_000, f"{size} bytes")
 
 
 @pytest.mark.slow

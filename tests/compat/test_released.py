@@ -14,13 +14,14 @@ To validate a new frozen file, set ROOT to a checkout of the release and WAVETAN
 """
 
 import os
+import re
 import shutil
 import subprocess
 import sys
 from pathlib import Path
 
 import pytest
-from build_folder import BUILD, ROOT, compiler, link_flags, sanitizers
+from build_folder import BUILD, NAMED_PROGRAM, ROOT, built, compiler, link_flags, sanitizers
 from harness import check
 
 pytestmark = pytest.mark.usefixtures("planted_bugs")
@@ -115,6 +116,8 @@ def test_still_works(t, release, commands):
         if command.startswith("needs "):
             require(command.split()[1:])
             continue
+        if not NAMED_PROGRAM and re.search(r"build/\S+\.a\b", command):
+            built("libraries")
         done = subprocess.run(
             ["bash", "-o", "pipefail", "-c", FUNCTIONS + command],
             cwd=folder,

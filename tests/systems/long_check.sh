@@ -68,7 +68,7 @@ build_release() {
     unset CFLAGS # the manual's figures are measured with this folder
     need "${BUILD_PACKAGES[@]}"
     configure_release build-release
-    compile build-release wavetank bench/{false_breaches,wavetank-bench} tests/text_widths \
+    compile build-release wavetank libraries bench/{false_breaches,wavetank-bench} tests/text_widths \
         tests/engines/styles/styled_{plugin,old_plugin,program}.so tests/engines/own_files/own_files.so
 }
 
