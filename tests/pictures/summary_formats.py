@@ -27,7 +27,7 @@ SIGNS = {
     '<rect class="bg act"': "circle:",
     ">II<": "II:",
     ">(disk|app)<": "disk, app:",
-    ">read<": "read:",
+    'middle">read<': "read:",
     r">≤\d+<": "≤2:",
     r'middle">[\d–]+@\d+<': "2@1:",
     ' gone"': "red rim:",

@@ -28,14 +28,15 @@ ACTS = {
     "restart": ({"kind": "restart"}, r"(%s) restart"),
     "pause": ({"kind": "pause"}, r"(%s) \w+ paused"),
     "resume": ({"kind": "resume"}, r"(%s) resume"),
-    "hold": ({"kind": "disk", "op": "held"}, r"the disk of (%s) is held"),
-    "release": ({"kind": "disk", "op": "released"}, r"the disk of (%s) is released"),
+    "hold": ({"kind": "disk", "op": "held"}, r"the disk of (%s) (?:is held|stops reporting)"),
+    "release": ({"kind": "disk", "op": "released"}, r"the disk of (%s) (?:is released|reports ag)"),
     "lead": ({"kind": "role", "to": "leader"}, r"(%s) leads"),
     "step down": ({"kind": "role", "from": "leader"}, r"(?:.*; )?(%s) steps? down"),
     "stand": ({"kind": "vote", "in_vain": True}, r"(%s) stands? in"),
     "take": ({"kind": "snapshot", "op": "taken"}, r"(%s) takes? "),
     "install": ({"kind": "snapshot", "op": "installed"}, r"(%s) installs? "),
-    "truncate": ({"kind": "truncate"}, r"(?:n\d repairs |(?=.* cuts? \w+ log))(%s)"),
+    "truncate": ({"kind": "truncate"}, r"(?:n\d repairs |(?=.* cuts? \w+ log(?! at)))(%s)"),
+    "damage": ({"kind": "disk", "op": "corrupt"}, r"(%s) (?:finds a corrupt|refuses to start)"),
 }
 
 

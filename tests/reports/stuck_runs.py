@@ -6,75 +6,17 @@ the faults whose lines the explanation names, and without them.
 """
 
 import argparse
-import random
 import re
 import subprocess
 import sys
 import tempfile
-from dataclasses import dataclass
 from pathlib import Path
 
 sys.path.append(str(Path(__file__).resolve().parents[2]))
 from bench.figure_record import record
+from tests.support import random_scenarios
 
-FAULTS = [
-    "cut {} -> {}",
-    "cut {} <-> {}",
-    "cut {} <-> {}",
-    "isolate {}",
-    "hold {} -> {}",
-    "crash {}",
-    "crash {}",
-    "pause {}",
-    "hold disk {}",
-    "disk {} full",
-    "fail app {}",
-]
-WRITE = 'request ada "add 1" as it'
-GOALS = [("", "leader"), (WRITE, "it ok"), (WRITE, "n1 commit at least 2"), (WRITE, 'n2 state "1"')]
-LEADER_GOALS = [
-    ('read n1 "get" as it', "it ok"),
-    ("transfer n1 -> n2 as it", "it ok"),
-    ("remove n2 at n1 as it", "it ok"),
-]
 REQUIRED_PERCENT = 95
-
-
-@dataclass
-class Scenario:
-    """Its lines, and the numbers of those that are faults."""
-
-    lines: list[str]
-    faults: set[int]
-
-    def text(self, kept: set[int]) -> str:
-        """The scenario with only these faults; line numbers stay."""
-        removed = self.faults - kept
-        return "".join(
-            ("" if i in removed else line) + "\n" for i, line in enumerate(self.lines, 1)
-        )
-
-
-def generate(rng: random.Random, seconds: int) -> Scenario:
-    """A cluster that would reach its goal without the faults."""
-    nodes = [f"n{i + 1}" for i in range(rng.choice([3, 3, 5]))]
-    elected = rng.choice([True, True, False])
-    lines = [f"cluster {len(nodes)}", "preset elected n1" * elected]
-    lines[1:1] = [
-        f"option {name} {rng.choice(['on', 'off'])}" for name in ("pre_vote", "check_quorum")
-    ]
-    first = len(lines) + 1
-    stopped = set()
-    for _ in range(rng.randint(2, len(nodes) + 3)):
-        fault, pair = rng.choice(FAULTS), rng.sample(nodes, 2)
-        if pair[0] not in stopped:
-            lines.append(fault.format(*pair))
-        if fault.startswith(("crash", "pause")):
-            stopped.add(pair[0])
-    action, goal = rng.choice(GOALS + LEADER_GOALS * (elected and "n1" not in stopped))
-    return Scenario(
-        [*lines, action, f"await {goal} within {seconds}s"], set(range(first, len(lines) + 1))
-    )
 
 
 def paragraph(report: str) -> list[str]:
@@ -106,21 +48,22 @@ def run_all(command: list[str], texts: dict[int, str]) -> dict[int, list[str]]:
 
 def verify(command: list[str], count: int, seed: int, seconds: int) -> tuple[bool, str]:
     """Whether the explanations are good enough, and the figures with every counterexample."""
-    rng = random.Random(seed)
-    runs = [generate(rng, seconds) for _ in range(count)]
-    stuck = run_all(command, {i: run.text(run.faults) for i, run in enumerate(runs)})
+    engine = command[-1] if "--engine" in command else "native"
+    runs = [random_scenarios.stuck(seed * count + i, engine, seconds) for i in range(count)]
+    stuck = run_all(command, {i: run.text() for i, run in enumerate(runs)})
     named = {}
     for i, lines in stuck.items():
         places = " ".join(re.findall(r"lines? [\d, and]+", " ".join(lines)))
-        named[i] = runs[i].faults & set(map(int, re.findall(r"\d+", places)))
-    alone = run_all(command, {i: runs[i].text(named[i]) for i in stuck})
-    without = run_all(command, {i: runs[i].text(runs[i].faults - named[i]) for i in stuck})
+        numbers = set(map(int, re.findall(r"\d+", places)))
+        named[i] = {fault for fault in runs[i].faults if numbers & set(fault.begin)}
+    alone = run_all(command, {i: runs[i].text(set(runs[i].faults) - named[i]) for i in stuck})
+    without = run_all(command, {i: runs[i].text(named[i]) for i in stuck})
     named_count, fault_count = (
         sum(map(len, named.values())),
         sum(len(runs[i].faults) for i in stuck),
     )
     wrong = [i for i in stuck if i not in alone or not named[i]]
-    report = "".join(runs[i].text(runs[i].faults) + "\n".join(stuck[i]) + "\n\n" for i in wrong)
+    report = "".join(runs[i].text() + "\n".join(stuck[i]) + "\n\n" for i in wrong)
     report += (
         f"{len(stuck)} of {count} runs are stuck; "
         f"{named_count} of their {fault_count} faults are named\n"
