@@ -16,7 +16,7 @@ from random_scenarios import under_load
 from svg_checks import look_at, pictures, words_of
 from test_folded_labels import FAULTS, Run, fold_claims
 
-FIRST_SEED, LAST_SEED = map(int, os.environ.get("LOAD_SEEDS", "11..24").split(".."))
+FIRST_SEED, LAST_SEED = map(int, os.environ.get("LOAD_SEEDS", "1..12").split(".."))
 TRACE = "out/json/a.trace.jsonl"
 OUTCOME = r'ok|unanswered|still under way|redirected|timed out|found the node down|told "[^"]+"'
 REQUESTS = re.compile(
@@ -144,8 +144,9 @@ def claims_of(run):
 @pytest.mark.slow
 def test_the_bands_of_random_runs_are_true(t):
     checked, wrong = Counter(), []
-    for seed in range(FIRST_SEED, LAST_SEED + 1):
-        path = t.write("a.scenario", under_load(seed).text())
+    texts = {seed: under_load(seed).text() for seed in range(FIRST_SEED, LAST_SEED + 1)}
+    for seed, text in {**texts, "without a leader": CRASH}.items():
+        path = t.write("a.scenario", text)
         t.wavetank("run", "-q", "--html", path, env={"PATH": t.folder}).expect(0)  # without gzip
         run = Run(Path(t.path(TRACE)), Path(t.path("out/html/a.html")), is_plain=False)
         assert run.data["timeline"]
