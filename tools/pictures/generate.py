@@ -9,6 +9,7 @@ from __future__ import annotations
 import argparse
 import os
 import re
+import subprocess
 import sys
 import tempfile
 from collections.abc import Callable
@@ -104,7 +105,18 @@ def imported_timeline(shop: Workshop) -> str:
 def plantuml(shop: Workshop) -> str:
     require("java")
     require("plantuml")
-    picture = drawn(shop, example("split"), "plantuml/x_2.svg", "--plantuml-svg")
+    return for_any_page(drawn(shop, example("split"), "plantuml/x_2.svg", "--plantuml-svg"))
+
+
+def design(_: Workshop) -> str:
+    require("java")
+    source = (ROOT / "tools/pictures/design.puml").read_text("utf-8")
+    command = [require("plantuml"), "-tsvg", "-pipe"]
+    return for_any_page(subprocess.check_output(command, input=source, encoding="utf-8").strip())
+
+
+def for_any_page(picture: str) -> str:
+    """Adapts an SVG of PlantUML."""
     picture = re.sub(r"<!--.*?-->", "", picture, flags=re.S)  # comments describe the machine
     # PlantUML's black text has no background, so it would vanish on a dark page.
     return picture.replace("<g>", '<rect width="100%" height="100%" fill="#fff"/><g>', 1) + "\n"
@@ -222,6 +234,7 @@ IMAGES = [
     Image("pictures/debugger_cause.svg", debugger_cause),
     Image("pictures/debugger_branch.svg", debugger_branch),
     Image("pictures/plantuml.svg", plantuml, deterministic=False),
+    Image("pictures/design.svg", design, deterministic=False),
     Image("pictures/editor_hints.svg", editor_hints, deterministic=False),
     Image("pictures/playground.png", playground, deterministic=False),
 ]

@@ -1,0 +1,46 @@
+"""The picture of the design and the READMEs of the folders agree with the tree."""
+
+import re
+from pathlib import Path
+from xml.etree import ElementTree as ET
+
+import pytest
+from harness import ROOT
+
+FILE = re.compile(r"\b(?:\w+/)+\w+\.\w+")
+SOURCE = Path(ROOT, "tools/pictures/design.puml")
+
+
+def test_each_file_in_the_picture_exists():
+    named = FILE.findall(SOURCE.read_text("utf-8"))
+    assert len(named) > 10
+    assert not [path for path in named if not Path(ROOT, path).is_file()]
+
+
+def test_the_picture_has_the_files_of_its_source():
+    drawn = " ".join(ET.parse(Path(ROOT, "docs/pictures/design.svg")).getroot().itertext())
+    source = SOURCE.read_text("utf-8").partition("@startuml")[2]
+    assert set(FILE.findall(drawn)) == set(FILE.findall(source)), (
+        "run `python3 tools/pictures/generate.py design`"
+    )
+
+
+@pytest.mark.parametrize("folder", ["tests", "bench", "tools"])
+def test_the_readme_names_exactly_the_folders(folder):
+    tables = re.findall(r"(?m)^\|.*", Path(ROOT, folder, "README.md").read_text("utf-8"))
+    named = set(re.findall(r"`(\w+)/`(?=,| \|)", "\n".join(tables)))
+    present = {x.name for x in Path(ROOT, folder).iterdir() if x.is_dir() and x.name[0] not in "_."}
+    assert named == present
+
+
+def test_the_readme_of_the_tools_names_every_script():
+    text = Path(ROOT, "tools/README.md").read_text("utf-8")
+    scripts = [x.name for x in Path(ROOT, "tools").iterdir() if x.is_file() and not x.suffix]
+    assert scripts and not [name for name in scripts if f"`{name}`" not in text]
+
+
+def test_the_readme_of_the_manual_leads_to_every_page():
+    docs = Path(ROOT, "docs")
+    linked = set(re.findall(r"\]\(([\w/]+\.md)", (docs / "README.md").read_text("utf-8")))
+    pages = {str(x.relative_to(docs)) for x in docs.rglob("*.md") if "examples" not in x.parts}
+    assert pages - linked == {"README.md"}
