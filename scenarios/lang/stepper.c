@@ -49,6 +49,11 @@ bool scenario_counts_events(const scenario *s)
     return s->counters_n > 0 || s->asks_measures;
 }
 
+bool scenario_asks_measures(const scenario *s)
+{
+    return s->asks_measures;
+}
+
 size_t scenario_steps_n(const scenario *s)
 {
     return s->steps_n;

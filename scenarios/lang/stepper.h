@@ -43,6 +43,7 @@ bool scenario_names_section(const scenario *s, uint32_t section);
 /* Whether a condition counts events, which it does from the start of its section, or asks for a
  * measure, which leaves out the sections that prepare. */
 bool scenario_counts_events(const scenario *s);
+bool scenario_asks_measures(const scenario *s);
 
 size_t scenario_steps_n(const scenario *s);
 scenario_step scenario_step_at(const scenario *s, size_t index);

@@ -1,8 +1,10 @@
 # One run of one scenario, and its report: all that a web page or a test needs, without JSON.
 run_files = files('annotated_text.c', 'header.c', 'judgment.c',
   'line_effects.c', 'lines_not_run.c', 'run.c',
-  'reruns/candidates.c', 'reruns/missing_steps.c', 'reruns/other_arguments.c',
-  'reruns/search.c', 'reruns/still_hold.c', 'reruns/trial.c', 'reruns/words.c')
+  'reruns/bounds.c', 'reruns/candidates.c', 'reruns/idle_cluster.c',
+  'reruns/missing_steps.c', 'reruns/other_arguments.c',
+  'reruns/ranking.c', 'reruns/search.c', 'reruns/settings.c',
+  'reruns/still_hold.c', 'reruns/trial.c', 'reruns/words.c')
 run_lib = static_library('run', run_files, include_directories: root,
   link_with: [scenario_lib, trace_data_lib])
 run_dep = declare_dependency(link_with: run_lib, include_directories: root)

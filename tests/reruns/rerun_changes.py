@@ -42,7 +42,12 @@ class Files:
         return self.lines[path.rsplit("/", 1)[-1] if path else self.main]
 
     def apply(self, change: str) -> None:
+        change = change.removesuffix(" (shown only for this seed)")
         change = re.sub(r": it holds after \S+$", "", change)
+        first, *others = change.split(", and with ")
+        for other in others:
+            self.apply(f"with {other}")
+        change = first
         if found := re.match(r"with seed (\d+) ", change):
             self.arguments += ["--seed", found[1]]
         elif found := re.fullmatch(r"with `(option [^`]*)`", change):

@@ -566,11 +566,13 @@ static void log_progress(const pool_client *client)
     const uint64_t passed_us = cmd_wall_us() - began;
     if (passed_us < due_us)
         return;
-    due_us = passed_us + (passed_us < LOG_PAUSE_MAX_US ? passed_us : LOG_PAUSE_MAX_US);
     sim_text line = {0};
     sim_text_put(&line, "");
     client->describe(client->self, &line);
-    cmd_message("still working after %" PRIu64 " s: %s", passed_us / SECOND, line.at);
+    if (line.len) {
+        due_us = passed_us + (passed_us < LOG_PAUSE_MAX_US ? passed_us : LOG_PAUSE_MAX_US);
+        cmd_message("still working after %" PRIu64 " s: %s", passed_us / SECOND, line.at);
+    }
     sim_text_free(&line);
 }
 

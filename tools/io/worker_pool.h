@@ -80,7 +80,7 @@ typedef struct pool_client {
     /* Appends the progress line, for a terminal.  NULL: there is none. */
     void (*describe)(void *self, sim_text *line);
     bool hides_line; /* even in a terminal */
-    /* Where that line is not shown, standard error gets it now and then. */
+    /* Where that line is not shown, standard error gets it now and then, unless it is empty. */
     bool logs_progress;
     /* true: an interrupt is passed on, and the workers still reply.  false: they exit at their
      * next pool_reply() or pool_take_output(), or are killed after a few seconds.  Because

@@ -7,7 +7,12 @@
 #define TOOLS_RUN_ISOLATED_RERUNS_H
 #include "scenarios/run/reruns/reruns.h"
 
-/* Like rerun_find().  It finds nothing if no process can be started. */
+/* Like rerun_find(), with a budget that grows for long runs under load.  It finds nothing if no
+ * process can be started. */
 void rerun_find_isolated(const scenario *s, const scenario_overrides *over, rerun_result *out);
+/* From now on, the counter has the number of the rerun that is under way, or 0.  NULL ends
+ * that.
+ */
+void rerun_count_progress_at(volatile uint64_t *counter);
 
 #endif

@@ -9,10 +9,12 @@
 #include "tools/io/unfinished.h"
 #include "tools/outside.h"
 #include "tools/run/each_seed.h"
+#include "tools/run/isolated_reruns.h"
 #include "tools/run/measure.h"
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/mman.h>
 #include <sys/wait.h>
 
 enum {
@@ -21,6 +23,7 @@ enum {
      * quarter of the runs, and far fewer events. */
     RERUN_BUDGETS = 25,
     HANG_BUDGETS = 9, /* so a command waits for three hangs at most */
+    LOAD_BUDGETS = 4, /* are charged for a failure whose budget has grown with its load */
 };
 
 typedef struct task {
@@ -43,6 +46,7 @@ typedef struct batch {
     size_t next_sliced;       /* the first scenario with seeds that no worker has got */
     bool full;                /* nothing can be written any more, so no other one begins */
     rerun_cost finished_cost, reported_cost; /* of the reruns of those scenarios */
+    volatile uint64_t *reruns; /* under way, for each scenario; in shared memory, or NULL */
     sim_text lost_output; /* of the latest worker that a line library has ended */
 } batch;
 
@@ -52,10 +56,12 @@ static bool is_spent(rerun_cost cost)
            cost.events >= (uint64_t)RERUN_BUDGETS * RERUN_EVENTS_MAX;
 }
 
+/* One long run under load must leave something for the next. */
 static void add_cost(rerun_cost *sum, rerun_cost cost)
 {
+    const uint64_t most = (uint64_t)LOAD_BUDGETS * RERUN_EVENTS_MAX;
     sum->runs += cost.runs + (cost.hung ? HANG_BUDGETS * RERUN_RUNS_MAX : 0);
-    sum->events += cost.events;
+    sum->events += cost.events < most ? cost.events : most;
 }
 
 /* A failure gets its reruns if those before it in the list have not spent the budget.  That
@@ -85,6 +91,7 @@ static run_settings settings_of(const batch *b, const task *t)
 static void run_task(const batch *b, task t, run_result *out)
 {
     const run_settings settings = settings_of(b, &t);
+    rerun_count_progress_at(b->reruns ? &b->reruns[t.scenario] : NULL);
     run_one(&settings, &b->list->at[t.scenario], out);
 }
 
@@ -268,10 +275,15 @@ static void lose(void *self, pool_worker *w, const pool_loss *loss)
 static void describe(void *self, sim_text *line)
 {
     const batch *b = self;
+    const uint64_t rerun = b->reruns ? b->reruns[b->reported] : 0;
+    if (!rerun && !b->tallies && !pool_can_show_progress())
+        return; /* a plain run logs nothing */
     sim_text_format(line, "[%zu/%zu] %s", b->reported, b->list->n,
                     b->list->at[b->reported].short_name.at);
     const run_variations *range = &b->settings->vary;
-    if (b->tallies)
+    if (rerun)
+        sim_text_format(line, ": it fails; searching for repairs, rerun %" PRIu64, rerun);
+    else if (b->tallies)
         sim_text_format(line, ": %" PRIu64 " of the seeds %" PRIu64 "..%" PRIu64 " are done",
                         b->tallies[b->reported].judgment.runs, range->first_seed,
                         range->last_seed);
@@ -284,6 +296,7 @@ void run_all(const run_settings *s, const load_list *list, unsigned jobs, run_re
     b.finished = sim_alloc(list->n * sizeof *b.finished);
     if (s->vary.has_seeds)
         b.tallies = sim_alloc(list->n * sizeof *b.tallies);
+    b.reruns = os_shared_memory((list->n + 1) * sizeof *b.reruns);
     unfinished_share();
     pool_run(&(pool_client){.jobs = jobs < JOBS_MAX ? jobs : JOBS_MAX,
                             .self = &b,
@@ -294,7 +307,7 @@ void run_all(const run_settings *s, const load_list *list, unsigned jobs, run_re
                             .repeats_tasks = true,
                             .repeat = prepare_repetition,
                             .describe = s->progress ? describe : NULL,
-                            .logs_progress = s->progress && b.tallies,
+                            .logs_progress = s->progress,
                             .interactive = true});
     /* If no process can be started, the rest runs here.  What never ran is reported, too. */
     for (; b.next < list->n; finish(&b, b.next++))
@@ -303,6 +316,9 @@ void run_all(const run_settings *s, const load_list *list, unsigned jobs, run_re
                                      "cannot start a process for the seeds");
         else if (has_more(&b))
             run_task(&b, next_task(&b), &results[b.next]);
+    rerun_count_progress_at(NULL);
+    if (b.reruns)
+        munmap((void *)b.reruns, (list->n + 1) * sizeof *b.reruns);
     free(b.tallies);
     free(b.finished);
     sim_text_free(&b.lost_output);

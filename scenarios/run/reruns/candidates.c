@@ -17,55 +17,69 @@ scenario_role rerun_role_of(const rerun_subject *x, size_t step)
     return scenario_step_at(x->s, step).role;
 }
 
-bool rerun_is_about_bound(const rerun_subject *x)
-{
-    return scenario_find_part(rerun_line_of(x, x->step), SCENARIO_PART_MEASURE) != NULL;
-}
-
 static trace_remedy_kind kind_of(rerun_move move)
 {
     assert(move != RERUN_NO_EDIT);
     if (move == RERUN_REMOVE)
         return TRACE_REMEDY_COMMAND;
-    if (move >= RERUN_OTHER_VALUE && move <= RERUN_MORE_OPTIONS)
+    if (move >= RERUN_MORE_OPTIONS && move != RERUN_OTHER_DURATION)
         return TRACE_REMEDY_OPTION;
     if (move >= RERUN_ASK_ANOTHER)
         return TRACE_REMEDY_ARGUMENT;
     return move >= RERUN_AWAIT_LEADER ? TRACE_REMEDY_WAIT : TRACE_REMEDY_STEP;
 }
 
-/* NULL if the list has no room, or wants other changes. */
-static rerun_change *add_change(rerun_candidates *out, rerun_idea idea, bool is_for_failed_line)
+void rerun_add_edit(rerun_change *change, scenario_edit_op op, scenario_place at,
+                    const char *text)
 {
+    assert(change->edits_n < RERUN_EDITS_MAX);
+    if (strlen(text) >= SCENARIO_EDIT_BYTES || strchr(text, '\n'))
+        return;
+    scenario_edit *edit = &change->edits[change->edits_n++];
+    *edit = (scenario_edit){.op = op, .at = at};
+    memcpy(edit->text, text, strlen(text) + 1);
+}
+
+static bool is_same_change(const rerun_change *a, const rerun_change *b)
+{
+    bool is_same = a->override == b->override && a->edits_n == b->edits_n;
+    for (uint32_t i = 0; is_same && i < a->edits_n; i++)
+        is_same = a->edits[i].op == b->edits[i].op &&
+                  scenario_same_place(a->edits[i].at, b->edits[i].at) &&
+                  strcmp(a->edits[i].text, b->edits[i].text) == 0;
+    return is_same;
+}
+
+void rerun_offer_change(rerun_candidates *out, rerun_idea idea, const rerun_change *change)
+{
+    if (rerun_is_full(out) || (!change->edits_n && !change->override))
+        return;
+    /* The rounds of a loop would list the same edit again. */
+    for (const rerun_change *known = out->at; known < out->at + out->n; known++)
+        if (is_same_change(known, change))
+            return;
     const char *command =
         idea.about && idea.about->head.command ? idea.about->head.command->name : "";
+    const bool is_for_failed_line =
+        idea.about && scenario_same_place(idea.about->place, out->subject->line);
     const uint64_t facts[] = {idea.move, idea.detail, is_for_failed_line};
     const uint64_t likeness =
         sim_hash_bytes(sim_hash_bytes(0, facts, sizeof facts), command, strlen(command));
-    if (rerun_is_full(out) || (out->like && out->like->likeness != likeness))
-        return NULL;
-    out->at[out->n] =
-        (rerun_change){.kind = kind_of(idea.move), .move = idea.move, .likeness = likeness};
-    return &out->at[out->n++];
+    if (out->like && out->like->likeness != likeness)
+        return;
+    rerun_change *added = &out->at[out->n++];
+    *added = *change;
+    added->kind = kind_of(idea.move);
+    added->move = idea.move;
+    added->likeness = likeness;
 }
 
 void rerun_offer(rerun_candidates *out, rerun_idea idea, scenario_edit_op op, scenario_place at,
                  const char *text)
 {
-    if (strlen(text) >= SCENARIO_EDIT_BYTES || strchr(text, '\n'))
-        return;
-    /* The rounds of a loop would list the same edit again. */
-    for (const rerun_change *known = out->at; known < out->at + out->n; known++)
-        if (known->edits->op == op && scenario_same_place(known->edits->at, at) &&
-            strcmp(known->edits->text, text) == 0)
-            return;
-    const bool is_for_failed_line =
-        idea.about && scenario_same_place(idea.about->place, out->subject->line);
-    rerun_change *change = add_change(out, idea, is_for_failed_line);
-    if (!change)
-        return;
-    change->edits[change->edits_n++] = (scenario_edit){.op = op, .at = at};
-    memcpy(change->edits->text, text, strlen(text) + 1);
+    rerun_change change = {0};
+    rerun_add_edit(&change, op, at, text);
+    rerun_offer_change(out, idea, &change);
 }
 
 void rerun_offer_variant(rerun_candidates *out, rerun_idea idea, uint32_t first, uint32_t end,
@@ -80,17 +94,27 @@ void rerun_offer_variant(rerun_candidates *out, rerun_idea idea, uint32_t first,
     sim_text_free(&line);
 }
 
-void rerun_offer_without_override(rerun_candidates *out, uint32_t index)
+/* Some settings meet a bound by making the service worse.  No election is counted if the
+ * timeout outlasts the run, and an impatient client has short outages but loses more requests.
+ */
+static bool has_hidden_price(const rerun_subject *x, const rerun_change *change,
+                             const rerun_observation *seen)
 {
-    rerun_change *change =
-        add_change(out, (rerun_idea){.move = RERUN_FEWER_OPTIONS, .detail = index}, false);
-    if (change)
-        change->override = index + 1;
+    if (!x->bound.is_upper || change->move < RERUN_CLIENT_TIMEOUT ||
+        change->move > RERUN_FEWER_OPTIONS)
+        return false;
+    if (x->bound.counts_elections)
+        return change->move != RERUN_MORE_OPTIONS && seen->leaderless > x->unchanged.leaderless;
+    return seen->unserved > x->unchanged.unserved;
 }
 
 rerun_end rerun_try_candidate(rerun_subject *x, rerun_change *change)
 {
+    const uint64_t runs = x->cost->runs;
     const rerun_observation seen = rerun_try(x, change, x->seed);
+    x->changes_tried += x->cost->runs > runs;
+    if (seen.end == RERUN_HOLDS && has_hidden_price(x, change, &seen))
+        return RERUN_ELSEWHERE;
     if (change->move == RERUN_WAIT_LONGER && scenario_same_place(change->edits->at, x->line))
         change->waited_us = seen.waited_us;
     if (change->move != RERUN_REMOVE || !seen.failed_repair.line ||

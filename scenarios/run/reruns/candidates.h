@@ -6,6 +6,7 @@
 #define SCENARIOS_RUN_RERUNS_CANDIDATES_H
 #include "scenarios/lang/stepper.h"
 #include "scenarios/run/reruns/trial.h"
+#include "sim/engine_modes.h"
 
 enum {
     RERUN_CANDIDATES_MAX = 32, /* those that find no room are not tried */
@@ -53,12 +54,21 @@ rerun_lister rerun_list_other_nodes;
 /* An optional part less. */
 rerun_lister rerun_list_fewer_parts;
 rerun_lister rerun_list_durations;
+
+/* ---- settings.c: what an operator can set ------------------------------------------------ */
+
+rerun_lister rerun_list_client_timeouts;
 /* Of the options that the scenario sets. */
 rerun_lister rerun_list_other_values;
 rerun_lister rerun_list_fewer_options;
 rerun_lister rerun_list_more_options;
-/* A longer election timeout, if the scenario makes messages or writes slow. */
+/* Of the election timeout. */
+rerun_lister rerun_list_shorter_timeouts;
 rerun_lister rerun_list_longer_timeouts;
+rerun_lister rerun_list_reconnects;
+/* A client's timeout, the guards and the timers, two or three of them at once. */
+rerun_lister rerun_list_several_settings;
+bool rerun_is_load(const scenario_parsed_line *line);
 
 /* ---- candidates.c ------------------------------------------------------------------------ */
 
@@ -90,16 +100,22 @@ static inline size_t rerun_first_step(const rerun_subject *x)
 
 const scenario_parsed_line *rerun_line_of(const rerun_subject *x, size_t step);
 scenario_role rerun_role_of(const rerun_subject *x, size_t step);
-/* Whether the failed line is a bound on a measure. */
-bool rerun_is_about_bound(const rerun_subject *x);
-/* Adds a change of one edit, unless the list has it or the text is too long. */
+/* Appends an edit to a change, unless the text is too long for one. */
+void rerun_add_edit(rerun_change *change, scenario_edit_op op, scenario_place at,
+                    const char *text);
+/* Adds a change with these edits or this override, unless it is empty or the list has it. */
+void rerun_offer_change(rerun_candidates *out, rerun_idea idea, const rerun_change *change);
+/* The same for a change of one edit. */
 void rerun_offer(rerun_candidates *out, rerun_idea idea, scenario_edit_op op, scenario_place at,
                  const char *text);
 /* Offers idea.about with `text` in the place of the words from `first` up to `end`. */
 void rerun_offer_variant(rerun_candidates *out, rerun_idea idea, uint32_t first, uint32_t end,
                          const char *text);
-/* Offers to leave out the option of the command line at this position. */
-void rerun_offer_without_override(rerun_candidates *out, uint32_t index);
+/* A positive factor multiplies.  A negative one divides, and leaves two significant digits. */
+uint64_t rerun_scale(uint64_t amount, int factor);
+/* Offers idea.about with a third and a tenth of that amount, and with multiples of it. */
+void rerun_offer_scaled(rerun_candidates *out, rerun_idea idea, const scenario_part *part,
+                        bool may_grow);
 /* Tries the change with the subject's own seed.  If it removes a fault without which a repair
  * is impossible, it gets the removal of that repair too. */
 rerun_end rerun_try_candidate(rerun_subject *x, rerun_change *change);

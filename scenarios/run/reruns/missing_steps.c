@@ -127,7 +127,7 @@ static void offer_undos(rerun_candidates *out, rerun_idea idea, const fault *f, 
  * only the faults during which time flows. */
 static bool has_had_effect(const rerun_subject *x, const fault *f, size_t step)
 {
-    const bool needs_time = rerun_is_about_bound(x);
+    const bool needs_time = x->bound.is_bound;
     for (size_t between = f->step + 1; between < step; between++)
         if (needs_time ? scenario_step_at(x->s, between).kind == SCENARIO_STEP_FLOW
                        : rerun_role_of(x, between) != SCENARIO_ROLE_FAULT)
@@ -202,7 +202,7 @@ void rerun_list_load_ends(rerun_candidates *out)
         if (own.kind == SCENARIO_STEP_FLOW) {
             has_written = wait != SIZE_MAX;
             wait = has_written ? wait : step;
-        } else if (own.verb == SIM_VERB_LOAD && has_written && !rerun_is_about_bound(x)) {
+        } else if (own.verb == SIM_VERB_LOAD && has_written && !x->bound.is_bound) {
             offer_before(out, (rerun_idea){.move = RERUN_END_LOAD}, wait, "load off");
             return;
         }

@@ -1,9 +1,8 @@
-/* other_arguments.c - changes of one argument: a node, a duration, an option's value, or an
- * optional part.  None of them makes the failed line demand less than it says. */
+/* other_arguments.c - changes of one argument: a node, a duration, or an optional part.
+ * None of them makes the failed line demand less than it says. */
 #include "scenarios/run/reruns/candidates.h"
 #include "sim/base/hash.h"
 
-#include <stdio.h>
 #include <string.h>
 
 enum { NAMES_MAX = 7 };
@@ -101,7 +100,11 @@ static void offer_without_part(rerun_candidates *out, const scenario_parsed_line
         scenario_find_overlap(line, SCENARIO_PART_CONDITION, part))
         return;
     const scenario_span keyword = scenario_words(line, part->first, part->first + 1);
-    const rerun_idea idea = {RERUN_DROP_PART, line, sim_hash_bytes(0, keyword.at, keyword.len)};
+    rerun_idea idea = {RERUN_DROP_PART, line, sim_hash_bytes(0, keyword.at, keyword.len)};
+    if (rerun_is_load(line)) /* where a client works is a fact of the world */
+        idea.move = part->first == rerun_find_word(line, "to")   ? RERUN_MORE_SERVERS
+                    : part->first == rerun_find_word(line, "at") ? RERUN_OTHER_WORLD
+                                                                 : RERUN_CLIENT_TIMEOUT;
     rerun_offer_variant(out, idea, part->first, part->end, "");
 }
 
@@ -118,8 +121,7 @@ void rerun_list_fewer_parts(rerun_candidates *out)
 
 /* ---- amounts ----------------------------------------------------------------------------- */
 
-/* A positive factor multiplies, and a negative one divides. */
-static uint64_t scale(uint64_t amount, int factor)
+uint64_t rerun_scale(uint64_t amount, int factor)
 {
     if (factor > 0)
         return amount < UINT64_MAX / (uint64_t)factor ? amount * (uint64_t)factor : amount;
@@ -143,16 +145,16 @@ static bool write_scaled(scenario_span word, int factor, sim_text *out)
                write_scaled((scenario_span){dots + 2, word.len - len - 2}, factor, out);
     }
     if (sim_parse_u64(word.at, word.len, &amount))
-        sim_text_u64(out, scale(amount, factor));
+        sim_text_u64(out, rerun_scale(amount, factor));
     else if (sim_parse_us(word.at, word.len, &amount))
-        sim_text_us(out, scale(amount, factor));
+        sim_text_us(out, rerun_scale(amount, factor));
     else
         return false;
     return true;
 }
 
-static void offer_scaled(rerun_candidates *out, rerun_idea idea, const scenario_part *part,
-                         bool may_grow)
+void rerun_offer_scaled(rerun_candidates *out, rerun_idea idea, const scenario_part *part,
+                        bool may_grow)
 {
     static const int factors[] = {-3, 3, -10, 10};
     sim_text word = {0};
@@ -166,34 +168,14 @@ static void offer_scaled(rerun_candidates *out, rerun_idea idea, const scenario_
     sim_text_free(&word);
 }
 
-/* A named load that gives up sooner also tries another node sooner.  Its first duration is the
- * interval, and its second one the timeout. */
-static void offer_client_timeouts(rerun_candidates *out, const scenario_parsed_line *line)
-{
-    const rerun_idea idea = {RERUN_OTHER_DURATION, line, 0};
-    if (!line->head.command || strcmp(line->head.command->name, "load") != 0 ||
-        *scenario_words(line, 1, 2).at == '"')
-        return;
-    uint32_t durations = 0;
-    for (const scenario_part *part = line->parts; part < line->parts + line->parts_n; part++) {
-        if (part->kind == SCENARIO_PART_DURATION && ++durations == 2) {
-            offer_scaled(out, idea, part, false);
-            return;
-        }
-    }
-    rerun_offer_variant(out, idea, line->words_n, line->words_n, "timeout 300ms");
-    rerun_offer_variant(out, idea, line->words_n, line->words_n, "timeout 100ms");
-}
-
 /* The duration of a checked wait is a part of its demand.  Longer waits are in other lists.
  *
  * Any bound on a measure holds if the run ends early enough, or if the load writes too rarely.
- * So for such a bound, only a fault's duration may change, a wait before its repair, or a
- * client's timeout. */
+ * So for such a bound, only a fault's duration may change, or a wait before its repair. */
 void rerun_list_durations(rerun_candidates *out)
 {
     const rerun_subject *x = out->subject;
-    const bool is_bound = rerun_is_about_bound(x);
+    const bool is_bound = x->bound.is_bound;
     bool repair_follows = false;
     for (size_t step = x->step; step-- > rerun_first_step(x) && !rerun_is_full(out);) {
         const scenario_parsed_line *line = rerun_line_of(x, step);
@@ -203,126 +185,7 @@ void rerun_list_durations(rerun_candidates *out)
         const bool times_a_fault =
             role == SCENARIO_ROLE_FAULT || (role == SCENARIO_ROLE_WAIT && repair_follows);
         if (part && role != SCENARIO_ROLE_CHECKED_WAIT && (!is_bound || times_a_fault))
-            offer_scaled(out, (rerun_idea){RERUN_OTHER_DURATION, line, 0}, part,
-                         role != SCENARIO_ROLE_WAIT);
-        else if (part && is_bound)
-            offer_client_timeouts(out, line);
+            rerun_offer_scaled(out, (rerun_idea){RERUN_OTHER_DURATION, line, 0}, part,
+                               role != SCENARIO_ROLE_WAIT);
     }
-}
-
-/* ---- options ----------------------------------------------------------------------------- */
-
-static bool is_for_cluster(const scenario_parsed_line *line, const scenario_part *value)
-{
-    return line->head.role == SCENARIO_ROLE_OPTION && value->first == 2;
-}
-
-/* A switch of the whole cluster is turned off by the removal of its line. */
-static void offer_other_values(rerun_candidates *out, const scenario_parsed_line *line,
-                               const scenario_part *value)
-{
-    const rerun_idea idea = {RERUN_OTHER_VALUE, line, 2 * (uint64_t)value->value};
-    if (!strchr(sim_option_table[value->value].kind, '|')) {
-        offer_scaled(out, idea, value, true);
-    } else if (!is_for_cluster(line, value)) {
-        rerun_offer_variant(out, idea, value->first, value->end, "on");
-        rerun_offer_variant(out, idea, value->first, value->end, "off");
-    }
-}
-
-void rerun_list_other_values(rerun_candidates *out)
-{
-    const rerun_subject *x = out->subject;
-    const scenario_parsed_line *end = x->text.lines + x->text.n;
-    for (const scenario_parsed_line *line = x->text.lines; line < end; line++)
-        for (uint32_t i = 0; i < line->parts_n && !rerun_is_full(out); i++)
-            if (line->parts[i].kind == SCENARIO_PART_VALUE)
-                offer_other_values(out, line, &line->parts[i]);
-}
-
-void rerun_list_fewer_options(rerun_candidates *out)
-{
-    const rerun_subject *x = out->subject;
-    const scenario_parsed_line *end = x->text.lines + x->text.n;
-    for (uint32_t i = 0; i < x->over.options_n; i++)
-        rerun_offer_without_override(out, i);
-    for (const scenario_parsed_line *line = x->text.lines; line < end; line++) {
-        const scenario_part *value = scenario_find_part(line, SCENARIO_PART_VALUE);
-        if (value && line->head.role == SCENARIO_ROLE_OPTION &&
-            !(line->head.classes & SCENARIO_SETS_MODES))
-            rerun_offer(out, (rerun_idea){RERUN_FEWER_OPTIONS, line, value->value},
-                        SCENARIO_REMOVE, line->place, "");
-    }
-}
-
-static void offer_option(rerun_candidates *out, const char *name, const char *value)
-{
-    const scenario_editor *text = &out->subject->text;
-    const rerun_idea idea = {RERUN_MORE_OPTIONS, NULL, sim_hash_bytes(0, name, strlen(name))};
-    char setting[SCENARIO_EDIT_BYTES];
-    (void)snprintf(setting, sizeof setting, "option %s %s", name, value);
-    const scenario_parsed_line *first = NULL;
-    for (const scenario_parsed_line *line = text->lines; line < text->lines + text->n; line++) {
-        const scenario_part *set = scenario_find_part(line, SCENARIO_PART_VALUE);
-        if (set && is_for_cluster(line, set) &&
-            strcmp(sim_option_table[set->value].name, name) == 0) {
-            rerun_offer(out, idea, SCENARIO_REPLACE, line->place, setting);
-            return;
-        }
-        first = !first && line->words_n ? line : first;
-    }
-    if (first)
-        rerun_offer(out, idea, SCENARIO_INSERT, first->place, setting);
-}
-
-/* Each of the first three also turns the disruption guard on, so only the first that works is
- * reported. */
-void rerun_list_more_options(rerun_candidates *out)
-{
-    const sim_options *o = &scenario_config(out->subject->s)->options;
-    if (!o->pre_vote)
-        offer_option(out, "pre_vote", "on");
-    if (!o->check_quorum)
-        offer_option(out, "check_quorum", "on");
-    if (!o->lease_reads)
-        offer_option(out, "lease_reads", "on");
-    if (o->disruption_guard == SIM_AUTO && (o->pre_vote || o->check_quorum || o->lease_reads))
-        offer_option(out, "disruption_guard", "off");
-}
-
-/* A fault with a duration, such as a link's latency or a slow disk. */
-static bool has_delay(const rerun_subject *x)
-{
-    for (size_t step = rerun_first_step(x); step < x->step; step++)
-        if (rerun_role_of(x, step) == SCENARIO_ROLE_FAULT &&
-            scenario_find_part(rerun_line_of(x, step), SCENARIO_PART_DURATION))
-            return true;
-    return false;
-}
-
-static void offer_timeout(rerun_candidates *out, sim_range timeout, int factor)
-{
-    sim_text range = {0};
-    sim_text_us(&range, scale(timeout.low, factor));
-    sim_text_put(&range, "..");
-    sim_text_us(&range, scale(timeout.high, factor));
-    offer_option(out, "election_timeout", range.at);
-    sim_text_free(&range);
-}
-
-/* The timeout must be well above a round trip (thesis 3.9).  The latency is often a fact of the
- * author's network, and then only the timeout can change. */
-void rerun_list_longer_timeouts(rerun_candidates *out)
-{
-    const sim_options *o = &scenario_config(out->subject->s)->options;
-    const sim_us round_trip = 2 * (o->latency.high + o->disk_latency.high);
-    if (round_trip < o->election_timeout.low && !has_delay(out->subject))
-        return;
-    static const int factors[] = {3, 5, 10};
-    /* Those above a round trip come first.  A shorter one may still be needed for a short wait.
-     */
-    for (int pass = 0; pass < 2; pass++)
-        for (size_t i = 0; i < sizeof factors / sizeof *factors; i++)
-            if (pass || scale(o->election_timeout.low, factors[i]) > round_trip)
-                offer_timeout(out, o->election_timeout, factors[i]);
 }

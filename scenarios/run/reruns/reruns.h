@@ -9,12 +9,14 @@
  *
  * A repair should keep the author's story.  So the report prefers a missing step to another
  * argument, and names the removal of a fault last: that tells the cause more than it repairs.
+ * For a bound on a measure, it prefers the settings that an operator would change (bounds.c).
  *
  * Many changes make a line hold without being its reason, so there are guards:
  *
  * - If the line holds without a planted bug, or on the built-in core, no edit is tried.  Any
  *   edit that helped would only hide the engine's bug.  The exception is more time for a failed
- *   `await`, which tells a slow engine from a stuck one.
+ *   `await`, which tells a slow engine from a stuck one, and the settings for a bound.
+ * - With changed options, the healthy and idle cluster must hold no needless election.
  * - An election, a client's request or a wait is never removed.  They are what the scenario is
  * about.
  * - An edit must also work with other seeds with which the line fails.  Almost every edit
@@ -30,17 +32,28 @@
 enum {
     RERUN_RUNS_MAX = 200,
     RERUN_EVENTS_MAX = 1000000,
-    RERUN_LIBRARY_EVENT_COST = 10, /* an event of a library counts as so many */
-    RERUN_SEEDS_MAX = 6,           /* with which a change is confirmed */
-    RERUN_CHANGES_MAX = 16,
+    RERUN_LOAD_EVENTS_MAX = 10000000, /* for the long runs of a scenario with a load, */
+    RERUN_LOAD_RUNS = 80,             /* of which so many are enough */
+    RERUN_LIBRARY_EVENT_COST = 10,    /* an event of a library counts as so many */
+    RERUN_SEEDS_MAX = 6,              /* with which a change is confirmed */
+    RERUN_CHANGES_MAX = 20,
+    RERUN_LOADS_MAX = 3,                   /* whose timeouts one change sets */
+    RERUN_EDITS_MAX = RERUN_LOADS_MAX + 4, /* with two guards and two timers */
 };
+
+/* In events.  Under load it is that of RERUN_LOAD_RUNS runs, within these limits.  Very long
+ * runs get up to twice the upper one, so that the likeliest changes are still tried. */
+typedef struct rerun_budget {
+    uint64_t least, most;
+    volatile uint64_t *progress; /* gets the number of each run that begins; or NULL */
+} rerun_budget;
 
 typedef struct rerun_cost {
     uint64_t runs, events;
     bool hung; /* that takes the engine's whole timeout, so no further rerun begins */
 } rerun_cost;
 
-/* What a change does, in the order of the report. */
+/* What a change does, in the order of the report.  Bounds have their own (ranking.c). */
 typedef enum rerun_move {
     RERUN_NO_EDIT, /* another engine or seed, or no planted bug */
     /* A missing step. */
@@ -59,11 +72,18 @@ typedef enum rerun_move {
     RERUN_ASK_ANOTHER,
     RERUN_OTHER_THAN,
     RERUN_DROP_PART,
+    RERUN_MORE_SERVERS, /* a load without `to` */
+    RERUN_CLIENT_TIMEOUT,
+    /* Other options. */
+    RERUN_MORE_OPTIONS,
+    RERUN_TIMERS,
+    RERUN_SEVERAL_SETTINGS,
     RERUN_OTHER_VALUE,
     RERUN_FEWER_OPTIONS,
-    RERUN_MORE_OPTIONS,
+    RERUN_FEWER_GUARDS,
+    /* A smaller fault, or one less.  A latency or `network tcp` counts as a fault. */
     RERUN_OTHER_DURATION,
-    /* A fault less. */
+    RERUN_OTHER_WORLD,
     RERUN_REMOVE,
 } rerun_move;
 
@@ -71,8 +91,8 @@ typedef enum rerun_move {
 typedef struct rerun_change {
     trace_remedy_kind kind;
     rerun_move move;
-    uint64_t likeness;      /* equal for the same idea in two versions of a scenario */
-    scenario_edit edits[2]; /* the second removes the repair of a removed fault */
+    uint64_t likeness; /* equal for the same idea in two versions of a scenario */
+    scenario_edit edits[RERUN_EDITS_MAX]; /* a removed fault can take its repair along */
     uint32_t edits_n;
     uint32_t override; /* 1 + the index of an overridden option that is left out, or 0 */
     uint64_t seed;     /* of TRACE_REMEDY_SEED */
@@ -107,6 +127,9 @@ bool rerun_applies(const scenario_outcome *outcome);
  * memory it outlives a crash. */
 void rerun_find(const scenario *s, const scenario_overrides *over, uint64_t events_max,
                 rerun_result *out);
+void rerun_find_within(const scenario *s, const scenario_overrides *over, rerun_budget budget,
+                       rerun_result *out);
+bool rerun_has_load(const scenario *s);
 /* Whether each change that was found for a longer scenario also makes the failed line of this
  * one hold.  An edit may apply to any line with the same command.  Sets *cost. */
 bool rerun_still_hold(const scenario *s, const scenario_overrides *over,

@@ -17,12 +17,17 @@ static bool holds_with_seeds(rerun_subject *x, const rerun_change *change,
 static bool still_holds(rerun_subject *x, const rerun_change *original)
 {
     static rerun_lister *const listers[] = {
-        rerun_list_ends_before_next, rerun_list_ends,         rerun_list_elections,
-        rerun_list_near_waits,       rerun_list_far_waits,    rerun_list_await,
-        rerun_list_pauses,           rerun_list_other_nodes,  rerun_list_fewer_parts,
-        rerun_list_durations,        rerun_list_other_values, rerun_list_fewer_options,
-        rerun_list_more_options,     rerun_list_head_starts,  rerun_list_removals,
-        rerun_list_longer_timeouts,  rerun_list_load_ends};
+        rerun_list_ends_before_next, rerun_list_ends,
+        rerun_list_elections,        rerun_list_near_waits,
+        rerun_list_far_waits,        rerun_list_await,
+        rerun_list_pauses,           rerun_list_other_nodes,
+        rerun_list_fewer_parts,      rerun_list_durations,
+        rerun_list_other_values,     rerun_list_fewer_options,
+        rerun_list_more_options,     rerun_list_head_starts,
+        rerun_list_removals,         rerun_list_shorter_timeouts,
+        rerun_list_longer_timeouts,  rerun_list_load_ends,
+        rerun_list_client_timeouts,  rerun_list_reconnects,
+        rerun_list_several_settings};
     if (original->move == RERUN_NO_EDIT) {
         const uint64_t seed = original->kind == TRACE_REMEDY_SEED ? original->seed : x->seed;
         return rerun_try(x, original, seed).end == RERUN_HOLDS &&
@@ -52,9 +57,14 @@ bool rerun_still_hold(const scenario *s, const scenario_overrides *over,
 {
     rerun_subject x;
     *cost = (rerun_cost){0};
-    bool all = rerun_begin(&x, s, over, events_max, cost);
+    bool all = rerun_begin(&x, s, over, (rerun_budget){events_max, events_max, NULL}, cost);
+    bool blames_engine = false; /* then the engine is the reason, whichever edits hide it */
+    for (uint32_t i = 0; i < original->changes_n; i++)
+        blames_engine |= original->changes[i].kind == TRACE_REMEDY_ENGINE;
     for (uint32_t i = 0; all && i < original->changes_n; i++) {
         const rerun_change *change = &original->changes[i];
+        if (blames_engine && change->move != RERUN_NO_EDIT && !change->waited_us)
+            continue;
         all = (change->kind != TRACE_REMEDY_ENGINE ||
                keeps_final_waits(&x, &original->final_waits)) &&
               still_holds(&x, change);

@@ -3,13 +3,16 @@
 #include "scenarios/lang/stepper.h"
 #include "sim/base/hash.h"
 #include "sim/base/memory.h"
+#include "sim/engine_modes.h"
+#include "sim/measures.h"
 
 #include <assert.h>
 #include <stdlib.h>
 #include <string.h>
 
 enum {
-    FIRST_RUN_SHARE = 4,    /* of the budget: a longer scenario leaves room for no change */
+    FIRST_RUN_SHARE = 4, /* of the budget: a longer scenario leaves room for no change */
+    LONG_RUNS_MIN = 8,   /* the unchanged one, the core, the likeliest changes, and a removal */
     RUN_EVENTS_FACTOR = 12, /* a wait may become ten times as long */
     RUN_EVENTS_EXTRA = 20000,
     SOURCE_BYTES_PER_EVENT = 64, /* parsing is charged too */
@@ -79,6 +82,15 @@ bool rerun_has_budget(const rerun_subject *x)
     return x->cost->runs < RERUN_RUNS_MAX && x->cost->events < x->events_max && !x->cost->hung;
 }
 
+uint64_t rerun_runs_left(const rerun_subject *x)
+{
+    if (!rerun_has_budget(x))
+        return 0;
+    const uint64_t runs =
+        (x->events_max - x->cost->events) / ((x->events + 1) * event_cost(x->s));
+    return runs < RERUN_RUNS_MAX - x->cost->runs ? runs : RERUN_RUNS_MAX - x->cost->runs;
+}
+
 bool rerun_applies(const scenario_outcome *outcome)
 {
     if (outcome->failures_n)
@@ -99,6 +111,11 @@ static void run_steps(const scenario *s, sim *cluster, size_t steps_n, watcher *
             break;
         if (out->step == w->timed_step)
             w->seen.waited_us = sim_now(cluster) - began;
+    }
+    if (stepper && scenario_asks_measures(s)) {
+        w->seen.unserved =
+            sim_measured_loads(cluster, NULL, SIM_WRITERS | SIM_READERS).unserved;
+        w->seen.leaderless = sim_count(moment_of(cluster, w).leaderless);
     }
     out->is_known =
         outcome.result != SCENARIO_STOPPED && !outcome.engine_failed && !outcome.not_applicable;
@@ -124,6 +141,8 @@ static ending run_charged(rerun_subject *x, const scenario *s, scenario_override
     over.observers = &observer;
     over.observers_n = 1;
     x->cost->runs++;
+    if (x->progress)
+        *x->progress = x->cost->runs;
     ending end = {0};
     scenario_diagnostics mistakes = {0};
     sim *cluster = scenario_cluster(s, &over, &mistakes);
@@ -148,15 +167,69 @@ static scenario_place place_of_step(const scenario *s, size_t step)
     return origin.lines[0].at;
 }
 
-bool rerun_begin(rerun_subject *out, const scenario *s, const scenario_overrides *over,
-                 uint64_t events_max, rerun_cost *cost)
+uint32_t rerun_find_word(const scenario_parsed_line *line, const char *word)
 {
+    for (uint32_t i = 1; i < line->words_n; i++) {
+        const scenario_span own = scenario_words(line, i, i + 1);
+        if (own.len == strlen(word) && memcmp(own.at, word, own.len) == 0)
+            return i;
+    }
+    return 0;
+}
+
+static rerun_bound bound_of(const rerun_subject *x)
+{
+    const scenario_parsed_line *line = scenario_editor_line(&x->text, x->line);
+    if (!scenario_find_part(line, SCENARIO_PART_MEASURE))
+        return (rerun_bound){0};
+    const scenario_step step = scenario_step_at(x->s, x->step);
+    const bool is_never = step.role == SCENARIO_ROLE_CHECKED_WAIT && !step.awaits;
+    const bool is_negated = is_never != (rerun_find_word(line, "not") != 0);
+    const uint32_t least = rerun_find_word(line, "least");
+    const uint32_t amount = 1 + (least ? least : rerun_find_word(line, "most"));
+    rerun_bound bound = {.is_bound = true,
+                         .is_upper = is_negated == (least != 0),
+                         .counts_elections = rerun_find_word(line, "elections") != 0};
+    if (bound.is_upper && rerun_find_word(line, "outage") && amount < line->words_n) {
+        const scenario_span word = scenario_words(line, amount, amount + 1);
+        bound.us = sim_parse_us(word.at, word.len, &bound.us) ? bound.us : 0;
+    }
+    return bound;
+}
+
+static uint64_t parsing_cost(const scenario *s)
+{
+    uint32_t files_n;
+    const scenario_file *files = scenario_files(s, &files_n);
+    uint64_t cost = scenario_steps_n(s);
+    for (uint32_t i = 0; i < files_n; i++)
+        cost += files[i].len / SOURCE_BYTES_PER_EVENT;
+    return cost;
+}
+
+static uint64_t grown_budget(rerun_budget budget, uint64_t run_cost)
+{
+    if (LONG_RUNS_MIN * run_cost > budget.most)
+        return LONG_RUNS_MIN * run_cost;
+    const uint64_t enough = RERUN_LOAD_RUNS * run_cost;
+    return enough > budget.most ? budget.most : enough < budget.least ? budget.least : enough;
+}
+
+bool rerun_begin(rerun_subject *out, const scenario *s, const scenario_overrides *over,
+                 rerun_budget budget, rerun_cost *cost)
+{
+    assert(budget.least <= budget.most);
+    const bool may_grow = budget.least < budget.most;
+    const uint64_t first_run_max =
+        may_grow ? 2 * budget.most / LONG_RUNS_MIN : budget.most / FIRST_RUN_SHARE;
     *out = (rerun_subject){.s = s,
                            .over = *over,
                            .seed = over->seed ? *over->seed : scenario_config(s)->seed,
-                           .events_max = events_max,
-                           .run_events_max = events_max / FIRST_RUN_SHARE / event_cost(s),
-                           .cost = cost};
+                           .options = scenario_config(s)->options,
+                           .events_max = budget.most,
+                           .run_events_max = first_run_max / event_cost(s),
+                           .cost = cost,
+                           .progress = budget.progress};
     out->over.library_observer = (sim_library_observer){0};
     if (scenario_config(s)->engine->unrepeatable)
         return false;
@@ -171,7 +244,13 @@ bool rerun_begin(rerun_subject *out, const scenario *s, const scenario_overrides
     out->digest = end.digest;
     out->events = w.events;
     out->run_events_max = RUN_EVENTS_FACTOR * w.events + RUN_EVENTS_EXTRA;
+    if (may_grow)
+        out->events_max =
+            grown_budget(budget, (w.events + 1) * event_cost(s) + parsing_cost(s));
+    out->budget_has_grown = out->events_max > budget.least;
+    scenario_override_options(over, &out->options, &(sim_error){0}); /* the run has used them */
     scenario_editor_open(&out->text, s);
+    out->bound = bound_of(out);
     return true;
 }
 
@@ -190,6 +269,14 @@ bool rerun_has_planted_bugs(const rerun_subject *x)
 {
     const char *const *own = scenario_config(x->s)->bugs;
     return x->over.bugs_n || (own && *own);
+}
+
+bool rerun_core_lacks_modes(const rerun_subject *x)
+{
+    char modes[SIM_MODES_BYTES];
+    memcpy(modes, x->options.modes, sizeof modes);
+    sim_modes_resolve(&sim_engine_native, modes);
+    return *modes != '\0';
 }
 
 /* ---- changed scenarios ------------------------------------------------------------------- */
@@ -220,16 +307,6 @@ static void judge_ending(const rerun_subject *x, const scenario *s, scenario_pla
     out->end = is_same ? RERUN_SAME : RERUN_AT_LINE;
 }
 
-static uint64_t parsing_cost(const scenario *s)
-{
-    uint32_t files_n;
-    const scenario_file *files = scenario_files(s, &files_n);
-    uint64_t cost = scenario_steps_n(s);
-    for (uint32_t i = 0; i < files_n; i++)
-        cost += files[i].len / SOURCE_BYTES_PER_EVENT;
-    return cost;
-}
-
 static rerun_observation run_edited(rerun_subject *x, const scenario_edit *edits, size_t n,
                                     const sim_engine *engine, const scenario_overrides *over)
 {
@@ -254,14 +331,13 @@ rerun_end rerun_try_edits(rerun_subject *x, const scenario_edit *edits, size_t n
     return run_edited(x, edits, n, scenario_config(x->s)->engine, &x->over).end;
 }
 
-/* The built-in core has neither a library's name nor its modes.  The caller frees the result.
- */
-static scenario_edit *list_what_must_go(const scenario_editor *text, trace_remedy_kind kind,
+/* The built-in core has neither a library's name nor its modes. */
+enum { NOT_FOR_CORE = SCENARIO_PLANTS_BUG | SCENARIO_NAMES_ENGINE | SCENARIO_SETS_MODES };
+
+/* Removes the lines of these classes.  The caller frees the result. */
+static scenario_edit *list_what_must_go(const scenario_editor *text, uint32_t classes,
                                         size_t *n)
 {
-    const uint32_t classes =
-        SCENARIO_PLANTS_BUG |
-        (kind == TRACE_REMEDY_ENGINE ? SCENARIO_NAMES_ENGINE | SCENARIO_SETS_MODES : 0U);
     scenario_edit *edits = NULL;
     size_t capacity = 0;
     *n = 0;
@@ -295,7 +371,8 @@ static rerun_observation run_other_engine(rerun_subject *x, trace_remedy_kind ki
                                           scenario_overrides over)
 {
     size_t n;
-    scenario_edit *edits = list_what_must_go(&x->text, kind, &n);
+    scenario_edit *edits = list_what_must_go(
+        &x->text, kind == TRACE_REMEDY_ENGINE ? NOT_FOR_CORE : SCENARIO_PLANTS_BUG, &n);
     over.bugs_n = 0;
     const sim_engine *engine =
         kind == TRACE_REMEDY_ENGINE ? &sim_engine_native : scenario_config(x->s)->engine;
@@ -311,7 +388,7 @@ bool rerun_core_fails_alike(const scenario *s, const scenario_overrides *over,
     size_t n;
     scenario_editor text = {0};
     scenario_editor_open(&text, s);
-    scenario_edit *edits = list_what_must_go(&text, TRACE_REMEDY_ENGINE, &n);
+    scenario_edit *edits = list_what_must_go(&text, NOT_FOR_CORE, &n);
     scenario_editor_free(&text);
     scenario *on_core = scenario_edited(s, edits, n, &sim_engine_native);
     watcher w = {.events_max = RUN_EVENTS_FACTOR * events + RUN_EVENTS_EXTRA};
@@ -353,4 +430,37 @@ rerun_observation rerun_try(rerun_subject *x, const rerun_change *change, uint64
                          &over);
     free((void *)options);
     return seen;
+}
+
+rerun_end rerun_try_without_modes(rerun_subject *x)
+{
+    size_t n;
+    scenario_edit *edits =
+        list_what_must_go(&x->text, SCENARIO_PLANTS_BUG | SCENARIO_SETS_MODES, &n);
+    scenario_overrides over = x->over;
+    over.bugs_n = 0;
+    const char **options = omit_options(&over, 0, TRACE_REMEDY_ENGINE);
+    const rerun_end end = run_edited(x, edits, n, scenario_config(x->s)->engine, &over).end;
+    free((void *)options);
+    free(edits);
+    return end;
+}
+
+bool rerun_is_harmless(rerun_subject *x, const rerun_change *change)
+{
+    if (change->kind != TRACE_REMEDY_OPTION)
+        return true;
+    scenario_overrides over = x->over;
+    const char **options = omit_options(&over, change->override, change->kind);
+    scenario *s = x->cost->hung ? NULL
+                                : scenario_edited(x->s, change->edits, change->edits_n,
+                                                  scenario_config(x->s)->engine);
+    uint64_t events = 0;
+    const bool is_calm = s && rerun_idle_cluster_is_calm(x, s, over, &events);
+    /* This guard must not cost a change its turn, so the budget grows with it. */
+    x->cost->events += events * event_cost(x->s);
+    x->events_max += events * event_cost(x->s);
+    scenario_free(s);
+    free((void *)options);
+    return is_calm;
 }

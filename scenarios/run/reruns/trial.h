@@ -5,7 +5,11 @@
 
 /* ---- trial.c ----------------------------------------------------------------------------- */
 
-enum { RERUN_WINNERS_MAX = 4, RERUN_MOMENTS_MAX = 64 };
+enum {
+    RERUN_WINNERS_MAX = 4,
+    RERUN_MOMENTS_MAX = 64,
+    RERUN_LIKELIEST = 5, /* changes are tried, even if that leaves others unconfirmed */
+};
 
 typedef enum rerun_end {
     RERUN_UNKNOWN,   /* it cannot run, its engine has broken, or the budget is spent */
@@ -21,6 +25,8 @@ typedef struct rerun_observation {
     sim_id winners[RERUN_WINNERS_MAX]; /* of the first elections; 0: there was none */
     sim_set leaders;                   /* of any election */
     uint64_t waited_us;                /* in the step that has the number of the failed one */
+    uint64_t unserved;                 /* intervals of all loads, if the line is a bound */
+    uint32_t leaderless;               /* running nodes without a leader at the end */
 } rerun_observation;
 
 static inline bool rerun_fails_at_line(rerun_end end)
@@ -37,37 +43,64 @@ typedef struct rerun_moment {
     bool has_had_leader;
 } rerun_moment;
 
+/* The failed line, if it is a bound on a measure. */
+typedef struct rerun_bound {
+    bool is_bound, is_upper, counts_elections;
+    sim_us us; /* of an upper bound on an outage; else 0 */
+} rerun_bound;
+
 /* A failed scenario, and the budget for its reruns. */
 typedef struct rerun_subject {
     const scenario *s;
     scenario_editor text;
     scenario_overrides over; /* without observers */
+    sim_options options;     /* of the cluster, with the overrides */
     uint64_t seed;
     size_t step;         /* that fails */
     scenario_place line; /* of that step */
     uint64_t failure;    /* a hash of how it fails */
+    rerun_bound bound;
     rerun_observation unchanged;
     rerun_moment moments[RERUN_MOMENTS_MAX]; /* a ring of the last steps */
     uint64_t digest, events;                 /* of the unchanged run */
     uint64_t events_max, run_events_max;     /* of all reruns, and of a single one */
     rerun_cost *cost;
-    bool was_denied; /* the budget has prevented a run, or has cut one short */
+    volatile uint64_t *progress; /* see rerun_budget */
+    uint32_t changes_tried;
+    bool budget_has_grown; /* for long runs under load */
+    bool was_denied;       /* the budget has prevented a run, or has cut one short */
 } rerun_subject;
 
 /* Runs the scenario unchanged.  False: it does not fail at a line.  Either way,
  * rerun_finish() follows. */
 bool rerun_begin(rerun_subject *out, const scenario *s, const scenario_overrides *over,
-                 uint64_t events_max, rerun_cost *cost);
+                 rerun_budget budget, rerun_cost *cost);
 void rerun_finish(rerun_subject *x);
 /* NULL if the step is too far before the failed one. */
 const rerun_moment *rerun_moment_at(const rerun_subject *x, size_t step);
 bool rerun_has_budget(const rerun_subject *x);
+/* How many more runs as long as the unchanged one the budget allows. */
+uint64_t rerun_runs_left(const rerun_subject *x);
 bool rerun_has_planted_bugs(const rerun_subject *x);
+/* Whether the built-in core can run the scenario only without its modes. */
+bool rerun_core_lacks_modes(const rerun_subject *x);
+/* The position of a word of the line, or 0. */
+uint32_t rerun_find_word(const scenario_parsed_line *line, const char *word);
 /* Runs it with a change and a seed.  A change of the kind TRACE_REMEDY_SEED changes nothing
  * else. */
 rerun_observation rerun_try(rerun_subject *x, const rerun_change *change, uint64_t seed);
 /* Runs it with any number of edits, and its own seed. */
 rerun_end rerun_try_edits(rerun_subject *x, const scenario_edit *edits, size_t n);
+/* Runs it on its own engine, without the modes and the planted bugs. */
+rerun_end rerun_try_without_modes(rerun_subject *x);
+/* False if the change sets options with which the healthy cluster holds needless elections. */
+bool rerun_is_harmless(rerun_subject *x, const rerun_change *change);
+
+/* ---- idle_cluster.c ---------------------------------------------------------------------- */
+
+/* Runs the cluster of the changed scenario without its faults and clients.  Sets *events. */
+bool rerun_idle_cluster_is_calm(rerun_subject *x, const scenario *changed,
+                                scenario_overrides over, uint64_t *events);
 
 /* ---- words.c ----------------------------------------------------------------------------- */
 
@@ -77,7 +110,8 @@ typedef struct rerun_seed_tally {
     bool follows_winner; /* the line holds or fails with the winner of an election */
 } rerun_seed_tally;
 
-/* `seeds` is read for a change of the seed or of the engine. */
+/* `seeds`: for another seed or engine, how the scenario ends there.  For an edit that no other
+ * seed has confirmed, how the unchanged scenario ends with other seeds. */
 void rerun_describe(const rerun_subject *x, const rerun_change *change,
                     const rerun_seed_tally *seeds, trace_remedy *out);
 

@@ -54,9 +54,14 @@ static void put_edit(const rerun_subject *x, trace_remedy_kind kind, const scena
     put_place(x->s, edit->at, out);
 }
 
-static void put_engine(const rerun_seed_tally *seeds, sim_text *out)
+/* The engines are said to differ only if both have run the same file. */
+static void put_engine(const rerun_subject *x, const rerun_seed_tally *seeds, sim_text *out)
 {
-    sim_text_put(out, "on the built-in core: the engines differ");
+    sim_text_put(out, "on the built-in core");
+    if (rerun_core_lacks_modes(x))
+        sim_text_format(out, ", where the modes \"%s\" must go too", x->options.modes);
+    else
+        sim_text_put(out, ": the engines differ");
     if (seeds->held < seeds->tried)
         sim_text_put(out, ", but there the result depends on the seed");
 }
@@ -85,7 +90,7 @@ static void put_change(const rerun_subject *x, const rerun_change *change,
                        const rerun_seed_tally *seeds, sim_text *out)
 {
     if (change->kind == TRACE_REMEDY_ENGINE)
-        put_engine(seeds, out);
+        put_engine(x, seeds, out);
     else if (change->kind == TRACE_REMEDY_BUGS)
         sim_text_put(out, "with no planted bug");
     else if (change->kind == TRACE_REMEDY_SEED)
@@ -96,8 +101,13 @@ static void put_change(const rerun_subject *x, const rerun_change *change,
         sim_text_put(out, i ? ", and " : "");
         put_edit(x, change->kind, &change->edits[i], out);
     }
+    /* A line that holds with most seeds also holds there with more time. */
+    const bool is_alone =
+        change->move != RERUN_NO_EDIT && !change->seeds_n && 2 * seeds->held <= seeds->tried;
     if (change->waited_us)
         put_wait(change->waited_us, out);
+    if (is_alone)
+        sim_text_put(out, " (shown only for this seed)");
 }
 
 void rerun_describe(const rerun_subject *x, const rerun_change *change,

@@ -1,0 +1,191 @@
+/* bounds.c - the search for the repairs of a bound on a measure, such as `outage at most 1s`.
+ *
+ * Its author has put the fault there on purpose, and asks which settings would survive it.  So
+ * the settings get the budget first.  Runs under load are long, and the budget may last for
+ * only a few.  The lists of one stage therefore take turns, so that the likeliest change of
+ * each is tried before the second one of any. */
+#include "scenarios/run/reruns/search.h"
+#include "sim/base/memory.h"
+
+#include <assert.h>
+#include <stdlib.h>
+#include <string.h>
+
+enum {
+    HOLDS_WANTED = 5, /* with other seeds, if the budget is ample */
+    MISSES_MAX = 2,
+    AMPLE_RUNS = 40,
+    REMOVAL_RUNS = 3, /* the removal of a fault tells the cause, so these are kept for it */
+    STAGE_LISTS_MAX = 6,
+};
+
+/* ---- other seeds ------------------------------------------------------------------------- */
+
+/* If the line holds with many seeds anyway, any edit that shifts the random numbers does too.
+ */
+static uint32_t misses_allowed(const rerun_search *s)
+{
+    const uint32_t thirds = s->seeds.tried ? 3 * s->seeds.held / s->seeds.tried : 0;
+    return thirds < MISSES_MAX ? MISSES_MAX - thirds : 0;
+}
+
+/* Those with which the unchanged scenario fails come first. */
+static uint64_t confirming_seed(const rerun_search *s, uint32_t index)
+{
+    return index < s->failing_seeds_n
+               ? s->failing_seeds[index]
+               : rerun_other_seed(&s->subject, s->seeds_n + index - s->failing_seeds_n);
+}
+
+static bool can_confirm(const rerun_search *s)
+{
+    const rerun_subject *x = &s->subject;
+    const uint32_t owed =
+        x->changes_tried < RERUN_LIKELIEST ? RERUN_LIKELIEST - x->changes_tried : 0;
+    return rerun_runs_left(x) > owed;
+}
+
+bool rerun_confirm_for_bound(rerun_search *s, rerun_change *change)
+{
+    rerun_subject *x = &s->subject;
+    const bool is_rare_failure = !s->failing_seeds_n && s->seeds.held >= RERUN_SEEDS_MAX;
+    if (is_rare_failure || !rerun_is_harmless(x, change))
+        return false;
+    const uint32_t wanted = rerun_runs_left(x) >= AMPLE_RUNS ? HOLDS_WANTED : HOLDS_WANTED - 2;
+    uint32_t misses = 0;
+    change->seeds_n = 0;
+    for (uint32_t i = 0; change->seeds_n < wanted && i < 2 * wanted && can_confirm(s); i++) {
+        const uint64_t seed = confirming_seed(s, i);
+        const rerun_end end = rerun_try(x, change, seed).end;
+        if (end == RERUN_HOLDS)
+            change->seeds[change->seeds_n++] = seed;
+        /* A seed that fails at another line tells nothing about this one. */
+        misses +=
+            rerun_fails_at_line(end) || (end == RERUN_ELSEWHERE && i < s->failing_seeds_n);
+        if (misses > misses_allowed(s) || 2 * misses >= wanted + (wanted < HOLDS_WANTED))
+            return false;
+    }
+    if (misses && misses >= change->seeds_n)
+        return false;
+    rerun_add_found(s, change, (rerun_seed_tally){0});
+    return true;
+}
+
+/* ---- the stages -------------------------------------------------------------------------- */
+
+/* The changes of one rank that a lister has. */
+typedef struct source {
+    rerun_lister *lister;
+    rerun_rank rank;
+} source;
+
+static bool has_rank(const rerun_search *s, rerun_rank rank)
+{
+    for (uint32_t i = 0; i < s->out->changes_n; i++)
+        if (rerun_rank_of(&s->subject, &s->out->changes[i]) == rank)
+            return true;
+    return false;
+}
+
+static void list_source(const rerun_subject *x, source from, rerun_candidates *out)
+{
+    out->subject = x;
+    from.lister(out);
+    uint32_t kept = 0;
+    for (uint32_t i = 0; i < out->n; i++)
+        if (rerun_rank_of(x, &out->at[i]) == from.rank)
+            out->at[kept++] = out->at[i];
+    out->n = kept;
+}
+
+/* Finds at most one change of each rank.  The sources end with an empty one. */
+static void try_stage(rerun_search *s, const source *sources)
+{
+    rerun_subject *x = &s->subject;
+    rerun_candidates *lists = sim_alloc(STAGE_LISTS_MAX * sizeof *lists);
+    size_t n = 0;
+    for (; sources[n].lister; n++) {
+        assert(n < STAGE_LISTS_MAX);
+        list_source(x, sources[n], &lists[n]);
+    }
+    for (uint32_t turn = 0; turn < RERUN_CANDIDATES_MAX; turn++) {
+        for (size_t i = 0; i < n; i++) {
+            rerun_change *change = &lists[i].at[turn];
+            if (turn >= lists[i].n || has_rank(s, sources[i].rank))
+                continue;
+            if (rerun_runs_left(x) <= (x->changes_tried < RERUN_LIKELIEST ? 0 : REMOVAL_RUNS))
+                x->was_denied = true;
+            else if (rerun_try_candidate(x, change) != RERUN_HOLDS)
+                continue;
+            else if (sources[i].rank == RERUN_RANK_UNSAFE)
+                rerun_note_deciding_line(s, change);
+            else
+                rerun_confirm_for_bound(s, change);
+        }
+    }
+    free(lists);
+}
+
+static uint32_t count_edits(const rerun_search *s)
+{
+    uint32_t n = 0;
+    for (uint32_t i = 0; i < s->out->changes_n; i++)
+        n += s->out->changes[i].move != RERUN_NO_EDIT;
+    return n;
+}
+
+/* Any share of unserved requests becomes small if the run goes on for long enough. */
+static bool is_about_share(const rerun_subject *x)
+{
+    const scenario_parsed_line *line = rerun_line_of(x, x->step);
+    const scenario_span words = scenario_words(line, 0, line->words_n);
+    return memchr(words.at, '%', words.len) != NULL;
+}
+
+void rerun_try_edits_for_bound(rerun_search *s, bool keeps_faults)
+{
+    static const source likeliest[] = {{rerun_list_client_timeouts, RERUN_RANK_CLIENT},
+                                       {rerun_list_more_options, RERUN_RANK_GUARDS},
+                                       {rerun_list_shorter_timeouts, RERUN_RANK_TIMERS},
+                                       {rerun_list_fewer_parts, RERUN_RANK_SETTING},
+                                       {0}};
+    static const source longer[] = {{rerun_list_longer_timeouts, RERUN_RANK_TIMERS}, {0}};
+    static const source several[] = {{rerun_list_several_settings, RERUN_RANK_SEVERAL}, {0}};
+    static const source other_settings[] = {{rerun_list_reconnects, RERUN_RANK_TIMERS},
+                                            {rerun_list_other_values, RERUN_RANK_GUARDS},
+                                            {rerun_list_other_values, RERUN_RANK_TIMERS},
+                                            {rerun_list_other_values, RERUN_RANK_SETTING},
+                                            {rerun_list_fewer_options, RERUN_RANK_SETTING},
+                                            {0}};
+    static const source faults[] = {{rerun_list_ends_before_next, RERUN_RANK_SMALLER_FAULT},
+                                    {rerun_list_fewer_parts, RERUN_RANK_SMALLER_FAULT},
+                                    {rerun_list_ends, RERUN_RANK_SMALLER_FAULT},
+                                    {rerun_list_durations, RERUN_RANK_SMALLER_FAULT},
+                                    {rerun_list_other_nodes, RERUN_RANK_SMALLER_FAULT},
+                                    {0}};
+    static const source world[] = {{rerun_list_other_values, RERUN_RANK_WORLD},
+                                   {rerun_list_fewer_options, RERUN_RANK_WORLD},
+                                   {rerun_list_fewer_parts, RERUN_RANK_WORLD},
+                                   {rerun_list_fewer_options, RERUN_RANK_UNSAFE},
+                                   {0}};
+    try_stage(s, likeliest);
+    /* A longer election timeout prolongs every real failover, so it is a last resort. */
+    const bool counts_elections = s->subject.bound.counts_elections;
+    if (!count_edits(s))
+        try_stage(s, counts_elections ? longer : several);
+    if (!count_edits(s))
+        try_stage(s, counts_elections ? several : longer);
+    if (count_edits(s) < TRACE_REMEDIES_MAX)
+        try_stage(s, other_settings);
+    const bool wants_more = !keeps_faults && count_edits(s) < TRACE_REMEDIES_MAX;
+    if (wants_more)
+        try_stage(s, faults);
+    rerun_try_removals(s, wants_more);
+    if (!keeps_faults)
+        try_stage(s, world);
+    /* More time rarely helps, because a measure only grows. */
+    if (!is_about_share(&s->subject))
+        rerun_try_near_waits(s, true);
+    if (s->await_holds && !rerun_count_found(s, TRACE_REMEDY_WAIT))
+        rerun_try_list(s, rerun_list_await);
+}

@@ -1,0 +1,66 @@
+/* search.h - the state of one search for repairs, which search.c, bounds.c and ranking.c share.
+ */
+#ifndef SCENARIOS_RUN_RERUNS_SEARCH_H
+#define SCENARIOS_RUN_RERUNS_SEARCH_H
+#include "scenarios/run/reruns/candidates.h"
+
+typedef struct rerun_search {
+    rerun_subject subject;
+    rerun_result *out;
+    rerun_seed_tally tallies[RERUN_CHANGES_MAX]; /* parallel to its changes */
+    rerun_seed_tally seeds;                      /* of the unchanged scenario */
+    uint32_t seeds_n;                            /* that were begun, also in vain */
+    uint64_t failing_seeds[RERUN_SEEDS_MAX];     /* others with which the same line fails */
+    uint32_t failing_seeds_n;
+    bool await_holds; /* the failed `expect`, as an `await` */
+    uint64_t reserved_runs;
+    rerun_candidates list;
+    rerun_candidates idle; /* removals after which the line fails in the same way */
+} rerun_search;
+
+/* Counts from 1, and leaves out the scenario's own. */
+static inline uint64_t rerun_other_seed(const rerun_subject *x, uint32_t index)
+{
+    return (uint64_t)index + 1 + (x->seed && index + 1 >= x->seed);
+}
+
+/* ---- ranking.c --------------------------------------------------------------------------- */
+
+/* The order of the repairs of a bound.  What keeps the fault comes first. */
+typedef enum rerun_rank {
+    RERUN_RANK_CLIENT,
+    RERUN_RANK_GUARDS,
+    RERUN_RANK_TIMERS,
+    RERUN_RANK_SEVERAL,
+    RERUN_RANK_SETTING, /* any other */
+    RERUN_RANK_WAIT,
+    RERUN_RANK_NO_EDIT,
+    RERUN_RANK_SMALLER_FAULT,
+    RERUN_RANK_WORLD,
+    RERUN_RANK_NO_FAULT,
+    RERUN_RANK_UNSAFE, /* it is tried for the report's reason, and never offered */
+} rerun_rank;
+
+rerun_rank rerun_rank_of(const rerun_subject *x, const rerun_change *change);
+/* Adds a change that works to the result, and chooses those of the report anew. */
+void rerun_add_found(rerun_search *s, const rerun_change *change, rerun_seed_tally seeds);
+uint32_t rerun_count_found(const rerun_search *s, trace_remedy_kind kind);
+/* For a change that has made the failed line hold. */
+void rerun_note_deciding_line(rerun_search *s, const rerun_change *change);
+
+/* ---- search.c ---------------------------------------------------------------------------- */
+
+/* Collects the idle removals, and if `suggests` is set, also those that work. */
+void rerun_try_removals(rerun_search *s, bool suggests);
+void rerun_try_near_waits(rerun_search *s, bool suggests);
+/* Stops at the first change of the list that works.  Returns whether there is one. */
+bool rerun_try_list(rerun_search *s, rerun_lister *lister);
+
+/* ---- bounds.c ---------------------------------------------------------------------------- */
+
+/* `keeps_faults`: no change of a fault is offered. */
+void rerun_try_edits_for_bound(rerun_search *s, bool keeps_faults);
+/* The change has worked with the scenario's own seed.  Adds it if it works with most others. */
+bool rerun_confirm_for_bound(rerun_search *s, rerun_change *change);
+
+#endif
