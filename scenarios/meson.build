@@ -48,7 +48,7 @@ scenario_files = files(
   'lang/hints/draft.c',
   'lang/hints/examples.c',
   'lang/hints/guesses.c',
-  'lang/hints/habits.c',
+  'lang/hints/habits.c', 'lang/hints/loads.c',
   'lang/hints/meanings.c',
   'lang/hints/mending.c',
   'lang/hints/spelling.c',

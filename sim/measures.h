@@ -54,6 +54,9 @@ enum {
     SIM_MEASURED_REDIRECTS = 1 << 14,
     SIM_MEASURED_COULD_FORWARD = 1 << 15, /* the same, although a mode would forward them */
     SIM_MEASURED_PAST_VIOLATION = 1 << 16,
+    SIM_MEASURED_SPARED_CLIENT = 1 << 17, /* it has used a link with a loss or a hold */
+    SIM_MEASURED_SNAPSHOT_LOOP = 1 << 18, /* a node has installed several after `catch_up` */
+    SIM_MEASURED_IDLE_RECONNECT = 1 << 19, /* `reconnect_after` without TCP */
 };
 
 /* In this mode of an engine, a node does nothing else until its write is durable. */
@@ -92,12 +95,14 @@ typedef struct sim_load_total {
     sim_gap longest;
     const char *client; /* of that gap */
     bool is_incomplete; /* some gap is */
+    bool is_spared;     /* some load has ignored a loss or a hold at its site */
 } sim_load_total;
 
 /* Why a bound that holds may say less than it seems to. */
 typedef enum sim_bound_doubt {
     SIM_BOUND_UNMEASURED,
     SIM_BOUND_INCOMPLETE,
+    SIM_BOUND_SPARED,
     SIM_BOUND_DOUBTS
 } sim_bound_doubt;
 
@@ -116,6 +121,14 @@ uint64_t sim_measures_fingerprint(const sim *t); /* of all that a condition can 
 
 /* The upper bound in this line has held for that total. */
 void sim_measure_bound(sim *t, uint32_t line, const sim_load_total *total);
+/* A request of this load, or its answer, has passed a link with a loss or a hold unharmed. */
+void sim_measure_spared(sim *t, const char *name);
+/* An outage and the unserved intervals grow without any event.  So that a wait for them ends in
+ * time, it names the length of each outage that it asks for, or 0 for the unserved intervals. */
+void sim_measure_watch(sim *t, sim_us outage);
+void sim_measure_unwatch(sim *t);
+/* The next time at which something that is watched may come to hold; SIM_US_MAX: none. */
+sim_us sim_measure_next_alarm(const sim *t);
 void sim_measure_wait(sim *t, uint32_t line, sim_us began, bool has_ended);
 /* Around a command that orders a fault or a repair.  One without effect changes nothing. */
 void sim_measure_before_change(sim *t);

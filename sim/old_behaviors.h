@@ -31,7 +31,11 @@ extern "C" {
     /* Without SIM_CAN_ANSWERS, every refusal of a write is definite. */                       \
     X(TRUSTS_REFUSALS, 1, 7)                                                                   \
     /* Without a leader, a client forgets how often it has missed one. */                      \
-    X(FORGETS_MISSES, 1, 7)
+    X(FORGETS_MISSES, 1, 7)                                                                    \
+    /* With SIM_CAN_WATCH_UNKNOWN, a named load does not hear an unknown answer. */            \
+    X(HIDES_UNKNOWN, 8, 8)                                                                     \
+    /* A wait sees that a measure has reached its bound only at the next event or interval. */ \
+    X(NOTICES_BOUNDS_LATE, 7, 8)
 
 typedef enum sim_old_behavior {
 #define SIM_OLD_VALUE(name, first, last) SIM_OLD_##name,

@@ -3,6 +3,7 @@
 #include "tools/load.h"
 #include "tools/replay/event_place.h"
 #include "tools/run/outputs.h"
+#include <ctype.h>
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
@@ -273,6 +274,14 @@ static bool read_events(const char *text, event_place *first, event_place *last)
     first->number = 1;
     bool good = (!from.len || read_place(from.at, 1, first)) &&
                 (!dots[2] || read_place(dots + 2, first->is_time ? 1 : first->number, last));
+    /* In 300..1000ms the unit was probably meant for both.  E300..1s says what it means. */
+    const char *number = first->is_time ? dots + 2 : from.at;
+    if (good && from.len && dots[2] && first->is_time != last->is_time &&
+        isdigit((unsigned char)*number)) {
+        cmd_mistake("give both ends a unit, as in 300ms..1s, or write an event as E300",
+                    "--events: '%s' mixes a number and a time", text);
+        good = false;
+    }
     if (good && first->is_time && last->is_time && last->number < first->number) {
         cmd_mistake("give the earlier time first", "--events: '%s' is no range", text);
         good = false;

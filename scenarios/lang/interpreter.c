@@ -483,6 +483,7 @@ void scenario_run_with(const scenario *s, sim *t, const scenario_overrides *o,
     if (passed)
         start_sections(r, (uint32_t)s->sections_n);
     lang_warn_of_places(r);
+    lang_warn_of_idle_options(s, sim_options_of(t), &out->warnings);
     combine_verdicts(out);
     if (o && o->measures)
         read_measures(r, !passed && !r->fails_after_end);

@@ -59,6 +59,7 @@ static void finish(lang_parser *p, const char *path)
         lang_warn_of_counts(p);
         lang_warn_of_replaced_loads(p);
         lang_warn_of_reset_latencies(p);
+        lang_warn_of_idle_options(s, &s->config.options, p->diags);
     }
 }
 

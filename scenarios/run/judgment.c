@@ -36,13 +36,15 @@ run_caveats run_caveats_of(const sim *cluster)
         .writes_given_up = sim_writes_given_up(cluster),
         .missed_error = sim_missed_error_line(cluster),
         .unmeasured_bound = sim_doubted_bound_line(cluster, SIM_BOUND_UNMEASURED),
-        .incomplete_bound = sim_doubted_bound_line(cluster, SIM_BOUND_INCOMPLETE)};
+        .incomplete_bound = sim_doubted_bound_line(cluster, SIM_BOUND_INCOMPLETE),
+        .spared_bound = sim_doubted_bound_line(cluster, SIM_BOUND_SPARED)};
 }
 
 bool run_caveats_matter(const run_caveats *caveats)
 {
     return (caveats->has_doubted && !caveats->has_confirmed) || caveats->writes_given_up ||
-           caveats->missed_error || caveats->unmeasured_bound || caveats->incomplete_bound;
+           caveats->missed_error || caveats->unmeasured_bound || caveats->incomplete_bound ||
+           caveats->spared_bound;
 }
 
 run_judgment run_judgment_of(const scenario *s, const sim *cluster,
@@ -82,6 +84,7 @@ static void merge_caveats(run_judgment *all, const run_judgment *part)
     keep_first_line(&all->caveats.missed_error, part->caveats.missed_error);
     keep_first_line(&all->caveats.unmeasured_bound, part->caveats.unmeasured_bound);
     keep_first_line(&all->caveats.incomplete_bound, part->caveats.incomplete_bound);
+    keep_first_line(&all->caveats.spared_bound, part->caveats.spared_bound);
     all->lossy_runs += part->lossy_runs;
     if (all->passed)
         run_lines_intersect(&all->skipped, &part->skipped);
@@ -134,6 +137,8 @@ void run_judgment_put_caveats(const run_judgment *j, sim_text *out)
         {j->caveats.missed_error, "the storage error of line", " never arrived"},
         {j->caveats.unmeasured_bound, "nothing was measured for the bound of line", ""},
         {j->caveats.incomplete_bound, "the bound of line", " saw an outage that had not ended"},
+        {j->caveats.spared_bound, "the client of the bound of line",
+         " ignores the loss or hold at its site"},
     };
     for (size_t i = 0; i < sizeof lines / sizeof *lines; i++)
         if (lines[i].line)

@@ -49,6 +49,7 @@ typedef struct run_caveats {
     /* The first line with a bound that held only in these circumstances, or 0. */
     uint32_t unmeasured_bound; /* no interval of its loads was due */
     uint32_t incomplete_bound; /* service had not returned */
+    uint32_t spared_bound;     /* its client has ignored a loss or a hold at its site */
 } run_caveats;
 
 typedef struct run_judgment {

@@ -1,5 +1,6 @@
 /* run.c - a scenario moves a simulator, and its events go to its observers (see run.h). */
 #include "scenarios/run/run.h"
+#include "scenarios/lang/stepper.h"
 
 #include "scenarios/run/annotated_text.h"
 #include "scenarios/run/reruns/reruns.h"
@@ -64,7 +65,16 @@ static void add_observers(const scenario *s, const run_options *o, observers *l)
     sim_arena_free(&arena);
 }
 
-static void finish(observers *l, trace_detail detail, uint64_t digest, run *out)
+/* No event says when an `await` for an outage has ended.  0: the run ends otherwise. */
+static uint64_t end_of_last_await(const scenario *s, const sim *cluster, const run *ran)
+{
+    const size_t n = scenario_steps_n(s);
+    const bool awaits = n && scenario_asks_measures(s) && scenario_step_at(s, n - 1).awaits;
+    return awaits && ran->outcome.result == SCENARIO_PASSED ? sim_now(cluster) : 0;
+}
+
+static void finish(observers *l, trace_detail detail, uint64_t digest, uint64_t end_us,
+                   run *out)
 {
     sim_text why = {0};
     const bool is_whole = out->outcome.result != SCENARIO_STOPPED;
@@ -72,9 +82,12 @@ static void finish(observers *l, trace_detail detail, uint64_t digest, run *out)
     sim_text_put(&why, "");
     run_why(&out->outcome, &why);
     if (l->writer)
+        trace_writer_set_end(l->writer, end_us);
+    if (l->writer)
         out->written = is_whole ? trace_writer_finish(l->writer, result, why.at, digest)
                                 : trace_writer_flush(l->writer);
     out->trace = trace_recorder_finish(l->recorder, result, why.at, digest);
+    out->trace->footer.end_us = end_us > out->trace->footer.at_us ? end_us : 0;
     l->recorder = NULL;
     if (l->library)
         out->written &=
@@ -137,7 +150,7 @@ bool run_scenario(const scenario *s, const run_options *o, scenario_diagnostics 
         sim_violation_await(cluster, o->awaited);
         scenario_run_with(s, cluster, &over, o->stop, &out->outcome);
         out->judgment = run_judgment_of(s, cluster, &out->outcome);
-        finish(&l, o->record, sim_digest(cluster), out);
+        finish(&l, o->record, sim_digest(cluster), end_of_last_await(s, cluster, out), out);
         describe_caveats(cluster, out);
         sim_free(cluster);
         if (o->record != TRACE_SECTIONS) {

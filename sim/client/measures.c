@@ -14,6 +14,8 @@
 const sim_measure_info sim_measure_table[SIM_MEASURE_COUNT] = {SIM_MEASURES(ROW)};
 #undef ROW
 
+enum { WATCHES_MAX = 8, LOOPING_SNAPSHOTS = 2 };
+
 typedef struct sim_meter {
     sim *t;
     bool is_on, was_on;
@@ -22,6 +24,9 @@ typedef struct sim_meter {
     uint64_t term, elections, messages;
     sim_service service;
     uint32_t doubted_lines[SIM_BOUND_DOUBTS];
+    uint32_t spared; /* a bit for each client of the service */
+    sim_us watches[WATCHES_MAX];
+    uint32_t watches_n;
     sim_measure_value *waits;
     size_t waits_n, waits_capacity;
     uint64_t committed; /* on any node, at any time */
@@ -31,6 +36,8 @@ typedef struct sim_meter {
         sim_us began, length;
         uint64_t index;
         sim_set arrived; /* the nodes that have applied it */
+        uint8_t snapshots[SIM_NODES_MAX + 1]; /* that each has installed since the end */
+        bool loops;
     } catch_up;
 } sim_meter;
 
@@ -67,6 +74,7 @@ sim_load_total sim_measured_loads(const sim *t, const char *name, unsigned sorts
         total.unserved += c->intervals - c->served;
         total.under_way += c->under_way;
         total.is_incomplete |= sim_service_incomplete_gap(c).is_incomplete;
+        total.is_spared |= t->meter->spared >> i & 1;
         if (sim_gap_length(&gap) > sim_gap_length(&total.longest)) {
             total.longest = gap;
             total.client = c->name;
@@ -83,6 +91,52 @@ void sim_measure_bound(sim *t, uint32_t line, const sim_load_total *total)
              ->doubted_lines[total->intervals ? SIM_BOUND_INCOMPLETE : SIM_BOUND_UNMEASURED];
     if (!*first && (!total->intervals || total->is_incomplete))
         *first = line;
+    if (total->is_spared && !t->meter->doubted_lines[SIM_BOUND_SPARED])
+        t->meter->doubted_lines[SIM_BOUND_SPARED] = line;
+}
+
+void sim_measure_spared(sim *t, const char *name)
+{
+    sim_meter *m = t->meter;
+    const sim_service_client *c =
+        m && m->is_on ? sim_service_client_named(&m->service, name) : NULL;
+    if (c)
+        m->spared |= 1U << (c - m->service.clients);
+}
+
+void sim_measure_watch(sim *t, sim_us outage)
+{
+    sim_meter *m = t->meter;
+    if (m->watches_n < WATCHES_MAX && !sim_behaves_old(t, SIM_OLD_NOTICES_BOUNDS_LATE))
+        m->watches[m->watches_n++] = outage;
+}
+
+void sim_measure_unwatch(sim *t)
+{
+    if (t->meter)
+        t->meter->watches_n = 0;
+}
+
+/* `at least` holds when the outage has that length, and `at most` ends a microsecond later.  An
+ * interval without an event counts once its moment has passed. */
+sim_us sim_measure_next_alarm(const sim *t)
+{
+    sim_meter *m = t->meter;
+    sim_us next = SIM_US_MAX;
+    if (!m || !m->watches_n)
+        return next;
+    sim_service_pass(&m->service, t->now);
+    for (size_t i = 0; i < m->service.clients_n; i++) {
+        const sim_service_client *c = &m->service.clients[i];
+        const sim_gap *gap = c->gaps_n ? &c->gaps[c->gaps_n - 1] : NULL;
+        for (uint32_t k = 0; c->every && k < m->watches_n; k++) {
+            const bool is_open = m->watches[k] && gap && !gap->ended_by;
+            sim_us at = (is_open ? gap->began + gap->unobserved : c->due) + m->watches[k];
+            at += at == t->now;
+            next = at > t->now && at < next ? at : next;
+        }
+    }
+    return next;
 }
 
 uint32_t sim_doubted_bound_line(const sim *t, sim_bound_doubt doubt)
@@ -176,6 +230,8 @@ void sim_measure_after_change(sim *t, bool is_repair)
     m->catch_up.began = t->now;
     m->catch_up.index = m->committed;
     m->catch_up.arrived = 0;
+    m->catch_up.loops = false;
+    memset(m->catch_up.snapshots, 0, sizeof m->catch_up.snapshots);
     for (sim_id id = 1; id <= (sim_id)t->nodes; id++)
         m->catch_up.arrived |= t->node[id].applied >= m->committed ? sim_one(id) : 0;
     if (is_repair)
@@ -240,6 +296,11 @@ static void observe(void *self, const sim_event *e)
         if (e->state.changed & SIM_STATE_APPLIED && e->state.applied >= m->catch_up.index)
             m->catch_up.arrived |= sim_one(e->node);
         check_catch_up(m);
+    } else if (e->kind == SIM_EVENT_SNAPSHOT && m->is_on && m->catch_up.applies &&
+               !m->catch_up.loops &&
+               strcmp(e->as.snapshot.op, sim_snapshot_op_name(SIM_SNAPSHOT_OP_INSTALLED)) ==
+                   0) {
+        m->catch_up.loops = ++m->catch_up.snapshots[e->node] == LOOPING_SNAPSHOTS;
     }
 }
 
@@ -288,6 +349,8 @@ uint64_t sim_measures_fingerprint(const sim *t)
     sim_service_pass(&t->meter->service, t->now);
     SIM_FOLD(&hash, m->term, m->elections, m->doubted_lines[SIM_BOUND_UNMEASURED],
              m->doubted_lines[SIM_BOUND_INCOMPLETE], sim_service_fingerprint(&m->service));
+    if (m->spared)
+        SIM_FOLD(&hash, m->spared, m->doubted_lines[SIM_BOUND_SPARED]);
     return hash;
 }
 
@@ -309,6 +372,8 @@ static unsigned network_circumstances(const sim *t)
     const bool may_call = t->engine->preempt || t->engine->set_slow_disk;
     return (!t->tcp && (m->had_heal || m->had_loss) ? SIM_MEASURED_WITHOUT_TCP : 0) |
            (m->had_loss ? SIM_MEASURED_LOSS : 0) |
+           (m->spared ? SIM_MEASURED_SPARED_CLIENT : 0) |
+           (!t->tcp && t->options.reconnect_after ? SIM_MEASURED_IDLE_RECONNECT : 0) |
            (t->tcp && may_call && !t->engine->call_failed ? SIM_MEASURED_UNPOOLED_CALLS : 0);
 }
 
@@ -343,6 +408,7 @@ static uint32_t circumstances_of(const sim *t)
                                    ? SIM_MEASURED_COULD_FORWARD
                                    : SIM_MEASURED_REDIRECTS;
     return timers | disk | network_circumstances(t) | election_circumstances(t) |
+           (t->meter->catch_up.loops ? SIM_MEASURED_SNAPSHOT_LOOP : 0) |
            (could_wait ? SIM_MEASURED_ASYNC_WRITES : 0) |
            (t->meter->had_redirect ? redirects : 0) |
            (sim_violation_was_deferred(t) ? SIM_MEASURED_PAST_VIOLATION : 0) |

@@ -6,6 +6,7 @@
  * done nothing.  A `client` event says how the request has ended for the client. */
 #include "sim/choose.h"
 #include "sim/client/steady_client.h"
+#include "sim/measures.h"
 #include "sim/node/node.h"
 
 #include <assert.h>
@@ -84,6 +85,9 @@ static void travel(sim *t, sim_trip *trip, sim_trip_stage stage)
     trip->arrives = t->now;
     if (!find_link(trip, &from, &to) || lose_at_cut(t, trip))
         return;
+    if (sim_has(t->network.held[from], to) ||
+        (t->network.qualities && sim_link_quality_at(t, from, to)->loss_ppm))
+        sim_measure_spared(t, trip->load.name);
     const sim_range *latency = sim_link_latency(t, from, to);
     trip->arrives += sim_choose(t, SIM_CHOOSE_LATENCY, 0, latency->low, latency->high);
 }

@@ -19,7 +19,8 @@ typedef struct sim_trip {
     sim_us began, arrives; /* arrives: SIM_US_MAX while it is not traveling */
     sim_id first, server;  /* the first and the latest that were asked */
     uint32_t hops;
-    uint64_t request, response; /* of the latest attempt: its number, and that event; or 0 */
+    uint64_t request,
+        response; /* of the latest attempt: its number, and the event of its answer; or 0 */
     sim_client_outcome outcome; /* on the way home */
     sim_id leader;              /* of a redirect on the way home, or 0 */
     uint64_t queued_seq;        /* of its record in the schedule; 0: none */

@@ -5,6 +5,7 @@
 #include "sim/control/control.h"
 #include "sim/engine_modes.h"
 #include "sim/engine_settings.h"
+#include "sim/measures.h"
 #include "sim/node/node.h"
 
 #include <assert.h>
@@ -168,11 +169,16 @@ static timed_end run_timed(sim *t, sim_us end, sim_until_fn *until, void *self,
     timed_end result = TIMED_OVER;
     while (result == TIMED_OVER) {
         const sim_us due = t->loads_n ? sim_loads_due(t) : SIM_US_MAX;
-        const bool has_write = due < end;
-        result = run_schedule(t, has_write ? due : end, until, self, &limit, error);
-        if (!has_write || result != TIMED_OVER)
+        const sim_us alarm = until && t->loads_n ? sim_measure_next_alarm(t) : SIM_US_MAX;
+        const sim_us next = alarm <= due ? alarm : due;
+        result = run_schedule(t, next < end ? next : end, until, self, &limit, error);
+        if (next >= end || result != TIMED_OVER)
             break;
-        t->now = due;
+        t->now = next;
+        if (next == alarm) {
+            result = until(self) ? TIMED_HELD : TIMED_OVER;
+            continue;
+        }
         sim_loads_begin_interval(t);
         if (!sim_finish(t, error) || !sim_limit_count(t, &limit, error))
             result = TIMED_FAILED;

@@ -63,6 +63,7 @@ static const char *const section_roles[] = {"section", "prepare", NULL};
 #define EXPLAINS .flags = SIM_VALUE_EXPLAINS
 #define USUAL(...) .usual = (const char *const[]){__VA_ARGS__, NULL}
 #define EXTRA    .flags = SIM_VALUE_EXTRA
+#define EXTRA_SEQ .flags = SIM_VALUE_EXTRA | SIM_VALUE_SEQ
 #define LOGGED   .flags = SIM_VALUE_EXTRA | SIM_VALUE_LOGGED
 #define KIND(kind, member, meaning, ...) \
     [SIM_EVENT_##kind] = {SIZE(sim_event, as.member), meaning, {__VA_ARGS__}}
@@ -218,14 +219,14 @@ const sim_event_info sim_event_table[SIM_EVENT_COUNT] = {
         MAY("file", TEXT, disk.file, "the library's own file that is synced, or is unsynced at a crash", EXTRA),
         MAY("bytes", NUMBER, disk.bytes, "unsynced: the bytes appended, cut off, or in overwritten sectors", EXTRA),
         VALUE("kept", NUMBER, disk.kept, "how many of those have survived", IF(disk.bytes), EXTRA),
-        VALUE("since", NUMBER, disk.since, "the step that first changed them; 0: unknown", IF(disk.bytes), EXTRA),
+        VALUE("since", NUMBER, disk.since, "the step that first changed them; 0: unknown", IF(disk.bytes), EXTRA_SEQ),
         MAY("backup", TEXT, disk.backup, "backup: the name of the copy", EXTRA)),
     KIND(CRASH, lifecycle, "The node stops and loses what is not durable.",
         HOW("torn", "shutdown", "disk failed", "disk full", "storage error")),
     KIND(RESTART, lifecycle, "The node starts from its disk, with the given `state`.",
         HOW("wiped"),
         MAY("backup", TEXT, lifecycle.backup, "the name of the copy that replaces its disk", EXTRA),
-        MAY("copied", NUMBER, lifecycle.copied, "the event that made this copy", EXTRA),
+        MAY("copied", NUMBER, lifecycle.copied, "the event that made this copy", EXTRA_SEQ),
         MAY("loaded", YESNO, lifecycle.loaded, "`state` is what the library has found in its own files", EXTRA),
         MAY("loaded_last", POINT, lifecycle.loaded_last,
             "the end of that log, if it goes on with entries that the node had not shown", EXTRA),
@@ -285,22 +286,22 @@ const sim_event_info sim_event_table[SIM_EVENT_COUNT] = {
         MAY("why", WORD, connection.why, "the fault, or what resumes or resets it", .words = connection_whys),
         MAY("of_call", YESNO, connection.of_call, "it carries a call, and not all messages of the link"),
         MAY("message", NUMBER, connection.message, "the id of the first message that waits"),
-        MAY("stall", NUMBER, connection.stall, "the event at which it has stalled", EXTRA),
+        MAY("stall", NUMBER, connection.stall, "the event at which it has stalled", EXTRA_SEQ),
         MAY("retry_us", NUMBER, connection.retry_us, "the time of its next attempt"),
         MAY("dials", YESNO, connection.dials, "that attempt is for a new connection")),
     KIND(PREEMPT, thread, "One thread of the node stops, and its other threads go on.",
         THREAD,
         VALUE("stack", TEXTS, thread.stack, "its calls, innermost first", COUNT(thread.stack_n),
               IF(thread.stack_n), EXTRA),
-        MAY("asked", NUMBER, thread.asked, "the event of the command that asked for it", EXTRA)),
+        MAY("asked", NUMBER, thread.asked, "the event of the command that asked for it", EXTRA_SEQ)),
     KIND(PROCEED, thread, "A stopped thread of the node goes on.",
         THREAD,
-        VALUE("stopped", NUMBER, thread.stopped, "the event of its stop")),
+        VALUE("stopped", NUMBER, thread.stopped, "the event of its stop", .flags = SIM_VALUE_SEQ)),
     KIND(LOSS, loss, "An operator gives up committed entries, before the node restarts or leads without them.",
         VALUE("kept", NUMBER, loss.kept, "the last index that stays in the history"),
         VALUE("last", NUMBER, loss.last, "the last index that was committed", IMPLIED),
         MAY("regained", NUMBER, loss.regained, "up to this index, entries that were given up count again"),
-        MAY("undoes", NUMBER, loss.undoes, "the event that had given those up", EXTRA),
+        MAY("undoes", NUMBER, loss.undoes, "the event that had given those up", EXTRA_SEQ),
         WRITES(requests, "the name or number of each acknowledged write that is given up"),
         WRITES(commands, "for each write: its command"),
         WRITES(entries, "for each write: its entry")),

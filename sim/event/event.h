@@ -505,6 +505,7 @@ enum {                             /* flags of a value */
        SIM_VALUE_EXPLAINS = 1 << 1, /* wording for people, which another version may change */
        SIM_VALUE_EXTRA = 1 << 2,    /* in neither the digest nor the CSV tables */
        SIM_VALUE_LOGGED = 1 << 3,   /* only a recording that was imported from logs has it */
+       SIM_VALUE_SEQ = 1 << 4,      /* the number of an event, which lines of the script shift */
 };
 
 typedef struct sim_event_value {

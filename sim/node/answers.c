@@ -11,8 +11,9 @@
  *
  *   a success            needs its entry committed by then, at the index that it names
  *   a definite failure   must never have its entry committed
- *   unknown              promises nothing; with SIM_CAN_WATCH_UNKNOWN, the client then waits
- *                        for the node's log, as if the engine gave no answers
+ *   unknown              promises nothing; with SIM_CAN_WATCH_UNKNOWN, the request then waits
+ *                        for the node's log, as if the engine gave no answers, but a named load
+ *                        hears the answer at once, as a real client does
  *
  * The client of a success also gets the application's result.  All nodes compute the same, so
  * it is taken from the first that applies the entry, and the response waits for that. */
@@ -369,7 +370,7 @@ bool sim_library_only_doubts(const sim *t)
     return t->proposals.has_needless_unknown && !t->proposals.has_success;
 }
 
-void sim_proposals_watch(sim *t, sim_node *n, const sim_actions *todo)
+void sim_proposals_watch(sim *t, sim_node *n, const sim_actions *todo, uint64_t cause)
 {
     assert(t->engine->can & SIM_CAN_WATCH_UNKNOWN);
     for (const sim_action *a = todo->at; a < todo->at + todo->n; a++) {
@@ -381,6 +382,8 @@ void sim_proposals_watch(sim *t, sim_node *n, const sim_actions *todo)
             t->proposals.has_needless_unknown |= knows_outcome(n, p->placed);
             p->state = SIM_PROPOSAL_WATCHED;
             sim_request_await_entry(t, n, request_of(p), p->placed);
+            if (!sim_behaves_old(t, SIM_OLD_HIDES_UNKNOWN))
+                sim_request_report_unknown(t, request_of(p), cause);
         }
     }
 }

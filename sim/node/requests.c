@@ -45,6 +45,12 @@ SIM_COLD static void report_response(sim *t, uint64_t id, const sim_record *r, u
                            .cause = seq});
 }
 
+void sim_request_report_unknown(sim *t, uint64_t id, uint64_t cause)
+{
+    if (t->has_named_load)
+        report_response(t, id, &(sim_record){.status = SIM_STATUS_TIMEOUT}, cause);
+}
+
 static void respond(sim *t, uint64_t id, sim_status status, const char *answer, size_t len,
                     uint64_t cause)
 {

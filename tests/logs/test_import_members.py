@@ -42,6 +42,50 @@ def found(t: Case, *files: str) -> list[str]:
     return [f"{d['cause']} {d['server']}{'!' * d['proven']}" for d in report["diagnoses"]]
 
 
+def pre_votes(*seconds: int, voters: str = "ab") -> list[Line]:
+    log = "[logterm: 7, index: 9, vote: 0]"
+    ignored = f"{log} ignored MsgPreVote from c [logterm: 7, index: 5] at term 7: lease is not expired"
+    return [
+        line
+        for s in seconds
+        for line in [
+            (s, "c", "c is starting a new election at term 7"),
+            (s, "c", "c became pre-candidate at term 7"),
+            *((s, x, f"{x} {ignored}") for x in voters),
+        ]
+    ]
+
+
+def refused_elections(count: int, logs: tuple[str, ...]) -> list[str]:
+    lines = [
+        f"Mar 11 08:15:{7 * i:02} {host} consul[410]: raft: {text}"
+        for i in range(count)
+        for host, text in [
+            ("ash", f"Node at 192.0.2.3:8300 [Candidate] entering Candidate state in term {52 + i}"),
+            ("elm", "Rejecting vote request from 192.0.2.3:8300 since we have a leader: 192.0.2.1:8300"),
+        ]
+        if host in logs
+    ]
+    return [line + "\n" for line in lines]
+
+
+@pytest.mark.parametrize(("logs", "name"), [(("ash", "elm"), "ash"), (("elm",), "192.0.2.3:8300")])
+def test_the_answer_names_an_endless_candidate(t: Case, logs: tuple[str, ...], name: str) -> None:
+    answer = imported(t, str(t.write("x.log", "".join(refused_elections(6, logs)))))["answer"]
+    said = f"{name} stood for election 6 times in 35s, and was refused each time, although 192.0.2.1"
+    assert any(said in line for line in answer), answer
+    assert not found(t, str(t.write("x.log", "".join(refused_elections(3, logs)))))
+
+
+def test_a_candidate_that_only_a_follower_ignores(t: Case) -> None:
+    lines = [line for line in ELECTED + pre_votes(5, 7, 9, 11, voters="b") if line[1] != "c"]
+    assert found(t, journal(t, lines)) == ["endless_candidate c"]
+
+
+def test_a_broken_link_says_more_than_the_vain_elections(t: Case) -> None:
+    assert found(t, journal(t, ELECTED + pre_votes(5, 7, 9, 11))) == ["broken_link c!"]
+
+
 def copied(t: Case, name: str) -> str:
     return str(t.write("x.log", (LOGS / f"{name}.log").read_text()))
 

@@ -85,8 +85,8 @@ static int urgency_of(const import_summary *s, const trace_diagnosis *d)
 {
     const trace_leadership *last =
         s->history.leaderships_n ? &s->history.leaderships[s->history.leaderships_n - 1] : NULL;
-    if (d->cause == TRACE_CAUSE_UNREACHABLE) /* usually the effect of any other cause */
-        return 1;
+    if (d->cause == TRACE_CAUSE_UNREACHABLE || d->cause == TRACE_CAUSE_ENDLESS_CANDIDATE)
+        return 1; /* these are usually the effect of any other cause */
     if (trace_is_misconfiguration(d->cause) || trace_is_broken_member(d->cause))
         return is_long_past(s, d) ? 1 : 4;
     if (is_about_majority(d) && (!last || d->ended == last || d->evidence[0] > last->began) &&

@@ -93,7 +93,7 @@ static bool put_image(page *p, const char *file, const char *css, const char *ti
     sim_text_put(&p->out, ".. image:: ../");
     rst_path(&p->out, p->place, file);
     sim_text_format(&p->out, "\n   :width: 100%%\n   :class: %s\n   :alt: ", css);
-    rst_line(&p->out, title);
+    rst_option_value(&p->out, title);
     sim_text_put(&p->out, "\n\n");
     return true;
 }

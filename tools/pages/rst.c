@@ -48,6 +48,12 @@ void rst_line(sim_text *out, const char *s)
     put_escaped(out, s, strlen(s), true);
 }
 
+void rst_option_value(sim_text *out, const char *s)
+{
+    for (; *s; s++)
+        sim_text_char(out, iscntrl((unsigned char)*s) ? ' ' : *s);
+}
+
 void rst_heading(sim_text *out, const char *s, char underline)
 {
     const size_t before = out->len;

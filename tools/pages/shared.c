@@ -127,7 +127,7 @@ static void put_picture(maker *m, const pages_run *r)
         sim_text_put(&m->out, ".. image:: ../");
         rst_path(&m->out, m->place, file.at);
         sim_text_put(&m->out, "\n          :width: 220px\n          :alt: ");
-        rst_line(&m->out, title_of(r));
+        rst_option_value(&m->out, title_of(r));
         sim_text_char(&m->out, '\n');
     }
     sim_text_put(&m->out, "\n     - ");

@@ -68,6 +68,8 @@ static bool is_compared(const comparison *c, const sim_event_value *table, const
         c->across_versions || c->ignores_script ? sim_value_named(table, name) : NULL;
     if (row && (c->across_versions || c->ignores_wording) && row->flags & SIM_VALUE_EXPLAINS)
         return false;
+    if (row && c->ignores_script && row->flags & SIM_VALUE_SEQ)
+        return false;
     /* A later version may know more of an event's causes. */
     return !row || row->type != SIM_TYPE_EVENTS;
 }

@@ -2,6 +2,7 @@
 #include "tools/replay/event_place.h"
 #include "sim/options.h"
 #include "traces/model/event_times.h"
+#include "traces/model/typed_fields.h"
 #include "traces/text/notation.h"
 
 bool event_place_parse(const char *text, event_place *out)
@@ -25,11 +26,12 @@ uint64_t event_place_first(const trace *t, event_place place)
 
 bool event_place_exists(const trace *t, event_place place)
 {
-    return event_place_first(t, place) <= t->events_n;
+    return event_place_first(t, place) <= t->events_n ||
+           (place.is_time && t->events_n && place.number <= trace_end_us(t));
 }
 
 void event_place_put_times(const trace *t, sim_text *out)
 {
     sim_text_put(out, "a time up to ");
-    sim_text_us(out, t->events_n ? t->events[t->events_n - 1].at_us : 0);
+    sim_text_us(out, trace_end_us(t));
 }

@@ -152,12 +152,14 @@ static void read_cluster(investigation *in)
         diagnosis_read_majorities(in, e);
         diagnosis_read_configuration(in, e);
         diagnosis_read_members(in, e);
+        diagnosis_read_candidates(in, e);
         if (trace_is_own(e))
             read_own_event(in, e);
     }
     judge_end(in, in->end - 1);
     diagnosis_end_majorities(in);
     add_gap(in);
+    diagnosis_end_candidates(in);
     diagnosis_end_members(in);
 }
 

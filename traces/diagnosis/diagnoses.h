@@ -31,6 +31,8 @@
  *   shared_address       One list of members has an address twice.
  *   unreachable_member   A server that does not campaign keeps failing to reach it, until the
  *                        logs end. Reports that are minutes apart only suggest this.
+ *   endless_candidate    Four of its elections in a row are refused, and a later line shows
+ * that the same server still leads.
  *
  * For example, a leader that loses its quorum only suggests no_majority, and a report of a slow
  * disk at about that time only suggests leader_stalled. */
@@ -63,6 +65,8 @@ typedef enum trace_cause {                      /* the comments use the fields o
                            TRACE_CAUSE_SHARED_ADDRESS, /* `server` and `peer` have one address
                                                         */
                            TRACE_CAUSE_UNREACHABLE,    /* `peer` cannot reach `server` */
+                           TRACE_CAUSE_ENDLESS_CANDIDATE, /* `server` stands in vain while
+                                                             `peer` leads */
                            TRACE_CAUSE_COUNT
 } trace_cause;
 
@@ -77,7 +81,8 @@ typedef struct trace_diagnosis {
     const char *reasoning;         /* a static text for trace_put_reasoning() */
     /* At least one event, in the order of the recording. The rest is NULL. */
     const trace_event *evidence[TRACE_EVIDENCE_MAX];
-    uint64_t lasted_us; /* TRACE_CAUSE_UNREACHABLE: a lower bound */
+    uint64_t lasted_us; /* of an unreachable member or an endless candidate: a lower bound */
+    uint32_t elections, refusals; /* of that candidate, and how many of them met a refusal */
 } trace_diagnosis;
 
 typedef struct trace_diagnoses {

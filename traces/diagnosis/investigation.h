@@ -2,7 +2,8 @@
  *
  * diagnoses.c reads the events once, in order. absences.c keeps what the followers have done
  * under the present leader, and leader_changes.c names the cause when that leadership is over.
- * majorities.c, configuration.c and members.c follow what does not depend on a leadership. */
+ * majorities.c, configuration.c and members.c follow what does not depend on a leadership, and
+ * candidates.c the elections that change nothing. */
 #ifndef TRACES_DIAGNOSIS_INVESTIGATION_H
 #define TRACES_DIAGNOSIS_INVESTIGATION_H
 #include "traces/diagnosis/diagnoses.h"
@@ -51,6 +52,16 @@ typedef struct candidacy {
     size_t lost_quorum; /* 1 + the position of the unproven diagnosis of its leadership, or 0 */
 } candidacy;
 
+/* The elections that a server has lost in a row, during one leadership. */
+typedef struct vain_elections {
+    const trace_event *first, *latest; /* elections; without its log, refusals */
+    const trace_event *refusal;        /* the latest */
+    const trace_event *confirmation;   /* shows that `led` went on after the refusals below */
+    const trace_leadership *led;
+    uint32_t elections, refused, refused_under_leader;
+    bool is_proven; /* a line of the leader, or one that names it, follows enough refusals */
+} vain_elections;
+
 /* What a server's log shows about its data and its membership. */
 typedef struct member_record {
     const trace_event *start;    /* its latest one */
@@ -83,6 +94,7 @@ typedef struct watched_server {
     member_record member;
     absence away;
     candidacy elections;
+    vain_elections vain;
 } watched_server;
 
 typedef struct investigation {
@@ -99,6 +111,7 @@ typedef struct investigation {
     sim_set compared_clocks;
     const trace_leadership *led, *successor; /* the present or latest leadership; may be NULL */
     bool in_office;                          /* the end of `led` has not been judged yet */
+    const trace_leadership *candidates_led;  /* in office at the previous event, or NULL */
     sim_set never_followed;                /* did not follow when `led` began, and do not yet */
     const trace_event *refused_connection; /* to the leader, since its last line */
     const trace_event *timeout_now;        /* its arrival from the leader */
@@ -175,6 +188,10 @@ void diagnosis_end_members(investigation *in);
 /* 1 + the position of the diagnosis that the next leader was forced while `led` lasted, or 0.
  */
 size_t diagnosis_of_forced_successor(const investigation *in);
+
+/* candidates.c */
+void diagnosis_read_candidates(investigation *in, const trace_event *e);
+void diagnosis_end_candidates(investigation *in);
 
 /* configuration.c */
 void diagnosis_read_configuration(investigation *in, const trace_event *e);

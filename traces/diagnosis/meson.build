@@ -1,5 +1,5 @@
 trace_data_files += files(
-  'absences.c',
+  'absences.c', 'candidates.c',
   'configuration.c',
   'diagnoses.c',
   'investigation.c',

@@ -65,6 +65,12 @@ static const struct {
          "period shows its return",
          "whether {server} still runs, and its network. If it is gone, remove it from the "
          "cluster"},
+    [TRACE_CAUSE_ENDLESS_CANDIDATE] =
+        {"endless_candidate",
+         "{server} stood for election {elections} times in {lasted}, and was refused "
+         "{refusals}, although {peer} was leader",
+         "whether {server} is still among the members that {peer} lists, and the route from "
+         "{peer} to {server}. If it was removed, stop it"},
 };
 
 const char *trace_cause_name(trace_cause cause)
@@ -108,6 +114,14 @@ static size_t put_plain_part(const char *text, sim_text *out)
     return len;
 }
 
+static void put_refusals(const trace_diagnosis *d, sim_text *out)
+{
+    if (d->refusals == d->elections)
+        sim_text_put(out, "each time");
+    else
+        sim_text_format(out, "at least %" PRIu32 " times", d->refusals);
+}
+
 static void put_filled(const trace *t, const trace_diagnosis *d, const char *text,
                        sim_text *out)
 {
@@ -125,7 +139,12 @@ static void put_filled(const trace *t, const trace_diagnosis *d, const char *tex
                                   ? "restarted with"
                                   : "given");
         else if (skips(&text, "{lasted}"))
-            trace_put_duration(d->lasted_us - d->lasted_us % 1000000, out);
+            trace_put_duration(
+                d->lasted_us - (d->lasted_us > 1000000 ? d->lasted_us % 1000000 : 0), out);
+        else if (skips(&text, "{elections}"))
+            sim_text_u64(out, d->elections);
+        else if (skips(&text, "{refusals}"))
+            put_refusals(d, out);
         else
             text += put_plain_part(text, out);
     }

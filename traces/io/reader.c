@@ -69,7 +69,7 @@ static bool fits_footer(trace_reader *p)
     for (const sim_event_value *row = trace_footer_rows; row->name; row++) {
         const uint64_t said = sim_value_load((char *)&p->t->footer + row->at, row->bytes);
         const uint64_t found = sim_value_load((char *)&p->counts + row->at, row->bytes);
-        if (row->type == SIM_TYPE_NUMBER && said != found)
+        if (row->type == SIM_TYPE_NUMBER && row->flags & SIM_VALUE_IMPLIED && said != found)
             return trace_refuse(p, "lines are missing or were changed",
                                 "the footer counts %" PRIu64 " %s, the trace has %" PRIu64,
                                 said, row->name, found);

@@ -292,6 +292,11 @@ trace_writer *trace_writer_new(trace_sink sink, const sim_engine *engine,
     return w;
 }
 
+void trace_writer_set_end(trace_writer *w, uint64_t end_us)
+{
+    w->counts.end_us = end_us > w->counts.at_us ? end_us : 0;
+}
+
 bool trace_writer_finish(trace_writer *w, const char *result, const char *why, uint64_t digest)
 {
     w->counts.result = trace_result_word(result);

@@ -67,8 +67,9 @@ static void choose_widths(table *t)
 }
 
 static void put_figures(table *t, const measure_sample *sample, sim_measure_kind kind,
-                        uint64_t failed)
+                        const measure_series *series)
 {
+    const uint64_t failed = series->failed;
     for (measure_statistic statistic = 0; statistic < MEASURE_STATISTICS; statistic++) {
         sim_text cell = {0};
         measure_put_statistic(sample, kind, statistic, &cell);
@@ -86,6 +87,9 @@ static void put_figures(table *t, const measure_sample *sample, sim_measure_kind
         sim_text_format(t->out, "  %" PRIu64 " failed", failed);
     if (t->runs > 1 && incomplete && incomplete != failed)
         sim_text_format(t->out, "%s%zu incomplete", failed ? ", " : "  ", incomplete);
+    if (t->runs > 1 && sample->all_n < series->runs)
+        sim_text_format(t->out, "%s%" PRIu64 " without a value",
+                        failed || incomplete ? ", " : "  ", series->runs - sample->all_n);
     sim_text_char(t->out, '\n');
 }
 
@@ -104,7 +108,7 @@ static void put_measure(table *t, measure_key key, sim_text *commands)
     for (const measure_series *s = m->series; s < m->series + m->series_n; s++) {
         measure_sample sample = measure_sample_of(s, key);
         put_label(t, m->series_n > 1 ? 2 : 0, m->series_n > 1 ? s->label : name.at);
-        put_figures(t, &sample, key.kind, s->failed);
+        put_figures(t, &sample, key.kind, s);
         if (sample.has_worst && (!worst || sample.all[sample.all_n - 1] > worst_value)) {
             worst = s;
             worst_value = sample.all[sample.all_n - 1];
@@ -179,6 +183,13 @@ void measure_put_circumstances(const measurement *m, sim_text *out)
          "The default network met a heal or a loss. Real connections recover at other times, "
          "so add: option network tcp"},
         {SIM_MEASURED_LOSS, "Figures under loss are rough, even with TCP."},
+        {SIM_MEASURED_SPARED_CLIENT,
+         "A client ignored the loss or hold at its site, so a real one would fare worse."},
+        {SIM_MEASURED_IDLE_RECONNECT,
+         "The option reconnect_after had no effect, because it needs: option network tcp"},
+        {SIM_MEASURED_SNAPSHOT_LOOP,
+         "After catch_up, a follower went on receiving one snapshot after another, so it was "
+         "still not in step."},
         {SIM_MEASURED_UNPOOLED_CALLS,
          "Each link had one connection. An adapter on the package goroutines gets pooled "
          "calls after: wavetank new --upgrade FOLDER"},

@@ -74,6 +74,7 @@ const sim_event_value trace_footer_rows[] = {
     FIELD(expects, NUMBER, "the number of expect events", IMPLIED),
     FIELD(violations, NUMBER, "the number of violation events", IMPLIED),
     FIELD(at_us, NUMBER, "the time of the last event", IMPLIED),
+    FIELD(end_us, NUMBER, "the time at which a last `await` ended, if that is later", IF(end_us)),
     FIELD(digest, HASH, "a hash of all events"),
     {0}};
 #undef OWNER

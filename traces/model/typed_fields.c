@@ -68,6 +68,8 @@ sim_us trace_end_us(const trace *t)
 {
     const trace_event *command = trace_last_command(t);
     const sim_us last = t->events_n ? t->events[t->events_n - 1].at_us : 0;
+    if (t->footer.end_us > last && t->footer.end_us <= INT64_MAX / 4)
+        return t->footer.end_us;
     if (!command || !t->complete || t->violated || strcmp(t->footer.result, "passed") != 0 ||
         (trace_verb(command) != SIM_VERB_ADVANCE && trace_verb(command) != SIM_VERB_NEVER))
         return last;

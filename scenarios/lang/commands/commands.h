@@ -25,6 +25,9 @@ void lang_presets_finish(lang_parser *p); /* whoever voted did so in a term */
 void lang_warn_of_half_cut_links(lang_parser *p);
 void lang_warn_of_replaced_loads(lang_parser *p);
 void lang_warn_of_reset_latencies(lang_parser *p);
+/* A run can have other options than its file, so both the parser and the run call this. */
+void lang_warn_of_idle_options(const scenario *s, const sim_options *o,
+                               scenario_diagnostics *out);
 
 /* clients.c: the text of a load's request, and the kind of a read. */
 bool lang_parse_steady_request(lang_parser *p, bool reads, lang_args *out);

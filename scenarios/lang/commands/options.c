@@ -136,9 +136,33 @@ bool lang_parse_option(lang_parser *p, lang_args *out)
         return is_set_twice(p, &s, p->options_at[s.row]->number);
     p->options_at[s.row] = p->line;
     p->s->option_at[s.row] = lang_trace_line(p);
+    if (lang_is_word(s.name, "reconnect_after"))
+        p->s->reconnect_line = p->line;
     const bool valid = apply_setting(p, &s, &p->s->config.options);
     out->needs = sim_option_needs(&p->s->config.options, s.row);
     return valid;
+}
+
+/* ---- options without an effect ---- */
+
+static uint32_t row_of(const char *name)
+{
+    uint32_t row = 0;
+    while (strcmp(sim_option_table[row].name, name) != 0)
+        row++;
+    return row;
+}
+
+/* `with network messages tcp` compares the two on purpose. */
+void lang_warn_of_idle_options(const scenario *s, const sim_options *o,
+                               scenario_diagnostics *out)
+{
+    if (!o->reconnect_after || o->network == SIM_NETWORK_TCP ||
+        (s->axes_n && s->option_at[row_of("network")]))
+        return;
+    lang_warn(out, lang_place_of(s->reconnect_line ? s->reconnect_line : s->setup_last, NULL),
+              "add: option network tcp",
+              "the option reconnect_after has no effect without 'option network tcp'");
 }
 
 /* ---- restart NODES with ---- */

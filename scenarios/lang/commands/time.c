@@ -25,11 +25,20 @@ static bool parse_never(lang_parser *p, lang_args *out)
     return parse_await(p, out);
 }
 
+static bool wait_for_condition(lang_run *r, const lang_args *a)
+{
+    if (r->s->asks_measures)
+        lang_watch_bounds(r, a->condition);
+    const bool came = sim_await(r->t, a->us, lang_is_met, r, &r->error);
+    sim_measure_unwatch(r->t);
+    return came;
+}
+
 static bool run_await(lang_run *r, const lang_args *a)
 {
     r->awaited = a->condition;
     const sim_us began = sim_now(r->t);
-    const bool came = sim_await(r->t, a->us, lang_is_met, r, &r->error);
+    const bool came = wait_for_condition(r, a);
     sim_measure_wait(r->t, r->step->trace_line, began, came);
     return came;
 }
@@ -37,7 +46,7 @@ static bool run_await(lang_run *r, const lang_args *a)
 static bool run_never(lang_run *r, const lang_args *a)
 {
     r->awaited = a->condition;
-    const bool came = sim_await(r->t, a->us, lang_is_met, r, &r->error);
+    const bool came = wait_for_condition(r, a);
     r->awaited = NULL; /* that it does not hold is no failure */
     if (!came)
         return !r->error.no_progress;

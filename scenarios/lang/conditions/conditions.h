@@ -30,6 +30,8 @@ void lang_record_loss(lang_run *r, const sim_event *loss);
 
 /* After a step with a condition has passed: notes the caveats of its bounds on loads. */
 void lang_note_bounds(lang_run *r);
+/* Before a wait for this condition; sim_measure_unwatch() follows it. */
+void lang_watch_bounds(lang_run *r, const lang_condition *c);
 
 /* Warns of counts that are always 0, when the whole file was read. */
 void lang_warn_of_counts(lang_parser *p);

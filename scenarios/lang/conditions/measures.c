@@ -2,6 +2,7 @@
 #include "sim/measures.h"
 #include "scenarios/lang/conditions/conditions.h"
 
+#include <ctype.h>
 #include <inttypes.h>
 
 enum { ALL_PPM = 1000000 };
@@ -100,6 +101,16 @@ void lang_note_bounds(lang_run *r)
     }
 }
 
+void lang_watch_bounds(lang_run *r, const lang_condition *c)
+{
+    for (uint32_t i = 0; i < c->n; i++) {
+        const lang_predicate *t = c->atoms[i].predicates;
+        const unsigned loads = t->what->ops->loads;
+        if (loads) /* only an outage concerns both sorts */
+            sim_measure_watch(r->t, loads == (SIM_WRITERS | SIM_READERS) ? t->number : 0);
+    }
+}
+
 /* ---- outage ------------------------------------------------------------------------------ */
 
 static bool parse_outage(lang_parser *p, lang_predicate *out)
@@ -109,7 +120,8 @@ static bool parse_outage(lang_parser *p, lang_predicate *out)
         return false;
     if (!out->at_least && !out->at_most)
         return lang_mistake(
-            p, name,
+            p,
+            lang_peek(p) && !isdigit((unsigned char)*lang_peek(p)->text) ? lang_peek(p) : name,
             p->s->loads
                 ? lang_format(p->arena, "write, for instance: expect outage of %s at most 1s",
                               p->s->loads->name)

@@ -381,32 +381,48 @@ bool draft_add_quotes(mender *m, const draft *d, const draft_verdict *v, uint32_
     return end > v->at;
 }
 
-/* `load off bob`, `outage:bob`, and a load with a setting that needs a name. */
-bool draft_name_load(mender *m, const draft *d, const draft_verdict *v, uint32_t choice,
-                     draft *out)
+/* `config "n1 n2 n3"`: the quotes make one name of several. */
+bool draft_drop_quotes(mender *m, const draft *d, const draft_verdict *v, uint32_t choice,
+                       draft *out)
 {
-    const scenario *s = m->parser->s;
-    if (choice)
+    if (choice || v->at >= d->n || !d->words[v->at].token.quoted || v->wants_quotes)
         return false;
-    if (draft_is(d, 0, "load") && draft_is(d, v->at, "at timeout") && v->at > 3 &&
-        d->words[1].token.quoted) {
-        *out = draft_replace(m, d, 1, 0, "alice");
-        out->is_example = true;
-        return true;
+    draft inner = {0};
+    int brackets = 0;
+    const char *text = d->words[v->at].token.text;
+    for (size_t len; *(text += strspn(text, " ,")); text += len) {
+        len = strcspn(text, " ,");
+        add_pieces(m, sim_arena_text(&m->arena, text, len), &brackets, &inner);
     }
-    for (uint32_t i = 1; i + 1 < d->n; i++) {
-        const char *name = draft_text(d, i + 1);
-        if (!lang_load_named(s, name))
-            continue;
-        if (draft_is(d, i, "outage unserved_writes unserved_reads"))
-            *out = draft_replace(m, d, i + 1, 0, "of");
-        else if (draft_is(d, i - 1, "load") && draft_is(d, i, "off"))
-            *out = draft_replace(m, d, i, 2, lang_format(&m->arena, "%s off", name));
-        else
-            continue;
-        return true;
+    if (!draft_is_node(m, &inner, 0) || inner.is_too_long)
+        return false;
+    *out = draft_replace(m, d, v->at, 1, draft_line(m, &inner));
+    out->note = "without quotes";
+    return true;
+}
+
+/* `log n1 == log n2`, `n1.log = n2.log` and `n1 log equals n2`.  A log can only be compared
+ * with a literal one, or with those of all members. */
+bool draft_compare_logs(mender *m, const draft *d, const draft_verdict *v, uint32_t choice,
+                        draft *out)
+{
+    uint32_t end = 1;
+    uint32_t nodes = 0;
+    bool has_log = false;
+    for (; end < d->n && !draft_is(d, end, "within"); end++) {
+        if (draft_is_node(m, d, end))
+            nodes++;
+        else if (!draft_is(d, end,
+                           "log logs = equal equals same identical matches match as to of "
+                           "and is are has have the ,"))
+            return false;
+        has_log |= draft_is(d, end, "log logs");
     }
-    return false;
+    if (choice || !draft_takes_condition(v) || !has_log || nodes < 2)
+        return false;
+    *out = draft_replace(m, d, 1, end - 1, "logs equal");
+    out->note = "this compares all members";
+    return true;
 }
 
 static bool is_used_later(const lang_parser *p, const char *name)

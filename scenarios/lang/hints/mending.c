@@ -85,10 +85,11 @@ static bool apply_rules(mender *m, const draft *d, const draft_verdict *v, uint3
 {
     /* A rule that reads more into the words comes later. */
     static draft_rule *const rules[] = {
-        draft_name_load,   draft_use_variable, draft_use_guess,       draft_end_fault,
-        draft_use_bound,   draft_use_sign,     draft_drop_filler,     use_similar_name,
-        draft_name_node,   draft_split_word,   draft_put_nodes_first, draft_put_not_first,
-        draft_add_keyword, draft_add_quotes,   draft_change_command};
+        draft_name_load,       draft_compare_logs,  draft_drop_quotes, draft_use_variable,
+        draft_use_guess,       draft_end_fault,     draft_use_bound,   draft_use_sign,
+        draft_drop_filler,     use_similar_name,    draft_name_node,   draft_split_word,
+        draft_put_nodes_first, draft_put_not_first, draft_add_keyword, draft_add_quotes,
+        draft_change_command};
     out->n = 1;
     for (size_t i = 0; i < sizeof rules / sizeof *rules; i++)
         for (uint32_t choice = 0; m->trials_left && rules[i](m, d, v, choice, out->at);
@@ -104,6 +105,9 @@ static bool rewrite(mender *m, const draft *d, const draft_verdict *v, uint32_t 
 {
     const bool is_command = v->command != NULL;
     const bool is_authors = depth == 0 || !is_command;
+    out->n = 1;
+    if (is_authors && draft_make_load(m, d, v, 0, out->at) && mend(m, out->at, depth + 1))
+        return true;
     if (is_authors && fill_lines(m, d, v, true, depth, out))
         return true;
     out->n = 1;

@@ -92,7 +92,11 @@ typedef bool draft_rule(mender *m, const draft *d, const draft_verdict *v, uint3
 draft_rule draft_use_sign, draft_drop_filler, draft_name_node, draft_use_variable,
     draft_put_nodes_first, draft_use_bound, draft_add_quotes, draft_add_keyword,
     draft_split_word, draft_end_fault, draft_change_command, draft_put_not_first,
-    draft_drop_verb, draft_name_load;
+    draft_drop_verb, draft_drop_quotes, draft_compare_logs;
+
+/* loads.c */
+
+draft_rule draft_make_load, draft_name_load;
 
 /* meanings.c */
 

@@ -1,0 +1,24 @@
+"""The hints for first guesses at loads, logs and lists of nodes."""
+
+from harness import Case
+
+HINTS = {
+    "expect alice outage at most 500ms": "expect outage of alice at most 500ms",
+    "expect alice's outage <= 2s": "expect outage of alice at most 2s",
+    "expect alice has unserved_writes 0": "expect unserved_writes of alice 0",
+    "expect log n1 == log n2": "expect logs equal (this compares all members)",
+    "await n1.log = n2.log within 1s": "await logs equal within 1s",
+    'expect n1 config "n1 n2 n3"': "expect n1 config n1 n2 n3 (without quotes)",
+    'partition "n1" | "n2, n3"': "partition n1 | n2 n3",
+    "client bob writes every 50ms": 'load bob "add 1" every 50ms',
+    "bob reads every 10 ms at n2": 'load bob read "get" every 10ms at n2',
+    'propose n1 "add 2" every 1s': 'load "add 2" every 1s to n1',
+}
+
+
+def test_each_hint_is_the_line_that_was_meant(t: Case) -> None:
+    start = 'cluster 3\nelect n1\nload alice "add 1" every 100ms\nadvance 1s\n'
+    t.write("x.scenario", start + "\n".join(HINTS) + "\n")
+    err = t.wavetank("check", "x.scenario").expect(2).err
+    hints = [line.partition(": ")[2] for line in err.splitlines() if line.strip().startswith("=")]
+    assert [h[: len(w)] for h, w in zip(hints, HINTS.values(), strict=True)] == [*HINTS.values()]
