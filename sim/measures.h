@@ -54,8 +54,8 @@ enum {
     SIM_MEASURED_REDIRECTS = 1 << 14,
     SIM_MEASURED_COULD_FORWARD = 1 << 15, /* the same, although a mode would forward them */
     SIM_MEASURED_PAST_VIOLATION = 1 << 16,
-    SIM_MEASURED_SPARED_CLIENT = 1 << 17, /* it has used a link with a loss or a hold */
-    SIM_MEASURED_SNAPSHOT_LOOP = 1 << 18, /* a node has installed several after `catch_up` */
+    SIM_MEASURED_SPARED_CLIENT = 1 << 17,  /* it has used a link with a loss or a hold */
+    SIM_MEASURED_SNAPSHOT_LOOP = 1 << 18,  /* a node has installed several after `catch_up` */
     SIM_MEASURED_IDLE_RECONNECT = 1 << 19, /* `reconnect_after` without TCP */
 };
 
@@ -124,7 +124,8 @@ void sim_measure_bound(sim *t, uint32_t line, const sim_load_total *total);
 /* A request of this load, or its answer, has passed a link with a loss or a hold unharmed. */
 void sim_measure_spared(sim *t, const char *name);
 /* An outage and the unserved intervals grow without any event.  So that a wait for them ends in
- * time, it names the length of each outage that it asks for, or 0 for the unserved intervals. */
+ * time, it names the length of each outage that it asks for, or 0 for the unserved intervals.
+ */
 void sim_measure_watch(sim *t, sim_us outage);
 void sim_measure_unwatch(sim *t);
 /* The next time at which something that is watched may come to hold; SIM_US_MAX: none. */

@@ -35,7 +35,7 @@ typedef struct sim_meter {
         bool applies, is_running, has_ended;
         sim_us began, length;
         uint64_t index;
-        sim_set arrived; /* the nodes that have applied it */
+        sim_set arrived;                      /* the nodes that have applied it */
         uint8_t snapshots[SIM_NODES_MAX + 1]; /* that each has installed since the end */
         bool loops;
     } catch_up;

@@ -65,7 +65,8 @@ def test_a_range_of_events_does_not_mix_numbers_and_times(t: Case) -> None:
 
 
 def test_a_note_does_not_change_the_events_of_a_stall(t: Case) -> None:
-    script = "cluster 3; option network tcp; elect n1; {}isolate n3; advance 100ms; heal; advance 1s"
+    script = "cluster 3; option network tcp; elect n1; {}isolate n3; advance 100ms; heal; "
+    script += "advance 1s"
     t.wavetank("run", write(t, script.format("")), write(t, script.format('note "a"; '), "y"))
     assert any("stall" in json.loads(line) for line in t.lines(TRACE))
     t.wavetank("diff", "--ignore-script", TRACE, "out/json/y.trace.jsonl").expect(0)

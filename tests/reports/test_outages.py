@@ -355,9 +355,7 @@ def test_a_trace_of_an_earlier_release_has_its_outages(t, name):
 
 @pytest.mark.slow
 def test_a_report_says_that_the_search_for_repairs_ended_early(t):
-    script = (
-        f'cluster 5; elect n1; load "add 1" every 1ms; advance 2s; crash n1; advance 1s; {BOUND}'
-    )
+    script = "cluster 5; elect n1; advance 4min; crash n1; expect leader"
     t.wavetank("run", "--no-trace", write(t, script)).expect(1, out="for repairs ended early")
 
 
