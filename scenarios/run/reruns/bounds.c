@@ -45,6 +45,23 @@ static bool can_confirm(const rerun_search *s)
     return rerun_runs_left(x) > owed;
 }
 
+/* A change that has missed some seeds gives way to one of its rank that misses none. */
+static bool keep_better(rerun_search *s, const rerun_change *change)
+{
+    const rerun_rank rank = rerun_rank_of(&s->subject, change);
+    for (uint32_t i = 0; rank <= RERUN_RANK_SEVERAL && i < s->out->changes_n; i++) {
+        const rerun_change *earlier = &s->out->changes[i];
+        if (rerun_rank_of(&s->subject, earlier) != rank)
+            continue;
+        if (change->misses || change->seeds_n < earlier->seeds_n)
+            return false;
+        rerun_drop_found(s, i);
+        break;
+    }
+    rerun_add_found(s, change, (rerun_seed_tally){0});
+    return true;
+}
+
 bool rerun_confirm_for_bound(rerun_search *s, rerun_change *change)
 {
     rerun_subject *x = &s->subject;
@@ -67,8 +84,8 @@ bool rerun_confirm_for_bound(rerun_search *s, rerun_change *change)
     }
     if (misses && misses >= change->seeds_n)
         return false;
-    rerun_add_found(s, change, (rerun_seed_tally){0});
-    return true;
+    change->misses = misses;
+    return keep_better(s, change);
 }
 
 /* ---- the stages -------------------------------------------------------------------------- */
@@ -79,10 +96,12 @@ typedef struct source {
     rerun_rank rank;
 } source;
 
+/* Whether no further change of this rank is needed. */
 static bool has_rank(const rerun_search *s, rerun_rank rank)
 {
     for (uint32_t i = 0; i < s->out->changes_n; i++)
-        if (rerun_rank_of(&s->subject, &s->out->changes[i]) == rank)
+        if (rerun_rank_of(&s->subject, &s->out->changes[i]) == rank &&
+            (rank > RERUN_RANK_SEVERAL || !s->out->changes[i].misses))
             return true;
     return false;
 }
@@ -134,6 +153,12 @@ static uint32_t count_edits(const rerun_search *s)
     return n;
 }
 
+static bool only_timers_nearly_work(const rerun_search *s)
+{
+    return count_edits(s) == 1 && s->out->changes->move == RERUN_TIMERS &&
+           s->out->changes->misses;
+}
+
 /* Any share of unserved requests becomes small if the run goes on for long enough. */
 static bool is_about_share(const rerun_subject *x)
 {
@@ -171,7 +196,7 @@ void rerun_try_edits_for_bound(rerun_search *s, bool keeps_faults)
     try_stage(s, likeliest);
     /* A longer election timeout prolongs every real failover, so it is a last resort. */
     const bool counts_elections = s->subject.bound.counts_elections;
-    if (!count_edits(s))
+    if (!count_edits(s) || (!counts_elections && only_timers_nearly_work(s)))
         try_stage(s, counts_elections ? longer : several);
     if (!count_edits(s))
         try_stage(s, counts_elections ? several : longer);

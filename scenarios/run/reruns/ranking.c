@@ -44,6 +44,8 @@ static uint32_t position_of(const rerun_subject *x, const rerun_change *change)
 {
     if (change->kind == TRACE_REMEDY_ENGINE && rerun_core_lacks_modes(x))
         return RERUN_REMOVE + 1;
+    if (x->bound.is_bound && change->move == RERUN_TIMERS && change->misses)
+        return RERUN_RANK_SETTING; /* several settings that always work are the better advice */
     return x->bound.is_bound ? rerun_rank_of(x, change) : change->move;
 }
 
@@ -111,6 +113,15 @@ void rerun_note_deciding_line(rerun_search *s, const rerun_change *change)
     const scenario_role role = scenario_editor_line(&s->subject.text, edit->at)->head.role;
     if (role == SCENARIO_ROLE_FAULT || role == SCENARIO_ROLE_OPTION)
         report->deciding_lines[report->deciding_lines_n++] = edit->at.line;
+}
+
+void rerun_drop_found(rerun_search *s, uint32_t index)
+{
+    assert(index < s->out->changes_n);
+    for (s->out->changes_n--; index < s->out->changes_n; index++) {
+        s->out->changes[index] = s->out->changes[index + 1];
+        s->tallies[index] = s->tallies[index + 1];
+    }
 }
 
 void rerun_add_found(rerun_search *s, const rerun_change *change, rerun_seed_tally seeds)

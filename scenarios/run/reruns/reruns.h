@@ -33,7 +33,7 @@ enum {
     RERUN_RUNS_MAX = 200,
     RERUN_EVENTS_MAX = 1000000,
     RERUN_LOAD_EVENTS_MAX = 10000000, /* for the long runs of a scenario with a load, */
-    RERUN_LOAD_RUNS = 80,             /* of which so many are enough */
+    RERUN_LOAD_RUNS = 160,            /* of which so many are enough */
     RERUN_LIBRARY_EVENT_COST = 10,    /* an event of a library counts as so many */
     RERUN_SEEDS_MAX = 6,              /* with which a change is confirmed */
     RERUN_CHANGES_MAX = 20,
@@ -98,6 +98,7 @@ typedef struct rerun_change {
     uint64_t seed;     /* of TRACE_REMEDY_SEED */
     uint64_t seeds[RERUN_SEEDS_MAX]; /* other seeds with which it has worked too */
     uint32_t seeds_n;
+    uint32_t misses; /* other seeds with which a bound still fails */
     uint64_t
         waited_us; /* a longer `within` in the failed line: how much of it was needed; else 0 */
 } rerun_change;

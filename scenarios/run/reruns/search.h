@@ -44,6 +44,8 @@ typedef enum rerun_rank {
 rerun_rank rerun_rank_of(const rerun_subject *x, const rerun_change *change);
 /* Adds a change that works to the result, and chooses those of the report anew. */
 void rerun_add_found(rerun_search *s, const rerun_change *change, rerun_seed_tally seeds);
+/* Another change must be added next. */
+void rerun_drop_found(rerun_search *s, uint32_t index);
 uint32_t rerun_count_found(const rerun_search *s, trace_remedy_kind kind);
 /* For a change that has made the failed line hold. */
 void rerun_note_deciding_line(rerun_search *s, const rerun_change *change);

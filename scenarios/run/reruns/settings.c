@@ -318,11 +318,24 @@ static sim_us heartbeat_for(const sim_options *o, sim_us timeout)
                                                     : -(int)ratio);
 }
 
+/* A third of 1s..2s is 300ms..600ms, as an operator would write it. */
+static sim_range scale_range(sim_range own, int factor)
+{
+    sim_range range = {rerun_scale(own.low, factor), rerun_scale(own.high, factor)};
+    if (factor > 0 || range.low * (sim_us)-factor == own.low || own.high % own.low)
+        return range;
+    sim_us unit = 1;
+    while (range.low / unit >= 10)
+        unit *= 10;
+    range.low -= range.low % unit;
+    return (sim_range){range.low, range.low * (own.high / own.low)};
+}
+
 static void offer_election_timeout(rerun_candidates *out, int factor)
 {
     const rerun_subject *x = out->subject;
     const sim_range own = x->options.election_timeout;
-    const sim_range range = {rerun_scale(own.low, factor), rerun_scale(own.high, factor)};
+    const sim_range range = scale_range(own, factor);
     if (factor < 0 ? range.low < TIMEOUT_MIN_US && own.low >= TIMEOUT_MIN_US
                    : x->bound.is_upper && range.high > TIMEOUT_MAX_US)
         return;
@@ -346,7 +359,7 @@ void rerun_list_shorter_timeouts(rerun_candidates *out)
         return;
     for (size_t i = 0; i < sizeof factors / sizeof *factors; i++)
         if (!x->bound.us ||
-            rerun_scale(x->options.election_timeout.high, factors[i]) < x->bound.us)
+            scale_range(x->options.election_timeout, factors[i]).high < x->bound.us)
             offer_election_timeout(out, factors[i]);
 }
 
@@ -395,7 +408,7 @@ void rerun_list_reconnects(rerun_candidates *out)
 
 /* ---- several settings at once ------------------------------------------------------------ */
 
-enum { CLIENT, GUARDS, TIMERS, PARTS, STRENGTHS = 2 };
+enum { CLIENT, GUARDS, TIMERS, PARTS, STRENGTHS = 3 };
 
 /* The guards that are missing, all of them, or the change of this strength; NULL: none. */
 static const rerun_change *pick(const rerun_candidates *list, uint32_t strength)
