@@ -16,10 +16,10 @@ import sys
 import tempfile
 from pathlib import Path
 
-ROOT = Path(__file__).resolve().parents[2]
-sys.path.append(str(ROOT / "tests/reruns"))
-from rerun_changes import Files, changes_in
+sys.path.insert(0, str(Path(__file__).resolve().parents[2]))
+from tests.reruns.rerun_changes import Files, changes_in
 
+ROOT = Path(__file__).resolve().parents[2]
 ENGINES = ["", "etcd.so", "hashicorp"]
 TIMERS = [(300, 50), (500, 100), (1000, 100), (1000, 100), (2000, 200)]  # timeout and heartbeat
 
@@ -55,7 +55,8 @@ def draw(rng: random.Random, engine: str) -> str:
     lines += ['prepare "A leader is in office"', "await leader within 1min", "advance 1s"]
     lines += ["let old = leader", "let peer = any follower", 'section "The fault"']
     patience = f" timeout {rng.choice(['500ms', '1s', '2s', '5s', '10s'])}"
-    request, client = rng.choice([('"add 1"', ""), ('app "add 1"', patience)] * 2 + [('app read "get"', patience)])
+    writers = [('"add 1"', ""), ('app "add 1"', patience)]
+    request, client = rng.choice([*writers, *writers, ('app read "get"', patience)])
     lines += [f"load {request} every {rng.choice([50, 100, 200])}ms{client}", "advance 500ms"]
     lines += [*draw_fault(rng, rng.choice([3, 4, 6]) * timeout), f"advance {4 * timeout}ms"]
     unserved = "unserved_reads" if "read" in request else "unserved_writes"

@@ -397,7 +397,7 @@ static const struct mistake of_blocks[] = {
      "3:16+3 there is no node 'foo' in this cluster | the cluster is n1 n2 n3 n4 n5\n"
      "4:12+3 there is no node 'foo' in this cluster | the cluster is n1 n2 n3 n4 n5\n"
      "5:18+2 there is no node 'n7' in this cluster | the cluster is n1 n2 n3 n4 n5\n"
-     "6:8+4 a condition does not begin with a text | write, for instance: expect n1 leader term 1\n"
+     "6:8+4 a condition does not begin with a text | write: expect n1 leader (without quotes)\n"
      "7:13+2 there is no node 'n9' in this cluster | the cluster is n1 n2 n3 n4 n5\n"
      "8:7+2 there is no node 'n9' in this cluster | the cluster is n1 n2 n3 n4 n5\n"
      "9:9+2 there is no node 'n9' in this cluster | the cluster is n1 n2 n3 n4 n5\n"
