@@ -5,6 +5,7 @@ from dataclasses import dataclass, field
 
 HEADING = "What would make it hold"
 PLACE = r"line (\d+)(?: of (\S+?))?"
+CLUSTER = r"^\s*(with )?cluster "
 
 
 def changes_in(report: str) -> list[str]:
@@ -52,7 +53,7 @@ class Files:
             self.arguments += ["--seed", found[1]]
         elif found := re.fullmatch(r"with `(option [^`]*)`", change):
             own = self.lines[self.main]
-            at = next(i for i, line in enumerate(own) if re.match(r"\s*(with )?cluster ", line))
+            at = next(i for i, line in enumerate(own) if re.search(CLUSTER, line, re.M))
             own[at] = f"{found[1]}\n{own[at]}"
         elif found := re.fullmatch(rf"with `(.*)` (before|in place of) {PLACE}", change):
             lines, at = self._lines_of(found[4]), int(found[3]) - 1
