@@ -125,19 +125,52 @@ static bool catch_up(trial *a, sim_id leader)
 }
 
 /* Whether the library has declined the snapshot, or is still at work, cannot be seen. */
-static bool takes_no_snapshot(trial *a, uint64_t request)
+static bool has_failed(const trial *a, uint64_t request)
 {
     sim_request r;
-    if (!request || !sim_request_of(a->t, request, &r) || r.status != SIM_STATUS_FAILED)
+    return request && sim_request_of(a->t, request, &r) && r.status == SIM_STATUS_FAILED;
+}
+
+static bool takes_no_snapshot(trial *a, uint64_t request)
+{
+    if (!has_failed(a, request))
         return false;
     if (!sim_disk_kind_in(a->t).shows_memory)
-        return !trial_expect(a, false,
-                             "n1 has applied a command, but takes no snapshot when it is asked "
-                             "to: `compact` in the answer to `snapshot`");
+        return !trial_expect(
+            a, false,
+            "n1 has applied a command, but takes no snapshot when it is asked "
+            "to, neither as a leader nor as a follower: `compact` in the answer to `snapshot`");
     /* The lab's adapter takes none if CommandIndex is not the log's index. */
     a->is_unsupported = true;
     sim_text_put(&a->remark, "not judged, because no snapshot was taken");
     return true;
+}
+
+/* n3 is cut off, so the other two need each other's vote. */
+static bool change_leader(trial *a, sim_id from, sim_id to)
+{
+    return trial_expect(a, trial_do(a, DO_CRASH, from) && trial_do(a, DO_RESTART, from), "%s",
+                        a->error.text) &&
+           trial_elect(a, to, from);
+}
+
+/* Leaves n1 as the leader, with a snapshot.  A leader may decline to take one, so that it does
+ * not stall.  Then n1 takes it as a follower, and is elected again. */
+static bool give_leader_snapshot(trial *a)
+{
+    uint64_t id = trial_snapshot(a, 1);
+    if (!trial_settle(a))
+        return false;
+    const bool has_declined = has_failed(a, id);
+    if (has_declined) {
+        /* Without a no-op, a leader commits the earlier write only with one of its own. */
+        if (!change_leader(a, 1, 2) || !trial_propose(a, 2, "add 0") || !trial_heartbeat(a, 2))
+            return false;
+        id = trial_snapshot(a, 1);
+    }
+    return (!has_declined || trial_settle(a)) && !takes_no_snapshot(a, id) &&
+           trial_answered(a, id, "a snapshot of n1 (`compact` in the answer to it)") &&
+           (!has_declined || change_leader(a, 2, 1));
 }
 
 bool try_snapshot(trial *a)
@@ -145,11 +178,7 @@ bool try_snapshot(trial *a)
     if (!trial_lead(a))
         return false;
     trial_do(a, DO_ISOLATE, 3);
-    if (!trial_propose(a, 1, "add 5"))
-        return false;
-    const uint64_t id = trial_snapshot(a, 1);
-    if (!trial_settle(a) || takes_no_snapshot(a, id) ||
-        !trial_answered(a, id, "a snapshot of n1 (`compact` in the answer to it)"))
+    if (!trial_propose(a, 1, "add 5") || !give_leader_snapshot(a))
         return false;
     trial_heal(a);
     if (!catch_up(a, 1) ||
