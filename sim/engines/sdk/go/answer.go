@@ -19,6 +19,7 @@ type Answer struct {
 	rejected []byte // the field `refused` or `ignored`, or empty
 	line     []byte
 	hasWrite bool
+	watcher  StateWatcher // of the node that is answering, or nil
 	halting
 }
 
@@ -28,7 +29,7 @@ type matchIndex struct {
 }
 
 func (a *Answer) begin() {
-	a.hasState, a.hasWrite, a.ending, a.halting = false, false, nil, halting{}
+	a.hasState, a.hasWrite, a.ending, a.halting, a.watcher = false, false, nil, halting{}, nil
 	a.match, a.actions, a.rejected = a.match[:0], a.actions[:0], a.rejected[:0]
 }
 
@@ -245,6 +246,9 @@ func (a *Answer) CompactTo(s *Snapshot) {
 // is unknown. digest stands for the state after the entry, in at most 128 bytes of text; "" is
 // unknown. Equal indexes must have equal digests on all servers. See [NextDigest].
 func (a *Answer) Applied(entry EntryID, command []byte, digest string) {
+	if a.watcher != nil {
+		a.watcher.WillApply(entry, command, digest)
+	}
 	b := putNumber(a.actions, `{"do":"applied","index":`, entry.Index)
 	if entry.Term > 0 {
 		b = putNumber(b, `,"term":`, entry.Term)
@@ -255,8 +259,21 @@ func (a *Answer) Applied(entry EntryID, command []byte, digest string) {
 // Restored reports that the state machine has loaded a snapshot, also at the node's start. data
 // is that snapshot's Data, or nil if it is unknown. digest is as in [Answer.Applied].
 func (a *Answer) Restored(index uint64, data []byte, digest string) {
+	if a.watcher != nil {
+		a.watcher.WillRestore(index, digest)
+	}
 	a.addStateChange(putNumber(a.actions, `{"do":"restored","index":`, index), data, digest)
 }
+
+// A StateWatcher hears of each [Answer.Applied] and [Answer.Restored] of one node before it is
+// reported. It is for layers such as the package goroutines; an adapter needs none.
+type StateWatcher interface {
+	WillApply(entry EntryID, command []byte, digest string)
+	WillRestore(index uint64, digest string)
+}
+
+// WatchState sets the node's watcher, for as long as the node runs.
+func (n *Node) WatchState(w StateWatcher) { n.watcher, n.Answer.watcher = w, w }
 
 func (a *Answer) addStateChange(b, data []byte, digest string) {
 	if len(data) > 0 {

@@ -203,7 +203,7 @@ func (r *runner[S]) answer(line []byte) []byte {
 		panic(fmt.Errorf("%q for %s, which does not run", c.name, c.node))
 	}
 	n := r.nodes[i]
-	n.now, n.disk, a.mayHalt = c.now, c.disk, n.mayHalt
+	n.now, n.disk, a.mayHalt, a.watcher = c.now, c.disk, n.mayHalt, n.watcher
 	if observeFiles(n.Node); c.name == "shutdown" {
 		n.reportSync = nil
 	}

@@ -55,26 +55,49 @@ func TestBinary(t *testing.T, main func(), build func() (judged, covered string)
 	}
 	cacheDependsOnPackage()
 	taken := map[string]bool{searchName: true}
+	passed := map[string]bool{} // by file, or searchName; -run can leave a subtest out
 	for _, file := range files {
 		name := file[:len(file)-len(suffix)]
 		if taken[name] { // as for search.scenario
 			name = file
 		}
 		taken[name] = true
-		t.Run(name, func(t *testing.T) { runScenario(t, engine, file) })
+		t.Run(name, func(t *testing.T) {
+			runScenario(t, engine, file)
+			passed[file] = true
+		})
 	}
-	t.Run(searchName, func(t *testing.T) { search(t, engine) })
+	t.Run(searchName, func(t *testing.T) {
+		search(t, engine)
+		passed[searchName] = true
+	})
 	if covered != "" && covered != judged {
-		countCoverage(t, engineCommand(covered, t.Name(), true), files)
+		countCoverage(t, engineCommand(covered, t.Name(), true), files, passed)
 	}
 }
 
-// countCoverage repeats the runs. Their verdicts are known from the other engine.
-func countCoverage(t *testing.T, engine string, files []string) {
+// countCoverage repeats the runs. The other engine has given them their verdicts, so only a failure
+// that it has not shown is news.
+func countCoverage(t *testing.T, engine string, files []string, passed map[string]bool) {
+	const news = "%s has passed, but fails when it is repeated for -cover, so it may be not repeatable:\n%s"
 	for _, file := range files {
-		simulate(t, "run", engine, "--no-trace", "./"+file)
+		if report, code := simulate(t, "run", engine, "--no-trace", "./"+file); code == 1 && passed[file] {
+			t.Errorf(news, file, report)
+		}
 	}
-	simulate(t, "fuzz", engine, "--seeds", "1.."+seedCount(), "--found", t.TempDir())
+	if !passed[searchName] {
+		simulate(t, "fuzz", engine, "--seeds", "1.."+seedCount(), "--found", t.TempDir())
+	} else if report, code := simulate(t, "fuzz", engine, searchArguments()...); code == 1 {
+		t.Errorf(news, "the search", report)
+	}
+}
+
+func searchArguments() []string {
+	args := []string{"--seeds", "1.." + seedCount(), "--found", foundFolder}
+	if info, err := os.Stat(foundFolder); err == nil && info.IsDir() {
+		args = append(args, "--known", foundFolder)
+	}
+	return args
 }
 
 func seedCount() string { return cmp.Or(os.Getenv("WAVETANK_SEEDS"), defaultSeeds) }
@@ -208,11 +231,7 @@ func search(t *testing.T, engine string) {
 	if n, err := strconv.ParseUint(seeds, 10, 64); err != nil || n == 0 {
 		t.Fatalf("WAVETANK_SEEDS is %q, but must be a number of seeds, such as 10000", seeds)
 	}
-	args := []string{"--seeds", "1.." + seeds, "--found", foundFolder}
-	if info, err := os.Stat(foundFolder); err == nil && info.IsDir() {
-		args = append(args, "--known", foundFolder)
-	}
-	switch report, code := simulate(t, "fuzz", engine, args...); code {
+	switch report, code := simulate(t, "fuzz", engine, searchArguments()...); code {
 	case 0:
 		t.Logf("\n%s", report)
 	case 1:

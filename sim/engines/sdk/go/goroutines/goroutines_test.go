@@ -32,8 +32,10 @@ func expectMistake(t *testing.T, words string) {
 
 func newNode(name string, options ...Option) *Node {
 	w := &wavetank.Node{Name: name, Answer: &wavetank.Answer{}}
-	return &Node{Node: w, scheduler: NewScheduler(w),
+	n := &Node{Node: w, scheduler: NewScheduler(w),
 		network: newNetwork(w, newVocabulary(options)), machine: newMachine()}
+	w.WatchState(stateWatcher{n})
+	return n
 }
 
 func id(index, term uint64) wavetank.EntryID { return wavetank.EntryID{Index: index, Term: term} }

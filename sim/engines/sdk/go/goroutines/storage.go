@@ -236,22 +236,34 @@ func newMachine() machine { return machine{states: []machineState{{0, wavetank.I
 
 // Apply is the library's state machine. Call it for each command, wherever the library hands that
 // over. term may be 0 if it is unknown. Entries without a command may be left out.
+//
+// To report a digest of your own state machine instead, call n.Answer.Applied in its place.
 func (n *Node) Apply(index, term uint64, command []byte) {
-	n.showApplied(wavetank.EntryID{Index: index, Term: term}, command)
 	digest := n.states[len(n.states)-1].digest
 	if len(command) > 0 {
 		digest = wavetank.NextDigest(digest, command)
 	}
-	n.states = append(n.states, machineState{index, digest})
 	n.Answer.Applied(wavetank.EntryID{Index: index, Term: term}, command, digest)
 }
 
 // Restore makes the state machine load the snapshot that ends at index, also at the node's start.
 func (n *Node) Restore(index uint64, data []byte) {
-	n.show()
 	state, digest := wavetank.SplitSnapshot(data)
-	n.states = append(n.states[:0], machineState{index, digest})
 	n.Answer.Restored(index, state, digest)
+}
+
+// A stateWatcher keeps the machine up to date, whether the adapter reports through the Node or
+// through its Answer.
+type stateWatcher struct{ n *Node }
+
+func (w stateWatcher) WillApply(entry wavetank.EntryID, command []byte, digest string) {
+	w.n.showApplied(entry, command)
+	w.n.states = append(w.n.states, machineState{entry.Index, digest})
+}
+
+func (w stateWatcher) WillRestore(index uint64, digest string) {
+	w.n.show()
+	w.n.states = append(w.n.states[:0], machineState{index, digest})
 }
 
 // LastApplied returns the index of the latest Apply or Restore. It can stand for the commit index
