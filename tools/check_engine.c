@@ -5,6 +5,7 @@
  * The same holds after a contradiction in the engine's reports, because the later trials would
  * only accuse the library of it. */
 #include "tools/check_engine.h"
+#include "scenarios/run/judgment.h"
 #include "scenarios/search/own_timers.h"
 #include "sim/base/shell.h"
 #include "sim/disk_kind.h"
@@ -256,7 +257,8 @@ static bool attempt(session *s, size_t i, trial *a)
 }
 
 /* An earlier trial may have left something in the process, so a failure counts only in a new
- * one. The trial "deterministic" tells of a wrong `reset`. */
+ * one. The trial "deterministic" tells of a wrong `reset`.  But no trial would tell of a crash
+ * or a violation that has happened only once. */
 static bool attempt_twice(session *s, size_t i, trial *a)
 {
     const bool passes = attempt(s, i, a);
@@ -265,11 +267,19 @@ static bool attempt_twice(session *s, size_t i, trial *a)
                                    trials[i].try == try_random_runs_again;
     if (passes || a->is_unsupported || a->has_hung || !s->reuses || has_own_processes)
         return passes;
-    trial_free(a);
+    trial first = *a;
     s->reuses = false;
     const bool passes_alone = attempt(s, i, a);
     s->reuses = !passes_alone;
-    return passes_alone;
+    const bool has_vanished = passes_alone && first.script_fails && first.wrong.len;
+    trial_free(has_vanished ? a : &first);
+    if (has_vanished) {
+        *a = first;
+        sim_text_put(
+            &a->wrong,
+            "\nnot repeatable: the trial passes in a new process; " RUN_CAUSES_OF_CHANCE);
+    }
+    return passes_alone && !has_vanished;
 }
 
 static bool is_long(size_t i)

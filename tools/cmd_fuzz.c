@@ -7,7 +7,22 @@
 
 #include <string.h>
 
-enum { FOR, SEEDS, SHARD, JOBS, FOUND, KNOWN, MERGE, JSON, JUNIT, BUG, AGAINST, ALLOW, ENGINE };
+enum {
+    FOR,
+    SEEDS,
+    SHARD,
+    JOBS,
+    FOUND,
+    KNOWN,
+    MERGE,
+    JSON,
+    JUNIT,
+    BUG,
+    AGAINST,
+    ALLOW,
+    TRANSIENT,
+    ENGINE
+};
 
 static const cmd_option options[] = {
     [FOR] = {"for", 0, "DURATION", "search this long (default without --seeds: 10s)"},
@@ -22,7 +37,9 @@ static const cmd_option options[] = {
     [BUG] = {"bug", 0, "NAME", "plant this bug; may be given several times"},
     [AGAINST] = {"against", 0, "WHAT", "compare the engine with this older build of it"},
     [ALLOW] = {"allow-differences", 0, NULL,
-               "with --against: fail only for 'introduced' and 'worse'"},
+               "with --against: do not fail for a mere difference"},
+    [TRANSIENT] = {"allow-transient", 0, NULL,
+                   "do not fail for a transient finding, unless it is 'introduced'"},
     OUTSIDE_OPTIONS(ENGINE),
     {0},
 };
@@ -46,7 +63,7 @@ static int read_options(campaign *c, const cmd_args *args)
         return cmd_mistake("for example: wavetank fuzz --engine ./new.so --against ./old.so "
                            "--allow-differences",
                            "fuzz: --allow-differences needs --against or --merge");
-    if (!duration && !seeds)
+    if (!duration && !seeds && !args->value[MERGE])
         duration = "10s";
     if (duration && (!sim_parse_us(duration, strlen(duration), &c->duration) || !c->duration))
         return cmd_mistake("for example: --for 30s, --for 10min or --for 8h",
@@ -107,6 +124,7 @@ static int action(const cmd_args *args)
         .searches = true,
         .json = args->value[JSON] != NULL,
         .allows_differences = args->value[ALLOW] != NULL,
+        .allows_transient = args->value[TRANSIENT] != NULL,
         .sharded = args->value[SHARD] != NULL,
         .first_seed = 1,
         .last_seed = UINT64_MAX,
@@ -144,7 +162,8 @@ const cmd cmd_fuzz = {
         "fault that Raft need not survive, such as a wiped disk.\n\n"
         "A finding is a violated invariant, a crash or hang of the engine, or no progress "
         "after all faults are healed. Findings are grouped by cause. Each is shrunk and "
-        "written below --found as a scenario that fails until the bug is fixed.\n\n"
+        "written below --found as a scenario that fails until the bug is fixed. A missed goal "
+        "has the grade 'outage', 'stuck' or 'transient'.\n\n"
         "With --against, each run is judged on both builds, and no thread is stopped or "
         "shuffled. Each cause of a failure is 'introduced', 'fixed', 'in both' or 'undecided'. "
         "The lines 'worse' and 'better' say how the builds serve a steady client under faults. "
@@ -169,6 +188,7 @@ const cmd cmd_fuzz = {
         "wavetank fuzz --engine ./mine.so --for 10min\tsearch your own Raft\n"
         "wavetank fuzz --bug vote_twice --against native --allow-differences --seeds 1..100"
         "\tjudge a change\n"
+        "wavetank fuzz --allow-transient --seeds 1..100\tdo not fail for a hiccup\n"
         "wavetank fuzz --seeds 1..1000 --shard 3/8 --found shards/3\trun one of eight "
         "parts\n"
         "wavetank fuzz --merge shards --found found\tcombine the parts\n",

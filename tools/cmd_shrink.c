@@ -98,7 +98,7 @@ const cmd cmd_shrink = {
     .usage = "[OPTIONS] SCENARIO",
     .text =
         "Removes and simplifies commands, options and nodes as long as the scenario fails "
-        "with the same cause. A failed expectation keeps its expected and its actual "
+        "with the same cause and grade. A failed expectation keeps its expected and its actual "
         "value, and its reason: what makes the original line hold must still make it hold. If "
         "nothing is known to, shrink keeps the reasons of 'Why it waits', and says that the "
         "reason could not be verified. The result is NAME-shrunk.scenario below --found, and "

@@ -3,7 +3,8 @@
 
     planted   A planted bug must be `introduced` by the first seed at which a plain search fails.
     faulty    A faulty edit of the C template, as the old build, must be `fixed`.
-    harmless  An edit of timers, in builds that share a bug, must give neither word.
+    harmless  An edit of timers, in builds that share a bug, must give neither word, nor
+              `more often`.
     cost      Equal builds must need about as many instructions as with the program of --before.
 
 It also counts the lines of the output for `faulty` and `harmless`, whose edits change one line.
@@ -96,7 +97,7 @@ class Bench:
         builds = self.build(f"{name}-new", *new), self.build(f"{name}-old", *old)
         output = self.compare(name, self.runs, f"--engine={builds[0]}", f"--against={builds[1]}")
         self.lines.append(output.count("\n"))
-        return set(CLASS.findall(output))
+        return set(CLASS.findall(output)) | set(re.findall("more often", output))
 
     def faulty(self, bugs: dict[str, Edit]) -> list[bool]:
         return [self.classes(name, [], [bug]) == {"fixed"} for name, bug in bugs.items()]
@@ -104,7 +105,7 @@ class Bench:
     def harmless(self, edits: dict[str, Edit], bugs: dict[str, Edit]) -> list[bool]:
         return [
             not self.classes(f"{name}-{bug}", [bugs[bug], edits[name]], [bugs[bug]])
-            & {"introduced", "fixed"}
+            & {"introduced", "fixed", "more often"}
             for name, bug in zip(edits, itertools.cycle(bugs))
         ]
 

@@ -181,6 +181,19 @@ run_course run_repeats(const run_repetition *r)
     return repeats_alone ? RUN_COURSE_NEEDS_NEW_PROCESS : RUN_COURSE_DIFFERS;
 }
 
+bool run_has_broken(const scenario_outcome *outcome)
+{
+    return !outcome->not_applicable &&
+           (outcome->has_crashed || outcome->ending == SCENARIO_VIOLATION);
+}
+
+run_course run_course_after(run_course course, bool has_broken, run_ending latest)
+{
+    return course == RUN_COURSE_NEEDS_NEW_PROCESS && has_broken && latest <= RUN_END_PASSED
+               ? RUN_COURSE_DIFFERS
+               : course;
+}
+
 void run_judgment_set_course(run_judgment *j, run_course course)
 {
     assert(j->runs == 1);
@@ -196,8 +209,7 @@ const char *run_course_reason(run_course course)
 {
     assert(course > RUN_COURSE_SAME);
     return course == RUN_COURSE_DIFFERS
-               ? "the same run took another course; the engine may use a clock, its own random "
-                 "numbers, the order of a hash table, or state from an earlier run"
+               ? "the same run took another course; " RUN_CAUSES_OF_CHANCE
                : "the run repeats in a new process, but not after a reset; remove `reset` (in "
                  "Go, `Reset`), or the state that outlives a run, such as a global random "
                  "generator";

@@ -96,8 +96,17 @@ bool run_must_repeat(const sim_engine *engine);
 /* Decides whether a run repeats, and if not, whether state from an earlier run is the reason.
  * In that case the latest play was made in a new process, and is the one to judge. */
 run_course run_repeats(const run_repetition *r);
-/* Adds that to the judgment of a single run, which fails if its course differs. */
+bool run_has_broken(const scenario_outcome *outcome); /* by a crash or a violation */
+/* State from an earlier run is only worth a warning, but that must not hide a failure.  So the
+ * course differs if some play has broken, and the latest has not failed. */
+run_course run_course_after(run_course course, bool has_broken, run_ending latest);
+/* Adds the course to the judgment of a single run, which fails if its course differs. */
 void run_judgment_set_course(run_judgment *j, run_course course);
+/* Why an engine may not repeat a run.  It ends every report of that. */
+#define RUN_CAUSES_OF_CHANCE                                                                   \
+    "the engine may use a clock, its own random numbers, the order of a hash table, or state " \
+    "from an earlier run. A memory error is likely too: to look for one, build the engine "    \
+    "with -fsanitize=address,undefined (see Sanitizers in docs/engines.md), or use valgrind"
 /* Explains a course that is not the same, in one line. */
 const char *run_course_reason(run_course course);
 

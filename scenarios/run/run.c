@@ -186,6 +186,7 @@ typedef struct second_run {
     const scenario *s;
     run_options options;
     run ran;
+    bool has_broken; /* in any of the repetitions */
 } second_run;
 
 static bool play_again(void *self, uint64_t *digest)
@@ -196,6 +197,7 @@ static bool play_again(void *self, uint64_t *digest)
         run_scenario(again->s, &again->options, &(scenario_diagnostics){0}, &again->ran);
     assert(has_run); /* it contradicts itself no more than before */
     *digest = again->ran.judgment.digest;
+    again->has_broken |= run_has_broken(&again->ran.outcome);
     return again->ran.judgment.ending != RUN_END_STOPPED &&
            !(again->options.forgives_second_crash && again->ran.outcome.engine_failed);
 }
@@ -204,11 +206,12 @@ run_course run_repeat(const scenario *s, const run_options *o, void (*isolate)(b
 {
     second_run again = {.s = s, .options = *o};
     assert(!isolate || !o->write.write); /* the sink would get several runs */
-    const run_course course = run_repeats(&(run_repetition){.digest = r->judgment.digest,
-                                                            .was_isolated = true,
-                                                            .play = play_again,
-                                                            .self = &again,
-                                                            .isolate = isolate});
+    run_course course = run_repeats(&(run_repetition){.digest = r->judgment.digest,
+                                                      .was_isolated = true,
+                                                      .play = play_again,
+                                                      .self = &again,
+                                                      .isolate = isolate});
+    course = run_course_after(course, again.has_broken, again.ran.judgment.ending);
     if (course == RUN_COURSE_UNTESTED || course == RUN_COURSE_DIFFERS) {
         run_free(&again.ran);
     } else {

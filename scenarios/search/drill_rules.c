@@ -1,7 +1,6 @@
 /* drill_rules.c - see drill_rules.h. */
 #include "scenarios/search/drill_rules.h"
 #include "scenarios/lang/drill_lines.h"
-#include "scenarios/search/moves.h"
 #include "sim/measures.h"
 
 #include <assert.h>
@@ -64,6 +63,9 @@ void drill_watch_observe(drill_watch *w, const sim *cluster, const sim_event *e)
         return;
     if (e->kind == SIM_EVENT_COMMAND) {
         w->line = e->line;
+        if (!w->request) /* a transfer names its leader first, and a change its server */
+            w->target = e->as.command.verb_id == SIM_VERB_TRANSFER ? e->as.command.other
+                                                                   : e->as.command.node;
         w->is_void =
             !follow_command(w, cluster, e->as.command.verb_id, e->as.command.head.text);
     } else if (e->kind == SIM_EVENT_EXPECT && !e->as.expect.passed) {
@@ -77,6 +79,16 @@ void drill_watch_observe(drill_watch *w, const sim *cluster, const sim_event *e)
                            line_of(cluster, condition) == DRILL_LINE_NO_TERM &&
                            search_tolerates_cuts(cluster);
     }
+}
+
+search_move drill_watch_probe(const drill_watch *w)
+{
+    assert(w->is_broken);
+    const search_verb verb = !w->request                       ? MOVE_PROBE_STAY
+                             : w->request == SIM_VERB_TRANSFER ? MOVE_PROBE_TRANSFER
+                             : w->request == SIM_VERB_ADD      ? MOVE_PROBE_JOIN
+                                                               : MOVE_PROBE_REMOVE;
+    return (search_move){.verb = verb, .other = w->request ? w->target : 0};
 }
 
 void drill_watch_describe(const drill_watch *w, const char *found, search_verdict *out)

@@ -9,6 +9,7 @@
  * scenario that a correct engine fails. */
 #ifndef SCENARIOS_SEARCH_DRILL_RULES_H
 #define SCENARIOS_SEARCH_DRILL_RULES_H
+#include "scenarios/search/moves.h"
 #include "scenarios/search/verdict.h"
 
 typedef struct drill_watch { /* zero before the first event */
@@ -17,10 +18,13 @@ typedef struct drill_watch { /* zero before the first event */
     uint32_t line;    /* of the latest command */
     sim_set voters;   /* at the request */
     sim_verb request; /* SIM_VERB_OTHER: none yet */
+    sim_id target;    /* of the request */
 } drill_watch;
 
 void drill_watch_observe(drill_watch *w, const sim *cluster, const sim_event *e);
 /* For a run whose watch has `is_broken`. */
 void drill_watch_describe(const drill_watch *w, const char *found, search_verdict *out);
+/* The probe that demands again what such a run has failed to do. */
+search_move drill_watch_probe(const drill_watch *w);
 
 #endif

@@ -1,7 +1,8 @@
 /* fairness.c - which faults Raft must survive, and when it must make progress.
  *
  * The generator and the shrinker both obey these rules, so neither can blame a correct engine.
- */
+ * Add no condition for a miss that is only transient (grade.h): its grade already tells the
+ * user that it is harmless, and each condition also hides true findings. */
 #include "scenarios/search/moves.h"
 #include "scenarios/search/own_timers.h"
 #include "sim/outstanding.h"

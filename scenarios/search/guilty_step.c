@@ -5,8 +5,27 @@
 #include "scenarios/run/run.h"
 #include "scenarios/search/outline.h"
 #include "traces/causes/dependencies.h"
+#include "traces/conduct/figure_2.h"
 
+#include <assert.h>
 #include <stdio.h>
+
+static_assert(FIGURE_2_COUNT <= 64, "a set of rules has a bit for each");
+
+uint64_t search_rule_bit(const char *name)
+{
+    const trace_rule *rule = trace_rule_named(name);
+    return rule ? UINT64_C(1) << (rule - trace_rules) : 0;
+}
+
+const char *search_rule_name(uint64_t rules)
+{
+    assert(rules);
+    const trace_rule *rule = trace_rules;
+    for (; !(rules & 1); rules >>= 1)
+        rule++;
+    return rule->name;
+}
 
 static void mark_unrelated_lines(const trace *t, const trace_dependencies *d,
                                  search_line_facts *out)
@@ -40,6 +59,10 @@ void search_find_guilty_step(const search_trial *trial, search_verdict *verdict)
             (void)snprintf(out->rule, sizeof out->rule, "%s", mark->rule->name);
             (void)snprintf(out->deed, sizeof out->deed, "%s", mark->deed);
         }
+        for (uint32_t i = 0; i < d.marks_n; i++)
+            out->rules |= d.marks[i].rule ? search_rule_bit(d.marks[i].rule->name) : 0;
+        if (ran.outcome.has_crashed && !ran.outcome.not_applicable)
+            verdict->result = VERDICT_CRASH;
         if (trial->outline)
             mark_unrelated_lines(ran.trace, &d, &trial->outline->lines);
         trace_dependencies_free(&d);

@@ -2,7 +2,7 @@
 subdir('orders')
 search_lib = static_library('search', generator_files, 'activity.c', 'blockers.c', 'cause_text.c',
   'circling.c', 'crash_cause.c', 'drill.c', 'drill_rules.c',
-  'failure_words.c', 'flat_text.c', 'guilty_step.c', 'line_facts.c',
+  'failure_words.c', 'flat_text.c', 'grade.c', 'guilty_step.c', 'line_facts.c',
   'missing_step.c', 'move_text.c', 'outline.c', 'probe_matcher.c', 'random_run.c', 'reason.c',
   'shrink_cuts.c', 'shrink_haste.c', 'shrink_trials.c', 'shrinker.c', 'situations.c', 'story.c',
   'text_cost.c', 'verdict.c',

@@ -25,6 +25,23 @@ static search_verb read_probe(const sim *t, sim_id node)
     return is_fair(t, verb, node, 0) ? verb : MOVE_PROBE_READ;
 }
 
+/* Only the command's text shows whether it adds a learner, and which voters it wants. */
+static search_move with_wanted_members(const sim *t, search_move change, const char *text)
+{
+    for (size_t len; (len = strcspn(text, " ")); text += len + strspn(text + len, " ")) {
+        if (strncmp(text, "at ", len + 1) == 0 || strncmp(text, "as ", len + 1) == 0)
+            break;
+        if (strncmp(text, "learner ", len + 1) == 0) {
+            change.learners = sim_one(change.other);
+            break;
+        }
+        const sim_id named = sim_node_named(t, text, len);
+        if (named && change.verb == MOVE_PROBE_RECONFIGURE)
+            change.nodes |= sim_one(named);
+    }
+    return change;
+}
+
 /* The probe that the command begins, if that is fair; not a probe if it begins none. */
 static search_move probe_begun_by(const sim *t, const sim_event *e)
 {
@@ -52,7 +69,7 @@ static search_move probe_begun_by(const sim *t, const sim_event *e)
         /* The command names the server first, and the leader after `at`. */
         const search_move change = {.verb = changes[i].verb, .node = other, .other = node};
         if (verb == changes[i].command && search_is_fair(t, &change))
-            return change;
+            return with_wanted_members(t, change, e->as.command.head.text);
     }
     return (search_move){0};
 }

@@ -78,7 +78,8 @@ void shrink_judge(shrinker *s, search_outline *outline, search_verdict *out)
                           .bugs = s->job->bugs,
                           .without_bugs = !outline,
                           .events_max = events_max_of(s, !outline),
-                          .outline = outline};
+                          .outline = outline,
+                          .grades = outline && s->job->keeps_grade};
     sim_text shortened = {0};
     if (outline)
         search_outline_clear(outline);
@@ -98,6 +99,24 @@ static bool candidate_keeps_reason(shrinker *s)
                                          .keeps_reason = &s->reason},
                          &verdict);
     return verdict.reason == s->proof;
+}
+
+/* A hasty trial shows neither a grade nor a rule, so these wait for the next whole one. */
+static bool candidate_keeps_bug(shrinker *s, const search_verdict *verdict)
+{
+    if (!s->best.text || is_hasty(s))
+        return true;
+    if (verdict->grade != s->verdict.grade)
+        return false;
+    if (!s->job->keeps_rules)
+        return true;
+    search_verdict traced;
+    shrink_run_trial(s,
+                     &(search_trial){.text = s->candidate.at,
+                                     .bugs = s->job->bugs,
+                                     .finds_guilty_step = true},
+                     &traced);
+    return traced.guilty.rules & s->job->keeps_rules;
 }
 
 uint64_t shrink_result_cost(const shrinker *s)
@@ -167,7 +186,7 @@ bool shrink_adopt_below(shrinker *s, uint64_t limit)
     search_verdict verdict;
     search_outline outline;
     uint64_t cost = cost_of_candidate(s, &outline, &verdict);
-    if (cost < limit && !candidate_keeps_reason(s))
+    if (cost < limit && !(candidate_keeps_bug(s, &verdict) && candidate_keeps_reason(s)))
         cost = UINT64_MAX;
     if (cost >= limit) {
         *refusal = (shrink_refusal){hash, cost};

@@ -23,6 +23,8 @@ typedef struct search_shrink_job {
     /* A failed expectation or command must keep its reason (reason.h), which takes several runs
      * for each improvement. */
     bool keeps_reason;
+    bool keeps_grade;     /* of a missed goal */
+    uint64_t keeps_rules; /* a guilty step must break one of these; 0: none need do so */
 } search_shrink_job;
 
 typedef enum search_shrink_end {

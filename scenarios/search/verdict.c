@@ -6,6 +6,7 @@
 #include "scenarios/search/circling.h"
 #include "scenarios/search/crash_cause.h"
 #include "scenarios/search/drill_rules.h"
+#include "scenarios/search/grade.h"
 #include "scenarios/search/outline.h"
 #include "scenarios/search/probe_matcher.h"
 #include "scenarios/search/reason.h"
@@ -28,7 +29,9 @@ typedef struct run_state {
     search_verdict *verdict;
     sim *cluster;
     bool stop;
-    bool deviated; /* an expectation has failed */
+    bool deviated;      /* an expectation has failed */
+    bool is_over;       /* further events only serve to find the grade */
+    search_wait missed; /* has a probe if the verdict is a missed goal */
     search_excuse lease_excuse;
     search_probe_matcher probes;
     drill_watch drill;
@@ -196,6 +199,8 @@ static void observe(void *self, const sim_event *e)
 {
     run_state *w = self;
     search_verdict *v = w->verdict;
+    if (w->is_over)
+        return;
     w->stop = w->trial->events_max && e->seq > w->trial->events_max;
     if (e->kind == SIM_EVENT_RESTART || e->kind == SIM_EVENT_COMMAND)
         w->unequal_timing |= !search_timing_is_equal(w->cluster);
@@ -456,7 +461,9 @@ static void describe(run_state *w, const scenario_outcome *outcome)
         describe_violation(w, violation);
     } else if (w->drill.is_broken && outcome->ending == SCENARIO_FAILED && outcome->actual) {
         drill_watch_describe(&w->drill, outcome->actual, v);
+        w->missed.probe = drill_watch_probe(&w->drill);
     } else if (stuck) {
+        w->missed = w->probes.wait;
         describe_stuck(w, stuck, !is_hasty, v);
     } else if (ending != RUN_END_STOPPED) {
         note_deviation(w);
@@ -492,9 +499,17 @@ search_witness *search_witness_new(search_is_known_fn *is_known, const void *sel
     return witness;
 }
 
+static bool needs_grade(const search_witness *witness)
+{
+    search_verdict gravest = witness->verdict;
+    gravest.grade = GRADE_OUTAGE;
+    return !witness->is_known(witness->self, &gravest);
+}
+
 /* Waiting on tells a slow recovery from no progress, but can take longer than the run itself.
  * If "no progress" with this blocker is known, only a sample of the runs waits on, so that
- * these waits add a sixteenth to the steps.  The sample depends on the seed alone. */
+ * these waits add a sixteenth to the steps.  The sample depends on the seed alone.  A run that
+ * would be known even as an outage needs no grade. */
 static void witness_stuck(search_witness *witness, const search_wait *missed)
 {
     enum { SHARE = 16 };
@@ -509,7 +524,7 @@ static void witness_stuck(search_witness *witness, const search_wait *missed)
     describe_stuck(w, symptom, false, w->verdict);
     const uint64_t dice =
         sim_hash_final(~sim_seed(t)) % ((uint64_t)SHARE * SEARCH_LONGER_STEPS);
-    if (dice < sim_steps(t) || !witness->is_known(witness->self, w->verdict)) {
+    if (dice < sim_steps(t) || needs_grade(witness)) {
         *w->verdict = (search_verdict){0};
         describe_stuck(w, symptom, true, w->verdict);
     }
@@ -554,6 +569,8 @@ void search_witness_end(search_witness *witness, const search_wait *missed)
     }
     v->events = sim_seq(t);
     search_name_library(v, sim_engine_of(t), sim_options_of(t));
+    if (missed && v->result == VERDICT_STUCK && needs_grade(witness))
+        v->grade = search_grade_miss(w->cluster, &w->probes.wait);
 }
 
 const search_verdict *search_witness_verdict(const search_witness *witness)
@@ -612,6 +629,9 @@ static void judge_once(const search_trial *trial, search_verdict *out)
             search_outline_end(&outliner, out);
             trial->outline->counts_events = scenario_counts_events(s);
         }
+        w.is_over = true;
+        if (trial->grades && !trial->is_hasty && search_is_probe(w.missed.probe.verb))
+            out->grade = search_grade_miss(w.cluster, &w.missed);
         scenario_outcome_free(&outcome);
         sim_free(w.cluster);
     } else if (mistakes.n) {

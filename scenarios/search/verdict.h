@@ -13,8 +13,9 @@ typedef struct search_trial {
     uint64_t events_max;     /* 0: no limit */
     bool keep_going;         /* past failed expectations; VERDICT_UNMET describes the first */
     struct search_outline *outline; /* gets what happened in the run (outline.h); or NULL */
-    /* The text is known to fail.  Of the verdict, only `events` and `guilty` are set, and of
-     * an outline only which lines are unrelated to the failure. */
+    bool grades; /* a missed goal gets its grade, unless the trial is hasty */
+    /* The text is known to fail.  Of the verdict, only `events` and `guilty` are set, and
+     * `result` if the engine fails.  An outline only learns which lines are unrelated. */
     bool finds_guilty_step;
     /* The verdict only predicts that of a longer run (shrink_haste.c).  A probe counts as
      * overdue however briefly it has waited, and circling messages get only a glance. */
@@ -57,6 +58,21 @@ typedef enum search_excuse {
     EXCUSE_TIMING,     /* the nodes differed in an option on which leases rely */
 } search_excuse;
 
+/* What follows a missed goal (grade.h), in rising order of gravity. */
+typedef enum search_grade {
+    GRADE_NONE, /* the failure is of another kind, or was not graded */
+    GRADE_TRANSIENT,
+    GRADE_STUCK,
+    GRADE_OUTAGE,
+    GRADES
+} search_grade;
+
+typedef struct search_grade_info {
+    const char *name, *meaning;
+} search_grade_info;
+extern const search_grade_info search_grades[GRADES]; /* NULL for GRADE_NONE */
+search_grade search_grade_named(const char *name);    /* GRADE_NONE for any other text */
+
 /* How a shrunk scenario is known to fail for the reason of the original. */
 typedef enum search_reason_proof {
     REASON_NONE,       /* that was not asked, or it fails for another one */
@@ -79,6 +95,7 @@ typedef struct search_guilty_step {
     char node[64];
     char rule[48]; /* its name */
     char deed[320];
+    uint64_t rules; /* of all guilty steps of the run; see search_rule_bit() */
 } search_guilty_step;
 
 /* Plain data, so that processes can exchange it.  Lines count from 1. */
@@ -88,7 +105,8 @@ typedef struct search_verdict {
     char cause[SEARCH_CAUSE_BYTES];
     char former_cause[SEARCH_CAUSE_BYTES]; /* of a crash, if release 0.6.0 had a wider one */
     char message[SEARCH_CAUSE_BYTES];      /* with names and numbers, for people */
-    uint64_t events, digest;
+    uint64_t events, digest;               /* without the steps that find the grade */
+    search_grade grade;
     bool hung;     /* VERDICT_CRASH: a call did not return in time */
     bool faulted;  /* VERDICT_CRASH: it is no deliberate stop; see sim_engine_faulted() */
     bool endless;  /* a command passed its limit of events */
@@ -161,6 +179,10 @@ bool search_cause_is_wide(const char *cause);
 
 /* ---- guilty_step.c ----------------------------------------------------------------------- */
 
+/* The bit of the rule with this name in a set of rules; 0 if there is no such rule. */
+uint64_t search_rule_bit(const char *name);
+/* The name of the first rule of a set, which must not be empty. */
+const char *search_rule_name(uint64_t rules);
 /* Serves a trial that has `finds_guilty_step`. */
 void search_find_guilty_step(const search_trial *trial, search_verdict *verdict);
 

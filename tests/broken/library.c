@@ -3,6 +3,7 @@
 
 #include <assert.h>
 #include <dlfcn.h>
+#include <fcntl.h>
 #include <signal.h>
 #include <stdlib.h>
 #include <string.h>
@@ -34,6 +35,18 @@ static void free_twice(void)
     release(block); /* NOLINT(clang-analyzer-unix.Malloc) */
 }
 
+/* Counts the calls of all processes in a file, and is true for the one of $FAIL_AT, or else for
+ * the first.  It then leaves a file that says so. */
+static bool is_only_chance(void)
+{
+    const char *wanted = getenv("FAIL_AT");
+    const int counter = open("chances", O_WRONLY | O_CREAT | O_APPEND, 0600);
+    const off_t count = write(counter, ".", 1) == 1 ? lseek(counter, 0, SEEK_CUR) : 0;
+    close(counter);
+    return count == (wanted ? strtol(wanted, NULL, 10) : 1) &&
+           close(creat("failed", 0600)) == 0;
+}
+
 /* Called at a rejection and at a later election, so a first election and its writes work. */
 static void maybe_end(void)
 {
@@ -43,6 +56,10 @@ static void maybe_end(void)
         abort();
     if (library_is("faults"))
         (void)raise(SIGSEGV);
+    if (library_is("fails_once") && is_only_chance())
+        (void)raise(SIGSEGV);
+    if (library_is("is_killed_once") && is_only_chance())
+        (void)raise(SIGTERM);
     if (library_is("frees_twice"))
         free_twice();
     if (library_is("asserts"))

@@ -47,6 +47,7 @@ FLAWS = {
     "aborts": "it calls abort()",
     "faults": "it has a memory fault",
     "varies": "a run does not repeat",
+    "fails_once": "it has a memory fault only once, and never again in that folder",
     "overflows": "it overflows its stack",
     "terminates": "it sends itself SIGTERM",
     "commit_falls": "a candidate's commit index falls back to 0",
@@ -123,6 +124,7 @@ def verdict_of_counts(row: Row, result: Result, counts: dict, runs: int) -> str:
     check(outcomes["judged"] + outcomes["failed"] + not_judged == counts["runs"], result.story())
     check(counts["runs"] == runs, result.story())
     has_runs = outcomes["failed"] or counts.get("differing_runs")
+    has_runs = has_runs or row.flaw == "fails_once"  # which such a file can use up
     check(result.code != 1 or has_runs, result.story())  # and not only a file of --known
     return verdict(row, result, not_judged > 0)
 

@@ -85,7 +85,9 @@ conformance_cause *conformance_cause_of(conformance_engine *e, const search_verd
     const bool is_finding = search_is_finding(result->result);
     sim_text cause = {0};
     known_put_cause(is_finding ? known_find(&e->known, result) : NULL, result, &cause);
-    finding *f = findings_add(&e->findings, cause.at, result->title);
+    finding *f =
+        findings_add_on(&e->findings, cause.at, result->title, BUILD_NEW,
+                        is_finding ? known_excess_of(&e->known, result) : (known_excess){0});
     sim_text_free(&cause);
     const size_t i = (size_t)(f - e->findings.at);
     if (i == e->causes_n) {
@@ -93,6 +95,13 @@ conformance_cause *conformance_cause_of(conformance_engine *e, const search_verd
         e->causes[i] = (conformance_cause){.result = *result, .finding = i, .first = run};
         e->causes[i].known = known_file_of(e, result);
         f->known = e->causes[i].known != NULL;
+        f->grade = f->known ? known_find(&e->known, result)->grade : GRADE_NONE;
+    }
+    if (!f->known && result->grade > f->grade) { /* its scenario must show that grade */
+        f->grade = result->grade;
+        finding_keep_examples(f, 0);
+        e->causes[i].result = *result;
+        e->causes[i].shortest = e->causes[i].path = NULL;
     }
     finding_note_modes(f, result->modes);
     assert(e->causes[i].finding == i); /* they are not sorted yet */
@@ -112,6 +121,8 @@ static void offer_scenario(const conformance_engine *e, conformance_cause *cause
     const unsigned started = lab_started_parts(e->version.at);
     const lab_part offered = lab_part_needed(started, result);
     const lab_part kept = lab_part_needed(started, &cause->result);
+    if (!cause->known && result->grade < cause->result.grade)
+        return;
     if (!cause->shortest ||
         (offered == kept ? s->commands < cause->commands : offered < kept)) {
         cause->shortest = s->name.at;
@@ -127,6 +138,12 @@ static int group_of(const conformance_cause *cause)
     return !search_is_finding(cause->result.result) ? 2 : cause->known != NULL;
 }
 
+/* Messages that circle have no grade, and are no less grave than a cluster that is stuck. */
+static search_grade gravity_of(const conformance_cause *cause)
+{
+    return cause->result.grade ? cause->result.grade : GRADE_STUCK;
+}
+
 static int compare_urgency(const void *one, const void *other)
 {
     const conformance_cause *a = one, *b = other;
@@ -138,6 +155,8 @@ static int compare_urgency(const void *one, const void *other)
         return a->result.result > b->result.result ? -1 : 1;
     if (!a->result.excuse != !b->result.excuse)
         return a->result.excuse ? -1 : 1;
+    if (!a->known && gravity_of(a) != gravity_of(b))
+        return gravity_of(a) > gravity_of(b) ? -1 : 1;
     if (a_runs != b_runs)
         return a_runs > b_runs ? -1 : 1;
     return (a->first > b->first) - (a->first < b->first);

@@ -126,6 +126,7 @@ typedef struct conformance_task {
     size_t engine;
     size_t index;         /* of the file, the run or the cause */
     search_verdict cause; /* for the last two kinds */
+    uint64_t new_rule;    /* of that cause; see known_excess */
 } conformance_task;
 
 /* Carries out a task in a worker, and replies.  All tasks of a worker have one engine. */
@@ -210,12 +211,12 @@ const char *conformance_lab_remark(const conformance_engine *e);
 
 /* ---- report_terminal.c, with the sentences that all reports share ------------------------ */
 
-#define CONFORMANCE_UNCONFIRMED "; it did not recur in a replay"
+#define CONFORMANCE_UNCONFIRMED "; not repeatable: it did not recur in a replay"
 
 /* Appends "3 scenarios, 12 random runs". */
 void conformance_frequency(const conformance_cause *cause, sim_text *out);
-/* Appends a line for each of: the modes that it needs, and the file of --known that shows or
- * hides it. */
+/* Appends a line for each of: the modes that it needs, its grade, and the file of --known that
+ * shows or hides it. */
 void conformance_circumstances(const conformance_engine *e, const conformance_cause *cause,
                                sim_text *out);
 /* Appends the shell command that reproduces the cause. */

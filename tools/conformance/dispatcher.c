@@ -122,8 +122,11 @@ static void schedule(void *self, pool_worker *w)
         return;
     conformance_task task = {
         .kind = q->phase, .engine = (size_t)(q - d->queues), .index = q->next++};
-    if (q->phase > TASK_RUN)
-        task.cause = q->engine->causes[task.index].result;
+    if (q->phase > TASK_RUN) {
+        const conformance_cause *cause = &q->engine->causes[task.index];
+        task.cause = cause->result;
+        task.new_rule = q->engine->findings.at[cause->finding].excess.rule;
+    }
     q->pending++;
     *j = (job){q, w, task.index};
     /* Each call has its timeout.  This limit is for an engine that answers every call slowly.

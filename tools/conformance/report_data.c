@@ -61,6 +61,7 @@ static json_t *json_cause(const conformance *c, const conformance_engine *e,
     json_t *modes = finding_modes_as_json(f);
     if (modes)
         json_object_set_new(object, "modes", modes);
+    finding_add_gravity_to_json(f, object);
     const finding_example *script = conformance_script(e, cause);
     json_t *guilty = script ? finding_guilty_step_as_json(script) : NULL;
     if (guilty)
@@ -143,9 +144,11 @@ void conformance_print_json(const conformance *c)
 
 /* ---- JUnit ------------------------------------------------------------------------------- */
 
-/* With --known, the failed cases go first.  Each case is offered twice, and added once. */
+/* With --known, the failed cases go first.  Each case is offered twice, and added once.
+ * `cause` is NULL for a scenario. */
 static void add_case(const conformance *c, const conformance_engine *e, const char *name,
-                     const search_verdict *result, bool goes_first, junit_suite *suite)
+                     const search_verdict *result, const conformance_cause *cause,
+                     bool goes_first, junit_suite *suite)
 {
     junit_case test = {.group = e->label,
                        .name = name,
@@ -156,11 +159,16 @@ static void add_case(const conformance *c, const conformance_engine *e, const ch
                        .details = conformance_omissions(result)};
     sim_text message = {0}, details = {0};
     for (size_t i = 0; i < conformance_causes_shown(c, e); i++) {
-        if (!conformance_same_cause(result, &e->causes[i].result))
-            continue;
         const bool is_known = e->causes[i].known != NULL;
+        const known_excess excess = e->findings.at[e->causes[i].finding].excess;
+        const known_excess own = known_excess_of(&e->known, result);
+        if (!conformance_same_cause(result, &e->causes[i].result) ||
+            (cause ? cause != &e->causes[i] : own.lasts != excess.lasts || excess.rule))
+            continue;
         sim_text_format(&message, "%s%s: %s", is_known ? "known finding: " : "", result->title,
                         result->message);
+        if (result->grade)
+            sim_text_format(&message, "; grade: %s", search_grades[result->grade].name);
         if (result->result > VERDICT_UNMET)
             test.outcome = is_known ? JUNIT_SKIPPED : JUNIT_FAILURE;
         else
@@ -185,12 +193,13 @@ static void add_cases(const conformance *c, const conformance_engine *e, bool go
     for (size_t i = 0; i < c->scenarios_n; i++) {
         const conformance_run *run = i < e->counted ? &e->runs[i] : NULL;
         const bool was_run = run && (run->result.result || run->is_over_budget);
-        add_case(c, e, c->scenarios[i].name.at, was_run ? &run->result : &not_run, goes_first,
-                 suite);
+        add_case(c, e, c->scenarios[i].name.at, was_run ? &run->result : &not_run, NULL,
+                 goes_first, suite);
     }
     for (size_t i = 0; i < conformance_causes_shown(c, e); i++)
         if (!e->causes[i].scenarios_n)
-            add_case(c, e, e->causes[i].result.cause, &e->causes[i].result, goes_first, suite);
+            add_case(c, e, e->causes[i].result.cause, &e->causes[i].result, &e->causes[i],
+                     goes_first, suite);
 }
 
 static void add_part(const conformance *c, const conformance_engine *e, lab_part part,

@@ -38,6 +38,9 @@ void conformance_circumstances(const conformance_engine *e, const conformance_ca
     sim_text_put(out, "");
     finding_describe_modes(f, out);
     sim_text_put(out, out->len > start ? "\n" : "");
+    finding_describe_gravity(f, out);
+    if (cause->unconfirmed)
+        sim_text_put(out, "not repeatable: " RUN_CAUSES_OF_CHANCE "\n");
     if (cause->known)
         sim_text_format(out, "known from %s\n", cause->known);
     if (f->surprise.len) {

@@ -75,7 +75,7 @@ static void judge(const search_trial *trial, search_verdict *out)
 static search_result try_script(task_state *x, const char *script)
 {
     search_verdict verdict;
-    judge(&(search_trial){.text = script, .bugs = x->space.bugs}, &verdict);
+    judge(&(search_trial){.text = script, .bugs = x->space.bugs, .grades = true}, &verdict);
     if (search_is_finding(verdict.result)) {
         x->result = conformance_classify(&verdict);
         sim_text_clear(&x->text);
@@ -187,7 +187,8 @@ static void examine_scenario(task_state *x, const char *path)
         sim_text flat = {0};
         search_verdict verdict;
         scenario_flatten(file.scenario, &flat);
-        const search_trial trial = {.text = flat.at, .bugs = x->space.bugs, .keep_going = true};
+        const search_trial trial = {
+            .text = flat.at, .bugs = x->space.bugs, .keep_going = true, .grades = true};
         judge(&trial, &verdict);
         x->result = conformance_classify(&verdict);
         const bool has_ended =
@@ -250,11 +251,10 @@ static search_result play_seed(task_state *x, uint64_t seed)
 
 static void report_unrepeatable(task_state *x, search_result played, const char *script)
 {
-    x->result = conformance_result_of(
-        played, "not repeatable",
-        "a random run failed only once; the engine may use a clock, its own random numbers, or "
-        "state from an earlier run");
+    x->result = conformance_result_of(played, SECOND_LOOK_TITLE,
+                                      "a random run failed only once; " RUN_CAUSES_OF_CHANCE);
     search_append_line(x->result.cause, conformance_class_names[played]);
+    sim_text_clear(&x->text);
     sim_text_put(&x->text, script);
 }
 
@@ -272,8 +272,15 @@ static void examine_seed(task_state *x, uint64_t seed)
         return;
     sim_text script = {0};
     search_run_write(&x->space, x->played, &script);
-    if (!search_is_finding(try_script(x, script.at)) && !x->played->endless)
+    const search_result judged = try_script(x, script.at);
+    if (played == VERDICT_STUCK ? !search_is_finding(judged) && !x->played->endless
+                                : judged != played)
         report_unrepeatable(x, played, script.at);
+    else if (x->c->known_files.n &&
+             known_samples(&(known_list){0}, seed - x->c->first_seed, x->played->events,
+                           &x->result) &&
+             !known_find_rules(script.at, x->space.bugs, judge, &x->result))
+        report_unrepeatable(x, VERDICT_CRASH, script.at);
     x->result.endless |= x->result.result == VERDICT_PASSED; /* it was cut short */
     sim_text_free(&script);
 }
@@ -296,7 +303,7 @@ static void keep_improvement(void *self, const char *text, const search_verdict 
     sim_text_put(&x->extra, x->story.at);
 }
 
-static void shrink_script(task_state *x, const char *script)
+static void shrink_script(task_state *x, const char *script, uint64_t rule)
 {
     if (x->result.hung)
         outside_set(NULL, 1, NULL);
@@ -309,6 +316,8 @@ static void shrink_script(task_state *x, const char *script)
         .is_late = is_late,
         .self = x,
         .story = &x->story,
+        .keeps_grade = true,
+        .keeps_rules = rule,
     });
     sim_text_free(&x->story);
     outside_set(NULL, (int)x->c->timeout_s, NULL);
@@ -419,7 +428,7 @@ static void carry_out(task_state *x, const conformance_task *task, const char *t
     } else if (task->kind == TASK_KNOWN) {
         known_run_file(text, x->space.bugs, judge, &x->text, &x->result);
     } else if (task->kind == TASK_SHRINK) {
-        shrink_script(x, text);
+        shrink_script(x, text, task->new_rule);
     } else if (task->kind == TASK_REPLAY) {
         replay(x, text);
     } else if (task->index < c->scenarios_n) {

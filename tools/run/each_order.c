@@ -95,6 +95,18 @@ static void report_failure(const run_settings *s, const load_name *name, const s
     sim_text_free(&path);
 }
 
+/* run_judge() repeats only a run that passes, and the search might not fail in its place. */
+static bool first_order_repeats(const run_settings *s, const scenario *parsed)
+{
+    if (!run_must_repeat(scenario_config(parsed)->engine))
+        return true;
+    const run_judgment first = run_judge(parsed, &s->over, &cmd_interrupted, NULL);
+    if (first.ending <= RUN_END_PASSED)
+        return first.course != RUN_COURSE_DIFFERS;
+    return run_judge(parsed, &s->over, &cmd_interrupted, NULL).ending == first.ending ||
+           cmd_interrupted;
+}
+
 void run_each_order(const run_settings *s, load *l, const load_name *name, run_result *out)
 {
     orders_options options = s->vary.orders;
@@ -103,9 +115,7 @@ void run_each_order(const run_settings *s, load *l, const load_name *name, run_r
     options.engine_is_slow = outside_is_process(scenario_config(l->scenario)->engine);
     orders_result result = {.verdict = ORDERS_UNREPEATABLE};
     /* The search notices another course only in the part of a run that it has to make again. */
-    const bool repeats =
-        !run_must_repeat(scenario_config(l->scenario)->engine) ||
-        run_judge(l->scenario, &s->over, &cmd_interrupted, NULL).course != RUN_COURSE_DIFFERS;
+    const bool repeats = first_order_repeats(s, l->scenario);
     outside_reuse(true);
     outside_remember(true);
     if (repeats)

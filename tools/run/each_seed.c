@@ -59,6 +59,7 @@ typedef struct player {
     sim_text why;
     sim_text measures; /* of the runs since the last reply */
     size_t judged_len; /* of these, without the latest run */
+    bool has_broken;   /* a run has ended with a crash or a violation */
 } player;
 
 static bool play(void *self, uint64_t *digest)
@@ -72,6 +73,7 @@ static bool play(void *self, uint64_t *digest)
     scenario_run_with(p->file.scenario, cluster, &p->over, &cmd_interrupted, &outcome);
     p->judgment = run_judgment_of(p->file.scenario, cluster, &outcome);
     *digest = p->judgment.digest;
+    p->has_broken |= run_has_broken(&outcome);
     sim_text_clear(&p->why);
     run_why(&outcome, &p->why);
     p->measures.len = p->judged_len;
@@ -102,11 +104,14 @@ static void judge_slice(const run_settings *s, player *p, seed_slice slice, seed
                                                        : 1;
     const uint64_t first_repeated = outside_resets(engine) ? slice.n - repeated : 0;
     uint64_t digests[SLICE_SEEDS_MAX];
+    bool has_broken[SLICE_SEEDS_MAX] = {0};
     outside_reuse(true);
     for (uint64_t i = first_repeated + repeated; i-- > first_repeated;) {
         p->seed = slice.first + i;
+        p->has_broken = false;
         if (!play(p, &digests[i]))
             return;
+        has_broken[i] = p->has_broken;
     }
     outside_reuse(false);
     outside_reuse(true);
@@ -114,6 +119,7 @@ static void judge_slice(const run_settings *s, player *p, seed_slice slice, seed
     for (uint64_t i = 0; i < slice.n; i++) {
         p->seed = slice.first + i;
         run_course course = RUN_COURSE_UNTESTED;
+        p->has_broken = has_broken[i];
         if (i >= first_repeated && i < first_repeated + repeated)
             course = run_repeats(&(run_repetition){
                 .digest = digests[i], .play = play, .self = p, .isolate = isolate});
@@ -121,6 +127,7 @@ static void judge_slice(const run_settings *s, player *p, seed_slice slice, seed
             (void)play(p, &digests[i]);
         if (cmd_interrupted || !p->judgment.ending)
             return;
+        course = run_course_after(course, p->has_broken, p->judgment.ending);
         run_judgment_set_course(&p->judgment, course);
         if (course == RUN_COURSE_DIFFERS)
             run_put_other_course(p->file.scenario, &p->why);

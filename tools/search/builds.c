@@ -6,8 +6,10 @@
 #include "sim/engines/outside/outside.h"
 #include "tools/io/worker_pool.h"
 #include "tools/outside.h"
+#include "tools/search/second_look.h"
 
 #include <assert.h>
+#include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -134,6 +136,13 @@ static bool has_hung(const sim *cluster)
     return crash.hung;
 }
 
+static search_result harm_of(const sim *cluster)
+{
+    if (!sim_violation(cluster) || sim_unsupported(cluster))
+        return VERDICT_INVALID;
+    return sim_failure(cluster) ? VERDICT_CRASH : VERDICT_VIOLATION;
+}
+
 static void play_on(sim *cluster, const scenario *s, limit *l, build_run *out)
 {
     search_outliner outliner;
@@ -145,6 +154,7 @@ static void play_on(sim *cluster, const scenario *s, limit *l, build_run *out)
     out->is_cut = outcome.result == SCENARIO_STOPPED || outcome.not_applicable;
     out->has_passed = run_ending_of(&outcome) == RUN_END_PASSED;
     out->digest = sim_digest(cluster);
+    out->harm = harm_of(cluster);
     if (sim_failure(cluster) && !outcome.not_applicable) {
         out->hung = has_hung(cluster);
         out->failure = sim_violation(cluster)->seq;
@@ -180,9 +190,8 @@ static void record(build_side side, const scenario *s, const build_trial *trial,
     scenario_diagnostics_free(&mistakes);
 }
 
-void builds_play(build_side side, const build_trial *trial, build_run *out)
+static void play_once(build_side side, const build_trial *trial, build_run *out)
 {
-    assert(builds_are_compared());
     *out = (build_run){0};
     builds_use(side);
     scenario_diagnostics mistakes = {0};
@@ -192,6 +201,28 @@ void builds_play(build_side side, const build_trial *trial, build_run *out)
     scenario_diagnostics_free(&mistakes);
     scenario_free(s);
     builds_use(BUILD_NEW);
+}
+
+static void begin_play(build_side side, const char *text)
+{
+    second_look_begin(
+        side, &(search_trial){.text = text, .bugs = builds_bugs(side), .keep_going = true});
+}
+
+void builds_play(build_side side, const build_trial *trial, build_run *out)
+{
+    assert(builds_are_compared());
+    begin_play(side, trial->text);
+    play_once(side, trial, out);
+    if (out->harm && second_look_is_due(side, out->digest)) {
+        build_run again;
+        play_once(side, &(build_trial){.text = trial->text, .events_max = trial->events_max},
+                  &again);
+        trace_free(again.trace);
+        if (again.harm != out->harm)
+            second_look_note(side, trial->text, out->harm);
+    }
+    second_look_end();
 }
 
 static void count_requests(const sim *cluster, build_measures *out)
@@ -212,6 +243,8 @@ static void measure_on(sim *cluster, const scenario *s, const scenario_overrides
     scenario_outcome outcome;
     scenario_run_with(s, cluster, overrides, stop, &outcome);
     out->is_whole = outcome.ending == SCENARIO_PASSED;
+    out->harm = harm_of(cluster);
+    out->digest = sim_digest(cluster);
     count_requests(cluster, out);
     const sim_measured *all = outcome.measured;
     for (size_t i = 0; out->is_whole && i < all->n; i++) {
@@ -224,8 +257,8 @@ static void measure_on(sim *cluster, const scenario *s, const scenario_overrides
     scenario_outcome_free(&outcome);
 }
 
-void builds_measure(build_side side, const build_trial *trial, uint64_t seed,
-                    build_measures *out)
+static void measure_once(build_side side, const build_trial *trial, uint64_t seed,
+                         build_measures *out)
 {
     static const char *const limits[] = {"advance_limit=200000"};
     *out = (build_measures){0};
@@ -246,4 +279,30 @@ void builds_measure(build_side side, const build_trial *trial, uint64_t seed,
     scenario_diagnostics_free(&mistakes);
     scenario_free(s);
     builds_use(BUILD_NEW);
+}
+
+/* A drill has its seed on a line of its own. */
+static void put_with_seed(const char *text, uint64_t seed, sim_text *out)
+{
+    const char *line = strstr(text, "\nseed ");
+    const char *rest = line ? line + 1 + strcspn(line + 1, "\n") : "";
+    sim_text_add(out, text, line ? (size_t)(line - text) : strlen(text));
+    sim_text_format(out, "\nseed %" PRIu64 "%s", seed, rest);
+}
+
+void builds_measure(build_side side, const build_trial *trial, uint64_t seed,
+                    build_measures *out)
+{
+    sim_text text = {0};
+    put_with_seed(trial->text, seed, &text);
+    begin_play(side, text.at);
+    measure_once(side, trial, seed, out);
+    if (out->harm && second_look_is_due(side, out->digest)) {
+        build_measures again;
+        measure_once(side, &(build_trial){.text = trial->text}, seed, &again);
+        if (again.harm != out->harm)
+            second_look_note(side, text.at, out->harm);
+    }
+    second_look_end();
+    sim_text_free(&text);
 }

@@ -43,6 +43,7 @@ typedef struct build_run {
      * further event says nothing about the build. */
     bool is_cut;
     bool hung, has_passed;
+    search_result harm; /* VERDICT_CRASH, VERDICT_VIOLATION, or 0 if it has had neither */
     uint64_t digest;
     uint64_t failure; /* the event at which the engine has crashed or hung, or 0 */
 } build_run;
@@ -54,7 +55,8 @@ typedef struct build_trial {
     search_outline *outline;   /* gets what has happened, without a failure; or NULL */
 } build_trial;
 
-/* Runs a scenario in this process.  The caller frees out->trace. */
+/* Runs a scenario in this process.  The caller frees out->trace.  A crash or a violation gets a
+ * second look (second_look.h). */
 void builds_play(build_side side, const build_trial *trial, build_run *out);
 
 typedef struct build_measures {
@@ -62,6 +64,8 @@ typedef struct build_measures {
     sim_measure_value values[SIM_MEASURE_COUNT];
     uint32_t successes, refusals; /* of the requests that have a name */
     bool is_whole;                /* else the run has ended early, and has no values */
+    search_result harm;           /* as in build_run */
+    uint64_t digest;
 } build_measures;
 
 /* The same with another seed, and without a trace.  Of the trial, `text` and `stop` apply. */

@@ -42,7 +42,7 @@ typedef struct campaign {
     const char *folder;
     bool searches; /* false: it only shrinks the given examples */
     bool json;
-    bool allows_differences;
+    bool allows_differences, allows_transient;
     bool sharded; /* it keeps a record for --merge */
     uint64_t first_seed, last_seed, shard, shards, jobs;
     sim_us duration;     /* 0: no limit */
@@ -68,7 +68,7 @@ typedef struct campaign {
     campaign_totals totals;
     sim_us elapsed;
     bool complete;          /* all seeds were run, and all examples shrunk */
-    struct json_t *earlier; /* the findings in the record of an earlier attempt, or NULL */
+    struct json_t *earlier; /* the findings in the records of other attempts, or NULL */
     bool *merged; /* after --merge: whether each shard, from 0, was there and complete */
 } campaign;
 
@@ -118,6 +118,9 @@ int campaign_run_known_for(campaign *c, const search_verdict *failure);
 
 /* Returns the finding of this failure's cause.  It is added if necessary, perhaps as known. */
 finding *campaign_add_finding(campaign *c, const search_verdict *failure, build_side side);
+/* The same for a failure whose excess a shard has found, with its own files of --known. */
+finding *campaign_add_recorded_finding(campaign *c, const search_verdict *failure,
+                                       build_side side, known_excess recorded);
 /* Adds the failures of the files of --known that record other causes. */
 int campaign_add_surprises(campaign *c);
 /* Searches and shrinks until the seeds or the time run out, or until an interrupt. */
@@ -140,7 +143,10 @@ int campaign_merge(campaign *c, char **folders, int n);
 
 /* ---- comparison_verdict.c: after cause_class_conclude() ---------------------------------- */
 
-/* Whether this finding makes the search fail.  With one build, each new one does. */
+/* Whether --allow-transient applies to it. */
+bool campaign_allows_as_transient(const campaign *c, const finding *f);
+/* Whether this finding makes the search fail.  With one build, each new one does, unless it is
+ * allowed as transient. */
 bool campaign_fails_for(const campaign *c, const finding *f);
 /* Appends "in 4 of 51 runs, and in none on the old build". */
 void campaign_put_cause_counts(const campaign *c, const finding *f, sim_text *out);

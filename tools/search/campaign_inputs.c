@@ -110,7 +110,8 @@ static int judge(const campaign *c, const char *path, const char *text, search_v
     pool_describe_calls("running", path);
     const bool runs = !cmd_interrupted;
     if (runs)
-        worker_judge_isolated(&(search_trial){.text = text, .bugs = c->bugs}, verdict);
+        worker_judge_isolated(&(search_trial){.text = text, .bugs = c->bugs, .grades = true},
+                              verdict);
     pool_describe_calls(NULL, NULL);
     if (!runs || cmd_interrupted) {
         *verdict = (search_verdict){0};
@@ -154,7 +155,7 @@ static int judge_combination(const campaign *c, const char *path, sim_text *text
     if (code != CMD_OK || cmd_interrupted || verdict->result > VERDICT_PASSED)
         return code;
     if (worker_judge_file(path, c->bugs, true, verdict) == RUN_COURSE_DIFFERS)
-        *verdict = search_verdict_of_course(RUN_COURSE_DIFFERS, WORKER_NOT_REPEATABLE);
+        *verdict = search_verdict_of_course(RUN_COURSE_DIFFERS, SECOND_LOOK_TITLE);
     return cmd_interrupted ? campaign_report_interrupt(path) : CMD_OK;
 }
 

@@ -189,6 +189,11 @@ static void add_counts(const campaign *c, sim_text *out)
     }
     const size_t fresh = count_findings(c, false), known = count_findings(c, true);
     sim_text_format(out, "%zu new finding%s", fresh, sim_plural(fresh));
+    size_t allowed = 0;
+    for (size_t i = 0; i < c->findings.n; i++)
+        allowed += !c->findings.at[i].known && !campaign_fails_for(c, &c->findings.at[i]);
+    if (allowed)
+        sim_text_format(out, " (%zu transient and allowed)", allowed);
     if (known)
         sim_text_format(out, ", %zu known", known);
 }
@@ -234,6 +239,7 @@ static void put_circumstances(const campaign *c, const finding *f, bool is_liste
     sim_text_put(&lines, "");
     finding_describe_modes(f, &lines);
     sim_text_put(&lines, lines.len ? "\n" : "");
+    finding_describe_gravity(f, &lines);
     if (f->surprise.len) {
         known_describe_surprise(f->surprise.at, &lines);
         sim_text_char(&lines, '\n');
@@ -292,7 +298,8 @@ static void put_cause(const finding *f, sim_text *out)
 static void print_cause(const campaign *c, const finding *f)
 {
     static const char indent[] = "            ";
-    const bool red = f->class == CLASS_INTRODUCED && cmd_colour(stdout);
+    const bool red =
+        (f->class == CLASS_INTRODUCED || cause_class_is_more_often(f)) && cmd_colour(stdout);
     const bool known = finding_is_listed_as_known(f);
     sim_text text = {0};
     if (known)
@@ -445,7 +452,8 @@ static void add_json_comparison(const campaign *c, const finding *f, json_t *lin
     }
     json_object_set_new(line, "values", json_of_lines(step->values));
     json_object_set_new(line, "class", json_string(cause_class_key(f->class)));
-    json_object_set_new(line, "fails", json_boolean(campaign_fails_for(c, f)));
+    if (cause_class_is_more_often(f))
+        json_object_set_new(line, "more_often", json_true());
     if (f->only_shows_cause)
         json_object_set_new(line, "only_shows_cause", json_true());
     if (finding_is_compared_cause(f))
@@ -465,8 +473,7 @@ static json_t *json_of_finding(const campaign *c, const finding *f)
         "message", e->message.at, "cause", f->cause.at, "known", f->known, "file",
         json_string(f->path.at), "commands", (int)search_count_commands(e->text.at), "shrunk",
         e->shrunk && !f->known, "runs", (json_int_t)f->runs, "first_seed",
-        c->searches && (f->runs || e->seeds.n) ? json_sprintf("%" PRIu64, f->examples->rank)
-                                               : NULL,
+        c->searches && (f->runs || e->seeds.n) ? json_sprintf("%" PRIu64, f->first_rank) : NULL,
         "reproduce", json_string(command.at), "library", e->library.len ? e->library.at : NULL);
     json_t *modes = finding_modes_as_json(f);
     if (modes)
@@ -478,6 +485,9 @@ static json_t *json_of_finding(const campaign *c, const finding *f)
                             json_boolean(e->reason == REASON_VERIFIED));
     if (f->surprise.len)
         json_object_set_new(line, "shown_by", json_string(f->surprise.at));
+    finding_add_gravity_to_json(f, line);
+    if (campaign_compares(c) || c->allows_transient)
+        json_object_set_new(line, "fails", json_boolean(campaign_fails_for(c, f)));
     if (campaign_compares(c))
         add_json_comparison(c, f, line);
     if (e->seeds.n)
@@ -564,7 +574,8 @@ static void add_finding_case(const campaign *c, const finding *f, junit_suite *s
     const finding_example *e = finding_best_example(f);
     const char *slash = strrchr(f->path.at, '/');
     sim_text message = {0}, details = {0};
-    sim_text_put(&message, f->known ? "not applicable: known finding: " : "");
+    const bool is_hidden = f->known && !campaign_fails_for(c, f);
+    sim_text_put(&message, is_hidden ? "not applicable: known finding: " : "");
     if (finding_is_compared_cause(f))
         sim_text_format(&message, "%s: ", cause_class_words(f->class));
     sim_text_format(&message, "%s: %s", f->title.at, e->message.at);
@@ -573,6 +584,8 @@ static void add_finding_case(const campaign *c, const finding *f, junit_suite *s
         campaign_put_cause_counts(c, f, &message);
         sim_text_format(&details, "# %s\n", message.at);
     }
+    if (f->grade)
+        sim_text_format(&message, "; grade: %s", search_grades[f->grade].name);
     put_circumstances(c, f, false, "# ", &details);
     sim_text_format(&details, "%s\n", e->story.len ? e->story.at : e->text.at);
     campaign_reproducer(c, f, &details);

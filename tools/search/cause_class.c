@@ -2,6 +2,7 @@
 #include "tools/search/cause_class.h"
 #include "scenarios/search/crash_cause.h"
 #include "tools/search/difference.h"
+#include "tools/search/sign_test.h"
 
 #include <string.h>
 
@@ -24,7 +25,7 @@ const char *cause_class_words(finding_class class)
 
 static const finding *twin_of(const finding_list *list, const finding *f)
 {
-    return findings_find(list, f->cause.at, builds_other(f->side));
+    return findings_find_with(list, f->cause.at, builds_other(f->side), f->excess);
 }
 
 static uint32_t deciding_position(const finding *f)
@@ -101,6 +102,22 @@ finding_class cause_class_of(const finding_list *list, const finding *f)
 }
 
 /* ---- the end of a search ----------------------------------------------------------------- */
+
+/* The pairs are the seeds with which only one build has the cause.  Other timers can make an
+ * old bug a little more likely, and a long search proves that too.  So the count must also
+ * have doubled. */
+bool cause_class_is_more_often(const finding *f)
+{
+    enum { FACTOR = 2 };
+    const uint64_t now = f->runs_on[BUILD_NEW];
+    const uint64_t before = f->runs_on[BUILD_OLD];
+    if (f->class != CLASS_IN_BOTH || known_has_excess(f->excess) || now < FACTOR * before)
+        return false;
+    const uint64_t shared = f->shared_runs < before ? f->shared_runs : before;
+    const sign_test test = {.wins = (uint32_t)(now - shared),
+                            .losses = (uint32_t)(before - shared)};
+    return sign_test_evidence(&test) >= SIGN_TEST_PROOF_OF_CAUSE;
+}
 
 static bool only_shows_changed_causes(const finding_list *list, const finding *f)
 {

@@ -1,14 +1,26 @@
 /* comparison_verdict.c - says what the classes of a comparison mean for the change. */
+#include "tools/search/campaign.h"
 #include "tools/search/cause_class.h"
-#include "tools/search/search_worker.h"
 
 #include <inttypes.h>
-#include <string.h>
+
+bool campaign_allows_as_transient(const campaign *c, const finding *f)
+{
+    return c->allows_transient && f->grade == GRADE_TRANSIENT && f->class != CLASS_INTRODUCED;
+}
 
 /* Without --allow-differences, a run with a difference counts only for that difference, so that
  * a known one fails nothing. */
 bool campaign_fails_for(const campaign *c, const finding *f)
 {
+    const bool has_vanished =
+        finding_is_not_repeatable(f) || cause_class_evidence(f)->result == CROSS_NOT_REPEATED;
+    if (has_vanished && !f->known)
+        return true;
+    if (campaign_allows_as_transient(c, f))
+        return false;
+    if (cause_class_is_more_often(f))
+        return true;
     if (f->known)
         return false;
     if (f->class == CLASS_NONE || f->class == CLASS_WORSE)
@@ -28,7 +40,9 @@ void campaign_put_cause_counts(const campaign *c, const finding *f, sim_text *ou
     if (f->class == CLASS_IN_BOTH)
         sim_text_format(out, " and %" PRIu64, f->runs_on[BUILD_OLD]);
     sim_text_format(out, " of %" PRIu64 " run%s", c->totals.runs, sim_plural(c->totals.runs));
-    if (f->class == CLASS_INTRODUCED)
+    if (cause_class_is_more_often(f))
+        sim_text_put(out, ", so more often than on the old build");
+    else if (f->class == CLASS_INTRODUCED)
         sim_text_put(out, ", and in none on the old build");
     else if (f->class != CLASS_IN_BOTH)
         sim_text_format(out, " on the %s build", build_names[f->side]);
@@ -39,7 +53,10 @@ void campaign_put_cross_check(const finding *f, sim_text *out)
     const cross_check *check = cause_class_evidence(f);
     const build_side other = builds_other(f->side);
     const char *name = build_names[other];
-    if (f->runs_on[other])
+    if (cause_class_is_more_often(f) && f->own_seed != UINT64_MAX)
+        sim_text_format(out, "the old build has this cause too, but not with seed %" PRIu64,
+                        f->own_seed);
+    else if (f->runs_on[other])
         sim_text_format(out, "the %s build has this cause too", name);
     else if (f->class == CLASS_IN_BOTH)
         sim_text_format(out, "the %s build has this cause too, in a further run", name);
@@ -66,34 +83,41 @@ const char *campaign_verdict_word(int code)
     return code == CMD_FAILED ? "failed" : "unknown";
 }
 
+static size_t count_findings_that(const campaign *c, bool (*is_counted)(const finding *f))
+{
+    size_t n = 0;
+    for (size_t i = 0; i < c->findings.n; i++)
+        n += is_counted(&c->findings.at[i]);
+    return n;
+}
+
 static void put_class_counts(const campaign *c, int code, sim_text *out)
 {
     size_t counts[FINDING_CLASSES] = {0};
     size_t known = 0;
+    size_t not_repeatable = 0;
     for (size_t i = 0; i < c->findings.n; i++) {
         const finding *f = &c->findings.at[i];
-        ++*(finding_is_listed_as_known(f) ? &known : &counts[f->class]);
+        size_t *count = finding_is_not_repeatable(f) ? &not_repeatable : &counts[f->class];
+        ++*(finding_is_listed_as_known(f) ? &known : count);
     }
+    if (not_repeatable)
+        sim_text_format(out, "%zu not repeatable, ", not_repeatable);
     for (finding_class k = CLASS_INTRODUCED; k < CLASS_DIFFERENCE; k++)
         if (counts[k])
             sim_text_format(out, "%zu %s%s, ", counts[k], cause_class_words(k),
                             k == CLASS_INTRODUCED && code == CMD_OK
                                 ? " (fails with --allow-differences)"
                                 : "");
+    if (count_findings_that(c, cause_class_is_more_often))
+        sim_text_format(out, "%zu more often, ",
+                        count_findings_that(c, cause_class_is_more_often));
     sim_text_format(out, "%zu new difference%s", counts[CLASS_DIFFERENCE],
                     sim_plural(counts[CLASS_DIFFERENCE]));
     if (counts[CLASS_DIFFERENCE] && c->allows_differences)
         sim_text_put(out, " (allowed)");
     if (known)
         sim_text_format(out, ", %zu known", known);
-}
-
-static bool has_unrepeatable_build(const campaign *c)
-{
-    for (size_t i = 0; i < c->findings.n; i++)
-        if (strcmp(c->findings.at[i].title.at, WORKER_NOT_REPEATABLE) == 0)
-            return true;
-    return false;
 }
 
 void campaign_put_verdict(const campaign *c, int code, sim_text *out)
@@ -108,7 +132,7 @@ void campaign_put_verdict(const campaign *c, int code, sim_text *out)
                         sim_plural(not_compared));
     if (c->lost.n || c->totals.ends.of[TALLY_UNSUPPORTED])
         sim_text_put(out, ", what only the old build can do");
-    if (has_unrepeatable_build(c))
+    if (count_findings_that(c, finding_is_not_repeatable))
         sim_text_put(out, ", the runs that are not repeatable");
     if (!c->complete)
         sim_text_put(out, ", the unfinished part of the search");

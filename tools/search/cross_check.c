@@ -5,6 +5,7 @@
 #include "sim/base/random.h"
 #include "tools/cmd.h"
 #include "tools/search/paired_run.h"
+#include "tools/search/search_worker.h"
 
 #include <inttypes.h>
 #include <string.h>
@@ -63,13 +64,28 @@ static bool shows_cause(checker *x, bool is_shrunk)
     return has_moved(found, &x->wanted) && !fails_on_own_build(x, x->tried.text.at, &own);
 }
 
+/* Both builds have a known cause, but only one may have the second bug behind it. */
+static bool shows_excess(checker *x)
+{
+    const known_excess excess = x->job->excess;
+    search_verdict *found = &x->tried.verdict;
+    if (excess.rule) {
+        builds_use(x->other);
+        known_find_rules(x->tried.text.at, builds_bugs(x->other),
+                         worker_judge_of(false, x->job->isolate), found);
+        builds_use(BUILD_NEW);
+    }
+    return (!excess.rule || found->guilty.rules & excess.rule) &&
+           (!excess.lasts || found->grade != GRADE_TRANSIENT);
+}
+
 /* Returns whether the latest run has reached the cause. */
 static bool count_run(checker *x, bool is_shrunk)
 {
     x->out->runs++;
     x->events += x->tried.verdict.events;
     x->has_hung |= x->tried.verdict.hung;
-    if (!x->tried.fails || !shows_cause(x, is_shrunk))
+    if (!x->tried.fails || !shows_cause(x, is_shrunk) || !shows_excess(x))
         return false;
     x->out->result = CROSS_REACHED;
     memcpy(x->out->cause, x->tried.verdict.cause, sizeof x->out->cause);
@@ -194,14 +210,19 @@ static cross_result result_without_cause(const checker *x)
         return CROSS_UNPLAYABLE;
     const bool masks = x->other == BUILD_NEW || found->result == x->wanted.result ||
                        found->events <= x->wanted.events || !found->digest;
-    return x->tried.fails && masks ? CROSS_MASKED : CROSS_ABSENT;
+    const bool has_only_known_bug =
+        strcmp(found->cause, x->wanted.cause) == 0 && known_has_excess(x->job->excess);
+    return x->tried.fails && masks && !has_only_known_bug ? CROSS_MASKED : CROSS_ABSENT;
 }
 
 void cross_check_run(const cross_check_job *job, cross_check *out)
 {
     checker x = {.job = job, .other = builds_other(job->side), .out = out};
     *out = (cross_check){.result = CROSS_NOT_REPEATED};
-    if (fails_on_own_build(&x, job->shrunk, &x.wanted) && !try_text(&x, job->shrunk, true)) {
+    x.tried.grades = job->excess.lasts;
+    if (!fails_on_own_build(&x, job->shrunk, &x.wanted)) {
+        second_look_note(job->side, job->shrunk, VERDICT_STUCK);
+    } else if (!try_text(&x, job->shrunk, true)) {
         out->result = result_without_cause(&x);
         if (!try_seed(&x, NULL, job->seed))
             try_variations(&x);

@@ -8,6 +8,7 @@
 #define TOOLS_SEARCH_CROSS_CHECK_H
 #include "scenarios/search/random_run.h"
 #include "tools/search/builds.h"
+#include "tools/search/known.h"
 
 /* Of several examples, the highest result counts. */
 typedef enum cross_result {
@@ -32,8 +33,9 @@ typedef struct cross_check_job {
     uint64_t seed;
     const char *shrunk, *original;
     bool isolate;
-    uint64_t effort;  /* in events */
-    uint64_t late_at; /* by cmd_wall_us(); a late job still makes a few runs */
+    known_excess excess; /* the other build must show this too */
+    uint64_t effort;     /* in events */
+    uint64_t late_at;    /* by cmd_wall_us(); a late job still makes a few runs */
 } cross_check_job;
 
 /* Call this in a worker. */

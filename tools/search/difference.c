@@ -3,6 +3,7 @@
 #include "sim/engines/outside/outside.h"
 #include "tools/cmd.h"
 #include "tools/io/worker_pool.h"
+#include "tools/search/second_look.h"
 
 #include <assert.h>
 #include <stdio.h>
@@ -29,21 +30,9 @@ static void free_runs(build_run runs[BUILDS])
 
 /* ---- verdicts ---------------------------------------------------------------------------- */
 
-static void name_unrepeatable(const char *which, search_verdict *v)
-{
-    *v = (search_verdict){.took_another_course = true};
-    search_begin_verdict(v, VERDICT_CRASH, "not repeatable", "");
-    (void)snprintf(v->cause, sizeof v->cause, "not repeatable: %s", which);
-    (void)snprintf(v->message, sizeof v->message,
-                   "%s differs from itself; it may use a clock, its own random numbers, the "
-                   "order of a hash table, or state from an earlier run",
-                   which);
-    builds_name(v);
-}
-
 bool difference_has_cause(const char *cause)
 {
-    static const char *const titles[] = {"difference", "not repeatable"};
+    static const char *const titles[] = {"difference", SECOND_LOOK_TITLE};
     for (size_t i = 0; i < sizeof titles / sizeof *titles; i++)
         if (strncmp(cause, titles[i], strlen(titles[i])) == 0)
             return true;
@@ -52,15 +41,14 @@ bool difference_has_cause(const char *cause)
 
 void difference_blame_chance(search_verdict *out)
 {
-    name_unrepeatable("one of the builds", out);
+    *out = second_look_verdict(BUILDS, VERDICT_PASSED);
 }
 
 static void report_unrepeatable(build_side side, difference *out)
 {
     memset(&out->step, 0, sizeof out->step);
     search_outline_clear(&out->outline);
-    name_unrepeatable(side == BUILD_NEW ? "the new build" : "the old build",
-                      &out->step.verdict);
+    out->step.verdict = second_look_verdict(side, VERDICT_PASSED);
 }
 
 /* The outline must not tell of what follows the difference, so the run ends there. */
@@ -200,8 +188,11 @@ static bool survives(void (*function)(void *data), isolated_call *call, bool *hu
 static void judge_loss(isolated_call *call, bool hung, difference *out)
 {
     bool is_lost[BUILDS];
+    if (!cmd_interrupted)
+        second_look_after_loss();
     for (call->side = 0; call->side < BUILDS; call->side++)
         is_lost[call->side] = !survives(play_alone, call, &hung);
+    second_look_end();
     search_verdict *v = &out->step.verdict;
     memset(&out->step, 0, sizeof out->step);
     search_outline_clear(&out->outline);

@@ -1,6 +1,6 @@
 /* finding_order.c - see finding_order.h.
  *
- * The title decides, because it is all that the record of a shard has of a verdict. */
+ * The title and the grade decide, because the record of a shard has no more of a verdict. */
 #include "tools/search/finding_order.h"
 #include "scenarios/lang/editor.h"
 #include "sim/checker/invariants.h"
@@ -14,7 +14,9 @@ typedef enum gravity {               /* the gravest first */
                        GRAVITY_STATE, /* a node's own state is wrong, which need not reach a
                                          client */
                        GRAVITY_CRASH, /* the first that is no violation of safety */
-                       GRAVITY_PROGRESS,
+                       GRAVITY_OUTAGE,
+                       GRAVITY_PROGRESS, /* it is stuck, or has no grade */
+                       GRAVITY_TRANSIENT,
 } gravity;
 
 /* A title may go on after its name, as in "Election Safety, after a restart". */
@@ -48,7 +50,9 @@ static gravity gravity_of(const finding *f)
     for (size_t i = 0; i < sizeof crashes / sizeof *crashes; i++)
         if (has_name(f, crashes[i]))
             return GRAVITY_CRASH;
-    return GRAVITY_PROGRESS;
+    if (f->grade == GRADE_OUTAGE)
+        return GRAVITY_OUTAGE;
+    return f->grade == GRADE_TRANSIENT ? GRAVITY_TRANSIENT : GRAVITY_PROGRESS;
 }
 
 bool finding_is_graver(const finding *one, const finding *other)
@@ -68,6 +72,8 @@ static int compare(const void *left, const void *right)
         return finding_is_graver(a, b) ? -1 : 1;
     if (a->examples->rank != b->examples->rank)
         return a->examples->rank < b->examples->rank ? -1 : 1;
+    if (a->excess.rule != b->excess.rule)
+        return a->excess.rule < b->excess.rule ? -1 : 1;
     return strcmp(a->cause.at, b->cause.at); /* from one drill, or from files of --known */
 }
 

@@ -4,7 +4,7 @@
 #include "tools/search/findings.h"
 
 /* Whether `one` is graver than `other`: a violation of safety is graver than a crash, and that
- * is graver than a lack of progress. */
+ * is graver than a lack of progress, among which the grade decides. */
 bool finding_is_graver(const finding *one, const finding *other);
 /* Puts the new findings before the known ones, each by class, gravity and first seed. */
 void findings_sort(finding_list *list);

@@ -6,6 +6,7 @@
 #include "tools/cmd.h"
 #include "tools/io/write_scenario.h"
 #include "tools/search/cause_record.h"
+#include "tools/search/second_look.h"
 #include "traces/conduct/breaches.h"
 
 #include <ctype.h>
@@ -23,29 +24,44 @@ static void choose_path(finding *f, const char *folder)
         const unsigned char letter = (unsigned char)*at;
         sim_text_char(&name, (char)(isalnum(letter) ? tolower(letter) : '_'));
     }
-    sim_text_format(&name, "-%06" PRIx64 ".scenario",
-                    sim_hash_bytes(0, f->cause.at, f->cause.len) >> 40);
+    sim_text_format(&name, "-%06" PRIx64 "%s%s%s.scenario",
+                    sim_hash_bytes(0, f->cause.at, f->cause.len) >> 40,
+                    f->excess.lasts ? "-lasting" : "", f->excess.rule ? "-" : "",
+                    f->excess.rule ? search_rule_name(f->excess.rule) : "");
     files_join(&f->path, folder, name.at);
     sim_text_free(&name);
 }
 
-finding *findings_find(const finding_list *list, const char *cause, build_side side)
+finding *findings_find_with(const finding_list *list, const char *cause, build_side side,
+                            known_excess excess)
 {
-    for (size_t i = 0; i < list->n; i++)
-        if (list->at[i].side == side && strcmp(list->at[i].cause.at, cause) == 0)
-            return &list->at[i];
+    for (size_t i = 0; i < list->n; i++) {
+        finding *f = &list->at[i];
+        if (f->side == side && f->excess.lasts == excess.lasts &&
+            f->excess.rule == excess.rule && strcmp(f->cause.at, cause) == 0)
+            return f;
+    }
     return NULL;
 }
 
-finding *findings_add_on(finding_list *list, const char *cause, const char *title,
-                         build_side side)
+finding *findings_find(const finding_list *list, const char *cause, build_side side)
 {
-    finding *f = findings_find(list, cause, side);
+    return findings_find_with(list, cause, side, (known_excess){0});
+}
+
+finding *findings_add_on(finding_list *list, const char *cause, const char *title,
+                         build_side side, known_excess excess)
+{
+    finding *f = findings_find_with(list, cause, side, excess);
     if (f)
         return f;
     list->at = sim_grow(list->at, &list->capacity, list->n + 1, sizeof *list->at);
     f = &list->at[list->n++];
-    *f = (finding){.examples_max = 1, .side = side};
+    *f = (finding){.examples_max = 1,
+                   .side = side,
+                   .excess = excess,
+                   .first_rank = UINT64_MAX,
+                   .own_seed = UINT64_MAX};
     sim_text_put(&f->cause, cause);
     sim_text_put(&f->title, title);
     return f;
@@ -53,12 +69,17 @@ finding *findings_add_on(finding_list *list, const char *cause, const char *titl
 
 finding *findings_add(finding_list *list, const char *cause, const char *title)
 {
-    return findings_add_on(list, cause, title, BUILD_NEW);
+    return findings_add_on(list, cause, title, BUILD_NEW, (known_excess){0});
 }
 
 bool findings_have(const finding_list *list, const char *cause)
 {
     return findings_find(list, cause, BUILD_NEW) != NULL;
+}
+
+bool finding_is_not_repeatable(const finding *f)
+{
+    return strcmp(f->title.at, SECOND_LOOK_TITLE) == 0;
 }
 
 bool finding_is_better(const finding *f)
@@ -170,6 +191,13 @@ json_t *finding_seeds_as_json(const finding_example *e)
 finding_example *finding_add_example(finding *f, uint64_t rank, const char *text,
                                      const search_verdict *verdict)
 {
+    f->first_rank = rank < f->first_rank ? rank : f->first_rank;
+    if (!f->known && verdict->grade > f->grade) {
+        f->grade = verdict->grade;
+        finding_keep_examples(f, 0);
+    } else if (!f->known && verdict->grade < f->grade) {
+        return NULL;
+    }
     uint32_t at = 0;
     while (at < f->examples_n && f->examples[at].rank < rank)
         at++;
@@ -250,6 +278,24 @@ json_t *finding_modes_as_json(const finding *f)
         json_array_append_new(array, json_stringn(at, len));
     sim_text_free(&modes);
     return array;
+}
+
+void finding_describe_gravity(const finding *f, sim_text *out)
+{
+    if (f->grade)
+        sim_text_format(out, "grade: %s (%s)\n", search_grades[f->grade].name,
+                        search_grades[f->grade].meaning);
+    known_describe_excess(f->excess, out);
+}
+
+void finding_add_gravity_to_json(const finding *f, json_t *object)
+{
+    if (f->grade)
+        json_object_set_new(object, "grade", json_string(search_grades[f->grade].name));
+    if (f->excess.lasts)
+        json_object_set_new(object, "known_as_transient", json_true());
+    if (f->excess.rule)
+        json_object_set_new(object, "new_rule", json_string(search_rule_name(f->excess.rule)));
 }
 
 /* A run that killed its process or did not repeat has no events to tell its story. */

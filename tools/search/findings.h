@@ -66,15 +66,20 @@ typedef struct finding {
     bool is_hang;        /* a call of the engine did not return; a merge does not know this */
     sim_text surprise;   /* a file of --known that records another cause and has this one */
     uint64_t runs;       /* that failed with this cause */
+    uint64_t first_rank; /* the lowest of them, even if it is no example */
+    search_grade grade;  /* the gravest of them; the examples of a new finding all have it */
+    known_excess excess; /* it tells this finding from the known one with the same cause */
     sim_text modes;      /* that were on in every failure; `at` is NULL before the first */
     sim_us shrinking_us; /* of all tasks that have ended */
     uint32_t examples_n, examples_max;
     finding_example examples[FINDING_EXAMPLES_MAX]; /* by ascending rank */
 
     /* What a comparison has seen. */
-    build_side side;       /* of a failure: the build that has it */
-    uint64_t lone_runs;    /* of the new build's failure: those that count for no difference */
-    uint64_t showing_runs; /* of a difference: those in which a build fails in that step */
+    build_side side;      /* of a failure: the build that has it */
+    uint64_t lone_runs;   /* of the new build's failure: those that count for no difference */
+    uint64_t shared_runs; /* of that failure: the old build has this cause with that seed too */
+    uint64_t own_seed;    /* the lowest of its other seeds, if there is one */
+    uint64_t showing_runs;    /* of a difference: those in which a build fails in that step */
     files_list shows[BUILDS]; /* the causes of these failures */
     /* What cause_class_conclude() has made of that. */
     finding_class class;
@@ -89,16 +94,19 @@ typedef struct finding_list {
 
 /* Returns the finding of that cause, which is added if necessary.  Adding moves the others. */
 finding *findings_add(finding_list *list, const char *cause, const char *title);
-/* The same for one of two builds.  All else belongs to the new one. */
+/* The same for one of two builds, and beside a known cause.  A single build is the new one. */
 finding *findings_add_on(finding_list *list, const char *cause, const char *title,
-                         build_side side);
-/* NULL if there is none. */
+                         build_side side, known_excess excess);
+/* NULL if there is none.  The second one finds no finding that has an excess. */
+finding *findings_find_with(const finding_list *list, const char *cause, build_side side,
+                            known_excess excess);
 finding *findings_find(const finding_list *list, const char *cause, build_side side);
 bool findings_have(const finding_list *list, const char *cause);
 /* The last finding takes its place. */
 void findings_remove(finding_list *list, size_t at);
 void findings_free(finding_list *list);
 
+bool finding_is_not_repeatable(const finding *f);
 bool finding_is_better(const finding *f);
 bool finding_is_measured(const finding *f); /* worse or better */
 /* Whether its class is that of a failure in a comparison. */
@@ -114,7 +122,12 @@ void finding_describe_modes(const finding *f, sim_text *out);
 /* Returns a new array of these modes, or NULL if there is none. */
 struct json_t *finding_modes_as_json(const finding *f);
 
-/* Returns NULL if the finding has this rank already, or enough lower ones. */
+/* Appends a line for its grade and one for its excess, each if it has that. */
+void finding_describe_gravity(const finding *f, sim_text *out);
+/* Adds these to an object. */
+void finding_add_gravity_to_json(const finding *f, struct json_t *object);
+
+/* Returns NULL if the finding has this rank already, enough lower ones, or a graver grade. */
 finding_example *finding_add_example(finding *f, uint64_t rank, const char *text,
                                      const search_verdict *verdict);
 /* Drops all but the first `n` examples. */

@@ -2,10 +2,13 @@
 #include "tools/search/known.h"
 #include "scenarios/search/crash_cause.h"
 #include "scenarios/search/flat_text.h"
+#include "sim/base/hash.h"
 #include "sim/base/input.h"
 #include "sim/base/memory.h"
 #include "tools/cmd.h"
 #include "tools/load.h"
+#include "tools/search/difference.h"
+#include "tools/search/second_look.h"
 
 #include <assert.h>
 #include <stdlib.h>
@@ -88,15 +91,92 @@ static void look_behind_expectations(const char *path, const char *const *bugs,
     const char *rest = source.at;
     search_verdict later = {0};
     if (cause_record_next(&rest, &(cause_record){0}) && !cmd_interrupted)
-        judge(&(search_trial){.text = text->at, .bugs = bugs, .keep_going = true}, &later);
+        judge(
+            &(search_trial){.text = text->at, .bugs = bugs, .keep_going = true, .grades = true},
+            &later);
     if (search_is_finding(later.result) && !records_failure(source.at, &later) &&
         !cmd_interrupted) {
         while (scenario_remove_line(text, SCENARIO_OBSERVES, NULL))
             continue;
-        judge(&(search_trial){.text = text->at, .bugs = bugs}, &later);
+        judge(&(search_trial){.text = text->at, .bugs = bugs, .grades = true}, &later);
     }
     if (search_is_finding(later.result))
         *verdict = later;
+    sim_text_free(&source);
+}
+
+/* The engine's own crash has no guilty step. */
+static bool can_have_rules(const search_verdict *failure)
+{
+    return failure->result == VERDICT_STUCK || failure->result == VERDICT_VIOLATION;
+}
+
+/* A hash of the message without its nodes and numbers, and without the "and" of their lists. */
+static uint64_t wording_of(const search_verdict *failure)
+{
+    char words[SEARCH_CAUSE_BYTES] = "";
+    search_append_wording(words, failure->message, "", NULL);
+    uint64_t hash = 0;
+    size_t len = 0;
+    for (const char *at = words; *at; at += len) {
+        len = 1 + strcspn(at + 1, " ");
+        if (len != strlen(" and") || memcmp(at, " and", len) != 0)
+            hash = sim_hash_bytes(hash, at, len);
+    }
+    return hash;
+}
+
+static bool has_known_wording(const known_list *list, const search_verdict *failure)
+{
+    const uint64_t wording = wording_of(failure);
+    for (size_t i = 0; i < list->causes_n; i++)
+        if (list->causes[i].wording == wording)
+            return true;
+    return false;
+}
+
+/* A traced run costs about four plain ones, so the sample goes where that is worth most: to
+ * short runs, to the first seeds, and to a failure whose message has other words than those of
+ * the known files, such as "durable on no node" beside "durable only on n1". */
+bool known_samples(const known_list *list, uint64_t position, uint64_t events,
+                   const search_verdict *failure)
+{
+    enum { THINNING_SEEDS = 500, THINNING_MAX = 4 };
+    if (!can_have_rules(failure))
+        return false;
+    const uint64_t thinning = 1 + (position / THINNING_SEEDS);
+    const uint64_t one_in =
+        has_known_wording(list, failure) ? 3 + (events / 40) : 1 + (events / 300);
+    return sim_hash_final(position) %
+               (one_in * (thinning < THINNING_MAX ? thinning : THINNING_MAX)) ==
+           0;
+}
+
+bool known_find_rules(const char *text, const char *const *bugs, search_judge_fn *judge,
+                      search_verdict *failure)
+{
+    search_verdict traced = {0};
+    if (can_have_rules(failure) && !cmd_interrupted)
+        judge(&(search_trial){.text = text, .bugs = bugs, .finds_guilty_step = true}, &traced);
+    failure->guilty = traced.guilty;
+    return traced.result != VERDICT_CRASH;
+}
+
+/* Finds the rules, and makes sure that the failure repeats unless it is the recorded one.  A
+ * crash that a recovery excuses, or that a file without a record has, would else be hidden. */
+static void look_again(const char *path, const char *const *bugs, search_judge_fn *judge,
+                       const char *text, search_verdict *verdict)
+{
+    sim_text source = {0};
+    read_source(path, &source);
+    search_verdict again = *verdict;
+    if (verdict->result >= VERDICT_CRASH && !verdict->hung &&
+        !records_failure(source.at, verdict) && !cmd_interrupted)
+        judge(&(search_trial){.text = text, .bugs = bugs, .keep_going = true}, &again);
+    if (again.result != verdict->result && !cmd_interrupted)
+        *verdict = second_look_verdict(BUILD_NEW, verdict->result);
+    else if (!known_find_rules(text, bugs, judge, verdict))
+        *verdict = second_look_verdict(BUILD_NEW, VERDICT_CRASH);
     sim_text_free(&source);
 }
 
@@ -110,7 +190,7 @@ void known_run_file(const char *path, const char *const *bugs, search_judge_fn *
         search_verdict result = {.result = VERDICT_INVALID};
         read_flat(combinations.at[i], text, &result);
         if (text->len && !cmd_interrupted)
-            judge(&(search_trial){.text = text->at, .bugs = bugs}, &result);
+            judge(&(search_trial){.text = text->at, .bugs = bugs, .grades = true}, &result);
         if (result.result == VERDICT_UNMET)
             look_behind_expectations(path, bugs, judge, text, &result);
         if (!i || result.result > verdict->result)
@@ -118,6 +198,8 @@ void known_run_file(const char *path, const char *const *bugs, search_judge_fn *
         if (result.result > VERDICT_PASSED)
             break;
     }
+    if (!difference_has_cause(verdict->cause)) /* that is no failure of one build */
+        look_again(path, bugs, judge, text->at, verdict);
     files_list_free(&combinations);
 }
 
@@ -145,12 +227,17 @@ static void note_fault(known_list *list, size_t first, const char *text,
 }
 
 static void add_cause(known_list *list, const char *path, const cause_record *record,
-                      bool is_shown)
+                      const search_verdict *shown)
 {
     list->causes = sim_grow(list->causes, &list->causes_capacity, list->causes_n + 1,
                             sizeof *list->causes);
     known_cause *added = &list->causes[list->causes_n++];
-    *added = (known_cause){.record = *record, .is_shown = is_shown};
+    *added = (known_cause){.record = *record, .is_shown = shown != NULL};
+    if (shown) {
+        added->grade = shown->grade;
+        added->rules = shown->guilty.rules;
+        added->wording = wording_of(shown);
+    }
     sim_text_put(&added->path, path);
 }
 
@@ -158,7 +245,7 @@ static void add_shown_cause(known_list *list, const char *path, const search_ver
 {
     cause_record record = {.site = failure->site};
     memcpy(record.cause, failure->cause, sizeof record.cause);
-    add_cause(list, path, &record, true);
+    add_cause(list, path, &record, failure);
 }
 
 static void add_surprise(known_list *list, const char *path, const char *text,
@@ -249,7 +336,7 @@ void known_learn(known_list *list, const char *path, const char *text,
         if (is_shown && !is_wide)
             add_shown_cause(list, path, verdict);
         else
-            add_cause(list, path, &record, is_shown);
+            add_cause(list, path, &record, is_shown ? verdict : NULL);
         has_wide |= is_wide;
         if (is_wide && !list->is_quiet)
             warn_of_wide_record(path, &record, is_shown ? verdict : NULL);
@@ -258,10 +345,10 @@ void known_learn(known_list *list, const char *path, const char *text,
         files_list_add(&list->wide, path);
     if (list->causes_n > before + 1 && !list->is_quiet)
         warn_of_unshown_records(path, list->causes_n - before);
-    if (fails && !records_n) {
+    if (fails && !records_n && !verdict->took_another_course) {
         add_shown_cause(list, path, verdict);
         warn_of_missing_record(path, verdict);
-    } else if (known_is_surprise(path, verdict)) {
+    } else if (verdict->took_another_course || known_is_surprise(path, verdict)) {
         add_surprise(list, path, text, verdict);
     } else if (list->causes_n == before && !records_own_failure(source.at, verdict)) {
         warn_of_no_finding(path, verdict, engine);
@@ -277,7 +364,7 @@ void known_trust(known_list *list, const char *path)
     const char *rest = source.at;
     const size_t before = list->causes_n;
     for (cause_record record; cause_record_next(&rest, &record);)
-        add_cause(list, path, &record, false);
+        add_cause(list, path, &record, NULL);
     note_fault(list, before, source.at, NULL);
     sim_text_free(&source);
 }
@@ -310,22 +397,63 @@ static int rank_of(const known_cause *known)
     return 2 * !(known->needs_fault || known->needs_error) + known->is_shown;
 }
 
-const known_cause *known_find(const known_list *list, const search_verdict *failure)
+static bool has_cause_of(const known_list *list, const known_cause *known,
+                         const search_verdict *failure)
+{
+    if ((known->needs_fault && !follows_fault(failure)) ||
+        (known->needs_error && !failure->had_storage_error))
+        return false;
+    return cause_record_is_split(&known->record, failure) ||
+           (search_functions_agree(&known->record.site, &failure->site) &&
+            (cause_record_has(&known->record, failure->cause) ||
+             may_have_moved_to(list, known, failure)));
+}
+
+/* Returns the best entry whose cause and grade fit, or NULL. */
+static const known_cause *
+compare_with_files(const known_list *list, const search_verdict *failure, known_excess *excess)
 {
     const known_cause *found = NULL;
+    bool has_cause = false;
+    uint64_t new_rules = failure->guilty.rules;
     for (size_t i = 0; i < list->causes_n; i++) {
         const known_cause *known = &list->causes[i];
-        const bool is_better = !found || rank_of(known) >= rank_of(found);
-        if ((known->needs_fault && !follows_fault(failure)) ||
-            (known->needs_error && !failure->had_storage_error))
+        if (!has_cause_of(list, known, failure))
             continue;
-        if (is_better && (cause_record_is_split(&known->record, failure) ||
-                          (search_functions_agree(&known->record.site, &failure->site) &&
-                           (cause_record_has(&known->record, failure->cause) ||
-                            may_have_moved_to(list, known, failure)))))
+        has_cause = true;
+        new_rules &= known->is_shown ? ~known->rules : 0;
+        if ((known->grade != GRADE_TRANSIENT || failure->grade <= GRADE_TRANSIENT) &&
+            (!found || rank_of(known) >= rank_of(found)))
             found = known;
     }
+    *excess = (known_excess){.lasts = has_cause && !found,
+                             .rule = found ? new_rules & ~(new_rules - 1) : 0};
     return found;
+}
+
+const known_cause *known_find(const known_list *list, const search_verdict *failure)
+{
+    known_excess excess;
+    const known_cause *found = compare_with_files(list, failure, &excess);
+    return known_has_excess(excess) ? NULL : found;
+}
+
+known_excess known_excess_of(const known_list *list, const search_verdict *failure)
+{
+    known_excess excess;
+    (void)compare_with_files(list, failure, &excess);
+    return excess;
+}
+
+void known_describe_excess(known_excess excess, sim_text *out)
+{
+    if (excess.lasts)
+        sim_text_put(out, "its cause is known, but only as transient\n");
+    if (excess.rule)
+        sim_text_format(out,
+                        "its cause is known, but no known file of that cause breaks the rule "
+                        "%s\n",
+                        search_rule_name(excess.rule));
 }
 
 void known_put_cause(const known_cause *known, const search_verdict *failure, sim_text *out)

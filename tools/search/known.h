@@ -16,6 +16,11 @@
  * same holds for a storage error, after which a library may fail in a way that it never should
  * without one.
  *
+ * Two bugs can have one cause.  So a file also hides no failure that has an excess over it: one
+ * that lasts although the file's own miss is transient, or one whose guilty step breaks a rule
+ * that no file of that cause breaks.  Both come from the file's run, and a file that does not
+ * show its cause has neither a grade nor rules, and hides all.
+ *
  * A record that names only a symptom, or that shares its file with others, can hide other bugs
  * too.  It counts all the same, with a warning.
  *
@@ -29,10 +34,23 @@
 typedef struct known_cause {
     cause_record record;
     sim_text path;
-    bool is_shown;    /* its file has just failed with it, so a crash has its current line */
-    bool needs_fault; /* outside Raft's model, such as a recovery; its file has one */
-    bool needs_error; /* of the storage; its file has one */
+    bool is_shown;      /* its file has just failed with it, so a crash has its current line */
+    bool needs_fault;   /* outside Raft's model, such as a recovery; its file has one */
+    bool needs_error;   /* of the storage; its file has one */
+    search_grade grade; /* with `is_shown`, these three are those of its file's run */
+    uint64_t rules, wording;
 } known_cause;
+
+/* What sets a failure apart from the known files of its cause.  Zero: nothing does. */
+typedef struct known_excess {
+    bool lasts;    /* it is an outage or stuck, and the files are transient */
+    uint64_t rule; /* the bit of a rule that none of them breaks */
+} known_excess;
+
+static inline bool known_has_excess(known_excess excess)
+{
+    return excess.lasts || excess.rule;
+}
 
 /* A file that fails with another cause than it records. */
 typedef struct known_surprise {
@@ -72,6 +90,17 @@ bool known_may_hide(const char *path, const search_verdict *failure);
 void known_trust(known_list *list, const char *path);
 /* Returns the entry that hides this failure, or NULL. */
 const known_cause *known_find(const known_list *list, const search_verdict *failure);
+known_excess known_excess_of(const known_list *list, const search_verdict *failure);
+/* Finding the rules takes a run with a whole trace, so only a sample of the hidden runs gets
+ * one.  It depends on the run alone, so that jobs and shards do not affect it.
+ * `position` is that of its seed in the whole range, and `events` is its length. */
+bool known_samples(const known_list *list, uint64_t position, uint64_t events,
+                   const search_verdict *failure);
+/* Sets failure->guilty by another run of its text.  False: the engine has failed in that. */
+bool known_find_rules(const char *text, const char *const *bugs, search_judge_fn *judge,
+                      search_verdict *failure);
+/* Appends a line, with its newline, that says why the known files do not hide a finding. */
+void known_describe_excess(known_excess excess, sim_text *out);
 /* Appends the cause under which this failure is counted; `known` is from known_find().  A run
  * that is known only for its fault or its error is kept apart from the runs without one. */
 void known_put_cause(const known_cause *known, const search_verdict *failure, sim_text *out);

@@ -93,8 +93,8 @@ typedef struct known_result {
 } known_result;
 
 /* A program such as a JVM takes far longer to start than to run a file, so one instance runs
- * them all.  A plug-in could damage its process, and starts quickly.  A surprise must also show
- * in a process of its own. */
+ * them all.  A plug-in could damage its process, and starts quickly.  A surprise that does not
+ * also show in a process of its own is not repeatable. */
 static void work(void *self, pool_message *task)
 {
     const campaign *c = ((const known_runner *)self)->campaign;
@@ -112,8 +112,12 @@ static void work(void *self, pool_message *task)
     if (!is_measured)
         known_run_file(path, c->bugs, worker_judge_of(compares, !shares_process), &text,
                        &verdict);
-    if (shares_process && known_is_surprise(path, &verdict))
+    if (shares_process && known_is_surprise(path, &verdict)) {
+        const search_result seen = verdict.result;
         known_run_file(path, c->bugs, worker_judge_of(compares, true), &text, &verdict);
+        if (!known_is_surprise(path, &verdict))
+            verdict = second_look_verdict(compares ? BUILDS : BUILD_NEW, seen);
+    }
     if (compares && verdict.result == VERDICT_NOT_APPLICABLE)
         explain_not_applicable(text, !shares_process, &verdict);
     known_result result = {.verdict = verdict};
@@ -202,7 +206,8 @@ int campaign_run_known(campaign *c)
 int campaign_run_known_for(campaign *c, const search_verdict *failure)
 {
     if (!c->known_not_run || known_find(&c->known, failure) ||
-        findings_have(&c->findings, failure->cause))
+        findings_find_with(&c->findings, failure->cause, BUILD_NEW,
+                           known_excess_of(&c->known, failure)))
         return CMD_OK;
     known_runner r = {.campaign = c, .failure = failure};
     pool_clear_progress();

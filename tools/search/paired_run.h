@@ -9,19 +9,21 @@
 
 typedef struct judged_run { /* on one build; zero if there was no need to judge it */
     bool fails;             /* with a finding that nothing excuses */
+    bool grades;            /* is set by the caller, as in search_trial */
     search_verdict verdict;
     sim_text text;
 } judged_run;
 
-/* Zero but for `isolate` at first.  It owns its texts until paired_run_free(). */
+/* Zero but for its first two members at first.  It owns its texts until paired_run_free(). */
 typedef struct paired_run {
-    bool isolate; /* each play needs a new process */
+    bool isolate;       /* each play needs a new process */
+    search_result seen; /* when the new build generated the run, if that is known; else 0 */
     judged_run on[BUILDS];
     sim_text text;       /* that was compared */
     difference compared; /* after paired_run_compare() */
 } paired_run;
 
-/* Judges run->text. */
+/* Judges run->text, with a second look at a crash or a violation (second_look.h). */
 void paired_run_judge_text(build_side side, bool isolate, judged_run *run);
 /* Generates the run of a seed on that build, in this process, and judges it if it fails.
  * verdict.events is set in any case. */

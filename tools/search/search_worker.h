@@ -6,13 +6,14 @@
 #define TOOLS_SEARCH_SEARCH_WORKER_H
 #include "tools/io/worker_pool.h"
 #include "tools/search/campaign.h"
+#include "tools/search/second_look.h"
 
 #include <stdatomic.h>
 
 typedef enum worker_message_kind {
     WORKER_SEARCH,   /* task: run seeds for a moment */
     WORKER_REPEAT,   /* task: judge the run that killed the previous worker of the slot */
-    WORKER_SHRINK,   /* task: shrink the text */
+    WORKER_SHRINK,   /* task: shrink the text; the third text is its title */
     WORKER_CHECK,    /* task: cross-check the text, which its original follows */
     WORKER_CHECKED,  /* the result of that */
     WORKER_FOUND,    /* the run of the seed failed */
@@ -26,16 +27,19 @@ typedef enum worker_message_kind {
 typedef struct worker_message {
     worker_message_kind kind;
     bool isolate;
-    bool compares;    /* WORKER_SHRINK: the finding is a difference */
-    bool at_limit;    /* WORKER_DONE: shrinking has used up its effort */
-    bool out_of_time; /* WORKER_DONE: shrinking has used up its time */
-    size_t slot;      /* of a task */
-    build_side side;  /* of a failure in a comparison */
+    bool compares;       /* WORKER_SHRINK: the finding is a difference */
+    bool at_limit;       /* WORKER_DONE: shrinking has used up its effort */
+    bool out_of_time;    /* WORKER_DONE: shrinking has used up its time */
+    size_t slot;         /* of a task */
+    build_side side;     /* of a failure in a comparison */
+    known_excess excess; /* of the finding of a task */
     uint64_t seed, cost;
     search_verdict verdict;
     finding_seeds seeds; /* WORKER_MEASURED */
     shown_step step;     /* of a difference */
     bool is_lone;        /* see finding.lone_runs */
+    bool is_shared;      /* see finding.shared_runs */
+    bool is_uncounted;   /* the failure is not that of a seed's own run */
     cross_check check;
 } worker_message;
 
@@ -44,8 +48,6 @@ enum { WORKER_BRIEF_BYTES = offsetof(worker_message, cost) };
 
 enum { WORKER_KNOWN_MAX = 128 };
 
-#define WORKER_NOT_REPEATABLE "not repeatable" /* the title and the cause of that finding */
-
 /* Shared memory, which outlives a worker that is killed. */
 typedef struct worker_slot {
     campaign_totals totals;
@@ -53,7 +55,9 @@ typedef struct worker_slot {
     uint64_t seed;          /* the same, set before the run begins */
     campaign_totals before; /* the totals without it */
     bool has_differed;      /* the current run */
-    bool is_measuring;      /* the run is reported, and its drill is played with other seeds */
+    search_result seen;     /* its result; VERDICT_CRASH while it is generated */
+    bool is_reported;       /* so only a further play can end the worker, such as a drill's */
+    second_look look;
     volatile uint64_t proving; /* see service_client */
     /* The known causes that the slot has reported.  Its seeds ascend, so a further run is no
      * better example, and is only counted. */
@@ -75,6 +79,9 @@ bool worker_seed_at(const campaign *c, uint64_t position, uint64_t *seed);
 uint64_t worker_hash_cause(const char *cause);
 /* Carries out one task in a worker. */
 void worker_carry_out(const campaign *c, worker_board *board, const pool_message *message);
+/* A plug-in prints its assertion on the worker's own standard error.  This adds it to a crash.
+ */
+void worker_add_crash_output(search_verdict *verdict);
 /* Like search_judge(), in a process of the pool.  A crash gets what the engine has printed. */
 search_judge_fn worker_judge_here;
 /* Like search_judge() in a new process.  If the engine ends that process, the verdict is a

@@ -45,6 +45,32 @@ static build_side side_of(const json_t *stored)
                                                                          : BUILD_NEW;
 }
 
+static known_excess excess_of(const json_t *stored)
+{
+    return (known_excess){.lasts = json_is_true(json_object_get(stored, "known_as_transient")),
+                          .rule = search_rule_bit(text_of(stored, "new_rule"))};
+}
+
+static bool is_not_repeatable(const json_t *stored)
+{
+    return strcmp(text_of(stored, "title"), SECOND_LOOK_TITLE) == 0;
+}
+
+static bool has_finding(const campaign *c, const json_t *stored)
+{
+    return findings_find_with(&c->findings, text_of(stored, "cause"), side_of(stored),
+                              excess_of(stored)) != NULL;
+}
+
+/* Lowers *seed to the stored one, if there is one. */
+static void take_lower_seed(const json_t *stored, const char *key, uint64_t *seed)
+{
+    const char *digits = text_of(stored, key);
+    uint64_t value;
+    if (sim_parse_u64(digits, strlen(digits), &value) && value < *seed)
+        *seed = value;
+}
+
 void campaign_add_totals(campaign_totals *sum, const campaign_totals *part)
 {
     sum->runs += part->runs;
@@ -150,8 +176,15 @@ static json_t *pack_finding(const campaign *c, const finding *f)
         json_object_set_new(stored, "modes", json_string(f->modes.at));
     if (f->surprise.len)
         json_object_set_new(stored, "shown_by", json_string(f->surprise.at));
+    finding_add_gravity_to_json(f, stored);
+    if (f->first_rank < f->examples->rank)
+        json_object_set_new(stored, "first_seed", json_sprintf("%" PRIu64, f->first_rank));
     if (campaign_compares(c))
         json_object_update_new(stored, pack_comparison(c, f));
+    if (campaign_is_compared_failure(c, f) && f->side == BUILD_NEW) {
+        json_object_set_new(stored, "shared_runs", json_integer((json_int_t)f->shared_runs));
+        json_object_set_new(stored, "own_seed", json_sprintf("%" PRIu64, f->own_seed));
+    }
     return stored;
 }
 
@@ -196,8 +229,7 @@ int campaign_write_record(const campaign *c)
             json_array_append_new(findings, pack_finding(c, &c->findings.at[i]));
     for (size_t i = 0; !c->complete && i < json_array_size(c->earlier); i++) {
         json_t *stored = json_array_get(c->earlier, i);
-        const char *cause = json_string_value(json_object_get(stored, "cause"));
-        if (cause && !findings_find(&c->findings, cause, side_of(stored)))
+        if (*text_of(stored, "cause") && !has_finding(c, stored))
             json_array_append(findings, stored);
     }
     for (size_t i = 0; i < c->findings.n; i++)
@@ -248,6 +280,24 @@ int campaign_write_record(const campaign *c)
     return written ? CMD_OK : cmd_write_failed(&error);
 }
 
+static bool merge_finding(campaign *c, json_t *stored);
+
+/* A scheduler repeats a shard that was killed.  That attempt will find all other findings
+ * again, but hardly one that is not repeatable. */
+static void inherit_not_repeatable(campaign *c, json_t *findings)
+{
+    for (size_t i = 0; i < json_array_size(findings); i++)
+        if (is_not_repeatable(json_array_get(findings, i)))
+            (void)merge_finding(c, json_array_get(findings, i));
+    for (finding *f = c->findings.at; f && f < c->findings.at + c->findings.n; f++) {
+        if (!finding_is_not_repeatable(f))
+            continue;
+        f->runs = 0; /* they are not among the runs of this attempt */
+        for (uint32_t k = 0; k < f->examples_n; k++)
+            f->examples[k].taken = true;
+    }
+}
+
 /* The older record is replaced at once, so that it cannot pass for this attempt's. */
 int campaign_begin_record(campaign *c)
 {
@@ -268,6 +318,8 @@ int campaign_begin_record(campaign *c)
             "fuzz: replacing %s, the record of another search (%s); a merge will no longer "
             "have its %zu finding%s, but the scenario files stay",
             path.at, described, n, sim_plural(n));
+    if (c->earlier && !json_is_true(json_object_get(record, "complete")))
+        inherit_not_repeatable(c, findings);
     json_decref(record);
     sim_text_free(&search);
     sim_text_free(&path);
@@ -337,7 +389,7 @@ static void unpack_check(json_t *stored, finding_example *e)
     sim_text_put(&e->original_message, message);
 }
 
-static bool merge_example(finding *f, json_t *example)
+static bool merge_example(finding *f, json_t *example, search_grade grade)
 {
     const char *digits, *message, *text;
     json_int_t cost;
@@ -347,7 +399,7 @@ static bool merge_example(finding *f, json_t *example)
                     "message", &message, "text", &text) != 0 ||
         !sim_parse_u64(digits, strlen(digits), &seed))
         return false;
-    search_verdict verdict = {0};
+    search_verdict verdict = {.grade = grade};
     unpack_verdict(example, &verdict);
     finding_example *e = finding_add_example(f, seed, text, &verdict);
     if (e) {
@@ -379,24 +431,32 @@ static bool all_order_errors(const json_t *examples)
 /* Records of earlier releases have other causes, which would match no file of --known.  The
  * engine is at hand when there are such files, so the first example shows what the cause is
  * today. */
-static finding *add_with_current_cause(campaign *c, json_t *examples, const char *cause,
-                                       const char *title, build_side side)
+static finding *add_with_current_cause(campaign *c, const json_t *record, const char *cause,
+                                       const char *title)
 {
+    const json_t *examples = json_object_get(record, "examples");
+    const known_excess excess = excess_of(record);
     const json_t *first = json_array_get(examples, 0);
     const char *text = text_of(first, "text");
-    search_verdict stored = {0};
+    search_verdict stored = {.grade = search_grade_named(text_of(record, "grade"))};
     search_verdict now = {0};
     snprintf(stored.cause, sizeof stored.cause, "%s", cause);
     snprintf(stored.title, sizeof stored.title, "%s", title);
     unpack_verdict(first, &stored);
-    if (*text && c->known.causes_n && !campaign_compares(c) &&
+    stored.guilty.rules = excess.rule ? excess.rule : search_rule_bit(stored.guilty.rule);
+    if (*text_of(record, "known") && stored.grade > GRADE_TRANSIENT)
+        stored.grade = GRADE_NONE; /* it is that of the shard's file, and of no run */
+    if (*text && c->known.causes_n && !campaign_compares(c) && !is_not_repeatable(record) &&
+        !known_has_excess(known_excess_of(&c->known, &stored)) &&
         !known_find(&c->known, &stored) && !findings_have(&c->findings, cause) &&
         !cmd_interrupted)
-        worker_judge_isolated(&(search_trial){.text = text, .bugs = c->bugs}, &now);
+        worker_judge_isolated(&(search_trial){.text = text, .bugs = c->bugs, .grades = true},
+                              &now);
     const known_cause *known =
         search_is_finding(now.result) ? known_find(&c->known, &now) : NULL;
     const bool is_known_now = known && (!known->needs_error || all_order_errors(examples));
-    return campaign_add_finding(c, is_known_now ? &now : &stored, side);
+    return campaign_add_recorded_finding(c, is_known_now ? &now : &stored, side_of(record),
+                                         excess);
 }
 
 /* Up to release 0.7.0, a run that counted for a failure had no other finding. */
@@ -405,6 +465,8 @@ static void merge_comparison(const campaign *c, finding *f, const json_t *stored
     if (campaign_is_compared_failure(c, f))
         f->lone_runs +=
             count_of(stored, json_object_get(stored, "build") ? "lone_runs" : "runs");
+    f->shared_runs += count_of(stored, "shared_runs");
+    take_lower_seed(stored, "own_seed", &f->own_seed);
     f->showing_runs += count_of(stored, "showing_runs");
     for (build_side side = 0; side < BUILDS; side++)
         merge_list(&f->shows[side],
@@ -421,7 +483,9 @@ static bool merge_finding(campaign *c, json_t *stored)
                     &runs, "examples_max", &most, "examples", &examples) != 0 ||
         most < 1 || most > FINDING_EXAMPLES_MAX)
         return false;
-    finding *f = add_with_current_cause(c, examples, cause, title, side_of(stored));
+    finding *f = add_with_current_cause(c, stored, cause, title);
+    const search_grade grade = search_grade_named(text_of(stored, "grade"));
+    take_lower_seed(stored, "first_seed", &f->first_rank);
     if (campaign_compares(c))
         merge_comparison(c, f, stored);
     f->runs += (uint64_t)runs;
@@ -432,11 +496,12 @@ static bool merge_finding(campaign *c, json_t *stored)
         sim_text_put(&f->surprise, text_of(stored, "shown_by"));
     if (*known && !f->known) {
         f->known = true;
+        f->grade = grade;
         sim_text_clear(&f->path);
         sim_text_put(&f->path, known);
     }
     for (size_t i = 0; i < json_array_size(examples); i++)
-        if (!merge_example(f, json_array_get(examples, i)))
+        if (!merge_example(f, json_array_get(examples, i), grade))
             return false;
     return f->examples_n > 0;
 }
@@ -546,8 +611,10 @@ static int merge_record(campaign *c, const char *path, json_t *record, sim_text 
         return cmd_mistake("merge the shards of one search at a time",
                            "fuzz: %s is from another search (%s) than the others (%s)", path,
                            search, first->at);
-    if (c->merged[shard - 1])
+    if (c->merged[shard - 1]) {
+        json_array_extend(c->earlier, findings);
         return CMD_OK;
+    }
     c->merged[shard - 1] = complete;
     if (!complete)
         cmd_message("fuzz: the shard of %s did not finish; it recorded %zu finding%s", path,
@@ -584,6 +651,19 @@ static int merge_file(campaign *c, const char *path, bool complete, sim_text *fi
     return code;
 }
 
+/* Of two attempts at one shard, only one counts.  But the other may have seen a failure that
+ * is in no counted record, because it does not repeat, or because that attempt had more time.
+ */
+static void merge_other_attempts(campaign *c)
+{
+    for (size_t i = 0; i < json_array_size(c->earlier); i++) {
+        json_t *stored = json_array_get(c->earlier, i);
+        if (!*text_of(stored, "known") && !has_finding(c, stored) &&
+            json_array_size(json_object_get(stored, "examples")))
+            (void)merge_finding(c, stored);
+    }
+}
+
 int campaign_merge(campaign *c, char **folders, int n)
 {
     files_list files = {0};
@@ -596,10 +676,13 @@ int campaign_merge(campaign *c, char **folders, int n)
         else if (!files_walk(folders[i], ".json", &files, &error))
             code = cmd_system_failed(error.text);
     }
+    c->earlier = json_array();
     /* Complete records come first, so that a requeued task supersedes its cancelled attempt. */
     for (int complete = 1; complete >= 0; complete--)
         for (size_t i = 0; i < files.n && code == CMD_OK; i++)
             code = merge_file(c, files.at[i], complete, &first);
+    if (code == CMD_OK)
+        merge_other_attempts(c);
     if (code == CMD_OK && !c->merged)
         code = cmd_mistake("name the --found folders of 'wavetank fuzz --shard I/N'",
                            "fuzz: --merge found no shard-I-of-N.json");

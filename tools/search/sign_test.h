@@ -11,6 +11,9 @@
 /* An hour's search would have to make 10^8 tests for a chance of 1% that any is wrong.  A core
  * makes fewer than 10^6, even on the built-in core.  This takes at least 36 pairs. */
 #define SIGN_TEST_PROOF 1e10
+/* A cause is tested once, at the end of a search that has at most some dozens of them.  This
+ * takes at least 19 pairs. */
+#define SIGN_TEST_PROOF_OF_CAUSE 1e5
 
 typedef struct sign_test { /* zero before the first pair */
     uint32_t pairs, wins, losses;

@@ -1,0 +1,84 @@
+"""A cause that is known, or that both builds have, does not hide a second bug."""
+
+import re
+
+import pytest
+from test_causes import fuzz, plugin
+
+pytestmark = pytest.mark.slow
+
+GATE = "--allow-differences"
+COUNTED = "        if (n > r->servers_n / 2)"
+COMMITS_WITH_HALF = (COUNTED, "n += 2 * n == r->servers_n;")
+COUNTS_UNSAVED = ("    for (uint64_t i = r->last; i > r->commit", "r->match[r->id] = r->last;")
+LATE_VOTE = ("        if (m->yes && m->term == r->term)", "r->votes[m->from] |= m->yes;")
+HALF_ELECTS = ("    if (r->role != RAFT_CANDIDATE ||", "n += 2 * n == r->servers_n;")
+EXTRA_DRAW = ("    r->durable = r->last;", "r->io->wait(r->program);")
+
+
+def build(t, name, *changes):
+    return plugin(t, name, "-g", **{f"c{i}": change for i, change in enumerate(changes)})
+
+
+@pytest.mark.long
+def test_a_cause_that_is_much_more_frequent_fails_the_gate(t):
+    old = "--against", build(t, "old", LATE_VOTE), "--seeds=1..150", GATE
+    new = "--engine", build(t, "new", LATE_VOTE, HALF_ELECTS)
+    out = t.wavetank("fuzz", *new, *old).expect(1, out="1 more often").out
+    assert re.search(r"(?m)^in both .*more often.*\n.*but not with seed \d", out)
+    known = "--known=found"  # a rare cause of the new bug is introduced too
+    t.wavetank("fuzz", *new, *old, known, "--found=again", "--junit=j.xml").expect(
+        1, out="more often"
+    )
+    assert 'failures="1"' in t.read("j.xml")
+
+    for shard in range(1, 6):  # none has enough seeds by itself
+        t.wavetank("fuzz", *new, *old, known, f"--shard={shard}/5", f"--found=s/{shard}").expect(0)
+    findings, _ = fuzz(t, "--merge", "s", GATE)
+    assert [f["class"] for f in findings if f.get("more_often") and f["fails"]] == ["in_both"]
+
+    harmless = "--engine", build(t, "timers", LATE_VOTE, EXTRA_DRAW)
+    t.wavetank("fuzz", *harmless, *old).expect(0, out="in both", not_out="more often")
+    reverted = "--engine", old[1], "--against", new[1], *old[2:]
+    t.wavetank("fuzz", *reverted).expect(0, out="in both", not_out="more often")
+
+
+@pytest.fixture
+def builds(t):
+    """The folder `known` has the bug of the first build."""
+    one = build(t, "one", COMMITS_WITH_HALF)
+    t.wavetank("fuzz", "--engine", one, "--seeds=1..200", "--found=known").expect(1)
+    return one, build(t, "two", COMMITS_WITH_HALF, COUNTS_UNSAVED)
+
+
+def new_rules(findings):
+    return [finding.get("new_rule") for finding in findings if not finding["known"]]
+
+
+def test_a_hidden_run_that_breaks_another_rule_is_a_new_finding(t, builds):
+    search = "--seeds=1..200", "--known=known"
+    fuzz(t, "--engine", builds[0], *search, code=0)
+    findings, _ = fuzz(t, "--engine", builds[1], *search, "-j1")
+    assert new_rules(findings) == ["entries_are_saved"]
+    assert findings[0]["guilty_step"]["rule"] == "entries_are_saved"
+    assert findings[0]["cause"] == findings[1]["cause"] and findings[1]["known"]
+    for shard in 1, 2:
+        t.wavetank(
+            "fuzz", "--engine", builds[1], *search, f"--shard={shard}/2", f"--found=s/{shard}"
+        )
+    for known in (), ("--engine", builds[1], "--known=known"):
+        assert fuzz(t, "--merge", "s", *known)[0][0] == findings[0]
+    fuzz(t, "--engine", builds[1], *search, "--known=found", code=0)
+
+
+@pytest.mark.long
+def test_a_comparison_and_conformance_see_the_other_rule_too(t, builds):
+    search = "--seeds=1..200", "--known=known"
+    findings, _ = fuzz(t, "--engine", builds[1], "--against", builds[0], GATE, *search)
+    failing = [(f["class"], f.get("new_rule")) for f in findings if f["fails"]]
+    assert failing == [("introduced", "entries_are_saved")]
+    fuzz(t, "--engine", builds[1], "--against", builds[1], GATE, *search, code=0)
+    scenarios = "--scenarios", t.scenario("x.scenario", "cluster 1\n")
+    t.wavetank("conformance", *scenarios, *search, builds[1]).expect(
+        1, out="the rule entries_are_saved"
+    )
