@@ -109,8 +109,6 @@ const trace_fault *trace_model_faults(const trace_model *m, trace_fault_kind kin
 /* The same for a kind that occurs at most once in a place.  NULL: it has not occurred. */
 const trace_fault *trace_model_latest_fault(const trace_model *m, trace_fault_kind kind,
                                             sim_id node, sim_id peer);
-/* The command that holds the message of this event, or NULL if the trace shows none. */
-const trace_event *trace_model_holder(const trace_model *m, const trace_event *message);
 /* Whether the server has submitted a write that has not ended.  A disk that is held or slow
  * hinders nothing else. */
 bool trace_model_is_writing(const trace_model *m, sim_id node);

@@ -7,6 +7,7 @@
 #include "sim/accepted_loss.h"
 #include "sim/base/memory.h"
 #include "traces/io/library_log.h"
+#include "traces/model/outages.h"
 #include "traces/model/reruns.h"
 #include "traces/text/crash_output.h"
 #include "traces/text/given_up.h"
@@ -269,10 +270,21 @@ uint64_t run_failing_seq(const run *r)
     return r->trace->events_n;
 }
 
-static void add_failure(const scenario_failure *failure, bool colour, sim_text *out)
+static bool fails_bound_first(const trace *t)
 {
-    scenario_diagnostic_show(&failure->where, colour, out);
-    if (failure->expected)
+    return t->first_failure && trace_is_bound(&t->events[t->first_failure - 1]);
+}
+
+/* The report's first line has the first failure, so a bound need not be stated again.  Under
+ * load, the reason also needs the room of the quoted line. */
+static void add_failure(const run *r, const scenario_failure *failure, bool is_first,
+                        bool is_short, bool colour, sim_text *out)
+{
+    scenario_diagnostic where = failure->where;
+    if (failure->expected && is_first && is_short && trace_has_load(r->trace))
+        where.source = NULL;
+    scenario_diagnostic_show(&where, colour, out);
+    if (failure->expected && !(is_first && fails_bound_first(r->trace)))
         sim_text_format(out, "          expected  %s\n          actual    %s\n",
                         failure->expected, failure->actual ? failure->actual : "");
 }
@@ -288,7 +300,7 @@ static void explain_elect(const run *r, bool colour, sim_text *out)
 }
 
 /* The facts and the citation of a violation follow in a paragraph of their own. */
-static void add_ending(const run *r, bool colour, sim_text *out)
+static void add_ending(const run *r, bool is_short, bool colour, sim_text *out)
 {
     const scenario_outcome *q = &r->outcome;
     scenario_failure ending = {.where = q->where, .expected = q->expected, .actual = q->actual};
@@ -296,7 +308,7 @@ static void add_ending(const run *r, bool colour, sim_text *out)
         ending.where.text = q->headline;
         ending.where.hint = NULL;
     }
-    add_failure(&ending, colour, out);
+    add_failure(r, &ending, !q->failures_n, is_short, colour, out);
 }
 
 static void add_explanation(const run *r, uint64_t seq, bool is_short, bool shows_output,
@@ -328,9 +340,10 @@ static void add_report(const run *r, bool is_short, bool colour, sim_text *out)
         return;
     assert(r->trace->events_n == r->trace->footer.events); /* recorded whole */
     for (size_t i = 0; i < q->failures_n; i++)
-        add_failure(&q->failures[i], colour, out);
+        add_failure(r, &q->failures[i], i == 0 && q->ending == SCENARIO_PASSED, is_short,
+                    colour, out);
     if (q->ending != SCENARIO_PASSED)
-        add_ending(r, colour, out);
+        add_ending(r, is_short, colour, out);
     else if (q->failures_n > 1)
         sim_text_format(out, "\nThe rest of this report is about line %u.\n", q->line);
     const bool is_summed_up = is_short && q->has_crashed && q->details &&

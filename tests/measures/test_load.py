@@ -92,7 +92,7 @@ def test_a_report_cites_the_load_for_its_writes(t, target):
 def test_an_outage_is_not_blamed_on_a_fault_that_ended_before_it(t):
     result = run(t, f"cluster 3; elect n1; isolate n3; heal; {LOAD}; crash n1; restart n1; "
                     "advance 50ms; expect outage at most 20ms")
-    result.expect(1, out="until it crashed (line 6).", not_out="line 3")
+    result.expect(1, out="no node leads: n1 crashed (line 6)", not_out="line 3")
 
 
 @pytest.mark.parametrize(("between", "length"), [("", "200ms"), ("load off; ", "100ms")])
@@ -105,7 +105,7 @@ def test_an_outage_outlasts_a_change_of_the_load(t, between, length):
 def test_the_times_of_an_election_say_from_when_they_count(t):
     script = f"cluster 3; elect n1; {LOAD}; crash n1; advance 1s; expect outage at most 50ms"
     said = " ".join(run(t, script).expect(1).out.split())
-    assert len(re.findall(r"(stand for election|won term 2), \d+ms into the outage", said)) == 2
+    assert re.search(r"from 235ms to \d+ms\. n\d won term 2 at \d+ms", said)
 
 
 @pytest.mark.slow

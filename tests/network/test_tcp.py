@@ -113,8 +113,9 @@ def test_a_report_and_the_summary_explain_the_silence(t, ending):
         load "add 1" every 500ms; isolate n2; advance 5s; heal; """
     sentence = "cut ended at 3605.05s (line 9), but n1 retransmits only at 3606.514s (to n2)"
     report = said(run(t, script + ending, code=1))
-    assert sentence in report and "line 7" in report and "lost" not in report
-    assert "outage" not in ending or "from 3600.05s until n1 answered at 3606.51s" in report
+    assert "cut ended at 3605.1s (line 9), but n1 retransmits only at 3606.5" in report
+    assert "line 7" in report and "lost" not in report
+    assert "outage" not in ending or "from 3600.1s to 3606.52s" in report
     assert sentence in said(t.wavetank("render", "--summary", "--text", "out/json/x.trace.jsonl"))
 
 
@@ -243,7 +244,7 @@ def test_a_retransmission_explains_an_outage_only_if_the_client_needed_it(t, nod
         expect outage at most 1s"""
     report = said(run(t, script, code=1))
     assert ("retransmits only" in report) == bool(nodes)
-    assert nodes or "site of n1, and the links from n1 to n2 and n3 were cut (line 9)" in report
+    assert nodes or "at the site of n1, cannot reach n2 and n3 (cut, line 9)" in report
 
 
 def test_a_retransmission_is_not_promised_on_a_link_that_is_cut_again(t):

@@ -94,7 +94,7 @@ REASONS = {
         "not a member, since `remove n3` (line 3)"),
     "a write of a leader that was replaced": (
         LED + 'isolate n1; propose n1 "add 1" as w; elect n2; heal; converge; expect w ok',
-        "`elect n2` (line 5)", "the obstacle then: n2 and n3 do not hear n1 (cut, line 3)."),
+        "`elect n2` (line 5)", "the obstacle then: n1 cannot reach n2 and n3 (cut, line 3)."),
     "an entry that a restart has lost": (
         LED + "corrupt disk n2 entry 1; crash n2; restart n2; expect n2 last 1",
         "it had that index before its restart (line 5), which found damage (line 3)."),
@@ -111,7 +111,7 @@ REASONS = {
         LED + "crash n2; expect n2 follows nobody", "n2 is down (line 3)."),
     "a stale leader's heartbeat is not called unheard": (
         LED + "isolate n2; advance 1500ms; heal; advance 200ms; expect n3 term 1",
-        "1.57s after it had last followed n1", "1.4s after it had last heard n1"),
+        "1.58s after it had last followed n1", "1.4s after it had last heard n1"),
     "a log that has caught up since": (
         LED + 'isolate n3; propose n1 "add 1"; settle; heal; crash n1; timeout n3; settle; '
         "elect n2; expect n3 leader", "n3 lacked entry 2@1", "(cut, line 3; healed, line 6)"),

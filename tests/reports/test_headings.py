@@ -83,7 +83,7 @@ def test_a_failed_write_names_its_storage_error(t):
      "n1 campaigned in term 1 because of `timeout n1` (line 3). "
      "The RequestVote to n2 is in flight; try `settle`."),
     ("isolate n3; elect n1; advance 1s; expect n3 follower",
-     "n3 campaigned 4 times in a row, last in term 4 (at 1.07s) without hearing the leader n1: "
+     "n3 campaigned 4 times in a row, last in term 4 (at 1.08s) without hearing the leader n1: "
      "the link from n1 to n3 was cut (line 3). n1 leads term 1. "
      "n3 does not hear n1 (cut, line 3)."),
 ])  # fmt: skip

@@ -34,7 +34,7 @@ def story(t, script, *options):
 STORIES = {
     "replaced slowness": (
         f"{START}; disk n2 n3 slow 500ms; advance 200ms; disk n2 n3 slow 1ms; advance 500ms",
-        ["slow disks (line 5)"],
+        ["wait for their slow disks (line 5)"],
         "disk n2 n3 slow 500ms",
     ),
     "replaced loss": (
@@ -46,94 +46,94 @@ STORIES = {
     "repeated crash": (
         f"{START}; crash n2 n3; advance 1s; restart all; advance 1ms; crash n3 n2; advance 10ms; "
         "restart all; advance 200ms",
-        ["are down (line 5)", "(line 7) ended"],
+        ["990ms  the write waits on n1: n2 and n3 are down (line 5)", "(crash, line 9)"],
         "crash n2 n3",
     ),
     "return": (
         RETURN,
-        ["n3 returned with a higher term", "cut (line 5)", "won term"],
+        ["no node leads: n3 deposed n1", "cut (line 5)", "n1 won term"],
         "isolate n3",
     ),
     "handover": (
         f"option pre_vote on; {START}; cut n1 <-> n3; advance 90ms; transfer n1 -> n3; "
         "advance 400ms",
-        ["to n3 (line 8)", "with 'transferring'"],
+        ["to n3 (line 8)", "answers 'transferring'", "(cut, line 6)"],
         "transfer n1 -> n3",
     ),
     "follower": (
         f"cluster 3; elect n1; {LOAD} to n2; advance 200ms",
-        ["n2 redirected all 10 writes", "follows no redirect"],
+        ["200ms  n2 redirects to n1", "follows no redirect"],
         f"{LOAD} to n2",
     ),
     "pinned": (
         f"cluster 3; elect n1; {LOAD} to n1; isolate n1; advance 500ms; heal; advance 300ms",
-        ["were lost; n1 redirected", "did not reach it"],
+        ["cannot reach n2 and n3 (cut, line 4)", "n1 redirects to n2", "follows no redirect"],
         "isolate n1",
     ),
     "no majority": (
         f"{START}; partition n1 | n2 | n3; advance 600ms",
-        ["No side has a majority", "had not returned"],
+        ["cannot reach n2 and n3 (cut, line 5)", "to the end at"],
         "partition n1 | n2 | n3",
     ),
     "no majority, between two requests": (
         'cluster 3; preset elected n1; load ann "add 1" every 50ms timeout 100ms; advance 200ms; '
         "partition n1 | n2 | n3; advance 900ms",
-        ["No side has a majority"],
+        ["(cut, line 5); it times out (line 3)", "n2 redirects the next write to n1 again"],
         "partition n1 | n2 | n3",
     ),
     "behind a write that was given up": (
         "cluster 3; option election_timeout 5s..6s; elect n1; "
         'load ann "add 1" every 50ms to n1 timeout 100ms; advance 60ms; isolate n1; advance 500ms',
-        ["waits on n1. Earlier entries must commit first"],
+        ["the next write waits on n1; 3 writes time out"],
         "isolate n1",
     ),
     "by hand": (f"{START}; crash n1; elect n2; advance 50ms", ["`await", "(line 6)"], "crash n1"),
     "timeout": (
         'cluster 3; elect n1; load ann "add 1" every 50ms; pause n1; advance 1200ms',
-        ["No write of ann", "n1 is paused", "timed out", "ann did not reach it until"],
+        ["No write of ann", "which is paused", "it times out (line 3)", "n2 won term 2"],
         "pause n1",
     ),
     "site": (
         'cluster 3; option pre_vote on; elect n1; load bob "add 1" every 50ms at n3; advance 90ms; '
         "isolate n3; advance 500ms",
-        ["site of n3", "the leader n1, but bob"],
+        ["site of n3", "n1 was the leader"],
         "isolate n3",
     ),
     "site, cut twice": (
         "cluster 3; option network tcp; option pre_vote on; preset elected n1; "
         'load bob "add 1" every 100ms timeout 300ms at n1; isolate n1; advance 1s; heal; '
         "advance 100ms; isolate n1; advance 2s; heal; advance 1s",
-        ["was cut (line 6)", "lost too (cut, line 10).", "(line 12) ended the fault of line 10"],
+        ["(cut, line 6); 2 writes time out", "(cut, line 10); 6 writes time out"],
         "isolate n1",
     ),
     "served without the leader": (
         'cluster 3; preset elected n1; load cy read "get" stale every 100ms to n3; advance 250ms; '
         "crash n3; advance 1s; restart n3; isolate n3; advance 100ms",
-        ["but cy did not reach it: by itself"],
+        ["n3 is down (line 5); cy asks no other node (line 3)"],
         "crash n3",
     ),
     "down, behind a cut": (
         "cluster 3; preset elected n1; crash n3; cut n3 -> n2; "
         'load bob "add 1" every 100ms to n3 at n2 timeout 200ms; advance 500ms',
-        ["was cut (line 4)", "n3 is down (line 3)"],
+        ["cannot hear n3 (cut, line 4)", "n3 is down (line 3)"],
         "cut n3 -> n2",
     ),
     "an answer that travels": (
         "cluster 3; preset elected n1; link n1 -> n2 latency 100ms; "
         'load bob "add 1" every 100ms to n1 at n2 timeout 300ms; cut n2 -> n1; advance 10ms; '
         "heal n2 -> n1; advance 450ms",
-        ["until the answer of n1 arrived at 695ms"],
+        ["to 696ms", "100ms  bob, at the site of n2, has a slow link with n1 (line 3)"],
         "cut n2 -> n1",
     ),
     "impatient": (
         'cluster 3; elect n1; load ann "add 1" every 50ms timeout 2ms; advance 200ms',
-        ["timeout of ann is 2ms", "came too late"],
+        ["4 writes timed out after 2ms (line 3)"],
         'load ann "add 1" every 50ms timeout 2ms',
     ),
     "far site": (
         "cluster 3; option election_timeout 2s..3s; elect n1; link n1 <-> n3 latency 90ms; "
         'load ann "add 1" every 50ms at n3 timeout 150ms; advance 600ms',
-        ["latency of its link with n1 (line 4)"],
+        ["has a slow link with n1 (line 4)"],
         "link n1 <-> n3 latency 90ms",
     ),
     "former leader": (
@@ -143,7 +143,7 @@ STORIES = {
     ),
     "reader": (
         'cluster 3; elect n1; load cy read "get" every 50ms; advance 90ms; isolate n1; advance 2s',
-        ["No read of cy", "must confirm"],
+        ["No read of cy", "the read waits on n1, which cannot reach n2 and n3"],
         "isolate n1",
     ),
 }
@@ -162,13 +162,13 @@ ANN = 'cluster 3; preset elected n1; load ann "add 1" every 50ms'
 @pytest.mark.parametrize("later", ["advance 300ms; crash n1", "advance 1s; heal"])
 def test_a_cut_that_begins_the_outage_is_told_first(t, later):
     told, reached = story(t, f"{ANN} at n3; advance 200ms; isolate n3; {later}; advance 500ms")
-    assert "site of n3" in re.split(r"\.\s", told)[1] and "stepped down" not in told
+    assert "site of n3" in told.splitlines()[1] and "stepped down" not in told
     assert reached == "isolate n3"
 
 
 def test_a_timeout_after_the_end_of_the_load_is_no_part_of_the_outage(t):
     told, _ = story(t, f"{ANN}; advance 200ms; pause n1; advance 500ms; load ann off; advance 1s")
-    assert "`load ann off` (line 7) ended" in told and not re.search("timed out|timeout", told)
+    assert "to `load ann off` (line 7) at" in told and not re.search("time[ds] out", told)
 
 
 @pytest.mark.slow
@@ -180,7 +180,7 @@ def test_a_client_that_waits_on_the_new_leader_has_reached_it(t):
         'load ann "add 1" every 50ms at n2; advance 300ms; crash n1; advance 2s'
     )
     told, _ = story(t, script, "--engine", str(path))
-    assert "n2 forwarded a write to n1" in told and "n2 won" in told and "not reach" not in told
+    assert "n2 forwards the write: n1 is down" in told and "n2 won term 2" in told
 
 
 @pytest.mark.slow
@@ -206,7 +206,7 @@ def test_the_report_says_where_the_unserved_writes_are(t, script, said):
 def test_a_node_may_not_know_the_new_leader_yet(t):
     script = 'cluster 3; await leader within 1s; load ann "add 1" every 90ms to followers'
     told, _ = story(t, f"{script}; advance 200ms")
-    assert "does not know the leader" in told and "unknown" not in told
+    assert "has not heard from the leader" in told and "unknown" not in told
 
 
 def test_a_harmless_crash_is_not_named(t):

@@ -51,7 +51,7 @@ ON_THE_CORE = {
     "skew": ("cluster 3; elect n1; skew n2 n3 -10s; crash n1; await leader within 600ms", 3,
              "to a later time. The election timer of n2 and n3 never fired"),
     "slow disks": ("cluster 3; option disk_latency 400ms; await leader within 3s", 2,
-                   "The option disk_latency is 400ms (line 2)."),
+                   "(option disk_latency, line 2), but the election timeout fires"),
     "learner": ("cluster 3; spare n4; elect n1; add n4 learner; converge; crash n1 n2; "
                 "await leader within 1s", 4, "n4 is only a learner"),
     "demoted": (f"cluster 3; elect n1; demote n3; converge; crash n2; {WRITE}; settle; expect w ok",

@@ -193,8 +193,11 @@ static void explain_event(debugger *d, const trace_reruns *reruns)
                        : at_failure ? trace_why_run_fails(t, &why)
                                     : trace_ends_stuck(t, &why);
     const bool is_view = !waits && t->imported && why.lines_n; /* of servers without a leader */
+    trace_waiting request;
     if ((waits || is_view) && at_failure)
         add_waiting(d, &why);
+    if (waits && at_failure && trace_why_awaited(t, d->seq, &why, &request))
+        trace_waiting_print(&request, d->colour, &d->answer);
     add_reruns(d, reruns);
     sim_text_put(&d->answer, "Causes\n");
     cause_tree_print(t, d->seq, d->colour, &d->answer);
@@ -204,6 +207,9 @@ static void explain_event(debugger *d, const trace_reruns *reruns)
     }
     if (!at_failure)
         debugger_explain_outages(d->outages, d->seq, d->colour, &d->answer);
+    if (!trace_is_failure(e) && !(waits && at_failure && why.request) &&
+        trace_why_request(t, d->seq, &request))
+        trace_waiting_print(&request, d->colour, &d->answer);
     if (trace_is_failure(e) && !waits && !is_view)
         focus_on_event(d, e);
     if (waits && !at_failure && !why.trail.n) {

@@ -66,8 +66,8 @@ static const char *previous_command(debugger *d)
 
 const char *debugger_go_to_cause(debugger *d)
 {
-    bool is_of_outage;
-    const uint64_t seq = debugger_cause(d->outages, d->seq, &is_of_outage);
+    const char *words;
+    const uint64_t seq = debugger_cause(d->outages, d->seq, &words);
     if (!seq)
         return trace_is_recording(d->trace) ? "its cause was not recorded"
                                             : "its cause is the script itself";

@@ -6,19 +6,29 @@
 
 #include <stdlib.h>
 
+#define OUTAGE_WORDS "the outage goes back to"
+
 struct debugger_outages {
     const trace *t;
+    trace_model *model; /* for paths, so it never moves */
     trace_outages all;
-    uint64_t start; /* the failed bound or the beginning of an outage that was last visited */
+    uint64_t
+        start; /* the failure, the answer or the beginning of an outage that was last visited */
     trace_trail trail;
+    const char *words; /* for a step on it */
 };
 
-static void visit_failure(debugger_outages *d, uint64_t seq)
+static void visit(debugger_outages *d, uint64_t seq)
 {
-    const trace_trail trail = trace_trail_of(d->t, seq);
+    const trace_trail of_bound = trace_trail_of(d->t, seq);
+    const trace_trail trail = of_bound.n ? of_bound : trace_trail_of_request(d->model, seq);
     if (trail.n) {
         d->trail = trail;
         d->start = seq;
+        d->words = !of_bound.n ? "the wait goes back to"
+                   : d->t->events[trail.at[0] - 1].kind == SIM_EVENT_TERM
+                       ? "the election goes back to"
+                       : OUTAGE_WORDS;
     }
 }
 
@@ -26,15 +36,18 @@ debugger_outages *debugger_outages_new(const trace *t)
 {
     debugger_outages *d = sim_alloc(sizeof *d);
     d->t = t;
+    d->model = trace_model_new(t);
     trace_outages_find(t, t->events_n, &d->all);
-    visit_failure(d, t->first_failure);
+    visit(d, t->first_failure);
     return d;
 }
 
 void debugger_outages_free(debugger_outages *d)
 {
-    if (d)
-        trace_outages_free(&d->all);
+    if (!d)
+        return;
+    trace_outages_free(&d->all);
+    trace_model_free(d->model);
     free(d);
 }
 
@@ -46,11 +59,11 @@ static bool is_on_trail(const debugger_outages *d, uint64_t seq)
     return seq == d->start;
 }
 
-uint64_t debugger_cause(debugger_outages *d, uint64_t seq, bool *is_of_outage)
+uint64_t debugger_cause(debugger_outages *d, uint64_t seq, const char **words)
 {
     const trace_event *e = &d->t->events[seq - 1];
     if (!is_on_trail(d, seq))
-        visit_failure(d, seq);
+        visit(d, seq);
     for (size_t i = 0; i < d->all.n && !is_on_trail(d, seq); i++) {
         if (d->all.at[i].began != e)
             continue;
@@ -58,13 +71,14 @@ uint64_t debugger_cause(debugger_outages *d, uint64_t seq, bool *is_of_outage)
         trace_why_outage(d->t, &d->all.at[i], &why);
         d->trail = why.trail;
         d->start = seq;
+        d->words = OUTAGE_WORDS;
     }
     const uint64_t own = trace_reason(d->t, e);
     uint64_t next = seq == d->start && d->trail.n ? d->trail.at[0] : own;
     for (uint32_t i = 0; i < d->trail.n; i++)
         if (d->trail.at[i] == seq)
             next = i + 1 < d->trail.n ? d->trail.at[i + 1] : own;
-    *is_of_outage = next != own && !trace_is_failure(e);
+    *words = next != own && !trace_is_failure(e) ? d->words : "because of";
     return next;
 }
 

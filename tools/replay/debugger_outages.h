@@ -1,7 +1,8 @@
-/* debugger_outages.h - leads from a failed bound to its outage, and from there to the fault.
+/* debugger_outages.h - leads from a failed bound or a slow request to the fault behind it.
  *
- * No event causes an outage: it is the absence of answers.  So the recorded causes do not lead
- * there, and `c` takes the trail of the explanation instead (traces/waiting/waiting.h). */
+ * No event causes an outage: it is the absence of answers.  Nor does a lost message cause its
+ * retry.  So the recorded causes do not lead there, and `c` takes the trail of the explanation
+ * instead (traces/waiting/waiting.h). */
 #ifndef TOOLS_REPLAY_DEBUGGER_OUTAGES_H
 #define TOOLS_REPLAY_DEBUGGER_OUTAGES_H
 #include "traces/waiting/waiting.h"
@@ -11,9 +12,9 @@ typedef struct debugger_outages debugger_outages;
 debugger_outages *debugger_outages_new(const trace *t);
 void debugger_outages_free(debugger_outages *d); /* NULL is fine */
 
-/* Where `c` leads from this event, or 0.  *is_of_outage: that is a cause of an outage, and not
- * of the event itself. */
-uint64_t debugger_cause(debugger_outages *d, uint64_t seq, bool *is_of_outage);
+/* Where `c` leads from this event, or 0.  *words: "because of", or else
+ * what goes back to that event, if it is not the cause of this one. */
+uint64_t debugger_cause(debugger_outages *d, uint64_t seq, const char **words);
 /* Appends a line about the outages that go on at this event, if there are any. */
 void debugger_put_outages(const debugger_outages *d, uint64_t seq, sim_text *out);
 /* Appends their explanations. */

@@ -212,10 +212,10 @@ static void add_event(const debugger *s, uint64_t seq, sim_text *out)
 
 static void add_cause(const debugger *s, sim_text *out)
 {
-    bool is_of_outage;
-    const uint64_t seq = debugger_cause(s->outages, s->seq, &is_of_outage);
+    const char *words;
+    const uint64_t seq = debugger_cause(s->outages, s->seq, &words);
     debugger_put_outages(s->outages, s->seq, out);
-    sim_text_format(out, "%s  %s%s ", dim(s), is_of_outage ? "the outage goes back to" : "because of", plain(s));
+    sim_text_format(out, "%s  %s%s ", dim(s), words, plain(s));
     if (seq == 0)
         sim_text_format(out, "%s%s%s\n", dim(s),
                         trace_is_recording(s->trace) ? "what was not recorded" : "the script",

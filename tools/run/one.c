@@ -10,6 +10,7 @@
 #include "tools/run/isolated_reruns.h"
 #include "tools/run/jobs.h"
 #include "tools/run/repeat.h"
+#include "traces/model/outages.h"
 #include "traces/io/limited_sink.h"
 #include "traces/text/crash_output.h"
 #include "traces/waiting/waiting.h"
@@ -195,8 +196,9 @@ void run_put_settings(const run_settings *s, sim_text *out)
 /* A trace holds all that its run was given, apart from the engine.  A scenario has to be given
  * all of it again. */
 static void add_commands(const run_settings *s, const load_name *name, const char *trace_path,
-                         uint64_t seq, bool is_short, sim_text *out)
+                         const run *ran, bool is_short, sim_text *out)
 {
+    const uint64_t seq = trace_replay_seq(ran->trace, run_failing_seq(ran));
     const scenario_overrides *over = &s->over;
     const char *path = trace_path ? trace_path : name->path.at;
     sim_text again = {0}, at = {0};
@@ -215,7 +217,8 @@ static void add_commands(const run_settings *s, const load_name *name, const cha
     }
     if (!is_short)
         add_command("draw it", trace_path ? "render" : "run --svg", path, again.at, out);
-    add_command("the signs", "help", "notation", "", out);
+    if (!is_short || ran->trace->violated || !trace_has_load(ran->trace)) /* else room is scarce */
+        add_command("the signs", "help", "notation", "", out);
     sim_text_free(&again);
     sim_text_free(&at);
 }
@@ -344,8 +347,7 @@ static void add_report(const run_settings *s, const load_name *name, const run *
                        const char *trace_path, bool is_short, sim_text *out)
 {
     (is_short ? run_report_short : run_report)(ran, s->colour, out);
-    add_commands(s, name, trace_path, trace_replay_seq(ran->trace, run_failing_seq(ran)),
-                 is_short, out);
+    add_commands(s, name, trace_path, ran, is_short, out);
 }
 
 static void add_reports(const run_settings *s, const load_name *name, const run *ran,

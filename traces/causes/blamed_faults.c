@@ -2,9 +2,9 @@
 #include "traces/causes/blamed_faults.h"
 #include "sim/base/memory.h"
 #include "traces/faults.h"
-#include "traces/model/connections.h"
 #include "traces/model/message_fields.h"
 #include "traces/model/rules.h"
+#include "traces/model/transit.h"
 #include "traces/model/typed_fields.h"
 
 #include <stdlib.h>
@@ -237,13 +237,13 @@ static void blame_message_fault(fault_history *h, const trace_event *e)
 /* A message that TCP holds back is missed like a lost one, or else arrives late. */
 static void blame_stall(fault_history *h, const trace_event *send)
 {
-    const trace_stall *stall =
-        trace_stall_of(trace_model_stalls(h->model), send, send->seq + 1);
-    const trace_fault *fault = stall ? trace_model_stall_fault(h->model, stall) : NULL;
-    if (!fault || !is_selected(h, send->cause))
+    if (!is_selected(h, send->cause))
+        return;
+    const trace_transit why = trace_model_transit(h->model, send, send->seq + 1);
+    if (why.state != TRACE_TRANSIT_STALLED || !why.fault.set)
         return;
     h->distance = h->d->distance[send->cause] + 3U;
-    blame(h, fault->set->seq);
+    blame(h, why.fault.set->seq);
 }
 
 /* A clock has no events. Its faults can only explain what is decided by time: a lease. */

@@ -1,5 +1,6 @@
 /* replication.c - the rules for a leader's log, and for what it sends to the others. */
 #include "traces/conduct/review.h"
+#include "traces/model/transit.h"
 #include "traces/model/typed_fields.h"
 
 /* Answered requests after which a leader cannot be waiting for an earlier one any more. */
@@ -294,6 +295,10 @@ static void judge_silence(review *r, server *s, sim_id id)
 {
     progress *p = &s->peers[id];
     const sim_us limit_us = r->has_own_clock ? review_patience(r, s) : review_timeout(r, s).low;
+    /* A library may wait for its calls, and TCP can hold those up long after a cut. */
+    if (p->heartbeat.step &&
+        sim_has(trace_model_stalled_peers(r->model, s->id, trace_model_seq(r->model)), id))
+        p->heartbeat.since_us = s->free_us;
     if (2 * trace_model_options(r->model, s->id)->heartbeat > limit_us ||
         (!p->is_answered && (p->idle_timer || r->has_own_clock)) ||
         !duty_expires(&p->heartbeat, s, limit_us))

@@ -1,9 +1,5 @@
 /* connections.h - the stalls of the TCP connections of a run with `option network tcp`.
  *
- *     const trace_stall *stall = trace_stall_of(trace_model_stalls(m), send, seq);
- *     if (stall && trace_stall_wait(stall, seq))
- *         ...the fault is over, and the message still waits for a retransmission
- *
  * A stalled message has no event of its own, so without this list it only looks slow.  The list
  * covers the whole trace, wherever the model is, and lives as long as the model. */
 #ifndef TRACES_MODEL_CONNECTIONS_H
@@ -18,6 +14,7 @@ typedef struct trace_stall {
      * attempt.  NULL: the stall has not outlasted its fault. */
     const trace_event *waits;
     const trace_event *cut_again; /* the cut that has made that attempt futile, or NULL */
+    bool holds_data;              /* it is that of a call with entries or a snapshot */
 } trace_stall;
 
 typedef struct trace_stalls { /* by their beginnings */
@@ -27,17 +24,21 @@ typedef struct trace_stalls { /* by their beginnings */
 
 void trace_stalls_read(const trace *t, trace_stalls *out); /* the caller frees out->at */
 const trace_stalls *trace_model_stalls(const trace_model *m);
-/* The stall in which this message waits after event seq, as far as the trace shows; or NULL. */
+/* The next three are for transit.c, which all others ask about a message. */
+/* The stall in which this message waits after event seq, if the trace shows one. */
 const trace_stall *trace_stall_of(const trace_stalls *all, const trace_event *send,
                                   uint64_t seq);
-/* The cut or the loss behind a stall, in either direction; or NULL.  The model must be at or
- * after its beginning. */
-const trace_fault *trace_model_stall_fault(const trace_model *m, const trace_stall *stall);
+/* The latest stall on its link that began with a message up to this id, also of a call; or
+ * NULL. */
+const trace_stall *trace_stall_on_link(const trace_stalls *all, const trace_event *send,
+                                       uint64_t id, uint64_t seq);
+sim_set trace_stalled_peers(const trace_stalls *all, sim_id node, uint64_t seq);
 /* Its `waits`, if that tells the truth for a reader at event seq; else NULL.  It does not if
  * manual mode or a crash has ended the stall before the attempt, or the link is cut again. */
 const trace_event *trace_stall_wait(const trace_stall *stall, uint64_t seq);
 /* Of the stalls that outlast one heal on one link, outputs mention only the one that
- * retransmits first. */
+ * retransmits first.  But a call with data counts before all others, because a heartbeat on
+ * another connection does not replace it. */
 bool trace_stall_is_told(const trace_stalls *all, const trace_stall *stall);
 
 #endif

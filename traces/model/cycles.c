@@ -4,9 +4,9 @@
 
 #include "sim/base/hash.h"
 #include "sim/base/memory.h"
-#include "traces/model/connections.h"
 #include "traces/model/message_fields.h"
 #include "traces/model/replies.h"
+#include "traces/model/transit.h"
 #include "traces/model/typed_fields.h"
 
 #include <assert.h>
@@ -521,8 +521,7 @@ static void read_send(finder *f, exchange *x, const trace_event *e)
     }
     trace_model_seek(f->range->model, e->seq);
     const sim_id peer = from == node ? to : from;
-    if (trace_stall_of(trace_model_stalls(f->range->model), e,
-                       e->seq + 1)) /* it may begin the stall */
+    if (trace_is_sent_into_stall(f->range->model, e))
         x->stalled |= sim_one(peer);
     const bool is_parked =
         sim_has(x->stalled, peer) ||

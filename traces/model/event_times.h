@@ -24,4 +24,16 @@ static inline uint64_t trace_events_until(const trace *t, uint64_t us)
     return low;
 }
 
+/* The nearest time with at most so many significant digits. */
+static inline uint64_t trace_rounded_us(uint64_t us, uint32_t digits)
+{
+    uint64_t unit = 1;
+    uint64_t leading = us;
+    for (; digits && leading; digits--)
+        leading /= 10;
+    for (; leading; leading /= 10)
+        unit *= 10;
+    return (us / unit + (us % unit * 2 >= unit && us < UINT64_MAX / 2)) * unit;
+}
+
 #endif

@@ -30,6 +30,17 @@ static int by_identity_and_time(const void *one, const void *other)
     return a->set != b->set ? COMPARE(a->set, b->set) : COMPARE(!b->ended, !a->ended);
 }
 
+int faults_by_place_and_time(const void *one, const void *other)
+{
+    const trace_fault *a = one;
+    const trace_fault *b = other;
+    if (a->kind != b->kind)
+        return COMPARE(a->kind, b->kind);
+    if (by_place(a, b))
+        return by_place(a, b);
+    return a->set != b->set ? COMPARE(a->set, b->set) : by_identity_and_time(a, b);
+}
+
 static const trace_event *command_of(const trace_fault *f)
 {
     const trace_event *e = f->set;
@@ -61,6 +72,9 @@ void fault_history_finish(fault_history *h)
     if (!h->parts_n)
         return;
     end_repeated_parts(h);
+    h->by_place = memcpy(sim_alloc(h->parts_n * sizeof *h->parts), h->parts,
+                         h->parts_n * sizeof *h->parts);
+    qsort(h->by_place, h->parts_n, sizeof *h->parts, faults_by_place_and_time);
     qsort(h->parts, h->parts_n, sizeof *h->parts, by_command);
     size_t capacity = 0;
     trace_fault_span *f = NULL;
@@ -80,21 +94,10 @@ void fault_history_finish(fault_history *h)
     }
 }
 
-const trace_fault_span *fault_history_next(const fault_history *h, uint64_t first,
-                                           uint64_t last, const trace_fault_span *previous)
-{
-    for (size_t i = previous ? (size_t)(previous - h->spans) + 1 : 0;
-         i < h->spans_n && h->spans[i].command->seq <= last; i++) {
-        const trace_fault_span *f = &h->spans[i];
-        if (f->began->seq <= last && (!f->ended || f->ended->seq > first))
-            return f;
-    }
-    return NULL;
-}
-
 void fault_history_free(fault_history *h)
 {
     free(h->parts);
+    free(h->by_place);
     free(h->spans);
 }
 

@@ -33,4 +33,16 @@ const trace_fault_span *trace_model_fault_during(const trace_model *m, uint64_t 
 /* Whether the fault is in force at this place after event seq.  peer: 0 for a server. */
 bool trace_fault_covers(const trace_fault_span *f, sim_id node, sim_id peer, uint64_t seq);
 
+/* The fault in this place that is in force after event e.  Without one, `set` is NULL. */
+trace_fault trace_model_fault_at(const trace_model *m, trace_fault_kind kind, sim_id node,
+                                 sim_id peer, const trace_event *e);
+/* The same for the oldest command that holds this copy of a message. */
+trace_fault trace_model_hold_at(const trace_model *m, const trace_event *send, uint64_t id,
+                                const trace_event *e);
+/* The latest that was set up to event e, whether it has ended or not; or NULL. */
+const trace_fault *trace_model_fault_before(const trace_model *m, trace_fault_kind kind,
+                                            sim_id node, sim_id peer, const trace_event *e);
+/* A copy without an end that comes after event e.  For NULL, `set` is NULL. */
+trace_fault trace_fault_as_of(const trace_fault *f, const trace_event *e);
+
 #endif

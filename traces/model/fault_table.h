@@ -10,6 +10,7 @@
 typedef struct fault_history { /* zero-initialized is empty */
     trace_fault *parts;
     size_t parts_n, parts_capacity;
+    trace_fault *by_place; /* the same parts, by kind, place and time */
     trace_fault_span *spans;
     size_t spans_n;
     bool is_read;
@@ -44,10 +45,8 @@ int fault_compare(const trace_fault *a, const trace_fault *b);
 
 /* ---- fault_history.c ---- */
 
-void fault_history_finish(fault_history *h); /* after the last part */
-/* See trace_model_fault_during(). */
-const trace_fault_span *fault_history_next(const fault_history *h, uint64_t first,
-                                           uint64_t last, const trace_fault_span *previous);
+void fault_history_finish(fault_history *h);                      /* after the last part */
+int faults_by_place_and_time(const void *one, const void *other); /* the order of `by_place` */
 void fault_history_free(fault_history *h);
 
 /* ---- faults.c ---- */

@@ -10,13 +10,10 @@
  *
  * Seeking leaves checkpoints, so a step back costs the same anywhere in a trace. */
 #include "sim/base/memory.h"
-#include "traces/model/connections.h"
-#include "traces/model/fault_table.h"
 #include "traces/model/hindrances.h"
 #include "traces/model/log.h"
-#include "traces/model/option_history.h"
 #include "traces/model/origin.h"
-#include "traces/model/pairing.h"
+#include "traces/model/whole_trace.h"
 #include "traces/model/written.h"
 
 #include <assert.h>
@@ -58,15 +55,6 @@ typedef struct stored_backup {
     uint64_t seq; /* the event that made it */
     entry_log log;
 } stored_backup;
-
-/* What does not depend on the moment.  It is worked out at the first question. */
-typedef struct whole_trace {
-    option_history options;
-    pairing replies;
-    fault_history faults;
-    trace_stalls stalls;
-    bool has_stalls;
-} whole_trace;
 
 struct trace_model {
     const trace *t;
@@ -612,6 +600,8 @@ void trace_model_free(trace_model *m)
     pairing_free(&m->whole->replies);
     fault_history_free(&m->whole->faults);
     free(m->whole->stalls.at);
+    if (m->whole->lists)
+        m->whole->free_lists(m->whole->lists);
     free(m->whole);
     free(m->checkpoints);
     free(m->backups);
@@ -698,9 +688,12 @@ const trace_fault *trace_model_latest_fault(const trace_model *m, trace_fault_ki
     return fault;
 }
 
-const trace_fault_span *trace_model_fault_during(const trace_model *m, uint64_t first,
-                                                 uint64_t last,
-                                                 const trace_fault_span *previous)
+whole_trace *model_whole(const trace_model *m)
+{
+    return m->whole;
+}
+
+const fault_history *model_fault_history(const trace_model *m)
 {
     fault_history *history = &m->whole->faults;
     if (!history->is_read) {
@@ -712,7 +705,7 @@ const trace_fault_span *trace_model_fault_during(const trace_model *m, uint64_t 
         trace_model_free(reader);
         fault_history_finish(history);
     }
-    return fault_history_next(history, first, last, previous);
+    return history;
 }
 
 const trace_stalls *trace_model_stalls(const trace_model *m)
@@ -721,36 +714,6 @@ const trace_stalls *trace_model_stalls(const trace_model *m)
         trace_stalls_read(m->t, &m->whole->stalls);
     m->whole->has_stalls = true;
     return &m->whole->stalls;
-}
-
-const trace_fault *trace_model_stall_fault(const trace_model *m, const trace_stall *stall)
-{
-    const trace_fault_kind kind = stall->began->as->connection.why == SIM_CONNECTION_BY_LOSS
-                                      ? TRACE_FAULT_LOSSY
-                                      : TRACE_FAULT_CUT;
-    const trace_fault *out = trace_model_latest_fault(m, kind, stall->from, stall->to);
-    const trace_fault *back = trace_model_latest_fault(m, kind, stall->to, stall->from);
-    const bool is_back =
-        !out || (back && out->ended && (!back->ended || back->ended > out->ended));
-    const trace_fault *found = is_back ? back : out;
-    return found && found->set ? found : NULL;
-}
-
-const trace_event *trace_model_holder(const trace_model *m, const trace_event *message)
-{
-    const trace_envelope *sent = trace_envelope_of(message);
-    const sim_id from = sent->head.from, to = sent->head.to;
-    const trace_fault holds[] = {
-        {TRACE_FAULT_MESSAGE_HELD, from, to, .number = message->as->message.id},
-        {TRACE_FAULT_TYPE_HELD, from, to, .type = sent->type},
-        {TRACE_FAULT_LINK_HELD, from, .peer = to},
-    };
-    const trace_event *first = NULL;
-    for (size_t i = 0; i < sizeof holds / sizeof *holds; i++) {
-        const trace_fault *hold = fault_find(&m->now.faults, &holds[i]);
-        first = hold && (!first || hold->set < first) ? hold->set : first;
-    }
-    return first;
 }
 
 const trace_event *trace_model_heard(const trace_model *m, sim_id listener, sim_id speaker,

@@ -233,6 +233,19 @@ static bool ends_without_quorum(trace_elections *a, trace_office *o)
     return ends(o, TRACE_OFFICE_LOST_QUORUM, quorum);
 }
 
+/* A leader that has committed its own removal hears nobody any more, and that is no fault. */
+static bool has_committed_members(const trace_elections *a, sim_id leader)
+{
+    const trace_node *n = &a->nodes[leader - 1];
+    for (uint64_t index = n->commit + 1; !a->t->foreign && index <= n->last.index; index++) {
+        const char *text = NULL;
+        trace_model_entry(a->model, leader - 1U, index, NULL, &text);
+        if (trace_entry_kind(text) == SIM_ENTRY_CONFIG)
+            return false;
+    }
+    return !n->members.outgoing;
+}
+
 static void explain_step_down(trace_elections *a, trace_office *o)
 {
     const trace_event *input = input_behind(a->t, o->ended);
@@ -241,7 +254,8 @@ static void explain_step_down(trace_elections *a, trace_office *o)
     if (ends(o, TRACE_OFFICE_SHUTDOWN, shutdown_behind(a->t, o->ended)) ||
         ends(o, TRACE_OFFICE_STEP_DOWN,
              trace_verb(input) == SIM_VERB_STEP_DOWN ? input : NULL) ||
-        ends_by_term(a, o) || ends_without_quorum(a, o) || ends_by_removal(a, o) ||
+        ends_by_term(a, o) || (has_committed_members(a, o->leader) && ends_by_removal(a, o)) ||
+        ends_without_quorum(a, o) || ends_by_removal(a, o) ||
         ends(o, TRACE_OFFICE_APP_FAILED, failing) ||
         ends(o, TRACE_OFFICE_TRANSFER, order_in_step(a->t, o->ended)))
         return;

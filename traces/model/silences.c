@@ -2,8 +2,8 @@
  *
  * The fault may be over when the timer expires, so the faults in force are not enough.  A cut
  * that was healed a moment ago is the reason if it has lost a message, and otherwise not. */
-#include "traces/model/connections.h"
 #include "traces/model/election_reader.h"
+#include "traces/model/transit.h"
 
 enum { CALLS_MAX = 32 }; /* the latest ones, which are examined */
 
@@ -73,23 +73,16 @@ static bool finds_message(search *s, trace_leg leg)
 {
     if (!leg.send)
         return false;
-    const sim_message *m = &trace_envelope_of(leg.send)->head;
-    const sim_drop drop =
-        leg.end && leg.end->kind == SIM_EVENT_DROP ? leg.end->as->message.drop : SIM_DROP_COUNT;
     s->found.seq = trace_model_seq(s->a->model);
-    const trace_stall *stall =
-        trace_stall_of(trace_model_stalls(s->a->model), leg.send, s->found.seq);
-    if ((drop == SIM_DROP_CUT && finds(s, TRACE_FAULT_CUT, m->from, m->to, true)) ||
-        (drop == SIM_DROP_LOSSY && finds(s, TRACE_FAULT_LOSSY, m->from, m->to, true)) ||
-        (drop == SIM_DROP_CRASHED && finds_stop(s, m->to)) ||
-        (!leg.end && !stall && finds(s, TRACE_FAULT_OWN_LATENCY, m->from, m->to, false)))
-        return true;
-    const trace_event *holder = leg.end && leg.end->kind == SIM_EVENT_HOLD
-                                    ? trace_model_holder(s->a->model, leg.send)
-                                    : NULL;
-    s->found.cause = TRACE_SILENCE_MESSAGE;
+    const trace_transit why = trace_model_transit(s->a->model, leg.send, s->found.seq);
+    /* Where the fault says it all, the message needs no mention. */
+    const bool is_plain =
+        why.state == TRACE_TRANSIT_FLYING || why.state == TRACE_TRANSIT_PAUSED ||
+        (why.state == TRACE_TRANSIT_LOST && why.fault.kind != TRACE_FAULT_OF_MESSAGE &&
+         why.because->as->message.drop < SIM_DROP_RESET);
+    s->found.cause = why.fault.set && is_plain ? TRACE_SILENCE_FAULT : TRACE_SILENCE_MESSAGE;
     s->found.message = leg;
-    s->found.fault.set = holder;
+    s->found.fault = why.fault;
     return true;
 }
 

@@ -5,7 +5,7 @@
 #include "sim/base/memory.h"
 #include "sim/membership.h"
 #include "traces/faults.h"
-#include "traces/model/connections.h"
+#include "traces/model/transit.h"
 #include "traces/model/data.h"
 #include "traces/model/origin.h"
 #include "traces/shorthand.h"
@@ -317,7 +317,7 @@ void trace_model_queue_lines(const trace_model *m, bool colour, sim_text *out)
         trace_message_words(send, out);
         if (queue[i].held)
             put_hold(&queue[i], colour, out);
-        else if (trace_stall_of(trace_model_stalls(m), send, trace_model_seq(m)))
+        else if (trace_model_transit_of(m, &queue[i]).state == TRACE_TRANSIT_STALLED)
             sim_text_put(out, " (stalled)");
         sim_text_char(out, '\n');
     }

@@ -123,6 +123,9 @@ static void add_reason(const trace *t, const trace_event *e, const trace_depende
         if (trace_guilty_step(d))
             trace_waiting_drop_doubt(&why);
         trace_waiting_print(&why, colour, out);
+        trace_waiting path;
+        if (trace_why_awaited(t, e->seq, &why, &path))
+            trace_waiting_print(&path, colour, out);
     }
     trace_reruns_print(t->reruns, colour, out);
 }

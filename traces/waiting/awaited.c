@@ -3,6 +3,7 @@
 #include "traces/model/rules.h"
 #include "traces/model/typed_fields.h"
 #include "traces/waiting/inquiry.h"
+#include "traces/waiting/path_rows.h"
 
 static bool is(const char *word, const char *other)
 {
@@ -21,6 +22,16 @@ static sim_set members_of_leader(const inquiry *q)
     return wait_voters(q, q->leader) | q->servers[q->leader].members.learners;
 }
 
+static sim_id furthest_behind(const inquiry *q, sim_set nodes, uint32_t stage)
+{
+    sim_id furthest = sim_next(nodes, 0);
+    for (sim_id id = furthest; (id = sim_next(nodes, id));)
+        if (wait_value_of(wait_node(q, id), stage) <
+            wait_value_of(wait_node(q, furthest), stage))
+            furthest = id;
+    return furthest;
+}
+
 static void explain_laggard(inquiry *q, uint32_t stage)
 {
     if (!q->leader) {
@@ -28,9 +39,12 @@ static void explain_laggard(inquiry *q, uint32_t stage)
         return;
     }
     const sim_set members = members_of_leader(q);
-    for (sim_id id = 0; !has_findings(q) && (id = sim_next(members & q->running, id));)
+    for (sim_set left = members & q->running; left && !has_findings(q);) {
+        const sim_id id = furthest_behind(q, left, stage);
+        left &= ~sim_one(id);
         if (!(wait_node(q, id)->unknown & (stage | SIM_STATE_LAST)))
             wait_for_entry(q, id, stage, 0);
+    }
     if (has_findings(q))
         wait_blame_paths(q, q->leader, members, true);
 }
@@ -417,63 +431,32 @@ static bool explain_condition(inquiry *q, const trace_event *e, bool *waits)
     return false;
 }
 
-/* The last moment at which a fault could decide the fate of a failed request.  A leader that
- * has been replaced may learn it much later, and the faults of that time are not the reason. */
-static uint64_t decisive_moment(inquiry *q, wait_request r)
-{
-    const sim_id id = r.attempt->node_id;
-    uint32_t n;
-    trace_model_seek(q->past, r.attempt->seq);
-    const trace_node *asked = &trace_model_nodes(q->past, &n)[id - 1];
-    const uint64_t term = asked->term;
-    if (asked->crashed || asked->role_id != SIM_LEADER)
-        return r.response->seq - 1;
-    const trace_event *e = r.attempt + 1;
-    while (e < r.response && e->at_us == r.attempt->at_us && e->kind != SIM_EVENT_COMMAND &&
-           e->kind != SIM_EVENT_DELIVER && e->kind != SIM_EVENT_TIMER)
-        e++; /* the leader takes the request */
-    for (; e < r.response; e++) {
-        trace_model_seek(q->past, e->seq);
-        const trace_node *nodes = trace_model_nodes(q->past, &n);
-        for (uint32_t i = 0; i < n; i++)
-            if (nodes[i].role_id == SIM_LEADER && nodes[i].term > term)
-                return e->seq - 1;
-    }
-    return r.response->seq - 1;
-}
-
-/* A fault of a disk did not hinder an entry that was on this disk before. */
-static void excuse_disks(inquiry *q, wait_request r)
-{
-    for (wait_fault fault = WAIT_DISK_HELD; r.index && fault <= WAIT_DISK_SLOW; fault++)
-        for (sim_id id = 0; (id = sim_next(q->blamed[fault], id));) {
-            uint32_t n;
-            const trace_event *set = wait_fault_of(q, id, fault);
-            trace_model_seek(q->past, set->seq);
-            if (set > r.attempt && trace_model_nodes(q->past, &n)[id - 1].durable >= r.index)
-                q->blamed[fault] &= ~sim_one(id);
-        }
-}
-
 const char *wait_past_obstacle(inquiry *q, wait_request r)
 {
-    inquiry *past = wait_open(q->t, decisive_moment(q, r));
+    trace_path path;
+    trace_path_of_request(q->model, r.attempt, r.response->seq, &path);
+    /* A leader that has been replaced may learn it much later, and the faults of that time are
+     * not the reason. */
+    const trace_event *replaced = r.response;
+    for (const trace_office *o = trace_latest_office(q->account); o && o->began > r.attempt;
+         o = o->previous)
+        replaced = o->began < replaced ? o->began : replaced;
+    const trace_office *before = trace_latest_office(q->account);
+    while (before && before->began > r.attempt)
+        before = before->previous;
+    if (before && before->leader != r.attempt->node_id && wait_elected(q, r.attempt->node_id))
+        for (replaced = r.attempt; replaced < r.response &&
+                                   replaced->kind != SIM_EVENT_COMMAND &&
+                                   replaced->at_us == r.attempt->at_us;)
+            replaced++;
+    wait_row row;
     const char *text = "";
-    if (r.response->at_us > r.attempt->at_us ||
-        (r.attempt->as->request.linearizable && r.response->line != r.attempt->line)) {
-        const wait_request pending = wait_request_of(past, r.attempt);
-        wait_for_request(past, pending);
-        excuse_disks(past, pending);
-        wait_say_obstacles(past);
-    }
-    for (uint32_t i = 0; !*text && i < past->sentences_n; i++)
-        if (past->ranks[i] == WAIT_OBSTACLE) {
-            wait_cite_sentence(q, &past->sentences[i]);
-            text =
-                wait_format(q, "; the obstacle then: %.*s",
-                            (int)strlen(past->sentences[i].text) - 1, past->sentences[i].text);
-        }
-    wait_close(past);
+    wait_row_of_obstacle(&path, replaced, &row);
+    for (uint32_t i = 0; i < row.clauses_n; i++)
+        if (row.clauses[i].leg->fault.set)
+            text = wait_format(q, "%s%s%s", text, *text ? "; " : "; the obstacle then: ",
+                               wait_clause_words(q, &row.clauses[i]));
+    trace_path_free(&path);
     return text;
 }
 

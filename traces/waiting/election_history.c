@@ -6,6 +6,7 @@
  *
  * Each sentence is followed by that of its cause, until one names a line of the scenario. */
 #include "traces/causes/dependencies.h"
+#include "traces/model/fault_history.h"
 #include "traces/model/typed_fields.h"
 #include "traces/waiting/inquiry.h"
 
@@ -62,22 +63,14 @@ static const char *message_words(inquiry *q, const trace_silence *s, sim_id lead
 {
     const trace_envelope *m = trace_envelope_of(s->message.send);
     const trace_event *end = s->message.end;
-    const char *fate;
     wait_cite(q, s->message.send);
-    const char *stall = end ? NULL : wait_stall(q, s->message.send, s->seq);
-    if (stall)
-        fate = wait_format(q, " was waiting %s", stall);
-    else if (!end)
+    const char *fate = end && end->kind == SIM_EVENT_DROP
+                           ? wait_loss(q, end)
+                           : wait_kept_back(q, s->message.send, s->seq, true);
+    if (!fate)
         fate = wait_format(q, " was still in flight%s%s",
                            wait_option(q, TRACE_OPTION_latency, sim_one(waiting)),
                            timing_options(q, leader, waiting));
-    else if (end->kind == SIM_EVENT_DROP)
-        fate = wait_loss(q, m->head.from, m->head.to, end);
-    else if (end->as->message.due)
-        fate = wait_format(q, " was delayed (%s)", wait_place(q, end));
-    else
-        fate =
-            wait_format(q, " was held (%s)", wait_place(q, s->fault.set ? s->fault.set : end));
     return wait_format(q, "the %s from %s to %s%s", m->type, wait_name(q, m->head.from),
                        wait_name(q, m->head.to), fate);
 }
@@ -264,6 +257,18 @@ static const char *higher_term_words(inquiry *q, const trace_office *o)
             : "");
 }
 
+/* The order of a storage error that the node has had in the same step as this event, or NULL.
+ */
+static const trace_fault *storage_errors_at(const inquiry *q, const trace_event *role)
+{
+    for (const trace_event *e = q->t->events + role->cause;
+         role->cause && e < q->t->events + q->seq && e->at_us <= role->at_us; e++)
+        if (e->node_id == role->node_id && trace_is_storage_error(e))
+            return trace_model_fault_before(q->model, trace_fault_of_error(e), e->node_id, 0,
+                                            e);
+    return NULL;
+}
+
 /* For an office that has ended while its leader ran.  "": the reason is unknown. */
 static const char *step_down_reason(inquiry *q, const trace_office *o)
 {
@@ -292,7 +297,10 @@ static const char *step_down_reason(inquiry *q, const trace_office *o)
     case TRACE_OFFICE_UNEXPLAINED:
         break;
     }
-    return o->ended->kind == SIM_EVENT_ROLE ? trace_role_reason(q->t, o->ended) : "";
+    const trace_fault *errors = storage_errors_at(q, o->ended);
+    return wait_format(
+        q, "%s%s", o->ended->kind == SIM_EVENT_ROLE ? trace_role_reason(q->t, o->ended) : "",
+        errors ? wait_format(q, " (%s)", wait_place(q, errors->set)) : "");
 }
 
 static void say_office_end(inquiry *q, wait_rank rank, const trace_office *o, int depth)
@@ -318,6 +326,56 @@ static void say_office_end(inquiry *q, wait_rank rank, const trace_office *o, in
 void wait_say_office_end(inquiry *q, const trace_office *office)
 {
     say_office_end(q, WAIT_DETAIL, office, 0);
+}
+
+/* Why the node has campaigned, without the times. */
+static const char *brief_motive(inquiry *q, const trace_campaign *c, int depth);
+
+static const char *brief_end(inquiry *q, const trace_office *o, int depth)
+{
+    const char *name = wait_name(q, o->leader);
+    wait_cite(q, o->ended);
+    if (o->end == TRACE_OFFICE_SHUTDOWN || o->end == TRACE_OFFICE_CRASH)
+        return wait_format(q, "%s %s (%s)", name,
+                           o->end == TRACE_OFFICE_SHUTDOWN      ? "was shut down"
+                           : o->because->kind == SIM_EVENT_DISK ? "stopped when its disk failed"
+                                                                : "crashed",
+                           wait_place(q, o->because));
+    if (o->end == TRACE_OFFICE_HIGHER_TERM && o->rival && !q->t->foreign)
+        return wait_format(q, "%s deposed %s%s", wait_name(q, o->rival->node), name,
+                           brief_motive(q, o->rival, depth + 1));
+    if (o->end == TRACE_OFFICE_STEP_DOWN)
+        return wait_format(q, "%s stepped down (%s)", name, wait_place(q, o->because));
+    if (o->end == TRACE_OFFICE_LOST_QUORUM) {
+        const char *unheard = unheard_words(q, o);
+        return wait_format(q, "%s heard no quorum and stepped down%s%s", name,
+                           *unheard ? ", as" : "", unheard + (*unheard != '\0'));
+    }
+    const char *why = step_down_reason(q, o);
+    return wait_format(q, "%s stepped down%s%s", name, *why ? ", as " : "", why);
+}
+
+static const char *brief_motive(inquiry *q, const trace_campaign *c, int depth)
+{
+    if (c->motive != TRACE_MOTIVE_TIMER)
+        return motive_words(q, c);
+    /* A node that campaigns again and again has lost its leader before the first time. */
+    const bool is_plain =
+        c->silence.cause == TRACE_SILENCE_FAULT || c->silence.cause == TRACE_SILENCE_MESSAGE;
+    if (!is_plain && c->first->missed && c->first->silence.cause != TRACE_SILENCE_UNEXPLAINED)
+        c = c->first;
+    if (!c->missed)
+        return "";
+    if (c->silence.cause == TRACE_SILENCE_NO_OFFICE && c->missed->ended && depth < OFFICES_MAX)
+        return wait_format(q, ", after %s", brief_end(q, c->missed, depth));
+    const char *why = silence_words(q, &c->silence, c->missed->leader, c->node);
+    return *why ? wait_format(q, ", after %s", why) : "";
+}
+
+const char *wait_office_end_briefly(inquiry *q, const trace_office *office)
+{
+    assert(office->ended);
+    return brief_end(q, office, 0);
 }
 
 void wait_say_instability(inquiry *q)

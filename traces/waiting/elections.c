@@ -3,6 +3,7 @@
  * A candidate needs three things, and the first that it lacks is the reason: a path to a
  * majority, a timer that expires, and the votes. */
 #include "sim/engine_modes.h"
+#include "traces/model/commits.h"
 #include "traces/waiting/inquiry.h"
 
 void wait_say_no_timer(inquiry *q, const char *command, sim_id id)
@@ -185,6 +186,29 @@ static bool explain_too_few(inquiry *q, sim_id informed)
     return true;
 }
 
+/* A node that its own log has removed starts no election, although the others may still need it
+ * and refuse to do without its entries (thesis 4.2.2). */
+static void say_leaving_voters(inquiry *q, sim_set candidates)
+{
+    sim_set needed = 0;
+    for (sim_id id = 0; !q->leader && !q->t->foreign && (id = sim_next(candidates, id));)
+        needed |= wait_voters(q, id) & q->running;
+    for (sim_id id = 0; (id = sim_next(needed, id));) {
+        if (sim_has(wait_voters(q, id), id) || wait_elector(q, id)->campaigns ||
+            !trace_removal_of(q->t, q->seq, id))
+            continue;
+        trace_commits commits;
+        trace_commits_find(q->t, &commits);
+        const bool is_committed = sim_has(trace_commits_removed(&commits, q->seq), id);
+        trace_commits_free(&commits);
+        if (!is_committed && !sim_has(q->servers[id].members.learners, id))
+            wait_say(
+                q, WAIT_DETAIL,
+                "%s does not stand: it is no voter in its own, uncommitted configuration%s",
+                wait_name(q, id), wait_no_vote_since(q, id, id));
+    }
+}
+
 void wait_for_election(inquiry *q, sim_set candidates)
 {
     const sim_id informed = wait_best_informed(q);
@@ -208,6 +232,7 @@ void wait_for_election(inquiry *q, sim_set candidates)
         wait_say_no_majority(q, candidates);
     wait_say_instability(q);
     explain_candidates(q, able & started);
+    say_leaving_voters(q, candidates);
     explain_idle_voters(q, able & ~started, !(able & started));
     uint32_t in_flight;
     trace_model_queue(q->model, &in_flight);

@@ -34,17 +34,7 @@ bool wait_took_no_time(const inquiry *q)
 
 trace_leg wait_leg_of(const inquiry *q, const trace_event *send)
 {
-    trace_leg leg = {send, NULL};
-    for (uint64_t i = send->seq; i < q->seq; i++) {
-        const trace_event *e = &q->t->events[i];
-        if (!sim_event_is_message(e->kind) || e->kind == SIM_EVENT_DUPLICATE ||
-            trace_send_of(q->t, e) != send)
-            continue;
-        leg.end = e->kind == SIM_EVENT_HOLD && e->as->message.released ? NULL : e;
-        if (e->kind == SIM_EVENT_DELIVER)
-            break;
-    }
-    return leg;
+    return (trace_leg){send, trace_transit_end(trace_model_transit(q->model, send, q->seq))};
 }
 
 /* The account has taken the event. */

@@ -22,7 +22,10 @@
  *     refusals.c    compares an engine's reason for a refusal with the events
  *     differences.c tells where a value comes from, if nothing waits
  *     measures.c    finds the outage or the elections behind a failed bound
- *     outage_story.c      asks the other parts about the moments of an outage
+ *     outage_story.c      tells an outage by its path
+ *     request_story.c     does the same for one request
+ *     path_story.c  lists the legs of a path, which path_rows.c sums up and leg_words.c words
+ *     message_words.c     says why one message has not arrived
  *     logged.c      replaces all of these for a recording that was imported from logs
  *     sentences.c   formats the findings and packs them into four lines
  *     unmet.c       words the failed condition itself (traces/waiting/unmet.h)
@@ -35,6 +38,7 @@
 #include "traces/model/message_fields.h"
 #include "traces/model/node_options.h"
 #include "traces/model/outages.h"
+#include "traces/model/paths.h"
 #include "traces/model/replies.h"
 #include "traces/model/reruns.h"
 #include "traces/waiting/waiting.h"
@@ -141,7 +145,11 @@ typedef struct inquiry {
     const trace_event *awaited;       /* see trace_waiting.request */
     const trace_event *stuck_append;  /* see trace_waiting.append */
 
+    const trace_event *stalled_send; /* the awaited message that TCP repeats first, or NULL */
+    trace_transit stalled;           /* about that message */
+
     sim_set blamed[WAIT_FAULTS];
+    sim_set lacking;        /* the voters whose acknowledgment a leader waits for */
     sim_id short_of_voters; /* a server of which the text says that it lacks a quorum, or 0 */
     sim_set counted;        /* the subjects of WAIT_COUNTED sentences */
     bool explained;         /* a cause was found */
@@ -291,6 +299,8 @@ void wait_say_no_timer(inquiry *q, const char *command, sim_id id);
 
 void wait_say_campaign(inquiry *q, wait_rank rank, const trace_campaign *c); /* NULL is fine */
 void wait_say_office_end(inquiry *q, const trace_office *office);
+/* The same as one clause, which goes straight to the line. */
+const char *wait_office_end_briefly(inquiry *q, const trace_office *office);
 /* Says nothing unless leaders step down again and again. */
 void wait_say_instability(inquiry *q);
 /* For a server that does not lead: how its last office and its last campaign have ended. */
@@ -314,6 +324,11 @@ sim_set wait_lacking_quorum(const inquiry *q, sim_id id, sim_set set, bool to_co
 const char *wait_no_vote_since(inquiry *q, sim_id id, sim_id informed);
 /* After wait_quorum(): names the running nodes that do not count toward that quorum. */
 void wait_say_non_voters(inquiry *q);
+/* The latest request up to event seq that has made one of these nodes a voter of `informed`,
+ * and so has raised its quorum; or NULL. */
+const trace_event *wait_raise_of_quorum(const inquiry *q, sim_id informed, sim_set voters,
+                                        uint64_t seq);
+const char *wait_raise_words(inquiry *q, const trace_event *request);
 /* "a quorum is 2 of 3", for a set that is none. */
 const char *wait_quorum(inquiry *q, sim_id id, sim_set set, bool to_commit);
 /* No fault in force keeps a quorum from answering this server. */
@@ -356,20 +371,17 @@ bool wait_is_slowed(const inquiry *q, sim_id a, sim_id b);
 const char *wait_replies(inquiry *q, sim_id caller, sim_set peers, trace_call_topic topic,
                          uint64_t since, sim_set *unasked);
 
-/* stalled_messages.c: "in a stalled TCP connection (cut, line 5)", or "behind" a delayed
- * message; NULL if its connection does not hold the message back after event seq. */
-const char *wait_stall(inquiry *q, const trace_event *send, uint64_t seq);
-const char *wait_loss_with_connection(inquiry *q, const trace_event *drop);
-/* The peers with which a connection of this node is stalled, so that its calls may wait. */
-sim_set wait_stalled_peers(const inquiry *q, sim_id id);
-/* For the latest heal after which a connection was still stalled at or after the event `since`.
- */
-void wait_say_silence_after_heal(inquiry *q, wait_rank rank, uint64_t since);
-/* " was dropped (line 5)" or the like. */
-const char *wait_loss(inquiry *q, sim_id from, sim_id to, const trace_event *drop);
-
 /* "the ReadIndex to n1 is in flight" or the like, of a message that was not delivered. */
 const char *wait_undelivered(inquiry *q, trace_leg leg);
+
+/* ---- message_words.c ---- */
+
+/* " is held (line 5)" or the like.  NULL if nothing keeps the message back after event seq. */
+const char *wait_kept_back(inquiry *q, const trace_event *send, uint64_t seq, bool is_past);
+/* Says when TCP repeats a message that wait_kept_back() has named, if its fault is over. */
+void wait_say_silence_after_heal(inquiry *q);
+/* " was dropped (line 5)" or the like.  drop: NULL if a recording has none. */
+const char *wait_loss(inquiry *q, const trace_event *drop);
 
 /* ---- replication.c: these functions read all messages, not only the recent ones ---- */
 
@@ -383,6 +395,9 @@ const char *wait_missing_acknowledgment(inquiry *q, const inquiry *then, sim_id 
                                         sim_id peer);
 /* For a peer that lacks an entry and accepts the leader's calls.  False: it said nothing. */
 bool wait_say_only_heartbeats(inquiry *q, sim_id leader, sim_id peer);
+
+/* "n3 has been sent 10 snapshots in a row, and …", as of this time.  "": it has not. */
+const char *wait_replaced_snapshots(inquiry *q, sim_id id, sim_us until_us);
 
 /* "; it had that index before its restart (wiped, line 6)", or "". */
 const char *wait_shortening_restart(inquiry *q, sim_id id, uint64_t index);
@@ -490,13 +505,43 @@ void wait_say_running_load(inquiry *q);
 
 /* ---- outage_story.c: the inquiry is at the end of the outage, or at the answer ---- */
 
-void wait_tell_outage(inquiry *q, const trace_outage *o, trace_trail *trail);
+/* rank: ", the longest of 2 outages", or "". */
+void wait_tell_outage(inquiry *q, const trace_outage *o, const char *rank, trace_trail *trail);
 /* What a successful request has waited for. */
 void wait_tell_slow_request(inquiry *q, const sim_service_client *client, const sim_turn *turn,
                             trace_trail *trail);
 
+/* The command of the first fault, or of the first act of an operator, that the sentences name.
+ */
+const trace_event *wait_named_fault(const inquiry *q);
+/* The command during which an event happened, or NULL. */
+const trace_event *wait_command_at(const trace *t, const trace_event *e);
+/* Leaves out NULL, and an event that is not earlier than the last one. */
+void wait_add_to_trail(trace_trail *trail, const trace_event *e);
+/* The events of a delayed leg, back to its request, as far as they come after the fault. */
+void wait_add_leg_to_trail(trace_trail *trail, const trace_path_leg *leg,
+                           const trace_event *fault);
+
+/* ---- path_story.c and leg_words.c ---- */
+
+typedef struct wait_subject {
+    const char *noun, *client; /* "write", "alice" */
+    const trace_event *load;   /* or NULL */
+} wait_subject;
+wait_subject wait_subject_of(const sim_service_client *client, const trace_event *load);
+/* Says a row for each leg that took much of the time.  The inquiry is at the path's end. */
+void wait_tell_path(inquiry *q, const wait_subject *subject, const trace_path *path);
+struct wait_clause;
+const char *wait_clause_words(inquiry *q, const struct wait_clause *clause);
+/* "n2 and n3 are down (line 4)" */
+const char *wait_node_fault(inquiry *q, const trace_fault *f, sim_set nodes);
+
 /* ---- sentences.c ---- */
 
+/* Adds a line with a duration and a text, which stays a line of its own. */
+void wait_say_row(inquiry *q, sim_us us, const char *text);
+/* A sentence of another inquiry, without its capital and its period. */
+const char *wait_as_clause(inquiry *q, const trace_waiting_line *sentence);
 const char *wait_format(inquiry *q, const char *format, ...)
     __attribute__((format(printf, 2, 3)));
 /* Adds a sentence that rests on the events cited since the last one. Any rank but WAIT_SUBJECT,
@@ -524,9 +569,8 @@ const char *wait_places(inquiry *q);                 /* of all cited: "lines 5 a
 const char *wait_names(inquiry *q, sim_set set);     /* "n1, n2 and n3" */
 const char *wait_entry(inquiry *q, sim_entry_id id); /* "2@1" */
 const char *wait_time(inquiry *q, uint64_t us);      /* with three significant digits */
-/* For a point in time.  Late in a run, three digits would not tell two of them apart. */
+/* For a point in time.  wait_pack() gives it more digits if another one would look equal. */
 const char *wait_instant(inquiry *q, uint64_t at_us);
-uint64_t wait_round(uint64_t us); /* the time that this shows */
 /* The command that gave the link its own latency before this was sent, or NULL. */
 const trace_event *wait_link_latency(const inquiry *q, const trace_event *send);
 /* " (link latency, line 5)" if the link had its own latency when this was sent, else "". */

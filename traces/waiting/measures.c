@@ -12,7 +12,7 @@ void trace_why_outage(const trace *t, const trace_outage *outage, trace_waiting 
 {
     *out = (trace_waiting){0};
     inquiry *q = wait_open(t, outage->last->seq);
-    wait_tell_outage(q, outage, &out->trail);
+    wait_tell_outage(q, outage, "", &out->trail);
     wait_pack(q, NULL, out);
     wait_close(q);
 }
@@ -90,7 +90,7 @@ static void say_share_of_unserved(inquiry *q, const trace_outage *o)
             n += turn->measured;
     }
     if (n && n < c->intervals - c->served)
-        wait_say(q, WAIT_SUBJECT, "this outage accounts for %s of the %s unserved %ss%s%s",
+        wait_say(q, WAIT_DETAIL, "this outage accounts for %s of the %s unserved %ss%s%s",
                  wait_number(q, n), wait_number(q, c->intervals - c->served),
                  trace_request_noun(c), *c->name ? " of " : "", c->name);
 }
@@ -100,13 +100,11 @@ static inquiry *explain_gap(const trace *t, const trace_outages *all, const boun
 {
     const trace_outage *longest = NULL;
     uint64_t n = 0;
-    uint64_t total_us = 0;
     for (size_t i = 0; i < all->n; i++) {
         const trace_outage *o = &all->at[i];
         if (o->client != gap.client || !o->gap->is_measured)
             continue;
         n++;
-        total_us += sim_gap_length(o->gap);
         if (b->is_on_length ? o->gap == gap.gap
                             : !longest || sim_gap_length(o->gap) > sim_gap_length(longest->gap))
             longest = o;
@@ -117,12 +115,13 @@ static inquiry *explain_gap(const trace *t, const trace_outages *all, const boun
     if (q)
         return q;
     q = wait_open(t, (longest ? longest : &gap)->last->seq);
-    if (n > 1 && longest)
-        wait_say(q, WAIT_SUBJECT, "this is the longest of %s outages, which took %s together",
-                 wait_number(q, n), wait_time(q, total_us));
+    wait_tell_outage(q, longest ? longest : &gap,
+                     n > 1 && longest
+                         ? wait_format(q, ", the longest of %s outages", wait_number(q, n))
+                         : "",
+                     trail);
     if (longest && !b->is_on_length)
         say_share_of_unserved(q, longest);
-    wait_tell_outage(q, longest ? longest : &gap, trail);
     return q;
 }
 
@@ -183,8 +182,19 @@ void wait_say_running_load(inquiry *q)
 
 /* ---- elections ---- */
 
+/* From the beginning of a term to the timer or the command behind it, and on to the fault. */
+static void find_election_trail(const inquiry *q, const trace_event *term, trace_trail *trail)
+{
+    const trace_campaign *c = trace_term_origin(q->account, term->as->term.to, term->node_id);
+    const trace_event *fault = wait_named_fault(q);
+    wait_add_to_trail(trail, term);
+    if (c && (!fault || c->trigger > fault))
+        wait_add_to_trail(trail, c->trigger);
+    wait_add_to_trail(trail, fault);
+}
+
 /* The campaigns that began the first and the last of the terms that count. */
-static inquiry *explain_elections(const trace *t, uint64_t seq)
+static inquiry *explain_elections(const trace *t, uint64_t seq, trace_trail *trail)
 {
     inquiry *q = wait_open(t, seq);
     const trace_event *first = NULL;
@@ -207,8 +217,20 @@ static inquiry *explain_elections(const trace *t, uint64_t seq)
         for (const trace_campaign *c = trace_latest_campaign(q->account); c; c = c->previous)
             if (c->term == e->as->term.to && c->node == e->node_id)
                 wait_say_campaign(q, WAIT_DETAIL, c);
+        if (!trail->n && (e == last || wait_named_fault(q)))
+            find_election_trail(q, e, trail);
     }
     return q;
+}
+
+bool trace_is_bound(const trace_event *e)
+{
+    for (int kind = 0;
+         e->kind == SIM_EVENT_EXPECT && e->as->expect.subjects_n && kind < SIM_MEASURE_COUNT;
+         kind++)
+        if (strcmp(e->as->expect.subjects[0], sim_measure_table[kind].name) == 0)
+            return true;
+    return false;
 }
 
 bool wait_explain_measure(const trace *t, const trace_event *e, trace_waiting *out)
@@ -223,7 +245,7 @@ bool wait_explain_measure(const trace *t, const trace_event *e, trace_waiting *o
         q = explain_service(t, e->seq, &b, &trail);
     } else if (parts.n && strcmp(parts.at[0].subject,
                                  sim_measure_table[SIM_MEASURE_ELECTIONS].name) == 0) {
-        q = explain_elections(t, e->seq);
+        q = explain_elections(t, e->seq, &trail);
     }
     sim_arena_free(&arena);
     if (!q)

@@ -139,10 +139,28 @@ sim_set wait_blame_paths(inquiry *q, sim_id caller, sim_set peers, bool writes)
     return reachable;
 }
 
-static bool leaves_out(inquiry *q, const trace_event *fault)
+/* Whether the failure depends on one of the blamed faults, as far as reruns can tell. */
+static bool has_effective_fault(const inquiry *q)
 {
-    const bool is_idle =
-        fault && !q->is_about_election && trace_fault_is_idle(q->t, fault->line);
+    for (sim_id id = 0; (id = sim_next(q->all, id));) {
+        for (wait_fault fault = 0; fault < WAIT_FAULTS; fault++)
+            if (sim_has(q->blamed[fault], id) &&
+                !trace_fault_is_idle(q->t, wait_fault_of(q, id, fault)->line))
+                return true;
+        for (wait_link_fault fault = 0; fault < WAIT_LINK_FAULTS; fault++)
+            for (sim_id to = 0; (to = sim_next(q->servers[id].blamed_links[fault], to));)
+                if (!trace_fault_is_idle(q->t, link_fault(q, id, to, fault)->line))
+                    return true;
+    }
+    return false;
+}
+
+/* A reason that counts a quorum accounts for each voter that it lacks, even for one that would
+ * not complete it.  nodes: those that the fault affects. */
+static bool leaves_out(inquiry *q, const trace_event *fault, sim_set nodes)
+{
+    const bool is_idle = fault && !q->is_about_election && !(nodes & q->lacking) &&
+                         trace_fault_is_idle(q->t, fault->line);
     q->idle_line = is_idle ? fault->line : q->idle_line;
     return is_idle;
 }
@@ -210,7 +228,7 @@ static void say_servers(inquiry *q, wait_fault fault)
 {
     sim_set left = q->blamed[fault];
     for (sim_id id = 0; (id = sim_next(left, id));)
-        left &= leaves_out(q, wait_fault_of(q, id, fault)) ? ~sim_one(id) : q->all;
+        left &= leaves_out(q, wait_fault_of(q, id, fault), sim_one(id)) ? ~sim_one(id) : q->all;
     while (left) {
         const sim_set set =
             have_matching_lines(q, left, fault) ? left : with_first_line(q, left, fault);
@@ -294,7 +312,7 @@ static void say_links(inquiry *q, wait_link_fault fault)
     uint32_t blocks = 0;
     for (const trace_event *e; (e = take_links(q, fault, links));)
         for (const char *block; (block = take_block(q, links));) {
-            if (leaves_out(q, e))
+            if (leaves_out(q, e, q->lacking))
                 continue;
             wait_cite(q, e);
             if (blocks++ < LINK_SENTENCES_MAX)
@@ -331,9 +349,24 @@ bool wait_has_stopped_thread(const inquiry *q)
     return id != 0;
 }
 
+/* A lacking voter whose crash has no effect is accounted for by its cut, if it has one. */
+static void prefer_cuts(inquiry *q)
+{
+    const sim_id leader = q->short_of_voters;
+    for (sim_id id = 0; leader && (id = sim_next(q->lacking & q->blamed[WAIT_DOWN], id));) {
+        if (link_fault(q, leader, id, WAIT_CUT) &&
+            trace_fault_is_idle(q->t, wait_fault_of(q, id, WAIT_DOWN)->line)) {
+            q->servers[leader].blamed_links[WAIT_CUT] |= sim_one(id);
+            q->blamed[WAIT_DOWN] &= ~sim_one(id);
+        }
+    }
+}
+
 void wait_say_obstacles(inquiry *q)
 {
     wait_drop_citations(q);
+    q->lacking = has_effective_fault(q) ? q->lacking : 0;
+    prefer_cuts(q);
     for (wait_fault fault = 0; fault < WAIT_FAULTS; fault++)
         say_servers(q, fault);
     for (sim_id id = 0; (id = sim_next(q->all, id));)

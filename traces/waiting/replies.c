@@ -42,48 +42,57 @@ static fate fate_of(const inquiry *q, const trace_call *call, uint32_t later_cal
     return refused ? REFUSED : ACCEPTED;
 }
 
-/* Of two calls in flight, the one to name.  If replies are slow, the latest request has often
- * just left, and hides the older reply that everything waits for. */
-static const trace_call *slower_call(const inquiry *q, const trace_call *latest,
-                                     const trace_call *oldest)
+/* The leader's call that a fault keeps back, however old it is; or NULL.  Later heartbeats may
+ * get through on another TCP connection, and do not replace it. */
+static const trace_call *blocked_call(const inquiry *q, const trace_call *call)
 {
-    if (!latest || latest->reply.send || !oldest->reply.send)
-        return latest;
-    const sim_message *m = &trace_envelope_of(oldest->reply.send)->head;
-    return wait_link_latency(q, oldest->reply.send) ||
-                   trace_model_setting(q->model, m->from, TRACE_OPTION_latency)->line
-               ? oldest
-               : latest;
+    const sim_message *m = &trace_envelope_of(call->request.send)->head;
+    const trace_path_leg leg = trace_leg_towards(q->model, m->from, m->to, q->seq);
+    if (!leg.send || leg.transit < TRACE_TRANSIT_HELD || leg.transit > TRACE_TRANSIT_BEHIND)
+        return NULL;
+    const trace_call *with_entries = NULL; /* that waits behind it, and so says more */
+    for (; call && call->request.send != leg.send && call->reply.send != leg.send;
+         call = call->previous)
+        if (!call->request.end &&
+            trace_fields_of(trace_envelope_of(call->request.send)).entries_n &&
+            trace_model_transit(q->model, call->request.send, q->seq).state ==
+                TRACE_TRANSIT_BEHIND)
+            with_entries = call;
+    if (with_entries)
+        return with_entries;
+    return call && !trace_leg_arrived(*trace_last_leg(call)) ? call : NULL;
 }
 
-/* The latest call with the most frequent fate. Calls from before the last fault or repair
- * count only if there is no later one. While timers stand still, the latest failure decides. */
-static const trace_call *typical_call(const inquiry *q, const trace_call *call, uint64_t since,
-                                      fate *typical)
+/* The call that the caller waits for: the latest that has met its fate, or else the oldest that
+ * is under way.  Calls from before the last fault or repair count only if there is no later
+ * one. While timers stand still, nothing is repeated, so any call that was not accepted counts.
+ */
+static const trace_call *awaited_call(const inquiry *q, const trace_call *call, uint64_t since,
+                                      fate *found)
 {
-    const trace_call *latest[FATES] = {0}, *oldest_in_flight = NULL;
-    uint32_t counts[FATES] = {0};
+    const bool repeats = q->timers_run || q->endless;
+    const trace_call *awaited =
+        call && repeats && !call->campaign ? blocked_call(q, call) : NULL;
+    *found = awaited ? fate_of(q, awaited, 0) : IN_FLIGHT;
+    if (awaited)
+        return awaited;
     if (call && call->request.send->seq > q->changed && q->changed > since)
         since = q->changed;
-    for (uint32_t i = 0; call && i < CALLS_MAX && call->request.send->seq > since; i++) {
-        const fate f = *typical = fate_of(q, call, i);
-        if (!q->timers_run && !q->endless && (f != ACCEPTED || call->campaign))
-            return call;
-        if (!counts[f]++)
-            latest[f] = call;
-        if (f == IN_FLIGHT)
-            oldest_in_flight = call;
-        call = call->previous;
+    for (uint32_t i = 0; call && i < CALLS_MAX && call->request.send->seq > since;
+         i++, call = call->previous) {
+        const fate f = fate_of(q, call, i);
+        /* The reply to the latest request may be about to leave. */
+        const bool is_under_way = f == IN_FLIGHT ||
+                                  (f == REFUSED && !trace_last_leg(call)->end) ||
+                                  (f == UNANSWERED && *found != UNANSWERED);
+        if (f != IN_FLIGHT || *found == IN_FLIGHT || !repeats) {
+            awaited = call;
+            *found = f;
+        }
+        if (repeats ? !is_under_way : f != ACCEPTED || call->campaign)
+            break;
     }
-    *typical = IN_FLIGHT;
-    counts[IN_FLIGHT] = 0;
-    for (fate f = ACCEPTED; f < FATES; f++)
-        if (counts[f] && counts[f] >= counts[*typical])
-            *typical = f;
-    if (*typical == ACCEPTED && counts[HELD])
-        *typical = HELD;
-    return *typical == IN_FLIGHT ? slower_call(q, latest[IN_FLIGHT], oldest_in_flight)
-                                 : latest[*typical];
+    return awaited;
 }
 
 static clause verbs(inquiry *q, const char *singular, const char *plural, const char *rest)
@@ -209,67 +218,6 @@ static clause refusal(inquiry *q, const trace_call *call)
     return words[trace_call_objection(q->t, call)](q, call);
 }
 
-/* The cut that a message was lost to, or zero. */
-static trace_fault cut_behind(const inquiry *q, sim_id from, sim_id to, const trace_event *drop)
-{
-    const trace_fault *cut = trace_model_latest_fault(q->model, TRACE_FAULT_CUT, from, to);
-    if (cut && cut->set->seq > drop->seq) { /* the link has been cut again */
-        trace_model_seek(q->past, drop->seq);
-        while (trace_model_seq(q->past) < q->seq &&
-               trace_model_fault(q->past, TRACE_FAULT_CUT, from, to))
-            trace_model_step(q->past);
-        cut = trace_model_latest_fault(q->past, TRACE_FAULT_CUT, from, to);
-    }
-    return cut ? *cut : (trace_fault){0};
-}
-
-/* The drop of a corrupt message has the line that delivered it.  Returns the command that has
- * corrupted it instead, if only one can have. */
-static const trace_event *corruption_behind(const inquiry *q, const trace_event *drop)
-{
-    const trace_event *found = NULL;
-    for (const trace_event *e = trace_send_of(q->t, drop); e < drop; e++) {
-        if (trace_verb(e) != SIM_VERB_CORRUPT)
-            continue;
-        if (found)
-            return drop;
-        found = e;
-    }
-    return found ? found : drop;
-}
-
-const char *wait_loss(inquiry *q, sim_id from, sim_id to, const trace_event *drop)
-{
-    const trace_fault cut = drop ? cut_behind(q, from, to, drop) : (trace_fault){0};
-    if (!drop || (q->t->foreign && !cut.ended)) /* `merge` infers drops */
-        return " never arrived";
-    const sim_drop reason = drop->as->message.drop;
-    if (reason == SIM_DROP_CUT && cut.ended)
-        return wait_format(q, " was lost (cut, %s; healed, %s)", wait_place(q, cut.set),
-                           wait_place(q, cut.ended));
-    if (reason == SIM_DROP_CUT && cut.set)
-        return wait_format(q, " was lost (cut, %s)", wait_place(q, cut.set));
-    if (reason == SIM_DROP_LOSSY && !q->t->foreign && drop->cause) {
-        const trace_event *heard =
-            trace_model_heard(q->model, to, from, TRACE_REQUESTS(trace_envelope_of(drop)->rpc));
-        const bool some_arrive = heard && trace_send_of(q->t, heard)->seq > drop->cause;
-        return wait_format(q, " was %slost (lossy link, %s)",
-                           q->timers_run && some_arrive ? "often " : "",
-                           wait_place(q, &q->t->events[drop->cause - 1]));
-    }
-    if (reason == SIM_DROP_CRASHED) {
-        trace_model_seek(q->past, drop->seq);
-        const trace_event *down = trace_model_fault(q->past, TRACE_FAULT_DOWN, to, 0);
-        return wait_format(q, " was lost while the receiver was down%s",
-                           down ? wait_format(q, " (%s)", wait_place(q, down)) : "");
-    }
-    if (reason == SIM_DROP_RESET || reason == SIM_DROP_OVERFLOW)
-        return wait_loss_with_connection(q, drop);
-    if (reason == SIM_DROP_CORRUPT)
-        return wait_format(q, " was corrupt (%s)", wait_place(q, corruption_behind(q, drop)));
-    return wait_format(q, " was dropped (%s)", wait_place(q, drop));
-}
-
 static const char *latency_of(inquiry *q, const trace_event *send)
 {
     const char *own = wait_slow_link(q, send);
@@ -281,21 +229,14 @@ static clause undelivered(inquiry *q, const trace_call *call, fate f)
 {
     const trace_leg *leg = trace_last_leg(call);
     const trace_envelope *m = trace_envelope_of(leg->send);
-    const trace_event *holder = f == HELD ? trace_model_holder(q->model, leg->send) : NULL;
     const bool is_useless = wait_is_useless(q) || (call->campaign && call->campaign->ended);
-    const char *stall = f == IN_FLIGHT ? wait_stall(q, leg->send, q->seq) : NULL;
+    const char *kept = f == LOST ? NULL : wait_kept_back(q, leg->send, q->seq, false);
     const char *rest = " is in flight";
     bool needs_settle = false;
-    assert(f != HELD || leg->end);
     if (f == LOST)
-        rest = wait_loss(q, m->head.from, m->head.to, leg->end);
-    else if (f == HELD && leg->end->as->message.due)
-        rest = wait_format(q, " is delayed until %s (%s)",
-                           wait_instant(q, leg->end->as->message.due), wait_place(q, leg->end));
-    else if (f == HELD)
-        rest = wait_format(q, " is held (%s)", wait_place(q, holder ? holder : leg->end));
-    else if (stall)
-        rest = wait_format(q, " waits %s", stall);
+        rest = wait_loss(q, leg->end);
+    else if (kept)
+        rest = kept;
     else if (q->t->foreign)
         rest = " has no recorded delivery";
     else if (q->endless)
@@ -367,7 +308,7 @@ const char *wait_replies(inquiry *q, sim_id caller, sim_set peers, trace_call_to
     for (sim_id id = 0; (id = sim_next(peers & ~sim_one(caller), id));) {
         fate f;
         const trace_call *call =
-            typical_call(q, wait_latest_call(q, caller, id, topic), since, &f);
+            awaited_call(q, wait_latest_call(q, caller, id, topic), since, &f);
         *unasked |= call ? 0 : sim_one(id);
         if (!call || f == ACCEPTED ||
             (f == UNANSWERED && wait_blame(q, sim_one(id), WAIT_DISK_HELD, WAIT_DISK_SLOW)))

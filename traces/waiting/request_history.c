@@ -121,7 +121,7 @@ bool wait_say_lost_message(inquiry *q, wait_request r)
     if (!wait_reachable(q, m->head.from, sim_one(m->head.to), false))
         return false; /* the fault in force is named instead */
     wait_say(q, WAIT_DETAIL, "the %s to %s%s", m->type, wait_name(q, m->head.to),
-             wait_loss(q, m->head.from, m->head.to, end));
+             wait_loss(q, end));
     return true;
 }
 

@@ -234,7 +234,7 @@ void wait_say_scripted_faults(inquiry *q, bool expects_effect)
     if (q->t->foreign || q->has_overshot)
         return;
     wait_drop_citations(q);
-    wait_say_silence_after_heal(q, WAIT_SCRIPTED, q->seq);
+    wait_say_silence_after_heal(q);
     paragraph p = {.expects_effect =
                        expects_effect && !trace_reruns_found(q->t, TRACE_REMEDY_BUGS)};
     scripted_fault faults[EXAMINED_MAX];

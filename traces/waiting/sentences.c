@@ -1,7 +1,10 @@
 /* sentences.c - formats the findings of an inquiry and packs them into a few lines. */
+#include "traces/model/event_times.h"
 #include "traces/model/origin.h"
 #include "traces/model/typed_fields.h"
 #include "traces/waiting/inquiry.h"
+
+#include <stdlib.h>
 
 enum { NAMES_MAX = 8 };
 
@@ -53,28 +56,65 @@ const char *wait_number(inquiry *q, uint64_t n)
                     : wait_format(q, "%s,%03" PRIu64, wait_number(q, n / 1000), n % 1000);
 }
 
-uint64_t wait_round(uint64_t us)
-{
-    uint64_t unit = 1;
-    while (us / unit >= 1000)
-        unit *= 10;
-    return us / unit * unit;
-}
+/* ---- times ---- */
+
+/* Until wait_pack(), a point in time is its microseconds between two such bytes. */
+#define INSTANT_MARK '\x1f'
+enum { DIGITS = 3, DIGITS_MAX = 19 };
+/* After an hour, three digits would put an event seconds away from its neighbors. */
+#define COARSEST_US UINT64_C(100000)
 
 const char *wait_time(inquiry *q, uint64_t us)
 {
     sim_text text = {0};
-    sim_text_us(&text, wait_round(us));
+    sim_text_us(&text, trace_rounded_us(us, DIGITS));
     return keep(q, &text);
 }
 
 const char *wait_instant(inquiry *q, uint64_t at_us)
 {
-    enum { UNIT_MAX_US = 10000 };
-    const uint64_t finer = at_us / UNIT_MAX_US * UNIT_MAX_US;
-    sim_text text = {0};
-    sim_text_us(&text, finer > wait_round(at_us) ? finer : wait_round(at_us));
-    return keep(q, &text);
+    return wait_format(q, "%c%" PRIu64 "%c", INSTANT_MARK, at_us, INSTANT_MARK);
+}
+
+/* The length of the marked time at the beginning of the text, or 0. */
+static size_t read_instant(const char *text, uint64_t *us)
+{
+    const size_t digits = *text == INSTANT_MARK ? strspn(text + 1, "0123456789") : 0;
+    if (!digits || digits > DIGITS_MAX || text[digits + 1] != INSTANT_MARK)
+        return 0;
+    *us = strtoull(text + 1, NULL, 10);
+    return digits + 2;
+}
+
+static bool looks_like_another(const inquiry *q, uint64_t us, uint32_t digits)
+{
+    for (const trace_waiting_line *x = q->sentences; x < q->sentences + q->sentences_n; x++) {
+        uint64_t other;
+        for (const char *at = x->text; *at; at++)
+            if (read_instant(at, &other) && other != us &&
+                trace_rounded_us(other, digits) == trace_rounded_us(us, digits))
+                return true;
+    }
+    return false;
+}
+
+static void put_instants(const inquiry *q, const char *text, sim_text *out)
+{
+    while (*text) {
+        uint64_t us;
+        const size_t len = read_instant(text, &us);
+        uint32_t digits = DIGITS;
+        for (uint64_t limit = COARSEST_US * 1000; len && us >= limit && digits < DIGITS_MAX - 6;
+             limit *= 10)
+            digits++;
+        while (len && looks_like_another(q, us, digits))
+            digits++;
+        if (len)
+            sim_text_us(out, trace_rounded_us(us, digits));
+        else
+            sim_text_char(out, *text);
+        text += len ? len : 1;
+    }
 }
 
 /* ---- places ---- */
@@ -95,6 +135,7 @@ static void add_citations(trace_waiting_line *to, const trace_waiting_line *from
 {
     for (uint32_t i = 0; i < from->events_n; i++)
         add_number(to->events, &to->events_n, from->events[i]);
+    to->first_shown = to->first_shown ? to->first_shown : from->first_shown;
     for (uint32_t i = 0; i < from->shown_n; i++)
         add_number(to->shown, &to->shown_n, from->shown[i]);
 }
@@ -112,12 +153,13 @@ void wait_cite_sentence(inquiry *q, const trace_waiting_line *sentence)
 
 void wait_drop_citations(inquiry *q)
 {
-    q->draft.events_n = q->draft.shown_n = 0;
+    q->draft.events_n = q->draft.shown_n = q->draft.first_shown = 0;
 }
 
 const char *wait_line(inquiry *q, uint32_t line)
 {
     add_number(q->draft.shown, &q->draft.shown_n, line);
+    q->draft.first_shown = q->draft.first_shown ? q->draft.first_shown : line;
     return wait_format(q, "line %u", line);
 }
 
@@ -133,7 +175,7 @@ const char *wait_place(inquiry *q, const trace_event *e)
     if (e->line)
         return wait_line(q, line_of(q, e));
     if (!e->origin || !*e->origin->source)
-        return wait_format(q, "at %s", wait_time(q, e->at_us));
+        return wait_format(q, "at %s", wait_instant(q, e->at_us));
     if (!q->t->imported)
         return e->origin->source;
     sim_text text = {0};
@@ -150,7 +192,7 @@ const char *wait_moment(inquiry *q, const trace_event *e)
     if (verb != SIM_VERB_ADVANCE && verb != SIM_VERB_AWAIT && verb != SIM_VERB_NEVER)
         return wait_place(q, e);
     wait_cite(q, e);
-    return wait_format(q, "at %s", wait_time(q, e->at_us));
+    return wait_format(q, "at %s", wait_instant(q, e->at_us));
 }
 
 const char *wait_places(inquiry *q)
@@ -191,7 +233,12 @@ static void append(trace_waiting_line *line, const char *text)
     size_t len = strlen(line->text);
     for (size_t rest = strlen(text); rest;) {
         bool printable;
-        const size_t bytes = sim_text_next(text, rest, &printable);
+        uint64_t us;
+        size_t bytes = sim_text_next(text, rest, &printable);
+        if (read_instant(text, &us)) {
+            bytes = read_instant(text, &us);
+            printable = true;
+        }
         if (len + bytes + sizeof "…" > sizeof line->text) {
             if (len + sizeof "…" <= sizeof line->text)
                 memcpy(line->text + len, "…", sizeof "…");
@@ -257,25 +304,12 @@ void wait_retract(inquiry *q, const char *text)
     q->sentences_n = kept;
 }
 
-void wait_say(inquiry *q, wait_rank rank, const char *format, ...)
+static void add_sentence(inquiry *q, wait_rank rank, const char *text, bool is_row)
 {
-    sim_text text = {0};
-    va_list args;
-    va_start(args, format);
-    sim_text_vformat(&text, format, args);
-    va_end(args);
-    sim_text_char(&text, '.');
-    size_t word = strcspn(text.at, " ,");
-    word -= word && text.at[word - 1] == ':';
-    const int subject = trace_node_index(&q->t->header, text.at, word);
-    if (rank == WAIT_COUNTED)
-        q->counted |= subject < 0 ? q->all : sim_one((sim_id)(subject + 1));
-    if (subject < 0 && text.at[0] >= 'a' && text.at[0] <= 'z')
-        text.at[0] = (char)(text.at[0] - 'a' + 'A');
     trace_waiting_line sentence = q->draft;
     wait_drop_citations(q);
-    append(&sentence, text.at);
-    sim_text_free(&text);
+    append(&sentence, text);
+    sentence.is_row = is_row;
     q->explained |=
         place_of(rank) != WAIT_SUBJECT && rank != WAIT_SCRIPTED && rank != WAIT_CONTEXT;
     q->named |= rank == WAIT_OMISSION;
@@ -293,10 +327,46 @@ void wait_say(inquiry *q, wait_rank rank, const char *format, ...)
     q->ranks[at] = rank;
 }
 
+void wait_say(inquiry *q, wait_rank rank, const char *format, ...)
+{
+    sim_text text = {0};
+    va_list args;
+    va_start(args, format);
+    sim_text_vformat(&text, format, args);
+    va_end(args);
+    sim_text_char(&text, '.');
+    size_t word = strcspn(text.at, " ,");
+    word -= word && text.at[word - 1] == ':';
+    const int subject = trace_node_index(&q->t->header, text.at, word);
+    if (rank == WAIT_COUNTED)
+        q->counted |= subject < 0 ? q->all : sim_one((sim_id)(subject + 1));
+    if (subject < 0 && text.at[0] >= 'a' && text.at[0] <= 'z')
+        text.at[0] = (char)(text.at[0] - 'a' + 'A');
+    add_sentence(q, rank, text.at, false);
+    sim_text_free(&text);
+}
+
+void wait_say_row(inquiry *q, sim_us us, const char *text)
+{
+    add_sentence(q, WAIT_DETAIL, wait_format(q, "  %-6s %s", wait_time(q, us), text), true);
+}
+
+const char *wait_as_clause(inquiry *q, const trace_waiting_line *sentence)
+{
+    const char *text = sentence->text;
+    const bool is_name = trace_node_index(&q->t->header, text, strcspn(text, " ,")) >= 0;
+    const bool is_capital = !is_name && text[0] >= 'A' && text[0] <= 'Z';
+    return wait_format(q, "%c%.*s", is_capital ? text[0] - 'A' + 'a' : text[0],
+                       (int)strlen(text) - 2, text + 1);
+}
+
 void wait_pack(inquiry *q, const char *doubt, trace_waiting *out)
 {
+    bool has_rows = false;
+    for (uint32_t i = 0; i < q->sentences_n; i++)
+        has_rows |= q->sentences[i].is_row;
     const uint32_t lines_max = q->t->imported ? TRACE_WAITING_LOGGED_MAX
-                               : out->trail.n ? TRACE_OUTAGE_LINES_MAX
+                               : has_rows     ? TRACE_OUTAGE_LINES_MAX
                                               : TRACE_WAITING_LINES_MAX;
     while (q->sentences_n + (doubt != NULL) > lines_max)
         join_shortest(q);
@@ -308,11 +378,20 @@ void wait_pack(inquiry *q, const char *doubt, trace_waiting *out)
     out->lines_n = q->sentences_n;
     out->counted = q->counted;
     out->counted_since = q->counted && q->counts ? q->counts->since : 0;
-    memcpy(out->lines, q->sentences, q->sentences_n * sizeof *out->lines);
+    for (uint32_t i = 0; i < q->sentences_n; i++) {
+        sim_text text = {0};
+        put_instants(q, q->sentences[i].text, &text);
+        out->lines[i] = q->sentences[i];
+        out->lines[i].text[0] = '\0';
+        append(&out->lines[i], trace_or_empty(text.at));
+        sim_text_free(&text);
+    }
 }
 
 const char *trace_waiting_heading(const trace_waiting *why)
 {
+    if (why->is_path)
+        return "The request";
     if (why->trail.n && !why->has_failed)
         return "The outage";
     return why->differs ? "Why it differs" : why->has_failed ? "Why it failed" : "Why it waits";

@@ -8,6 +8,7 @@
 #include "traces/causes/dependencies.h"
 #include "traces/model/typed_fields.h"
 #include "traces/waiting/inquiry.h"
+#include "traces/waiting/path_rows.h"
 
 enum { REPEATS_MIN = 4 }; /* accepted calls that bring no progress */
 
@@ -37,11 +38,13 @@ static void say_unasked(inquiry *q, sim_id leader, sim_set peers, uint64_t since
              q->timers_run ? wait_option(q, TRACE_OPTION_heartbeat, sim_one(leader)) : "");
 }
 
-/* Explains the leader's calls to the peers after event `since`. False: all were accepted. */
-static bool explain_calls(inquiry *q, sim_id leader, sim_set peers, bool writes, uint64_t since)
+/* Explains the leader's calls to the peers after event `since`. False: all were accepted.
+ * replying: those of them whose faults no longer matter, because they have done their part. */
+static bool explain_calls_and_replies(inquiry *q, sim_id leader, sim_set peers,
+                                      sim_set replying, bool writes, uint64_t since)
 {
     sim_set unasked;
-    const sim_set reachable = wait_blame_paths(q, leader, peers, writes);
+    const sim_set reachable = wait_blame_paths(q, leader, peers & ~replying, writes) | replying;
     const char *replies = wait_replies(q, leader, reachable, TRACE_CALL_LOG, since, &unasked);
     if (*replies)
         wait_say(q, WAIT_SYMPTOM, "%s", replies);
@@ -56,6 +59,11 @@ static bool explain_calls(inquiry *q, sim_id leader, sim_set peers, bool writes,
     if (!q->timers_run && (unasked || (*replies && !in_flight)))
         wait_say_no_timer(q, "heartbeat", leader);
     return reachable != peers || *replies || unasked;
+}
+
+static bool explain_calls(inquiry *q, sim_id leader, sim_set peers, bool writes, uint64_t since)
+{
+    return explain_calls_and_replies(q, leader, peers, 0, writes, since);
 }
 
 /* ---- roles ---- */
@@ -315,12 +323,73 @@ static uint64_t appended_at(inquiry *q, sim_id id, uint64_t index)
     return 0;
 }
 
-static void explain_writes(inquiry *q, sim_set writers)
+static void say_writing(inquiry *q, sim_set writers)
 {
-    if (writers && !wait_blame(q, writers, WAIT_DISK_HELD, WAIT_DISK_SLOW))
+    if (writers)
         wait_say(q, WAIT_DETAIL, "%s %s still writing it%s", wait_names(q, writers),
                  wait_verb(writers, "is", "are"),
                  wait_option(q, TRACE_OPTION_disk_latency, writers));
+}
+
+/* ---- the voters that a commit waits for ---- */
+
+typedef struct awaited_voters {
+    sim_set all;
+    sim_set replying; /* their acknowledgment is on its way, so only its own fate matters */
+    bool has_disk_fault;
+} awaited_voters;
+
+/* A write stays slow after `disk ok`, and then no fault in force can be named. */
+static void blame_disk(inquiry *q, const trace_spell *spell, const trace_path_leg *leg)
+{
+    const wait_fault fault = leg->fault.kind == TRACE_FAULT_DISK_HELD      ? WAIT_DISK_HELD
+                             : leg->fault.kind == TRACE_FAULT_REPORTS_HELD ? WAIT_REPORTS_HELD
+                                                                           : WAIT_DISK_SLOW;
+    sim_set alike = 0;
+    for (uint32_t i = 0; i < spell->obstacles_n; i++)
+        alike |= wait_legs_are_alike(spell->obstacles[i], leg)
+                     ? sim_one(spell->obstacles[i]->node)
+                     : 0;
+    if (wait_fault_of(q, leg->node, fault) == leg->fault.set)
+        wait_blame(q, sim_one(leg->node), fault, fault);
+    else
+        wait_say(q, WAIT_OBSTACLE, "%s", wait_node_fault(q, &leg->fault, alike));
+}
+
+/* Reads the last legs of the entry's path, and blames the disks on them.  since: the seq before
+ * its append.  Without that event, or in a recording, any voter may be awaited. */
+static awaited_voters blame_legs(inquiry *q, sim_id leader, uint64_t since, uint64_t index)
+{
+    const trace_event *append = &q->t->events[since];
+    awaited_voters awaited = {0};
+    trace_path path = {0};
+    if (append->kind == SIM_EVENT_APPEND && append->node_id == leader && !q->t->foreign)
+        trace_path_of_entry(q->model, append, index, q->seq, &path);
+    trace_spell last = {0};
+    while (trace_path_next_spell(&path, &last))
+        continue;
+    for (uint32_t i = 0; i < last.obstacles_n; i++) {
+        const trace_path_leg *leg = last.obstacles[i];
+        awaited.all |= sim_one(leg->voter);
+        if (leg->kind == TRACE_LEG_REPLY && !leg->is_detour &&
+            leg->transit != TRACE_TRANSIT_LOST)
+            awaited.replying |= sim_one(leg->voter);
+        if (leg->kind == TRACE_LEG_DISK && leg->fault.set) {
+            blame_disk(q, &last, leg);
+            awaited.has_disk_fault = true;
+        }
+    }
+    awaited.all = path.legs_n ? awaited.all : wait_voters(q, leader);
+    trace_path_free(&path);
+    return awaited;
+}
+
+/* False: nothing is wrong with the calls to these voters. */
+static bool explain_voters(inquiry *q, sim_id leader, sim_set voters, awaited_voters awaited,
+                           uint64_t since)
+{
+    return explain_calls_and_replies(q, leader, voters & ~sim_one(leader),
+                                     voters & awaited.replying, true, since);
 }
 
 /* A new voter should have caught up before it counts (thesis 4.2.1). */
@@ -386,23 +455,25 @@ static void explain_commit(inquiry *q, sim_id leader, uint64_t index)
     }
     if (index == q->servers[leader].config_index)
         say_empty_voters(q, leader, lacking);
-    bool hindered = explain_calls(q, leader, lacking ? lacking : durable, true, since);
+    const awaited_voters awaited = blame_legs(q, leader, since, index);
+    q->lacking |= awaited.all;
+    bool hindered =
+        explain_voters(q, leader, (lacking ? lacking : durable) & awaited.all, awaited, since);
     const sim_set missing = missing_copies(q, leader, durable, writing);
     /* These could replace a holder that the leader does not hear. */
     const sim_set others =
         missing | (hindered ? wait_poorly_linked(q, leader, voters & ~durable) : 0);
     if (!lacking && others)
-        explain_calls(q, leader, others, true, since);
+        explain_voters(q, leader, others, awaited, since);
     for (sim_id id = 0; (id = sim_next(missing, id));)
         wait_say_only_heartbeats(q, leader, id);
-    /* Some engines commit nothing before the leader's own write is done. */
-    hindered |= wait_blame(q, sim_one(leader), WAIT_DISK_HELD,
-                           sim_has(writing, leader) ? WAIT_DISK_SLOW : WAIT_REPORTS_HELD);
+    hindered |= awaited.has_disk_fault;
     if (!lacking && !hindered)
         wait_say_acknowledgments(q, leader, durable, index, since);
     if (lacking || hindered) {
-        wait_blame_paths(q, leader, voters, true);
-        explain_writes(q, wait_reaches_quorum(q, leader) ? writing & q->running : 0);
+        wait_blame_paths(q, leader, awaited.all & ~awaited.replying & ~sim_one(leader), true);
+        if (!awaited.has_disk_fault && wait_reaches_quorum(q, leader))
+            say_writing(q, writing & q->running);
     }
     if (leader != q->leader)
         say_leader(q, WAIT_DETAIL);
@@ -411,8 +482,23 @@ static void explain_commit(inquiry *q, sim_id leader, uint64_t index)
     explain_no_successor(q, leader);
 }
 
+/* False: no snapshots replace each other on this node. */
+static bool explain_snapshots(inquiry *q, sim_id id)
+{
+    const char *words = wait_replaced_snapshots(q, id, q->now_us);
+    if (!*words)
+        return false;
+    wait_say(q, WAIT_OMISSION, "%s%s", words,
+             wait_option(q, TRACE_OPTION_snapshot_every, sim_one(q->leader ? q->leader : id)));
+    if (trace_model_is_writing(q->model, id))
+        wait_blame(q, sim_one(id), WAIT_DISK_HELD, WAIT_DISK_SLOW);
+    return true;
+}
+
 static void explain_apply(inquiry *q, sim_id id)
 {
+    if (explain_snapshots(q, id))
+        return;
     wait_cite(q, q->servers[id].committed);
     wait_say(q, WAIT_OMISSION, "entry %s is committed, but %s has not applied it",
              wait_entry(q, entry_at(q, id, wait_node(q, id)->applied + 1)), wait_name(q, id));
@@ -427,6 +513,7 @@ static void explain_catch_up(inquiry *q, sim_id id, sim_entry_id entry)
     wait_say(q, WAIT_SUBJECT, "%s lacks entry %s of the leader %s%s", wait_name(q, id),
              wait_entry(q, entry), wait_name(q, q->leader),
              wait_shortening_restart(q, id, entry.index));
+    explain_snapshots(q, id);
     wait_blame(q, sim_one(id), WAIT_DISK_SLOW, WAIT_DISK_SLOW);
     q->lagging = id;
     if (explain_calls(q, q->leader, sim_one(id), true, since) ||
@@ -483,7 +570,8 @@ void wait_for_entry(inquiry *q, sim_id id, uint32_t stage, uint64_t index)
     if (stage == SIM_STATE_DURABLE && n->last.index >= index) {
         wait_say(q, WAIT_SUBJECT, "entry %s is not durable on %s",
                  wait_entry(q, entry_at(q, id, index)), n->name);
-        explain_writes(q, sim_one(id));
+        if (!wait_blame(q, sim_one(id), WAIT_DISK_HELD, WAIT_DISK_SLOW))
+            say_writing(q, sim_one(id));
         return;
     }
     if (!q->leader) {

@@ -13,8 +13,8 @@
 
 enum {
     TRACE_WAITING_LINES_MAX = 4,
-    TRACE_OUTAGE_LINES_MAX = 6,
-    TRACE_TRAIL_MAX = 6,
+    TRACE_OUTAGE_LINES_MAX = 10,
+    TRACE_TRAIL_MAX = 12,
     TRACE_WAITING_LOGGED_MAX = 12, /* lines about logs, where each has a long citation */
     TRACE_WAITING_TEXT_BYTES = 640,
     TRACE_WAITING_EVENTS_MAX = 32,
@@ -29,6 +29,8 @@ typedef struct trace_waiting_line {
      * and an option has no event. */
     uint64_t shown[TRACE_WAITING_EVENTS_MAX];
     uint32_t shown_n;
+    uint32_t first_shown; /* the one that its text shows first, or 0 */
+    bool is_row;          /* of a path: its text is indented, and begins with a duration */
 } trace_waiting_line;
 
 /* The way from the beginning of an outage back to its fault, as events with falling numbers. */
@@ -52,7 +54,8 @@ typedef struct trace_waiting { /* plain data; nothing needs to be freed */
         append; /* the seq at which a leader appended the entry that it cannot commit, or 0 */
     sim_set counted;        /* the servers of which a line counts messages or timers */
     uint64_t counted_since; /* the seq from which it counts */
-    trace_trail trail;      /* empty unless it is about the service of a load */
+    trace_trail trail;      /* empty unless it is about an outage or a bound */
+    bool is_path;           /* of one request, which need not have failed */
 } trace_waiting;
 
 /* Explains the moment after event seq, in time linear in seq. False: nothing waits there.
@@ -75,7 +78,19 @@ bool trace_ends_stuck(const trace *t, trace_waiting *out);
 struct trace_outage;
 /* Tells what began an outage, what became of its requests, and what ended it. */
 void trace_why_outage(const trace *t, const struct trace_outage *outage, trace_waiting *out);
-/* For a failed bound on the service of a load.  It is empty for any other event, and for 0. */
+/* Tells the path of the request that event seq is about, to its end.  At any other event, it
+ * tells the path so far of the oldest request that is open.  False: there is none. */
+bool trace_why_request(const trace *t, uint64_t seq, trace_waiting *out);
+/* Tells the path of `why->request` up to event seq.  False: time has not flowed for one. */
+bool trace_why_awaited(const trace *t, uint64_t seq, const trace_waiting *why,
+                       trace_waiting *out);
+/* From a success, a timeout or a failed expectation back along its request's legs, to the fault
+ * that has delayed it.  It is empty if no fault has. */
+trace_trail trace_trail_of_request(const trace_model *m, uint64_t seq);
+/* Whether the event is an expectation about a measure, such as `outage at most 1s`. */
+bool trace_is_bound(const trace_event *e);
+/* For a failed bound on a load's service, or on elections.  It is empty for any other event,
+ * and for 0. */
 trace_trail trace_trail_of(const trace *t, uint64_t seq);
 /* Where a replay of the failure at seq should begin: at its outage, or else at seq. */
 uint64_t trace_replay_seq(const trace *t, uint64_t seq);
@@ -96,7 +111,7 @@ static inline void trace_waiting_drop_doubt(trace_waiting *why)
         why->lines_n--;
     why->unknown = why->has_doubt = false;
 }
-/* "Why it waits", "Why it failed", "Why it differs" or "The outage". */
+/* "Why it waits", "Why it failed", "Why it differs", "The outage" or "The request". */
 const char *trace_waiting_heading(const trace_waiting *why);
 /* Appends an empty line, the heading and the indented lines, if there are any. */
 void trace_waiting_print(const trace_waiting *why, bool colour, sim_text *out);

@@ -93,7 +93,8 @@ static bool say_silent_leader(inquiry *q, sim_id id)
     const uint64_t fired = s->timers[SIM_TIMER_HEARTBEAT];
     const sim_set members = peers_of(q, id) | q->servers[id].members.learners;
     const sim_set unasked = members & q->all & ~sim_one(id) & ~s->asked[TRACE_RPC_APPEND] &
-                            ~s->asked[TRACE_RPC_SNAPSHOT] & ~wait_stalled_peers(q, id);
+                            ~s->asked[TRACE_RPC_SNAPSHOT] &
+                            ~trace_model_stalled_peers(q->model, id, q->seq);
     if (!(members & ~sim_one(id)) ||
         s->longest_term_us < 2 * trace_model_options(q->model, id)->heartbeat)
         return false;
@@ -209,6 +210,7 @@ static const trace_call *futile_call(const inquiry *q, const trace_series *serie
     const trace_envelope *m = trace_envelope_of(last);
     if (m->reply || m->rpc < TRACE_RPC_APPEND || !sim_has(able, m->head.from) ||
         wait_is_slowed(q, m->head.from, m->head.to) ||
+        sim_has(trace_model_stalled_peers(q->model, m->head.from, q->seq), m->head.to) ||
         !wait_reachable(q, m->head.from, sim_one(m->head.to) & able, true))
         return NULL;
     const trace_call *call = answered_call(q, series);

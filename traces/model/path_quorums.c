@@ -1,0 +1,386 @@
+/* path_quorums.c - follows a leader's calls to each voter, until a quorum has acknowledged.
+ *
+ * The *final* call to a voter is the one whose reply brings the acknowledgment.  It is found
+ * backward from that reply.  Before it, the leader waits for the oldest call that is under way.
+ * If none is, the last loss still counts, because the leader has not made up for it. */
+#include "sim/base/memory.h"
+#include "traces/causes/dependencies.h"
+#include "traces/model/fault_history.h"
+#include "traces/model/majorities.h"
+#include "traces/model/message_fields.h"
+#include "traces/model/path_walk.h"
+#include "traces/model/replies.h"
+
+#include <stdlib.h>
+
+enum { EARLIER_CALLS_MAX = 512 }; /* from before the walk, which may still be under way */
+
+typedef struct call {
+    const trace_event *send, *arrival, *reply; /* the last two may be NULL */
+    const trace_event *lost;                   /* the send of either message, or NULL */
+    const trace_event *end;                    /* NULL: it is under way */
+} call;
+
+static trace_fields fields_of(const trace_event *send)
+{
+    return trace_fields_of(trace_envelope_of(send));
+}
+
+/* The message's delivery or drop, or NULL. */
+static const trace_event *end_of(const path_walk *w, const trace_event *send,
+                                 const trace_event *until)
+{
+    const trace_transit why = trace_model_transit(w->m, send, until->seq);
+    return why.state == TRACE_TRANSIT_ARRIVED || why.state == TRACE_TRANSIT_LOST ? why.because
+                                                                                 : NULL;
+}
+
+/* A call that never gets a reply lasts while its receiver writes what it had by then. */
+static const trace_event *end_without_reply(const path_walk *w, const trace_event *arrival)
+{
+    const event_list *writes = events_of(w->m, arrival->node_id, LIST_WRITES);
+    const trace_event *own = event_after(writes, arrival);
+    const trace_event *write = own && own->cause == arrival->seq ? own : NULL;
+    if (!write && walk_open_write(w, arrival->node_id, arrival))
+        write = event_up_to(writes, arrival);
+    return write ? event_sequel(w->m, write) : arrival;
+}
+
+static call call_with(const path_walk *w, const trace_event *send, const trace_event *reply,
+                      const trace_event *until)
+{
+    call c = {send, .end = end_of(w, send, until)};
+    if (c.end && c.end->kind == SIM_EVENT_DELIVER) {
+        c.arrival = c.end;
+        c.reply = reply && reply <= until ? reply : NULL;
+        c.end = c.reply ? end_of(w, reply, until)
+                : reply ? NULL
+                        : end_without_reply(w, c.arrival);
+    }
+    c.end = c.end && c.end <= until ? c.end : NULL;
+    if (c.end && c.end->kind == SIM_EVENT_DROP)
+        c.lost = c.reply ? c.reply : c.send;
+    return c;
+}
+
+static call call_of(const path_walk *w, const trace_event *send, const trace_event *until)
+{
+    return call_with(w, send, event_reply(w->m, send), until);
+}
+
+static void walk_call(path_walk *w, const call *c, const trace_event *until)
+{
+    const sim_id voter = w->context.voter;
+    until = walk_earlier(c->end, until);
+    if (c->send)
+        walk_message(w, c->send, walk_earlier(c->arrival, until));
+    walk_node(w, voter, (trace_path_leg){TRACE_LEG_NODE, .node = voter},
+              walk_earlier(c->reply, until));
+    if (c->reply)
+        walk_message(w, c->reply, until);
+}
+
+/* ---- the calls before the final one ---- */
+
+static bool is_accepted(const call *c)
+{
+    return c->reply && c->end && !c->lost && trace_envelope_of(c->reply)->answer != TRACE_NO;
+}
+
+/* A bare heartbeat says nothing about the log, so it does not make up for lost entries. */
+static const trace_event *loss_after(const call *c, const trace_event *loss, bool needs_entries)
+{
+    const bool is_minor = needs_entries && fields_of(c->send).is_bare;
+    if (c->lost)
+        return c->lost;
+    if (!loss || !c->reply || !c->end)
+        return loss;
+    return is_minor && !fields_of(loss).is_bare ? loss : NULL;
+}
+
+/* The position of the first call that can still matter at the walk's event. */
+static size_t first_call(const path_walk *w, const event_list *calls)
+{
+    const trace_event *elected = walk_office(w, w->context.leader, w->at);
+    const size_t n = events_up_to(calls, w->at);
+    size_t i = n;
+    for (; i && n - i < EARLIER_CALLS_MAX && (!elected || calls->at[i - 1] > elected); i--) {
+        const call c = call_of(w, calls->at[i - 1], w->at);
+        if (is_accepted(&c) && !fields_of(c.send).is_bare)
+            break;
+    }
+    return i;
+}
+
+static void walk_gap(path_walk *w, const trace_event *loss, const trace_event *until)
+{
+    const sim_id leader = w->context.leader;
+    if (loss)
+        walk_message(w, loss, until);
+    walk_node(w, leader,
+              (trace_path_leg){TRACE_LEG_UNSENT, .node = leader, .peer = w->context.voter},
+              until);
+}
+
+static void walk_detour(path_walk *w, bool needs_entries, const trace_event *until)
+{
+    const event_list *calls = events_on(w->m, w->context.leader, w->context.voter, LIST_CALLS);
+    const trace_event *loss = NULL;
+    w->context.is_detour = true;
+    for (size_t i = w->at < until ? first_call(w, calls) : calls->n;
+         i < calls->n && calls->at[i] < until && w->at < until; i++) {
+        const call c = call_of(w, calls->at[i], until);
+        walk_gap(w, loss, c.send);
+        walk_call(w, &c, until);
+        loss = loss_after(&c, loss, needs_entries);
+    }
+    walk_gap(w, loss, until);
+    w->context.is_detour = false;
+}
+
+void walk_news(path_walk *w, sim_id leader, sim_id node, const trace_event *until)
+{
+    const trace_path_leg outer = w->context;
+    w->context = (trace_path_leg){
+        .request = outer.request, .purpose = TRACE_FOR_NEWS, .leader = leader, .voter = node};
+    walk_detour(w, true, until);
+    w->context = outer;
+}
+
+/* ---- the final call ---- */
+
+/* Whether an accepting reply to this call would be the acknowledgment. */
+static bool asks_for(path_round round, const trace_event *send)
+{
+    const trace_fields f = fields_of(send);
+    if (!round.index || !(f.has_range || f.is_bare))
+        return send > round.since;
+    return !f.is_bare && f.end >= round.index;
+}
+
+static const trace_event *request_of(const path_walk *w, const trace_event *reply)
+{
+    const trace_event *arrival = trace_model_request(w->m, reply);
+    arrival = arrival ? arrival : trace_delivery_behind(w->t, reply);
+    return arrival && trace_envelope_of(arrival)->head.from == trace_envelope_of(reply)->head.to
+               ? trace_send_of(w->t, arrival)
+               : NULL;
+}
+
+static bool acknowledges(const path_walk *w, path_round round, const trace_event *reply)
+{
+    uint64_t index;
+    if (trace_envelope_of(reply)->answer == TRACE_NO)
+        return false;
+    if (round.index && trace_model_acknowledged(w->m, reply, &index))
+        return index >= round.index;
+    const trace_event *request = request_of(w, reply);
+    return request && asks_for(round, request);
+}
+
+/* The acknowledgment that has arrived first, or else the oldest that is under way; or NULL. */
+static const trace_event *find_acknowledgment(const path_walk *w, path_round round,
+                                              sim_id voter, const trace_event *until)
+{
+    const event_list *replies = events_on(w->m, voter, round.leader, LIST_REPLIES);
+    const trace_event *found = NULL;
+    const trace_event *arrival = NULL;
+    for (size_t i = events_up_to(replies, round.since);
+         i < replies->n && replies->at[i] <= walk_earlier(arrival, until); i++) {
+        if (!acknowledges(w, round, replies->at[i]))
+            continue;
+        const trace_event *end = end_of(w, replies->at[i], until);
+        if (end ? end->kind == SIM_EVENT_DELIVER && (!arrival || end < arrival) : !found) {
+            found = replies->at[i];
+            arrival = end;
+        }
+    }
+    return found;
+}
+
+/* Without a final call, all members are NULL. */
+static call find_final_call(const path_walk *w, path_round round, sim_id voter,
+                            const trace_event *until)
+{
+    const trace_event *reply = find_acknowledgment(w, round, voter, until);
+    const trace_event *request = reply ? request_of(w, reply) : NULL;
+    if (request)
+        return call_with(w, request, reply, until);
+    if (reply)
+        return (call){.reply = reply, .end = end_of(w, reply, until)};
+    const event_list *calls = events_on(w->m, round.leader, voter, LIST_CALLS);
+    for (size_t i = events_up_to(calls, round.since); i < calls->n && calls->at[i] <= until;
+         i++) {
+        const call c = call_of(w, calls->at[i], until);
+        if (!c.end && !c.reply && asks_for(round, c.send))
+            return c;
+    }
+    return (call){0};
+}
+
+/* ---- one voter ---- */
+
+/* The event with which the leader knows that its own disk has the entry, or NULL. */
+static const trace_event *own_acknowledgment(const path_walk *w, path_round round)
+{
+    if (!round.index || w->t->without_disks)
+        return round.since;
+    const event_list *changes = events_of(w->m, round.leader, LIST_DURABLE);
+    const event_list *appends = events_of(w->m, round.leader, LIST_APPENDS);
+    size_t n = events_up_to(appends, round.since);
+    while (n && appends->at[n - 1]->as->append.index > round.index)
+        n--;
+    size_t i = events_up_to(changes, n ? appends->at[n - 1] : NULL);
+    while (i < changes->n && changes->at[i]->delta->durable < round.index)
+        i++;
+    if (i == changes->n)
+        return NULL;
+    const trace_event *durable = changes->at[i];
+    const trace_event *report =
+        durable->kind == SIM_EVENT_DISK ? event_sequel(w->m, durable) : NULL;
+    const bool is_held =
+        trace_model_fault_at(w->m, TRACE_FAULT_REPORTS_HELD, round.leader, 0, durable).set;
+    return report || is_held ? report : durable;
+}
+
+typedef struct voter_state {
+    call final;
+    const trace_event *done; /* NULL: not up to `until` */
+} voter_state;
+
+static voter_state state_of(const path_walk *w, path_round round, sim_id voter,
+                            const trace_event *until)
+{
+    if (voter == round.leader) {
+        const trace_event *done = own_acknowledgment(w, round);
+        return (voter_state){.done = done && done <= until ? done : NULL};
+    }
+    const call final = find_final_call(w, round, voter, until);
+    return (voter_state){final, final.end};
+}
+
+static void walk_voter(path_walk *w, path_round round, sim_id voter, const call *final,
+                       const trace_event *until)
+{
+    w->context.voter = voter;
+    if (voter == round.leader) {
+        walk_node(w, voter, (trace_path_leg){TRACE_LEG_NODE, .node = voter}, until);
+        return;
+    }
+    const trace_event *first = final->send ? final->send : final->reply;
+    walk_detour(w, round.index != 0, walk_earlier(first, until));
+    if (first)
+        walk_call(w, final, until);
+}
+
+/* ---- all voters ---- */
+
+static int by_beginning(const void *one, const void *other)
+{
+    const trace_path_leg *a = one;
+    const trace_path_leg *b = other;
+    if (a->began != b->began)
+        return a->began < b->began ? -1 : 1;
+    return (a->voter > b->voter) - (a->voter < b->voter);
+}
+
+static void add_lacking(const path_walk *w, path_round round, sim_set lacking,
+                        const voter_state *states, const trace_event *until)
+{
+    trace_path *p = w->path;
+    const size_t before = p->lacking_n;
+    for (sim_id id = 0; (id = sim_next(lacking, id));) {
+        trace_path own = {0};
+        path_walk beside = *w;
+        beside.path = &own;
+        walk_voter(&beside, round, id, &states[id].final, until);
+        p->lacking = sim_grow(p->lacking, &p->lacking_capacity, p->lacking_n + own.legs_n,
+                              sizeof *p->lacking);
+        for (size_t i = 0; i < own.legs_n; i++)
+            p->lacking[p->lacking_n++] = own.legs[i];
+        trace_path_free(&own);
+    }
+    if (p->lacking_n > before)
+        qsort(p->lacking + before, p->lacking_n - before, sizeof *p->lacking, by_beginning);
+}
+
+sim_membership walk_members_at(const path_walk *w, sim_id node, const trace_event *e)
+{
+    const trace_event *change = event_up_to(events_of(w->m, node, LIST_MEMBERS), e);
+    return change ? change->delta->config : w->t->members;
+}
+
+/* The voter whose acknowledgment completes a quorum, or 0.  *lacking: those after it. */
+static sim_id decisive_voter(const path_walk *w, const sim_membership *members,
+                             const voter_state *states, sim_set *lacking)
+{
+    const sim_set voters = *lacking;
+    for (;;) {
+        sim_id next = 0;
+        for (sim_id id = 0; (id = sim_next(*lacking, id));)
+            if (states[id].done && (!next || states[id].done < states[next].done))
+                next = id;
+        if (!next)
+            return 0;
+        *lacking &= ~sim_one(next);
+        if (!trace_lacking_quorum(members, voters & ~*lacking, w->t->header.commits_with_half)
+                 .voters)
+            return next;
+    }
+}
+
+/* With the members that count at the walk's event.  True: a quorum has acknowledged. */
+static bool walk_members(path_walk *w, path_round round, const trace_event *until)
+{
+    const sim_membership members = walk_members_at(w, round.leader, w->at);
+    sim_set lacking = members.voters | members.outgoing;
+    voter_state states[SIM_NODES_MAX + 1];
+    for (sim_id id = 0; (id = sim_next(lacking, id));)
+        states[id] = state_of(w, round, id, until);
+    const sim_id decisive = decisive_voter(w, &members, states, &lacking);
+    until = decisive ? states[decisive].done : until;
+    add_lacking(w, round, lacking, states, until);
+    if (decisive)
+        walk_voter(w, round, decisive, &states[decisive].final, until);
+    else
+        walk_add(w, (trace_path_leg){TRACE_LEG_QUORUM, .node = round.leader}, until);
+    w->context.voter = 0;
+    return decisive != 0;
+}
+
+void walk_quorum(path_walk *w, path_round round, const trace_event *until)
+{
+    const trace_path_leg outer = w->context;
+    const event_list *changes = events_of(w->m, round.leader, LIST_MEMBERS);
+    w->context = (trace_path_leg){
+        .request = outer.request, .purpose = TRACE_FOR_QUORUM, .leader = round.leader};
+    while (w->at < until &&
+           !walk_members(w, round, walk_earlier(event_after(changes, w->at), until)))
+        continue;
+    w->context = outer;
+}
+
+void walk_targets(path_walk *w, sim_id leader, sim_set targets, const trace_event *until)
+{
+    static const voter_state without_final_call[SIM_NODES_MAX + 1];
+    const trace_path_leg outer = w->context;
+    w->context = (trace_path_leg){
+        .request = outer.request, .purpose = TRACE_FOR_QUORUM, .leader = leader};
+    add_lacking(w, (path_round){leader, UINT64_MAX, w->at}, targets & ~sim_one(leader),
+                without_final_call, until);
+    walk_add(w, (trace_path_leg){TRACE_LEG_QUORUM, .node = leader}, until);
+    w->context = outer;
+}
+
+trace_path_leg trace_leg_towards(const trace_model *m, sim_id leader, sim_id node, uint64_t seq)
+{
+    const trace *t = trace_model_trace(m);
+    if (seq < 2)
+        return (trace_path_leg){TRACE_LEG_UNSENT, .node = leader, .peer = node};
+    trace_path news = {0};
+    path_walk w = {.m = m, t, &news, &t->events[seq - 2], t->events[seq - 2].at_us};
+    walk_news(&w, leader, node, &t->events[seq - 1]);
+    const trace_path_leg last = news.legs[news.legs_n - 1];
+    trace_path_free(&news);
+    return last;
+}

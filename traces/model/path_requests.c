@@ -1,0 +1,227 @@
+/* path_requests.c - follows one attempt of a request, from its arrival at a node to its answer.
+ *
+ * What the node waits for depends on its state.  A leader waits for a quorum, and then for its
+ * own work.  Another node waits for the leader to which it has forwarded the request, for news
+ * from a leader, or for an election. */
+#include "traces/model/event_times.h"
+#include "traces/model/fault_history.h"
+#include "traces/model/path_walk.h"
+#include "traces/model/typed_fields.h"
+
+enum { STEP_EVENTS_MAX = 256 }; /* after an input, among which its effects are looked for */
+
+typedef struct attempt {
+    const trace_event *request;
+    const trace_event *arrival; /* at the node that has it now */
+    uint64_t index;             /* of its entry, if the response gives it; else 0 */
+} attempt;
+
+/* ---- entries ---- */
+
+static uint64_t last_index_of(const trace_event *append)
+{
+    return append ? append->as->append.index + append->as->append.n - 1 : 0;
+}
+
+static uint64_t commit_at(const path_walk *w, sim_id node, const trace_event *e)
+{
+    const trace_event *change = event_up_to(events_of(w->m, node, LIST_COMMITS), e);
+    return change ? change->delta->commit : 0;
+}
+
+/* The event from the walk's on with which the node has committed this index, or else `until`.
+ */
+static const trace_event *commit_of(const path_walk *w, sim_id node, uint64_t index,
+                                    const trace_event *until)
+{
+    const event_list *commits = events_of(w->m, node, LIST_COMMITS);
+    if (commit_at(w, node, w->at) >= index)
+        return w->at;
+    for (size_t i = events_up_to(commits, w->at); i < commits->n && commits->at[i] < until; i++)
+        if (commits->at[i]->delta->commit >= index)
+            return commits->at[i];
+    return until;
+}
+
+/* A leader may keep a command back, and append it in a later step.  Nothing in the trace then
+ * links the two.  But the command cannot be earlier in the log than the next entry. */
+static uint64_t index_of(const path_walk *w, const attempt *a, sim_id leader,
+                         const trace_event *until)
+{
+    const event_list *appends = events_of(w->m, leader, LIST_APPENDS);
+    const trace_event *next = event_after(appends, a->arrival);
+    if (next && next->cause == a->arrival->seq)
+        return last_index_of(next);
+    if (a->index)
+        return a->index;
+    return next && next <= until ? next->as->append.index
+                                 : last_index_of(event_up_to(appends, a->arrival));
+}
+
+static void walk_commit(path_walk *w, path_round round, const trace_event *until)
+{
+    until = commit_of(w, round.leader, round.index, until);
+    walk_quorum(w, round, until);
+    walk_node(w, round.leader, (trace_path_leg){TRACE_LEG_NODE, .node = round.leader}, until);
+}
+
+/* What remains once the node has all that it needs from the others. */
+static void walk_answer(path_walk *w, sim_id node, const trace_event *until)
+{
+    while (w->at < until) {
+        const trace_fault app =
+            trace_model_fault_at(w->m, TRACE_FAULT_APP_FAILS, node, 0, w->at);
+        const trace_event *next =
+            walk_earlier(event_after(events_of(w->m, node, LIST_CHANGES), w->at), until);
+        if (app.set)
+            walk_add(w, (trace_path_leg){TRACE_LEG_APPLY, .node = node, .fault = app}, next);
+        walk_node(w, node, (trace_path_leg){TRACE_LEG_NODE, .node = node}, next);
+    }
+}
+
+/* The leader's acknowledgments for an entry begin with its append. */
+static const trace_event *append_of(const path_walk *w, sim_id leader, uint64_t index)
+{
+    const event_list *appends = events_of(w->m, leader, LIST_APPENDS);
+    size_t n = events_up_to(appends, w->at);
+    while (n > 1 && appends->at[n - 1]->as->append.index > index)
+        n--;
+    return n && last_index_of(appends->at[n - 1]) >= index ? appends->at[n - 1] : w->at;
+}
+
+static const trace_event *config_append_after(const path_walk *w, sim_id leader,
+                                              const trace_event *e, const trace_event *until)
+{
+    const event_list *appends = events_of(w->m, leader, LIST_APPENDS);
+    for (size_t i = events_up_to(appends, e); i < appends->n && appends->at[i] <= until; i++)
+        if (appends->at[i]->as->append.entries[appends->at[i]->as->append.n - 1].kind ==
+            SIM_ENTRY_CONFIG)
+            return appends->at[i];
+    return NULL;
+}
+
+/* Stops when the leader has committed the write, or confirmed the read.  A read also needs a
+ * committed entry of the leader's term (thesis 6.4). */
+static void walk_leading(path_walk *w, const attempt *a, sim_id leader,
+                         const trace_event *until)
+{
+    const bool reads = a->request->as->request.linearizable;
+    const sim_set targets =
+        trace_load_of(w->t, a->request)
+            ? 0
+            : trace_request_targets(w->t, a->request,
+                                    walk_members_at(w, leader, a->request).voters);
+    if (targets) { /* they catch up before the leader appends a change of members */
+        const trace_event *change = config_append_after(w, leader, a->arrival, until);
+        walk_targets(w, leader, targets, walk_earlier(change, until));
+        if (change && last_index_of(change) > commit_at(w, leader, w->at))
+            walk_commit(w, (path_round){leader, last_index_of(change), change}, until);
+        return;
+    }
+    const trace_event *first =
+        event_after(events_of(w->m, leader, LIST_APPENDS), walk_office(w, leader, w->at));
+    const uint64_t index = !reads                    ? index_of(w, a, leader, until)
+                           : first && first <= until ? first->as->append.index
+                                                     : 0;
+    if (index > commit_at(w, leader, w->at))
+        walk_commit(w, (path_round){leader, index, append_of(w, leader, index)}, until);
+    if (reads)
+        walk_quorum(w, (path_round){leader, 0, a->arrival}, until);
+}
+
+/* ---- nodes that do not lead ---- */
+
+/* The message with which the node passes the request on, or NULL. */
+static const trace_event *forward_of(const path_walk *w, const trace_event *request)
+{
+    const trace_event *end = w->t->events + w->t->events_n;
+    for (const trace_event *e = request + 1;
+         e < end && e < request + STEP_EVENTS_MAX && e->at_us == request->at_us; e++)
+        if (e->kind == SIM_EVENT_SEND && e->cause == request->seq &&
+            !trace_envelope_of(e)->rpc && !trace_envelope_of(e)->reply &&
+            trace_envelope_of(e)->head.to)
+            return e;
+    return NULL;
+}
+
+static const trace_event *next_status(const path_walk *w, sim_id node, const trace_event *until)
+{
+    return walk_earlier(event_after(events_of(w->m, node, LIST_STATUS), w->at), until);
+}
+
+/* Stops when the leader has done its part, or has lost its office. */
+static void walk_forward(path_walk *w, const attempt *a, const trace_event *until)
+{
+    const sim_id node = a->request->node_id;
+    const trace_event *send = forward_of(w, a->request);
+    if (!send || send > until || walk_office(w, node, a->request))
+        return;
+    const trace_transit why = trace_model_transit(w->m, send, until->seq);
+    const sim_id leader = trace_envelope_of(send)->head.to;
+    w->context.purpose = TRACE_FOR_FORWARD;
+    walk_add(w, (trace_path_leg){TRACE_LEG_NODE, .node = node}, send);
+    walk_message(w, send, until);
+    w->context.purpose = TRACE_FOR_CLIENT;
+    const attempt there = {a->request, why.because, a->index};
+    while (why.state == TRACE_TRANSIT_ARRIVED && w->at < until &&
+           walk_office(w, leader, w->at)) {
+        const trace_event *next = next_status(w, leader, until);
+        if (walk_stop_of(w, leader, w->at).set)
+            walk_answer(w, leader, next);
+        walk_leading(w, &there, leader, next);
+        if (w->at < next)
+            return;
+    }
+}
+
+static void walk_following(path_walk *w, const attempt *a, const trace_event *until)
+{
+    const sim_id node = a->request->node_id;
+    const trace_event *known = a->index ? commit_of(w, node, a->index, until) : until;
+    while (w->at < known) {
+        const sim_id leader = walk_leader(w, w->at);
+        const trace_event *next = next_status(w, 0, known);
+        if (leader)
+            walk_news(w, leader, node, next);
+        else
+            walk_add(w, (trace_path_leg){TRACE_LEG_ELECTION, .node = node}, next);
+    }
+}
+
+/* ---- the whole ---- */
+
+const trace_event *walk_response(const path_walk *w, const trace_event *request)
+{
+    const trace_event *next = event_sequel(w->m, request);
+    return next && next->kind == SIM_EVENT_RESPONSE ? next : NULL;
+}
+
+void walk_attempt(path_walk *w, const trace_event *request, const trace_event *until)
+{
+    const sim_id node = request->node_id;
+    const trace_event *response = walk_response(w, request);
+    const attempt a = {request, request, response ? response->as->request.point.index : 0};
+    until = walk_earlier(response, until);
+    w->context = (trace_path_leg){.request = request};
+    if (response && response->cause == request->seq) /* it needs no other node */
+        walk_add(w, (trace_path_leg){TRACE_LEG_NODE, .node = node}, until);
+    walk_forward(w, &a, until);
+    while (w->at < until) {
+        const trace_event *next = next_status(w, node, until);
+        const bool runs = !walk_stop_of(w, node, w->at).set;
+        if (runs && walk_office(w, node, w->at))
+            walk_leading(w, &a, node, next);
+        else if (runs)
+            walk_following(w, &a, next);
+        walk_answer(w, node, next);
+    }
+}
+
+void trace_path_of_entry(const trace_model *m, const trace_event *append, uint64_t index,
+                         uint64_t seq, trace_path *out)
+{
+    *out = (trace_path){0};
+    const trace *t = trace_model_trace(m);
+    path_walk w = {.m = m, t, out, append, append->at_us};
+    walk_commit(&w, (path_round){append->node_id, index, append}, trace_event_numbered(t, seq));
+}

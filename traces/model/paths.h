@@ -1,0 +1,135 @@
+/* paths.h - what a request has waited for, from its client to its answer.
+ *
+ *     trace_path path;
+ *     trace_path_of_outage(m, outage, &path);
+ *     for (const trace_path_leg *leg = path.legs; leg < path.legs + path.legs_n; leg++)
+ *         if (leg->fault.set)
+ *             printf("%" PRIu64 " us for line %u\n", trace_leg_us(leg), leg->fault.set->line);
+ *     trace_path_free(&path);
+ *
+ * The legs of a path are in order and leave no gap.  An ordinary write has these: to the node,
+ * the message to a follower, its disk, its reply, and to the client.  That follower is the one
+ * whose reply has completed the quorum.  The voters that had not replied by then have their
+ * legs in `lacking`.  If there is no quorum yet, the path has the leg QUORUM, and all that is
+ * known about that time is in `lacking`.  A lost message stays the leg until the next attempt.
+ *
+ * An output may name a fault as the obstacle of a request only if it is on such a leg.  The leg
+ * ELECTION continues in the account of elections (elections.h).
+ *
+ * No function here depends on the model's moment, or moves it.  After one pass over the trace
+ * for each model, a path takes time in proportion to the events between its ends. */
+#ifndef TRACES_MODEL_PATHS_H
+#define TRACES_MODEL_PATHS_H
+#include "traces/model/outages.h"
+#include "traces/model/transit.h"
+
+typedef enum trace_leg_kind {
+    TRACE_LEG_TO_NODE, /* from the client to `node`; after a redirect, also back from `peer` */
+    TRACE_LEG_TO_CLIENT, /* the answer of `node` */
+    TRACE_LEG_MESSAGE,   /* `send`, from `node` to `peer` */
+    TRACE_LEG_REPLY,     /* the same */
+    TRACE_LEG_DISK,      /* `node` waits for a write */
+    TRACE_LEG_STOPPED,   /* `node` is down or paused, or one of its threads is stopped */
+    TRACE_LEG_APPLY,     /* the application of `node` fails */
+    TRACE_LEG_UNSENT,    /* the leader `node` has nothing under way to `peer` */
+    TRACE_LEG_NODE,     /* it is the turn of `node`, and the trace does not show why it waits */
+    TRACE_LEG_QUORUM,   /* the leader `node` lacks the replies of a quorum */
+    TRACE_LEG_ELECTION, /* no node leads */
+    /* With a `peer`, the fault keeps the calls of that leader from `node`. */
+    TRACE_LEG_RETRY,   /* the last attempt has failed at `node`, and the next is not due yet */
+    TRACE_LEG_SKIPPED, /* a timer that was fired by hand has moved the clock */
+} trace_leg_kind;
+
+typedef enum trace_leg_outcome {
+    TRACE_LEG_DONE,
+    TRACE_LEG_OPEN, /* the path ends before the leg does */
+    TRACE_LEG_LOST,
+    TRACE_LEG_REFUSED,   /* a REPLY that says no, or a RETRY after such a response */
+    TRACE_LEG_DOWN,      /* a RETRY after the client has found `node` down */
+    TRACE_LEG_TIMED_OUT, /* the client has given up in this leg, or before this RETRY */
+} trace_leg_outcome;
+
+typedef enum trace_leg_purpose {
+    TRACE_FOR_CLIENT,  /* the leg belongs to no exchange between nodes */
+    TRACE_FOR_QUORUM,  /* `leader` waits for the acknowledgment of `voter` */
+    TRACE_FOR_FORWARD, /* the node that was asked passes the request on */
+    TRACE_FOR_NEWS,    /* that node, `voter`, waits to hear the outcome from `leader` */
+} trace_leg_purpose;
+
+typedef struct trace_path_leg {
+    trace_leg_kind kind;
+    trace_leg_outcome outcome;
+    sim_id node, peer;
+    sim_us from_us, to_us;
+    const trace_event *began, *ended; /* the last events up to these two moments */
+    const trace_event *request;       /* of its attempt; NULL: that has not reached a node */
+    const trace_event *send;          /* MESSAGE, REPLY.  Of lost retries, it is the first. */
+    /* What shows its delay: the `because` of a message, the submission of a write, the loss of
+     * a client's request, or the answer before a RETRY.  It may be NULL. */
+    const trace_event *evidence;
+    trace_fault fault; /* that has delayed it, as in trace_transit */
+    /* The crash or pause of `voter`, if another fault keeps the message from reaching it. */
+    trace_fault hidden;
+    trace_transit_state transit; /* this and the next two: as in trace_transit */
+    sim_us until_us;
+    bool dials;
+    trace_leg_purpose purpose;
+    sim_id leader, voter;
+    /* It comes before the call that brings the request to `voter`: an attempt that has failed,
+     * or an earlier call whose reply the leader needs first. */
+    bool is_detour;
+} trace_path_leg;
+
+typedef struct trace_path { /* zero-initialized, it is empty; it points into the trace */
+    trace_path_leg *legs;
+    size_t legs_n, legs_capacity;
+    trace_path_leg *lacking; /* by `began` */
+    size_t lacking_n, lacking_capacity;
+} trace_path;
+
+static inline sim_us trace_leg_us(const trace_path_leg *leg)
+{
+    return leg->to_us - leg->from_us;
+}
+
+/* From this REQUEST event to its answer, or else up to event seq.  It includes the retries of a
+ * client with a session. */
+void trace_path_of_request(const trace_model *m, const trace_event *request, uint64_t seq,
+                           trace_path *out);
+/* The same for one request of a load, from the time when it was due, through all redirects. */
+void trace_path_of_turn(const trace_model *m, const sim_service_client *client,
+                        const sim_turn *turn, uint64_t seq, trace_path *out);
+/* From the beginning of an outage to its end, through the requests that its client has waited
+ * for.  Where requests overlap, it follows the one that ends the outage, or else the oldest at
+ * the node that the load asks. */
+void trace_path_of_outage(const trace_model *m, const trace_outage *outage, trace_path *out);
+/* What a leader has waited for, from its append of this index to its commit or event seq. */
+void trace_path_of_entry(const trace_model *m, const trace_event *append, uint64_t index,
+                         uint64_t seq, trace_path *out);
+/* What the leader's calls to this node wait for just before event seq. */
+trace_path_leg trace_leg_towards(const trace_model *m, sim_id leader, sim_id node,
+                                 uint64_t seq);
+void trace_path_free(trace_path *path);
+
+/* ---- what holds a path up at each time (path_spells.c) ---- */
+
+/* A part of one leg in which no leg in `lacking` begins or ends. */
+typedef struct trace_spell {
+    const trace_path_leg *leg;
+    sim_us from_us, to_us;
+    const trace_event *ended;
+    /* The leg itself unless it is QUORUM, and those of `lacking` whose end would have shortened
+     * the wait. */
+    const trace_path_leg *obstacles[SIM_NODES_MAX + 1];
+    uint32_t obstacles_n;
+    size_t next_lacking; /* this and the rest are private */
+    const trace_path_leg *of_voter[SIM_NODES_MAX + 1];
+} trace_spell;
+
+/* Start with a zero-initialized spell.  False: there is no further one. */
+bool trace_path_next_spell(const trace_path *path, trace_spell *spell);
+/* The obstacle with the fault that has delayed the path longest, or NULL.  If time has stood
+ * still, it is the latest. */
+const trace_path_leg *trace_path_main_obstacle(const trace_path *path);
+
+#endif

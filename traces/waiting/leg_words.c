@@ -1,0 +1,162 @@
+/* leg_words.c - puts the legs of a path into clauses (traces/model/paths.h).
+ *
+ *     n1 cannot reach n3 and n4 (cut, line 10)
+ *     n2 waits for its slow disk (line 6) */
+#include "traces/waiting/inquiry.h"
+#include "traces/waiting/path_rows.h"
+
+static const char *place_of(inquiry *q, const trace_fault *f)
+{
+    return wait_place(q, f->because ? f->because : f->set);
+}
+
+const char *wait_node_fault(inquiry *q, const trace_fault *f, sim_set nodes)
+{
+    static const struct {
+        const char *singular, *plural;
+    } words[TRACE_FAULT_COUNT] = {
+        [TRACE_FAULT_DOWN] = {"is down", "are down"},
+        [TRACE_FAULT_PAUSED] = {"is paused", "are paused"},
+        [TRACE_FAULT_APP_FAILS] = {"has a failing application", "have failing applications"},
+        [TRACE_FAULT_THREAD_STOPPED] = {"has a stopped thread", "have stopped threads"},
+        [TRACE_FAULT_DISK_HELD] = {"waits for its held disk", "wait for their held disks"},
+        [TRACE_FAULT_REPORTS_HELD] = {"gets no report from its disk",
+                                      "get no reports from their disks"},
+        [TRACE_FAULT_DISK_SLOW] = {"waits for its slow disk", "wait for their slow disks"},
+    };
+    const char *how = f->because ? f->set->as->lifecycle.how : NULL;
+    return wait_format(q, "%s %s (%s%s%s)", wait_names(q, nodes),
+                       wait_verb(nodes, words[f->kind].singular, words[f->kind].plural),
+                       trace_or_empty(how), how ? ", " : "", place_of(q, f));
+}
+
+/* ---- faults between two nodes ---- */
+
+typedef struct ends { /* `own` waits for the `others` */
+    const char *own, *others;
+    bool is_back; /* the fault is on the way from the others */
+} ends;
+
+static ends ends_of(inquiry *q, const wait_clause *c)
+{
+    const trace_path_leg *leg = c->leg;
+    const sim_id own = leg->leader ? leg->leader : leg->node;
+    return (ends){wait_name(q, own), wait_names(q, c->nodes),
+                  leg->fault.peer ? leg->fault.peer == own : leg->kind == TRACE_LEG_REPLY};
+}
+
+static const char *way_of(inquiry *q, ends e)
+{
+    return wait_format(q, "from %s to %s", e.is_back ? e.others : e.own,
+                       e.is_back ? e.own : e.others);
+}
+
+/* "cut, line 5" */
+static const char *tag_of(inquiry *q, const trace_fault *f)
+{
+    const char *name = f->kind == TRACE_FAULT_CUT     ? "cut, "
+                       : f->kind == TRACE_FAULT_LOSSY ? "lossy link, "
+                       : f->kind == TRACE_FAULT_DOWN  ? "crash, "
+                                                      : "";
+    return wait_format(q, "%s%s", name, place_of(q, f));
+}
+
+static const char *after_fault(inquiry *q, const wait_clause *c, ends e)
+{
+    const trace_path_leg *leg = c->leg;
+    const char *name = leg->fault.kind == TRACE_FAULT_CUT ? "cut" : "loss";
+    if (leg->transit != TRACE_TRANSIT_STALLED)
+        return wait_format(q, "messages %s were lost (%s)", way_of(q, e),
+                           tag_of(q, &leg->fault));
+    const char *own = wait_has_cited_line(q, leg->fault.set->line)
+                          ? ""
+                          : wait_format(q, " of %s", place_of(q, &leg->fault));
+    const char *fault =
+        wait_format(q, "the %s%s ended at %s (%s)", name, own,
+                    wait_instant(q, leg->fault.ended->at_us), wait_place(q, leg->fault.ended));
+    const trace_path_leg *next = c->next_attempt;
+    if (!next)
+        return wait_format(q, "%s, but TCP is still stalled", fault);
+    return wait_format(q, "%s, but %s %s%s only at %s", fault, wait_name(q, next->node),
+                       next->dials ? "reconnects" : "retransmits",
+                       c->has_later_attempt ? wait_format(q, " to %s", wait_name(q, next->peer))
+                                            : "",
+                       wait_instant(q, next->until_us));
+}
+
+static const char *link_fault(inquiry *q, const wait_clause *c)
+{
+    const trace_path_leg *leg = c->leg;
+    const trace_fault *f = &leg->fault;
+    const ends e = ends_of(q, c);
+    const bool is_one = sim_count(c->nodes) == 1;
+    if (f->kind == TRACE_FAULT_OWN_LATENCY)
+        return wait_format(q, "%s has %s %s (%s)", e.own,
+                           is_one ? "a slow link with" : "slow links with", e.others,
+                           place_of(q, f));
+    if (f->ended &&
+        (leg->transit == TRACE_TRANSIT_LOST || leg->transit == TRACE_TRANSIT_STALLED))
+        return after_fault(q, c, e);
+    if (f->kind == TRACE_FAULT_CUT)
+        return wait_format(q, "%s cannot %s %s (%s)", e.own, e.is_back ? "hear" : "reach",
+                           e.others, tag_of(q, f));
+    if (f->kind == TRACE_FAULT_LOSSY)
+        return wait_format(q, "%s loses messages %s %s (%s)", e.own, e.is_back ? "from" : "to",
+                           e.others, tag_of(q, f));
+    const char *kept = leg->until_us ? "delayed" : "held";
+    const char *fate = leg->transit == TRACE_TRANSIT_LOST ? "was dropped"
+                       : leg->transit == TRACE_TRANSIT_BEHIND
+                           ? wait_format(q, "waits behind a %s one", kept)
+                           : wait_format(q, "is %s", kept);
+    return wait_format(q, "a message %s %s (%s)", way_of(q, e), fate, place_of(q, f));
+}
+
+/* ---- without a fault ---- */
+
+static const char *ordinary_words(inquiry *q, const wait_clause *c)
+{
+    const trace_path_leg *leg = c->leg;
+    const char *names = wait_names(q, c->nodes);
+    if (leg->purpose == TRACE_FOR_NEWS)
+        return wait_format(q, "the leader %s has not told it the outcome",
+                           wait_name(q, leg->leader));
+    const char *snapshots =
+        c->is_catching_up ? wait_replaced_snapshots(q, sim_next(c->nodes, 0), c->counted_until)
+                          : "";
+    if (*snapshots)
+        return snapshots;
+    if (leg->is_detour)
+        return wait_format(
+            q, "%s %s", names,
+            c->is_catching_up
+                ? wait_verb(c->nodes, "has to catch up", "have to catch up")
+                : wait_verb(c->nodes, "has not acknowledged it", "have not acknowledged it"));
+    if (leg->kind == TRACE_LEG_DISK)
+        return wait_format(q, "%s %s to disk%s", names, wait_verb(c->nodes, "writes", "write"),
+                           wait_option(q, TRACE_OPTION_disk_latency, c->nodes));
+    if (leg->transit == TRACE_TRANSIT_LOST)
+        return wait_format(q, "a message %s was lost", way_of(q, ends_of(q, c)));
+    if (leg->transit == TRACE_TRANSIT_FLYING && leg->send)
+        return wait_format(q, "%s exchanges messages with %s%s", ends_of(q, c).own, names,
+                           wait_option(q, TRACE_OPTION_latency, q->all));
+    if (leg->send || leg->voter != leg->leader)
+        return wait_format(q, "%s %s not replied", names, wait_verb(c->nodes, "has", "have"));
+    return wait_format(q, "the trace does not show what %s waits for", names);
+}
+
+const char *wait_clause_words(inquiry *q, const wait_clause *clause)
+{
+    enum { AFTER_SHARE = 4 }; /* from which on "n2 is down" would misstate the time */
+    wait_clause told = *clause;
+    const wait_clause *c = &told;
+    told.leg = c->after && c->after_us * AFTER_SHARE >= c->us ? c->after : c->leg;
+    const trace_path_leg *leg = c->leg;
+    const trace_fault *f = &leg->fault;
+    wait_cite(q, leg->evidence ? leg->evidence : leg->send);
+    if (!f->set)
+        return ordinary_words(q, c);
+    if (f->peer || (f->ended && leg->transit == TRACE_TRANSIT_LOST))
+        return link_fault(q, c);
+    /* The fault may be the leader's own, which keeps it from calling these voters. */
+    return wait_node_fault(q, f, f->node == leg->leader ? sim_one(f->node) : c->nodes);
+}

@@ -1,0 +1,102 @@
+/* message_words.c - words the model's answer to why a message has not arrived (transit.h). */
+#include "traces/waiting/inquiry.h"
+
+/* " (cut, line 7)", or "" if the trace does not show the fault. */
+static const char *stall_words(inquiry *q, const trace_event *message, const trace_fault *f)
+{
+    if (!f->set)
+        return "";
+    return wait_format(q, " (%s%s, %s)", f->kind == TRACE_FAULT_CUT ? "cut" : "lossy link",
+                       f->node == trace_envelope_of(message)->head.from ? ""
+                                                                        : " on the way back",
+                       wait_place(q, f->set));
+}
+
+static const char *hold_words(inquiry *q, trace_transit why, bool is_past)
+{
+    const char *place = wait_place(q, why.fault.set ? why.fault.set : why.because);
+    if (!why.until_us)
+        return wait_format(q, "%s held (%s)", is_past ? "was" : "is", place);
+    return is_past ? wait_format(q, "was delayed (%s)", place)
+                   : wait_format(q, "is delayed until %s (%s)", wait_instant(q, why.until_us),
+                                 place);
+}
+
+const char *wait_kept_back(inquiry *q, const trace_event *send, uint64_t seq, bool is_past)
+{
+    const trace_transit why = trace_model_transit(q->model, send, seq);
+    const char *waits = is_past ? "was waiting" : "waits";
+    switch (why.state) {
+    case TRACE_TRANSIT_HELD:
+    case TRACE_TRANSIT_DELAYED:
+        return wait_format(q, " %s", hold_words(q, why, is_past));
+    case TRACE_TRANSIT_BEHIND:
+        return wait_format(q, " %s behind #%" PRIu64 ", which %s", waits,
+                           why.because->as->message.id, hold_words(q, why, is_past));
+    case TRACE_TRANSIT_STALLED:
+        wait_cite(q, why.because);
+        if (!is_past && why.until_us && why.fault.ended &&
+            (!q->stalled.until_us || why.until_us < q->stalled.until_us)) {
+            q->stalled = why;
+            q->stalled_send = send;
+        }
+        return wait_format(q, " %s in a stalled TCP connection%s", waits,
+                           stall_words(q, send, &why.fault));
+    case TRACE_TRANSIT_PAUSED:
+        return wait_format(q, " %s for its paused receiver (%s)", waits,
+                           wait_place(q, why.because));
+    case TRACE_TRANSIT_FLYING:
+    case TRACE_TRANSIT_ARRIVED:
+    case TRACE_TRANSIT_LOST:
+    case TRACE_TRANSIT_UNKNOWN:
+        break;
+    }
+    return NULL;
+}
+
+static const char *lossy_words(inquiry *q, const trace_event *drop, const trace_fault *f)
+{
+    const trace_event *heard = trace_model_heard(q->model, f->peer, f->node,
+                                                 TRACE_REQUESTS(trace_envelope_of(drop)->rpc));
+    const bool some_arrive = heard && trace_send_of(q->t, heard) > f->set;
+    return wait_format(q, " was %slost (lossy link, %s)",
+                       q->timers_run && some_arrive ? "often " : "", wait_place(q, f->set));
+}
+
+const char *wait_loss(inquiry *q, const trace_event *drop)
+{
+    const trace_fault f = drop ? trace_model_loss(q->model, drop, q->seq) : (trace_fault){0};
+    if (!drop || (q->t->foreign && !f.ended)) /* `merge` infers drops */
+        return " never arrived";
+    const sim_drop reason = drop->as->message.drop;
+    if (reason == SIM_DROP_RESET || reason == SIM_DROP_OVERFLOW) {
+        wait_cite(q, drop);
+        return wait_format(q, " was lost, because its TCP connection was %s%s",
+                           reason == SIM_DROP_OVERFLOW ? "full" : "reset",
+                           stall_words(q, drop, &f));
+    }
+    const char *place = wait_place(q, f.set ? f.set : drop);
+    if (reason == SIM_DROP_CRASHED)
+        return wait_format(q, " was lost while the receiver was down (%s)", place);
+    if (reason == SIM_DROP_CUT && f.ended)
+        return wait_format(q, " was lost (cut, %s; healed, %s)", place, wait_place(q, f.ended));
+    if (reason == SIM_DROP_CUT && f.set)
+        return wait_format(q, " was lost (cut, %s)", place);
+    if (reason == SIM_DROP_LOSSY && f.set)
+        return lossy_words(q, drop, &f);
+    return wait_format(q, " was %s (%s)", reason == SIM_DROP_CORRUPT ? "corrupt" : "dropped",
+                       place);
+}
+
+void wait_say_silence_after_heal(inquiry *q)
+{
+    const trace_event *send = q->stalled_send;
+    const trace_fault *f = &q->stalled.fault;
+    if (send)
+        wait_say(q, WAIT_CONTEXT, "the %s ended at %s (%s), but %s %s only at %s (to %s)",
+                 f->kind == TRACE_FAULT_CUT ? "cut" : "loss", wait_instant(q, f->ended->at_us),
+                 wait_place(q, f->ended), send->node,
+                 q->stalled.dials ? "reconnects" : "retransmits",
+                 wait_instant(q, q->stalled.until_us),
+                 wait_name(q, trace_envelope_of(send)->head.to));
+}

@@ -1,0 +1,307 @@
+/* path_rows.c - see path_rows.h. */
+#include "traces/waiting/path_rows.h"
+#include "sim/base/memory.h"
+
+#include <stdlib.h>
+
+enum { ROWS_MAX = 64 }; /* before they are reduced; the smallest makes room for a new one */
+
+typedef struct table {
+    wait_row at[ROWS_MAX];
+    uint32_t n;
+    sim_set given_up;  /* the nodes at which the client has timed out */
+    sim_id redirector; /* of the present attempt, or 0 */
+} table;
+
+static void set_place(wait_row *row, const trace_path_leg *leg)
+{
+    static const wait_place_kind places[] = {
+        [TRACE_LEG_TO_NODE] = WAIT_ON_THE_WAY,   [TRACE_LEG_TO_CLIENT] = WAIT_ON_THE_WAY,
+        [TRACE_LEG_ELECTION] = WAIT_IN_ELECTION, [TRACE_LEG_RETRY] = WAIT_AT_CLIENT,
+        [TRACE_LEG_SKIPPED] = WAIT_IN_SKIP,
+    };
+    if (leg->purpose == TRACE_FOR_QUORUM) {
+        row->place = WAIT_AT_LEADER;
+        row->node = leg->leader;
+    } else if (leg->purpose == TRACE_FOR_NEWS) {
+        row->place = WAIT_AT_FOLLOWER;
+        row->node = leg->voter;
+    } else if (places[leg->kind]) {
+        row->place = places[leg->kind];
+    } else {
+        row->place = leg->purpose == TRACE_FOR_FORWARD ? WAIT_IN_FORWARD : WAIT_AT_NODE;
+        row->node = leg->node;
+    }
+}
+
+/* ---- clauses ---- */
+
+static bool is_message(const trace_path_leg *leg)
+{
+    return leg->kind == TRACE_LEG_MESSAGE || leg->kind == TRACE_LEG_REPLY;
+}
+
+static bool have_same_answer(const trace_event *a, const trace_event *b)
+{
+    if (a->kind != SIM_EVENT_RESPONSE || b->kind != SIM_EVENT_RESPONSE)
+        return a->kind == b->kind;
+    return a->as->request.status == b->as->request.status &&
+           a->as->request.leader == b->as->request.leader &&
+           strcmp(trace_or_empty(a->as->request.answer),
+                  trace_or_empty(b->as->request.answer)) == 0;
+}
+
+static uint32_t line_of(const trace_fault *f)
+{
+    return (f->because ? f->because : f->set)->line;
+}
+
+static bool outlasts_fault(const trace_path_leg *leg)
+{
+    return leg->transit == TRACE_TRANSIT_STALLED && leg->fault.ended;
+}
+
+bool wait_legs_are_alike(const trace_path_leg *a, const trace_path_leg *b)
+{
+    if (!a->fault.set != !b->fault.set ||
+        (a->kind == TRACE_LEG_RETRY) != (b->kind == TRACE_LEG_RETRY))
+        return false;
+    if (a->kind == TRACE_LEG_RETRY &&
+        (a->outcome != b->outcome || !have_same_answer(a->evidence, b->evidence)))
+        return false;
+    if (!a->fault.set && a->is_detour && b->is_detour)
+        return true;
+    if (!a->fault.set)
+        return a->is_detour == b->is_detour &&
+               (a->kind == b->kind || (is_message(a) && is_message(b)));
+    return a->fault.kind == b->fault.kind && line_of(&a->fault) == line_of(&b->fault) &&
+           outlasts_fault(a) == outlasts_fault(b);
+}
+
+static wait_clause *clause_like(wait_row *row, const trace_path_leg *leg)
+{
+    for (uint32_t i = 0; i < row->clauses_n; i++)
+        if (wait_legs_are_alike(row->clauses[i].leg, leg))
+            return &row->clauses[i];
+    return NULL;
+}
+
+static void add_clause(wait_row *row, wait_clause c)
+{
+    wait_clause *old = clause_like(row, c.leg);
+    if (!old) {
+        if (row->clauses_n < WAIT_CLAUSES_MAX)
+            row->clauses[row->clauses_n++] = c;
+        return;
+    }
+    old->nodes |= c.nodes;
+    if (old->counted_until != c.counted_until) { /* voters wait side by side */
+        old->us += c.us;
+        old->after_us += c.after_us;
+    }
+    old->after = old->after ? old->after : c.after;
+    old->counted_until = c.counted_until;
+    const trace_path_leg *next = old->next_attempt;
+    old->has_later_attempt |=
+        c.has_later_attempt ||
+        (next && c.next_attempt && next->until_us != c.next_attempt->until_us);
+    if (c.next_attempt && (!next || c.next_attempt->until_us < next->until_us))
+        old->next_attempt = c.next_attempt;
+    old->is_catching_up |= c.is_catching_up;
+}
+
+static wait_clause clause_of(const trace_spell *s, const trace_path_leg *leg)
+{
+    const bool is_snapshot =
+        leg->send && trace_envelope_of(leg->send)->rpc == TRACE_RPC_SNAPSHOT;
+    const sim_id other = leg->purpose == TRACE_FOR_FORWARD && leg->peer ? leg->peer : leg->node;
+    const bool is_after = leg->transit == TRACE_TRANSIT_LOST && leg->fault.ended;
+    return (wait_clause){leg,
+                         sim_one(leg->voter ? leg->voter : other),
+                         s->to_us - s->from_us,
+                         s->to_us,
+                         is_after ? leg : NULL,
+                         is_after ? s->to_us - s->from_us : 0,
+                         leg->until_us ? leg : NULL,
+                         .is_catching_up = leg->is_detour &&
+                                           (is_snapshot || leg->outcome == TRACE_LEG_REFUSED)};
+}
+
+/* ---- rows ---- */
+
+static bool has_faults_of(wait_row *a, const wait_row *b)
+{
+    for (const wait_clause *c = b->clauses; c < b->clauses + b->clauses_n; c++)
+        if ((c->leg->fault.set || c->leg->kind == TRACE_LEG_RETRY) && !clause_like(a, c->leg))
+            return false;
+    return true;
+}
+
+static bool have_same_place(const wait_row *a, const wait_row *b)
+{
+    return a->place == b->place && a->node == b->node;
+}
+
+static void join(wait_row *row, const wait_row *later)
+{
+    row->stretch_from_us =
+        row->to_us == later->from_us ? row->stretch_from_us : later->longest_from_us;
+    const sim_us end_us =
+        row->to_us == later->from_us && later->us == later->to_us - later->from_us
+            ? later->to_us
+            : later->longest_to_us;
+    if (end_us - row->stretch_from_us > row->longest_to_us - row->longest_from_us) {
+        row->longest_from_us = row->stretch_from_us;
+        row->longest_to_us = end_us;
+    }
+    row->us += later->us;
+    row->to_us = later->to_us > row->to_us ? later->to_us : row->to_us;
+    row->timeouts += later->timeouts;
+    row->redirectors |= later->redirectors;
+    for (uint32_t i = 0; i < later->clauses_n; i++)
+        add_clause(row, later->clauses[i]);
+}
+
+static void remove_row(table *rows, uint32_t i)
+{
+    memmove(rows->at + i, rows->at + i + 1, (--rows->n - i) * sizeof *rows->at);
+}
+
+static uint32_t smallest_row(const table *rows)
+{
+    uint32_t smallest = 0;
+    for (uint32_t i = 1; i < rows->n; i++)
+        smallest = rows->at[i].us < rows->at[smallest].us ? i : smallest;
+    return smallest;
+}
+
+static wait_row row_of(table *rows, const trace_spell *s)
+{
+    const trace_path_leg *leg = s->leg;
+    wait_row row = {.leg = leg, .us = s->to_us - s->from_us};
+    row.from_us = row.longest_from_us = row.stretch_from_us = s->from_us;
+    row.to_us = row.longest_to_us = s->to_us;
+    set_place(&row, leg);
+    if (leg->kind == TRACE_LEG_TO_NODE)
+        rows->redirector = leg->peer;
+    row.is_again = row.node && sim_has(rows->given_up, row.node);
+    row.redirectors = row.is_again ? sim_one(rows->redirector) : 0;
+    if (leg->outcome == TRACE_LEG_TIMED_OUT && leg->kind != TRACE_LEG_RETRY &&
+        s->ended == leg->ended) {
+        row.timeouts = 1;
+        rows->given_up |= sim_one(row.node);
+        rows->redirector = 0;
+    }
+    for (uint32_t i = 0; i < s->obstacles_n; i++)
+        add_clause(&row, clause_of(s, s->obstacles[i]));
+    return row;
+}
+
+static void add_row(table *rows, wait_row *added)
+{
+    for (wait_row *old = rows->at; old < rows->at + rows->n; old++) {
+        if (have_same_place(old, added) && old->is_again == added->is_again &&
+            has_faults_of(old, added) && has_faults_of(added, old)) {
+            join(old, added);
+            return;
+        }
+    }
+    if (rows->n == ROWS_MAX)
+        remove_row(rows, smallest_row(rows));
+    rows->at[rows->n++] = *added;
+}
+
+/* On a lossy link, for example, the faults of a wait change with every message. */
+static void join_interleaved(table *rows)
+{
+    for (uint32_t i = 0; i < rows->n; i++) {
+        wait_row *row = &rows->at[i];
+        for (uint32_t k = i + 1; k < rows->n; k++) {
+            const wait_row *later = &rows->at[k];
+            if (row->place != WAIT_AT_CLIENT && have_same_place(row, later) &&
+                row->is_again == later->is_again && later->from_us < row->to_us) {
+                join(row, later);
+                remove_row(rows, k--);
+            }
+        }
+    }
+}
+
+/* Joins the smallest two rows of one place.  False: there are no such two. */
+static bool join_smallest(table *rows)
+{
+    uint32_t first = 0;
+    uint32_t second = 0;
+    for (uint32_t i = 0; i < rows->n; i++)
+        for (uint32_t k = i + 1; k < rows->n; k++)
+            if (rows->at[i].place != WAIT_AT_CLIENT &&
+                have_same_place(&rows->at[i], &rows->at[k]) &&
+                (!second ||
+                 rows->at[i].us + rows->at[k].us < rows->at[first].us + rows->at[second].us)) {
+                first = i;
+                second = k;
+            }
+    if (second) {
+        join(&rows->at[first], &rows->at[second]);
+        remove_row(rows, second);
+    }
+    return second != 0;
+}
+
+static bool is_small(const wait_row *row, sim_us whole_us)
+{
+    enum { ORDINARY_SHARE = 8 };
+    bool is_ordinary = row->place != WAIT_IN_ELECTION && row->place != WAIT_AT_CLIENT;
+    for (uint32_t i = 0; i < row->clauses_n; i++)
+        is_ordinary &= !row->clauses[i].leg->fault.set;
+    return row->us * (is_ordinary ? ORDINARY_SHARE : WAIT_SMALL_SHARE) < whole_us;
+}
+
+void wait_rows_of(const trace_path *path, wait_rows *out)
+{
+    table *rows = sim_alloc(sizeof *rows);
+    wait_row last = {0};
+    *out = (wait_rows){0};
+    for (trace_spell s = {0}; trace_path_next_spell(path, &s);) {
+        wait_row row = row_of(rows, &s);
+        out->us += row.us;
+        out->timeouts += row.timeouts;
+        last = row;
+        if (row.us)
+            add_row(rows, &row);
+    }
+    if (!rows->n && last.leg) /* time has stood still */
+        add_row(rows, &last);
+    join_interleaved(rows);
+    for (uint32_t i = rows->n; rows->n > 1 && i--;)
+        if (is_small(&rows->at[i], out->us))
+            remove_row(rows, i);
+    while (rows->n > WAIT_ROWS_SHOWN)
+        if (!join_smallest(rows))
+            remove_row(rows, smallest_row(rows));
+    out->rest_us = out->us;
+    for (; out->n < rows->n; out->n++) {
+        out->at[out->n] = rows->at[out->n];
+        out->rest_us -= rows->at[out->n].us;
+    }
+    free(rows);
+}
+
+void wait_row_of_obstacle(const trace_path *path, const trace_event *before, wait_row *out)
+{
+    table *rows = sim_alloc(sizeof *rows);
+    *out = (wait_row){0};
+    const trace_event *began = path->legs_n ? path->legs->began : NULL;
+    for (trace_spell s = {0}; trace_path_next_spell(path, &s) && began < before;
+         began = s.ended) {
+        bool has_fault = false;
+        for (uint32_t i = 0; i < s.obstacles_n; i++)
+            has_fault |= s.obstacles[i]->fault.set != NULL;
+        /* The crash that ends a request at once is not what it has waited for. */
+        const bool is_end = out->leg && s.leg->kind == TRACE_LEG_STOPPED &&
+                            s.leg->fault.kind == TRACE_FAULT_DOWN;
+        if (has_fault && !is_end && s.to_us - s.from_us >= out->us)
+            *out = row_of(rows, &s);
+    }
+    free(rows);
+}

@@ -1,0 +1,66 @@
+/* path_rows.h - sums the legs of a path up into the few rows that a report can show.
+ *
+ * A path can have thousands of legs, because each retry has its own.  Those that wait in the
+ * same place for the same faults share a row.  A row has a clause for each fault, and for each
+ * kind of ordinary work.  The rows point into the path. */
+#ifndef TRACES_WAITING_PATH_ROWS_H
+#define TRACES_WAITING_PATH_ROWS_H
+#include "traces/model/paths.h"
+
+enum {
+    WAIT_ROWS_SHOWN = 4,
+    WAIT_CLAUSES_MAX = 12,
+    WAIT_SMALL_SHARE = 20, /* what takes less than this part of the whole time is left out */
+};
+
+typedef enum wait_place_kind {
+    WAIT_AT_LEADER,   /* for a quorum */
+    WAIT_AT_FOLLOWER, /* for news from a leader */
+    WAIT_AT_NODE,     /* for its own work */
+    WAIT_IN_FORWARD,
+    WAIT_ON_THE_WAY, /* between the client and a node */
+    WAIT_IN_ELECTION,
+    WAIT_AT_CLIENT, /* until its next attempt */
+    WAIT_IN_SKIP,
+} wait_place_kind;
+
+typedef struct wait_clause {
+    const trace_path_leg *leg; /* the first */
+    sim_set nodes;             /* the voters, or else the nodes of its legs */
+    sim_us us, counted_until;
+    const trace_path_leg *after; /* the first leg of a message that its ended fault has lost */
+    sim_us after_us;
+    const trace_path_leg *next_attempt; /* the leg with the earliest `until_us`, or NULL */
+    bool has_later_attempt;
+    bool is_catching_up; /* without a fault: a voter refuses entries, or needs a snapshot */
+} wait_clause;
+
+typedef struct wait_row {
+    wait_place_kind place;
+    sim_id node;               /* where the request waits; 0 if that does not matter */
+    const trace_path_leg *leg; /* the first */
+    sim_us us, from_us, to_us; /* other rows may have a part of the time in between */
+    sim_us longest_from_us, longest_to_us; /* its longest unbroken stretch */
+    sim_us stretch_from_us;                /* of the latest one */
+    uint64_t timeouts;
+    bool is_again;       /* the client has given up on this node before */
+    sim_set redirectors; /* the nodes that have sent it here again */
+    wait_clause clauses[WAIT_CLAUSES_MAX];
+    uint32_t clauses_n;
+} wait_row;
+
+typedef struct wait_rows {
+    wait_row at[WAIT_ROWS_SHOWN]; /* by their beginnings */
+    uint32_t n;
+    sim_us us, rest_us; /* of the whole path, and of what no row has */
+    uint64_t timeouts;  /* of the whole path */
+} wait_rows;
+
+void wait_rows_of(const trace_path *path, wait_rows *out);
+/* The clauses of the longest spell with a fault that begins before this event.  If time has
+ * stood still, it is the latest.  Without any, the row has no clause. */
+void wait_row_of_obstacle(const trace_path *path, const trace_event *before, wait_row *out);
+/* Whether the two have the same cause, so that one clause can name both. */
+bool wait_legs_are_alike(const trace_path_leg *a, const trace_path_leg *b);
+
+#endif

@@ -1,0 +1,452 @@
+/* path_story.c - lists the legs of a path that took the time, one row for each.
+ *
+ *       2s  the write waits on n1, which cannot reach n3 (cut, line 10), until its timeout
+ *     150ms no node leads: n1 crashed (line 12)
+ *
+ * A row names only the faults of its legs.  Where the request waits for a leader, or its leader
+ * ought to be replaced, the row goes on with what elections.c finds at that time. */
+#include "traces/model/event_times.h"
+#include "traces/model/typed_fields.h"
+#include "traces/waiting/inquiry.h"
+#include "traces/waiting/path_rows.h"
+
+typedef struct teller {
+    inquiry *q;
+    const wait_subject *subject;
+    const trace_path *path;
+    wait_rows rows;
+    const trace_office *told; /* the latest office whose end has been told, or NULL */
+    uint64_t timeouts;        /* that have been told */
+} teller;
+
+static const char *joined(inquiry *q, const char *text, const char *separator, const char *more)
+{
+    return *text && *more ? wait_format(q, "%s%s%s", text, separator, more)
+           : *text        ? text
+                          : more;
+}
+
+static bool is_shown(const inquiry *q, uint64_t line)
+{
+    for (uint32_t i = 0; i < q->draft.shown_n; i++)
+        if (q->draft.shown[i] == line)
+            return true;
+    return wait_has_cited_line(q, (uint32_t)line);
+}
+
+/* ---- other moments ---- */
+
+static inquiry *inquiry_at(const teller *s, sim_us us)
+{
+    inquiry *then = wait_open(s->q->t, trace_events_until(s->q->t, us));
+    then->now_us = us;
+    then->is_in_outage = true;
+    return then;
+}
+
+/* The sentences of another inquiry that show a new line, as clauses.  Closes that inquiry. */
+static const char *news_of(inquiry *q, inquiry *then)
+{
+    wait_say_obstacles(then);
+    wait_say_non_voters(then);
+    const char *text = "";
+    for (const trace_waiting_line *x = then->sentences; x < then->sentences + then->sentences_n;
+         x++) {
+        bool is_news = false;
+        for (uint32_t i = 0; i < x->shown_n; i++)
+            is_news |= !is_shown(q, x->shown[i]);
+        if (!is_news)
+            continue;
+        wait_cite_sentence(q, x);
+        text = joined(q, text, "; ", wait_as_clause(q, x));
+    }
+    wait_close(then);
+    return text;
+}
+
+static sim_us election_timeout(const inquiry *q)
+{
+    return trace_model_options(q->model, 1)->election_timeout.high;
+}
+
+/* ---- elections ---- */
+
+/* The office with the highest term until this time, whether it has ended or not; or NULL. */
+static const trace_office *office_at(const inquiry *q, sim_us us)
+{
+    const trace_office *best = NULL;
+    for (const trace_office *o = trace_latest_office(q->account); o; o = o->previous)
+        best = o->began->at_us <= us && (!best || o->term > best->term) ? o : best;
+    return best;
+}
+
+/* The latest office that has ended by this time, or NULL. */
+static const trace_office *office_before(const inquiry *q, sim_us us)
+{
+    const trace_office *office = office_at(q, us);
+    while (office && (!office->ended || office->ended->at_us > us))
+        office = office->previous;
+    return office;
+}
+
+static const char *office_end_words(teller *s, const trace_office *office)
+{
+    if (!office || !office->ended || office == s->told)
+        return "";
+    s->told = office;
+    return wait_office_end_briefly(s->q, office);
+}
+
+static bool can_elect(const inquiry *q)
+{
+    for (sim_id id = 0;
+         (id = sim_next(q->running & wait_voters(q, wait_best_informed(q)), id));)
+        if (wait_reaches_quorum(q, id))
+            return true;
+    return false;
+}
+
+static uint64_t failed_campaigns(const inquiry *q, sim_us from_us, sim_us to_us)
+{
+    uint64_t n = 0;
+    for (const trace_campaign *c = trace_latest_campaign(q->account); c; c = c->previous)
+        n += !c->won && c->ended && c->ended->at_us > from_us && c->ended->at_us <= to_us;
+    return n;
+}
+
+/* What keeps the nodes from electing a leader in this stretch, apart from `except`.  An
+ * ordinary election needs no explanation, and the faults of its time are not its cause. */
+static const char *election_obstacles(const teller *s, sim_us from_us, sim_us to_us,
+                                      sim_id except)
+{
+    enum { MOMENTS = 3 };
+    inquiry *q = s->q;
+    const bool is_long = to_us - from_us > 2 * election_timeout(q);
+    const char *text = "";
+    for (sim_us i = 0; i < (is_long ? MOMENTS : 1); i++) {
+        const sim_us part = (to_us - from_us) / (is_long ? 2 * MOMENTS : 2);
+        inquiry *then = inquiry_at(s, from_us + (((2 * i) + 1) * part));
+        if (then->timers_run && (!then->leader || then->leader == except) &&
+            (is_long || !can_elect(then)))
+            wait_for_election(then, then->all & ~sim_one(except));
+        text = joined(q, text, "; ", news_of(q, then));
+    }
+    return text;
+}
+
+static const char *election_words(teller *s, const wait_row *row)
+{
+    inquiry *q = s->q;
+    const trace_office *office = office_before(q, row->from_us);
+    const char *text = office ? office_end_words(s, office) : "none has been elected yet";
+    const trace_office *longest = office_at(q, row->longest_from_us);
+    if (longest && longest->ended && longest->ended->at_us <= row->longest_from_us &&
+        longest != office)
+        text = joined(q, text, "; later, ", office_end_words(s, longest));
+    text = joined(q, text, "; ",
+                  election_obstacles(s, row->longest_from_us, row->longest_to_us, 0));
+    const uint64_t failed = failed_campaigns(q, row->from_us, row->to_us);
+    if (failed > 1)
+        text =
+            joined(q, text, "; ", wait_format(q, "%s campaigns fail", wait_number(q, failed)));
+    return joined(q, "no node leads", ": ", text);
+}
+
+/* A leader that cannot work holds a request up only as long as no other node replaces it. */
+static const char *successor_words(const teller *s, const wait_row *row)
+{
+    inquiry *q = s->q;
+    const trace_office *office = office_at(q, row->longest_from_us);
+    sim_us end_us = row->longest_to_us;
+    for (const trace_office *o = trace_latest_office(q->account); o && o != office;
+         o = o->previous)
+        end_us = o->began->at_us < end_us ? o->began->at_us : end_us;
+    if (!office || office->leader != row->node ||
+        end_us <= row->longest_from_us + election_timeout(q))
+        return "";
+    inquiry *then = inquiry_at(s, row->longest_from_us + ((end_us - row->longest_from_us) / 2));
+    const bool is_alone =
+        !sim_has(then->running, row->node) ||
+        wait_lacking_quorum(then, row->node, wait_reachable(then, row->node, then->all, false),
+                            true);
+    then->short_of_voters = row->place == WAIT_AT_LEADER && is_alone ? row->node : 0;
+    const char *members = news_of(q, then);
+    const char *why =
+        is_alone ? election_obstacles(s, row->longest_from_us, end_us, row->node) : "";
+    return joined(q, members, "; ",
+                  *why ? wait_format(q, "no other node takes over: %s", why) : "");
+}
+
+/* ---- requests at a node ---- */
+
+static bool is_told_before(const teller *s, const wait_row *row, const wait_clause *c)
+{
+    for (const wait_row *old = s->rows.at; old < row; old++)
+        for (uint32_t i = 0; old->node == row->node && i < old->clauses_n; i++)
+            if (wait_legs_are_alike(old->clauses[i].leg, c->leg) &&
+                !(c->nodes & ~old->clauses[i].nodes))
+                return true;
+    return false;
+}
+
+static bool is_worth_telling(const wait_row *row, const wait_clause *c)
+{
+    bool has_fault = false;
+    bool is_longest = true;
+    for (const wait_clause *other = row->clauses; other < row->clauses + row->clauses_n;
+         other++) {
+        has_fault |= other->leg->fault.set != NULL;
+        is_longest &= other->us <= c->us;
+    }
+    if (c->leg->fault.set)
+        return c->us * WAIT_SMALL_SHARE >= row->us;
+    return has_fault ? c->us * 2 >= row->us : is_longest || c->us * 4 >= row->us;
+}
+
+static const char *hidden_words(const teller *s, const wait_row *row)
+{
+    inquiry *q = s->q;
+    const char *text = "";
+    for (trace_spell spell = {0}; trace_path_next_spell(s->path, &spell);) {
+        for (uint32_t i = 0; spell.from_us >= row->from_us && spell.to_us <= row->to_us &&
+                             i < spell.obstacles_n;
+             i++) {
+            const trace_fault *f = &spell.obstacles[i]->hidden;
+            const sim_us us = trace_leg_us(spell.obstacles[i]);
+            if (f->set && us * WAIT_SMALL_SHARE >= row->us && spell.to_us > spell.from_us &&
+                !is_shown(q, (f->because ? f->because : f->set)->line))
+                text = joined(q, text, "; ", wait_node_fault(q, f, sim_one(f->node)));
+        }
+    }
+    return text;
+}
+
+static const char *clauses_of(const teller *s, const wait_row *row)
+{
+    inquiry *q = s->q;
+    const char *text = "";
+    for (const wait_clause *c = row->clauses; c < row->clauses + row->clauses_n; c++) {
+        if (!is_worth_telling(row, c) || (row->is_again && is_told_before(s, row, c)))
+            continue;
+        const bool is_brief = c->leg->fault.set && c->us * 3 < row->us * 2;
+        text = joined(
+            q, text, "; ",
+            wait_format(q, "%s%s", is_brief ? "for a while, " : "", wait_clause_words(q, c)));
+    }
+    return joined(q, text, "; ", hidden_words(s, row));
+}
+
+static const char *timeout_words(teller *s, const wait_row *row)
+{
+    inquiry *q = s->q;
+    const trace_event *load = s->subject->load;
+    const char *place = load && row->timeouts && !s->timeouts
+                            ? wait_format(q, " (%s)", wait_place(q, load))
+                            : "";
+    s->timeouts += row->timeouts;
+    if (row->timeouts > 1)
+        return wait_format(q, "; %s %ss time out%s", wait_number(q, row->timeouts),
+                           load ? s->subject->noun : "attempt", place);
+    return row->timeouts ? wait_format(q, "; it times out%s", place) : "";
+}
+
+static const char *waiting_words(const teller *s, const wait_row *row)
+{
+    inquiry *q = s->q;
+    const char *name = wait_name(q, row->node);
+    const char *noun = row->is_again && !s->subject->load ? "attempt" : s->subject->noun;
+    if (row->place == WAIT_IN_FORWARD)
+        return wait_format(q, "%s forwards the %s", name, noun);
+    if (row->redirectors)
+        return wait_format(q, "%s %s the next %s to %s again", wait_names(q, row->redirectors),
+                           wait_verb(row->redirectors, "redirects", "redirect"), noun, name);
+    return wait_format(q, "the %s%s waits on %s%s", row->is_again ? "next " : "", noun, name,
+                       row->place == WAIT_AT_FOLLOWER ? ", which does not lead" : "");
+}
+
+static const char *node_words(teller *s, const wait_row *row)
+{
+    inquiry *q = s->q;
+    const char *name = wait_name(q, row->node);
+    const char *clauses = clauses_of(s, row);
+    const bool is_subject = row->place != WAIT_AT_FOLLOWER && row->place != WAIT_IN_FORWARD &&
+                            !row->redirectors && wait_starts_with(clauses, name) &&
+                            clauses[strlen(name)] == ' ' &&
+                            !wait_starts_with(clauses + strlen(name), " and ");
+    /* A row that goes on in the place of the one before need not name that again. */
+    const bool goes_on = row > s->rows.at && row[-1].place == row->place &&
+                         row[-1].node == row->node && row[-1].is_again == row->is_again &&
+                         *clauses;
+    const char *text = goes_on      ? clauses
+                       : is_subject ? wait_format(q, "%s, which%s", waiting_words(s, row),
+                                                  clauses + strlen(name))
+                                    : joined(q, waiting_words(s, row), ": ", clauses);
+    sim_set lacking = 0;
+    for (uint32_t i = 0; row->place == WAIT_AT_LEADER && i < row->clauses_n; i++)
+        lacking |= is_worth_telling(row, &row->clauses[i]) ? row->clauses[i].nodes : 0;
+    const trace_event *raise =
+        wait_raise_of_quorum(q, row->node, lacking, trace_events_until(q->t, row->to_us));
+    if (raise && !is_shown(q, raise->line))
+        text = joined(q, text, "; ", wait_raise_words(q, raise));
+    if (row->place == WAIT_AT_LEADER || row->place == WAIT_AT_NODE)
+        text = joined(q, text, "; ", successor_words(s, row));
+    return wait_format(q, "%s%s", text, timeout_words(s, row));
+}
+
+/* ---- the client ---- */
+
+static const char *way_words(teller *s, const wait_row *row)
+{
+    inquiry *q = s->q;
+    const sim_id site = s->subject->load ? s->subject->load->as->command.site : 0;
+    const char *text = "";
+    for (const wait_clause *c = row->clauses; c < row->clauses + row->clauses_n; c++) {
+        const trace_fault *f = &c->leg->fault;
+        const char *names = wait_names(q, c->nodes);
+        if (!is_worth_telling(row, c))
+            continue;
+        wait_cite(q, c->leg->evidence);
+        const char *clause =
+            !f->set ? wait_format(q, "exchanges messages with %s%s", names,
+                                  wait_option(q, TRACE_OPTION_latency, q->all))
+            : f->kind == TRACE_FAULT_CUT
+                ? wait_format(q, "cannot %s %s (cut, %s)", f->node == site ? "reach" : "hear",
+                              names, wait_place(q, f->set))
+                : wait_format(q, "has a slow link with %s (%s)", names, wait_place(q, f->set));
+        text = joined(q, text, ", and ", clause);
+    }
+    text = wait_format(q, "%s%s %s", s->subject->client,
+                       site ? wait_format(q, ", at the site of %s,", wait_name(q, site)) : "",
+                       text);
+    return wait_format(q, "%s%s", joined(q, text, "; ", hidden_words(s, row)),
+                       timeout_words(s, row));
+}
+
+/* Why a node that does not lead is of no use to the client. */
+static const char *stranger_words(teller *s, const wait_clause *c, inquiry *then)
+{
+    inquiry *q = s->q;
+    const sim_id id = c->leg->node;
+    const sim_id leader = then->leader;
+    const trace_office *own = NULL;
+    for (const trace_office *o = trace_latest_office(q->account); o && !own; o = o->previous)
+        own = o->leader == id && o->ended && o->ended <= c->leg->evidence ? o : NULL;
+    if (leader &&
+        !sim_has(wait_voters(then, leader) | then->servers[leader].members.learners, id)) {
+        const char *since = wait_no_vote_since(then, id, leader);
+        wait_cite_sentence(q, &then->draft);
+        wait_drop_citations(then);
+        return wait_format(q, "%s is no member%s", wait_name(q, id), since);
+    }
+    if (c->leg->fault.set) {
+        trace_path_leg call = *c->leg;
+        call.kind = TRACE_LEG_MESSAGE;
+        call.leader = call.node = c->leg->peer;
+        call.peer = call.voter = id;
+        return wait_clause_words(q,
+                                 &(wait_clause){.leg = &call,
+                                                .nodes = sim_one(id),
+                                                .next_attempt = call.until_us ? &call : NULL});
+    }
+    if (own && own->ended->at_us + election_timeout(q) >= s->path->legs->from_us)
+        return office_end_words(s, own);
+    return leader && leader != id && !c->leg->evidence->as->request.leader
+               ? wait_format(q, "%s has not heard from the leader %s yet", wait_name(q, id),
+                             wait_name(q, leader))
+               : "";
+}
+
+static const char *refusal_words(teller *s, const wait_clause *c)
+{
+    inquiry *q = s->q;
+    const trace_event *response = c->leg->evidence;
+    const sim_id hint = response->as->request.leader;
+    const char *names = wait_names(q, c->nodes);
+    inquiry *then = wait_open(q->t, response->seq);
+    then->is_in_outage = true;
+    const char *text;
+    if (response->as->request.status == SIM_STATUS_REDIRECT) {
+        text =
+            hint ? wait_format(q, "%s %s to %s", names,
+                               wait_verb(c->nodes, "redirects", "redirect"), wait_name(q, hint))
+                 : wait_format(q, "%s %s no leader", names,
+                               wait_verb(c->nodes, "knows", "know"));
+    } else {
+        text = wait_format(q, "%s %s '%.60s'", names, wait_verb(c->nodes, "answers", "answer"),
+                           wait_answer(response));
+    }
+    if (!wait_role_is(then, response->node_id, SIM_LEADER))
+        text = joined(q, text, ": ", stranger_words(s, c, then));
+    else if (then->servers[response->node_id].transfer)
+        wait_for_step_down(then, response->node_id);
+    else if (!wait_say_failed_write(then,
+                                    wait_request_of(then, wait_first_attempt(then, response))))
+        wait_for_request(then, wait_request_of(then, wait_first_attempt(then, response)));
+    return joined(q, text, ": ", news_of(q, then));
+}
+
+static const char *retry_words(teller *s, const wait_row *row)
+{
+    inquiry *q = s->q;
+    const wait_clause *c = row->clauses;
+    const trace_event *load = s->subject->load;
+    const trace_event *answer = c->leg->evidence;
+    wait_cite(q, answer);
+    const char *text;
+    if (c->leg->outcome == TRACE_LEG_DOWN && c->leg->fault.set)
+        text = wait_node_fault(q, &c->leg->fault, c->nodes);
+    else if (answer->kind == SIM_EVENT_RESPONSE && answer->as->request.status != SIM_STATUS_OK)
+        text = refusal_words(s, c);
+    else
+        return wait_format(q, "%s waits until its next %s is due", s->subject->client,
+                           s->subject->noun);
+    const sim_set nodes = load ? trace_command_nodes(q->t, load) : 0;
+    if (!nodes || (nodes != c->nodes && load->as->command.load) || is_shown(q, load->line))
+        return text;
+    return wait_format(q, "%s; %s %s (%s)", text, s->subject->client,
+                       !load->as->command.load && answer->kind == SIM_EVENT_RESPONSE &&
+                               answer->as->request.leader
+                           ? "follows no redirect"
+                           : "asks no other node",
+                       wait_place(q, load));
+}
+
+/* ---- the whole ---- */
+
+static const char *row_words(teller *s, const wait_row *row)
+{
+    switch (row->place) {
+    case WAIT_ON_THE_WAY:
+        return way_words(s, row);
+    case WAIT_IN_ELECTION:
+        return election_words(s, row);
+    case WAIT_AT_CLIENT:
+        return retry_words(s, row);
+    case WAIT_IN_SKIP:
+        return joined(s->q, "a timer that is fired by hand moves the clock", ", after ",
+                      office_end_words(s, office_before(s->q, row->from_us)));
+    case WAIT_AT_LEADER:
+    case WAIT_AT_FOLLOWER:
+    case WAIT_AT_NODE:
+    case WAIT_IN_FORWARD:
+        break;
+    }
+    return node_words(s, row);
+}
+
+void wait_tell_path(inquiry *q, const wait_subject *subject, const trace_path *path)
+{
+    enum { REST_SHARE = 6 };
+    teller s = {q, subject, .path = path};
+    wait_rows_of(path, &s.rows);
+    wait_drop_citations(q);
+    for (const wait_row *row = s.rows.at; row < s.rows.at + s.rows.n; row++)
+        wait_say_row(q, row->us, row_words(&s, row));
+    if (s.rows.rest_us * REST_SHARE > s.rows.us)
+        wait_say_row(q, s.rows.rest_us, "shorter waits");
+    if (subject->load && s.rows.timeouts && !s.timeouts)
+        wait_say(q, WAIT_DETAIL, "%s %s%s timed out after %s (%s)",
+                 wait_number(q, s.rows.timeouts), subject->noun, sim_plural(s.rows.timeouts),
+                 wait_time(q, subject->load->as->command.timeout_us),
+                 wait_place(q, subject->load));
+}
