@@ -92,6 +92,7 @@ enum { SIM_WRITERS = 1 << 0, SIM_READERS = 1 << 1 };
 /* The accounts of some loads together, so far. */
 typedef struct sim_load_total {
     uint64_t intervals, unserved, under_way; /* under_way <= unserved <= intervals */
+    uint64_t successes; /* requests; one of a named load may serve several intervals */
     sim_gap longest;
     const char *client; /* of that gap */
     bool is_incomplete; /* some gap is */

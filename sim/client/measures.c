@@ -73,6 +73,7 @@ sim_load_total sim_measured_loads(const sim *t, const char *name, unsigned sorts
         total.intervals += c->intervals;
         total.unserved += c->intervals - c->served;
         total.under_way += c->under_way;
+        total.successes += c->latencies_n;
         total.is_incomplete |= sim_service_incomplete_gap(c).is_incomplete;
         total.is_spared |= t->meter->spared >> i & 1;
         if (sim_gap_length(&gap) > sim_gap_length(&total.longest)) {

@@ -61,6 +61,11 @@ FIRST = {
         "expect outage at most 900ms",
         ["^with `load shop .*, and with `option election_timeout "],
     ),
+    "a deaf leader, whose write succeeds in the end": (
+        f"{SLOW}; elect n1; {SHOP} timeout 10s; advance 300ms; cut n2 n3 -> n1; advance 3s; heal; "
+        "advance 1s; expect outage at most 1s",
+        ["^with `load shop .*`option check_quorum on`, and with `option election_timeout "],
+    ),
     "a slow network needs a longer timeout": (
         "cluster 3; option latency 100ms..200ms; advance 6s; expect elections at most 3",
         ["^with `option election_timeout "],

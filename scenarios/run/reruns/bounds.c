@@ -12,12 +12,14 @@
 #include <string.h>
 
 enum {
-    HOLDS_WANTED = 5, /* with other seeds, if the budget is ample */
+    HOLDS_WANTED = 6, /* with other seeds, if the budget is ample */
     MISSES_MAX = 2,
     AMPLE_RUNS = 40,
     REMOVAL_RUNS = 3, /* the removal of a fault tells the cause, so these are kept for it */
     STAGE_LISTS_MAX = 6,
 };
+
+static_assert((int)HOLDS_WANTED <= (int)RERUN_SEEDS_MAX, "a change keeps each of these seeds");
 
 /* ---- other seeds ------------------------------------------------------------------------- */
 
@@ -68,7 +70,7 @@ bool rerun_confirm_for_bound(rerun_search *s, rerun_change *change)
     const bool is_rare_failure = !s->failing_seeds_n && s->seeds.held >= RERUN_SEEDS_MAX;
     if (is_rare_failure || !rerun_is_harmless(x, change))
         return false;
-    const uint32_t wanted = rerun_runs_left(x) >= AMPLE_RUNS ? HOLDS_WANTED : HOLDS_WANTED - 2;
+    const uint32_t wanted = rerun_runs_left(x) >= AMPLE_RUNS ? HOLDS_WANTED : HOLDS_WANTED / 2;
     uint32_t misses = 0;
     change->seeds_n = 0;
     for (uint32_t i = 0; change->seeds_n < wanted && i < 2 * wanted && can_confirm(s); i++) {
@@ -79,7 +81,7 @@ bool rerun_confirm_for_bound(rerun_search *s, rerun_change *change)
         /* A seed that fails at another line tells nothing about this one. */
         misses +=
             rerun_fails_at_line(end) || (end == RERUN_ELSEWHERE && i < s->failing_seeds_n);
-        if (misses > misses_allowed(s) || 2 * misses >= wanted + (wanted < HOLDS_WANTED))
+        if (misses > misses_allowed(s) || 2 * misses > wanted)
             return false;
     }
     if (misses && misses >= change->seeds_n)

@@ -95,7 +95,7 @@ void rerun_offer_variant(rerun_candidates *out, rerun_idea idea, uint32_t first,
 }
 
 /* Some settings meet a bound by making the service worse.  No election is counted if the
- * timeout outlasts the run, and an impatient client has short outages but loses more requests.
+ * timeout outlasts the run, and an impatient client has short outages but fewer successes.
  */
 static bool has_hidden_price(const rerun_subject *x, const rerun_change *change,
                              const rerun_observation *seen)
@@ -105,7 +105,10 @@ static bool has_hidden_price(const rerun_subject *x, const rerun_change *change,
         return false;
     if (x->bound.counts_elections)
         return change->move != RERUN_MORE_OPTIONS && seen->leaderless > x->unchanged.leaderless;
-    return seen->unserved > x->unchanged.unserved;
+    const bool changes_client =
+        change->edits_n && change->edits->op == SCENARIO_REPLACE &&
+        rerun_is_load(scenario_editor_line(&x->text, change->edits->at));
+    return changes_client && 10 * seen->successes < 9 * x->unchanged.successes;
 }
 
 rerun_end rerun_try_candidate(rerun_subject *x, rerun_change *change)

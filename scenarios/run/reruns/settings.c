@@ -13,7 +13,7 @@
 enum {
     /* Real servers have pauses that the simulator has not, so no timeout is made shorter. */
     TIMEOUT_MIN_US = 50 * 1000,
-    TIMEOUT_MAX_US = 10 * 1000 * 1000, /* a longer election timeout is an outage of its own */
+    TIMEOUT_MAX_US = 10 * 1000 * 1000, /* a longer timeout is an outage of its own */
     DEFAULT_CLIENT_TIMEOUT_US = 1000 * 1000,
     HEARTBEATS_PER_TIMEOUT = 5, /* with fewer, a shorter timeout gets a shorter heartbeat too */
     RECONNECT_MIN_US = 1000 * 1000,
@@ -101,7 +101,7 @@ static bool is_bounded_load(const rerun_subject *x, const scenario_parsed_line *
 static sim_us client_timeout(const rerun_subject *x, sim_us own, int factor)
 {
     if (factor > 0)
-        return rerun_scale(own, factor);
+        return rerun_scale(own, factor) <= TIMEOUT_MAX_US ? rerun_scale(own, factor) : own;
     const sim_us limit = x->bound.us && x->bound.us < own ? x->bound.us : own;
     const sim_us us = round_down(limit / (sim_us)-factor);
     return us >= TIMEOUT_MIN_US ? us : own > TIMEOUT_MIN_US ? TIMEOUT_MIN_US : own;

@@ -25,7 +25,7 @@ typedef struct rerun_observation {
     sim_id winners[RERUN_WINNERS_MAX]; /* of the first elections; 0: there was none */
     sim_set leaders;                   /* of any election */
     uint64_t waited_us;                /* in the step that has the number of the failed one */
-    uint64_t unserved;                 /* intervals of all loads, if the line is a bound */
+    uint64_t successes;                /* of all loads, if the line is a bound */
     uint32_t leaderless;               /* running nodes without a leader at the end */
 } rerun_observation;
 
