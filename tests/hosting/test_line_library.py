@@ -190,3 +190,16 @@ def test_a_failure_that_does_not_recur_is_not_lost(t):
 def test_a_library_that_cannot_be_loaded_says_why(t):
     t.write("broken.so", "wavetank_line\0")
     t.wavetank("run", "--engine", "./broken.so", FIRST).expect(2, err="broken.so: file too short")
+
+
+@pytest.mark.slow
+def test_a_rerun_that_ends_the_worker_does_not_cost_the_report(t):
+    """Under load, the worker makes the reruns itself.  Only in a rerun does n2 stand."""
+    build(t)
+    text = ELECTION + 'load "add 1" every 50ms\ncrash n1\nadvance 20ms\nexpect leader\n'
+    path = t.scenario("x.scenario", text)
+    stands = '"from":"n2","type":"RequestVote"'
+    ran = call(t, "run", "--engine", LIBRARY, path, fault="panic", at=stands)
+    ran.expect(1, out=["expected leader", "What next"], not_out=["panic", "not deterministic"])
+    assert t.lines("loaded")[:3] == ["host", "worker", "host"]
+    assert '"result":"failed"' in t.lines("out/json/x.trace.jsonl")[-1]

@@ -134,6 +134,20 @@ def test_a_timeout_that_outlasts_the_run_is_no_repair(t: Case) -> None:
 
 
 @pytest.mark.slow
+def test_an_election_is_not_traded_for_a_long_outage(t: Case) -> None:
+    script = f"{SLOW}; preset elected n1; {LOAD}; advance 300ms; pause n1; advance 4s; resume n1; "
+    found = changes(t, script + "advance 1s; expect elections at most 0")
+    assert found and not [change for change in found if "option" in change]
+
+
+@pytest.mark.slow
+def test_no_timeout_comes_near_the_latency(t: Case) -> None:
+    script = "cluster 3; option election_timeout 500ms..1s; option latency 5ms..20ms; elect n1; "
+    script += f"{SHOP}; advance 300ms; pause n1; advance 2s; expect outage at most 250ms"
+    assert not re.search(r"timeout \d\dms", " ".join(changes(t, script)))
+
+
+@pytest.mark.slow
 def test_a_guard_is_not_given_up_for_a_bound(t: Case) -> None:
     script = "cluster 3; option check_quorum on; option pre_vote on; preset elected n1; "
     script += "pause n2 n3; advance 1s; resume n2 n3; advance 1s; expect elections at most 0"

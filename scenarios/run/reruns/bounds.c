@@ -132,7 +132,8 @@ static void try_stage(rerun_search *s, const source *sources)
     for (uint32_t turn = 0; turn < RERUN_CANDIDATES_MAX; turn++) {
         for (size_t i = 0; i < n; i++) {
             rerun_change *change = &lists[i].at[turn];
-            if (turn >= lists[i].n || has_rank(s, sources[i].rank))
+            if (turn >= lists[i].n || has_rank(s, sources[i].rank) ||
+                (change->is_drastic && has_rank(s, RERUN_RANK_TIMERS)))
                 continue;
             if (rerun_runs_left(x) <= (x->changes_tried < RERUN_LIKELIEST ? 0 : REMOVAL_RUNS))
                 x->was_denied = true;
@@ -155,10 +156,9 @@ static uint32_t count_edits(const rerun_search *s)
     return n;
 }
 
-static bool only_timers_nearly_work(const rerun_search *s)
+static bool has_only_second_best(const rerun_search *s)
 {
-    return count_edits(s) == 1 && s->out->changes->move == RERUN_TIMERS &&
-           s->out->changes->misses;
+    return count_edits(s) == 1 && rerun_is_second_best(s->out->changes);
 }
 
 /* Any share of unserved requests becomes small if the run goes on for long enough. */
@@ -198,7 +198,7 @@ void rerun_try_edits_for_bound(rerun_search *s, bool keeps_faults)
     try_stage(s, likeliest);
     /* A longer election timeout prolongs every real failover, so it is a last resort. */
     const bool counts_elections = s->subject.bound.counts_elections;
-    if (!count_edits(s) || (!counts_elections && only_timers_nearly_work(s)))
+    if (!count_edits(s) || (!counts_elections && has_only_second_best(s)))
         try_stage(s, counts_elections ? longer : several);
     if (!count_edits(s))
         try_stage(s, counts_elections ? several : longer);

@@ -95,16 +95,19 @@ void rerun_offer_variant(rerun_candidates *out, rerun_idea idea, uint32_t first,
 }
 
 /* Some settings meet a bound by making the service worse.  No election is counted if the
- * timeout outlasts the run, and an impatient client has short outages but fewer successes.
+ * timeout outlasts the fault, and an impatient client has short outages but fewer successes.
  */
 static bool has_hidden_price(const rerun_subject *x, const rerun_change *change,
                              const rerun_observation *seen)
 {
+    enum { OUTAGE_GROWTH_MAX_US = 500 * 1000 };
     if (!x->bound.is_upper || change->move < RERUN_CLIENT_TIMEOUT ||
         change->move > RERUN_FEWER_OPTIONS)
         return false;
     if (x->bound.counts_elections)
-        return change->move != RERUN_MORE_OPTIONS && seen->leaderless > x->unchanged.leaderless;
+        return change->move != RERUN_MORE_OPTIONS &&
+               (seen->leaderless > x->unchanged.leaderless ||
+                seen->outage > x->unchanged.outage + OUTAGE_GROWTH_MAX_US);
     const bool changes_client =
         change->edits_n && change->edits->op == SCENARIO_REPLACE &&
         rerun_is_load(scenario_editor_line(&x->text, change->edits->at));

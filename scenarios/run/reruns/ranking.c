@@ -44,8 +44,8 @@ static uint32_t position_of(const rerun_subject *x, const rerun_change *change)
 {
     if (change->kind == TRACE_REMEDY_ENGINE && rerun_core_lacks_modes(x))
         return RERUN_REMOVE + 1;
-    if (x->bound.is_bound && change->move == RERUN_TIMERS && change->misses)
-        return RERUN_RANK_SETTING; /* several settings that always work are the better advice */
+    if (x->bound.is_bound && rerun_is_second_best(change))
+        return RERUN_RANK_SETTING;
     return x->bound.is_bound ? rerun_rank_of(x, change) : change->move;
 }
 

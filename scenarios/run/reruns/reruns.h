@@ -99,6 +99,7 @@ typedef struct rerun_change {
     uint64_t seeds[RERUN_SEEDS_MAX]; /* other seeds with which it has worked too */
     uint32_t seeds_n;
     uint32_t misses; /* other seeds with which a bound still fails */
+    bool is_drastic; /* it cuts the election timeout to a tenth or less */
     uint64_t
         waited_us; /* a longer `within` in the failed line: how much of it was needed; else 0 */
 } rerun_change;

@@ -41,6 +41,12 @@ typedef enum rerun_rank {
     RERUN_RANK_UNSAFE, /* it is tried for the report's reason, and never offered */
 } rerun_rank;
 
+/* Several mild settings that always work are better advice than such timers alone. */
+static inline bool rerun_is_second_best(const rerun_change *change)
+{
+    return change->move == RERUN_TIMERS && (change->misses || change->is_drastic);
+}
+
 rerun_rank rerun_rank_of(const rerun_subject *x, const rerun_change *change);
 /* Adds a change that works to the result, and chooses those of the report anew. */
 void rerun_add_found(rerun_search *s, const rerun_change *change, rerun_seed_tally seeds);

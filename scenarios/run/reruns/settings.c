@@ -14,6 +14,8 @@ enum {
     /* Real servers have pauses that the simulator has not, so no timeout is made shorter. */
     TIMEOUT_MIN_US = 50 * 1000,
     TIMEOUT_MAX_US = 10 * 1000 * 1000, /* a longer timeout is an outage of its own */
+    ELECTION_LATENCIES = 5,            /* nor shorter than so many of the longest latencies */
+    CLIENT_LATENCIES = 10,
     DEFAULT_CLIENT_TIMEOUT_US = 1000 * 1000,
     HEARTBEATS_PER_TIMEOUT = 5, /* with fewer, a shorter timeout gets a shorter heartbeat too */
     RECONNECT_MIN_US = 1000 * 1000,
@@ -32,6 +34,12 @@ static sim_us round_down(sim_us limit)
         unit *= 10;
     const sim_us digit = limit / unit;
     return unit * (digit >= 5 ? 5 : digit == 4 ? 3 : digit);
+}
+
+static sim_us shortest_timeout(const rerun_subject *x, sim_us latencies)
+{
+    const sim_us us = latencies * x->options.latency.high;
+    return us > TIMEOUT_MIN_US ? us : TIMEOUT_MIN_US;
 }
 
 /* ---- a client's timeout ------------------------------------------------------------------ */
@@ -104,7 +112,8 @@ static sim_us client_timeout(const rerun_subject *x, sim_us own, int factor)
         return rerun_scale(own, factor) <= TIMEOUT_MAX_US ? rerun_scale(own, factor) : own;
     const sim_us limit = x->bound.us && x->bound.us < own ? x->bound.us : own;
     const sim_us us = round_down(limit / (sim_us)-factor);
-    return us >= TIMEOUT_MIN_US ? us : own > TIMEOUT_MIN_US ? TIMEOUT_MIN_US : own;
+    const sim_us least = shortest_timeout(x, CLIENT_LATENCIES);
+    return us >= least ? us : own > least ? least : own;
 }
 
 /* All loads that the bound is about change together. */
@@ -336,10 +345,11 @@ static void offer_election_timeout(rerun_candidates *out, int factor)
     const rerun_subject *x = out->subject;
     const sim_range own = x->options.election_timeout;
     const sim_range range = scale_range(own, factor);
-    if (factor < 0 ? range.low < TIMEOUT_MIN_US && own.low >= TIMEOUT_MIN_US
-                   : x->bound.is_upper && range.high > TIMEOUT_MAX_US)
+    if (factor < 0
+            ? range.low < shortest_timeout(x, ELECTION_LATENCIES) && own.low >= TIMEOUT_MIN_US
+            : x->bound.is_upper && range.high > TIMEOUT_MAX_US)
         return;
-    rerun_change change = {0};
+    rerun_change change = {.is_drastic = factor <= -10};
     set_duration(x, &change, "election_timeout", range);
     if (factor < 0 && range.low < HEARTBEATS_PER_TIMEOUT * x->options.heartbeat) {
         const sim_us us = heartbeat_for(&x->options, range.low);
@@ -432,6 +442,7 @@ static void offer_together(rerun_candidates *out, const rerun_candidates lists[P
         const rerun_change *part = pick(&lists[i], strength);
         if (!part)
             return;
+        all.is_drastic |= part->is_drastic;
         for (const scenario_edit *e = part->edits; e < part->edits + part->edits_n; e++)
             rerun_add_edit(&all, e->op, e->at, e->text);
     }

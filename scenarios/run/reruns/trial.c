@@ -113,8 +113,10 @@ static void run_steps(const scenario *s, sim *cluster, size_t steps_n, watcher *
             w->seen.waited_us = sim_now(cluster) - began;
     }
     if (stepper && scenario_asks_measures(s)) {
-        w->seen.successes =
-            sim_measured_loads(cluster, NULL, SIM_WRITERS | SIM_READERS).successes;
+        const sim_load_total total =
+            sim_measured_loads(cluster, NULL, SIM_WRITERS | SIM_READERS);
+        w->seen.successes = total.successes;
+        w->seen.outage = sim_gap_length(&total.longest);
         w->seen.leaderless = sim_count(moment_of(cluster, w).leaderless);
     }
     out->is_known =

@@ -26,6 +26,7 @@ typedef struct rerun_observation {
     sim_set leaders;                   /* of any election */
     uint64_t waited_us;                /* in the step that has the number of the failed one */
     uint64_t successes;                /* of all loads, if the line is a bound */
+    sim_us outage;                     /* the longest of these loads */
     uint32_t leaderless;               /* running nodes without a leader at the end */
 } rerun_observation;
 
