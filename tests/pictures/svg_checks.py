@@ -31,6 +31,7 @@ ATTRIBUTES = {
     "data-node",
     "data-from",
     "data-id",
+    "data-load",
     "data-line",
     "{http://www.w3.org/XML/1998/namespace}space",
 }

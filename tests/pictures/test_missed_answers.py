@@ -25,9 +25,9 @@ def rows(t):
 @pytest.mark.parametrize("mark", MISSES)
 def test_a_missed_answer_is_marked(t, mark):
     words = " ".join(draw(t, START + MISSES[mark], "--mermaid"))
-    assert "bob told: 1" in words and "told: 2" not in words
-    assert f"answers bob: 2 {mark}" in words
-    assert mark in t.read("out/mermaid/a_1.mmd").replace("<br/>", " ")
+    diagram = t.read("out/mermaid/a_1.mmd")
+    assert re.findall(r"n1 -->> load_1 : ok\D* (\d)", diagram) == ["1"]
+    assert {CUT: "ok: 2 lost at a cut", LATE: "ok: 2 → bob too late"}[mark] in words
     assert [row.partition(": ")[2] for row in rows(t) if "n1 writes" in row] == [
         "ok, returns 1",
         f"ok, returns 2 ({mark})",
@@ -38,8 +38,7 @@ def test_a_missed_answer_is_marked(t, mark):
 def test_an_answer_is_not_told_before_it_arrives(t, time, arrives):
     text = "cluster 3\npreset elected n1\nlink n1 <-> n2 latency 50ms\n"
     words = " ".join(draw(t, f'{text}load bob "add 1" every 1s at n2 to n1\nadvance {time}\n'))
-    assert ("bob told: 1" in words) == arrives
-    assert ("answers bob: 1 the client still waits" in words) != arrives
+    assert "ok: 1" in words and ("ok: 1 → bob in flight" in words) != arrives
     assert any(row.endswith("ok, returns 1") for row in rows(t)) == arrives
 
 
@@ -48,12 +47,12 @@ FAR += 'load bob "add 1" every 1s to n3 at n2 timeout 200ms\n'
 
 
 @pytest.mark.parametrize(("lines", "said"), [
-    ("advance 40ms", "answers bob: not_leader the client still waits"),
-    ("advance 90ms", "bob told: not_leader"),
-    ("crash n3\ncut n3 -> n2\nadvance 210ms", "bob times out: n3 was down, behind a cut"),
+    ("advance 40ms", "redirect to n1 → bob in flight"),
+    ("advance 90ms", "redirect to n1 .*add 1"),
+    ("crash n3\ncut n3 -> n2\nadvance 210ms", "write node is down.*times out"),
 ])
 def test_what_a_client_learns_from_a_follower(t, lines, said):
-    assert said in " ".join(draw(t, f"{FAR}{lines}\n"))
+    assert re.search(said, " ".join(draw(t, f"{FAR}{lines}\n")))
 
 
 def test_a_crash_is_not_the_timeout_of_a_named_load(t):

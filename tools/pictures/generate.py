@@ -46,6 +46,16 @@ section "The followers get the entry, but n1 cannot commit it"
   settle
   expect n1 commit 1
 """
+CLIENT = """scenario "A client looks for the new leader"
+cluster 3
+preset elected n1
+prepare "Steady service"
+  load alice "add 1" every 50ms timeout 500ms
+  advance 200ms
+section "The leader is cut off"
+  isolate n1
+  advance 2s
+"""
 DEBUGGER_SIZE, EDITOR_SIZE = (100, 28), (88, 19)
 
 
@@ -217,7 +227,7 @@ IMAGES = [
         lambda shop: drawn(shop, example("split"), "svg/x_3.svg", "--svg", "--for", "slide"),
     ),
     Image("pictures/outage.svg", lambda shop: outage(shop, "timeline/x.svg", "--timeline")),
-    Image("pictures/load.svg", lambda shop: outage(shop, "svg/x_2.svg", "--svg")),
+    Image("pictures/load.svg", lambda shop: drawn(shop, CLIENT, "svg/x_2.svg", "--svg")),
     Image("pictures/measures.svg", measures),
     Image(
         "pictures/two_sides.svg",

@@ -61,6 +61,10 @@ void markup_text(const markup *is, const char *text, const char *style, const ch
 /* n1 or s1 is itself; what could be a word of the format gets a name. */
 void markup_participant(const excerpt *s, int32_t column, sim_text *out)
 {
+    if (column < s->load_columns_n) {
+        sim_text_format(out, "load_%d", column + 1);
+        return;
+    }
     const sim_id node = s->columns[column].first;
     const char *name = s->t->names[node];
     const size_t digits = isalpha((unsigned char)*name) ? strspn(name + 1, "0123456789") : 0;

@@ -5,6 +5,7 @@
 #include "traces/export/mermaid.h"
 
 #include "traces/export/markup.h"
+#include "traces/picture/load_lifelines.h"
 #include "traces/picture/summary.h"
 
 #include <stdlib.h>
@@ -46,6 +47,10 @@ static const char summary_style[] =
     "\"activationBkgColor\": \"#2DA44E40\", \"activationBorderColor\": \"#2DA44E40\", "
     "\"actorLineColor\": \"#8C959F66\"}}}%%\n";
 
+static const char outage_style[] =
+    "%%{init: {\"themeVariables\": "
+    "{\"activationBkgColor\": \"#E5484D\", \"activationBorderColor\": \"#E5484D\"}}}%%\n";
+
 static void put_mark(sim_text *out, unsigned char c)
 {
     sim_text_format(out, "#%u;", c);
@@ -66,6 +71,7 @@ typedef struct writer {
     statements all;
     const char *frame; /* that is open */
     bool in_loop;
+    sim_set bars;    /* that have begun, by their columns from 1 */
     uint32_t legend; /* MARKUP_ bits */
 } writer;
 
@@ -155,7 +161,7 @@ static void put_logs(writer *w, const statement *x)
         return;
     begin_note(w, "", NULL);
     sim_set listed = 0; /* columns, from 1 */
-    for (int32_t i = 0; i < w->s->columns_n; i++) {
+    for (int32_t i = w->s->load_columns_n; i < w->s->columns_n; i++) {
         if (sim_has(listed, (sim_id)(i + 1)))
             continue;
         const char *names = log_owner(w->s, i);
@@ -167,7 +173,7 @@ static void put_logs(writer *w, const statement *x)
         }
         if (w->s->options.summary && x->logs[i].removed)
             names = words_join(&w->s->arena, names, " (removed)", NULL);
-        sim_text_put(w->out, i ? "<br/>" : "");
+        sim_text_put(w->out, i > w->s->load_columns_n ? "<br/>" : "");
         markup_text(&mermaid, words_join(&w->s->arena, names, ": ", NULL), "", "", w->out);
         w->legend |=
             markup_log(&mermaid, w->s, &x->logs[i], w->s->columns_n < 3 ? 4 : 8, w->out);
@@ -184,6 +190,17 @@ static void put_arrow(writer *w, const statement *x)
     markup_participant(w->s, x->to, w->out);
     sim_text_put(w->out, " : ");
     put_label(w, x);
+}
+
+/* Mermaid refuses the end of a bar whose beginning was left out. */
+static void put_bar(writer *w, int32_t column, bool begins)
+{
+    if (begins == sim_has(w->bars, (sim_id)(column + 1)))
+        return;
+    w->bars ^= sim_one((sim_id)(column + 1));
+    begin_line(w, begins ? "activate " : "deactivate ");
+    markup_participant(w->s, column, w->out);
+    sim_text_char(w->out, '\n');
 }
 
 static void set_frame(writer *w, const char *frame, bool is_announced)
@@ -217,10 +234,8 @@ static void put_statement(writer *w, const statement *x)
     } else if (x->kind == STATEMENT_LOOP_END) {
         w->in_loop = false;
         begin_line(w, "end\n");
-    } else if (x->kind == STATEMENT_LEADS || x->kind == STATEMENT_LEADS_END) {
-        begin_line(w, x->kind == STATEMENT_LEADS ? "activate " : "deactivate ");
-        markup_participant(w->s, x->to, w->out);
-        sim_text_char(w->out, '\n');
+    } else if (x->kind == STATEMENT_BAR || x->kind == STATEMENT_BAR_END) {
+        put_bar(w, x->to, x->kind == STATEMENT_BAR);
     } else {
         put_note(w, x);
     }
@@ -312,6 +327,10 @@ static void put_middle(writer *w, size_t first, size_t end)
     set_frame(w, NULL, false);
     size_t left_out = 0;
     for (size_t i = first; i <= end; i++) {
+        if (i < end && w->all.at[i].kind >= STATEMENT_BAR) {
+            put_bar(w, w->all.at[i].to, w->all.at[i].kind == STATEMENT_BAR);
+            continue;
+        }
         if (i < end && !stays[i - first]) {
             left_out++;
             continue;
@@ -379,6 +398,7 @@ static void put_legend(writer *w)
         w->legend & MARKUP_UNWRITTEN ? "(index@term)* = not on disk" : NULL,
         w->legend & MARKUP_SNAPSHOT ? "≤ = snapshot" : NULL,
         w->all.has_leaders ? "green bar = leader" : NULL,
+        w->all.has_outages ? "bar = the client is not served" : NULL,
         w->all.has_votes ? "dashed arrow = votes" : NULL,
         w->all.has_copies ? "arrow = delivered" : NULL,
         w->all.has_losses ? "line to × = dropped or held" : NULL,
@@ -411,17 +431,22 @@ static void write_section(excerpt *s, const size_limit *limit, sim_text *out)
     sim_text_put(out,
                  "%%{init: {\"sequence\": {\"mirrorActors\": true}}}%%\nsequenceDiagram\n");
     for (int32_t i = 0; i < s->columns_n; i++) {
-        sim_text_put(out, "participant ");
+        sim_text_put(out, i < s->load_columns_n ? "actor " : "participant ");
         markup_participant(s, i, out);
         sim_text_put(out, " as ");
         markup_text(&mermaid, statements_column_name(s, i), "", "", out);
-        if (!s->options.summary) /* the box is repeated at the bottom */
+        if (i < s->load_columns_n)
+            markup_text(&mermaid, words_join(&s->arena, "\n", load_lifelines_role(s, i), NULL),
+                        "", "", out);
+        else if (!s->options.summary) /* the box is repeated at the bottom */
             sim_text_format(out, "<br/>%s<br/>at the start",
                             statements_role(s, &w.all.at[0].logs[i]));
         sim_text_char(out, '\n');
     }
     /* It comes late, because the first lines identify the file as ours. */
-    sim_text_put(out, s->options.summary ? summary_style : "");
+    sim_text_put(out, s->options.summary  ? summary_style
+                      : w.all.has_outages ? outage_style
+                                          : "");
     begin_note(&w, "", NULL); /* a title would be cut off */
     markup_text(&mermaid, statements_title(s, columns), "", "", out);
     sim_text_char(out, '\n');

@@ -1,6 +1,7 @@
 /* plantuml.c - writes the statements of a diagram as PlantUML, in the syntax that
  * version 1.2020.2 and current versions share. */
 #include "traces/export/markup.h"
+#include "traces/picture/load_lifelines.h"
 #include "traces/picture/summary.h"
 
 #include <stdlib.h>
@@ -32,7 +33,7 @@ static const markup plantuml = {
 /* As in the light style of the SVG. */
 static const char *const arrow_colors[LOOK_COUNT] = {
     [LOOK_VOTE] = "#7B3FB5", [LOOK_APPEND] = "#0B5CAD", [LOOK_SNAPSHOT] = "#8A5300",
-    [LOOK_TROUBLE] = RED,    [LOOK_IGNORED] = GRAY,
+    [LOOK_TROUBLE] = RED,    [LOOK_IGNORED] = GRAY,     [LOOK_CLIENT] = "#0A6E74",
 };
 static const char *const fills[LOOK_COUNT] = {
     [LOOK_PLAIN] = "#F3F6FA",   [LOOK_SNAPSHOT] = "#FBEBD3",      [LOOK_CLIENT] = "#DDF4F5",
@@ -75,16 +76,21 @@ static void put_participants(writer *w)
     const bool has_roles = !w->all.has_pages && !w->s->options.summary;
     for (int32_t i = 0; i < w->s->columns_n; i++) {
         const node_state *n = &w->all.at[0].logs[i];
-        sim_text_put(w->out, "participant \"");
+        const bool is_load = i < w->s->load_columns_n;
+        sim_text_put(w->out, is_load ? "actor \"" : "participant \"");
         markup_text(&plantuml, statements_column_name(w->s, i), "<b>", "\"", w->out);
-        if (has_roles) {
+        if (has_roles || is_load) {
             sim_text_put(w->out, "\\n");
-            sim_text_put(w->out, statements_role(w->s, n));
+            markup_text(&plantuml,
+                        is_load ? load_lifelines_role(w->s, i) : statements_role(w->s, n), "",
+                        "\"", w->out);
         }
         sim_text_put(w->out, "\" as ");
         markup_participant(w->s, i, w->out);
         sim_text_char(w->out, ' ');
-        sim_text_put(w->out, has_roles ? role_fill(n) : "#FFFFFF");
+        sim_text_put(w->out, is_load     ? fills[LOOK_CLIENT]
+                             : has_roles ? role_fill(n)
+                                         : "#FFFFFF");
         sim_text_char(w->out, '\n');
     }
 }
@@ -105,17 +111,19 @@ static void put_logs(writer *w, const statement *x)
 {
     const bool with_roles = w->all.has_pages && !w->s->options.summary &&
                             (x == w->all.at || x[-1].kind == STATEMENT_PAGE);
-    for (int32_t i = 0; with_roles && i < w->s->columns_n; i++) {
-        begin_note(w, i > 0, "hnote", i, i, role_fill(&x->logs[i]));
+    const int32_t first = w->s->load_columns_n;
+    for (int32_t i = first; with_roles && i < w->s->columns_n; i++) {
+        begin_note(w, i > first, "hnote", i, i, role_fill(&x->logs[i]));
         sim_text_put(w->out, statements_role(w->s, &x->logs[i]));
         sim_text_char(w->out, '\n');
     }
-    for (int32_t i = 0, end; statement_has_entries(w->s, x) && i < w->s->columns_n; i = end) {
+    for (int32_t i = first, end; statement_has_entries(w->s, x) && i < w->s->columns_n;
+         i = end) {
         end = i + 1; /* in a summary, neighbors with the same log share a note */
         while (w->s->options.summary && end < w->s->columns_n && w->s->columns[i].n == 1 &&
                w->s->columns[end].n == 1 && summary_logs_are_equal(&x->logs[i], &x->logs[end]))
             end++;
-        begin_note(w, i > 0, "rnote", i, end - 1, "#FFFFFF");
+        begin_note(w, i > first, "rnote", i, end - 1, "#FFFFFF");
         if (w->s->options.summary && w->s->columns[i].n > 1) { /* only its log is shown */
             markup_text(&plantuml, w->s->t->names[w->s->columns[i].first], "", "", w->out);
             sim_text_put(w->out, ": ");
@@ -182,14 +190,16 @@ static void put_statement(writer *w, const statement *x)
         put_label(w, x, "", "");
         sim_text_put(out, " ==");
         break;
-    case STATEMENT_LEADS:
-    case STATEMENT_LEADS_END:
+    case STATEMENT_BAR:
+    case STATEMENT_BAR_END:
         /* A bar begins and ends at the latest arrow, however many notes follow that. */
-        if (x[-1].kind != STATEMENT_ARROW && x[-1].kind < STATEMENT_LEADS)
+        if (x[-1].kind != STATEMENT_ARROW && x[-1].kind < STATEMENT_BAR)
             put_hidden_arrow(w);
-        sim_text_put(out, x->kind == STATEMENT_LEADS ? "activate " : "deactivate ");
+        sim_text_put(out, x->kind == STATEMENT_BAR ? "activate " : "deactivate ");
         markup_participant(w->s, x->to, out);
-        sim_text_put(out, x->kind == STATEMENT_LEADS ? " #8FDBA3" : "");
+        sim_text_put(out, x->kind != STATEMENT_BAR  ? ""
+                          : x->look == LOOK_TROUBLE ? " #F08A8D"
+                                                    : " #8FDBA3");
         break;
     case STATEMENT_BAND:
         put_band(w, x);
@@ -259,6 +269,7 @@ static void put_legend(writer *w)
         w->legend & MARKUP_SNAPSHOT ? "≤ = snapshot" : NULL,
         w->legend & MARKUP_EVIDENCE ? "red entry = evidence" : NULL,
         w->all.has_leaders ? "green bar = leader" : NULL,
+        w->all.has_outages ? "red bar = the client is not served" : NULL,
         w->all.has_votes ? "dashed arrow = votes" : NULL,
         w->all.has_copies ? "arrow = delivered" : NULL,
         w->all.has_losses ? "line to × = dropped or held" : NULL,
@@ -288,6 +299,7 @@ static void write_section(excerpt *s, sim_text *out)
                  "title ");
     markup_text(&plantuml, statements_title(s, BAND_COLUMNS_WIDE), "", "", out);
     sim_text_put(out, "\n\n");
+    sim_text_put(out, s->load_columns_n ? "skinparam ActorBorderColor #0A6E74\n\n" : "");
     sim_text_put(out, beside_definition);
     put_participants(&w);
     sim_text_char(out, '\n');

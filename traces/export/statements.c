@@ -6,6 +6,7 @@
 #include "traces/model/origin.h"
 #include "traces/picture/connection_bands.h"
 #include "traces/picture/entries.h"
+#include "traces/picture/load_lifelines.h"
 #include "traces/picture/sheet.h"
 #include "traces/picture/summary.h"
 
@@ -24,6 +25,7 @@ typedef struct builder {
     statement_limits limits;
     statements *out;
     node_state now[SIM_NODES_MAX]; /* by column */
+    uint32_t unserved;             /* as in a moment */
     const char *frame;
     uint64_t folded_us; /* the end of the latest fold */
     uint64_t stated_ms; /* the latest time in a summary */
@@ -137,6 +139,8 @@ const char *statements_title(excerpt *s, size_t columns)
 const char *statements_column_name(excerpt *s, int32_t column)
 {
     const excerpt_column *c = &s->columns[column];
+    if (c->loads)
+        return load_lifelines_name(s, column);
     return words_join(&s->arena, s->t->names[c->first], c->n > 1 ? "…" : NULL,
                       s->t->names[c->last], " ×", words_number(&s->arena, c->n), NULL);
 }
@@ -154,15 +158,15 @@ const char *statements_role(excerpt *s, const node_state *n)
 /* Negative if the receiver has no column, as in a damaged trace; then there is no arrow. */
 static int32_t sender_column(const excerpt *s, const message *x)
 {
-    const int32_t from = s->column_of[message_from(x)], to = s->column_of[message_to(x)];
+    const int32_t from = message_from_column(s, x), to = message_to_column(s, x);
     return from >= 0 && to >= 0 ? from : to;
 }
 
 /* A level arrow cannot show that its sender has since changed its role or term, or crashed. */
 static bool is_outdated(const builder *b, const message *x)
 {
-    const int32_t column = b->s->column_of[message_from(x)];
-    if (x->forged || column < 0 || b->s->columns[column].n > 1)
+    const int32_t column = message_from_column(b->s, x);
+    if (x->call || x->forged || column < 0 || b->s->columns[column].n > 1)
         return false;
     const node_state *now = &b->now[column], *then = x->from ? &x->from->after : NULL;
     return !then || now->down != then->down || now->term != then->term ||
@@ -192,7 +196,9 @@ static void add_arrow(builder *b, const moment *m, int32_t from)
     assert(part.received);
     pieces label = {0};
     message_words(s, &part, &label);
-    if (outdated && !m->near)
+    if (excerpt_is_loaded(s) && !part.received->from)
+        message_senders(s, &part, &label);
+    else if (outdated && !m->near)
         pieces_add(&label, LOOK_DIM, "sent earlier");
     put_pieces(b, &label, true, ARROW_COLUMNS);
     add(b,
@@ -200,8 +206,8 @@ static void add_arrow(builder *b, const moment *m, int32_t from)
                     .look = label.at[0].look,
                     .pale = excerpt_is_pale(s, led),
                     .from = from,
-                    .to = s->column_of[message_to(part.received)],
-                    .reply = message_is_answer(part.received->send),
+                    .to = message_to_column(s, part.received),
+                    .reply = message_answers(part.received),
                     .lost = m->kind == MOMENT_LOSS},
         ARROW_COLUMNS);
 }
@@ -294,6 +300,11 @@ static void add_note(builder *b, const moment *m, size_t row_start)
         put_pieces(b, &label, true, NOTE_COLUMNS);
     } else if (m->kind == MOMENT_NODE) {
         put_effects(b, m, &note);
+    }
+    for (const paragraph *p = m->text; p; p = p->next) {
+        sim_text_put(&b->text, p == m->text ? "" : " ");
+        sim_text_put(&b->text, p->text);
+        add_look(&note, p->look);
     }
     if (m->marks) {
         const char *words =
@@ -389,6 +400,19 @@ static void take_state(builder *b, const moment *m)
 {
     if (m->kind == MOMENT_NODE)
         b->now[m->column] = m->after;
+}
+
+static void add_outages(builder *b, uint32_t unserved)
+{
+    for (int32_t i = 0; i < b->s->load_columns_n; i++)
+        if ((unserved ^ b->unserved) >> i & 1)
+            add(b,
+                (statement){.kind = unserved >> i & 1 ? STATEMENT_BAR : STATEMENT_BAR_END,
+                            .look = LOOK_TROUBLE,
+                            .to = i},
+                1);
+    b->unserved = unserved;
+    b->out->has_outages |= unserved != 0;
 }
 
 /* Returns the position after the row that begins at `first`. */
@@ -489,7 +513,7 @@ static int32_t height_of(const statements *all, size_t first, size_t end)
     int32_t sum = 0, row = 0;
     for (size_t i = first; i < end; i++) {
         const statement *x = &all->at[i];
-        int32_t height = x->kind >= STATEMENT_LEADS                       ? 20
+        int32_t height = x->kind >= STATEMENT_BAR                         ? 20
                          : x->kind == STATEMENT_ARROW && x->from != x->to ? 31
                          : x->kind == STATEMENT_NOTE                      ? 40
                                                                           : 48;
@@ -567,6 +591,7 @@ static size_t add_step(builder *b, size_t first)
         is_own = add_fold(b, m);
     else
         end = add_row(b, &s->moments, first);
+    add_outages(b, s->moments.at[end - 1]->unserved);
     if (is_own && start < b->out->n)
         b->out->at[start].logs_before = logs;
     for (const moment *folded = m->fold.all; folded; folded = folded->next_folded)
@@ -585,10 +610,12 @@ static void add_section(builder *b)
     add_logs(b, s->start);
     if (s->names_at_start)
         add_remark(b, s->names_at_start);
+    add_outages(b, s->unserved_at_start);
     b->frame = frame_of(b, s->cuts);
     for (size_t i = 0, changes = 0; i < s->moments.n; i = add_step(b, i))
         excerpt_catch_up(s, b->now, s->moments.at[i]->seq, &changes);
     b->frame = NULL;
+    add_outages(b, 0);
     add_logs(b, s->end);
     const char *variants = variants_words(s, b->now);
     if (variants)
@@ -678,8 +705,7 @@ static void add_leaders(builder *b, const node_state *after)
         const bool leads = after && is_leader(&after[i]);
         b->out->has_leaders |= leads;
         if (leads != is_leader(&b->now[i]))
-            add(b, (statement){.kind = leads ? STATEMENT_LEADS : STATEMENT_LEADS_END, .to = i},
-                1);
+            add(b, (statement){.kind = leads ? STATEMENT_BAR : STATEMENT_BAR_END, .to = i}, 1);
         b->now[i] = after ? after[i] : (node_state){0};
     }
 }

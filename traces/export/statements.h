@@ -17,11 +17,10 @@ typedef enum statement_kind {
     STATEMENT_LOOP,
     STATEMENT_LOOP_END,
     STATEMENT_LOGS,
-    STATEMENT_PAGE, /* a new one begins */
-    /* Only in a summary. */
-    STATEMENT_HEADING,
-    STATEMENT_LEADS, /* the bar of a leader begins on the lifeline `to` */
-    STATEMENT_LEADS_END,
+    STATEMENT_PAGE,    /* a new one begins */
+    STATEMENT_HEADING, /* only in a summary */
+    STATEMENT_BAR,     /* begins on the lifeline `to`: a summary's leader, or an outage */
+    STATEMENT_BAR_END,
 } statement_kind;
 
 typedef struct statement {
@@ -49,7 +48,7 @@ typedef struct statement_limits {
 typedef struct statements {
     statement *at; /* the owner frees it; all that it points to is in the excerpt's arena */
     size_t n, capacity;
-    bool has_pages, has_loops, has_pale;
+    bool has_pages, has_loops, has_pale, has_outages;
     bool has_leaders, has_votes, has_copies, has_losses; /* the signs of a summary */
 } statements;
 

@@ -1,4 +1,5 @@
 trace_data_files += files(
+  'attempts.c',
   'calls.c',
   'campaign_counts.c',
   'campaigns.c',

@@ -166,6 +166,7 @@ void cards_place(layout *l, layout_row *r)
 {
     arrangement level = {.n = 0};
     collect(l, r, MOMENT_LOSS, &level);
+    collect(l, r, MOMENT_LOAD, &level);
     collect(l, r, MOMENT_NODE, &level);
     arrange(l, &level, false);
     arrangement staggered = level;

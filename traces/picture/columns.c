@@ -2,7 +2,7 @@
  */
 #include "sim/base/hash.h"
 #include "sim/base/memory.h"
-#include "traces/picture/excerpt.h"
+#include "traces/picture/load_lifelines.h"
 
 #include <assert.h>
 #include <stdlib.h>
@@ -140,12 +140,14 @@ void excerpt_find_columns(excerpt *s)
         order_choose(shown, links.partitions, links.partitions_n, &order);
     free(links.partitions);
     assert(order.n == sim_count(shown));
+    load_lifelines_add_columns(s);
+    const int32_t first = s->columns_n;
     for (uint32_t place = 0; place < order.n; place++) {
         const sim_id node = order.at[place];
-        int32_t i = alone ? s->columns_n : 0;
+        int32_t i = alone ? s->columns_n : first;
         while (i < s->columns_n && histories[s->columns[i].first] != histories[node])
             i++;
-        i = i < most ? i : most - 1;
+        i = length_min(i, first + most - 1);
         s->columns_n = i < s->columns_n ? s->columns_n : i + 1;
         add_to_column(s, i, node);
     }

@@ -4,6 +4,7 @@
 
 #include "traces/model/typed_fields.h"
 #include "traces/picture/band_text.h"
+#include "traces/picture/load_lifelines.h"
 #include "traces/picture/summary.h"
 
 #include <stdlib.h>
@@ -181,6 +182,7 @@ bool diagram_next(excerpt *s)
     add_all_lines(s);
     excerpt_rows(s, &s->moments);
     add_cuts_and_silences(s);
+    load_lifelines_add_outages(s);
     add_texts(s, &s->moments);
     return true;
 }

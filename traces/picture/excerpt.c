@@ -3,8 +3,10 @@
  * Of sections that are not drawn, only what outlasts them is read. */
 #include "traces/picture/excerpt.h"
 #include "sim/base/memory.h"
+#include "traces/model/attempts.h"
 #include "traces/model/typed_fields.h"
 #include "traces/model/written.h"
+#include "traces/picture/load_lifelines.h"
 #include "traces/picture/refusals.h"
 #include "traces/text/harm.h"
 #include <stdlib.h>
@@ -542,41 +544,11 @@ static void read_name(excerpt *s, const trace_event *e)
                                   trace_let_choice(s->lets[i]), NULL);
 }
 
-/* A request that is lost on its way has no arrow, so the client's timeout names the loss. */
-static const char *timeout_words(excerpt *s, const trace_event *timeout)
-{
-    const char *name = trace_or_empty(timeout->as->client.name);
-    const char *server = s->t->names[timeout->as->client.server];
-    for (const trace_event *e = timeout;
-         e-- > s->t->events && e->at_us >= timeout->as->client.began_us;) {
-        if (e->kind != SIM_EVENT_CLIENT || strcmp(trace_or_empty(e->as->client.name), name) != 0)
-            continue;
-        const bool is_request = e->as->client.outcome == SIM_CLIENT_REQUEST_CUT;
-        if (!is_request && e->as->client.outcome != SIM_CLIENT_ANSWER_CUT)
-            break;
-        if (!is_request && !e->as->client.id)
-            return words_join(&s->arena, name, " times out: ", server,
-                              " was down, behind a cut", NULL);
-        return words_join(&s->arena, name, " times out: the ",
-                          is_request ? "request to " : "answer from ", server,
-                          " was lost at a cut", NULL);
-    }
-    return words_join(&s->arena, name, " times out, with no answer from ", server, NULL);
-}
-
-/* The moment of a node shows any other outcome. */
+/* It stays empty until load_lifelines.c draws its request. */
 static moment *read_client(excerpt *s, const trace_event *e)
 {
-    const bool is_down = e->as->client.outcome == SIM_CLIENT_DOWN;
-    if (!is_down && e->as->client.outcome != SIM_CLIENT_TIMEOUT)
-        return NULL;
-    const char *words = is_down
-                            ? words_join(&s->arena, trace_or_empty(e->as->client.name), " finds ",
-                                         s->t->names[e->as->client.server], " down", NULL)
-                            : timeout_words(s, e);
-    moment *m = new_moment(s, MOMENT_SETTING, EVERYWHERE, e);
-    moment_add_text(s, m, LOOK_PLAIN, NULL, words);
-    return m;
+    const int32_t column = load_lifelines_column(s, trace_client_of(s->outages.service, e));
+    return column < 0 ? NULL : new_moment(s, MOMENT_LOAD, column, e);
 }
 
 static moment *read_event(excerpt *s, const trace_event *e, sim_id node,

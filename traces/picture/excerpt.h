@@ -60,16 +60,28 @@ typedef struct silent_change { /* a write that ended outside of all moments */
     bool is_routine; /* instead, it is a whole moment that a band of routine stands for */
 } silent_change;
 
-typedef struct excerpt_column { /* one node, or several that fare alike */
+typedef struct excerpt_column { /* one node, or several that fare alike, or named loads */
     sim_set nodes;
     sim_id first, last;
     uint32_t n;
+    uint32_t loads; /* a bit for each of outages.service->clients; then it has no nodes */
 } excerpt_column;
 
 /* ---- moments --------------------------------------------------------------------------- */
 
+typedef struct load_call { /* a request of a named load, or the answer to it */
+    const char *load;
+    const char *words, *reason; /* "ok: 7" and NULL, or "refused" and "log_full" */
+    int32_t column;             /* of the load */
+    sim_id node;
+    bool is_answer;
+    look look;
+    uint64_t sent_us; /* 0: unknown */
+} load_call;
+
 typedef struct message {
-    const trace_event *send;
+    const trace_event *send;       /* with `call`, it is no SEND, and has no envelope */
+    const load_call *call;         /* NULL between nodes, and until the moments are folded */
     uint64_t id;                   /* its own, also when it is a copy */
     uint32_t view;                 /* of the excerpt, when it was sent */
     struct moment *from, *to;      /* NULL: not on this picture, or not there yet */
@@ -111,6 +123,7 @@ typedef struct paragraph { /* of a band */
 typedef enum moment_kind {
     MOMENT_NODE,    /* what a node did at once */
     MOMENT_LOSS,    /* a message dies, or stays on its way */
+    MOMENT_LOAD,    /* on the lifeline of a named load */
     MOMENT_FOLD,    /* what repeats itself, in one line across the page */
     MOMENT_LINKS,   /* they are cut, or healed */
     MOMENT_PASSED,  /* expectations that held */
@@ -149,7 +162,7 @@ typedef struct moment {
     moment_kind kind;
     int32_t column;
     uint64_t seq, at_us;
-    uint64_t until_us; /* of a list of expectations: the time of its last one; else 0 */
+    uint64_t until_us; /* the end of a list of expectations, or of its row under load; or 0 */
     uint32_t cycle; /* while folding: 1 + the index of the cycle that it repeats, or 0 */
     script_line *script;
     const char *ignored; /* why nothing came of it, or NULL */
@@ -158,7 +171,7 @@ typedef struct moment {
     message *sent; /* newest first */
     effect *effects, *effects_last;
     effect *appends, *appends_last; /* that are not among its effects */
-    paragraph *text, *text_last;    /* of a moment of no column */
+    paragraph *text, *text_last;    /* of a LOAD, or of a moment of no column */
     const char *names;              /* that `let` has given by now: "old = n2"; or NULL */
     uint64_t silence_us; /* before its row, if it is the first there and that is long */
     bool typical;        /* it is folded, and part of the round that stands for its cycle */
@@ -170,6 +183,9 @@ typedef struct moment {
     uint32_t losses;     /* a bit for each of focus.losses that happens here */
     bool near;           /* a LOSS that is drawn beside its sender */
     bool in_flight;      /* a LOSS of this page only: the message may still arrive */
+    bool gives_up;       /* a LOAD whose request times out */
+    uint32_t unserved;   /* a bit for each column of loads that has an outage after it */
+    uint32_t bands_above; /* while load_arrows.c works */
     int32_t toward;      /* which side its message comes from, or leaves to: -1 left, 1 right */
     struct {             /* of a FOLD */
         fold_kind kind;
@@ -190,7 +206,8 @@ typedef struct moment {
         load_turn *turns; /* that begin here */
         message *answer;  /* to its message, if that is known */
         bool catches_up;  /* it appends what was committed before its stage */
-        bool divides;     /* its request fares unlike the earlier ones of its stage */
+        bool is_idle;     /* its message is late, or a vote that decides nothing */
+        bool is_late;     /* its message is ignored, or its campaign is over */
     } load;
     const struct summary_row *summary; /* of a SUMMARY */
     const server_cuts *cuts; /* in force after it */
@@ -237,6 +254,7 @@ typedef struct excerpt {
     const char *names, *names_at_start;     /* as in a moment */
     excerpt_column columns[SIM_NODES_MAX];
     int32_t columns_n;
+    int32_t load_columns_n;               /* the first ones */
     int32_t column_of[SIM_NODES_MAX + 1]; /* EVERYWHERE: it is not shown */
     node_state now[SIM_NODES_MAX + 1];
     message **messages; /* by the position of their send */
@@ -249,6 +267,8 @@ typedef struct excerpt {
     node_state start[SIM_NODES_MAX + 1], end[SIM_NODES_MAX + 1];
     const server_cuts *cuts;                  /* at its start */
     const trace_event *configs[CONFIGS_KEPT]; /* the latest that it shows, by index */
+    bool has_routine;                         /* bands count what is not drawn; see routine.h */
+    uint32_t unserved_at_start;               /* as in a moment */
     moment_index index;
     moment *open_links; /* a LINKS that the next event of its command may join, or NULL */
     script_line *script, *script_last; /* waiting for their moment */
@@ -268,6 +288,11 @@ static inline bool excerpt_is_pale(const excerpt *s, bool led)
 {
     /* Logs lack most causes, so they cannot show that an event was harmless. */
     return !led && s->focus.distance && !s->options.all && !s->t->imported;
+}
+/* The run has a load, and this is no summary. */
+static inline bool excerpt_is_loaded(const excerpt *s)
+{
+    return s->outages.service != NULL;
 }
 void excerpt_start(excerpt *s, const trace *t, const trace_picture_options *options);
 void excerpt_free(excerpt *s);
@@ -324,10 +349,28 @@ static inline sim_id message_from(const message *m)
     return trace_envelope_of(m->send)->head.from;
 }
 
+/* These three also take a call of a load. */
+static inline int32_t message_from_column(const excerpt *s, const message *x)
+{
+    return x->call && !x->call->is_answer
+               ? x->call->column
+               : s->column_of[x->call ? x->call->node : message_from(x)];
+}
+static inline int32_t message_to_column(const excerpt *s, const message *x)
+{
+    return x->call && x->call->is_answer
+               ? x->call->column
+               : s->column_of[x->call ? x->call->node : message_to(x)];
+}
+static inline bool message_answers(const message *x)
+{
+    return x->call ? x->call->is_answer : trace_envelope_of(x->send)->reply;
+}
+
 /* Whether this message, of those that the moment received, led to the failure. */
 static inline bool message_led(const excerpt *s, const moment *m, const message *x)
 {
-    return m->led && trace_depends_on(&s->focus, x->send->seq);
+    return m->led && (x->call || trace_depends_on(&s->focus, x->send->seq));
 }
 
 static inline const char *excerpt_title(const excerpt *s)
@@ -401,7 +444,7 @@ void message_words(excerpt *s, const moment *m, pieces *out);
 /* The name and fields of the moment's messages, if it sends the same to several servers on this
  * picture. Else it adds nothing. */
 void message_broadcast_words(excerpt *s, const moment *shown, pieces *out);
-/* Names the senders that are not on the page. */
+/* Names the senders that are not on the page.  Under load, it says when they have sent. */
 void message_senders(excerpt *s, const moment *m, pieces *out);
 /* Whether the two say the same, but for numbers; also of another term. */
 bool message_same(const trace_event *a, const trace_event *b);

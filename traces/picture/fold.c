@@ -4,7 +4,10 @@
 #include "sim/base/memory.h"
 #include "traces/model/connections.h"
 #include "traces/model/origin.h"
+#include "traces/model/transit.h"
 #include "traces/picture/connection_bands.h"
+#include "traces/picture/load_arrows.h"
+#include "traces/picture/load_lifelines.h"
 #include "traces/picture/routine.h"
 #include "traces/text/cycle_label.h"
 #include <stdlib.h>
@@ -386,6 +389,20 @@ static void fold_traffic(excerpt *s)
 
 /* ---- what is left ---------------------------------------------------------------------- */
 
+/* Under load, a stub also stands for a long wait, so a stall that begins later counts too. */
+static const char *why_in_flight(const excerpt *s, const message *x)
+{
+    trace_transit why = trace_model_transit(s->model, x->send, s->last);
+    const bool is_loaded = excerpt_is_loaded(s);
+    if (is_loaded && why.state != TRACE_TRANSIT_FLYING && why.state <= TRACE_TRANSIT_LOST)
+        why = trace_model_transit(s->model, x->send, why.because->seq - 1);
+    if (trace_is_sent_into_stall(s->model, x->send) ||
+        (is_loaded && why.state == TRACE_TRANSIT_STALLED))
+        return "stalled";
+    return x->waits || (is_loaded && why.state == TRACE_TRANSIT_PAUSED) ? "paused"
+                                                                        : "in flight";
+}
+
 /* A message that does not arrive on this picture has a stub where it was sent. */
 static void add_in_flight(excerpt *s, moment_list *out, moment *m)
 {
@@ -406,11 +423,9 @@ static void add_in_flight(excerpt *s, moment_list *out, moment *m)
         stub->at_us = m->at_us;
         stub->names = m->names;
         stub->in_flight = true;
-        stub->led = trace_depends_on(&s->focus, x->send->seq);
-        stub->reason = x->waits ? "paused" : "in flight";
-        if (trace_stall_of(trace_model_stalls(s->model), x->send, x->send->seq + 1))
-            stub->reason = "stalled";
-        if (trace_fate_unknown(s->t, x->send))
+        stub->led = x->call ? m->led : trace_depends_on(&s->focus, x->send->seq);
+        stub->reason = x->call ? "in flight" : why_in_flight(s, x);
+        if (!x->call && trace_fate_unknown(s->t, x->send))
             stub->reason = "fate unknown";
         stub->received = stub->received_last = x;
         moments_add(out, stub);
@@ -442,15 +457,20 @@ void excerpt_fold(excerpt *s)
     for (size_t i = 0; i < s->moments.n; i++)
         if (changes_role_or_term(s->moments.at[i]))
             mark_exchange(s, s->moments.at[i]);
-    const bool has_routine = routine_choose(s);
+    s->has_routine = routine_choose(s);
     fold_rows(s, is_lone_request, fold_requests);
     fold_cycles(s);
-    if (has_routine)
+    if (s->has_routine)
         routine_fold(s);
     if (s->silent_n)
         qsort(s->silent, s->silent_n, sizeof *s->silent, by_seq);
     fold_rows(s, is_chunk, fold_chunks);
     fold_traffic(s);
+    if (excerpt_is_loaded(s)) {
+        routine_add_unasked(s);
+        load_lifelines_add_arrows(s);
+        load_arrows_untangle(s);
+    }
     const moment_list in = s->moments;
     moment_list out = {0};
     for (size_t i = 0; i < in.n; i++) {
@@ -463,12 +483,11 @@ void excerpt_fold(excerpt *s)
             moments_add(&out, shown(m));
         if (m->kind == MOMENT_LOSS && !m->shown_in)
             lift_above_failure(&out);
-        if (moment_shown_in(m)->kind == MOMENT_NODE)
+        if (moment_shown_in(m)->kind == MOMENT_NODE || (m->kind == MOMENT_LOAD && !m->shown_in))
             add_in_flight(s, &out, m);
     }
     free(in.at);
     s->moments = out;
-    routine_add_unasked(s);
     connection_bands_add(s);
 }
 

@@ -1,6 +1,7 @@
 /* heading.c - the head and foot of a page: titles, names, logs and the legend. */
 #include "traces/model/origin.h"
 #include "traces/picture/entries.h"
+#include "traces/picture/load_lifelines.h"
 #include "traces/picture/page.h"
 
 enum { HEAD = 92 * PX, COMPACT_HEAD = 60 * PX, FLAT_HEAD = 45 * PX };
@@ -78,8 +79,10 @@ static void draw_titles(const page *p, sim_text *o)
 static const char *column_name(const layout *l, int32_t column_at, int32_t *room)
 {
     const excerpt_column *c = &l->s->columns[column_at];
-    const char *const *names = l->s->t->header.nodes, *name = names[c->first - 1];
     *room = l->lane - (c->n > 1 && !l->compact ? 40 * PX : 4 * PX);
+    if (c->loads)
+        return load_lifelines_name(l->s, column_at);
+    const char *const *names = l->s->t->header.nodes, *name = names[c->first - 1];
     return c->n > 1 ? words_join(&l->s->arena, name, "…", names[c->last - 1], NULL) : name;
 }
 
@@ -115,7 +118,7 @@ bool heading_can_be_flat(const layout *l)
 {
     const excerpt *s = l->s;
     bool fits = s->options.medium == TRACE_PICTURE_SLIDE;
-    for (int32_t i = 0; fits && i < s->columns_n; i++)
+    for (int32_t i = s->load_columns_n; fits && i < s->columns_n; i++)
         fits = fits_flat(l, i, &s->start[s->columns[i].first]);
     for (size_t i = 0; fits && i < s->moments.n; i++) {
         const moment *m = s->moments.at[i];
@@ -145,6 +148,14 @@ static void draw_name(const page *p, sim_text *o, int32_t column_at, const node_
     const char *name = column_name(l, column_at, &room);
     pieces role = {0};
     effect_role(a, n, &role);
+    if (c->loads) {
+        svg_text(o, size_px == NAME_PX ? "n c" : "b c", x, y - (l->flat_heads ? PX : 0),
+                 SVG_MIDDLE, words_cut(a, name, room, size_px, true));
+        if (!l->flat_heads)
+            svg_text(o, "d", x, role_y + 95, SVG_MIDDLE,
+                     words_cut(a, load_lifelines_role(l->s, column_at), room, 10, false));
+        return;
+    }
     if (l->flat_heads) {
         const int32_t width = words_width(name, NAME_PX, true),
                       left = x - (width + 4 * PX + role_width(&role)) / 2;
@@ -205,6 +216,9 @@ int32_t heading_foot_space(const layout *l)
 
 int32_t heading_leaves(const layout *l, int32_t row)
 {
+    if (!l->compact && excerpt_is_loaded(l->s)) /* it keeps its shape when loads widen it */
+        return length_max(PAGE_HEIGHT_MAX,
+                          l->width / TRACE_PICTURE_WIDTH * (PAGE_HEIGHT_MAX / PX));
     if (!l->compact)
         return PAGE_HEIGHT_MAX;
     return (layout_is_slide(l) ? SLIDE_HEIGHT : PAPER_HEIGHT - LOGS) - head_height(l) -
@@ -216,7 +230,7 @@ static void draw_logs(page *p, int32_t y, const node_state *states)
 {
     if (!p->l->compact)
         svg_text(&p->sheet.body, "d", MARGIN - 12 * PX, y + 10 * PX, SVG_END, "log (terms)");
-    for (int32_t i = 0; i < p->l->s->columns_n; i++)
+    for (int32_t i = p->l->s->load_columns_n; i < p->l->s->columns_n; i++)
         p->legend |= log_draw(&p->sheet.body, p->l, &states[i], p->l->x[i], y);
 }
 
@@ -244,6 +258,9 @@ static void draw_legend(page *p, int32_t y)
         p->legend & LINKS_SHOW_SPLIT_GROUP ? "linked boxes: one side" : NULL,
         p->legend & LINKS_SHOW_ONE_WAY ? "ribbon ››: only this way works" : NULL,
         p->legend & LINKS_SHOW_BOTH_WAYS ? "ribbon ××: cut both ways" : NULL,
+        p->legend & LOADS_SHOW_OUTAGE ? "red bar: the client is not served" : NULL,
+        p->legend & LOADS_SHOW_STOP ? "bar at a line's end: it waits" : NULL,
+        p->legend & LOADS_SHOW_RESUMED ? "ring: it was sent earlier" : NULL,
         p->has_pale ? "pale: did not lead to the failure" : NULL,
     };
     for (size_t i = 0; i < sizeof lines / sizeof *lines; i++)

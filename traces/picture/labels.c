@@ -9,6 +9,7 @@
 /* ---- columns --------------------------------------------------------------------------- */
 
 enum { LANE_MIN = 112 * PX, LANE_MAX = 250 * PX, SMALL_BELOW = 125 * PX, OUTSIDE = 106 * PX };
+enum { LOAD_LANE = 100 * PX, LOAD_OUTSIDE = 92 * PX };
 
 /* Returns the lanes in which a border runs at some time, as groups_borders() does. Also makes
  * room for ribbons, if the section has any. */
@@ -35,12 +36,17 @@ static int32_t border_lane(const layout *l, bool small)
                 4 * PX);
 }
 
+/* The words of a load are short.  A border also runs between the loads and the nodes. */
 static void place_columns(layout *l, int32_t first, sim_set borders)
 {
     const int32_t wide = length_max(l->lane, border_lane(l, l->small));
+    const int32_t loads = l->compact ? 0 : l->s->load_columns_n;
+    const sim_set widened = borders && loads ? borders | sim_one((sim_id)loads) : borders;
     l->x[0] = first;
     for (int32_t i = 1; i < l->s->columns_n; i++)
-        l->x[i] = l->x[i - 1] + (sim_has(borders, (sim_id)i) ? wide : l->lane);
+        l->x[i] = l->x[i - 1] + (i < loads                     ? LOAD_LANE
+                                 : sim_has(widened, (sim_id)i) ? wide
+                                                               : l->lane);
 }
 
 /* Two lifelines share the room between them; the first and the last one have as much outside.
@@ -68,7 +74,7 @@ static void find_columns(layout *l, sim_set borders)
     const int32_t title = words_width(l->s->t->header.title, 16, true) + 24 * PX;
     const int32_t least = wide_n || title > room ? room : title;
     outside += length_max(least - (l->x[n - 1] + 2 * outside), 0) / 2;
-    place_columns(l, MARGIN + outside, borders);
+    place_columns(l, MARGIN + (l->s->load_columns_n ? LOAD_OUTSIDE : outside), borders);
     l->width = (l->x[n - 1] + outside + EDGE + PX - 1) / PX * PX;
     l->margin = MARGIN;
 }
@@ -138,7 +144,7 @@ static int32_t leaving_row(const message *x, const moment *m)
 static void add_arrow(layout *l, moment *m, const message *x)
 {
     const excerpt *s = l->s;
-    const int32_t from = s->column_of[message_from(x)], to = s->column_of[message_to(x)];
+    const int32_t from = message_from_column(s, x), to = message_to_column(s, x);
     const bool here = x->from && from >= 0 && from != to;
     arrow a = {.x = x, .m = m, .from = here ? leaving_row(x, m) : -1, .to = m->row};
     a.x1 = l->x[m->column < 0 ? to : m->column];
@@ -146,7 +152,7 @@ static void add_arrow(layout *l, moment *m, const message *x)
         a.x1 = l->x[from] + layout_stub(l) * (to > from ? 1 : -1);
     else if (m->kind == MOMENT_LOSS)
         a.x1 += LOSS_ASIDE * m->toward;
-    a.x0 = here ? l->x[from] : a.x1 + layout_stub(l) * m->toward;
+    a.x0 = here || arrow_is_resumed(s, x) ? l->x[from] : a.x1 + layout_stub(l) * m->toward;
     layout_row *end = &l->rows[a.to];
     a.led = message_led(s, m, x);
     if (merge_arrow(end, &a))
@@ -162,8 +168,8 @@ static void add_arrow(layout *l, moment *m, const message *x)
     l->rows[a.from].leaving = kept;
     l->rows[a.from + 1].through++;
     l->rows[a.to + 1].through--;
-    l->rows[a.from + 1].replies += message_is_answer(x->send);
-    l->rows[a.to + 1].replies -= message_is_answer(x->send);
+    l->rows[a.from + 1].replies += message_answers(x);
+    l->rows[a.to + 1].replies -= message_answers(x);
     add_crossings(l, kept);
 }
 
@@ -231,7 +237,8 @@ static void fill_rows(layout *l)
         r->cuts = m->cuts;
         for (const message *x = m->received; x; x = x->next_received)
             add_arrow(l, m, x);
-        add_arrows_into(l, m);
+        if (!excerpt_is_loaded(s))
+            add_arrows_into(l, m);
     }
 }
 
@@ -241,14 +248,14 @@ static void occupy_ends(layout *l, layout_row *r)
 {
     enum { HEAD_HEIGHT = 8 * PX, HEAD_NEAR = 6 * PX, HEAD_FAR = 14 * PX, BAR_HALF = 3 * PX };
     for (const moment *m = r->moments; m; m = m->next_in_row)
-        if (m->kind == MOMENT_NODE)
+        if (m->kind == MOMENT_NODE || m->kind == MOMENT_LOAD)
             layout_occupy(l, r,
                           (occupied){NULL, l->x[m->column] - BAR_HALF,
                                      l->x[m->column] + BAR_HALF, 0, r->height});
     for (const arrow *a = r->coming; a && r->above > HEAD_HEIGHT + 3 * PX; a = a->next_coming) {
         const int32_t back = a->x0 > a->x1 ? 1 : -1;
         const int32_t one = a->x1 + HEAD_NEAR * back, other = a->x1 + HEAD_FAR * back;
-        if (a->m->kind == MOMENT_NODE)
+        if (a->m->kind == MOMENT_NODE || a->m->kind == MOMENT_LOAD)
             layout_occupy(l, r,
                           (occupied){NULL, length_min(one, other), length_max(one, other),
                                      -HEAD_HEIGHT, 0});
@@ -283,7 +290,7 @@ void layout_break(layout *l, int32_t from, int32_t to)
         for (const arrow *a = l->rows[i].leaving; a; a = a->next_leaving) {
             if (a->to < to || a->m->column < 0 || moment_shown_in(a->x->from)->row >= to)
                 continue;
-            if (!layout_is_slide(l) && !a->m->near && i < to)
+            if (!layout_is_slide(l) && !excerpt_is_loaded(l->s) && !a->m->near && i < to)
                 a->m->absent_senders |= sim_one(message_from(a->x));
             a->m->far_from_sender = true;
             place_row(l, &l->rows[a->to]);

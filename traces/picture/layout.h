@@ -91,6 +91,14 @@ static inline const server_cuts *layout_cuts_before(const layout *l, int32_t row
     return row ? l->rows[row - 1].cuts : l->s->cuts;
 }
 
+/* Whether its arrow begins at a ring on its sender's lifeline; see load_arrows.h. */
+static inline bool arrow_is_resumed(const excerpt *s, const message *x)
+{
+    const int32_t from = message_from_column(s, x);
+    return excerpt_is_loaded(s) && !x->from && !x->forged && from >= 0 &&
+           from != message_to_column(s, x);
+}
+
 void layout_make(layout *l, excerpt *s); /* lives in the excerpt's arena */
 int32_t layout_stub(const layout *l); /* how long an arrow is of which one end is not shown */
 /* Ends a page between the rows to - 1 and `to`. Messages that leave the page get their whole
@@ -117,7 +125,8 @@ static inline void layout_occupy(layout *l, layout_row *r, occupied place)
 static inline int32_t moment_symbols(const moment *m)
 {
     const uint32_t facts = m->marks & ~(uint32_t)MARK_LOSS;
-    return facts ? (int32_t)sim_count(facts) : m->kind == MOMENT_NODE && m->after.down;
+    return facts ? (int32_t)sim_count(facts)
+                 : m->gives_up || (m->kind == MOMENT_NODE && m->after.down);
 }
 
 static inline label *layout_add_label(layout *l, moment *m, int32_t side, int32_t line,

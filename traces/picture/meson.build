@@ -15,6 +15,8 @@ trace_data_files += files(
   'groups.c',
   'heading.c',
   'labels.c',
+  'load_arrows.c',
+  'load_lifelines.c',
   'log.c',
   'message.c',
   'operations.c',

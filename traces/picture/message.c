@@ -198,7 +198,7 @@ static const char *chunk_words(sim_arena *a, const moment *m)
 static bool was_refused(const moment *m)
 {
     for (const message *x = m->sent; x; x = x->next_sent) {
-        if (message_is_refusal(x->send))
+        if (!x->call && message_is_refusal(x->send))
             return true;
     }
     return false;
@@ -335,8 +335,26 @@ static handling handled(const moment *m)
     return h;
 }
 
+static void call_words(excerpt *s, const moment *m, pieces *out)
+{
+    const load_call *call = m->received->call;
+    const char *receiver = call->is_answer ? call->load : s->t->names[call->node];
+    pieces_add(out, m->kind == MOMENT_LOSS && !m->in_flight ? LOOK_TROUBLE : call->look,
+               call->words);
+    if (call->reason)
+        pieces_add(out, LOOK_DIM, call->reason);
+    if (m->kind == MOMENT_LOSS)
+        pieces_add(out, LOOK_DIM,
+                   m->near ? words_join(&s->arena, "→ ", receiver, " ", m->reason, NULL)
+                           : m->reason);
+}
+
 void message_words(excerpt *s, const moment *m, pieces *out)
 {
+    if (m->received->call) {
+        call_words(s, m, out);
+        return;
+    }
     sim_arena *a = &s->arena;
     const trace_event *first = m->received->send, *last = m->received_last->send;
     const handling h = handled(m);
@@ -399,6 +417,8 @@ void message_broadcast_words(excerpt *s, const moment *shown, pieces *out)
     bool with_prev = false;
     uint32_t labeled = 0;
     for (const message *x = m->sent; x; x = x->next_sent) {
+        if (x->call)
+            return;
         const bool arrives = x->to && x->to->kind == MOMENT_NODE && !x->to->shown_in;
         with_prev |= arrives && was_refused(x->to);
         labeled += arrives && x->to->count == 1;
@@ -426,8 +446,32 @@ void message_broadcast_words(excerpt *s, const moment *shown, pieces *out)
     pieces_add(out, LOOK_DIM, fields);
 }
 
+/* "sent at 1240 ms", in the unit of the margin. */
+static void add_time_sent(excerpt *s, const moment *m, pieces *out)
+{
+    uint64_t first = UINT64_MAX;
+    uint64_t last = 0;
+    for (const message *x = m->received; x; x = x->next_received) {
+        const uint64_t us = x->call ? x->call->sent_us : x->send->at_us;
+        first = us < first ? us : first;
+        last = us > last ? us : last;
+    }
+    if (m->received->from || m->received->forged)
+        return;
+    pieces_add(out, LOOK_DIM,
+               m->received->call && !first
+                   ? "sent earlier"
+                   : words_join(&s->arena, "sent at ",
+                                words_range(&s->arena, first / 1000, last / 1000), " ms",
+                                NULL));
+}
+
 void message_senders(excerpt *s, const moment *m, pieces *out)
 {
+    if (excerpt_is_loaded(s)) {
+        add_time_sent(s, m, out);
+        return;
+    }
     sim_arena *a = &s->arena;
     sim_set senders = m->absent_senders;
     for (const message *x = m->received; x; x = x->next_received)

@@ -4,6 +4,7 @@
 #include "traces/picture/page.h"
 #include "sim/base/memory.h"
 #include "traces/model/origin.h"
+#include "traces/picture/load_lifelines.h"
 #include "traces/picture/summary.h"
 #include <string.h>
 
@@ -112,7 +113,7 @@ static void take_removals(page *p, sim_text *o, bar *bars, int32_t row)
     const layout *l = p->l;
     const sim_set removed =
         trace_commits_removed(&l->s->commits, l->rows[row + 1].first_seq - 1);
-    for (int32_t i = 0; i < l->s->columns_n; i++) {
+    for (int32_t i = l->s->load_columns_n; i < l->s->columns_n; i++) {
         const bool was_removed = p->now[i].removed;
         p->now[i].removed = !(l->s->columns[i].nodes & ~removed);
         change_bar(p, o, bars, i, l->rows[row].moments->seq, row);
@@ -132,9 +133,31 @@ static void take_summary_row(page *p, sim_text *o, bar *bars, const moment *m)
     }
 }
 
+/* A thin line, with a bar for each outage. */
+static void draw_load_lifeline(page *p, int32_t column)
+{
+    enum { HALF = 4 * PX };
+    const layout *l = p->l;
+    const uint32_t before =
+        p->from ? l->rows[p->from - 1].moments_last->unserved : l->s->unserved_at_start;
+    int32_t top = before >> column & 1 ? p->start : 0;
+    svg_line(&p->sheet.body, "fol slim", l->x[column], p->start, l->x[column], p->end);
+    for (int32_t i = p->from; i <= p->to; i++) {
+        const bool is_out = i < p->to && l->rows[i].moments_last->unserved >> column & 1;
+        const int32_t y = i < p->to ? y_of(p, i) : p->end;
+        if (top && !is_out) {
+            svg_rect(&p->sheet.body, "outage", l->x[column] - HALF, top, 2 * HALF, y - top, PX);
+            p->legend |= LOADS_SHOW_OUTAGE;
+        }
+        top = !is_out ? 0 : top ? top : y;
+    }
+}
+
 void page_draw_lifelines(page *p)
 {
     sim_text *o = &p->sheet.body;
+    for (int32_t i = 0; i < p->l->s->load_columns_n; i++)
+        draw_load_lifeline(p, i);
     bar bars[SIM_NODES_MAX];
     for (int32_t i = 0; i < p->l->s->columns_n; i++)
         bars[i] = (bar){bar_of(p, &p->now[i]), p->start, 0};
@@ -156,7 +179,7 @@ void page_draw_lifelines(page *p)
         else
             take_removals(p, o, bars, i);
     }
-    for (int32_t i = 0; i < p->l->s->columns_n; i++)
+    for (int32_t i = p->l->s->load_columns_n; i < p->l->s->columns_n; i++)
         draw_bar(p, o, i, &bars[i], p->end);
 }
 
@@ -169,6 +192,13 @@ static void draw_hint(const page *p, sim_text *o, const message *x)
 {
     sim_text words = {0};
     sim_arena *a = &p->l->s->arena;
+    if (x->call) {
+        const char *node = p->l->s->t->names[x->call->node];
+        svg_title(o, words_join(a, x->call->is_answer ? node : x->call->load, " → ",
+                                x->call->is_answer ? x->call->load : node, ": ", x->call->words,
+                                NULL));
+        return;
+    }
     trace_message_words(x->send, &words);
     svg_title(o, words_join(a, "#", words_number(a, x->id), " ",
                             p->l->s->t->names[message_from(x)], " → ",
@@ -189,7 +219,7 @@ static stroke stroke_of(const page *p, const arrow *a)
     const int32_t toward = a->x1 > a->x0 ? 1 : -1;
     const bool loss = a->m->kind == MOMENT_LOSS, here = a->from >= p->from;
     stroke s = {a->x0, 0, a->x1 - (loss ? 0 : 8 * PX * toward), 0};
-    if (a->from >= 0)
+    if (a->from >= 0 || arrow_is_resumed(p->l->s, a->x))
         s.x0 += 6 * PX * toward;
     s.y1 = y_of(p, a->to) - (p->l->cards ? (loss ? 6 : 4) : loss ? 4 : 2) * PX;
     s.y0 = here ? bottom_of(p, a->from) : s.y1 - 12 * PX;
@@ -206,7 +236,7 @@ static stroke stroke_of(const page *p, const arrow *a)
         }
     } else if (!here && a->from >= 0 && layout_is_slide(p->l)) {
         s.y0 = y_of(p, p->from) - p->l->rows[p->from].lead + PX;
-    } else if (!here && a->from >= 0) {
+    } else if (!here && a->from >= 0 && !excerpt_is_loaded(p->l->s)) {
         s.x0 = s.x1 - layout_stub(p->l) * toward;
     }
     return s;
@@ -295,24 +325,37 @@ static void draw_arrow(page *p, sim_text *o, const arrow *a)
     const bool lost = is_lost(a->m), pale = excerpt_is_pale(p->l->s, a->led);
     if (lost && a->to < p->to)
         move_cross(p, &s);
-    const char *css = lost ? "r" : a->m->ignored ? "i" : look_class(message_look(a->x->send));
+    const look as = a->x->call ? a->x->call->look : message_look(a->x->send);
+    const char *css = lost ? "r" : a->m->ignored ? "i" : a->x->call ? "cl" : look_class(as);
+    const bool is_loaded = excerpt_is_loaded(p->l->s);
     route way = {.parts = {s}, .n = 1};
     route_find(p, a, &way);
     sim_text_put(o, "<g");
     svg_count(o, "data-seq", a->m->seq);
     svg_count(o, "data-from", a->x->send->seq);
-    svg_count(o, "data-id", a->x->id);
+    if (a->x->call)
+        svg_attribute(o, "data-load", a->x->call->load);
+    else
+        svg_count(o, "data-id", a->x->id);
     if (pale)
         svg_attribute(o, "class", "pale");
     sim_text_char(o, '>');
     draw_hint(p, o, a->x);
-    const bool answer = message_is_answer(a->x->send);
+    const bool answer = message_answers(a->x);
     draw_route(p, o, answer ? words_join(&p->l->s->arena, css, " y", NULL) : css, &way,
                !excerpt_is_pale(p->l->s, false) && is_faint(p, a));
     if (a->to < p->to && lost)
         svg_cross(o, s.x1, s.y1, 8 * PX);
+    else if (is_loaded && a->m->in_flight)
+        page_draw_stop(o, css, &way.parts[way.n - 1]);
     else if (a->to < p->to)
         page_draw_tip(o, css, &way.parts[way.n - 1], ARROW_TIP);
+    if (is_loaded && a->from < p->from && !a->x->forged)
+        svg_rect(o, "bg resumed", s.x0 - 3 * PX, s.y0 - 3 * PX, 6 * PX, 6 * PX, 3 * PX);
+    p->legend |= !is_loaded          ? 0
+                 : a->m->in_flight   ? LOADS_SHOW_STOP
+                 : a->from < p->from ? LOADS_SHOW_RESUMED
+                                     : 0;
     if (a->x->forged)
         svg_rect(o, "ring", s.x0 - 3 * PX, s.y0 - 3 * PX, 6 * PX, 6 * PX, 0);
     sim_text_put(o, "</g>\n");
@@ -326,7 +369,7 @@ static void draw_arrows(page *p, sim_text *o, bool lost)
                 draw_arrow(p, o, a);
         }
         for (const arrow *a = p->l->rows[i].leaving; a; a = a->next_leaving) {
-            if (a->to >= p->to && is_lost(a->m) == lost)
+            if (a->to >= p->to && is_lost(a->m) == lost && !excerpt_is_loaded(p->l->s))
                 draw_arrow(p, o, a);
         }
     }
@@ -549,7 +592,9 @@ static void draw_moment(page *p, sim_text *o, const moment *m, int32_t y, int32_
     excerpt *s = p->l->s;
     sim_text_put(o, "<g");
     svg_count(o, "data-seq", m->seq);
-    if (m->column >= 0)
+    if (m->column >= 0 && m->column < s->load_columns_n)
+        svg_attribute(o, "data-load", load_lifelines_name(s, m->column));
+    else if (m->column >= 0)
         svg_attribute(o, "data-node", names_words(s, s->columns[m->column].nodes));
     sim_text_char(o, '>');
     if (s->t->imported) {
@@ -574,6 +619,10 @@ static void draw_moment(page *p, sim_text *o, const moment *m, int32_t y, int32_
         draw_beside(p, o, m, y);
     if (m->kind == MOMENT_NODE)
         draw_node(p, o, m, y, height);
+    else if (m->gives_up)
+        svg_cross(o, p->l->x[m->column], y + 7 * PX, 12 * PX);
+    else if (m->kind == MOMENT_LOAD && !m->card.right)
+        svg_line(o, "act", p->l->x[m->column], y, p->l->x[m->column], y + height);
     else if (m->column < 0)
         band_draw(p, m, y);
     sim_text_put(o, pale ? "</g></g>\n" : "</g>\n");

@@ -15,7 +15,7 @@ typedef struct page {
     node_state *now;        /* of each column, before the first row; then behind the last */
     sheet sheet;
     bool has_pale, has_failure;
-    uint32_t legend;          /* LOG_SHOWS_ and LINKS_SHOW_ bits */
+    uint32_t legend;          /* LOG_SHOWS_, LINKS_SHOW_ and LOADS_SHOW_ bits */
     int32_t start, end;       /* of the lifelines */
     int32_t shift;            /* from a row's top to its place on the page */
     stroke *strokes, *shades; /* lines that may run through a label, and corners of shade */
@@ -49,6 +49,8 @@ void page_add_stroke(page *p, int32_t x0, int32_t y0, int32_t x1, int32_t y1);
 void page_cover(page *p, int32_t x, int32_t y, int32_t width, int32_t height);
 enum { ARROW_TIP = 8 * PX };
 void page_draw_tip(sim_text *o, const char *css, const stroke *s, int32_t length);
+/* A bar across its end, for a message that waits. */
+void page_draw_stop(sim_text *o, const char *css, const stroke *s);
 
 /* routes.c */
 enum { ROUTE_ROWS_MAX = 32 }; /* that an arrow bends around */
@@ -100,8 +102,9 @@ void groups_draw_borders(page *p); /* after everything that covers them */
 static inline bool groups_has_border(const layout *l, const moment *m, int32_t side)
 {
     const int32_t lane = m->column + (side > 0);
+    const sim_set borders = groups_borders(l, l->rows[m->row].cuts);
     return lane > 0 && lane < l->s->columns_n &&
-           sim_has(groups_borders(l, l->rows[m->row].cuts), (sim_id)lane);
+           (sim_has(borders, (sim_id)lane) || (borders && lane == l->s->load_columns_n));
 }
 
 /* partial_cuts.c */
@@ -117,6 +120,9 @@ enum {
     LINKS_SHOW_SPLIT_GROUP = 16,
     LINKS_SHOW_ONE_WAY = 32,
     LINKS_SHOW_BOTH_WAYS = 64,
+    LOADS_SHOW_OUTAGE = 128,
+    LOADS_SHOW_STOP = 256,
+    LOADS_SHOW_RESUMED = 512,
 };
 /* A log as a row of boxes with terms, around x. Returns LOG_SHOWS_ bits. */
 uint32_t log_draw(sim_text *o, const layout *l, const node_state *n, int32_t x, int32_t y);

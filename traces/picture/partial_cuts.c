@@ -20,6 +20,7 @@ static column_cuts cuts_at(const layout *l, const server_cuts *cuts, int32_t col
 {
     assert(column >= 0 && column < l->s->columns_n);
     const sim_set own = l->s->columns[column].nodes;
+    cuts = own ? cuts : NULL; /* a load has none */
     sim_set outgoing = cuts ? ~(sim_set)0 : 0, incoming = 0, shown = 0;
     for (sim_id id = 0;
          cuts && (id = sim_next(sim_first_nodes(l->s->t->header.nodes_n), id));) {

@@ -18,7 +18,8 @@ static bool is_change(const layout *l, int32_t row)
 /* A further slide of a section does without the words, if boxes and signs show every cut. */
 static bool needs_words(const layout *l, int32_t row)
 {
-    return !layout_is_slide(l) || !row || l->s->columns_n != (int32_t)l->s->t->header.nodes_n;
+    return !layout_is_slide(l) || !row ||
+           l->s->columns_n - l->s->load_columns_n != (int32_t)l->s->t->header.nodes_n;
 }
 
 static int32_t draw_caption(const layout *l, sim_text *o, piece words, int32_t y)

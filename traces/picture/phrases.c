@@ -24,8 +24,8 @@ static void add_phrase(layout *l, phrase_list *list, const piece *at, uint32_t n
 static bool is_named_by_sender(const moment *m)
 {
     const moment *sender = m->received->from ? moment_shown_in(m->received->from) : NULL;
-    return sender && sender->broadcasts && !m->far_from_sender && !m->marks && !m->ignored &&
-           (m->count == 1 || m->near);
+    return sender && sender->broadcasts && !m->received->call && !m->far_from_sender &&
+           !m->marks && !m->ignored && (m->count == 1 || m->near);
 }
 
 static void add_message(layout *l, const moment *m, phrase_list *list)
@@ -88,6 +88,8 @@ const phrase *phrases_of(layout *l, moment *m)
     if (m->received)
         add_message(l, m, &list);
     add_effects(l, m, &list);
+    for (const paragraph *p = m->text; p; p = p->next)
+        add_phrase(l, &list, &(piece){p->look, 0, p->text}, 1);
     /* Narrow columns have no room to repeat "RequestVote T3 last 2@2" at each receiver.
      * A card that also has a message of its own gets long by this, and does it only if it must.
      */

@@ -19,7 +19,7 @@ enum {
 static bool ends_exchange(const layout_row *r)
 {
     for (const arrow *a = r->coming; a; a = a->next_coming)
-        if (message_is_answer(a->x->send))
+        if (message_answers(a->x))
             return true;
     return false;
 }
@@ -46,6 +46,8 @@ static int32_t break_cost(const layout *l, int32_t row)
         cost += a->m->near && moment_shown_in(a->x->from)->broadcasts ? COST_ORPHAN : 0;
     cost += r->moments->kind == MOMENT_PASSED ? COST_ORPHAN : 0;
     cost += r->moments->silence_us || r->moments->script ? 0 : COST_RUNNING;
+    if (excerpt_is_loaded(l->s) && r->through && !layout_is_slide(l))
+        return cost + COST_PAGE;
     /* A tall page holds many exchanges, so there a good break is never worth another page. */
     return layout_is_slide(l) ? cost : cost / 4;
 }
@@ -91,8 +93,8 @@ static void stretch_pages(layout *l)
     for (int32_t i = 0; i < l->rows_n; i++)
         height += l->rows[i].above + l->rows[i].height;
     const int64_t room = height * 2 / 5; /* a third, and some freedom for the breaks */
-    if (l->compact || l->s->options.summary || !l->s->focus.end || room <= PAGE_HEIGHT_MAX ||
-        room > 2 * PAGE_HEIGHT_MAX)
+    if (l->compact || l->s->options.summary || !l->s->focus.end ||
+        room <= heading_leaves(l, 0) || room > 2 * PAGE_HEIGHT_MAX)
         return;
     for (int32_t i = 0; i < l->rows_n; i++)
         l->rows[i].room = (int32_t)room;
@@ -150,6 +152,7 @@ static bool draw_section(excerpt *s, trace_files files)
     int32_t *ends = sim_arena_take(a, ((size_t)l.rows_n + 1) * sizeof *ends);
     page p = {.l = &l, .now = now, .count = find_pages(&l, ends)};
     p.sheet = (sheet){s->t, &s->options, excerpt_title(s), l.width, .small = l.small};
+    p.sheet.has_loads = excerpt_is_loaded(s);
     p.sheet.longest_title =
         words_join(a, s->sections > 1 ? s->widest_title : "", " (1/2)", NULL);
     bool good = true;

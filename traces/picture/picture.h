@@ -14,7 +14,7 @@
  *     rows.c     each moment gets a row      band_text.c  failures, folds and links in words
  *     diagram.c  joins these steps           entries.c    entries and logs; variants.c
  *     script.c   the scenario's lines        refusals.c   the reasons of refusals
- *     routine.h  the folds of a load
+ *     routine.h  the folds of a load         load_lifelines.h, load_arrows.h  its arrows
  *     columns.c  the nodes that are shown    order.c      their order
  *
  * Its SVG:

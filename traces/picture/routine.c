@@ -1,14 +1,16 @@
 /* routine.c - chooses the moments of a run under load that are drawn; see routine.h. */
 #include "traces/picture/routine.h"
 
+#include "traces/model/attempts.h"
+#include "traces/model/paths.h"
 #include "traces/model/replies.h"
 
 enum {
     FOLDED_FROM = 5,      /* requests of a section; fewer are all drawn */
     SHORT_RANGE_MAX = 50, /* requests of a range of events that are all drawn */
     SNAPSHOTS_MAX = 8,    /* if a node takes more by itself, only its first one is drawn */
-    SLOWER = 4,           /* a success that takes so many times as long is no longer alike */
-    OUTCOMES_MAX = 6,     /* that get an example, for each client and stage */
+    OUTAGES_MAX = 3, /* of a client in one stage; of the others, only the longest is drawn */
+    DETOURS_MAX = 2, /* messages of a path that had to be sent again */
 };
 
 static const trace_event *event_at(const excerpt *s, uint64_t seq)
@@ -79,11 +81,29 @@ static bool appends_missed_entry(const excerpt *s, const moment *m, const trace_
     return trace_commits_have(&s->commits, first, sent < began ? sent : began);
 }
 
-/* Also finds the moments that catch up, and where each message is answered. */
+/* Whether a message about votes arrives after its campaign has ended, and changes nothing.
+ * `changed` has the latest event in which each node has changed its role or its term. */
+static bool is_late(const excerpt *s, const moment *m, const uint64_t *changed)
+{
+    const message *x = m->received;
+    if (!x || m->kind != MOMENT_NODE || m->marks || m->effects || x->forged || x->delayed)
+        return false;
+    if (m->ignored || message_look(x->send) != LOOK_VOTE)
+        return m->ignored != NULL;
+    const trace_event *asked =
+        message_answers(x) ? trace_model_request(s->model, x->send) : x->send;
+    if (!asked)
+        return false;
+    asked = asked->kind == SIM_EVENT_SEND ? asked : trace_send_of(s->t, asked);
+    return changed[asked->node_id] > asked->seq;
+}
+
+/* Also finds the moments that catch up or come late, and where each message is answered. */
 static void find_stages(excerpt *s)
 {
     uint32_t stage = 1;
     uint64_t began = s->first;
+    uint64_t changed[SIM_NODES_MAX + 1] = {0};
     for (uint64_t seq = s->first; seq <= s->last; seq++) {
         const trace_event *e = event_at(s, seq);
         moment *m = moments_of(&s->index, seq);
@@ -91,8 +111,13 @@ static void find_stages(excerpt *s)
             stage++;
             began = seq;
         }
+        if (e->kind == SIM_EVENT_ROLE || e->kind == SIM_EVENT_TERM ||
+            e->kind == SIM_EVENT_CRASH)
+            changed[e->node_id] = seq;
         if (!m)
             continue;
+        if (m->seq == seq)
+            m->load.is_idle = m->load.is_late = is_late(s, m, changed);
         if (m->seq == seq || e->kind == SIM_EVENT_ROLE)
             m->load.stage = stage;
         m->load.catches_up |= appends_missed_entry(s, m, e, began);
@@ -102,6 +127,28 @@ static void find_stages(excerpt *s)
         moment *arrival = asked ? moments_of(&s->index, asked->seq) : NULL;
         if (arrival)
             arrival->load.answer = excerpt_message(s, e);
+    }
+}
+
+static bool is_win(const effect *x)
+{
+    return x->e->kind == SIM_EVENT_ROLE && x->e->as->role.to == SIM_LEADER;
+}
+
+/* In a term that has a winner, a request that gets no vote decides nothing, nor does a denial.
+ * The winner may come before or after them, so this reads in both directions. */
+static void find_idle_votes(const excerpt *s, bool backward)
+{
+    const effect *win = NULL;
+    for (size_t i = 0; i < s->moments.n; i++) {
+        moment *m = s->moments.at[backward ? s->moments.n - 1 - i : i];
+        for (const effect *x = m->effects; x; x = x->next)
+            win = is_win(x) ? x : win;
+        if (!win || !m->received || m->effects || m->marks || m->kind != MOMENT_NODE)
+            continue;
+        const trace_envelope *is = trace_envelope_of(m->received->send);
+        m->load.is_idle |= is->rpc == TRACE_RPC_VOTE && is->head.term == win->term &&
+                           !(is->answer == TRACE_YES && is->head.to == win->e->node_id);
     }
 }
 
@@ -118,10 +165,19 @@ static void draw(moment *m, load_part part)
 static bool draw_arrival(message *x, load_part part)
 {
     x->followed = true;
-    if (!x->to || !x->from || x->to->load.stage > x->from->load.stage)
+    if (!x->to || !x->from || x->to->load.stage > x->from->load.stage || x->to->load.is_late)
         return false;
     draw(x->to, part);
     return true;
+}
+
+/* An answer that only confirms entries explains nothing, unless it is near the failure. */
+static bool explains(const moment *m, const message *answer)
+{
+    return answer->to && answer->to->load.is_idle
+               ? m->marks != 0
+               : m->marks || message_look(answer->send) == LOOK_VOTE ||
+                     message_is_refusal(answer->send);
 }
 
 static void draw_answer(const moment *m, load_part part)
@@ -129,7 +185,8 @@ static void draw_answer(const moment *m, load_part part)
     message *answer = m->load.answer;
     for (message *x = m->sent; x && !m->load.answer; x = x->next_sent)
         answer = message_is_answer(x->send) ? x : answer;
-    if (answer && answer->from && answer->from->load.stage == m->load.stage) {
+    if (answer && answer->from && answer->from->load.stage == m->load.stage &&
+        explains(m, answer)) {
         draw(answer->from, part);
         draw_arrival(answer, part);
     }
@@ -163,138 +220,209 @@ static void draw_with_sends(const excerpt *s, moment *m, load_part part)
             draw_answer(first[id]->to, part);
 }
 
-/* One attempt and its answer.  In full, it also has the copies of its entry between the two. */
-static void draw_attempt(const excerpt *s, const trace_event *e, load_part part, bool in_full)
+/* ---- a request, with what it has waited for ---- */
+
+static void draw_leg(const excerpt *s, const trace_path_leg *leg, load_part part)
+{
+    message *x = leg->send ? excerpt_message(s, leg->send) : NULL;
+    if (!x)
+        return;
+    if (x->to && x->to->seq <= leg->ended->seq)
+        draw(x->to, part);
+    else
+        x->followed = true;
+}
+
+/* Of each of these voters, its messages up to the one that a fault holds up, or else its first
+ * message.  Only those after `since` count.  Returns the voters that have none. */
+static sim_set draw_voters(const excerpt *s, const trace_path *path, sim_set voters,
+                           bool to_fault, const trace_event *since, load_part part)
+{
+    uint32_t drawn[SIM_NODES_MAX + 1] = {0};
+    for (const trace_path_leg *leg = path->lacking; leg < path->lacking + path->lacking_n;
+         leg++) {
+        if (!sim_has(voters, leg->voter) || (leg->send && leg->send < since))
+            continue;
+        if (drawn[leg->voter] < DETOURS_MAX || leg->fault.set)
+            draw_leg(s, leg, part);
+        drawn[leg->voter] += leg->send != NULL;
+        if (drawn[leg->voter] && (leg->fault.set || !to_fault))
+            voters &= ~sim_one(leg->voter);
+    }
+    for (sim_id id = 0; (id = sim_next(voters, id));)
+        voters &= drawn[id] ? ~sim_one(id) : voters;
+    return voters;
+}
+
+/* The messages with which a request leaves its node, if they have not arrived by event `until`.
+ * Returns the other voters. */
+static sim_set draw_own_messages(const excerpt *s, const trace_event *request, sim_set voters,
+                                 const trace_event *until, load_part part)
+{
+    const moment *m = moments_of(&s->index, request->seq);
+    for (const message *x = m ? m->sent : NULL; x; x = x->next_sent) {
+        const trace_transit why = trace_model_transit(s->model, x->send, until->seq);
+        if (!sim_has(voters, message_to(x)) || why.state == TRACE_TRANSIT_ARRIVED)
+            continue;
+        draw_leg(s, &(trace_path_leg){.send = x->send, .ended = until}, part);
+        voters &= ~sim_one(message_to(x));
+    }
+    return voters;
+}
+
+/* Why the other voters have not helped.  A request's own messages say that best, but a leader
+ * may send none while it waits for an earlier reply. */
+static void draw_lacking(const excerpt *s, const trace_path *path, load_part part)
+{
+    sim_set voters = 0;
+    sim_set hindered = 0;
+    for (size_t i = 0; i < path->lacking_n; i++) {
+        voters |= sim_one(path->lacking[i].voter);
+        hindered |= path->lacking[i].fault.set ? sim_one(path->lacking[i].voter) : 0;
+    }
+    const trace_event *request = voters ? path->lacking->request : NULL;
+    voters = hindered ? hindered : voters;
+    if (request) {
+        voters =
+            draw_own_messages(s, request, voters, path->legs[path->legs_n - 1].ended, part);
+        voters = draw_voters(s, path, voters, hindered != 0, request, part);
+    }
+    draw_voters(s, path, voters, hindered != 0, s->t->events, part);
+}
+
+/* `has_waited`: it has failed or was slow, so it matters why the other voters did not help. */
+static void draw_path(const excerpt *s, trace_path *path, load_part part, bool has_waited)
+{
+    uint32_t detours = 0;
+    for (const trace_path_leg *leg = path->legs; leg < path->legs + path->legs_n; leg++) {
+        detours += leg->is_detour && leg->send;
+        if (!leg->is_detour || (has_waited && detours <= DETOURS_MAX))
+            draw_leg(s, leg, part);
+    }
+    if (has_waited)
+        draw_lacking(s, path, part);
+    trace_path_free(path);
+}
+
+/* The moments of an attempt and of its answer, unless that comes after event `until`. */
+static void draw_attempt(const excerpt *s, const trace_event *e, load_part part, uint64_t until)
 {
     const followed_request *r = request_table_find(&s->requests, e);
     if (!r)
         return;
-    (in_full ? draw_with_sends : draw_exchange)(s, moments_of(&s->index, r->last_attempt->seq),
-                                                part);
-    if (!r->outcome)
+    draw(moments_of(&s->index, r->last_attempt->seq), part);
+    if (r->outcome && r->outcome->seq <= until)
+        draw(moments_of(&s->index, r->outcome->seq), part);
+}
+
+/* A request that the script makes, or that is evidence of the failure. */
+static void draw_request(const excerpt *s, const trace_event *e, load_part part)
+{
+    const followed_request *r = request_table_find(&s->requests, e);
+    if (!r || r->last_attempt->seq > s->last)
         return;
-    draw_exchange(s, moments_of(&s->index, r->outcome->seq), part);
-    const sim_entry_id entry = r->outcome->as->request.point;
-    for (e = r->last_attempt; in_full && entry.index && e < r->outcome; e++)
-        if (e->kind == SIM_EVENT_APPEND &&
-            entry.index - e->as->append.index < e->as->append.n &&
-            e->as->append.entries[entry.index - e->as->append.index].term == entry.term)
-            draw_exchange(s, moments_of(&s->index, e->seq), part);
+    trace_path path;
+    trace_path_of_request(s->model, r->last_attempt, s->last, &path);
+    bool has_waited = !r->outcome || r->outcome->as->request.status != SIM_STATUS_OK;
+    for (size_t i = 0; i < path.legs_n; i++)
+        has_waited |= path.legs[i].fault.set || path.legs[i].kind == TRACE_LEG_QUORUM;
+    draw_path(s, &path, part, has_waited);
+    draw_attempt(s, e, part, s->last);
+}
+
+static void draw_event(const excerpt *s, const trace_event *e, uint64_t until)
+{
+    if (e && e->seq <= until)
+        draw(moments_of(&s->index, e->seq), LOAD_KEPT);
 }
 
 /* It has several attempts if it goes to several nodes, or follows a redirect. */
-static void draw_turn(const excerpt *s, const load_turn *x, bool in_full)
+static void draw_turn(const excerpt *s, const sim_service_client *c, const sim_turn *turn,
+                      bool has_waited)
 {
-    const sim_turn *next = x->turn + 1;
-    const sim_turn *end = x->client->turns + x->client->turns_n;
-    while (next < end && !next->request)
-        next++;
-    const uint64_t last = next < end && next->request <= s->last ? next->request - 1 : s->last;
-    for (uint64_t seq = x->turn->request; seq && seq <= last; seq++) {
-        const trace_event *e = event_at(s, seq);
-        if (e->kind == SIM_EVENT_REQUEST && e->cause == x->turn->command)
-            draw_attempt(s, e, LOAD_KEPT, in_full);
+    const uint64_t until = turn->answer ? turn->answer : s->last;
+    moment *first = moment_of_turn(s, turn);
+    if (turn->fate >= SIM_TURN_NO_LEADER || until < s->first || turn->request > s->last)
+        return;
+    for (trace_attempt a = {0}; *c->name && trace_next_attempt(&s->requests, c, turn, &a);) {
+        draw_event(s, a.request, until);
+        draw_event(s, a.response, until);
+        draw_event(s, a.end, until);
     }
-    draw(moments_of(&s->index, x->turn->answer), LOAD_KEPT);
+    for (const trace_event *e = event_at(s, turn->request);
+         !*c->name && e && e < s->t->events + s->t->events_n && e->at_us == turn->due; e++)
+        if (e->kind == SIM_EVENT_REQUEST && e->cause == turn->command)
+            draw_attempt(s, e, LOAD_KEPT, until);
+    draw(first, LOAD_KEPT);
+    draw(moments_of(&s->index, turn->answer), LOAD_KEPT);
+    trace_path path;
+    trace_path_of_turn(s->model, c, turn, until, &path);
+    draw_path(s, &path, LOAD_KEPT, has_waited);
 }
 
-/* ---- examples of requests ---- */
+/* ---- outages ---- */
 
-typedef struct examples { /* of one client */
-    const sim_turn *latest;
-    uint32_t stage, n; /* the outcomes are those of this stage */
-    const char *outcomes[OUTCOMES_MAX];
-} examples;
-
-/* Such as after the crash of a follower, which the client does not notice. */
-static bool is_served_alike(const excerpt *s, const sim_turn *before, const sim_turn *turn)
+/* The request whose success ends the outage, or NULL. */
+static const sim_turn *ending_turn(const trace_outage *o)
 {
-    return before && before->fate == SIM_TURN_SERVED && turn->fate == SIM_TURN_SERVED &&
-           before->command == turn->command && before->request && turn->request &&
-           event_at(s, before->request)->node_id == event_at(s, turn->request)->node_id &&
-           turn->ended - turn->due <= SLOWER * (before->ended - before->due);
+    const sim_turn *turns = o->client->turns;
+    for (size_t i = o->gap->first_turn + o->gap->turns_n; o->gap->is_served && i--;)
+        if (turns[i].answer == o->gap->ended_by)
+            return &turns[i];
+    return NULL;
 }
 
-/* A request that its stage does not answer was merely under way when that ended. */
-static bool is_example(excerpt *s, examples *seen, const moment *m, const sim_turn *turn)
+static void draw_outage(const excerpt *s, const trace_outage *o)
 {
-    const moment *answered = moments_of(&s->index, turn->answer);
-    const bool is_open = !turn->answer || turn->answer > s->last ||
-                         (answered && answered->load.stage != m->load.stage);
-    if (seen->stage != m->load.stage)
-        *seen = (examples){seen->latest, .stage = m->load.stage};
-    if (seen->n == OUTCOMES_MAX || (seen->n && is_open))
-        return false;
-    const char *outcome = routine_outcome(s, turn);
-    for (uint32_t i = 0; i < seen->n; i++)
-        if (strcmp(seen->outcomes[i], outcome) == 0)
-            return false;
-    seen->outcomes[seen->n++] = outcome;
-    return !is_served_alike(s, seen->latest, turn);
+    const sim_turn *first = o->gap->turns_n ? &o->client->turns[o->gap->first_turn] : NULL;
+    const sim_turn *last = ending_turn(o);
+    if (first)
+        draw_turn(s, o->client, first, true);
+    if (last && last != first)
+        draw_turn(s, o->client, last, false);
 }
 
-typedef enum outage_end { END_NONE, END_COUNTED, END_DRAWN } outage_end;
-
-/* A lossy link causes one outage after another.  Of those that end in one stage, the first and
- * the longest are drawn.  `ends` is by seq - first. */
-static void find_ends_of_outages(const excerpt *s, const sim_service_client *c, uint8_t *ends)
+/* A lossy link causes one outage after another.  Those that are not drawn are counted. */
+static void draw_outages(const excerpt *s, const sim_service_client *c)
 {
-    const sim_gap *first = NULL;
-    const sim_gap *longest = NULL;
+    const trace_outage *longest = NULL;
+    uint32_t in_stage = 0;
     uint64_t seq = s->first;
-    for (size_t i = 0; i < s->outages.n; i++) {
-        const sim_gap *gap = s->outages.at[i].gap;
-        if (s->outages.at[i].client != c || !gap->is_served || gap->ended_by < s->first ||
-            gap->ended_by > s->last)
+    for (const trace_outage *o = s->outages.at; o < s->outages.at + s->outages.n; o++) {
+        if (o->client != c || o->last->seq < s->first || o->began->seq > s->last)
             continue;
-        for (; seq < gap->ended_by; seq++)
-            first = begins_stage(event_at(s, seq)) ? NULL : first;
-        if (!first)
-            first = longest = gap;
-        if (sim_gap_length(gap) > sim_gap_length(longest)) {
-            ends[longest->ended_by - s->first] = longest == first ? END_DRAWN : END_COUNTED;
-            longest = gap;
-        }
-        ends[gap->ended_by - s->first] = gap == longest ? END_DRAWN : END_COUNTED;
+        bool is_new_stage = false;
+        for (; seq <= o->began->seq; seq++)
+            is_new_stage |= begins_stage(event_at(s, seq));
+        if (is_new_stage && longest)
+            draw_outage(s, longest);
+        in_stage = is_new_stage ? 1 : in_stage + 1;
+        if (in_stage == 1 || sim_gap_length(o->gap) > sim_gap_length(longest->gap))
+            longest = o;
+        if (in_stage <= OUTAGES_MAX)
+            draw_outage(s, o);
+        const sim_turn *last = ending_turn(o);
+        const moment *m = last ? moment_of_turn(s, last) : NULL;
+        for (load_turn *x = m ? m->load.turns : NULL; x; x = x->next)
+            x->ends_outage |= x->turn == last;
     }
+    if (longest)
+        draw_outage(s, longest);
 }
 
-/* The arrows of two requests at once are a tangle, so only the first of them is drawn in full.
- */
-static void draw_examples(excerpt *s)
+/* Shows how the load is served at first.  Several requests at once are a tangle, so only the
+ * first load of the section that writes, or else the first that reads, is an example. */
+static void draw_example(const excerpt *s)
 {
     const sim_service *service = s->outages.service;
-    examples *all = sim_arena_take(&s->arena, service->clients_n * sizeof *all);
-    uint8_t *ends = sim_arena_take(&s->arena, (size_t)(s->last - s->first + 1));
-    for (size_t i = 0; i < service->clients_n; i++)
-        find_ends_of_outages(s, &service->clients[i], ends);
-    uint32_t busy_stage = 0;
-    uint64_t busy_until_us = 0;
-    for (size_t i = 0; i < s->moments.n; i++) {
-        moment *m = s->moments.at[i];
-        if (m->head.first->kind == SIM_EVENT_REQUEST && !excerpt_load_of(s, m->head.first)) {
-            busy_stage = m->load.stage;
-            busy_until_us = m->at_us;
-        }
-        for (load_turn *x = m->load.turns; x; x = x->next) {
-            examples *seen = &all[x->client - service->clients];
-            const uint64_t answer = x->turn->answer;
-            const outage_end end =
-                answer >= s->first && answer <= s->last ? ends[answer - s->first] : END_NONE;
-            const bool is_first = seen->stage != m->load.stage;
-            x->ends_outage = end != END_NONE;
-            if (!is_example(s, seen, m, x->turn) && end != END_DRAWN)
-                continue;
-            const bool in_full = m->load.stage != busy_stage || m->at_us > busy_until_us;
-            seen->latest = x->turn;
-            m->load.divides |= !is_first;
-            draw_turn(s, x, in_full);
-            if (in_full && x->turn->request) {
-                busy_stage = m->load.stage;
-                busy_until_us = x->turn->fate == SIM_TURN_SERVED ? x->turn->ended : m->at_us;
-            }
-        }
-    }
+    const sim_service_client *best = NULL;
+    for (const sim_service_client *c = service->clients;
+         c < service->clients + service->clients_n; c++)
+        if (c->turns_n && c->turns->fate == SIM_TURN_SERVED && moment_of_turn(s, c->turns) &&
+            (!best || (best->reads && !c->reads)))
+            best = c;
+    if (best)
+        draw_turn(s, best, best->turns, false);
 }
 
 /* ---- all that is not routine ---- */
@@ -332,12 +460,14 @@ static bool is_scripted(const excerpt *s, const moment *m)
 
 static load_part part_of(const excerpt *s, const moment *m, node_notes *node)
 {
-    if (m->marks || (m->column == EVERYWHERE && m->head.first->kind != SIM_EVENT_CLIENT))
+    if (m->marks || m->column == EVERYWHERE)
         return LOAD_KEPT;
     bool votes = m->received && message_look(m->received->send) == LOOK_VOTE;
     for (const message *x = m->sent; x; x = x->next_sent)
-        votes |= message_look(x->send) == LOOK_VOTE;
-    load_part part = votes || is_scripted(s, m) ? LOAD_DRAWN : LOAD_ROUTINE;
+        votes |= message_look(x->send) == LOOK_VOTE && !message_answers(x) &&
+                 !(x->to && x->to->load.is_idle);
+    load_part part =
+        (votes && !m->load.is_idle) || is_scripted(s, m) ? LOAD_DRAWN : LOAD_ROUTINE;
     for (const effect *x = m->effects; x; x = x->next) {
         const load_part own = part_of_effect(s, x->e, node);
         part = own > part ? own : part;
@@ -357,17 +487,21 @@ static void draw_if_notable(const excerpt *s, moment *m, node_notes *node)
     const load_part part = part_of(s, m, node);
     if (part == LOAD_ROUTINE)
         return;
+    for (message *x = m->sent; x; x = x->next_sent) /* why a candidate gets no answer */
+        x->followed |= message_look(x->send) == LOOK_VOTE && !message_answers(x) &&
+                       trace_model_transit(s->model, x->send, x->send->seq + 1).state !=
+                           TRACE_TRANSIT_FLYING;
     bool is_snapshot = false; /* the message that happens to trigger it explains nothing */
     for (const effect *x = m->effects; x; x = x->next) {
         is_snapshot |= trace_snapshot_op(x->e) == SIM_SNAPSHOT_OP_TAKEN;
         if ((x->e->kind == SIM_EVENT_REQUEST || x->e->kind == SIM_EVENT_RESPONSE) &&
             (m->marks || !excerpt_load_of(s, x->e)))
-            draw_attempt(s, x->e, part, true);
+            draw_request(s, x->e, part);
     }
-    if (is_snapshot && !m->marks && !m->decisive)
-        draw(m, part);
-    else if (m->after.role_id == SIM_LEADER || m->marks)
+    if (m->marks)
         draw_with_sends(s, m, part);
+    else if (is_snapshot && !m->decisive)
+        draw(m, part);
     else
         draw_exchange(s, m, part);
 }
@@ -384,13 +518,22 @@ static void draw_refused_request(const excerpt *s, const moment *m)
         draw(arrival, m->load.part ? m->load.part : LOAD_DRAWN);
 }
 
+static bool is_of_load(const excerpt *s, const moment *m)
+{
+    bool is = m->kind == MOMENT_LOAD || m->load.turns;
+    for (const effect *x = m->effects; x; x = x->next)
+        is |= excerpt_load_of(s, x->e) != NULL;
+    return is;
+}
+
 bool routine_choose(excerpt *s)
 {
     const size_t turns = s->outages.service ? place_turns(s) : 0;
     if (turns < FOLDED_FROM ||
         ((s->options.first || s->options.last) && turns <= SHORT_RANGE_MAX)) {
-        for (size_t i = 0; turns && i < s->moments.n; i++)
-            s->moments.at[i]->load.part = s->moments.at[i]->load.turns ? LOAD_KEPT : LOAD_NONE;
+        for (size_t i = 0; s->outages.service && i < s->moments.n; i++)
+            s->moments.at[i]->load.part =
+                is_of_load(s, s->moments.at[i]) ? LOAD_KEPT : LOAD_NONE;
         return false;
     }
     node_notes nodes[SIM_NODES_MAX + 1] = {0};
@@ -401,7 +544,11 @@ bool routine_choose(excerpt *s)
         if (s->outages.service->clients[i].turns_n)
             mark_loaded_times(s, &s->outages.service->clients[i]);
     find_stages(s);
-    draw_examples(s);
+    find_idle_votes(s, false);
+    find_idle_votes(s, true);
+    draw_example(s);
+    for (size_t i = 0; i < s->outages.service->clients_n; i++)
+        draw_outages(s, &s->outages.service->clients[i]);
     for (size_t i = 0; i < s->moments.n; i++)
         if (s->moments.at[i]->load.part)
             draw_if_notable(s, s->moments.at[i], &nodes[s->moments.at[i]->head.node]);

@@ -9,9 +9,10 @@
  * and are folded unless there is a reason to draw them.  The cycles are then found among what
  * is left.
  *
- * A *stage* lasts from one fault, repair or new leader to the next.  Each stage draws the first
- * request of each client, unless that is served as before, and the first with each other
- * outcome.
+ * Drawn are faults, elections, changes of members, repairs of a log and the evidence of a
+ * failure.  Of each outage, the first request and the success that ends it are drawn, with the
+ * messages on their paths (traces/model/paths.h).  So is one request of the steady service.
+ * A *stage* lasts from one fault, repair or new leader to the next, and has its own bands.
  *
  *     routine.c        chooses the moments that are drawn
  *     routine_bands.c  puts the others into bands
@@ -38,8 +39,6 @@ void routine_add_unasked(excerpt *s);
 /* Gives a band its text. */
 void routine_words(excerpt *s, moment *band);
 const char *routine_unasked_words(excerpt *s, const sim_turn *turn);
-/* "ok", "redirected", "timed out": requests with the same words have fared alike. */
-const char *routine_outcome(excerpt *s, const sim_turn *turn);
 /* "2.2 s to 5.3 s" */
 const char *routine_period_words(sim_arena *a, uint64_t from_us, uint64_t to_us);
 

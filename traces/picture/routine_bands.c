@@ -10,13 +10,17 @@
 #include <assert.h>
 #include <stdlib.h>
 
-enum { LONG_STRETCH = 24 }; /* messages and requests */
+enum {
+    LONG_STRETCH = 24, /* messages and requests */
+    MANY_TURNS = 5,    /* requests that get a band even if it parts an arrow */
+};
 
 typedef struct stretch { /* routine moments between two that are drawn */
     size_t first, end;   /* in the list, which may have moments of cycles between them */
     size_t weight;       /* its messages and requests */
-    uint32_t group;      /* no band has the requests of two */
-    bool has_turns, is_crossed;
+    size_t turns;
+    uint32_t stage;
+    bool is_crossed;
     moment *band;
 } stretch;
 
@@ -37,30 +41,41 @@ static bool is_drawn(const moment *m)
 
 /* ---- bands ---- */
 
+/* The last event that a drawn arrow from this moment leads to, or 0.  For a request that is
+ * served, it is the one that brings its answer. */
+static uint64_t end_of_arrows(const moment *m)
+{
+    uint64_t seq = 0;
+    for (const message *x = m->sent; x; x = x->next_sent)
+        seq = is_drawn(x->to) && x->to->seq > seq ? x->to->seq : seq;
+    for (const load_turn *x = is_drawn(m) ? m->load.turns : NULL; x; x = x->next)
+        seq = x->turn->fate == SIM_TURN_SERVED && x->turn->answer > seq ? x->turn->answer : seq;
+    return seq;
+}
+
 static void find_stretches(const excerpt *s, stretches *out)
 {
-    uint32_t divisions = 0;
     uint64_t arrows_until = 0; /* a seq */
     stretch *open = NULL;
     for (size_t i = 0; i < s->moments.n; i++) {
         const moment *m = s->moments.at[i];
-        divisions += m->load.divides;
-        const uint32_t group = m->load.stage + divisions;
-        for (const message *x = m->sent; x; x = x->next_sent)
-            if (is_drawn(x->to) && x->to->seq > arrows_until)
-                arrows_until = x->to->seq;
+        const uint64_t end = end_of_arrows(m);
+        arrows_until = end > arrows_until ? end : arrows_until;
         if (!is_routine(m)) {
             open = m->shown_in ? open : NULL;
             continue;
         }
-        if (!open || open->group != group) {
+        if (!open || open->stage != m->load.stage) {
             out->at = sim_grow(out->at, &out->capacity, out->n + 1, sizeof *out->at);
             open = &out->at[out->n++];
-            *open = (stretch){.first = i, .group = group, .is_crossed = arrows_until > m->seq};
+            *open = (stretch){
+                .first = i, .stage = m->load.stage, .is_crossed = arrows_until > m->seq};
         }
         open->end = i + 1;
         open->weight += m->received || m->load.turns;
-        open->has_turns |= m->load.turns != NULL;
+        open->turns += m->load.turns != NULL;
+        if (open->turns >= MANY_TURNS) /* its band parts all arrows so far */
+            arrows_until = 0;
     }
 }
 
@@ -70,25 +85,36 @@ static void add_band(excerpt *s, stretch *x)
     x->band->fold.until_us = s->moments.at[x->end - 1]->at_us;
 }
 
-/* Leaves a group without a band if it has only a few messages, and another one follows. */
-static void add_bands_of_group(excerpt *s, stretch *first, const stretch *end, bool is_last)
+static bool deserves_band(const stretch *x)
 {
-    stretch *heaviest = first;
+    return x->turns >= MANY_TURNS || (x->weight >= LONG_STRETCH && !x->is_crossed);
+}
+
+/* What follows the last band of a stage gets another one if it has requests, unless they are
+ * too few to part an arrow for.  A stage with so little gets none at all if another follows. */
+static void add_bands_of_stage(excerpt *s, stretch *first, const stretch *end, bool is_last)
+{
+    stretch *best = NULL; /* of those after the last band */
     size_t weight = 0;
+    size_t turns = 0;
     bool has_band = false;
-    bool has_turns = false;
     for (stretch *x = first; x < end; x++) {
-        /* A band does not stand before the first of its requests. */
-        if (x->weight > heaviest->weight || (x->has_turns && !has_turns))
-            heaviest = x;
+        /* A band does not stand before any of its requests, nor within arrows if it can wait.
+         */
+        if (!best || x->turns || (best->is_crossed && !x->is_crossed))
+            best = x;
         weight += x->weight;
-        has_turns |= x->has_turns;
-        if (x->weight >= LONG_STRETCH && !x->is_crossed)
+        turns += x->turns;
+        if (deserves_band(x)) {
             add_band(s, x);
-        has_band |= x->band != NULL;
+            has_band = true;
+            best = NULL;
+            weight = turns = 0;
+        }
     }
-    if (!has_band && (has_turns || is_last || weight >= LONG_STRETCH))
-        add_band(s, heaviest);
+    const bool is_worth_it = turns >= MANY_TURNS || (turns && !best->is_crossed);
+    if (best && (is_worth_it || (!has_band && (is_last || weight >= LONG_STRETCH))))
+        add_band(s, best);
     for (ptrdiff_t i = end - first - 1; i > 0; i--)
         first[i - 1].band = first[i - 1].band ? first[i - 1].band : first[i].band;
     for (stretch *x = first + 1; x < end; x++)
@@ -98,7 +124,7 @@ static void add_bands_of_group(excerpt *s, stretch *first, const stretch *end, b
 static void fill_band(excerpt *s, const stretch *x)
 {
     moment *band = x->band;
-    assert(band); /* the last group always has one */
+    assert(band); /* the last stage always has one */
     for (size_t i = x->end; i-- > x->first;) {
         moment *m = s->moments.at[i];
         if (!is_routine(m))
@@ -118,9 +144,9 @@ static void add_bands(excerpt *s)
     stretches all = {0};
     find_stretches(s, &all);
     for (size_t first = 0, end = 0; first < all.n; first = end) {
-        while (end < all.n && all.at[end].group == all.at[first].group)
+        while (end < all.n && all.at[end].stage == all.at[first].stage)
             end++;
-        add_bands_of_group(s, &all.at[first], all.at + end, end == all.n);
+        add_bands_of_stage(s, &all.at[first], all.at + end, end == all.n);
     }
     moment *next = NULL;
     for (size_t i = all.n; i-- > 0;) {
@@ -147,7 +173,7 @@ static moment *split_off_sends(excerpt *s, moment *m)
     moment *sender = NULL;
     message **last = NULL;
     for (message **at = &m->sent, *x; (x = *at);) {
-        if (!is_drawn(x->to)) {
+        if (!is_drawn(x->to) && !x->followed) {
             at = &x->next_sent;
             continue;
         }
@@ -163,6 +189,8 @@ static moment *split_off_sends(excerpt *s, moment *m)
                                .count = 1,
                                .led = m->led,
                                .load.part = LOAD_DRAWN};
+            if (m->effects && m->effects->e->kind == SIM_EVENT_SEND && !m->effects->next)
+                sender->effects = sender->effects_last = m->effects; /* "write is on disk" */
             last = &sender->sent;
         }
         *at = x->next_sent;
@@ -220,8 +248,10 @@ void routine_fold(excerpt *s)
         fold_add_script(lowest && lowest->kind == MOMENT_FOLD ? lowest : &waiting, m);
         routine_keep_state(s, m);
         moment *sender = split_off_sends(s, m);
-        if (sender)
+        if (sender) {
+            drop_routine_sends(sender);
             moments_add(&out, sender);
+        }
     }
     free(s->moments.at);
     s->moments = out;

@@ -3,6 +3,7 @@
  * A request counts for the band in which it begins, with the outcome that it has in the end. */
 #include "traces/picture/routine.h"
 
+#include "traces/model/attempts.h"
 #include "traces/model/service.h"
 
 #include <assert.h>
@@ -14,24 +15,15 @@ enum {
 
 /* ---- one request ---- */
 
-static const char *client_outcome(const trace_event *e)
-{
-    return e->as->client.outcome == SIM_CLIENT_TIMEOUT ? "timed out"
-           : e->as->client.outcome == SIM_CLIENT_DOWN  ? "found the node down"
-                                                       : NULL;
-}
-
-const char *routine_outcome(excerpt *s, const sim_turn *turn)
+static const char *routine_outcome(excerpt *s, const sim_turn *turn)
 {
     if (turn->fate == SIM_TURN_SERVED || !turn->answer)
         return turn->answer ? "ok" : "unanswered";
-    const trace_event *e = &s->t->events[turn->answer - 1];
-    if (e->kind == SIM_EVENT_CLIENT && client_outcome(e))
-        return client_outcome(e);
-    if (e->kind == SIM_EVENT_CLIENT && e->cause)
-        e = &s->t->events[e->cause - 1];
+    const trace_event *e = trace_turn_response(s->t, turn);
+    if (!e)
+        return trace_turn_timeout(s->t, turn) ? "timed out" : "found the node down";
     if (e->kind != SIM_EVENT_RESPONSE)
-        return "failed";
+        return "outcome unknown";
     if (e->as->request.status == SIM_STATUS_REDIRECT)
         return "redirected";
     const char *answer = answer_words(e); /* details follow a colon: "lost: replaced by 9@2" */
@@ -135,7 +127,7 @@ static const char *tally_words(excerpt *s, const sim_service_client *c, const ta
 /* ---- the nodes ---- */
 
 typedef struct traffic {
-    uint64_t messages, lost, refusals, chunks, snapshots, outages;
+    uint64_t messages, lost, late, refusals, chunks, snapshots, outages;
     sim_set missed, catching_up; /* missed: the receivers of the lost messages */
     uint64_t last_due_us, end_us;
 } traffic;
@@ -162,6 +154,7 @@ static traffic traffic_of(const moment *band)
             sum.lost++;
             sum.missed |= sim_one(message_to(m->received));
         } else {
+            sum.late += m->load.is_late;
             sum.refusals += message_is_refusal(send);
             sum.chunks += message_look(send) == LOOK_SNAPSHOT && !message_is_answer(send);
         }
@@ -189,6 +182,8 @@ static const char *traffic_words(excerpt *s, const traffic *of)
                                   : words_join(a, " to ",
                                                trace_servers_words(a, s->t, of->missed), NULL),
                               " lost", NULL));
+    if (of->late)
+        words = listed(a, words, count_words(a, of->late, "late message"));
     if (of->refusals)
         words = listed(a, words, count_words(a, of->refusals, "refused append"));
     if (of->chunks)

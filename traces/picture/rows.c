@@ -1,7 +1,7 @@
 /* rows.c - each moment gets a row: below what led to it and below the last one of its node, and
  * not above what was earlier in time or was told before by the script.  Moments that owe each
  * other nothing share a row.  In a picture, a row has at most one moment of each column. */
-#include "traces/picture/excerpt.h"
+#include "traces/picture/diagram.h"
 #include <string.h>
 
 static int32_t side(int32_t of, int32_t column)
@@ -13,8 +13,9 @@ static void find_side(const excerpt *s, moment *m)
 {
     if (!m->received)
         return;
-    const sim_id other = m->near ? message_to(m->received) : message_from(m->received);
-    m->toward = side(s->column_of[other], m->column);
+    const int32_t other =
+        m->near ? message_to_column(s, m->received) : message_from_column(s, m->received);
+    m->toward = side(other, m->column);
 }
 
 /* ---- the same again -------------------------------------------------------------------- */
@@ -34,6 +35,10 @@ static bool is_same(const excerpt *s, const moment *a, const moment *b)
     if (a->column < 0 || a->losses || b->losses || (a->marks | b->marks) & MARK_BREACH ||
         !a->received != !b->received || !text_same(a->ignored, b->ignored) ||
         !text_same(a->reason, b->reason))
+        return false;
+    if (a->kind == MOMENT_LOAD || (a->received && (a->received->call || b->received->call)))
+        return false;
+    if (a->received && excerpt_is_loaded(s) && !a->received->from != !b->received->from)
         return false;
     if (a->received && !message_same(a->received->send, b->received->send))
         return false;
@@ -110,7 +115,7 @@ enum {
 /* In a picture, the losses to both sides share a label, and keep their own arrows. */
 static int lane_of(const excerpt *s, const moment *m)
 {
-    return m->kind == MOMENT_NODE ? 0 : !m->near ? 1 : m->toward < 0 || !s->as_text ? 2 : 3;
+    return m->kind != MOMENT_LOSS ? 0 : !m->near ? 1 : m->toward < 0 || !s->as_text ? 2 : 3;
 }
 
 static const moment *lowest_of(const moment *sender)
@@ -136,8 +141,7 @@ static bool is_retry(const excerpt *s, const moment *m)
     const trace_event *e = m->head.first;
     const trace_event *cause =
         e && e->kind == SIM_EVENT_REQUEST && e->cause ? &s->t->events[e->cause - 1] : NULL;
-    return cause && (cause->kind == SIM_EVENT_RESPONSE ||
-                     (trace_verb(cause) == SIM_VERB_LOAD && cause->as->command.load));
+    return cause && cause->kind == SIM_EVENT_RESPONSE;
 }
 
 /* A loss at the sender stands where the sender's other arrows would fan out. So those leave
@@ -152,6 +156,64 @@ static void stack_in_column(moment *m, moment *above, int32_t band_row)
         lowest_of(moment_shown_in(m->received->from)) == above)
         above->loss_below = m;
 }
+
+/* ---- under load, the copies of one message share their rows ---- */
+
+/* The arrival of another copy of the message that the moment receives, if it has a row. */
+static moment *placed_copy(const moment *m)
+{
+    const message *own = m->received;
+    for (const message *x = own && own->from && !own->call && !m->near ? own->from->sent : NULL;
+         x; x = x->next_sent) {
+        moment *arrival = x->to ? moment_shown_in(x->to) : NULL;
+        if (arrival && !x->call && arrival->seq < m->seq && arrival->column >= 0 &&
+            !arrival->near && message_same(x->send, own->send))
+            return arrival;
+    }
+    return NULL;
+}
+
+/* Both receive an answer, from nodes that have answered in one row. */
+static bool answers_alongside(const moment *before, const moment *m)
+{
+    const message *a = before->received;
+    const message *b = m->received;
+    return a && b && a->from && b->from && message_answers(a) && message_answers(b) &&
+           moment_shown_in(a->from)->row == moment_shown_in(b->from)->row;
+}
+
+/* The highest row that the moment may take, although it is later.  `fence` is the lowest band
+ * or line of the script, and `above` the lowest moment of its column. */
+static int32_t shared_row(const excerpt *s, const moment *m, const moment *above, int32_t fence,
+                          int32_t otherwise)
+{
+    if (!s->has_routine || m->script || m->marks)
+        return otherwise;
+    if (above && above->row > fence && answers_alongside(above, m) && is_same(s, above, m))
+        return length_min(above->row, otherwise);
+    const moment *copy = placed_copy(m);
+    if (!copy || copy->row <= fence || (above && above->row >= copy->row))
+        return otherwise;
+    /* One that comes much later has been held up, which is another fate. */
+    const uint64_t later_us = m->at_us - copy->at_us;
+    return later_us <= SILENCE_US || later_us <= copy->at_us - m->received->send->at_us
+               ? copy->row
+               : otherwise;
+}
+
+/* The first moment of a row gives its times. */
+static void find_periods(const moment_list *list)
+{
+    for (size_t i = 0, first = 0; i < list->n; i++) {
+        first = list->at[i]->row == list->at[first]->row ? first : i;
+        moment *head = list->at[first];
+        for (const moment *m = list->at[i]; m && head->column >= 0; m = m->next_joined)
+            if (m->at_us / 1000 > head->at_us / 1000 && m->at_us > head->until_us)
+                head->until_us = m->at_us;
+    }
+}
+
+/* ---- all rows ---- */
 
 static void sort_by_row(excerpt *s, moment_list *list, int32_t rows_n)
 {
@@ -170,22 +232,25 @@ static void sort_by_row(excerpt *s, moment_list *list, int32_t rows_n)
 int32_t excerpt_rows(excerpt *s, moment_list *list)
 {
     moment *last[SIM_NODES_MAX][LANES] = {{0}}, *lowest[SIM_NODES_MAX] = {0};
-    int32_t top = 0, bottom = -1, band_row = -1;
+    int32_t top = 0, bottom = -1, band_row = -1, fence = -1;
     uint64_t ms = UINT64_MAX;
     size_t kept = 0;
     for (size_t i = 0; i < list->n; i++) {
         moment *m = list->at[i];
         find_side(s, m);
-        if (m->script || m->column < 0 || m->at_us / 1000 != ms || is_retry(s, m))
+        if (m->script || m->column < 0 || m->at_us / 1000 != ms || is_retry(s, m) ||
+            (m->kind == MOMENT_LOAD && m->sent && !m->received))
             top = bottom + 1;
         ms = m->at_us / 1000;
-        int32_t row = below_causes(m, top);
+        int32_t row = below_causes(
+            m, m->column < 0 ? top : shared_row(s, m, lowest[m->column], fence, top));
         moment **lane = m->column < 0 ? NULL : &last[m->column][lane_of(s, m)];
         moment *before = lane ? *lane : NULL;
         if (before && before->row >= row && !m->script && is_same(s, before, m)) {
             if (join(s, before, m))
                 continue;
             m->steps = before->steps + 1;
+            row = length_max(row, top);
         }
         m->row = before && before->row >= row ? before->row + 1 : row;
         if (lane && !s->as_text)
@@ -194,11 +259,14 @@ int32_t excerpt_rows(excerpt *s, moment_list *list)
             *lane = lowest[m->column] = m;
         else
             band_row = m->row;
+        fence = m->script || !lane ? m->row : fence;
         list->at[kept++] = m;
         bottom = m->row > bottom ? m->row : bottom;
         top = m->column < 0 ? m->row + 1 : top;
     }
     list->n = kept;
     sort_by_row(s, list, bottom + 1);
+    if (s->has_routine)
+        find_periods(list);
     return bottom + 1;
 }

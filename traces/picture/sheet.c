@@ -143,7 +143,7 @@ bool sheet_write(sheet *s, trace_files files, const char *suffix)
                                NULL));
     if (!s->options->bare) {
         sim_text_put(&svg, "<style>");
-        trace_picture_style(s->options->theme, &svg);
+        style_put(s->options->theme, s->has_loads, &svg);
         sim_text_put(&svg, "</style>\n");
     }
     sim_text_put(&svg, "<rect class=\"bg\" width=\"100%\" height=\"100%\"/>\n");

@@ -24,6 +24,7 @@ typedef struct sheet {
     const char *longest_title; /* NULL, or that of another page, whose size this one shares */
     bool small;                /* ordinary text has 10 pixels instead of 11 */
     bool enlarged;             /* a screen shows it at 150 % */
+    bool has_loads;            /* it needs the part of the style for a run under load */
     sim_text body;
 } sheet;
 
@@ -45,6 +46,9 @@ int32_t sheet_paragraph(sim_text *out, sim_arena *a, piece text, int32_t x, int3
                         int32_t room, int32_t lines_max);
 /* Writes the document and frees its body. False if the file could not be written. */
 bool sheet_write(sheet *s, trace_files files, const char *suffix);
+
+/* style.c: trace_picture_style(), for one picture. */
+void style_put(trace_picture_theme theme, bool has_loads, sim_text *out);
 
 /* The servers that the options select. */
 sim_set sheet_servers(const sheet *s);

@@ -75,3 +75,13 @@ void page_draw_tip(sim_text *o, const char *css, const stroke *s, int32_t length
     }
     sim_text_put(o, "\"/>");
 }
+
+void page_draw_stop(sim_text *o, const char *css, const stroke *s)
+{
+    enum { HALF = 5 * PX };
+    const int32_t dx = s->x1 - s->x0;
+    const int32_t dy = s->y1 - s->y0;
+    const int32_t over = stroke_part(dx, HALF, stroke_length(dx, dy));
+    const int32_t aside = stroke_part(dy, HALF, stroke_length(dx, dy));
+    svg_line(o, css, s->x1 - aside, s->y1 + over, s->x1 + aside, s->y1 - over);
+}

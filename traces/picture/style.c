@@ -2,7 +2,7 @@
  *
  * Nothing is told by colour alone.  Classes differ by more than case, and no rule needs a
  * variable, a marker or a pattern, so that viewers other than browsers draw it too. */
-#include "traces/picture/picture.h"
+#include "traces/picture/sheet.h"
 
 static const char shapes[] =
     "text{font:11px system-ui,-apple-system,\"Segoe UI\",Helvetica,Arial,\"DejaVu Sans\","
@@ -83,13 +83,22 @@ static const char dark[] =
     ".t0{fill:#30363d}.t1{fill:#16406e}.t2{fill:#71380f}.t3{fill:#24541f}"
     ".t4{fill:#4f2d78}.t5{fill:#5e5010}.t6{fill:#134e4c}.t7{fill:#6f2440}";
 
-void trace_picture_style(trace_picture_theme theme, sim_text *out)
+static const char loads[] = ".cl{fill:#1a8f96}path.cl{stroke:#1a8f96}.resumed{stroke:#8c959f}"
+                            ".outage{fill:#e5484d;fill-opacity:.75}"; /* for both themes */
+
+void style_put(trace_picture_theme theme, bool has_loads, sim_text *out)
 {
     sim_text_put(out, shapes);
+    sim_text_put(out, has_loads ? loads : "");
     sim_text_put(out, theme == TRACE_PICTURE_DARK ? dark : light);
     if (theme != TRACE_PICTURE_AUTO)
         return;
     sim_text_put(out, "@media(prefers-color-scheme:dark){");
     sim_text_put(out, dark);
     sim_text_char(out, '}');
+}
+
+void trace_picture_style(trace_picture_theme theme, sim_text *out)
+{
+    style_put(theme, true, out);
 }

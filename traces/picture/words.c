@@ -276,6 +276,15 @@ piece piece_cut(sim_arena *a, const piece *p, int32_t room, bool small)
     return cut;
 }
 
+const char *words_duration(sim_arena *a, uint64_t us)
+{
+    sim_text text = {0};
+    sim_text_us(&text, words_three_digits(us, false));
+    const char *words = sim_arena_text(a, text.at, text.len);
+    sim_text_free(&text);
+    return words;
+}
+
 uint64_t words_three_digits(uint64_t value, bool down)
 {
     uint64_t unit = 1;

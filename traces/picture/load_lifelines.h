@@ -1,0 +1,28 @@
+/* load_lifelines.h - the lifelines of named loads, left of the nodes.
+ *
+ *     alice          n1
+ *       |---add 1--->|
+ *       |<--ok: 7----|
+ *
+ * Folding knows only the moments of nodes, in which a request and its answer are effects, and
+ * an empty moment for each event of a client.  Afterwards, those that are drawn become arrows.
+ */
+#ifndef TRACES_PICTURE_LOAD_LIFELINES_H
+#define TRACES_PICTURE_LOAD_LIFELINES_H
+#include "traces/picture/excerpt.h"
+
+/* Adds their columns, which must be the first ones.  More than four loads share a column. */
+void load_lifelines_add_columns(excerpt *s);
+/* The column of a load; EVERYWHERE for NULL, for the load without a name, and in a summary. */
+int32_t load_lifelines_column(const excerpt *s, const sim_service_client *client);
+/* "alice", or "5 loads" */
+const char *load_lifelines_name(excerpt *s, int32_t column);
+/* What stands in the place of a role: "client", "client at n1". */
+const char *load_lifelines_role(excerpt *s, int32_t column);
+
+/* Turns the drawn requests into arrows. */
+void load_lifelines_add_arrows(excerpt *s);
+/* Sets `unserved` in each moment.  They must be in the order of their rows. */
+void load_lifelines_add_outages(excerpt *s);
+
+#endif
