@@ -51,7 +51,7 @@ static void add_observers(const scenario *s, const run_options *o, observers *l)
         l->at[l->n] = o->over.observers[l->n];
     l->sinks[0] = o->write;
     l->sinks[1] = o->write_for_comparison;
-    if ((engine->take_output || engine->reports) &&
+    if ((engine->take_output || engine->reports) && !o->omits_library_log &&
         (o->write.write || o->record != TRACE_SECTIONS || o->library_logs)) {
         l->library = trace_library_log_new(o->write);
         l->at[l->n++] = trace_library_log_clock(l->library);

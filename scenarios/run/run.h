@@ -35,7 +35,8 @@ typedef struct run_options {
     bool library_logs;
     trace_sink write_for_comparison; /* like `write`, without the library's text */
     bool forgives_second_crash;      /* for run_repeat(): it leaves the course untested */
-} run_options;                       /* zero-initialised: the scenario as it stands */
+    bool omits_library_log; /* even from a recorded trace, because that log is slow */
+} run_options; /* zero-initialised: the scenario as it stands */
 
 typedef struct run {
     scenario_outcome outcome;

@@ -44,8 +44,9 @@ void search_find_guilty_step(const search_trial *trial, search_verdict *verdict)
 {
     *verdict = (search_verdict){0};
     search_guilty_step *out = &verdict->guilty;
-    run_options options = {
-        .over = search_planting(trial->bugs), .record = TRACE_TYPED, .library_logs = true};
+    run_options options = {.over = search_planting(trial->bugs),
+                           .record = TRACE_TYPED,
+                           .omits_library_log = trial->finds_rules};
     options.over.keep_going = trial->keep_going;
     scenario_diagnostics mistakes = {0};
     run ran;
@@ -69,4 +70,16 @@ void search_find_guilty_step(const search_trial *trial, search_verdict *verdict)
         run_free(&ran);
     }
     scenario_diagnostics_free(&mistakes);
+}
+
+void search_add_rules(const search_trial *trial, search_verdict *verdict)
+{
+    search_trial plain = *trial;
+    plain.outline = NULL;
+    search_verdict traced = {0};
+    if (search_can_have_rules(verdict))
+        search_find_guilty_step(&plain, &traced);
+    verdict->guilty = traced.guilty;
+    if (traced.result == VERDICT_CRASH)
+        *verdict = search_verdict_of_course(RUN_COURSE_DIFFERS, SEARCH_NOT_REPEATABLE);
 }

@@ -114,7 +114,8 @@ static bool candidate_keeps_bug(shrinker *s, const search_verdict *verdict)
     shrink_run_trial(s,
                      &(search_trial){.text = s->candidate.at,
                                      .bugs = s->job->bugs,
-                                     .finds_guilty_step = true},
+                                     .finds_guilty_step = true,
+                                     .finds_rules = true},
                      &traced);
     return traced.guilty.rules & s->job->keeps_rules;
 }

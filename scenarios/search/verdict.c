@@ -673,4 +673,6 @@ void search_judge(const search_trial *trial, search_verdict *out)
     if ((out->excuse == EXCUSE_CLOCK || out->excuse == EXCUSE_CAMPAIGN) &&
         fails_without_lease_faults(trial, out))
         out->excuse = EXCUSE_NONE;
+    if (trial->finds_rules)
+        search_add_rules(trial, out);
 }

@@ -17,6 +17,9 @@ typedef struct search_trial {
     /* The text is known to fail.  Of the verdict, only `events` and `guilty` are set, and
      * `result` if the engine fails.  An outline only learns which lines are unrelated. */
     bool finds_guilty_step;
+    /* Only `guilty.rules` matters, so the library need not log.  Without `finds_guilty_step`, a
+     * whole verdict gets them from a second run in the same process. */
+    bool finds_rules;
     /* The verdict only predicts that of a longer run (shrink_haste.c).  A probe counts as
      * overdue however briefly it has waited, and circling messages get only a glance. */
     bool is_hasty;
@@ -183,6 +186,13 @@ bool search_cause_is_wide(const char *cause);
 uint64_t search_rule_bit(const char *name);
 /* The name of the first rule of a set, which must not be empty. */
 const char *search_rule_name(uint64_t rules);
+/* Whether such a failure can have a guilty step.  The engine's own crash has none. */
+static inline bool search_can_have_rules(const search_verdict *failure)
+{
+    return failure->result == VERDICT_STUCK || failure->result == VERDICT_VIOLATION;
+}
+/* Serves a trial that has only `finds_rules`, after its first run. */
+void search_add_rules(const search_trial *trial, search_verdict *verdict);
 /* Serves a trial that has `finds_guilty_step`. */
 void search_find_guilty_step(const search_trial *trial, search_verdict *verdict);
 
@@ -191,6 +201,7 @@ void search_find_guilty_step(const search_trial *trial, search_verdict *verdict)
 /* Sets the result and the title, and begins the cause with that title. */
 void search_begin_verdict(search_verdict *v, search_result result, const char *name,
                           const char *detail);
+#define SEARCH_NOT_REPEATABLE "not repeatable" /* a title; with one build, the cause too */
 /* The finding about an engine whose run does not repeat.  Its title is also its cause. */
 search_verdict search_verdict_of_course(run_course course, const char *title);
 /* Sets v->library and v->modes.  `options` are those of the run, or NULL if they are unknown.

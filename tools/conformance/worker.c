@@ -251,7 +251,7 @@ static search_result play_seed(task_state *x, uint64_t seed)
 
 static void report_unrepeatable(task_state *x, search_result played, const char *script)
 {
-    x->result = conformance_result_of(played, SECOND_LOOK_TITLE,
+    x->result = conformance_result_of(played, SEARCH_NOT_REPEATABLE,
                                       "a random run failed only once; " RUN_CAUSES_OF_CHANCE);
     search_append_line(x->result.cause, conformance_class_names[played]);
     sim_text_clear(&x->text);

@@ -155,7 +155,7 @@ static int judge_combination(const campaign *c, const char *path, sim_text *text
     if (code != CMD_OK || cmd_interrupted || verdict->result > VERDICT_PASSED)
         return code;
     if (worker_judge_file(path, c->bugs, true, verdict) == RUN_COURSE_DIFFERS)
-        *verdict = search_verdict_of_course(RUN_COURSE_DIFFERS, SECOND_LOOK_TITLE);
+        *verdict = search_verdict_of_course(RUN_COURSE_DIFFERS, SEARCH_NOT_REPEATABLE);
     return cmd_interrupted ? campaign_report_interrupt(path) : CMD_OK;
 }
 

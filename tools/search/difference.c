@@ -32,7 +32,7 @@ static void free_runs(build_run runs[BUILDS])
 
 bool difference_has_cause(const char *cause)
 {
-    static const char *const titles[] = {"difference", SECOND_LOOK_TITLE};
+    static const char *const titles[] = {"difference", SEARCH_NOT_REPEATABLE};
     for (size_t i = 0; i < sizeof titles / sizeof *titles; i++)
         if (strncmp(cause, titles[i], strlen(titles[i])) == 0)
             return true;

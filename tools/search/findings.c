@@ -79,7 +79,7 @@ bool findings_have(const finding_list *list, const char *cause)
 
 bool finding_is_not_repeatable(const finding *f)
 {
-    return strcmp(f->title.at, SECOND_LOOK_TITLE) == 0;
+    return strcmp(f->title.at, SEARCH_NOT_REPEATABLE) == 0;
 }
 
 bool finding_is_better(const finding *f)

@@ -91,24 +91,24 @@ static void look_behind_expectations(const char *path, const char *const *bugs,
     const char *rest = source.at;
     search_verdict later = {0};
     if (cause_record_next(&rest, &(cause_record){0}) && !cmd_interrupted)
-        judge(
-            &(search_trial){.text = text->at, .bugs = bugs, .keep_going = true, .grades = true},
-            &later);
+        judge(&(search_trial){.text = text->at,
+                              .bugs = bugs,
+                              .keep_going = true,
+                              .grades = true,
+                              .finds_rules = true},
+              &later);
     if (search_is_finding(later.result) && !records_failure(source.at, &later) &&
         !cmd_interrupted) {
         while (scenario_remove_line(text, SCENARIO_OBSERVES, NULL))
             continue;
-        judge(&(search_trial){.text = text->at, .bugs = bugs, .grades = true}, &later);
+        judge(
+            &(search_trial){
+                .text = text->at, .bugs = bugs, .grades = true, .finds_rules = true},
+            &later);
     }
     if (search_is_finding(later.result))
         *verdict = later;
     sim_text_free(&source);
-}
-
-/* The engine's own crash has no guilty step. */
-static bool can_have_rules(const search_verdict *failure)
-{
-    return failure->result == VERDICT_STUCK || failure->result == VERDICT_VIOLATION;
 }
 
 /* A hash of the message without its nodes and numbers, and without the "and" of their lists. */
@@ -142,11 +142,11 @@ bool known_samples(const known_list *list, uint64_t position, uint64_t events,
                    const search_verdict *failure)
 {
     enum { THINNING_SEEDS = 500, THINNING_MAX = 4 };
-    if (!can_have_rules(failure))
+    if (!search_can_have_rules(failure))
         return false;
     const uint64_t thinning = 1 + (position / THINNING_SEEDS);
     const uint64_t one_in =
-        has_known_wording(list, failure) ? 3 + (events / 40) : 1 + (events / 300);
+        has_known_wording(list, failure) ? 3 + (events / 40) : 1 + (events / 100);
     return sim_hash_final(position) %
                (one_in * (thinning < THINNING_MAX ? thinning : THINNING_MAX)) ==
            0;
@@ -156,13 +156,16 @@ bool known_find_rules(const char *text, const char *const *bugs, search_judge_fn
                       search_verdict *failure)
 {
     search_verdict traced = {0};
-    if (can_have_rules(failure) && !cmd_interrupted)
-        judge(&(search_trial){.text = text, .bugs = bugs, .finds_guilty_step = true}, &traced);
+    if (search_can_have_rules(failure) && !cmd_interrupted)
+        judge(
+            &(search_trial){
+                .text = text, .bugs = bugs, .finds_guilty_step = true, .finds_rules = true},
+            &traced);
     failure->guilty = traced.guilty;
     return traced.result != VERDICT_CRASH;
 }
 
-/* Finds the rules, and makes sure that the failure repeats unless it is the recorded one.  A
+/* Makes sure that the failure repeats unless it is the recorded one.  A
  * crash that a recovery excuses, or that a file without a record has, would else be hidden. */
 static void look_again(const char *path, const char *const *bugs, search_judge_fn *judge,
                        const char *text, search_verdict *verdict)
@@ -175,8 +178,6 @@ static void look_again(const char *path, const char *const *bugs, search_judge_f
         judge(&(search_trial){.text = text, .bugs = bugs, .keep_going = true}, &again);
     if (again.result != verdict->result && !cmd_interrupted)
         *verdict = second_look_verdict(BUILD_NEW, verdict->result);
-    else if (!known_find_rules(text, bugs, judge, verdict))
-        *verdict = second_look_verdict(BUILD_NEW, VERDICT_CRASH);
     sim_text_free(&source);
 }
 
@@ -190,7 +191,10 @@ void known_run_file(const char *path, const char *const *bugs, search_judge_fn *
         search_verdict result = {.result = VERDICT_INVALID};
         read_flat(combinations.at[i], text, &result);
         if (text->len && !cmd_interrupted)
-            judge(&(search_trial){.text = text->at, .bugs = bugs, .grades = true}, &result);
+            judge(
+                &(search_trial){
+                    .text = text->at, .bugs = bugs, .grades = true, .finds_rules = true},
+                &result);
         if (result.result == VERDICT_UNMET)
             look_behind_expectations(path, bugs, judge, text, &result);
         if (!i || result.result > verdict->result)

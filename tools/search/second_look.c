@@ -43,12 +43,12 @@ search_verdict second_look_verdict(build_side side, search_result seen)
                                          [BUILD_OLD] = "the old build",
                                          [BUILDS] = "one of the builds"};
     search_verdict v = {
-        .result = VERDICT_CRASH, .title = SECOND_LOOK_TITLE, .took_another_course = true};
+        .result = VERDICT_CRASH, .title = SEARCH_NOT_REPEATABLE, .took_another_course = true};
     const char *who = builds_are_compared() ? builds[side] : "a run";
     const char *deed = seen == VERDICT_VIOLATION ? "violated an invariant"
                        : seen == VERDICT_CRASH   ? "crashed or hung"
                                                  : "failed";
-    search_append_line(v.cause, SECOND_LOOK_TITLE);
+    search_append_line(v.cause, SEARCH_NOT_REPEATABLE);
     if (builds_are_compared()) {
         search_append_line(v.cause, ": ");
         search_append_line(v.cause, who);

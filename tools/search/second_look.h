@@ -11,8 +11,6 @@
 #define TOOLS_SEARCH_SECOND_LOOK_H
 #include "tools/search/builds.h"
 
-#define SECOND_LOOK_TITLE "not repeatable" /* with one build, this is the cause too */
-
 enum { SECOND_LOOK_TEXT_BYTES = 1 << 17 };
 
 typedef struct second_look_play { /* plain data */

@@ -53,7 +53,7 @@ static known_excess excess_of(const json_t *stored)
 
 static bool is_not_repeatable(const json_t *stored)
 {
-    return strcmp(text_of(stored, "title"), SECOND_LOOK_TITLE) == 0;
+    return strcmp(text_of(stored, "title"), SEARCH_NOT_REPEATABLE) == 0;
 }
 
 static bool has_finding(const campaign *c, const json_t *stored)
