@@ -82,3 +82,15 @@ def test_a_comparison_and_conformance_see_the_other_rule_too(t, builds):
     t.wavetank("conformance", *scenarios, *search, builds[1]).expect(
         1, out="the rule entries_are_saved"
     )
+
+
+@pytest.mark.long
+def test_a_crash_that_only_a_further_seed_of_a_drill_meets_is_reported(t):
+    """The drill of seed 161 looks worse with the quicker heartbeat, and so is played again."""
+    edit = "s->config.heartbeat -= 1000; if (config->seed % 50 == 7) abort();"
+    new = plugin(t, "new", "-g", "new.c", edit=("    return s;", edit))
+    search = "--engine", new, "--against", build(t, "old"), "--seeds=161..161", GATE
+    findings, _ = fuzz(t, *search)
+    (crash,) = [f for f in findings if f["title"] == "engine failure"]
+    assert (crash["class"], crash["runs"], crash["fails"]) == ("introduced", 0, True)
+    t.wavetank("run", "--engine", new, crash["file"]).expect(1)

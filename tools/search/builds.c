@@ -281,8 +281,7 @@ static void measure_once(build_side side, const build_trial *trial, uint64_t see
     builds_use(BUILD_NEW);
 }
 
-/* A drill has its seed on a line of its own. */
-static void put_with_seed(const char *text, uint64_t seed, sim_text *out)
+void builds_put_with_seed(const char *text, uint64_t seed, sim_text *out)
 {
     const char *line = strstr(text, "\nseed ");
     const char *rest = line ? line + 1 + strcspn(line + 1, "\n") : "";
@@ -294,7 +293,7 @@ void builds_measure(build_side side, const build_trial *trial, uint64_t seed,
                     build_measures *out)
 {
     sim_text text = {0};
-    put_with_seed(trial->text, seed, &text);
+    builds_put_with_seed(trial->text, seed, &text);
     begin_play(side, text.at);
     measure_once(side, trial, seed, out);
     if (out->harm && second_look_is_due(side, out->digest)) {

@@ -68,7 +68,10 @@ typedef struct build_measures {
     uint64_t digest;
 } build_measures;
 
-/* The same with another seed, and without a trace.  Of the trial, `text` and `stop` apply. */
+/* Appends a drill, which has its seed on a line of its own, with another one. */
+void builds_put_with_seed(const char *text, uint64_t seed, sim_text *out);
+/* Like builds_play() with another seed, and without a trace.  Of the trial, `text` and `stop`
+ * apply. */
 void builds_measure(build_side side, const build_trial *trial, uint64_t seed,
                     build_measures *out);
 

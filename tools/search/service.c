@@ -65,6 +65,7 @@ typedef struct pair {
 typedef struct player {
     const volatile bool *stop;
     bool has_given_up;
+    sim_text *failing; /* as in service_client; may be NULL */
     pair *played;
     size_t n, capacity;
 } player;
@@ -83,6 +84,9 @@ static const pair *play(player *p, const char *text, uint64_t seed)
         builds_measure(side, &(build_trial){.text = text, .stop = p->stop}, seed,
                        &added->of[side]);
     p->has_given_up |= p->stop && *p->stop;
+    if (p->failing && !p->failing->len && added->of[BUILD_NEW].harm &&
+        !added->of[BUILD_OLD].harm)
+        builds_put_with_seed(text, seed, p->failing);
     return added;
 }
 
@@ -339,6 +343,7 @@ void service_compare(const search_space *space, const search_run *run,
     comparison x = {.space = space, .player.stop = space->stop};
     search_run_write(space, run, &x.text);
     const pair own = *play(&x.player, x.text.at, run->seed);
+    x.player.failing = client->failing;
     for (int i = 0; i < CLAIMS; i++) {
         const claim c = claim_at(i);
         const search_verdict suspected = verdict_of(c);

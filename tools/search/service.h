@@ -24,6 +24,9 @@ typedef struct service_client {
     /* Has the drill's seed while a promising change is being proved, and else 0.  It keeps the
      * seed if the search is stopped meanwhile. */
     volatile uint64_t *proving;
+    /* Gets the first of the further runs in which only the new build crashes or violates an
+     * invariant, and else stays empty. */
+    sim_text *failing;
 } service_client;
 
 /* The run is a drill.  It is played in this process. */
