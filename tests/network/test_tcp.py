@@ -2,6 +2,7 @@
 
 import json
 import random
+import re
 
 import pytest
 from harness import ROOT
@@ -111,7 +112,7 @@ def test_every_order_refuses_the_option(t):
 def test_a_report_and_the_summary_explain_the_silence(t, ending):
     script = """cluster 2; option latency 1ms; option election_timeout 1h; preset elected n1
         load "add 1" every 500ms; isolate n2; advance 5s; heal; """
-    sentence = "cut ended at 3605.05s (line 9), but n1 retransmits only at 3606.514s (to n2)"
+    sentence = "cut ended at 3605s (line 9), but n1 retransmits only at 3607s (to n2)"
     report = said(run(t, script + ending, code=1))
     assert "cut ended at 3605.1s (line 9), but n1 retransmits only at 3606.5" in report
     assert "line 7" in report and "lost" not in report
@@ -207,6 +208,10 @@ def test_a_leader_whose_calls_are_stalled_is_not_accused_of_silence(t):
               "advance 2s; heal; load off; await f applied 20 within 300ms")
     report = said(run(t, script, "--engine", built_engine("hashicorp", "hashicorp"), code=1))
     assert "retransmits only at" in report and "heartbeat timer" not in report
+    t.wavetank("render", "--timeline", "out/json/x.trace.jsonl").expect(0)
+    drawn = re.findall(r"retransmits only at ([\d.]+)s", t.read("out/timeline/x.svg"))
+    told = re.search(r"retransmits only at ([\d.]+)s", report)[1]
+    assert float(told) == pytest.approx(max(map(float, drawn)), abs=0.01)
 
 
 def test_the_queue_tells_a_stalled_message_from_a_held_one(t):

@@ -17,6 +17,7 @@ from xml.etree import ElementTree
 
 import pytest
 from harness import ROOT, check
+from random_scenarios import with_writes
 from label_claims import in_flight_claims, node_claims, of_kind, page_claims, words_in
 from svg_checks import SVG
 
@@ -414,3 +415,17 @@ def test_in_the_examples_of_false_labels(t):
         t.write(f"runs/{name}.scenario", (EXAMPLES / f"{name}.scenario").read_text("utf-8"))
     wanted = "included pre-votes, in flight, reason of a refusal, period of checks, varying script"
     check_all(t, "runs", wanted, is_plain=True)
+
+
+def test_no_silence_spans_a_delivery_over_tcp(t):
+    for seed in range(1, 8, 2):
+        t.write(f"runs/{seed}.scenario", with_writes(seed).text())
+    t.wavetank("run", "--quiet", "--html", "runs", env={"PATH": t.folder})
+    claims = [
+        claim
+        for trace in Path(t.path("out/json")).glob("*.trace.jsonl")
+        for page in [Path(t.path("out/html")) / trace.name.replace(".trace.jsonl", ".html")]
+        for claim, _ in page_claims(Run(trace, page, False))
+        if claim[0] == "silence"
+    ]
+    assert claims and not [claim for claim in claims if claim[1] != claim[2]]

@@ -81,3 +81,11 @@ def test_a_measured_run_and_the_worst_seed_get_their_timelines(t):
     t.wavetank(*shlex.split(re.search(r"outage +wavetank (.*)", table)[1])).expect(0)
     outage = re.search(r"(?m)^outage .* (\S+s) +\d+$", table)[1]
     assert f"outage {outage}" in words_of(t.path(TIMELINE))
+
+
+def test_a_pre_candidate_has_its_own_look_and_name(t):
+    root = timeline(t, "cluster 3\noption pre_vote on\npreset elected n1\nisolate n3\nadvance 2s\n")
+    ((began, ended),) = spans(root, "bg stands")
+    assert ended - began > 400 and all(end - start < 5 for start, end in spans(root, "pc rim"))
+    assert "<title>pre-candidate<" in t.read(TIMELINE)
+    assert "pre-candidate" in words_of(t.path(TIMELINE))

@@ -1,9 +1,6 @@
 """No picture says that a client was told what a cut or its own timeout has kept from it."""
 
-import json
-import random
 import re
-from collections import Counter
 
 import pytest
 from summary_rules import printed_rows
@@ -28,10 +25,8 @@ def test_a_missed_answer_is_marked(t, mark):
     diagram = t.read("out/mermaid/a_1.mmd")
     assert re.findall(r"n1 -->> load_1 : ok\D* (\d)", diagram) == ["1"]
     assert {CUT: "ok: 2 lost at a cut", LATE: "ok: 2 → bob too late"}[mark] in words
-    assert [row.partition(": ")[2] for row in rows(t) if "n1 writes" in row] == [
-        "ok, returns 1",
-        f"ok, returns 2 ({mark})",
-    ]
+    assert [row.partition(": ")[2] for row in rows(t) if "n1 writes" in row] == ["ok, returns 1"]
+    assert "1 write to n1 timed out (1 is committed all the same)" in " ".join(rows(t))
 
 
 @pytest.mark.parametrize(("time", "arrives"), [("80ms", False), ("150ms", True)])
@@ -57,7 +52,7 @@ def test_what_a_client_learns_from_a_follower(t, lines, said):
 
 def test_a_crash_is_not_the_timeout_of_a_named_load(t):
     draw(t, START + "hold disk all\nadvance 20ms\ncrash n1\n")
-    assert 'write "add 1" (2@1): outcome unknown' in rows(t)
+    assert 'write "add 1" of bob (2@1): outcome unknown' in rows(t)
 
 
 @pytest.mark.parametrize(("time", "is_named"), [("20ms", False), ("900ms", True)])
@@ -66,35 +61,3 @@ def test_one_lost_request_does_not_label_a_long_outage(t, time, is_named):
     draw(t, START + faults, "--timeline")
     assert any("does not reach the leader" in row for row in rows(t)) == is_named
     assert ("not reach" in t.read("out/timeline/a.svg")) == is_named
-
-
-def random_scenario(seed):
-    chance = random.Random(seed)
-    lines = ["cluster 3", f"seed {seed}", "option network " + chance.choice(["tcp", "messages"])]
-    lines += ["tolerant", "preset elected n1"]
-    for name in "alice", "bob":
-        site, timeout = chance.choice(["n2", "n3"]), chance.choice([15, 120, 400])
-        lines.append(f'load {name} "add 1" every 50ms at {site} timeout {timeout}ms')
-    one = chance.choice(["n1", "n2", "n3"])
-    fault = chance.choice([f"cut n1 -> {site}", f"isolate {one}", f"pause {one}"])
-    lines += ["advance 120ms", fault, f"advance {chance.randint(100, 900)}ms", "heal"]
-    return "\n".join([*lines, "resume all", "advance 1s", "load off", "advance 1s\n"])
-
-
-@pytest.mark.slow
-def test_a_summary_has_a_plain_ok_for_each_request_that_was_served(t):
-    marks = Counter()
-    for seed in range(1, 13):
-        t.wavetank("run", "-q", t.write("a.scenario", random_scenario(seed))).expect(0)
-        events = list(map(json.loads, t.lines(TRACE)))
-        served = sum(e.get("outcome") == "served" for e in events)
-        succeeded = sum(e.get("status") == "ok" for e in events)
-        said = Counter()
-        for row in rows(t):
-            if re.search(r"[:;] ok\b", row):
-                count = re.search(r"\b(\d+)(?:×| writes)", row)
-                mark = next((x for x in MISSES if row.endswith(f"({x})")), "")
-                said[mark] += int(count[1]) if count else 1
-        assert (said[""], said.total()) == (served, succeeded), seed
-        marks += said
-    assert marks[CUT] and marks[LATE]

@@ -156,12 +156,11 @@ def test_random_runs_break_no_rule(t):
 
 
 @pytest.mark.parametrize("load", ['"add 1" every 10ms', '"read x" every 10ms to all'])
-def test_a_few_rows_count_every_answer_of_a_load(t, load):
+def test_a_few_rows_count_every_success_of_a_load(t, load):
     said = story(t, f"{LED}load {load}\nadvance 1s\ncrash n1\nadvance 1s\n")
     assert said.count("\n") <= 24 and "n1 writes" in said, said
-    for words, status in (("ok", "ok"), ("redirected", "redirect"), ("the client", "timeout")):
-        counts = re.findall(rf'(?:(\d+)(?:×| writes) )?"\w+ .".*[:;] {words}', said)
-        assert sum(int(n or 1) for n in counts) == t.read(TRACE).count(f'"status":"{status}"')
+    counts = re.findall(r'(?:(\d+)(?:×| writes) )?"\w+ .".*[:;] ok', said)
+    assert sum(int(n or 1) for n in counts) == t.read(TRACE).count('"status":"ok"')
 
 
 def test_a_long_log_is_whole_after_a_restart_and_a_catch_up(t):

@@ -268,7 +268,7 @@ def test_the_rows_of_several_clients_stay_few(t):
         "advance 500ms; pause n1; advance 1500ms",
     )
     assert "outage of ann" in out and "cy does not reach the leader" in out
-    assert 'reads "get" of cy at n1: the last returns' in out and out.count("\n") < 25
+    assert "reads of cy at n1 succeed" in out and out.count("\n") < 25
 
 
 @pytest.mark.slow

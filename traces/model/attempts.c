@@ -30,6 +30,12 @@ const trace_event *trace_turn_response(const trace *t, const sim_turn *turn)
                : trace_event_numbered(t, e->cause);
 }
 
+sim_id trace_turn_server(const trace *t, const sim_turn *turn)
+{
+    const trace_event *e = trace_event_numbered(t, turn->answer);
+    return !e ? 0 : e->kind == SIM_EVENT_CLIENT ? e->as->client.server : e->node_id;
+}
+
 /* The last event before the turn.  The one before it may have ended in the same instant. */
 static uint64_t last_before(const trace *t, const sim_service_client *client,
                             const sim_turn *turn)

@@ -38,6 +38,8 @@ bool trace_next_attempt(const request_table *requests, const sim_service_client 
 const trace_event *trace_turn_timeout(const trace *t, const sim_turn *turn);
 /* The `response` of the last attempt, if that has reached the client; else NULL. */
 const trace_event *trace_turn_response(const trace *t, const sim_turn *turn);
+/* The node at which this request has ended; 0 if it has not. */
+sim_id trace_turn_server(const trace *t, const sim_turn *turn);
 /* The load that a `client` event is about; NULL for any other event. */
 const sim_service_client *trace_client_of(const sim_service *service, const trace_event *e);
 

@@ -1,6 +1,7 @@
 /* connection_words.c - see connection_words.h. */
 #include "traces/model/connection_words.h"
 #include "sim/base/memory.h"
+#include "traces/model/event_times.h"
 
 #include <stdlib.h>
 
@@ -11,22 +12,29 @@ static sim_us attempt_ms(const trace_event *waits)
     return waits->as->connection.retry_us / US_PER_MS;
 }
 
-static void put_heal_of_wait(const trace *t, const trace_event *waits, sim_text *out)
+static sim_us shown_us(sim_us us, uint32_t digits)
+{
+    return digits ? trace_rounded_us(us, digits) : us / US_PER_MS * US_PER_MS;
+}
+
+static void put_heal_of_wait(const trace *t, const trace_event *waits, uint32_t digits,
+                             sim_text *out)
 {
     const trace_event *heal = &t->events[waits->cause - 1];
     sim_text_format(out, "the %s ended at ",
                     waits->as->connection.why == SIM_CONNECTION_BY_LOSS ? "loss" : "cut");
-    sim_text_us(out, heal->at_us / US_PER_MS * US_PER_MS);
+    sim_text_us(out, shown_us(heal->at_us, digits));
     if (heal->line)
         sim_text_format(out, " (line %u)", heal->line);
     sim_text_put(out, ", but ");
 }
 
-static void put_next_attempt(const trace *t, const trace_event *waits, sim_text *out)
+static void put_next_attempt(const trace *t, const trace_event *waits, uint32_t digits,
+                             sim_text *out)
 {
     sim_text_format(out, "%s %s only at ", t->names[waits->as->connection.from],
                     waits->as->connection.dials ? "reconnects" : "retransmits");
-    sim_text_us(out, attempt_ms(waits) * US_PER_MS);
+    sim_text_us(out, shown_us(waits->as->connection.retry_us, digits));
 }
 
 typedef struct attempt { /* of one node at one time */
@@ -69,7 +77,8 @@ static attempt *attempts_after(const trace_stalls *all, const trace_event *heal,
     return found;
 }
 
-sim_us trace_put_silence_after(const trace_model *m, const trace_event *heal, sim_text *out)
+sim_us trace_put_silence_after(const trace_model *m, const trace_event *heal, uint32_t digits,
+                               sim_text *out)
 {
     const trace *t = trace_model_trace(m);
     size_t n = 0;
@@ -79,12 +88,16 @@ sim_us trace_put_silence_after(const trace_model *m, const trace_event *heal, si
     if (!all)
         return 0;
     qsort(all, n, sizeof *all, by_time);
-    put_heal_of_wait(t, all->waits, out);
+    const sim_us first = all->waits->as->connection.retry_us;
+    while (digits && first != heal->at_us &&
+           shown_us(first, digits) == shown_us(heal->at_us, digits))
+        digits++;
+    put_heal_of_wait(t, all->waits, digits, out);
     for (size_t i = 0; i < n; i++) {
         const bool skips = i == ATTEMPTS_SHOWN - 1 && i + 1 < n;
         i = skips ? n - 1 : i;
         sim_text_put(out, skips ? ", …, " : i ? ", " : "");
-        put_next_attempt(t, all[i].waits, out);
+        put_next_attempt(t, all[i].waits, digits, out);
         sim_text_put(out, " (to");
         for (sim_id id = 0; (id = sim_next(all[i].peers, id));)
             sim_text_format(out, " %s", t->names[id]);

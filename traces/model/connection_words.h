@@ -5,7 +5,11 @@
 
 /* Appends, for the links that this event leaves silent: "the cut ended at 5s (line 9), but n1
  * retransmits only at 6.6s (to n2 n3), n2 reconnects only at 7s (to n1)".  Returns the time of
- * the last attempt; 0, with nothing appended, if the event leaves no link silent. */
-sim_us trace_put_silence_after(const trace_model *m, const trace_event *heal, sim_text *out);
+ * the last attempt; 0, with nothing appended, if the event leaves no link silent.
+ *
+ * The times have so many significant digits, or more if the silence would seem to have no
+ * length.  With 0 digits, they are whole milliseconds. */
+sim_us trace_put_silence_after(const trace_model *m, const trace_event *heal, uint32_t digits,
+                               sim_text *out);
 
 #endif

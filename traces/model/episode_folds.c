@@ -30,7 +30,7 @@ static bool is_request(const trace_episode *x)
 /* A write, or a read of a load. */
 static bool is_traffic(const trace_episode *x)
 {
-    return is_request(x) && (x->asked.kind == TRACE_REQUEST_WRITE || x->asked.reader);
+    return is_request(x) && (x->asked.kind == TRACE_REQUEST_WRITE || x->asked.loads);
 }
 
 static bool is_automatic_snapshot(const trace_episode *x)
@@ -103,12 +103,15 @@ static bool fare_alike(const trace_episode *a, const trace_episode *b, bool is_b
         a->asked.committer != b->asked.committer ||
         a->asked.is_retried != b->asked.is_retried ||
         a->asked.was_acknowledged != b->asked.was_acknowledged ||
-        strcmp(trace_or_empty(a->asked.reader), trace_or_empty(b->asked.reader)) != 0 ||
         !have_like_answers(a, b, is_busy))
         return false;
     if (a->asked.kind == TRACE_REQUEST_READ)
-        return have_same_command(a, b) && last->request->as->request.linearizable ==
-                                              next->request->as->request.linearizable;
+        return have_same_command(a, b) && a->asked.loads == b->asked.loads &&
+               a->asked.leader == b->asked.leader &&
+               last->request->as->request.linearizable ==
+                   next->request->as->request.linearizable;
+    if (!a->asked.loads != !b->asked.loads)
+        return false; /* the row would give all writes to the loads that it names */
     /* The run is named by a range of entries, so they ascend within one term. */
     return is_traffic(a) && last->entry.term == next->entry.term &&
            !last->append == !next->append && last->entry.index <= next->entry.index;
@@ -126,6 +129,7 @@ static bool join(trace_episode *a, const trace_episode *b, bool is_busy)
         if (a->count++ == 1)
             a->asked.second = b->asked.first;
         a->asked.last = b->asked.last;
+        a->asked.loads |= b->asked.loads;
         return true;
     }
     if (a->kind == TRACE_EPISODE_SNAPSHOTS && a->log.is_ordered == b->log.is_ordered) {
@@ -139,7 +143,7 @@ static bool join(trace_episode *a, const trace_episode *b, bool is_busy)
     }
     if (is_recurring_install(a) || is_recurring_install(b)) {
         if (a->log.is_recurring != b->log.is_recurring || a->node != b->node ||
-            a->peers != b->peers)
+            a->peers != b->peers || a->log.has_only_arrived != b->log.has_only_arrived)
             return false;
         a->count++;
         a->log.added = b->log.added;
@@ -189,7 +193,7 @@ static bool may_pass(const trace_episode *x, const trace_episode *above, bool is
 static bool is_single_install(const trace_episode *x)
 {
     return x->kind == TRACE_EPISODE_INSTALL && !x->is_void && x->node &&
-           sim_count(x->peers) == 1 && !x->log.has_only_arrived;
+           sim_count(x->peers) == 1;
 }
 
 /* A follower that is slower than the writes needs one snapshot after another. */
@@ -305,4 +309,15 @@ void episode_fold(trace_episodes *all, bool has_load)
     }
     all->n = kept.n;
     free(moved);
+    for (size_t i = 0; has_load && i < all->n;) {
+        bool is_busy;
+        const size_t end = find_stretch(all, i, &is_busy);
+        episode_gather_reads(all->at + i, end - i);
+        i = end;
+    }
+    kept.n = 0;
+    for (size_t i = 0; i < all->n; i++)
+        if (!all->at[i].is_void)
+            kept.at[kept.n++] = all->at[i];
+    all->n = kept.n;
 }

@@ -16,7 +16,7 @@
  * survey remembers the latest place of each node and of each link. */
 #ifndef TRACES_MODEL_EPISODE_SURVEY_H
 #define TRACES_MODEL_EPISODE_SURVEY_H
-#include "traces/model/episodes.h"
+#include "traces/model/episode_requests.h"
 
 typedef struct episode_survey {
     const trace *t;
@@ -112,6 +112,14 @@ void episode_read_writes(episode_survey *s, const trace_event *e, sim_entry_id r
 size_t episode_note_copy(episode_survey *s, const trace_event *append, uint32_t item);
 /* Adds the writes that can no longer be committed, and frees s->writes. */
 void episode_end_writes(episode_survey *s);
+
+/* The named load that has made this request, as a set; empty for any other event. */
+trace_load_set episode_load_of(const episode_survey *s, const trace_event *request);
+/* Makes the episodes of the requests void that an outage counts as failed. */
+void episode_leave_to_outages(episode_survey *s, const request_table *requests);
+/* Lets the successful reads of loads in this period join a successful write or read under the
+ * same leader.  Their own episodes become void. */
+void episode_gather_reads(trace_episode *period, size_t n);
 
 /* Removes the void episodes, and joins those that make a run. */
 void episode_fold(trace_episodes *all, bool has_load);

@@ -80,10 +80,12 @@ static trace_episode *add_about(episode_survey *s, trace_episode_kind kind,
                                 trace_episode_request is)
 {
     trace_episode *x = episode_add(s, kind, e);
-    const trace_event *load = is.request ? trace_load_of(s->t, is.request) : NULL;
-    x->asked.reader = load && load->as->command.reads ? load->as->command.load : NULL;
-    if (load)
+    x->asked.loads = is.request ? episode_load_of(s, is.request) : 0;
+    if (x->asked.loads) {
+        const char *leader = episode_node(s, is.request->node_id)->leader;
         x->asked.miss = request_table_find(&s->writes->requests, is.request)->miss;
+        x->asked.leader = (sim_id)(trace_node_index(&s->t->header, leader, strlen(leader)) + 1);
+    }
     x->asked.kind = request_kind;
     x->asked.first = x->asked.last = is;
     return x;
@@ -114,6 +116,7 @@ static size_t add_outcome(episode_survey *s, size_t place, const trace_event *e)
     x->follows = place;
     x->asked.leaves_joint = earlier.asked.leaves_joint;
     x->asked.target = earlier.asked.target;
+    x->asked.leader = earlier.asked.leader;
     x->asked.first.answer = x->asked.last.answer = NULL;
     return s->out->n;
 }
@@ -216,8 +219,8 @@ static void tell_answer(episode_survey *s, followed_request *r, const trace_even
     x->asked.first.answer = x->asked.last.answer = e;
     if (!x->asked.last.append)
         x->node = e->node_id;
-    if (x->asked.reader) /* its reads are folded, so their order among the writes is not told */
-        return;
+    if (x->asked.loads && x->asked.kind == TRACE_REQUEST_READ)
+        return; /* these are folded, so their order among the writes is not told */
     w->answered = episode_later(w->answered, *place);
     w->answered_by[e->node_id] = *place;
     if (r->kind != TRACE_REQUEST_WRITE) {
@@ -609,6 +612,7 @@ void episode_end_writes(episode_survey *s)
     const trace *t = s->t;
     if (t->events_n)
         find_losses(s, &t->events[t->events_n - 1], 0, can_be_committed);
+    episode_leave_to_outages(s, &w->requests);
     request_table_free(&w->requests);
     free(w->slots);
     sim_arena_free(&w->arena);

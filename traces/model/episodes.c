@@ -3,7 +3,6 @@
 #include "traces/model/episode_survey.h"
 #include "traces/model/leaderships.h"
 #include "traces/model/origin.h"
-#include "traces/model/outages.h"
 #include "traces/model/typed_fields.h"
 
 #include <stdlib.h>
@@ -72,6 +71,7 @@ void trace_episodes_find(const trace *t, trace_episodes *out)
 {
     *out = (trace_episodes){0};
     episode_survey s = {.t = t, .model = trace_model_new(t), .out = out};
+    trace_outages_find(t, t->events_n, &out->outages);
     const trace_event *engine_failure = trace_engine_failure(t);
     size_t leaders_n = 0;
     size_t next = 0;
@@ -110,6 +110,7 @@ void trace_episodes_find(const trace *t, trace_episodes *out)
 void trace_episodes_free(trace_episodes *episodes)
 {
     free(episodes->at);
+    trace_outages_free(&episodes->outages);
     sim_arena_free(&episodes->arena);
     *episodes = (trace_episodes){0};
 }

@@ -10,11 +10,14 @@
  * includes each copy that does not have to follow a later episode, such as the restart of its
  * receiver.  What it cannot include becomes an episode of its own.
  *
+ * A request of a load that fails within an outage has no episode, because the outage counts it.
+ *
  * Episodes have no text.  They come from the events and the model alone, so they are the same
  * for every engine, and for recordings. */
 #ifndef TRACES_MODEL_EPISODES_H
 #define TRACES_MODEL_EPISODES_H
 #include "traces/model/elections.h"
+#include "traces/model/outages.h"
 
 typedef enum trace_episode_kind {
     TRACE_EPISODE_SECTION,
@@ -86,6 +89,15 @@ typedef struct trace_entry_range { /* index 0: none */
     sim_entry_id first, last;
 } trace_entry_range;
 
+typedef uint32_t trace_load_set; /* by position among the clients of `outages.service` */
+
+typedef struct trace_episode_reads { /* of named loads, that have all succeeded */
+    uint32_t count;
+    trace_load_set loads;
+    sim_set nodes;
+    bool some_are_linearizable;
+} trace_episode_reads;
+
 typedef struct trace_episode {
     trace_episode_kind kind;
     const trace_event *first; /* of its events */
@@ -111,7 +123,9 @@ typedef struct trace_episode {
             trace_episode_request second; /* if `count` is at least 2 */
             sim_id committer;             /* that was the first to commit it, or 0 */
             sim_id target;                /* of a transfer, or 0 */
-            const char *reader;           /* the name of the load that reads, or NULL */
+            trace_load_set loads;         /* the named ones that have made them */
+            sim_id leader;                /* whom `node` followed at the first one, or 0 */
+            trace_episode_reads reads;    /* under the same leader in the same period */
             bool is_uniform;              /* all have the same command */
             bool is_retried;              /* an earlier attempt has an entry too */
             bool leaves_joint;            /* it is the second entry of its change */
@@ -141,6 +155,8 @@ typedef struct trace_episode {
 typedef struct trace_episodes {
     trace_episode *at; /* by seq */
     size_t n, capacity;
+    trace_outages outages;
+    uint64_t *committed_anyway; /* for each of them: its failed writes that have taken effect */
     sim_arena arena;
 } trace_episodes;
 

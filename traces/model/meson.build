@@ -16,6 +16,7 @@ trace_data_files += files(
   'episode_faults.c',
   'episode_folds.c',
   'episode_leaders.c',
+  'episode_loads.c',
   'episode_requests.c',
   'episode_survey.c',
   'episode_writes.c',

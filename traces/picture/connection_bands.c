@@ -47,7 +47,7 @@ static const char *band_words(excerpt *s, const trace_event *first)
 static const char *silence_words(excerpt *s, const trace_event *e)
 {
     sim_text text = {0};
-    const char *words = trace_put_silence_after(s->model, e, &text)
+    const char *words = trace_put_silence_after(s->model, e, 0, &text)
                             ? words_join(&s->arena, text.at, NULL)
                             : NULL;
     sim_text_free(&text);

@@ -150,7 +150,8 @@ static void add_cuts_and_silences(excerpt *s)
         m->cuts = cuts = m->kind == MOMENT_LINKS || m->fold.has_links ? m->cuts : cuts;
         for (; e->seq < m->seq && e->seq < s->t->events_n; e++) {
             const moment *own = moments_of(&s->index, e->seq);
-            if (own && own->load.part == LOAD_ROUTINE)
+            if (own && (own->load.part == LOAD_ROUTINE ||
+                        (own->shown_in && e->kind == SIM_EVENT_DELIVER)))
                 hidden_us = e->at_us;
             else if (e->kind == SIM_EVENT_REQUEST && e->at_us > until_us)
                 until_us = e->at_us;

@@ -41,6 +41,7 @@ trace_data_files += files(
   'summary_legend.c',
   'summary_logs.c',
   'summary_page.c',
+  'summary_requests.c',
   'summary_words.c',
   'svg.c',
   'timeline.c',

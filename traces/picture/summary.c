@@ -3,6 +3,7 @@
 #include "traces/picture/summary.h"
 
 #include "traces/model/connection_words.h"
+#include "traces/model/event_times.h"
 #include "traces/model/typed_fields.h"
 #include "traces/picture/band_text.h"
 #include "traces/picture/sheet.h"
@@ -237,6 +238,16 @@ static void add_ending(excerpt *s, bool has_failed)
 
 /* ---- outages ---- */
 
+/* Three significant digits, but a moment is given to the second at least. */
+static uint32_t digits_of_moment(sim_us us)
+{
+    enum { US_PER_S = 1000000 };
+    uint32_t digits = 3;
+    for (uint64_t rest = us / US_PER_S / 1000; rest; rest /= 10)
+        digits++;
+    return digits;
+}
+
 /* A row that changes no node. */
 static void add_remark(excerpt *s, const trace_event *e, summary_row row)
 {
@@ -251,7 +262,7 @@ static void add_silence(excerpt *s, const trace_event *heal)
 {
     summary_row row = {.look = LOOK_TROUBLE, .is_outage = true};
     sim_text text = {0};
-    if (trace_put_silence_after(s->model, heal, &text)) {
+    if (trace_put_silence_after(s->model, heal, digits_of_moment(heal->at_us), &text)) {
         pieces_add(&row.words, LOOK_TROUBLE, "TCP:");
         pieces_add(&row.words, LOOK_PLAIN, sim_arena_text(&s->arena, text.at, text.len));
         add_remark(s, heal, row);
@@ -259,40 +270,69 @@ static void add_silence(excerpt *s, const trace_event *heal)
     sim_text_free(&text);
 }
 
-static void add_outage(excerpt *s, const trace_outage *o)
+typedef struct outage_list {
+    const trace_outages *all;
+    const uint64_t *committed_anyway;
+    trace_elections *account; /* of the whole run */
+    size_t next;              /* the first that has no row yet */
+    const trace_event *place; /* of that one, or NULL */
+} outage_list;
+
+static void add_outage(excerpt *s, const outage_list *list)
 {
     enum { FATES_MAX = 2 };
+    const trace_outage *o = &list->all->at[list->next];
     const char *name = o->client->name;
+    const bool is_whole = o->gap->is_served;
     summary_row row = {.look = LOOK_TROUBLE, .is_outage = true};
     sim_text text = {0};
     sim_text_format(&text, "outage%s%s for %s", *name ? " of " : "", name,
-                    o->gap->is_served ? "" : "at least ");
-    sim_text_us(&text, sim_gap_length(o->gap));
+                    is_whole ? "" : "at least ");
+    sim_text_us(&text, words_three_digits(sim_gap_length(o->gap), !is_whole));
     pieces_add(&row.words, LOOK_TROUBLE, words_join(&s->arena, text.at, ",", NULL));
     sim_text_clear(&text);
     sim_text_put(&text, "from ");
-    sim_text_us(&text, o->gap->began);
-    sim_text fates = {0};
-    trace_outage_fates(s->t, o, FATES_MAX, &fates);
-    sim_text_format(&text, "%s%s", fates.len ? ": " : "", fates.at);
+    sim_text_us(&text, trace_rounded_us(o->gap->began, digits_of_moment(o->gap->began)));
+    sim_text part = {0};
+    trace_outage_cause(list->account, o, &part);
+    sim_text_format(&text, "%s%s", part.len ? ", caused by " : "", part.at);
+    sim_text_clear(&part);
+    trace_outage_fates(s->t, o, FATES_MAX, &part);
+    sim_text_format(&text, "%s%s", part.len ? ": " : "", part.at);
+    const uint64_t committed = list->committed_anyway[list->next];
+    if (committed)
+        sim_text_format(&text, " (%s committed all the same)",
+                        words_join(&s->arena, words_number(&s->arena, committed),
+                                   committed > 1 ? " are" : " is", NULL));
     if (o->is_mostly_unreached)
         sim_text_format(&text, "; %s does not reach the leader %s", *name ? name : "the load",
                         s->t->names[o->unreached]);
     pieces_add(&row.words, LOOK_PLAIN, sim_arena_text(&s->arena, text.at, text.len));
-    add_remark(s, o->began, row);
-    sim_text_free(&fates);
+    add_remark(s, list->place, row);
+    sim_text_free(&part);
     sim_text_free(&text);
 }
 
-/* *next: the first outage that has no row yet. */
-static void add_rows_before(excerpt *s, evidence_list *list, const trace_outages *outages,
-                            size_t *next, uint64_t seq)
+/* An outage stands at its beginning, or at that of a selection that begins within it. */
+static const trace_event *place_of_outage(const excerpt *s, const trace_outage *o)
 {
-    for (; *next < outages->n && outages->at[*next].began->seq < seq; ++*next) {
-        add_evidence_before(s, list, outages->at[*next].began->seq);
-        add_outage(s, &outages->at[*next]);
+    for (const trace_event *e = o->began; e <= o->last; e++)
+        if (is_selected(s, e))
+            return e;
+    return o->began;
+}
+
+static void add_rows_before(excerpt *s, evidence_list *found, outage_list *list, uint64_t seq)
+{
+    for (; list->next < list->all->n; list->next++, list->place = NULL) {
+        if (!list->place)
+            list->place = place_of_outage(s, &list->all->at[list->next]);
+        if (list->place->seq >= seq)
+            break;
+        add_evidence_before(s, found, list->place->seq);
+        add_outage(s, list);
     }
-    add_evidence_before(s, list, seq);
+    add_evidence_before(s, found, seq);
 }
 
 static bool has_only_outages(const excerpt *s)
@@ -321,7 +361,7 @@ static void set_role(const excerpt *s, summary_row *row, sim_set nodes, sim_role
             row->after[i].role_id = role;
 }
 
-static void add_episode(excerpt *s, const trace_episode *x)
+static void add_episode(excerpt *s, const sim_service *service, const trace_episode *x)
 {
     skip_to_row(s, x->seq);
     if (x->kind == TRACE_EPISODE_FAULT && x->fault.kind == TRACE_FAULT_CUT)
@@ -335,7 +375,7 @@ static void add_episode(excerpt *s, const trace_episode *x)
             add_reasons(s, x->first);
     } else {
         summary_row words = {0};
-        summary_words(s, x, s->cuts, &words);
+        summary_words(s, service, x, &words);
         const sim_set shown = sheet_servers(&(sheet){.t = s->t, .options = &s->options});
         const bool repeats_title = x->kind == TRACE_EPISODE_SECTION && x->first->section == 1 &&
                                    strcmp(x->first->as->section.title, s->t->header.title) == 0;
@@ -369,22 +409,23 @@ static void add_rows(excerpt *s)
     trace_episodes_find(t, &episodes);
     evidence_list found = {.n = 0};
     find_evidence(s, &found);
-    trace_outages outages;
-    size_t next_outage = 0;
+    outage_list outages = {.all = &episodes.outages,
+                           .committed_anyway = episodes.committed_anyway};
+    if (outages.all->n)
+        outages.account = trace_elections_until(t, t->events_n);
     uint64_t told = 0; /* the silences after so many events have their rows */
-    trace_outages_find(t, t->events_n, &outages);
     s->section = t->events;
     s->summary_start = copy_states(s, false);
     bool has_failed = false;
     for (const trace_episode *x = episodes.at; episodes.n && x < episodes.at + episodes.n;
          x++) {
-        add_rows_before(s, &found, &outages, &next_outage, x->first->seq);
-        add_episode(s, x);
+        add_rows_before(s, &found, &outages, x->first->seq);
+        add_episode(s, episodes.outages.service, x);
         for (; x->kind == TRACE_EPISODE_FAULT && told < x->seq; told++)
             add_silence(s, &t->events[told]);
         has_failed |= x->kind == TRACE_EPISODE_FAILURE;
     }
-    add_rows_before(s, &found, &outages, &next_outage, UINT64_MAX);
+    add_rows_before(s, &found, &outages, UINT64_MAX);
     skip_to_row(s, t->events_n);
     add_ending(s, has_failed);
     add_logs(s, &t->events[t->events_n - 1], false);
@@ -397,7 +438,8 @@ static void add_rows(excerpt *s)
         add_row(s, e, row);
     }
     show_removals(s);
-    trace_outages_free(&outages);
+    if (outages.account)
+        trace_elections_free(outages.account);
     trace_episodes_free(&episodes);
 }
 

@@ -15,6 +15,7 @@
  *
  *     summary.c        episodes (traces/model/episodes.h) and evidence become rows
  *     summary_words.c  the sentence and the signs of an episode
+ *     summary_requests.c  the same for a request, with the tools of summary_teller.h
  *     summary_logs.c   the logs of all nodes, aligned by index
  *     summary_legend.c what the signs of a page mean
  *     summary_page.c   rows become pixels */
@@ -80,8 +81,8 @@ typedef struct summary_row {
  * file.  False: there are no more. */
 bool summary_next(excerpt *s);
 
-/* Fills all but `after`.  The excerpt's model is at the episode's seq. */
-void summary_words(excerpt *s, const trace_episode *x, const server_cuts *cuts,
+/* Fills all but `after`.  The excerpt's model and cuts are at the episode's seq. */
+void summary_words(excerpt *s, const sim_service *service, const trace_episode *x,
                    summary_row *out);
 /* The pieces as one text. */
 const char *summary_sentence(excerpt *s, const summary_row *row);

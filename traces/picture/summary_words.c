@@ -1,106 +1,11 @@
 /* summary_words.c - the sentence of an episode, and its signs on the lifelines. */
 #include "traces/model/elections.h"
-#include "traces/model/entry_history.h"
 #include "traces/model/typed_fields.h"
-#include "traces/picture/entries.h"
-#include "traces/picture/summary.h"
+#include "traces/picture/summary_teller.h"
 #include "traces/text/given_up.h"
 #include "traces/text/stopped_threads.h"
 
 #include <assert.h>
-
-enum { QUOTED_PX = 170 * PX }; /* the most room for a command or an answer */
-
-typedef struct teller {
-    excerpt *s;
-    sim_arena *a;
-    const trace_episode *x;
-    summary_row *row;
-} teller;
-
-#define JOIN(w, ...) words_join((w)->a, __VA_ARGS__, NULL)
-
-static void say(const teller *w, look as, const char *text)
-{
-    if (*text)
-        pieces_add(&w->row->words, as, text);
-}
-
-/* Appends punctuation to the last piece. */
-static void end_with(const teller *w, const char *mark)
-{
-    piece *last = &w->row->words.at[w->row->words.n - 1];
-    last->text = JOIN(w, last->text, mark);
-}
-
-static const char *names(const teller *w, sim_set nodes)
-{
-    return trace_servers_words(w->a, w->s->t, nodes);
-}
-
-static const char *number(const teller *w, uint64_t n)
-{
-    return words_number(w->a, n);
-}
-
-/* "n1 crashes", "n1 n2 crash" */
-static const char *do_words(const teller *w, sim_set nodes, const char *one,
-                            const char *several)
-{
-    return JOIN(w, names(w, nodes), " ", sim_count(nodes) > 1 ? several : one);
-}
-
-/* The text has a % in the place of the nodes.  With a bar, it has the singular and the plural.
- */
-static const char *with_nodes(const teller *w, sim_set nodes, const char *text)
-{
-    const char *bar = strchr(text, '|');
-    if (bar)
-        text =
-            sim_count(nodes) > 1 ? bar + 1 : sim_arena_text(w->a, text, (size_t)(bar - text));
-    const char *place = strchr(text, '%');
-    assert(place);
-    return JOIN(w, sim_arena_text(w->a, text, (size_t)(place - text)), names(w, nodes),
-                place + 1);
-}
-
-static const char *shortened(const teller *w, const char *text, size_t bytes)
-{
-    sim_text plain = {0};
-    sim_text_plain(&plain, text, bytes < WORDS_BYTES_MAX ? bytes : WORDS_BYTES_MAX);
-    const char *words =
-        words_cut(w->a, JOIN(w, trace_or_empty(plain.at)), QUOTED_PX, 10, false);
-    sim_text_free(&plain);
-    return words;
-}
-
-static const char *id_words(const teller *w, sim_entry_id id)
-{
-    return JOIN(w, number(w, id.index), id.term ? "@" : NULL, number(w, id.term));
-}
-
-static const char *range_words(const teller *w, trace_entry_range r)
-{
-    return JOIN(w, id_words(w, r.first), r.last.index > r.first.index ? "…" : NULL,
-                id_words(w, r.last));
-}
-
-static void dot(const teller *w, sim_set nodes, const char *css)
-{
-    w->row->sign = (row_sign){.kind = SIGN_DOT, .nodes = nodes, .css = css};
-}
-
-static void box(const teller *w, box_meaning meaning, sim_set nodes, const char *css,
-                const char *text)
-{
-    w->row->sign = (row_sign){SIGN_BOX, nodes, css, text, meaning};
-}
-
-static void arrows(const teller *w, sim_id hub, sim_set peers)
-{
-    w->row->arrows.hub = hub;
-    w->row->arrows.peers = hub ? peers & ~sim_one(hub) : 0;
-}
 
 /* ---- leaders ---- */
 
@@ -226,242 +131,6 @@ static void tell_step_down(const teller *w)
         x->term.last ? JOIN(w, "T", number(w, x->term.last)) : "T?");
 }
 
-/* ---- requests ---- */
-
-static const char *command_words(const teller *w, const trace_episode_request *r)
-{
-    assert(r->request || r->append);
-    size_t bytes = 0;
-    const char *text;
-    if (r->request) {
-        text = r->request->as->request.command;
-        bytes = strlen(text);
-        if (w->x->asked.kind == TRACE_REQUEST_READ)
-            text = trace_read_query(text, &bytes);
-    } else {
-        uint32_t stored;
-        text = (const char *)history_command(&r->append->as->append.entries[r->item], &stored);
-        bytes = stored;
-    }
-    return JOIN(w, "\"", shortened(w, bytes ? text : "", bytes), "\"");
-}
-
-/* `"add 1"`, `"add 1", "add 2", "add 3"` or `"add 1" … "add 9"` */
-static const char *commands_words(const teller *w)
-{
-    const char *first = command_words(w, &w->x->asked.first);
-    const char *last = command_words(w, &w->x->asked.last);
-    if (w->x->count == 1 || (w->x->count == 2 && strcmp(first, last) == 0))
-        return first;
-    if (w->x->count == 3 && !w->x->asked.is_uniform)
-        return JOIN(w, first, ", ", command_words(w, &w->x->asked.second), ", ", last);
-    return w->x->asked.is_uniform ? first
-                                  : JOIN(w, first, w->x->count == 2 ? ", " : " … ", last);
-}
-
-static const char *entries_words(const teller *w)
-{
-    return range_words(w, (trace_entry_range){w->x->asked.first.entry, w->x->asked.last.entry});
-}
-
-static void sign_entry(const teller *w)
-{
-    const trace_episode_request *r = &w->x->asked.last;
-    const trace_fate fate = w->x->asked.fate;
-    const bool is_later = w->x->kind == TRACE_EPISODE_OUTCOME;
-    if (!r->append || (is_later && fate == TRACE_FATE_OPEN)) {
-        if (w->x->asked.kind == TRACE_REQUEST_READ)
-            box(w, BOX_READ, sim_one(w->x->node), "e", "read");
-        else
-            dot(w, sim_one(w->x->node), "c");
-        return;
-    }
-    const char *text = r->append->as->append.texts[r->item];
-    const char *letter = entry_variant_letter(&w->s->variants, r->entry, text);
-    box(w, fate >= TRACE_FATE_LOST ? BOX_GONE : BOX_ENTRY,
-        sim_one(is_later && w->x->asked.committer ? w->x->asked.committer : w->x->node),
-        JOIN(w, "e t", number(w, entry_color(r->entry.term, letter)),
-             fate >= TRACE_FATE_LOST ? " gone" : ""),
-        entry_name(w->s, (named_entry){r->entry, text}));
-}
-
-static void say_answer(const teller *w, const trace_event *e)
-{
-    const trace_request_kind kind = w->x->asked.kind;
-    const sim_status status = e->as->request.status;
-    const char *raw = trace_or_empty(e->as->request.answer);
-    const char *answer = shortened(w, raw, strlen(raw));
-    const bool has_value = *answer && strcmp(answer, sim_status_name(status)) != 0;
-    const char *value =
-        answer[strspn(answer, "-0123456789")] ? JOIN(w, "\"", answer, "\"") : answer;
-    if (status == SIM_STATUS_OK && kind == TRACE_REQUEST_READ) {
-        say(w, LOOK_COMMIT,
-            *answer ? JOIN(w, w->x->asked.answers_differ ? "the last " : "", "returns ", value)
-                    : "ok");
-    } else if (status == SIM_STATUS_OK) {
-        say(w, LOOK_COMMIT, has_value ? "ok," : "ok");
-        const char *which = w->x->count == 1             ? ""
-                            : w->x->asked.answers_differ ? "the last "
-                                                         : "each ";
-        say(w, LOOK_PLAIN, has_value ? JOIN(w, which, "returns ", value) : "");
-    } else if (status == SIM_STATUS_REDIRECT && e->as->request.leader) {
-        say(w, LOOK_TROUBLE, JOIN(w, "redirected to ", w->s->t->names[e->as->request.leader]));
-    } else if (status == SIM_STATUS_TIMEOUT) {
-        const trace_event *request = w->x->asked.last.request;
-        const trace_event *load = request ? trace_load_of(w->s->t, request) : NULL;
-        const bool has_own_timeout = load && load->as->command.load;
-        say(w, LOOK_TROUBLE,
-            has_value || has_own_timeout ? "outcome unknown" : "the client times out");
-        say(w, LOOK_PLAIN, has_value ? JOIN(w, "(", answer, ")") : "");
-    } else {
-        const trace_episode_request *r = &w->x->asked.last;
-        const bool is_at_once = w->x->kind == TRACE_EPISODE_REQUEST && !r->append &&
-                                r->request && e->at_us == r->request->at_us;
-        say(w, LOOK_TROUBLE, is_at_once ? "refused" : "fails");
-        say(w, LOOK_PLAIN, has_value ? JOIN(w, "(", answer, ")") : "");
-    }
-}
-
-static void say_outcome(const teller *w)
-{
-    const trace_episode *x = w->x;
-    const trace_event *answer = x->asked.last.answer;
-    const sim_status status = answer ? answer->as->request.status : SIM_STATUS_PENDING;
-    const bool is_lost = x->asked.fate == TRACE_FATE_LOST;
-    const bool by_another = x->asked.committer && x->asked.committer != x->node;
-    const bool tells_fate = x->asked.fate >= TRACE_FATE_LOST ||
-                            (x->asked.committer && (status != SIM_STATUS_OK || by_another));
-    if (is_lost)
-        say(w, LOOK_TROUBLE,
-            x->asked.was_acknowledged ? "lost, although acknowledged" : "lost");
-    else if (x->asked.fate == TRACE_FATE_DISCARDED)
-        say(w, LOOK_PLAIN,
-            x->count > 1 ? "these copies are discarded" : "this copy is discarded");
-    else if (tells_fate)
-        say(w, LOOK_COMMIT,
-            JOIN(w, "committed", by_another ? " by " : NULL,
-                 w->s->t->names[x->asked.committer]));
-    if (answer && !(is_lost && status == SIM_STATUS_FAILED)) {
-        if (tells_fate)
-            end_with(w, ";");
-        say_answer(w, answer);
-        if (x->asked.miss && status != SIM_STATUS_TIMEOUT)
-            say(w, LOOK_TROUBLE, JOIN(w, "(", miss_words(x->asked.miss), ")"));
-    } else if (!tells_fate) {
-        say(w, LOOK_DIM, x->asked.last.append ? "not committed" : "no answer yet");
-    }
-    if (is_lost || (answer && status != SIM_STATUS_OK))
-        w->row->look = x->peers ? w->row->look : LOOK_TROUBLE;
-}
-
-static void say_copies(const teller *w)
-{
-    const sim_set others = sim_first_nodes(w->s->t->header.nodes_n) & ~sim_one(w->x->node);
-    const sim_set peers = w->x->peers;
-    say(w, LOOK_PLAIN,
-        !peers                                    ? "to no other node"
-        : peers == others && sim_count(peers) > 2 ? "to all"
-                                                  : JOIN(w, "to ", names(w, peers)));
-    arrows(w, w->x->node, peers);
-}
-
-static void tell_write(const teller *w)
-{
-    const trace_episode *x = w->x;
-    const char *node = w->s->t->names[x->node];
-    const char *times = x->count > 1 ? JOIN(w, number(w, x->count), "× ") : "";
-    const char *several = x->count > 1 ? JOIN(w, number(w, x->count), " writes ") : "write ";
-    const bool counts = x->count > 3 || (x->count > 1 && x->asked.is_uniform);
-    if (x->kind == TRACE_EPISODE_OUTCOME) {
-        say(w, LOOK_APPEND, JOIN(w, several, commands_words(w)));
-        say(w, LOOK_PLAIN,
-            x->asked.last.append ? JOIN(w, "(", entries_words(w), ")") : JOIN(w, "at ", node));
-    } else if (x->asked.last.append) {
-        say(w, LOOK_APPEND,
-            JOIN(w, node, " writes ",
-                 !counts               ? ""
-                 : x->asked.is_uniform ? times
-                                       : JOIN(w, number(w, x->count), " commands "),
-                 commands_words(w)));
-        say(w, LOOK_PLAIN, x->asked.is_retried ? "(a retry)" : "");
-        if (w->s->t->header.nodes_n > 1)
-            say_copies(w);
-    } else {
-        say(w, LOOK_APPEND, JOIN(w, several, commands_words(w), " at ", node));
-    }
-}
-
-static void tell_change(const teller *w)
-{
-    const trace_episode *x = w->x;
-    const trace_episode_request *r = &x->asked.last;
-    const char *node = w->s->t->names[x->node];
-    const char *command = r->request ? command_words(w, r) : NULL;
-    if (x->kind == TRACE_EPISODE_OUTCOME || !r->append) {
-        say(w, LOOK_APPEND,
-            command ? JOIN(w, x->asked.leaves_joint ? "step 2 of " : "change ", command)
-                    : "the change of members");
-        say(w, LOOK_PLAIN,
-            r->append ? JOIN(w, "(", entries_words(w), ")") : JOIN(w, "at ", node));
-        return;
-    }
-    say(w, LOOK_APPEND,
-        JOIN(w, node, " writes ", x->asked.leaves_joint ? "step 2 of " : "",
-             command ? command : "a change"));
-    say_copies(w);
-}
-
-static void say_members(const teller *w)
-{
-    sim_text text = {0};
-    trace_episode_members(w->s->t, &w->x->asked.last, &text);
-    pieces members = {0};
-    /* A library's own encoding of them stays unknown until some node applies it. */
-    if (text.len && trace_node_index(&w->s->t->header, text.at, strcspn(text.at, " ")) >= 0) {
-        members_words(w->a, JOIN(w, text.at), &members);
-        end_with(w, ";");
-    }
-    sim_text_free(&text);
-    for (uint32_t i = 0; i < members.n; i++)
-        say(w, LOOK_PLAIN, names_short(w->s, members.at[i].text));
-}
-
-static void tell_request(const teller *w)
-{
-    const trace_episode *x = w->x;
-    const trace_event *answer = x->asked.last.answer;
-    const char *node = w->s->t->names[x->node];
-    w->row->look = x->asked.last.append ? LOOK_APPEND : LOOK_CLIENT;
-    sign_entry(w);
-    if (x->asked.kind == TRACE_REQUEST_WRITE)
-        tell_write(w);
-    else if (x->asked.kind == TRACE_REQUEST_CHANGE)
-        tell_change(w);
-    else if (x->asked.kind == TRACE_REQUEST_READ)
-        say(w, LOOK_CLIENT,
-            JOIN(w, x->count > 1 ? JOIN(w, number(w, x->count), " ") : "",
-                 x->asked.last.request->as->request.linearizable || w->s->t->foreign ? ""
-                                                                                     : "stale ",
-                 "read", sim_plural(x->count), " ", command_words(w, &x->asked.last),
-                 x->asked.reader ? JOIN(w, " of ", x->asked.reader) : "", " at ", node));
-    else if (x->asked.kind == TRACE_REQUEST_SNAPSHOT)
-        say(w, LOOK_SNAPSHOT, JOIN(w, "snapshot at ", node));
-    else
-        say(w, LOOK_VOTE,
-            JOIN(w,
-                 x->kind == TRACE_EPISODE_OUTCOME ? JOIN(w, "the handover of ", node)
-                                                  : JOIN(w, node, " is asked to hand over"),
-                 x->asked.target ? " to " : NULL, w->s->t->names[x->asked.target]));
-    if (x->asked.kind == TRACE_REQUEST_TRANSFER &&
-        (!answer || answer->as->request.status == SIM_STATUS_OK))
-        return; /* the election tells the rest */
-    end_with(w, ":");
-    say_outcome(w);
-    if (x->asked.kind == TRACE_REQUEST_CHANGE && x->kind == TRACE_EPISODE_REQUEST &&
-        x->asked.last.append)
-        say_members(w);
-}
-
 /* ---- repairs and snapshots ---- */
 
 static void tell_repair(const teller *w)
@@ -495,7 +164,8 @@ static void tell_snapshots(const teller *w)
     w->row->look = LOOK_SNAPSHOT;
     if (x->kind == TRACE_EPISODE_INSTALL && x->log.is_recurring && x->count > 1) {
         say(w, LOOK_SNAPSHOT,
-            JOIN(w, names(w, x->peers), " installs ", number(w, x->count), " snapshots"));
+            JOIN(w, names(w, x->peers), x->log.has_only_arrived ? " receives " : " installs ",
+                 number(w, x->count), " snapshots"));
         say(w, LOOK_PLAIN, JOIN(w, "from ", w->s->t->names[x->node], ", the newest"));
         arrows(w, x->node, x->peers);
     } else if (x->kind == TRACE_EPISODE_INSTALL) {
@@ -798,7 +468,7 @@ static void tell_note(const teller *w)
     dot(w, w->row->nodes, "r");
 }
 
-void summary_words(excerpt *s, const trace_episode *x, const server_cuts *cuts,
+void summary_words(excerpt *s, const sim_service *service, const trace_episode *x,
                    summary_row *out)
 {
     static void (*const tellers[])(const teller *) = {
@@ -806,15 +476,15 @@ void summary_words(excerpt *s, const trace_episode *x, const server_cuts *cuts,
         [TRACE_EPISODE_ELECTION] = tell_election,
         [TRACE_EPISODE_CAMPAIGNS] = tell_campaigns,
         [TRACE_EPISODE_STEP_DOWN] = tell_step_down,
-        [TRACE_EPISODE_REQUEST] = tell_request,
-        [TRACE_EPISODE_OUTCOME] = tell_request,
+        [TRACE_EPISODE_REQUEST] = summary_tell_request,
+        [TRACE_EPISODE_OUTCOME] = summary_tell_request,
         [TRACE_EPISODE_REPAIR] = tell_repair,
         [TRACE_EPISODE_SNAPSHOTS] = tell_snapshots,
         [TRACE_EPISODE_INSTALL] = tell_snapshots,
         [TRACE_EPISODE_MESSAGES] = tell_messages,
         [TRACE_EPISODE_ACT] = tell_act,
     };
-    const teller w = {s, &s->arena, x, out};
+    const teller w = {s, &s->arena, service, x, out};
     assert(x->kind != TRACE_EPISODE_LOGS && x->kind != TRACE_EPISODE_FAILURE);
     out->nodes = x->nodes ? x->nodes : sim_one(x->node) | x->peers;
     if (x->kind == TRACE_EPISODE_FAULT || x->kind == TRACE_EPISODE_MESSAGES)
@@ -826,7 +496,7 @@ void summary_words(excerpt *s, const trace_episode *x, const server_cuts *cuts,
     } else if (x->kind != TRACE_EPISODE_FAULT) {
         tellers[x->kind](&w);
     } else if (x->fault.kind == TRACE_FAULT_CUT) {
-        tell_cuts(&w, cuts);
+        tell_cuts(&w, s->cuts);
     } else if (trace_fault_kinds[x->fault.kind].is_of_link) {
         tell_link_fault(&w);
     } else {

@@ -33,6 +33,7 @@ typedef enum phase { /* from the least to the most notable */
                      PHASE_REMOVED,
                      PHASE_DEPOSED, /* by its own log it still leads */
                      PHASE_LEADER,
+                     PHASE_PRE_CANDIDATE,
                      PHASE_CANDIDATE,
                      PHASE_PAUSED,
                      PHASE_DOWN,
@@ -49,6 +50,7 @@ static const struct {
     [PHASE_REMOVED] = {"removed", "bg ln", BAR},
     [PHASE_DEPOSED] = {"deposed", "pf rim", BAR},
     [PHASE_LEADER] = {"leader", "pl rim", BAR},
+    [PHASE_PRE_CANDIDATE] = {"pre-candidate", "bg stands", 7 * PX},
     [PHASE_CANDIDATE] = {"candidate", "pc rim", 7 * PX},
     [PHASE_PAUSED] = {"paused", "halt", 7 * PX},
     [PHASE_DOWN] = {"down", "halt", BAR},
@@ -211,7 +213,7 @@ static uint64_t wall_clock_at_start(const timeline *l)
 static sample sample_of(const trace_node *n)
 {
     static const phase of_role[LOOK_COUNT] = {[LOOK_FOLLOWER] = PHASE_FOLLOWER,
-                                              [LOOK_PRE_CANDIDATE] = PHASE_CANDIDATE,
+                                              [LOOK_PRE_CANDIDATE] = PHASE_PRE_CANDIDATE,
                                               [LOOK_CANDIDATE] = PHASE_CANDIDATE,
                                               [LOOK_LEADER] = PHASE_LEADER,
                                               [LOOK_LEARNER] = PHASE_LEARNER};
@@ -280,7 +282,7 @@ static void take_cuts(timeline *l, const trace_model *model, pixel *now)
 static void take_silence(timeline *l, const trace_model *model, const trace_event *e)
 {
     sim_text text = {0};
-    const sim_us until = l->timed ? trace_put_silence_after(model, e, &text) : 0;
+    const sim_us until = l->timed ? trace_put_silence_after(model, e, 0, &text) : 0;
     pixel *p = &l->pixels[pixel_of(l, e)];
     if (until > l->start && until > e->at_us + p->silence_us) {
         const uint64_t end = until - l->start < l->span ? until - l->start : l->span;

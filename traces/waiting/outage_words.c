@@ -1,10 +1,128 @@
 /* outage_words.c - see outage_words.h. */
 #include "traces/waiting/outage_words.h"
+#include "traces/model/attempts.h"
 #include "traces/model/event_times.h"
+#include "traces/model/paths.h"
 
 #include <inttypes.h>
 
 enum { GROUPS_MAX = 16, NAMES_MAX = 5, REASON_BYTES_MAX = 60, LATE_SHARE = 4 };
+enum { MINOR_SHARE = 8 }; /* of an outage; a fault that took less is not called its cause */
+
+/* ---- the cause ---- */
+
+/* @ stands for the node. */
+static const char *const fault_nouns[TRACE_FAULT_COUNT] = {
+    [TRACE_FAULT_DOWN] = "the crash of @",
+    [TRACE_FAULT_PAUSED] = "the pause of @",
+    [TRACE_FAULT_APP_FAILS] = "the failing application of @",
+    [TRACE_FAULT_NOOP_HELD] = "the held no-op of @",
+    [TRACE_FAULT_THREAD_STOPPED] = "a stopped thread of @",
+    [TRACE_FAULT_DISK_HELD] = "the held disk of @",
+    [TRACE_FAULT_REPORTS_HELD] = "the silent disk of @",
+    [TRACE_FAULT_DISK_SLOW] = "the slow disk of @",
+    [TRACE_FAULT_DISK_FULL] = "the full disk of @",
+    [TRACE_FAULT_DISK_FAILS] = "the failing disk of @",
+    [TRACE_FAULT_CUT] = "the cut",
+    [TRACE_FAULT_LOSSY] = "a lossy link",
+    [TRACE_FAULT_OWN_LATENCY] = "a slow link",
+    [TRACE_FAULT_LINK_HELD] = "a held link",
+    [TRACE_FAULT_TYPE_HELD] = "held messages",
+    [TRACE_FAULT_MESSAGE_HELD] = "a message that is held back",
+};
+
+static const char *const office_end_nouns[TRACE_OFFICE_UNEXPLAINED + 1] = {
+    [TRACE_OFFICE_TRANSFER] = "the handover of @",
+    [TRACE_OFFICE_SHUTDOWN] = "the shutdown of @",
+    [TRACE_OFFICE_CRASH] = "the crash of @",
+    [TRACE_OFFICE_STEP_DOWN] = "the step-down of @",
+    [TRACE_OFFICE_REMOVED] = "the removal of @",
+    [TRACE_OFFICE_APP_FAILED] = "the failing application of @",
+};
+
+static void put_noun(const trace *t, const char *noun, sim_id node, const trace_event *e,
+                     sim_text *out)
+{
+    const int before = (int)strcspn(noun, "@");
+    sim_text_format(out, "%.*s%s", before, noun, noun[before] ? t->names[node] : "");
+    if (e && e->line)
+        sim_text_format(out, " (line %u)", e->line);
+}
+
+static void put_fault(const trace *t, const trace_fault *f, sim_text *out)
+{
+    const char *noun = fault_nouns[f->kind] ? fault_nouns[f->kind] : "a fault of @";
+    if (f->kind == TRACE_FAULT_DOWN && f->set && f->set->kind == SIM_EVENT_CRASH &&
+        f->set->as->lifecycle.how_id == SIM_HOW_SHUTDOWN)
+        noun = office_end_nouns[TRACE_OFFICE_SHUTDOWN];
+    if (f->set && f->set->kind == SIM_EVENT_DROP)
+        noun = "a dropped message";
+    put_noun(t, noun, f->node, f->because ? f->because : f->set, out);
+}
+
+static void put_office_end(const trace *t, const trace_office *office, sim_text *out)
+{
+    if (office_end_nouns[office->end]) {
+        put_noun(t, office_end_nouns[office->end], office->leader, office->because, out);
+    } else if (office->end == TRACE_OFFICE_HIGHER_TERM && office->rival) {
+        const trace_campaign *first = office->rival->first;
+        const bool is_ordered = first->motive == TRACE_MOTIVE_COMMAND;
+        put_noun(t, "a campaign of @", first->node, is_ordered ? first->trigger : NULL, out);
+        if (first->silence.cause == TRACE_SILENCE_FAULT) {
+            sim_text_put(out, " after ");
+            put_fault(t, &first->silence.fault, out);
+        }
+    }
+    for (uint32_t i = 0; i < office->unheard_n && !out->len; i++)
+        if (office->unheard[i].cause == TRACE_SILENCE_FAULT)
+            put_fault(t, &office->unheard[i].fault, out);
+}
+
+/* The office of the highest term that has begun by this time, if it has ended too. */
+static const trace_office *office_ended_by(const trace_elections *account, sim_us us)
+{
+    const trace_office *best = NULL;
+    for (const trace_office *o = trace_latest_office(account); o; o = o->previous)
+        best = o->began->at_us <= us && (!best || o->term > best->term) ? o : best;
+    return best && best->ended && best->ended->at_us <= us ? best : NULL;
+}
+
+void trace_outage_cause(const trace_elections *account, const trace_outage *o, sim_text *out)
+{
+    const trace_model *m = trace_elections_model(account);
+    trace_path path = {0};
+    trace_path_of_outage(m, o, &path);
+    const trace_path_leg *obstacle = trace_path_main_obstacle(&path);
+    sim_us obstacle_us = 0;
+    for (trace_spell s = {0}; obstacle && trace_path_next_spell(&path, &s);) {
+        bool has_it = false;
+        for (uint32_t i = 0; i < s.obstacles_n; i++)
+            has_it |= s.obstacles[i]->fault.set == obstacle->fault.set;
+        obstacle_us += has_it ? s.to_us - s.from_us : 0;
+    }
+    const trace_path_leg *election = NULL; /* the longest */
+    sim_us election_us = 0;
+    for (size_t i = 0; i < path.legs_n; i++) {
+        const trace_path_leg *leg = &path.legs[i];
+        if (leg->kind != TRACE_LEG_ELECTION)
+            continue;
+        election_us += trace_leg_us(leg);
+        election = election && trace_leg_us(election) >= trace_leg_us(leg) ? election : leg;
+    }
+    const trace_office *office = election && (!obstacle || election_us > obstacle_us)
+                                     ? office_ended_by(account, election->from_us)
+                                     : NULL;
+    sim_text cause = {0};
+    if (office)
+        put_office_end(trace_model_trace(m), office, &cause);
+    else if (obstacle && obstacle_us * MINOR_SHARE >= sim_gap_length(o->gap))
+        put_fault(trace_model_trace(m), &obstacle->fault, &cause);
+    sim_text_put(out, trace_or_empty(cause.at));
+    sim_text_free(&cause);
+    trace_path_free(&path);
+}
+
+/* ---- the requests ---- */
 
 typedef enum fate {
     NO_LEADER,
@@ -43,16 +161,6 @@ typedef struct group {
     uint64_t count;
 } group;
 
-const trace_event *trace_turn_refusal(const trace *t, const sim_turn *turn)
-{
-    const trace_event *e = trace_event_numbered(t, turn->answer);
-    if (!e || turn->fate != SIM_TURN_FAILED)
-        return NULL;
-    if (e->kind == SIM_EVENT_CLIENT && e->as->client.outcome == SIM_CLIENT_REFUSED)
-        e = trace_event_numbered(t, e->cause);
-    return e && e->kind == SIM_EVENT_RESPONSE ? e : NULL;
-}
-
 static group fate_of_response(const trace *t, const trace_event *e)
 {
     const sim_status status = e->as->request.status;
@@ -70,24 +178,28 @@ static group fate_of_response(const trace *t, const trace_event *e)
     return g;
 }
 
+static group fate_of_failure(const trace *t, const sim_turn *turn)
+{
+    const trace_event *response = trace_turn_response(t, turn);
+    if (response && response->kind == SIM_EVENT_RESPONSE)
+        return fate_of_response(t, response);
+    return (group){response                      ? UNKNOWN
+                   : trace_turn_timeout(t, turn) ? TIMED_OUT
+                                                 : DOWN,
+                   sim_one(trace_turn_server(t, turn)), .count = 1};
+}
+
 /* may_be_new: service may have returned before this request, so a quick success is ordinary. */
 static group fate_of(const trace *t, const trace_outage *o, const sim_turn *turn,
                      bool may_be_new)
 {
-    const trace_event *answer = trace_event_numbered(t, turn->answer);
-    const trace_event *refusal = trace_turn_refusal(t, turn);
     if (*o->client->name && turn->fate == SIM_TURN_FAILED && turn->answer > o->last->seq)
         return (group){UNDER_WAY, .count = 1}; /* it failed only after the outage */
-    if (refusal)
-        return fate_of_response(t, refusal);
+    if (turn->fate == SIM_TURN_FAILED)
+        return fate_of_failure(t, turn);
     if (turn->fate == SIM_TURN_NO_LEADER || turn->fate == SIM_TURN_SKIPPED)
         return (group){turn->fate == SIM_TURN_SKIPPED ? SKIPPED : NO_LEADER,
                        .count = turn->intervals};
-    if (turn->fate == SIM_TURN_FAILED && answer && answer->kind == SIM_EVENT_CLIENT)
-        return (group){answer->as->client.outcome == SIM_CLIENT_DOWN      ? DOWN
-                       : answer->as->client.outcome == SIM_CLIENT_TIMEOUT ? TIMED_OUT
-                                                                          : UNKNOWN,
-                       sim_one(answer->as->client.server), .count = 1};
     if (turn->fate == SIM_TURN_UNDER_WAY) {
         const bool has_one_server =
             turn->request && !*o->client->name && !t->events[turn->command - 1].as->command.on;
@@ -135,11 +247,13 @@ void trace_outage_fates(const trace *t, const trace_outage *o, uint32_t clauses_
     group groups[GROUPS_MAX];
     uint32_t n = 0;
     uint64_t total = 0;
+    uint64_t untold = 0; /* failures */
     bool has_failure = false;
     for (size_t i = 0; i < o->gap->turns_n; i++) {
         const group g = fate_of(t, o, &o->client->turns[o->gap->first_turn + i],
                                 has_failure || i + 1 == o->gap->turns_n);
         total += g.count;
+        untold += g.fate < LATE ? g.count : 0;
         has_failure |= g.fate != LATE;
         uint32_t k = 0;
         while (k < n && (groups[k].fate != g.fate || strcmp(trace_or_empty(groups[k].reason),
@@ -161,5 +275,8 @@ void trace_outage_fates(const trace *t, const trace_outage *o, uint32_t clauses_
             continue;
         sim_text_put(out, said++ ? "; " : "");
         put_clause(t, o, &groups[i], groups[i].count == total, out);
+        untold -= groups[i].fate < LATE ? groups[i].count : 0;
     }
+    if (untold)
+        sim_text_format(out, "; %" PRIu64 " more failed", untold);
 }

@@ -1,8 +1,10 @@
-/* outage_words.h - what became of the requests of an outage, for reports and summaries.
+/* outage_words.h - an outage in a few words: its cause, and what became of its requests.
  *
+ *     the crash of n1 (line 7)
  *     n1 refused 18 writes with 'transferring'; 2 writes found no leader */
 #ifndef TRACES_WAITING_OUTAGE_WORDS_H
 #define TRACES_WAITING_OUTAGE_WORDS_H
+#include "traces/model/elections.h"
 #include "traces/model/outages.h"
 
 static inline const char *trace_request_noun(const sim_service_client *client)
@@ -10,11 +12,12 @@ static inline const char *trace_request_noun(const sim_service_client *client)
     return client->reads ? "read" : "write";
 }
 
+/* Appends what its path has waited for longest, or nothing if the trace does not show that.
+ * The account must have read the whole outage. */
+void trace_outage_cause(const trace_elections *account, const trace_outage *o, sim_text *out);
 /* Appends a clause for each fate, in the order in which they first occur.  If there are more
- * than `clauses_max`, it takes the most frequent. */
+ * than `clauses_max`, it takes the most frequent, and counts the other failures together. */
 void trace_outage_fates(const trace *t, const trace_outage *o, uint32_t clauses_max,
                         sim_text *out);
-/* The server's response with which a request has failed, or NULL. */
-const trace_event *trace_turn_refusal(const trace *t, const sim_turn *turn);
 
 #endif

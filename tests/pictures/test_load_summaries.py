@@ -1,0 +1,128 @@
+"""Under load, a summary has a row for each period and leader, and one for each outage.
+
+LOAD_SEEDS chooses other random runs, and LOAD_ENGINE a library for them."""
+
+import re
+from collections import Counter
+
+import pytest
+from harness import check_none
+from random_scenarios import under_load, with_outage
+from summary_rules import printed_rows
+from test_load_lifelines import ENGINE, FIRST_SEED, LAST_SEED, LED, MINORITY, TRACE, events_of
+
+SUCCESSES = r'(?:\b(\d+)(?:×| [a-z ]+s) )?"[^:]*?" of .*?[:;] (ok|(the last )?returns)'
+APP = 'load app "add 1" every 20ms\nadvance 200ms\n'
+
+
+def rows(t, text, *options):
+    result = t.wavetank("run", "--summary", "--text", *options, t.write("a.scenario", text))
+    return [words for _, words in printed_rows(result.expect(0).out)]
+
+
+def outages(said):
+    return [row for row in said if row.startswith("outage")]
+
+
+def test_three_clients_in_a_partition(t):
+    said = rows(t, MINORITY)
+    assert len(said) <= 26, said
+    assert said[1] == (
+        'n1 writes 20× "add 1" of alice and bob to all: ok, the last returns 20; '
+        "20 reads of carol at n1 succeed"
+    )
+    assert outages(said)[0].startswith(
+        "outage of alice for 4.01s, from 1.24s, caused by the cut (line 9): "
+        "2 writes to n1 timed out"
+    )
+    own_rows = [row for row in said if row not in outages(said)]
+    check_none(row for row in own_rows if re.search("refused|not committed|no answer|lost", row))
+    check_none(row for row in said if re.search(r"\d\.\d{3}m?s|\d\d\.\d\dm?s", row))
+
+
+@pytest.mark.parametrize(
+    ("fault", "cause"),
+    [
+        ("crash n1", "the crash of n1 (line 5)"),
+        ("shutdown n1", "the shutdown of n1 (line 5)"),
+        ("pause n1", "the pause of n1 (line 5)"),
+        ("isolate n1", "the cut (line 5)"),
+        ("step_down n1", "the step-down of n1 (line 5)"),
+        ("disk n3 slow 1s\ncrash n1", "the slow disk of n3 (line 5)|the crash of n1 (line 6)"),
+        ("link n1 -> n3 latency 50ms\npause n1", "the pause of n1 (line 6)"),
+        ("hold disk n2\nhold disk n3", "the held disk of n2 (line 5)|the held disk of n3 (line 6)"),
+    ],
+)
+def test_the_row_of_an_outage_names_its_fault(t, fault, cause):
+    (row, *_) = outages(rows(t, f"{LED}{APP}{fault}\nadvance 3s\n"))
+    assert re.search("caused by (.*?): ", row)[1] in cause.split("|"), row
+
+
+def test_a_fault_beside_the_first_election_is_not_its_cause(t):
+    (row,) = outages(rows(t, f"cluster 3\nlink n2 -> n3 latency 9ms\n{APP}advance 1s\n"))
+    assert "caused" not in row
+
+
+def test_a_row_of_writes_names_its_load(t):
+    said = rows(t, LED + 'load south "add 1" every 100ms at n3\n' + APP)
+    assert 'write "add 1" of south at n3: redirected to n1' in "\n".join(said)
+    assert re.search(r'n1 writes 12× "add 1" of south and app to n2 n3: ok', "\n".join(said))
+
+
+def test_writes_of_the_scenario_are_not_given_to_a_load(t):
+    said = "\n".join(rows(t, f'{LED}{APP}propose n1 "add 1"\nadvance 100ms\n'))
+    assert 'n1 writes "add 1" to n2 n3' in said
+    assert sum(map(int, re.findall(r'(\d+)× "add 1" of app', said))) == 15
+
+
+def test_the_reads_under_a_deposed_leader_have_their_own_row(t):
+    old = 'load old read "get" stale every 50ms at n1\n'
+    said = rows(t, f'{LED}{old}{APP}cut n1 <-> n2 n3\nadvance 3s\n')
+    (served,) = [row for row in said if re.match(r"(meanwhile, )?n[23] writes", row)]
+    assert "old" not in served, said
+
+
+def test_snapshots_that_replace_each_other_are_one_row(t):
+    said = rows(
+        t,
+        'cluster 1\nlearner n2\noption snapshot_every 20\nelect n1\nload "add 1" every 20ms\n'
+        "crash n2\nadvance 1s\ndisk n2 slow 600ms\nrestart n2\nadvance 3s\n",
+    )
+    (row,) = [row for row in said if "receives" in row]
+    assert re.search(r"n2 receives [5-9] snapshots from n1, the newest up to \d+@1", row)
+
+
+def test_a_section_that_begins_within_an_outage_shows_it(t):
+    rows(t, f'{LED}section "A"\n{APP}crash n1 n2\nadvance 1s\nsection "B"\nadvance 1s\n')
+    shown = t.wavetank("render", "--summary", "--text", "--section", "2", TRACE).expect(0).out
+    assert "outage of app for at least 2s" in shown
+
+
+def test_random_runs_count_each_success_once(t):
+    """And the rows of a load's outages count its failures, unless one outlasts the outage."""
+    seen = Counter()
+    for seed in range(FIRST_SEED, LAST_SEED + 1):
+        run = with_outage(seed, ENGINE, "1h") if seed % 4 > 1 else under_load(seed, ENGINE)
+        text = run.text()
+        if re.search(r'(?m)^load "', text):
+            continue
+        said = rows(t, text, "--engine", ENGINE)
+        ends = Counter(e["outcome"] for e in events_of(t) if e["kind"] == "client")
+        served = 0
+        for row in said:
+            own = re.search(SUCCESSES, row)
+            served += int(own[1] or own[0].count('"') // 2) if own and "(t" not in row.split(": ")[-1] else 0
+            served += sum(map(int, re.findall(r"; (\d+) (?:stale )?reads? of .* succeed", row)))
+        failed = sum(
+            int(n)
+            for row in outages(said)
+            for clause in row.split(": ", 1)[-1].split("; ")
+            if "late" not in clause
+            for n in re.findall(r"\b(\d+) (?:writes?|reads?|more)", clause)
+        )
+        given_up = sum(ends[x] for x in ("refused", "unknown", "timeout", "down"))
+        loads = len(set(re.findall(r"(?m)^load (\w+)", text)))
+        assert served == ends["served"], (seed, said)
+        assert given_up <= failed <= given_up + loads, (seed, said)
+        seen.update(served=served, failed=failed)
+    assert seen["served"] and seen["failed"]
