@@ -17,8 +17,8 @@ from xml.etree import ElementTree
 
 import pytest
 from harness import ROOT, check
-from random_scenarios import with_writes
 from label_claims import in_flight_claims, node_claims, of_kind, page_claims, words_in
+from random_scenarios import with_writes
 from svg_checks import SVG
 
 FIRST_SEED, LAST_SEED = map(int, os.environ.get("LABEL_SEEDS", "1..25").split(".."))
@@ -417,15 +417,10 @@ def test_in_the_examples_of_false_labels(t):
     check_all(t, "runs", wanted, is_plain=True)
 
 
-def test_no_silence_spans_a_delivery_over_tcp(t):
-    for seed in range(1, 8, 2):
-        t.write(f"runs/{seed}.scenario", with_writes(seed).text())
-    t.wavetank("run", "--quiet", "--html", "runs", env={"PATH": t.folder})
-    claims = [
-        claim
-        for trace in Path(t.path("out/json")).glob("*.trace.jsonl")
-        for page in [Path(t.path("out/html")) / trace.name.replace(".trace.jsonl", ".html")]
-        for claim, _ in page_claims(Run(trace, page, False))
-        if claim[0] == "silence"
-    ]
-    assert claims and not [claim for claim in claims if claim[1] != claim[2]]
+@pytest.mark.parametrize("seed", [1, 9])
+def test_no_silence_spans_a_delivery_over_tcp(t, seed):
+    path = t.write("a.scenario", with_writes(seed).text())
+    t.wavetank("run", "--quiet", "--html", path, env={"PATH": t.folder})
+    run = Run(Path(t.path("out/json/a.trace.jsonl")), Path(t.path("out/html/a.html")), False)
+    noises = [noise for (name, noise, _), _ in page_claims(run) if name == "silence"]
+    assert noises and not any(noises)

@@ -111,7 +111,8 @@ def test_random_runs_count_each_success_once(t):
         served = 0
         for row in said:
             own = re.search(SUCCESSES, row)
-            served += int(own[1] or own[0].count('"') // 2) if own and "(t" not in row.split(": ")[-1] else 0
+            if own and "(the client still waits)" not in row:
+                served += int(own[1] or own[0].count('"') // 2)
             served += sum(map(int, re.findall(r"; (\d+) (?:stale )?reads? of .* succeed", row)))
         failed = sum(
             int(n)
