@@ -108,7 +108,7 @@ def traffic_claims(run, words, events, rises):
     yield "late at most", number("late message") <= len(arrived), True
     yield "refusals", number("refused append"), sum(e.get("ok") == "no" for e in arrived)
     yield "chunks", number("snapshot chunk"), sum(e["type"] == "InstallSnapshot" for e in arrived)
-    yield "snapshots", number("more snapshot"), sum(e.get("op") == "taken" for e in events)
+    yield "snapshots", number("snapshots? taken"), sum(e.get("op") == "taken" for e in events)
     if "more message" in words:
         yield "messages", number("more message"), len(arrived) + len(drops)
     own = [rises[e["seq"]] for e in events if e["seq"] in rises]
@@ -204,8 +204,9 @@ def test_a_band_counts_no_loss_from_before_its_period(t):
 
 
 def test_a_write_after_a_drawn_row_counts_for_the_band_below(t):
-    words = " ".join(draw(t, CRASH.replace("elect", "option snapshot_every 20\nelect")))
-    assert re.search("18 more writes, 0.245 s to 0.415 s.*commits 20.*writes, 0.425 s", words)
+    lines = 'load "add 1" every 10ms\nadvance 195ms\nsnapshot n2\nadvance 200ms\n'
+    words = " ".join(draw(t, f"cluster 3\nelect n1\n{lines}"))
+    assert re.search("19 more writes, 0.245 s to 0.425 s.*taken.*writes, 0.435 s", words)
 
 
 def test_a_refusal_is_drawn_with_its_request(t):
@@ -305,10 +306,11 @@ def test_a_timeout_after_a_band_is_not_called_an_answer(t):
     assert "timed out (1 ended later, by" in words and "answered later" not in words
 
 
-def test_changes_of_members_and_snapshots_are_drawn(t):
+def test_changes_of_members_are_drawn_and_automatic_snapshots_are_counted(t):
     text = CRASH.replace("elect", "option snapshot_every 60\nelect") + "remove n1\nadvance 200ms\n"
     words = " ".join(draw(t, text))
-    assert words.count("taken") == t.read(TRACE).count('"op":"taken"') > 3
+    counted = sum(map(int, re.findall(r"(\d+) snapshots? taken", words)))
+    assert counted == t.read(TRACE).count('"op":"taken"') > 3
     assert "installed" in words and "members n2 n3" in words
 
 

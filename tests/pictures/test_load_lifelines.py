@@ -220,3 +220,10 @@ def test_the_arrows_of_random_runs_are_whole(t):
     print(f"# {dict(checked)}")
     check_none(wrong[:30])
     assert checked["arrives"] > 100 and checked["lost"] and checked["waits"]
+
+
+def test_the_bar_of_an_outage_has_no_gap_beside_another_load(t):
+    loads = 'load alice "add 1" every 20ms\nload bob "add 2" every 20ms at n1\n'
+    draw(t, f"{LED}{loads}advance 190ms\ncrash n1\nadvance 1s\n", "--mermaid")
+    diagram = t.read("out/mermaid/a_1.mmd")
+    assert len(re.findall(r"(?m)^activate load_1$", diagram)) == 1

@@ -421,6 +421,7 @@ void load_lifelines_add_outages(excerpt *s)
         const moment start = {.seq = s->first - 1, .at_us = s->t->events[s->first - 1].at_us};
         moment reached = start; /* rows are not strictly in the order of their events */
         size_t at = 0;
+        size_t begun = SIZE_MAX; /* the latest outage that has begun in a row */
         for (size_t i = 0; column >= 0 && i <= s->moments.n; i++) {
             moment *m = i ? s->moments.at[i - 1] : NULL;
             if (m && m->seq >= reached.seq)
@@ -430,7 +431,8 @@ void load_lifelines_add_outages(excerpt *s)
             while (at < all->n &&
                    (all->at[at].client != client || has_ended(&all->at[at], &reached)))
                 at++;
-            if (at < all->n && has_begun(&all->at[at], &reached))
+            begun = at < all->n && has_begun(&all->at[at], &reached) ? at : begun;
+            if (begun == at)
                 *(m ? &m->unserved : &s->unserved_at_start) |= 1U << column;
         }
     }

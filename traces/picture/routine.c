@@ -8,7 +8,6 @@
 enum {
     FOLDED_FROM = 5,      /* requests of a section; fewer are all drawn */
     SHORT_RANGE_MAX = 50, /* requests of a range of events that are all drawn */
-    SNAPSHOTS_MAX = 8,    /* if a node takes more by itself, only its first one is drawn */
     OUTAGES_MAX = 3, /* of a client in one stage; of the others, only the longest is drawn */
     DETOURS_MAX = 2, /* messages of a path that had to be sent again */
 };
@@ -81,12 +80,13 @@ static bool appends_missed_entry(const excerpt *s, const moment *m, const trace_
     return trace_commits_have(&s->commits, first, sent < began ? sent : began);
 }
 
-/* Whether a message about votes arrives after its campaign has ended, and changes nothing.
+/* Whether a message about votes arrives or is lost after its campaign, and changes nothing.
  * `changed` has the latest event in which each node has changed its role or its term. */
 static bool is_late(const excerpt *s, const moment *m, const uint64_t *changed)
 {
     const message *x = m->received;
-    if (!x || m->kind != MOMENT_NODE || m->marks || m->effects || x->forged || x->delayed)
+    if (!x || (m->kind != MOMENT_NODE && m->kind != MOMENT_LOSS) || m->marks || m->effects ||
+        x->forged || x->delayed)
         return false;
     if (m->ignored || message_look(x->send) != LOOK_VOTE)
         return m->ignored != NULL;
@@ -427,22 +427,15 @@ static void draw_example(const excerpt *s)
 
 /* ---- all that is not routine ---- */
 
-typedef struct node_notes {
-    uint32_t snapshots, snapshots_seen;
-    uint32_t caught_up; /* the stage in which its catch-up was drawn */
-} node_notes;
-
-static load_part part_of_effect(const excerpt *s, const trace_event *e, node_notes *node)
+static load_part part_of_effect(const excerpt *s, const trace_event *e)
 {
     if (e->kind == SIM_EVENT_REQUEST || e->kind == SIM_EVENT_RESPONSE)
         return excerpt_load_of(s, e) ? LOAD_ROUTINE : LOAD_DRAWN;
-    if (trace_snapshot_op(e) == SIM_SNAPSHOT_OP_TAKEN)
-        return node->snapshots_seen++ && node->snapshots > SNAPSHOTS_MAX ? LOAD_ROUTINE
-                                                                         : LOAD_KEPT;
     if (e->kind == SIM_EVENT_COMMIT)
         return e->as->range.to < e->as->range.from ? LOAD_KEPT : LOAD_ROUTINE;
     if (e->kind == SIM_EVENT_SEND || e->kind == SIM_EVENT_APPEND ||
-        trace_disk_op(e) == SIM_DISK_OP_NOTIFIED)
+        trace_disk_op(e) == SIM_DISK_OP_NOTIFIED ||
+        trace_snapshot_op(e) == SIM_SNAPSHOT_OP_TAKEN)
         return LOAD_ROUTINE;
     const bool campaigns = e->kind == SIM_EVENT_TERM || e->kind == SIM_EVENT_VOTE ||
                            (e->kind == SIM_EVENT_ROLE && e->as->role.to != SIM_LEADER);
@@ -458,7 +451,7 @@ static bool is_scripted(const excerpt *s, const moment *m)
            verb == SIM_VERB_HEARTBEAT || verb == SIM_VERB_SNAPSHOT;
 }
 
-static load_part part_of(const excerpt *s, const moment *m, node_notes *node)
+static load_part part_of(const excerpt *s, const moment *m)
 {
     if (m->marks || m->column == EVERYWHERE)
         return LOAD_KEPT;
@@ -469,39 +462,35 @@ static load_part part_of(const excerpt *s, const moment *m, node_notes *node)
     load_part part =
         (votes && !m->load.is_idle) || is_scripted(s, m) ? LOAD_DRAWN : LOAD_ROUTINE;
     for (const effect *x = m->effects; x; x = x->next) {
-        const load_part own = part_of_effect(s, x->e, node);
+        const load_part own = part_of_effect(s, x->e);
         part = own > part ? own : part;
     }
     return part;
 }
 
-static void draw_if_notable(const excerpt *s, moment *m, node_notes *node)
+/* `caught_up`: the stage in which the catch-up of this node was last drawn. */
+static void draw_if_notable(const excerpt *s, moment *m, uint32_t *caught_up)
 {
-    if (m->load.catches_up && node->caught_up != m->load.stage) {
+    if (m->load.catches_up && *caught_up != m->load.stage) {
         moment *sender = m->received->from;
-        node->caught_up = m->load.stage;
+        *caught_up = m->load.stage;
         draw_exchange(s, m, LOAD_KEPT);
         if (sender && sender->received && message_is_refusal(sender->received->send))
             draw_exchange(s, sender, LOAD_KEPT);
     }
-    const load_part part = part_of(s, m, node);
+    const load_part part = part_of(s, m);
     if (part == LOAD_ROUTINE)
         return;
     for (message *x = m->sent; x; x = x->next_sent) /* why a candidate gets no answer */
         x->followed |= message_look(x->send) == LOOK_VOTE && !message_answers(x) &&
                        trace_model_transit(s->model, x->send, x->send->seq + 1).state !=
                            TRACE_TRANSIT_FLYING;
-    bool is_snapshot = false; /* the message that happens to trigger it explains nothing */
-    for (const effect *x = m->effects; x; x = x->next) {
-        is_snapshot |= trace_snapshot_op(x->e) == SIM_SNAPSHOT_OP_TAKEN;
+    for (const effect *x = m->effects; x; x = x->next)
         if ((x->e->kind == SIM_EVENT_REQUEST || x->e->kind == SIM_EVENT_RESPONSE) &&
             (m->marks || !excerpt_load_of(s, x->e)))
             draw_request(s, x->e, part);
-    }
     if (m->marks)
         draw_with_sends(s, m, part);
-    else if (is_snapshot && !m->decisive)
-        draw(m, part);
     else
         draw_exchange(s, m, part);
 }
@@ -536,10 +525,7 @@ bool routine_choose(excerpt *s)
                 is_of_load(s, s->moments.at[i]) ? LOAD_KEPT : LOAD_NONE;
         return false;
     }
-    node_notes nodes[SIM_NODES_MAX + 1] = {0};
-    for (uint64_t seq = s->first; seq <= s->last; seq++)
-        nodes[event_at(s, seq)->node_id].snapshots +=
-            trace_snapshot_op(event_at(s, seq)) == SIM_SNAPSHOT_OP_TAKEN;
+    uint32_t caught_up[SIM_NODES_MAX + 1] = {0};
     for (size_t i = 0; i < s->outages.service->clients_n; i++)
         if (s->outages.service->clients[i].turns_n)
             mark_loaded_times(s, &s->outages.service->clients[i]);
@@ -551,7 +537,7 @@ bool routine_choose(excerpt *s)
         draw_outages(s, &s->outages.service->clients[i]);
     for (size_t i = 0; i < s->moments.n; i++)
         if (s->moments.at[i]->load.part)
-            draw_if_notable(s, s->moments.at[i], &nodes[s->moments.at[i]->head.node]);
+            draw_if_notable(s, s->moments.at[i], &caught_up[s->moments.at[i]->head.node]);
     for (size_t i = 0; i < s->moments.n; i++)
         draw_refused_request(s, s->moments.at[i]);
     return true;

@@ -189,7 +189,8 @@ static const char *traffic_words(excerpt *s, const traffic *of)
     if (of->chunks)
         words = listed(a, words, count_words(a, of->chunks, "snapshot chunk"));
     if (of->snapshots)
-        words = listed(a, words, count_words(a, of->snapshots, "more snapshot"));
+        words = listed(
+            a, words, words_join(a, count_words(a, of->snapshots, "snapshot"), " taken", NULL));
     return words;
 }
 
