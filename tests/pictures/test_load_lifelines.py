@@ -227,3 +227,9 @@ def test_the_bar_of_an_outage_has_no_gap_beside_another_load(t):
     draw(t, f"{LED}{loads}advance 190ms\ncrash n1\nadvance 1s\n", "--mermaid")
     diagram = t.read("out/mermaid/a_1.mmd")
     assert len(re.findall(r"(?m)^activate load_1$", diagram)) == 1
+
+
+def test_a_slow_load_is_counted_in_short_sections_too(t):
+    parts = "".join(f'section "Part {i}"\nadvance 300ms\n' for i in range(3))
+    paths = draw(t, f'{LED}load app "add 1" every 100ms\n{parts}')
+    assert "app: 3 more writes" in words_of(paths[-1]) and not calls_of(t, paths[-1:])

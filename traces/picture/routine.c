@@ -6,7 +6,7 @@
 #include "traces/model/replies.h"
 
 enum {
-    FOLDED_FROM = 5,      /* requests of a section; fewer are all drawn */
+    FOLDED_FROM = 5,      /* requests of a run; fewer are all drawn */
     SHORT_RANGE_MAX = 50, /* requests of a range of events that are all drawn */
     OUTAGES_MAX = 3, /* of a client in one stage; of the others, only the longest is drawn */
     DETOURS_MAX = 2, /* messages of a path that had to be sent again */
@@ -518,7 +518,10 @@ static bool is_of_load(const excerpt *s, const moment *m)
 bool routine_choose(excerpt *s)
 {
     const size_t turns = s->outages.service ? place_turns(s) : 0;
-    if (turns < FOLDED_FROM ||
+    size_t of_run = 0;
+    for (size_t i = 0; turns && i < s->outages.service->clients_n; i++)
+        of_run += s->outages.service->clients[i].turns_n;
+    if (of_run < FOLDED_FROM ||
         ((s->options.first || s->options.last) && turns <= SHORT_RANGE_MAX)) {
         for (size_t i = 0; s->outages.service && i < s->moments.n; i++)
             s->moments.at[i]->load.part =
