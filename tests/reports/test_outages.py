@@ -46,7 +46,7 @@ STORIES = {
     "repeated crash": (
         f"{START}; crash n2 n3; advance 1s; restart all; advance 1ms; crash n3 n2; advance 10ms; "
         "restart all; advance 200ms",
-        ["990ms  the write waits on n1: n2 and n3 are down (line 5)", "(crash, line 9)"],
+        ["990ms  the write waits on n1: n2 and n3 are down (line 5)"],
         "crash n2 n3",
     ),
     "return": (
@@ -109,7 +109,7 @@ STORIES = {
     "served without the leader": (
         'cluster 3; preset elected n1; load cy read "get" stale every 100ms to n3; advance 250ms; '
         "crash n3; advance 1s; restart n3; isolate n3; advance 100ms",
-        ["n3 is down (line 5); cy asks no other node (line 3)"],
+        ["finds n3 down (line 5); cy asks no other node (line 3)"],
         "crash n3",
     ),
     "down, behind a cut": (

@@ -212,7 +212,9 @@ def with_outage(seed: int, engine: str = "native", bound: str = "60ms") -> Scena
     """Loads meet two or three faults, which may overlap.  The last line bounds the outage."""
     dice = Dice(seed, engine)
     run = dice.set_up()
-    run.add("; ".join(["preset elected n1", *dice.loads(2), "advance 300ms"]))
+    loads = dice.loads(2)
+    run.add("option lease_reads on" * any(" lease " in x for x in loads) * (seed % 8 < 6))
+    run.add("; ".join(["preset elected n1", *loads, "advance 300ms"]))
     steps = [dice.step(SAFE_FAULTS) for _ in range(dice.randint(2, 3))]
     order = dice.sample([*range(len(steps))] * 2, 2 * len(steps))  # a begin, and later its end
     numbers: list[list[tuple[int, ...]]] = [[] for _ in steps]

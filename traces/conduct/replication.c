@@ -101,7 +101,12 @@ static void note_reply(review *r, server *s, const trace_event *e)
     if (m->head.term != n->term &&
         !(re->request && trace_envelope_of(re->request)->head.term == n->term))
         return;
-    p->is_answered |= re->request && re->request == p->last_sent;
+    if (re->request && re->request == p->last_sent && !p->is_answered) {
+        p->is_answered = true;
+        if (p->idle_timer || r->has_own_clock) /* the wait for this answer was allowed */
+            p->heartbeat.since_us = s->free_us;
+        p->idle_timer = NULL;
+    }
     if (m->answer == TRACE_NO)
         p->entries = (duty){0};
     else

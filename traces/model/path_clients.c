@@ -66,26 +66,34 @@ static trace_path_leg retry_after(const path_walk *w, const trace_event *answer)
     return leg;
 }
 
-/* While no node leads, another attempt would fail too, so the client waits for the election. */
+/* Adds ELECTION while no node leads, and `retry` otherwise.  After an election, the client only
+ * waits until its next attempt is due. */
+static void walk_until_due(path_walk *w, trace_path_leg retry, bool needs_leader,
+                           const trace_event *until, sim_us until_us)
+{
+    const trace_event *next;
+    w->context = (trace_path_leg){0};
+    do {
+        next = walk_earlier(event_after(events_of(w->m, 0, LIST_STATUS), w->at), until);
+        const bool elects = needs_leader && !walk_leader(w, w->at);
+        walk_add_until_time(w, elects ? (trace_path_leg){.kind = TRACE_LEG_ELECTION} : retry,
+                            next, next == until ? until_us : next->at_us);
+        retry = elects ? (trace_path_leg){.kind = TRACE_LEG_RETRY} : retry;
+    } while (next < until);
+}
+
 static void walk_retry(path_walk *w, const trace_event *answer, bool has_choice,
                        const trace_event *until, sim_us until_us)
 {
     trace_path_leg retry = retry_after(w, answer);
-    const sim_id first = walk_leader(w, w->at);
-    if (retry.outcome == TRACE_LEG_REFUSED && first && first != retry.node &&
-        retry.evidence->kind == SIM_EVENT_RESPONSE && !retry.evidence->as->request.leader)
-        blame_silence(w, first, &retry);
-    w->context = (trace_path_leg){0};
-    /* If the failure came before the election, the client still pays for having no leader. */
-    bool lacks_leader = !walk_leader(w, retry.evidence);
-    const trace_event *next;
-    do {
-        next = walk_earlier(event_after(events_of(w->m, 0, LIST_STATUS), w->at), until);
-        lacks_leader |= !walk_leader(w, w->at);
-        const bool elects = lacks_leader && (has_choice || retry.outcome != TRACE_LEG_DOWN);
-        walk_add_until_time(w, elects ? (trace_path_leg){.kind = TRACE_LEG_ELECTION} : retry,
-                            next, next == until ? until_us : next->at_us);
-    } while (next < until);
+    const sim_id leader = walk_leader(w, w->at);
+    const bool needs_leader = has_choice || retry.outcome != TRACE_LEG_DOWN;
+    if (needs_leader && !walk_leader(w, retry.evidence))
+        retry = (trace_path_leg){.kind = TRACE_LEG_RETRY};
+    else if (retry.outcome == TRACE_LEG_REFUSED && leader && leader != retry.node &&
+             retry.evidence->kind == SIM_EVENT_RESPONSE && !retry.evidence->as->request.leader)
+        blame_silence(w, leader, &retry);
+    walk_until_due(w, retry, needs_leader, until, until_us);
 }
 
 static bool has_choice(const trace *t, const sim_turn *turn)
@@ -125,21 +133,27 @@ typedef struct journey {
     trace_path_leg lost; /* if a cut has taken the request or the answer; else `node` is 0 */
 } journey;
 
-static trace_fault slow_link(const path_walk *w, sim_id from, sim_id to)
+static trace_fault slow_link(const path_walk *w, sim_id from, sim_id to,
+                             const trace_event *until)
 {
-    return trace_model_fault_at(w->m, TRACE_FAULT_OWN_LATENCY, from, to, w->at);
+    /* The walk may stand just before the instant in which the client sets out. */
+    const trace_fault slow =
+        trace_model_fault_at(w->m, TRACE_FAULT_OWN_LATENCY, from, to, w->at);
+    return slow.set ? slow
+                    : trace_model_fault_at(w->m, TRACE_FAULT_OWN_LATENCY, from, to,
+                                           walk_earlier(event_at_time(w->t, w->at_us), until));
 }
 
 /* The way between the client and the nodes, up to this event.  server: where it leads, or 0. */
 static void walk_travel(path_walk *w, const journey *trip, sim_id server,
                         const trace_event *until)
 {
-    const trace_fault back = slow_link(w, trip->answered, trip->site);
+    const trace_fault back = slow_link(w, trip->answered, trip->site, until);
     trace_path_leg leg = {TRACE_LEG_TO_CLIENT, .node = trip->answered, .fault = back};
     if (trip->lost.node) {
         leg = trip->lost;
     } else if (server) {
-        const trace_fault out = slow_link(w, trip->site, server);
+        const trace_fault out = slow_link(w, trip->site, server, until);
         leg = (trace_path_leg){TRACE_LEG_TO_NODE, .node = server, .peer = trip->answered,
                                .fault = out.set ? out : back};
     }
@@ -251,11 +265,14 @@ static void walk_turn(path_walk *w, const sim_service_client *client, const sim_
     const moment next = turn + 1 < end ? start_of(w, turn + 1, is_named, limit) : limit;
     const trace_event *answer = trace_event_numbered(w->t, turn->answer);
     w->context = (trace_path_leg){0};
-    if (turn->fate >= SIM_TURN_NO_LEADER) {
-        const bool skips = turn->fate != SIM_TURN_NO_LEADER;
-        walk_add_until_time(
-            w, (trace_path_leg){.kind = skips ? TRACE_LEG_SKIPPED : TRACE_LEG_ELECTION},
-            next.event, next.us);
+    if (turn->fate == SIM_TURN_NO_LEADER) {
+        walk_until_due(w, (trace_path_leg){.kind = TRACE_LEG_RETRY}, true,
+                       next.event > w->at ? next.event : w->at, next.us);
+        return;
+    }
+    if (turn->fate > SIM_TURN_NO_LEADER) {
+        walk_add_until_time(w, (trace_path_leg){.kind = TRACE_LEG_SKIPPED}, next.event,
+                            next.us);
         return;
     }
     if (is_named) {
@@ -320,6 +337,7 @@ void trace_path_of_outage(const trace_model *m, const trace_outage *outage, trac
         walk_attempt(&w, success, outage->last);
     }
     walk_prolong(&w, gap->ended);
+    out->is_served = gap->is_served;
     if (!gap->is_served)
         set_last_outcome(&w, TRACE_LEG_OPEN);
 }
@@ -334,4 +352,16 @@ void trace_path_of_turn(const trace_model *m, const sim_service_client *client,
         walk_named_turn(&w, client, turn, trace_event_numbered(t, seq));
     else if (turn->request && answered_request(&w, turn)->seq <= seq)
         trace_path_of_request(m, answered_request(&w, turn), seq, out);
+}
+
+const trace_event *trace_request_at(const trace *t, const trace_event *e)
+{
+    if (e->kind != SIM_EVENT_REQUEST && e->kind != SIM_EVENT_RESPONSE &&
+        e->kind != SIM_EVENT_CLIENT)
+        return NULL;
+    const uint64_t id = e->kind == SIM_EVENT_CLIENT ? e->as->client.id : e->as->request.id;
+    for (const trace_event *first = t->events; first <= e; first++)
+        if (first->kind == SIM_EVENT_REQUEST && first->as->request.id == id && first->node_id)
+            return first;
+    return NULL;
 }

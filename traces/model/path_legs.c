@@ -33,6 +33,7 @@ void walk_add_until_time(path_walk *w, trace_path_leg leg, const trace_event *un
     leg.leader = w->context.leader;
     leg.voter = w->context.voter;
     leg.is_detour = w->context.is_detour;
+    leg.behind = w->context.behind;
     trace_path *p = w->path;
     trace_path_leg *last = p->legs_n ? &p->legs[p->legs_n - 1] : NULL;
     assert(!last || (last->ended == leg.began && last->to_us == leg.from_us));

@@ -87,6 +87,11 @@ static bool is_accepted(const call *c)
     return c->reply && c->end && !c->lost && trace_envelope_of(c->reply)->answer != TRACE_NO;
 }
 
+static bool is_refused(const call *c)
+{
+    return c->reply && trace_envelope_of(c->reply)->answer == TRACE_NO;
+}
+
 /* A bare heartbeat says nothing about the log, so it does not make up for lost entries. */
 static const trace_event *loss_after(const call *c, const trace_event *loss, bool needs_entries)
 {
@@ -98,6 +103,17 @@ static const trace_event *loss_after(const call *c, const trace_event *loss, boo
     return is_minor && !fields_of(loss).is_bare ? loss : NULL;
 }
 
+/* For a call that is under way at the walk's event. */
+static bool is_held_up(const path_walk *w, const call *c)
+{
+    if (c->arrival && !c->reply)
+        return walk_open_write(w, c->arrival->node_id, w->at) &&
+               trace_model_fault_at(w->m, TRACE_FAULT_DISK_HELD, c->arrival->node_id, 0, w->at)
+                   .set;
+    return trace_model_transit(w->m, c->reply ? c->reply : c->send, w->at->seq).state !=
+           TRACE_TRANSIT_FLYING;
+}
+
 /* The position of the first call that can still matter at the walk's event. */
 static size_t first_call(const path_walk *w, const event_list *calls)
 {
@@ -106,8 +122,12 @@ static size_t first_call(const path_walk *w, const event_list *calls)
     size_t i = n;
     for (; i && n - i < EARLIER_CALLS_MAX && (!elected || calls->at[i - 1] > elected); i--) {
         const call c = call_of(w, calls->at[i - 1], w->at);
-        if (is_accepted(&c) && !fields_of(c.send).is_bare)
+        if (fields_of(c.send).is_bare)
+            continue;
+        if (is_accepted(&c))
             break;
+        if (c.lost || (!c.end && is_held_up(w, &c)))
+            return i - 1; /* the older ones have fared no better */
     }
     return i;
 }
@@ -131,11 +151,14 @@ static void walk_detour(path_walk *w, bool needs_entries, const trace_event *unt
          i < calls->n && calls->at[i] < until && w->at < until; i++) {
         const call c = call_of(w, calls->at[i], until);
         walk_gap(w, loss, c.send);
+        if (loss && (is_refused(&c) || trace_envelope_of(c.send)->rpc == TRACE_RPC_SNAPSHOT))
+            w->context.behind = trace_model_transit(w->m, loss, until->seq).fault;
         walk_call(w, &c, until);
         loss = loss_after(&c, loss, needs_entries);
     }
     walk_gap(w, loss, until);
     w->context.is_detour = false;
+    w->context.behind = (trace_fault){0};
 }
 
 void walk_news(path_walk *w, sim_id leader, sim_id node, const trace_event *until)
@@ -343,7 +366,12 @@ static bool walk_members(path_walk *w, path_round round, const trace_event *unti
     if (decisive)
         walk_voter(w, round, decisive, &states[decisive].final, until);
     else
-        walk_add(w, (trace_path_leg){TRACE_LEG_QUORUM, .node = round.leader}, until);
+        walk_add(w,
+                 (trace_path_leg){TRACE_LEG_QUORUM, .node = round.leader,
+                                  .spare_voters = members.outgoing || !members.voters
+                                                      ? 0
+                                                      : (sim_count(members.voters) - 1) / 2},
+                 until);
     w->context.voter = 0;
     return decisive != 0;
 }

@@ -100,8 +100,8 @@ static const trace_event *config_append_after(const path_walk *w, sim_id leader,
     return NULL;
 }
 
-/* Stops when the leader has committed the write, or confirmed the read.  A read also needs a
- * committed entry of the leader's term (thesis 6.4). */
+/* Stops when the leader has committed the write, or confirmed the read.  A read, and a write
+ * of an earlier term, also need a committed entry of the leader's term (thesis 3.6.2, 6.4). */
 static void walk_leading(path_walk *w, const attempt *a, sim_id leader,
                          const trace_event *until)
 {
@@ -120,9 +120,10 @@ static void walk_leading(path_walk *w, const attempt *a, sim_id leader,
     }
     const trace_event *first =
         event_after(events_of(w->m, leader, LIST_APPENDS), walk_office(w, leader, w->at));
-    const uint64_t index = !reads                    ? index_of(w, a, leader, until)
-                           : first && first <= until ? first->as->append.index
-                                                     : 0;
+    const uint64_t own = first && first <= until ? first->as->append.index : 0;
+    const uint64_t written = reads ? 0 : index_of(w, a, leader, until);
+    const uint64_t index =
+        own > written && (reads || written > commit_at(w, leader, w->at)) ? own : written;
     if (index > commit_at(w, leader, w->at))
         walk_commit(w, (path_round){leader, index, append_of(w, leader, index)}, until);
     if (reads)

@@ -23,8 +23,15 @@ static void find_obstacles(trace_spell *s, const trace_event *began)
     for (sim_id id = 1; needs_other_voters(s->leg) && id <= SIM_NODES_MAX; id++)
         if (s->of_voter[id] && s->of_voter[id]->ended > began)
             s->obstacles[s->obstacles_n++] = s->of_voter[id];
+    uint32_t hindered = 0;
+    for (uint32_t i = 0; i < s->obstacles_n; i++)
+        hindered += s->obstacles[i]->fault.set || s->obstacles[i]->hidden.set ||
+                    s->obstacles[i]->is_detour;
+    s->can_do_without_faults = s->leg->kind == TRACE_LEG_QUORUM &&
+                               hindered <= s->leg->spare_voters && hindered < s->obstacles_n;
     for (uint32_t i = 0; i < s->obstacles_n; i++) {
         if (waits_before_sending(s->obstacles[i])) { /* no voter could reply any sooner */
+            s->can_do_without_faults = false;
             s->obstacles[0] = s->obstacles[i];
             s->obstacles_n = 1;
         }
@@ -65,7 +72,7 @@ const trace_path_leg *trace_path_main_obstacle(const trace_path *path)
     fault_share *best = NULL;
     size_t n = 0;
     for (trace_spell s = {0}; trace_path_next_spell(path, &s);) {
-        for (uint32_t i = 0; i < s.obstacles_n; i++) {
+        for (uint32_t i = 0; !s.can_do_without_faults && i < s.obstacles_n; i++) {
             const trace_path_leg *leg = s.obstacles[i];
             fault_share *share = shares;
             while (share < shares + n && share->first->fault.set != leg->fault.set)

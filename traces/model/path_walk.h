@@ -18,7 +18,8 @@ typedef struct path_walk {
     trace_path *path;
     const trace_event *at;
     sim_us at_us; /* it is later than `at` if the walk has stopped between two events */
-    /* Each leg takes `request`, `purpose`, `leader`, `voter` and `is_detour` from this one. */
+    /* Each leg takes `request`, `purpose`, `leader`, `voter`, `is_detour` and `behind` from
+     * this one. */
     trace_path_leg context;
 } path_walk;
 

@@ -35,7 +35,8 @@ typedef enum trace_leg_kind {
     TRACE_LEG_NODE,     /* it is the turn of `node`, and the trace does not show why it waits */
     TRACE_LEG_QUORUM,   /* the leader `node` lacks the replies of a quorum */
     TRACE_LEG_ELECTION, /* no node leads */
-    /* With a `peer`, the fault keeps the calls of that leader from `node`. */
+    /* With a `peer`, the fault keeps the calls of that leader from `node`.  After an election,
+     * it has neither `node` nor `evidence`. */
     TRACE_LEG_RETRY,   /* the last attempt has failed at `node`, and the next is not due yet */
     TRACE_LEG_SKIPPED, /* a timer that was fired by hand has moved the clock */
 } trace_leg_kind;
@@ -70,6 +71,9 @@ typedef struct trace_path_leg {
     trace_fault fault; /* that has delayed it, as in trace_transit */
     /* The crash or pause of `voter`, if another fault keeps the message from reaching it. */
     trace_fault hidden;
+    /* Of a detour on which `voter` catches up: the fault that has lost it the earlier entries.
+     */
+    trace_fault behind;
     trace_transit_state transit; /* this and the next two: as in trace_transit */
     sim_us until_us;
     bool dials;
@@ -78,6 +82,7 @@ typedef struct trace_path_leg {
     /* It comes before the call that brings the request to `voter`: an attempt that has failed,
      * or an earlier call whose reply the leader needs first. */
     bool is_detour;
+    uint32_t spare_voters; /* QUORUM: how many may stay silent; 0 in a joint configuration */
 } trace_path_leg;
 
 typedef struct trace_path { /* zero-initialized, it is empty; it points into the trace */
@@ -85,6 +90,7 @@ typedef struct trace_path { /* zero-initialized, it is empty; it points into the
     size_t legs_n, legs_capacity;
     trace_path_leg *lacking; /* by `began` */
     size_t lacking_n, lacking_capacity;
+    bool is_served; /* of an outage: a success has ended it */
 } trace_path;
 
 static inline sim_us trace_leg_us(const trace_path_leg *leg)
@@ -92,6 +98,8 @@ static inline sim_us trace_leg_us(const trace_path_leg *leg)
     return leg->to_us - leg->from_us;
 }
 
+/* The first attempt of the request that this event makes, answers or ends; or NULL. */
+const trace_event *trace_request_at(const trace *t, const trace_event *e);
 /* From this REQUEST event to its answer, or else up to event seq.  It includes the retries of a
  * client with a session. */
 void trace_path_of_request(const trace_model *m, const trace_event *request, uint64_t seq,
@@ -122,6 +130,9 @@ typedef struct trace_spell {
      * the wait. */
     const trace_path_leg *obstacles[SIM_NODES_MAX + 1];
     uint32_t obstacles_n;
+    /* Enough of the obstacles take their ordinary course, so the faults of the others do not
+     * hold the request up. */
+    bool can_do_without_faults;
     size_t next_lacking; /* this and the rest are private */
     const trace_path_leg *of_voter[SIM_NODES_MAX + 1];
 } trace_spell;

@@ -74,7 +74,12 @@ static bool finds_message(search *s, trace_leg leg)
     if (!leg.send)
         return false;
     s->found.seq = trace_model_seq(s->a->model);
-    const trace_transit why = trace_model_transit(s->a->model, leg.send, s->found.seq);
+    trace_transit why = trace_model_transit(s->a->model, leg.send, s->found.seq);
+    if (!why.fault.set &&
+        trace_is_sent_into_stall(s->a->model, leg.send)) { /* it has just left */
+        s->found.seq = leg.send->seq + 1;
+        why = trace_model_transit(s->a->model, leg.send, s->found.seq);
+    }
     /* Where the fault says it all, the message needs no mention. */
     const bool is_plain =
         why.state == TRACE_TRANSIT_FLYING || why.state == TRACE_TRANSIT_PAUSED ||
@@ -83,6 +88,16 @@ static bool finds_message(search *s, trace_leg leg)
     s->found.cause = why.fault.set && is_plain ? TRACE_SILENCE_FAULT : TRACE_SILENCE_MESSAGE;
     s->found.message = leg;
     s->found.fault = why.fault;
+    return true;
+}
+
+/* The same, but only if a fault is known to have acted on the message. */
+static bool finds_hindered_message(search *s, trace_leg leg)
+{
+    search tried = *s;
+    if (!finds_message(&tried, leg) || !tried.found.fault.set)
+        return false;
+    *s = tried;
     return true;
 }
 
@@ -115,8 +130,10 @@ trace_silence silence_of_leader(const trace_elections *a, const trace_office *of
         return s.found;
     }
     if (finds_stop(&s, leader) || finds_closed_link(&s, leader, follower) ||
-        finds(&s, TRACE_FAULT_PAUSED, follower, 0, true) || finds_wrong_clock(&s, follower) ||
-        finds_wrong_clock(&s, leader) || finds_busy_disk(&s, leader) ||
+        finds(&s, TRACE_FAULT_PAUSED, follower, 0, true) ||
+        finds_hindered_message(&s, missing) || finds_wrong_clock(&s, follower) ||
+        finds_wrong_clock(&s, leader) ||
+        (has_sent_nothing(&s, leader, follower) && finds_busy_disk(&s, leader)) ||
         finds_message(&s, missing))
         return s.found;
     if (!a->t->foreign &&
@@ -135,9 +152,9 @@ trace_silence silence_of_voter(const trace_elections *a, const trace_office *off
     const trace_leg missing = missing_message(&s, office, voter, true);
     if (finds_stop(&s, voter) || (missing.end && finds_message(&s, missing)) ||
         finds_closed_link(&s, leader, voter) || finds_closed_link(&s, voter, leader) ||
-        finds(&s, TRACE_FAULT_PAUSED, leader, 0, true) || finds_busy_disk(&s, voter) ||
-        finds_busy_disk(&s, leader) || finds_wrong_clock(&s, leader) ||
-        finds_message(&s, missing))
+        finds(&s, TRACE_FAULT_PAUSED, leader, 0, true) || finds_hindered_message(&s, missing) ||
+        finds_busy_disk(&s, voter) || finds_busy_disk(&s, leader) ||
+        finds_wrong_clock(&s, leader) || finds_message(&s, missing))
         return s.found;
     if (has_sent_nothing(&s, leader, voter))
         s.found.cause = TRACE_SILENCE_NO_REQUEST;

@@ -87,13 +87,44 @@ static trace_fault fault_of_stall(const question *q, const trace_stall *stall)
     return fault_of_kind(q, TRACE_FAULT_LOSSY, stall->began);
 }
 
+/* The stall's last `waits` before this cut, if the cut ends before that attempt; else NULL. */
+static const trace_event *wait_across(const question *q, const trace_stall *stall,
+                                      const trace_fault *cut)
+{
+    const trace_fault *whole =
+        trace_model_fault_before(q->m, cut->kind, cut->node, cut->peer, cut->set);
+    const event_list *changes = events_of(q->m, q->from, LIST_CHANGES);
+    for (size_t i = events_up_to(changes, cut->set);
+         whole && whole->ended && i-- && changes->at[i] > stall->began;) {
+        const trace_event *e = changes->at[i];
+        if (e->kind == SIM_EVENT_CONNECTION && e->as->connection.op == SIM_CONNECTION_WAITS &&
+            e->as->connection.stall == stall->began->seq)
+            return e->as->connection.retry_us > whole->ended->at_us &&
+                           e->as->connection.retry_us >= q->now->at_us
+                       ? e
+                       : NULL;
+    }
+    return NULL;
+}
+
 static trace_transit stalled(const question *q, const trace_stall *stall)
 {
+    /* A cut between two attempts changes nothing, so the earlier fault remains the reason. */
+    const trace_fault latest = fault_of_stall(q, stall);
+    question earlier = *q;
+    earlier.now =
+        latest.set && latest.set > stall->began ? wait_across(q, stall, &latest) : NULL;
+    if (earlier.now) {
+        trace_transit found = stalled(&earlier, stall);
+        found.until_us = earlier.now->as->connection.retry_us;
+        found.dials = earlier.now->as->connection.dials;
+        return found;
+    }
     const trace_event *waits = trace_stall_wait(stall, q->now->seq);
     const bool is_ahead = waits && waits->as->connection.retry_us >= q->now->at_us;
     return (trace_transit){.state = TRACE_TRANSIT_STALLED,
                            stall->began,
-                           fault_of_stall(q, stall),
+                           latest,
                            is_ahead ? waits->as->connection.retry_us : 0,
                            is_ahead && waits->as->connection.dials};
 }

@@ -304,6 +304,24 @@ static bool starts_with(const char *text, const char *start)
     return strncmp(text, start, strlen(start)) == 0;
 }
 
+sim_set trace_condition_nodes(const trace *t, const trace_event *e, sim_id leader)
+{
+    const sim_set all = sim_first_nodes(t->header.nodes_n);
+    sim_arena arena = {0};
+    sim_set named = 0;
+    bool is_leading = true; /* the word comes before the condition's name */
+    for (words word = split(&arena, e->as->expect.condition); **word; word++) {
+        const sim_set nodes = is(*word, "all") ? all
+                              : is(*word, "followers")
+                                  ? all & ~sim_one(leader)
+                                  : sim_one((sim_id)(trace_node_of(t, *word) + 1));
+        is_leading &= nodes != 0;
+        named = is(*word, "and or") ? 0 : named | (is_leading ? nodes : 0);
+    }
+    sim_arena_free(&arena);
+    return named;
+}
+
 sim_set trace_request_targets(const trace *t, const trace_event *request, sim_set voters)
 {
     const trace_event *command = request->cause ? &t->events[request->cause - 1] : request;

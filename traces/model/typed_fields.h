@@ -44,6 +44,9 @@ typedef struct trace_parts {
 /* The parts that decide an expectation, or that an `elect` or a `never` waits for.  They live
  * as long as both the trace and the arena. */
 void trace_parts_of(const trace *t, const trace_event *e, sim_arena *arena, trace_parts *out);
+/* The nodes with which the condition of an expectation begins, as in `all commit 5` or
+ * `n2 n3 commit 5`.  Its parts have only the first that fails. */
+sim_set trace_condition_nodes(const trace *t, const trace_event *e, sim_id leader);
 /* Whether the event is the failure of a `converge`.  Its condition is only that word. */
 bool trace_is_failed_converge(const trace_event *e);
 /* The numbers that follow this phrase in an expectation and in its actual value, which no typed

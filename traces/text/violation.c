@@ -124,7 +124,8 @@ static void add_reason(const trace *t, const trace_event *e, const trace_depende
             trace_waiting_drop_doubt(&why);
         trace_waiting_print(&why, colour, out);
         trace_waiting path;
-        if (trace_why_awaited(t, e->seq, &why, &path))
+        /* The reason has told a single leg already. */
+        if (trace_why_awaited(t, e->seq, &why, &path) && path.lines_n > 2)
             trace_waiting_print(&path, colour, out);
     }
     trace_reruns_print(t->reruns, colour, out);

@@ -372,7 +372,22 @@ bool wait_is_about_election(const char *subject)
     return false;
 }
 
-static void explain_part(inquiry *q, const sim_condition_part *part)
+/* For a condition that several nodes must meet, and that this one is behind in. */
+static sim_id furthest_from_goal(const inquiry *q, const goal *g, sim_set nodes)
+{
+    const uint32_t stage = is(g->part->subject, "state") ? SIM_STATE_APPLIED : g->stage;
+    nodes &= q->running & (q->leader ? members_of_leader(q) : q->all);
+    if (!stage || !sim_has(nodes, g->id) ||
+        (g->stage && wait_value_of(wait_node(q, g->id), stage) >= g->number))
+        return g->id;
+    const sim_id id = furthest_behind(q, nodes, stage);
+    return wait_value_of(wait_node(q, id), stage) < wait_value_of(wait_node(q, g->id), stage)
+               ? id
+               : g->id;
+}
+
+/* nodes: all that the part's condition is about, or 0. */
+static void explain_part(inquiry *q, const sim_condition_part *part, sim_set nodes)
 {
     goal g = {part, .id = wait_id(q, part->about), .named = wait_id(q, part->wanted)};
     trace_parse_u64(part->wanted, &g.number);
@@ -397,6 +412,7 @@ static void explain_part(inquiry *q, const sim_condition_part *part)
         if (is(part->subject, explanations[i].subject) &&
             (g.id || explanations[i].needs_no_node)) {
             q->is_about_election |= explanations[i].is_about_election;
+            g.id = g.id ? furthest_from_goal(q, &g, nodes) : 0;
             explanations[i].explain(q, &g);
         }
     }
@@ -417,7 +433,9 @@ static bool explain_condition(inquiry *q, const trace_event *e, bool *waits)
             q->explained = false;
         }
         if (!has_findings(q))
-            explain_part(q, &parts.at[i]);
+            explain_part(q, &parts.at[i],
+                         e->kind == SIM_EVENT_EXPECT ? trace_condition_nodes(q->t, e, q->leader)
+                                                     : 0);
         explained |= q->explained;
     }
     q->earlier_sentences = 0;

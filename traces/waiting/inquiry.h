@@ -74,6 +74,7 @@ typedef struct wait_server {
     uint64_t config_index;
     uint64_t longest_silence_us, missed_calls, missed_elections;
     const trace_event *sent[SIM_NODES_MAX + 1]; /* its latest message to each server */
+    const trace_event *acknowledgment; /* its reply that a commit waits for, if that has left */
     sim_set blamed_links[WAIT_LINK_FAULTS];
 } wait_server;
 
@@ -322,13 +323,9 @@ void wait_say_term(inquiry *q, sim_id id);
 sim_set wait_lacking_quorum(const inquiry *q, sim_id id, sim_set set, bool to_commit);
 /* ", since `remove n3` (line 3)" for a node that is no voter of `informed`, or "". */
 const char *wait_no_vote_since(inquiry *q, sim_id id, sim_id informed);
-/* After wait_quorum(): names the running nodes that do not count toward that quorum. */
+/* After wait_quorum(): names the running nodes that do not count toward that quorum, and the
+ * change of members by which an absent one does. */
 void wait_say_non_voters(inquiry *q);
-/* The latest request up to event seq that has made one of these nodes a voter of `informed`,
- * and so has raised its quorum; or NULL. */
-const trace_event *wait_raise_of_quorum(const inquiry *q, sim_id informed, sim_set voters,
-                                        uint64_t seq);
-const char *wait_raise_words(inquiry *q, const trace_event *request);
 /* "a quorum is 2 of 3", for a set that is none. */
 const char *wait_quorum(inquiry *q, sim_id id, sim_set set, bool to_commit);
 /* No fault in force keeps a quorum from answering this server. */
@@ -528,11 +525,17 @@ typedef struct wait_subject {
     const char *noun, *client; /* "write", "alice" */
     const trace_event *load;   /* or NULL */
 } wait_subject;
+static inline const char *wait_noun(const sim_service_client *client)
+{
+    return client->reads ? "read" : "write";
+}
 wait_subject wait_subject_of(const sim_service_client *client, const trace_event *load);
 /* Says a row for each leg that took much of the time.  The inquiry is at the path's end. */
 void wait_tell_path(inquiry *q, const wait_subject *subject, const trace_path *path);
 struct wait_clause;
 const char *wait_clause_words(inquiry *q, const struct wait_clause *clause);
+/* For a leg with the fault `behind`, as of this time. */
+const char *wait_catch_up_words(inquiry *q, const trace_path_leg *leg, sim_us until_us);
 /* "n2 and n3 are down (line 4)" */
 const char *wait_node_fault(inquiry *q, const trace_fault *f, sim_set nodes);
 

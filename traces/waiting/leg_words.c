@@ -77,11 +77,18 @@ static const char *after_fault(inquiry *q, const wait_clause *c, ends e)
     const trace_path_leg *next = c->next_attempt;
     if (!next)
         return wait_format(q, "%s, but TCP is still stalled", fault);
-    return wait_format(q, "%s, but %s %s%s only at %s", fault, wait_name(q, next->node),
-                       next->dials ? "reconnects" : "retransmits",
-                       c->has_later_attempt ? wait_format(q, " to %s", wait_name(q, next->peer))
-                                            : "",
-                       wait_instant(q, next->until_us));
+    const char *verb = next->dials ? "reconnect" : "retransmit";
+    const char *time = wait_instant(q, next->until_us);
+    const bool is_peer_unnamed = *own && next->node == next->leader;
+    if (!c->has_later_attempt || sim_count(c->nodes) == 1)
+        return wait_format(q, "%s, but %s %ss only at %s%s", fault, wait_name(q, next->node),
+                           verb, time,
+                           is_peer_unnamed ? wait_format(q, " (to %s)", e.others) : "");
+    return next->node == next->leader
+               ? wait_format(q, "%s, but %s %ss to %s only at %s or later", fault, e.own, verb,
+                             e.others, time)
+               : wait_format(q, "%s, but %s %s only at %s or later", fault, e.others, verb,
+                             time);
 }
 
 static const char *link_fault(inquiry *q, const wait_clause *c)
@@ -104,11 +111,21 @@ static const char *link_fault(inquiry *q, const wait_clause *c)
         return wait_format(q, "%s loses messages %s %s (%s)", e.own, e.is_back ? "from" : "to",
                            e.others, tag_of(q, f));
     const char *kept = leg->until_us ? "delayed" : "held";
-    const char *fate = leg->transit == TRACE_TRANSIT_LOST ? "was dropped"
+    const char *fate = leg->transit == TRACE_TRANSIT_LOST
+                           ? wait_format(q, "%s dropped", is_one ? "was" : "were")
                        : leg->transit == TRACE_TRANSIT_BEHIND
-                           ? wait_format(q, "waits behind a %s one", kept)
-                           : wait_format(q, "is %s", kept);
-    return wait_format(q, "a message %s %s (%s)", way_of(q, e), fate, place_of(q, f));
+                           ? wait_format(q, "wait%s behind a %s one", is_one ? "s" : "", kept)
+                           : wait_format(q, "%s %s", is_one ? "is" : "are", kept);
+    return wait_format(q, "%s %s %s (%s)", is_one ? "a message" : "messages", way_of(q, e),
+                       fate, place_of(q, f));
+}
+
+const char *wait_catch_up_words(inquiry *q, const trace_path_leg *leg, sim_us until_us)
+{
+    const char *snapshots = wait_replaced_snapshots(q, leg->voter, until_us);
+    return wait_format(q, "%s has to catch up on what it has missed (%s)%s%s",
+                       wait_name(q, leg->voter), tag_of(q, &leg->behind),
+                       *snapshots ? "; " : "", snapshots);
 }
 
 /* ---- without a fault ---- */

@@ -4,7 +4,6 @@
 #include "traces/model/rules.h"
 #include "traces/model/typed_fields.h"
 #include "traces/waiting/inquiry.h"
-#include "traces/waiting/outage_words.h"
 
 /* ---- the service of a load ---- */
 
@@ -58,18 +57,16 @@ static inquiry *explain_slowness(const trace *t, const trace_outage *o, bool is_
     if (!turn)
         return NULL;
     inquiry *q = wait_open(t, answer);
-    const char *noun =
-        wait_format(q, "%s%s%s", trace_request_noun(c), *c->name ? " of " : "", c->name);
+    const char *noun = wait_format(q, "%s%s%s", wait_noun(c), *c->name ? " of " : "", c->name);
     if (under_way)
         wait_say(q, WAIT_SUBJECT,
                  "%s %s%s still under way at the failed line, which counts as unserved. To "
                  "wait for the answers, write `load off` and a short `advance` before it",
-                 wait_number(q, under_way), trace_request_noun(c),
-                 under_way == 1 ? " was" : "s were");
+                 wait_number(q, under_way), wait_noun(c), under_way == 1 ? " was" : "s were");
     wait_cite(q, &t->events[turn->request - 1]);
     wait_say(q, WAIT_SUBJECT, "%s took %s, from %s (E%" PRIu64 ") to %s (E%" PRIu64 ")",
              is_alone && answer == c->slowest_answer
-                 ? wait_format(q, "service was not interrupted. The slowest %s", noun)
+                 ? wait_format(q, "no request failed. The slowest %s", noun)
                  : wait_format(q, "service was slow at that time. A %s", noun),
              wait_time(q, turn->ended - turn->due), wait_instant(q, turn->due), turn->request,
              wait_instant(q, turn->ended), answer);
@@ -91,8 +88,8 @@ static void say_share_of_unserved(inquiry *q, const trace_outage *o)
     }
     if (n && n < c->intervals - c->served)
         wait_say(q, WAIT_DETAIL, "this outage accounts for %s of the %s unserved %ss%s%s",
-                 wait_number(q, n), wait_number(q, c->intervals - c->served),
-                 trace_request_noun(c), *c->name ? " of " : "", c->name);
+                 wait_number(q, n), wait_number(q, c->intervals - c->served), wait_noun(c),
+                 *c->name ? " of " : "", c->name);
 }
 
 static inquiry *explain_gap(const trace *t, const trace_outages *all, const bound *b,
@@ -137,8 +134,7 @@ static inquiry *explain_service(const trace *t, uint64_t seq, const bound *b,
                      : wait_open(t, seq);
     if (!gap)
         wait_say(q, WAIT_SUBJECT, "no %s of %s has waited outside the sections that prepare",
-                 client ? trace_request_noun(client) : "write",
-                 *b->client ? b->client : "a load");
+                 client ? wait_noun(client) : "write", *b->client ? b->client : "a load");
     trace_outages_free(&all);
     return q;
 }

@@ -6,7 +6,6 @@
 #include "traces/model/fault_history.h"
 #include "traces/model/typed_fields.h"
 #include "traces/waiting/inquiry.h"
-#include "traces/waiting/outage_words.h"
 #include "traces/waiting/path_rows.h"
 
 enum { COMMANDS_MAX = 4 }; /* in one sentence */
@@ -35,9 +34,9 @@ static void say_span(inquiry *q, const trace_outage *o, const char *rank)
         end = wait_format(q, "%s at %s", wait_command_words(q, o->last), end);
     else if (o->gap->is_incomplete)
         end = wait_format(q, "the end at %s", end);
-    wait_say(q, WAIT_DETAIL, "no %s%s%s succeeded from %s to %s%s%s",
-             trace_request_noun(o->client), *o->client->name ? " of " : "", o->client->name,
-             wait_instant(q, o->gap->began), end, rank, leader_words(q, o));
+    wait_say(q, WAIT_DETAIL, "no %s%s%s succeeded from %s to %s%s%s", wait_noun(o->client),
+             *o->client->name ? " of " : "", o->client->name, wait_instant(q, o->gap->began),
+             end, rank, leader_words(q, o));
 }
 
 /* ---- what no leg shows ---- */
@@ -187,8 +186,7 @@ static void find_trail(const inquiry *q, const trace_outage *o, const trace_path
 
 wait_subject wait_subject_of(const sim_service_client *client, const trace_event *load)
 {
-    return (wait_subject){trace_request_noun(client), *client->name ? client->name : "the load",
-                          load};
+    return (wait_subject){wait_noun(client), *client->name ? client->name : "the load", load};
 }
 
 void wait_tell_outage(inquiry *q, const trace_outage *o, const char *rank, trace_trail *trail)

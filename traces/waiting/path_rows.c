@@ -11,6 +11,7 @@ typedef struct table {
     uint32_t n;
     sim_set given_up;  /* the nodes at which the client has timed out */
     sim_id redirector; /* of the present attempt, or 0 */
+    wait_row travel;   /* the ordinary ways of the present attempt, if `us` is not 0 */
 } table;
 
 static void set_place(wait_row *row, const trace_path_leg *leg)
@@ -43,6 +44,8 @@ static bool is_message(const trace_path_leg *leg)
 
 static bool have_same_answer(const trace_event *a, const trace_event *b)
 {
+    if (!a || !b)
+        return a == b;
     if (a->kind != SIM_EVENT_RESPONSE || b->kind != SIM_EVENT_RESPONSE)
         return a->kind == b->kind;
     return a->as->request.status == b->as->request.status &&
@@ -73,7 +76,8 @@ bool wait_legs_are_alike(const trace_path_leg *a, const trace_path_leg *b)
         return true;
     if (!a->fault.set)
         return a->is_detour == b->is_detour &&
-               (a->kind == b->kind || (is_message(a) && is_message(b)));
+               (a->kind == b->kind || (is_message(a) && is_message(b)) ||
+                (a->kind <= TRACE_LEG_TO_CLIENT && b->kind <= TRACE_LEG_TO_CLIENT));
     return a->fault.kind == b->fault.kind && line_of(&a->fault) == line_of(&b->fault) &&
            outlasts_fault(a) == outlasts_fault(b);
 }
@@ -157,6 +161,8 @@ static void join(wait_row *row, const wait_row *later)
     row->us += later->us;
     row->to_us = later->to_us > row->to_us ? later->to_us : row->to_us;
     row->timeouts += later->timeouts;
+    row->behind = row->behind ? row->behind : later->behind;
+    row->behind_us += later->behind_us;
     row->redirectors |= later->redirectors;
     for (uint32_t i = 0; i < later->clauses_n; i++)
         add_clause(row, later->clauses[i]);
@@ -165,6 +171,17 @@ static void join(wait_row *row, const wait_row *later)
 static void remove_row(table *rows, uint32_t i)
 {
     memmove(rows->at + i, rows->at + i + 1, (--rows->n - i) * sizeof *rows->at);
+}
+
+/* The row before it in the same place takes its timeouts. */
+static void drop_row(table *rows, uint32_t i)
+{
+    uint32_t k = i;
+    while (k && !have_same_place(&rows->at[k - 1], &rows->at[i]))
+        k--;
+    if (k)
+        rows->at[k - 1].timeouts += rows->at[i].timeouts;
+    remove_row(rows, i);
 }
 
 static uint32_t smallest_row(const table *rows)
@@ -193,7 +210,15 @@ static wait_row row_of(table *rows, const trace_spell *s)
         rows->redirector = 0;
     }
     for (uint32_t i = 0; i < s->obstacles_n; i++)
-        add_clause(&row, clause_of(s, s->obstacles[i]));
+        if (!s->can_do_without_faults || !s->obstacles[i]->fault.set)
+            add_clause(&row, clause_of(s, s->obstacles[i]));
+    for (uint32_t i = 0;
+         row.place == WAIT_AT_LEADER && !s->can_do_without_faults && i < s->obstacles_n; i++)
+        row.behind =
+            s->obstacles[i]->behind.set && s->obstacles[i]->transit != TRACE_TRANSIT_LOST
+                ? s->obstacles[i]
+                : row.behind;
+    row.behind_us = row.behind ? row.us : 0;
     return row;
 }
 
@@ -211,6 +236,45 @@ static void add_row(table *rows, wait_row *added)
     rows->at[rows->n++] = *added;
 }
 
+static void take_travel(table *rows)
+{
+    if (rows->travel.us)
+        add_row(rows, &rows->travel);
+    rows->travel = (wait_row){0};
+}
+
+/* The ordinary way to a node that refuses, and back, is a part of that refusal. */
+static void take_row(table *rows, wait_row *row)
+{
+    const bool is_travel =
+        row->place == WAIT_ON_THE_WAY && !row->leg->fault.set && !row->timeouts;
+    const bool has_failed =
+        row->place == WAIT_IN_ELECTION || (row->place == WAIT_AT_CLIENT && row->leg->evidence &&
+                                           row->leg->outcome != TRACE_LEG_TIMED_OUT);
+    if (!row->us && !row->timeouts && !(has_failed && rows->travel.us))
+        return;
+    if (is_travel && rows->travel.us) {
+        join(&rows->travel, row);
+    } else if (is_travel) {
+        rows->travel = *row;
+    } else {
+        if (has_failed && rows->travel.us) {
+            row->us += rows->travel.us;
+            row->clauses->us += rows->travel.us;
+            row->longest_from_us = row->stretch_from_us = rows->travel.from_us;
+            row->from_us = rows->travel.from_us;
+            rows->travel.us = 0;
+        }
+        take_travel(rows);
+        add_row(rows, row);
+    }
+}
+
+static bool is_unbroken(const wait_row *row)
+{
+    return (row->longest_to_us - row->longest_from_us) * 4 >= row->us * 3;
+}
+
 /* On a lossy link, for example, the faults of a wait change with every message. */
 static void join_interleaved(table *rows)
 {
@@ -219,7 +283,8 @@ static void join_interleaved(table *rows)
         for (uint32_t k = i + 1; k < rows->n; k++) {
             const wait_row *later = &rows->at[k];
             if (row->place != WAIT_AT_CLIENT && have_same_place(row, later) &&
-                row->is_again == later->is_again && later->from_us < row->to_us) {
+                row->is_again == later->is_again && later->from_us < row->to_us &&
+                !(is_unbroken(row) && is_unbroken(later))) {
                 join(row, later);
                 remove_row(rows, k--);
             }
@@ -251,10 +316,51 @@ static bool join_smallest(table *rows)
 static bool is_small(const wait_row *row, sim_us whole_us)
 {
     enum { ORDINARY_SHARE = 8 };
-    bool is_ordinary = row->place != WAIT_IN_ELECTION && row->place != WAIT_AT_CLIENT;
+    bool is_ordinary =
+        row->place != WAIT_IN_ELECTION && (row->place != WAIT_AT_CLIENT || !row->leg->evidence);
     for (uint32_t i = 0; i < row->clauses_n; i++)
         is_ordinary &= !row->clauses[i].leg->fault.set;
     return row->us * (is_ordinary ? ORDINARY_SHARE : WAIT_SMALL_SHARE) < whole_us;
+}
+
+/* However short it is, the failure before the first long wait has sent the client there.
+ * Returns the position of its row, or one that does not exist. */
+static uint32_t find_trigger(const table *rows, sim_us whole_us)
+{
+    for (uint32_t i = 0; i < rows->n && is_small(&rows->at[i], whole_us); i++)
+        if (rows->at[i].place == WAIT_IN_ELECTION ||
+            (rows->at[i].place == WAIT_AT_CLIENT && rows->at[i].leg->fault.set))
+            return i;
+    return ROWS_MAX;
+}
+
+/* If the same refusal meets the first request and the last, without any fault, then no fault in
+ * between has kept the client from anything.  Returns its row, or NULL. */
+static const wait_row *standing_refusal(const table *rows, const trace_path *path)
+{
+    const trace_path_leg *first = NULL;
+    const trace_path_leg *last = NULL;
+    for (const trace_path_leg *leg = path->legs; leg < path->legs + path->legs_n; leg++) {
+        if (leg->kind != TRACE_LEG_RETRY && leg->kind != TRACE_LEG_ELECTION && !leg->fault.set)
+            continue;
+        first = first ? first : leg;
+        last = leg;
+    }
+    if (!first || first->kind != TRACE_LEG_RETRY || first->fault.set ||
+        first->outcome != TRACE_LEG_REFUSED || path->is_served ||
+        last->kind != TRACE_LEG_RETRY || last->fault.set)
+        return NULL;
+    const trace_event *a = first->evidence;
+    const trace_event *b = last->evidence;
+    if (!b || a->kind != SIM_EVENT_RESPONSE || b->kind != SIM_EVENT_RESPONSE ||
+        a->as->request.status != b->as->request.status ||
+        strcmp(trace_or_empty(a->as->request.answer), trace_or_empty(b->as->request.answer)) !=
+            0)
+        return NULL;
+    for (const wait_row *row = rows->at; row < rows->at + rows->n; row++)
+        if (row->place == WAIT_AT_CLIENT && wait_legs_are_alike(row->leg, first))
+            return row;
+    return NULL;
 }
 
 void wait_rows_of(const trace_path *path, wait_rows *out)
@@ -267,18 +373,26 @@ void wait_rows_of(const trace_path *path, wait_rows *out)
         out->us += row.us;
         out->timeouts += row.timeouts;
         last = row;
-        if (row.us)
-            add_row(rows, &row);
+        take_row(rows, &row);
     }
+    take_travel(rows);
     if (!rows->n && last.leg) /* time has stood still */
         add_row(rows, &last);
+    const wait_row *refusal = standing_refusal(rows, path);
+    if (refusal) {
+        rows->at[0] = *refusal;
+        rows->n = 1;
+        out->timeouts = 0;
+    }
+    out->is_refused_anyway = refusal != NULL;
     join_interleaved(rows);
+    const uint32_t trigger = find_trigger(rows, out->us);
     for (uint32_t i = rows->n; rows->n > 1 && i--;)
-        if (is_small(&rows->at[i], out->us))
-            remove_row(rows, i);
+        if (i != trigger && is_small(&rows->at[i], out->us))
+            drop_row(rows, i);
     while (rows->n > WAIT_ROWS_SHOWN)
         if (!join_smallest(rows))
-            remove_row(rows, smallest_row(rows));
+            drop_row(rows, smallest_row(rows));
     out->rest_us = out->us;
     for (; out->n < rows->n; out->n++) {
         out->at[out->n] = rows->at[out->n];
@@ -296,7 +410,7 @@ void wait_row_of_obstacle(const trace_path *path, const trace_event *before, wai
          began = s.ended) {
         bool has_fault = false;
         for (uint32_t i = 0; i < s.obstacles_n; i++)
-            has_fault |= s.obstacles[i]->fault.set != NULL;
+            has_fault |= s.obstacles[i]->fault.set && !s.can_do_without_faults;
         /* The crash that ends a request at once is not what it has waited for. */
         const bool is_end = out->leg && s.leg->kind == TRACE_LEG_STOPPED &&
                             s.leg->fault.kind == TRACE_FAULT_DOWN;

@@ -43,8 +43,10 @@ typedef struct wait_row {
     sim_us longest_from_us, longest_to_us; /* its longest unbroken stretch */
     sim_us stretch_from_us;                /* of the latest one */
     uint64_t timeouts;
-    bool is_again;       /* the client has given up on this node before */
-    sim_set redirectors; /* the nodes that have sent it here again */
+    bool is_again;                /* the client has given up on this node before */
+    sim_set redirectors;          /* the nodes that have sent it here again */
+    const trace_path_leg *behind; /* the first on which a voter catches up after a fault */
+    sim_us behind_us;
     wait_clause clauses[WAIT_CLAUSES_MAX];
     uint32_t clauses_n;
 } wait_row;
@@ -52,8 +54,9 @@ typedef struct wait_row {
 typedef struct wait_rows {
     wait_row at[WAIT_ROWS_SHOWN]; /* by their beginnings */
     uint32_t n;
-    sim_us us, rest_us; /* of the whole path, and of what no row has */
-    uint64_t timeouts;  /* of the whole path */
+    sim_us us, rest_us;     /* of the whole path, and of what no row has */
+    uint64_t timeouts;      /* of the whole path */
+    bool is_refused_anyway; /* the only row is a refusal that no fault has caused */
 } wait_rows;
 
 void wait_rows_of(const trace_path *path, wait_rows *out);

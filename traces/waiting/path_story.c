@@ -5,6 +5,7 @@
  *
  * A row names only the faults of its legs.  Where the request waits for a leader, or its leader
  * ought to be replaced, the row goes on with what elections.c finds at that time. */
+#include "traces/model/event_lists.h"
 #include "traces/model/event_times.h"
 #include "traces/model/typed_fields.h"
 #include "traces/waiting/inquiry.h"
@@ -47,8 +48,9 @@ static inquiry *inquiry_at(const teller *s, sim_us us)
 /* The sentences of another inquiry that show a new line, as clauses.  Closes that inquiry. */
 static const char *news_of(inquiry *q, inquiry *then)
 {
-    wait_say_obstacles(then);
     wait_say_non_voters(then);
+    wait_say_obstacles(then);
+    wait_say_silence_after_heal(then);
     const char *text = "";
     for (const trace_waiting_line *x = then->sentences; x < then->sentences + then->sentences_n;
          x++) {
@@ -129,6 +131,8 @@ static const char *election_obstacles(const teller *s, sim_us from_us, sim_us to
         if (then->timers_run && (!then->leader || then->leader == except) &&
             (is_long || !can_elect(then)))
             wait_for_election(then, then->all & ~sim_one(except));
+        if (!except && !*text && !then->leader && !can_elect(then))
+            text = "no node reaches a quorum";
         text = joined(q, text, "; ", news_of(q, then));
     }
     return text;
@@ -137,7 +141,7 @@ static const char *election_obstacles(const teller *s, sim_us from_us, sim_us to
 static const char *election_words(teller *s, const wait_row *row)
 {
     inquiry *q = s->q;
-    const trace_office *office = office_before(q, row->from_us);
+    const trace_office *office = office_before(q, row->leg->from_us);
     const char *text = office ? office_end_words(s, office) : "none has been elected yet";
     const trace_office *longest = office_at(q, row->longest_from_us);
     if (longest && longest->ended && longest->ended->at_us <= row->longest_from_us &&
@@ -169,12 +173,24 @@ static const char *successor_words(const teller *s, const wait_row *row)
         !sim_has(then->running, row->node) ||
         wait_lacking_quorum(then, row->node, wait_reachable(then, row->node, then->all, false),
                             true);
-    then->short_of_voters = row->place == WAIT_AT_LEADER && is_alone ? row->node : 0;
-    const char *members = news_of(q, then);
-    const char *why =
-        is_alone ? election_obstacles(s, row->longest_from_us, end_us, row->node) : "";
-    return joined(q, members, "; ",
-                  *why ? wait_format(q, "no other node takes over: %s", why) : "");
+    wait_close(then);
+    const char *why = is_alone || failed_campaigns(q, row->longest_from_us, end_us)
+                          ? election_obstacles(s, row->longest_from_us, end_us, row->node)
+                          : "";
+    return *why ? wait_format(q, "no other node takes over: %s", why) : "";
+}
+
+/* The changes of members without which the quorum would not need these voters. */
+static const char *members_words(const teller *s, const wait_row *row, sim_set lacking)
+{
+    inquiry *q = s->q;
+    if (!lacking || !events_of(q->model, row->node, LIST_MEMBERS)->n)
+        return "";
+    inquiry *then =
+        inquiry_at(s, row->longest_from_us + ((row->longest_to_us - row->longest_from_us) / 2));
+    then->short_of_voters = row->node;
+    then->lacking = lacking;
+    return news_of(q, then);
 }
 
 /* ---- requests at a node ---- */
@@ -200,7 +216,7 @@ static bool is_worth_telling(const wait_row *row, const wait_clause *c)
     }
     if (c->leg->fault.set)
         return c->us * WAIT_SMALL_SHARE >= row->us;
-    return has_fault ? c->us * 2 >= row->us : is_longest || c->us * 4 >= row->us;
+    return has_fault ? c->us * 2 >= row->us : is_longest || c->us * 3 >= row->us;
 }
 
 static const char *hidden_words(const teller *s, const wait_row *row)
@@ -223,16 +239,28 @@ static const char *hidden_words(const teller *s, const wait_row *row)
 
 static const char *clauses_of(const teller *s, const wait_row *row)
 {
+    const trace_path_leg *behind =
+        row->behind && row->behind_us * 2 >= row->us ? row->behind : NULL;
     inquiry *q = s->q;
     const char *text = "";
     for (const wait_clause *c = row->clauses; c < row->clauses + row->clauses_n; c++) {
-        if (!is_worth_telling(row, c) || (row->is_again && is_told_before(s, row, c)))
+        const bool is_behind =
+            behind && !c->leg->fault.set && c->nodes == sim_one(behind->voter);
+        if (!is_worth_telling(row, c) || is_behind ||
+            (row->is_again && is_told_before(s, row, c)))
             continue;
         const bool is_brief = c->leg->fault.set && c->us * 3 < row->us * 2;
         text = joined(
             q, text, "; ",
             wait_format(q, "%s%s", is_brief ? "for a while, " : "", wait_clause_words(q, c)));
     }
+    if (behind)
+        text = joined(q, text, "; ", wait_catch_up_words(q, behind, row->to_us));
+    for (const wait_clause *c = row->clauses; !behind && c < row->clauses + row->clauses_n; c++)
+        if (c->is_catching_up && c->leg->fault.set && sim_count(c->nodes) == 1 &&
+            is_worth_telling(row, c))
+            text = joined(q, text, "; ",
+                          wait_replaced_snapshots(q, sim_next(c->nodes, 0), row->to_us));
     return joined(q, text, "; ", hidden_words(s, row));
 }
 
@@ -282,12 +310,11 @@ static const char *node_words(teller *s, const wait_row *row)
                                                   clauses + strlen(name))
                                     : joined(q, waiting_words(s, row), ": ", clauses);
     sim_set lacking = 0;
-    for (uint32_t i = 0; row->place == WAIT_AT_LEADER && i < row->clauses_n; i++)
-        lacking |= is_worth_telling(row, &row->clauses[i]) ? row->clauses[i].nodes : 0;
-    const trace_event *raise =
-        wait_raise_of_quorum(q, row->node, lacking, trace_events_until(q->t, row->to_us));
-    if (raise && !is_shown(q, raise->line))
-        text = joined(q, text, "; ", wait_raise_words(q, raise));
+    for (const wait_clause *c = row->clauses;
+         row->place == WAIT_AT_LEADER && c < row->clauses + row->clauses_n; c++)
+        lacking |=
+            is_worth_telling(row, c) && (c->leg->fault.set || c->is_catching_up) ? c->nodes : 0;
+    text = joined(q, text, "; ", members_words(s, row, lacking));
     if (row->place == WAIT_AT_LEADER || row->place == WAIT_AT_NODE)
         text = joined(q, text, "; ", successor_words(s, row));
     return wait_format(q, "%s%s", text, timeout_words(s, row));
@@ -356,6 +383,19 @@ static const char *stranger_words(teller *s, const wait_clause *c, inquiry *then
                : "";
 }
 
+/* A leader refuses during a transfer, after a storage error, or because it gets nothing done.
+ */
+static void ask_refusing_leader(inquiry *then, const trace_event *response)
+{
+    const sim_id id = response->node_id;
+    if (then->servers[id].transfer)
+        wait_for_step_down(then, id);
+    else if (!wait_say_failed_write(
+                 then, wait_request_of(then, wait_first_attempt(then, response))) &&
+             !wait_reaches_quorum(then, id))
+        wait_blame_paths(then, id, wait_voters(then, id), true);
+}
+
 static const char *refusal_words(teller *s, const wait_clause *c)
 {
     inquiry *q = s->q;
@@ -377,11 +417,11 @@ static const char *refusal_words(teller *s, const wait_clause *c)
     }
     if (!wait_role_is(then, response->node_id, SIM_LEADER))
         text = joined(q, text, ": ", stranger_words(s, c, then));
-    else if (then->servers[response->node_id].transfer)
-        wait_for_step_down(then, response->node_id);
-    else if (!wait_say_failed_write(then,
-                                    wait_request_of(then, wait_first_attempt(then, response))))
-        wait_for_request(then, wait_request_of(then, wait_first_attempt(then, response)));
+    else
+        ask_refusing_leader(then, response);
+    if (strcmp(wait_answer(response), "no_lease") == 0 && trace_obeys_options(q->t) &&
+        !trace_model_options(then->model, response->node_id)->lease_reads)
+        text = joined(q, text, ": ", "the option lease_reads is off");
     return joined(q, text, ": ", news_of(q, then));
 }
 
@@ -391,11 +431,15 @@ static const char *retry_words(teller *s, const wait_row *row)
     const wait_clause *c = row->clauses;
     const trace_event *load = s->subject->load;
     const trace_event *answer = c->leg->evidence;
+    const trace_fault *down = &c->leg->fault;
     wait_cite(q, answer);
     const char *text;
-    if (c->leg->outcome == TRACE_LEG_DOWN && c->leg->fault.set)
-        text = wait_node_fault(q, &c->leg->fault, c->nodes);
-    else if (answer->kind == SIM_EVENT_RESPONSE && answer->as->request.status != SIM_STATUS_OK)
+    if (c->leg->outcome == TRACE_LEG_DOWN && down->set)
+        text = wait_format(q, "the %s finds %s down (%s)", s->subject->noun,
+                           wait_names(q, c->nodes),
+                           wait_place(q, down->because ? down->because : down->set));
+    else if (answer && answer->kind == SIM_EVENT_RESPONSE &&
+             answer->as->request.status != SIM_STATUS_OK)
         text = refusal_words(s, c);
     else
         return wait_format(q, "%s waits until its next %s is due", s->subject->client,
@@ -443,7 +487,9 @@ void wait_tell_path(inquiry *q, const wait_subject *subject, const trace_path *p
     for (const wait_row *row = s.rows.at; row < s.rows.at + s.rows.n; row++)
         wait_say_row(q, row->us, row_words(&s, row));
     if (s.rows.rest_us * REST_SHARE > s.rows.us)
-        wait_say_row(q, s.rows.rest_us, "shorter waits");
+        wait_say_row(q, s.rows.rest_us,
+                     s.rows.is_refused_anyway ? "other waits, which make no difference"
+                                              : "shorter waits");
     if (subject->load && s.rows.timeouts && !s.timeouts)
         wait_say(q, WAIT_DETAIL, "%s %s%s timed out after %s (%s)",
                  wait_number(q, s.rows.timeouts), subject->noun, sim_plural(s.rows.timeouts),

@@ -102,13 +102,15 @@ static uint32_t quorum_of(sim_set voters)
     return (sim_count(voters) / 2) + 1;
 }
 
-const trace_event *wait_raise_of_quorum(const inquiry *q, sim_id informed, sim_set voters,
-                                        uint64_t seq)
+/* Names the latest request that has made one of these nodes a voter, if the quorum has grown
+ * with it, or if it has replaced other voters. */
+static void say_new_voters(inquiry *q, sim_id informed, sim_set voters)
 {
     sim_set before = q->t->members.voters;
     const trace_event *request = NULL;
     const trace_event *found = NULL;
-    for (const trace_event *e = q->t->events; voters && e < q->t->events + seq; e++) {
+    sim_set replacing = 0;
+    for (const trace_event *e = q->t->events; voters && e < q->t->events + q->seq; e++) {
         sim_membership asked = {0};
         if (e->kind == SIM_EVENT_REQUEST && wait_command_of(q, e) && !trace_load_of(q->t, e) &&
             trace_request_change(q->t, e, &asked) && asked.voters & voters & ~before)
@@ -116,19 +118,23 @@ const trace_event *wait_raise_of_quorum(const inquiry *q, sim_id informed, sim_s
         if (e->node_id != informed || !(e->delta->changed & SIM_STATE_CONFIG))
             continue;
         const sim_set after = e->delta->config.voters;
-        if (after & ~before & voters && quorum_of(after) > quorum_of(before))
+        const sim_set added = after & ~before & voters;
+        if (added && (quorum_of(after) > quorum_of(before) || before & ~after)) {
             found = request;
-        else if (quorum_of(after) < quorum_of(before))
+            replacing = before & ~after ? added : 0;
+        } else if (quorum_of(after) < quorum_of(before)) {
             found = NULL;
+        }
         before = after;
     }
-    return found;
-}
-
-const char *wait_raise_words(inquiry *q, const trace_event *request)
-{
-    return wait_format(q, "%s has raised the quorum",
-                       wait_command_words(q, wait_command_of(q, request)));
+    if (!found || wait_has_cited_line(q, found->line))
+        return;
+    const char *command = wait_command_words(q, wait_command_of(q, found));
+    if (replacing)
+        wait_say(q, WAIT_SCRIPTED, "%s has made %s %s", command, wait_names(q, replacing),
+                 wait_verb(replacing, "a voter", "voters"));
+    else
+        wait_say(q, WAIT_SCRIPTED, "%s has raised the quorum", command);
 }
 
 /* ---- nodes that do not count ---- */
@@ -167,11 +173,9 @@ void wait_say_non_voters(inquiry *q)
         return;
     sim_set others = 0;
     wait_drop_citations(q);
-    const sim_set absent =
-        wait_voters(q, informed) & ~wait_reachable(q, informed, q->all, true);
-    const trace_event *raise = wait_raise_of_quorum(q, informed, absent, q->seq);
-    if (raise && !wait_has_cited_line(q, raise->line))
-        wait_say(q, WAIT_SCRIPTED, "%s", wait_raise_words(q, raise));
+    say_new_voters(q, informed,
+                   wait_voters(q, informed) &
+                       (q->lacking | ~wait_reachable(q, informed, q->all, true)));
     for (sim_id id = 0; (id = sim_next(q->running & ~wait_voters(q, informed), id));) {
         const bool learns = sim_has(q->servers[informed].members.learners, id);
         const char *since = wait_no_vote_since(q, id, informed);

@@ -271,7 +271,7 @@ const char *wait_replaced_snapshots(inquiry *q, sim_id id, sim_us until_us)
         s.arrived += trace_snapshot_op(e) == SIM_SNAPSHOT_OP_ARRIVED;
         s.installed += trace_snapshot_op(e) == SIM_SNAPSHOT_OP_INSTALLED;
     }
-    if (s.begun < SERIES_MIN)
+    if (s.begun < SERIES_MIN && (s.installed || s.arrived < 2))
         return "";
     wait_cite(q, s.last);
     return wait_format(

@@ -42,6 +42,16 @@ static fate fate_of(const inquiry *q, const trace_call *call, uint32_t later_cal
     return refused ? REFUSED : ACCEPTED;
 }
 
+/* The call whose acknowledgment is on its way to the leader, or NULL. */
+static const trace_call *acknowledged_call(const inquiry *q, const trace_call *call)
+{
+    const trace_event *reply =
+        q->servers[trace_envelope_of(call->request.send)->head.to].acknowledgment;
+    while (reply && call && call->reply.send != reply)
+        call = call->previous;
+    return reply ? call : NULL;
+}
+
 /* The leader's call that a fault keeps back, however old it is; or NULL.  Later heartbeats may
  * get through on another TCP connection, and do not replace it. */
 static const trace_call *blocked_call(const inquiry *q, const trace_call *call)
@@ -71,8 +81,9 @@ static const trace_call *awaited_call(const inquiry *q, const trace_call *call, 
                                       fate *found)
 {
     const bool repeats = q->timers_run || q->endless;
-    const trace_call *awaited =
-        call && repeats && !call->campaign ? blocked_call(q, call) : NULL;
+    const trace_call *awaited = call && !call->campaign ? acknowledged_call(q, call) : NULL;
+    if (!awaited && call && repeats && !call->campaign)
+        awaited = blocked_call(q, call);
     *found = awaited ? fate_of(q, awaited, 0) : IN_FLIGHT;
     if (awaited)
         return awaited;

@@ -12,19 +12,6 @@ static bool is_named_load(const trace_event *load)
     return load && load->as->command.load;
 }
 
-/* The first attempt of the request that this event makes or answers, or NULL. */
-static const trace_event *request_at(const trace *t, const trace_event *e)
-{
-    if (e->kind != SIM_EVENT_REQUEST && e->kind != SIM_EVENT_RESPONSE &&
-        e->kind != SIM_EVENT_CLIENT)
-        return NULL;
-    const uint64_t id = e->kind == SIM_EVENT_CLIENT ? e->as->client.id : e->as->request.id;
-    for (const trace_event *first = t->events; first <= e; first++)
-        if (first->kind == SIM_EVENT_REQUEST && first->as->request.id == id && first->node_id)
-            return first;
-    return NULL;
-}
-
 /* The last event about the request up to `until`. */
 static const trace_event *latest_of(const trace_model *m, const trace_event *e,
                                     const trace_event *until)
@@ -144,7 +131,7 @@ bool trace_why_request(const trace *t, uint64_t seq, trace_waiting *out)
     if (!now || t->foreign)
         return false;
     trace_model *m = trace_model_new(t);
-    const trace_event *request = request_at(t, now);
+    const trace_event *request = trace_request_at(t, now);
     const trace_event *until = request ? &t->events[t->events_n - 1] : now;
     if (!request) {
         sim_service *service = trace_service_new(t, seq);
@@ -168,7 +155,7 @@ bool trace_why_awaited(const trace *t, uint64_t seq, const trace_waiting *why,
 {
     const trace_event *now = &t->events[seq - 1];
     const trace_event *request =
-        why->request && !t->foreign ? request_at(t, &t->events[why->request - 1]) : NULL;
+        why->request && !t->foreign ? trace_request_at(t, &t->events[why->request - 1]) : NULL;
     if (!request || !has_time_flowed(t, request, now))
         return false;
     trace_model *m = trace_model_new(t);
@@ -207,7 +194,7 @@ trace_trail trace_trail_of_request(const trace_model *m, uint64_t seq)
         return trail;
     const bool waits = e->kind == SIM_EVENT_EXPECT && !e->as->expect.passed &&
                        trace_why_waiting(t, seq, &why) && why.request && !why.has_failed;
-    const trace_event *request = request_at(t, waits ? &t->events[why.request - 1] : e);
+    const trace_event *request = trace_request_at(t, waits ? &t->events[why.request - 1] : e);
     if (!request || !has_time_flowed(t, request, e))
         return trail;
     told_request r = path_of(m, request, e);

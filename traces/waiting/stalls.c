@@ -372,8 +372,10 @@ static awaited_voters blame_legs(inquiry *q, sim_id leader, uint64_t since, uint
         const trace_path_leg *leg = last.obstacles[i];
         awaited.all |= sim_one(leg->voter);
         if (leg->kind == TRACE_LEG_REPLY && !leg->is_detour &&
-            leg->transit != TRACE_TRANSIT_LOST)
+            leg->transit != TRACE_TRANSIT_LOST) {
             awaited.replying |= sim_one(leg->voter);
+            q->servers[leg->voter].acknowledgment = leg->send;
+        }
         if (leg->kind == TRACE_LEG_DISK && leg->fault.set) {
             blame_disk(q, &last, leg);
             awaited.has_disk_fault = true;
@@ -500,8 +502,13 @@ static void explain_apply(inquiry *q, sim_id id)
     if (explain_snapshots(q, id))
         return;
     wait_cite(q, q->servers[id].committed);
-    wait_say(q, WAIT_OMISSION, "entry %s is committed, but %s has not applied it",
-             wait_entry(q, entry_at(q, id, wait_node(q, id)->applied + 1)), wait_name(q, id));
+    const trace_node *n = wait_node(q, id);
+    if (n->snapshot.index > n->applied && !q->t->foreign)
+        wait_say(q, WAIT_OMISSION, "%s has a snapshot up to entry %s, but has not installed it",
+                 n->name, wait_entry(q, n->snapshot));
+    else
+        wait_say(q, WAIT_OMISSION, "entry %s is committed, but %s has not applied it",
+                 wait_entry(q, entry_at(q, id, n->applied + 1)), n->name);
     if (!wait_blame(q, sim_one(id), WAIT_APP_FAILS, WAIT_APP_FAILS))
         wait_blame(q, sim_one(id), WAIT_DISK_HELD, WAIT_DISK_SLOW);
 }
@@ -691,9 +698,6 @@ static void explain_leader(inquiry *q, sim_id id, wait_request r, const trace_ev
         if (q->timers_run) /* another leader could answer */
             wait_blame_paths(q, id, wait_voters(q, id), true);
     } else if (n->commit < n->last.index && !(targets && r.response)) {
-        if (q->is_in_outage && id == r.attempt->node_id && !r.response &&
-            r.index > n->commit + 1)
-            wait_say(q, WAIT_SUBJECT, "earlier entries must commit first");
         explain_commit(
             q, id, r.index > n->commit && r.index <= n->last.index ? r.index : n->commit + 1);
     } else if (targets) {
@@ -756,8 +760,6 @@ void wait_for_request(inquiry *q, wait_request r)
         explain_no_leader(q);
     /* A client may retry a write elsewhere, but a read stays with a server that leads. */
     if (q->leader && q->leader != id &&
-        !(q->is_in_outage && wait_reaches_quorum(q, q->leader) &&
-          !wait_reachable(q, q->leader, sim_one(id), false)) &&
         (!leads || (q->timers_run && !r.attempt->as->request.linearizable)))
         explain_leader(q, q->leader, r,
                        read.arrival && read.arrival->node_id == q->leader ? read.arrival

@@ -1,0 +1,320 @@
+"""A reason names only what lies on the path of its request, and its report fits one screen."""
+
+import re
+import subprocess
+import sys
+from pathlib import Path
+
+import pytest
+from build_folder import PROGRAM
+from harness import ROOT
+
+LOAD = 'load "add 1" every 50ms'
+PAUSE_AND_CRASH = (
+    f"cluster 5; elect n1; {LOAD}; crash n2; advance 90ms; pause n1; advance 700ms; resume n1; "
+    "advance 100ms; restart n2; await n2 leader within 100ms"
+)
+LATE_HOLD = (
+    'cluster 3; elect n1; link n2 n3 -> n1 latency 100ms; load "add 1" every 1s; advance 10ms; '
+    "hold disk n1; advance 500ms; expect outage at most 50ms"
+)
+SLOW_WRITE = (
+    f"cluster 3; elect n1; {LOAD}; disk n1 slow 300ms; advance 400ms; disk n3 slow 300ms; "
+    "advance 10ms; disk n1 ok; advance 60ms; isolate n1; advance 400ms; expect outage at most 60ms"
+)
+BLIP = (
+    "cluster 3; option network tcp; option election_timeout 3s..6s; preset elected n1; "
+    'load web "add 1" every 50ms timeout 5s; advance 500ms; isolate n1; advance 900ms; heal; '
+    "advance 3s; expect outage of web at most 1s"
+)
+MINORITY = (
+    'cluster 5; option network tcp; elect n1; load alice "add 1" every 100ms timeout 2s; '
+    "partition n1 n2 | n3 n4 n5; advance 5s; expect outage at most 1s"
+)
+BLOCKED_CALL = (
+    'cluster 3; option network tcp; option modes "own_timers"; await leader within 10s; '
+    'let f = any follower; load vault "add 1" every 500ms; isolate f; advance 4s; heal; load off; '
+    "await logs equal within 500ms"
+)
+
+
+def write(t, script):
+    return t.write("x.scenario", script.replace("; ", "\n") + "\n")
+
+
+def engine_options(engine):
+    if engine == "native":
+        return []
+    if not (path := Path(ROOT, "build/engines", engine)).exists():
+        pytest.skip(f"tools/engines has not built {engine}")
+    return ["--engine", str(path)]
+
+
+def debug(t, script, keys, engine="native"):
+    words = ["replay", "--step", *engine_options(engine), write(t, script)]
+    return t.wavetank(*words, stdin=keys).expect(0).out
+
+
+def reason(t, script, engine="native"):
+    """As the events alone give it, without reruns."""
+    last = re.findall(r"^event (\d+) of", debug(t, script, "f\n", engine), re.MULTILINE)[-1]
+    out = t.wavetank("replay", *engine_options(engine), "--at", last, "x.scenario").out
+    return re.search(r"^Why it \w+\n((?:  .*\n)+)", out, re.MULTILINE)[1]
+
+
+def cited(text):
+    return {int(n) for n in re.findall(r"line (\d+)", text)}
+
+
+# The script, the lines that its reason must cite and those that it must not, and its words.
+REASONS = {
+    "the pause has lost the write": (PAUSE_AND_CRASH, {6}, {4}, ["obstacle then: n1 is paused"]),
+    "a disk that has the entry": (LATE_HOLD, {3}, {6}, ["100ms  the write waits on n1"]),
+    "a write stays slow": (SLOW_WRITE, {4, 6}, {10}, ["slow disk (line 4)"]),
+    "a held disk that has the entry": (
+        'cluster 3; elect n1; link n2 n3 -> n1 latency 1s; propose n1 "add 1" as w; advance 10ms; '
+        "hold disk n1; crash n2; await w ok within 50ms",
+        {3},
+        {6, 7},
+        [],
+    ),
+    "each lacking voter": (
+        f"cluster 5; elect n1; {LOAD}; crash n2; pause n3; disk n4 slow 1s; advance 500ms; "
+        "expect outage at most 50ms",
+        {4, 5, 6},
+        set(),
+        ["n2 is down", "n3 is paused", "n4 waits for its slow disk"],
+    ),
+    "a crash behind a cut": (
+        f"cluster 3; elect n1; {LOAD}; isolate n1; crash n2; advance 1s; expect outage at most 1ms",
+        {4, 5},
+        set(),
+        [],
+    ),
+    "a cut between two retransmissions": (
+        f"cluster 3; option network tcp; option election_timeout 2s..3s; elect n1; {LOAD}; "
+        "isolate n1; advance 10ms; heal; advance 50ms; isolate n1; advance 50ms; heal; "
+        "advance 500ms; expect outage at most 50ms",
+        {6, 8},
+        {10, 12},
+        ["retransmits only at"],
+    ),
+    "an election that waits for TCP": (
+        f"cluster 3; option network tcp; option check_quorum on; preset elected n1; {LOAD}; "
+        "partition n1 | n2 | n3; advance 4s; heal; advance 4s; expect outage at most 4s",
+        {6, 8},
+        set(),
+        ["no node reaches a quorum", "retransmits only at"],
+    ),
+    "a refusal that no fault causes": (
+        'cluster 3; elect n1; load cy read "get" lease every 50ms; advance 200ms; pause n1; '
+        "advance 100ms; resume n1; advance 200ms; expect outage at most 50ms",
+        set(),
+        {5},
+        ["the option lease_reads is off"],
+    ),
+    "the interval is not the election": (
+        'cluster 3; elect n1; load "add 1" every 1s; crash n1; advance 2s; '
+        "expect outage at most 1ms",
+        {4},
+        set(),
+        ["the load waits until its next write is due"],
+    ),
+    "a voter that must catch up": (
+        'cluster 3; option pre_vote on; option snapshot_every 10; elect n1; '
+        'load "add 1" every 20ms; crash n3; advance 500ms; disk n3 slow 300ms; restart n3; '
+        "crash n2; advance 700ms; expect outage at most 100ms",
+        {6, 8, 10},
+        set(),
+        ["n3 has to catch up"],
+    ),
+    "a reader at a removed member": (
+        'cluster 3; elect n1; load shop read "get" every 50ms to n3; advance 300ms; remove n3; '
+        "advance 1s; expect outage at most 100ms",
+        {5},
+        set(),
+        ["n3 is no member, since `remove n3`"],
+    ),
+    "a voter that raises the quorum": (
+        'cluster 3; spare n4; elect n1; add n4; converge; crash n2 n4; propose n1 "add 1" as w; '
+        "settle; expect w ok",
+        {4, 6},
+        set(),
+        ["`add n4` (line 4) has raised the quorum"],
+    ),
+    "voters that replace others": (
+        f"cluster 3; learner n4 n5; elect n1; {LOAD}; advance 100ms; cut n1 -> n4 n5; "
+        "reconfigure n1 n4 n5; advance 500ms; expect outage at most 50ms",
+        {6, 7},
+        set(),
+        ["has made n4 and n5 voters"],
+    ),
+    "a removed node that could have voted": (
+        f"cluster 3; option pre_vote on; elect n1; {LOAD}; remove n3; advance 100ms; "
+        "disk n2 slow 100ms; advance 200ms; expect outage at most 50ms",
+        {5, 7},
+        set(),
+        ["n3 is not a voter, since `remove n3`"],
+    ),
+    "a voter that does not raise it": (
+        'cluster 2; spare n3; elect n1; add n3; converge; crash n2 n3; propose n1 "add 1" as w; '
+        "settle; expect w ok",
+        {6},
+        {4},
+        [],
+    ),
+}
+
+
+@pytest.mark.parametrize(("script", "named", "unnamed", "words"), REASONS.values(), ids=REASONS)
+def test_a_reason_names_the_faults_on_the_path(t, script, named, unnamed, words):
+    told = reason(t, script)
+    assert named <= cited(told) and not unnamed & cited(told), told
+    assert all(x in told for x in words), told
+
+
+def test_the_legs_are_in_order_and_add_up(t):
+    rows = re.findall(r"^    ([\d.]+)(m?s) +(.*)", reason(t, MINORITY), re.MULTILINE)
+    assert [(n, unit) for n, unit, _ in rows] == [("2", "s"), ("2", "s")]
+    assert "cannot reach n3, n4 and n5 (cut, line 5); it times out (line 4)" in rows[0][2]
+    assert "n2 redirects the next write to n1 again" in rows[1][2]
+
+
+@pytest.mark.parametrize("goal", ["all applied equal", "all applied at least 900"])
+def test_a_reason_begins_with_the_node_that_is_furthest_behind(t, goal):
+    script = (
+        'cluster 1; learner n2 n3; option snapshot_every 20; elect n1; load "add 1" every 20ms; '
+        "crash n3; advance 500ms; disk n3 slow 600ms; restart n3; advance 1s; "
+        f"await {goal} within 500ms"
+    )
+    first = reason(t, script).splitlines()[0]
+    assert re.match("  n3 has been sent .* a newer one replaces each before it is stored", first)
+
+
+def test_a_report_accounts_for_a_voter_that_would_not_complete_the_quorum(t):
+    script = (
+        'cluster 5; elect n1; partition n1 n2 | n3 n4 n5; crash n2; propose n1 "add 3" as w; '
+        "settle; expect w ok"
+    )
+    t.wavetank("run", write(t, script)).expect(1, out=["n2 is down (line 4)", "(cut, line 3)"])
+
+
+def test_a_report_lists_the_legs_of_an_awaited_request(t):
+    script = (
+        'cluster 3; option election_timeout 5s..6s; elect n1; pause n1; propose n1 "add 1" as w; '
+        "advance 300ms; crash n2 n3; resume n1; await w ok within 500ms"
+    )
+    out = t.wavetank("run", write(t, script)).expect(1).out
+    assert re.search(r"The request\n.* 800ms.*\n +300ms .*line 4\)\n +500ms .*line 7\)\n", out)
+
+
+def test_times_that_differ_do_not_look_equal(t):
+    script = (
+        f"cluster 3; elect n1; advance 20s; {LOAD}; pause n1; advance 5ms; resume n1; "
+        "advance 50ms; expect outage at most 5ms"
+    )
+    assert "from 20.24s to 20.25s" in reason(t, script)
+    assert "from 5.26s to 6.92s" in reason(t, BLIP)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("script", [BLIP, MINORITY, SLOW_WRITE], ids=["blip", "cut", "disks"])
+def test_a_report_under_load_fits_one_screen(t, script):
+    out = t.wavetank("run", write(t, script), env={"COLUMNS": "80"}).expect(1).out
+    assert sum(1 + max(0, len(x) - 1) // 80 for x in out.splitlines()) <= 24, out
+    assert re.search(r"^x\.scenario:\d+:1: error:", out, re.MULTILINE)
+    assert out.count("at most") == 1
+
+
+def test_only_a_bound_loses_the_pair_of_values(t):
+    start = "cluster 3; preset elected n1; pause n1; advance 1s"
+    bound = t.wavetank("run", write(t, f"{start}; expect elections 0"))
+    bound.expect(1, out="| expect elections 0", not_out="  actual  ")
+    t.wavetank("run", write(t, f"{start}; expect n2 term 1")).expect(1, out="  actual  ")
+
+
+# ---- the debugger ----
+
+
+def visited(out):
+    return re.findall(r"^E\d+ +\S+ +\S+ +(.*)", out, re.MULTILINE)
+
+
+def test_why_shows_the_path_of_an_open_request_so_far(t):
+    out = debug(t, LATE_HOLD, ":goto 300ms\n:why\n")
+    so_far = out.partition("The request\n")[2]
+    assert "has waited 53.4ms" in so_far and "line 3" in so_far
+    assert "line 6" not in out.partition("Causes")[2]
+
+
+def test_c_leads_from_a_bound_on_elections_to_the_fault(t):
+    script = "cluster 3; preset elected n1; pause n1; advance 1s; resume n1; expect elections 0"
+    steps = visited(debug(t, script, "f\nc\nc\nc\n"))
+    assert steps[-3:] == ["term 1 -> 2", "election timer", "> pause n1"]
+
+
+@pytest.mark.parametrize("end", ["heal; await w ok within 1s; expect n1 term 9", "await w ok"])
+def test_c_leads_from_a_retry_to_the_lost_message_and_its_fault(t, end):
+    script = (
+        "cluster 3; option election_timeout 5s..6s; elect n1; isolate n1; "
+        f'propose n1 "add 1" as w; advance 300ms; {end}'
+    )
+    start = "/response\n" if "heal" in end else "f\n"
+    script += "" if "heal" in end else " within 100ms"
+    steps = visited(debug(t, script, start + "c\n" * 10))
+    assert steps[-1] == "> isolate n1" and any(x.startswith("drop") for x in steps), steps
+
+
+# ---- libraries ----
+
+
+@pytest.mark.slow
+def test_a_call_that_waits_in_tcp_is_the_reason_and_breaks_no_rule(t):
+    result = t.wavetank("run", *engine_options("hashicorp"), write(t, BLOCKED_CALL))
+    result.expect(1, out="n1 retransmits only at 6.78s", not_out=["Broken rule", "reconnects"])
+
+
+@pytest.mark.slow
+def test_a_leader_that_has_waited_for_a_late_answer_breaks_no_rule(t):
+    script = (
+        'cluster 3; option network tcp; elect n2; load h "add 1" every 100ms timeout 1s; '
+        "advance 300ms; pause n2; advance 2500ms; resume n2; advance 1s; "
+        "expect outage at most 300ms"
+    )
+    result = t.wavetank("run", *engine_options("hashicorp"), write(t, script))
+    result.expect(1, out="which is paused (line 6)", not_out="Broken rule")
+
+
+@pytest.mark.slow
+def test_a_node_that_removes_itself_does_not_stand(t):
+    script = (
+        "cluster a b; elect a; converge; remove a; settle until a config b; drop all a -> b; "
+        "crash a; restart a; await leader within 3s"
+    )
+    assert "no voter in its own, uncommitted configuration" in reason(t, script, "hashicorp")
+
+
+@pytest.mark.slow
+def test_an_added_voter_that_is_down_has_raised_the_quorum(t):
+    script = (
+        'cluster 1; spare n2; option check_quorum on; elect n1; load shop "add 1" every 100ms; '
+        "advance 300ms; crash n2; add n2; advance 2s; expect outage at most 300ms"
+    )
+    assert "`add n2` (line 8) has raised the quorum" in reason(t, script, "etcd.so")
+
+
+@pytest.mark.slow
+def test_a_removed_leader_has_not_lost_its_quorum(t):
+    path = write(t, "cluster 3; elect n1; reconfigure n2 n3; advance 1s")
+    result = t.wavetank("run", "--summary", "--text", *engine_options("openraft.so"), path)
+    result.expect(0, out="no voter any more", not_out="no majority")
+
+
+@pytest.mark.slow
+@pytest.mark.long
+def test_reruns_confirm_the_reasons_of_random_outages():
+    script = Path(__file__).with_name("outage_reasons.py")
+    words = [sys.executable, script, PROGRAM, "--count", "20"]
+    done = subprocess.run(words, capture_output=True, text=True, check=False)
+    assert done.returncode == 0, done.stdout + done.stderr
+    assert re.search(r"needless faults 0 of \d\d, missed faults 0 of [1-9]", done.stdout)
