@@ -197,7 +197,8 @@ endif
 
 # The program stands at build/wavetank; scripts, tests and people rely on that.
 wavetank_deps = [search_dep, orders_dep, run_dep, scenario_dep, feature_dep, trace_dep,
-  outside_dep, sim_dep, import_dep, libedit, jansson, declare_dependency(link_with: files_lib)]
+  outside_dep, sim_dep, import_dep, libedit, cmark, jansson,
+  declare_dependency(link_with: files_lib)]
 wavetank = executable('wavetank', tools_files, include_directories: root,
   dependencies: wavetank_deps, build_by_default: is_top, install: is_top)
 # Packing the libraries takes seconds, so the program does not wait for them after each edit.

@@ -35,8 +35,8 @@ static uint32_t check_names(const feature_registry *r, uint32_t scenario, featur
         if (rel->scenario != scenario)
             continue;
         named++;
-        if (feature_find(r, rel->name))
-            continue;
+        if (feature_find(r, rel->name) || feature_problem_of(r, rel->name))
+            continue; /* check_files() has reported the problem */
         errors++;
         sim_text text = {0}, hint = {0};
         sim_text_format(&text, "there is no feature '%s'", rel->name);

@@ -1,10 +1,11 @@
 /* feature.h - what Raft and the simulator can do, as data.
  *
  * A feature is `primary.branch`, defined by features/PRIMARY/BRANCH.md (a dot in a branch
- * is a folder): the first line is the short description, then `cite:` lines, a blank line,
- * and the narrative.  The registry is filled by whoever can read files, and then knows
- * every name, finds the nearest one, and makes the tree, the matrix and the list of untested
- * ones.
+ * is a folder): the first line is the short description, which may be a heading, then `cite:`
+ * lines, a blank line, and the narrative.  Both texts stay Markdown here, because only pages
+ * need its parser (tools/pages/markdown.h).  The registry is filled by whoever can read files,
+ * and then knows every name, finds the nearest one, and makes the tree, the matrix and the list
+ * of untested ones.
  *
  * Ownership: the registry copies what it is given. */
 #ifndef FEATURES_FEATURE_H
@@ -20,7 +21,7 @@ typedef struct feature {
     const char *name;             /* "leader_election.all_yes_votes.with_pre_vote" */
     const char *primary, *branch; /* "leader_election", "all_yes_votes.with_pre_vote" */
     const char *path;             /* as it was given */
-    const char *summary;          /* the first line */
+    const char *summary;          /* the first line, without the marks of a heading */
     const char *const *cites;
     uint32_t cites_n;
     const char *narrative; /* paragraphs, as written */
@@ -41,6 +42,10 @@ void feature_registry_free(feature_registry *r);
 /* Adds a file.  path is relative to the features folder ("leader_election/re_election.md");
  * false with a problem added when its form is wrong. */
 bool feature_registry_add(feature_registry *r, const char *path, const char *text, size_t len);
+/* Records a file that could not be read. */
+void feature_registry_add_unreadable(feature_registry *r, const char *path, const char *why);
+/* Adds a copy of another registry's feature, whose name this one must not have. */
+void feature_registry_borrow(feature_registry *r, const feature *f);
 /* To be called after adding files, before the next look-up: sorts. */
 void feature_registry_seal(feature_registry *r);
 /* The folder whose files are not all added yet, or NULL. The registry only keeps a copy. */
@@ -51,6 +56,10 @@ const feature *feature_find(const feature_registry *r, const char *name);
 const char *feature_nearest(const feature_registry *r, const char *name);
 const feature *feature_list(const feature_registry *r, uint32_t *n); /* by name */
 const feature_problem *feature_problems(const feature_registry *r, uint32_t *n);
+/* The problem of the file that was meant to define this name, or NULL. */
+const feature_problem *feature_problem_of(const feature_registry *r, const char *name);
+/* "features/tcp/blip.md:2: the citation is empty".  It lives as long as the registry. */
+const char *feature_problem_text(feature_registry *r, const feature_problem *p);
 
 /* Adds the scenario unless it is there; returns its number. */
 uint32_t feature_scenario(feature_registry *r, const char *scenario);

@@ -4,6 +4,7 @@
 #include "sim/base/input.h"
 #include "sim/base/memory.h"
 #include <assert.h>
+#include <ctype.h>
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
@@ -105,35 +106,98 @@ static void name_feature(feature_registry *r, feature *f, const char *name)
     f->branch = name + primary_len + 1;
 }
 
-static bool read_summary(feature_registry *r, feature *f, lines *l)
+static bool is_cite(const char *line, size_t len)
+{
+    return len >= 5 && memcmp(line, "cite:", 5) == 0;
+}
+
+static size_t count_leading(const char *line, size_t len, char c)
+{
+    size_t n = 0;
+    while (n < len && line[n] == c)
+        n++;
+    return n;
+}
+
+/* False at the end. */
+static bool next_filled_line(lines *l, const char **line, size_t *len)
+{
+    *len = 0;
+    while (next_line(l, line, len) && *len == 0)
+        ;
+    return *len > 0;
+}
+
+/* Removes the marks of "## Title ##", or skips the line of '=' or '-' below a title. */
+static bool take_heading(lines *l, const char **line, size_t *len)
+{
+    const size_t blanks = count_leading(*line, *len, ' ');
+    size_t marks = blanks + count_leading(*line + blanks, *len - blanks, '#');
+    if (marks > blanks) {
+        size_t end = *len;
+        while (end > marks && (*line)[end - 1] == '#')
+            end--;
+        end = (*line)[end - 1] == ' ' ? end : *len; /* "C#" keeps its sign */
+        while (end > marks && (*line)[end - 1] == ' ')
+            end--;
+        while (marks < end && strchr(" \t", (*line)[marks]))
+            marks++;
+        *line += marks;
+        *len = end - marks;
+        return true;
+    }
+    lines ahead = *l;
+    const char *below;
+    size_t n;
+    if (!next_line(&ahead, &below, &n) || !n || !strchr("=-", *below) ||
+        count_leading(below, n, *below) < n)
+        return false;
+    *l = ahead;
+    return true;
+}
+
+static bool read_summary(feature_registry *r, feature *f, lines *l, bool *is_heading)
 {
     const char *line;
-    size_t len = 0;
-    while (next_line(l, &line, &len) && len == 0)
-        ;
-    if (len == 0)
+    size_t len;
+    if (!next_filled_line(l, &line, &len))
         return problem(r, f->path, 1, "the first line is empty",
                        "the first line is the short description of the feature");
-    if (line[0] == '#')
-        return problem(r, f->path, l->number, "the first line is a heading",
-                       "write the short description without a mark");
-    if (len >= 5 && memcmp(line, "cite:", 5) == 0)
-        return problem(r, f->path, l->number, "the short description is missing",
+    const uint32_t number = l->number;
+    if (len == 3 && count_leading(line, len, '-') == len)
+        return problem(r, f->path, number, "the file begins with front matter",
+                       "remove it; the first line is the short description");
+    *is_heading = take_heading(l, &line, &len);
+    if (len == 0 || is_cite(line, len))
+        return problem(r, f->path, number, "the short description is missing",
                        "it comes first, before the citations");
     if (sim_text_columns(line, len) > FEATURE_SUMMARY_MAX)
-        return problem(r, f->path, l->number, "the short description is too long",
+        return problem(r, f->path, number, "the short description is too long",
                        "at most 120 characters; the narrative has room for more");
     f->summary = sim_arena_text(&r->arena, line, len);
     return true;
 }
 
-static bool read_cites(feature_registry *r, feature *f, lines *l)
+/* A heading ends by itself, so empty lines after it are optional.  False: no citation follows.
+ */
+static bool next_cite_line(lines *l, bool after_heading, const char **line, size_t *len)
+{
+    if (!after_heading)
+        return next_line(l, line, len) && *len > 0;
+    lines ahead = *l;
+    if (!next_filled_line(&ahead, line, len) || !is_cite(*line, *len))
+        return false;
+    *l = ahead;
+    return true;
+}
+
+static bool read_cites(feature_registry *r, feature *f, lines *l, bool after_heading)
 {
     const char *cites[FEATURE_CITES_MAX];
     const char *line;
     size_t len;
-    while (next_line(l, &line, &len) && len > 0) {
-        if (len < 5 || memcmp(line, "cite:", 5) != 0)
+    while (next_cite_line(l, after_heading, &line, &len)) {
+        if (!is_cite(line, len))
             return problem(r, f->path, l->number, "expected a line 'cite: …' or an empty line",
                            "the narrative starts after an empty line");
         size_t skip = 5;
@@ -154,8 +218,10 @@ static bool read_cites(feature_registry *r, feature *f, lines *l)
 
 static bool read_narrative(feature_registry *r, feature *f, lines *l)
 {
-    while (l->at < l->end && strchr(" \r\n", *l->at))
-        l->at++;
+    const char *line;
+    size_t len;
+    if (next_filled_line(l, &line, &len))
+        l->at = line; /* with its indentation, which has a meaning in Markdown */
     while (l->end > l->at && strchr(" \r\n", l->end[-1]))
         l->end--;
     if (l->at == l->end)
@@ -187,7 +253,17 @@ static bool read_feature(feature_registry *r, feature *f, sim_text *text)
         return problem(r, f->path, line, "the file is not UTF-8 text", "save it as UTF-8");
     }
     lines l = {text->at, text->at + sim_spaces_normalize(text->at, text->len), 0};
-    return read_summary(r, f, &l) && read_cites(r, f, &l) && read_narrative(r, f, &l);
+    bool is_heading = false;
+    return read_summary(r, f, &l, &is_heading) && read_cites(r, f, &l, is_heading) &&
+           read_narrative(r, f, &l);
+}
+
+static void add_feature(feature_registry *r, const feature *f)
+{
+    r->features = sim_grow(r->features, &r->features_capacity, (size_t)r->features_n + 1,
+                           sizeof *r->features);
+    r->features[r->features_n++] = *f;
+    r->sealed = false;
 }
 
 bool feature_registry_add(feature_registry *r, const char *path, const char *text, size_t len)
@@ -205,12 +281,29 @@ bool feature_registry_add(feature_registry *r, const char *path, const char *tex
     sim_text_add(&copy, text, len);
     const bool good = read_feature(r, &f, &copy);
     sim_text_free(&copy);
-    if (!good)
-        return false;
-    r->features = sim_grow(r->features, &r->features_capacity, (size_t)r->features_n + 1,
-                           sizeof *r->features);
-    r->features[r->features_n++] = f;
-    return true;
+    if (good)
+        add_feature(r, &f);
+    return good;
+}
+
+void feature_registry_add_unreadable(feature_registry *r, const char *path, const char *why)
+{
+    problem(r, path, 0, why, NULL);
+}
+
+void feature_registry_borrow(feature_registry *r, const feature *f)
+{
+    assert(!is_taken(r, f->name));
+    const char **cites = sim_arena_take(&r->arena, (f->cites_n + 1) * sizeof *cites);
+    for (uint32_t i = 0; i < f->cites_n; i++)
+        cites[i] = keep(r, f->cites[i]);
+    feature copy = {.path = keep(r, f->path),
+                    .summary = keep(r, f->summary),
+                    .cites = cites,
+                    .cites_n = f->cites_n,
+                    .narrative = keep(r, f->narrative)};
+    name_feature(r, &copy, keep(r, f->name));
+    add_feature(r, &copy);
 }
 
 static int by_name(const void *a, const void *b)
@@ -237,6 +330,7 @@ void feature_registry_seal(feature_registry *r)
 void feature_registry_set_unread(feature_registry *r, const char *folder)
 {
     r->unread = folder ? keep(r, folder) : NULL;
+    r->folder = folder ? r->unread : r->folder;
 }
 
 const char *feature_registry_unread(const feature_registry *r)
@@ -293,6 +387,39 @@ const feature_problem *feature_problems(const feature_registry *r, uint32_t *n)
 {
     *n = r->problems_n;
     return r->problems;
+}
+
+/* "tcp/Short-cut.md" was meant to define tcp.short_cut. */
+static bool is_meant_for(const char *path, const char *name)
+{
+    for (; *name; path++, name++) {
+        const int c = *path == '/' ? '.' : *path == '-' || *path == ' ' ? '_' : *path;
+        if (tolower((unsigned char)c) != *name)
+            return false;
+    }
+    return strcasecmp(path, ".md") == 0;
+}
+
+const feature_problem *feature_problem_of(const feature_registry *r, const char *name)
+{
+    for (uint32_t i = 0; i < r->problems_n; i++)
+        if (is_meant_for(r->problems[i].path, name))
+            return &r->problems[i];
+    return NULL;
+}
+
+const char *feature_problem_text(feature_registry *r, const feature_problem *p)
+{
+    sim_text text = {0};
+    sim_text_put(&text, r->folder ? r->folder : "");
+    sim_text_put(&text, text.len && text.at[text.len - 1] != '/' ? "/" : "");
+    sim_text_put(&text, p->path);
+    if (p->line)
+        sim_text_format(&text, ":%u", p->line);
+    sim_text_format(&text, ": %s", p->text);
+    const char *kept = keep(r, text.at);
+    sim_text_free(&text);
+    return kept;
 }
 
 uint32_t feature_primary_end(const feature_registry *r, uint32_t start)

@@ -24,6 +24,7 @@ struct feature_registry {
     size_t features_capacity, problems_capacity, scenarios_capacity, relations_capacity;
     bool sealed;
     const char *unread;
+    const char *folder; /* the last one that was unread; paths are relative to it */
 };
 
 /* The features of one primary stand together: returns where the next primary starts. */

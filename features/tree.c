@@ -66,18 +66,46 @@ void feature_tree(const feature_registry *r, bool colour, sim_text *out)
     }
 }
 
+/* A list, a quotation, a heading, a table or code. */
+static bool begins_block(const char *line)
+{
+    const size_t digits = strspn(line, "0123456789");
+    return strspn(line, " \t>#|") || (strspn(line, "-*+") == 1 && line[1] == ' ') ||
+           (digits && strspn(line + digits, ".)") == 1 && line[digits + 1] == ' ');
+}
+
+/* The lines of plain prose are joined, to be broken where the terminal wants it. */
+static void show_paragraph(const char *at, size_t len, bool *is_fenced, sim_text *out)
+{
+    bool keeps_lines = *is_fenced;
+    for (const char *line = at; line < at + len; line += strcspn(line, "\n") + 1) {
+        *is_fenced ^= strspn(line, "`~") >= 3;
+        keeps_lines |= *is_fenced || begins_block(line);
+    }
+    sim_text words = {0};
+    for (size_t i = 0; i < len; i++)
+        sim_text_char(&words, at[i] == '\n' && !keeps_lines ? ' ' : at[i]);
+    if (keeps_lines)
+        sim_text_format(out, "%s\n", words.at);
+    else
+        sim_text_wrap(out, words.at, 0, 0);
+    sim_text_free(&words);
+}
+
 void feature_show(const feature *f, sim_text *out)
 {
     sim_text_format(out, "%s\n%s\n", f->name, f->summary);
     for (uint32_t i = 0; i < f->cites_n; i++)
         sim_text_format(out, "cite: %s\n", f->cites[i]);
-    /* Lines of a paragraph are joined, to be broken where the terminal wants it. */
-    sim_text words = {0};
-    for (const char *c = f->narrative; *c; c++)
-        sim_text_char(&words, *c == '\n' && c[1] != '\n' && c[-1] != '\n' ? ' ' : *c);
     sim_text_char(out, '\n');
-    sim_text_wrap(out, words.at, 0, 0);
-    sim_text_free(&words);
+    bool is_fenced = false;
+    for (const char *at = f->narrative; *at;) {
+        const char *end = strstr(at, "\n\n");
+        const size_t len = end ? (size_t)(end - at) : strlen(at);
+        show_paragraph(at, len, &is_fenced, out);
+        at += len + strspn(at + len, "\n");
+        sim_text_put(out, *at ? "\n" : "");
+    }
 }
 
 static void show_related(const feature_registry *r, const feature *f, bool tests,

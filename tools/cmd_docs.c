@@ -2,16 +2,19 @@
  * changed.
  *
  * Every page has a key, a hash of all that it is made of: this program, the scenario with its
- * includes, the texts of its features.  OUT/docs.made keeps the keys. */
+ * includes, the texts of its features, the engines.  OUT/docs.made keeps the keys.  For a
+ * scenario that is not applicable, and so has no page, it keeps the complement of the key. */
 #include "sim/base/hash.h"
 #include "sim/base/memory.h"
+#include "tools/outside.h"
+#include "tools/pages/markdown.h"
 #include "tools/pages/pages.h"
 #include "tools/run/jobs.h"
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
 
-enum { OUT, FROM, INTO, MAP, CHECK, PLAYGROUND, FEATURES, QUIET };
+enum { OUT, FROM, INTO, MAP, CHECK, PLAYGROUND, FEATURES, QUIET, ENGINE };
 
 static const cmd_option options[] = {
     [OUT] = {"out", 'o', "DIR",
@@ -27,6 +30,7 @@ static const cmd_option options[] = {
     [FEATURES] = {"features", 0, "DIR",
                   "the folder of features (default: located automatically)"},
     [QUIET] = {"quiet", 'q', NULL, "print only what did not pass"},
+    OUTSIDE_OPTIONS(ENGINE),
     {0},
 };
 
@@ -36,6 +40,7 @@ typedef struct source { /* of one page */
     const load_name *scenario; /* or NULL */
     const char *trace;         /* its path, or NULL */
     bool fresh, made;
+    bool is_left_out; /* it has no page: it is not applicable, or the engine has died in it */
 } source;
 
 typedef struct docs {
@@ -48,6 +53,8 @@ typedef struct docs {
     files_list places; /* of all pages, the shared ones too */
     sim_text before;   /* docs.made as it was */
     uint64_t program;  /* a hash of it */
+    sim_text engines;  /* the options, as run_settings.foreign needs them */
+    bool has_command;  /* an engine is a command, which can depend on any file */
     bool check, quiet;
     size_t written, outdated; /* outdated: missing or stale */
     int code;
@@ -63,7 +70,7 @@ static uint64_t hash_text(uint64_t key, const char *s)
 static uint64_t hash_features(const docs *d, uint64_t key, const char *const *names, uint32_t n)
 {
     for (uint32_t i = 0; d->features && i < n; i++) {
-        const feature *f = feature_find(d->features, names[i]);
+        const feature *f = load_feature(d->features, names[i]);
         if (f)
             key = hash_text(hash_text(key, f->summary), f->narrative);
     }
@@ -116,11 +123,14 @@ static void add_source(docs *d, const char *place, uint64_t key, const load_name
     sim_text page = {0};
     outputs_path(d->pages.out, pages_rst.kind, place, pages_rst.ending, &page);
     d->sources = sim_grow(d->sources, &d->capacity, d->n + 1, sizeof *d->sources);
+    const bool is_left_out = was_made(d, place, ~key);
+    const bool is_known = is_left_out || (was_made(d, place, key) && files_exists(page.at));
     d->sources[d->n++] = (source){.place = strdup(place),
                                   .key = key,
                                   .scenario = name,
                                   .trace = stored,
-                                  .fresh = was_made(d, place, key) && files_exists(page.at)};
+                                  .fresh = is_known && (d->check || !name || !d->has_command),
+                                  .is_left_out = is_left_out};
     files_list_add(&d->places, place);
     sim_text_free(&page);
 }
@@ -136,6 +146,9 @@ static void find_scenarios(docs *d, char **paths, int n)
         if (load_scenario(&l, name->path.at, d->features)) {
             add_source(d, name->short_name.at, hash_scenario(d, d->program, l.scenario), name,
                        NULL);
+        } else if (l.diags.n &&
+                   load_suits_core(name->path.at, NULL, load_features(d->features))) {
+            add_source(d, name->short_name.at, hash_text(d->program, l.text.at), name, NULL);
         } else {
             cmd_worsen(&d->code, load_print_mistakes(&l));
         }
@@ -193,10 +206,19 @@ static void add_run(void *self, size_t i, const run_result *r)
     docs *d = self;
     const char *name = d->stale.at[i].short_name.at;
     cmd_worsen(&d->code, r->code);
-    source_of(d, name)->made =
+    source *s = source_of(d, name);
+    sim_text page = {0};
+    outputs_path(d->pages.out, pages_rst.kind, name, pages_rst.ending, &page);
+    const bool has_ended =
         r->verdict == RUN_PASSED || r->verdict == RUN_FAILED || r->verdict == RUN_NO_PROGRESS;
-    d->written += source_of(d, name)->made;
-    if (r->verdict != RUN_PASSED && r->verdict != RUN_NOT_RUN)
+    const bool is_inapplicable = r->verdict == RUN_NOT_APPLICABLE;
+    if (is_inapplicable || (has_ended && !r->files.len))
+        files_remove(page.at, FILE_RST); /* it may show the run of another engine */
+    s->is_left_out = !files_exists(page.at);
+    s->made = is_inapplicable || (has_ended && !s->is_left_out);
+    d->written += s->made && !s->is_left_out;
+    sim_text_free(&page);
+    if (r->verdict != RUN_PASSED && r->verdict != RUN_NOT_RUN && !(is_inapplicable && d->quiet))
         printf("%-11s  %s  %s\n", run_verdict_name(r->verdict), name,
                r->why.at ? r->why.at : "");
     if (r->mistakes.len)
@@ -222,7 +244,10 @@ static void run_stale(docs *d, const outputs *made)
             sim_grow(d->stale.at, &d->stale.capacity, d->stale.n + 1, sizeof *d->stale.at);
         d->stale.at[d->stale.n++] = *d->sources[i].scenario; /* it stays the owner */
     }
-    run_settings settings = {.out = d->pages.out, .outputs = made, .features = d->features};
+    run_settings settings = {.out = d->pages.out,
+                             .outputs = made,
+                             .features = d->features,
+                             .foreign = d->engines.at};
     run_result *results = sim_alloc((d->stale.n + 1) * sizeof *results);
     if (d->stale.n)
         run_all(&settings, &d->stale, os_cores(), results, add_run, d);
@@ -294,7 +319,8 @@ static void make_shared(docs *d)
 {
     pages_list list = {0};
     for (size_t i = 0; i < d->n; i++)
-        (void)pages_add(&d->pages, d->sources[i].place, &list);
+        if (!d->sources[i].is_left_out)
+            (void)pages_add(&d->pages, d->sources[i].place, &list);
     (void)pages_shared(&d->pages, &list, write_shared, d);
     pages_list_free(&list);
 }
@@ -331,7 +357,8 @@ static void write_keys(docs *d)
     files_error error;
     for (size_t i = 0; i < d->places.n; i++) {
         const source *s = i < d->n ? &d->sources[i] : NULL; /* they were added first */
-        sim_text_hex16(&text, s && (s->fresh || s->made) ? s->key : 0);
+        const bool is_current = s && (s->fresh || s->made);
+        sim_text_hex16(&text, !is_current ? 0 : s->is_left_out ? ~s->key : s->key);
         sim_text_format(&text, " %s\n", d->places.at[i]);
     }
     keys_path(d, &path);
@@ -342,6 +369,25 @@ static void write_keys(docs *d)
 }
 
 /* ---- the command ----------------------------------------------------------------------- */
+
+static size_t count_pages(const docs *d)
+{
+    size_t n = d->places.n;
+    for (size_t i = 0; i < d->n; i++)
+        n -= d->sources[i].is_left_out;
+    return n;
+}
+
+static int place_pages(const docs *d, const char *into, const char *map)
+{
+    files_list places = {0};
+    for (size_t i = 0; i < d->places.n; i++)
+        if (i >= d->n || !d->sources[i].is_left_out)
+            files_list_add(&places, d->places.at[i]);
+    const int code = pages_place(d->pages.out, &places, into, map);
+    files_list_free(&places);
+    return code;
+}
 
 static void check_pages(docs *d)
 {
@@ -357,7 +403,7 @@ static void check_pages(docs *d)
     remove_old(d);
     cmd_worsen(&d->code, d->outdated ? CMD_FAILED : CMD_OK);
     if (!d->quiet)
-        printf("%zu of %zu pages missing or stale\n", d->outdated, d->places.n);
+        printf("%zu of %zu pages missing or stale\n", d->outdated, count_pages(d));
 }
 
 static void make_pages(docs *d)
@@ -374,8 +420,8 @@ static void make_pages(docs *d)
         remove_old(d);
     write_keys(d);
     if (!d->quiet)
-        printf("%zu of %zu pages written below %s/%s\n", d->written, d->places.n, d->pages.out,
-               pages_rst.kind);
+        printf("%zu of %zu pages written below %s/%s\n", d->written, count_pages(d),
+               d->pages.out, pages_rst.kind);
 }
 
 static void hash_program(docs *d)
@@ -388,6 +434,36 @@ static void hash_program(docs *d)
     else
         d->program = hash_text(d->program, TRACE_PROGRAM_VERSION);
     sim_text_free(&bytes);
+}
+
+/* The bytes of a plug-in, or of each file that a command names. */
+static void hash_engine(docs *d, const char *what)
+{
+    sim_text word = {0}, bytes = {0};
+    const bool is_library = files_ends_in(what, ".so") && files_exists(what);
+    d->has_command |= !is_library && !sim_engine_find(what);
+    for (size_t len; (len = is_library ? strlen(what) : strcspn(what, " \"'")) || *what;
+         what += len ? len : 1) {
+        sim_text_clear(&word);
+        sim_text_clear(&bytes);
+        sim_text_add(&word, what, len);
+        const bool is_file = len && !files_irregular_kind(word.at) &&
+                             files_read(word.at, 1 << 30, &bytes, &(files_error){0});
+        const sim_text *part = is_file ? &bytes : &word;
+        d->program = sim_hash_bytes(d->program, part->at, part->len);
+    }
+    sim_text_free(&word);
+    sim_text_free(&bytes);
+}
+
+static void take_engines(docs *d, const cmd_args *args)
+{
+    const char *given[CMD_GIVEN_MAX];
+    const uint32_t n = cmd_values(args, ENGINE, given);
+    for (uint32_t i = 0; i < n; i++)
+        hash_engine(d, given[i]);
+    d->program = hash_text(d->program, trace_or_empty(sim_engine_used()->version));
+    outside_put_given(args, ENGINE, &d->engines);
 }
 
 static void read_keys(docs *d)
@@ -410,6 +486,7 @@ static void docs_free(docs *d)
     files_list_free(&d->traces);
     files_list_free(&d->places);
     sim_text_free(&d->before);
+    sim_text_free(&d->engines);
     if (d->features)
         feature_registry_free(d->features);
 }
@@ -425,6 +502,12 @@ static int action(const cmd_args *args)
     if (args->value[MAP] && !args->value[INTO])
         return cmd_mistake("for example: --into ../project/docs --map wavetank.map",
                            "docs: --map wants --into DIR beside it");
+    if (args->value[ENGINE] && !args->rest_n)
+        return cmd_mistake("a stored trace names its own engine",
+                           "docs: --engine needs scenarios to run");
+    const int given = outside_given("docs", args, ENGINE);
+    if (given != CMD_OK)
+        return given;
     files_error error;
     docs d = {.pages = {.out = args->value[OUT] ? args->value[OUT] : "out",
                         .playground = args->value[PLAYGROUND]},
@@ -439,8 +522,14 @@ static int action(const cmd_args *args)
         if (args->value[FEATURES])
             return CMD_SYSTEM;
     }
+    if (d.features)
+        load_print_feature_problems(d.features);
+    if (!markdown_is_available && !d.check)
+        cmd_message("docs: this program was built without cmark (Debian: libcmark-dev), so the "
+                    "Markdown of features stays plain text");
     cmd_catch_interrupt();
     hash_program(&d);
+    take_engines(&d, args);
     read_keys(&d);
     if (args->rest_n)
         find_scenarios(&d, args->rest, args->rest_n);
@@ -454,8 +543,7 @@ static int action(const cmd_args *args)
     else if (d.n)
         make_pages(&d);
     if (args->value[INTO] && d.n && !d.check && !cmd_interrupted)
-        cmd_worsen(&d.code,
-                   pages_place(d.pages.out, &d.places, args->value[INTO], args->value[MAP]));
+        cmd_worsen(&d.code, place_pages(&d, args->value[INTO], args->value[MAP]));
     if (cmd_interrupted)
         cmd_worsen(&d.code, CMD_INTERRUPTED);
     docs_free(&d);
@@ -467,7 +555,8 @@ const cmd cmd_docs = {
     .summary = "generate Sphinx pages with pictures from scenarios",
     .usage = "[OPTIONS] [PATH…]",
     .text =
-        "Runs each scenario and writes rst/NAME.rst: what it shows, its source, and for each "
+        "Runs each scenario and writes rst/NAME.rst: its result, engine and expectations, its "
+        "source, and for each "
         "section its features, its picture, and a table of what each node did. It also writes "
         "a page for each feature that the scenarios name, an index with thumbnails, a matrix "
         "of features and scenarios, and a legend. The other outputs of each trace go to their "
@@ -476,6 +565,7 @@ const cmd cmd_docs = {
         "has changed is regenerated. --into copies pages and pictures into another "
         "documentation tree, where the file wavetank.map assigns them to folders.",
     .examples = "wavetank docs scenarios\tpages for all scenarios, in out/rst\n"
+                "wavetank docs --engine ./mine.so scenarios\tthe same for your own Raft\n"
                 "wavetank docs --from out/json\tpages for stored traces\n"
                 "wavetank docs --check scenarios\twhich pages are missing or stale?\n"
                 "wavetank docs scenarios --into ../project/docs\tcopy the pages that its "

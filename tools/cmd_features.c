@@ -17,6 +17,13 @@ static const cmd_option options[] = {
     {0},
 };
 
+static void add_use(feature_registry *registry, const load_name *scenario_name,
+                    const char *name, bool tests)
+{
+    (void)load_feature(registry, name); /* a built-in one counts once it is named */
+    feature_use(registry, scenario_name->short_name.at, name, tests);
+}
+
 static void add_scenario(feature_registry *registry, const load_name *name, scenario *s)
 {
     feature_scenario(registry, name->short_name.at);
@@ -24,9 +31,9 @@ static void add_scenario(feature_registry *registry, const load_name *name, scen
     const scenario_section *sections = scenario_sections(s, &n);
     for (uint32_t i = 0; i < n; i++) {
         for (uint32_t k = 0; k < sections[i].uses_n; k++)
-            feature_use(registry, name->short_name.at, sections[i].uses[k], false);
+            add_use(registry, name, sections[i].uses[k], false);
         for (uint32_t k = 0; k < sections[i].tests_n; k++)
-            feature_use(registry, name->short_name.at, sections[i].tests[k], true);
+            add_use(registry, name, sections[i].tests[k], true);
     }
 }
 
@@ -102,6 +109,11 @@ static bool show_those(const feature_registry *registry,
 static int show(feature_registry *registry, const char *name, sim_text *out)
 {
     const feature *f = feature_find(registry, name);
+    const feature_problem *problem = f ? NULL : feature_problem_of(registry, name);
+    if (problem)
+        return cmd_mistake(problem->hint, "features: the feature '%s' cannot be used: %s", name,
+                           feature_problem_text(registry, problem));
+    f = f ? f : feature_find(load_built_in_features(), name);
     if (f) {
         feature_show(f, out);
         feature_show_scenarios(registry, f, out);
@@ -151,6 +163,10 @@ static int action(const cmd_args *args)
         return CMD_SYSTEM;
     }
     int code = find_scenarios(registry, args->value[SCENARIOS], &found);
+    const bool shows_one = args->rest_n == 1 && (feature_find(registry, args->rest[0]) ||
+                                                 feature_problem_of(registry, args->rest[0]));
+    if (!args->value[CHECK] && !shows_one)
+        load_print_feature_problems(registry);
     cmd_worsen(&code, show_all(registry, args, &out));
     if (out.at)
         fputs(out.at, stdout);

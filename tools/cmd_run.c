@@ -392,17 +392,6 @@ static int check_options(const cmd_args *args, const outputs *made)
     return CMD_OK;
 }
 
-/* " --engine ./mine.so --engine native", or nothing. */
-static void put_engines(const cmd_args *args, sim_text *out)
-{
-    const char *given[CMD_GIVEN_MAX];
-    const uint32_t n = cmd_values(args, ENGINE, given);
-    for (uint32_t i = 0; i < n; i++) {
-        sim_text_put(out, " --engine ");
-        cmd_shell_word(given[i], out);
-    }
-}
-
 static int check_overrides(const scenario_overrides *over)
 {
     const sim_engine *engine = sim_engine_used();
@@ -497,7 +486,7 @@ static int read_and_run(const cmd_args *args, measure_plan *measure)
         cmd_message("%s; the names of features are not checked", error.text);
 
     sim_text engines = {0};
-    put_engines(args, &engines);
+    outside_put_given(args, ENGINE, &engines);
     const run_settings settings = {
         .out = args->value[NO_TRACE] ? NULL
                : args->value[OUT]    ? args->value[OUT]

@@ -56,6 +56,14 @@ feature_registry *load_registry_on_demand(const char *folder, sim_text *found,
 /* Sets `out` to the nearest folder of features above a file, whose path is absolute. */
 bool load_features_above(const char *file, sim_text *out);
 
+/* The features that come with the program; it may be empty.  Do not free it. */
+const feature_registry *load_built_in_features(void);
+/* The feature of this name, or NULL.  If the registry's folder has no file for it, a built-in
+ * feature is added to the registry, which moves the others. */
+const feature *load_feature(feature_registry *registry, const char *name);
+/* Prints a warning for each file that cannot be used. */
+void load_print_feature_problems(feature_registry *registry);
+
 /* A registry as the language asks for it; NULL: any name is accepted. */
 scenario_features load_features(feature_registry *registry);
 

@@ -102,6 +102,11 @@ bool load_beside_program(const char *built, const char *installed, const char *s
     return is_below(folder, built, suffix, out) || is_below(folder, installed, suffix, out);
 }
 
+static bool find_built_in(sim_text *out)
+{
+    return load_beside_program("features", "share/wavetank/features", ".md", out);
+}
+
 static bool find_folder(const char *folder, sim_text *out, files_error *error)
 {
     const char *given = folder ? folder : getenv("WAVETANK_FEATURES");
@@ -112,8 +117,7 @@ static bool find_folder(const char *folder, sim_text *out, files_error *error)
         snprintf(error->text, sizeof error->text, "there is no folder of features %s", given);
         return false;
     }
-    if (find_upward(out) ||
-        load_beside_program("features", "share/wavetank/features", ".md", out))
+    if (find_upward(out) || find_built_in(out))
         return true;
     snprintf(error->text, sizeof error->text,
              "found no folder of features here or above; name it with --features DIR or "
@@ -131,9 +135,13 @@ static bool add_all(feature_registry *registry, const char *folder, files_error 
         const char *below = found.at[i] + skip;
         while (*below == '/')
             below++;
-        good = files_read(found.at[i], FEATURE_BYTES_MAX, &text, error);
-        if (good && strchr(below, '/')) /* files beside the primaries are no features */
+        if (!strchr(below, '/')) /* files beside the primaries are no features */
+            continue;
+        files_error unreadable;
+        if (files_read(found.at[i], FEATURE_BYTES_MAX, &text, &unreadable))
             feature_registry_add(registry, below, text.at, text.len);
+        else
+            feature_registry_add_unreadable(registry, below, unreadable.text);
         sim_text_free(&text);
     }
     files_list_free(&found);
@@ -192,21 +200,65 @@ static void add_named(feature_registry *registry, const char *name)
     sim_text_free(&text);
 }
 
+const feature_registry *load_built_in_features(void)
+{
+    static feature_registry *built_in;
+    if (built_in)
+        return built_in;
+    sim_text folder = {0};
+    built_in = feature_registry_new();
+    if (find_built_in(&folder))
+        (void)add_all(built_in, folder.at, &(files_error){0});
+    feature_registry_seal(built_in);
+    sim_text_free(&folder);
+    return built_in;
+}
+
+/* The folder's own file wins even if it has a mistake, which must not go unnoticed. */
+const feature *load_feature(feature_registry *registry, const char *name)
+{
+    if (feature_registry_unread(registry) && !feature_find(registry, name))
+        add_named(registry, name);
+    if (feature_find(registry, name) || feature_problem_of(registry, name))
+        return feature_find(registry, name);
+    const feature *built_in = feature_find(load_built_in_features(), name);
+    if (!built_in)
+        return NULL;
+    feature_registry_borrow(registry, built_in);
+    feature_registry_seal(registry);
+    return feature_find(registry, name);
+}
+
+void load_print_feature_problems(feature_registry *registry)
+{
+    uint32_t n;
+    const feature_problem *all = feature_problems(registry, &n);
+    for (uint32_t i = 0; i < n; i++)
+        cmd_message("warning: %s; this file is left out",
+                    feature_problem_text(registry, &all[i]));
+}
+
 static bool has_feature(void *self, const char *name)
 {
-    if (feature_registry_unread(self) && !feature_find(self, name))
-        add_named(self, name);
-    return feature_find(self, name) != NULL;
+    return load_feature(self, name) != NULL;
 }
 
 static const char *nearest_feature(void *self, const char *name)
 {
-    return feature_nearest(self, name);
+    const char *own = feature_nearest(self, name);
+    return own ? own : feature_nearest(load_built_in_features(), name);
+}
+
+static const char *mistake_of_feature(void *self, const char *name, const char **hint)
+{
+    const feature_problem *problem = feature_problem_of(self, name);
+    *hint = problem ? problem->hint : NULL;
+    return problem ? feature_problem_text(self, problem) : NULL;
 }
 
 scenario_features load_features(feature_registry *registry)
 {
     if (!registry)
         return (scenario_features){0};
-    return (scenario_features){has_feature, nearest_feature, registry};
+    return (scenario_features){has_feature, nearest_feature, registry, mistake_of_feature};
 }

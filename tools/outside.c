@@ -113,6 +113,16 @@ int outside_given(const char *command, const cmd_args *args, int option)
     return code;
 }
 
+void outside_put_given(const cmd_args *args, int option, sim_text *out)
+{
+    const char *given[CMD_GIVEN_MAX];
+    const uint32_t n = cmd_values(args, option, given);
+    for (uint32_t i = 0; i < n; i++) {
+        sim_text_put(out, " --engine ");
+        cmd_shell_word(given[i], out);
+    }
+}
+
 bool outside_of_trace(const char *path, const trace_header *header)
 {
     sim_text name = {0};

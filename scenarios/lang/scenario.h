@@ -75,6 +75,8 @@ typedef struct scenario_features {
     bool (*known)(void *self, const char *name);
     const char *(*nearest)(void *self, const char *name); /* or NULL */
     void *self;
+    /* Optional.  For an unknown name: the mistake in its file, or NULL if it has no file. */
+    const char *(*mistake)(void *self, const char *name, const char **hint);
 } scenario_features;
 
 typedef struct scenario_section {

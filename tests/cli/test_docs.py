@@ -194,5 +194,5 @@ def test_tables_are_closed_and_narrow_but_a_failure_is_not_hidden(t):
     t.wavetank("docs", "--out", "o", "a.scenario")
     page = t.read("o/rst/a.rst")
     folded = "".join(part.split("</details>")[0] for part in page.split("<details>")[1:])
-    assert page.count("csv-table") == folded.count("csv-table") == 1 and '"nodes","role"' in folded
+    assert page.count(":class: condensed") == folded.count(":class: condensed") == 1 and '"nodes","role"' in folded
     assert ".. error::" in page and ".. error::" not in folded

@@ -9,6 +9,7 @@ gcc                    compiler:                 gcc                 gcc        
 libc6-dev              header:stdio.h            glibc-devel         musl-dev          glibc                -
 pkg-config             command:pkg-config        pkgconf-pkg-config  pkgconf           pkgconf              pkgconf
 libjansson-dev         library:jansson           jansson-devel       jansson-dev       jansson              jansson
+libcmark-dev           library:libcmark          cmark-devel         cmark-dev         cmark                cmark
 libedit-dev            library:libedit           libedit-devel       libedit-dev       libedit              libedit
 libpcre2-dev           library:libpcre2-8        pcre2-devel         pcre2-dev         pcre2                pcre2
 zlib1g-dev             library:zlib              zlib-devel          zlib-dev          zlib                 zlib

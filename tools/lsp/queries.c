@@ -92,7 +92,7 @@ typedef struct hover {
 static bool explain_feature(const lsp_document *d, const char *name, sim_text *out)
 {
     feature_registry *registry = features_of(d);
-    const feature *found = registry ? feature_find(registry, name) : NULL;
+    const feature *found = registry ? load_feature(registry, name) : NULL;
     if (found)
         feature_show(found, out);
     if (registry)
@@ -255,6 +255,9 @@ static void offer_features(completion *c)
     if (!registry)
         return;
     uint32_t n;
+    const feature *built_in = feature_list(load_built_in_features(), &n);
+    for (uint32_t i = 0; i < n; i++)
+        (void)load_feature(registry, built_in[i].name);
     const feature *features = feature_list(registry, &n);
     for (uint32_t i = 0; i < n; i++)
         offer(c, features[i].name, ITEM_CONSTANT, features[i].summary);

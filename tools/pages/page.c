@@ -1,9 +1,12 @@
-/* page.c - the page of one run: one sentence, the summary, the strip of logs, each section with
- * its picture, features and condensed table, and then the description and the source. */
+/* page.c - the page of one run: what it has shown (results.h), the strip of logs, each section
+ * with its picture, features and condensed table, and then the description and the source. */
 #include "tools/io/pack.h"
+#include "tools/pages/markdown.h"
 #include "tools/pages/pages.h"
+#include "tools/pages/results.h"
 #include "tools/pages/rst.h"
 #include "traces/condensed.h"
+#include "traces/model/outages.h"
 #include <inttypes.h>
 #include <string.h>
 
@@ -36,7 +39,7 @@ static void put_features(page *p, const char *const *names, uint32_t n, const ch
             rst_link(&p->out, p->place, target.at, f->name);
             sim_text_free(&target);
             sim_text_put(&p->out, ": ");
-            rst_line(&p->out, f->summary);
+            rst_line(&p->out, markdown_plain(f->summary, &p->cell));
         } else {
             rst_literal(&p->out, names[i]);
         }
@@ -51,10 +54,9 @@ static void put_narratives(page *p, const char *const *names, uint32_t n)
         if (!f || !*f->narrative)
             continue;
         sim_text_put(&p->out, "**");
-        rst_line(&p->out, f->summary);
+        rst_line(&p->out, markdown_plain(f->summary, &p->cell));
         sim_text_put(&p->out, "**\n\n");
-        rst_text(&p->out, f->narrative);
-        sim_text_char(&p->out, '\n');
+        markdown_to_rst(&p->out, f->narrative);
     }
 }
 
@@ -118,17 +120,18 @@ static const char *picture_file(const page *p, uint32_t section, uint32_t number
     return file->at;
 }
 
-/* A single picture needs no summary. */
+static void put_timeline(page *p)
+{
+    sim_text file = {0};
+    sim_text_format(&file, "timeline/%s.svg", p->place);
+    (void)put_image(p, file.at, "timeline", "Clients and nodes over time");
+    sim_text_free(&file);
+}
+
 static void put_summary(page *p)
 {
-    const trace *t = p->t;
-    const uint32_t last = t->events_n ? t->events[t->events_n - 1].section : 0;
     sim_text file = {0};
-    uint32_t pictures = 0;
-    for (uint32_t section = 0; section <= last || section == 1; section++)
-        for (uint32_t number = 1; number <= 2; number++)
-            pictures += is_written(picture_file(p, section, number, &file));
-    for (uint32_t number = 1; pictures > 1; number++) {
+    for (uint32_t number = 1;; number++) {
         sim_text_clear(&file);
         sim_text_format(&file, "summary/%s", p->place);
         if (number > 1)
@@ -296,20 +299,6 @@ static void put_table(page *p, uint64_t first, uint64_t last)
 
 /* ---- the whole --------------------------------------------------------------------------- */
 
-static void put_result(page *p)
-{
-    const trace_footer *f = &p->t->footer;
-    if (p->t->complete && strcmp(f->result, "passed") == 0)
-        return;
-    sim_text_put(&p->out, ".. warning::\n\n   ");
-    if (p->t->complete)
-        sim_text_format(&p->out, "The result of this run is \"%s\". ", f->result);
-    else
-        sim_text_put(&p->out, "This run was cut short. ");
-    rst_line(&p->out, p->t->complete ? f->why : "");
-    sim_text_put(&p->out, "\n\n");
-}
-
 /* The playground takes a scenario at the end of its address: raw deflate in base64 of the kind
  * for addresses.  Blocks that are only stored are deflate, too, and need no library. */
 static void put_playground(page *p)
@@ -347,10 +336,15 @@ static const char *put_head(page *p)
     sim_text_put(&p->out, ":orphan:\n\n");
     rst_roles(&p->out);
     rst_heading(&p->out, *h->title ? h->title : p->place, '=');
+    results_put_verdict(p->t, &p->out);
     const char *rest = rst_first_sentence(&p->out, h->about);
     sim_text_put(&p->out, "\n\n");
-    put_result(p);
     put_summary(p);
+    if (trace_has_load(p->t)) {
+        put_timeline(p);
+        results_put_figures(p->t, &p->out);
+    }
+    results_put_expectations(p->t, &p->out);
     put_strip(p);
     return rest;
 }

@@ -8,6 +8,7 @@
  *
  *     rst.c      markup                    page.c    the page of one run
  *     shared.c   features, matrix, legend  place.c   into the documentation of others
+ *     markdown.c the texts of features     results.c what a run has shown
  *
  * A run's page is made of its trace, the shared ones of the metadata of all: nothing runs for
  * them, so pages that did not change cost nothing. */

@@ -3,6 +3,7 @@
 #include "scenarios/lang/scenario.h"
 #include <ctype.h>
 #include <string.h>
+#include <strings.h>
 
 /* Whether a letter could begin or end markup there. */
 static bool is_mark(char before, char c, char after)
@@ -17,7 +18,7 @@ static bool begins_markup(const char *s)
     if (ispunct((unsigned char)*s) && !strchr("\\*`|\"", *s))
         return true;
     const size_t word = strspn(s, "0123456789#ivxlcdmIVXLCDM");
-    return (word && strchr(".)", s[word]) && s[word]) ||
+    return (word && strchr(".)", s[word]) && s[word] && !isdigit((unsigned char)s[word + 1])) ||
            (isalpha((unsigned char)*s) && s[1] && strchr(".)", s[1]));
 }
 
@@ -26,7 +27,10 @@ static void put_escaped(sim_text *out, const char *s, size_t len, bool at_start)
     if (at_start && len && begins_markup(s))
         sim_text_put(out, "\\ ");
     for (size_t i = 0; i < len; i++) {
-        if (is_mark(i ? s[i - 1] : ' ', s[i], i + 1 < len ? s[i + 1] : '\0'))
+        /* Docutils would make a link of "javascript:…". */
+        const bool is_script =
+            s[i] == ':' && i >= 6 && strncasecmp(s + i - 6, "script", 6) == 0;
+        if (is_script || is_mark(i ? s[i - 1] : ' ', s[i], i + 1 < len ? s[i + 1] : '\0'))
             sim_text_char(out, '\\');
         sim_text_char(out, iscntrl((unsigned char)s[i]) ? ' ' : s[i]);
     }
@@ -46,6 +50,11 @@ void rst_text(sim_text *out, const char *s)
 void rst_line(sim_text *out, const char *s)
 {
     put_escaped(out, s, strlen(s), true);
+}
+
+void rst_words(sim_text *out, const char *s)
+{
+    put_escaped(out, s, strlen(s), false);
 }
 
 void rst_option_value(sim_text *out, const char *s)

@@ -11,6 +11,8 @@
 void rst_text(sim_text *out, const char *s);
 /* On one line: what it has of newlines becomes blanks. */
 void rst_line(sim_text *out, const char *s);
+/* The same in the middle of a line. */
+void rst_words(sim_text *out, const char *s);
 /* The value of a directive's option, such as `:alt:`, is not parsed, so it gets no escapes. */
 void rst_option_value(sim_text *out, const char *s);
 /* Writes the first sentence, at most one paragraph, on one line. Returns the rest of s. */

@@ -1,5 +1,6 @@
 /* shared.c - the pages that runs have in common, made of their metadata alone. */
 #include "sim/base/memory.h"
+#include "tools/pages/markdown.h"
 #include "tools/pages/pages.h"
 #include "tools/pages/rst.h"
 #include "traces/condensed.h"
@@ -278,11 +279,12 @@ static bool write_feature(maker *m, const feature *f)
 {
     sim_text place = {0};
     feature_place(f, &place);
-    begin(m, place.at, f->summary);
+    sim_text title = {0};
+    begin(m, place.at, markdown_plain(f->summary, &title));
+    sim_text_free(&title);
     rst_literal(&m->out, f->name);
     sim_text_put(&m->out, "\n\n");
-    rst_text(&m->out, f->narrative);
-    sim_text_char(&m->out, '\n');
+    markdown_to_rst(&m->out, f->narrative);
     for (uint32_t i = 0; i < f->cites_n; i++) {
         sim_text_put(&m->out, i ? "; " : "Source: ");
         rst_line(&m->out, f->cites[i]);
@@ -325,7 +327,9 @@ static bool write_features(maker *m)
             put_primary(m, all[i].primary);
         }
         sim_text_put(&m->out, "- ");
-        put_feature(m, &all[i], all[i].summary, &m->out);
+        sim_text summary = {0};
+        put_feature(m, &all[i], markdown_plain(all[i].summary, &summary), &m->out);
+        sim_text_free(&summary);
         const size_t tests = count_runs(m, all[i].name, "tests");
         if (tests)
             sim_text_format(&m->out, " (%zu)\n", tests);

@@ -75,6 +75,11 @@ static bool feature_is_known(lang_parser *p, const lang_token *t)
                             "%s is no name of a feature", lang_q(p, t));
     if (!f || !f->known || f->known(f->self, t->text))
         return true;
+    const char *hint = NULL;
+    const char *mistake = f->mistake ? f->mistake(f->self, t->text, &hint) : NULL;
+    if (mistake)
+        return lang_mistake(p, t, hint, "the feature %s cannot be used: %s", lang_q(p, t),
+                            mistake);
     const char *near = f->nearest ? f->nearest(f->self, t->text) : NULL;
     return lang_mistake(p, t,
                         near ? lang_format(p->arena, "did you mean '%s'?", near)

@@ -44,7 +44,7 @@ static inline scenario *lang_test_parse(const char *text, size_t len, lang_file 
                                         scenario_diagnostics *d)
 {
     const scenario_loader loader = {lang_test_read, files};
-    const scenario_features features = {lang_test_known, lang_test_nearest, NULL};
+    const scenario_features features = {.known = lang_test_known, .nearest = lang_test_nearest};
     return scenario_parse("x.scenario", text, len, &loader, &features, d);
 }
 
