@@ -81,7 +81,7 @@ def test_markdown_reaches_the_site_and_other_markup_stays_text(t):
     t.write("site/wavetank.map", "* .\n")
     converted(t, "--into", "site")
     sphinx(t, "site", "html")
-    for name in ("tcp.blip", "a"):
+    for name in ("features/tcp.blip", "a"):
         html = t.read(f"html/{name}.html")
         for wanted in (
             "A cut costs more",
