@@ -67,6 +67,7 @@ static void generate(uint64_t seed, sim_text *text)
 
 typedef struct sighting {
     uint64_t seq;
+    sim_us at_us;           /* may be after a retransmission, which has no event */
     sim_queued_message is;  /* its `message` is gone */
     bool is_between_events; /* the clock has moved on, and a delay may have ended since */
 } sighting;
@@ -90,7 +91,7 @@ static void look(witness *w, const sim *t)
     sim_queued_message message;
     for (uint64_t cursor = 0; sim_queue_next(t, &cursor, &message);) {
         w->seen = sim_grow(w->seen, &w->capacity, w->n + 1, sizeof *w->seen);
-        w->seen[w->n++] = (sighting){w->seq, message, t->now != w->at};
+        w->seen[w->n++] = (sighting){w->seq, t->now, message, t->now != w->at};
     }
 }
 
@@ -132,7 +133,8 @@ static bool agrees(const sighting *s, trace_transit why)
     case TRACE_TRANSIT_STALLED:
         /* On a lossy link, a retransmission that has just got through leaves no sign. */
         just_left += !is->stalled;
-        return has_fault && (is->stalled || (why.fault.kind == TRACE_FAULT_LOSSY && !is->held));
+        return has_fault && (is->stalled || (why.until_us && why.until_us <= s->at_us) ||
+                             (why.fault.kind == TRACE_FAULT_LOSSY && !is->held));
     case TRACE_TRANSIT_BEHIND:
         return (is->stalled || s->is_between_events) && has_fault;
     case TRACE_TRANSIT_PAUSED:
