@@ -106,6 +106,56 @@ REASONS = {
         set(),
         ["no node reaches a quorum", "retransmits only at"],
     ),
+    "a cut that keeps a successor from standing in": (
+        "cluster 3; seed 10187; tolerant; option network tcp; option reconnect_after 700ms; "
+        'preset elected n1; load "add 1" every 50ms; advance 300ms; isolate n2; advance 10ms; '
+        "isolate n1; advance 400ms; pause n1; advance 10ms; resume n1; advance 400ms; heal n2; "
+        "advance 900ms; heal n1; advance 900ms; advance 1s; expect outage at most 60ms",
+        {9, 11},
+        set(),
+        ["no other node takes over"],
+    ),
+    "votes that wait in TCP after their cut": (
+        "cluster 3; seed 10185; tolerant; option network tcp; option check_quorum on; "
+        'preset elected n1; load "add 1" every 130ms; advance 300ms; partition n1 n2 | others; '
+        "advance 400ms; partition n2 n3 | others; advance 90ms; disk n1 slow 80ms; "
+        "advance 90ms; disk n1 ok; advance 90ms; heal; advance 10ms; heal; advance 400ms; "
+        "advance 1s; expect outage at most 60ms",
+        {9, 11},
+        set(),
+        ["TCP from n3 to n2 is still stalled"],
+    ),
+    "a successor that the client would not ask": (
+        "cluster 3; seed 10083; tolerant; option network tcp; option check_quorum on; "
+        'option latency 5ms..25ms; preset elected n1; load alice "add 1" every 10ms to n1; '
+        "advance 300ms; pause n1; advance 10ms; hold n3 -> n2; advance 400ms; resume n1; "
+        "advance 900ms; release n3 -> n2; advance 10ms; advance 1s; "
+        "expect outage at most 60ms",
+        {10},
+        {12},
+        [],
+    ),
+    "a short pause behind a stall": (
+        "cluster 3; seed 10467; tolerant; option network tcp; option check_quorum on; "
+        'option latency 5ms..25ms; preset elected n1; load carol read "get" every 130ms; '
+        'load "add 1" every 130ms; advance 300ms; isolate n1; advance 10ms; heal n1; '
+        "advance 90ms; pause n2; advance 10ms; resume n2; advance 10ms; advance 1s; "
+        "expect outage at most 60ms",
+        {11},
+        {15},
+        [],
+    ),
+    "a hold behind a cut": (
+        "cluster 3; seed 10713; tolerant; option network tcp; option check_quorum on; "
+        "option disk_latency 1ms..6ms; preset elected n1; "
+        'load carol read "get" index every 50ms; load "add 1" every 130ms; advance 300ms; '
+        "cut n1 -> n3; advance 10ms; hold n2 -> n3; advance 90ms; isolate n2; advance 900ms; "
+        "heal n1 -> n3; advance 400ms; release n2 -> n3; advance 90ms; heal n2; advance 90ms; "
+        "advance 1s; expect outage at most 60ms",
+        {11, 15},
+        {13},
+        [],
+    ),
     "a refusal that no fault causes": (
         'cluster 3; elect n1; load cy read "get" lease every 50ms; advance 200ms; pause n1; '
         "advance 100ms; resume n1; advance 200ms; expect outage at most 50ms",

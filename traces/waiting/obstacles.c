@@ -134,6 +134,8 @@ sim_set wait_blame_paths(inquiry *q, sim_id caller, sim_set peers, bool writes)
                 q->servers[caller].blamed_links[fault] |= sim_one(id);
             if (back && !same_command(back, out))
                 q->servers[id].blamed_links[fault] |= sim_one(caller);
+            if (q->is_in_outage && fault == WAIT_CUT && (out || back))
+                break; /* a hold behind the cut adds nothing to the outage */
         }
     }
     return reachable;

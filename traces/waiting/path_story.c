@@ -7,6 +7,7 @@
  * ought to be replaced, the row goes on with what elections.c finds at that time. */
 #include "traces/model/event_lists.h"
 #include "traces/model/event_times.h"
+#include "traces/model/fault_history.h"
 #include "traces/model/typed_fields.h"
 #include "traces/waiting/inquiry.h"
 #include "traces/waiting/path_rows.h"
@@ -108,6 +109,42 @@ static bool can_elect(const inquiry *q)
     return false;
 }
 
+static bool can_elect_despite_stalls(const inquiry *q)
+{
+    for (sim_id id = 0;
+         (id = sim_next(q->running & wait_voters(q, wait_best_informed(q)), id));) {
+        sim_set heard = wait_reachable(q, id, q->all, true) &
+                        ~trace_model_stalled_peers(q->model, id, q->seq);
+        for (sim_id peer = 0; (peer = sim_next(heard, peer));)
+            if (sim_has(trace_model_stalled_peers(q->model, peer, q->seq), id))
+                heard &= ~sim_one(peer);
+        if (!wait_lacking_quorum(q, id, heard, false))
+            return true;
+    }
+    return false;
+}
+
+/* A fault that has ended, but whose stalls keep all quorums apart, unless it has been named. */
+static const char *stalled_votes_words(inquiry *q, const inquiry *then)
+{
+    if (then->leader || !can_elect(then) || can_elect_despite_stalls(then))
+        return "";
+    uint32_t n;
+    for (const trace_in_flight *f = trace_model_queue(then->model, &n); n; n--, f++) {
+        const trace_envelope *m = trace_envelope_of(f->send);
+        if (m->rpc != TRACE_RPC_VOTE && m->rpc != TRACE_RPC_PRE_VOTE)
+            continue;
+        const trace_transit why = trace_model_transit_of(then->model, f);
+        if (why.state == TRACE_TRANSIT_STALLED && why.fault.ended &&
+            !is_shown(q, why.fault.set->line))
+            return wait_format(q, "TCP from %s to %s is still stalled (%s, %s)",
+                               wait_name(q, m->head.from), wait_name(q, m->head.to),
+                               why.fault.kind == TRACE_FAULT_CUT ? "cut" : "lossy link",
+                               wait_place(q, why.fault.set));
+    }
+    return "";
+}
+
 static uint64_t failed_campaigns(const inquiry *q, sim_us from_us, sim_us to_us)
 {
     uint64_t n = 0;
@@ -133,6 +170,8 @@ static const char *election_obstacles(const teller *s, sim_us from_us, sim_us to
             wait_for_election(then, then->all & ~sim_one(except));
         if (!except && !*text && !then->leader && !can_elect(then))
             text = "no node reaches a quorum";
+        if (!except && !is_long)
+            text = joined(q, text, "; ", stalled_votes_words(q, then));
         text = joined(q, text, "; ", news_of(q, then));
     }
     return text;
@@ -160,22 +199,26 @@ static const char *election_words(teller *s, const wait_row *row)
 static const char *successor_words(const teller *s, const wait_row *row)
 {
     inquiry *q = s->q;
-    const trace_office *office = office_at(q, row->longest_from_us);
-    sim_us end_us = row->longest_to_us;
+    const bool is_dense = row->us * 4 >= (row->to_us - row->from_us) * 3;
+    const sim_us from_us = is_dense ? row->from_us : row->longest_from_us;
+    sim_us end_us = is_dense ? row->to_us : row->longest_to_us;
+    const trace_office *office = office_at(q, from_us);
     for (const trace_office *o = trace_latest_office(q->account); o && o != office;
          o = o->previous)
         end_us = o->began->at_us < end_us ? o->began->at_us : end_us;
-    if (!office || office->leader != row->node ||
-        end_us <= row->longest_from_us + election_timeout(q))
+    if (!office || office->leader != row->node || end_us <= from_us + election_timeout(q))
         return "";
-    inquiry *then = inquiry_at(s, row->longest_from_us + ((end_us - row->longest_from_us) / 2));
+    inquiry *then = inquiry_at(s, from_us + ((end_us - from_us) / 2));
     const bool is_alone =
         !sim_has(then->running, row->node) ||
         wait_lacking_quorum(then, row->node, wait_reachable(then, row->node, then->all, false),
                             true);
+    /* A client that asks only a stopped node would never learn of its successor. */
+    const bool is_tied = s->subject->load && !sim_has(then->running, row->node) &&
+                         trace_command_nodes(q->t, s->subject->load) == sim_one(row->node);
     wait_close(then);
-    const char *why = is_alone || failed_campaigns(q, row->longest_from_us, end_us)
-                          ? election_obstacles(s, row->longest_from_us, end_us, row->node)
+    const char *why = !is_tied && (is_alone || failed_campaigns(q, from_us, end_us))
+                          ? election_obstacles(s, from_us, end_us, row->node)
                           : "";
     return *why ? wait_format(q, "no other node takes over: %s", why) : "";
 }
@@ -219,6 +262,15 @@ static bool is_worth_telling(const wait_row *row, const wait_clause *c)
     return has_fault ? c->us * 2 >= row->us : is_longest || c->us * 3 >= row->us;
 }
 
+/* A short stop behind a longer fault would not have held the request up much. */
+static bool would_hinder(const inquiry *q, const wait_row *row, const trace_fault *f)
+{
+    const trace_fault *whole = trace_model_fault_before(q->model, f->kind, f->node, 0, f->set);
+    const sim_us from_us = f->set->at_us > row->from_us ? f->set->at_us : row->from_us;
+    return !whole || !whole->ended || whole->ended->at_us >= row->to_us ||
+           whole->ended->at_us >= from_us + (row->us / 4);
+}
+
 static const char *hidden_words(const teller *s, const wait_row *row)
 {
     inquiry *q = s->q;
@@ -230,6 +282,7 @@ static const char *hidden_words(const teller *s, const wait_row *row)
             const trace_fault *f = &spell.obstacles[i]->hidden;
             const sim_us us = trace_leg_us(spell.obstacles[i]);
             if (f->set && us * WAIT_SMALL_SHARE >= row->us && spell.to_us > spell.from_us &&
+                would_hinder(q, row, f) &&
                 !is_shown(q, (f->because ? f->because : f->set)->line))
                 text = joined(q, text, "; ", wait_node_fault(q, f, sim_one(f->node)));
         }
