@@ -156,6 +156,14 @@ REASONS = {
         {13},
         [],
     ),
+    "a follower that hears the leader, but cannot apply": (
+        'cluster 3; elect n1; load "add 1" every 20ms; load cy read "get" every 50ms to n3; '
+        "advance 200ms; fail app n3; advance 600ms; mend app n3; advance 200ms; "
+        "expect outage at most 100ms",
+        {6},
+        set(),
+        ["n3, which has a failing application"],
+    ),
     "a refusal that no fault causes": (
         'cluster 3; elect n1; load cy read "get" lease every 50ms; advance 200ms; pause n1; '
         "advance 100ms; resume n1; advance 200ms; expect outage at most 50ms",

@@ -175,14 +175,30 @@ static void walk_forward(path_walk *w, const attempt *a, const trace_event *unti
     }
 }
 
+/* The next event at which the node's application fails or is mended, or else `until`. */
+static const trace_event *next_app_change(const path_walk *w, sim_id node,
+                                          const trace_event *until)
+{
+    const trace_fault *f =
+        trace_model_fault_before(w->m, TRACE_FAULT_APP_FAILS, node, 0, until);
+    while (f && f->set > w->at) {
+        until = f->set;
+        f = trace_model_fault_before(w->m, TRACE_FAULT_APP_FAILS, node, 0, until - 1);
+    }
+    return f && f->ended && f->ended > w->at ? walk_earlier(f->ended, until) : until;
+}
+
 static void walk_following(path_walk *w, const attempt *a, const trace_event *until)
 {
     const sim_id node = a->request->node_id;
     const trace_event *known = a->index ? commit_of(w, node, a->index, until) : until;
     while (w->at < known) {
         const sim_id leader = walk_leader(w, w->at);
-        const trace_event *next = next_status(w, 0, known);
-        if (leader)
+        const trace_event *next = next_app_change(w, node, next_status(w, 0, known));
+        if (leader && trace_model_fault_at(w->m, TRACE_FAULT_APP_FAILS, node, 0, w->at).set &&
+            !trace_leg_towards(w->m, leader, node, next->seq).fault.set)
+            walk_answer(w, node, next); /* no news would let it answer */
+        else if (leader)
             walk_news(w, leader, node, next);
         else
             walk_add(w, (trace_path_leg){TRACE_LEG_ELECTION, .node = node}, next);

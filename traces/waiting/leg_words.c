@@ -135,7 +135,7 @@ static const char *ordinary_words(inquiry *q, const wait_clause *c)
     const trace_path_leg *leg = c->leg;
     const char *names = wait_names(q, c->nodes);
     if (leg->purpose == TRACE_FOR_NEWS)
-        return wait_format(q, "the leader %s has not told it the outcome",
+        return wait_format(q, "it has no outcome yet, and the leader is %s",
                            wait_name(q, leg->leader));
     const char *snapshots =
         c->is_catching_up ? wait_replaced_snapshots(q, sim_next(c->nodes, 0), c->counted_until)
