@@ -276,15 +276,15 @@ static bool fails_bound_first(const trace *t)
 }
 
 /* The report's first line has the first failure, so a bound need not be stated again.  Under
- * load, the reason also needs the room of the quoted line. */
+ * load, the reason needs the room, and the short report repeats nothing. */
 static void add_failure(const run *r, const scenario_failure *failure, bool is_first,
                         bool is_short, bool colour, sim_text *out)
 {
+    const bool is_brief = failure->expected && is_first && is_short && trace_has_load(r->trace);
     scenario_diagnostic where = failure->where;
-    if (failure->expected && is_first && is_short && trace_has_load(r->trace))
-        where.source = NULL;
+    where.source = is_brief ? NULL : where.source;
     scenario_diagnostic_show(&where, colour, out);
-    if (failure->expected && !(is_first && fails_bound_first(r->trace)))
+    if (failure->expected && !is_brief && !(is_first && fails_bound_first(r->trace)))
         sim_text_format(out, "          expected  %s\n          actual    %s\n",
                         failure->expected, failure->actual ? failure->actual : "");
 }

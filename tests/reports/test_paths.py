@@ -376,3 +376,9 @@ def test_reruns_confirm_the_reasons_of_random_outages():
     done = subprocess.run(words, capture_output=True, text=True, check=False)
     assert done.returncode == 0, done.stdout + done.stderr
     assert re.search(r"needless faults 0 of \d\d, missed faults 0 of [1-9]", done.stdout)
+
+
+def test_a_report_under_load_does_not_repeat_its_first_line(t):
+    script = f"cluster 3; elect n1; {LOAD}; crash n3; advance 200ms; expect all applied equal"
+    result = t.wavetank("run", write(t, script))
+    result.expect(1, out="expected all applied equal", not_out="  actual  ")
