@@ -43,7 +43,7 @@ static sim_frame_owner owner_of(const char *function, const char *file)
 {
     const char *name = strrchr(file, '/') ? strrchr(file, '/') + 1 : file;
     const size_t folder = strlen("wavetank/");
-    if (starts_with_any(function, "runtime. testing. java.base/ ") ||
+    if (starts_with_any(function, "runtime. os/signal. testing. java.base/ ") ||
         starts_with(file, "java.base@") ||
         (strstr(file, "/lib/python3") && !strstr(file, "-packages/")))
         return SIM_FRAME_RUNTIME;

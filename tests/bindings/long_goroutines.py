@@ -8,7 +8,7 @@ import subprocess
 from pathlib import Path
 
 import pytest
-from go_projects import go, replace
+from go_projects import SHARED, go, replace
 from harness import ROOT
 from lab_variants import FIRST, layout, new, write
 
@@ -179,6 +179,58 @@ def test_with_an_unknown_go_the_engine_runs_and_is_not_repeatable(t):
     t.wavetank("check", "--engine", "mine/engine").expect(0, not_out="ok      deterministic")
 
 
+THREAD_USES = {
+    "nothing": "",
+    "a locked thread": "runtime.LockOSThread(); time.Sleep(time.Millisecond)",
+    "iter.Pull": "next, stop := iter.Pull(slices.Values([]int{1})); next(); stop()",
+    "a signal": "signal.Notify(make(chan os.Signal, 1), syscall.SIGUSR1)",
+    "a call back from C": "callC()",
+}
+THREAD_FILES = {
+    "mine/raft/use.go": """package raft
+        import ("iter"; "os"; "os/signal"; "runtime"; "slices"; "syscall"; "time")
+        var uses = map[string]func(){%s}
+        func use() { done := make(chan int); go func() { uses[os.Getenv("USE")](); done <- 1 }(); <-done }
+    """,
+    "mine/raft/back.go": """package raft
+        import "C"
+        import "time"
+        //export sleepInGo
+        func sleepInGo() { time.Sleep(time.Millisecond) }
+    """,
+    "mine/raft/call.go": """package raft
+        // void sleepInGo(void); static void call(void) { sleepInGo(); }
+        import "C"
+        func callC() { C.call() }
+    """,
+}
+
+
+def test_a_shared_library_runs_like_the_program(t):
+    """It lends the caller's thread to the goroutines, which must not notice that."""
+    call = "\tif r.config.Call(peer, args, reply) != nil {"
+    template(t, (REPLICATION, call, "\tuse()\n" + call))
+    uses = THREAD_USES | {"a hang": "for {}"}
+    table = "".join(f'"{name}": func() {{ {code} }},\n' for name, code in uses.items())
+    for path, text in THREAD_FILES.items():
+        t.write(path, text.replace("%s", "\n" + table))
+    go(t, "mine", *BUILD)
+    go(t, "mine", *BUILD, *SHARED, "-o", "engine.so")
+    t.scenario("a.scenario", 'cluster 3\nload "add 1" every 50ms\nadvance 1s\ncrash leader\nadvance 1s')
+    for use in THREAD_USES:
+        ends = []
+        for built in "mine/engine", "mine/engine.so":
+            t.wavetank("run", "--engine", built, "a.scenario", env={"USE": use}).expect(0)
+            ends.append(t.lines("out/json/a.trace.jsonl")[-1])
+            search = "fuzz", "--jobs", "1", "--engine", built, "--seeds", "1..5"
+            t.wavetank(*search, env={"USE": use}).expect(0)
+        assert ends[0] == ends[1] and "digest" in ends[0], use
+    hangs, env = ("--engine", "mine/engine.so", "--engine-timeout=1"), {"USE": "a hang"}
+    t.wavetank("run", *hangs, "a.scenario", env=env).expect(1, out=["for 1 s", "use.go"])
+    search = t.wavetank("fuzz", *hangs, "--jobs=1", "--seeds=2..4", "--for=1s", env=env)
+    search.expect(1, out="found  engine hang")
+
+
 def known_releases():
     table = Path(ROOT, "sim/engines/sdk/go/goroutines/overlay/changes.go").read_text()
     oldest, newest = map(int, re.findall(r"estKnown = (\d+)", table))
@@ -192,6 +244,8 @@ def test_each_known_release_is_repeatable(t, release):
     if subprocess.run(["go", "version"], env=t.environment(**env), check=False).returncode:
         pytest.skip(f"Go cannot fetch {release}")
     passes(t, engine(t, *[*STYLES.values()][-1], **env), seeds=30)
+    go(t, "mine", *BUILD, *SHARED, "-o", "engine.so", **env)
+    passes(t, "mine/engine.so", seeds=30)
     t.scenario("stop.scenario", """
         cluster 3
         option modes "shuffle"

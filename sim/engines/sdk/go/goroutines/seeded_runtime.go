@@ -15,7 +15,7 @@ func waitForOthers() {
 		if yields == yieldsMax {
 			panic("a goroutine calls runtime.Gosched in a loop, and never blocks")
 		}
-		runtime.Gosched()
+		runtime.WavetankYield()
 	}
 }
 

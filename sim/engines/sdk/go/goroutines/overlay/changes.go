@@ -27,7 +27,7 @@ var orderChanges = []change{
 	{"runtime/wavetank.go", "", runtimeSource},
 
 	// A goroutine runs until it blocks. It keeps its processor during a system call.
-	after("runtime/proc.go", "func retake(now int64) uint32 {", "return 0"),
+	after("runtime/proc.go", "func retake(now int64) uint32 {", "if !wavetankQuits { return 0 }"),
 	after("runtime/debug.go", "func GOMAXPROCS(n int) int {", "n = min(n, 1)"),
 	// The position of a yielding goroutine does not depend on the runtime's background work.
 	{"runtime/proc.go", "pp.schedtick%61 == 0", "false"},

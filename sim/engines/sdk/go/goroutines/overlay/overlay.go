@@ -86,7 +86,8 @@ func filesFor(version, sources string, warning *string) (map[string]string, erro
 	}
 	var minor int
 	_, _ = fmt.Sscanf(version, "go1.%d", &minor) // a development version has no number here
-	ordered, err := changed(sources, slices.Concat(orderChanges, raceChanges, fileChanges, lockChanges))
+	ordered, err := changed(sources,
+		slices.Concat(orderChanges, threadChanges, raceChanges, fileChanges, lockChanges))
 	if minor < oldestKnown || minor > newestKnown {
 		err = fmt.Errorf("the binding knows Go 1.%d to 1.%d", oldestKnown, newestKnown)
 	}

@@ -11,7 +11,8 @@ import (
 // fittingSources writes a standard library that has just the lines which the tables replace.
 func fittingSources(t *testing.T, without string) string {
 	texts := map[string]string{}
-	for _, c := range slices.Concat(clockChanges, orderChanges, raceChanges, fileChanges, lockChanges) {
+	for _, c := range slices.Concat(clockChanges, orderChanges, threadChanges, raceChanges,
+		fileChanges, lockChanges) {
 		if c.old != without && !strings.Contains(texts[c.file], c.old+"\n") {
 			texts[c.file] += c.old + "\n"
 		}
