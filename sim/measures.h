@@ -110,6 +110,9 @@ typedef enum sim_bound_doubt {
 void sim_measure(sim *t);
 /* Of the load with this name, or of all with NULL.  `sorts` has the bits above. */
 sim_load_total sim_measured_loads(const sim *t, const char *name, unsigned sorts);
+/* The length that the longest outage of these loads will have at least.  An observer may ask.
+ */
+sim_us sim_measured_least_outage(const sim *t, const char *name);
 uint32_t sim_doubted_bound_line(const sim *t, sim_bound_doubt doubt); /* the first, or 0 */
 /* The rise of the highest term so far. */
 uint64_t sim_measured_elections(const sim *t);

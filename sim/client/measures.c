@@ -59,6 +59,20 @@ static bool is_meant(const sim_service_client *c, const char *name, unsigned sor
            (!name || strcmp(c->name, name) == 0);
 }
 
+sim_us sim_measured_least_outage(const sim *t, const char *name)
+{
+    sim_us longest = 0;
+    for (size_t i = 0; t->meter && i < t->meter->service.clients_n; i++) {
+        const sim_service_client *c = &t->meter->service.clients[i];
+        const sim_gap gap = sim_service_longest_gap(c);
+        /* Skipped time may yet turn out not to count. */
+        const sim_us us = sim_gap_length(&gap) - gap.skipped;
+        if (is_meant(c, name, SIM_WRITERS | SIM_READERS) && us > longest)
+            longest = us;
+    }
+    return longest;
+}
+
 sim_load_total sim_measured_loads(const sim *t, const char *name, unsigned sorts)
 {
     assert(t->meter);

@@ -184,3 +184,16 @@ def test_a_long_run_of_a_library_gets_its_repair(t: Case) -> None:
     script += 'load shop "add 1" every 10ms timeout 5s; advance 8s; pause leader; advance 12s; '
     found = changes(t, script + "expect outage at most 2s", "--engine", ETCD)
     assert re.fullmatch(r"with `load shop .* timeout \w+` in place of line 4", found[0]), found
+
+
+def test_a_rerun_that_is_cut_short_changes_no_advice(t):
+    """Only the plain form of the bound lets a rerun stop as soon as the outage is too long."""
+    text = (
+        'cluster 3\nelect n1\nload a "add 1" every 10ms timeout 2s\n'
+        'load b "add 1" every 10ms at n1\nadvance 200ms\nisolate n1\nadvance 2500ms\n'
+    )
+    advice = []
+    for bound in "outage of a at most 1s", "not outage of a at least 1000001us":
+        report = t.wavetank("run", t.write("a.scenario", f"{text}expect {bound}\n")).expect(1).out
+        advice.append(report.split("What would make it hold")[1].split("What next")[0])
+    assert advice[0] == advice[1] and "timeout" in advice[0]

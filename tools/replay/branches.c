@@ -34,6 +34,14 @@ const branch_run *branches_run(branches *b, sim_text *error)
                                                                                 : NULL;
 }
 
+bool branches_reruns_fit(const trace *t, const rerun_result *found)
+{
+    /* The digest of a run that has kept going covers its later events too. */
+    return found->has_failed_line &&
+           (t->header.keep_going ? found->events == trace_failing_seq(t)
+                                 : found->digest == t->footer.digest);
+}
+
 bool branches_find_reruns(const branches *b, rerun_result *out)
 {
     const trace *t = branches_trace(b);
@@ -45,9 +53,7 @@ bool branches_find_reruns(const branches *b, rerun_result *out)
         rerun_find_isolated(source->scenario, &source->options.over, out);
     branch_run_free(&prepared);
     sim_text_free(&ignored);
-    /* The digest of a run that has kept going covers its later events too. */
-    return out->has_failed_line && (t->header.keep_going ? out->events == trace_failing_seq(t)
-                                                         : out->digest == t->footer.digest);
+    return branches_reruns_fit(t, out);
 }
 
 static bool find_point(branches *b, uint64_t seq, branch_point *point, sim_text *error)

@@ -80,6 +80,7 @@ static run_settings settings_of(const batch *b, const task *t)
 {
     run_settings settings = *b->settings;
     settings.skips_reruns = t->skips_reruns;
+    settings.is_first = t->scenario == 0;
     settings.over.seed = b->tallies ? &t->seeds.first : settings.over.seed;
     if (settings.measure) {
         settings.foreign = settings.measure->rows[t->scenario].engine->option;

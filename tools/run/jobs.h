@@ -37,6 +37,7 @@ typedef struct run_settings {
     run_variations vary;   /* zero: each scenario runs once */
     bool annotate;         /* the annotated scenario takes the place of the report */
     bool skips_reruns;     /* the command's budget for them is spent */
+    bool is_first;         /* of the command's scenarios, so that budget cannot be spent */
     const load_list *list; /* all scenarios of the command, or NULL */
     struct measure_plan *measure; /* or NULL; it says which engine each of them runs on */
 } run_settings;

@@ -362,17 +362,17 @@ static void add_reports(const run_settings *s, const load_name *name, const run 
 /* Only the parent knows whether the scenarios before this one have left a budget for its
  * reruns, and only when they have ended.  So it gets the report in both forms. */
 static void report(const run_settings *s, const load_name *name, const load *l, const run *ran,
-                   run_result *out)
+                   rerun_result *found, run_result *out)
 {
-    rerun_result found = {0};
     const sim_text *trace_path = out->is_trace_cut ? &(sim_text){0} : &out->trace;
     out->wants_reruns = rerun_applies(&ran->outcome);
     if (out->wants_reruns && !s->skips_reruns)
-        rerun_find_isolated(l->scenario, &s->over, &found);
-    out->rerun_cost = found.cost;
-    if (found.has_failed_line || found.report.has_ended_early) {
-        add_reports(s, name, ran, trace_path, &out->plain, &out->plain_full);
-        ran->trace->reruns = &found.report;
+        rerun_find_isolated(l->scenario, &s->over, found);
+    out->rerun_cost = found->cost;
+    if (found->has_failed_line || found->report.has_ended_early) {
+        if (!s->is_first)
+            add_reports(s, name, ran, trace_path, &out->plain, &out->plain_full);
+        ran->trace->reruns = &found->report;
     }
     out->short_at = out->report.len;
     add_reports(s, name, ran, trace_path, &out->report, &out->full);
@@ -451,13 +451,13 @@ static void after_run(const run_settings *s, const load_name *name, const load *
         outputs_put_text(s->outputs, ran->trace, &out->report);
         sim_text_put(&out->report, failed ? "\n" : "");
     }
+    rerun_result found = {0};
     if (s->annotate && is_whole)
         annotations_make(l->scenario, ran, out);
     else if (failed && is_whole)
-        report(s, name, l, ran, out);
+        report(s, name, l, ran, &found, out);
     else if (failed)
         scenario_diagnostic_show(&ran->outcome.where, s->colour, &out->report);
-    rerun_result found;
     if (s->out && is_whole)
         outputs_lend_reruns(s->outputs, ran->trace, &found);
     if (s->out && !write_outputs(s, name, l, ran, is_whole, out, &error))

@@ -198,8 +198,10 @@ void outputs_lend_reruns(const outputs *o, trace *t, rerun_result *found)
     bool gives_reasons = false;
     for (uint32_t i = 0; i < o->n; i++)
         gives_reasons |= o->wanted[i]->explains;
-    if (gives_reasons && t->complete && !t->violated && *trace_or_empty(t->footer.why) &&
-        branches_find_reruns(&(branches){.original = t}, found))
+    if (!gives_reasons || !t->complete || t->violated || !*trace_or_empty(t->footer.why))
+        return;
+    if (found->cost.runs ? branches_reruns_fit(t, found)
+                         : branches_find_reruns(&(branches){.original = t}, found))
         t->reruns = &found->report;
 }
 

@@ -52,7 +52,8 @@ typedef struct outputs { /* what the command line asks for, and the files that c
 bool outputs_read(outputs *o, const cmd_option *options, const cmd_args *args);
 void outputs_want(outputs *o, const outputs_export *is);
 /* The report leaves out the reasons that reruns refute, and so must a picture.  If one is
- * wanted, this reruns a failed scenario and sets t->reruns, which then points into *found. */
+ * wanted, this sets t->reruns, which then points into *found.  That is the search of the
+ * report, or else zero, and then this reruns a failed scenario. */
 void outputs_lend_reruns(const outputs *o, trace *t, rerun_result *found);
 /* Appends the rows for --text; none if the options select no event. */
 void outputs_put_text(const outputs *o, trace *t, sim_text *out);

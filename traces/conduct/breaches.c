@@ -2,6 +2,7 @@
  * rules (see review.h). */
 #include "sim/base/memory.h"
 #include "traces/conduct/review.h"
+#include "traces/model/kept.h"
 #include "traces/model/typed_fields.h"
 
 #include <assert.h>
@@ -254,7 +255,7 @@ static int compare_breaches(const void *left, const void *right)
     return a->node != b->node ? a->node - b->node : strcmp(a->deed, b->deed);
 }
 
-void trace_breaches_find(const trace *t, uint64_t last, trace_breaches *out)
+static void find_breaches(const trace *t, uint64_t last, trace_breaches *out)
 {
     assert(last <= t->events_n);
     *out = (trace_breaches){0};
@@ -286,9 +287,27 @@ void trace_breaches_find(const trace *t, uint64_t last, trace_breaches *out)
     trace_model_free(r.model);
 }
 
-void trace_breaches_free(trace_breaches *b)
+static void release(void *result)
 {
+    trace_breaches *b = result;
     free(b->at);
     sim_arena_free(&b->arena);
+}
+
+void trace_breaches_find(const trace *t, uint64_t last, trace_breaches *out)
+{
+    static const trace_pass pass = {sizeof *out, release};
+    const trace_breaches *kept = trace_recall(t, &pass, last);
+    if (kept)
+        *out = *kept;
+    else
+        find_breaches(t, last, out);
+    out->is_kept = kept || trace_remember(t, &pass, last, out);
+}
+
+void trace_breaches_free(trace_breaches *b)
+{
+    if (!b->is_kept)
+        release(b);
     *b = (trace_breaches){0};
 }

@@ -67,6 +67,7 @@ typedef struct trace_breaches { /* zero-initialised: none */
     trace_breach *at;           /* by seq, and then in the order of trace_rules */
     size_t n, capacity;
     sim_arena arena;
+    bool is_kept; /* by the trace, which frees it */
 } trace_breaches;
 
 /* Judges the events up to seq `last`, in time linear in their number. */

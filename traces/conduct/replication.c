@@ -296,13 +296,12 @@ static void on_reaction(review *r, server *s)
 /* ---- time ---- */
 
 /* A leader may wait for the answer to its last request, if its timer runs meanwhile. */
-static void judge_silence(review *r, server *s, sim_id id)
+static void judge_silence(review *r, server *s, sim_id id, sim_set stalled)
 {
     progress *p = &s->peers[id];
     const sim_us limit_us = r->has_own_clock ? review_patience(r, s) : review_timeout(r, s).low;
     /* A library may wait for its calls, and TCP can hold those up long after a cut. */
-    if (p->heartbeat.step &&
-        sim_has(trace_model_stalled_peers(r->model, s->id, trace_model_seq(r->model)), id))
+    if (p->heartbeat.step && sim_has(stalled, id))
         p->heartbeat.since_us = s->free_us;
     if (2 * trace_model_options(r->model, s->id)->heartbeat > limit_us ||
         (!p->is_answered && (p->idle_timer || r->has_own_clock)) ||
@@ -330,9 +329,11 @@ static void on_time(review *r, server *s)
 {
     if (!leads(r, s) || s->membership > s->elected)
         return;
+    const sim_set stalled =
+        trace_model_stalled_peers(r->model, s->id, trace_model_seq(r->model));
     for (sim_id id = 0; (id = sim_next(others_of(r, s), id));) {
         progress *p = &s->peers[id];
-        judge_silence(r, s, id);
+        judge_silence(r, s, id, stalled);
         if (p->entries_replies >= REPLIES_WITHOUT_PROGRESS && p->acknowledged_min >= p->sent &&
             duty_expires(&p->entries, s, review_patience(r, s))) {
             trace_breach *b = review_accuse(

@@ -1,5 +1,6 @@
 /* data.c - a trace in memory (see data.h). Events are copied by the table of their kind. */
 #include "traces/model/data.h"
+#include "traces/model/kept.h"
 
 #include "sim/base/hash.h"
 #include "sim/base/memory.h"
@@ -10,6 +11,15 @@
 #include <stdlib.h>
 
 enum { RECENT = 512 };
+enum { KEPT_OF_PASS_MAX = 4 }; /* the debugger may ask about every event */
+
+typedef struct kept_result {
+    const trace_pass *pass;
+    uint64_t seq, events_n;
+    bool is_complete;
+    void *value;
+    struct kept_result *next;
+} kept_result;
 
 typedef struct message_slot {
     uint64_t id;
@@ -22,7 +32,42 @@ struct trace_index {
     const void *recent[RECENT]; /* recently kept values, by their hash */
     size_t recent_bytes[RECENT];
     sim_text text;
+    kept_result *kept;
 };
+
+/* ---- kept results ------------------------------------------------------------------- */
+
+void *trace_recall(const trace *t, const trace_pass *pass, uint64_t seq)
+{
+    for (const kept_result *r = t->index ? t->index->kept : NULL; r; r = r->next)
+        if (r->pass == pass && r->seq == seq && r->events_n == t->events_n &&
+            r->is_complete == t->complete)
+            return r->value;
+    return NULL;
+}
+
+void *trace_remember(const trace *t, const trace_pass *pass, uint64_t seq, const void *result)
+{
+    uint32_t n = 0;
+    for (const kept_result *r = t->index ? t->index->kept : NULL; r; r = r->next)
+        n += r->pass == pass;
+    if (!t->index || n == KEPT_OF_PASS_MAX)
+        return NULL;
+    kept_result *r = sim_alloc(sizeof *r);
+    void *value = memcpy(sim_alloc(pass->result_bytes), result, pass->result_bytes);
+    *r = (kept_result){pass, seq, t->events_n, t->complete, value, t->index->kept};
+    t->index->kept = r;
+    return value;
+}
+
+static void release_kept(struct trace_index *index)
+{
+    for (kept_result *r; (r = index->kept); free(r)) {
+        index->kept = r->next;
+        r->pass->release(r->value);
+        free(r->value);
+    }
+}
 
 /* ---- messages by id ----------------------------------------------------------------- */
 
@@ -353,6 +398,7 @@ void trace_free(trace *t)
 {
     if (!t)
         return;
+    release_kept(t->index);
     free(t->events);
     free(t->index->slots);
     sim_text_free(&t->index->text);

@@ -64,6 +64,10 @@ int fault_compare(const trace_fault *a, const trace_fault *b)
 trace_fault *faults_at(const fault_table *table, trace_fault_kind kind, sim_id node,
                        sim_id peer, size_t *n)
 {
+    _Static_assert(TRACE_FAULT_COUNT <= 8 * sizeof table->kinds, "a bit for each kind");
+    *n = 0;
+    if (!(table->kinds >> kind & 1))
+        return NULL;
     const size_t first = first_from(table, place_of(kind, node, peer));
     *n = first_from(table, place_of(kind, node, peer) + 1) - first;
     return *n ? &table->at[first] : NULL;
@@ -114,6 +118,7 @@ void fault_begin(fault_table *table, trace_fault fault)
         add_to_history(table->history, &table->at[i]);
     }
     table->at[i] = fault;
+    table->kinds |= 1U << fault.kind;
 }
 
 void faults_clear(fault_table *table, const trace_event *e)

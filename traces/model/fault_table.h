@@ -19,6 +19,7 @@ typedef struct fault_history { /* zero-initialized is empty */
 typedef struct fault_table { /* zero-initialized is empty; the owner frees `at` */
     trace_fault *at;
     size_t n, capacity;
+    uint32_t kinds; /* a bit for each that it has, so that most questions need no search */
     bool has_held_message;  /* ever; without one, a message needs no search */
     fault_history *history; /* gets each occurrence that leaves the table; or NULL */
 } fault_table;

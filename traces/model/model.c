@@ -11,6 +11,7 @@
  * Seeking leaves checkpoints, so a step back costs the same anywhere in a trace. */
 #include "sim/base/memory.h"
 #include "traces/model/hindrances.h"
+#include "traces/model/kept.h"
 #include "traces/model/log.h"
 #include "traces/model/origin.h"
 #include "traces/model/whole_trace.h"
@@ -44,7 +45,9 @@ typedef struct cluster {
     storage stored[SIM_NODES_MAX];
     trace_in_flight *queue; /* by id */
     size_t queue_n, capacity;
-    uint64_t last_due_us;
+    size_t unused;        /* places before `queue`, which `capacity` does not count */
+    uint64_t last_due_us; /* of the messages that were delayed */
+    uint64_t next_due_us; /* no delay ends between `at_us` and this time */
     size_t entries_n; /* of the log store, in a checkpoint */
     fault_table faults;
     /* The position + 1 of the latest delivery, by listener, speaker and kind of message. */
@@ -58,7 +61,8 @@ typedef struct stored_backup {
 
 struct trace_model {
     const trace *t;
-    whole_trace *whole;
+    whole_trace *whole; /* usually the trace keeps it for all its models */
+    bool owns_whole;
     cluster now, *checkpoints;
     size_t checkpoints_n, capacity;
     uint64_t next_checkpoint;
@@ -83,27 +87,72 @@ static size_t queue_place(const cluster *c, uint64_t id)
     return low;
 }
 
+static trace_in_flight *queue_memory(const cluster *c)
+{
+    return c->unused ? c->queue - c->unused : c->queue;
+}
+
+static void queue_insert(cluster *c, size_t i, trace_in_flight f)
+{
+    if (c->queue_n == c->capacity) {
+        if (c->unused)
+            c->queue = memmove(queue_memory(c), c->queue, c->queue_n * sizeof f);
+        c->capacity += c->unused;
+        c->unused = 0;
+        c->queue = sim_grow(c->queue, &c->capacity, (2 * c->queue_n) + 1, sizeof f);
+    }
+    memmove(c->queue + i + 1, c->queue + i, (c->queue_n++ - i) * sizeof f);
+    c->queue[i] = f;
+}
+
+/* It moves the shorter side, because after a heal a long queue leaves at its front. */
+static void queue_remove(cluster *c, size_t i)
+{
+    c->queue_n--;
+    if (i >= c->queue_n / 2) {
+        memmove(c->queue + i, c->queue + i + 1, (c->queue_n - i) * sizeof *c->queue);
+        return;
+    }
+    memmove(c->queue + 1, c->queue, i * sizeof *c->queue);
+    c->queue++;
+    c->unused++;
+    c->capacity--;
+}
+
+/* The time of a recording may also go back. */
+static void queue_follow_time(cluster *c, uint64_t us)
+{
+    if (c->at_us >= c->last_due_us || us == c->at_us || (us > c->at_us && us < c->next_due_us))
+        return;
+    c->next_due_us = UINT64_MAX;
+    for (size_t i = 0; i < c->queue_n; i++) {
+        trace_in_flight *f = &c->queue[i];
+        f->held = f->link_held || f->due_us > us;
+        if (f->due_us > us && f->due_us < c->next_due_us)
+            c->next_due_us = f->due_us;
+    }
+}
+
 static void apply_message(const trace *t, cluster *c, const trace_event *e)
 {
     uint64_t id = e->as->message.id;
-    size_t i = queue_place(c, id);
+    const size_t i = queue_place(c, id);
     trace_in_flight *f = i < c->queue_n && c->queue[i].id == id ? &c->queue[i] : NULL;
     if (e->kind == SIM_EVENT_SEND || e->kind == SIM_EVENT_DUPLICATE) {
         const bool held = f && f->link_held; /* a copy is on the same link */
         id = e->kind == SIM_EVENT_SEND ? id : e->as->message.copy;
-        i = queue_place(c, id);
-        c->queue = sim_grow(c->queue, &c->capacity, c->queue_n + 1, sizeof *f);
-        memmove(c->queue + i + 1, c->queue + i, (c->queue_n++ - i) * sizeof *f);
-        c->queue[i] =
-            (trace_in_flight){id, trace_send_of(t, e), .held = held, .link_held = held};
+        queue_insert(
+            c, queue_place(c, id),
+            (trace_in_flight){id, trace_send_of(t, e), .held = held, .link_held = held});
     } else if (f && e->kind == SIM_EVENT_HOLD) {
         const uint64_t due = e->as->message.due;
         f->link_held = !e->as->message.released && (f->link_held || !due);
         f->due_us = due ? due : f->due_us;
         f->held = f->link_held || f->due_us > c->at_us;
         c->last_due_us = due > c->last_due_us ? due : c->last_due_us;
+        c->next_due_us = due && due < c->next_due_us ? due : c->next_due_us;
     } else if (f) {
-        memmove(f, f + 1, (--c->queue_n - i) * sizeof *f);
+        queue_remove(c, i);
     }
 }
 
@@ -475,8 +524,7 @@ bool trace_model_step(trace_model *m)
     const trace_event *e = &m->t->events[c->seq++];
     if (c->seq > 1 && e[-1].node_id)
         c->nodes[e[-1].node_id - 1].changed = 0;
-    for (size_t i = 0; c->at_us < c->last_due_us && c->at_us != e->at_us && i < c->queue_n; i++)
-        c->queue[i].held = c->queue[i].link_held || c->queue[i].due_us > e->at_us;
+    queue_follow_time(c, e->at_us);
     c->at_us = e->at_us;
     if (sim_event_is_message(e->kind) && !trace_fate_unknown(m->t, e))
         apply_message(m->t, c, e);
@@ -505,6 +553,7 @@ static size_t cluster_copy(const trace *t, cluster *to, const cluster *from)
 {
     *to = *from;
     size_t items = to->capacity = to->queue_n;
+    to->unused = 0;
     to->queue = duplicate(to->queue, to->queue_n * sizeof *to->queue);
     for (storage *s = to->stored; s < to->stored + SIM_NODES_MAX; s++) {
         items += s->capacity = s->writes_n;
@@ -520,7 +569,7 @@ static void cluster_free(cluster *c)
 {
     for (uint32_t i = 0; i < SIM_NODES_MAX; i++)
         free(c->stored[i].writes);
-    free(c->queue);
+    free(queue_memory(c));
     free(c->faults.at);
     free(c->heard);
 }
@@ -552,11 +601,33 @@ void trace_model_seek(trace_model *m, uint64_t seq)
             add_checkpoint(m);
 }
 
+static void release_whole(void *result)
+{
+    whole_trace *whole = result;
+    option_history_free(&whole->options);
+    pairing_free(&whole->replies);
+    fault_history_free(&whole->faults);
+    free(whole->stalls.at);
+    if (whole->lists)
+        whole->free_lists(whole->lists);
+}
+
+static void find_whole(trace_model *m)
+{
+    static const trace_pass pass = {sizeof *m->whole, release_whole};
+    m->whole = trace_recall(m->t, &pass, 0);
+    if (!m->whole)
+        m->whole = trace_remember(m->t, &pass, 0, &(whole_trace){0});
+    m->owns_whole = !m->whole;
+    if (m->owns_whole)
+        m->whole = sim_alloc(sizeof *m->whole);
+}
+
 trace_model *trace_model_new(const trace *t)
 {
     trace_model *m = sim_alloc(sizeof *m);
     m->t = t;
-    m->whole = sim_alloc(sizeof *m->whole);
+    find_whole(m);
     m->now.heard = sim_alloc(heard_bytes(t));
     for (sim_id id = 0; (id = sim_next(sim_first_nodes(t->header.nodes_n), id));) {
         trace_node *n = &m->now.nodes[id - 1];
@@ -596,13 +667,10 @@ void trace_model_free(trace_model *m)
     while (m->checkpoints_n)
         cluster_free(&m->checkpoints[--m->checkpoints_n]);
     cluster_free(&m->now);
-    option_history_free(&m->whole->options);
-    pairing_free(&m->whole->replies);
-    fault_history_free(&m->whole->faults);
-    free(m->whole->stalls.at);
-    if (m->whole->lists)
-        m->whole->free_lists(m->whole->lists);
-    free(m->whole);
+    if (m->owns_whole) {
+        release_whole(m->whole);
+        free(m->whole);
+    }
     free(m->checkpoints);
     free(m->backups);
     free(m->entries.at);

@@ -9,6 +9,7 @@
 #include "traces/model/connections.h"
 #include "traces/model/event_times.h"
 #include "traces/model/fault_history.h"
+#include "traces/model/kept.h"
 #include "traces/model/majorities.h"
 #include "traces/model/node_options.h"
 #include "traces/model/service.h"
@@ -294,7 +295,7 @@ bool trace_has_load(const trace *t)
     return false;
 }
 
-void trace_outages_find(const trace *t, uint64_t seq, trace_outages *out)
+static void find_outages(const trace *t, uint64_t seq, trace_outages *out)
 {
     *out = (trace_outages){0};
     if (!trace_has_load(t))
@@ -325,9 +326,27 @@ void trace_outages_find(const trace *t, uint64_t seq, trace_outages *out)
         qsort(out->at, out->n, sizeof *out->at, by_beginning);
 }
 
-void trace_outages_free(trace_outages *outages)
+static void release(void *result)
 {
+    trace_outages *outages = result;
     trace_service_free(outages->service);
     free(outages->at);
+}
+
+void trace_outages_find(const trace *t, uint64_t seq, trace_outages *out)
+{
+    static const trace_pass pass = {sizeof *out, release};
+    const trace_outages *kept = trace_recall(t, &pass, seq);
+    if (kept)
+        *out = *kept;
+    else
+        find_outages(t, seq, out);
+    out->is_kept = kept || trace_remember(t, &pass, seq, out);
+}
+
+void trace_outages_free(trace_outages *outages)
+{
+    if (!outages->is_kept)
+        release(outages);
     *outages = (trace_outages){0};
 }

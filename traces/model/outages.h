@@ -34,6 +34,7 @@ typedef struct trace_outages { /* zero-initialized, it is empty */
     sim_service *service;      /* the clients and their requests; NULL: the run has no load */
     trace_outage *at;          /* of all clients, by their beginnings */
     size_t n;
+    bool is_kept; /* by the trace, which frees it */
 } trace_outages;
 
 /* Reads the events up to seq, in linear time.  The result points into the trace. */

@@ -41,7 +41,9 @@ static rerun_end try_engine(rerun_search *s, trace_remedy_kind kind, bool *is_st
 static void add_winners(const rerun_observation *seen, sim_set winners[RERUN_WINNERS_MAX])
 {
     for (uint32_t i = 0; i < RERUN_WINNERS_MAX; i++)
-        winners[i] |= seen->winners[i] ? sim_one(seen->winners[i]) : 0;
+        winners[i] |= seen->winners[i]     ? sim_one(seen->winners[i])
+                      : seen->is_cut_short ? sim_first_nodes(SIM_NODES_MAX)
+                                           : 0;
 }
 
 static void try_seeds(rerun_search *s)

@@ -4,7 +4,6 @@
 #include "sim/base/hash.h"
 #include "sim/base/memory.h"
 #include "sim/engine_modes.h"
-#include "sim/measures.h"
 
 #include <assert.h>
 #include <stdlib.h>
@@ -16,6 +15,7 @@ enum {
     RUN_EVENTS_FACTOR = 12, /* a wait may become ten times as long */
     RUN_EVENTS_EXTRA = 20000,
     SOURCE_BYTES_PER_EVENT = 64, /* parsing is charged too */
+    EVENTS_BETWEEN_LOOKS = 256,  /* at the outage */
 };
 
 /* ---- one run ----------------------------------------------------------------------------- */
@@ -26,13 +26,23 @@ typedef struct watcher {
     rerun_observation seen;
     uint32_t winners_n;
     size_t timed_step;
-    rerun_moment *moments; /* gets them, or is NULL */
+    rerun_moment *moments;    /* gets them, or is NULL */
+    const rerun_bound *bound; /* the run stops once it has exceeded this; or NULL */
+    const sim *cluster;
 } watcher;
+
+static bool has_exceeded_bound(const watcher *w)
+{
+    const char *load = *w->bound->load ? w->bound->load : NULL;
+    return sim_measured_least_outage(w->cluster, load) > w->bound->us;
+}
 
 static void watch(void *self, const sim_event *e)
 {
     watcher *w = self;
-    w->stop = ++w->events >= w->events_max;
+    if (++w->events % EVENTS_BETWEEN_LOOKS == 0 && w->bound && w->cluster)
+        w->seen.is_cut_short |= has_exceeded_bound(w);
+    w->stop = w->events >= w->events_max || w->seen.is_cut_short;
     if (e->kind != SIM_EVENT_ROLE || e->as.role.to != SIM_LEADER)
         return;
     w->seen.leaders |= sim_one(e->node);
@@ -148,15 +158,21 @@ static ending run_charged(rerun_subject *x, const scenario *s, scenario_override
     ending end = {0};
     scenario_diagnostics mistakes = {0};
     sim *cluster = scenario_cluster(s, &over, &mistakes);
+    w->cluster = cluster;
     if (cluster) {
         run_steps(s, cluster, steps_n, w, &end);
         x->cost->hung = sim_engine_hung(cluster);
         end.digest = sim_digest(cluster);
+        w->cluster = NULL;
         sim_free(cluster);
     }
     scenario_diagnostics_free(&mistakes);
+    /* The budget decides which changes are tried, so a run that is cut short saves none of it.
+     */
+    if (w->seen.is_cut_short && w->events < x->events)
+        w->events = x->events;
     x->cost->events += w->events * event_cost(s);
-    x->was_denied |= w->stop && (w->moments || !rerun_has_budget(x));
+    x->was_denied |= w->stop && !w->seen.is_cut_short && (w->moments || !rerun_has_budget(x));
     return end;
 }
 
@@ -196,6 +212,16 @@ static rerun_bound bound_of(const rerun_subject *x)
         const scenario_span word = scenario_words(line, amount, amount + 1);
         bound.us = sim_parse_us(word.at, word.len, &bound.us) ? bound.us : 0;
     }
+    enum { PLAIN_WORDS = 5, NAME_AT = 3 };
+    const bool is_named = rerun_find_word(line, "of") == NAME_AT - 1;
+    const scenario_span name =
+        is_named ? scenario_words(line, NAME_AT, NAME_AT + 1) : (scenario_span){0};
+    bound.is_plain_outage = bound.us && !is_negated &&
+                            step.role != SCENARIO_ROLE_CHECKED_WAIT &&
+                            line->words_n == PLAIN_WORDS + (is_named ? 2U : 0U) &&
+                            (!is_named || name.len < sizeof bound.load);
+    if (bound.is_plain_outage && is_named)
+        memcpy(bound.load, name.at, name.len);
     return bound;
 }
 
@@ -296,6 +322,8 @@ static void judge_ending(const rerun_subject *x, const scenario *s, scenario_pla
                          const ending *end, rerun_observation *out)
 {
     out->end = !end->is_known ? RERUN_UNKNOWN : end->has_passed ? RERUN_HOLDS : RERUN_ELSEWHERE;
+    if (out->is_cut_short && !end->is_known)
+        out->end = RERUN_AT_LINE;
     if (!end->has_failed_line)
         return;
     scenario_origin origin;
@@ -309,10 +337,21 @@ static void judge_ending(const rerun_subject *x, const scenario *s, scenario_pla
     out->end = is_same ? RERUN_SAME : RERUN_AT_LINE;
 }
 
+/* Of a removal, the search asks whether the line fails with the same value. */
+static bool may_be_cut_short(const rerun_subject *x, const scenario_edit *edits, size_t n)
+{
+    for (size_t i = 0; i < n; i++)
+        if (edits[i].op == SCENARIO_REMOVE)
+            return false;
+    return x->bound.is_plain_outage;
+}
+
 static rerun_observation run_edited(rerun_subject *x, const scenario_edit *edits, size_t n,
                                     const sim_engine *engine, const scenario_overrides *over)
 {
-    watcher w = {.seen.end = RERUN_UNKNOWN, .timed_step = x->step};
+    watcher w = {.seen.end = RERUN_UNKNOWN,
+                 .timed_step = x->step,
+                 .bound = may_be_cut_short(x, edits, n) ? &x->bound : NULL};
     x->cost->events += rerun_has_budget(x) ? parsing_cost(x->s) : 0;
     x->was_denied |= !rerun_has_budget(x);
     scenario *s = rerun_has_budget(x) ? scenario_edited(x->s, edits, n, engine) : NULL;

@@ -2,6 +2,7 @@
 #ifndef SCENARIOS_RUN_RERUNS_TRIAL_H
 #define SCENARIOS_RUN_RERUNS_TRIAL_H
 #include "scenarios/run/reruns/reruns.h"
+#include "sim/measures.h"
 
 /* ---- trial.c ----------------------------------------------------------------------------- */
 
@@ -27,6 +28,7 @@ typedef struct rerun_observation {
     uint64_t waited_us;                /* in the step that has the number of the failed one */
     uint64_t successes;                /* of all loads, if the line is a bound */
     sim_us outage;                     /* the longest of these loads */
+    bool is_cut_short;                 /* as soon as the bound could not hold any more */
     uint32_t leaderless;               /* running nodes without a leader at the end */
 } rerun_observation;
 
@@ -48,6 +50,9 @@ typedef struct rerun_moment {
 typedef struct rerun_bound {
     bool is_bound, is_upper, counts_elections;
     sim_us us; /* of an upper bound on an outage; else 0 */
+    /* The line is just `expect outage [of NAME] at most …`, so a longer outage decides it. */
+    bool is_plain_outage;
+    char load[SIM_LOAD_NAME_BYTES]; /* that NAME, or "" */
 } rerun_bound;
 
 /* A failed scenario, and the budget for its reruns. */
