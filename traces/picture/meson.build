@@ -16,6 +16,7 @@ trace_data_files += files(
   'heading.c',
   'labels.c',
   'load_arrows.c',
+  'load_columns.c',
   'load_lifelines.c',
   'log.c',
   'message.c',

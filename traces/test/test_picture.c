@@ -125,7 +125,13 @@ START_TEST(one_style_serves_a_page)
     drawn with = draw(t, (trace_picture_options){.theme = TRACE_PICTURE_DARK});
     drawn bare = draw(t, (trace_picture_options){.bare = true});
     trace_picture_style(TRACE_PICTURE_DARK, &style);
-    ck_assert_ptr_nonnull(strstr(with.all.text.at, style.at));
+    /* The page's style also has the rules for loads, which this picture does not need. */
+    const char *end = strstr(with.all.text.at, "</style>");
+    const char *rule = strchr(strstr(with.all.text.at, "<style"), '>') + 1;
+    for (size_t len = 0; rule < end; rule += len) {
+        len = strcspn(rule, "}") + 1;
+        ck_assert_ptr_nonnull(memmem(style.at, style.len, rule, len));
+    }
     ck_assert_ptr_null(strstr(bare.all.text.at, "<style"));
     ck_assert_str_eq(with.names, bare.names);
     sim_text_free(&with.all.text);
