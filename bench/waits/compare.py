@@ -17,8 +17,8 @@ from pathlib import Path
 from typing import NamedTuple
 
 HERE = Path(__file__).resolve().parent
-sys.path.insert(0, str(HERE.parent))
-from figure_record import record  # noqa: E402
+sys.path.insert(0, str(HERE.parents[1]))
+from bench.figure_record import record  # noqa: E402
 
 NO_SLOWER = 0.9  # two measurements of one build differ by so much
 
@@ -49,17 +49,17 @@ WORKLOADS = {
 def cpu_seconds(build: Path, workload: Workload, folder: Path) -> float:
     fields = {"here": HERE, "root": build.parent, "engine": workload.engine}
     fields["seeds"] = 200 if workload.engine == "hashicorp" else 400
-    command = [build / "wavetank", *(word.format(**fields) for word in workload.command.split())]
+    command = [f"{build}/wavetank", *(word.format(**fields) for word in workload.command.split())]
     if workload.engine:
         plug_in = build / "engines" / f"{workload.engine}.so"
-        command += ["--engine", plug_in if plug_in.exists() else plug_in.with_suffix("")]
+        command += ["--engine", str(plug_in if plug_in.exists() else plug_in.with_suffix(""))]
     if TRACE in workload.command and not (folder / TRACE).exists():
         cpu_seconds(build, WORKLOADS["hour"], folder)
     before = resource.getrusage(resource.RUSAGE_CHILDREN)
     done = subprocess.run(command, cwd=folder, input=b"q\n", capture_output=True, check=False)
     after = resource.getrusage(resource.RUSAGE_CHILDREN)
     if done.returncode not in (0, 1):  # several of these scenarios fail on purpose
-        sys.exit(f"{' '.join(map(str, command))}:\n{done.stderr.decode()}")
+        sys.exit(f"{' '.join(command)}:\n{done.stderr.decode()}")
     return after.ru_utime + after.ru_stime - before.ru_utime - before.ru_stime
 
 

@@ -190,7 +190,11 @@ THREAD_FILES = {
     "mine/raft/use.go": """package raft
         import ("iter"; "os"; "os/signal"; "runtime"; "slices"; "syscall"; "time")
         var uses = map[string]func(){%s}
-        func use() { done := make(chan int); go func() { uses[os.Getenv("USE")](); done <- 1 }(); <-done }
+        func use() {
+            done := make(chan int)
+            go func() { uses[os.Getenv("USE")](); done <- 1 }()
+            <-done
+        }
     """,
     "mine/raft/back.go": """package raft
         import "C"
@@ -216,7 +220,8 @@ def test_a_shared_library_runs_like_the_program(t):
         t.write(path, text.replace("%s", "\n" + table))
     go(t, "mine", *BUILD)
     go(t, "mine", *BUILD, *SHARED, "-o", "engine.so")
-    t.scenario("a.scenario", 'cluster 3\nload "add 1" every 50ms\nadvance 1s\ncrash leader\nadvance 1s')
+    script = 'cluster 3; load "add 1" every 50ms; advance 1s; crash leader; advance 1s'
+    t.scenario("a.scenario", script.replace("; ", "\n"))
     for use in THREAD_USES:
         ends = []
         for built in "mine/engine", "mine/engine.so":
