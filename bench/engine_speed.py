@@ -50,6 +50,7 @@ ENGINES = [
     ("tikv", "build/engines/tikv.so", 2000),
     ("tikv-program", "build/engines/rust/release/tikv", 400),
     ("openraft", "build/engines/openraft.so", 300),
+    ("hashicorp-plug-in", "build/engines/hashicorp.so", 400),
     ("hashicorp", "build/engines/hashicorp", 400),
     ("microraft", "java @build/engines/microraft/engine", 300),
     ("python", PYTHON, 100),

@@ -58,6 +58,14 @@ def test_the_row_of_an_outage_names_its_fault(t, fault, cause):
     assert re.search("caused by (.*?): ", row)[1] in cause.split("|"), row
 
 
+def test_a_single_message_can_be_the_cause(t):
+    start = "cluster 2\noption network tcp\npreset elected n1\n"
+    start += APP.replace("20ms", "20ms timeout 50ms")
+    delay = "await message n1 -> n2 AppendEntries within 1s\ndelay n1 -> n2 AppendEntries 120ms\n"
+    (row, *_) = outages(rows(t, f"{start}{delay}advance 1s\n"))
+    assert "caused by a delayed message (line 7)" in row
+
+
 def test_a_fault_beside_the_first_election_is_not_its_cause(t):
     (row,) = outages(rows(t, f"cluster 3\nlink n2 -> n3 latency 9ms\n{APP}advance 1s\n"))
     assert "caused" not in row

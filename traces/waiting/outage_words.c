@@ -12,7 +12,7 @@ enum { MINOR_SHARE = 8 }; /* of an outage; a fault that took less is not called 
 /* ---- the cause ---- */
 
 /* @ stands for the node. */
-static const char *const fault_nouns[TRACE_FAULT_COUNT] = {
+static const char *const fault_nouns[TRACE_FAULT_OF_MESSAGE + 1] = {
     [TRACE_FAULT_DOWN] = "the crash of @",
     [TRACE_FAULT_PAUSED] = "the pause of @",
     [TRACE_FAULT_APP_FAILS] = "the failing application of @",
@@ -28,7 +28,8 @@ static const char *const fault_nouns[TRACE_FAULT_COUNT] = {
     [TRACE_FAULT_OWN_LATENCY] = "a slow link",
     [TRACE_FAULT_LINK_HELD] = "a held link",
     [TRACE_FAULT_TYPE_HELD] = "held messages",
-    [TRACE_FAULT_MESSAGE_HELD] = "a message that is held back",
+    [TRACE_FAULT_MESSAGE_HELD] = "a held message",
+    [TRACE_FAULT_OF_MESSAGE] = "a delayed message",
 };
 
 static const char *const office_end_nouns[TRACE_OFFICE_UNEXPLAINED + 1] = {
@@ -55,8 +56,8 @@ static void put_fault(const trace *t, const trace_fault *f, sim_text *out)
     if (f->kind == TRACE_FAULT_DOWN && f->set && f->set->kind == SIM_EVENT_CRASH &&
         f->set->as->lifecycle.how_id == SIM_HOW_SHUTDOWN)
         noun = office_end_nouns[TRACE_OFFICE_SHUTDOWN];
-    if (f->set && f->set->kind == SIM_EVENT_DROP)
-        noun = "a dropped message";
+    if (f->kind == TRACE_FAULT_OF_MESSAGE && f->set && f->set->kind != SIM_EVENT_HOLD)
+        noun = "a lost message";
     put_noun(t, noun, f->node, f->because ? f->because : f->set, out);
 }
 
