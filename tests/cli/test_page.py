@@ -737,7 +737,7 @@ def test_a_phone_draws_a_stored_failure_for_its_width(t):
     b = window()
     b.size(390, 844, narrow=True)
     b.open(t.path("out/html/a.html"))
-    b.wait("document.querySelector('.picture svg')?.getScreenCTM().a > 0.95")
+    b.wait("document.querySelector('.picture svg')?.viewBox.baseVal.width < 390")
     assert names_in_view(b) == ["n1", "n2", "n3"] and "FAILED" in b.value("$('now').textContent")
     assert ask(b, "print n1 match") == "n1 match: n2 2, n3 1" and not b.problems
 

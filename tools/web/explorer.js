@@ -17,19 +17,34 @@ function layPictures(svgs) {
     for (const box of boxes) if (box.parts) paint(box);
     mountVisible();
 }
+// The smallest text of a picture has 10 pixels, or 8 in the class u.
+function keepLegible(element, svg) {
+    const width = /viewBox="0 0 ([\d.]+)/.exec(svg)[1];
+    element.style.setProperty('--legible', Math.ceil((width * 11) / (/class="u[ "]/.test(svg) ? 8 : 10)) + 'px');
+}
+function showSvgs(element, svgs = []) {
+    element.innerHTML = svgs.join('');
+    svgs.forEach((svg, i) => keepLegible(element.children[i], svg));
+}
 function makeBox(svg) {
     const [, width, height] = /viewBox="0 0 ([\d.]+) ([\d.]+)"/.exec(svg);
     const at = make('div', 'picture');
     at.style.aspectRatio = `${width} / ${height}`;
     at.style.setProperty('--width', width + 'px');
+    keepLegible(at, svg);
     return { at, svg, height, first: +(/<g data-seq="(\d+)"/.exec(svg)?.[1] ?? 0), parts: null };
 }
 function mount(box) {
     box.at.innerHTML = box.svg;
+    for (const line of box.at.querySelectorAll('[data-from][data-load] > path:first-of-type')) {
+        const reach = line.cloneNode(); // a thin arrow is hard to click
+        reach.setAttribute('class', 'reach');
+        line.before(reach);
+    }
     box.parts = Array.from(box.at.querySelectorAll('[data-seq]'), g => {
         const seq = +g.dataset.seq;
         const from = +(g.dataset.from ?? seq);
-        const isArrow = 'id' in g.dataset;
+        const isArrow = 'from' in g.dataset;
         const who = isArrow ? [from, seq].map(nodeOf) : g.dataset.node?.split(' ');
         return { box, g, seq, from, isArrow, isMoment: g.tagName === 'g' && !isArrow, who, css: '' };
     });
@@ -51,8 +66,9 @@ function mountVisible() {
 function showNames() {
     const { top, left } = $('main').getBoundingClientRect();
     const box = boxes.find(b => b.parts && b.at.getBoundingClientRect().bottom > top + NAMES_HEIGHT);
-    const isName = text => shown.nodes.some(name => name.startsWith(text.textContent.split('…')[0]));
-    const texts = view === 'diagram' && box ? [...box.at.querySelectorAll('text.n, text.b')].filter(isName) : [];
+    const lifelines = [...shown.nodes, ...(shown.course?.lanes.filter(lane => lane.kind === 'outage').map(lane => lane.name) ?? [])];
+    const isName = text => lifelines.some(name => name.startsWith(text.textContent.split('…')[0]));
+    const texts = view === 'diagram' && box ? [...box.at.querySelectorAll('text.n, text.b, text.c')].filter(isName) : [];
     const names = texts.filter(text => text.getAttribute('y') === texts[0].getAttribute('y'));
     const places = names.map(text => text.getBoundingClientRect());
     $('names').hidden = !(places[0]?.top < top);
@@ -88,8 +104,7 @@ function followView() {
 }
 // Touches only what is different now.
 function paint(box) {
-    const { moment, words } = shown.events;
-    const now = at < words.length ? moment[at - 1] : 0;
+    const now = at < shown.events.words.length ? moments[at - 1] : 0;
     for (const part of box.parts) {
         const { g, seq, from, isArrow, isMoment, who } = part;
         const css = [
@@ -98,6 +113,7 @@ function paint(box) {
             only !== null && who && !who.includes(only) && 'off',
             isMoment && seq === now && 'now',
             isMoment && ofLine.has(seq) && 'mine',
+            isArrow && ofRequest.has(from) && 'path',
         ]
             .filter(Boolean)
             .join(' ');
@@ -109,29 +125,31 @@ function paint(box) {
 }
 let ofLine = new Set(); // the moments that the line at hand led to
 function paintAll() {
-    const isChosen = !following || document.activeElement === $('text');
+    const isChosen = (!following && !selector.excerpt) || document.activeElement === $('text');
     ofLine = (isChosen && momentsOf.get(lineAtHand)) || new Set();
     for (const box of boxes) if (box.parts) paint(box);
 }
 function reveal(moment) {
     if (view !== 'diagram') return;
     const place = placeOf(boxes, box => box.first, moment);
-    const has = b =>
-        b &&
-        (b.svg.includes(`<g data-seq="${moment}" data-node`) || b.svg.includes(`<g data-seq="${moment}">`));
+    const has = b => b && ['>', ' data-node', ' data-load'].some(end => b.svg.includes(`<g data-seq="${moment}"${end}`));
     const box = [0, -1, 1, -2].map(d => boxes[place + d]).find(has);
     if (!box) return;
     if (!box.parts) mount(box);
-    const { top, bottom } = placeOnScreen(box.parts.find(p => p.isMoment && p.seq === moment));
+    const { top, bottom, left, right } = placeOnScreen(box.parts.find(p => p.isMoment && p.seq === moment));
     const { top: from, bottom: to } = $('main').getBoundingClientRect();
     const above = Math.max(NAMES_HEIGHT + 8, Math.min((to - from) * 0.35, to - from - (bottom - top) - 20));
     if (top < from + NAMES_HEIGHT || bottom > to - 20) $('main').scrollTop += top - from - above;
+    const side = $('pictures').getBoundingClientRect();
+    const isNarrow = right - left < side.width; // a band spans the whole picture
+    if (isNarrow && (left < side.left || right > side.right)) $('pictures').scrollLeft += (left + right - side.left - side.right) / 2;
 }
 function placeOnScreen(part) {
-    const { y, height } = (part.place ??= part.g.getBBox()); // once: a browser measures texts for it
+    const { x, y, width, height } = (part.place ??= part.g.getBBox()); // once: a browser measures texts for it
     const picture = part.box.at.getBoundingClientRect();
     const scale = picture.height / part.box.height;
-    return { top: picture.top + y * scale, bottom: picture.top + (y + height) * scale };
+    const [top, left] = [picture.top + y * scale, picture.left + x * scale];
+    return { top, left, bottom: top + height * scale, right: left + width * scale };
 }
 
 // ---- any moment of the run ----------------------------------------------------------------------
@@ -146,6 +164,7 @@ let only = null;
 let back = [];
 let states = [];
 let listed = [];
+let moments = []; // by event: the moment that shows it in the present diagram, or 0
 let momentsOf = new Map();
 const ENTRIES_SHOWN = 12; // of a log, as traces/export/page.c has it
 const nodeOf = seq => shown.nodes[shown.events.node[seq - 1] - 1] ?? '';
@@ -159,6 +178,7 @@ const failureBehind = seq =>
 function clearRun() {
     stopPlaying();
     shown = null;
+    showCourse();
     layPictures([]);
     $('names').hidden = true;
     for (const name of ['overview', 'ring', 'logs', 'nodes', 'now', 'row', 'position', 'list', 'library']) $(name).replaceChildren();
@@ -167,6 +187,19 @@ function clearRun() {
 function makeRoom({ nodes, pictures }) {
     const widths = nodes.length > 3 ? pictures.map(svg => +/viewBox="0 0 ([\d.]+)/.exec(svg)[1]) : [];
     document.body.style.setProperty('--diagram', Math.max(0, ...widths) + 18 + 'px');
+}
+// Of the whole run, or of a part that begins with the event `first`.
+function showDiagram(pictures, itsMoments, first = 1) {
+    const { line } = shown.events;
+    moments = line.map((_, i) => itsMoments[i + 1 - first] ?? 0);
+    momentsOf = new Map();
+    moments.forEach((seq, i) => {
+        if (!seq) return;
+        if (!momentsOf.has(line[i])) momentsOf.set(line[i], new Set());
+        momentsOf.get(line[i]).add(seq);
+    });
+    ofLine = momentsOf.get(lineAtHand) ?? new Set();
+    layPictures(pictures);
 }
 function showRun(run, fromStart) {
     const hadMore = $('main').scrollTop;
@@ -189,17 +222,11 @@ function showRun(run, fromStart) {
     $('slider').max = at = words.length;
     const failure = failureBehind(0);
     $('to_failure').disabled = !failure;
-    momentsOf = new Map();
-    moment.forEach((seq, i) => {
-        if (!seq) return;
-        if (!momentsOf.has(line[i])) momentsOf.set(line[i], new Set());
-        momentsOf.get(line[i]).add(seq);
-    });
-    ofLine = momentsOf.get(lineAtHand) ?? new Set();
+    showCourse();
     makeRoom(run);
-    $('overview').innerHTML = run.summary?.join('') ?? '';
-    layPictures(run.pictures);
-    $('view_timeline').innerHTML = run.timeline?.join('') ?? '';
+    showSvgs($('overview'), run.summary);
+    showDiagram(run.pictures, moment);
+    showSvgs($('view_timeline'), run.timeline);
     $('tab_timeline').hidden = !run.timeline;
     if (run.opens_on_timeline && fromStart) chooseTab('timeline');
     else if (!run.timeline && view === 'timeline') chooseTab('diagram');
@@ -238,7 +265,7 @@ function go(seq, remember) {
     following = false;
     if (remember) back.push(at);
     moveTo(seq, true);
-    if (shown.events.moment[at - 1]) reveal(shown.events.moment[at - 1]);
+    if (moments[at - 1]) reveal(moments[at - 1]);
 }
 // The rows of the summary are [event, text]. Several may begin at one event; then the current one
 // is the one that a key has chosen, or else the first. Before the first row, it is -1.
@@ -265,6 +292,7 @@ function showMoment() {
     const { at_us, cause, weight, words, origins } = shown.events;
     const text = words[at - 1] ?? '';
     $('slider').value = at;
+    if (shown.course) timeline.showCursor(at_us[at - 1]);
     $('position').textContent = `event ${at} of ${words.length}`;
     $('now').replaceChildren(make('b', '', text && `${ms(at_us[at - 1])}  ${nodeOf(at)}`), ' ' + text);
     $('now').title = text;
@@ -368,7 +396,10 @@ function makeRow(seq) {
     row.append(make('i', '', seq), make('b', '', nodeOf(seq)), make('span', '', shown.events.words[seq - 1]));
     const printed = shown.library?.[seq];
     if (printed?.startsWith('|')) row.lastChild.append(make('small', '', printed.split('\n', 1)[0]));
-    row.onclick = () => go(seq, true);
+    row.onclick = () => {
+        go(seq, true);
+        selector.offerRequest(seq);
+    };
     rows.set(seq, row);
     return row;
 }
@@ -377,6 +408,74 @@ function emptyList() {
     room.style.height = listed.length * ROW + 'px';
     rows = new Map();
     $('list').replaceChildren(room);
+}
+
+// ---- the timeline, and what is selected ---------------------------------------------------------
+
+const TIME_STEPS = 50; // of a key, along the whole timeline
+const eventAt = us => placeOf(shown.events.at_us, time => time, us) + 1; // the last one up to then
+let ofRequest = new Set(); // the events on the path of the selected request
+
+const selector = new Selector({
+    canAsk: () => !!module && (shown !== subject || !!subject.trace),
+    ask: () => askForSelection(),
+    show: showSelection,
+    go: seq => go(seq, true),
+    eventAt,
+    notify: text => notify(text),
+});
+const timeline = new Course(document.getElementById('course'), {
+    move: us => go(eventAt(us), true),
+    select: what => selector.want({ what }),
+    drag(from, to) {
+        const first = from > shown.course.from_us ? eventAt(from) + 1 : 1;
+        selector.wantEvents(Math.min(first, eventAt(to)), eventAt(to));
+    },
+});
+
+// For a new run, or for none.
+function showCourse() {
+    selector.reset(shown);
+    timeline.draw(shown?.course, shown?.events.at_us[failureBehind(0) - 1]);
+    nameSelection();
+}
+function nameSelection() {
+    const { part, request, excerpt } = selector;
+    const named = excerpt ?? request ?? part;
+    ofRequest = new Set(request?.marks);
+    timeline.showSelection(named);
+    document.body.classList.toggle('selected', !!named);
+    document.body.classList.toggle('excerpt', !!excerpt);
+    $('whole').hidden = !named;
+    $('whole').textContent = `✕ ${named?.name}`;
+    $('whole').ariaLabel = `Back to the whole run, from: ${named?.name}`;
+}
+// Without `seq`, the current event and the view stay.
+function showSelection(seq, isNewExcerpt) {
+    const { part, request, excerpt } = selector;
+    following = false;
+    nameSelection();
+    showReason(request ?? part ?? shown);
+    if (excerpt) showDiagram(excerpt.pictures, excerpt.moments, excerpt.first);
+    else showDiagram(shown.pictures, shown.events.moment);
+    if (seq) chooseTab('diagram');
+    go(seq ?? at, !!seq);
+    if (isNewExcerpt) $('main').scrollTop = $('pictures').scrollLeft = 0; // its first event may be in a band
+    followView();
+    const lifeline = isNewExcerpt && $('pictures').querySelector('path[data-seq]')?.getBoundingClientRect();
+    const { left, width } = $('pictures').getBoundingClientRect();
+    if (lifeline && lifeline.left > left + width / 2) $('pictures').scrollLeft = lifeline.left - left - width / 2;
+}
+function stepTime(by) {
+    const { from_us: from, to_us: to } = shown.course;
+    const seq = eventAt(shown.events.at_us[at - 1] + (by * (to - from)) / TIME_STEPS);
+    go(seq === at ? at + by : seq);
+}
+// For a picture that is saved, which has no classes of the page.
+function styleOfRequest() {
+    const arrows = [...ofRequest].map(seq => `g[data-from="${seq}"]>path`);
+    const colour = getComputedStyle(document.body).getPropertyValue('--play');
+    return arrows.length ? `${arrows.join()}{stroke:${colour};stroke-width:3.5}` : '';
 }
 
 // ---- views of the moment, and playing -----------------------------------------------------------
@@ -399,7 +498,7 @@ function chooseTab(name) {
     if (!shown) return;
     drawView();
     mountVisible();
-    if (!following) reveal(shown.events.moment[at - 1]);
+    if (!following) reveal(moments[at - 1]);
     followView();
 }
 function drawView() {

@@ -7,7 +7,8 @@
 // before this.
 
 const EVENTS_MAX = 50000; // a run that does not end by itself ends here; the catalogue's have 11,000
-const PATIENCE_MS = 10000; // for one that makes no events either
+const PATIENCE_MS = 10000; // after which the worker is ended
+const RUN_MS_MAX = 5000; // a run stops by itself before that, so that it can be shown
 const SLOW_MS = 100; // a run that takes longer waits until one stops typing,
 const PAUSE_MS = 250; // for so long
 // The commands of docs/tour.md; those that only describe come last.
@@ -69,6 +70,8 @@ let pausing;
 let started = 0; // when the run at hand began; 0: there is none
 let lasted = 0; // the last one, in ms
 let inWorker = null; // the stored run that the worker has read, if it has run nothing since
+let ranJob = null; // or else the job whose run the worker has
+let shownJob = null; // the job of the run that is shown
 let wantsReruns = false; // of the failed run that is shown
 let isRerunning = false;
 let words = new Map();
@@ -86,6 +89,7 @@ function startWorker() {
         if (data.words) learn(data.words);
         else if (data.trap) restart('crashed', data.trap);
         else if (data.id === id && data.reply) showReply(data.reply);
+        else if (data.id === id && data.selected) takeSelection(data.selected);
         else if (data.id === id && data.reruns) showReruns(data.reruns);
         else if (data.id === id && data.drawn) showRedrawn(data.drawn.run);
         else if (data.id === id) show(data.answer);
@@ -93,7 +97,7 @@ function startWorker() {
     };
     busy = true;
     started = 0;
-    inWorker = null;
+    inWorker = ranJob = null;
     isRerunning = false;
     worker.postMessage({ module });
 }
@@ -103,8 +107,15 @@ function restartWorker() {
     startWorker();
 }
 function restart(result, why) {
-    if (!isRerunning) say(result, why, 'bad'); // the result that is shown stays true
+    if (selector.wishes.length && shownText === $('text').value) notify(`The selection cannot be drawn: ${why}`);
+    else if (!isRerunning) say(result, why, 'bad'); // the result that is shown stays true
+    selector.wishes = [];
     restartWorker();
+}
+// A run that could not stop by itself is lost with its worker, so a shorter part of it runs again.
+function giveUp(job) {
+    if (job.text && job.eventsMax >= 100) waiting ??= { ...job, eventsMax: Math.floor(job.eventsMax / 20), isLate: true };
+    restart('stopped', `it takes more than ${PATIENCE_MS / 1000} seconds`);
 }
 // After a key: at once, or when runs take long after a pause; what runs now is out of date then.
 function runSoon() {
@@ -131,7 +142,7 @@ function run() {
     const stored = subject.events?.words.length ?? 0; // a longer one may be changed, too
     const eventsMax = Math.max(EVENTS_MAX, 2 * stored);
     const settings = { combination, overrides: subject.overrides?.join(' '), keepGoing: subject.keep_going };
-    waiting = { id: ++id, text, seed, bugs, ...settings, eventsMax, goalLine: goalLine(), width: widthOfPictures() };
+    waiting = { id: ++id, text, seed, bugs, ...settings, eventsMax, msMax: RUN_MS_MAX, goalLine: goalLine(), width: widthOfPictures() };
     runNext();
 }
 // On a phone they are drawn for its width; elsewhere they grow and shrink with the window.
@@ -150,9 +161,10 @@ function showRedrawn(run) {
     redraw(run);
     wantsReruns ||= run.result === 'failed' && !gap; // it was drawn without them
 }
-function redraw({ pictures, summary, plantuml, mermaid, reason, events: { moment } }) {
+function redraw({ pictures, summary, plantuml, mermaid, reason, course, events: { moment } }) {
+    const again = [...selector.names().map(what => ({ what, stays: true })), ...selector.wishes];
     const [before, wasFollowing, wasAtTop] = [at, following, !$('main').scrollTop];
-    Object.assign(shown, { pictures, summary, plantuml, mermaid, reason, events: { ...shown.events, moment } });
+    Object.assign(shown, { pictures, summary, plantuml, mermaid, reason, course, events: { ...shown.events, moment } });
     showReason(shown);
     // showRun() puts the caret on the failed line, but the author may be typing by now.
     const { selectionStart, selectionEnd, selectionDirection } = $('text');
@@ -160,21 +172,20 @@ function redraw({ pictures, summary, plantuml, mermaid, reason, events: { moment
     if (document.activeElement === $('text')) $('text').setSelectionRange(selectionStart, selectionEnd, selectionDirection);
     if (!wasFollowing) go(before);
     if (wasAtTop && summary) $('main').scrollTop = 0;
+    selector.want(...again);
 }
 function runNext() {
     if (busy) return;
-    waiting ??= nextCommand() ?? nextReruns();
+    waiting ??= nextSelection() ?? nextCommand() ?? nextReruns();
     if (!waiting) return;
     busy = true;
     started = performance.now();
     isRerunning = !!waiting.reruns;
-    if (!waiting.command && !isRerunning) inWorker = null;
+    if (!waiting.command && !waiting.select && !isRerunning) inWorker = null;
+    if (waiting.text !== undefined || waiting.stored) ranJob = waiting.stored ? null : waiting;
     worker.postMessage(waiting);
+    timer = setTimeout(giveUp, PATIENCE_MS, waiting);
     waiting = null;
-    timer = setTimeout(
-        () => restart('stopped', `it takes more than ${PATIENCE_MS / 1000} seconds`),
-        PATIENCE_MS,
-    );
 }
 function learn({ names, bugs, commands: rows }) {
     if (commands.length) return; // a worker that took over
@@ -198,12 +209,15 @@ let documents = []; // { path, title, text }, and all that is known of its run w
 let subject = {}; // the one at hand
 let shown = null; // the run that the pictures show
 let shownText = ''; // the scenario of that run
+let linkedSelections = []; // of the address; they wait for the run
 let marks = new Map(); // of lines: what stands behind them
 let combination = ''; // of the `with` lines; '': all, up to the first that fails
 
-function open(chosen) {
+// `linked` has what a link adds: the combination, and the selections.
+function open(chosen, linked = new URLSearchParams()) {
     subject = chosen;
-    combination = /@([^@/]*?)(\.scenario)?$/.exec(subject.path ?? '')?.[1] ?? '';
+    linkedSelections = wishesOfLink(linked);
+    combination = linked.get('with') ?? /@([^@/]*?)(\.scenario)?$/.exec(subject.path ?? '')?.[1] ?? '';
     $('text').value = subject.text;
     $('text').readOnly = !module;
     marks = new Map();
@@ -253,7 +267,7 @@ function show(answer) {
     const errors = mistakes.filter(m => !m.warning);
     withheld = typingLine === caret().line && errors.some(m => m.line === typingLine) ? answer : null;
     if (withheld) return say('', 'typing…', '');
-    if (run) shownText = answer.text;
+    if (run) [shownText, shownJob] = [answer.text, ranJob];
     if (run) $('command').hidden = run === subject && !(module && subject.trace);
     $('reply').hidden = true;
     showReason(run);
@@ -282,7 +296,7 @@ function show(answer) {
             'bad',
         );
     else if (unmet) say('not solved yet', unmet.why, 'goal');
-    else sayResult(run);
+    else sayResult(run, answer.isLate);
     showGoal(run?.result === 'passed' && !unmet);
     showCombinations(answer);
     if (run && run !== subject && !/^(native|$)/.test(subject.engine ?? ''))
@@ -292,6 +306,7 @@ function show(answer) {
     if (answer.report && run?.result === 'passed') $('reported').open = true; // the output of `show`
     colour();
     if (run) showRun(run, !shown);
+    if (run) selector.want(...linkedSelections.splice(0));
     if (run && playFrom !== null) playAction();
     playFrom = null;
     const start = typed;
@@ -315,6 +330,25 @@ function storedForWorker() {
     if (stored) inWorker = subject;
     return stored;
 }
+function askForSelection() {
+    if (busy && isRerunning) {
+        restartWorker(); // reruns take seconds, and can begin again afterwards
+        wantsReruns = true;
+    }
+    runNext();
+}
+function nextSelection() {
+    if (!selector.wishes.length) return null;
+    const job = { id, select: selector.wishes[0].what, stored: storedForWorker(), combination, width: widthOfPictures() };
+    if (shown === subject || ranJob === shownJob) return job;
+    ranJob = shownJob; // the worker has lost this run, and repeats it up to the same event
+    const eventsMax = shown.result === 'cut short' ? shown.events.words.length : shownJob.eventsMax;
+    return { ...job, again: { ...shownJob, eventsMax, msMax: Infinity } };
+}
+function takeSelection(answer) {
+    if (answer.isUnread) inWorker = null;
+    selector.take(answer);
+}
 function nextReruns() {
     if (!wantsReruns) return null;
     wantsReruns = false;
@@ -326,8 +360,8 @@ function showReruns({ changes = [], report, run, isUnread }) {
     $('changes_text').textContent = changes.join('\n');
     $('changes').hidden = !changes.length;
     if (report) $('report').textContent = report;
-    const moment = shown.events.moment[at - 1];
-    const showsSummary = shown.summary && !$('main').scrollTop;
+    const moment = moments[at - 1];
+    const showsSummary = shown.summary && !selector.excerpt && !$('main').scrollTop;
     if (changes.length && moment && !showsSummary) reveal(moment); // the pictures have less room now
 }
 function showCombinations(answer) {
@@ -344,15 +378,17 @@ function showCombinations(answer) {
 }
 // Lines of which an expectation held.
 const heldLines = ({ events }) => new Set(events.line.filter((_, i) => events.weight[i] === HELD));
-function sayResult(run) {
+function sayResult(run, isLate) {
     const { result, why, events } = run;
     const held = run.expectations;
     const counted =
         (held ? plural(held, 'expectation') + ' ✓, ' : '') + plural(events.words.length, 'event');
+    const all = `${events.words.length.toLocaleString('en')} events`;
     const violates = run.traffic.some(row => row[1] === 'violation');
     if (result === 'passed' && violates && !gap) say('violation reproduced', counted, 'warn');
     else if (result === 'passed') say(gap ? 'solved' : 'passed', counted, 'good');
-    else if (result === 'cut short') say('stopped', `it did not end within ${events.words.length.toLocaleString('en')} events`, 'bad');
+    else if (result === 'cut short' && isLate) say('stopped', `it takes too long for the page; its first ${all} are shown`, 'bad');
+    else if (result === 'cut short') say('stopped', `it did not end within ${all}, which are shown`, 'bad');
     else if (!result) say('recorded', counted, 'good');
     else if (gap && result === 'failed') say('not solved yet', why, 'warn');
     else say(result === 'error' ? 'no progress' : result, why, 'bad');
@@ -465,9 +501,11 @@ function offerClusters() {
 function offerExports() {
     if (!shown) return notify('There is no run to export.');
     const name = shown.title.toLowerCase().match(/[\p{L}\d]+/gu)?.slice(0, 8).join('_') ?? 'run';
-    const section = traffic.sectionAt(at);
-    const pictures = { diagram: shown.pictures, timeline: shown.timeline }[view];
-    const svg = () => (pictures ? stackPictures(pictures, pictureStyle) : standalone($(view)));
+    const { excerpt } = selector;
+    const drawn = excerpt ?? shown;
+    const section = traffic.sectionAt(at) in drawn.mermaid ? traffic.sectionAt(at) : Object.keys(drawn.mermaid)[0];
+    const pictures = { diagram: drawn.pictures, timeline: shown.timeline }[view];
+    const svg = () => (pictures ? stackPictures(pictures, pictureStyle + styleOfRequest()) : standalone($(view)));
     const copy = async (text, ending) => {
         try {
             await navigator.clipboard.writeText(text);
@@ -478,17 +516,17 @@ function offerExports() {
         }
     };
     const copying = (format, text, ending) =>
-        text && { label: `Copy as ${format}`, hint: `section ${section}, at the slider`, act: () => copy(text, ending) };
+        text && { label: `Copy as ${format}`, hint: `section ${section}, ${excerpt?.name ?? 'at the slider'}`, act: () => copy(text, ending) };
     const text = $('text').value;
     const items = [
-        { label: 'Download as SVG', hint: `the ${view}`, act: () => download(`${name}.svg`, svg()) },
+        { label: 'Download as SVG', hint: (view === 'diagram' && excerpt?.name) || `the ${view}`, act: () => download(`${name}.svg`, svg()) },
         shown.summary && {
             label: 'Download the summary',
             hint: 'the whole run, as SVG',
             act: () => download(`${name}_summary.svg`, stackPictures(shown.summary, pictureStyle)),
         },
-        copying('PlantUML', shown.plantuml[section], 'puml'),
-        copying('Mermaid', shown.mermaid[section], 'mmd'),
+        copying('PlantUML', drawn.plantuml[section], 'puml'),
+        copying('Mermaid', drawn.mermaid[section], 'mmd'),
         text && { label: 'Download the scenario', hint: 'for wavetank run', act: () => download(`${name}.scenario`, text) },
     ];
     showMenu($('export'), { title: 'Export', items: items.filter(Boolean) });
@@ -521,6 +559,14 @@ const keys = {
     f: () => failureBehind(at) && go(failureBehind(at), true),
     0: () => only !== null && filter(only),
     ' ': togglePlaying,
+    o: () => selector.stepOutage(1, shown.events.at_us[at - 1]),
+    O: () => selector.stepOutage(-1, shown.events.at_us[at - 1]),
+    q: () => selector.stepRequest(1, at),
+    Q: () => selector.stepRequest(-1, at),
+    m: () => selector.markInterval(at),
+    w: () => selector.clear(),
+    ShiftArrowRight: () => stepTime(1),
+    ShiftArrowLeft: () => stepTime(-1),
 };
 function enter(tab, name) {
     chooseTab(tab);
@@ -566,7 +612,8 @@ function keyDown(e) {
         offerActions(target);
     } else {
         const isNative = key === ' ' ? target.matches('button, summary') : target === $('slider') && key.length > 1;
-        if (!isNative && press(key)) e.preventDefault();
+        const movesInTime = e.shiftKey && shown?.course && keys['Shift' + key];
+        if (!isNative && press(movesInTime ? 'Shift' + key : key)) e.preventDefault();
     }
 }
 function listen() {
@@ -596,6 +643,7 @@ function listen() {
     $('slider').oninput = () => go(+$('slider').value);
     $('list').addEventListener('scroll', () => showList());
     $('main').addEventListener('scroll', followView);
+    $('pictures').addEventListener('scroll', () => shown && showNames());
     addEventListener('scroll', mountVisible);
     let width = widthOfPictures();
     addEventListener('resize', () => {
@@ -607,13 +655,14 @@ function listen() {
         const line = +e.target.closest('g[data-line]')?.dataset.line;
         const g = e.target.closest('g[data-seq]');
         if (g) go(+g.dataset.seq, true);
+        if (g) selector.offerRequest(+(g.dataset.from ?? g.dataset.seq));
         const at = line || (g && shown.events.line[g.dataset.seq - 1]);
         if (at) putCaret(at);
     };
     $('documents').onpointerdown = () => (browsing = false);
     $('documents').onchange = () => choose(+$('documents').value, !browsing);
     $('share').onclick = async () => {
-        await keep();
+        await keep(true);
         try {
             await navigator.clipboard.writeText(location.href);
             $('share').textContent = 'Copied';
@@ -634,12 +683,15 @@ function keepSoon() {
     clearTimeout(keeping);
     keeping = setTimeout(keep, 250);
 }
-async function keep() {
+// A stored run is named, and not copied, if its scenario would give another run or none.
+async function keep(isShared = false) {
     clearTimeout(keeping);
     nameShown();
     const written = subject;
-    const link = await linkOf($('text').value);
-    if (written === subject) history.replaceState(history.state ?? 0, '', link);
+    const isStored = isShared && shown === subject && (!module || !subject.text || !/^(native|$)/.test(subject.engine ?? ''));
+    const run = isStored ? `#run=${documents.indexOf(subject)}` : await linkOf($('text').value);
+    const more = isShared ? [combination && `with=${encodeURIComponent(combination)}`, ...selector.names()] : [];
+    if (written === subject) history.replaceState(history.state ?? 0, '', [run, ...more].filter(Boolean).join('&'));
 }
 async function leave(next) {
     if ($('text').value !== subject.text) await keep();
@@ -654,9 +706,10 @@ async function choose(next, focus) {
 async function openAddress() {
     const isNew = history.state < 0 && location.hash; // it inherits no seed and no bugs
     const stored = isNew ? { text: '' } : (documents[history.state] ?? documents[0]);
-    if (!location.hash.startsWith('#s=') || !module) return open(stored);
-    const text = await textOfLink(location.hash).catch(() => BROKEN_LINK);
-    open({ text, seed: stored.seed, bugs: stored.bugs, overrides: stored.overrides, keep_going: stored.keep_going, engine: stored.engine });
+    const linked = new URLSearchParams(location.hash.slice(1));
+    if (!location.hash.startsWith('#s=') || !module) return open(documents[linked.get('run')] ?? stored, linked);
+    const text = await textOfLink(location.hash.split('&')[0]).catch(() => BROKEN_LINK);
+    open({ text, seed: stored.seed, bugs: stored.bugs, overrides: stored.overrides, keep_going: stored.keep_going, engine: stored.engine }, linked);
 }
 const BROKEN_LINK = '# A part of this link is missing. Ask for it again, or choose a scenario above.\n';
 
@@ -710,7 +763,7 @@ function fillDocuments() {
         module = await compiled;
         startWorker();
     }
-    $('share').hidden = !module;
+    $('share').hidden = !module && !documents.some(run => run.course);
     fillDocuments();
     listen();
     chooseTab(view);

@@ -150,8 +150,8 @@ export function drawRing(svg, servers, traffic, at) {
     const half = radius + 68;
     const height = half + Math.max(...centers.map(center => center.y)) + 68;
     svg.setAttribute('viewBox', `${-half} ${-half} ${2 * half} ${height}`);
-    svg.style.minWidth = `${2 * half * 0.88}px`; // keeps the text legible
-    svg.style.minHeight = `${height * 0.88}px`;
+    svg.style.minWidth = `${2 * half * 0.92}px`; // its text of 12 pixels keeps 11
+    svg.style.minHeight = `${height * 0.92}px`;
     svg.style.maxHeight = `${height * 1.6}px`;
     svg.replaceChildren();
     servers.forEach((server, i) => drawServer(svg, server, i, centers[i]));

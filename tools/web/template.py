@@ -8,7 +8,8 @@ import re
 import sys
 
 HERE = os.path.dirname(os.path.abspath(__file__))
-MODULES = ("traffic", "ring", "menu", "actions", "downloads", "commands", "measures")
+MODULES = ("traffic", "ring", "menu", "actions", "downloads", "commands", "measures", "course",
+           "selection")
 
 
 def read(name):

@@ -7,11 +7,12 @@
  *
  * An answer stays until the next call.  A broken assertion, or no memory, is a trap: the
  * instance is done for, and the page starts another.  There is no system below this: nothing
- * here reads a file or a clock. */
+ * here reads a file, and only the page has a clock. */
 #include "scenarios/run/line_effects.h"
 #include "sim/base/memory.h"
 #include "tools/web/wasm_debugger.h"
 #include "tools/web/wasm_measures.h"
+#include "traces/export/page_parts.h"
 #include "traces/judge.h"
 #include "traces/out.h"
 
@@ -34,7 +35,10 @@ static trace_sink start_answer(void)
 
 /* ---- one run ---------------------------------------------------------------------------- */
 
-/* Nobody can press ^C in a page: a run ends after so many events. */
+/* Whether the run has used up the time that the page gives it. */
+__attribute__((import_module("page"), import_name("is_late"))) bool page_is_late(void);
+
+/* Nobody can press ^C in a page: a run ends after so many events, or when it is late. */
 typedef struct limit {
     uint64_t events_max;
     volatile bool reached;
@@ -43,7 +47,7 @@ typedef struct limit {
 static void count(void *self, const sim_event *n)
 {
     limit *l = self;
-    l->reached = n->seq >= l->events_max;
+    l->reached = n->seq >= l->events_max || page_is_late();
 }
 
 static void put_text(trace_out *o, const char *key, const char *s)
@@ -260,6 +264,12 @@ EXPORT(void, page_open, const char *bytes, size_t len, const char *combination, 
     trace_out_char(o, '}');
     trace_out_flush(o);
     trace_out_free(o);
+}
+
+/* A part of the last run; see trace_export_selection(). */
+EXPORT(void, page_select, const char *what, uint32_t width)
+{
+    trace_export_selection(wasm_debugger_trace(), what, width, start_answer());
 }
 
 /* A command of the debugger, at event seq of the last run: {"text": its answer, "seq": the

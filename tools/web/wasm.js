@@ -20,7 +20,10 @@ async function openWavetank(module) {
             return 0;
         },
     };
-    const c = (await WebAssembly.instantiate(module, { wasi_snapshot_preview1: system })).exports;
+    let deadline = Infinity;
+    let isLate = false;
+    const page = { is_late: () => (isLate ||= performance.now() > deadline) };
+    const c = (await WebAssembly.instantiate(module, { wasi_snapshot_preview1: system, page })).exports;
     memory = c.memory;
     c._initialize();
 
@@ -39,10 +42,15 @@ async function openWavetank(module) {
     const answer = () =>
         decoder.decode(new Uint8Array(memory.buffer, c.page_answer(), c.page_answer_bytes()));
     return {
-        run({ text, seed, bugs, combination = '', overrides = '', keepGoing = false, eventsMax, width }) {
+        run({ text, seed, bugs, combination = '', overrides = '', keepGoing = false, eventsMax, msMax = Infinity, width }) {
+            [deadline, isLate] = [performance.now() + msMax, false];
             withTexts([text, seed, bugs, combination, overrides], (at, len, ...rest) =>
                 c.page_run(at, len, ...rest.filter((_, i) => i % 2 === 0), keepGoing, eventsMax, width),
             );
+            return { ...JSON.parse(answer()), isLate };
+        },
+        select(what, width) {
+            withTexts([what], at => c.page_select(at, width));
             return JSON.parse(answer());
         },
         reruns(width = 0) {

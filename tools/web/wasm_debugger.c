@@ -5,6 +5,7 @@
 #include "tools/replay/debugger_commands.h"
 #include "tools/run/isolated_reruns.h"
 
+#include <assert.h>
 #include <string.h>
 
 static run last_run;
@@ -97,6 +98,12 @@ void wasm_debugger_take(run *r, const char *combination)
     last_run = *r;
     sim_text_clear(&last_combination);
     sim_text_put(&last_combination, trace_or_empty(combination));
+}
+
+const trace *wasm_debugger_trace(void)
+{
+    assert(last_run.trace);
+    return last_run.trace;
 }
 
 const run *wasm_debugger_rerun(rerun_result *found)

@@ -13,5 +13,7 @@ const char *wasm_debugger_command(char *line, uint64_t *seq, uint32_t *focus);
 /* Finds what would make the failed line of that run hold, and returns the run.  NULL: it has
  * no such line. */
 const run *wasm_debugger_rerun(rerun_result *found);
+/* Of the last run, which must exist. */
+const trace *wasm_debugger_trace(void);
 
 #endif

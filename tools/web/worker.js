@@ -27,7 +27,7 @@ function runBeginning(wavetank, job, answer) {
 }
 function runScenario(wavetank, job) {
     const answer = runToGoal(wavetank, job);
-    return { ...answer, text: job.text, beginning: answer.run ? undefined : runBeginning(wavetank, job, answer) };
+    return { ...answer, isLate: answer.isLate || job.isLate, text: job.text, beginning: answer.run ? undefined : runBeginning(wavetank, job, answer) };
 }
 function redraw(wavetank, { stored, combination, width }) {
     const { run } = wavetank.open(stored, combination, width);
@@ -43,6 +43,13 @@ function runCommand(wavetank, job) {
     if (session !== job.session) for (const reset of ['delete', 'undisplay']) wavetank.command(reset, job.seq);
     session = job.session;
     return wavetank.command(job.command, job.seq);
+}
+// The worker may have to get the run first: by its stored trace, or by running it `again`.
+function findSelection(wavetank, { select: what, stored, again, combination, width }) {
+    if (stored && wavetank.open(stored, combination, 0).problem)
+        return { what, problem: 'The page cannot read this trace.', isUnread: true };
+    if (again) runScenario(wavetank, again);
+    return wavetank.select(what, width);
 }
 // This takes a worker of its own, which shows what it has twice a second.
 function measure(wavetank, job) {
@@ -70,6 +77,7 @@ onmessage = async ({ data }) => {
         try {
             if (data.seeds) measure(wavetank, data);
             else if (data.command) postMessage({ id: data.id, reply: runCommand(wavetank, data) });
+            else if (data.select) postMessage({ id: data.id, selected: findSelection(wavetank, data) });
             else if (data.reruns) postMessage({ id: data.id, reruns: findReruns(wavetank, data) });
             else if (data.stored) postMessage({ id: data.id, drawn: redraw(wavetank, data) });
             else postMessage({ id: data.id, answer: runScenario(wavetank, data) });

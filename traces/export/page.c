@@ -6,6 +6,7 @@
  * a scenario by itself. */
 #include "sim/base/memory.h"
 #include "traces/causes/dependencies.h"
+#include "traces/export/page_parts.h"
 #include "traces/export/summary_text.h"
 #include "traces/model/commits.h"
 #include "traces/model/connections.h"
@@ -23,18 +24,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-enum { ENTRIES_SHOWN = 12 };    /* of a log, the last */
-enum { PHONE_WIDTH_MAX = 480 }; /* up to here, pictures have the narrow layout of a paper */
+enum { ENTRIES_SHOWN = 12 }; /* of a log, the last */
 
 /* ---- pieces of JSON ------------------------------------------------------------------- */
-
-static void put_text(trace_out *o, const char *key, const char *s)
-{
-    trace_out_json_text(o, key);
-    trace_out_char(o, ':');
-    trace_out_json_text(o, s);
-    trace_out_char(o, ',');
-}
 
 static void put_texts(trace_out *o, const char *key, const char *const *texts, uint32_t n)
 {
@@ -52,58 +44,17 @@ static void put_number(trace_out *o, uint64_t v)
 
 /* ---- pictures ------------------------------------------------------------------------- */
 
-typedef struct pictures {
-    trace_out *o;
-    bool any;
-    uint32_t n;
-} pictures;
-
-static bool put_picture(void *self, const char *bytes, size_t len)
-{
-    pictures *p = self;
-    trace_out_put(p->o, p->any ? "," : "");
-    trace_out_json(p->o, bytes, len);
-    p->any = true;
-    p->n++;
-    return true;
-}
-
-static bool open_picture(void *self, const char *suffix, trace_sink *sink)
-{
-    (void)suffix;
-    *sink = (trace_sink){put_picture, self};
-    return true;
-}
-
-static bool close_picture(void *self)
-{
-    const pictures *p = self;
-    return !p->o->failed;
-}
-
 /* A run with several pictures also gets its summary. */
-static bool put_pictures(trace_out *o, const trace *t, uint32_t width, uint64_t *moments)
+static void put_pictures(trace_out *o, const trace *t, trace_picture_options options,
+                         uint64_t *moments)
 {
-    pictures p = {.o = o};
-    const bool phone = width && width <= PHONE_WIDTH_MAX;
-    const trace_files files = {open_picture, close_picture, &p};
-    trace_picture_options options = {.width = width,
-                                     .medium =
-                                         phone ? TRACE_PICTURE_PAPER : TRACE_PICTURE_SCREEN,
-                                     .bare = true,
-                                     .moments = moments,
-                                     .prepare = true};
-    trace_out_put(o, "\"pictures\":[");
-    bool good = trace_export_pictures(t, &options, files);
-    if (good && p.n > 1) {
-        trace_out_put(o, "],\"summary\":[");
-        p.any = false;
-        options.summary = true;
-        options.width = width < TRACE_PICTURE_WIDTH ? width : 0;
-        good = trace_export_pictures(t, &options, files);
-    }
-    trace_out_put(o, "],");
-    return good;
+    options.moments = moments;
+    if (page_put_pictures(o, "pictures", trace_export_pictures, t, &options) <= 1)
+        return;
+    options.summary = true;
+    if (options.medium == TRACE_PICTURE_PAPER || options.width >= TRACE_PICTURE_WIDTH)
+        options.width = 0;
+    page_put_pictures(o, "summary", trace_export_pictures, t, &options);
 }
 
 /* [event, text] of each row of the summary that the explorer stops at. */
@@ -124,46 +75,12 @@ static void put_rows(trace_out *o, const trace *t)
     trace_summary_free(&summary);
 }
 
-static bool has_load(const trace *t)
-{
-    for (uint64_t i = 0; i < t->events_n; i++)
-        if (trace_verb(&t->events[i]) == SIM_VERB_LOAD)
-            return true;
-    return false;
-}
-
 /* An imported log can span days, so its page opens on the timeline. */
-static bool put_timeline(trace_out *o, const trace *t)
+static void put_timeline(trace_out *o, const trace *t)
 {
-    pictures p = {.o = o};
     trace_out_put(o, t->imported ? "\"opens_on_timeline\":true," : "");
-    trace_out_put(o, "\"timeline\":[");
-    const bool good = trace_export_timeline(t, &(trace_picture_options){.bare = true},
-                                            (trace_files){open_picture, close_picture, &p});
-    trace_out_put(o, "],");
-    return good;
-}
-
-static bool open_diagram(void *self, const char *suffix, trace_sink *sink)
-{
-    pictures *p = self;
-    trace_out_put(p->o, p->any ? "," : "");
-    trace_out_json_text(p->o, suffix);
-    trace_out_char(p->o, ':');
-    p->any = false; /* no comma between key and value */
-    return open_picture(self, suffix, sink);
-}
-
-/* An object with the text of each section, by its number. */
-static bool put_diagrams(trace_out *o, const trace *t, const char *key,
-                         bool (*write)(const trace *, trace_files))
-{
-    pictures p = {.o = o};
-    trace_out_json_text(o, key);
-    trace_out_put(o, ":{");
-    const bool good = write(t, (trace_files){open_diagram, close_picture, &p});
-    trace_out_put(o, "},");
-    return good;
+    page_put_pictures(o, "timeline", trace_export_timeline, t,
+                      &(trace_picture_options){.bare = true});
 }
 
 /* ---- events --------------------------------------------------------------------------- */
@@ -594,7 +511,7 @@ static void put_harm(trace_out *o, const trace *t)
     if (i < t->events_n)
         trace_harm(t, &t->events[i], &sentences);
     if (sentences.len)
-        put_text(o, "harm", sentences.at);
+        page_put_text(o, "harm", sentences.at);
     sim_text_free(&sentences);
 }
 
@@ -622,11 +539,11 @@ bool trace_export_page(const trace *t, uint32_t width, trace_sink sink)
     uint64_t *moments = sim_alloc((size_t)(t->events_n + 1) * sizeof *moments);
     memset(moments, 0, (size_t)(t->events_n + 1) * sizeof *moments);
     trace_out_char(o, '{');
-    put_text(o, "path", t->header.scenario);
-    put_text(o, "title", t->header.title);
-    put_text(o, "text", source.at);
-    put_text(o, "result", t->complete ? t->footer.result : "cut short");
-    put_text(o, "why", t->complete ? t->footer.why : "");
+    page_put_text(o, "path", t->header.scenario);
+    page_put_text(o, "title", t->header.title);
+    page_put_text(o, "text", source.at);
+    page_put_text(o, "result", t->complete ? t->footer.result : "cut short");
+    page_put_text(o, "why", t->complete ? t->footer.why : "");
     trace_out_put(o, "\"expectations\":");
     trace_out_u64(o, count_expectations(t));
     trace_out_put(o, ",\"seed\":\"");
@@ -638,12 +555,14 @@ bool trace_export_page(const trace *t, uint32_t width, trace_sink sink)
         put_texts(o, "overrides", t->header.overrides, t->header.overrides_n);
     if (t->header.keep_going)
         trace_out_put(o, "\"keep_going\":true,");
-    const bool good = put_pictures(o, t, width, moments) &&
-                      (!(t->imported || has_load(t)) || put_timeline(o, t)) &&
-                      put_diagrams(o, t, "plantuml", trace_export_plantuml) &&
-                      put_diagrams(o, t, "mermaid", trace_export_mermaid);
     trace_dependencies d;
     trace_dependencies_find(t, &d);
+    const trace_picture_options usual = page_picture_options(t, &d, width);
+    put_pictures(o, t, usual, moments);
+    if (t->imported || trace_has_load(t))
+        put_timeline(o, t);
+    page_put_course(o, t, &usual, !width);
+    page_put_diagrams(o, t, &(trace_picture_options){.dependencies = &d});
     put_reason(o, t, &d);
     put_harm(o, t);
     put_rows(o, t);
@@ -657,5 +576,5 @@ bool trace_export_page(const trace *t, uint32_t width, trace_sink sink)
     sim_text_free(&source);
     const bool arrived = trace_out_flush(o);
     trace_out_free(o);
-    return good && arrived;
+    return arrived;
 }

@@ -757,7 +757,10 @@ void excerpt_start(excerpt *s, const trace *t, const trace_picture_options *opti
     }
     for (sim_id id = 1; id <= t->header.nodes_n; id++)
         take_node(s, id, NULL);
-    trace_dependencies_find(t, &s->focus);
+    if (s->options.dependencies)
+        s->focus = *s->options.dependencies;
+    else
+        trace_dependencies_find(t, &s->focus);
     entry_variants_find(t, &s->variants);
     s->engine_failure = trace_engine_failure(t);
     excerpt_find_columns(s);
@@ -767,7 +770,8 @@ void excerpt_free(excerpt *s)
 {
     trace_model_free(s->model);
     trace_model_free(s->cycles_model);
-    trace_dependencies_free(&s->focus);
+    if (!s->options.dependencies)
+        trace_dependencies_free(&s->focus);
     trace_outages_free(&s->outages);
     request_table_free(&s->requests);
     trace_commits_free(&s->commits);

@@ -3,8 +3,6 @@
 
 #include <assert.h>
 
-enum { LIFELINES_MAX = 4 };
-
 void load_lifelines_add_columns(excerpt *s)
 {
     const sim_service *service = s->outages.service;
@@ -15,7 +13,7 @@ void load_lifelines_add_columns(excerpt *s)
     for (size_t i = 0; named && i < service->clients_n; i++) {
         if (!*service->clients[i].name)
             continue;
-        s->load_columns_n += named <= LIFELINES_MAX || !s->load_columns_n;
+        s->load_columns_n += named <= LOAD_LIFELINES_MAX || !s->load_columns_n;
         s->columns[s->load_columns_n - 1].loads |= 1U << i;
     }
     s->columns_n = s->load_columns_n;

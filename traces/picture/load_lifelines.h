@@ -11,6 +11,8 @@
 #define TRACES_PICTURE_LOAD_LIFELINES_H
 #include "traces/picture/excerpt.h"
 
+enum { LOAD_LIFELINES_MAX = 4 };
+
 /* Adds their columns, which must be the first ones.  More than four loads share a column. */
 void load_lifelines_add_columns(excerpt *s);
 /* The column of a load; EVERYWHERE for NULL, for the load without a name, and in a summary. */

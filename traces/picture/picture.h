@@ -66,9 +66,17 @@ typedef struct trace_picture_options { /* zero-initialised: the usual */
     uint64_t *moments;    /* NULL, or one for each event: the data-seq of the moment that shows
                              it is put there, 0 when none does */
     bool all;             /* events that did not lead to the failure are not pale */
-    trace_picture_medium medium; /* a slide or paper overrides the width */
+    trace_picture_medium medium; /* it overrides the width; only a bare paper can be wider */
     node_order order; /* each of `nodes` once; empty: columns follow the partitions */
     bool summary; /* one diagram of the whole run (summary.h); a suffix is a page's number */
+    /* Under load, these draw fewer requests, and count the others.  `load` is NULL, or the name
+     * of the only load whose outages are drawn.  `request` is 0, or the event with which the
+     * only request begins that is drawn of that load. */
+    const char *load;
+    uint64_t request;
+    /* NULL, or the result of trace_dependencies_find(), for a caller that draws many pictures.
+     */
+    const struct trace_dependencies *dependencies;
 } trace_picture_options;
 
 /* One file for each section; the name of a further page has its number behind: "2", "2_2".

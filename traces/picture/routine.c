@@ -9,7 +9,8 @@ enum {
     FOLDED_FROM = 5,      /* requests of a run; fewer are all drawn */
     SHORT_RANGE_MAX = 50, /* requests of a range of events that are all drawn */
     OUTAGES_MAX = 3, /* of a client in one stage; of the others, only the longest is drawn */
-    DETOURS_MAX = 2, /* messages of a path that had to be sent again */
+    CHOSEN_TURNS_MAX = 3, /* the first requests of an outage, if only its load is drawn */
+    DETOURS_MAX = 2,      /* messages of a path that had to be sent again */
 };
 
 static const trace_event *event_at(const excerpt *s, uint64_t seq)
@@ -378,6 +379,9 @@ static void draw_outage(const excerpt *s, const trace_outage *o)
     const sim_turn *last = ending_turn(o);
     if (first)
         draw_turn(s, o->client, first, true);
+    for (size_t i = 1; s->options.load && i < o->gap->turns_n && i < CHOSEN_TURNS_MAX; i++)
+        if (first + i != last)
+            draw_turn(s, o->client, first + i, true);
     if (last && last != first)
         draw_turn(s, o->client, last, false);
 }
@@ -423,6 +427,31 @@ static void draw_example(const excerpt *s)
             best = c;
     if (best)
         draw_turn(s, best, best->turns, false);
+}
+
+static void draw_chosen_request(const excerpt *s, const sim_service_client *c)
+{
+    for (size_t i = 0; *c->name && i < c->turns_n; i++)
+        if (c->turns[i].request == s->options.request)
+            draw_turn(s, c, &c->turns[i], true);
+    if (!*c->name)
+        draw_request(s, event_at(s, s->options.request), LOAD_KEPT);
+}
+
+static void draw_loads(const excerpt *s)
+{
+    const sim_service *service = s->outages.service;
+    if (!s->options.load)
+        draw_example(s);
+    for (const sim_service_client *c = service->clients;
+         c < service->clients + service->clients_n; c++) {
+        if (s->options.load && strcmp(s->options.load, c->name) != 0)
+            continue;
+        if (s->options.request)
+            draw_chosen_request(s, c);
+        else
+            draw_outages(s, c);
+    }
 }
 
 /* ---- all that is not routine ---- */
@@ -521,8 +550,8 @@ bool routine_choose(excerpt *s)
     size_t of_run = 0;
     for (size_t i = 0; turns && i < s->outages.service->clients_n; i++)
         of_run += s->outages.service->clients[i].turns_n;
-    if (of_run < FOLDED_FROM ||
-        ((s->options.first || s->options.last) && turns <= SHORT_RANGE_MAX)) {
+    const bool is_short = (s->options.first || s->options.last) && turns <= SHORT_RANGE_MAX;
+    if (of_run < FOLDED_FROM || (is_short && !s->options.load)) {
         for (size_t i = 0; s->outages.service && i < s->moments.n; i++)
             s->moments.at[i]->load.part =
                 is_of_load(s, s->moments.at[i]) ? LOAD_KEPT : LOAD_NONE;
@@ -535,9 +564,7 @@ bool routine_choose(excerpt *s)
     find_stages(s);
     find_idle_votes(s, false);
     find_idle_votes(s, true);
-    draw_example(s);
-    for (size_t i = 0; i < s->outages.service->clients_n; i++)
-        draw_outages(s, &s->outages.service->clients[i]);
+    draw_loads(s);
     for (size_t i = 0; i < s->moments.n; i++)
         if (s->moments.at[i]->load.part)
             draw_if_notable(s, s->moments.at[i], &caught_up[s->moments.at[i]->head.node]);

@@ -3,6 +3,8 @@
 
 int32_t sheet_width(const sheet *s, int32_t usual)
 {
+    if (s->options->medium == TRACE_PICTURE_PAPER && s->options->bare) /* a phone scrolls it */
+        return length_max(PAPER_WIDTH, (int32_t)s->options->width * PX);
     const int32_t asked = (int32_t)s->options->width;
     if (s->options->medium)
         return s->options->medium == TRACE_PICTURE_SLIDE ? SLIDE_WIDTH : PAPER_WIDTH;

@@ -4,6 +4,7 @@
 #include "traces/model/service.h"
 #include "traces/model/typed_fields.h"
 #include "traces/waiting/inquiry.h"
+#include "traces/waiting/request_path.h"
 
 /* ---- which request ---- */
 
@@ -208,4 +209,13 @@ trace_trail trace_trail_of_request(const trace_model *m, uint64_t seq)
     }
     trace_path_free(&r.path);
     return trail;
+}
+
+bool trace_path_of_request_at(const trace_model *m, uint64_t seq, trace_path *out)
+{
+    const trace *t = trace_model_trace(m);
+    const trace_event *request = trace_request_at(t, &t->events[seq - 1]);
+    if (request)
+        *out = path_of(m, request, &t->events[t->events_n - 1]).path;
+    return request != NULL;
 }

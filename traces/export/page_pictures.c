@@ -1,0 +1,86 @@
+/* page_pictures.c - pictures and diagrams as members of a page's JSON (see page_parts.h). */
+#include "traces/export/page_parts.h"
+#include "traces/model/service.h"
+#include "traces/picture/load_lifelines.h"
+
+enum {
+    PHONE_WIDTH_MAX = 480, /* up to here, pictures have the narrow layout of a paper */
+    PHONE_LANE = 68,       /* five lifelines fit such a paper, and more make it wider */
+};
+
+typedef struct documents {
+    trace_out *o;
+    bool has_keys; /* they are members of an object, named by their suffixes */
+    uint32_t n;
+} documents;
+
+static bool write_document(void *self, const char *bytes, size_t len)
+{
+    const documents *d = self;
+    trace_out_json(d->o, bytes, len);
+    return true;
+}
+
+static bool open_document(void *self, const char *suffix, trace_sink *sink)
+{
+    documents *d = self;
+    trace_out_put(d->o, d->n++ ? "," : "");
+    if (d->has_keys) {
+        trace_out_json_text(d->o, suffix);
+        trace_out_char(d->o, ':');
+    }
+    *sink = (trace_sink){write_document, self};
+    return true;
+}
+
+static bool close_document(void *self)
+{
+    const documents *d = self;
+    return !d->o->failed;
+}
+
+/* Only `o` can fail, and it remembers that. */
+static uint32_t put_documents(documents d, const char *key, page_drawer *draw, const trace *t,
+                              const trace_picture_options *options)
+{
+    trace_out_json_text(d.o, key);
+    trace_out_put(d.o, d.has_keys ? ":{" : ":[");
+    (void)draw(t, options, (trace_files){open_document, close_document, &d});
+    trace_out_put(d.o, d.has_keys ? "}," : "],");
+    return d.n;
+}
+
+static uint32_t count_lifelines(const trace *t)
+{
+    sim_service *service = trace_service_new(t, t->events_n);
+    uint32_t loads = 0;
+    for (size_t i = 0; i < service->clients_n; i++)
+        loads += *service->clients[i].name != '\0';
+    trace_service_free(service);
+    return t->header.nodes_n + (loads <= LOAD_LIFELINES_MAX ? loads : 1);
+}
+
+trace_picture_options page_picture_options(const trace *t, const struct trace_dependencies *d,
+                                           uint32_t width)
+{
+    trace_picture_options options = {
+        .width = width, .bare = true, .prepare = true, .dependencies = d};
+    if (width && width <= PHONE_WIDTH_MAX) {
+        options.medium = TRACE_PICTURE_PAPER;
+        options.width = count_lifelines(t) * PHONE_LANE;
+    }
+    return options;
+}
+
+uint32_t page_put_pictures(trace_out *o, const char *key, page_drawer *draw, const trace *t,
+                           const trace_picture_options *options)
+{
+    return put_documents((documents){.o = o}, key, draw, t, options);
+}
+
+void page_put_diagrams(trace_out *o, const trace *t, const trace_picture_options *options)
+{
+    const documents by_section = {.o = o, .has_keys = true};
+    put_documents(by_section, "plantuml", trace_export_plantuml_with, t, options);
+    put_documents(by_section, "mermaid", trace_export_mermaid_with, t, options);
+}
