@@ -3,7 +3,7 @@
 
     bench/page_click.py [--rounds N] WAVETANK
 
-It runs page_click.scenario, which has 26,000 events, and clicks alice's outage in headless
+It runs waits/failing.scenario, which has 26,000 events, and clicks alice's outage in headless
 Chromium. Each round opens the page anew, and clicks as soon as the run is shown. It does so in the
 page of the stored trace, and in the playground, which needs `tools/page` first. It fails if a
 median exceeds half a second."""
@@ -24,7 +24,7 @@ from bench.figure_record import record, rounded  # noqa: E402
 from tests.cli import browser  # noqa: E402
 
 TARGET_MS = 500
-SCENARIO = HERE / "page_click.scenario"
+SCENARIO = HERE / "waits" / "failing.scenario"
 # The clock runs from the button's release to the first task after a frame that has both.
 STOPWATCH = """window.took = new Promise(resolve => addEventListener('pointerup', click => {
     const isShown = () => $('reason_heading').textContent == 'The outage' &&

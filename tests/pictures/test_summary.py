@@ -415,7 +415,7 @@ def test_several_nodes_refuse_to_start(t):
     assert "n2 n3 refuse to start" in sentences_of(t.path(path))
 
 
-def test_a_generated_page_shows_it_before_several_pictures(t):
+def test_a_generated_page_begins_with_it(t):
     t.scenario("s/one.scenario", LED)
     t.scenario("s/two.scenario", LED + 'section "More"\ncrash n1\n')
     t.wavetank("docs", "-q", "s").expect(0)
@@ -423,4 +423,5 @@ def test_a_generated_page_shows_it_before_several_pictures(t):
         page.stem: re.findall(r"image:: .*?(summary|logs|svg)/", page.read_text("utf-8"))
         for page in Path(t.path("out/rst")).rglob("*.rst")
     }
-    assert (images["one"], images["two"]) == (["logs", "svg"], ["summary", "logs", "svg", "svg"])
+    assert images["one"] == ["summary", "logs", "svg"]
+    assert images["two"] == ["summary", "logs", "svg", "svg"]

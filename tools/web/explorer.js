@@ -462,7 +462,8 @@ function showSelection(seq, isNewExcerpt) {
     go(seq ?? at, !!seq);
     if (isNewExcerpt) $('main').scrollTop = $('pictures').scrollLeft = 0; // its first event may be in a band
     followView();
-    const lifeline = isNewExcerpt && $('pictures').querySelector('path[data-seq]')?.getBoundingClientRect();
+    const leftmost = $('pictures').querySelector('g[data-load]') ?? $('pictures').querySelector('path[data-seq]');
+    const lifeline = isNewExcerpt && leftmost?.getBoundingClientRect();
     const { left, width } = $('pictures').getBoundingClientRect();
     if (lifeline && lifeline.left > left + width / 2) $('pictures').scrollLeft = lifeline.left - left - width / 2;
 }
