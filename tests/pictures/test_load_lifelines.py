@@ -233,3 +233,9 @@ def test_a_slow_load_is_counted_in_short_sections_too(t):
     parts = "".join(f'section "Part {i}"\nadvance 300ms\n' for i in range(3))
     paths = draw(t, f'{LED}load app "add 1" every 100ms\n{parts}')
     assert "app: 3 more writes" in words_of(paths[-1]) and not calls_of(t, paths[-1:])
+
+
+def test_the_end_of_an_outage_names_its_load_on_a_shared_lifeline(t):
+    loads = "".join(f'load {name} "add 1" every 100ms\n' for name in "abcde")
+    paths = draw(t, f"{LED}{loads}advance 200ms\ncrash n1\nadvance 1s\n")
+    assert re.search(r"\bc: outage of \d+ms ends", " ".join(map(words_of, paths)))

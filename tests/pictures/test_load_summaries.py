@@ -48,14 +48,22 @@ def test_three_clients_in_a_partition(t):
         ("pause n1", "the pause of n1 (line 5)"),
         ("isolate n1", "the cut (line 5)"),
         ("step_down n1", "the step-down of n1 (line 5)"),
-        ("disk n3 slow 1s\ncrash n1", "the slow disk of n3 (line 5)|the crash of n1 (line 6)"),
         ("link n1 -> n3 latency 50ms\npause n1", "the pause of n1 (line 6)"),
-        ("hold disk n2\nhold disk n3", "the held disk of n2 (line 5)|the held disk of n3 (line 6)"),
+        ("hold disk n2 n3", "the held disk of n2 and n3 (line 5)"),
+        ("crash n3\ndisk n2 slow 2s", "the slow disk of n2 (line 6) and the crash of n3 (line 5)"),
+        ("isolate n2\ntransfer n1 -> n2", "the handover of n1 (line 6)"),
     ],
 )
 def test_the_row_of_an_outage_names_its_fault(t, fault, cause):
     (row, *_) = outages(rows(t, f"{LED}{APP}{fault}\nadvance 3s\n"))
-    assert re.search("caused by (.*?): ", row)[1] in cause.split("|"), row
+    assert re.search("caused by (.*?): ", row)[1] == cause, row
+
+
+def test_a_leader_is_called_unreached_only_if_it_has_led_for_most_of_the_outage(t):
+    load = 'load app "add 1" every 100ms timeout 1s\nadvance 1s\n'
+    faults = "crash n1\npause n2\nadvance 2s\nresume n2\nadvance 2s\n"
+    (row,) = outages(rows(t, LED + load + faults, "--timeline"))
+    assert "not reach" not in row + t.read("out/timeline/a.svg")
 
 
 def test_a_single_message_can_be_the_cause(t):

@@ -1,5 +1,6 @@
 /* repeat.c - where two runs of the same scenario part (see repeat.h). */
 #include "tools/run/repeat.h"
+#include "scenarios/run/judgment.h"
 #include "sim/base/memory.h"
 #include "tools/replay/compare.h"
 #include <inttypes.h>
@@ -81,7 +82,9 @@ void repeat_compare(const load *l, run_options options, bool colour, sim_text *o
         run_free(&second);
     }
     if (same)
-        sim_text_format(out, "Then it took the same course %d times.\n", TRIES + 1);
+        sim_text_format(out,
+                        "Then it took the same course %d times; " RUN_CAUSES_OF_CHANCE ".\n",
+                        TRIES + 1);
     run_free(&first);
     sim_text_free(&a);
     sim_text_free(&b);

@@ -36,6 +36,7 @@ trace_data_files += files(
   'logged_obstacles.c',
   'majorities.c',
   'message_fields.c',
+  'message_queue.c',
   'model.c',
   'moments.c',
   'named_values.c',

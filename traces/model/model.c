@@ -13,6 +13,7 @@
 #include "traces/model/hindrances.h"
 #include "traces/model/kept.h"
 #include "traces/model/log.h"
+#include "traces/model/message_queue.h"
 #include "traces/model/origin.h"
 #include "traces/model/whole_trace.h"
 #include "traces/model/written.h"
@@ -43,11 +44,7 @@ typedef struct cluster {
     uint64_t seq, at_us;
     trace_node nodes[SIM_NODES_MAX];
     storage stored[SIM_NODES_MAX];
-    trace_in_flight *queue; /* by id */
-    size_t queue_n, capacity;
-    size_t unused;        /* places before `queue`, which `capacity` does not count */
-    uint64_t last_due_us; /* of the messages that were delayed */
-    uint64_t next_due_us; /* no delay ends between `at_us` and this time */
+    message_queue queue;
     size_t entries_n; /* of the log store, in a checkpoint */
     fault_table faults;
     /* The position + 1 of the latest delivery, by listener, speaker and kind of message. */
@@ -70,91 +67,6 @@ struct trace_model {
     stored_backup *backups; /* by seq, as far as the model has ever come */
     size_t backups_n, backups_capacity;
 };
-
-/* ---- the queue -------------------------------------------------------------------- */
-
-/* Where the message is in the queue, or where it belongs. */
-static size_t queue_place(const cluster *c, uint64_t id)
-{
-    size_t low = 0, high = c->queue_n;
-    while (low < high) {
-        const size_t middle = low + (high - low) / 2;
-        if (c->queue[middle].id < id)
-            low = middle + 1;
-        else
-            high = middle;
-    }
-    return low;
-}
-
-static trace_in_flight *queue_memory(const cluster *c)
-{
-    return c->unused ? c->queue - c->unused : c->queue;
-}
-
-static void queue_insert(cluster *c, size_t i, trace_in_flight f)
-{
-    if (c->queue_n == c->capacity) {
-        if (c->unused)
-            c->queue = memmove(queue_memory(c), c->queue, c->queue_n * sizeof f);
-        c->capacity += c->unused;
-        c->unused = 0;
-        c->queue = sim_grow(c->queue, &c->capacity, (2 * c->queue_n) + 1, sizeof f);
-    }
-    memmove(c->queue + i + 1, c->queue + i, (c->queue_n++ - i) * sizeof f);
-    c->queue[i] = f;
-}
-
-/* It moves the shorter side, because after a heal a long queue leaves at its front. */
-static void queue_remove(cluster *c, size_t i)
-{
-    c->queue_n--;
-    if (i >= c->queue_n / 2) {
-        memmove(c->queue + i, c->queue + i + 1, (c->queue_n - i) * sizeof *c->queue);
-        return;
-    }
-    memmove(c->queue + 1, c->queue, i * sizeof *c->queue);
-    c->queue++;
-    c->unused++;
-    c->capacity--;
-}
-
-/* The time of a recording may also go back. */
-static void queue_follow_time(cluster *c, uint64_t us)
-{
-    if (c->at_us >= c->last_due_us || us == c->at_us || (us > c->at_us && us < c->next_due_us))
-        return;
-    c->next_due_us = UINT64_MAX;
-    for (size_t i = 0; i < c->queue_n; i++) {
-        trace_in_flight *f = &c->queue[i];
-        f->held = f->link_held || f->due_us > us;
-        if (f->due_us > us && f->due_us < c->next_due_us)
-            c->next_due_us = f->due_us;
-    }
-}
-
-static void apply_message(const trace *t, cluster *c, const trace_event *e)
-{
-    uint64_t id = e->as->message.id;
-    const size_t i = queue_place(c, id);
-    trace_in_flight *f = i < c->queue_n && c->queue[i].id == id ? &c->queue[i] : NULL;
-    if (e->kind == SIM_EVENT_SEND || e->kind == SIM_EVENT_DUPLICATE) {
-        const bool held = f && f->link_held; /* a copy is on the same link */
-        id = e->kind == SIM_EVENT_SEND ? id : e->as->message.copy;
-        queue_insert(
-            c, queue_place(c, id),
-            (trace_in_flight){id, trace_send_of(t, e), .held = held, .link_held = held});
-    } else if (f && e->kind == SIM_EVENT_HOLD) {
-        const uint64_t due = e->as->message.due;
-        f->link_held = !e->as->message.released && (f->link_held || !due);
-        f->due_us = due ? due : f->due_us;
-        f->held = f->link_held || f->due_us > c->at_us;
-        c->last_due_us = due > c->last_due_us ? due : c->last_due_us;
-        c->next_due_us = due && due < c->next_due_us ? due : c->next_due_us;
-    } else if (f) {
-        queue_remove(c, i);
-    }
-}
 
 /* ---- logs and disks ------------------------------------------------------------------ */
 
@@ -524,13 +436,13 @@ bool trace_model_step(trace_model *m)
     const trace_event *e = &m->t->events[c->seq++];
     if (c->seq > 1 && e[-1].node_id)
         c->nodes[e[-1].node_id - 1].changed = 0;
-    queue_follow_time(c, e->at_us);
+    message_queue_pass_time(&c->queue, e->at_us);
     c->at_us = e->at_us;
     if (sim_event_is_message(e->kind) && !trace_fate_unknown(m->t, e))
-        apply_message(m->t, c, e);
+        message_queue_take(&c->queue, m->t, e);
     if (e->kind == SIM_EVENT_DELIVER)
         apply_delivery(m->t, c, e);
-    faults_step(&c->faults, m->t, (flight_list){c->queue, c->queue_n}, e);
+    faults_step(&c->faults, m->t, (flight_list){c->queue.at, c->queue.n}, e);
     if ((e->kind >= SIM_EVENT_CRASH && e->kind <= SIM_EVENT_HEAL) ||
         e->kind == SIM_EVENT_SECTION)
         show_faults(m->t, c);
@@ -552,9 +464,8 @@ static void *duplicate(const void *items, size_t bytes)
 static size_t cluster_copy(const trace *t, cluster *to, const cluster *from)
 {
     *to = *from;
-    size_t items = to->capacity = to->queue_n;
-    to->unused = 0;
-    to->queue = duplicate(to->queue, to->queue_n * sizeof *to->queue);
+    to->queue = message_queue_copy(&from->queue);
+    size_t items = to->queue.n;
     for (storage *s = to->stored; s < to->stored + SIM_NODES_MAX; s++) {
         items += s->capacity = s->writes_n;
         s->writes = duplicate(s->writes, s->writes_n * sizeof *s->writes);
@@ -569,7 +480,7 @@ static void cluster_free(cluster *c)
 {
     for (uint32_t i = 0; i < SIM_NODES_MAX; i++)
         free(c->stored[i].writes);
-    free(queue_memory(c));
+    message_queue_free(&c->queue);
     free(c->faults.at);
     free(c->heard);
 }
@@ -708,8 +619,8 @@ const trace_node *trace_model_nodes(const trace_model *m, uint32_t *n)
 
 const trace_in_flight *trace_model_queue(const trace_model *m, uint32_t *n)
 {
-    *n = (uint32_t)m->now.queue_n;
-    return m->now.queue;
+    *n = (uint32_t)m->now.queue.n;
+    return m->now.queue.at;
 }
 
 bool trace_model_entry(const trace_model *m, uint32_t node, uint64_t index, uint64_t *term,

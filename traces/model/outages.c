@@ -241,11 +241,15 @@ static void note_unreached(const trace *t, trace_outage *o, sim_id leader, const
 {
     o->unreached = leader;
     o->unreached_at = e;
+    const trace_event *since = e; /* it has led from here on, within the outage */
+    while (since > o->began && !(since->kind == SIM_EVENT_ROLE && since->node_id == leader))
+        since--;
     while (e < o->last && !(e->node_id == leader && trace_brings_request_of(t, e, o->client)))
         e++;
     o->unreached_until = e;
-    o->is_mostly_unreached =
-        e == o->last || e->at_us >= o->gap->began + (sim_gap_length(o->gap) / 2);
+    const sim_us from_us = since > o->began ? since->at_us : o->gap->began;
+    const sim_us to_us = e == o->last ? o->gap->ended : e->at_us;
+    o->is_mostly_unreached = to_us >= from_us + (sim_gap_length(o->gap) / 2);
 }
 
 static void find_unreached_leader(const survey *s, trace_outage *o)

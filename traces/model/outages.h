@@ -27,7 +27,8 @@ typedef struct trace_outage {
     sim_id unreached;
     const trace_event *unreached_at;
     const trace_event *unreached_until; /* the next request that it got, or else `last` */
-    bool is_mostly_unreached; /* that is in the second half, so a label may name this leader */
+    bool is_mostly_unreached; /* it has led for half of the outage until then, so a label may
+                                 name it */
 } trace_outage;
 
 typedef struct trace_outages { /* zero-initialized, it is empty */

@@ -274,10 +274,11 @@ static void draw_end(drawing *d, const trace_outage *ended)
                                    words_duration(&s->arena, d->turn->ended - d->turn->due),
                                    NULL));
     } else if (ended) {
-        moment_add_text(s, m, LOOK_DIM, NULL,
-                        words_join(&s->arena, "outage of ",
-                                   words_duration(&s->arena, sim_gap_length(ended->gap)),
-                                   " ends", NULL));
+        moment_add_text(
+            s, m, LOOK_DIM, NULL,
+            with_name(d, words_join(&s->arena, "outage of ",
+                                    words_duration(&s->arena, sim_gap_length(ended->gap)),
+                                    " ends", NULL)));
     }
 }
 

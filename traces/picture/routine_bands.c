@@ -99,9 +99,9 @@ static void add_bands_of_stage(excerpt *s, stretch *first, const stretch *end, b
     size_t turns = 0;
     bool has_band = false;
     for (stretch *x = first; x < end; x++) {
-        /* A band does not stand before any of its requests, nor within arrows if it can wait.
-         */
-        if (!best || x->turns || (best->is_crossed && !x->is_crossed))
+        /* A band stands at the last of its requests at which it parts no arrow. */
+        if (!best || (x->turns && (!x->is_crossed || best->is_crossed)) ||
+            (best->is_crossed && !x->is_crossed))
             best = x;
         weight += x->weight;
         turns += x->turns;

@@ -9,7 +9,18 @@
 enum { GROUPS_MAX = 16, NAMES_MAX = 5, REASON_BYTES_MAX = 60, LATE_SHARE = 4 };
 enum { MINOR_SHARE = 8 }; /* of an outage; a fault that took less is not called its cause */
 
+static void put_servers(const trace *t, sim_set servers, sim_text *out)
+{
+    uint32_t left = sim_count(servers);
+    if (left > NAMES_MAX)
+        sim_text_format(out, "%" PRIu32 " nodes", left);
+    for (sim_id id = 0; left <= NAMES_MAX && (id = sim_next(servers, id)); left--)
+        sim_text_format(out, "%s%s", t->names[id], left > 2 ? ", " : left == 2 ? " and " : "");
+}
+
 /* ---- the cause ---- */
+
+enum { CAUSES_MAX = 3 };
 
 /* @ stands for the node. */
 static const char *const fault_nouns[TRACE_FAULT_OF_MESSAGE + 1] = {
@@ -41,16 +52,38 @@ static const char *const office_end_nouns[TRACE_OFFICE_UNEXPLAINED + 1] = {
     [TRACE_OFFICE_APP_FAILED] = "the failing application of @",
 };
 
-static void put_noun(const trace *t, const char *noun, sim_id node, const trace_event *e,
-                     sim_text *out)
+typedef struct cause {
+    const char *noun;
+    const trace_event *event; /* whose line has ordered it, or NULL */
+    sim_set nodes;
+} cause;
+
+typedef struct causes {
+    cause at[CAUSES_MAX];
+    uint32_t n;
+    bool has_more;
+} causes;
+
+static uint32_t line_of(const cause *c)
 {
-    const int before = (int)strcspn(noun, "@");
-    sim_text_format(out, "%.*s%s", before, noun, noun[before] ? t->names[node] : "");
-    if (e && e->line)
-        sim_text_format(out, " (line %u)", e->line);
+    return c->event ? c->event->line : 0;
 }
 
-static void put_fault(const trace *t, const trace_fault *f, sim_text *out)
+/* The same fault of several nodes in one line is one cause. */
+static void add_cause(causes *all, cause c)
+{
+    uint32_t i = 0;
+    while (i < all->n && (all->at[i].noun != c.noun || line_of(&all->at[i]) != line_of(&c)))
+        i++;
+    if (i < all->n)
+        all->at[i].nodes |= c.nodes;
+    else if (all->n < CAUSES_MAX)
+        all->at[all->n++] = c;
+    else
+        all->has_more = true;
+}
+
+static void add_fault(causes *all, const trace_fault *f)
 {
     const char *noun = fault_nouns[f->kind] ? fault_nouns[f->kind] : "a fault of @";
     if (f->kind == TRACE_FAULT_DOWN && f->set && f->set->kind == SIM_EVENT_CRASH &&
@@ -58,25 +91,25 @@ static void put_fault(const trace *t, const trace_fault *f, sim_text *out)
         noun = office_end_nouns[TRACE_OFFICE_SHUTDOWN];
     if (f->kind == TRACE_FAULT_OF_MESSAGE && f->set && f->set->kind != SIM_EVENT_HOLD)
         noun = "a lost message";
-    put_noun(t, noun, f->node, f->because ? f->because : f->set, out);
+    add_cause(all, (cause){noun, f->because ? f->because : f->set, sim_one(f->node)});
 }
 
-static void put_office_end(const trace *t, const trace_office *office, sim_text *out)
+static void add_office_end(causes *all, const trace_office *office)
 {
     if (office_end_nouns[office->end]) {
-        put_noun(t, office_end_nouns[office->end], office->leader, office->because, out);
+        add_cause(all, (cause){office_end_nouns[office->end], office->because,
+                               sim_one(office->leader)});
     } else if (office->end == TRACE_OFFICE_HIGHER_TERM && office->rival) {
         const trace_campaign *first = office->rival->first;
         const bool is_ordered = first->motive == TRACE_MOTIVE_COMMAND;
-        put_noun(t, "a campaign of @", first->node, is_ordered ? first->trigger : NULL, out);
-        if (first->silence.cause == TRACE_SILENCE_FAULT) {
-            sim_text_put(out, " after ");
-            put_fault(t, &first->silence.fault, out);
-        }
+        if (first->silence.fault.set)
+            add_fault(all, &first->silence.fault);
+        add_cause(all, (cause){"a campaign of @", is_ordered ? first->trigger : NULL,
+                               sim_one(first->node)});
     }
-    for (uint32_t i = 0; i < office->unheard_n && !out->len; i++)
-        if (office->unheard[i].cause == TRACE_SILENCE_FAULT)
-            put_fault(t, &office->unheard[i].fault, out);
+    for (uint32_t i = 0; i < office->unheard_n; i++)
+        if (office->unheard[i].fault.set)
+            add_fault(all, &office->unheard[i].fault);
 }
 
 /* The office of the highest term that has begun by this time, if it has ended too. */
@@ -88,23 +121,64 @@ static const trace_office *office_ended_by(const trace_elections *account, sim_u
     return best && best->ended && best->ended->at_us <= us ? best : NULL;
 }
 
-void trace_outage_cause(const trace_elections *account, const trace_outage *o, sim_text *out)
+/* How long the path has waited for this fault. */
+static sim_us time_of_fault(const trace_path *path, const trace_event *set)
+{
+    sim_us us = 0;
+    for (trace_spell s = {0}; trace_path_next_spell(path, &s);) {
+        bool has_it = false;
+        for (uint32_t i = 0; i < s.obstacles_n; i++)
+            has_it |= s.obstacles[i]->fault.set == set;
+        us += has_it ? s.to_us - s.from_us : 0;
+    }
+    return us;
+}
+
+/* A quorum may lack one voter for one fault, and another voter for another.  So this adds the
+ * faults of the longest wait for the main one. */
+static void add_obstacles(causes *all, const trace_path *path, const trace_event *main)
+{
+    trace_spell longest = {0};
+    for (trace_spell s = {0}; trace_path_next_spell(path, &s);)
+        for (uint32_t i = 0; i < s.obstacles_n; i++)
+            if (s.obstacles[i]->fault.set == main &&
+                (!longest.leg || s.to_us - s.from_us > longest.to_us - longest.from_us))
+                longest = s;
+    const sim_us main_us = time_of_fault(path, main);
+    for (uint32_t i = 0; i < longest.obstacles_n; i++) {
+        const trace_fault *f = &longest.obstacles[i]->fault;
+        if (f->set && 2 * time_of_fault(path, f->set) >= main_us)
+            add_fault(all, f);
+    }
+}
+
+/* The request for the transfer during which a leader has refused the client, or NULL. */
+static const trace_event *transfer_behind(const trace *t, const trace_path_leg *leg)
+{
+    const trace_event *e = leg->kind == TRACE_LEG_RETRY ? leg->evidence : NULL;
+    if (!e || e->kind != SIM_EVENT_RESPONSE ||
+        strcmp(trace_or_empty(e->as->request.answer), "transferring") != 0)
+        return NULL;
+    while (e > t->events &&
+           (e->kind != SIM_EVENT_REQUEST || e->node_id != leg->node ||
+            trace_verb(trace_event_numbered(t, e->cause)) != SIM_VERB_TRANSFER))
+        e--;
+    return e > t->events ? e : NULL;
+}
+
+static void find_causes(const trace_elections *account, const trace_outage *o, causes *all)
 {
     const trace_model *m = trace_elections_model(account);
     trace_path path = {0};
     trace_path_of_outage(m, o, &path);
     const trace_path_leg *obstacle = trace_path_main_obstacle(&path);
-    sim_us obstacle_us = 0;
-    for (trace_spell s = {0}; obstacle && trace_path_next_spell(&path, &s);) {
-        bool has_it = false;
-        for (uint32_t i = 0; i < s.obstacles_n; i++)
-            has_it |= s.obstacles[i]->fault.set == obstacle->fault.set;
-        obstacle_us += has_it ? s.to_us - s.from_us : 0;
-    }
+    const sim_us obstacle_us = obstacle ? time_of_fault(&path, obstacle->fault.set) : 0;
     const trace_path_leg *election = NULL; /* the longest */
+    const trace_path_leg *retry = NULL;    /* the first */
     sim_us election_us = 0;
-    for (size_t i = 0; i < path.legs_n; i++) {
-        const trace_path_leg *leg = &path.legs[i];
+    for (const trace_path_leg *leg = path.legs; path.legs_n && leg < path.legs + path.legs_n;
+         leg++) {
+        retry = !retry && leg->kind == TRACE_LEG_RETRY ? leg : retry;
         if (leg->kind != TRACE_LEG_ELECTION)
             continue;
         election_us += trace_leg_us(leg);
@@ -113,14 +187,33 @@ void trace_outage_cause(const trace_elections *account, const trace_outage *o, s
     const trace_office *office = election && (!obstacle || election_us > obstacle_us)
                                      ? office_ended_by(account, election->from_us)
                                      : NULL;
-    sim_text cause = {0};
+    const trace_event *transfer = retry ? transfer_behind(trace_model_trace(m), retry) : NULL;
     if (office)
-        put_office_end(trace_model_trace(m), office, &cause);
+        add_office_end(all, office);
     else if (obstacle && obstacle_us * MINOR_SHARE >= sim_gap_length(o->gap))
-        put_fault(trace_model_trace(m), &obstacle->fault, &cause);
-    sim_text_put(out, trace_or_empty(cause.at));
-    sim_text_free(&cause);
+        add_obstacles(all, &path, obstacle->fault.set);
+    else if (transfer)
+        add_cause(all, (cause){office_end_nouns[TRACE_OFFICE_TRANSFER], transfer,
+                               sim_one(transfer->node_id)});
     trace_path_free(&path);
+}
+
+void trace_outage_cause(const trace_elections *account, const trace_outage *o, sim_text *out)
+{
+    causes all = {.n = 0};
+    find_causes(account, o, &all);
+    sim_text_put(out, "");
+    for (uint32_t i = 0; i < all.n; i++) {
+        const cause *c = &all.at[i];
+        const int before = (int)strcspn(c->noun, "@");
+        sim_text_put(out, !i ? "" : i + 1 < all.n || all.has_more ? ", " : " and ");
+        sim_text_format(out, "%.*s", before, c->noun);
+        if (c->noun[before])
+            put_servers(trace_model_trace(trace_elections_model(account)), c->nodes, out);
+        if (line_of(c))
+            sim_text_format(out, " (line %u)", line_of(c));
+    }
+    sim_text_put(out, all.has_more ? " and other faults" : "");
 }
 
 /* ---- the requests ---- */
@@ -166,12 +259,12 @@ static group fate_of_response(const trace *t, const trace_event *e)
 {
     const sim_status status = e->as->request.status;
     const char *reason = trace_or_empty(e->as->request.answer);
-    const trace_event *cause = trace_event_numbered(t, e->cause);
+    const trace_event *asked = trace_event_numbered(t, e->cause);
     group g = {REFUSED, sim_one(e->node_id), .count = 1};
     if (status == SIM_STATUS_REDIRECT)
         g.fate = REDIRECTED;
     else if (status == SIM_STATUS_TIMEOUT) /* only a crashed server gives that at once */
-        g.fate = cause == e - 1 && cause->kind == SIM_EVENT_REQUEST ? DOWN : UNKNOWN;
+        g.fate = asked == e - 1 && asked->kind == SIM_EVENT_REQUEST ? DOWN : UNKNOWN;
     else if (status == SIM_STATUS_FAILED && e->as->request.point.index)
         g.fate = LOST;
     else
@@ -213,15 +306,6 @@ static group fate_of(const trace *t, const trace_outage *o, const sim_turn *turn
         !may_be_new || turn->ended - turn->due > sim_gap_length(o->gap) / LATE_SHARE;
     return (group){turn->fate == SIM_TURN_SERVED && has_waited ? LATE : UNREMARKABLE,
                    .count = 1};
-}
-
-static void put_servers(const trace *t, sim_set servers, sim_text *out)
-{
-    uint32_t left = sim_count(servers);
-    if (left > NAMES_MAX)
-        sim_text_format(out, "%" PRIu32 " nodes", left);
-    for (sim_id id = 0; left <= NAMES_MAX && (id = sim_next(servers, id)); left--)
-        sim_text_format(out, "%s%s", t->names[id], left > 2 ? ", " : left == 2 ? " and " : "");
 }
 
 static void put_clause(const trace *t, const trace_outage *o, const group *g, bool is_all,
@@ -279,5 +363,5 @@ void trace_outage_fates(const trace *t, const trace_outage *o, uint32_t clauses_
         untold -= groups[i].fate < LATE ? groups[i].count : 0;
     }
     if (untold)
-        sim_text_format(out, "; %" PRIu64 " more failed", untold);
+        sim_text_format(out, "; %" PRIu64 " more got no success", untold);
 }
