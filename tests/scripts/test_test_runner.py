@@ -307,7 +307,8 @@ def test_the_options_choose_the_cases_and_what_is_left_out_is_named(t, options, 
 @pytest.mark.slow
 def test_after_the_demo_the_product_is_not_compiled_again(t):
     t.write("main.c", "int main(void) { int unused; return 0; }\n")
-    checkout(t, "test('runs', executable('wavetank', 'main.c'))\n", ", 'c'")
+    targets = "program = executable('wavetank', 'main.c')\nalias_target('libraries', program)\n"
+    checkout(t, targets + "test('runs', program)\n", ", 'c'")
     shutil.copy(Path(ROOT, "tools/demo"), t.path("tools/demo"))
     os.makedirs(t.path("out/svg"))
     run(t, "tools/demo").expect(0)

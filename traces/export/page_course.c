@@ -1,9 +1,10 @@
 /* page_course.c - the low timeline of a page, as data for tools/web/course.mjs.
  *
- *     "course": {"ticks": [[us, text], …], "lanes": [{"name": "alice", "kind": "outage",
- * "bars":
- *                [[from_us, to_us, label, hint, selection], …]}, …], "requests": [seq, …],
- *                "selections": {"outage=0": …}, "from_us": …, "to_us": …}
+ *     "course": {"ticks": [[us, text], …],
+ *                "lanes": [{"name": "alice", "kind": "outage",
+ *                           "bars": [[from_us, to_us, label, hint, selection], …]}, …],
+ *                "requests": [seq, …], "selections": {"outage=0": …},
+ *                "from_us": …, "to_us": …}
  *
  * It is no SVG, because it must fit any width with text of one size, also in a page that cannot
  * draw again.  The bars of a lane are in the order of their beginnings. */

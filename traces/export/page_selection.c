@@ -1,8 +1,9 @@
 /* page_selection.c - the part of a run that the reader of a page has selected.
  *
- *     {"name": …, "seq": the event to go to, "from_us": …, "to_us": …, "reason": [heading,
- * text], "pictures": […], "plantuml": {…}, "mermaid": {…}, "first": its first event, "moments":
- * [the moment that shows each event from there on], "what": "outage=0"}
+ *     {"name": …, "seq": the event to go to, "from_us": …, "to_us": …,
+ *      "reason": [heading, text], "pictures": […], "plantuml": {…}, "mermaid": {…},
+ *      "first": its first event, "moments": [the moment of each event from there on],
+ *      "what": "outage=0"}
  *
  * An interval has no reason.  A request also has "marks", the events of its path. */
 #include "sim/base/memory.h"
