@@ -51,6 +51,12 @@ const sim_trait sim_traits[] = {
     {"independent_nodes", SIM_TRAIT_PROCESS,
      .meaning = "A node's answers depend only on the calls to it since its start, so Wavetank "
                 "may remember them. Nodes must then share no state."},
+    {"own_encoding", SIM_TRAIT_PROCESS,
+     .meaning = "`raw` has the bytes that the library itself would send, so a mixed cluster "
+                "judges its encoding."},
+    {"named_fields", SIM_TRAIT_PROCESS,
+     .meaning = "With `mixed`, messages are copied by the names of their fields. The package "
+                "goroutines declares this."},
 
     {"campaign", SIM_TRAIT_CAPABILITY, CALL(campaign), .meaning = "Start an election now."},
     {"step_down", SIM_TRAIT_CAPABILITY, CALL(step_down), .meaning = "Give up leadership."},
@@ -106,4 +112,17 @@ void sim_trait_set(sim_engine *e, const sim_trait *trait, bool declared)
         e->lacks |= trait->lacks;
     if (declared)
         e->can |= trait->can;
+}
+
+bool sim_trait_is_set(const sim_engine *e, const sim_trait *trait)
+{
+    bool flag = false;
+    void (*function)(void) = NULL;
+    if (trait->flag)
+        memcpy(&flag, (const char *)e + trait->flag, sizeof flag);
+    if (trait->function)
+        memcpy(&function, (const char *)e + trait->function, sizeof function);
+    if (trait->lacks)
+        return ((e->lacks & trait->lacks) != 0) == (trait->kind == SIM_TRAIT_DEVIATION);
+    return flag || function || e->can & trait->can;
 }

@@ -51,5 +51,7 @@ static inline bool sim_trait_is_word(const sim_trait *trait)
 
 /* Records whether the engine declares the trait.  It starts with every function and no flag. */
 void sim_trait_set(sim_engine *e, const sim_trait *trait, bool declared);
+/* Whether the engine declares it.  A trait of a program is in no sim_engine, so it is false. */
+bool sim_trait_is_set(const sim_engine *e, const sim_trait *trait);
 
 #endif

@@ -1,5 +1,6 @@
 /* options.c - the tunables: read, bounded, and written back as a scenario writes them. */
 #include "sim/options.h"
+#include "sim/builds.h"
 #include "sim/engine_modes.h"
 #include <assert.h>
 #include <inttypes.h>
@@ -15,6 +16,7 @@ typedef enum option_kind {
     TOGGLE3,
     WORDS,
     NETWORK,
+    BUILD,
     KINDS
 } option_kind;
 
@@ -27,6 +29,7 @@ static const char *const kind_expects[KINDS] = {
     [TOGGLE] = "expected on or off",
     [TOGGLE3] = "expected on, off or auto",
     [NETWORK] = "expected messages or tcp",
+    [BUILD] = "expected old or new",
 };
 
 typedef struct option {
@@ -70,6 +73,7 @@ static const sim_need needs[OPTIONS][SIM_AUTO + 1] = {
 #define KIND_TOGGLE   "on|off"
 #define KIND_TOGGLE3  "on|off|auto"
 #define KIND_NETWORK  "messages|tcp"
+#define KIND_BUILD    "new|old"
 #define KIND_WORDS    "words"
 #define OPTION(field, kind, standard, value, lowest, highest, help)                            \
     {#field, KIND_##kind, standard, help},
@@ -78,9 +82,9 @@ const sim_option_info sim_option_table[] = {SIM_OPTIONS(OPTION){NULL, NULL, NULL
 
 static size_t field_bytes(const option *at)
 {
-    return at->kind == RANGE                           ? sizeof(sim_range)
-           : at->kind == TOGGLE || at->kind == TOGGLE3 ? sizeof(sim_toggle)
-                                                       : sizeof(uint64_t);
+    static_assert(sizeof(sim_build) == sizeof(sim_toggle), "both are read as a toggle");
+    const bool is_enum = at->kind == TOGGLE || at->kind == TOGGLE3 || at->kind == BUILD;
+    return at->kind == RANGE ? sizeof(sim_range) : is_enum ? sizeof(sim_toggle) : sizeof(uint64_t);
 }
 
 /* What an option's field holds, whatever its type: one value is low = high. */
@@ -125,6 +129,12 @@ static bool parse_network(const char *s, uint64_t *out)
     return *out == SIM_NETWORK_TCP || strcmp(s, "messages") == 0;
 }
 
+static bool parse_build(const char *s, uint64_t *out)
+{
+    *out = strcmp(s, sim_build_names[SIM_BUILD_OLD]) == 0 ? SIM_BUILD_OLD : SIM_BUILD_NEW;
+    return strcmp(s, sim_build_names[*out]) == 0;
+}
+
 static bool value_parse(option_kind kind, const char *s, sim_range *v)
 {
     const size_t len = strlen(s);
@@ -133,6 +143,7 @@ static bool value_parse(option_kind kind, const char *s, sim_range *v)
                       : kind == COUNT    ? sim_parse_u64(s, len, &v->low)
                       : kind == BYTES    ? sim_parse_bytes(s, len, &v->low)
                       : kind == PPM      ? sim_parse_ppm(s, len, &v->low)
+                      : kind == BUILD    ? parse_build(s, &v->low)
                       : kind == NETWORK  ? parse_network(s, &v->low)
                                          : parse_toggle(s, kind == TOGGLE3, &v->low);
     v->high = kind == RANGE ? v->high : v->low;
@@ -177,6 +188,9 @@ static void put_number(sim_text *t, option_kind kind, uint64_t v)
         break;
     case NETWORK:
         sim_text_put(t, v == SIM_NETWORK_TCP ? "tcp" : "messages");
+        break;
+    case BUILD:
+        sim_text_put(t, sim_build_names[v]);
         break;
     case WORDS:
     case KINDS:

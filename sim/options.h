@@ -17,10 +17,13 @@ typedef struct sim_range {
 
 typedef enum sim_toggle { SIM_OFF, SIM_ON, SIM_AUTO } sim_toggle;
 enum { SIM_NETWORK_MESSAGES, SIM_NETWORK_TCP };
+typedef enum sim_build { SIM_BUILD_NEW, SIM_BUILD_OLD } sim_build; /* see builds.h */
+enum { SIM_BUILDS = 2 };
 
 /* field, kind, default as a scenario writes it, and as a value, lowest, highest, help.
  * Kinds: RANGE and DURATION in microseconds, COUNT, BYTES, PPM (a ratio in millionths),
- * TOGGLE (on, off), TOGGLE3 (on, off, auto), WORDS (engine_modes.h), NETWORK (messages, tcp). */
+ * TOGGLE (on, off), TOGGLE3 (on, off, auto), WORDS (engine_modes.h), NETWORK (messages, tcp),
+ * BUILD (new, old). */
 #define SIM_OPTIONS(X)                                                                         \
     X(election_timeout, RANGE, "150ms..300ms", SIM_SPAN(150000, 300000), 1, SIM_OPTION_US_MAX, \
       "how long a follower waits for a leader before it starts an election")                   \
@@ -79,7 +82,9 @@ enum { SIM_NETWORK_MESSAGES, SIM_NETWORK_TCP };
       "retransmission gets through")                                                           \
     X(reconnect_after, DURATION, "0ms", 0, 0, SIM_OPTION_US_MAX,                               \
       "with network tcp, the application gives up a silent connection or a call after this "   \
-      "time; 0: never")
+      "time; 0: never")                                                                        \
+    X(build, BUILD, "new", SIM_BUILD_NEW, 0, 1,                                                \
+      "which build a node runs: new is that of --engine, and old that of --against")
 
 #define SIM_OPTION_US_MAX (UINT64_C(1000000) * 3600 * 24 * 365)
 /* clang-format off */
@@ -96,6 +101,7 @@ typedef struct sim_options {
     uint64_t settle_limit, advance_limit;
     char modes[SIM_MODES_BYTES];
     sim_toggle keep_unsynced;
+    sim_build build;
     uint64_t network;
     sim_us reconnect_after;
 } sim_options;

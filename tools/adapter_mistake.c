@@ -1,6 +1,7 @@
 /* adapter_mistake.c - see adapter_mistake.h. */
 #include "tools/adapter_mistake.h"
 #include "scenarios/search/verdict.h"
+#include "sim/builds.h"
 #include "sim/engines/outside/audit.h"
 #include "sim/engines/outside/outside.h"
 #include "tools/check_engine.h"
@@ -18,10 +19,11 @@ typedef struct inquiry {
     char paragraph[PARAGRAPH_BYTES];
 } inquiry;
 
-/* The adapter of a lab is Wavetank's, so all that it reports is the student's. */
+/* The adapter of a lab is Wavetank's, so all that it reports is the student's.  In a
+ * mixed cluster, a faithful adapter reports nonsense when its build misreads the other's. */
 static bool has_users_adapter(const sim_engine *engine)
 {
-    return engine && engine != &sim_engine_native &&
+    return engine && engine != &sim_engine_native && !sim_builds_of(engine) &&
            !(engine->version && lab_started_parts(engine->version));
 }
 

@@ -19,6 +19,8 @@ enum {
     JUNIT,
     BUG,
     AGAINST,
+    MIXED,
+    ROLLBACK,
     ALLOW,
     TRANSIENT,
     ENGINE
@@ -36,6 +38,8 @@ static const cmd_option options[] = {
     [JUNIT] = {"junit", 0, "FILE", "write the findings as JUnit XML"},
     [BUG] = {"bug", 0, "NAME", "plant this bug; may be given several times"},
     [AGAINST] = {"against", 0, "WHAT", "compare the engine with this older build of it"},
+    [MIXED] = {"mixed", 0, NULL, "with --against: upgrade the nodes of one cluster one by one"},
+    [ROLLBACK] = {"rollback", 0, NULL, "as --mixed, and nodes also go back to the old build"},
     [ALLOW] = {"allow-differences", 0, NULL,
                "with --against: do not fail for a mere difference"},
     [TRANSIENT] = {"allow-transient", 0, NULL,
@@ -63,6 +67,10 @@ static int read_options(campaign *c, const cmd_args *args)
         return cmd_mistake("for example: wavetank fuzz --engine ./new.so --against ./old.so "
                            "--allow-differences",
                            "fuzz: --allow-differences needs --against or --merge");
+    if (c->space.mixing && !args->value[AGAINST] && !args->value[MERGE])
+        return cmd_mistake("for example: wavetank fuzz --engine ./new --against ./old --mixed",
+                           "fuzz: --%s needs --against",
+                           options[args->value[ROLLBACK] ? ROLLBACK : MIXED].name);
     if (!duration && !seeds && !args->value[MERGE])
         duration = "10s";
     if (duration && (!sim_parse_us(duration, strlen(duration), &c->duration) || !c->duration))
@@ -78,7 +86,8 @@ static int read_options(campaign *c, const cmd_args *args)
         return CMD_USAGE;
     if (args->value[AGAINST])
         builds_prepare();
-    int code = campaign_read_subject(c, "fuzz", args, ENGINE, BUG);
+    int code = campaign_read_subject(c, "fuzz", args, ENGINE, BUG,
+                                     c->space.mixing ? args->value[AGAINST] : NULL);
     if (code == CMD_OK && args->value[AGAINST])
         code = campaign_read_old_build(c, args, ENGINE, args->value[AGAINST]);
     const char *known[CMD_GIVEN_MAX];
@@ -118,9 +127,15 @@ static void tell_adapter_mistake(const campaign *c)
 
 static int action(const cmd_args *args)
 {
+    const search_mixing mixing = args->value[ROLLBACK] ? MIXING_ROLLBACKS
+                                 : args->value[MIXED]  ? MIXING_UPGRADES
+                                                       : MIXING_NONE;
     campaign c = {
         .folder = args->value[FOUND] ? args->value[FOUND] : "found",
-        .space.drills = args->value[AGAINST] ? DRILLS_TO_COMPARE : DRILLS_WITH_RULES,
+        .space.drills = mixing                 ? DRILLS_NONE
+                        : args->value[AGAINST] ? DRILLS_TO_COMPARE
+                                               : DRILLS_WITH_RULES,
+        .space.mixing = mixing,
         .searches = true,
         .json = args->value[JSON] != NULL,
         .allows_differences = args->value[ALLOW] != NULL,
@@ -170,6 +185,9 @@ const cmd cmd_fuzz = {
         "Then come the differences in what the nodes send, store or answer, which need not be "
         "bugs, but are findings unless you give --allow-differences. The last line is the "
         "verdict. --bug plants in the new build only. See docs/two_builds.md.\n\n"
+        "With --mixed or --rollback, both builds run in one cluster, and no differences are "
+        "reported. A cause can then also be 'only mixed' or 'only at rollback', which fail the "
+        "search as 'introduced' does. See docs/upgrades.md.\n\n"
         "The files of --known are run first, for at most half of --for. Any other is run "
         "when a finding appears that it may hide. At least one run is finished, however "
         "long that takes. Shrinking a run takes at most a minute.\n\n"
@@ -188,6 +206,8 @@ const cmd cmd_fuzz = {
         "wavetank fuzz --engine ./mine.so --for 10min\tsearch your own Raft\n"
         "wavetank fuzz --bug vote_twice --against native --allow-differences --seeds 1..100"
         "\tjudge a change\n"
+        "wavetank fuzz --engine ./new --against ./old --mixed\trehearse a rolling upgrade\n"
+        "wavetank fuzz --engine ./new --against ./old --rollback\tand its rollback\n"
         "wavetank fuzz --allow-transient --seeds 1..100\tdo not fail for a hiccup\n"
         "wavetank fuzz --seeds 1..1000 --shard 3/8 --found shards/3\trun one of eight "
         "parts\n"

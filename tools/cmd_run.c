@@ -3,6 +3,7 @@
 #include "tools/bugs.h"
 #include "tools/io/fit.h"
 #include "tools/io/worker_pool.h"
+#include "tools/mixed_builds.h"
 #include "tools/outside.h"
 #include "tools/run/annotations.h"
 #include "tools/run/finding_report.h"
@@ -42,6 +43,7 @@ enum {
     VERBOSE,
     NO_TRACE,
     FEATURES,
+    AGAINST,
     ENGINE
 };
 
@@ -91,6 +93,7 @@ static const cmd_option options[] = {
     [NO_TRACE] = {"no-trace", 0, NULL, "write nothing below --out"},
     [FEATURES] = {"features", 0, "DIR",
                   "the folder of features (default: located automatically)"},
+    [AGAINST] = MIXED_BUILDS_OPTION,
     OUTSIDE_OPTIONS(ENGINE),
     {.more = outputs_picture_options},
 };
@@ -103,7 +106,7 @@ static const cmd_group groups[] = {
      {"svg", "png", "summary", "text", "timeline", "logs", "mermaid", "plantuml", "plantuml-svg",
       "for", "theme", "all"}},
     {"Measure outages", {"measure"}},
-    {"Test your own Raft", {"engine", "engine-log", "engine-timeout"}},
+    {"Test your own Raft", {"engine", "against", "engine-log", "engine-timeout"}},
     {"Try every order of the messages",
      {"every-order", "drops", "crashes", "max-states", "max-memory", "found"}},
     {"Run in CI", {"junit", "junit-strict", "tap", "golden", "bless"}},
@@ -459,9 +462,13 @@ static int read_and_run(const cmd_args *args, measure_plan *measure)
         !read_variations(args, &variations))
         return CMD_USAGE;
     int given = cmd_check_output(args->value[JUNIT], FILE_JUNIT);
+    mixed_builds_prepare(args->value[AGAINST]);
     if (given == CMD_OK)
         given = measure ? measure_load_engines(measure, args, ENGINE)
                         : outside_given("run", args, ENGINE);
+    if (given == CMD_OK)
+        given = measure ? measure_mix_engine(measure, args->value[AGAINST])
+                        : mixed_builds_use("run", args->value[AGAINST]);
     if (given != CMD_OK)
         return given;
     if (!bugs_given("run", args, BUG, &bugs))
@@ -487,6 +494,7 @@ static int read_and_run(const cmd_args *args, measure_plan *measure)
 
     sim_text engines = {0};
     outside_put_given(args, ENGINE, &engines);
+    mixed_builds_put_option(args->value[AGAINST], &engines);
     const run_settings settings = {
         .out = args->value[NO_TRACE] ? NULL
                : args->value[OUT]    ? args->value[OUT]
@@ -577,7 +585,8 @@ const cmd cmd_run = {
         "wavetank run --measure --seeds 1..100 scenarios/partitions/cost_of_a_cut.scenario\tsee how "
         "long clients wait\n"
         "wavetank run --every-order scenarios/reads\ttry every order of the messages\n"
-        "wavetank run --engine ./mine.so scenarios\trun your own Raft (see docs/engines.md)\n",
+        "wavetank run --engine ./mine.so scenarios\trun your own Raft (see docs/engines.md)\n"
+        "wavetank run --engine ./new --against ./old upgrade.scenario\tmix two builds\n",
     .options = options,
     .groups = groups,
     .action = action,

@@ -1,5 +1,6 @@
 /* cmd_shrink.c - `wavetank shrink`: shortens a failing scenario. */
 #include "tools/io/files.h"
+#include "tools/mixed_builds.h"
 #include "tools/outside.h"
 #include "tools/search/campaign.h"
 #include "tools/search/difference.h"
@@ -8,13 +9,14 @@
 #include <inttypes.h>
 #include <string.h>
 
-enum { FOUND, JSON, BUG, ENGINE };
+enum { FOUND, JSON, BUG, AGAINST, ENGINE };
 
 static const cmd_option options[] = {
     [FOUND] = {"found", 0, "DIR", "write the short scenario here (default: found)"},
     [JSON] = {"json", 0, NULL, "print the result as a line of JSON"},
     [BUG] = {"bug", 0, "NAME",
              "plant this bug in addition to the scenario's own; may be given several times"},
+    [AGAINST] = MIXED_BUILDS_OPTION,
     OUTSIDE_OPTIONS(ENGINE),
     {0},
 };
@@ -85,7 +87,7 @@ static int action(const cmd_args *args)
                   .json = args->value[JSON] != NULL,
                   .jobs = 1};
     cmd_catch_interrupt(); /* an engine may take a while to start */
-    int code = campaign_read_subject(&c, "shrink", args, ENGINE, BUG);
+    int code = campaign_read_subject(&c, "shrink", args, ENGINE, BUG, args->value[AGAINST]);
     if (code == CMD_OK)
         code = shrink(&c, args->rest[0]);
     campaign_free(&c);

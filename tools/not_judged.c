@@ -28,6 +28,21 @@ static bool reports_syncs(sim_disk_kind disk)
     return disk.reports_syncs;
 }
 
+static bool has_adapters_encoding(const sim_builds *pair)
+{
+    return !pair->has_own_encoding;
+}
+
+static bool has_simulated_disk(const sim_builds *pair)
+{
+    return lacks_files(sim_disk_kind_of(pair->mixed, NULL));
+}
+
+static bool is_any_pair(const sim_builds *pair)
+{
+    return pair != NULL;
+}
+
 /* A part is left out on some kinds of disk, or without an ability, or else if a need is not
  * met. */
 static const struct {
@@ -35,7 +50,8 @@ static const struct {
     bool (*is_left_out_on)(sim_disk_kind disk);
     uint64_t ability;
     sim_need need;
-    bool is_limit; /* of Wavetank, so no engine can add it */
+    bool is_limit;                                  /* of Wavetank, so no engine can add it */
+    bool (*is_left_out_of)(const sim_builds *pair); /* it concerns only a mixed cluster */
 } parts[] = {
     {"answers", "answers", .ability = SIM_CAN_ANSWERS},
     {"timers", "timers", .ability = SIM_CAN_TIMERS},
@@ -48,6 +64,10 @@ static const struct {
     {"storage_errors", "storage errors", .need = SIM_NEEDS_STORAGE_ERRORS},
     {"storage", "storage", .is_left_out_on = lacks_files},
     {"unsynced_writes", "unsynced writes", .is_left_out_on = hides_syncs},
+    {"encoding", "the encoding", .is_left_out_of = has_adapters_encoding},
+    {"stored_format", "the stored format", .is_left_out_of = has_simulated_disk},
+    {"handshakes", "the transport's handshakes", .is_left_out_of = is_any_pair},
+    {"commands", "the application's commands", .is_left_out_of = is_any_pair},
     {"directories", "changes of directories count as durable", has_files, .is_limit = true},
     {"damaged_bytes", "no byte is damaged", has_files, .is_limit = true},
     {"partial_truncations",
@@ -70,6 +90,15 @@ not_judged_set not_judged_of(const sim_engine *engine)
         if (parts[i].is_left_out_on ? parts[i].is_left_out_on(disk)
             : parts[i].ability      ? !(can & parts[i].ability)
                                     : sim_engine_cannot(engine, parts[i].need) != NULL)
+            set |= 1U << i;
+    return set;
+}
+
+not_judged_set not_judged_when_mixed(const sim_builds *pair)
+{
+    not_judged_set set = 0;
+    for (uint32_t i = 0; i < PARTS; i++)
+        if (parts[i].is_left_out_of && parts[i].is_left_out_of(pair))
             set |= 1U << i;
     return set;
 }

@@ -7,7 +7,7 @@
 #ifndef TOOLS_NOT_JUDGED_H
 #define TOOLS_NOT_JUDGED_H
 #include "sim/base/text.h"
-#include "sim/engine.h"
+#include "sim/builds.h"
 
 /* A bit for each part that is left out.  Files store the names, never the bits. */
 typedef uint32_t not_judged_set;
@@ -18,6 +18,8 @@ not_judged_set not_judged_of(const sim_engine *engine);
 not_judged_set not_judged_until_success(const sim_engine *engine);
 /* What is not judged either if a run was not applicable for this reason, which may be "". */
 not_judged_set not_judged_because(const char *unsupported);
+/* What a mixed cluster leaves out besides. */
+not_judged_set not_judged_when_mixed(const sim_builds *pair);
 not_judged_set not_judged_races(void);
 bool not_judged_has_apply_path(not_judged_set set);
 /* Appends the paragraph, without a newline. */

@@ -75,6 +75,9 @@ typedef struct trace_header {
     bool reports_applied; /* the engine has SIM_CAN_APPLIED */
     bool mirrors_memory;  /* it has SIM_CAN_MIRRORS_MEMORY */
     bool expects_loss;    /* see sim_expect_loss() */
+    const char *against;  /* of a mixed cluster: its old build, as in `engine`; else NULL */
+    const char *const *unknown_to_old, *const *unknown_to_new; /* see sim_builds */
+    uint32_t unknown_to_old_n, unknown_to_new_n;
 } trace_header;
 
 /* The last line. */

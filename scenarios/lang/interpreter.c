@@ -1,5 +1,6 @@
 /* interpreter.c - carries a scenario out, step by step, to its end or its first failure. */
 #include "scenarios/lang/commands/commands.h"
+#include "sim/builds.h"
 #include "sim/accepted_loss.h"
 #include "sim/base/memory.h"
 #include "sim/measures.h"
@@ -249,9 +250,24 @@ static bool is_applicable(lang_run *r)
                 lang_format(&r->out->arena, "the engine '%s' cannot %s", engine->name, what));
 }
 
+static bool has_its_builds(lang_run *r)
+{
+    const lang_line *line = r->s->build_line;
+    if ((!line && sim_options_of(r->t)->build == SIM_BUILD_NEW) ||
+        sim_builds_of(sim_engine_of(r->t)))
+        return true;
+    r->out->not_applicable = true;
+    r->out->result = r->out->ending = SCENARIO_FAILED;
+    lang_diagnostic_fill(&r->out->where, &r->out->arena,
+                         line ? lang_place_of(line, NULL) : place_of(r), NULL,
+                         "'build' needs two builds: give --engine NEW --against OLD");
+    r->out->line = r->out->where.line;
+    return false;
+}
+
 bool lang_run_setup(lang_run *r)
 {
-    if (!goes_on(r, true) || !is_applicable(r) || !elect_first(r))
+    if (!goes_on(r, true) || !has_its_builds(r) || !is_applicable(r) || !elect_first(r))
         return false;
     emit_node_options(r); /* only now, because a command is the cause of all that follows it */
     return true;

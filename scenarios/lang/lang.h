@@ -332,6 +332,7 @@ struct scenario {
     lang_let lets[LANG_LETS_MAX];
     uint32_t lets_n;
     const lang_line *reconnect_line; /* that sets `reconnect_after`, or NULL */
+    const lang_line *build_line;     /* the first that sets `build` for any node, or NULL */
     uint32_t option_at[64]; /* the line that sets each row of sim_option_table, or 0 */
     struct lang_option_line *option_lines; /* those that name nodes, in their order */
     const lang_line *missing_engine;       /* the `engine` line, if it names an unknown one */

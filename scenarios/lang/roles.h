@@ -80,4 +80,7 @@ typedef struct scenario_part {
     uint32_t value;
 } scenario_part;
 
+/* Whether it sets the option `build` for any node, so that it needs a mixed engine. */
+bool scenario_uses_builds(const scenario *s);
+
 #endif

@@ -1,5 +1,6 @@
 /* header.c - the first line of a trace, from the scenario and what was set over it. */
 #include "scenarios/run/run.h"
+#include "sim/builds.h"
 #include "sim/disk_kind.h"
 #include "sim/engine_modes.h"
 #include "sim/membership.h"
@@ -24,6 +25,23 @@ static const char *header_engine(const sim_engine *e, sim_arena *arena)
     const char *out = kept(arena, &text);
     sim_text_free(&text);
     return out;
+}
+
+static uint32_t count_words(const char *const *words)
+{
+    uint32_t n = 0;
+    while (words && words[n])
+        n++;
+    return n;
+}
+
+static void header_builds(const sim_builds *pair, sim_arena *arena, trace_header *out)
+{
+    out->against = header_engine(pair->of[SIM_BUILD_OLD], arena);
+    out->unknown_to_old = pair->unknown_types[SIM_BUILD_OLD];
+    out->unknown_to_old_n = count_words(out->unknown_to_old);
+    out->unknown_to_new = pair->unknown_types[SIM_BUILD_NEW];
+    out->unknown_to_new_n = count_words(out->unknown_to_new);
 }
 
 /* Left out when all nodes are voters. */
@@ -65,11 +83,12 @@ static void header_options(const sim_config *config, const scenario_overrides *o
     sim_text_free(&text);
     out->options = at;
     /* From `modes` on, the last ones are left out at their defaults. */
-    assert(strcmp(at[n - 4].name, "modes") == 0);
-    out->options_n = options.network || options.reconnect_after ? n
-                     : options.keep_unsynced                    ? n - 2
-                     : *options.modes                           ? n - 3
-                                                                : n - 4;
+    assert(strcmp(at[n - 5].name, "modes") == 0);
+    out->options_n = out->against                                 ? n
+                     : options.network || options.reconnect_after ? n - 1
+                     : options.keep_unsynced                      ? n - 3
+                     : *options.modes                             ? n - 4
+                                                                  : n - 5;
     out->mirrors_memory = sim_disk_kind_of(config->engine, options.modes).shows_memory;
 }
 
@@ -152,6 +171,8 @@ void run_header_of_config(const sim_config *config, const run_options *o, sim_ar
         .seed = o->over.seed ? *o->over.seed : config->seed,
         .keep_going = o->over.keep_going,
     };
+    if (sim_builds_of(config->engine))
+        header_builds(sim_builds_of(config->engine), arena, out);
     header_members(config, arena, out);
     header_options(config, &o->over, arena, out);
     header_bugs(config, &o->over, arena, out);

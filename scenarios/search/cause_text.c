@@ -1,5 +1,6 @@
 /* cause_text.c - builds the texts of a verdict, which have a fixed size (see verdict.h). */
 #include "scenarios/search/verdict.h"
+#include "sim/builds.h"
 #include "sim/engine_settings.h"
 
 #include <ctype.h>
@@ -31,6 +32,30 @@ void search_name_library(search_verdict *v, const sim_engine *engine,
             len--;
         memcpy(v->library + len, "...", sizeof "...");
     }
+    sim_text_free(&text);
+}
+
+void search_name_builds(search_verdict *v, const sim *t)
+{
+    const sim_builds *pair = sim_builds_of(sim_engine_of(t));
+    sim_text text = {0};
+    for (size_t build = SIM_BUILDS; pair && build--;) {
+        const char *version = pair->of[build]->version ? pair->of[build]->version : "";
+        sim_text_format(&text, "%s%s%s%s:", text.len ? "; " : "", sim_build_names[build],
+                        *version ? " " : "", version);
+        const size_t before = text.len;
+        for (sim_id id = 1; id <= (sim_id)sim_nodes(t); id++)
+            if (sim_node_options_of(t, id)->build == build)
+                sim_text_format(&text, " %s", sim_name(t, id));
+        sim_text_put(&text, text.len == before ? " no node" : "");
+    }
+    char line[SEARCH_CAUSE_BYTES] = "";
+    search_append_line(line, pair ? text.at : "");
+    size_t len = strlen(line);
+    while (len >= sizeof v->builds || ((unsigned char)line[len] & 0xC0) == 0x80)
+        len--;
+    memcpy(v->builds, line, len);
+    v->builds[len] = '\0';
     sim_text_free(&text);
 }
 

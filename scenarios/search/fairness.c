@@ -317,8 +317,8 @@ static bool probe_is_fair(const sim *t, const search_move *m)
     if (search_has_own_timers(t))
         return is_fair_with_own_timers(t, m);
     if (m->verb == MOVE_PROBE_RESIGN)
-        return (o->check_quorum == SIM_ON || sim_engine_of(t)->always_checks_quorum) &&
-               search_is_healthy(t, m->node) && !search_hears_quorum(t, m->node);
+        return search_checks_quorum(t, m->node) && search_is_healthy(t, m->node) &&
+               !search_hears_quorum(t, m->node);
     const search_majority majority = search_majority_of(t);
     if (!majority.present || has_blocked_link(t))
         return false;

@@ -2,6 +2,7 @@
  *
  * A probe that is not fair in the current state is not played (fairness.c). */
 #include "scenarios/search/steps.h"
+#include "scenarios/search/upgrades.h"
 
 #include <string.h>
 
@@ -313,11 +314,14 @@ void search_demand_goals(search_generator *g)
     g->noise = 0;
     memcpy(g->allowed, g->supported, sizeof g->allowed);
     search_heal_all(g);
+    search_upgrade_before_goals(g);
     if (g->nodes > 2 && search_tolerates_cuts(g->player.cluster) && search_one_in(g, 4)) {
         demand_progress_under_cuts(g);
         return;
     }
-    if (g->nodes > 1 && search_one_in(g, 10))
+    if (g->mixing && g->nodes > 2 && search_one_in(g, 4))
+        search_upgrade_too_fast(g);
+    else if (g->nodes > 1 && search_one_in(g, 10))
         demand_last_write(g);
     else if (g->nodes > 2 && search_one_in(g, 16))
         fail_during_takeover(g);

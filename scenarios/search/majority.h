@@ -20,6 +20,8 @@ bool search_is_healthy(const sim *t, sim_id id);
 /* Whether the options promise progress while only some links are cut.  That takes pre-vote and
  * check-quorum together (thesis 9.6 and 6.2). */
 bool search_tolerates_cuts(const sim *t);
+/* By its options, and as far as its build has that feature. */
+bool search_checks_quorum(const sim *t, sim_id id);
 /* Whether one of these nodes is a voter by its own view, and has a log that a quorum of them
  * accepts. */
 bool search_can_elect(const sim *t, sim_set present);

@@ -1,5 +1,6 @@
 /* move_text.c - writes moves as scenario text. */
 #include "scenarios/search/probes.h"
+#include "sim/builds.h"
 
 #include <inttypes.h>
 #include <string.h>
@@ -95,5 +96,7 @@ void search_move_write(const search_move *move, const sim_config *config, sim_te
         else
             sim_text_char(out, *at);
     }
+    if (move->changes_build)
+        sim_text_format(out, " with build %s", sim_build_names[move->build]);
     sim_text_char(out, '\n');
 }

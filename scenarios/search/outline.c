@@ -1,6 +1,7 @@
 /* outline.c - see outline.h. */
 #include "scenarios/search/outline.h"
 #include "scenarios/search/flat_text.h"
+#include "sim/builds.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -220,6 +221,15 @@ static void observe_disk(search_outliner *w, const sim_event *e)
                                 : faults[i].words));
 }
 
+static const char *restart_words(const search_outliner *w, sim_id node)
+{
+    if (!sim_builds_of(sim_engine_of(w->cluster)))
+        return "restarts";
+    return sim_node_options_of(w->cluster, node)->build == SIM_BUILD_NEW
+               ? "restarts with the new build"
+               : "restarts with the old build";
+}
+
 static void observe_lifecycle(search_outliner *w, const sim_event *e)
 {
     const sim_how how = e->as.lifecycle.how_id;
@@ -235,7 +245,7 @@ static void observe_lifecycle(search_outliner *w, const sim_event *e)
                   PARTS(how == SIM_HOW_WIPED     ? "restarts with an empty disk"
                         : e->as.lifecycle.forced ? "restarts with forced members"
                         : e->as.lifecycle.backup ? "restarts from a backup"
-                                                 : "restarts"));
+                                                 : restart_words(w, e->node)));
     else if (e->kind == SIM_EVENT_PAUSE)
         add_fault(w, CONTEXT_PAUSE, e->node, PARTS("is paused"));
     else

@@ -3,6 +3,8 @@
 #include "scenarios/search/flat_text.h"
 #include "scenarios/search/own_timers.h"
 #include "scenarios/search/race_tactics.h"
+#include "scenarios/search/upgrades.h"
+#include "sim/builds.h"
 #include "sim/disk_kind.h"
 #include "sim/engine_modes.h"
 #include "sim/folders.h"
@@ -45,14 +47,22 @@ enum { OPTIONS = sizeof options / sizeof *options };
 enum { PAIRED_OPTIONS = 2 }; /* pre-vote and check-quorum promise more together */
 _Static_assert((int)OPTIONS <= SEARCH_OPTIONS_MAX, "search_run has room for each option");
 
+/* What the old build lacks is the likeliest to go wrong in a mixed cluster. */
+static bool is_new_feature(const sim_engine *engine, sim_need need)
+{
+    const sim_builds *pair = sim_builds_of(engine);
+    return pair && sim_engine_cannot(pair->of[SIM_BUILD_OLD], need);
+}
+
 /* Draws the first `n` rows of the table. */
 static void draw_options(search_generator *g, uint32_t n, sim_config *config)
 {
     assert(n <= OPTIONS);
     const bool has_pair = search_one_in(g, 6);
     for (uint32_t i = 0; i < n; i++) {
-        const bool is_drawn =
-            search_one_in(g, options[i].one_in) || (has_pair && i < PAIRED_OPTIONS);
+        const bool is_new = g->mixing && is_new_feature(config->engine, options[i].need);
+        const bool is_drawn = search_one_in(g, is_new ? 2 : options[i].one_in) ||
+                              (has_pair && i < PAIRED_OPTIONS);
         if (!is_drawn || sim_engine_cannot(config->engine, options[i].need))
             continue;
         uint32_t values_n = 1;
@@ -188,7 +198,7 @@ static void draw_drill(search_generator *g, const search_space *space)
         run->modes |= search_timers_mode(config.engine);
 }
 
-static void write_config(const search_run *run, sim_text *out)
+static void write_config(const search_space *space, const search_run *run, sim_text *out)
 {
     sim_text_format(out, "cluster %" PRIu32 "\n", run->nodes);
     for (uint32_t id = run->voters + 1; id <= run->nodes; id++)
@@ -202,6 +212,8 @@ static void write_config(const search_run *run, sim_text *out)
     if (has_goals && run->modes & search_own_timers_bit(sim_engine_used()))
         sim_text_put(out, "option latency " SEARCH_OWN_TIMERS_LATENCY "\n");
     search_write_modes(sim_engine_used(), run->modes, out);
+    if (space->mixing)
+        sim_text_put(out, "option build old\n");
     if (run->keeps_unsynced)
         sim_text_put(out, "option keep_unsynced on\n");
     if (run->endless)
@@ -325,12 +337,15 @@ static search_result play(const search_space *space, uint64_t seed,
     search_generator g = {.run = run,
                           .random = sim_random_stream(seed, GENERATOR_STREAM, 0),
                           .stop = space->stop,
-                          .patience = patience};
+                          .patience = patience,
+                          .mixing = space->mixing};
     g.has_races = !space->steers_no_thread && search_has_races(sim_engine_used(), seed);
     const search_start *start = start_of(space, seed);
     run->start_bytes = start ? draw_start_bytes(&g, start) : 0;
     scenario *opening = start ? parse_start(start, run) : NULL;
     sim_config config = start ? *scenario_config(opening) : draw_config(&g, space);
+    if (space->mixing && !start)
+        config.options.build = SIM_BUILD_OLD;
     sim *t = new_cluster(space, config, observer);
     g.nodes = (sim_id)config.nodes;
     g.player.cluster = t;
@@ -350,6 +365,8 @@ static search_result play(const search_space *space, uint64_t seed,
         scenario_outcome_free(&outcome);
     }
     sim_stop_on(t, space->stop);
+    if (!g.over && !sim_violation(t))
+        search_upgrade_at_start(&g);
     if (!g.over && !sim_violation(t))
         (search_has_own_timers(t) ? search_generate_with_own_timers : search_generate)(&g);
     sim_violation_raise_deferred(t);
@@ -387,7 +404,7 @@ void search_run_write(const search_space *space, const search_run *run, sim_text
     if (start)
         sim_text_add(out, start->text.at, run->start_bytes);
     else
-        write_config(run, out);
+        write_config(space, run, out);
     if (run->drill.purpose)
         search_write_drill(run, out);
     for (uint32_t i = 0; i < run->moves_n; i++)

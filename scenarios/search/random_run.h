@@ -19,6 +19,9 @@ typedef struct search_start {
     size_t fair_end;  /* the first fault that Raft need not survive, or the end */
 } search_start;
 
+/* Whether the nodes of a mixed engine change their builds (upgrades.h). */
+typedef enum search_mixing { MIXING_NONE, MIXING_UPGRADES, MIXING_ROLLBACKS } search_mixing;
+
 typedef struct search_space {
     const char *const *bugs; /* to plant, NULL-terminated; or NULL */
     search_start *starts;
@@ -31,6 +34,7 @@ typedef struct search_space {
      * points and shifts its scheduler's random numbers, so equal builds would differ. */
     bool steers_no_thread;
     search_drills drills; /* there are none with starting scenarios */
+    search_mixing mixing; /* it needs DRILLS_NONE */
 } search_space;
 
 /* Far below the defaults, so that messages that circle forever cost little time. */

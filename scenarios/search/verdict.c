@@ -39,6 +39,7 @@ typedef struct run_state {
     search_activity activity;
     sim_us now;
     uint64_t inputs;       /* see search_crash_site */
+    sim_set has_run_new;   /* the nodes that have stopped with that build */
     sim_set timer_skipped; /* leaders, since they were elected */
     sim_id culprit;        /* the node of the violation */
     uint64_t answered;     /* the latest request that was answered before the violation */
@@ -175,6 +176,14 @@ static void follow_writes(run_state *w, const sim_event *e)
         w->written = e->as.request.point.index;
 }
 
+static void follow_build(run_state *w, sim_id id)
+{
+    if (sim_node_options_of(w->cluster, id)->build == SIM_BUILD_NEW)
+        w->has_run_new |= sim_one(id);
+    else
+        w->verdict->rolled_back |= w->has_run_new & sim_one(id);
+}
+
 /* The kinds of event that follow_causes() reads. */
 #define KIND(name) (UINT64_C(1) << SIM_EVENT_##name)
 #define CAUSAL_KINDS                                                                           \
@@ -204,6 +213,8 @@ static void observe(void *self, const sim_event *e)
     w->stop = w->trial->events_max && e->seq > w->trial->events_max;
     if (e->kind == SIM_EVENT_RESTART || e->kind == SIM_EVENT_COMMAND)
         w->unequal_timing |= !search_timing_is_equal(w->cluster);
+    if (e->kind == SIM_EVENT_CRASH || e->kind == SIM_EVENT_RESTART)
+        follow_build(w, e->node);
     follow_causes(w, e);
     follow_writes(w, e);
     note_excuse(w, e);
@@ -475,8 +486,10 @@ static void describe(run_state *w, const scenario_outcome *outcome)
                                                          : CIRCLING_FULL,
                                   v);
     }
-    if (v->result >= VERDICT_UNMET)
+    if (v->result >= VERDICT_UNMET) {
         search_name_library(v, sim_engine_of(t), sim_options_of(t));
+        search_name_builds(v, t);
+    }
 }
 
 /* ---- witnesses --------------------------------------------------------------------------- */

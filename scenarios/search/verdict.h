@@ -84,6 +84,7 @@ typedef enum search_reason_proof {
 } search_reason_proof;
 
 enum { SEARCH_CAUSE_BYTES = 512, SEARCH_SUBJECT_BYTES = 24, SEARCH_SKIPPED_MAX = 64 };
+enum { SEARCH_BUILDS_BYTES = 200 };
 
 /* What tells a crash from others when the lines of the library have moved. */
 typedef struct search_crash_site {
@@ -144,6 +145,9 @@ typedef struct search_verdict {
     bool had_storage_error;      /* some node's library has got one */
     bool may_have_recovered;     /* its process is lost, and its script has a recovery */
     bool has_expected_violation; /* an `expect violation` has held */
+    /* Of a mixed cluster: */
+    char builds[SEARCH_BUILDS_BYTES]; /* at its failure: "old 1.6.0: n1 n3; new 1.7.3: n2" */
+    sim_set rolled_back;              /* the nodes that have gone back to the old build */
 } search_verdict;
 
 /* Plants a NULL-terminated list of bugs, which may be NULL. */
@@ -208,6 +212,8 @@ search_verdict search_verdict_of_course(run_course course, const char *title);
  */
 void search_name_library(search_verdict *v, const sim_engine *engine,
                          const sim_options *options);
+/* Sets v->builds, if the cluster is mixed. */
+void search_name_builds(search_verdict *v, const sim *t);
 /* Appends the first line of `text` to a cause or message, as far as SEARCH_CAUSE_BYTES allow.
  * Unprintable characters become '?'. */
 void search_append_line(char *to, const char *text);

@@ -1,6 +1,7 @@
 /* node_options.c - options in which one node differs from its cluster.
  *
  * An engine gets its options when it is created, so they change only while the node is down. */
+#include "sim/builds.h"
 #include "sim/control/control.h"
 
 #include <assert.h>
@@ -39,6 +40,8 @@ bool sim_node_option_set(sim *t, const sim_node_option *option, sim_error *error
     sim_options changed = *n->options;
     if (!apply_option(t, option, &changed, error))
         return false;
+    changed.build =
+        sim_build_allowed(n->id, changed.build, n->boots && n->options->build == SIM_BUILD_NEW);
     if (n->options == &t->options)
         n->options = sim_pool_take(t->pool, sizeof *n->options);
     *n->options = changed;

@@ -1,4 +1,5 @@
 /* run.c - a cluster is made and freed, and runs in timed mode. */
+#include "sim/builds.h"
 #include "sim/base/memory.h"
 #include "sim/choose.h"
 #include "sim/client/client.h"
@@ -417,8 +418,19 @@ SIM_COLD static void check_modes(sim *t)
     sim_text_free(&why);
 }
 
+/* sim_node_option_set() applies the rule of sim_builds_restrict(). */
+SIM_COLD static void restrict_builds(sim *t)
+{
+    const sim_build wanted = t->options.build;
+    for (sim_id id = 1; id <= t->nodes; id++)
+        if (sim_build_allowed(id, wanted, false) != wanted)
+            sim_node_option_set(t, &(sim_node_option){id, "build", sim_build_names[wanted]}, NULL);
+}
+
 static bool boot_all(sim *t, const sim_config *c, sim_error *error)
 {
+    if (t->hosted && sim_builds_of(t->engine))
+        restrict_builds(t);
     for (uint32_t i = 0; i < c->node_options_n; i++)
         if (!sim_node_option_set(t, &c->node_options[i], error))
             return false;

@@ -129,7 +129,7 @@ static bool ask_library(sim *t, sim_node *n, const sim_disk *d, sim_extras *extr
         t->engine->set_logging(t->library_observer.text != NULL);
     void *tool = t->engine->create(&config);
     if (t->engine->before_start)
-        sim_give_start_details(t, tool, d, extras, NULL);
+        sim_give_start_details(t, n, tool, d, extras, NULL);
     t->engine->force_config(tool, &disk, made);
     if (made->failure)
         sim_engine_failed(t, n->id, made->failure, t->command);

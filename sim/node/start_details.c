@@ -1,5 +1,6 @@
 /* start_details.c - what an engine gets back at its start besides sim_durable: the extras that
  * it has written, and its modes. */
+#include "sim/builds.h"
 #include "sim/engine_modes.h"
 #include "sim/node/node.h"
 
@@ -33,10 +34,13 @@ void sim_keep_extras(sim *t, sim_node *n, const sim_action *a)
             put(t, n, SIM_EXTRA_ENTRY, a->index + i, a->extras ? a->extras[i] : (sim_extra){0});
 }
 
-void sim_give_start_details(const sim *t, void *engine, const sim_disk *d, sim_extras *extras,
-                            sim_folder *folder)
+void sim_give_start_details(const sim *t, const sim_node *n, void *engine, const sim_disk *d,
+                            sim_extras *extras, sim_folder *folder)
 {
-    sim_start_details details = {.modes = sim_modes_on(t->engine, t->options.modes),
+    const sim_engine *build = sim_build_of(t->engine, n->options);
+    if (!build->before_start)
+        return;
+    sim_start_details details = {.modes = sim_modes_on(build, t->options.modes),
                                  .has_tcp = t->tcp != NULL};
     if (extras)
         sim_extras_read(extras, d->base, d->log_n, &details);

@@ -67,8 +67,9 @@ def check_cases(t, engine, cases):
 
 def check_found(t, engine, adapter, crashes, lacking_mode=""):
     """The scenarios named in `crashes` fail with the given pattern, those with a mode that the
-    engine lacks are not applicable, and the others pass."""
-    lacking = [p for p in files_of(adapter) if f'modes "{lacking_mode}"' in p.read_text("utf-8")]
+    engine lacks or with two builds are not applicable, and the others pass."""
+    needs = re.compile(f'modes "{lacking_mode}"|option build ')
+    lacking = [p for p in files_of(adapter) if needs.search(p.read_text("utf-8"))]
     found = sorted(Path(ROOT, "sim/engines", adapter, "found").glob("*.scenario"))
     check(set(crashes) < {path.stem for path in found}, "a scenario is missing")
     manual = Path(ROOT, "docs/libraries.md").read_text(encoding="utf-8")
@@ -99,7 +100,8 @@ def check_records(t, engine, adapter, not_applicable=()):
     known = ("--known", str(Path(ROOT, "sim/engines", adapter, "found")))
     result = t.wavetank("fuzz", "--engine", engine, "--seeds", "1..1", *known)
     warned = re.findall(r"--known: (\S+)", result.expect(0).err)
-    check(sorted(map(Path, warned)) == list(not_applicable), result.story())
+    of_one_build = [p for p in not_applicable if "option build " not in p.read_text("utf-8")]
+    check(sorted(map(Path, warned)) == of_one_build, result.story())
     for path in set(files_of(adapter)) - set(not_applicable):
         t.write(f"shown/{path.name}", failing_form(path))
     # A file that passes gets a warning, and one with another cause is a new finding.

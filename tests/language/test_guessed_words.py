@@ -102,7 +102,7 @@ def test_a_hint_uses_the_names_of_the_scenario(t: Case) -> None:
 
 def test_a_hint_uses_the_backups_of_the_scenario(t: Case) -> None:
     start = "cluster 3\nbackup n2 as nightly\nbackup n2 as weekly\n"
-    found = hints(t, f"{start}restore n2 nightly\nrestore nightly on n2\nrollback n2\n")
+    found = hints(t, f"{start}restore n2 nightly\nrestore nightly on n2\nrevert n2\n")
     assert found == [
         "write: restart n2 from nightly (after 'crash')",
         "write: restart n2 from nightly (after 'crash')",

@@ -33,6 +33,7 @@ NEEDS = {
     "docs/conformance.md": "slow",
     "docs/fuzzing.md": "long cc gcov gdb go make",
     "docs/two_builds.md": "long",
+    "docs/upgrades.md": "long",
     "docs/goroutines.md": "long go",
     "docs/go_files.md": "long go",
     "docs/races.md": "long go patch",

@@ -1,5 +1,6 @@
 /* branch_run.c - runs scenarios for the debugger, without printing (see branch_run.h). */
 #include "tools/replay/branch_run.h"
+#include "sim/builds.h"
 #include "tools/cmd.h"
 #include "tools/load.h"
 #include "tools/replay/compare.h"
@@ -45,6 +46,13 @@ bool branch_run_text(const branch_run *parent, const char *text, const char *awa
 
 static bool use_engine(const trace_header *header, sim_text *error)
 {
+    if (header->against && !sim_builds_of(sim_engine_used())) {
+        sim_text_format(error,
+                        "this needs the trace's builds '%s' and '%s'\n  = give them with "
+                        "--engine and --against\n",
+                        header->engine, header->against);
+        return false;
+    }
     sim_text name = {0};
     sim_text_format(&name, "%.*s", (int)strcspn(header->engine, " "), header->engine);
     const sim_engine *engine = sim_engine_find(name.at);

@@ -3,6 +3,7 @@
 #include "tools/cmd.h"
 #include "traces/faults.h"
 #include "traces/model/contacts.h"
+#include "traces/model/node_options.h"
 #include "traces/model/typed_fields.h"
 #include "traces/shorthand.h"
 #include "traces/text/notation.h"
@@ -263,6 +264,19 @@ static void put_stopped_threads(const details *x)
     }
 }
 
+static void put_build(details *x)
+{
+    const trace_setting *build = trace_model_setting(x->model, x->node, TRACE_OPTION_build);
+    const bool is_old = trace_model_options(x->model, x->node)->build == SIM_BUILD_OLD;
+    begin_line(x, "build");
+    sim_text_put(x->out, is_old ? "old, " : "new, ");
+    const char *engine = is_old ? x->trace->header.against : x->trace->header.engine;
+    sim_text_plain(x->out, engine, strlen(engine));
+    if (build->command && trace_verb(build->command) == SIM_VERB_RESTART)
+        put_ago(x, "; restarted with it ", build->command);
+    sim_text_char(x->out, '\n');
+}
+
 /* ---- the whole --------------------------------------------------------------------------- */
 
 void node_details_print(debugger *d, sim_id node, node_detail which, sim_text *out)
@@ -274,6 +288,8 @@ void node_details_print(debugger *d, sim_id node, node_detail which, sim_text *o
             sim_text_format(out, "%s is down\n", d->trace->names[node]);
         return;
     }
+    if (all && d->trace->header.against)
+        put_build(&x);
     if (all)
         put_stopped_threads(&x);
     if (all || which == DETAIL_TIMERS)

@@ -1,11 +1,18 @@
 /* finding_report.c - writes a run as Markdown for an issue tracker (see finding_report.h). */
 #include "tools/run/finding_report.h"
 #include "scenarios/lang/outline.h"
+#include "scenarios/lang/stepper.h"
+#include "scenarios/search/flat_text.h"
 #include "scenarios/search/story.h"
 #include "sim/base/hash.h"
+#include "sim/builds.h"
 #include "sim/engine_settings.h"
+#include "sim/engines/outside/outside.h"
 #include "tools/run/finding_harm.h"
 #include "tools/run/machine_paths.h"
+#include "tools/search/cause_class.h"
+#include "tools/search/mixed_class.h"
+#include "tools/search/search_worker.h"
 #include "traces/causes/dependencies.h"
 #include "traces/export/mermaid.h"
 #include "traces/model/typed_fields.h"
@@ -15,6 +22,7 @@
 
 #include <ctype.h>
 #include <inttypes.h>
+#include <stdlib.h>
 #include <string.h>
 
 const outputs_export outputs_report = {"report", ".md", FILE_REPORT, .typed = true};
@@ -113,17 +121,58 @@ static void add_heading(report *r, const char *title, const char *const *bugs, u
     for (uint32_t i = 0; i < bugs_n; i++)
         sim_text_format(&r->piece, ", with the planted bug %s", bugs[i]);
     add_line(r, "**Library:** ");
+    if (sim_builds_of(config->engine)) {
+        sim_engine_describe(sim_builds_of(config->engine)->of[SIM_BUILD_OLD], &options,
+                            &r->piece);
+        add_line(r, "**Old build:** ");
+    }
+}
+
+/* The scenario as a search would judge it, with what the command line has set. */
+static void put_flat_text(const report *r, sim_text *out)
+{
+    sim_text flat = {0};
+    search_lines lines = {0};
+    sim_text_put(&flat, "");
+    scenario_flatten(r->scenario, &flat);
+    search_lines_split(&lines, flat.at);
+    scenario_write_setup(r->scenario, &r->settings->over, out);
+    for (size_t i = 0; i < lines.n; i++)
+        if (!search_line_is_setup(lines.at[i]))
+            search_lines_copy(&lines, i, i + 1, out);
+    free(lines.at);
+    sim_text_free(&flat);
+}
+
+/* A plug-in could end this process in one of the further runs. */
+static void add_class(report *r)
+{
+    const sim_engine *engine = scenario_config(r->scenario)->engine;
+    if (!sim_builds_of(engine) || (r->ran && r->ran->outcome.result == SCENARIO_PASSED))
+        return;
+    sim_text text = {0};
+    mixed_check check;
+    put_flat_text(r, &text);
+    search_judge_fn *judge = outside_is_process(engine) ? search_judge : worker_judge_isolated;
+    if (mixed_check_run(&(mixed_check_job){.text = text.at, .judge = judge}, &check)) {
+        sim_text_format(&r->piece, "%s (", cause_class_words(mixed_class_of_check(&check)));
+        mixed_check_put(&check, &r->piece);
+        sim_text_char(&r->piece, ')');
+        add_line(r, "**Class:** ");
+    }
+    sim_text_free(&text);
 }
 
 static void add_summary(report *r)
 {
     const trace_header *header = &r->ran->trace->header;
     add_heading(r, header->title, header->bugs, header->bugs_n);
+    add_class(r);
     uint32_t files_n;
-    const finding_run finding = {
-        r->scenario, &r->settings->over, r->ran, r->failure,
-        .is_from_search = checksum_of(scenario_files(r->scenario, &files_n)) != NULL};
-    finding_harm_put(&finding, &r->piece);
+    const finding_run failed = {r->scenario, &r->settings->over, r->ran, r->failure,
+                                .is_from_search =
+                                    checksum_of(scenario_files(r->scenario, &files_n)) != NULL};
+    finding_harm_put(&failed, &r->piece);
     add_line(r, "**Harm:** ");
 }
 
@@ -507,6 +556,7 @@ bool finding_report_write_lost(const run_settings *s, const scenario *parsed,
     report r = {.settings = s, .scenario = parsed};
     begin_report(&r);
     add_heading(&r, scenario_title(parsed), s->over.bugs, s->over.bugs_n);
+    add_class(&r);
     sim_text_format(&r.piece, "The run does not reach its end: %s.", why);
     add_line(&r, "**Harm:** ");
     add_reproduction(&r, name);

@@ -2,6 +2,7 @@
 #include "tools/run/measure.h"
 #include "sim/base/memory.h"
 #include "tools/io/png.h"
+#include "tools/mixed_builds.h"
 #include "tools/outside.h"
 #include "traces/measures/measurement.h"
 #include "traces/picture/words.h"
@@ -53,6 +54,22 @@ int measure_load_engines(measure_plan *plan, const cmd_args *args, int option)
         }
     }
     return code;
+}
+
+int measure_mix_engine(measure_plan *plan, const char *old)
+{
+    if (old && plan->engines_n > 1)
+        return cmd_mistake("measure one pair of builds at a time",
+                           "run: --measure with --against takes one --engine");
+    const int code = mixed_builds_use("run", old);
+    if (!old || code != CMD_OK)
+        return code;
+    sim_text words = {0};
+    sim_text_put(&words, plan->engines->option);
+    mixed_builds_put_option(old, &words);
+    plan->engines->engine = sim_engine_used();
+    plan->engines->option = keep(plan, &words);
+    return CMD_OK;
 }
 
 /* Sets the title, and returns the engine that the scenario names, or NULL. */

@@ -30,6 +30,8 @@ typedef struct measure_plan {
 
 /* Loads the engines of --engine, which may share a name.  Returns an exit code. */
 int measure_load_engines(measure_plan *plan, const cmd_args *args, int option);
+/* After that: mixes its only engine with the build of --against, unless `old` is NULL. */
+int measure_mix_engine(measure_plan *plan, const char *old);
 /* Repeats each entry for each engine, unless its scenario names one, and makes the rows. */
 void measure_expand(measure_plan *plan, load_list *list);
 /* Prints a table for each file of the list, and writes its CSV file and its plot. */

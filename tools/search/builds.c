@@ -2,6 +2,7 @@
 #include "tools/search/builds.h"
 #include "scenarios/run/run.h"
 #include "scenarios/search/crash_cause.h"
+#include "sim/builds.h"
 #include "sim/engine_modes.h"
 #include "sim/engines/outside/outside.h"
 #include "tools/io/worker_pool.h"
@@ -22,7 +23,11 @@ static scenario_overrides planted[BUILDS];
 
 void builds_use(build_side side)
 {
-    outside_switch(engines[side]);
+    if (builds_are_mixed())
+        sim_builds_restrict(
+            (sim_build_rule){.always[SIM_BUILD_OLD] = side == BUILD_OLD ? ~(sim_set)0 : 0});
+    else
+        outside_switch(engines[side]);
 }
 
 void builds_prepare(void)
@@ -52,6 +57,20 @@ int builds_compare_with(const char *command, const char *const *bugs)
         cmd_message("fuzz: --against: the plug-ins cannot be loaded apart here, so a shared "
                     "library that both need by one name is not compared");
     return code;
+}
+
+void builds_compare_mixed(const char *const *bugs)
+{
+    const sim_builds *pair = sim_builds_of(sim_engine_used());
+    assert(!builds_are_compared() && pair);
+    engines[BUILD_NEW] = pair->of[SIM_BUILD_NEW];
+    engines[BUILD_OLD] = pair->of[SIM_BUILD_OLD];
+    planted[BUILD_NEW] = search_planting(bugs);
+}
+
+bool builds_are_mixed(void)
+{
+    return builds_are_compared() && sim_builds_of(sim_engine_used());
 }
 
 bool builds_are_compared(void)

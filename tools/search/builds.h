@@ -2,7 +2,11 @@
  *
  * The new build is the engine of sim_engine_used().  The old one usually has the same name, and
  * only one engine can be known by a name.  So it takes that place only during a run of its own.
- * Like the engine in use, the pair belongs to the process, and workers inherit it. */
+ * Like the engine in use, the pair belongs to the process, and workers inherit it.
+ *
+ * A mixed search compares two clusters of one mixed engine instead.  BUILD_NEW then stands for
+ * the builds that the scenario gives its nodes, and BUILD_OLD for the old build on all of them.
+ */
 #ifndef TOOLS_SEARCH_BUILDS_H
 #define TOOLS_SEARCH_BUILDS_H
 #include "scenarios/search/outline.h"
@@ -23,8 +27,12 @@ void builds_prepare(void);
 /* Loads or starts the old build.  `bugs` are planted in the new one only, and are not copied.
  * Returns an exit code, and has reported any problem. */
 int builds_compare_with(const char *command, const char *const *bugs);
-/* Whether that has succeeded.  All functions below need it. */
+/* The same for a mixed search, whose engine is in use already. */
+void builds_compare_mixed(const char *const *bugs);
+/* Whether one of these has succeeded.  All functions below need it. */
 bool builds_are_compared(void);
+bool builds_are_mixed(void);
+/* In a mixed search too, this is one build. */
 const sim_engine *builds_engine(build_side side);
 /* The bugs that are planted in it, as in search_trial. */
 const char *const *builds_bugs(build_side side);

@@ -39,6 +39,7 @@ typedef struct campaign {
     sim_text subject;     /* " --engine … --bug …", for a shell */
     sim_text old_subject; /* the same for the build of --against; empty without that */
     files_list lost;      /* what only that build can do; each completes "it can" */
+    files_list unshared;  /* in a mixed search: see sim_builds */
     const char *folder;
     bool searches; /* false: it only shrinks the given examples */
     bool json;
@@ -78,6 +79,12 @@ static inline bool campaign_compares(const campaign *c)
     return c->old_subject.len > 0;
 }
 
+/* Whether it compares mixed clusters with the old build alone (mixed_class.h). */
+static inline bool campaign_mixes(const campaign *c)
+{
+    return c->findings.is_mixed;
+}
+
 bool campaign_is_difference(const campaign *c, const finding *f);
 /* Whether it is a failure of one of two builds. */
 bool campaign_is_compared_failure(const campaign *c, const finding *f);
@@ -92,10 +99,11 @@ static inline not_judged_set campaign_not_judged(const campaign *c)
 
 /* ---- campaign_inputs.c ------------------------------------------------------------------- */
 
-/* Reads --engine and --bug, given their positions in the table of options. */
+/* Reads --engine and --bug, given their positions in the table of options.  `mixed_with` is the
+ * old build of a mixed cluster, or NULL. */
 int campaign_read_subject(campaign *c, const char *command, const cmd_args *args, int engine,
-                          int bug);
-/* After that: reads --against. */
+                          int bug, const char *mixed_with);
+/* After that: reads --against, for a mixed search if space.mixing is set. */
 int campaign_read_old_build(campaign *c, const cmd_args *args, int engine, const char *command);
 /* Reads a scenario file as flat text, and runs it. */
 int campaign_judge_file(const campaign *c, const char *path, sim_text *text,
@@ -133,6 +141,7 @@ void campaign_add_totals(campaign_totals *sum, const campaign_totals *part);
 /* Each returns a new value, for the record and for the summary. */
 struct json_t *campaign_unsupported_as_json(const campaign *c);
 struct json_t *campaign_list_as_json(const files_list *list);
+struct json_t *campaign_mixed_check_as_json(const mixed_check *check);
 /* Writes the shard's first record.  It keeps the findings of an earlier attempt, which stay in
  * the record until this attempt has found them again or is complete. */
 int campaign_begin_record(campaign *c);

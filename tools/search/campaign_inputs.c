@@ -5,14 +5,17 @@
 #include "scenarios/search/situations.h"
 #include "scenarios/search/story.h"
 #include "sim/base/memory.h"
+#include "sim/builds.h"
 #include "sim/engine_modes.h"
 #include "sim/engines/outside/outside.h"
 #include "tools/bugs.h"
 #include "tools/io/file_kind.h"
 #include "tools/load.h"
+#include "tools/mixed_builds.h"
 #include "tools/outside.h"
 #include "tools/search/search_worker.h"
 #include "tools/search/time_budget.h"
+#include "traces/model/node_options.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -27,10 +30,13 @@ static void repeat_option(const cmd_args *args, int option, const char *name, si
 }
 
 int campaign_read_subject(campaign *c, const char *command, const cmd_args *args, int engine,
-                          int bug)
+                          int bug, const char *mixed_with)
 {
     bugs_list bugs;
-    const int code = outside_given(command, args, engine);
+    mixed_builds_prepare(mixed_with);
+    int code = outside_given(command, args, engine);
+    if (code == CMD_OK)
+        code = mixed_builds_use(command, mixed_with);
     if (code != CMD_OK)
         return code;
     if (!bugs_given(command, args, bug, &bugs))
@@ -58,18 +64,30 @@ int campaign_read_subject(campaign *c, const char *command, const cmd_args *args
         snprintf(c->sometimes[c->sometimes_n++], sizeof *c->sometimes, "%s", *name);
     sim_text_put(&c->subject, "");
     repeat_option(args, engine, "engine", &c->subject);
+    mixed_builds_put_option(mixed_with, &c->subject);
     repeat_option(args, engine + 2, "engine-timeout", &c->subject);
     repeat_option(args, bug, "bug", &c->subject);
     return CMD_OK;
 }
 
+static int begin_mixing(campaign *c)
+{
+    const sim_builds *pair = sim_builds_of(sim_engine_used());
+    builds_compare_mixed(c->bugs);
+    c->findings.is_mixed = true;
+    c->not_judged |= not_judged_when_mixed(pair);
+    for (const char *const *name = pair->unshared; name && *name; name++)
+        files_list_add(&c->unshared, *name);
+    return CMD_OK;
+}
+
 int campaign_read_old_build(campaign *c, const cmd_args *args, int engine, const char *command)
 {
-    const int code = builds_compare_with(command, c->bugs);
+    const int code = c->space.mixing ? begin_mixing(c) : builds_compare_with(command, c->bugs);
     sim_text_put(&c->old_subject, " --engine ");
     cmd_shell_word(command, &c->old_subject);
     repeat_option(args, engine + 2, "engine-timeout", &c->old_subject);
-    if (code == CMD_OK)
+    if (code == CMD_OK && !c->space.mixing)
         builds_list_lost(&c->lost);
     c->space.steers_no_thread = true;
     c->lacks_stopping_points = false;
@@ -205,6 +223,15 @@ int campaign_read_known(campaign *c, const char *const *folders, uint32_t folder
 
 /* ---- starting scenarios ------------------------------------------------------------------ */
 
+static bool sets_build_of_cluster(const char *flat)
+{
+    scenario_editor e = {0};
+    scenario_editor_read(&e, flat);
+    const bool sets_it = scenario_option_line(e.parsed, TRACE_OPTION_build) != 0;
+    scenario_editor_free(&e);
+    return sets_it;
+}
+
 /* Keeps the set-up and the commands, up to the first `await` or `never` that fails. */
 static int make_start(const campaign *c, const char *path, const char *flat, search_start *out)
 {
@@ -216,6 +243,8 @@ static int make_start(const campaign *c, const char *path, const char *flat, sea
     search_lines_split(&lines, flat);
     for (size_t i = 0; i <= lines.n; i++) {
         if (!out->setup_end && !search_line_is_setup(lines.at[i])) {
+            if (c->space.mixing && !sets_build_of_cluster(flat))
+                sim_text_put(&out->text, "option build old\n");
             sim_text_put(&out->text, "tolerant\n");
             out->setup_end = out->text.len;
         }

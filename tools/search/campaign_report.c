@@ -168,6 +168,10 @@ int campaign_write_finding(const campaign *c, finding *f)
         sim_text_put(&remarks, "\nBoth builds have this cause; wavetank shrink shortens it.");
     else if (!e->shrunk)
         sim_text_put(&remarks, "\nShrinking was cut short; wavetank shrink continues it.");
+    if (campaign_mixes(c) && f->class) {
+        sim_text_format(&remarks, "\n%s: ", cause_class_words(f->class));
+        mixed_check_put(&e->check.mixed, &remarks);
+    }
     if (e->reason == REASON_UNVERIFIED)
         sim_text_format(&remarks, "\n%s", unverified);
     const int code = finding_write(f, c->folder, remarks.at, &c->known_files);
@@ -183,6 +187,13 @@ static void add_counts(const campaign *c, sim_text *out)
 {
     sim_text_format(out, "%" PRIu64 " run%s in %.1f s: ", c->totals.runs,
                     sim_plural(c->totals.runs), (double)c->elapsed / 1e6);
+    if (campaign_mixes(c)) {
+        size_t causes = 0;
+        for (size_t i = 0; i < c->findings.n; i++)
+            causes += c->findings.at[i].side == BUILD_NEW;
+        sim_text_format(out, "%zu cause%s", causes, sim_plural(causes));
+        return;
+    }
     if (campaign_compares(c)) {
         sim_text_format(out, "%" PRIu64 " with a difference", differing_runs(c));
         return;
@@ -321,6 +332,28 @@ static void print_cause(const campaign *c, const finding *f)
     sim_text_free(&text);
 }
 
+static void print_mixed_cause(const campaign *c, const finding *f)
+{
+    static const char indent[] = "                  ";
+    const bool red = campaign_fails_for(c, f) && cmd_colour(stdout);
+    const bool known = finding_is_listed_as_known(f);
+    sim_text text = {0};
+    sim_text_format(&text, "%s%-18s%s", red ? "\033[1;31m" : "",
+                    known ? "known" : cause_class_words(f->class), red ? "\033[0m" : "");
+    put_cause(f, &text);
+    sim_text_format(&text, "\n%s%s%s", indent, known ? cause_class_words(f->class) : "",
+                    known ? "; " : "");
+    mixed_check_put(&cause_class_evidence(f)->mixed, &text);
+    sim_text_format(&text, "\n%s", indent);
+    campaign_put_cause_counts(c, f, &text);
+    sim_text_format(&text, "\n%s", indent);
+    campaign_reproducer(c, f, &text);
+    sim_text_char(&text, '\n');
+    put_circumstances(c, f, true, indent, &text);
+    (void)fputs(text.at, stdout);
+    sim_text_free(&text);
+}
+
 static void print_findings(const campaign *c)
 {
     size_t differences = 0;
@@ -328,7 +361,9 @@ static void print_findings(const campaign *c)
         const finding *f = &c->findings.at[i];
         if (f->only_shows_cause && !f->known)
             continue;
-        if (finding_is_compared_cause(f))
+        if (campaign_mixes(c))
+            print_mixed_cause(c, f);
+        else if (finding_is_compared_cause(f))
             print_cause(c, f);
         else if (f->class != CLASS_DIFFERENCE || ++differences <= DIFFERENCES_IN_FULL)
             print_finding(c, f);
@@ -360,7 +395,7 @@ static void print_summary(const campaign *c, int code)
     sim_text_char(&text, '\n');
     put_ends(c, &text);
     if (!c->merged && run_must_repeat(sim_engine_used()) && c->totals.ends.of[TALLY_JUDGED])
-        sim_text_put(&text, builds_are_compared()
+        sim_text_put(&text, builds_are_compared() && !campaign_mixes(c)
                                 ? "\nrepeated: only runs in which the builds differ"
                                 : "\nrepeated: only a sample of the runs that passed");
     if (c->known_files.n || known_runs(c))
@@ -462,6 +497,17 @@ static void add_json_comparison(const campaign *c, const finding *f, json_t *lin
                                       "old", (json_int_t)f->runs_on[BUILD_OLD]));
 }
 
+static void add_json_mixing(const finding *f, json_t *line)
+{
+    json_object_set_new(line, "class", json_string(cause_class_key(f->class)));
+    if (cause_class_is_more_often(f))
+        json_object_set_new(line, "more_often", json_true());
+    json_object_update_new(line, campaign_mixed_check_as_json(&cause_class_evidence(f)->mixed));
+    json_object_set_new(line, "runs_on",
+                        json_pack("{s:I, s:I}", "mixed", (json_int_t)f->runs_on[BUILD_NEW],
+                                  "old", (json_int_t)f->runs_on[BUILD_OLD]));
+}
+
 static json_t *json_of_finding(const campaign *c, const finding *f)
 {
     const finding_example *e = finding_best_example(f);
@@ -488,7 +534,9 @@ static json_t *json_of_finding(const campaign *c, const finding *f)
     finding_add_gravity_to_json(f, line);
     if (campaign_compares(c) || c->allows_transient)
         json_object_set_new(line, "fails", json_boolean(campaign_fails_for(c, f)));
-    if (campaign_compares(c))
+    if (campaign_mixes(c))
+        add_json_mixing(f, line);
+    else if (campaign_compares(c))
         add_json_comparison(c, f, line);
     if (e->seeds.n)
         json_object_set_new(line, "seeds", finding_seeds_as_json(e));
@@ -554,6 +602,8 @@ static void print_json(const campaign *c, int code)
         add_json_remarks(c, summary);
         json_object_set_new(summary, "lost_capabilities", campaign_list_as_json(&c->lost));
     }
+    if (campaign_mixes(c))
+        json_object_set_new(summary, "unshared", campaign_list_as_json(&c->unshared));
     if (c->unconfirmed_seed)
         json_object_set_new(summary, "unconfirmed_seed",
                             json_sprintf("%" PRIu64, c->unconfirmed_seed));
@@ -583,6 +633,11 @@ static void add_finding_case(const campaign *c, const finding *f, junit_suite *s
         sim_text_put(&message, "; ");
         campaign_put_cause_counts(c, f, &message);
         sim_text_format(&details, "# %s\n", message.at);
+    }
+    if (campaign_mixes(c)) {
+        sim_text_put(&details, "# ");
+        mixed_check_put(&e->check.mixed, &details);
+        sim_text_char(&details, '\n');
     }
     if (f->grade)
         sim_text_format(&message, "; grade: %s", search_grades[f->grade].name);
@@ -671,7 +726,7 @@ static int write_junit(const campaign *c, const char *path)
 
 static int report_nothing_judged(const campaign *c)
 {
-    if (!campaign_compares(c) || differing_runs(c))
+    if (!campaign_compares(c) || campaign_mixes(c) || differing_runs(c))
         return cmd_mistake("the summary gives the reasons", "fuzz: no run was judged");
     return cmd_mistake(c->totals.ends.of[TALLY_NOT_COMPARED]
                            ? "both builds must declare the same capabilities and modes, and "

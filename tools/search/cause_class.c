@@ -2,6 +2,7 @@
 #include "tools/search/cause_class.h"
 #include "scenarios/search/crash_cause.h"
 #include "tools/search/difference.h"
+#include "tools/search/mixed_class.h"
 #include "tools/search/sign_test.h"
 
 #include <string.h>
@@ -9,16 +10,21 @@
 const char *cause_class_key(finding_class class)
 {
     static const char *const keys[FINDING_CLASSES] = {
-        [CLASS_NONE] = "failed",         [CLASS_INTRODUCED] = "introduced",
-        [CLASS_FIXED] = "fixed",         [CLASS_IN_BOTH] = "in_both",
-        [CLASS_UNDECIDED] = "undecided", [CLASS_WORSE] = FINDING_WORSE,
-        [CLASS_BETTER] = FINDING_BETTER, [CLASS_DIFFERENCE] = "difference"};
+        [CLASS_NONE] = "failed",           [CLASS_INTRODUCED] = "introduced",
+        [CLASS_FIXED] = "fixed",           [CLASS_IN_BOTH] = "in_both",
+        [CLASS_UNDECIDED] = "undecided",   [CLASS_WORSE] = FINDING_WORSE,
+        [CLASS_BETTER] = FINDING_BETTER,   [CLASS_DIFFERENCE] = "difference",
+        [CLASS_ONLY_MIXED] = "only_mixed", [CLASS_ONLY_AT_ROLLBACK] = "only_at_rollback"};
     return keys[class];
 }
 
 const char *cause_class_words(finding_class class)
 {
-    return class == CLASS_IN_BOTH ? "in both" : cause_class_key(class);
+    static const char *const words[FINDING_CLASSES] = {[CLASS_ONLY_MIXED] = "only mixed",
+                                                       [CLASS_ONLY_AT_ROLLBACK] =
+                                                           "only at rollback",
+                                                       [CLASS_IN_BOTH] = "in both"};
+    return words[class] ? words[class] : cause_class_key(class);
 }
 
 /* ---- pairs of findings ------------------------------------------------------------------- */
@@ -49,6 +55,8 @@ static bool is_reached(const finding *f)
 
 bool cause_class_is_settled(const finding_list *list, const finding *f, uint32_t position)
 {
+    if (list->is_mixed)
+        return mixed_class_is_settled(f, position);
     return twin_of(list, f) || (is_reached(f) && deciding_position(f) < position);
 }
 
@@ -88,6 +96,8 @@ static const finding *reported_under(const finding_list *list, const finding *ol
 
 finding_class cause_class_of(const finding_list *list, const finding *f)
 {
+    if (list->is_mixed)
+        return mixed_class_of(list, f);
     if (finding_is_measured(f))
         return finding_is_better(f) ? CLASS_BETTER : CLASS_WORSE;
     if (difference_has_cause(f->title.at))
@@ -111,7 +121,8 @@ bool cause_class_is_more_often(const finding *f)
     enum { FACTOR = 2 };
     const uint64_t now = f->runs_on[BUILD_NEW];
     const uint64_t before = f->runs_on[BUILD_OLD];
-    if (f->class != CLASS_IN_BOTH || known_has_excess(f->excess) || now < FACTOR * before)
+    const bool old_has_it = f->class == CLASS_IN_BOTH || f->class == CLASS_FIXED;
+    if (!old_has_it || known_has_excess(f->excess) || now < FACTOR * before)
         return false;
     const uint64_t shared = f->shared_runs < before ? f->shared_runs : before;
     const sign_test test = {.wins = (uint32_t)(now - shared),
@@ -143,6 +154,10 @@ static void keep_needed_examples(const finding_list *list, finding *f)
 
 void cause_class_conclude(finding_list *list)
 {
+    if (list->is_mixed) {
+        mixed_class_conclude(list);
+        return;
+    }
     for (size_t i = 0; i < list->n; i++) {
         finding *f = &list->at[i];
         const finding *under = f->side == BUILD_OLD ? reported_under(list, f) : NULL;

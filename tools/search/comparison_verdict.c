@@ -3,10 +3,12 @@
 #include "tools/search/cause_class.h"
 
 #include <inttypes.h>
+#include <string.h>
 
 bool campaign_allows_as_transient(const campaign *c, const finding *f)
 {
-    return c->allows_transient && f->grade == GRADE_TRANSIENT && f->class != CLASS_INTRODUCED;
+    return c->allows_transient && f->grade == GRADE_TRANSIENT &&
+           (f->class == CLASS_NONE || f->class > CLASS_INTRODUCED);
 }
 
 /* Without --allow-differences, a run with a difference counts only for that difference, so that
@@ -25,6 +27,10 @@ bool campaign_fails_for(const campaign *c, const finding *f)
         return false;
     if (f->class == CLASS_NONE || f->class == CLASS_WORSE)
         return true;
+    if (campaign_mixes(c)) /* an undecided cause fails it unless the old build has that too */
+        return f->class <= CLASS_INTRODUCED ||
+               (f->class == CLASS_UNDECIDED && !f->runs_on[BUILD_OLD] &&
+                cause_class_evidence(f)->mixed.on[SIM_BUILD_OLD] != ALONE_SAME_FAILURE);
     if (c->allows_differences)
         return f->class == CLASS_INTRODUCED;
     return f->class == CLASS_DIFFERENCE || f->surprise.len ||
@@ -33,8 +39,22 @@ bool campaign_fails_for(const campaign *c, const finding *f)
 
 /* ---- one cause --------------------------------------------------------------------------- */
 
+static void put_mixed_counts(const campaign *c, const finding *f, sim_text *out)
+{
+    sim_text_format(
+        out, "in %" PRIu64 " of %" PRIu64 " run%s, and in %" PRIu64 " on the old build alone%s",
+        f->runs, c->totals.runs, sim_plural(c->totals.runs), f->runs_on[BUILD_OLD],
+        cause_class_is_more_often(f) ? ", so more often when mixed" : "");
+    if (f->class < CLASS_INTRODUCED && f->runs_on[BUILD_OLD])
+        sim_text_put(out, ", so it may be that old bug with other timing");
+}
+
 void campaign_put_cause_counts(const campaign *c, const finding *f, sim_text *out)
 {
+    if (campaign_mixes(c)) {
+        put_mixed_counts(c, f, out);
+        return;
+    }
     sim_text_format(out, "in %" PRIu64,
                     f->class == CLASS_IN_BOTH ? f->runs_on[BUILD_NEW] : f->runs);
     if (f->class == CLASS_IN_BOTH)
@@ -94,6 +114,7 @@ static size_t count_findings_that(const campaign *c, bool (*is_counted)(const fi
 static void put_class_counts(const campaign *c, int code, sim_text *out)
 {
     size_t counts[FINDING_CLASSES] = {0};
+    const size_t start = out->len;
     size_t known = 0;
     size_t not_repeatable = 0;
     for (size_t i = 0; i < c->findings.n; i++) {
@@ -103,7 +124,7 @@ static void put_class_counts(const campaign *c, int code, sim_text *out)
     }
     if (not_repeatable)
         sim_text_format(out, "%zu not repeatable, ", not_repeatable);
-    for (finding_class k = CLASS_INTRODUCED; k < CLASS_DIFFERENCE; k++)
+    for (finding_class k = CLASS_ONLY_MIXED; k < CLASS_DIFFERENCE; k++)
         if (counts[k])
             sim_text_format(out, "%zu %s%s, ", counts[k], cause_class_words(k),
                             k == CLASS_INTRODUCED && code == CMD_OK
@@ -112,8 +133,13 @@ static void put_class_counts(const campaign *c, int code, sim_text *out)
     if (count_findings_that(c, cause_class_is_more_often))
         sim_text_format(out, "%zu more often, ",
                         count_findings_that(c, cause_class_is_more_often));
-    sim_text_format(out, "%zu new difference%s", counts[CLASS_DIFFERENCE],
-                    sim_plural(counts[CLASS_DIFFERENCE]));
+    if (!campaign_mixes(c))
+        sim_text_format(out, "%zu new difference%s", counts[CLASS_DIFFERENCE],
+                        sim_plural(counts[CLASS_DIFFERENCE]));
+    else if (out->len == start)
+        sim_text_put(out, "no new finding");
+    else
+        out->at[out->len -= strlen(", ")] = '\0';
     if (counts[CLASS_DIFFERENCE] && c->allows_differences)
         sim_text_put(out, " (allowed)");
     if (known)
@@ -130,7 +156,10 @@ void campaign_put_verdict(const campaign *c, int code, sim_text *out)
     if (not_compared)
         sim_text_format(out, ", the differences in %" PRIu64 " run%s", not_compared,
                         sim_plural(not_compared));
-    if (c->lost.n || c->totals.ends.of[TALLY_UNSUPPORTED])
+    for (size_t i = 0; i < c->unshared.n; i++)
+        sim_text_format(out, "%s%s%s", i ? ", " : ", what only one build has (",
+                        c->unshared.at[i], i + 1 == c->unshared.n ? ")" : "");
+    if (c->lost.n || (c->totals.ends.of[TALLY_UNSUPPORTED] && !campaign_mixes(c)))
         sim_text_put(out, ", what only the old build can do");
     if (count_findings_that(c, finding_is_not_repeatable))
         sim_text_put(out, ", the runs that are not repeatable");

@@ -137,7 +137,7 @@ static bool sets_seed(const scenario_parsed_line *line)
 }
 
 /* Most variations have another seed.  Half of them make waits up to twice or half as long. */
-static void vary(const scenario_editor *e, sim_random *random, search_start *out)
+void cross_check_vary(const scenario_editor *e, sim_random *random, search_start *out)
 {
     const bool changes_waits = sim_random_between(random, 0, 1);
     const bool keeps_seed = changes_waits && !sim_random_between(random, 0, 2);
@@ -187,7 +187,7 @@ static void try_variations(checker *x)
     read_without_blocks(x, x->job->shrunk, &shrunk);
     read_without_blocks(x, x->job->original, &original);
     for (uint32_t round = 1; may_go_on(x, round); round++) {
-        vary(round % ORIGINAL_ONE_IN ? &shrunk : &original, &random, &start);
+        cross_check_vary(round % ORIGINAL_ONE_IN ? &shrunk : &original, &random, &start);
         if (try_text(x, start.text.at, false))
             break;
         const bool continues = was_played(x) && !x->tried.verdict.unfair_line;
@@ -215,8 +215,23 @@ static cross_result result_without_cause(const checker *x)
     return x->tried.fails && masks && !has_only_known_bug ? CROSS_MASKED : CROSS_ABSENT;
 }
 
+static void check_mixed(const cross_check_job *job, cross_check *out)
+{
+    const mixed_check_job alone = {job->shrunk, builds_bugs(BUILD_NEW),
+                                   worker_judge_of(false, job->isolate)};
+    *out = (cross_check){.result = CROSS_ABSENT};
+    if (mixed_check_run(&alone, &out->mixed))
+        return;
+    out->result = CROSS_NOT_REPEATED;
+    second_look_note(BUILD_NEW, job->shrunk, VERDICT_STUCK);
+}
+
 void cross_check_run(const cross_check_job *job, cross_check *out)
 {
+    if (builds_are_mixed()) {
+        check_mixed(job, out);
+        return;
+    }
     checker x = {.job = job, .other = builds_other(job->side), .out = out};
     *out = (cross_check){.result = CROSS_NOT_REPEATED};
     x.tried.grades = job->excess.lasts;

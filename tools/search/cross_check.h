@@ -6,7 +6,9 @@
  * only on the job and the builds. */
 #ifndef TOOLS_SEARCH_CROSS_CHECK_H
 #define TOOLS_SEARCH_CROSS_CHECK_H
+#include "scenarios/lang/editor.h"
 #include "scenarios/search/random_run.h"
+#include "sim/base/random.h"
 #include "tools/search/builds.h"
 #include "tools/search/known.h"
 
@@ -25,6 +27,7 @@ typedef struct cross_check { /* plain data */
     cross_result result;
     uint32_t runs;                  /* on the other build */
     char cause[SEARCH_CAUSE_BYTES]; /* CROSS_REACHED: there, where a crash may have moved */
+    mixed_check mixed;              /* in a mixed search, it takes the place of these two */
 } cross_check;
 
 typedef struct cross_check_job {
@@ -40,5 +43,7 @@ typedef struct cross_check_job {
 
 /* Call this in a worker. */
 void cross_check_run(const cross_check_job *job, cross_check *out);
+/* Writes the scenario with another seed or other waits, and makes it tolerant. */
+void cross_check_vary(const scenario_editor *e, sim_random *random, search_start *out);
 
 #endif

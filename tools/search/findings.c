@@ -94,12 +94,20 @@ bool finding_is_measured(const finding *f)
 
 bool finding_is_compared_cause(const finding *f)
 {
-    return f->class >= CLASS_INTRODUCED && f->class <= CLASS_UNDECIDED;
+    return f->class >= CLASS_ONLY_MIXED && f->class <= CLASS_UNDECIDED;
 }
 
 bool finding_is_listed_as_known(const finding *f)
 {
     return f->known && f->class != CLASS_IN_BOTH;
+}
+
+bool finding_may_be_known(const finding *f)
+{
+    bool has_file = f->known;
+    for (size_t kind = 0; kind < MIXED_KINDS; kind++)
+        has_file |= f->known_as[kind].len > 0;
+    return has_file;
 }
 
 void finding_keep_examples(finding *f, uint32_t n)
@@ -191,6 +199,17 @@ json_t *finding_seeds_as_json(const finding_example *e)
 finding_example *finding_add_example(finding *f, uint64_t rank, const char *text,
                                      const search_verdict *verdict)
 {
+    return finding_add_shared_example(f, rank, false, text, verdict);
+}
+
+static bool comes_before(const finding_example *e, uint64_t rank, bool is_shared)
+{
+    return e->is_shared == is_shared ? e->rank < rank : is_shared;
+}
+
+finding_example *finding_add_shared_example(finding *f, uint64_t rank, bool is_shared,
+                                            const char *text, const search_verdict *verdict)
+{
     f->first_rank = rank < f->first_rank ? rank : f->first_rank;
     if (!f->known && verdict->grade > f->grade) {
         f->grade = verdict->grade;
@@ -199,14 +218,14 @@ finding_example *finding_add_example(finding *f, uint64_t rank, const char *text
         return NULL;
     }
     uint32_t at = 0;
-    while (at < f->examples_n && f->examples[at].rank < rank)
+    while (at < f->examples_n && comes_before(&f->examples[at], rank, is_shared))
         at++;
     if (at >= f->examples_max || (at < f->examples_n && f->examples[at].rank == rank))
         return NULL;
     finding_keep_examples(f, f->examples_max - 1);
     finding_example *e = &f->examples[at];
     memmove(e + 1, e, (f->examples_n++ - at) * sizeof *e);
-    *e = (finding_example){.rank = rank, .cost = COST_NOT_SHRUNK};
+    *e = (finding_example){.rank = rank, .cost = COST_NOT_SHRUNK, .is_shared = is_shared};
     finding_improve(e, text, verdict);
     sim_text_put(&e->original, text);
     sim_text_put(&e->original_message, e->message.at);
@@ -362,6 +381,8 @@ void findings_remove(finding_list *list, size_t at)
     sim_text_free(&f->modes);
     for (build_side side = 0; side < BUILDS; side++)
         files_list_free(&f->shows[side]);
+    for (size_t kind = 0; kind < MIXED_KINDS; kind++)
+        sim_text_free(&f->known_as[kind]);
     memmove(f, &list->at[--list->n], sizeof *f);
 }
 

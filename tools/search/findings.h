@@ -18,7 +18,9 @@ enum { FINDING_EXAMPLES_MAX = 8 };
 
 /* In the order of the report.  cause_class.h explains the classes of failures. */
 typedef enum finding_class {
-    CLASS_NONE, /* no builds are compared */
+    CLASS_NONE,       /* no builds are compared */
+    CLASS_ONLY_MIXED, /* mixed_class.h explains these two */
+    CLASS_ONLY_AT_ROLLBACK,
     CLASS_INTRODUCED,
     CLASS_FIXED,
     CLASS_IN_BOTH,
@@ -56,6 +58,7 @@ typedef struct finding_example {
     /* Of a failure in a comparison: */
     cross_check check;
     bool is_check_taken; /* a worker has begun that */
+    bool is_shared; /* in a mixed search: the old build alone has the cause with this seed */
 } finding_example;
 
 typedef struct finding {
@@ -72,7 +75,8 @@ typedef struct finding {
     sim_text modes;      /* that were on in every failure; `at` is NULL before the first */
     sim_us shrinking_us; /* of all tasks that have ended */
     uint32_t examples_n, examples_max;
-    finding_example examples[FINDING_EXAMPLES_MAX]; /* by ascending rank */
+    finding_example
+        examples[FINDING_EXAMPLES_MAX]; /* by ascending rank, the shared ones last */
 
     /* What a comparison has seen. */
     build_side side;      /* of a failure: the build that has it */
@@ -81,6 +85,8 @@ typedef struct finding {
     uint64_t own_seed;    /* the lowest of its other seeds, if there is one */
     uint64_t showing_runs;    /* of a difference: those in which a build fails in that step */
     files_list shows[BUILDS]; /* the causes of these failures */
+    /* In a mixed search: for each kind, the file of --known that would hide it, or empty. */
+    sim_text known_as[MIXED_KINDS];
     /* What cause_class_conclude() has made of that. */
     finding_class class;
     uint64_t runs_on[BUILDS];
@@ -90,6 +96,7 @@ typedef struct finding {
 typedef struct finding_list {
     finding *at;
     size_t n, capacity;
+    bool is_mixed; /* they are from `fuzz --mixed` */
 } finding_list;
 
 /* Returns the finding of that cause, which is added if necessary.  Adding moves the others. */
@@ -113,6 +120,8 @@ bool finding_is_measured(const finding *f); /* worse or better */
 bool finding_is_compared_cause(const finding *f);
 /* A cause that both builds have keeps that name, even if it is known. */
 bool finding_is_listed_as_known(const finding *f);
+/* It is known, or in a mixed search it will be if its class turns out so. */
+bool finding_may_be_known(const finding *f);
 
 /* Call this for each failure, with the modes that were on in it. */
 void finding_note_modes(finding *f, const char *modes);
@@ -130,6 +139,9 @@ void finding_add_gravity_to_json(const finding *f, struct json_t *object);
 /* Returns NULL if the finding has this rank already, enough lower ones, or a graver grade. */
 finding_example *finding_add_example(finding *f, uint64_t rank, const char *text,
                                      const search_verdict *verdict);
+/* The same for a run that may be shared. */
+finding_example *finding_add_shared_example(finding *f, uint64_t rank, bool is_shared,
+                                            const char *text, const search_verdict *verdict);
 /* Drops all but the first `n` examples. */
 void finding_keep_examples(finding *f, uint32_t n);
 /* Leaves only the first example, as it was before any shrinking. */

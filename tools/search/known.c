@@ -1,10 +1,12 @@
 /* known.c - see known.h. */
 #include "tools/search/known.h"
+#include "scenarios/lang/editor.h"
 #include "scenarios/search/crash_cause.h"
 #include "scenarios/search/flat_text.h"
 #include "sim/base/hash.h"
 #include "sim/base/input.h"
 #include "sim/base/memory.h"
+#include "sim/builds.h"
 #include "tools/cmd.h"
 #include "tools/load.h"
 #include "tools/search/difference.h"
@@ -321,6 +323,16 @@ static void warn_of_no_finding(const char *path, const search_verdict *verdict,
         cmd_message("--known: %s shows no finding with %s", path, engine);
 }
 
+/* One folder serves the searches with and without --mixed, so such a file gets no warning. */
+static bool is_for_mixed_search(const char *text)
+{
+    scenario_editor e = {0};
+    scenario_editor_read(&e, text);
+    const bool is_mixed = scenario_uses_builds(e.parsed);
+    scenario_editor_free(&e);
+    return is_mixed && !sim_builds_of(sim_engine_used());
+}
+
 void known_learn(known_list *list, const char *path, const char *text,
                  const search_verdict *verdict, const char *engine)
 {
@@ -354,7 +366,8 @@ void known_learn(known_list *list, const char *path, const char *text,
         warn_of_missing_record(path, verdict);
     } else if (verdict->took_another_course || known_is_surprise(path, verdict)) {
         add_surprise(list, path, text, verdict);
-    } else if (list->causes_n == before && !records_own_failure(source.at, verdict)) {
+    } else if (list->causes_n == before && !records_own_failure(source.at, verdict) &&
+               !is_for_mixed_search(text)) {
         warn_of_no_finding(path, verdict, engine);
     }
     note_fault(list, before, text, verdict);
@@ -413,16 +426,17 @@ static bool has_cause_of(const known_list *list, const known_cause *known,
              may_have_moved_to(list, known, failure)));
 }
 
-/* Returns the best entry whose cause and grade fit, or NULL. */
-static const known_cause *
-compare_with_files(const known_list *list, const search_verdict *failure, known_excess *excess)
+/* Returns the best entry whose cause and grade fit, or NULL.  MIXED_KINDS: of any kind. */
+static const known_cause *compare_with_files(const known_list *list,
+                                             const search_verdict *failure, mixed_kind kind,
+                                             known_excess *excess)
 {
     const known_cause *found = NULL;
     bool has_cause = false;
     uint64_t new_rules = failure->guilty.rules;
     for (size_t i = 0; i < list->causes_n; i++) {
         const known_cause *known = &list->causes[i];
-        if (!has_cause_of(list, known, failure))
+        if ((kind != MIXED_KINDS && known->kind != kind) || !has_cause_of(list, known, failure))
             continue;
         has_cause = true;
         new_rules &= known->is_shown ? ~known->rules : 0;
@@ -435,17 +449,23 @@ compare_with_files(const known_list *list, const search_verdict *failure, known_
     return found;
 }
 
-const known_cause *known_find(const known_list *list, const search_verdict *failure)
+const known_cause *known_find_of_kind(const known_list *list, const search_verdict *failure,
+                                      mixed_kind kind)
 {
     known_excess excess;
-    const known_cause *found = compare_with_files(list, failure, &excess);
+    const known_cause *found = compare_with_files(list, failure, kind, &excess);
     return known_has_excess(excess) ? NULL : found;
+}
+
+const known_cause *known_find(const known_list *list, const search_verdict *failure)
+{
+    return known_find_of_kind(list, failure, MIXED_KINDS);
 }
 
 known_excess known_excess_of(const known_list *list, const search_verdict *failure)
 {
     known_excess excess;
-    (void)compare_with_files(list, failure, &excess);
+    (void)compare_with_files(list, failure, MIXED_KINDS, &excess);
     return excess;
 }
 

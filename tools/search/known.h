@@ -30,6 +30,7 @@
 #define TOOLS_SEARCH_KNOWN_H
 #include "tools/io/files.h"
 #include "tools/search/cause_record.h"
+#include "tools/search/mixed_check.h"
 
 typedef struct known_cause {
     cause_record record;
@@ -39,6 +40,7 @@ typedef struct known_cause {
     bool needs_error;   /* of the storage; its file has one */
     search_grade grade; /* with `is_shown`, these three are those of its file's run */
     uint64_t rules, wording;
+    mixed_kind kind; /* in a mixed search: what its file's failure needs */
 } known_cause;
 
 /* What sets a failure apart from the known files of its cause.  Zero: nothing does. */
@@ -90,6 +92,9 @@ bool known_may_hide(const char *path, const search_verdict *failure);
 void known_trust(known_list *list, const char *path);
 /* Returns the entry that hides this failure, or NULL. */
 const known_cause *known_find(const known_list *list, const search_verdict *failure);
+/* Like known_find(), among the entries of one kind. */
+const known_cause *known_find_of_kind(const known_list *list, const search_verdict *failure,
+                                      mixed_kind kind);
 known_excess known_excess_of(const known_list *list, const search_verdict *failure);
 /* Finding the rules takes a run with a whole trace, so only a sample of the hidden runs gets
  * one.  It depends on the run alone, so that jobs and shards do not affect it.

@@ -90,6 +90,7 @@ static void explain_not_applicable(sim_text text, bool isolate, search_verdict *
 typedef struct known_result {
     search_verdict verdict;
     bool is_fixed; /* by the new build, so it hides nothing, and needs no warning */
+    mixed_kind kind;
 } known_result;
 
 /* A program such as a JVM takes far longer to start than to run a file, so one instance runs
@@ -107,8 +108,8 @@ static void work(void *self, pool_message *task)
     outside_reuse(shares_process);
     sim_text_put(&text, "");
     bool is_measured = false;
-    const bool compares =
-        builds_are_compared() && choose_comparison(path, &is_measured, &verdict);
+    const bool compares = builds_are_compared() && !builds_are_mixed() &&
+                          choose_comparison(path, &is_measured, &verdict);
     if (!is_measured)
         known_run_file(path, c->bugs, worker_judge_of(compares, !shares_process), &text,
                        &verdict);
@@ -124,6 +125,12 @@ static void work(void *self, pool_message *task)
     if (builds_are_compared() && !compares && !is_measured &&
         verdict.result != VERDICT_NOT_APPLICABLE && !search_is_finding(verdict.result))
         result.is_fixed = fails_on_old_build(path, !shares_process);
+    mixed_check check;
+    if (builds_are_mixed() && search_is_finding(verdict.result) &&
+        mixed_check_run(
+            &(mixed_check_job){text.at, c->bugs, worker_judge_of(false, !shares_process)},
+            &check))
+        result.kind = mixed_check_kind(&check);
     pool_reply(&(pool_message){.head = &result, .head_bytes = sizeof result, .texts = {text}});
     sim_text_free(&text);
 }
@@ -136,12 +143,15 @@ static void learn(known_runner *r, const char *text, const known_result *result)
     const char *path = c->known_files.at[r->next];
     c->known_has_run[r->next] = true;
     c->known_not_run--;
+    const size_t before = c->known.causes_n;
     c->known.is_quiet = c->json; /* scripts rely on an empty standard error */
     if (verdict->result == VERDICT_INVALID && *verdict->message)
         r->code = cmd_mistake(NULL, "%s: %s", path, verdict->message);
     else if (!result->is_fixed)
         known_learn(&c->known, path, text, verdict,
                     builds_are_compared() ? "these builds" : "this engine");
+    for (size_t i = before; i < c->known.causes_n; i++)
+        c->known.causes[i].kind = result->kind;
 }
 
 static void receive(void *self, pool_worker *w, pool_message *reply)
@@ -205,7 +215,7 @@ int campaign_run_known(campaign *c)
 
 int campaign_run_known_for(campaign *c, const search_verdict *failure)
 {
-    if (!c->known_not_run || known_find(&c->known, failure) ||
+    if (!c->known_not_run || (known_find(&c->known, failure) && !campaign_mixes(c)) ||
         findings_find_with(&c->findings, failure->cause, BUILD_NEW,
                            known_excess_of(&c->known, failure)))
         return CMD_OK;

@@ -89,6 +89,16 @@ static void judge_on(build_side side, const search_space *space, const search_ru
     }
 }
 
+void paired_run_judge_mixed(const search_space *space, const search_run *run, paired_run *pair)
+{
+    search_space whole = *space;
+    whole.stop = NULL;
+    if (pair->isolate || search_is_finding(pair->seen))
+        judge_on(BUILD_NEW, space, run, pair);
+    if (!pair->isolate)
+        paired_run_judge_seed(BUILD_OLD, whole, run->seed, &pair->on[BUILD_OLD]);
+}
+
 void paired_run_judge(const search_space *space, const search_run *run, paired_run *pair)
 {
     for (build_side side = 0; side < BUILDS; side++)

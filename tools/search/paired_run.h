@@ -39,6 +39,8 @@ void paired_run_judge(const search_space *space, const search_run *run, paired_r
 /* The same with a comparison.  Unless `is_suspect`, the new build is known to pass. */
 void paired_run_compare(const search_space *space, const search_run *run, bool is_suspect,
                         paired_run *pair);
+/* For a mixed search: judges the run if it has failed, and its seed on the old build alone. */
+void paired_run_judge_mixed(const search_space *space, const search_run *run, paired_run *pair);
 void paired_run_free(paired_run *pair);
 
 #endif

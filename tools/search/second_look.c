@@ -44,12 +44,13 @@ search_verdict second_look_verdict(build_side side, search_result seen)
                                          [BUILDS] = "one of the builds"};
     search_verdict v = {
         .result = VERDICT_CRASH, .title = SEARCH_NOT_REPEATABLE, .took_another_course = true};
-    const char *who = builds_are_compared() ? builds[side] : "a run";
+    const bool has_sides = builds_are_compared() && !builds_are_mixed();
+    const char *who = has_sides ? builds[side] : "a run";
     const char *deed = seen == VERDICT_VIOLATION ? "violated an invariant"
                        : seen == VERDICT_CRASH   ? "crashed or hung"
                                                  : "failed";
     search_append_line(v.cause, SEARCH_NOT_REPEATABLE);
-    if (builds_are_compared()) {
+    if (has_sides) {
         search_append_line(v.cause, ": ");
         search_append_line(v.cause, who);
         builds_name(&v);
@@ -124,7 +125,8 @@ bool second_look_is_due(build_side side, uint64_t digest)
             return false;
     digests[next++ % DIGESTS_KEPT] = digest;
     return state &&
-           run_must_repeat(builds_are_compared() ? builds_engine(side) : sim_engine_used());
+           run_must_repeat(builds_are_compared() && !builds_are_mixed() ? builds_engine(side)
+                                                                        : sim_engine_used());
 }
 
 void second_look_judge(search_judge_fn *judge, build_side side, const search_trial *trial,

@@ -21,6 +21,7 @@ enum { RECORD_BYTES_MAX = 256 << 20 };
 #define FINDING "{s:s, s:s, s:s, s:I, s:i, s:o}"
 #define AGAINST "{s:s, s:I, s:I}"
 #define CHECK   "{s:s, s:I, s:s, s:s, s:s}"
+#define MIXED   "{s:s, s:{s:s, s:s}, s:b}"
 #define RECORD  "{s:s, s:s, s:i, s:i, s:b, s:I, s:I, s:I, s:I, s:I, s:i, s:i, s:o}"
 
 static const char *const cross_results[CROSS_RESULTS] = {
@@ -102,6 +103,8 @@ static void describe_search(const campaign *c, sim_text *out)
     if (builds_are_compared())
         sim_text_format(out, ", against %s %s", builds_engine(BUILD_OLD)->name,
                         trace_or_empty(builds_engine(BUILD_OLD)->version));
+    if (c->space.mixing)
+        sim_text_put(out, c->space.mixing == MIXING_ROLLBACKS ? ", with rollbacks" : ", mixed");
     uint64_t hash = 0;
     for (uint32_t i = 0; i < c->space.starts_n; i++)
         hash = sim_hash_bytes(hash, c->space.starts[i].text.at, c->space.starts[i].text.len);
@@ -132,6 +135,22 @@ static json_t *pack_check(const finding_example *e)
     return json_pack(CHECK, "result", cross_results[e->check.result], "runs",
                      (json_int_t)e->check.runs, "cause", e->check.cause, "original",
                      e->original.at, "original_message", e->original_message.at);
+}
+
+json_t *campaign_mixed_check_as_json(const mixed_check *check)
+{
+    return json_pack(MIXED, "builds", check->nodes, "alone", "new",
+                     mixed_alone_keys[check->on[SIM_BUILD_NEW]], "old",
+                     mixed_alone_keys[check->on[SIM_BUILD_OLD]], "needs_rollback",
+                     check->needs_rollback);
+}
+
+static json_t *pack_known_files(const finding *f)
+{
+    json_t *files = json_array();
+    for (size_t kind = 0; kind < MIXED_KINDS; kind++)
+        json_array_append_new(files, json_string(trace_or_empty(f->known_as[kind].at)));
+    return files;
 }
 
 static json_t *pack_finding(const campaign *c, const finding *f)
@@ -167,6 +186,11 @@ static json_t *pack_finding(const campaign *c, const finding *f)
             json_object_set_new(example, "from_file", json_true());
         if (campaign_is_compared_failure(c, f))
             json_object_set_new(example, "cross_check", pack_check(e));
+        if (campaign_mixes(c))
+            json_object_set_new(example, "mixed",
+                                campaign_mixed_check_as_json(&e->check.mixed));
+        if (e->is_shared)
+            json_object_set_new(example, "shared", json_true());
         json_array_append_new(examples, example);
     }
     json_t *stored = json_pack(FINDING, "cause", f->cause.at, "title", f->title.at, "known",
@@ -179,6 +203,8 @@ static json_t *pack_finding(const campaign *c, const finding *f)
     finding_add_gravity_to_json(f, stored);
     if (f->first_rank < f->examples->rank)
         json_object_set_new(stored, "first_seed", json_sprintf("%" PRIu64, f->first_rank));
+    if (campaign_mixes(c))
+        json_object_set_new(stored, "known_as", pack_known_files(f));
     if (campaign_compares(c))
         json_object_update_new(stored, pack_comparison(c, f));
     if (campaign_is_compared_failure(c, f) && f->side == BUILD_NEW) {
@@ -263,6 +289,8 @@ int campaign_write_record(const campaign *c)
                             json_pack(AGAINST, "subject", c->old_subject.at, "failed_alike",
                                       (json_int_t)ends[TALLY_FAILED_ALIKE], "not_compared",
                                       (json_int_t)ends[TALLY_NOT_COMPARED]));
+    if (campaign_mixes(c))
+        json_object_set_new(record, "unshared", campaign_list_as_json(&c->unshared));
     if (c->lacks_stopping_points)
         json_object_set_new(record, "no_stopping_points", json_true());
     json_object_set_new(record, "not_judged", not_judged_as_json(campaign_not_judged(c)));
@@ -389,6 +417,21 @@ static void unpack_check(json_t *stored, finding_example *e)
     sim_text_put(&e->original_message, message);
 }
 
+static void unpack_mixed_check(json_t *stored, mixed_check *out)
+{
+    const char *nodes, *alone[SIM_BUILDS];
+    int needs_rollback;
+    if (json_unpack(stored, MIXED, "builds", &nodes, "alone", "new", &alone[SIM_BUILD_NEW],
+                    "old", &alone[SIM_BUILD_OLD], "needs_rollback", &needs_rollback) != 0)
+        return;
+    (void)snprintf(out->nodes, sizeof out->nodes, "%s", nodes);
+    out->needs_rollback = needs_rollback;
+    for (size_t build = 0; build < SIM_BUILDS; build++)
+        for (mixed_alone i = 0; i < ALONE_RESULTS; i++)
+            if (strcmp(alone[build], mixed_alone_keys[i]) == 0)
+                out->on[build] = i;
+}
+
 static bool merge_example(finding *f, json_t *example, search_grade grade)
 {
     const char *digits, *message, *text;
@@ -401,13 +444,15 @@ static bool merge_example(finding *f, json_t *example, search_grade grade)
         return false;
     search_verdict verdict = {.grade = grade};
     unpack_verdict(example, &verdict);
-    finding_example *e = finding_add_example(f, seed, text, &verdict);
+    finding_example *e = finding_add_shared_example(
+        f, seed, json_is_true(json_object_get(example, "shared")), text, &verdict);
     if (e) {
         e->cost = (uint64_t)cost;
         e->shrunk = shrunk;
         finding_set_story(e, json_string_value(json_object_get(example, "story")));
         unpack_step(json_object_get(example, "step"), &e->step);
         unpack_check(json_object_get(example, "cross_check"), e);
+        unpack_mixed_check(json_object_get(example, "mixed"), &e->check.mixed);
         const json_t *seeds = json_object_get(example, "seeds");
         const char *first = text_of(seeds, "first");
         if (sim_parse_u64(first, strlen(first), &e->seeds.first))
@@ -465,6 +510,10 @@ static void merge_comparison(const campaign *c, finding *f, const json_t *stored
     if (campaign_is_compared_failure(c, f))
         f->lone_runs +=
             count_of(stored, json_object_get(stored, "build") ? "lone_runs" : "runs");
+    for (size_t kind = 0; kind < MIXED_KINDS; kind++)
+        if (!f->known_as[kind].len)
+            sim_text_put(&f->known_as[kind], trace_or_empty(json_string_value(json_array_get(
+                                                 json_object_get(stored, "known_as"), kind))));
     f->shared_runs += count_of(stored, "shared_runs");
     take_lower_seed(stored, "own_seed", &f->own_seed);
     f->showing_runs += count_of(stored, "showing_runs");
@@ -622,6 +671,8 @@ static int merge_record(campaign *c, const char *path, json_t *record, sim_text 
     c->not_judged &= not_judged; /* one shard may have judged what another has not */
     c->elapsed += (sim_us)elapsed;
     c->lacks_stopping_points |= json_is_true(json_object_get(record, "no_stopping_points"));
+    c->findings.is_mixed = json_is_array(json_object_get(record, "unshared"));
+    merge_list(&c->unshared, json_object_get(record, "unshared"));
     merge_list(&c->lost, json_object_get(record, "lost_capabilities"));
     if (!merge_totals(c, record) || !merge_sometimes(c, json_object_get(record, "sometimes")) ||
         !merge_against(c, json_object_get(record, "against")))

@@ -434,7 +434,7 @@ static void write_section(excerpt *s, const size_limit *limit, sim_text *out)
         sim_text_put(out, i < s->load_columns_n ? "actor " : "participant ");
         markup_participant(s, i, out);
         sim_text_put(out, " as ");
-        markup_text(&mermaid, statements_column_name(s, i), "", "", out);
+        markup_text(&mermaid, statements_participant_name(s, i), "", "", out);
         if (i < s->load_columns_n)
             markup_text(&mermaid, words_join(&s->arena, "\n", load_lifelines_role(s, i), NULL),
                         "", "", out);

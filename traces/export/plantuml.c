@@ -78,7 +78,7 @@ static void put_participants(writer *w)
         const node_state *n = &w->all.at[0].logs[i];
         const bool is_load = i < w->s->load_columns_n;
         sim_text_put(w->out, is_load ? "actor \"" : "participant \"");
-        markup_text(&plantuml, statements_column_name(w->s, i), "<b>", "\"", w->out);
+        markup_text(&plantuml, statements_participant_name(w->s, i), "<b>", "\"", w->out);
         if (has_roles || is_load) {
             sim_text_put(w->out, "\\n");
             markup_text(&plantuml,

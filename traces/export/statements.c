@@ -120,7 +120,7 @@ const char *statements_title(excerpt *s, size_t columns)
 {
     sim_arena *a = &s->arena;
     const trace_header *h = &s->t->header;
-    const char *section = excerpt_title(s), *library = trace_library(s->t);
+    const char *section = excerpt_title(s), *library = sheet_library(&s->arena, s->t);
     sim_text text = {0};
     sim_text_put(&text, *h->title ? words_join(a, h->title, NULL) : "A run");
     if (s->options.summary && s->moments.n < s->summary.n)
@@ -143,6 +143,12 @@ const char *statements_column_name(excerpt *s, int32_t column)
         return load_lifelines_name(s, column);
     return words_join(&s->arena, s->t->names[c->first], c->n > 1 ? "…" : NULL,
                       s->t->names[c->last], " ×", words_number(&s->arena, c->n), NULL);
+}
+
+const char *statements_participant_name(excerpt *s, int32_t column)
+{
+    return words_join(&s->arena, statements_column_name(s, column),
+                      excerpt_column_build(s, column, s->first), NULL);
 }
 
 const char *statements_role(excerpt *s, const node_state *n)

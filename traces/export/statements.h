@@ -62,6 +62,8 @@ bool statement_has_entries(const excerpt *s, const statement *logs);
 const char *statements_title(excerpt *s, size_t columns);
 /* "n1", or "n2…n32 ×31" */
 const char *statements_column_name(excerpt *s, int32_t column);
+/* The same with its build at the start of the diagram, if the cluster is mixed. */
+const char *statements_participant_name(excerpt *s, int32_t column);
 /* "leader T2", "follower T1, paused" */
 const char *statements_role(excerpt *s, const node_state *n);
 

@@ -1,5 +1,6 @@
 trace_data_files += files(
   'attempts.c',
+  'builds.c',
   'calls.c',
   'campaign_counts.c',
   'campaigns.c',

@@ -2,8 +2,8 @@
 #include "traces/model/rules.h"
 #include "sim/options.h"
 
-static const char *const results[] = {"passed", "failed", "violation", "error",
-                                      "not applicable", NULL};
+static const char *const results[] = {"passed", "failed",         "violation",
+                                      "error",  "not applicable", NULL};
 static const char *const dates[] = {"full", "no_year", "none", NULL};
 static const char *const yes_first[] = {"yes", "no", NULL};
 
@@ -25,6 +25,11 @@ const sim_event_value trace_header_rows[] = {
     FIELD(about, TEXT, "the scenario's description", IMPLIED),
     FIELD(cites, TEXTS, "the scenario's sources", COUNT(cites_n), IMPLIED),
     FIELD(engine, TEXT, "the Raft implementation", IMPLIED),
+    FIELD(against, TEXT, "the old build of a mixed cluster; `engine` is the new one", IF(against)),
+    FIELD(unknown_to_old, TEXTS, "the message types that only the new build declares",
+          COUNT(unknown_to_old_n), IF(unknown_to_old_n)),
+    FIELD(unknown_to_new, TEXTS, "the message types that only the old build declares",
+          COUNT(unknown_to_new_n), IF(unknown_to_new_n)),
     FIELD(app, TEXT, "the state machine", IMPLIED),
     FIELD(nodes, TEXTS, "the names of the nodes, in the order of their ids", COUNT(nodes_n)),
     FIELD(members, TEXT, "the first membership; absent: all nodes are voters", IF(members)),

@@ -2,6 +2,7 @@
  */
 #include "sim/base/hash.h"
 #include "sim/base/memory.h"
+#include "traces/model/builds.h"
 #include "traces/picture/load_lifelines.h"
 
 #include <assert.h>
@@ -83,6 +84,8 @@ static void survey_links(const trace *t, sim_set shown, link_survey *out)
 /* A hash of what each node did, so that nodes with the same history can share a column. */
 static void find_histories(const excerpt *s, uint64_t *histories)
 {
+    for (sim_id id = 1; s->t->header.against && id <= s->t->header.nodes_n; id++)
+        histories[id] = sim_hash_mix(histories[id], (uint64_t)*trace_build_at(s->t, id, 0));
     for (uint64_t i = 0; i < s->t->events_n; i++) {
         const trace_event *e = &s->t->events[i];
         const sim_id node = distinguishes_nodes(e->kind) ? e->node_id : 0;
@@ -151,4 +154,14 @@ void excerpt_find_columns(excerpt *s)
         s->columns_n = i < s->columns_n ? s->columns_n : i + 1;
         add_to_column(s, i, node);
     }
+}
+
+const char *excerpt_column_build(excerpt *s, int32_t column, uint64_t seq)
+{
+    const excerpt_column *c = &s->columns[column];
+    const uint64_t before = seq ? seq - 1 : 0;
+    const char *build = c->loads ? NULL : trace_build_at(s->t, c->first, before);
+    for (sim_id id = c->first; build && (id = sim_next(c->nodes, id));)
+        build = trace_build_at(s->t, id, before) == build ? build : NULL;
+    return build ? words_join(&s->arena, " (", build, ")", NULL) : "";
 }

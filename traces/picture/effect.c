@@ -2,6 +2,7 @@
  *
  * An effect keeps the event itself; words are made when they are placed, so that what is told
  * at once can be joined before. */
+#include "traces/model/builds.h"
 #include "traces/model/elections.h"
 #include "traces/model/origin.h"
 #include "traces/picture/entries.h"
@@ -491,6 +492,9 @@ void effect_words(excerpt *s, const moment *m, const effect *x, pieces *out)
     case SIM_EVENT_RESTART:
         pieces_add(out, LOOK_STRONG, "restart");
         say_recovery(a, e, out);
+        if (trace_build_change(s->t, e))
+            pieces_add(out, LOOK_STRONG,
+                       words_join(a, "with build ", trace_build_change(s->t, e), NULL));
         pieces_add(
             out, LOOK_DIM,
             words_join(a,

@@ -298,6 +298,8 @@ void excerpt_start(excerpt *s, const trace *t, const trace_picture_options *opti
 void excerpt_free(excerpt *s);
 /* Sets `columns` and `column_of`, for the whole run. */
 void excerpt_find_columns(excerpt *s);
+/* " (old)" or " (new)" if all nodes of the column have that build before event `seq`, else "". */
+const char *excerpt_column_build(excerpt *s, int32_t column, uint64_t seq);
 /* Reads on until the end of the next section that is to be drawn.  False: there is none. */
 bool excerpt_next(excerpt *s);
 /* Reads on up to this event, without moments. */

@@ -36,7 +36,7 @@ static const char *place_words(const page *p)
     if (p->count > 1)
         number = words_join(a, "page ", words_number(a, p->number), " of ",
                             words_number(a, p->count), " · ", NULL);
-    const char *library = trace_library(s->t);
+    const char *library = sheet_library(a, s->t);
     library =
         *library ? words_join(a, words_cut(a, library, p->l->width / 4, 10, false), " · ", NULL)
                  : "";
@@ -75,15 +75,17 @@ static void draw_titles(const page *p, sim_text *o)
     }
 }
 
-/* What a column is called, and how wide that may be. */
-static const char *column_name(const layout *l, int32_t column_at, int32_t *room)
+/* What a column is called before event `seq`, and how wide that may be. */
+static const char *column_name(const layout *l, int32_t column_at, uint64_t seq, int32_t *room)
 {
     const excerpt_column *c = &l->s->columns[column_at];
     *room = l->lane - (c->n > 1 && !l->compact ? 40 * PX : 4 * PX);
     if (c->loads)
         return load_lifelines_name(l->s, column_at);
     const char *const *names = l->s->t->header.nodes, *name = names[c->first - 1];
-    return c->n > 1 ? words_join(&l->s->arena, name, "…", names[c->last - 1], NULL) : name;
+    if (c->n > 1)
+        name = words_join(&l->s->arena, name, "…", names[c->last - 1], NULL);
+    return words_join(&l->s->arena, name, excerpt_column_build(l->s, column_at, seq), NULL);
 }
 
 /* All names have one size. */
@@ -91,7 +93,7 @@ static int32_t name_size(const layout *l)
 {
     for (int32_t i = 0; i < l->s->columns_n; i++) {
         int32_t room;
-        const char *name = column_name(l, i, &room);
+        const char *name = column_name(l, i, l->s->first, &room);
         if (words_width(name, NAME_PX, true) > room)
             return LESS_PX;
     }
@@ -110,7 +112,7 @@ static bool fits_flat(const layout *l, int32_t column, const node_state *n)
     int32_t room;
     pieces role = {0};
     effect_role(&l->s->arena, n, &role);
-    const char *name = column_name(l, column, &room);
+    const char *name = column_name(l, column, l->s->first, &room);
     return words_width(name, NAME_PX, true) + 4 * PX + role_width(&role) <= room - APART;
 }
 
@@ -145,7 +147,8 @@ static void draw_name(const page *p, sim_text *o, int32_t column_at, const node_
     int32_t room;
     const int32_t x = l->x[column_at], y = (l->compact ? 42 : 68) * PX + planted_height(l);
     const int32_t role_y = y + (l->compact ? 4 : 6) * PX;
-    const char *name = column_name(l, column_at, &room);
+    const uint64_t first = p->from < p->to ? l->rows[p->from].first_seq : l->s->first;
+    const char *name = column_name(l, column_at, first, &room);
     pieces role = {0};
     effect_role(a, n, &role);
     if (c->loads) {

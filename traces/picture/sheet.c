@@ -1,5 +1,6 @@
 /* sheet.c - see sheet.h. */
 #include "traces/picture/sheet.h"
+#include "traces/model/builds.h"
 
 int32_t sheet_width(const sheet *s, int32_t usual)
 {
@@ -31,6 +32,12 @@ sim_id sheet_first_node(const sheet *s, sim_set nodes)
         if (sim_has(nodes, s->options->order.at[i]))
             return s->options->order.at[i];
     return sim_next(nodes, 0);
+}
+
+const char *sheet_library(sim_arena *a, const trace *t)
+{
+    const char *old = t->header.against ? trace_version_in(t->header.against) : "";
+    return *old ? words_join(a, trace_library(t), ", old ", old, NULL) : trace_library(t);
 }
 
 int32_t sheet_names_width(const sheet *s)
@@ -82,7 +89,7 @@ int32_t sheet_planted(sim_text *out, sim_arena *a, const trace *t, int32_t x, in
 int32_t sheet_title(sheet *s, sim_arena *a, const char *title)
 {
     int32_t room = s->width - 2 * SHEET_EDGE;
-    const char *library = words_cut(a, trace_library(s->t), room / 3, 10, false);
+    const char *library = words_cut(a, sheet_library(a, s->t), room / 3, 10, false);
     if (*library) {
         svg_text(&s->body, "d", s->width - SHEET_EDGE, 15 * PX, SVG_END, library);
         room -= words_width(library, 10, false) + SHEET_EDGE;

@@ -57,6 +57,8 @@ sim_set sheet_servers(const sheet *s);
 sim_id sheet_first_node(const sheet *s, sim_set nodes);
 /* The room for their names, at most a third of the sheet. */
 int32_t sheet_names_width(const sheet *s);
+/* Like trace_library(), with the version of a mixed cluster's old build. */
+const char *sheet_library(sim_arena *a, const trace *t);
 /* Whether the options select the event. */
 bool sheet_selects(const sheet *s, const trace_event *e);
 

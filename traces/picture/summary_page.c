@@ -32,9 +32,11 @@ static int32_t text_left(const layout *l, const summary_row *row)
 static const char *column_words(const layout *l, int32_t column)
 {
     const excerpt_column *c = &l->s->columns[column];
-    return words_join(&l->s->arena, l->s->t->names[c->first], c->n > 1 ? "…" : NULL,
-                      l->s->t->names[c->last], l->compact ? NULL : " ×",
-                      words_number(&l->s->arena, c->n), NULL);
+    const char *names = words_join(
+        &l->s->arena, l->s->t->names[c->first], c->n > 1 ? "…" : NULL, l->s->t->names[c->last],
+        l->compact ? NULL : " ×", words_number(&l->s->arena, c->n), NULL);
+    return words_join(&l->s->arena, names, excerpt_column_build(l->s, column, l->s->first),
+                      NULL);
 }
 
 static int32_t name_px(const layout *l)
@@ -216,7 +218,7 @@ static void draw_head(page *p)
                                      ? words_join(a, "page ", words_number(a, p->number),
                                                   " of ", words_number(a, p->count), NULL)
                                      : "",
-                                 trace_library(l->s->t), sheet_planted_words(a, l->s->t)};
+                                 sheet_library(a, l->s->t), sheet_planted_words(a, l->s->t)};
     const char *words = "";
     for (size_t i = 0; i < sizeof parts / sizeof *parts; i++)
         words = words_join(a, words, *words && *parts[i] ? " · " : "", parts[i], NULL);

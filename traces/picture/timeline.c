@@ -4,6 +4,7 @@
  * The run is sampled once for each pixel, so the size of the picture does not depend on its
  * length. A pixel shows the most notable role within it, which keeps short elections visible.
  */
+#include "traces/model/builds.h"
 #include "traces/model/commits.h"
 #include "traces/model/connection_words.h"
 #include "traces/model/leader_history.h"
@@ -483,6 +484,28 @@ static void draw_roles(timeline *l, const sample *samples, int32_t y)
             svg_rect(&l->sheet.body, "g", l->left + x * PX, y - PX, 2 * PX, BAR + 2 * PX, 0);
 }
 
+/* A word marks the node's build at the start, and a line with a word each change.  A word is
+ * left out if the next line would cross it. */
+static void draw_builds(timeline *l, sim_id id, int32_t bar)
+{
+    const trace *t = l->sheet.t;
+    const char *build = trace_build_at(t, id, l->first->seq - 1);
+    int32_t x = l->left;
+    for (const trace_event *e = l->first; build && e <= l->last + 1; e++) {
+        const bool is_end = e > l->last;
+        const char *next = is_end || e->node_id != id ? NULL : trace_build_change(t, e);
+        if (!next && !is_end)
+            continue;
+        const int32_t end = is_end ? l->sheet.width : l->left + (pixel_of(l, e) * PX);
+        if (x + (3 * PX) + words_width(build, 10, true) <= end)
+            svg_text(&l->sheet.body, "b", x + (3 * PX), bar - (3 * PX), SVG_START, build);
+        if (next)
+            svg_rect(&l->sheet.body, "", end, bar - BAR, PX, 2 * BAR, 0);
+        build = next;
+        x = end;
+    }
+}
+
 static void draw_commits(timeline *l, const sample *samples, int32_t base, int32_t height)
 {
     sim_text *o = &l->sheet.body;
@@ -650,7 +673,8 @@ static sim_set draw_page(timeline *l, sim_set servers)
     y += l->has_periods[false] ? draw_leader_periods(l, false, y) : 0;
     y += load_lanes_n(&l->loads) ? load_lanes_draw_faults(&l->loads, y) : 0;
     const int32_t top = y, n = (int32_t)sim_count(servers);
-    const int32_t least = load_lanes_n(&l->loads) ? LANE_MIN_UNDER_LOAD : LANE_MIN;
+    const int32_t least = length_max(load_lanes_n(&l->loads) ? LANE_MIN_UNDER_LOAD : LANE_MIN,
+                                     l->sheet.t->header.against ? 2 * BAR + SPACE : 0);
     int32_t room = length_max(sheet_height_max(&l->sheet) - FOOT - top, LOAD_LANE_MIN);
     const int32_t loads =
         length_min((int32_t)(load_lanes_n(&l->loads) - l->loads_drawn), room / LOAD_LANE_MIN);
@@ -676,6 +700,7 @@ static sim_set draw_page(timeline *l, sim_set servers)
         draw_cut_off(l, id, y, lane - PX);
         draw_roles(l, l->samples[id], bar);
         draw_commits(l, l->samples[id], bar - PX, lane - BAR - SPACE - 2 * PX);
+        draw_builds(l, id, bar);
         sim_text_put(o, "</g>\n");
     }
     load_lanes_draw_edges(&l->loads, middle - SPACE, bottom);

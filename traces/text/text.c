@@ -3,11 +3,13 @@
  * Colour helps, it never says anything alone: a role stands there as a word, a changed
  * value has a star. */
 #include "sim/base/memory.h"
+#include "sim/builds.h"
 #include "sim/membership.h"
 #include "traces/faults.h"
-#include "traces/model/transit.h"
 #include "traces/model/data.h"
+#include "traces/model/node_options.h"
 #include "traces/model/origin.h"
+#include "traces/model/transit.h"
 #include "traces/shorthand.h"
 #include "traces/text/notation.h"
 
@@ -126,8 +128,8 @@ void trace_event_line(const trace *t, const trace_event *e, bool colour, sim_tex
 
 /* ---- the table of nodes ------------------------------------------------------------------ */
 
-enum { COLUMNS = 13 };
-enum form { TEXT, NUMBER, POINT, CONFIG, LIFECYCLE, LINKS };
+enum { COLUMNS = 14 };
+enum form { TEXT, NUMBER, POINT, CONFIG, LIFECYCLE, LINKS, BUILD };
 #define PLACE(member) offsetof(trace_node, member)
 static const struct {
     const char *head;
@@ -136,6 +138,7 @@ static const struct {
     uint32_t bit;
 } columns[COLUMNS] = {
     {"node", TEXT, PLACE(name), 0},
+    {"build", BUILD, 0, 0},
     {"role", TEXT, PLACE(role), SIM_STATE_ROLE},
     {"term", NUMBER, PLACE(term), SIM_STATE_TERM},
     {"vote", TEXT, PLACE(vote), SIM_STATE_VOTE},
@@ -212,6 +215,8 @@ static void put_cell(const trace *t, const trace_node *n, int column, sim_text *
     case LINKS:
         put_names(t, n->cut_to, out);
         break;
+    case BUILD: /* only the model has it */
+        break;
     }
     if (n->changed & columns[column].bit)
         sim_text_char(out, '*');
@@ -266,6 +271,9 @@ void trace_model_table(const trace_model *m, bool colour, sim_text *out)
         for (uint32_t i = 0; i < n; i++) {
             sim_text_put(&cells[i][c], "");
             put_cell(trace_model_trace(m), &nodes[i], c, &cells[i][c]);
+            if (columns[c].form == BUILD && trace_model_trace(m)->header.against)
+                sim_text_put(&cells[i][c],
+                             sim_build_names[trace_model_options(m, (sim_id)(i + 1))->build]);
             if (columns[c].form == LIFECYCLE)
                 put_stopped_thread(m, (sim_id)(i + 1), &cells[i][c]);
             const size_t used = sim_text_columns(cells[i][c].at, cells[i][c].len);

@@ -512,6 +512,7 @@ static bool is_plain_expect(const inquiry *q)
 static bool conclude(inquiry *q, bool waits, bool certain, trace_waiting *out)
 {
     if (waits && !q->t->imported) {
+        wait_say_misunderstandings(q);
         wait_say_whole_wait(q);
         say_failed_request(q);
     }

@@ -19,6 +19,7 @@
  *     overshoot.c   finds the step in which a value skipped the awaited number
  *     request_history.c   tells what became of a request earlier
  *     request_progress.c  tells how far a pending request has got
+ *     builds.c      finds the messages that the other build could not understand
  *     refusals.c    compares an engine's reason for a refusal with the events
  *     differences.c tells where a value comes from, if nothing waits
  *     measures.c    finds the outage or the elections behind a failed bound
@@ -360,6 +361,11 @@ void wait_say_scripted_options(inquiry *q);
 /* Whether the scenario makes the messages between the two slow or lossy.  A correct library
  * then repeats its requests, and gets outdated ones. */
 bool wait_is_slowed(const inquiry *q, sim_id a, sim_id b);
+
+/* ---- builds.c ---- */
+
+/* Says nothing unless the cluster is mixed. */
+void wait_say_misunderstandings(inquiry *q);
 
 /* ---- replies.c ---- */
 

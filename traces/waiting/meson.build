@@ -1,5 +1,6 @@
 trace_data_files += files(
   'awaited.c',
+  'builds.c',
   'counts.c',
   'differences.c',
   'election_history.c',

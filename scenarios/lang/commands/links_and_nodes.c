@@ -603,7 +603,7 @@ const scenario_command_info lang_link_commands[] = {
               "[with OPTION VALUE…]",
      .summary = "Boots crashed nodes from their disks, from empty ones, or from a backup.",
      .text = "`restart all` starts those that are down. `with` gives the nodes other options "
-             "from now on, as in a rolling upgrade; it first shuts a running node down "
+             "from now on, or another `build`; it first shuts a running node down "
              "cleanly. A wiped node has lost its vote and the entries that it acknowledged. "
              "The checkers do not report that loss itself. Raft does not guarantee safety "
              "after it, however, and a second leader in a term or the permanent loss of a "
@@ -631,7 +631,10 @@ const scenario_command_info lang_link_commands[] = {
           "disk-loss amnesia empty clean fresh blank crash+wiped crash+wipe disk+wipe "
           "disk+wiped",
           "restart {n1} *wiped*", "after 'crash'"},
-         {"restore rollback",
+         {"upgrade update", "restart {...n1} with build new", NULL},
+         {"downgrade roll-back rollback", "restart {...n1} with build old",
+          "a backup is restored with 'restart NODE from NAME'"},
+         {"restore revert",
           "restart {n1} from monday", "after 'backup NODE as monday' and 'crash'"},
          {"force force-config force-new-cluster unsafe-recovery",
           "restart {n1} forcing config n1", NULL},

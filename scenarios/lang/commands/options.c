@@ -17,6 +17,12 @@ bool lang_is_option(const lang_token *t)
     return option->name != NULL;
 }
 
+static bool means_build(const lang_token *t)
+{
+    static const char *const words[] = {"version", "release", "binary", "old", "new"};
+    return lang_is_in(words, sizeof words / sizeof *words, t->text);
+}
+
 static bool parse_setting(lang_parser *p, setting *out)
 {
     const char *names[LANG_OPTIONS_MAX + 1] = {0};
@@ -25,9 +31,14 @@ static bool parse_setting(lang_parser *p, setting *out)
         names[i] = sim_option_table[i].name;
     }
     out->name = lang_need(p, "the name of an option");
+    if (out->name && means_build(out->name))
+        return lang_mistake(p, out->name, "write 'build old' or 'build new'",
+                            "there is no option %s", lang_q(p, out->name));
     if (!out->name ||
         !lang_choose(p, out->name, names, &out->row, "the options are", "there is no option"))
         return false;
+    if (lang_is_word(out->name, "build") && !p->s->build_line)
+        p->s->build_line = p->line;
     out->value = lang_need(p, lang_format(p->arena, "the value of '%s'", out->name->text));
     return out->value && lang_part(p, SCENARIO_PART_VALUE, p->at - 1, out->row);
 }
@@ -141,6 +152,11 @@ bool lang_parse_option(lang_parser *p, lang_args *out)
     const bool valid = apply_setting(p, &s, &p->s->config.options);
     out->needs = sim_option_needs(&p->s->config.options, s.row);
     return valid;
+}
+
+bool scenario_uses_builds(const scenario *s)
+{
+    return s->build_line != NULL;
 }
 
 /* ---- options without an effect ---- */

@@ -278,6 +278,7 @@ const scenario_command_info lang_setup_commands[] = {
          {"set config configure setting options param", "option {...pre_vote on}", NULL},
          {"enable use", "option {...pre_vote} on", NULL},
          {"disable", "option {...pre_vote} off", NULL},
+         {"mixed old-build old-version", "option {} *build* {old}", NULL},
          {"timeout timeouts election election-timer election-time election-tick "
           "election-timeout-ms",
           "option {} *election_timeout* {150ms..300ms}", NULL},

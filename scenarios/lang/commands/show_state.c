@@ -1,5 +1,6 @@
 /* show_state.c - `show`: logs, nodes or the queue, printed and as notes in the trace. */
 #include "scenarios/lang/commands/commands.h"
+#include "sim/builds.h"
 
 #include <inttypes.h>
 
@@ -37,6 +38,10 @@ static void put_node(const lang_run *r, sim_id id, sim_text *out)
                     lifecycle == SIM_PAUSED ? "paused " : "",
                     lifecycle == SIM_CRASHED ? "crashed" : sim_role_name(view->role),
                     view->term, view->last.index, view->last.term, view->commit);
+    if (sim_builds_of(
+            sim_engine_of(r->t))) /* as a comment, so that the line stays a condition */
+        sim_text_format(out, " # build %s",
+                        sim_build_names[sim_node_options_of(r->t, id)->build]);
 }
 
 static void put_log(const lang_run *r, sim_id id, sim_text *out)

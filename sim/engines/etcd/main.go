@@ -47,7 +47,7 @@ func main() {
 	useSeededRandomness()
 	wavetank.Run(wavetank.About{
 		Name: "etcd", Version: version(), MembersCount: "applied", LeasesAllReads: true,
-		Reset: true, IndependentNodes: true,
+		Reset: true, IndependentNodes: true, OwnEncoding: true,
 		Can: []string{"learners", "demote", "joint", "pre_vote", "check_quorum", "lease_read", "forged",
 			"batch_bytes_max", "pipeline_max", "inflight_bytes_max", "busy", "follower_reads", "timers",
 			"applied", "match"},

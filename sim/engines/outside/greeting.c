@@ -104,6 +104,8 @@ static void read_greeting(outside_child *c, const sim_json *a, outside_program *
     out->for_each = one_of(c, a, "processes", processes) == 1;
     out->resets = outside_yes(c, a, "reset");
     out->independent_nodes = outside_yes(c, a, "independent_nodes");
+    out->has_own_encoding = outside_yes(c, a, "own_encoding");
+    out->has_named_fields = outside_yes(c, a, "named_fields");
     e->members_count =
         (sim_members_count)one_of(c, a, "members_count", sim_members_count_names);
     out->stopping_points = read_texts(c, a, "stopping_points");

@@ -36,7 +36,9 @@ typedef struct outside_program {
     char **argv;
     bool for_each; /* node a child of its own: a crash is a kill */
     bool resets;   /* it understands the call "reset" */
-    bool independent_nodes;
+    bool independent_nodes, has_own_encoding, has_named_fields;
+    bool is_mixed;   /* it is one of two builds in a cluster (mixing.h) */
+    sim_build build; /* then: which one */
     const char *const *stopping_points; /* see outside_stopping_points() */
     const char *library; /* its path, if it is a line library; argv then starts a host for it */
     struct outside_program *before;
@@ -74,11 +76,14 @@ typedef struct outside_snapshot {
 enum { OUTSIDE_BUCKETS = 64 };
 
 typedef struct outside_cluster {
-    const outside_program *program;
+    const outside_program *program; /* of its first node; two builds have one table of messages */
     const char *const *names; /* of the nodes by id */
     sim_arena *arena;
     sim_pool *pool;
-    outside_child *child;      /* of all nodes; NULL: each has its own */
+    struct {
+        const outside_program *program;
+        outside_child *child; /* of all its nodes; NULL: each has its own, or none has started */
+    } builds[SIM_BUILDS];
     outside_entry **proposals; /* by their numbers, without those that are forgotten */
     size_t proposals_n, proposals_capacity;
     uint64_t proposed;                            /* the number of the last one */
@@ -280,6 +285,9 @@ void outside_forget(void *shared, uint64_t first, uint64_t last);
 
 /* The table of the greeting's messages; false: it is to blame. */
 bool outside_read_messages(outside_child *c, const sim_json *greeting, sim_engine *out);
+/* Gives `out` a table that also has the types and the values of `other`.  False: *error says why
+ * that is impossible. */
+bool outside_unite_messages(sim_engine *out, const sim_engine *other, sim_error *error);
 /* What `send` says; NULL: it is to blame. */
 sim_message *outside_message(outside_node *n, const sim_json *action);
 const char *outside_reason(const sim_message *m);

@@ -171,6 +171,86 @@ bool outside_read_messages(outside_child *c, const sim_json *greeting, sim_engin
     return !has_aliases || read_aliases(c, aliases, types, out);
 }
 
+/* ---- the table of two builds ------------------------------------------------------------- */
+
+static size_t count_values(const sim_message_type *t)
+{
+    size_t n = 0;
+    while (t->values[n].kind != SIM_VALUE_RAW)
+        n++;
+    return n;
+}
+
+/* Appends a value of the type `from`, whose earlier values `t` has.  False: it does not fit. */
+static bool add_value(sim_message_type *t, sim_message_value *values, size_t n,
+                      const sim_message_type *from, const sim_message_value *v)
+{
+    size_t k = 0;
+    while (kinds[k].kind != v->kind)
+        k++;
+    values[n + 1] = values[n]; /* the raw bytes stay last */
+    values[n] = *v;
+    values[n].offset = (uint16_t)t->bytes;
+    values[n].beside = (uint16_t)(t->bytes + sizeof(sim_membership));
+    t->bytes += kinds[k].bytes;
+    const sim_message_value *prev = from->values;
+    while (v->kind == SIM_VALUE_ENTRIES && prev->offset != v->beside)
+        prev++;
+    for (size_t i = 0; v->kind == SIM_VALUE_ENTRIES && i < n; i++) {
+        if (values[i].kind == SIM_VALUE_ENTRIES)
+            return false;
+        if (strcmp(values[i].name, prev->name) == 0)
+            values[n].beside = values[i].offset;
+    }
+    return t->bytes <= TYPE_BYTES_MAX;
+}
+
+/* Returns the value of `other` that does not fit, or NULL. */
+static const char *unite_values(sim_message_type *t, const sim_message_type *other)
+{
+    size_t n = count_values(t);
+    sim_message_value *values = sim_alloc((n + count_values(other) + 2) * sizeof *values);
+    t->values = memcpy(values, t->values, (n + 1) * sizeof *values);
+    for (const sim_message_value *v = other->values; v->kind != SIM_VALUE_RAW; v++) {
+        size_t i = 0;
+        while (i < n && strcmp(values[i].name, v->name) != 0)
+            i++;
+        if (i < n ? values[i].kind != v->kind : !add_value(t, values, n++, other, v))
+            return v->name;
+    }
+    return NULL;
+}
+
+bool outside_unite_messages(sim_engine *out, const sim_engine *other, sim_error *error)
+{
+    static const char hint[] = "declare it alike in both greetings; it only describes `raw`";
+    const size_t most = (size_t)out->type_count + other->type_count;
+    sim_message_type *types = sim_alloc(most * sizeof *types);
+    const char **aliases = sim_alloc(most * sizeof *aliases);
+    for (uint32_t type = 0; type < out->type_count; type++) {
+        types[type] = out->types[type];
+        aliases[type] = sim_message_alias(out, type);
+    }
+    out->types = types;
+    out->type_aliases = aliases;
+    for (uint32_t i = 0; i < other->type_count; i++) {
+        const char *word = sim_message_word(other, i);
+        const uint32_t type = type_called(out, word);
+        if (type == out->type_count) {
+            aliases[type] = sim_message_alias(other, i);
+            types[out->type_count++] = other->types[i];
+        } else if (strcmp(types[type].name, other->types[i].name) != 0) {
+            return outside_fail(error, hint, "they differ in the alias '%s'", word);
+        }
+        const char *misfit = unite_values(&types[type], &other->types[i]);
+        if (misfit)
+            return outside_fail(error, hint, "they differ in the value '%s' of %s", misfit, word);
+    }
+    return out->type_count <= OUTSIDE_TYPES_MAX ||
+           outside_fail(error, hint, "together they have more than %d types of messages",
+                        OUTSIDE_TYPES_MAX);
+}
+
 /* ---- sent -------------------------------------------------------------------------------- */
 
 typedef union made {

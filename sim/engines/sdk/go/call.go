@@ -163,6 +163,8 @@ func (n *Node) readSetting(r *reader, key []byte) {
 		n.Log = r.isTrue()
 	case "tcp":
 		n.TCP = r.isTrue()
+	case "mixed":
+		n.Mixed = r.isTrue()
 	case "folder":
 		n.Folder = string(r.text())
 	case "modes":

@@ -292,6 +292,7 @@ pub fn main() {
         members_count: "applied",
         reset: true,
         independent_nodes: true,
+        own_encoding: true,
         leases_all_reads: true,
         can: &[
             "campaign",

@@ -6,6 +6,7 @@ package goroutines
 // The standard encodings do not fit. JSON turns the []byte in an interface into a string, and is
 // slow. The bytes of gob depend on the types that the process has sent before, so a run would not
 // repeat. Here, sender and receiver are one process, so a hash of its name can stand for a type.
+// mixed.go has what differs if they are two builds.
 
 import (
 	"bytes"
@@ -138,6 +139,9 @@ func putValue(b []byte, v reflect.Value) []byte {
 func putStruct(b []byte, v reflect.Value) []byte {
 	info := infoOf(v.Type())
 	if !info.isBinary || !v.CanInterface() {
+		if isMixed {
+			return putNamedFields(b, v, info)
+		}
 		for _, i := range info.exported {
 			b = putValue(b, v.Field(i))
 		}
@@ -225,7 +229,7 @@ func (d *decoder) value(v reflect.Value) {
 		v.Set(reflect.New(v.Type().Elem()))
 		d.value(v.Elem())
 	case k == reflect.Interface:
-		v.Set(d.newValue(typesByID[d.number()]))
+		v.Set(d.newValue(typeInInterface(d.number())))
 	case k == reflect.Map:
 		v.Set(reflect.MakeMap(v.Type()))
 		for range d.number() {
@@ -249,7 +253,9 @@ func (d *decoder) elements(v reflect.Value) {
 
 func (d *decoder) fields(v reflect.Value) {
 	info := infoOf(v.Type())
-	if !info.isBinary || !v.CanInterface() {
+	if isPlain := !info.isBinary || !v.CanInterface(); isPlain && isMixed {
+		d.namedFields(v, info)
+	} else if isPlain {
 		for _, i := range info.exported {
 			d.value(v.Field(i))
 		}

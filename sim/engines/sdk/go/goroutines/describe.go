@@ -111,6 +111,7 @@ type vocabulary struct {
 	fields      map[string]meaning // by "field" or "type.field", in lower case
 	kinds       map[string]kind    // by the type's name, in lower case
 	indexOffset int64
+	unknownCall error // see UnknownCall
 	layouts     map[reflect.Type]*layout
 }
 

@@ -21,8 +21,8 @@ const callTimeoutsMax = 20
 
 type network struct {
 	names    *vocabulary
-	handlers map[uint64]func(from string, h header, body *decoder) // by the ID of a type
-	calls    []*Call                                               // the open ones, oldest first
+	handlers map[uint64]func(from string, h header, body *decoder) error // by the ID of a type
+	calls    []*Call                                                     // the open ones, oldest first
 	outbox   []outgoing
 	lastCall uint64
 	handling int // the handlers of Handle that have not returned
@@ -68,7 +68,8 @@ type header struct {
 }
 
 func newNetwork(n *wavetank.Node, names *vocabulary) network {
-	return network{names: names, handlers: map[uint64]func(string, header, *decoder){},
+	isMixed = n.Mixed
+	return network{names: names, handlers: map[uint64]func(string, header, *decoder) error{},
 		// The seed differs at each boot, so a reply from before a restart fits no call.
 		lastCall:  n.Seed >> 1,
 		roundTrip: map[string]time.Duration{}, match: map[string]uint64{}}
@@ -239,9 +240,11 @@ func listen[Message any](n *Node, handler func(string, header, Message, summary)
 	if t.Kind() == reflect.Pointer {
 		t = t.Elem()
 	}
-	n.handlers[infoOf(t).id] = func(from string, h header, body *decoder) {
+	n.handlers[infoOf(t).id] = func(from string, h header, body *decoder) error {
 		value := reflect.New(t)
-		body.value(value.Elem())
+		if err := body.message(value.Elem()); err != nil {
+			return err
+		}
 		s := n.names.summarize(value.Elem())
 		s.isBeat = h.isBeat
 		n.observe(from, &s)
@@ -250,6 +253,7 @@ func listen[Message any](n *Node, handler func(string, header, Message, summary)
 			message = value.Elem().Interface().(Message)
 		}
 		go handler(from, h, message, s)
+		return nil
 	}
 }
 
@@ -258,13 +262,14 @@ func (n *Node) receive(m *wavetank.Message) error {
 	h := body.header()
 	if !h.isReply {
 		handler := n.handlers[h.typeID]
-		if handler == nil {
+		if isMixed {
+			return n.serveOtherBuild(m.From, h, body, handler)
+		} else if handler == nil {
 			reportMistake("there is no handler for a %v; call goroutines.Handle for it at the start",
 				typesByID[h.typeID])
 			return nil
 		}
-		handler(m.From, h, body)
-		return nil
+		return handler(m.From, h, body)
 	}
 	n.slowestReply = max(n.slowestReply, n.Now()-h.sentAt)
 	if m.Type == replyNames[appendEntries] {
@@ -275,11 +280,17 @@ func (n *Node) receive(m *wavetank.Message) error {
 		return errors.New("its call has already ended")
 	}
 	reply := reflect.ValueOf(c.reply).Elem()
-	if sent := typesByID[h.typeID]; sent != reply.Type() {
+	if h.typeID == notServed {
+		c.end(n.errorOfUnknownCall(h.problem))
+		return nil
+	} else if sent := typesByID[h.typeID]; sent != reply.Type() && !isMixed {
 		reportMistake("Call expects a %v as its reply, but the handler's is a %v", reply.Type(), sent)
 		return nil
 	}
-	body.value(reply)
+	if err := body.message(reply); err != nil {
+		c.end(err)
+		return err
+	}
 	s := n.names.summarizeReply(reply, &c.request)
 	n.observe(m.From, &s)
 	if h.problem != "" {

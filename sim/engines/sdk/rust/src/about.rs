@@ -74,6 +74,12 @@ pub struct About {
     /// A node's answers depend only on the calls to it since its start, so Wavetank may remember
     /// them. Nodes must then share no state.
     pub independent_nodes: bool,
+    /// `raw` has the bytes that the library itself would send, so a mixed cluster judges its
+    /// encoding.
+    pub own_encoding: bool,
+    /// With `mixed`, messages are copied by the names of their fields. The package goroutines
+    /// declares this.
+    pub named_fields: bool,
     // generated:end
 }
 
@@ -107,6 +113,8 @@ impl Default for About {
             deterministic: true,
             reset: false,
             independent_nodes: false,
+            own_encoding: false,
+            named_fields: false,
             // generated:end
         }
     }
@@ -150,6 +158,8 @@ impl About {
             ("deterministic", self.deterministic, true),
             ("reset", self.reset, false),
             ("independent_nodes", self.independent_nodes, false),
+            ("own_encoding", self.own_encoding, false),
+            ("named_fields", self.named_fields, false),
             // generated:end
         ];
         let used = lists.into_iter().filter(|(_, list)| !list.is_empty());

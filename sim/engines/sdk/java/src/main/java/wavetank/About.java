@@ -212,6 +212,24 @@ public final class About {
         return this;
     }
 
+    /**
+     * {@code raw} has the bytes that the library itself would send, so a mixed cluster judges its
+     * encoding.
+     */
+    public About ownEncoding() {
+        fields.put("own_encoding", true);
+        return this;
+    }
+
+    /**
+     * With {@code mixed}, messages are copied by the names of their fields. The package goroutines
+     * declares this.
+     */
+    public About namedFields() {
+        fields.put("named_fields", true);
+        return this;
+    }
+
     // generated:end
 
     Map<String, Object> greeting() {

@@ -1,0 +1,18 @@
+/* builds.h - which build each node runs, in the trace of a mixed cluster (docs/upgrades.md).
+ *
+ *     const char *build = trace_build_at(t, n2, 53);     // "old", "new", or NULL
+ *
+ * The build is an option like any other (node_options.h).  These functions need no model,
+ * because a picture asks only for its labels.  In a mixed trace, each call reads all events. */
+#ifndef TRACES_MODEL_BUILDS_H
+#define TRACES_MODEL_BUILDS_H
+#include "traces/trace.h"
+
+/* After event `seq`.  NULL if the cluster is not mixed. */
+const char *trace_build_at(const trace *t, sim_id node, uint64_t seq);
+/* The build with which the event starts its node, if the node had the other one.  Else NULL. */
+const char *trace_build_change(const trace *t, const trace_event *e);
+/* "1.6.0" of a header's "hashicorp 1.6.0", or "". */
+const char *trace_version_in(const char *engine);
+
+#endif
