@@ -78,13 +78,13 @@ STORIES = {
     "no majority, between two requests": (
         'cluster 3; preset elected n1; load ann "add 1" every 50ms timeout 100ms; advance 200ms; '
         "partition n1 | n2 | n3; advance 900ms",
-        ["(cut, line 5); it times out (line 3)", "n2 redirects the next write to n1 again"],
+        ["(cut, line 5); it times out (line 3)", "n2 redirects later writes to n1 again"],
         "partition n1 | n2 | n3",
     ),
     "behind a write that was given up": (
         "cluster 3; option election_timeout 5s..6s; elect n1; "
         'load ann "add 1" every 50ms to n1 timeout 100ms; advance 60ms; isolate n1; advance 500ms',
-        ["the next write waits on n1; 3 writes time out"],
+        ["later writes wait on n1; 3 writes time out"],
         "isolate n1",
     ),
     "by hand": (f"{START}; crash n1; elect n2; advance 50ms", ["`await", "(line 6)"], "crash n1"),
@@ -109,7 +109,7 @@ STORIES = {
     "served without the leader": (
         'cluster 3; preset elected n1; load cy read "get" stale every 100ms to n3; advance 250ms; '
         "crash n3; advance 1s; restart n3; isolate n3; advance 100ms",
-        ["finds n3 down (line 5); cy asks no other node (line 3)"],
+        ["reads find n3 down (line 5); cy asks no other node (line 3)"],
         "crash n3",
     ),
     "down, behind a cut": (

@@ -59,16 +59,27 @@ static bool is_on_trail(const debugger_outages *d, uint64_t seq)
     return seq == d->start;
 }
 
+/* Of several that begin with this event, the one of the event's own client; or NULL. */
+static const trace_outage *outage_begun_by(const debugger_outages *d, const trace_event *e)
+{
+    const trace_outage *found = NULL;
+    for (size_t i = 0; i < d->all.n; i++) {
+        const trace_outage *o = &d->all.at[i];
+        if (o->began == e && (!found || trace_is_event_of(d->t, e, o->client)))
+            found = o;
+    }
+    return found;
+}
+
 uint64_t debugger_cause(debugger_outages *d, uint64_t seq, const char **words)
 {
     const trace_event *e = &d->t->events[seq - 1];
     if (!is_on_trail(d, seq))
         visit(d, seq);
-    for (size_t i = 0; i < d->all.n && !is_on_trail(d, seq); i++) {
-        if (d->all.at[i].began != e)
-            continue;
+    const trace_outage *outage = is_on_trail(d, seq) ? NULL : outage_begun_by(d, e);
+    if (outage) {
         trace_waiting why;
-        trace_why_outage(d->t, &d->all.at[i], &why);
+        trace_why_outage(d->t, outage, &why);
         d->trail = why.trail;
         d->start = seq;
         d->words = OUTAGE_WORDS;

@@ -33,6 +33,13 @@ bool trace_is_request_of(const trace *t, const trace_event *e, const sim_service
     return load && strcmp(trace_or_empty(load->as->command.load), client->name) == 0;
 }
 
+bool trace_is_event_of(const trace *t, const trace_event *e, const sim_service_client *client)
+{
+    return e->kind == SIM_EVENT_CLIENT
+               ? strcmp(trace_or_empty(e->as->client.name), client->name) == 0
+               : trace_is_request_of(t, e, client);
+}
+
 bool trace_brings_request_of(const trace *t, const trace_event *e,
                              const sim_service_client *client)
 {

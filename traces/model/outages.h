@@ -50,6 +50,8 @@ bool trace_has_load(const trace *t);
 const trace_event *trace_load_of(const trace *t, const trace_event *request);
 bool trace_is_request_of(const trace *t, const trace_event *e,
                          const sim_service_client *client);
+/* The same, or one of its CLIENT events. */
+bool trace_is_event_of(const trace *t, const trace_event *e, const sim_service_client *client);
 /* The same, or the delivery of a message with which its server has passed it on. */
 bool trace_brings_request_of(const trace *t, const trace_event *e,
                              const sim_service_client *client);

@@ -265,6 +265,7 @@ static void walk_turn(path_walk *w, const sim_service_client *client, const sim_
     const moment next = turn + 1 < end ? start_of(w, turn + 1, is_named, limit) : limit;
     const trace_event *answer = trace_event_numbered(w->t, turn->answer);
     w->context = (trace_path_leg){0};
+    w->turn = turn;
     if (turn->fate == SIM_TURN_NO_LEADER) {
         walk_until_due(w, (trace_path_leg){.kind = TRACE_LEG_RETRY}, true,
                        next.event > w->at ? next.event : w->at, next.us);
@@ -333,6 +334,7 @@ void trace_path_of_outage(const trace_model *m, const trace_outage *outage, trac
     for (; turn < end && (w.at < limit.event || w.at_us < limit.us); turn++)
         walk_turn(&w, client, turn, end, limit);
     if (success) {
+        w.turn = winner;
         walk_add(&w, (trace_path_leg){TRACE_LEG_TO_NODE, .node = success->node_id}, success);
         walk_attempt(&w, success, outage->last);
     }

@@ -34,6 +34,8 @@ void walk_add_until_time(path_walk *w, trace_path_leg leg, const trace_event *un
     leg.voter = w->context.voter;
     leg.is_detour = w->context.is_detour;
     leg.behind = w->context.behind;
+    leg.spare_voters = w->context.spare_voters;
+    leg.turn = w->turn;
     trace_path *p = w->path;
     trace_path_leg *last = p->legs_n ? &p->legs[p->legs_n - 1] : NULL;
     assert(!last || (last->ended == leg.began && last->to_us == leg.from_us));

@@ -5,6 +5,7 @@
  * If none is, the last loss still counts, because the leader has not made up for it. */
 #include "sim/base/memory.h"
 #include "traces/causes/dependencies.h"
+#include "traces/model/event_times.h"
 #include "traces/model/fault_history.h"
 #include "traces/model/majorities.h"
 #include "traces/model/message_fields.h"
@@ -362,18 +363,37 @@ static bool walk_members(path_walk *w, path_round round, const trace_event *unti
         states[id] = state_of(w, round, id, until);
     const sim_id decisive = decisive_voter(w, &members, states, &lacking);
     until = decisive ? states[decisive].done : until;
+    w->context.spare_voters =
+        members.outgoing || !members.voters ? 0 : (sim_count(members.voters) - 1) / 2;
     add_lacking(w, round, lacking, states, until);
     if (decisive)
         walk_voter(w, round, decisive, &states[decisive].final, until);
     else
-        walk_add(w,
-                 (trace_path_leg){TRACE_LEG_QUORUM, .node = round.leader,
-                                  .spare_voters = members.outgoing || !members.voters
-                                                      ? 0
-                                                      : (sim_count(members.voters) - 1) / 2},
-                 until);
+        walk_add(w, (trace_path_leg){TRACE_LEG_QUORUM, .node = round.leader}, until);
     w->context.voter = 0;
     return decisive != 0;
+}
+
+/* A leader that has a successor gets no quorum any more.  Its wait ends with the message that
+ * deposes it at `until`.  Returns the event from which only TCP holds that message up, and sets
+ * *send; or else returns `until`. */
+static const trace_event *find_stalled_deposal(const path_walk *w, sim_id leader,
+                                               const trace_event *until,
+                                               const trace_event **send)
+{
+    const trace_event *arrival = trace_event_numbered(w->t, until->cause);
+    if (until <= w->at || walk_office(w, leader, until) || !walk_office(w, leader, until - 1) ||
+        !arrival || arrival->kind != SIM_EVENT_DELIVER ||
+        !(*send = trace_send_of(w->t, arrival)))
+        return until;
+    for (const trace_event *e = *send > w->at ? *send : w->at; e && e < arrival;
+         e = event_after(events_of(w->m, leader, LIST_CHANGES), e)) {
+        const trace_transit why = trace_model_transit(w->m, *send, e->seq);
+        if (why.state == TRACE_TRANSIT_STALLED && why.fault.ended &&
+            walk_leader(w, e) != leader)
+            return e;
+    }
+    return until;
 }
 
 void walk_quorum(path_walk *w, path_round round, const trace_event *until)
@@ -382,9 +402,15 @@ void walk_quorum(path_walk *w, path_round round, const trace_event *until)
     const event_list *changes = events_of(w->m, round.leader, LIST_MEMBERS);
     w->context = (trace_path_leg){
         .request = outer.request, .purpose = TRACE_FOR_QUORUM, .leader = round.leader};
-    while (w->at < until &&
-           !walk_members(w, round, walk_earlier(event_after(changes, w->at), until)))
-        continue;
+    const trace_event *deposal = NULL;
+    const trace_event *end = find_stalled_deposal(w, round.leader, until, &deposal);
+    bool has_quorum = false;
+    while (w->at < end && !has_quorum)
+        has_quorum = walk_members(w, round, walk_earlier(event_after(changes, w->at), end));
+    if (end < until && !has_quorum) {
+        w->context.voter = trace_envelope_of(deposal)->head.from;
+        walk_message(w, deposal, until);
+    }
     w->context = outer;
 }
 

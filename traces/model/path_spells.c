@@ -15,6 +15,37 @@ static bool needs_other_voters(const trace_path_leg *leg)
            (leg->kind == TRACE_LEG_QUORUM || leg->fault.set || leg->is_detour);
 }
 
+/* One line can give several nodes a fault, each with its own event. */
+static bool have_same_origin(const trace_fault *a, const trace_fault *b)
+{
+    if (!a->set || !b->set)
+        return false;
+    const uint32_t line = (a->because ? a->because : a->set)->line;
+    return a->set == b->set ||
+           (line && a->kind == b->kind && line == (b->because ? b->because : b->set)->line);
+}
+
+/* After `hold disk n1` and `hold disk n2 n3`, the first of the two makes no difference. */
+static sim_set incidental_voters(const trace_spell *s)
+{
+    sim_set voters = 0;
+    bool has_sufficient_fault = false;
+    for (uint32_t i = 0; s->obstacles_n > 1 && i < s->obstacles_n; i++) {
+        uint32_t n = 0;
+        for (uint32_t k = 0; k < s->obstacles_n; k++)
+            n += have_same_origin(&s->obstacles[i]->fault, &s->obstacles[k]->fault);
+        has_sufficient_fault |= n > s->leg->spare_voters;
+        voters |= n && n <= s->leg->spare_voters ? sim_one(s->obstacles[i]->voter) : 0;
+    }
+    return has_sufficient_fault ? voters : 0;
+}
+
+static bool is_delayed_by_fault(const trace_spell *s, const trace_path_leg *obstacle)
+{
+    return obstacle->fault.set && !s->can_do_without_faults &&
+           !(s->incidental & sim_one(obstacle->voter));
+}
+
 static void find_obstacles(trace_spell *s, const trace_event *began)
 {
     s->obstacles_n = 0;
@@ -36,6 +67,7 @@ static void find_obstacles(trace_spell *s, const trace_event *began)
             s->obstacles_n = 1;
         }
     }
+    s->incidental = incidental_voters(s);
 }
 
 bool trace_path_next_spell(const trace_path *path, trace_spell *s)
@@ -72,12 +104,12 @@ const trace_path_leg *trace_path_main_obstacle(const trace_path *path)
     fault_share *best = NULL;
     size_t n = 0;
     for (trace_spell s = {0}; trace_path_next_spell(path, &s);) {
-        for (uint32_t i = 0; !s.can_do_without_faults && i < s.obstacles_n; i++) {
+        for (uint32_t i = 0; i < s.obstacles_n; i++) {
             const trace_path_leg *leg = s.obstacles[i];
             fault_share *share = shares;
             while (share < shares + n && share->first->fault.set != leg->fault.set)
                 share++;
-            if (!leg->fault.set || share == shares + FAULTS_MAX)
+            if (!is_delayed_by_fault(&s, leg) || share == shares + FAULTS_MAX)
                 continue;
             if (share == shares + n)
                 shares[n++] = (fault_share){.first = leg};
@@ -88,4 +120,17 @@ const trace_path_leg *trace_path_main_obstacle(const trace_path *path)
         }
     }
     return best ? best->first : NULL;
+}
+
+sim_us trace_path_delay_us(const trace_path *path, const trace_path_leg *obstacle)
+{
+    sim_us us = 0;
+    for (trace_spell s = {0}; trace_path_next_spell(path, &s);) {
+        bool has_it = false;
+        for (uint32_t i = 0; i < s.obstacles_n; i++)
+            has_it |= is_delayed_by_fault(&s, s.obstacles[i]) &&
+                      s.obstacles[i]->fault.set == obstacle->fault.set;
+        us += has_it ? s.to_us - s.from_us : 0;
+    }
+    return us;
 }

@@ -18,9 +18,10 @@ typedef struct path_walk {
     trace_path *path;
     const trace_event *at;
     sim_us at_us; /* it is later than `at` if the walk has stopped between two events */
-    /* Each leg takes `request`, `purpose`, `leader`, `voter`, `is_detour` and `behind` from
-     * this one. */
+    /* Each leg takes `request`, `purpose`, `leader`, `voter`, `is_detour`, `behind` and
+     * `spare_voters` from this one. */
     trace_path_leg context;
+    const sim_turn *turn;
 } path_walk;
 
 /* NULL stands for an event that never happens. */

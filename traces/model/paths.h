@@ -64,6 +64,7 @@ typedef struct trace_path_leg {
     sim_us from_us, to_us;
     const trace_event *began, *ended; /* the last events up to these two moments */
     const trace_event *request;       /* of its attempt; NULL: that has not reached a node */
+    const sim_turn *turn;             /* in an outage, the request of the load; else NULL */
     const trace_event *send;          /* MESSAGE, REPLY.  Of lost retries, it is the first. */
     /* What shows its delay: the `because` of a message, the submission of a write, the loss of
      * a client's request, or the answer before a RETRY.  It may be NULL. */
@@ -82,7 +83,7 @@ typedef struct trace_path_leg {
     /* It comes before the call that brings the request to `voter`: an attempt that has failed,
      * or an earlier call whose reply the leader needs first. */
     bool is_detour;
-    uint32_t spare_voters; /* QUORUM: how many may stay silent; 0 in a joint configuration */
+    uint32_t spare_voters; /* FOR_QUORUM: how many may stay silent; 0 if they are joint */
 } trace_path_leg;
 
 typedef struct trace_path { /* zero-initialized, it is empty; it points into the trace */
@@ -130,6 +131,8 @@ typedef struct trace_spell {
      * the wait. */
     const trace_path_leg *obstacles[SIM_NODES_MAX + 1];
     uint32_t obstacles_n;
+    /* The voters whose fault leaves a quorum, while another fault alone leaves none. */
+    sim_set incidental;
     /* Enough of the obstacles take their ordinary course, so the faults of the others do not
      * hold the request up. */
     bool can_do_without_faults;
@@ -140,7 +143,9 @@ typedef struct trace_spell {
 /* Start with a zero-initialized spell.  False: there is no further one. */
 bool trace_path_next_spell(const trace_path *path, trace_spell *spell);
 /* The obstacle with the fault that has delayed the path longest, or NULL.  If time has stood
- * still, it is the latest. */
+ * still, it is the latest.  The time in which a fault is incidental does not count. */
 const trace_path_leg *trace_path_main_obstacle(const trace_path *path);
+/* For how long the fault of this obstacle has delayed the path. */
+sim_us trace_path_delay_us(const trace_path *path, const trace_path_leg *obstacle);
 
 #endif

@@ -174,6 +174,5 @@ const char *wait_clause_words(inquiry *q, const wait_clause *clause)
         return ordinary_words(q, c);
     if (f->peer || (f->ended && leg->transit == TRACE_TRANSIT_LOST))
         return link_fault(q, c);
-    /* The fault may be the leader's own, which keeps it from calling these voters. */
-    return wait_node_fault(q, f, f->node == leg->leader ? sim_one(f->node) : c->nodes);
+    return wait_node_fault(q, f, c->faulty | sim_one(f->node));
 }

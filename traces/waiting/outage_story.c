@@ -155,13 +155,45 @@ static const trace_office *ended_office(const inquiry *q)
     return NULL;
 }
 
+/* The command whose fault has held the requests up for longer than all elections, if the story
+ * names it; else NULL. */
+static const trace_event *main_fault(const inquiry *q, const trace_path *path)
+{
+    const trace_path_leg *obstacle = trace_path_main_obstacle(path);
+    if (!obstacle)
+        return NULL;
+    sim_us elections_us = 0;
+    for (const trace_path_leg *leg = path->legs; leg < path->legs + path->legs_n; leg++)
+        elections_us += leg->kind == TRACE_LEG_ELECTION ? trace_leg_us(leg) : 0;
+    const trace_fault *f = &obstacle->fault;
+    const trace_event *command = wait_command_at(q->t, f->because ? f->because : f->set);
+    return command && wait_has_cited_line(q, command->line) && sets_fault(q, command) &&
+                   trace_path_delay_us(path, obstacle) > elections_us
+               ? command
+               : NULL;
+}
+
+/* An outage may begin with an event that only happens at the same time, such as the request of
+ * another client.  Returns the first event of its own client instead, if there is one. */
+static const trace_event *own_beginning(const trace *t, const trace_outage *o)
+{
+    const bool has_asked =
+        o->gap->turns_n && o->client->turns[o->gap->first_turn].fate < SIM_TURN_NO_LEADER;
+    for (const trace_event *e = o->began; has_asked && e < o->last; e++)
+        if (trace_is_event_of(t, e, o->client))
+            return e;
+    return o->began;
+}
+
 /* It begins within the outage, as early as the fault shows. */
 static void find_trail(const inquiry *q, const trace_outage *o, const trace_path *path,
                        const trace_event *load, trace_trail *trail)
 {
-    const trace_event *fault = wait_named_fault(q);
+    const trace_event *first = wait_named_fault(q);
+    const trace_event *longest = main_fault(q, path);
+    const trace_event *fault = longest ? longest : first;
     const trace_path_leg *victim = first_victim(q->t, path, fault);
-    const trace_office *office = ended_office(q);
+    const trace_office *office = fault == first ? ended_office(q) : NULL;
     /* The write that was under way when the leader fell is not what took the time. */
     if (office && victim && victim->began < office->ended &&
         trace_leg_us(victim) * WAIT_SMALL_SHARE >= sim_gap_length(o->gap))
@@ -169,7 +201,8 @@ static void find_trail(const inquiry *q, const trace_outage *o, const trace_path
     const trace_event *onset = office                       ? office->ended
                                : victim && victim->evidence ? victim->evidence
                                                             : fault;
-    wait_add_to_trail(trail, onset && onset > o->began && onset < o->last ? onset : o->began);
+    wait_add_to_trail(
+        trail, onset && onset >= o->began && onset < o->last ? onset : own_beginning(q->t, o));
     if (office) {
         wait_add_to_trail(trail, office->ended);
         if (office->end == TRACE_OFFICE_HIGHER_TERM)

@@ -12,6 +12,7 @@ typedef struct table {
     sim_set given_up;  /* the nodes at which the client has timed out */
     sim_id redirector; /* of the present attempt, or 0 */
     wait_row travel;   /* the ordinary ways of the present attempt, if `us` is not 0 */
+    sim_us barrier_us; /* no row is continued across a stretch that is longer than this */
 } table;
 
 static void set_place(wait_row *row, const trace_path_leg *leg)
@@ -99,9 +100,11 @@ static void add_clause(wait_row *row, wait_clause c)
         return;
     }
     old->nodes |= c.nodes;
+    old->faulty |= c.faulty;
     if (old->counted_until != c.counted_until) { /* voters wait side by side */
         old->us += c.us;
         old->after_us += c.after_us;
+        old->incidental_us += c.incidental_us;
     }
     old->after = old->after ? old->after : c.after;
     old->counted_until = c.counted_until;
@@ -120,15 +123,17 @@ static wait_clause clause_of(const trace_spell *s, const trace_path_leg *leg)
         leg->send && trace_envelope_of(leg->send)->rpc == TRACE_RPC_SNAPSHOT;
     const sim_id other = leg->purpose == TRACE_FOR_FORWARD && leg->peer ? leg->peer : leg->node;
     const bool is_after = leg->transit == TRACE_TRANSIT_LOST && leg->fault.ended;
-    return (wait_clause){leg,
-                         sim_one(leg->voter ? leg->voter : other),
-                         s->to_us - s->from_us,
-                         s->to_us,
-                         is_after ? leg : NULL,
-                         is_after ? s->to_us - s->from_us : 0,
-                         leg->until_us ? leg : NULL,
-                         .is_catching_up = leg->is_detour &&
-                                           (is_snapshot || leg->outcome == TRACE_LEG_REFUSED)};
+    return (wait_clause){
+        leg,
+        sim_one(leg->voter ? leg->voter : other),
+        s->to_us - s->from_us,
+        s->to_us,
+        is_after ? leg : NULL,
+        is_after ? s->to_us - s->from_us : 0,
+        leg->until_us ? leg : NULL,
+        .is_catching_up = leg->is_detour && (is_snapshot || leg->outcome == TRACE_LEG_REFUSED),
+        .faulty = leg->fault.set ? sim_one(leg->fault.node) : 0,
+        .incidental_us = s->incidental & sim_one(leg->voter) ? s->to_us - s->from_us : 0};
 }
 
 /* ---- rows ---- */
@@ -146,6 +151,14 @@ static bool have_same_place(const wait_row *a, const wait_row *b)
     return a->place == b->place && a->node == b->node;
 }
 
+static void take_requests(wait_row *row, const wait_row *later)
+{
+    row->timeouts += later->timeouts;
+    row->last_turn = later->last_turn > row->last_turn ? later->last_turn : row->last_turn;
+    row->has_several_attempts |=
+        later->has_several_attempts || later->leg->request != row->leg->request;
+}
+
 static void join(wait_row *row, const wait_row *later)
 {
     row->stretch_from_us =
@@ -160,7 +173,7 @@ static void join(wait_row *row, const wait_row *later)
     }
     row->us += later->us;
     row->to_us = later->to_us > row->to_us ? later->to_us : row->to_us;
-    row->timeouts += later->timeouts;
+    take_requests(row, later);
     row->behind = row->behind ? row->behind : later->behind;
     row->behind_us += later->behind_us;
     row->redirectors |= later->redirectors;
@@ -173,14 +186,14 @@ static void remove_row(table *rows, uint32_t i)
     memmove(rows->at + i, rows->at + i + 1, (--rows->n - i) * sizeof *rows->at);
 }
 
-/* The row before it in the same place takes its timeouts. */
+/* The row before it in the same place takes its timeouts, if it has the same requests. */
 static void drop_row(table *rows, uint32_t i)
 {
     uint32_t k = i;
     while (k && !have_same_place(&rows->at[k - 1], &rows->at[i]))
         k--;
-    if (k)
-        rows->at[k - 1].timeouts += rows->at[i].timeouts;
+    if (k && rows->at[i].timeouts && rows->at[i].turn <= rows->at[k - 1].last_turn)
+        take_requests(&rows->at[k - 1], &rows->at[i]);
     remove_row(rows, i);
 }
 
@@ -198,6 +211,7 @@ static wait_row row_of(table *rows, const trace_spell *s)
     wait_row row = {.leg = leg, .us = s->to_us - s->from_us};
     row.from_us = row.longest_from_us = row.stretch_from_us = s->from_us;
     row.to_us = row.longest_to_us = s->to_us;
+    row.turn = row.last_turn = leg->turn;
     set_place(&row, leg);
     if (leg->kind == TRACE_LEG_TO_NODE)
         rows->redirector = leg->peer;
@@ -224,12 +238,15 @@ static wait_row row_of(table *rows, const trace_spell *s)
 
 static void add_row(table *rows, wait_row *added)
 {
-    for (wait_row *old = rows->at; old < rows->at + rows->n; old++) {
+    for (uint32_t i = rows->n; i--;) {
+        wait_row *old = &rows->at[i];
         if (have_same_place(old, added) && old->is_again == added->is_again &&
             has_faults_of(old, added) && has_faults_of(added, old)) {
             join(old, added);
             return;
         }
+        if (old->longest_to_us - old->longest_from_us > rows->barrier_us)
+            break;
     }
     if (rows->n == ROWS_MAX)
         remove_row(rows, smallest_row(rows));
@@ -313,14 +330,19 @@ static bool join_smallest(table *rows)
     return second != 0;
 }
 
+static bool is_ordinary(const wait_row *row)
+{
+    bool is_plain =
+        row->place != WAIT_IN_ELECTION && (row->place != WAIT_AT_CLIENT || !row->leg->evidence);
+    for (uint32_t i = 0; i < row->clauses_n; i++)
+        is_plain &= !row->clauses[i].leg->fault.set;
+    return is_plain;
+}
+
 static bool is_small(const wait_row *row, sim_us whole_us)
 {
     enum { ORDINARY_SHARE = 8 };
-    bool is_ordinary =
-        row->place != WAIT_IN_ELECTION && (row->place != WAIT_AT_CLIENT || !row->leg->evidence);
-    for (uint32_t i = 0; i < row->clauses_n; i++)
-        is_ordinary &= !row->clauses[i].leg->fault.set;
-    return row->us * (is_ordinary ? ORDINARY_SHARE : WAIT_SMALL_SHARE) < whole_us;
+    return row->us * (is_ordinary(row) ? ORDINARY_SHARE : WAIT_SMALL_SHARE) < whole_us;
 }
 
 /* However short it is, the failure before the first long wait has sent the client there.
@@ -363,9 +385,35 @@ static const wait_row *standing_refusal(const table *rows, const trace_path *pat
     return NULL;
 }
 
-void wait_rows_of(const trace_path *path, wait_rows *out)
+static bool is_nearly_large(const wait_row *row, sim_us whole_us)
+{
+    return !is_ordinary(row) && row->us * 2 * WAIT_SMALL_SHARE >= whole_us;
+}
+
+/* Rows that are nearly large enough stay if they are so together, and if there is room. */
+static void drop_small_rows(table *rows, sim_us whole_us)
+{
+    const uint32_t trigger = find_trigger(rows, whole_us);
+    uint32_t kept = 0;
+    sim_us nearly_us = 0;
+    for (uint32_t i = 0; i < rows->n; i++) {
+        const wait_row *row = &rows->at[i];
+        const bool stays = i == trigger || !is_small(row, whole_us);
+        kept += stays || is_nearly_large(row, whole_us);
+        nearly_us += !stays && is_nearly_large(row, whole_us) ? row->us : 0;
+    }
+    const bool keeps_more = kept <= WAIT_ROWS_SHOWN && nearly_us * WAIT_SMALL_SHARE >= whole_us;
+    for (uint32_t i = rows->n; rows->n > 1 && i--;)
+        if (i != trigger && is_small(&rows->at[i], whole_us) &&
+            !(keeps_more && is_nearly_large(&rows->at[i], whole_us)))
+            drop_row(rows, i);
+}
+
+/* False: there was no room for all rows that are large enough. */
+static bool sum_up(const trace_path *path, sim_us barrier_us, wait_rows *out)
 {
     table *rows = sim_alloc(sizeof *rows);
+    rows->barrier_us = barrier_us;
     wait_row last = {0};
     *out = (wait_rows){0};
     for (trace_spell s = {0}; trace_path_next_spell(path, &s);) {
@@ -386,10 +434,8 @@ void wait_rows_of(const trace_path *path, wait_rows *out)
     }
     out->is_refused_anyway = refusal != NULL;
     join_interleaved(rows);
-    const uint32_t trigger = find_trigger(rows, out->us);
-    for (uint32_t i = rows->n; rows->n > 1 && i--;)
-        if (i != trigger && is_small(&rows->at[i], out->us))
-            drop_row(rows, i);
+    drop_small_rows(rows, out->us);
+    const bool has_room = rows->n <= WAIT_ROWS_SHOWN;
     while (rows->n > WAIT_ROWS_SHOWN)
         if (!join_smallest(rows))
             drop_row(rows, smallest_row(rows));
@@ -399,6 +445,25 @@ void wait_rows_of(const trace_path *path, wait_rows *out)
         out->rest_us -= rows->at[out->n].us;
     }
     free(rows);
+    return has_room;
+}
+
+bool wait_row_is_sum(const wait_rows *rows, const wait_row *row)
+{
+    return row->to_us - row->from_us > row->us + (rows->us / WAIT_SMALL_SHARE);
+}
+
+void wait_rows_of(const trace_path *path, wait_rows *out)
+{
+    sum_up(path, UINT64_MAX, out);
+    const sim_us small_us = out->us / WAIT_SMALL_SHARE;
+    bool has_sum = false;
+    for (uint32_t i = 0; i < out->n; i++)
+        has_sum |= wait_row_is_sum(out, &out->at[i]);
+    wait_rows in_order;
+    if (has_sum && sum_up(path, small_us, &in_order) &&
+        in_order.rest_us <= out->rest_us + small_us)
+        *out = in_order;
 }
 
 void wait_row_of_obstacle(const trace_path *path, const trace_event *before, wait_row *out)

@@ -2,7 +2,8 @@
  *
  * A path can have thousands of legs, because each retry has its own.  Those that wait in the
  * same place for the same faults share a row.  A row has a clause for each fault, and for each
- * kind of ordinary work.  The rows point into the path. */
+ * kind of ordinary work.  If there is room, a wait that returns after another long one gets a
+ * new row, so that the rows are in order.  The rows point into the path. */
 #ifndef TRACES_WAITING_PATH_ROWS_H
 #define TRACES_WAITING_PATH_ROWS_H
 #include "traces/model/paths.h"
@@ -32,7 +33,9 @@ typedef struct wait_clause {
     sim_us after_us;
     const trace_path_leg *next_attempt; /* the leg with the earliest `until_us`, or NULL */
     bool has_later_attempt;
-    bool is_catching_up; /* without a fault: a voter refuses entries, or needs a snapshot */
+    bool is_catching_up;  /* without a fault: a voter refuses entries, or needs a snapshot */
+    sim_set faulty;       /* the nodes that have the fault; the leader may be one of them */
+    sim_us incidental_us; /* in which another fault alone has left no quorum */
 } wait_clause;
 
 typedef struct wait_row {
@@ -42,7 +45,9 @@ typedef struct wait_row {
     sim_us us, from_us, to_us; /* other rows may have a part of the time in between */
     sim_us longest_from_us, longest_to_us; /* its longest unbroken stretch */
     sim_us stretch_from_us;                /* of the latest one */
+    const sim_turn *turn, *last_turn;      /* of a load; they differ if it has several */
     uint64_t timeouts;
+    bool has_several_attempts;
     bool is_again;                /* the client has given up on this node before */
     sim_set redirectors;          /* the nodes that have sent it here again */
     const trace_path_leg *behind; /* the first on which a voter catches up after a fault */
@@ -60,6 +65,8 @@ typedef struct wait_rows {
 } wait_rows;
 
 void wait_rows_of(const trace_path *path, wait_rows *out);
+/* Whether other waits of some length lie between the stretches of this row. */
+bool wait_row_is_sum(const wait_rows *rows, const wait_row *row);
 /* The clauses of the longest spell with a fault that begins before this event.  If time has
  * stood still, it is the latest.  Without any, the row has no clause. */
 void wait_row_of_obstacle(const trace_path *path, const trace_event *before, wait_row *out);

@@ -19,6 +19,7 @@ typedef struct teller {
     wait_rows rows;
     const trace_office *told; /* the latest office whose end has been told, or NULL */
     uint64_t timeouts;        /* that have been told */
+    const sim_turn *turn;     /* the latest request of the load that has been told, or NULL */
 } teller;
 
 static const char *joined(inquiry *q, const char *text, const char *separator, const char *more)
@@ -36,6 +37,42 @@ static bool is_shown(const inquiry *q, uint64_t line)
     return wait_has_cited_line(q, (uint32_t)line);
 }
 
+static bool is_worth_telling(const wait_row *row, const wait_clause *c)
+{
+    bool has_fault = false;
+    bool is_longest = true;
+    for (const wait_clause *other = row->clauses; other < row->clauses + row->clauses_n;
+         other++) {
+        has_fault |= other->leg->fault.set != NULL;
+        is_longest &= other->us <= c->us;
+    }
+    if (c->leg->fault.set)
+        return c->us * WAIT_SMALL_SHARE >= row->us;
+    return has_fault ? c->us * 2 >= row->us : is_longest || c->us * 3 >= row->us;
+}
+
+static bool cites(const trace_waiting_line *sentence, const trace_event *e)
+{
+    for (uint32_t i = 0; i < sentence->events_n; i++)
+        if (sentence->events[i] == e->seq)
+            return true;
+    return false;
+}
+
+/* For the event that gives one node a fault.  Its line may have been shown for another node. */
+static bool is_node_told(const teller *s, const trace_event *e)
+{
+    const inquiry *q = s->q;
+    bool is_told = cites(&q->draft, e);
+    for (uint32_t i = 0; i < q->sentences_n; i++)
+        is_told |= cites(&q->sentences[i], e);
+    for (const wait_row *row = s->rows.at; row < s->rows.at + s->rows.n; row++)
+        for (const wait_clause *c = row->clauses; c < row->clauses + row->clauses_n; c++)
+            is_told |= c->leg->fault.set && c->leg->fault.set->line == e->line &&
+                       sim_has(c->faulty, e->node_id) && is_worth_telling(row, c);
+    return is_told && is_shown(q, e->line);
+}
+
 /* ---- other moments ---- */
 
 static inquiry *inquiry_at(const teller *s, sim_us us)
@@ -46,9 +83,21 @@ static inquiry *inquiry_at(const teller *s, sim_us us)
     return then;
 }
 
-/* The sentences of another inquiry that show a new line, as clauses.  Closes that inquiry. */
-static const char *news_of(inquiry *q, inquiry *then)
+/* Whether this event stops a node that runs again before that time. */
+static bool stops_briefly(const inquiry *q, const trace_event *e, sim_us until_us)
 {
+    const trace_fault_kind kind =
+        e->kind == SIM_EVENT_CRASH ? TRACE_FAULT_DOWN : TRACE_FAULT_PAUSED;
+    const trace_fault *f = trace_model_fault_before(q->model, kind, e->node_id, 0, e);
+    return f && f->set == e && f->ended && f->ended->at_us < until_us;
+}
+
+/* The sentences of another inquiry that show a new line, or a further node with the fault of an
+ * old one, as clauses.  A stop that ends before `until_us` is said to last for a while.  Closes
+ * that inquiry. */
+static const char *news_of(const teller *s, inquiry *then, sim_us until_us)
+{
+    inquiry *q = s->q;
     wait_say_non_voters(then);
     wait_say_obstacles(then);
     wait_say_silence_after_heal(then);
@@ -56,12 +105,20 @@ static const char *news_of(inquiry *q, inquiry *then)
     for (const trace_waiting_line *x = then->sentences; x < then->sentences + then->sentences_n;
          x++) {
         bool is_news = false;
+        bool is_brief = false;
         for (uint32_t i = 0; i < x->shown_n; i++)
             is_news |= !is_shown(q, x->shown[i]);
+        for (uint32_t i = 0;
+             then->ranks[x - then->sentences] == WAIT_OBSTACLE && i < x->events_n; i++) {
+            const trace_event *e = &q->t->events[x->events[i] - 1];
+            is_news |= e->line && e->node_id && !is_node_told(s, e);
+            is_brief |= e->node_id && stops_briefly(q, e, until_us);
+        }
         if (!is_news)
             continue;
         wait_cite_sentence(q, x);
-        text = joined(q, text, "; ", wait_as_clause(q, x));
+        text = joined(q, text, "; ",
+                      joined(q, is_brief ? "for a while" : "", ", ", wait_as_clause(q, x)));
     }
     wait_close(then);
     return text;
@@ -124,25 +181,36 @@ static bool can_elect_despite_stalls(const inquiry *q)
     return false;
 }
 
-/* A fault that has ended, but whose stalls keep all quorums apart, unless it has been named. */
+/* A fault that has ended, but whose stalls keep all quorums apart, unless its end has been
+ * told. One that has not been named at all is preferred. */
 static const char *stalled_votes_words(inquiry *q, const inquiry *then)
 {
     if (then->leader || !can_elect(then) || can_elect_despite_stalls(then))
         return "";
+    const trace_envelope *vote = NULL;
+    trace_fault fault = {0};
     uint32_t n;
     for (const trace_in_flight *f = trace_model_queue(then->model, &n); n; n--, f++) {
         const trace_envelope *m = trace_envelope_of(f->send);
         if (m->rpc != TRACE_RPC_VOTE && m->rpc != TRACE_RPC_PRE_VOTE)
             continue;
         const trace_transit why = trace_model_transit_of(then->model, f);
-        if (why.state == TRACE_TRANSIT_STALLED && why.fault.ended &&
-            !is_shown(q, why.fault.set->line))
-            return wait_format(q, "TCP from %s to %s is still stalled (%s, %s)",
-                               wait_name(q, m->head.from), wait_name(q, m->head.to),
-                               why.fault.kind == TRACE_FAULT_CUT ? "cut" : "lossy link",
-                               wait_place(q, why.fault.set));
+        if (why.state != TRACE_TRANSIT_STALLED || !why.fault.ended)
+            continue;
+        const bool is_new = !is_shown(q, why.fault.set->line);
+        if (is_new || (!vote && !is_shown(q, why.fault.ended->line))) {
+            vote = m;
+            fault = why.fault;
+        }
+        if (is_new)
+            break;
     }
-    return "";
+    return vote ? wait_format(q,
+                              "the %s (%s) ended at %s, but TCP from %s to %s is still stalled",
+                              fault.kind == TRACE_FAULT_CUT ? "cut" : "loss",
+                              wait_place(q, fault.set), wait_instant(q, fault.ended->at_us),
+                              wait_name(q, vote->head.from), wait_name(q, vote->head.to))
+                : "";
 }
 
 static uint64_t failed_campaigns(const inquiry *q, sim_us from_us, sim_us to_us)
@@ -150,6 +218,28 @@ static uint64_t failed_campaigns(const inquiry *q, sim_us from_us, sim_us to_us)
     uint64_t n = 0;
     for (const trace_campaign *c = trace_latest_campaign(q->account); c; c = c->previous)
         n += !c->won && c->ended && c->ended->at_us > from_us && c->ended->at_us <= to_us;
+    return n;
+}
+
+/* Those that end while the row's own legs last, and not in the waits between them. */
+static uint64_t failed_campaigns_of(const teller *s, const wait_row *row)
+{
+    const trace_path_leg *legs = s->path->legs;
+    uint64_t n = 0;
+    for (const trace_campaign *c = trace_latest_campaign(s->q->account); c; c = c->previous) {
+        if (c->won || !c->ended || c->ended->at_us <= row->from_us ||
+            c->ended->at_us > row->to_us)
+            continue;
+        size_t low = 0;
+        for (size_t high = s->path->legs_n - 1; low < high;) {
+            const size_t middle = low + ((high - low) / 2);
+            if (legs[middle].to_us < c->ended->at_us)
+                low = middle + 1;
+            else
+                high = middle;
+        }
+        n += legs[low].kind == TRACE_LEG_ELECTION;
+    }
     return n;
 }
 
@@ -172,7 +262,7 @@ static const char *election_obstacles(const teller *s, sim_us from_us, sim_us to
             text = "no node reaches a quorum";
         if (!except && !is_long)
             text = joined(q, text, "; ", stalled_votes_words(q, then));
-        text = joined(q, text, "; ", news_of(q, then));
+        text = joined(q, text, "; ", news_of(s, then, to_us - ((to_us - from_us) / 3)));
     }
     return text;
 }
@@ -188,7 +278,7 @@ static const char *election_words(teller *s, const wait_row *row)
         text = joined(q, text, "; later, ", office_end_words(s, longest));
     text = joined(q, text, "; ",
                   election_obstacles(s, row->longest_from_us, row->longest_to_us, 0));
-    const uint64_t failed = failed_campaigns(q, row->from_us, row->to_us);
+    const uint64_t failed = failed_campaigns_of(s, row);
     if (failed > 1)
         text =
             joined(q, text, "; ", wait_format(q, "%s campaigns fail", wait_number(q, failed)));
@@ -233,7 +323,7 @@ static const char *members_words(const teller *s, const wait_row *row, sim_set l
         inquiry_at(s, row->longest_from_us + ((row->longest_to_us - row->longest_from_us) / 2));
     then->short_of_voters = row->node;
     then->lacking = lacking;
-    return news_of(q, then);
+    return news_of(s, then, 0);
 }
 
 /* ---- requests at a node ---- */
@@ -248,20 +338,6 @@ static bool is_told_before(const teller *s, const wait_row *row, const wait_clau
     return false;
 }
 
-static bool is_worth_telling(const wait_row *row, const wait_clause *c)
-{
-    bool has_fault = false;
-    bool is_longest = true;
-    for (const wait_clause *other = row->clauses; other < row->clauses + row->clauses_n;
-         other++) {
-        has_fault |= other->leg->fault.set != NULL;
-        is_longest &= other->us <= c->us;
-    }
-    if (c->leg->fault.set)
-        return c->us * WAIT_SMALL_SHARE >= row->us;
-    return has_fault ? c->us * 2 >= row->us : is_longest || c->us * 3 >= row->us;
-}
-
 /* A short stop behind a longer fault would not have held the request up much. */
 static bool would_hinder(const inquiry *q, const wait_row *row, const trace_fault *f)
 {
@@ -273,20 +349,37 @@ static bool would_hinder(const inquiry *q, const wait_row *row, const trace_faul
 
 static const char *hidden_words(const teller *s, const wait_row *row)
 {
+    enum { FAULTS_MAX = 4 };
+    struct {
+        const trace_fault *fault;
+        const trace_event *origin;
+        sim_set nodes;
+    } found[FAULTS_MAX] = {0};
     inquiry *q = s->q;
-    const char *text = "";
     for (trace_spell spell = {0}; trace_path_next_spell(s->path, &spell);) {
         for (uint32_t i = 0; spell.from_us >= row->from_us && spell.to_us <= row->to_us &&
                              i < spell.obstacles_n;
              i++) {
             const trace_fault *f = &spell.obstacles[i]->hidden;
-            const sim_us us = trace_leg_us(spell.obstacles[i]);
-            if (f->set && us * WAIT_SMALL_SHARE >= row->us && spell.to_us > spell.from_us &&
-                would_hinder(q, row, f) &&
-                !is_shown(q, (f->because ? f->because : f->set)->line))
-                text = joined(q, text, "; ", wait_node_fault(q, f, sim_one(f->node)));
+            const trace_event *origin = f->because ? f->because : f->set;
+            if (!f->set || trace_leg_us(spell.obstacles[i]) * WAIT_SMALL_SHARE < row->us ||
+                spell.to_us == spell.from_us || !would_hinder(q, row, f) ||
+                is_node_told(s, origin))
+                continue;
+            uint32_t k = 0;
+            while (k < FAULTS_MAX && found[k].origin && found[k].origin->line != origin->line)
+                k++;
+            if (k == FAULTS_MAX)
+                continue;
+            wait_cite(q, origin);
+            found[k].fault = f;
+            found[k].origin = origin;
+            found[k].nodes |= sim_one(f->node);
         }
     }
+    const char *text = "";
+    for (uint32_t k = 0; k < FAULTS_MAX && found[k].fault; k++)
+        text = joined(q, text, "; ", wait_node_fault(q, found[k].fault, found[k].nodes));
     return text;
 }
 
@@ -296,7 +389,10 @@ static const char *clauses_of(const teller *s, const wait_row *row)
         row->behind && row->behind_us * 2 >= row->us ? row->behind : NULL;
     inquiry *q = s->q;
     const char *text = "";
-    for (const wait_clause *c = row->clauses; c < row->clauses + row->clauses_n; c++) {
+    for (uint32_t i = 0; i < 2 * row->clauses_n; i++) { /* the incidental ones come last */
+        const wait_clause *c = &row->clauses[i % row->clauses_n];
+        if ((c->incidental_us * 2 > c->us) != (i >= row->clauses_n))
+            continue;
         const bool is_behind =
             behind && !c->leg->fault.set && c->nodes == sim_one(behind->voter);
         if (!is_worth_telling(row, c) || is_behind ||
@@ -317,6 +413,11 @@ static const char *clauses_of(const teller *s, const wait_row *row)
     return joined(q, text, "; ", hidden_words(s, row));
 }
 
+static bool has_several(const wait_row *row)
+{
+    return row->turn != row->last_turn;
+}
+
 static const char *timeout_words(teller *s, const wait_row *row)
 {
     inquiry *q = s->q;
@@ -325,23 +426,45 @@ static const char *timeout_words(teller *s, const wait_row *row)
                             ? wait_format(q, " (%s)", wait_place(q, load))
                             : "";
     s->timeouts += row->timeouts;
-    if (row->timeouts > 1)
-        return wait_format(q, "; %s %ss time out%s", wait_number(q, row->timeouts),
-                           load ? s->subject->noun : "attempt", place);
+    if (row->timeouts > 1 ||
+        (row->timeouts && (load ? has_several(row) : row->has_several_attempts)))
+        return wait_format(q, "; %s %s%s out%s", wait_number(q, row->timeouts),
+                           load ? s->subject->noun : "attempt",
+                           row->timeouts > 1 ? "s time" : " times", place);
     return row->timeouts ? wait_format(q, "; it times out%s", place) : "";
 }
 
-static const char *waiting_words(const teller *s, const wait_row *row)
+/* "the write", or else "the next write" or "later writes" if an earlier row had another. */
+static const char *request_words(teller *s, const wait_row *row)
+{
+    const sim_turn *before = s->turn;
+    s->turn = row->last_turn;
+    if (row->is_again && !s->subject->load)
+        return row->has_several_attempts ? "later attempts" : "the next attempt";
+    const bool is_later = before ? row->turn != before : row->is_again;
+    if (has_several(row))
+        return wait_format(s->q, "%s%ss", is_later ? "later " : "", s->subject->noun);
+    return wait_format(s->q, "%s %s",
+                       !is_later                           ? "the"
+                       : before && row->turn == before + 1 ? "the next"
+                                                           : "a later",
+                       s->subject->noun);
+}
+
+static const char *waiting_words(teller *s, const wait_row *row)
 {
     inquiry *q = s->q;
     const char *name = wait_name(q, row->node);
-    const char *noun = row->is_again && !s->subject->load ? "attempt" : s->subject->noun;
+    const char *requests = request_words(s, row);
+    const bool is_plural =
+        s->subject->load ? has_several(row) : row->is_again && row->has_several_attempts;
     if (row->place == WAIT_IN_FORWARD)
-        return wait_format(q, "%s forwards the %s", name, noun);
+        return wait_format(q, "%s forwards %s", name, requests);
     if (row->redirectors)
-        return wait_format(q, "%s %s the next %s to %s again", wait_names(q, row->redirectors),
-                           wait_verb(row->redirectors, "redirects", "redirect"), noun, name);
-    return wait_format(q, "the %s%s waits on %s%s", row->is_again ? "next " : "", noun, name,
+        return wait_format(q, "%s %s %s to %s again", wait_names(q, row->redirectors),
+                           wait_verb(row->redirectors, "redirects", "redirect"), requests,
+                           name);
+    return wait_format(q, "%s wait%s on %s%s", requests, is_plural ? "" : "s", name,
                        row->place == WAIT_AT_FOLLOWER ? ", which does not lead" : "");
 }
 
@@ -357,7 +480,7 @@ static const char *node_words(teller *s, const wait_row *row)
     /* A row that goes on in the place of the one before need not name that again. */
     const bool goes_on = row > s->rows.at && row[-1].place == row->place &&
                          row[-1].node == row->node && row[-1].is_again == row->is_again &&
-                         *clauses;
+                         s->turn == row->turn && !has_several(row) && *clauses;
     const char *text = goes_on      ? clauses
                        : is_subject ? wait_format(q, "%s, which%s", waiting_words(s, row),
                                                   clauses + strlen(name))
@@ -395,6 +518,7 @@ static const char *way_words(teller *s, const wait_row *row)
                 : wait_format(q, "has a slow link with %s (%s)", names, wait_place(q, f->set));
         text = joined(q, text, ", and ", clause);
     }
+    s->turn = row->last_turn;
     text = wait_format(q, "%s%s %s", s->subject->client,
                        site ? wait_format(q, ", at the site of %s,", wait_name(q, site)) : "",
                        text);
@@ -475,7 +599,7 @@ static const char *refusal_words(teller *s, const wait_clause *c)
     if (strcmp(wait_answer(response), "no_lease") == 0 && trace_obeys_options(q->t) &&
         !trace_model_options(then->model, response->node_id)->lease_reads)
         text = joined(q, text, ": ", "the option lease_reads is off");
-    return joined(q, text, ": ", news_of(q, then));
+    return joined(q, text, ": ", news_of(s, then, 0));
 }
 
 static const char *retry_words(teller *s, const wait_row *row)
@@ -488,8 +612,8 @@ static const char *retry_words(teller *s, const wait_row *row)
     wait_cite(q, answer);
     const char *text;
     if (c->leg->outcome == TRACE_LEG_DOWN && down->set)
-        text = wait_format(q, "the %s finds %s down (%s)", s->subject->noun,
-                           wait_names(q, c->nodes),
+        text = wait_format(q, "%s find%s %s down (%s)", request_words(s, row),
+                           has_several(row) ? "" : "s", wait_names(q, c->nodes),
                            wait_place(q, down->because ? down->because : down->set));
     else if (answer && answer->kind == SIM_EVENT_RESPONSE &&
              answer->as->request.status != SIM_STATUS_OK)
@@ -533,12 +657,14 @@ static const char *row_words(teller *s, const wait_row *row)
 
 void wait_tell_path(inquiry *q, const wait_subject *subject, const trace_path *path)
 {
-    enum { REST_SHARE = 6 };
+    enum { REST_SHARE = 10 };
     teller s = {q, subject, .path = path};
     wait_rows_of(path, &s.rows);
     wait_drop_citations(q);
     for (const wait_row *row = s.rows.at; row < s.rows.at + s.rows.n; row++)
-        wait_say_row(q, row->us, row_words(&s, row));
+        wait_say_row(q, row->us,
+                     joined(q, wait_row_is_sum(&s.rows, row) ? "on and off" : "", ", ",
+                            row_words(&s, row)));
     if (s.rows.rest_us * REST_SHARE > s.rows.us)
         wait_say_row(q, s.rows.rest_us,
                      s.rows.is_refused_anyway ? "other waits, which make no difference"

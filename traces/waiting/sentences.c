@@ -313,7 +313,7 @@ static void add_sentence(inquiry *q, wait_rank rank, const char *text, bool is_r
     q->explained |=
         place_of(rank) != WAIT_SUBJECT && rank != WAIT_SCRIPTED && rank != WAIT_CONTEXT;
     q->named |= rank == WAIT_OMISSION;
-    for (uint32_t i = 0; i < q->sentences_n; i++)
+    for (uint32_t i = 0; !is_row && i < q->sentences_n; i++)
         if (strcmp(q->sentences[i].text, sentence.text) == 0)
             return;
     if (q->sentences_n == WAIT_SENTENCES_MAX)
