@@ -156,10 +156,45 @@ static bool take_heading(lines *l, const char **line, size_t *len)
     return true;
 }
 
+/* Such as a license above the title. */
+static void skip_comments(lines *l)
+{
+    const char *line;
+    size_t len;
+    for (lines ahead = *l; next_filled_line(&ahead, &line, &len); ahead = *l) {
+        if (len < strlen("<!--") || memcmp(line, "<!--", strlen("<!--")) != 0)
+            return;
+        while (len < strlen("-->") || memcmp(line + len - strlen("-->"), "-->", strlen("-->")))
+            if (!next_line(&ahead, &line, &len))
+                return;
+        *l = ahead;
+    }
+}
+
+/* An editor may have wrapped the summary.  If nothing follows, those lines are rather a
+ * narrative that lacks its empty line. */
+static void take_wrapped_lines(lines *l, sim_text *summary)
+{
+    lines taken = *l;
+    sim_text more = {0};
+    const char *line;
+    size_t len;
+    for (lines ahead = taken; next_line(&ahead, &line, &len) && len && !is_cite(line, len);
+         taken = ahead)
+        sim_text_format(&more, " %.*s", (int)len, line);
+    lines rest = taken;
+    if (more.len && next_filled_line(&rest, &line, &len)) {
+        sim_text_put(summary, more.at);
+        *l = taken;
+    }
+    sim_text_free(&more);
+}
+
 static bool read_summary(feature_registry *r, feature *f, lines *l, bool *is_heading)
 {
     const char *line;
     size_t len;
+    skip_comments(l);
     if (!next_filled_line(l, &line, &len))
         return problem(r, f->path, 1, "the first line is empty",
                        "the first line is the short description of the feature");
@@ -171,10 +206,15 @@ static bool read_summary(feature_registry *r, feature *f, lines *l, bool *is_hea
     if (len == 0 || is_cite(line, len))
         return problem(r, f->path, number, "the short description is missing",
                        "it comes first, before the citations");
-    if (sim_text_columns(line, len) > FEATURE_SUMMARY_MAX)
+    sim_text summary = {0};
+    sim_text_add(&summary, line, len);
+    if (!*is_heading)
+        take_wrapped_lines(l, &summary);
+    f->summary = sim_arena_text(&r->arena, summary.at, summary.len);
+    sim_text_free(&summary);
+    if (sim_text_columns(f->summary, strlen(f->summary)) > FEATURE_SUMMARY_MAX)
         return problem(r, f->path, number, "the short description is too long",
-                       "at most 120 characters; the narrative has room for more");
-    f->summary = sim_arena_text(&r->arena, line, len);
+                       "at most 120 characters; the narrative starts after an empty line");
     return true;
 }
 

@@ -55,7 +55,11 @@ START_TEST(lines_may_end_as_on_other_systems_and_cites_may_lack)
     feature_registry *r = feature_registry_new();
     ck_assert(add(r, "a/b.md", "One\r\ncite: Raft thesis 3.4\r\n\r\nText.\r\n"));
     ck_assert(add(r, "a/c.md", "Two\n\nText without an end of line"));
+    ck_assert(add(r, "a/d.md", "<!-- A\nlicense -->\n# Three\n\nText.\n"));
+    ck_assert(add(r, "a/e.md", "Four and\nfive\ncite: x\n\nText.\n"));
     feature_registry_seal(r);
+    ck_assert_str_eq(feature_find(r, "a.d")->summary, "Three");
+    ck_assert_str_eq(feature_find(r, "a.e")->summary, "Four and five");
     ck_assert_str_eq(feature_find(r, "a.b")->summary, "One");
     ck_assert_str_eq(feature_find(r, "a.b")->cites[0], "Raft thesis 3.4");
     ck_assert_str_eq(feature_find(r, "a.b")->narrative, "Text.");

@@ -238,3 +238,15 @@ def test_a_run_that_is_stopped_for_time_shows_what_it_has(t, stop):
     b.wait("$('why').textContent.includes('takes too long')")
     assert b.value(RESULT) == "stopped" and 0 < b.value("shown.events.words.length") < whole
     assert "cut short" in b.value(PICTURES) and not b.problems
+
+
+@pytest.mark.slow
+def test_a_narrower_window_keeps_the_selection_of_a_typed_run(t):
+    b = playground(t, CUT)
+    b.wait("!busy")
+    b.click(SHOP)
+    b.wait("!!selector.part")
+    wide = b.value(PICTURES)
+    b.size(390, 800, narrow=True)
+    b.wait(f"!busy && !!selector.part && {PICTURES} !== {json.dumps(wide)}")
+    assert "shop" in b.value("selector.part.name")

@@ -239,3 +239,12 @@ def test_the_end_of_an_outage_names_its_load_on_a_shared_lifeline(t):
     loads = "".join(f'load {name} "add 1" every 100ms\n' for name in "abcde")
     paths = draw(t, f"{LED}{loads}advance 200ms\ncrash n1\nadvance 1s\n")
     assert re.search(r"\bc: outage of \d+ms ends", " ".join(map(words_of, paths)))
+
+
+@pytest.mark.parametrize("kind", [[], ["--summary"]], ids=str)
+def test_the_files_of_a_run_under_load_are_replaced_by_the_next(t, kind):
+    formats = "--svg", "--timeline", "--plantuml", "--mermaid", "--html"
+    for time in "200ms", "300ms":
+        t.write("a.scenario", f'{LED}load app "add 1" every 20ms\nadvance {time}\n')
+        t.wavetank("run", *formats, *kind, "a.scenario").expect(0)
+        t.wavetank("docs", "a.scenario").expect(0)

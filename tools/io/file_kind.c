@@ -215,7 +215,9 @@ static const struct {
                       .patterns = {"%%{init: {\"sequence\": {\"mirrorActors\": false}}}%%\n"
                                    "sequenceDiagram\nparticipant ",
                                    "%%{init: {\"sequence\": {\"mirrorActors\": true}}}%%\n"
-                                   "sequenceDiagram\nparticipant "}},
+                                   "sequenceDiagram\nparticipant ",
+                                   "%%{init: {\"sequence\": {\"mirrorActors\": true}}}%%\n"
+                                   "sequenceDiagram\nactor load_"}},
     [FILE_PAGE] = {"page", .patterns = {"<!doctype html>\n" ANY "\n<meta http-equiv=\"Content-"
                                         "Security-Policy\"" ANY "\n" ANY
                                         "\n<title>Wavetank</title>\n"}},

@@ -145,6 +145,10 @@ function run() {
     waiting = { id: ++id, text, seed, bugs, ...settings, eventsMax, msMax: RUN_MS_MAX, goalLine: goalLine(), width: widthOfPictures() };
     runNext();
 }
+function runForWidth() {
+    linkedSelections = [...linkedSelections, ...selector.names().map(what => ({ what }))];
+    run();
+}
 // On a phone they are drawn for its width; elsewhere they grow and shrink with the window.
 const widthOfPictures = () =>
     matchMedia('(max-width: 860px)').matches ? Math.max(400, Math.min(900, innerWidth - 8)) : 900;
@@ -647,7 +651,7 @@ function listen() {
     addEventListener('scroll', mountVisible);
     let width = widthOfPictures();
     addEventListener('resize', () => {
-        if (width !== (width = widthOfPictures())) (shown === subject ? redrawStored : run)();
+        if (width !== (width = widthOfPictures())) (shown === subject ? redrawStored : runForWidth)();
         followView();
         showList();
     });

@@ -177,10 +177,12 @@ static bool is_sent_for_attempt(const trace *t, const trace_path *path, const tr
 static void put_sends(trace_out *o, const trace_path_leg *legs, size_t n)
 {
     for (size_t i = 0; i < n; i++) {
-        if (!legs[i].send)
+        /* An attempt that has reached no node has only the event of its client. */
+        const trace_event *e = legs[i].send ? legs[i].send : legs[i].evidence;
+        if (!e || (e != legs[i].send && e->kind != SIM_EVENT_CLIENT))
             continue;
         trace_out_char(o, ',');
-        trace_out_json_u64(o, legs[i].send->seq);
+        trace_out_json_u64(o, e->seq);
     }
 }
 
@@ -223,7 +225,9 @@ static void put_request(trace_out *o, const trace *t, const trace_event *e,
               path->legs_n ? path->legs[path->legs_n - 1].to_us : e->at_us);
     trace_waiting why;
     if (!trace_why_request(t, e->seq, &why))
-        why = (trace_waiting){.lines = {{.text = "It has not waited."}}, .lines_n = 1};
+        why = (trace_waiting){
+            .lines = {{.text = "It has ended at once, and has waited for nothing."}},
+            .lines_n = 1};
     put_reason(o, "The request", &why);
     put_marks(o, t, path, e, first, last);
     trace_picture_options options = *usual;
