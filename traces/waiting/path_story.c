@@ -657,7 +657,7 @@ static const char *row_words(teller *s, const wait_row *row)
 
 void wait_tell_path(inquiry *q, const wait_subject *subject, const trace_path *path)
 {
-    enum { REST_SHARE = 10 };
+    enum { REST_SHARE = 6 };
     teller s = {q, subject, .path = path};
     wait_rows_of(path, &s.rows);
     wait_drop_citations(q);
