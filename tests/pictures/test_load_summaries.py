@@ -51,6 +51,7 @@ def test_three_clients_in_a_partition(t):
         ("link n1 -> n3 latency 50ms\npause n1", "the pause of n1 (line 6)"),
         ("hold disk n2 n3", "the held disk of n2 and n3 (line 5)"),
         ("crash n3\ndisk n2 slow 2s", "the slow disk of n2 (line 6) and the crash of n3 (line 5)"),
+        ("hold disk n1\nhold disk n2 n3", "the held disk of n2 and n3 (line 6)"),
         ("isolate n2\ntransfer n1 -> n2", "the handover of n1 (line 6)"),
     ],
 )

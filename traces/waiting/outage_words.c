@@ -121,33 +121,20 @@ static const trace_office *office_ended_by(const trace_elections *account, sim_u
     return best && best->ended && best->ended->at_us <= us ? best : NULL;
 }
 
-/* How long the path has waited for this fault. */
-static sim_us time_of_fault(const trace_path *path, const trace_event *set)
-{
-    sim_us us = 0;
-    for (trace_spell s = {0}; trace_path_next_spell(path, &s);) {
-        bool has_it = false;
-        for (uint32_t i = 0; i < s.obstacles_n; i++)
-            has_it |= s.obstacles[i]->fault.set == set;
-        us += has_it ? s.to_us - s.from_us : 0;
-    }
-    return us;
-}
-
 /* A quorum may lack one voter for one fault, and another voter for another.  So this adds the
  * faults of the longest wait for the main one. */
-static void add_obstacles(causes *all, const trace_path *path, const trace_event *main)
+static void add_obstacles(causes *all, const trace_path *path, const trace_path_leg *main)
 {
     trace_spell longest = {0};
     for (trace_spell s = {0}; trace_path_next_spell(path, &s);)
         for (uint32_t i = 0; i < s.obstacles_n; i++)
-            if (s.obstacles[i]->fault.set == main &&
+            if (s.obstacles[i]->fault.set == main->fault.set &&
                 (!longest.leg || s.to_us - s.from_us > longest.to_us - longest.from_us))
                 longest = s;
-    const sim_us main_us = time_of_fault(path, main);
+    const sim_us main_us = trace_path_delay_us(path, main);
     for (uint32_t i = 0; i < longest.obstacles_n; i++) {
         const trace_fault *f = &longest.obstacles[i]->fault;
-        if (f->set && 2 * time_of_fault(path, f->set) >= main_us)
+        if (f->set && 2 * trace_path_delay_us(path, longest.obstacles[i]) >= main_us)
             add_fault(all, f);
     }
 }
@@ -172,7 +159,7 @@ static void find_causes(const trace_elections *account, const trace_outage *o, c
     trace_path path = {0};
     trace_path_of_outage(m, o, &path);
     const trace_path_leg *obstacle = trace_path_main_obstacle(&path);
-    const sim_us obstacle_us = obstacle ? time_of_fault(&path, obstacle->fault.set) : 0;
+    const sim_us obstacle_us = obstacle ? trace_path_delay_us(&path, obstacle) : 0;
     const trace_path_leg *election = NULL; /* the longest */
     const trace_path_leg *retry = NULL;    /* the first */
     sim_us election_us = 0;
@@ -191,7 +178,7 @@ static void find_causes(const trace_elections *account, const trace_outage *o, c
     if (office)
         add_office_end(all, office);
     else if (obstacle && obstacle_us * MINOR_SHARE >= sim_gap_length(o->gap))
-        add_obstacles(all, &path, obstacle->fault.set);
+        add_obstacles(all, &path, obstacle);
     else if (transfer)
         add_cause(all, (cause){office_end_nouns[TRACE_OFFICE_TRANSFER], transfer,
                                sim_one(transfer->node_id)});
