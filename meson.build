@@ -97,7 +97,7 @@ rehearse_files = files('bench/rehearse.c', 'bench/clusters.c')
 generator_files = [] # the part of the search that needs only the simulator
 foreach name : ['caller_tactics', 'error_tactics', 'fairness', 'generator', 'goals', 'majority',
     'moves', 'own_timers', 'probes', 'race_tactics', 'snapshot_tactics', 'sync_tactics',
-    'tactics']
+    'tactics', 'upgrades']
   generator_files += files('scenarios/search' / name + '.c')
 endforeach
 if is_one
