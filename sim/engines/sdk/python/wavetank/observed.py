@@ -40,7 +40,7 @@ from typing import Any, Callable, ClassVar, NamedTuple, Protocol, TypeVar
 
 import wavetank
 
-from . import Answer, Entry, EntryID, Members, Message, Node
+from . import Answer, Entry, EntryID, Members, Message, Node, _by_name
 from ._names import (
     Impossible,
     Mistake,
@@ -421,7 +421,8 @@ class _Host(wavetank.Server):
             if not self.disk.log and not self.disk.snapshot:
                 raise
             said = Names.UNKNOWN
-        raw = _shown("pickling a message", pickle.dumps, (said.type, said.end(), message))
+        dumps = _by_name.dumps if self.node.mixed else pickle.dumps
+        raw = _shown("pickling a message", dumps, (said.type, said.end(), message))
 
         def leave() -> None:
             self.disk.follow(self.storage(), _answer())
@@ -476,7 +477,11 @@ class _Host(wavetank.Server):
     # ---- what Wavetank calls ----
 
     def receive(self, message: Message) -> str | None:
-        kind, end, own = pickle.loads(message.raw)
+        loads = _by_name.loads if self.node.mixed else pickle.loads
+        try:
+            kind, end, own = loads(message.raw)
+        except _by_name.NotUnderstood as reason:
+            return f"not understood: {reason}"
         self.received = message.sender, kind, end
         return self.input(self.adapter.receive, message.sender, own)
 
