@@ -1,5 +1,6 @@
 /* builds.c - see builds.h. */
 #include "sim/builds.h"
+#include "sim/engine_modes.h"
 
 #include <assert.h>
 
@@ -22,6 +23,41 @@ const sim_builds *sim_builds_of(const sim_engine *engine)
 const sim_engine *sim_build_of(const sim_engine *engine, const sim_options *options)
 {
     return sim_builds_of(engine) ? used->of[options->build] : engine;
+}
+
+const char *sim_build_remark(const sim_engine *own)
+{
+    const bool is_new = used && own == used->of[SIM_BUILD_NEW];
+    const bool is_old = used && own == used->of[SIM_BUILD_OLD];
+    if (is_new == is_old)
+        return "";
+    return is_new ? ", build new" : ", build old";
+}
+
+static const char *words_for_lack(bool in_new, bool in_old)
+{
+    if (in_new == in_old)
+        return "";
+    return in_new ? " (its new build lacks that)" : " (its old build lacks that)";
+}
+
+const char *sim_builds_lacking(const sim_engine *engine, sim_need need)
+{
+    if (!sim_builds_of(engine))
+        return "";
+    return words_for_lack(sim_engine_cannot(used->of[SIM_BUILD_NEW], need) != NULL,
+                          sim_engine_cannot(used->of[SIM_BUILD_OLD], need) != NULL);
+}
+
+const char *sim_builds_lacking_modes(const sim_engine *engine, const char *modes)
+{
+    if (!sim_builds_of(engine))
+        return "";
+    sim_text unused = {0};
+    const bool in_new = sim_modes_lacking(used->of[SIM_BUILD_NEW], modes, &unused);
+    const bool in_old = sim_modes_lacking(used->of[SIM_BUILD_OLD], modes, &unused);
+    sim_text_free(&unused);
+    return words_for_lack(in_new, in_old);
 }
 
 void sim_builds_restrict(sim_build_rule rule)

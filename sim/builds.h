@@ -30,6 +30,13 @@ void sim_builds_use(const sim_builds *pair);
 const sim_builds *sim_builds_of(const sim_engine *engine);
 /* The engine that a node with these options runs. */
 const sim_engine *sim_build_of(const sim_engine *engine, const sim_options *options);
+/* ", build old" or ", build new", to follow a node's name.  "" unless `own`, a
+ * sim_engine_config.engine, is exactly one build of the pair. */
+const char *sim_build_remark(const sim_engine *own);
+/* " (its old build lacks that)", to follow "the engine 'x' cannot ...".  "" unless the engine
+ * is the mixed one, and exactly one of its builds lacks it. */
+const char *sim_builds_lacking(const sim_engine *engine, sim_need need);
+const char *sim_builds_lacking_modes(const sim_engine *engine, const char *modes);
 
 /* What takes precedence over a scenario, so that one text can run on either build alone. */
 typedef struct sim_build_rule {

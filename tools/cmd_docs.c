@@ -4,6 +4,7 @@
  * Every page has a key, a hash of all that it is made of: this program, the scenario with its
  * includes, the texts of its features, the engines.  OUT/docs.made keeps the keys.  For a
  * scenario that is not applicable, and so has no page, it keeps the complement of the key. */
+#include "scenarios/lang/roles.h"
 #include "sim/base/hash.h"
 #include "sim/base/memory.h"
 #include "tools/outside.h"
@@ -201,6 +202,19 @@ static source *source_of(docs *d, const char *place)
     return &d->sources[i];
 }
 
+/* The reason's own advice is an option that this command does not have. */
+static void print_verdict(const char *name, const run_result *r)
+{
+    const char *why = r->why.at ? r->why.at : "";
+    const char *builds =
+        r->verdict == RUN_NOT_APPLICABLE ? strstr(why, SCENARIO_NEEDS_BUILDS) : NULL;
+    printf("%-11s  %s  %.*s%s\n", run_verdict_name(r->verdict), name,
+           (int)(builds ? (size_t)(builds - why) : strlen(why)), why,
+           builds ? SCENARIO_NEEDS_BUILDS ": use 'wavetank run --engine NEW --against OLD', "
+                                          "then 'wavetank docs --from out/json'"
+                  : "");
+}
+
 static void add_run(void *self, size_t i, const run_result *r)
 {
     docs *d = self;
@@ -219,8 +233,7 @@ static void add_run(void *self, size_t i, const run_result *r)
     d->written += s->made && !s->is_left_out;
     sim_text_free(&page);
     if (r->verdict != RUN_PASSED && r->verdict != RUN_NOT_RUN && !(is_inapplicable && d->quiet))
-        printf("%-11s  %s  %s\n", run_verdict_name(r->verdict), name,
-               r->why.at ? r->why.at : "");
+        print_verdict(name, r);
     if (r->mistakes.len)
         fputs(r->mistakes.at, stderr);
 }

@@ -68,9 +68,10 @@ static int read_options(campaign *c, const cmd_args *args)
                            "--allow-differences",
                            "fuzz: --allow-differences needs --against or --merge");
     if (c->space.mixing && !args->value[AGAINST] && !args->value[MERGE])
-        return cmd_mistake("for example: wavetank fuzz --engine ./new --against ./old --mixed",
-                           "fuzz: --%s needs --against",
-                           options[args->value[ROLLBACK] ? ROLLBACK : MIXED].name);
+        return cmd_mistake(
+            "name the old build with --against, as in --engine ./new --against ./old",
+            "fuzz: --%s needs --against",
+            options[args->value[ROLLBACK] ? ROLLBACK : MIXED].name);
     if (!duration && !seeds && !args->value[MERGE])
         duration = "10s";
     if (duration && (!sim_parse_us(duration, strlen(duration), &c->duration) || !c->duration))

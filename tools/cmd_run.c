@@ -1,5 +1,6 @@
 /* cmd_run.c - `wavetank run`: scenarios in, results, traces and pictures out. */
 #include "sim/base/memory.h"
+#include "sim/builds.h"
 #include "tools/bugs.h"
 #include "tools/io/fit.h"
 #include "tools/io/worker_pool.h"
@@ -403,9 +404,11 @@ static int check_overrides(const scenario_overrides *over)
     sim_options_default(&values);
     if (!scenario_override_options(over, &values, &error))
         return cmd_mistake(error.hint, "run: --option %s", error.text);
-    const char *lack = sim_engine_cannot(engine, sim_options_beyond(&values, engine));
+    const sim_need need = sim_options_beyond(&values, engine);
+    const char *lack = sim_engine_cannot(engine, need);
     return lack ? cmd_mistake("leave that option out",
-                              "run: --option: the engine '%s' cannot %s", engine->name, lack)
+                              "run: --option: the engine '%s' cannot %s%s", engine->name, lack,
+                              sim_builds_lacking(engine, need))
                 : CMD_OK;
 }
 

@@ -2,6 +2,7 @@
 #include "scenarios/lang/arguments.h"
 #include "sim/base/hash.h"
 #include "sim/base/memory.h"
+#include "sim/builds.h"
 
 #include <assert.h>
 #include <inttypes.h>
@@ -66,7 +67,8 @@ bool lang_engine_can(lang_parser *p, const lang_token *at, sim_need need)
     const char *ruled_out = sim_options_rule_out(&p->s->config.options, need);
     if (ruled_out)
         return lang_mistake(p, at, "remove that option, or this line", "%s", ruled_out);
-    return !what || lang_mistake(p, at, NULL, "the engine '%s' cannot %s", e->name, what);
+    return !what || lang_mistake(p, at, NULL, "the engine '%s' cannot %s%s", e->name, what,
+                                 sim_builds_lacking(e, need));
 }
 
 const char *lang_q(lang_parser *p, const lang_token *t)

@@ -247,7 +247,8 @@ static bool is_applicable(lang_run *r)
     r->out->not_applicable = r->step != NULL;
     return !r->step ||
            fail(r, SCENARIO_FAILED, NULL,
-                lang_format(&r->out->arena, "the engine '%s' cannot %s", engine->name, what));
+                lang_format(&r->out->arena, "the engine '%s' cannot %s%s", engine->name, what,
+                            sim_builds_lacking(engine, SIM_NEEDS_PREEMPT)));
 }
 
 static bool has_its_builds(lang_run *r)
@@ -260,7 +261,7 @@ static bool has_its_builds(lang_run *r)
     r->out->result = r->out->ending = SCENARIO_FAILED;
     lang_diagnostic_fill(&r->out->where, &r->out->arena,
                          line ? lang_place_of(line, NULL) : place_of(r), NULL,
-                         "'build' needs two builds: give --engine NEW --against OLD");
+                         SCENARIO_NEEDS_BUILDS ": give --engine NEW --against OLD");
     r->out->line = r->out->where.line;
     return false;
 }

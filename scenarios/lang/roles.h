@@ -82,5 +82,7 @@ typedef struct scenario_part {
 
 /* Whether it sets the option `build` for any node, so that it needs a mixed engine. */
 bool scenario_uses_builds(const scenario *s);
+/* Why such a scenario is not applicable to one build. */
+#define SCENARIO_NEEDS_BUILDS "'build' needs two builds"
 
 #endif

@@ -23,7 +23,14 @@ void search_name_library(search_verdict *v, const sim_engine *engine,
     if (options)
         memcpy(v->modes, options->modes, sizeof v->modes);
     sim_text text = {0};
-    sim_engine_describe(engine, options, &text);
+    const sim_builds *pair = sim_builds_of(engine);
+    for (size_t build = 0; pair && build < SIM_BUILDS; build++) {
+        const sim_engine *own = pair->of[build];
+        sim_text_format(&text, "%s%s: %s%s%s", build ? "; " : "", sim_build_names[build],
+                        own->name, own->version ? " " : "", own->version ? own->version : "");
+    }
+    if (!pair)
+        sim_engine_describe(engine, options, &text);
     *v->library = '\0';
     search_append_line(v->library, text.at);
     if (strlen(v->library) + 5 >= sizeof v->library) { /* it was cut off */

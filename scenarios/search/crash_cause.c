@@ -94,6 +94,15 @@ static void set_place(const sim_stack *stack, uint64_t inputs, search_verdict *v
     append_place(verdict->cause, " at ", place);
 }
 
+/* A cause is the same on either build, so it leaves out the words of sim_build_remark(). */
+static void remove_build(char *line)
+{
+    char *remark = strstr(line, ", build new)");
+    remark = remark ? remark : strstr(line, ", build old)");
+    if (remark)
+        memmove(remark, strchr(remark, ')'), strlen(strchr(remark, ')')) + 1);
+}
+
 /* Appends the words of a failure that has no stack trace.  If the protocol's reader has refused
  * an answer, its sentence says what is wrong.  The values that it quotes, such as a command,
  * vary from run to run, and so does the call.  If the engine has ended, the call may be all
@@ -101,6 +110,10 @@ static void set_place(const sim_stack *stack, uint64_t inputs, search_verdict *v
 static void append_failure(char *cause, const char *text, const sim *cluster)
 {
     static const char opening[] = "the engine '";
+    sim_text whole = {0};
+    sim_text_put(&whole, text);
+    remove_build(whole.at);
+    text = whole.at;
     char line[SEARCH_CAUSE_BYTES] = "";
     search_append_line(line, text);
     char *verb = starts_with(line, opening) ? strstr(line + strlen(opening), "' ") : NULL;
@@ -112,6 +125,7 @@ static void append_failure(char *cause, const char *text, const sim *cluster)
     if (is_refused)
         blank_quoted_values(verb + 1);
     search_append_wording(cause, is_refused ? line : text, "{\n", cluster);
+    sim_text_free(&whole);
 }
 
 /* The stacks of a deadlock show several threads, none of which has failed.  So only the

@@ -412,6 +412,7 @@ SIM_COLD static void check_modes(sim *t)
     sim_text why = {0};
     sim_text_format(&why, SIM_UNSUPPORTED "the engine '%s' cannot ", t->engine->name);
     if (sim_modes_lacking(t->engine, t->options.modes, &why)) {
+        sim_text_put(&why, sim_builds_lacking_modes(t->engine, t->options.modes));
         sim_engine_explain_modes(t->engine, &t->options, &why);
         sim_engine_failed(t, 1, why.at, 0);
     }

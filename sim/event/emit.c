@@ -1,6 +1,7 @@
 /* emit.c - what is not in line of emitting events (emit.h): the rare kinds, the observers and
  * violations; and the texts of errors. */
 #include "sim/event/emit.h"
+#include "sim/builds.h"
 #include "sim/membership.h"
 
 #include <inttypes.h>
@@ -233,7 +234,8 @@ bool sim_can(const sim *t, sim_need need, sim_error *error)
     const char *what = sim_engine_cannot(t->engine, need);
     if (sim_options_rule_out(&t->options, need))
         return sim_fail(error, "%s", sim_options_rule_out(&t->options, need));
-    return !what || sim_fail(error, "the engine '%s' cannot %s", t->engine->name, what);
+    return !what || sim_fail(error, "the engine '%s' cannot %s%s", t->engine->name, what,
+                             sim_builds_lacking(t->engine, need));
 }
 
 bool sim_fail_violated(const sim *t, sim_error *error)

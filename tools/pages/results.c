@@ -15,7 +15,12 @@ enum { HELD_ROWS_MAX = 100 }; /* a loop can have thousands; those that fail are 
 static void put_engine(const trace *t, sim_text *out)
 {
     sim_text_put(out, ":Engine: ");
-    if (*trace_library(t)) {
+    if (t->header.against) {
+        sim_text both = {0};
+        sim_text_format(&both, "new: %s; old: %s", t->header.engine, t->header.against);
+        rst_line(out, both.at);
+        sim_text_free(&both);
+    } else if (*trace_library(t)) {
         rst_line(out, trace_library(t));
     } else if (trace_is_recording(t)) {
         sim_text_put(out, "unknown");

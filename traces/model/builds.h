@@ -14,5 +14,7 @@ const char *trace_build_at(const trace *t, sim_id node, uint64_t seq);
 const char *trace_build_change(const trace *t, const trace_event *e);
 /* "1.6.0" of a header's "hashicorp 1.6.0", or "". */
 const char *trace_version_in(const char *engine);
+/* Appends "old 1.6.0: n1 n3; new 1.7.3: n2", as it is after event `seq` of a mixed trace. */
+void trace_builds_put(const trace *t, uint64_t seq, sim_text *out);
 
 #endif

@@ -6,6 +6,7 @@
 #include "sim/builds.h"
 #include "sim/membership.h"
 #include "traces/faults.h"
+#include "traces/model/builds.h"
 #include "traces/model/data.h"
 #include "traces/model/node_options.h"
 #include "traces/model/origin.h"
@@ -119,6 +120,9 @@ void trace_event_line(const trace *t, const trace_event *e, bool colour, sim_tex
     pad(out, from, name_columns(t) + 2);
     sim_text_put(out, shade);
     trace_event_words(t, e, out);
+    const char *build = trace_build_change(t, e);
+    if (build)
+        sim_text_format(out, " with build %s", build);
     put_delta(t, e, out);
     if (trace_witness(e))
         sim_text_format(out, " (reported by %s)", t->names[trace_witness(e)]);

@@ -2,6 +2,7 @@
  * two facts that contradict each other; then what was lost, and the steps that led there. */
 #include "sim/sim.h"
 #include "traces/causes/dependencies.h"
+#include "traces/model/builds.h"
 #include "traces/model/origin.h"
 #include "traces/model/reruns.h"
 #include "traces/text/few_steps.h"
@@ -64,6 +65,15 @@ static void add_heading(const char *text, bool colour, sim_text *out)
     sim_text_format(out, "\n%s%s%s\n", colour ? "\033[1m" : "", text, colour ? "\033[0m" : "");
 }
 
+static void add_builds(const trace *t, uint64_t seq, sim_text *out)
+{
+    if (!t->header.against)
+        return;
+    sim_text_put(out, "\nBuilds: ");
+    trace_builds_put(t, seq, out);
+    sim_text_char(out, '\n');
+}
+
 static void add_losses(const trace *t, const trace_dependencies *d, bool is_short, bool colour,
                        sim_text *out)
 {
@@ -102,6 +112,7 @@ static void add_violation(const trace *t, const trace_event *violation, bool is_
     add_fact(t, violation, 0, is_short, colour, out);
     add_fact(t, violation, 1, is_short, colour, out);
     trace_harm_report(t, violation, colour, out);
+    add_builds(t, violation->seq, out);
     trace_restarts_report(t, violation->seq, colour, out);
     trace_stops_report(t, violation->seq, !is_short, colour, out);
     trace_dependencies d;
@@ -140,6 +151,7 @@ static void add_failure(const trace *t, const trace_event *e, bool is_short, boo
         return;
     trace_dependencies d;
     trace_dependencies_of(t, e, &d);
+    add_builds(t, e->seq, out);
     /* Without steps, the reason comes last, where a terminal still shows it. */
     const bool has_steps = !is_short || d.blames;
     if (has_steps)
@@ -181,6 +193,7 @@ void trace_ending_report(const trace *t, bool is_short, bool colour, sim_text *o
 {
     trace_dependencies d;
     trace_dependencies_find(t, &d);
+    add_builds(t, t->events_n, out);
     trace_restarts_report(t, t->events_n, colour, out);
     trace_stops_report(t, t->events_n, !is_short, colour, out);
     if (d.marks_n && (d.blames || !is_short)) {

@@ -1,4 +1,5 @@
 /* asking.c - asks a program, has its answer decoded and checked, and reports its failure. */
+#include "sim/builds.h"
 #include "sim/engines/outside/capture.h"
 #include "sim/engines/outside/inner.h"
 
@@ -65,9 +66,10 @@ static void give_up(outside_node *n, const sim_view *before, const sim_json *ans
     const char *trouble = outside_child_trouble(n->child);
     const size_t line = strcspn(trouble, "\n");
     sim_text text = {0};
-    sim_text_format(&text, "the engine '%s' %.*s (call '%s', node %s)%s",
+    sim_text_format(&text, "the engine '%s' %.*s (call '%s', node %s%s)%s",
                     n->config.engine->name, (int)line, trouble, n->call,
-                    n->cluster->names[n->config.id], trouble + line);
+                    n->cluster->names[n->config.id], sim_build_remark(n->config.engine),
+                    trouble + line);
     sim_action *failed = sim_outbox_add(&n->out, SIM_DO_FAILED);
     failed->text = sim_arena_text(&n->step, text.at, text.len);
     failed->n = kind_of_failure(n, answer);

@@ -1,0 +1,80 @@
+"""Reports say which build they mean, and hints name the options that a command has."""
+
+import re
+import shutil
+
+import pytest
+from upgrade_builds import template
+
+pytestmark = pytest.mark.slow
+
+UPGRADE = "cluster 3\noption build old\nelect n3\nrestart n2 with build new\n"
+BOTH = "new: my_raft 0.2; old: my_raft 0.1"
+
+
+@pytest.fixture(scope="module")
+def builds(tmp_path_factory):
+    """The new build takes no snapshots, and dies at an election timeout."""
+    if not shutil.which("cc"):
+        pytest.skip("cc is not installed")
+    edits = [
+        ("my_raft.c", '.version = "0.1"', '.version = "0.2"'),
+        ("my_raft.c", ".snapshot = take_snapshot,", ""),
+        ("my_raft.c", "raft_elect(s->raft)", "__builtin_trap()"),
+    ]
+    new = template(tmp_path_factory.mktemp("new"), "c", edits)
+    return "--engine", new, "--against", template(tmp_path_factory.mktemp("old"), "c")
+
+
+def test_a_report_says_which_node_runs_which_build(t, builds):
+    t.scenario("u.scenario", UPGRADE + "expect n2 leader\n")
+    shown = t.wavetank("run", *builds, "u.scenario").expect(1).out
+    assert shown.count("Builds: old 0.1: n1 n3; new 0.2: n2\n") == 1
+    trace = "out/json/u.trace.jsonl"
+    last = str(len(t.lines(trace)) - 2)
+    t.wavetank("replay", "--at", last, trace).expect(0, out="restart with build new")
+
+
+def test_a_death_names_the_build(t, builds):
+    t.scenario("u.scenario", UPGRADE + "timeout n2\n")
+    shown = t.wavetank("run", *builds, "u.scenario").expect(1, out="(node n2, build new)").out
+    assert shown.count("Builds: old 0.1: n1 n3; new 0.2: n2\n") == 1
+    assert "restart with build new" in shown
+    t.wavetank("shrink", *builds, "u.scenario").expect(1, out=f"library: {BOTH}")
+    assert f"# {BOTH}\n" in t.read("found/u-shrunk.scenario")
+
+
+def test_the_build_is_no_part_of_a_cause(t):
+    t.wavetank("new", "--engine", "python", "p").expect(0)
+    text = t.read("p/main.py").replace("self.raft.campaign()", "__import__('os').abort()")
+    with open(t.path("p/main.py"), "w", encoding="utf-8") as out:
+        out.write(text)
+    pair = "--engine", "python3 p/main.py", "--against", "python3 p/main.py"
+    t.scenario("u.scenario", UPGRADE)
+    t.wavetank("run", *pair, "u.scenario").expect(1, out="node n3, build old)")
+    shown = t.wavetank("shrink", *pair, "--json", "u.scenario").expect(1).out
+    (cause,) = re.findall(r'"cause": *"([^"]*)"', shown)
+    assert "died" in cause and "build" not in cause
+
+
+def test_a_missing_capability_names_the_build(t, builds):
+    t.scenario("u.scenario", UPGRADE + "snapshot n1\n")
+    lack = "cannot take snapshots (its {} build lacks that)"
+    t.wavetank("run", *builds, "u.scenario").expect(0, out=lack.format("new"))
+    swapped = "--engine", builds[3], "--against", builds[1]
+    t.wavetank("run", *swapped, "u.scenario").expect(0, out=lack.format("old"))
+
+
+def test_pages_are_made_from_the_trace_and_name_both_builds(t, builds):
+    t.scenario("u.scenario", UPGRADE)
+    t.wavetank("docs", "u.scenario").expect(0, out="then 'wavetank docs --from out/json'")
+    t.wavetank("run", *builds, "u.scenario").expect(0)
+    t.wavetank("docs", "--from", "out/json").expect(0)
+    assert f":Engine: {BOTH}" in t.read("out/rst/u.rst").replace("\\", "")
+
+
+def test_hints_name_the_missing_option(t, builds):
+    t.scenario("u.scenario", UPGRADE)
+    t.wavetank("fuzz", *builds, "--seeds", "1..3", "u.scenario").expect(2, err="add --mixed")
+    assert "--mixed" not in t.wavetank("fuzz", "--rollback").expect(2, err="with --against").err
+    t.wavetank("replay", "u.scenario").expect(2, err="--against OLD", not_out="the same")
