@@ -118,3 +118,10 @@ def test_a_new_type_is_not_taken_for_an_old_one_with_its_fields(by_name, cross):
 def test_other_bytes_are_not_understood(by_name, raw):
     with pytest.raises(by_name.NotUnderstood):
         by_name.loads(raw)
+
+
+@pytest.mark.usefixtures("by_name")
+def test_the_asyncio_module_ignores_bytes_without_its_header():
+    aio = pytest.importorskip("wavetank.aio")
+    reason = aio.Server.receive(None, sys.modules["wavetank"].Message("n2", "Other", b"{}"))
+    assert reason.startswith("not understood")

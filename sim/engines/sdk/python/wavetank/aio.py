@@ -164,6 +164,8 @@ class Server(wavetank.Server):
     # What wavetank.run() calls.
 
     def receive(self, message: wavetank.Message) -> str | None:
+        if 0 < len(message.raw) < _HEADER.size:
+            return "not understood: it lacks the header of wavetank.aio"
         is_reply, call_id = _HEADER.unpack_from(message.raw) if message.raw else (False, 0)
         parts = (message.sender, message.type, message.raw[_HEADER.size:], message.term,
                  message.values)

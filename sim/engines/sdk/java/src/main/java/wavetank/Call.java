@@ -65,6 +65,9 @@ record Call(Map<String, Object> fields) {
     Message message(About about) {
         Map<String, Object> values = new LinkedHashMap<>();
         if (!fields.containsKey("raw")) {
+            if (!about.messages.containsKey(text("type"))) { // from another build
+                throw new Refusal("not understood: this build has no type " + text("type"));
+            }
             about.messages.get(text("type")).forEach((name, kind) -> {
                 if (fields.containsKey(name)) {
                     values.put(name, value(name, kind));
