@@ -1,6 +1,7 @@
 """A cause that is known, or that both builds have, does not hide a second bug."""
 
 import re
+from pathlib import Path
 
 import pytest
 from test_causes import fuzz, plugin
@@ -13,6 +14,12 @@ COMMITS_WITH_HALF = (COUNTED, "n += 2 * n == r->servers_n;")
 COUNTS_UNSAVED = ("    for (uint64_t i = r->last; i > r->commit", "r->match[r->id] = r->last;")
 LATE_VOTE = ("        if (m->yes && m->term == r->term)", "r->votes[m->from] |= m->yes;")
 HALF_ELECTS = ("    if (r->role != RAFT_CANDIDATE ||", "n += 2 * n == r->servers_n;")
+SENDS_HIGHER_COMMIT = (".commit = r->commit,", ".commit = r->commit + 1, //")
+READS_LOWER_COMMIT = (
+    "    if (r->commit < m->commit && r->commit < agreed)",
+    "if (r->commit + 1 < m->commit && r->commit < agreed)"
+    " r->commit = m->commit - 1 < agreed ? m->commit - 1 : agreed; if (0)",
+)
 EXTRA_DRAW = ("    r->durable = r->last;", "r->io->wait(r->program);")
 
 
@@ -69,6 +76,36 @@ def test_a_hidden_run_that_breaks_another_rule_is_a_new_finding(t, builds):
     for known in (), ("--engine", builds[1], "--known=known"):
         assert fuzz(t, "--merge", "s", *known)[0][0] == findings[0]
     fuzz(t, "--engine", builds[1], *search, "--known=found", code=0)
+
+
+def saved(t, folder):
+    return {file.name: file.read_text("utf-8") for file in Path(t.path(folder)).glob("*.scenario")}
+
+
+def test_the_findings_of_a_search_make_the_same_search_pass(t):
+    """The shrunk files break fewer rules than the runs that they stand for."""
+    new = build(t, "new", SENDS_HIGHER_COMMIT, READS_LOWER_COMMIT)
+    search = "--engine", new, "--against", build(t, "old"), "--mixed", "--seeds=1..15"
+    fuzz(t, *search, "-j1", "--found=known")
+    fuzz(t, *search, "--known=known", code=0)
+
+    for shard in 1, 2:
+        t.wavetank("fuzz", *search, "-j2", f"--shard={shard}/2", f"--found=s/{shard}")
+    fuzz(t, "--merge", "s", "--found=merged")
+    files = saved(t, "known")
+    assert saved(t, "merged") == files
+
+    for name, text in files.items():  # as an earlier release has saved them
+        t.write(f"bare/{name}", re.sub(r"# Further rules for --known: .*\n", "", text))
+    findings, _ = fuzz(t, *search, "--known=bare")
+    assert new_rules(findings) and all(new_rules(findings))
+
+
+@pytest.mark.long
+def test_a_missed_goal_lists_the_rule_that_its_whole_run_does_not_show(t):
+    search = "--bug=quorum_unsorted", "--seeds=1..300"
+    fuzz(t, *search, "--found=known")
+    fuzz(t, *search, "--known=known", code=0)
 
 
 @pytest.mark.long

@@ -10,6 +10,7 @@
 #include <string.h>
 
 static const char opening[] = "Cause for --known";
+static const char rules_opening[] = "Further rules for --known:";
 static const char while_passing[] = " while this passes";
 static const char site_opening[] = " [in ";
 static const char site_middle[] = ", input ";
@@ -49,14 +50,20 @@ static void take_site(char *line, search_crash_site *site)
     *start = '\0';
 }
 
+/* Moves *at from the beginning of a line behind `words`, if its comment begins with them. */
+static bool skip_comment_opening(const char **at, const char *words)
+{
+    *at += strspn(*at, " \t");
+    if (!skip(at, "#"))
+        return false;
+    *at += strspn(*at, " \t");
+    return skip(at, words);
+}
+
 /* `at` is the beginning of a line. */
 static bool read_line(const char *at, cause_record *out)
 {
-    at += strspn(at, " \t");
-    if (!skip(&at, "#"))
-        return false;
-    at += strspn(at, " \t");
-    if (!skip(&at, opening))
+    if (!skip_comment_opening(&at, opening))
         return false;
     *out = (cause_record){.while_passing = skip(&at, while_passing)};
     if (!skip(&at, ":"))
@@ -82,6 +89,46 @@ bool cause_record_next(const char **text, cause_record *out)
             return true;
     }
     return false;
+}
+
+void cause_record_put_rules(uint64_t rules, sim_text *out)
+{
+    for (; rules; rules &= rules - 1)
+        sim_text_format(out, "%s%s", search_rule_name(rules), rules & (rules - 1) ? " " : "");
+}
+
+uint64_t cause_record_parse_rules(const char *names)
+{
+    uint64_t rules = 0;
+    while (*names && *names != '\n') {
+        char name[SEARCH_CAUSE_BYTES];
+        const size_t len = strcspn(names, " \t,\n");
+        (void)snprintf(name, sizeof name, "%.*s", (int)len, names);
+        rules |= search_rule_bit(name);
+        names += len ? len : 1;
+    }
+    return rules;
+}
+
+void cause_record_write_rules(uint64_t rules, sim_text *out)
+{
+    if (!rules)
+        return;
+    sim_text_format(out, "# %s ", rules_opening);
+    cause_record_put_rules(rules, out);
+    sim_text_char(out, '\n');
+}
+
+uint64_t cause_record_read_rules(const char *text)
+{
+    uint64_t rules = 0;
+    while (*text) {
+        if (skip_comment_opening(&text, rules_opening))
+            rules |= cause_record_parse_rules(text);
+        text += strcspn(text, "\n");
+        text += *text == '\n';
+    }
+    return rules;
 }
 
 static bool is_cause_or_symptom(const char *recorded, const char *cause)

@@ -6,7 +6,12 @@
  *
  * Searches and `shrink` write the first two forms.  The third is for a scenario that a person
  * has written to expect the faulty behavior.  A file may have several records, on any lines.
- * They are comments, so every release can run the file. */
+ * They are comments, so every release can run the file.
+ *
+ * One bug can break several rules, of which its shrunk file shows only some.  A search lists
+ * the others that it has seen with the cause:
+ *
+ *     # Further rules for --known: committed_is_applied request_shows_the_commit */
 #ifndef TOOLS_SEARCH_CAUSE_RECORD_H
 #define TOOLS_SEARCH_CAUSE_RECORD_H
 #include "scenarios/search/verdict.h"
@@ -22,6 +27,14 @@ void cause_record_write(const char *cause, const search_crash_site *site, sim_te
 /* Reads the next record of a file's decoded text, and moves *text behind it.  Returns false if
  * there is no further one. */
 bool cause_record_next(const char **text, cause_record *out);
+/* Appends the names of a set of rules, with blanks between them. */
+void cause_record_put_rules(uint64_t rules, sim_text *out);
+/* Reads such names, up to the end of the line.  A name that is no rule adds nothing. */
+uint64_t cause_record_parse_rules(const char *names);
+/* Appends the comment for further rules, with its newline, unless the set is empty. */
+void cause_record_write_rules(uint64_t rules, sim_text *out);
+/* Returns the rules of all such comments in a file's decoded text. */
+uint64_t cause_record_read_rules(const char *text);
 /* Whether the record has this cause, or its symptom without the step.  Editors remove blanks at
  * the end of a line, and earlier releases had other words (sim/base/former_wording.h). */
 bool cause_record_has(const cause_record *record, const char *cause);

@@ -329,6 +329,13 @@ static void write_story(const finding_example *e, sim_text *out)
         search_write_story(e->text.at, &outline, out);
 }
 
+/* The file of a violation shows the rule of its guilty step.  For a missed goal, the shrinker
+ * takes that step from the beginning of the wait, and the whole run may not have it. */
+static uint64_t further_rules(const finding *f, const finding_example *e)
+{
+    return f->grade ? f->rules : f->rules & ~search_rule_bit(e->guilty.rule);
+}
+
 int finding_write(finding *f, const char *folder, const char *remarks, const files_list *kept)
 {
     if (!f->path.len)
@@ -351,6 +358,7 @@ int finding_write(finding *f, const char *folder, const char *remarks, const fil
     sim_text_lines(&file, comment.at, "# ");
     write_story(e, &file);
     sim_text_char(&file, '\n');
+    cause_record_write_rules(further_rules(f, e), &file);
     cause_record_write(f->cause.at, &e->site, &file);
     files_error error;
     const bool written = files_write_finding(f->usual_path.at, file.at, kept, &f->path, &error);

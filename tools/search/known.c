@@ -137,21 +137,30 @@ static bool has_known_wording(const known_list *list, const search_verdict *fail
     return false;
 }
 
+static bool is_in_sample(uint64_t position, uint64_t events, bool is_wording_known)
+{
+    enum { THINNING_SEEDS = 500, THINNING_MAX = 4 };
+    const uint64_t thinning = 1 + (position / THINNING_SEEDS);
+    const uint64_t one_in = is_wording_known ? 3 + (events / 40) : 1 + (events / 100);
+    return sim_hash_final(position) %
+               (one_in * (thinning < THINNING_MAX ? thinning : THINNING_MAX)) ==
+           0;
+}
+
 /* A traced run costs about four plain ones, so the sample goes where that is worth most: to
  * short runs, to the first seeds, and to a failure whose message has other words than those of
  * the known files, such as "durable on no node" beside "durable only on n1". */
 bool known_samples(const known_list *list, uint64_t position, uint64_t events,
                    const search_verdict *failure)
 {
-    enum { THINNING_SEEDS = 500, THINNING_MAX = 4 };
-    if (!search_can_have_rules(failure))
-        return false;
-    const uint64_t thinning = 1 + (position / THINNING_SEEDS);
-    const uint64_t one_in =
-        has_known_wording(list, failure) ? 3 + (events / 40) : 1 + (events / 100);
-    return sim_hash_final(position) %
-               (one_in * (thinning < THINNING_MAX ? thinning : THINNING_MAX)) ==
-           0;
+    return search_can_have_rules(failure) &&
+           is_in_sample(position, events, has_known_wording(list, failure));
+}
+
+bool known_may_sample(uint64_t position, uint64_t events, const search_verdict *failure)
+{
+    return search_can_have_rules(failure) &&
+           (is_in_sample(position, events, true) || is_in_sample(position, events, false));
 }
 
 bool known_find_rules(const char *text, const char *const *bugs, search_judge_fn *judge,
@@ -371,6 +380,8 @@ void known_learn(known_list *list, const char *path, const char *text,
         warn_of_no_finding(path, verdict, engine);
     }
     note_fault(list, before, text, verdict);
+    for (size_t i = before; i < list->causes_n; i++)
+        list->causes[i].rules |= cause_record_read_rules(source.at);
     sim_text_free(&source);
 }
 

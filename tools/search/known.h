@@ -19,7 +19,8 @@
  * Two bugs can have one cause.  So a file also hides no failure that has an excess over it: one
  * that lasts although the file's own miss is transient, or one whose guilty step breaks a rule
  * that no file of that cause breaks.  Both come from the file's run, and a file that does not
- * show its cause has neither a grade nor rules, and hides all.
+ * show its cause has neither a grade nor rules, and hides all.  The further rules that a file
+ * lists count as its own, so the findings of a search make the same search pass.
  *
  * A record that names only a symptom, or that shares its file with others, can hide other bugs
  * too.  It counts all the same, with a warning.
@@ -101,6 +102,8 @@ known_excess known_excess_of(const known_list *list, const search_verdict *failu
  * `position` is that of its seed in the whole range, and `events` is its length. */
 bool known_samples(const known_list *list, uint64_t position, uint64_t events,
                    const search_verdict *failure);
+/* Whether known_samples() takes this run with any list, such as that of a later search. */
+bool known_may_sample(uint64_t position, uint64_t events, const search_verdict *failure);
 /* Sets failure->guilty by another run of its text.  False: the engine has failed in that. */
 bool known_find_rules(const char *text, const char *const *bugs, search_judge_fn *judge,
                       search_verdict *failure);

@@ -35,6 +35,7 @@ typedef struct worker_message {
     known_excess excess; /* of the finding of a task */
     uint64_t seed, cost;
     search_verdict verdict;
+    uint64_t rules;      /* see finding.rules */
     finding_seeds seeds; /* WORKER_MEASURED */
     shown_step step;     /* of a difference */
     bool is_lone;        /* see finding.lone_runs */

@@ -201,6 +201,11 @@ static json_t *pack_finding(const campaign *c, const finding *f)
     if (f->surprise.len)
         json_object_set_new(stored, "shown_by", json_string(f->surprise.at));
     finding_add_gravity_to_json(f, stored);
+    sim_text rules = {0};
+    cause_record_put_rules(f->rules, &rules);
+    if (rules.len)
+        json_object_set_new(stored, "rules", json_string(rules.at));
+    sim_text_free(&rules);
     if (f->first_rank < f->examples->rank)
         json_object_set_new(stored, "first_seed", json_sprintf("%" PRIu64, f->first_rank));
     if (campaign_mixes(c))
@@ -538,6 +543,7 @@ static bool merge_finding(campaign *c, json_t *stored)
     if (campaign_compares(c))
         merge_comparison(c, f, stored);
     f->runs += (uint64_t)runs;
+    f->rules |= cause_record_parse_rules(text_of(stored, "rules"));
     if (f->examples_max < (uint32_t)most)
         f->examples_max = (uint32_t)most;
     finding_note_modes(f, text_of(stored, "modes"));
