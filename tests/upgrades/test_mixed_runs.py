@@ -141,7 +141,8 @@ def test_pictures_show_each_build_and_its_change(t, builds):
         texts = [p.read_text("utf-8") for p in files if p.suffix == ending]
         (during,) = (x for x in texts if "The upgrade" in x and "Afterwards" not in x)
         assert all(
-            words in during for words in ("n1 (old)", "n2 (new)", "with build new", "old 0.1")
+            words in during
+            for words in ("n1 (old)", "n2 (new)", "with build new", "my_raft: new 0.2, old 0.1")
         )
         assert any("Afterwards" in x and "n1 (new)" in x for x in texts)
     (timeline,) = (p for p in files if "timeline" in str(p) and p.suffix == ".svg")

@@ -37,7 +37,11 @@ sim_id sheet_first_node(const sheet *s, sim_set nodes)
 const char *sheet_library(sim_arena *a, const trace *t)
 {
     const char *old = t->header.against ? trace_version_in(t->header.against) : "";
-    return *old ? words_join(a, trace_library(t), ", old ", old, NULL) : trace_library(t);
+    if (!*old)
+        return trace_library(t);
+    const char *name = sim_arena_text(a, trace_library(t), strcspn(trace_library(t), " "));
+    return words_join(a, name, ": new ", trace_version_in(t->header.engine), ", old ", old,
+                      NULL);
 }
 
 int32_t sheet_names_width(const sheet *s)
