@@ -231,7 +231,8 @@ def test_a_process_that_ends_within_a_proof_leaves_one_run_and_no_line(t):
     stop = "static int runs; if (config->id == 1 && ++runs == 24) _Exit(3);"
     new = slow_plugin_with(t, stop)
     findings, summary = fuzz(t, "--seeds=7..7", f"--engine={new}", "--against", plugin(t, "quick"))
-    assert [(f["title"], f["runs"]) for f in findings] == [("difference", 1)]
+    assert sorted(f["title"] for f in findings) == ["difference", "not repeatable"]
+    assert sum(f["runs"] for f in findings) == 1
     assert summary["runs"] == 1 and "unconfirmed_seed" not in summary
 
 
