@@ -87,7 +87,7 @@ def test_the_demo_is_short_on_a_complete_system_and_can_run_again(t):
 def test_the_demo_compiles_once(t):
     prepare(t, ninja='echo "$*" >>compiled\n' + STUBS["ninja"])
     script(t, "tools/demo").expect(0)
-    check(t.lines("compiled") == ["-C build wavetank"], t.read("compiled"))
+    check(t.lines("compiled") == ["-C build wavetank libraries"], t.read("compiled"))
 
 
 @pytest.mark.slow

@@ -243,13 +243,15 @@ static bool read_value(trace_reader *p, const sim_event_value *row, const sim_js
 }
 
 /* Moves the members that the rows name from the object into the struct that they describe.
- * kind: of the event, or "state"; else NULL. *given has a bit for each row that was found. */
+ * kind: of the event, or "state"; else NULL. Unless it is NULL, *given has a bit for each row
+ * that was found. */
 static bool read_rows(trace_reader *p, sim_json *object, const sim_event_value *rows,
                       void *owner, const char *kind, uint32_t *given)
 {
     const char *missing = NULL;
     trace_record *record = owner;
-    *given = 0;
+    if (given)
+        *given = 0;
     for (const sim_event_value *row = rows; row->name; row++) {
         /* A message's own field may have the name of a newer optional field. */
         if (row->flags & SIM_VALUE_LOGGED && !p->t->imported)
@@ -270,7 +272,8 @@ static bool read_rows(trace_reader *p, sim_json *object, const sim_event_value *
         if (!read_value(p, row, v,
                         row->type == SIM_TYPE_MESSAGE ? (char *)&record->message.type : at))
             return refuse_value(p, row, v, kind != NULL);
-        *given |= 1U << (row - rows);
+        if (given) /* a header has more rows than this has bits */
+            *given |= 1U << (row - rows);
         if (row->beside)
             store((char *)owner + row->beside, 4, v->n);
         if (row->when_bytes == 1 && row->when != row->at) /* a flag that says "present" */
@@ -290,8 +293,7 @@ static bool read_rows(trace_reader *p, sim_json *object, const sim_event_value *
 static bool read_object(trace_reader *p, sim_json *object, const sim_event_value *rows,
                         void *owner)
 {
-    uint32_t given;
-    return read_rows(p, object, rows, owner, NULL, &given) &&
+    return read_rows(p, object, rows, owner, NULL, NULL) &&
            report_unknown(p, object, rows, NULL, false);
 }
 

@@ -60,8 +60,9 @@ void *trace_remember(const trace *t, const trace_pass *pass, uint64_t seq, const
     return value;
 }
 
-static void release_kept(struct trace_index *index)
+void trace_forget(trace *t)
 {
+    struct trace_index *index = t->index;
     for (kept_result *r; (r = index->kept); free(r)) {
         index->kept = r->next;
         r->pass->release(r->value);
@@ -398,7 +399,7 @@ void trace_free(trace *t)
 {
     if (!t)
         return;
-    release_kept(t->index);
+    trace_forget(t);
     free(t->events);
     free(t->index->slots);
     sim_text_free(&t->index->text);

@@ -21,5 +21,7 @@ void *trace_recall(const trace *t, const trace_pass *pass, uint64_t seq);
 /* Takes a copy of the result, which lives as long as the trace.  NULL: the trace has enough
  * results of this pass, so this one stays the caller's. */
 void *trace_remember(const trace *t, const trace_pass *pass, uint64_t seq, const void *result);
+/* Frees all results, as is needed after a change of events.  None may be in use. */
+void trace_forget(trace *t);
 
 #endif

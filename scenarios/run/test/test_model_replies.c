@@ -5,6 +5,7 @@
  * that declares none: there the model may say "unknown", but must not name another request. */
 #include "scenarios/run/test/random_runs.h"
 #include "traces/model/hindrances.h"
+#include "traces/model/kept.h"
 #include "traces/model/message_fields.h"
 #include "traces/model/replies.h"
 
@@ -18,6 +19,7 @@ static bool is_reply(const trace_event *e)
 
 static void remove_fields(const trace *t)
 {
+    trace_forget(t);
     for (const trace_event *e = t->events; e < t->events + t->events_n; e++)
         if (e->kind == SIM_EVENT_SEND)
             ((trace_envelope *)trace_envelope_of(e))->own_n = 0;
