@@ -17,7 +17,7 @@ static bool is_reply(const trace_event *e)
            trace_envelope_of(e)->rpc;
 }
 
-static void remove_fields(const trace *t)
+static void remove_fields(trace *t)
 {
     trace_forget(t);
     for (const trace_event *e = t->events; e < t->events + t->events_n; e++)
