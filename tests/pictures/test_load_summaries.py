@@ -135,7 +135,7 @@ def test_random_runs_count_each_success_once(t):
             int(n)
             for row in outages(said)
             for clause in row.split(": ", 1)[-1].split("; ")
-            if "late" not in clause
+            if not re.search("late|skipped", clause)
             for n in re.findall(r"\b(\d+) (?:writes?|reads?|more)", clause)
         )
         given_up = sum(ends[x] for x in ("refused", "unknown", "timeout", "down"))
