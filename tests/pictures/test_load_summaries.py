@@ -144,3 +144,13 @@ def test_random_runs_count_each_success_once(t):
         assert given_up <= failed <= given_up + loads, (seed, said)
         seen.update(served=served, failed=failed)
     assert seen["served"] and seen["failed"]
+
+
+def test_an_outage_has_the_number_of_an_event_of_its_own_load(t):
+    text = (
+        'cluster 3\npreset elected n1\nload bob "add 1" every 100ms to n1 at n2\n'
+        'load alice "add 1" every 100ms\nadvance 250ms\ncut n2 <-> n1\nadvance 100ms\n'
+    )
+    result = t.wavetank("run", "--summary", "--text", t.write("a.scenario", text)).expect(0)
+    (seq,) = re.findall(r"E(\d+) +outage of bob", result.out)
+    assert events_of(t)[int(seq) - 1]["name"] == "bob"

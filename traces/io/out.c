@@ -117,9 +117,24 @@ static inline bool is_plain(unsigned char c)
     return c >= 0x20 && c != '"' && c != '\\';
 }
 
+/* The same for eight bytes at once.  A subtraction sets the high bit of a byte that is smaller
+ * than what it loses, and the exclusive or has made a quote or a backslash zero. */
+static bool are_plain(const char *s)
+{
+    const uint64_t ones = UINT64_MAX / 0xFF;
+    uint64_t bytes;
+    memcpy(&bytes, s, sizeof bytes);
+    const uint64_t controls = bytes - (ones * 0x20);
+    const uint64_t quotes = (bytes ^ (ones * '"')) - ones;
+    const uint64_t backslashes = (bytes ^ (ones * '\\')) - ones;
+    return !((bytes | controls | quotes | backslashes) & (ones * 0x80));
+}
+
 static size_t plain_run(const char *s, size_t len)
 {
     size_t run = 0;
+    while (len - run >= sizeof(uint64_t) && are_plain(s + run))
+        run += sizeof(uint64_t);
     while (run < len && is_plain((unsigned char)s[run]))
         run++;
     return run;

@@ -24,15 +24,21 @@ static inline uint64_t trace_events_until(const trace *t, uint64_t us)
     return low;
 }
 
+/* The value of the last of so many significant digits: 10 for 4,012 and three digits. */
+static inline uint64_t trace_last_digit(uint64_t value, uint32_t digits)
+{
+    uint64_t unit = 1;
+    for (; digits && value; digits--)
+        value /= 10;
+    for (; value; value /= 10)
+        unit *= 10;
+    return unit;
+}
+
 /* The nearest time with at most so many significant digits. */
 static inline uint64_t trace_rounded_us(uint64_t us, uint32_t digits)
 {
-    uint64_t unit = 1;
-    uint64_t leading = us;
-    for (; digits && leading; digits--)
-        leading /= 10;
-    for (; leading; leading /= 10)
-        unit *= 10;
+    const uint64_t unit = trace_last_digit(us, digits);
     return (us / unit + (us % unit * 2 >= unit && us < UINT64_MAX / 2)) * unit;
 }
 

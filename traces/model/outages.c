@@ -59,6 +59,17 @@ static const trace_event *end_of_office(const trace_event *request, const trace_
     return last;
 }
 
+/* The last event until then, unless the client has one of its own in that instant. */
+static const trace_event *event_at_beginning(const trace *t, const sim_service_client *client,
+                                             const sim_gap *gap)
+{
+    const uint64_t last = trace_events_until(t, gap->began);
+    for (uint64_t seq = last; seq && t->events[seq - 1].at_us == gap->began; seq--)
+        if (trace_is_event_of(t, &t->events[seq - 1], client))
+            return &t->events[seq - 1];
+    return trace_event_numbered(t, last);
+}
+
 trace_outage trace_outage_of_gap(const trace *t, uint64_t seq, const sim_service_client *client,
                                  const sim_gap *gap)
 {
@@ -68,7 +79,7 @@ trace_outage trace_outage_of_gap(const trace *t, uint64_t seq, const sim_service
         trace_event_numbered(t, gap->turns_n ? client->turns[gap->first_turn].request : 0);
     if (!o.began || o.began->at_us < gap->began ||
         o.began->at_us > gap->began + (sim_gap_length(gap) / TRAVEL_SHARE))
-        o.began = trace_event_numbered(t, trace_events_until(t, gap->began));
+        o.began = event_at_beginning(t, client, gap);
     if (!o.began || o.began > o.last)
         o.began = o.last;
     const sim_turn *first = &client->turns[gap->first_turn];

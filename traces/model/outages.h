@@ -19,7 +19,8 @@ typedef struct trace_outage {
     const sim_service_client *client;
     const sim_gap *gap;
     /* Its first request.  If that found no leader, the event in which the previous request's
-     * server stopped leading.  Without either, the last event until that time. */
+     * server stopped leading.  Without either, the client's own event of that instant, or else
+     * the last event until then. */
     const trace_event *began;
     const trace_event *last; /* the event that ended it, or else the last one that was read */
     /* A leader with a quorum that had got no request of the client, when that gave up a request

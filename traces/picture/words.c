@@ -1,5 +1,6 @@
 /* words.c - see words.h. */
 #include "traces/picture/words.h"
+#include "traces/model/event_times.h"
 #include <stdarg.h>
 #include <string.h>
 
@@ -287,8 +288,5 @@ const char *words_duration(sim_arena *a, uint64_t us)
 
 uint64_t words_three_digits(uint64_t value, bool down)
 {
-    uint64_t unit = 1;
-    while (value / unit >= 1000)
-        unit *= 10;
-    return (value + (down ? 0 : unit / 2)) / unit * unit;
+    return down ? value - (value % trace_last_digit(value, 3)) : trace_rounded_us(value, 3);
 }

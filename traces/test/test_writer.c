@@ -107,6 +107,18 @@ static const struct {
     {"no byte of UTF-8", "\xff", "\"\xEF\xBF\xBD\"", 0},
 };
 
+START_TEST(each_special_byte_is_noticed_at_each_place)
+{
+    for (int c = 0; c <= 0xFF; c++)
+        for (size_t at = 0; at < 19; at++) {
+            char text[] = " !#[]~\x7f abcdefghijk";
+            text[at] = (char)c;
+            const bool is_plain = c >= 0x20 && c < 0x80 && c != '"' && c != '\\';
+            ck_assert_msg(trace_out_json_is_plain(text, 19) == is_plain, "%d at %zu", c, at);
+        }
+}
+END_TEST
+
 START_TEST(text_is_escaped_and_always_utf8)
 {
     size_t len = escapes[_i].len ? escapes[_i].len : strlen(escapes[_i].in);
@@ -247,6 +259,7 @@ int main(void)
     tcase_add_test(c, events_have_the_common_keys_then_their_own_then_the_state);
     tcase_add_test(c, the_footer_counts_for_itself);
     tcase_add_test(c, the_same_run_gives_the_same_bytes);
+    tcase_add_test(c, each_special_byte_is_noticed_at_each_place);
     tcase_add_loop_test(c, text_is_escaped_and_always_utf8, 0,
                         (int)(sizeof escapes / sizeof *escapes));
     tcase_add_test(c, numbers_stay_exact_to_the_last_bit);
