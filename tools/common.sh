@@ -166,10 +166,13 @@ configure_tests() {
 # Undefined behavior ends in a trap, whose stack ASan prints.  UBSan's own messages need 14 MB of
 # tables, which more than double the start of each of thousands of processes.  -Og halves the time
 # of the build.  With sanitizers, gcc warns of things that are not so.
+#
+# Neither of the two notices a variable without a value, so those get a pattern instead of the
+# zeros that they often happen to have.
 with_sanitizers() {
     export ASAN_OPTIONS=detect_leaks=1:abort_on_error=0:exitcode=99:handle_sigill=1:handle_sigtrap=1
     export UBSAN_OPTIONS=halt_on_error=1:print_stacktrace=1:exitcode=99
-    CFLAGS="-fsanitize-undefined-trap-on-error ${CFLAGS-}" "$@" \
+    CFLAGS="-fsanitize-undefined-trap-on-error -ftrivial-auto-var-init=pattern ${CFLAGS-}" "$@" \
         -Dwerror=false -Db_sanitize=address,undefined -Db_lundef=false -Doptimization=g
 }
 

@@ -312,3 +312,12 @@ def test_the_editor_shows_them_at_the_failed_line(t: Case) -> None:
         [diagnostic] = reply["params"]["diagnostics"]
         assert diagnostic["range"]["start"]["line"] == text.count("\n") - 1
         assert changes_in(diagnostic["message"]) == wanted
+
+
+def test_a_picture_of_a_stored_trace_leaves_out_the_same_fault_as_the_report(t: Case) -> None:
+    path = t.write("a.scenario", "cluster 3\nelect n1\nisolate all\nawait n1 last 5 within 1s\n")
+    words, trace = "also fails without line 3", "out/json/a.trace.jsonl"
+    t.wavetank("run", path).expect(1, out=words)
+    t.wavetank("render", "--summary", "--text", trace).expect(0, out=words)
+    t.wavetank("render", "--summary", "--mermaid", trace).expect(0)
+    assert words in " ".join(t.read("out/summary/a.mmd").replace("<br/>", " ").split())

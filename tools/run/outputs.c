@@ -207,7 +207,7 @@ void outputs_lend_reruns(const outputs *o, trace *t, rerun_result *found)
 
 void outputs_put_text(const outputs *o, trace *t, sim_text *out)
 {
-    rerun_result found;
+    rerun_result found = {0};
     trace_summary rows;
     outputs_lend_reruns(&(outputs){.wanted = {&summary}, .n = 1}, t, &found);
     trace_summary_find(t, &o->picture, &rows);
