@@ -58,6 +58,7 @@ typedef struct docs {
     bool has_command;  /* an engine is a command, which can depend on any file */
     bool check, quiet;
     size_t written, outdated; /* outdated: missing or stale */
+    bool lacks_feature;       /* and has said so */
     int code;
 } docs;
 
@@ -68,17 +69,23 @@ static uint64_t hash_text(uint64_t key, const char *s)
     return sim_hash_bytes(key, s, strlen(s));
 }
 
-static uint64_t hash_features(const docs *d, uint64_t key, const char *const *names, uint32_t n)
+/* Only a stored trace can name a feature that does not exist here. */
+static uint64_t hash_features(docs *d, uint64_t key, const char *const *names, uint32_t n)
 {
     for (uint32_t i = 0; d->features && i < n; i++) {
         const feature *f = load_feature(d->features, names[i]);
         if (f)
             key = hash_text(hash_text(key, f->summary), f->narrative);
+        else if (!d->lacks_feature)
+            cmd_message("docs: there is no feature '%s', so it gets no page; name its folder "
+                        "with --features DIR",
+                        names[i]);
+        d->lacks_feature |= !f;
     }
     return key;
 }
 
-static uint64_t hash_scenario(const docs *d, uint64_t key, const scenario *s)
+static uint64_t hash_scenario(docs *d, uint64_t key, const scenario *s)
 {
     uint32_t n;
     const scenario_file *files = scenario_files(s, &n);

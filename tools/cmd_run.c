@@ -510,6 +510,7 @@ static int read_and_run(const cmd_args *args, measure_plan *measure)
         .keeps_full = args->value[JUNIT] != NULL,
         .progress = !args->value[TAP] && !args->value[QUIET],
         .features = features,
+        .features_folder = args->value[FEATURES],
         .foreign = engines.at,
         .vary = variations,
         .measure = measure,

@@ -1,5 +1,6 @@
 /* cmd_shrink.c - `wavetank shrink`: shortens a failing scenario. */
 #include "tools/io/files.h"
+#include "tools/load.h"
 #include "tools/mixed_builds.h"
 #include "tools/outside.h"
 #include "tools/search/campaign.h"
@@ -47,6 +48,8 @@ static const char *hint_for_passing(const char *path)
 
 static int shrink(campaign *c, const char *path)
 {
+    if (load_refuses_trace(path))
+        return CMD_USAGE;
     sim_text text = {0};
     search_verdict verdict;
     int code = campaign_judge_file(c, path, &text, &verdict);

@@ -147,5 +147,7 @@ int load_find(char **paths, int n, load_list *out);
 /* The same, but a `with` line that `over` replaces makes no combinations. */
 int load_find_overridden(char **paths, int n, const scenario_overrides *over, load_list *out);
 void load_list_free(load_list *list);
+/* True, after a message, if a trace is given in place of a scenario. */
+bool load_refuses_trace(const char *path);
 
 #endif

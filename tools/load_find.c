@@ -81,14 +81,22 @@ static int add_combinations(load_list *out, const char *path, const char *given,
     return code;
 }
 
+bool load_refuses_trace(const char *path)
+{
+    if (!files_ends_in(path, ".jsonl") || !files_exists(path) || files_is_folder(path))
+        return false;
+    cmd_mistake("wavetank replay, render and docs --from take traces",
+                "%s is a trace, not a scenario", path);
+    return true;
+}
+
 static int find_under(const char *path, const scenario_overrides *over, load_list *out)
 {
     files_list found = {0};
     files_error error;
     int code = CMD_OK;
-    if (files_ends_in(path, ".jsonl") && files_exists(path) && !files_is_folder(path)) {
-        code = cmd_mistake("wavetank replay, render and docs --from take traces",
-                           "%s is a trace, not a scenario", path);
+    if (load_refuses_trace(path)) {
+        code = CMD_USAGE;
     } else if (strcmp(path, "-") == 0 || load_combination_mark(path)) {
         files_list_add(&found, path);
     } else if (!files_walk(path, ".scenario", &found, &error)) {

@@ -1211,6 +1211,24 @@ def test_the_page_measures_as_the_program_does(t):
 
 
 @pytest.mark.slow
+def test_the_page_says_that_it_cannot_measure_two_builds(t):
+    b = playground(t, "cluster 3\noption build old\nawait leader within 9s\n")
+    b.click("#measure")
+    b.wait("$('measures').textContent.includes('needs two builds')")
+
+
+@pytest.mark.slow
+def test_an_effect_does_not_cover_its_command_beside_a_scrollbar(t):
+    b = playground(t, 'cluster 5\nload "add 1" every 50ms\ncut n1 -> n2\nadvance 1500ms\n' + "#\n" * 99)
+    b.value("$('edit').style.width = '300px'")
+    b.wait("!!document.querySelectorAll('#colours .row')[3].querySelector('.mark')")
+    left, is_cut = b.value("(m => [m.getBoundingClientRect().left, m.scrollWidth > m.clientWidth])"
+                           "(document.querySelectorAll('#colours .row')[3].querySelector('.mark'))")
+    check(is_cut and b.value("$('edit').offsetWidth > $('edit').clientWidth"), "it all fits")
+    check(left >= 44 + 7.8 * len("advance 1500ms"), f"the effect begins at {left}")
+
+
+@pytest.mark.slow
 def test_the_page_answers_during_a_long_measurement(t):
     b = playground(t, 'cluster 5\nload "add 1" every 10ms\nadvance 1s\n')
     b.click("#measure")

@@ -154,3 +154,9 @@ def test_an_outage_has_the_number_of_an_event_of_its_own_load(t):
     result = t.wavetank("run", "--summary", "--text", t.write("a.scenario", text)).expect(0)
     (seq,) = re.findall(r"E(\d+) +outage of bob", result.out)
     assert events_of(t)[int(seq) - 1]["name"] == "bob"
+
+
+def test_a_step_down_before_the_winners_campaign_has_its_own_row(t):
+    said = rows(t, "cluster 3\nelect n1\nisolate n3\npropose n1 \"add 1\"\nsettle\nheal\n"
+                "cut n3 -> n2\ntimeout n3\nsettle\ntimeout n2\nsettle\n")
+    assert said[-3:-1] == ["n1 steps down: it learns of term 2", "n2 leads term 2, elected by n1 n2"]

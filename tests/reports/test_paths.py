@@ -8,6 +8,7 @@ from pathlib import Path
 import pytest
 from build_folder import PROGRAM
 from harness import ROOT
+from upgrade_builds import template
 
 LOAD = 'load "add 1" every 50ms'
 PAUSE_AND_CRASH = (
@@ -30,6 +31,11 @@ BLIP = (
 MINORITY = (
     'cluster 5; option network tcp; elect n1; load alice "add 1" every 100ms timeout 2s; '
     "partition n1 n2 | n3 n4 n5; advance 5s; expect outage at most 1s"
+)
+FAR_CLIENT = (
+    "cluster 3; option election_timeout 600ms..1200ms; preset elected n1; "
+    'link n1 n2 <-> n3 latency 70ms..90ms; load eu "add 1" every 100ms at n3; advance 1s; '
+    "crash n1; advance 2s; expect outage at most 500ms"
 )
 BLOCKED_CALL = (
     'cluster 3; option network tcp; option modes "own_timers"; await leader within 10s; '
@@ -70,6 +76,24 @@ def cited(text):
 REASONS = {
     "the pause has lost the write": (PAUSE_AND_CRASH, {6}, {4}, ["obstacle then: n1 is paused"]),
     "a disk that has the entry": (LATE_HOLD, {3}, {6}, ["100ms  the write waits on n1"]),
+    "the ways to a dead leader are a part of the election": (
+        FAR_CLIENT, {7}, set(), ["1.19s  no node leads: n1 crashed"]),
+    "a client that must ask a dead node": (
+        FAR_CLIENT.replace(" at n3", " to n1 at n3"), {7}, {4}, ["writes find n1 down"]),
+    "a slow redirect to the client's own site": (
+        'cluster 3; option check_quorum on; preset elected n1; crash n3; '
+        'load bob "add 1" every 50ms at n2; advance 200ms; link n1 <-> n2 latency 200ms..250ms; '
+        "advance 1s; restart n3; advance 1s; expect outage at most 200ms",
+        {7}, set(), ["464ms  bob, at the site of n2, has a slow link with n1 (line 7)"]),
+    "losses in both directions": (
+        'cluster 3; option network tcp; preset elected n1; load "add 1" every 20ms; advance 200ms; '
+        "link all <-> all loss 15%; advance 2s; expect outage at most 100ms",
+        {6}, set(), ["n3, which loses messages to or from n1 and n2"]),
+    "a handover whose target loses": (
+        'cluster 3; option network tcp; preset elected n1; load "add 1" every 25ms; advance 200ms; '
+        "pause n2; transfer n1 -> n2; advance 600ms; resume n2; advance 1s; "
+        "expect unserved_writes at most 2",
+        {7}, set(), ["it had told n2 to take over"]),
     "a write stays slow": (SLOW_WRITE, {4, 6}, {10}, ["slow disk (line 4)"]),
     "a held disk that has the entry": (
         'cluster 3; elect n1; link n2 n3 -> n1 latency 1s; propose n1 "add 1" as w; advance 10ms; '
@@ -229,6 +253,27 @@ def test_a_reason_names_the_faults_on_the_path(t, script, named, unnamed, words)
     told = reason(t, script)
     assert named <= cited(told) and not unnamed & cited(told), told
     assert all(x in told for x in words), told
+
+
+def test_the_summary_blames_the_crash_for_the_outage_of_a_far_client(t):
+    t.wavetank("run", "--summary", "--text", write(t, FAR_CLIENT)).expect(
+        1, out="caused by the crash of n1 (line 7)"
+    )
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("fault", ['note "none"', "isolate n3"])
+def test_a_leader_that_collects_writes_is_waited_for_itself(t, fault):
+    appends = "append(r, r->last + 1, &(raft_entry){r->term, data, bytes}, 1);"
+    edit = ("raft.c", f"{appends}\n    raft_heartbeat(r);", appends)
+    script = (
+        f"cluster 3; option heartbeat 100ms; elect n1; {fault}; advance 10ms; "
+        'load alice "add 1" every 200ms; advance 100ms; expect outage at most 50ms'
+    )
+    engine = template(Path(t.folder), "c", [edit])
+    told = t.wavetank("run", "--engine", engine, write(t, script)).expect(1).out
+    assert "waits on n1, which has not sent anything for it yet" in told
+    assert "cannot reach" not in told and "acknowledged" not in told
 
 
 def test_the_legs_are_in_order_and_add_up(t):

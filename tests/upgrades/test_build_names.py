@@ -78,3 +78,54 @@ def test_hints_name_the_missing_option(t, builds):
     t.wavetank("fuzz", *builds, "--seeds", "1..3", "u.scenario").expect(2, err="add --mixed")
     assert "--mixed" not in t.wavetank("fuzz", "--rollback").expect(2, err="with --against").err
     t.wavetank("replay", "u.scenario").expect(2, err="--against OLD", not_out="the same")
+
+
+ROLLING = """cluster 3
+option build old
+elect n1
+section "Upgrade"
+  tests ops.rolling
+  load alice "add 1" every 100ms
+  crash n1
+  advance 1s
+  restart n1 with build new
+  repeat 40
+    propose leader "add 1"
+    snapshot leader
+    note "one more"
+    advance 20ms
+  end
+  expect outage at most 100ms
+"""
+
+
+@pytest.fixture
+def rolling(t, builds):
+    """The options for a run of u.scenario, which has its own feature."""
+    t.write("mine/ops/rolling.md", "# An upgrade keeps the cluster up\n\nIt does.\n")
+    t.scenario("u.scenario", ROLLING)
+    return "--engine", builds[3], "--against", builds[3], "--features", "mine"
+
+
+def test_a_bound_names_the_builds_of_its_outage(t, rolling):
+    shown = t.wavetank("run", *rolling, "u.scenario").expect(1).out
+    assert re.search(r"new 0.1: n1\n  At event \d+, they were old 0.1: n1 n2 n3;", shown)
+
+
+def test_a_later_page_of_plantuml_does_not_claim_the_old_build(t, rolling):
+    t.wavetank("run", *rolling, "--plantuml", "u.scenario").expect(1)
+    text = t.read("out/plantuml/u_2.puml")
+    assert "newpage" in text and 'n1 (old) at first"' in text and 'n2 (old)"' in text
+
+
+def test_a_suggested_command_keeps_the_features(t, rolling):
+    shown = t.wavetank("run", *rolling, "--measure", "--seeds", "1..2", "u.scenario").out
+    command = re.search(r"wavetank (run .* --seed \d)", shown)[1]
+    t.wavetank(*command.split()).expect(1, out="expected outage")
+
+
+def test_documents_from_a_trace_name_a_missing_feature(t, rolling):
+    t.wavetank("run", *rolling, "u.scenario").expect(1)
+    missing = "there is no feature 'ops.rolling'"
+    assert missing in t.wavetank("docs", "--from", "out/json").err
+    assert missing not in t.wavetank("docs", "--from", "out/json", "--features", "mine").err

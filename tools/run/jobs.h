@@ -31,6 +31,7 @@ typedef struct run_settings {
     bool keeps_full;            /* a result has the full report too, for JUnit */
     bool progress;              /* a terminal shows the progress line */
     feature_registry *features; /* NULL: any name is accepted */
+    const char *features_folder; /* of --features, or NULL */
     /* All that --engine said, as it is typed again: such an engine may print, and take its
      * process down.  NULL: ours runs. */
     const char *foreign;

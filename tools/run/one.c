@@ -189,6 +189,10 @@ void run_put_settings(const run_settings *s, sim_text *out)
     }
     if (over->keep_going)
         sim_text_put(out, " --keep-going");
+    if (s->features_folder) {
+        sim_text_put(out, " --features ");
+        cmd_shell_word(s->features_folder, out);
+    }
     if (s->foreign)
         sim_text_put(out, s->foreign);
 }

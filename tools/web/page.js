@@ -127,10 +127,11 @@ function runSoon() {
     pausing = setTimeout(run, PAUSE_MS);
 }
 const bugsOf = text => [...(subject.bugs ?? []), ...hiddenBug(text)].join(' ');
+const coreRemark = () => /^(native|$)/.test(subject.engine ?? '') ? '' : `on the built-in core, not ${subject.engine}: `;
 function measure() {
     const [own, text] = [newWorker(), $('text').value];
     own.postMessage({ module });
-    showMeasures($('measures'), own, { text, bugs: bugsOf(text), overrides: subject.overrides?.join(' ') }, pictureStyle);
+    showMeasures($('measures'), own, { text, bugs: bugsOf(text), overrides: subject.overrides?.join(' ') }, pictureStyle, coreRemark());
 }
 function run() {
     if (!module) return;
@@ -303,8 +304,7 @@ function show(answer) {
     else sayResult(run, answer.isLate);
     showGoal(run?.result === 'passed' && !unmet);
     showCombinations(answer);
-    if (run && run !== subject && !/^(native|$)/.test(subject.engine ?? ''))
-        $('why').prepend(`on the built-in core, not ${subject.engine}: `);
+    if (run && run !== subject) $('why').prepend(coreRemark());
     $('report').textContent = answer.report ?? '';
     $('reported').hidden = !answer.report;
     if (answer.report && run?.result === 'passed') $('reported').open = true; // the output of `show`
@@ -692,7 +692,7 @@ async function keep(isShared = false) {
     clearTimeout(keeping);
     nameShown();
     const written = subject;
-    const isStored = isShared && shown === subject && (!module || !subject.text || !/^(native|$)/.test(subject.engine ?? ''));
+    const isStored = isShared && shown === subject && (!module || !subject.text || !!coreRemark());
     const run = isStored ? `#run=${documents.indexOf(subject)}` : await linkOf($('text').value);
     const more = isShared ? [combination && `with=${encodeURIComponent(combination)}`, ...selector.names()] : [];
     if (written === subject) history.replaceState(history.state ?? 0, '', [run, ...more].filter(Boolean).join('&'));

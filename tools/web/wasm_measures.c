@@ -1,5 +1,6 @@
 /* wasm_measures.c - see wasm_measures.h. */
 #include "tools/web/wasm_measures.h"
+#include "scenarios/lang/roles.h"
 #include "scenarios/run/judgment.h"
 #include "sim/base/memory.h"
 #include "traces/measures/measurement.h"
@@ -58,7 +59,7 @@ bool wasm_measure_seed(const char *path, const char *text, size_t len, scenario_
         scenario_outcome_free(&outcome);
         sim_free(cluster);
     }
-    return !mistakes.errors;
+    return !mistakes.errors && !scenario_uses_builds(combinations[0]);
 }
 
 void wasm_measures_put(bool as_plot, sim_text *out)

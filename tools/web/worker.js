@@ -54,7 +54,7 @@ function findSelection(wavetank, { select: what, stored, again, combination, wid
 // This takes a worker of its own, which shows what it has twice a second.
 function measure(wavetank, job) {
     for (let seed = 1, shownAt = -Infinity; seed <= job.seeds; seed++) {
-        if (!wavetank.measureSeed(job)) return postMessage({ problem: 'The scenario has mistakes.' });
+        if (!wavetank.measureSeed(job)) return postMessage({ problem: 'The scenario has mistakes, or needs two builds.' });
         if (seed < job.seeds && performance.now() < shownAt + 500) continue;
         postMessage({ seed, table: wavetank.measured(false), plot: wavetank.measured(true) });
         shownAt = performance.now();

@@ -1,6 +1,8 @@
 /* plantuml.c - writes the statements of a diagram as PlantUML, in the syntax that
  * version 1.2020.2 and current versions share. */
 #include "traces/export/markup.h"
+#include "traces/model/builds.h"
+#include "traces/model/event_times.h"
 #include "traces/picture/load_lifelines.h"
 #include "traces/picture/summary.h"
 
@@ -70,6 +72,18 @@ static const char *role_fill(const node_state *n)
     return fills[n->down ? LOOK_TROUBLE : look_of_role(n->role_id)];
 }
 
+static bool changes_build(excerpt *s, int32_t column)
+{
+    if (!*excerpt_column_build(s, column, s->first))
+        return false;
+    for (uint64_t seq = s->first; seq <= s->last; seq++) {
+        const trace_event *e = trace_event_numbered(s->t, seq);
+        if (e && sim_has(s->columns[column].nodes, e->node_id) && trace_build_change(s->t, e))
+            return true;
+    }
+    return false;
+}
+
 /* Every page repeats the participants, so with several pages the roles stand with the logs. */
 static void put_participants(writer *w)
 {
@@ -79,6 +93,8 @@ static void put_participants(writer *w)
         const bool is_load = i < w->s->load_columns_n;
         sim_text_put(w->out, is_load ? "actor \"" : "participant \"");
         markup_text(&plantuml, statements_participant_name(w->s, i), "<b>", "\"", w->out);
+        if (w->all.has_pages && changes_build(w->s, i))
+            sim_text_put(w->out, " at first");
         if (has_roles || is_load) {
             sim_text_put(w->out, "\\n");
             markup_text(&plantuml,

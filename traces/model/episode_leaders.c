@@ -18,14 +18,16 @@ static uint64_t known_term(const trace_node *n)
 
 /* ---- leaders ---- */
 
+/* A leader that has learnt of the term before the winner's campaign keeps its own row. */
 static trace_episode *add_election(episode_survey *s, const trace_event *e, sim_id leader,
-                                   uint64_t term)
+                                   uint64_t term, const trace_campaign *campaign)
 {
     sim_set deposed = 0;
     for (size_t place = s->out->n; place; place--) {
         trace_episode *last = episode_at(s, place);
         if (last->kind != TRACE_EPISODE_STEP_DOWN || last->term.last != term ||
-            last->term.first >= term || last->node == leader)
+            last->term.first >= term || last->node == leader ||
+            (campaign && last->first < campaign->began))
             break;
         deposed |= sim_one(last->node);
         last->is_void = true;
@@ -42,7 +44,7 @@ static trace_episode *add_election(episode_survey *s, const trace_event *e, sim_
 void episode_add_reported_leader(episode_survey *s, const trace_event *e, sim_id leader,
                                  uint64_t term)
 {
-    add_election(s, e, leader, term);
+    add_election(s, e, leader, term, NULL);
 }
 
 static void read_election(episode_survey *s, const trace_event *e)
@@ -52,7 +54,7 @@ static void read_election(episode_survey *s, const trace_event *e)
     const sim_set quorum = e->kind == SIM_EVENT_ROLE ? trace_quorum(s->t, e) : 0;
     /* A recording may omit some votes. */
     const sim_set votes = campaign && !s->t->foreign ? campaign->votes : 0;
-    trace_episode *x = add_election(s, e, e->node_id, known_term(n));
+    trace_episode *x = add_election(s, e, e->node_id, known_term(n), campaign);
     x->peers = quorum ? quorum : votes;
     episode_involve(s, s->out->n, x->peers);
     s->electors[e->node_id].term = known_term(n);

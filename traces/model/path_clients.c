@@ -130,6 +130,9 @@ void trace_path_of_request(const trace_model *m, const trace_event *request, uin
 typedef struct journey {
     sim_id site;
     sim_id answered;     /* the node whose answer is on its way, or 0 */
+    /* In an outage, for a request that fails.  While no node leads, a faster link would not
+     * have helped it. */
+    bool waits_for_leader;
     trace_path_leg lost; /* if a cut has taken the request or the answer; else `node` is 0 */
 } journey;
 
@@ -155,8 +158,13 @@ static void walk_travel(path_walk *w, const journey *trip, sim_id server,
     } else if (server) {
         const trace_fault out = slow_link(w, trip->site, server, until);
         leg = (trace_path_leg){TRACE_LEG_TO_NODE, .node = server, .peer = trip->answered,
-                               .fault = out.set ? out : back};
+                               .fault = out.set ? out : back,
+                               .slow_end = !out.set && back.set ? trip->answered : 0};
     }
+    const bool may_elect = trip->waits_for_leader && !trip->lost.node && leg.fault.set;
+    while (may_elect && w->at < until)
+        walk_add(w, walk_leader(w, w->at) ? leg : (trace_path_leg){.kind = TRACE_LEG_ELECTION},
+                 walk_earlier(event_after(events_of(w->m, 0, LIST_STATUS), w->at), until));
     walk_add(w, leg, until);
 }
 
@@ -189,6 +197,7 @@ static void walk_named_turn(path_walk *w, const sim_service_client *client,
     const trace_event *answer = trace_event_numbered(w->t, turn->answer);
     const trace_event *response = NULL;
     journey trip = {.site = w->t->events[turn->command - 1].as->command.site};
+    trip.waits_for_leader = w->turn && turn->fate == SIM_TURN_FAILED && has_choice(w->t, turn);
     until = walk_earlier(answer, until);
     w->context = (trace_path_leg){0};
     for (const trace_event *e = event_before_time(w->t, turn->due); e <= until; e++) {
@@ -202,7 +211,12 @@ static void walk_named_turn(path_walk *w, const sim_service_client *client,
             trip.lost = loss_at_cut(w, trip.site, e);
         }
     }
-    walk_travel(w, &trip, destination(&trip, response, answer), until);
+    const sim_id server = destination(&trip, response, answer);
+    /* However slow the way to a node is, a client that must ask it waits for its restart. */
+    if (w->turn && until == answer && answer->kind == SIM_EVENT_CLIENT &&
+        answer->as->client.outcome == SIM_CLIENT_DOWN && !has_choice(w->t, turn))
+        walk_add(w, retry_after(w, answer), until);
+    walk_travel(w, &trip, server, until);
     if (until != answer)
         set_last_outcome(w, TRACE_LEG_OPEN);
     else if (answer->kind == SIM_EVENT_CLIENT &&

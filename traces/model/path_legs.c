@@ -17,6 +17,7 @@ static bool continues(const trace_path_leg *a, const trace_path_leg *b)
            a->fault.set == b->fault.set && a->fault.ended == b->fault.ended &&
            a->hidden.set == b->hidden.set && a->until_us == b->until_us &&
            a->purpose == b->purpose && a->voter == b->voter && a->is_detour == b->is_detour &&
+           a->slow_end == b->slow_end &&
            (a->kind != TRACE_LEG_RETRY || a->evidence == b->evidence);
 }
 

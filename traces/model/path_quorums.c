@@ -353,6 +353,32 @@ static sim_id decisive_voter(const path_walk *w, const sim_membership *members,
     }
 }
 
+/* When the leader first asks one of these voters, or UINT64_MAX if it does not up to `until`.
+ * It is 0 if the trace does not show the leader's calls. */
+static sim_us first_asking_us(const path_walk *w, path_round round, sim_set voters,
+                              const trace_event *until)
+{
+    const trace_event *first = NULL;
+    bool has_calls = false;
+    for (sim_id id = 0; (id = sim_next(voters, id));) {
+        const event_list *calls = events_on(w->m, round.leader, id, LIST_CALLS);
+        has_calls |= calls->n > 0;
+        for (size_t i = events_up_to(calls, round.since);
+             i < calls->n && calls->at[i] <= walk_earlier(first, until); i++)
+            first = asks_for(round, calls->at[i]) ? calls->at[i] : first;
+    }
+    return !has_calls || w->t->foreign ? 0 : first ? first->at_us : UINT64_MAX;
+}
+
+/* A library may collect requests until its next heartbeat.  No voter could reply sooner then.
+ */
+static void mark_withheld(trace_path_leg *legs, size_t from, size_t n, sim_us asking_us)
+{
+    for (size_t i = from; i < n; i++)
+        legs[i].is_withheld = legs[i].kind == TRACE_LEG_UNSENT && !legs[i].behind.set &&
+                              legs[i].from_us < asking_us && legs[i].to_us <= asking_us;
+}
+
 /* With the members that count at the walk's event.  True: a quorum has acknowledged. */
 static bool walk_members(path_walk *w, path_round round, const trace_event *until)
 {
@@ -365,11 +391,18 @@ static bool walk_members(path_walk *w, path_round round, const trace_event *unti
     until = decisive ? states[decisive].done : until;
     w->context.spare_voters =
         members.outgoing || !members.voters ? 0 : (sim_count(members.voters) - 1) / 2;
+    trace_path *p = w->path;
+    const size_t legs_n = p->legs_n;
+    const size_t lacking_n = p->lacking_n;
     add_lacking(w, round, lacking, states, until);
     if (decisive)
         walk_voter(w, round, decisive, &states[decisive].final, until);
     else
         walk_add(w, (trace_path_leg){TRACE_LEG_QUORUM, .node = round.leader}, until);
+    const sim_us asking_us =
+        first_asking_us(w, round, members.voters | members.outgoing, until);
+    mark_withheld(p->legs, legs_n, p->legs_n, asking_us);
+    mark_withheld(p->lacking, lacking_n, p->lacking_n, asking_us);
     w->context.voter = 0;
     return decisive != 0;
 }

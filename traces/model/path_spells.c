@@ -57,9 +57,10 @@ static void find_obstacles(trace_spell *s, const trace_event *began)
     uint32_t hindered = 0;
     for (uint32_t i = 0; i < s->obstacles_n; i++)
         hindered += s->obstacles[i]->fault.set || s->obstacles[i]->hidden.set ||
-                    s->obstacles[i]->is_detour;
-    s->can_do_without_faults = s->leg->kind == TRACE_LEG_QUORUM &&
-                               hindered <= s->leg->spare_voters && hindered < s->obstacles_n;
+                    (s->obstacles[i]->is_detour && !s->obstacles[i]->is_withheld);
+    s->can_do_without_faults =
+        s->leg->is_withheld || (s->leg->kind == TRACE_LEG_QUORUM &&
+                                hindered <= s->leg->spare_voters && hindered < s->obstacles_n);
     for (uint32_t i = 0; i < s->obstacles_n; i++) {
         if (waits_before_sending(s->obstacles[i])) { /* no voter could reply any sooner */
             s->can_do_without_faults = false;

@@ -83,6 +83,8 @@ typedef struct trace_path_leg {
     /* It comes before the call that brings the request to `voter`: an attempt that has failed,
      * or an earlier call whose reply the leader needs first. */
     bool is_detour;
+    bool is_withheld;      /* UNSENT, while `leader` has sent the request to no voter at all */
+    sim_id slow_end;       /* of a client's way with a slow link: the node at its other end */
     uint32_t spare_voters; /* FOR_QUORUM: how many may stay silent; 0 if they are joint */
 } trace_path_leg;
 

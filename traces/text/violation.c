@@ -4,6 +4,7 @@
 #include "traces/causes/dependencies.h"
 #include "traces/model/builds.h"
 #include "traces/model/origin.h"
+#include "traces/model/outages.h"
 #include "traces/model/reruns.h"
 #include "traces/text/few_steps.h"
 #include "traces/text/harm.h"
@@ -65,13 +66,21 @@ static void add_heading(const char *text, bool colour, sim_text *out)
     sim_text_format(out, "\n%s%s%s\n", colour ? "\033[1m" : "", text, colour ? "\033[0m" : "");
 }
 
+/* A bound fails long after its outage, so the builds are also given for that time. */
 static void add_builds(const trace *t, uint64_t seq, sim_text *out)
 {
     if (!t->header.against)
         return;
-    sim_text_put(out, "\nBuilds: ");
-    trace_builds_put(t, seq, out);
-    sim_text_char(out, '\n');
+    sim_text now = {0};
+    sim_text then = {0};
+    trace_builds_put(t, seq, &now);
+    const uint64_t earlier = trace_has_load(t) ? trace_replay_seq(t, seq) : seq;
+    trace_builds_put(t, earlier, &then);
+    sim_text_format(out, "\nBuilds: %s\n", now.at);
+    if (strcmp(now.at, then.at) != 0)
+        sim_text_format(out, "  At event %" PRIu64 ", they were %s\n", earlier, then.at);
+    sim_text_free(&now);
+    sim_text_free(&then);
 }
 
 static void add_losses(const trace *t, const trace_dependencies *d, bool is_short, bool colour,

@@ -280,7 +280,10 @@ static const char *step_down_reason(inquiry *q, const trace_office *o)
                            wait_time(q, o->ended->at_us - o->because->at_us),
                            unheard_words(q, o));
     case TRACE_OFFICE_TRANSFER:
-        return wait_format(q, "it had handed over to %s (%s)",
+        return wait_format(q,
+                           o->rival && o->rival->ended && !o->rival->won
+                               ? "it had told %s to take over (%s)"
+                               : "it had handed over to %s (%s)",
                            wait_name(q, trace_envelope_of(o->because)->head.to),
                            transfer_words(q, o->because));
     case TRACE_OFFICE_STEP_DOWN:

@@ -35,18 +35,22 @@ const char *wait_node_fault(inquiry *q, const trace_fault *f, sim_set nodes)
 typedef struct ends { /* `own` waits for the `others` */
     const char *own, *others;
     bool is_back; /* the fault is on the way from the others */
+    bool is_mixed; /* for some of them, it is only on the other way */
 } ends;
 
 static ends ends_of(inquiry *q, const wait_clause *c)
 {
     const trace_path_leg *leg = c->leg;
     const sim_id own = leg->leader ? leg->leader : leg->node;
-    return (ends){wait_name(q, own), wait_names(q, c->nodes),
-                  leg->fault.peer ? leg->fault.peer == own : leg->kind == TRACE_LEG_REPLY};
+    const bool is_back = wait_fault_is_back(leg);
+    return (ends){wait_name(q, own), wait_names(q, c->nodes), is_back,
+                  (is_back ? c->outward & ~c->back : c->back & ~c->outward) != 0};
 }
 
 static const char *way_of(inquiry *q, ends e)
 {
+    if (e.is_mixed)
+        return wait_format(q, "between %s and its peers %s", e.own, e.others);
     return wait_format(q, "from %s to %s", e.is_back ? e.others : e.own,
                        e.is_back ? e.own : e.others);
 }
@@ -108,7 +112,10 @@ static const char *link_fault(inquiry *q, const wait_clause *c)
         return wait_format(q, "%s cannot %s %s (%s)", e.own, e.is_back ? "hear" : "reach",
                            e.others, tag_of(q, f));
     if (f->kind == TRACE_FAULT_LOSSY)
-        return wait_format(q, "%s loses messages %s %s (%s)", e.own, e.is_back ? "from" : "to",
+        return wait_format(q, "%s loses messages %s %s (%s)", e.own,
+                           e.is_mixed  ? "to or from"
+                           : e.is_back ? "from"
+                                       : "to",
                            e.others, tag_of(q, f));
     const char *kept = leg->until_us ? "delayed" : "held";
     const char *fate = leg->transit == TRACE_TRANSIT_LOST
@@ -137,6 +144,8 @@ static const char *ordinary_words(inquiry *q, const wait_clause *c)
     if (leg->purpose == TRACE_FOR_NEWS)
         return wait_format(q, "it has no outcome yet, and the leader is %s",
                            wait_name(q, leg->leader));
+    if (leg->is_withheld)
+        return wait_format(q, "%s has not sent anything for it yet", wait_name(q, leg->leader));
     const char *snapshots =
         c->is_catching_up ? wait_replaced_snapshots(q, sim_next(c->nodes, 0), c->counted_until)
                           : "";

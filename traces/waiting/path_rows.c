@@ -67,7 +67,7 @@ static bool outlasts_fault(const trace_path_leg *leg)
 
 bool wait_legs_are_alike(const trace_path_leg *a, const trace_path_leg *b)
 {
-    if (!a->fault.set != !b->fault.set ||
+    if (!a->fault.set != !b->fault.set || a->is_withheld != b->is_withheld ||
         (a->kind == TRACE_LEG_RETRY) != (b->kind == TRACE_LEG_RETRY))
         return false;
     if (a->kind == TRACE_LEG_RETRY &&
@@ -81,6 +81,12 @@ bool wait_legs_are_alike(const trace_path_leg *a, const trace_path_leg *b)
                 (a->kind <= TRACE_LEG_TO_CLIENT && b->kind <= TRACE_LEG_TO_CLIENT));
     return a->fault.kind == b->fault.kind && line_of(&a->fault) == line_of(&b->fault) &&
            outlasts_fault(a) == outlasts_fault(b);
+}
+
+bool wait_fault_is_back(const trace_path_leg *leg)
+{
+    const sim_id own = leg->leader ? leg->leader : leg->node;
+    return leg->fault.peer ? leg->fault.peer == own : leg->kind == TRACE_LEG_REPLY;
 }
 
 static wait_clause *clause_like(wait_row *row, const trace_path_leg *leg)
@@ -101,6 +107,8 @@ static void add_clause(wait_row *row, wait_clause c)
     }
     old->nodes |= c.nodes;
     old->faulty |= c.faulty;
+    old->outward |= c.outward;
+    old->back |= c.back;
     if (old->counted_until != c.counted_until) { /* voters wait side by side */
         old->us += c.us;
         old->after_us += c.after_us;
@@ -121,17 +129,22 @@ static wait_clause clause_of(const trace_spell *s, const trace_path_leg *leg)
 {
     const bool is_snapshot =
         leg->send && trace_envelope_of(leg->send)->rpc == TRACE_RPC_SNAPSHOT;
-    const sim_id other = leg->purpose == TRACE_FOR_FORWARD && leg->peer ? leg->peer : leg->node;
+    const sim_id other = leg->slow_end                                    ? leg->slow_end
+                         : leg->purpose == TRACE_FOR_FORWARD && leg->peer ? leg->peer
+                                                                          : leg->node;
+    const sim_set nodes = sim_one(leg->voter ? leg->voter : other);
     const bool is_after = leg->transit == TRACE_TRANSIT_LOST && leg->fault.ended;
     return (wait_clause){
         leg,
-        sim_one(leg->voter ? leg->voter : other),
+        nodes,
         s->to_us - s->from_us,
         s->to_us,
         is_after ? leg : NULL,
         is_after ? s->to_us - s->from_us : 0,
         leg->until_us ? leg : NULL,
         .is_catching_up = leg->is_detour && (is_snapshot || leg->outcome == TRACE_LEG_REFUSED),
+        .outward = wait_fault_is_back(leg) ? 0 : nodes,
+        .back = wait_fault_is_back(leg) ? nodes : 0,
         .faulty = leg->fault.set ? sim_one(leg->fault.node) : 0,
         .incidental_us = s->incidental & sim_one(leg->voter) ? s->to_us - s->from_us : 0};
 }

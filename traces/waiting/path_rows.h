@@ -35,6 +35,7 @@ typedef struct wait_clause {
     bool has_later_attempt;
     bool is_catching_up;  /* without a fault: a voter refuses entries, or needs a snapshot */
     sim_set faulty;       /* the nodes that have the fault; the leader may be one of them */
+    sim_set outward, back; /* of `nodes`: those with a delay on the way to them, or from them */
     sim_us incidental_us; /* in which another fault alone has left no quorum */
 } wait_clause;
 
@@ -72,5 +73,7 @@ bool wait_row_is_sum(const wait_rows *rows, const wait_row *row);
 void wait_row_of_obstacle(const trace_path *path, const trace_event *before, wait_row *out);
 /* Whether the two have the same cause, so that one clause can name both. */
 bool wait_legs_are_alike(const trace_path_leg *a, const trace_path_leg *b);
+/* Whether its delay is on the way back to the node that waits. */
+bool wait_fault_is_back(const trace_path_leg *leg);
 
 #endif

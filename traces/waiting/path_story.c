@@ -442,10 +442,14 @@ static const char *request_words(teller *s, const wait_row *row)
     if (row->is_again && !s->subject->load)
         return row->has_several_attempts ? "later attempts" : "the next attempt";
     const bool is_later = before ? row->turn != before : row->is_again;
+    /* The row before it may be a sum that reaches further. */
+    const bool is_first = row->turn && row->turn == s->path->legs->turn;
     if (has_several(row))
-        return wait_format(s->q, "%s%ss", is_later ? "later " : "", s->subject->noun);
+        return wait_format(s->q, "%s%ss", is_later && !is_first ? "later " : "",
+                           s->subject->noun);
     return wait_format(s->q, "%s %s",
                        !is_later                           ? "the"
+                       : is_first                          ? "the first"
                        : before && row->turn == before + 1 ? "the next"
                                                            : "a later",
                        s->subject->noun);
