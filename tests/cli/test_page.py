@@ -1219,11 +1219,11 @@ def test_the_page_says_that_it_cannot_measure_two_builds(t):
 
 @pytest.mark.slow
 def test_an_effect_does_not_cover_its_command_beside_a_scrollbar(t):
-    b = playground(t, 'cluster 5\nload "add 1" every 50ms\ncut n1 -> n2\nadvance 1500ms\n' + "#\n" * 99)
-    b.value("$('edit').style.width = '300px'")
-    b.wait("!!document.querySelectorAll('#colours .row')[3].querySelector('.mark')")
+    text = 'cluster 3\nelect n1\nload alice "add 1" every 100ms\nisolate n1\nadvance 1500ms\n'
+    b = playground(t, text + "#\n" * 99)
+    b.wait("!!document.querySelectorAll('#colours .row')[5].querySelector('.mark')")
     left, is_cut = b.value("(m => [m.getBoundingClientRect().left, m.scrollWidth > m.clientWidth])"
-                           "(document.querySelectorAll('#colours .row')[3].querySelector('.mark'))")
+                           "(document.querySelectorAll('#colours .row')[5].querySelector('.mark'))")
     check(is_cut and b.value("$('edit').offsetWidth > $('edit').clientWidth"), "it all fits")
     check(left >= 44 + 7.8 * len("advance 1500ms"), f"the effect begins at {left}")
 
