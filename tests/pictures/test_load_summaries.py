@@ -157,6 +157,10 @@ def test_an_outage_has_the_number_of_an_event_of_its_own_load(t):
 
 
 def test_a_step_down_before_the_winners_campaign_has_its_own_row(t):
-    said = rows(t, "cluster 3\nelect n1\nisolate n3\npropose n1 \"add 1\"\nsettle\nheal\n"
-                "cut n3 -> n2\ntimeout n3\nsettle\ntimeout n2\nsettle\n")
-    assert said[-3:-1] == ["n1 steps down: it learns of term 2", "n2 leads term 2, elected by n1 n2"]
+    text = (
+        'cluster 3\nelect n1\nisolate n3\npropose n1 "add 1"\nsettle\nheal\n'
+        "cut n3 -> n2\ntimeout n3\nsettle\ntimeout n2\nsettle\n"
+    )
+    step_down, election = rows(t, text)[-3:-1]
+    assert step_down == "n1 steps down: it learns of term 2"
+    assert election == "n2 leads term 2, elected by n1 n2"

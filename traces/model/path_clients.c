@@ -129,7 +129,7 @@ void trace_path_of_request(const trace_model *m, const trace_event *request, uin
 
 typedef struct journey {
     sim_id site;
-    sim_id answered;     /* the node whose answer is on its way, or 0 */
+    sim_id answered; /* the node whose answer is on its way, or 0 */
     /* In an outage, for a request that fails.  While no node leads, a faster link would not
      * have helped it. */
     bool waits_for_leader;

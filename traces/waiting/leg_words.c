@@ -34,7 +34,7 @@ const char *wait_node_fault(inquiry *q, const trace_fault *f, sim_set nodes)
 
 typedef struct ends { /* `own` waits for the `others` */
     const char *own, *others;
-    bool is_back; /* the fault is on the way from the others */
+    bool is_back;  /* the fault is on the way from the others */
     bool is_mixed; /* for some of them, it is only on the other way */
 } ends;
 
