@@ -223,6 +223,7 @@ static void find_library(sim_text *out)
         sim_text_free(out);
         *out = path;
     } else if (!load_beside_program(library, WAVETANK_LIBDIR "/libwavetank.a", NULL, out)) {
+        sim_text_clear(out);
         sim_text_put(out, "-lwavetank"); /* as with an absolute --libdir */
     }
 }

@@ -40,12 +40,12 @@ SIM_COLD static bool commits_differ(sim_check *c, sim_id node, uint64_t index, u
 SIM_COLD static bool too_few_disks(sim_check *c, sim_id node, uint64_t index, sim_set holders,
                                    uint64_t seq)
 {
-    sim_set differing = 0;
+    sim_set differing = 0, agreeing = 0;
     for (sim_id id = 0;
          (id = sim_next(c->members.voters | c->members.outgoing, id)) && id <= c->nodes;) {
         const check_node *n = &c->at[id];
-        if (n->last >= index && !check_agrees(c, n, index))
-            differing |= sim_one(id);
+        if (n->last >= index)
+            *(check_agrees(c, n, index) ? &agreeing : &differing) |= sim_one(id);
     }
     check_say_committed(c, index);
     check_say_holders(c, holders, index, seq, 0);
@@ -53,8 +53,9 @@ SIM_COLD static bool too_few_disks(sim_check *c, sim_id node, uint64_t index, si
         return check_violated(c, RULE_commit_without_quorum);
     const sim_id differs = sim_next(differing, 0);
     check_say_other(c, c->at[differs].log_seq, index,
-                    "%s, without which %s has no majority, has another entry there, %s",
+                    "%s, without which %s has no majority%s, has another entry there, %s",
                     check_name(c, differs), check_name(c, node),
+                    check_is_quorum(c, holders | agreeing) ? " of durable copies" : "",
                     check_entry_name(c, index, check_term_at(&c->at[differs], index)));
     return check_violated(c, RULE_commit_counts_other_entry);
 }

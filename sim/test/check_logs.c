@@ -144,6 +144,20 @@ START_TEST(another_entry_is_committed)
 }
 END_TEST
 
+START_TEST(a_majority_that_is_not_durable_is_called_so)
+{
+    world w = world_new(3);
+    lead_with_entries(&w, sim_one(1), 2);
+    lead(&w, 2, 2);
+    put(&w, 2, 2, "x");
+    sync(&w, 2);
+    put(&w, 3, 2, "x");
+    commit(&w, 3, 1);
+    ck_assert(says(w.found.other, "n1, without which n3 has no majority of durable copies"));
+    world_free(&w);
+}
+END_TEST
+
 /* The leader counts a follower whose log it never compared. */
 START_TEST(conflicting_log_is_counted)
 {
@@ -155,7 +169,7 @@ START_TEST(conflicting_log_is_counted)
     sync(&w, 2);
     commit(&w, 1, 1);
     ck_assert(violates(&w, "State Machine Safety"));
-    ck_assert(says(w.found.other, "n2, without which n1 has no majority"));
+    ck_assert(says(w.found.other, "n2, without which n1 has no majority, "));
     world_free(&w);
 }
 END_TEST
@@ -553,6 +567,7 @@ static Suite *suite(void)
     suite_add_tcase(s, t);
     tcase_add_test(t, another_entry_is_committed);
     tcase_add_test(t, conflicting_log_is_counted);
+    tcase_add_test(t, a_majority_that_is_not_durable_is_called_so);
     tcase_add_test(t, commit_past_the_end);
     tcase_add_test(t, commit_falls);
     tcase_add_test(t, commit_starts_over_after_a_crash);

@@ -131,6 +131,13 @@ def test_the_starting_point_elects_a_leader(t, program):
     succeeds(program, "run", "--engine", "./mine.so", "first.scenario", cwd=t.path("mine"))
 
 
+@pytest.mark.slow
+def test_a_library_in_another_place_is_left_to_the_linker(t, prefix):
+    shutil.copytree(prefix, t.path("moved"), ignore=shutil.ignore_patterns("libwavetank.a"))
+    succeeds(t.path("moved/bin/wavetank"), "new", "--engine", "c", "mine", cwd=t.folder)
+    assert re.search(r"WAVETANK_LIBRARY \??= -lwavetank\n", t.read("mine/Makefile"))
+
+
 def test_the_header_stands_alone_in_c_and_cpp(t, prefix):
     t.write("x.c", '#include "sim/outbox.h"\n')
     for c in (["cc", "-std=c11"], ["cc", "-std=gnu17"], ["c++", "-x", "c++", "-std=c++17"]):

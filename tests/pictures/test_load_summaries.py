@@ -164,3 +164,10 @@ def test_a_step_down_before_the_winners_campaign_has_its_own_row(t):
     step_down, election = rows(t, text)[-3:-1]
     assert step_down == "n1 steps down: it learns of term 2"
     assert election == "n2 leads term 2, elected by n1 n2"
+
+
+@pytest.mark.parametrize("kind", ["stale", "index"])
+def test_a_stale_reader_needs_no_leader(t, kind):
+    text = f'cluster 3\nelect n1\nload r read "get" {kind} every 100ms at n3\nadvance 300ms\n'
+    (outage,) = outages(rows(t, text + "crash n3\nadvance 500ms\n"))
+    assert ("does not reach the leader" in outage) == (kind == "index")

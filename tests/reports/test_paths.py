@@ -32,6 +32,11 @@ MINORITY = (
     'cluster 5; option network tcp; elect n1; load alice "add 1" every 100ms timeout 2s; '
     "partition n1 n2 | n3 n4 n5; advance 5s; expect outage at most 1s"
 )
+DEAD_AND_FAR = (
+    "cluster 3; preset elected n1; link n1 <-> n2 latency 35ms..40ms; "
+    'link n1 <-> n3 latency 60ms..65ms; crash n2; advance 1s; load alice "add 1" every 200ms; '
+    "advance 1s; expect outage at most 100ms"
+)
 FAR_CLIENT = (
     "cluster 3; option election_timeout 600ms..1200ms; preset elected n1; "
     'link n1 n2 <-> n3 latency 70ms..90ms; load eu "add 1" every 100ms at n3; advance 1s; '
@@ -94,6 +99,19 @@ REASONS = {
         "pause n2; transfer n1 -> n2; advance 600ms; resume n2; advance 1s; "
         "expect unserved_writes at most 2",
         {7}, set(), ["it had told n2 to take over"]),
+    "a slow link to a dead node": (
+        DEAD_AND_FAR, {4, 5}, {3}, ["slow link with n3 (line 4); n2 is down (line 5)"]),
+    "a slow link to a paused node": (
+        DEAD_AND_FAR.replace("crash", "pause"), {4, 5}, {3}, ["(line 4); n2 is paused (line 5)"]),
+    "a pause before any timeout has delayed no election": (
+        'cluster 3; preset elected n1; load alice "add 1" every 30ms; load bob read "get" every 30ms; '
+        "advance 200ms; remove n1; advance 100ms; pause n3; advance 700ms; resume n3; advance 1s; "
+        "expect outage at most 200ms",
+        {6, 8}, set(), ["no voter any more (line 6)\n"]),
+    "the campaigns of a leg are counted once": (
+        f"cluster 3; elect n1; {LOAD}; hold RequestVoteReply; crash n1; advance 2s; "
+        "expect outage at most 1s",
+        {4, 5}, set(), ["in vain: ", " campaigns fail"]),
     "a write stays slow": (SLOW_WRITE, {4, 6}, {10}, ["slow disk (line 4)"]),
     "a held disk that has the entry": (
         'cluster 3; elect n1; link n2 n3 -> n1 latency 1s; propose n1 "add 1" as w; advance 10ms; '
@@ -274,6 +292,17 @@ def test_a_leader_that_collects_writes_is_waited_for_itself(t, fault):
     told = t.wavetank("run", "--engine", engine, write(t, script)).expect(1).out
     assert "waits on n1, which has not sent anything for it yet" in told
     assert "cannot reach" not in told and "acknowledged" not in told
+
+
+@pytest.mark.slow
+def test_a_late_connection_is_not_taken_for_the_only_one(t):
+    script = (
+        'cluster 3; option modes "own_timers"; option network tcp; await leader within 5s; '
+        'let old = leader; load alice "add 1" every 50ms; advance 300ms; cut followers -> old; '
+        "advance 1200ms; heal; advance 1500ms"
+    )
+    words = "run", "--summary", "--text", *engine_options("hashicorp.so"), write(t, script)
+    t.wavetank(*words).expect(0, out="n2 reconnects only at 2.08s (with its data to n1)")
 
 
 def test_the_legs_are_in_order_and_add_up(t):

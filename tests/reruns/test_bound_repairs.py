@@ -197,3 +197,13 @@ def test_a_rerun_that_is_cut_short_changes_no_advice(t):
         report = t.wavetank("run", t.write("a.scenario", f"{text}expect {bound}\n")).expect(1).out
         advice.append(report.split("What would make it hold")[1].split("What next")[0])
     assert advice[0] == advice[1] and "timeout" in advice[0]
+
+
+def test_a_fault_is_not_shortened_to_end_the_run_within_its_outage(t):
+    text = (
+        'cluster 3\nelect n1\nload writer "add 1" every 50ms timeout 500ms\nadvance 200ms\n'
+        "isolate n1\nadvance 550ms\nheal\n{}expect outage at most 400ms\n"
+    )
+    edit = "`advance 180ms` in place of line 6"
+    t.wavetank("run", t.write("a.scenario", text.format(""))).expect(1, not_out=edit)
+    t.wavetank("run", t.write("b.scenario", text.format("advance 1s\n"))).expect(1, out=edit)

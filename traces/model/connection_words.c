@@ -40,6 +40,7 @@ static void put_next_attempt(const trace *t, const trace_event *waits, uint32_t 
 typedef struct attempt { /* of one node at one time */
     const trace_event *waits;
     sim_set peers;
+    bool is_overtaken; /* by another connection to them, which carries no data */
 } attempt;
 
 static int by_time(const void *one, const void *other)
@@ -56,6 +57,16 @@ static bool are_alike(const trace_event *a, const trace_event *b)
            a->as->connection.dials == b->as->connection.dials;
 }
 
+static bool is_overtaken(const trace_stalls *all, const trace_stall *told)
+{
+    for (const trace_stall *s = all->at; told->holds_data && s < all->at + all->n; s++)
+        if (s->from == told->from && s->to == told->to && trace_stall_wait(s, UINT64_MAX) &&
+            s->waits->cause == told->waits->cause &&
+            attempt_ms(s->waits) < attempt_ms(told->waits))
+            return true;
+    return false;
+}
+
 /* The caller frees the result. */
 static attempt *attempts_after(const trace_stalls *all, const trace_event *heal, size_t *n)
 {
@@ -65,12 +76,14 @@ static attempt *attempts_after(const trace_stalls *all, const trace_event *heal,
         const trace_stall *s = &all->at[i];
         if (!s->waits || s->waits->cause != heal->seq || !trace_stall_is_told(all, s))
             continue;
+        const attempt own = {s->waits, .is_overtaken = is_overtaken(all, s)};
         size_t k = 0;
-        while (k < *n && !are_alike(found[k].waits, s->waits))
+        while (k < *n && !(are_alike(found[k].waits, s->waits) &&
+                           found[k].is_overtaken == own.is_overtaken))
             k++;
         if (k == *n) {
             found = sim_grow(found, &capacity, ++*n, sizeof *found);
-            found[k] = (attempt){s->waits, 0};
+            found[k] = own;
         }
         found[k].peers |= sim_one(s->to);
     }
@@ -98,7 +111,7 @@ sim_us trace_put_silence_after(const trace_model *m, const trace_event *heal, ui
         i = skips ? n - 1 : i;
         sim_text_put(out, skips ? ", …, " : i ? ", " : "");
         put_next_attempt(t, all[i].waits, digits, out);
-        sim_text_put(out, " (to");
+        sim_text_put(out, all[i].is_overtaken ? " (with its data to" : " (to");
         for (sim_id id = 0; (id = sim_next(all[i].peers, id));)
             sim_text_format(out, " %s", t->names[id]);
         sim_text_char(out, ')');

@@ -255,6 +255,18 @@ static bool can_miss(const trace *t, const sim_turn *turn, sim_id leader)
     return load->as->command.load || (nodes && !sim_has(nodes, leader));
 }
 
+/* Any node serves a stale read.  The first request of the same load tells the kind. */
+static bool reads_stale(const trace *t, const trace_outage *o)
+{
+    if (!o->client->reads || !o->gap->turns_n)
+        return false;
+    const trace_event *load = &t->events[o->client->turns[o->gap->first_turn].command - 1];
+    for (const trace_event *e = load; e < t->events + t->events_n; e++)
+        if (trace_load_of(t, e) == load)
+            return !e->as->request.linearizable;
+    return false;
+}
+
 static void note_unreached(const trace *t, trace_outage *o, sim_id leader, const trace_event *e)
 {
     o->unreached = leader;
@@ -336,7 +348,8 @@ static void find_outages(const trace *t, uint64_t seq, trace_outages *out)
             if (!sim_gap_length(gap) ||
                 !(gap->failed || gap->skipped || waits_on_fault(&s, &o)))
                 continue;
-            find_unreached_leader(&s, &o);
+            if (!reads_stale(t, &o))
+                find_unreached_leader(&s, &o);
             s.recovered = gap->ended;
             out->at = sim_grow(out->at, &capacity, out->n + 1, sizeof o);
             out->at[out->n++] = o;

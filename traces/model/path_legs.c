@@ -111,6 +111,16 @@ sim_id walk_leader(const path_walk *w, const trace_event *e)
 
 /* ---- a message ---- */
 
+/* Whether the message has come to the end of its flight before the stopped node runs again. */
+static bool outlasts_flight(const path_walk *w, const trace_fault *stop,
+                            const trace_event *send)
+{
+    const trace_fault *whole =
+        trace_model_fault_before(w->m, stop->kind, stop->node, 0, stop->set);
+    return !whole || !whole->ended ||
+           trace_model_transit(w->m, send, whole->ended->seq - 1).state != TRACE_TRANSIT_FLYING;
+}
+
 static trace_path_leg leg_of_message(const path_walk *w, const trace_event *send,
                                      trace_transit why)
 {
@@ -130,7 +140,11 @@ static trace_path_leg leg_of_message(const path_walk *w, const trace_event *send
     else if (is_reply && m->answer == TRACE_NO)
         leg.outcome = TRACE_LEG_REFUSED;
     const trace_fault stop = walk_stop_of(w, w->context.voter, w->at);
-    if (stop.set != why.fault.set && !is_reply)
+    if (!stop.set || stop.set == why.fault.set || is_reply)
+        return leg;
+    if (why.state == TRACE_TRANSIT_FLYING && why.fault.set && outlasts_flight(w, &stop, send))
+        leg.fault = stop; /* a faster link would not help */
+    else
         leg.hidden = stop;
     return leg;
 }

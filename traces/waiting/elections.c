@@ -88,10 +88,14 @@ static void explain_candidates(inquiry *q, sim_set candidates)
                 wait_cite(q, wait_elector(q, id)->campaign->stood);
             }
         const char *result = election_result(q, first); /* again, for its events */
-        wait_say(q, *result ? WAIT_SYMPTOM : WAIT_SUBJECT, "%s started %s %s%s%s%s",
-                 wait_names(q, alike), wait_number(q, campaigns),
-                 are_elections ? "election" : "pre-vote", sim_plural(campaigns),
-                 *result ? ": " : "", result);
+        /* A leg of an outage goes on after this moment, and counts its campaigns itself. */
+        const char *deed =
+            q->is_in_outage
+                ? wait_verb(alike, "campaigns in vain", "campaign in vain")
+                : wait_format(q, "started %s %s%s", wait_number(q, campaigns),
+                              are_elections ? "election" : "pre-vote", sim_plural(campaigns));
+        wait_say(q, *result ? WAIT_SYMPTOM : WAIT_SUBJECT, "%s %s%s%s", wait_names(q, alike),
+                 deed, *result ? ": " : "", result);
         for (sim_id id = 0; (id = sim_next(alike, id));)
             say_sole_candidate(q, id);
         candidates &= ~alike;

@@ -267,6 +267,17 @@ static const char *election_obstacles(const teller *s, sim_us from_us, sim_us to
     return text;
 }
 
+/* Until a node campaigns or a timeout has passed, no fault can have delayed an election. */
+static bool is_election_due(const inquiry *q, const trace_office *last, sim_us us)
+{
+    if (!last || !last->ended || us > last->ended->at_us + election_timeout(q))
+        return true;
+    for (const trace_campaign *c = trace_latest_campaign(q->account); c; c = c->previous)
+        if (c->began->at_us <= us && (!c->ended || c->ended >= last->ended))
+            return true;
+    return false;
+}
+
 static const char *election_words(teller *s, const wait_row *row)
 {
     inquiry *q = s->q;
@@ -276,8 +287,9 @@ static const char *election_words(teller *s, const wait_row *row)
     if (longest && longest->ended && longest->ended->at_us <= row->longest_from_us &&
         longest != office)
         text = joined(q, text, "; later, ", office_end_words(s, longest));
-    text = joined(q, text, "; ",
-                  election_obstacles(s, row->longest_from_us, row->longest_to_us, 0));
+    if (is_election_due(q, longest, row->longest_to_us))
+        text = joined(q, text, "; ",
+                      election_obstacles(s, row->longest_from_us, row->longest_to_us, 0));
     const uint64_t failed = failed_campaigns_of(s, row);
     if (failed > 1)
         text =

@@ -96,11 +96,13 @@ void rerun_offer_variant(rerun_candidates *out, rerun_idea idea, uint32_t first,
 
 /* Some settings meet a bound by making the service worse.  No election is counted if the
  * timeout outlasts the fault, and an impatient client has short outages but fewer successes.
- */
+ * A shorter wait may only end the run before the outage ends. */
 static bool has_hidden_price(const rerun_subject *x, const rerun_change *change,
                              const rerun_observation *seen)
 {
     enum { OUTAGE_GROWTH_MAX_US = 500 * 1000 };
+    if (x->bound.is_upper && change->move == RERUN_OTHER_DURATION && seen->is_incomplete)
+        return true;
     if (!x->bound.is_upper || change->move < RERUN_CLIENT_TIMEOUT ||
         change->move > RERUN_FEWER_OPTIONS)
         return false;

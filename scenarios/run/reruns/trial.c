@@ -127,6 +127,7 @@ static void run_steps(const scenario *s, sim *cluster, size_t steps_n, watcher *
             sim_measured_loads(cluster, NULL, SIM_WRITERS | SIM_READERS);
         w->seen.successes = total.successes;
         w->seen.outage = sim_gap_length(&total.longest);
+        w->seen.is_incomplete = total.is_incomplete;
         w->seen.leaderless = sim_count(moment_of(cluster, w).leaderless);
     }
     out->is_known =

@@ -28,6 +28,7 @@ typedef struct rerun_observation {
     uint64_t waited_us;                /* in the step that has the number of the failed one */
     uint64_t successes;                /* of all loads, if the line is a bound */
     sim_us outage;                     /* the longest of these loads */
+    bool is_incomplete;                /* the run has ended before service returned */
     bool is_cut_short;                 /* as soon as the bound could not hold any more */
     uint32_t leaderless;               /* running nodes without a leader at the end */
 } rerun_observation;
