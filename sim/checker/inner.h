@@ -123,6 +123,13 @@ typedef struct check_backup {
     check_discarded discarded;
 } check_backup;
 
+/* What a node did before the restart `seq`, in the terms after `low` up to `high`, had no
+ * effect. */
+typedef struct check_void {
+    uint64_t seq, low, high;
+} check_void;
+enum { CHECK_VOIDS = 3 };
+
 typedef struct check_node {
     /* Its log: runs[0] begins at base, the snapshot's last index; up to there it is the
      * committed log.  base <= last. */
@@ -163,8 +170,8 @@ typedef struct check_node {
     sim_id reported_vote, reported_last_to;
     uint64_t reported_last, reported_last_seq;
     uint64_t sent_seq; /* its latest message */
-    /* Before this event, it led this term without any effect: see forget_idle_leadership(). */
-    uint64_t void_seq, void_term;
+    check_void
+        voids[CHECK_VOIDS]; /* the latest first; a further restart must not revive them */
     sim_entry_id heard;     /* the newest entry that its leader may know it to have */
     uint64_t truncate_term; /* in which it truncated its log last */
     /* Up to this term, forged messages may have misled it about the log up to this index. */
@@ -376,8 +383,10 @@ static inline bool check_is_void(const sim_check *c, check_source source, uint64
     if (check_seq_of(source) < c->forcings.seq && term > c->forcings.term &&
         (n->role != SIM_LEADER || n->role_term != term || n->role_seq > c->forcings.seq))
         return true;
-    return (n->start_term < term && check_seq_of(source) < n->start_seq) ||
-           (n->void_term == term && check_seq_of(source) < n->void_seq);
+    for (const check_void *v = n->voids; v < n->voids + CHECK_VOIDS && v->seq; v++)
+        if (check_seq_of(source) < v->seq && v->low < term && term <= v->high)
+            return true;
+    return n->start_term < term && check_seq_of(source) < n->start_seq;
 }
 
 /* ---- unreported_commits.c ---------------------------------------------------------------- */

@@ -128,6 +128,28 @@ static void forget_reported(check_node *n, uint64_t term)
     n->disk_damaged = false;
 }
 
+static void add_void(check_node *n, check_void added)
+{
+    memmove(n->voids + 1, n->voids, (CHECK_VOIDS - 1) * sizeof *n->voids);
+    n->voids[0] = added;
+}
+
+static bool has_led(sim_check *c, sim_id node, uint64_t term)
+{
+    const check_fact *elected = check_facts_place(c, &c->leaders, term);
+    return elected->number == term && check_node_of(elected->source) == node;
+}
+
+/* A sole voter can lead terms that never reach its disk.  saved: the term there. */
+static void forget_unsaved_leadership(sim_check *c, sim_id node, uint64_t saved, uint64_t seq)
+{
+    check_node *n = &c->at[node];
+    const uint64_t written = check_last_term(n);
+    if ((n->term > saved && has_led(c, node, n->term)) ||
+        (written > saved && has_led(c, node, written)))
+        add_void(n, (check_void){seq, saved, n->term});
+}
+
 /* A leader whose first write fails may crash before it has sent anything.  Nothing shows that
  * it was elected, so it can go on as a candidate of that term.  last: on its disk.  A sole
  * voter, or a recording without messages, has no sent_seq. */
@@ -139,10 +161,8 @@ static void forget_idle_leadership(sim_check *c, sim_id node, sim_entry_id last,
     if (last.term < term && !n->disk_damaged && elected->number == term &&
         check_node_of(elected->source) == node && n->sent_seq &&
         n->sent_seq < check_seq_of(elected->source) &&
-        check_term_at(n, n->commit > n->base ? n->commit : n->base) < term) {
-        n->void_term = term;
-        n->void_seq = seq;
-    }
+        check_term_at(n, n->commit > n->base ? n->commit : n->base) < term)
+        add_void(n, (check_void){seq, term - 1, term});
 }
 
 static void start(check_node *n, const sim_state *s, uint64_t seq, sim_id node)
@@ -181,6 +201,7 @@ bool check_restart(sim_check *c, const sim_event *event)
         !check_lower_synced(c, node, last.index, event->seq))
         return false;
     forget_idle_leadership(c, node, last, event->seq);
+    forget_unsaved_leadership(c, node, s->term, event->seq);
     read_log(c, n, snapshot, last);
     n->synced = n->last;
     if (n->disk_damaged)

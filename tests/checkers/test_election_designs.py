@@ -144,3 +144,16 @@ def test_random_runs_accuse_no_design(t):
     for variants in (ORDERED, STORES, f"{ORDERED} {STORES} {RESUMES}"):
         found = findings(t, variants, "1..10")
         check(not found, found)
+
+
+def test_a_second_restart_does_not_revive_the_entries_of_an_unsaved_term(t):
+    """n1 twice elects itself as the sole voter, and crashes before its disk has the term."""
+    stands = "hold disk n1\nsettle\ntimeout n1\n"
+    text = (
+        f'cluster 2\npreset elected n2\ndemote n2\n{stands}propose n1 "add 1"\ncrash n1\n'
+        "release disk n1\nrestart n1\ncrash n2\nrestart n2\ntimeout n2\nsettle until n2 leader\n"
+        f'{stands}crash n1\nrestart n1\npropose n2 "add 2"\nexpect n2 last 4@2\n'
+    )
+    path = t.write("a.scenario", text)
+    t.wavetank("run", path).expect(0)
+    t.wavetank("check", "out/json/a.trace.jsonl").expect(0)
