@@ -19,6 +19,9 @@ if check.found()
   test('line effects', executable('test_line_effects', 'test/test_line_effects.c',
     dependencies: [run_dep, check],
     override_options: test_options), protocol: 'tap', env: tap, suite: ['run', 'once'])
+  test('page selection', executable('test_page_selection', 'test/test_page_selection.c',
+    dependencies: [run_dep, trace_dep, check],
+    override_options: test_options), protocol: 'tap', env: tap, suite: ['run', 'once'])
   foreach fact : ['elections', 'faults', 'leases', 'options', 'replies', 'transit']
     test('model ' + fact, executable('test_model_' + fact, 'test/test_model_' + fact + '.c',
       dependencies: [run_dep, check],
