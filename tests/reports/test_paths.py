@@ -104,9 +104,9 @@ REASONS = {
     "a slow link to a paused node": (
         DEAD_AND_FAR.replace("crash", "pause"), {4, 5}, {3}, ["(line 4); n2 is paused (line 5)"]),
     "a pause before any timeout has delayed no election": (
-        'cluster 3; preset elected n1; load alice "add 1" every 30ms; load bob read "get" every 30ms; '
-        "advance 200ms; remove n1; advance 100ms; pause n3; advance 700ms; resume n3; advance 1s; "
-        "expect outage at most 200ms",
+        'cluster 3; preset elected n1; load alice "add 1" every 30ms; '
+        'load bob read "get" every 30ms; advance 200ms; remove n1; advance 100ms; pause n3; '
+        "advance 700ms; resume n3; advance 1s; expect outage at most 200ms",
         {6, 8}, set(), ["no voter any more (line 6)\n"]),
     "the campaigns of a leg are counted once": (
         f"cluster 3; elect n1; {LOAD}; hold RequestVoteReply; crash n1; advance 2s; "

@@ -4,6 +4,7 @@
 #include "traces/export/page_parts.h"
 
 #include <inttypes.h>
+#include <stdio.h>
 
 static const char scenario_text[] = "cluster 3\nelect n1\n"
                                     "load bob \"add 1\" every 100ms at n3 timeout 150ms\n"
