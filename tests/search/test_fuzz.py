@@ -79,8 +79,9 @@ def test_the_last_line_reproduces_a_finding_that_passes_after_the_fix(t):
 @pytest.mark.long
 def test_no_progress_is_a_finding(t):
     for bug in ("quorum_heard_once", "no_noop", "newcomer_counts_at_once", "transfer_to_lagging"):
-        finding = fuzz(t, "--bug", bug, "--seeds", "1..1500")[0][0]
-        check(finding["title"] == "no progress", finding)
+        findings = fuzz(t, "--bug", bug, "--seeds", "1..1500")[0]  # the gravest comes first
+        finding = next((x for x in findings if x["title"] == "no progress"), None)
+        check(finding, findings)
         t.wavetank("run", "--no-trace", "--bug", bug, finding["file"]).expect(1)
         t.wavetank("run", "--no-trace", finding["file"]).expect(0)
 
