@@ -46,7 +46,7 @@ static uint32_t position_of(const rerun_subject *x, const rerun_change *change)
         return RERUN_REMOVE + 1;
     if (x->bound.is_bound && rerun_is_second_best(change))
         return RERUN_RANK_SETTING;
-    return x->bound.is_bound ? rerun_rank_of(x, change) : change->move;
+    return x->bound.is_bound ? (uint32_t)rerun_rank_of(x, change) : (uint32_t)change->move;
 }
 
 /* The report prefers changes of different groups. */
