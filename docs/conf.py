@@ -66,6 +66,7 @@ def include_readme(app, docname, source):
         app.env.note_dependency(path)
         with open(path, encoding="utf-8") as readme:
             start = readme.read().replace("[Apache License 2.0](LICENSE)", "Apache License 2.0")
+        start = start.replace("[the whole manual](docs/README.md)", "the whole manual")
         source[0] = start.replace("](docs/", "](") + "\n" + source[0]
 
 
