@@ -357,6 +357,7 @@ static inline void translate(native *n, const raft_effect *e, sim_action *a)
         break;
     case RAFT_FX_COMMIT:
         a->kind = SIM_DO_COMMIT;
+        a->n = 0; /* not SIM_OUTBOX_UNPLACED */
         a->index = e->as.commit;
         break;
     case RAFT_FX_ACCEPT:
@@ -372,6 +373,7 @@ static inline void translate(native *n, const raft_effect *e, sim_action *a)
         break;
     case RAFT_FX_ROLE:
         a->kind = SIM_DO_ROLE;
+        a->n = 0; /* not SIM_OUTBOX_UNPLACED */
         a->from = (uint8_t)e->as.role.from;
         a->to = (uint8_t)e->as.role.to;
         a->text = e->as.role.why;
@@ -408,6 +410,7 @@ static inline void translate(native *n, const raft_effect *e, sim_action *a)
         break;
     case RAFT_FX_CONFIGURATION:
         a->kind = SIM_DO_MEMBERSHIP;
+        a->n = 0; /* not SIM_OUTBOX_UNPLACED */
         a->membership = native_membership_out(&e->as.configuration.now);
         a->index = e->as.configuration.index;
         a->text = e->as.configuration.why;
