@@ -58,7 +58,7 @@ typedef struct docs {
     bool has_command;  /* an engine is a command, which can depend on any file */
     bool check, quiet;
     size_t written, outdated; /* outdated: missing or stale */
-    bool lacks_feature;       /* and has said so */
+    bool lacks_feature;       /* a trace names an unknown feature, and the hint has been printed */
     int code;
 } docs;
 

@@ -60,6 +60,28 @@ def test_the_row_of_an_outage_names_its_fault(t, fault, cause):
     assert re.search("caused by (.*?): ", row)[1] == cause, row
 
 
+@pytest.mark.parametrize(
+    ("start", "faults", "cause"),
+    [
+        (
+            "cluster 5\noption network tcp\npreset elected n2\n"
+            "link n2 <-> n4 n5 latency 25ms..30ms\n"
+            'load ann "add 2" every 80ms at n5 timeout 400ms\nadvance 400ms\n',
+            "pause n1\ncrash n2\nadvance 1500ms\n",
+            "the crash of n2 (line 8) and the pause of n1 (line 7)",
+        ),
+        (
+            LED + 'load alice "add 1" every 30ms\nadvance 200ms\n',
+            "remove n1\nadvance 100ms\npause n3\nadvance 700ms\nresume n3\nadvance 1s\n",
+            "the removal of n1 (line 5) and the pause of n3 (line 7)",
+        ),
+    ],
+)
+def test_a_longer_fault_does_not_hide_how_the_leader_was_lost(t, start, faults, cause):
+    (row, *_) = outages(rows(t, start + faults))
+    assert re.search("caused by (.*?): ", row)[1] == cause, row
+
+
 def test_a_leader_is_called_unreached_only_if_it_has_led_for_most_of_the_outage(t):
     load = 'load app "add 1" every 100ms timeout 1s\nadvance 1s\n'
     faults = "crash n1\npause n2\nadvance 2s\nresume n2\nadvance 2s\n"

@@ -117,8 +117,10 @@ static inline bool is_plain(unsigned char c)
     return c >= 0x20 && c != '"' && c != '\\';
 }
 
-/* The same for eight bytes at once.  A subtraction sets the high bit of a byte that is smaller
- * than what it loses, and the exclusive or has made a quote or a backslash zero. */
+/* The same for eight bytes at once.  Subtracting 0x20 from each byte sets the high bit of a
+ * control character.  An exclusive or with a quote turns each quote into zero, and subtracting
+ * 1 then sets its high bit; backslashes are found likewise.  A borrow can set the high bit of
+ * a further byte, but only after a byte that is not plain. */
 static bool are_plain(const char *s)
 {
     const uint64_t ones = UINT64_MAX / 0xFF;

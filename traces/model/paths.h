@@ -84,7 +84,9 @@ typedef struct trace_path_leg {
      * or an earlier call whose reply the leader needs first. */
     bool is_detour;
     bool is_withheld;      /* UNSENT, while `leader` has sent the request to no voter at all */
-    sim_id slow_end;       /* of a client's way with a slow link: the node at its other end */
+    /* TO_NODE after a redirect: the node that has redirected the client, if the slow link is on
+     * the way back from it and not on the way to `node`. */
+    sim_id slow_end;
     uint32_t spare_voters; /* FOR_QUORUM: how many may stay silent; 0 if they are joint */
 } trace_path_leg;
 

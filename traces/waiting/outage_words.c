@@ -96,6 +96,8 @@ static void add_fault(causes *all, const trace_fault *f)
 
 static void add_office_end(causes *all, const trace_office *office)
 {
+    if (!office)
+        return;
     if (office_end_nouns[office->end]) {
         add_cause(all, (cause){office_end_nouns[office->end], office->because,
                                sim_one(office->leader)});
@@ -153,6 +155,8 @@ static const trace_event *transfer_behind(const trace *t, const trace_path_leg *
     return e > t->events ? e : NULL;
 }
 
+/* The causes are in the order of time.  An outage that begins with an election has its first
+ * cause in the end of the previous office, however short that election was. */
 static void find_causes(const trace_elections *account, const trace_outage *o, causes *all)
 {
     const trace_model *m = trace_elections_model(account);
@@ -160,8 +164,9 @@ static void find_causes(const trace_elections *account, const trace_outage *o, c
     trace_path_of_outage(m, o, &path);
     const trace_path_leg *obstacle = trace_path_main_obstacle(&path);
     const sim_us obstacle_us = obstacle ? trace_path_delay_us(&path, obstacle) : 0;
-    const trace_path_leg *election = NULL; /* the longest */
-    const trace_path_leg *retry = NULL;    /* the first */
+    const trace_path_leg *first = NULL;   /* election */
+    const trace_path_leg *longest = NULL; /* the same */
+    const trace_path_leg *retry = NULL;   /* the first */
     sim_us election_us = 0;
     for (const trace_path_leg *leg = path.legs; path.legs_n && leg < path.legs + path.legs_n;
          leg++) {
@@ -169,17 +174,19 @@ static void find_causes(const trace_elections *account, const trace_outage *o, c
         if (leg->kind != TRACE_LEG_ELECTION)
             continue;
         election_us += trace_leg_us(leg);
-        election = election && trace_leg_us(election) >= trace_leg_us(leg) ? election : leg;
+        first = first ? first : leg;
+        longest = longest && trace_leg_us(longest) >= trace_leg_us(leg) ? longest : leg;
     }
-    const trace_office *office = election && (!obstacle || election_us > obstacle_us)
-                                     ? office_ended_by(account, election->from_us)
-                                     : NULL;
-    const trace_event *transfer = retry ? transfer_behind(trace_model_trace(m), retry) : NULL;
-    if (office)
-        add_office_end(all, office);
-    else if (obstacle && obstacle_us * MINOR_SHARE >= sim_gap_length(o->gap))
+    const bool is_major = obstacle && obstacle_us * MINOR_SHARE >= sim_gap_length(o->gap);
+    if (first && (!is_major || first->from_us <= obstacle->from_us))
+        add_office_end(all, office_ended_by(account, first->from_us));
+    if (is_major)
         add_obstacles(all, &path, obstacle);
-    else if (transfer)
+    if (longest && election_us > obstacle_us)
+        add_office_end(all, office_ended_by(account, longest->from_us));
+    const trace_event *transfer =
+        retry && !all->n ? transfer_behind(trace_model_trace(m), retry) : NULL;
+    if (transfer)
         add_cause(all, (cause){office_end_nouns[TRACE_OFFICE_TRANSFER], transfer,
                                sim_one(transfer->node_id)});
     trace_path_free(&path);
