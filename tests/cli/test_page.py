@@ -1218,6 +1218,14 @@ def test_the_page_says_that_it_cannot_measure_two_builds(t):
 
 
 @pytest.mark.slow
+def test_the_page_says_that_it_measures_a_library_s_scenario_on_the_core(t):
+    b = playground(t, "cluster 3\nawait leader within 9s\n")
+    b.value("subject.engine = 'mine'")
+    b.click("#measure")
+    b.wait("$('measures').textContent.includes('on the built-in core, not mine: ')")
+
+
+@pytest.mark.slow
 def test_an_effect_does_not_cover_its_command_beside_a_scrollbar(t):
     text = 'cluster 3\nelect n1\nload alice "add 1" every 100ms\nisolate n1\nadvance 1500ms\n'
     b = playground(t, text + "#\n" * 99)

@@ -452,6 +452,16 @@ def test_reruns_confirm_the_reasons_of_random_outages():
     assert re.search(r"needless faults 0 of \d\d, missed faults 0 of [1-9]", done.stdout)
 
 
+def test_the_first_write_is_not_called_later_after_a_row_that_sums_up(t):
+    script = (
+        "cluster 3; seed 760; option pre_vote on; option latency 5ms..25ms; preset elected n1; "
+        'load carol read "get" every 50ms; load bob "add 2" every 50ms at n2 timeout 500ms; '
+        "advance 300ms; hold AppendEntries; advance 90ms; isolate n2; advance 400ms; "
+        "release AppendEntries; advance 90ms; heal n2; advance 1400ms; expect outage at most 60ms"
+    )
+    assert re.search(r"on and off.*\n.*the first write waits on n1", reason(t, script))
+
+
 def test_a_report_under_load_does_not_repeat_its_first_line(t):
     script = f"cluster 3; elect n1; {LOAD}; crash n3; advance 200ms; expect all applied equal"
     result = t.wavetank("run", write(t, script))
