@@ -75,6 +75,12 @@ def test_the_row_of_an_outage_names_its_fault(t, fault, cause):
             "remove n1\nadvance 100ms\npause n3\nadvance 700ms\nresume n3\nadvance 1s\n",
             "the removal of n1 (line 5) and the pause of n3 (line 7)",
         ),
+        (
+            "cluster 3\noption check_quorum on\npreset elected n1\n"
+            'load alice "add 1" every 50ms timeout 100ms\nadvance 300ms\n',
+            "isolate n1\npause n3\nadvance 2s\n",
+            "the pause of n3 (line 7) and the cut (line 6)",
+        ),
     ],
 )
 def test_a_longer_fault_does_not_hide_how_the_leader_was_lost(t, start, faults, cause):

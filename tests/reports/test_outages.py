@@ -78,7 +78,7 @@ STORIES = {
     "no majority, between two requests": (
         'cluster 3; preset elected n1; load ann "add 1" every 50ms timeout 100ms; advance 200ms; '
         "partition n1 | n2 | n3; advance 900ms",
-        ["(cut, line 5); it times out (line 3)", "n2 redirects later writes to n1 again"],
+        ["(cut, line 5); it times out (line 3)", "later writes wait on n1; 4 writes time out"],
         "partition n1 | n2 | n3",
     ),
     "behind a write that was given up": (

@@ -1,5 +1,6 @@
 """A reason names only what lies on the path of its request, and its report fits one screen."""
 
+import json
 import re
 import subprocess
 import sys
@@ -235,6 +236,29 @@ REASONS = {
         set(),
         ["n3 is no member, since `remove n3`"],
     ),
+    "a candidate that has heard its leader": (
+        'cluster 3; preset elected n1; load alice "add 1" every 50ms; advance 300ms; '
+        "disk n2 slow 300ms; transfer n1 -> n2; advance 1s; expect outage at most 50ms",
+        {6},
+        set(),
+        ["'no_leader_yet': n2 campaigns, although n1 still leads"],
+    ),
+    "only some of the writes are redirected": (
+        'cluster 3; option check_quorum on; preset elected n1; load alice "add 1" every 50ms '
+        "timeout 200ms; advance 300ms; cut n2 -> n1; pause n3; advance 400ms; crash n2; resume n3; "
+        "advance 100ms; pause n1; advance 800ms; restart n2; advance 2s; "
+        "expect outage at most 200ms",
+        {12},
+        set(),
+        ["later writes wait on n1, which is paused"],
+    ),
+    "a step-down for a cut that hides a pause": (
+        'cluster 3; option check_quorum on; preset elected n1; load alice "add 1" every 50ms; '
+        "advance 300ms; isolate n1; pause n2; advance 600ms; expect outage at most 200ms",
+        {6},
+        set(),
+        ["stepped down, as the links from n1 to n2 and n3 were cut (line 6)"],
+    ),
     "a voter that raises the quorum": (
         'cluster 3; spare n4; elect n1; add n4; converge; crash n2 n4; propose n1 "add 1" as w; '
         "settle; expect w ok",
@@ -462,7 +486,27 @@ def test_the_first_write_is_not_called_later_after_a_row_that_sums_up(t):
     assert re.search(r"on and off.*\n.*the first write waits on n1", reason(t, script))
 
 
+def test_the_way_to_a_leader_is_no_time_without_one(t):
+    script = (
+        'cluster 3; preset elected n1; load bob "add 1" every 50ms at n3; advance 300ms; '
+        "transfer n1 -> n2; advance 500ms; expect outage at most 20ms"
+    )
+    told = re.search(r"([\d.]+)ms +no node leads", reason(t, script))
+    t.wavetank("run", "x.scenario").expect(1)
+    events = map(json.loads, t.read("out/json/x.trace.jsonl").splitlines())
+    *_, left, won = (e["at_us"] for e in events if "leader" in (e.get("from"), e.get("to")))
+    assert 0 < float(told[1]) * 1000 <= won - left + 10
+
+
 def test_a_report_under_load_does_not_repeat_its_first_line(t):
     script = f"cluster 3; elect n1; {LOAD}; crash n3; advance 200ms; expect all applied equal"
     result = t.wavetank("run", write(t, script))
     result.expect(1, out="expected all applied equal", not_out="  actual  ")
+
+
+def test_the_debugger_does_not_call_a_run_with_a_lost_request_stuck(t):
+    script = (
+        'cluster 3; elect n1; isolate n1; propose n1 "add 7" as w; settle; elect n2; heal; '
+        "converge; expect w ok"
+    )
+    assert "The run fails at event" in debug(t, script, ":why\n")

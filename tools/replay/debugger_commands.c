@@ -213,7 +213,7 @@ static void explain_event(debugger *d, const trace_reruns *reruns)
     if (trace_is_failure(e) && !waits && !is_view)
         focus_on_event(d, e);
     if (waits && !at_failure && !why.trail.n) {
-        sim_text_format(&d->answer, "\nThe run is stuck at event %" PRIu64 ".\n",
+        sim_text_format(&d->answer, "\nThe run fails at event %" PRIu64 ".\n",
                         trace_failing_seq(t));
         add_waiting(d, &why);
     } else if (is_view && !at_failure) {

@@ -161,6 +161,7 @@ static void walk_travel(path_walk *w, const journey *trip, sim_id server,
                                .fault = out.set ? out : back,
                                .slow_end = !out.set && back.set ? trip->answered : 0};
     }
+    leg.has_leader = walk_leader(w, walk_earlier(event_at_time(w->t, w->at_us), until)) != 0;
     const bool may_elect = trip->waits_for_leader && !trip->lost.node && leg.fault.set;
     while (may_elect && w->at < until)
         walk_add(w, walk_leader(w, w->at) ? leg : (trace_path_leg){.kind = TRACE_LEG_ELECTION},

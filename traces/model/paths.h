@@ -83,10 +83,11 @@ typedef struct trace_path_leg {
     /* It comes before the call that brings the request to `voter`: an attempt that has failed,
      * or an earlier call whose reply the leader needs first. */
     bool is_detour;
-    bool is_withheld;      /* UNSENT, while `leader` has sent the request to no voter at all */
+    bool is_withheld; /* UNSENT, while `leader` has sent the request to no voter at all */
     /* TO_NODE after a redirect: the node that has redirected the client, if the slow link is on
      * the way back from it and not on the way to `node`. */
     sim_id slow_end;
+    bool has_leader;       /* TO_NODE, TO_CLIENT: a node leads at its beginning */
     uint32_t spare_voters; /* FOR_QUORUM: how many may stay silent; 0 if they are joint */
 } trace_path_leg;
 

@@ -36,6 +36,18 @@ static bool finds_closed_link(search *s, sim_id from, sim_id to)
            finds(s, TRACE_FAULT_LINK_HELD, from, to, false);
 }
 
+/* A voter that was cut off from its leader before it stopped was silent for the cut. */
+static bool finds_stop_or_earlier_cut(search *s, sim_id leader, sim_id voter)
+{
+    if (!finds_stop(s, voter))
+        return false;
+    search cut = *s;
+    if ((finds_closed_link(&cut, leader, voter) || finds_closed_link(&cut, voter, leader)) &&
+        cut.found.fault.set->at_us <= s->found.fault.set->at_us)
+        *s = cut;
+    return true;
+}
+
 static bool finds_busy_disk(search *s, sim_id node)
 {
     return trace_model_is_writing(s->a->model, node) &&
@@ -150,8 +162,9 @@ trace_silence silence_of_voter(const trace_elections *a, const trace_office *off
     const sim_id leader = office->leader;
     search s = {a, since, {.peer = voter}};
     const trace_leg missing = missing_message(&s, office, voter, true);
-    if (finds_stop(&s, voter) || (missing.end && finds_message(&s, missing)) ||
-        finds_closed_link(&s, leader, voter) || finds_closed_link(&s, voter, leader) ||
+    if (finds_stop_or_earlier_cut(&s, leader, voter) ||
+        (missing.end && finds_message(&s, missing)) || finds_closed_link(&s, leader, voter) ||
+        finds_closed_link(&s, voter, leader) ||
         finds(&s, TRACE_FAULT_PAUSED, leader, 0, true) || finds_hindered_message(&s, missing) ||
         finds_busy_disk(&s, voter) || finds_busy_disk(&s, leader) ||
         finds_wrong_clock(&s, leader) || finds_message(&s, missing))

@@ -182,7 +182,7 @@ static void find_causes(const trace_elections *account, const trace_outage *o, c
         add_office_end(all, office_ended_by(account, first->from_us));
     if (is_major)
         add_obstacles(all, &path, obstacle);
-    if (longest && election_us > obstacle_us)
+    if (longest && (!is_major || election_us * MINOR_SHARE >= sim_gap_length(o->gap)))
         add_office_end(all, office_ended_by(account, longest->from_us));
     const trace_event *transfer =
         retry && !all->n ? transfer_behind(trace_model_trace(m), retry) : NULL;

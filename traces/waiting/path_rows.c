@@ -167,6 +167,8 @@ static bool have_same_place(const wait_row *a, const wait_row *b)
 static void take_requests(wait_row *row, const wait_row *later)
 {
     row->timeouts += later->timeouts;
+    row->redirectors =
+        row->redirectors && later->redirectors ? row->redirectors | later->redirectors : 0;
     row->last_turn = later->last_turn > row->last_turn ? later->last_turn : row->last_turn;
     row->has_several_attempts |=
         later->has_several_attempts || later->leg->request != row->leg->request;
@@ -189,7 +191,6 @@ static void join(wait_row *row, const wait_row *later)
     take_requests(row, later);
     row->behind = row->behind ? row->behind : later->behind;
     row->behind_us += later->behind_us;
-    row->redirectors |= later->redirectors;
     for (uint32_t i = 0; i < later->clauses_n; i++)
         add_clause(row, later->clauses[i]);
 }
@@ -273,14 +274,16 @@ static void take_travel(table *rows)
     rows->travel = (wait_row){0};
 }
 
-/* The ordinary way to a node that refuses, and back, is a part of that refusal. */
+/* The ordinary way to a node that refuses, and back, is a part of that refusal.  It is a part
+ * of an election only if no node led when the client set out. */
 static void take_row(table *rows, wait_row *row)
 {
     const bool is_travel =
         row->place == WAIT_ON_THE_WAY && !row->leg->fault.set && !row->timeouts;
-    const bool has_failed =
-        row->place == WAIT_IN_ELECTION || (row->place == WAIT_AT_CLIENT && row->leg->evidence &&
-                                           row->leg->outcome != TRACE_LEG_TIMED_OUT);
+    const bool has_failed = row->place == WAIT_IN_ELECTION
+                                ? rows->travel.us && !rows->travel.leg->has_leader
+                                : row->place == WAIT_AT_CLIENT && row->leg->evidence &&
+                                      row->leg->outcome != TRACE_LEG_TIMED_OUT;
     if (!row->us && !row->timeouts && !(has_failed && rows->travel.us))
         return;
     if (is_travel && rows->travel.us) {
@@ -362,10 +365,14 @@ static bool is_small(const wait_row *row, sim_us whole_us)
  * Returns the position of its row, or one that does not exist. */
 static uint32_t find_trigger(const table *rows, sim_us whole_us)
 {
-    for (uint32_t i = 0; i < rows->n && is_small(&rows->at[i], whole_us); i++)
-        if (rows->at[i].place == WAIT_IN_ELECTION ||
-            (rows->at[i].place == WAIT_AT_CLIENT && rows->at[i].leg->fault.set))
+    for (uint32_t i = 0; i < rows->n; i++) {
+        const wait_row *row = &rows->at[i];
+        if (!is_small(row, whole_us) && !(row->place == WAIT_ON_THE_WAY && is_ordinary(row)))
+            break;
+        if (row->place == WAIT_IN_ELECTION ||
+            (row->place == WAIT_AT_CLIENT && row->leg->fault.set))
             return i;
+    }
     return ROWS_MAX;
 }
 

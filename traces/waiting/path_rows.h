@@ -50,7 +50,7 @@ typedef struct wait_row {
     uint64_t timeouts;
     bool has_several_attempts;
     bool is_again;                /* the client has given up on this node before */
-    sim_set redirectors;          /* the nodes that have sent it here again */
+    sim_set redirectors;          /* that sent it here again; 0 if any attempt came directly */
     const trace_path_leg *behind; /* the first on which a voter catches up after a fault */
     sim_us behind_us;
     wait_clause clauses[WAIT_CLAUSES_MAX];

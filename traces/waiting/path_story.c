@@ -570,7 +570,13 @@ static const char *stranger_words(teller *s, const wait_clause *c, inquiry *then
     }
     if (own && own->ended->at_us + election_timeout(q) >= s->path->legs->from_us)
         return office_end_words(s, own);
-    return leader && leader != id && !c->leg->evidence->as->request.leader
+    if (!leader || leader == id || c->leg->evidence->as->request.leader)
+        return "";
+    const trace_elector *elector = trace_elector_of(then->account, id);
+    if (elector->campaign && !elector->campaign->ended)
+        return wait_format(q, "%s campaigns, although %s still leads", wait_name(q, id),
+                           wait_name(q, leader));
+    return elector->followed != trace_elector_of(then->account, leader)->office
                ? wait_format(q, "%s has not heard from the leader %s yet", wait_name(q, id),
                              wait_name(q, leader))
                : "";
