@@ -81,6 +81,11 @@ def test_the_row_of_an_outage_names_its_fault(t, fault, cause):
             "isolate n1\npause n3\nadvance 2s\n",
             "the pause of n3 (line 7) and the cut (line 6)",
         ),
+        (
+            LED + 'load w "add 1" every 50ms\nadvance 500ms\n',
+            "pause n2\nadvance 100ms\ntransfer n1 -> n2\nadvance 1s\nresume n2\nadvance 1s\n",
+            "the handover of n1 (line 7) and the pause of n2 (line 5)",
+        ),
     ],
 )
 def test_a_longer_fault_does_not_hide_how_the_leader_was_lost(t, start, faults, cause):

@@ -259,6 +259,30 @@ REASONS = {
         set(),
         ["stepped down, as the links from n1 to n2 and n3 were cut (line 6)"],
     ),
+    "a handover sends the client to a paused node": (
+        'cluster 3; preset elected n1; load w "add 1" every 50ms; advance 500ms; pause n2; '
+        "advance 100ms; transfer n1 -> n2; advance 1s; resume n2; advance 1s; "
+        "expect outage at most 100ms",
+        {5, 7},
+        set(),
+        ["n1 answers 'transferring'"],
+    ),
+    "a stall towards a dead node delays no election": (
+        'cluster 3; option network tcp; option pre_vote on; preset elected n1; load r read "get" '
+        'every 100ms timeout 500ms; load w "add 1" every 100ms at n2; advance 500ms; isolate n3; '
+        "advance 2s; heal; advance 100ms; crash n1; advance 4s; expect outage of r at most 500ms",
+        {8, 12},
+        set(),
+        ["TCP from n3 to n2 is still stalled"],
+    ),
+    "losses in both directions with one follower": (
+        'cluster 3; option network tcp; option pre_vote on; preset elected n1; load w "add 1" '
+        "every 100ms timeout 2s; advance 500ms; shutdown n3; link n1 <-> n2 loss 30%; advance 4s; "
+        "heal; advance 2s; expect outage at most 200ms",
+        {7, 8},
+        set(),
+        ["loses messages to or from n2"],
+    ),
     "a voter that raises the quorum": (
         'cluster 3; spare n4; elect n1; add n4; converge; crash n2 n4; propose n1 "add 1" as w; '
         "settle; expect w ok",

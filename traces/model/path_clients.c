@@ -66,6 +66,13 @@ static trace_path_leg retry_after(const path_walk *w, const trace_event *answer)
     return leg;
 }
 
+bool trace_leg_follows_transfer(const trace_path_leg *leg)
+{
+    const trace_event *e = leg->kind == TRACE_LEG_RETRY ? leg->evidence : NULL;
+    return e && e->kind == SIM_EVENT_RESPONSE &&
+           strcmp(trace_or_empty(e->as->request.answer), "transferring") == 0;
+}
+
 /* Adds ELECTION while no node leads, and `retry` otherwise.  After an election, the client only
  * waits until its next attempt is due. */
 static void walk_until_due(path_walk *w, trace_path_leg retry, bool needs_leader,

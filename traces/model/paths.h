@@ -104,6 +104,8 @@ static inline sim_us trace_leg_us(const trace_path_leg *leg)
     return leg->to_us - leg->from_us;
 }
 
+/* Whether it is the RETRY after a leader has refused the client because it hands over. */
+bool trace_leg_follows_transfer(const trace_path_leg *leg);
 /* The first attempt of the request that this event makes, answers or ends; or NULL. */
 const trace_event *trace_request_at(const trace *t, const trace_event *e);
 /* From this REQUEST event to its answer, or else up to event seq.  It includes the retries of a

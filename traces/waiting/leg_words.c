@@ -113,9 +113,9 @@ static const char *link_fault(inquiry *q, const wait_clause *c)
                            e.others, tag_of(q, f));
     if (f->kind == TRACE_FAULT_LOSSY)
         return wait_format(q, "%s loses messages %s %s (%s)", e.own,
-                           e.is_mixed  ? "to or from"
-                           : e.is_back ? "from"
-                                       : "to",
+                           c->outward && c->back ? "to or from"
+                           : e.is_back           ? "from"
+                                                 : "to",
                            e.others, tag_of(q, f));
     const char *kept = leg->until_us ? "delayed" : "held";
     const char *fate = leg->transit == TRACE_TRANSIT_LOST

@@ -144,10 +144,9 @@ static void add_obstacles(causes *all, const trace_path *path, const trace_path_
 /* The request for the transfer during which a leader has refused the client, or NULL. */
 static const trace_event *transfer_behind(const trace *t, const trace_path_leg *leg)
 {
-    const trace_event *e = leg->kind == TRACE_LEG_RETRY ? leg->evidence : NULL;
-    if (!e || e->kind != SIM_EVENT_RESPONSE ||
-        strcmp(trace_or_empty(e->as->request.answer), "transferring") != 0)
+    if (!trace_leg_follows_transfer(leg))
         return NULL;
+    const trace_event *e = leg->evidence;
     while (e > t->events &&
            (e->kind != SIM_EVENT_REQUEST || e->node_id != leg->node ||
             trace_verb(trace_event_numbered(t, e->cause)) != SIM_VERB_TRANSFER))
@@ -155,8 +154,8 @@ static const trace_event *transfer_behind(const trace *t, const trace_path_leg *
     return e > t->events ? e : NULL;
 }
 
-/* The causes are in the order of time.  An outage that begins with an election has its first
- * cause in the end of the previous office, however short that election was. */
+/* The causes are in the order of time.  A handover or an election before the main obstacle has
+ * begun the outage, however short it was. */
 static void find_causes(const trace_elections *account, const trace_outage *o, causes *all)
 {
     const trace_model *m = trace_elections_model(account);
@@ -178,17 +177,16 @@ static void find_causes(const trace_elections *account, const trace_outage *o, c
         longest = longest && trace_leg_us(longest) >= trace_leg_us(leg) ? longest : leg;
     }
     const bool is_major = obstacle && obstacle_us * MINOR_SHARE >= sim_gap_length(o->gap);
+    const trace_event *transfer = retry ? transfer_behind(trace_model_trace(m), retry) : NULL;
+    if (transfer && (!is_major || retry->from_us <= obstacle->from_us))
+        add_cause(all, (cause){office_end_nouns[TRACE_OFFICE_TRANSFER], transfer,
+                               sim_one(transfer->node_id)});
     if (first && (!is_major || first->from_us <= obstacle->from_us))
         add_office_end(all, office_ended_by(account, first->from_us));
     if (is_major)
         add_obstacles(all, &path, obstacle);
     if (longest && (!is_major || election_us * MINOR_SHARE >= sim_gap_length(o->gap)))
         add_office_end(all, office_ended_by(account, longest->from_us));
-    const trace_event *transfer =
-        retry && !all->n ? transfer_behind(trace_model_trace(m), retry) : NULL;
-    if (transfer)
-        add_cause(all, (cause){office_end_nouns[TRACE_OFFICE_TRANSFER], transfer,
-                               sim_one(transfer->node_id)});
     trace_path_free(&path);
 }
 

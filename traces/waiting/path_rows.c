@@ -369,7 +369,7 @@ static uint32_t find_trigger(const table *rows, sim_us whole_us)
         const wait_row *row = &rows->at[i];
         if (!is_small(row, whole_us) && !(row->place == WAIT_ON_THE_WAY && is_ordinary(row)))
             break;
-        if (row->place == WAIT_IN_ELECTION ||
+        if (row->place == WAIT_IN_ELECTION || trace_leg_follows_transfer(row->leg) ||
             (row->place == WAIT_AT_CLIENT && row->leg->fault.set))
             return i;
     }

@@ -192,7 +192,8 @@ static const char *stalled_votes_words(inquiry *q, const inquiry *then)
     uint32_t n;
     for (const trace_in_flight *f = trace_model_queue(then->model, &n); n; n--, f++) {
         const trace_envelope *m = trace_envelope_of(f->send);
-        if (m->rpc != TRACE_RPC_VOTE && m->rpc != TRACE_RPC_PRE_VOTE)
+        if ((m->rpc != TRACE_RPC_VOTE && m->rpc != TRACE_RPC_PRE_VOTE) ||
+            !sim_has(then->running, m->head.from) || !sim_has(then->running, m->head.to))
             continue;
         const trace_transit why = trace_model_transit_of(then->model, f);
         if (why.state != TRACE_TRANSIT_STALLED || !why.fault.ended)
