@@ -134,6 +134,8 @@ static bool starts(const lexer *x, const char *with)
 
 static size_t symbol_len(const lexer *x)
 {
+    if (!left(x) || (*x->s != '<' && *x->s != '-' && *x->s != '|'))
+        return 0;
     return starts(x, "<->") ? 3 : starts(x, "->") ? 2 : starts(x, "|") ? 1 : 0;
 }
 
@@ -143,6 +145,12 @@ static inline size_t space_len(const lexer *x, const char *s)
     if ((unsigned char)*s < 0x80)
         return *s == ' ' || *s == '\t';
     return sim_space_at(s, (size_t)(x->end - s)).bytes;
+}
+
+/* These never end a word, so a run of them is taken at once. */
+static bool is_letter_or_digit(char c)
+{
+    return (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') || (c >= 'A' && c <= 'Z');
 }
 
 /* A bare word: up to a blank, a comment, a quote or a symbol. */
@@ -163,11 +171,13 @@ static void lex_word(lexer *x)
                 continue;
             }
             size_t bytes = 1;
+            while (x->s + bytes < x->end && is_letter_or_digit(x->s[bytes]))
+                bytes++;
+            x->column += (uint32_t)bytes;
             while (x->s + bytes < x->end && ((unsigned char)x->s[bytes] & 0xC0) == 0x80)
                 bytes++;
             sim_text_add(&x->text, x->s, bytes);
             x->s += bytes;
-            x->column++;
         }
         n = x->text.len;
         start = x->text.at;

@@ -198,7 +198,8 @@ static void draw_drill(search_generator *g, const search_space *space)
         run->modes |= search_timers_mode(config.engine);
 }
 
-static void write_config(const search_space *space, const search_run *run, sim_text *out)
+static void write_config(const search_space *space, const search_run *run, bool has_low_limits,
+                         sim_text *out)
 {
     sim_text_format(out, "cluster %" PRIu32 "\n", run->nodes);
     for (uint32_t id = run->voters + 1; id <= run->nodes; id++)
@@ -216,7 +217,7 @@ static void write_config(const search_space *space, const search_run *run, sim_t
         sim_text_put(out, "option build old\n");
     if (run->keeps_unsynced)
         sim_text_put(out, "option keep_unsynced on\n");
-    if (run->endless)
+    if (has_low_limits)
         sim_text_format(out, "option settle_limit %d\noption advance_limit %d\n",
                         SEARCH_SETTLE_LIMIT, SEARCH_ADVANCE_LIMIT);
     sim_text_put(out, "tolerant\n");
@@ -396,7 +397,8 @@ search_result search_run_seed(const search_space *space, uint64_t seed,
     return run->needs_more_time ? play(space, seed, NULL, PATIENCE_FULL, run) : result;
 }
 
-void search_run_write(const search_space *space, const search_run *run, sim_text *out)
+static void write_run(const search_space *space, const search_run *run, bool has_low_limits,
+                      sim_text *out)
 {
     const search_start *start = start_of(space, run->seed);
     scenario *opening = start ? parse_start(start, run) : NULL;
@@ -404,10 +406,20 @@ void search_run_write(const search_space *space, const search_run *run, sim_text
     if (start)
         sim_text_add(out, start->text.at, run->start_bytes);
     else
-        write_config(space, run, out);
+        write_config(space, run, has_low_limits, out);
     if (run->drill.purpose)
         search_write_drill(run, out);
     for (uint32_t i = 0; i < run->moves_n; i++)
         search_move_write(&run->moves[i], start ? scenario_config(opening) : &plain, out);
     scenario_free(opening);
+}
+
+void search_run_write(const search_space *space, const search_run *run, sim_text *out)
+{
+    write_run(space, run, run->endless, out);
+}
+
+void search_run_write_limited(const search_space *space, const search_run *run, sim_text *out)
+{
+    write_run(space, run, true, out);
 }

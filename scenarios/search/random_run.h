@@ -73,5 +73,7 @@ uint32_t search_timers_mode(const sim_engine *engine);
 void search_write_modes(const sim_engine *engine, uint32_t modes, sim_text *out);
 /* Appends the run as a tolerant scenario. */
 void search_run_write(const search_space *space, const search_run *run, sim_text *out);
+/* The same with the low limits of an endless run, for another build, which may circle. */
+void search_run_write_limited(const search_space *space, const search_run *run, sim_text *out);
 
 #endif

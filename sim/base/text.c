@@ -28,7 +28,10 @@ void sim_text_put(sim_text *t, const char *s)
 
 void sim_text_char(sim_text *t, char c)
 {
-    sim_text_add(t, &c, 1);
+    char *to = room(t, 1);
+    to[0] = c;
+    to[1] = 0;
+    t->len++;
 }
 
 void sim_text_u64(sim_text *t, uint64_t v)

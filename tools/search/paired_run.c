@@ -71,9 +71,7 @@ static void judge_on(build_side side, const search_space *space, const search_ru
                      paired_run *pair)
 {
     judged_run *own = &pair->on[side];
-    search_run limited = *run;
-    limited.endless = true; /* the text gets the low limits, in case the old build circles */
-    search_run_write(space, &limited, &own->text);
+    search_run_write_limited(space, run, &own->text);
     const bool has_failed = side == BUILD_NEW && paired_run_is_suspect(run, pair->seen);
     own->grades = true;
     judge_text(side, pair->isolate, has_failed ? pair->seen : VERDICT_INVALID,

@@ -3,6 +3,7 @@
 #include "sim/base/memory.h"
 #include "traces/faults.h"
 #include "traces/model/message_fields.h"
+#include "traces/model/node_options.h"
 #include "traces/model/rules.h"
 #include "traces/model/transit.h"
 #include "traces/model/typed_fields.h"
@@ -237,7 +238,8 @@ static void blame_message_fault(fault_history *h, const trace_event *e)
 /* A message that TCP holds back is missed like a lost one, or else arrives late. */
 static void blame_stall(fault_history *h, const trace_event *send)
 {
-    if (!is_selected(h, send->cause))
+    if (!is_selected(h, send->cause) ||
+        trace_model_options(h->model, 1)->network != SIM_NETWORK_TCP)
         return;
     const trace_transit why = trace_model_transit(h->model, send, send->seq + 1);
     if (why.state != TRACE_TRANSIT_STALLED || !why.fault.set)
