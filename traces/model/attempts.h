@@ -7,7 +7,7 @@
 #ifndef TRACES_MODEL_ATTEMPTS_H
 #define TRACES_MODEL_ATTEMPTS_H
 #include "sim/service.h"
-#include "traces/model/episode_requests.h"
+#include "traces/model/episodes/episode_requests.h"
 
 typedef enum trace_attempt_fate {
     TRACE_ATTEMPT_UNANSWERED, /* until the client's timeout, or the end of the run */

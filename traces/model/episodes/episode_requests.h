@@ -4,7 +4,7 @@
  * waiting attempt with the same command is taken. */
 #ifndef TRACES_MODEL_EPISODE_REQUESTS_H
 #define TRACES_MODEL_EPISODE_REQUESTS_H
-#include "traces/model/episodes.h"
+#include "traces/model/episodes/episodes.h"
 
 typedef struct followed_request {
     uint64_t id;

@@ -2,7 +2,7 @@
  * against them. */
 #include "sim/base/memory.h"
 #include "traces/causes/dependencies.h"
-#include "traces/model/episode_survey.h"
+#include "traces/model/episodes/episode_survey.h"
 #include "traces/model/typed_fields.h"
 
 #include <assert.h>

@@ -8,7 +8,7 @@
  * What happens to other nodes meanwhile makes no difference. */
 #include "sim/base/memory.h"
 #include "traces/causes/dependencies.h"
-#include "traces/model/episode_survey.h"
+#include "traces/model/episodes/episode_survey.h"
 #include "traces/model/message_fields.h"
 
 #include <assert.h>

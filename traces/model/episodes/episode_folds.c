@@ -10,7 +10,7 @@
  * happening meanwhile.  In a run with a `load`, or with very many writes, every stretch is
  * busy.  The reads of a load are treated like writes without an entry. */
 #include "sim/base/memory.h"
-#include "traces/model/episode_survey.h"
+#include "traces/model/episodes/episode_survey.h"
 
 #include <assert.h>
 #include <stdlib.h>

@@ -1,5 +1,5 @@
 /* episode_requests.c - see episode_requests.h. */
-#include "traces/model/episode_requests.h"
+#include "traces/model/episodes/episode_requests.h"
 #include "sim/base/memory.h"
 #include "traces/model/entry_history.h"
 #include "traces/model/outages.h"

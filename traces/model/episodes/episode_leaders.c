@@ -1,7 +1,7 @@
 /* episode_leaders.c - the episodes of elections and step-downs. */
 #include "sim/base/memory.h"
 #include "traces/causes/dependencies.h"
-#include "traces/model/episode_survey.h"
+#include "traces/model/episodes/episode_survey.h"
 #include "traces/model/origin.h"
 
 #include <stdlib.h>

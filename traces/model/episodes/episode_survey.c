@@ -1,5 +1,5 @@
 /* episode_survey.c - see episode_survey.h. */
-#include "traces/model/episode_survey.h"
+#include "traces/model/episodes/episode_survey.h"
 #include "sim/base/memory.h"
 
 #include <assert.h>

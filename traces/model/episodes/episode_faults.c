@@ -2,7 +2,7 @@
  *
  * The model says which faults an event has begun or ended.  What happens to single messages is
  * no lasting fault, so that comes from the events. */
-#include "traces/model/episode_survey.h"
+#include "traces/model/episodes/episode_survey.h"
 #include "traces/model/typed_fields.h"
 
 static sim_set *new_links(episode_survey *s)
