@@ -5,7 +5,7 @@
 #include "tools/io/fit.h"
 #include "tools/load.h"
 #include "traces/judge.h"
-#include "traces/model/origin.h"
+#include "traces/model/server_logs/origin.h"
 #include "traces/text/given_up.h"
 #include "traces/text/harm.h"
 #include "traces/waiting/waiting.h"

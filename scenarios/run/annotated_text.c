@@ -1,7 +1,7 @@
 /* annotated_text.c - see annotated_text.h. */
 #include "scenarios/run/annotated_text.h"
 #include "scenarios/lang/outline.h"
-#include "traces/model/origin.h"
+#include "traces/model/server_logs/origin.h"
 
 #include <string.h>
 

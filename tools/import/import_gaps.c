@@ -2,7 +2,7 @@
 #include "tools/import/import_gaps.h"
 
 #include "sim/base/memory.h"
-#include "traces/model/origin.h"
+#include "traces/model/server_logs/origin.h"
 
 bool import_gap_took_time(const import_summary *summary, const import_gap *gap)
 {

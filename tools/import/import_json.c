@@ -3,7 +3,7 @@
 #include "tools/import/import_answer.h"
 #include "tools/import/import_coincidences.h"
 #include "tools/import/import_unexplained.h"
-#include "traces/model/origin.h"
+#include "traces/model/server_logs/origin.h"
 #include "traces/out.h"
 
 #include <jansson.h>

@@ -4,7 +4,7 @@
 #include "tools/import/import_text.h"
 #include "tools/import/import_unexplained.h"
 #include "traces/import/key_table.h"
-#include "traces/model/origin.h"
+#include "traces/model/server_logs/origin.h"
 
 #include <inttypes.h>
 #include <stdlib.h>

@@ -6,7 +6,7 @@
 #include "tools/io/fit.h"
 #include "tools/load.h"
 #include "tools/ticker.h"
-#include "traces/model/origin.h"
+#include "traces/model/server_logs/origin.h"
 
 #include <stdio.h>
 #include <time.h>

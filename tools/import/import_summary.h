@@ -4,7 +4,7 @@
 #include "traces/diagnosis/diagnoses.h"
 #include "traces/import/log_import.h"
 #include "traces/judge.h"
-#include "traces/model/logged_obstacles.h"
+#include "traces/model/server_logs/logged_obstacles.h"
 #include "traces/waiting/waiting.h"
 
 typedef struct import_topic {

@@ -1,7 +1,7 @@
 /* import_text.c - see import_text.h. */
 #include "tools/import/import_text.h"
 
-#include "traces/model/origin.h"
+#include "traces/model/server_logs/origin.h"
 
 #include <inttypes.h>
 

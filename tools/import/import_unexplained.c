@@ -3,7 +3,7 @@
 
 #include "sim/base/memory.h"
 #include "tools/import/import_text.h"
-#include "traces/model/origin.h"
+#include "traces/model/server_logs/origin.h"
 
 #include <assert.h>
 #include <inttypes.h>

@@ -3,7 +3,7 @@
 #include "scenarios/lang/outline.h"
 #include "scenarios/run/annotated_text.h"
 #include "tools/load.h"
-#include "traces/model/origin.h"
+#include "traces/model/server_logs/origin.h"
 
 #include <inttypes.h>
 #include <string.h>

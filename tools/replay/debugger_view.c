@@ -8,7 +8,7 @@
 #include "tools/replay/debugger_summary.h"
 #include "tools/replay/log_view.h"
 #include "tools/replay/node_details.h"
-#include "traces/model/origin.h"
+#include "traces/model/server_logs/origin.h"
 #include "traces/text/harm.h"
 #include "traces/text/library_text.h"
 #include "traces/text/notation.h"

@@ -38,7 +38,7 @@
  * disk at about that time only suggests leader_stalled. */
 #ifndef TRACES_DIAGNOSIS_DIAGNOSES_H
 #define TRACES_DIAGNOSIS_DIAGNOSES_H
-#include "traces/model/leader_history.h"
+#include "traces/model/server_logs/leader_history.h"
 
 typedef enum trace_cause {                      /* the comments use the fields of a diagnosis */
                            TRACE_CAUSE_UNKNOWN, /* `server` left the leader first, or deposed

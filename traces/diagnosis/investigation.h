@@ -7,8 +7,8 @@
 #ifndef TRACES_DIAGNOSIS_INVESTIGATION_H
 #define TRACES_DIAGNOSIS_INVESTIGATION_H
 #include "traces/diagnosis/diagnoses.h"
-#include "traces/model/origin.h"
-#include "traces/model/voter_evidence.h"
+#include "traces/model/server_logs/origin.h"
+#include "traces/model/server_logs/voter_evidence.h"
 
 enum {
     ARRIVAL_US = 30000,            /* within which a working network delivers a message */

@@ -1,6 +1,6 @@
 /* words.c - the sentences about a diagnosis (see traces/diagnosis/diagnoses.h). */
 #include "traces/diagnosis/diagnoses.h"
-#include "traces/model/origin.h"
+#include "traces/model/server_logs/origin.h"
 
 #include <assert.h>
 #include <inttypes.h>

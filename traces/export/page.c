@@ -11,7 +11,7 @@
 #include "traces/model/commits.h"
 #include "traces/model/connections.h"
 #include "traces/model/node_options.h"
-#include "traces/model/origin.h"
+#include "traces/model/server_logs/origin.h"
 #include "traces/model/typed_fields.h"
 #include "traces/out.h"
 #include "traces/picture/picture.h"

@@ -11,7 +11,7 @@
 #include "sim/base/memory.h"
 #include "traces/export/page_parts.h"
 #include "traces/model/fault_history.h"
-#include "traces/model/leader_history.h"
+#include "traces/model/server_logs/leader_history.h"
 #include "traces/model/typed_fields.h"
 #include "traces/picture/words.h"
 #include "traces/shorthand.h"

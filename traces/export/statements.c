@@ -3,7 +3,7 @@
 
 #include "sim/base/memory.h"
 #include "traces/export/mermaid.h"
-#include "traces/model/origin.h"
+#include "traces/model/server_logs/origin.h"
 #include "traces/picture/connection_bands.h"
 #include "traces/picture/entries.h"
 #include "traces/picture/load_lifelines.h"

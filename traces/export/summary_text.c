@@ -2,7 +2,7 @@
 #include "traces/export/summary_text.h"
 
 #include "sim/base/memory.h"
-#include "traces/model/origin.h"
+#include "traces/model/server_logs/origin.h"
 #include "traces/picture/entries.h"
 #include "traces/picture/summary.h"
 #include "traces/text/notation.h"

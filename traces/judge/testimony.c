@@ -2,7 +2,7 @@
 #include "traces/judge/testimony.h"
 
 #include "sim/base/hash.h"
-#include "traces/model/origin.h"
+#include "traces/model/server_logs/origin.h"
 
 #include <inttypes.h>
 #include <stdio.h>

@@ -3,7 +3,7 @@
 #include "sim/quorum.h"
 
 #include "sim/base/memory.h"
-#include "traces/model/origin.h"
+#include "traces/model/server_logs/origin.h"
 
 enum {
     RECENT_MAX = 1024,     /* leaderships that a late report is compared with */

@@ -3,7 +3,7 @@
 #include "traces/model/contacts.h"
 #include "traces/model/election_reader.h"
 #include "traces/model/node_options.h"
-#include "traces/model/origin.h"
+#include "traces/model/server_logs/origin.h"
 
 #include <assert.h>
 

@@ -2,8 +2,8 @@
  * command or condition needs no change. */
 #include "traces/model/typed_fields.h"
 #include "sim/options.h"
-#include "traces/model/origin.h"
 #include "traces/model/rules.h"
+#include "traces/model/server_logs/origin.h"
 
 #include <assert.h>
 #include <inttypes.h>

@@ -3,7 +3,7 @@
  * traffic that decides nothing. */
 #include "sim/base/memory.h"
 #include "traces/model/connections.h"
-#include "traces/model/origin.h"
+#include "traces/model/server_logs/origin.h"
 #include "traces/model/transit.h"
 #include "traces/picture/connection_bands.h"
 #include "traces/picture/load_arrows.h"

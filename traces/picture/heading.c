@@ -1,5 +1,5 @@
 /* heading.c - the head and foot of a page: titles, names, logs and the legend. */
-#include "traces/model/origin.h"
+#include "traces/model/server_logs/origin.h"
 #include "traces/picture/entries.h"
 #include "traces/picture/load_lifelines.h"
 #include "traces/picture/page.h"

@@ -3,7 +3,7 @@
  * From the back to the front: shade, lifelines, arrows, words, borders. */
 #include "traces/picture/page.h"
 #include "sim/base/memory.h"
-#include "traces/model/origin.h"
+#include "traces/model/server_logs/origin.h"
 #include "traces/picture/load_lifelines.h"
 #include "traces/picture/summary.h"
 #include <string.h>

@@ -5,7 +5,7 @@
  * stand side by side, and then its details are left out.  A step is taken only if it leads to a
  * single slide. */
 #include "traces/picture/summary_page.h"
-#include "traces/model/origin.h"
+#include "traces/model/server_logs/origin.h"
 
 enum {
     TIME_WIDTH = 48 * PX,

@@ -1,5 +1,5 @@
 /* test_origin.c - the calendar of citations agrees with the C library's. */
-#include "traces/model/origin.h"
+#include "traces/model/server_logs/origin.h"
 
 #include <check.h>
 #include <time.h>

@@ -9,7 +9,7 @@
 #include "traces/model/builds.h"
 #include "traces/model/data.h"
 #include "traces/model/node_options.h"
-#include "traces/model/origin.h"
+#include "traces/model/server_logs/origin.h"
 #include "traces/model/transit.h"
 #include "traces/shorthand.h"
 #include "traces/text/notation.h"

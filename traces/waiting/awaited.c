@@ -1,6 +1,6 @@
 /* awaited.c - finds out what a failed condition, or a cluster as a whole, waits for. */
-#include "traces/model/leader_history.h"
 #include "traces/model/rules.h"
+#include "traces/model/server_logs/leader_history.h"
 #include "traces/model/typed_fields.h"
 #include "traces/waiting/inquiry.h"
 #include "traces/waiting/path_rows.h"

@@ -5,8 +5,8 @@
  * server has logged. Anything else is stated as an absence. */
 #include "sim/quorum.h"
 #include "traces/diagnosis/diagnoses.h"
-#include "traces/model/logged_obstacles.h"
-#include "traces/model/origin.h"
+#include "traces/model/server_logs/logged_obstacles.h"
+#include "traces/model/server_logs/origin.h"
 #include "traces/waiting/inquiry.h"
 
 enum { DIAGNOSES_MAX = 2 };

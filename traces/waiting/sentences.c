@@ -1,6 +1,6 @@
 /* sentences.c - formats the findings of an inquiry and packs them into a few lines. */
 #include "traces/model/event_times.h"
-#include "traces/model/origin.h"
+#include "traces/model/server_logs/origin.h"
 #include "traces/model/typed_fields.h"
 #include "traces/waiting/inquiry.h"
 

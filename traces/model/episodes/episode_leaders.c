@@ -2,7 +2,7 @@
 #include "sim/base/memory.h"
 #include "traces/causes/dependencies.h"
 #include "traces/model/episodes/episode_survey.h"
-#include "traces/model/origin.h"
+#include "traces/model/server_logs/origin.h"
 
 #include <stdlib.h>
 

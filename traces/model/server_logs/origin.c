@@ -1,5 +1,5 @@
-/* origin.c - see traces/model/origin.h. */
-#include "traces/model/origin.h"
+/* origin.c - see traces/model/server_logs/origin.h. */
+#include "traces/model/server_logs/origin.h"
 
 #include <stdlib.h>
 

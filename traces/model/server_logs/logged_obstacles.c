@@ -1,8 +1,8 @@
-/* logged_obstacles.c - see traces/model/logged_obstacles.h. It reads the events from the latest
- * to the oldest. */
-#include "traces/model/logged_obstacles.h"
+/* logged_obstacles.c - see traces/model/server_logs/logged_obstacles.h. It reads the events
+ * from the latest to the oldest. */
+#include "traces/model/server_logs/logged_obstacles.h"
 
-#include "traces/model/origin.h"
+#include "traces/model/server_logs/origin.h"
 #include "traces/model/typed_fields.h"
 
 #include <assert.h>

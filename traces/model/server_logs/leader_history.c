@@ -1,4 +1,4 @@
-/* leader_history.c - see traces/model/leader_history.h.
+/* leader_history.c - see traces/model/server_logs/leader_history.h.
  *
  * A server's state is known only between two of its own lines. After its last line it may do
  * anything, unless that line is a recent stop. Within its log, it follows no leader while
@@ -11,12 +11,12 @@
  *
  * That a follower has voted or lost its leader proves nothing about the time after that line,
  * because most libraries begin to follow a leader without logging it. */
-#include "traces/model/leader_history.h"
+#include "traces/model/server_logs/leader_history.h"
 
 #include "sim/base/memory.h"
 #include "sim/quorum.h"
-#include "traces/model/origin.h"
-#include "traces/model/voter_evidence.h"
+#include "traces/model/server_logs/origin.h"
+#include "traces/model/server_logs/voter_evidence.h"
 
 #include <assert.h>
 #include <stdlib.h>

@@ -1,8 +1,8 @@
 /* voter_evidence.c - see voter_evidence.h. */
-#include "traces/model/voter_evidence.h"
+#include "traces/model/server_logs/voter_evidence.h"
 
 #include "sim/quorum.h"
-#include "traces/model/origin.h"
+#include "traces/model/server_logs/origin.h"
 
 enum { START_US = 1000000 }; /* a list so soon after a restart comes from the server's disk */
 
