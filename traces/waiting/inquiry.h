@@ -4,7 +4,7 @@
  *
  *     evidence.c    reads the events once, together with the account of elections
  *     awaited.c     finds out what the failed condition waits for
- *     stalls.c      knows who calls whom for a role, an entry or a request
+ *     needed_replies.c      knows who calls whom for a role, an entry or a request
  *     elections.c   says why no candidate wins
  *     election_history.c  words the account: why a node campaigned, or an office ended
  *     quorums.c     says how many servers must agree, and that no side has so many
@@ -276,7 +276,7 @@ const char *wait_past_obstacle(inquiry *q, wait_request r);
 /* Whether a condition with this subject is about a role, a term or a leader. */
 bool wait_is_about_election(const char *subject);
 
-/* ---- stalls.c: each function explains why something has not happened ---- */
+/* ---- needed_replies.c: each function explains why something has not happened ---- */
 
 void wait_for_leadership(inquiry *q, sim_id id);
 void wait_for_candidacy(inquiry *q, sim_id id); /* which needs no quorum */

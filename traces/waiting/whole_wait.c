@@ -309,7 +309,7 @@ void wait_say_whole_wait(inquiry *q)
         say_repeated_requests(q, able);
 }
 
-/* ---- for stalls.c and elections.c ---- */
+/* ---- for needed_replies.c and elections.c ---- */
 
 sim_set wait_say_faulty_timers(inquiry *q, sim_set idle)
 {
