@@ -93,7 +93,7 @@ static trace_call *read_reply(trace_calls *calls, const trace_model *model,
     if (call->campaign && call->reply.send && !call->is_reply_unpaired &&
         !(end && end->kind == SIM_EVENT_DROP))
         call = memcpy(sim_arena_take(&calls->arena, sizeof *call), call, sizeof *call);
-    call->reply = (trace_leg){e, NULL};
+    call->reply = (trace_call_message){e, NULL};
     call->is_reply_unpaired = !request;
     return call;
 }
@@ -116,8 +116,8 @@ static bool read_end(const trace_model *model, trace_call *call, const trace_eve
 {
     const trace *t = trace_model_trace(model);
     const trace_event *send = trace_send_of(t, e);
-    trace_leg *leg = send == call->request.send ? &call->request : &call->reply;
-    if (leg->send != send || trace_leg_arrived(*leg))
+    trace_call_message *leg = send == call->request.send ? &call->request : &call->reply;
+    if (leg->send != send || trace_message_arrived(*leg))
         return false;
     leg->end = e->kind == SIM_EVENT_HOLD && e->as->message.released ? NULL : e;
     if (e->kind == SIM_EVENT_DELIVER && leg == &call->request && call->campaign) {
@@ -149,7 +149,7 @@ const char *trace_call_reason(const trace_call *call)
 {
     if (call->reply.send)
         return call->reply.send->as->message.why;
-    return trace_leg_arrived(call->request) ? call->request.end->as->message.ignored : NULL;
+    return trace_message_arrived(call->request) ? call->request.end->as->message.ignored : NULL;
 }
 
 static bool has_newer_log(const trace *t, const trace_call *call)

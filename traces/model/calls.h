@@ -16,12 +16,12 @@ typedef enum trace_call_topic {
     TRACE_CALL_TOPICS
 } trace_call_topic;
 
-typedef struct trace_leg {         /* one message */
-    const trace_event *send, *end; /* end: its delivery, drop or hold; NULL: in flight */
-} trace_leg;
+typedef struct trace_call_message { /* one message */
+    const trace_event *send, *end;  /* end: its delivery, drop or hold; NULL: in flight */
+} trace_call_message;
 
 typedef struct trace_call {
-    trace_leg request, reply;
+    trace_call_message request, reply;
     const struct trace_call *previous; /* on the same link and topic */
     bool is_reply_unpaired;            /* the reply may answer an earlier call instead */
     /* The rest describes a request for a vote or a pre-vote. */
@@ -43,11 +43,11 @@ typedef enum trace_objection {
     TRACE_OBJECTION_LEADER, /* it has voter.leader, and its engine gives that as the reason */
 } trace_objection;
 
-static inline bool trace_leg_arrived(trace_leg leg)
+static inline bool trace_message_arrived(trace_call_message leg)
 {
     return leg.end && leg.end->kind == SIM_EVENT_DELIVER;
 }
-static inline const trace_leg *trace_last_leg(const trace_call *call)
+static inline const trace_call_message *trace_last_message(const trace_call *call)
 {
     return call->reply.send ? &call->reply : &call->request;
 }

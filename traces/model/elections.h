@@ -36,7 +36,7 @@ typedef struct trace_silence {
     trace_silence_cause cause;
     sim_id peer;
     trace_fault fault;
-    trace_leg message; /* as it was then, after the event seq */
+    trace_call_message message; /* as it was then, after the event seq */
     uint64_t seq;
 } trace_silence;
 

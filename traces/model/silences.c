@@ -63,25 +63,25 @@ static bool finds_wrong_clock(search *s, sim_id node)
 
 /* Of the leader's calls after the last one that got through, the latest that was lost or held,
  * or else the oldest in flight.  needs_reply: a call has got through when its reply has. */
-static trace_leg missing_message(const search *s, const trace_office *office, sim_id peer,
-                                 bool needs_reply)
+static trace_call_message missing_message(const search *s, const trace_office *office,
+                                          sim_id peer, bool needs_reply)
 {
-    trace_leg oldest = {0};
+    trace_call_message oldest = {0};
     const trace_call *call =
         trace_latest_call(s->a->calls, office->leader, peer, TRACE_CALL_LOG);
     for (int i = 0; call && i < CALLS_MAX && call->request.send > office->began;
          i++, call = call->previous) {
-        const trace_leg leg = needs_reply ? *trace_last_leg(call) : call->request;
-        if (trace_leg_arrived(leg) && (!needs_reply || call->reply.send))
+        const trace_call_message leg = needs_reply ? *trace_last_message(call) : call->request;
+        if (trace_message_arrived(leg) && (!needs_reply || call->reply.send))
             break;
-        if (leg.end && !trace_leg_arrived(leg))
+        if (leg.end && !trace_message_arrived(leg))
             return leg;
         oldest = leg.end ? oldest : leg;
     }
     return oldest;
 }
 
-static bool finds_message(search *s, trace_leg leg)
+static bool finds_message(search *s, trace_call_message leg)
 {
     if (!leg.send)
         return false;
@@ -104,7 +104,7 @@ static bool finds_message(search *s, trace_leg leg)
 }
 
 /* The same, but only if a fault is known to have acted on the message. */
-static bool finds_hindered_message(search *s, trace_leg leg)
+static bool finds_hindered_message(search *s, trace_call_message leg)
 {
     search tried = *s;
     if (!finds_message(&tried, leg) || !tried.found.fault.set)
@@ -130,7 +130,7 @@ trace_silence silence_of_leader(const trace_elections *a, const trace_office *of
         s.found.cause = TRACE_SILENCE_NO_OFFICE;
         return s.found;
     }
-    const trace_leg missing = missing_message(&s, office, follower, false);
+    const trace_call_message missing = missing_message(&s, office, follower, false);
     const bool has_stopped =
         office->end == TRACE_OFFICE_CRASH || office->end == TRACE_OFFICE_SHUTDOWN;
     const bool is_lost = missing.end && !(missing.end->kind == SIM_EVENT_DROP &&
@@ -161,7 +161,7 @@ trace_silence silence_of_voter(const trace_elections *a, const trace_office *off
 {
     const sim_id leader = office->leader;
     search s = {a, since, {.peer = voter}};
-    const trace_leg missing = missing_message(&s, office, voter, true);
+    const trace_call_message missing = missing_message(&s, office, voter, true);
     if (finds_stop_or_earlier_cut(&s, leader, voter) ||
         (missing.end && finds_message(&s, missing)) || finds_closed_link(&s, leader, voter) ||
         finds_closed_link(&s, voter, leader) ||

@@ -41,7 +41,7 @@ typedef struct trace_transit {
     bool dials; /* that attempt is for a new connection */
 } trace_transit;
 
-/* The delivery, drop or hold of the message itself, as in trace_leg.end; or NULL. */
+/* The delivery, drop or hold of the message itself, as in trace_call_message.end; or NULL. */
 static inline const trace_event *trace_transit_end(trace_transit why)
 {
     return why.state <= TRACE_TRANSIT_DELAYED ? why.because : NULL;

@@ -475,7 +475,7 @@ static void say_missed_entry(inquiry *q, sim_id id, const trace_call *refused)
         appended--;
     const trace_call *missed = NULL;
     for (; call && call->request.send > (missed ? appended : o->began) &&
-           !trace_leg_arrived(call->request);
+           !trace_message_arrived(call->request);
          call = call->previous)
         missed = call->request.end ? call : missed;
     if (missed)

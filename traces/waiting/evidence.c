@@ -32,9 +32,10 @@ bool wait_took_no_time(const inquiry *q)
     return trace_verb(q->command) == SIM_VERB_AWAIT && q->command->at_us == q->now_us;
 }
 
-trace_leg wait_leg_of(const inquiry *q, const trace_event *send)
+trace_call_message wait_message_of(const inquiry *q, const trace_event *send)
 {
-    return (trace_leg){send, trace_transit_end(trace_model_transit(q->model, send, q->seq))};
+    return (trace_call_message){send,
+                                trace_transit_end(trace_model_transit(q->model, send, q->seq))};
 }
 
 /* The account has taken the event. */

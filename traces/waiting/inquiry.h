@@ -247,7 +247,7 @@ bool wait_is_fault_or_repair(const trace_event *e);
 /* Whether the latest command is an `await` in which the clock has not moved. */
 bool wait_took_no_time(const inquiry *q);
 /* What has become of this message so far. */
-trace_leg wait_leg_of(const inquiry *q, const trace_event *send);
+trace_call_message wait_message_of(const inquiry *q, const trace_event *send);
 
 typedef struct wait_request {
     const trace_event *attempt, *response; /* the latest attempt; NULL: none */
@@ -375,7 +375,7 @@ const char *wait_replies(inquiry *q, sim_id caller, sim_set peers, trace_call_to
                          uint64_t since, sim_set *unasked);
 
 /* "the ReadIndex to n1 is in flight" or the like, of a message that was not delivered. */
-const char *wait_undelivered(inquiry *q, trace_leg leg);
+const char *wait_undelivered(inquiry *q, trace_call_message leg);
 
 /* ---- message_words.c ---- */
 

@@ -141,7 +141,7 @@ const char *wait_missing_acknowledgment(inquiry *q, const inquiry *then, sim_id 
     const bool lasts = is_unacknowledged(q, q->seq, elected, peer, last.index, &later);
     const char *name = wait_name(q, peer);
     const char *why = wait_format(q, "%s had sent none", name);
-    const trace_leg leg = reply ? wait_leg_of(q, reply) : (trace_leg){0};
+    const trace_call_message leg = reply ? wait_message_of(q, reply) : (trace_call_message){0};
     if (leg.end && leg.end->kind == SIM_EVENT_DELIVER)
         why = wait_format(q, "the %s arrived only later (%s)", trace_envelope_of(reply)->type,
                           wait_place(q, leg.end));
@@ -177,7 +177,8 @@ bool wait_say_only_heartbeats(inquiry *q, sim_id leader, sim_id peer)
         sent++;
         answered += call->reply.end && call->reply.end->kind == SIM_EVENT_DELIVER;
     }
-    const trace_leg *last = call && call->request.send->seq > since ? &call->request : NULL;
+    const trace_call_message *last =
+        call && call->request.send->seq > since ? &call->request : NULL;
     if (answered < HEARTBEATS_MIN ||
         (last && (!last->end || last->end->kind == SIM_EVENT_HOLD))) /* it may still arrive */
         return false;

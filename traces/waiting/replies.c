@@ -21,7 +21,7 @@ typedef struct clause { /* before, the names of the peers, singular or plural */
 
 static fate fate_of(const inquiry *q, const trace_call *call, uint32_t later_calls)
 {
-    const trace_leg *leg = trace_last_leg(call);
+    const trace_call_message *leg = trace_last_message(call);
     const bool refused = call->reply.send && trace_envelope_of(leg->send)->answer == TRACE_NO;
     if (!leg->end && q->t->foreign && refused)
         return REFUSED;
@@ -70,7 +70,7 @@ static const trace_call *blocked_call(const inquiry *q, const trace_call *call)
             with_entries = call;
     if (with_entries)
         return with_entries;
-    return call && !trace_leg_arrived(*trace_last_leg(call)) ? call : NULL;
+    return call && !trace_message_arrived(*trace_last_message(call)) ? call : NULL;
 }
 
 /* The call that the caller waits for: the latest that has met its fate, or else the oldest that
@@ -94,7 +94,7 @@ static const trace_call *awaited_call(const inquiry *q, const trace_call *call, 
         const fate f = fate_of(q, call, i);
         /* The reply to the latest request may be about to leave. */
         const bool is_under_way = f == IN_FLIGHT ||
-                                  (f == REFUSED && !trace_last_leg(call)->end) ||
+                                  (f == REFUSED && !trace_last_message(call)->end) ||
                                   (f == UNANSWERED && *found != UNANSWERED);
         if (f != IN_FLIGHT || *found == IN_FLIGHT || !repeats) {
             awaited = call;
@@ -169,7 +169,7 @@ static clause has_higher_term(inquiry *q, const trace_call *call)
     const trace_node *caller = wait_node(q, m->head.from);
     /* Thesis 9.6: it must adopt that term. */
     const bool stays = m->rpc == TRACE_RPC_PRE_VOTE && caller->term < call->voter.term &&
-                       trace_leg_arrived(call->reply);
+                       trace_message_arrived(call->reply);
     return verbs(q, "is", "are",
                  wait_format(q, " already in term %" PRIu64 "%s", call->voter.term,
                              stays ? wait_format(q,
@@ -238,7 +238,7 @@ static const char *latency_of(inquiry *q, const trace_event *send)
 /* A message that is in flight, held or lost. */
 static clause undelivered(inquiry *q, const trace_call *call, fate f)
 {
-    const trace_leg *leg = trace_last_leg(call);
+    const trace_call_message *leg = trace_last_message(call);
     const trace_envelope *m = trace_envelope_of(leg->send);
     const bool is_useless = wait_is_useless(q) || (call->campaign && call->campaign->ended);
     const char *kept = f == LOST ? NULL : wait_kept_back(q, leg->send, q->seq, false);
@@ -260,7 +260,7 @@ static clause undelivered(inquiry *q, const trace_call *call, fate f)
                     rest, rest, needs_settle};
 }
 
-const char *wait_undelivered(inquiry *q, trace_leg leg)
+const char *wait_undelivered(inquiry *q, trace_call_message leg)
 {
     const trace_call call = {.request = leg};
     wait_cite(q, leg.end ? leg.end : leg.send);
@@ -292,7 +292,7 @@ static const char *lateness(inquiry *q, const trace_call *example)
     const sim_message *asked = &trace_envelope_of(example->request.send)->head;
     const char *slow = wait_slow_link(q, example->request.send);
     const char *network = wait_format(
-        q, "%s%s", *slow ? slow : latency_of(q, trace_last_leg(example)->send),
+        q, "%s%s", *slow ? slow : latency_of(q, trace_last_message(example)->send),
         wait_option(q, TRACE_OPTION_disk_latency, sim_one(asked->from) | sim_one(asked->to)));
     const char *timeout = wait_option(q, TRACE_OPTION_election_timeout, sim_one(asked->from));
     if (!replies || !elections || reply_us / replies <= election_us / elections)
@@ -324,8 +324,8 @@ const char *wait_replies(inquiry *q, sim_id caller, sim_set peers, trace_call_to
         if (!call || f == ACCEPTED ||
             (f == UNANSWERED && wait_blame(q, sim_one(id), WAIT_DISK_HELD, WAIT_DISK_SLOW)))
             continue;
-        wait_cite(q, trace_last_leg(call)->end ? trace_last_leg(call)->end
-                                               : trace_last_leg(call)->send);
+        wait_cite(q, trace_last_message(call)->end ? trace_last_message(call)->end
+                                                   : trace_last_message(call)->send);
         q->blocked |= f > UNANSWERED;
         if (f == LATE) {
             late |= sim_one(id);

@@ -13,7 +13,7 @@ static bool sends_own_type(const trace_event *e, sim_id from, bool reply)
            trace_envelope_of(e)->reply == reply;
 }
 
-static void explain_undelivered(inquiry *q, trace_leg leg)
+static void explain_undelivered(inquiry *q, trace_call_message leg)
 {
     const sim_message *m = &trace_envelope_of(leg.send)->head;
     if (wait_blame_paths(q, m->from, sim_one(m->to), false))
@@ -70,7 +70,7 @@ static bool follows_open_forward(const inquiry *q, const trace_event *forward)
 }
 
 /* The first reply after the delivery, or NULL.  own: only one with the same ticket. */
-static const trace_event *find_reply(const inquiry *q, trace_leg forward, bool own)
+static const trace_event *find_reply(const inquiry *q, trace_call_message forward, bool own)
 {
     const trace_envelope *m = trace_envelope_of(forward.send);
     for (const trace_event *e = forward.end; e < q->t->events + q->seq; e++)
@@ -80,7 +80,7 @@ static const trace_event *find_reply(const inquiry *q, trace_leg forward, bool o
     return NULL;
 }
 
-static wait_read explain_reply(inquiry *q, trace_leg reply)
+static wait_read explain_reply(inquiry *q, trace_call_message reply)
 {
     const trace_envelope *m = trace_envelope_of(reply.send);
     const trace_value *index = trace_own(m, "index", TRACE_NUMBER);
@@ -91,7 +91,7 @@ static wait_read explain_reply(inquiry *q, trace_leg reply)
              has_index ? wait_format(q, "replied with the read index %" PRIu64, index->number)
              : m->answer == TRACE_NO ? "refused it"
                                      : "replied");
-    if (!trace_leg_arrived(reply)) {
+    if (!trace_message_arrived(reply)) {
         explain_undelivered(q, reply);
         return (wait_read){.stage = WAIT_READ_EXPLAINED};
     }
@@ -116,9 +116,9 @@ wait_read wait_follow_read(inquiry *q, wait_request r)
         wait_say(q, WAIT_OMISSION, "%s has not forwarded it", r.attempt->node);
     if (!send)
         return (wait_read){.stage = WAIT_READ_UNKNOWN};
-    const trace_leg forward = wait_leg_of(q, send);
+    const trace_call_message forward = wait_message_of(q, send);
     const trace_envelope *m = trace_envelope_of(send);
-    if (!trace_leg_arrived(forward)) {
+    if (!trace_message_arrived(forward)) {
         explain_undelivered(q, forward);
         return (wait_read){.stage = WAIT_READ_EXPLAINED};
     }
@@ -126,7 +126,7 @@ wait_read wait_follow_read(inquiry *q, wait_request r)
     const trace_event *reply = own ? own : find_reply(q, forward, false);
     wait_cite(q, forward.end);
     if (own || (reply && !ticket_of(reply) && !others && !follows_open_forward(q, send)))
-        return explain_reply(q, wait_leg_of(q, reply));
+        return explain_reply(q, wait_message_of(q, reply));
     wait_say(q, WAIT_SUBJECT, "%s forwarded it to %s, %s", r.attempt->node,
              wait_name(q, m->head.to),
              reply ? "whose replies may be for other reads" : "which has not replied");
@@ -141,7 +141,7 @@ sim_set wait_confirmers(const inquiry *q, sim_id leader, uint64_t since)
         for (const trace_call *call = wait_latest_call(q, leader, id, TRACE_CALL_LOG);
              call && call->request.send->seq > since && !sim_has(confirmers, id);
              call = call->previous)
-            if (trace_leg_arrived(call->reply) &&
+            if (trace_message_arrived(call->reply) &&
                 trace_envelope_of(call->reply.send)->answer != TRACE_NO)
                 confirmers |= sim_one(id);
     return confirmers & wait_voters(q, leader);
@@ -172,9 +172,9 @@ void wait_say_transfer_progress(inquiry *q, const trace_event *begun, sim_id tar
             wait_say(q, WAIT_DETAIL, "%s", missing);
         return;
     }
-    const trace_leg leg = wait_leg_of(q, order);
+    const trace_call_message leg = wait_message_of(q, order);
     const trace_campaign *latest = wait_elector(q, target)->campaign;
-    if (!trace_leg_arrived(leg)) {
+    if (!trace_message_arrived(leg)) {
         explain_undelivered(q, leg);
     } else if (!latest || latest->stood < leg.end) {
         wait_cite(q, leg.end);

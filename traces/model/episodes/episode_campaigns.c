@@ -59,9 +59,9 @@ static void read_call(const episode_survey *s, const trace_call *call)
     campaign_result *result = s->results[c->stood->seq];
     result->is_unsent = false;
     const bool is_answered =
-        trace_leg_arrived(call->reply) &&
+        trace_message_arrived(call->reply) &&
         (!c->ended || call->reply.end < c->ended || ends_at_refusal(s->t, c));
-    const bool has_arrived = is_answered || (trace_leg_arrived(call->request) &&
+    const bool has_arrived = is_answered || (trace_message_arrived(call->request) &&
                                              (!c->ended || call->request.end < c->ended));
     const bool objects = call->reply.send
                              ? trace_envelope_of(call->reply.send)->answer == TRACE_NO
@@ -69,9 +69,9 @@ static void read_call(const episode_survey *s, const trace_call *call)
     const trace_setback setback = has_arrived && objects
                                       ? setback_of(s->t, call, result->has_winner)
                                       : TRACE_SETBACK_SILENCE;
-    const trace_event *end = trace_last_leg(call)->end;
+    const trace_event *end = trace_last_message(call)->end;
     if (setback != TRACE_SETBACK_SILENCE || is_answered ||
-        (trace_leg_arrived(call->reply) && is_overtaken_pre_vote(s->t, c)))
+        (trace_message_arrived(call->reply) && is_overtaken_pre_vote(s->t, c)))
         result->answered |= voter;
     else if (!c->ended && !result->has_winner && (!end || end->kind == SIM_EVENT_HOLD))
         result->awaited |= voter;
