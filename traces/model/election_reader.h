@@ -2,7 +2,7 @@
  *
  *     elections.c   takes each event, and answers the questions
  *     campaigns.c   finds where a campaign begins and ends, and its motive
- *     offices.c     finds why an office ends
+ *     step_downs.c  finds why an office ends
  *     silences.c    finds why one node has not heard another */
 #ifndef TRACES_MODEL_ELECTION_READER_H
 #define TRACES_MODEL_ELECTION_READER_H

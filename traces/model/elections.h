@@ -129,7 +129,7 @@ const trace_office *trace_latest_office(const trace_elections *a);
 const trace_campaign *trace_term_origin(const trace_elections *a, uint64_t term,
                                         sim_id messenger);
 
-/* ---- single events (offices.c) ---- */
+/* ---- single events (step_downs.c) ---- */
 
 /* The reason to show for a change of role.  A hosted library gives none, so the trace has
  * "gave up" for a step-down without a new term.  This looks for the real reason. */

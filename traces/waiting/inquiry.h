@@ -4,7 +4,7 @@
  *
  *     evidence.c    reads the events once, together with the account of elections
  *     awaited.c     finds out what the failed condition waits for
- *     needed_replies.c      knows who calls whom for a role, an entry or a request
+ *     needed_replies.c    knows who calls whom for a role, an entry or a request
  *     elections.c   says why no candidate wins
  *     election_history.c  words the account: why a node campaigned, or an office ended
  *     quorums.c     says how many servers must agree, and that no side has so many

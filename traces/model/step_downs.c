@@ -1,4 +1,4 @@
-/* offices.c - finds why a leader's office ends (see elections.h).
+/* step_downs.c - finds why a leader's office ends (see elections.h).
  *
  * The event of a step-down does not say that for every engine.  hashicorp/raft steps down for a
  * reply with a higher term without adopting that term, and also as a part of shutting down. */
