@@ -12,14 +12,14 @@ enum {
     IDLE_GAP_MIN_US = 100,  /* shorter ticks would make a second of virtual time take hours */
 };
 
-/* A situation that is reached changes nothing, but the other reports can be violations. */
+/* A situation or a blocked handler changes nothing, but the other reports can be violations. */
 static bool has_report(const sim *t, const sim_node *n)
 {
     uint32_t count = 0;
     const sim_library_report *r =
         t->engine->reports ? t->engine->reports(n->engine, &count) : NULL;
     for (uint32_t i = 0; i < count; i++)
-        if (r[i].kind != SIM_LIBRARY_REACHED)
+        if (r[i].kind != SIM_LIBRARY_REACHED && r[i].kind != SIM_LIBRARY_BLOCKED)
             return true;
     return false;
 }

@@ -593,6 +593,22 @@ void trace_read_applied(const trace *t, const trace_event *e, sim_id node, uint6
     }
 }
 
+const char *trace_blocked_handler(const trace *t, const trace_event *e, sim_id node)
+{
+    static const char start[] = "a handler waits: ";
+    const char *place = NULL;
+    for (const char *line = e->library ? trace_or_empty(e->library->reports) : ""; *line;) {
+        const char *report = report_of(t, e, node, line);
+        if (starts_with(report, start))
+            place = report + strlen(start);
+        else if (starts_with(report, "no handler waits"))
+            place = "";
+        line += strcspn(line, "\n");
+        line += *line != '\0';
+    }
+    return place;
+}
+
 const trace_event *trace_read_ready(const trace *t, const trace_event *request, uint64_t seq,
                                     uint64_t *index)
 {

@@ -100,6 +100,9 @@ sim_entry_kind trace_entry_kind(const char *kind_and_text);
 /* Sets *index if the event reports that this node's library has applied or restored up to it.
  */
 void trace_read_applied(const trace *t, const trace_event *e, sim_id node, uint64_t *index);
+/* Where a handler of the node waits from this event on, up to a newline.  "": none waits any
+ * more.  NULL: the event does not say. */
+const char *trace_blocked_handler(const trace *t, const trace_event *e, sim_id node);
 /* The event up to seq at which a library has confirmed this read at an *index that its node had
  * not applied then, or NULL. */
 const trace_event *trace_read_ready(const trace *t, const trace_event *request, uint64_t seq,
