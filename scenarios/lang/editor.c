@@ -1,6 +1,7 @@
 /* editor.c - see editor.h. */
 #include "scenarios/lang/editor.h"
 #include "scenarios/lang/parser.h"
+#include "sim/base/lower_bound.h"
 #include "sim/base/memory.h"
 
 #include <assert.h>
@@ -86,17 +87,15 @@ void scenario_editor_free(scenario_editor *e)
     *e = (scenario_editor){0};
 }
 
+static bool is_before(scenario_place a, scenario_place b)
+{
+    return a.file < b.file || (a.file == b.file && a.line < b.line);
+}
+
 const scenario_parsed_line *scenario_editor_line(const scenario_editor *e, scenario_place at)
 {
     size_t low = 0;
-    for (size_t high = e->n; low < high;) {
-        const size_t middle = low + (high - low) / 2;
-        const scenario_place other = e->lines[middle].place;
-        if (other.file < at.file || (other.file == at.file && other.line < at.line))
-            low = middle + 1;
-        else
-            high = middle;
-    }
+    SIM_LOWER_BOUND(low, e->n, is_before(e->lines[low].place, at));
     assert(low < e->n && scenario_same_place(e->lines[low].place, at));
     return &e->lines[low];
 }

@@ -1,6 +1,7 @@
 /* edits.c - parses a scenario again with some lines changed (see editor.h). */
 #include "scenarios/lang/editor.h"
 #include "scenarios/lang/parser.h"
+#include "sim/base/lower_bound.h"
 
 #include <assert.h>
 #include <string.h>
@@ -11,13 +12,7 @@ static size_t index_from(const scenario *s, scenario_place at)
     assert(at.file < s->files_n);
     const lang_lines *lines = &s->lines[at.file];
     size_t low = 0;
-    for (size_t high = lines->n; low < high;) {
-        const size_t middle = low + (high - low) / 2;
-        if (lines->at[middle].number < at.line)
-            low = middle + 1;
-        else
-            high = middle;
-    }
+    SIM_LOWER_BOUND(low, lines->n, lines->at[low].number < at.line);
     return low;
 }
 

@@ -1,6 +1,7 @@
 /* outline.c - the lexer's lines and the parser's steps, as outline.h shows them. */
 #include "scenarios/lang/outline.h"
 #include "scenarios/lang/arguments.h"
+#include "sim/base/lower_bound.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -63,14 +64,8 @@ void scenario_outline_free(scenario_outline *outline)
 
 const scenario_line *scenario_line_at(const scenario_outline *outline, uint32_t number)
 {
-    size_t low = 0, high = outline->lines_n;
-    while (low < high) {
-        const size_t middle = low + (high - low) / 2;
-        if (outline->lines[middle].last_number < number)
-            low = middle + 1;
-        else
-            high = middle;
-    }
+    size_t low = 0;
+    SIM_LOWER_BOUND(low, outline->lines_n, outline->lines[low].last_number < number);
     const scenario_line *line = &outline->lines[low];
     return low < outline->lines_n && line->number <= number ? line : NULL;
 }

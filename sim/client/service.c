@@ -1,6 +1,7 @@
 /* service.c - see sim/service.h. */
 #include "sim/service.h"
 #include "sim/base/fold.h"
+#include "sim/base/lower_bound.h"
 
 #include <assert.h>
 
@@ -331,13 +332,7 @@ static void take_request(sim_service *s, const sim_event *e)
 static sim_service_request *find_write(const sim_service *s, uint64_t id)
 {
     size_t low = 0;
-    for (size_t high = s->requests_n; low < high;) {
-        const size_t middle = low + ((high - low) / 2);
-        if (s->requests[middle].id < id)
-            low = middle + 1;
-        else
-            high = middle;
-    }
+    SIM_LOWER_BOUND(low, s->requests_n, s->requests[low].id < id);
     return low < s->requests_n && s->requests[low].id == id ? &s->requests[low] : NULL;
 }
 

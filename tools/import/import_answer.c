@@ -1,6 +1,7 @@
 /* import_answer.c - see import_answer.h. */
 #include "tools/import/import_answer.h"
 
+#include "sim/base/lower_bound.h"
 #include "sim/base/memory.h"
 #include "tools/import/import_coincidences.h"
 #include "tools/import/import_text.h"
@@ -34,13 +35,7 @@ static const char *certainty(const trace_diagnosis *d)
 static void put_section(const trace *t, const trace_diagnosis *d, sim_text *out)
 {
     size_t low = 0;
-    for (size_t high = d->evidence[0]->seq; low < high;) {
-        const size_t middle = (low + high) / 2;
-        if (t->events[middle].section < d->evidence[0]->section)
-            low = middle + 1;
-        else
-            high = middle;
-    }
+    SIM_LOWER_BOUND(low, d->evidence[0]->seq, t->events[low].section < d->evidence[0]->section);
     if (t->events[low].kind == SIM_EVENT_SECTION)
         sim_text_format(out, "[%s] ", t->events[low].as->section.title);
 }

@@ -1,6 +1,7 @@
 /* import_coincidences.c - see import_coincidences.h. */
 #include "tools/import/import_coincidences.h"
 
+#include "sim/base/lower_bound.h"
 #include "sim/base/memory.h"
 #include "tools/import/import_text.h"
 #include "traces/model/server_logs/origin.h"
@@ -219,13 +220,7 @@ static import_coincidences coincidences_before(const import_summary *s, const tr
         import_corrected_us(s, previous) >= from_us)
         from_us = import_corrected_us(s, previous) + 1;
     size_t low = 0;
-    for (size_t high = s->incidents_n; low < high;) {
-        const size_t middle = (low + high) / 2;
-        if (s->incidents[middle].at_us <= end_us)
-            low = middle + 1;
-        else
-            high = middle;
-    }
+    SIM_LOWER_BOUND(low, s->incidents_n, s->incidents[low].at_us <= end_us);
     for (; low && s->incidents[low - 1].at_us >= from_us; low--)
         if (precedes(s, end, &s->incidents[low - 1]) &&
             (s->history.leaderships_n || s->incidents[low - 1].kind != IMPORT_RESTART))

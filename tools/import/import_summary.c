@@ -1,6 +1,7 @@
 /* import_summary.c - leaderships, their endings and the gaps between them. */
 #include "tools/import/import_summary.h"
 
+#include "sim/base/lower_bound.h"
 #include "sim/base/memory.h"
 #include "tools/cmd.h"
 #include "tools/import/import_answer.h"
@@ -153,13 +154,7 @@ const trace_leadership *import_leadership_at(const trace_leader_history *h,
                                              const trace_event *e)
 {
     size_t low = 0;
-    for (size_t high = h->leaderships_n; low < high;) {
-        const size_t middle = (low + high) / 2;
-        if (h->leaderships[middle].began <= e)
-            low = middle + 1;
-        else
-            high = middle;
-    }
+    SIM_LOWER_BOUND(low, h->leaderships_n, h->leaderships[low].began <= e);
     return low ? &h->leaderships[low - 1] : NULL;
 }
 

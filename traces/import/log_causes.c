@@ -3,6 +3,7 @@
  * Raft orders some lines of different logs: a vote follows its request, and a leader is seen
  * after it has won. These pairs correct the clocks, and then decide where drift or stamps of
  * whole seconds would give a wrong order. */
+#include "sim/base/lower_bound.h"
 #include "sim/base/memory.h"
 #include "traces/import/log_facts.h"
 
@@ -128,13 +129,7 @@ static uint32_t probable_cause(causes *c, const log_fact *fact)
     if (kind == FACT_REMOVED || !peer.n || !fact->stamp.form)
         return 0;
     size_t low = 0;
-    for (size_t high = peer.n; low < high;) {
-        const size_t middle = (low + high) / 2;
-        if (peer.at[middle].at_us < fact->at_us)
-            low = middle + 1;
-        else
-            high = middle;
-    }
+    SIM_LOWER_BOUND(low, peer.n, peer.at[low].at_us < fact->at_us);
     log_fact *best = NULL;
     int64_t best_distance = fact->stamp.whole_seconds ? 2 * LOG_SECOND : 2 * JITTER_US;
     for (size_t i = low > NEIGHBORS_MAX ? low - NEIGHBORS_MAX : 0;

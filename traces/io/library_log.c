@@ -1,5 +1,6 @@
 /* library_log.c - see traces/io/library_log.h. */
 #include "traces/io/library_log.h"
+#include "sim/base/lower_bound.h"
 #include "sim/base/memory.h"
 #include "traces/model/data.h"
 #include "traces/model/rules.h"
@@ -46,13 +47,7 @@ static uint64_t key_of(uint64_t seq, sim_library_text what)
 static size_t position_of(const piece_list *list, uint64_t key)
 {
     size_t low = 0;
-    for (size_t high = list->n; low < high;) {
-        const size_t middle = low + ((high - low) / 2);
-        if (list->at[middle].key < key)
-            low = middle + 1;
-        else
-            high = middle;
-    }
+    SIM_LOWER_BOUND(low, list->n, list->at[low].key < key);
     return low;
 }
 

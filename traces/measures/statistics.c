@@ -1,5 +1,6 @@
 /* statistics.c - see statistics.h. */
 #include "traces/measures/statistics.h"
+#include "sim/base/lower_bound.h"
 #include "sim/base/memory.h"
 #include "traces/picture/words.h"
 
@@ -47,14 +48,8 @@ void measurement_sort(const measurement *m)
 static size_t position_of(const measure_series *s, measure_key key, bool is_end)
 {
     size_t low = 0;
-    for (size_t high = s->values_n; low < high;) {
-        const size_t middle = low + ((high - low) / 2);
-        const int order = compare_keys(measure_key_of(&s->values[middle]), key);
-        if (order < 0 || (is_end && !order))
-            low = middle + 1;
-        else
-            high = middle;
-    }
+    SIM_LOWER_BOUND(low, s->values_n,
+                    compare_keys(measure_key_of(&s->values[low]), key) < (is_end ? 1 : 0));
     return low;
 }
 

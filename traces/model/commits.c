@@ -1,5 +1,6 @@
 /* commits.c - see commits.h. */
 #include "traces/model/commits.h"
+#include "sim/base/lower_bound.h"
 #include "sim/base/memory.h"
 
 #include <assert.h>
@@ -124,14 +125,7 @@ bool trace_commits_have(const trace_commits *c, sim_entry_id entry, uint64_t seq
         if (seq < c->given_up[i].until && includes(&c->given_up[i].entries, entry, seq))
             return true;
     size_t low = 0;
-    size_t high = c->n;
-    while (low < high) {
-        const size_t middle = low + ((high - low) / 2);
-        if (c->at[middle].last < entry.index)
-            low = middle + 1;
-        else
-            high = middle;
-    }
+    SIM_LOWER_BOUND(low, c->n, c->at[low].last < entry.index);
     return low < c->n && includes(&c->at[low], entry, seq);
 }
 

@@ -1,5 +1,6 @@
 /* connections.c - see connections.h. */
 #include "traces/model/connections.h"
+#include "sim/base/lower_bound.h"
 #include "sim/base/memory.h"
 #include "traces/model/message_fields.h"
 
@@ -11,13 +12,7 @@ enum { EXAMINED_MAX = 1024 };
 static size_t begun_until(const trace_stalls *all, uint64_t seq)
 {
     size_t low = 0;
-    for (size_t high = all->n; low < high;) {
-        const size_t middle = low + ((high - low) / 2);
-        if (all->at[middle].began->seq <= seq)
-            low = middle + 1;
-        else
-            high = middle;
-    }
+    SIM_LOWER_BOUND(low, all->n, all->at[low].began->seq <= seq);
     return low;
 }
 

@@ -1,5 +1,6 @@
 /* entry_history.c - see entry_history.h. */
 #include "traces/model/entry_history.h"
+#include "sim/base/lower_bound.h"
 #include "sim/base/memory.h"
 #include "traces/model/typed_fields.h"
 
@@ -23,13 +24,7 @@ static uint64_t last_index(const history_list *list)
 static size_t position_of(const history_list *list, uint64_t index)
 {
     size_t low = 0;
-    for (size_t high = list->n; low < high;) {
-        const size_t middle = low + (high - low) / 2;
-        if (list->at[middle].id.index < index)
-            low = middle + 1;
-        else
-            high = middle;
-    }
+    SIM_LOWER_BOUND(low, list->n, list->at[low].id.index < index);
     return low;
 }
 

@@ -1,5 +1,6 @@
 /* event_lists.c - see event_lists.h. */
 #include "traces/model/event_lists.h"
+#include "sim/base/lower_bound.h"
 #include "sim/base/memory.h"
 #include "traces/model/event_times.h"
 #include "traces/model/whole_trace.h"
@@ -219,13 +220,7 @@ const event_list *events_on(const trace_model *m, sim_id from, sim_id to, link_l
 size_t events_up_to(const event_list *list, const trace_event *e)
 {
     size_t low = 0;
-    for (size_t high = e ? list->n : 0; low < high;) {
-        const size_t middle = low + ((high - low) / 2);
-        if (list->at[middle] <= e)
-            low = middle + 1;
-        else
-            high = middle;
-    }
+    SIM_LOWER_BOUND(low, e ? list->n : 0, list->at[low] <= e);
     return low;
 }
 

@@ -1,6 +1,7 @@
 /* event_times.h - finds events by their numbers and by their times. */
 #ifndef TRACES_MODEL_EVENT_TIMES_H
 #define TRACES_MODEL_EVENT_TIMES_H
+#include "sim/base/lower_bound.h"
 #include "traces/trace.h"
 
 /* NULL for 0. */
@@ -12,15 +13,8 @@ static inline const trace_event *trace_event_numbered(const trace *t, uint64_t s
 /* The number of the last event at this time or before it; 0: there is none. */
 static inline uint64_t trace_events_until(const trace *t, uint64_t us)
 {
-    uint64_t low = 0;
-    uint64_t high = t->events_n;
-    while (low < high) {
-        const uint64_t middle = low + ((high - low) / 2);
-        if (t->events[middle].at_us <= us)
-            low = middle + 1;
-        else
-            high = middle;
-    }
+    size_t low = 0;
+    SIM_LOWER_BOUND(low, t->events_n, t->events[low].at_us <= us);
     return low;
 }
 

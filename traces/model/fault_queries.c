@@ -1,4 +1,5 @@
 /* fault_queries.c - the questions of fault_history.h. */
+#include "sim/base/lower_bound.h"
 #include "traces/model/whole_trace.h"
 
 const trace_fault_span *trace_model_fault_during(const trace_model *m, uint64_t first,
@@ -24,20 +25,18 @@ static bool is_in_place(const trace_fault *f, const trace_fault *key)
     return f->kind == key->kind && f->node == key->node && f->peer == key->peer;
 }
 
+static bool is_up_to(const trace_fault *f, const trace_fault *key)
+{
+    return is_in_place(f, key) ? f->set <= key->set : faults_by_place_and_time(f, key) < 0;
+}
+
 const trace_fault *trace_model_fault_before(const trace_model *m, trace_fault_kind kind,
                                             sim_id node, sim_id peer, const trace_event *e)
 {
     const fault_history *h = model_fault_history(m);
     const trace_fault key = {kind, node, peer, .set = e};
     size_t low = 0;
-    for (size_t high = h->parts_n; low < high;) {
-        const size_t middle = low + ((high - low) / 2);
-        const trace_fault *f = &h->by_place[middle];
-        if (is_in_place(f, &key) ? f->set <= e : faults_by_place_and_time(f, &key) < 0)
-            low = middle + 1;
-        else
-            high = middle;
-    }
+    SIM_LOWER_BOUND(low, h->parts_n, is_up_to(&h->by_place[low], &key));
     return low && is_in_place(&h->by_place[low - 1], &key) ? &h->by_place[low - 1] : NULL;
 }
 

@@ -1,5 +1,6 @@
 /* message_queue.c - see message_queue.h. */
 #include "traces/model/message_queue.h"
+#include "sim/base/lower_bound.h"
 #include "sim/base/memory.h"
 
 #include <stdlib.h>
@@ -8,14 +9,8 @@
 /* Where the message is in the queue, or where it belongs. */
 static size_t queue_place(const message_queue *q, uint64_t id)
 {
-    size_t low = 0, high = q->n;
-    while (low < high) {
-        const size_t middle = low + (high - low) / 2;
-        if (q->at[middle].id < id)
-            low = middle + 1;
-        else
-            high = middle;
-    }
+    size_t low = 0;
+    SIM_LOWER_BOUND(low, q->n, q->at[low].id < id);
     return low;
 }
 

@@ -1,6 +1,7 @@
 /* option_history.c - reads the options from the header and the commands (see
  * traces/model/node_options.h). */
 #include "traces/model/option_history.h"
+#include "sim/base/lower_bound.h"
 #include "sim/base/memory.h"
 #include "traces/model/rules.h"
 #include "traces/model/typed_fields.h"
@@ -163,13 +164,7 @@ const option_state *option_history_at(option_history *h, const trace *t, sim_id 
     option_history_read(h, t);
     const option_states *own = &h->own[node];
     size_t low = 0;
-    for (size_t high = own->n; low < high;) {
-        const size_t middle = low + (high - low) / 2;
-        if (own->at[middle].since <= seq)
-            low = middle + 1;
-        else
-            high = middle;
-    }
+    SIM_LOWER_BOUND(low, own->n, own->at[low].since <= seq);
     return low ? &own->at[low - 1] : &h->cluster;
 }
 

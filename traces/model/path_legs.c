@@ -1,4 +1,5 @@
 /* path_legs.c - the legs of one message, and those of one node's own work. */
+#include "sim/base/lower_bound.h"
 #include "sim/base/memory.h"
 #include "traces/model/fault_history.h"
 #include "traces/model/path_walk.h"
@@ -177,6 +178,12 @@ void walk_message(path_walk *w, const trace_event *send, const trace_event *unti
 
 /* ---- a node ---- */
 
+static bool has_ended(const path_walk *w, const trace_event *write, const trace_event *by)
+{
+    const trace_event *end = event_sequel(w->m, write);
+    return end && end <= by;
+}
+
 /* A disk does its writes in order, so those that have not ended are the last ones. */
 const trace_event *walk_open_write(const path_walk *w, sim_id node, const trace_event *e)
 {
@@ -184,14 +191,7 @@ const trace_event *walk_open_write(const path_walk *w, sim_id node, const trace_
     const trace_fault *down = trace_model_fault_before(w->m, TRACE_FAULT_DOWN, node, 0, e);
     const size_t n = events_up_to(writes, e);
     size_t low = down ? events_up_to(writes, down->set) : 0;
-    for (size_t high = n; low < high;) {
-        const size_t middle = low + ((high - low) / 2);
-        const trace_event *end = event_sequel(w->m, writes->at[middle]);
-        if (end && end <= e)
-            low = middle + 1;
-        else
-            high = middle;
-    }
+    SIM_LOWER_BOUND(low, n, has_ended(w, writes->at[low], e));
     return low < n ? writes->at[low] : NULL;
 }
 

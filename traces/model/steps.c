@@ -1,5 +1,6 @@
 /* steps.c - see steps.h. */
 #include "traces/model/steps.h"
+#include "sim/base/lower_bound.h"
 #include "sim/base/memory.h"
 #include "traces/model/moments.h"
 
@@ -136,13 +137,6 @@ uint64_t state_changed_by(const state_changes *changes, sim_id node, state_part 
     assert(node <= SIM_NODES_MAX && part < PART_COUNT);
     const seq_list *list = &changes->of[node][part];
     size_t low = 0;
-    size_t high = list->n;
-    while (low < high) {
-        const size_t middle = low + ((high - low) / 2);
-        if (list->at[middle] < before)
-            low = middle + 1;
-        else
-            high = middle;
-    }
+    SIM_LOWER_BOUND(low, list->n, list->at[low] < before);
     return low ? list->at[low - 1] : 0;
 }

@@ -2,6 +2,7 @@
 #include "traces/picture/variants.h"
 
 #include "sim/base/hash.h"
+#include "sim/base/lower_bound.h"
 #include "sim/base/memory.h"
 
 #include <stdlib.h>
@@ -16,14 +17,8 @@ static bool is_before(sim_entry_id a, sim_entry_id b)
 /* The position of the entry's first version, or where it belongs. */
 static size_t place_of(const entry_variants *v, sim_entry_id id)
 {
-    size_t low = 0, high = v->n;
-    while (low < high) {
-        const size_t middle = low + ((high - low) / 2);
-        if (is_before(v->at[middle].id, id))
-            low = middle + 1;
-        else
-            high = middle;
-    }
+    size_t low = 0;
+    SIM_LOWER_BOUND(low, v->n, is_before(v->at[low].id, id));
     return low;
 }
 

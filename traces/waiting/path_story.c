@@ -5,6 +5,7 @@
  *
  * A row names only the faults of its legs.  Where the request waits for a leader, or its leader
  * ought to be replaced, the row goes on with what elections.c finds at that time. */
+#include "sim/base/lower_bound.h"
 #include "traces/model/event_lists.h"
 #include "traces/model/event_times.h"
 #include "traces/model/fault_history.h"
@@ -232,13 +233,7 @@ static uint64_t failed_campaigns_of(const teller *s, const wait_row *row)
             c->ended->at_us > row->to_us)
             continue;
         size_t low = 0;
-        for (size_t high = s->path->legs_n - 1; low < high;) {
-            const size_t middle = low + ((high - low) / 2);
-            if (legs[middle].to_us < c->ended->at_us)
-                low = middle + 1;
-            else
-                high = middle;
-        }
+        SIM_LOWER_BOUND(low, s->path->legs_n - 1, legs[low].to_us < c->ended->at_us);
         n += legs[low].kind == TRACE_LEG_ELECTION;
     }
     return n;

@@ -2,6 +2,7 @@
  *
  * An answer does not always tell the fate of a write: after a timeout, it may still be
  * committed or lost.  So the entry of each write is followed through the logs. */
+#include "sim/base/lower_bound.h"
 #include "sim/base/memory.h"
 #include "traces/causes/dependencies.h"
 #include "traces/model/entry_members.h"
@@ -51,14 +52,7 @@ static int by_index(const void *a, const void *b)
 static size_t slots_from(const write_survey *w, uint64_t index)
 {
     size_t low = 0;
-    size_t high = w->slots_n;
-    while (low < high) {
-        const size_t middle = low + ((high - low) / 2);
-        if (w->slots[middle].index < index)
-            low = middle + 1;
-        else
-            high = middle;
-    }
+    SIM_LOWER_BOUND(low, w->slots_n, w->slots[low].index < index);
     return low;
 }
 

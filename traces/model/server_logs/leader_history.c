@@ -13,6 +13,7 @@
  * because most libraries begin to follow a leader without logging it. */
 #include "traces/model/server_logs/leader_history.h"
 
+#include "sim/base/lower_bound.h"
 #include "sim/base/memory.h"
 #include "sim/quorum.h"
 #include "traces/model/server_logs/origin.h"
@@ -569,13 +570,7 @@ void trace_leader_history_free(trace_leader_history *history)
 const trace_period *trace_final_period(const trace_leader_history *history, uint32_t section)
 {
     size_t low = 0;
-    for (size_t high = history->periods_n; low < high;) {
-        const size_t middle = (low + high) / 2;
-        if (history->periods[middle].from->section < section)
-            low = middle + 1;
-        else
-            high = middle;
-    }
+    SIM_LOWER_BOUND(low, history->periods_n, history->periods[low].from->section < section);
     for (; low < history->periods_n && history->periods[low].from->section == section; low++)
         if (history->periods[low].open)
             return &history->periods[low];
