@@ -116,7 +116,7 @@ static int find_under(const char *path, const scenario_overrides *over, load_lis
 static bool is_of_catalogue(const char *path, sim_text *out)
 {
     static const char catalogue[] = "scenarios";
-    if (strncmp(path, catalogue, strlen(catalogue)) != 0 || files_exists(path))
+    if (!sim_starts_with(path, catalogue) || files_exists(path))
         return false;
     sim_text installed = {0};
     sim_text_format(&installed, "share/wavetank/%s", path);

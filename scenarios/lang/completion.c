@@ -271,7 +271,7 @@ static readings match_sequence(matcher *m, const char **form, readings from)
     for (*form += strspn(*form, " "); !strchr("]\n", **form); *form += strspn(*form, " ")) {
         const char *element = *form;
         from = match_element(m, form, from);
-        if (strncmp(*form, ellipsis, strlen(ellipsis)) != 0)
+        if (!sim_starts_with(*form, ellipsis))
             continue;
         *form += strlen(ellipsis);
         for (readings known = 0; from != known;) {

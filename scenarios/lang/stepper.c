@@ -93,7 +93,7 @@ scenario_step scenario_step_at(const scenario *s, size_t index)
 
 bool scenario_step_is_line(const scenario_step *step, const char *line)
 {
-    return strncmp(line + strspn(line, " \t"), step->text, strlen(step->text)) == 0;
+    return sim_starts_with(line + strspn(line, " \t"), step->text);
 }
 
 static bool is_among(const char *name, const char *const *names, size_t n)
@@ -106,8 +106,8 @@ static bool is_among(const char *name, const char *const *names, size_t n)
 
 static bool is_overridden(const char *line, const scenario_overrides *over)
 {
-    if (strncmp(line, "option ", strlen("option ")) != 0)
-        return over->seed && strncmp(line, "seed ", strlen("seed ")) == 0;
+    if (!sim_starts_with(line, "option "))
+        return over->seed && sim_starts_with(line, "seed ");
     line += strlen("option ");
     return lang_overridden(over, line, strcspn(line, " ")) != NULL;
 }

@@ -7,11 +7,6 @@
 
 enum { PLACE_BYTES = 96 };
 
-static bool starts_with(const char *text, const char *start)
-{
-    return strncmp(text, start, strlen(start)) == 0;
-}
-
 /* ---- what happened ----------------------------------------------------------------------- */
 
 /* Quoted text in an error is a value, such as the key of a KeyError, and varies like a number.
@@ -116,10 +111,11 @@ static void append_failure(char *cause, const char *text, const sim *cluster)
     text = whole.at;
     char line[SEARCH_CAUSE_BYTES] = "";
     search_append_line(line, text);
-    char *verb = starts_with(line, opening) ? strstr(line + strlen(opening), "' ") : NULL;
+    char *verb = sim_starts_with(line, opening) ? strstr(line + strlen(opening), "' ") : NULL;
     char *call = verb ? strstr(verb, " (call '") : NULL;
     const bool is_refused = verb && strstr(text, " (call '") && !sim_engine_hung(cluster) &&
-                            !starts_with(verb, "' died ") && !starts_with(verb, "' ended ");
+                            !sim_starts_with(verb, "' died ") &&
+                            !sim_starts_with(verb, "' ended ");
     if (is_refused && call)
         *call = '\0';
     if (is_refused)
@@ -175,8 +171,8 @@ static const char *find_line_number(const char *cause)
 {
     static const char opening[] = "engine failure: at ";
     const char *number =
-        starts_with(cause, opening) ? strchr(cause + strlen(opening), ':') : NULL;
-    return number || !starts_with(cause, opening) ? number : strstr(cause, "+0x");
+        sim_starts_with(cause, opening) ? strchr(cause + strlen(opening), ':') : NULL;
+    return number || !sim_starts_with(cause, opening) ? number : strstr(cause, "+0x");
 }
 
 bool search_differ_only_in_line(const char *cause, const char *other)

@@ -298,7 +298,7 @@ static void observe_role(search_outliner *w, const sim_event *e)
         const char *name = name_of(w, e->node);
         /* "n1 is elected" says that it has campaigned. */
         if (last && last->line == out->last_line && last->subject_len == strlen(name) + 1 &&
-            strncmp(last->text, name, strlen(name)) == 0 &&
+            sim_starts_with(last->text, name) &&
             is(last->text + last->subject_len, "campaigns"))
             out->phrases_n--;
         add_phrase(w, false, e->node,

@@ -527,7 +527,7 @@ static scenario_span amount_at(const shrinker *s, size_t at, uint32_t *word)
 {
     static const char stem[] = "\"add ";
     const scenario_span write = write_at(s, at, word);
-    if (strncmp(write.at, stem, strlen(stem)) != 0)
+    if (!sim_starts_with(write.at, stem))
         return (scenario_span){0};
     const char *digits = write.at + strlen(stem);
     const size_t len = strspn(digits, "0123456789");

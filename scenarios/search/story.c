@@ -205,8 +205,7 @@ static const char *failure_of_story(const scenario *s)
     const scenario_section *sections = scenario_sections(s, &n);
     int part = SET_UP;
     for (uint32_t i = 0; i < n; i++, part++)
-        while (part < PARTS &&
-               strncmp(sections[i].title, labels[part], strlen(labels[part])) != 0)
+        while (part < PARTS && !sim_starts_with(sections[i].title, labels[part]))
             part += part == FAILURE ? 2 : 1;
     return part == PARTS ? sections[n - 1].title + strlen(labels[FAILURE]) : NULL;
 }

@@ -1,6 +1,7 @@
 /* stack_trace.c - see stack_trace.h. */
 #include "sim/base/stack_trace.h"
 #include "sim/base/memory.h"
+#include "sim/base/text.h"
 
 #include <ctype.h>
 #include <stdio.h>
@@ -9,11 +10,6 @@
 #include <strings.h>
 
 enum { LINE_BYTES = 512 };
-
-static bool starts_with(const char *text, const char *start)
-{
-    return strncmp(text, start, strlen(start)) == 0;
-}
 
 /* `starts` has a blank after each word. */
 static bool starts_with_any(const char *text, const char *starts)
@@ -44,7 +40,7 @@ static sim_frame_owner owner_of(const char *function, const char *file)
     const char *name = strrchr(file, '/') ? strrchr(file, '/') + 1 : file;
     const size_t folder = strlen("wavetank/");
     if (starts_with_any(function, "runtime. os/signal. testing. java.base/ ") ||
-        starts_with(file, "java.base@") ||
+        sim_starts_with(file, "java.base@") ||
         (strstr(file, "/lib/python3") && !strstr(file, "-packages/")))
         return SIM_FRAME_RUNTIME;
     if (starts_with_any(function, "bytes. container/ encoding/ fmt. internal/ log. maps. math/ "
@@ -53,7 +49,8 @@ static sim_frame_owner owner_of(const char *function, const char *file)
     const bool is_binding =
         strstr(name, ".py")
             ? starts_with_any(name, "wavetank.py wavetank_asyncio.py ") ||
-                  ((size_t)(name - file) >= folder && starts_with(name - folder, "wavetank/"))
+                  ((size_t)(name - file) >= folder &&
+                   sim_starts_with(name - folder, "wavetank/"))
             : starts_with_any(function,
                               "wavetank. wavetank/ wavetank:: lab/adapter. lab/hooks. ") ||
                   strstr(function, "/wavetank.") || strstr(function, "/wavetank/goroutines.");
@@ -108,7 +105,7 @@ static sim_frame *add_frame(reader *r, size_t at, const char *call, const char *
 static bool is_frame(const char *line)
 {
     const char *open = strrchr(line, '(');
-    return open && (starts_with(line, "at ") ||
+    return open && (sim_starts_with(line, "at ") ||
                     (strstr(open, ".go:") && line + strcspn(line, " ") + 1 == open));
 }
 
@@ -118,18 +115,18 @@ static void read_line(reader *r, char *line, const char *previous, bool is_deepe
 {
     sim_stack *s = r->stack;
     char *frame = line + (*line == '\t');
-    const char *python = starts_with(line, "File \"") ? strstr(line, "\", line ") : NULL;
+    const char *python = sim_starts_with(line, "File \"") ? strstr(line, "\", line ") : NULL;
     const char *rust = strstr(line, "panicked at ");
-    if (starts_with(line, "Traceback ") || starts_with(line, "Caused by: ")) {
-        r->is_wrapped = starts_with(previous, "The above exception was the direct cause");
+    if (sim_starts_with(line, "Traceback ") || sim_starts_with(line, "Caused by: ")) {
+        r->is_wrapped = sim_starts_with(previous, "The above exception was the direct cause");
         s->is_partial |= s->n > 0;
         if (!r->is_wrapped)
             s->n = s->origin = 0;
-    } else if (starts_with(line, "goroutine ") || *line == '"') {
+    } else if (sim_starts_with(line, "goroutine ") || *line == '"') {
         r->thread++;
         /* A shared library serves its calls on the thread of its host. */
         const bool serves_calls =
-            starts_with(line, "goroutine 1 ") || strstr(line, ", locked to thread");
+            sim_starts_with(line, "goroutine 1 ") || strstr(line, ", locked to thread");
         r->is_in_goroutine = strstr(line, "[running") ||
                              (r->of_hang && (strstr(line, "[runnable") || serves_calls));
     } else if (python) {
@@ -137,21 +134,21 @@ static void read_line(reader *r, char *line, const char *previous, bool is_deepe
         add_frame(r, r->of_hang ? s->n : 0, in ? in + strlen(" in ") : "",
                   line + strlen("File \""), line);
         s->origin += r->is_wrapped;
-    } else if (is_deeper && s->n && starts_with(previous, "File \"")) {
+    } else if (is_deeper && s->n && sim_starts_with(previous, "File \"")) {
         s->at[0].text = join(r, previous, ": ", line);
     } else if (rust) {
         add_frame(r, s->n, "", rust + strlen("panicked at "), line);
     } else if (is_frame(frame)) {
-        add_frame(r, s->n, frame + (starts_with(frame, "at ") ? strlen("at ") : 0),
+        add_frame(r, s->n, frame + (sim_starts_with(frame, "at ") ? strlen("at ") : 0),
                   strrchr(frame, '(') + 1, frame);
     } else if (r->is_in_goroutine && *line == '\t' && strstr(line, ".go:") &&
-               !starts_with(previous, "created by ")) {
+               !sim_starts_with(previous, "created by ")) {
         char *number = strstr(frame, ".go:");
         number[strcspn(number, " ")] = '\0';
         sim_frame *f = add_frame(r, s->n, previous, frame, "");
         f->text = join(r, f->function, " ", frame);
     } else { /* Rust has these without debug information, or in a deep stack */
-        s->is_partial |= starts_with(line, "at ") || strcmp(line, "...") == 0;
+        s->is_partial |= sim_starts_with(line, "at ") || strcmp(line, "...") == 0;
     }
 }
 
@@ -173,16 +170,16 @@ static void read_words(reader *r, const char *at, size_t indent, const char *who
     char line[SIM_STACK_MESSAGE_BYTES] = "";
     memcpy(line, whole, strnlen(whole, sizeof line - 1));
     const bool is_failure = names_failure(line);
-    if (!s->start && (is_failure || starts_with(line, "Traceback ")))
+    if (!s->start && (is_failure || sim_starts_with(line, "Traceback ")))
         s->start = at;
-    if (starts_with(line, "panic: ") || starts_with(line, "fatal error: "))
+    if (sim_starts_with(line, "panic: ") || sim_starts_with(line, "fatal error: "))
         memcpy(s->message, line, sizeof line);
     /* Stack frames are indented further, and the protocol's lines begin with < or >. */
     if (r->message_follows ||
         (is_failure && indent <= 2 && !strchr("\t<>", *line) && !is_frame(line))) {
         memcpy(s->last_words, line, sizeof line);
         /* Rust's first line has only a thread and a path, and ends with a colon. */
-        r->message_follows = !r->message_follows && starts_with(line, "thread ") &&
+        r->message_follows = !r->message_follows && sim_starts_with(line, "thread ") &&
                              line[strlen(line) - 1] == ':';
     }
 }

@@ -15,6 +15,7 @@
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
+#include <string.h>
 
 #ifdef __cplusplus
 extern "C" {
@@ -48,6 +49,11 @@ void sim_text_us(sim_text *t, uint64_t us);
 static inline const char *sim_plural(uint64_t n)
 {
     return n == 1 ? "" : "s";
+}
+/* False if the text is NULL. */
+static inline bool sim_starts_with(const char *text, const char *start)
+{
+    return text && strncmp(text, start, strlen(start)) == 0;
 }
 void sim_text_clear(sim_text *t); /* keeps the memory */
 void sim_text_free(sim_text *t);

@@ -284,7 +284,7 @@ bool sim_node_recover(sim *t, sim_node *n, const sim_disk_backup *backup, sim_se
 static bool is_crash(const sim *t, const sim_action *failed)
 {
     return t->hosted && !failed->n && !failed->index &&
-           strncmp(failed->text, SIM_UNSUPPORTED, strlen(SIM_UNSUPPORTED)) != 0;
+           !sim_starts_with(failed->text, SIM_UNSUPPORTED);
 }
 
 void sim_node_failed(sim *t, const sim_node *n, const sim_action *failed, uint64_t cause)

@@ -130,7 +130,7 @@ int conformance_read_scenarios(conformance *c, const char **paths, int paths_n)
         code = cmd_system_failed("the catalogue is not beside the program; give --scenarios");
     c->scenarios = sim_alloc((list.n + 1) * sizeof *c->scenarios);
     for (size_t i = 0; i < list.n; i++)
-        if (paths_n || strncmp(list.at[i].file.at, "bugs/", strlen("bugs/")) != 0)
+        if (paths_n || !sim_starts_with(list.at[i].file.at, "bugs/"))
             cmd_worsen(&code, add_scenario(c, &list.at[i], catalogue.at));
         else
             add_trap(c, list.at[i].path.at);

@@ -1,6 +1,7 @@
 /* file_kind.c - the table of file kinds (see file_kind.h). */
 #include "tools/io/file_kind.h"
 #include "sim/base/hash.h"
+#include "sim/base/text.h"
 
 #include <assert.h>
 #include <inttypes.h>
@@ -114,10 +115,9 @@ static bool is_junit_of_engines(file_head head)
     const char *name = strchr(head.at + strlen(XML), '"') + 1;
     const char *next = name + strcspn(name, "\n");
     next += strspn(next, " \n");
-    if (strncmp(next, class_name, strlen(class_name)) == 0)
+    if (sim_starts_with(next, class_name))
         return strncmp(next + strlen(class_name), name, strcspn(name, "\"") + 1) == 0;
-    return strncmp(next, empty, strlen(empty)) == 0 ||
-           strncmp(next, counts, strlen(counts)) == 0;
+    return sim_starts_with(next, empty) || sim_starts_with(next, counts);
 }
 
 /* Without the mark, only the chunks tell.  rsvg-convert writes a white background and then the

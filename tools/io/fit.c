@@ -37,11 +37,6 @@ static const char *after_color(const char *text)
     return *text == '\033' && strchr(text, 'm') ? strchr(text, 'm') + 1 : text;
 }
 
-static bool starts_with(const char *text, const char *start)
-{
-    return strncmp(after_color(text), start, strlen(start)) == 0;
-}
-
 /* The length of the shell word at the start of a line; 0 if a quote in it is not closed. */
 static size_t shell_word_length(const char *line, size_t len)
 {
@@ -74,7 +69,7 @@ static size_t break_of(const char *line, size_t len, size_t room, bool has_argum
         if (line[i] != ' ' || line[i - 1] == ' ')
             continue;
         chosen = i;
-        if (starts_with(line + i + 1, "error:"))
+        if (sim_starts_with(after_color(line + i + 1), "error:"))
             break;
     }
     return chosen ? chosen : len;
@@ -165,8 +160,8 @@ void fit_print(const char *text, FILE *to)
     }
     while (*text) {
         const size_t gutter = strspn(text, " 0123456789"), len = strcspn(text, "\n");
-        if (starts_with(text, "  node  ") &&
-            starts_with(text + 6 + strspn(text + 6, " "), "role  ")) {
+        if (sim_starts_with(after_color(text), "  node  ") &&
+            sim_starts_with(after_color(text + 6 + strspn(text + 6, " ")), "role  ")) {
             text = split_table(text, width, to);
             continue;
         }

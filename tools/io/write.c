@@ -90,8 +90,8 @@ typedef enum presence { ABSENT, REGULAR, SPECIAL } presence;
 /* /dev/stdout leads here.  The file behind it is open already, so a rename would bypass it. */
 static bool is_descriptor(const char *path)
 {
-    return strncmp(path, "/dev/fd/", strlen("/dev/fd/")) == 0 ||
-           (strncmp(path, "/proc/", strlen("/proc/")) == 0 && strstr(path, "/fd/"));
+    return sim_starts_with(path, "/dev/fd/") ||
+           (sim_starts_with(path, "/proc/") && strstr(path, "/fd/"));
 }
 
 /* Follows symbolic links, also to a file that does not exist yet.  After too many of them the
@@ -251,8 +251,8 @@ static FILE *open_temporary(files_stream *s, const struct stat *old)
 static FILE *open_descriptor(const char *path, const char *target)
 {
     const char *number = strrchr(target, '/') + 1;
-    const bool is_ours = strncmp(target, "/proc/self/", strlen("/proc/self/")) == 0 ||
-                         strncmp(target, "/dev/", strlen("/dev/")) == 0;
+    const bool is_ours =
+        sim_starts_with(target, "/proc/self/") || sim_starts_with(target, "/dev/");
     char *end;
     const unsigned long fd = strtoul(number, &end, 10);
     if (!is_ours || end == number || *end || fd > INT_MAX)

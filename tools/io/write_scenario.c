@@ -26,7 +26,7 @@ static void copy_without_checksums(const char *text, sim_text *out)
     sim_text_put(out, "");
     while (*text) {
         const size_t len = strcspn(text, "\n");
-        if (strncmp(text, FILE_CHECKSUM_LINE, strlen(FILE_CHECKSUM_LINE)) != 0) {
+        if (!sim_starts_with(text, FILE_CHECKSUM_LINE)) {
             sim_text_add(out, text, len);
             sim_text_char(out, '\n');
         }

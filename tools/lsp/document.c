@@ -10,7 +10,7 @@
 static void path_of_uri(const char *uri, sim_text *path)
 {
     static const char scheme[] = "file:";
-    const char *at = strncmp(uri, scheme, strlen(scheme)) == 0 ? uri + strlen(scheme) : "";
+    const char *at = sim_starts_with(uri, scheme) ? uri + strlen(scheme) : "";
     if (strncmp(at, "//", 2) == 0)
         at += 2 + strcspn(at + 2, "/"); /* the host */
     sim_text_put(path, *at ? "" : "untitled");

@@ -11,7 +11,7 @@ static void put_replaced(sim_text *out, const char *text, const file_set_replace
 {
     while (*text) {
         const file_set_replacement *r = all;
-        while (r && r->old_text && strncmp(text, r->old_text, strlen(r->old_text)) != 0)
+        while (r && r->old_text && !sim_starts_with(text, r->old_text))
             r++;
         if (r && r->old_text) {
             sim_text_put(out, r->new_text);

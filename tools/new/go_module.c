@@ -7,15 +7,10 @@
 
 enum { GO_MOD_BYTES_MAX = 1 << 22, BINDING_GO_MINOR = 22, DECIMAL = 10 };
 
-static bool starts_with(const char *text, const char *start)
-{
-    return strncmp(text, start, strlen(start)) == 0;
-}
-
 /* Skips blanks, comments, and the bracket and the quotes that a value may have. */
 static const char *start_of_value(const char *at)
 {
-    for (at += strspn(at, " \t\r\n(\"`"); starts_with(at, "//");) {
+    for (at += strspn(at, " \t\r\n(\"`"); sim_starts_with(at, "//");) {
         at += strcspn(at, "\n");
         at += strspn(at, " \t\r\n(\"`");
     }
@@ -27,7 +22,8 @@ static const char *directive(const char *text, const char *name)
 {
     for (const char *line = text; *line; line += strcspn(line, "\n")) {
         line += strspn(line, " \t\r\n");
-        if (starts_with(line, name) && line[strlen(name)] && strchr(" \t(", line[strlen(name)]))
+        if (sim_starts_with(line, name) && line[strlen(name)] &&
+            strchr(" \t(", line[strlen(name)]))
             return start_of_value(line + strlen(name));
     }
     return "";
@@ -46,7 +42,7 @@ static void read_go_mod(const char *path, go_module *module)
     if (comment && comment < name + module->name_len)
         module->name_len = (size_t)(comment - name);
     sim_text_add(&module->import_path, name, module->name_len);
-    module->is_before_1_22 = !starts_with(version, "1.") ||
+    module->is_before_1_22 = !sim_starts_with(version, "1.") ||
                              strtol(version + strlen("1."), NULL, DECIMAL) < BINDING_GO_MINOR;
     sim_text_free(&text);
 }
@@ -99,7 +95,7 @@ static void require_go_1_22(sim_text *text)
 {
     static const char constraint[] = "//go:build ";
     sim_text out = {0};
-    if (starts_with(text->at, constraint))
+    if (sim_starts_with(text->at, constraint))
         sim_text_format(&out, "%sgo1.22 && %s", constraint, text->at + strlen(constraint));
     else
         sim_text_format(&out, "%sgo1.22\n\n%s", constraint, text->at);

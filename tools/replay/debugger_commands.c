@@ -536,7 +536,7 @@ static bool command_help(debugger *d, const char *topic)
     if (c)
         explain_command(c, &d->answer);
     if (*topic && scenario_help(topic, &of_language) &&
-        (!c || strncmp(of_language.at, topic, strlen(topic)) == 0))
+        (!c || sim_starts_with(of_language.at, topic)))
         sim_text_format(&d->answer, "%s%s", c ? "\n" : "", of_language.at);
     else if (!c && !scenario_help_related(topic, &d->answer))
         debugger_list_commands(&d->answer);
@@ -561,7 +561,7 @@ static void explain_unknown(debugger *d, const char *line)
     uint32_t begun = 0;
     for (size_t i = 0; i < COMMANDS; i++) {
         names[i] = commands[i].name;
-        if (strncmp(names[i], word, strlen(word)) == 0)
+        if (sim_starts_with(names[i], word))
             sim_text_format(&d->answer, "%s :%s", begun++ ? "," : "it could be", names[i]);
     }
     sim_text_format(

@@ -58,7 +58,7 @@ bool debugger_parse_line(const char *text, uint64_t *line)
 
 bool debugger_parse_message(const char *text, uint64_t *id)
 {
-    if (strncmp(text, "message ", strlen("message ")) == 0)
+    if (sim_starts_with(text, "message "))
         text = debugger_next_word(text);
     else if (*text != '#')
         return false;

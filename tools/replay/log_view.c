@@ -47,7 +47,7 @@ void log_view_list(const trace_model *model, uint32_t node, sim_text *out)
         sim_text_format(out, "  %" PRIu64 "@%" PRIu64, index, term);
         sim_text_pad(out, 2 + (size_t)entry_width(last.index, last.term));
         sim_text members = {0};
-        if (strncmp(text, "config", strlen("config")) == 0 &&
+        if (sim_starts_with(text, "config") &&
             entry_members_put_stored(model, (sim_id)(node + 1), (sim_entry_id){index, term},
                                      &members))
             text = "config ";

@@ -128,8 +128,7 @@ static bool entry_of(void *self, sim_id node, uint64_t index, sim_entry *out)
         p->read_unknown = true;
         return false;
     }
-    if (strncmp(text, "session", strlen("session")) ==
-        0) /* the only kind that matters by itself */
+    if (sim_starts_with(text, "session")) /* the only kind that matters by itself */
         out->kind = SIM_ENTRY_SESSION;
     /* A recording may give an entry's text on one node and omit it on another. */
     out->checksum = p->trace->foreign ? 0 : sim_hash_bytes(0, text, strlen(text));
@@ -234,7 +233,7 @@ static void restore_entries(probe *p, sim_field *field)
             return;
         field->number = id.index - i;
         entries[i] = (sim_entry){.term = id.term};
-        if (strncmp(rest, command, strlen(command)) != 0)
+        if (!sim_starts_with(rest, command))
             continue;
         uint8_t *data = sim_arena_take(&p->scratch, strlen(rest));
         for (rest += strlen(command); *rest && rest[1]; rest++) {

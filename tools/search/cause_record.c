@@ -26,7 +26,7 @@ void cause_record_write(const char *cause, const search_crash_site *site, sim_te
 /* Moves *at behind `word` if it begins with that. */
 static bool skip(const char **at, const char *word)
 {
-    const bool is_there = strncmp(*at, word, strlen(word)) == 0;
+    const bool is_there = sim_starts_with(*at, word);
     *at += is_there ? strlen(word) : 0;
     return is_there;
 }

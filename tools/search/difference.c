@@ -34,7 +34,7 @@ bool difference_has_cause(const char *cause)
 {
     static const char *const titles[] = {"difference", SEARCH_NOT_REPEATABLE};
     for (size_t i = 0; i < sizeof titles / sizeof *titles; i++)
-        if (strncmp(cause, titles[i], strlen(titles[i])) == 0)
+        if (sim_starts_with(cause, titles[i]))
             return true;
     return false;
 }

@@ -35,8 +35,7 @@ static piece name_of(library_use f)
 /* A value may have a comma too, as in "Max=min(3, 64)", but no NAME= follows that. */
 static bool begins_setting(const char *at)
 {
-    return strncmp(at, separator, strlen(separator)) == 0 &&
-           at[1 + strcspn(at + 1, ",=")] == '=';
+    return sim_starts_with(at, separator) && at[1 + strcspn(at + 1, ",=")] == '=';
 }
 
 /* Moves from a library's name to its first setting, or to the next.  False: there is none. */

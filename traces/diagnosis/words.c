@@ -101,7 +101,7 @@ void trace_put_duration(uint64_t us, sim_text *out)
 
 static bool skips(const char **text, const char *field)
 {
-    const bool found = strncmp(*text, field, strlen(field)) == 0;
+    const bool found = sim_starts_with(*text, field);
     *text += found ? strlen(field) : 0;
     return found;
 }

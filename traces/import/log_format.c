@@ -95,7 +95,7 @@ static const char *read_word(parser *p)
     const size_t len = strcspn(start, quoted ? "\"" : " \t");
     if (quoted && !start[len])
         mistake(p, p->at, "end it with \"", "this text has no closing quote");
-    if (strncmp(start, "“", strlen("“")) == 0)
+    if (sim_starts_with(start, "“"))
         mistake(p, start, "write \"", "this is a typographic quote");
     p->at = start + len + (quoted && start[len]);
     p->at += strspn(p->at, " \t");

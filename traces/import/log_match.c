@@ -117,7 +117,7 @@ static uint32_t label_of(log_import *import, const log_step *step, int field, lo
         if (strcmp(word.at, none->at[i]) == 0)
             return 0;
     for (size_t i = 0; i < sizeof wildcards / sizeof *wildcards; i++)
-        if (strncmp(word.at, wildcards[i], strlen(wildcards[i])) == 0)
+        if (sim_starts_with(word.at, wildcards[i]))
             return 0;
     fact->server_begins_line |= field == FIELD_SERVER && import->matcher->value_begins_line;
     fact->label_ends_line |= import->matcher->value_ends_line;

@@ -58,7 +58,7 @@ void trace_complete_load(const trace *t, const trace_event *command, sim_event_d
         return;
     const char *rest = strrchr(as->text.text, '"');
     as->command.ends_load = !rest;
-    if (rest && strncmp(rest, every, strlen(every)) == 0) {
+    if (rest && sim_starts_with(rest, every)) {
         rest += strlen(every);
         (void)sim_parse_us(rest, strcspn(rest, " "), &as->command.every_us);
     }
@@ -299,11 +299,6 @@ const char *trace_violation_words(const trace_event *violation, int fact, sim_ar
 
 /* ---- requests ---- */
 
-static bool starts_with(const char *text, const char *start)
-{
-    return strncmp(text, start, strlen(start)) == 0;
-}
-
 sim_set trace_condition_nodes(const trace *t, const trace_event *e, sim_id leader)
 {
     const sim_set all = sim_first_nodes(t->header.nodes_n);
@@ -395,9 +390,9 @@ sim_command_op trace_command_op(const trace_event *command)
     if ((verb == SIM_VERB_HOLD || verb == SIM_VERB_RELEASE) &&
         (strstr(text, "->") || selects_messages(trace_command_on(command))))
         return verb == SIM_VERB_HOLD ? SIM_COMMAND_OP_HOLD : SIM_COMMAND_OP_RELEASE;
-    return starts_with(text, "fail app ")   ? SIM_COMMAND_OP_FAIL_APP
-           : starts_with(text, "mend app ") ? SIM_COMMAND_OP_MEND_APP
-                                            : SIM_COMMAND_OP_OTHER;
+    return sim_starts_with(text, "fail app ")   ? SIM_COMMAND_OP_FAIL_APP
+           : sim_starts_with(text, "mend app ") ? SIM_COMMAND_OP_MEND_APP
+                                                : SIM_COMMAND_OP_OTHER;
 }
 
 bool trace_command_is_resolved(const trace *t, const trace_event *command)
@@ -421,8 +416,8 @@ bool trace_command_failed(const trace *t, const trace_event *command)
             e->kind == SIM_EVENT_SECTION)
             return false;
         if (e->kind == SIM_EVENT_NOTE && !e->node_id)
-            return e->as->text.skipped ||
-                   (!command->as->command.verb && starts_with(e->as->text.text, "skipped: "));
+            return e->as->text.skipped || (!command->as->command.verb &&
+                                           sim_starts_with(e->as->text.text, "skipped: "));
     }
     return trace_failure_at_line(t, command->line) != NULL;
 }
@@ -432,8 +427,8 @@ uint32_t trace_option_line_in_source(const trace *t, const char *name)
     const char *at = t->header.source_n ? t->header.source[0].text : "";
     for (uint32_t line = 1; *at; line++) {
         at += strspn(at, " \t");
-        const char *rest = starts_with(at, "option") ? at + strlen("option") : "";
-        if (starts_with(rest + strspn(rest, " \t"), name))
+        const char *rest = sim_starts_with(at, "option") ? at + strlen("option") : "";
+        if (sim_starts_with(rest + strspn(rest, " \t"), name))
             return line;
         at += strcspn(at, "\n");
         at += *at != '\0';
@@ -450,10 +445,11 @@ const trace_event *trace_engine_failure(const trace *t)
         /* The footer has the same text after its line number, but may be shorter. */
         const char *why = trace_failure_at_line(t, e->line);
         const char *colon = strstr(t->footer.why, ": ");
-        if (!e->line && colon && starts_with(t->footer.why, "line ")) /* it is of a preset */
+        if (!e->line && colon &&
+            sim_starts_with(t->footer.why, "line ")) /* it is of a preset */
             why = colon + strlen(": ");
         if (e->kind == SIM_EVENT_NOTE && e->node_id &&
-            starts_with(e->as->text.text, why ? why : t->footer.why))
+            sim_starts_with(e->as->text.text, why ? why : t->footer.why))
             return e;
     }
     return NULL;
@@ -476,7 +472,7 @@ bool trace_command_checks(const trace_event *e)
 bool trace_command_is_about_noop(const trace_event *e)
 {
     const char *text = e->kind == SIM_EVENT_COMMAND ? e->as->text.text : "";
-    return (starts_with(text, "hold noop ") || starts_with(text, "release noop ")) &&
+    return (sim_starts_with(text, "hold noop ") || sim_starts_with(text, "release noop ")) &&
            !strstr(text, "->"); /* a node may have that name */
 }
 
@@ -516,7 +512,8 @@ bool trace_note_adds_error(const trace_event *note, const trace_event *other)
 {
     const char *text = other->as->text.text;
     return note->node_id == other->node_id && note->kind == SIM_EVENT_NOTE &&
-           starts_with(note->as->text.text, text) && note->as->text.text[strlen(text)] == ':';
+           sim_starts_with(note->as->text.text, text) &&
+           note->as->text.text[strlen(text)] == ':';
 }
 
 /* Only the built-in core has such reasons.  Other engines' words may mean anything. */
@@ -540,7 +537,7 @@ bool trace_reason_is_membership(const char *why)
 const char *trace_read_query(const char *command, size_t *bytes)
 {
     static const char start[] = "read \"";
-    const char *query = starts_with(command, start) ? command + strlen(start) : NULL;
+    const char *query = sim_starts_with(command, start) ? command + strlen(start) : NULL;
     const char *end = query ? strrchr(query, '"') : NULL;
     *bytes = end ? (size_t)(end - query) : strlen(command);
     return end ? query : command;
@@ -550,23 +547,23 @@ const char *trace_failure_at_line(const trace *t, uint32_t line)
 {
     char start[sizeof "line 4294967295: "];
     (void)snprintf(start, sizeof start, "line %u: ", line);
-    return t->complete && starts_with(t->footer.why, start) ? t->footer.why + strlen(start)
-                                                            : NULL;
+    return t->complete && sim_starts_with(t->footer.why, start) ? t->footer.why + strlen(start)
+                                                                : NULL;
 }
 
 sim_entry_kind trace_entry_kind(const char *kind_and_text)
 {
     sim_entry_kind kind = 0;
     while (kind < SIM_ENTRY_KIND_COUNT &&
-           !starts_with(trace_or_empty(kind_and_text), sim_entry_kind_name(kind)))
+           !sim_starts_with(trace_or_empty(kind_and_text), sim_entry_kind_name(kind)))
         kind++;
     return kind;
 }
 
 bool trace_entry_is_command(const char *kind_and_text)
 {
-    return !starts_with(kind_and_text, sim_entry_kind_name(SIM_ENTRY_NOOP)) &&
-           !starts_with(kind_and_text, sim_entry_kind_name(SIM_ENTRY_CONFIG));
+    return !sim_starts_with(kind_and_text, sim_entry_kind_name(SIM_ENTRY_NOOP)) &&
+           !sim_starts_with(kind_and_text, sim_entry_kind_name(SIM_ENTRY_CONFIG));
 }
 
 /* The lines of a command's event begin with the name of their node. */
@@ -577,7 +574,7 @@ static const char *report_of(const trace *t, const trace_event *e, sim_id node,
     if (e->node_id)
         return e->node_id == node ? line : "";
     const char *colon = strchr(line, ':');
-    return colon && starts_with(line, name) && strchr(": ", line[strlen(name)])
+    return colon && sim_starts_with(line, name) && strchr(": ", line[strlen(name)])
                ? colon + 1 + (colon[1] == ' ')
                : "";
 }
@@ -586,7 +583,7 @@ void trace_read_applied(const trace *t, const trace_event *e, sim_id node, uint6
 {
     for (const char *line = e->library ? trace_or_empty(e->library->reports) : ""; *line;) {
         const char *report = report_of(t, e, node, line);
-        if (starts_with(report, "applied ") || starts_with(report, "restored "))
+        if (sim_starts_with(report, "applied ") || sim_starts_with(report, "restored "))
             trace_parse_u64(strchr(report, ' ') + 1, index);
         line += strcspn(line, "\n");
         line += *line != '\0';
@@ -618,7 +615,8 @@ const trace_event *trace_read_ready(const trace *t, const trace_event *request, 
     for (const trace_event *e = request; e < t->events + seq; e++) {
         for (const char *line = e->library ? trace_or_empty(e->library->reports) : ""; *line;) {
             const char *report = report_of(t, e, request->node_id, line);
-            if (starts_with(report, start) && trace_parse_u64(report + strlen(start), index))
+            if (sim_starts_with(report, start) &&
+                trace_parse_u64(report + strlen(start), index))
                 return e;
             line += strcspn(line, "\n");
             line += *line != '\0';

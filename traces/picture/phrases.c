@@ -155,7 +155,7 @@ static void break_words(layout *l, const piece *p, int32_t room, wrapped *out)
     const char *text = p->text;
     for (int32_t n = 0; *(text += strspn(text, " \n")); n++) {
         const char *rest = text, *line = words_line(a, &text, room - APART, size, strong);
-        const bool is_cut = strncmp(rest, line, strlen(line)) != 0;
+        const bool is_cut = !sim_starts_with(rest, line);
         if (is_cut && l->compact) {
             text = rest;
             line = words_whole_line(a, &text, (room - APART) * (strong ? 10 : 11) / 11, size);

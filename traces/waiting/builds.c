@@ -35,7 +35,7 @@ static void count_delivery(const inquiry *q, const trace_event *e, crossing *c)
 {
     const char *reason = e->as->message.ignored;
     const bool is_certain = is_undeclared(&q->t->header, c->receiving, c->type) ||
-                            wait_starts_with(reason, not_understood);
+                            sim_starts_with(reason, not_understood);
     c->delivered++;
     c->ignored += reason != NULL;
     if (!is_certain && (c->is_certain || !reason))
@@ -72,7 +72,7 @@ static size_t find_crossings(const inquiry *q, crossing *all)
 static void say_crossing(inquiry *q, const crossing *c)
 {
     const char *reason = c->last->as->message.ignored;
-    if (wait_starts_with(reason, not_understood))
+    if (sim_starts_with(reason, not_understood))
         reason += strlen(not_understood) + strspn(reason + strlen(not_understood), ": ");
     if (is_undeclared(&q->t->header, c->receiving, c->type))
         reason = "this build has no such message";

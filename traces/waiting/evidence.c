@@ -83,7 +83,7 @@ static void read_append(inquiry *q, wait_server *s, const trace_event *e)
          i++) {
         const char *text = e->as->append.texts[i];
         sim_membership members;
-        if (!wait_starts_with(text, "config \""))
+        if (!sim_starts_with(text, "config \""))
             continue;
         text += strlen("config \"");
         if (sim_membership_parse(text, strcspn(text, "\""), q->t->names, &members)) {

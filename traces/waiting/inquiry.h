@@ -223,10 +223,6 @@ static inline sim_set wait_informed(const inquiry *q)
         forced |= trace_is_recovery(e) && e->as->lifecycle.forced ? sim_one(e->node_id) : 0;
     return forced ? forced : q->all;
 }
-static inline bool wait_starts_with(const char *text, const char *start)
-{
-    return text && strncmp(text, start, strlen(start)) == 0;
-}
 /* Reruns have shown that neither messages nor time make the line hold. */
 static inline bool wait_is_useless(const inquiry *q)
 {

@@ -486,9 +486,9 @@ static const char *node_words(teller *s, const wait_row *row)
     const char *name = wait_name(q, row->node);
     const char *clauses = clauses_of(s, row);
     const bool is_subject = row->place != WAIT_AT_FOLLOWER && row->place != WAIT_IN_FORWARD &&
-                            !row->redirectors && wait_starts_with(clauses, name) &&
+                            !row->redirectors && sim_starts_with(clauses, name) &&
                             clauses[strlen(name)] == ' ' &&
-                            !wait_starts_with(clauses + strlen(name), " and ");
+                            !sim_starts_with(clauses + strlen(name), " and ");
     /* A row that goes on in the place of the one before need not name that again. */
     const bool goes_on = row > s->rows.at && row[-1].place == row->place &&
                          row[-1].node == row->node && row[-1].is_again == row->is_again &&

@@ -52,7 +52,7 @@ static const trace_event *find_forward(const inquiry *q, const trace_event *read
 /* "ReadIndexReply" answers "ReadIndex", whatever the engine calls its request. */
 static bool can_answer(const trace_envelope *reply, const trace_envelope *request)
 {
-    return reply->head.to == request->head.from && wait_starts_with(reply->type, request->type);
+    return reply->head.to == request->head.from && sim_starts_with(reply->type, request->type);
 }
 
 /* Whether the receiver has yet to reply to an earlier message of the same type and sender. */

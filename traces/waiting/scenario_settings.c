@@ -49,7 +49,7 @@ static bool is_overridden(const inquiry *q, trace_option_id option)
     const char *name = sim_option_table[option].name;
     for (uint32_t i = 0; i < q->t->header.overrides_n; i++) {
         const char *setting = q->t->header.overrides[i];
-        if (wait_starts_with(setting, name) && setting[strlen(name)] == '=')
+        if (sim_starts_with(setting, name) && setting[strlen(name)] == '=')
             return true;
     }
     return false;

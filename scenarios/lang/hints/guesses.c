@@ -28,9 +28,9 @@ const char *lang_starred_words(const lang_guess *guess, size_t *len)
 void lang_write_example(const lang_guess *guess, sim_text *out)
 {
     for (const char *at = guess->line; *at; at++) {
-        if (strncmp(at, " {}", strlen(" {}")) == 0)
+        if (sim_starts_with(at, " {}"))
             at += strlen("{}");
-        else if (strncmp(at, "{...", strlen("{...")) == 0)
+        else if (sim_starts_with(at, "{..."))
             at += strlen("...");
         else if (!strchr("{}*", *at))
             sim_text_char(out, *at);

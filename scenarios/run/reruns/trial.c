@@ -400,7 +400,7 @@ static const char **omit_options(scenario_overrides *over, uint32_t omitted,
     const char **options = sim_alloc((over->options_n + 1) * sizeof *options);
     uint32_t n = 0;
     for (uint32_t i = 0; i < over->options_n; i++) {
-        const bool is_mode = strncmp(over->options[i], "modes=", strlen("modes=")) == 0;
+        const bool is_mode = sim_starts_with(over->options[i], "modes=");
         if (i + 1 != omitted && !(is_mode && kind == TRACE_REMEDY_ENGINE))
             options[n++] = over->options[i];
     }

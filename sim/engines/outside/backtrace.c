@@ -108,7 +108,7 @@ static bool is_runtime(const char *library)
     static const char *const names[] = {"libc.so", "libgcc_s.", "libstdc++.", "libasan.",
                                         "linux-vdso."};
     for (size_t i = 0; i < sizeof names / sizeof *names; i++)
-        if (strncmp(file_name(library), names[i], strlen(names[i])) == 0)
+        if (sim_starts_with(file_name(library), names[i]))
             return true;
     return false;
 }
@@ -221,7 +221,7 @@ static bool is_in_library(int frame, const char *name)
 {
     Dl_info info;
     return frame < frames_n && look_up_caller(frame, &info) &&
-           strncmp(file_name(info.dli_fname), name, strlen(name)) == 0;
+           sim_starts_with(file_name(info.dli_fname), name);
 }
 
 bool outside_backtrace_shows_bad_memory(void)

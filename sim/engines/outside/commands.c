@@ -213,7 +213,7 @@ SIM_COLD static bool refuse_entry(outside_call *c, const sim_entry *e, sim_entry
     }
     refuse(c, "gives %s the entry '%s' at " ENTRY_ID ", and it stands at " ENTRY_ID " already",
            c->node, text, at.index, at.term, first->index, first->term);
-    if (strncmp(c->function, "receive", strlen("receive")) == 0)
+    if (sim_starts_with(c->function, "receive"))
         sim_text_put(
             &c->mistake,
             "\nOne write would take effect twice. The network can repeat a message, so "
