@@ -161,12 +161,6 @@ const char *review_duration(review *r, sim_us us)
     return keep_text(r, &text);
 }
 
-void event_list_add(event_list *list, const trace_event *e)
-{
-    list->at = sim_grow((void *)list->at, &list->capacity, list->n + 1, sizeof(trace_event *));
-    list->at[list->n++] = e;
-}
-
 const trace_event *reaction_sent(const reaction *re, trace_rpc rpc, bool reply, sim_id to)
 {
     for (size_t i = 0; i < re->effects.n; i++) {

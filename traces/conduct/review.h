@@ -24,6 +24,7 @@
 #include "traces/conduct/breaches.h"
 #include "traces/conduct/figure_2.h"
 #include "traces/faults.h"
+#include "traces/model/event_lists.h"
 #include "traces/model/hindrances.h"
 #include "traces/model/message_fields.h"
 #include "traces/model/node_options.h"
@@ -34,11 +35,6 @@
 #define ENTRY_ARGS(e) (e).index, (e).term
 
 typedef enum log_fit { FIT_UNKNOWN, FIT_MATCHES, FIT_DIFFERS } log_fit;
-
-typedef struct event_list {
-    const trace_event **at;
-    size_t n, capacity;
-} event_list;
 
 typedef struct reaction {
     const trace_event *input; /* NULL: none is open */
@@ -191,7 +187,6 @@ bool review_write_completes(const review *r, server *s, const trace_event *now);
 /* "n1", "n1 and n2", "n1, n2 and n3".  Valid as long as the breaches. */
 const char *review_names(review *r, sim_set set);
 const char *review_duration(review *r, sim_us us);
-void event_list_add(event_list *list, const trace_event *e);
 
 /* The first message that the reaction sends to that server (0: any), or NULL. */
 const trace_event *reaction_sent(const reaction *re, trace_rpc rpc, bool reply, sim_id to);

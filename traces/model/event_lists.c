@@ -33,7 +33,7 @@ static event_list *of_link(const event_lists *all, sim_id from, sim_id to, link_
                        which];
 }
 
-static void add(event_list *list, const trace_event *e)
+void event_list_add(event_list *list, const trace_event *e)
 {
     list->at = (const trace_event **)sim_grow((void *)list->at, &list->capacity, list->n + 1,
                                               sizeof(trace_event *));
@@ -61,9 +61,9 @@ static void read_send(event_lists *all, const trace_event *e, sim_set leaders)
     if (e->as->message.forged || m->rpc == TRACE_RPC_PRE_VOTE || m->rpc == TRACE_RPC_VOTE)
         return;
     if (m->reply || m->kind.seems_reply || (!m->rpc && m->answer != TRACE_UNSAID))
-        add(of_link(all, m->head.from, m->head.to, LIST_REPLIES), e);
+        event_list_add(of_link(all, m->head.from, m->head.to, LIST_REPLIES), e);
     else if (m->rpc || sim_has(leaders, m->head.from))
-        add(of_link(all, m->head.from, m->head.to, LIST_CALLS), e);
+        event_list_add(of_link(all, m->head.from, m->head.to, LIST_CALLS), e);
 }
 
 /* A message has few events, so the walk to the last one is short. */
@@ -75,7 +75,7 @@ static void read_message(event_lists *all, const trace *t, const trace_event *e)
         last = all->sequels[last];
     all->sequels[last] = last < e->seq ? (uint32_t)e->seq : 0;
     if (e->kind == SIM_EVENT_HOLD)
-        add(of_link(all, head->from, head->to, LIST_HOLDS), e);
+        event_list_add(of_link(all, head->from, head->to, LIST_HOLDS), e);
 }
 
 static void read_write(event_lists *all, const trace *t, const trace_event *e)
@@ -83,7 +83,7 @@ static void read_write(event_lists *all, const trace *t, const trace_event *e)
     const trace_event *cause = trace_event_numbered(t, e->cause);
     const event_list *writes = of_node(all, e->node_id, LIST_WRITES);
     if (trace_disk_op(e) == SIM_DISK_OP_SUBMITTED) {
-        add(of_node(all, e->node_id, LIST_WRITES), e);
+        event_list_add(of_node(all, e->node_id, LIST_WRITES), e);
     } else if (trace_disk_op(e) == SIM_DISK_OP_NOTIFIED) {
         if (cause && cause < e && trace_disk_op(cause) == SIM_DISK_OP_DURABLE)
             all->sequels[cause->seq] = (uint32_t)e->seq;
@@ -107,13 +107,13 @@ static void read_node(event_lists *all, const trace_event *e)
     };
     for (node_list which = LIST_COMMITS; which <= LIST_MEMBERS; which++)
         if (e->delta->changed & values[which])
-            add(of_node(all, e->node_id, which), e);
+            event_list_add(of_node(all, e->node_id, which), e);
     if (e->kind == SIM_EVENT_APPEND && e->as->append.n)
-        add(of_node(all, e->node_id, LIST_APPENDS), e);
+        event_list_add(of_node(all, e->node_id, LIST_APPENDS), e);
     if (e->kind == SIM_EVENT_ROLE || e->delta->changed & SIM_STATE_ROLE ||
         (e->kind >= SIM_EVENT_CRASH && e->kind <= SIM_EVENT_RESUME)) {
-        add(of_node(all, e->node_id, LIST_STATUS), e);
-        add(of_node(all, 0, LIST_STATUS), e);
+        event_list_add(of_node(all, e->node_id, LIST_STATUS), e);
+        event_list_add(of_node(all, 0, LIST_STATUS), e);
     }
 }
 
@@ -135,9 +135,9 @@ static void link_requests(event_lists *all, const event_list *requests)
 static void add_change(event_lists *all, sim_id node, sim_id peer, const trace_event *e)
 {
     if (e)
-        add(of_node(all, node, LIST_CHANGES), e);
+        event_list_add(of_node(all, node, LIST_CHANGES), e);
     if (e && peer)
-        add(of_node(all, peer, LIST_CHANGES), e);
+        event_list_add(of_node(all, peer, LIST_CHANGES), e);
 }
 
 static void read_faults(event_lists *all, const fault_history *h)
@@ -168,7 +168,7 @@ static event_lists *read_trace(const trace_model *m)
         else if (e->kind == SIM_EVENT_DISK)
             read_write(all, t, e);
         else if (e->kind == SIM_EVENT_REQUEST || e->kind == SIM_EVENT_RESPONSE)
-            add(&requests, e);
+            event_list_add(&requests, e);
         else if (e->kind == SIM_EVENT_CONNECTION)
             add_change(all, e->as->connection.from, e->as->connection.to, e);
         if (!e->node_id)

@@ -13,6 +13,8 @@ typedef struct event_list { /* in the order of the trace */
     const trace_event **at;
     size_t n, capacity;
 } event_list;
+/* For a list of the caller, who frees `at`. */
+void event_list_add(event_list *list, const trace_event *e);
 
 typedef enum node_list {
     LIST_STATUS, /* its role changes, or it stops or starts; node 0 has those of all nodes */
