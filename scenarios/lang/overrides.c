@@ -40,7 +40,8 @@ bool scenario_override_options(const scenario_overrides *o, sim_options *options
         wrong = setting[len] ? sim_options_set(options, name.at, setting + len + 1, &why)
                              : "write NAME=VALUE, such as pre_vote=on";
         if (wrong) {
-            snprintf(error->text, sizeof error->text, "%.100s: %.300s", setting, wrong);
+            snprintf(error->text, sizeof error->text, "%.*s: %.*s", SIM_SHORTENED(setting, 100),
+                     SIM_SHORTENED(wrong, 300));
             suggest_option(name.at, error);
         }
         sim_text_free(&name);

@@ -81,7 +81,8 @@ void run_lines_put(const run_lines *lines, sim_text *out)
         const size_t first = next++;
         while (next < lines->n && lines->at[next] == lines->at[next - 1] + 1)
             next++;
-        sim_text_put(out, !first ? (n > 1 ? "lines " : "line ") : next < n ? ", " : " and ");
+        sim_text_put(out,
+                     !first ? (n > 1 ? "lines " : "line ") : sim_list_separator(next - 1, n));
         sim_text_format(out, "%" PRIu32, lines->at[first]);
         if (next > first + 1)
             sim_text_format(out, "-%" PRIu32, lines->at[next - 1]);

@@ -34,9 +34,8 @@ void search_name_library(search_verdict *v, const sim_engine *engine,
     *v->library = '\0';
     search_append_line(v->library, text.at);
     if (strlen(v->library) + 5 >= sizeof v->library) { /* it was cut off */
-        size_t len = sizeof v->library - 8;
-        while (((unsigned char)v->library[len] & 0xC0) == 0x80) /* inside a character */
-            len--;
+        const size_t len =
+            sim_text_fitting(v->library, strlen(v->library), sizeof v->library - 8);
         memcpy(v->library + len, "...", sizeof "...");
     }
     sim_text_free(&text);
@@ -58,9 +57,7 @@ void search_name_builds(search_verdict *v, const sim *t)
     }
     char line[SEARCH_CAUSE_BYTES] = "";
     search_append_line(line, pair ? text.at : "");
-    size_t len = strlen(line);
-    while (len >= sizeof v->builds || ((unsigned char)line[len] & 0xC0) == 0x80)
-        len--;
+    const size_t len = sim_text_fitting(line, strlen(line), sizeof v->builds - 1);
     memcpy(v->builds, line, len);
     v->builds[len] = '\0';
     sim_text_free(&text);

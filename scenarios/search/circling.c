@@ -106,8 +106,8 @@ void search_judge_circling(sim *cluster, search_circling_test test, search_verdi
     const char *refused = is_part_of_circle(&x, x.refusals) ? ", which is refused" : "";
     search_begin_verdict(verdict, VERDICT_STUCK, "messages circle forever", "");
     snprintf(verdict->message, sizeof verdict->message,
-             "with no timer firing, healthy nodes answer each other without end: %.60s%s", type,
-             refused);
+             "with no timer firing, healthy nodes answer each other without end: %.*s%s",
+             SIM_SHORTENED(type, 60), refused);
     search_append_line(verdict->cause, " ");
     search_append_line(verdict->cause, type);
     search_append_line(verdict->cause, refused);

@@ -535,7 +535,7 @@ static void name_context(const search_outliner *w, uint64_t before)
     }
     const char *parts[6] = {n > FAULTS_MAX ? "several faults" : ""};
     for (size_t i = 0; n <= FAULTS_MAX && i < n; i++) {
-        parts[2 * i] = !i ? "" : i + 1 < n ? ", " : " and ";
+        parts[2 * i] = sim_list_separator(i, n);
         parts[2 * i + 1] = words[chosen[i]];
     }
     if (!join(w->out->context, sizeof w->out->context, parts))

@@ -215,6 +215,15 @@ size_t sim_text_next(const char *s, size_t len, bool *printable)
     return n > 0 ? n : 1;
 }
 
+size_t sim_text_fitting(const char *s, size_t len, size_t bytes_max)
+{
+    if (len <= bytes_max)
+        return len;
+    while (bytes_max && (s[bytes_max] & 0xC0) == 0x80)
+        bytes_max--;
+    return bytes_max;
+}
+
 size_t sim_text_columns(const char *s, size_t len)
 {
     size_t columns = 0;

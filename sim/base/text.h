@@ -50,6 +50,11 @@ static inline const char *sim_plural(uint64_t n)
 {
     return n == 1 ? "" : "s";
 }
+/* What stands before the item at this position, from 0, in a list such as "a, b and c". */
+static inline const char *sim_list_separator(size_t position, size_t count)
+{
+    return !position ? "" : position + 1 < count ? ", " : " and ";
+}
 /* False if the text is NULL. */
 static inline bool sim_starts_with(const char *text, const char *start)
 {
@@ -61,6 +66,10 @@ void sim_text_free(sim_text *t);
 /* The bytes of the well-formed code point at s, 0 when there is none: no overlong forms, no
  * surrogates, nothing past U+10FFFF (RFC 3629). */
 size_t sim_text_point(const char *s, size_t len);
+/* How many of the bytes fit into bytes_max without cutting a character in two. */
+size_t sim_text_fitting(const char *s, size_t len, size_t bytes_max);
+/* The two arguments of "%.*s" that shorten a string in that way. */
+#define SIM_SHORTENED(s, bytes_max) (int)sim_text_fitting(s, strlen(s), bytes_max), (s)
 /* Code points in UTF-8 text; a broken byte counts as one. */
 size_t sim_text_columns(const char *s, size_t len);
 /* True when the bytes are well-formed UTF-8 without NUL; else *bad is the offset. */

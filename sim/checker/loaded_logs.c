@@ -1,5 +1,6 @@
 /* loaded_logs.c - what the history says of an entry that a library has loaded from its files.
  */
+#include "sim/base/text.h"
 #include "sim/checker/inner.h"
 #include "sim/checker/library.h"
 
@@ -37,8 +38,8 @@ bool sim_check_other_log(sim_check *c, uint64_t seq, sim_id node, uint64_t crash
     check_say_one(c, crash_seq, node, had.index, "%s stopped with a log that ended at %s",
                   check_name(c, node),
                   check_entry_name(c, had.index, check_rank(c, had.term, 0)));
-    check_say_other(c, seq, 0, "%s restarted with another log than it had: %.160s",
-                    check_name(c, node), difference);
+    check_say_other(c, seq, 0, "%s restarted with another log than it had: %.*s",
+                    check_name(c, node), SIM_SHORTENED(difference, 160));
     return check_violated(c, RULE_restarts_with_other_log);
 }
 

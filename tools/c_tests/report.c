@@ -38,10 +38,7 @@ wavetank_result c_test_result(wavetank_verdict verdict, uint32_t line, const cha
     va_end(arguments);
     sim_text_put(&why, "");
     sim_text_plain(&why, raw.at, raw.len);
-    size_t len = strcspn(why.at, "\n");
-    len = len < WAVETANK_WHY_BYTES ? len : WAVETANK_WHY_BYTES - 1;
-    while ((why.at[len] & 0xC0) == 0x80) /* inside a character */
-        len--;
+    const size_t len = sim_text_fitting(why.at, strcspn(why.at, "\n"), WAVETANK_WHY_BYTES - 1);
     wavetank_result result = {.verdict = verdict, .line = line};
     memcpy(result.why, why.at, len);
     sim_text_free(&raw);

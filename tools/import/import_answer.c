@@ -382,7 +382,7 @@ static void put_next_step(const import_summary *s, const trace_diagnosis *d, sim
     if (lacking) {
         sim_text_format(out, "Add the log%s of server%s ", sim_plural(sim_count(lacking)),
                         sim_plural(sim_count(lacking)));
-        trace_put_server_list(s->t, lacking, out);
+        trace_put_nodes(s->t, lacking, SIM_NODES_MAX, out);
         sim_text_put(out, is_known ? " for more evidence.\n" : " to learn more.\n");
     } else if (!is_known && sim_count(s->t->logged) == 1 && !s->history.voters) {
         sim_text_put(out, "Add the logs of the other servers to learn more.\n");

@@ -279,11 +279,11 @@ void import_put_incident(const import_summary *s, const import_incident *inciden
     }
     if (incident->added)
         sim_text_format(out, " added the voter%s ", sim_plural(sim_count(incident->added)));
-    trace_put_server_list(s->t, incident->added, out);
+    trace_put_nodes(s->t, incident->added, SIM_NODES_MAX, out);
     if (incident->removed)
         sim_text_format(out, "%s removed the voter%s ", incident->added ? " and" : "",
                         sim_plural(sim_count(incident->removed)));
-    trace_put_server_list(s->t, incident->removed, out);
+    trace_put_nodes(s->t, incident->removed, SIM_NODES_MAX, out);
 }
 
 void import_put_coincidence(const import_summary *s, const trace_event *end,

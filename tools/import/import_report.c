@@ -140,13 +140,13 @@ static void put_servers_without(const import_summary *s, const trace_period *p, 
 {
     const sim_set always = p->without | p->always_without;
     const sim_set others = p->sometimes_without & ~always;
-    trace_put_server_list(s->t, always, out);
+    trace_put_nodes(s->t, always, SIM_NODES_MAX, out);
     sim_text_put(out, " followed none");
     if (timed && import_wall_us(p->from))
         import_put_span(s, " for ", trace_period_us(p), false, out);
     if (others) {
         sim_text_put(out, ", as did ");
-        trace_put_server_list(s->t, others, out);
+        trace_put_nodes(s->t, others, SIM_NODES_MAX, out);
         sim_text_put(out, " for part of that time");
     }
 }
@@ -513,7 +513,7 @@ static void put_limits(const import_summary *s, sim_text *out)
     if (h->lacking_logs) {
         sim_text_format(out, "  Where the leader is unknown, the log%s of ",
                         sim_plural(sim_count(h->lacking_logs)));
-        trace_put_server_list(s->t, h->lacking_logs, out);
+        trace_put_nodes(s->t, h->lacking_logs, SIM_NODES_MAX, out);
         sim_text_put(out, h->voters ? "" : ", and of any other voter,");
         sim_text_put(out, " would show more.\n");
     } else if (sim_count(s->t->logged) == 1 && !h->voters) {

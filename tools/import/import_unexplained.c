@@ -346,9 +346,8 @@ void import_put_unexplained_total(const import_summary *s, sim_text *out)
     for (log_level level = LOG_LEVEL_FATAL; left; level--) {
         if (!counts[level])
             continue;
-        const char *separator = left == total           ? " But "
-                                : left == counts[level] ? " and "
-                                                        : ", ";
+        const char *separator =
+            left == total ? " But " : sim_list_separator(counts[level], left + 1);
         sim_text_format(out, "%s%" PRIu64 " ", separator, counts[level]);
         put_noun(level, counts[level], out);
         left -= counts[level];

@@ -3,6 +3,7 @@
 #include "scenarios/lang/stepper.h"
 #include "tools/cmd.h"
 #include "tools/replay/compare.h"
+#include "traces/model/phrases.h"
 #include "traces/model/typed_fields.h"
 
 #include <inttypes.h>
@@ -301,7 +302,7 @@ static void describe_change(const splitter *s, const trace_event *e, uint32_t fi
     else if (field == SIM_STATE_COMMIT)
         sim_text_format(out, "commit %" PRIu64, now->commit);
     else if (field == SIM_STATE_LAST)
-        sim_text_format(out, "last %" PRIu64 "@%" PRIu64, now->last.index, now->last.term);
+        sim_text_format(out, "last %s", trace_entry(now->last).text);
     else if (field == SIM_STATE_VOTE)
         sim_text_format(out, "vote %s", now->vote ? s->trace->names[now->vote] : "nobody");
     else

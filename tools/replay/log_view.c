@@ -1,6 +1,7 @@
 /* log_view.c - prints logs as lists and as strips (see log_view.h). */
 #include "tools/replay/log_view.h"
 #include "traces/model/entry_members.h"
+#include "traces/model/phrases.h"
 #include "traces/picture/cuts.h"
 
 #include <inttypes.h>
@@ -21,7 +22,7 @@ static const char *progress_of(const trace *t, const trace_node *node, uint64_t 
 
 static int entry_width(uint64_t index, uint64_t term)
 {
-    return snprintf(NULL, 0, "%" PRIu64 "@%" PRIu64, index, term);
+    return (int)strlen(trace_entry((sim_entry_id){index, term}).text);
 }
 
 void log_view_list(const trace_model *model, uint32_t node, sim_text *out)
@@ -31,8 +32,7 @@ void log_view_list(const trace_model *model, uint32_t node, sim_text *out)
     const sim_entry_id snapshot = server->snapshot, last = server->last;
     sim_text_format(out, "Log of %s%s\n", server->name, server->crashed ? ", on its disk" : "");
     if (snapshot.index)
-        sim_text_format(out, "  snapshot up to %" PRIu64 "@%" PRIu64 "\n", snapshot.index,
-                        snapshot.term);
+        sim_text_format(out, "  snapshot up to %s\n", trace_entry(snapshot).text);
     if (server->unknown & SIM_STATE_LAST || !last.index) {
         sim_text_put(out, server->unknown & SIM_STATE_LAST ? "  not recorded\n" : "  empty\n");
         return;
@@ -44,7 +44,7 @@ void log_view_list(const trace_model *model, uint32_t node, sim_text *out)
         sim_text_format(out, "  entries up to %" PRIu64 " are not recorded\n", index);
     const char *text = NULL;
     while (index++ < last.index && trace_model_entry(model, node, index, &term, &text)) {
-        sim_text_format(out, "  %" PRIu64 "@%" PRIu64, index, term);
+        sim_text_format(out, "  %s", trace_entry((sim_entry_id){index, term}).text);
         sim_text_pad(out, 2 + (size_t)entry_width(last.index, last.term));
         sim_text members = {0};
         if (sim_starts_with(text, "config") &&
@@ -81,8 +81,8 @@ void log_view_strip(const trace_model *model, int node, int columns, sim_text *o
         char cell[ENTRY_BYTES_MAX];
         const bool committed = index <= server->commit;
         if (trace_model_entry(model, (uint32_t)node, index, &term, NULL))
-            snprintf(cell, sizeof cell, "%s%" PRIu64 "@%" PRIu64 "%s", committed ? " " : "(",
-                     index, term, committed ? "" : ")");
+            snprintf(cell, sizeof cell, "%s%s%s", committed ? " " : "(",
+                     trace_entry((sim_entry_id){index, term}).text, committed ? "" : ")");
         else
             snprintf(cell, sizeof cell, "  %s", index <= server->snapshot.index ? "~" : "?");
         sim_text_format(out, "%-*s", width, cell);
@@ -100,8 +100,7 @@ static const char *strip_words(sim_arena *a, const trace_model *model, uint32_t 
     if (text.len && !server->last.index)
         sim_text_put(&text, server->unknown & SIM_STATE_LAST ? " not recorded" : " empty");
     else if (text.len == strlen("…"))
-        sim_text_format(&text, " ends at %" PRIu64 "@%" PRIu64, server->last.index,
-                        server->last.term);
+        sim_text_format(&text, " ends at %s", trace_entry(server->last).text);
     const char *words = sim_arena_text(a, trace_or_empty(text.at), text.len);
     sim_text_free(&text);
     return words;

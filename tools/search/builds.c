@@ -94,9 +94,10 @@ void builds_name(search_verdict *v)
     for (build_side side = 0; side < BUILDS; side++) {
         const sim_engine *engine = builds_engine(side);
         char name[SEARCH_CAUSE_BYTES / 2];
-        (void)snprintf(name, sizeof name, "%s%s: %.100s%s%.100s", side ? "; " : "",
-                       build_names[side], engine->name, engine->version ? " " : "",
-                       trace_or_empty(engine->version));
+        (void)snprintf(name, sizeof name, "%s%s: %.*s%s%.*s", side ? "; " : "",
+                       build_names[side], SIM_SHORTENED(engine->name, 100),
+                       engine->version ? " " : "",
+                       SIM_SHORTENED(trace_or_empty(engine->version), 100));
         search_append_line(v->library, name);
         for (size_t i = 0; i < planted[side].bugs_n; i++) {
             search_append_line(v->library, i ? " and " : " with ");

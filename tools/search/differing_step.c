@@ -226,8 +226,8 @@ static void name_step(const side sides[BUILDS], const side *first, differing_ste
     search_append_line(out->verdict.cause, cause.at);
     search_append_line(out->verdict.message, message.at);
     put_input(first, node_of(first->input), &summary);
-    (void)snprintf(out->summary, sizeof out->summary, "the builds differ when %.100s",
-                   summary.at);
+    (void)snprintf(out->summary, sizeof out->summary, "the builds differ when %.*s",
+                   SIM_SHORTENED(summary.at, 100));
     sim_text_free(&cause);
     sim_text_free(&message);
     sim_text_free(&summary);
@@ -240,12 +240,10 @@ static void append_line(char to[STEP_TEXT_BYTES], const char *mark, const char *
 {
     char plain[SEARCH_CAUSE_BYTES] = "";
     search_append_line(plain, text);
-    size_t len = strlen(plain);
-    const bool is_long = len > LINE_BYTES;
-    for (len = is_long ? LINE_BYTES : len; (plain[len] & 0xC0) == 0x80;)
-        len--;
+    const bool is_long = strlen(plain) > LINE_BYTES;
     sim_text line = {0};
-    sim_text_format(&line, "%s%.*s%s\n", mark, (int)len, plain, is_long ? "…" : "");
+    sim_text_format(&line, "%s%.*s%s\n", mark, SIM_SHORTENED(plain, LINE_BYTES),
+                    is_long ? "…" : "");
     if (strlen(to) + line.len < STEP_TEXT_BYTES)
         memcpy(to + strlen(to), line.at, line.len + 1);
     sim_text_free(&line);

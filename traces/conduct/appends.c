@@ -71,11 +71,11 @@ static void accuse_of_mismatch(review *r, server *s, const trace_fields *f)
 {
     const reaction *re = &s->reaction;
     const bool has_other = re->at_prev.index;
-    trace_breach *b = review_accuse(r, s, FIGURE_2_mismatch_is_refused, re->input,
-                                    "accepts a request that follows " ENTRY_FORMAT
-                                    ", although its log %s " ENTRY_FORMAT,
-                                    ENTRY_ARGS(f->prev), has_other ? "has" : "ends at",
-                                    ENTRY_ARGS(has_other ? re->at_prev : re->before.last));
+    trace_breach *b =
+        review_accuse(r, s, FIGURE_2_mismatch_is_refused, re->input,
+                      "accepts a request that follows %s, although its log %s %s",
+                      trace_entry(f->prev).text, has_other ? "has" : "ends at",
+                      trace_entry(has_other ? re->at_prev : re->before.last).text);
     breach_set_entries(b, s->id, re->before.commit + 1, f->end);
 }
 
@@ -111,12 +111,11 @@ static void judge_entries(review *r, server *s, const trace_fields *f, uint64_t 
         trace_breach *b =
             index == re->conflict.index && index <= after->last.index
                 ? review_accuse(r, s, FIGURE_2_conflict_is_deleted, re->input,
-                                "keeps " ENTRY_FORMAT
-                                ", although the leader sends " ENTRY_FORMAT,
-                                ENTRY_ARGS(re->conflict), ENTRY_ARGS(sent))
+                                "keeps %s, although the leader sends %s",
+                                trace_entry(re->conflict).text, trace_entry(sent).text)
                 : review_accuse(r, s, FIGURE_2_entries_are_appended, re->input,
-                                "accepts " ENTRY_FORMAT ", but does not write it to its log",
-                                ENTRY_ARGS(sent));
+                                "accepts %s, but does not write it to its log",
+                                trace_entry(sent).text);
         breach_set_entries(b, s->id, index, f->end);
         return;
     }
@@ -128,17 +127,16 @@ static void judge_log_end(review *r, server *s, const trace_fields *f, const tra
     if (after->last.index <= f->end || !changes_log(re))
         return;
     if (re->conflict.index) {
-        trace_breach *b = review_accuse(r, s, FIGURE_2_conflict_is_deleted, re->input,
-                                        "has a conflict at " ENTRY_FORMAT
-                                        ", and its log then ends at " ENTRY_FORMAT
-                                        ", after the request's last entry",
-                                        ENTRY_ARGS(re->conflict), ENTRY_ARGS(after->last));
+        trace_breach *b = review_accuse(
+            r, s, FIGURE_2_conflict_is_deleted, re->input,
+            "has a conflict at %s, and its log then ends at %s, after the request's last entry",
+            trace_entry(re->conflict).text, trace_entry(after->last).text);
         breach_set_entries(b, s->id, f->end + 1, after->last.index);
     } else if (after->last.index > re->before.last.index) {
-        trace_breach *b = review_accuse(r, s, FIGURE_2_entries_are_appended, re->input,
-                                        "gets entries up to %" PRIu64
-                                        ", and its log then ends at " ENTRY_FORMAT,
-                                        f->end, ENTRY_ARGS(after->last));
+        trace_breach *b =
+            review_accuse(r, s, FIGURE_2_entries_are_appended, re->input,
+                          "gets entries up to %" PRIu64 ", and its log then ends at %s", f->end,
+                          trace_entry(after->last).text);
         breach_set_entries(b, s->id, f->prev.index + 1, after->last.index);
     }
 }
@@ -212,10 +210,10 @@ static void judge_refusal(review *r, server *s, const trace_fields *f, const tra
     } else if (reply && trace_envelope_of(reply)->answer == TRACE_NO &&
                !reply->as->message.why && re->fit == FIT_MATCHES &&
                (f->prev.index > re->before.snapshot.index || !re->before.snapshot.index)) {
-        trace_breach *b = review_accuse(
-            r, s, FIGURE_2_match_is_accepted, re->input,
-            "refuses the request of %s, although its log matches at " ENTRY_FORMAT, leader,
-            ENTRY_ARGS(f->prev));
+        trace_breach *b =
+            review_accuse(r, s, FIGURE_2_match_is_accepted, re->input,
+                          "refuses the request of %s, although its log matches at %s", leader,
+                          trace_entry(f->prev).text);
         breach_set_entries(b, s->id, f->prev.index, f->end);
     }
 }

@@ -100,8 +100,8 @@ static void judge_requests(review *r, server *s, const trace_node *after,
     const trace_fields f = m ? trace_fields_of(m) : (trace_fields){0};
     if (f.has_last && (f.last.index != after->last.index || f.last.term != after->last.term))
         review_accuse(r, s, FIGURE_2_candidate_names_its_log, re->input,
-                      "names " ENTRY_FORMAT ", but its log ends at " ENTRY_FORMAT,
-                      ENTRY_ARGS(f.last), ENTRY_ARGS(after->last));
+                      "names %s, but its log ends at %s", trace_entry(f.last).text,
+                      trace_entry(after->last).text);
     if (!re->is_complete || !sim_has(voters_of(after), s->id) || after->term == re->before.term)
         return;
     if (trace_node_of(r->t, after->vote) + 1 != s->id)

@@ -17,9 +17,8 @@ static trace_breach *judge_commit(review *r, server *s, const trace_event *e)
         !review_term_at(r, s->id, own.index, &own.term) || own.term == f.last.term)
         return NULL;
     return review_accuse(r, s, FIGURE_2_follower_commit_is_bounded, e,
-                         "commits its own " ENTRY_FORMAT
-                         ", but the snapshot ends at " ENTRY_FORMAT,
-                         ENTRY_ARGS(own), ENTRY_ARGS(f.last));
+                         "commits its own %s, but the snapshot ends at %s",
+                         trace_entry(own).text, trace_entry(f.last).text);
 }
 
 static trace_breach *judge(review *r, server *s, const trace_event *e, check_rule verdict,

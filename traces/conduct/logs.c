@@ -36,9 +36,8 @@ static void judge_snapshot(review *r, server *s, const trace_event *e)
         review_term_at(r, s->id, own.index, &own.term) && own.term != last.term) {
         trace_breach *b =
             review_accuse(r, s, FIGURE_2_conflict_is_deleted, e,
-                          "keeps " ENTRY_FORMAT " after a snapshot up to " ENTRY_FORMAT
-                          ", which conflicts with its own " ENTRY_FORMAT,
-                          ENTRY_ARGS(end), ENTRY_ARGS(last), ENTRY_ARGS(own));
+                          "keeps %s after a snapshot up to %s, which conflicts with its own %s",
+                          trace_entry(end).text, trace_entry(last).text, trace_entry(own).text);
         breach_set_entries(b, s->id, last.index, end.index);
     }
 }
@@ -80,10 +79,9 @@ static void judge_late_append(review *r, server *s, const trace_event *e)
     const sim_entry_id entry = {e->as->append.index, e->as->append.entries[0].term};
     if (n->role_id != SIM_LEADER && !s->unreadable && entry.term == n->term &&
         entry.term != s->led_term && is_newer(entry, s->offered) && is_newer(entry, n->last)) {
-        trace_breach *b =
-            review_accuse(r, s, FIGURE_2_only_leader_appends, e,
-                          "is %s, and appends " ENTRY_FORMAT ", which no leader has sent it",
-                          n->role, ENTRY_ARGS(entry));
+        trace_breach *b = review_accuse(r, s, FIGURE_2_only_leader_appends, e,
+                                        "is %s, and appends %s, which no leader has sent it",
+                                        n->role, trace_entry(entry).text);
         breach_set_entries(b, s->id, entry.index, entry.index + e->as->append.n - 1);
     }
 }
@@ -115,10 +113,10 @@ static void judge_late_match(review *r, server *s, const trace_event *e)
     if (!find_offered_previous(s, entry, &offered) ||
         !review_term_at(r, s->id, own.index, &own.term) || own.term == offered.term)
         return;
-    trace_breach *b = review_accuse(r, s, FIGURE_2_mismatch_is_refused, e,
-                                    "appends " ENTRY_FORMAT ", which follows " ENTRY_FORMAT
-                                    " in the request, although its log has " ENTRY_FORMAT,
-                                    ENTRY_ARGS(entry), ENTRY_ARGS(offered), ENTRY_ARGS(own));
+    trace_breach *b = review_accuse(
+        r, s, FIGURE_2_mismatch_is_refused, e,
+        "appends %s, which follows %s in the request, although its log has %s",
+        trace_entry(entry).text, trace_entry(offered).text, trace_entry(own).text);
     breach_set_entries(b, s->id, review_node(r, s->id)->commit + 1,
                        entry.index + e->as->append.n - 1);
 }
@@ -137,8 +135,8 @@ static void judge_late_request(review *r, server *s, const trace_event *send)
             continue;
         trace_breach *b =
             review_accuse(r, s, FIGURE_2_request_shows_the_log, send,
-                          "sends %s " ENTRY_FORMAT " in a request of the earlier term %" PRIu64,
-                          r->t->names[m->head.to], ENTRY_ARGS(entry), m->head.term);
+                          "sends %s %s in a request of the earlier term %" PRIu64,
+                          r->t->names[m->head.to], trace_entry(entry).text, m->head.term);
         breach_set_entries(b, m->head.to, index, f.end);
         return;
     }

@@ -177,8 +177,8 @@ static void judge_own_entries(review *r, server *s, const trace_node *after)
     if (after->role_id != SIM_LEADER) {
         if (append && re->input->kind == SIM_EVENT_REQUEST)
             b = review_accuse(r, s, FIGURE_2_only_leader_appends, re->input,
-                              "is %s, and appends " ENTRY_FORMAT " for a client", after->role,
-                              ENTRY_ARGS(after->last));
+                              "is %s, and appends %s for a client", after->role,
+                              trace_entry(after->last).text);
     } else if (last < old_last && re->is_complete) {
         b = review_accuse(r, s, FIGURE_2_only_leader_appends, re->input,
                           "leads term %" PRIu64 ", and deletes its entry %" PRIu64, after->term,
@@ -186,8 +186,8 @@ static void judge_own_entries(review *r, server *s, const trace_node *after)
     } else if (append && last > old_last && after->last.term != after->term &&
                s->sent_term <= after->term) {
         b = review_accuse(r, s, FIGURE_2_only_leader_appends, re->input,
-                          "leads term %" PRIu64 ", and appends " ENTRY_FORMAT, after->term,
-                          ENTRY_ARGS(after->last));
+                          "leads term %" PRIu64 ", and appends %s", after->term,
+                          trace_entry(after->last).text);
     }
     if (b)
         breach_set_entries(b, s->id, append ? append->as->append.index : last + 1,
@@ -207,12 +207,12 @@ static void judge_content(review *r, server *s, const trace_envelope *m, const t
             continue;
         if (has_it && own.term == sent.term)
             continue;
-        trace_breach *b = review_accuse(
-            r, s, FIGURE_2_request_shows_the_log, re->input,
-            "sends %s " ENTRY_FORMAT " as %s, but its log %s " ENTRY_FORMAT,
-            r->t->names[m->head.to], ENTRY_ARGS(sent),
-            is_prev ? "the previous entry" : "an entry", has_it ? "has" : "ends at",
-            ENTRY_ARGS(has_it ? own : review_node(r, s->id)->last));
+        trace_breach *b =
+            review_accuse(r, s, FIGURE_2_request_shows_the_log, re->input,
+                          "sends %s %s as %s, but its log %s %s", r->t->names[m->head.to],
+                          trace_entry(sent).text, is_prev ? "the previous entry" : "an entry",
+                          has_it ? "has" : "ends at",
+                          trace_entry(has_it ? own : review_node(r, s->id)->last).text);
         b->topic = is_prev ? TRACE_TOPIC_NO_COPY : b->topic; /* it is usually refused */
         breach_set_entries(b, m->head.to, index, f->end);
         return;

@@ -147,10 +147,7 @@ const char *review_names(review *r, sim_set set)
 {
     assert(set);
     sim_text names = {0};
-    for (sim_id id = 0; (id = sim_next(set, id));) {
-        sim_text_put(&names, !names.len ? "" : sim_next(set, id) ? ", " : " and ");
-        sim_text_put(&names, r->t->names[id]);
-    }
+    trace_put_nodes(r->t, set, SIM_NODES_MAX, &names);
     return keep_text(r, &names);
 }
 

@@ -28,11 +28,9 @@
 #include "traces/model/hindrances.h"
 #include "traces/model/message_fields.h"
 #include "traces/model/node_options.h"
+#include "traces/model/phrases.h"
 
 #include <inttypes.h>
-
-#define ENTRY_FORMAT  "%" PRIu64 "@%" PRIu64
-#define ENTRY_ARGS(e) (e).index, (e).term
 
 typedef enum log_fit { FIT_UNKNOWN, FIT_MATCHES, FIT_DIFFERS } log_fit;
 

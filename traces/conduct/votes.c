@@ -91,9 +91,8 @@ static void judge_grant(review *r, server *s, sim_id earlier_vote)
                       re->before.vote, m->term, candidate);
     else if (!earlier_vote && f.has_last && is_behind(f.last, re->before.last))
         review_accuse(r, s, FIGURE_2_outdated_log_is_refused, re->input,
-                      "votes for %s, whose log ends at " ENTRY_FORMAT
-                      ", although its own ends at " ENTRY_FORMAT,
-                      candidate, ENTRY_ARGS(f.last), ENTRY_ARGS(re->before.last))
+                      "votes for %s, whose log ends at %s, although its own ends at %s",
+                      candidate, trace_entry(f.last).text, trace_entry(re->before.last).text)
             ->whose = m->from;
 }
 
@@ -108,11 +107,12 @@ static void judge_refusal(review *r, server *s, const trace_event *reply)
                           "does not answer the RequestVote of %s in term %" PRIu64,
                           r->t->names[m->from], m->term);
     else if (reply && trace_envelope_of(reply)->answer == TRACE_NO && !reply->as->message.why)
-        b = review_accuse(
-            r, s, FIGURE_2_vote_is_granted, re->input,
-            "refuses %s in term %" PRIu64 ", although it has voted for no other, and "
-            "the candidate's " ENTRY_FORMAT " is not behind its own " ENTRY_FORMAT,
-            r->t->names[m->from], m->term, ENTRY_ARGS(f.last), ENTRY_ARGS(re->before.last));
+        b = review_accuse(r, s, FIGURE_2_vote_is_granted, re->input,
+                          "refuses %s in term %" PRIu64
+                          ", although it has voted for no other, and "
+                          "the candidate's %s is not behind its own %s",
+                          r->t->names[m->from], m->term, trace_entry(f.last).text,
+                          trace_entry(re->before.last).text);
     if (!b)
         return;
     b->topic = TRACE_TOPIC_NO_BALLOT;

@@ -38,6 +38,7 @@
  * disk at about that time only suggests leader_stalled. */
 #ifndef TRACES_DIAGNOSIS_DIAGNOSES_H
 #define TRACES_DIAGNOSIS_DIAGNOSES_H
+#include "traces/model/phrases.h"
 #include "traces/model/server_logs/leader_history.h"
 
 typedef enum trace_cause {                      /* the comments use the fields of a diagnosis */
@@ -123,7 +124,5 @@ void trace_put_advice(const trace *t, const trace_diagnosis *d, sim_text *out);
 void trace_put_evidence(const trace *t, const trace_event *e, sim_text *out);
 /* Appends "1h 59min", "2min 3s" or "1.203s". */
 void trace_put_duration(uint64_t us, sim_text *out);
-/* Appends "n1, n2 and n3". */
-void trace_put_server_list(const trace *t, sim_set servers, sim_text *out);
 
 #endif

@@ -79,15 +79,6 @@ const char *trace_cause_name(trace_cause cause)
     return causes[cause].name;
 }
 
-void trace_put_server_list(const trace *t, sim_set servers, sim_text *out)
-{
-    for (sim_id id = 0; (id = sim_next(servers, id));) {
-        const sim_id next = sim_next(servers, id);
-        const char *separator = next && sim_next(servers, next) ? ", " : " and ";
-        sim_text_format(out, "%s%s", t->names[id], next ? separator : "");
-    }
-}
-
 void trace_put_duration(uint64_t us, sim_text *out)
 {
     const uint64_t seconds = us / 1000000;
@@ -131,7 +122,7 @@ static void put_filled(const trace *t, const trace_diagnosis *d, const char *tex
         else if (skips(&text, "{peer}"))
             sim_text_put(out, d->peer ? t->names[d->peer] : "a peer");
         else if (skips(&text, "{servers}"))
-            trace_put_server_list(t, d->servers, out);
+            trace_put_nodes(t, d->servers, SIM_NODES_MAX, out);
         else if (skips(&text, "{were}"))
             sim_text_put(out, sim_count(d->servers) > 1 ? "were" : "was");
         else if (skips(&text, "{given}"))
@@ -203,7 +194,7 @@ void trace_put_evidence(const trace *t, const trace_event *e, sim_text *out)
             sim_text_format(out, " in term %" PRIu64, e->delta->term);
     } else if (e->kind == SIM_EVENT_CONFIG) {
         sim_text_put(out, " listed the voters: ");
-        trace_put_server_list(t, e->as->config.now.voters, out);
+        trace_put_nodes(t, e->as->config.now.voters, SIM_NODES_MAX, out);
     } else if (e->kind == SIM_EVENT_NOTE) {
         sim_text_put(out, ": ");
         trace_put_printable(e->as->text.text, out);

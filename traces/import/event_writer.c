@@ -134,7 +134,8 @@ event_writer event_writer_open(log_import *import, sim_set voters)
     put_names(&w, import->logged, "\",\"");
     trace_out_char(w.out, ']');
     event_nodes(&w, "members", voters);
-    (void)snprintf(text, sizeof text, "Imported logs (%.80s)", import->result.format->name);
+    (void)snprintf(text, sizeof text, "Imported logs (%.*s)",
+                   SIM_SHORTENED(import->result.format->name, 80));
     event_text(&w, "title", text);
     (void)snprintf(text, sizeof text, "%c%02d:%02d", minutes < 0 ? '-' : '+', abs(minutes) / 60,
                    abs(minutes) % 60);

@@ -243,8 +243,8 @@ static bool has_group(const parser *p, const char *name)
 static void require_group(parser *p, const char *at, const char *name)
 {
     if (!has_group(p, name))
-        mistake(p, at, "a group is written (?<name>…)", "the pattern has no group '%.40s'",
-                name);
+        mistake(p, at, "a group is written (?<name>…)", "the pattern has no group '%.*s'",
+                SIM_SHORTENED(name, 40));
 }
 
 static uint32_t field_bits(const char *names)
@@ -364,7 +364,8 @@ static void read_line(parser *p)
         char hint[96] = "write `match PATTERN`, and below it facts such as `leader`";
         if (near)
             (void)snprintf(hint, sizeof hint, "did you mean '%s'?", near);
-        mistake(p, start, hint, "'%.40s' is not a word of a format file", word);
+        mistake(p, start, hint, "'%.*s' is not a word of a format file",
+                SIM_SHORTENED(word, 40));
     }
 }
 

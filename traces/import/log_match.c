@@ -49,10 +49,7 @@ void log_matcher_free(log_matcher *matcher)
 
 const char *log_shortened(log_import *import, log_span text)
 {
-    size_t len = text.len < QUOTE_BYTES_MAX ? text.len : QUOTE_BYTES_MAX;
-    while (len && len < text.len && (text.at[len] & 0xC0) == 0x80)
-        len--;
-    return log_text(import, text.at, len);
+    return log_text(import, text.at, sim_text_fitting(text.at, text.len, QUOTE_BYTES_MAX));
 }
 
 /* ---- the values of fields ---- */

@@ -1,6 +1,7 @@
 /* refusal.c - see refusal.h. */
 #include "traces/model/refusal.h"
 #include "traces/model/message_fields.h"
+#include "traces/model/phrases.h"
 #include "traces/model/rules.h"
 
 #include <assert.h>
@@ -12,13 +13,11 @@ static void put_log_at(const trace_model *model, uint32_t node, uint64_t index, 
     const trace_node *receiver = &trace_model_nodes(model, &n)[node];
     uint64_t term;
     if (trace_model_entry(model, node, index, &term, NULL))
-        sim_text_format(out, "%" PRIu64 "@%" PRIu64 " in its log", index, term);
+        sim_text_format(out, "%s in its log", trace_entry((sim_entry_id){index, term}).text);
     else if (index && index <= receiver->snapshot.index)
-        sim_text_format(out, "its snapshot up to %" PRIu64 "@%" PRIu64,
-                        receiver->snapshot.index, receiver->snapshot.term);
+        sim_text_format(out, "its snapshot up to %s", trace_entry(receiver->snapshot).text);
     else
-        sim_text_format(out, "its last entry %" PRIu64 "@%" PRIu64, receiver->last.index,
-                        receiver->last.term);
+        sim_text_format(out, "its last entry %s", trace_entry(receiver->last).text);
 }
 
 /* The consistency check of an append (thesis 3.5). */
@@ -51,8 +50,8 @@ const char *trace_refusal_compared(const trace *t, const trace_event *delivery, 
         reason = is_append ? "outdated term" : NULL;
     } else if ((is_append ? f.has_prev : f.has_last) && !(receiver->unknown & SIM_STATE_LAST) &&
                !t->imported) {
-        sim_text_format(out, "%s %" PRIu64 "@%" PRIu64 " against ", is_append ? "prev" : "last",
-                        id.index, id.term);
+        sim_text_format(out, "%s %s against ", is_append ? "prev" : "last",
+                        trace_entry(id).text);
         put_log_at(model, m->head.to - 1U, is_append ? id.index : 0, out);
         reason = is_append && !t->foreign ? mismatch_of(model, m->head.to - 1U, id) : NULL;
     }

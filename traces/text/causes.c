@@ -3,6 +3,7 @@
 #include "sim/base/memory.h"
 #include "traces/causes/dependencies.h"
 #include "traces/faults.h"
+#include "traces/model/phrases.h"
 #include "traces/shorthand.h"
 #include "traces/text/given_up.h"
 #include "traces/text/notation.h"
@@ -17,7 +18,7 @@
 static void put_entry(sim_entry_id entry, sim_text *out)
 {
     if (entry.term)
-        sim_text_format(out, "%" PRIu64 "@%" PRIu64, entry.index, entry.term);
+        sim_text_format(out, "%s", trace_entry(entry).text);
     else
         sim_text_format(out, "entry %" PRIu64, entry.index);
 }
@@ -304,8 +305,7 @@ static void put_effect(const step_printer *p, const trace_event *e, sim_text *ou
                         e->as->apply.serial, e->as->apply.session,
                         e->as->apply.took ? "" : ", no effect");
     if (e->kind == SIM_EVENT_SNAPSHOT && e->delta->changed & SIM_STATE_LAST)
-        sim_text_format(out, " (log now ends at %" PRIu64 "@%" PRIu64 ")", e->delta->last.index,
-                        e->delta->last.term);
+        sim_text_format(out, " (log now ends at %s)", trace_entry(e->delta->last).text);
 }
 
 static bool uses_members(const step_printer *p, uint64_t step)
@@ -350,8 +350,8 @@ static void put_state(const step_printer *p, const trace_event *first, sim_text 
     const uint32_t shown = SIM_STATE_ROLE | SIM_STATE_TERM | SIM_STATE_LAST | SIM_STATE_COMMIT;
     if (n->crashed || n->unknown & shown)
         return;
-    sim_text_format(out, "[%s T%" PRIu64 ", last %" PRIu64 "@%" PRIu64 ", commit %" PRIu64,
-                    n->role, n->term, n->last.index, n->last.term, n->commit);
+    sim_text_format(out, "[%s T%" PRIu64 ", last %s, commit %" PRIu64, n->role, n->term,
+                    trace_entry(n->last).text, n->commit);
     if (n->durable < n->last.index && !p->t->without_disks && !(n->unknown & SIM_STATE_DURABLE))
         sim_text_format(out, ", durable %" PRIu64, n->durable);
     const bool votes =

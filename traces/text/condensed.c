@@ -3,6 +3,7 @@
 #include "sim/base/memory.h"
 #include "traces/model/message_fields.h"
 #include "traces/model/moments.h"
+#include "traces/model/phrases.h"
 #include "traces/model/typed_fields.h"
 #include "traces/text/cycle_label.h"
 #include "traces/text/given_up.h"
@@ -361,14 +362,12 @@ static void put_name(sim_text *out, const char *name, const char *before, const 
 
 static void put_changes(sim_text *out, const trace_node *a, const trace_node *b)
 {
-    char last[48];
-    (void)snprintf(last, sizeof last, "%" PRIu64 "@%" PRIu64, b->last.index, b->last.term);
     put_number(out, "term", a->term, b->term);
     put_name(out, "vote", a->vote, b->vote);
     if (b->role_id != SIM_LEADER) /* it follows nobody */
         put_name(out, "leader", a->leader, b->leader);
     if (a->last.index != b->last.index || a->last.term != b->last.term)
-        put_change(out, "last", last);
+        put_change(out, "last", trace_entry(b->last).text);
     put_number(out, "commit", a->commit, b->commit);
     put_number(out, "snapshot", a->snapshot.index, b->snapshot.index);
     put_name(out, "config", a->config, b->config);

@@ -1,5 +1,6 @@
 /* cycle_label.c - see cycle_label.h. */
 #include "traces/text/cycle_label.h"
+#include "traces/model/phrases.h"
 
 #include <inttypes.h>
 
@@ -23,8 +24,8 @@ static void put_names(const trace *t, sim_set set, sim_text *out)
         sim_text_format(out, " %u %s", sim_count(set), t->imported ? "servers" : "nodes");
         return;
     }
-    for (sim_id id = 0; (id = sim_next(set, id));)
-        sim_text_format(out, " %s", t->names[id]);
+    sim_text_put(out, set ? " " : "");
+    trace_put_names(t, set, out);
 }
 
 typedef struct clause {     /* about the rounds in which a server did not answer */
@@ -111,14 +112,14 @@ static void put_tallies(const trace_campaign_counts *c, tally third, const char 
     const tally all[] = {{c->elections, "election", ""},
                          {c->pre_votes, c->some_undecided ? "pre-vote" : "failed pre-vote", ""},
                          third};
-    int left = (c->elections > 0) + (c->pre_votes > 0) + (third.count > 0);
-    const char *separator = opening;
-    for (size_t i = 0; i < sizeof all / sizeof *all; i++) {
+    const size_t n = (size_t)(c->elections > 0) + (c->pre_votes > 0) + (third.count > 0);
+    sim_text_put(out, n ? opening : "");
+    for (size_t i = 0, said = 0; i < sizeof all / sizeof *all; i++) {
         if (!all[i].count)
             continue;
-        sim_text_format(out, "%s%" PRIu64 " %s%s%s%s", separator, all[i].count, more,
-                        all[i].noun, sim_plural(all[i].count), all[i].after);
-        separator = --left == 1 ? " and " : ", ";
+        sim_text_format(out, "%s%" PRIu64 " %s%s%s%s", sim_list_separator(said++, n),
+                        all[i].count, more, all[i].noun, sim_plural(all[i].count),
+                        all[i].after);
     }
 }
 

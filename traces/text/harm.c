@@ -1,6 +1,7 @@
 /* harm.c - fills in the placeholders of a rule's harm (see harm.h and rules.h). */
 #include "traces/text/harm.h"
 #include "sim/checker/rules.h"
+#include "traces/model/phrases.h"
 #include "traces/model/typed_fields.h"
 #include "traces/text/entry_words.h"
 #include "traces/text/recovery.h"
@@ -69,7 +70,7 @@ static void put_list(const harm *x, const history_entry *first, const history_en
                 listed[n++] = entry;
     const size_t others = (size_t)(end - first) - n;
     for (size_t i = 0; i < n; i++) {
-        sim_text_put(x->out, !i ? "" : i + 1 < n || others ? ", " : " and ");
+        sim_text_put(x->out, sim_list_separator(i, n + others));
         entry_words_entry(&x->history, listed[i], x->out);
     }
     if (others)
@@ -119,10 +120,10 @@ static void put_conflict(const harm *x, const history_entry entries[2], const si
     const bool same_id = id.term && id.term == entries[1].id.term;
     for (int i = 0; i < 2; i++)
         if (!same_id && entries[i].id.term)
-            sim_text_format(&values[i], " (%" PRIu64 "@%" PRIu64 ")", id.index,
-                            entries[i].id.term);
+            sim_text_format(&values[i], " (%s)",
+                            trace_entry((sim_entry_id){id.index, entries[i].id.term}).text);
     if (same_id)
-        sim_text_format(x->out, "%" PRIu64 "@%" PRIu64, id.index, id.term);
+        sim_text_format(x->out, "%s", trace_entry(id).text);
     else
         sim_text_format(x->out, "Index %" PRIu64, id.index);
     if (nodes[0] == nodes[1])
@@ -247,10 +248,8 @@ static void put_state_origin(const harm *x, int fact)
         e->kind == SIM_EVENT_SNAPSHOT ? e : x->history.installed[fact];
     if (snapshot)
         sim_text_format(x->out,
-                        "%s took its state from a snapshot up to %" PRIu64 "@%" PRIu64
-                        " (event %" PRIu64 ").\n",
-                        e->node, snapshot->as->snapshot.last.index,
-                        snapshot->as->snapshot.last.term, snapshot->seq);
+                        "%s took its state from a snapshot up to %s (event %" PRIu64 ").\n",
+                        e->node, trace_entry(snapshot->as->snapshot.last).text, snapshot->seq);
 }
 
 static void compare_states(harm *x)

@@ -17,13 +17,6 @@ bool trace_begin_clause(sim_text *out)
     return false;
 }
 
-void trace_put_names(const trace *t, sim_set nodes, sim_text *out)
-{
-    const char *blank = "";
-    for (sim_id id = 0; (id = sim_next(nodes, id)); blank = " ")
-        sim_text_format(out, "%s%s", blank, t->names[id]);
-}
-
 /* All links between different nodes of the two sides. */
 typedef struct arrow {
     sim_set from, to;

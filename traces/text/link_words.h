@@ -1,12 +1,12 @@
-/* link_words.h - clauses of changes.h, and the words for sets of nodes and links in them. */
+/* link_words.h - clauses of changes.h, and the words for links in them. */
 #ifndef TRACES_TEXT_LINK_WORDS_H
 #define TRACES_TEXT_LINK_WORDS_H
+#include "traces/model/phrases.h"
 #include "traces/trace.h"
 
 /* Separates a new clause from the earlier ones.  False: the text is long enough, and now ends
  * in an ellipsis. */
 bool trace_begin_clause(sim_text *out);
-void trace_put_names(const trace *t, sim_set nodes, sim_text *out);
 
 /* In both functions, links[id - 1] has the receivers of a node, and they empty it. */
 

@@ -2,6 +2,7 @@
 #include "traces/text/node_changes.h"
 #include "sim/membership.h"
 #include "traces/faults.h"
+#include "traces/model/phrases.h"
 #include "traces/text/link_words.h"
 
 #include <inttypes.h>
@@ -161,7 +162,7 @@ static uint32_t shown_of(const trace_node *was, const trace_node *is,
 
 static void put_entry(const char *word, sim_entry_id id, sim_text *out)
 {
-    sim_text_format(out, " %s %" PRIu64 "@%" PRIu64, word, id.index, id.term);
+    sim_text_format(out, " %s %s", word, trace_entry(id).text);
 }
 
 static void put_disk(const sim_event_data *as, sim_text *out)
@@ -321,8 +322,7 @@ static void put_lost_entries(const trace_node_comparison *c, uint32_t node, sim_
         n++;
     }
     for (uint64_t i = 0; i < (n > SHOWN_MAX ? 1 : n); i++)
-        sim_text_format(out, "%s %" PRIu64 "@%" PRIu64, i ? "" : " loses", lost[i].index,
-                        lost[i].term);
+        sim_text_format(out, "%s %s", i ? "" : " loses", trace_entry(lost[i]).text);
     if (n > SHOWN_MAX)
         put_entry("to", last, out);
 }

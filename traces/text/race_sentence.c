@@ -85,7 +85,7 @@ static void put_phrases(phrases *p, const char *node, sim_text *out)
 {
     sim_text_put(out, node);
     for (size_t i = 0; i < p->n; i++) {
-        sim_text_format(out, "%s%s", !i ? " " : i + 1 < p->n ? ", " : " and ", p->at[i].at);
+        sim_text_format(out, "%s%s", !i ? " " : sim_list_separator(i, p->n), p->at[i].at);
         sim_text_free(&p->at[i]);
     }
 }

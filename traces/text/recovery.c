@@ -4,6 +4,7 @@
 #include "sim/membership.h"
 #include "traces/causes/dependencies.h"
 #include "traces/model/data.h"
+#include "traces/model/phrases.h"
 #include "traces/model/typed_fields.h"
 #include "traces/shorthand.h"
 #include "traces/text/entry_words.h"
@@ -32,9 +33,9 @@ static trace_node node_after(const account *a, sim_id id, uint64_t seq)
 
 static void put_range(sim_entry_id first, sim_entry_id last, sim_text *out)
 {
-    sim_text_format(out, "%" PRIu64 "@%" PRIu64, first.index, first.term);
+    sim_text_format(out, "%s", trace_entry(first).text);
     if (last.index != first.index)
-        sim_text_format(out, " to %" PRIu64 "@%" PRIu64, last.index, last.term);
+        sim_text_format(out, " to %s", trace_entry(last).text);
 }
 
 /* A snapshot is taken to have the committed entries that it covers. */
@@ -100,10 +101,8 @@ static void put_rollback(account *a, const trace_event *restart)
         sim_text_format(a->out, "%s forgets its vote for %s in term %" PRIu64 ".\n", is.name,
                         was.vote, was.term);
     if (is.last.index < was.last.index || is.last.term < was.last.term)
-        sim_text_format(a->out,
-                        "The log of %s ended at %" PRIu64 "@%" PRIu64
-                        ", and now ends at %" PRIu64 "@%" PRIu64 ".\n",
-                        is.name, was.last.index, was.last.term, is.last.index, is.last.term);
+        sim_text_format(a->out, "The log of %s ended at %s, and now ends at %s.\n", is.name,
+                        trace_entry(was.last).text, trace_entry(is.last).text);
     if (a->out->len == start)
         return;
     if (restart->as->lifecycle.forced || !has_healed(a, restart, &was))

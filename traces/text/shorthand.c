@@ -4,6 +4,7 @@
 #include "traces/model/data.h"
 #include "traces/model/elections.h"
 #include "traces/model/entry_members.h"
+#include "traces/model/phrases.h"
 #include "traces/model/refusal.h"
 #include "traces/model/typed_fields.h"
 #include "traces/text/given_up.h"
@@ -194,8 +195,10 @@ static bool put_members(const filler *f, const sim_field *field, uint32_t item)
     sim_text members = {0};
     const bool found = entry_members_put(f->t, f->e, item, "\"", &members);
     if (found)
-        sim_text_format(f->out, "%" PRIu64 "@%" PRIu64 " config %s", field->number + item,
-                        field->entries[item].term, members.at);
+        sim_text_format(
+            f->out, "%s config %s",
+            trace_entry((sim_entry_id){field->number + item, field->entries[item].term}).text,
+            members.at);
     sim_text_free(&members);
     return found;
 }

@@ -9,6 +9,7 @@
 #include "traces/model/builds.h"
 #include "traces/model/data.h"
 #include "traces/model/node_options.h"
+#include "traces/model/phrases.h"
 #include "traces/model/server_logs/origin.h"
 #include "traces/model/transit.h"
 #include "traces/shorthand.h"
@@ -157,15 +158,6 @@ static const struct {
     {"cut to", LINKS, 0, 0},
 };
 
-static void put_names(const trace *t, sim_set set, sim_text *out)
-{
-    const char *blank = "";
-    for (sim_id id = 0; (id = sim_next(set, id)) && id <= t->header.nodes_n; blank = " ") {
-        sim_text_put(out, blank);
-        sim_text_put(out, t->header.nodes[id - 1]);
-    }
-}
-
 /* At the start, when the trace does not say it, all nodes are members. */
 static void put_config(const trace *t, const trace_node *n, sim_text *out)
 {
@@ -174,7 +166,7 @@ static void put_config(const trace *t, const trace_node *n, sim_text *out)
     else if (t->imported)
         sim_text_char(out, '?');
     else
-        put_names(t, sim_first_nodes(t->header.nodes_n), out);
+        trace_put_names(t, sim_first_nodes(t->header.nodes_n), out);
 }
 
 /* What a node that is down does not have: it is gone with the process. */
@@ -205,7 +197,7 @@ static void put_cell(const trace *t, const trace_node *n, int column, sim_text *
         break;
     case POINT:
         if (point->index || columns[column].bit == SIM_STATE_LAST)
-            sim_text_format(out, "%" PRIu64 "@%" PRIu64, point->index, point->term);
+            sim_text_format(out, "%s", trace_entry(*point).text);
         break;
     case CONFIG:
         put_config(t, n, out);
@@ -217,7 +209,7 @@ static void put_cell(const trace *t, const trace_node *n, int column, sim_text *
             sim_text_put(out, n->crashed ? "crashed" : n->paused ? "paused" : "up");
         break;
     case LINKS:
-        put_names(t, n->cut_to, out);
+        trace_put_names(t, n->cut_to, out);
         break;
     case BUILD: /* only the model has it */
         break;

@@ -493,9 +493,9 @@ static void say_failed_request(inquiry *q)
     if (has_client && r.response->as->request.status != SIM_STATUS_FAILED)
         return; /* only one attempt has failed */
     wait_cite(q, r.response);
-    wait_say(q, WAIT_CONTEXT, "earlier, %s to %s (%s) failed with '%.60s'%s",
+    wait_say(q, WAIT_CONTEXT, "earlier, %s to %s (%s) failed with '%.*s'%s",
              wait_request_name(q, r.attempt), r.attempt->node, wait_place(q, r.attempt),
-             wait_answer(r.response), wait_past_obstacle(q, r));
+             SIM_SHORTENED(wait_answer(r.response), 60), wait_past_obstacle(q, r));
 }
 
 /* Whether the inquiry is about a failed line that has only looked at the cluster. */

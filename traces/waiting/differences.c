@@ -28,7 +28,7 @@ static const char *join(inquiry *q, const char *const *items, uint32_t n)
 {
     const char *text = "";
     for (uint32_t i = 0; i < n; i++)
-        text = wait_format(q, "%s%s%s", text, !i ? "" : i + 1 == n ? " and " : ", ", items[i]);
+        text = wait_format(q, "%s%s%s", text, sim_list_separator(i, n), items[i]);
     return text;
 }
 
@@ -211,12 +211,12 @@ static const char *command_words(inquiry *q, sim_id id, sim_entry_id entry)
         return wait_entry(q, entry);
     const trace_event *response = wait_request_of(q, attempt).response;
     const bool has_failed = response && response->as->request.status != SIM_STATUS_OK;
-    return wait_format(q, "\"%.40s\" (%s, %s%s)", attempt->as->request.command,
-                       wait_entry(q, entry), wait_place(q, attempt),
-                       has_failed
-                           ? wait_format(q, ", committed although its request returned '%.40s'",
-                                         wait_answer(response))
-                           : "");
+    return wait_format(
+        q, "\"%.*s\" (%s, %s%s)", SIM_SHORTENED(attempt->as->request.command, 40),
+        wait_entry(q, entry), wait_place(q, attempt),
+        has_failed ? wait_format(q, ", committed although its request returned '%.*s'",
+                                 SIM_SHORTENED(wait_answer(response), 40))
+                   : "");
 }
 
 static void say_commands(inquiry *q, sim_id id, const char *verb)
@@ -246,9 +246,9 @@ static void say_commands(inquiry *q, sim_id id, const char *verb)
              join(q, items + LISTED_MAX - listed, listed));
     const wait_request failed = wait_failed_request(q);
     if (failed.attempt && !wait_has_applied(q, id, failed))
-        wait_say(q, WAIT_DETAIL, "%s to %s (%s) returned '%.60s'%s",
+        wait_say(q, WAIT_DETAIL, "%s to %s (%s) returned '%.*s'%s",
                  wait_request_name(q, failed.attempt), failed.attempt->node,
-                 wait_place(q, failed.attempt), wait_answer(failed.response),
+                 wait_place(q, failed.attempt), SIM_SHORTENED(wait_answer(failed.response), 60),
                  wait_past_obstacle(q, failed));
 }
 

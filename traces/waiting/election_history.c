@@ -28,26 +28,10 @@ static const char *link_words(inquiry *q, sim_set from, sim_set to, const char *
 /* nodes, peers: the union of these members of faults that one command has set. */
 static const char *fault_words(inquiry *q, const trace_fault *f, sim_set nodes, sim_set peers)
 {
-    static const struct {
-        const char *singular, *plural; /* a link has only the first */
-    } words[TRACE_FAULT_COUNT] = {
-        [TRACE_FAULT_DOWN] = {"was down", "were down"},
-        [TRACE_FAULT_PAUSED] = {"was paused", "were paused"},
-        [TRACE_FAULT_CLOCK_SKEWED] = {"had a clock that had jumped",
-                                      "had clocks that had jumped"},
-        [TRACE_FAULT_CLOCK_DRIFTS] = {"had a drifting clock", "had drifting clocks"},
-        [TRACE_FAULT_DISK_HELD] = {"waited for its held disk", "waited for their held disks"},
-        [TRACE_FAULT_DISK_SLOW] = {"waited for its slow disk", "waited for their slow disks"},
-        [TRACE_FAULT_CUT] = {"cut"},
-        [TRACE_FAULT_LOSSY] = {"lossy"},
-        [TRACE_FAULT_OWN_LATENCY] = {"slow"},
-        [TRACE_FAULT_LINK_HELD] = {"held"},
-    };
-    assert(words[f->kind].singular);
-    const char *what =
-        f->peer ? link_words(q, nodes, peers, words[f->kind].singular)
-                : wait_format(q, "%s %s", wait_names(q, nodes),
-                              wait_verb(nodes, words[f->kind].singular, words[f->kind].plural));
+    const trace_fault_phrases *words = &trace_fault_words[f->kind];
+    assert(f->peer ? words->adjective : words->past);
+    const char *what = f->peer ? link_words(q, nodes, peers, words->adjective)
+                               : wait_phrase(q, words->past, nodes);
     return wait_format(q, "%s (%s)", what, wait_place(q, f->because ? f->because : f->set));
 }
 
@@ -169,7 +153,8 @@ static const char *transfer_words(inquiry *q, const trace_event *order)
         return wait_moment(q, order);
     const trace_event *command =
         cause->kind == SIM_EVENT_REQUEST ? wait_command_of(q, cause) : cause;
-    return wait_format(q, "`%.60s`, %s", command->as->text.text, wait_place(q, command));
+    return wait_format(q, "`%.*s`, %s", SIM_SHORTENED(command->as->text.text, 60),
+                       wait_place(q, command));
 }
 
 static const char *timeout_words(inquiry *q, const trace_campaign *c)

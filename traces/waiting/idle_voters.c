@@ -98,7 +98,8 @@ static const char *patience_words(inquiry *q, uint64_t since)
 {
     const uint64_t waited = q->now_us - (since ? q->t->events[since - 1].at_us : 0);
     if (wait_took_no_time(q))
-        return wait_format(q, ": `%.60s` (%s) has let no time pass", q->command->as->text.text,
+        return wait_format(q, ": `%.*s` (%s) has let no time pass",
+                           SIM_SHORTENED(q->command->as->text.text, 60),
                            wait_place(q, q->command));
     if (!q->timers_run || !waited)
         return "";

@@ -40,6 +40,7 @@
 #include "traces/model/node_options.h"
 #include "traces/model/outages.h"
 #include "traces/model/paths.h"
+#include "traces/model/phrases.h"
 #include "traces/model/replies.h"
 #include "traces/model/reruns.h"
 #include "traces/waiting/waiting.h"
@@ -570,10 +571,11 @@ void wait_cite(inquiry *q, const trace_event *e);         /* NULL is fine */
 const char *wait_place(inquiry *q, const trace_event *e); /* cites it: "line 5", "at 1.2s" */
 /* Cites it: "line 5", or "at 1.2s" if that line lets time pass. */
 const char *wait_moment(inquiry *q, const trace_event *e);
-const char *wait_places(inquiry *q);                 /* of all cited: "lines 5 and 6" */
-const char *wait_names(inquiry *q, sim_set set);     /* "n1, n2 and n3" */
-const char *wait_entry(inquiry *q, sim_entry_id id); /* "2@1" */
-const char *wait_time(inquiry *q, uint64_t us);      /* with three significant digits */
+const char *wait_places(inquiry *q);             /* of all cited: "lines 5 and 6" */
+const char *wait_names(inquiry *q, sim_set set); /* "n1, n2 and n3" */
+const char *wait_phrase(inquiry *q, const char *phrase, sim_set nodes); /* see phrases.h */
+const char *wait_entry(inquiry *q, sim_entry_id id);                    /* "2@1" */
+const char *wait_time(inquiry *q, uint64_t us); /* with three significant digits */
 /* For a point in time.  wait_pack() gives it more digits if another one would look equal. */
 const char *wait_instant(inquiry *q, uint64_t at_us);
 /* The command that gave the link its own latency before this was sent, or NULL. */

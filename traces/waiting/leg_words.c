@@ -12,21 +12,9 @@ static const char *place_of(inquiry *q, const trace_fault *f)
 
 const char *wait_node_fault(inquiry *q, const trace_fault *f, sim_set nodes)
 {
-    static const struct {
-        const char *singular, *plural;
-    } words[TRACE_FAULT_COUNT] = {
-        [TRACE_FAULT_DOWN] = {"is down", "are down"},
-        [TRACE_FAULT_PAUSED] = {"is paused", "are paused"},
-        [TRACE_FAULT_APP_FAILS] = {"has a failing application", "have failing applications"},
-        [TRACE_FAULT_THREAD_STOPPED] = {"has a stopped thread", "have stopped threads"},
-        [TRACE_FAULT_DISK_HELD] = {"waits for its held disk", "wait for their held disks"},
-        [TRACE_FAULT_REPORTS_HELD] = {"gets no report from its disk",
-                                      "get no reports from their disks"},
-        [TRACE_FAULT_DISK_SLOW] = {"waits for its slow disk", "wait for their slow disks"},
-    };
     const char *how = f->because ? f->set->as->lifecycle.how : NULL;
-    return wait_format(q, "%s %s (%s%s%s)", wait_names(q, nodes),
-                       wait_verb(nodes, words[f->kind].singular, words[f->kind].plural),
+    return wait_format(q, "%s (%s%s%s)",
+                       wait_phrase(q, trace_fault_words[f->kind].present, nodes),
                        trace_or_empty(how), how ? ", " : "", place_of(q, f));
 }
 

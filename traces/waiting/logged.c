@@ -165,8 +165,8 @@ static void say_obstacles(const outage *o)
                                       e->as->text.peer &&
                                       wait_node(q, e->as->text.peer)->crashed;
         if (!is_about_stopped)
-            wait_say(q, WAIT_DETAIL, "%s: %.300s (%s)", e->node, e->as->text.text,
-                     wait_place(q, e));
+            wait_say(q, WAIT_DETAIL, "%s: %.*s (%s)", e->node,
+                     SIM_SHORTENED(e->as->text.text, 300), wait_place(q, e));
     }
 }
 

@@ -6,6 +6,25 @@
 
 enum { LINK_SENTENCES_MAX = 5 }; /* further links get only their lines */
 
+static const struct {
+    trace_fault_kind kind;
+    const char *how; /* stands before its line */
+} ways[WAIT_FAULTS] = {
+    [WAIT_DOWN] = {TRACE_FAULT_DOWN, ""},
+    [WAIT_DOWN_DISK_FULL] = {TRACE_FAULT_DOWN, "disk full, "},
+    [WAIT_DOWN_DISK_FAILED] = {TRACE_FAULT_DOWN, "disk failed, "},
+    [WAIT_DOWN_STORAGE_ERROR] = {TRACE_FAULT_DOWN, "storage error, "},
+    [WAIT_DOWN_VOTE_CORRUPT] = {TRACE_FAULT_REFUSES_START, "corrupt vote, "},
+    [WAIT_DOWN_SNAPSHOT_CORRUPT] = {TRACE_FAULT_REFUSES_START, "corrupt snapshot, "},
+    [WAIT_PAUSED] = {TRACE_FAULT_PAUSED, ""},
+    [WAIT_SILENT] = {TRACE_FAULT_DOWN, "last event "},
+    [WAIT_DISK_HELD] = {TRACE_FAULT_DISK_HELD, ""},
+    [WAIT_REPORTS_HELD] = {TRACE_FAULT_REPORTS_HELD, "held, "},
+    [WAIT_STORAGE_ERROR] = {TRACE_FAULT_WRITE_ERRORS, ""},
+    [WAIT_DISK_SLOW] = {TRACE_FAULT_DISK_SLOW, ""},
+    [WAIT_APP_FAILS] = {TRACE_FAULT_APP_FAILS, ""},
+};
+
 /* Which of the ways to be down it is.  *cited: the event that explains it. */
 static wait_fault way_down(const inquiry *q, sim_id id, const trace_event **cited)
 {
@@ -48,13 +67,6 @@ static const trace_event *order_of_recent_error(const inquiry *q, sim_id id)
 
 const trace_event *wait_fault_of(const inquiry *q, sim_id id, wait_fault fault)
 {
-    static const trace_fault_kind kinds[WAIT_FAULTS] = {
-        [WAIT_PAUSED] = TRACE_FAULT_PAUSED,
-        [WAIT_DISK_HELD] = TRACE_FAULT_DISK_HELD,
-        [WAIT_REPORTS_HELD] = TRACE_FAULT_REPORTS_HELD,
-        [WAIT_DISK_SLOW] = TRACE_FAULT_DISK_SLOW,
-        [WAIT_APP_FAILS] = TRACE_FAULT_APP_FAILS,
-    };
     if (fault == WAIT_SILENT)
         return q->servers[id].silent_since;
     if (fault == WAIT_STORAGE_ERROR)
@@ -63,7 +75,7 @@ const trace_event *wait_fault_of(const inquiry *q, sim_id id, wait_fault fault)
         const trace_event *cited;
         return way_down(q, id, &cited) == fault ? cited : NULL;
     }
-    const trace_fault *found = trace_model_latest_fault(q->model, kinds[fault], id, 0);
+    const trace_fault *found = trace_model_latest_fault(q->model, ways[fault].kind, id, 0);
     if (!found || found->ended)
         return NULL;
     return found->because ? found->because : found->set;
@@ -196,33 +208,15 @@ static sim_set with_first_line(const inquiry *q, sim_set set, wait_fault fault)
 
 static void say_together(inquiry *q, sim_set set, wait_fault fault)
 {
-    static const struct {
-        const char *singular, *plural, *how;
-    } texts[WAIT_FAULTS] = {
-        [WAIT_DOWN] = {"is down", "are down", ""},
-        [WAIT_DOWN_DISK_FULL] = {"is down", "are down", "disk full, "},
-        [WAIT_DOWN_DISK_FAILED] = {"is down", "are down", "disk failed, "},
-        [WAIT_DOWN_STORAGE_ERROR] = {"is down", "are down", "storage error, "},
-        [WAIT_DOWN_VOTE_CORRUPT] = {"refuses to start", "refuse to start", "corrupt vote, "},
-        [WAIT_DOWN_SNAPSHOT_CORRUPT] = {"refuses to start", "refuse to start",
-                                        "corrupt snapshot, "},
-        [WAIT_PAUSED] = {"is paused", "are paused", ""},
-        [WAIT_SILENT] = {"is silent", "are silent", "last event "},
-        [WAIT_DISK_HELD] = {"cannot write: its disk is held",
-                            "cannot write: their disks are held", ""},
-        [WAIT_REPORTS_HELD] = {"gets no report from its disk",
-                               "get no reports from their disks", "held, "},
-        [WAIT_STORAGE_ERROR] = {"has had a storage error", "have had storage errors", ""},
-        [WAIT_DISK_SLOW] = {"has a slow disk", "have slow disks", ""},
-        [WAIT_APP_FAILS] = {"cannot apply entries: its application fails",
-                            "cannot apply entries: their applications fail", ""},
-    };
+    const trace_fault_phrases *words = &trace_fault_words[ways[fault].kind];
+    const char *phrase = fault == WAIT_SILENT ? "% is silent|% are silent"
+                         : words->in_force    ? words->in_force
+                                              : words->present;
     for (sim_id id = 0; (id = sim_next(set, id));)
         if (fault != WAIT_SILENT || q->servers[id].seen)
             wait_cite(q, wait_fault_of(q, id, fault));
-    wait_say(q, WAIT_OBSTACLE, "%s %s (%s)", wait_names(q, set),
-             wait_verb(set, texts[fault].singular, texts[fault].plural),
-             q->draft.events_n ? wait_format(q, "%s%s", texts[fault].how, wait_places(q))
+    wait_say(q, WAIT_OBSTACLE, "%s (%s)", wait_phrase(q, phrase, set),
+             q->draft.events_n ? wait_format(q, "%s%s", ways[fault].how, wait_places(q))
                                : "no event recorded");
 }
 

@@ -3,6 +3,7 @@
 #include "traces/model/attempts.h"
 #include "traces/model/event_times.h"
 #include "traces/model/paths.h"
+#include "traces/model/phrases.h"
 
 #include <inttypes.h>
 
@@ -11,45 +12,24 @@ enum { MINOR_SHARE = 8 }; /* of an outage; a fault that took less is not called 
 
 static void put_servers(const trace *t, sim_set servers, sim_text *out)
 {
-    uint32_t left = sim_count(servers);
-    if (left > NAMES_MAX)
-        sim_text_format(out, "%" PRIu32 " nodes", left);
-    for (sim_id id = 0; left <= NAMES_MAX && (id = sim_next(servers, id)); left--)
-        sim_text_format(out, "%s%s", t->names[id], left > 2 ? ", " : left == 2 ? " and " : "");
+    if (sim_count(servers) > NAMES_MAX)
+        sim_text_format(out, "%" PRIu32 " nodes", sim_count(servers));
+    else
+        trace_put_nodes(t, servers, NAMES_MAX, out);
 }
 
 /* ---- the cause ---- */
 
 enum { CAUSES_MAX = 3 };
 
-/* @ stands for the node. */
-static const char *const fault_nouns[TRACE_FAULT_OF_MESSAGE + 1] = {
-    [TRACE_FAULT_DOWN] = "the crash of @",
-    [TRACE_FAULT_PAUSED] = "the pause of @",
-    [TRACE_FAULT_APP_FAILS] = "the failing application of @",
-    [TRACE_FAULT_NOOP_HELD] = "the held no-op of @",
-    [TRACE_FAULT_THREAD_STOPPED] = "a stopped thread of @",
-    [TRACE_FAULT_DISK_HELD] = "the held disk of @",
-    [TRACE_FAULT_REPORTS_HELD] = "the silent disk of @",
-    [TRACE_FAULT_DISK_SLOW] = "the slow disk of @",
-    [TRACE_FAULT_DISK_FULL] = "the full disk of @",
-    [TRACE_FAULT_DISK_FAILS] = "the failing disk of @",
-    [TRACE_FAULT_CUT] = "the cut",
-    [TRACE_FAULT_LOSSY] = "a lossy link",
-    [TRACE_FAULT_OWN_LATENCY] = "a slow link",
-    [TRACE_FAULT_LINK_HELD] = "a held link",
-    [TRACE_FAULT_TYPE_HELD] = "held messages",
-    [TRACE_FAULT_MESSAGE_HELD] = "a held message",
-    [TRACE_FAULT_OF_MESSAGE] = "a delayed message",
-};
-
+/* % stands for the node. */
 static const char *const office_end_nouns[TRACE_OFFICE_UNEXPLAINED + 1] = {
-    [TRACE_OFFICE_TRANSFER] = "the handover of @",
-    [TRACE_OFFICE_SHUTDOWN] = "the shutdown of @",
-    [TRACE_OFFICE_CRASH] = "the crash of @",
-    [TRACE_OFFICE_STEP_DOWN] = "the step-down of @",
-    [TRACE_OFFICE_REMOVED] = "the removal of @",
-    [TRACE_OFFICE_APP_FAILED] = "the failing application of @",
+    [TRACE_OFFICE_TRANSFER] = "the handover of %",
+    [TRACE_OFFICE_SHUTDOWN] = "the shutdown of %",
+    [TRACE_OFFICE_CRASH] = "the crash of %",
+    [TRACE_OFFICE_STEP_DOWN] = "the step-down of %",
+    [TRACE_OFFICE_REMOVED] = "the removal of %",
+    [TRACE_OFFICE_APP_FAILED] = "the failing application of %",
 };
 
 typedef struct cause {
@@ -73,7 +53,8 @@ static uint32_t line_of(const cause *c)
 static void add_cause(causes *all, cause c)
 {
     uint32_t i = 0;
-    while (i < all->n && (all->at[i].noun != c.noun || line_of(&all->at[i]) != line_of(&c)))
+    while (i < all->n &&
+           (strcmp(all->at[i].noun, c.noun) != 0 || line_of(&all->at[i]) != line_of(&c)))
         i++;
     if (i < all->n)
         all->at[i].nodes |= c.nodes;
@@ -85,7 +66,7 @@ static void add_cause(causes *all, cause c)
 
 static void add_fault(causes *all, const trace_fault *f)
 {
-    const char *noun = fault_nouns[f->kind] ? fault_nouns[f->kind] : "a fault of @";
+    const char *noun = trace_fault_words[f->kind].noun;
     if (f->kind == TRACE_FAULT_DOWN && f->set && f->set->kind == SIM_EVENT_CRASH &&
         f->set->as->lifecycle.how_id == SIM_HOW_SHUTDOWN)
         noun = office_end_nouns[TRACE_OFFICE_SHUTDOWN];
@@ -106,7 +87,7 @@ static void add_office_end(causes *all, const trace_office *office)
         const bool is_ordered = first->motive == TRACE_MOTIVE_COMMAND;
         if (first->silence.fault.set)
             add_fault(all, &first->silence.fault);
-        add_cause(all, (cause){"a campaign of @", is_ordered ? first->trigger : NULL,
+        add_cause(all, (cause){"a campaign of %", is_ordered ? first->trigger : NULL,
                                sim_one(first->node)});
     }
     for (uint32_t i = 0; i < office->unheard_n; i++)
@@ -197,8 +178,8 @@ void trace_outage_cause(const trace_elections *account, const trace_outage *o, s
     sim_text_put(out, "");
     for (uint32_t i = 0; i < all.n; i++) {
         const cause *c = &all.at[i];
-        const int before = (int)strcspn(c->noun, "@");
-        sim_text_put(out, !i ? "" : i + 1 < all.n || all.has_more ? ", " : " and ");
+        const int before = (int)strcspn(c->noun, "%");
+        sim_text_put(out, sim_list_separator(i, all.n + all.has_more));
         sim_text_format(out, "%.*s", before, c->noun);
         if (c->noun[before])
             put_servers(trace_model_trace(trace_elections_model(account)), c->nodes, out);
@@ -312,7 +293,8 @@ static void put_clause(const trace *t, const trace_outage *o, const group *g, bo
         else if (*at == '~')
             sim_text_put(out, g->count == 1 ? "was" : "were");
         else if (*at == '$')
-            sim_text_format(out, "%.*s", REASON_BYTES_MAX, trace_or_empty(g->reason));
+            sim_text_format(out, "%.*s",
+                            SIM_SHORTENED(trace_or_empty(g->reason), REASON_BYTES_MAX));
         else
             sim_text_char(out, *at);
     }

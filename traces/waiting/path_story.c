@@ -607,8 +607,8 @@ static const char *refusal_words(teller *s, const wait_clause *c)
                  : wait_format(q, "%s %s no leader", names,
                                wait_verb(c->nodes, "knows", "know"));
     } else {
-        text = wait_format(q, "%s %s '%.60s'", names, wait_verb(c->nodes, "answers", "answer"),
-                           wait_answer(response));
+        text = wait_format(q, "%s %s '%.*s'", names, wait_verb(c->nodes, "answers", "answer"),
+                           SIM_SHORTENED(wait_answer(response), 60));
     }
     if (!wait_role_is(then, response->node_id, SIM_LEADER))
         text = joined(q, text, ": ", stranger_words(s, c, then));

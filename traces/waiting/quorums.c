@@ -161,7 +161,8 @@ const char *wait_no_vote_since(inquiry *q, sim_id id, sim_id informed)
     const trace_event *request = sim_has(q->servers[informed].members.learners, id)
                                      ? request_for_learner(q, id)
                                      : trace_removal_of(q->t, q->seq, id);
-    return request ? wait_format(q, ", since `%.60s` (%s)", request->as->request.command,
+    return request ? wait_format(q, ", since `%.*s` (%s)",
+                                 SIM_SHORTENED(request->as->request.command, 60),
                                  wait_place(q, request))
                    : "";
 }

@@ -158,9 +158,8 @@ static clause has_newer_log(inquiry *q, const trace_call *call)
                          : wait_format(q, "has not answered %s, and its log is", m->type),
         call->reply.send ? "refuse, because their logs are"
                          : wait_format(q, "have not answered %s, and their logs are", m->type),
-        wait_format(q, " ahead (%s against %" PRIu64 "@%" PRIu64 "%s)",
-                    wait_entry(q, call->voter.last), last.index, last.term,
-                    reply_fields(q, call)));
+        wait_format(q, " ahead (%s against %s%s)", wait_entry(q, call->voter.last),
+                    trace_entry(last).text, reply_fields(q, call)));
 }
 
 static clause has_higher_term(inquiry *q, const trace_call *call)

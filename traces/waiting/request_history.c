@@ -7,7 +7,7 @@ const char *wait_request_name(inquiry *q, const trace_event *attempt)
 {
     const char *name =
         *attempt->as->request.name ? attempt->as->request.name : attempt->as->request.command;
-    return *name ? wait_format(q, "request '%.60s'", name)
+    return *name ? wait_format(q, "request '%.*s'", SIM_SHORTENED(name, 60))
                  : wait_format(q, "request %" PRIu64, attempt->as->request.id);
 }
 

@@ -25,28 +25,23 @@ const char *wait_format(inquiry *q, const char *format, ...)
     return keep(q, &text);
 }
 
-static const char *separator(uint32_t position, uint32_t count)
-{
-    if (position == 0)
-        return "";
-    return position + 1 == count ? " and " : ", ";
-}
-
 const char *wait_names(inquiry *q, sim_set set)
 {
     sim_text text = {0};
-    const uint32_t count = sim_count(set), shown = count > NAMES_MAX ? NAMES_MAX / 2 : count;
-    uint32_t i = 0;
-    for (sim_id id = 0; i < shown && (id = sim_next(set, id)); i++)
-        sim_text_format(&text, "%s%s", separator(i, count), wait_name(q, id));
-    if (shown < count)
-        sim_text_format(&text, " and %u more", count - shown);
+    trace_put_nodes(q->t, set, sim_count(set) > NAMES_MAX ? NAMES_MAX / 2 : NAMES_MAX, &text);
+    return keep(q, &text);
+}
+
+const char *wait_phrase(inquiry *q, const char *phrase, sim_set nodes)
+{
+    sim_text text = {0};
+    trace_put_phrase(phrase, wait_names(q, nodes), sim_count(nodes), &text);
     return keep(q, &text);
 }
 
 const char *wait_entry(inquiry *q, sim_entry_id id)
 {
-    return id.term || !id.index ? wait_format(q, "%" PRIu64 "@%" PRIu64, id.index, id.term)
+    return id.term || !id.index ? wait_format(q, "%s", trace_entry(id).text)
                                 : wait_format(q, "%" PRIu64, id.index);
 }
 
@@ -207,13 +202,15 @@ const char *wait_places(inquiry *q)
     sim_text text = {0};
     sim_text_format(&text, "line%s ", sim_plural(lines.shown_n));
     for (uint32_t i = 0; i < lines.shown_n; i++)
-        sim_text_format(&text, "%s%" PRIu64, separator(i, lines.shown_n), lines.shown[i]);
+        sim_text_format(&text, "%s%" PRIu64, sim_list_separator(i, lines.shown_n),
+                        lines.shown[i]);
     return keep(q, &text);
 }
 
 const char *wait_command_words(inquiry *q, const trace_event *command)
 {
-    return wait_format(q, "`%.60s` (%s)", command->as->text.text, wait_place(q, command));
+    return wait_format(q, "`%.*s` (%s)", SIM_SHORTENED(command->as->text.text, 60),
+                       wait_place(q, command));
 }
 
 bool wait_has_cited_line(const inquiry *q, uint32_t line)

@@ -115,15 +115,16 @@ static bool check_message_value(outside_call *c, const sim_message *m,
     if (v->kind == SIM_VALUE_MEMBERS) {
         const char *text;
         memcpy((void *)&text, bytes + v->beside, sizeof text);
-        return text ||
-               refuse(c, "", "sends a %.40s whose text for '%s' is NULL", type->name, v->name);
+        return text || refuse(c, "", "sends a %.*s whose text for '%s' is NULL",
+                              SIM_SHORTENED(type->name, 40), v->name);
     }
     const bool has_entries = v->kind == SIM_VALUE_ENTRIES;
     uint32_t n;
     memcpy(&n, bytes + v->offset, sizeof n);
     if (n > (has_entries ? (m->bytes - type->bytes) / sizeof(sim_entry) : m->bytes))
-        return refuse(c, ": they do not fit", "sends a %.40s of %u bytes with %u %s",
-                      type->name, m->bytes, n, has_entries ? "entries" : "bytes of data");
+        return refuse(c, ": they do not fit", "sends a %.*s of %u bytes with %u %s",
+                      SIM_SHORTENED(type->name, 40), m->bytes, n,
+                      has_entries ? "entries" : "bytes of data");
     return !has_entries || check_entries(c, "sends", (const void *)(bytes + type->bytes), n);
 }
 
@@ -142,13 +143,13 @@ static bool check_message(outside_call *c, const sim_message *m)
     const bool has_receiver = m->to && m->to <= c->nodes;
     if (!has_receiver || m->from > c->nodes) {
         c->may_be_true = true;
-        sim_text_format(&c->mistake, "sends a %.40s ", type->name);
+        sim_text_format(&c->mistake, "sends a %.*s ", SIM_SHORTENED(type->name, 40));
         if (c->is_program)
             return refuse(c, "", "to nobody");
         return has_receiver ? refuse_node(c, "from", m->from) : refuse_node(c, "to", m->to);
     }
     if (m->bytes < type->bytes || m->bytes > OUTSIDE_BYTES_MAX) {
-        refuse(c, "", "sends a %.40s of %u bytes", type->name, m->bytes);
+        refuse(c, "", "sends a %.*s of %u bytes", SIM_SHORTENED(type->name, 40), m->bytes);
         sim_text_format(&c->mistake, ", and its table says %zu", type->bytes);
         return false;
     }
