@@ -596,9 +596,9 @@ const char *trace_blocked_handler(const trace *t, const trace_event *e, sim_id n
     const char *place = NULL;
     for (const char *line = e->library ? trace_or_empty(e->library->reports) : ""; *line;) {
         const char *report = report_of(t, e, node, line);
-        if (starts_with(report, start))
+        if (sim_starts_with(report, start))
             place = report + strlen(start);
-        else if (starts_with(report, "no handler waits"))
+        else if (sim_starts_with(report, "no handler waits"))
             place = "";
         line += strcspn(line, "\n");
         line += *line != '\0';
