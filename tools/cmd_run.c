@@ -431,6 +431,7 @@ static int run_paths(const cmd_args *args, run_settings settings, unsigned jobs,
         run_watch_begin(watch, &list, found);
     if (settings.measure)
         measure_expand(settings.measure, &list);
+    outside_warn_of_unused(&list);
     if (list.n > 0)
         cmd_worsen(&code, run_list(args, &settings, &list, jobs, &made));
     else if (code == CMD_OK)

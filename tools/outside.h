@@ -34,6 +34,9 @@ int outside_use_option(const char *command, const char *option, const char *what
 /* Makes known all that were given, option being the place of the first row; the last one is the
  * engine of whatever names none.  CMD_OK, or how to end: something was wrong, and reported. */
 int outside_given(const char *command, const cmd_args *args, int option);
+/* After that: warns of each given engine on which none of these scenarios will run. */
+struct load_list;
+void outside_warn_of_unused(const struct load_list *list);
 /* Appends " --engine ./mine.so --engine native", or nothing. */
 void outside_put_given(const cmd_args *args, int option, sim_text *out);
 /* The engine that the trace was made with is the one in use now; false: it is not there, and

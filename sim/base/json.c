@@ -137,8 +137,10 @@ static const char *read_rest_of_text(reader *r, char *from, uint32_t *n)
     r->at++;
     *to = '\0';
     *n = (uint32_t)(to - from);
-    size_t bad;
-    return all < 0x80 || sim_text_utf8(from, *n, &bad) ? from : NULL;
+    for (const char *part = from; all >= 0x80 && part < to; part += strlen(part) + 1)
+        if (!sim_text_utf8(part, strlen(part), NULL)) /* it refuses NUL, which JSON allows */
+            return NULL;
+    return from;
 }
 
 /* Behind its first quote. */

@@ -42,6 +42,7 @@ bool sim_client_due(sim *t, const sim_scheduled *e);
 sim_us sim_loads_due(const sim *t);
 void sim_loads_begin_interval(sim *t); /* of the first load that is due now */
 uint64_t sim_loads_fingerprint(const sim *t);
+bool sim_named_load_awaits(const sim *t, uint64_t request);
 void sim_named_loads_read(sim *t, const sim_report *r);
 void sim_named_loads_meet_cut(sim *t); /* loses what travels on a link that is cut now */
 /* In timed mode their requests travel, and time out. */

@@ -169,6 +169,14 @@ void sim_named_load_ask(sim *t, sim_steady_client *c)
     go_on(t, c);
 }
 
+bool sim_named_load_awaits(const sim *t, uint64_t request)
+{
+    for (size_t i = 0; i < t->loads_n; i++)
+        if (t->loads[i].trip.stage == SIM_TRIP_WAITING && t->loads[i].trip.request == request)
+            return true;
+    return false;
+}
+
 void sim_named_loads_read(sim *t, const sim_report *r)
 {
     for (size_t i = 0; i < t->loads_n; i++) {

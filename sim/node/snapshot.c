@@ -95,6 +95,12 @@ static void begin_event(sim_event *event, const sim_node *n, sim_snapshot_op op,
     event->as.snapshot.wrong = NULL;
 }
 
+bool sim_snapshot_is_early(const sim *t, const sim_node *n)
+{
+    const uint64_t next = sim_library_unapplied(t, n->id);
+    return next && next <= n->applied && !sim_behaves_old(t, SIM_OLD_SNAPSHOTS_EARLY);
+}
+
 sim_snapshot_data *sim_snapshot_take(sim *t, sim_node *n)
 {
     plan_snapshot(n, n->applied);
@@ -217,7 +223,7 @@ void sim_app_boot(sim *t, sim_node *n, uint64_t cause)
     const char *wrong = take_over(t, n, snapshot_data);
     n->snapshot_data = snapshot_data ? sim_snapshot_data_hold(snapshot_data) : NULL;
     n->applied = n->disk.base;
-    n->installing = false;
+    n->installing = n->snapshot_waits = false;
     n->app_fails = n->app_stuck = false;
     sim_text_clear(&n->arriving);
     plan_snapshot(n, n->disk.base);

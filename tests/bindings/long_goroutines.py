@@ -184,11 +184,13 @@ THREAD_USES = {
     "a locked thread": "runtime.LockOSThread(); time.Sleep(time.Millisecond)",
     "iter.Pull": "next, stop := iter.Pull(slices.Values([]int{1})); next(); stop()",
     "a signal": "signal.Notify(make(chan os.Signal, 1), syscall.SIGUSR1)",
+    "a CPU profile": "_ = pprof.StartCPUProfile(io.Discard)",
     "a call back from C": "callC()",
 }
 THREAD_FILES = {
     "mine/raft/use.go": """package raft
-        import ("iter"; "os"; "os/signal"; "runtime"; "slices"; "syscall"; "time")
+        import ("io"; "iter"; "os"; "os/signal"; "runtime"; "runtime/pprof"; "slices")
+        import ("syscall"; "time")
         var uses = map[string]func(){%s}
         func use() {
             done := make(chan int)

@@ -369,13 +369,13 @@ static outside_culprit culprit_of(const shared_state *shared, const pool_loss *l
 {
     if (shared->passes_on_loss)
         return shared->child_culprit;
-    if (loss->hung || shared->watch.state != OUTSIDE_IDLE)
+    const int number = WIFSIGNALED(loss->status) ? WTERMSIG(loss->status) : 0;
+    if (loss->hung ||
+        (shared->watch.state != OUTSIDE_IDLE && !outside_signal_is_external(number)))
         return OUTSIDE_BY_ENGINE;
     if (WIFEXITED(loss->status) && WEXITSTATUS(loss->status) == CMD_SYSTEM)
         return OUTSIDE_BY_SYSTEM;
-    return outside_culprit_of(&shared->watch.evidence,
-                              WIFSIGNALED(loss->status) ? WTERMSIG(loss->status) : 0,
-                              outside_is_sanitized());
+    return outside_culprit_of(&shared->watch.evidence, number, outside_is_sanitized());
 }
 
 /* `overdue`: the pool has decided to kill it. */
@@ -410,7 +410,8 @@ static void lose(process *p, bool overdue)
                  WEXITSTATUS(loss.status));
     sim_text_put(&loss.output, "");
     outside_output_take(&p->output, &loss.output);
-    const bool repeats = p->shared->uses_library && !cmd_interrupted && (!overdue || loss.call);
+    const bool repeats = p->shared->uses_library && !cmd_interrupted &&
+                         (loss.call || !(overdue || outside_signal_is_external(number)));
     const uint64_t limit_us = p->limit_us;
     pool_message task = p->task;
     p->task = (pool_message){0};

@@ -137,6 +137,12 @@ bool try_sole_voter(trial *a)
         trial_do(a, DO_TIMEOUT, 1);
     trial_deliver_all(a);
     trial_submit(a, 1, "add 5");
+    if (!trial_settle(a))
+        return false;
+    if (sim_has_own_files(a->t)) { /* only a crash shows which of their bytes are durable */
+        trial_do(a, DO_CRASH, 1);
+        trial_do(a, DO_RESTART, 1);
+    }
     return trial_settle(a);
 }
 

@@ -20,6 +20,12 @@ bool outside_signal_is_deliberate(int signal)
     return signal == SIGABRT || signal == SIGILL || signal == SIGTRAP;
 }
 
+bool outside_signal_is_external(int signal)
+{
+    return signal == SIGKILL || signal == SIGXCPU || signal == SIGXFSZ || signal == SIGTERM ||
+           signal == SIGHUP;
+}
+
 outside_culprit outside_culprit_of(const outside_evidence *e, int signal, bool sanitized)
 {
     if (signal && !is_fault(signal))

@@ -35,6 +35,9 @@ extern const int outside_fault_signals[];
 
 /* Whether code raises the signal on purpose, as abort() and __builtin_trap() do. */
 bool outside_signal_is_deliberate(int signal);
+/* Whether a limit of the system or another process sends the signal, whatever code is running.
+ */
+bool outside_signal_is_external(int signal);
 
 /* Judges a process that has ended outside any watched call of an engine.  `signal`: the one
  * that ended it, or 0 for an exit that Wavetank did not ask for.  `sanitized`: a sanitizer may

@@ -15,6 +15,7 @@ var threadChanges = []change{
 	after("runtime/proc.go", "\nfunc LockOSThread() {", "wavetankLeaveLentThread()"),
 	after("runtime/cgocall.go", "func cgocall(fn, arg unsafe.Pointer) int32 {", "wavetankLeaveLentThread()"),
 	after("runtime/sigqueue.go", "func signal_recv() uint32 {", "wavetankLeaveLentThread()"),
+	after("runtime/lock_futex.go", "func notetsleepg(n *note, ns int64) bool {", "wavetankLeaveLentThread()"),
 
 	// A shared library prints its stacks from a goroutine, for which a hanging one must make way.
 	after("runtime/sigqueue.go", "func sigsend(s uint32) bool {", "wavetankQuits = wavetankQuits || s == 3"),
