@@ -5,6 +5,8 @@
     faulty    A faulty edit of the C template, as the old build, must be `fixed`.
     harmless  An edit of timers, in builds that share a bug, must give neither word, nor
               `more often`.
+    fixes     A bad fix of fixes.toml must fail if a plain search finds a new cause in it.  The
+              correct fixes that fail are counted.
     cost      Equal builds must need about as many instructions as with the program of --before.
 
 It also counts the lines of the output for `faulty` and `harmless`, whose edits change one line.
@@ -29,7 +31,7 @@ from bench.figure_record import record
 
 TEMPLATE = ROOT / "sim/engines/new/c"
 RUNS, PLAIN_RUNS, COST_RUNS = 200, 2000, 100
-REQUIRED_PERCENT = {"planted": 95, "faulty": 90, "harmless": 95}
+REQUIRED_PERCENT = {"planted": 95, "faulty": 90, "harmless": 95, "fixes": 100}
 LINES_MAX, COST_MAX = 40, 1.1
 CLASS = re.compile(r"^(introduced|fixed|in both|undecided)  ", re.MULTILINE)
 Edit = Sequence[str]  # a text of the template, and its replacement
@@ -69,7 +71,8 @@ class Bench:
         output = self.fuzz(*builds, "--allow-differences", f"--seeds=1..{runs}", f"--found={name}")
         (self.work / f"{name}.txt").write_text(output, "utf-8")
         lines = output.splitlines()
-        print(f"{name:44}{runs:5} runs {len(lines):3} lines {lines[-1].split(';')[1]}", flush=True)
+        verdict = lines[-1].partition("; not judged")[0]
+        print(f"{name:44}{runs:5} runs {len(lines):3} lines {verdict}", flush=True)
         return output
 
     def first_failing_seed(self, bug: str) -> int:
@@ -108,6 +111,27 @@ class Bench:
             & {"introduced", "fixed", "more often"}
             for name, bug in zip(edits, itertools.cycle(bugs))
         ]
+
+    def plain_causes(self, engine: str) -> set[str]:
+        output = self.fuzz(f"--engine={engine}", f"--seeds=1..{self.runs}", "--json")
+        return {json.loads(line)["cause"] for line in output.splitlines()[:-1]}
+
+    def fixes(self) -> list[bool]:
+        bugs = tomllib.loads(Path(__file__).with_name("fixes.toml").read_text("utf-8"))
+        results, refused = [], 0
+        for name, bug in bugs.items():
+            old = self.build(f"{name}-bug", (bug["text"], bug["bug"]))
+            for label in "correct", "bad":
+                new = self.build(f"{name}-{label}", (bug["text"], bug[label]))
+                builds = f"--engine={new}", f"--against={old}"
+                fails = "verdict: failed" in self.compare(f"{name}-{label}", self.runs, *builds)
+                if label == "correct":
+                    refused += fails
+                else:
+                    results.append(fails or self.plain_causes(new) <= self.plain_causes(old))
+        print(f"{refused} of {len(bugs)} correct fixes fail")
+        record("verdicts.correct_fixes", f"{refused} of {len(bugs)}")
+        return results
 
     def instructions(self, program: str, engine: str) -> float:
         """Of the main process and its worker, for each event, because releases draw other runs."""
@@ -158,6 +182,7 @@ def main() -> bool:
         "planted": lambda: score("planted", bench.planted()),
         "faulty": lambda: score("faulty", bench.faulty(bugs)),
         "harmless": lambda: score("harmless", bench.harmless(sample["harmless"], bugs)),
+        "fixes": lambda: score("fixes", bench.fixes()),
     }
     if options.before:
         parts["cost"] = lambda: bench.is_cheap(options.before.resolve(), next(iter(bugs.values())))

@@ -59,7 +59,7 @@ def test_an_introduced_cause_comes_first_and_is_in_every_output(t):
     assert failure.get("message").startswith("introduced: Election Safety")
 
     t.write("kept/difference.scenario", t.read(difference["file"]))
-    t.wavetank("fuzz", *SECOND_VOTE, "--known=kept").expect(0, out="introduced  ")
+    t.wavetank("fuzz", *SECOND_VOTE, "--known=kept").expect(1, out="introduced  ")
     t.wavetank("fuzz", *SECOND_VOTE, "--known=kept", GATE).expect(1)
     t.write("kept/cause.scenario", t.read(cause["file"]))
     t.wavetank("fuzz", *SECOND_VOTE, "--known=kept", GATE).expect(0, out="known  Election Safety")
@@ -180,7 +180,7 @@ def test_a_cause_that_was_not_tried_on_the_old_build_is_undecided(t):
     t.wavetank("fuzz", *SECOND_VOTE, "--shard=1/1").expect(1)
     path = "found/shard-1-of-1.json"
     t.write(path, t.read(path).replace('"absent"', '"not_tried"'))
-    t.wavetank("fuzz", "--merge", "found", GATE).expect(0, out=["undecided   ", "before it was"])
+    t.wavetank("fuzz", "--merge", "found", GATE).expect(1, out=["undecided   ", "before it was"])
 
 
 @pytest.mark.slow
@@ -189,8 +189,7 @@ def test_a_cause_that_was_not_tried_on_the_old_build_is_undecided(t):
 def test_a_comparison_finds_what_the_drills_of_a_plain_search_find(t):
     search = ("--bug=transfer_takes_writes", "--against=native", "--seeds=74..74", GATE)
     t.wavetank("fuzz", *search).expect(1, out="introduced  failed request")
-    # That run is not compared, so it could have a known difference.
-    t.wavetank("fuzz", *search[:-1]).expect(0, out=f"1 introduced (fails with {GATE}), ")
+    t.wavetank("fuzz", *search[:-1]).expect(1, out="verdict: failed; 1 introduced, ")
 
 
 @pytest.mark.slow

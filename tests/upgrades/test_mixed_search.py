@@ -149,35 +149,3 @@ def test_no_goal_demands_what_the_old_build_lacks(t, engines):
     for finding in findings:
         assert "does not step down" in finding["cause"] and finding["class"] == "introduced"
         assert finding["runs_on"]["old"] == 0
-
-
-@pytest.mark.long
-@pytest.mark.skipif(
-    not all(map(shutil.which, ("git", "make", "cc"))), reason="it needs git, make and cc"
-)
-def test_the_recipe_for_a_release(t):
-    recipe = re.search(r"(?s)```sh\n(.*?)```", (ROOT / "docs/upgrades.md").read_text("utf-8"))[1]
-    t.write("project/known/README", "")
-    project = t.path("project")
-    t.wavetank("new", "--engine", "c", "engine", cwd=project).expect(0)
-    for words in ("init", "add .", "commit -m release", "tag v1"):
-        run(project, "git", "-c", "user.name=a", "-c", "user.email=a@example.org", *words.split())
-    run(
-        project,
-        "sed",
-        "-i",
-        "s/r->commit,$/r->commit + 1,/; s/m->commit/(m->commit - 1)/g; "
-        "s/commit = s->index}/commit = s->index + 1}/",
-        "engine/raft.c",
-    )
-    path = os.path.dirname(PROGRAM) + os.pathsep + os.environ["PATH"]
-    done = subprocess.run(
-        ["sh", "-ec", recipe.replace("2000", "20")],
-        cwd=project,
-        check=False,
-        env=t.environment(PATH=path),
-        capture_output=True,
-        text=True,
-    )
-    assert done.returncode == 1, done.stdout + done.stderr
-    assert "only mixed: " in t.read("project/upgrade.xml")

@@ -163,7 +163,7 @@ static void add_case(const conformance *c, const conformance_engine *e, const ch
         const known_excess excess = e->findings.at[e->causes[i].finding].excess;
         const known_excess own = known_excess_of(&e->known, result);
         if (!conformance_same_cause(result, &e->causes[i].result) ||
-            (cause ? cause != &e->causes[i] : own.lasts != excess.lasts || excess.rule))
+            (cause ? cause != &e->causes[i] : own.above != excess.above || excess.rule))
             continue;
         sim_text_format(&message, "%s%s: %s", is_known ? "known finding: " : "", result->title,
                         result->message);

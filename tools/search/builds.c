@@ -30,6 +30,36 @@ void builds_use(build_side side)
         outside_switch(engines[side]);
 }
 
+static bool read_binary(const char *word, size_t len, sim_text *out)
+{
+    enum { BYTES_MAX = 1 << 28 };
+    sim_text path = {0};
+    sim_text_format(&path, "%s%.*s", *word == '/' ? "" : "./", (int)len, word);
+    const bool is_read = !files_irregular_kind(path.at) &&
+                         files_read(path.at, BYTES_MAX, out, &(files_error){0});
+    sim_text_free(&path);
+    return is_read && out->len && memchr(out->at, '\0', out->len);
+}
+
+bool builds_are_same_bytes(const char *one, const char *other)
+{
+    bool are_same = true;
+    while (are_same && (*one || *other)) {
+        const size_t len = strcspn(one, " ");
+        const size_t other_len = strcspn(other, " ");
+        sim_text a = {0};
+        sim_text b = {0};
+        are_same = (len == other_len && memcmp(one, other, len) == 0) ||
+                   (read_binary(one, len, &a) && read_binary(other, other_len, &b) &&
+                    a.len == b.len && memcmp(a.at, b.at, a.len) == 0);
+        sim_text_free(&a);
+        sim_text_free(&b);
+        one += len + strspn(one + len, " ");
+        other += other_len + strspn(other + other_len, " ");
+    }
+    return are_same;
+}
+
 void builds_prepare(void)
 {
     assert(sim_engine_used() == &sim_engine_native);

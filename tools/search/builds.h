@@ -22,6 +22,9 @@ static inline build_side builds_other(build_side side)
     return side == BUILD_NEW ? BUILD_OLD : BUILD_NEW;
 }
 
+/* Whether two values of --engine have the same words, except for binary files with equal
+ * contents.  Equal scripts prove nothing, because the library is in the files beside them. */
+bool builds_are_same_bytes(const char *one, const char *other);
 /* Call this before the new build is loaded, so that the two will share no library. */
 void builds_prepare(void);
 /* Loads or starts the old build.  `bugs` are planted in the new one only, and are not copied.

@@ -89,6 +89,10 @@ int campaign_read_old_build(campaign *c, const cmd_args *args, int engine, const
     repeat_option(args, engine + 2, "engine-timeout", &c->old_subject);
     if (code == CMD_OK && !c->space.mixing)
         builds_list_lost(&c->lost);
+    const char *given[CMD_GIVEN_MAX];
+    const uint32_t n = cmd_values(args, engine, given);
+    c->has_same_builds =
+        !*c->bugs && builds_are_same_bytes(n ? given[n - 1] : "native", command);
     c->space.steers_no_thread = true;
     c->lacks_stopping_points = false;
     c->began = cmd_wall_us();

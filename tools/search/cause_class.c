@@ -29,9 +29,13 @@ const char *cause_class_words(finding_class class)
 
 /* ---- pairs of findings ------------------------------------------------------------------- */
 
+/* Most excesses need a cross-check.  But an outage shows in the grade of the old finding. */
 static const finding *twin_of(const finding_list *list, const finding *f)
 {
-    return findings_find_with(list, f->cause.at, builds_other(f->side), f->excess);
+    const finding *twin = findings_find(list, f->cause.at, builds_other(f->side));
+    const bool shows_excess =
+        twin && f->excess.above == GRADE_STUCK && twin->grade == GRADE_OUTAGE;
+    return !known_has_excess(f->excess) || shows_excess ? twin : NULL;
 }
 
 static uint32_t deciding_position(const finding *f)
@@ -113,18 +117,34 @@ finding_class cause_class_of(const finding_list *list, const finding *f)
 
 /* ---- the end of a search ----------------------------------------------------------------- */
 
+bool cause_class_is_old(const finding *f)
+{
+    const mixed_alone alone = cause_class_evidence(f)->mixed.on[SIM_BUILD_OLD];
+    if (f->class == CLASS_UNDECIDED && alone != ALONE_NOT_TRIED)
+        return alone == ALONE_SAME_FAILURE || f->runs_on[BUILD_OLD];
+    return f->class == CLASS_IN_BOTH || f->class == CLASS_FIXED;
+}
+
 /* The pairs are the seeds with which only one build has the cause.  Other timers can make an
  * old bug a little more likely, and a long search proves that too.  So the count must also
- * have doubled. */
-bool cause_class_is_more_often(const finding *f)
+ * have doubled.  Known files can split a cause into several findings, which count together. */
+static bool is_more_often(const finding_list *list, const finding *f)
 {
     enum { FACTOR = 2 };
-    const uint64_t now = f->runs_on[BUILD_NEW];
-    const uint64_t before = f->runs_on[BUILD_OLD];
-    const bool old_has_it = f->class == CLASS_IN_BOTH || f->class == CLASS_FIXED;
-    if (!old_has_it || known_has_excess(f->excess) || now < FACTOR * before)
+    uint64_t now = 0;
+    uint64_t before = 0;
+    uint64_t shared = 0;
+    for (const finding *part = list->at; part < list->at + list->n; part++) {
+        if (strcmp(part->cause.at, f->cause.at) != 0)
+            continue;
+        const uint64_t old = part->side == BUILD_OLD ? part->runs : part->runs_on[BUILD_OLD];
+        before = old > before ? old : before;
+        now += part->runs_on[BUILD_NEW];
+        shared += part->shared_runs;
+    }
+    if (!cause_class_is_old(f) || now < FACTOR * before)
         return false;
-    const uint64_t shared = f->shared_runs < before ? f->shared_runs : before;
+    shared = shared < before ? shared : before;
     const sign_test test = {.wins = (uint32_t)(now - shared),
                             .losses = (uint32_t)(before - shared)};
     return sign_test_evidence(&test) >= SIGN_TEST_PROOF_OF_CAUSE;
@@ -152,12 +172,8 @@ static void keep_needed_examples(const finding_list *list, finding *f)
         finding_keep_examples(f, deciding_position(f) + 1);
 }
 
-void cause_class_conclude(finding_list *list)
+static void conclude_comparison(finding_list *list)
 {
-    if (list->is_mixed) {
-        mixed_class_conclude(list);
-        return;
-    }
     for (size_t i = 0; i < list->n; i++) {
         finding *f = &list->at[i];
         const finding *under = f->side == BUILD_OLD ? reported_under(list, f) : NULL;
@@ -168,6 +184,13 @@ void cause_class_conclude(finding_list *list)
         list->at[i].only_shows_cause = only_shows_changed_causes(list, &list->at[i]);
         keep_needed_examples(list, &list->at[i]);
     }
+}
+
+void cause_class_conclude(finding_list *list)
+{
+    (list->is_mixed ? mixed_class_conclude : conclude_comparison)(list);
+    for (size_t i = 0; i < list->n; i++)
+        list->at[i].is_more_often = is_more_often(list, &list->at[i]);
     for (size_t i = list->n; i--;)
         if (list->at[i].class == CLASS_NONE)
             findings_remove(list, i);

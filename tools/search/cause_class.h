@@ -26,9 +26,9 @@ bool cause_class_is_settled(const finding_list *list, const finding *f, uint32_t
 const cross_check *cause_class_evidence(const finding *f);
 /* The class of a finding of a comparison, as far as the search has come. */
 finding_class cause_class_of(const finding_list *list, const finding *f);
-/* Whether a cause that is in both builds has become much more frequent.  That is how a second
- * bug with the same cause shows.  Call this after cause_class_conclude(). */
-bool cause_class_is_more_often(const finding *f);
+/* Whether the old build has shown this cause, and the failure does not need a mixed cluster.
+ * Call this after cause_class_conclude(). */
+bool cause_class_is_old(const finding *f);
 /* Call this once, when the list is complete and recorded.  It sets the results in each finding,
  * and leaves one finding for each cause. */
 void cause_class_conclude(finding_list *list);

@@ -11,6 +11,7 @@
 
 static const char opening[] = "Cause for --known";
 static const char rules_opening[] = "Further rules for --known:";
+static const char grade_opening[] = "Grade for --known:";
 static const char while_passing[] = " while this passes";
 static const char site_opening[] = " [in ";
 static const char site_middle[] = ", input ";
@@ -119,16 +120,38 @@ void cause_record_write_rules(uint64_t rules, sim_text *out)
     sim_text_char(out, '\n');
 }
 
+/* Returns what follows `words` in the next comment that begins with them, or NULL. */
+static const char *next_comment(const char *text, const char *words)
+{
+    for (; *text; text += *text == '\n') {
+        if (skip_comment_opening(&text, words))
+            return text + strspn(text, " \t");
+        text += strcspn(text, "\n");
+    }
+    return NULL;
+}
+
 uint64_t cause_record_read_rules(const char *text)
 {
     uint64_t rules = 0;
-    while (*text) {
-        if (skip_comment_opening(&text, rules_opening))
-            rules |= cause_record_parse_rules(text);
-        text += strcspn(text, "\n");
-        text += *text == '\n';
-    }
+    while ((text = next_comment(text, rules_opening)))
+        rules |= cause_record_parse_rules(text);
     return rules;
+}
+
+void cause_record_write_grade(search_grade grade, sim_text *out)
+{
+    if (grade && grade < GRADE_OUTAGE)
+        sim_text_format(out, "# %s %s\n", grade_opening, search_grades[grade].name);
+}
+
+search_grade cause_record_read_grade(const char *text)
+{
+    text = next_comment(text, grade_opening);
+    search_grade grade = text ? GRADE_OUTAGE : GRADE_NONE;
+    while (grade > GRADE_TRANSIENT && !skip(&text, search_grades[grade].name))
+        grade--;
+    return grade;
 }
 
 static bool is_cause_or_symptom(const char *recorded, const char *cause)

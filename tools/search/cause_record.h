@@ -35,6 +35,10 @@ uint64_t cause_record_parse_rules(const char *names);
 void cause_record_write_rules(uint64_t rules, sim_text *out);
 /* Returns the rules of all such comments in a file's decoded text. */
 uint64_t cause_record_read_rules(const char *text);
+/* The same for the grade that the user has accepted.  An outage is the gravest, and needs no
+ * line.  Without a line, the result is GRADE_NONE, and an unknown word is the mildest grade. */
+void cause_record_write_grade(search_grade grade, sim_text *out);
+search_grade cause_record_read_grade(const char *text);
 /* Whether the record has this cause, or its symptom without the step.  Editors remove blanks at
  * the end of a line, and earlier releases had other words (sim/base/former_wording.h). */
 bool cause_record_has(const cause_record *record, const char *cause);

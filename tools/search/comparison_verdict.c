@@ -1,40 +1,26 @@
-/* comparison_verdict.c - says what the classes of a comparison mean for the change. */
+/* comparison_verdict.c - decides whether a search passes, and says why. */
 #include "tools/search/campaign.h"
 #include "tools/search/cause_class.h"
 
 #include <inttypes.h>
 #include <string.h>
 
-bool campaign_allows_as_transient(const campaign *c, const finding *f)
-{
-    return c->allows_transient && f->grade == GRADE_TRANSIENT &&
-           (f->class == CLASS_NONE || f->class > CLASS_INTRODUCED);
-}
-
-/* Without --allow-differences, a run with a difference counts only for that difference, so that
- * a known one fails nothing. */
+/* A finding fails the search unless evidence excuses it.  docs/two_builds.md has the table. */
 bool campaign_fails_for(const campaign *c, const finding *f)
 {
-    const bool has_vanished =
-        finding_is_not_repeatable(f) || cause_class_evidence(f)->result == CROSS_NOT_REPEATED;
-    if (has_vanished && !f->known)
-        return true;
-    if (campaign_allows_as_transient(c, f))
+    if (finding_is_not_repeatable(f) || cause_class_evidence(f)->result == CROSS_NOT_REPEATED)
+        return !f->known || f->is_more_often;
+    if (f->side == BUILD_OLD || f->class == CLASS_BETTER)
         return false;
-    if (cause_class_is_more_often(f))
-        return true;
-    if (f->known)
-        return false;
-    if (f->class == CLASS_NONE || f->class == CLASS_WORSE)
-        return true;
-    if (campaign_mixes(c)) /* an undecided cause fails it unless the old build has that too */
-        return f->class <= CLASS_INTRODUCED ||
-               (f->class == CLASS_UNDECIDED && !f->runs_on[BUILD_OLD] &&
-                cause_class_evidence(f)->mixed.on[SIM_BUILD_OLD] != ALONE_SAME_FAILURE);
-    if (c->allows_differences)
-        return f->class == CLASS_INTRODUCED;
-    return f->class == CLASS_DIFFERENCE || f->surprise.len ||
-           (f->class != CLASS_IN_BOTH && f->lone_runs);
+    const bool is_old = cause_class_is_old(f);
+    /* A known file that fails with another cause than it records counts as a difference too. */
+    const bool differs = f->surprise.len && !c->allows_differences && !campaign_mixes(c);
+    const bool by_old_build = is_old && !f->is_more_often && !differs;
+    const bool by_file = f->known && !f->is_more_often;
+    const bool as_transient =
+        c->allows_transient && f->grade == GRADE_TRANSIENT && (is_old || !campaign_compares(c));
+    const bool as_difference = c->allows_differences && f->class == CLASS_DIFFERENCE;
+    return !(by_old_build || by_file || as_transient || as_difference);
 }
 
 /* ---- one cause --------------------------------------------------------------------------- */
@@ -44,7 +30,7 @@ static void put_mixed_counts(const campaign *c, const finding *f, sim_text *out)
     sim_text_format(
         out, "in %" PRIu64 " of %" PRIu64 " run%s, and in %" PRIu64 " on the old build alone%s",
         f->runs, c->totals.runs, sim_plural(c->totals.runs), f->runs_on[BUILD_OLD],
-        cause_class_is_more_often(f) ? ", so more often when mixed" : "");
+        f->is_more_often ? ", so more often when mixed" : "");
     if (f->class < CLASS_INTRODUCED && f->runs_on[BUILD_OLD])
         sim_text_put(out, ", so it may be that old bug with other timing");
 }
@@ -60,7 +46,7 @@ void campaign_put_cause_counts(const campaign *c, const finding *f, sim_text *ou
     if (f->class == CLASS_IN_BOTH)
         sim_text_format(out, " and %" PRIu64, f->runs_on[BUILD_OLD]);
     sim_text_format(out, " of %" PRIu64 " run%s", c->totals.runs, sim_plural(c->totals.runs));
-    if (cause_class_is_more_often(f))
+    if (f->is_more_often)
         sim_text_put(out, ", so more often than on the old build");
     else if (f->class == CLASS_INTRODUCED)
         sim_text_put(out, ", and in none on the old build");
@@ -73,7 +59,7 @@ void campaign_put_cross_check(const finding *f, sim_text *out)
     const cross_check *check = cause_class_evidence(f);
     const build_side other = builds_other(f->side);
     const char *name = build_names[other];
-    if (cause_class_is_more_often(f) && f->own_seed != UINT64_MAX)
+    if (f->is_more_often && f->own_seed != UINT64_MAX)
         sim_text_format(out, "the old build has this cause too, but not with seed %" PRIu64,
                         f->own_seed);
     else if (f->runs_on[other])
@@ -96,9 +82,9 @@ void campaign_put_cross_check(const finding *f, sim_text *out)
 
 /* ---- the last line ----------------------------------------------------------------------- */
 
-const char *campaign_verdict_word(int code)
+const char *campaign_verdict_word(const campaign *c, int code)
 {
-    if (code == CMD_OK)
+    if (code == CMD_OK && !campaign_lacks_shard(c))
         return "passed";
     return code == CMD_FAILED ? "failed" : "unknown";
 }
@@ -111,28 +97,26 @@ static size_t count_findings_that(const campaign *c, bool (*is_counted)(const fi
     return n;
 }
 
-static void put_class_counts(const campaign *c, int code, sim_text *out)
+static void put_class_counts(const campaign *c, sim_text *out)
 {
     size_t counts[FINDING_CLASSES] = {0};
     const size_t start = out->len;
     size_t known = 0;
+    size_t more_often = 0;
     size_t not_repeatable = 0;
     for (size_t i = 0; i < c->findings.n; i++) {
         const finding *f = &c->findings.at[i];
         size_t *count = finding_is_not_repeatable(f) ? &not_repeatable : &counts[f->class];
         ++*(finding_is_listed_as_known(f) ? &known : count);
+        more_often += f->is_more_often;
     }
     if (not_repeatable)
         sim_text_format(out, "%zu not repeatable, ", not_repeatable);
     for (finding_class k = CLASS_ONLY_MIXED; k < CLASS_DIFFERENCE; k++)
         if (counts[k])
-            sim_text_format(out, "%zu %s%s, ", counts[k], cause_class_words(k),
-                            k == CLASS_INTRODUCED && code == CMD_OK
-                                ? " (fails with --allow-differences)"
-                                : "");
-    if (count_findings_that(c, cause_class_is_more_often))
-        sim_text_format(out, "%zu more often, ",
-                        count_findings_that(c, cause_class_is_more_often));
+            sim_text_format(out, "%zu %s, ", counts[k], cause_class_words(k));
+    if (more_often)
+        sim_text_format(out, "%zu more often, ", more_often);
     if (!campaign_mixes(c))
         sim_text_format(out, "%zu new difference%s", counts[CLASS_DIFFERENCE],
                         sim_plural(counts[CLASS_DIFFERENCE]));
@@ -149,8 +133,8 @@ static void put_class_counts(const campaign *c, int code, sim_text *out)
 void campaign_put_verdict(const campaign *c, int code, sim_text *out)
 {
     const uint64_t not_compared = c->totals.ends.of[TALLY_NOT_COMPARED];
-    sim_text_format(out, "verdict: %s; ", campaign_verdict_word(code));
-    put_class_counts(c, code, out);
+    sim_text_format(out, "verdict: %s; ", campaign_verdict_word(c, code));
+    put_class_counts(c, out);
     sim_text_put(out, "; not judged:");
     not_judged_put_parts(campaign_not_judged(c), out);
     if (not_compared)

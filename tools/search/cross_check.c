@@ -76,7 +76,7 @@ static bool shows_excess(checker *x)
         builds_use(BUILD_NEW);
     }
     return (!excess.rule || found->guilty.rules & excess.rule) &&
-           (!excess.lasts || found->grade != GRADE_TRANSIENT);
+           (!found->grade || found->grade > excess.above);
 }
 
 /* Returns whether the latest run has reached the cause. */
@@ -234,7 +234,7 @@ void cross_check_run(const cross_check_job *job, cross_check *out)
     }
     checker x = {.job = job, .other = builds_other(job->side), .out = out};
     *out = (cross_check){.result = CROSS_NOT_REPEATED};
-    x.tried.grades = job->excess.lasts;
+    x.tried.grades = job->excess.above != GRADE_NONE;
     if (!fails_on_own_build(&x, job->shrunk, &x.wanted)) {
         second_look_note(job->side, job->shrunk, VERDICT_STUCK);
     } else if (!try_text(&x, job->shrunk, true)) {

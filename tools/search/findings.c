@@ -26,7 +26,7 @@ static void choose_path(finding *f, const char *folder)
     }
     sim_text_format(&name, "-%06" PRIx64 "%s%s%s.scenario",
                     sim_hash_bytes(0, f->cause.at, f->cause.len) >> 40,
-                    f->excess.lasts ? "-lasting" : "", f->excess.rule ? "-" : "",
+                    f->excess.above ? "-lasting" : "", f->excess.rule ? "-" : "",
                     f->excess.rule ? search_rule_name(f->excess.rule) : "");
     files_join(&f->path, folder, name.at);
     sim_text_free(&name);
@@ -37,7 +37,7 @@ finding *findings_find_with(const finding_list *list, const char *cause, build_s
 {
     for (size_t i = 0; i < list->n; i++) {
         finding *f = &list->at[i];
-        if (f->side == side && f->excess.lasts == excess.lasts &&
+        if (f->side == side && f->excess.above == excess.above &&
             f->excess.rule == excess.rule && strcmp(f->cause.at, cause) == 0)
             return f;
     }
@@ -311,8 +311,10 @@ void finding_add_gravity_to_json(const finding *f, json_t *object)
 {
     if (f->grade)
         json_object_set_new(object, "grade", json_string(search_grades[f->grade].name));
-    if (f->excess.lasts)
-        json_object_set_new(object, "known_as_transient", json_true());
+    if (f->excess.above)
+        json_object_set_new(
+            object, f->excess.above == GRADE_STUCK ? "known_as_stuck" : "known_as_transient",
+            json_true());
     if (f->excess.rule)
         json_object_set_new(object, "new_rule", json_string(search_rule_name(f->excess.rule)));
 }
@@ -358,6 +360,7 @@ int finding_write(finding *f, const char *folder, const char *remarks, const fil
     sim_text_lines(&file, comment.at, "# ");
     write_story(e, &file);
     sim_text_char(&file, '\n');
+    cause_record_write_grade(f->grade, &file);
     cause_record_write_rules(further_rules(f, e), &file);
     cause_record_write(f->cause.at, &e->site, &file);
     files_error error;
@@ -386,6 +389,7 @@ void findings_remove(finding_list *list, size_t at)
     sim_text_free(&f->path);
     sim_text_free(&f->usual_path);
     sim_text_free(&f->surprise);
+    sim_text_free(&f->old_failure);
     sim_text_free(&f->modes);
     for (build_side side = 0; side < BUILDS; side++)
         files_list_free(&f->shows[side]);

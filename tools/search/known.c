@@ -241,6 +241,18 @@ static void note_fault(known_list *list, size_t first, const char *text,
     }
 }
 
+/* Gives the causes from `first` on the rules and the grade that their file records. */
+static void note_limits(known_list *list, size_t first, const char *source)
+{
+    const search_grade accepted = cause_record_read_grade(source);
+    for (size_t i = first; i < list->causes_n; i++) {
+        known_cause *known = &list->causes[i];
+        known->rules |= cause_record_read_rules(source);
+        if (accepted && (!known->grade || accepted < known->grade))
+            known->grade = accepted;
+    }
+}
+
 static void add_cause(known_list *list, const char *path, const cause_record *record,
                       const search_verdict *shown)
 {
@@ -380,8 +392,7 @@ void known_learn(known_list *list, const char *path, const char *text,
         warn_of_no_finding(path, verdict, engine);
     }
     note_fault(list, before, text, verdict);
-    for (size_t i = before; i < list->causes_n; i++)
-        list->causes[i].rules |= cause_record_read_rules(source.at);
+    note_limits(list, before, source.at);
     sim_text_free(&source);
 }
 
@@ -394,6 +405,7 @@ void known_trust(known_list *list, const char *path)
     for (cause_record record; cause_record_next(&rest, &record);)
         add_cause(list, path, &record, NULL);
     note_fault(list, before, source.at, NULL);
+    note_limits(list, before, source.at);
     sim_text_free(&source);
 }
 
@@ -418,11 +430,12 @@ static bool may_have_moved_to(const known_list *list, const known_cause *known,
            !is_among_surprises(list, failure);
 }
 
-/* Of two files with one cause, the one that needs less counts, and then the one that shows it.
- */
+/* Of two files with one cause, the one that needs less counts, then the one that shows it, and
+ * then the graver one. */
 static int rank_of(const known_cause *known)
 {
-    return 2 * !(known->needs_fault || known->needs_error) + known->is_shown;
+    const int rank = (2 * !(known->needs_fault || known->needs_error)) + known->is_shown;
+    return (rank * GRADES) + (int)known->grade;
 }
 
 static bool has_cause_of(const known_list *list, const known_cause *known,
@@ -443,19 +456,21 @@ static const known_cause *compare_with_files(const known_list *list,
                                              known_excess *excess)
 {
     const known_cause *found = NULL;
-    bool has_cause = false;
+    search_grade milder = GRADE_NONE;
     uint64_t new_rules = failure->guilty.rules;
     for (size_t i = 0; i < list->causes_n; i++) {
         const known_cause *known = &list->causes[i];
         if ((kind != MIXED_KINDS && known->kind != kind) || !has_cause_of(list, known, failure))
             continue;
-        has_cause = true;
+        if (known->grade && known->grade < failure->grade) {
+            milder = known->grade > milder ? known->grade : milder;
+            continue;
+        }
         new_rules &= known->is_shown ? ~known->rules : 0;
-        if ((known->grade != GRADE_TRANSIENT || failure->grade <= GRADE_TRANSIENT) &&
-            (!found || rank_of(known) >= rank_of(found)))
+        if (!found || rank_of(known) >= rank_of(found))
             found = known;
     }
-    *excess = (known_excess){.lasts = has_cause && !found,
+    *excess = (known_excess){.above = found ? GRADE_NONE : milder,
                              .rule = found ? new_rules & ~(new_rules - 1) : 0};
     return found;
 }
@@ -482,8 +497,9 @@ known_excess known_excess_of(const known_list *list, const search_verdict *failu
 
 void known_describe_excess(known_excess excess, sim_text *out)
 {
-    if (excess.lasts)
-        sim_text_put(out, "its cause is known, but only as transient\n");
+    if (excess.above)
+        sim_text_format(out, "its cause is known, but only as %s\n",
+                        search_grades[excess.above].name);
     if (excess.rule)
         sim_text_format(out,
                         "its cause is known, but no known file of that cause breaks the rule "

@@ -17,10 +17,11 @@
  * without one.
  *
  * Two bugs can have one cause.  So a file also hides no failure that has an excess over it: one
- * that lasts although the file's own miss is transient, or one whose guilty step breaks a rule
- * that no file of that cause breaks.  Both come from the file's run, and a file that does not
- * show its cause has neither a grade nor rules, and hides all.  The further rules that a file
- * lists count as its own, so the findings of a search make the same search pass.
+ * that is graver than the file, or one whose guilty step breaks a rule that no such file
+ * breaks. Both come from the file's run, and a file that does not show its cause hides all
+ * rules.  A new bug can make that run graver too, so a grade that the file records is the
+ * limit.  The further rules that a file lists count as its own, so the findings of a search
+ * make the same search pass.
  *
  * A record that names only a symptom, or that shares its file with others, can hide other bugs
  * too.  It counts all the same, with a warning.
@@ -46,13 +47,13 @@ typedef struct known_cause {
 
 /* What sets a failure apart from the known files of its cause.  Zero: nothing does. */
 typedef struct known_excess {
-    bool lasts;    /* it is an outage or stuck, and the files are transient */
+    search_grade above; /* the gravest grade of the files, if the failure is graver */
     uint64_t rule; /* the bit of a rule that none of them breaks */
 } known_excess;
 
 static inline bool known_has_excess(known_excess excess)
 {
-    return excess.lasts || excess.rule;
+    return excess.above || excess.rule;
 }
 
 /* A file that fails with another cause than it records. */

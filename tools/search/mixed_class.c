@@ -1,6 +1,8 @@
 /* mixed_class.c - see mixed_class.h. */
 #include "tools/search/mixed_class.h"
 
+#include <string.h>
+
 static const mixed_check *check_of(const finding *f, uint32_t position)
 {
     return &f->examples[position].check.mixed;
@@ -84,6 +86,29 @@ finding_class mixed_class_of(const finding_list *list, const finding *f)
     return class_of_example(list, f, deciding_position(list, f));
 }
 
+/* A message begins with its symptom, such as "no leader is elected". */
+static size_t similarity(const finding *f, const finding *old)
+{
+    const char *own = f->examples->original_message.at;
+    size_t len = 0;
+    while (own[len] && own[len] == old->examples->original_message.at[len])
+        len++;
+    return strcmp(f->cause.at, old->cause.at) == 0 ? SIZE_MAX : len;
+}
+
+/* An old bug can show with other causes beside new nodes.  That is no excuse, but a hint. */
+static void note_old_failure(const finding_list *list, finding *f)
+{
+    const finding *best = NULL;
+    for (const finding *old = list->at; old < list->at + list->n; old++)
+        if (old->side == BUILD_OLD && strcmp(old->title.at, f->title.at) == 0 &&
+            (!best || similarity(f, old) > similarity(f, best) ||
+             (similarity(f, old) == similarity(f, best) && old->first_rank < best->first_rank)))
+            best = old;
+    if (best)
+        sim_text_put(&f->old_failure, best->examples->message.at);
+}
+
 static void conclude_finding(const finding_list *list, finding *f)
 {
     const uint32_t position = deciding_position(list, f);
@@ -100,6 +125,7 @@ static void conclude_finding(const finding_list *list, finding *f)
     f->examples[position] = f->examples[0];
     f->examples[0] = deciding;
     finding_keep_examples(f, 1);
+    note_old_failure(list, f);
 }
 
 void mixed_class_conclude(finding_list *list)
@@ -107,7 +133,4 @@ void mixed_class_conclude(finding_list *list)
     for (size_t i = 0; i < list->n; i++)
         if (list->at[i].side == BUILD_NEW)
             conclude_finding(list, &list->at[i]);
-    for (size_t i = list->n; i--;)
-        if (list->at[i].side == BUILD_OLD)
-            findings_remove(list, i);
 }
