@@ -183,7 +183,7 @@ configure() {
     shift
     if [ -f "$folder/build.ninja" ]; then
         if [ "${1-}" = --cross-file ]; then shift 2; fi
-        meson configure "$folder" "$@" >/dev/null
+        quietly meson configure "$folder" "$@"
     else
         meson setup "$folder" "$@" >"$folder.log" 2>&1 || { cat "$folder.log"; return 1; }
         mv "$folder.log" "$folder/setup.log"

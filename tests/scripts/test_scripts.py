@@ -116,3 +116,20 @@ def test_no_script_uses_syntax_of_bash_4(t):
     for path in scripts:
         check(not newer.search(t.read(path)), f"{path}: {newer.search(t.read(path))}")
         script(t, "-n", path).expect(0)
+
+
+@pytest.mark.parametrize(("name", "failing"), [("demo", "configure"), ("page", "--reconfigure")])
+def test_an_error_of_meson_is_shown(t, name, failing):
+    prepare(t, meson=f'case "$*" in *{failing}*) echo "ERROR: its reason"; exit 1 ;; esac')
+    t.write("tools/page", t.read(f"{ROOT}/tools/page"))
+    t.write("tools/install/other_systems.sh", "name_missing() { :; }\n")
+    t.write("build/build.ninja", "")
+    script(t, f"tools/{name}").expect(1, err="ERROR: its reason")
+
+
+def test_no_script_discards_what_a_build_prints(t):
+    """Meson and ninja print their errors on standard output."""
+    patterns = ["tools/*", "tools/**/*.sh", ".ci/*", "tests/long/*", "tests/systems/*.sh"]
+    paths = [path for each in patterns for path in glob.glob(f"{ROOT}/{each}", recursive=True)]
+    discards = re.compile(r"\b(meson (setup|configure|install|compile)|ninja -C) .* >/dev/null")
+    assert [path for path in paths if os.path.isfile(path) and discards.search(t.read(path))] == []
