@@ -10,6 +10,7 @@ from harness import ROOT
 PLAYED = {
     "meson": '#!/bin/sh\nmkdir -p "$2"\n',
     "ninja": "#!/bin/sh\n",
+    "cc": "#!/bin/sh\n",
     "dpkg": "#!/bin/sh\necho amd64\n",
     "dpkg-query": "#!/bin/sh\necho installed amd64\n",
     "readelf": "#!/bin/sh\necho '  [ 0]  GCC: (Debian 12.2.0-14) 12.2.0'\n",
@@ -20,11 +21,11 @@ for word; do
     case $word in --callgrind-out-file=*) folder=$(dirname "${word#*=}") ;; esac
     scale=$word
 done
-n=$((100000 / scale))
+case $scale in 1..*) n=${scale#1..} ;; *) n=$((100000 / scale)) ;; esac
 touch "$folder/7" "$folder/8"
 echo "==8== Collected : $((5000 + n * $(cat cost)))" >&2
 echo "==7== Collected : 128393" >&2
-echo "{\\"commands\\":$n,\\"runs\\":$n,\\"virtual_s\\":$n.000000}"
+echo "{\\"commands\\":$n,\\"runs\\":$n,\\"events\\":$n,\\"virtual_s\\":$n.000000}"
 """,
 }
 
@@ -68,6 +69,6 @@ def stage(t):
 def test_more_than_two_per_cent_fail(stage):
     stage.expect(1000, ["--bless"], 0, "a command - 1000 new")
     stage.expect(1020, [], 0, "a heartbeat round 100 102 +2.0 %", "passed")
-    stage.expect(1021, [], 1, "a command 1000 1021 +2.1 %", "failed")
+    stage.expect(1021, [], 1, "a command 1000 1021 +2.1 %", "plug-in event 1000 1021", "failed")
     stage.expect(1021, ["--bless"], 0)
     stage.expect(1021, [], 0, "+0.0 %", "passed")
