@@ -1,4 +1,4 @@
-/* guilty_step.c - adds the step that breaks a rule of Figure 2 to a verdict.
+/* guilty_step.c - adds the step that breaks a rule of Raft to a verdict.
  *
  * That needs a whole trace, which a search cannot afford for each trial.  So the shrinker asks
  * once, for its result, and the scenario is run again with a recorder. */
@@ -10,12 +10,14 @@
 #include <assert.h>
 #include <stdio.h>
 
-static_assert(FIGURE_2_COUNT <= 64, "a set of rules has a bit for each");
+static_assert(FIGURE_2_committed_is_applied < 64, "a set has a bit for each rule of Figure 2");
 
+/* Only the rules of Figure 2 tell two bugs of one cause apart.  The known files of 0.9.0 list no
+ * others, and they must still hide a run of their bug that breaks one. */
 uint64_t search_rule_bit(const char *name)
 {
     const trace_rule *rule = trace_rule_named(name);
-    return rule ? UINT64_C(1) << (rule - trace_rules) : 0;
+    return rule && rule->is_in_figure_2 ? UINT64_C(1) << (rule - trace_rules) : 0;
 }
 
 const char *search_rule_name(uint64_t rules)

@@ -6,18 +6,24 @@ asks_few      a candidate first asks only as many voters as it needs
 goes_on       a candidate that restarts goes on with its campaign in the same term
 times_alike   a follower's timeout is fixed, and each timeout is followed by a wake-up
 rests         pre-vote with a guard; a pre-candidate whose timer expires becomes a follower first
+drains        a leader's handler waits for a while before it takes a request of a higher term
 
 These are bugs:
 
 blind         it votes for any log
 echoes        the leader answers each successful reply with another AppendEntries
 swallows      the leader accepts its first command, and does not append it
+denies        with `rests`, it refuses every pre-vote
+hastens       with `rests`, a PreVote proposes the next term, and its receiver enters that
 """
+
+import json
 
 import design_engine
 from design_engine import GREETING, VARIANTS, Fields
 
 APPLY_US = 4000
+DRAIN_US = 3000
 PULLED = {"AppendEntries": "FetchReply", "AppendEntriesReply": "Fetch"}
 MESSAGES = GREETING["messages"]
 GREETING.update(name="habits", modes=[], settings=[])
@@ -34,6 +40,7 @@ class Server(design_engine.Server):
         self.applied, self.applies = 0, False
         self.fetching: set[str] = set()
         self.asks_all = False
+        self.waiting: list[Fields] = []  # the deliveries whose handlers have not returned
         self.swallows = "swallows" in VARIANTS
         if "goes_on" in VARIANTS and self.vote == self.name and self.log[-1]["term"] < self.term:
             self.role, self.votes = "candidate", {self.name}
@@ -52,7 +59,10 @@ class Server(design_engine.Server):
         elif "pulls" in VARIANTS:
             self.fetching -= {to} if kind == "AppendEntries" else set()
             kind = PULLED.get(kind, kind)
+        proposes = kind == "PreVote" and "hastens" in VARIANTS and self.term > 0
+        self.term += proposes
         super().send(to, kind, shown, **hidden)
+        self.term -= proposes
 
     def time_out(self) -> None:
         self.asks_all = self.role in ("candidate", "pre_candidate") or self.asks_all
@@ -100,7 +110,7 @@ class Server(design_engine.Server):
         current = m["term"] == self.term
         if kind == "PreVote":
             granted = current and not self.leader and m["end"] >= self.log_end()
-            self.send(sender, "PreVoteReply", {"granted": granted})
+            self.send(sender, "PreVoteReply", {"granted": granted and "denies" not in VARIANTS})
         elif kind == "PreVoteReply":
             if current and m["granted"] and self.role == "pre_candidate":
                 self.votes.add(sender)
@@ -118,6 +128,20 @@ class Server(design_engine.Server):
             super().receive(sender, kind, m)
 
     def handle(self, call: Fields) -> Fields:
+        is_deposed = self.role == "leader" and call.get("type") == "AppendEntries"
+        if "drains" in VARIANTS and is_deposed and json.loads(call["raw"])["term"] > self.term:
+            wake = [] if self.waiting else [{"do": "wake", "at": call["now"] + DRAIN_US}]
+            self.waiting.append(call)
+            return {"blocked": "drain (habit_engine.py)", "do": wake}
+        if call["call"] == "wake" and self.waiting:
+            *earlier, last = self.waiting
+            self.waiting, self.applies = [], False
+            for each in earlier:
+                self.receive(each["from"], each["type"], json.loads(each["raw"]))
+            return self.handle_now(last | {"now": call["now"]}) | {"blocked": ""}
+        return self.handle_now(call)
+
+    def handle_now(self, call: Fields) -> Fields:
         if call["call"] == "wake":
             self.applied, self.applies = self.commit, False
             return {"commit": self.applied}

@@ -9,7 +9,7 @@ import pytest
 from harness import ROOT, check
 from test_broken_rules import BYSTANDERS
 
-HABITS = ["hides_commit", "pulls", "asks_few", "goes_on", "times_alike", "rests"]
+HABITS = ["hides_commit", "pulls", "asks_few", "goes_on", "times_alike", "rests", "drains"]
 
 
 def engine(*habits):
@@ -254,3 +254,21 @@ def test_a_wait_does_not_hang_on_pythons_virtual_clock(t, wait, code, words):
     command = template(t, ("main.py", "\nimport raft", f"\n{imports}import raft"),
                        ("main.py", timeout, f"    def step(self):\n        {wait}\n\n{timeout}"))
     t.wavetank(*command, t.scenario("a.scenario", "cluster 1\nelect n1\n")).expect(code, out=words)
+
+
+DEPOSED = 'cluster 3\nelect n1\nisolate n1\npropose n1 "add 1"\nelect n2\nheal\nheartbeat n2\nsettle\n'
+
+
+def test_a_handler_that_has_not_returned_breaks_no_rule(t):
+    waits = ["A handler of n1 has not returned", ": drain (habit_engine.py)"]
+    done = run(t, DEPOSED + "expect n1 follower\n", "drains")
+    done.expect(1, out=waits, not_out=["Raft's rule", BYSTANDERS])
+    at = done.out.split("--at ")[1].split()[0]
+    stored = t.wavetank("replay", "--at", at, "out/json/a.trace.jsonl")
+    stored.expect(0, out=waits, not_out="Raft's rule")
+
+
+@pytest.mark.parametrize("ending", ["await n1 follower within 1s", "crash n1"])
+def test_a_handler_that_has_ended_is_not_mentioned(t, ending):
+    done = run(t, f"{DEPOSED}{ending}\nexpect n1 paused\n", "drains")
+    done.expect(1, out="expected n1 paused", not_out=["has not returned", "Raft's rule", BYSTANDERS])

@@ -40,7 +40,7 @@ static void mark_guilty(trace_dependencies *d, const trace_breaches *all,
 static void list_bystanders(trace_dependencies *d, const trace_breaches *all,
                             const trace_breach *guilty)
 {
-    bool is_told[FIGURE_2_COUNT] = {0};
+    bool is_told[CONDUCT_RULE_COUNT] = {0};
     if (guilty)
         is_told[guilty->rule - trace_rules] = true;
     d->bystanders_n = d->bystanders_left_out = 0;

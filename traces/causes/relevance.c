@@ -48,6 +48,8 @@ static bool is_concerned(const concern_list *list, const trace_breach *b, uint64
 static bool is_further(const trace_dependencies *d, const trace_breach *b,
                        const trace_breach *other)
 {
+    if (b->rule->is_in_figure_2 != other->rule->is_in_figure_2) /* the others build on those */
+        return b->rule->is_in_figure_2;
     if (b->topic != other->topic &&
         (b->topic >= TRACE_TOPIC_NO_CAMPAIGN || other->topic >= TRACE_TOPIC_NO_CAMPAIGN))
         return b->topic > other->topic;
@@ -62,10 +64,11 @@ const trace_breach *relevance_find_guilty(const trace *t, const trace_dependenci
     concern_list concerns = concerns_of_failure(t, d);
     uint64_t horizon[SIM_NODES_MAX + 1];
     find_horizons(t, d, horizon);
-    const trace_breach *first[FIGURE_2_COUNT] = {0}, *furthest = NULL;
+    const trace_breach *first[CONDUCT_RULE_COUNT] = {0}, *furthest = NULL;
     for (const trace_breach *b = all->at; b < all->at + all->n; b++) {
         const uint64_t step = d->step[b->seq];
-        if (step > horizon[b->node] || !is_concerned(&concerns, b, step))
+        if (b->topic != TRACE_TOPIC_VIOLATION &&
+            (step > horizon[b->node] || !is_concerned(&concerns, b, step)))
             continue;
         if (!first[b->rule - trace_rules])
             first[b->rule - trace_rules] = b;

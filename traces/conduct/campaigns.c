@@ -35,9 +35,12 @@ static void judge_election(review *r, server *s, const trace_event *e)
     const uint64_t term = s->sent_term > n->term ? s->sent_term : n->term;
     const sim_set votes = sim_one(s->id) | (s->votes_term >= term ? s->votes_max : 0);
     if (!e->cause || e->as->role.resumed || e->as->role.from == SIM_LEADER ||
-        r->changes_members || r->t->header.leader_resumes ||
-        is_quorum(n, votes | s->unreadable))
+        r->t->header.leader_resumes || is_quorum(n, votes | s->unreadable))
         return;
+    if (r->changes_members) {
+        members_judge_election(r, s, e, votes | s->unreadable);
+        return;
+    }
     review_accuse(r, s, FIGURE_2_leader_needs_quorum, e,
                   "becomes leader of term %" PRIu64 " with the vote%s of %s, out of %" PRIu32
                   " voters",

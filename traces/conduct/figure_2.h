@@ -5,6 +5,7 @@
  * above its consequences.  docs/rules.md lists their names. */
 #ifndef TRACES_CONDUCT_FIGURE_2_H
 #define TRACES_CONDUCT_FIGURE_2_H
+#include "traces/conduct/thesis_rules.h"
 
 /* clang-format off */
 #define FIGURE_2_RULES(X) \
@@ -107,7 +108,12 @@
 /* clang-format on */
 
 #define FIGURE_2_NAME(name, part, topic, statement) FIGURE_2_##name,
-typedef enum figure_2_rule { FIGURE_2_RULES(FIGURE_2_NAME) FIGURE_2_COUNT } figure_2_rule;
+#define THESIS_NAME(name, part, topic, statement)   THESIS_##name,
+typedef enum conduct_rule { /* the rows of trace_rules */
+                            FIGURE_2_RULES(FIGURE_2_NAME) THESIS_RULES(THESIS_NAME)
+                                CONDUCT_RULE_COUNT
+} conduct_rule;
+#undef THESIS_NAME
 #undef FIGURE_2_NAME
 
 #endif

@@ -42,13 +42,54 @@ static trace_breach *judge(review *r, server *s, const trace_event *e, check_rul
     return verdict == RULE_commit_of_other_entry ? judge_commit(r, s, e) : NULL;
 }
 
+/* first and second: the indexes of the violation's facts. */
+static void judge_by_thesis(review *r, server *s, const trace_event *e, uint64_t first,
+                            uint64_t second)
+{
+    const check_rule verdict = r->verdict;
+    const trace_node *n = review_final_node(r, s->id);
+    if (verdict == RULE_applies_uncommitted)
+        review_accuse(r, s, THESIS_apply_needs_commit, e,
+                      "applies entry %" PRIu64 ", and has committed only up to %" PRIu64,
+                      second, first);
+    if (verdict == RULE_change_before_commit || verdict == RULE_change_after_stale_change)
+        review_accuse(r, s, THESIS_one_change_at_a_time, e,
+                      "begins a change at index %" PRIu64 ", while that at index %" PRIu64
+                      " is not committed",
+                      second, first);
+    if (verdict == RULE_learner_campaigns && !sim_has(voters_of(n), s->id))
+        review_accuse(r, s, THESIS_only_voters_campaign, e,
+                      "campaigns, although it is no voter among %s",
+                      review_members(r, &n->members));
+    if (verdict == RULE_snapshot_mislabeled)
+        review_accuse(r, s, THESIS_snapshot_names_its_state, e,
+                      "labels its state after entry %" PRIu64
+                      " as a snapshot up to entry %" PRIu64,
+                      first, second);
+    if (verdict == RULE_takes_snapshot_beyond_log ||
+        verdict == RULE_takes_snapshot_unlike_log || verdict == RULE_takes_uncommitted_snapshot)
+        review_accuse(r, s, THESIS_snapshot_names_its_state, e,
+                      "labels a snapshot with an entry %" PRIu64 " that it has not applied",
+                      second);
+    if (verdict == RULE_snapshot_has_other_members && !members_blame_failed_change(r, s))
+        review_accuse(r, s, THESIS_snapshot_has_its_members, e,
+                      "stores a snapshot up to entry %" PRIu64
+                      ", for which its adapter reports other members than its log has there",
+                      second);
+    if (verdict == RULE_snapshot_rolls_back)
+        review_accuse(r, s, THESIS_snapshot_keeps_tail, e,
+                      "has committed entry %" PRIu64
+                      ", and goes back to a snapshot up to entry %" PRIu64,
+                      first, second);
+}
+
 static void on_event(review *r, server *s, const trace_event *e)
 {
-    const trace_event *last = r->end - 1;
-    if (last->kind != SIM_EVENT_VIOLATION || last->as->violation.other_seq != e->seq)
+    if (e != review_fact(r, 1))
         return;
-    const uint64_t index = trace_violation_index(last, 1);
-    trace_breach *b = judge(r, s, e, check_rule_named(last->as->violation.rule), index);
+    const uint64_t index = trace_violation_index(r->violation, 1);
+    judge_by_thesis(r, s, e, trace_violation_index(r->violation, 0), index);
+    trace_breach *b = judge(r, s, e, r->verdict, index);
     if (b)
         breach_set_entries(b, s->id, index, index);
 }

@@ -1,6 +1,7 @@
 /* review.c - what the rules ask about servers, messages and reactions (see review.h). */
 #include "traces/conduct/review.h"
 #include "sim/base/memory.h"
+#include "sim/membership.h"
 #include "traces/model/replies.h"
 #include "traces/model/rules.h"
 
@@ -8,8 +9,10 @@
 #include <stdarg.h>
 
 #define FIGURE_2_ROW(name, part, topic, statement)                                             \
-    {#name, part, statement, TRACE_TOPIC_##topic},
-const trace_rule trace_rules[] = {FIGURE_2_RULES(FIGURE_2_ROW){0}};
+    {#name, part, statement, TRACE_TOPIC_##topic, true},
+#define THESIS_ROW(name, part, topic, statement)                                               \
+    {#name, part, statement, TRACE_TOPIC_##topic, false},
+const trace_rule trace_rules[] = {FIGURE_2_RULES(FIGURE_2_ROW) THESIS_RULES(THESIS_ROW){0}};
 
 const trace_rule *trace_rule_named(const char *name)
 {
@@ -51,7 +54,7 @@ static void find_terms(const review *r, const server *s, const trace_event *step
 }
 
 /* A library may give up the work in which its storage has failed (docs/storage_errors.md). */
-static bool is_excused_by_error(const server *s, figure_2_rule rule, const trace_event *step)
+static bool is_excused_by_error(const server *s, conduct_rule rule, const trace_event *step)
 {
     const trace_event *error = s->storage_error;
     if (!error)
@@ -65,10 +68,10 @@ static bool is_excused_by_error(const server *s, figure_2_rule rule, const trace
     return is_omission && (step < error || step->cause == error->cause);
 }
 
-trace_breach *review_accuse(review *r, const server *s, figure_2_rule rule,
+trace_breach *review_accuse(review *r, const server *s, conduct_rule rule,
                             const trace_event *step, const char *format, ...)
 {
-    assert(step && rule < FIGURE_2_COUNT);
+    assert(step && rule < CONDUCT_RULE_COUNT);
     sim_text deed = {0};
     va_list args;
     va_start(args, format);
@@ -97,6 +100,19 @@ const trace_node *review_node(const review *r, sim_id id)
     const trace_node *nodes = trace_model_nodes(r->model, &n);
     assert(id >= 1 && id <= n);
     return &nodes[id - 1];
+}
+
+const trace_node *review_final_node(const review *r, sim_id id)
+{
+    uint32_t n;
+    assert(r->violation && id);
+    return &trace_model_nodes(r->final, &n)[id - 1];
+}
+
+const trace_event *review_fact(const review *r, int fact)
+{
+    const uint64_t seq = r->violation ? trace_violation_seq(r->violation, fact) : 0;
+    return seq ? &r->t->events[seq - 1] : NULL;
 }
 
 sim_range review_timeout(const review *r, const server *s)
@@ -149,6 +165,16 @@ const char *review_names(review *r, sim_set set)
     sim_text names = {0};
     trace_put_nodes(r->t, set, SIM_NODES_MAX, &names);
     return keep_text(r, &names);
+}
+
+const char *review_members(review *r, const sim_membership *members)
+{
+    sim_text text = {0};
+    sim_text_format(&text, "the members that %s reports (",
+                    r->is_hosted ? "its adapter" : "it");
+    sim_membership_put(members, r->t->names, &text);
+    sim_text_char(&text, ')');
+    return keep_text(r, &text);
 }
 
 const char *review_duration(review *r, sim_us us)

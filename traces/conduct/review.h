@@ -1,4 +1,5 @@
-/* review.h - what the files that judge a run by Figure 2 share (see traces/conduct/breaches.h).
+/* review.h - what the files that judge a run by Raft's rules share (see
+ * traces/conduct/breaches.h).
  *
  * The obvious way is to compare each step with what the figure prescribes for its input.  That
  * accuses correct libraries, because they may act later than in that step: when a write is
@@ -17,10 +18,12 @@
  * duty remembers the step in which it arose.  That step is accused once the server has had
  * ample time: while timers run, and while it is up and has no write pending.
  *
- * A server with a stopped thread is judged only by history.  A storage error excuses what the
- * server then omits, and its stepping down, but not what it confirms. */
+ * A server with a stopped thread, or with a handler that has not returned, is judged only by
+ * history.  A storage error excuses what the server then omits, and its stepping down, but not
+ * what it confirms. */
 #ifndef TRACES_CONDUCT_REVIEW_H
 #define TRACES_CONDUCT_REVIEW_H
+#include "sim/checker/rules.h"
 #include "traces/conduct/breaches.h"
 #include "traces/conduct/figure_2.h"
 #include "traces/faults.h"
@@ -46,6 +49,7 @@ typedef struct reaction {
     bool is_complete;      /* at its end: it is alone, and nothing more can follow from it */
     bool is_awaited;       /* a reply whose request the server cannot have given up yet */
     bool may_guard;        /* the server may still believe in a leader (thesis 4.2.3) */
+    bool is_term_new;      /* no server has been in the message's term before */
     log_fit fit;           /* of the `prev` of an AppendEntries */
     sim_entry_id at_prev;  /* the server's own entry there; 0@0: none */
     sim_entry_id conflict; /* its first entry that differs from one of the request; 0@0: none */
@@ -82,11 +86,13 @@ typedef struct server {
     reaction reaction;
     uint64_t free_us;     /* the time in which nothing has kept it from its duties */
     bool has_wrong_clock; /* since a `skew` or a `drift` */
+    bool is_blocked;      /* one of its handlers has not returned */
     const trace_event *boot, *timer, *membership; /* the latest of each, or NULL */
 
     /* Its disk. */
     uint64_t writes_fail_until; /* a seq before which review_write_completes() is false */
     uint64_t saved_term, saved_last;
+    uint64_t acknowledged; /* the highest index, in its present term */
     sim_id saved_vote;
     const trace_event *term_step;     /* in which it entered its term, or NULL */
     event_list promises;              /* its acknowledgments, and its commits as a leader */
@@ -94,6 +100,7 @@ typedef struct server {
     const trace_event *storage_error; /* the latest one, or NULL */
 
     /* What it has received. */
+    const trace_event *snapshot; /* the latest one that has arrived since its boot, or NULL */
     uint64_t heard_term, heard_commit;
     uint64_t allowed_commit; /* the highest commit index that a matching request has given it */
     sim_entry_id offered;    /* the newest entry of any request */
@@ -115,6 +122,11 @@ typedef struct server {
     sim_set pre_vote_refusals;   /* that have arrived in that round, also late ones */
     duty election;
     const trace_event *ignored_timer; /* the first since that duty */
+
+    /* A change whose write has failed since its boot, and has not been repeated. */
+    const trace_event *failed_change; /* the error, or NULL */
+    sim_membership failed_members;
+    bool uses_failed_change;
 
     /* Its leadership. */
     const trace_event *elected, *heartbeat;
@@ -148,19 +160,26 @@ typedef struct review {
     const trace_event *write;   /* the latest request of a `propose` or a `request` */
     server *servers;            /* by id */
     message_facts *messages;
-    uint64_t committed; /* the highest index that any server has committed */
-    uint64_t decided;   /* the same for a leader that has not shown its commit yet */
-    bool has_own_clock; /* it asks for wake-ups, so the options need not be its timeouts */
-    bool defers_inputs; /* it has been seen to handle an input in a later call */
+    uint64_t highest_term; /* that any server has been in */
+    uint64_t committed;    /* the highest index that any server has committed */
+    uint64_t decided;      /* the same for a leader that has not shown its commit yet */
+    bool has_own_clock;    /* it asks for wake-ups, so the options need not be its timeouts */
+    bool defers_inputs;    /* it has been seen to handle an input in a later call */
     bool reports_applies;
     bool has_other_votes; /* it declares another design of elections */
     bool changes_members; /* some server has had a membership entry */
+    bool is_hosted;       /* an adapter makes its reports */
+
+    /* If the last event is a violation.  Otherwise these are NULL and RULE_COUNT. */
+    const trace_event *violation;
+    check_rule verdict;
+    trace_model *final; /* at that event */
 } review;
 
 /* ---- review.c ---- */
 
 /* Adds a breach, whose topic is that of its rule.  It is valid until the next one is added. */
-trace_breach *review_accuse(review *r, const server *s, figure_2_rule rule,
+trace_breach *review_accuse(review *r, const server *s, conduct_rule rule,
                             const trace_event *step, const char *format, ...)
     __attribute__((format(printf, 5, 6)));
 /* Says whose entries the breach is about, and which. */
@@ -172,6 +191,9 @@ static inline void breach_set_entries(trace_breach *b, sim_id whose, uint64_t fi
     b->index_max = last;
 }
 const trace_node *review_node(const review *r, sim_id id);
+const trace_node *review_final_node(const review *r, sim_id id); /* at the violation */
+/* The event of the violation's fact 0 or 1, or NULL. */
+const trace_event *review_fact(const review *r, int fact);
 sim_range review_timeout(const review *r, const server *s); /* its election timeout */
 sim_us review_patience(const review *r, const server *s);   /* for what a library may do late */
 /* The send of the request that this reply answers.  NULL unless the reply was prompt: about the
@@ -184,6 +206,8 @@ bool review_term_at(const review *r, sim_id id, uint64_t index, uint64_t *term);
 bool review_write_completes(const review *r, server *s, const trace_event *now);
 /* "n1", "n1 and n2", "n1, n2 and n3".  Valid as long as the breaches. */
 const char *review_names(review *r, sim_set set);
+/* "the members that its adapter reports (n1 n2)" */
+const char *review_members(review *r, const sim_membership *members);
 const char *review_duration(review *r, sim_us us);
 
 /* The first message that the reaction sends to that server (0: any), or NULL. */
@@ -248,6 +272,25 @@ bool calls_await(const review *r, const server *s, const trace_event *request);
 /* Takes each event, after the rules have. */
 void calls_follow(review *r, const trace_event *e);
 
+/* ---- members.c ---- */
+
+/* Whether the set is a quorum by any membership that the node of `e` has reported, from the
+ * event `since` to the end of the call that has `e`.  half: as in sim_is_quorum(). */
+bool members_allow(const review *r, const trace_event *since, const trace_event *e, sim_set set,
+                   bool half);
+/* For a violation in which the server has wrong members.  If those come from a change that it
+ * has failed to store, this accuses that earlier step, and returns true. */
+bool members_blame_failed_change(review *r, const server *s);
+/* These take the place of Figure 2's rules about quorums once the members have changed.  The
+ * set has all nodes that the server can have counted. */
+void members_judge_commit(review *r, server *s, const trace_event *e, sim_set holders);
+void members_judge_election(review *r, server *s, const trace_event *e, sim_set votes);
+
+/* ---- reads.c and snapshots.c: these follow the last event, and move the model ---- */
+
+void reads_explain_stale_read(review *r);
+void snapshots_explain_wrong_members(review *r);
+
 /* ---- the rules ---- */
 
 /* Each file judges one subject.  Any of its functions may be NULL. */
@@ -260,6 +303,7 @@ typedef struct subject {
     void (*time)(review *r, server *s);
 } subject;
 extern const subject review_terms, review_votes, review_campaigns, review_timers,
-    review_appends, review_replication, review_commits, review_logs, review_last_step;
+    review_appends, review_replication, review_commits, review_logs, review_changes,
+    review_snapshots, review_last_step;
 
 #endif

@@ -89,9 +89,7 @@ static void judge_lost_role(review *r, server *s, const trace_node *after)
 /* That verdict ends the run before the reaction is complete. */
 static bool is_unsaved_by_verdict(const review *r, const trace_event *send)
 {
-    const trace_event *last = r->end - 1;
-    return last->kind == SIM_EVENT_VIOLATION && last->as->violation.other_seq == send->seq &&
-           check_rule_named(last->as->violation.rule) == RULE_tells_unsaved_term;
+    return r->verdict == RULE_tells_unsaved_term && send == review_fact(r, 1);
 }
 
 static void judge_sent_term(review *r, server *s, const trace_node *after,

@@ -60,6 +60,9 @@ static void on_event(review *r, server *s, const trace_event *e)
         if (m->head.term > s->asked_in[m->head.from])
             s->asked_in[m->head.from] = m->head.term;
     }
+    if (e->kind == SIM_EVENT_DELIVER)
+        s->reaction.is_term_new = m->head.term > r->highest_term;
+    r->highest_term = e->delta->term > r->highest_term ? e->delta->term : r->highest_term;
     if (r->has_other_votes)
         return;
     if (e->kind == SIM_EVENT_VOTE && e->cause)
@@ -136,6 +139,47 @@ static bool owes_vote(const review *r, const server *s, sim_id earlier_vote)
            (certain_voters(re) & both) == both && !re->input->as->message.ignored;
 }
 
+/* A library with its own clock may guard a leader for longer than the options say. */
+static bool owes_pre_vote(const review *r, const server *s)
+{
+    const reaction *re = &s->reaction;
+    const sim_message *m = &re->message->head;
+    const trace_fields f = trace_fields_of(re->message);
+    const trace_node *after = review_node(r, s->id);
+    const trace_event *since = s->contact > s->boot ? s->contact : s->boot;
+    const sim_set both = sim_one(s->id) | sim_one(m->from);
+    const bool is_senders_term = m->term == review_node(r, m->from)->term &&
+                                 r->servers[m->from].term_step < trace_send_of(r->t, re->input);
+    return m->term + is_senders_term > after->term && f.has_last &&
+           !is_behind(f.last, re->before.last) && !*re->before.leader && !*after->leader &&
+           re->before.role_id != SIM_LEADER && !s->has_wrong_clock &&
+           (certain_voters(re) & both) == both &&
+           re->input->at_us - (since ? since->at_us : 0) > 2 * review_timeout(r, s).high;
+}
+
+/* Some libraries send their present term in a PreVote, and the receiver may adopt that one. */
+static void judge_pre_vote(review *r, server *s, const trace_node *after)
+{
+    const reaction *re = &s->reaction;
+    const sim_message *m = &re->message->head;
+    const trace_event *reply = reaction_reply(re);
+    if (re->is_term_new && after->term == m->term && after->role_id == SIM_FOLLOWER)
+        review_accuse(r, s, THESIS_pre_vote_keeps_term, re->input,
+                      "enters term %" PRIu64 " on the PreVote of %s, which is not in that term",
+                      m->term, r->t->names[m->from]);
+    if (!reply || trace_envelope_of(reply)->answer != TRACE_NO || reply->as->message.why ||
+        !owes_pre_vote(r, s))
+        return;
+    trace_breach *b =
+        review_accuse(r, s, THESIS_pre_vote_is_granted, re->input,
+                      "refuses %s a pre-vote, although it reports no leader, and that node's "
+                      "%s is not behind its own %s",
+                      r->t->names[m->from], trace_entry(trace_fields_of(re->message).last).text,
+                      trace_entry(re->before.last).text);
+    b->whose = m->from;
+    b->voters = sim_one(s->id);
+}
+
 static void on_reaction(review *r, server *s)
 {
     const reaction *re = &s->reaction;
@@ -148,6 +192,8 @@ static void on_reaction(review *r, server *s)
         review_accuse(r, s, FIGURE_2_new_term_has_no_vote, re->input,
                       "enters term %" PRIu64 " with a vote for itself, without a campaign",
                       after->term);
+    if (reaction_takes(re, TRACE_RPC_PRE_VOTE, false))
+        judge_pre_vote(r, s, after);
     if (!reaction_takes(re, TRACE_RPC_VOTE, false))
         return;
     const trace_event *reply = reaction_reply(re);

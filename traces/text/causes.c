@@ -446,7 +446,8 @@ static void put_effects(const step_printer *p, const trace_event *first, uint64_
 
 void trace_rule_sentence(const trace_rule *rule, sim_text *out)
 {
-    sim_text_format(out, "Raft's rule (Figure 2, %s): %s", rule->part, rule->statement);
+    sim_text_format(out, "Raft's rule (%s%s): %s", rule->is_in_figure_2 ? "Figure 2, " : "",
+                    rule->part, rule->statement);
 }
 
 static void put_breach(const step_printer *p, const trace_mark *mark)
