@@ -8,7 +8,7 @@ export DEBIAN_FRONTEND=noninteractive
 
 REQUIRED_PACKAGES=(meson ninja-build gcc libc6-dev pkg-config libjansson-dev)
 BUILD_PACKAGES=("${REQUIRED_PACKAGES[@]}" libcmark-dev libedit-dev libpcre2-dev zlib1g-dev)
-TEST_PACKAGES=(check g++ git junit4 make perl python3 python3-junitparser python3-myst-parser
+TEST_PACKAGES=(check g++ gdb git junit4 make perl python3 python3-junitparser python3-myst-parser
     python3-pandas python3-pytest python3-pytest-cov python3-pytest-timeout python3-pytest-xdist
     python3-sphinx tmux)
 PAGE_PACKAGES=(clang lld wasi-libc libclang-rt-dev-wasm32)

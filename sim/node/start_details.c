@@ -41,7 +41,8 @@ void sim_give_start_details(const sim *t, const sim_node *n, void *engine, const
     if (!build->before_start)
         return;
     sim_start_details details = {.modes = sim_modes_on(build, t->options.modes),
-                                 .has_tcp = t->tcp != NULL};
+                                 .has_tcp = t->tcp != NULL,
+                                 .events_n = &t->seq};
     if (extras)
         sim_extras_read(extras, d->base, d->log_n, &details);
     if (folder) {

@@ -16,6 +16,7 @@
 
 #if defined(__linux__) && !defined(OS_POSIX_ONLY)
 #define USE_LINUX_CALLS
+#include <link.h>
 #include <sched.h>
 #include <sys/prctl.h>
 #include <sys/syscall.h>
@@ -175,6 +176,14 @@ bool os_child_has_ended(const os_child *child)
            info.si_pid != 0;
 }
 
+void os_child_wait(const os_child *child)
+{
+    siginfo_t info;
+    while (child->pid && waitid(P_PID, (id_t)child->pid, &info, WEXITED | WNOWAIT) != 0 &&
+           errno == EINTR)
+        ;
+}
+
 static int kill_and_wait(pid_t pid)
 {
     int status = 0;
@@ -272,6 +281,49 @@ bool os_is_debugged(void)
         (void)fclose(status);
     return is_traced;
 }
+
+void os_allow_debugger(void)
+{
+#ifdef USE_LINUX_CALLS
+    prctl(PR_SET_PTRACER, getppid());
+#endif
+}
+
+#ifdef USE_LINUX_CALLS
+static bool read_section(int file, const ElfW(Ehdr) * head, size_t i, ElfW(Shdr) * out)
+{
+    return i < head->e_shnum &&
+           pread(file, out, sizeof *out, (off_t)(head->e_shoff + (i * sizeof *out))) ==
+               sizeof *out;
+}
+
+bool os_may_have_debug_info(const char *path)
+{
+    const int file = open(path, O_RDONLY | O_CLOEXEC);
+    if (file < 0)
+        return true;
+    ElfW(Ehdr) head;
+    ElfW(Shdr) names, section;
+    const bool is_elf = read(file, &head, sizeof head) == sizeof head &&
+                        memcmp(head.e_ident, ELFMAG, SELFMAG) == 0 &&
+                        read_section(file, &head, head.e_shstrndx, &names);
+    bool has = false;
+    for (size_t i = 0; is_elf && !has && read_section(file, &head, i, &section); i++) {
+        char name[sizeof ".gnu_debuglink"] = "";
+        has = pread(file, name, sizeof name - 1, (off_t)(names.sh_offset + section.sh_name)) >
+                  0 &&
+              (strstr(name, "debug_info") || strcmp(name, ".gnu_debuglink") == 0);
+    }
+    close(file);
+    return has;
+}
+#else
+bool os_may_have_debug_info(const char *path)
+{
+    (void)path;
+    return true;
+}
+#endif
 
 int os_backtrace(void **frames, int capacity)
 {

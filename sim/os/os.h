@@ -34,6 +34,8 @@ typedef struct os_child {
 pid_t os_child_start(os_child *child, bool own_group);
 /* Does not wait. */
 bool os_child_has_ended(const os_child *child);
+/* Waits until it has. */
+void os_child_wait(const os_child *child);
 /* Kills the child and its group, and returns the child's status as from waitpid(). */
 int os_child_end(os_child *child);
 
@@ -61,6 +63,12 @@ bool os_libraries_are_separate(void);
 
 /* Whether a debugger is attached to this process.  Only Linux tells; elsewhere it is false. */
 bool os_is_debugged(void);
+
+/* Lets a debugger that the parent process starts attach to this one. */
+void os_allow_debugger(void);
+/* False if the file is a script, or if it is an ELF file that neither has debug information nor
+ * names a file with it. */
+bool os_may_have_debug_info(const char *path);
 
 /* Like backtrace().  Returns 0 without glibc. */
 int os_backtrace(void **frames, int capacity);

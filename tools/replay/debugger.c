@@ -12,8 +12,11 @@
 #include "tools/replay/debugger_summary.h"
 #include "tools/replay/line_editor.h"
 #include "tools/replay/log_view.h"
+#include "tools/replay/source_session.h"
+#include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 #include <unistd.h>
 
 /* ---- moving ------------------------------------------------------------------------- */
@@ -312,6 +315,36 @@ static void do_line(debugger *s, char *line)
     press(s, k, argument);
 }
 
+/* A source debugger would read ahead in a pipe.  So it gets a copy of the next lines, up to its
+ * `quit` or to a line that begins with a colon. */
+static void copy_source_commands(int file)
+{
+    char *line = NULL;
+    size_t capacity = 0;
+    while (ungetc(getchar(), stdin) != ':' && getline(&line, &capacity, stdin) > 0) {
+        line[strcspn(line, "\r\n")] = '\0';
+        dprintf(file, "%s\n", line);
+        if (strcmp(line, "quit") == 0 || strcmp(line, "q") == 0 || strcmp(line, "exit") == 0)
+            break;
+    }
+    free(line);
+    lseek(file, 0, SEEK_SET);
+}
+
+static bool open_source_from_lines(debugger *s)
+{
+    const int file = isatty(STDIN_FILENO) ? -1 : os_scratch_file();
+    if (file >= 0)
+        copy_source_commands(file);
+    const bool has_stopped =
+        source_session_run(s->trace, s->seq, file < 0 ? STDIN_FILENO : file, &s->answer);
+    if (file >= 0)
+        close(file);
+    if (has_stopped)
+        sim_text_format(&s->answer, "\nback at event %" PRIu64 "\n", s->seq);
+    return has_stopped;
+}
+
 static int walk_lines(debugger *s)
 {
     sim_text out = {0};
@@ -342,6 +375,14 @@ static int walk_lines(debugger *s)
 }
 
 /* ---- in the terminal ------------------------------------------------------------------- */
+
+static bool open_source_from_screen(debugger *s)
+{
+    terminal_close();
+    const bool has_stopped = source_session_run(s->trace, s->seq, STDIN_FILENO, &s->answer);
+    s->done = !terminal_open();
+    return has_stopped;
+}
 
 static void ask_command(debugger *s, line_editor *editor)
 {
@@ -434,9 +475,11 @@ int debugger_walk(const trace *t, const char *path, uint64_t seq, bool hide_bug)
             s.seq = end;
         else if (seq != end && seq == trace_replay_seq(t, end))
             debugger_explain_wait(&s);
+        s.open_source = open_source_from_screen;
         code = walk_screen(&s);
         terminal_close();
     } else {
+        s.open_source = open_source_from_lines;
         code = walk_lines(&s);
     }
     debugger_free(&s);

@@ -365,6 +365,12 @@ static bool command_save_forced(debugger *d, const char *argument)
     return save(d, argument, true);
 }
 
+static bool command_debug(debugger *d, const char *argument)
+{
+    (void)argument;
+    return d->open_source(d);
+}
+
 static bool command_quit(debugger *d, const char *unused)
 {
     (void)unused;
@@ -419,7 +425,7 @@ static const struct command {
      debugger_watch, 0, ""},
     {"condition", "N [IF]", "change the condition after the `if` of a stop", debugger_condition,
      TAKES_CONDITION, ""},
-    {"delete", "[N…]", "remove these stops, or all", debugger_delete, 0, "d"},
+    {"delete", "[N…]", "remove these stops, or all", debugger_delete, 0, "d de"},
     {"clear", "LINE", "remove the breakpoints on a line", debugger_clear, 0, ""},
     {"disable", "[N…]", "pass over these stops, or all", debugger_disable, 0, "dis"},
     {"enable", "[N…]", "stop at them again", debugger_enable, 0, ""},
@@ -438,6 +444,8 @@ static const struct command {
     {"why", "", "show the causes, and why a stuck run waits; also :bt", command_why, 0,
      "bt backtrace where"},
 #ifndef __wasm__
+    {"debug", "", "open gdb, Delve or pdb in the call that made this event", command_debug, 0,
+     ""},
     {"do", "COMMAND", "start or extend a branch with a scenario command", command_do, MOVES,
      ""},
     {"resume", "", "run the rest of the scenario on this branch", command_resume, MOVES, ""},

@@ -742,6 +742,9 @@ void outside_read_answer(outside_node *n, const sim_json *a)
         now.transferring_to = n->earlier_target; /* an answer may omit what has not changed */
     read_state(n, a, &now);
     outside_read_match(n, a);
+    if (n->cluster->logs && sim_json_get(a, "blocked")->kind)
+        sim_outbox_report(&n->out, SIM_LIBRARY_BLOCKED)->detail =
+            outside_text(n->child, a, "blocked", NULL);
     if (carry_out(n, sim_json_get(a, "do")) && !n->details.folder)
         SIM_RING_PUSH(n->config.memory, &n->last_of, n->asked);
     if (n->details.folder)

@@ -101,6 +101,8 @@ static void read_greeting(outside_child *c, const sim_json *a, outside_program *
     e->lacks = SIM_LACKS_SNAPSHOT_CHUNK; /* a short text stands for a snapshot */
     e->name = name_of(c, a);
     e->version = strdup(outside_text(c, a, "version", NULL));
+    const sim_json *debugger = sim_json_get(a, "debugger");
+    out->debugger = strdup(debugger->kind == SIM_JSON_TEXT ? debugger->text : "");
     out->for_each = one_of(c, a, "processes", processes) == 1;
     out->resets = outside_yes(c, a, "reset");
     out->independent_nodes = outside_yes(c, a, "independent_nodes");
@@ -118,6 +120,14 @@ static void read_greeting(outside_child *c, const sim_json *a, outside_program *
         outside_child_blame(c, "greets, but %s", wrong);
     outside_read_situations(c, a, e);
     outside_read_messages(c, a, e);
+}
+
+outside_program_info outside_program_info_of(const sim_engine *engine)
+{
+    assert(outside_is_process(engine));
+    const outside_program *p = (const outside_program *)engine;
+    return (outside_program_info){p->debugger, p->library ? p->library : p->argv[0],
+                                  p->library != NULL, p->for_each};
 }
 
 bool outside_greet(outside_child *c, outside_program *out)

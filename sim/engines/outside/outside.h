@@ -21,7 +21,7 @@ const sim_engine *outside_process(const char *command, sim_error *error);
 const sim_engine *outside_line_library(const char *path, sim_error *error);
 /* For all programs: log, a file that gets all that is said, or NULL; seconds that an answer may
  * take. False: the file cannot be written. */
-enum { OUTSIDE_TIMEOUT_S = 10, OUTSIDE_REPEATED_HANG_S = 1 };
+enum { OUTSIDE_TIMEOUT_S = 10, OUTSIDE_REPEATED_HANG_S = 1, OUTSIDE_NO_TIMEOUT_S = INT32_MAX };
 bool outside_set(const char *log, int seconds, sim_error *error);
 /* This process writes nothing more to that log. */
 void outside_close_log(void);
@@ -61,6 +61,18 @@ bool outside_has_independent_nodes(const sim_engine *engine);
 const char *const *outside_stopping_points(const sim_engine *engine);
 /* Whether it is a plug-in that has set_logging(). */
 bool outside_logs_on_request(const sim_engine *engine);
+
+/* The path of a plug-in, or NULL for any other engine. */
+const char *outside_plugin_file(const sim_engine *engine);
+typedef struct outside_program_info {
+    const char *debugger; /* that its greeting names, or "" */
+    const char *file;     /* the first word of its command, or its shared library */
+    bool is_library, has_process_per_node;
+} outside_program_info;
+outside_program_info outside_program_info_of(const sim_engine *engine);
+/* From now on, no engine has a timeout.  Unless `exec` is NULL, it starts each program, under a
+ * debugger.  That keeps the standard streams, and the protocol has the descriptors 3 and 4. */
+void outside_begin_debugging(void (*exec)(char *const *argv));
 
 /* NULL, or why no value of a message can be called so: the trace writes them among the values
  * that every event has. */

@@ -16,7 +16,7 @@ type Answer struct {
 	match    []matchIndex
 	actions  []byte // each is followed by a comma
 	ending   []byte // the field that ends the run, or nil
-	rejected []byte // the field `refused` or `ignored`, or empty
+	remarks  []byte // the fields `refused`, `ignored` and `blocked`
 	line     []byte
 	hasWrite bool
 	watcher  StateWatcher // of the node that is answering, or nil
@@ -30,7 +30,7 @@ type matchIndex struct {
 
 func (a *Answer) begin() {
 	a.hasState, a.hasWrite, a.ending, a.halting, a.watcher = false, false, nil, halting{}, nil
-	a.match, a.actions, a.rejected = a.match[:0], a.actions[:0], a.rejected[:0]
+	a.match, a.actions, a.remarks = a.match[:0], a.actions[:0], a.remarks[:0]
 }
 
 func (a *Answer) reject(call string, why error) {
@@ -39,7 +39,13 @@ func (a *Answer) reject(call string, why error) {
 	case "propose", "transfer", "read", "change", "force_config":
 		key = `"refused":`
 	}
-	a.rejected = append(putText(a.rejected, key, why.Error()), ',')
+	a.remarks = append(putText(a.remarks, key, why.Error()), ',')
+}
+
+// Blocked says where a handler waits that has not returned, or with "" that none waits any more.
+// Meanwhile, no report blames the node for what it has not done yet.
+func (a *Answer) Blocked(place string) {
+	a.remarks = append(putText(a.remarks, `"blocked":`, place), ',')
 }
 
 // end returns the answer's line. n is nil if the call has left no running node.
@@ -54,7 +60,7 @@ func (a *Answer) end(n *Node) []byte {
 	if a.ending != nil {
 		b = append(append(b, a.ending...), ',')
 	}
-	b = append(b, a.rejected...)
+	b = append(b, a.remarks...)
 	if a.actions = assertions.moveTo(a.actions); a.haltedAt > 0 {
 		a.actions = a.actions[:a.haltedAt]
 	}

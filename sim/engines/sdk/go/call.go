@@ -14,7 +14,7 @@ type call struct {
 	data, raw            []byte
 	last                 EntryID
 	members, forced      Members
-	lease, more          bool
+	lease, more, stops   bool
 	disk                 diskState
 	preemption           Preemption
 	settings             *Node // the fields that only `start` has
@@ -43,6 +43,8 @@ func (c *call) read(r *reader, line []byte) {
 			c.term = r.number()
 		case "more":
 			c.more = r.isTrue() || c.more
+		case "@stop":
+			c.stops = r.isTrue()
 		case "slow_disk":
 			c.disk.isSlow = r.isTrue()
 		case "storage_errors":

@@ -128,7 +128,10 @@ func (r *runner[S]) answerOrExit(line []byte) (answer []byte) {
 			os.Exit(1)
 		}
 	}()
-	return r.answer(line)
+	if answer = r.answer(line); r.call.stops {
+		debugEnd()
+	}
+	return answer
 }
 
 // printFailure prints the stack without addresses and without the transport's frames, so that the
@@ -170,6 +173,9 @@ func (r *runner[S]) answer(line []byte) []byte {
 	c, a := &r.call, &r.out
 	c.read(&r.reader, line)
 	a.begin()
+	if c.stops {
+		r.stopDebugger()
+	}
 	switch c.name {
 	case "hello": // a shared library is greeted again for each run
 		r.stopAll()

@@ -5,6 +5,8 @@ import (
 	"runtime"
 	"slices"
 	"strings"
+
+	"wavetank"
 )
 
 // Blocked explains a deadlock. It has a line for each place where a goroutine waits for a lock or
@@ -18,6 +20,31 @@ import (
 // It leaves out the goroutines of other nodes, if each has a [Scheduler]. It shows only
 // functions whose full name, such as "engine/raft.(*Raft).Start", isShown accepts.
 func Blocked(isShown func(function string) bool) string {
+	return strings.Join(waitingPlaces(isShown, func(stack string, mayBeIdle bool) bool {
+		return !mayBeIdle || strings.Contains(stack, "/goroutines.spawn")
+	}), "\n")
+}
+
+// reportBlockedHandler reads the stacks, which is slow, only in a run that keeps logs. The trace
+// already shows a handler that waits for the scenario.
+func (s *server) reportBlockedHandler(a *wavetank.Answer) {
+	if !s.n.Log || s.n.serving > 0 && s.isHeldUp() {
+		return
+	}
+	place := ""
+	if s.n.serving > 0 {
+		places := waitingPlaces(isUsersFunction, func(stack string, _ bool) bool {
+			return strings.Contains(stack, "/goroutines.listen")
+		})
+		place = append(places, "at an unknown place")[0]
+	}
+	if place != s.blockedAt {
+		s.blockedAt = place
+		a.Blocked(place)
+	}
+}
+
+func waitingPlaces(isShown func(string) bool, isWanted func(stack string, mayBeIdle bool) bool) []string {
 	const callsMax, stackBytesMax = 4, 4 << 20
 	waits := regexp.MustCompile(
 		`^goroutine (\d+) \[(sync\.\w*Mutex\.\w+|sync.WaitGroup.Wait|semacquire|chan send|` +
@@ -28,10 +55,7 @@ func Blocked(isShown func(function string) bool) string {
 	var lines []string
 	for _, stack := range strings.Split(string(stacks[:runtime.Stack(stacks, true)]), "\n\n") {
 		wait := waits.FindStringSubmatch(stack)
-		if wait == nil || !belongsToNode(wait[1]) {
-			continue
-		}
-		if mayBeIdle := wait[3] != ""; mayBeIdle && !strings.Contains(stack, "/goroutines.spawn") {
+		if wait == nil || !isWanted(stack, wait[3] != "") || !belongsToNode(wait[1]) {
 			continue
 		}
 		var calls []string
@@ -45,7 +69,7 @@ func Blocked(isShown func(function string) bool) string {
 		}
 	}
 	slices.Sort(lines)
-	return strings.Join(slices.Compact(lines), "\n")
+	return slices.Compact(lines)
 }
 
 // isUsersFunction is false for the standard library's locks and for this package.

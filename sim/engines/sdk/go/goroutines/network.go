@@ -26,6 +26,7 @@ type network struct {
 	outbox   []outgoing
 	lastCall uint64
 	handling int // the handlers of Handle that have not returned
+	serving  int // the same, with those of Listen
 	closed   bool
 
 	slowestReply time.Duration // so far, even a late one
@@ -252,7 +253,11 @@ func listen[Message any](n *Node, handler func(string, header, Message, summary)
 		if !isPointer {
 			message = value.Elem().Interface().(Message)
 		}
-		go handler(from, h, message, s)
+		n.serving++
+		go func() {
+			handler(from, h, message, s)
+			n.serving--
+		}()
 		return nil
 	}
 }

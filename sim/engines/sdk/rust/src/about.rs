@@ -126,6 +126,7 @@ impl About {
         let pairs = |of: &[(&str, &str)]| object(of.iter().map(|&(key, text)| (key, text.into())));
         let mut fields = vec![
             ("protocol", 1.into()),
+            ("debugger", "gdb".into()),
             ("processes", "one".into()),
             ("name", self.name.into()),
             ("version", self.version.into()),

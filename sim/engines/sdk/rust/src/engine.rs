@@ -5,6 +5,7 @@ use super::value::same_name;
 use super::{current, storage_errors, About, Answer, Done, Server, Snapshot, Timer};
 
 use std::panic::{catch_unwind, resume_unwind, AssertUnwindSafe};
+use std::sync::atomic::{AtomicUsize, Ordering};
 
 struct Running<S> {
     name: String,
@@ -61,7 +62,9 @@ impl<S: Server> Engine<S> {
         current::set_logs(call.get("log").yes());
         let members = call.get("forced").members();
         self.forced.begin();
-        let done = S::force_config(call.take_node(), members, &mut self.forced);
+        let node = call.take_node();
+        stop_if_asked(call);
+        let done = S::force_config(node, members, &mut self.forced);
         current::end();
         self.forced.finish(done.as_ref().err().map(|why| ("refused", why.as_str())))
     }
@@ -74,6 +77,7 @@ impl<S: Server> Engine<S> {
         let name = node.name.clone();
         let shown = node.folder().map(Shown::new);
         own_files::begin(shown.is_some(), false);
+        stop_if_asked(call);
         let (server, answer) = (S::new(node), Answer::default());
         self.nodes.push(Running { name, server, answer, logs, failed_tasks: Vec::new(), shown });
     }
@@ -93,6 +97,7 @@ impl<S: Server> Engine<S> {
         if call.name == "transfer" {
             answer.repeat_transferring();
         }
+        stop_if_asked(call);
         let done = pass(call, server);
         let is_complete = !(self.batches && call.get("more").yes());
         if is_complete {
@@ -153,6 +158,22 @@ impl<S: Server> Engine<S> {
             "propose" | "transfer" | "read" | "change" => ("refused", why.as_str()),
             _ => ("ignored", why.as_str()),
         }))
+    }
+}
+
+/// `wavetank replay --debug` has a breakpoint here, and steps from it into the adapter.
+#[no_mangle]
+#[inline(never)]
+#[cold]
+fn wavetank_debug_stop() {
+    static STOPS: AtomicUsize = AtomicUsize::new(0);
+    STOPS.fetch_add(1, Ordering::SeqCst); // the call of an empty function would be removed
+}
+
+#[inline]
+fn stop_if_asked(call: &Call) {
+    if call.get("@stop").yes() {
+        wavetank_debug_stop();
     }
 }
 

@@ -31,5 +31,5 @@ func build(args []string) error {
 	if files.Warning != "" {
 		fmt.Fprintln(os.Stderr, "wavetank: warning:", files.Warning)
 	}
-	return files.Compile(os.Stderr, "build", append([]string{"-o", "engine"}, args...)...)
+	return files.Compile(os.Stderr, "build", append([]string{"-o", "engine"}, files.WithSources(args)...)...)
 }

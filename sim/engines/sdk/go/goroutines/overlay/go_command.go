@@ -6,6 +6,7 @@ package overlay
 import (
 	"bytes"
 	"cmp"
+	"encoding/hex"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -14,6 +15,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 )
@@ -119,6 +121,23 @@ func (o *Overlay) Command(verb string, args ...string) (*exec.Cmd, error) {
 	command := exec.Command(filepath.Join(o.root, "bin", "go"), append(flags, args...)...)
 	command.Env = environment
 	return command, err
+}
+
+// WithSources adds a linker flag to args, by which the engine tells Delve where its sources are.
+// Call it after [Overlay.AddPoints].
+func (o *Overlay) WithSources(args []string) []string {
+	var rules []string
+	for trimmed, folder := range o.sources {
+		rules = append(rules, fmt.Sprintf("%q %q\n", trimmed, folder))
+	}
+	slices.Sort(rules)
+	slices.Reverse(rules) // Delve takes the first prefix that fits
+	root, _ := filepath.EvalSymlinks(o.root)
+	text := strings.Join(rules, "") + fmt.Sprintf(`"" %q`, filepath.Join(root, "src"))
+	flag := fmt.Sprintf("-ldflags=%s -X %s.builtSources=%s", o.Setting("ldflags", args...), bindingPath,
+		hex.EncodeToString([]byte(text)))
+	_, args = takeFlag("ldflags", args)
+	return append([]string{flag}, args...)
 }
 
 // Compile runs `go build` or `go test -c`, and writes what Go prints to output.

@@ -38,8 +38,8 @@ type listedPackage struct {
 	GoFiles, CgoFiles []string
 	Standard          bool
 	Module            struct {
-		Path string
-		Main bool
+		Path, Version string
+		Main          bool
 	}
 }
 
@@ -102,6 +102,10 @@ func (o *Overlay) list(args []string) (packages []listedPackage, err error) {
 		}
 		// "a/raft [a/raft.test]" is a second form of a/raft, which has the files of its tests too.
 		p.ImportPath, _, _ = strings.Cut(p.ImportPath, " ")
+		if within, ok := strings.CutPrefix(p.ImportPath, p.Module.Path); ok && p.Module.Path != "" {
+			trimmed := strings.TrimSuffix(p.Module.Path+"@"+p.Module.Version, "@")
+			o.sources[trimmed] = strings.TrimSuffix(p.Dir, within)
+		}
 		earlier := slices.IndexFunc(packages, func(q listedPackage) bool { return q.ImportPath == p.ImportPath })
 		if earlier >= 0 && len(p.GoFiles) > len(packages[earlier].GoFiles) {
 			packages[earlier] = p

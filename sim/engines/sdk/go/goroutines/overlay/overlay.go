@@ -36,6 +36,8 @@ type Overlay struct {
 	points        int               // how many the files have got so far
 	withoutPoints map[string]string // replace before AddPoints, or nil
 
+	sources map[string]string // the folder of each module, by its path after -trimpath
+
 	moduleCache string // GOMODCACHE
 	hasOwnCache bool   // the build uses the module cache of module_cache.go
 }
@@ -50,7 +52,7 @@ func New() (*Overlay, error) {
 	}
 	values := append(strings.Split(string(output), "\n"), "", "", "")
 	o := &Overlay{root: values[1], moduleCache: filepath.Clean(values[2]), replace: map[string]string{},
-		goFlags: splitGoFlags(values[3])}
+		sources: map[string]string{}, goFlags: splitGoFlags(values[3])}
 	if o.folder, err = os.MkdirTemp("", "wavetank-overlay"); err != nil {
 		return nil, err
 	}

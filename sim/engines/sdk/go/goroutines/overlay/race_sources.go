@@ -78,8 +78,10 @@ func WavetankMark(isAdapter bool) {
 	WavetankSources = append(WavetankSources, WavetankSource{path, isAdapter})
 }
 
-// WavetankAt precedes each statement of the library.
+// WavetankAt precedes each statement of the library. Its symbol is unexported, because Delve's
+// "step" passes over such functions of the runtime.
 //
+//go:linkname WavetankAt runtime.wavetankAt
 //go:noinline
 func WavetankAt(point int) {
 	n := wavetankNode

@@ -236,6 +236,7 @@ public final class About {
         Map<String, Object> greeting = new LinkedHashMap<>();
         greeting.put("protocol", 1L);
         greeting.put("processes", "one");
+        greeting.put("debugger", "ide");
         greeting.putAll(fields);
         greeting.put("can", can);
         greeting.put("messages", messages);

@@ -152,6 +152,12 @@ public final class Wavetank {
         }
     }
 
+    /**
+     * Does nothing. `wavetank replay --debug` calls it just before the chosen call, so set your IDE's
+     * breakpoint here.
+     */
+    public static void debugStop() {}
+
     private static BufferedReader calls(String[] args) throws IOException {
         if (args.length > 1 && args[0].equals("--calls")) {
             return Files.newBufferedReader(Path.of(args[1]));
@@ -172,6 +178,9 @@ public final class Wavetank {
 
     private Map<String, Object> answer(String line) {
         Call call = new Call(Json.read(line));
+        if (call.yes("@stop")) {
+            debugStop();
+        }
         try {
             return answer(call);
         } catch (Throwable error) {
