@@ -32,7 +32,7 @@ static trace_breach *judge(review *r, server *s, const trace_event *e, check_rul
         return review_accuse(
             r, s, FIGURE_2_entries_are_applied_in_order, e,
             "applies entry %" PRIu64 ", which its state machine has already passed", index);
-    if (verdict == RULE_ack_beyond_own_log)
+    if (verdict == RULE_ack_beyond_own_log && !s->has_voided_acknowledgment)
         return review_accuse(
             r, s, FIGURE_2_entries_are_appended, e,
             "acknowledges entry %" PRIu64 ", and has not written it to its log", index);

@@ -92,7 +92,8 @@ typedef struct server {
     /* Its disk. */
     uint64_t writes_fail_until; /* a seq before which review_write_completes() is false */
     uint64_t saved_term, saved_last;
-    uint64_t acknowledged; /* the highest index, in its present term */
+    uint64_t acknowledged;          /* the highest index, in its present term */
+    bool has_voided_acknowledgment; /* the one of the violation, by a later snapshot */
     sim_id saved_vote;
     const trace_event *term_step;     /* in which it entered its term, or NULL */
     event_list promises;              /* its acknowledgments, and its commits as a leader */
