@@ -115,7 +115,6 @@ typedef struct search_verdict {
     bool faulted;  /* VERDICT_CRASH: it is no deliberate stop; see sim_engine_faulted() */
     bool endless;  /* a command passed its limit of events */
     bool is_cut;   /* it has ended before its last line, even with `keep_going` */
-    bool is_extra; /* for `conformance`: the scenario is safe, and an extra run of it failed */
     uint32_t activity;    /* the bits of activity.h */
     uint32_t line;        /* of the failure, or 0 */
     uint32_t unfair_line; /* the first fault that Raft need not survive, or 0 */
@@ -133,12 +132,9 @@ typedef struct search_verdict {
     search_crash_site site;
     search_guilty_step guilty;  /* only if the trial asks for it */
     search_reason_proof reason; /* the same */
-    uint32_t not_judged;        /* for `conformance`, when an engine has started */
-    uint32_t until_success;     /* the same */
     run_caveats caveats;
     bool has_caveats;         /* it has passed, and `wavetank run` would add a "but" */
-    bool has_skipped;         /* for `conformance`: it has passed without some of its lines */
-    bool did_not_start;       /* for `conformance`: the engine could not be started */
+    bool has_skipped;         /* it has passed without some of its lines */
     bool took_another_course; /* a repetition of the run differed */
     bool may_wait_longer;     /* VERDICT_STUCK: its `await` allows less than a minute */
     bool misses_no_write; /* a stale read lacks no write that a client saw succeed before it */

@@ -292,7 +292,7 @@ conformance_counts conformance_count(const conformance *c, const conformance_eng
         if (grade >= VERDICT_PASSED) {
             const search_verdict *v = &e->runs[i].result;
             const bool is_excused = grade == VERDICT_UNMET && v->excuse;
-            n.safe += (grade < VERDICT_CRASH || v->is_extra) && !is_excused &&
+            n.safe += (grade < VERDICT_CRASH || e->runs[i].is_extra) && !is_excused &&
                       !v->has_expected_violation;
             n.intended += v->has_expected_violation;
             n.excused += is_excused && v->excuse != EXCUSE_DOCUMENTED;

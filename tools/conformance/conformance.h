@@ -28,6 +28,7 @@ extern const char *const conformance_class_names[VERDICT_COUNT];
 typedef struct conformance_run {
     search_verdict result;
     sim_text script;     /* a generated scenario that shows the failure, or empty */
+    bool is_extra;       /* as in conformance_details */
     bool is_over_budget; /* it did not end in its time, so its result is VERDICT_INVALID */
     sim_text source;     /* without a script: the flat text of a scenario with a finding */
 } conformance_run;
@@ -128,6 +129,16 @@ typedef struct conformance_task {
     search_verdict cause; /* for the last two kinds */
     uint64_t new_rule;    /* of that cause; see known_excess */
 } conformance_task;
+
+typedef struct conformance_details {
+    bool is_extra; /* TASK_RUN: the scenario is safe, and an extra run of it has failed */
+    not_judged_set not_judged, until_success; /* TASK_START */
+} conformance_details;
+
+typedef struct conformance_reply {
+    search_verdict result;
+    conformance_details details;
+} conformance_reply;
 
 /* Carries out a task in a worker, and replies.  All tasks of a worker have one engine. */
 void conformance_work(const conformance *c, const conformance_task *task, const char *text);

@@ -145,10 +145,7 @@ static void work(void *self, pool_message *task)
 
 /* ---- answers ----------------------------------------------------------------------------- */
 
-typedef struct answer {
-    search_verdict result;
-    sim_text *text, *extra, *race;
-} answer;
+enum { TEXT, EXTRA, RACE }; /* the texts of a reply */
 
 /* An empty text leaves `to` as it is. */
 static void take_text(sim_text *to, sim_text *from)
@@ -160,11 +157,12 @@ static void take_text(sim_text *to, sim_text *from)
     }
 }
 
-static void record_start(const conformance *c, conformance_engine *e, answer *got)
+static void record_start(const conformance *c, conformance_engine *e,
+                         const conformance_reply *got, sim_text *texts)
 {
     if (got->result.result == VERDICT_PASSED) {
-        take_text(&e->name, got->text);
-        take_text(&e->version, got->extra);
+        take_text(&e->name, &texts[TEXT]);
+        take_text(&e->version, &texts[EXTRA]);
         sim_text_put(&e->library, got->result.library);
         e->runs = sim_alloc(c->runs_n * sizeof *e->runs);
         e->known_runs = sim_alloc((c->known_files.n + 1) * sizeof *e->known_runs);
@@ -183,43 +181,46 @@ static void give_up_runs(dispatcher *d, task_queue *q)
             pool_stop(d->jobs[i].worker);
 }
 
-static void record(dispatcher *d, task_queue *q, size_t index, answer *got)
+static void record(dispatcher *d, const job *j, conformance_reply *got, sim_text *texts)
 {
+    task_queue *q = j->queue;
+    const size_t index = j->index;
     conformance_engine *e = q->engine;
     q->pending--;
     if (!*got->result.library && e->library.len)
         search_append_line(got->result.library, e->library.at);
     if (q->phase == TASK_START) {
-        record_start(d->c, e, got);
-        e->not_judged = got->result.not_judged;
-        e->until_success = got->result.until_success;
+        record_start(d->c, e, got, texts);
+        e->not_judged = got->details.not_judged;
+        e->until_success = got->details.until_success;
     } else if (q->phase == TASK_KNOWN) {
         e->known_runs[index].result = got->result;
-        take_text(&e->known_runs[index].script, got->text);
+        take_text(&e->known_runs[index].script, &texts[TEXT]);
     } else if (q->phase == TASK_RUN) {
         e->runs[index].result = got->result;
-        take_text(&e->runs[index].script, got->text);
-        take_text(&e->runs[index].source, got->extra);
+        e->runs[index].is_extra = got->details.is_extra;
+        take_text(&e->runs[index].script, &texts[TEXT]);
+        take_text(&e->runs[index].source, &texts[EXTRA]);
         if (!conformance_count_runs(d->c, e))
             give_up_runs(d, q);
     } else if (q->phase == TASK_SHRINK) {
         conformance_cause *cause = &e->causes[index];
-        const search_verdict result = got->text->len ? got->result : cause->result;
-        if (got->text->len) {
+        const search_verdict result = texts[TEXT].len ? got->result : cause->result;
+        if (texts[TEXT].len) {
             finding_example *script = conformance_script(e, cause);
-            finding_improve(script, got->text->at, &result);
-            finding_set_story(script, got->extra->at);
+            finding_improve(script, texts[TEXT].at, &result);
+            finding_set_story(script, texts[EXTRA].at);
             script->shrunk = true;
-            script->cost = got->text->len;
+            script->cost = texts[TEXT].len;
         }
         pool_clear_progress();
         cmd_worsen(&d->code, conformance_save(d->c, e, cause, &result));
     } else {
         conformance_cause *cause = &e->causes[index];
         cause->unconfirmed = got->result.result == VERDICT_PASSED;
-        take_text(&cause->report, got->text);
-        take_text(&cause->pictures, got->extra);
-        take_text(&cause->race, got->race);
+        take_text(&cause->report, &texts[TEXT]);
+        take_text(&cause->pictures, &texts[EXTRA]);
+        take_text(&cause->race, &texts[RACE]);
     }
 }
 
@@ -227,21 +228,19 @@ static void receive(void *self, pool_worker *w, pool_message *reply)
 {
     dispatcher *d = self;
     const job *j = &d->jobs[w->index];
-    answer got = {*(search_verdict *)reply->head, &reply->texts[0], &reply->texts[1],
-                  &reply->texts[2]};
+    conformance_reply *got = reply->head;
     /* A replay runs a plug-in in the worker's own process. */
     if ((j->queue->phase == TASK_REPLAY && outside_names_plugin(j->queue->engine->command)) ||
-        got.result.did_not_start)
+        strcmp(got->result.title, CONFORMANCE_NO_START) == 0)
         pool_stop(w);
-    record(d, j->queue, j->index, &got);
+    record(d, j, got, reply->texts);
 }
 
 static void lose(void *self, pool_worker *w, const pool_loss *loss)
 {
     dispatcher *d = self;
     const job *j = &d->jobs[w->index];
-    search_verdict verdict;
-    sim_text none = {0};
+    conformance_reply got = {0};
     if (loss->culprit != OUTSIDE_BY_ENGINE) {
         if (!d->stopped)
             cmd_worsen(&d->code, pool_report_loss(loss, "during a run"));
@@ -249,17 +248,14 @@ static void lose(void *self, pool_worker *w, const pool_loss *loss)
         return;
     }
     if (loss->over_limit && j->queue->phase == TASK_RUN) {
-        answer got = {.text = &none, .extra = &none, .race = &none};
         (void)snprintf(got.result.message, sizeof got.result.message,
                        "not judged: it did not end within %" PRIu64 " s",
                        time_budget_s(d->c->timeout_s));
         j->queue->engine->runs[j->index].is_over_budget = true;
-        record(d, j->queue, j->index, &got);
-        return;
+    } else {
+        worker_describe_loss(loss, "", &got.result);
     }
-    worker_describe_loss(loss, "", &verdict);
-    record(d, j->queue, j->index,
-           &(answer){conformance_classify(&verdict), &none, &none, &none});
+    record(d, j, &got, (sim_text[POOL_TEXTS]){0});
 }
 
 /* ---- the whole --------------------------------------------------------------------------- */

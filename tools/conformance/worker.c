@@ -30,8 +30,10 @@ typedef struct task_state {
     const conformance *c;
     search_space space;
     search_run *played; /* shared memory, which outlives a plug-in's process */
+    second_look look;
     /* The answer to the current task. */
     search_verdict result;
+    conformance_details details;
     sim_text text, extra, race;
     sim_text story; /* of the shrinker's latest text */
     uint64_t began; /* by cmd_wall_us() */
@@ -71,11 +73,26 @@ static void judge(const search_trial *trial, search_verdict *out)
         out->events += out->result == VERDICT_CRASH && !out->hung ? RESTART_COST : TRIAL_COST;
 }
 
-/* Makes the script the answer if it shows more than a difference. */
-static search_result try_script(task_state *x, const char *script)
+/* Makes the script the answer if it shows more than a difference.  `seen`: the result with
+ * which it was generated, if it is the random run in x->played; else 0. */
+static search_result try_script(task_state *x, const char *script, search_result seen)
 {
+    static const known_list none; /* only the main process learns the known causes */
+    const failed_seed seed = {.run = x->played,
+                              .seen = seen,
+                              .judge = judge,
+                              .trial = {.text = script, .bugs = x->space.bugs, .grades = true},
+                              .known = seen && x->c->known_files.n ? &none : NULL,
+                              .first_seed = x->c->first_seed};
     search_verdict verdict;
-    judge(&(search_trial){.text = script, .bugs = x->space.bugs, .grades = true}, &verdict);
+    const uint64_t rules = second_look_examine(&seed, &verdict);
+    verdict.guilty.rules = rules;
+    if (second_look_has_note()) {
+        second_look_take(&verdict);
+        verdict.took_another_course = false; /* it gets a replay, which may fail again */
+        verdict.result = x->look.seen;
+        search_append_line(verdict.cause, conformance_class_names[verdict.result]);
+    }
     if (search_is_finding(verdict.result)) {
         x->result = conformance_classify(&verdict);
         sim_text_clear(&x->text);
@@ -161,8 +178,8 @@ static void probe_progress(task_state *x, const scenario *s, const char *flat,
         search_move_write(&(search_move){.verb = MOVE_PROBE_CATCH_UP}, scenario_config(s),
                           &script);
     const search_verdict difference = x->result;
-    const search_result probed = try_script(x, script.at);
-    x->result.is_extra = true;
+    const search_result probed = try_script(x, script.at, 0);
+    x->details.is_extra = search_is_finding(x->result.result);
     x->result.has_expected_violation = difference.has_expected_violation;
     const bool intended =
         probed == VERDICT_VIOLATION && scenario_find_line(flat, SCENARIO_EXPECTS_VIOLATION);
@@ -198,7 +215,7 @@ static void examine_scenario(task_state *x, const char *path)
             .repetition = {.digest = verdict.digest,
                            .extra_plays = (uint32_t)(EXTRA_REPEATS / x->c->scenarios_n)}};
         if (has_ended && !verdict.endless && takes_another_course(x, again)) {
-            x->result.is_extra = true;
+            x->details.is_extra = true;
             x->result.has_expected_violation = verdict.has_expected_violation;
         } else if (verdict.result == VERDICT_UNMET && verdict.must_write && !verdict.endless) {
             probe_progress(x, file.scenario, flat.at, &verdict);
@@ -208,7 +225,7 @@ static void examine_scenario(task_state *x, const char *path)
                    worker_judge_file(path, x->space.bugs, is_plugin(), &x->result) ==
                        RUN_COURSE_DIFFERS) {
             report_course(x, RUN_COURSE_DIFFERS);
-            x->result.is_extra = true;
+            x->details.is_extra = true;
         }
         sim_text_free(&flat);
     }
@@ -218,7 +235,7 @@ static void examine_scenario(task_state *x, const char *path)
 /* A trap whose failure is outside Raft's model is left out. */
 static void examine_trap(task_state *x, const char *trap)
 {
-    const search_result ending = try_script(x, trap);
+    const search_result ending = try_script(x, trap, 0);
     if (ending < VERDICT_PASSED || x->result.result == VERDICT_UNMET)
         x->result.result = VERDICT_NOT_APPLICABLE;
     else if (ending == VERDICT_UNMET)
@@ -249,15 +266,6 @@ static search_result play_seed(task_state *x, uint64_t seed)
     return call.result;
 }
 
-static void report_unrepeatable(task_state *x, search_result played, const char *script)
-{
-    x->result = conformance_result_of(played, SEARCH_NOT_REPEATABLE,
-                                      "a random run failed only once; " RUN_CAUSES_OF_CHANCE);
-    search_append_line(x->result.cause, conformance_class_names[played]);
-    sim_text_clear(&x->text);
-    sim_text_put(&x->text, script);
-}
-
 static void examine_seed(task_state *x, uint64_t seed)
 {
     const search_result played = play_seed(x, seed);
@@ -272,15 +280,7 @@ static void examine_seed(task_state *x, uint64_t seed)
         return;
     sim_text script = {0};
     search_run_write(&x->space, x->played, &script);
-    const search_result judged = try_script(x, script.at);
-    if (played == VERDICT_STUCK ? !search_is_finding(judged) && !x->played->endless
-                                : judged != played)
-        report_unrepeatable(x, played, script.at);
-    else if (x->c->known_files.n &&
-             known_samples(&(known_list){0}, seed - x->c->first_seed, x->played->events,
-                           &x->result) &&
-             !known_find_rules(script.at, x->space.bugs, judge, &x->result))
-        report_unrepeatable(x, VERDICT_CRASH, script.at);
+    try_script(x, script.at, played);
     x->result.endless |= x->result.result == VERDICT_PASSED; /* it was cut short */
     sim_text_free(&script);
 }
@@ -296,7 +296,7 @@ static void keep_improvement(void *self, const char *text, const search_verdict 
     if (strcmp(result.cause, x->result.cause) != 0)
         return;
     if (!result.hung) /* that message names the shortened timeout */
-        x->result = conformance_classify(verdict);
+        x->result = result;
     sim_text_clear(&x->text);
     sim_text_put(&x->text, text);
     sim_text_clear(&x->extra);
@@ -403,7 +403,7 @@ static void report_vanished_failure(task_state *x, size_t index)
     if (x->result.result > VERDICT_UNMET)
         return;
     report_course(x, RUN_COURSE_DIFFERS);
-    x->result.is_extra = index < c->scenarios_n;
+    x->details.is_extra = index < c->scenarios_n;
     sim_text_clear(&x->text);
     if (index >= c->seeds_from)
         search_run_write(&x->space, x->played, &x->text);
@@ -423,8 +423,8 @@ static void carry_out(task_state *x, const conformance_task *task, const char *t
         sim_text_put(&x->text, engine->name);
         search_name_library(&x->result, engine, NULL);
         sim_text_put(&x->extra, version ? version : "");
-        x->result.not_judged = not_judged_of(engine);
-        x->result.until_success = not_judged_until_success(engine);
+        x->details.not_judged = not_judged_of(engine);
+        x->details.until_success = not_judged_until_success(engine);
     } else if (task->kind == TASK_KNOWN) {
         known_run_file(text, x->space.bugs, judge, &x->text, &x->result);
     } else if (task->kind == TASK_SHRINK) {
@@ -455,7 +455,6 @@ static bool start_engine(task_state *x, const char *command)
         sim_text text = {0};
         sim_text_format(&text, "%s\n%s", error.text, error.hint);
         x->result = conformance_result_of(VERDICT_CRASH, CONFORMANCE_NO_START, text.at);
-        x->result.did_not_start = true;
         sim_text_free(&text);
         return false;
     }
@@ -464,6 +463,7 @@ static bool start_engine(task_state *x, const char *command)
         exit(CMD_SYSTEM);
     x->space.bugs = engine == &sim_engine_native ? x->c->bugs : NULL;
     outside_reuse(true);
+    second_look_use(&x->look);
     return true;
 }
 
@@ -471,11 +471,13 @@ void conformance_work(const conformance *c, const conformance_task *task, const 
 {
     static task_state x; /* of this process */
     x.c = c;
+    x.details.is_extra = false;
     x.began = cmd_wall_us();
     if (x.played || start_engine(&x, c->engines[task->engine].command))
         carry_out(&x, task, text);
+    conformance_reply reply = {x.result, x.details};
     pool_reply(&(pool_message){
-        .head = &x.result, .head_bytes = sizeof x.result, .texts = {x.text, x.extra, x.race}});
+        .head = &reply, .head_bytes = sizeof reply, .texts = {x.text, x.extra, x.race}});
     sim_text_free(&x.text);
     sim_text_free(&x.extra);
     sim_text_free(&x.race);

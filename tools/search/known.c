@@ -154,13 +154,10 @@ bool known_samples(const known_list *list, uint64_t position, uint64_t events,
                    const search_verdict *failure)
 {
     return search_can_have_rules(failure) &&
-           is_in_sample(position, events, has_known_wording(list, failure));
-}
-
-bool known_may_sample(uint64_t position, uint64_t events, const search_verdict *failure)
-{
-    return search_can_have_rules(failure) &&
-           (is_in_sample(position, events, true) || is_in_sample(position, events, false));
+           (known_find(list, failure)
+                ? is_in_sample(position, events, has_known_wording(list, failure))
+                : is_in_sample(position, events, true) ||
+                      is_in_sample(position, events, false));
 }
 
 bool known_find_rules(const char *text, const char *const *bugs, search_judge_fn *judge,

@@ -100,11 +100,10 @@ const known_cause *known_find_of_kind(const known_list *list, const search_verdi
 known_excess known_excess_of(const known_list *list, const search_verdict *failure);
 /* Finding the rules takes a run with a whole trace, so only a sample of the hidden runs gets
  * one.  It depends on the run alone, so that jobs and shards do not affect it.
+ * A failure that is not known is taken if any list would take it, as in a later search.
  * `position` is that of its seed in the whole range, and `events` is its length. */
 bool known_samples(const known_list *list, uint64_t position, uint64_t events,
                    const search_verdict *failure);
-/* Whether known_samples() takes this run with any list, such as that of a later search. */
-bool known_may_sample(uint64_t position, uint64_t events, const search_verdict *failure);
 /* Sets failure->guilty by another run of its text.  False: the engine has failed in that. */
 bool known_find_rules(const char *text, const char *const *bugs, search_judge_fn *judge,
                       search_verdict *failure);

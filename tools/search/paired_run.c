@@ -3,31 +3,30 @@
 #include "tools/search/search_worker.h"
 
 /* `seen`: the result of the run's generation on this build, or 0.  That was the first look. */
-static void judge_text(build_side side, bool isolate, search_result seen, bool is_drill,
-                       judged_run *run)
+static void judge_text(build_side side, bool isolate, search_result seen,
+                       const search_run *played, judged_run *run)
 {
     const search_trial trial = {
         .text = run->text.at, .bugs = builds_bugs(side), .grades = run->grades};
     search_judge_fn *judge = worker_judge_of(false, isolate);
     builds_use(side);
     if (search_is_finding(seen)) {
-        second_look_begin(side, &trial);
-        judge(&trial, &run->verdict);
-        second_look_end();
+        second_look_examine(
+            &(failed_seed){
+                .run = played, .seen = seen, .side = side, .judge = judge, .trial = trial},
+            &run->verdict);
         (void)second_look_is_due(side, run->verdict.digest); /* so that no third one follows */
     } else {
         second_look_judge(judge, side, &trial, NULL, &run->verdict);
     }
     builds_use(BUILD_NEW);
-    if (second_look_refutes(seen, is_drill, &run->verdict))
-        second_look_note(side, trial.text, seen);
     run->fails =
         search_is_finding(run->verdict.result) && worker_end_of(&run->verdict) == TALLY_FAILED;
 }
 
 void paired_run_judge_text(build_side side, bool isolate, judged_run *run)
 {
-    judge_text(side, isolate, VERDICT_INVALID, false, run);
+    judge_text(side, isolate, VERDICT_INVALID, NULL, run);
 }
 
 /* A drill that compares builds has no goal.  If its last wait fails, that is only a figure. */
@@ -47,7 +46,7 @@ void paired_run_judge_seed(build_side side, search_space space, uint64_t seed, j
     out->verdict = (search_verdict){.result = search_run_seed(&space, seed, NULL, &run)};
     if (paired_run_is_suspect(&run, out->verdict.result)) {
         search_run_write(&space, &run, &out->text);
-        judge_text(side, false, out->verdict.result, run.drill.purpose, out);
+        judge_text(side, false, out->verdict.result, &run, out);
     }
     builds_use(BUILD_NEW);
     out->verdict.events += run.events;
@@ -74,8 +73,7 @@ static void judge_on(build_side side, const search_space *space, const search_ru
     search_run_write_limited(space, run, &own->text);
     const bool has_failed = side == BUILD_NEW && paired_run_is_suspect(run, pair->seen);
     own->grades = true;
-    judge_text(side, pair->isolate, has_failed ? pair->seen : VERDICT_INVALID,
-               run->drill.purpose, own);
+    judge_text(side, pair->isolate, has_failed ? pair->seen : VERDICT_INVALID, run, own);
     own->fails &= paired_run_is_suspect(run, own->verdict.result);
     if (side == BUILD_NEW || run->drill.purpose || suits_old_build(pair))
         return;
