@@ -33,20 +33,11 @@ void conformance_frequency(const conformance_cause *cause, sim_text *out)
 void conformance_circumstances(const conformance_engine *e, const conformance_cause *cause,
                                sim_text *out)
 {
-    const finding *f = &e->findings.at[cause->finding];
-    const size_t start = out->len;
-    sim_text_put(out, "");
-    finding_describe_modes(f, out);
-    sim_text_put(out, out->len > start ? "\n" : "");
-    finding_describe_gravity(f, out);
+    finding_describe(&e->findings.at[cause->finding], out);
     if (cause->unconfirmed)
         sim_text_put(out, "not repeatable: " RUN_CAUSES_OF_CHANCE "\n");
     if (cause->known)
         sim_text_format(out, "known from %s\n", cause->known);
-    if (f->surprise.len) {
-        known_describe_surprise(f->surprise.at, out);
-        sim_text_char(out, '\n');
-    }
 }
 
 void conformance_replay_command(const conformance *c, const conformance_engine *e,

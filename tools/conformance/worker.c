@@ -39,17 +39,16 @@ typedef struct task_state {
     uint64_t began; /* by cmd_wall_us() */
 } task_state;
 
-static bool is_late(void *self)
-{
-    const task_state *x = self;
-    return cmd_wall_us() - x->began >= time_budget_hurry_us(time_budget_s(x->c->timeout_s));
-}
-
 /* Whether another run that takes this long would still end in time. */
 static bool has_time_for(const task_state *x, sim_us run_us)
 {
     return cmd_wall_us() - x->began + run_us <
            time_budget_hurry_us(time_budget_s(x->c->timeout_s));
+}
+
+static bool is_late(void *self)
+{
+    return !has_time_for(self, 0);
 }
 
 static bool is_plugin(void)

@@ -1,7 +1,6 @@
 /* builds.c - see builds.h. */
 #include "tools/search/builds.h"
 #include "scenarios/run/run.h"
-#include "scenarios/search/crash_cause.h"
 #include "sim/builds.h"
 #include "sim/engine_modes.h"
 #include "sim/engines/outside/outside.h"
@@ -179,13 +178,6 @@ static void watch_limit(void *self, const sim_event *e)
         (trial->stop && *trial->stop);
 }
 
-static bool has_hung(const sim *cluster)
-{
-    search_verdict crash = {0};
-    search_describe_crash(cluster, 0, &crash);
-    return crash.hung;
-}
-
 static search_result harm_of(const sim *cluster)
 {
     if (!sim_violation(cluster) || sim_unsupported(cluster))
@@ -206,7 +198,7 @@ static void play_on(sim *cluster, const scenario *s, limit *l, build_run *out)
     out->digest = sim_digest(cluster);
     out->harm = harm_of(cluster);
     if (sim_failure(cluster) && !outcome.not_applicable) {
-        out->hung = has_hung(cluster);
+        out->hung = sim_engine_hung(cluster);
         out->failure = sim_violation(cluster)->seq;
     }
     if (l->trial->outline)

@@ -272,18 +272,21 @@ static void put_needed_modes(const finding *f, sim_text *out)
     put_common_words(is_tested ? e->modes : "", f->modes.at, out);
 }
 
-void finding_describe_modes(const finding *f, sim_text *out)
+/* Appends "only in the mode ticks" between these texts, or nothing. */
+static void describe_modes(const finding *f, const char *before, const char *after,
+                           sim_text *out)
 {
     sim_text modes = {0};
     put_needed_modes(f, &modes);
     if (modes.len)
-        sim_text_put(out, strchr(modes.at, ' ') ? "only in the modes " : "only in the mode ");
+        sim_text_format(out, "%sonly in the mode%s ", before, strchr(modes.at, ' ') ? "s" : "");
     for (const char *at = modes.at; *at; at++) {
         if (*at == ' ')
             sim_text_put(out, " and ");
         else
             sim_text_char(out, *at);
     }
+    sim_text_put(out, modes.len ? after : "");
     sim_text_free(&modes);
 }
 
@@ -299,12 +302,22 @@ json_t *finding_modes_as_json(const finding *f)
     return array;
 }
 
-void finding_describe_gravity(const finding *f, sim_text *out)
+void finding_describe(const finding *f, sim_text *out)
 {
+    describe_modes(f, "", "\n", out);
     if (f->grade)
         sim_text_format(out, "grade: %s (%s)\n", search_grades[f->grade].name,
                         search_grades[f->grade].meaning);
-    known_describe_excess(f->excess, out);
+    if (f->excess.above)
+        sim_text_format(out, "its cause is known, but only as %s\n",
+                        search_grades[f->excess.above].name);
+    if (f->excess.rule)
+        sim_text_format(
+            out, "its cause is known, but no known file of that cause breaks the rule %s\n",
+            search_rule_name(f->excess.rule));
+    if (f->surprise.len)
+        sim_text_format(out, "%s records another cause, but now fails with this one\n",
+                        f->surprise.at);
 }
 
 void finding_add_gravity_to_json(const finding *f, json_t *object)
@@ -351,11 +364,7 @@ int finding_write(finding *f, const char *folder, const char *remarks, const fil
         sim_text_char(&comment, '\n');
         cmd_clean(e->library.at, e->library.len, false, &comment);
     }
-    sim_text modes = {0};
-    finding_describe_modes(f, &modes);
-    if (modes.len)
-        sim_text_format(&comment, "\nIt has failed %s.", modes.at);
-    sim_text_free(&modes);
+    describe_modes(f, "\nIt has failed ", ".", &comment);
     sim_text_put(&comment, remarks);
     sim_text_lines(&file, comment.at, "# ");
     write_story(e, &file);

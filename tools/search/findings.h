@@ -130,15 +130,14 @@ bool finding_may_be_known(const finding *f);
 
 /* Call this for each failure, with the modes that were on in it. */
 void finding_note_modes(finding *f, const char *modes);
-/* Appends "only in the mode ticks", or nothing.  A finding needs a mode if that was on in every
- * failure, and the shrinker has seen that the best example does not fail so without it. */
-void finding_describe_modes(const finding *f, sim_text *out);
-/* Returns a new array of these modes, or NULL if there is none. */
+/* Returns a new array of the modes that it needs, or NULL.  It needs a mode if that was on in
+ * every failure, and the shrinker has seen that the best example does not fail so without it.
+ */
 struct json_t *finding_modes_as_json(const finding *f);
 
-/* Appends a line for its grade and one for its excess, each if it has that. */
-void finding_describe_gravity(const finding *f, sim_text *out);
-/* Adds these to an object. */
+/* Appends a line for each that it has: those modes, its grade, its excess and its surprise. */
+void finding_describe(const finding *f, sim_text *out);
+/* Adds its grade and its excess to an object. */
 void finding_add_gravity_to_json(const finding *f, struct json_t *object);
 
 /* Returns NULL if the finding has this rank already, enough lower ones, or a graver grade. */

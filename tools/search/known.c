@@ -492,18 +492,6 @@ known_excess known_excess_of(const known_list *list, const search_verdict *failu
     return excess;
 }
 
-void known_describe_excess(known_excess excess, sim_text *out)
-{
-    if (excess.above)
-        sim_text_format(out, "its cause is known, but only as %s\n",
-                        search_grades[excess.above].name);
-    if (excess.rule)
-        sim_text_format(out,
-                        "its cause is known, but no known file of that cause breaks the rule "
-                        "%s\n",
-                        search_rule_name(excess.rule));
-}
-
 void known_put_cause(const known_cause *known, const search_verdict *failure, sim_text *out)
 {
     sim_text_put(out, failure->cause);
@@ -524,11 +512,6 @@ bool known_may_hide(const char *path, const search_verdict *failure)
                     search_differ_only_in_line(recorded.causes[i].record.cause, failure->cause);
     known_free(&recorded);
     return may_hide;
-}
-
-void known_describe_surprise(const char *path, sim_text *out)
-{
-    sim_text_format(out, "%s records another cause, but now fails with this one", path);
 }
 
 void known_free(known_list *list)

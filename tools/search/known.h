@@ -107,13 +107,9 @@ bool known_samples(const known_list *list, uint64_t position, uint64_t events,
 /* Sets failure->guilty by another run of its text.  False: the engine has failed in that. */
 bool known_find_rules(const char *text, const char *const *bugs, search_judge_fn *judge,
                       search_verdict *failure);
-/* Appends a line, with its newline, that says why the known files do not hide a finding. */
-void known_describe_excess(known_excess excess, sim_text *out);
 /* Appends the cause under which this failure is counted; `known` is from known_find().  A run
  * that is known only for its fault or its error is kept apart from the runs without one. */
 void known_put_cause(const known_cause *known, const search_verdict *failure, sim_text *out);
-/* Appends the sentence that says which file has shown a new finding. */
-void known_describe_surprise(const char *path, sim_text *out);
 void known_free(known_list *list);
 
 #endif
