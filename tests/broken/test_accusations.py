@@ -45,7 +45,10 @@ def test_a_named_load_does_not_hear_that_its_entry_is_gone(t, repair, end, heard
     assert next(e["outcome"] for e in events if e.get("kind") == "client") == heard
 
 
-@pytest.mark.parametrize(("name", "engine"), [("told_loss", "native"), ("early_snapshot", SLOW)], ids=["loss", "snapshot"])
+@pytest.mark.parametrize(
+    ("name", "engine"), [("told_loss", "native"), ("early_snapshot", SLOW)],
+    ids=["loss", "snapshot"]
+)
 def test_a_trace_of_release_0_9_replays_with_its_rule(t, name, engine):
     t.wavetank("replay", "--engine", engine, str(HERE / f"stored/{name}.trace.jsonl")).expect(0)
 

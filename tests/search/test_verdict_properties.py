@@ -78,8 +78,10 @@ def write_shards(t, kind, *shards, complete=True):
 
 def failing(t, options, causes):
     for grade in GRADES:
-        lines = [f"# Cause for --known while this passes: {c}\n" for c in causes if c.known == grade]
-        t.scenario(f"known/{grade}.scenario", f"{TEXT}# Grade for --known: {grade}\n{''.join(lines)}")
+        text = f"{TEXT}# Grade for --known: {grade}\n"
+        for cause in (c for c in causes if c.known == grade):
+            text += f"# Cause for --known while this passes: {cause}\n"
+        t.scenario(f"known/{grade}.scenario", text)
     allowed = [f"--allow-{word}" for word in options.split()]
     done = t.wavetank("fuzz", "--merge", "shards", "--known=known", "--json", *allowed)
     lines = list(map(json.loads, done.out.splitlines()))[:-1]

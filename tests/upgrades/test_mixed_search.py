@@ -1,16 +1,13 @@
 """`fuzz --mixed` and `--rollback` give each cause a class, in every output."""
 
 import json
-import os
 import re
 import shlex
 import shutil
-import subprocess
 from xml.etree import ElementTree
 
 import pytest
-from harness import PROGRAM
-from upgrade_builds import ROOT, run, template
+from upgrade_builds import template
 
 pytestmark = pytest.mark.slow
 # The new build misreads a snapshot of the old one, or every build does if it has entry 3.
