@@ -39,6 +39,11 @@ static sim_rpc rpc_at_start(const char *name, const char **rest)
 sim_message_kind sim_message_classify(const char *name)
 {
     static const char reply[] = "Reply";
+    /* A search asks for each message, and most are these two. */
+    if (strcmp(name, "AppendEntries") == 0)
+        return (sim_message_kind){SIM_RPC_APPEND, SIM_RPC_APPEND, false, false};
+    if (strcmp(name, "AppendEntriesReply") == 0)
+        return (sim_message_kind){SIM_RPC_APPEND, SIM_RPC_APPEND, true, true};
     const char *rest;
     const uint8_t rpc = (uint8_t)rpc_at_start(name, &rest);
     if (!*rest || strcmp(rest, reply) == 0)

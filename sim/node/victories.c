@@ -69,6 +69,8 @@ static sim_membership members_of(const sim_view *v)
 
 static bool is_majority(sim_set supporters, const sim_membership *m)
 {
+    if (!(supporters & (supporters - 1)) && m->voters != supporters)
+        return false; /* as after nearly every step of a follower */
     return m->voters && sim_is_quorum(supporters, m->voters, m->outgoing, false);
 }
 
