@@ -114,6 +114,11 @@ sim_load_total sim_measured_loads(const sim *t, const char *name, unsigned sorts
  */
 sim_us sim_measured_least_outage(const sim *t, const char *name);
 uint32_t sim_doubted_bound_line(const sim *t, sim_bound_doubt doubt); /* the first, or 0 */
+/* Conditions will ask for sim_measured_detail(), so those values tell two states apart. */
+void sim_measure_details(sim *t);
+/* A latency, `slowest_write`, `catch_up` or `messages` so far.  False: it has no value yet. */
+bool sim_measured_detail(const sim *t, sim_measure_kind kind, const char *name,
+                         sim_measure_value *out);
 /* The rise of the highest term so far. */
 uint64_t sim_measured_elections(const sim *t);
 /* `is_cut`: the run has ended early, so most values are only lower bounds. */

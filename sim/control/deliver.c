@@ -36,7 +36,9 @@ static void put_filter(const sim *t, const sim_filter *f, sim_text *out)
     if (f->from || f->to)
         put_link(t, f->from, f->to, out);
     if (f->type)
-        sim_text_format(out, " %s", sim_message_word(t->engine, f->type - 1));
+        sim_text_format(out, " %s",
+                        t->network.content ? t->network.content->text
+                                           : sim_message_word(t->engine, f->type - 1));
 }
 
 static void put_message(const sim *t, const sim_in_flight *f, sim_text *out)

@@ -108,6 +108,8 @@ static void fold_network(hasher *h)
     sim_fold(&h->hash, w->held + 1, t->nodes);
     for (uint32_t type = 0; w->held_types && type < t->engine->type_count; type++)
         sim_fold(&h->hash, w->held_types[type] + 1, t->nodes);
+    for (const sim_content_hold *held = w->content_holds; held; held = held->next)
+        sim_fold(&h->hash, held->links + 1, t->nodes);
     fold_link_qualities(h);
 }
 

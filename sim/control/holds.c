@@ -1,4 +1,4 @@
-/* holds.c - messages that wait for a release: by link, by type, or one by one. */
+/* holds.c - messages that wait for a release: by link, by type, by content, or one by one. */
 #include "sim/control/control.h"
 #include "sim/node/node.h"
 
@@ -39,14 +39,31 @@ static bool set_held_links(const sim *t, sim_set *matrix, const sim_filter *f, b
     return changed;
 }
 
-/* Sets what happens to messages that are sent later. */
+static sim_content_hold *hold_of_content(sim *t, uint32_t type)
+{
+    sim_network *w = &t->network;
+    sim_content_hold **at = &w->content_holds;
+    while (*at && ((*at)->type != type || strcmp((*at)->content->text, w->content->text) != 0))
+        at = &(*at)->next;
+    if (!*at) {
+        *at = sim_pool_alloc(t->pool, sizeof **at);
+        **at = (sim_content_hold){.content = w->content, .self = w->content_self, .type = type};
+    }
+    return *at;
+}
+
+/* Sets what happens to messages that are sent later.  A release ends narrower holds too. */
 static bool set_hold_rule(sim *t, const sim_filter *f, bool hold)
 {
     sim_network *w = &t->network;
     bool changed = !f->type && set_held_links(t, w->held, f, hold);
     for (uint32_t type = 0; w->held_types && type < t->engine->type_count; type++)
         if (f->type ? sim_message_selects(t->engine, f->type - 1, type) : !hold)
-            changed |= set_held_links(t, w->held_types[type], f, hold);
+            changed |= set_held_links(
+                t, w->content ? hold_of_content(t, type)->links : w->held_types[type], f, hold);
+    for (sim_content_hold *h = w->content_holds; h && !hold && !w->content; h = h->next)
+        if (!f->type || sim_message_selects(t->engine, f->type - 1, h->type))
+            changed |= set_held_links(t, h->links, f, false);
     return changed;
 }
 
@@ -61,7 +78,9 @@ static bool fail_unchanged_hold(const sim *t, const sim_filter *f, bool both, bo
         sim_text_format(&what, "%s %s %s ", t->names[f->from], both ? "<->" : "->",
                         t->names[f->to]);
     if (f->type)
-        sim_text_format(&what, "%s ", sim_message_word(t->engine, f->type - 1));
+        sim_text_format(&what, "%s ",
+                        t->network.content ? t->network.content->text
+                                           : sim_message_word(t->engine, f->type - 1));
     if (f->id)
         sim_text_format(&what, "#%" PRIu64 " ", f->id);
     sim_fail(error, "%sis %s", what.at, hold ? "held already" : "not held");
@@ -83,12 +102,19 @@ static bool change_hold(sim *t, const sim_filter *f, bool both, bool hold, sim_e
     const sim_filter back = {f->to, f->from, f->type, f->id};
     bool changed = !f->id && set_hold_rule(t, f, hold);
     changed |= !f->id && both && set_hold_rule(t, &back, hold);
-    uint8_t bits = f->id ? SIM_HELD_ALONE : f->type ? SIM_HELD_TYPE : SIM_HELD_LINK;
-    if (!hold && bits != SIM_HELD_TYPE)
-        bits = SIM_HELD_BY_SCRIPT;
     const sim_network *w = &t->network;
+    uint8_t bits = f->id        ? SIM_HELD_ALONE
+                   : w->content ? SIM_HELD_CONTENT
+                   : f->type    ? SIM_HELD_TYPE
+                                : SIM_HELD_LINK;
+    if (!hold && bits == SIM_HELD_TYPE)
+        bits |= SIM_HELD_CONTENT;
+    else if (!hold && !(w->content && changed))
+        bits = SIM_HELD_BY_SCRIPT;
     for (uint32_t slot = sim_network_oldest(w); slot; slot = w->slots[slot].younger) {
         sim_in_flight *it = &w->slots[slot];
+        if (!hold && bits == SIM_HELD_CONTENT && sim_network_content_hold(w, it->message))
+            continue; /* it also has the content of another hold */
         if (sim_selects(t, f, it->id, it->message) ||
             (both && sim_selects(t, &back, it->id, it->message)))
             changed |= set_hold_bits(t, it, bits, hold);
@@ -129,6 +155,8 @@ bool sim_is_held(const sim *t, sim_id from, sim_id to)
         return held;
     for (uint32_t type = 0; type < t->engine->type_count; type++)
         held |= sim_has(w->held_types[type][from], to);
+    for (const sim_content_hold *h = w->content_holds; h; h = h->next)
+        held |= sim_has(h->links[from], to);
     for (uint32_t slot = sim_network_oldest(w); slot; slot = w->slots[slot].younger) {
         const sim_in_flight *it = &w->slots[slot];
         held |=

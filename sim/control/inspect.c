@@ -271,10 +271,18 @@ bool sim_matches(const sim_filter *f, uint64_t id, const sim_message *m)
            (!f->type || f->type == m->type + 1U) && (!f->id || f->id == id);
 }
 
+void sim_select_content(sim *t, const sim_content *content, void *self)
+{
+    t->network.content = content;
+    t->network.content_self = self;
+}
+
 bool sim_selects(const sim *t, const sim_filter *f, uint64_t id, const sim_message *m)
 {
+    const sim_content *content = t->network.content;
     return sim_matches(&(sim_filter){.from = f->from, .to = f->to, .id = f->id}, id, m) &&
-           (!f->type || sim_message_selects(t->engine, f->type - 1, m->type));
+           (!f->type || (sim_message_selects(t->engine, f->type - 1, m->type) &&
+                         (!content || content->matches(t->network.content_self, content, m))));
 }
 
 bool sim_reachable(const sim *t, sim_id from, sim_id to)

@@ -24,3 +24,12 @@ void sim_network_move_before(sim_network *w, uint32_t slot, uint32_t before)
     sim_network_unlink(w, slot);
     sim_network_link(w, slot, before);
 }
+
+const sim_content_hold *sim_network_content_hold(const sim_network *w, const sim_message *m)
+{
+    const sim_content_hold *h = w->content_holds;
+    while (h && !(h->type == m->type && sim_has(h->links[m->from], m->to) &&
+                  h->content->matches(h->self, h->content, m)))
+        h = h->next;
+    return h;
+}

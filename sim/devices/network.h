@@ -14,6 +14,7 @@
  * removes. */
 #ifndef SIM_NETWORK_H
 #define SIM_NETWORK_H
+#include "sim/content.h"
 #include "sim/engine.h"
 #include "sim/options.h"
 #include "sim/types.h"
@@ -22,7 +23,8 @@
 
 enum { SIM_HELD_LINK = 1 << 0, SIM_HELD_TYPE = 1 << 1, SIM_HELD_ALONE = 1 << 2 };
 enum {
-    SIM_HELD_BY_SCRIPT = SIM_HELD_LINK | SIM_HELD_TYPE | SIM_HELD_ALONE,
+    SIM_HELD_CONTENT = 1 << 4,
+    SIM_HELD_BY_SCRIPT = SIM_HELD_LINK | SIM_HELD_TYPE | SIM_HELD_ALONE | SIM_HELD_CONTENT,
     SIM_HELD_STALLED = 1 << 3, /* in its TCP connection (node/tcp.h) */
 };
 
@@ -50,6 +52,15 @@ typedef struct sim_link_quality {
     uint64_t loss_cause; /* the command that set the loss, or 0 */
 } sim_link_quality;
 
+/* The links on which the messages of one type with some content are held. */
+typedef struct sim_content_hold {
+    const sim_content *content;
+    void *self;
+    uint32_t type;
+    sim_set links[SIM_NODES_MAX + 1]; /* [from] has to */
+    struct sim_content_hold *next;
+} sim_content_hold;
+
 typedef struct sim_network {
     sim_set cut[SIM_NODES_MAX + 1], held[SIM_NODES_MAX + 1]; /* [from] has to */
     /* [type][from] has to.  NULL until a type or a single message is held. */
@@ -60,6 +71,9 @@ typedef struct sim_network {
     uint64_t count, last_id;
     sim_pool *pool;
     sim_link_quality *qualities; /* see sim_link_quality_at(); NULL until one is set */
+    sim_content_hold *content_holds;
+    const sim_content *content; /* these two: see sim_select_content() */
+    void *content_self;
 } sim_network;
 
 void sim_network_init(sim_network *w, sim_pool *pool);
@@ -133,13 +147,16 @@ static inline bool sim_network_is_held(const sim_network *w, sim_id from, sim_id
 {
     return sim_has(w->held[from], to);
 }
+/* The hold whose content the message has, or NULL. */
+const sim_content_hold *sim_network_content_hold(const sim_network *w, const sim_message *m);
 /* The SIM_HELD_ bits of a message that is sent now. */
 static inline uint8_t sim_network_holds(const sim_network *w, const sim_message *m)
 {
     const uint8_t link = sim_network_is_held(w, m->from, m->to) ? SIM_HELD_LINK : 0;
-    return w->held_types && sim_has(w->held_types[m->type][m->from], m->to)
-               ? link | SIM_HELD_TYPE
-               : link;
+    if (!w->held_types)
+        return link;
+    return link | (sim_has(w->held_types[m->type][m->from], m->to) ? SIM_HELD_TYPE : 0) |
+           (sim_network_content_hold(w, m) ? SIM_HELD_CONTENT : 0);
 }
 
 #endif
