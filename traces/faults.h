@@ -49,7 +49,7 @@ typedef enum trace_fault_kind {
     TRACE_FAULT_LOSSY,
     TRACE_FAULT_OWN_LATENCY,
     TRACE_FAULT_LINK_HELD,
-    TRACE_FAULT_TYPE_HELD,    /* one for each type */
+    TRACE_FAULT_TYPE_HELD,    /* one for each type, and for each selection by content */
     TRACE_FAULT_MESSAGE_HELD, /* one for each message that is held by its number */
     TRACE_FAULT_COUNT
 } trace_fault_kind;
@@ -58,7 +58,7 @@ typedef struct trace_fault {
     trace_fault_kind kind; /* this and the next four identify a fault */
     sim_id node, peer;     /* peer: 0 for a fault of a server */
     uint64_t number;
-    const char *type; /* of messages, or NULL */
+    const char *type; /* of messages, perhaps followed by fields; or NULL */
     /* The latest event that set it.  NULL only if a recording has just the end of a fault. */
     const trace_event *set;
     const trace_event *ended; /* NULL: it is in force */
@@ -66,6 +66,12 @@ typedef struct trace_fault {
     const trace_event *because;
     int64_t amount;
 } trace_fault;
+
+/* Whether it holds only some messages of this type, as `hold AppendEntries entries 1` does. */
+static inline bool trace_holds_content_of(const trace_fault *f, const char *type)
+{
+    return sim_starts_with(f->type, type) && strchr(f->type, ' ') == f->type + strlen(type);
+}
 
 typedef struct trace_fault_traits {
     bool is_of_link, is_of_disk;

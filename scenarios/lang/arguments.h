@@ -41,6 +41,8 @@ struct lang_parser {
     const char *general_hint; /* the last one that only lists forms or names */
     bool has_special_hint;    /* the mistake has another, which says more than an example */
     bool wants_quotes;
+    bool has_final_hint;  /* no rewriting can improve it */
+    bool has_broken_with; /* so its variable is unknown */
     const lang_token *unknown_request;
     const char *missing_spare; /* a node that later lines may name without another report */
     const lang_line *misspelled_block; /* its variables and its name are unknown */
@@ -52,6 +54,8 @@ struct lang_parser {
     bool cluster_missed;  /* that was reported */
     bool acted, stopped;
     const lang_line *title_at, *about_at, *seed_at, *app_at, *engine_at, *cluster_at;
+    const char *cluster_size; /* the very text of that word, which may be a value of `with` */
+    const scenario *written;  /* of which the line is a draft (hints/), or NULL */
     bool has_suggested_app;
     const lang_line *members_at;                   /* the last `spare` or `learner` */
     const lang_line *options_at[LANG_OPTIONS_MAX]; /* by row of sim_option_table */
@@ -171,6 +175,17 @@ uint32_t lang_let_of(const lang_parser *p, const lang_token *t);
 /* The same for a name that is added unless it is there; 0 if there is no room. */
 uint32_t lang_let_add(lang_parser *p, const char *name, bool several);
 
+/* ---- combinations.c: the values of the `with` lines --------------------------------- */
+
+/* Adds the line at hand, whose remaining words are the values.  NULL after a mistake. */
+const lang_axis *lang_add_axis(lang_parser *p, lang_axis axis);
+lang_axis *lang_axis_named(const scenario *s, const char *name, size_t len); /* or NULL */
+/* The value of a variable in this combination; NULL after a mistake. */
+const lang_token *lang_use_axis(lang_parser *p, lang_axis *axis);
+/* Whether the text may have lost the uses of a variable, as when a rerun removes a line. */
+bool lang_may_be_unused(const lang_parser *p, const char *name);
+void lang_combination_finish(lang_parser *p); /* the requested combination exists */
+
 /* ---- match.c: messages ------------------------------------------------------------- */
 
 /* `[A -> B] [TYPE] [#ID]`.  any: nothing at all is fine. */
@@ -185,6 +200,9 @@ bool lang_parse_type(lang_parser *p, uint32_t *out);
 /* `field value …` of a message, up to the end; checked with the engine's forge. */
 bool lang_parse_fields(lang_parser *p, uint32_t type, const sim_forged_field **out,
                        uint32_t *n);
+
+/* The same behind the type in a command's filter, which gets them as its content. */
+bool lang_parse_content(lang_parser *p, lang_filter *filter);
 
 /* The place among the names of requests; made when it is new. */
 uint32_t lang_request_named(lang_parser *p, const char *name);

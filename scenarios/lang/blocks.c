@@ -315,16 +315,23 @@ static bool no_variable(lang_parser *p, const lang_token *t, const char *name, s
     sim_arena *a = p->arena;
     const char *names[PARAMETERS_MAX * 4];
     uint32_t n = 0;
-    if (p->misspelled_block)
+    if (p->misspelled_block || p->has_broken_with)
         return false;
     for (const lang_frame *f = p->frame; f; f = f->kind == LANG_IN_DEFINE ? NULL : f->up)
         for (uint32_t i = 0; i < f->n && n < PARAMETERS_MAX * 4; i++)
             names[n++] = f->names[i].text;
+    for (size_t i = 0; i < p->s->axes_n && n < PARAMETERS_MAX * 4; i++)
+        if (p->s->axes[i].is_variable)
+            names[n++] = p->s->axes[i].name;
     const char *word = sim_arena_text(a, name, len), *near = sim_text_nearest(word, names, n);
     const bool is_let =
         !t->quoted && lang_let_of(p, &(lang_token){.text = word, .len = (uint32_t)len});
     return lang_mistake(p, t,
                         is_let ? lang_format(a, "a name from 'let' has no dollar: %s", word)
+                        : lang_axis_named(p->s, name, len)
+                            ? "its 'with' line varies a setting, so give the variable another name"
+                        : is(p->line, "with")
+                            ? lang_format(a, "write the name without a dollar: with %s", word)
                         : near ? lang_format(a, "did you mean '$%s'?", near)
                                : "a dollar that is none is written \\$",
                         "there is no variable %s here",
@@ -340,12 +347,22 @@ static bool substitute_token(lang_parser *p, lang_token *t)
     for (uint32_t i = 0; i < from.len;) {
         char c = from.text[i];
         size_t n = c == '$' ? name_len(from.text + i + 1, from.len - i - 1) : 0;
+        if (c == '$' && !from.quoted && from.text[i + 1] == '{' && p->has_broken_with) {
+            sim_text_free(&out);
+            return lang_mistake(p, &from, "write it as in: advance $length",
+                                "a variable has no braces");
+        }
         if (!n) {
             sim_text_char(&out, c == LANG_DOLLAR ? '$' : c);
             i++;
             continue;
         }
         const lang_token *value = lang_variable(p->frame, from.text + i + 1, n);
+        lang_axis *axis = value ? NULL : lang_axis_named(p->s, from.text + i + 1, n);
+        if (axis && axis->is_variable && !(value = lang_use_axis(p, axis))) {
+            sim_text_free(&out);
+            return false;
+        }
         if (value && n + 1 == from.len && !from.quoted) { /* all of the word: it stays quoted */
             *t = *value;
             t->column = from.column;
@@ -601,12 +618,46 @@ static void parse_line(lang_parser *p)
         return;
     p->similar.name = NULL;
     p->unknown_request = NULL;
+    p->has_final_hint = false;
     lang_parse_line(p);
     p->tokens = tokens;
     p->n = n;
     if (p->diags->errors > errors && p->diags->n == p->diags->errors &&
         *p->s->files->path && !p->is_edited && !p->stopped)
         lang_mend(p, errors);
+}
+
+/* Whether the line is an `option` or a `with` for what the line at hand sets. */
+static bool overrides(const lang_line *own, const lang_parser *p)
+{
+    const bool is_option = lang_is_word(p->tokens, "option") && p->n > 2;
+    if (is(own, "with") && own->n > 2 && is_option)
+        return p->n == 3 && lang_is_word(&own->tokens[1], p->tokens[1].text);
+    if (is(own, "with") && own->n > 2)
+        return lang_is_word(&own->tokens[1], p->tokens->text) &&
+               lang_has_word("cluster seed app", p->tokens->text);
+    bool is_same = is_option && own->n == p->n;
+    for (uint32_t i = 0; is_same && i + 1 < p->n; i++)
+        is_same = lang_is_word(&own->tokens[i], p->tokens[i].text);
+    return is_same;
+}
+
+/* The scenario's own line wins over the set-up of an included file, whichever comes first. */
+static bool is_overridden(unroller *x)
+{
+    const lang_parser *p = x->p;
+    const lang_lines *own = p->s->lines;
+    for (size_t i = 0; p->line->file != p->s->files && !p->acted && i < own->n; i++) {
+        const lang_line *l = &own->at[i];
+        bool is_called = false;
+        for (size_t k = 0; is(l, "define") && l->n > 1 && k < own->n; k++)
+            is_called |= is(&own->at[k], l->tokens[1].text);
+        if (is(l, "define") && !is_called)
+            i = l->match;
+        else if (overrides(l, p))
+            return true;
+    }
+    return false;
 }
 
 static void unroll_line(unroller *x, lang_lines *lines, uint32_t at)
@@ -624,6 +675,8 @@ static void unroll_line(unroller *x, lang_lines *lines, uint32_t at)
         unroll_for(x, lines, at);
     else if (d)
         unroll_call(x, d);
+    else if (is_overridden(x))
+        return;
     else if (lang_command_named(first->text, first->len) || !suggest_definition(x))
         parse_line(p);
 }

@@ -19,6 +19,8 @@
 #include "scenarios/lang/hints/guesses.h"
 #include "scenarios/lang/roles.h"
 #include "scenarios/lang/stepper.h"
+#include "sim/content.h"
+#include "sim/shapes.h"
 
 /* ---- words, lines, places ---------------------------------------------------------- */
 
@@ -161,6 +163,7 @@ typedef struct lang_filter {
     lang_nodes from, to;
     uint32_t type; /* 1 + the engine's type */
     uint64_t id;
+    const sim_content *content; /* the fields in a command, or NULL */
 } lang_filter;
 
 /* Which events an `expect sent` or `expect event` counts. */
@@ -286,7 +289,13 @@ typedef struct lang_load {
 typedef struct lang_axis {
     const char *name;
     const char *const *labels; /* "cluster=5", for each value */
+    const lang_token *values;
     uint32_t n, chosen;
+    const lang_line *line;
+    bool is_variable, is_used; /* it defines $name, and some line has had that */
+    /* `every partition` or `every cut`.  Its values are listed once the cluster is known. */
+    bool is_every_shape;
+    sim_shape_family family;
 } lang_axis;
 
 /* An `include` line, so that the scenario can be parsed again without its loader. */
@@ -320,6 +329,7 @@ struct scenario {
     lang_axis *axes; /* the `with` lines */
     size_t axes_n, axes_capacity;
     uint32_t combinations_n;
+    const struct lang_shaped *shaped; /* each combination, if a line has every shape; or NULL */
     const char *combination; /* that was asked for, or "" */
     const char **bugs; /* planted; a NULL after the last */
     size_t bugs_n, bugs_capacity;
@@ -340,6 +350,7 @@ struct scenario {
     bool accepts_loss;                     /* some restart does */
     const lang_load *loads;                /* those with a name, the newest first */
     bool has_writer, has_reader;           /* among the loads of the lines so far */
+    bool asks_details;                     /* see sim_measure_details() */
     bool asks_measures;                    /* some condition does */
 };
 enum { LANG_FILES_MAX = SCENARIO_INCLUDE_DEPTH_MAX * 4 };

@@ -6,6 +6,7 @@
 
 #include <inttypes.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 /* ---- reading ----------------------------------------------------------------------- */
@@ -106,7 +107,7 @@ bool lang_parse_links_filter(lang_parser *p, bool any, lang_filter *out)
 bool lang_parse_wide_filter(lang_parser *p, lang_filter *out)
 {
     p->hints_forms = true;
-    return lang_parse_links_filter(p, true, out);
+    return lang_parse_links_filter(p, true, out) && lang_parse_content(p, out);
 }
 
 static bool field_is_known(lang_parser *p, const lang_token *t, uint32_t type)
@@ -148,6 +149,34 @@ static bool is_count(const lang_parser *p, const char *name, const lang_token *v
            !value->quoted && lang_all_digits(value);
 }
 
+#define AT_LEAST "at least "
+#define AT_MOST  "at most "
+
+static bool is_number(const lang_parser *p, uint32_t type, const char *name)
+{
+    if (p->any_fields || !strcmp(name, "term") || !strcmp(name, "entries"))
+        return true;
+    for (const sim_message_value *v = p->s->config.engine->types[type - 1].values; v->name; v++)
+        if (!strcmp(v->name, name))
+            return v->kind == SIM_VALUE_NUMBER;
+    return false;
+}
+
+/* `at least N` or `at most N`, which becomes the field's value as it stands. */
+static bool parse_bound(lang_parser *p, uint32_t type, const lang_token *name, const char **out)
+{
+    uint64_t number;
+    if (!strcmp(p->command->name, "inject") || !is_number(p, type, name->text))
+        return lang_mistake(p, lang_peek(p), "write its exact value",
+                            "%s cannot have a bound here", lang_q(p, name));
+    p->at++;
+    const char *bound = lang_is_word(lang_take(p), "least") ? AT_LEAST : AT_MOST;
+    if (!lang_parse_number(p, "the bound", 0, UINT64_MAX, &number))
+        return false;
+    *out = lang_format(p->arena, "%s%" PRIu64, bound, number);
+    return true;
+}
+
 bool lang_parse_fields(lang_parser *p, uint32_t type, const sim_forged_field **out, uint32_t *n)
 {
     sim_forged_field fields[32];
@@ -164,12 +193,18 @@ bool lang_parse_fields(lang_parser *p, uint32_t type, const sim_forged_field **o
             if (!strcmp(fields[i].name, name->text))
                 return lang_mistake(p, name, NULL, "the field %s stands here twice",
                                     lang_q(p, name));
+        if (used == 32)
+            return lang_mistake(p, name, NULL, "too many fields");
+        if (lang_next_is(p, "at") && lang_next_is_count(p)) {
+            fields[used].name = name->text;
+            if (!parse_bound(p, type, name, &fields[used++].value))
+                return false;
+            continue;
+        }
         const lang_token *value =
             lang_need(p, lang_format(p->arena, "the value of '%s'", name->text));
         if (!value)
             return false;
-        if (used == 32)
-            return lang_mistake(p, name, NULL, "too many fields");
         fields[used] = (sim_forged_field){name->text, value->text};
         if (!p->any_fields && !is_count(p, name->text, value) &&
             !value_is_valid(p, value, type, &fields[used]))
@@ -274,11 +309,20 @@ static bool is(const sim_text *text, const char *value)
     return !strcmp(text->at ? text->at : "", value);
 }
 
+static bool number_matches(uint64_t actual, const char *value)
+{
+    const bool at_least = sim_starts_with(value, AT_LEAST);
+    const bool at_most = sim_starts_with(value, AT_MOST);
+    uint64_t number;
+    value += at_least ? strlen(AT_LEAST) : at_most ? strlen(AT_MOST) : 0;
+    return sim_parse_u64(value, strlen(value), &number) && (at_least || actual <= number) &&
+           (at_most || actual >= number);
+}
+
 static bool entries_match(const sim_field *f, const char *value, sim_text *scratch)
 {
-    uint64_t count;
-    if (sim_parse_u64(value, strlen(value), &count))
-        return count == f->n;
+    if (number_matches(f->n, value))
+        return true;
     for (int whole = 0; whole < 2; whole++) {
         sim_text_clear(scratch);
         put_entries(f, whole, scratch);
@@ -290,9 +334,8 @@ static bool entries_match(const sim_field *f, const char *value, sim_text *scrat
 
 static bool field_matches(lang_run *r, const sim_field *f, const char *value)
 {
-    uint64_t number;
     if (f->kind == SIM_FIELD_NUMBER)
-        return sim_parse_u64(value, strlen(value), &number) && number == f->number;
+        return number_matches(f->number, value);
     if (f->kind == SIM_FIELD_ENTRIES)
         return entries_match(f, value, &r->scratch);
     sim_text_clear(&r->scratch);
@@ -341,6 +384,35 @@ static bool message_matches(lang_run *r, const sim_forged_field *fields, uint32_
     if (n)
         match_message(&m, message);
     return all_matched(&m);
+}
+
+static bool content_matches(void *run, const sim_content *content, const sim_message *m)
+{
+    return message_matches(run, content->fields, content->fields_n, m);
+}
+
+static int by_name(const void *a, const void *b)
+{
+    return strcmp(((const sim_forged_field *)a)->name, ((const sim_forged_field *)b)->name);
+}
+
+bool lang_parse_content(lang_parser *p, lang_filter *filter)
+{
+    if (!filter->type || lang_at_end(p) || lang_next_is_count(p))
+        return true;
+    sim_content *content = sim_arena_take(p->arena, sizeof *content);
+    if (!lang_parse_fields(p, filter->type, &content->fields, &content->fields_n))
+        return false;
+    sim_forged_field sorted[32]; /* so that a `release` may have them in another order */
+    memcpy(sorted, content->fields, content->fields_n * sizeof *sorted);
+    qsort(sorted, content->fields_n, sizeof *sorted, by_name);
+    content->text = p->s->config.engine->types[filter->type - 1].name;
+    for (uint32_t i = 0; i < content->fields_n; i++)
+        content->text =
+            lang_format(p->arena, "%s %s %s", content->text, sorted[i].name, sorted[i].value);
+    content->matches = content_matches;
+    filter->content = content;
+    return true;
 }
 
 static bool end_matches(const lang_run *r, lang_nodes nodes, lang_nodes other_end, sim_id id)

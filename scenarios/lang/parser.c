@@ -142,6 +142,6 @@ void lang_parse_line(lang_parser *p)
         return;
     if (!p->dry && p->command->ops->phase == LANG_ACT)
         add_step(p, &args);
-    if (p->command->ops->phase == LANG_SETUP)
+    if (p->command->ops->phase == LANG_SETUP && p->command != lang_with_commands)
         sim_text_format(&p->s->setup, "%s\n", lang_join(p->arena, p->tokens, p->n));
 }

@@ -145,6 +145,23 @@ static const char *message_hint(lang_parser *p)
 
 bool lang_no_node(lang_parser *p, const lang_token *t)
 {
+    if (lang_is_word(t, "every") && t + 1 < p->tokens + p->n &&
+        lang_has_word("partition cut shape way", t[1].text)) {
+        p->has_final_hint = true;
+        return lang_mistake(p, t,
+                            "write 'with shape every partition' before the first action, and "
+                            "here: cut $shape",
+                            "only 'with' can name every partition");
+    }
+    if (t > p->tokens + 3 && lang_has_word("entries term", t->text) && lang_is_word(t - 2, "->") &&
+        strstr(p->command->forms, "FIELD")) {
+        p->has_final_hint = true;
+        return lang_mistake(p, t, "name the type first, as in: AppendEntries entries at least 1",
+                            "the field %s needs a type of message", lang_q(p, t));
+    }
+    if (p->s->axes_n && sim_shape_named(t->text))
+        return lang_mistake(p, t, "write: cut $shape",
+                            "%s is a shape, which only 'cut' and 'heal' take", lang_q(p, t));
     if (lang_type_of(p, t))
         return lang_mistake(p, t, message_hint(p), "%s is a type of message, not a node",
                             lang_q(p, t));

@@ -52,7 +52,7 @@ def test_other_subcommands_take_combinations(t):
 
 @pytest.mark.slow
 def test_mistakes_in_any_combination_stop_all(t):
-    many = " ".join(map(str, range(1, 21)))
+    many = " ".join(map(str, range(1, 41)))
     for text, place, message in [
         ("with cluster 5 3\ncrash n5", "2:7", "no node 'n5'"),
         ("cluster 3\nwith pre_vote on maybe", "2:18", "on or off"),
@@ -62,7 +62,8 @@ def test_mistakes_in_any_combination_stop_all(t):
         ("with cluster 3 99", "1:16", "at most 64"),
         ("with cluster a b", "1:14", "not a number"),
         ("with cluster", "1:13", "a value is missing"),
-        (f"with cluster {many}\nwith seed {many}", "2:1", "400 combinations, and the limit is 256"),
+        (f"with cluster {many}\nwith seed {many}", "2:1",
+         "1600 combinations, and the limit is 1024"),
     ]:
         t.write("x.scenario", text + "\n")
         for command in ("check", "run"):

@@ -279,14 +279,20 @@ static void run_all(analysis *a, const scenario *first)
 }
 
 /* While a line is half typed, the lines before it keep their hints. */
-static void run_beginning(analysis *a, const scenario_diagnostic *first_mistake)
+static void run_beginning(analysis *a, const scenario *whole,
+                          const scenario_diagnostic *first_mistake)
 {
     const lsp_document *d = a->document;
     const scenario_line *line = scenario_line_at(&d->outline, first_mistake->line);
     if (!line || !is_in_document(a, first_mistake))
         return;
     scenario_diagnostics mistakes = {0};
-    scenario *s = parse_combination(a, "", d->line_starts[line->top - 1], &mistakes);
+    sim_text name = {0}; /* with it, a variable of `with` need not be used in those lines */
+    if (scenario_main_variable(whole).label)
+        scenario_combination_name(whole, 0, NULL, &name);
+    scenario *s =
+        parse_combination(a, trace_or_empty(name.at), d->line_starts[line->top - 1], &mistakes);
+    sim_text_free(&name);
     run r;
     if (!mistakes.errors && run_within_budget(a, s, TRACE_TYPED, &r)) {
         set_hints(a, &r, false);
@@ -328,7 +334,7 @@ static void analyze(analysis *a)
     if (!mistakes.errors)
         run_all(a, s);
     else if (!is_part && !needs_engine)
-        run_beginning(a, &mistakes.at[0]);
+        run_beginning(a, s, &mistakes.at[0]);
     scenario_free(s);
     scenario_diagnostics_free(&mistakes);
     sim_text_free(&includer);

@@ -70,6 +70,25 @@ trace_fault trace_model_fault_at(const trace_model *m, trace_fault_kind kind, si
     return in_force_at(m, (trace_fault){kind, node, .peer = peer}, false, e);
 }
 
+/* The model does not compare contents, so among several such holds it names none. */
+static trace_fault only_content_hold(const trace_model *m, trace_fault key,
+                                     const trace_event *e)
+{
+    const trace_fault *first = model_fault_history(m)->by_place;
+    const trace_fault *latest = trace_model_fault_before(m, key.kind, key.node, key.peer, e);
+    trace_fault found = {0};
+    for (ptrdiff_t i = 0; latest && i < OCCURRENCES_MAX && i <= latest - first; i++) {
+        const trace_fault *f = latest - i;
+        if (!is_in_place(f, &key) || (f->ended && f->ended <= e) ||
+            !trace_holds_content_of(f, key.type))
+            continue;
+        if (found.set)
+            return (trace_fault){0};
+        found = trace_fault_as_of(f, e);
+    }
+    return found;
+}
+
 trace_fault trace_model_hold_at(const trace_model *m, const trace_event *send, uint64_t id,
                                 const trace_event *e)
 {
@@ -84,5 +103,5 @@ trace_fault trace_model_hold_at(const trace_model *m, const trace_event *send, u
         const trace_fault hold = in_force_at(m, holds[i], true, e);
         first = hold.set && (!first.set || hold.set < first.set) ? hold : first;
     }
-    return first;
+    return first.set ? first : only_content_hold(m, holds[1], e);
 }

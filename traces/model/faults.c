@@ -215,13 +215,24 @@ static bool moves_message(const trace *t, const trace_event *command, sim_id fro
     return false;
 }
 
+/* A release ends narrower holds too.  The first of those on this link, or NULL. */
+static trace_fault *narrower_hold(const fault_table *table, const hold_command *c, sim_id from,
+                                  sim_id to)
+{
+    size_t n;
+    trace_fault *holds = faults_at(table, TRACE_FAULT_TYPE_HELD, from, to, &n);
+    for (size_t i = 0; i < n && !c->holds; i++)
+        if (!holds[i].ended && (!c->type || trace_holds_content_of(&holds[i], c->type)))
+            return &holds[i];
+    return NULL;
+}
+
 static bool changes_link(const fault_table *table, const trace *t, const hold_command *c,
                          sim_id from, sim_id to)
 {
     const trace_fault rule = rule_of(c, from, to);
     return (fault_find(table, &rule) != NULL) != c->holds ||
-           (!c->holds && !c->type && fault_in_force(table, TRACE_FAULT_TYPE_HELD, from, to)) ||
-           moves_message(t, c->e, from, to);
+           narrower_hold(table, c, from, to) || moves_message(t, c->e, from, to);
 }
 
 /* A command takes its links in the order of their ids, and fails at the first that is already
@@ -248,8 +259,8 @@ static void set_hold_rule(fault_table *table, const hold_command *c, sim_id from
         fault_begin(table, rule);
     else if (!c->holds && old)
         old->ended = c->e;
-    if (!c->holds && !c->type)
-        faults_end(table, TRACE_FAULT_TYPE_HELD, from, to, c->e);
+    while ((old = narrower_hold(table, c, from, to)))
+        old->ended = c->e;
 }
 
 /* With several links, the command fails at the first one that the message is not on. */

@@ -287,7 +287,8 @@ static bool has_hold(const trace_model *m, const char *messages, sim_id from, si
     return false;
 }
 
-/* Whether a message on the link was held before the range, and is free or gone after it. */
+/* Whether a message on the link was held before the range, and is free or gone after it.
+ * id 0: any message. */
 static bool frees_message(const trace_settings *s, uint64_t id, sim_id from, sim_id to)
 {
     int held = 0;
@@ -296,14 +297,15 @@ static bool frees_message(const trace_settings *s, uint64_t id, sim_id from, sim
         const trace_in_flight *queue = trace_model_queue(is_after ? s->after : s->before, &n);
         for (uint32_t i = 0; i < n; i++) {
             const sim_message *m = &trace_envelope_of(queue[i].send)->head;
-            if (queue[i].id == id && queue[i].link_held && m->from == from && m->to == to)
+            if ((!id || queue[i].id == id) && queue[i].link_held && m->from == from &&
+                m->to == to)
                 held += is_after ? -1 : 1;
         }
     }
     return held > 0;
 }
 
-/* A release without a type ends narrower holds too, and one with a number frees its message
+/* A release ends narrower holds too, and one with a number frees its message
  * from wider ones. */
 static bool is_released(const trace_settings *s, const char *messages, sim_id from, sim_id to)
 {
@@ -312,8 +314,9 @@ static bool is_released(const trace_settings *s, const char *messages, sim_id fr
         return trace_parse_u64(messages + 1, &id) && frees_message(s, id, from, to);
     if (has_hold(s->after, messages, from, to))
         return false;
-    bool released = has_hold(s->before, messages, from, to);
-    for (trace_fault_kind kind = 0; !*messages && kind < TRACE_FAULT_COUNT; kind++) {
+    bool released = has_hold(s->before, messages, from, to) ||
+                    (strchr(messages, ' ') && frees_message(s, 0, from, to));
+    for (trace_fault_kind kind = 0; kind < TRACE_FAULT_COUNT; kind++) {
         if (!trace_fault_kinds[kind].holds_messages || kind == TRACE_FAULT_LINK_HELD)
             continue;
         size_t n;
@@ -321,6 +324,7 @@ static bool is_released(const trace_settings *s, const char *messages, sim_id fr
         for (size_t i = 0; i < n; i++)
             released |=
                 !holds[i].ended &&
+                (!*messages || trace_holds_content_of(&holds[i], messages)) &&
                 !has_hold(s->after, trace_command_messages(s->t, holds[i].set), from, to);
     }
     return released;

@@ -18,7 +18,6 @@ const lang_step *lang_first_thread_step(const scenario *s);
 void lang_warn_of_places(lang_run *r);
 
 /* What can only be said when the whole file was read. */
-void lang_combination_finish(lang_parser *p); /* the requested combination exists */
 void lang_members_finish(lang_parser *p); /* somebody votes */
 void lang_presets_finish(lang_parser *p); /* whoever voted did so in a term */
 /* The same, when there was no mistake: a cluster that can be left without a leader. */
@@ -31,6 +30,12 @@ void lang_warn_of_idle_options(const scenario *s, const sim_options *o,
 
 /* clients.c: the text of a load's request, and the kind of a read. */
 bool lang_parse_steady_request(lang_parser *p, bool reads, lang_args *out);
+
+/* cut_shape.c: `cut L-ab`, if the line has such a word.  The shape becomes `number`. */
+bool lang_next_is_shape(const lang_parser *p);
+bool lang_parse_shape(lang_parser *p, lang_args *out);
+bool lang_cut_shape(lang_run *r, const lang_args *a);
+bool lang_heal_shape(lang_run *r, const lang_args *a);
 
 /* options.c */
 bool lang_parse_option(lang_parser *p, lang_args *out);

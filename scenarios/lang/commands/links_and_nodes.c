@@ -108,9 +108,14 @@ static bool parse_cut(lang_parser *p, lang_args *out)
     return lang_parse_link(p, &out->nodes, &out->to, &out->both) && lang_parse_done(p);
 }
 
+static bool parse_links_or_shape(lang_parser *p, lang_args *out)
+{
+    return lang_next_is_shape(p) ? lang_parse_shape(p, out) : parse_cut(p, out);
+}
+
 static bool run_cut(lang_run *r, const lang_args *a)
 {
-    return each_link(r, a, cut_link);
+    return a->number ? lang_cut_shape(r, a) : each_link(r, a, cut_link);
 }
 
 static bool is_set(const lang_parser *p, const char *option)
@@ -155,7 +160,8 @@ static bool parse_held_messages(lang_parser *p, lang_args *out)
     const bool valid = (p->at == p->n && p->n < all) || parse_cut(p, out);
     p->n = all;
     p->hints_forms = true;
-    if (!valid || !lang_parse_type_and_id(p, &out->filter) || !lang_parse_done(p))
+    if (!valid || !lang_parse_type_and_id(p, &out->filter) ||
+        !lang_parse_content(p, &out->filter) || !lang_parse_done(p))
         return false;
     if (out->filter.type || out->filter.id) /* other messages are meant to pass */
         out->needs = SIM_NEEDS_UNORDERED;
@@ -225,8 +231,8 @@ static bool heal_node(sim *t, sim_id node, sim_error *error)
 static bool parse_heal(lang_parser *p, lang_args *out)
 {
     out->all = !lang_peek(p);
-    if (out->all || has_arrow(p))
-        return out->all || parse_cut(p, out);
+    if (out->all || has_arrow(p) || lang_next_is_shape(p))
+        return out->all || parse_links_or_shape(p, out);
     out->each = heal_node;
     return lang_parse_several(p, out);
 }
@@ -234,7 +240,7 @@ static bool parse_heal(lang_parser *p, lang_args *out)
 static bool run_heal(lang_run *r, const lang_args *a)
 {
     if (!a->all)
-        return each_link(r, a, heal_link);
+        return a->number ? lang_heal_shape(r, a) : each_link(r, a, heal_link);
     sim_heal(r->t);
     return true;
 }
@@ -391,11 +397,16 @@ const scenario_command_info lang_link_commands[] = {
                               .parse = lang_parse_several,
                               .run = run_isolate}},
     {.name = "cut",
-     .forms = "cut A -> B\ncut A <-> B",
+     .forms = "cut A -> B\ncut A <-> B\ncut SHAPE",
      .summary = "Cuts a link, one way or both.",
      .text = "Messages in flight on it are lost, and so are those sent on it later. With "
              "`option network tcp`, they wait instead. Each side may be several nodes: "
-             "`cut n1 -> n2 n3`.",
+             "`cut n1 -> n2 n3`. A shape usually comes from `with shape every partition`. In the "
+             "shape `L-ab_c2L`, the leader L is cut off from the nodes a and b, and the messages "
+             "from c to L are cut. L is the node that leads when this line runs. The seed gives "
+             "the other nodes their places, and chooses L if no node leads. Where nodes differ, "
+             "as at several sites, `run --seeds` tries other places. `heal $shape` "
+             "restores the same links.",
      .example = "cluster 3\n"
                 "cut n1 -> n2\n"
                 "timeout n1\n"
@@ -414,15 +425,19 @@ const scenario_command_info lang_link_commands[] = {
                                   {.line = "cut {NODE -> others}",
                                    .words = "NODE is not heard",
                                    .silences = true}),
-                              .parse = parse_cut,
+                              .parse = parse_links_or_shape,
                               .run = run_cut}},
     {.name = "hold",
-     .forms = "hold A -> B [TYPE]\nhold A <-> B [TYPE]\nhold TYPE\nhold #ID\n"
+     .forms = "hold A -> B [TYPE [FIELD VALUE]…]\nhold A <-> B [TYPE [FIELD VALUE]…]\n"
+              "hold TYPE [FIELD VALUE]…\nhold #ID\n"
               "hold disk NODES\nhold persisted NODES\nhold noop NODES",
      .summary = "Postpones messages, disk writes or persisted notifications.",
      .text = "Unlike a cut link, a held link loses nothing: messages wait until `release`. "
              "With a type, only messages of that type wait, including later ones, and other "
-             "types overtake them. `#12` holds one message that is in flight. With "
+             "types overtake them. Fields select as for `deliver`, so `hold n1 -> n3 AppendEntries "
+             "entries at least 1` stops appends and lets heartbeats pass, unless the engine "
+             "puts missing entries into them, as the built-in core does after a refusal. "
+             "`#12` holds one message that is in flight. With "
              "`option network tcp`, only a whole link can be held. A held disk "
              "accepts writes but does not make them durable: a crash before `release disk` or "
              "`sync` loses them, and messages that depend on them are not sent. With `hold "
@@ -461,11 +476,14 @@ const scenario_command_info lang_link_commands[] = {
                               .parse = parse_hold,
                               .run = run_hold}},
     {.name = "release",
-     .forms = "release A -> B [TYPE]\nrelease A <-> B [TYPE]\nrelease TYPE\nrelease #ID\n"
+     .forms = "release A -> B [TYPE [FIELD VALUE]…]\nrelease A <-> B [TYPE [FIELD VALUE]…]\n"
+              "release TYPE [FIELD VALUE]…\nrelease #ID\n"
               "release disk NODES\nrelease persisted NODES\nrelease noop NODES",
      .summary = "Ends a hold.",
      .text = "It takes the same filter as `hold`. A link without a type ends every hold on "
-             "that link. `#12` releases that message, even if its link or type stays held. "
+             "that link, and a type without fields ends every hold of that type. `#12` releases "
+             "that message, even if its link or type stays held. Fields that no `hold` has named "
+             "do the same for the messages that match them. "
              "With `option network tcp`, only a whole link can be released. A "
              "released disk makes its writes durable. The node gets one notification for each "
              "write, with the log position that this write made durable; its log may have "
@@ -482,7 +500,7 @@ const scenario_command_info lang_link_commands[] = {
                               .parse = parse_release,
                               .run = run_release}},
     {.name = "heal",
-     .forms = "heal\nheal NODES\nheal A -> B\nheal A <-> B",
+     .forms = "heal\nheal NODES\nheal A -> B\nheal A <-> B\nheal SHAPE",
      .summary = "Removes all cuts, those to and from some nodes, or that of one link.",
      .text = "`heal n3` undoes `isolate n3`. A plain `heal` also resets what `link` has set. "
              "Holds stay. Lost messages stay lost and nothing is sent, so use `converge` or "

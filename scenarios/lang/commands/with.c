@@ -1,83 +1,14 @@
 /* with.c - `with`: one scenario in several settings.
  *
  * Each combination is parsed separately.  There, `with pre_vote on off` turns into the one
- * set-up line that the combination's name selects, such as `option pre_vote off`. */
+ * set-up line that the combination's name selects, such as `option pre_vote off`.  `with length
+ * 3s 6s` only defines a variable, which blocks.c puts in. */
 #include "scenarios/lang/commands/commands.h"
-#include "sim/base/memory.h"
 
+#include <ctype.h>
 #include <string.h>
 
-enum {
-    OWN_COMMANDS = 3,     /* settings that are commands; the others are options */
-    NAME_BYTES_MAX = 160, /* a combination's name becomes part of file names */
-};
-
-/* Whether the label is one of the comma-separated parts of a name. */
-static bool has_label(const char *name, const char *label)
-{
-    const size_t len = strlen(label);
-    for (const char *at = name; (at = strstr(at, label)); at++)
-        if ((at == name || at[-1] == ',') && (at[len] == ',' || !at[len]))
-            return true;
-    return false;
-}
-
-/* The characters of ratios are awkward in paths and URLs. */
-static const char *label_of(lang_parser *p, const char *setting, const char *value)
-{
-    sim_text label = {0};
-    sim_text_format(&label, "%s=", setting);
-    for (; *value; value++) {
-        if (*value == '%' || *value == '/')
-            sim_text_put(&label, *value == '%' ? "pct" : "in");
-        else
-            sim_text_char(&label, (char)(*value == ' ' ? '+' : *value));
-    }
-    return lang_keep(p->arena, &label);
-}
-
-static bool parse_values(lang_parser *p, lang_axis *axis)
-{
-    const char **labels = sim_arena_take(p->arena, axis->n * sizeof *labels);
-    axis->labels = labels;
-    for (uint32_t i = 0; i < axis->n; i++) {
-        const lang_token *value = lang_take(p);
-        labels[i] = label_of(p, axis->name, value->text);
-        if (strchr(value->text, ','))
-            return lang_mistake(p, value, "write blanks between the values", "%s has a comma",
-                                lang_q(p, value));
-        if (strcmp(axis->name, "cluster") == 0 && !lang_all_digits(value))
-            return lang_mistake(p, value, "write: with cluster 3 5",
-                                "%s is not a number of nodes", lang_q(p, value));
-        if (lang_is_in(labels, i, labels[i]))
-            return lang_mistake(p, value, "list each value once", "%s is listed twice",
-                                lang_q(p, value));
-        if (has_label(p->s->combination, labels[i]))
-            axis->chosen = i;
-    }
-    return true;
-}
-
-static bool add_axis(lang_parser *p, lang_axis *axis)
-{
-    scenario *s = p->s;
-    const uint32_t combinations = axis->n * (s->axes_n ? s->combinations_n : 1);
-    if (combinations > SCENARIO_COMBINATIONS_MAX)
-        return lang_mistake(p, p->tokens, "list fewer values; for many seeds, use run --seeds",
-                            "this makes %u combinations, and the limit is %d", combinations,
-                            SCENARIO_COMBINATIONS_MAX);
-    if (!parse_values(p, axis))
-        return false;
-    s->axes = sim_grow(s->axes, &s->axes_capacity, s->axes_n + 1, sizeof *s->axes);
-    s->axes[s->axes_n++] = *axis;
-    s->combinations_n = combinations;
-    size_t name_bytes = s->axes_n - 1;
-    for (size_t i = 0; i < s->axes_n; i++)
-        name_bytes += strlen(s->axes[i].labels[s->axes[i].chosen]);
-    return name_bytes <= NAME_BYTES_MAX ||
-           lang_mistake(p, p->tokens, "use 'option' for settings that do not vary",
-                        "the name of a combination is limited to %d bytes", NAME_BYTES_MAX);
-}
+enum { OWN_COMMANDS = 3 }; /* settings that are commands; the others are options */
 
 /* Replaces the line by the set-up command for one value, and parses that. */
 static bool parse_chosen(lang_parser *p, bool is_option, uint32_t chosen, lang_args *out)
@@ -96,11 +27,113 @@ static bool parse_chosen(lang_parser *p, bool is_option, uint32_t chosen, lang_a
     return p->command->ops->parse(p, out);
 }
 
+/* ---- variables ---- */
+
+static bool has_variable(const lang_token *t, const lang_token *name)
+{
+    for (const char *at = t->text; t->dollar && (at = strchr(at, '$')); at++)
+        if (sim_starts_with(at + 1, name->text) && at[1 + name->len] != '_' &&
+            !isalnum((unsigned char)at[1 + name->len]))
+            return true;
+    return false;
+}
+
+/* A name that no line has with a dollar is more likely a misspelled option. */
+static bool is_variable(const lang_parser *p, const lang_token *name)
+{
+    const scenario *s = p->written ? p->written : p->s;
+    if (name->quoted || !lang_is_name(name->text, name->len) || strchr(name->text, '-'))
+        return false;
+    for (const lang_lines *lines = s->lines; lines < s->lines + s->files_n; lines++)
+        for (size_t i = 0; i < lines->n; i++)
+            for (uint32_t k = 0; k < lines->at[i].n; k++)
+                if (has_variable(&lines->at[i].tokens[k], name))
+                    return true;
+    return lang_may_be_unused(p, name->text);
+}
+
+static bool has_one_of(const lang_parser *p, uint32_t from, uint32_t end, const char *words)
+{
+    for (uint32_t i = from; i < end && i < p->n; i++)
+        if (!p->tokens[i].quoted && lang_has_word(words, p->tokens[i].text))
+            return true;
+    return false;
+}
+
+/* `every partition`, and the guesses at it, such as `all splits`. */
+static bool means_shapes(const lang_parser *p)
+{
+    return has_one_of(p, 1, 3, "every each") ||
+           (has_one_of(p, 1, 4, "all any every") &&
+            has_one_of(p, 1, p->n, "partition partitions cuts split splits shape shapes"));
+}
+
+static const char *hint_shapes(lang_parser *p, const char *name)
+{
+    p->has_final_hint = true;
+    return lang_format(
+        p->arena, "write: with %s every %s%s, and later: cut $%s", name,
+        has_one_of(p, 2, p->n, "cut cuts asymmetric") ? "cut" : "partition",
+        has_one_of(p, 2, p->n, "leaving majority quorum") ? " leaving a majority" : "", name);
+}
+
+static bool parse_shapes(lang_parser *p, lang_axis *axis)
+{
+    sim_shape_family *family = &axis->family;
+    bool is_valid = lang_take_if(p, "every");
+    family->has_one_way_cuts = is_valid && lang_take_if(p, "cut");
+    is_valid = is_valid && (family->has_one_way_cuts || lang_take_if(p, "partition"));
+    family->leaves_majority = is_valid && lang_take_if(p, "leaving");
+    if (family->leaves_majority)
+        is_valid = lang_take_if(p, "a") && lang_take_if(p, "majority");
+    if (!is_valid || lang_peek(p))
+        return lang_mistake(p, lang_peek(p), hint_shapes(p, axis->name),
+                            "this is neither 'every partition' nor 'every cut'");
+    for (size_t i = 0; i < p->s->axes_n; i++)
+        if (p->s->axes[i].is_every_shape)
+            return lang_mistake(p, p->tokens, "list the shapes of this line, such as: L-a L-ab",
+                                "only one 'with' line can have every shape");
+    axis->is_every_shape = true;
+    return true;
+}
+
+/* Words such as those of `in 3s 6s` or `from 1s to 9s` must not be taken for values. */
+static bool has_only_values(lang_parser *p, const char *name)
+{
+    if (!lang_peek(p))
+        return lang_need(p, "a value") != NULL;
+    for (uint32_t i = p->at; i < p->n; i++) {
+        const lang_token *t = &p->tokens[i];
+        const bool is_lone_range = p->n == 3 && !t->quoted && strstr(t->text, "..");
+        p->has_final_hint = is_lone_range || has_one_of(p, 2, p->n, "from between to step");
+        if (is_lone_range || has_one_of(p, i, i + 1, "in from between to step and or") ||
+            (!t->quoted && strchr("=|[({", *t->text)))
+            return lang_mistake(
+                p, t, lang_format(p->arena, "list each value, as in: with %s 1s 2s 3s", name),
+                "'with' takes a list of values, and not %s", lang_q(p, t));
+    }
+    return true;
+}
+
+static bool parse_variable(lang_parser *p, const lang_token *name)
+{
+    const lang_axis *earlier = lang_axis_named(p->s, name->text, name->len);
+    if (earlier)
+        return lang_mistake(
+            p, name, lang_format(p->arena, "it stands in line %u", earlier->line->number),
+            "%s is varied twice", lang_q(p, name));
+    lang_axis axis = {.name = name->text, .is_variable = true};
+    if (!(means_shapes(p) ? parse_shapes(p, &axis) : has_only_values(p, name->text)))
+        p->at = p->n;
+    return lang_add_axis(p, axis) != NULL;
+}
+
 static bool parse_with(lang_parser *p, lang_args *out)
 {
     const char *settings[OWN_COMMANDS + LANG_OPTIONS_MAX + 1] = {"cluster", "seed", "app"};
+    uint32_t settings_n = OWN_COMMANDS;
     for (size_t i = 0; sim_option_table[i].name; i++)
-        settings[OWN_COMMANDS + i] = sim_option_table[i].name;
+        settings[settings_n++] = sim_option_table[i].name;
     if (lang_next_is(p, "cluster") && !p->cluster_set) /* one mistake here is enough */
         p->cluster_missed = p->cluster_doubtful = true;
     if (p->frame)
@@ -108,13 +141,30 @@ static bool parse_with(lang_parser *p, lang_args *out)
                             "'with' cannot be inside 'for' or 'define'");
     uint32_t row = 0;
     const lang_token *name = lang_need(p, "a setting");
-    if (!name || !lang_choose(p, name, settings, &row, NULL, "'with' cannot vary"))
+    if (!name)
+        return false;
+    for (uint32_t i = 1; i < p->line->n; i++)
+        if (p->s->axes_n && strchr(p->line->tokens[i].text, '$') && !p->line->tokens[i].quoted)
+            return lang_mistake(p, &p->tokens[i], "write the value itself",
+                                "'with' cannot use a variable");
+    if (!lang_is_in(settings, settings_n, name->text)) {
+        if (is_variable(p, name))
+            return parse_variable(p, name);
+        const char *hint =
+            lang_format(p->arena, "it is no option, and no line uses $%s", name->text);
+        return lang_mistake(p, name,
+                            means_shapes(p)
+                                ? hint_shapes(p, "shape")
+                                : lang_hint_nearest(p, name, settings, settings_n, hint),
+                            "'with' cannot vary %s", lang_q(p, name));
+    }
+    if (!lang_choose(p, name, settings, &row, NULL, "'with' cannot vary"))
         return false;
     if (!lang_peek(p))
         return lang_need(p, "a value") != NULL;
     p->hints_forms = true;
-    lang_axis axis = {.name = settings[row], .n = p->n - p->at};
-    if (!add_axis(p, &axis))
+    const lang_axis *axis = lang_add_axis(p, (lang_axis){.name = settings[row]});
+    if (!axis)
         return false;
     if (row >= OWN_COMMANDS) {
         out->role = SCENARIO_ROLE_OPTION;
@@ -122,64 +172,40 @@ static bool parse_with(lang_parser *p, lang_args *out)
     }
     lang_reading *reading = p->reading;
     p->reading = NULL; /* the chosen line has other words */
-    const bool valid = parse_chosen(p, row >= OWN_COMMANDS, axis.chosen, out);
+    const bool valid = parse_chosen(p, row >= OWN_COMMANDS, axis->chosen, out);
     p->reading = reading;
     return valid;
 }
 
-void lang_combination_finish(lang_parser *p)
-{
-    scenario *s = p->s;
-    if (!*s->combination || !s->axes_n || p->diags->errors)
-        return;
-    size_t matched_bytes = 0;
-    for (const lang_axis *axis = s->axes; axis < s->axes + s->axes_n; axis++)
-        if (has_label(s->combination, axis->labels[axis->chosen]))
-            matched_bytes += strlen(axis->labels[axis->chosen]) + 1;
-    if (matched_bytes != strlen(s->combination) + 1 && !p->is_edited)
-        lang_mistake_line(p, s->setup_last, NULL, "use values from the 'with' lines",
-                          "there is no combination %s",
-                          lang_quote(p->arena, s->combination, strlen(s->combination)));
-    s->title = lang_format(p->arena, "%s (%s)", s->title, s->combination);
-}
-
-uint32_t scenario_combinations_n(const scenario *s)
-{
-    return s->combinations_n;
-}
-
-const char *scenario_combination(const scenario *s)
-{
-    return s->combination;
-}
-
-void scenario_combination_name(const scenario *s, uint32_t index,
-                               const scenario_overrides *over, sim_text *out)
-{
-    const size_t start = out->len;
-    uint32_t stride = s->combinations_n;
-    sim_text_put(out, "");
-    for (size_t i = 0; i < s->axes_n; i++) {
-        const lang_axis *axis = &s->axes[i];
-        stride /= axis->n;
-        if (over && (lang_overridden(over, axis->name, strlen(axis->name)) ||
-                     (over->seed && strcmp(axis->name, "seed") == 0)))
-            continue;
-        sim_text_format(out, "%s%s", out->len > start ? "," : "",
-                        axis->labels[index / stride % axis->n]);
-    }
-}
-
 const scenario_command_info lang_with_commands[] = {
     {.name = "with",
-     .forms = "with cluster N…\nwith OPTION VALUE…\nwith seed N…\nwith app NAME…",
+     .forms = "with cluster N…\nwith OPTION VALUE…\nwith seed N…\nwith app NAME…\n"
+              "with VARIABLE VALUE…\nwith VARIABLE every partition|cut [leaving a majority]",
      .summary = "Runs the scenario once for each combination of these values.",
-     .text = "It takes the place of the `cluster`, `option`, `seed` or `app` line. Each "
-             "combination has its own name, trace and result. To select one combination of "
-             "`x.scenario`, give the path `x@cluster=5,pre_vote=on.scenario` to any "
-             "subcommand. `shrink` otherwise takes the first that fails, and `replay` the "
-             "first. `run --option` replaces the `with` line of that option.",
-     .example = "with cluster 3 5\nwith pre_vote on off\nelect n1\nexpect all follows n1\n",
+     .text =
+         "It takes the place of the `cluster`, `option`, `seed` or `app` line. Each "
+         "combination has its own name, trace and result. To select one combination of "
+         "`x.scenario`, give the path `x@cluster=5,pre_vote=on.scenario` to any "
+         "subcommand. `shrink` otherwise takes the first that fails, and `replay` the "
+         "first. `run --option` replaces the `with` line of that option, and the scenario's "
+         "own `option` or `with` overrides the line of an included file. "
+         "Any other name is a variable: after `with length 3s 6s`, write `advance $length`. "
+         "After `with shape every partition`, `cut $shape` tries each set of two-way cuts, for "
+         "up to six nodes. `every cut` includes one-way cuts, for up to four. With `leaving a "
+         "majority`, some node keeps links in both directions to a majority of all nodes, "
+         "among which learners and spares count too. A shape is laid around the leader, and "
+         "the seed places the other nodes. Where nodes differ, as at several sites, `run "
+         "--seeds` tries other places. A scenario has at most 1,024 combinations.",
+     .example = "with cluster 3 4\n"
+                "with pre_vote on off\n"
+                "with length 100ms 1s\n"
+                "with shape every partition leaving a majority\n"
+                "option check_quorum on\n"
+                "elect n1\n"
+                "cut $shape\n"
+                "advance $length\n"
+                "heal\n"
+                "await leader within 5s\n",
      .guesses = LANG_GUESSES(
          {"matrix sweep vary parametrize combinations", "with {...cluster 3 5}", NULL}),
      .ops = &(const lang_ops){.role = SCENARIO_ROLE_SETUP,

@@ -190,6 +190,9 @@ static bool no_subject(lang_parser *p, const lang_token *t)
     if (lang_is_word(t, "eventually"))
         return lang_mistake(p, t, "let time flow: await leader within 2s",
                             "'expect' asks what is true now");
+    if (lang_is_word(t, "await"))
+        return lang_mistake(p, t, "write, for instance: await leader within 2s",
+                            "the bound of an 'await' is its own 'within'");
     if (next && is_status(next))
         return lang_no_request(p, t);
     p->condition = lang_condition_named(t->text, t->len);

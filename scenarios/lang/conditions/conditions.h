@@ -30,6 +30,7 @@ void lang_record_loss(lang_run *r, const sim_event *loss);
 
 /* After a step with a condition has passed: notes the caveats of its bounds on loads. */
 void lang_note_bounds(lang_run *r);
+bool lang_is_measure(const scenario_command_info *condition);
 /* Before a wait for this condition; sim_measure_unwatch() follows it. */
 void lang_watch_bounds(lang_run *r, const lang_condition *c);
 

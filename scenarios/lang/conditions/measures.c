@@ -12,6 +12,11 @@ static bool is_simulated(const scenario_source *source)
     return source == &lang_simulated_source;
 }
 
+bool lang_is_measure(const scenario_command_info *condition)
+{
+    return condition->ops->available == is_simulated;
+}
+
 /* Before the first measured section, a bound could not fail. */
 static bool ask_measures(lang_parser *p)
 {
@@ -39,8 +44,11 @@ static bool parse_client(lang_parser *p, lang_predicate *out)
     out->text = t->text;
     return !load || out->what->ops->loads & (load->reads ? SIM_READERS : SIM_WRITERS) ||
            lang_mistake(p, t,
-                        load->reads ? "ask for its 'unserved_reads'"
-                                    : "ask for its 'unserved_writes'",
+                        lang_format(p->arena,
+                                    strstr(out->what->forms, "DURATION")
+                                        ? "ask for its '%s_latency'"
+                                        : "ask for its 'unserved_%ss'",
+                                    load->reads ? "read" : "write"),
                         "%s only %s", lang_q(p, t), load->reads ? "reads" : "writes");
 }
 
@@ -113,22 +121,23 @@ void lang_watch_bounds(lang_run *r, const lang_condition *c)
 
 /* ---- outage ------------------------------------------------------------------------------ */
 
-static bool parse_outage(lang_parser *p, lang_predicate *out)
+static bool parse_duration(lang_parser *p, lang_predicate *out)
 {
     const lang_token *name = &p->tokens[p->at - 1];
-    if (!ask_measures(p) || !parse_client(p, out) || !lang_parse_bound(p, out))
+    const unsigned loads = out->what->ops->loads;
+    if (!ask_measures(p) || (loads && !parse_client(p, out)) || !lang_parse_bound(p, out))
         return false;
+    const bool names_load =
+        p->s->loads && loads & (p->s->loads->reads ? SIM_READERS : SIM_WRITERS);
     if (!out->at_least && !out->at_most)
         return lang_mistake(
             p,
             lang_peek(p) && !isdigit((unsigned char)*lang_peek(p)->text) ? lang_peek(p) : name,
-            p->s->loads
-                ? lang_format(p->arena, "write, for instance: expect outage of %s at most 1s",
-                              p->s->loads->name)
-                : "write, for instance: expect outage at most 1s",
-            "'at most' or 'at least' must follow 'outage'");
-    return lang_parse_us(p, "the outage", &out->number) &&
-           need_load(p, name, out->what->ops->loads);
+            lang_format(p->arena, "write, for instance: expect %s%s%s at most 1s", name->text,
+                        names_load ? " of " : "", names_load ? p->s->loads->name : ""),
+            "'at most' or 'at least' must follow '%s'", name->text);
+    return lang_parse_us(p, lang_format(p->arena, "the %s", name->text), &out->number) &&
+           (!loads || need_load(p, name, loads));
 }
 
 static bool outage_holds(lang_run *r, const lang_predicate *t)
@@ -216,7 +225,7 @@ static void add_unserved(lang_run *r, const lang_predicate *t, lang_parts *out)
 
 /* ---- elections --------------------------------------------------------------------------- */
 
-static bool parse_elections(lang_parser *p, lang_predicate *out)
+static bool parse_count(lang_parser *p, lang_predicate *out)
 {
     return ask_measures(p) && lang_parse_value(p, out);
 }
@@ -232,6 +241,52 @@ static void show_elections(lang_run *r, const lang_predicate *t, sim_text *out)
     sim_text_format(out, "elections %" PRIu64, sim_measured_elections(r->t));
 }
 
+/* ---- latencies, catching up and messages ------------------------------------------------- */
+
+static sim_measure_kind kind_of(const lang_predicate *t)
+{
+    sim_measure_kind kind = 0;
+    while (strcmp(sim_measure_table[kind].name, t->what->name) != 0)
+        kind++;
+    return kind;
+}
+
+static bool parse_detail(lang_parser *p, lang_predicate *out)
+{
+    p->s->asks_details = true;
+    return sim_measure_table[kind_of(out)].is_duration ? parse_duration(p, out)
+                                                       : parse_count(p, out);
+}
+
+/* A missing value, or one that still grows, proves no upper bound. */
+static bool detail_holds(lang_run *r, const lang_predicate *t)
+{
+    sim_measure_value v;
+    return sim_measured_detail(r->t, kind_of(t), t->text, &v) && lang_number_is(t, v.value) &&
+           (t->at_least || !v.is_lower_bound);
+}
+
+static void show_detail(lang_run *r, const lang_predicate *t, sim_text *out)
+{
+    sim_measure_value v;
+    put_subject(t, t->text, out);
+    if (!sim_measured_detail(r->t, kind_of(t), t->text, &v)) {
+        sim_text_format(out, "without a value, because %s",
+                        t->what->ops->loads ? "no such request has succeeded"
+                                            : "no repair has followed the last fault");
+        return;
+    }
+    (sim_measure_table[v.kind].is_duration ? sim_text_us : sim_text_u64)(out, v.value);
+    sim_text_put(out, v.is_lower_bound ? " and not finished" : "");
+}
+
+#define DETAIL_OF(sorts)                                                                       \
+    &(const lang_ops)                                                                          \
+    {                                                                                          \
+        .available = is_simulated, .loads = (sorts), .cluster_parse = parse_detail,            \
+        .cluster_holds = detail_holds, .cluster_actual = show_detail                           \
+    }
+
 const scenario_command_info lang_measure_conditions[] = {
     {.name = "outage",
      .forms = "outage [of NAME] at least|most DURATION",
@@ -243,10 +298,14 @@ const scenario_command_info lang_measure_conditions[] = {
          "returned.",
      .example = "cluster 3\nelect n1\nload \"add 1\" every 10ms\ncrash n1\nadvance 2s\n"
                 "expect outage at least 100ms\nexpect outage at most 1s\n",
-     .guesses = LANG_GUESSES({"downtime unavailability", "expect *outage* at most {1s}", NULL}),
+     .guesses =
+         LANG_GUESSES({"downtime unavailability outages unavailable max-outage failover-time",
+                       "expect *outage* at most {1s}", NULL},
+                      {"slowest-read", "expect *outage* at most {1s}",
+                       "a slow read counts as an outage of its load"}),
      .ops = &(const lang_ops){.available = is_simulated,
                               .loads = SIM_WRITERS | SIM_READERS,
-                              .cluster_parse = parse_outage,
+                              .cluster_parse = parse_duration,
                               .cluster_holds = outage_holds,
                               .cluster_pending = is_short,
                               .cluster_actual = show_outage,
@@ -260,8 +319,10 @@ const scenario_command_info lang_measure_conditions[] = {
          "the load off and let them finish. The caveats are those of `outage`.",
      .example = "cluster 3\nelect n1\nload \"add 1\" every 50ms\ncrash n1\nadvance 2s\n"
                 "expect unserved_writes at least 1\nexpect unserved_writes at most 50%\n",
-     .guesses = LANG_GUESSES({"unserved failed-writes error-rate availability",
-                              "expect *unserved_writes* at most {1%}", NULL}),
+     .guesses =
+         LANG_GUESSES({"unserved failed-writes failed-requests error-rate errors failures",
+                       "expect *unserved_writes* at most {1%}", NULL},
+                      {"availability", "expect unserved_writes at most 1%", NULL}),
      .ops = &(const lang_ops){.available = is_simulated,
                               .loads = SIM_WRITERS,
                               .cluster_parse = parse_unserved,
@@ -291,10 +352,59 @@ const scenario_command_info lang_measure_conditions[] = {
          "sections and presets.",
      .example = "cluster 3\npreset elected n1\nadvance 1s\nexpect elections 0\nelect n2\n"
                 "expect elections at least 1\n",
-     .guesses = LANG_GUESSES({"election-count", "expect *elections* at most {2}", NULL}),
+     .guesses =
+         LANG_GUESSES({"election-count election", "expect *elections* at most {2}", NULL}),
      .ops = &(const lang_ops){.available = is_simulated,
-                              .cluster_parse = parse_elections,
+                              .cluster_parse = parse_count,
                               .cluster_holds = elections_hold,
                               .cluster_actual = show_elections}},
+    {.name = "write_latency",
+     .forms = "write_latency [of NAME] at least|most DURATION",
+     .summary = "The median time that the successful writes of a `load` have taken so far.",
+     .text = "Without `of`, all loads that write count together. Until a write has succeeded, "
+             "no bound holds.",
+     .example = "cluster 3\nelect n1\nload \"add 1\" every 50ms\nadvance 1s\n"
+                "expect write_latency at most 20ms\n",
+     .guesses = LANG_GUESSES({"latency median-latency response-time commit-latency p50",
+                              "expect *write_latency* at most {50ms}", NULL}),
+     .ops = DETAIL_OF(SIM_WRITERS)},
+    {.name = "slowest_write",
+     .forms = "slowest_write [of NAME] at least|most DURATION",
+     .summary = "The longest time that a successful write of a `load` has taken so far.",
+     .text = "It is like `write_latency`. A write that has not succeeded does not count, so "
+             "bound `outage` or `unserved_writes` too.",
+     .example = "cluster 3\nelect n1\nload \"add 1\" every 50ms\nadvance 1s\n"
+                "expect slowest_write at most 100ms\n",
+     .guesses = LANG_GUESSES({"max-latency worst-latency tail-latency slowest-write",
+                              "expect *slowest_write* at most {100ms}", NULL},
+                             {"p99 p95 p99-latency", "expect *slowest_write* at most {100ms}",
+                              "this is the maximum, and no percentile"}),
+     .ops = DETAIL_OF(SIM_WRITERS)},
+    {.name = "read_latency",
+     .forms = "read_latency [of NAME] at least|most DURATION",
+     .summary = "The median time that the successful reads of a `load` have taken so far.",
+     .text = "It is like `write_latency`, for the loads that read.",
+     .example = "cluster 3\nelect n1\nload carol read \"get\" every 50ms\nadvance 1s\n"
+                "expect read_latency of carol at most 50ms\n",
+     .guesses = LANG_GUESSES({"read-time", "expect *read_latency* at most {50ms}", NULL}),
+     .ops = DETAIL_OF(SIM_READERS)},
+    {.name = "catch_up",
+     .forms = "catch_up at least|most DURATION",
+     .summary = "The time from the last repair until the running members have caught up.",
+     .text = "Each must have applied what was committed at that repair. Until then, no upper "
+             "bound holds. After a later fault, no bound holds at all.",
+     .example = "cluster 3\nelect n1\ncrash n3\npropose n1 \"add 1\"\nsettle\nrestart n3\n"
+                "advance 1s\nexpect catch_up at most 500ms\n",
+     .guesses =
+         LANG_GUESSES({"catch-up-time recovery-time", "expect *catch_up* at most {1s}", NULL}),
+     .ops = DETAIL_OF(0)},
+    {.name = "messages",
+     .forms = "messages [at least|most] N",
+     .summary = "How many messages the nodes have sent so far.",
+     .text = "Forged messages and `prepare` sections do not count. For those in flight, see "
+             "`queue`.",
+     .example = "cluster 3\nelect n1\nadvance 1s\nexpect messages at most 200\n",
+     .guesses = LANG_GUESSES({"traffic", "expect *messages* at most {1000}", NULL}),
+     .ops = DETAIL_OF(0)},
     {0},
 };

@@ -143,6 +143,7 @@ static lang_parser *new_scratch(const lang_parser *real, const draft *d,
     s->has_writer = real->s->has_writer;
     s->has_reader = real->s->has_reader;
     s->missing_engine = real->s->missing_engine;
+    p->written = real->s;
     p->features = real->features;
     p->any_fields = real->any_fields;
     p->cluster_set = real->cluster_set;

@@ -71,7 +71,8 @@ static void join_units(mender *m, draft *d)
                 lang_format(&m->arena, "%.*s%s..%s", (int)(dash - word), word, unit, dash + 1));
         }
     }
-    for (uint32_t i = 1; i + 1 < d->n; i++) {
+    const bool lists_values = draft_is(d, 0, "with vary sweep matrix");
+    for (uint32_t i = 1; i + 1 < d->n && !lists_values; i++) {
         const uint32_t last = i + 1 + draft_is(d, i + 1, "to - .. and");
         if (draft_is_duration(d, i) && draft_is_duration(d, last) && *draft_text(d, i) &&
             *draft_text(d, last))
@@ -107,6 +108,13 @@ draft draft_of_line(mender *m)
         }
     }
     join_units(m, &d);
+    /* The parser sees only the first value of a draft of `with`, so all are mended here. */
+    for (uint32_t i = d.n; draft_is(&d, 0, "with vary sweep matrix") && i-- > 1;) {
+        if (draft_is(&d, i, ", = | in over and or option"))
+            d = draft_replace(m, &d, i, 1, "");
+        else if (draft_is(&d, i, "true yes false no"))
+            d = draft_replace(m, &d, i, 1, draft_is(&d, i, "true yes") ? "on" : "off");
+    }
     return d;
 }
 

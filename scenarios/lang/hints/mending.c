@@ -85,11 +85,10 @@ static bool apply_rules(mender *m, const draft *d, const draft_verdict *v, uint3
 {
     /* A rule that reads more into the words comes later. */
     static draft_rule *const rules[] = {
-        draft_name_load,       draft_compare_logs,  draft_drop_quotes, draft_use_variable,
-        draft_use_guess,       draft_end_fault,     draft_use_bound,   draft_use_sign,
-        draft_drop_filler,     use_similar_name,    draft_name_node,   draft_split_word,
-        draft_put_nodes_first, draft_put_not_first, draft_add_keyword, draft_add_quotes,
-        draft_change_command};
+        draft_compare_logs,  draft_drop_quotes, draft_use_variable, draft_use_guess,
+        draft_end_fault,     draft_use_bound,   draft_use_sign,     draft_drop_filler,
+        use_similar_name,    draft_name_node,   draft_split_word,   draft_put_nodes_first,
+        draft_put_not_first, draft_add_keyword, draft_add_quotes,   draft_change_command};
     out->n = 1;
     for (size_t i = 0; i < sizeof rules / sizeof *rules; i++)
         for (uint32_t choice = 0; m->trials_left && rules[i](m, d, v, choice, out->at);
@@ -106,8 +105,11 @@ static bool rewrite(mender *m, const draft *d, const draft_verdict *v, uint32_t 
     const bool is_command = v->command != NULL;
     const bool is_authors = depth == 0 || !is_command;
     out->n = 1;
-    if (is_authors && draft_make_load(m, d, v, 0, out->at) && mend(m, out->at, depth + 1))
-        return true;
+    static draft_line_rule *const line_rules[] = {draft_stop_load, draft_make_bound,
+                                                  draft_make_load};
+    for (size_t i = 0; is_authors && i < sizeof line_rules / sizeof *line_rules; i++)
+        if (line_rules[i](m, d, out->at) && draft_judge(m, out->at).is_valid)
+            return true;
     if (is_authors && fill_lines(m, d, v, true, depth, out))
         return true;
     out->n = 1;
@@ -229,7 +231,8 @@ static const char *find_hint(mender *m, drafts *out)
     for (uint32_t i = 0; i < p->n; i++)
         draft_add(&as_written, (draft_word){p->tokens[i], NULL});
     const draft_verdict own = draft_judge(m, &as_written);
-    if (own.is_valid || (own.command && !own.at)) /* its place or its engine is at fault */
+    if (p->has_final_hint || own.is_valid ||
+        (own.command && !own.at)) /* its place or its engine is at fault */
         return NULL;
     const bool has_similar =
         p->similar.name && own.at < p->n && p->similar.column == p->tokens[own.at].column;
@@ -278,6 +281,8 @@ static void give_names(lang_parser *p, const draft *d)
         lang_request_named(p, backup->name);
     }
     const lang_token *t = &d->words[1].token;
+    if (draft_is(d, 0, "with") && d->n > 1)
+        p->has_broken_with = true;
     if (draft_is(d, 0, "let") && d->n > 2 && is_free_name(p, t))
         lang_let_add(p, sim_arena_text(p->arena, t->text, t->len), false);
 }

@@ -96,7 +96,9 @@ draft_rule draft_use_sign, draft_drop_filler, draft_name_node, draft_use_variabl
 
 /* loads.c */
 
-draft_rule draft_make_load, draft_name_load;
+/* These make a whole new line from the author's words. */
+typedef bool draft_line_rule(mender *m, const draft *d, draft *out);
+draft_line_rule draft_stop_load, draft_make_load, draft_make_bound;
 
 /* meanings.c */
 

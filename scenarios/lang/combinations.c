@@ -1,0 +1,314 @@
+/* combinations.c - the values of the `with` lines, and the names of their combinations.
+ *
+ * Combinations are numbered like the digits of a number, in which the last line varies fastest.
+ * A line with every shape is no such digit, because its values depend on the size of the
+ * cluster, which may vary too.  It varies slowest, so the first combination that fails has the
+ * fewest cuts. */
+#include "scenarios/lang/arguments.h"
+#include "sim/base/memory.h"
+
+#include <ctype.h>
+
+enum { NAME_BYTES_MAX = 160 }; /* a combination's name becomes part of file names */
+
+typedef struct lang_shaped {
+    const char *label;
+    uint32_t others; /* the number of the combination of all other lines */
+} lang_shaped;
+
+/* Whether the label is one of the comma-separated parts of a name. */
+static bool has_label(const char *name, const char *label)
+{
+    const size_t len = strlen(label);
+    for (const char *at = name; (at = strstr(at, label)); at++)
+        if ((at == name || at[-1] == ',') && (at[len] == ',' || !at[len]))
+            return true;
+    return false;
+}
+
+/* What the requested combination has behind "name=", or NULL. */
+static const char *requested_value(const lang_parser *p, const char *name)
+{
+    const char *start = lang_format(p->arena, ",%s=", name);
+    const char *at = strstr(lang_format(p->arena, ",%s", p->s->combination), start);
+    return at ? sim_arena_text(p->arena, at + strlen(start), strcspn(at + strlen(start), ","))
+              : NULL;
+}
+
+/* Some characters are awkward in paths and URLs, or separate the parts of a name. */
+static const char *label_of(lang_parser *p, const char *setting, const char *value)
+{
+    sim_text label = {0};
+    sim_text_format(&label, "%s=", setting);
+    for (; *value; value++) {
+        if (*value == '%' || *value == '/')
+            sim_text_put(&label, *value == '%' ? "pct" : "in");
+        else if (iscntrl((unsigned char)*value) || strchr("@,\\\"<>|*?#", *value))
+            sim_text_format(&label, "_%02x", (unsigned)*value);
+        else
+            sim_text_char(&label, (char)(*value == ' ' ? '+' : *value));
+    }
+    return lang_keep(p->arena, &label);
+}
+
+static bool parse_values(lang_parser *p, lang_axis *axis)
+{
+    const char **labels = sim_arena_take(p->arena, axis->n * sizeof *labels);
+    axis->labels = labels;
+    axis->values = lang_peek(p);
+    for (uint32_t i = 0; i < axis->n; i++) {
+        const lang_token *value = lang_take(p);
+        labels[i] = label_of(p, axis->name, value->text);
+        if (strchr(value->text, ',') && !(axis->is_variable && value->quoted))
+            return lang_mistake(p, value, "write blanks between the values", "%s has a comma",
+                                lang_q(p, value));
+        if (strcmp(axis->name, "cluster") == 0 && !lang_all_digits(value))
+            return lang_mistake(p, value, "write: with cluster 3 5",
+                                "%s is not a number of nodes", lang_q(p, value));
+        if (lang_is_in(labels, i, labels[i]))
+            return lang_mistake(p, value, "list each value once", "%s is listed twice",
+                                lang_q(p, value));
+        if (has_label(p->s->combination, labels[i]))
+            axis->chosen = i;
+    }
+    return true;
+}
+
+static bool is_within_limit(lang_parser *p, const lang_axis *axis, uint32_t combinations)
+{
+    if (combinations <= SCENARIO_COMBINATIONS_MAX)
+        return true;
+    lang_report(
+        p->diags,
+        (lang_place){axis->line, axis->line->tokens->column, axis->line->tokens->width, NULL},
+        "list fewer values; for many seeds, use run --seeds",
+        lang_format(p->arena, "this makes %u combinations, and the limit is %d", combinations,
+                    SCENARIO_COMBINATIONS_MAX));
+    return false;
+}
+
+/* A variable is added even after a mistake, so that its uses report no more. */
+const lang_axis *lang_add_axis(lang_parser *p, lang_axis axis)
+{
+    scenario *s = p->s;
+    axis.line = p->line;
+    axis.n = axis.is_every_shape ? 1 : p->n - p->at;
+    const uint32_t combinations = axis.n * (s->axes_n ? s->combinations_n : 1);
+    const bool is_valid = axis.n && is_within_limit(p, &axis, combinations) &&
+                          (axis.is_every_shape || parse_values(p, &axis));
+    if (!is_valid && !axis.is_variable)
+        return NULL;
+    if (!is_valid)
+        axis = (lang_axis){.name = axis.name, .n = 1, .line = p->line, .is_variable = true};
+    s->combinations_n = axis.n * (s->axes_n ? s->combinations_n : 1);
+    s->axes = sim_grow(s->axes, &s->axes_capacity, s->axes_n + 1, sizeof *s->axes);
+    s->axes[s->axes_n++] = axis;
+    size_t name_bytes = s->axes_n - 1;
+    for (size_t i = 0; i < s->axes_n; i++)
+        name_bytes += s->axes[i].labels ? strlen(s->axes[i].labels[s->axes[i].chosen]) : 0;
+    if (name_bytes > NAME_BYTES_MAX)
+        lang_mistake(p, p->tokens,
+                     axis.is_variable ? "use shorter values"
+                                      : "use 'option' for settings that do not vary",
+                     "the name of a combination is limited to %d bytes", NAME_BYTES_MAX);
+    return is_valid && name_bytes <= NAME_BYTES_MAX ? &s->axes[s->axes_n - 1] : NULL;
+}
+
+lang_axis *lang_axis_named(const scenario *s, const char *name, size_t len)
+{
+    for (size_t i = 0; i < s->axes_n; i++)
+        if (strlen(s->axes[i].name) == len && memcmp(s->axes[i].name, name, len) == 0)
+            return &s->axes[i];
+    return NULL;
+}
+
+/* The position of the line's value in a combination. */
+static uint32_t digit_of(const scenario *s, const lang_axis *axis, uint32_t index)
+{
+    for (const lang_axis *later = axis + 1; later < s->axes + s->axes_n; later++)
+        index /= later->n;
+    return index % axis->n;
+}
+
+/* ---- every shape ---- */
+
+/* Returns 0 after a mistake. */
+static uint32_t list_shapes(lang_parser *p, const lang_axis *axis, uint32_t nodes,
+                            sim_shape *out)
+{
+    sim_shape_family family = axis->family;
+    family.nodes = nodes;
+    const bool fits =
+        nodes <= (family.has_one_way_cuts ? SIM_ONE_WAY_NODES_MAX : SIM_SHAPE_NODES_MAX);
+    const uint32_t n = fits ? sim_shapes_list(family, out) : 0;
+    if (!fits)
+        lang_mistake_line(p, axis->line, NULL,
+                          "'every partition' works up to six nodes, and 'every cut' up to four",
+                          "%u nodes have too many shapes: the limit is %d combinations", nodes,
+                          SCENARIO_COMBINATIONS_MAX);
+    else if (!n)
+        lang_mistake_line(p, axis->line, NULL, "use at least three nodes",
+                          "a cluster of %u has no such shape", nodes);
+    return n;
+}
+
+static const char *name_of(lang_parser *p, sim_shape shape)
+{
+    sim_text name = {0};
+    sim_shape_put(shape, &name);
+    return lang_keep(p->arena, &name);
+}
+
+/* A requested shape needs no list, which would cost more than its run. */
+static void choose_shape(lang_parser *p, lang_axis *axis)
+{
+    const char *name = requested_value(p, axis->name);
+    axis->family.nodes = p->s->config.nodes;
+    if (!name || !sim_shape_is_of(axis->family, sim_shape_named(name))) {
+        sim_shape shapes[SIM_SHAPES_MAX];
+        if (!list_shapes(p, axis, axis->family.nodes, shapes))
+            return;
+        name = name_of(p, shapes[0]);
+    }
+    lang_token *value = sim_arena_take(p->arena, sizeof *value);
+    const char **label = sim_arena_take(p->arena, sizeof *label);
+    *value = (lang_token){.text = name, .len = (uint32_t)strlen(name)};
+    *label = label_of(p, axis->name, name);
+    axis->values = value;
+    axis->labels = label;
+}
+
+/* The line that varies the size of the cluster, or else `otherwise`. */
+static const lang_axis *axis_of_size(const lang_parser *p, const lang_axis *otherwise)
+{
+    for (const lang_axis *axis = p->s->axes; axis < p->s->axes + p->s->axes_n; axis++)
+        if (axis->values && axis->values[axis->chosen].text == p->cluster_size)
+            return axis;
+    return otherwise;
+}
+
+static uint32_t size_in(const lang_token *value)
+{
+    uint64_t size = 0;
+    return sim_parse_u64(value->text, value->len, &size) && size <= UINT16_MAX ? (uint32_t)size
+                                                                               : 0;
+}
+
+static void combine_shapes(lang_parser *p, const lang_axis *axis)
+{
+    scenario *s = p->s;
+    const lang_axis *sizes = axis_of_size(p, axis);
+    const uint32_t fixed_nodes = s->config.nodes - size_in(&sizes->values[sizes->chosen]);
+    lang_shaped *all = sim_arena_take(p->arena, SCENARIO_COMBINATIONS_MAX * sizeof *all);
+    uint32_t n = 0;
+    for (uint32_t size = 0; size < sizes->n; size++) {
+        sim_shape shapes[SIM_SHAPES_MAX];
+        const uint32_t shapes_n =
+            list_shapes(p, axis, fixed_nodes + size_in(&sizes->values[size]), shapes);
+        if (!shapes_n)
+            return;
+        for (uint32_t i = 0; i < shapes_n; i++) {
+            const char *label = label_of(p, axis->name, name_of(p, shapes[i]));
+            for (uint32_t others = 0; others < s->combinations_n; others++)
+                if (digit_of(s, sizes, others) == size && n++ < SCENARIO_COMBINATIONS_MAX)
+                    all[n - 1] = (lang_shaped){label, others};
+        }
+    }
+    if (is_within_limit(p, axis, n)) {
+        s->shaped = all;
+        s->combinations_n = n;
+    }
+}
+
+/* ---- one combination ---- */
+
+const lang_token *lang_use_axis(lang_parser *p, lang_axis *axis)
+{
+    if (axis->is_every_shape && !axis->is_used && p->cluster_set)
+        choose_shape(p, axis);
+    else if (axis->is_every_shape && !axis->is_used && !p->cluster_missed)
+        lang_mistake(p, p->tokens, "write 'cluster 3' before this line",
+                     "'$%s' has no value before the cluster is known", axis->name);
+    axis->is_used = true;
+    return axis->values ? &axis->values[axis->chosen] : NULL;
+}
+
+bool lang_may_be_unused(const lang_parser *p, const char *name)
+{
+    return p->is_edited || requested_value(p, name);
+}
+
+void lang_combination_finish(lang_parser *p)
+{
+    scenario *s = p->s;
+    for (size_t i = 0; i < s->axes_n && !p->diags->errors; i++) {
+        lang_axis *axis = &s->axes[i];
+        if (axis->is_variable && !axis->is_used && !lang_may_be_unused(p, axis->name))
+            lang_mistake_line(p, axis->line, NULL,
+                              "use it in a line that runs, or remove this line",
+                              "'$%s' of this line is never used", axis->name);
+        else if (lang_use_axis(p, axis) && axis->is_every_shape &&
+                 !requested_value(p, axis->name))
+            combine_shapes(p, axis);
+    }
+    if (!*s->combination || !s->axes_n || p->diags->errors)
+        return;
+    size_t matched_bytes = 0;
+    for (const lang_axis *axis = s->axes; axis < s->axes + s->axes_n; axis++)
+        if (has_label(s->combination, axis->labels[axis->chosen]))
+            matched_bytes += strlen(axis->labels[axis->chosen]) + 1;
+    if (matched_bytes != strlen(s->combination) + 1 && !p->is_edited)
+        lang_mistake_line(p, s->setup_last, NULL, "use values from the 'with' lines",
+                          "there is no combination %s",
+                          lang_quote(p->arena, s->combination, strlen(s->combination)));
+    s->title = lang_format(p->arena, "%s (%s)", s->title, s->combination);
+}
+
+uint32_t scenario_combinations_n(const scenario *s)
+{
+    return s->combinations_n;
+}
+
+const char *scenario_combination(const scenario *s)
+{
+    return s->combination;
+}
+
+void scenario_combination_name(const scenario *s, uint32_t index,
+                               const scenario_overrides *over, sim_text *out)
+{
+    const size_t start = out->len;
+    const lang_shaped *shaped = s->shaped ? &s->shaped[index] : NULL;
+    sim_text_put(out, "");
+    for (size_t i = 0; i < s->axes_n; i++) {
+        const lang_axis *axis = &s->axes[i];
+        if (over && (lang_overridden(over, axis->name, strlen(axis->name)) ||
+                     (over->seed && strcmp(axis->name, "seed") == 0)))
+            continue;
+        if (axis->labels) /* else the line has a mistake */
+            sim_text_format(
+                out, "%s%s", out->len > start ? "," : "",
+                shaped && axis->is_every_shape
+                    ? shaped->label
+                    : axis->labels[digit_of(s, axis, shaped ? shaped->others : index)]);
+    }
+}
+
+scenario_variable scenario_main_variable(const scenario *s)
+{
+    scenario_variable best = {0};
+    int best_rank = 0;
+    for (size_t i = 0; i < s->axes_n; i++) {
+        const lang_axis *axis = &s->axes[i];
+        if (!axis->is_variable || !axis->values)
+            continue;
+        const char *first = axis->values->text;
+        const int rank = sim_shape_named(first) ? 3 : isdigit((unsigned char)*first) ? 2 : 1;
+        if (rank > best_rank) {
+            best = (scenario_variable){axis->labels[axis->chosen],
+                                       axis->values[axis->chosen].text};
+            best_rank = rank;
+        }
+    }
+    return best;
+}
