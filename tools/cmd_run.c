@@ -2,14 +2,13 @@
 #include "sim/base/memory.h"
 #include "sim/builds.h"
 #include "tools/bugs.h"
-#include "tools/io/fit.h"
 #include "tools/io/worker_pool.h"
 #include "tools/mixed_builds.h"
 #include "tools/outside.h"
-#include "tools/run/annotations.h"
 #include "tools/run/finding_report.h"
 #include "tools/run/measure.h"
 #include "tools/run/order_files.h"
+#include "tools/run/printing.h"
 #include "tools/run/watch.h"
 #include <inttypes.h>
 #include <stdlib.h>
@@ -115,115 +114,6 @@ static const cmd_group groups[] = {
     {.title = "Other options"},
 };
 
-typedef struct progress {
-    const load_list *list;
-    bool quiet, tap, line; /* line: one that is rewritten, for a terminal */
-    bool all_reports;      /* a passed run has rows, or says how its golden file changed */
-    bool annotate;         /* standard output is for the scenarios, so verdicts go to stderr */
-    int code;
-    size_t counts[RUN_VERDICT_COUNT];
-    uint64_t expects;
-    size_t without_reruns; /* failures that came after the budget was spent */
-} progress;
-
-/* ---- printing ---------------------------------------------------------------------- */
-
-static void print_verdict(const progress *t, size_t i, const run_result *r)
-{
-    if (t->quiet && (r->verdict == RUN_PASSED || r->verdict == RUN_NOT_RUN ||
-                     r->verdict == RUN_NOT_APPLICABLE))
-        return;
-    if (t->line && !r->why.len && !r->report.len && !*r->omissions &&
-        (r->verdict == RUN_PASSED || r->verdict == RUN_NOT_RUN))
-        return;
-    sim_text line = {0};
-    sim_text_format(&line, "%-11s  %s", run_verdict_name(r->verdict),
-                    t->list->at[i].short_name.at);
-    if (r->verdict == RUN_PASSED && !r->why.len)
-        sim_text_format(&line, "  (%" PRIu64 " expectation%s, %" PRIu64 " event%s)", r->expects,
-                        sim_plural(r->expects), r->events, sim_plural(r->events));
-    else if (r->why.len > 0)
-        sim_text_format(&line, "  %s", r->why.at);
-    if (r->verdict == RUN_PASSED && *r->omissions)
-        sim_text_format(&line, ", but %s", r->omissions);
-    sim_text_char(&line, '\n');
-    fit_print(line.at, t->annotate ? stderr : stdout);
-    sim_text_free(&line);
-}
-
-static void print_result(void *self, size_t i, const run_result *r)
-{
-    progress *t = self;
-    t->counts[r->verdict]++;
-    t->expects += r->expects;
-    t->without_reruns += r->lacks_reruns;
-    cmd_worsen(&t->code, r->code);
-    if (t->tap || t->annotate)
-        return;
-    pool_clear_progress();
-    print_verdict(t, i, r);
-    if (r->report.len > 0 && (!t->quiet || t->all_reports || r->verdict != RUN_PASSED)) {
-        fit_print(r->report.at, stdout);
-        putchar('\n');
-    }
-    fflush(stdout);
-    if (r->mistakes.len > 0)
-        fputs(r->mistakes.at, stderr);
-}
-
-/* The verdicts follow the scenarios, so that a terminal shows them last. */
-static void print_annotated(progress *t, const run_result *results)
-{
-    cmd_worsen(&t->code, annotations_print(t->list, results));
-    for (size_t i = 0; i < t->list->n; i++) {
-        if (results[i].verdict != RUN_PASSED)
-            print_verdict(t, i, &results[i]);
-        if (results[i].mistakes.len > 0)
-            fputs(results[i].mistakes.at, stderr);
-    }
-}
-
-static void add_count(const progress *t, run_verdict v, const char *words)
-{
-    if (t->counts[v] > 0)
-        printf(", %zu %s", t->counts[v], words);
-}
-
-static void print_summary(const progress *t, uint64_t us)
-{
-    if (t->tap)
-        return;
-    if (t->without_reruns)
-        printf(
-            "The budget for reruns was spent before the last %zu failure%s. Run one alone to "
-            "see what would make it hold.\n",
-            t->without_reruns, sim_plural(t->without_reruns));
-    printf("%zu passed, %zu failed", t->counts[RUN_PASSED], t->counts[RUN_FAILED]);
-    add_count(t, RUN_NOT_APPLICABLE, "not applicable");
-    add_count(t, RUN_NO_PROGRESS, "without progress");
-    add_count(t, RUN_MISTAKES, "with mistakes");
-    add_count(t, RUN_SYSTEM, "that the system or wavetank failed");
-    add_count(t, RUN_STOPPED, "interrupted");
-    add_count(t, RUN_NOT_RUN, "not run");
-    printf(" (%" PRIu64 " expectation%s, %" PRIu64 ".%02" PRIu64 " s)\n", t->expects,
-           sim_plural(t->expects), us / 1000000, us / 10000 % 100);
-}
-
-static void print_interrupted(const progress *t, const run_settings *s,
-                              const run_result *results)
-{
-    size_t whole = t->list->n - t->counts[RUN_STOPPED] - t->counts[RUN_NOT_RUN];
-    for (size_t i = 0; i < t->list->n; i++)
-        whole -= results[i].lacks_seeds;
-    cmd_message("interrupted: %zu of %zu scenario%s %s run to the end%s%s", whole, t->list->n,
-                sim_plural(t->list->n), t->list->n == 1 ? "was" : "were",
-                s->out ? "; what they wrote is kept below " : "", s->out ? s->out : "");
-    for (size_t i = 0; i < t->list->n; i++)
-        if (results[i].verdict == RUN_STOPPED && results[i].trace.len > 0)
-            cmd_message("%s holds %s up to the interruption", results[i].trace.at,
-                        t->list->at[i].path.at);
-}
-
 /* ---- files for others ------------------------------------------------------------- */
 
 static int write_results(const cmd_args *args, const load_list *list, run_result *results)
@@ -268,29 +158,31 @@ static int run_list(const cmd_args *args, const run_settings *s, const load_list
                     unsigned jobs, outputs *made)
 {
     uint64_t began = cmd_wall_us();
-    progress t = {.list = list,
-                  .quiet = args->value[QUIET] != NULL,
-                  .tap = args->value[TAP] != NULL,
-                  .all_reports = s->bless || made->text,
-                  .annotate = s->annotate,
-                  .line = s->progress && pool_can_show_progress()};
+    run_printer t = {.list = list,
+                     .quiet = args->value[QUIET] != NULL,
+                     .tap = args->value[TAP] != NULL,
+                     .all_reports = s->bless || made->text,
+                     .annotate = s->annotate,
+                     .verbose = args->value[VERBOSE] != NULL,
+                     .has_overview = s->measure && s->measure->has_overview,
+                     .line = s->progress && pool_can_show_progress()};
     run_result *results = sim_alloc((list->n + 1) * sizeof *results);
     cmd_catch_interrupt();
-    run_all(s, list, jobs, results, print_result, &t);
+    run_all(s, list, jobs, results, run_print_result, &t);
     cmd_worsen(&t.code, write_results(args, list, results));
     if (s->measure)
         cmd_worsen(&t.code, measure_report(s, results, t.tap || t.annotate ? stderr : stdout));
     if (t.annotate)
-        print_annotated(&t, results);
+        run_print_annotated(&t, results);
     else
-        print_summary(&t, cmd_wall_us() - began);
+        run_print_summary(&t, cmd_wall_us() - began);
     for (size_t i = 0; i < list->n; i++)
         run_result_files(&results[i], made);
     if (made->n && !cmd_interrupted)
         cmd_worsen(&t.code,
                    outputs_finish(made, s->out, list->n, t.quiet || t.tap || t.annotate));
     if (cmd_interrupted) {
-        print_interrupted(&t, s, results);
+        run_print_interrupted(&t, s, results);
         t.code = CMD_INTERRUPTED;
     }
     for (size_t i = 0; i < list->n; i++)
@@ -429,8 +321,11 @@ static int run_paths(const cmd_args *args, run_settings settings, unsigned jobs,
         run_order_files_skip(found, args->rest, args->rest_n, &list);
     if (watch)
         run_watch_begin(watch, &list, found);
-    if (settings.measure)
+    if (settings.measure) {
         measure_expand(settings.measure, &list);
+        settings.skips_reruns = settings.measure->has_overview && !settings.keeps_full &&
+                                !args->value[TAP] && !made.n && !made.text && !settings.bless;
+    }
     outside_warn_of_unused(&list);
     if (list.n > 0)
         cmd_worsen(&code, run_list(args, &settings, &list, jobs, &made));
@@ -528,7 +423,8 @@ static int read_and_run(const cmd_args *args, measure_plan *measure)
 
 static int action(const cmd_args *args)
 {
-    measure_plan plan = {.wants_png = is_given(args, "png")};
+    measure_plan plan = {.wants_png = is_given(args, "png"),
+                         .is_verbose = args->value[VERBOSE] != NULL};
     const int code = read_and_run(args, args->value[MEASURE] ? &plan : NULL);
     sim_arena_free(&plan.arena);
     return code;
@@ -548,7 +444,10 @@ const cmd cmd_run = {
         "docs/reports.md.\n\n"
         "Paths in the catalogue, such as scenarios/elections, work from any folder. The path "
         "- reads standard input. A scenario that has 'with' lines runs once for each "
-        "combination, with a name such as x@cluster=5,pre_vote=on.\n\n"
+        "combination, with a name such as x@cluster=5,pre_vote=on. If 'with' defines a variable, "
+        "as for every partition, only the first failure gets its report and its reruns, and up "
+        "to ten get a line. Shapes with fewer cuts run first. --verbose, TAP and JUnit have "
+        "every combination.\n\n"
         "The --out folder gets json/NAME.trace.jsonl (the whole trace) and "
         "metadata/NAME.json. Options add tables (csv/NAME.csv, digest_csv/NAME.csv) and "
         "diagrams. NAME is the scenario's path below the nearest folder named 'scenarios', or "
@@ -569,7 +468,10 @@ const cmd cmd_run = {
         "search that reaches a limit exits with 3. See docs/every_order.md.\n\n"
         "--measure prints a table of outages, waits, elections and messages, and writes "
         "measures/NAME.csv and the plot measures/NAME.svg, to which --for, --theme and --png "
-        "apply. Of a single run, that picture is its timeline. "
+        "apply. Of a single run, that picture is its timeline. If 'with' varies a shape, it has "
+        "a small graph for each; if it varies a number, it has the outage for each value. "
+        "Several scenarios get one table of their results and outages, and --verbose gives "
+        "each its own table and report. "
         "A scenario that names no engine then runs on each --engine. See "
         "docs/measures.md.\n\n"
         "The exit code is the worst of all scenarios: 130 (interrupted), 4, 2, 3, 1, 0. A "

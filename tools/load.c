@@ -83,7 +83,7 @@ static bool may_have_combinations(const char *path)
 }
 
 /* Lists none if the scenario has mistakes with this engine. */
-static void list_combinations(const char *path, const char *text, const sim_engine *engine,
+static bool list_combinations(const char *path, const char *text, const sim_engine *engine,
                               const scenario_overrides *over, files_list *out)
 {
     const sim_engine *used = sim_engine_used();
@@ -101,25 +101,38 @@ static void list_combinations(const char *path, const char *text, const sim_engi
         sim_text_free(&name);
         sim_text_free(&whole);
     }
+    const bool is_sweep = valid && out->n > 1 && scenario_main_variable(l.scenario).label;
     load_free(&l);
+    return is_sweep;
 }
 
-void load_text_combinations(const char *path, const char *text, const scenario_overrides *over,
+bool load_text_combinations(const char *path, const char *text, const scenario_overrides *over,
                             files_list *out)
 {
+    bool is_sweep = false;
     if (text || may_have_combinations(path)) {
         /* Another engine may lack what only some combinations need. */
-        list_combinations(path, text, &sim_engine_native, over, out);
+        is_sweep = list_combinations(path, text, &sim_engine_native, over, out);
         if (!out->n && sim_engine_used() != &sim_engine_native)
-            list_combinations(path, text, sim_engine_used(), over, out);
+            is_sweep = list_combinations(path, text, sim_engine_used(), over, out);
     }
     if (!out->n)
         files_list_add(out, path);
+    return is_sweep;
 }
 
-void load_combinations(const char *path, const scenario_overrides *over, files_list *out)
+bool load_is_same_sweep(const load_name *a, const load_name *b)
 {
-    load_text_combinations(path, NULL, over, out);
+    if (!a->is_in_sweep || !b->is_in_sweep)
+        return false;
+    const ptrdiff_t len = combination_mark(a->path.at) - a->path.at;
+    return combination_mark(b->path.at) - b->path.at == len &&
+           memcmp(a->path.at, b->path.at, (size_t)len) == 0;
+}
+
+bool load_combinations(const char *path, const scenario_overrides *over, files_list *out)
+{
+    return load_text_combinations(path, NULL, over, out);
 }
 
 /* ---- names ------------------------------------------------------------------------ */

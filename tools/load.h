@@ -22,12 +22,15 @@ typedef struct load_name {
     sim_text root; /* the scenario root, from "/" */
     sim_text file; /* below the root: "elections/split.scenario" */
     sim_text short_name; /* the same without ".scenario" */
+    bool is_in_sweep;    /* it is one of the combinations of a file with a variable of `with` */
 } load_name;
 
 /* given: the folder or file of the command line that led to path. */
 bool load_name_find(load_name *n, const char *path, const char *given, files_error *error);
 /* The same for the program, which stops using colours if the path has an escape character. */
 bool load_name_of(load_name *n, const char *path, const char *given, files_error *error);
+/* Whether both belong to the combinations of one such file. */
+bool load_is_same_sweep(const load_name *a, const load_name *b);
 void load_name_free(load_name *n);
 
 /* Finds a file or folder that comes with the program, such as the catalogue of scenarios.
@@ -103,10 +106,11 @@ typedef struct load {
     files_list read;   /* the file and its includes, also those that could not be read */
 } load;
 
-/* Fills an empty list with the paths of the scenario's combinations, or with its own path. */
-void load_combinations(const char *path, const scenario_overrides *over, files_list *out);
+/* Fills an empty list with the paths of the scenario's combinations, or with its own path.
+ * True: they vary a variable. */
+bool load_combinations(const char *path, const scenario_overrides *over, files_list *out);
 /* The same for load_text(). */
-void load_text_combinations(const char *path, const char *text, const scenario_overrides *over,
+bool load_text_combinations(const char *path, const char *text, const scenario_overrides *over,
                             files_list *out);
 /* Where ".scenario" begins, or the end of a path without it. */
 const char *load_ending_of(const char *path);

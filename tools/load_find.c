@@ -46,7 +46,7 @@ static const load_name *find_short_name(const load_list *list, const load_name *
     return NULL;
 }
 
-static int add_found(load_list *out, const char *path, const char *given)
+static int add_found(load_list *out, const char *path, const char *given, bool is_sweep)
 {
     load_name name;
     files_error error;
@@ -65,6 +65,7 @@ static int add_found(load_list *out, const char *path, const char *given)
         return CMD_USAGE;
     }
     out->at = sim_grow(out->at, &out->capacity, out->n + 1, sizeof *out->at);
+    name.is_in_sweep = is_sweep;
     out->at[out->n++] = name;
     return CMD_OK;
 }
@@ -74,9 +75,9 @@ static int add_combinations(load_list *out, const char *path, const char *given,
 {
     files_list paths = {0};
     int code = CMD_OK;
-    load_combinations(path, over, &paths);
+    const bool is_sweep = load_combinations(path, over, &paths);
     for (size_t i = 0; i < paths.n; i++)
-        cmd_worsen(&code, add_found(out, paths.at[i], given));
+        cmd_worsen(&code, add_found(out, paths.at[i], given, is_sweep));
     files_list_free(&paths);
     return code;
 }

@@ -156,7 +156,8 @@ def test_an_interrupt_keeps_finished_tables_and_failed_seeds(t):
             while more := os.read(screen, 4096):
                 shown += more
     os.close(screen)
-    assert process.returncode == 130 and b"x (5000 seeds)" in shown and b"1 of 2 scenarios" in shown
+    assert process.returncode == 130 and b"1 of 2 scenarios" in shown
+    assert re.search(rb"\nx +native +passed ", shown)
     assert len(rows(t, "messages")) == 5000 and not t.exists("out/measures/y.csv")
     assert 'failures="1"' in t.read("x.xml")
 

@@ -30,6 +30,10 @@ void pages_use(const pages *p);
 
 /* ---- shared pages (shared.c) ------------------------------------------------------------ */
 
+/* With this comment, the page of a run under load keeps its outage for the index.  The metadata
+ * cannot have it, because `wavetank run` writes those without reading the events. */
+#define PAGES_OUTAGE "\n.. outage: "
+
 typedef struct pages_run { /* what the metadata of one run say */
     const char *name;      /* also its place */
     void *metadata;        /* json_t */

@@ -1,5 +1,6 @@
 /* results.c - see results.h. */
 #include "tools/pages/results.h"
+#include "tools/pages/pages.h"
 #include "tools/pages/rst.h"
 #include "traces/measures/measurement.h"
 #include "traces/model/service.h"
@@ -101,6 +102,8 @@ void results_put_figures(const trace *t, sim_text *out)
 {
     sim_service *service = trace_service_new(t, t->events_n);
     size_t rows = 0;
+    sim_us longest = 0;
+    bool is_incomplete = false;
     for (size_t i = 0; i < service->clients_n; i++) {
         if (!service->clients[i].intervals) /* it has run only in a preparation */
             continue;
@@ -109,8 +112,15 @@ void results_put_figures(const trace *t, sim_text *out)
                          ".. csv-table:: Measured in this run\n   :header: \"load\","
                          "\"outage\",\"unserved\",\"median latency\",\"slowest success\"\n\n");
         put_load(&service->clients[i], out);
+        const sim_gap gap = sim_service_longest_gap(&service->clients[i]);
+        longest = sim_gap_length(&gap) > longest ? sim_gap_length(&gap) : longest;
+        is_incomplete |= sim_service_incomplete_gap(&service->clients[i]).is_incomplete;
     }
-    sim_text_put(out, rows ? "\n" : "");
+    if (rows) {
+        sim_text_format(out, PAGES_OUTAGE "%s", is_incomplete ? "at least " : "");
+        measure_put_value(SIM_MEASURE_OUTAGE, longest, out);
+        sim_text_put(out, "\n\n");
+    }
     trace_service_free(service);
 }
 

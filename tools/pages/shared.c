@@ -10,6 +10,20 @@
 #include <stdlib.h>
 #include <string.h>
 
+static void add_outage(const pages *p, const char *name, json_t *metadata)
+{
+    sim_text path = {0}, page = {0};
+    outputs_path(p->out, pages_rst.kind, name, pages_rst.ending, &path);
+    const bool is_read = files_read(path.at, INT32_MAX, &page, &(files_error){0}) && page.len;
+    const char *outage = is_read ? strstr(page.at, PAGES_OUTAGE) : NULL;
+    if (outage) {
+        outage += strlen(PAGES_OUTAGE);
+        json_object_set_new(metadata, "outage", json_stringn(outage, strcspn(outage, "\n")));
+    }
+    sim_text_free(&path);
+    sim_text_free(&page);
+}
+
 bool pages_add(const pages *p, const char *name, pages_list *list)
 {
     sim_text path = {0};
@@ -18,6 +32,7 @@ bool pages_add(const pages *p, const char *name, pages_list *list)
     sim_text_free(&path);
     if (!metadata)
         return false;
+    add_outage(p, name, metadata);
     list->at = sim_grow(list->at, &list->capacity, list->n + 1, sizeof *list->at);
     list->at[list->n++] = (pages_run){name, metadata};
     return true;
@@ -135,13 +150,19 @@ static void put_picture(maker *m, const pages_run *r)
     sim_text_free(&file);
 }
 
+static void put_result(maker *m, const pages_run *r)
+{
+    const char *result = text_of(r->metadata, "result"), *outage = text_of(r->metadata, "outage");
+    rst_link(&m->out, m->place, r->name, title_of(r));
+    sim_text_format(&m->out, strcmp(result, "passed") == 0 ? " (%s)" : " **(%s)**", result);
+    if (*outage)
+        sim_text_format(&m->out, ", outage %s", outage);
+}
+
 static void put_run(maker *m, const pages_run *r)
 {
-    const char *result = text_of(r->metadata, "result");
     put_picture(m, r);
-    rst_link(&m->out, m->place, r->name, title_of(r));
-    if (strcmp(result, "passed") != 0)
-        sim_text_format(&m->out, " **(%s)**", result);
+    put_result(m, r);
     sim_text_put(&m->out, "\n\n       ");
     (void)rst_first_sentence(&m->out, text_of(r->metadata, "about"));
     sim_text_put(&m->out, "\n\n");
@@ -187,6 +208,11 @@ static void put_folder(maker *m, size_t from, size_t end)
     rst_link(&m->out, m->place, place.at, title.at);
     sim_text_format(&m->out, "\n\n       %zu scenario%s\n\n", end - from,
                     sim_plural(end - from));
+    for (size_t i = from; i < end; i++) {
+        sim_text_put(&m->out, "       - ");
+        put_result(m, &m->list->at[i]);
+        sim_text_put(&m->out, i + 1 < end ? "\n" : "\n\n");
+    }
     sim_text_free(&place);
     sim_text_free(&title);
 }

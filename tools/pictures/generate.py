@@ -87,6 +87,12 @@ def outage(shop: Workshop, output: str, *options: str) -> str:
     return drawn(shop, scenario, output, "--seed", "4", *options)
 
 
+def shapes(shop: Workshop) -> str:
+    lesson = (ROOT / "docs/every_partition.md").read_text("utf-8")
+    scenario = lesson.split("```scenario\n")[1].split("```")[0]
+    return drawn(shop, scenario, "measures/x.svg", "--measure")
+
+
 def failovers(shop: Workshop) -> str:
     options = ["--measure", "--seeds", "1..300"]
     for name in "etcd.so", "hashicorp", "tikv.so", "openraft.so":
@@ -229,6 +235,7 @@ IMAGES = [
     Image("pictures/outage.svg", lambda shop: outage(shop, "timeline/x.svg", "--timeline")),
     Image("pictures/load.svg", lambda shop: drawn(shop, CLIENT, "svg/x_2.svg", "--svg")),
     Image("pictures/measures.svg", measures),
+    Image("pictures/shapes.svg", shapes),
     Image(
         "pictures/two_sides.svg",
         lambda shop: drawn(shop, example("two_sides"), "timeline/x.svg", "--timeline"),

@@ -33,6 +33,11 @@ typedef struct task {
     seed_slice seeds; /* those that are left of a slice; the first is also that of the run */
 } task;
 
+typedef struct shared_state { /* of one scenario, for all processes */
+    uint64_t rerun;           /* that is under way */
+    bool has_failed;
+} shared_state;
+
 typedef struct batch {
     const run_settings *settings;
     const load_list *list;
@@ -46,7 +51,7 @@ typedef struct batch {
     size_t next_sliced;       /* the first scenario with seeds that no worker has got */
     bool full;                /* nothing can be written any more, so no other one begins */
     rerun_cost finished_cost, reported_cost; /* of the reruns of those scenarios */
-    volatile uint64_t *reruns; /* under way, for each scenario; in shared memory, or NULL */
+    volatile shared_state *shared;           /* or NULL */
     sim_text lost_output; /* of the latest worker that a line library has ended */
 } batch;
 
@@ -69,18 +74,40 @@ static void add_cost(rerun_cost *sum, rerun_cost cost)
  * they can only show that it gets none.  Otherwise finish() decides. */
 static task next_task(const batch *b)
 {
-    task t = {.scenario = b->next, .skips_reruns = is_spent(b->finished_cost)};
+    task t = {.scenario = b->next,
+              .skips_reruns = is_spent(b->finished_cost) || is_spent(b->reported_cost)};
     if (b->tallies)
         t.seeds.first = b->tallies[b->next].judgment.seed;
     return t;
+}
+
+/* Of a sweep, only the simplest failure gets reruns.  A worker may not know yet that a simpler
+ * combination fails, so here too finish() decides. */
+static bool follows_failure(const batch *b, size_t i)
+{
+    for (size_t k = i; k-- && load_is_same_sweep(&b->list->at[k], &b->list->at[i]);)
+        if (k < b->reported ? run_result_has_failed(&b->results[k])
+                            : b->shared && b->shared[k].has_failed)
+            return true;
+    return false;
+}
+
+static bool may_rerun(const run_settings *s)
+{
+    const batch *b = s->batch;
+    if (b->shared)
+        b->shared[s->position].has_failed = true;
+    return !follows_failure(b, s->position);
 }
 
 /* With --measure, this also makes the engine of the task the one that is used. */
 static run_settings settings_of(const batch *b, const task *t)
 {
     run_settings settings = *b->settings;
-    settings.skips_reruns = t->skips_reruns;
-    settings.is_first = t->scenario == 0;
+    settings.skips_reruns |= t->skips_reruns;
+    settings.position = t->scenario;
+    settings.may_rerun = may_rerun;
+    settings.batch = b;
     settings.over.seed = b->tallies ? &t->seeds.first : settings.over.seed;
     if (settings.measure) {
         settings.foreign = settings.measure->rows[t->scenario].engine->option;
@@ -92,7 +119,7 @@ static run_settings settings_of(const batch *b, const task *t)
 static void run_task(const batch *b, task t, run_result *out)
 {
     const run_settings settings = settings_of(b, &t);
-    rerun_count_progress_at(b->reruns ? &b->reruns[t.scenario] : NULL);
+    rerun_count_progress_at(b->shared ? &b->shared[t.scenario].rerun : NULL);
     run_one(&settings, &b->list->at[t.scenario], out);
 }
 
@@ -195,12 +222,18 @@ static void finish(batch *b, size_t i)
     }
     b->finished[i] = true;
     b->full |= b->results[i].fatal;
-    add_cost(&b->finished_cost, b->results[i].rerun_cost);
+    if (b->shared)
+        b->shared[i].has_failed = run_result_has_failed(&b->results[i]);
+    if (!b->list->at[i].is_in_sweep) /* else its reruns may yet turn out not to count */
+        add_cost(&b->finished_cost, b->results[i].rerun_cost);
     for (; b->reported < b->list->n && b->finished[b->reported]; b->reported++) {
         run_result *r = &b->results[b->reported];
-        if (is_spent(b->reported_cost))
+        r->follows_failure = follows_failure(b, b->reported);
+        r->wants_reruns &= !r->follows_failure;
+        if (is_spent(b->reported_cost) || r->follows_failure)
             run_result_drop_reruns(r);
-        add_cost(&b->reported_cost, r->rerun_cost);
+        if (!r->follows_failure)
+            add_cost(&b->reported_cost, r->rerun_cost);
         b->done(b->self, b->reported, r);
     }
 }
@@ -276,7 +309,7 @@ static void lose(void *self, pool_worker *w, const pool_loss *loss)
 static void describe(void *self, sim_text *line)
 {
     const batch *b = self;
-    const uint64_t rerun = b->reruns ? b->reruns[b->reported] : 0;
+    const uint64_t rerun = b->shared ? b->shared[b->reported].rerun : 0;
     if (!rerun && !b->tallies && !pool_can_show_progress())
         return; /* a plain run logs nothing */
     sim_text_format(line, "[%zu/%zu] %s", b->reported, b->list->n,
@@ -297,7 +330,7 @@ void run_all(const run_settings *s, const load_list *list, unsigned jobs, run_re
     b.finished = sim_alloc(list->n * sizeof *b.finished);
     if (s->vary.has_seeds)
         b.tallies = sim_alloc(list->n * sizeof *b.tallies);
-    b.reruns = os_shared_memory((list->n + 1) * sizeof *b.reruns);
+    b.shared = os_shared_memory((list->n + 1) * sizeof *b.shared);
     unfinished_share();
     pool_run(&(pool_client){.jobs = jobs < JOBS_MAX ? jobs : JOBS_MAX,
                             .self = &b,
@@ -318,8 +351,8 @@ void run_all(const run_settings *s, const load_list *list, unsigned jobs, run_re
         else if (has_more(&b))
             run_task(&b, next_task(&b), &results[b.next]);
     rerun_count_progress_at(NULL);
-    if (b.reruns)
-        munmap((void *)b.reruns, (list->n + 1) * sizeof *b.reruns);
+    if (b.shared)
+        munmap((void *)b.shared, (list->n + 1) * sizeof *b.shared);
     free(b.tallies);
     free(b.finished);
     sim_text_free(&b.lost_output);

@@ -38,9 +38,12 @@ typedef struct run_settings {
     run_variations vary;   /* zero: each scenario runs once */
     bool annotate;         /* the annotated scenario takes the place of the report */
     bool skips_reruns;     /* the command's budget for them is spent */
-    bool is_first;         /* of the command's scenarios, so that budget cannot be spent */
+    size_t position;       /* of the scenario in the list; the first always gets its reruns */
     const load_list *list; /* all scenarios of the command, or NULL */
     struct measure_plan *measure; /* or NULL; it says which engine each of them runs on */
+    /* Set by run_all(): a scenario has failed, and its reruns are next.  False: it gets none. */
+    bool (*may_rerun)(const struct run_settings *s);
+    const struct batch *batch;
 } run_settings;
 
 typedef enum run_verdict {
@@ -78,6 +81,8 @@ typedef struct run_result {
     rerun_cost rerun_cost;
     bool is_trace_cut;               /* at the size that can be read */
     bool wants_reruns, lacks_reruns; /* it has a failed line; the budget was spent before it */
+    bool is_violation;
+    bool follows_failure;            /* of a simpler combination of its sweep */
     sim_text measures;               /* for --measure: an array of sim_measure_value */
     uint64_t measured_runs, failed_runs;
 } run_result;
@@ -85,6 +90,10 @@ typedef struct run_result {
 #define RUN_RESET_HINT                                                                         \
     "the engine may use its own random numbers, or keep state in spite of `reset` (in Go, `Reset`)"
 
+static inline bool run_result_has_failed(const run_result *r)
+{
+    return r->verdict == RUN_FAILED || r->verdict == RUN_NO_PROGRESS;
+}
 void run_result_set(run_result *out, run_verdict verdict); /* and its exit code */
 /* Sets the verdict, the exit code and the caveats, and warns if `reset` does not work. */
 void run_result_judge(run_result *out, const load_name *name, const run_judgment *j);

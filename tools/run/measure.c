@@ -89,6 +89,10 @@ static const sim_engine *read_scenario(measure_plan *plan, const char *path, mea
                 row->title = sim_arena_text(&plan->arena, row->title,
                                             strlen(row->title) - strlen(row->combination) -
                                                 strlen(" ()"));
+            const scenario_variable v = scenario_main_variable(file.scenario);
+            if (v.label)
+                row->variable = (scenario_variable){copy(plan, v.label), copy(plan, v.value)};
+            row->nodes = scenario_config(file.scenario)->nodes;
             scenario_flatten(file.scenario, &setup);
         }
         if (setup.len && scenario_find_line(setup.at, SCENARIO_NAMES_ENGINE))
@@ -115,7 +119,7 @@ static void add_entry(measure_plan *plan, const load_name *name, measure_row row
     to->at = sim_grow(to->at, &to->capacity, to->n + 1, sizeof *to->at);
     plan->rows[to->n] = row;
     load_name *added = &to->at[to->n++];
-    *added = (load_name){0};
+    *added = (load_name){.is_in_sweep = name->is_in_sweep};
     sim_text_put(&added->path, name->path.at);
     sim_text_put(&added->root, trace_or_empty(name->root.at));
     sim_text_put(&added->file, name->file.at);
@@ -126,6 +130,19 @@ static void add_entry(measure_plan *plan, const load_name *name, measure_row row
     if (strcmp(row.engine->label, row.engine->engine->name) != 0 ||
         (plan->engines_n > 1 && strcmp(engine, row.engine->label) != 0))
         sim_text_format(&added->short_name, ".%td", row.engine - plan->engines + 1);
+}
+
+/* The length of the name without its combination. */
+static size_t name_len(const measure_row *row)
+{
+    const size_t len = strlen(row->run);
+    const size_t suffix = strlen(row->combination);
+    return suffix && suffix < len ? len - suffix - 1 : len;
+}
+
+static bool is_same_file(const measure_row *a, const measure_row *b)
+{
+    return name_len(a) == name_len(b) && memcmp(a->run, b->run, name_len(a)) == 0;
 }
 
 void measure_expand(measure_plan *plan, load_list *list)
@@ -150,20 +167,15 @@ void measure_expand(measure_plan *plan, load_list *list)
         if (all.n == before)
             add_entry(plan, name, row, &all);
     }
+    plan->has_overview = false;
+    for (size_t i = 1; i < all.n && !plan->is_verbose; i++)
+        plan->has_overview |= !is_same_file(plan->rows, &plan->rows[i]);
     outside_switch(used);
     load_list_free(list);
     *list = all;
 }
 
 /* ---- results ----------------------------------------------------------------------------- */
-
-/* The length of the name without its combination. */
-static size_t name_len(const measure_row *row)
-{
-    const size_t len = strlen(row->run);
-    const size_t suffix = strlen(row->combination);
-    return suffix && suffix < len ? len - suffix - 1 : len;
-}
 
 static measure_series series_of(const run_settings *s, size_t i, const run_result *result)
 {
@@ -189,6 +201,10 @@ static measure_series series_of(const run_settings *s, size_t i, const run_resul
                             .command = keep(plan, &command),
                             .trace_path = is_single ? result->trace.at : NULL,
                             .trace_name = s->list->at[i].short_name.at,
+                            .result = run_verdict_name(result->verdict),
+                            .variable = row->variable.label,
+                            .value = row->variable.value,
+                            .nodes = row->nodes,
                             .runs = result->measured_runs,
                             .failed = result->failed_runs,
                             .values = (sim_measure_value *)(void *)result->measures.at,
@@ -229,7 +245,8 @@ static int draw_plot(const run_settings *s, const char *name, const measurement 
 }
 
 /* A single run has no distribution, so its timeline takes the place of the plot.  If several
- * are compared, the plot stays, and each has its timeline in the usual folder. */
+ * are compared, the plot stays, and each has its timeline in the usual folder, unless they are
+ * the many values of a variable. */
 static int draw(const run_settings *s, const char *name, const measurement *m,
                 files_list *drawn)
 {
@@ -239,7 +256,7 @@ static int draw(const run_settings *s, const char *name, const measurement *m,
         return draw_timeline(s, m->series, name, &as_plot, drawn);
     int code = draw_plot(s, name, m, drawn);
     for (const measure_series *series = m->series; series < m->series + m->series_n; series++)
-        if (series->trace_path && code == CMD_OK)
+        if (series->trace_path && !series->variable && code == CMD_OK)
             code = draw_timeline(s, series, series->trace_name, &outputs_timeline, drawn);
     return code;
 }
@@ -269,30 +286,59 @@ static int write_files(const run_settings *s, const char *name, const measuremen
     return code;
 }
 
+/* Empties the text. */
+static void print(sim_text *text, FILE *to)
+{
+    sim_text plain = {0};
+    sim_text_plain(&plain, text->at, text->len);
+    (void)fprintf(to, "\n%s\n", plain.at);
+    sim_text_free(text);
+    sim_text_free(&plain);
+}
+
 static int report_file(const run_settings *s, const measure_row *row, measurement *m,
                        FILE *tables)
 {
     const char *name = sim_arena_text(&s->measure->arena, row->run, name_len(row));
-    sim_text text = {0};
     files_list written = {0};
     m->title = row->title ? row->title : name;
     measurement_sort(m);
-    measurement_table(m, &text);
     const int code = s->out ? write_files(s, name, m, &written) : CMD_OK;
-    for (size_t i = 0; i < written.n && code == CMD_OK; i++)
-        sim_text_format(&text, "%s\n", written.at[i]);
-    sim_text plain = {0};
-    sim_text_plain(&plain, text.at, text.len);
-    (void)fprintf(tables, "\n%s\n", plain.at);
+    if (!s->measure->has_overview) {
+        const bool is_sweep = s->list->at[row - s->measure->rows].is_in_sweep;
+        sim_text text = {0};
+        (is_sweep && !s->measure->is_verbose ? measurement_sweep_table
+                                             : measurement_table)(m, &text);
+        for (size_t i = 0; i < written.n && code == CMD_OK; i++)
+            sim_text_format(&text, "%s\n", written.at[i]);
+        print(&text, tables);
+    }
     files_list_free(&written);
-    sim_text_free(&text);
-    sim_text_free(&plain);
     return code;
 }
 
-static bool is_same_file(const measure_row *a, const measure_row *b)
+static bool is_measured(const run_result *r)
 {
-    return name_len(a) == name_len(b) && memcmp(a->run, b->run, name_len(a)) == 0;
+    return r->measured_runs && r->verdict != RUN_STOPPED && !r->lacks_seeds;
+}
+
+static void print_overview(const run_settings *s, const run_result *results, measurement *m,
+                           FILE *tables)
+{
+    m->series_n = s->list->n;
+    for (size_t i = 0; i < m->series_n; i++) {
+        m->series[i] =
+            series_of(s, i,
+                      is_measured(&results[i]) ? &results[i]
+                                               : &(run_result){.verdict = results[i].verdict});
+        m->series[i].label = m->series[i].trace_name;
+    }
+    sim_text text = {0};
+    measurement_overview(m, &text);
+    sim_text_put(&text, "--verbose prints every measure, and the report of each failure.\n");
+    if (s->out)
+        sim_text_format(&text, "The CSV files and the plots are in %s/measures.\n", s->out);
+    print(&text, tables);
 }
 
 int measure_report(const run_settings *s, const run_result *results, FILE *tables)
@@ -303,8 +349,7 @@ int measure_report(const run_settings *s, const run_result *results, FILE *table
     bool *is_left = sim_alloc(n * sizeof *is_left);
     int code = CMD_OK;
     for (size_t i = 0; i < n; i++)
-        is_left[i] = results[i].measured_runs && results[i].verdict != RUN_STOPPED &&
-                     !results[i].lacks_seeds;
+        is_left[i] = is_measured(&results[i]);
     for (size_t first = 0; first < n; first++) {
         if (!is_left[first])
             continue;
@@ -317,6 +362,8 @@ int measure_report(const run_settings *s, const run_result *results, FILE *table
         }
         cmd_worsen(&code, report_file(s, &rows[first], &m, tables));
     }
+    if (s->measure->has_overview)
+        print_overview(s, results, &m, tables);
     free(is_left);
     free(m.series);
     return code;

@@ -18,13 +18,16 @@ typedef struct measure_row {
     const char *run;         /* its name with the combination, but without the engine */
     const char *combination; /* or "" */
     const char *title;
+    scenario_variable variable;
+    uint32_t nodes;
 } measure_row;
 
 typedef struct measure_plan {
     measure_engine engines[CMD_GIVEN_MAX];
     uint32_t engines_n;
     measure_row *rows;
-    bool wants_png;
+    bool wants_png, is_verbose;
+    bool has_overview; /* several files share one table */
     sim_arena arena;
 } measure_plan;
 
@@ -34,7 +37,7 @@ int measure_load_engines(measure_plan *plan, const cmd_args *args, int option);
 int measure_mix_engine(measure_plan *plan, const char *old);
 /* Repeats each entry for each engine, unless its scenario names one, and makes the rows. */
 void measure_expand(measure_plan *plan, load_list *list);
-/* Prints a table for each file of the list, and writes its CSV file and its plot. */
+/* Prints the tables, and writes the CSV file and the plot of each file of the list. */
 int measure_report(const run_settings *s, const run_result *results, FILE *tables);
 
 #endif

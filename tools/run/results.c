@@ -40,7 +40,7 @@ static void add_case(const run_row *row, bool strict, junit_suite *suite)
     add_reason(r, &reason);
     run_result_put_report(r, &r->full, &details);
     sim_text_add(&details, r->mistakes.at, r->mistakes.len);
-    const bool failed = r->verdict == RUN_FAILED || r->verdict == RUN_NO_PROGRESS;
+    const bool failed = run_result_has_failed(r);
     const char *remark = *r->omissions ? r->omissions : NULL;
     junit_add(suite, &(junit_case){.group = folder.at,
                                    .name = slash ? slash + 1 : name,

@@ -216,7 +216,7 @@ let shown = null; // the run that the pictures show
 let shownText = ''; // the scenario of that run
 let linkedSelections = []; // of the address; they wait for the run
 let marks = new Map(); // of lines: what stands behind them
-let combination = ''; // of the `with` lines; '': all, up to the first that fails
+let combination = ''; // of the `with` lines; '': the first that fails
 
 // `linked` has what a link adds: the combination, and the selections.
 function open(chosen, linked = new URLSearchParams()) {
@@ -369,10 +369,16 @@ function showReruns({ changes = [], report, run, isUnread }) {
     if (changes.length && moment && !showsSummary) reveal(moment); // the pictures have less room now
 }
 function showCombinations(answer) {
-    const names = [...new Set(answer.combinations ?? [])];
+    const results = new Map((answer.combinations ?? []).map((name, i) => [name, answer.results[i] || 'unfinished']));
+    const names = [...results.keys()];
+    const count = (...wanted) => [...results.values()].filter(result => wanted.includes(result)).length;
+    const others = ['unfinished', 'not applicable'];
+    const failed = names.length - count('passed', ...others);
+    const total = [failed ? `${failed} of ${names.length} failed` : `${count('passed')} of ${names.length} passed`,
+        ...others.filter(result => count(result)).map(result => `${count(result)} ${result}`)].join(', ');
     const select = $('combination');
     select.hidden = names.length < 2;
-    select.replaceChildren(new Option(`all ${names.length} combinations`, ''), ...names.map(name => new Option(name)));
+    select.replaceChildren(new Option(total, ''), ...names.map(name => new Option(`${name}: ${results.get(name)}`, name)));
     select.value = names.includes(combination) ? combination : '';
     select.onchange = () => {
         combination = select.value;

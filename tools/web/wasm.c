@@ -122,31 +122,53 @@ static bool run_combination(const scenario *all, const char *name, const run_opt
     return ran;
 }
 
-/* Writes the names of the combinations, and runs the chosen one.  If there is none of that
- * name, it runs them in order, up to the first that fails. */
+/* Runs it without a record.  "": it is unknown, because the page's time or events are used up. */
+static const char *result_of(const scenario *all, const char *name, run_options options)
+{
+    limit l = {((const limit *)options.over.observers->self)->events_max, false};
+    scenario_diagnostics mistakes = {0};
+    run r;
+    options.over.observers = &(sim_observer){count, &l};
+    options = (run_options){.over = options.over, .stop = &l.reached};
+    const char *result = "";
+    if (run_combination(all, name, &options, &mistakes, &r)) {
+        result = r.outcome.not_applicable ? "not applicable"
+                 : l.reached              ? ""
+                                          : scenario_result_name(r.outcome.result);
+        run_free(&r);
+    }
+    scenario_diagnostics_free(&mistakes);
+    return result;
+}
+
+/* Writes the names and the results of the combinations.  *out is the run of the chosen one.  If
+ * there is none of that name, it is the first that does not pass, or else the last. */
 static bool run_combinations(trace_out *o, const scenario *all, const char *chosen,
                              const run_options *options, scenario_diagnostics *mistakes,
                              run *out)
 {
-    const char *names[SCENARIO_COMBINATIONS_MAX];
     const uint32_t n = scenario_combinations_n(all);
-    uint32_t at = 0, last = n - 1;
     sim_arena arena = {0};
+    const char **names = sim_arena_take(&arena, 2 * n * sizeof *names), **results = names + n;
+    uint32_t at = n;
     for (uint32_t i = 0; i < n; i++) {
         sim_text name = {0};
         scenario_combination_name(all, i, &options->over, &name);
         names[i] = sim_arena_text(&arena, name.at, name.len);
-        if (strcmp(name.at, chosen) == 0)
-            at = last = i;
+        at = strcmp(name.at, chosen) == 0 ? i : at;
         sim_text_free(&name);
     }
-    bool ran;
-    for (; (ran = run_combination(all, names[at], options, mistakes, out)) &&
-           out->outcome.result == SCENARIO_PASSED && at < last;
-         at++)
-        run_free(out);
+    /* The shown run comes as early as possible, so that the others do not use up its time. */
+    bool ran = at < n && run_combination(all, names[at], options, mistakes, out);
+    for (uint32_t i = 0; i < n; i++) {
+        results[i] = result_of(all, names[i], *options);
+        if (at == n && (i + 1 == n || strcmp(results[i], "passed") != 0))
+            ran = run_combination(all, names[at = i], options, mistakes, out);
+    }
     trace_out_put(o, "\"combinations\":");
     trace_out_json_texts(o, names, n);
+    trace_out_put(o, ",\"results\":");
+    trace_out_json_texts(o, results, n);
     put_text(o, "combination", names[at]);
     sim_text_put(&ran_combination, names[at]);
     trace_out_char(o, ',');

@@ -32,7 +32,14 @@ static void parse(const char *path, const char *text, size_t len,
             continue;
         combinations[all.series_n] =
             scenario_parse_combination(path, name.at, text, len, NULL, NULL, &mistakes);
-        series[all.series_n++] = (measure_series){.engine = "native", .label = name.at};
+        const scenario *added = combinations[all.series_n];
+        const scenario_variable v = scenario_main_variable(added);
+        series[all.series_n++] = (measure_series){.run = name.at,
+                                                  .engine = "native",
+                                                  .label = name.at,
+                                                  .variable = v.label,
+                                                  .value = v.value,
+                                                  .nodes = scenario_config(added)->nodes};
     }
 }
 
@@ -52,6 +59,7 @@ bool wasm_measure_seed(const char *path, const char *text, size_t len, scenario_
         const run_ending ending = run_ending_of(&outcome);
         s->runs += ending >= RUN_END_PASSED;
         s->failed += ending > RUN_END_PASSED;
+        s->result = s->failed ? "failed" : s->runs ? "passed" : "not applicable";
         for (size_t k = 0; ending >= RUN_END_PASSED && k < outcome.measured->n; k++) {
             s->values = sim_grow(s->values, &capacities[i], s->values_n + 1, sizeof *s->values);
             s->values[s->values_n++] = outcome.measured->at[k];
@@ -67,6 +75,8 @@ void wasm_measures_put(bool as_plot, sim_text *out)
     measurement_sort(&all);
     if (as_plot)
         measurement_plot(&all, &(trace_picture_options){.bare = true}, out);
+    else if (all.series_n > 1 && series->variable)
+        measurement_sweep_table(&all, out);
     else
         measurement_table(&all, out);
 }

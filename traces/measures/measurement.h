@@ -16,6 +16,10 @@ typedef struct measure_series {
     size_t values_n;
     const char *trace_path; /* of its only run; else NULL */
     const char *trace_name; /* of the files that are made of it */
+    const char *result;     /* for the overview: "passed", "not applicable" */
+    /* The main variable of `with`, as it stands in the label: "length=3s" and "3s"; or NULL. */
+    const char *variable, *value;
+    uint32_t nodes;
 } measure_series;
 
 typedef struct measurement {
@@ -27,12 +31,17 @@ typedef struct measurement {
 /* Call this first.  It sorts the values by measure, and then by seed. */
 void measurement_sort(const measurement *m);
 void measurement_table(const measurement *m, sim_text *out);
-/* Appends the last lines of that table: whose timers ran, and how many runs have failed. */
+/* One row for each series, with its result and outage.  They may be of different scenarios. */
+void measurement_overview(const measurement *m, sim_text *out);
+/* The same for one scenario with a variable.  Of many shapes, it has only the worst. */
+void measurement_sweep_table(const measurement *m, sim_text *out);
+/* Appends the last lines of these tables: whose timers ran, and how many runs have failed. */
 void measure_put_circumstances(const measurement *m, sim_text *out);
 bool measurement_csv(const measurement *m, trace_sink sink);
 /* Draws the cumulative distribution of each duration, and of each count if the series differ in
  * their engines.  Of the options, the medium, the theme and `bare` apply.  Appends nothing if
- * no such measure applies. */
+ * no such measure applies.  If a variable has shapes or numbers, it draws their outages
+ * instead. */
 void measurement_plot(const measurement *m, const trace_picture_options *options,
                       sim_text *svg);
 /* Appends "326ms" or "940", rounded to three digits.  A count is given in hundredths. */

@@ -2,6 +2,7 @@
 #include "traces/measures/statistics.h"
 #include "sim/base/lower_bound.h"
 #include "sim/base/memory.h"
+#include "sim/shapes.h"
 #include "traces/picture/words.h"
 
 #include <assert.h>
@@ -177,4 +178,50 @@ void measure_put_statistic(const measure_sample *sample, sim_measure_kind kind,
     }
     sim_text_char(out, '>');
     put_rounded(kind, bound, true, out);
+}
+
+/* ---- outages ---- */
+
+/* A failure is worse than any outage.  Equal figures keep their order, the simplest first. */
+static int by_harm(const void *one, const void *other)
+{
+    const measure_outage *a = one;
+    const measure_outage *b = other;
+    if (!a->series->failed != !b->series->failed)
+        return a->series->failed ? -1 : 1;
+    const uint64_t us[] = {words_three_digits(a->worst, a->is_incomplete),
+                           words_three_digits(b->worst, b->is_incomplete)};
+    return us[0] != us[1] ? compare_numbers(&us[1], &us[0])
+                          : (a->series > b->series) - (a->series < b->series);
+}
+
+measure_outage *measure_outages_new(const measurement *m, bool worst_first)
+{
+    measure_outage *all = sim_alloc((m->series_n + 1) * sizeof *all);
+    for (size_t i = 0; i < m->series_n; i++) {
+        const measure_sample s =
+            measure_sample_of(&m->series[i], (measure_key){.kind = SIM_MEASURE_OUTAGE});
+        all[i] = (measure_outage){&m->series[i], s, .is_incomplete = s.complete_n < s.all_n};
+        all[i].median = s.all_n ? statistic_of(MEASURE_MEDIAN, s.all, s.all_n) : 0;
+        all[i].worst = s.all_n ? s.all[s.all_n - 1] : 0;
+    }
+    if (worst_first)
+        qsort(all, m->series_n, sizeof *all, by_harm);
+    return all;
+}
+
+void measure_outages_free(const measurement *m, measure_outage *all)
+{
+    for (size_t i = 0; i < m->series_n; i++)
+        measure_sample_free(&all[i].sample);
+    free(all);
+}
+
+bool measure_has_shapes(const measurement *m)
+{
+    bool has_shapes = m->series_n > 1;
+    for (size_t i = 0; i < m->series_n; i++)
+        has_shapes &= m->series[i].value && sim_shape_named(m->series[i].value) &&
+                      m->series[i].nodes <= SIM_SHAPE_NODES_MAX;
+    return has_shapes;
 }

@@ -41,4 +41,17 @@ enum { MEASURE_P99_RUNS = 100 }; /* with fewer, it would only be the maximum */
 void measure_put_statistic(const measure_sample *sample, sim_measure_kind kind,
                            measure_statistic statistic, sim_text *out);
 
+/* The outages of one series. */
+typedef struct measure_outage {
+    const measure_series *series;
+    measure_sample sample;
+    uint64_t median, worst; /* perhaps lower bounds */
+    bool is_incomplete;     /* some run is */
+} measure_outage;
+
+/* One for each series, in their order or else the worst first. */
+measure_outage *measure_outages_new(const measurement *m, bool worst_first);
+void measure_outages_free(const measurement *m, measure_outage *all);
+bool measure_has_shapes(const measurement *m);
+
 #endif

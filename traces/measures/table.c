@@ -130,33 +130,38 @@ static bool has_circumstance(const measure_series *s, unsigned bit)
     return false;
 }
 
-/* A sentence names an engine if it is true of all its series, and otherwise those series. */
+/* A sentence names an engine if it is true of all its series, and otherwise those series.  Many
+ * of them are not listed. */
 static void put_circumstance(const measurement *m, unsigned bit, const char *sentence,
                              sim_text *out)
 {
+    enum { NAMES_MAX = 4 };
     const measure_series *end = m->series + m->series_n;
-    sim_text names = {0};
-    size_t n = 0;
+    const char *names[NAMES_MAX + 1];
+    size_t names_n = 0;
+    uint64_t runs = 0;
+    uint64_t all_runs = 0;
     for (const measure_series *s = m->series; s < end; s++) {
+        all_runs += s->runs;
         if (!has_circumstance(s, bit))
             continue;
-        bool is_of_engine = true;
+        runs += s->runs;
+        bool is_of_engine = names_n <= NAMES_MAX;
         bool is_first = true;
-        for (const measure_series *other = m->series; other < end; other++) {
-            const bool is_same = strcmp(other->engine, s->engine) == 0;
-            is_of_engine &= !is_same || has_circumstance(other, bit);
+        for (const measure_series *other = m->series; is_of_engine && other < end; other++) {
+            const bool is_same = other->runs && strcmp(other->engine, s->engine) == 0;
+            is_of_engine = !is_same || has_circumstance(other, bit);
             is_first &= !is_same || other >= s;
         }
-        if (is_first || !is_of_engine)
-            sim_text_format(&names, "%s%s", n ? " and " : "",
-                            is_of_engine ? s->engine : s->label);
-        n++;
+        if ((is_first || !is_of_engine) && names_n <= NAMES_MAX)
+            names[names_n++] = is_of_engine ? s->engine : s->label;
     }
-    if (n && n < m->series_n)
-        sim_text_format(out, "%s: ", names.at);
-    if (n)
+    if (runs < all_runs && names_n > NAMES_MAX)
+        sim_text_put(out, "In some of the runs: ");
+    for (size_t i = 0; runs < all_runs && names_n <= NAMES_MAX && i < names_n; i++)
+        sim_text_format(out, "%s%s", names[i], i + 1 < names_n ? " and " : ": ");
+    if (runs)
         sim_text_format(out, "%s\n", sentence);
-    sim_text_free(&names);
 }
 
 void measure_put_circumstances(const measurement *m, sim_text *out)

@@ -1,0 +1,159 @@
+/* printing.c - see printing.h. */
+#include "tools/run/printing.h"
+#include "tools/io/fit.h"
+#include "tools/run/annotations.h"
+
+#include <inttypes.h>
+
+enum { SWEEP_LINES_MAX = 10 };
+
+static void print_verdict(const run_printer *t, size_t i, const run_result *r)
+{
+    if (t->quiet && (r->verdict == RUN_PASSED || r->verdict == RUN_NOT_RUN ||
+                     r->verdict == RUN_NOT_APPLICABLE))
+        return;
+    if (t->line && !r->why.len && !r->report.len && !*r->omissions &&
+        (r->verdict == RUN_PASSED || r->verdict == RUN_NOT_RUN))
+        return;
+    sim_text line = {0};
+    sim_text_format(&line, "%-11s  %s", run_verdict_name(r->verdict),
+                    t->list->at[i].short_name.at);
+    if (r->verdict == RUN_PASSED && !r->why.len)
+        sim_text_format(&line, "  (%" PRIu64 " expectation%s, %" PRIu64 " event%s)", r->expects,
+                        sim_plural(r->expects), r->events, sim_plural(r->events));
+    else if (r->why.len > 0)
+        sim_text_format(&line, "  %s", r->why.at);
+    if (r->verdict == RUN_PASSED && *r->omissions)
+        sim_text_format(&line, ", but %s", r->omissions);
+    sim_text_char(&line, '\n');
+    fit_print(line.at, t->annotate ? stderr : stdout);
+    sim_text_free(&line);
+}
+
+/* Counts a combination of a sweep, and returns whether it gets a line.  The first result of
+ * each kind always does, so no violation hides behind ten failed expectations. */
+static bool is_listed(struct run_sweep *s, const run_result *r)
+{
+    const size_t earlier = s->counts[r->verdict]++;
+    const bool is_first_violation = r->is_violation && !s->has_violation;
+    s->has_violation |= r->is_violation;
+    s->n++;
+    if (r->verdict == RUN_PASSED)
+        return *r->omissions && !s->caveats++;
+    if (r->code == CMD_OK)
+        return !earlier;
+    s->unlisted += earlier >= SWEEP_LINES_MAX && !is_first_violation;
+    return earlier < SWEEP_LINES_MAX || is_first_violation;
+}
+
+static void end_sweep(run_printer *t, const load_name *last)
+{
+    const struct run_sweep *s = &t->sweep;
+    sim_text line = {0};
+    load_source_path(last->path.at, &line);
+    sim_text_format(&line, ": %zu of %zu combinations passed", s->counts[RUN_PASSED], s->n);
+    if (s->caveats)
+        sim_text_format(&line, ", %zu of them with a caveat", s->caveats);
+    if (s->unlisted)
+        sim_text_format(&line, "; --verbose lists %zu more failure%s", s->unlisted,
+                        sim_plural(s->unlisted));
+    sim_text_char(&line, '\n');
+    if (s->unlisted ||
+        (!t->quiet && (s->caveats > 1 || (s->n < t->list->n && !t->has_overview))))
+        fit_print(line.at, stdout);
+    sim_text_free(&line);
+    t->sweep = (struct run_sweep){0};
+}
+
+static bool shows_report(const run_printer *t, const run_result *r)
+{
+    if (t->all_reports || r->verdict == RUN_PASSED)
+        return t->all_reports || !t->quiet;
+    return t->verbose || !(t->has_overview || r->follows_failure);
+}
+
+void run_print_result(void *self, size_t i, const run_result *r)
+{
+    run_printer *t = self;
+    t->counts[r->verdict]++;
+    t->expects += r->expects;
+    t->without_reruns += r->lacks_reruns;
+    cmd_worsen(&t->code, r->code);
+    if (t->tap || t->annotate)
+        return;
+    pool_clear_progress();
+    const load_name *name = &t->list->at[i];
+    const bool is_in_sweep = name->is_in_sweep && !t->verbose && !t->all_reports;
+    const bool has_report = r->report.len > 0 && shows_report(t, r);
+    const bool has_line = is_in_sweep
+                              ? is_listed(&t->sweep, r)
+                              : !t->has_overview || r->verdict != RUN_PASSED || *r->omissions;
+    if (has_line || has_report)
+        print_verdict(t, i, r);
+    if (has_report) {
+        fit_print(r->report.at, stdout);
+        putchar('\n');
+    }
+    const bool repeats_warnings =
+        t->sweep.warnings && strcmp(t->sweep.warnings, trace_or_empty(r->mistakes.at)) == 0;
+    if (is_in_sweep && r->mistakes.len)
+        t->sweep.warnings = r->mistakes.at;
+    if (is_in_sweep && (i + 1 == t->list->n || !load_is_same_sweep(name, name + 1)))
+        end_sweep(t, name);
+    (void)fflush(stdout);
+    if (r->mistakes.len > 0 && !repeats_warnings)
+        (void)fputs(r->mistakes.at, stderr);
+}
+
+/* The verdicts follow the scenarios, so that a terminal shows them last. */
+void run_print_annotated(run_printer *t, const run_result *results)
+{
+    cmd_worsen(&t->code, annotations_print(t->list, results));
+    for (size_t i = 0; i < t->list->n; i++) {
+        if (results[i].verdict != RUN_PASSED)
+            print_verdict(t, i, &results[i]);
+        if (results[i].mistakes.len > 0)
+            (void)fputs(results[i].mistakes.at, stderr);
+    }
+}
+
+static void add_count(const run_printer *t, run_verdict v, const char *words)
+{
+    if (t->counts[v] > 0)
+        printf(", %zu %s", t->counts[v], words);
+}
+
+void run_print_summary(const run_printer *t, uint64_t us)
+{
+    if (t->tap)
+        return;
+    if (t->without_reruns)
+        printf(
+            "The budget for reruns was spent before the last %zu failure%s. Run one alone to "
+            "see what would make it hold.\n",
+            t->without_reruns, sim_plural(t->without_reruns));
+    printf("%zu passed, %zu failed", t->counts[RUN_PASSED], t->counts[RUN_FAILED]);
+    add_count(t, RUN_NOT_APPLICABLE, "not applicable");
+    add_count(t, RUN_NO_PROGRESS, "without progress");
+    add_count(t, RUN_MISTAKES, "with mistakes");
+    add_count(t, RUN_SYSTEM, "that the system or wavetank failed");
+    add_count(t, RUN_STOPPED, "interrupted");
+    add_count(t, RUN_NOT_RUN, "not run");
+    printf(" (%" PRIu64 " expectation%s, %" PRIu64 ".%02" PRIu64 " s)\n", t->expects,
+           sim_plural(t->expects), us / 1000000, us / 10000 % 100);
+}
+
+void run_print_interrupted(const run_printer *t, const run_settings *s,
+                           const run_result *results)
+{
+    size_t whole = t->list->n - t->counts[RUN_STOPPED] - t->counts[RUN_NOT_RUN];
+    for (size_t i = 0; i < t->list->n; i++)
+        whole -= results[i].lacks_seeds;
+    cmd_message("interrupted: %zu of %zu scenario%s %s run to the end%s%s", whole, t->list->n,
+                sim_plural(t->list->n), t->list->n == 1 ? "was" : "were",
+                s->out ? "; what they wrote is kept below " : "", s->out ? s->out : "");
+    for (size_t i = 0; i < t->list->n; i++)
+        if (results[i].verdict == RUN_STOPPED && results[i].trace.len > 0)
+            cmd_message("%s holds %s up to the interruption", results[i].trace.at,
+                        t->list->at[i].path.at);
+}

@@ -1,0 +1,189 @@
+/* shapes.c - one picture of all shapes of a partition, the worst first.
+ *
+ * Each combination of the other settings has a heading with its counts, and a small graph for
+ * each shape that has done harm.  A graph has the leader at the top, and the links that still
+ * work. */
+#include "sim/shapes.h"
+#include "traces/measures/plot_sheet.h"
+
+#include <inttypes.h>
+
+enum {
+    CELL_WIDTH = 70 * PX,
+    GRAPH_HEIGHT = 60 * PX,
+    RADIUS = 21 * PX,
+    NODE_RADIUS = 6 * PX,
+    GAP = 3 * PX,
+    HEADING = 32 * PX,
+};
+
+typedef struct spot {
+    int32_t x, y;
+} spot;
+
+/* The corners of a regular polygon, in thousandths of its radius. */
+static const spot corners[SIM_SHAPE_NODES_MAX + 1][SIM_SHAPE_NODES_MAX] = {
+    [2] = {{0, -1000}, {0, 900}},
+    [3] = {{0, -950}, {1000, 780}, {-1000, 780}},
+    [4] = {{0, -1000}, {1000, 0}, {0, 1000}, {-1000, 0}},
+    [5] = {{0, -1000}, {1051, -236}, {650, 1000}, {-650, 1000}, {-1051, -236}},
+    [6] = {{0, -1000}, {1000, -500}, {1000, 500}, {0, 1000}, {-1000, 500}, {-1000, -500}},
+};
+
+/* ---- one graph ---- */
+
+static void draw_arrowhead(sim_text *o, spot from, spot to)
+{
+    const spot d = {to.x - from.x, to.y - from.y};
+    int32_t length = 1;
+    while (length * length < (d.x * d.x) + (d.y * d.y))
+        length++;
+    const spot step = {d.x * 2 * PX / length, d.y * 2 * PX / length};
+    const spot tip = {to.x - (d.x * (NODE_RADIUS + PX) / length),
+                      to.y - (d.y * (NODE_RADIUS + PX) / length)};
+    for (int32_t side = -1; side <= 1; side += 2)
+        svg_line(o, "s", tip.x - (2 * step.x) + (side * step.y),
+                 tip.y - (2 * step.y) - (side * step.x), tip.x, tip.y);
+}
+
+static void draw_graph(sim_text *o, const measure_series *s, spot middle)
+{
+    const sim_shape shape = sim_shape_named(s->value);
+    spot at[SIM_SHAPE_NODES_MAX];
+    for (uint32_t i = 0; i < s->nodes; i++)
+        at[i] = (spot){middle.x + (corners[s->nodes][i].x * RADIUS / 1000),
+                       middle.y + (corners[s->nodes][i].y * RADIUS / 1000)};
+    for (uint32_t from = 0; from < s->nodes; from++) {
+        for (uint32_t to = 0; to < s->nodes; to++) {
+            const bool is_one_way = sim_shape_cuts(shape, to, from);
+            if (sim_shape_cuts(shape, from, to) || (!is_one_way && to <= from))
+                continue;
+            svg_line(o, is_one_way ? "s" : "a", at[from].x, at[from].y, at[to].x, at[to].y);
+            if (is_one_way)
+                draw_arrowhead(o, at[from], at[to]);
+        }
+    }
+    for (uint32_t i = 0; i < s->nodes; i++) {
+        plot_circle(o, i ? "pf rim" : "pl rim", at[i].x, at[i].y, NODE_RADIUS);
+        svg_text(o, i ? "x" : "b", at[i].x, at[i].y + (7 * PX / 2), SVG_MIDDLE,
+                 (char[]){SIM_SHAPE_LETTERS[i], '\0'});
+    }
+}
+
+static void draw_cell(plot *g, const measure_outage *outage, spot corner, spot size)
+{
+    sim_text *o = &g->sheet.body;
+    const measure_series *s = outage->series;
+    const int32_t middle = corner.x + (size.x / 2);
+    sim_text words = {0};
+    sim_text_put(&words, !s->failed ? "" : outage->worst ? "✗ " : "✗ failed");
+    if (outage->worst)
+        measure_put_statistic(&outage->sample, SIM_MEASURE_OUTAGE, MEASURE_MAXIMUM, &words);
+    sim_text_put(o, "<g class=\"shape\">");
+    svg_title(o, s->label);
+    svg_rect(o, s->failed ? "bad" : "in", corner.x, corner.y, size.x, size.y, 4 * PX);
+    draw_graph(o, s, (spot){middle, corner.y + (GRAPH_HEIGHT / 2) + PX});
+    svg_text(o, s->failed || outage->is_incomplete ? "r" : "b", middle,
+             corner.y + GRAPH_HEIGHT + (10 * PX), SVG_MIDDLE, words.at);
+    sim_text_put(o, "</g>\n");
+    sim_text_free(&words);
+}
+
+/* ---- groups ---- */
+
+typedef struct group {
+    const char *settings;
+    size_t n, failed, harmful;
+    uint64_t harmless_us; /* the longest outage among the others */
+} group;
+
+/* Even without a fault, the outage is as long as one request takes.  So a shape is harmless if
+ * its runs have passed, and no outage was much longer than the usual request of that run. */
+static bool is_harmless(const measure_outage *o)
+{
+    enum { USUAL_REQUESTS = 4 };
+    uint64_t usual_us = 0;
+    for (size_t i = 0; i < o->series->values_n; i++) {
+        const sim_measure_value *v = &o->series->values[i];
+        if (v->kind == SIM_MEASURE_WRITE_LATENCY || v->kind == SIM_MEASURE_READ_LATENCY)
+            usual_us = v->value > usual_us ? v->value : usual_us;
+    }
+    return !o->series->failed && !o->is_incomplete && o->worst <= USUAL_REQUESTS * usual_us;
+}
+
+static void draw_heading(plot *g, const group *x, size_t drawn, int32_t y)
+{
+    sim_text text = {0};
+    sim_text_format(&text, "%zu failed, %zu passed with an outage, %zu harmless", x->failed,
+                    x->harmful - x->failed, x->n - x->harmful);
+    if (x->harmless_us)
+        sim_text_format(&text, " (up to %s)", words_duration(&g->arena, x->harmless_us));
+    const char *title =
+        words_join(&g->arena, x->settings, *x->settings ? ": " : "",
+                   drawn < x->harmful ? words_join(&g->arena, "the worst ",
+                                                   words_number(&g->arena, drawn), " of ", NULL)
+                                      : "",
+                   words_number(&g->arena, x->n), " shapes", NULL);
+    svg_text(&g->sheet.body, "b", SHEET_EDGE, y + (14 * PX), SVG_START,
+             words_cut(&g->arena, title, g->room, 10, true));
+    svg_text(&g->sheet.body, "d", SHEET_EDGE, y + (26 * PX), SVG_START,
+             words_cut(&g->arena, text.at, g->room, 10, false));
+    sim_text_free(&text);
+}
+
+/* Sets the group of each outage, and returns the number of groups. */
+static size_t find_groups(plot *g, const measure_outage *all, group *groups, size_t *group_of)
+{
+    size_t n = 0;
+    for (size_t i = 0; i < g->m->series_n; i++) {
+        groups[n].settings = plot_other_settings(g, all[i].series);
+        group *x = groups;
+        while (strcmp(x->settings, groups[n].settings) != 0)
+            x++;
+        group_of[i] = (size_t)(x - groups);
+        n += group_of[i] == n;
+        x->n++;
+        x->failed += all[i].series->failed > 0;
+        x->harmful += !is_harmless(&all[i]);
+        if (is_harmless(&all[i]) && all[i].worst > x->harmless_us)
+            x->harmless_us = all[i].worst;
+    }
+    return n;
+}
+
+void plot_shapes(plot *g, int32_t y)
+{
+    const size_t n = g->m->series_n;
+    measure_outage *all = measure_outages_new(g->m, true);
+    group *groups = sim_arena_take(&g->arena, n * sizeof *groups);
+    size_t *group_of = sim_arena_take(&g->arena, n * sizeof *group_of);
+    const size_t groups_n = find_groups(g, all, groups, group_of);
+    const char *caption = words_join(
+        &g->arena,
+        "L led when the links were cut, if any node did. A line is a link that still works; "
+        "with an arrow, it works only that way. The time is the longest outage",
+        g->runs > 1 ? " of all seeds" : "", ", and > marks a lower bound. ", NULL);
+    const int32_t columns = length_max(g->room / CELL_WIDTH, 1);
+    const spot pitch = {(g->room + GAP) / columns, GRAPH_HEIGHT + SHEET_LINE + (2 * GAP)};
+    const int32_t bottom = sheet_height_max(&g->sheet) - plot_caption(g, caption, 0) - GAP;
+    for (size_t k = 0; k < groups_n; k++) {
+        const int32_t left = (int32_t)(groups_n - k);
+        const int32_t rows = length_max((bottom - y - (left * HEADING)) / pitch.y, !k);
+        const int32_t drawn =
+            length_min((rows + left - 1) / left * columns, (int32_t)groups[k].harmful);
+        draw_heading(g, &groups[k], (size_t)drawn, y);
+        y += HEADING;
+        for (int32_t i = 0, at = 0; at < drawn; i++) {
+            if (group_of[i] != k || is_harmless(&all[i]))
+                continue;
+            draw_cell(
+                g, &all[i],
+                (spot){SHEET_EDGE + (at % columns * pitch.x), y + (at / columns * pitch.y)},
+                (spot){pitch.x - GAP, pitch.y - GAP});
+            at++;
+        }
+        y += (drawn + columns - 1) / columns * pitch.y;
+    }
+    plot_caption(g, caption, y + GAP);
+    measure_outages_free(g->m, all);
+}
