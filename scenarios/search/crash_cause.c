@@ -1,6 +1,7 @@
 /* crash_cause.c - reads assertions, exceptions and stack traces (see crash_cause.h). */
 #include "scenarios/search/crash_cause.h"
 #include "sim/base/stack_trace.h"
+#include "sim/failure.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -89,62 +90,38 @@ static void set_place(const sim_stack *stack, uint64_t inputs, search_verdict *v
     append_place(verdict->cause, " at ", place);
 }
 
-/* A cause is the same on either build, so it leaves out the words of sim_build_remark(). */
-static void remove_build(char *line)
-{
-    char *remark = strstr(line, ", build new)");
-    remark = remark ? remark : strstr(line, ", build old)");
-    if (remark)
-        memmove(remark, strchr(remark, ')'), strlen(strchr(remark, ')')) + 1);
-}
-
 /* Appends the words of a failure that has no stack trace.  If the protocol's reader has refused
  * an answer, its sentence says what is wrong.  The values that it quotes, such as a command,
  * vary from run to run, and so does the call.  If the engine has ended, the call may be all
- * that tells two bugs apart. */
+ * that tells two bugs apart.  A cause is the same on either build. */
 static void append_failure(char *cause, const char *text, const sim *cluster)
 {
-    static const char opening[] = "the engine '";
-    sim_text whole = {0};
-    sim_text_put(&whole, text);
-    remove_build(whole.at);
-    text = whole.at;
-    char line[SEARCH_CAUSE_BYTES] = "";
-    search_append_line(line, text);
-    char *verb = sim_starts_with(line, opening) ? strstr(line + strlen(opening), "' ") : NULL;
-    char *call = verb ? strstr(verb, " (call '") : NULL;
-    const bool is_refused = verb && strstr(text, " (call '") && !sim_engine_hung(cluster) &&
-                            !sim_starts_with(verb, "' died ") &&
-                            !sim_starts_with(verb, "' ended ");
-    if (is_refused && call)
-        *call = '\0';
-    if (is_refused)
-        blank_quoted_values(verb + 1);
-    search_append_wording(cause, is_refused ? line : text, "{\n", cluster);
-    sim_text_free(&whole);
-}
-
-/* The stacks of a deadlock show several threads, none of which has failed.  So only the
- * engine's sentence tells two deadlocks apart. */
-static void describe_deadlock(const sim *cluster, search_verdict *verdict)
-{
-    static const char opening[] = "' has a deadlock: ";
-    char line[SEARCH_CAUSE_BYTES] = "";
-    search_append_line(line, sim_failure(cluster));
-    char *sentence = strstr(line, opening), *call = strstr(line, " (call '");
-    search_begin_verdict(verdict, VERDICT_CRASH, "deadlock", "");
-    search_append_line(verdict->message, line);
-    if (call)
-        *call = '\0';
-    search_append_wording(verdict->cause, sentence ? sentence + strlen(opening) : line, "{\n",
-                          cluster);
+    const sim_failure_parts *f = sim_failure_parts_of(cluster);
+    const bool is_refused = f->call && !f->has_ended && f->kind != SIM_FAILED_HUNG;
+    sim_text words = {0};
+    if (f->engine && f->kind != SIM_FAILED_DEADLOCK) {
+        sim_text_format(&words, "the engine %s %.*s", f->engine, (int)f->what_len,
+                        text + f->what_at);
+        if (is_refused)
+            blank_quoted_values(words.at);
+        else if (f->node)
+            sim_text_format(&words, f->call ? " call %s node" : " node", f->call);
+    } else {
+        sim_text_add(&words, text + f->what_at, f->engine ? f->what_len : strlen(text));
+    }
+    search_append_wording(cause, words.at, "{\n", cluster);
+    sim_text_free(&words);
 }
 
 void search_describe_crash(const sim *cluster, uint64_t inputs, search_verdict *verdict)
 {
     const char *text = sim_failure(cluster), *rest = text + strcspn(text, "\n");
+    /* The stacks of a deadlock show several threads, none of which has failed.  So only the
+     * engine's sentence tells two deadlocks apart. */
     if (sim_engine_deadlocked(cluster)) {
-        describe_deadlock(cluster, verdict);
+        search_begin_verdict(verdict, VERDICT_CRASH, "deadlock", "");
+        search_append_line(verdict->message, text);
+        append_failure(verdict->cause, text, cluster);
         return;
     }
     verdict->hung = sim_engine_hung(cluster);

@@ -160,17 +160,22 @@ bool sim_is_preempted(const sim *t, sim_id node)
 
 bool sim_engine_deadlocked(const sim *t)
 {
-    return t->deadlocked;
+    return t->failed.kind == SIM_FAILED_DEADLOCK;
 }
 
 bool sim_engine_faulted(const sim *t)
 {
-    return t->faulted;
+    return t->failed.kind == SIM_FAILED_FAULT;
 }
 
 bool sim_engine_hung(const sim *t)
 {
-    return t->hung;
+    return t->failed.kind == SIM_FAILED_HUNG;
+}
+
+const sim_failure_parts *sim_failure_parts_of(const sim *t)
+{
+    return &t->failed;
 }
 
 const char *sim_failure(const sim *t)

@@ -131,9 +131,14 @@ static bool ask_library(sim *t, sim_node *n, const sim_disk *d, sim_extras *extr
     if (t->engine->before_start)
         sim_give_start_details(t, n, tool, d, extras, NULL);
     t->engine->force_config(tool, &disk, made);
-    if (made->failure)
-        sim_engine_failed(t, n->id, made->failure, t->command);
-    else if (made->refusal)
+    if (made->failure) {
+        const sim_actions *todo = t->engine->outbox(tool);
+        sim_action failed = {.text = made->failure};
+        if (todo && todo->n && todo->at->text == made->failure)
+            failed = *todo->at;
+        failed.n = 0; /* the stored causes of this call have no kind */
+        sim_node_keep_failure(t, n, &failed, t->command);
+    } else if (made->refusal)
         sim_fail(error, "the library refuses to force the members of %s: %s", t->names[n->id],
                  made->refusal);
     else
@@ -307,8 +312,15 @@ void sim_node_failed(sim *t, const sim_node *n, const sim_action *failed, uint64
         t->violation.last_words = sim_keep_engine_text(t, failed->text);
         return;
     }
-    t->hung |= failed->n == SIM_FAILED_HUNG;
-    t->faulted |= failed->n == SIM_FAILED_FAULT;
-    t->deadlocked |= failed->n == SIM_FAILED_DEADLOCK;
+    sim_node_keep_failure(t, n, failed, cause);
+}
+
+void sim_node_keep_failure(sim *t, const sim_node *n, const sim_action *failed, uint64_t cause)
+{
+    if (t->violation.invariant)
+        return;
+    if (failed->n_bytes == sizeof t->failed)
+        memcpy(&t->failed, failed->bytes, failed->n_bytes);
+    t->failed.kind = failed->n;
     sim_engine_failed(t, n->id, failed->text, cause);
 }

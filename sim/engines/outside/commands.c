@@ -180,8 +180,7 @@ SIM_COLD static bool refuse(outside_call *c, const char *format, ...)
     va_start(args, format);
     sim_text_vformat(&c->mistake, format, args);
     va_end(args);
-    if (!c->is_program && !c->loads)
-        sim_text_format(&c->mistake, " (call '%s', node %s)", c->function, c->node);
+    c->names_call = true;
     c->may_be_true = true;
     return false;
 }
