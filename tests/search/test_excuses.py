@@ -1,12 +1,14 @@
 """Edits of the C template whose failures have no excuse, or are not the library's."""
 
 import json
+import shlex
 import shutil
 import signal
+import sys
 from pathlib import Path
 
 import pytest
-from test_causes import ON_VOTE, fuzz, plugin
+from test_causes import DYING, ON_VOTE, fuzz, plugin
 from test_change_verdicts import GATE, build, builds
 from test_grades import CATCH_UP, SENDS, flawed
 
@@ -70,7 +72,10 @@ def test_builds_with_the_same_bytes_are_pointed_out(t):
 @pytest.mark.parametrize("number", [signal.SIGXCPU, signal.SIGKILL])
 def test_a_signal_of_the_system_during_a_call_is_no_finding(t, number):
     engine = build(t, "mine", (ON_VOTE, f"int raise(int); raise({number:d});"))
-    for more in [], [f"--against={engine}", "--mixed"]:
-        done = t.wavetank("fuzz", "-j1", f"--engine={engine}", "--seeds=1..3", *more)
+    dies = f"import signal; signal.raise_signal({number:d}); sys.exit"
+    t.write("program.py", DYING.replace("sys.exit", dies))
+    program = shlex.join([sys.executable, "program.py"])
+    for words in [engine], [engine, f"--against={engine}", "--mixed"], [program]:
+        done = t.wavetank("fuzz", "-j1", "--seeds=1..3", "--engine", *words)
         done.expect(4, err=f"signal {number:d} (", not_out=["not repeatable", "verdict: passed"])
     assert not t.exists("found")
