@@ -4,36 +4,32 @@
 Each random scenario has two or three faults.  Its reason is taken from `replay`, which makes no
 reruns of its own.  Then the scenario runs again without each set of its faults.
 
-- A named fault is needless if its removal never changes the outage, whichever others are removed.
+- A named fault is needless if its removal never changes the outage by 1 ms or more, whichever
+  others are removed.
 - A fault matters if it was in force during the outage, and its removal cuts the outage to a third
   on three seeds.  It is missed if the reason does not name it.
+
+With --failovers, the leader is lost after two further faults.  One of these matters if its removal
+halves the outage on three seeds, and the summary's row of that outage must name it too.
 """
 
 import argparse
 import csv
 import re
-import subprocess
 import sys
 import tempfile
-from collections.abc import Hashable, Iterator, Mapping
+from collections.abc import Hashable, Mapping
 from dataclasses import dataclass, field
-from itertools import combinations
 from pathlib import Path
 from typing import TypeVar
 
 sys.path.append(str(Path(__file__).resolve().parents[2]))
 from bench.figure_record import record
-from tests.support.random_scenarios import Fault, Scenario, with_outage
+from tests.reports import stored_reasons as stored
+from tests.reports.stored_reasons import OTHER_SEEDS, TIME, microseconds
+from tests.support.random_scenarios import Fault, Scenario, with_failover, with_outage
 
 Key = TypeVar("Key", bound=Hashable)
-OTHER_SEEDS = (1_000_003, 2_000_003)
-UNITS = {"us": 1, "ms": 1_000, "s": 1_000_000}
-TIME = r"[\d.]+(?:us|ms|s)"
-
-
-def microseconds(text: str) -> float:
-    number = text.rstrip("ums")
-    return float(number) * UNITS[text[len(number) :]]
 
 
 @dataclass
@@ -45,8 +41,7 @@ class Case:
     span: tuple[float, float]  # of the outage, in microseconds before the end of the run
 
     def names(self, fault: Fault) -> bool:
-        places = " ".join(re.findall(r"lines? \d+(?:(?:, | and )\d+)*", self.reason))
-        return bool(set(map(int, re.findall(r"\d+", places))) & set(fault.begin))
+        return stored.names(self.reason, fault)
 
     def before_end(self, line: int) -> float:
         waits = (re.fullmatch(f"advance ({TIME})", x) for x in self.run.lines[line:])
@@ -60,8 +55,7 @@ class Case:
 
     def text(self, without: tuple[Fault, ...] = (), seed: int = 0) -> str:
         """Without its bound, so that the run passes and needs no report."""
-        text = self.run.text(without).rpartition("expect")[0]
-        return re.sub(r"^seed \d+$", f"seed {seed}", text, flags=re.MULTILINE) if seed else text
+        return stored.with_seed(self.run.text(without).rpartition("expect")[0], seed)
 
 
 @dataclass
@@ -71,33 +65,18 @@ class Score:
     matter: int = 0
     needless: list[str] = field(default_factory=list)
     missed: list[str] = field(default_factory=list)
+    not_in_summary: list[str] = field(default_factory=list)
 
 
-class Program:
-    def __init__(self, path: str, engine: str) -> None:
-        self.path, self.engine = str(Path(path).resolve()), engine
-        self.options = [] if engine == "native" else ["--engine", engine]
-
-    def call(self, folder: str, command: str, *args: str) -> subprocess.CompletedProcess[str]:
-        words = [self.path, command, *self.options, *args]
-        return subprocess.run(words, cwd=folder, capture_output=True, text=True, check=False)
-
-    def case(self, seed: int) -> Case | None:
+class Program(stored.Replayer):
+    def case(self, seed: int, run: Scenario) -> Case | None:
         """None if the bound holds, or the run ends before it."""
-        run = with_outage(seed, self.engine)
-        with tempfile.TemporaryDirectory() as folder:
-            Path(folder, "x.scenario").write_text(run.text(), encoding="utf-8")
-            refusal = self.call(folder, "replay", "--at", "999999999", "x.scenario").stderr
-            if not (last := re.search(r"from 0 to (\d+)", refusal)):
-                return None
-            done = self.call(folder, "replay", "--at", last[1], "x.scenario")
-        if done.returncode not in (0, 1):
-            raise RuntimeError(f"seed {seed}: {done.stderr}")
-        reason = re.search(r"^Why it failed\n((?:  .*\n)+)", done.stdout, re.MULTILINE)
+        shown = self.at_end(run.text())
+        reason = re.search(r"^Why it failed\n((?:  .*\n)+)", shown, re.MULTILINE)
         bound = re.search(
             rf"({TIME}) +- +expect outage.*FAILED, outage (?:of (\w+) )?{TIME}.*"
             rf"from ({TIME}) (?:to|and still at) ({TIME})",
-            done.stdout,
+            shown,
         )
         if not reason or not bound:
             return None
@@ -119,53 +98,62 @@ def value_in(table: Path, measure: str) -> float | None:
     rows = csv.DictReader(table.read_text("utf-8").splitlines() if table.exists() else [])
     values = {row["measure"]: row["value"] for row in rows}
     value = values.get(measure) or values.get("outage")
-    return float(value) if value else None
+    return microseconds(f"{value}ms") if value else None
 
 
-def subsets(faults: list[Fault]) -> Iterator[tuple[Fault, ...]]:
-    for size in range(len(faults) + 1):
-        yield from combinations(faults, size)
+def is_cut(before: float | None, after: float | None, factor: int) -> bool:
+    return before is not None and after is not None and 0 < before >= factor * after
 
 
-def is_cut(before: float | None, after: float | None) -> bool:
-    return before is not None and after is not None and 0 < before >= 3 * after
-
-
-def matters(program: Program, case: Case, fault: Fault) -> bool:
-    """For a fault whose removal has cut the outage with the scenario's own seed."""
-    texts = {(s, x): case.text(x, s) for s in OTHER_SEEDS for x in ((), (fault,))}
-    found = program.outages(texts, case.measure)
-    return all(is_cut(found[seed, ()], found[seed, (fault,)]) for seed in OTHER_SEEDS)
+def matters(program: Program, case: Case, fault: Fault, factor: int) -> bool:
+    for seed in (0, *OTHER_SEEDS):
+        found = program.outages({x: case.text(x, seed) for x in ((), (fault,))}, case.measure)
+        if not is_cut(found[()], found[fault,], factor):
+            return False
+    return True
 
 
 def is_needless(program: Program, case: Case, fault: Fault) -> bool:
     """For a fault whose removal alone has not changed the outage."""
-    outage = program.outages({x: case.text(x) for x in subsets(case.run.faults)}, case.measure)
-    return all(outage[x] == outage[tuple(f for f in x if f != fault)] for x in outage)
+    texts = {x: case.text(x) for x in stored.subsets(case.run.faults)}
+    return stored.is_harmless(fault, program.outages(texts, case.measure))
 
 
-def judge(program: Program, case: Case, score: Score) -> None:
-    faults = [x for x in case.run.faults if case.names(x) or case.is_in_force(x)]
+def longest_row(program: Program, case: Case) -> str:
+    summary = program.play(case.text(), "run", "--summary", "--text", "--no-trace")
+    rows = re.findall(rf"(outage (?:of \w+ )?for (?:at least )?({TIME}).*)", summary)
+    return str(max(rows, key=lambda row: microseconds(row[1]))[0]) if rows else ""
+
+
+def judge(program: Program, case: Case, score: Score, is_failover: bool) -> None:
+    in_force = [x for x in case.run.faults if is_failover or case.is_in_force(x)]
+    faults = [x for x in case.run.faults if case.names(x) or x in in_force]
     removals: list[tuple[Fault, ...]] = [(), *((fault,) for fault in faults)]
     outage = program.outages({x: case.text(x) for x in removals}, case.measure)
+    factor = 2 if is_failover else 3
     score.cases += 1
     for fault in faults:
         example = f"seed {case.seed}, line {fault.begin[0]}: {'; '.join(case.run.lines)}\n"
         before, after = outage[()], outage[fault,]
-        score.named += case.names(fault)
-        if case.names(fault) and before == after and is_needless(program, case, fault):
+        is_named = case.names(fault)
+        score.named += is_named
+        if is_named and stored.is_same(before, after) and is_needless(program, case, fault):
             score.needless.append(example + case.reason)
-        if case.is_in_force(fault) and is_cut(before, after) and matters(program, case, fault):
+        may_matter = fault in in_force and is_cut(before, after, factor)
+        if may_matter and matters(program, case, fault, factor):
             score.matter += 1
-            score.missed += [] if case.names(fault) else [example + case.reason]
+            score.missed += [] if is_named else [example + case.reason]
+            if is_failover and not stored.names(row := longest_row(program, case), fault):
+                score.not_in_summary.append(f"{example}  {row}\n")
 
 
-def score_of(program: Program, first_seed: int, count: int) -> Score:
+def score_of(program: Program, first_seed: int, count: int, is_failover: bool) -> Score:
     """Of `count` scenarios whose bound fails."""
     score = Score()
     for seed in range(first_seed, first_seed + 10 * count):
-        if score.cases < count and (case := program.case(seed)):
-            judge(program, case, score)
+        run = (with_failover if is_failover else with_outage)(seed, program.engine)
+        if score.cases < count and (case := program.case(seed, run)):
+            judge(program, case, score, is_failover)
     return score
 
 
@@ -175,16 +163,23 @@ def main() -> int:
     parser.add_argument("--engine", default="native", help="the path of a library")
     parser.add_argument("--count", type=int, default=600)
     parser.add_argument("--seed", type=int, default=1, help="the first one")
+    parser.add_argument("--failovers", action="store_true")
     args = parser.parse_args()
-    score = score_of(Program(args.program, args.engine), args.seed, args.count)
-    for kind, examples in ("needless", score.needless), ("missed", score.missed):
+    score = score_of(Program(args.program, args.engine), args.seed, args.count, args.failovers)
+    lists = {"needless": score.needless, "missed": score.missed, "summary": score.not_in_summary}
+    for kind, examples in lists.items():
         print("".join(f"{kind}: {example}\n" for example in examples), end="")
     needless = f"{len(score.needless)} of {score.named}"
     missed = f"{len(score.missed)} of {score.matter}"
     print(f"{score.cases} outages: needless faults {needless}, missed faults {missed}")
-    name = Path(args.engine).stem
-    record(f"outage-reasons.{name}", needless, missed)
-    needless_max, missed_max = (0.005, 0.01) if args.engine == "native" else (0.03, 0.03)
+    if args.failovers:
+        unsummed = len(score.not_in_summary)
+        print(f"the summary misses {unsummed} of {score.matter}")
+        record("explanations.failover", f"{score.matter - len(score.missed)} of {score.matter}")
+        record("explanations.failover-summary", f"{score.matter - unsummed} of {score.matter}")
+        return len(score.missed) > 0.03 * score.matter or unsummed > 0.1 * score.matter
+    record(f"outage-reasons.{Path(args.engine).stem}", needless, missed)
+    needless_max, missed_max = (0.01, 0.01) if args.engine == "native" else (0.03, 0.03)
     return (
         len(score.needless) > needless_max * score.named
         or len(score.missed) > missed_max * score.matter

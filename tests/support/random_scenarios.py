@@ -4,8 +4,8 @@
     run.text()                          # a load, two or three faults, and a bound that fails
     run.text(without=run.faults[:1])    # the same line numbers, without the first fault
 
-There are four shapes: with_writes, under_load, with_outage and stuck.  All draw their network,
-options, faults and loads from the tables here.  Odd seeds use TCP.
+The shapes are with_writes, under_load, with_outage, with_failover, stuck and delayed.  All draw
+their network, options, faults and loads from the tables here.  Odd seeds use TCP.
 tests/language/test_random_scenarios.py fails if the language has a kind that is never drawn.
 """
 
@@ -72,6 +72,19 @@ BRIEF_FAULTS = [
     Step("inject {a} -> {b} RequestVoteReply", weight=1, engine="native"),
     Step("skew {a} +{ms}ms", weight=1, engine="native"),
     Step("skew {a} -{ms}ms", weight=1, engine="native"),
+]
+# These never end, and most of them only make a node slow to answer.
+DELAYING_FAULTS = [
+    Step("link {a} -> others latency {ms}ms"),
+    Step("link others -> {a} latency {ms}ms"),
+    Step("link {a} <-> {b} latency {ms}ms"),
+    Step("link {a} <-> others loss {percent}%"),
+    Step("link {a} <-> {b} loss {percent}%", weight=1),
+    Step("disk {a} slow {ms}ms", weight=3),
+    Step("disk {a} {b} slow {ms}ms"),
+    Step("hold disk {a}", weight=1),
+    Step("pause {b}", weight=1),
+    Step("cut {a} -> {b}", weight=1),
 ]
 OPERATIONS = [
     Step("snapshot {a}", weight=8),
@@ -247,4 +260,41 @@ def stuck(seed: int, engine: str = "native", seconds: int = 20) -> Scenario:
         asked = 'read n1 "get"', "transfer n1 -> n2", "remove n2 at n1"
         goals += [f"{x} as it; await it ok" for x in asked]
     run.add(f"{dice.choice(goals)} within {seconds}s")
+    return run
+
+
+def with_failover(seed: int, engine: str = "native") -> Scenario:
+    """The leader is lost after two further faults, which are the scenario's `faults`."""
+    dice = Dice(seed, engine)
+    run = dice.set_up()
+    load = dice.choice(['"add 1" every 50ms', 'alice "add 1" every 50ms timeout 300ms'])
+    run.add(f"preset elected n1; load {load}; advance 200ms")
+    run.faults = [Fault(run.add(dice.step(DELAYING_FAULTS)[0])) for _ in range(2)]
+    loss = dice.choice(["crash", "crash", "shutdown", "isolate", "pause"])
+    run.add(f"advance {dice.choice([10, 100])}ms; {loss} n1; advance 3s")
+    run.add("expect outage at most 400ms")
+    return run
+
+
+def delayed(seed: int, engine: str = "native") -> Scenario:
+    """A short wait with three faults, of which some begin after the work that it waits for."""
+    dice = Dice(seed, engine)
+    run = dice.set_up()
+    write = 'propose n1 "add 1" as it'
+    values = "last", "durable", "commit"
+    start, goal, limit = dice.choice(
+        [
+            (write, "it ok", 60),
+            ('read n1 "get" as it', "it ok", 60),
+            *((write, f"n3 {value} at least 2", 100) for value in dice.sample(values, 2)),
+            ("crash n1", "leader", 500),
+            ("crash n1; advance 140ms; campaign n2", "leader", 70),
+        ]
+    )
+    run.add("preset elected n1; advance 100ms")
+    early = dice.randint(1, 3)
+    for i in range(1, 4):
+        run.faults.append(Fault(run.add(dice.step(DELAYING_FAULTS)[0])))
+        run.add(f"{start}; advance 10ms" * (i == early))
+    run.add(f"await {goal} within {limit}ms")
     return run
