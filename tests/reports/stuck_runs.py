@@ -94,11 +94,11 @@ def verify(
     ), report
 
 
-def end_of_wait(program: stored.Replayer, text: str) -> float | None:
-    """When its last line holds, given more time; None if it never does."""
-    shown = program.at_end(re.sub(r"within \w+$", "within 4s", text))
-    end = re.search(rf"({stored.TIME}) +- +expect (?!.*FAILED)", shown)
-    return stored.microseconds(end[1]) if end else None
+def end_of_wait(program: stored.Replayer, text: str, limit: float) -> float | None:
+    """When its last line holds, given more time; None if that is 3 s after the limit, or never."""
+    longer = re.sub(r"within \w+$", "within 4s", text)
+    end = re.search(rf"up to ({stored.TIME})", program.play(longer, "replay", "--at", "999999999"))
+    return us if end and (us := stored.microseconds(end[1])) < limit + 3e6 else None
 
 
 def judge_delay(program: stored.Replayer, run: random_scenarios.Scenario) -> tuple[set[str], str]:
@@ -107,7 +107,7 @@ def judge_delay(program: stored.Replayer, run: random_scenarios.Scenario) -> tup
     if not (failure := re.search(rf"({stored.TIME}) +- +expect .*FAILED", shown)):
         return set(), ""
     reason, limit = "\n".join(paragraph(shown)), stored.microseconds(failure[1])
-    ends = {x: end_of_wait(program, run.text(x)) for x in stored.subsets(run.faults)}
+    ends = {x: end_of_wait(program, run.text(x), limit) for x in stored.subsets(run.faults)}
     named = tuple(x for x in run.faults if stored.names(reason, x))
     harmful = {x for x in run.faults if not stored.is_harmless(x, ends)}
     never = float("inf")

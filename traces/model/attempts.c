@@ -71,10 +71,10 @@ static trace_attempt_fate fate_in(const trace_event *e)
     return TRACE_ATTEMPT_ANSWERED;
 }
 
-bool trace_next_attempt(const request_table *requests, const sim_service_client *client,
+bool trace_next_attempt(const trace_model *m, const sim_service_client *client,
                         const sim_turn *turn, trace_attempt *a)
 {
-    const trace *t = requests->t;
+    const trace *t = trace_model_trace(m);
     const uint64_t last = turn->answer ? turn->answer : t->events_n;
     if (turn->fate >= SIM_TURN_NO_LEADER)
         return false;
@@ -98,7 +98,7 @@ bool trace_next_attempt(const request_table *requests, const sim_service_client 
             a->read_until = last;
             return a->node != 0;
         }
-        const followed_request *followed = request_table_find(requests, e);
+        const request_record *followed = request_record_of(m, e);
         a->node = e->node_id;
         a->request = e;
         a->response = followed ? followed->outcome : NULL;

@@ -1,13 +1,13 @@
 /* attempts.h - the attempts of one request of a named load, as its client has made them.
  *
- *     for (trace_attempt a = {0}; trace_next_attempt(requests, client, turn, &a);)
+ *     for (trace_attempt a = {0}; trace_next_attempt(m, client, turn, &a);)
  *         printf("it asks %s\n", t->names[a.node]);
  *
  * Only a redirect leads to another attempt.  paths.h says what an attempt has waited for. */
 #ifndef TRACES_MODEL_ATTEMPTS_H
 #define TRACES_MODEL_ATTEMPTS_H
 #include "sim/service.h"
-#include "traces/model/episodes/episode_requests.h"
+#include "traces/model/request_records.h"
 
 typedef enum trace_attempt_fate {
     TRACE_ATTEMPT_UNANSWERED, /* until the client's timeout, or the end of the run */
@@ -32,7 +32,7 @@ typedef struct trace_attempt {
 
 /* Start with a zero-initialized attempt.  False: there is no further one.  All attempts of a
  * turn take time in proportion to the events between its ends. */
-bool trace_next_attempt(const request_table *requests, const sim_service_client *client,
+bool trace_next_attempt(const trace_model *m, const sim_service_client *client,
                         const sim_turn *turn, trace_attempt *attempt);
 /* The event in which the client has given this request up, or NULL. */
 const trace_event *trace_turn_timeout(const trace *t, const sim_turn *turn);

@@ -6,6 +6,7 @@
 #include "traces/model/event_times.h"
 #include "traces/model/fault_history.h"
 #include "traces/model/path_walk.h"
+#include "traces/model/request_records.h"
 #include "traces/model/typed_fields.h"
 
 enum { STEP_EVENTS_MAX = 256 }; /* after an input, among which its effects are looked for */
@@ -13,7 +14,7 @@ enum { STEP_EVENTS_MAX = 256 }; /* after an input, among which its effects are l
 typedef struct attempt {
     const trace_event *request;
     const trace_event *arrival; /* at the node that has it now */
-    uint64_t index;             /* of its entry, if the response gives it; else 0 */
+    uint64_t index;             /* of its entry, or the index of a read; 0: unknown */
 } attempt;
 
 /* ---- entries ---- */
@@ -41,21 +42,6 @@ static const trace_event *commit_of(const path_walk *w, sim_id node, uint64_t in
         if (commits->at[i]->delta->commit >= index)
             return commits->at[i];
     return until;
-}
-
-/* A leader may keep a command back, and append it in a later step.  Nothing in the trace then
- * links the two.  But the command cannot be earlier in the log than the next entry. */
-static uint64_t index_of(const path_walk *w, const attempt *a, sim_id leader,
-                         const trace_event *until)
-{
-    const event_list *appends = events_of(w->m, leader, LIST_APPENDS);
-    const trace_event *next = event_after(appends, a->arrival);
-    if (next && next->cause == a->arrival->seq)
-        return last_index_of(next);
-    if (a->index)
-        return a->index;
-    return next && next <= until ? next->as->append.index
-                                 : last_index_of(event_up_to(appends, a->arrival));
 }
 
 static void walk_commit(path_walk *w, path_round round, const trace_event *until)
@@ -118,10 +104,12 @@ static void walk_leading(path_walk *w, const attempt *a, sim_id leader,
             walk_commit(w, (path_round){leader, last_index_of(change), change}, until);
         return;
     }
-    const trace_event *first =
-        event_after(events_of(w->m, leader, LIST_APPENDS), walk_office(w, leader, w->at));
+    const event_list *appends = events_of(w->m, leader, LIST_APPENDS);
+    const trace_event *first = event_after(appends, walk_office(w, leader, w->at));
     const uint64_t own = first && first <= until ? first->as->append.index : 0;
-    const uint64_t written = reads ? 0 : index_of(w, a, leader, until);
+    /* A write that has no entry yet waits behind those that the leader has. */
+    const uint64_t last = last_index_of(event_up_to(appends, until));
+    const uint64_t written = reads ? 0 : a->index && a->index < last ? a->index : last;
     const uint64_t index =
         own > written && (reads || written > commit_at(w, leader, w->at)) ? own : written;
     if (index > commit_at(w, leader, w->at))
@@ -217,7 +205,9 @@ void walk_attempt(path_walk *w, const trace_event *request, const trace_event *u
 {
     const sim_id node = request->node_id;
     const trace_event *response = walk_response(w, request);
-    const attempt a = {request, request, response ? response->as->request.point.index : 0};
+    const request_entry *entry = request_entry_of(w->m, request, w->t->events_n);
+    const uint64_t answered = response ? response->as->request.point.index : 0;
+    const attempt a = {request, request, entry ? entry->id.index : answered};
     until = walk_earlier(response, until);
     w->context = (trace_path_leg){.request = request};
     if (response && response->cause == request->seq) /* it needs no other node */

@@ -10,6 +10,7 @@
 #include "traces/model/pairing.h"
 
 typedef struct event_lists event_lists;
+typedef struct request_table request_table;
 
 typedef struct whole_trace {
     option_history options;
@@ -19,6 +20,8 @@ typedef struct whole_trace {
     bool has_stalls;
     event_lists *lists; /* or NULL; event_lists.c builds them on top of the model */
     void (*free_lists)(event_lists *lists);
+    request_table *requests; /* or NULL; request_records.c builds it in the arena */
+    sim_arena arena;
 } whole_trace;
 
 whole_trace *model_whole(const trace_model *m);

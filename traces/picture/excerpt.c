@@ -93,8 +93,8 @@ static const log_link *log_now(excerpt *s, uint32_t node, uint64_t last)
     const log_link *log = s->options.summary ? s->now[node + 1].log : NULL;
     while (log && log->at.index > first)
         log = log->before;
-    if (log && (log->at.index != first || !trace_model_entry(s->model, node, first, &term, NULL) ||
-                term != log->at.term))
+    if (log && (log->at.index != first ||
+                !trace_model_entry(s->model, node, first, &term, NULL) || term != log->at.term))
         log = NULL;
     while (first < last) {
         if (trace_model_entry(s->model, node, ++first, &term, &what))
@@ -393,7 +393,7 @@ static void add_effect(moment *m, const trace_event *e, const node_state *before
     effect *x = sim_arena_take(&s->arena, sizeof *x);
     *x = (effect){.e = e, .last = e, .count = 1, .term = after->term, .log = before->log};
     if (e->kind == SIM_EVENT_RESPONSE && excerpt_load_of(s, e))
-        x->miss = request_table_find(&s->requests, e)->miss;
+        x->miss = request_record_of(s->model, e)->miss;
     if (e->kind == SIM_EVENT_CRASH) {
         crash_states *states = sim_arena_take(&s->arena, sizeof *states);
         *states = (crash_states){*before, &m->after};
@@ -554,7 +554,8 @@ static moment *read_client(excerpt *s, const trace_event *e)
 static moment *read_event(excerpt *s, const trace_event *e, sim_id node,
                           const node_state *before)
 {
-    if (e->kind != SIM_EVENT_PARTITION && e->kind != SIM_EVENT_HEAL && e->kind != SIM_EVENT_DROP)
+    if (e->kind != SIM_EVENT_PARTITION && e->kind != SIM_EVENT_HEAL &&
+        e->kind != SIM_EVENT_DROP)
         s->open_links = NULL;
     switch ((int)e->kind) {
     case SIM_EVENT_COMMAND:
@@ -749,8 +750,6 @@ void excerpt_start(excerpt *s, const trace *t, const trace_picture_options *opti
     s->cycles_model = trace_model_new(t);
     if (!s->options.summary)
         trace_outages_find(t, t->events_n, &s->outages);
-    if (s->outages.service)
-        request_table_fill(&s->requests, t);
     for (uint32_t i = 0; i <= SIM_NODES_MAX; i++) {
         s->column_of[i] = EVERYWHERE;
         s->now[i] = (node_state){.role_id = SIM_FOLLOWER, .vote = ""};
@@ -773,7 +772,6 @@ void excerpt_free(excerpt *s)
     if (!s->options.dependencies)
         trace_dependencies_free(&s->focus);
     trace_outages_free(&s->outages);
-    request_table_free(&s->requests);
     trace_commits_free(&s->commits);
     sim_arena_free(&s->arena);
     sim_arena_free(&s->kept);

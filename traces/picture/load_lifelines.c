@@ -234,7 +234,7 @@ static moment *draw_response(drawing *d, const trace_attempt *a)
     /* A violation can end the run in the instant in which a client gets its answer. */
     const bool arrives =
         a->fate == TRACE_ATTEMPT_ANSWERED ||
-        (!d->turn->answer && !a->end && !request_table_find(&s->requests, a->request)->miss);
+        (!d->turn->answer && !a->end && !request_record_of(s->model, a->request)->miss);
     if (!to && arrives && !a->end) { /* the trace does not say when a redirect arrives */
         to = insert(d, MOMENT_LOAD, from, (2 * a->response->seq) + 1);
     } else if (!to) {
@@ -287,7 +287,7 @@ static void draw_turn(drawing *d)
     excerpt *s = d->s;
     moment *redirected = NULL;
     bool is_first = true;
-    for (trace_attempt a = {0}; trace_next_attempt(&s->requests, d->client, d->turn, &a);
+    for (trace_attempt a = {0}; trace_next_attempt(s->model, d->client, d->turn, &a);
          is_first = false) {
         const bool is_shown = s->column_of[a.node] >= 0;
         if (is_shown)

@@ -308,7 +308,7 @@ static void draw_path(const excerpt *s, trace_path *path, load_part part, bool h
 /* The moments of an attempt and of its answer, unless that comes after event `until`. */
 static void draw_attempt(const excerpt *s, const trace_event *e, load_part part, uint64_t until)
 {
-    const followed_request *r = request_table_find(&s->requests, e);
+    const request_record *r = request_record_of(s->model, e);
     if (!r)
         return;
     draw(moments_of(&s->index, r->last_attempt->seq), part);
@@ -319,7 +319,7 @@ static void draw_attempt(const excerpt *s, const trace_event *e, load_part part,
 /* A request that the script makes, or that is evidence of the failure. */
 static void draw_request(const excerpt *s, const trace_event *e, load_part part)
 {
-    const followed_request *r = request_table_find(&s->requests, e);
+    const request_record *r = request_record_of(s->model, e);
     if (!r || r->last_attempt->seq > s->last)
         return;
     trace_path path;
@@ -345,7 +345,7 @@ static void draw_turn(const excerpt *s, const sim_service_client *c, const sim_t
     moment *first = moment_of_turn(s, turn);
     if (turn->fate >= SIM_TURN_NO_LEADER || until < s->first || turn->request > s->last)
         return;
-    for (trace_attempt a = {0}; *c->name && trace_next_attempt(&s->requests, c, turn, &a);) {
+    for (trace_attempt a = {0}; *c->name && trace_next_attempt(s->model, c, turn, &a);) {
         draw_event(s, a.request, until);
         draw_event(s, a.response, until);
         draw_event(s, a.end, until);

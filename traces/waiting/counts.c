@@ -17,7 +17,8 @@ static uint64_t earlier(uint64_t seq, const trace_event *e)
 static uint64_t first_event_of_wait(const inquiry *q)
 {
     uint64_t seq = earlier(q->seq, q->command);
-    seq = earlier(seq, wait_first_attempt(q, wait_find_request(q, NULL).attempt));
+    const trace_event *open = wait_find_request(q, NULL).attempt;
+    seq = earlier(seq, open ? request_record_of(q->model, open)->first_attempt : NULL);
     if (q->leader && wait_node(q, q->leader)->commit < wait_node(q, q->leader)->last.index)
         seq = earlier(seq, q->servers[q->leader].backlog);
     return seq > q->changed ? seq : q->changed;

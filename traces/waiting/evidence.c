@@ -1,6 +1,7 @@
 /* evidence.c - collects what each server has last done. */
 #include "sim/base/memory.h"
 #include "sim/membership.h"
+#include "traces/model/event_lists.h"
 #include "traces/waiting/inquiry.h"
 
 #include <stdlib.h>
@@ -208,48 +209,36 @@ void wait_close(inquiry *q)
 
 /* ---- requests ---- */
 
-static bool is_final(const trace_event *e)
+bool wait_is_latest_attempt(const inquiry *q, const trace_event *e)
 {
-    return e->kind == SIM_EVENT_RESPONSE && (e->as->request.status == SIM_STATUS_OK ||
-                                             e->as->request.status == SIM_STATUS_FAILED);
-}
-
-/* Looks back over a bounded number of finished requests. */
-static const trace_event *latest_attempt(const inquiry *q, const char *name)
-{
-    enum { FINISHED_MAX = 256 };
-    uint64_t finished[FINISHED_MAX];
-    uint32_t finished_n = 0;
-    for (uint64_t seq = q->seq; seq > 0 && finished_n < FINISHED_MAX; seq--) {
-        const trace_event *e = &q->t->events[seq - 1];
-        if (!name && is_final(e))
-            finished[finished_n++] = e->as->request.id;
-        if (e->kind != SIM_EVENT_REQUEST || !e->node_id)
-            continue;
-        uint32_t i = 0;
-        while (i < finished_n && finished[i] != e->as->request.id)
-            i++;
-        if (name ? strcmp(e->as->request.name, name) == 0 : i == finished_n)
-            return e;
-    }
-    return NULL;
+    if (e->kind != SIM_EVENT_REQUEST || !e->node_id)
+        return false;
+    while ((e = event_sequel(q->model, e)) && e->seq <= q->seq)
+        if (e->kind == SIM_EVENT_REQUEST && e->node_id)
+            return false;
+    return true;
 }
 
 wait_request wait_find_request(const inquiry *q, const char *name)
 {
-    return wait_request_of(q, latest_attempt(q, name));
+    for (uint64_t i = wait_seq(q->request); i--;) {
+        if (!wait_is_latest_attempt(q, &q->t->events[i]))
+            continue;
+        const wait_request r = wait_request_of(q, &q->t->events[i]);
+        const bool is_final =
+            r.response && (r.response->as->request.status == SIM_STATUS_OK ||
+                           r.response->as->request.status == SIM_STATUS_FAILED);
+        if (name ? strcmp(r.attempt->as->request.name, name) == 0 : !is_final)
+            return r;
+    }
+    return (wait_request){0};
 }
 
 wait_request wait_request_of(const inquiry *q, const trace_event *attempt)
 {
-    wait_request r = {.attempt = attempt};
-    for (uint64_t i = wait_seq(r.attempt); r.attempt && i < q->seq; i++) {
-        const trace_event *e = &q->t->events[i];
-        if (e->kind == SIM_EVENT_RESPONSE && e->as->request.id == r.attempt->as->request.id)
-            r.response = e;
-        else if (e->kind == SIM_EVENT_APPEND && e->cause == r.attempt->seq)
-            r.append = e;
-    }
-    r.index = r.append ? r.append->as->append.index + r.append->as->append.n - 1 : 0;
+    const request_entry *entry = request_entry_of(q->model, attempt, q->seq);
+    wait_request r = {attempt, NULL, entry ? entry->id.index : 0, entry ? entry->id.term : 0};
+    for (const trace_event *e = attempt; e && e->seq <= q->seq; e = event_sequel(q->model, e))
+        r.response = e->kind == SIM_EVENT_RESPONSE ? e : r.response;
     return r;
 }

@@ -42,6 +42,7 @@
 #include "traces/model/paths.h"
 #include "traces/model/phrases.h"
 #include "traces/model/replies.h"
+#include "traces/model/request_records.h"
 #include "traces/model/reruns.h"
 #include "traces/waiting/waiting.h"
 
@@ -248,8 +249,7 @@ trace_call_message wait_message_of(const inquiry *q, const trace_event *send);
 
 typedef struct wait_request {
     const trace_event *attempt, *response; /* the latest attempt; NULL: none */
-    const trace_event *append;             /* of its entry; NULL: it has none */
-    uint64_t index;                        /* of that entry, or 0 */
+    uint64_t index, term;                  /* of its entry; 0: it has none */
 } wait_request;
 /* The command that made this attempt; NULL for a client's later attempts. */
 static inline const trace_event *wait_command_of(const inquiry *q, const trace_event *attempt)
@@ -262,6 +262,8 @@ static inline bool wait_is_answered_at_once(wait_request r)
     return r.response && r.response->cause == r.attempt->seq;
 }
 wait_request wait_request_of(const inquiry *q, const trace_event *attempt);
+/* Whether the event is a request at a node, and has not been retried so far. */
+bool wait_is_latest_attempt(const inquiry *q, const trace_event *e);
 /* The latest request of that name. NULL: the latest one that has no final answer. */
 wait_request wait_find_request(const inquiry *q, const char *name);
 
@@ -440,7 +442,6 @@ void wait_say_passed(inquiry *q, const char *what, const char *words);
 
 const char *wait_request_name(inquiry *q, const trace_event *attempt); /* "request 'w'" */
 const char *wait_answer(const trace_event *response);
-const trace_event *wait_first_attempt(const inquiry *q, const trace_event *attempt);
 /* Whether a client makes the request, and so tries again until it has a result. */
 bool wait_has_client(const inquiry *q, const trace_event *attempt);
 /* Of a request that is retried, the attempt with which the present wait began. */

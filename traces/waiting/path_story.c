@@ -586,7 +586,8 @@ static void ask_refusing_leader(inquiry *then, const trace_event *response)
     if (then->servers[id].transfer)
         wait_for_step_down(then, id);
     else if (!wait_say_failed_write(
-                 then, wait_request_of(then, wait_first_attempt(then, response))) &&
+                 then, wait_request_of(
+                           then, request_record_of(then->model, response)->first_attempt)) &&
              !wait_reaches_quorum(then, id))
         wait_blame_paths(then, id, wait_voters(then, id), true);
 }

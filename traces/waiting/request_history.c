@@ -35,17 +35,10 @@ const trace_event *wait_first_stuck_attempt(const inquiry *q, const trace_event 
     return since_change ? since_change : latest;
 }
 
-const trace_event *wait_first_attempt(const inquiry *q, const trace_event *attempt)
-{
-    for (const trace_event *e = q->t->events; attempt && e < attempt; e++)
-        if (e->kind == SIM_EVENT_REQUEST && e->as->request.id == attempt->as->request.id)
-            return e;
-    return attempt;
-}
-
 bool wait_has_client(const inquiry *q, const trace_event *attempt)
 {
-    return trace_verb(wait_command_of(q, wait_first_attempt(q, attempt))) == SIM_VERB_REQUEST;
+    return trace_verb(wait_command_of(
+               q, request_record_of(q->model, attempt)->first_attempt)) == SIM_VERB_REQUEST;
 }
 
 /* A client that is still opening its session has none in its response. */
@@ -66,19 +59,10 @@ wait_request wait_find_write(const inquiry *q)
 
 wait_request wait_failed_request(const inquiry *q)
 {
-    enum { REQUESTS_MAX = 32 }; /* each takes a pass over the later events */
-    uint32_t left = REQUESTS_MAX;
-    uint64_t seen[REQUESTS_MAX];
-    for (uint64_t seq = wait_seq(q->request); seq && left; seq--) {
+    for (uint64_t seq = wait_seq(q->request); seq; seq--) {
         const trace_event *e = &q->t->events[seq - 1];
-        if (e->kind != SIM_EVENT_REQUEST || !e->node_id)
+        if (!wait_is_latest_attempt(q, e))
             continue;
-        uint32_t i = left;
-        while (i < REQUESTS_MAX && seen[i] != e->as->request.id)
-            i++;
-        if (i < REQUESTS_MAX) /* an earlier attempt */
-            continue;
-        seen[--left] = e->as->request.id;
         const wait_request r = wait_request_of(q, e);
         const trace_event *named = q->named_request;
         if (r.response && r.response->as->request.status != SIM_STATUS_OK &&
@@ -125,19 +109,14 @@ bool wait_say_lost_message(inquiry *q, wait_request r)
     return true;
 }
 
-static sim_entry_id entry_of(wait_request r)
-{
-    return (sim_entry_id){r.index,
-                          r.append->as->append.entries[r.append->as->append.n - 1].term};
-}
-
 bool wait_is_committed(const inquiry *q, wait_request r)
 {
     if (!r.index)
         return false;
     trace_commits commits;
     trace_commits_find(q->t, &commits);
-    const bool is_committed = trace_commits_have(&commits, entry_of(r), q->seq);
+    const bool is_committed =
+        trace_commits_have(&commits, (sim_entry_id){r.index, r.term}, q->seq);
     trace_commits_free(&commits);
     return is_committed;
 }
@@ -146,7 +125,7 @@ bool wait_say_given_up(inquiry *q, wait_request r)
 {
     if (!r.index || wait_is_committed(q, r))
         return false;
-    const sim_entry_id entry = entry_of(r);
+    const sim_entry_id entry = {r.index, r.term};
     const trace_event *loss = NULL;
     trace_commits commits;
     trace_commits_find(q->t, &commits);
@@ -169,7 +148,7 @@ bool wait_has_applied(const inquiry *q, sim_id id, wait_request r)
         return false;
     uint64_t term = 0;
     trace_model_entry(q->model, id - 1U, r.index, &term, NULL);
-    return term ? term == entry_of(r).term : wait_is_committed(q, r); /* it is in a snapshot */
+    return term ? term == r.term : wait_is_committed(q, r); /* it is in a snapshot */
 }
 
 /* The node may have stored something since, or have been restarted. */

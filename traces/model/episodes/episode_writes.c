@@ -6,7 +6,6 @@
 #include "sim/base/memory.h"
 #include "traces/causes/dependencies.h"
 #include "traces/model/entry_members.h"
-#include "traces/model/episodes/episode_requests.h"
 #include "traces/model/episodes/episode_survey.h"
 #include "traces/model/message_fields.h"
 #include "traces/model/outages.h"
@@ -21,8 +20,8 @@ typedef struct log_slot { /* an index at which some node appends during the run 
 } log_slot;
 
 typedef struct write_survey {
-    request_table requests;
-    log_slot *slots; /* by index */
+    followed_request *requests; /* by the numbers of their records */
+    log_slot *slots;            /* by index */
     size_t slots_n;
     size_t slots_used;  /* the later ones have had no entry yet */
     uint64_t committed; /* the highest index so far */
@@ -35,6 +34,12 @@ typedef struct write_survey {
 } write_survey;
 
 /* ---- lists ---- */
+
+static followed_request *followed(const episode_survey *s, const trace_event *e)
+{
+    const request_record *record = request_record_of(s->model, e);
+    return record ? &s->writes->requests[record->number] : NULL;
+}
 
 static bool is_same_entry(sim_entry_id a, sim_entry_id b)
 {
@@ -61,8 +66,9 @@ static followed_entry *entry_of(const write_survey *w, const trace_event *append
 {
     const sim_event_data *as = append->as;
     followed_entry *x = w->slots[slots_from(w, as->append.index + item)].entries;
-    while (x && (x->is.entry.term != as->append.entries[item].term ||
-                 strcmp(followed_text(x), as->append.texts[item]) != 0))
+    while (x &&
+           (x->is.entry.term != as->append.entries[item].term ||
+            strcmp(x->is.append->as->append.texts[x->is.item], as->append.texts[item]) != 0))
         x = x->next;
     return x;
 }
@@ -77,7 +83,7 @@ static trace_episode *add_about(episode_survey *s, trace_episode_kind kind,
     x->asked.loads = is.request ? episode_load_of(s, is.request) : 0;
     if (x->asked.loads) {
         const char *leader = episode_node(s, is.request->node_id)->leader;
-        x->asked.miss = request_table_find(&s->writes->requests, is.request)->miss;
+        x->asked.miss = request_record_of(s->model, is.request)->miss;
         x->asked.leader = (sim_id)(trace_node_index(&s->t->header, leader, strlen(leader)) + 1);
     }
     x->asked.kind = request_kind;
@@ -151,12 +157,12 @@ static void tell_loss(episode_survey *s, followed_entry *x, const trace_event *e
     x->lost = *place;
     if (r)
         r->entries_left--;
-    const bool is_tried_again =
-        r && !is_acknowledged &&
-        (x->is.request != r->last_attempt ||
-         (r->is_retried && r->outcome && r->outcome->as->request.status == SIM_STATUS_OK));
+    const bool is_tried_again = r && !is_acknowledged &&
+                                (x->is.request != r->record->last_attempt ||
+                                 (r->is_retried && r->record->outcome &&
+                                  r->record->outcome->as->request.status == SIM_STATUS_OK));
     const bool goes_on =
-        is_tried_again || (r && r->entries_left && r->kind == TRACE_REQUEST_WRITE);
+        is_tried_again || (r && r->entries_left && r->record->kind == TRACE_REQUEST_WRITE);
     trace_episode *told = episode_at(s, *place);
     told->asked.fate = goes_on ? TRACE_FATE_DISCARDED : TRACE_FATE_LOST;
     told->asked.was_acknowledged = is_acknowledged && !goes_on;
@@ -202,7 +208,7 @@ static void tell_answer(episode_survey *s, followed_request *r, const trace_even
     size_t *place = entry ? latest_place(entry) : &r->place;
     size_t apart; /* the refusal of a retry says nothing about an earlier entry */
     if (entry && entry->is.request != r->attempt && e->as->request.status != SIM_STATUS_OK) {
-        add_about(s, TRACE_EPISODE_OUTCOME, e, r->kind,
+        add_about(s, TRACE_EPISODE_OUTCOME, e, r->record->kind,
                   (trace_episode_request){.request = r->attempt});
         apart = s->out->n;
         place = &apart;
@@ -217,35 +223,33 @@ static void tell_answer(episode_survey *s, followed_request *r, const trace_even
         return; /* these are folded, so their order among the writes is not told */
     w->answered = episode_later(w->answered, *place);
     w->answered_by[e->node_id] = *place;
-    if (r->kind != TRACE_REQUEST_WRITE) {
+    if (r->record->kind != TRACE_REQUEST_WRITE) {
         w->answered_other = *place;
         s->electors[e->node_id].served = episode_later(s->electors[e->node_id].served, *place);
     } else {
         s->electors[e->node_id].refused = *place;
     }
     /* An entry that arrives later must not stand above the read that has missed it. */
-    if (r->kind == TRACE_REQUEST_READ && e->as->request.status == SIM_STATUS_OK)
+    if (r->record->kind == TRACE_REQUEST_READ && e->as->request.status == SIM_STATUS_OK)
         s->acted[e->node_id] = episode_later(s->acted[e->node_id], *place);
 }
 
 static void read_response(episode_survey *s, const trace_event *e)
 {
-    followed_request *r = request_table_find(&s->writes->requests, e);
+    followed_request *r = followed(s, e);
     if (!r || !r->attempt)
         return;
     const sim_status status = e->as->request.status;
-    if (e->node_id == r->attempt->node_id)
-        request_stop_waiting(r);
-    if (e != r->outcome)
+    if (e != r->record->outcome)
         return;
     r->is_acknowledged = status == SIM_STATUS_OK;
-    if (status == SIM_STATUS_OK && r->kind >= TRACE_REQUEST_TRANSFER) {
+    if (status == SIM_STATUS_OK && r->record->kind >= TRACE_REQUEST_TRANSFER) {
         /* The election or the snapshot tells of the success. */
-        episode_at(s, r->place)->is_void = r->kind == TRACE_REQUEST_SNAPSHOT;
+        episode_at(s, r->place)->is_void = r->record->kind == TRACE_REQUEST_SNAPSHOT;
         episode_at(s, r->place)->asked.last.answer = e;
         return;
     }
-    if (r->kind == TRACE_REQUEST_SNAPSHOT)
+    if (r->record->kind == TRACE_REQUEST_SNAPSHOT)
         s->asked_for_snapshot &= ~sim_one(e->node_id);
     followed_entry *x = status == SIM_STATUS_FAILED ? r->entry : NULL;
     if (x && x->fate == TRACE_FATE_OPEN && is_same_entry(e->as->request.point, x->is.entry))
@@ -259,25 +263,6 @@ static void read_response(episode_survey *s, const trace_event *e)
 
 /* ---- requests ---- */
 
-static trace_request_kind kind_of(const trace *t, const trace_event *e)
-{
-    const sim_verb verb = trace_verb(e->cause ? &t->events[e->cause - 1] : NULL);
-    const char *command = e->as->request.command;
-    sim_membership members = {0};
-    size_t bytes;
-    if (verb == SIM_VERB_LOAD && t->events[e->cause - 1].as->command.reads)
-        return TRACE_REQUEST_READ;
-    if (verb == SIM_VERB_PROPOSE || verb == SIM_VERB_LOAD)
-        return TRACE_REQUEST_WRITE;
-    if (verb == SIM_VERB_SNAPSHOT)
-        return TRACE_REQUEST_SNAPSHOT;
-    if (verb == SIM_VERB_TRANSFER)
-        return TRACE_REQUEST_TRANSFER;
-    if (verb == SIM_VERB_READ || trace_read_query(command, &bytes) != command)
-        return TRACE_REQUEST_READ;
-    return trace_request_change(t, e, &members) ? TRACE_REQUEST_CHANGE : TRACE_REQUEST_WRITE;
-}
-
 /* What a node gets from the leader before it is a member, it gets because of a change. */
 static void involve_newcomers(episode_survey *s, size_t place, sim_id leader)
 {
@@ -290,26 +275,26 @@ static void involve_newcomers(episode_survey *s, size_t place, sim_id leader)
 
 static void read_request(episode_survey *s, const trace_event *e)
 {
-    write_survey *w = s->writes;
-    followed_request *r = request_table_find(&w->requests, e);
+    followed_request *r = followed(s, e);
     assert(r);
     if (r->attempt) {
         trace_episode *x = episode_if_open(s, r->place);
         if (x && !x->asked.last.append) /* the client goes on to another node */
             x->node = e->node_id;
     } else {
-        r->kind = kind_of(s->t, e);
-        trace_episode *x = add_about(s, TRACE_EPISODE_REQUEST, e, r->kind,
+        r->record = request_record_of(s->model, e);
+        trace_episode *x = add_about(s, TRACE_EPISODE_REQUEST, e, r->record->kind,
                                      (trace_episode_request){.request = e});
-        if (r->kind == TRACE_REQUEST_TRANSFER)
+        if (r->record->kind == TRACE_REQUEST_TRANSFER)
             x->asked.target = sim_next(trace_request_targets(s->t, e, 0), 0);
         r->place = s->out->n;
-        if (r->kind == TRACE_REQUEST_CHANGE)
+        if (r->record->kind == TRACE_REQUEST_CHANGE)
             involve_newcomers(s, r->place, e->node_id);
-        if (r->kind == TRACE_REQUEST_SNAPSHOT)
+        if (r->record->kind == TRACE_REQUEST_SNAPSHOT)
             s->asked_for_snapshot |= sim_one(e->node_id);
     }
-    request_note_attempt(&w->requests, r, e);
+    r->is_retried = r->attempt != NULL;
+    r->attempt = e;
 }
 
 void trace_episode_members(const trace *t, const trace_episode_request *change, sim_text *out)
@@ -365,16 +350,14 @@ static size_t tell_entry(episode_survey *s, const followed_entry *x)
     return s->out->n;
 }
 
-static void read_new_entry(episode_survey *s, const trace_event *e, uint32_t item)
+static void read_new_entry(episode_survey *s, const trace_event *e, uint32_t item,
+                           followed_request *r)
 {
     write_survey *w = s->writes;
     const sim_entry *entry = &e->as->append.entries[item];
     const bool is_change = entry->kind == SIM_ENTRY_CONFIG;
     const trace_episode_request is = {
         NULL, e, item, {e->as->append.index + item, entry->term}, NULL};
-    followed_request *r = request_table_owner(&w->requests, e, item);
-    if (is_change && r && r->entry) /* a sole voter commits both entries in one step */
-        r = NULL;
     const bool is_unasked = is_change && !r;
     if (is_unasked && !changes_members(s, &is))
         return;
@@ -399,7 +382,6 @@ static void read_new_entry(episode_survey *s, const trace_event *e, uint32_t ite
     r->place = x->written;
     r->entry = x;
     r->entries_left++;
-    request_stop_waiting(r);
 }
 
 /* After a loss of all disks, a new entry may equal an old one. */
@@ -408,11 +390,14 @@ static void read_append(episode_survey *s, const trace_event *e)
     if ((!e->cause && !trace_is_recording(s->t)) ||
         episode_node(s, e->node_id)->role_id != SIM_LEADER)
         return;
+    const request_entry *asked = request_entries_in(s->model, e);
     for (uint32_t i = 0; i < e->as->append.n; i++) {
+        const bool is_asked = asked && asked->id.index == e->as->append.index + i;
         const followed_entry *known = entry_of(s->writes, e, i);
         if (episode_is_news(&e->as->append.entries[i]) &&
             (!known || known->fate == TRACE_FATE_LOST))
-            read_new_entry(s, e, i);
+            read_new_entry(s, e, i, is_asked ? followed(s, asked->attempt) : NULL);
+        asked = is_asked ? asked->in_batch : asked;
     }
 }
 
@@ -423,7 +408,8 @@ static bool has_in_log(const episode_survey *s, sim_id id, const followed_entry 
     uint64_t term;
     const char *text;
     return trace_model_entry(s->model, id - 1U, x->is.entry.index, &term, &text) &&
-           term == x->is.entry.term && strcmp(text, followed_text(x)) == 0;
+           term == x->is.entry.term &&
+           strcmp(text, x->is.append->as->append.texts[x->is.item]) == 0;
 }
 
 static bool is_anywhere(const episode_survey *s, const followed_entry *x)
@@ -596,7 +582,7 @@ void episode_begin_writes(episode_survey *s)
 {
     const trace *t = s->t;
     write_survey *w = s->writes = sim_alloc(sizeof *w);
-    request_table_fill(&w->requests, t);
+    w->requests = sim_alloc((request_records_n(s->model) + 1) * sizeof *w->requests);
     make_slots(t, w);
 }
 
@@ -606,8 +592,8 @@ void episode_end_writes(episode_survey *s)
     const trace *t = s->t;
     if (t->events_n)
         find_losses(s, &t->events[t->events_n - 1], 0, can_be_committed);
-    episode_leave_to_outages(s, &w->requests);
-    request_table_free(&w->requests);
+    episode_leave_to_outages(s, w->requests);
+    free(w->requests);
     free(w->slots);
     sim_arena_free(&w->arena);
     free(w);
