@@ -171,7 +171,8 @@ static bool is_about_share(const rerun_subject *x)
 
 void rerun_try_edits_for_bound(rerun_search *s, bool keeps_faults)
 {
-    static const source likeliest[] = {{rerun_list_client_timeouts, RERUN_RANK_CLIENT},
+    static const source likeliest[] = {{rerun_list_handovers, RERUN_RANK_HANDOVER},
+                                       {rerun_list_client_timeouts, RERUN_RANK_CLIENT},
                                        {rerun_list_more_options, RERUN_RANK_GUARDS},
                                        {rerun_list_shorter_timeouts, RERUN_RANK_TIMERS},
                                        {rerun_list_fewer_parts, RERUN_RANK_SETTING},

@@ -33,6 +33,8 @@ rerun_lister rerun_list_ends_before_next;
 rerun_lister rerun_list_ends;
 /* `load off`, so that the cluster can come to rest. */
 rerun_lister rerun_list_load_ends;
+/* A transfer before the leader is shut down (thesis 3.10). */
+rerun_lister rerun_list_handovers;
 /* An election before a step that needs a leader, and has none within reach. */
 rerun_lister rerun_list_elections;
 /* The vote request of a candidate that has lost a race is delivered first. */

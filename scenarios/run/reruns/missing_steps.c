@@ -191,6 +191,33 @@ void rerun_list_ends(rerun_candidates *out)
     free(all);
 }
 
+/* In a loop, `transfer leader` may choose the node that stops next.  The shutdown's own
+ * argument does not, because a follower refuses the transfer. */
+void rerun_list_handovers(rerun_candidates *out)
+{
+    const rerun_subject *x = out->subject;
+    for (size_t step = x->step; step-- && rerun_moment_at(x, step);) {
+        const scenario_parsed_line *line = rerun_line_of(x, step);
+        if (!sim_starts_with(scenario_step_at(x->s, step).text, "shutdown ") ||
+            !(rerun_moment_at(x, step + 1)->down & sim_one(rerun_moment_at(x, step)->leader)))
+            continue;
+        const scenario_span nodes[] = {{"leader", strlen("leader")},
+                                       scenario_words(line, 1, 2)};
+        for (size_t i = 0; i < 2; i++) {
+            rerun_change change = {0};
+            sim_text text = {0};
+            sim_text_format(&text, "transfer %.*s", (int)nodes[i].len, nodes[i].at);
+            rerun_add_edit(&change, SCENARIO_INSERT, line->place, text.at);
+            sim_text_clear(&text);
+            sim_text_put(&text, "advance ");
+            sim_text_us(&text, x->options.election_timeout.low);
+            rerun_add_edit(&change, SCENARIO_INSERT, line->place, text.at);
+            rerun_offer_change(out, (rerun_idea){RERUN_HAND_OVER, line, 0}, &change);
+            sim_text_free(&text);
+        }
+    }
+}
+
 /* Any bound on a measure holds if the load ends early enough. */
 void rerun_list_load_ends(rerun_candidates *out)
 {

@@ -10,6 +10,7 @@ rerun_rank rerun_rank_of(const rerun_subject *x, const rerun_change *change)
         [RERUN_END_LOAD] = RERUN_RANK_SMALLER_FAULT,
         [RERUN_END_BEFORE_NEXT] = RERUN_RANK_SMALLER_FAULT,
         [RERUN_END_FAULT] = RERUN_RANK_SMALLER_FAULT,
+        [RERUN_HAND_OVER] = RERUN_RANK_HANDOVER,
         [RERUN_HEAD_START] = RERUN_RANK_WAIT,
         [RERUN_ELECT] = RERUN_RANK_WAIT,
         [RERUN_AWAIT_LEADER] = RERUN_RANK_WAIT,

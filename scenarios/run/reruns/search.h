@@ -28,6 +28,7 @@ static inline uint64_t rerun_other_seed(const rerun_subject *x, uint32_t index)
 
 /* The order of the repairs of a bound.  What keeps the fault comes first. */
 typedef enum rerun_rank {
+    RERUN_RANK_HANDOVER,
     RERUN_RANK_CLIENT,
     RERUN_RANK_GUARDS,
     RERUN_RANK_TIMERS,
