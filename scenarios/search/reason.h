@@ -17,7 +17,7 @@ typedef struct search_waiting_line {
 
 typedef struct search_reason { /* plain data, so that processes can exchange it */
     rerun_result reruns;
-    search_waiting_line waiting[TRACE_WAITING_LOGGED_MAX]; /* unless the engine is to blame */
+    search_waiting_line waiting[TRACE_OUTAGE_LINES_MAX]; /* unless the engine is to blame */
     uint32_t waiting_n;
 } search_reason;
 

@@ -7,8 +7,9 @@ report, or with --stored that of `replay`, which has no reruns.
 
 With --delayed, each wait has three faults, and would mostly end later.  It runs again, with more
 time, without each set of its faults.  The stored reason is wrong if it names only harmless faults,
-or none although the line holds without one.  Removing the named lines must shorten the wait, and
-`c` in the debugger must reach a fault that is not harmless.
+or none although the line holds without one.  Removing the named lines must shorten the wait, at
+least without the other faults, which they may hide.  `c` in the debugger must reach a fault that is
+not harmless.
 """
 
 import argparse
@@ -114,7 +115,9 @@ def judge_delay(program: stored.Replayer, run: random_scenarios.Scenario) -> tup
     is_decided = any((ends[x,] or never) <= limit for x in run.faults)
     trail = program.lines_on_trail(run.text()) if is_decided else []
     would_end = bool(named and ends[()])
-    gain = (ends[()] or never) - (ends[named] or never)
+    unnamed = tuple(x for x in run.faults if x not in named)
+    pairs = ((), named), (unnamed, tuple(run.faults))
+    gain = max((ends[before] or never) - (ends[after] or never) for before, after in pairs)
     facts = {
         "failed": True,
         "wrong": not harmful & set(named) if named else is_decided,

@@ -36,7 +36,8 @@ def test_the_fault_that_alone_leaves_no_quorum_comes_first(t, faults):
     script = f"{START}; {faults}; {BOUND}"
     assert re.search(r"line (\d+)", rows(t, script)[0][1])[1] == "6"
     out = t.wavetank("run", "--summary", "--text", write(t, script)).expect(1).out
-    assert re.search(r"caused by [^:]*line (\d+)", out)[1] == "6"
+    causes = re.findall(r"line (\d+)", re.search(r"caused by [^:]*", out)[0])
+    assert causes[0] == "6" and "5" not in causes
 
 
 @pytest.mark.parametrize(
@@ -52,7 +53,7 @@ def test_the_fault_that_alone_leaves_no_quorum_comes_first(t, faults):
     ],
 )
 def test_a_line_that_names_several_nodes_loses_none(t, faults, words):
-    assert words in rows_after(t, f"{faults}; advance 900ms")[0][1]
+    assert words in reason(t, f"{START}; {faults}; advance 900ms; {BOUND}")
 
 
 def test_two_requests_are_not_told_as_one(t):
@@ -73,17 +74,18 @@ def test_a_sum_of_several_stretches_says_so(t):
     assert [text.startswith("on and off, ") for _, text in told] == [False, True, True]
 
 
-def test_a_row_counts_only_the_campaigns_of_its_own_time(t):
+def test_campaigns_count_wherever_the_client_waits(t):
     """The campaigns of n3 go on for all 8 s, mostly while a write waits on n2."""
-    last = rows_after(t, "crash n1; pause n2; advance 8s")[-1]
-    assert last == ("1s", "on and off, no node leads: no node reaches a quorum; 4 campaigns fail")
+    told = reason(t, f"{START}; crash n1; pause n2; advance 8s; {BOUND}")
+    assert re.search(r"For 8s, no leader works.* are no majority; 3\d campaigns fail", told), told
 
 
 def test_the_rows_are_in_the_order_of_the_trace(t):
     before, timeout, after = rows(t, TWO_CLIENTS)
     assert before[0] == "100ms" and "n3 crashed" in before[1] and "TCP" not in before[1]
     assert "it times out" in timeout[1]
-    assert "ended at 4.29s, but TCP from n2 to n1 is still stalled; 2 campaigns fail" in after[1]
+    assert after[1] == "no node leads"
+    assert "ended at 4.29s (line 11), but TCP from n1 to n2 is still" in reason(t, TWO_CLIENTS)
 
 
 def test_short_waits_that_add_up_are_shown(t):

@@ -67,11 +67,16 @@ def debug(t, script, keys, engine="native"):
     return t.wavetank(*words, stdin=keys).expect(0).out
 
 
-def reason(t, script, engine="native"):
+def reason_lines(t, script, engine="native"):
     """As the events alone give it, without reruns."""
     last = re.findall(r"^event (\d+) of", debug(t, script, "f\n", engine), re.MULTILINE)[-1]
     out = t.wavetank("replay", *engine_options(engine), "--at", last, "x.scenario").out
     return re.search(r"^Why it \w+\n((?:  .*\n)+)", out, re.MULTILINE)[1]
+
+
+def reason(t, script, engine="native"):
+    """The same, with all clauses of a row in one line."""
+    return re.sub(r"\n {11}", "; ", reason_lines(t, script, engine))
 
 
 def cited(text):
@@ -112,7 +117,7 @@ REASONS = {
     "the campaigns of a leg are counted once": (
         f"cluster 3; elect n1; {LOAD}; hold RequestVoteReply; crash n1; advance 2s; "
         "expect outage at most 1s",
-        {4, 5}, set(), ["in vain: ", " campaigns fail"]),
+        {4, 5}, set(), ["is held (line 4)", " campaigns fail"]),
     "a write stays slow": (SLOW_WRITE, {4, 6}, {10}, ["slow disk (line 4)"]),
     "a held disk that has the entry": (
         'cluster 3; elect n1; link n2 n3 -> n1 latency 1s; propose n1 "add 1" as w; advance 10ms; '
@@ -147,7 +152,7 @@ REASONS = {
         "partition n1 | n2 | n3; advance 4s; heal; advance 4s; expect outage at most 4s",
         {6, 8},
         set(),
-        ["no node reaches a quorum", "retransmits only at"],
+        ["are no majority", "is still stalled"],
     ),
     "a cut that keeps a successor from standing in": (
         "cluster 3; seed 10187; tolerant; option network tcp; option reconnect_after 700ms; "
@@ -166,7 +171,7 @@ REASONS = {
         "advance 1s; expect outage at most 60ms",
         {9, 11},
         set(),
-        ["TCP from n3 to n2 is still stalled"],
+        ["TCP from n2 to n3 is still stalled"],
     ),
     "a successor that the client would not ask": (
         "cluster 3; seed 10083; tolerant; option network tcp; option check_quorum on; "

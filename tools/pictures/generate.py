@@ -147,8 +147,8 @@ def debugger(shop: Workshop, scenario: str, title: str, *steps: tuple[str, str])
 
 
 def debugger_cause(shop: Workshop) -> str:
-    title = "The debugger, six causes before the failure"
-    return debugger(shop, failing_split(), title, ("cccccc", r"\n> E\d+ [^\n]*> heartbeat.*q quit"))
+    title = "The debugger, at the fault behind the failure"
+    return debugger(shop, failing_split(), title, ("ccccc", r"\n> E\d+ [^\n]*> partition.*q quit"))
 
 
 def debugger_branch(shop: Workshop) -> str:

@@ -1,6 +1,7 @@
 /* debugger_outages.c - see debugger_outages.h. */
 #include "tools/replay/debugger_outages.h"
 #include "sim/base/memory.h"
+#include "traces/model/event_times.h"
 #include "traces/model/outages.h"
 #include "traces/reason.h"
 
@@ -20,8 +21,16 @@ struct debugger_outages {
 
 static void visit(debugger_outages *d, uint64_t seq)
 {
-    const trace_trail of_bound = trace_trail_of(d->t, seq);
-    const trace_trail trail = of_bound.n ? of_bound : trace_trail_of_request(d->model, seq);
+    const trace_event *e = trace_event_numbered(d->t, seq);
+trace_waiting why = {0};
+const bool has_reason = e && e->kind == SIM_EVENT_EXPECT && !e->as->expect.passed && !d->t->foreign && trace_why_it_fails(d->t, seq, &why);
+const trace_trail of_bound = why.trail;
+trace_trail trail = has_reason && !of_bound.n ? trace_trail_of_reason(d->model, seq, &why) : of_bound;
+const trace_trail of_request = trace_trail_of_request(d->model, seq);
+    /* The legs say more, if they lead as quickly to the same fault. */
+    if (!trail.n || (of_request.n && of_request.n <= TRACE_TRAIL_STOPS &&
+                     of_request.at[of_request.n - 1] == trail.at[trail.n - 1] && !of_bound.n))
+        trail = of_request;
     if (trail.n) {
         d->trail = trail;
         d->start = seq;
@@ -71,6 +80,18 @@ static const trace_outage *outage_begun_by(const debugger_outages *d, const trac
     return found;
 }
 
+/* A timer that its own last expiry has set leads to the first of that series. */
+static uint64_t first_of_series(const trace *t, const trace_event *e)
+{
+    const trace_event *first = e;
+    for (const trace_event *before;
+         e->kind == SIM_EVENT_TIMER && (before = trace_event_numbered(t, first->cause)) &&
+         before < first && before->kind == SIM_EVENT_TIMER && before->node_id == e->node_id &&
+         before->as->timer.timer == e->as->timer.timer;)
+        first = before;
+    return first < e ? first->seq : trace_reason(t, e);
+}
+
 uint64_t debugger_cause(debugger_outages *d, uint64_t seq, const char **words)
 {
     const trace_event *e = &d->t->events[seq - 1];
@@ -84,12 +105,14 @@ uint64_t debugger_cause(debugger_outages *d, uint64_t seq, const char **words)
         d->start = seq;
         d->words = OUTAGE_WORDS;
     }
-    const uint64_t own = trace_reason(d->t, e);
+    const uint64_t own = first_of_series(d->t, e);
     uint64_t next = seq == d->start && d->trail.n ? d->trail.at[0] : own;
     for (uint32_t i = 0; i < d->trail.n; i++)
         if (d->trail.at[i] == seq)
             next = i + 1 < d->trail.n ? d->trail.at[i + 1] : own;
-    *words = next != own && !trace_is_failure(e) ? d->words : "because of";
+    *words = next != own && !trace_is_failure(e)              ? d->words
+             : e->kind == SIM_EVENT_TIMER && next != e->cause ? "the series goes back to"
+                                                              : "because of";
     return next;
 }
 

@@ -25,9 +25,10 @@ typedef struct trace_call {
     const struct trace_call *previous; /* on the same link and topic */
     bool is_reply_unpaired;            /* the reply may answer an earlier call instead */
     /* The rest describes a request for a vote or a pre-vote. */
-    struct trace_campaign *campaign; /* NULL for other calls */
-    bool is_late;                    /* the caller had started its next campaign */
-    struct {                         /* the receiver, before the request arrived */
+    struct trace_campaign *campaign;      /* NULL for other calls */
+    const struct trace_call *of_campaign; /* its previous call to any voter */
+    bool is_late;                         /* the caller had started its next campaign */
+    struct {                              /* the receiver, before the request arrived */
         uint64_t term;
         sim_entry_id last;
         sim_id vote, leader;

@@ -3,6 +3,8 @@
  * Engines show a campaign in different ways and orders: by a role, by a vote for itself, or
  * only by their requests.  A candidate that tries again changes no role.  So each of these
  * signs begins a campaign, unless it fits the one that is open. */
+#include "sim/base/lower_bound.h"
+#include "sim/base/memory.h"
 #include "traces/model/election_reader.h"
 
 #include <assert.h>
@@ -44,6 +46,19 @@ static void find_missed_leader(const trace_elections *a, trace_campaign *c)
     const trace_event *began = c->missed->began;
     c->silence = silence_of_leader(a, c->missed, c->node,
                                    c->heard && c->heard > began ? c->heard : began);
+    if (c->missed != a->office && a->office->began > c->heard) { /* it may miss that one too */
+        const trace_silence newer = silence_of_leader(a, a->office, c->node, a->office->began);
+        c->missed = newer.fault.set ? a->office : c->missed;
+        c->silence = newer.fault.set ? newer : c->silence;
+    }
+    const trace_event *term = s->new_term && s->new_term->cause != c->began->cause
+                                  ? s->new_term
+                                  : a->electors[c->node].earlier_term;
+    if (!c->has_rejected || c->missed->ended || c->silence.fault.set || !term ||
+        term->as->term.to <= c->missed->term)
+        return;
+    c->silence.rival = trace_term_origin(a, term->as->term.to, 0);
+    c->silence.cause = c->silence.rival ? TRACE_SILENCE_HIGHER_TERM : c->silence.cause;
 }
 
 static void find_motive(const trace_elections *a, trace_campaign *c)
@@ -64,6 +79,16 @@ static void find_motive(const trace_elections *a, trace_campaign *c)
     }
 }
 
+static const trace_campaign *root_of(const trace_campaign *c)
+{
+    const trace_campaign *rival =
+        c->silence.cause == TRACE_SILENCE_NO_OFFICE ? c->missed->rival : c->silence.rival;
+    if (c->motive == TRACE_MOTIVE_TIMER && c->first != c &&
+        (!c->silence.fault.set || c->silence.fault.set == c->first->silence.fault.set))
+        return c->first->root;
+    return rival ? rival->root : c;
+}
+
 /* ---- signs ---- */
 
 static trace_campaign *begin_campaign(trace_elections *a, const trace_event *e)
@@ -79,6 +104,10 @@ static trace_campaign *begin_campaign(trace_elections *a, const trace_event *e)
                           .previous = a->campaign};
     c->first = c->count > 1 ? s->campaign->first : c;
     find_motive(a, c);
+    c->root = root_of(c);
+    s->all = (const trace_campaign **)sim_grow((void *)s->all, &s->all_capacity, s->all_n + 1,
+                                               sizeof(trace_campaign *));
+    s->all[s->all_n++] = c;
     s->pre_vote_asked = 0;
     s->shown.campaign = a->campaign = s->campaign = c;
     return c;
@@ -186,6 +215,8 @@ static void read_request(trace_elections *a, trace_call *call, const trace_event
         begin_campaign(a, e);
     }
     call->campaign = call->campaign ? call->campaign : s->campaign;
+    call->of_campaign = call->campaign->calls;
+    call->campaign->calls = call;
 }
 
 void campaigns_read_call(trace_elections *a, trace_call *call, const trace_event *e)
@@ -206,6 +237,15 @@ void campaigns_read_call(trace_elections *a, trace_call *call, const trace_event
 }
 
 /* ---- terms ---- */
+
+const trace_campaign *trace_campaign_after(const trace_elections *a, sim_id node,
+                                           const trace_event *e)
+{
+    const elector *s = &a->electors[node];
+    size_t i = 0;
+    SIM_LOWER_BOUND(i, s->all_n, s->all[i]->ended && s->all[i]->ended <= e);
+    return i < s->all_n ? s->all[i] : NULL;
+}
 
 const trace_campaign *trace_term_origin(const trace_elections *a, uint64_t term,
                                         sim_id messenger)

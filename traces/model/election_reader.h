@@ -12,8 +12,11 @@ typedef struct elector {
     trace_elector shown;
     trace_campaign *campaign; /* the same as in `shown` */
     trace_office *office;
+    const trace_campaign **all; /* its campaigns, in order */
+    size_t all_n, all_capacity;
     const trace_event *restart;
-    sim_set pre_vote_asked; /* in its latest campaign */
+    const trace_event *earlier_term; /* the `new_term` before the present one */
+    sim_set pre_vote_asked;          /* in its latest campaign */
 } elector;
 
 struct trace_elections {

@@ -21,6 +21,8 @@ trace_elections *trace_elections_until(const trace *t, uint64_t seq)
 
 void trace_elections_free(trace_elections *a)
 {
+    for (sim_id id = 0; id <= SIM_NODES_MAX; id++)
+        free((void *)a->electors[id].all);
     trace_model_free(a->model);
     trace_calls_free(a->calls);
     sim_arena_free(&a->arena);
@@ -58,8 +60,10 @@ bool trace_elections_step(trace_elections *a)
         a->command = e;
     if (!e->node_id)
         return true;
-    if (e->kind == SIM_EVENT_TERM)
+    if (e->kind == SIM_EVENT_TERM) {
+        a->electors[e->node_id].earlier_term = a->electors[e->node_id].shown.new_term;
         a->electors[e->node_id].shown.new_term = e;
+    }
     campaigns_read(a, e);
     offices_read(a, e);
     return true;

@@ -24,11 +24,12 @@
 
 typedef enum trace_silence_cause {
     TRACE_SILENCE_UNEXPLAINED,
-    TRACE_SILENCE_FAULT,      /* `fault`, which may have ended since */
-    TRACE_SILENCE_MESSAGE,    /* `message` was lost, or had not arrived yet */
-    TRACE_SILENCE_NO_OFFICE,  /* the peer had stopped leading */
-    TRACE_SILENCE_NO_MEMBER,  /* the leader's configuration did not have the follower */
-    TRACE_SILENCE_NO_REQUEST, /* the leader had sent nothing more */
+    TRACE_SILENCE_FAULT,       /* `fault`, which may have ended since */
+    TRACE_SILENCE_MESSAGE,     /* `message` was lost, or had not arrived yet */
+    TRACE_SILENCE_NO_OFFICE,   /* the peer had stopped leading */
+    TRACE_SILENCE_NO_MEMBER,   /* the leader's configuration did not have the follower */
+    TRACE_SILENCE_NO_REQUEST,  /* the leader had sent nothing more */
+    TRACE_SILENCE_HIGHER_TERM, /* the follower ignored its leader, for the term of `rival` */
 } trace_silence_cause;
 
 /* Why a follower had not heard its leader, or a leader one of its voters. */
@@ -38,6 +39,7 @@ typedef struct trace_silence {
     trace_fault fault;
     trace_call_message message; /* as it was then, after the event seq */
     uint64_t seq;
+    const struct trace_campaign *rival;
 } trace_silence;
 
 typedef enum trace_motive { /* the comments describe the event `trigger` */
@@ -68,6 +70,10 @@ typedef struct trace_campaign {
     const trace_event *heard; /* its last contact with a leader, or NULL */
     bool has_rejected;        /* since then, a leader of a lower term has reached it */
     trace_silence silence;
+    /* The campaign without which it would not have begun, and that no other has caused.  It may
+     * be this one. */
+    const struct trace_campaign *root;
+    const trace_call *calls;            /* the latest */
     const struct trace_campaign *first; /* the one whose `count` is 1 */
     struct trace_campaign *previous;    /* of any node */
 } trace_campaign;
@@ -124,6 +130,9 @@ const trace_elector *trace_elector_of(const trace_elections *a, sim_id node);
 /* The ones that began last, or NULL.  `previous` leads to all others. */
 const trace_campaign *trace_latest_campaign(const trace_elections *a);
 const trace_office *trace_latest_office(const trace_elections *a);
+/* The node's first campaign that has not ended by this event, or NULL. */
+const trace_campaign *trace_campaign_after(const trace_elections *a, sim_id node,
+                                           const trace_event *e);
 /* The campaign that began this term, or NULL.  Of several, it is the one of `messenger`, or
  * else the winner's, or else the first. */
 const trace_campaign *trace_term_origin(const trace_elections *a, uint64_t term,

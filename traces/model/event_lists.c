@@ -100,14 +100,17 @@ static void read_write(event_lists *all, const trace *t, const trace_event *e)
 static void read_node(event_lists *all, const trace_event *e)
 {
     static const uint32_t values[NODE_LISTS] = {
-        [LIST_COMMITS] = SIM_STATE_COMMIT,
-        [LIST_APPLIED] = SIM_STATE_APPLIED,
-        [LIST_DURABLE] = SIM_STATE_DURABLE,
+        [LIST_COMMITS] = SIM_STATE_COMMIT,  [LIST_APPLIED] = SIM_STATE_APPLIED,
+        [LIST_DURABLE] = SIM_STATE_DURABLE, [LIST_TERMS] = SIM_STATE_TERM,
         [LIST_MEMBERS] = SIM_STATE_CONFIG,
     };
     for (node_list which = LIST_COMMITS; which <= LIST_MEMBERS; which++)
         if (e->delta->changed & values[which])
             event_list_add(of_node(all, e->node_id, which), e);
+    if (e->delta->changed & SIM_STATE_CONFIG)
+        event_list_add(of_node(all, 0, LIST_MEMBERS), e);
+    if (e->delta->changed & SIM_STATE_ROLE && e->delta->role == SIM_LEADER)
+        event_list_add(of_node(all, 0, LIST_VICTORIES), e);
     if (e->kind == SIM_EVENT_APPEND && e->as->append.n)
         event_list_add(of_node(all, e->node_id, LIST_APPENDS), e);
     if (e->kind == SIM_EVENT_ROLE || e->delta->changed & SIM_STATE_ROLE ||
@@ -136,6 +139,8 @@ static void add_change(event_lists *all, sim_id node, sim_id peer, const trace_e
 {
     if (e)
         event_list_add(of_node(all, node, LIST_CHANGES), e);
+    if (e && e->kind != SIM_EVENT_CONNECTION)
+        event_list_add(of_node(all, 0, LIST_CHANGES), e);
     if (e && peer)
         event_list_add(of_node(all, peer, LIST_CHANGES), e);
 }

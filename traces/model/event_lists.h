@@ -16,12 +16,15 @@ typedef struct event_list { /* in the order of the trace */
 /* For a list of the caller, who frees `at`. */
 void event_list_add(event_list *list, const trace_event *e);
 
+/* Node 0 has the STATUS, VICTORIES, MEMBERS and faults of all nodes. */
 typedef enum node_list {
-    LIST_STATUS, /* its role changes, or it stops or starts; node 0 has those of all nodes */
+    LIST_STATUS,    /* its role changes, or it stops or starts */
+    LIST_VICTORIES, /* only node 0 has these */
     LIST_APPENDS,
-    LIST_COMMITS, /* this and the next three: that value changes */
+    LIST_COMMITS, /* this and the next four: that value changes */
     LIST_APPLIED,
     LIST_DURABLE,
+    LIST_TERMS,
     LIST_MEMBERS,
     LIST_WRITES,  /* their submissions */
     LIST_CHANGES, /* a fault or a TCP stall begins or ends on it, or on one of its links */

@@ -75,6 +75,11 @@ void fault_history_finish(fault_history *h)
     h->by_place = memcpy(sim_alloc(h->parts_n * sizeof *h->parts), h->parts,
                          h->parts_n * sizeof *h->parts);
     qsort(h->by_place, h->parts_n, sizeof *h->parts, faults_by_place_and_time);
+    for (trace_fault *next = h->by_place + 1; next < h->by_place + h->parts_n; next++)
+        if (!trace_fault_kinds[next->kind].has_value && by_identity(next - 1, next) == 0 &&
+            next[-1].ended == next->ended &&
+            (next->peer || next->kind == TRACE_FAULT_DISK_HELD))
+            next->set = next[-1].set; /* a second cut or hold changes nothing */
     qsort(h->parts, h->parts_n, sizeof *h->parts, by_command);
     size_t capacity = 0;
     trace_fault_span *f = NULL;

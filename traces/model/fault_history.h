@@ -7,7 +7,8 @@
  * list covers the whole trace, wherever the model is, and lives as long as the model.
  *
  * `disk n2 slow 1ms` ends an earlier `disk n2 slow 1s`, because it replaces its value.  A
- * second `cut n1 -> n2` replaces nothing, so both cuts last until the link heals. */
+ * second `cut n1 -> n2` replaces nothing, so both cuts last until the link heals.  The
+ * questions about one place then give the first. */
 #ifndef TRACES_MODEL_FAULT_HISTORY_H
 #define TRACES_MODEL_FAULT_HISTORY_H
 #include "traces/faults.h"

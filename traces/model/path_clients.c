@@ -30,7 +30,7 @@ static void set_last_outcome(const path_walk *w, trace_leg_outcome outcome)
 /* A node that knows no leader may be kept from hearing the one that exists. */
 static void blame_silence(const path_walk *w, sim_id leader, trace_path_leg *retry)
 {
-    const trace_path_leg call = trace_leg_towards(w->m, leader, retry->node, w->at->seq);
+    const trace_path_leg call = walk_leg_towards(w, leader, retry->node, w->at);
     if (call.node != leader || !call.fault.set)
         return;
     retry->peer = leader;

@@ -122,6 +122,18 @@ static bool outlasts_flight(const path_walk *w, const trace_fault *stop,
            trace_model_transit(w->m, send, whole->ended->seq - 1).state != TRACE_TRANSIT_FLYING;
 }
 
+bool trace_reply_is_late(const trace_model *m, const trace_event *send)
+{
+    const trace_event *e = send;
+    while (e && e->kind != SIM_EVENT_DELIVER)
+        e = event_sequel(m, e);
+    const trace_event *status =
+        e ? event_up_to(events_of(m, e->node_id, LIST_STATUS), e) : NULL;
+    return e && e->as->message.ignored && trace_envelope_of(send)->answer != TRACE_NO &&
+           status && status->delta->changed & SIM_STATE_ROLE &&
+           status->delta->role == SIM_LEADER;
+}
+
 static trace_path_leg leg_of_message(const path_walk *w, const trace_event *send,
                                      trace_transit why)
 {
@@ -138,6 +150,8 @@ static trace_path_leg leg_of_message(const path_walk *w, const trace_event *send
                           .dials = why.dials};
     if (why.state == TRACE_TRANSIT_LOST)
         leg.outcome = TRACE_LEG_LOST;
+    else if (is_reply && trace_reply_is_late(w->m, send))
+        leg.outcome = TRACE_LEG_LATE;
     else if (is_reply && m->answer == TRACE_NO)
         leg.outcome = TRACE_LEG_REFUSED;
     const trace_fault stop = walk_stop_of(w, w->context.voter, w->at);

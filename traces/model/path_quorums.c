@@ -1,4 +1,4 @@
-/* path_quorums.c - follows a leader's calls to each voter, until a quorum has acknowledged.
+/* path_quorums.c - follows the calls of a leader or a candidate to each voter.
  *
  * The *final* call to a voter is the one whose reply brings the acknowledgment.  It is found
  * backward from that reply.  Before it, the leader waits for the oldest call that is under way.
@@ -8,7 +8,9 @@
 #include "traces/model/event_times.h"
 #include "traces/model/fault_history.h"
 #include "traces/model/majorities.h"
+#include "traces/model/members.h"
 #include "traces/model/message_fields.h"
+#include "traces/model/node_options.h"
 #include "traces/model/path_walk.h"
 #include "traces/model/replies.h"
 
@@ -194,7 +196,7 @@ static const trace_event *request_of(const path_walk *w, const trace_event *repl
 static bool acknowledges(const path_walk *w, path_round round, const trace_event *reply)
 {
     uint64_t index;
-    if (trace_envelope_of(reply)->answer == TRACE_NO)
+    if (trace_envelope_of(reply)->answer == TRACE_NO || trace_reply_is_late(w->m, reply))
         return false;
     if (round.index && trace_model_acknowledged(w->m, reply, &index))
         return index >= round.index;
@@ -308,6 +310,12 @@ static int by_beginning(const void *one, const void *other)
     return (a->voter > b->voter) - (a->voter < b->voter);
 }
 
+static uint64_t term_before(const path_walk *w, sim_id node, const trace_event *e)
+{
+    const trace_event *change = event_up_to(events_of(w->m, node, LIST_TERMS), e - 1);
+    return change ? change->delta->term : 0;
+}
+
 static void add_lacking(const path_walk *w, path_round round, sim_set lacking,
                         const voter_state *states, const trace_event *until)
 {
@@ -320,18 +328,16 @@ static void add_lacking(const path_walk *w, path_round round, sim_set lacking,
         walk_voter(&beside, round, id, &states[id].final, until);
         p->lacking = sim_grow(p->lacking, &p->lacking_capacity, p->lacking_n + own.legs_n,
                               sizeof *p->lacking);
-        for (size_t i = 0; i < own.legs_n; i++)
+        for (size_t i = 0; i < own.legs_n; i++) {
+            const trace_event *end = own.legs[i].ended;
+            own.legs[i].has_higher_term =
+                term_before(w, id, end) > term_before(w, round.leader, w->at + 1);
             p->lacking[p->lacking_n++] = own.legs[i];
+        }
         trace_path_free(&own);
     }
     if (p->lacking_n > before)
         qsort(p->lacking + before, p->lacking_n - before, sizeof *p->lacking, by_beginning);
-}
-
-sim_membership walk_members_at(const path_walk *w, sim_id node, const trace_event *e)
-{
-    const trace_event *change = event_up_to(events_of(w->m, node, LIST_MEMBERS), e);
-    return change ? change->delta->config : w->t->members;
 }
 
 /* The voter whose acknowledgment completes a quorum, or 0.  *lacking: those after it. */
@@ -382,7 +388,7 @@ static void mark_withheld(trace_path_leg *legs, size_t from, size_t n, sim_us as
 /* With the members that count at the walk's event.  True: a quorum has acknowledged. */
 static bool walk_members(path_walk *w, path_round round, const trace_event *until)
 {
-    const sim_membership members = walk_members_at(w, round.leader, w->at);
+    const sim_membership members = trace_members_at(w->m, round.leader, w->at);
     sim_set lacking = members.voters | members.outgoing;
     voter_state states[SIM_NODES_MAX + 1];
     for (sim_id id = 0; (id = sim_next(lacking, id));)
@@ -459,15 +465,102 @@ void walk_targets(path_walk *w, sim_id leader, sim_set targets, const trace_even
     w->context = outer;
 }
 
-trace_path_leg trace_leg_towards(const trace_model *m, sim_id leader, sim_id node, uint64_t seq)
+/* ---- a candidate ---- */
+
+trace_leg_outcome walk_outcome_of(const trace_call *vote)
+{
+    const trace_call_message *last = trace_last_message(vote);
+    const trace_event *ended = vote->campaign->ended;
+    if (vote->reply.send && trace_envelope_of(vote->reply.send)->answer == TRACE_NO)
+        return vote->is_late ? TRACE_LEG_LATE : TRACE_LEG_REFUSED;
+    if (!trace_message_arrived(*last))
+        return last->end && last->end->kind == SIM_EVENT_DROP ? TRACE_LEG_LOST : TRACE_LEG_OPEN;
+    if (!vote->reply.send)
+        return TRACE_LEG_IGNORED;
+    return ended && last->end > ended ? TRACE_LEG_LATE : TRACE_LEG_DONE;
+}
+
+/* A faster refusal would not have helped, so its path ends at the voter. */
+static void walk_vote(path_walk *w, const trace_call *vote, const trace_event *until)
+{
+    const sim_id node = vote->campaign->node;
+    const trace_leg_outcome outcome = walk_outcome_of(vote);
+    const bool is_denied = outcome == TRACE_LEG_REFUSED ||
+                           (outcome == TRACE_LEG_IGNORED && trace_call_reason(vote));
+    walk_node(w, node, (trace_path_leg){TRACE_LEG_NODE, .node = node},
+              walk_earlier(vote->request.send, until));
+    if (vote->request.send > until)
+        return;
+    const call c = call_with(w, vote->request.send, vote->reply.send, until);
+    walk_call(w, &c, is_denied ? walk_earlier(vote->request.end, until) : until);
+    if (outcome == TRACE_LEG_LOST)
+        walk_message(w, trace_last_message(vote)->send, until);
+    if (w->path->legs_n)
+        w->path->legs[w->path->legs_n - 1].outcome = outcome;
+}
+
+const trace_call *walk_campaign(path_walk *w, const trace_campaign *c, sim_id voter,
+                                const trace_event *until)
+{
+    const trace_call *stages[2] = {NULL}; /* the pre-vote and the vote */
+    for (const trace_call *vote = c->calls; vote; vote = vote->of_campaign) {
+        const trace_envelope *m = trace_envelope_of(vote->request.send);
+        const trace_call **stage = &stages[m->rpc != TRACE_RPC_PRE_VOTE];
+        if (m->head.to == voter && !(*stage && (*stage)->reply.send))
+            *stage = vote;
+    }
+    w->context = (trace_path_leg){.purpose = TRACE_FOR_VOTE, .leader = c->node, .voter = voter};
+    if (stages[0])
+        walk_vote(w, stages[0], c->term ? walk_earlier(c->stood, until) : until);
+    if (stages[1])
+        walk_vote(w, stages[1], until);
+    else if (c->term || !stages[0])
+        walk_node(w, c->node,
+                  (trace_path_leg){TRACE_LEG_UNSENT, .node = c->node, .peer = voter}, until);
+    return stages[1] || c->term ? stages[1] : stages[0];
+}
+
+/* ---- any need ---- */
+
+/* The next heartbeat brings the news, whatever has become of the earlier calls.  False: that is
+ * overdue, or has not brought it. */
+static bool walk_next_call(path_walk *w, sim_id leader, sim_id node, const trace_event *until)
+{
+    const trace_event *send =
+        walk_earlier(event_after(events_on(w->m, leader, node, LIST_CALLS), w->at), until);
+    if (send->at_us - w->at_us > trace_model_options(w->m, leader)->heartbeat ||
+        (send < until && end_of(w, send, until)))
+        return false;
+    walk_add(w, (trace_path_leg){TRACE_LEG_UNSENT, .node = leader, .peer = node}, send);
+    walk_message(w, send, until);
+    return true;
+}
+
+trace_path_leg trace_last_leg(const trace_model *m, trace_need need, sim_id peer, uint64_t seq,
+                              trace_path *whole)
 {
     const trace *t = trace_model_trace(m);
-    if (seq < 2)
-        return (trace_path_leg){TRACE_LEG_UNSENT, .node = leader, .peer = node};
-    trace_path news = {0};
-    path_walk w = {.m = m, t, &news, &t->events[seq - 2], t->events[seq - 2].at_us};
-    walk_news(&w, leader, node, &t->events[seq - 1]);
-    const trace_path_leg last = news.legs[news.legs_n - 1];
-    trace_path_free(&news);
+    const trace_event *from = &t->events[need.since ? need.since - 1 : 0];
+    const trace_event *now = &t->events[seq - 1];
+    trace_path path = {0};
+    path_walk w = {
+        .m = m, t, &path, from, from->at_us, {.purpose = TRACE_FOR_QUORUM, need.caller, peer}};
+    if (need.kind == TRACE_NEEDS_VOTE) {
+        walk_campaign(&w, need.campaign, peer, now);
+    } else if (need.kind == TRACE_NEEDS_ENTRY || need.kind == TRACE_NEEDS_REPLY) {
+        const path_round round = {need.caller, need.index, from};
+        const voter_state s = state_of(&w, round, peer, now);
+        if (!s.done)
+            walk_voter(&w, round, peer, &s.final, now);
+    } else if (need.kind == TRACE_NEEDS_CONTACT ||
+               !walk_next_call(&w, need.caller, peer, now)) {
+        walk_news(&w, need.caller, peer, now);
+    }
+    const trace_path_leg last =
+        path.legs_n && w.at == now ? path.legs[path.legs_n - 1] : (trace_path_leg){0};
+    if (whole)
+        *whole = path;
+    else
+        trace_path_free(&path);
     return last;
 }

@@ -5,6 +5,7 @@
  * from a leader, or for an election. */
 #include "traces/model/event_times.h"
 #include "traces/model/fault_history.h"
+#include "traces/model/members.h"
 #include "traces/model/path_walk.h"
 #include "traces/model/request_records.h"
 #include "traces/model/typed_fields.h"
@@ -96,7 +97,7 @@ static void walk_leading(path_walk *w, const attempt *a, sim_id leader,
         trace_load_of(w->t, a->request)
             ? 0
             : trace_request_targets(w->t, a->request,
-                                    walk_members_at(w, leader, a->request).voters);
+                                    trace_members_at(w->m, leader, a->request).voters);
     if (targets) { /* they catch up before the leader appends a change of members */
         const trace_event *change = config_append_after(w, leader, a->arrival, until);
         walk_targets(w, leader, targets, walk_earlier(change, until));
@@ -184,7 +185,7 @@ static void walk_following(path_walk *w, const attempt *a, const trace_event *un
         const sim_id leader = walk_leader(w, w->at);
         const trace_event *next = next_app_change(w, node, next_status(w, 0, known));
         if (leader && trace_model_fault_at(w->m, TRACE_FAULT_APP_FAILS, node, 0, w->at).set &&
-            !trace_leg_towards(w->m, leader, node, next->seq).fault.set)
+            !walk_leg_towards(w, leader, node, next).fault.set)
             walk_answer(w, node, next); /* no news would let it answer */
         else if (leader)
             walk_news(w, leader, node, next);

@@ -1,5 +1,5 @@
 /* path_spells.c - which legs hold a path up at each time (see paths.h). */
-#include "traces/model/paths.h"
+#include "traces/model/delays.h"
 
 /* Whether the leader has yet to send the request to this voter, because of its own work. */
 static bool waits_before_sending(const trace_path_leg *leg)
@@ -20,9 +20,9 @@ static bool have_same_origin(const trace_fault *a, const trace_fault *b)
 {
     if (!a->set || !b->set)
         return false;
-    const uint32_t line = (a->because ? a->because : a->set)->line;
+    const uint32_t line = trace_fault_origin(a)->line;
     return a->set == b->set ||
-           (line && a->kind == b->kind && line == (b->because ? b->because : b->set)->line);
+           (line && a->kind == b->kind && line == trace_fault_origin(b)->line);
 }
 
 /* After `hold disk n1` and `hold disk n2 n3`, the first of the two makes no difference. */
@@ -46,6 +46,42 @@ static bool is_delayed_by_fault(const trace_spell *s, const trace_path_leg *obst
            !(s->incidental & sim_one(obstacle->voter));
 }
 
+/* A commit does not wait for the leader's disk while too few followers answer even with it. */
+static void drop_own_disk(trace_spell *s)
+{
+    uint32_t own = 0;
+    while (own < s->obstacles_n &&
+           (s->obstacles[own] == s->leg || s->obstacles[own]->voter != s->leg->leader ||
+            s->obstacles[own]->kind != TRACE_LEG_DISK))
+        own++;
+    uint32_t others = 0;
+    for (uint32_t i = 0; own < s->obstacles_n && i < s->obstacles_n; i++)
+        others += i != own && trace_leg_is_hindered(s->obstacles[i]) &&
+                  !have_same_origin(&s->obstacles[i]->fault, &s->obstacles[own]->fault);
+    if (!s->leg->spare_voters || others <= s->leg->spare_voters)
+        return;
+    for (s->obstacles_n--; own < s->obstacles_n; own++)
+        s->obstacles[own] = s->obstacles[own + 1];
+}
+
+/* If too many voters ignore the leader for its term, the faults of the others change nothing.
+ */
+static void keep_higher_terms(trace_spell *s)
+{
+    uint32_t n = 0;
+    bool is_ignored = false;
+    for (uint32_t i = 0; i < s->obstacles_n; i++) {
+        n += s->obstacles[i]->has_higher_term;
+        is_ignored |= s->obstacles[i]->has_higher_term && !s->obstacles[i]->fault.set;
+    }
+    if (!is_ignored || s->leg->kind != TRACE_LEG_QUORUM || n <= s->leg->spare_voters)
+        return;
+    for (uint32_t i = 0, kept = 0; kept < n; i++)
+        if (s->obstacles[i]->has_higher_term)
+            s->obstacles[kept++] = s->obstacles[i];
+    s->obstacles_n = n;
+}
+
 static void find_obstacles(trace_spell *s, const trace_event *began)
 {
     s->obstacles_n = 0;
@@ -54,10 +90,11 @@ static void find_obstacles(trace_spell *s, const trace_event *began)
     for (sim_id id = 1; needs_other_voters(s->leg) && id <= SIM_NODES_MAX; id++)
         if (s->of_voter[id] && s->of_voter[id]->ended > began)
             s->obstacles[s->obstacles_n++] = s->of_voter[id];
+    keep_higher_terms(s);
+    drop_own_disk(s);
     uint32_t hindered = 0;
     for (uint32_t i = 0; i < s->obstacles_n; i++)
-        hindered += s->obstacles[i]->fault.set || s->obstacles[i]->hidden.set ||
-                    (s->obstacles[i]->is_detour && !s->obstacles[i]->is_withheld);
+        hindered += trace_leg_is_hindered(s->obstacles[i]);
     s->can_do_without_faults =
         s->leg->is_withheld || (s->leg->kind == TRACE_LEG_QUORUM &&
                                 hindered <= s->leg->spare_voters && hindered < s->obstacles_n);
@@ -92,46 +129,63 @@ bool trace_path_next_spell(const trace_path *path, trace_spell *s)
     return true;
 }
 
-typedef struct fault_share {
-    const trace_path_leg *first;
-    sim_us us;
-    const trace_event *counted; /* the end of the last spell in `us` */
-} fault_share;
+/* ---- sums ---- */
 
-const trace_path_leg *trace_path_main_obstacle(const trace_path *path)
+/* Returns the delay of the same line, which has got the places of `d`; NULL: there is no room.
+ */
+static trace_delay *merged(trace_delays *sum, const trace_delay *d)
 {
-    enum { FAULTS_MAX = 64 };
-    fault_share shares[FAULTS_MAX];
-    fault_share *best = NULL;
-    size_t n = 0;
+    trace_delay *old = sum->at;
+    while (old < sum->at + sum->n &&
+           !(have_same_origin(&old->leg.fault, &d->leg.fault) &&
+             trace_leg_outlasts_fault(&old->leg) == trace_leg_outlasts_fault(&d->leg)))
+        old++;
+    if (old == sum->at + TRACE_DELAYS_MAX)
+        return NULL;
+    if (old == sum->at + sum->n)
+        sum->at[sum->n++] = (trace_delay){.leg = d->leg};
+    old->nodes |= d->nodes;
+    old->peers |= d->peers;
+    old->callers |= d->callers;
+    old->voters |= old->leg.leader == d->leg.leader ? d->voters : 0;
+    return old;
+}
+
+void trace_delays_add(trace_delays *sum, const trace_delays *more, bool side_by_side)
+{
+    for (const trace_delay *d = more->at; d < more->at + more->n; d++) {
+        trace_delay *old = merged(sum, d);
+        if (old)
+            old->us = !side_by_side ? old->us + d->us : d->us > old->us ? d->us : old->us;
+    }
+}
+
+void trace_delays_keep_major(trace_delays *all, sim_us whole_us)
+{
+    for (uint32_t i = 1; i < all->n; i++) {
+        const trace_delay moved = all->at[i];
+        uint32_t k = i;
+        for (; k && all->at[k - 1].us < moved.us; k--)
+            all->at[k] = all->at[k - 1];
+        all->at[k] = moved;
+    }
+    while (all->n && all->at[all->n - 1].us * TRACE_MINOR_SHARE < whole_us)
+        all->n--;
+}
+
+void trace_delays_of_path(const trace_path *path, sim_us whole_us, trace_delays *out)
+{
+    out->n = 0;
     for (trace_spell s = {0}; trace_path_next_spell(path, &s);) {
         for (uint32_t i = 0; i < s.obstacles_n; i++) {
             const trace_path_leg *leg = s.obstacles[i];
-            fault_share *share = shares;
-            while (share < shares + n && share->first->fault.set != leg->fault.set)
-                share++;
-            if (!is_delayed_by_fault(&s, leg) || share == shares + FAULTS_MAX)
+            const trace_delay d = trace_delay_of(leg);
+            trace_delay *sum = is_delayed_by_fault(&s, leg) ? merged(out, &d) : NULL;
+            if (!sum || sum->counted == s.ended)
                 continue;
-            if (share == shares + n)
-                shares[n++] = (fault_share){.first = leg};
-            share->us += share->counted != s.ended ? s.to_us - s.from_us : 0;
-            share->counted = s.ended;
-            if (!best || share->us > best->us || (!best->us && best->counted != s.ended))
-                best = share;
+            sum->us += s.to_us - s.from_us;
+            sum->counted = s.ended;
         }
     }
-    return best ? best->first : NULL;
-}
-
-sim_us trace_path_delay_us(const trace_path *path, const trace_path_leg *obstacle)
-{
-    sim_us us = 0;
-    for (trace_spell s = {0}; trace_path_next_spell(path, &s);) {
-        bool has_it = false;
-        for (uint32_t i = 0; i < s.obstacles_n; i++)
-            has_it |= is_delayed_by_fault(&s, s.obstacles[i]) &&
-                      s.obstacles[i]->fault.set == obstacle->fault.set;
-        us += has_it ? s.to_us - s.from_us : 0;
-    }
-    return us;
+    trace_delays_keep_major(out, whole_us);
 }

@@ -1,14 +1,16 @@
 /* path_walk.h - what the parts that build a path share (see paths.h).
  *
  *     path_legs.c      follows one message, or one node's own work
- *     path_quorums.c   follows a leader's calls to each voter
+ *     path_quorums.c   follows a leader's or a candidate's calls to each voter
  *     path_requests.c  follows one attempt from node to node
  *     path_clients.c   follows a client from attempt to attempt
+ *     path_campaigns.c sums the legs of the campaigns
  *
  * A walk moves forward.  Each function adds legs from the walk's event `at` on, and none beyond
  * the event `until`. */
 #ifndef TRACES_MODEL_PATH_WALK_H
 #define TRACES_MODEL_PATH_WALK_H
+#include "traces/model/elections.h"
 #include "traces/model/event_lists.h"
 #include "traces/model/paths.h"
 
@@ -62,9 +64,21 @@ typedef struct path_round { /* what a leader needs from its voters */
 void walk_quorum(path_walk *w, path_round round, const trace_event *until);
 /* Follows the calls to nodes that must catch up, for a transfer or a change of members. */
 void walk_targets(path_walk *w, sim_id leader, sim_set targets, const trace_event *until);
-sim_membership walk_members_at(const path_walk *w, sim_id node, const trace_event *e);
 /* Follows the leader's calls to a node that waits for news from it. */
 void walk_news(path_walk *w, sim_id leader, sim_id node, const trace_event *until);
+
+/* What these calls wait for just before event e. */
+static inline trace_path_leg walk_leg_towards(const path_walk *w, sim_id leader, sim_id node,
+                                              const trace_event *e)
+{
+    return trace_last_leg(w->m, (trace_need){.caller = leader, e->seq - 1}, node, e->seq, NULL);
+}
+
+trace_leg_outcome walk_outcome_of(const trace_call *vote);
+
+/* Returns the request of the campaign's last stage to this voter, or NULL. */
+const trace_call *walk_campaign(path_walk *w, const trace_campaign *c, sim_id voter,
+                                const trace_event *until);
 
 /* ---- path_requests.c ---- */
 

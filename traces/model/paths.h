@@ -14,7 +14,7 @@
  * known about that time is in `lacking`.  A lost message stays the leg until the next attempt.
  *
  * An output may name a fault as the obstacle of a request only if it is on such a leg.  The leg
- * ELECTION continues in the account of elections (elections.h).
+ * ELECTION continues in the paths of the campaigns (delays.h).
  *
  * No function here depends on the model's moment, or moves it.  After one pass over the trace
  * for each model, a path takes time in proportion to the events between its ends. */
@@ -39,6 +39,7 @@ typedef enum trace_leg_kind {
      * it has neither `node` nor `evidence`. */
     TRACE_LEG_RETRY,   /* the last attempt has failed at `node`, and the next is not due yet */
     TRACE_LEG_SKIPPED, /* a timer that was fired by hand has moved the clock */
+TRACE_LEG_TIMER, /* only before a campaign: the timer of `node` has yet to expire */
 } trace_leg_kind;
 
 typedef enum trace_leg_outcome {
@@ -48,6 +49,9 @@ typedef enum trace_leg_outcome {
     TRACE_LEG_REFUSED,   /* a REPLY that says no, or a RETRY after such a response */
     TRACE_LEG_DOWN,      /* a RETRY after the client has found `node` down */
     TRACE_LEG_TIMED_OUT, /* the client has given up in this leg, or before this RETRY */
+    TRACE_LEG_LATE,      /* the reply has come after its campaign or its call had ended */
+    TRACE_LEG_IGNORED,   /* the request has arrived, and got no reply */
+    TRACE_LEG_OUTCOMES
 } trace_leg_outcome;
 
 typedef enum trace_leg_purpose {
@@ -55,6 +59,8 @@ typedef enum trace_leg_purpose {
     TRACE_FOR_QUORUM,  /* `leader` waits for the acknowledgment of `voter` */
     TRACE_FOR_FORWARD, /* the node that was asked passes the request on */
     TRACE_FOR_NEWS,    /* that node, `voter`, waits to hear the outcome from `leader` */
+    TRACE_FOR_VOTE,    /* the candidate, `leader`, waits for the vote of `voter` */
+    TRACE_FOR_TIMER,   /* `voter` has yet to miss `leader`, which is lost */
 } trace_leg_purpose;
 
 typedef struct trace_path_leg {
@@ -83,7 +89,8 @@ typedef struct trace_path_leg {
     /* It comes before the call that brings the request to `voter`: an attempt that has failed,
      * or an earlier call whose reply the leader needs first. */
     bool is_detour;
-    bool is_withheld; /* UNSENT, while `leader` has sent the request to no voter at all */
+    bool has_higher_term; /* in `lacking`: by its end, `voter` no longer follows `leader` */
+    bool is_withheld;     /* UNSENT, while `leader` has sent the request to no voter at all */
     /* TO_NODE after a redirect: the node that has redirected the client, if the slow link is on
      * the way back from it and not on the way to `node`. */
     sim_id slow_end;
@@ -99,11 +106,30 @@ typedef struct trace_path { /* zero-initialized, it is empty; it points into the
     bool is_served; /* of an outage: a success has ended it */
 } trace_path;
 
+/* The event whose line has ordered the fault, or NULL. */
+static inline const trace_event *trace_fault_origin(const trace_fault *f)
+{
+    return f->because ? f->because : f->set;
+}
+
 static inline sim_us trace_leg_us(const trace_path_leg *leg)
 {
     return leg->to_us - leg->from_us;
 }
 
+static inline bool trace_leg_outlasts_fault(const trace_path_leg *leg)
+{
+    return leg->transit == TRACE_TRANSIT_STALLED && leg->fault.ended;
+}
+
+static inline bool trace_leg_is_hindered(const trace_path_leg *leg)
+{
+    return leg->fault.set || leg->hidden.set || leg->has_higher_term ||
+           (leg->is_detour && !leg->is_withheld);
+}
+
+/* Whether this reply accepts a call, but the leader no longer waits for it and ignores it. */
+bool trace_reply_is_late(const trace_model *m, const trace_event *send);
 /* Whether it is the RETRY after a leader has refused the client because it hands over. */
 bool trace_leg_follows_transfer(const trace_path_leg *leg);
 /* The first attempt of the request that this event makes, answers or ends; or NULL. */
@@ -122,9 +148,27 @@ void trace_path_of_outage(const trace_model *m, const trace_outage *outage, trac
 /* What a leader has waited for, from its append of this index to its commit or event seq. */
 void trace_path_of_entry(const trace_model *m, const trace_event *append, uint64_t index,
                          uint64_t seq, trace_path *out);
-/* What the leader's calls to this node wait for just before event seq. */
-trace_path_leg trace_leg_towards(const trace_model *m, sim_id leader, sim_id node,
-                                 uint64_t seq);
+
+typedef enum trace_need_kind {
+    TRACE_NEEDS_CONTACT, /* any call of the leader may bring what the peer waits for */
+    TRACE_NEEDS_ENTRY,   /* the acknowledgment of `index`; the peer may be the caller itself */
+    TRACE_NEEDS_REPLY,   /* to any later call, as for a read (thesis 6.4) */
+    TRACE_NEEDS_NEWS,    /* the arrival of any later call, as after a commit */
+    TRACE_NEEDS_VOTE,    /* for `campaign` */
+} trace_need_kind;
+
+typedef struct trace_need {
+    trace_need_kind kind;
+    sim_id caller;
+    uint64_t since; /* the seq at which it has arisen */
+    uint64_t index;
+    const struct trace_campaign *campaign;
+} trace_need;
+
+/* The last leg between the caller and the peer, just before event seq.  It is all zero if the
+ * peer has done its part.  whole: gets all legs since the need has arisen, or is NULL. */
+trace_path_leg trace_last_leg(const trace_model *m, trace_need need, sim_id peer, uint64_t seq,
+                              trace_path *whole);
 void trace_path_free(trace_path *path);
 
 /* ---- what holds a path up at each time (path_spells.c) ---- */
@@ -149,10 +193,5 @@ typedef struct trace_spell {
 
 /* Start with a zero-initialized spell.  False: there is no further one. */
 bool trace_path_next_spell(const trace_path *path, trace_spell *spell);
-/* The obstacle with the fault that has delayed the path longest, or NULL.  If time has stood
- * still, it is the latest.  The time in which a fault is incidental does not count. */
-const trace_path_leg *trace_path_main_obstacle(const trace_path *path);
-/* For how long the fault of this obstacle has delayed the path. */
-sim_us trace_path_delay_us(const trace_path *path, const trace_path_leg *obstacle);
 
 #endif

@@ -56,6 +56,7 @@ const trace_fault_phrases trace_fault_words[TRACE_FAULT_OF_MESSAGE + 1] = {
          .past = "% had a clock that had jumped|% had clocks that had jumped"},
     [TRACE_FAULT_CLOCK_DRIFTS] = {"the drifting clock of %", "the clock of % drifts",
                                   "the clock of % stops drifting",
+                                  .present = "% has a drifting clock|% have drifting clocks",
                                   .past = "% had a drifting clock|% had drifting clocks"},
     [TRACE_FAULT_THREAD_STOPPED] = {"a stopped thread of %", "a thread of % stops",
                                     "the thread of % goes on", "II",

@@ -3,6 +3,7 @@
  * The fault may be over when the timer expires, so the faults in force are not enough.  A cut
  * that was healed a moment ago is the reason if it has lost a message, and otherwise not. */
 #include "traces/model/election_reader.h"
+#include "traces/model/fault_history.h"
 #include "traces/model/transit.h"
 
 enum { CALLS_MAX = 32 }; /* the latest ones, which are examined */
@@ -21,6 +22,9 @@ static bool finds(search *s, trace_fault_kind kind, sim_id node, sim_id peer, bo
         return false;
     s->found.cause = TRACE_SILENCE_FAULT;
     s->found.fault = *f;
+    if (peer) /* the first of two cuts */
+        s->found.fault.set =
+            trace_model_fault_before(s->a->model, kind, node, peer, f->set)->set;
     return true;
 }
 

@@ -46,7 +46,7 @@ static void explain_laggard(inquiry *q, uint32_t stage)
             wait_for_entry(q, id, stage, 0);
     }
     if (has_findings(q))
-        wait_blame_paths(q, q->leader, members, true);
+        wait_for_calls(q, q->leader, members & ~wait_reachable(q, q->leader, members, true));
 }
 
 static void explain_cluster(inquiry *q)
@@ -174,7 +174,7 @@ static void explain_term(inquiry *q, const goal *g)
 
 static void explain_follows(inquiry *q, const goal *g)
 {
-    if (wait_blame(q, sim_one(g->id), WAIT_DOWN, WAIT_SILENT))
+    if (wait_name_stopped(q, sim_one(g->id)))
         return;
     /* `follows leader` names no server while there is no leader. */
     if (!g->named && !q->leader)
@@ -189,7 +189,7 @@ static void explain_follows(inquiry *q, const goal *g)
 
 static void explain_vote(inquiry *q, const goal *g)
 {
-    if (!g->named || wait_blame(q, sim_one(g->id), WAIT_DOWN, WAIT_SILENT))
+    if (!g->named || wait_name_stopped(q, sim_one(g->id)))
         return;
     const trace_campaign *c = wait_elector(q, g->named)->campaign;
     const trace_node *voter = wait_node(q, g->id);
@@ -293,12 +293,13 @@ static void explain_match(inquiry *q, const goal *g)
     if (has_findings(q))
         return;
     wait_for_entry(q, g->named, SIM_STATE_LAST, 0);
-    wait_blame_paths(q, g->id, sim_one(g->named), true);
+    if (!has_findings(q))
+        wait_for_calls(q, g->id, sim_one(g->named));
 }
 
 static void explain_up(inquiry *q, const goal *g)
 {
-    wait_blame(q, sim_one(g->id), WAIT_DOWN, WAIT_PAUSED);
+    wait_name_stopped(q, sim_one(g->id));
 }
 
 static void explain_request(inquiry *q, const goal *g)
@@ -403,7 +404,7 @@ static void explain_part(inquiry *q, const sim_condition_part *part, sim_set nod
     }
     if (is(part->wanted, "equal") && !is(part->subject, "has")) {
         explain_laggard(q, is(part->subject, "logs") ? SIM_STATE_LAST : SIM_STATE_APPLIED);
-        wait_blame(q, members_of_leader(q), WAIT_DOWN, WAIT_PAUSED);
+        wait_name_stopped(q, members_of_leader(q));
         wait_say_running_load(q);
         return;
     }
@@ -517,7 +518,9 @@ static bool conclude(inquiry *q, bool waits, bool certain, trace_waiting *out)
         say_failed_request(q);
     }
     const bool is_explained =
-        q->explained; /* a stopped thread is named, but explains nothing */
+        q->explained ||
+        (q->delays.n &&
+         !wait_has_stopped_thread(q)); /* a stopped thread is named, but explains nothing */
     if (waits)
         wait_say_obstacles(q);
     const bool found = (is_explained && !wait_has_only_idle_causes(q)) || q->named;

@@ -65,8 +65,10 @@ static const trace_event *request_of(const inquiry *q, sim_entry_id entry)
     for (const trace_event *e = q->t->events; e < q->t->events + q->seq; e++) {
         if (!writes(e, entry))
             continue;
-        const trace_event *cause = e->cause ? &q->t->events[e->cause - 1] : NULL;
-        return cause && cause->kind == SIM_EVENT_REQUEST ? cause : NULL;
+        const request_entry *x = request_entries_in(q->model, e);
+        while (x && x->id.index != entry.index)
+            x = x->in_batch;
+        return x ? x->attempt : NULL;
     }
     return NULL;
 }
@@ -442,7 +444,7 @@ static void explain_missing_role(inquiry *q, sim_id id)
     const trace_office *office = trace_latest_office(q->account);
     q->is_about_election = true;
     if (id)
-        wait_blame(q, sim_one(id), WAIT_DOWN, WAIT_PAUSED);
+        wait_name_stopped(q, sim_one(id));
     else if (office && office->ended)
         wait_say_office_end(q, office);
     else if (!office)

@@ -32,7 +32,7 @@ static const char *fault_words(inquiry *q, const trace_fault *f, sim_set nodes, 
     assert(f->peer ? words->adjective : words->past);
     const char *what = f->peer ? link_words(q, nodes, peers, words->adjective)
                                : wait_phrase(q, words->past, nodes);
-    return wait_format(q, "%s (%s)", what, wait_place(q, f->because ? f->because : f->set));
+    return wait_format(q, "%s (%s)", what, wait_place(q, trace_fault_origin(f)));
 }
 
 /* The two options of which one must be far below the other (thesis 3.9). */
@@ -81,6 +81,10 @@ static const char *silence_words(inquiry *q, const trace_silence *s, sim_id lead
     case TRACE_SILENCE_NO_REQUEST:
         return wait_format(q, "%s had sent %s no further heartbeat%s", wait_name(q, leader),
                            wait_name(q, follower), timing_options(q, leader, waiting));
+    case TRACE_SILENCE_HIGHER_TERM:
+        return wait_format(q, "%s ignored %s, because %s had raised the term",
+                           wait_name(q, follower), wait_name(q, leader),
+                           s->rival->node == follower ? "it" : wait_name(q, s->rival->node));
     case TRACE_SILENCE_UNEXPLAINED:
         break;
     }
@@ -112,7 +116,7 @@ static const char *unheard_words(inquiry *q, const trace_office *o)
                 nodes |= sim_one(other->fault.node);
                 peers |= other->fault.peer ? sim_one(other->fault.peer) : 0;
             }
-        text = wait_format(q, "%s; %s", text,
+        text = wait_format(q, "%s" WAIT_AND "%s", text,
                            nodes ? fault_words(q, &s->fault, nodes, peers)
                                  : silence_words(q, s, o->leader, o->leader));
         clauses++;
@@ -220,6 +224,8 @@ static void say_campaign(inquiry *q, wait_rank rank, const trace_campaign *c, in
     wait_say(q, rank, "%s%s", attempt, motive_words(q, c));
     if (c->silence.cause == TRACE_SILENCE_NO_OFFICE && depth < OFFICES_MAX)
         say_office_end(q, rank, c->missed, depth);
+    else if (c->silence.rival)
+        say_campaign(q, rank, c->root, OFFICES_MAX);
 }
 
 void wait_say_campaign(inquiry *q, wait_rank rank, const trace_campaign *c)
@@ -337,7 +343,7 @@ static const char *brief_end(inquiry *q, const trace_office *o, int depth)
     if (o->end == TRACE_OFFICE_LOST_QUORUM) {
         const char *unheard = unheard_words(q, o);
         return wait_format(q, "%s heard no quorum and stepped down%s%s", name,
-                           *unheard ? ", as" : "", unheard + (*unheard != '\0'));
+                           *unheard ? ", as " : "", unheard + (*unheard != '\0'));
     }
     const char *why = step_down_reason(q, o);
     return wait_format(q, "%s stepped down%s%s", name, *why ? ", as " : "", why);
@@ -352,6 +358,7 @@ static const char *brief_motive(inquiry *q, const trace_campaign *c, int depth)
         c->silence.cause == TRACE_SILENCE_FAULT || c->silence.cause == TRACE_SILENCE_MESSAGE;
     if (!is_plain && c->first->missed && c->first->silence.cause != TRACE_SILENCE_UNEXPLAINED)
         c = c->first;
+    c = c->silence.rival ? c->root : c;
     if (!c->missed)
         return "";
     if (c->silence.cause == TRACE_SILENCE_NO_OFFICE && c->missed->ended && depth < OFFICES_MAX)
@@ -378,10 +385,10 @@ void wait_say_instability(inquiry *q)
              wait_option(q, TRACE_OPTION_heartbeat, sim_one(o->leader)));
     if (o->end == TRACE_OFFICE_HIGHER_TERM)
         say_campaign(q, WAIT_DETAIL, o->rival, OFFICES_MAX);
-    const sim_set voters = wait_voters(q, o->leader);
-    wait_blame(q, voters & q->running, WAIT_DISK_SLOW, WAIT_APP_FAILS);
-    for (sim_id id = 0; (id = sim_next(voters & q->running, id));)
-        wait_blame_paths(q, id, voters, true);
+    trace_election_sum sum;
+    trace_sum_elections(q->account, &q->t->events[q->changed], &q->t->events[q->seq - 1], &sum);
+    trace_delays_add(&q->delays, &sum.delays, true);
+    wait_blame(q, wait_voters(q, o->leader) & q->running, WAIT_APP_FAILS, WAIT_APP_FAILS);
 }
 
 /* ---- one server ---- */
@@ -401,7 +408,7 @@ static void say_lost_campaign(inquiry *q, const trace_campaign *c)
     const char *attempt = attempt_words(q, c);
     const char *moment = wait_moment(q, c->began);
     const char *why = wait_replies(q, c->node, wait_voters(q, c->node) & ~c->votes,
-                                   TRACE_CALL_VOTE, c->stood->seq - 1, &unasked);
+                                   TRACE_CALL_VOTE, c->stood->seq - 1, NULL, &unasked);
     const trace_event *end = c->ended;
     if (end->kind == SIM_EVENT_CRASH)
         why = wait_format(q, "it stopped (%s)", wait_place(q, end));
@@ -492,16 +499,17 @@ void wait_say_unheard_term(inquiry *q, sim_id id, const trace_campaign *c)
 {
     sim_set unasked;
     wait_say_campaign(q, WAIT_SUBJECT, c);
-    const sim_set reachable = wait_blame_paths(q, c->node, sim_one(id), false);
+    const trace_need need = {TRACE_NEEDS_VOTE, c->node, c->began->seq, .campaign = c};
+    const trace_path_leg leg = trace_last_leg(q->model, need, id, q->seq, NULL);
+    const sim_set reachable = wait_name_leg(q, &leg) && leg.send ? 0 : sim_one(id);
     const char *replies =
-        wait_replies(q, c->node, reachable, TRACE_CALL_VOTE, c->stood->seq - 1, &unasked);
+        wait_replies(q, c->node, reachable, TRACE_CALL_VOTE, c->stood->seq - 1, NULL, &unasked);
     if (*replies)
         wait_say(q, WAIT_DETAIL, "%s", replies);
     if (!unasked)
         return;
     wait_say(q, WAIT_DETAIL, "%s has not asked %s for its vote", wait_name(q, c->node),
              wait_name(q, id));
-    wait_blame(q, sim_one(c->node), WAIT_DOWN, WAIT_DISK_SLOW);
 }
 
 void wait_say_forgotten_term(inquiry *q, sim_id id)

@@ -3,7 +3,6 @@
  * A candidate needs three things, and the first that it lacks is the reason: a path to a
  * majority, a timer that expires, and the votes. */
 #include "sim/engine_modes.h"
-#include "traces/model/commits.h"
 #include "traces/waiting/inquiry.h"
 
 void wait_say_no_timer(inquiry *q, const char *command, sim_id id)
@@ -18,17 +17,35 @@ void wait_say_no_timer(inquiry *q, const char *command, sim_id id)
 
 /* ---- candidates ---- */
 
+/* The voters that it reaches, and those whose vote has left them before they were cut off. */
+static sim_set possible_votes(const inquiry *q, sim_id id)
+{
+    const trace_campaign *c = wait_elector(q, id)->campaign;
+    const bool is_open = c && !c->ended && !q->t->foreign;
+    sim_set votes = wait_reachable(q, id, q->all, true);
+    for (sim_id voter = 0; is_open && (voter = sim_next(wait_voters(q, id) & ~votes, voter));) {
+        const trace_need need = {TRACE_NEEDS_VOTE, id, c->began->seq, .campaign = c};
+        const trace_path_leg leg = trace_last_leg(q->model, need, voter, q->seq, NULL);
+        const bool is_under_way =
+            leg.send && leg.transit == TRACE_TRANSIT_FLYING &&
+            (leg.kind == TRACE_LEG_REPLY || wait_reachable(q, id, sim_one(voter), false));
+        if (voter == id ? c->count == 1 && leg.kind != TRACE_LEG_DISK
+                        : sim_has(c->votes, voter) || (is_under_way && c->count == 1))
+            votes |= sim_one(voter);
+    }
+    return votes;
+}
+
 /* The result of its campaigns since it last had a leader. */
 static const char *election_result(inquiry *q, sim_id id)
 {
     const trace_campaign *c = wait_elector(q, id)->campaign;
     const trace_event *first = c->first->began;
     sim_set unasked;
-    const sim_set peers = wait_reachable(q, id, wait_voters(q, id), true);
-    const char *text = wait_replies(q, id, peers, TRACE_CALL_VOTE, first->seq - 1, &unasked);
+    const sim_set peers = possible_votes(q, id) & wait_voters(q, id);
+    const char *text =
+        wait_replies(q, id, peers, TRACE_CALL_VOTE, first->seq - 1, NULL, &unasked);
     wait_cite(q, c->stood);
-    if (unasked || c->count > 1)
-        wait_blame(q, unasked ? sim_one(id) : peers, WAIT_REPORTS_HELD, WAIT_DISK_SLOW);
     if (*text || !unasked)
         return text;
     bool asked = false;
@@ -56,7 +73,6 @@ static void say_sole_candidate(inquiry *q, sim_id id)
     wait_cite(q, c->first->stood);
     wait_say(q, WAIT_OMISSION, "%s is a quorum by itself, but has not become leader%s",
              wait_name(q, id), wait_option(q, TRACE_OPTION_disk_latency, sim_one(id)));
-    wait_blame(q, sim_one(id), WAIT_REPORTS_HELD, WAIT_DISK_SLOW);
 }
 
 /* Whether one of its campaigns since it last had a leader is more than a pre-vote. */
@@ -88,14 +104,10 @@ static void explain_candidates(inquiry *q, sim_set candidates)
                 wait_cite(q, wait_elector(q, id)->campaign->stood);
             }
         const char *result = election_result(q, first); /* again, for its events */
-        /* A leg of an outage goes on after this moment, and counts its campaigns itself. */
-        const char *deed =
-            q->is_in_outage
-                ? wait_verb(alike, "campaigns in vain", "campaign in vain")
-                : wait_format(q, "started %s %s%s", wait_number(q, campaigns),
-                              are_elections ? "election" : "pre-vote", sim_plural(campaigns));
-        wait_say(q, *result ? WAIT_SYMPTOM : WAIT_SUBJECT, "%s %s%s%s", wait_names(q, alike),
-                 deed, *result ? ": " : "", result);
+        wait_say(q, *result ? WAIT_SYMPTOM : WAIT_SUBJECT, "%s started %s %s%s%s%s",
+                 wait_names(q, alike), wait_number(q, campaigns),
+                 are_elections ? "election" : "pre-vote", sim_plural(campaigns),
+                 *result ? ": " : "", result);
         for (sim_id id = 0; (id = sim_next(alike, id));)
             say_sole_candidate(q, id);
         candidates &= ~alike;
@@ -179,7 +191,7 @@ static bool explain_too_few(inquiry *q, sim_id informed)
     const sim_set left = lacking & q->running;
     if (!lacking)
         return false;
-    wait_blame(q, wait_voters(q, informed), WAIT_DOWN, WAIT_SILENT);
+    wait_name_stopped(q, wait_voters(q, informed));
     const sim_membership *members = &q->servers[informed].members;
     const char *half = !members->outgoing           ? ""
                        : lacking == members->voters ? "of the new voters, "
@@ -190,53 +202,55 @@ static bool explain_too_few(inquiry *q, sim_id informed)
     return true;
 }
 
-/* A node that its own log has removed starts no election, although the others may still need it
- * and refuse to do without its entries (thesis 4.2.2). */
-static void say_leaving_voters(inquiry *q, sim_set candidates)
+/* Names what has delayed the timers and the campaigns since a leader last worked. */
+static void name_elections(inquiry *q, sim_set started)
 {
-    sim_set needed = 0;
-    for (sim_id id = 0; !q->leader && !q->t->foreign && (id = sim_next(candidates, id));)
-        needed |= wait_voters(q, id) & q->running;
-    for (sim_id id = 0; (id = sim_next(needed, id));) {
-        if (sim_has(wait_voters(q, id), id) || wait_elector(q, id)->campaigns ||
-            !trace_removal_of(q->t, q->seq, id))
-            continue;
-        trace_commits commits;
-        trace_commits_find(q->t, &commits);
-        const bool is_committed = sim_has(trace_commits_removed(&commits, q->seq), id);
-        trace_commits_free(&commits);
-        if (!is_committed && !sim_has(q->servers[id].members.learners, id))
-            wait_say(
-                q, WAIT_DETAIL,
-                "%s does not stand: it is no voter in its own, uncommitted configuration%s",
-                wait_name(q, id), wait_no_vote_since(q, id, id));
-    }
+    const trace_office *office = trace_latest_office(q->account);
+    trace_election_sum sum = {.us = 0};
+    if (q->timers_run && q->seq && (!q->leader || !wait_reaches_quorum(q, q->leader)))
+        trace_sum_elections(q->account, office ? office->began : q->t->events,
+                            &q->t->events[q->seq - 1], &sum);
+    trace_delays_add(&q->delays, &sum.delays, true);
+    q->has_path |= sum.us > 0;
+    wait_name_campaigns(q, started);
+    if (!q->leader)
+        wait_name_stopped(q, q->t->foreign ? wait_voters(q, wait_best_informed(q))
+                             : office      ? sim_one(office->leader)
+                                           : 0);
 }
 
 void wait_for_election(inquiry *q, sim_set candidates)
 {
     const sim_id informed = wait_best_informed(q);
-    if (explain_too_few(q, informed))
-        return;
     sim_set able = 0;
     sim_set started = 0;
-    candidates &= wait_voters(q, informed) & q->running;
+    for (sim_id id = 0; (id = sim_next(candidates, id));)
+        if (!sim_has(wait_voters(q, id) & q->running, id) &&
+            !(wait_campaigns(q, id) && sim_has(q->running, id)))
+            candidates &= ~sim_one(id);
+    if (candidates & wait_voters(q, informed))
+        candidates &= wait_voters(q, informed);
     for (sim_id id = 0; (id = sim_next(candidates, id));) {
-        able |= wait_reaches_quorum(q, id) ? wait_reachable(q, id, sim_one(id), true) : 0;
+        const sim_set votes = possible_votes(q, id);
+        able |= wait_lacking_quorum(q, id, votes, false) ? 0 : votes & sim_one(id);
         started |= wait_elector(q, id)->campaigns ? sim_one(id) : 0;
     }
-    if (!q->leader || !able) /* else it matters only to a server that campaigns */
-        wait_blame(q, wait_voters(q, informed), WAIT_DOWN, WAIT_SILENT);
-    const sim_set hindered =
-        able ? started | (q->timers_run ? candidates & ~able : 0) : candidates;
-    for (sim_id id = 0; (id = sim_next(hindered, id));)
-        if (!wait_blame(q, sim_one(id), WAIT_DISK_HELD, WAIT_DISK_HELD))
-            wait_blame_paths(q, id, wait_voters(q, id), true);
-    if (!able && (q->is_about_election || q->is_in_outage))
+    if (!q->leader || !wait_reaches_quorum(q, q->leader))
+        wait_say_member_views(q);
+    if (!able && explain_too_few(q, informed))
+        return;
+    for (sim_id id = 0; !able && (id = sim_next(candidates, id));) /* none can act */
+        wait_blame_paths(q, id,
+                         wait_fault_of(q, id, WAIT_DISK_HELD)
+                             ? sim_one(id) | (wait_voters(q, id) & ~q->running)
+                             : wait_voters(q, id),
+                         true);
+    if (able)
+        name_elections(q, started);
+    else
         wait_say_no_majority(q, candidates);
     wait_say_instability(q);
     explain_candidates(q, able & started);
-    say_leaving_voters(q, candidates);
     explain_idle_voters(q, able & ~started, !(able & started));
     uint32_t in_flight;
     trace_model_queue(q->model, &in_flight);

@@ -28,6 +28,13 @@ static void read_command(inquiry *q, const trace_event *e)
         verb == SIM_VERB_ADVANCE || verb == SIM_VERB_AWAIT || verb == SIM_VERB_NEVER;
 }
 
+const trace_event *wait_command_at(const trace *t, const trace_event *e)
+{
+    while (e > t->events && e->kind != SIM_EVENT_COMMAND)
+        e--;
+    return e->kind == SIM_EVENT_COMMAND ? e : NULL;
+}
+
 bool wait_took_no_time(const inquiry *q)
 {
     return trace_verb(q->command) == SIM_VERB_AWAIT && q->command->at_us == q->now_us;

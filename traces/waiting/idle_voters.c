@@ -48,9 +48,8 @@ static void say_busy_voters(inquiry *q, quiet_group g)
              wait_names(q, g.servers), wait_number(q, g.count), sim_plural(g.count),
              wait_names(q, g.senders),
              wait_verb(g.servers, "its election timer", "their election timers"));
-    for (sim_id id = 0; (id = sim_next(g.senders, id));)
-        if (!wait_blame(q, sim_one(id), WAIT_DOWN, WAIT_SILENT))
-            wait_blame_paths(q, id, g.servers, false);
+    wait_name_stopped(q, g.senders);
+    wait_name_campaigns(q, g.senders);
 }
 
 static void say_refusing_voters(inquiry *q, quiet_group g)

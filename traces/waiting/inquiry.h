@@ -7,8 +7,9 @@
  *     needed_replies.c    knows who calls whom for a role, an entry or a request
  *     elections.c   says why no candidate wins
  *     election_history.c  words the account: why a node campaigned, or an office ended
+ *     member_views.c      says how their views of the members differ
  *     quorums.c     says how many servers must agree, and that no side has so many
- *     obstacles.c   names the faults that the scenario has put between them
+ *     obstacles.c   names the faults on the legs between them, and the nodes that cannot act
  *     scripted_faults.c   names the faults that no other part has cited
  *     scenario_settings.c does the same for options, and finds their lines
  *     replies.c     says what became of the calls on a path without such a fault
@@ -35,7 +36,9 @@
 #ifndef TRACES_WAITING_INQUIRY_H
 #define TRACES_WAITING_INQUIRY_H
 #include "traces/faults.h"
+#include "traces/model/delays.h"
 #include "traces/model/elections.h"
+#include "traces/model/members.h"
 #include "traces/model/message_fields.h"
 #include "traces/model/node_options.h"
 #include "traces/model/outages.h"
@@ -77,7 +80,6 @@ typedef struct wait_server {
     uint64_t config_index;
     uint64_t longest_silence_us, missed_calls, missed_elections;
     const trace_event *sent[SIM_NODES_MAX + 1]; /* its latest message to each server */
-    const trace_event *acknowledgment; /* its reply that a commit waits for, if that has left */
     sim_set blamed_links[WAIT_LINK_FAULTS];
 } wait_server;
 
@@ -152,6 +154,8 @@ typedef struct inquiry {
     const trace_event *stalled_send; /* the awaited message that TCP repeats first, or NULL */
     trace_transit stalled;           /* about that message */
 
+    trace_delays delays; /* of all paths that were followed */
+    bool has_path;       /* one was followed while time flowed */
     sim_set blamed[WAIT_FAULTS];
     sim_set lacking;        /* the voters whose acknowledgment a leader waits for */
     sim_id short_of_voters; /* a server of which the text says that it lacks a quorum, or 0 */
@@ -244,6 +248,8 @@ void wait_close(inquiry *q);
 bool wait_is_fault_or_repair(const trace_event *e);
 /* Whether the latest command is an `await` in which the clock has not moved. */
 bool wait_took_no_time(const inquiry *q);
+/* The command during which an event happened, or NULL. */
+const trace_event *wait_command_at(const trace *t, const trace_event *e);
 /* What has become of this message so far. */
 trace_call_message wait_message_of(const inquiry *q, const trace_event *send);
 
@@ -277,6 +283,8 @@ bool wait_is_about_election(const char *subject);
 
 /* ---- needed_replies.c: each function explains why something has not happened ---- */
 
+/* False: the peers have accepted all of the leader's calls. */
+bool wait_for_calls(inquiry *q, sim_id leader, sim_set peers);
 void wait_for_leadership(inquiry *q, sim_id id);
 void wait_for_candidacy(inquiry *q, sim_id id); /* which needs no quorum */
 void wait_for_successor(inquiry *q);            /* of the leader */
@@ -316,6 +324,10 @@ void wait_say_forgotten_term(inquiry *q, sim_id id);
 void wait_say_role(inquiry *q, sim_id id);
 void wait_say_term(inquiry *q, sim_id id);
 
+/* ---- member_views.c ---- */
+
+void wait_say_member_views(inquiry *q);
+
 /* ---- quorums.c ---- */
 
 /* The voters of this server, new or old, of which the set is no quorum; 0: it is one of both.
@@ -339,8 +351,20 @@ void wait_say_no_majority(inquiry *q, sim_set candidates);
 const trace_event *wait_fault_of(const inquiry *q, sim_id id, wait_fault fault);
 /* Those of the peers that can answer the caller, and write first if `writes` is set. */
 sim_set wait_reachable(const inquiry *q, sim_id caller, sim_set peers, bool writes);
-/* Those of the peers whose link to or from the caller is lossy or has its own latency. */
-sim_set wait_poorly_linked(const inquiry *q, sim_id caller, sim_set peers);
+/* Adds the fault of this leg to the obstacles.  False: it has none, or the leg's message says
+ * more. */
+bool wait_name_leg(inquiry *q, const trace_path_leg *leg);
+/* The same for what has delayed a whole path, which this frees. */
+void wait_name_path(inquiry *q, trace_path *path);
+/* The same for the campaigns of these nodes. */
+void wait_name_campaigns(inquiry *q, sim_set nodes);
+/* The same for the node's own writes.  False: no fault holds them up. */
+bool wait_name_disk(inquiry *q, sim_id id);
+/* Says that these nodes are down or paused.  False: all run. */
+bool wait_name_stopped(inquiry *q, sim_set nodes);
+
+/* The next two name faults that are merely in force.  They are only for recordings, and for
+ * nodes that cannot act or have not asked yet. */
 /* Blames the faults that keep the other peers from answering. Returns the same set. */
 sim_set wait_blame_paths(inquiry *q, sim_id caller, sim_set peers, bool writes);
 /* Blames the faults first..last of these servers. False: they have none. */
@@ -369,9 +393,11 @@ void wait_say_misunderstandings(inquiry *q);
 /* ---- replies.c ---- */
 
 /* What became of the calls after event `since`; "" if all were accepted. *unasked: the peers
- * without such a call. */
+ * without such a call.  legs: the last one to each peer, or NULL. */
 const char *wait_replies(inquiry *q, sim_id caller, sim_set peers, trace_call_topic topic,
-                         uint64_t since, sim_set *unasked);
+                         uint64_t since, const trace_path_leg *legs, sim_set *unasked);
+/* Why most votes were not won, apart from faults; or "". */
+const char *wait_vote_outcome(inquiry *q, const trace_election_sum *sum);
 
 /* "the ReadIndex to n1 is in flight" or the like, of a message that was not delivered. */
 const char *wait_undelivered(inquiry *q, trace_call_message leg);
@@ -380,6 +406,8 @@ const char *wait_undelivered(inquiry *q, trace_call_message leg);
 
 /* " is held (line 5)" or the like.  NULL if nothing keeps the message back after event seq. */
 const char *wait_kept_back(inquiry *q, const trace_event *send, uint64_t seq, bool is_past);
+/* For a fault that has ended: its last return in the same place that is over by this time. */
+const trace_fault *wait_last_return(const inquiry *q, const trace_fault *f, sim_us us);
 /* Says when TCP repeats a message that wait_kept_back() has named, if its fault is over. */
 void wait_say_silence_after_heal(inquiry *q);
 /* " was dropped (line 5)" or the like.  drop: NULL if a recording has none. */
@@ -398,14 +426,19 @@ const char *wait_missing_acknowledgment(inquiry *q, const inquiry *then, sim_id 
 /* For a peer that lacks an entry and accepts the leader's calls.  False: it said nothing. */
 bool wait_say_only_heartbeats(inquiry *q, sim_id leader, sim_id peer);
 
-/* "n3 has been sent 10 snapshots in a row, and …", as of this time.  "": it has not. */
-const char *wait_replaced_snapshots(inquiry *q, sim_id id, sim_us until_us);
-
 /* "; it had that index before its restart (wiped, line 6)", or "". */
 const char *wait_shortening_restart(inquiry *q, sim_id id, uint64_t index);
 /* "; its restart (line 6) reset its commit index" if the node had committed this index before.
  * Else "". */
 const char *wait_forgetful_restart(inquiry *q, sim_id id, uint64_t index);
+
+/* ---- snapshot_series.c ---- */
+
+/* "n3 has been sent 10 snapshots in a row, and …", as of this time.  "": it has not. */
+const char *wait_replaced_snapshots(inquiry *q, sim_id id, sim_us until_us);
+
+/* Says nothing unless the replies of this node have come too late again and again. */
+void wait_say_late_replies(inquiry *q, sim_id leader, sim_id id);
 
 /* ---- counts.c ---- */
 
@@ -479,9 +512,6 @@ typedef struct wait_read {
 } wait_read;
 /* For a pending read at a server that does not lead. */
 wait_read wait_follow_read(inquiry *q, wait_request r);
-/* The voters that have accepted a call which the leader made after event `since`, and itself.
- */
-sim_set wait_confirmers(const inquiry *q, sim_id leader, uint64_t since);
 /* begun: the request for the transfer. */
 void wait_say_transfer_progress(inquiry *q, const trace_event *begun, sim_id target);
 /* For a pending request at a leader. */
@@ -515,8 +545,6 @@ void wait_tell_slow_request(inquiry *q, const sim_service_client *client, const 
 /* The command of the first fault, or of the first act of an operator, that the sentences name.
  */
 const trace_event *wait_named_fault(const inquiry *q);
-/* The command during which an event happened, or NULL. */
-const trace_event *wait_command_at(const trace *t, const trace_event *e);
 /* Leaves out NULL, and an event that is not earlier than the last one. */
 void wait_add_to_trail(trace_trail *trail, const trace_event *e);
 /* The events of a delayed leg, back to its request, as far as they come after the fault. */
@@ -538,6 +566,8 @@ wait_subject wait_subject_of(const sim_service_client *client, const trace_event
 void wait_tell_path(inquiry *q, const wait_subject *subject, const trace_path *path);
 struct wait_clause;
 const char *wait_clause_words(inquiry *q, const struct wait_clause *clause);
+/* For a delay of the elections. */
+const char *wait_delay_words(inquiry *q, const trace_delay *d);
 /* For a leg with the fault `behind`, as of this time. */
 const char *wait_catch_up_words(inquiry *q, const trace_path_leg *leg, sim_us until_us);
 /* "n2 and n3 are down (line 4)" */
@@ -545,7 +575,9 @@ const char *wait_node_fault(inquiry *q, const trace_fault *f, sim_set nodes);
 
 /* ---- sentences.c ---- */
 
-/* Adds a line with a duration and a text, which stays a line of its own. */
+/* Stands between two clauses.  It becomes a semicolon, or in a long row a new line. */
+#define WAIT_AND "\x1e"
+/* Adds a line with a duration and two clauses, and a line for each further one. */
 void wait_say_row(inquiry *q, sim_us us, const char *text);
 /* A sentence of another inquiry, without its capital and its period. */
 const char *wait_as_clause(inquiry *q, const trace_waiting_line *sentence);

@@ -7,7 +7,7 @@
 
 static const char *place_of(inquiry *q, const trace_fault *f)
 {
-    return wait_place(q, f->because ? f->because : f->set);
+    return wait_place(q, trace_fault_origin(f));
 }
 
 const char *wait_node_fault(inquiry *q, const trace_fault *f, sim_set nodes)
@@ -63,10 +63,12 @@ static const char *after_fault(inquiry *q, const wait_clause *c, ends e)
     const char *own = wait_has_cited_line(q, leg->fault.set->line)
                           ? ""
                           : wait_format(q, " of %s", place_of(q, &leg->fault));
-    const char *fault =
-        wait_format(q, "the %s%s ended at %s (%s)", name, own,
-                    wait_instant(q, leg->fault.ended->at_us), wait_place(q, leg->fault.ended));
     const trace_path_leg *next = c->next_attempt;
+    const trace_event *end =
+        wait_last_return(q, &leg->fault, next ? next->until_us : q->now_us)->ended;
+    const char *fault = wait_format(q, "the %s%s %sended at %s (%s)", name, own,
+                                    end > leg->fault.ended ? "last " : "",
+                                    wait_instant(q, end->at_us), wait_place(q, end));
     if (!next)
         return wait_format(q, "%s, but TCP is still stalled", fault);
     const char *verb = next->dials ? "reconnect" : "retransmit";
@@ -120,7 +122,7 @@ const char *wait_catch_up_words(inquiry *q, const trace_path_leg *leg, sim_us un
     const char *snapshots = wait_replaced_snapshots(q, leg->voter, until_us);
     return wait_format(q, "%s has to catch up on what it has missed (%s)%s%s",
                        wait_name(q, leg->voter), tag_of(q, &leg->behind),
-                       *snapshots ? "; " : "", snapshots);
+                       *snapshots ? WAIT_AND : "", snapshots);
 }
 
 /* ---- without a fault ---- */
@@ -132,6 +134,8 @@ static const char *ordinary_words(inquiry *q, const wait_clause *c)
     if (leg->purpose == TRACE_FOR_NEWS)
         return wait_format(q, "it has no outcome yet, and the leader is %s",
                            wait_name(q, leg->leader));
+    if (leg->has_higher_term)
+        return wait_phrase(q, "% is in a higher term|% are in a higher term", c->nodes);
     if (leg->is_withheld)
         return wait_format(q, "%s has not sent anything for it yet", wait_name(q, leg->leader));
     const char *snapshots =
@@ -172,4 +176,29 @@ const char *wait_clause_words(inquiry *q, const wait_clause *clause)
     if (f->peer || (f->ended && leg->transit == TRACE_TRANSIT_LOST))
         return link_fault(q, c);
     return wait_node_fault(q, f, c->faulty | sim_one(f->node));
+}
+
+const char *wait_delay_words(inquiry *q, const trace_delay *d)
+{
+    const trace_fault *f = &d->leg.fault;
+    const bool is_slow = f->kind == TRACE_FAULT_OWN_LATENCY;
+    wait_cite(q, d->leg.evidence ? d->leg.evidence : d->leg.send);
+    if (!f->peer)
+        return wait_node_fault(q, f, d->nodes);
+    if (d->leg.purpose == TRACE_FOR_TIMER)
+        return wait_format(q, "the last heartbeats of %s reach %s late (%s%s)",
+                           wait_name(q, d->leg.leader), wait_names(q, d->voters),
+                           is_slow ? "slow link, " : "", tag_of(q, f));
+    if (trace_leg_outlasts_fault(&d->leg)) {
+        const trace_event *end = wait_last_return(q, f, q->now_us)->ended;
+        return wait_format(
+            q, "the %s of %s ended at %s (%s), but TCP from %s to %s is still stalled",
+            f->kind == TRACE_FAULT_CUT ? "cut" : "loss", place_of(q, f),
+            wait_instant(q, end->at_us), wait_place(q, end), wait_name(q, d->leg.node),
+            wait_name(q, d->leg.peer));
+    }
+    if (is_slow || (f->kind == TRACE_FAULT_LOSSY && !f->ended))
+        return wait_format(q, "votes between %s are %s%s)", wait_names(q, d->nodes | d->peers),
+                           is_slow ? "slow (link latency, " : "lost (", tag_of(q, f));
+    return link_fault(q, &(wait_clause){.leg = &d->leg, d->voters});
 }

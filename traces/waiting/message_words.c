@@ -1,4 +1,7 @@
 /* message_words.c - words the model's answer to why a message has not arrived (transit.h). */
+#include "traces/model/connections.h"
+#include "traces/model/event_times.h"
+#include "traces/model/fault_history.h"
 #include "traces/waiting/inquiry.h"
 
 /* " (cut, line 7)", or "" if the trace does not show the fault. */
@@ -22,6 +25,26 @@ static const char *hold_words(inquiry *q, trace_transit why, bool is_past)
                                  place);
 }
 
+/* Each call may have its own connection, so this takes the earliest attempt on the link. */
+static void note_next_attempt(inquiry *q, const trace_event *send, trace_transit why)
+{
+    const trace_stalls *all = trace_model_stalls(q->model);
+    for (size_t i = 0; !trace_fields_of(trace_envelope_of(send)).entries_n && i < all->n; i++) {
+        const trace_event *waits = trace_stall_wait(&all->at[i], q->seq);
+        if (waits && all->at[i].from == send->node_id &&
+            all->at[i].to == trace_envelope_of(send)->head.to &&
+            waits->as->connection.retry_us >= q->now_us &&
+            waits->as->connection.retry_us < why.until_us) {
+            why.until_us = waits->as->connection.retry_us;
+            why.dials = waits->as->connection.dials;
+        }
+    }
+    if (!q->stalled.until_us || why.until_us < q->stalled.until_us) {
+        q->stalled = why;
+        q->stalled_send = send;
+    }
+}
+
 const char *wait_kept_back(inquiry *q, const trace_event *send, uint64_t seq, bool is_past)
 {
     const trace_transit why = trace_model_transit(q->model, send, seq);
@@ -35,11 +58,8 @@ const char *wait_kept_back(inquiry *q, const trace_event *send, uint64_t seq, bo
                            why.because->as->message.id, hold_words(q, why, is_past));
     case TRACE_TRANSIT_STALLED:
         wait_cite(q, why.because);
-        if (!is_past && why.until_us && why.fault.ended &&
-            (!q->stalled.until_us || why.until_us < q->stalled.until_us)) {
-            q->stalled = why;
-            q->stalled_send = send;
-        }
+        if (!is_past && why.until_us && why.fault.ended)
+            note_next_attempt(q, send, why);
         return wait_format(q, " %s in a stalled TCP connection%s", waits,
                            stall_words(q, send, &why.fault));
     case TRACE_TRANSIT_PAUSED:
@@ -88,10 +108,19 @@ const char *wait_loss(inquiry *q, const trace_event *drop)
                        place);
 }
 
+const trace_fault *wait_last_return(const inquiry *q, const trace_fault *f, sim_us us)
+{
+    const trace_event *then = &q->t->events[trace_events_until(q->t, us) - 1];
+    const trace_fault *last =
+        trace_model_fault_before(q->model, f->kind, f->node, f->peer, then);
+    return last && last->ended && last->ended <= then && last->set->line == f->set->line ? last
+                                                                                         : f;
+}
+
 void wait_say_silence_after_heal(inquiry *q)
 {
     const trace_event *send = q->stalled_send;
-    const trace_fault *f = &q->stalled.fault;
+    const trace_fault *f = send ? wait_last_return(q, &q->stalled.fault, q->now_us) : NULL;
     if (send)
         wait_say(q, WAIT_CONTEXT, "the %s ended at %s (%s), but %s %s only at %s (to %s)",
                  f->kind == TRACE_FAULT_CUT ? "cut" : "loss", wait_instant(q, f->ended->at_us),

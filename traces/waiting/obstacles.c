@@ -1,5 +1,6 @@
-/* obstacles.c - names the faults in force that keep servers from answering, with their lines.
+/* obstacles.c - names the faults that keep servers from answering, with their lines.
  */
+#include "traces/model/fault_history.h"
 #include "traces/model/majorities.h"
 #include "traces/model/thread_places.h"
 #include "traces/waiting/inquiry.h"
@@ -36,7 +37,7 @@ static wait_fault way_down(const inquiry *q, sim_id id, const trace_event **cite
     if (!down || down->ended)
         return WAIT_FAULTS;
     const sim_how how = down->set->as->lifecycle.how_id;
-    *cited = down->because ? down->because : down->set;
+    *cited = trace_fault_origin(down);
     if (how == SIM_HOW_STORAGE_ERROR)
         return WAIT_DOWN_STORAGE_ERROR;
     return how == SIM_HOW_DISK_FULL     ? WAIT_DOWN_DISK_FULL
@@ -78,14 +79,17 @@ const trace_event *wait_fault_of(const inquiry *q, sim_id id, wait_fault fault)
     const trace_fault *found = trace_model_latest_fault(q->model, ways[fault].kind, id, 0);
     if (!found || found->ended)
         return NULL;
-    return found->because ? found->because : found->set;
+    return trace_fault_origin(found);
 }
 
 static const trace_event *link_fault(const inquiry *q, sim_id from, sim_id to,
                                      wait_link_fault fault)
 {
-    return trace_model_fault(
-        q->model, fault == WAIT_CUT ? TRACE_FAULT_CUT : TRACE_FAULT_LINK_HELD, from, to);
+    return q->seq ? trace_model_fault_at(
+                        q->model, fault == WAIT_CUT ? TRACE_FAULT_CUT : TRACE_FAULT_LINK_HELD,
+                        from, to, &q->t->events[q->seq - 1])
+                        .set
+                  : NULL;
 }
 
 bool wait_blame(inquiry *q, sim_set servers, wait_fault first, wait_fault last)
@@ -114,20 +118,6 @@ sim_set wait_reachable(const inquiry *q, sim_id caller, sim_set peers, bool writ
     return reachable;
 }
 
-static bool is_poor(const inquiry *q, sim_id from, sim_id to)
-{
-    return trace_model_fault(q->model, TRACE_FAULT_LOSSY, from, to) ||
-           trace_model_fault(q->model, TRACE_FAULT_OWN_LATENCY, from, to);
-}
-
-sim_set wait_poorly_linked(const inquiry *q, sim_id caller, sim_set peers)
-{
-    sim_set poor = 0;
-    for (sim_id id = 0; (id = sim_next(peers, id));)
-        poor |= is_poor(q, caller, id) || is_poor(q, id, caller) ? sim_one(id) : 0;
-    return poor;
-}
-
 sim_set wait_blame_paths(inquiry *q, sim_id caller, sim_set peers, bool writes)
 {
     const sim_set reachable = wait_reachable(q, caller, peers, writes);
@@ -152,6 +142,104 @@ sim_set wait_blame_paths(inquiry *q, sim_id caller, sim_set peers, bool writes)
     }
     return reachable;
 }
+
+bool wait_name_stopped(inquiry *q, sim_set nodes)
+{
+    return wait_blame(q, nodes, WAIT_DOWN, WAIT_SILENT);
+}
+
+/* ---- the faults of legs ---- */
+
+/* Marks the places of the delay in which its fault is still in force.  False: there is none. */
+static bool mark(inquiry *q, const trace_delay *d)
+{
+    const trace_fault *f = &d->leg.fault;
+    const wait_link_fault link = f->kind == TRACE_FAULT_CUT ? WAIT_CUT : WAIT_HELD;
+    bool found = false;
+    for (sim_id id = 0; f->set && (id = sim_next(d->nodes, id));) {
+        const trace_event *now = f->peer ? NULL : trace_model_fault(q->model, f->kind, id, 0);
+        if (now && (now->line == f->set->line || f->kind != TRACE_FAULT_DISK_SLOW))
+            for (wait_fault way = 0; way < WAIT_FAULTS; way++)
+                if (ways[way].kind == f->kind ||
+                    (f->kind == TRACE_FAULT_DOWN && way < WAIT_PAUSED))
+                    found |= wait_blame(q, sim_one(id), way, way);
+        for (sim_id to = 0; (to = sim_next(d->peers, to));) {
+            if (!same_command(link_fault(q, id, to, link), f->set))
+                continue;
+            q->servers[id].blamed_links[link] |= sim_one(to);
+            found = q->explained = q->blocked = true;
+        }
+    }
+    return found;
+}
+
+bool wait_name_leg(inquiry *q, const trace_path_leg *leg)
+{
+    const trace_delays own = {{trace_delay_of(leg)}, leg->fault.set != NULL};
+    const bool is_closed =
+        leg->fault.kind == TRACE_FAULT_CUT || leg->fault.kind == TRACE_FAULT_LINK_HELD;
+    if (leg->hidden.set && !(is_closed && trace_fault_is_idle(q->t, leg->hidden.set->line)) &&
+        wait_name_stopped(q, sim_one(leg->hidden.node))) {
+        if (is_closed)
+            mark(q, own.at);
+        return true;
+    }
+    trace_delays_add(&q->delays, &own, true);
+    const bool is_acknowledgment = leg->kind == TRACE_LEG_REPLY && !leg->is_detour;
+    if (!own.n || is_acknowledgment)
+        return false;
+    return mark(q, own.at) || (!leg->send && leg->fault.kind != TRACE_FAULT_THREAD_STOPPED);
+}
+
+void wait_name_path(inquiry *q, trace_path *path)
+{
+    trace_delays own;
+    if (path->legs_n && q->timers_run) {
+        trace_delays_of_path(path, q->now_us - path->legs->from_us, &own);
+        trace_delays_add(&q->delays, &own, true);
+        q->has_path = true;
+    }
+    trace_path_free(path);
+}
+
+void wait_name_campaigns(inquiry *q, sim_set nodes)
+{
+    trace_election_sum sum;
+    trace_sum_campaigns(q->account, nodes, &sum);
+    trace_delays_add(&q->delays, &sum.delays, true);
+}
+
+bool wait_name_disk(inquiry *q, sim_id id)
+{
+    const trace_need need = {TRACE_NEEDS_ENTRY, id, q->seq - 1, .index = UINT64_MAX};
+    const trace_path_leg leg = trace_last_leg(q->model, need, id, q->seq, NULL);
+    return wait_name_leg(q, &leg);
+}
+
+/* For a fault that no other sentence has named. */
+static void say_delay(inquiry *q, const trace_delay *d)
+{
+    const trace_fault *f = &d->leg.fault;
+    const trace_event *origin = trace_fault_origin(f);
+    const trace_event *command = wait_command_at(q->t, origin);
+    if (!command || wait_has_cited_line(q, origin->line))
+        return;
+    wait_cite(q, d->leg.evidence ? d->leg.evidence : d->leg.send);
+    const bool is_over = f->kind == TRACE_FAULT_OF_MESSAGE ||
+                         !trace_model_fault(q->model, f->kind, f->node, f->peer);
+    if (d->leg.kind == TRACE_LEG_DISK && d->leg.ended->seq == q->seq)
+        wait_say(q, WAIT_OBSTACLE, "%s", wait_node_fault(q, f, d->nodes));
+    else if (d->leg.purpose < TRACE_FOR_VOTE)
+        wait_say(q, WAIT_SCRIPTED, "%s has held this up%s", wait_command_words(q, command),
+                 d->us ? wait_format(q, " for %s", wait_time(q, d->us)) : "");
+    else if (is_over)
+        wait_say(q, WAIT_SCRIPTED, "%s has held the election up",
+                 wait_command_words(q, command));
+    else
+        wait_say(q, WAIT_OBSTACLE, "%s", wait_delay_words(q, d));
+}
+
+/* ---- the sentences ---- */
 
 /* Whether the failure depends on one of the blamed faults, as far as reruns can tell. */
 static bool has_effective_fault(const inquiry *q)
@@ -345,30 +433,22 @@ bool wait_has_stopped_thread(const inquiry *q)
     return id != 0;
 }
 
-/* A lacking voter whose crash has no effect is accounted for by its cut, if it has one. */
-static void prefer_cuts(inquiry *q)
-{
-    const sim_id leader = q->short_of_voters;
-    for (sim_id id = 0; leader && (id = sim_next(q->lacking & q->blamed[WAIT_DOWN], id));) {
-        if (link_fault(q, leader, id, WAIT_CUT) &&
-            trace_fault_is_idle(q->t, wait_fault_of(q, id, WAIT_DOWN)->line)) {
-            q->servers[leader].blamed_links[WAIT_CUT] |= sim_one(id);
-            q->blamed[WAIT_DOWN] &= ~sim_one(id);
-        }
-    }
-}
-
 void wait_say_obstacles(inquiry *q)
 {
     wait_drop_citations(q);
+    for (const trace_delay *d = q->delays.at; d < q->delays.at + q->delays.n; d++)
+        if (!wait_has_cited_line(q, trace_fault_origin(&d->leg.fault)->line) || !d->peers)
+            mark(q, d);
     q->lacking = has_effective_fault(q) ? q->lacking : 0;
-    prefer_cuts(q);
     for (wait_fault fault = 0; fault < WAIT_FAULTS; fault++)
         say_servers(q, fault);
     for (sim_id id = 0; (id = sim_next(q->all, id));)
         say_stopped_threads(q, id);
     say_links(q, WAIT_CUT);
     say_links(q, WAIT_HELD);
+    for (const trace_delay *d = q->delays.at; d < q->delays.at + q->delays.n; d++)
+        if (!leaves_out(q, trace_fault_origin(&d->leg.fault), 0))
+            say_delay(q, d);
 }
 
 bool wait_has_only_idle_causes(const inquiry *q)

@@ -5,6 +5,7 @@
 #include "traces/model/event_times.h"
 #include "traces/model/fault_history.h"
 #include "traces/model/typed_fields.h"
+#include "traces/reason.h"
 #include "traces/waiting/inquiry.h"
 #include "traces/waiting/path_rows.h"
 
@@ -82,17 +83,10 @@ static bool disturbs(const trace_event *e)
     return verbs[trace_verb(e)];
 }
 
-const trace_event *wait_command_at(const trace *t, const trace_event *e)
-{
-    while (e > t->events && e->kind != SIM_EVENT_COMMAND)
-        e--;
-    return e->kind == SIM_EVENT_COMMAND ? e : NULL;
-}
-
-static bool sets_fault(const inquiry *q, const trace_event *command)
+static bool sets_fault(const trace_model *m, uint64_t seq, const trace_event *command)
 {
     for (const trace_fault_span *f = NULL;
-         (f = trace_model_fault_during(q->model, command->seq, q->seq, f));)
+         (f = trace_model_fault_during(m, command->seq, seq, f));)
         if (f->command == command)
             return true;
     return disturbs(command);
@@ -104,7 +98,8 @@ const trace_event *wait_named_fault(const inquiry *q)
         const trace_event *found = NULL;
         for (uint32_t i = x->events_n; i--;) {
             const trace_event *command = wait_command_at(q->t, &q->t->events[x->events[i] - 1]);
-            if (!command || !wait_has_cited_line(q, command->line) || !sets_fault(q, command))
+            if (!command || !wait_has_cited_line(q, command->line) ||
+                !sets_fault(q->model, q->seq, command))
                 continue;
             if (command->line == x->first_shown)
                 return command;
@@ -122,26 +117,66 @@ void wait_add_to_trail(trace_trail *trail, const trace_event *e)
         trail->at[trail->n++] = e->seq;
 }
 
+/* The same for an event of any time. */
+static void insert_into_trail(trace_trail *trail, const trace_event *e)
+{
+    uint32_t i = 0;
+    while (e && i < trail->n && trail->at[i] > e->seq)
+        i++;
+    if (!e || trail->n == TRACE_TRAIL_MAX || (i < trail->n && trail->at[i] == e->seq))
+        return;
+    memmove(trail->at + i + 1, trail->at + i, (trail->n++ - i) * sizeof *trail->at);
+    trail->at[i] = e->seq;
+}
+
+static bool shows_line(const trace_waiting_line *x, uint32_t line)
+{
+    for (uint32_t i = 0; i < x->shown_n; i++)
+        if (x->shown[i] == line)
+            return true;
+    return false;
+}
+
+trace_trail trace_trail_of_reason(const trace_model *m, uint64_t seq, const trace_waiting *why)
+{
+    enum { FAULTS_MAX = 4 };
+    const trace *t = trace_model_trace(m);
+    const trace_event *e = trace_event_numbered(t, seq);
+    trace_trail trail = {0};
+    for (const trace_waiting_line *x = why->lines; x < why->lines + why->lines_n; x++) {
+        for (uint32_t i = 0; i < x->events_n && trail.n < FAULTS_MAX; i++) {
+            const trace_event *command = wait_command_at(t, &t->events[x->events[i] - 1]);
+            if (command && shows_line(x, command->line) &&
+                trace_verb(command) != SIM_VERB_ELECT && sets_fault(m, seq, command))
+                insert_into_trail(&trail, command);
+        }
+    }
+    while (trail.n > 1 && trace_verb(&t->events[trail.at[trail.n - 1] - 1]) == SIM_VERB_TIMEOUT)
+trail.n--; /* like `elect`, it has only set the stage */
+const uint64_t fault = trail.n ? trail.at[0] : seq;
+    const uint64_t change = trace_reason(t, e);
+    if (change > fault) {
+        const trace_event *x = &t->events[change - 1];
+        insert_into_trail(&trail, x);
+        if (x->kind == SIM_EVENT_RESPONSE && x->cause > fault)
+            insert_into_trail(&trail, &t->events[x->cause - 1]);
+    }
+    for (uint32_t i = why->lines_n;
+         i-- && trail.n + 1 < TRACE_TRAIL_STOPS;) { /* one stop for each sentence */
+        const trace_waiting_line *x = &why->lines[i];
+        const uint64_t latest = x->events_n ? x->events[x->events_n - 1] : 0;
+        if (latest > fault && latest < seq && t->events[latest - 1].cause != fault)
+            insert_into_trail(&trail, &t->events[latest - 1]);
+    }
+    return trail;
+}
+
 void wait_add_leg_to_trail(trace_trail *trail, const trace_path_leg *leg,
                            const trace_event *fault)
 {
     wait_add_to_trail(trail, leg->evidence > fault ? leg->evidence : NULL);
     wait_add_to_trail(trail, leg->send > fault ? leg->send : NULL);
     wait_add_to_trail(trail, leg->request > fault ? leg->request : NULL);
-}
-
-/* The first leg that the fault of this command has delayed, or NULL. */
-static const trace_path_leg *first_victim(const trace *t, const trace_path *path,
-                                          const trace_event *command)
-{
-    for (trace_spell s = {0}; command && trace_path_next_spell(path, &s);)
-        for (uint32_t i = 0; i < s.obstacles_n; i++) {
-            const trace_fault *f = &s.obstacles[i]->fault;
-            if (f->set && (f->because ? f->because : f->set)->line == command->line &&
-                wait_command_at(t, f->because ? f->because : f->set) == command)
-                return s.obstacles[i];
-        }
-    return NULL;
 }
 
 /* The office whose end the story tells first, or NULL. */
@@ -157,18 +192,15 @@ static const trace_office *ended_office(const inquiry *q)
 
 /* The command whose fault has held the requests up for longer than all elections, if the story
  * names it; else NULL. */
-static const trace_event *main_fault(const inquiry *q, const trace_path *path)
+static const trace_event *main_fault(const inquiry *q, const trace_path *path,
+                                     const trace_delay *d)
 {
-    const trace_path_leg *obstacle = trace_path_main_obstacle(path);
-    if (!obstacle)
-        return NULL;
     sim_us elections_us = 0;
     for (const trace_path_leg *leg = path->legs; leg < path->legs + path->legs_n; leg++)
         elections_us += leg->kind == TRACE_LEG_ELECTION ? trace_leg_us(leg) : 0;
-    const trace_fault *f = &obstacle->fault;
-    const trace_event *command = wait_command_at(q->t, f->because ? f->because : f->set);
-    return command && wait_has_cited_line(q, command->line) && sets_fault(q, command) &&
-                   trace_path_delay_us(path, obstacle) > elections_us
+    const trace_event *command = wait_command_at(q->t, trace_fault_origin(&d->leg.fault));
+    return command && wait_has_cited_line(q, command->line) &&
+                   sets_fault(q->model, q->seq, command) && d->us > elections_us
                ? command
                : NULL;
 }
@@ -190,17 +222,23 @@ static void find_trail(const inquiry *q, const trace_outage *o, const trace_path
                        const trace_event *load, trace_trail *trail)
 {
     const trace_event *first = wait_named_fault(q);
-    const trace_event *longest = main_fault(q, path);
+    trace_delays delays;
+    trace_delays_of_path(path, 0, &delays);
+    const trace_event *longest = delays.n ? main_fault(q, path, delays.at) : NULL;
     const trace_event *fault = longest ? longest : first;
-    const trace_path_leg *victim = first_victim(q->t, path, fault);
+    const trace_path_leg *victim = NULL; /* the first leg that it has delayed */
+    for (const trace_delay *d = delays.at; fault && d < delays.at + delays.n; d++)
+        if (trace_fault_origin(&d->leg.fault)->line == fault->line &&
+            (!victim || d->leg.began < victim->began))
+            victim = &d->leg;
     const trace_office *office = fault == first ? ended_office(q) : NULL;
     /* The write that was under way when the leader fell is not what took the time. */
     if (office && victim && victim->began < office->ended &&
         trace_leg_us(victim) * WAIT_SMALL_SHARE >= sim_gap_length(o->gap))
         office = NULL;
-    const trace_event *onset = office                       ? office->ended
-                               : victim && victim->evidence ? victim->evidence
-                                                            : fault;
+    const trace_event *onset = office                               ? office->ended
+                               : victim && victim->evidence > fault ? victim->evidence
+                                                                    : fault;
     wait_add_to_trail(
         trail, onset && onset >= o->began && onset < o->last ? onset : own_beginning(q->t, o));
     if (office) {
@@ -213,6 +251,12 @@ static void find_trail(const inquiry *q, const trace_outage *o, const trace_path
         wait_add_leg_to_trail(trail, victim, fault);
     }
     wait_add_to_trail(trail, fault || office ? fault : load);
+    for (const trace_delay *d = q->delays.at; d < q->delays.at + q->delays.n; d++) {
+        const trace_event *origin = trace_fault_origin(&d->leg.fault);
+        if (wait_has_cited_line(q, origin->line) && d->us * 2 >= sim_gap_length(o->gap) &&
+            (!longest || origin < longest))
+            insert_into_trail(trail, wait_command_at(q->t, origin));
+    }
 }
 
 /* ---- the whole ---- */

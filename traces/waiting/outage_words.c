@@ -1,14 +1,13 @@
 /* outage_words.c - see outage_words.h. */
 #include "traces/waiting/outage_words.h"
 #include "traces/model/attempts.h"
+#include "traces/model/delays.h"
 #include "traces/model/event_times.h"
-#include "traces/model/paths.h"
 #include "traces/model/phrases.h"
 
 #include <inttypes.h>
 
 enum { GROUPS_MAX = 16, NAMES_MAX = 5, REASON_BYTES_MAX = 60, LATE_SHARE = 4 };
-enum { MINOR_SHARE = 8 }; /* of an outage; a fault that took less is not called its cause */
 
 static void put_servers(const trace *t, sim_set servers, sim_text *out)
 {
@@ -72,7 +71,7 @@ static void add_fault(causes *all, const trace_fault *f)
         noun = office_end_nouns[TRACE_OFFICE_SHUTDOWN];
     if (f->kind == TRACE_FAULT_OF_MESSAGE && f->set && f->set->kind != SIM_EVENT_HOLD)
         noun = "a lost message";
-    add_cause(all, (cause){noun, f->because ? f->because : f->set, sim_one(f->node)});
+    add_cause(all, (cause){noun, trace_fault_origin(f), sim_one(f->node)});
 }
 
 static void add_office_end(causes *all, const trace_office *office)
@@ -83,7 +82,8 @@ static void add_office_end(causes *all, const trace_office *office)
         add_cause(all, (cause){office_end_nouns[office->end], office->because,
                                sim_one(office->leader)});
     } else if (office->end == TRACE_OFFICE_HIGHER_TERM && office->rival) {
-        const trace_campaign *first = office->rival->first;
+        const trace_campaign *first =
+            office->rival->first->silence.rival ? office->rival->root : office->rival->first;
         const bool is_ordered = first->motive == TRACE_MOTIVE_COMMAND;
         if (first->silence.fault.set)
             add_fault(all, &first->silence.fault);
@@ -104,21 +104,13 @@ static const trace_office *office_ended_by(const trace_elections *account, sim_u
     return best && best->ended && best->ended->at_us <= us ? best : NULL;
 }
 
-/* A quorum may lack one voter for one fault, and another voter for another.  So this adds the
- * faults of the longest wait for the main one. */
-static void add_obstacles(causes *all, const trace_path *path, const trace_path_leg *main)
+static void add_delays(causes *all, const trace_delays *delays, sim_us least_us)
 {
-    trace_spell longest = {0};
-    for (trace_spell s = {0}; trace_path_next_spell(path, &s);)
-        for (uint32_t i = 0; i < s.obstacles_n; i++)
-            if (s.obstacles[i]->fault.set == main->fault.set &&
-                (!longest.leg || s.to_us - s.from_us > longest.to_us - longest.from_us))
-                longest = s;
-    const sim_us main_us = trace_path_delay_us(path, main);
-    for (uint32_t i = 0; i < longest.obstacles_n; i++) {
-        const trace_fault *f = &longest.obstacles[i]->fault;
-        if (f->set && 2 * trace_path_delay_us(path, longest.obstacles[i]) >= main_us)
-            add_fault(all, f);
+    for (const trace_delay *d = delays->at; d < delays->at + delays->n && d->us >= least_us;
+         d++) {
+        trace_fault f = d->leg.fault;
+        for (f.node = 0; (f.node = sim_next(d->nodes, f.node));)
+            add_fault(all, &f);
     }
 }
 
@@ -142,8 +134,9 @@ static void find_causes(const trace_elections *account, const trace_outage *o, c
     const trace_model *m = trace_elections_model(account);
     trace_path path = {0};
     trace_path_of_outage(m, o, &path);
-    const trace_path_leg *obstacle = trace_path_main_obstacle(&path);
-    const sim_us obstacle_us = obstacle ? trace_path_delay_us(&path, obstacle) : 0;
+    trace_delays delays;
+    trace_delays_of_path(&path, sim_gap_length(o->gap), &delays);
+    const sim_us onset_us = delays.n ? delays.at->leg.from_us : UINT64_MAX;
     const trace_path_leg *first = NULL;   /* election */
     const trace_path_leg *longest = NULL; /* the same */
     const trace_path_leg *retry = NULL;   /* the first */
@@ -157,17 +150,19 @@ static void find_causes(const trace_elections *account, const trace_outage *o, c
         first = first ? first : leg;
         longest = longest && trace_leg_us(longest) >= trace_leg_us(leg) ? longest : leg;
     }
-    const bool is_major = obstacle && obstacle_us * MINOR_SHARE >= sim_gap_length(o->gap);
     const trace_event *transfer = retry ? transfer_behind(trace_model_trace(m), retry) : NULL;
-    if (transfer && (!is_major || retry->from_us <= obstacle->from_us))
+    if (transfer && retry->from_us <= onset_us)
         add_cause(all, (cause){office_end_nouns[TRACE_OFFICE_TRANSFER], transfer,
                                sim_one(transfer->node_id)});
-    if (first && (!is_major || first->from_us <= obstacle->from_us))
+    if (first && first->from_us <= onset_us)
         add_office_end(all, office_ended_by(account, first->from_us));
-    if (is_major)
-        add_obstacles(all, &path, obstacle);
-    if (longest && (!is_major || election_us * MINOR_SHARE >= sim_gap_length(o->gap)))
+    if (delays.n)
+        add_delays(all, &delays, delays.at->us / 2);
+    if (longest && (!delays.n || election_us * TRACE_MINOR_SHARE >= sim_gap_length(o->gap)))
         add_office_end(all, office_ended_by(account, longest->from_us));
+    trace_election_sum sum;
+    trace_sum_elections_of(account, &path, &sum);
+    add_delays(all, &sum.delays, 0);
     trace_path_free(&path);
 }
 

@@ -57,12 +57,7 @@ static bool have_same_answer(const trace_event *a, const trace_event *b)
 
 static uint32_t line_of(const trace_fault *f)
 {
-    return (f->because ? f->because : f->set)->line;
-}
-
-static bool outlasts_fault(const trace_path_leg *leg)
-{
-    return leg->transit == TRACE_TRANSIT_STALLED && leg->fault.ended;
+    return trace_fault_origin(f)->line;
 }
 
 bool wait_legs_are_alike(const trace_path_leg *a, const trace_path_leg *b)
@@ -73,6 +68,8 @@ bool wait_legs_are_alike(const trace_path_leg *a, const trace_path_leg *b)
     if (a->kind == TRACE_LEG_RETRY &&
         (a->outcome != b->outcome || !have_same_answer(a->evidence, b->evidence)))
         return false;
+    if (!a->fault.set && (a->has_higher_term || b->has_higher_term))
+        return a->has_higher_term == b->has_higher_term;
     if (!a->fault.set && a->is_detour && b->is_detour)
         return true;
     if (!a->fault.set)
@@ -80,7 +77,7 @@ bool wait_legs_are_alike(const trace_path_leg *a, const trace_path_leg *b)
                (a->kind == b->kind || (is_message(a) && is_message(b)) ||
                 (a->kind <= TRACE_LEG_TO_CLIENT && b->kind <= TRACE_LEG_TO_CLIENT));
     return a->fault.kind == b->fault.kind && line_of(&a->fault) == line_of(&b->fault) &&
-           outlasts_fault(a) == outlasts_fault(b);
+           trace_leg_outlasts_fault(a) == trace_leg_outlasts_fault(b);
 }
 
 bool wait_fault_is_back(const trace_path_leg *leg)

@@ -4,8 +4,8 @@
  *     150ms no node leads: n1 crashed (line 12)
  *
  * A row names only the faults of its legs.  Where the request waits for a leader, or its leader
- * ought to be replaced, the row goes on with what elections.c finds at that time. */
-#include "sim/base/lower_bound.h"
+ * ought to be replaced, the row goes on with the sum of the campaigns (traces/model/delays.h).
+ */
 #include "traces/model/event_lists.h"
 #include "traces/model/event_times.h"
 #include "traces/model/fault_history.h"
@@ -21,6 +21,7 @@ typedef struct teller {
     const trace_office *told; /* the latest office whose end has been told, or NULL */
     uint64_t timeouts;        /* that have been told */
     const sim_turn *turn;     /* the latest request of the load that has been told, or NULL */
+    trace_election_sum elections;
 } teller;
 
 static const char *joined(inquiry *q, const char *text, const char *separator, const char *more)
@@ -84,42 +85,30 @@ static inquiry *inquiry_at(const teller *s, sim_us us)
     return then;
 }
 
-/* Whether this event stops a node that runs again before that time. */
-static bool stops_briefly(const inquiry *q, const trace_event *e, sim_us until_us)
-{
-    const trace_fault_kind kind =
-        e->kind == SIM_EVENT_CRASH ? TRACE_FAULT_DOWN : TRACE_FAULT_PAUSED;
-    const trace_fault *f = trace_model_fault_before(q->model, kind, e->node_id, 0, e);
-    return f && f->set == e && f->ended && f->ended->at_us < until_us;
-}
-
 /* The sentences of another inquiry that show a new line, or a further node with the fault of an
- * old one, as clauses.  A stop that ends before `until_us` is said to last for a while.  Closes
+ * old one, as clauses.    Closes
  * that inquiry. */
-static const char *news_of(const teller *s, inquiry *then, sim_us until_us)
+static const char *news_of(const teller *s, inquiry *then)
 {
     inquiry *q = s->q;
     wait_say_non_voters(then);
     wait_say_obstacles(then);
-    wait_say_silence_after_heal(then);
     const char *text = "";
     for (const trace_waiting_line *x = then->sentences; x < then->sentences + then->sentences_n;
          x++) {
-        bool is_news = false;
-        bool is_brief = false;
+        bool is_news =
+            then->is_about_election && then->ranks[x - then->sentences] == WAIT_DETAIL;
         for (uint32_t i = 0; i < x->shown_n; i++)
             is_news |= !is_shown(q, x->shown[i]);
         for (uint32_t i = 0;
              then->ranks[x - then->sentences] == WAIT_OBSTACLE && i < x->events_n; i++) {
             const trace_event *e = &q->t->events[x->events[i] - 1];
             is_news |= e->line && e->node_id && !is_node_told(s, e);
-            is_brief |= e->node_id && stops_briefly(q, e, until_us);
         }
         if (!is_news)
             continue;
         wait_cite_sentence(q, x);
-        text = joined(q, text, "; ",
-                      joined(q, is_brief ? "for a while" : "", ", ", wait_as_clause(q, x)));
+        text = joined(q, text, WAIT_AND, wait_as_clause(q, x));
     }
     wait_close(then);
     return text;
@@ -158,122 +147,6 @@ static const char *office_end_words(teller *s, const trace_office *office)
     return wait_office_end_briefly(s->q, office);
 }
 
-static bool can_elect(const inquiry *q)
-{
-    for (sim_id id = 0;
-         (id = sim_next(q->running & wait_voters(q, wait_best_informed(q)), id));)
-        if (wait_reaches_quorum(q, id))
-            return true;
-    return false;
-}
-
-static bool can_elect_despite_stalls(const inquiry *q)
-{
-    for (sim_id id = 0;
-         (id = sim_next(q->running & wait_voters(q, wait_best_informed(q)), id));) {
-        sim_set heard = wait_reachable(q, id, q->all, true) &
-                        ~trace_model_stalled_peers(q->model, id, q->seq);
-        for (sim_id peer = 0; (peer = sim_next(heard, peer));)
-            if (sim_has(trace_model_stalled_peers(q->model, peer, q->seq), id))
-                heard &= ~sim_one(peer);
-        if (!wait_lacking_quorum(q, id, heard, false))
-            return true;
-    }
-    return false;
-}
-
-/* A fault that has ended, but whose stalls keep all quorums apart, unless its end has been
- * told. One that has not been named at all is preferred. */
-static const char *stalled_votes_words(inquiry *q, const inquiry *then)
-{
-    if (then->leader || !can_elect(then) || can_elect_despite_stalls(then))
-        return "";
-    const trace_envelope *vote = NULL;
-    trace_fault fault = {0};
-    uint32_t n;
-    for (const trace_in_flight *f = trace_model_queue(then->model, &n); n; n--, f++) {
-        const trace_envelope *m = trace_envelope_of(f->send);
-        if ((m->rpc != TRACE_RPC_VOTE && m->rpc != TRACE_RPC_PRE_VOTE) ||
-            !sim_has(then->running, m->head.from) || !sim_has(then->running, m->head.to))
-            continue;
-        const trace_transit why = trace_model_transit_of(then->model, f);
-        if (why.state != TRACE_TRANSIT_STALLED || !why.fault.ended)
-            continue;
-        const bool is_new = !is_shown(q, why.fault.set->line);
-        if (is_new || (!vote && !is_shown(q, why.fault.ended->line))) {
-            vote = m;
-            fault = why.fault;
-        }
-        if (is_new)
-            break;
-    }
-    return vote ? wait_format(q,
-                              "the %s (%s) ended at %s, but TCP from %s to %s is still stalled",
-                              fault.kind == TRACE_FAULT_CUT ? "cut" : "loss",
-                              wait_place(q, fault.set), wait_instant(q, fault.ended->at_us),
-                              wait_name(q, vote->head.from), wait_name(q, vote->head.to))
-                : "";
-}
-
-static uint64_t failed_campaigns(const inquiry *q, sim_us from_us, sim_us to_us)
-{
-    uint64_t n = 0;
-    for (const trace_campaign *c = trace_latest_campaign(q->account); c; c = c->previous)
-        n += !c->won && c->ended && c->ended->at_us > from_us && c->ended->at_us <= to_us;
-    return n;
-}
-
-/* Those that end while the row's own legs last, and not in the waits between them. */
-static uint64_t failed_campaigns_of(const teller *s, const wait_row *row)
-{
-    const trace_path_leg *legs = s->path->legs;
-    uint64_t n = 0;
-    for (const trace_campaign *c = trace_latest_campaign(s->q->account); c; c = c->previous) {
-        if (c->won || !c->ended || c->ended->at_us <= row->from_us ||
-            c->ended->at_us > row->to_us)
-            continue;
-        size_t low = 0;
-        SIM_LOWER_BOUND(low, s->path->legs_n - 1, legs[low].to_us < c->ended->at_us);
-        n += legs[low].kind == TRACE_LEG_ELECTION;
-    }
-    return n;
-}
-
-/* What keeps the nodes from electing a leader in this stretch, apart from `except`.  An
- * ordinary election needs no explanation, and the faults of its time are not its cause. */
-static const char *election_obstacles(const teller *s, sim_us from_us, sim_us to_us,
-                                      sim_id except)
-{
-    enum { MOMENTS = 3 };
-    inquiry *q = s->q;
-    const bool is_long = to_us - from_us > 2 * election_timeout(q);
-    const char *text = "";
-    for (sim_us i = 0; i < (is_long ? MOMENTS : 1); i++) {
-        const sim_us part = (to_us - from_us) / (is_long ? 2 * MOMENTS : 2);
-        inquiry *then = inquiry_at(s, from_us + (((2 * i) + 1) * part));
-        if (then->timers_run && (!then->leader || then->leader == except) &&
-            (is_long || !can_elect(then)))
-            wait_for_election(then, then->all & ~sim_one(except));
-        if (!except && !*text && !then->leader && !can_elect(then))
-            text = "no node reaches a quorum";
-        if (!except && !is_long)
-            text = joined(q, text, "; ", stalled_votes_words(q, then));
-        text = joined(q, text, "; ", news_of(s, then, to_us - ((to_us - from_us) / 3)));
-    }
-    return text;
-}
-
-/* Until a node campaigns or a timeout has passed, no fault can have delayed an election. */
-static bool is_election_due(const inquiry *q, const trace_office *last, sim_us us)
-{
-    if (!last || !last->ended || us > last->ended->at_us + election_timeout(q))
-        return true;
-    for (const trace_campaign *c = trace_latest_campaign(q->account); c; c = c->previous)
-        if (c->began->at_us <= us && (!c->ended || c->ended >= last->ended))
-            return true;
-    return false;
-}
-
 static const char *election_words(teller *s, const wait_row *row)
 {
     inquiry *q = s->q;
@@ -282,43 +155,101 @@ static const char *election_words(teller *s, const wait_row *row)
     const trace_office *longest = office_at(q, row->longest_from_us);
     if (longest && longest->ended && longest->ended->at_us <= row->longest_from_us &&
         longest != office)
-        text = joined(q, text, "; later, ", office_end_words(s, longest));
-    if (is_election_due(q, longest, row->longest_to_us))
-        text = joined(q, text, "; ",
-                      election_obstacles(s, row->longest_from_us, row->longest_to_us, 0));
-    const uint64_t failed = failed_campaigns_of(s, row);
-    if (failed > 1)
-        text =
-            joined(q, text, "; ", wait_format(q, "%s campaigns fail", wait_number(q, failed)));
+        text = joined(q, text, WAIT_AND "later, ", office_end_words(s, longest));
     return joined(q, "no node leads", ": ", text);
 }
 
-/* A leader that cannot work holds a request up only as long as no other node replaces it. */
-static const char *successor_words(const teller *s, const wait_row *row)
+/* Whether the nodes differ about the members, or need a voter that a change has added. */
+static const char *electorate_words(const teller *s)
+{
+    const trace_election_sum *sum = &s->elections;
+    inquiry *then = inquiry_at(s, sum->from_us + ((sum->to_us - sum->from_us) / 2));
+    then->is_about_election = true;
+    then->short_of_voters = wait_best_informed(then);
+    for (const trace_delay *d = sum->delays.at; d < sum->delays.at + sum->delays.n; d++)
+        then->lacking |= d->nodes | d->peers;
+    wait_say_member_views(then);
+    return news_of(s, then);
+}
+
+static bool is_delay_told(const teller *s, const trace_delay *d)
+{
+    const trace_fault *f = &d->leg.fault;
+    for (const wait_row *row = s->rows.at; row < s->rows.at + s->rows.n; row++)
+        for (const wait_clause *c = row->clauses; c < row->clauses + row->clauses_n; c++)
+            if (wait_legs_are_alike(c->leg, &d->leg) && is_worth_telling(row, c) &&
+                (f->peer ? f->kind == TRACE_FAULT_CUT : !(d->nodes & ~c->faulty)))
+                return true;
+    if (f->peer)
+        return is_shown(s->q, (trace_leg_outlasts_fault(&d->leg) ? f->ended : f->set)->line);
+    return sim_count(d->nodes) == 1 && is_node_told(s, trace_fault_origin(f));
+}
+
+/* Why no node has been elected sooner.  An ordinary election needs no explanation. */
+static const char *campaign_words(const teller *s)
 {
     inquiry *q = s->q;
-    const bool is_dense = row->us * 4 >= (row->to_us - row->from_us) * 3;
-    const sim_us from_us = is_dense ? row->from_us : row->longest_from_us;
-    sim_us end_us = is_dense ? row->to_us : row->longest_to_us;
-    const trace_office *office = office_at(q, from_us);
-    for (const trace_office *o = trace_latest_office(q->account); o && o != office;
-         o = o->previous)
-        end_us = o->began->at_us < end_us ? o->began->at_us : end_us;
-    if (!office || office->leader != row->node || end_us <= from_us + election_timeout(q))
-        return "";
-    inquiry *then = inquiry_at(s, from_us + ((end_us - from_us) / 2));
-    const bool is_alone =
-        !sim_has(then->running, row->node) ||
-        wait_lacking_quorum(then, row->node, wait_reachable(then, row->node, then->all, false),
-                            true);
-    /* A client that asks only a stopped node would never learn of its successor. */
-    const bool is_tied = s->subject->load && !sim_has(then->running, row->node) &&
-                         trace_command_nodes(q->t, s->subject->load) == sim_one(row->node);
-    wait_close(then);
-    const char *why = !is_tied && (is_alone || failed_campaigns(q, from_us, end_us))
-                          ? election_obstacles(s, from_us, end_us, row->node)
-                          : "";
-    return *why ? wait_format(q, "no other node takes over: %s", why) : "";
+    const trace_election_sum *sum = &s->elections;
+    const bool lacks_majority = sum->minority_us * TRACE_MINOR_SHARE > s->rows.us;
+    const bool is_mostly = sum->minority_us * 3 >= sum->us * 2;
+    const char *text = lacks_majority
+                           ? joined(q, is_mostly ? "" : "for a while", ", ",
+                                    "the nodes that can reach each other are no majority")
+                           : "";
+    if (sum->failed > 1)
+        text =
+            joined(q, text, WAIT_AND,
+                   joined(q, wait_format(q, "%s campaigns fail", wait_number(q, sum->failed)),
+                          ": ", is_mostly ? "" : wait_vote_outcome(q, sum)));
+    for (const trace_delay *d = sum->delays.at; d < sum->delays.at + sum->delays.n; d++) {
+        const trace_fault *f = &d->leg.fault;
+        bool is_brief = false;
+        for (sim_id id = 0; !f->peer && (id = sim_next(d->nodes, id));)
+            is_brief |=
+                !trace_model_fault_at(
+                     q->model, f->kind, id, 0,
+                     &q->t->events[trace_events_until(
+                                       q->t, sum->to_us - ((sum->to_us - sum->from_us) / 3)) -
+                                   1])
+                     .set;
+        if (!is_delay_told(s, d))
+            text =
+                joined(q, text, WAIT_AND,
+                       joined(q, is_brief ? "for a while" : "", ", ", wait_delay_words(q, d)));
+    }
+    if (*text || sum->us > 2 * election_timeout(q))
+        text = joined(q, text, WAIT_AND, electorate_words(s));
+    return text;
+}
+
+/* The longest row of an election.  NULL: the client has mostly waited elsewhere meanwhile. */
+static const wait_row *electing_row(const teller *s)
+{
+    const wait_row *best = NULL;
+    sim_us us = 0;
+    for (const wait_row *row = s->rows.at; row < s->rows.at + s->rows.n; row++) {
+        if (row->place != WAIT_IN_ELECTION)
+            continue;
+        us += row->us;
+        best = best && best->us >= row->us ? best : row;
+    }
+    return us * 2 >= s->elections.us || s->elections.us <= election_timeout(s->q) ? best : NULL;
+}
+
+/* A leader that cannot work holds a request up only as long as no other node replaces it. */
+static void say_no_successor(const teller *s)
+{
+    inquiry *q = s->q;
+    const char *text = s->elections.us > election_timeout(q) && !s->rows.is_refused_anyway
+                           ? campaign_words(s)
+                           : "";
+    const trace_waiting_line cited = q->draft;
+    if (!*text)
+        return;
+    wait_say(q, WAIT_DETAIL, "for %s, no leader works, and no other node takes over",
+             wait_time(q, s->elections.us));
+    q->draft = cited;
+    wait_say_row(q, UINT64_MAX, text);
 }
 
 /* The changes of members without which the quorum would not need these voters. */
@@ -331,7 +262,7 @@ static const char *members_words(const teller *s, const wait_row *row, sim_set l
         inquiry_at(s, row->longest_from_us + ((row->longest_to_us - row->longest_from_us) / 2));
     then->short_of_voters = row->node;
     then->lacking = lacking;
-    return news_of(s, then, 0);
+    return news_of(s, then);
 }
 
 /* ---- requests at a node ---- */
@@ -357,37 +288,27 @@ static bool would_hinder(const inquiry *q, const wait_row *row, const trace_faul
 
 static const char *hidden_words(const teller *s, const wait_row *row)
 {
-    enum { FAULTS_MAX = 4 };
-    struct {
-        const trace_fault *fault;
-        const trace_event *origin;
-        sim_set nodes;
-    } found[FAULTS_MAX] = {0};
+    trace_delays found = {.n = 0};
     inquiry *q = s->q;
     for (trace_spell spell = {0}; trace_path_next_spell(s->path, &spell);) {
         for (uint32_t i = 0; spell.from_us >= row->from_us && spell.to_us <= row->to_us &&
                              i < spell.obstacles_n;
              i++) {
             const trace_fault *f = &spell.obstacles[i]->hidden;
-            const trace_event *origin = f->because ? f->because : f->set;
+            const trace_event *origin = trace_fault_origin(f);
             if (!f->set || trace_leg_us(spell.obstacles[i]) * WAIT_SMALL_SHARE < row->us ||
                 spell.to_us == spell.from_us || !would_hinder(q, row, f) ||
                 is_node_told(s, origin))
                 continue;
-            uint32_t k = 0;
-            while (k < FAULTS_MAX && found[k].origin && found[k].origin->line != origin->line)
-                k++;
-            if (k == FAULTS_MAX)
-                continue;
             wait_cite(q, origin);
-            found[k].fault = f;
-            found[k].origin = origin;
-            found[k].nodes |= sim_one(f->node);
+            trace_delays_add(&found,
+                             &(trace_delays){{{.leg.fault = *f, .nodes = sim_one(f->node)}}, 1},
+                             true);
         }
     }
     const char *text = "";
-    for (uint32_t k = 0; k < FAULTS_MAX && found[k].fault; k++)
-        text = joined(q, text, "; ", wait_node_fault(q, found[k].fault, found[k].nodes));
+    for (const trace_delay *d = found.at; d < found.at + found.n; d++)
+        text = joined(q, text, WAIT_AND, wait_delay_words(q, d));
     return text;
 }
 
@@ -408,17 +329,17 @@ static const char *clauses_of(const teller *s, const wait_row *row)
             continue;
         const bool is_brief = c->leg->fault.set && c->us * 3 < row->us * 2;
         text = joined(
-            q, text, "; ",
+            q, text, WAIT_AND,
             wait_format(q, "%s%s", is_brief ? "for a while, " : "", wait_clause_words(q, c)));
     }
     if (behind)
-        text = joined(q, text, "; ", wait_catch_up_words(q, behind, row->to_us));
+        text = joined(q, text, WAIT_AND, wait_catch_up_words(q, behind, row->to_us));
     for (const wait_clause *c = row->clauses; !behind && c < row->clauses + row->clauses_n; c++)
         if (c->is_catching_up && c->leg->fault.set && sim_count(c->nodes) == 1 &&
             is_worth_telling(row, c))
-            text = joined(q, text, "; ",
+            text = joined(q, text, WAIT_AND,
                           wait_replaced_snapshots(q, sim_next(c->nodes, 0), row->to_us));
-    return joined(q, text, "; ", hidden_words(s, row));
+    return joined(q, text, WAIT_AND, hidden_words(s, row));
 }
 
 static bool has_several(const wait_row *row)
@@ -436,10 +357,10 @@ static const char *timeout_words(teller *s, const wait_row *row)
     s->timeouts += row->timeouts;
     if (row->timeouts > 1 ||
         (row->timeouts && (load ? has_several(row) : row->has_several_attempts)))
-        return wait_format(q, "; %s %s%s out%s", wait_number(q, row->timeouts),
+        return wait_format(q, WAIT_AND "%s %s%s out%s", wait_number(q, row->timeouts),
                            load ? s->subject->noun : "attempt",
                            row->timeouts > 1 ? "s time" : " times", place);
-    return row->timeouts ? wait_format(q, "; it times out%s", place) : "";
+    return row->timeouts ? wait_format(q, WAIT_AND "it times out%s", place) : "";
 }
 
 /* "the write", or else "the next write" or "later writes" if an earlier row had another. */
@@ -502,9 +423,7 @@ static const char *node_words(teller *s, const wait_row *row)
          row->place == WAIT_AT_LEADER && c < row->clauses + row->clauses_n; c++)
         lacking |=
             is_worth_telling(row, c) && (c->leg->fault.set || c->is_catching_up) ? c->nodes : 0;
-    text = joined(q, text, "; ", members_words(s, row, lacking));
-    if (row->place == WAIT_AT_LEADER || row->place == WAIT_AT_NODE)
-        text = joined(q, text, "; ", successor_words(s, row));
+    text = joined(q, text, WAIT_AND, members_words(s, row, lacking));
     return wait_format(q, "%s%s", text, timeout_words(s, row));
 }
 
@@ -534,7 +453,7 @@ static const char *way_words(teller *s, const wait_row *row)
     text = wait_format(q, "%s%s %s", s->subject->client,
                        site ? wait_format(q, ", at the site of %s,", wait_name(q, site)) : "",
                        text);
-    return wait_format(q, "%s%s", joined(q, text, "; ", hidden_words(s, row)),
+    return wait_format(q, "%s%s", joined(q, text, WAIT_AND, hidden_words(s, row)),
                        timeout_words(s, row));
 }
 
@@ -618,7 +537,7 @@ static const char *refusal_words(teller *s, const wait_clause *c)
     if (strcmp(wait_answer(response), "no_lease") == 0 && trace_obeys_options(q->t) &&
         !trace_model_options(then->model, response->node_id)->lease_reads)
         text = joined(q, text, ": ", "the option lease_reads is off");
-    return joined(q, text, ": ", news_of(s, then, 0));
+    return joined(q, text, ": ", news_of(s, then));
 }
 
 static const char *retry_words(teller *s, const wait_row *row)
@@ -633,7 +552,7 @@ static const char *retry_words(teller *s, const wait_row *row)
     if (c->leg->outcome == TRACE_LEG_DOWN && down->set)
         text = wait_format(q, "%s find%s %s down (%s)", request_words(s, row),
                            has_several(row) ? "" : "s", wait_names(q, c->nodes),
-                           wait_place(q, down->because ? down->because : down->set));
+                           wait_place(q, trace_fault_origin(down)));
     else if (answer && answer->kind == SIM_EVENT_RESPONSE &&
              answer->as->request.status != SIM_STATUS_OK)
         text = refusal_words(s, c);
@@ -643,7 +562,7 @@ static const char *retry_words(teller *s, const wait_row *row)
     const sim_set nodes = load ? trace_command_nodes(q->t, load) : 0;
     if (!nodes || (nodes != c->nodes && load->as->command.load) || is_shown(q, load->line))
         return text;
-    return wait_format(q, "%s; %s %s (%s)", text, s->subject->client,
+    return wait_format(q, "%s" WAIT_AND "%s %s (%s)", text, s->subject->client,
                        !load->as->command.load && answer->kind == SIM_EVENT_RESPONSE &&
                                answer->as->request.leader
                            ? "follows no redirect"
@@ -680,14 +599,34 @@ void wait_tell_path(inquiry *q, const wait_subject *subject, const trace_path *p
     teller s = {q, subject, .path = path};
     wait_rows_of(path, &s.rows);
     wait_drop_citations(q);
-    for (const wait_row *row = s.rows.at; row < s.rows.at + s.rows.n; row++)
+    trace_sum_elections_of(q->account, path, &s.elections);
+    const wait_row *electing = electing_row(&s);
+    const bool is_main = s.elections.failed > 1 &&
+                         (s.elections.us - s.elections.minority_us) * 3 >= s.rows.us * 2;
+    if (!electing && is_main)
+        say_no_successor(&s);
+    q->delays = s.elections.delays;
+    for (const wait_row *row = s.rows.at; row < s.rows.at + s.rows.n; row++) {
+        const char *text = joined(q, wait_row_is_sum(&s.rows, row) ? "on and off" : "", ", ",
+                                  row_words(&s, row));
         wait_say_row(q, row->us,
-                     joined(q, wait_row_is_sum(&s.rows, row) ? "on and off" : "", ", ",
-                            row_words(&s, row)));
+                     joined(q, text, WAIT_AND, row == electing ? campaign_words(&s) : ""));
+    }
     if (s.rows.rest_us * REST_SHARE > s.rows.us)
         wait_say_row(q, s.rows.rest_us,
                      s.rows.is_refused_anyway ? "other waits, which make no difference"
                                               : "shorter waits");
+    if (!electing && !is_main)
+        say_no_successor(&s);
+    sim_set late = 0;
+    for (size_t i = 0; i < path->legs_n + path->lacking_n; i++) {
+        const trace_path_leg *leg =
+            i < path->legs_n ? &path->legs[i] : &path->lacking[i - path->legs_n];
+        if (leg->outcome != TRACE_LEG_LATE || sim_has(late, leg->voter))
+            continue;
+        late |= sim_one(leg->voter);
+        wait_say_late_replies(q, leg->leader, leg->voter);
+    }
     if (subject->load && s.rows.timeouts && !s.timeouts)
         wait_say(q, WAIT_DETAIL, "%s %s%s timed out after %s (%s)",
                  wait_number(q, s.rows.timeouts), subject->noun, sim_plural(s.rows.timeouts),

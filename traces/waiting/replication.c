@@ -2,18 +2,10 @@
  *
  * replies.c reports the usual fate of the recent calls.  If an engine does not repeat a lost
  * append or acknowledgment, these are accepted heartbeats, and the loss lies far back. */
-#include "sim/quorum.h"
 #include "traces/model/typed_fields.h"
 #include "traces/waiting/inquiry.h"
 
 enum { HEARTBEATS_MIN = 4 }; /* in a row, before they show that the leader sends nothing else */
-
-static bool is_quorum(const inquiry *q, sim_id leader, sim_set set)
-{
-    const sim_membership *members = &q->servers[leader].members;
-    return sim_is_quorum(set, members->voters, members->outgoing,
-                         q->t->header.commits_with_half);
-}
 
 /* The accepting replies of one server that confirm less than the entry, although it has it. */
 typedef struct short_replies {
@@ -75,12 +67,14 @@ void wait_say_acknowledgments(inquiry *q, sim_id leader, sim_set holders, uint64
         if (!is_lost && is_known && confirmed < index)
             add_short_reply(q, &lower[m->head.from], e, index, confirmed);
     }
-    if (is_quorum(q, leader, sim_one(leader) & holders))
+    if (!wait_lacking_quorum(q, leader, sim_one(leader) & holders, true))
         wait_say(q, WAIT_OMISSION, "%s is a quorum by itself", wait_name(q, leader));
     else if (all_accepted)
-        wait_say(q, is_quorum(q, leader, sure & holders) ? WAIT_OMISSION : WAIT_SUBJECT,
+        wait_say(q,
+                 !wait_lacking_quorum(q, leader, sure & holders, true) ? WAIT_OMISSION
+                                                                       : WAIT_SUBJECT,
                  "no acknowledgment was lost or refused");
-    if (is_quorum(q, leader, heard | sim_one(leader)))
+    if (!wait_lacking_quorum(q, leader, heard | sim_one(leader), true))
         return;
     for (sim_id id = 0; (id = sim_next(holders & ~heard, id));) {
         if (!lost[id]) {
@@ -96,51 +90,19 @@ void wait_say_acknowledgments(inquiry *q, sim_id leader, sim_set holders, uint64
     }
 }
 
-/* Whether the reply may tell the leader that its sender has the log up to `index`. */
-static bool may_acknowledge(const inquiry *q, const trace_event *send, uint64_t index)
-{
-    const trace_envelope *m = trace_envelope_of(send);
-    uint64_t confirmed;
-    return (!m->rpc || (m->reply && m->rpc >= TRACE_RPC_APPEND)) && m->answer != TRACE_NO &&
-           (!trace_model_acknowledged(q->model, send, &confirmed) || confirmed >= index);
-}
-
-/* Whether the events up to `end` show that the peer has the entry, and that the leader has
- * heard nothing since that may acknowledge it.  *reply: the latest such message that was sent.
- */
-static bool is_unacknowledged(const inquiry *q, uint64_t end, const trace_event *elected,
-                              sim_id peer, uint64_t index, const trace_event **reply)
-{
-    uint64_t stored = 0; /* the seq since which the peer's log reaches the index */
-    *reply = NULL;
-    for (const trace_event *e = q->t->events; e < q->t->events + end; e++) {
-        if (e->node_id == peer && e->delta->changed & SIM_STATE_LAST &&
-            (!stored || e->delta->last.index < index))
-            stored = e->delta->last.index < index ? 0 : e->seq;
-        if (e->kind != SIM_EVENT_SEND && e->kind != SIM_EVENT_DELIVER)
-            continue;
-        const trace_event *send = trace_send_of(q->t, e);
-        const sim_message *m = &trace_envelope_of(e)->head;
-        if (m->from != peer || m->to != elected->node_id || !stored || send->seq < stored ||
-            send < elected || !may_acknowledge(q, send, index))
-            continue;
-        if (e->kind == SIM_EVENT_DELIVER)
-            return false;
-        *reply = send;
-    }
-    return stored != 0;
-}
-
 const char *wait_missing_acknowledgment(inquiry *q, const inquiry *then, sim_id leader,
                                         sim_id peer)
 {
     const sim_entry_id last = wait_node(then, leader)->last;
-    const trace_event *elected = wait_elected(then, leader), *reply, *later;
-    if (!elected || !is_unacknowledged(q, then->seq, elected, peer, last.index, &reply))
+    const trace_need need = {TRACE_NEEDS_ENTRY, leader, wait_seq(wait_elected(then, leader)),
+                             .index = last.index};
+    const trace_path_leg was = trace_last_leg(q->model, need, peer, then->seq, NULL);
+    if (!need.since || !was.began || wait_node(then, peer)->last.index < last.index)
         return NULL;
-    const bool lasts = is_unacknowledged(q, q->seq, elected, peer, last.index, &later);
+    const trace_path_leg is = trace_last_leg(q->model, need, peer, q->seq, NULL);
+    const trace_event *reply = was.kind == TRACE_LEG_REPLY ? was.send : NULL;
     const char *name = wait_name(q, peer);
-    const char *why = wait_format(q, "%s had sent none", name);
+    const char *why = "none was under way";
     const trace_call_message leg = reply ? wait_message_of(q, reply) : (trace_call_message){0};
     if (leg.end && leg.end->kind == SIM_EVENT_DELIVER)
         why = wait_format(q, "the %s arrived only later (%s)", trace_envelope_of(reply)->type,
@@ -150,11 +112,10 @@ const char *wait_missing_acknowledgment(inquiry *q, const inquiry *then, sim_id 
     else if (wait_node(then, peer)->durable < last.index)
         why = wait_format(q, "%s was still writing it%s", name,
                           wait_option(q, TRACE_OPTION_disk_latency, sim_one(peer)));
-    if (lasts)
-        wait_blame_paths(q, leader, sim_one(peer), true);
+    wait_name_leg(q, &is);
     return wait_format(q, "%s %s no acknowledgment from %s for entry %s: %s",
-                       wait_name(q, leader), lasts ? "has" : "had", name, wait_entry(q, last),
-                       why);
+                       wait_name(q, leader), is.began ? "has" : "had", name,
+                       wait_entry(q, last), why);
 }
 
 static bool is_accepted_heartbeat(const trace_call *call)
@@ -244,50 +205,4 @@ const char *wait_forgetful_restart(inquiry *q, sim_id id, uint64_t index)
     return restart ? wait_format(q, "; its restart (%s) reset its commit index",
                                  wait_place(q, restart))
                    : "";
-}
-
-/* ---- snapshots (thesis 5.1) ---- */
-
-typedef struct snapshot_series { /* those that a node has got since it last appended an entry */
-    uint64_t begun, arrived, installed;
-    uint64_t index; /* of the latest */
-    const trace_event *last;
-} snapshot_series;
-
-static uint64_t incoming_snapshot(const trace_event *e)
-{
-    if (trace_snapshot_op(e) == SIM_SNAPSHOT_OP_CHUNK ||
-        trace_snapshot_op(e) == SIM_SNAPSHOT_OP_ARRIVED)
-        return e->as->snapshot.last.index;
-    const trace_envelope *m = e->kind == SIM_EVENT_DELIVER ? trace_envelope_of(e) : NULL;
-    return m && m->rpc == TRACE_RPC_SNAPSHOT && !m->reply ? trace_fields_of(m).last.index : 0;
-}
-
-const char *wait_replaced_snapshots(inquiry *q, sim_id id, sim_us until_us)
-{
-    enum { SERIES_MIN = 3 };
-    snapshot_series s = {0};
-    for (const trace_event *e = q->t->events; e < q->t->events + q->seq && e->at_us <= until_us;
-         e++) {
-        if (e->node_id != id)
-            continue;
-        if (e->kind == SIM_EVENT_APPEND || e->kind == SIM_EVENT_RESTART)
-            s = (snapshot_series){0};
-        if (incoming_snapshot(e) > s.index) {
-            s.index = incoming_snapshot(e);
-            s.last = e;
-            s.begun++;
-        }
-        s.arrived += trace_snapshot_op(e) == SIM_SNAPSHOT_OP_ARRIVED;
-        s.installed += trace_snapshot_op(e) == SIM_SNAPSHOT_OP_INSTALLED;
-    }
-    if (s.begun < SERIES_MIN && (s.installed || s.arrived < 2))
-        return "";
-    wait_cite(q, s.last);
-    return wait_format(
-        q, "%s has been sent %s snapshots in a row, and a newer one replaces each before %s",
-        wait_name(q, id), wait_number(q, s.begun),
-        s.installed ? "it has caught up"
-        : s.arrived ? "it is stored"
-                    : "it has arrived in full");
 }

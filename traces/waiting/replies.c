@@ -42,37 +42,6 @@ static fate fate_of(const inquiry *q, const trace_call *call, uint32_t later_cal
     return refused ? REFUSED : ACCEPTED;
 }
 
-/* The call whose acknowledgment is on its way to the leader, or NULL. */
-static const trace_call *acknowledged_call(const inquiry *q, const trace_call *call)
-{
-    const trace_event *reply =
-        q->servers[trace_envelope_of(call->request.send)->head.to].acknowledgment;
-    while (reply && call && call->reply.send != reply)
-        call = call->previous;
-    return reply ? call : NULL;
-}
-
-/* The leader's call that a fault keeps back, however old it is; or NULL.  Later heartbeats may
- * get through on another TCP connection, and do not replace it. */
-static const trace_call *blocked_call(const inquiry *q, const trace_call *call)
-{
-    const sim_message *m = &trace_envelope_of(call->request.send)->head;
-    const trace_path_leg leg = trace_leg_towards(q->model, m->from, m->to, q->seq);
-    if (!leg.send || leg.transit < TRACE_TRANSIT_HELD || leg.transit > TRACE_TRANSIT_BEHIND)
-        return NULL;
-    const trace_call *with_entries = NULL; /* that waits behind it, and so says more */
-    for (; call && call->request.send != leg.send && call->reply.send != leg.send;
-         call = call->previous)
-        if (!call->request.end &&
-            trace_fields_of(trace_envelope_of(call->request.send)).entries_n &&
-            trace_model_transit(q->model, call->request.send, q->seq).state ==
-                TRACE_TRANSIT_BEHIND)
-            with_entries = call;
-    if (with_entries)
-        return with_entries;
-    return call && !trace_message_arrived(*trace_last_message(call)) ? call : NULL;
-}
-
 /* The call that the caller waits for: the latest that has met its fate, or else the oldest that
  * is under way.  Calls from before the last fault or repair count only if there is no later
  * one. While timers stand still, nothing is repeated, so any call that was not accepted counts.
@@ -81,12 +50,8 @@ static const trace_call *awaited_call(const inquiry *q, const trace_call *call, 
                                       fate *found)
 {
     const bool repeats = q->timers_run || q->endless;
-    const trace_call *awaited = call && !call->campaign ? acknowledged_call(q, call) : NULL;
-    if (!awaited && call && repeats && !call->campaign)
-        awaited = blocked_call(q, call);
-    *found = awaited ? fate_of(q, awaited, 0) : IN_FLIGHT;
-    if (awaited)
-        return awaited;
+    const trace_call *awaited = NULL;
+    *found = IN_FLIGHT;
     if (call && call->request.send->seq > q->changed && q->changed > since)
         since = q->changed;
     for (uint32_t i = 0; call && i < CALLS_MAX && call->request.send->seq > since;
@@ -104,6 +69,30 @@ static const trace_call *awaited_call(const inquiry *q, const trace_call *call, 
             break;
     }
     return awaited;
+}
+
+/* One split vote says nothing about a voter that grants most requests. */
+static bool mostly_grants(const inquiry *q, const trace_call *call, uint64_t since)
+{
+    int balance = 0;
+    for (int i = 0; call && call->campaign && i < CALLS_MAX && call->request.send->seq > since;
+         i++, call = call->previous)
+        if (trace_envelope_of(call->request.send)->rpc != TRACE_RPC_PRE_VOTE)
+            balance += fate_of(q, call, 0) == ACCEPTED ? 1 : -1;
+    return balance > 1;
+}
+
+/* The message of the leg as a call, or NULL if the latest calls say more.  They do after a loss
+ * that the leader has had time to make up for. */
+static const trace_call *call_on(const inquiry *q, const trace_path_leg *leg, trace_call *out)
+{
+    const bool is_old_loss = leg->transit == TRACE_TRANSIT_LOST &&
+                             (leg->fault.kind != TRACE_FAULT_LOSSY || leg->fault.ended);
+    if (!leg->send || is_old_loss || (leg->is_detour && !leg->fault.set))
+        return NULL;
+    *out = (trace_call){.request = wait_message_of(q, leg->send)};
+    out->reply = leg->kind == TRACE_LEG_REPLY ? out->request : out->reply;
+    return trace_message_arrived(out->request) ? NULL : out;
 }
 
 static clause verbs(inquiry *q, const char *singular, const char *plural, const char *rest)
@@ -199,6 +188,11 @@ static clause other_refusal(inquiry *q, const trace_call *call)
         return verbs(q, "ignores", "ignore",
                      wait_format(q, " %s (%s%s)", m->type, why,
                                  is_stale || !call->campaign ? values : ""));
+    const sim_membership known = trace_members_at(q->model, m->head.to, call->request.end);
+    if (call->campaign && call->reply.send && !why && !q->t->foreign &&
+        !sim_has(trace_voters(known), m->head.from))
+        return verbs(q, "refuses, and does", "refuse, and do",
+                     wait_format(q, " not know %s as a voter", wait_name(q, m->head.from)));
     /* A known leader may be the reason, but only the engine can say so. */
     const char *leader =
         call->voter.leader && !why
@@ -269,37 +263,42 @@ const char *wait_undelivered(inquiry *q, trace_call_message leg)
                        c.needs_settle ? "; " TRY_SETTLE : "");
 }
 
-/* The figures are means over all servers, so that candidates can share the sentence. */
-static const char *lateness(inquiry *q, const trace_call *example)
+/* The options explain the time only if no fault has delayed a message or a write. */
+static const char *late_votes_words(inquiry *q, const trace_election_sum *sum)
 {
-    uint64_t reply_us = 0, replies = 0, election_us = 0, elections = 0;
-    for (sim_id id = 0; (id = sim_next(q->running, id));) {
-        const trace_elector *s = wait_elector(q, id);
-        if (s->campaigns > 1) {
-            election_us += s->campaign->began->at_us - s->campaign->first->began->at_us;
-            elections += s->campaigns - 1;
-        }
-        for (sim_id peer = 0; (peer = sim_next(q->running, peer));) {
-            const trace_call *call = wait_latest_call(q, id, peer, TRACE_CALL_VOTE);
-            for (int i = 0; call && i < CALLS_MAX; i++, call = call->previous)
-                if (call->is_late && call->reply.end) {
-                    reply_us += call->reply.end->at_us - call->campaign->stood->at_us;
-                    replies++;
-                }
-        }
-    }
-    const sim_message *asked = &trace_envelope_of(example->request.send)->head;
-    const char *slow = wait_slow_link(q, example->request.send);
-    const char *network = wait_format(
-        q, "%s%s", *slow ? slow : latency_of(q, trace_last_message(example)->send),
-        wait_option(q, TRACE_OPTION_disk_latency, sim_one(asked->from) | sim_one(asked->to)));
-    const char *timeout = wait_option(q, TRACE_OPTION_election_timeout, sim_one(asked->from));
-    if (!replies || !elections || reply_us / replies <= election_us / elections)
-        return wait_format(q, "replies%s are slower than the election timeout%s", network,
+    const uint64_t n = sum->votes[TRACE_LEG_LATE];
+    bool has_fault = false;
+    for (const trace_delay *d = sum->delays.at; d < sum->delays.at + sum->delays.n; d++)
+        has_fault |= d->leg.fault.kind != TRACE_FAULT_DOWN;
+    const char *timeout = wait_option(q, TRACE_OPTION_election_timeout, q->running);
+    if (has_fault)
+        return wait_format(q, "replies come after their campaigns have ended%s", timeout);
+    const char *network = wait_format(q, "%s%s", wait_option(q, TRACE_OPTION_latency, q->all),
+                                      wait_option(q, TRACE_OPTION_disk_latency, q->running));
+    if (!n || sum->late_us / n <= sum->failed_us / sum->failed)
+        return wait_format(q, "replies%s come after their campaigns have ended%s", network,
                            timeout);
     return wait_format(q, "replies take %s%s, but the election timeout fires every %s%s",
-                       wait_time(q, reply_us / replies), network,
-                       wait_time(q, election_us / elections), timeout);
+                       wait_time(q, sum->late_us / n), network,
+                       wait_time(q, sum->failed_us / sum->failed), timeout);
+}
+
+const char *wait_vote_outcome(inquiry *q, const trace_election_sum *sum)
+{
+    trace_leg_outcome most = TRACE_LEG_REFUSED;
+    for (trace_leg_outcome other = TRACE_LEG_LATE; other < TRACE_LEG_OUTCOMES; other++)
+        most = sum->votes[other] > sum->votes[most] ? other : most;
+    const trace_call *call = sum->example[most];
+    if (!call || sum->votes[most] * 2 < sum->failed ||
+        (most == TRACE_LEG_IGNORED && !trace_call_reason(call) && sum->delays.n > 1))
+        return "";
+    if (most == TRACE_LEG_LATE)
+        return late_votes_words(q, sum);
+    if (trace_call_objection(q->t, call) == TRACE_OBJECTION_VOTE)
+        return "the votes are split";
+    return wait_format(q, "when %s asks, %s%s", wait_name(q, call->campaign->node),
+                       wait_name(q, trace_envelope_of(call->request.send)->head.to),
+                       refusal(q, call).singular);
 }
 
 static const char *join(inquiry *q, const char *text, const char *more)
@@ -308,27 +307,32 @@ static const char *join(inquiry *q, const char *text, const char *more)
 }
 
 const char *wait_replies(inquiry *q, sim_id caller, sim_set peers, trace_call_topic topic,
-                         uint64_t since, sim_set *unasked)
+                         uint64_t since, const trace_path_leg *legs, sim_set *unasked)
 {
     clause clauses[SIM_NODES_MAX];
     sim_set groups[SIM_NODES_MAX] = {0}, late = 0;
-    const trace_call *late_call = NULL;
     uint32_t groups_n = 0;
     *unasked = 0;
     for (sim_id id = 0; (id = sim_next(peers & ~sim_one(caller), id));) {
+        trace_call of_leg;
         fate f;
         const trace_call *call =
             awaited_call(q, wait_latest_call(q, caller, id, topic), since, &f);
+        if (legs && !(f == REFUSED && legs[id].transit == TRACE_TRANSIT_FLYING) &&
+            call_on(q, &legs[id], &of_leg)) {
+            call = &of_leg;
+            f = fate_of(q, call, 0);
+        }
         *unasked |= call ? 0 : sim_one(id);
-        if (!call || f == ACCEPTED ||
-            (f == UNANSWERED && wait_blame(q, sim_one(id), WAIT_DISK_HELD, WAIT_DISK_SLOW)))
+        if (!call || f == ACCEPTED || (f == UNANSWERED && wait_name_disk(q, id)) ||
+            (f == REFUSED && trace_call_objection(q->t, call) == TRACE_OBJECTION_VOTE &&
+             mostly_grants(q, call, since)))
             continue;
         wait_cite(q, trace_last_message(call)->end ? trace_last_message(call)->end
                                                    : trace_last_message(call)->send);
         q->blocked |= f > UNANSWERED;
         if (f == LATE) {
             late |= sim_one(id);
-            late_call = call;
             continue;
         }
         const clause c =
@@ -341,9 +345,9 @@ const char *wait_replies(inquiry *q, sim_id caller, sim_set peers, trace_call_to
         clauses[i] = c;
         groups[i] |= sim_one(id);
     }
-    if (late)
-        wait_blame(q, late | sim_one(caller), WAIT_DISK_SLOW, WAIT_DISK_SLOW);
-    const char *text = late_call ? lateness(q, late_call) : "";
+    trace_election_sum sum; /* of all nodes, so that candidates can share the sentence */
+    trace_sum_campaigns(q->account, late ? q->running : 0, &sum);
+    const char *text = late ? late_votes_words(q, &sum) : "";
     const sim_set others = wait_voters(q, caller) & q->running & ~sim_one(caller);
     uint32_t to_settle = 0;
     for (uint32_t i = 0; i < groups_n; i++)

@@ -134,19 +134,6 @@ wait_read wait_follow_read(inquiry *q, wait_request r)
                  : (wait_read){WAIT_READ_FORWARDED, .arrival = forward.end};
 }
 
-sim_set wait_confirmers(const inquiry *q, sim_id leader, uint64_t since)
-{
-    sim_set confirmers = sim_one(leader);
-    for (sim_id id = 0; (id = sim_next(wait_voters(q, leader), id));)
-        for (const trace_call *call = wait_latest_call(q, leader, id, TRACE_CALL_LOG);
-             call && call->request.send->seq > since && !sim_has(confirmers, id);
-             call = call->previous)
-            if (trace_message_arrived(call->reply) &&
-                trace_envelope_of(call->reply.send)->answer != TRACE_NO)
-                confirmers |= sim_one(id);
-    return confirmers & wait_voters(q, leader);
-}
-
 /* ---- transfers (thesis 3.10) ---- */
 
 void wait_say_transfer_progress(inquiry *q, const trace_event *begun, sim_id target)

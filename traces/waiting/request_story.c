@@ -199,10 +199,11 @@ trace_trail trace_trail_of_request(const trace_model *m, uint64_t seq)
     if (!request || !has_time_flowed(t, request, e))
         return trail;
     told_request r = path_of(m, request, e);
-    const trace_path_leg *obstacle = trace_path_main_obstacle(&r.path);
-    if (obstacle && trace_leg_us(obstacle)) {
-        const trace_event *fault = wait_command_at(
-            t, obstacle->fault.because ? obstacle->fault.because : obstacle->fault.set);
+    trace_delays delays;
+    trace_delays_of_path(&r.path, 0, &delays);
+    const trace_path_leg *obstacle = &delays.at->leg;
+    if (delays.n && trace_leg_us(obstacle)) {
+        const trace_event *fault = wait_command_at(t, trace_fault_origin(&obstacle->fault));
         add_legs(&r.path, obstacle, &trail);
         wait_add_leg_to_trail(&trail, obstacle, fault);
         wait_add_to_trail(&trail, fault);

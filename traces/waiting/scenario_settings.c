@@ -70,9 +70,15 @@ static bool is_long_delay(const inquiry *q, sim_id id, trace_option_id option)
     return us >= o->election_timeout.low || 2 * us >= q->counts->lasted_us;
 }
 
+static bool is_poor(const inquiry *q, sim_id from, sim_id to)
+{
+    return trace_model_fault(q->model, TRACE_FAULT_LOSSY, from, to) ||
+           trace_model_fault(q->model, TRACE_FAULT_OWN_LATENCY, from, to);
+}
+
 bool wait_is_slowed(const inquiry *q, sim_id a, sim_id b)
 {
-    return wait_poorly_linked(q, a, sim_one(b)) || is_long_delay(q, a, TRACE_OPTION_latency);
+    return is_poor(q, a, b) || is_poor(q, b, a) || is_long_delay(q, a, TRACE_OPTION_latency);
 }
 
 /* A trace has "400ms..400ms" for a range that was given as "400ms". */
@@ -97,7 +103,8 @@ void wait_say_scripted_options(inquiry *q)
 {
     bool has_deciding = q->blocked && q->counted; /* the fault behind the counts is named */
     for (uint32_t i = 0; q->t->reruns && i < q->t->reruns->deciding_lines_n; i++)
-        has_deciding |= wait_has_cited_line(q, q->t->reruns->deciding_lines[i]);
+        has_deciding |= wait_has_cited_line(q, q->t->reruns->deciding_lines[i]) &&
+                        (q->blocked || !q->delays.n);
     const uint32_t end = q->sentences_n + OPTION_LINES_MAX;
     wait_drop_citations(q);
     for (trace_option_id option = 0; option < TRACE_OPTION_COUNT; option++) {

@@ -5,7 +5,8 @@
  *
  * The other parts follow a failure back through the last messages.  That chain can end before
  * it reaches a fault, and where it ends depends on the engine.  This part starts from the
- * faults instead.  It says what each one has done, and does not claim that it is the cause. */
+ * faults instead.  It says what each one has done, and does not claim that it is the cause.  It
+ * adds nothing when a leg explains the wait. */
 #include "traces/model/fault_history.h"
 #include "traces/model/message_fields.h"
 #include "traces/model/typed_fields.h"
@@ -212,13 +213,19 @@ typedef struct paragraph {
     bool has_deciding; /* it cites one without which the line holds */
 } paragraph;
 
+static bool would_be_on_leg(trace_fault_kind kind)
+{
+    const trace_fault_traits *is = &trace_fault_kinds[kind];
+    return is->is_of_link || is->blocks || is->waits_for_write;
+}
+
 static bool is_worth_naming(inquiry *q, const scripted_fault *f, paragraph p)
 {
     if (f->kind == TRACE_FAULT_DOWN && f->has_ended_part && !f->ended)
         return false; /* obstacles.c names those of its nodes that are still in the way */
     if (trace_line_decides(q->t, f->command->line))
         return !p.has_deciding || !f->ended;
-    if (!f->nodes)
+    if (!f->nodes || (q->has_path && !(f->nodes & q->counted) && would_be_on_leg(f->kind)))
         return false;
     /* A count must not accuse a node of what its fault may explain. */
     if (!f->ended && f->kind != TRACE_FAULT_DOWN &&
@@ -235,6 +242,9 @@ void wait_say_scripted_faults(inquiry *q, bool expects_effect)
         return;
     wait_drop_citations(q);
     wait_say_silence_after_heal(q);
+    for (const trace_delay *d = q->delays.at; d < q->delays.at + q->delays.n; d++)
+        if (wait_has_cited_line(q, trace_fault_origin(&d->leg.fault)->line))
+            return;
     paragraph p = {.expects_effect =
                        expects_effect && !trace_reruns_found(q->t, TRACE_REMEDY_BUGS)};
     scripted_fault faults[EXAMINED_MAX];

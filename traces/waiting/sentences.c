@@ -232,6 +232,11 @@ static void append(trace_waiting_line *line, const char *text)
         bool printable;
         uint64_t us;
         size_t bytes = sim_text_next(text, rest, &printable);
+        if (*text == *WAIT_AND) {
+            append(line, "; ");
+            append(line, text + 1);
+            return;
+        }
         if (read_instant(text, &us)) {
             bytes = read_instant(text, &us);
             printable = true;
@@ -262,8 +267,8 @@ static void join_shortest(inquiry *q)
         }
     }
     trace_waiting_line *first = &q->sentences[best], *second = first + 1;
-    append(first, " ");
-    append(first, second->text);
+    append(first, first->is_row ? "; " : " ");
+    append(first, second->text + strspn(second->text, " "));
     add_citations(first, second);
     q->sentences_n--;
     for (uint32_t i = best + 1; i < q->sentences_n; i++) {
@@ -345,7 +350,21 @@ void wait_say(inquiry *q, wait_rank rank, const char *format, ...)
 
 void wait_say_row(inquiry *q, sim_us us, const char *text)
 {
-    add_sentence(q, WAIT_DETAIL, wait_format(q, "  %-6s %s", wait_time(q, us), text), true);
+    const trace_waiting_line cited = q->draft;
+    size_t len = strcspn(text, WAIT_AND);
+    const size_t both = text[len] ? len + 1 + strcspn(text + len + 1, WAIT_AND) : len;
+    const char *pair = wait_format(q, "%.*s", (int)both, text);
+    /* A clause may already have a second one that explains it. */
+    len = us == UINT64_MAX || strchr(pair, ':') || strstr(pair, ", which") ||
+                  strstr(pair, ", but")
+              ? len
+              : both;
+    for (const char *time = us == UINT64_MAX ? "" : wait_time(q, us); *text;
+         time = "", len = strcspn(text, WAIT_AND)) {
+        q->draft = cited;
+        add_sentence(q, WAIT_DETAIL, wait_format(q, "  %-6s %.*s", time, (int)len, text), true);
+        text += len + (text[len] != '\0');
+    }
 }
 
 const char *wait_as_clause(inquiry *q, const trace_waiting_line *sentence)

@@ -13,8 +13,9 @@
 
 enum {
     TRACE_WAITING_LINES_MAX = 4,
-    TRACE_OUTAGE_LINES_MAX = 10,
+    TRACE_OUTAGE_LINES_MAX = 20,
     TRACE_TRAIL_MAX = 12,
+    TRACE_TRAIL_STOPS = 6,         /* from a failed wait to its fault */
     TRACE_WAITING_LOGGED_MAX = 12, /* lines about logs, where each has a long citation */
     TRACE_WAITING_TEXT_BYTES = 640,
     TRACE_WAITING_EVENTS_MAX = 32,
@@ -30,7 +31,7 @@ typedef struct trace_waiting_line {
     uint64_t shown[TRACE_WAITING_EVENTS_MAX];
     uint32_t shown_n;
     uint32_t first_shown; /* the one that its text shows first, or 0 */
-    bool is_row;          /* of a path: its text is indented, and begins with a duration */
+    bool is_row; /* of a path: its text is indented; a further clause has no duration */
 } trace_waiting_line;
 
 /* The way from the beginning of an outage back to its fault, as events with falling numbers. */
@@ -40,7 +41,7 @@ typedef struct trace_trail {
 } trace_trail;
 
 typedef struct trace_waiting { /* plain data; nothing needs to be freed */
-    trace_waiting_line lines[TRACE_WAITING_LOGGED_MAX];
+    trace_waiting_line lines[TRACE_OUTAGE_LINES_MAX];
     uint32_t lines_n;
     bool unknown;   /* no cause was found */
     bool has_doubt; /* the last line says only that */
@@ -87,6 +88,9 @@ bool trace_why_awaited(const trace *t, uint64_t seq, const trace_waiting *why,
 /* From a success, a timeout or a failed expectation back along its request's legs, to the fault
  * that has delayed it.  It is empty if no fault has. */
 trace_trail trace_trail_of_request(const trace_model *m, uint64_t seq);
+/* From any failed expectation through the events that its reason cites, to the faults that it
+ * names.  It is empty if it names none. */
+trace_trail trace_trail_of_reason(const trace_model *m, uint64_t seq, const trace_waiting *why);
 /* Whether the event is an expectation about a measure, such as `outage at most 1s`. */
 bool trace_is_bound(const trace_event *e);
 /* For a failed bound on a load's service, or on elections.  It is empty for any other event,

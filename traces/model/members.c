@@ -1,0 +1,57 @@
+/* members.c - see members.h. */
+#include "traces/model/members.h"
+#include "traces/model/event_lists.h"
+#include "traces/model/event_times.h"
+
+sim_membership trace_members_at(const trace_model *m, sim_id node, const trace_event *e)
+{
+    const trace_event *change = node ? event_up_to(events_of(m, node, LIST_MEMBERS), e) : NULL;
+    return change ? change->delta->config : trace_model_trace(m)->members;
+}
+
+/* The entry that the node's members come from, as far as its log still shows it. */
+static sim_entry_id source_of_view(const trace_model *m, sim_id node, const trace_event *now)
+{
+    const event_list *changes = events_of(m, node, LIST_MEMBERS);
+    const sim_set voters = trace_voters(trace_members_at(m, node, now));
+    sim_entry_id entry = {0};
+    for (size_t i = events_up_to(changes, now); !entry.index && i--;) {
+        const trace_event *e = changes->at[i];
+        if (e->kind == SIM_EVENT_CONFIG && trace_voters(e->as->config.now) == voters)
+            entry.index = e->as->config.index;
+    }
+    trace_model_entry(m, node - 1U, entry.index, &entry.term, NULL);
+    return entry;
+}
+
+trace_view trace_model_view(const trace_model *m, sim_id node)
+{
+    const trace *t = trace_model_trace(m);
+    const trace_event *now = trace_event_numbered(t, trace_model_seq(m));
+    uint32_t n;
+    const trace_node *nodes = trace_model_nodes(m, &n);
+    const trace_node *own = &nodes[node - 1];
+    trace_view view = {own->members, own->members, TRACE_VIEW_CURRENT};
+    sim_entry_id newest = source_of_view(m, node, now);
+    for (sim_id id = 0; (id = sim_next(sim_first_nodes(n), id));) {
+        const sim_entry_id entry = source_of_view(m, id, now);
+        uint64_t term = 0;
+        trace_model_entry(m, node - 1U, entry.index, &term, NULL);
+        const bool has_it =
+            own->last.index >= entry.index && (!term || !entry.term || term == entry.term);
+        /* A deposed leader may keep a change that a later term has overtaken. */
+        if (entry.index <= newest.index ||
+            (!has_it && entry.term && entry.term < own->last.term))
+            continue;
+        const bool needs_commit =
+            t->header.members_count == SIM_MEMBERS_FROM_APPLY && own->commit < entry.index;
+        newest = entry;
+        view.newest = nodes[id - 1].members;
+        view.lag = !has_it        ? TRACE_VIEW_LACKS_ENTRY
+                   : needs_commit ? TRACE_VIEW_LACKS_COMMIT
+                                  : TRACE_VIEW_PENDING;
+    }
+    view.lag =
+        trace_voters(view.own) == trace_voters(view.newest) ? TRACE_VIEW_CURRENT : view.lag;
+    return view;
+}

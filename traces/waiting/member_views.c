@@ -1,0 +1,104 @@
+/* member_views.c - says how the nodes' views of the members differ while none of them leads.
+ *
+ *     n4 has the longest log, but still takes itself for a learner, because it has not learned
+ *     that its promotion is committed.  n2 and n3 count it as a voter. */
+#include "traces/model/commits.h"
+#include "traces/waiting/inquiry.h"
+
+/* nodes: 0 for the subject of the sentence. */
+static const char *lag_words(inquiry *q, trace_view view, sim_set nodes, const char *change)
+{
+    const char *has = !nodes ? "it has" : wait_phrase(q, "% has|they have", nodes);
+    if (view.lag == TRACE_VIEW_LACKS_COMMIT)
+        return wait_format(q, "because %s not learned that %s is committed", has, change);
+    return wait_format(q, "because %s not %s the entry of %s", has,
+                       view.lag == TRACE_VIEW_LACKS_ENTRY                     ? "received"
+                       : q->t->header.members_count == SIM_MEMBERS_FROM_APPLY ? "applied"
+                                                                              : "stored",
+                       change);
+}
+
+/* The other running voters that count this node as one. */
+static sim_set counted_by(const inquiry *q, sim_id id)
+{
+    sim_set nodes = 0;
+    for (sim_id other = 0; (other = sim_next(q->running & ~sim_one(id), other));)
+        nodes |=
+            sim_has(wait_voters(q, other), id) ? wait_voters(q, other) & sim_one(other) : 0;
+    return nodes;
+}
+
+static void say_unaware_voter(inquiry *q, sim_id id, trace_view view)
+{
+    bool is_longest = true;
+    for (sim_id other = 0; (other = sim_next(q->running & ~sim_one(id), other));)
+        is_longest &= trace_log_is_ahead(wait_node(q, id)->last, wait_node(q, other)->last);
+    const bool learns = sim_has(view.own.learners, id);
+    wait_say(q, WAIT_DETAIL, "%s %s%s, %s", wait_name(q, id),
+             is_longest ? "has the longest log, but " : "",
+             learns ? "still takes itself for a learner" : "does not know that it is a voter",
+             lag_words(q, view, 0, learns ? "its promotion" : "its addition"));
+    if (counted_by(q, id))
+        wait_say(q, WAIT_DETAIL, "%s %s as a voter",
+                 wait_phrase(q, "% counts|% count", counted_by(q, id)), wait_name(q, id));
+}
+
+static void say_outdated_view(inquiry *q, sim_set nodes, trace_view view)
+{
+    const sim_set added = trace_voters(view.newest) & ~trace_voters(view.own);
+    const sim_set removed = trace_voters(view.own) & ~trace_voters(view.newest);
+    const char *why = lag_words(q, view, nodes, "that change");
+    if (added)
+        wait_say(q, WAIT_DETAIL, "%s not among the %s that %s, %s",
+                 wait_phrase(q, "% is|% are", added),
+                 added & view.own.learners ? "voters" : "members",
+                 wait_phrase(q, "% knows|% know", nodes), why);
+    else
+        wait_say(q, WAIT_DETAIL, "%s %s, %s",
+                 wait_phrase(q, "% still counts|% still count", nodes),
+                 removed == nodes && sim_count(nodes) == 1
+                     ? "itself as a voter"
+                     : wait_phrase(q, "% as a voter|% as voters", removed),
+                 lag_words(q, view, nodes,
+                           removed & view.newest.learners ? "the demotion" : "the removal"));
+}
+
+/* A node that its own log has removed starts no election, although the others may still need it
+ * and refuse to do without its entries (thesis 4.2.2). */
+static void say_leaving_voter(inquiry *q, sim_id id)
+{
+    trace_commits commits;
+    trace_commits_find(q->t, &commits);
+    if (!sim_has(trace_commits_removed(&commits, q->seq), id) &&
+        !sim_has(wait_node(q, id)->members.learners, id))
+        wait_say(q, WAIT_DETAIL,
+                 "%s does not stand: it is no voter in its own, uncommitted configuration%s",
+                 wait_name(q, id), wait_no_vote_since(q, id, id));
+    trace_commits_free(&commits);
+}
+
+void wait_say_member_views(inquiry *q)
+{
+    trace_view views[SIM_NODES_MAX + 1];
+    sim_set outdated = 0;
+    wait_drop_citations(q);
+    for (sim_id id = 0; !q->t->foreign && (id = sim_next(q->running, id));) {
+        views[id] = trace_model_view(q->model, id);
+        if (sim_has(trace_voters(views[id].own), id))
+            outdated |= views[id].lag ? sim_one(id) : 0;
+        else if (sim_has(trace_voters(views[id].newest), id))
+            say_unaware_voter(q, id, views[id]);
+        else if (counted_by(q, id) && !wait_elector(q, id)->campaigns &&
+                 trace_removal_of(q->t, q->seq, id))
+            say_leaving_voter(q, id);
+    }
+    for (sim_id first; (first = sim_next(outdated, 0));) {
+        sim_set alike = 0;
+        for (sim_id id = 0; (id = sim_next(outdated, id));)
+            if (views[id].lag == views[first].lag &&
+                wait_voters(q, id) == wait_voters(q, first))
+                alike |= sim_one(id);
+        say_outdated_view(q, alike, views[first]);
+        outdated &= ~alike;
+    }
+}
