@@ -1,0 +1,1 @@
+../a45fecb/new/my_c/raft.c
