@@ -299,3 +299,11 @@ def test_firing_one_of_its_own_timers_gets_advice_that_works(t):
             1, out=["mode own_timers", "`await leader within 10s`"], not_out="try `timeout"
         )
     check_cases(t, engine(), {"advised": start + "await leader within 10s"})
+
+
+def test_an_obsolete_tail_is_called_kept_and_no_write_is_called_lost(t):
+    lines = """cluster 5; elect n1; partition n1 n4 | others; repeat 5; propose n1 "add 1"; end
+        settle; elect n2; repeat 2; propose n2 "add 10"; end; converge; snapshot n2; repeat 5
+        propose n2 "add 10"; end; converge; crash n1; heal; advance 3s"""
+    t.wavetank("run", "--engine", engine(), t.write("x.scenario", lines.replace(";", "\n"))).expect(
+        1, "n4 keeps 5@1", not_out=["is lost", "loses 5@1"])

@@ -159,6 +159,26 @@ static bool narrow_to_membership(const loss_search *s, trace_loss *loss)
     return false;
 }
 
+/* An adapter may report a snapshot, and then the entries that the library has kept behind it.
+ * Removes those from the end of the loss.  False: nothing is left of it. */
+static bool narrow_to_step(const loss_search *s, trace_loss *loss)
+{
+    uint64_t end = loss->seq;
+    while (end < s->t->events_n && s->t->events[end].kind == SIM_EVENT_APPEND &&
+           s->t->events[end].node_id == loss->node)
+        end++;
+    if (s->t->events[loss->seq - 1].kind != SIM_EVENT_SNAPSHOT || end == loss->seq)
+        return true;
+    trace_model_seek(s->after, end);
+    while (loss->last.index >= loss->first.index && loss->last.term &&
+           term_at(s->after, loss->node, loss->last.index) == loss->last.term) {
+        loss->last.index--;
+        loss->last.term = term_at(s->before, loss->node, loss->last.index);
+    }
+    trace_model_seek(s->after, loss->seq);
+    return loss->last.index >= loss->first.index;
+}
+
 static void compare_logs(const loss_search *s, trace_loss loss)
 {
     const trace_node *old = server_in(s->before, loss.node);
@@ -169,6 +189,8 @@ static void compare_logs(const loss_search *s, trace_loss loss)
         return;
     loss.first = (sim_entry_id){kept + 1, term_at(s->before, loss.node, kept + 1)};
     loss.last = old->last;
+    if (!narrow_to_step(s, &loss))
+        return;
     loss.was_durable = destroys_durable_data(s, &loss);
     const bool matters = always_matters(s, &loss);
     if (narrow_to_evidence(s, &loss) || narrow_to_membership(s, &loss) || matters)

@@ -136,6 +136,16 @@ static void put_conflict(const harm *x, const history_entry entries[2], const si
     sim_text_free(&values[1]);
 }
 
+/* A node that has not even reached the entry's term, and has committed nothing in its place, is
+ * only behind.  Raft would still bring it the entry. */
+static bool is_only_behind(const harm *x, sim_id node, sim_entry_id entry)
+{
+    uint32_t n;
+    trace_model_seek(x->history.model, x->violation->seq);
+    const trace_node *state = node ? &trace_model_nodes(x->history.model, &n)[node - 1] : NULL;
+    return state && state->term < entry.term && state->commit < entry.index;
+}
+
 /* Of two entries at one index, each node is without the other's.  `fate` is how to call that.
  */
 static void put_missing_writes(const harm *x, const history_entry entries[2],
@@ -147,7 +157,8 @@ static void put_missing_writes(const harm *x, const history_entry entries[2],
         if (entry_words_is_write(&entries[i]) &&
             (entries[i].content->checksum != entries[!i].content->checksum ||
              entries[i].id.term != entries[!i].id.term) &&
-            history_acknowledgment(&x->history, &entries[i])) {
+            history_acknowledgment(&x->history, &entries[i]) &&
+            !is_only_behind(x, nodes[!i], entries[i].id)) {
             sim_text_format(x->out, "On %s, ", name_of(x, nodes[!i]));
             entry_words_entry(&x->history, &entries[i], x->out);
             sim_text_format(x->out, " is %s.\n", fate);
@@ -178,6 +189,17 @@ static void compare_entries(harm *x)
 static void compare_previous_entries(harm *x)
 {
     compare_facts_at(x, x->index[0] ? x->index[0] - 1 : 0, true);
+    const trace_event *append = x->history.facts[1];
+    const trace_event *before = append && append->seq > 2 ? append - 1 : NULL;
+    if (!before || before->kind != SIM_EVENT_SNAPSHOT || before->node_id != append->node_id)
+        return;
+    const history_entry had =
+        history_entry_of(&x->history, append->node_id, x->index[0], before->seq - 1);
+    if (had.id.term && had.id.term == entry_at_fact(x, 1, x->index[0]).id.term)
+        sim_text_format(
+            x->out,
+            "%s keeps %s, although its new snapshot has replaced the entry before it.\n",
+            append->node, trace_entry(had.id).text);
 }
 
 /* The second fact is a follower's reply to its leader. */
