@@ -417,8 +417,8 @@ static const struct mistake of_blocks[] = {
           "inject n1 -> n2\n"),
      "2:15+2 a node sends nothing to itself\n"
      "3:9+2 messages are numbered from #1\n"
-     "4:9+3 'foo' is no node, type or number of a message | write: deliver [A -> B] [TYPE] [#ID], or deliver N\n"
-     "5:11+1 a node is missing here | write: drop [all] [A -> B] [TYPE] [#ID]\n"
+     "4:9+3 'foo' is no node, type or number of a message | write: deliver [A -> B] [TYPE] [#ID] [FIELD VALUE]…, or deliver N\n"
+     "5:11+1 a node is missing here | write: drop [all] [A -> B] [TYPE] [#ID] [FIELD VALUE]…\n"
      "6:9+2 there is no node 'n9' in this cluster | the cluster is n1 n2 n3 n4 n5\n"
      "7:16+3 'foo' is no node, type or number of a message | write: expect message [A -> B] [TYPE] [FIELD VALUE]…, or expect no message [A -> B] [TYPE] [FIELD VALUE]…\n"
      "8:13+3 'foo' is no node, type or number of a message | write: expect sent A -> B TYPE [FIELD VALUE]… [[at least|most] N times]\n"

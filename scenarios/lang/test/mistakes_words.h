@@ -48,7 +48,7 @@ static const struct mistake of_words[] = {
           "hold n1 -> n2 RequestVote\n"
           "cut RequestVote\n"
           "expect n1 follows RequestVote\n"),
-     "3:5+11 'RequestVote' is a type of message, not a node | write: cut A -> B, or cut A <-> B; deliver, drop, duplicate, delay and hold take a type of message\n"
+     "3:5+11 'RequestVote' is a type of message, not a node | write: cut A -> B, or cut A <-> B, or cut SHAPE; deliver, drop, duplicate, delay and hold take a type of message\n"
      "4:19+11 'RequestVote' is a type of message, not a node | write: expect NODES follows NODE, or expect NODES follows nobody\n"},
     {"more than the command takes after its nodes",
      TEXT("cluster 3\n"
@@ -92,7 +92,7 @@ static const struct mistake of_words[] = {
           "heal n1 <->\n"),
      "2:10+1 '->' is missing here | write: cut n1 <-> n2\n"
      "3:12+1 a node is missing here | write: heal, or heal NODES, or heal A -> B, or heal A "
-     "<-> B\n"},
+     "<-> B, or heal SHAPE\n"},
     {"a missing number",
      TEXT("cluster 3\n"
           "expect n1 commit\n"),
