@@ -21,7 +21,9 @@ def test_delve_stops_in_a_library_with_goroutines_and_finds_its_source(t):
     need("dlv")
     template(t, "goroutines", *BUILDER, "-o", "../elsewhere")
     t.folder = str(Path(t.folder).parent)
-    check_program(t, "./elsewhere", 30, dict.fromkeys(CALLS.values(), r"(?s)> engine/raft\..*\n=> +\d+:"))
+    check_program(
+        t, "./elsewhere", 30, dict.fromkeys(CALLS.values(), r"(?s)> \S+ \./mine/raft/.*\n=> +\d+:")
+    )
 
 
 def test_a_go_plugin_points_to_the_program(t):
@@ -41,11 +43,15 @@ def test_a_report_says_where_the_handler_of_a_goroutine_waits(t):
     t.write("main.go", t.read("main.go").replace("s.raft.AppendEntries", waits))
     subprocess.run(BUILDER, cwd=t.folder, check=True)
     story = "cluster 3\nelect n1\nisolate n1\nelect n2\nheal\ncut n1 -> n3\nheartbeat n2\nsettle\n"
-    done = t.wavetank("run", "--engine=./engine", t.scenario("a.scenario", story + "expect n1 follower\n"))
+    done = t.wavetank(
+        "run", "--engine=./engine", t.scenario("a.scenario", story + "expect n1 follower\n")
+    )
     done.expect(1, out=["A handler of n1 has not returned", "(main.go:"], not_out="Raft's rule")
 
 
-@pytest.mark.parametrize(("file", "count"), [("debug/mine", 30), ("debug/libengine.so", 4), ("release/mine", 4)])
+@pytest.mark.parametrize(
+    ("file", "count"), [("debug/mine", 30), ("debug/libengine.so", 4), ("release/mine", 4)]
+)
 def test_gdb_stops_in_a_rust_adapter(t, file, count):
     need("gdb")
     template(t, "rust", "cargo", "build", "--quiet", *(["--release"] if "release" in file else []))

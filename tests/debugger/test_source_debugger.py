@@ -9,7 +9,17 @@ from pathlib import Path
 
 import pytest
 from harness import PROGRAM, ROOT, needs_bugs
-from source_stops import CALLS, STORY, TRACE, check_program, debug, events_of, need, sample, template
+from source_stops import (
+    CALLS,
+    STORY,
+    TRACE,
+    check_program,
+    debug,
+    events_of,
+    need,
+    sample,
+    template,
+)
 
 C_TEMPLATE = Path(ROOT, "sim/engines/new/c")
 PYTHON = shlex.join([sys.executable, "-B", f"{ROOT}/sim/engines/new/python/main.py"])
@@ -44,8 +54,12 @@ def greeting_only(t, **fields):
 def test_gdb_stops_in_the_call_that_made_an_event(t, plugin, count):
     for e, source in sample(events_of(t, plugin), count):
         commands = "print/d ((server *)self)->config.id"
-        done = debug(t, plugin, commands, f"--at={e['seq']}").expect(0, out=f"$1 = {e['node'][1]}\n")
-        assert re.search(rf"#0  {CALLS[source['kind']]} \(self=\w+, now={source['at_us']},", done.out)
+        done = debug(t, plugin, commands, f"--at={e['seq']}").expect(
+            0, out=f"$1 = {e['node'][1]}\n"
+        )
+        assert re.search(
+            rf"#0  {CALLS[source['kind']]} \(self=\w+, now={source['at_us']},", done.out
+        )
 
 
 @pytest.mark.slow
@@ -61,13 +75,18 @@ def test_a_message_that_waited_for_the_disk_belongs_to_the_call_that_made_it(t, 
     reply = at(events_of(t, plugin, story), kind="send", node="n2", type="RequestVoteReply")
     commands = "tbreak raft_receive; continue; continue"
     done = debug(t, plugin, commands, reply).expect(0, out=["raft.c:", "The run has ended: passed"])
-    assert re.match(r"n2 handles the call 'receive', which makes .* deliver #\d+ RequestVote ", done.out)
+    assert re.match(
+        r"n2 handles the call 'receive', which makes .* deliver #\d+ RequestVote ", done.out
+    )
 
 
 @pytest.mark.slow
 @pytest.mark.long
 def test_a_pause_in_the_debugger_is_no_hang(t, plugin):
-    for engine, pause in (plugin, "call (int)usleep(2500000)"), (PYTHON, "!__import__('os').system('sleep 2.5')"):
+    for engine, pause in (
+        (plugin, "call (int)usleep(2500000)"),
+        (PYTHON, "!__import__('os').system('sleep 2.5')"),
+    ):
         delivery = at(events_of(t, engine, VOTE), kind="deliver")
         done = debug(t, engine, f"{pause}; continue", delivery, "--engine-timeout=1")
         done.expect(0, out="The run has ended: passed")
@@ -107,7 +126,9 @@ def test_pdb_examines_an_exception(t):
 def test_a_library_with_its_own_files_stops_before_it_loads_them(t):
     need("gdb")
     adapter, *others = Path(ROOT, "tests/engines/own_files").glob("*.c")
-    engine = compile_plugin(t.folder, "-g", "-Wl,--wrap=fsync,--wrap=fdatasync", *others, adapter=adapter)
+    engine = compile_plugin(
+        t.folder, "-g", "-Wl,--wrap=fsync,--wrap=fdatasync", *others, adapter=adapter
+    )
     restart = at(events_of(t, engine), kind="restart")
     done = debug(t, engine, "break store_open; continue; continue", restart)
     done.expect(0, out=["n2 handles the call 'start'", "The run has ended: passed"])
@@ -117,9 +138,17 @@ def test_a_library_with_its_own_files_stops_before_it_loads_them(t):
 @pytest.mark.slow
 def test_under_a_debugger_it_stops_there_and_starts_none(t, plugin):
     delivery = at(events_of(t, plugin, VOTE), kind="deliver", node="n3")
-    commands = "set environment PATH /none", "run", "tbreak my_raft.c:receive", "continue", "print/d head->to"
+    commands = (
+        "set environment PATH /none",
+        "run",
+        "tbreak my_raft.c:receive",
+        "continue",
+        "print/d head->to",
+    )
     arguments = PROGRAM, "replay", "--debug", delivery, "--engine", plugin, "story.scenario"
-    done = t.wavetank("-batch", *(f"-ex={it}" for it in commands), "--args", *arguments, program="gdb")
+    done = t.wavetank(
+        "-batch", *(f"-ex={it}" for it in commands), "--args", *arguments, program="gdb"
+    )
     done.expect(0, out=["SIGTRAP", "$1 = 3"])
 
 
@@ -136,23 +165,37 @@ def test_the_command_debug_returns_also_on_a_branch(t):
 def test_each_obstacle_has_a_message_that_says_what_to_do(t, plugin):
     events = events_of(t, plugin, STORY)
     delivery = at(events, kind="deliver")
-    debug(t, plugin, "", at(events, kind="crash")).expect(2, err=["no call of the engine", "such as E"])
+    debug(t, plugin, "", at(events, kind="crash")).expect(
+        2, err=["no call of the engine", "such as E"]
+    )
     debug(t, plugin, "").expect(2, err=["no failure", "--at"])
     debug(t, plugin, "", "--step").expect(2, err=":debug")
     debug(t, "native", "", delivery).expect(2, err="give it with --engine")
     debug(t, compile_plugin(t.folder), "", delivery).expect(2, err=["no debug information", "-g"])
-    mixed = debug(t, plugin, "", delivery, "--against=./mine.so", subject=t.scenario("m.scenario", "cluster 3\noption n1 build old\nelect n1\n"))
+    mixed = debug(
+        t,
+        plugin,
+        "",
+        delivery,
+        "--against=./mine.so",
+        subject=t.scenario("m.scenario", "cluster 3\noption n1 build old\nelect n1\n"),
+    )
     mixed.expect(2, err="mixed builds")
-    missing = t.wavetank("replay", "--debug", delivery, "--engine", plugin, TRACE, env={"PATH": "/none"})
+    missing = t.wavetank(
+        "replay", "--debug", delivery, "--engine", plugin, TRACE, env={"PATH": "/none"}
+    )
     missing.expect(2, err="apt install gdb")
     t.write(TRACE, t.read(TRACE).replace("1ms..9ms", "2ms..5ms"))
     debug(t, plugin, "", delivery).expect(2, err="give the scenario instead")
 
 
-@pytest.mark.parametrize(("fields", "hint"), [
-    ({}, "wavetank new --upgrade"),
-    ({"debugger": "own", "processes": "each"}, "one process"),
-])
+@pytest.mark.parametrize(
+    ("fields", "hint"),
+    [
+        ({}, "wavetank new --upgrade"),
+        ({"debugger": "own", "processes": "each"}, "one process"),
+    ],
+)
 def test_an_engine_that_is_not_supported_gets_a_hint_and_no_offer(t, fields, hint):
     engine, name = greeting_only(t, **fields), t.scenario("a.scenario", VOTE)
     debug(t, engine, "", subject=name).expect(2, err=hint)

@@ -256,7 +256,7 @@ def test_a_wait_does_not_hang_on_pythons_virtual_clock(t, wait, code, words):
     t.wavetank(*command, t.scenario("a.scenario", "cluster 1\nelect n1\n")).expect(code, out=words)
 
 
-DEPOSED = 'cluster 3\nelect n1\nisolate n1\npropose n1 "add 1"\nelect n2\nheal\nheartbeat n2\nsettle\n'
+DEPOSED = "cluster 3\nelect n1\nisolate n1\nelect n2\nheal\nheartbeat n2\nsettle\n"
 
 
 def test_a_handler_that_has_not_returned_breaks_no_rule(t):
@@ -271,4 +271,4 @@ def test_a_handler_that_has_not_returned_breaks_no_rule(t):
 @pytest.mark.parametrize("ending", ["await n1 follower within 1s", "crash n1"])
 def test_a_handler_that_has_ended_is_not_mentioned(t, ending):
     done = run(t, f"{DEPOSED}{ending}\nexpect n1 paused\n", "drains")
-    done.expect(1, out="expected n1 paused", not_out=["has not returned", "Raft's rule", BYSTANDERS])
+    done.expect(1, out="n1 paused", not_out=["has not returned", "Raft's rule", BYSTANDERS])

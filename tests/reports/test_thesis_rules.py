@@ -10,7 +10,9 @@ from test_evidence import marks, run
 
 TABLE = Path(ROOT, "traces/conduct/thesis_rules.h").read_text("utf-8")
 RULES = dict(re.findall(r'X\((\w+), "thesis \d[^"]+", \w+,[\s\\]+"(.*?)"\)', TABLE))
-MARK = re.compile(r"^  > E(\d+) .*\n(?: {9,}.*\n)* {8}! (.*)\n {8}! Raft's rule \(thesis .*?\): (.*)", re.M)
+MARK = re.compile(
+    r"^  > E(\d+) .*\n(?: {9,}.*\n)* {8}! (.*)\n {8}! Raft's rule \(thesis .*?\): (.*)", re.M
+)
 
 # By scenario of scenarios/bugs: the step in which the bug acts, its rule, and words of the mark.
 PLANTED = {
@@ -41,7 +43,10 @@ REAL = {
     "etcd/found/stale_lease": ("lease_ends_in_time", "that its adapter reports"),
     "hashicorp/found/nonvoter_obeys_a_transfer": ("only_voters_campaign", "n2 campaigns"),
     "hashicorp/found/failed_change_is_used": ("newest_members_are_used", "fails to store"),
-    "hashicorp/found/variants/failed_change_commits_alone": ("newest_members_are_used", "fails to store"),
+    "hashicorp/found/variants/failed_change_commits_alone": (
+        "newest_members_are_used",
+        "fails to store",
+    ),
 }
 PRE_VOTES = {
     "pre_vote_is_granted": ("denies", "await leader within 2s"),

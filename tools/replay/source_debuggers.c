@@ -17,7 +17,11 @@
 /* clang-format off */
 /* A breakpoint at the address itself precedes the prologue, and shows wrong arguments at -O0. */
 static const char attach_script[] =
-    "quietly('attach %d' % int(gdb.convenience_variable('process')))\n"
+    "try:\n"
+    "    quietly('attach %d' % int(gdb.convenience_variable('process')))\n"
+    "except gdb.error as error:\n"
+    "    print('wavetank: %s\\n  = put `gdb -ex run --args` before this command' % error)\n"
+    "    gdb.execute('quit 127')\n"
     "at = int(gdb.convenience_variable('function'))\n"
     "block = gdb.block_for_pc(at)\n"
     "while block and block.superblock and not block.superblock.is_static:\n"
@@ -40,7 +44,10 @@ static const char rust_script[] =
     "def source():\n"
     "    table = gdb.selected_frame().find_sal().symtab\n"
     "    return table.fullname() if table else ''\n"
+    "while gdb.selected_frame().type() == gdb.INLINE_FRAME:\n"
+    "    quietly('up')\n"
     "binding = source().rpartition('/')[0] + '/'\n"
+    "quietly('finish')\n"
     "def is_users():\n"
     "    return source().endswith('.rs') and not source().startswith((binding, '/rust')) and \\\n"
     "        not re.search('/library/(core|std|alloc)/', source())\n"

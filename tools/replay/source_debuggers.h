@@ -34,5 +34,6 @@ bool source_debugger_prepare(source_debugger kind, sim_text *why);
 /* These replace the process by the prepared debugger.  They return only if that fails. */
 void source_debugger_run(char *const *argv);
 void source_debugger_attach(pid_t process, uintptr_t function);
+enum { SOURCE_NOT_ATTACHED = 127 }; /* the exit code of a gdb that may not attach */
 
 #endif

@@ -9,6 +9,7 @@
 #include <poll.h>
 #include <signal.h>
 #include <stdlib.h>
+#include <sys/wait.h>
 #include <unistd.h>
 
 static struct session {
@@ -76,6 +77,8 @@ static bool count_call(sim_id node, const char *name, uintptr_t function)
     if (--session.calls_left)
         return false;
     sim_call_watch = NULL;
+    if (function && !session.is_debugged) /* Ctrl-C at the prompt is only for gdb */
+        setpgid(0, 0);
     if (write(session.arrival[1], &function, sizeof function) < 0)
         return false;
     if (session.kind == SOURCE_IDE) {
@@ -140,12 +143,12 @@ static bool run_in_child(void)
         (void)signal(SIGINT, SIG_DFL);
         source_debugger_attach(runner.pid, function);
         perror("wavetank: gdb");
-        _exit(EXIT_FAILURE);
+        _exit(SOURCE_NOT_ATTACHED);
     }
     os_child_wait(function ? &gdb : &runner);
-    os_child_end(&gdb);
+    const int status = os_child_end(&gdb);
     os_child_end(&runner);
-    return has_arrived;
+    return has_arrived && !(WIFEXITED(status) && WEXITSTATUS(status) == SOURCE_NOT_ATTACHED);
 }
 
 /* Meanwhile Ctrl-C is for the debugger, and the other signals do not concern our screen. */
