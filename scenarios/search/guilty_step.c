@@ -12,8 +12,8 @@
 
 static_assert(FIGURE_2_committed_is_applied < 64, "a set has a bit for each rule of Figure 2");
 
-/* Only the rules of Figure 2 tell two bugs of one cause apart.  The known files of 0.9.0 list no
- * others, and they must still hide a run of their bug that breaks one. */
+/* Only the rules of Figure 2 tell two bugs of one cause apart.  The known files of 0.9.0 list
+ * no others, and they must still hide a run of their bug that breaks one. */
 uint64_t search_rule_bit(const char *name)
 {
     const trace_rule *rule = trace_rule_named(name);

@@ -71,7 +71,8 @@ def test_pdb_stops_in_the_call_that_made_an_event(t, count):
 
 @pytest.mark.slow
 def test_a_message_that_waited_for_the_disk_belongs_to_the_call_that_made_it(t, plugin):
-    story = "cluster 3\nhold disk n2\ntimeout n1\nsettle\nheartbeat n1\nsettle\nrelease disk n2\nsettle\n"
+    story = "cluster 3\nhold disk n2\ntimeout n1\nsettle\n"
+    story += "heartbeat n1\nsettle\nrelease disk n2\nsettle\n"
     reply = at(events_of(t, plugin, story), kind="send", node="n2", type="RequestVoteReply")
     commands = "tbreak raft_receive; continue; continue"
     done = debug(t, plugin, commands, reply).expect(0, out=["raft.c:", "The run has ended: passed"])
