@@ -21,8 +21,7 @@ static search_waiting_line outline_line(const trace *t, const trace_waiting_line
     return out;
 }
 
-/* Leaves out the faults that out->reruns have shown to be idle.  Returns the events of the run.
- */
+/* Returns the events of the run. */
 static uint64_t outline_waiting(const scenario *s, const scenario_overrides *over,
                                 search_reason *out)
 {
@@ -32,7 +31,6 @@ static uint64_t outline_waiting(const scenario *s, const scenario_overrides *ove
     out->waiting_n = 0;
     if (run_scenario(s, &(run_options){.over = *over, .record = TRACE_TYPED}, &mistakes,
                      &ran)) {
-        ran.trace->reruns = &out->reruns.report;
         const trace *t = ran.trace;
         trace_waiting why;
         const bool waits = t->first_failure ? trace_why_waiting(t, t->first_failure, &why)

@@ -78,7 +78,8 @@ def test_a_failed_write_names_its_storage_error(t):
 
 @pytest.mark.parametrize(("script", "reason"), [
     ("elect n1; crash n2; await n2 candidate within 1s", "n2 is down (line 4)."),
-    ("expect n2 vote n1", "n1 has not started an election."),
+    ("expect n2 vote n1", "n1 has not started an election. "
+         "No timer fires while time stands still; try `timeout n1` or `advance`."),
     ("timeout n1; expect n2 vote n1",
      "n1 campaigned in term 1 because of `timeout n1` (line 3). "
      "The RequestVote to n2 is in flight; try `settle`."),

@@ -197,6 +197,17 @@ CASES = {
         {15},
         "n4 is not among the members that n3 knows",
     ),
+    "a lost entry": (
+        'scenario "A lost write"; cluster 3; option modes "own_timers advance forwarding"; '
+        'option pre_vote on; option check_quorum on; option election_timeout 1s..2s; option '
+        'heartbeat 100ms; campaign n1; await n1 leader within 5s; advance 500ms; load alice '
+        '"add 1" every 100ms timeout 7s; advance 250ms; crash n2 n3; advance 400ms; pause n1;'
+        ' restart n2 n3; advance 2500ms; resume n1; advance 8s; expect outage of alice at '
+        'most 1s',
+        "etcd.so",
+        {11, 15},
+        "n1 has lost the entry, and tells nobody",
+    ),
 }
 MARKS = {"native": [], "etcd.so": [pytest.mark.slow], "hashicorp.so": [pytest.mark.slow]}
 
@@ -208,6 +219,17 @@ def test_a_reason_cites_exactly_these_lines(t, name):
     assert cited_lines(told) == lines and words in told, told
     rows = [line for line in told.splitlines() if line.startswith("    ")]
     assert all(row.count("; ") + row.count(": ") <= 1 for row in rows), told
+
+
+@pytest.mark.parametrize("name", ["disks that have stored their votes", "idle disk", "own disk"])
+def test_the_report_has_the_same_reason(t, name):
+    told = reason_lines(t, CASES[name][0])
+    assert told in t.wavetank("run", "x.scenario").expect(1).out
+
+
+def test_what_only_reruns_know_follows_the_reason(t):
+    path = write(t, "cluster 3; elect n1; expect n3 follows n2")
+    t.wavetank("run", path).expect(1, out="neither `settle` nor more time was enough")
 
 
 def test_failed_elections_come_first_if_they_take_the_time(t):

@@ -314,9 +314,9 @@ def test_the_editor_shows_them_at_the_failed_line(t: Case) -> None:
         assert changes_in(diagnostic["message"]) == wanted
 
 
-def test_a_picture_of_a_stored_trace_leaves_out_the_same_fault_as_the_report(t: Case) -> None:
+def test_a_picture_of_a_stored_trace_has_the_same_reason_as_the_report(t: Case) -> None:
     path = t.write("a.scenario", "cluster 3\nelect n1\nisolate all\nawait n1 last 5 within 1s\n")
-    words, trace = "also fails without line 3", "out/json/a.trace.jsonl"
+    words, trace = "No side has a majority", "out/json/a.trace.jsonl"
     t.wavetank("run", path).expect(1, out=words)
     t.wavetank("render", "--summary", "--text", trace).expect(0, out=words)
     t.wavetank("render", "--summary", "--mermaid", trace).expect(0)

@@ -340,17 +340,14 @@ static void analyze(analysis *a)
     sim_text_free(&includer);
 }
 
-/* The report's paragraph, which leaves out what the reruns have refuted. */
-static void put_reason(const analysis *a, const trace_reruns *reruns, sim_text *out)
+static void put_reason(const analysis *a, sim_text *out)
 {
     scenario_diagnostics mistakes = {0};
     run r;
     if (run_scenario(a->failed, &(run_options){.record = TRACE_TYPED}, &mistakes, &r)) {
         trace_waiting why;
-        r.trace->reruns = reruns;
         if (trace_why_run_fails(r.trace, &why))
             trace_waiting_print(&why, false, out);
-        r.trace->reruns = NULL;
         run_free(&r);
     }
     scenario_diagnostics_free(&mistakes);
@@ -363,7 +360,7 @@ static void add_reruns(const analysis *a)
     rerun_find(a->failed, &(scenario_overrides){0}, RERUN_EVENTS_MAX, &found);
     sim_text_put(&message, json_string_value(json_object_get(a->failure, "message")));
     const size_t first_part = message.len;
-    put_reason(a, &found.report, &message);
+    put_reason(a, &message);
     trace_reruns_print(&found.report, false, &message);
     if (message.len > first_part) {
         message.at[--message.len] = '\0'; /* its last newline */

@@ -66,15 +66,10 @@ bool debugger_list_rows(debugger *d, const char *unused)
 {
     (void)unused;
     const size_t current = current_row(d);
-    rerun_result found;
-    trace lent = *d->trace;
-    if (debugger_has_failure(&lent) && !lent.violated &&
-        branches_find_reruns(&d->branches, &found))
-        lent.reruns = &found.report;
     trace_summary all;
     sim_text lines = {0};
-    trace_summary_find(&lent, NULL, &all);
-    trace_summary_print(&lent, &all, &lines);
+    trace_summary_find(d->trace, NULL, &all);
+    trace_summary_print(d->trace, &all, &lines);
     const char *line = lines.at;
     for (size_t i = 0, row = 0; i < all.n; i++) {
         const size_t len = strcspn(line, "\n") + 1;

@@ -1,31 +1,7 @@
-/* reruns.c - the paragraph "What would make it hold", and questions about the reruns. */
+/* reruns.c - the paragraph "What would make it hold". */
 #include "traces/model/reruns.h"
 
 #include <assert.h>
-
-bool trace_reruns_found(const trace *t, trace_remedy_kind kind)
-{
-    for (uint32_t i = 0; t->reruns && i < t->reruns->changes_n; i++)
-        if (t->reruns->changes[i].kind == kind)
-            return true;
-    return false;
-}
-
-bool trace_fault_is_idle(const trace *t, uint32_t line)
-{
-    for (uint32_t i = 0; t->reruns && i < t->reruns->idle_faults_n; i++)
-        if (t->reruns->idle_faults[i] == line)
-            return true;
-    return false;
-}
-
-bool trace_line_decides(const trace *t, uint32_t line)
-{
-    for (uint32_t i = 0; t->reruns && i < t->reruns->deciding_lines_n; i++)
-        if (t->reruns->deciding_lines[i] == line)
-            return true;
-    return false;
-}
 
 void trace_reruns_print(const trace_reruns *reruns, bool colour, sim_text *out)
 {

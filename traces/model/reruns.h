@@ -16,7 +16,6 @@
 enum {
     TRACE_REMEDIES_MAX = 3,
     TRACE_REMEDY_TEXT_BYTES = 512,
-    TRACE_IDLE_FAULTS_MAX = 32,
     TRACE_DECIDING_LINES_MAX = 8,
 };
 
@@ -34,17 +33,13 @@ typedef enum trace_remedy_kind {
 /* A change with which the failed line holds, and so do all before it. */
 typedef struct trace_remedy {
     trace_remedy_kind kind;
+    uint32_t line;                      /* that it replaces or removes, or 0 */
     char text[TRACE_REMEDY_TEXT_BYTES]; /* printable: "without line 3: isolate n3" */
 } trace_remedy;
 
 typedef struct trace_reruns { /* plain data */
     trace_remedy changes[TRACE_REMEDIES_MAX];
     uint32_t changes_n;
-    /* Lines, as events name them, whose faults and administrative commands have no effect on
-     * the failure.  Without any one of them, and without all of them, the line fails in the
-     * same way.  Nor does their removal let a wait succeed that otherwise does not. */
-    uint32_t idle_faults[TRACE_IDLE_FAULTS_MAX];
-    uint32_t idle_faults_n;
     /* Lines of faults and options.  Without any one of them, or with another value, the failed
      * line holds. */
     uint32_t deciding_lines[TRACE_DECIDING_LINES_MAX];
@@ -54,12 +49,6 @@ typedef struct trace_reruns { /* plain data */
     bool has_ended_early; /* the budget did not last for all changes */
 } trace_reruns;
 
-/* Whether a change of this kind makes the line hold.  False if there were no reruns. */
-bool trace_reruns_found(const trace *t, trace_remedy_kind kind);
-/* Whether reruns have shown that the fault of this line has no effect on the failure. */
-bool trace_fault_is_idle(const trace *t, uint32_t line);
-/* Whether reruns have shown that the failure depends on the fault or option of this line. */
-bool trace_line_decides(const trace *t, uint32_t line);
 /* Appends an empty line, the heading "What would make it hold" and the indented changes.
  * Appends nothing if `reruns` is NULL or has no change, except that the search has ended early.
  */

@@ -243,6 +243,12 @@ static void explain_state(inquiry *q, const goal *g)
         explain_application(q, g);
 }
 
+static void explain_snapshot(inquiry *q, const goal *g)
+{
+    if (!wait_node(q, g->id)->crashed || !wait_node(q, g->id)->snapshot.index)
+        explain_application(q, g);
+}
+
 static void explain_count(inquiry *q, const goal *g, const char *name)
 {
     wait_say_passed(q, wait_format(q, "the %s of %s", name, wait_name(q, g->id)),
@@ -352,7 +358,7 @@ static const struct {
     {"state", .explain = explain_state},
     {"sessions", .explain = explain_sessions},
     {"role_changes", .explain = explain_role_changes, .is_about_election = true},
-    {"snapshot", .explain = explain_application},
+    {"snapshot", .explain = explain_snapshot},
     {"first", .explain = explain_first},
     {"config", .explain = explain_membership},
     {"learners", .explain = explain_membership},
@@ -443,8 +449,7 @@ static bool explain_condition(inquiry *q, const trace_event *e, bool *waits)
     q->explained = explained;
     if (has_findings(q) || q->is_about_election || q->is_settled) /* see "Why it differs" */
         return true;
-    *waits = in_command || (parts.n && !*parts.at[0].about &&
-                            is(parts.at[0].found, "pending") && !wait_is_useless(q));
+    *waits = in_command || (parts.n && !*parts.at[0].about && is(parts.at[0].found, "pending"));
     if (*waits)
         explain_cluster(q);
     return false;
@@ -523,7 +528,7 @@ static bool conclude(inquiry *q, bool waits, bool certain, trace_waiting *out)
          !wait_has_stopped_thread(q)); /* a stopped thread is named, but explains nothing */
     if (waits)
         wait_say_obstacles(q);
-    const bool found = (is_explained && !wait_has_only_idle_causes(q)) || q->named;
+    const bool found = is_explained || q->named;
     if (waits) {
         wait_say_non_voters(q);
         wait_say_scripted_options(q);
@@ -535,16 +540,11 @@ static bool conclude(inquiry *q, bool waits, bool certain, trace_waiting *out)
                            .has_failed = q->has_failed || is_plain_expect(q),
                            .request = wait_seq(q->awaited),
                            .append = wait_seq(q->stuck_append)};
-    const bool is_doubtful = out->unknown && !(q->t->reruns && q->t->reruns->changes_n);
     const char *doubt = found || wait_has_stopped_thread(q)
                             ? "The condition may wait for something else."
                             : "The cause is unknown.";
-    if (!found && q->idle_line)
-        doubt = wait_format(
-            q, "The cause is unknown: the line also fails without line %" PRIu32 ".",
-            q->idle_line);
     if (waits)
-        wait_pack(q, is_doubtful ? doubt : NULL, out);
+        wait_pack(q, out->unknown ? doubt : NULL, out);
     wait_close(q);
     return waits;
 }

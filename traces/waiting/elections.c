@@ -7,8 +7,9 @@
 
 void wait_say_no_timer(inquiry *q, const char *command, sim_id id)
 {
-    if (q->endless || wait_is_useless(q)) /* a timer would not end endless messages */
+    if (q->endless) /* a timer would not end endless messages */
         return;
+    q->advises_wait = true;
     const bool are_own =
         sim_modes_include(trace_model_options(q->model, id)->modes, "own_timers");
     wait_say(q, WAIT_DETAIL, "no timer fires while time stands still; try %s`advance`",

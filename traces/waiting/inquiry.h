@@ -46,7 +46,6 @@
 #include "traces/model/phrases.h"
 #include "traces/model/replies.h"
 #include "traces/model/request_records.h"
-#include "traces/model/reruns.h"
 #include "traces/waiting/waiting.h"
 
 #include <inttypes.h>
@@ -145,7 +144,7 @@ typedef struct inquiry {
     uint64_t longest_trip_us;
     const wait_counts *counts; /* see wait_count() */
     bool has_failed;           /* the condition needs a request that has failed */
-    bool is_settled;           /* no entry is left that could change its value */
+    bool is_settled;           /* nothing is left that could change its value */
     bool has_overshot;         /* the awaited number has been passed, so nothing hinders it */
     const trace_event *named_request; /* the attempt that the text is about */
     const trace_event *awaited;       /* see trace_waiting.request */
@@ -162,8 +161,8 @@ typedef struct inquiry {
     sim_set counted;        /* the subjects of WAIT_COUNTED sentences */
     bool explained;         /* a cause was found */
     bool named;             /* an omission was found */
-    uint32_t idle_line;     /* of a fault that was blamed, and then left out; or 0 */
-    bool blocked;           /* that cause is more than work in progress */
+    bool advises_wait;
+    bool blocked; /* that cause is more than work in progress */
     trace_waiting_line sentences[WAIT_SENTENCES_MAX], draft;
     wait_rank ranks[WAIT_SENTENCES_MAX];
     uint32_t sentences_n;
@@ -171,8 +170,7 @@ typedef struct inquiry {
     sim_set idle;               /* the servers that idle_sentence is about */
     const char *idle_sentence;
     bool suggests_timeout, has_content_followers;
-    /* The condition is about a role, a term or a leader.  A fault that keeps a node from being
-     * elected is then a reason, even if it would not be elected without that fault either. */
+    /* The condition is about a role, a term or a leader.  */
     bool is_about_election;
     bool is_in_outage; /* its sentences become a part of the story of one */
     sim_arena arena;
@@ -228,11 +226,6 @@ static inline sim_set wait_informed(const inquiry *q)
     for (const trace_event *e = q->t->events; e < q->t->events + q->seq; e++)
         forced |= trace_is_recovery(e) && e->as->lifecycle.forced ? sim_one(e->node_id) : 0;
     return forced ? forced : q->all;
-}
-/* Reruns have shown that neither messages nor time make the line hold. */
-static inline bool wait_is_useless(const inquiry *q)
-{
-    return q->t->reruns && q->t->reruns->waiting_is_useless;
 }
 static inline uint64_t wait_seq(const trace_event *e)
 {
@@ -369,10 +362,8 @@ bool wait_name_stopped(inquiry *q, sim_set nodes);
 sim_set wait_blame_paths(inquiry *q, sim_id caller, sim_set peers, bool writes);
 /* Blames the faults first..last of these servers. False: they have none. */
 bool wait_blame(inquiry *q, sim_set servers, wait_fault first, wait_fault last);
-/* Names the blamed faults, apart from those that reruns have shown to have no effect. */
+/* Names the blamed faults, and those of the legs. */
 void wait_say_obstacles(inquiry *q);
-/* After wait_say_obstacles(): it has left out such a fault, and no sentence states a cause. */
-bool wait_has_only_idle_causes(const inquiry *q);
 bool wait_has_stopped_thread(const inquiry *q); /* on any server */
 
 /* ---- scripted_faults.c and scenario_settings.c: these come after all other sentences ---- */
@@ -596,6 +587,7 @@ void wait_drop_citations(inquiry *q);
 void wait_cite_sentence(inquiry *q, const trace_waiting_line *sentence);
 const char *wait_line(inquiry *q, uint32_t line); /* cites it: "line 5" */
 /* Whether a sentence shows the reader this line of the scenario. */
+bool wait_shows_line(const trace_waiting_line *sentences, uint32_t n, uint64_t line);
 bool wait_has_cited_line(const inquiry *q, uint32_t line);
 /* Cites it: "`crash n1` (line 5)". */
 const char *wait_command_words(inquiry *q, const trace_event *command);

@@ -178,8 +178,12 @@ bool wait_name_leg(inquiry *q, const trace_path_leg *leg)
     const trace_delays own = {{trace_delay_of(leg)}, leg->fault.set != NULL};
     const bool is_closed =
         leg->fault.kind == TRACE_FAULT_CUT || leg->fault.kind == TRACE_FAULT_LINK_HELD;
-    if (leg->hidden.set && !(is_closed && trace_fault_is_idle(q->t, leg->hidden.set->line)) &&
-        wait_name_stopped(q, sim_one(leg->hidden.node))) {
+    /* A leader that is cut off from all would have a quorum without the stopped voter. */
+    const bool is_spare =
+        is_closed && sim_has(q->lacking, leg->voter) &&
+        wait_reachable(q, leg->leader, q->all, false) == sim_one(leg->leader) &&
+        !wait_lacking_quorum(q, leg->leader, q->running & ~sim_one(leg->leader), true);
+    if (leg->hidden.set && !is_spare && wait_name_stopped(q, sim_one(leg->hidden.node))) {
         if (is_closed)
             mark(q, own.at);
         return true;
@@ -241,32 +245,6 @@ static void say_delay(inquiry *q, const trace_delay *d)
 
 /* ---- the sentences ---- */
 
-/* Whether the failure depends on one of the blamed faults, as far as reruns can tell. */
-static bool has_effective_fault(const inquiry *q)
-{
-    for (sim_id id = 0; (id = sim_next(q->all, id));) {
-        for (wait_fault fault = 0; fault < WAIT_FAULTS; fault++)
-            if (sim_has(q->blamed[fault], id) &&
-                !trace_fault_is_idle(q->t, wait_fault_of(q, id, fault)->line))
-                return true;
-        for (wait_link_fault fault = 0; fault < WAIT_LINK_FAULTS; fault++)
-            for (sim_id to = 0; (to = sim_next(q->servers[id].blamed_links[fault], to));)
-                if (!trace_fault_is_idle(q->t, link_fault(q, id, to, fault)->line))
-                    return true;
-    }
-    return false;
-}
-
-/* A reason that counts a quorum accounts for each voter that it lacks, even for one that would
- * not complete it.  nodes: those that the fault affects. */
-static bool leaves_out(inquiry *q, const trace_event *fault, sim_set nodes)
-{
-    const bool is_idle = fault && !q->is_about_election && !(nodes & q->lacking) &&
-                         trace_fault_is_idle(q->t, fault->line);
-    q->idle_line = is_idle ? fault->line : q->idle_line;
-    return is_idle;
-}
-
 /* Whether "n1 and n2 are down (lines 8 and 10)" gives each node its own line. */
 static bool have_matching_lines(const inquiry *q, sim_set set, wait_fault fault)
 {
@@ -311,8 +289,6 @@ static void say_together(inquiry *q, sim_set set, wait_fault fault)
 static void say_servers(inquiry *q, wait_fault fault)
 {
     sim_set left = q->blamed[fault];
-    for (sim_id id = 0; (id = sim_next(left, id));)
-        left &= leaves_out(q, wait_fault_of(q, id, fault), sim_one(id)) ? ~sim_one(id) : q->all;
     while (left) {
         const sim_set set =
             have_matching_lines(q, left, fault) ? left : with_first_line(q, left, fault);
@@ -396,8 +372,6 @@ static void say_links(inquiry *q, wait_link_fault fault)
     uint32_t blocks = 0;
     for (const trace_event *e; (e = take_links(q, fault, links));)
         for (const char *block; (block = take_block(q, links));) {
-            if (leaves_out(q, e, q->lacking))
-                continue;
             wait_cite(q, e);
             if (blocks++ < LINK_SENTENCES_MAX)
                 wait_say(q, WAIT_OBSTACLE, "%s (%s, %s)", block, how, wait_places(q));
@@ -439,7 +413,6 @@ void wait_say_obstacles(inquiry *q)
     for (const trace_delay *d = q->delays.at; d < q->delays.at + q->delays.n; d++)
         if (!wait_has_cited_line(q, trace_fault_origin(&d->leg.fault)->line) || !d->peers)
             mark(q, d);
-    q->lacking = has_effective_fault(q) ? q->lacking : 0;
     for (wait_fault fault = 0; fault < WAIT_FAULTS; fault++)
         say_servers(q, fault);
     for (sim_id id = 0; (id = sim_next(q->all, id));)
@@ -447,14 +420,5 @@ void wait_say_obstacles(inquiry *q)
     say_links(q, WAIT_CUT);
     say_links(q, WAIT_HELD);
     for (const trace_delay *d = q->delays.at; d < q->delays.at + q->delays.n; d++)
-        if (!leaves_out(q, trace_fault_origin(&d->leg.fault), 0))
-            say_delay(q, d);
-}
-
-bool wait_has_only_idle_causes(const inquiry *q)
-{
-    for (uint32_t i = 0; i < q->sentences_n; i++)
-        if (q->ranks[i] != WAIT_SUBJECT && q->ranks[i] != WAIT_CONTEXT)
-            return false;
-    return q->idle_line != 0;
+        say_delay(q, d);
 }

@@ -9,8 +9,6 @@
 #include "traces/waiting/inquiry.h"
 #include "traces/waiting/path_rows.h"
 
-enum { COMMANDS_MAX = 4 }; /* in one sentence */
-
 /* ---- the first sentence ---- */
 
 /* ". n3 won term 2 at 1.39s", or "" if that says nothing new. */
@@ -49,25 +47,6 @@ static void say_skipped_time(inquiry *q, const sim_gap *gap)
                  "skipped time counts as an outage, from %s on; let time flow instead, as with "
                  "`await leader within 1min`",
                  wait_command_words(q, &q->t->events[gap->skipped_by - 1]));
-}
-
-/* The faults of that time without which reruns have shown the bound to hold. */
-static void say_deciding_faults(inquiry *q, const trace_event *first)
-{
-    const char *words = "";
-    uint32_t n = 0;
-    uint32_t line = 0;
-    for (const trace_fault_span *f = NULL;
-         n < COMMANDS_MAX && (f = trace_model_fault_during(q->model, first->seq, q->seq, f));) {
-        if (f->command->kind != SIM_EVENT_COMMAND || f->command->line == line)
-            continue;
-        line = f->command->line;
-        if (!wait_has_cited_line(q, line) && trace_line_decides(q->t, line))
-            words = wait_format(q, "%s%s%s", words, n++ ? ", " : "",
-                                wait_command_words(q, f->command));
-    }
-    if (n)
-        wait_say(q, WAIT_DETAIL, "the failure also depends on %s", words);
 }
 
 /* ---- the way back to the fault ---- */
@@ -129,14 +108,6 @@ static void insert_into_trail(trace_trail *trail, const trace_event *e)
     trail->at[i] = e->seq;
 }
 
-static bool shows_line(const trace_waiting_line *x, uint32_t line)
-{
-    for (uint32_t i = 0; i < x->shown_n; i++)
-        if (x->shown[i] == line)
-            return true;
-    return false;
-}
-
 trace_trail trace_trail_of_reason(const trace_model *m, uint64_t seq, const trace_waiting *why)
 {
     enum { FAULTS_MAX = 4 };
@@ -146,14 +117,14 @@ trace_trail trace_trail_of_reason(const trace_model *m, uint64_t seq, const trac
     for (const trace_waiting_line *x = why->lines; x < why->lines + why->lines_n; x++) {
         for (uint32_t i = 0; i < x->events_n && trail.n < FAULTS_MAX; i++) {
             const trace_event *command = wait_command_at(t, &t->events[x->events[i] - 1]);
-            if (command && shows_line(x, command->line) &&
+            if (command && wait_shows_line(x, 1, command->line) &&
                 trace_verb(command) != SIM_VERB_ELECT && sets_fault(m, seq, command))
                 insert_into_trail(&trail, command);
         }
     }
     while (trail.n > 1 && trace_verb(&t->events[trail.at[trail.n - 1] - 1]) == SIM_VERB_TIMEOUT)
-trail.n--; /* like `elect`, it has only set the stage */
-const uint64_t fault = trail.n ? trail.at[0] : seq;
+        trail.n--; /* like `elect`, it has only set the stage */
+    const uint64_t fault = trail.n ? trail.at[0] : seq;
     const uint64_t change = trace_reason(t, e);
     if (change > fault) {
         const trace_event *x = &t->events[change - 1];
@@ -277,7 +248,6 @@ void wait_tell_outage(inquiry *q, const trace_outage *o, const char *rank, trace
     const uint32_t before = q->sentences_n;
     wait_tell_path(q, &subject, &path);
     say_skipped_time(q, o->gap);
-    say_deciding_faults(q, o->began);
     find_trail(q, o, &path, subject.load, trail);
     if (q->sentences_n == before)
         wait_say(q, WAIT_DETAIL, "the cause is unknown");
@@ -292,7 +262,6 @@ void wait_tell_slow_request(inquiry *q, const sim_service_client *client, const 
     trace_path path;
     trace_path_of_turn(q->model, client, turn, q->seq, &path);
     wait_tell_path(q, &subject, &path);
-    say_deciding_faults(q, request);
     wait_add_to_trail(trail, request);
     wait_add_to_trail(trail, wait_named_fault(q));
     trace_path_free(&path);

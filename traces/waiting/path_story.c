@@ -33,10 +33,7 @@ static const char *joined(inquiry *q, const char *text, const char *separator, c
 
 static bool is_shown(const inquiry *q, uint64_t line)
 {
-    for (uint32_t i = 0; i < q->draft.shown_n; i++)
-        if (q->draft.shown[i] == line)
-            return true;
-    return wait_has_cited_line(q, (uint32_t)line);
+    return wait_shows_line(&q->draft, 1, line) || wait_has_cited_line(q, (uint32_t)line);
 }
 
 static bool is_worth_telling(const wait_row *row, const wait_clause *c)
@@ -169,6 +166,8 @@ static const char *electorate_words(const teller *s)
     for (const trace_delay *d = sum->delays.at; d < sum->delays.at + sum->delays.n; d++)
         then->lacking |= d->nodes | d->peers;
     wait_say_member_views(then);
+    if (then->leader && !sum->failed)
+        wait_say_quiet_timers(then, then->running & ~sim_one(then->leader), then->changed);
     return news_of(s, then);
 }
 

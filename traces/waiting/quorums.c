@@ -82,18 +82,17 @@ void wait_say_no_majority(inquiry *q, sim_set candidates)
     const sim_set voters = wait_voters(q, best) & q->running;
     const char *quorum = wait_quorum(q, best, side, false);
     const char *sides = sides_of(q, voters);
-    const wait_rank rank = q->is_about_election ? WAIT_DETAIL : WAIT_CONTEXT;
     if (sim_count(candidates) == 1)
-        wait_say(q, rank, "%s reaches %s; %s", wait_name(q, best),
+        wait_say(q, WAIT_DETAIL, "%s reaches %s; %s", wait_name(q, best),
                  others ? wait_format(q, "only %s", wait_names(q, others)) : "no other voter",
                  quorum);
     else if (!best_minority(q, voters))
-        wait_say(q, rank, "none of %s reaches a majority; %s", wait_names(q, candidates),
+        wait_say(q, WAIT_DETAIL, "none of %s reaches a majority; %s", wait_names(q, candidates),
                  quorum);
     else if (*sides)
-        wait_say(q, rank, "no side has a majority%s; %s", sides, quorum);
+        wait_say(q, WAIT_DETAIL, "no side has a majority%s; %s", sides, quorum);
     else
-        wait_say(q, rank, "no node reaches a majority; %s", quorum);
+        wait_say(q, WAIT_DETAIL, "no node reaches a majority; %s", quorum);
 }
 
 /* ---- changes of members ---- */

@@ -233,7 +233,7 @@ static clause undelivered(inquiry *q, const trace_call *call, fate f)
 {
     const trace_call_message *leg = trace_last_message(call);
     const trace_envelope *m = trace_envelope_of(leg->send);
-    const bool is_useless = wait_is_useless(q) || (call->campaign && call->campaign->ended);
+    const bool is_useless = call->campaign && call->campaign->ended;
     const char *kept = f == LOST ? NULL : wait_kept_back(q, leg->send, q->seq, false);
     const char *rest = " is in flight";
     bool needs_settle = false;
@@ -249,6 +249,7 @@ static clause undelivered(inquiry *q, const trace_call *call, fate f)
         rest = wait_format(q, " is still in flight%s", latency_of(q, leg->send));
     else
         needs_settle = !is_useless;
+    q->advises_wait |= needs_settle;
     return (clause){wait_format(q, "the %s %s ", m->type, call->reply.send ? "from" : "to"),
                     rest, rest, needs_settle};
 }

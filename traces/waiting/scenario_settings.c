@@ -101,18 +101,12 @@ static void say_setting(inquiry *q, const trace_setting *s)
 
 void wait_say_scripted_options(inquiry *q)
 {
-    bool has_deciding = q->blocked && q->counted; /* the fault behind the counts is named */
-    for (uint32_t i = 0; q->t->reruns && i < q->t->reruns->deciding_lines_n; i++)
-        has_deciding |= wait_has_cited_line(q, q->t->reruns->deciding_lines[i]) &&
-                        (q->blocked || !q->delays.n);
     const uint32_t end = q->sentences_n + OPTION_LINES_MAX;
     wait_drop_citations(q);
     for (trace_option_id option = 0; option < TRACE_OPTION_COUNT; option++) {
         for (sim_id id = 0; q->sentences_n < end && (id = sim_next(q->all, id));) {
             const trace_setting *s = trace_model_setting(q->model, id, option);
-            const bool decides = !has_deciding && trace_line_decides(q->t, s->line);
-            if (s->value && (decides || is_long_delay(q, id, option)) &&
-                !wait_has_cited_line(q, s->line))
+            if (s->value && is_long_delay(q, id, option) && !wait_has_cited_line(q, s->line))
                 say_setting(q, s);
         }
     }

@@ -163,8 +163,7 @@ static const char *effect_words(inquiry *q, const scripted_fault *f)
         return dormant;
     const char *duration = duration_words(q, f);
     const bool took_time = (f->ended ? f->ended->at_us : q->now_us) > f->command->at_us;
-    if (q->is_about_election && !seen.has_campaign &&
-        !trace_line_decides(q->t, f->command->line))
+    if (q->is_about_election && !seen.has_campaign)
         return wait_format(q, "%s, and no %s", duration,
                            took_time ? "election began in that time" : "time passed meanwhile");
     if (seen.has_stall)
@@ -175,15 +174,6 @@ static const char *effect_words(inquiry *q, const scripted_fault *f)
     return wait_format(q, "%s, and %s %s lost to it", duration,
                        seen.lost ? wait_number(q, seen.lost) : "no",
                        seen.lost > 1 ? "messages were" : "message was");
-}
-
-static void say_fault(inquiry *q, const scripted_fault *f)
-{
-    const char *command = wait_command_words(q, f->command);
-    if (f->nodes)
-        wait_say(q, WAIT_SCRIPTED, "%s %s", command, effect_words(q, f));
-    else
-        wait_say(q, WAIT_SCRIPTED, "the failure depends on %s", command);
 }
 
 /* ---- which faults are named ---- */
@@ -204,14 +194,8 @@ static bool falls_short(inquiry *q, const scripted_fault *f)
     if (q->is_about_election)
         return !seen.has_campaign && (f->kind != TRACE_FAULT_DOWN ||
                                       (f->ended && f->ended->at_us > f->command->at_us));
-    return f->kind != TRACE_FAULT_DOWN && !(f->ended && seen.lost);
+    return f->kind != TRACE_FAULT_DOWN && !seen.lost;
 }
-
-typedef struct paragraph {
-    bool expects_effect;
-    bool has_fault;    /* it cites one, or will */
-    bool has_deciding; /* it cites one without which the line holds */
-} paragraph;
 
 static bool would_be_on_leg(trace_fault_kind kind)
 {
@@ -219,21 +203,19 @@ static bool would_be_on_leg(trace_fault_kind kind)
     return is->is_of_link || is->blocks || is->waits_for_write;
 }
 
-static bool is_worth_naming(inquiry *q, const scripted_fault *f, paragraph p)
+static bool is_worth_naming(inquiry *q, const scripted_fault *f, bool expects_effect,
+                            bool has_fault)
 {
     if (f->kind == TRACE_FAULT_DOWN && f->has_ended_part && !f->ended)
         return false; /* obstacles.c names those of its nodes that are still in the way */
-    if (trace_line_decides(q->t, f->command->line))
-        return !p.has_deciding || !f->ended;
     if (!f->nodes || (q->has_path && !(f->nodes & q->counted) && would_be_on_leg(f->kind)))
         return false;
     /* A count must not accuse a node of what its fault may explain. */
-    if (!f->ended && f->kind != TRACE_FAULT_DOWN &&
-        !trace_fault_is_idle(q->t, f->command->line) && (!p.has_fault || f->nodes & q->counted))
+    if (!f->ended && !q->is_settled && f->kind != TRACE_FAULT_DOWN &&
+        (!has_fault || f->nodes & q->counted))
         return true;
-    return p.expects_effect &&
-           (p.has_fault ? !p.has_deciding && dormant_words(q, f, effects_of(q, f))
-                        : falls_short(q, f));
+    return expects_effect &&
+           (has_fault ? dormant_words(q, f, effects_of(q, f)) != NULL : falls_short(q, f));
 }
 
 void wait_say_scripted_faults(inquiry *q, bool expects_effect)
@@ -245,26 +227,23 @@ void wait_say_scripted_faults(inquiry *q, bool expects_effect)
     for (const trace_delay *d = q->delays.at; d < q->delays.at + q->delays.n; d++)
         if (wait_has_cited_line(q, trace_fault_origin(&d->leg.fault)->line))
             return;
-    paragraph p = {.expects_effect =
-                       expects_effect && !trace_reruns_found(q->t, TRACE_REMEDY_BUGS)};
+    bool has_fault = false; /* some sentence cites one */
     scripted_fault faults[EXAMINED_MAX];
     uint32_t n = 0;
     for (const trace_event *e = q->t->events + q->seq;
          e-- > q->t->events && n < EXAMINED_MAX;) {
-        if (e->kind != SIM_EVENT_COMMAND || !e->line)
-            continue;
-        const bool decides = trace_line_decides(q->t, e->line);
-        if (!decides && !may_set_fault(e))
+        if (e->kind != SIM_EVENT_COMMAND || !e->line || !may_set_fault(e))
             continue;
         scripted_fault *f = &faults[n++];
         *f = fault_of(q, e);
-        p.has_fault |= decides || (f->nodes && is_cited(q, f));
-        p.has_deciding |= decides && is_cited(q, f);
+        has_fault |= f->nodes && is_cited(q, f);
     }
     wait_drop_citations(q);
     for (uint32_t i = 0, named = 0; i < n && named < NAMED_MAX; i++) {
-        if (!is_cited(q, &faults[i]) && is_worth_naming(q, &faults[i], p)) {
-            say_fault(q, &faults[i]);
+        if (!is_cited(q, &faults[i]) &&
+            is_worth_naming(q, &faults[i], expects_effect, has_fault)) {
+            const char *command = wait_command_words(q, faults[i].command);
+            wait_say(q, WAIT_SCRIPTED, "%s %s", command, effect_words(q, &faults[i]));
             named++;
         }
     }

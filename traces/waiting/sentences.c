@@ -1,5 +1,6 @@
 /* sentences.c - formats the findings of an inquiry and packs them into a few lines. */
 #include "traces/model/event_times.h"
+#include "traces/model/reruns.h"
 #include "traces/model/server_logs/origin.h"
 #include "traces/model/typed_fields.h"
 #include "traces/waiting/inquiry.h"
@@ -213,13 +214,18 @@ const char *wait_command_words(inquiry *q, const trace_event *command)
                        wait_place(q, command));
 }
 
-bool wait_has_cited_line(const inquiry *q, uint32_t line)
+bool wait_shows_line(const trace_waiting_line *sentences, uint32_t n, uint64_t line)
 {
-    for (uint32_t i = 0; i < q->sentences_n; i++)
-        for (uint32_t k = 0; k < q->sentences[i].shown_n; k++)
-            if (q->sentences[i].shown[k] == line)
+    for (uint32_t i = 0; i < n; i++)
+        for (uint32_t k = 0; k < sentences[i].shown_n; k++)
+            if (sentences[i].shown[k] == line)
                 return true;
     return false;
+}
+
+bool wait_has_cited_line(const inquiry *q, uint32_t line)
+{
+    return wait_shows_line(q->sentences, q->sentences_n, line);
 }
 
 /* ---- lines ---- */
@@ -390,6 +396,7 @@ void wait_pack(inquiry *q, const char *doubt, trace_waiting *out)
         q->sentences[q->sentences_n] = (trace_waiting_line){0};
         append(&q->sentences[q->sentences_n++], doubt);
     }
+    out->advises_wait = q->advises_wait;
     out->has_doubt = doubt != NULL;
     out->lines_n = q->sentences_n;
     out->counted = q->counted;
@@ -420,4 +427,24 @@ void trace_waiting_print(const trace_waiting *why, bool colour, sim_text *out)
                         trace_waiting_heading(why));
     for (uint32_t i = 0; i < why->lines_n; i++)
         sim_text_format(out, "  %s\n", why->lines[i].text);
+}
+
+void trace_waiting_print_reruns(const trace *t, const trace_waiting *why, sim_text *out)
+{
+    const trace_reruns *r = t->reruns;
+    uint64_t lines[TRACE_WAITING_EVENTS_MAX];
+    uint32_t n = 0;
+    for (uint32_t i = 0; r && i < r->deciding_lines_n; i++) {
+        bool is_shown = wait_shows_line(why->lines, why->lines_n, r->deciding_lines[i]);
+        for (uint32_t k = 0; k < r->changes_n; k++)
+            is_shown |= r->changes[k].line == r->deciding_lines[i];
+        if (!is_shown)
+            add_number(lines, &n, r->deciding_lines[i]);
+    }
+    for (uint32_t i = 0; i < n; i++)
+        sim_text_format(out, "%sline %" PRIu64 "%s",
+                        i ? sim_list_separator(i, n) : "\nThe failure also depends on ",
+                        lines[i], i + 1 == n ? ".\n" : "");
+    if (r && r->waiting_is_useless && why->advises_wait)
+        sim_text_put(out, "\nIn reruns, neither `settle` nor more time was enough.\n");
 }

@@ -4,9 +4,8 @@
  *     if (trace_why_waiting(t, trace_failing_seq(t), &why))
  *         trace_waiting_print(&why, false, &report);
  *
- * It reads only the events, so it works for every engine and for recordings.  If the trace has
- * reruns (traces/model/reruns.h), it leaves out the faults and the advice that they have
- * refuted. */
+ * It reads only the events, so it works for every engine and for recordings.  It never depends
+ * on reruns, so a replay gives the same reason as the report. */
 #ifndef TRACES_WAITING_WAITING_H
 #define TRACES_WAITING_WAITING_H
 #include "traces/trace.h"
@@ -56,6 +55,7 @@ typedef struct trace_waiting { /* plain data; nothing needs to be freed */
     sim_set counted;        /* the servers of which a line counts messages or timers */
     uint64_t counted_since; /* the seq from which it counts */
     trace_trail trail;      /* empty unless it is about an outage or a bound */
+    bool advises_wait;      /* it suggests `settle`, a timer or more time */
     bool is_path;           /* of one request, which need not have failed */
 } trace_waiting;
 
@@ -93,9 +93,6 @@ trace_trail trace_trail_of_request(const trace_model *m, uint64_t seq);
 trace_trail trace_trail_of_reason(const trace_model *m, uint64_t seq, const trace_waiting *why);
 /* Whether the event is an expectation about a measure, such as `outage at most 1s`. */
 bool trace_is_bound(const trace_event *e);
-/* For a failed bound on a load's service, or on elections.  It is empty for any other event,
- * and for 0. */
-trace_trail trace_trail_of(const trace *t, uint64_t seq);
 /* Where a replay of the failure at seq should begin: at its outage, or else at seq. */
 uint64_t trace_replay_seq(const trace *t, uint64_t seq);
 typedef enum trace_log_end {
@@ -119,5 +116,8 @@ static inline void trace_waiting_drop_doubt(trace_waiting *why)
 const char *trace_waiting_heading(const trace_waiting *why);
 /* Appends an empty line, the heading and the indented lines, if there are any. */
 void trace_waiting_print(const trace_waiting *why, bool colour, sim_text *out);
+
+/* Appends what the reruns of the trace add to this reason, apart from their repairs. */
+void trace_waiting_print_reruns(const trace *t, const trace_waiting *why, sim_text *out);
 
 #endif

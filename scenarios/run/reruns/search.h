@@ -15,7 +15,6 @@ typedef struct rerun_search {
     bool await_holds; /* the failed `expect`, as an `await` */
     uint64_t reserved_runs;
     rerun_candidates list;
-    rerun_candidates idle; /* removals after which the line fails in the same way */
 } rerun_search;
 
 /* Counts from 1, and leaves out the scenario's own. */
@@ -59,7 +58,7 @@ void rerun_note_deciding_line(rerun_search *s, const rerun_change *change);
 
 /* ---- search.c ---------------------------------------------------------------------------- */
 
-/* Collects the idle removals, and if `suggests` is set, also those that work. */
+/* Notes the lines whose removal works, and if `suggests` is set, offers that. */
 void rerun_try_removals(rerun_search *s, bool suggests);
 void rerun_try_near_waits(rerun_search *s, bool suggests);
 /* Stops at the first change of the list that works.  Returns whether there is one. */

@@ -368,11 +368,6 @@ static rerun_observation run_edited(rerun_subject *x, const scenario_edit *edits
     return w.seen;
 }
 
-rerun_end rerun_try_edits(rerun_subject *x, const scenario_edit *edits, size_t n)
-{
-    return run_edited(x, edits, n, scenario_config(x->s)->engine, &x->over).end;
-}
-
 /* The built-in core has neither a library's name nor its modes. */
 enum { NOT_FOR_CORE = SCENARIO_PLANTS_BUG | SCENARIO_NAMES_ENGINE | SCENARIO_SETS_MODES };
 

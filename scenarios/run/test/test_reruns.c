@@ -18,41 +18,35 @@ static rerun_result find(const char *text, uint64_t events_max)
     return found;
 }
 
-#define LINE(number) (1U << (number))
-
 static const struct {
     const char *name, *text;
-    uint32_t idle_lines;
     bool waiting_is_useless;
 } cases[] = {
     {"the value is the same without either fault",
      "cluster 5\nelect n1\npartition n1 n2 | others\n" WRITE
      "settle\ncrash n1\nheal\nelect n2\nconverge\nexpect n3 state \"0\"\n",
-     LINE(3) | LINE(6), true},
-    {"only the wait is missing", "cluster 3\nelect n1\ncrash n3\n" WRITE "expect w ok\n",
-     LINE(3), false},
-    {"one fault takes the majority, and one does nothing",
-     "cluster 3\nelect n1\nisolate n1\nskew n2 +1ms\n" WRITE "settle\nexpect w ok\n", LINE(4),
      true},
+    {"only the wait is missing", "cluster 3\nelect n1\ncrash n3\n" WRITE "expect w ok\n",
+     false},
+    {"one fault takes the majority, and one does nothing",
+     "cluster 3\nelect n1\nisolate n1\nskew n2 +1ms\n" WRITE "settle\nexpect w ok\n", true},
     {"each of two faults is enough",
      "cluster 3\nelect n1\nisolate n1\nskew n2 +1ms\ncrash n2 n3\n" WRITE
      "settle\nexpect w ok\n",
-     LINE(4), true},
+     true},
     {"a missing wait hides the effect of a fault",
-     "cluster 3\nelect n1\nisolate n1\n" WRITE "expect w ok\n", 0, true},
+     "cluster 3\nelect n1\nisolate n1\n" WRITE "expect w ok\n", true},
 };
 
-START_TEST(only_faults_without_an_effect_are_idle)
+START_TEST(a_wait_is_offered_or_known_to_be_useless)
 {
     const rerun_result found = find(cases[_i].text, RERUN_EVENTS_MAX);
-    const trace t = {.reruns = &found.report};
-    uint32_t idle_lines = 0;
-    for (uint32_t line = 1; line < 32; line++)
-        idle_lines |= trace_fault_is_idle(&t, line) ? LINE(line) : 0;
-    ck_assert_msg(idle_lines == cases[_i].idle_lines, "%s: %x", cases[_i].name, idle_lines);
+    bool has_wait = false;
+    for (uint32_t i = 0; i < found.report.changes_n; i++)
+        has_wait |= found.report.changes[i].kind == TRACE_REMEDY_WAIT;
     ck_assert_msg(found.report.waiting_is_useless == cases[_i].waiting_is_useless, "%s",
                   cases[_i].name);
-    ck_assert(trace_reruns_found(&t, TRACE_REMEDY_WAIT) != cases[_i].waiting_is_useless);
+    ck_assert(has_wait != cases[_i].waiting_is_useless);
 }
 END_TEST
 
@@ -67,7 +61,6 @@ START_TEST(a_spent_budget_claims_nothing)
     for (uint64_t events_max = 8; events_max < whole.cost.events / 2; events_max *= 2) {
         const rerun_result found = find(text, events_max);
         ck_assert_uint_le(found.cost.events, events_max + whole.events);
-        ck_assert(!found.report.idle_faults_n);
         ck_assert(!found.report.waiting_is_useless ||
                   found.cost.runs > 3); /* it saw each fail */
     }
@@ -86,7 +79,7 @@ int main(void)
 {
     Suite *suite = suite_create("reruns");
     TCase *all = tcase_create("all");
-    tcase_add_loop_test(all, only_faults_without_an_effect_are_idle, 0,
+    tcase_add_loop_test(all, a_wait_is_offered_or_known_to_be_useless, 0,
                         sizeof cases / sizeof *cases);
     tcase_add_test(all, a_spent_budget_claims_nothing);
     tcase_add_test(all, other_failures_get_no_reruns);
