@@ -53,6 +53,28 @@ CASES = {
         set(),
         "waits for the next heartbeat",
     ),
+    "a slow link within a minority": (
+        'cluster 5; elect n1; load "add 1" every 50ms; link n4 <-> n5 latency 80ms; '
+        "crash n1 n2 n3; advance 2s; expect outage at most 1s",
+        "native",
+        {5},
+        "the nodes that can reach each other are no majority",
+    ),
+    "a load that follows no redirect": (
+        'cluster 3; option pre_vote on; elect n1; load "add 1" every 50ms to n1; '
+        "transfer n1 -> n2; advance 100ms; cut n2 -> n1; advance 900ms; heal; advance 300ms; "
+        "expect outage at most 1s",
+        "native",
+        {4, 5},
+        "n1 redirects to n2",
+    ),
+    "slow clocks": (
+        'cluster 3; option pre_vote on; elect n1; load "add 1" every 50ms; drift n2 n3 -50%; '
+        "advance 200ms; crash n1; advance 1s; expect outage at most 300ms",
+        "native",
+        {5, 7},
+        "n2 and n3 have drifting clocks",
+    ),
     "late heartbeats": (
         'cluster 3; elect n1; link n1 -> n2 n3 latency 120ms; advance 1s; crash n1; await '
         'leader within 200ms',

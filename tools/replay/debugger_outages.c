@@ -22,11 +22,13 @@ struct debugger_outages {
 static void visit(debugger_outages *d, uint64_t seq)
 {
     const trace_event *e = trace_event_numbered(d->t, seq);
-trace_waiting why = {0};
-const bool has_reason = e && e->kind == SIM_EVENT_EXPECT && !e->as->expect.passed && !d->t->foreign && trace_why_it_fails(d->t, seq, &why);
-const trace_trail of_bound = why.trail;
-trace_trail trail = has_reason && !of_bound.n ? trace_trail_of_reason(d->model, seq, &why) : of_bound;
-const trace_trail of_request = trace_trail_of_request(d->model, seq);
+    trace_waiting why = {0};
+    const bool has_reason = e && e->kind == SIM_EVENT_EXPECT && !e->as->expect.passed &&
+                            !d->t->foreign && trace_why_it_fails(d->t, seq, &why);
+    const trace_trail of_bound = why.trail;
+    trace_trail trail =
+        has_reason && !of_bound.n ? trace_trail_of_reason(d->model, seq, &why) : of_bound;
+    const trace_trail of_request = trace_trail_of_request(d->model, seq);
     /* The legs say more, if they lead as quickly to the same fault. */
     if (!trail.n || (of_request.n && of_request.n <= TRACE_TRAIL_STOPS &&
                      of_request.at[of_request.n - 1] == trail.at[trail.n - 1] && !of_bound.n))

@@ -21,7 +21,7 @@ trace_elections *trace_elections_until(const trace *t, uint64_t seq)
 
 void trace_elections_free(trace_elections *a)
 {
-    for (sim_id id = 0; id <= SIM_NODES_MAX; id++)
+    for (size_t id = 0; id <= SIM_NODES_MAX; id++)
         free((void *)a->electors[id].all);
     trace_model_free(a->model);
     trace_calls_free(a->calls);

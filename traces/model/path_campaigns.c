@@ -28,6 +28,31 @@ static sim_us timeout_of(const stretch *s, sim_id node)
     return trace_model_options(s->a->model, node)->election_timeout.high;
 }
 
+static bool is_closed(const path_walk *w, sim_id from, sim_id to)
+{
+    return trace_model_fault_at(w->m, TRACE_FAULT_CUT, from, to, w->at).set ||
+           trace_model_fault_at(w->m, TRACE_FAULT_LINK_HELD, from, to, w->at).set;
+}
+
+/* The voters that the node can exchange messages with. */
+static sim_set side_of(const path_walk *w, sim_id node)
+{
+    const sim_set voters = trace_voters(trace_members_at(w->m, node, w->at));
+    sim_set side = 0;
+    for (sim_id id = 0; !walk_stop_of(w, node, w->at).set && (id = sim_next(voters, id));)
+        if (!is_closed(w, node, id) && !is_closed(w, id, node) &&
+            !walk_stop_of(w, id, w->at).set)
+            side |= sim_one(id);
+    return side;
+}
+
+static bool reaches_quorum(const path_walk *w, sim_id node, bool half_suffices)
+{
+    const sim_membership members = trace_members_at(w->m, node, w->at);
+    return members.voters &&
+           !trace_lacking_quorum(&members, side_of(w, node), half_suffices).voters;
+}
+
 /* Adds the faults of the path to one voter, and frees it.  False: it has none.  No better link
  * would make a stopped voter answer, and no release one that is cut off. */
 static bool take_path(const path_walk *w, sim_us whole_us, trace_delays *of_all)
@@ -57,6 +82,10 @@ static void add_campaign(const stretch *s, const trace_campaign *c)
     const bool has_failed = until == c->ended && !c->won;
     trace_delays delays = {.n = 0};
     sim_set willing = sim_one(c->node);
+    const path_walk start = walk_from(s, from, NULL);
+    /* Within a minority, no fault makes a difference. */
+    const sim_set in_vain =
+        reaches_quorum(&start, c->node, false) ? 0 : side_of(&start, c->node);
     for (sim_id id = 0; (id = sim_next(trace_voters(members), id));) {
         trace_path path = {0};
         path_walk w = walk_from(s, from, &path);
@@ -65,6 +94,7 @@ static void add_campaign(const stretch *s, const trace_campaign *c)
         if (id == c->node && trace_voters(members) != sim_one(id) &&
             trace_lacking_quorum(&members, c->votes, false).voters)
             path.legs_n = 0; /* its disk counts where a request or the victory waits for it */
+        path.legs_n = sim_has(in_vain, id) ? 0 : path.legs_n;
         if (take_path(&w, until->at_us - from->at_us, &delays))
             willing = id == c->node ? 0 : willing;
         else if (willing && (s->may_split || (has_failed ? outcome == TRACE_LEG_DONE
@@ -115,8 +145,8 @@ static void walk_timer(const stretch *s, path_walk *w, sim_id node, const trace_
     if (due_us >= until->at_us ||
         (walk_office(w, node, w->at) && !walk_stop_of(w, node, w->at).set))
         return;
-    walk_add_until_time(w, timer, &w->t->events[trace_events_until(w->t, due_us) - 1], due_us);
     timer.fault = drift.amount < 0 ? drift : timer.fault;
+    walk_add_until_time(w, timer, &w->t->events[trace_events_until(w->t, due_us) - 1], due_us);
     walk_node(w, node, timer, until);
 }
 
@@ -157,24 +187,6 @@ static void add_stretch(stretch *s, sim_id lost_leader)
 }
 
 /* ---- the time without a working leader ---- */
-
-static bool is_closed(const path_walk *w, sim_id from, sim_id to)
-{
-    return trace_model_fault_at(w->m, TRACE_FAULT_CUT, from, to, w->at).set ||
-           trace_model_fault_at(w->m, TRACE_FAULT_LINK_HELD, from, to, w->at).set;
-}
-
-static bool reaches_quorum(const path_walk *w, sim_id node, bool half_suffices)
-{
-    const sim_membership members = trace_members_at(w->m, node, w->at);
-    sim_set side = 0;
-    for (sim_id id = 0; (id = sim_next(trace_voters(members), id));)
-        if (!is_closed(w, node, id) && !is_closed(w, id, node) &&
-            !walk_stop_of(w, id, w->at).set)
-            side |= sim_one(id);
-    return side && !walk_stop_of(w, node, w->at).set &&
-           !trace_lacking_quorum(&members, side, half_suffices).voters;
-}
 
 static bool has_majority(const path_walk *w)
 {

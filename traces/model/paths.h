@@ -39,7 +39,7 @@ typedef enum trace_leg_kind {
      * it has neither `node` nor `evidence`. */
     TRACE_LEG_RETRY,   /* the last attempt has failed at `node`, and the next is not due yet */
     TRACE_LEG_SKIPPED, /* a timer that was fired by hand has moved the clock */
-TRACE_LEG_TIMER, /* only before a campaign: the timer of `node` has yet to expire */
+    TRACE_LEG_TIMER,   /* only before a campaign: the timer of `node` has yet to expire */
 } trace_leg_kind;
 
 typedef enum trace_leg_outcome {

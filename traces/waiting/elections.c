@@ -238,6 +238,7 @@ void wait_for_election(inquiry *q, sim_set candidates)
     }
     if (!q->leader || !wait_reaches_quorum(q, q->leader))
         wait_say_member_views(q);
+    q->has_path |= !able && !q->leader;
     if (!able && explain_too_few(q, informed))
         return;
     for (sim_id id = 0; !able && (id = sim_next(candidates, id));) /* none can act */

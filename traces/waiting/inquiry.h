@@ -154,7 +154,7 @@ typedef struct inquiry {
     trace_transit stalled;           /* about that message */
 
     trace_delays delays; /* of all paths that were followed */
-    bool has_path;       /* one was followed while time flowed */
+    bool has_path;       /* one was followed while time flowed, or none can exist */
     sim_set blamed[WAIT_FAULTS];
     sim_set lacking;        /* the voters whose acknowledgment a leader waits for */
     sim_id short_of_voters; /* a server of which the text says that it lacks a quorum, or 0 */

@@ -182,7 +182,9 @@ bool wait_name_leg(inquiry *q, const trace_path_leg *leg)
     const bool is_spare =
         is_closed && sim_has(q->lacking, leg->voter) &&
         wait_reachable(q, leg->leader, q->all, false) == sim_one(leg->leader) &&
-        !wait_lacking_quorum(q, leg->leader, q->running & ~sim_one(leg->leader), true);
+        !trace_lacking_quorum(&q->servers[leg->leader].members,
+                              q->running & ~sim_one(leg->leader), false)
+             .voters;
     if (leg->hidden.set && !is_spare && wait_name_stopped(q, sim_one(leg->hidden.node))) {
         if (is_closed)
             mark(q, own.at);

@@ -472,7 +472,12 @@ static const char *stranger_words(teller *s, const wait_clause *c, inquiry *then
         wait_drop_citations(then);
         return wait_format(q, "%s is no member%s", wait_name(q, id), since);
     }
-    if (c->leg->fault.set) {
+    /* To hear the leader is no help to a load that then follows no redirect. */
+    const trace_event *load = s->subject->load;
+    const bool is_in_vain = load && !load->as->command.load && !s->path->is_served &&
+                            trace_command_nodes(q->t, load) == sim_one(id) && q->leader != id &&
+                            *wait_node(q, id)->leader;
+    if (c->leg->fault.set && !is_in_vain) {
         trace_path_leg call = *c->leg;
         call.kind = TRACE_LEG_MESSAGE;
         call.leader = call.node = c->leg->peer;
