@@ -75,6 +75,13 @@ CASES = {
         {5, 7},
         "n2 and n3 have drifting clocks",
     ),
+    "a new call whose reply will be lost": (
+        'cluster 3; elect n1; cut n2 -> n1; link n1 -> n3 latency 100ms; read n1 "get" as r; '
+        "await r ok within 50ms",
+        "native",
+        {3, 4},
+        "to n3 is still in flight",
+    ),
     "late heartbeats": (
         'cluster 3; elect n1; link n1 -> n2 n3 latency 120ms; advance 1s; crash n1; await '
         'leader within 200ms',
@@ -273,6 +280,12 @@ def test_the_summary_has_the_same_causes(t, name, lines):
 def test_c_ends_at_the_fault_within_six_presses(name, line):
     text = CASES[name][0].replace("; ", "\n")
     assert Replayer(PROGRAM, "native").lines_on_trail(text)[-1] == line
+
+
+def test_c_visits_each_fault_of_the_reason():
+    script = 'cluster 3; elect n1; pause n2; disk n3 slow 1s; propose n1 "add 1" as w; '
+    text = f"{script}await w ok within 100ms".replace("; ", "\n")
+    assert {3, 4} <= set(Replayer(PROGRAM, "native").lines_on_trail(text))
 
 
 def test_c_passes_a_series_of_timers_in_one_step(t):

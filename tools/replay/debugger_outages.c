@@ -29,8 +29,10 @@ static void visit(debugger_outages *d, uint64_t seq)
     trace_trail trail =
         has_reason && !of_bound.n ? trace_trail_of_reason(d->model, seq, &why) : of_bound;
     const trace_trail of_request = trace_trail_of_request(d->model, seq);
-    /* The legs say more, if they lead as quickly to the same fault. */
-    if (!trail.n || (of_request.n && of_request.n <= TRACE_TRAIL_STOPS &&
+    /* The legs say more, if they lead as quickly to the only fault. */
+    const bool has_several =
+        trail.n > 1 && d->t->events[trail.at[trail.n - 2] - 1].kind == SIM_EVENT_COMMAND;
+    if (!trail.n || (!has_several && of_request.n && of_request.n <= TRACE_TRAIL_STOPS &&
                      of_request.at[of_request.n - 1] == trail.at[trail.n - 1] && !of_bound.n))
         trail = of_request;
     if (trail.n) {

@@ -47,7 +47,7 @@ static void say_outdated_view(inquiry *q, sim_set nodes, trace_view view)
 {
     const sim_set added = trace_voters(view.newest) & ~trace_voters(view.own);
     const sim_set removed = trace_voters(view.own) & ~trace_voters(view.newest);
-    const char *why = lag_words(q, view, nodes, "that change");
+    const char *why = lag_words(q, view, nodes, "the change");
     if (added)
         wait_say(q, WAIT_DETAIL, "%s not among the %s that %s, %s",
                  wait_phrase(q, "% is|% are", added),

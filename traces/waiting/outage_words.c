@@ -104,14 +104,11 @@ static const trace_office *office_ended_by(const trace_elections *account, sim_u
     return best && best->ended && best->ended->at_us <= us ? best : NULL;
 }
 
-static void add_delays(causes *all, const trace_delays *delays, sim_us least_us)
+static void add_delay(causes *all, const trace_delay *d)
 {
-    for (const trace_delay *d = delays->at; d < delays->at + delays->n && d->us >= least_us;
-         d++) {
-        trace_fault f = d->leg.fault;
-        for (f.node = 0; (f.node = sim_next(d->nodes, f.node));)
-            add_fault(all, &f);
-    }
+    trace_fault f = d->leg.fault;
+    for (f.node = 0; (f.node = sim_next(d->nodes, f.node));)
+        add_fault(all, &f);
 }
 
 /* The request for the transfer during which a leader has refused the client, or NULL. */
@@ -156,13 +153,16 @@ static void find_causes(const trace_elections *account, const trace_outage *o, c
                                sim_one(transfer->node_id)});
     if (first && first->from_us <= onset_us)
         add_office_end(all, office_ended_by(account, first->from_us));
-    if (delays.n)
-        add_delays(all, &delays, delays.at->us / 2);
+    for (size_t voter = 0; voter <= SIM_NODES_MAX; voter++) /* each may have its own fault */
+        for (const trace_delay *d = delays.at; d < delays.at + delays.n; d++)
+            if (d->leg.voter == voter && d->us * 2 >= delays.at->us)
+                add_delay(all, d);
     if (longest && (!delays.n || election_us * TRACE_MINOR_SHARE >= sim_gap_length(o->gap)))
         add_office_end(all, office_ended_by(account, longest->from_us));
     trace_election_sum sum;
     trace_sum_elections_of(account, &path, &sum);
-    add_delays(all, &sum.delays, 0);
+    for (uint32_t i = 0; i < sum.delays.n; i++)
+        add_delay(all, &sum.delays.at[i]);
     trace_path_free(&path);
 }
 
