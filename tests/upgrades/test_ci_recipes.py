@@ -90,3 +90,14 @@ def test_the_merge_of_a_job_array_fails_until_no_shard_is_missing(t):
     for shard in 1, 2:
         shell(t, f"SLURM_ARRAY_TASK_ID={shard} '{EXAMPLES}/fuzz_array.sh' 2 --seeds 1..4", 0)
         shell(t, recipe("many_machines.md"), int(shard < 2))
+
+
+@pytest.mark.long
+@pytest.mark.skipif(not shutil.which("parallel"), reason="it needs GNU parallel")
+def test_the_merge_after_gnu_parallel_fails_if_a_shard_is_missing(t):
+    check_out(t, HARMLESS)
+    search = f"'{EXAMPLES}/fuzz_parallel.sh' 2 --engine engine/engine.so --seeds 1..4"
+    shell(t, f"make -C engine\nHOME=$PWD {search}", 0)
+    assert "4 runs" in shell(t, recipe("many_machines.md"), 0)
+    shutil.rmtree(t.path("job/shards/2"))
+    assert "verdict: unknown" in shell(t, recipe("many_machines.md"), 1)
