@@ -64,11 +64,14 @@ static const struct {
     {"storage_errors", "storage errors", .need = SIM_NEEDS_STORAGE_ERRORS},
     {"storage", "storage", .is_left_out_on = lacks_files},
     {"unsynced_writes", "unsynced writes", .is_left_out_on = hides_syncs},
+    {"unsynced_names", "unsynced names (no sync of a directory was reported)",
+     .need = SIM_NEEDS_NOTHING},
     {"encoding", "the encoding", .is_left_out_of = has_adapters_encoding},
     {"stored_format", "the stored format", .is_left_out_of = has_simulated_disk},
     {"handshakes", "the transport's handshakes", .is_left_out_of = is_any_pair},
     {"commands", "the application's commands", .is_left_out_of = is_any_pair},
-    {"directories", "changes of directories count as durable", has_files, .is_limit = true},
+    {"directories", "any sync saves all earlier names in all directories", has_files,
+     .is_limit = true},
     {"damaged_bytes", "no byte is damaged", has_files, .is_limit = true},
     {"partial_truncations",
      "a file that is truncated in part and written again counts as overwritten", reports_syncs,
@@ -103,38 +106,40 @@ not_judged_set not_judged_when_mixed(const sim_builds *pair)
     return set;
 }
 
-static not_judged_set part_of(uint64_t ability)
+static not_judged_set part_named(const char *name)
 {
-    uint32_t i = 0;
-    while (parts[i].ability != ability)
-        i++;
-    return 1U << i;
+    for (uint32_t i = 0; name && i < PARTS; i++)
+        if (strcmp(name, parts[i].name) == 0)
+            return 1U << i;
+    return 0;
+}
+
+not_judged_set not_judged_shown_by(const run_caveats *run)
+{
+    return (run->has_confirmed ? part_named("answers") : 0) |
+           (run->has_directory_syncs ? part_named("unsynced_names") : 0);
 }
 
 not_judged_set not_judged_until_success(const sim_engine *engine)
 {
-    return engine->can & SIM_CAN_ANSWERS ? part_of(SIM_CAN_ANSWERS) : 0;
+    return not_judged_shown_by(
+        &(run_caveats){.has_confirmed = engine->can & SIM_CAN_ANSWERS,
+                       .has_directory_syncs = sim_disk_kind_of(engine, NULL).reports_syncs});
 }
 
 not_judged_set not_judged_races(void)
 {
-    uint32_t i = 0;
-    while (parts[i].need != SIM_NEEDS_PREEMPT)
-        i++;
-    return 1U << i;
+    return part_named("races");
 }
 
 bool not_judged_has_apply_path(not_judged_set set)
 {
-    return set & part_of(SIM_CAN_APPLIED);
+    return set & part_named("apply_path");
 }
 
 not_judged_set not_judged_because(const char *unsupported)
 {
-    uint32_t i = 0;
-    while (parts[i].is_left_out_on != lacks_files)
-        i++;
-    return strstr(unsupported, SIM_FILES_OUTSIDE) ? 1U << i : 0;
+    return strstr(unsupported, SIM_FILES_OUTSIDE) ? part_named("storage") : 0;
 }
 
 /* Returns whether the list has any. */
@@ -179,11 +184,7 @@ json_t *not_judged_as_json(not_judged_set set)
 not_judged_set not_judged_from_json(const json_t *names)
 {
     not_judged_set set = 0;
-    for (size_t at = 0; at < json_array_size(names); at++) {
-        const char *name = json_string_value(json_array_get(names, at));
-        for (uint32_t i = 0; name && i < PARTS; i++)
-            if (strcmp(name, parts[i].name) == 0)
-                set |= 1U << i;
-    }
+    for (size_t at = 0; at < json_array_size(names); at++)
+        set |= part_named(json_string_value(json_array_get(names, at)));
     return set;
 }

@@ -6,6 +6,7 @@
  * more than was checked. */
 #ifndef TOOLS_NOT_JUDGED_H
 #define TOOLS_NOT_JUDGED_H
+#include "scenarios/run/judgment.h"
 #include "sim/base/text.h"
 #include "sim/builds.h"
 
@@ -13,9 +14,11 @@
 typedef uint32_t not_judged_set;
 
 not_judged_set not_judged_of(const sim_engine *engine);
-/* What is not judged either until the library has reported a success.  A library that
- * always answers "unknown" breaks no promise. */
+/* What is not judged either until the library has reported a success, or a sync of a
+ * directory.  A library that always answers "unknown" breaks no promise. */
 not_judged_set not_judged_until_success(const sim_engine *engine);
+/* Those of them that this run has shown. */
+not_judged_set not_judged_shown_by(const run_caveats *run);
 /* What is not judged either if a run was not applicable for this reason, which may be "". */
 not_judged_set not_judged_because(const char *unsupported);
 /* What a mixed cluster leaves out besides. */

@@ -1,6 +1,7 @@
 /* judgment.c - see judgment.h. */
 #include "scenarios/run/judgment.h"
 #include "sim/accepted_loss.h"
+#include "sim/folders.h"
 #include "sim/measures.h"
 #include "sim/outstanding.h"
 
@@ -32,6 +33,7 @@ run_caveats run_caveats_of(const sim *cluster)
 {
     return (run_caveats){
         .has_confirmed = sim_library_has_confirmed(cluster),
+        .has_directory_syncs = sim_has_directory_syncs(cluster),
         .has_doubted = sim_library_only_doubts(cluster),
         .writes_given_up = sim_writes_given_up(cluster),
         .missed_error = sim_missed_error_line(cluster),
@@ -76,6 +78,7 @@ static void keep_first_line(uint32_t *first, uint32_t line)
 static void merge_caveats(run_judgment *all, const run_judgment *part)
 {
     all->caveats.has_confirmed |= part->caveats.has_confirmed;
+    all->caveats.has_directory_syncs |= part->caveats.has_directory_syncs;
     all->caveats.has_doubted |= part->caveats.has_doubted;
     if (part->caveats.writes_given_up > all->caveats.writes_given_up)
         all->caveats.writes_given_up = part->caveats.writes_given_up;

@@ -43,6 +43,7 @@ typedef enum run_spread { RUN_SINGLE, RUN_OVER_SEEDS, RUN_OVER_ORDERS } run_spre
 /* The caveats that a cluster shows, also one that no scenario has moved. */
 typedef struct run_caveats {
     bool has_confirmed;       /* the library has reported a success */
+    bool has_directory_syncs; /* and a sync of a directory */
     bool has_doubted;         /* it has answered "unknown" where it knew the outcome */
     uint64_t writes_given_up; /* by `accepting loss`; of several runs, the most */
     uint32_t missed_error;    /* the first line whose `disk n1 error` never arrived, or 0 */

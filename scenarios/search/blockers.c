@@ -72,6 +72,9 @@ static const search_blocker_info nothing_sent = {
 static const search_blocker_info no_electable_log = {
     "no voter has a log that a quorum of its membership accepts",
     "no voter has a log that a quorum of its membership accepts"};
+static const search_blocker_info unaware_voter = {
+    "a new voter has the newest log but does not know that it votes",
+    "a new voter has the newest log, but does not know that it votes"};
 static const search_blocker_info deaf_leader = {
     "a leader that hears no quorum stays in office",
     "a leader that hears no quorum stays in office"};
@@ -176,6 +179,23 @@ static const search_blocker_info *election_blocker(const search_traffic *traffic
     if (traffic->asked_for_votes <= since)
         return has_sole_candidate(cluster) ? &sole_candidate : &no_campaign;
     return traffic->answered_candidate <= since ? &no_votes : &elections_fail;
+}
+
+/* No present node can win.  If none is absent, stored findings have the general cause. */
+static const search_blocker_info *deadlock_blocker(const sim *t, sim_set present)
+{
+    if (present == sim_first_nodes(sim_nodes(t)))
+        return &no_electable_log;
+    for (sim_id id = 0; (id = sim_next(present, id));) {
+        const sim_view *own = sim_view_of(t, id);
+        for (sim_id other = 0; (other = sim_next(present, other));) {
+            const sim_view *v = sim_view_of(t, other);
+            if (sim_has(v->voters & ~own->voters & ~own->outgoing, id) &&
+                v->config_index > own->config_index && v->last.index < own->last.index)
+                return &unaware_voter;
+        }
+    }
+    return &no_electable_log;
 }
 
 /* Of a member that lacks entries. */
@@ -318,7 +338,7 @@ const search_blocker_info *search_blocker(const search_traffic *traffic, const s
     if (traffic->elected > since)
         return &search_leaders_keep_changing;
     if (!leader && majority.present && !search_can_elect(cluster, majority.present))
-        return &no_electable_log;
+        return deadlock_blocker(cluster, majority.present);
     if (!leader)
         return election_blocker(traffic, cluster, since);
     if (majority.has_cuts && !search_hears_quorum(cluster, leader))

@@ -144,8 +144,7 @@ void search_ask_any_role(search_generator *g)
                             sim_engine_of(g->player.cluster)->can & SIM_CAN_CONCURRENT_SHUTDOWN;
     if (lot && !shuts_down)
         return;
-    g->noise = 0;
-    memcpy(g->allowed, g->supported, sizeof g->allowed);
+    search_allow_all(g);
     if (shuts_down) {
         search_race_with_shutdown(g);
         return;

@@ -4,8 +4,6 @@
 #include "scenarios/search/steps.h"
 #include "scenarios/search/upgrades.h"
 
-#include <string.h>
-
 static void restore_timeout(search_generator *g, sim_id id)
 {
     const sim_range usual = sim_options_of(g->player.cluster)->election_timeout;
@@ -311,8 +309,7 @@ static bool demand_resignation_among_learners(search_generator *g, sim_id leader
 
 void search_demand_goals(search_generator *g)
 {
-    g->noise = 0;
-    memcpy(g->allowed, g->supported, sizeof g->allowed);
+    search_allow_all(g);
     search_heal_all(g);
     search_upgrade_before_goals(g);
     if (g->nodes > 2 && search_tolerates_cuts(g->player.cluster) && search_one_in(g, 4)) {

@@ -7,12 +7,15 @@
 
 typedef struct search_majority {
     /* The running servers that are linked, in any direction and over any number of others, to a
-     * quorum that can elect a leader.  0: Raft promises nothing now. */
+     * quorum of every membership in use.  0: Raft promises nothing now. */
     sim_set present;
     bool has_cuts; /* some links among them are cut */
 } search_majority;
 
 search_majority search_majority_of(const sim *t);
+/* Whether some node is linked to such a quorum, whatever other faults there are. */
+typedef enum search_quorum { QUORUM_LOST, QUORUM_RUNS, QUORUM_CANNOT_ELECT } search_quorum;
+search_quorum search_quorum_of(const sim *t);
 /* Whether no fault is left, apart from a minority that is crashed or cut off completely. */
 bool search_is_healed(const sim *t);
 /* Whether the node runs, and has no fault of its disk or application. */

@@ -169,6 +169,9 @@ static uint64_t cost_of_candidate(shrinker *s, search_outline *outline, search_v
     /* Without `option build old`, for example, an upgrade could turn into a rollback. */
     if (s->best.text && sim_count(verdict->rolled_back) > sim_count(s->verdict.rolled_back))
         return UINT64_MAX;
+    /* Most lines also fail without a majority, but that is another reason. */
+    if (s->best.text && verdict->quorum < s->verdict.quorum)
+        return UINT64_MAX;
     if (s->planted)
         shrink_judge(s, NULL, &fixed);
     /* An `elect` whose candidate is stopped fails and is skipped, although it has done its

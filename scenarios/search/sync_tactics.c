@@ -3,14 +3,11 @@
 #include "scenarios/search/steps.h"
 #include "sim/outstanding.h"
 
-#include <string.h>
-
 /* A library may read past a torn record and leave it in its file.  That does harm only when it
  * has written behind that record, and reads the file again. */
 void search_torn_and_written_again(search_generator *g)
 {
-    g->noise = 0;
-    memcpy(g->allowed, g->supported, sizeof g->allowed);
+    search_allow_all(g);
     calm(g);
     const sim_id id = search_one_in(g, 4) ? find_leader(g) : any_voter(g);
     for (uint32_t left = 1 + search_below(g, 2); left; left--) {
@@ -150,8 +147,7 @@ static void rely_on(search_generator *g, sim_id id)
 /* A store with several files must survive a crash after each of them. */
 void search_crashes_between_syncs(search_generator *g)
 {
-    g->noise = 0;
-    memcpy(g->allowed, g->supported, sizeof g->allowed);
+    search_allow_all(g);
     for (uint32_t left = 1 + search_below(g, 3); left && !g->over; left--) {
         calm(g);
         const sim_id leader = find_leader(g);

@@ -327,6 +327,7 @@ static void describe_unmet(const sim *t, const scenario_outcome *outcome, search
     search_begin_verdict(v, VERDICT_UNMET,
                          first->expected ? "failed expectation" : "failed command", "");
     v->line = first->line;
+    v->quorum = search_quorum_of(t);
     if (first->expected) {
         search_append_line(v->message, "expected ");
         search_append_line(v->message, first->expected);

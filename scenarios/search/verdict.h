@@ -5,6 +5,7 @@
 #ifndef SCENARIOS_SEARCH_VERDICT_H
 #define SCENARIOS_SEARCH_VERDICT_H
 #include "scenarios/run/judgment.h"
+#include "scenarios/search/majority.h"
 
 typedef struct search_trial {
     const char *text;        /* a scenario without includes */
@@ -111,12 +112,12 @@ typedef struct search_verdict {
     char message[SEARCH_CAUSE_BYTES];      /* with names and numbers, for people */
     uint64_t events, digest;               /* without the steps that find the grade */
     search_grade grade;
-    bool hung;     /* VERDICT_CRASH: a call did not return in time */
-    bool faulted;  /* VERDICT_CRASH: it is no deliberate stop; see sim_engine_faulted() */
-    bool endless;  /* a command passed its limit of events */
-    bool is_cut;   /* it has ended before its last line, even with `keep_going` */
-    uint32_t activity;    /* the bits of activity.h */
-    uint32_t line;        /* of the failure, or 0 */
+    bool hung;         /* VERDICT_CRASH: a call did not return in time */
+    bool faulted;      /* VERDICT_CRASH: it is no deliberate stop; see sim_engine_faulted() */
+    bool endless;      /* a command passed its limit of events */
+    bool is_cut;       /* it has ended before its last line, even with `keep_going` */
+    uint32_t activity; /* the bits of activity.h */
+    uint32_t line;     /* of the failure, or 0 */
     uint32_t unfair_line; /* the first fault that Raft need not survive, or 0 */
     search_excuse excuse; /* an earlier fault that can explain this failure */
     /* For VERDICT_UNMET, at its line: */
@@ -143,6 +144,7 @@ typedef struct search_verdict {
     bool has_expected_violation; /* an `expect violation` has held */
     /* Of a mixed cluster: */
     char builds[SEARCH_BUILDS_BYTES]; /* at its failure: "old 1.6.0: n1 n3; new 1.7.3: n2" */
+    search_quorum quorum;             /* VERDICT_UNMET: at the end of the run */
     sim_set rolled_back;              /* the nodes that have gone back to the old build */
 } search_verdict;
 

@@ -32,10 +32,11 @@ WRONG = {
     "mapping_without_msync": MAPPED,
     "flush_on_closing": "open cut after_record buffer sync",
     "second_sync_after_an_error": f"{APPEND}?sync",
+    "folder_not_synced": "open_new write sync rename",
 }
 # These are wrong too, with the words of `not judged:` that cover them.
 UNSEEN = {
-    "folder_not_synced": ("open_new write sync rename", "changes of directories count as durable"),
+    "only_a_file_synced_after_a_rename": ("open_new write sync rename sync", "any sync saves all"),
     "truncated_in_part": (("open cut_to_one write sync", APPEND), "truncated in part"),
     "second_msync": (f"{MAPPED} msync?msync", "failed sync count as rewritten"),
 }

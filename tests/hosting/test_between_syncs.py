@@ -152,7 +152,7 @@ def search(t, seeds, order):
 
 @pytest.mark.slow
 def test_a_search_finds_a_commit_index_that_is_saved_before_the_log(t):
-    search(t, "1..12", "SNCL").expect(1, out="State Machine Safety", not_out="between two syncs")
+    search(t, "11..22", "SNCL").expect(1, out="State Machine Safety", not_out="between two syncs")
     t.wavetank("run", *ENGINE, "found", env={"ORDER": "SNCL"}).expect(1, out="The crash fell into")
     t.wavetank("run", *ENGINE, "found").expect(0)
 

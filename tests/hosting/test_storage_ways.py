@@ -11,7 +11,7 @@ from storage_ways import GO_STORE, RIGHT, UNSEEN, WRONG, variables
 pytestmark = [pytest.mark.slow, pytest.mark.skipif(sys.platform != "linux", reason="needs Linux")]
 
 # Crashes in the sync of a vote and of an entry, after a failed sync, and at rest.
-CRASHES = """cluster 2; tolerant; elect n1; repeat {}
+CRASHES = """cluster 2; option power_loss {}; tolerant; elect n1; repeat {}
     hold disk n2; timeout n2; crash n2; release disk n2; restart n2
     crash n1; restart n1; elect n1; converge
     hold disk n2; propose n1 "add 1"; settle; crash n2; release disk n2; restart n2; converge
@@ -34,8 +34,8 @@ def engine(request, tmp_path_factory):
     return t.path("mine/engine")
 
 
-def crash(t, engine, way, times):
-    scenario = t.scenario("x.scenario", CRASHES.format(times))
+def crash(t, engine, way, times, power_loss="on"):
+    scenario = t.scenario("x.scenario", CRASHES.format(power_loss, times))
     return t.wavetank("run", "--no-trace", "--engine", engine, scenario, env=variables(way))
 
 
@@ -50,7 +50,8 @@ def test_a_right_way_survives_crashes(t, engine, name):
 
 @pytest.mark.parametrize("name", WRONG)
 def test_a_wrong_way_loses_what_was_confirmed(t, engine, name):
-    report = " ".join(crash(t, engine, WRONG[name], 20).expect(1, out="is violated").out.split())
+    r = crash(t, engine, WRONG[name], 20, "on" if name == "folder_not_synced" else "off")
+    report = " ".join(r.expect(1, out="is violated").out.split())
     assert "lost in the restart" in report, report
     assert ("had truncated the file" in report) == ("truncated" in name), report
     assert ("sync had failed" in report) == ("error" in name), report
@@ -73,5 +74,9 @@ def test_a_search_finds_nothing_in_a_right_way(t, engine, name):
 @pytest.mark.long
 @pytest.mark.parametrize("name", WRONG)
 def test_a_search_finds_a_wrong_way(t, engine, name):
+    if name == "folder_not_synced" and not engine.endswith("mine/engine"):
+        # Only Go's builder is known to see every sync.
+        search(t, engine, WRONG[name], "1..40").expect(0, out="unsynced")
+        return
     assert any(search(t, engine, WRONG[name], f"{first}..{first + 9}").code == 1
                for first in range(1, 500, 10))

@@ -38,6 +38,7 @@ STORED = {
     "open_transfer": "a leadership transfer never ends",
     "nothing_sent": "the leader sends nothing to a member",
     "no_electable_log": "no voter has a log that a quorum of its membership accepts",
+    "unaware_voter": "a new voter has the newest log but does not know that it votes",
     "deaf_leader": "a leader that hears no quorum stays in office",
     "search_state_machine_lags": "the library s state machine never gets a committed command",
 }

@@ -334,10 +334,10 @@ tally conformance_tally(const conformance *c, const conformance_engine *e)
 
 not_judged_set conformance_not_judged(const conformance_engine *e)
 {
+    not_judged_set left = e->until_success;
     for (size_t i = 0; i < e->counted; i++)
-        if (e->runs[i].result.caveats.has_confirmed)
-            return e->not_judged;
-    return e->not_judged | e->until_success;
+        left &= ~not_judged_shown_by(&e->runs[i].result.caveats);
+    return e->not_judged | left;
 }
 
 bool conformance_judged_nothing(const conformance *c, const conformance_engine *e)

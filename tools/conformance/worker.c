@@ -269,7 +269,8 @@ static void examine_seed(task_state *x, uint64_t seed)
 {
     const search_result played = play_seed(x, seed);
     const repeated_run again = {.seed = seed, .repetition.digest = x->played->digest};
-    x->result.caveats.has_confirmed = x->played->has_confirmed;
+    x->result.caveats.has_confirmed = x->played->caveats.has_confirmed;
+    x->result.caveats.has_directory_syncs = x->played->caveats.has_directory_syncs;
     if (played == VERDICT_NOT_APPLICABLE)
         x->result.result = played;
     if (played == VERDICT_PASSED && seed - x->c->first_seed < CONFORMANCE_REPEATED_SEEDS &&

@@ -313,6 +313,7 @@ void trace_event_words(const trace *t, const trace_event *e, sim_text *out)
     static const uint16_t order_fields[] = {AS(disk.what), AS(disk.errors)};
     static const uint16_t error_fields[] = {AS(disk.what), WRITE, AS(disk.during)};
     static const uint16_t file_fields[] = {AS(disk.file), AS(disk.kept), AS(disk.bytes)};
+    static const uint16_t name_fields[] = {AS(disk.file), AS(disk.change)};
     static const uint16_t backup_fields[] = {AS(disk.backup), AS(disk.term), AS(disk.vote),
                                              AS(disk.snapshot), AS(disk.up_to)};
     bool whole = true;
@@ -348,6 +349,13 @@ void trace_event_words(const trace *t, const trace_event *e, sim_text *out)
     if (e->kind == SIM_EVENT_DISK && e->as->disk.file) {
         form = form_of_file(trace_disk_op(e));
         f.next = file_fields;
+        if (e->as->disk.what_id == SIM_DISK_WHAT_ZEROS)
+            form =
+                "{file} is unsynced and ends in zeros[: {kept} of {bytes} new bytes survive]";
+        if (e->as->disk.what_id == SIM_DISK_WHAT_NAME) {
+            form = "{file} was {change} without a sync, and that is undone";
+            f.next = name_fields;
+        }
     }
     (void)fill(&f, form, &whole);
     if (e->kind == SIM_EVENT_PROCEED && trace_stop_of(t, e))

@@ -77,7 +77,7 @@ static const struct {
      "cluster 2\npreset elected n1\nremove n1\ndrop all\ncrash n1\nrestart n1\n", false},
     {"the same while another server is down",
      "cluster 2\nspare n3\npreset elected n1\nremove n1\ndrop all\ncrash n1 n3\nrestart n1\n",
-     true},
+     false},
     {"the remaining voter has that entry, too",
      "cluster 2\npreset elected n1\nremove n1\ndeliver n1 -> n2\ncrash n1\nrestart n1\n",
      false},

@@ -72,11 +72,15 @@ func (n *Node) markFailedSync(file string) {
 	}
 }
 
+// seesEverySync is false if the adapter lists "syncs" itself, because it may then leave some out.
+var seesEverySync bool
+
 // offerSyncs adds the capability "syncs" if the binding sees them.
 func offerSyncs(about *About) {
 	if observesFiles && !about.UnseenSyncs && slices.Contains(about.Can, "own_files") &&
 		!slices.Contains(about.Can, "syncs") {
 		about.Can = append(slices.Clip(about.Can), "syncs")
+		seesEverySync = true
 	}
 }
 
@@ -86,6 +90,9 @@ func (r *runner[S]) reportSyncsOf(n runningNode) {
 		return
 	}
 	a := &r.out
+	if seesEverySync { // a sync at the start takes no time, and this one lets a search undo names
+		a.add(append(a.actions, `{"do":"sync","file":"."`...))
+	}
 	if waiter, waits := n.server.(SyncWaiter); waits {
 		n.reportSync = func(file string) error {
 			return waiter.AwaitSync(func() { a.add(putText(a.actions, `{"do":"sync","file":`, file)) })

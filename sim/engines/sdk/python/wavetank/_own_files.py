@@ -45,7 +45,7 @@ class OwnFiles:
 
     def __init__(self, folder: str) -> None:
         self.folder = folder
-        self.answer: Answer | None = None  # of the running call, unless that is `start`
+        self.answer: Answer | None = None  # of the running call
         self.vote = 0, ""
         self.base = 0, 0  # the index and the term of the snapshot's last entry
         self.log: list[tuple[int, str, bytes]] = []
