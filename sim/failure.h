@@ -6,7 +6,10 @@
  * that a plug-in or the simulator words by itself has none.  The names outlive the cluster. */
 #ifndef SIM_FAILURE_H
 #define SIM_FAILURE_H
-#include "sim/sim.h"
+#include "sim/base/text.h"
+#include "sim/engine.h"
+
+struct sim;
 
 typedef struct sim_failure_parts {
     uint32_t kind;  /* the `n` of the action */
@@ -21,6 +24,6 @@ typedef struct sim_failure_parts {
  * action, which points into `parts` and `out`. */
 sim_action sim_failure_put(sim_failure_parts *parts, const char *what, sim_text *out);
 /* Of sim_failure().  `engine` is NULL if only the kind is known. */
-const sim_failure_parts *sim_failure_parts_of(const sim *t);
+const sim_failure_parts *sim_failure_parts_of(const struct sim *t);
 
 #endif

@@ -314,13 +314,3 @@ void sim_node_failed(sim *t, const sim_node *n, const sim_action *failed, uint64
     }
     sim_node_keep_failure(t, n, failed, cause);
 }
-
-void sim_node_keep_failure(sim *t, const sim_node *n, const sim_action *failed, uint64_t cause)
-{
-    if (t->violation.invariant)
-        return;
-    if (failed->n_bytes == sizeof t->failed)
-        memcpy(&t->failed, failed->bytes, failed->n_bytes);
-    t->failed.kind = failed->n;
-    sim_engine_failed(t, n->id, failed->text, cause);
-}
