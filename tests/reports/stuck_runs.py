@@ -85,7 +85,7 @@ def verify(
         f"{len(stuck) - len(wrong)} stay stuck with the named lines alone\n"
         f"{len(stuck) - len(without)} go on without the named lines"
     )
-    if is_stored:
+    if not is_stored:
         record("explanations.stays-stuck", f"{len(stuck) - len(wrong)} of {len(stuck)}")
         record("explanations.goes-on", f"{len(stuck) - len(without)} of {len(stuck)}")
     sufficient = 100 * (len(stuck) - len(wrong)) >= REQUIRED_PERCENT * len(stuck)
