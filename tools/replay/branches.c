@@ -34,7 +34,7 @@ const branch_run *branches_run(branches *b, sim_text *error)
                                                                                 : NULL;
 }
 
-bool branches_reruns_fit(const trace *t, const rerun_result *found)
+static bool reruns_fit(const trace *t, const rerun_result *found)
 {
     /* The digest of a run that has kept going covers its later events too. */
     return found->has_failed_line &&
@@ -53,7 +53,7 @@ bool branches_find_reruns(const branches *b, rerun_result *out)
         rerun_find_isolated(source->scenario, &source->options.over, out);
     branch_run_free(&prepared);
     sim_text_free(&ignored);
-    return branches_reruns_fit(t, out);
+    return reruns_fit(t, out);
 }
 
 static bool find_point(branches *b, uint64_t seq, branch_point *point, sim_text *error)

@@ -31,8 +31,6 @@ const branch_run *branches_run(branches *b, sim_text *error);
 /* Finds what would make the first failed line of the newest trace hold. False if there is no
  * such line, if the engine is missing, or if the scenario no longer runs as the trace shows. */
 bool branches_find_reruns(const branches *b, rerun_result *out);
-/* Whether these reruns have begun with the run of this trace. */
-bool branches_reruns_fit(const trace *t, const rerun_result *found);
 /* Adds a command after the step of event seq. */
 bool branches_do(branches *b, uint64_t seq, const char *command, sim_text *error);
 /* Runs the rest of the scenario, as one more step. */
