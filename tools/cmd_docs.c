@@ -270,7 +270,7 @@ static void run_stale(docs *d, const outputs *made)
                              .foreign = d->engines.at};
     run_result *results = sim_alloc((d->stale.n + 1) * sizeof *results);
     if (d->stale.n)
-        run_all(&settings, &d->stale, os_cores(), results, add_run, d);
+        run_all(&settings, &d->stale, os_cores(), results, NULL, add_run, d);
     for (size_t i = 0; i < d->stale.n; i++)
         run_result_free(&results[i]);
     free(results);
@@ -581,7 +581,8 @@ const cmd cmd_docs = {
         "a page for each feature that the scenarios name, an index with thumbnails, a matrix "
         "of features and scenarios, and a legend. The other outputs of each trace go to their "
         "usual folders.\n\n"
-        "Sphinx builds the pages without extensions: sphinx-build -C out/rst site. Only what "
+        "Sphinx builds the pages without extensions: sphinx-build -C -D project=Raft out/rst "
+        "site. Only what "
         "has changed is regenerated. --into copies pages and pictures into another "
         "documentation tree, where the file wavetank.map assigns them to folders.",
     .examples = "wavetank docs scenarios\tpages for all scenarios, in out/rst\n"

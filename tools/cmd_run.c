@@ -168,7 +168,7 @@ static int run_list(const cmd_args *args, const run_settings *s, const load_list
                      .line = s->progress && pool_can_show_progress()};
     run_result *results = sim_alloc((list->n + 1) * sizeof *results);
     cmd_catch_interrupt();
-    run_all(s, list, jobs, results, run_print_result, &t);
+    run_all(s, list, jobs, results, t.tap ? NULL : run_print_head, run_print_result, &t);
     cmd_worsen(&t.code, write_results(args, list, results));
     if (s->measure)
         cmd_worsen(&t.code, measure_report(s, results, t.tap || t.annotate ? stderr : stdout));

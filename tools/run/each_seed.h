@@ -31,5 +31,7 @@ void seed_tally_add(seed_tally *tally, seed_slice *rest, const pool_message *rep
 void seed_tally_add_loss(seed_tally *tally, seed_slice *rest, const char *why);
 /* Turns the result of the ordinary run into that of the range, and frees the tally. */
 void seed_tally_finish(seed_tally *tally, const load_name *name, run_result *shown);
+/* Only changes the verdict and the report, so it can be called before that. */
+void seed_tally_judge(seed_tally *tally, const load_name *name, run_result *shown);
 
 #endif

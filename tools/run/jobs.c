@@ -43,7 +43,7 @@ typedef struct batch {
     const load_list *list;
     run_result *results;
     bool *finished;
-    run_done_fn *done;
+    run_done_fn *announce, *done;
     void *self;
     size_t next, reported;
     task running[JOBS_MAX];   /* of each worker */
@@ -116,9 +116,10 @@ static run_settings settings_of(const batch *b, const task *t)
     return settings;
 }
 
-static void run_task(const batch *b, task t, run_result *out)
+static void run_task(const batch *b, task t, bool is_in_worker, run_result *out)
 {
-    const run_settings settings = settings_of(b, &t);
+    run_settings settings = settings_of(b, &t);
+    settings.announces = is_in_worker && b->announce;
     rerun_count_progress_at(b->shared ? &b->shared[t.scenario].rerun : NULL);
     run_one(&settings, &b->list->at[t.scenario], out);
 }
@@ -159,18 +160,14 @@ static void work(void *self, pool_message *message)
     run_result r;
     /* After many runs, the reported one must also take its course in a new process. */
     line_library_prefer(!b->settings->vary.every_order && !b->tallies);
-    run_task(b, *t, &r);
+    run_task(b, *t, true, &r);
     if (pool_failure_vanished())
         say_failure_vanished(b, &r);
     pool_take_output(&r.printed);
     if (!line_library_is_loaded()) /* its output is a program's, which only its trace has */
         add_output(b->settings, &r.printed, &r);
     sim_text_free(&r.printed);
-    pool_message reply = {.head = &r, .head_bytes = sizeof r};
-    run_result_swap_texts(&r, &reply);
-    pool_reply(&reply);
-    run_result_swap_texts(&r, &reply);
-    run_result_free(&r);
+    run_result_reply(&r, false);
 }
 
 static bool has_more(const batch *b)
@@ -211,6 +208,19 @@ static void schedule(void *self, pool_worker *w)
     }
 }
 
+/* The result of an unfinished scenario is empty, or is what its worker has announced. */
+static void announce_next(batch *b)
+{
+    const size_t i = b->reported;
+    if (i == b->list->n || !b->results[i].report.len)
+        return;
+    if (b->tallies)
+        seed_tally_judge(&b->tallies[i], &b->list->at[i], &b->results[i]);
+    if (!follows_failure(b, i))
+        b->announce(b->self, i, &b->results[i]);
+    run_result_free(&b->results[i]);
+}
+
 static void finish(batch *b, size_t i)
 {
     if (b->tallies) {
@@ -236,6 +246,7 @@ static void finish(batch *b, size_t i)
             add_cost(&b->reported_cost, r->rerun_cost);
         b->done(b->self, b->reported, r);
     }
+    announce_next(b);
 }
 
 static void receive(void *self, pool_worker *w, pool_message *reply)
@@ -247,9 +258,13 @@ static void receive(void *self, pool_worker *w, pool_message *reply)
         seed_tally_add(&b->tallies[t->scenario], &t->seeds, reply);
         t->is_slice = reply->more;
     } else {
+        run_result_free(r);
         *r = *(run_result *)reply->head;
         run_result_swap_texts(r, reply);
-        finish(b, t->scenario);
+        if (reply->more)
+            announce_next(b);
+        else
+            finish(b, t->scenario);
     }
     if (!w->busy && b->settings->foreign)
         pool_stop(w);
@@ -271,6 +286,7 @@ static void lose(void *self, pool_worker *w, const pool_loss *loss)
     const size_t i = t->scenario;
     const run_settings settings = settings_of(b, t);
     run_result lost = {0}, *r = t->is_slice ? &lost : &b->results[i];
+    run_result_free(r);
     run_keep_cut_trace(b->settings, &b->list->at[i], loss->pid);
     if (WIFEXITED(loss->status) && WEXITSTATUS(loss->status) == CMD_INTERRUPTED) {
         run_result_unfinished(r);
@@ -324,9 +340,10 @@ static void describe(void *self, sim_text *line)
 }
 
 void run_all(const run_settings *s, const load_list *list, unsigned jobs, run_result *results,
-             run_done_fn *done, void *self)
+             run_done_fn *announce, run_done_fn *done, void *self)
 {
     batch b = {.settings = s, .list = list, .results = results, .done = done, .self = self};
+    b.announce = announce;
     b.finished = sim_alloc(list->n * sizeof *b.finished);
     if (s->vary.has_seeds)
         b.tallies = sim_alloc(list->n * sizeof *b.tallies);
@@ -349,7 +366,7 @@ void run_all(const run_settings *s, const load_list *list, unsigned jobs, run_re
             run_result_system_failed(&results[b.next], &list->at[b.next],
                                      "cannot start a process for the seeds");
         else if (has_more(&b))
-            run_task(&b, next_task(&b), &results[b.next]);
+            run_task(&b, next_task(&b), false, &results[b.next]);
     rerun_count_progress_at(NULL);
     if (b.shared)
         munmap((void *)b.shared, (list->n + 1) * sizeof *b.shared);

@@ -43,6 +43,7 @@ typedef struct run_settings {
     struct measure_plan *measure; /* or NULL; it says which engine each of them runs on */
     /* Set by run_all(): a scenario has failed, and its reruns are next.  False: it gets none. */
     bool (*may_rerun)(const struct run_settings *s);
+    bool announces; /* set by run_all(): the parent wants the verdict before those reruns */
     const struct batch *batch;
 } run_settings;
 
@@ -94,6 +95,8 @@ static inline bool run_result_has_failed(const run_result *r)
 {
     return r->verdict == RUN_FAILED || r->verdict == RUN_NO_PROGRESS;
 }
+/* In a worker: sends the result to the parent, and frees it. */
+void run_result_reply(run_result *r, bool more);
 void run_result_set(run_result *out, run_verdict verdict); /* and its exit code */
 /* Sets the verdict, the exit code and the caveats, and warns if `reset` does not work. */
 void run_result_judge(run_result *out, const load_name *name, const run_judgment *j);
@@ -134,10 +137,11 @@ void run_report_loss(const run_settings *s, const load_name *name, const sim_tex
 
 /* Runs them all, at most jobs at a time, each in a process of its own.  done is called for each
  * in the order of the list, as soon as that is possible.  It calls pool_clear_progress() before
- * it prints. */
+ * it prints.  Before that, `announce`, unless it is NULL, may get the verdict of a failure and
+ * the beginning of its report, while the reruns are under way. */
 typedef void run_done_fn(void *self, size_t i, const run_result *r);
 void run_all(const run_settings *s, const load_list *list, unsigned jobs, run_result *results,
-             run_done_fn *done, void *self);
+             run_done_fn *announce, run_done_fn *done, void *self);
 
 /* ---- for other programs (results.c) ---------------------------------------------------- */
 

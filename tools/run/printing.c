@@ -72,6 +72,19 @@ static bool shows_report(const run_printer *t, const run_result *r)
     return t->verbose || !(t->has_overview || r->follows_failure);
 }
 
+void run_print_head(void *self, size_t i, const run_result *r)
+{
+    run_printer *t = self;
+    if (t->head.report.len || !shows_report(t, r)) /* a lost worker's task is repeated */
+        return;
+    pool_clear_progress();
+    print_verdict(t, i, r);
+    fit_print(r->report.at, stdout);
+    (void)fflush(stdout);
+    t->head.verdict = r->verdict;
+    sim_text_put(&t->head.report, r->report.at);
+}
+
 void run_print_result(void *self, size_t i, const run_result *r)
 {
     run_printer *t = self;
@@ -88,12 +101,15 @@ void run_print_result(void *self, size_t i, const run_result *r)
     const bool has_line = is_in_sweep
                               ? is_listed(&t->sweep, r)
                               : !t->has_overview || r->verdict != RUN_PASSED || *r->omissions;
-    if (has_line || has_report)
+    const bool continues =
+        has_report && t->head.report.len && sim_starts_with(r->report.at, t->head.report.at);
+    if (continues ? r->verdict != t->head.verdict : has_line || has_report)
         print_verdict(t, i, r);
     if (has_report) {
-        fit_print(r->report.at, stdout);
+        fit_print(r->report.at + (continues ? t->head.report.len : 0), stdout);
         putchar('\n');
     }
+    run_result_free(&t->head);
     const bool repeats_warnings =
         t->sweep.warnings && strcmp(t->sweep.warnings, trace_or_empty(r->mistakes.at)) == 0;
     if (is_in_sweep && r->mistakes.len)

@@ -16,9 +16,9 @@ typedef struct run_printer {
     size_t counts[RUN_VERDICT_COUNT];
     uint64_t expects;
     size_t without_reruns; /* failures that came after the budget was spent */
+    run_result head;       /* what is printed already of the next result */
     bool verbose;
-    bool
-        has_overview; /* a table of all results follows, which takes the place of the reports */
+    bool has_overview; /* a table of all results replaces the reports */
     struct run_sweep { /* the one at hand */
         size_t n, counts[RUN_VERDICT_COUNT], caveats, unlisted;
         bool has_violation;
@@ -26,7 +26,7 @@ typedef struct run_printer {
     } sweep;
 } run_printer;
 
-run_done_fn run_print_result; /* its `self` is a run_printer */
+run_done_fn run_print_head, run_print_result; /* their `self` is a run_printer */
 void run_print_annotated(run_printer *t, const run_result *results);
 void run_print_summary(const run_printer *t, uint64_t us);
 void run_print_interrupted(const run_printer *t, const run_settings *s,

@@ -6,6 +6,8 @@
 void trace_reruns_print(const trace_reruns *reruns, bool colour, sim_text *out)
 {
     static const char early[] = "The search for repairs ended early.";
+    if (reruns && reruns->is_pending)
+        sim_text_char(out, '\0');
     if (reruns && !reruns->changes_n && reruns->has_ended_early)
         sim_text_format(out, "\n%s A shorter scenario gets more reruns.\n", early);
     if (!reruns || !reruns->changes_n)

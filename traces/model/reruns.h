@@ -47,6 +47,7 @@ typedef struct trace_reruns { /* plain data */
     /* The line also failed after `settle`, after `converge`, and with more time. */
     bool waiting_is_useless;
     bool has_ended_early; /* the budget did not last for all changes */
+    bool is_pending;      /* the search is yet to come, so a NUL ends the report at its place */
 } trace_reruns;
 
 /* Appends an empty line, the heading "What would make it hold" and the indented changes.
