@@ -86,6 +86,8 @@ typedef struct sim_measured {
  * longest gap.  Their `about` is its client, and `wanted` is microseconds, or "" for 0. */
 #define SIM_PART_OUTAGE_BEGAN "outage_began"
 #define SIM_PART_OUTAGE_ENDED "outage_ended"
+/* A part about a latency is followed by this one, with its load and its value in that form. */
+#define SIM_PART_LATENCY "latency_measured"
 
 enum { SIM_WRITERS = 1 << 0, SIM_READERS = 1 << 1 };
 

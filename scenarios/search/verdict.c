@@ -337,7 +337,8 @@ static void describe_unmet(const sim *t, const scenario_outcome *outcome, search
     search_append_line(v->cause, search_is_healed(t) ? " healed: " : " under faults: ");
     /* Any change of a run moves the times of its outage, and the counts of its load. */
     const bool is_of_load =
-        strcmp(v->subject, "outage") == 0 || sim_starts_with(v->subject, "unserved_");
+        strcmp(v->subject, "outage") == 0 || sim_starts_with(v->subject, "unserved_") ||
+        strstr(v->subject, "_latency") || strcmp(v->subject, "slowest_write") == 0;
     const bool is_too_long = first->expected && is_of_load && !v->pending;
     search_append_line(v->cause, is_too_long ? first->expected : v->message);
 }

@@ -9,11 +9,12 @@ STORY = """cluster 3
 elect n1
 load bob "add 1" every 50ms
 load carol read "get" every 50ms
-pause n3
+crash n3
 advance 200ms
 pause n2
 advance 120ms
-resume n2 n3
+resume n2
+restart n3
 advance 300ms
 """
 
@@ -74,6 +75,16 @@ def test_a_bound_has_the_measured_value(t, measure):
         f"{name} at most {value}", f"{name} at least {value}",
         f"not {name} at least {value + 1}", f"not {name} at most {value - 1}")))
     t.wavetank("run", "x.scenario").expect(0, "4 expectations")
+
+
+@pytest.mark.parametrize(("bound", "reason"), [
+    ("slowest_write of bob at most 50ms", r"A write of bob took 1\d\dms(?s:.*)paused \(line"),
+    ("read_latency at most 1us", r"A read of carol took [\d.]+ms"),
+    ("messages at most 3", "its reason is not known"),
+])
+def test_a_failed_bound_shows_a_request_that_has_its_value(t, bound, reason):
+    r = t.wavetank("run", t.write("x.scenario", f"{STORY}expect {bound}\n")).expect(1)
+    assert re.search(reason, r.out)
 
 
 @pytest.mark.parametrize(("lines", "found"), [

@@ -280,11 +280,21 @@ static void show_detail(lang_run *r, const lang_predicate *t, sim_text *out)
     sim_text_put(out, v.is_lower_bound ? " and not finished" : "");
 }
 
+static void add_latency(lang_run *r, const lang_predicate *t, lang_parts *out)
+{
+    sim_measure_value v;
+    if (t->what->ops->loads && sim_measured_detail(r->t, kind_of(t), t->text, &v))
+        lang_add_part(
+            out, (sim_condition_part){SIM_PART_LATENCY, t->text ? t->text : "", "", "holds"},
+            v.value);
+}
+
 #define DETAIL_OF(sorts)                                                                       \
     &(const lang_ops)                                                                          \
     {                                                                                          \
         .available = is_simulated, .loads = (sorts), .cluster_parse = parse_detail,            \
-        .cluster_holds = detail_holds, .cluster_actual = show_detail                           \
+        .cluster_holds = detail_holds, .cluster_actual = show_detail,                          \
+        .cluster_evidence = add_latency                                                        \
     }
 
 const scenario_command_info lang_measure_conditions[] = {

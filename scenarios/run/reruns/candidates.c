@@ -103,6 +103,9 @@ static bool has_hidden_price(const rerun_subject *x, const rerun_change *change,
     enum { OUTAGE_GROWTH_MAX_US = 500 * 1000 };
     if (x->bound.is_upper && change->move == RERUN_OTHER_DURATION && seen->is_incomplete)
         return true;
+    if (x->bound.is_upper && x->bound.ignores_failures &&
+        seen->successes < x->unchanged.successes)
+        return true;
     if (!x->bound.is_upper || change->move < RERUN_CLIENT_TIMEOUT ||
         change->move > RERUN_FEWER_OPTIONS)
         return false;

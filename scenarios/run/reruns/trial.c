@@ -209,6 +209,9 @@ static rerun_bound bound_of(const rerun_subject *x)
     rerun_bound bound = {.is_bound = true,
                          .is_upper = is_negated == (least != 0),
                          .counts_elections = rerun_find_word(line, "elections") != 0};
+    bound.ignores_failures =
+        rerun_find_word(line, "write_latency") || rerun_find_word(line, "read_latency") ||
+        rerun_find_word(line, "slowest_write") || rerun_find_word(line, "messages");
     if (bound.is_upper && rerun_find_word(line, "outage") && amount < line->words_n) {
         const scenario_span word = scenario_words(line, amount, amount + 1);
         bound.us = sim_parse_us(word.at, word.len, &bound.us) ? bound.us : 0;
