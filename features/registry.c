@@ -156,12 +156,49 @@ static bool take_heading(lines *l, const char **line, size_t *len)
     return true;
 }
 
+/* A line of images, which may be links. */
+static bool is_badge(const char *line, size_t len)
+{
+    return len > 3 && memcmp(line + (*line == '['), "![", 2) == 0 &&
+           (line[len - 1] == ')' || line[len - 1] == ']');
+}
+
+/* Skips front matter in YAML or TOML, and notes its title.  False: it has no end. */
+static bool skip_front_matter(lines *l, const char **title, size_t *title_len)
+{
+    lines ahead = *l;
+    const char *fence, *line;
+    size_t len;
+    if (!next_filled_line(&ahead, &fence, &len) || len != 3 ||
+        (memcmp(fence, "---", 3) != 0 && memcmp(fence, "+++", 3) != 0))
+        return true;
+    for (*l = ahead; next_line(&ahead, &line, &len);) {
+        if (len == 3 && (memcmp(line, fence, 3) == 0 || memcmp(line, "...", 3) == 0)) {
+            *l = ahead;
+            return true;
+        }
+        size_t at = strlen("title");
+        if (len <= at || memcmp(line, "title", at) != 0 || !strchr(" :=", line[at]))
+            continue;
+        while (at < len && strchr(" :=", line[at]))
+            at++;
+        const size_t quote = at + 1 < len && strchr("\"'", line[at]) && line[len - 1] == line[at];
+        *title = line + at + quote;
+        *title_len = at < len && strchr(">|", line[at]) ? 0 : len - at - 2 * quote;
+    }
+    return false;
+}
+
 /* Such as a license above the title. */
 static void skip_comments(lines *l)
 {
     const char *line;
     size_t len;
     for (lines ahead = *l; next_filled_line(&ahead, &line, &len); ahead = *l) {
+        if (is_badge(line, len)) {
+            *l = ahead;
+            continue;
+        }
         if (len < strlen("<!--") || memcmp(line, "<!--", strlen("<!--")) != 0)
             return;
         while (len < strlen("-->") || memcmp(line + len - strlen("-->"), "-->", strlen("-->")))
@@ -192,17 +229,25 @@ static void take_wrapped_lines(lines *l, sim_text *summary)
 
 static bool read_summary(feature_registry *r, feature *f, lines *l, bool *is_heading)
 {
-    const char *line;
-    size_t len;
+    const char *line, *title = NULL;
+    size_t len, title_len = 0;
     skip_comments(l);
+    if (!skip_front_matter(l, &title, &title_len))
+        return problem(r, f->path, l->number, "the front matter has no end",
+                       "repeat this line after it");
+    skip_comments(l);
+    const lines body = *l;
     if (!next_filled_line(l, &line, &len))
         return problem(r, f->path, 1, "the first line is empty",
                        "the first line is the short description of the feature");
     const uint32_t number = l->number;
-    if (len == 3 && count_leading(line, len, '-') == len)
-        return problem(r, f->path, number, "the file begins with front matter",
-                       "remove it; the first line is the short description");
     *is_heading = take_heading(l, &line, &len);
+    if (!*is_heading && title_len) {
+        *l = body;
+        *is_heading = true;
+        line = title;
+        len = title_len;
+    }
     if (len == 0 || is_cite(line, len))
         return problem(r, f->path, number, "the short description is missing",
                        "it comes first, before the citations");

@@ -80,7 +80,7 @@ static const struct {
     {"a/.md", "One\n\nTwo.\n", "the name of the file is not that of a feature", 0},
     {"a/b.md", "", "the first line is empty", 1},
     {"a/b.md", "\n#\n\nTwo.\n", "the short description is missing", 2},
-    {"a/b.md", "---\ntitle: One\n---\nTwo.\n", "the file begins with front matter", 1},
+    {"a/b.md", "---\ntitle: One\nTwo.\n", "the front matter has no end", 1},
     {"a/b.md", "cite: Raft thesis 3.4\n\nTwo.\n", "the short description is missing", 1},
     {"a/b.md", "One\nTwo.\n", "expected a line 'cite: …' or an empty line", 2},
     {"a/b.md", "One\ncite: x\nTwo.\n", "expected a line 'cite: …' or an empty line", 3},

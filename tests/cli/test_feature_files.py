@@ -67,6 +67,9 @@ def converted(t, *more):
         "## Cuts in C# ##\n\ncite: RFC 6298\n",
         "Cuts in C#\n===\n\ncite: RFC 6298\n\n",
         "Cuts in C#\ncite: RFC 6298\n\n",
+        "---\ntitle: Other\n---\n# Cuts in C#\ncite: RFC 6298\n\n",
+        '+++\r\ntitle = "Cuts in C#"\r\n+++\r\n\ncite: RFC 6298\n\n',
+        "[![CI](b.svg)](ci) ![x](y.svg)\n\n# Cuts in C#\ncite: RFC 6298\n\n",
     ],
 )
 def test_a_heading_is_the_summary(t, head):
@@ -95,7 +98,7 @@ def test_markdown_reaches_the_site_and_other_markup_stays_text(t):
             '<p class="rubric">Details</p>',
             ".. image:: secret.svg\n  :doc:`x &lt;y&gt;` *stars*",
             '<div class="line">two</div>',
-            "| a | b |\n|---|---|",
+            "<td><p>b</p></td>",
             "&lt;script&gt;",
             "&lt;b&gt;html",
             ".. raw:: html",
@@ -105,6 +108,50 @@ def test_markdown_reaches_the_site_and_other_markup_stays_text(t):
             assert wanted in html, (name, wanted)
         assert 'href="javascript' not in html
     assert "Source: Raft thesis 3.4." in t.read("out/rst/features/tcp.blip.rst")
+
+
+EVERYDAY = """# Use `--mixed`
+
+The defaults: <!-- secret -->
+| Option | Default |
+|:--|--:|
+| `a\\|b` | [design][d] |
+| short |
+
+- Key | Value
+  --- | ---
+  [`--rollback`](https://example.org/r) | one | too many
+
+<!--
+secret
+-->
+
+• See [near](near.md#top), [far](../ops/far.md), [unused](unused.md) and [below](#details).
+No list.
+
+[d]: https://example.org/d
+"""
+
+
+@pytest.mark.slow
+def test_everyday_markdown_gives_a_site_without_dead_links(t):
+    project(t, EVERYDAY, "tcp.blip tcp.near ops.far")
+    for path in "tcp/near", "ops/far", "tcp/unused":
+        t.write(f"features/{path}.md", "# Other\n\nText.\n")
+    converted(t)
+    sphinx(t, "out/rst", "html")
+    html = t.read("html/features/tcp.blip.html")
+    cells = [re.sub("<.*?>", "", it) for it in re.findall(r"<t[dh]\b.*?</t[dh]>", html)]
+    assert cells[:6] == ["Option", "Default", "a|b", "design", "short", ""]
+    assert cells[6:] == ["Key", "Value", "--rollback", "one | too many"]
+    for target in "https://example.org/d", "tcp.near.html", "ops.far.html", "../matrix.html":
+        assert f'href="{target}"' in html
+    assert "<p>The defaults:</p>" in html and "unused and below" in html
+    for name in "features/tcp.blip", "features/index", "a":
+        html = t.read(f"html/{name}.html")
+        assert "Use --mixed" in re.sub("<.*?>", "", html)
+        assert not re.search(r"secret|\.md|\u2013mixed", html)
+    assert re.search(r'href="_images/a_1.svg"><img', html)
 
 
 def test_deep_nesting_becomes_text(t):

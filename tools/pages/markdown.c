@@ -6,8 +6,9 @@
 
 const bool markdown_is_available = false;
 
-void markdown_to_rst(sim_text *out, const char *markdown)
+void markdown_to_rst(sim_text *out, const char *markdown, const markdown_links *links)
 {
+    (void)links;
     rst_text(out, markdown);
     sim_text_char(out, '\n');
 }
@@ -35,6 +36,33 @@ static bool is_break(cmark_node *node)
     return type == CMARK_NODE_SOFTBREAK || type == CMARK_NODE_LINEBREAK;
 }
 
+/* Removes the comments from a piece of HTML. */
+static void drop_comments(cmark_node *node)
+{
+    sim_text kept = {0};
+    const char *rest = cmark_node_get_literal(node);
+    for (const char *open, *close;
+         (open = strstr(rest, "<!--")) && (close = strstr(open, "-->"));
+         rest = close + strlen("-->"))
+        sim_text_add(&kept, rest, (size_t)(open - rest));
+    sim_text_put(&kept, rest);
+    cmark_node_set_literal(node, kept.at);
+    sim_text_free(&kept);
+}
+
+static cmark_node *parse(const char *markdown)
+{
+    cmark_node *root = cmark_parse_document(markdown, strlen(markdown), CMARK_OPT_DEFAULT);
+    cmark_iter *walk = cmark_iter_new(root);
+    while (cmark_iter_next(walk) != CMARK_EVENT_DONE) {
+        const cmark_node_type type = cmark_node_get_type(cmark_iter_get_node(walk));
+        if (type == CMARK_NODE_HTML_BLOCK || type == CMARK_NODE_HTML_INLINE)
+            drop_comments(cmark_iter_get_node(walk));
+    }
+    cmark_iter_free(walk);
+    return root;
+}
+
 /* All text below a node, with its line breaks. */
 static void put_plain(cmark_node *root, sim_text *out)
 {
@@ -58,6 +86,8 @@ static void put_plain(cmark_node *root, sim_text *out)
 typedef enum style { PLAIN, EMPHASIS, STRONG, CODE, LINK } style;
 
 typedef struct paragraph {
+    const markdown_links *links;
+    sim_text place; /* of the page that the open link leads to; else empty */
     sim_text lines;
     sim_text words; /* that share a style, and are not in `lines` yet */
     style style;
@@ -89,14 +119,18 @@ static void put_url(const char *url, sim_text *out)
 static void put_quoted(const char *words, sim_text *out)
 {
     for (const char *c = words; *c; c++) {
-        sim_text_put(out, strchr("\\`<:", *c) ? "\\" : "");
+        sim_text_put(out, strchr("\\`<:", *c) || (c > words && sim_starts_with(c - 1, "--"))
+                              ? "\\"
+                              : "");
         sim_text_char(out, iscntrl((unsigned char)*c) ? ' ' : *c);
     }
 }
 
 static void put_styled(const paragraph *p, const char *words, sim_text *out)
 {
-    if (p->style == LINK) {
+    if (p->style == LINK && p->place.len) {
+        rst_link(out, p->links->from, p->place.at, words);
+    } else if (p->style == LINK) {
         sim_text_char(out, '`');
         put_quoted(words, out);
         sim_text_put(out, " <");
@@ -168,11 +202,26 @@ static void add_break(paragraph *p, bool is_hard)
     sim_text_put(&p->lines, last_of(&p->lines) == '\n' ? "" : "\n");
 }
 
+/* The site has neither the Markdown files nor their anchors. */
+static bool find_target(paragraph *p, const char *url)
+{
+    sim_text file = {0};
+    sim_text_format(&file, "%.*s", (int)strcspn(url, "#?"), url);
+    const char *ending = strrchr(file.at, '.');
+    const bool is_markdown = ending && strcmp(ending, ".md") == 0 && !strchr(file.at, ':');
+    sim_text_clear(&p->place);
+    const bool found = is_markdown
+                           ? p->links && p->links->find(p->links->self, file.at, &p->place)
+                           : file.len > 0;
+    sim_text_free(&file);
+    return found;
+}
+
 /* An image becomes a link, because its file is not among the pages. */
 static void add_link(paragraph *p, cmark_node *node, bool enters)
 {
     const char *url = cmark_node_get_url(node);
-    if (enters && !p->link && is_safe(url)) {
+    if (enters && !p->link && is_safe(url) && find_target(p, url)) {
         p->link = node;
         p->url = url;
         add_words(p, cmark_node_first_child(node) ? "" : url, false);
@@ -210,6 +259,13 @@ static bool has_hard_break(cmark_node *root)
 
 /* ---- blocks ---- */
 
+typedef struct document {
+    const markdown_links *links;
+    const char *line; /* of the source; blocks are visited in its order */
+    int line_number;
+    sim_text definitions; /* its lines such as "[name]: address" */
+} document;
+
 /* Puts `first` before the first line, and `others` before each further one. */
 static void put_indented(const sim_text *text, const char *first, const char *others,
                          sim_text *out)
@@ -225,10 +281,10 @@ static void put_indented(const sim_text *text, const char *first, const char *ot
     sim_text_put(out, "\n\n");
 }
 
-static void put_paragraph(cmark_node *root, const char *first, const char *others,
+static void put_paragraph(document *d, cmark_node *root, const char *first, const char *others,
                           sim_text *out)
 {
-    paragraph p = {.has_lines = has_hard_break(root)};
+    paragraph p = {.links = d->links, .has_lines = has_hard_break(root)};
     cmark_iter *walk = cmark_iter_new(root);
     for (cmark_event_type event; (event = cmark_iter_next(walk)) != CMARK_EVENT_DONE;)
         add_inline(&p, cmark_iter_get_node(walk), event == CMARK_EVENT_ENTER);
@@ -240,6 +296,7 @@ static void put_paragraph(cmark_node *root, const char *first, const char *other
                      out);
     sim_text_free(&p.lines);
     sim_text_free(&p.words);
+    sim_text_free(&p.place);
 }
 
 /* Its text is escaped, so that place.c finds no link or picture in it. */
@@ -262,23 +319,101 @@ static void put_verbatim(cmark_node *node, sim_text *out)
     sim_text_free(&plain);
 }
 
-/* CommonMark has no tables, so their lines are kept as they are. */
-static bool is_table(cmark_node *block)
+/* ---- tables, which cmark takes for paragraphs ---- */
+
+static const char *next_line(const char *line)
 {
-    cmark_node *first = cmark_node_first_child(block);
-    return cmark_node_get_type(first) == CMARK_NODE_TEXT &&
-           *cmark_node_get_literal(first) == '|';
+    line += strcspn(line, "\n");
+    return line + (*line == '\n');
 }
 
-static void put_blocks(cmark_node *parent, int depth, sim_text *out);
+/* Skips the indentation and the marks of quotations. */
+static const char *content_of(const char *line)
+{
+    return line + strspn(line, " \t>");
+}
+
+/* Of a line such as "|---|:-:|"; 0 for any other line. */
+static int count_columns(const char *line)
+{
+    const size_t len = strcspn(line, "\n");
+    int n = 0;
+    for (size_t i = 0; i < len; i++)
+        n += line[i] == '-' && line[i + 1] != '-';
+    return strspn(line, "|-: \t\r") == len && memchr(line, '|', len) ? n : 0;
+}
+
+/* Parses a part of a paragraph by itself, and frees `source`. */
+static void put_part(document *d, sim_text *source, sim_text *out)
+{
+    if (d->definitions.len && strchr(source->at, '['))
+        sim_text_put(source, d->definitions.at);
+    cmark_node *root = parse(source->at);
+    if (cmark_node_first_child(root))
+        put_paragraph(d, cmark_node_first_child(root), "", "", out);
+    cmark_node_free(root);
+    sim_text_free(source);
+}
+
+/* The last cell keeps what a row has too many. */
+static void put_row(document *d, const char *c, int columns, sim_text *out)
+{
+    c += *c == '|';
+    for (int i = 0; i < columns; i++) {
+        sim_text source = {0}, cell = {0};
+        sim_text_put(&source, "# ");
+        for (; !strchr("\r\n", *c); c++) {
+            if (*c == '|' && (i + 1 < columns || strchr("\r\n", c[strspn(c, "| \t")])))
+                break;
+            c += sim_starts_with(c, "\\|");
+            sim_text_char(&source, *c);
+        }
+        c += *c == '|';
+        sim_text_put(&source, " #");
+        put_part(d, &source, &cell);
+        put_indented(&cell, i ? "     - " : "   * - ", "       ", out);
+        sim_text_free(&cell);
+    }
+}
+
+/* The table may follow some lines of text.  False: the paragraph has none. */
+static bool put_table(document *d, cmark_node *block, sim_text *out)
+{
+    for (; d->line_number < cmark_node_get_start_line(block); d->line_number++)
+        d->line = next_line(d->line);
+    const char *line =
+        d->line + strnlen(d->line, (size_t)cmark_node_get_start_column(block) - 1);
+    int left = cmark_node_get_end_line(block) - d->line_number, columns = 0;
+    sim_text before = {0};
+    for (const char *next; left > 0; left--, line = next) {
+        next = content_of(next_line(line));
+        columns = count_columns(next);
+        if (columns)
+            break;
+        sim_text_add(&before, line, (size_t)(next_line(line) - line));
+    }
+    if (columns && before.len)
+        put_part(d, &before, out);
+    sim_text_free(&before);
+    if (columns)
+        sim_text_format(out, ".. list-table::\n   :header-rows: %d\n\n", left > 1);
+    for (int i = 0; columns && i <= left; i++, line = content_of(next_line(line)))
+        if (i != 1)
+            put_row(d, line, columns, out);
+    return columns > 0;
+}
+
+/* ---- nested blocks ---- */
+
+static void put_blocks(document *d, cmark_node *parent, int depth, sim_text *out);
 
 /* NOLINTNEXTLINE(misc-no-recursion): DEPTH_MAX bounds it */
-static void put_nested(cmark_node *parent, const char *first, int indent, int depth,
-                       sim_text *out)
+static void put_nested(document *d, cmark_node *parent, const char *first, int indent,
+                       int depth, sim_text *out)
 {
     sim_text inner = {0};
     sim_text blanks = {0};
-    put_blocks(parent, depth + 1, &inner);
+    put_blocks(d, parent, depth + 1, &inner);
     sim_text_format(&blanks, "%*s", indent, "");
     put_indented(&inner, first, blanks.at, out);
     sim_text_free(&inner);
@@ -286,7 +421,7 @@ static void put_nested(cmark_node *parent, const char *first, int indent, int de
 }
 
 /* NOLINTNEXTLINE(misc-no-recursion) */
-static void put_list(cmark_node *list, int depth, sim_text *out)
+static void put_list(document *d, cmark_node *list, int depth, sim_text *out)
 {
     sim_text mark = {0};
     long number = cmark_node_get_list_start(list);
@@ -298,35 +433,42 @@ static void put_list(cmark_node *list, int depth, sim_text *out)
             sim_text_format(&mark, "%ld. ", number++);
         else
             sim_text_put(&mark, "- ");
-        put_nested(item, mark.at, (int)mark.len, depth, out);
+        put_nested(d, item, mark.at, (int)mark.len, depth, out);
     }
     sim_text_free(&mark);
 }
 
 /* A heading is a rubric, because a section cannot stand in a list or a fold.  A rule is left
  * out for the same reason.  NOLINTNEXTLINE(misc-no-recursion) */
-static void put_blocks(cmark_node *parent, int depth, sim_text *out)
+static void put_blocks(document *d, cmark_node *parent, int depth, sim_text *out)
 {
     for (cmark_node *b = cmark_node_first_child(parent); b; b = cmark_node_next(b)) {
         const cmark_node_type type = cmark_node_get_type(b);
+        if (type == CMARK_NODE_PARAGRAPH && put_table(d, b, out))
+            continue;
         if (type == CMARK_NODE_HEADING)
-            put_paragraph(b, ".. rubric:: ", "   ", out);
-        else if (type == CMARK_NODE_PARAGRAPH && !is_table(b))
-            put_paragraph(b, "", "", out);
+            put_paragraph(d, b, ".. rubric:: ", "   ", out);
+        else if (type == CMARK_NODE_PARAGRAPH)
+            put_paragraph(d, b, "", "", out);
         else if (type == CMARK_NODE_LIST && depth < DEPTH_MAX)
-            put_list(b, depth, out);
+            put_list(d, b, depth, out);
         else if (type == CMARK_NODE_BLOCK_QUOTE && depth < DEPTH_MAX)
-            put_nested(b, "..\n\n   ", 3, depth, out);
+            put_nested(d, b, "..\n\n   ", 3, depth, out);
         else
             put_verbatim(b, out);
     }
 }
 
-void markdown_to_rst(sim_text *out, const char *markdown)
+void markdown_to_rst(sim_text *out, const char *markdown, const markdown_links *links)
 {
-    cmark_node *document = cmark_parse_document(markdown, strlen(markdown), CMARK_OPT_DEFAULT);
-    put_blocks(document, 0, out);
-    cmark_node_free(document);
+    document d = {.links = links, .line = markdown, .line_number = 1};
+    for (const char *line = markdown; *line; line = next_line(line))
+        if (*content_of(line) == '[' && sim_starts_with(line + strcspn(line, "]\n"), "]:"))
+            sim_text_format(&d.definitions, "\n\n%.*s", (int)strcspn(line, "\n"), line);
+    cmark_node *root = parse(markdown);
+    put_blocks(&d, root, 0, out);
+    cmark_node_free(root);
+    sim_text_free(&d.definitions);
 }
 
 /* As a heading, the line cannot begin a list. */
@@ -334,10 +476,10 @@ const char *markdown_plain(const char *line, sim_text *out)
 {
     sim_text_clear(out);
     sim_text_format(out, "# %s #", line);
-    cmark_node *document = cmark_parse_document(out->at, out->len, CMARK_OPT_DEFAULT);
+    cmark_node *root = parse(out->at);
     sim_text_clear(out);
-    put_plain(document, out);
-    cmark_node_free(document);
+    put_plain(root, out);
+    cmark_node_free(root);
     return out->at;
 }
 

@@ -56,7 +56,7 @@ static void put_narratives(page *p, const char *const *names, uint32_t n)
         sim_text_put(&p->out, "**");
         rst_line(&p->out, markdown_plain(f->summary, &p->cell));
         sim_text_put(&p->out, "**\n\n");
-        markdown_to_rst(&p->out, f->narrative);
+        markdown_to_rst(&p->out, f->narrative, NULL);
     }
 }
 

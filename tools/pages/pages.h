@@ -33,6 +33,8 @@ void pages_use(const pages *p);
 /* With this comment, the page of a run under load keeps its outage for the index.  The metadata
  * cannot have it, because `wavetank run` writes those without reading the events. */
 #define PAGES_OUTAGE "\n.. outage: "
+/* It begins the last part of the index, which a copy in another manual leaves out. */
+#define PAGES_NAVIGATION "\n.. toctree::\n"
 
 typedef struct pages_run { /* what the metadata of one run say */
     const char *name;      /* also its place */

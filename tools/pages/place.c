@@ -119,7 +119,7 @@ static void place_page(placer *p, const char *to, const char *s)
 {
     static const char image[] = ".. image:: ", link[] = ":doc:`";
     sim_text_clear(&p->page);
-    while (*s) {
+    while (*s && !sim_starts_with(s, PAGES_NAVIGATION)) {
         const size_t line = strcspn(s, "\n");
         if (strncmp(s, image, strlen(image)) == 0) {
             sim_text_put(&p->page, image);

@@ -9,6 +9,7 @@
 static bool is_mark(char before, char c, char after)
 {
     return strchr("\\*`|@", c) || (c == '_' && !isalnum((unsigned char)after)) ||
+           (c == '-' && before == '-') || /* Sphinx would make one dash of them */
            (c == ':' && (before == ':' || after == '`'));
 }
 
@@ -16,6 +17,8 @@ static bool is_mark(char before, char c, char after)
 static bool begins_markup(const char *s)
 {
     if (ispunct((unsigned char)*s) && !strchr("\\*`|\"", *s))
+        return true;
+    if (sim_starts_with(s, "•") || sim_starts_with(s, "‣") || sim_starts_with(s, "⁃"))
         return true;
     const size_t word = strspn(s, "0123456789#ivxlcdmIVXLCDM");
     return (word && strchr(".)", s[word]) && s[word] && !isdigit((unsigned char)s[word + 1])) ||
@@ -110,17 +113,21 @@ void rst_path_read(sim_text *out, const char *markup, size_t len)
     }
 }
 
+/* No escape keeps two hyphens apart in a link's text, so a second link begins between them. */
 void rst_link(sim_text *out, const char *from, const char *to, const char *text)
 {
-    sim_text_put(out, ":doc:`");
-    for (const char *c = text; *c; c++) {
-        if (strchr("\\`<", *c))
-            sim_text_char(out, '\\');
-        sim_text_char(out, *c == '\n' ? ' ' : *c);
-    }
-    sim_text_put(out, " <");
-    put_path(out, from, to, "\\`<");
-    sim_text_put(out, ">`");
+    do {
+        const char *hyphens = strstr(text, "--");
+        sim_text_put(out, ":doc:`");
+        for (; *text && (!hyphens || text <= hyphens); text++) {
+            if (strchr("\\`<", *text))
+                sim_text_char(out, '\\');
+            sim_text_char(out, *text == '\n' ? ' ' : *text);
+        }
+        sim_text_put(out, " <");
+        put_path(out, from, to, "\\`<");
+        sim_text_put(out, *text ? ">`\\ " : ">`");
+    } while (*text);
 }
 
 void rst_cell(sim_text *out, const char *markup, bool first)

@@ -74,13 +74,12 @@ typedef struct maker {
     pages_write *write;
     void *self;
     const char *place;
+    const feature *feature; /* whose page is written */
     sim_text out;
 } maker;
 
 #define OVERVIEW ".. list-table::\n   :class: overview\n   :widths: 30 70\n\n"
 
-/* No page stands in a table of contents: hundreds of them there would cost each page more time
- * than all else that Sphinx does for it. */
 static void begin(maker *m, const char *place, const char *title)
 {
     m->place = place;
@@ -217,6 +216,26 @@ static void put_folder(maker *m, size_t from, size_t end)
     sim_text_free(&title);
 }
 
+/* Hundreds of entries would cost each page more time than all else that Sphinx does for it, so a
+ * large site lists only its folders. */
+static void put_navigation(maker *m)
+{
+    enum { RUNS_LISTED_MAX = 40 };
+    const pages_list *list = m->list;
+    const bool lists_runs = list->n <= RUNS_LISTED_MAX;
+    sim_text_put(&m->out, PAGES_NAVIGATION "   :hidden:\n\n");
+    for (size_t i = 0; i < list->n; i = lists_runs ? i + 1 : folder_end(list, i)) {
+        const char *name = list->at[i].name;
+        if (strpbrk(name, "\t\n\v\f\r\\")) /* an entry has no escapes */
+            continue;
+        if (lists_runs)
+            sim_text_format(&m->out, "   ./%s.rst\n", name);
+        else if (folder_len(name))
+            sim_text_format(&m->out, "   ./%.*s/index\n", (int)folder_len(name), name);
+    }
+    sim_text_put(&m->out, "   features/index\n   matrix\n   legend\n");
+}
+
 static bool write_index(maker *m)
 {
     const pages_list *list = m->list;
@@ -235,6 +254,7 @@ static bool write_index(maker *m)
         sim_text_put(&m->out, OVERVIEW);
     for (size_t i = loose; i < list->n; i = folder_end(list, i))
         put_folder(m, i, folder_end(list, i));
+    put_navigation(m);
     bool good = finish(m);
     for (size_t i = loose; good && i < list->n; i = folder_end(list, i))
         good = write_folder(m, i, folder_end(list, i));
@@ -301,6 +321,26 @@ static void put_feature(const maker *m, const feature *f, const char *text, sim_
     sim_text_free(&place);
 }
 
+/* A link names a feature as "stop.md" or "../ops/stop.md". */
+static bool find_linked_page(const void *self, const char *file, sim_text *place)
+{
+    const maker *m = self;
+    sim_text name = {0};
+    file += sim_starts_with(file, "./") ? 2 : 0;
+    if (sim_starts_with(file, "../"))
+        sim_text_put(&name, file + 3);
+    else
+        sim_text_format(&name, "%s/%s", m->feature->primary, file);
+    *strrchr(name.at, '.') = '\0';
+    for (char *c = name.at; *c; c++)
+        *c = *c == '/' ? '.' : *c;
+    const feature *f = feature_find(m->p->features, name.at);
+    sim_text_free(&name);
+    if (f)
+        feature_place(f, place);
+    return f && has_page(m, f);
+}
+
 static bool write_feature(maker *m, const feature *f)
 {
     sim_text place = {0};
@@ -310,7 +350,8 @@ static bool write_feature(maker *m, const feature *f)
     sim_text_free(&title);
     rst_literal(&m->out, f->name);
     sim_text_put(&m->out, "\n\n");
-    markdown_to_rst(&m->out, f->narrative);
+    m->feature = f;
+    markdown_to_rst(&m->out, f->narrative, &(markdown_links){m->place, find_linked_page, m});
     for (uint32_t i = 0; i < f->cites_n; i++) {
         sim_text_put(&m->out, i ? "; " : "Source: ");
         rst_line(&m->out, f->cites[i]);
