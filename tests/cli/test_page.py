@@ -1119,6 +1119,8 @@ def test_combinations_can_be_chosen_and_show_is_printed(t):
         b.value(f"$('combination').value = '{chosen}'; $('combination').onchange()")
         b.wait(f"{RESULT} === '{result}'")
     check(b.value("$('why').textContent").startswith("cluster=5: line 6"), "the name is missing")
+    menu = b.value("[...$('combination').options].map(option => option.text)")
+    assert menu == ["1 of 2 failed", "cluster=3: passed", "cluster=5: failed"]
 
 
 @pytest.mark.slow

@@ -67,7 +67,7 @@ function showNames() {
     const { top, left } = $('main').getBoundingClientRect();
     const box = boxes.find(b => b.parts && b.at.getBoundingClientRect().bottom > top + NAMES_HEIGHT);
     const lifelines = [...shown.nodes, ...(shown.course?.lanes.filter(lane => lane.kind === 'outage').map(lane => lane.name) ?? [])];
-    const isName = text => lifelines.some(name => name.startsWith(text.textContent.split('…')[0]));
+    const isName = text => lifelines.some(name => name.startsWith(text.textContent.split(/[… ]/)[0]));
     const texts = view === 'diagram' && box ? [...box.at.querySelectorAll('text.n, text.b, text.c')].filter(isName) : [];
     const names = texts.filter(text => text.getAttribute('y') === texts[0].getAttribute('y'));
     const places = names.map(text => text.getBoundingClientRect());
@@ -174,6 +174,8 @@ const failureBehind = seq =>
     shown.events.weight.indexOf(FAILURE, seq) + 1 ||
     shown.events.weight.indexOf(FAILURE) + 1 ||
     (shown.result === 'failed' ? shown.events.weight.length : 0);
+// The guilty step or the outage that the report names. An author wants the failed line instead.
+const faultOrFailure = seq => (shown === subject && shown.fault) || failureBehind(seq);
 
 function clearRun() {
     stopPlaying();
@@ -183,10 +185,21 @@ function clearRun() {
     $('names').hidden = true;
     for (const name of ['overview', 'ring', 'logs', 'nodes', 'now', 'row', 'position', 'list', 'library']) $(name).replaceChildren();
 }
-// A diagram of many nodes has small letters already, so the editor gives way before it shrinks.
-function makeRoom({ nodes, pictures }) {
-    const widths = nodes.length > 3 ? pictures.map(svg => +/viewBox="0 0 ([\d.]+)/.exec(svg)[1]) : [];
-    document.body.style.setProperty('--diagram', Math.max(0, ...widths) + 18 + 'px');
+const panels = Object.fromEntries(
+    ['left', 'help', 'nodes'].map(name => [name, new Panel(document.getElementById(name), document.getElementById(name + '_edge'))]),
+);
+// The editor gives way before a diagram of many nodes shrinks. A stored run is opened for its
+// diagram, so there the editor is folded if both do not fit.
+function makeRoom(run) {
+    const EDITOR_WIDTH_MIN = 430;
+    const isStored = run === subject;
+    const widths = run.nodes.length > 3 || isStored ? run.pictures.map(svg => +/viewBox="0 0 ([\d.]+)/.exec(svg)[1]) : [];
+    const needed = Math.max(0, ...widths) + 36;
+    document.body.style.setProperty('--diagram', needed + 'px');
+    const isCrowded = isStored && innerWidth > 860 && run.nodes.length > 3 && (!!run.course || needed + EDITOR_WIDTH_MIN > innerWidth);
+    document.body.classList.toggle('stored', isCrowded);
+    panels.left.suggest(isCrowded && (innerHeight < 860 || needed + EDITOR_WIDTH_MIN > innerWidth));
+    panels.nodes.suggest(isCrowded && innerHeight < 1100);
 }
 // Of the whole run, or of a part that begins with the event `first`.
 function showDiagram(pictures, itsMoments, first = 1) {
@@ -233,8 +246,8 @@ function showRun(run, fromStart) {
     $('main').scrollTop = fromStart ? 0 : hadMore;
     showMoment();
     following = true;
-    if (fromStart && failure) go(failure);
-    if (fromStart && run.summary) $('main').scrollTop = 0; // it shows the failure too
+    if (fromStart && failure) go(faultOrFailure(0));
+    if (fromStart && run.summary && (!failure || at === failure)) $('main').scrollTop = 0; // it shows the failure too
     if (fromStart && failure && !gap && line[failure - 1]) putCaret(line[failure - 1]);
     else if (following && document.activeElement === $('text')) followCaret();
     followView();
@@ -489,6 +502,7 @@ const serversAt = seq => shown.nodes.map((name, i) => ({ name, ...stateOf(i, seq
 function chooseTab(name) {
     const chosen = $('tab_' + name);
     if (chosen.hidden) return;
+    if (!$('view_' + name)) panels.left.fold(false);
     for (const tab of chosen.parentNode.children) {
         $(tab.getAttribute('aria-controls')).hidden = tab !== chosen;
         tab.setAttribute('aria-selected', tab === chosen);

@@ -117,8 +117,10 @@ function giveUp(job) {
     if (job.text && job.eventsMax >= 100) waiting ??= { ...job, eventsMax: Math.floor(job.eventsMax / 20), isLate: true };
     restart('stopped', `it takes more than ${PATIENCE_MS / 1000} seconds`);
 }
+const markOutdated = () => ($('outdated').hidden = !$('result').textContent);
 // After a key: at once, or when runs take long after a pause; what runs now is out of date then.
 function runSoon() {
+    markOutdated();
     clearTimeout(pausing);
     if (started) lasted = Math.max(lasted, performance.now() - started);
     if (lasted < SLOW_MS) return run();
@@ -135,6 +137,7 @@ function measure() {
 }
 function run() {
     if (!module) return;
+    markOutdated();
     clearTimeout(pausing);
     wantsReruns = false;
     const text = $('text').value;
@@ -164,7 +167,6 @@ function redrawStored() {
 function showRedrawn(run) {
     if (!run || shown !== subject) return;
     redraw(run);
-    wantsReruns ||= run.result === 'failed' && !gap; // it was drawn without them
 }
 function redraw({ pictures, summary, plantuml, mermaid, reason, course, events: { moment } }) {
     const again = [...selector.names().map(what => ({ what, stays: true })), ...selector.wishes];
@@ -256,6 +258,7 @@ function open(chosen, linked = new URLSearchParams()) {
     help();
 }
 function say(result, why, css) {
+    $('outdated').hidden = true;
     $('result').textContent = result;
     $('result').className = css;
     $('why').textContent = why;
@@ -356,11 +359,10 @@ function takeSelection(answer) {
 function nextReruns() {
     if (!wantsReruns) return null;
     wantsReruns = false;
-    return { id, reruns: true, stored: storedForWorker(), combination, width: widthOfPictures() };
+    return { id, reruns: true, stored: storedForWorker(), combination };
 }
-function showReruns({ changes = [], report, run, isUnread }) {
+function showReruns({ changes = [], report, isUnread }) {
     if (isUnread) inWorker = null;
-    if (run && run.reason?.[1] !== shown.reason?.[1]) redraw(run); // they have refuted a sentence
     $('changes_text').textContent = changes.join('\n');
     $('changes').hidden = !changes.length;
     if (report) $('report').textContent = report;
@@ -550,6 +552,11 @@ function step(by, wanted = () => true) {
     for (let i = here + (by > 0 || isListed ? by : 0); i >= 0 && i < listed.length; i += by)
         if (wanted(shown.events.weight[listed[i] - 1])) return go(listed[i]);
 }
+function goToFault() {
+    const seq = faultOrFailure(at);
+    if (selector.excerpt && !moments[seq - 1]) selector.clear();
+    go(seq, true);
+}
 const isChange = weight => weight === CHANGE || weight === FAILURE;
 const keys = {
     ArrowRight: () => step(1),
@@ -566,7 +573,8 @@ const keys = {
     p: () => step(-1, isChange),
     c: () => shown.events.cause[at - 1] && go(shown.events.cause[at - 1], true),
     b: () => back.length && go(back.pop()),
-    f: () => failureBehind(at) && go(failureBehind(at), true),
+    f: () => failureBehind(at) && goToFault(),
+    F: () => failureBehind(at) && go(failureBehind(at), true),
     0: () => only !== null && filter(only),
     ' ': togglePlaying,
     o: () => selector.stepOutage(1, shown.events.at_us[at - 1]),
@@ -591,6 +599,9 @@ const pageKeys = {
     l: () => enter('logs', 'main'),
     v: () => enter('events', 'list'),
     e: () => enter('scenario', 'text'),
+    E: () => panels.left.toggle(),
+    H: () => panels.help.toggle(),
+    T: () => panels.nodes.toggle(),
     u: undo,
     ':': focusCommand,
 };
@@ -655,6 +666,10 @@ function listen() {
     $('main').addEventListener('scroll', followView);
     $('pictures').addEventListener('scroll', () => shown && showNames());
     addEventListener('scroll', mountVisible);
+    new ResizeObserver(() => {
+        mountVisible();
+        if (shown) showNames();
+    }).observe($('main'));
     let width = widthOfPictures();
     addEventListener('resize', () => {
         if (width !== (width = widthOfPictures())) (shown === subject ? redrawStored : runForWidth)();

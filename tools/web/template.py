@@ -9,7 +9,7 @@ import sys
 
 HERE = os.path.dirname(os.path.abspath(__file__))
 MODULES = ("traffic", "ring", "menu", "actions", "downloads", "commands", "measures", "course",
-           "selection")
+           "selection", "panels")
 
 
 def read(name):

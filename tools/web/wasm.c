@@ -233,9 +233,8 @@ EXPORT(void, page_run, const char *text, size_t len, const char *seed, char *bug
 
 /* The last run's report with what reruns have shown: {"report": its text, "changes": those that
  * make the failed line hold}, or else {}.  This is a call of its own, so that the page has
- * shown the run before, whatever happens in a rerun.  With a width, the answer has the "run"
- * again, because the reruns may have changed its reason. */
-EXPORT(void, page_reruns, uint32_t width)
+ * shown the run before, whatever happens in a rerun. */
+EXPORT(void, page_reruns, void)
 {
     rerun_result found;
     const run *r = wasm_debugger_rerun(&found);
@@ -250,11 +249,6 @@ EXPORT(void, page_reruns, uint32_t width)
         trace_out_json_texts(o, changes, found.report.changes_n);
         r->trace->reruns = &found.report;
         put_report(o, r);
-        if (width) {
-            trace_out_put(o, ",\"run\":");
-            trace_out_flush(o);
-            trace_export_page(r->trace, width, sink);
-        }
         r->trace->reruns = NULL;
     }
     trace_out_char(o, '}');

@@ -53,8 +53,8 @@ async function openWavetank(module) {
             withTexts([what], at => c.page_select(at, width));
             return JSON.parse(answer());
         },
-        reruns(width = 0) {
-            c.page_reruns(width);
+        reruns() {
+            c.page_reruns();
             return JSON.parse(answer());
         },
         open(trace, combination, width) {

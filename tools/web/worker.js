@@ -33,8 +33,8 @@ function redraw(wavetank, { stored, combination, width }) {
     const { run } = wavetank.open(stored, combination, width);
     return { run };
 }
-function findReruns(wavetank, { stored, combination, width }) {
-    return stored && wavetank.open(stored, combination, 0).problem ? { isUnread: true } : wavetank.reruns(width);
+function findReruns(wavetank, { stored, combination }) {
+    return stored && wavetank.open(stored, combination, 0).problem ? { isUnread: true } : wavetank.reruns();
 }
 function runCommand(wavetank, job) {
     const { problem } = job.stored ? wavetank.open(job.stored, job.combination, 0) : {};

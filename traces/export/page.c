@@ -561,6 +561,10 @@ bool trace_export_page(const trace *t, uint32_t width, trace_sink sink)
     put_pictures(o, t, usual, moments);
     if (t->imported || trace_has_load(t))
         put_timeline(o, t);
+    const uint64_t fault =
+        trace_guilty_step(&d) ? trace_guilty_step(&d)->step : trace_replay_seq(t, d.failure);
+    if (fault != d.failure)
+        page_put_number(o, "fault", fault);
     page_put_course(o, t, &usual, !width);
     page_put_diagrams(o, t, &(trace_picture_options){.dependencies = &d});
     put_reason(o, t, &d);

@@ -1,0 +1,83 @@
+"""The room that the web page gives to a stored run's diagram, and where that run opens."""
+
+import re
+import statistics
+
+import pytest
+from harness import ROOT
+from test_page import (  # noqa: F401 (the fixture closes the shared browser)
+    RESULT,
+    close_the_browser,
+    needs_wasm,
+    playground,
+    window,
+)
+from test_page_timeline import CUT, SHOP
+
+pytestmark = pytest.mark.slow
+FIVE = CUT.replace("cluster 3", "cluster 5").replace(
+    "load audit", 'load batch "add 2" every 200ms\nload audit'
+)
+TEXT_SIZES = """[...$('pictures').querySelectorAll('text')].map(
+    e => parseFloat(getComputedStyle(e).fontSize) * e.getScreenCTM().a)"""
+
+
+def on_a_laptop(t, text):
+    needs_wasm()
+    b = window()
+    t.write("a.scenario", text)
+    report = t.wavetank("run", "--html", "a.scenario").expect(1).out
+    b.size(1366, 768)
+    b.open(t.path("out/html/a.html"))
+    b.wait("!!shown")
+    return b, report
+
+
+def test_the_diagram_of_an_outage_gets_the_window(t):
+    b, report = on_a_laptop(t, FIVE)
+    outage = int(re.search(r"--at (\d+)", report)[1])
+    assert b.value("at") == outage
+    b.press("F")
+    assert b.value("at") > outage
+    b.press("f")
+    assert b.value("at") == outage
+    b.click(SHOP)
+    b.wait("!!selector.excerpt")
+    assert b.value("$('main').clientWidth * $('main').clientHeight") >= 0.55 * 1366 * 768
+    assert statistics.median(b.value(TEXT_SIZES)) >= 11
+    b.value("$('main').scrollTop = 250")
+    b.wait("!$('names').hidden && /shop/.test($('names').textContent)")
+    assert "n1n2n3n4n5" in b.value("$('names').textContent")
+
+
+def test_a_violation_opens_at_its_guilty_step(t):
+    with open(f"{ROOT}/scenarios/bugs/snapshot_ack_early.scenario", encoding="utf-8") as file:
+        b, _ = on_a_laptop(t, re.sub(r"(?m)^ *expect violation.*", "", file.read()))
+    assert b.value("at === shown.fault && at < failureBehind(0)")
+
+
+@pytest.mark.parametrize(
+    ("panel", "key", "arrow"),
+    [("left", "E", "ArrowRight"), ("help", "H", "ArrowUp"), ("nodes", "T", "ArrowUp")],
+)
+def test_a_panel_is_resized_and_folded(t, panel, key, arrow):
+    b = playground(t, "cluster 3\nelect n1\n")
+    b.wait(f"{RESULT} === 'passed' && commands.length && !!$('help').textContent")
+    size = f"panels.{panel}.size()"
+    b.value(f"panels.{panel}.resize(100); $('{panel}_edge').focus()")
+    b.press(arrow)
+    assert b.value(size) == 140
+    b.press("Enter")
+    assert b.value(size) == 0
+    b.press(key)
+    assert b.value(size) == 140
+    b.click(f"#{panel}_edge")
+    b.wait(f"{size} === 0")
+
+
+def test_a_verdict_is_outdated_until_the_next_one_arrives(t):
+    b, _ = on_a_laptop(t, CUT)
+    assert b.value("$('outdated').hidden")
+    edit = "$('text').value = 'cluster 3'; $('text').dispatchEvent(new Event('input'))"
+    assert "outdated: failed" in b.value(f"{edit}; $('status').innerText")
+    b.wait(f"{RESULT} === 'passed' && $('outdated').hidden")
