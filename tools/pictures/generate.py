@@ -90,7 +90,9 @@ def outage(shop: Workshop, output: str, *options: str) -> str:
 def shapes(shop: Workshop) -> str:
     lesson = (ROOT / "docs/every_partition.md").read_text("utf-8")
     scenario = lesson.split("```scenario\n")[1].split("```")[0]
-    return drawn(shop, scenario, "measures/x.svg", "--measure")
+    shop.write("x.scenario", scenario)
+    shop.wavetank("run", "--measure", "x.scenario", exit_code=1)
+    return shop.read("out/measures/x.svg")
 
 
 def failovers(shop: Workshop) -> str:
