@@ -29,7 +29,7 @@ sys.path.append(str(ROOT))
 from tools.testing.long_results import Result, difference, git, stored  # noqa: E402
 
 DATA = "bench/manual_figures.json"
-PAGES = ("README.md", "docs/performance.md")
+PAGES = ("README.md", "docs/performance.md", "bench/README.md")
 GENERATED = re.compile(r"^(<!-- figures: (.+) -->\n)((?:.+\n)+)", re.MULTILINE)
 NUMBER = re.compile(r"\b\d(?:[\d,.]*\d)?(?: of \d+)?\b")
 # What decides whether a mutant is found.

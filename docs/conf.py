@@ -64,10 +64,11 @@ def include_readme(app, docname, source):
     if docname == "index":
         path = os.path.join(TREE, "README.md")
         app.env.note_dependency(path)
+        app.env.note_dependency(os.path.join(TREE, "docs/README.md"))
         with open(path, encoding="utf-8") as readme:
             start = readme.read().replace("[Apache License 2.0](LICENSE)", "Apache License 2.0")
         start = start.replace("[the whole manual](docs/README.md)", "the whole manual")
-        source[0] = start.replace("](docs/", "](") + "\n" + source[0]
+        source[0] = start.replace("](docs/", "](") + "\n" + contents() + source[0]
 
 
 def lead_to_pages(app, docname, source):
@@ -91,15 +92,12 @@ def lead_to_pages(app, docname, source):
     source[0] = re.sub(r"\[([^][]+)\]\(((?:\.\./)+[\w./]+)\)", page, source[0])
 
 
-def list_all(app, docname, source):
-    """A page that the first one does not list stands there behind the one whose name its own begins
-    with, or else at the end."""
-    listed = re.findall(r"^[\w/]+$", source[0], re.M)
-    others = app.env.found_docs - {*listed, "index"} if docname == "index" else ()
-    for page in sorted(others, reverse=True):
-        if app.env.doc2path(page).endswith(".md"):
-            near = max([n for n in listed if page.startswith(n)] or listed[-1:], key=len)
-            source[0] = source[0].replace(f"\n{near}\n", f"\n{near}\n{page}\n")
+def contents():
+    """The sidebar has the table of README.md."""
+    rows = re.findall(r"(?m)^\| (.+?) \| (\[.*)", Path(TREE, "docs/README.md").read_text("utf-8"))
+    return "".join(f"```{{toctree}}\n:hidden:\n:caption: {part}\n\n"
+                   + "\n".join(re.findall(r"\(([\w/]+)\.md\)", links)) + "\n```\n\n"
+                   for part, links in rows)
 
 
 def lead_to_playground(app, docname, source):
@@ -167,7 +165,6 @@ def setup(app):
     app.add_lexer("scenario", ScenarioLexer)
     app.connect("source-read", include_readme)
     app.connect("source-read", lead_to_pages)
-    app.connect("source-read", list_all)
     app.connect("source-read", lead_to_playground)
     app.connect("source-read", open_exercises)
     app.connect("doctree-read", shape)

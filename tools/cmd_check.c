@@ -164,7 +164,7 @@ static int action(const cmd_args *args)
 
 const cmd cmd_check = {
     .name = "check",
-    .summary = "check scenarios, features and traces without running them",
+    .summary = "check scenarios, features and traces, or an adapter (--engine)",
     .usage = "[OPTIONS] [PATH…]",
     .text =
         "Parses .scenario files, checks .jsonl traces against every invariant, and reads .md "

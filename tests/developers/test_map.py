@@ -43,4 +43,5 @@ def test_the_readme_of_the_manual_leads_to_every_page():
     docs = Path(ROOT, "docs")
     linked = set(re.findall(r"\]\(([\w/]+\.md)", (docs / "README.md").read_text("utf-8")))
     pages = {str(x.relative_to(docs)) for x in docs.rglob("*.md") if "examples" not in x.parts}
-    assert pages - linked == {"README.md"}
+    redirects = {page for page in pages if "orphan: true" in (docs / page).read_text("utf-8")}
+    assert pages - linked == {"README.md", "index.md", *redirects}

@@ -18,6 +18,7 @@ from bench import manual_figures
 from bench.manual_figures import GENERATED, read_figures, with_figures
 
 PAGES = [Path(ROOT, "README.md"), *sorted(Path(ROOT, "docs").rglob("*.md"))]
+PAGES.append(Path(ROOT, "bench/README.md"))
 NUMBER = r"\d(?:[\d,.]*\d)?"
 FIGURE = re.compile(
     "|".join(

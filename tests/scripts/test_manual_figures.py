@@ -29,6 +29,7 @@ class Manual(Checkout):
         t.write("bench/manual_figures.json", json.dumps({"score.a": figure}))
         t.write("docs/performance.md", TABLE)
         t.write("README.md", SENTENCE.format(0))
+        t.write("bench/README.md", "")
         assert self.write().startswith("copied by hand      score.a")
         self.commit("true")
 
