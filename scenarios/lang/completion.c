@@ -54,6 +54,7 @@ typedef struct matcher {
     char keyword[TERM_BYTES]; /* the last one of the form so far; it tells what NAME means */
     bool any_name;            /* unknown names count as nodes and requests */
     bool reached;             /* a reading has used all words */
+    bool takes_value;         /* a placeholder stands at the cursor */
 } matcher;
 
 /* What the help of these commands says in its text, and not in its forms. */
@@ -96,6 +97,15 @@ static bool is_keyword(const matcher *m, const scenario_word *word, const char *
     return !word->quoted && (both_ways || strcmp(word->text, wanted) == 0);
 }
 
+/* Any other name after `with` is a variable. */
+static bool is_setting(const char *name)
+{
+    const sim_option_info *o = sim_option_table;
+    while (o->name && strcmp(o->name, name) != 0)
+        o++;
+    return o->name || lang_has_word("cluster seed app", name);
+}
+
 static bool is_of_kind(const matcher *m, const scenario_word *word, const char *kind)
 {
     const char *text = word->text;
@@ -104,6 +114,8 @@ static bool is_of_kind(const matcher *m, const scenario_word *word, const char *
         return true;
     if (strcmp(kind, "number") == 0)
         return !word->quoted && strchr("0123456789+-#", *text) && !strchr(text, '>');
+    if (strcmp(kind, "variable") == 0)
+        return !is_setting(text);
     if (strcmp(kind, "text") == 0)
         return word->quoted;
     if (strcmp(kind, "message") == 0)
@@ -135,7 +147,7 @@ static const char *kind_of(const char *placeholder, const char *keyword)
         {"#ID", NULL, "number"},      {"DURATION", NULL, "number"},
         {"RANGE", NULL, "number"},    {"PERCENT", NULL, "number"},
         {"NAME", "from", "backup"},   {"NAME", "load", "load"},
-        {"NAME", "of", "load"},
+        {"NAME", "of", "load"},       {"VARIABLE", NULL, "variable"},
     };
     for (size_t i = 0; i < sizeof rows / sizeof *rows; i++)
         if (strcmp(placeholder, rows[i].placeholder) == 0 &&
@@ -221,13 +233,14 @@ static readings match_placeholder(matcher *m, const char *term, readings from)
         last = take_word(m, last, is_of_kind, kind);
     if (!is_at_cursor(m, several ? from | to : from))
         return to;
+    m->takes_value = true;
     if (strcmp(term, "VALUE") == 0 && m->topic == m->command)
         offer_switch_values(m, from);
     else if (strcmp(term, "FIELD") == 0)
         offer_fields(m);
     else if (strcmp(term, "WORD") == 0)
         offer_own_names(m);
-    else if (*kind && !lang_has_word("number text", kind))
+    else if (*kind && !lang_has_word("number text variable", kind))
         offer(m, kind, NULL, NULL);
     /* Set-up lines are read before any node has a role. */
     if (strcmp(kind, "node") == 0 && !lang_has_word("option spare learner", m->command)) {
@@ -242,6 +255,25 @@ static readings match_placeholder(matcher *m, const char *term, readings from)
 
 static readings match_condition(matcher *m, readings from);
 static readings match_sequence(matcher *m, const char **form, readings from);
+
+static bool is_number_field(const matcher *m, const scenario_word *word, const char *wanted)
+{
+    (void)wanted;
+    const sim_engine *e = &sim_engine_native;
+    bool found = lang_has_word("term entries", word->text);
+    for (uint32_t type = 0; type < e->type_count; type++)
+        for (const sim_message_value *v = e->types[type].values; v->name; v++)
+            found |= v->kind == SIM_VALUE_NUMBER && strcmp(v->name, word->text) == 0;
+    return found && !lang_has_word("inject event", m->topic);
+}
+
+/* A field's name, and the `at least` or `at most` that a message's number may have. */
+static readings match_field(matcher *m, readings from)
+{
+    const char *bound = "at least|most";
+    const readings to = match_placeholder(m, "FIELD", from);
+    return to | match_sequence(m, &bound, take_word(m, from, is_number_field, ""));
+}
 
 /* An optional group, a quoted text or one term. */
 static readings match_element(matcher *m, const char **form, readings from)
@@ -260,6 +292,8 @@ static readings match_element(matcher *m, const char **form, readings from)
     *form += len;
     if (strcmp(term, "CONDITION") == 0)
         return match_condition(m, from);
+    if (strcmp(term, "FIELD") == 0)
+        return match_field(m, from);
     if (*term == '"' || strpbrk(term, "ABCDEFGHIJKLMNOPQRSTUVWXYZ"))
         return match_placeholder(m, term, from);
     return match_keywords(m, term, from);
@@ -338,6 +372,24 @@ static void match_command(matcher *m, const scenario_command_info *command)
     is_at_cursor(m, to);
 }
 
+/* The parser knows a variable only once it is used, so they are taken from the outline. */
+static void offer_variables(const matcher *m, const scenario_outline *outline)
+{
+    sim_text word = {0};
+    for (const scenario_line *l = outline->lines; l < outline->lines + outline->lines_n; l++) {
+        if (l->words_n < 3 || strcmp(l->words[0].text, "with") != 0 ||
+            is_setting(l->words[1].text))
+            continue;
+        if (strcmp(l->words[2].text, "every") == 0 &&
+            (m->n > 1 || strcmp(m->command, "cut") != 0))
+            continue;
+        sim_text_clear(&word);
+        sim_text_format(&word, "$%s", l->words[1].text);
+        offer(m, "keyword", word.at, "with");
+    }
+    sim_text_free(&word);
+}
+
 static bool is_in_comment(const scenario_line *line, uint32_t column)
 {
     return line->comment < line->end &&
@@ -385,4 +437,6 @@ void scenario_complete(const scenario_outline *outline, uint32_t number, uint32_
     m.any_name = !m.reached;
     if (m.any_name)
         match_command(&m, command);
+    if (m.takes_value && strcmp(m.command, "with") != 0)
+        offer_variables(&m, outline);
 }

@@ -67,6 +67,16 @@ COMPLETIONS = {  # what is offered, and after the bar what is not
     "expect sent RequestVoteReply ": "granted and | prev",
     "expect event drop ": "reason a | granted",
     "with app ": "bank | seed",
+    "with pre_vote ": "on off | every",
+    "with shape ": "every | on",
+    "with shape every ": "partition cut |",
+    "with shape every cut ": "leaving |",
+    "hold a -> b AppendEntries ": "entries term | granted at",
+    "release AppendEntries entries ": "at |",
+    "drop a -> b AppendEntries commit at ": "least most |",
+    "delay AppendEntries entries at least 1 ": "term |",
+    "deliver RequestVoteReply granted ": "| at",
+    "duplicate RequestVoteReply ": "granted | entries",
     "go ": "a w |",
     "disk a ": "error ok | write",
     "disk a error ": "write read | ok",
@@ -129,6 +139,8 @@ def test_completion_offers_the_words_of_the_examples_in_the_help(t):
             if name not in bare.split() or re.search(r"\b(event|inject|message|sent)\b", bare):
                 continue  # the values of fields are not completed
             for word in re.finditer(r"(?<!\S)[A-Za-z]\w*(?!\S)", bare):
+                if f"${word[0]}" in text or bare[: word.start()].endswith(" granted "):
+                    continue  # a variable's new name, or a field's value
                 messages.append(ask(t, "completion", number, word.start()))
                 words.append((word[0], line))
     results = [reply["result"] for reply in session(t, *messages) if "id" in reply]
@@ -326,6 +338,23 @@ def test_completions_have_descriptions(t):
         (item,) = (item for item in items if item["label"] == label)
         assert words in item["detail"] and len(item["detail"].split()) > 3, item
         assert item["labelDetails"]["description"] == item["documentation"] == item["detail"]
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("line", "wanted"),
+    [
+        ("advance ", {"$length"}),
+        ("advance $", {"$length"}),
+        ("cut $sh", {"$length", "$shape"}),
+        ("advance 1s ", set()),
+        ("with other ", set()),
+    ],
+)
+def test_completion_offers_the_variables_of_with(t, line, wanted):
+    text = f"cluster 3\nwith pre_vote on off\nwith length 1s 2s\nwith shape every cut\n{line}\n"
+    items = session(t, opened(t, text), ask(t, "completion", 4, len(line)))[1]["result"]
+    assert {item["label"] for item in items if "$" in item["label"]} == wanted
 
 
 @pytest.mark.slow
