@@ -69,6 +69,31 @@ def test_pdb_stops_in_the_call_that_made_an_event(t, count):
     check_program(t, PYTHON, count, places | {"receive": r"main\.py\(\d+\)receive\(\)"})
 
 
+LAMBDA = """#include "sim/engine.h"
+extern "C" const sim_engine inner;
+static sim_engine with_lambda() {
+    sim_engine e = inner;
+    e.timer = [](void *self, sim_us now, sim_timer which) {
+        inner.timer(self, now, which);
+    };
+    return e;
+}
+extern "C" const sim_engine wavetank_engine = with_lambda();
+"""
+
+
+@pytest.mark.slow
+def test_gdb_stops_in_a_lambda(t):
+    need("gdb")
+    need("c++")
+    t.write("x.cpp", LAMBDA)
+    subprocess.run(["c++", "-g", "-fPIC", f"-I{ROOT}", "-c", "x.cpp"], cwd=t.folder, check=True)
+    engine = compile_plugin(t.folder, "-Dwavetank_engine=inner", f"{t.folder}/x.o")
+    timer = next(e for e in events_of(t, engine, VOTE) if e["kind"] == "timer")
+    done = debug(t, engine, "print now", f"--at={timer['seq']}")
+    done.expect(0, out=["x.cpp:6", f"$1 = {timer['at_us']}\n"])
+
+
 @pytest.mark.slow
 def test_a_message_that_waited_for_the_disk_belongs_to_the_call_that_made_it(t, plugin):
     story = "cluster 3\nhold disk n2\ntimeout n1\nsettle\n"

@@ -15,7 +15,8 @@
 /* ---- scripts ---- */
 
 /* clang-format off */
-/* A breakpoint at the address itself precedes the prologue, and shows wrong arguments at -O0. */
+/* A breakpoint at the address itself precedes the prologue, and shows wrong arguments at -O0.
+ * But gdb finds no lambda by its name.  Its address is that of a stub, which `step` leaves. */
 static const char attach_script[] =
     "try:\n"
     "    quietly('attach %d' % int(gdb.convenience_variable('process')))\n"
@@ -23,17 +24,22 @@ static const char attach_script[] =
     "    print('wavetank: %s\\n  = put `gdb -ex run --args` before this command' % error)\n"
     "    gdb.execute('quit 127')\n"
     "at = int(gdb.convenience_variable('function'))\n"
+    "def is_stub(name):\n"
+    "    return re.search(r'\\b(_FUN|__invoke)\\b', name or '')\n"
     "block = gdb.block_for_pc(at)\n"
     "while block and block.superblock and not block.superblock.is_static:\n"
     "    block = block.superblock\n"
     "try:\n"
+    "    assert int(block.function.value().address) == at and not is_stub(block.function.name)\n"
     "    file, name = block.function.symtab.filename, block.function.name\n"
     "    stop = gdb.Breakpoint(source=file, function=name, internal=True)\n"
     "    assert not stop.pending\n"
     "except Exception:\n"
     "    stop = gdb.Breakpoint('*%d' % at, internal=True)\n"
     "quietly('continue')\n"
-    "stop.delete()\n";
+    "stop.delete()\n"
+    "while is_stub(gdb.selected_frame().name()):\n"
+    "    quietly('step')\n";
 
 /* The binding calls the adapter from two of its files.  Its other functions are skipped. */
 static const char rust_script[] =
