@@ -192,6 +192,20 @@ CASES = {
         {5, 9},
         "n4 and n5 still count n3 as a voter",
     ),
+    "a removal that only the crashed leader has": (
+        "cluster 3; elect n1; cut n1 -> n2; remove n3; advance 50ms; crash n1; hold disk n3; "
+        "await leader within 2s",
+        "native",
+        {3, 4, 6, 7},
+        "n3 cannot write: its disk is held",
+    ),
+    "a voter that is cut off and down": (
+        'cluster 3; elect n1; load "add 1" every 50ms; advance 200ms; isolate n3; crash n3; '
+        "crash n1; advance 2s; expect outage at most 1s",
+        "native",
+        {5, 6, 7},
+        "n3 is down",
+    ),
     "same snapshot": (
         'cluster 3; option snapshot_every 10; elect n1; load api "add 1" every 50ms; crash '
         'n3; advance 1500ms; disk n3 slow 300ms; restart n3; advance 50ms; crash n2; advance '

@@ -54,10 +54,15 @@ static bool reaches_quorum(const path_walk *w, sim_id node, bool half_suffices)
 }
 
 /* Adds the faults of the path to one voter, and frees it.  False: it has none.  No better link
- * would make a stopped voter answer, and no release one that is cut off. */
+ * would make a stopped voter answer, and no release one that is cut off.  A voter that is both
+ * stopped and cut off gets both faults. */
 static bool take_path(const path_walk *w, sim_us whole_us, trace_delays *of_all)
 {
-    trace_delays own;
+    trace_delays own, cuts = {.n = 0};
+    trace_delays_of_path(w->path, whole_us, &own);
+    for (const trace_delay *d = own.at; d < own.at + own.n; d++)
+        if (d->leg.fault.kind == TRACE_FAULT_CUT)
+            cuts.at[cuts.n++] = *d;
     for (size_t i = 0; i < w->path->legs_n; i++) {
         trace_path_leg *leg = &w->path->legs[i];
         const trace_fault cut =
@@ -69,6 +74,7 @@ static bool take_path(const path_walk *w, sim_us whole_us, trace_delays *of_all)
     }
     trace_delays_of_path(w->path, whole_us, &own);
     trace_delays_add(of_all, &own, true);
+    trace_delays_add(of_all, &cuts, true);
     trace_path_free(w->path);
     return own.n > 0;
 }

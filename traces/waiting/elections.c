@@ -3,6 +3,7 @@
  * A candidate needs three things, and the first that it lacks is the reason: a path to a
  * majority, a timer that expires, and the votes. */
 #include "sim/engine_modes.h"
+#include "traces/model/majorities.h"
 #include "traces/waiting/inquiry.h"
 
 void wait_say_no_timer(inquiry *q, const char *command, sim_id id)
@@ -126,9 +127,16 @@ static sim_id most_up_to_date(const inquiry *q, sim_set set)
     return best;
 }
 
+/* A change of members that only stopped nodes have does not bind the others' election. */
 sim_id wait_best_informed(const inquiry *q)
 {
-    return most_up_to_date(q, wait_informed(q));
+    const sim_set informed = wait_informed(q);
+    const sim_id best = most_up_to_date(q, informed);
+    const sim_id running = most_up_to_date(q, informed & q->running);
+    const bool can_elect =
+        running && !q->t->foreign && sim_has(wait_voters(q, running), running) &&
+        !trace_lacking_quorum(&q->servers[running].members, q->running, false).voters;
+    return can_elect && wait_voters(q, running) != wait_voters(q, best) ? running : best;
 }
 
 /* Whether too few of the voters that it reaches would accept its log. */
