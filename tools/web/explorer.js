@@ -194,7 +194,7 @@ function makeRoom(run) {
     const EDITOR_WIDTH_MIN = 430;
     const isStored = run === subject;
     const widths = run.nodes.length > 3 || isStored ? run.pictures.map(svg => +/viewBox="0 0 ([\d.]+)/.exec(svg)[1]) : [];
-    const needed = Math.max(0, ...widths) + 36;
+    const needed = Math.max(0, ...widths) * (isStored && run.nodes.length > 3 ? 1.105 : 1) + 36;
     document.body.style.setProperty('--diagram', needed + 'px');
     const isCrowded = isStored && innerWidth > 860 && run.nodes.length > 3 && (!!run.course || needed + EDITOR_WIDTH_MIN > innerWidth);
     document.body.classList.toggle('stored', isCrowded);
@@ -305,6 +305,7 @@ function showMoment() {
     const { at_us, cause, weight, words, origins } = shown.events;
     const text = words[at - 1] ?? '';
     $('slider').value = at;
+    document.body.classList.toggle('at_fault', at === shown.fault); // what follows it stays readable
     if (shown.course) timeline.showCursor(at_us[at - 1]);
     $('position').textContent = `event ${at} of ${words.length}`;
     $('now').replaceChildren(make('b', '', text && `${ms(at_us[at - 1])}  ${nodeOf(at)}`), ' ' + text);
