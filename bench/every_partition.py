@@ -18,19 +18,19 @@ from pathlib import Path
 from engine_speed import PROGRAM, ROOT, timed
 
 PAIRS, RATIO_MAX = 7, 2.0
-BOTH = "pre_vote", "check_quorum"
+GUARDS = "pre_vote", "check_quorum"
+ALL = *GUARDS, "own_timers"
 LIBRARIES = [
-    ("built-in core", "native", BOTH),
-    ("etcd raft", "build/engines/etcd.so", BOTH),
-    ("raft-rs", "build/engines/tikv.so", BOTH),
-    ("hashicorp/raft", "build/engines/hashicorp.so", BOTH),
-    ("MicroRaft", "java @build/engines/microraft/engine", BOTH),
-    ("C-Raft", "build/engines/craft.so", BOTH),
-    ("openraft", "build/engines/openraft.so", ("pre_vote",)),
+    ("built-in core", "native", GUARDS),
+    ("etcd raft", "build/engines/etcd.so", ALL),
+    ("raft-rs", "build/engines/tikv.so", ALL),
+    ("hashicorp/raft", "build/engines/hashicorp.so", ALL),
+    ("MicroRaft", "java @build/engines/microraft/engine", GUARDS),
+    ("C-Raft", "build/engines/craft.so", GUARDS),
+    ("openraft", "build/engines/openraft.so", ("pre_vote", "own_timers")),
 ]
 FAMILIES = [(5, "partition"), (3, "cut")]
-STORY = """option modes "own_timers"
-option election_timeout 1s..2s
+STORY = """option election_timeout 1s..2s
 option heartbeat 100ms
 await leader within 30s
 advance 500ms
@@ -67,7 +67,7 @@ def survived(path: Path, engine: str) -> str:
             sys.exit(f"{engine}: {name}")
         if result != "ok":
             print(f"{engine}: {name}", flush=True)
-    return f"{sum(result == 'ok' for result, _ in results)} of {len(results)}"
+    return f"{sum(result == 'ok' for result, _ in results)}/{len(results)}"
 
 
 def libraries(folder: Path) -> bool:
@@ -76,7 +76,7 @@ def libraries(folder: Path) -> bool:
         cells = [name, ", ".join(f"`{option}`" for option in options)]
         for nodes, family in FAMILIES:
             lines = [f"cluster {nodes}", f"with shape every {family} leaving a majority"]
-            lines += [f"option {option} on" for option in options]
+            lines += [f"option {x} on" if x in GUARDS else f'option modes "{x}"' for x in options]
             path = folder / f"every_{family}.scenario"
             path.write_text("\n".join([*lines, STORY]), "utf-8")
             cells.append(survived(path, engine))

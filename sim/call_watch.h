@@ -14,16 +14,14 @@ typedef struct sim_call_watcher {
 } sim_call_watcher;
 
 extern const sim_call_watcher *sim_call_watch; /* usually NULL */
+extern void (*sim_raise_trap)(void);           /* a watcher that stops a debugger sets it */
 
 /* Stops an attached debugger.  The instruction does so in the caller's own frame, from
  * where `step` leads into the engine. */
 #if defined __x86_64__ || defined __i386__
 #define SIM_STOP_DEBUGGER() __asm__ volatile("int3")
-#elif defined __wasm__
-#define SIM_STOP_DEBUGGER() ((void)0)
 #else
-#include <signal.h>
-#define SIM_STOP_DEBUGGER() ((void)raise(SIGTRAP))
+#define SIM_STOP_DEBUGGER() sim_raise_trap()
 #endif
 
 #endif

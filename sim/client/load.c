@@ -24,6 +24,7 @@ void sim_load_begin(sim *t, const sim_load *load)
     t->loads[i] = (sim_steady_client){
         .load = *load, .cause = t->command, .due = t->now, .trip = t->loads[i].trip};
     t->has_named_load |= load->name != NULL;
+    t->named_load_awaits = sim_named_load_awaits;
 }
 
 void sim_load_end(sim *t, const char *name)

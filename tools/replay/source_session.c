@@ -92,6 +92,11 @@ static bool count_call(sim_id node, const char *name, uintptr_t function)
     return function ? session.is_debugged : !session.is_debugged;
 }
 
+static void raise_trap(void)
+{
+    (void)raise(SIGTRAP);
+}
+
 static void ignore_actions(const sim_actions *todo)
 {
     (void)todo;
@@ -106,6 +111,7 @@ static void run_to_call(void)
     run *ran = &session.run.result;
     outside_begin_debugging(starts_debugger ? source_debugger_run : NULL);
     sim_call_watch = &watcher;
+    sim_raise_trap = raise_trap;
     if (run_scenario(session.run.scenario, &session.run.options, &(scenario_diagnostics){0},
                      ran) &&
         (is_attached ? os_is_debugged() : !(starts_debugger && ran->outcome.engine_failed))) {
