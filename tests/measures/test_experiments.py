@@ -87,6 +87,13 @@ def test_a_failed_bound_shows_a_request_that_has_its_value(t, bound, reason):
     assert re.search(reason, r.out)
 
 
+@pytest.mark.parametrize("measure", ["outage", "slowest_write"])
+def test_the_offered_replay_of_a_bound_gives_its_reason(t, measure):
+    out = t.wavetank("run", t.write("x.scenario", f"{STORY}expect {measure} at most 50ms\n")).out
+    command = re.search(r"replay to it .* (replay .*)", out)[1].split()
+    t.wavetank(*command).expect(0, re.search(r"Why it failed\n(.+\n)+", out)[0])
+
+
 @pytest.mark.parametrize(("lines", "found"), [
     ('load "add 1" every 9ms\nadvance 20ms\nexpect slowest_write at most 1s', "without a value"),
     ("crash n3\nelect n1\nexpect catch_up at most 1s", "without a value"),
