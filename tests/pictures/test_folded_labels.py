@@ -77,7 +77,8 @@ class Run:
                     continue
                 script = {x for line in g.findall(SVG + "g[@data-line]") for x in line}
                 # The signs of cuts have their own check, in test_label_geometry.py.
-                signs = [x for x in g.iter(SVG + "g") if x.get("class") in ("cuts", "split")]
+                kinds = "cuts", "split", "shape"
+                signs = [x for x in g.iter(SVG + "g") if x.get("class") in kinds]
                 script |= {x for sign in signs for x in sign}
                 texts = [
                     x for x in g.iter(SVG + "text") if x not in script and x.get("class") != "z"

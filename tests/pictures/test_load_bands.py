@@ -21,7 +21,7 @@ TRACE = "out/json/a.trace.jsonl"
 OUTCOME = "ok|unanswered|still under way|redirected|timed out|found the node down|outcome unknown"
 OUTCOME += '|told "[^"]+"'
 REQUESTS = re.compile(
-    r"(?:(\w+): )?(\d+) more (write|read)s?, ([\d.]+) s(?: to ([\d.]+) s)?: "
+    r"(?:(\w+): )?(\d+) more (write|read)s?, (\d+) ms(?: to (\d+) ms)?: "
     rf"((?:(?:, )?(?:all |\d+ )?(?:{OUTCOME}))+)"
 )
 
@@ -76,9 +76,9 @@ def request_claims(words, folded):
         own = [x for x in folded if x[0] == name]
         yield "requests", int(count), len(own)
         yield "kind", noun, "read" if name == "carol" else "write"
-        for seconds, (_, us, _) in zip((first, last or first), own[:1] + own[-1:], strict=False):
+        for ms, (_, us, _) in zip((first, last or first), own[:1] + own[-1:], strict=False):
             if us is not None:
-                yield "time", round(float(seconds) * 1000), us // 1000
+                yield "time", int(ms), us // 1000
         counts = Counter()
         for n, outcome in re.findall(rf"(?:(\d+) )?({OUTCOME})", outcomes):
             counts[kind_of(outcome)] += int(n or count)
@@ -91,12 +91,12 @@ def traffic_claims(run, words, events, rises):
 
     notable = (*FAULTS, "role", "term", "vote", "truncate")
     yield "hidden", [e for e in events if e["kind"] in notable or e.get("op") == "installed"], []
-    ms = [round(float(x) * 1000) for found in REQUESTS.findall(words) for x in found[3:5] if x]
+    ms = [int(x) for found in REQUESTS.findall(words) for x in found[3:5] if x]
     events = [e for e in events if e["at_us"] // 1000 >= min(ms, default=0)]
     drops = of_kind(events, "drop")
     if ms and drops:
-        by = re.search(r"\(by ([\d.]+) s", words)
-        end = round(float(by[1]) * 1000) if by else max(ms) + 100
+        by = re.search(r"\(by (\d+) ms", words)
+        end = int(by[1]) if by else max(ms) + 100
         yield "lost within the period", drops[-1]["at_us"] // 1000 <= end, True
     for receivers in re.findall(r"messages? to ([\w ]+) lost", words):
         yield "receivers", set(receivers.split()), {e["to"] for e in drops}
@@ -118,9 +118,9 @@ def traffic_claims(run, words, events, rises):
 
 def leaderless_claims(run):
     loads = [e["text"] for e in run.events if e.get("text", "").startswith('load "')]
-    pattern = r">(\d+) writes?, ([\d.]+) s(?: to ([\d.]+) s)?: no leader"
+    pattern = r">(\d+) writes?, (\d+) ms(?: to (\d+) ms)?: no leader"
     for count, first, last in re.findall(pattern, "".join(run.data["pictures"])):
-        ms = [round(float(x) * 1000) for x in (first, last or first)]
+        ms = [int(x) for x in (first, last or first)]
         every = int(re.search(r"every (\d+)", loads[0])[1])
         yield "leaderless writes", int(count), (ms[1] - ms[0]) // every + 1
         for due in range(ms[0], ms[1] + 1, every):
@@ -194,7 +194,7 @@ def test_ten_times_the_steady_service_takes_at_most_one_more_page(t):
 
 def test_a_band_counts_no_commit_from_before_its_period(t):
     (page,) = draw(t, 'cluster 5\nawait leader within 2s\nload "add 1" every 20ms\nadvance 1s\n')
-    assert "49 more writes, 0.204 s to 1.164 s: all ok, commit 2 to 51" in page
+    assert "49 more writes, 204 ms to 1164 ms: all ok, commit 2 to 51" in page
 
 
 def test_a_band_counts_no_loss_from_before_its_period(t):
@@ -206,7 +206,7 @@ def test_a_band_counts_no_loss_from_before_its_period(t):
 def test_a_write_after_a_drawn_row_counts_for_the_band_below(t):
     lines = 'load "add 1" every 10ms\nadvance 195ms\nsnapshot n2\nadvance 200ms\n'
     words = " ".join(draw(t, f"cluster 3\nelect n1\n{lines}"))
-    assert re.search("19 more writes, 0.245 s to 0.425 s.*taken.*writes, 0.435 s", words)
+    assert re.search("19 more writes, 245 ms to 425 ms.*taken.*writes, 435 ms", words)
 
 
 def test_a_refusal_is_drawn_with_its_request(t):

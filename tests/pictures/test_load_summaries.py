@@ -97,7 +97,7 @@ def test_a_leader_is_called_unreached_only_if_it_has_led_for_most_of_the_outage(
     load = 'load app "add 1" every 100ms timeout 1s\nadvance 1s\n'
     faults = "crash n1\npause n2\nadvance 2s\nresume n2\nadvance 2s\n"
     (row,) = outages(rows(t, LED + load + faults, "--timeline"))
-    assert "not reach" not in row + t.read("out/timeline/a.svg")
+    assert not re.search("not reach|still trying", row + t.read("out/timeline/a.svg"))
 
 
 def test_a_single_message_can_be_the_cause(t):
@@ -165,7 +165,7 @@ def test_random_runs_count_each_success_once(t):
                 served += int(own[1] or own[0].count('"') // 2)
             served += sum(map(int, re.findall(r"; (\d+) (?:stale )?reads? of .* succeed", row)))
         failed = sum(
-            int(n)
+            int(n) * (1 + sum(map(int, re.findall(r"(\d+) similar", row))))
             for row in outages(said)
             for clause in row.split(": ", 1)[-1].split("; ")
             if not re.search("late|skipped", clause)
@@ -203,4 +203,4 @@ def test_a_step_down_before_the_winners_campaign_has_its_own_row(t):
 def test_a_stale_reader_needs_no_leader(t, kind):
     text = f'cluster 3\nelect n1\nload r read "get" {kind} every 100ms at n3\nadvance 300ms\n'
     (outage,) = outages(rows(t, text + "crash n3\nadvance 500ms\n"))
-    assert ("does not reach the leader" in outage) == (kind == "index")
+    assert ("was still trying" in outage) == (kind == "index")

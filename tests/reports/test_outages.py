@@ -268,7 +268,7 @@ def test_the_rows_of_several_clients_stay_few(t):
         'cluster 3; elect n1; load ann "add 1" every 20ms; load cy read "get" every 15ms; '
         "advance 500ms; pause n1; advance 1500ms",
     )
-    assert "outage of ann" in out and "cy does not reach the leader" in out
+    assert "outage of ann" in out and "cy was still trying n1" in out
     assert "reads of cy at n1 succeed" in out and out.count("\n") < 25
 
 

@@ -6,6 +6,7 @@
 #include "traces/picture/load_lifelines.h"
 #include "traces/picture/summary.h"
 
+#include <inttypes.h>
 #include <stdlib.h>
 
 enum {
@@ -60,11 +61,15 @@ typedef struct writer {
     sim_text *out;
     statements all;
     uint32_t legend; /* MARKUP_ bits */
+    bool in_loop;
 } writer;
 
 static void put_label(writer *w, const statement *x, const char *style, const char *more_marks)
 {
     markup_text(&plantuml, x->text, x->pale ? "<color:" GRAY ">" : style, more_marks, w->out);
+    if (x->at_ms && !w->in_loop)
+        sim_text_format(w->out, "%sat %" PRIu64 " ms",
+                        x->kind == STATEMENT_NOTE ? "\\n" : " · ", x->at_ms);
 }
 
 static const char *role_fill(const node_state *n)
@@ -256,7 +261,6 @@ static void put_statement(writer *w, const statement *x)
 static void put_statements(writer *w)
 {
     const char *frame = NULL;
-    bool in_loop = false;
     for (const statement *x = w->all.at; x < w->all.at + w->all.n; x++) {
         sim_text_put(w->out, frame && x->frame != frame ? "end\n" : "");
         if (x->frame && x->frame != frame) {
@@ -268,10 +272,10 @@ static void put_statements(writer *w)
             put_hidden_arrow(w);
         }
         frame = x->frame;
-        in_loop &= x->kind != STATEMENT_LOOP_END;
+        w->in_loop &= x->kind != STATEMENT_LOOP_END;
         sim_text_put(w->out, frame ? "  " : "");
-        sim_text_put(w->out, in_loop ? "  " : "");
-        in_loop |= x->kind == STATEMENT_LOOP;
+        sim_text_put(w->out, w->in_loop ? "  " : "");
+        w->in_loop |= x->kind == STATEMENT_LOOP;
         put_statement(w, x);
     }
 }

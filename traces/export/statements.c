@@ -295,6 +295,12 @@ static void put_effects(builder *b, const moment *m, statement *note)
     }
 }
 
+/* The times of imported logs are those of several clocks. */
+static uint64_t time_ms(const builder *b, const moment *m)
+{
+    return b->s->t->imported ? 0 : m->at_us / 1000;
+}
+
 static const char *const fact_signs[] = {"", "① ", "② ", "① ② "};
 
 static void add_note(builder *b, const moment *m, size_t row_start)
@@ -324,6 +330,9 @@ static void add_note(builder *b, const moment *m, size_t row_start)
     if (!b->text.len)
         return;
     const statement *before = b->out->n > row_start ? &b->out->at[b->out->n - 1] : NULL;
+    const bool elects = note.role && (note.look == LOOK_LEADER || note.look == LOOK_CANDIDATE ||
+                                      note.look == LOOK_PRE_CANDIDATE);
+    note.at_ms = note.fault || elects ? time_ms(b, m) : 0;
     note.beside = before && before->kind == STATEMENT_NOTE && before->to < note.to;
     add(b, note, NOTE_COLUMNS + 8);
 }
@@ -355,6 +364,8 @@ static const char *few_lines(builder *b, const paragraph *p)
 static void add_band(builder *b, const moment *m)
 {
     const bool is_list = m->kind == MOMENT_PASSED || m->kind == MOMENT_SETTING;
+    const bool is_timed =
+        m->kind == MOMENT_LINKS || (m->kind == MOMENT_SETTING && m->until_us == m->at_us);
     size_t used = 0; /* of the line */
     assert(m->text);
     for (const paragraph *p = m->text; p; p = p->next) {
@@ -375,6 +386,7 @@ static void add_band(builder *b, const moment *m)
                     .look = m->text->look,
                     .pale = moment_is_pale(b->s, m),
                     .fault = m->kind == MOMENT_LINKS || connection_band_is_silence(m),
+                    .at_ms = is_timed ? time_ms(b, m) : 0,
                     .band = m->kind},
         b->limits.band_columns);
 }
@@ -525,6 +537,7 @@ static int32_t height_of(const statements *all, size_t first, size_t end)
                                                                           : 48;
         for (const char *at = x->text; (at = strchr(at, '\n')); at++)
             height += 17;
+        height += x->at_ms && x->kind == STATEMENT_NOTE ? 17 : 0;
         height += x->frame && (!i || x[-1].frame != x->frame) ? 68 : 0;
         sum += x->beside ? length_max(height - row, 0) : height;
         row = x->beside ? length_max(row, height) : height;

@@ -5,6 +5,7 @@
  * work. */
 #include "sim/shapes.h"
 #include "traces/measures/plot_sheet.h"
+#include "traces/picture/link_graph.h"
 
 #include <inttypes.h>
 
@@ -17,52 +18,19 @@ enum {
     HEADING = 32 * PX,
 };
 
-typedef struct spot {
-    int32_t x, y;
-} spot;
-
-/* The corners of a regular polygon, in thousandths of its radius. */
-static const spot corners[SIM_SHAPE_NODES_MAX + 1][SIM_SHAPE_NODES_MAX] = {
-    [2] = {{0, -1000}, {0, 900}},
-    [3] = {{0, -950}, {1000, 780}, {-1000, 780}},
-    [4] = {{0, -1000}, {1000, 0}, {0, 1000}, {-1000, 0}},
-    [5] = {{0, -1000}, {1051, -236}, {650, 1000}, {-650, 1000}, {-1051, -236}},
-    [6] = {{0, -1000}, {1000, -500}, {1000, 500}, {0, 1000}, {-1000, 500}, {-1000, -500}},
-};
+_Static_assert((int)SIM_SHAPE_NODES_MAX <= LINK_GRAPH_NODES_MAX, "each shape has a graph");
 
 /* ---- one graph ---- */
-
-static void draw_arrowhead(sim_text *o, spot from, spot to)
-{
-    const spot d = {to.x - from.x, to.y - from.y};
-    int32_t length = 1;
-    while (length * length < (d.x * d.x) + (d.y * d.y))
-        length++;
-    const spot step = {d.x * 2 * PX / length, d.y * 2 * PX / length};
-    const spot tip = {to.x - (d.x * (NODE_RADIUS + PX) / length),
-                      to.y - (d.y * (NODE_RADIUS + PX) / length)};
-    for (int32_t side = -1; side <= 1; side += 2)
-        svg_line(o, "s", tip.x - (2 * step.x) + (side * step.y),
-                 tip.y - (2 * step.y) - (side * step.x), tip.x, tip.y);
-}
 
 static void draw_graph(sim_text *o, const measure_series *s, spot middle)
 {
     const sim_shape shape = sim_shape_named(s->value);
     spot at[SIM_SHAPE_NODES_MAX];
-    for (uint32_t i = 0; i < s->nodes; i++)
-        at[i] = (spot){middle.x + (corners[s->nodes][i].x * RADIUS / 1000),
-                       middle.y + (corners[s->nodes][i].y * RADIUS / 1000)};
-    for (uint32_t from = 0; from < s->nodes; from++) {
-        for (uint32_t to = 0; to < s->nodes; to++) {
-            const bool is_one_way = sim_shape_cuts(shape, to, from);
-            if (sim_shape_cuts(shape, from, to) || (!is_one_way && to <= from))
-                continue;
-            svg_line(o, is_one_way ? "s" : "a", at[from].x, at[from].y, at[to].x, at[to].y);
-            if (is_one_way)
-                draw_arrowhead(o, at[from], at[to]);
-        }
-    }
+    link_graph graph = {s->nodes, RADIUS, .node_radius = NODE_RADIUS};
+    for (uint32_t from = 0; from < s->nodes; from++)
+        for (uint32_t to = 0; to < s->nodes; to++)
+            graph.is_cut[from][to] = sim_shape_cuts(shape, from, to);
+    link_graph_draw(o, &graph, middle, at);
     for (uint32_t i = 0; i < s->nodes; i++) {
         plot_circle(o, i ? "pf rim" : "pl rim", at[i].x, at[i].y, NODE_RADIUS);
         svg_text(o, i ? "x" : "b", at[i].x, at[i].y + (7 * PX / 2), SVG_MIDDLE,

@@ -3,6 +3,7 @@
 #include "sim/base/memory.h"
 #include "traces/model/event_times.h"
 
+#include <inttypes.h>
 #include <stdlib.h>
 
 enum { ATTEMPTS_SHOWN = 3, US_PER_MS = 1000 };
@@ -17,13 +18,21 @@ static sim_us shown_us(sim_us us, uint32_t digits)
     return digits ? trace_rounded_us(us, digits) : us / US_PER_MS * US_PER_MS;
 }
 
+static void put_time(sim_us us, uint32_t digits, sim_text *out)
+{
+    if (digits == TRACE_IN_MS)
+        sim_text_format(out, "%" PRIu64 " ms", us / US_PER_MS);
+    else
+        sim_text_us(out, shown_us(us, digits));
+}
+
 static void put_heal_of_wait(const trace *t, const trace_event *waits, uint32_t digits,
                              sim_text *out)
 {
     const trace_event *heal = &t->events[waits->cause - 1];
     sim_text_format(out, "the %s ended at ",
                     waits->as->connection.why == SIM_CONNECTION_BY_LOSS ? "loss" : "cut");
-    sim_text_us(out, shown_us(heal->at_us, digits));
+    put_time(heal->at_us, digits, out);
     if (heal->line)
         sim_text_format(out, " (line %u)", heal->line);
     sim_text_put(out, ", but ");
@@ -34,7 +43,7 @@ static void put_next_attempt(const trace *t, const trace_event *waits, uint32_t 
 {
     sim_text_format(out, "%s %s only at ", t->names[waits->as->connection.from],
                     waits->as->connection.dials ? "reconnects" : "retransmits");
-    sim_text_us(out, shown_us(waits->as->connection.retry_us, digits));
+    put_time(waits->as->connection.retry_us, digits, out);
 }
 
 typedef struct attempt { /* of one node at one time */
@@ -102,7 +111,7 @@ sim_us trace_put_silence_after(const trace_model *m, const trace_event *heal, ui
         return 0;
     qsort(all, n, sizeof *all, by_time);
     const sim_us first = all->waits->as->connection.retry_us;
-    while (digits && first != heal->at_us &&
+    while (digits && digits != TRACE_IN_MS && first != heal->at_us &&
            shown_us(first, digits) == shown_us(heal->at_us, digits))
         digits++;
     put_heal_of_wait(t, all->waits, digits, out);

@@ -8,7 +8,9 @@
  * the last attempt; 0, with nothing appended, if the event leaves no link silent.
  *
  * The times have so many significant digits, or more if the silence would seem to have no
- * length.  With 0 digits, they are whole milliseconds. */
+ * length.  With 0 digits, they are whole milliseconds, and TRACE_IN_MS also writes them in that
+ * unit. */
+enum { TRACE_IN_MS = 100 };
 sim_us trace_put_silence_after(const trace_model *m, const trace_event *heal, uint32_t digits,
                                sim_text *out);
 

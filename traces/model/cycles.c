@@ -463,24 +463,48 @@ static const trace_event *find_parent(const finder *f, const trace_event *e)
 }
 
 /* Whether a request was caused by an earlier one of the same form, without a timer. */
-static bool closes_circle(const finder *f, const trace_event *e, const trace_event *previous)
+static bool closes_circle(const finder *f, const trace_event *e, const trace_event *parent)
 {
-    const trace_event *parent = note_of(f, e)->parent;
-    if (e->kind != SIM_EVENT_SEND || trace_envelope_of(e)->reply || !previous || !parent ||
-        !e->cause)
+    if (e->kind != SIM_EVENT_SEND || trace_envelope_of(e)->reply || !e->cause)
         return false;
     const uint32_t current = note_of(f, parent)->exchange;
     if (!current)
         return false;
-    /* Several circles may run at once, so `previous` need not be part of this one. */
     enum { STEPS_MAX = 1024 };
-    const uint64_t wanted = note_of(f, e)->message_form;
+    const uint64_t wanted = message_form(e);
     for (int i = 0; i < STEPS_MAX && parent && note_of(f, parent)->exchange == current; i++) {
         if (parent->kind == SIM_EVENT_SEND && note_of(f, parent)->message_form == wanted)
             return true;
         parent = parent->cause ? note_of(f, parent)->parent : NULL;
     }
     return false;
+}
+
+/* Whether it sends the request of the event before it to a further server. */
+static bool continues_broadcast(const finder *f, const trace_event *e)
+{
+    const trace_event *before = e ? event_at(f, e->seq - 1) : NULL;
+    if (!before || e->kind != SIM_EVENT_SEND || before->kind != SIM_EVENT_SEND || !e->cause ||
+        e->cause != before->cause || e->node_id != before->node_id)
+        return false;
+    const trace_envelope *m = trace_envelope_of(e);
+    const trace_envelope *other = trace_envelope_of(before);
+    return !m->reply && m->head.to != other->head.to && strcmp(m->type, other->type) == 0;
+}
+
+/* 0: it begins an exchange.  A broadcast does that as a whole, or its label would leave out the
+ * servers that do not answer. */
+static uint32_t continued_exchange(const finder *f, const trace_event *e, bool was_seen)
+{
+    const trace_event *parent = note_of(f, e)->parent;
+    if (continues_broadcast(f, e))
+        return note_of(f, e - 1)->exchange;
+    if (!parent || (was_seen && closes_circle(f, e, parent)))
+        return 0;
+    while (continues_broadcast(f, event_at(f, e->seq + 1)))
+        if (closes_circle(f, ++e, parent))
+            return 0;
+    return note_of(f, parent)->exchange;
 }
 
 static uint64_t type_bit(trace_cycles *out, const char *type)
@@ -590,8 +614,7 @@ static void read_in_exchange(finder *f, const trace_event *e)
     const trace_event *previous = add_to_series(f, e, &is_new);
     const trace_event *parent = note->parent = find_parent(f, e);
     assert(!parent || parent->seq < e->seq);
-    note->exchange =
-        parent && !closes_circle(f, e, previous) ? note_of(f, parent)->exchange : 0;
+    note->exchange = continued_exchange(f, e, previous != NULL);
     if (!note->exchange) {
         f->exchanges = sim_grow(f->exchanges, &f->exchanges_capacity, f->exchanges_n + 1,
                                 sizeof *f->exchanges);

@@ -21,7 +21,7 @@ static bool is_counted(const excerpt *s, const trace_event *e)
            s->column_of[e->as->connection.from] >= 0 && s->column_of[e->as->connection.to] >= 0;
 }
 
-/* "TCP: 4 stalls, 1.2 s to 2.5 s: n1 ↔ n2 n3" */
+/* "TCP: 4 stalls, 1200 ms to 2500 ms: n1 ↔ n2 n3" */
 static const char *band_words(excerpt *s, const trace_event *first)
 {
     sim_arena *a = &s->arena;
@@ -47,7 +47,7 @@ static const char *band_words(excerpt *s, const trace_event *first)
 static const char *silence_words(excerpt *s, const trace_event *e)
 {
     sim_text text = {0};
-    const char *words = trace_put_silence_after(s->model, e, 0, &text)
+    const char *words = trace_put_silence_after(s->model, e, TRACE_IN_MS, &text)
                             ? words_join(&s->arena, text.at, NULL)
                             : NULL;
     sim_text_free(&text);

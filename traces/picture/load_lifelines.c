@@ -4,6 +4,7 @@
 #include "sim/base/memory.h"
 #include "traces/model/attempts.h"
 #include "traces/model/event_times.h"
+#include "traces/picture/routine.h"
 
 #include <assert.h>
 #include <stdlib.h>
@@ -299,7 +300,7 @@ static void draw_turn(drawing *d)
 /* A request that a band counts has no arrows, even if its answer leaves a drawn moment. */
 static bool is_turn_drawn(const excerpt *s, const sim_turn *turn)
 {
-    const uint64_t first = turn->request ? turn->request : turn->answer;
+    const uint64_t first = routine_turn_seq(turn);
     if (!first || first > s->last)
         return turn->due <= s->t->events[s->last - 1].at_us &&
                turn->fate < SIM_TURN_NO_LEADER && !s->has_routine;
@@ -375,7 +376,8 @@ void load_lifelines_add_outages(excerpt *s)
                                    .seq = m->seq,
                                    .at_us = m->at_us};
             while (at < all->n &&
-                   (all->at[at].client != client || has_ended(&all->at[at], &reached)))
+                   (all->at[at].client != client || has_ended(&all->at[at], &reached) ||
+                    (at != begun && routine_hides_outage(s, &all->at[at]))))
                 at++;
             begun = at < all->n && has_begun(&all->at[at], &reached) ? at : begun;
             if (begun == at)

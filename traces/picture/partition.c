@@ -1,5 +1,6 @@
 /* partition.c - where a page says which links are cut: at its top, at each change, and again
  * after a long stretch. groups.c and partial_cuts.c draw the signs. */
+#include "traces/picture/link_graph.h"
 #include "traces/picture/page.h"
 
 static int32_t draw_signs(const layout *l, page *p, const server_cuts *cuts, int32_t y)
@@ -82,6 +83,46 @@ static void draw_change_words(page *p, const moment *m, int32_t y)
     page_cover(p, x - 3 * PX, y, width + 6 * PX, LINE);
 }
 
+/* Signs on three or more lifelines are hard to combine, so a graph shows the links that work.
+ * It stands left of all lifelines, where no arrow passes.  Returns its height; 0 if it does not
+ * fit. */
+static int32_t draw_shape(const layout *l, page *p, const server_cuts *cuts, int32_t y)
+{
+    enum { RADIUS = 23 * PX, NODE = 8 * PX, FONT = 8 };
+    const trace *t = l->s->t;
+    link_graph g = {t->header.nodes_n, RADIUS, .node_radius = NODE};
+    if (!cuts || l->compact || g.n > LINK_GRAPH_NODES_MAX)
+        return 0;
+    sim_set ends = 0;
+    for (sim_id from = 1; from <= g.n; from++) {
+        ends |= cuts[from].inside ? cuts[from].inside | sim_one(from) : 0;
+        const int32_t half = words_width(t->names[from], FONT, false) / 2;
+        g.node_radius = length_max(g.node_radius, half + PX);
+        for (sim_id to = 1; to <= g.n; to++)
+            g.is_cut[from - 1][to - 1] = !sim_has(cuts[from].group & ~cuts[from].inside, to);
+    }
+    g.radius += 2 * (g.node_radius - NODE);
+    const int32_t r = g.node_radius;
+    const int32_t half = g.radius + r + (2 * PX);
+    if (sim_count(ends) < 3 || l->x[0] - l->beside - l->margin < 2 * half)
+        return 0;
+    if (p) {
+        sim_text *o = &p->sheet.body;
+        spot at[LINK_GRAPH_NODES_MAX];
+        sim_text_put(o, "<g class=\"shape\">");
+        link_graph_draw(o, &g, (spot){l->margin + half, y + half}, at);
+        for (uint32_t i = 0; i < g.n; i++) {
+            svg_rect(o, "pf rim", at[i].x - r, at[i].y - r, 2 * r, 2 * r, r);
+            svg_text(o, "u", at[i].x, at[i].y + (3 * PX), SVG_MIDDLE, t->names[i + 1]);
+        }
+        svg_text(o, "d u", l->margin + half, y + (2 * half) + NODE, SVG_MIDDLE,
+                 "working links");
+        sim_text_put(o, "</g>");
+        page_cover(p, l->margin, y, 2 * half, (2 * half) + LINE);
+    }
+    return (2 * half) + LINE;
+}
+
 int32_t partition_change(const layout *l, page *p, const moment *m, int32_t y)
 {
     const bool cut = m->head.first->kind == SIM_EVENT_PARTITION;
@@ -93,5 +134,7 @@ int32_t partition_change(const layout *l, page *p, const moment *m, int32_t y)
     }
     if (p)
         draw_change_words(p, m, y);
-    return LINE + partition_after(l, p, m, y + LINE);
+    const int32_t height = LINE + partition_after(l, p, m, y + LINE);
+    const bool is_final = !is_change(l, m->row + 1);
+    return height + (cut && is_final ? draw_shape(l, p, m->cuts, y + height) : 0);
 }

@@ -2,6 +2,7 @@
 #include "traces/picture/routine.h"
 
 #include "traces/model/attempts.h"
+#include "traces/model/campaign_counts.h"
 #include "traces/model/paths.h"
 #include "traces/model/replies.h"
 
@@ -22,7 +23,7 @@ static const trace_event *event_at(const excerpt *s, uint64_t seq)
 
 static moment *moment_of_turn(const excerpt *s, const sim_turn *turn)
 {
-    return moments_of(&s->index, turn->request ? turn->request : turn->answer);
+    return moments_of(&s->index, routine_turn_seq(turn));
 }
 
 /* Gives each request of the section to the moment at which it begins, and returns their number.
@@ -37,7 +38,7 @@ static size_t place_turns(excerpt *s)
             if (!m)
                 continue;
             load_turn *placed = sim_arena_take(&s->arena, sizeof *placed);
-            *placed = (load_turn){m->load.turns, c, &c->turns[k], false};
+            *placed = (load_turn){m->load.turns, c, &c->turns[k], .ends_outage = false};
             m->load.turns = placed;
             n++;
         }
@@ -81,6 +82,15 @@ static bool appends_missed_entry(const excerpt *s, const moment *m, const trace_
     return trace_commits_have(&s->commits, first, sent < began ? sent : began);
 }
 
+/* The sending of this request, or of the one that this reply answers; NULL if that is unknown.
+ */
+static const trace_event *request_of(const excerpt *s, const trace_event *send)
+{
+    const trace_event *asked =
+        message_is_answer(send) ? trace_model_request(s->model, send) : send;
+    return asked && asked != send ? trace_send_of(s->t, asked) : asked;
+}
+
 /* Whether a message about votes arrives or is lost after its campaign, and changes nothing.
  * `changed` has the latest event in which each node has changed its role or its term. */
 static bool is_late(const excerpt *s, const moment *m, const uint64_t *changed)
@@ -91,12 +101,8 @@ static bool is_late(const excerpt *s, const moment *m, const uint64_t *changed)
         return false;
     if (m->ignored || message_look(x->send) != LOOK_VOTE)
         return m->ignored != NULL;
-    const trace_event *asked =
-        message_answers(x) ? trace_model_request(s->model, x->send) : x->send;
-    if (!asked)
-        return false;
-    asked = asked->kind == SIM_EVENT_SEND ? asked : trace_send_of(s->t, asked);
-    return changed[asked->node_id] > asked->seq;
+    const trace_event *asked = request_of(s, x->send);
+    return asked && changed[asked->node_id] > asked->seq;
 }
 
 /* Also finds the moments that catch up or come late, and where each message is answered. */
@@ -105,10 +111,10 @@ static void find_stages(excerpt *s)
     uint32_t stage = 1;
     uint64_t began = s->first;
     uint64_t changed[SIM_NODES_MAX + 1] = {0};
-    for (uint64_t seq = s->first; seq <= s->last; seq++) {
+    for (uint64_t seq = 1; seq <= s->last; seq++) {
         const trace_event *e = event_at(s, seq);
         moment *m = moments_of(&s->index, seq);
-        if (begins_stage(e)) {
+        if (seq >= s->first && begins_stage(e)) {
             stage++;
             began = seq;
         }
@@ -150,6 +156,31 @@ static void find_idle_votes(const excerpt *s, bool backward)
         const trace_envelope *is = trace_envelope_of(m->received->send);
         m->load.is_idle |= is->rpc == TRACE_RPC_VOTE && is->head.term == win->term &&
                            !(is->answer == TRACE_YES && is->head.to == win->e->node_id);
+    }
+}
+
+static bool begins_failed_pre_vote(const excerpt *s, const moment *m)
+{
+    trace_campaign_counts counts = {0};
+    if (trace_timer_campaigns(s->t, s->t->events_n, m->head.first, false))
+        trace_campaign_count(s->t, s->t->events_n, &counts, m->head.first);
+    return counts.pre_votes && !counts.some_undecided;
+}
+
+/* After the first failed pre-vote of a stage, those that change no role are routine. */
+static void find_repeated_pre_votes(const excerpt *s)
+{
+    uint32_t stage = 0; /* of the latest one */
+    for (size_t i = 0; i < s->moments.n; i++) {
+        moment *m = s->moments.at[i];
+        if (m->load.part && begins_failed_pre_vote(s, m)) {
+            m->load.fails_again = stage == m->load.stage && !m->marks && !m->effects;
+            stage = m->load.stage;
+        } else if (m->received && !m->effects && message_look(m->received->send) == LOOK_VOTE) {
+            const trace_event *asked = request_of(s, m->received->send);
+            const moment *start = asked ? moments_of(&s->index, asked->seq) : NULL;
+            m->load.is_idle |= start && start->load.fails_again;
+        }
     }
 }
 
@@ -291,14 +322,41 @@ static void draw_lacking(const excerpt *s, const trace_path *path, load_part par
     draw_voters(s, path, voters, hindered != 0, s->t->events, part);
 }
 
+/* A path has only the reply that completes a quorum.  This adds the other replies that confirm
+ * a read, for which the leader has waited since `from_us`. */
+static void draw_confirmations(const excerpt *s, const trace_path_leg *last, sim_us from_us,
+                               load_part part)
+{
+    sim_set drawn = sim_one(last->voter);
+    for (const trace_event *e = last->ended; e->seq > s->first && e->at_us >= from_us; e--) {
+        if (e->kind != SIM_EVENT_DELIVER || e->node_id != last->leader)
+            continue;
+        const trace_envelope *is = trace_envelope_of(e);
+        if (!is->reply || !is->head.from || sim_has(drawn, is->head.from) ||
+            strcmp(is->type, trace_envelope_of(last->send)->type) != 0)
+            continue;
+        const trace_event *asked = request_of(s, trace_send_of(s->t, e));
+        if (asked && asked->at_us < from_us)
+            continue;
+        draw_exchange(s, moments_of(&s->index, e->seq), part);
+        drawn |= sim_one(is->head.from);
+    }
+}
+
 /* `has_waited`: it has failed or was slow, so it matters why the other voters did not help. */
 static void draw_path(const excerpt *s, trace_path *path, load_part part, bool has_waited)
 {
     uint32_t detours = 0;
+    sim_us waits_from_us = path->legs_n ? path->legs->from_us : 0;
     for (const trace_path_leg *leg = path->legs; leg < path->legs + path->legs_n; leg++) {
         detours += leg->is_detour && leg->send;
         if (!leg->is_detour || (has_waited && detours <= DETOURS_MAX))
             draw_leg(s, leg, part);
+        if (leg->purpose != TRACE_FOR_QUORUM)
+            waits_from_us = leg->to_us;
+        else if (leg->kind == TRACE_LEG_REPLY && leg->send && !leg->is_detour && leg->request &&
+                 leg->request->as->request.linearizable)
+            draw_confirmations(s, leg, waits_from_us, part);
     }
     if (has_waited)
         draw_lacking(s, path, part);
@@ -373,6 +431,38 @@ static const sim_turn *ending_turn(const trace_outage *o)
     return NULL;
 }
 
+/* The first of the requests that have taken the most time of the outage, or NULL. */
+static const sim_turn *longest_turn(const trace_outage *o)
+{
+    const sim_turn *longest = NULL;
+    sim_us longest_us = 0;
+    for (size_t i = 0; i < o->gap->turns_n; i++) {
+        const sim_turn *turn = &o->client->turns[o->gap->first_turn + i];
+        const sim_us until_us =
+            turn->answer && turn->ended < o->gap->ended ? turn->ended : o->gap->ended;
+        if (turn->fate < SIM_TURN_NO_LEADER && until_us > turn->due + longest_us) {
+            longest = turn;
+            longest_us = until_us - turn->due;
+        }
+    }
+    return longest;
+}
+
+/* No single band could count such an outage. */
+static bool outlasts_stage(const excerpt *s, const trace_outage *o)
+{
+    bool outlasts = !o->gap->is_served || o->began->seq < s->first || o->last->seq > s->last;
+    for (const trace_event *e = o->began + 1; !outlasts && e < o->last; e++)
+        outlasts = begins_stage(e);
+    return outlasts;
+}
+
+bool routine_hides_outage(const excerpt *s, const trace_outage *o)
+{
+    const moment *end = moments_of(&s->index, o->gap->ended_by);
+    return end && end->load.part == LOAD_ROUTINE && !outlasts_stage(s, o);
+}
+
 static void draw_outage(const excerpt *s, const trace_outage *o)
 {
     const sim_turn *first = o->gap->turns_n ? &o->client->turns[o->gap->first_turn] : NULL;
@@ -382,6 +472,9 @@ static void draw_outage(const excerpt *s, const trace_outage *o)
     for (size_t i = 1; s->options.load && i < o->gap->turns_n && i < CHOSEN_TURNS_MAX; i++)
         if (first + i != last)
             draw_turn(s, o->client, first + i, true);
+    const sim_turn *longest = longest_turn(o);
+    if (longest && longest != first && longest != last)
+        draw_turn(s, o->client, longest, true);
     if (last && last != first)
         draw_turn(s, o->client, last, false);
 }
@@ -403,7 +496,7 @@ static void draw_outages(const excerpt *s, const sim_service_client *c)
         in_stage = is_new_stage ? 1 : in_stage + 1;
         if (in_stage == 1 || sim_gap_length(o->gap) > sim_gap_length(longest->gap))
             longest = o;
-        if (in_stage <= OUTAGES_MAX)
+        if (in_stage <= OUTAGES_MAX || outlasts_stage(s, o))
             draw_outage(s, o);
         const sim_turn *last = ending_turn(o);
         const moment *m = last ? moment_of_turn(s, last) : NULL;
@@ -488,8 +581,9 @@ static load_part part_of(const excerpt *s, const moment *m)
     for (const message *x = m->sent; x; x = x->next_sent)
         votes |= message_look(x->send) == LOOK_VOTE && !message_answers(x) &&
                  !(x->to && x->to->load.is_idle);
-    load_part part =
-        (votes && !m->load.is_idle) || is_scripted(s, m) ? LOAD_DRAWN : LOAD_ROUTINE;
+    load_part part = (votes && !m->load.is_idle && !m->load.fails_again) || is_scripted(s, m)
+                         ? LOAD_DRAWN
+                         : LOAD_ROUTINE;
     for (const effect *x = m->effects; x; x = x->next) {
         const load_part own = part_of_effect(s, x->e);
         part = own > part ? own : part;
@@ -536,6 +630,19 @@ static void draw_refused_request(const excerpt *s, const moment *m)
         draw(arrival, m->load.part ? m->load.part : LOAD_DRAWN);
 }
 
+static void draw_quorums(const excerpt *s, const moment *m)
+{
+    for (const effect *x = m->effects; x && m->load.part != LOAD_ROUTINE; x = x->next) {
+        uint32_t n = 0;
+        const uint64_t *causes =
+            x->e->kind == SIM_EVENT_COMMIT ? trace_causes(x->last, &n) : NULL;
+        for (uint32_t i = 0; i < n; i++)
+            if (s->t->events[causes[i] - 1].kind == SIM_EVENT_DELIVER)
+                draw_exchange(s, moments_of(&s->index, causes[i]),
+                              m->load.part ? m->load.part : LOAD_DRAWN);
+    }
+}
+
 static bool is_of_load(const excerpt *s, const moment *m)
 {
     bool is = m->kind == MOMENT_LOAD || m->load.turns;
@@ -564,10 +671,13 @@ bool routine_choose(excerpt *s)
     find_stages(s);
     find_idle_votes(s, false);
     find_idle_votes(s, true);
+    find_repeated_pre_votes(s);
     draw_loads(s);
     for (size_t i = 0; i < s->moments.n; i++)
         if (s->moments.at[i]->load.part)
             draw_if_notable(s, s->moments.at[i], &caught_up[s->moments.at[i]->head.node]);
+    for (size_t i = s->moments.n; i-- > 0;) /* a reply that it adds may commit too */
+        draw_quorums(s, s->moments.at[i]);
     for (size_t i = 0; i < s->moments.n; i++)
         draw_refused_request(s, s->moments.at[i]);
     return true;

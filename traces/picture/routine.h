@@ -1,7 +1,7 @@
 /* routine.h - the part of the folding (fold.c) that deals with a run under load.
  *
  *     client asks: add 1 … client told: 1
- *     ( 312 more writes, 2.2 s to 5.3 s: all ok, commit 27 to 339 )
+ *     ( 312 more writes, 2200 ms to 5300 ms: all ok, commit 27 to 339 )
  *     n1 crashes
  *
  * Requests overlap, and one message carries many, so they do not divide into rounds as
@@ -10,9 +10,10 @@
  * is left.
  *
  * Drawn are faults, elections, changes of members, repairs of a log and the evidence of a
- * failure.  Of each outage, the first request and the success that ends it are drawn, with the
- * messages on their paths (traces/model/paths.h).  So is one request of the steady service.
- * A *stage* lasts from one fault, repair or new leader to the next, and has its own bands.
+ * failure.  Of each outage, the first request, the longest one and the success that ends it are
+ * drawn, with the messages on their paths (traces/model/paths.h).  So is one request of the
+ * steady service. A *stage* lasts from one fault, repair or new leader to the next, and has its
+ * own bands.
  *
  *     routine.c        chooses the moments that are drawn
  *     routine_bands.c  puts the others into bands
@@ -23,8 +24,16 @@
 #define TRACES_PICTURE_ROUTINE_H
 #include "traces/picture/excerpt.h"
 
+/* The first event of a request, or 0. */
+static inline uint64_t routine_turn_seq(const sim_turn *turn)
+{
+    return turn->request ? turn->request : turn->answer;
+}
+
 /* Sets `load` in each moment.  Returns false if no moment is routine. */
 bool routine_choose(excerpt *s);
+/* Whether a band only counts this outage, which then has no red bar. */
+bool routine_hides_outage(const excerpt *s, const trace_outage *o);
 /* Replaces the routine moments by bands.  The cycles must have been folded. */
 void routine_fold(excerpt *s);
 /* Whether the band of a routine moment counts it.  A band also hides stray messages from before
@@ -39,7 +48,7 @@ void routine_add_unasked(excerpt *s);
 /* Gives a band its text. */
 void routine_words(excerpt *s, moment *band);
 const char *routine_unasked_words(excerpt *s, const sim_turn *turn);
-/* "2.2 s to 5.3 s" */
+/* "2200 ms to 5300 ms", in the unit of the margin */
 const char *routine_period_words(sim_arena *a, uint64_t from_us, uint64_t to_us);
 
 #endif

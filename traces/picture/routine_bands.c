@@ -2,10 +2,12 @@
  *
  * Routine goes on between the rows of an election or of an example.  A band in each of those
  * gaps would tear them apart.  So only a long stretch that no arrow crosses gets a band of its
- * own, and the other stretches count for the next band of their stage, or else for its last. */
+ * own, and the other stretches count for the next band of their stage, or else for its last.
+ * But a request never counts for a band beyond an end of a red bar of its load. */
 #include "traces/picture/routine.h"
 
 #include "sim/base/memory.h"
+#include "traces/model/event_times.h"
 
 #include <assert.h>
 #include <stdlib.h>
@@ -22,6 +24,7 @@ typedef struct stretch { /* routine moments between two that are drawn */
     uint32_t stage;
     bool is_crossed;
     moment *band;
+    moment *above, *below; /* the nearest bands; `above` is of its stage, and may be its own */
 } stretch;
 
 typedef struct stretches {
@@ -83,6 +86,8 @@ static void add_band(excerpt *s, stretch *x)
 {
     x->band = fold_new_line(s, s->moments.at[x->first], FOLD_ROUTINE);
     x->band->fold.until_us = s->moments.at[x->end - 1]->at_us;
+    x->band->load.stage = x->stage;
+    x->above = x->band;
 }
 
 static bool deserves_band(const stretch *x)
@@ -121,14 +126,84 @@ static void add_bands_of_stage(excerpt *s, stretch *first, const stretch *end, b
         x->band = x->band ? x->band : x[-1].band;
 }
 
+/* Gives the limits to the requests from number `next` on that begin before event `until`. */
+static void limit_turns(const excerpt *s, const sim_service_client *c, size_t *next,
+                        uint64_t from, uint64_t until)
+{
+    for (; *next < c->turns_n && routine_turn_seq(&c->turns[*next]) < until; ++*next) {
+        const moment *m = moments_of(&s->index, routine_turn_seq(&c->turns[*next]));
+        for (load_turn *x = m ? m->load.turns : NULL; x; x = x->next) {
+            x->from = from;
+            x->until = until;
+        }
+    }
+}
+
+static void limit_turns_by_bars(const excerpt *s, const sim_service_client *c)
+{
+    size_t next = 0;
+    uint64_t end = 0;
+    for (size_t i = 0; i < s->outages.n; i++) {
+        const trace_outage *o = &s->outages.at[i];
+        if (o->client != c || !o->gap->turns_n || routine_hides_outage(s, o))
+            continue;
+        const uint64_t asked = routine_turn_seq(&c->turns[o->gap->first_turn]);
+        const uint64_t due = trace_events_until(s->t, o->gap->began) + 1;
+        const uint64_t begin = asked && asked < due ? asked : due;
+        limit_turns(s, c, &next, end, begin);
+        end = o->gap->ended_by ? o->gap->ended_by : UINT64_MAX;
+        limit_turns(s, c, &next, begin, end);
+    }
+    limit_turns(s, c, &next, end, UINT64_MAX);
+}
+
+static bool may_count(const moment *band, const moment *m)
+{
+    const load_turn *x = m->load.turns;
+    return band && (!x || !x->until || (band->seq >= x->from && band->seq < x->until));
+}
+
+/* NULL if no band nearby is on the right side of the red bars. */
+static moment *band_for(const stretch *x, const moment *m)
+{
+    return may_count(x->band, m)    ? x->band
+           : may_count(x->above, m) ? x->above
+           : may_count(x->below, m) ? x->below
+                                    : NULL;
+}
+
+/* Gives each stretch its bands, and adds one where a request can count for none of them. */
+static void complete_bands(excerpt *s, stretches *all)
+{
+    moment *below = NULL;
+    for (size_t i = all->n; i-- > 0;) {
+        stretch *x = &all->at[i];
+        x->below = below;
+        x->band = x->band ? x->band : below;
+        below = x->above ? x->above : below;
+    }
+    for (size_t i = 0; i < all->n; i++) {
+        stretch *x = &all->at[i];
+        if (x->above)
+            continue;
+        x->above = i && x[-1].stage == x->stage ? x[-1].above : NULL;
+        bool fits = true;
+        for (size_t k = x->first; k < x->end; k++)
+            fits &= band_for(x, s->moments.at[k]) != NULL;
+        if (!fits)
+            add_band(s, x);
+    }
+}
+
 static void fill_band(excerpt *s, const stretch *x)
 {
-    moment *band = x->band;
-    assert(band); /* the last stage always has one */
+    assert(x->band); /* the last stage always has one */
     for (size_t i = x->end; i-- > x->first;) {
         moment *m = s->moments.at[i];
         if (!is_routine(m))
             continue;
+        moment *band = band_for(x, m);
+        band = band ? band : x->band;
         m->shown_in = band;
         m->next_folded = band->fold.routine;
         band->fold.routine = m;
@@ -148,11 +223,12 @@ static void add_bands(excerpt *s)
             end++;
         add_bands_of_stage(s, &all.at[first], all.at + end, end == all.n);
     }
-    moment *next = NULL;
-    for (size_t i = all.n; i-- > 0;) {
-        next = all.at[i].band = all.at[i].band ? all.at[i].band : next;
+    for (size_t i = 0; i < s->outages.service->clients_n; i++)
+        if (*s->outages.service->clients[i].name)
+            limit_turns_by_bars(s, &s->outages.service->clients[i]);
+    complete_bands(s, &all);
+    for (size_t i = all.n; i-- > 0;)
         fill_band(s, &all.at[i]);
-    }
     free(all.at);
     for (size_t i = 0; i < s->commits.n; i++) {
         const trace_commit *c = &s->commits.at[i];
@@ -245,7 +321,10 @@ void routine_fold(excerpt *s)
             drop_routine_sends(m);
             continue;
         }
-        fold_add_script(lowest && lowest->kind == MOMENT_FOLD ? lowest : &waiting, m);
+        const bool is_in_lowest =
+            lowest && lowest->kind == MOMENT_FOLD &&
+            (lowest->fold.kind != FOLD_ROUTINE || lowest->load.stage == m->load.stage);
+        fold_add_script(is_in_lowest ? lowest : &waiting, m);
         routine_keep_state(s, m);
         moment *sender = split_off_sends(s, m);
         if (sender) {

@@ -33,13 +33,9 @@ static const char *routine_outcome(excerpt *s, const sim_turn *turn)
 
 /* ---- times and counts ---- */
 
-static const char *seconds_words(sim_arena *a, uint64_t us)
+static const char *time_words(sim_arena *a, uint64_t us)
 {
-    sim_text text = {0};
-    sim_text_decimal(&text, us / 1000, 1000);
-    const char *words = words_join(a, text.at, " s", NULL);
-    sim_text_free(&text);
-    return words;
+    return words_join(a, words_number(a, us / 1000), " ms", NULL);
 }
 
 bool routine_is_counted(const moment *m)
@@ -50,9 +46,8 @@ bool routine_is_counted(const moment *m)
 
 const char *routine_period_words(sim_arena *a, uint64_t from_us, uint64_t to_us)
 {
-    return words_join(a, seconds_words(a, from_us),
-                      to_us / 1000 > from_us / 1000 ? " to " : NULL, seconds_words(a, to_us),
-                      NULL);
+    return words_join(a, time_words(a, from_us), to_us / 1000 > from_us / 1000 ? " to " : NULL,
+                      time_words(a, to_us), NULL);
 }
 
 static const char *count_words(sim_arena *a, uint64_t n, const char *noun)
@@ -117,7 +112,7 @@ static const char *tally_words(excerpt *s, const sim_service_client *c, const ta
     const char *late = of->late < of->n || of->counts[1] ? words_number(a, of->late) : "";
     if (of->late && of->late_until_us - end_us >= LATE_US)
         outcomes = words_join(a, outcomes, " (", late, *late ? " " : "", "ended later, by ",
-                              seconds_words(a, of->late_until_us), ")", NULL);
+                              time_words(a, of->late_until_us), ")", NULL);
     return words_join(a, c->name, *c->name ? ": " : "",
                       count_words(a, of->n, c->reads ? "more read" : "more write"), ", ",
                       routine_period_words(a, of->first->due, of->last->due), ": ", outcomes,
@@ -127,7 +122,8 @@ static const char *tally_words(excerpt *s, const sim_service_client *c, const ta
 /* ---- the nodes ---- */
 
 typedef struct traffic {
-    uint64_t messages, lost, late, refusals, chunks, snapshots, outages;
+    uint64_t messages, lost, late, refusals, chunks, snapshots, outages, pre_votes;
+    sim_set candidates;
     sim_set missed, catching_up; /* missed: the receivers of the lost messages */
     uint64_t last_due_us, end_us;
 } traffic;
@@ -137,6 +133,8 @@ static traffic traffic_of(const moment *band)
     traffic sum = {0};
     for (const moment *m = band->fold.routine; m; m = m->next_folded) {
         sum.end_us = m->at_us;
+        sum.pre_votes += m->load.fails_again;
+        sum.candidates |= m->load.fails_again ? sim_one(m->head.node) : 0;
         if (!routine_is_counted(m))
             continue;
         for (const load_turn *x = m->load.turns; x; x = x->next) {
@@ -171,6 +169,10 @@ static const char *traffic_words(excerpt *s, const traffic *of)
         words = words_join(a, trace_servers_words(a, s->t, of->catching_up),
                            sim_count(of->catching_up) > 1 ? " get" : " gets", " missed entries",
                            NULL);
+    if (of->pre_votes)
+        words = listed(a, words,
+                       words_join(a, count_words(a, of->pre_votes, "more failed pre-vote"),
+                                  " of ", trace_servers_words(a, s->t, of->candidates), NULL));
     if (of->outages)
         words = listed(a, words, count_words(a, of->outages, "more outage"));
     if (of->lost)
@@ -218,7 +220,7 @@ void routine_words(excerpt *s, moment *band)
                        NULL));
     const char *rest = traffic_words(s, &sum);
     if (*rest && band->fold.earliest && sum.end_us >= sum.last_due_us + LATE_US)
-        rest = words_join(a, rest, " (by ", seconds_words(a, sum.end_us), ")", NULL);
+        rest = words_join(a, rest, " (by ", time_words(a, sum.end_us), ")", NULL);
     const char *commit = band->fold.last
                              ? words_join(a, "commit ", words_number(a, band->fold.first - 1),
                                           " to ", words_number(a, band->fold.last), NULL)

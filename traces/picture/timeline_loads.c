@@ -3,6 +3,7 @@
 
 #include "traces/model/fault_history.h"
 #include "traces/model/service.h"
+#include "traces/waiting/outage_words.h"
 
 enum {
     COLUMN = 3,           /* pixels whose latencies share a stroke */
@@ -193,11 +194,19 @@ static const char *outage_words(const load_lanes *l, const trace_outage *x, word
         time_words(l, words_three_digits(sim_gap_length(x->gap), !x->gap->is_served)), NULL);
     if (!x->is_mostly_unreached || how < WORDING_BRIEF)
         return words;
-    if (how == WORDING_BRIEF)
-        return words_join(l->arena, words, ", leader ", l->sheet->t->names[x->unreached],
-                          " not reached", NULL);
-    return words_join(l->arena, words, ": ", *x->client->name ? x->client->name : "the load",
-                      " did not reach the leader ", l->sheet->t->names[x->unreached], NULL);
+    const char *leader = l->sheet->t->names[x->unreached];
+    sim_text text = {0};
+    const bool tried_others = trace_outage_tried_others(l->sheet->t, x, &text);
+    if (!tried_others)
+        sim_text_format(&text, "did not reach the leader %s", leader);
+    words =
+        how == WORDING_BRIEF
+            ? words_join(l->arena, words, ", leader ", leader,
+                         tried_others ? " not yet asked" : " not reached", NULL)
+            : words_join(l->arena, words, ": ", *x->client->name ? x->client->name : "the load",
+                         " ", text.at, NULL);
+    sim_text_free(&text);
+    return words;
 }
 
 static void draw_shades(load_lanes *l, const sim_service_client *c, int32_t top, int32_t height)

@@ -220,7 +220,7 @@ typedef struct group {
     fate fate;
     sim_set servers;
     const char *reason; /* of REFUSED */
-    uint64_t count;
+    uint64_t count, committed;
 } group;
 
 static group fate_of_response(const trace *t, const trace_event *e)
@@ -295,17 +295,49 @@ static void put_clause(const trace *t, const trace_outage *o, const group *g, bo
     }
 }
 
+static void put_committed(uint64_t n, sim_text *out)
+{
+    if (n)
+        sim_text_format(out, " (%" PRIu64 " %s committed all the same)", n,
+                        n > 1 ? "are" : "is");
+}
+
+bool trace_outage_tried_others(const trace *t, const trace_outage *o, sim_text *out)
+{
+    sim_set tried = 0;
+    for (size_t i = 0; i < o->gap->turns_n; i++) {
+        const sim_turn *turn = &o->client->turns[o->gap->first_turn + i];
+        const uint64_t end = turn->answer ? turn->answer : o->last->seq;
+        if (turn->fate == SIM_TURN_SERVED || end < o->unreached_at->seq ||
+            end > o->unreached_until->seq)
+            continue;
+        const trace_event *request = trace_event_numbered(t, turn->request);
+        const sim_id node = turn->answer ? trace_turn_server(t, turn)
+                            : request    ? request->node_id
+                                         : 0;
+        tried |= node ? sim_one(node) : 0;
+    }
+    if (!tried || sim_has(tried, o->unreached))
+        return false;
+    sim_text_put(out, "was still trying ");
+    put_servers(t, tried, out);
+    return true;
+}
+
 void trace_outage_fates(const trace *t, const trace_outage *o, uint32_t clauses_max,
-                        sim_text *out)
+                        const bool *committed, sim_text *out)
 {
     group groups[GROUPS_MAX];
     uint32_t n = 0;
     uint64_t total = 0;
     uint64_t untold = 0; /* failures */
+    uint64_t untold_committed = 0;
     bool has_failure = false;
     for (size_t i = 0; i < o->gap->turns_n; i++) {
-        const group g = fate_of(t, o, &o->client->turns[o->gap->first_turn + i],
-                                has_failure || i + 1 == o->gap->turns_n);
+        group g = fate_of(t, o, &o->client->turns[o->gap->first_turn + i],
+                          has_failure || i + 1 == o->gap->turns_n);
+        g.committed = committed[i];
+        untold_committed += g.committed;
         total += g.count;
         untold += g.fate < LATE ? g.count : 0;
         has_failure |= g.fate != LATE;
@@ -316,6 +348,7 @@ void trace_outage_fates(const trace *t, const trace_outage *o, uint32_t clauses_
         if (k < n) {
             groups[k].servers |= g.servers;
             groups[k].count += g.count;
+            groups[k].committed += g.committed;
         } else if (n < GROUPS_MAX && g.fate != UNREMARKABLE && g.count) {
             groups[n++] = g;
         }
@@ -329,8 +362,11 @@ void trace_outage_fates(const trace *t, const trace_outage *o, uint32_t clauses_
             continue;
         sim_text_put(out, said++ ? "; " : "");
         put_clause(t, o, &groups[i], groups[i].count == total, out);
+        put_committed(groups[i].committed, out);
+        untold_committed -= groups[i].committed;
         untold -= groups[i].fate < LATE ? groups[i].count : 0;
     }
     if (untold)
         sim_text_format(out, "; %" PRIu64 " more got no success", untold);
+    put_committed(untold_committed, out);
 }

@@ -16,8 +16,12 @@ static inline const char *trace_request_noun(const sim_service_client *client)
  * The account must have read the whole outage. */
 void trace_outage_cause(const trace_elections *account, const trace_outage *o, sim_text *out);
 /* Appends a clause for each fate, in the order in which they first occur.  If there are more
- * than `clauses_max`, it takes the most frequent, and counts the other failures together. */
+ * than `clauses_max`, it takes the most frequent, and counts the other failures together.
+ * `committed` says of each request whether it has taken effect although it failed. */
 void trace_outage_fates(const trace *t, const trace_outage *o, uint32_t clauses_max,
-                        sim_text *out);
+                        const bool *committed, sim_text *out);
+/* For an outage with `unreached`, appends "was still trying n1 and n2" and returns true, unless
+ * the client has tried that leader too. */
+bool trace_outage_tried_others(const trace *t, const trace_outage *o, sim_text *out);
 
 #endif

@@ -1,0 +1,107 @@
+"""A diagram under load suggests nothing false, and has one row for what repeats."""
+
+import re
+from collections import Counter
+from pathlib import Path
+
+import pytest
+from harness import check_none
+from hosted_library import built_engine
+from outage_checks import Diagram, rules_of
+from random_scenarios import under_load, with_outage
+from svg_checks import look_at, words_of
+from test_folded_labels import Run
+from test_load_lifelines import ENGINE, LED, TRACE, draw, pages
+from test_load_summaries import outages, rows
+
+FIVE = "cluster 5\noption pre_vote on\npreset elected n1\n"
+WRITES = 'load web "add 1" every 100ms\n'
+SIDES = (
+    FIVE + 'load west "add 1" every 100ms at n2\nload east read "get" every 100ms at n4\n'
+    "advance 500ms\npartition n1 n2 | n3 n4 n5\nadvance 5s\nheal\nadvance 1s\n"
+)
+LOSSY = (
+    f"cluster 3\noption network tcp\noption election_timeout 1s..2s\npreset elected n1\n{WRITES}"
+    "advance 500ms\nlink n1 <-> others loss 20%\nadvance 3s\nheal\nadvance 1s\n"
+)
+
+
+def check(t, text, engine=ENGINE):
+    """Returns what is wrong, and how often each rule was applied."""
+    command = "run", "-q", "--svg", "--html", "--engine", engine, t.write("a.scenario", text)
+    t.wavetank(*command, env={"PATH": t.folder}).expect(0)  # without gzip
+    run = Run(Path(t.path(TRACE)), Path(t.path("out/html/a.html")), is_plain=False)
+    summary = t.wavetank("render", "--summary", "--text", TRACE).expect(0).out
+    paths = sorted(pages(t), key=lambda x: list(map(int, re.findall(r"\d+", Path(x).name))))
+    found = list(rules_of(Diagram(paths, run), summary))
+    wrong = [f"{rule}: {about}" for rule, holds, about in found if not holds]
+    return wrong, Counter(rule for rule, _, _ in found)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    "seeds", [range(1, 5), pytest.param(range(5, 205), marks=pytest.mark.long)], ids=["few", "many"]
+)
+def test_random_runs(t, seeds):
+    wrong, checked = [], Counter()
+    for seed in seeds:
+        run = with_outage(seed, ENGINE, "1h") if seed % 4 > 1 else under_load(seed, ENGINE)
+        loss = "link n1 <-> others loss 10%\n" * (seed % 3 == 0)
+        problems, rules = check(t, run.text().replace("advance", loss + "advance", 1))
+        wrong += [f"seed {seed}: {problem}" for problem in problems]
+        checked += rules
+    print(f"# {dict(checked)}")
+    check_none(wrong[:40])
+    assert checked["quorum of commit"] and checked["side of band"]
+
+
+@pytest.mark.slow
+def test_a_partition_of_five_nodes(t):
+    wrong, checked = check(t, SIDES)
+    check_none(wrong)
+    assert checked["quorum of read"] and checked["does not reach"] and checked["longest request"]
+
+
+def test_a_counted_outage_has_no_bar(t):
+    check_none(check(t, LOSSY)[0])
+    assert "more outage" in " ".join(map(words_of, pages(t)))
+
+
+@pytest.mark.slow
+def test_a_broadcast_after_a_reply_is_not_split(t):
+    text = 'cluster 5\npreset elected n1\ncrash n2 n3 n4\nadvance 101ms\nsection "The read"\n'
+    check(t, text + 'read n1 "get"\nadvance 500ms\n', built_engine("etcd", "etcd"))
+    words = words_of(pages(t)[-1])
+    assert "all acknowledged" not in words and "no answer from n2 n3 n4" in words
+
+
+def test_failed_pre_votes_are_counted_in_the_band(t):
+    (path,) = draw(t, f"{FIVE}{WRITES}advance 200ms\nisolate n5\nadvance 2s\nheal\nadvance 200ms\n")
+    campaigns = len(re.findall(r'"send".*"to":"n1","type":"PreVote"', t.read(TRACE)))
+    assert f"{campaigns - 1} more failed pre-votes of n5" in words_of(path)
+
+
+def test_similar_outages_share_a_row(t):
+    (row,) = outages(rows(t, f"{LED}{WRITES}advance 200ms\ndisk n2 n3 slow 120ms\nadvance 1950ms\n"))
+    assert re.search(r"1 write succeeded late \(and 9 similar outages of up to 1\d\dms, until", row)
+
+
+def test_a_refused_write_is_not_called_committed(t):
+    text = "cluster 3\noption check_quorum on\npreset elected n1\n"
+    text += 'load app "add 1" every 100ms to n1 timeout 400ms\nadvance 250ms\n'
+    (row,) = outages(rows(t, text + "crash n2 n3\nadvance 2s\nrestart n2\nadvance 2s\n"))
+    assert "timed out (1 is committed all the same); n1 refused" in row
+
+
+def test_plantuml_has_the_times_of_faults_and_elections(t):
+    draw(t, f"{LED}advance 100ms\ncrash n1\nadvance 1s\nisolate n2\n", "--plantuml")
+    for event, words in ('"crash"', "crash"), ('"partition"', "== "), ('"leader"', "leader T2"):
+        ms = int(re.findall(rf'"at_us":(\d+).*{event}', t.read(TRACE))[-1]) // 1000
+        assert re.search(f"{words}.*at {ms} ms", t.read("out/plantuml/a_1.puml"))
+
+
+def test_a_partial_cut_has_a_graph_of_the_links_that_work(t):
+    (path,) = draw(t, f"{FIVE}cut n1 <-> n2 n3\ncut n2 <-> n4\nadvance 20ms\n")
+    (graph,) = re.findall(r'(?s)<g class="shape">.*?</g>', t.read(path))
+    assert graph.count("<path") == 10 - 3
+    look_at([path])
