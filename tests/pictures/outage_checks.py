@@ -125,12 +125,22 @@ def acknowledgment_rules(d):
         yield "all acknowledged", all(d.run.deliveries[x["id"]] for x in sends), seq
 
 
+def separates(links, one, other):
+    """Of "n1 n2 | n3" or "n1 -> n2"."""
+    sides = [set(side.split()) & {one, other} for side in re.split(r"\||<?->", links)]
+    return {one} in sides and {other} in sides
+
+
 def reach_rules(d, summary):
-    """The load has sent that leader a request which has not arrived."""
+    """A link from the load's site to that leader was cut, or a request to it got no answer."""
     for name, leader in re.findall(r"; (\w+) does not reach the leader (\w+)", summary):
         own = [e for e in d.events if e["kind"] == "client" and e["name"] == name]
         tried = {e["to"] for e in own if e["outcome"] in ("request_cut", "timeout")}
-        yield "does not reach", leader in tried, name
+        script = "\n".join(e.get("text", "") for e in d.events)
+        sites = re.findall(rf"load {name} .* at (\w+)", script)
+        cuts = [e["links"] for e in d.events if e["kind"] == "partition"]
+        is_cut = any(separates(links, site, leader) for links in cuts for site in sites)
+        yield "does not reach", is_cut or leader in tried, name
 
 
 def rules_of(d, summary):

@@ -24,6 +24,7 @@ LOSSY = (
     f"cluster 3\noption network tcp\noption election_timeout 1s..2s\npreset elected n1\n{WRITES}"
     "advance 500ms\nlink n1 <-> others loss 20%\nadvance 3s\nheal\nadvance 1s\n"
 )
+MANY = [pytest.param(range(x, x + 20), marks=pytest.mark.long) for x in range(5, 205, 20)]
 
 
 def check(t, text, engine=ENGINE):
@@ -39,9 +40,7 @@ def check(t, text, engine=ENGINE):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize(
-    "seeds", [range(1, 5), pytest.param(range(5, 205), marks=pytest.mark.long)], ids=["few", "many"]
-)
+@pytest.mark.parametrize("seeds", [range(1, 5), *MANY], ids=lambda seeds: f"from{seeds[0]}")
 def test_random_runs(t, seeds):
     wrong, checked = [], Counter()
     for seed in seeds:
@@ -78,12 +77,15 @@ def test_a_broadcast_after_a_reply_is_not_split(t):
 def test_failed_pre_votes_are_counted_in_the_band(t):
     (path,) = draw(t, f"{FIVE}{WRITES}advance 200ms\nisolate n5\nadvance 2s\nheal\nadvance 200ms\n")
     campaigns = len(re.findall(r'"send".*"to":"n1","type":"PreVote"', t.read(TRACE)))
-    assert f"{campaigns - 1} more failed pre-votes of n5" in words_of(path)
+    assert f"{campaigns - 2} more failed pre-votes of n5" in words_of(path)  # one follows the heal
 
 
 def test_similar_outages_share_a_row(t):
-    (row,) = outages(rows(t, f"{LED}{WRITES}advance 200ms\ndisk n2 n3 slow 120ms\nadvance 1950ms\n"))
-    assert re.search(r"1 write succeeded late \(and 9 similar outages of up to 1\d\dms, until", row)
+    text = 'cluster 5\nelect n1\nload web "add 1" every 50ms timeout 500ms\nadvance 300ms\n'
+    text += "disk n2 n3 slow 120ms\ncrash n5\nadvance 300ms\ncrash n1\nadvance 4s\n"
+    _, failover, late = outages(rows(t, text))
+    assert "similar" not in failover
+    assert late.endswith("succeeded late (and 21 similar outages of up to 129ms, until 4.81s)")
 
 
 def test_a_refused_write_is_not_called_committed(t):
@@ -95,7 +97,8 @@ def test_a_refused_write_is_not_called_committed(t):
 
 def test_plantuml_has_the_times_of_faults_and_elections(t):
     draw(t, f"{LED}advance 100ms\ncrash n1\nadvance 1s\nisolate n2\n", "--plantuml")
-    for event, words in ('"crash"', "crash"), ('"partition"', "== "), ('"leader"', "leader T2"):
+    marks = ('"crash"', "crash"), ('"partition"', "== "), ('"role":"leader"', "leader T")
+    for event, words in marks:
         ms = int(re.findall(rf'"at_us":(\d+).*{event}', t.read(TRACE))[-1]) // 1000
         assert re.search(f"{words}.*at {ms} ms", t.read("out/plantuml/a_1.puml"))
 

@@ -33,7 +33,7 @@ def test_every_picture_explains_the_silence(t, load):
     texts = [" ".join(pages), words_of(t.path("out/timeline/a.svg"))]
     for text in *texts, t.read("out/plantuml/a_1.puml"), t.read("out/mermaid/a_1.mmd"):
         words = re.sub(r"\\n|<br/>", " ", text)
-        said = re.search(r"the cut ended at .*? only at ([\d.]+)(m?s)", words)
+        said = re.search(r"the cut ended at .*? only at ([\d.]+) ?(m?s)", words)
         assert round(float(said[1]) * (1000 if said[2] == "s" else 1)) == retry_us // 1000
 
 

@@ -340,13 +340,13 @@ static bool is_single_link(const excerpt *s, const trace_event *e)
     return sim_count(ends) == 2;
 }
 
-/* `cut n1 n2 -> n3 n4` has an event for each link, but it is one change. */
+/* `cut n1 n2 -> n3 n4` has an event for each link, but it is one change.  So is `heal all`. */
 static moment *read_links(excerpt *s, const trace_event *e)
 {
     moment *m = s->open_links;
     const uint32_t n = s->t->header.nodes_n;
-    const bool is_single = is_single_link(s, e);
-    if (m && is_single && m->head.first->kind == e->kind && m->at_us == e->at_us) {
+    const bool can_join = is_single_link(s, e) || e->kind == SIM_EVENT_HEAL;
+    if (m && can_join && m->head.first->kind == e->kind && m->at_us == e->at_us) {
         m->links = m->links ? m->links : sim_arena_take(&s->arena, n * sizeof *m->links);
         for (uint32_t i = 0; i < n; i++)
             m->links[i] |= m->head.first->as->links.to[i] | e->as->links.to[i];
@@ -354,7 +354,7 @@ static moment *read_links(excerpt *s, const trace_event *e)
         m = new_moment(s, MOMENT_LINKS, EVERYWHERE, e);
     }
     m->cuts = trace_cuts_of(&s->arena, s->model);
-    s->open_links = is_single ? m : NULL;
+    s->open_links = can_join ? m : NULL;
     return m;
 }
 
@@ -555,7 +555,7 @@ static moment *read_event(excerpt *s, const trace_event *e, sim_id node,
                           const node_state *before)
 {
     if (e->kind != SIM_EVENT_PARTITION && e->kind != SIM_EVENT_HEAL &&
-        e->kind != SIM_EVENT_DROP)
+        e->kind != SIM_EVENT_DROP && e->kind != SIM_EVENT_CONNECTION)
         s->open_links = NULL;
     switch ((int)e->kind) {
     case SIM_EVENT_COMMAND:

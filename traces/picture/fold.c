@@ -48,6 +48,18 @@ static void mark_exchange(const excerpt *s, moment *m)
     }
 }
 
+/* A load with too few requests for bands still shows the quorum of each commit. */
+static void mark_quorums(const excerpt *s)
+{
+    for (uint64_t seq = s->first; seq <= s->last; seq++) {
+        const trace_event *e = &s->t->events[seq - 1];
+        uint32_t n = 0;
+        const uint64_t *causes = e->kind == SIM_EVENT_COMMIT ? trace_causes(e, &n) : NULL;
+        for (uint32_t i = 0; i < n; i++)
+            mark_exchange(s, moments_of(&s->index, causes[i]));
+    }
+}
+
 /* ---- lines ----------------------------------------------------------------------------- */
 
 static void put_into(moment *line, moment *m)
@@ -457,6 +469,8 @@ void excerpt_fold(excerpt *s)
     for (size_t i = 0; i < s->moments.n; i++)
         if (changes_role_or_term(s->moments.at[i]))
             mark_exchange(s, s->moments.at[i]);
+    if (excerpt_is_loaded(s))
+        mark_quorums(s);
     s->has_routine = routine_choose(s);
     fold_rows(s, is_lone_request, fold_requests);
     fold_cycles(s);

@@ -353,8 +353,11 @@ static bool has_begun(const trace_outage *o, const moment *m)
            (m->at_us > o->gap->began || m->seq >= o->began->seq || m->kind == MOMENT_LOAD);
 }
 
-static bool has_ended(const trace_outage *o, const moment *m)
+static bool has_ended(const excerpt *s, const trace_outage *o, const moment *m)
 {
+    const moment *end = moments_of(&s->index, o->gap->ended_by);
+    if (is_drawn(end) && end->kind == MOMENT_LOAD && end->received)
+        return m->row >= end->row;
     return o->gap->ended_by && m->seq >= o->gap->ended_by;
 }
 
@@ -365,7 +368,8 @@ void load_lifelines_add_outages(excerpt *s)
     for (size_t k = 0; s->load_columns_n && k < s->outages.service->clients_n; k++) {
         const sim_service_client *client = &s->outages.service->clients[k];
         const int32_t column = load_lifelines_column(s, client);
-        const moment start = {.seq = s->first - 1, .at_us = s->t->events[s->first - 1].at_us};
+        const moment start = {
+            .seq = s->first - 1, .row = -1, .at_us = s->t->events[s->first - 1].at_us};
         moment reached = start; /* rows are not strictly in the order of their events */
         size_t at = 0;
         size_t begun = SIZE_MAX; /* the latest outage that has begun in a row */
@@ -375,8 +379,9 @@ void load_lifelines_add_outages(excerpt *s)
                 reached = (moment){.kind = m->column == column ? MOMENT_LOAD : MOMENT_NODE,
                                    .seq = m->seq,
                                    .at_us = m->at_us};
+            reached.row = m ? m->row : reached.row;
             while (at < all->n &&
-                   (all->at[at].client != client || has_ended(&all->at[at], &reached) ||
+                   (all->at[at].client != client || has_ended(s, &all->at[at], &reached) ||
                     (at != begun && routine_hides_outage(s, &all->at[at]))))
                 at++;
             begun = at < all->n && has_begun(&all->at[at], &reached) ? at : begun;

@@ -322,18 +322,21 @@ static void draw_lacking(const excerpt *s, const trace_path *path, load_part par
     draw_voters(s, path, voters, hindered != 0, s->t->events, part);
 }
 
-/* A path has only the reply that completes a quorum.  This adds the other replies that confirm
- * a read, for which the leader has waited since `from_us`. */
+/* A path has at most the reply that completes a quorum.  This draws the latest reply of each
+ * node that can have confirmed a read, for which the leader has waited since `from_us`. */
 static void draw_confirmations(const excerpt *s, const trace_path_leg *last, sim_us from_us,
                                load_part part)
 {
-    sim_set drawn = sim_one(last->voter);
+    const sim_id leader = last->leader ? last->leader : last->node;
+    sim_set drawn = 0;
     for (const trace_event *e = last->ended; e->seq > s->first && e->at_us >= from_us; e--) {
-        if (e->kind != SIM_EVENT_DELIVER || e->node_id != last->leader)
+        if (e->kind != SIM_EVENT_DELIVER || e->node_id != leader)
             continue;
         const trace_envelope *is = trace_envelope_of(e);
-        if (!is->reply || !is->head.from || sim_has(drawn, is->head.from) ||
-            strcmp(is->type, trace_envelope_of(last->send)->type) != 0)
+        if (!is->reply || is->rpc != TRACE_RPC_APPEND || !is->head.from ||
+            sim_has(drawn, is->head.from) ||
+            (last->kind == TRACE_LEG_REPLY && last->send &&
+             strcmp(is->type, trace_envelope_of(last->send)->type) != 0))
             continue;
         const trace_event *asked = request_of(s, trace_send_of(s->t, e));
         if (asked && asked->at_us < from_us)
@@ -341,6 +344,18 @@ static void draw_confirmations(const excerpt *s, const trace_path_leg *last, sim
         draw_exchange(s, moments_of(&s->index, e->seq), part);
         drawn |= sim_one(is->head.from);
     }
+}
+
+static bool awaits_quorum(const trace_path_leg *leg)
+{
+    return leg->purpose == TRACE_FOR_QUORUM || leg->kind == TRACE_LEG_QUORUM;
+}
+
+static bool is_of_confirmed_read(const excerpt *s, const trace_path_leg *leg)
+{
+    const request_record *r = leg->request ? request_record_of(s->model, leg->request) : NULL;
+    return r && leg->request->as->request.linearizable && r->outcome &&
+           r->outcome->as->request.status == SIM_STATUS_OK;
 }
 
 /* `has_waited`: it has failed or was slow, so it matters why the other voters did not help. */
@@ -352,10 +367,10 @@ static void draw_path(const excerpt *s, trace_path *path, load_part part, bool h
         detours += leg->is_detour && leg->send;
         if (!leg->is_detour || (has_waited && detours <= DETOURS_MAX))
             draw_leg(s, leg, part);
-        if (leg->purpose != TRACE_FOR_QUORUM)
+        if (!awaits_quorum(leg))
             waits_from_us = leg->to_us;
-        else if (leg->kind == TRACE_LEG_REPLY && leg->send && !leg->is_detour && leg->request &&
-                 leg->request->as->request.linearizable)
+        else if ((leg + 1 == path->legs + path->legs_n || !awaits_quorum(leg + 1)) &&
+                 is_of_confirmed_read(s, leg))
             draw_confirmations(s, leg, waits_from_us, part);
     }
     if (has_waited)

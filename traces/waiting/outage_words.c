@@ -317,10 +317,11 @@ bool trace_outage_tried_others(const trace *t, const trace_outage *o, sim_text *
                                          : 0;
         tried |= node ? sim_one(node) : 0;
     }
-    if (!tried || sim_has(tried, o->unreached))
+    if (o->is_cut_off || sim_has(tried, o->unreached))
         return false;
-    sim_text_put(out, "was still trying ");
-    put_servers(t, tried, out);
+    sim_text_put(out, tried ? "was still trying " : "was still waiting");
+    if (tried)
+        put_servers(t, tried, out);
     return true;
 }
 

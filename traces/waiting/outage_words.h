@@ -21,7 +21,7 @@ void trace_outage_cause(const trace_elections *account, const trace_outage *o, s
 void trace_outage_fates(const trace *t, const trace_outage *o, uint32_t clauses_max,
                         const bool *committed, sim_text *out);
 /* For an outage with `unreached`, appends "was still trying n1 and n2" and returns true, unless
- * the client has tried that leader too. */
+ * the client is cut off from that leader or has tried it too. */
 bool trace_outage_tried_others(const trace *t, const trace_outage *o, sim_text *out);
 
 #endif
