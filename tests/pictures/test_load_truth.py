@@ -11,7 +11,7 @@ from outage_checks import Diagram, rules_of
 from random_scenarios import under_load, with_outage
 from svg_checks import look_at, words_of
 from test_folded_labels import Run
-from test_load_lifelines import ENGINE, LED, TRACE, draw, pages
+from test_load_lifelines import ENGINE, TRACE, draw, pages
 from test_load_summaries import outages, rows
 
 FIVE = "cluster 5\noption pre_vote on\npreset elected n1\n"
@@ -96,7 +96,7 @@ def test_a_refused_write_is_not_called_committed(t):
 
 
 def test_plantuml_has_the_times_of_faults_and_elections(t):
-    draw(t, f"{LED}advance 100ms\ncrash n1\nadvance 1s\nisolate n2\n", "--plantuml")
+    draw(t, f"{FIVE}{WRITES}advance 100ms\ncrash n1\nadvance 1s\nisolate n2\n", "--plantuml")
     marks = ('"crash"', "crash"), ('"partition"', "== "), ('"role":"leader"', "leader T")
     for event, words in marks:
         ms = int(re.findall(rf'"at_us":(\d+).*{event}', t.read(TRACE))[-1]) // 1000

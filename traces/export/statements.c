@@ -30,6 +30,7 @@ typedef struct builder {
     uint64_t folded_us; /* the end of the latest fold */
     uint64_t stated_ms; /* the latest time in a summary */
     sim_text text;      /* of the next statement */
+    bool has_times;
 } builder;
 
 /* ---- text ---- */
@@ -295,10 +296,20 @@ static void put_effects(builder *b, const moment *m, statement *note)
     }
 }
 
-/* The times of imported logs are those of several clocks. */
+/* Times say little in a run that the script moves step by step. */
+static bool lets_time_pass(const trace *t)
+{
+    for (size_t i = 0; i < t->events_n; i++)
+        if (trace_verb(&t->events[i]) == SIM_VERB_ADVANCE ||
+            trace_verb(&t->events[i]) == SIM_VERB_AWAIT)
+            return true;
+    return false;
+}
+
 static uint64_t time_ms(const builder *b, const moment *m)
 {
-    return b->s->t->imported ? 0 : m->at_us / 1000;
+    /* A row may join several votes, of which only the last has the effects. */
+    return b->has_times ? (m->effects ? m->effects->e->at_us : m->at_us) / 1000 : 0;
 }
 
 static const char *const fact_signs[] = {"", "① ", "② ", "① ② "};
@@ -626,6 +637,7 @@ static size_t add_step(builder *b, size_t first)
 static void add_section(builder *b)
 {
     excerpt *s = b->s;
+    b->has_times = lets_time_pass(s->t);
     add_logs(b, s->start);
     if (s->names_at_start)
         add_remark(b, s->names_at_start);
