@@ -107,7 +107,8 @@ def commit_rules(d):
 
 def read_rules(d, name):
     """A read with a lease needs no messages, and a change of members alters the quorum."""
-    if any(re.match(r"remove|add|demote|load .* (lease|stale)", e.get("text", "")) for e in d.events):
+    exempt = r"remove|add|demote|load .* (lease|stale)"
+    if any(re.match(exempt, e.get("text", "")) for e in d.events):
         return
     for *_, end in gaps_of(d, name):
         during = [e for e in d.events[: end["seq"]] if e["at_us"] >= end["began_us"]]

@@ -94,11 +94,11 @@ static int32_t draw_shape(const layout *l, page *p, const server_cuts *cuts, int
     if (!cuts || l->compact || g.n > LINK_GRAPH_NODES_MAX)
         return 0;
     sim_set ends = 0;
-    for (sim_id from = 1; from <= g.n; from++) {
+    for (sim_id from = 0; (from = sim_next(sim_first_nodes(g.n), from));) {
         ends |= cuts[from].inside ? cuts[from].inside | sim_one(from) : 0;
         const int32_t half = words_width(t->names[from], FONT, false) / 2;
         g.node_radius = length_max(g.node_radius, half + PX);
-        for (sim_id to = 1; to <= g.n; to++)
+        for (sim_id to = 0; (to = sim_next(sim_first_nodes(g.n), to));)
             g.is_cut[from - 1][to - 1] = !sim_has(cuts[from].group & ~cuts[from].inside, to);
     }
     g.radius += 2 * (g.node_radius - NODE);
