@@ -222,8 +222,8 @@ def main() -> int:
     except subprocess.CalledProcessError as error:
         print(f"lint: only a git clone shows which files are new\n{error.stderr}", file=sys.stderr)
         return 4
-    files = [f for f in new if any(Path(f).resolve().is_relative_to(p.resolve())
-                                   for p in args.paths)]
+    wanted = {path.resolve() for path in args.paths}
+    files = [f for f in new if wanted & {Path(f).resolve(), *Path(f).resolve().parents}]
     if args.list:
         print(*files, sep="\n")
         return 0
