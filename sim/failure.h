@@ -2,8 +2,9 @@
  *
  *     the engine 'mine' ended with code 1 (call 'timer', node n1, build new)
  *
- * The host of an engine puts them into the `bytes` and `n_bytes` of its SIM_DO_FAILED.  A failure
- * that a plug-in or the simulator words by itself has none.  The names outlive the cluster. */
+ * The host of an engine puts them into the `bytes` and `n_bytes` of its SIM_DO_FAILED.  A
+ * failure that a plug-in or the simulator words by itself has none.  The names outlive the
+ * cluster. */
 #ifndef SIM_FAILURE_H
 #define SIM_FAILURE_H
 #include "sim/base/text.h"

@@ -53,15 +53,18 @@ def cuts_in(t, name, kind="partition"):
     return cuts
 
 
-@pytest.mark.parametrize(("n", "words", "count"), [
-    (3, "partition", 5),
-    (3, "cut leaving a majority", 20),
-    (4, "partition leaving a majority", 15),
-    pytest.param(3, "cut", 35, marks=pytest.mark.slow),
-    pytest.param(5, "partition", 89, marks=pytest.mark.slow),
-    pytest.param(5, "partition leaving a majority", 84, marks=pytest.mark.slow),
-    pytest.param(4, "cut", 751, marks=[pytest.mark.slow, pytest.mark.long]),
-])
+@pytest.mark.parametrize(
+    ("n", "words", "count"),
+    [
+        (3, "partition", 5),
+        (3, "cut leaving a majority", 20),
+        (4, "partition leaving a majority", 15),
+        pytest.param(3, "cut", 35, marks=pytest.mark.slow),
+        pytest.param(5, "partition", 89, marks=pytest.mark.slow),
+        pytest.param(5, "partition leaving a majority", 84, marks=pytest.mark.slow),
+        pytest.param(4, "cut", 751, marks=[pytest.mark.slow, pytest.mark.long]),
+    ],
+)
 def test_the_runs_cut_each_shape_of_a_brute_force_search_once(t, n, words, count):
     t.write("x.scenario", f"with shape every {words}\ncluster {n}\nelect n1\ncut $shape\n")
     found = [canonical(n, cuts_in(t, name)) for name in names(t, "x.scenario")]
@@ -73,18 +76,30 @@ def test_the_runs_cut_each_shape_of_a_brute_force_search_once(t, n, words, count
 def test_each_size_of_the_cluster_has_its_own_shapes_with_stable_names(t, sizes):
     t.write("x.scenario", f"{sizes}\nwith s every partition\ncut $s\n")
     assert [name.partition("=")[2] for name in names(t, "x.scenario")] == [
-        "2,s=L-a", "3,s=L-a", "3,s=a-b", "3,s=L-ab", "3,s=L-a_a-b", "3,s=L-ab_a-b"]
+        "2,s=L-a",
+        "3,s=L-a",
+        "3,s=a-b",
+        "3,s=L-ab",
+        "3,s=L-a_a-b",
+        "3,s=L-ab_a-b",
+    ]
 
 
-@pytest.mark.parametrize(("setup", "complaint"), [
-    ("cluster 7\nwith s every partition", "up to six nodes"),
-    ("cluster 64\nwith s every partition leaving a majority", "up to six nodes"),
-    ("with cluster 3 5\nwith s every cut", "'every cut' up to four"),
-    ("cluster 6\nwith s every partition\nwith seed 1 2", "1086 combinations, and the limit is 1024"),
-    ("cluster 2\nwith s every partition leaving a majority", "no such shape"),
-    ("cluster 3\nwith s L-a L-c", "more nodes than this cluster"),
-    ("cluster 3\nwith s all partitions", "with s every partition"),
-])
+@pytest.mark.parametrize(
+    ("setup", "complaint"),
+    [
+        ("cluster 7\nwith s every partition", "up to six nodes"),
+        ("cluster 64\nwith s every partition leaving a majority", "up to six nodes"),
+        ("with cluster 3 5\nwith s every cut", "'every cut' up to four"),
+        (
+            "cluster 6\nwith s every partition\nwith seed 1 2",
+            "1086 combinations, and the limit is 1024",
+        ),
+        ("cluster 2\nwith s every partition leaving a majority", "no such shape"),
+        ("cluster 3\nwith s L-a L-c", "more nodes than this cluster"),
+        ("cluster 3\nwith s all partitions", "with s every partition"),
+    ],
+)
 def test_impossible_shapes_are_one_mistake(t, setup, complaint):
     t.write("x.scenario", f"{setup}\ncut $s\n")
     assert t.wavetank("run", "x.scenario").expect(2, err=complaint).err.count("error:") == 1
@@ -104,8 +119,11 @@ def test_the_leader_is_the_centre_and_the_seed_places_the_others(t):
 
 
 def test_a_shape_is_healed_where_it_was_cut(t):
-    t.write("x.scenario", "cluster 5\nelect n1\ncut L-abcd_a2b\n"
-            "await leader other than n1 within 5s\nheal L-abcd_a2b\n")
+    t.write(
+        "x.scenario",
+        "cluster 5\nelect n1\ncut L-abcd_a2b\n"
+        "await leader other than n1 within 5s\nheal L-abcd_a2b\n",
+    )
     t.wavetank("run", "x.scenario").expect(0)
     assert cuts_in(t, "x", "heal") == cuts_in(t, "x") and len(cuts_in(t, "x")) == 9
 

@@ -20,7 +20,9 @@ advance 300ms
 
 
 def values(t, name, measure):
-    return [r for r in csv.DictReader(t.lines(f"out/measures/{name}.csv")) if r["measure"] == measure]
+    return [
+        r for r in csv.DictReader(t.lines(f"out/measures/{name}.csv")) if r["measure"] == measure
+    ]
 
 
 def write_folder(t):
@@ -33,10 +35,17 @@ def test_a_folder_gives_one_table(t):
     write_folder(t)
     t.write("scenarios/mixed.scenario", "cluster 3\noption build old\nelect n1\n")
     out = t.wavetank("run", "--measure", "--seeds", "1..3", "scenarios").expect(1).out
-    rows = {r[0]: r[2:] for r in (re.split("  +", line) for line in out.splitlines()) if "native" in r}
+    rows = {
+        r[0]: r[2:] for r in (re.split("  +", line) for line in out.splitlines()) if "native" in r
+    }
     assert len(rows) == 5 and out.count("\n") < 25
     runs = sorted((float(r["value"]), r["seed"]) for r in values(t, "a/bad", "outage"))
-    assert rows["a/bad"] == ["3 of 3 failed", f"{runs[1][0]:.0f}ms", f"{runs[2][0]:.0f}ms", runs[2][1]]
+    assert rows["a/bad"] == [
+        "3 of 3 failed",
+        f"{runs[1][0]:.0f}ms",
+        f"{runs[2][0]:.0f}ms",
+        runs[2][1],
+    ]
     assert rows["idle"] == ["passed", "-", "-", "-"] and rows["mixed"][0] == "not applicable"
     assert t.exists("out/measures/a/good.svg")
 
@@ -57,31 +66,46 @@ def test_verbose_has_each_table_and_the_index_has_each_outage(t):
 def test_the_outage_is_plotted_against_a_varied_duration(t):
     t.write("x.scenario", "with length 140ms 60ms 80ms\n" + STORY.replace("120ms", "$length"))
     t.wavetank("run", "--measure", "x.scenario").expect(0, "x@length=80ms ")
-    points = re.findall(r'length=(\d+)ms: .*?<rect[^>]* x="(.*?)" y="(.*?)"',
-                        t.read("out/measures/x.svg"), re.S)
+    points = re.findall(
+        r'length=(\d+)ms: .*?<rect[^>]* x="(.*?)" y="(.*?)"', t.read("out/measures/x.svg"), re.S
+    )
     lengths, xs, ys = zip(*([float(n) for n in point] for point in points), strict=True)
     assert lengths == (60, 80, 140) and ys[0] > ys[1] > ys[2]
     assert (xs[2] - xs[0]) / (xs[1] - xs[0]) == pytest.approx(4, abs=0.01)
 
 
 @pytest.mark.parametrize(
-    "measure", ["write_latency", "slowest_write:bob", "read_latency", "catch_up", "messages"])
+    "measure", ["write_latency", "slowest_write:bob", "read_latency", "catch_up", "messages"]
+)
 def test_a_bound_has_the_measured_value(t, measure):
     t.wavetank("run", "--measure", t.write("x.scenario", STORY)).expect(0)
     scale, unit = (1, "") if measure == "messages" else (1000, "us")
     value = round(float(values(t, "x", measure)[0]["value"]) * scale)
     name = measure.replace(":", " of ")
-    t.write("x.scenario", STORY + "".join(f"expect {line}{unit}\n" for line in (
-        f"{name} at most {value}", f"{name} at least {value}",
-        f"not {name} at least {value + 1}", f"not {name} at most {value - 1}")))
+    t.write(
+        "x.scenario",
+        STORY
+        + "".join(
+            f"expect {line}{unit}\n"
+            for line in (
+                f"{name} at most {value}",
+                f"{name} at least {value}",
+                f"not {name} at least {value + 1}",
+                f"not {name} at most {value - 1}",
+            )
+        ),
+    )
     t.wavetank("run", "x.scenario").expect(0, "4 expectations")
 
 
-@pytest.mark.parametrize(("bound", "reason"), [
-    ("slowest_write of bob at most 50ms", r"A write of bob took 1\d\dms(?s:.*)paused \(line"),
-    ("read_latency at most 1us", r"A read of carol took [\d.]+ms"),
-    ("messages at most 3", "its reason is not known"),
-])
+@pytest.mark.parametrize(
+    ("bound", "reason"),
+    [
+        ("slowest_write of bob at most 50ms", r"A write of bob took 1\d\dms(?s:.*)paused \(line"),
+        ("read_latency at most 1us", r"A read of carol took [\d.]+ms"),
+        ("messages at most 3", "its reason is not known"),
+    ],
+)
 def test_a_failed_bound_shows_a_request_that_has_its_value(t, bound, reason):
     r = t.wavetank("run", t.write("x.scenario", f"{STORY}expect {bound}\n")).expect(1)
     assert re.search(reason, r.out)
@@ -94,25 +118,34 @@ def test_the_offered_replay_of_a_bound_gives_its_reason(t, measure):
     t.wavetank(*command).expect(0, re.search(r"Why it failed\n(.+\n)+", out)[0])
 
 
-@pytest.mark.parametrize(("lines", "found"), [
-    ('load "add 1" every 9ms\nadvance 20ms\nexpect slowest_write at most 1s', "without a value"),
-    ("crash n3\nelect n1\nexpect catch_up at most 1s", "without a value"),
-    ("crash n3\nelect n1\nrestart n3\nexpect catch_up at most 1s", "not finished"),
-])
+@pytest.mark.parametrize(
+    ("lines", "found"),
+    [
+        (
+            'load "add 1" every 9ms\nadvance 20ms\nexpect slowest_write at most 1s',
+            "without a value",
+        ),
+        ("crash n3\nelect n1\nexpect catch_up at most 1s", "without a value"),
+        ("crash n3\nelect n1\nrestart n3\nexpect catch_up at most 1s", "not finished"),
+    ],
+)
 def test_a_value_that_is_not_known_proves_no_bound(t, lines, found):
     t.wavetank("run", t.write("x.scenario", f"cluster 3\n{lines}\n")).expect(1, found)
 
 
-@pytest.mark.parametrize(("guess", "line"), [
-    ("expect bob downtime < 2s", "expect outage of bob at most 2s"),
-    ("expect bob no errors", "expect unserved_writes of bob 0"),
-    ("expect carol latency below 9ms", "expect read_latency of carol at most 9ms"),
-    ("expect availability >= 99.5%", "expect unserved_writes at most 0.5%"),
-    ("assert no more than 2 elections", "expect elections at most 2"),
-    ("expect messages < 1000", "expect messages at most 999"),
-    ("expect outage between 1s and 2s", "expect outage at least 1s and outage at most 2s"),
-    ("stop bob", "load bob off"),
-    ('load "add 2" at 20/s as dan on n2', 'load dan "add 2" every 50ms to n2'),
-])
+@pytest.mark.parametrize(
+    ("guess", "line"),
+    [
+        ("expect bob downtime < 2s", "expect outage of bob at most 2s"),
+        ("expect bob no errors", "expect unserved_writes of bob 0"),
+        ("expect carol latency below 9ms", "expect read_latency of carol at most 9ms"),
+        ("expect availability >= 99.5%", "expect unserved_writes at most 0.5%"),
+        ("assert no more than 2 elections", "expect elections at most 2"),
+        ("expect messages < 1000", "expect messages at most 999"),
+        ("expect outage between 1s and 2s", "expect outage at least 1s and outage at most 2s"),
+        ("stop bob", "load bob off"),
+        ('load "add 2" at 20/s as dan on n2', 'load dan "add 2" every 50ms to n2'),
+    ],
+)
 def test_a_guess_gets_the_line_that_it_means(t, guess, line):
     t.wavetank("check", t.write("x.scenario", STORY + guess)).expect(2, err=f"write: {line}\n")
