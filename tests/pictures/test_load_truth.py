@@ -80,6 +80,13 @@ def test_failed_pre_votes_are_counted_in_the_band(t):
     assert f"{campaigns - 2} more failed pre-votes of n5" in words_of(path)  # one follows the heal
 
 
+def test_steady_service_is_folded_in_a_range_of_seconds(t):
+    draw(t, f"{FIVE}{WRITES}advance 4s\n")
+    t.wavetank("render", "--events", "1s..4s", TRACE).expect(0)
+    (path,) = pages(t)
+    assert "web: 30 more writes" in words_of(path)
+
+
 def test_similar_outages_share_a_row(t):
     text = 'cluster 5\nelect n1\nload web "add 1" every 50ms timeout 500ms\nadvance 300ms\n'
     text += "disk n2 n3 slow 120ms\ncrash n5\nadvance 300ms\ncrash n1\nadvance 4s\n"

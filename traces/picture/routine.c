@@ -9,6 +9,8 @@
 enum {
     FOLDED_FROM = 5,      /* requests of a run; fewer are all drawn */
     SHORT_RANGE_MAX = 50, /* requests of a range of events that are all drawn */
+    LONG_RANGE_MAX = 20,  /* the same, if it lasts longer than LONG_RANGE_US */
+    LONG_RANGE_US = 1000000,
     OUTAGES_MAX = 3, /* of a client in one stage; of the others, only the longest is drawn */
     CHOSEN_TURNS_MAX = 3, /* the first requests of an outage, if only its load is drawn */
     DETOURS_MAX = 2,      /* messages of a path that had to be sent again */
@@ -672,7 +674,9 @@ bool routine_choose(excerpt *s)
     size_t of_run = 0;
     for (size_t i = 0; turns && i < s->outages.service->clients_n; i++)
         of_run += s->outages.service->clients[i].turns_n;
-    const bool is_short = (s->options.first || s->options.last) && turns <= SHORT_RANGE_MAX;
+    const sim_us us = s->t->events[s->last - 1].at_us - s->t->events[s->first - 1].at_us;
+    const size_t drawn_max = us > LONG_RANGE_US ? LONG_RANGE_MAX : SHORT_RANGE_MAX;
+    const bool is_short = (s->options.first || s->options.last) && turns <= drawn_max;
     if (of_run < FOLDED_FROM || (is_short && !s->options.load)) {
         for (size_t i = 0; s->outages.service && i < s->moments.n; i++)
             s->moments.at[i]->load.part =
