@@ -48,7 +48,7 @@ typedef struct known_cause {
 /* What sets a failure apart from the known files of its cause.  Zero: nothing does. */
 typedef struct known_excess {
     search_grade above; /* the gravest grade of the files, if the failure is graver */
-    uint64_t rule; /* the bit of a rule that none of them breaks */
+    uint64_t rule;      /* the bit of a rule that none of them breaks */
 } known_excess;
 
 static inline bool known_has_excess(known_excess excess)
