@@ -112,6 +112,7 @@ def test_a_recording_says_what_it_does_not_know(t):
 
 def test_stored_traces_of_every_release_have_details(t):
     for release in sorted(Path(ROOT, "tests/compat/frozen").iterdir()):
-        trace = max(release.glob("traces/*.trace.jsonl"), key=os.path.getsize)
+        traces = [*release.glob("traces/*.trace.jsonl")] or release.glob("*.trace.jsonl")
+        trace = max(traces, key=os.path.getsize)
         shown = "\n".join(answers(t, str(trace), ":until leader", ":step 40", ":print all"))
         assert re.search(r"contact: .* ago.*\n\w+ match.*: \w+ \d", shown) and " timer: " in shown

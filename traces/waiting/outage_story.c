@@ -113,6 +113,12 @@ trace_trail trace_trail_of_reason(const trace_model *m, uint64_t seq, const trac
     enum { FAULTS_MAX = 4 };
     const trace *t = trace_model_trace(m);
     const trace_event *e = trace_event_numbered(t, seq);
+    const uint64_t change = trace_reason(t, e);
+    /* If a crash has decided it and no time has passed since, no other fault has had an effect.
+     */
+    if (change && t->events[change - 1].kind == SIM_EVENT_CRASH &&
+        t->events[change - 1].at_us == e->at_us)
+        return (trace_trail){{change}, 1};
     trace_trail trail = {0};
     for (const trace_waiting_line *x = why->lines; x < why->lines + why->lines_n; x++) {
         for (uint32_t i = 0; i < x->events_n && trail.n < FAULTS_MAX; i++) {
@@ -125,7 +131,6 @@ trace_trail trace_trail_of_reason(const trace_model *m, uint64_t seq, const trac
     while (trail.n > 1 && trace_verb(&t->events[trail.at[trail.n - 1] - 1]) == SIM_VERB_TIMEOUT)
         trail.n--; /* like `elect`, it has only set the stage */
     const uint64_t fault = trail.n ? trail.at[0] : seq;
-    const uint64_t change = trace_reason(t, e);
     if (change > fault) {
         const trace_event *x = &t->events[change - 1];
         insert_into_trail(&trail, x);

@@ -88,7 +88,7 @@ public class ProtocolTest {
   public void theGreetingHasTheDeclarations() throws Throwable {
     about.independentNodes().leadersOrderedByNode().storesLeaderAsVote().leaderResumes()
         .modes("ticks").sometimes("rare").can("applied");
-    assertEquals("{'protocol':1,'processes':'one','name':'test','version':'1',"
+    assertEquals("{'protocol':1,'processes':'one','debugger':'ide','name':'test','version':'1',"
         + "'independent_nodes':true,'leaders_ordered_by_node':true,'stores_leader_as_vote':true,"
         + "'leader_resumes':true,'modes':['ticks'],'sometimes':['rare'],'can':['applied'],"
         + "'messages':{}}", ask("hello", "'now':0"));
