@@ -95,12 +95,6 @@ static void begin_event(sim_event *event, const sim_node *n, sim_snapshot_op op,
     event->as.snapshot.wrong = NULL;
 }
 
-bool sim_snapshot_is_early(const sim *t, const sim_node *n)
-{
-    const uint64_t next = sim_library_unapplied(t, n->id);
-    return next && next <= n->applied && !sim_behaves_old(t, SIM_OLD_SNAPSHOTS_EARLY);
-}
-
 sim_snapshot_data *sim_snapshot_take(sim *t, sim_node *n)
 {
     plan_snapshot(n, n->applied);

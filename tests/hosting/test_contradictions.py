@@ -186,17 +186,10 @@ IN_C = {
         "n2 accepts a command at index 0, but does not append it",
         "write-the-adapter",
     ),
-    "never applied": (
-        "    sim_outbox_applied(&s->out, index, command);\n",
-        "",
-        "the digest in the snapshots changes between the indexes 4 and 5, but no node has reported",
-        "the-apply-path",
-    ),
 }
 FAST_IN_C = [
     *list(IN_C)[:8],
     "extra without a write",
-    "never applied",
     "entry copied in part",
     "accepted by a follower",
 ]
@@ -697,3 +690,9 @@ def test_a_pre_vote_must_not_claim_the_next_term(t):
     scenario = t.scenario("x.scenario", "cluster 3\ntimeout n1\ncrash n1\nrestart n1\n")
     result = t.wavetank("run", "--engine", engine, scenario).expect(1, out="told others of term 1")
     assert "but its claim is not SIM_CLAIM_FUTURE" in result.out + result.err
+
+
+@pytest.mark.slow
+def test_an_adapter_that_reports_no_applied_command_fails_the_check(t):
+    engine = c_engine(t, ("    sim_outbox_applied(&s->out, index, command);\n", ""))
+    t.wavetank("check", "--engine", engine).expect(1, "reports neither `applied` nor `restored`")

@@ -28,7 +28,7 @@ def pattern_of(form):
     """Matches the lines of this form, with or without its optional parts."""
     words = [
         PLACEHOLDERS.get(word, r"\S+" if word.isupper() else re.escape(word))
-        for word in re.sub(OPTIONAL, " []", form).split()
+        for word in re.sub(OPTIONAL, " []", re.sub(OPTIONAL + r"(?=\])", "", form)).split()
     ]
     return " ".join(words).replace(r" \[\]", "(?: .+)?")
 

@@ -119,7 +119,7 @@ static run_settings settings_of(const batch *b, const task *t)
 static void run_task(const batch *b, task t, bool is_in_worker, run_result *out)
 {
     run_settings settings = settings_of(b, &t);
-    settings.announces = is_in_worker && b->announce;
+    settings.announces = is_in_worker && b->announce && !settings.vary.every_order;
     rerun_count_progress_at(b->shared ? &b->shared[t.scenario].rerun : NULL);
     run_one(&settings, &b->list->at[t.scenario], out);
 }
