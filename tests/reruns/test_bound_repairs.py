@@ -206,4 +206,5 @@ def test_a_fault_is_not_shortened_to_end_the_run_within_its_outage(t):
     )
     edit = "`advance 180ms` in place of line 6"
     t.wavetank("run", t.write("a.scenario", text.format(""))).expect(1, not_out=edit)
+    edit = "`advance 55ms` in place of line 6"  # before n2 wins, so that the write is not lost
     t.wavetank("run", t.write("b.scenario", text.format("advance 1s\n"))).expect(1, out=edit)
