@@ -110,7 +110,8 @@ def test_no_bound_passes_below_what_the_trace_shows(t, engine, runs):
     seeds = range(first, first + runs)
     for seed in seeds:
         t.write(f"{seed}.scenario", random_scenario(seed))
-    ran = t.wavetank("run", "--measure", "--engine", engine, ".").expect(0, out=f"{runs} passed")
+    ran = t.wavetank("run", "--measure", "--verbose", "--engine", engine, ".")
+    ran.expect(0, out=f"{runs} passed")
     verdicts = dict(re.findall(r"(?m)^passed +(\d+) (.*)", ran.out))
     for seed in seeds:
         if least := check_run(t, seed, verdicts[str(seed)]):
