@@ -20,7 +20,8 @@ def run(t, lines, *options):
         "drop all n1 -> others AppendEntries entries 0 term at most 1; expect queue 2",
         f"duplicate {APPEND}; drop all {HEARTBEAT}; expect queue 4",
         f"delay {APPEND} 1s; settle; expect queue 1 and message {APPEND}",
-        f"hold {APPEND}; settle; expect queue 1 and n3 last 1; release {APPEND}; settle; expect queue 0",
+        f"hold {APPEND}; settle; expect queue 1 and n3 last 1; release {APPEND}; "
+        "settle; expect queue 0",
         f'settle; hold {APPEND}; advance 1s; expect all term 1; propose n1 "add 1"; settle; '
         "expect n2 last 3 and n3 last 2",
         f"hold {APPEND} term 1; release {ANY} term 1 entries at least 1; "
