@@ -38,7 +38,7 @@ static void mark_renamings(listing *l, uint32_t cuts, uint32_t place, uint32_t t
         l->seen[same / 8] |= (uint8_t)(1U << same % 8);
         return;
     }
-    for (uint32_t name = 1; name < l->family.nodes; name++) {
+    for (uint32_t name = 1; place < SIM_SHAPE_NODES_MAX && name < l->family.nodes; name++) {
         l->renamed[place] = name;
         if (!(taken >> name & 1))
             mark_renamings(l, cuts, place + 1, taken | 1U << name);
