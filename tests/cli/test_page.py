@@ -589,7 +589,7 @@ def test_a_failure_is_shown_first_and_found_again(t):
     check("deliver #6 AppendEntries" in b.value("$('now').textContent"), b.value("$('now').textContent"))
     b.click("[data-key=Home]")
     check(b.value("$('to_cause').ariaDisabled") == "true", "a line of the scenario has no cause")
-    b.click("[data-key=f]")
+    b.click("#to_failure")
     check("FAILED" in b.value("$('now').textContent"), b.value("$('now').textContent"))
     check(not b.problems, b.problems)
 
@@ -605,7 +605,7 @@ def test_a_command_that_fails_is_shown_first_and_found_again(t):
     assert b.value(at_end)
     b.click("[data-key=Home]")
     assert not b.value(at_end)
-    b.click("[data-key=f]")
+    b.click("#to_failure")
     assert b.value(at_end) and not b.problems
 
 
