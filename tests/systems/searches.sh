@@ -21,8 +21,9 @@ false_breaches() { # RUNS [ENGINE]
     build-release/bench/false_breaches "$FIRST_SEED" $((FIRST_SEED + $(share_of "$1") - 1)) "${@:2}"
 }
 
+# A search that fails does not keep the later ones from running.
 search_false_findings() {
-    local style engine
+    local style engine code=0
     need_toolchains
     need python3 time
     need_release
@@ -30,19 +31,21 @@ search_false_findings() {
     export FINDINGS=$WORK
 
     say "No broken rule of Figure 2"
-    false_breaches 20000
+    false_breaches 20000 || code=1
     for style in {1..40}; do
-        STYLE=$style false_breaches 500 build-release/tests/engines/styles/styled_plugin.so
+        STYLE=$style false_breaches 500 build-release/tests/engines/styles/styled_plugin.so ||
+            code=1
     done
     for engine in etcd hashicorp rust/release/tikv; do
-        false_breaches 1000 "$ROOT/build/engines/$engine"
+        false_breaches 1000 "$ROOT/build/engines/$engine" || code=1
     done
     say "No other cause in the libraries"
-    bench/search_targets.py documented
+    bench/search_targets.py documented || code=1
     say "No cause in libraries with their own files"
-    bench/search_targets.py files "$(share_of 300)"
+    bench/search_targets.py files "$(share_of 300)" || code=1
     say "The correct core"
-    bench/search_targets.py clean "${RUNS:-$(share_of 10000000)}"
+    bench/search_targets.py clean "${RUNS:-$(share_of 10000000)}" || code=1
+    return $code
 }
 
 search_false_races() {
