@@ -119,8 +119,7 @@ void sim_modes_resolve(const sim_engine *e, char list[SIM_MODES_BYTES])
     const char *meant = sim_modes_of_own_timers(e);
     if (meant == own_timers || (!meant && e != &sim_engine_native))
         return;
-    sim_text words = {0};
-    sim_text_put(&words, "");
+    sim_text words = sim_text_of("");
     const char *at = list;
     for (size_t len; (len = next_word(&at)); at += len)
         if (!has_word(own_timers, at, len))

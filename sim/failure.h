@@ -1,10 +1,10 @@
-/* failure.h - the parts of an engine's failure, so that nobody has to read its sentence.
+/* failure.h - an engine's failure as fields, so that no code has to parse a message like this:
  *
  *     the engine 'mine' ended with code 1 (call 'timer', node n1, build new)
  *
- * The host of an engine puts them into the `bytes` and `n_bytes` of its SIM_DO_FAILED.  A
- * failure that a plug-in or the simulator words by itself has none.  The names outlive the
- * cluster. */
+ * The host of an engine passes the fields in the `bytes` and `n_bytes` of its SIM_DO_FAILED.
+ * There are no fields if a plug-in or the simulator has written the whole message.  The strings
+ * stay valid after the cluster is freed. */
 #ifndef SIM_FAILURE_H
 #define SIM_FAILURE_H
 #include "sim/base/text.h"

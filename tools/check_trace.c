@@ -214,9 +214,9 @@ static int report(const char *path, const trace *t, const pass *p, bool quiet)
     if (judged_nothing(&p->verdict))
         load_print_trace_warning(path, &nothing);
     if (p->seq && !expected) {
-        sim_text text = {0};
-        sim_text_format(&text, "%s:%u: error: %s is violated (%s)\n    %s\n    %s\n", path,
-                        p->file_line, found->invariant, found->cite, found->one, found->other);
+        sim_text text = sim_text_formatted(
+            "%s:%u: error: %s is violated (%s)\n    %s\n    %s\n", path, p->file_line,
+            found->invariant, found->cite, found->one, found->other);
         for (int i = 0; i < 2; i++)
             if (p->origins[i].len)
                 sim_text_format(&text, "          = recorded at %s\n", p->origins[i].at);
@@ -267,10 +267,9 @@ static void explain_end(const char *path, const trace *summary, int *code)
     trace_waiting why;
     const trace_log_end end = t && t->imported ? trace_why_logs_end(t, NULL, &why) : 0;
     if (end || (t && !t->imported && trace_ends_stuck(t, &why))) {
-        sim_text text = {0};
-        sim_text_format(&text, "%s: %s\n", path,
-                        end == TRACE_LOGS_UNCLEAR ? "the leader at the end is unknown"
-                                                  : "ends stuck");
+        sim_text text = sim_text_formatted(
+            "%s: %s\n", path,
+            end == TRACE_LOGS_UNCLEAR ? "the leader at the end is unknown" : "ends stuck");
         trace_waiting_print(&why, cmd_colour(stdout), &text);
         sim_text_char(&text, '\n');
         fit_print(text.at, stdout);

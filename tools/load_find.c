@@ -119,8 +119,7 @@ static bool is_of_catalogue(const char *path, sim_text *out)
     static const char catalogue[] = "scenarios";
     if (!sim_starts_with(path, catalogue) || files_exists(path))
         return false;
-    sim_text installed = {0};
-    sim_text_format(&installed, "share/wavetank/%s", path);
+    sim_text installed = sim_text_formatted("share/wavetank/%s", path);
     const bool found = load_beside_program(
         path, installed.at, files_ends_in(path, ".scenario") ? NULL : ".scenario", out);
     sim_text_free(&installed);

@@ -1,6 +1,5 @@
 /* load_traces.c - reads traces from files and from standard input (see load.h). */
 #include "sim/base/input.h"
-#include "sim/base/memory.h"
 #include "tools/cmd.h"
 #include "tools/load.h"
 #include "tools/ticker.h"

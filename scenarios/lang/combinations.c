@@ -38,8 +38,7 @@ static const char *requested_value(const lang_parser *p, const char *name)
 /* Some characters are awkward in paths and URLs, or separate the parts of a name. */
 static const char *label_of(lang_parser *p, const char *setting, const char *value)
 {
-    sim_text label = {0};
-    sim_text_format(&label, "%s=", setting);
+    sim_text label = sim_text_formatted("%s=", setting);
     for (; *value; value++) {
         if (*value == '%' || *value == '/')
             sim_text_put(&label, *value == '%' ? "pct" : "in");
@@ -101,8 +100,7 @@ const lang_axis *lang_add_axis(lang_parser *p, lang_axis axis)
     if (!is_valid)
         axis = (lang_axis){.name = axis.name, .n = 1, .line = p->line, .is_variable = true};
     s->combinations_n = axis.n * (s->axes_n ? s->combinations_n : 1);
-    s->axes = sim_grow(s->axes, &s->axes_capacity, s->axes_n + 1, sizeof *s->axes);
-    s->axes[s->axes_n++] = axis;
+    SIM_APPEND(s->axes, s->axes_n, s->axes_capacity, axis);
     size_t name_bytes = s->axes_n - 1;
     for (size_t i = 0; i < s->axes_n; i++)
         name_bytes += s->axes[i].labels ? strlen(s->axes[i].labels[s->axes[i].chosen]) : 0;

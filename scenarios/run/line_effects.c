@@ -29,8 +29,7 @@ static void continue_with(span_list *spans, const trace *t, uint32_t line, uint6
         return;
     if (spans->n)
         spans->at[spans->n - 1].last = seq - 1;
-    spans->at = sim_grow(spans->at, &spans->capacity, spans->n + 1, sizeof *spans->at);
-    spans->at[spans->n++] = (line_span){line, seq, t->events_n};
+    SIM_LIST_ADD(spans, (line_span){line, seq, t->events_n});
 }
 
 static bool is_first_event(const scenario_step_cursor *step, const trace_event *e)

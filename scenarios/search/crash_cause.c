@@ -63,9 +63,8 @@ static const sim_frame *first_frame(const sim_stack *stack, size_t from, sim_fra
 static void append_place(char *to, const char *before, const sim_frame *f)
 {
     char place[PLACE_BYTES];
-    (void)snprintf(place, sizeof place, "%s%s%.0u",
-                   strrchr(f->file, '/') ? strrchr(f->file, '/') + 1 : f->file,
-                   f->line ? ":" : "", f->line);
+    (void)snprintf(place, sizeof place, "%s%s%.0u", sim_file_name(f->file), f->line ? ":" : "",
+                   f->line);
     search_append_line(to, before);
     search_append_line(to, place);
 }

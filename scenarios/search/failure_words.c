@@ -39,8 +39,7 @@ void search_name_guilty_step(search_outline *out, const search_guilty_step *guil
 
 void search_name_verdict(search_outline *out, const search_verdict *verdict)
 {
-    sim_text text = {0};
-    sim_text_put(&text, verdict->result == VERDICT_UNMET ? "a command fails: " : "");
+    sim_text text = sim_text_of(verdict->result == VERDICT_UNMET ? "a command fails: " : "");
     sim_text_put(&text, verdict->hung ? "a call of the engine hangs" : verdict->message);
     search_name_failure(out, text.at);
     sim_text_free(&text);

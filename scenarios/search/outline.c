@@ -3,13 +3,7 @@
 #include "scenarios/search/flat_text.h"
 #include "sim/builds.h"
 
-#include <stdio.h>
 #include <string.h>
-
-static bool is(const char *word, const char *other)
-{
-    return word && strcmp(word, other) == 0;
-}
 
 static const char *name_of(const search_outliner *w, sim_id node)
 {
@@ -51,7 +45,7 @@ static void add_phrase(search_outliner *w, bool is_fault, sim_id subject,
         return;
     }
     for (uint32_t i = out->phrases_n; i-- && out->phrases[i].line == phrase.line;)
-        if (is(out->phrases[i].text, phrase.text))
+        if (sim_equals(out->phrases[i].text, phrase.text))
             return;
     out->phrases[out->phrases_n++] = phrase;
 }
@@ -82,7 +76,7 @@ static void add_step(search_outliner *w, bool is_heartbeat, const char *const pa
     /* Deliveries in a row are one `settle`, and so are heartbeats that change nothing. */
     for (uint32_t back = 1; back <= 2 && back <= out->steps_n; back++) {
         const search_manual_step *earlier = &out->steps[out->steps_n - back];
-        if (earlier->line == step.line && is(earlier->text, step.text) &&
+        if (earlier->line == step.line && sim_equals(earlier->text, step.text) &&
             (back == 1 || is_heartbeat))
             return;
     }
@@ -112,7 +106,7 @@ static void observe_command(search_outliner *w, const sim_event *e)
     w->verb = verb;
     w->command_seq = e->seq;
     w->isolated = verb == SIM_VERB_ISOLATE && e->as.command.node &&
-                          is(e->as.command.on, name_of(w, e->as.command.node))
+                          sim_equals(e->as.command.on, name_of(w, e->as.command.node))
                       ? e->as.command.node
                       : 0;
     w->began = e->at;
@@ -257,7 +251,8 @@ static void observe_links(search_outliner *w, const sim_event *e)
     const char *links = e->as.links.text;
     if (e->kind == SIM_EVENT_HEAL)
         add_fault(w, CONTEXT_NONE, 0,
-                  is(links, "all") ? PARTS("the network heals") : PARTS(links, " heals"));
+                  sim_equals(links, "all") ? PARTS("the network heals")
+                                           : PARTS(links, " heals"));
     else if (w->isolated)
         add_fault(w, CONTEXT_CUT, w->isolated, PARTS("is isolated"));
     else if (w->verb == SIM_VERB_CUT)
@@ -299,7 +294,7 @@ static void observe_role(search_outliner *w, const sim_event *e)
         /* "n1 is elected" says that it has campaigned. */
         if (last && last->line == out->last_line && last->subject_len == strlen(name) + 1 &&
             sim_starts_with(last->text, name) &&
-            is(last->text + last->subject_len, "campaigns"))
+            sim_equals(last->text + last->subject_len, "campaigns"))
             out->phrases_n--;
         add_phrase(w, false, e->node,
                    PARTS(e->as.role.resumed ? "resumes as leader" : "is elected"));
@@ -389,7 +384,7 @@ static void observe_request(search_outliner *w, const sim_event *e)
 {
     const sim_verb verb = w->verb;
     const bool is_new = e->as.request.id > w->newest_request;
-    const bool is_probe = is(e->as.request.name, "probe");
+    const bool is_probe = sim_equals(e->as.request.name, "probe");
     if (!is_new && e->cause == w->command_seq && e->as.request.name)
         add_step(w, false, PARTS("retry ", e->as.request.name, " to ", name_of(w, e->node)));
     if (!is_new && e->cause == w->command_seq && (w->flows || verb == SIM_VERB_RETRY))
@@ -430,9 +425,8 @@ static void observe_end(search_outliner *w, const sim_event *e)
             end_command(w);
             w->out->last_line = e->line;
         }
-        sim_text text = {0};
-        sim_text_format(&text, "the expectation '%s' fails with '%s'", e->as.expect.condition,
-                        e->as.expect.actual);
+        sim_text text = sim_text_formatted("the expectation '%s' fails with '%s'",
+                                           e->as.expect.condition, e->as.expect.actual);
         search_name_failure(w->out, text.at);
         sim_text_free(&text);
     }
@@ -544,11 +538,10 @@ static void name_context(const search_outliner *w, uint64_t before)
 
 static void name_engine_failure(const search_outliner *w, bool hung)
 {
-    sim_text text = {0};
-    sim_text_format(&text, "the engine of %s %s", name_of(w, w->end.node),
-                    hung                                ? "hangs"
-                    : sim_engine_deadlocked(w->cluster) ? "deadlocks"
-                                                        : "fails");
+    sim_text text = sim_text_formatted("the engine of %s %s", name_of(w, w->end.node),
+                                       hung                                ? "hangs"
+                                       : sim_engine_deadlocked(w->cluster) ? "deadlocks"
+                                                                           : "fails");
     const sim_event_kind input = w->end.cause == w->input.seq ? w->input.kind : SIM_EVENT_NOTE;
     if (input == SIM_EVENT_DELIVER)
         sim_text_format(&text, " on %s from %s", w->input.name, name_of(w, w->input.from));

@@ -5,11 +5,6 @@
 
 #include <string.h>
 
-static bool is(const char *word, const char *other)
-{
-    return word && strcmp(word, other) == 0;
-}
-
 static bool is_fair(const sim *t, search_verb verb, sim_id node, sim_id other)
 {
     return search_is_fair(t, &(search_move){.verb = verb, .node = node, .other = other});
@@ -164,7 +159,7 @@ static bool has_changed_members(const search_probe_matcher *m, const sim *t)
 static void observe_command(search_probe_matcher *m, const sim *t, const sim_event *e)
 {
     const sim_verb verb = e->as.command.verb_id;
-    const bool is_probe = is(e->as.command.request, "probe");
+    const bool is_probe = sim_equals(e->as.command.request, "probe");
     if (verb == SIM_VERB_NEVER) {
         begin_never(m, t, e);
         return;
@@ -206,10 +201,10 @@ static bool request_has_failed(const search_probe_matcher *m, const sim *t,
     if (!search_is_probe(verb) || search_wait_is_over(t, &m->wait))
         return false;
     if (verb == MOVE_PROBE_HANDOVER || verb == MOVE_PROBE_BUSY_HANDOVER)
-        return sim_role_named(part.subject) == SIM_LEADER && is(part.found, "differs") &&
-               node == m->wait.probe.other;
-    return is(part.subject, "pending") && is(part.about, "probe") &&
-           (is(part.found, "pending") || is(part.wanted, "ok"));
+        return sim_role_named(part.subject) == SIM_LEADER &&
+               sim_equals(part.found, "differs") && node == m->wait.probe.other;
+    return sim_equals(part.subject, "pending") && sim_equals(part.about, "probe") &&
+           (sim_equals(part.found, "pending") || sim_equals(part.wanted, "ok"));
 }
 
 /* The probe without a request whose `await` has this failed part; or not a probe. */
@@ -217,16 +212,17 @@ static search_move plain_probe_of(const search_probe_matcher *m, const sim *t,
                                   sim_condition_part part, sim_id node)
 {
     const sim_id leader = search_newest_leader(t);
-    const bool differs = is(part.found, "differs");
-    if (is(part.subject, "applied") && is(part.wanted, "equal") && differs && m->must_catch_up)
+    const bool differs = sim_equals(part.found, "differs");
+    if (sim_equals(part.subject, "applied") && sim_equals(part.wanted, "equal") && differs &&
+        m->must_catch_up)
         return (search_move){.verb = MOVE_PROBE_CATCH_UP};
-    if (sim_role_named(part.subject) == SIM_LEADER && is(part.found, "holds") &&
+    if (sim_role_named(part.subject) == SIM_LEADER && sim_equals(part.found, "holds") &&
         sim_has(m->must_resign, node))
         return (search_move){.verb = MOVE_PROBE_RESIGN, .node = node};
-    if (is(part.subject, "follows") && differs && sim_has(m->must_follow, node) &&
-        is(part.wanted, leader ? sim_name(t, leader) : ""))
+    if (sim_equals(part.subject, "follows") && differs && sim_has(m->must_follow, node) &&
+        sim_equals(part.wanted, leader ? sim_name(t, leader) : ""))
         return (search_move){.verb = MOVE_PROBE_FOLLOW, .nodes = sim_one(node)};
-    if (is(part.subject, "config") && is(part.found, "holds") && node == leader)
+    if (sim_equals(part.subject, "config") && sim_equals(part.found, "holds") && node == leader)
         return m->joint;
     return (search_move){0};
 }
@@ -252,14 +248,14 @@ static void observe_failure(search_probe_matcher *m, const sim *t, const sim_eve
                                      *e->as.expect.wanted, *e->as.expect.found};
     const sim_id node = sim_node_named(t, part.about, strlen(part.about));
     if (e->line != m->line) { /* an `expect` after the wait */
-        m->failed |= is(part.subject, "pending") && is(part.about, "probe") &&
-                     is(part.wanted, "ok") && search_wait_is_refused(t, &m->wait);
+        m->failed |= sim_equals(part.subject, "pending") && sim_equals(part.about, "probe") &&
+                     sim_equals(part.wanted, "ok") && search_wait_is_refused(t, &m->wait);
     } else if (m->must_stay) {
         m->wait.probe = (search_move){.verb = MOVE_PROBE_STAY, .node = m->must_stay};
         m->failed = sim_role_named(part.subject) == SIM_LEADER &&
-                    search_wait_is_over(t, &m->wait) && !is(part.found, "holds");
+                    search_wait_is_over(t, &m->wait) && !sim_equals(part.found, "holds");
     } else if (m->wait.probe.verb == MOVE_PROBE_EFFECT) {
-        m->failed = is(part.subject, "config") && is(part.found, "holds") &&
+        m->failed = sim_equals(part.subject, "config") && sim_equals(part.found, "holds") &&
                     node == m->wait.probe.node && !search_wait_is_over(t, &m->wait) &&
                     e->at >= m->wait.began + search_probe_time(&m->wait.probe);
     } else if (m->wait.within && e->as.expect.subjects_n == 1 &&
@@ -289,7 +285,7 @@ void search_probe_observe(search_probe_matcher *m, const sim *cluster, const sim
         m->disturbed = until > disturbed ? until : disturbed;
         m->named = named;
         m->proposes = e->as.command.verb_id == SIM_VERB_PROPOSE;
-    } else if (e->kind == SIM_EVENT_REQUEST && is(e->as.request.name, "probe")) {
+    } else if (e->kind == SIM_EVENT_REQUEST && sim_equals(e->as.request.name, "probe")) {
         m->wait.request = e->as.request.id;
         m->named = m->proposes ? e->as.request.id : 0;
         /* A lease may have run out, which the command's event does not show. */

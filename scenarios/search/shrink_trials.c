@@ -28,8 +28,7 @@ void shrink_free(shrinker *s)
 
 void shrink_save(const shrinker *s, shrink_state *out)
 {
-    sim_text_clear(&out->text);
-    sim_text_put(&out->text, s->best.text);
+    sim_text_set(&out->text, s->best.text);
     out->verdict = s->verdict;
     out->outline = s->outline;
     out->cost = s->cost;
@@ -245,9 +244,8 @@ void shrink_respell(shrinker *s, size_t at, uint32_t word, scenario_span piece,
     const scenario_span whole = scenario_words(line_at(s, at), word, word + 1);
     const char *rest = piece.at + piece.len;
     assert(whole.at < piece.at && rest < whole.at + whole.len);
-    sim_text changed = {0};
-    sim_text_format(&changed, "%.*s%s%.*s", (int)(piece.at - whole.at), whole.at, text,
-                    (int)(whole.at + whole.len - rest), rest);
+    sim_text changed = sim_text_formatted("%.*s%s%.*s", (int)(piece.at - whole.at), whole.at,
+                                          text, (int)(whole.at + whole.len - rest), rest);
     shrink_reword(s, at, word, word + 1, changed.at);
     sim_text_free(&changed);
 }

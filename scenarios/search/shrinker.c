@@ -434,8 +434,7 @@ static void shorten_time(shrinker *s)
  * shrinks these.  It keeps the result only if few of them are left. */
 static bool spell_out(shrinker *s, size_t at)
 {
-    sim_text steps = {0};
-    sim_text_put(&steps, "");
+    sim_text steps = sim_text_of("");
     for (uint32_t i = 0; i < s->outline.steps_n; i++)
         if (s->outline.steps[i].line == at + 1)
             sim_text_format(&steps, "%s\n", s->outline.steps[i].text);
@@ -601,9 +600,9 @@ static void remove_generated_title(shrinker *s)
 {
     if (role_at(s, 0) != SCENARIO_ROLE_TITLE)
         return;
-    sim_text titles = {0};
-    sim_text_format(&titles, "scenario \"%s\"\nscenario \"%.*s\"\n", s->verdict.title,
-                    (int)strcspn(s->verdict.title, ","), s->verdict.title);
+    sim_text titles =
+        sim_text_formatted("scenario \"%s\"\nscenario \"%.*s\"\n", s->verdict.title,
+                           (int)strcspn(s->verdict.title, ","), s->verdict.title);
     if (*s->outline.failure)
         search_write_title(&s->outline, &titles);
     sim_text_clear(&s->candidate);

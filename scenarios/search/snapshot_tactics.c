@@ -2,8 +2,6 @@
 #include "scenarios/search/snapshot_tactics.h"
 #include "scenarios/search/steps.h"
 
-#include <string.h>
-
 /* The follower's snapshot comes, perhaps while its disk stalls.  Then its reply to the next
  * entries is lost, or it times out or restarts. */
 static void catch_up_roughly(search_generator *g, sim_id leader, sim_id follower)

@@ -132,9 +132,8 @@ static size_t start_of_part(const story *s, uint32_t line)
 
 static void write_part(const story *s, int part, size_t first, size_t end, bool has_presets)
 {
-    sim_text title = {0};
-    sim_text_put(&title,
-                 part == FAILURE && s->outline->is_difference ? "Difference: " : labels[part]);
+    sim_text title = sim_text_of(part == FAILURE && s->outline->is_difference ? "Difference: "
+                                                                              : labels[part]);
     if (part == FAILURE)
         sim_text_put(&title, s->outline->failure);
     else if (!write_phrases(s->outline, part == SET_UP ? 0 : (uint32_t)first + 1,

@@ -392,10 +392,9 @@ static void describe_stuck(run_state *w, const search_symptom *symptom, bool wai
         search_append_line(v->cause, step.at);
     }
     v->may_wait_longer = is_brief && !is_slow;
-    sim_text text = {0};
-    sim_text_put(&text, blocker == &search_leaders_keep_changing ? "no leader lasts"
-                        : is_brief                               ? symptom->late
-                                                                 : symptom->text);
+    sim_text text = sim_text_of(blocker == &search_leaders_keep_changing ? "no leader lasts"
+                                : is_brief                               ? symptom->late
+                                                                         : symptom->text);
     if (is_brief) {
         sim_text_put(&text,
                      blocker == &search_leaders_keep_changing ? " for the first " : " within ");
@@ -658,8 +657,7 @@ static void judge_once(const search_trial *trial, search_verdict *out)
 
 static bool fails_without_lease_faults(const search_trial *trial, const search_verdict *verdict)
 {
-    sim_text text = {0};
-    sim_text_put(&text, trial->text);
+    sim_text text = sim_text_of(trial->text);
     while (scenario_remove_line(&text, SCENARIO_ENDANGERS_LEASES, NULL))
         continue;
     search_trial fair = *trial;

@@ -15,4 +15,11 @@ void *sim_grow(void *at, size_t *capacity, size_t need, size_t item_bytes);
 /* The capacity that it takes; need is more than there is. */
 size_t sim_more(size_t capacity, size_t need, size_t item_bytes);
 
+/* Appends a value to an array, and updates the variables for its length and its capacity. */
+#define SIM_APPEND(items, n, capacity, ...)                                                    \
+    ((items) = sim_grow(items, &(capacity), (n) + 1, sizeof *(items)),                         \
+     (void)((items)[(n)++] = (__VA_ARGS__)))
+/* The same for a struct with the members at, n and capacity. */
+#define SIM_LIST_ADD(list, ...) SIM_APPEND((list)->at, (list)->n, (list)->capacity, __VA_ARGS__)
+
 #endif

@@ -37,7 +37,7 @@ static bool only_reports(const char *function)
 
 static sim_frame_owner owner_of(const char *function, const char *file)
 {
-    const char *name = strrchr(file, '/') ? strrchr(file, '/') + 1 : file;
+    const char *name = sim_file_name(file);
     const size_t folder = strlen("wavetank/");
     if (starts_with_any(function, "runtime. os/signal. testing. java.base/ ") ||
         sim_starts_with(file, "java.base@") ||

@@ -159,6 +159,29 @@ void sim_text_us(sim_text *t, uint64_t us)
     sim_text_put(t, units[i].name);
 }
 
+sim_text sim_text_of(const char *s)
+{
+    sim_text t = {0};
+    sim_text_put(&t, s);
+    return t;
+}
+
+sim_text sim_text_formatted(const char *format, ...)
+{
+    sim_text t = {0};
+    va_list args;
+    va_start(args, format);
+    sim_text_vformat(&t, format, args);
+    va_end(args);
+    return t;
+}
+
+void sim_text_set(sim_text *t, const char *s)
+{
+    sim_text_clear(t);
+    sim_text_put(t, s);
+}
+
 void sim_text_clear(sim_text *t)
 {
     t->len = 0;

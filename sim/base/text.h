@@ -27,6 +27,11 @@ typedef struct sim_text {
     sim_pool *pool; /* that it grows in and goes with; NULL: the owner frees it */
 } sim_text;
 
+/* A new text, which the caller frees. */
+sim_text sim_text_of(const char *s);
+sim_text sim_text_formatted(const char *format, ...) __attribute__((format(printf, 1, 2)));
+
+void sim_text_set(sim_text *t, const char *s); /* replaces the contents */
 void sim_text_add(sim_text *t, const char *s, size_t len);
 void sim_text_put(sim_text *t, const char *s);
 void sim_text_char(sim_text *t, char c);
@@ -59,6 +64,17 @@ static inline const char *sim_list_separator(size_t position, size_t count)
 static inline bool sim_starts_with(const char *text, const char *start)
 {
     return text && strncmp(text, start, strlen(start)) == 0;
+}
+/* NULL equals only NULL. */
+static inline bool sim_equals(const char *a, const char *b)
+{
+    return a && b ? strcmp(a, b) == 0 : a == b;
+}
+/* "c.txt" for "a/b/c.txt". */
+static inline const char *sim_file_name(const char *path)
+{
+    const char *slash = strrchr(path, '/');
+    return slash ? slash + 1 : path;
 }
 void sim_text_clear(sim_text *t); /* keeps the memory */
 void sim_text_free(sim_text *t);

@@ -9,8 +9,7 @@
 /* The caller frees it. */
 static sim_text words_of(const sim_check *c, const sim_membership *m)
 {
-    sim_text text = {0};
-    sim_text_put(&text, "");
+    sim_text text = sim_text_of("");
     sim_membership_put(m, c->names, &text);
     return text;
 }

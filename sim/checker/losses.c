@@ -12,15 +12,11 @@
  * have had their indexes and terms meanwhile, so the checker forgets the contents up to there.
  */
 #include "sim/checker/losses.h"
+#include "sim/base/compare.h"
 #include "sim/base/hash.h"
 #include "sim/checker/inner.h"
 
 #include <string.h>
-
-static uint64_t lower(uint64_t a, uint64_t b)
-{
-    return a < b ? a : b;
-}
 
 /* ---- what a log holds -------------------------------------------------------------------- */
 
@@ -33,7 +29,7 @@ static uint64_t committed_part(const sim_check *c, sim_entry_id end, uint64_t as
     for (; end.index; end.index--) {
         const check_entry *e = check_entry_at(c, end.index, end.term);
         if (!e) /* what is forgotten is taken for the same */
-            return held ? held : lower(end.index, c->committed);
+            return held ? held : sim_min(end.index, c->committed);
         if (check_seq_of(e->written) > as_of) {
             held = 0;
             *is_ambiguous = true;
@@ -50,7 +46,7 @@ static sim_check_holding holding_of(const sim_check *c, const check_discarded *m
 {
     bool is_ambiguous = false;
     if (mark->first && mark->first <= end.index)
-        return (sim_check_holding){mark->first - 1, lower(mark->last, end.index), mark->loss};
+        return (sim_check_holding){mark->first - 1, sim_min(mark->last, end.index), mark->loss};
     return (sim_check_holding){.index = committed_part(c, end, as_of, &is_ambiguous)};
 }
 
@@ -137,7 +133,7 @@ static void limit_disk(const sim_check *c, check_node *n)
 {
     const uint64_t kept = n->discarded.first - 1;
     const check_index *at = check_index_at(c, kept);
-    n->synced = lower(n->synced, kept);
+    n->synced = sim_min(n->synced, kept);
     if (n->lost.index > kept)
         n->lost = (sim_entry_id){kept, at ? at->entry.term : n->lost.term};
 }
@@ -152,8 +148,8 @@ static void mark_logs(sim_check *c, const sim_event *loss)
                  loss);
         if (n->discarded.first)
             limit_disk(c, n);
-        n->forced.committed = lower(n->forced.committed, kept);
-        n->unrecovered_last = lower(n->unrecovered_last, kept);
+        n->forced.committed = sim_min(n->forced.committed, kept);
+        n->unrecovered_last = sim_min(n->unrecovered_last, kept);
         n->heard = (sim_entry_id){0};
     }
 }
@@ -164,10 +160,10 @@ static void discard_answers(sim_check *c, uint64_t kept)
         if (c->sessions.at[i].b > kept)
             c->sessions.at[i].a = c->sessions.at[i].b = 0;
     for (size_t i = 0; i < c->reads.n; i++) {
-        c->reads.at[i].a = lower(c->reads.at[i].a, kept);
-        c->reads.at[i].b = lower(c->reads.at[i].b, kept);
+        c->reads.at[i].a = sim_min(c->reads.at[i].a, kept);
+        c->reads.at[i].b = sim_min(c->reads.at[i].b, kept);
     }
-    c->answered = lower(c->answered, kept);
+    c->answered = sim_min(c->answered, kept);
 }
 
 static void discard_after(sim_check *c, uint64_t kept)
@@ -175,7 +171,7 @@ static void discard_after(sim_check *c, uint64_t kept)
     c->committed = kept;
     c->decided = (sim_entry_id){0};
     c->past_n = 0;
-    c->forcings.last = lower(c->forcings.last, kept);
+    c->forcings.last = sim_min(c->forcings.last, kept);
     while (c->commits_n && c->commits[c->commits_n - 1].first > kept)
         c->commits_n--;
     for (size_t i = 0; i < c->configs_n; i++)
@@ -209,7 +205,7 @@ static void regain(sim_check *c, const sim_event *loss)
         const bool was_marked = n->discarded.first != 0;
         regain_log(&n->discarded, loss);
         if (was_marked)
-            n->synced = n->discarded.first ? lower(n->last, n->discarded.first - 1) : n->last;
+            n->synced = n->discarded.first ? sim_min(n->last, n->discarded.first - 1) : n->last;
     }
     c->committed = loss->as.loss.regained;
     if (c->forcings.has_members)
@@ -262,7 +258,7 @@ static void accept(sim_check *c, const sim_event *restart, uint64_t term)
 {
     check_node *n = &c->at[restart->node];
     c->loss.seq = restart->seq;
-    n->unrecovered_last = lower(n->unrecovered_last, c->committed);
+    n->unrecovered_last = sim_min(n->unrecovered_last, c->committed);
     size_t earlier = c->commits_n;
     while (earlier && c->commits[earlier - 1].term > term)
         earlier--;
@@ -281,7 +277,7 @@ void check_loss_restarts(sim_check *c, const sim_event *restart, uint64_t term)
         return;
     /* What it did in the terms that it has forgotten must not hide its deeds in earlier ones.
      */
-    n->truncate_term = lower(n->truncate_term, term);
+    n->truncate_term = sim_min(n->truncate_term, term);
     if (!n->reported_vote)
         n->reported_vote_term = 0;
     if (n->discarded.first) {

@@ -72,8 +72,7 @@ static bool fail_unchanged_hold(const sim *t, const sim_filter *f, bool both, bo
 {
     if (!error)
         return false;
-    sim_text what = {0};
-    sim_text_put(&what, "");
+    sim_text what = sim_text_of("");
     if (f->from)
         sim_text_format(&what, "%s %s %s ", t->names[f->from], both ? "<->" : "->",
                         t->names[f->to]);

@@ -144,11 +144,6 @@ static void report_failure_with_effect(sim *t, const sim_proposal *p, uint64_t s
         sim_violated(t, p->node, seq);
 }
 
-static bool is_same_id(sim_entry_id a, sim_entry_id b)
-{
-    return a.index == b.index && a.term == b.term;
-}
-
 /* A plug-in may copy an entry's data.  The entry may then be that of any proposal with the same
  * command, which excuses a success, but is no evidence against a failure. */
 static void note_entry_without_author(sim *t, const sim_entry *e, sim_entry_id at)
@@ -156,7 +151,7 @@ static void note_entry_without_author(sim *t, const sim_entry *e, sim_entry_id a
     for (uint64_t i = t->proposals.first; i != t->proposals.last; i++) {
         sim_proposal *p = proposal_at(t, i);
         if (p->checksum != e->checksum || !is_unanswered(p) ||
-            (p->placed.index && !is_same_id(p->placed, at)))
+            (p->placed.index && !sim_same_entry(p->placed, at)))
             continue;
         p->committed = p->committed.index ? p->committed : at;
         p->newest_index = at.index;
@@ -392,7 +387,7 @@ bool sim_proposal_is_watched(const sim *t, const sim_node *n, sim_entry_id at)
 {
     for (uint64_t i = t->proposals.last; i != t->proposals.first; i--) {
         const sim_proposal *p = proposal_at(t, i - 1);
-        if (p->node == n->id && is_same_id(p->placed, at))
+        if (p->node == n->id && sim_same_entry(p->placed, at))
             return p->state == SIM_PROPOSAL_WATCHED;
     }
     return false;

@@ -263,11 +263,10 @@ static bool has_lost_preset(const sim_disk *preset, const sim_disk *loaded)
 
 static const char *describe_lost_preset(sim *t)
 {
-    sim_text why = {0};
-    sim_text_format(&why,
-                    SIM_UNSUPPORTED "the engine '%s' does not start with what a preset puts on "
-                                    "its disk, as if it kept its own files",
-                    t->engine->name);
+    sim_text why = sim_text_formatted(
+        SIM_UNSUPPORTED "the engine '%s' does not start with what a preset puts on "
+                        "its disk, as if it kept its own files",
+        t->engine->name);
     const char *kept = sim_arena_text(&t->arena, why.at, why.len);
     sim_text_free(&why);
     return kept;

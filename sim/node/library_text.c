@@ -41,8 +41,7 @@ void sim_library_pass_waiting_read(const sim *t, const sim_node *n, uint64_t seq
 {
     if (!t->library_observer.text || !t->engine->reports)
         return;
-    sim_text text = {0};
-    sim_text_format(&text, "read R%" PRIu64 " ready at %" PRIu64, id, index);
+    sim_text text = sim_text_formatted("read R%" PRIu64 " ready at %" PRIu64, id, index);
     sim_library_pass_text(t, n, seq, SIM_LIBRARY_REPORTS, text.at, text.len);
     sim_text_free(&text);
 }

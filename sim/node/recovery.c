@@ -90,8 +90,7 @@ static void judge_forcing(sim *t, const sim_node *n, const sim_disk *d, sim_set 
     const bool has_extra = made->extra.bytes || !made->extra.n;
     if (has_members && has_extra && is_in_log(d, made->last))
         return;
-    sim_text text = {0};
-    sim_text_format(&text, "the engine '%s' forces ", t->engine->name);
+    sim_text text = sim_text_formatted("the engine '%s' forces ", t->engine->name);
     if (!has_extra)
         sim_text_put(&text, "the members with an extra whose bytes are NULL");
     else if (has_members)

@@ -6,7 +6,6 @@
 #include "sim/node/node.h"
 
 #include <assert.h>
-#include <string.h>
 
 /* The position of the last save that no crash can separate from the one at `at`.  The disk
  * starts a new write where sim_disk_must_close() says so. */

@@ -95,8 +95,7 @@ static void halt(const sim *t, sim_node *n, const char *why, uint64_t cause)
     n->due |= SIM_DUE_HALT;
     if (!why || !t->library_observer.text)
         return;
-    sim_text line = {0};
-    sim_text_format(&line, "halts: %.*s", (int)strcspn(why, "\n"), why);
+    sim_text line = sim_text_formatted("halts: %.*s", (int)strcspn(why, "\n"), why);
     sim_library_pass_text(t, n, cause, SIM_LIBRARY_OUTPUT, line.at, line.len);
     sim_text_free(&line);
 }

@@ -66,9 +66,8 @@ static sim_thread_stop keep_stop(sim *t, const sim_thread_stop *stop)
 
 static void blame(sim *t, const sim_node *n, const char *mistake, uint64_t cause)
 {
-    sim_text text = {0};
-    sim_text_format(&text, "the engine '%s' %s (node %s)", t->engine->name, mistake,
-                    t->names[n->id]);
+    sim_text text = sim_text_formatted("the engine '%s' %s (node %s)", t->engine->name, mistake,
+                                       t->names[n->id]);
     sim_engine_failed(t, n->id, text.at, cause);
     sim_text_free(&text);
 }

@@ -41,9 +41,8 @@ static bool has_effect(const sim *t, const sim_node *n)
 
 SIM_COLD static void fail_hasty(sim *t, const sim_node *n, bool is_past, uint64_t cause)
 {
-    sim_text why = {0};
-    sim_text_format(&why, "the engine '%s' asked %d times in a row to be woken ",
-                    t->engine->name, HASTY_WAKES_MAX);
+    sim_text why = sim_text_formatted("the engine '%s' asked %d times in a row to be woken ",
+                                      t->engine->name, HASTY_WAKES_MAX);
     if (is_past)
         sim_text_format(
             &why,

@@ -25,6 +25,20 @@ START_TEST(grows_from_nothing)
 }
 END_TEST
 
+START_TEST(is_made_and_replaced_in_one_call)
+{
+    sim_text empty = sim_text_of("");
+    sim_text path = sim_text_formatted("a/%s/%d.txt", "b", 3);
+    ck_assert_str_eq(empty.at, "");
+    ck_assert_str_eq(sim_file_name(path.at), "3.txt");
+    sim_text_set(&path, "c");
+    ck_assert(sim_equals(sim_file_name(path.at), "c") && path.len == 1);
+    ck_assert(sim_equals(NULL, NULL) && !sim_equals(empty.at, NULL));
+    sim_text_free(&empty);
+    sim_text_free(&path);
+}
+END_TEST
+
 START_TEST(hex_has_16_digits)
 {
     sim_text t = {0};
@@ -191,6 +205,7 @@ static Suite *suite(void)
     TCase *t = tcase_create("text");
     suite_add_tcase(s, t);
     tcase_add_test(t, grows_from_nothing);
+    tcase_add_test(t, is_made_and_replaced_in_one_call);
     tcase_add_test(t, hex_has_16_digits);
     tcase_add_test(t, pads_in_code_points);
     tcase_add_loop_test(t, duration_is_exact_and_short, 0,

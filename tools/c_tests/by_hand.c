@@ -137,8 +137,7 @@ static void blame_engine(recording *r, scenario_outcome *out)
 
 static void blame_violation(recording *r, const sim_violation_info *v, scenario_outcome *out)
 {
-    sim_text text = {0};
-    sim_text_format(&text, "%s is violated", v->invariant);
+    sim_text text = sim_text_formatted("%s is violated", v->invariant);
     if (v->assertion)
         sim_text_format(&text, ": \"%s\"", v->assertion);
     out->result = SCENARIO_VIOLATION;

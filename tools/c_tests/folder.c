@@ -1,11 +1,11 @@
 /* folder.c - lists the tests of a folder (see wavetank_test.h).  tests/bindings/test_runners.py
  * holds this and the runners of the other languages to one behavior. */
+#include "sim/base/compare.h"
 #include "sim/os/os.h"
 #include "tools/c_tests/inner.h"
 #include "tools/io/files.h"
 
 #include <dirent.h>
-#include <stdlib.h>
 #include <string.h>
 
 static const char suffix[] = ".scenario", search[] = "search";
@@ -29,11 +29,6 @@ static bool add_below(const char *folder, files_list *out, files_error *error)
     return !files_is_folder(folder) || files_walk_all(folder, suffix, out, error);
 }
 
-static int by_bytes(const void *a, const void *b)
-{
-    return strcmp(*(char *const *)a, *(char *const *)b);
-}
-
 /* A case has its file's name without the suffix, unless another case has that name. */
 static wavetank_case case_of(const char *path, const wavetank_case *earlier, int earlier_n)
 {
@@ -53,8 +48,7 @@ static wavetank_case *cases_of(files_list *files, int *n, files_error *error)
         files_fail(error, "allocate", "the list of tests");
         return NULL;
     }
-    if (files->n)
-        qsort(files->at, files->n, sizeof *files->at, by_bytes);
+    SIM_SORT(files->at, files->n, sim_order_of_strings);
     for (size_t i = 0; i < files->n; i++)
         if (!files_exists(files->at[i]) || !files_irregular_kind(files->at[i])) {
             cases[*n] = case_of(files->at[i], cases, *n);
@@ -73,8 +67,7 @@ wavetank_case *wavetank_test_cases(int *n)
                          add_below("scenarios", &files, &error);
     wavetank_case *cases = is_read ? cases_of(&files, n, &error) : NULL;
     if (!cases) {
-        sim_text message = {0};
-        sim_text_format(&message, "wavetank: %s\n", error.text);
+        sim_text message = sim_text_formatted("wavetank: %s\n", error.text);
         c_test_print(message.at);
         sim_text_free(&message);
     }

@@ -71,9 +71,8 @@ static void repeat_in_child(void *self, FILE *parent)
 
 static void repeat(job *j, const char *why, sim_text *report)
 {
-    sim_text notice = {0};
-    sim_text_format(&notice, "%s: %s\nwavetank: repeating the run for its report\n",
-                    j->ran.outcome.where.file, why);
+    sim_text notice = sim_text_formatted("%s: %s\nwavetank: repeating the run for its report\n",
+                                         j->ran.outcome.where.file, why);
     const c_test_task task = {
         .run = repeat_in_child, .self = j, .if_slow = notice.at, .needs_result = true};
     if (!c_test_in_child(&task, report))
@@ -260,8 +259,7 @@ wavetank_result wavetank_test_file(const sim_engine *engine, const char *path)
 wavetank_result wavetank_test_text(const sim_engine *engine, const char *name, const char *text)
 {
     assert(name && text);
-    sim_text path = {0};
-    sim_text_format(&path, "%s.scenario", name);
+    sim_text path = sim_text_formatted("%s.scenario", name);
     const wavetank_result result = run_on(engine, path.at, text);
     sim_text_free(&path);
     return result;

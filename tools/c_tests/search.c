@@ -38,8 +38,7 @@ static void preload_sanitizer(void)
 
 static _Noreturn void become_search(const char *plugin, const char *seeds, int output)
 {
-    sim_text range = {0};
-    sim_text_format(&range, "1..%s", seeds);
+    sim_text range = sim_text_formatted("1..%s", seeds);
     const char *known = files_is_folder("found") ? "--known" : NULL;
     setpgid(0, 0);
     dup2(open("/dev/null", O_RDONLY), STDIN_FILENO);

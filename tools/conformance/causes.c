@@ -1,5 +1,6 @@
 /* causes.c - counts an engine's runs, groups them by cause, and saves generated scenarios. */
 #include "scenarios/search/flat_text.h"
+#include "sim/base/compare.h"
 #include "sim/base/hash.h"
 #include "sim/base/memory.h"
 #include "tools/conformance/conformance.h"
@@ -238,8 +239,7 @@ void conformance_group(const conformance *c, conformance_engine *e)
     for (size_t i = 0; i < e->causes_n; i++)
         if (e->causes[i].known && !e->causes[i].shortest)
             e->causes[i].shortest = e->causes[i].path = e->causes[i].known;
-    if (e->causes_n)
-        qsort(e->causes, e->causes_n, sizeof *e->causes, compare_urgency);
+    SIM_SORT(e->causes, e->causes_n, compare_urgency);
 }
 
 /* "OUT/conformance/etcd-1a2b3c".  The hash separates engines of the same name. */

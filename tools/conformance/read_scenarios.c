@@ -1,6 +1,7 @@
 /* read_scenarios.c - reads the scenarios that every engine is given. */
 #include "scenarios/lang/stepper.h"
 #include "scenarios/search/flat_text.h"
+#include "sim/base/compare.h"
 #include "sim/base/memory.h"
 #include "tools/conformance/conformance.h"
 #include "tools/load.h"
@@ -32,10 +33,8 @@ static void name_scenario(const load_name *name, const char *catalogue, sim_text
     files_absolute("scenarios", &here, &(files_error){0});
     const bool shadowed =
         files_exists(source.at) && here.len && strcmp(here.at, catalogue) != 0;
-    if (shadowed || strcmp(name->root.at, catalogue) != 0) {
-        sim_text_clear(out);
-        sim_text_put(out, name->path.at);
-    }
+    if (shadowed || strcmp(name->root.at, catalogue) != 0)
+        sim_text_set(out, name->path.at);
     sim_text_free(&here);
     sim_text_free(&source);
 }
@@ -94,11 +93,6 @@ static void add_trap(conformance *c, const char *path)
     load_free(&file);
 }
 
-static int compare_names(const void *a, const void *b)
-{
-    return strcmp(*(char *const *)a, *(char *const *)b);
-}
-
 int conformance_read_known(conformance *c, const char *const *folders, uint32_t folders_n)
 {
     int code = known_find_files(folders, folders_n, &c->known_files);
@@ -136,8 +130,7 @@ int conformance_read_scenarios(conformance *c, const char **paths, int paths_n)
             add_trap(c, list.at[i].path.at);
     c->seeds_from = c->scenarios_n + c->traps.n;
     c->runs_n = c->seeds_from + c->seeds_n;
-    if (c->features.n)
-        qsort(c->features.at, c->features.n, sizeof *c->features.at, compare_names);
+    SIM_SORT(c->features.at, c->features.n, sim_order_of_strings);
     load_list_free(&list);
     sim_text_free(&catalogue);
     return code;

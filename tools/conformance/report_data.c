@@ -45,9 +45,9 @@ static json_t *json_cause(const conformance *c, const conformance_engine *e,
             json_array_append_new(scenarios, json_text(c->scenarios[i].name.at));
     if (cause->saved && cause->saved != cause->shortest)
         json_array_append_new(scenarios, json_text(cause->saved));
-    sim_text summary = {0};
-    sim_text_format(&summary, "%s: %s%s", cause->result.title, cause->result.message,
-                    cause->unconfirmed ? CONFORMANCE_UNCONFIRMED : "");
+    sim_text summary =
+        sim_text_formatted("%s: %s%s", cause->result.title, cause->result.message,
+                           cause->unconfirmed ? CONFORMANCE_UNCONFIRMED : "");
     json_t *object =
         json_pack("{s:s, s:o, s:o}", "class", conformance_class_names[cause->result.result],
                   "summary", json_text(summary.at), "scenarios", scenarios);

@@ -222,9 +222,9 @@ static library_use library_of_cause(const void *causes, size_t i)
 
 static void print_causes(const conformance *c, const conformance_engine *e)
 {
-    sim_text text = {0};
-    sim_text_format(&text, "%s%s%s%s%s\n", style("\033[1m"), e->label,
-                    e->version.len ? " " : "", e->version.at, style("\033[0m"));
+    sim_text text =
+        sim_text_formatted("%s%s%s%s%s\n", style("\033[1m"), e->label,
+                           e->version.len ? " " : "", e->version.at, style("\033[0m"));
     conformance_extent(c, e, &text);
     print_paragraph(&text);
     if (e->contradiction.len) /* without its empty line, because each cause begins with one */

@@ -94,8 +94,7 @@ static search_result try_script(task_state *x, const char *script, search_result
     }
     if (search_is_finding(verdict.result)) {
         x->result = conformance_classify(&verdict);
-        sim_text_clear(&x->text);
-        sim_text_put(&x->text, script);
+        sim_text_set(&x->text, script);
     } else if (x->result.result == VERDICT_PASSED) {
         x->result.activity = verdict.activity;
         x->result.caveats = verdict.caveats;
@@ -297,10 +296,8 @@ static void keep_improvement(void *self, const char *text, const search_verdict 
         return;
     if (!result.hung) /* that message names the shortened timeout */
         x->result = result;
-    sim_text_clear(&x->text);
-    sim_text_put(&x->text, text);
-    sim_text_clear(&x->extra);
-    sim_text_put(&x->extra, x->story.at);
+    sim_text_set(&x->text, text);
+    sim_text_set(&x->extra, x->story.at);
 }
 
 static void shrink_script(task_state *x, const char *script, uint64_t rule)
@@ -452,8 +449,7 @@ static bool start_engine(task_state *x, const char *command)
     outside_set(NULL, (int)x->c->timeout_s, NULL);
     const sim_engine *engine = outside_use(command, &error);
     if (!engine) {
-        sim_text text = {0};
-        sim_text_format(&text, "%s\n%s", error.text, error.hint);
+        sim_text text = sim_text_formatted("%s\n%s", error.text, error.hint);
         x->result = conformance_result_of(VERDICT_CRASH, CONFORMANCE_NO_START, text.at);
         sim_text_free(&text);
         return false;

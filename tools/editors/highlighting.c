@@ -84,8 +84,7 @@ typedef struct word_list {
 static void add_word(void *self, const char *kind, const char *word)
 {
     word_list *list = self;
-    sim_text item = {0};
-    sim_text_format(&item, "|%s|", word);
+    sim_text item = sim_text_formatted("|%s|", word);
     if (strstr(list->kinds.at, kind) && !strstr(list->words.at, item.at))
         sim_text_put(&list->words, item.at + 1);
     sim_text_free(&item);

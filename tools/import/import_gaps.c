@@ -61,8 +61,7 @@ import_gaps import_find_gaps(const import_summary *summary)
             continue;
         if (next < h->leaderships_n && led_within(summary->t, &h->leaderships[next], &gap))
             gap.led = &h->leaderships[next];
-        gaps.at = sim_grow(gaps.at, &capacity, gaps.n + 1, sizeof *gaps.at);
-        gaps.at[gaps.n++] = gap;
+        SIM_APPEND(gaps.at, gaps.n, capacity, gap);
     }
     return gaps;
 }

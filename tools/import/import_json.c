@@ -1,6 +1,5 @@
 /* import_json.c - the report of `wavetank import --json`. */
 #include "sim/base/memory.h"
-#include "tools/import/import_answer.h"
 #include "tools/import/import_coincidences.h"
 #include "tools/import/import_unexplained.h"
 #include "traces/model/server_logs/origin.h"
@@ -321,8 +320,7 @@ static void put_diagnoses(const import_summary *s, const char *const *groups, si
 static json_t *answer_of(const import_summary *s)
 {
     json_t *list = json_array();
-    sim_text text = {0};
-    sim_text_put(&text, s->answer.at);
+    sim_text text = sim_text_of(s->answer.at);
     for (char *line = text.at, *end; (end = strchr(line, '\n')); line = end + 1) {
         *end = '\0';
         json_array_append_new(list, plain(line));
@@ -358,8 +356,7 @@ static json_t *samples_of(const log_tally *tally)
 {
     json_t *list = json_array();
     for (uint32_t i = 0; i < tally->samples_n; i++) {
-        sim_text source = {0};
-        sim_text_format(&source, "%s:", tally->samples[i].file);
+        sim_text source = sim_text_formatted("%s:", tally->samples[i].file);
         sim_text_u64(&source, tally->samples[i].line);
         json_array_append_new(list, json_pack("{so so}", "source", take(&source), "text",
                                               plain(tally->samples[i].text)));

@@ -1,6 +1,7 @@
 /* import_summary.c - leaderships, their endings and the gaps between them. */
 #include "tools/import/import_summary.h"
 
+#include "sim/base/compare.h"
 #include "sim/base/lower_bound.h"
 #include "sim/base/memory.h"
 #include "tools/cmd.h"
@@ -74,8 +75,7 @@ static void count_topics(import_summary *s)
             s->topics[at].count++;
         }
     }
-    if (s->topics_n)
-        qsort(s->topics, s->topics_n, sizeof *s->topics, by_frequency);
+    SIM_SORT(s->topics, s->topics_n, by_frequency);
 }
 
 /* The section whose lines "Why it waits" cites, or 0. */

@@ -142,8 +142,7 @@ static const char *split_table(const char *head, int width, FILE *to)
 /* Whether a column of the line begins with this program's name, as a shell needs it. */
 static bool is_command(const char *line, size_t len)
 {
-    sim_text start = {0};
-    sim_text_put(&start, "  ");
+    sim_text start = sim_text_of("  ");
     sim_shell_word(os_program_name(), &start);
     sim_text_char(&start, ' ');
     const bool is_found = memmem(line, len, start.at, start.len) != NULL;

@@ -1,5 +1,6 @@
 /* unified_diff.c - see unified_diff.h.  It finds a longest common subsequence with a table. */
 #include "tools/io/unified_diff.h"
+#include "sim/base/compare.h"
 #include "sim/base/memory.h"
 
 #include <stdlib.h>
@@ -23,8 +24,7 @@ typedef struct lines {
 
 static void add(lines *list, line x, char mark)
 {
-    list->at = sim_grow(list->at, &list->capacity, list->n + 1, sizeof x);
-    list->at[list->n++] = (line){x.at, x.len, mark};
+    SIM_LIST_ADD(list, (line){x.at, x.len, mark});
 }
 
 static lines split(const char *text)
@@ -42,17 +42,12 @@ static bool is_same(line a, line b)
     return a.len == b.len && memcmp(a.at, b.at, a.len) == 0;
 }
 
-static size_t least(size_t a, size_t b)
-{
-    return a < b ? a : b;
-}
-
 /* Moves lines from the beginnings of a and b to `out`.  Where a text goes on beyond the window,
  * only the first half of the window is used, because later lines may match better. */
 static void align_window(lines *a, lines *b, lines *out)
 {
-    const size_t rows = least(a->n, WINDOW);
-    const size_t columns = least(b->n, WINDOW);
+    const size_t rows = sim_min(a->n, WINDOW);
+    const size_t columns = sim_min(b->n, WINDOW);
     const size_t below = columns + 1;
     uint16_t *common = sim_alloc((rows + 1) * below * sizeof *common); /* from i and k on */
     for (size_t i = rows; i--;) {
@@ -128,12 +123,12 @@ bool unified_diff(diff_side a, diff_side b, bool colour, sim_text *out)
             continue;
         if (!end)
             sim_text_format(out, "--- %s\n+++ %s\n", a.name, b.name);
-        const size_t first = i - least(i, CONTEXT);
+        const size_t first = i - sim_min(i, CONTEXT);
         for (size_t k = i; k < all.n && k - i <= (2 * CONTEXT) + 1; k++)
             i = all.at[k].mark == ' ' ? i : k;
         before[0] += first - end;
         before[1] += first - end;
-        end = least(i + 1 + CONTEXT, all.n);
+        end = sim_min(i + 1 + CONTEXT, all.n);
         put_hunk(all.at + first, all.at + end, before, colour, out);
     }
     free(one.at);

@@ -567,8 +567,7 @@ static void log_progress(const pool_client *client)
     const uint64_t passed_us = cmd_wall_us() - began;
     if (passed_us < due_us)
         return;
-    sim_text line = {0};
-    sim_text_put(&line, "");
+    sim_text line = sim_text_of("");
     client->describe(client->self, &line);
     if (line.len) {
         due_us = passed_us + (passed_us < LOG_PAUSE_MAX_US ? passed_us : LOG_PAUSE_MAX_US);

@@ -384,8 +384,7 @@ bool files_new_folder_begin(files_new_folder *folder, const char *path, files_er
     assert(*path && !files_ends_in(path, "/"));
     *folder = (files_new_folder){0};
     unfinished_block_signals(&folder->signals);
-    sim_text existing = {0};
-    sim_text_put(&existing, path);
+    sim_text existing = sim_text_of(path);
     do
         cut_last_name(&existing);
     while (existing.len && !files_exists(existing.at));

@@ -47,8 +47,7 @@ static int run_builder(const lab_solution *solution, const char *adapter, sim_te
 
 int lab_solution_inspect(const lab_solution *solution, const char *adapter)
 {
-    sim_text output = {0};
-    sim_text_put(&output, "");
+    sim_text output = sim_text_of("");
     const int status = run_builder(solution, adapter, &output);
     /* `go run` reports the builder's exit code only as this line. */
     const char *refusal = strstr(output.at, "\nexit status 2\n");

@@ -131,9 +131,8 @@ static void report(analysis *a, const scenario_diagnostic *d, uint32_t line,
 /* A library's finding names its engine, and the server starts none.  That is no mistake. */
 static void report_not_run(analysis *a, scenario_diagnostic d, const char *engine)
 {
-    sim_text text = {0};
-    sim_text_format(
-        &text, "not run: the editor has only the built-in core, not the engine '%s'", engine);
+    sim_text text = sim_text_formatted(
+        "not run: the editor has only the built-in core, not the engine '%s'", engine);
     d.hint = "'wavetank run --engine PATH' runs it";
     report(a, &d, d.line, LSP_INFORMATION, text.at);
     sim_text_free(&text);
@@ -261,8 +260,7 @@ static scenario *parse_combination(analysis *a, const char *name, size_t len,
 
 static void run_all(analysis *a, const scenario *first)
 {
-    sim_text name = {0};
-    sim_text_put(&name, "");
+    sim_text name = sim_text_of("");
     if (scenario_combinations_n(first))
         scenario_combination_name(first, 0, NULL, &name);
     bool passed = run_combination(a, first, name.at, true);

@@ -51,9 +51,7 @@ static void index_lines(lsp_document *d)
     for (size_t i = 0; i <= d->text.len; i++) {
         if (i && d->text.at[i - 1] != '\n')
             continue;
-        d->line_starts = sim_grow(d->line_starts, &d->lines_capacity, d->lines_n + 1,
-                                  sizeof *d->line_starts);
-        d->line_starts[d->lines_n++] = i;
+        SIM_APPEND(d->line_starts, d->lines_n, d->lines_capacity, i);
     }
     scenario_outline_free(&d->outline);
     scenario_outline_read(d->text.at, d->text.len <= SCENARIO_TEXT_MAX ? d->text.len : 0,
@@ -68,8 +66,7 @@ void lsp_document_edit(lsp_document *d, const json_t *range, const json_t *strin
           lsp_place_of(d, json_object_get(range, "end"), &end) && start.offset <= end.offset))
         return;
     const char *added = json_string_value(string);
-    sim_text text = {0};
-    sim_text_put(&text, "");
+    sim_text text = sim_text_of("");
     sim_text_add(&text, d->text.at, start.offset);
     for (size_t i = 0; i < json_string_length(string); i++)
         if (added[i] != '\r')

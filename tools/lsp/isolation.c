@@ -73,9 +73,9 @@ json_t *lsp_analyze_isolated(const lsp_document *document, const lsp_document *a
     pool_run(&(pool_client){
         .self = &j, .limit_s = SECONDS_MAX, .work = work, .receive = receive, .lose = lose});
     if (!j.result) {
-        sim_text message = {0};
-        sim_text_format(&message, "this scenario was not checked: %s",
-                        j.problem.len ? j.problem.at : "the system lacks a process or memory");
+        sim_text message = sim_text_formatted(
+            "this scenario was not checked: %s",
+            j.problem.len ? j.problem.at : "the system lacks a process or memory");
         j.result = json_pack("{s[o]}", "diagnostics",
                              lsp_diagnostic(lsp_range(document, 1, 1, 1, LSP_LINE_END),
                                             LSP_WARNING, message.at));

@@ -120,8 +120,7 @@ static void replace_broken_characters(sim_text *body)
 bool lsp_receive(lsp_input *input, json_t **message, json_error_t *error)
 {
     size_t length = 0;
-    sim_text body = {0};
-    sim_text_put(&body, "");
+    sim_text body = sim_text_of("");
     *message = NULL;
     const bool open = read_headers(input, &length) &&
                       (length == SIZE_MAX ||
@@ -154,8 +153,7 @@ bool lsp_send(json_t *message)
 
 json_t *lsp_string(const char *text)
 {
-    sim_text clean = {0};
-    sim_text_put(&clean, "");
+    sim_text clean = sim_text_of("");
     cmd_clean(text, strlen(text), false, &clean);
     json_t *string = json_string(clean.at);
     sim_text_free(&clean);

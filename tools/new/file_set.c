@@ -36,9 +36,8 @@ static bool is_build_output(const char *path)
 
 file_set_file *file_set_create(file_set *set, const char *path)
 {
-    set->at = sim_grow(set->at, &set->capacity, set->n + 1, sizeof *set->at);
-    file_set_file *file = &set->at[set->n++];
-    *file = (file_set_file){0};
+    SIM_LIST_ADD(set, (file_set_file){0});
+    file_set_file *file = &set->at[set->n - 1];
     sim_text_put(&file->path, path);
     sim_text_put(&file->text, "");
     return file;
@@ -68,8 +67,7 @@ bool file_set_add(file_set *set, const char *from, const char *to, const file_se
         const char *relative = below + (*below == '/');
         if (is_build_output(below) || (how->leaves_out && how->leaves_out(relative)))
             continue;
-        sim_text_clear(&path);
-        sim_text_put(&path, to);
+        sim_text_set(&path, to);
         put_replaced(&path, *to ? below : relative, how->replacements);
         good = add_file(set, found.at[i], path.at, how->replacements, error);
     }
@@ -88,8 +86,7 @@ const file_set_file *file_set_find(const file_set *set, const char *path)
 
 void file_set_replace(file_set_file *file, const file_set_replacement *replacements)
 {
-    sim_text text = {0};
-    sim_text_put(&text, "");
+    sim_text text = sim_text_of("");
     put_replaced(&text, file->text.at, replacements);
     sim_text_free(&file->text);
     file->text = text;

@@ -82,8 +82,7 @@ const char *go_module_objection(const go_module *module)
 
 bool go_module_hides_folder(const go_module *module)
 {
-    sim_text below = {0};
-    sim_text_format(&below, "%s/", module->import_path.at + module->name_len);
+    sim_text below = sim_text_formatted("%s/", module->import_path.at + module->name_len);
     const bool hides = strstr(below.at, "/.") || strstr(below.at, "/_") ||
                        strstr(below.at, "/testdata/") || strstr(below.at, "/vendor/");
     sim_text_free(&below);

@@ -15,8 +15,7 @@ void markdown_to_rst(sim_text *out, const char *markdown, const markdown_links *
 
 const char *markdown_plain(const char *line, sim_text *out)
 {
-    sim_text_clear(out);
-    sim_text_put(out, line);
+    sim_text_set(out, line);
     return out->at;
 }
 
@@ -205,8 +204,7 @@ static void add_break(paragraph *p, bool is_hard)
 /* The site has neither the Markdown files nor their anchors. */
 static bool find_target(paragraph *p, const char *url)
 {
-    sim_text file = {0};
-    sim_text_format(&file, "%.*s", (int)strcspn(url, "#?"), url);
+    sim_text file = sim_text_formatted("%.*s", (int)strcspn(url, "#?"), url);
     const char *ending = strrchr(file.at, '.');
     const bool is_markdown = ending && strcmp(ending, ".md") == 0 && !strchr(file.at, ':');
     sim_text_clear(&p->place);

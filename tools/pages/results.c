@@ -1,5 +1,6 @@
 /* results.c - see results.h. */
 #include "tools/pages/results.h"
+#include "sim/base/compare.h"
 #include "tools/pages/pages.h"
 #include "tools/pages/rst.h"
 #include "traces/measures/measurement.h"
@@ -17,8 +18,8 @@ static void put_engine(const trace *t, sim_text *out)
 {
     sim_text_put(out, ":Engine: ");
     if (t->header.against) {
-        sim_text both = {0};
-        sim_text_format(&both, "new: %s; old: %s", t->header.engine, t->header.against);
+        sim_text both =
+            sim_text_formatted("new: %s; old: %s", t->header.engine, t->header.against);
         rst_line(out, both.at);
         sim_text_free(&both);
     } else if (*trace_library(t)) {
@@ -65,18 +66,10 @@ static void take_cell(sim_text *text, bool is_first, sim_text *out)
     sim_text_clear(text);
 }
 
-static int compare_times(const void *one, const void *other)
-{
-    const sim_us a = *(const sim_us *)one;
-    const sim_us b = *(const sim_us *)other;
-    return (a > b) - (a < b);
-}
-
 static void put_load(sim_service_client *c, sim_text *out)
 {
-    sim_text cell = {0};
-    sim_text_format(&cell, "%s (%s)", *c->name ? c->name : "load",
-                    c->reads ? "reads" : "writes");
+    sim_text cell = sim_text_formatted("%s (%s)", *c->name ? c->name : "load",
+                                       c->reads ? "reads" : "writes");
     take_cell(&cell, true, out);
     const sim_gap longest = sim_service_longest_gap(c);
     sim_text_put(&cell, sim_service_incomplete_gap(c).is_incomplete ? "at least " : "");
@@ -86,7 +79,7 @@ static void put_load(sim_service_client *c, sim_text *out)
     take_cell(&cell, false, out);
     const size_t n = c->latencies_n;
     if (n) {
-        qsort(c->latencies, n, sizeof *c->latencies, compare_times);
+        qsort(c->latencies, n, sizeof *c->latencies, sim_order_of_u64);
         measure_put_value(SIM_MEASURE_WRITE_LATENCY,
                           (c->latencies[(n - 1) / 2] + c->latencies[n / 2]) / 2, &cell);
     }

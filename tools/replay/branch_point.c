@@ -286,9 +286,8 @@ static bool stop_by_count(splitter *s)
     uint64_t count = 0;
     for (uint64_t seq = s->seq; seq && event_at(s, seq)->section == target->section; seq--)
         count += event_at(s, seq)->kind == target->kind;
-    sim_text condition = {0};
-    sim_text_format(&condition, "event %s at least %" PRIu64 " times",
-                    sim_event_kind_name(target->kind), count);
+    sim_text condition = sim_text_formatted("event %s at least %" PRIu64 " times",
+                                            sim_event_kind_name(target->kind), count);
     return try_condition(s, &condition, s->seq, s->last);
 }
 

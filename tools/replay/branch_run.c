@@ -53,8 +53,8 @@ static bool use_engine(const trace_header *header, sim_text *error)
                         header->engine, header->against);
         return false;
     }
-    sim_text name = {0};
-    sim_text_format(&name, "%.*s", (int)strcspn(header->engine, " "), header->engine);
+    sim_text name =
+        sim_text_formatted("%.*s", (int)strcspn(header->engine, " "), header->engine);
     const sim_engine *engine = sim_engine_find(name.at);
     sim_text_free(&name);
     if (engine && sim_engine_use(engine))

@@ -7,7 +7,6 @@
 #include "tools/run/isolated_reruns.h"
 
 #include <stdlib.h>
-#include <string.h>
 
 static bool refuse(sim_text *error, const char *reason)
 {

@@ -60,8 +60,7 @@ static const char *as_condition(debugger *d, const char *text)
         if (!sim_event_is_message(kind) || strlen(name) != len ||
             strncmp(name, text, len) != 0 || *debugger_next_word(text) != '#')
             continue;
-        sim_text condition = {0};
-        sim_text_format(&condition, "event %s", text);
+        sim_text condition = sim_text_formatted("event %s", text);
         text = keep(d, condition.at);
         sim_text_free(&condition);
     }
@@ -192,8 +191,7 @@ static bool list_stops(debugger *d)
 static void add_stop(debugger *d, debugger_stop stop)
 {
     stop.number = d->stops_numbered + 1;
-    d->stops = sim_grow(d->stops, &d->stops_capacity, d->stops_n + 1, sizeof *d->stops);
-    d->stops[d->stops_n++] = stop;
+    SIM_APPEND(d->stops, d->stops_n, d->stops_capacity, stop);
 }
 
 static bool announce_stop(debugger *d)
@@ -225,8 +223,7 @@ bool debugger_break_once(debugger *d, const char *place)
 
 static const char *join(debugger *d, const char *first, const char *second)
 {
-    sim_text text = {0};
-    sim_text_format(&text, "%s %s", first, second);
+    sim_text text = sim_text_formatted("%s %s", first, second);
     const char *kept = keep(d, text.at);
     sim_text_free(&text);
     return kept;

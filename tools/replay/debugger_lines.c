@@ -112,8 +112,7 @@ static size_t comment_part(const char *text, int columns)
 static void put_line(const char *line, const line_effect *effect, int columns, sim_text *out)
 {
     static const char margin[] = "\n      |     # ";
-    sim_text text = {0};
-    sim_text_format(&text, "    # %s", effect ? effect->text : "");
+    sim_text text = sim_text_formatted("    # %s", effect ? effect->text : "");
     const char *gap = columns >= COLUMNS_MIN ? strstr(line, text.at) : NULL;
     sim_text_free(&text);
     const size_t room = (size_t)columns - MARGIN_COLUMNS;

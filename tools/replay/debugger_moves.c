@@ -4,7 +4,6 @@
 #include "tools/replay/event_place.h"
 
 #include <inttypes.h>
-#include <string.h>
 
 static const char at_start[] = "this is the first event", at_end[] = "this is the last event";
 

@@ -7,20 +7,14 @@
 #include <stdlib.h>
 #include <string.h>
 
-static void assign(sim_text *text, const char *value)
-{
-    sim_text_clear(text);
-    sim_text_put(text, value);
-}
-
 static void read_value(probe *p, debugger_stop stop, sim_text *value)
 {
     const char *leader = stop.leader_of ? probe_node(p, stop.leader_of)->leader : NULL;
-    assign(value, "");
+    sim_text_set(value, "");
     if (leader)
-        assign(value, *leader ? leader : "nobody");
+        sim_text_set(value, *leader ? leader : "nobody");
     else if (probe_evaluate(p, value) == PROBE_UNKNOWN)
-        assign(value, "unknown");
+        sim_text_set(value, "unknown");
 }
 
 static bool goes_on(const stop_range *range, uint64_t seq, const stop_hit *hit)
@@ -35,10 +29,10 @@ static void compare_value(sim_text *before, const char *value, uint64_t seq,
         return;
     if (stop_range_has(range, seq)) {
         hit->seq = seq;
-        assign(&hit->was, before->at);
-        assign(&hit->is_now, value);
+        sim_text_set(&hit->was, before->at);
+        sim_text_set(&hit->is_now, value);
     }
-    assign(before, value);
+    sim_text_set(before, value);
 }
 
 const char *debugger_bare_value(const char *value, const char *label)
@@ -117,7 +111,7 @@ static void read_selection(selection_watch *w, sim_text *out)
     sim_text value = {0}, label = {0};
     const char *field = w->stop.watched + strlen(w->stop.selector) + 1;
     probe_select(w->probes[0], w->stop.selector, &nodes);
-    assign(out, nodes ? "" : "no node");
+    sim_text_set(out, nodes ? "" : "no node");
     for (sim_id id = 0; (id = sim_next(nodes, id));) {
         read_value(w->probes[id], (debugger_stop){.leader_of = w->stop.leader_of ? id : 0},
                    &value);

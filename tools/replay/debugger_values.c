@@ -49,8 +49,7 @@ static bool answer_with(debugger *d, probe *p, bool with_truth)
 static probe *try_probe(debugger *d, const char *subject, size_t len, const char *rest)
 {
     const size_t before = d->answer.len;
-    sim_text condition = {0};
-    sim_text_format(&condition, "%.*s %s", (int)len, subject, rest);
+    sim_text condition = sim_text_formatted("%.*s %s", (int)len, subject, rest);
     probe *p = probe_new(&d->branches, condition.at, &d->answer);
     sim_text_free(&condition);
     if (d->answer.len > before)

@@ -26,10 +26,8 @@ typedef struct details {
 /* False: the server is down. */
 static bool find_details(const debugger *d, sim_id node, sim_text *out, details *x)
 {
-    uint32_t n;
     trace_model_seek(d->model, d->seq);
-    *x = (details){d->trace, d->model, node, &trace_model_nodes(d->model, &n)[node - 1],
-                   .out = out};
+    *x = (details){d->trace, d->model, node, trace_model_node(d->model, node), .out = out};
     if (!x->state->crashed)
         trace_model_contacts(d->model, node, &x->contacts);
     return !x->state->crashed;

@@ -334,8 +334,7 @@ static void add_name(name_list *list, const char *name)
     for (size_t i = list->n; i && list->n - i < NEWEST; i--)
         if (strcmp(list->at[i - 1], name) == 0)
             return;
-    list->at = sim_grow(list->at, &list->capacity, list->n + 1, sizeof *list->at);
-    list->at[list->n++] = name;
+    SIM_LIST_ADD(list, name);
 }
 
 static void collect_names(const trace *t, name_list *requests, name_list *types,

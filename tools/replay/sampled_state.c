@@ -34,8 +34,7 @@ static void add_sample(sample_list *list, sample value)
 {
     if (list->n && !value.text && list->at[list->n - 1].number == value.number)
         return;
-    list->at = sim_grow(list->at, &list->capacity, list->n + 1, sizeof *list->at);
-    list->at[list->n++] = value;
+    SIM_LIST_ADD(list, value);
 }
 
 static void sample_node(sampled_state *state, sim_id node, uint64_t seq)
@@ -43,8 +42,7 @@ static void sample_node(sampled_state *state, sim_id node, uint64_t seq)
     const sim *cluster = state->cluster;
     sample_list *lists = state->lists[node];
     if (state->kind == SAMPLE_APP) {
-        sim_text text = {0};
-        sim_text_put(&text, "");
+        sim_text text = sim_text_of("");
         sim_app_show(cluster, node, &text);
         state->text_bytes += text.len;
         add_sample(lists,

@@ -193,8 +193,7 @@ static struct {
 static bool write_script(const char *name, const char *opening, const char *text,
                          const char *ending)
 {
-    sim_text path = {0};
-    sim_text_format(&path, "%s/%s", prepared.folder.at, name);
+    sim_text path = sim_text_formatted("%s/%s", prepared.folder.at, name);
     FILE *file = fopen(path.at, "w");
     const bool is_written = file && fprintf(file, "%s%s%s", opening, text, ending) > 0;
     sim_text_free(&prepared.script);
@@ -270,9 +269,8 @@ void source_debugger_run(char *const *argv)
 
 void source_debugger_attach(pid_t process, uintptr_t function)
 {
-    sim_text values = {0};
-    sim_text_format(&values, "set $process = %ld, $function = %" PRIuPTR, (long)process,
-                    function);
+    sim_text values = sim_text_formatted("set $process = %ld, $function = %" PRIuPTR,
+                                         (long)process, function);
     execl(prepared.program.at, "gdb", "-q", "-ex", values.at, "-x", prepared.script.at,
           (char *)NULL);
     sim_text_free(&values);

@@ -44,9 +44,8 @@ static void run_found(const run_settings *s, const load_name *found, run_result 
         run_result_set(out, RUN_FAILED);
         sim_text_put(&out->why, "the search failed there, but a plain run of that file passes");
     }
-    sim_text why = {0};
-    sim_text_format(&why, "fails in the order of %s: %s", found->path.at,
-                    out->why.len ? out->why.at : "");
+    sim_text why = sim_text_formatted("fails in the order of %s: %s", found->path.at,
+                                      out->why.len ? out->why.at : "");
     sim_text_free(&out->why);
     out->why = why;
 }

@@ -42,8 +42,7 @@ typedef struct report {
 /* Moves the piece to `to`, without paths and control characters. */
 static void take_piece(report *r, sim_text *to)
 {
-    sim_text plain = {0};
-    sim_text_put(&plain, "");
+    sim_text plain = sim_text_of("");
     sim_text_plain(&plain, r->piece.at, r->piece.len);
     machine_paths_remove(plain.at, &r->data, to);
     sim_text_free(&plain);
@@ -404,12 +403,6 @@ static void add_command(report *r, const char *file)
     sim_text_free(&command);
 }
 
-static const char *last_part(const char *name)
-{
-    const char *slash = strrchr(name, '/');
-    return slash ? slash + 1 : name;
-}
-
 /* Folders stay only to keep two reports apart.  A failing order of --every-order is not in the
  * list, so its rivals are unknown. */
 static const char *report_name(const load_list *list, const char *name)
@@ -419,16 +412,16 @@ static const char *report_name(const load_list *list, const char *name)
         const char *other = list->at[i].short_name.at;
         if (strcmp(other, name) == 0)
             is_listed = true;
-        else if (strcmp(last_part(other), last_part(name)) == 0)
+        else if (strcmp(sim_file_name(other), sim_file_name(name)) == 0)
             return name;
     }
-    return is_listed ? last_part(name) : name;
+    return is_listed ? sim_file_name(name) : name;
 }
 
 /* The last part of the name, in characters that need no quotes. */
 static void put_file_name(const char *name, sim_text *out)
 {
-    for (const char *at = last_part(name); *at; at++)
+    for (const char *at = sim_file_name(name); *at; at++)
         sim_text_add(out, isalnum((unsigned char)*at) || (*at == '-' && out->len) ? at : "_",
                      1);
     sim_text_put(out, ".scenario");
@@ -451,8 +444,7 @@ static void begin_report(report *r)
     const scenario_file *file = scenario_files(r->scenario, &files_n);
     scenario_outline outline;
     scenario_outline_read(file->text, file->len, &outline);
-    sim_text commands = {0};
-    sim_text_put(&commands, "");
+    sim_text commands = sim_text_of("");
     scenario_flatten(r->scenario, &commands);
     for (const scenario_line *line = outline.lines; line < outline.lines + outline.lines_n;
          line++)

@@ -1,5 +1,6 @@
 /* machine_paths.c - finds paths in a text, and cuts them (see machine_paths.h). */
 #include "tools/run/machine_paths.h"
+#include "sim/base/compare.h"
 #include "sim/base/hash.h"
 #include "sim/base/memory.h"
 
@@ -71,12 +72,6 @@ static void cut_all(const char *text, cut_fn *cut, const void *how, sim_text *ou
 
 /* ---- a user's data ---- */
 
-static int compare_hashes(const void *a, const void *b)
-{
-    const uint64_t *x = a, *y = b;
-    return (*x > *y) - (*x < *y);
-}
-
 /* The folders are hashed part by part, so that all those of a path take linear time. */
 static uint64_t hash_next_part(uint64_t hash, const char **at)
 {
@@ -91,9 +86,7 @@ static void add_folders(data_folders *folders, const char *path, size_t length)
     const char *const end = path + folders_length(path, length);
     for (uint64_t hash = 0; path < end;) {
         hash = hash_next_part(hash, &path);
-        folders->hashes = sim_grow(folders->hashes, &folders->capacity, folders->n + 1,
-                                   sizeof *folders->hashes);
-        folders->hashes[folders->n++] = hash;
+        SIM_APPEND(folders->hashes, folders->n, folders->capacity, hash);
     }
 }
 
@@ -104,8 +97,7 @@ void data_folders_add(data_folders *folders, const char *text)
         add_folders(folders, at, length);
         at += length ? length : 1;
     }
-    if (folders->n)
-        qsort(folders->hashes, folders->n, sizeof *folders->hashes, compare_hashes);
+    SIM_SORT(folders->hashes, folders->n, sim_order_of_u64);
 }
 
 void data_folders_free(data_folders *folders)
@@ -119,7 +111,7 @@ static bool has_folder(const data_folders *data, const char *folder, size_t leng
     uint64_t hash = 0;
     for (const char *at = folder; at < folder + length;)
         hash = hash_next_part(hash, &at);
-    return data->n && bsearch(&hash, data->hashes, data->n, sizeof hash, compare_hashes);
+    return data->n && bsearch(&hash, data->hashes, data->n, sizeof hash, sim_order_of_u64);
 }
 
 /* An application may derive new keys, so a first folder that this machine lacks is enough. */

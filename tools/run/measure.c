@@ -36,8 +36,7 @@ int measure_load_engines(measure_plan *plan, const cmd_args *args, int option)
         os_separate_libraries();
     int code = outside_read_settings("run", args, option);
     for (uint32_t i = 0; i < n && code == CMD_OK; i++) {
-        sim_text words = {0};
-        sim_text_put(&words, " --engine ");
+        sim_text words = sim_text_of(" --engine ");
         cmd_shell_word(given[i], &words);
         outside_switch(&sim_engine_native);
         code = outside_use_option("run", "engine", given[i]);
@@ -64,8 +63,7 @@ int measure_mix_engine(measure_plan *plan, const char *old)
     const int code = mixed_builds_use("run", old);
     if (!old || code != CMD_OK)
         return code;
-    sim_text words = {0};
-    sim_text_put(&words, plan->engines->option);
+    sim_text words = sim_text_of(plan->engines->option);
     mixed_builds_put_option(old, &words);
     plan->engines->engine = sim_engine_used();
     plan->engines->option = keep(plan, &words);

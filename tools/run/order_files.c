@@ -39,16 +39,10 @@ void run_order_files_existing(const files_list *usual, files_list *existing)
     sim_text_free(&path);
 }
 
-static const char *name_of(const char *path)
-{
-    const char *slash = strrchr(path, '/');
-    return slash ? slash + 1 : path;
-}
-
 bool run_order_files_include(const files_list *existing, const char *path)
 {
     for (size_t i = 0; i < existing->n; i++)
-        if (strcmp(name_of(existing->at[i]), name_of(path)) == 0 &&
+        if (strcmp(sim_file_name(existing->at[i]), sim_file_name(path)) == 0 &&
             files_are_same(existing->at[i], path))
             return true;
     return false;

@@ -15,9 +15,8 @@ static void print_verdict(const run_printer *t, size_t i, const run_result *r)
     if (t->line && !r->why.len && !r->report.len && !*r->omissions &&
         (r->verdict == RUN_PASSED || r->verdict == RUN_NOT_RUN))
         return;
-    sim_text line = {0};
-    sim_text_format(&line, "%-11s  %s", run_verdict_name(r->verdict),
-                    t->list->at[i].short_name.at);
+    sim_text line = sim_text_formatted("%-11s  %s", run_verdict_name(r->verdict),
+                                       t->list->at[i].short_name.at);
     if (r->verdict == RUN_PASSED && !r->why.len)
         sim_text_format(&line, "  (%" PRIu64 " expectation%s, %" PRIu64 " event%s)", r->expects,
                         sim_plural(r->expects), r->events, sim_plural(r->events));

@@ -32,8 +32,7 @@ void builds_use(build_side side)
 static bool read_binary(const char *word, size_t len, sim_text *out)
 {
     enum { BYTES_MAX = 1 << 28 };
-    sim_text path = {0};
-    sim_text_format(&path, "%s%.*s", *word == '/' ? "" : "./", (int)len, word);
+    sim_text path = sim_text_formatted("%s%.*s", *word == '/' ? "" : "./", (int)len, word);
     const bool is_read = !files_irregular_kind(path.at) &&
                          files_read(path.at, BYTES_MAX, out, &(files_error){0});
     sim_text_free(&path);
@@ -154,8 +153,7 @@ void builds_list_lost(files_list *out)
         if (before->can & ~now->can & abilities[i].ability)
             files_list_add(out, abilities[i].words);
     for (const char *const *mode = before->modes; mode && *mode; mode++) {
-        sim_text words = {0};
-        sim_text_format(&words, "run in the mode %s", *mode);
+        sim_text words = sim_text_formatted("run in the mode %s", *mode);
         if (!sim_modes_on(now, *mode))
             files_list_add(out, words.at);
         sim_text_free(&words);

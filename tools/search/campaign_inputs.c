@@ -155,8 +155,7 @@ static int judge_without_long_circles(const campaign *c, const char *path, sim_t
         return judge(c, path, text->at, verdict);
     int code = judge(c, path, limited.at, verdict);
     if (code == CMD_OK && verdict->endless && verdict->result == VERDICT_STUCK) {
-        sim_text_clear(text);
-        sim_text_put(text, limited.at);
+        sim_text_set(text, limited.at);
     } else if (code == CMD_OK && verdict->endless) {
         code = judge(c, path, text->at, verdict);
     }

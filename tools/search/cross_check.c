@@ -94,8 +94,7 @@ static bool count_run(checker *x, bool is_shrunk)
 
 static bool try_text(checker *x, const char *text, bool is_shrunk)
 {
-    sim_text_clear(&x->tried.text);
-    sim_text_put(&x->tried.text, text);
+    sim_text_set(&x->tried.text, text);
     paired_run_judge_text(x->other, x->job->isolate, &x->tried);
     return count_run(x, is_shrunk);
 }

@@ -241,9 +241,8 @@ static void append_line(char to[STEP_TEXT_BYTES], const char *mark, const char *
     char plain[SEARCH_CAUSE_BYTES] = "";
     search_append_line(plain, text);
     const bool is_long = strlen(plain) > LINE_BYTES;
-    sim_text line = {0};
-    sim_text_format(&line, "%s%.*s%s\n", mark, SIM_SHORTENED(plain, LINE_BYTES),
-                    is_long ? "…" : "");
+    sim_text line = sim_text_formatted("%s%.*s%s\n", mark, SIM_SHORTENED(plain, LINE_BYTES),
+                                       is_long ? "…" : "");
     if (strlen(to) + line.len < STEP_TEXT_BYTES)
         memcpy(to + strlen(to), line.at, line.len + 1);
     sim_text_free(&line);
@@ -322,8 +321,7 @@ static bool fails_in_step(const side *s)
 void differing_step_find(const build_run runs[BUILDS], differing_step *out)
 {
     memset(out, 0, sizeof *out);
-    sim_text values = {0};
-    sim_text_put(&values, "");
+    sim_text values = sim_text_of("");
     const compare_position at = compare_behavior(runs[0].trace, runs[1].trace, &values);
     side sides[BUILDS];
     find_sides(runs, at, sides);

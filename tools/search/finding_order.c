@@ -3,9 +3,9 @@
  * The title and the grade decide, because the record of a shard has no more of a verdict. */
 #include "tools/search/finding_order.h"
 #include "scenarios/lang/editor.h"
+#include "sim/base/compare.h"
 #include "sim/checker/invariants.h"
 
-#include <stdlib.h>
 #include <string.h>
 
 typedef enum gravity {               /* the gravest first */
@@ -79,8 +79,7 @@ static int compare(const void *left, const void *right)
 
 void findings_sort(finding_list *list)
 {
-    if (list->n)
-        qsort(list->at, list->n, sizeof *list->at, compare);
+    SIM_SORT(list->at, list->n, compare);
 }
 
 /* Few people run one or two nodes, so they would take such a finding for a curiosity. */

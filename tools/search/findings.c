@@ -55,13 +55,12 @@ finding *findings_add_on(finding_list *list, const char *cause, const char *titl
     finding *f = findings_find_with(list, cause, side, excess);
     if (f)
         return f;
-    list->at = sim_grow(list->at, &list->capacity, list->n + 1, sizeof *list->at);
-    f = &list->at[list->n++];
-    *f = (finding){.examples_max = 1,
-                   .side = side,
-                   .excess = excess,
-                   .first_rank = UINT64_MAX,
-                   .own_seed = UINT64_MAX};
+    SIM_LIST_ADD(list, (finding){.examples_max = 1,
+                                 .side = side,
+                                 .excess = excess,
+                                 .first_rank = UINT64_MAX,
+                                 .own_seed = UINT64_MAX});
+    f = &list->at[list->n - 1];
     sim_text_put(&f->cause, cause);
     sim_text_put(&f->title, title);
     return f;
@@ -140,8 +139,7 @@ void finding_keep_first_run(finding *f)
 
 void finding_set_story(finding_example *e, const char *story)
 {
-    sim_text_clear(&e->story);
-    sim_text_put(&e->story, story ? story : "");
+    sim_text_set(&e->story, story ? story : "");
 }
 
 /* The written file has sections that the judged text lacks, and each of them is an event.  So
@@ -169,12 +167,10 @@ static void put_without_event_numbers(const char *message, sim_text *out)
 void finding_improve(finding_example *e, const char *text, const search_verdict *verdict)
 {
     finding_set_story(e, NULL);
-    sim_text_clear(&e->text);
-    sim_text_put(&e->text, text);
+    sim_text_set(&e->text, text);
     sim_text_clear(&e->message);
     put_without_event_numbers(verdict->message, &e->message);
-    sim_text_clear(&e->library);
-    sim_text_put(&e->library, verdict->library);
+    sim_text_set(&e->library, verdict->library);
     memcpy(e->modes, verdict->modes, sizeof e->modes);
     e->site = verdict->site;
     e->guilty = verdict->guilty;

@@ -66,8 +66,7 @@ static void read_flat(const char *path, sim_text *out, search_verdict *verdict)
 {
     load file;
     sim_text flat = {0};
-    sim_text_clear(out);
-    sim_text_put(out, "");
+    sim_text_set(out, "");
     if (load_scenario(&file, path, NULL)) {
         scenario_flatten(file.scenario, &flat);
         while (scenario_remove_line(&flat, SCENARIO_EXPECTS_VIOLATION, NULL))
@@ -253,10 +252,9 @@ static void note_limits(known_list *list, size_t first, const char *source)
 static void add_cause(known_list *list, const char *path, const cause_record *record,
                       const search_verdict *shown)
 {
-    list->causes = sim_grow(list->causes, &list->causes_capacity, list->causes_n + 1,
-                            sizeof *list->causes);
-    known_cause *added = &list->causes[list->causes_n++];
-    *added = (known_cause){.record = *record, .is_shown = shown != NULL};
+    SIM_APPEND(list->causes, list->causes_n, list->causes_capacity,
+               (known_cause){.record = *record, .is_shown = shown != NULL});
+    known_cause *added = &list->causes[list->causes_n - 1];
     if (shown) {
         added->grade = shown->grade;
         added->rules = shown->guilty.rules;
@@ -275,10 +273,9 @@ static void add_shown_cause(known_list *list, const char *path, const search_ver
 static void add_surprise(known_list *list, const char *path, const char *text,
                          const search_verdict *failure)
 {
-    list->surprises = sim_grow(list->surprises, &list->surprises_capacity,
-                               list->surprises_n + 1, sizeof *list->surprises);
-    known_surprise *added = &list->surprises[list->surprises_n++];
-    *added = (known_surprise){.verdict = *failure};
+    SIM_APPEND(list->surprises, list->surprises_n, list->surprises_capacity,
+               (known_surprise){.verdict = *failure});
+    known_surprise *added = &list->surprises[list->surprises_n - 1];
     sim_text_put(&added->path, path);
     sim_text_put(&added->text, text);
 }

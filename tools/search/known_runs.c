@@ -12,7 +12,6 @@
 #include "tools/search/service.h"
 
 #include <assert.h>
-#include <stdlib.h>
 
 typedef struct known_runner {
     campaign *campaign;

@@ -117,10 +117,8 @@ static void conclude_finding(const finding_list *list, finding *f)
     f->runs_on[BUILD_NEW] = f->runs;
     f->runs_on[BUILD_OLD] = baseline ? baseline->runs : 0;
     f->known = is_hidden(f, position);
-    if (f->known) {
-        sim_text_clear(&f->path);
-        sim_text_put(&f->path, f->known_as[mixed_check_kind(check_of(f, position))].at);
-    }
+    if (f->known)
+        sim_text_set(&f->path, f->known_as[mixed_check_kind(check_of(f, position))].at);
     const finding_example deciding = f->examples[position];
     f->examples[position] = f->examples[0];
     f->examples[0] = deciding;

@@ -77,9 +77,8 @@ static const pair *play(player *p, const char *text, uint64_t seed)
     for (size_t i = 0; i < p->n; i++)
         if (p->played[i].text_hash == hash && p->played[i].seed == seed)
             return &p->played[i];
-    p->played = sim_grow(p->played, &p->capacity, p->n + 1, sizeof *p->played);
-    pair *added = &p->played[p->n++];
-    *added = (pair){.text_hash = hash, .seed = seed};
+    SIM_APPEND(p->played, p->n, p->capacity, (pair){.text_hash = hash, .seed = seed});
+    pair *added = &p->played[p->n - 1];
     for (build_side side = 0; side < BUILDS; side++)
         builds_measure(side, &(build_trial){.text = text, .stop = p->stop}, seed,
                        &added->of[side]);

@@ -82,8 +82,7 @@ static uint64_t hash_event(const sim_event *event)
 static void record_event(void *self, const sim_event *event)
 {
     history *h = self;
-    h->hashes = sim_grow(h->hashes, &h->capacity, h->n + 1, sizeof *h->hashes);
-    h->hashes[h->n++] = hash_event(event);
+    SIM_APPEND(h->hashes, h->n, h->capacity, hash_event(event));
 }
 
 static void compare_event(void *self, const sim_event *event)
@@ -277,8 +276,7 @@ bool try_random_runs_again(trial *a)
                               .isolate = i < h->runs ? NULL : outside_isolator(a->engine)});
     }
     outside_reuse(false);
-    sim_text difference = {0};
-    sim_text_format(&difference, "random run %" PRIu32 " differs", h->repeated + 1);
+    sim_text difference = sim_text_formatted("random run %" PRIu32 " differs", h->repeated + 1);
     if (h->differs_at)
         sim_text_format(&difference, " from its event %" PRIu64 " (%s) on", h->differs_at,
                         sim_event_kind_name(h->differing_kind));

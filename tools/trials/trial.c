@@ -279,8 +279,7 @@ static void await_late_commits(trial *a, sim_id id)
 bool trial_shows(trial *a, sim_id id, const char *state)
 {
     await_late_commits(a, id);
-    sim_text text = {0};
-    sim_text_put(&text, "");
+    sim_text text = sim_text_of("");
     sim_app_show(a->t, id, &text);
     const bool good = trial_expect(
         a, strcmp(text.at, state) == 0,

@@ -96,8 +96,7 @@ void wasm_debugger_take(run *r, const char *combination)
     debugger_switch_trace(&session, 1);
     run_free(&last_run);
     last_run = *r;
-    sim_text_clear(&last_combination);
-    sim_text_put(&last_combination, trace_or_empty(combination));
+    sim_text_set(&last_combination, trace_or_empty(combination));
 }
 
 const trace *wasm_debugger_trace(void)

@@ -21,8 +21,7 @@ static void parse(const char *path, const char *text, size_t len,
     const uint32_t n = scenario_combinations_n(s);
     all.title = scenario_title(s);
     for (uint32_t i = 0; !mistakes.errors && (i < n || !i); i++) {
-        sim_text name = {0};
-        sim_text_put(&name, "");
+        sim_text name = sim_text_of("");
         if (n)
             scenario_combination_name(s, i, over, &name);
         bool is_new = true; /* an override can make two combinations the same */
@@ -60,10 +59,8 @@ bool wasm_measure_seed(const char *path, const char *text, size_t len, scenario_
         s->runs += ending >= RUN_END_PASSED;
         s->failed += ending > RUN_END_PASSED;
         s->result = s->failed ? "failed" : s->runs ? "passed" : "not applicable";
-        for (size_t k = 0; ending >= RUN_END_PASSED && k < outcome.measured->n; k++) {
-            s->values = sim_grow(s->values, &capacities[i], s->values_n + 1, sizeof *s->values);
-            s->values[s->values_n++] = outcome.measured->at[k];
-        }
+        for (size_t k = 0; ending >= RUN_END_PASSED && k < outcome.measured->n; k++)
+            SIM_APPEND(s->values, s->values_n, capacities[i], outcome.measured->at[k]);
         scenario_outcome_free(&outcome);
         sim_free(cluster);
     }

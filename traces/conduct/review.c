@@ -3,7 +3,6 @@
 #include "sim/base/memory.h"
 #include "sim/membership.h"
 #include "traces/model/replies.h"
-#include "traces/model/rules.h"
 
 #include <assert.h>
 #include <stdarg.h>
@@ -96,17 +95,13 @@ trace_breach *review_accuse(review *r, const server *s, conduct_rule rule,
 
 const trace_node *review_node(const review *r, sim_id id)
 {
-    uint32_t n;
-    const trace_node *nodes = trace_model_nodes(r->model, &n);
-    assert(id >= 1 && id <= n);
-    return &nodes[id - 1];
+    return trace_model_node(r->model, id);
 }
 
 const trace_node *review_final_node(const review *r, sim_id id)
 {
-    uint32_t n;
     assert(r->violation && id);
-    return &trace_model_nodes(r->final, &n)[id - 1];
+    return trace_model_node(r->final, id);
 }
 
 const trace_event *review_fact(const review *r, int fact)
@@ -169,9 +164,8 @@ const char *review_names(review *r, sim_set set)
 
 const char *review_members(review *r, const sim_membership *members)
 {
-    sim_text text = {0};
-    sim_text_format(&text, "the members that %s reports (",
-                    r->is_hosted ? "its adapter" : "it");
+    sim_text text = sim_text_formatted("the members that %s reports (",
+                                       r->is_hosted ? "its adapter" : "it");
     sim_membership_put(members, r->t->names, &text);
     sim_text_char(&text, ')');
     return keep_text(r, &text);

@@ -3,6 +3,7 @@
  * Raft orders some lines of different logs: a vote follows its request, and a leader is seen
  * after it has won. These pairs correct the clocks, and then decide where drift or stamps of
  * whole seconds would give a wrong order. */
+#include "sim/base/compare.h"
 #include "sim/base/lower_bound.h"
 #include "sim/base/memory.h"
 #include "traces/import/log_facts.h"
@@ -89,8 +90,8 @@ typedef struct election {
 static int by_term(const void *a, const void *b)
 {
     const election *x = a, *y = b;
-    return x->term != y->term ? LOG_COMPARE(x->term, y->term)
-                              : LOG_COMPARE(x->position, y->position);
+    return x->term != y->term ? SIM_COMPARE(x->term, y->term)
+                              : SIM_COMPARE(x->position, y->position);
 }
 
 /* Two majorities share a voter, so a term is won after the previous winner began its campaign.

@@ -2,6 +2,7 @@
  *
  * A cause and its effect in two logs bound the difference of their clocks. A clock is shifted
  * by the least amount that satisfies its bounds, unless there is evidence for more. */
+#include "sim/base/compare.h"
 #include "sim/base/memory.h"
 #include "traces/import/log_facts.h"
 
@@ -99,7 +100,7 @@ static void add_guesses(clocks *c, sim_id witness, sim_id leader, sim_id placed)
 
 static int by_value(const void *a, const void *b)
 {
-    return LOG_COMPARE(*(const int64_t *)a, *(const int64_t *)b);
+    return SIM_COMPARE(*(const int64_t *)a, *(const int64_t *)b);
 }
 
 /* Returns the shift on which most guesses agree. Clocks that do not contradict each other are

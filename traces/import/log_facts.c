@@ -1,6 +1,7 @@
 /* log_facts.c - helpers for all stages of an import (see log_facts.h). */
 #include "traces/import/log_facts.h"
 
+#include "sim/base/compare.h"
 #include "sim/base/shell.h"
 
 #include <inttypes.h>
@@ -23,8 +24,8 @@ static const char *take(log_import *import, sim_text *text)
 
 const char *log_place(log_import *import, const log_fact *fact)
 {
-    sim_text text = {0};
-    sim_text_format(&text, "%s:%" PRIu64, log_file_of(import, fact)->name, fact->line);
+    sim_text text =
+        sim_text_formatted("%s:%" PRIu64, log_file_of(import, fact)->name, fact->line);
     return take(import, &text);
 }
 
@@ -83,15 +84,15 @@ void log_sort(log_facts *facts, int (*compare)(const void *, const void *))
 
 int log_by_order(const void *a, const void *b)
 {
-    return LOG_COMPARE(((const log_fact *)a)->order, ((const log_fact *)b)->order);
+    return SIM_COMPARE(((const log_fact *)a)->order, ((const log_fact *)b)->order);
 }
 
 int log_by_server(const void *a, const void *b)
 {
     const log_fact *x = a, *y = b;
     if (x->cluster != y->cluster)
-        return LOG_COMPARE(x->cluster, y->cluster);
-    return x->server != y->server ? LOG_COMPARE(x->server, y->server) : log_by_order(a, b);
+        return SIM_COMPARE(x->cluster, y->cluster);
+    return x->server != y->server ? SIM_COMPARE(x->server, y->server) : log_by_order(a, b);
 }
 
 static bool next_range(log_facts all, log_facts *range, bool one_server)

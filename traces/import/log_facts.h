@@ -130,7 +130,6 @@ static inline void log_discount_lines(log_import *import, uint64_t lines)
     tally->used -= lines;
     tally->without_event += lines;
 }
-#define LOG_COMPARE(a, b) (((a) > (b)) - ((a) < (b)))
 
 /* Returns the import's only copy of this text. */
 const char *log_text(log_import *import, const char *text, size_t len);

@@ -138,8 +138,7 @@ static size_t definition_name_length(const char *text)
  * `limit`. Returns the place in the line at which that happened, or else its end. */
 static const char *expand(parser *p, size_t limit)
 {
-    sim_text_clear(&p->scratch);
-    sim_text_put(&p->scratch, "");
+    sim_text_set(&p->scratch, "");
     const char *s = p->at;
     for (size_t len; *s; s += len) {
         len = *s == '{' ? definition_name_length(s + 1) : 0;

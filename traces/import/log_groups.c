@@ -2,6 +2,7 @@
  *
  * A recording has a limited number of nodes. If the groups name more servers, those with two
  * leaders in a term come first, and then those with the most leaderships. */
+#include "sim/base/compare.h"
 #include "sim/base/memory.h"
 #include "traces/import/log_facts.h"
 #include "traces/import/log_names.h"
@@ -18,7 +19,7 @@ typedef struct group_facts {
 static int by_group(const void *a, const void *b)
 {
     const log_fact *x = a, *y = b;
-    return x->group != y->group ? LOG_COMPARE(x->group, y->group) : log_by_order(a, b);
+    return x->group != y->group ? SIM_COMPARE(x->group, y->group) : log_by_order(a, b);
 }
 
 static int by_name(const void *a, const void *b)
@@ -33,8 +34,8 @@ static int by_importance(const void *a, const void *b)
     if (x->two_leaders != y->two_leaders)
         return x->two_leaders ? -1 : 1;
     if (x->led_terms != y->led_terms)
-        return LOG_COMPARE(y->led_terms, x->led_terms);
-    return x->lines != y->lines ? LOG_COMPARE(y->lines, x->lines) : by_name(a, b);
+        return SIM_COMPARE(y->led_terms, x->led_terms);
+    return x->lines != y->lines ? SIM_COMPARE(y->lines, x->lines) : by_name(a, b);
 }
 
 static uint64_t count_lines(log_facts facts)

@@ -3,11 +3,11 @@
  *
  * A piece is a run of lines whose order is trusted. It ends with its file, or where the time
  * jumps back because files were concatenated. Pieces are merged by time and term. */
+#include "sim/base/compare.h"
 #include "sim/base/memory.h"
 #include "traces/import/log_facts.h"
 
 #include <assert.h>
-#include <inttypes.h>
 #include <stdlib.h>
 
 #define CAMPAIGN_US_MAX LOG_MINUTE /* after this, the log may have a gap */
@@ -92,11 +92,11 @@ static int by_age(const void *a, const void *b)
     const log_facts *x = a, *y = b;
     const log_fact *x_last = &x->at[x->n - 1], *y_last = &y->at[y->n - 1];
     if (x->at->at_us != y->at->at_us)
-        return LOG_COMPARE(x->at->at_us, y->at->at_us);
+        return SIM_COMPARE(x->at->at_us, y->at->at_us);
     if (x_last->at_us != y_last->at_us)
-        return LOG_COMPARE(x_last->at_us, y_last->at_us);
+        return SIM_COMPARE(x_last->at_us, y_last->at_us);
     if (x->at->next_term != y->at->next_term)
-        return LOG_COMPARE(x->at->next_term, y->at->next_term);
+        return SIM_COMPARE(x->at->next_term, y->at->next_term);
     return log_by_order(x->at, y->at);
 }
 
@@ -105,10 +105,10 @@ static int by_second_and_term(const void *a, const void *b)
 {
     const log_fact *x = a, *y = b;
     if (x->at_us / LOG_SECOND != y->at_us / LOG_SECOND)
-        return LOG_COMPARE(x->at_us, y->at_us);
+        return SIM_COMPARE(x->at_us, y->at_us);
     if (x->nearby_term != y->nearby_term)
-        return LOG_COMPARE(x->nearby_term, y->nearby_term);
-    return x->piece != y->piece ? LOG_COMPARE(x->piece, y->piece) : log_by_order(a, b);
+        return SIM_COMPARE(x->nearby_term, y->nearby_term);
+    return x->piece != y->piece ? SIM_COMPARE(x->piece, y->piece) : log_by_order(a, b);
 }
 
 /* Of the copies of a line, the one in the piece with the most facts in that second is kept, or

@@ -97,8 +97,7 @@ static log_stream *open_stream(log_labels *labels, const log_fact *fact)
             ? part->host
             : log_path_stem(import, *part->host ? part->host : log_file_of(import, fact)->name);
     const char *title = log_path_component(import, stream->stem, 0);
-    sim_text place = {0};
-    sim_text_format(&place, "\n%s\n%s", stream->stem, part->program);
+    sim_text place = sim_text_formatted("\n%s\n%s", stream->stem, part->program);
     stream->place = key_number(&import->labels, place.at, place.len);
     stream->title = key_number(&import->labels, title, strlen(title));
     sim_text_free(&place);

@@ -8,7 +8,6 @@
 #include "traces/import/log_matcher.h"
 #include "traces/import/log_remarks.h"
 
-#include <ctype.h>
 #include <inttypes.h>
 #include <stdlib.h>
 

@@ -7,6 +7,7 @@
  * A log at the level WARN omits elections, a former leader's threads log late, and an excerpt
  * may have gaps. The rules about roles and terms therefore need lines that are close in time.
  */
+#include "sim/base/compare.h"
 #include "sim/base/memory.h"
 #include "traces/import/log_labels.h"
 
@@ -173,7 +174,7 @@ static log_stream *suspect_of(const log_labels *labels, const log_fact *fact)
 static int by_time(const void *a, const void *b)
 {
     const log_fact *x = *(const log_fact *const *)a, *y = *(const log_fact *const *)b;
-    return x->at_us != y->at_us ? LOG_COMPARE(x->at_us, y->at_us) : log_by_order(x, y);
+    return x->at_us != y->at_us ? SIM_COMPARE(x->at_us, y->at_us) : log_by_order(x, y);
 }
 
 /* Logs that were joined end to end contradict each other only in the order of time. Terms do

@@ -1,5 +1,6 @@
 /* log_names.c - see log_names.h. */
 #include "traces/import/log_names.h"
+#include "sim/base/compare.h"
 
 #include <ctype.h>
 #include <inttypes.h>
@@ -37,11 +38,11 @@ int log_name_compare(const char *a, const char *b)
     for (; *a && *b; a++, b++) {
         const size_t x = strspn(a, "0123456789"), y = strspn(b, "0123456789");
         if (x && y && x != y)
-            return LOG_COMPARE(x, y);
+            return SIM_COMPARE(x, y);
         if (*a != *b)
             break;
     }
-    return LOG_COMPARE((uint8_t)*a, (uint8_t)*b);
+    return SIM_COMPARE((uint8_t)*a, (uint8_t)*b);
 }
 
 /* A node's name cannot contain the separators of a recording. */

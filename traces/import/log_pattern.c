@@ -187,10 +187,8 @@ void log_pattern_literal(const char *source, sim_text *out)
             sim_text_clear(&run);
         else
             sim_text_char(&run, *s);
-        if (run.len > out->len) {
-            sim_text_clear(out);
-            sim_text_put(out, run.at);
-        }
+        if (run.len > out->len)
+            sim_text_set(out, run.at);
         if (escaped)
             continue;
         depth += (*s == '(') - (*s == ')');

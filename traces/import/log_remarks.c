@@ -1,6 +1,7 @@
 /* log_remarks.c - see log_remarks.h. */
 #include "traces/import/log_remarks.h"
 
+#include "sim/base/compare.h"
 #include "sim/base/hash.h"
 #include "sim/base/memory.h"
 
@@ -204,8 +205,8 @@ static int compare_kinds(const log_remark *x, const log_remark *y)
         strcmp(x->writer ? x->writer : x->first.file, y->writer ? y->writer : y->first.file);
     if (by_writer)
         return by_writer;
-    return x->shape != y->shape ? LOG_COMPARE(x->shape, y->shape)
-                                : LOG_COMPARE(x->peer, y->peer);
+    return x->shape != y->shape ? SIM_COMPARE(x->shape, y->shape)
+                                : SIM_COMPARE(x->peer, y->peer);
 }
 
 bool log_remarks_are_alike(const log_remark *a, const log_remark *b)
@@ -220,11 +221,11 @@ static int by_kind_and_time(const void *a, const void *b)
     if (compare_kinds(x, y))
         return compare_kinds(x, y);
     if (x->first.wall_us != y->first.wall_us)
-        return LOG_COMPARE(x->first.wall_us, y->first.wall_us);
+        return SIM_COMPARE(x->first.wall_us, y->first.wall_us);
     if (x->count != y->count)
-        return LOG_COMPARE(y->count, x->count);
+        return SIM_COMPARE(y->count, x->count);
     return x->first.file != y->first.file ? strcmp(x->first.file, y->first.file)
-                                          : LOG_COMPARE(x->first.line, y->first.line);
+                                          : SIM_COMPARE(x->first.line, y->first.line);
 }
 
 /* Runs of one server that overlap in time come from overlapping files. False: they do not. */

@@ -1,9 +1,6 @@
 /* log_repair.c - undoes what happened to a file: incomplete stamps, cut lines, reversed order.
  */
-#include "sim/base/memory.h"
 #include "traces/import/log_facts.h"
-
-#include <stdlib.h>
 
 enum { CUTS_MAX = 100 };     /* in one file */
 enum { TERM_STEP_MAX = 10 }; /* that is plausible from one line to the next */

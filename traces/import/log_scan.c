@@ -43,8 +43,7 @@ static bool has_binary_bytes(const char *at, size_t len)
  * of lines readable, which would become false facts. Always returns false. */
 static bool abandon(scanner *s, uint64_t line, const sim_decode_error *cause)
 {
-    sim_text place = {0};
-    sim_text_put(&place, s->file->name);
+    sim_text place = sim_text_of(s->file->name);
     if (line)
         sim_text_format(&place, ":%" PRIu64 ": another file begins here, and", line);
     else

@@ -5,6 +5,7 @@
  * the events that can come next, the earliest by the clocks set right does.  An arrival can
  * come when its send has. */
 #include "traces/merge.h"
+#include "sim/base/compare.h"
 
 #include "sim/base/memory.h"
 #include "traces/io/record.h"
@@ -145,8 +146,7 @@ static bool has_id(sim_event_kind kind)
 
 static void add_line(server *s, line l)
 {
-    s->lines = sim_grow(s->lines, &s->capacity, s->n + 1, sizeof *s->lines);
-    s->lines[s->n++] = l;
+    SIM_APPEND(s->lines, s->n, s->capacity, l);
 }
 
 /* Reads what the order depends on. The rest is checked when the line is written. */
@@ -174,10 +174,9 @@ static bool read_event(merge *m, server *s, sim_json *event, line l)
             is_request ? from : trace_node_of(m->reader->t, sim_json_get(event, "to")->text);
         if (to < 0)
             return refuse(m, "", "'to' is no node of the header");
-        m->messages = sim_grow(m->messages, &m->messages_capacity, m->messages_n + 1,
-                               sizeof *m->messages);
-        m->messages[m->messages_n++] = (message){l.id, l.at_us, .from = (uint8_t)from,
-                                                 .to = (uint8_t)to, .is_request = is_request};
+        SIM_APPEND(m->messages, m->messages_n, m->messages_capacity,
+                   (message){l.id, l.at_us, .from = (uint8_t)from, .to = (uint8_t)to,
+                             .is_request = is_request});
     }
     /* A killed server records no crash, so it is taken to have stopped after its last line. */
     if (kind == SIM_EVENT_RESTART && before && before->kind != SIM_EVENT_CRASH)
@@ -283,8 +282,7 @@ static message *find(const merge *m, const line *l)
 
 static bool sort_messages(merge *m)
 {
-    if (m->messages_n)
-        qsort(m->messages, m->messages_n, sizeof *m->messages, by_id);
+    SIM_SORT(m->messages, m->messages_n, by_id);
     for (size_t i = 1; i < m->messages_n; i++)
         if (!m->messages[i].is_request && m->messages[i].id == m->messages[i - 1].id)
             return trace_refuse(m->reader, "begin with a random number, and count from there",
@@ -421,8 +419,7 @@ static void put_own(merge *m, const line *l, bool renumbered)
         put_number(m, ",\"wall_us\":", at->number);
     if (trace_take(event, "source"))
         return;
-    const char *path = trace_or_empty(m->files[l->file].path), *slash = strrchr(path, '/');
-    path = slash ? slash + 1 : path;
+    const char *path = sim_file_name(trace_or_empty(m->files[l->file].path));
     trace_out_put(m->o, ",\"source\":\"");
     trace_out_json_inside(m->o, path, strlen(path));
     put_number(m, ":", l->number);

@@ -4,7 +4,6 @@
 #include "sim/base/memory.h"
 
 #include <assert.h>
-#include <inttypes.h>
 #include <stdlib.h>
 
 trace_out *trace_out_new(trace_sink sink)

@@ -27,8 +27,7 @@ static void take_own(void *self, const sim_field *f)
         snprintf(digits, 24, "%" PRIu64, v.number);
         v = (trace_value){v.name, TRACE_TEXT, .text = digits};
     }
-    r->own = sim_grow(r->own, &r->capacity, r->own_n + 1, sizeof *r->own);
-    r->own[r->own_n++] = v;
+    SIM_APPEND(r->own, r->own_n, r->capacity, v);
 }
 
 static void record_event(void *self, const sim_event *n)

@@ -53,8 +53,7 @@ static void end_log_with(recorded_node *n, sim_entry_id last)
 {
     if (cut_log(n, last.index).term == last.term)
         return;
-    n->runs = sim_grow(n->runs, &n->capacity, n->runs_n + 1, sizeof *n->runs);
-    n->runs[n->runs_n++] = last;
+    SIM_APPEND(n->runs, n->runs_n, n->capacity, last);
 }
 
 /* A node starts with what it had, unless the line says otherwise. A note may give the state of
@@ -141,7 +140,8 @@ void recording_complete(trace_reader *p, trace_record *record)
     } else if (e->kind == SIM_EVENT_APPLY) {
         s = (sim_state){SIM_STATE_APPLIED, .applied = e->as.apply.to};
     } else if (t->imported) {
-        s = (sim_state){e->kind == SIM_EVENT_RESTART ? SIM_STATE_ROLE : 0, .role = SIM_FOLLOWER};
+        s = (sim_state){e->kind == SIM_EVENT_RESTART ? SIM_STATE_ROLE : 0,
+                        .role = SIM_FOLLOWER};
     } else if (e->kind == SIM_EVENT_RESTART || trace_opens(e->kind, unknown, &e->state)) {
         s = starting_state(n, e);
         if (unknown & SIM_STATE_LAST && s.last.index > t->older_entries)

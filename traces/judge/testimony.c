@@ -87,8 +87,7 @@ typedef struct fact {
 
 static void describe(const testimony *all, fact f, char *out, size_t bytes)
 {
-    sim_text text = {0};
-    sim_text_format(&text, "%s ", all->names[f.subject]);
+    sim_text text = sim_text_formatted("%s ", all->names[f.subject]);
     if (f.verb)
         sim_text_put(&text, f.verb);
     else

@@ -45,9 +45,8 @@ static sim_id first_lagging(const sim *t, sim_id leader, sim_set followers)
 /* A view as a condition on the node. */
 static char *describe(lang_run *r, sim_id node, sim_id leader, const sim_view *view)
 {
-    sim_text text = {0};
-    sim_text_format(
-        &text, "%s last %" PRIu64 "@%" PRIu64 " commit %" PRIu64 " term %" PRIu64 " follows %s",
+    sim_text text = sim_text_formatted(
+        "%s last %" PRIu64 "@%" PRIu64 " commit %" PRIu64 " term %" PRIu64 " follows %s",
         lang_name(r, node), view->last.index, view->last.term, view->commit, view->term,
         leader && leader != node ? lang_name(r, leader) : "nobody");
     return lang_keep(&r->out->arena, &text);

@@ -49,9 +49,9 @@ bool lang_cut_shape(lang_run *r, const lang_args *a)
 {
     sim_id *places = r->places;
     place_nodes(r, places);
-    sim_text lines = {0};
-    sim_text_format(&lines, "The shape of line %u, laid around %s%s, is\n", r->step->trace_line,
-                    lang_leader(r) ? "the leader " : "", lang_name(r, places[0]));
+    sim_text lines =
+        sim_text_formatted("The shape of line %u, laid around %s%s, is\n", r->step->trace_line,
+                           lang_leader(r) ? "the leader " : "", lang_name(r, places[0]));
     for (uint32_t from = 0; from < SIM_SHAPE_NODES_MAX; from++) {
         for (int is_one_way = 0; is_one_way < 2; is_one_way++) {
             const uint32_t targets = sim_shape_targets(a->number, from, is_one_way);

@@ -12,11 +12,8 @@ static bool follow_request(lang_parser *p, lang_predicate *out)
     scenario *s = p->s;
     while (out->followed < s->followed_n && s->followed[out->followed] != out->request)
         out->followed++;
-    if (out->followed == s->followed_n && !p->dry) {
-        s->followed = sim_grow(s->followed, &s->followed_capacity, s->followed_n + 1,
-                               sizeof *s->followed);
-        s->followed[s->followed_n++] = out->request;
-    }
+    if (out->followed == s->followed_n && !p->dry)
+        SIM_APPEND(s->followed, s->followed_n, s->followed_capacity, out->request);
     return true;
 }
 

@@ -86,8 +86,7 @@ draft draft_replace(mender *m, const draft *d, uint32_t at, uint32_t n, const ch
 
 draft_word draft_quote(mender *m, const draft *d, uint32_t first, uint32_t end)
 {
-    sim_text text = {0};
-    sim_text_put(&text, "");
+    sim_text text = sim_text_of("");
     for (const draft_word *word = d->words + first; word < d->words + end; word++)
         sim_text_format(&text, "%s%s", text.len ? " " : "",
                         word->written ? word->written : word->token.text);

@@ -471,8 +471,7 @@ bool draft_split_word(mender *m, const draft *d, const draft_verdict *v, uint32_
                       draft *out)
 {
     const char *word = draft_text(d, v->at);
-    sim_text words = {0};
-    sim_text_put(&words, "");
+    sim_text words = sim_text_of("");
     for (const char *at = word; *at; at++) {
         const bool is_hump =
             at > word && isupper((unsigned char)*at) && islower((unsigned char)at[-1]);

@@ -205,11 +205,9 @@ void rerun_list_handovers(rerun_candidates *out)
                                        scenario_words(line, 1, 2)};
         for (size_t i = 0; i < 2; i++) {
             rerun_change change = {0};
-            sim_text text = {0};
-            sim_text_format(&text, "transfer %.*s", (int)nodes[i].len, nodes[i].at);
+            sim_text text = sim_text_formatted("transfer %.*s", (int)nodes[i].len, nodes[i].at);
             rerun_add_edit(&change, SCENARIO_INSERT, line->place, text.at);
-            sim_text_clear(&text);
-            sim_text_put(&text, "advance ");
+            sim_text_set(&text, "advance ");
             sim_text_us(&text, x->options.election_timeout.low);
             rerun_add_edit(&change, SCENARIO_INSERT, line->place, text.at);
             rerun_offer_change(out, (rerun_idea){RERUN_HAND_OVER, line, 0}, &change);
@@ -242,8 +240,7 @@ static void offer_election(rerun_candidates *out, size_t step, sim_id node)
 {
     const rerun_subject *x = out->subject;
     const rerun_idea idea = {RERUN_ELECT, rerun_line_of(x, step), 0};
-    sim_text line = {0};
-    sim_text_format(&line, "elect %s", scenario_config(x->s)->names[node - 1]);
+    sim_text line = sim_text_formatted("elect %s", scenario_config(x->s)->names[node - 1]);
     if (!rerun_moment_at(x, step)->has_had_leader)
         offer_before(out, idea, 0, line.at);
     offer_before(out, idea, step, line.at);
@@ -254,8 +251,7 @@ static void offer_election(rerun_candidates *out, size_t step, sim_id node)
 static void offer_any_leader(rerun_candidates *out, size_t step, const rerun_moment *moment)
 {
     const rerun_subject *x = out->subject;
-    sim_text line = {0};
-    sim_text_put(&line, "await leader");
+    sim_text line = sim_text_of("await leader");
     if (moment->leader)
         sim_text_format(&line, " other than %s",
                         scenario_config(x->s)->names[moment->leader - 1]);
@@ -382,8 +378,8 @@ void rerun_list_await(rerun_candidates *out)
     if (line->head.role != SCENARIO_ROLE_EXPECT || !part)
         return;
     const scenario_span condition = scenario_words(line, part->first, part->end);
-    sim_text await = {0};
-    sim_text_format(&await, "await %.*s within " RERUN_AMPLE, (int)condition.len, condition.at);
+    sim_text await =
+        sim_text_formatted("await %.*s within " RERUN_AMPLE, (int)condition.len, condition.at);
     rerun_offer(out, (rerun_idea){RERUN_AWAIT, line, 0}, SCENARIO_REPLACE, line->place,
                 await.at);
     sim_text_free(&await);

@@ -71,8 +71,7 @@ static void offer_exclusions(rerun_candidates *out, size_t step, const scenario_
     if (idea.about->head.role == SCENARIO_ROLE_EXPECT || !leader)
         return;
     offer_let_names(out, idea, part, lead);
-    sim_text words = {0};
-    sim_text_format(&words, "%s%s", lead, scenario_config(x->s)->names[leader - 1]);
+    sim_text words = sim_text_formatted("%s%s", lead, scenario_config(x->s)->names[leader - 1]);
     rerun_offer_variant(out, idea, part->first, part->end, words.at);
     sim_text_free(&words);
 }

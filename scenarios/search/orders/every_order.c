@@ -115,8 +115,7 @@ static bool push_choice(search *s)
     s->checkpoint_bytes += sim_checkpoint_bytes(next.checkpoint);
     if (next.checkpoint)
         s->state_kib = sim_checkpoint_bytes(next.checkpoint) >> 10;
-    s->path = sim_grow(s->path, &s->path_capacity, s->depth + 1, sizeof *s->path);
-    s->path[s->depth++] = next;
+    SIM_APPEND(s->path, s->depth, s->path_capacity, next);
     return fits_in_memory(s, 0);
 }
 

@@ -2,7 +2,6 @@
 #include "scenarios/search/orders/transcript.h"
 
 #include <inttypes.h>
-#include <string.h>
 
 /* Returns the text to which the next line is appended. */
 static sim_text *next_line(orders_transcript *to)

@@ -108,8 +108,7 @@ uint64_t orders_walk_fingerprint(const orders_walk *w)
 
 static void add_move(orders_moves *moves, orders_move_kind kind, uint64_t target)
 {
-    moves->at = sim_grow(moves->at, &moves->capacity, moves->n + 1, sizeof *moves->at);
-    moves->at[moves->n++] = (orders_move){kind, target};
+    SIM_LIST_ADD(moves, (orders_move){kind, target});
 }
 
 /* Adds a move for the first deliverable message of each link. */

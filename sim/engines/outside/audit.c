@@ -324,9 +324,7 @@ void outside_audit_missing_declaration(sim_text *out)
 {
     if (!running.found[BREAKS_BLOCKING].order)
         return;
-    sim_text text = {0};
-    sim_text_format(
-        &text,
+    sim_text text = sim_text_formatted(
         "%s. A library may do that if it saves its entries later, as in groups. Its "
         "adapter must then declare `blocking_writes` (About.BlockingWrites in Go), "
         "and this one does not. See docs/engine_protocol.md#blocking-writes.",

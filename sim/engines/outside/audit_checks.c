@@ -521,9 +521,7 @@ static void keep_if_suspect(audit *a, const audit_call *call, const sim_message 
     if (!s.term && !s.last.index && !s.match && !s.entry.is_known)
         return;
     s.hash = sim_message_hash(&a->real, m);
-    a->suspects =
-        sim_grow(a->suspects, &a->suspects_capacity, a->suspects_n + 1, sizeof *a->suspects);
-    a->suspects[a->suspects_n++] = s;
+    SIM_APPEND(a->suspects, a->suspects_n, a->suspects_capacity, s);
 }
 
 static void check_sent(audit *a, const audit_call *call, const sim_message *m)
@@ -533,12 +531,9 @@ static void check_sent(audit *a, const audit_call *call, const sim_message *m)
     if (a->real.message_claim)
         check_claim(a, n, m, &d);
     check_checksums(a, n, "sends", d.first, d.entries, d.entries_n);
-    if (d.kind.topic == SIM_RPC_SNAPSHOT) {
-        a->snapshot_messages =
-            sim_grow(a->snapshot_messages, &a->snapshot_messages_capacity,
-                     a->snapshot_messages_n + 1, sizeof *a->snapshot_messages);
-        a->snapshot_messages[a->snapshot_messages_n++] = sim_message_hash(&a->real, m);
-    }
+    if (d.kind.topic == SIM_RPC_SNAPSHOT)
+        SIM_APPEND(a->snapshot_messages, a->snapshot_messages_n, a->snapshot_messages_capacity,
+                   sim_message_hash(&a->real, m));
     if (sim_is_request(d.kind, SIM_RPC_SNAPSHOT) && d.has_last && n->snapshot_index)
         check_snapshot_term(a, n, "sends", check_snapshot(a, n, "sends", d.last.index, NULL),
                             d.last.term);

@@ -35,12 +35,6 @@ void outside_backtrace_capture(void)
     frames_n = os_backtrace(frames, FRAMES_MAX);
 }
 
-static const char *file_name(const char *path)
-{
-    const char *slash = strrchr(path, '/');
-    return slash ? slash + 1 : path;
-}
-
 /* place: as "raft.c:12". */
 static void add_function(source *s, const char *function, char *place)
 {
@@ -99,7 +93,7 @@ static const source *source_of(const char *address)
     ask_addr2line(info.dli_fname, offset, s);
     if (!s->is_known)
         sim_text_format(&s->lines, "  at %s (%s+%s)\n", info.dli_sname ? info.dli_sname : "?",
-                        file_name(info.dli_fname), offset);
+                        sim_file_name(info.dli_fname), offset);
     return s;
 }
 
@@ -108,7 +102,7 @@ static bool is_runtime(const char *library)
     static const char *const names[] = {"libc.so", "libgcc_s.", "libstdc++.", "libasan.",
                                         "linux-vdso."};
     for (size_t i = 0; i < sizeof names / sizeof *names; i++)
-        if (sim_starts_with(file_name(library), names[i]))
+        if (sim_starts_with(sim_file_name(library), names[i]))
             return true;
     return false;
 }
@@ -221,7 +215,7 @@ static bool is_in_library(int frame, const char *name)
 {
     Dl_info info;
     return frame < frames_n && look_up_caller(frame, &info) &&
-           sim_starts_with(file_name(info.dli_fname), name);
+           sim_starts_with(sim_file_name(info.dli_fname), name);
 }
 
 bool outside_backtrace_shows_bad_memory(void)

@@ -67,11 +67,6 @@ void outside_commands_add(outside_commands *list, uint64_t ticket, const sim_ent
 
 /* ---- finding an entry's command ---------------------------------------------------------- */
 
-static bool is_same_id(sim_entry_id a, sim_entry_id b)
-{
-    return a.index == b.index && a.term == b.term;
-}
-
 static bool is_original(const outside_command *command, const sim_entry *e)
 {
     return command->data == e->data && command->bytes == e->bytes && command->kind == e->kind;
@@ -87,7 +82,7 @@ static bool stands_at(const outside_commands *list, const sim_entry *e, sim_entr
 {
     for (uint32_t i = list->n ? *bucket_of(list, at.index) : 0; i; i = list->at[i - 1].next) {
         const outside_command *command = &list->at[i - 1];
-        if (is_same_id(command->at, at) &&
+        if (sim_same_entry(command->at, at) &&
             (is_original(command, e) ||
              (list->has_copies && command->checksum == content_of(e))))
             return true;
@@ -258,7 +253,8 @@ static bool has_equal_at(const outside_commands *list, const outside_command *co
                          sim_entry_id at)
 {
     for (uint32_t i = *bucket_of(list, at.index); i; i = list->at[i - 1].next)
-        if (is_same_id(list->at[i - 1].at, at) && list->at[i - 1].checksum == command->checksum)
+        if (sim_same_entry(list->at[i - 1].at, at) &&
+            list->at[i - 1].checksum == command->checksum)
             return true;
     return false;
 }

@@ -164,12 +164,11 @@ void outside_correction_end(sim_text *out)
     if (!out || r == REPORTS)
         return;
     const struct offset *o = &experiment.offsets[r];
-    sim_text facts = {0};
-    sim_text_format(&facts,
-                    "%s is %" PRId64 " at first, where it must be %" PRIu64
-                    ", and the engine passes this trial if 1 is always %s it",
-                    reports[r].words, (int64_t)o->first, o->right,
-                    o->added == 1 ? "added to" : "taken from");
+    sim_text facts =
+        sim_text_formatted("%s is %" PRId64 " at first, where it must be %" PRIu64
+                           ", and the engine passes this trial if 1 is always %s it",
+                           reports[r].words, (int64_t)o->first, o->right,
+                           o->added == 1 ? "added to" : "taken from");
     outside_contradiction_put(CONTRADICTS_OFFSET, facts.at, out);
     sim_text_free(&facts);
 }

@@ -1,5 +1,6 @@
 /* folder_image.c - see folder_image.h. */
 #include "sim/engines/outside/folder_image.h"
+#include "sim/base/compare.h"
 #include "sim/base/memory.h"
 
 #include <assert.h>
@@ -141,11 +142,10 @@ static char *copy_of(const char *text)
 
 void folder_image_add(folder_image *image, const folder_item *item, file_bytes *bytes)
 {
-    image->at = sim_grow(image->at, &image->capacity, image->n + 1, sizeof *image->at);
-    image->at[image->n++] = (folder_item){.name = copy_of(item->name),
-                                          .mode = item->mode,
-                                          .target = copy_of(item->target),
-                                          .bytes = bytes};
+    SIM_LIST_ADD(image, (folder_item){.name = copy_of(item->name),
+                                      .mode = item->mode,
+                                      .target = copy_of(item->target),
+                                      .bytes = bytes});
 }
 
 static void read_link(reader *r, folder_item item, int parent, const char *name)
@@ -252,8 +252,7 @@ void folder_image_read(folder_image *out, int parent, const char *name, known_fi
     reader r = {.image = out, .files = files, .with_bytes = with_bytes};
     read_folder(&r, parent, name);
     sim_text_free(&r.name);
-    if (out->n)
-        qsort(out->at, out->n, sizeof *out->at, compare_items);
+    SIM_SORT(out->at, out->n, compare_items);
     if (r.has_hard_links)
         join_hard_links(out);
 }

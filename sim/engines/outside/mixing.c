@@ -51,21 +51,16 @@ static void add_word(word_list *list, const char *word)
 
 /* ---- what prevents it -------------------------------------------------------------------- */
 
-static bool are_equal_texts(const char *a, const char *b)
-{
-    return a && b ? strcmp(a, b) == 0 : a == b;
-}
-
 static bool are_equal_types(const sim_engine *a, const sim_engine *b, uint32_t type)
 {
     if (type >= a->type_count || type >= b->type_count ||
         a->types[type].bytes != b->types[type].bytes ||
-        !are_equal_texts(a->types[type].name, b->types[type].name) ||
-        !are_equal_texts(sim_message_alias(a, type), sim_message_alias(b, type)))
+        !sim_equals(a->types[type].name, b->types[type].name) ||
+        !sim_equals(sim_message_alias(a, type), sim_message_alias(b, type)))
         return false;
     const sim_message_value *v = a->types[type].values;
     const sim_message_value *w = b->types[type].values;
-    while (v->name && are_equal_texts(v->name, w->name) && v->kind == w->kind &&
+    while (v->name && sim_equals(v->name, w->name) && v->kind == w->kind &&
            v->offset == w->offset && v->beside == w->beside) {
         v++;
         w++;
@@ -130,8 +125,8 @@ static bool check_declarations(const sim_engine *now, const sim_engine *before,
             is_new != trait->negated ? " (only the new one)" : " (only the old one)", &names);
     }
     note_difference(now->members_count != before->members_count, "members_count", "", &names);
-    note_difference(!are_equal_texts(now->own_files_mode, before->own_files_mode),
-                    "own_files_mode", "", &names);
+    note_difference(!sim_equals(now->own_files_mode, before->own_files_mode), "own_files_mode",
+                    "", &names);
     note_difference(now->writes_state_alone != before->writes_state_alone, "writes_state_alone",
                     "", &names);
     note_difference((now->can ^ before->can) & SIM_CAN_ARM_AFTER_WRITES,
@@ -187,8 +182,7 @@ static void add_own_modes(const sim_engine *engine, const sim_engine *other,
     for (const char *const *mode = engine->modes; mode && *mode; mode++) {
         if (has_word(other->modes, *mode))
             continue;
-        sim_text words = {0};
-        sim_text_format(&words, "the mode %s", *mode);
+        sim_text words = sim_text_formatted("the mode %s", *mode);
         add_word(unshared, words.at);
     }
 }
