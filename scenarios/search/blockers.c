@@ -181,6 +181,12 @@ static const search_blocker_info *election_blocker(const search_traffic *traffic
     return traffic->answered_candidate <= since ? &no_votes : &elections_fail;
 }
 
+/* An engine need not know the entry of a membership that it has read from a snapshot. */
+static uint64_t members_index(const sim_view *v)
+{
+    return v->config_index > v->snapshot.index ? v->config_index : v->snapshot.index;
+}
+
 /* No present node can win.  If none is absent, stored findings have the general cause. */
 static const search_blocker_info *deadlock_blocker(const sim *t, sim_set present)
 {
@@ -191,7 +197,7 @@ static const search_blocker_info *deadlock_blocker(const sim *t, sim_set present
         for (sim_id other = 0; (other = sim_next(present, other));) {
             const sim_view *v = sim_view_of(t, other);
             if (sim_has(v->voters & ~own->voters & ~own->outgoing, id) &&
-                v->config_index > own->config_index && v->last.index < own->last.index)
+                members_index(v) > members_index(own) && v->last.index < own->last.index)
                 return &unaware_voter;
         }
     }

@@ -29,6 +29,16 @@ def test_the_deadlock_is_an_outage_that_no_other_finding_hides(t, options):
     assert new["grade"] == "outage"
 
 
+def test_a_node_whose_snapshot_has_its_removal_is_no_new_voter(t):
+    story = (
+        "cluster 3; tolerant; preset elected n2; remove n2; settle; elect n1; hold disk n1; "
+        "remove n1; settle; remove n3; timeout n3; release disk n1; snapshot n1; shutdown n1; "
+        "restart n1; crash n2; await n1 n3 follows leader within 1min; "
+    )
+    t.wavetank("shrink", *etcd(), t.scenario("x.scenario", story.replace("; ", "\n")))
+    assert "no voter has a log that a quorum" in t.read("found/x-shrunk.scenario")
+
+
 def test_the_core_gets_out_of_the_same_story(t):
     t.wavetank("fuzz", "--seeds", "1..100", t.scenario("x.scenario", STORY)).expect(0)
 
