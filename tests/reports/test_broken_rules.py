@@ -744,3 +744,14 @@ def test_a_node_may_refuse_for_a_state_that_it_reports_only_in_that_step(t, styl
     t.wavetank("run", "--engine", styled, path, env={"STYLE": style}).expect(
         1, out="expected n1 paused", not_out=BYSTANDERS
     )
+
+
+def test_a_pre_vote_for_a_term_that_has_begun_may_be_refused(t):
+    """The refusal takes n4 into that term, but the term's event comes later."""
+    script = """cluster 5; seed 16; timeout n1; timeout n1; timeout n1; timeout n3
+        settle only n2 n3 n5 until n3 leader; drop all; timeout n4; settle; expect n1 paused"""
+    styled = built("tests/engines/styles/styled_plugin.so")
+    path = t.write("x.scenario", script.replace(";", "\n"))
+    t.wavetank("run", "--verbose", "--engine", styled, path, env={"STYLE": "5"}).expect(
+        1, out="expected n1 paused", not_out="a pre-vote, although"
+    )

@@ -162,10 +162,12 @@ typedef struct review {
     server *servers;            /* by id */
     message_facts *messages;
     uint64_t highest_term; /* that any server has been in */
-    uint64_t committed;    /* the highest index that any server has committed */
-    uint64_t decided;      /* the same for a leader that has not shown its commit yet */
-    bool has_own_clock;    /* it asks for wake-ups, so the options need not be its timeouts */
-    bool defers_inputs;    /* it has been seen to handle an input in a later call */
+    /* One PreVote proves that for all, also for one that has waited for its sender's disk. */
+    bool pre_votes_name_next_term;
+    uint64_t committed; /* the highest index that any server has committed */
+    uint64_t decided;   /* the same for a leader that has not shown its commit yet */
+    bool has_own_clock; /* it asks for wake-ups, so the options need not be its timeouts */
+    bool defers_inputs; /* it has been seen to handle an input in a later call */
     bool reports_applies;
     bool has_other_votes; /* it declares another design of elections */
     bool changes_members; /* some server has had a membership entry */

@@ -62,6 +62,8 @@ static void on_event(review *r, server *s, const trace_event *e)
     }
     if (e->kind == SIM_EVENT_DELIVER)
         s->reaction.is_term_new = m->head.term > r->highest_term;
+    if (e->kind == SIM_EVENT_SEND && m->rpc == TRACE_RPC_PRE_VOTE && !m->reply)
+        r->pre_votes_name_next_term |= m->head.term > review_node(r, s->id)->term;
     r->highest_term = e->delta->term > r->highest_term ? e->delta->term : r->highest_term;
     if (r->has_other_votes)
         return;
@@ -148,7 +150,8 @@ static bool owes_pre_vote(const review *r, const server *s)
     const trace_node *after = review_node(r, s->id);
     const trace_event *since = s->contact > s->boot ? s->contact : s->boot;
     const sim_set both = sim_one(s->id) | sim_one(m->from);
-    const bool is_senders_term = m->term == review_node(r, m->from)->term &&
+    const bool is_senders_term = !r->pre_votes_name_next_term &&
+                                 m->term == review_node(r, m->from)->term &&
                                  r->servers[m->from].term_step < trace_send_of(r->t, re->input);
     return m->term + is_senders_term > after->term && f.has_last &&
            !is_behind(f.last, re->before.last) && !*re->before.leader && !*after->leader &&
