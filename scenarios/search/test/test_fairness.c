@@ -78,6 +78,11 @@ static const struct {
     {"the same while another server is down",
      "cluster 2\nspare n3\npreset elected n1\nremove n1\ndrop all\ncrash n1 n3\nrestart n1\n",
      false},
+    {"a deposed leader needs the vote of a learner that has a later leader's log",
+     "cluster 4\nlearner n4\npreset elected n1\nisolate n1\npromote n4\ndisk n2 full\nelect "
+     "n2\n"
+     "disk n2 ok\nrestart n2\nheal\ncrash n3\n",
+     true},
     {"the remaining voter has that entry, too",
      "cluster 2\npreset elected n1\nremove n1\ndeliver n1 -> n2\ncrash n1\nrestart n1\n",
      false},
