@@ -249,7 +249,7 @@ CASES = {
         'most 1s',
         "etcd.so",
         {11, 15},
-        "n1 has lost the entry, and tells nobody",
+        "n1 has not told the client that a later leader replaced its entry",
     ),
 }
 MARKS = {"native": [], "etcd.so": [pytest.mark.slow], "hashicorp.so": [pytest.mark.slow]}

@@ -9,7 +9,7 @@
 #include "traces/faults.h"
 #include "traces/model/contacts.h"
 #include "traces/model/hindrances.h"
-#include "traces/model/typed_fields.h"
+#include "traces/model/node_states.h"
 #include "traces/reason.h"
 
 #include <assert.h>
@@ -31,14 +31,6 @@ static void add(finder *f, concern c)
 {
     f->list.at = sim_grow(f->list.at, &f->list.capacity, f->list.n + 1, sizeof c);
     f->list.at[f->list.n++] = c;
-}
-
-static const trace_node *node_of(const finder *f, sim_id id)
-{
-    uint32_t n;
-    const trace_node *nodes = trace_model_nodes(f->model, &n);
-    assert(id >= 1 && id <= n);
-    return &nodes[id - 1];
 }
 
 /* The latest event up to `at` that has changed this part of the node's state, or NULL. */
@@ -141,7 +133,7 @@ static sim_set partners_of(const finder *f, sim_id id)
 
 static bool is_quorum(const finder *f, sim_id id, sim_set set)
 {
-    const sim_membership *members = &node_of(f, id)->members;
+    const sim_membership *members = &trace_model_node(f->model, id)->members;
     return sim_is_quorum(set, members->voters, members->outgoing, false);
 }
 
@@ -175,13 +167,14 @@ static void wait_in_office(finder *f, uint32_t topics, sim_id whose, uint64_t ha
 
 static void wait_for_copy(finder *f, const trace_contacts *known, sim_id id)
 {
-    const uint64_t match = known->peers[id].match, last = node_of(f, id)->last.index;
+    const uint64_t match = known->peers[id].match,
+                   last = trace_model_node(f->model, id)->last.index;
     wait_in_office(f, TOPIC(NO_COPY) | TOPIC(ENTRY), id, match < last ? match : last, 0);
 }
 
 static void wait_for_quorum(finder *f, const trace_contacts *known, uint64_t index)
 {
-    const trace_node *leader = node_of(f, f->leader);
+    const trace_node *leader = trace_model_node(f->model, f->leader);
     const sim_set partners = partners_of(f, f->leader);
     sim_set holders = sim_one(f->leader);
     for (sim_id id = 0; (id = sim_next(f->all, id));)
@@ -193,15 +186,6 @@ static void wait_for_quorum(finder *f, const trace_contacts *known, uint64_t ind
         for (sim_id id = 0; (id = sim_next(voters & partners & ~holders, id));)
             wait_for_copy(f, known, id);
     }
-}
-
-static bool has_leaders_entry(const finder *f, sim_id id, uint64_t index)
-{
-    uint64_t own, leaders;
-    return node_of(f, id)->last.index >= index &&
-           (!trace_model_entry(f->model, id - 1U, index, &own, NULL) ||
-            !trace_model_entry(f->model, f->leader - 1U, index, &leaders, NULL) ||
-            own == leaders);
 }
 
 static void wait_for_apply(finder *f, sim_id id, uint64_t index)
@@ -221,7 +205,8 @@ static void wait_for_entry(finder *f, sim_id id, uint32_t field, uint64_t index)
         wait_for_leader(f, f->all);
         return;
     }
-    const trace_node *leader = node_of(f, f->leader), *node = node_of(f, id);
+    const trace_node *leader = trace_model_node(f->model, f->leader),
+                     *node = trace_model_node(f->model, id);
     const bool needs_commit = field & (SIM_STATE_COMMIT | SIM_STATE_APPLIED);
     if (index > leader->last.index)
         wait_in_office(f, TOPIC(NO_APPEND), f->leader, 0, 0);
@@ -232,7 +217,7 @@ static void wait_for_entry(finder *f, sim_id id, uint32_t field, uint64_t index)
     trace_model_contacts(f->model, f->leader, &known);
     if (needs_commit && leader->commit < index)
         wait_for_quorum(f, &known, index);
-    else if (!has_leaders_entry(f, id, index))
+    else if (!trace_has_entry(f->model, id, trace_entry_at(f->model, f->leader, index)))
         wait_for_copy(f, &known, id);
     else if (needs_commit && node->commit < index)
         wait_in_office(f, TOPIC(NO_COMMIT) | TOPIC(NO_HEARTBEAT), id, node->commit, index);
@@ -280,7 +265,7 @@ static void wait_for_silence(finder *f)
 /* The node's term comes from the first campaign in it, which may have been needless. */
 static void ask_origin_of_term(finder *f, sim_id id)
 {
-    const uint64_t term = node_of(f, id)->term;
+    const uint64_t term = trace_model_node(f->model, id)->term;
     const trace_event *e = f->t->events;
     while (e < f->failure && !(e->delta->changed & SIM_STATE_TERM && e->delta->term == term))
         e++;
@@ -315,7 +300,7 @@ static void ask_for_leader(finder *f, const sim_condition_part *part, sim_id abo
 
 static void ask_entry(finder *f, sim_id id, uint32_t field, uint64_t wanted, bool is_unwanted)
 {
-    const trace_node *n = node_of(f, id);
+    const trace_node *n = trace_model_node(f->model, id);
     const bool is_log = field & (SIM_STATE_LAST | SIM_STATE_DURABLE);
     const uint64_t found = is_log ? n->last.index : n->commit;
     const uint32_t topic = is_log ? TOPIC(ENTRY) : TOPIC(COMMIT);
@@ -345,7 +330,7 @@ static void ask_part(finder *f, const sim_condition_part *part)
         if (*part->about && strcmp(part->found, "pending") == 0)
             wait_for_answer(f, part->about);
     } else if (field & (SIM_STATE_ROLE | SIM_STATE_TERM | SIM_STATE_LEADER | SIM_STATE_VOTE)) {
-        const uint64_t term = node_of(f, id)->term;
+        const uint64_t term = trace_model_node(f->model, id)->term;
         const uint32_t topic =
             field == SIM_STATE_VOTE ? TOPIC(VOTE) | TOPIC(UNSAVED) : TOPIC(TERM);
         add(f, (concern){topic, sim_one(id), .terms = {.min = term}}); /* it may have fallen */
@@ -369,18 +354,6 @@ static void ask_parts(finder *f, const trace_event *e)
 
 /* ---- the whole ---- */
 
-static sim_id newest_leader(const finder *f)
-{
-    sim_id leader = 0;
-    for (sim_id id = 0; (id = sim_next(f->all, id));) {
-        const trace_node *n = node_of(f, id);
-        if (n->role_id == SIM_LEADER && !n->crashed &&
-            (!leader || n->term > node_of(f, leader)->term))
-            leader = id;
-    }
-    return leader;
-}
-
 concern_list concerns_of_failure(const trace *t, const trace_dependencies *d)
 {
     assert(d->step && d->failure && d->failure <= t->events_n);
@@ -390,7 +363,7 @@ concern_list concerns_of_failure(const trace *t, const trace_dependencies *d)
                 .model = trace_model_new(t),
                 .all = sim_first_nodes(t->header.nodes_n)};
     trace_model_seek(f.model, d->failure);
-    f.leader = newest_leader(&f);
+    f.leader = trace_model_leader(f.model, f.all);
     const trace_event *command = trace_last_command(t);
     if (f.failure->kind == SIM_EVENT_VIOLATION) {
         ask_violation(&f);

@@ -6,6 +6,7 @@
 #include "traces/causes/losses.h"
 #include "sim/base/memory.h"
 #include "traces/faults.h"
+#include "traces/model/node_states.h"
 #include "traces/model/typed_fields.h"
 
 #include <stdlib.h>
@@ -30,16 +31,10 @@ typedef struct loss_search {
     server_record servers[SIM_NODES_MAX + 1];
 } loss_search;
 
-static const trace_node *server_in(const trace_model *m, sim_id id)
-{
-    uint32_t n;
-    return &trace_model_nodes(m, &n)[id - 1];
-}
-
 /* 0: the server has no such entry, or only inside a snapshot. */
 static uint64_t term_at(const trace_model *m, sim_id id, uint64_t index)
 {
-    const trace_node *n = server_in(m, id);
+    const trace_node *n = trace_model_node(m, id);
     uint64_t term = 0;
     if (index > n->last.index || trace_model_entry(m, id - 1U, index, &term, NULL))
         return term;
@@ -69,7 +64,7 @@ static void read_fact(loss_search *s, int fact)
     s->entries[fact].term =
         term ? term : term_at(s->before, e->node_id, s->entries[fact].index);
     s->terms[fact] = e->kind == SIM_EVENT_SEND ? trace_envelope_of(e)->head.term
-                                               : server_in(s->after, e->node_id)->term;
+                                               : trace_model_node(s->after, e->node_id)->term;
     s->fact_nodes |= sim_one(e->node_id);
 }
 
@@ -79,7 +74,7 @@ static bool destroys_durable_data(const loss_search *s, const trace_loss *loss)
 {
     if (loss->cause == TRACE_LOSS_TORN_WRITE)
         return loss->first.index &&
-               loss->first.index <= server_in(s->before, loss->node)->durable;
+               loss->first.index <= trace_model_node(s->before, loss->node)->durable;
     return loss->cause == TRACE_LOSS_WIPE || loss->cause == TRACE_LOSS_DAMAGE ||
            loss->cause == TRACE_LOSS_BACKUP || loss->cause == TRACE_LOSS_FORCING;
 }
@@ -113,8 +108,8 @@ static void keep(trace_dependencies *d, const trace_loss *loss)
 /* The last index up to which the server's log is still what it was. */
 static uint64_t unchanged_up_to(const loss_search *s, sim_id id)
 {
-    const uint64_t old_last = server_in(s->before, id)->last.index;
-    const uint64_t new_last = server_in(s->after, id)->last.index;
+    const uint64_t old_last = trace_model_node(s->before, id)->last.index;
+    const uint64_t new_last = trace_model_node(s->after, id)->last.index;
     uint64_t index = old_last < new_last ? old_last : new_last;
     for (; index > 0; index--) {
         const uint64_t old_term = term_at(s->before, id, index);
@@ -181,8 +176,8 @@ static bool narrow_to_step(const loss_search *s, trace_loss *loss)
 
 static void compare_logs(const loss_search *s, trace_loss loss)
 {
-    const trace_node *old = server_in(s->before, loss.node);
-    if ((old->unknown | server_in(s->after, loss.node)->unknown) & SIM_STATE_LAST)
+    const trace_node *old = trace_model_node(s->before, loss.node);
+    if ((old->unknown | trace_model_node(s->after, loss.node)->unknown) & SIM_STATE_LAST)
         return;
     const uint64_t kept = unchanged_up_to(s, loss.node);
     if (kept == old->last.index)
@@ -254,7 +249,7 @@ static bool concerns_failure(const loss_search *s, const trace_loss *loss)
 static void compare_promises(loss_search *s, trace_loss loss)
 {
     server_record *r = &s->servers[loss.node];
-    const trace_node *now = server_in(s->after, loss.node);
+    const trace_node *now = trace_model_node(s->after, loss.node);
     if (now->unknown & SIM_STATE_TERM)
         return;
     const bool has_no_vote = !(now->unknown & SIM_STATE_VOTE) && !*now->vote;

@@ -3,6 +3,7 @@
 #include "sim/base/memory.h"
 #include "traces/faults.h"
 #include "traces/model/message_fields.h"
+#include "traces/model/node_states.h"
 #include "traces/model/replies.h"
 #include "traces/model/typed_fields.h"
 
@@ -49,14 +50,6 @@ const trace_call *trace_latest_call(const trace_calls *calls, sim_id from, sim_i
 
 /* ---- reading ---- */
 
-static const trace_node *node_of(const trace_model *m, sim_id id)
-{
-    uint32_t n;
-    const trace_node *nodes = trace_model_nodes(m, &n);
-    assert(id >= 1 && id <= n);
-    return &nodes[id - 1];
-}
-
 /* TRACE_CALL_TOPICS for a reply.  With an engine's own type names, the sender's role decides.
  */
 static trace_call_topic topic_of(const trace_model *model, const trace_envelope *m)
@@ -65,7 +58,7 @@ static trace_call_topic topic_of(const trace_model *model, const trace_envelope 
         return TRACE_CALL_TOPICS;
     if (m->rpc)
         return m->rpc <= TRACE_RPC_VOTE ? TRACE_CALL_VOTE : TRACE_CALL_LOG;
-    const trace_node *sender = node_of(model, m->head.from);
+    const trace_node *sender = trace_model_node(model, m->head.from);
     if (sender->crashed)
         return TRACE_CALL_TOPICS;
     if (sender->role_id == SIM_LEADER)
@@ -121,7 +114,7 @@ static bool read_end(const trace_model *model, trace_call *call, const trace_eve
         return false;
     leg->end = e->kind == SIM_EVENT_HOLD && e->as->message.released ? NULL : e;
     if (e->kind == SIM_EVENT_DELIVER && leg == &call->request && call->campaign) {
-        const trace_node *voter = node_of(model, trace_envelope_of(e)->head.to);
+        const trace_node *voter = trace_model_node(model, trace_envelope_of(e)->head.to);
         call->voter.term = voter->term;
         call->voter.last = voter->last;
         call->voter.vote = (sim_id)(trace_node_of(t, voter->vote) + 1);

@@ -6,6 +6,7 @@
 #include "sim/base/lower_bound.h"
 #include "sim/base/memory.h"
 #include "traces/model/election_reader.h"
+#include "traces/model/typed_fields.h"
 
 #include <assert.h>
 
@@ -26,9 +27,7 @@ static void end_campaign(elector *s, const trace_event *e)
  * earlier command. */
 static bool is_fired_by_command(const trace_elections *a, const trace_event *timer)
 {
-    const sim_verb verb = trace_verb(a->command);
-    return a->command && timer->cause == a->command->seq && verb != SIM_VERB_ADVANCE &&
-           verb != SIM_VERB_AWAIT && verb != SIM_VERB_NEVER;
+    return a->command && timer->cause == a->command->seq && !trace_lets_time_flow(a->command);
 }
 
 static void find_missed_leader(const trace_elections *a, trace_campaign *c)

@@ -2,22 +2,10 @@
 #include "traces/model/commits.h"
 #include "sim/base/lower_bound.h"
 #include "sim/base/memory.h"
+#include "traces/model/members.h"
+#include "traces/model/node_states.h"
 
-#include <assert.h>
 #include <stdlib.h>
-
-static const trace_node *node_of(const trace_model *m, sim_id node)
-{
-    uint32_t n;
-    const trace_node *nodes = trace_model_nodes(m, &n);
-    assert(node >= 1 && node <= n);
-    return &nodes[node - 1];
-}
-
-static sim_set members_of(const sim_membership *m)
-{
-    return m->voters | m->outgoing | m->learners;
-}
 
 static uint64_t last_committed(const trace_commits *c)
 {
@@ -26,7 +14,7 @@ static uint64_t last_committed(const trace_commits *c)
 
 static void read_entries(trace_commits *c, const trace_model *m, const trace_event *e)
 {
-    const trace_node *n = node_of(m, e->node_id);
+    const trace_node *n = trace_model_node(m, e->node_id);
     uint64_t index =
         last_committed(c) > n->snapshot.index ? last_committed(c) : n->snapshot.index;
     uint64_t term;
@@ -74,8 +62,8 @@ static void read_members(trace_commits *c, member_survey *s, const trace_node *n
     if (*adopted <= s->committed || *adopted > n->commit || !n->members.voters)
         return;
     s->committed = *adopted;
-    s->ever |= members_of(&n->members);
-    const sim_set removed = s->ever & ~members_of(&n->members);
+    s->ever |= trace_all_members(n->members);
+    const sim_set removed = s->ever & ~trace_all_members(n->members);
     if (removed == trace_commits_removed(c, e->seq))
         return;
     c->removals =
@@ -88,7 +76,7 @@ void trace_commits_find(const trace *t, trace_commits *out)
     *out = (trace_commits){0};
     if (t->imported) /* logs show no entries, and a section may be another cluster */
         return;
-    member_survey members = {.ever = members_of(&t->members)};
+    member_survey members = {.ever = trace_all_members(t->members)};
     trace_model *m = trace_model_new(t);
     for (const trace_event *e = t->events; trace_model_step(m); e++) {
         if (!e->node_id)
@@ -100,7 +88,7 @@ void trace_commits_find(const trace *t, trace_commits *out)
         }
         if (e->delta->changed & SIM_STATE_COMMIT)
             read_entries(out, m, e);
-        read_members(out, &members, node_of(m, e->node_id), e);
+        read_members(out, &members, trace_model_node(m, e->node_id), e);
     }
     trace_model_free(m);
 }
@@ -139,7 +127,7 @@ sim_set trace_commits_removed(const trace_commits *c, uint64_t seq)
 
 uint64_t trace_commits_index(const trace_commits *c, const trace_model *m, sim_id node)
 {
-    const trace_node *n = node_of(m, node);
+    const trace_node *n = trace_model_node(m, node);
     if (!n->crashed)
         return n->commit;
     sim_entry_id entry = {n->last.index, 0};

@@ -22,7 +22,7 @@ typedef struct trace_delay {    /* the legs with the faults of one line */
     trace_path_leg leg;         /* the first */
     sim_us us;                  /* campaigns that run side by side are added up */
     sim_set nodes, peers;       /* of their faults */
-    sim_set callers, voters;    /* voters: only those of the first leg's caller */
+    sim_set voters;             /* only those of the first leg's caller */
     const trace_event *counted; /* private */
 } trace_delay;
 
@@ -37,7 +37,6 @@ static inline trace_delay trace_delay_of(const trace_path_leg *leg)
                          trace_leg_us(leg),
                          sim_one(leg->fault.node),
                          sim_one(leg->fault.peer),
-                         sim_one(leg->leader),
                          sim_one(leg->voter),
                          NULL};
 }

@@ -94,3 +94,11 @@ const trace_office *trace_latest_office(const trace_elections *a)
 {
     return a->office;
 }
+
+const trace_office *trace_office_at(const trace_elections *a, sim_us us)
+{
+    const trace_office *best = NULL;
+    for (const trace_office *o = a->office; o; o = o->previous)
+        best = o->began->at_us <= us && (!best || o->term > best->term) ? o : best;
+    return best;
+}

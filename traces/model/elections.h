@@ -130,6 +130,8 @@ const trace_elector *trace_elector_of(const trace_elections *a, sim_id node);
 /* The ones that began last, or NULL.  `previous` leads to all others. */
 const trace_campaign *trace_latest_campaign(const trace_elections *a);
 const trace_office *trace_latest_office(const trace_elections *a);
+/* The office with the highest term until this time, whether it has ended or not; or NULL. */
+const trace_office *trace_office_at(const trace_elections *a, sim_us us);
 /* The node's first campaign that has not ended by this event, or NULL. */
 const trace_campaign *trace_campaign_after(const trace_elections *a, sim_id node,
                                            const trace_event *e);
@@ -143,7 +145,10 @@ const trace_campaign *trace_term_origin(const trace_elections *a, uint64_t term,
 /* The reason to show for a change of role.  A hosted library gives none, so the trace has
  * "gave up" for a step-down without a new term.  This looks for the real reason. */
 const char *trace_role_reason(const trace *t, const trace_event *role);
-/* The latest request up to seq that takes the node's vote away and was not refused, or NULL. */
-const trace_event *trace_removal_of(const trace *t, uint64_t seq, sim_id node);
+/* The latest request up to seq that removes the node or makes it a learner, and was not
+ * refused; or NULL. */
+const trace_event *trace_removal_of(const trace_model *m, uint64_t seq, sim_id node);
+/* The latest request up to this event of a leader that has told it to hand over, or NULL. */
+const trace_event *trace_transfer_behind(const trace *t, const trace_event *event);
 
 #endif

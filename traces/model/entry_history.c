@@ -2,6 +2,7 @@
 #include "traces/model/entry_history.h"
 #include "sim/base/lower_bound.h"
 #include "sim/base/memory.h"
+#include "traces/model/request_records.h"
 #include "traces/model/typed_fields.h"
 
 #include <assert.h>
@@ -122,12 +123,10 @@ static void follow_fact(entry_history *h, int fact, const trace_event *e)
 }
 
 /* Such a response names the snapshot's last entry, and acknowledges nothing about it. */
-static bool answers_snapshot(const trace *t, const trace_event *response)
+static bool answers_snapshot(const entry_history *h, const trace_event *response)
 {
-    for (const trace_event *e = response; t->header.source_n && e-- > t->events;)
-        if (e->kind == SIM_EVENT_REQUEST && e->as->request.id == response->as->request.id)
-            return e->cause && trace_verb(&t->events[e->cause - 1]) == SIM_VERB_SNAPSHOT;
-    return false;
+    const request_record *r = request_record_of(h->model, response);
+    return r && r->kind == TRACE_REQUEST_SNAPSHOT;
 }
 
 static void give_up_after(entry_history *h, uint64_t kept)
@@ -149,7 +148,7 @@ static void follow_cluster(entry_history *h, const trace_event *e)
     } else if (e->kind == SIM_EVENT_APPLY) {
         note_effect(&h->committed, e);
     } else if (e->kind == SIM_EVENT_RESPONSE && e->as->request.status == SIM_STATUS_OK &&
-               e->as->request.point.index && !answers_snapshot(h->t, e)) {
+               e->as->request.point.index && !answers_snapshot(h, e)) {
         history_entry entry =
             history_entry_of(h, e->node_id, e->as->request.point.index, e->seq);
         entry.text = entry.id.term == e->as->request.point.term ? entry.text : NULL;

@@ -1,6 +1,10 @@
 /* entry_members.c - see entry_members.h. */
 #include "traces/model/entry_members.h"
 #include "sim/membership.h"
+#include "traces/model/event_lists.h"
+#include "traces/model/event_times.h"
+#include "traces/model/members.h"
+#include "traces/model/request_records.h"
 #include "traces/model/typed_fields.h"
 
 #include <assert.h>
@@ -19,29 +23,6 @@ static const trace_event *adoption_of(const trace *t, const trace_event *append,
             return NULL;
     }
     return NULL;
-}
-
-/* The request for which a leader appended this entry and no other, or NULL. */
-static const trace_event *request_of(const trace *t, const trace_event *append, sim_entry_id id)
-{
-    for (uint64_t seq = append->seq; seq > 0; seq--) {
-        const trace_event *e = &t->events[seq - 1];
-        if (e->kind == SIM_EVENT_APPEND && e->as->append.n == 1 &&
-            e->as->append.index == id.index && e->as->append.entries[0].term == id.term &&
-            e->cause && t->events[e->cause - 1].kind == SIM_EVENT_REQUEST)
-            return &t->events[e->cause - 1];
-    }
-    return NULL;
-}
-
-static sim_membership members_before(const trace *t, const trace_event *request)
-{
-    for (uint64_t seq = request->seq; seq > 0; seq--) {
-        const trace_event *e = &t->events[seq - 1];
-        if (e->node_id == request->node_id && e->delta->changed & SIM_STATE_CONFIG)
-            return e->delta->config;
-    }
-    return t->members;
 }
 
 typedef enum source { IN_TEXT, KNOWN, REQUESTED } source;
@@ -66,11 +47,11 @@ static source find_members(const trace *t, const trace_event *append, uint32_t i
         sim_membership_put(&adoption->as->config.now, t->names, out);
         return KNOWN;
     }
-    const trace_event *request = request_of(t, append, id);
-    if (!request)
-        return IN_TEXT;
-    members = members_before(t, request);
-    if (!trace_request_change(t, request, &members))
+    trace_model *m = trace_model_new(t);
+    const trace_event *request = request_attempt_for(m, id);
+    members = trace_members_at(m, request ? request->node_id : 0, request);
+    trace_model_free(m);
+    if (!request || !trace_request_change(t, request, &members))
         return IN_TEXT;
     sim_membership_put(&members, t->names, out);
     return REQUESTED;
@@ -91,14 +72,9 @@ bool entry_members_put(const trace *t, const trace_event *append, uint32_t item,
 bool entry_members_put_stored(const trace_model *m, sim_id node, sim_entry_id id, sim_text *out)
 {
     const trace *t = trace_model_trace(m);
-    for (uint64_t seq = trace_model_seq(m); seq > 0; seq--) {
-        const trace_event *e = &t->events[seq - 1];
-        if (e->kind != SIM_EVENT_APPEND || e->node_id != node ||
-            id.index < e->as->append.index || id.index - e->as->append.index >= e->as->append.n)
-            continue;
-        const uint32_t item = (uint32_t)(id.index - e->as->append.index);
-        if (e->as->append.entries[item].term == id.term)
-            return entry_members_put(t, e, item, "\"", out);
-    }
-    return false;
+    const trace_event *e =
+        event_append_of(m, node, id.index, trace_event_numbered(t, trace_model_seq(m)));
+    const uint64_t item = e ? id.index - e->as->append.index : 0;
+    return e && item < e->as->append.n && e->as->append.entries[item].term == id.term &&
+           entry_members_put(t, e, (uint32_t)item, "\"", out);
 }

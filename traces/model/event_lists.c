@@ -100,7 +100,7 @@ static void read_write(event_lists *all, const trace *t, const trace_event *e)
 static void read_node(event_lists *all, const trace_event *e)
 {
     static const uint32_t values[NODE_LISTS] = {
-        [LIST_COMMITS] = SIM_STATE_COMMIT,  [LIST_APPLIED] = SIM_STATE_APPLIED,
+        [LIST_COMMITS] = SIM_STATE_COMMIT,  [LIST_LAST] = SIM_STATE_LAST,
         [LIST_DURABLE] = SIM_STATE_DURABLE, [LIST_TERMS] = SIM_STATE_TERM,
         [LIST_MEMBERS] = SIM_STATE_CONFIG,
     };
@@ -239,6 +239,24 @@ const trace_event *event_after(const event_list *list, const trace_event *e)
 {
     const size_t n = events_up_to(list, e);
     return n < list->n ? list->at[n] : NULL;
+}
+
+const trace_event *event_append_of(const trace_model *m, sim_id node, uint64_t index,
+                                   const trace_event *e)
+{
+    const event_list *appends = events_of(m, node, LIST_APPENDS);
+    for (size_t i = events_up_to(appends, e); i--;)
+        if (appends->at[i]->as->append.index <= index)
+            return appends->at[i];
+    return NULL;
+}
+
+const sim_state *event_state_at(const trace_model *m, sim_id node, node_list which,
+                                const trace_event *e)
+{
+    static const sim_state initial;
+    const trace_event *change = event_up_to(events_of(m, node, which), e);
+    return change ? change->delta : &initial;
 }
 
 const trace_event *event_sequel(const trace_model *m, const trace_event *e)

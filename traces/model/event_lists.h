@@ -22,7 +22,7 @@ typedef enum node_list {
     LIST_VICTORIES, /* only node 0 has these */
     LIST_APPENDS,
     LIST_COMMITS, /* this and the next four: that value changes */
-    LIST_APPLIED,
+    LIST_LAST,
     LIST_DURABLE,
     LIST_TERMS,
     LIST_MEMBERS,
@@ -45,6 +45,13 @@ size_t events_up_to(const event_list *list, const trace_event *e);
 /* The last one that is this event or earlier, and the first that is later; or NULL. */
 const trace_event *event_up_to(const event_list *list, const trace_event *e);
 const trace_event *event_after(const event_list *list, const trace_event *e);
+
+/* The node's latest append up to event e that begins at this index or before it, or NULL. */
+const trace_event *event_append_of(const trace_model *m, sim_id node, uint64_t index,
+                                   const trace_event *e);
+/* The latest change of that value up to event e.  Without one, all values are zero. */
+const sim_state *event_state_at(const trace_model *m, sim_id node, node_list which,
+                                const trace_event *e);
 
 /* The next event about the same message (with its copies), the same write, or the same request
  * (with its retries); or NULL. */

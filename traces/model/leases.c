@@ -2,6 +2,7 @@
 #include "traces/model/leases.h"
 #include "sim/quorum.h"
 #include "traces/model/hindrances.h"
+#include "traces/model/members.h"
 #include "traces/model/message_fields.h"
 #include "traces/model/node_options.h"
 #include "traces/model/replies.h"
@@ -33,11 +34,6 @@ typedef struct term_walk {
     const trace_event *transfer_ended; /* the latest that has left it the leader */
     trace_lease lease;
 } term_walk;
-
-static sim_set members_of(const sim_membership *members)
-{
-    return members->voters | members->outgoing | members->learners;
-}
 
 static bool is_quorum(const term_walk *w, sim_set nodes)
 {
@@ -110,7 +106,7 @@ static void read_delivery(term_walk *w, const trace_event *e)
         const uint64_t round = trace_fields_of(m).round;
         /* A member's outdated reply is called ignored too, but its round counts. */
         const bool counts =
-            !e->as->message.ignored || sim_has(members_of(&w->members), m->head.from);
+            !e->as->message.ignored || sim_has(trace_all_members(w->members), m->head.from);
         mark = counts && round <= w->round ? round : 0;
     } else if (is_answer) {
         const trace_event *request = trace_model_request(w->model, e);
@@ -129,7 +125,7 @@ static void read_delivery(term_walk *w, const trace_event *e)
 
 static void read_members(term_walk *w, const sim_membership *members)
 {
-    const sim_set gone = members_of(&w->members) & ~members_of(members);
+    const sim_set gone = trace_all_members(w->members) & ~trace_all_members(*members);
     for (sim_id id = 0; (id = sim_next(gone, id));)
         w->answered[id] = 0;
     w->members = *members;

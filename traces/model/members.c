@@ -2,6 +2,7 @@
 #include "traces/model/members.h"
 #include "traces/model/event_lists.h"
 #include "traces/model/event_times.h"
+#include "traces/model/node_states.h"
 
 sim_membership trace_members_at(const trace_model *m, sim_id node, const trace_event *e)
 {
@@ -35,10 +36,7 @@ trace_view trace_model_view(const trace_model *m, sim_id node)
     sim_entry_id newest = source_of_view(m, node, now);
     for (sim_id id = 0; (id = sim_next(sim_first_nodes(n), id));) {
         const sim_entry_id entry = source_of_view(m, id, now);
-        uint64_t term = 0;
-        trace_model_entry(m, node - 1U, entry.index, &term, NULL);
-        const bool has_it =
-            own->last.index >= entry.index && (!term || !entry.term || term == entry.term);
+        const bool has_it = trace_has_entry(m, node, entry);
         /* A deposed leader may keep a change that a later term has overtaken. */
         if (entry.index <= newest.index ||
             (!has_it && entry.term && entry.term < own->last.term))

@@ -10,6 +10,10 @@ static inline sim_set trace_voters(sim_membership members)
 {
     return members.voters | members.outgoing;
 }
+static inline sim_set trace_all_members(sim_membership members)
+{
+    return trace_voters(members) | members.learners;
+}
 /* After event e, wherever the model is.  Node 0 has the members at the start. */
 sim_membership trace_members_at(const trace_model *m, sim_id node, const trace_event *e);
 

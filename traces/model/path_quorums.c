@@ -252,11 +252,8 @@ static const trace_event *own_acknowledgment(const path_walk *w, path_round roun
     if (!round.index || w->t->without_disks)
         return round.since;
     const event_list *changes = events_of(w->m, round.leader, LIST_DURABLE);
-    const event_list *appends = events_of(w->m, round.leader, LIST_APPENDS);
-    size_t n = events_up_to(appends, round.since);
-    while (n && appends->at[n - 1]->as->append.index > round.index)
-        n--;
-    size_t i = events_up_to(changes, n ? appends->at[n - 1] : NULL);
+    size_t i =
+        events_up_to(changes, event_append_of(w->m, round.leader, round.index, round.since));
     while (i < changes->n && changes->at[i]->delta->durable < round.index)
         i++;
     if (i == changes->n)
@@ -310,12 +307,6 @@ static int by_beginning(const void *one, const void *other)
     return (a->voter > b->voter) - (a->voter < b->voter);
 }
 
-static uint64_t term_before(const path_walk *w, sim_id node, const trace_event *e)
-{
-    const trace_event *change = event_up_to(events_of(w->m, node, LIST_TERMS), e - 1);
-    return change ? change->delta->term : 0;
-}
-
 static void add_lacking(const path_walk *w, path_round round, sim_set lacking,
                         const voter_state *states, const trace_event *until)
 {
@@ -331,7 +322,8 @@ static void add_lacking(const path_walk *w, path_round round, sim_set lacking,
         for (size_t i = 0; i < own.legs_n; i++) {
             const trace_event *end = own.legs[i].ended;
             own.legs[i].has_higher_term =
-                term_before(w, id, end) > term_before(w, round.leader, w->at + 1);
+                event_state_at(w->m, id, LIST_TERMS, end - 1)->term >
+                event_state_at(w->m, round.leader, LIST_TERMS, w->at)->term;
             p->lacking[p->lacking_n++] = own.legs[i];
         }
         trace_path_free(&own);

@@ -25,10 +25,9 @@ static uint64_t last_index_of(const trace_event *append)
     return append ? append->as->append.index + append->as->append.n - 1 : 0;
 }
 
-static uint64_t commit_at(const path_walk *w, sim_id node, const trace_event *e)
+static uint64_t commit_at(const path_walk *w, sim_id node)
 {
-    const trace_event *change = event_up_to(events_of(w->m, node, LIST_COMMITS), e);
-    return change ? change->delta->commit : 0;
+    return event_state_at(w->m, node, LIST_COMMITS, w->at)->commit;
 }
 
 /* The event from the walk's on with which the node has committed this index, or else `until`.
@@ -37,7 +36,7 @@ static const trace_event *commit_of(const path_walk *w, sim_id node, uint64_t in
                                     const trace_event *until)
 {
     const event_list *commits = events_of(w->m, node, LIST_COMMITS);
-    if (commit_at(w, node, w->at) >= index)
+    if (commit_at(w, node) >= index)
         return w->at;
     for (size_t i = events_up_to(commits, w->at); i < commits->n && commits->at[i] < until; i++)
         if (commits->at[i]->delta->commit >= index)
@@ -45,11 +44,16 @@ static const trace_event *commit_of(const path_walk *w, sim_id node, uint64_t in
     return until;
 }
 
-static void walk_commit(path_walk *w, path_round round, const trace_event *until)
+/* The leader's acknowledgments for an entry begin with its append. */
+static void walk_commit(path_walk *w, sim_id leader, uint64_t index, const trace_event *until)
 {
-    until = commit_of(w, round.leader, round.index, until);
-    walk_quorum(w, round, until);
-    walk_node(w, round.leader, (trace_path_leg){TRACE_LEG_NODE, .node = round.leader}, until);
+    if (index <= commit_at(w, leader))
+        return;
+    const trace_event *append = event_append_of(w->m, leader, index, w->at);
+    until = commit_of(w, leader, index, until);
+    walk_quorum(w, (path_round){leader, index, last_index_of(append) >= index ? append : w->at},
+                until);
+    walk_node(w, leader, (trace_path_leg){TRACE_LEG_NODE, .node = leader}, until);
 }
 
 /* What remains once the node has all that it needs from the others. */
@@ -66,27 +70,6 @@ static void walk_answer(path_walk *w, sim_id node, const trace_event *until)
     }
 }
 
-/* The leader's acknowledgments for an entry begin with its append. */
-static const trace_event *append_of(const path_walk *w, sim_id leader, uint64_t index)
-{
-    const event_list *appends = events_of(w->m, leader, LIST_APPENDS);
-    size_t n = events_up_to(appends, w->at);
-    while (n > 1 && appends->at[n - 1]->as->append.index > index)
-        n--;
-    return n && last_index_of(appends->at[n - 1]) >= index ? appends->at[n - 1] : w->at;
-}
-
-static const trace_event *config_append_after(const path_walk *w, sim_id leader,
-                                              const trace_event *e, const trace_event *until)
-{
-    const event_list *appends = events_of(w->m, leader, LIST_APPENDS);
-    for (size_t i = events_up_to(appends, e); i < appends->n && appends->at[i] <= until; i++)
-        if (appends->at[i]->as->append.entries[appends->at[i]->as->append.n - 1].kind ==
-            SIM_ENTRY_CONFIG)
-            return appends->at[i];
-    return NULL;
-}
-
 /* Stops when the leader has committed the write, or confirmed the read.  A read, and a write
  * of an earlier term, also need a committed entry of the leader's term (thesis 3.6.2, 6.4). */
 static void walk_leading(path_walk *w, const attempt *a, sim_id leader,
@@ -99,10 +82,9 @@ static void walk_leading(path_walk *w, const attempt *a, sim_id leader,
             : trace_request_targets(w->t, a->request,
                                     trace_members_at(w->m, leader, a->request).voters);
     if (targets) { /* they catch up before the leader appends a change of members */
-        const trace_event *change = config_append_after(w, leader, a->arrival, until);
-        walk_targets(w, leader, targets, walk_earlier(change, until));
-        if (change && last_index_of(change) > commit_at(w, leader, w->at))
-            walk_commit(w, (path_round){leader, last_index_of(change), change}, until);
+        const request_entry *change = request_entry_of(w->m, a->request, until->seq);
+        walk_targets(w, leader, targets, change ? change->append : until);
+        walk_commit(w, leader, change ? change->id.index : 0, until);
         return;
     }
     const event_list *appends = events_of(w->m, leader, LIST_APPENDS);
@@ -112,9 +94,8 @@ static void walk_leading(path_walk *w, const attempt *a, sim_id leader,
     const uint64_t last = last_index_of(event_up_to(appends, until));
     const uint64_t written = reads ? 0 : a->index && a->index < last ? a->index : last;
     const uint64_t index =
-        own > written && (reads || written > commit_at(w, leader, w->at)) ? own : written;
-    if (index > commit_at(w, leader, w->at))
-        walk_commit(w, (path_round){leader, index, append_of(w, leader, index)}, until);
+        own > written && (reads || written > commit_at(w, leader)) ? own : written;
+    walk_commit(w, leader, index, until);
     if (reads)
         walk_quorum(w, (path_round){leader, 0, a->arrival}, until);
 }
@@ -225,11 +206,12 @@ void walk_attempt(path_walk *w, const trace_event *request, const trace_event *u
     }
 }
 
-void trace_path_of_entry(const trace_model *m, const trace_event *append, uint64_t index,
-                         uint64_t seq, trace_path *out)
+void trace_path_of_entry(const trace_model *m, sim_id leader, uint64_t index,
+                         const trace_event *until, trace_path *out)
 {
     *out = (trace_path){0};
     const trace *t = trace_model_trace(m);
-    path_walk w = {.m = m, t, out, append, append->at_us};
-    walk_commit(&w, (path_round){append->node_id, index, append}, trace_event_numbered(t, seq));
+    const trace_event *append = event_append_of(m, leader, index, until);
+    if (append && !t->foreign)
+        walk_commit(&(path_walk){.m = m, t, out, append, append->at_us}, leader, index, until);
 }

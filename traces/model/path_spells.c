@@ -146,7 +146,6 @@ static trace_delay *merged(trace_delays *sum, const trace_delay *d)
         sum->at[sum->n++] = (trace_delay){.leg = d->leg};
     old->nodes |= d->nodes;
     old->peers |= d->peers;
-    old->callers |= d->callers;
     old->voters |= old->leg.leader == d->leg.leader ? d->voters : 0;
     return old;
 }

@@ -309,3 +309,13 @@ const request_entry *request_entries_in(const trace_model *m, const trace_event 
 {
     return table_of(m)->entries[append->seq];
 }
+
+const trace_event *request_attempt_for(const trace_model *m, sim_entry_id id)
+{
+    const request_table *table = table_of(m);
+    for (size_t i = 0; i < table->requests_n; i++)
+        for (const request_entry *x = table->requests[i].record.entry; x; x = x->earlier)
+            if (x->id.index == id.index && x->id.term == id.term)
+                return x->attempt;
+    return NULL;
+}

@@ -5,8 +5,10 @@
 #include "sim/pre_vote.h"
 #include "sim/quorum.h"
 #include "traces/model/election_reader.h"
+#include "traces/model/members.h"
 #include "traces/model/node_options.h"
-#include "traces/model/typed_fields.h"
+#include "traces/model/node_states.h"
+#include "traces/model/request_records.h"
 
 #include <assert.h>
 
@@ -99,39 +101,36 @@ const char *trace_role_reason(const trace *t, const trace_event *role)
     return has_storage_error(t, role) ? "it had a storage error" : why;
 }
 
-static bool is_refused(const trace *t, const trace_event *request, uint64_t seq)
+const trace_event *trace_removal_of(const trace_model *m, uint64_t seq, sim_id node)
 {
-    for (const trace_event *e = request; e < t->events + seq; e++)
-        if (e->kind == SIM_EVENT_RESPONSE && e->as->request.id == request->as->request.id)
-            return e->cause == request->seq && e->as->request.status != SIM_STATUS_OK;
-    return false;
-}
-
-/* Whether the receiver of the request counted the node as a member then. */
-static bool was_member(const trace *t, const trace_event *request, sim_id node)
-{
-    const trace_event *e = request;
-    while (e > t->events &&
-           !(e->node_id == request->node_id && e->delta->changed & SIM_STATE_CONFIG))
-        e--;
-    const sim_membership *m =
-        e->delta->changed & SIM_STATE_CONFIG ? &e->delta->config : &t->members;
-    return sim_has(trace_verb(input_behind(t, request)) == SIM_VERB_REMOVE
-                       ? m->voters | m->learners
-                       : m->voters,
-                   node);
-}
-
-const trace_event *trace_removal_of(const trace *t, uint64_t seq, sim_id node)
-{
+    const trace *t = trace_model_trace(m);
     for (const trace_event *e = t->events + seq; e-- > t->events;) {
-        const trace_event *input = e->kind == SIM_EVENT_REQUEST ? input_behind(t, e) : NULL;
-        const sim_verb verb = trace_verb(input);
-        sim_membership members = {.voters = sim_one(node)};
-        if ((verb == SIM_VERB_REMOVE || verb == SIM_VERB_DEMOTE ||
-             verb == SIM_VERB_RECONFIGURE) &&
-            trace_request_change(t, e, &members) && !sim_has(members.voters, node) &&
-            was_member(t, e, node) && !is_refused(t, e, seq))
+        if (e->kind != SIM_EVENT_REQUEST ||
+            request_record_of(m, e)->kind != TRACE_REQUEST_CHANGE)
+            continue;
+        const trace_event *answer = request_record_of(m, e)->outcome;
+        const bool is_refused =
+            answer && answer->cause == e->seq && answer->as->request.status != SIM_STATUS_OK;
+        const sim_membership before = trace_members_at(m, e->node_id, e);
+        sim_membership after = before;
+        trace_request_change(t, e, &after);
+        if (!is_refused &&
+            sim_has((before.voters | (before.learners ^ after.learners)) & ~after.voters, node))
+            return e;
+    }
+    return NULL;
+}
+
+const trace_event *trace_transfer_behind(const trace *t, const trace_event *event)
+{
+    for (const trace_event *e = event; e > t->events; e--) {
+        if (e->node_id != event->node_id)
+            continue;
+        if (e->kind == SIM_EVENT_ROLE && e->as->role.to == SIM_LEADER)
+            break;
+        const sim_verb verb = trace_verb(input_behind(t, e));
+        if (e->kind == SIM_EVENT_REQUEST &&
+            (verb == SIM_VERB_TRANSFER || verb == SIM_VERB_ELECT))
             return e;
     }
     return NULL;
@@ -169,7 +168,7 @@ static bool ends_by_removal(const trace_elections *a, trace_office *o)
     if (a->t->foreign || sim_has(a->nodes[o->leader - 1].members.voters, o->leader))
         return false;
     o->end = TRACE_OFFICE_REMOVED;
-    o->because = trace_removal_of(a->t, o->ended->seq, o->leader);
+    o->because = trace_removal_of(a->model, o->ended->seq, o->leader);
     return true;
 }
 
@@ -233,28 +232,20 @@ static bool ends_without_quorum(trace_elections *a, trace_office *o)
     return ends(o, TRACE_OFFICE_LOST_QUORUM, quorum);
 }
 
-/* A leader that has committed its own removal hears nobody any more, and that is no fault. */
-static bool has_committed_members(const trace_elections *a, sim_id leader)
-{
-    const trace_node *n = &a->nodes[leader - 1];
-    for (uint64_t index = n->commit + 1; !a->t->foreign && index <= n->last.index; index++) {
-        const char *text = NULL;
-        trace_model_entry(a->model, leader - 1U, index, NULL, &text);
-        if (trace_entry_kind(text) == SIM_ENTRY_CONFIG)
-            return false;
-    }
-    return !n->members.outgoing;
-}
-
 static void explain_step_down(trace_elections *a, trace_office *o)
 {
     const trace_event *input = input_behind(a->t, o->ended);
     const trace_event *failing =
         trace_model_fault(a->model, TRACE_FAULT_APP_FAILS, o->leader, 0);
+    /* A leader that has committed its own removal hears nobody any more, and that is no fault.
+     */
+    const trace_node *n = &a->nodes[o->leader - 1];
+    const bool has_committed_members = !a->t->foreign && !n->members.outgoing &&
+                                       !trace_change_after(a->model, o->leader, n->commit);
     if (ends(o, TRACE_OFFICE_SHUTDOWN, shutdown_behind(a->t, o->ended)) ||
         ends(o, TRACE_OFFICE_STEP_DOWN,
              trace_verb(input) == SIM_VERB_STEP_DOWN ? input : NULL) ||
-        ends_by_term(a, o) || (has_committed_members(a, o->leader) && ends_by_removal(a, o)) ||
+        ends_by_term(a, o) || (has_committed_members && ends_by_removal(a, o)) ||
         ends_without_quorum(a, o) || ends_by_removal(a, o) ||
         ends(o, TRACE_OFFICE_APP_FAILED, failing) ||
         ends(o, TRACE_OFFICE_TRANSFER, order_in_step(a->t, o->ended)))

@@ -26,6 +26,12 @@ bool trace_command_failed(const trace *t, const trace_event *command);
 /* Adds `every_us` or `ends_load` to a copy of a command's values, for a `load` of 0.7.0.
  */
 void trace_complete_load(const trace *t, const trace_event *command, sim_event_data *as);
+/* Whether timers fire by themselves during this command.  NULL is fine. */
+static inline bool trace_lets_time_flow(const trace_event *command)
+{
+    const sim_verb verb = trace_verb(command);
+    return verb == SIM_VERB_ADVANCE || verb == SIM_VERB_AWAIT || verb == SIM_VERB_NEVER;
+}
 /* When the run ended.  After a final `advance`, that is later than its last event. */
 sim_us trace_end_us(const trace *t);
 /* The line that sets this option for the cluster, or 0, if the header has no `option_lines`. */

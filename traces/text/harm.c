@@ -1,7 +1,9 @@
 /* harm.c - fills in the placeholders of a rule's harm (see harm.h and rules.h). */
 #include "traces/text/harm.h"
 #include "sim/checker/rules.h"
+#include "traces/model/node_states.h"
 #include "traces/model/phrases.h"
+#include "traces/model/request_records.h"
 #include "traces/model/typed_fields.h"
 #include "traces/text/entry_words.h"
 #include "traces/text/recovery.h"
@@ -42,9 +44,8 @@ static history_entry entry_at_fact(harm *x, int fact, uint64_t index)
     if (!e)
         return committed_entry(x, index);
     const history_entry entry = history_entry_of(&x->history, e->node_id, index, e->seq);
-    uint32_t n;
-    const trace_node *nodes = trace_model_nodes(x->history.model, &n);
-    return e->node_id && !entry.text && index <= nodes[e->node_id - 1].snapshot.index
+    return e->node_id && !entry.text &&
+                   index <= trace_model_node(x->history.model, e->node_id)->snapshot.index
                ? committed_entry(x, index)
                : entry;
 }
@@ -99,9 +100,8 @@ static bool put_lacking(harm *x, sim_id node, uint64_t last)
 {
     entry_history *h = &x->history;
     const uint64_t seq = h->facts[1] ? h->facts[1]->seq : x->violation->seq - 1;
-    uint32_t n;
     trace_model_seek(h->model, seq);
-    const uint64_t base = node ? trace_model_nodes(h->model, &n)[node - 1].snapshot.index : 0;
+    const uint64_t base = node ? trace_model_node(h->model, node)->snapshot.index : 0;
     for (size_t i = 0; i < h->committed.n; i++) {
         const sim_entry_id id = h->committed.at[i].id;
         if (id.index > base && history_entry_of(h, node, id.index, seq).id.term != id.term)
@@ -140,9 +140,8 @@ static void put_conflict(const harm *x, const history_entry entries[2], const si
  * only behind.  Raft would still bring it the entry. */
 static bool is_only_behind(const harm *x, sim_id node, sim_entry_id entry)
 {
-    uint32_t n;
     trace_model_seek(x->history.model, x->violation->seq);
-    const trace_node *state = node ? &trace_model_nodes(x->history.model, &n)[node - 1] : NULL;
+    const trace_node *state = node ? trace_model_node(x->history.model, node) : NULL;
     return state && state->term < entry.term && state->commit < entry.index;
 }
 
@@ -318,10 +317,8 @@ static const trace_event *response_of(const harm *x)
 
 static const char *command_of(const harm *x, const trace_event *response)
 {
-    for (const trace_event *e = response; e-- > x->history.t->events;)
-        if (e->kind == SIM_EVENT_REQUEST && e->as->request.id == response->as->request.id)
-            return trace_or_empty(e->as->request.command);
-    return "";
+    const request_record *r = request_record_of(x->history.model, response);
+    return r ? trace_or_empty(r->first_attempt->as->request.command) : "";
 }
 
 static void put_request(const trace_event *response, const char *command, size_t bytes,

@@ -1,14 +1,8 @@
 /* awaited.c - finds out what a failed condition, or a cluster as a whole, waits for. */
 #include "traces/model/rules.h"
 #include "traces/model/server_logs/leader_history.h"
-#include "traces/model/typed_fields.h"
 #include "traces/waiting/inquiry.h"
 #include "traces/waiting/path_rows.h"
-
-static bool is(const char *word, const char *other)
-{
-    return strcmp(word, other) == 0;
-}
 
 static bool has_findings(const inquiry *q)
 {
@@ -76,19 +70,13 @@ static void say_membership_delay(inquiry *q, sim_id id)
     if (from == SIM_MEMBERS_FROM_APPEND || n->crashed)
         return;
     const bool applies = from == SIM_MEMBERS_FROM_APPLY;
-    const uint64_t reached = applies ? n->applied : n->durable;
-    for (sim_entry_id entry = {.index = n->last.index};
-         entry.index > reached && entry.index > q->servers[id].config_index; entry.index--) {
-        const char *text = NULL;
-        trace_model_entry(q->model, id - 1U, entry.index, &entry.term, &text);
-        if (trace_entry_kind(text) != SIM_ENTRY_CONFIG)
-            continue;
+    const uint64_t index = trace_change_after(q->model, id, applies ? n->applied : n->durable);
+    if (index > q->servers[id].config_index)
         wait_say(q, WAIT_SUBJECT,
                  "%s has the change %s in its log, but in this engine it counts only when it "
                  "is %s (`help config`)",
-                 n->name, wait_entry(q, entry), applies ? "applied" : "durable");
-        return;
-    }
+                 n->name, wait_entry(q, trace_entry_at(q->model, id, index)),
+                 applies ? "applied" : "durable");
 }
 
 static void explain_membership(inquiry *q, const goal *g)
@@ -97,6 +85,7 @@ static void explain_membership(inquiry *q, const goal *g)
     say_membership_delay(q, id);
     const wait_server *leader = &q->servers[q->leader];
     const wait_request open = wait_find_request(q, NULL);
+    const wait_request last = wait_request_before(q, q->seq + 1);
     if (q->leader && leader->members.outgoing && !open.attempt &&
         leader->config_index <= wait_node(q, q->leader)->commit) {
         wait_cite(q, leader->committed);
@@ -106,12 +95,9 @@ static void explain_membership(inquiry *q, const goal *g)
         wait_for_request(q, open);
     } else if (q->leader && leader->config_index != q->servers[id].config_index) {
         wait_for_entry(q, id, SIM_STATE_APPLIED, 0);
-    } else if (q->request) {
-        const wait_request last = wait_request_of(q, q->request);
-        if (last.response && last.response->as->request.status != SIM_STATUS_OK) {
-            q->awaited = last.attempt;
-            wait_for_request(q, last);
-        }
+    } else if (last.has_failed) {
+        q->awaited = last.attempt;
+        wait_for_request(q, last);
     }
 }
 
@@ -133,7 +119,7 @@ static void explain_role(inquiry *q, const goal *g)
 
 static void explain_leader(inquiry *q, const goal *g)
 {
-    if (q->leader && g->id == q->leader && is(g->part->wanted, SIM_WANTS_ANOTHER_NODE))
+    if (q->leader && g->id == q->leader && wait_is(g->part->wanted, SIM_WANTS_ANOTHER_NODE))
         wait_for_successor(q);
     else if (g->named && g->named != q->leader)
         wait_for_leadership(q, g->named);
@@ -249,31 +235,6 @@ static void explain_snapshot(inquiry *q, const goal *g)
         explain_application(q, g);
 }
 
-static void explain_count(inquiry *q, const goal *g, const char *name)
-{
-    wait_say_passed(q, wait_format(q, "the %s of %s", name, wait_name(q, g->id)),
-                    g->part->subject);
-}
-
-static void explain_first(inquiry *q, const goal *g)
-{
-    explain_count(q, g, "first index");
-    if (!has_findings(q))
-        explain_application(q, g);
-}
-
-static void explain_sessions(inquiry *q, const goal *g)
-{
-    explain_count(q, g, "number of sessions");
-    if (!has_findings(q))
-        explain_application(q, g);
-}
-
-static void explain_role_changes(inquiry *q, const goal *g)
-{
-    explain_count(q, g, "number of role changes");
-}
-
 static void explain_transfer(inquiry *q, const goal *g)
 {
     if (!g->named && q->servers[g->id].transfer)
@@ -293,9 +254,8 @@ static void explain_match(inquiry *q, const goal *g)
 {
     if (!g->named || g->id != q->leader)
         return;
-    const char *follower = wait_name(q, g->named);
-    wait_say_passed(q, wait_format(q, "the match index of %s", follower),
-                    wait_format(q, "sees %s match", follower));
+    wait_say_passed(q, "match index", g->named,
+                    wait_format(q, "sees %s match", wait_name(q, g->named)));
     if (has_findings(q))
         return;
     wait_for_entry(q, g->named, SIM_STATE_LAST, 0);
@@ -310,12 +270,11 @@ static void explain_up(inquiry *q, const goal *g)
 
 static void explain_request(inquiry *q, const goal *g)
 {
-    const bool pending = is(g->part->found, "pending");
+    const bool pending = wait_is(g->part->found, "pending");
     wait_request request = wait_find_request(q, g->part->about);
-    const bool is_ok =
-        request.response && request.response->as->request.status == SIM_STATUS_OK;
     if (!pending &&
-        (is_ok || !(is(g->part->wanted, "ok") || is(g->part->subject, "committed"))))
+        (request.status == SIM_STATUS_OK ||
+         !(wait_is(g->part->wanted, "ok") || wait_is(g->part->subject, "committed"))))
         return;
     if (!request.attempt && pending) {
         wait_say(q, WAIT_SUBJECT, "request '%s' is queued behind another of its client",
@@ -341,6 +300,7 @@ static const struct {
     const char *subject;
     void (*explain)(inquiry *q, const goal *g);
     uint32_t stage;
+    const char *count; /* the name of a value whose history the model lacks, or NULL */
     bool needs_no_node, is_about_election;
 } explanations[] = {
     {"leader", .explain = explain_leader, .needs_no_node = true, .is_about_election = true},
@@ -356,10 +316,10 @@ static const struct {
     {"applied", .explain = explain_index, .stage = SIM_STATE_APPLIED},
     {"log", .explain = explain_log},
     {"state", .explain = explain_state},
-    {"sessions", .explain = explain_sessions},
-    {"role_changes", .explain = explain_role_changes, .is_about_election = true},
+    {"sessions", .explain = explain_application, .count = "number of sessions"},
+    {"role_changes", .count = "number of role changes", .is_about_election = true},
     {"snapshot", .explain = explain_snapshot},
-    {"first", .explain = explain_first},
+    {"first", .explain = explain_application, .count = "first index"},
     {"config", .explain = explain_membership},
     {"learners", .explain = explain_membership},
     {"learner", .explain = explain_membership, .is_about_election = true},
@@ -374,7 +334,7 @@ static const struct {
 bool wait_is_about_election(const char *subject)
 {
     for (size_t i = 0; i < sizeof explanations / sizeof *explanations; i++)
-        if (is(subject, explanations[i].subject))
+        if (wait_is(subject, explanations[i].subject))
             return explanations[i].is_about_election;
     return false;
 }
@@ -382,7 +342,7 @@ bool wait_is_about_election(const char *subject)
 /* For a condition that several nodes must meet, and that this one is behind in. */
 static sim_id furthest_from_goal(const inquiry *q, const goal *g, sim_set nodes)
 {
-    const uint32_t stage = is(g->part->subject, "state") ? SIM_STATE_APPLIED : g->stage;
+    const uint32_t stage = wait_is(g->part->subject, "state") ? SIM_STATE_APPLIED : g->stage;
     nodes &= q->running & (q->leader ? members_of_leader(q) : q->all);
     if (!stage || !sim_has(nodes, g->id) ||
         (g->stage && wait_value_of(wait_node(q, g->id), stage) >= g->number))
@@ -398,9 +358,9 @@ static void explain_part(inquiry *q, const sim_condition_part *part, sim_set nod
 {
     goal g = {part, .id = wait_id(q, part->about), .named = wait_id(q, part->wanted)};
     trace_parse_u64(part->wanted, &g.number);
-    if (is(part->wanted, "leader")) /* a selector in a trace without typed fields */
+    if (wait_is(part->wanted, "leader")) /* a selector in a trace without typed fields */
         g.named = q->leader;
-    if (is(part->found, "holds")) { /* it is negated */
+    if (wait_is(part->found, "holds")) { /* it is negated */
         if (sim_role_named(part->subject) == SIM_LEADER && g.id &&
             wait_role_is(q, g.id, SIM_LEADER)) {
             q->is_about_election = true;
@@ -408,19 +368,22 @@ static void explain_part(inquiry *q, const sim_condition_part *part, sim_set nod
         }
         return;
     }
-    if (is(part->wanted, "equal") && !is(part->subject, "has")) {
-        explain_laggard(q, is(part->subject, "logs") ? SIM_STATE_LAST : SIM_STATE_APPLIED);
+    if (wait_is(part->wanted, "equal") && !wait_is(part->subject, "has")) {
+        explain_laggard(q, wait_is(part->subject, "logs") ? SIM_STATE_LAST : SIM_STATE_APPLIED);
         wait_name_stopped(q, members_of_leader(q));
         wait_say_running_load(q);
         return;
     }
     for (size_t i = 0; i < sizeof explanations / sizeof *explanations; i++) {
         g.stage = explanations[i].stage;
-        if (is(part->subject, explanations[i].subject) &&
+        if (wait_is(part->subject, explanations[i].subject) &&
             (g.id || explanations[i].needs_no_node)) {
             q->is_about_election |= explanations[i].is_about_election;
             g.id = g.id ? furthest_from_goal(q, &g, nodes) : 0;
-            explanations[i].explain(q, &g);
+            if (explanations[i].count)
+                wait_say_passed(q, explanations[i].count, g.id, part->subject);
+            if (explanations[i].explain && !has_findings(q))
+                explanations[i].explain(q, &g);
         }
     }
 }
@@ -435,7 +398,7 @@ static bool explain_condition(inquiry *q, const trace_event *e, bool *waits)
     trace_parts_of(q->t, e, &q->arena, &parts);
     bool explained = false;
     for (uint32_t i = 0; i < parts.n; i++) {
-        if (i && !is(parts.at[i].about, parts.at[i - 1].about)) { /* one cause for each */
+        if (i && !wait_is(parts.at[i].about, parts.at[i - 1].about)) { /* one cause for each */
             q->earlier_sentences = q->sentences_n;
             q->explained = false;
         }
@@ -449,7 +412,8 @@ static bool explain_condition(inquiry *q, const trace_event *e, bool *waits)
     q->explained = explained;
     if (has_findings(q) || q->is_about_election || q->is_settled) /* see "Why it differs" */
         return true;
-    *waits = in_command || (parts.n && !*parts.at[0].about && is(parts.at[0].found, "pending"));
+    *waits =
+        in_command || (parts.n && !*parts.at[0].about && wait_is(parts.at[0].found, "pending"));
     if (*waits)
         explain_cluster(q);
     return false;
@@ -507,7 +471,7 @@ static void say_failed_request(inquiry *q)
 /* Whether the inquiry is about a failed line that has only looked at the cluster. */
 static bool is_plain_expect(const inquiry *q)
 {
-    const trace_event *e = q->seq ? &q->t->events[q->seq - 1] : NULL;
+    const trace_event *e = q->now;
     if (!e || e->kind != SIM_EVENT_EXPECT || e->as->expect.passed ||
         trace_is_failed_converge(e))
         return false;

@@ -34,11 +34,6 @@ typedef struct counter {
     sim_set agreed[SIM_NODES_MAX + 1][TRACE_RPC_COUNT]; /* in the server's current round */
 } counter;
 
-static bool leads(const trace_node *n)
-{
-    return !n->crashed && n->role_id == SIM_LEADER;
-}
-
 /* Whether a correct receiver must count this reply toward its election or its next commit. */
 static bool counts_toward_quorum(const counter *c, const trace_envelope *m)
 {
@@ -52,11 +47,8 @@ static bool counts_toward_quorum(const counter *c, const trace_envelope *m)
     if (m->rpc == TRACE_RPC_VOTE)
         return n->role_id == SIM_CANDIDATE;
     const uint64_t match = trace_fields_of(m).match;
-    uint64_t term = 0;
-    if (!leads(n) || match <= n->commit)
-        return false;
-    trace_model_entry(c->model, m->head.to - 1U, match, &term, NULL);
-    return term == n->term; /* thesis 3.6.2 */
+    return trace_node_leads(n) && match > n->commit &&
+           trace_entry_at(c->model, m->head.to, match).term == n->term; /* thesis 3.6.2 */
 }
 
 static void count_delivery(counter *c, const trace_event *e, const trace_envelope *m)
@@ -146,8 +138,7 @@ static void count_hindrance(const counter *c, sim_id id, const trace_event *e)
     const trace_event *first = &q->t->events[c->out->since - 1];
     const trace_event *hindrance = trace_model_hindrance(c->model, id);
     assert(e >= first);
-    const uint64_t whole =
-        position_in_wait(q, &q->t->events[q->seq - 1]) - position_in_wait(q, first);
+    const uint64_t whole = position_in_wait(q, q->now) - position_in_wait(q, first);
     if (!hindrance)
         return;
     const uint64_t stretch =
@@ -173,7 +164,7 @@ const wait_counts *wait_count(inquiry *q)
         const trace_event *e = &q->t->events[i];
         if (e->seq > c.out->since) {
             for (sim_id id = 0; e->at_us > e[-1].at_us && (id = sim_next(q->all, id));)
-                if (leads(&c.nodes[id - 1]))
+                if (trace_node_leads(&c.nodes[id - 1]))
                     count_time_as_leader(&c.out->of[id], e->at_us - e[-1].at_us);
             if (e->node_id)
                 count_hindrance(&c, e->node_id, e);
@@ -182,7 +173,7 @@ const wait_counts *wait_count(inquiry *q)
         trace_model_step(c.model);
     }
     for (sim_id id = 0; (id = sim_next(q->all, id));)
-        count_hindrance(&c, id, &q->t->events[q->seq - 1]);
+        count_hindrance(&c, id, q->now);
     c.out->lasted_us = q->now_us - q->t->events[c.out->since - 1].at_us;
     trace_model_free(c.model);
     return q->counts = c.out;

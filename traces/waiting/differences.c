@@ -7,21 +7,15 @@
  * Such a line often expects the wrong value, and then no rerun makes it hold.  The trace does
  * not show what its author had in mind, so these sentences only list what has happened. */
 #include "traces/causes/dependencies.h"
-#include "traces/model/typed_fields.h"
 #include "traces/waiting/inquiry.h"
 
 #include <assert.h>
 
 enum { LISTED_MAX = 4 }; /* entries or elections in one sentence */
 
-static bool is(const char *word, const char *other)
-{
-    return strcmp(word, other) == 0;
-}
-
 static bool wants(const sim_condition_part *part, sim_status status)
 {
-    return is(part->wanted, sim_status_name(status));
+    return wait_is(part->wanted, sim_status_name(status));
 }
 
 static const char *join(inquiry *q, const char *const *items, uint32_t n)
@@ -42,37 +36,6 @@ static const trace_event *latest_of(const inquiry *q, sim_id id, sim_event_kind 
 
 /* ---- entries ---- */
 
-/* Term 0 and SIM_ENTRY_KIND_COUNT: the trace does not show the entry. */
-static sim_entry_kind kind_at(const inquiry *q, sim_id id, sim_entry_id *entry)
-{
-    const char *text = NULL;
-    entry->term = 0;
-    trace_model_entry(q->model, id - 1U, entry->index, &entry->term, &text);
-    return trace_entry_kind(text);
-}
-
-static bool writes(const trace_event *e, sim_entry_id entry)
-{
-    if (e->kind != SIM_EVENT_APPEND)
-        return false;
-    const uint64_t offset = entry.index - e->as->append.index;
-    return offset < e->as->append.n && e->as->append.entries[offset].term == entry.term;
-}
-
-/* The request for which a leader appended the entry, or NULL. */
-static const trace_event *request_of(const inquiry *q, sim_entry_id entry)
-{
-    for (const trace_event *e = q->t->events; e < q->t->events + q->seq; e++) {
-        if (!writes(e, entry))
-            continue;
-        const request_entry *x = request_entries_in(q->model, e);
-        while (x && x->id.index != entry.index)
-            x = x->in_batch;
-        return x ? x->attempt : NULL;
-    }
-    return NULL;
-}
-
 static void say_snapshot(inquiry *q, sim_id id)
 {
     const trace_node *n = wait_node(q, id);
@@ -80,8 +43,7 @@ static void say_snapshot(inquiry *q, sim_id id)
     if (e && trace_snapshot_op(e) == SIM_SNAPSHOT_OP_TAKEN)
         wait_say(q, WAIT_DETAIL, "%s took a snapshot (%s) of what it had applied, up to %s%s",
                  n->name, wait_moment(q, e), wait_entry(q, e->as->snapshot.last),
-                 kind_at(q, id, &(sim_entry_id){e->as->snapshot.last.index, 0}) ==
-                         SIM_ENTRY_KIND_COUNT
+                 trace_kind_at(q->model, id, e->as->snapshot.last.index) == SIM_ENTRY_KIND_COUNT
                      ? ", and these entries have left its log"
                      : "");
     else if (e && trace_snapshot_op(e) == SIM_SNAPSHOT_OP_INSTALLED)
@@ -108,13 +70,13 @@ static void say_kinds(inquiry *q, sim_id id, uint64_t up_to)
     uint64_t counts[SIM_ENTRY_KIND_COUNT] = {0};
     const char *ids[SIM_ENTRY_KIND_COUNT][LISTED_MAX] = {{NULL}};
     const uint64_t first = wait_node(q, id)->snapshot.index + 1;
-    for (sim_entry_id entry = {first, 0}; entry.index <= up_to; entry.index++) {
-        sim_entry_kind kind = kind_at(q, id, &entry);
+    for (uint64_t index = first; index <= up_to; index++) {
+        sim_entry_kind kind = trace_kind_at(q->model, id, index);
         if (kind == SIM_ENTRY_KIND_COUNT)
             return;
         kind = kind == SIM_ENTRY_REQUEST ? SIM_ENTRY_COMMAND : kind;
         if (counts[kind]++ < LISTED_MAX)
-            ids[kind][counts[kind] - 1] = wait_entry(q, entry);
+            ids[kind][counts[kind] - 1] = wait_entry(q, trace_entry_at(q->model, id, index));
     }
     const char *items[SIM_ENTRY_KIND_COUNT];
     uint32_t n = 0;
@@ -153,10 +115,11 @@ static void say_commit(inquiry *q, uint64_t index)
 /* The delivery of the request that brought the entry to the node, or NULL. */
 static const trace_event *arrival_of(const inquiry *q, sim_id id, sim_entry_id entry)
 {
-    const trace_event *e = q->t->events + q->seq;
-    while (e > q->t->events && !(e[-1].node_id == id && writes(&e[-1], entry)))
-        e--;
-    const trace_event *delivery = e > q->t->events ? trace_delivery_behind(q->t, &e[-1]) : NULL;
+    const trace_event *e = event_append_of(q->model, id, entry.index, q->now);
+    const trace_event *delivery = e && trace_has_entry(q->model, id, entry) &&
+                                          entry.index - e->as->append.index < e->as->append.n
+                                      ? trace_delivery_behind(q->t, e)
+                                      : NULL;
     return delivery && !trace_envelope_of(delivery)->reply ? delivery : NULL;
 }
 
@@ -180,8 +143,7 @@ static bool say_needless_snapshot(inquiry *q, sim_id id)
 
 static void say_arrival(inquiry *q, sim_id id, uint64_t index)
 {
-    sim_entry_id entry = {index, 0};
-    kind_at(q, id, &entry);
+    const sim_entry_id entry = trace_entry_at(q->model, id, index);
     const trace_event *delivery = arrival_of(q, id, entry);
     if (!delivery)
         return;
@@ -208,17 +170,16 @@ static const char *command_words(inquiry *q, sim_id id, sim_entry_id entry)
 {
     if (was_skipped(q, id, entry.index))
         return wait_format(q, "a session's request without effect (%s)", wait_entry(q, entry));
-    const trace_event *attempt = request_of(q, entry);
+    const trace_event *attempt = request_attempt_for(q->model, entry);
     if (!attempt)
         return wait_entry(q, entry);
-    const trace_event *response = wait_request_of(q, attempt).response;
-    const bool has_failed = response && response->as->request.status != SIM_STATUS_OK;
+    const wait_request r = wait_request_of(q, attempt);
     return wait_format(
         q, "\"%.*s\" (%s, %s%s)", SIM_SHORTENED(attempt->as->request.command, 40),
         wait_entry(q, entry), wait_place(q, attempt),
-        has_failed ? wait_format(q, ", committed although its request returned '%.*s'",
-                                 SIM_SHORTENED(wait_answer(response), 40))
-                   : "");
+        r.has_failed ? wait_format(q, ", committed although its request returned '%.*s'",
+                                   SIM_SHORTENED(wait_answer(r.response), 40))
+                     : "");
 }
 
 static void say_commands(inquiry *q, sim_id id, const char *verb)
@@ -226,21 +187,20 @@ static void say_commands(inquiry *q, sim_id id, const char *verb)
     const trace_node *n = wait_node(q, id);
     const char *items[LISTED_MAX];
     uint64_t count = 0;
-    sim_entry_id entry = {n->applied, 0};
-    for (; entry.index; entry.index--) {
-        const sim_entry_kind kind = kind_at(q, id, &entry);
+    uint64_t index = n->applied;
+    for (; index; index--) {
+        const sim_entry_kind kind = trace_kind_at(q->model, id, index);
         if (kind == SIM_ENTRY_KIND_COUNT)
             break;
         if ((kind == SIM_ENTRY_COMMAND || kind == SIM_ENTRY_REQUEST) && count++ < LISTED_MAX)
-            items[LISTED_MAX - count] = command_words(q, id, entry);
+            items[LISTED_MAX - count] =
+                command_words(q, id, trace_entry_at(q->model, id, index));
     }
-    if (entry.index > n->snapshot.index)
+    if (index > n->snapshot.index)
         return;
     const uint32_t listed = count < LISTED_MAX ? (uint32_t)count : LISTED_MAX;
     wait_say(q, WAIT_DETAIL, "%s %s applied %s%s command%s%s%s", n->name, verb,
-             entry.index
-                 ? wait_format(q, "a snapshot up to %" PRIu64 ", and then ", entry.index)
-                 : "",
+             index ? wait_format(q, "a snapshot up to %" PRIu64 ", and then ", index) : "",
              count ? wait_number(q, count) : "no", sim_plural(count ? count : 1),
              !count           ? ""
              : count > listed ? ", the last ones "
@@ -269,8 +229,7 @@ static void say_answer(inquiry *q, wait_request r)
 
 static void say_success(inquiry *q, wait_request r, const sim_condition_part *part)
 {
-    const bool is_local = r.response->cause == r.attempt->seq;
-    if (is_local)
+    if (wait_is_answered_at_once(r))
         wait_say(q, WAIT_DETAIL,
                  "%s answered %s at once (%s), without waiting for another node",
                  r.attempt->node, wait_request_name(q, r.attempt), wait_place(q, r.attempt));
@@ -402,38 +361,39 @@ static void say_role(inquiry *q, sim_id id, sim_role named)
 static void explain_node(inquiry *q, sim_id id, const char *subject)
 {
     const trace_node *n = wait_node(q, id);
-    if (sim_role_named(subject) != SIM_ROLE_COUNT || is(subject, "role_changes")) {
+    if (sim_role_named(subject) != SIM_ROLE_COUNT || wait_is(subject, "role_changes")) {
         say_role(q, id, sim_role_named(subject));
-    } else if (is(subject, "follows")) {
+    } else if (wait_is(subject, "follows")) {
         if (!*n->leader && n->role_id == SIM_FOLLOWER) /* a new term has no leader at first */
             wait_say_term(q, id);
         if (!q->sentences_n || wait_elector(q, id)->office)
             wait_say_role(q, *n->leader ? wait_id(q, n->leader) : id);
-    } else if (is(subject, "term")) {
+    } else if (wait_is(subject, "term")) {
         say_elections(q);
         wait_say_term(q, id);
-    } else if (is(subject, "vote")) {
+    } else if (wait_is(subject, "vote")) {
         say_vote(q, id);
-    } else if (is(subject, "commit") || is(subject, "applied")) {
-        const uint64_t index = is(subject, "commit") ? n->commit : n->applied;
+    } else if (wait_is(subject, "commit") || wait_is(subject, "applied")) {
+        const uint64_t index = wait_is(subject, "commit") ? n->commit : n->applied;
         say_kinds(q, id, index);
         say_commit(q, index);
-    } else if (is(subject, "last") || is(subject, "log") || is(subject, "durable")) {
-        const uint64_t index = is(subject, "durable") ? n->durable : n->last.index;
+    } else if (wait_is(subject, "last") || wait_is(subject, "log") ||
+               wait_is(subject, "durable")) {
+        const uint64_t index = wait_is(subject, "durable") ? n->durable : n->last.index;
         if (n->snapshot.index)
             say_snapshot(q, id);
         say_kinds(q, id, index);
         say_arrival(q, id, index);
-    } else if (is(subject, "snapshot") || is(subject, "first")) {
+    } else if (wait_is(subject, "snapshot") || wait_is(subject, "first")) {
         say_snapshot(q, id);
         if (n->snapshot.index || latest_of(q, id, SIM_EVENT_SNAPSHOT) ||
             !say_needless_snapshot(q, id))
             say_kinds(q, id, n->last.index);
-    } else if (is(subject, "sees")) {
+    } else if (wait_is(subject, "sees")) {
         say_kinds(q, id, n->last.index);
-    } else if (is(subject, "state")) {
+    } else if (wait_is(subject, "state")) {
         say_commands(q, id, "has");
-    } else if (is(subject, "config") || is(subject, "learners")) {
+    } else if (wait_is(subject, "config") || wait_is(subject, "learners")) {
         say_membership(q, id);
     }
 }
@@ -456,12 +416,12 @@ static void explain_missing_role(inquiry *q, sim_id id)
 static inquiry *explain_request(inquiry *q, const sim_condition_part *part)
 {
     const wait_request r = wait_find_request(q, part->about);
-    const bool is_ok = r.response && r.response->as->request.status == SIM_STATUS_OK;
-    if (is(part->subject, "committed") && is(part->found, "holds")) {
+    const bool is_ok = r.status == SIM_STATUS_OK;
+    if (wait_is(part->subject, "committed") && wait_is(part->found, "holds")) {
         say_commit(q, r.index);
-    } else if (is(part->subject, "committed") && wait_say_given_up(q, r)) {
+    } else if (wait_is(part->subject, "committed") && wait_say_given_up(q, r)) {
         return q;
-    } else if (is_ok && wants(part, SIM_STATUS_OK) && !is(part->found, "holds")) {
+    } else if (is_ok && wants(part, SIM_STATUS_OK) && !wait_is(part->found, "holds")) {
         const trace *t = q->t;
         wait_close(q);
         q = wait_open(t, r.response->seq);
@@ -488,18 +448,18 @@ static bool why_it_differs(const trace *t, uint64_t seq, trace_waiting *out)
     trace_parts_of(t, e, &arena, &parts);
     const sim_condition_part *part = parts.n ? parts.at : NULL;
     const sim_id id = part ? wait_id(q, part->about) : 0;
-    if (part && (is(part->subject, "pending") || is(part->subject, "committed")))
+    if (part && (wait_is(part->subject, "pending") || wait_is(part->subject, "committed")))
         q = *part->about ? explain_request(q, part) : q;
-    else if (part && (is(part->subject, "queue") || is(part->subject, "message")))
+    else if (part && (wait_is(part->subject, "queue") || wait_is(part->subject, "message")))
         say_queue(q);
-    else if (id && is(part->subject, "has") && is(part->found, "holds"))
+    else if (id && wait_is(part->subject, "has") && wait_is(part->found, "holds"))
         say_arrival(q, id, wait_find_request(q, part->wanted).index);
-    else if (id && is(part->subject, "has"))
+    else if (id && wait_is(part->subject, "has"))
         wait_say_given_up(q, wait_find_request(q, part->wanted));
-    else if (id && (!wait_node(q, id)->crashed || is(part->subject, "snapshot")))
+    else if (id && (!wait_node(q, id)->crashed || wait_is(part->subject, "snapshot")))
         explain_node(q, id, part->subject);
     else if (part && (sim_role_named(part->subject) != SIM_ROLE_COUNT ||
-                      (id && is(part->subject, "role_changes"))))
+                      (id && wait_is(part->subject, "role_changes"))))
         explain_missing_role(q, id);
     q->is_about_election |= part && wait_is_about_election(part->subject);
     q->is_settled = id && q->sentences_n;

@@ -6,8 +6,6 @@
  *
  * Each sentence is followed by that of its cause, until one names a line of the scenario. */
 #include "traces/causes/dependencies.h"
-#include "traces/model/fault_history.h"
-#include "traces/model/typed_fields.h"
 #include "traces/waiting/inquiry.h"
 
 #include <assert.h>
@@ -75,7 +73,7 @@ static const char *silence_words(inquiry *q, const trace_silence *s, sim_id lead
         return wait_format(q, "%s had stopped leading",
                            leader == waiting ? "it" : wait_name(q, leader));
     case TRACE_SILENCE_NO_MEMBER:
-        removal = trace_removal_of(q->t, q->seq, follower);
+        removal = trace_removal_of(q->model, q->seq, follower);
         return wait_format(q, "%s no longer counted it as a member%s", wait_name(q, leader),
                            removal ? wait_format(q, " (%s)", wait_place(q, removal)) : "");
     case TRACE_SILENCE_NO_REQUEST:
@@ -126,37 +124,20 @@ static const char *unheard_words(inquiry *q, const trace_office *o)
 
 /* ---- campaigns ---- */
 
-/* The command that made a leader send this TimeoutNow, or NULL. */
-static const trace_event *transfer_behind(const inquiry *q, const trace_event *order)
-{
-    for (const trace_event *e = order; e-- > q->t->events;) {
-        if (e->node_id == order->node_id && e->kind == SIM_EVENT_ROLE &&
-            e->as->role.to == SIM_LEADER)
-            break;
-        const trace_event *command =
-            e->kind == SIM_EVENT_REQUEST ? wait_command_of(q, e) : NULL;
-        if (e->node_id == order->node_id &&
-            (trace_verb(command) == SIM_VERB_TRANSFER || trace_verb(command) == SIM_VERB_ELECT))
-            return command;
-    }
-    return NULL;
-}
-
 /* A leader also hands over by itself, when it is removed or its application fails. */
 static const char *transfer_words(inquiry *q, const trace_event *order)
 {
     if (order->as->message.forged)
         return wait_format(q, "forged, %s", wait_place(q, order));
-    const trace_event *cause = transfer_behind(q, order);
-    trace_model_seek(q->past, order->seq);
+    const trace_event *cause = trace_transfer_behind(q->t, order);
     if (!cause)
-        cause = trace_model_fault(q->past, TRACE_FAULT_APP_FAILS, order->node_id, 0);
+        cause =
+            trace_model_fault_at(q->model, TRACE_FAULT_APP_FAILS, order->node_id, 0, order).set;
     if (!cause)
-        cause = trace_removal_of(q->t, order->seq, order->node_id);
-    if (!cause)
+        cause = trace_removal_of(q->model, order->seq, order->node_id);
+    const trace_event *command = cause ? wait_command_at(q->t, cause) : NULL;
+    if (!command)
         return wait_moment(q, order);
-    const trace_event *command =
-        cause->kind == SIM_EVENT_REQUEST ? wait_command_of(q, cause) : cause;
     return wait_format(q, "`%.*s`, %s", SIM_SHORTENED(command->as->text.text, 60),
                        wait_place(q, command));
 }
@@ -386,7 +367,7 @@ void wait_say_instability(inquiry *q)
     if (o->end == TRACE_OFFICE_HIGHER_TERM)
         say_campaign(q, WAIT_DETAIL, o->rival, OFFICES_MAX);
     trace_election_sum sum;
-    trace_sum_elections(q->account, &q->t->events[q->changed], &q->t->events[q->seq - 1], &sum);
+    trace_sum_elections(q->account, &q->t->events[q->changed], q->now, &sum);
     trace_delays_add(&q->delays, &sum.delays, true);
     wait_blame(q, wait_voters(q, o->leader) & q->running, WAIT_APP_FAILS, WAIT_APP_FAILS);
 }

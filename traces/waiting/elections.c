@@ -217,8 +217,7 @@ static void name_elections(inquiry *q, sim_set started)
     const trace_office *office = trace_latest_office(q->account);
     trace_election_sum sum = {.us = 0};
     if (q->timers_run && q->seq && (!q->leader || !wait_reaches_quorum(q, q->leader)))
-        trace_sum_elections(q->account, office ? office->began : q->t->events,
-                            &q->t->events[q->seq - 1], &sum);
+        trace_sum_elections(q->account, office ? office->began : q->t->events, q->now, &sum);
     trace_delays_add(&q->delays, &sum.delays, true);
     q->has_path |= sum.us > 0;
     wait_name_campaigns(q, started);

@@ -1,7 +1,6 @@
 /* evidence.c - collects what each server has last done. */
 #include "sim/base/memory.h"
 #include "sim/membership.h"
-#include "traces/model/event_lists.h"
 #include "traces/waiting/inquiry.h"
 
 #include <stdlib.h>
@@ -9,7 +8,8 @@
 /* The calls or elections that a recorded server misses to count as silent. */
 enum { MISSED_MIN = 3 };
 
-bool wait_is_fault_or_repair(const trace_event *e)
+/* Whether the event changes the conditions under which the servers call each other. */
+static bool is_fault_or_repair(const trace_event *e)
 {
     const sim_disk_op op = trace_disk_op(e);
     if (e->kind == SIM_EVENT_COMMAND)
@@ -18,14 +18,6 @@ bool wait_is_fault_or_repair(const trace_event *e)
            op == SIM_DISK_OP_HELD || op == SIM_DISK_OP_RELEASED || op == SIM_DISK_OP_SLOW ||
            op == SIM_DISK_OP_FULL || op == SIM_DISK_OP_FAIL || op == SIM_DISK_OP_OK ||
            op == SIM_DISK_OP_ERROR || (op == SIM_DISK_OP_CORRUPT && e->as->disk.what);
-}
-
-static void read_command(inquiry *q, const trace_event *e)
-{
-    const sim_verb verb = trace_verb(e);
-    q->command = e;
-    q->timers_run =
-        verb == SIM_VERB_ADVANCE || verb == SIM_VERB_AWAIT || verb == SIM_VERB_NEVER;
 }
 
 const trace_event *wait_command_at(const trace *t, const trace_event *e)
@@ -120,8 +112,6 @@ static void read_server_event(inquiry *q, const trace_event *e)
         read_role(q, s, e);
     } else if (e->kind == SIM_EVENT_APPEND) {
         read_append(q, s, e);
-    } else if (e->kind == SIM_EVENT_REQUEST) {
-        q->request = e;
     } else if (e->kind == SIM_EVENT_COMMIT) {
         s->committed = s->backlog = e;
     } else if (e->kind == SIM_EVENT_CONFIG) {
@@ -147,10 +137,8 @@ static void find_running(inquiry *q)
             continue;
         }
         q->running |= sim_one(id);
-        if (wait_role_is(q, id, SIM_LEADER) &&
-            (!q->leader || n->term > wait_node(q, q->leader)->term))
-            q->leader = id;
     }
+    q->leader = trace_model_leader(q->model, q->running);
 }
 
 /* A command that delivers messages stops with some of its own in flight only at its limit. */
@@ -176,6 +164,7 @@ inquiry *wait_open(const trace *t, uint64_t seq)
     uint32_t nodes_n;
     q->t = t;
     q->seq = seq;
+    q->now = trace_event_numbered(t, seq);
     q->account = trace_elections_until(t, 0);
     q->model = trace_elections_model(q->account);
     q->past = trace_model_new(t);
@@ -190,8 +179,8 @@ inquiry *wait_open(const trace *t, uint64_t seq)
         if (sim_event_is_message(e->kind))
             read_message(q, e);
         else if (e->kind == SIM_EVENT_COMMAND)
-            read_command(q, e);
-        if (wait_is_fault_or_repair(e)) {
+            q->command = e;
+        if (is_fault_or_repair(e)) {
             q->changed = e->seq;
             q->step_downs = 0;
         }
@@ -199,7 +188,7 @@ inquiry *wait_open(const trace *t, uint64_t seq)
             read_server_event(q, e);
     }
     q->now_us = trace_model_at_us(q->model);
-    q->timers_run |= trace_is_recording(t);
+    q->timers_run = trace_lets_time_flow(q->command) || trace_is_recording(t);
     q->endless = stopped_delivering(q);
     find_running(q);
     return q;
@@ -216,36 +205,39 @@ void wait_close(inquiry *q)
 
 /* ---- requests ---- */
 
-bool wait_is_latest_attempt(const inquiry *q, const trace_event *e)
+static bool is_retried(const inquiry *q, const trace_event *e)
 {
-    if (e->kind != SIM_EVENT_REQUEST || !e->node_id)
-        return false;
-    while ((e = event_sequel(q->model, e)) && e->seq <= q->seq)
+    while ((e = event_sequel(q->model, e)) && e <= q->now)
         if (e->kind == SIM_EVENT_REQUEST && e->node_id)
-            return false;
-    return true;
+            return true;
+    return false;
+}
+
+wait_request wait_request_before(const inquiry *q, uint64_t seq)
+{
+    for (const trace_event *e; (e = trace_event_numbered(q->t, --seq));)
+        if (e->kind == SIM_EVENT_REQUEST && e->node_id && !is_retried(q, e))
+            return wait_request_of(q, e);
+    return (wait_request){0};
 }
 
 wait_request wait_find_request(const inquiry *q, const char *name)
 {
-    for (uint64_t i = wait_seq(q->request); i--;) {
-        if (!wait_is_latest_attempt(q, &q->t->events[i]))
-            continue;
-        const wait_request r = wait_request_of(q, &q->t->events[i]);
-        const bool is_final =
-            r.response && (r.response->as->request.status == SIM_STATUS_OK ||
-                           r.response->as->request.status == SIM_STATUS_FAILED);
-        if (name ? strcmp(r.attempt->as->request.name, name) == 0 : !is_final)
-            return r;
-    }
-    return (wait_request){0};
+    wait_request r = wait_request_before(q, q->seq + 1);
+    while (r.attempt && (name ? !wait_is(r.attempt->as->request.name, name)
+                              : r.status == SIM_STATUS_OK || r.status == SIM_STATUS_FAILED))
+        r = wait_request_before(q, r.attempt->seq);
+    return r;
 }
 
 wait_request wait_request_of(const inquiry *q, const trace_event *attempt)
 {
     const request_entry *entry = request_entry_of(q->model, attempt, q->seq);
-    wait_request r = {attempt, NULL, entry ? entry->id.index : 0, entry ? entry->id.term : 0};
+    wait_request r = {attempt, .index = entry ? entry->id.index : 0,
+                      entry ? entry->id.term : 0};
     for (const trace_event *e = attempt; e && e->seq <= q->seq; e = event_sequel(q->model, e))
         r.response = e->kind == SIM_EVENT_RESPONSE ? e : r.response;
+    r.status = r.response ? r.response->as->request.status : SIM_STATUS_PENDING;
+    r.has_failed = r.response && r.status != SIM_STATUS_OK;
     return r;
 }

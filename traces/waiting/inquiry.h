@@ -35,17 +35,20 @@
  * Arrays are indexed by sim_id. All texts live in the inquiry's arena. */
 #ifndef TRACES_WAITING_INQUIRY_H
 #define TRACES_WAITING_INQUIRY_H
-#include "traces/faults.h"
 #include "traces/model/delays.h"
 #include "traces/model/elections.h"
+#include "traces/model/event_lists.h"
+#include "traces/model/event_times.h"
+#include "traces/model/fault_history.h"
 #include "traces/model/members.h"
 #include "traces/model/message_fields.h"
 #include "traces/model/node_options.h"
-#include "traces/model/outages.h"
+#include "traces/model/node_states.h"
 #include "traces/model/paths.h"
 #include "traces/model/phrases.h"
 #include "traces/model/replies.h"
 #include "traces/model/request_records.h"
+#include "traces/waiting/outage_words.h"
 #include "traces/waiting/waiting.h"
 
 #include <inttypes.h>
@@ -127,6 +130,7 @@ enum { WAIT_UNSTABLE_STEP_DOWNS = 3 }; /* without a new fault: leaders do not la
 typedef struct inquiry {
     const trace *t;
     uint64_t seq, now_us;
+    const trace_event *now;   /* the event seq, or NULL */
     trace_elections *account; /* up to seq */
     const trace_model *model; /* at seq */
     trace_model *past;        /* at any moment, for questions about earlier events */
@@ -136,9 +140,9 @@ typedef struct inquiry {
     sim_id leader;  /* the running leader of the highest term, or 0 */
     sim_id lagging; /* the follower that the text is about, or 0 */
     bool timers_run;
-    bool endless; /* time stands still, and the run gave up delivering messages */
-    const trace_event *command, *request; /* the latest of each */
-    const trace_office *step_down;        /* the latest office that a leader has left */
+    bool endless;               /* time stands still, and the run gave up delivering messages */
+    const trace_event *command; /* the latest */
+    const trace_office *step_down; /* the latest office that a leader has left */
     uint64_t changed,
         step_downs; /* the seq of the last fault or repair; step-downs since then */
     uint64_t longest_trip_us;
@@ -176,6 +180,10 @@ typedef struct inquiry {
     sim_arena arena;
 } inquiry;
 
+static inline bool wait_is(const char *word, const char *other)
+{
+    return strcmp(word, other) == 0;
+}
 static inline const trace_node *wait_node(const inquiry *q, sim_id id)
 {
     return &q->nodes[id - 1];
@@ -237,8 +245,6 @@ static inline uint64_t wait_seq(const trace_event *e)
 /* Reads the events up to seq. The caller frees the result with wait_close(). */
 inquiry *wait_open(const trace *t, uint64_t seq);
 void wait_close(inquiry *q);
-/* Whether the event changes the conditions under which the servers call each other. */
-bool wait_is_fault_or_repair(const trace_event *e);
 /* Whether the latest command is an `await` in which the clock has not moved. */
 bool wait_took_no_time(const inquiry *q);
 /* The command during which an event happened, or NULL. */
@@ -249,6 +255,8 @@ trace_call_message wait_message_of(const inquiry *q, const trace_event *send);
 typedef struct wait_request {
     const trace_event *attempt, *response; /* the latest attempt; NULL: none */
     uint64_t index, term;                  /* of its entry; 0: it has none */
+    sim_status status;
+    bool has_failed; /* it has a response, which is not `ok` */
 } wait_request;
 /* The command that made this attempt; NULL for a client's later attempts. */
 static inline const trace_event *wait_command_of(const inquiry *q, const trace_event *attempt)
@@ -261,8 +269,9 @@ static inline bool wait_is_answered_at_once(wait_request r)
     return r.response && r.response->cause == r.attempt->seq;
 }
 wait_request wait_request_of(const inquiry *q, const trace_event *attempt);
-/* Whether the event is a request at a node, and has not been retried so far. */
-bool wait_is_latest_attempt(const inquiry *q, const trace_event *e);
+/* The latest request before this event that has not been retried so far.  Without one, its
+ * `attempt` is NULL. */
+wait_request wait_request_before(const inquiry *q, uint64_t seq);
 /* The latest request of that name. NULL: the latest one that has no final answer. */
 wait_request wait_find_request(const inquiry *q, const char *name);
 
@@ -326,8 +335,8 @@ void wait_say_member_views(inquiry *q);
 /* The voters of this server, new or old, of which the set is no quorum; 0: it is one of both.
  */
 sim_set wait_lacking_quorum(const inquiry *q, sim_id id, sim_set set, bool to_commit);
-/* ", since `remove n3` (line 3)" for a node that is no voter of `informed`, or "". */
-const char *wait_no_vote_since(inquiry *q, sim_id id, sim_id informed);
+/* ", since `remove n3` (line 3)" for a node that is no voter, or "". */
+const char *wait_no_vote_since(inquiry *q, sim_id id);
 /* After wait_quorum(): names the running nodes that do not count toward that quorum, and the
  * change of members by which an absent one does. */
 void wait_say_non_voters(inquiry *q);
@@ -458,9 +467,9 @@ uint64_t wait_value_of(const trace_node *n, uint32_t value);
 /* Says nothing unless a command waits for this number, and the server has passed it. */
 void wait_say_overshoot(inquiry *q, sim_id id, const char *subject, uint32_t value,
                         uint64_t wanted);
-/* The same for a value whose history the model lacks.  what: "the first index of n3".  words:
+/* The same for a value whose history the model lacks.  what: "first index".  words:
  * those before the number in the condition, such as "first" or "sees n3 match". */
-void wait_say_passed(inquiry *q, const char *what, const char *words);
+void wait_say_passed(inquiry *q, const char *what, sim_id id, const char *words);
 
 /* ---- request_history.c ---- */
 
@@ -548,10 +557,6 @@ typedef struct wait_subject {
     const char *noun, *client; /* "write", "alice" */
     const trace_event *load;   /* or NULL */
 } wait_subject;
-static inline const char *wait_noun(const sim_service_client *client)
-{
-    return client->reads ? "read" : "write";
-}
 wait_subject wait_subject_of(const sim_service_client *client, const trace_event *load);
 /* Says a row for each leg that took much of the time.  The inquiry is at the path's end. */
 void wait_tell_path(inquiry *q, const wait_subject *subject, const trace_path *path);
@@ -574,6 +579,8 @@ void wait_say_row(inquiry *q, sim_us us, const char *text);
 const char *wait_as_clause(inquiry *q, const trace_waiting_line *sentence);
 const char *wait_format(inquiry *q, const char *format, ...)
     __attribute__((format(printf, 2, 3)));
+/* Both texts, with the separator only if neither is empty. */
+const char *wait_join(inquiry *q, const char *text, const char *separator, const char *more);
 /* Adds a sentence that rests on the events cited since the last one. Any rank but WAIT_SUBJECT,
  * WAIT_OMISSION, WAIT_SCRIPTED and WAIT_CONTEXT states a cause. */
 void wait_say(inquiry *q, wait_rank rank, const char *format, ...)
@@ -603,10 +610,6 @@ const char *wait_entry(inquiry *q, sim_entry_id id);                    /* "2@1"
 const char *wait_time(inquiry *q, uint64_t us); /* with three significant digits */
 /* For a point in time.  wait_pack() gives it more digits if another one would look equal. */
 const char *wait_instant(inquiry *q, uint64_t at_us);
-/* The command that gave the link its own latency before this was sent, or NULL. */
-const trace_event *wait_link_latency(const inquiry *q, const trace_event *send);
-/* " (link latency, line 5)" if the link had its own latency when this was sent, else "". */
-const char *wait_slow_link(inquiry *q, const trace_event *send);
 /* The lines that set the option of these nodes: " (option heartbeat, line 3)" if one sets it
  * for all nodes, " (heartbeat of n2, line 4)" for others, and "" if they have the default. */
 const char *wait_option(inquiry *q, trace_option_id option, sim_set nodes);

@@ -161,12 +161,11 @@ static const char *ordinary_words(inquiry *q, const wait_clause *c)
         return wait_format(q, "%s %s not replied", names, wait_verb(c->nodes, "has", "have"));
     const request_entry *entry =
         leg->request ? request_entry_of(q->model, leg->request, q->seq) : NULL;
-    uint64_t term = 0;
     trace_model_seek(q->past, leg->ended->seq);
     if (entry && leg->node &&
-        trace_model_entry(q->past, leg->node - 1U, entry->id.index, &term, NULL) &&
-        term > entry->id.term)
-        return wait_format(q, "%s has lost the entry, and tells nobody", names);
+        trace_entry_at(q->past, leg->node, entry->id.index).term > entry->id.term)
+        return wait_format(
+            q, "%s has not told the client that a later leader replaced its entry", names);
     return wait_format(q, "the trace does not show what %s waits for", names);
 }
 

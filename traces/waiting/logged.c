@@ -278,7 +278,7 @@ static bool explain(outage *o)
 
 bool wait_for_logged_leader(inquiry *q)
 {
-    const uint32_t section = q->seq ? q->t->events[q->seq - 1].section : 0;
+    const uint32_t section = q->seq ? q->now->section : 0;
     trace_leader_history history = trace_leader_history_of(q->t, q->seq);
     outage o = {q, &history, .period = trace_final_period(&history, section)};
     for (size_t i = 0; i < history.leaderships_n; i++) {

@@ -73,7 +73,7 @@ static void say_leaving_voter(inquiry *q, sim_id id)
         !sim_has(wait_node(q, id)->members.learners, id))
         wait_say(q, WAIT_DETAIL,
                  "%s does not stand: it is no voter in its own, uncommitted configuration%s",
-                 wait_name(q, id), wait_no_vote_since(q, id, id));
+                 wait_name(q, id), wait_no_vote_since(q, id));
     trace_commits_free(&commits);
 }
 
@@ -89,7 +89,7 @@ void wait_say_member_views(inquiry *q)
         else if (sim_has(trace_voters(views[id].newest), id))
             say_unaware_voter(q, id, views[id]);
         else if (counted_by(q, id) && !wait_elector(q, id)->campaigns &&
-                 trace_removal_of(q->t, q->seq, id))
+                 trace_removal_of(q->model, q->seq, id))
             say_leaving_voter(q, id);
     }
     for (sim_id first; (first = sim_next(outdated, 0));) {

@@ -1,7 +1,5 @@
 /* message_words.c - words the model's answer to why a message has not arrived (transit.h). */
 #include "traces/model/connections.h"
-#include "traces/model/event_times.h"
-#include "traces/model/fault_history.h"
 #include "traces/waiting/inquiry.h"
 
 /* " (cut, line 7)", or "" if the trace does not show the fault. */

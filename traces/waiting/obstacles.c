@@ -1,6 +1,5 @@
 /* obstacles.c - names the faults that keep servers from answering, with their lines.
  */
-#include "traces/model/fault_history.h"
 #include "traces/model/majorities.h"
 #include "traces/model/thread_places.h"
 #include "traces/waiting/inquiry.h"
@@ -87,7 +86,7 @@ static const trace_event *link_fault(const inquiry *q, sim_id from, sim_id to,
 {
     return q->seq ? trace_model_fault_at(
                         q->model, fault == WAIT_CUT ? TRACE_FAULT_CUT : TRACE_FAULT_LINK_HELD,
-                        from, to, &q->t->events[q->seq - 1])
+                        from, to, q->now)
                         .set
                   : NULL;
 }

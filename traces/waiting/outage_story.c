@@ -2,9 +2,6 @@
  *
  * The model gives the outage a path (traces/model/paths.h), and path_story.c words its legs.
  * This file adds the first sentence, and the way that the debugger takes to the fault. */
-#include "traces/model/event_times.h"
-#include "traces/model/fault_history.h"
-#include "traces/model/typed_fields.h"
 #include "traces/reason.h"
 #include "traces/waiting/inquiry.h"
 #include "traces/waiting/path_rows.h"
@@ -33,9 +30,9 @@ static void say_span(inquiry *q, const trace_outage *o, const char *rank)
         end = wait_format(q, "%s at %s", wait_command_words(q, o->last), end);
     else if (o->gap->is_incomplete)
         end = wait_format(q, "the end at %s", end);
-    wait_say(q, WAIT_DETAIL, "no %s%s%s succeeded from %s to %s%s%s", wait_noun(o->client),
-             *o->client->name ? " of " : "", o->client->name, wait_instant(q, o->gap->began),
-             end, rank, leader_words(q, o));
+    wait_say(q, WAIT_DETAIL, "no %s%s%s succeeded from %s to %s%s%s",
+             trace_request_noun(o->client), *o->client->name ? " of " : "", o->client->name,
+             wait_instant(q, o->gap->began), end, rank, leader_words(q, o));
 }
 
 /* ---- what no leg shows ---- */
@@ -239,7 +236,8 @@ static void find_trail(const inquiry *q, const trace_outage *o, const trace_path
 
 wait_subject wait_subject_of(const sim_service_client *client, const trace_event *load)
 {
-    return (wait_subject){wait_noun(client), *client->name ? client->name : "the load", load};
+    return (wait_subject){trace_request_noun(client), *client->name ? client->name : "the load",
+                          load};
 }
 
 void wait_tell_outage(inquiry *q, const trace_outage *o, const char *rank, trace_trail *trail)

@@ -74,9 +74,11 @@ static void add_fault(causes *all, const trace_fault *f)
     add_cause(all, (cause){noun, trace_fault_origin(f), sim_one(f->node)});
 }
 
-static void add_office_end(causes *all, const trace_office *office)
+/* For the office of the highest term that has begun by this time, if it has ended too. */
+static void add_office_end(causes *all, const trace_elections *account, sim_us us)
 {
-    if (!office)
+    const trace_office *office = trace_office_at(account, us);
+    if (!office || !office->ended || office->ended->at_us > us)
         return;
     if (office_end_nouns[office->end]) {
         add_cause(all, (cause){office_end_nouns[office->end], office->because,
@@ -95,33 +97,11 @@ static void add_office_end(causes *all, const trace_office *office)
             add_fault(all, &office->unheard[i].fault);
 }
 
-/* The office of the highest term that has begun by this time, if it has ended too. */
-static const trace_office *office_ended_by(const trace_elections *account, sim_us us)
-{
-    const trace_office *best = NULL;
-    for (const trace_office *o = trace_latest_office(account); o; o = o->previous)
-        best = o->began->at_us <= us && (!best || o->term > best->term) ? o : best;
-    return best && best->ended && best->ended->at_us <= us ? best : NULL;
-}
-
 static void add_delay(causes *all, const trace_delay *d)
 {
     trace_fault f = d->leg.fault;
     for (f.node = 0; (f.node = sim_next(d->nodes, f.node));)
         add_fault(all, &f);
-}
-
-/* The request for the transfer during which a leader has refused the client, or NULL. */
-static const trace_event *transfer_behind(const trace *t, const trace_path_leg *leg)
-{
-    if (!trace_leg_follows_transfer(leg))
-        return NULL;
-    const trace_event *e = leg->evidence;
-    while (e > t->events &&
-           (e->kind != SIM_EVENT_REQUEST || e->node_id != leg->node ||
-            trace_verb(trace_event_numbered(t, e->cause)) != SIM_VERB_TRANSFER))
-        e--;
-    return e > t->events ? e : NULL;
 }
 
 /* The causes are in the order of time.  A handover or an election before the main obstacle has
@@ -147,18 +127,21 @@ static void find_causes(const trace_elections *account, const trace_outage *o, c
         first = first ? first : leg;
         longest = longest && trace_leg_us(longest) >= trace_leg_us(leg) ? longest : leg;
     }
-    const trace_event *transfer = retry ? transfer_behind(trace_model_trace(m), retry) : NULL;
+    const trace_event *transfer =
+        retry && trace_leg_follows_transfer(retry)
+            ? trace_transfer_behind(trace_model_trace(m), retry->evidence)
+            : NULL;
     if (transfer && retry->from_us <= onset_us)
         add_cause(all, (cause){office_end_nouns[TRACE_OFFICE_TRANSFER], transfer,
                                sim_one(transfer->node_id)});
     if (first && first->from_us <= onset_us)
-        add_office_end(all, office_ended_by(account, first->from_us));
+        add_office_end(all, account, first->from_us);
     for (size_t voter = 0; voter <= SIM_NODES_MAX; voter++) /* each may have its own fault */
         for (const trace_delay *d = delays.at; d < delays.at + delays.n; d++)
             if (d->leg.voter == voter && d->us * 2 >= delays.at->us)
                 add_delay(all, d);
     if (longest && (!delays.n || election_us * TRACE_MINOR_SHARE >= sim_gap_length(o->gap)))
-        add_office_end(all, office_ended_by(account, longest->from_us));
+        add_office_end(all, account, longest->from_us);
     trace_election_sum sum;
     trace_sum_elections_of(account, &path, &sum);
     for (uint32_t i = 0; i < sum.delays.n; i++)

@@ -5,7 +5,6 @@
  *
  * One message can commit several entries, and one election can skip several terms.  Nothing
  * hinders the cluster then, so the search for an obstacle would find none. */
-#include "traces/model/typed_fields.h"
 #include "traces/waiting/inquiry.h"
 
 #include <assert.h>
@@ -34,7 +33,7 @@ static bool is_waiting_command(const inquiry *q)
 {
     const sim_verb verb = trace_verb(q->command);
     return (verb == SIM_VERB_AWAIT || verb == SIM_VERB_SETTLE) &&
-           q->command->line == q->t->events[q->seq - 1].line;
+           q->command->line == q->now->line;
 }
 
 typedef struct jump {
@@ -52,9 +51,8 @@ static bool is_input(const trace_event *e)
  */
 static jump find_jump(inquiry *q, sim_id id, uint32_t value, uint64_t wanted)
 {
-    uint32_t nodes_n;
     trace_model_seek(q->past, q->command->seq);
-    const trace_node *n = &trace_model_nodes(q->past, &nodes_n)[id - 1];
+    const trace_node *n = trace_model_node(q->past, id);
     jump step = {.from = wait_value_of(n, value)};
     for (uint64_t seq = q->command->seq + 1; seq <= q->seq; seq++) {
         const trace_event *e = &q->t->events[seq - 1];
@@ -94,13 +92,13 @@ void wait_say_overshoot(inquiry *q, sim_id id, const char *subject, uint32_t val
                  wanted, hint);
 }
 
-void wait_say_passed(inquiry *q, const char *what, const char *words)
+void wait_say_passed(inquiry *q, const char *what, sim_id id, const char *words)
 {
-    const trace_event *e = &q->t->events[q->seq - 1];
     uint64_t wanted, found;
-    if (!trace_compared_numbers(e, words, &wanted, &found) || found <= wanted ||
+    if (!trace_compared_numbers(q->now, words, &wanted, &found) || found <= wanted ||
         !is_waiting_command(q))
         return;
-    wait_say(q, WAIT_DETAIL, "%s is already %" PRIu64 "; try `%s at least %" PRIu64 "`", what,
-             found, words, wanted);
+    wait_say(q, WAIT_DETAIL,
+             "the %s of %s is already %" PRIu64 "; try `%s at least %" PRIu64 "`", what,
+             wait_name(q, id), found, words, wanted);
 }

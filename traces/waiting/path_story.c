@@ -6,10 +6,6 @@
  * A row names only the faults of its legs.  Where the request waits for a leader, or its leader
  * ought to be replaced, the row goes on with the sum of the campaigns (traces/model/delays.h).
  */
-#include "traces/model/event_lists.h"
-#include "traces/model/event_times.h"
-#include "traces/model/fault_history.h"
-#include "traces/model/typed_fields.h"
 #include "traces/waiting/inquiry.h"
 #include "traces/waiting/path_rows.h"
 
@@ -23,13 +19,6 @@ typedef struct teller {
     const sim_turn *turn;     /* the latest request of the load that has been told, or NULL */
     trace_election_sum elections;
 } teller;
-
-static const char *joined(inquiry *q, const char *text, const char *separator, const char *more)
-{
-    return *text && *more ? wait_format(q, "%s%s%s", text, separator, more)
-           : *text        ? text
-                          : more;
-}
 
 static bool is_shown(const inquiry *q, uint64_t line)
 {
@@ -105,7 +94,7 @@ static const char *news_of(const teller *s, inquiry *then)
         if (!is_news)
             continue;
         wait_cite_sentence(q, x);
-        text = joined(q, text, WAIT_AND, wait_as_clause(q, x));
+        text = wait_join(q, text, WAIT_AND, wait_as_clause(q, x));
     }
     wait_close(then);
     return text;
@@ -118,19 +107,10 @@ static sim_us election_timeout(const inquiry *q)
 
 /* ---- elections ---- */
 
-/* The office with the highest term until this time, whether it has ended or not; or NULL. */
-static const trace_office *office_at(const inquiry *q, sim_us us)
-{
-    const trace_office *best = NULL;
-    for (const trace_office *o = trace_latest_office(q->account); o; o = o->previous)
-        best = o->began->at_us <= us && (!best || o->term > best->term) ? o : best;
-    return best;
-}
-
 /* The latest office that has ended by this time, or NULL. */
 static const trace_office *office_before(const inquiry *q, sim_us us)
 {
-    const trace_office *office = office_at(q, us);
+    const trace_office *office = trace_office_at(q->account, us);
     while (office && (!office->ended || office->ended->at_us > us))
         office = office->previous;
     return office;
@@ -149,11 +129,11 @@ static const char *election_words(teller *s, const wait_row *row)
     inquiry *q = s->q;
     const trace_office *office = office_before(q, row->leg->from_us);
     const char *text = office ? office_end_words(s, office) : "none has been elected yet";
-    const trace_office *longest = office_at(q, row->longest_from_us);
+    const trace_office *longest = trace_office_at(q->account, row->longest_from_us);
     if (longest && longest->ended && longest->ended->at_us <= row->longest_from_us &&
         longest != office)
-        text = joined(q, text, WAIT_AND "later, ", office_end_words(s, longest));
-    return joined(q, "no node leads", ": ", text);
+        text = wait_join(q, text, WAIT_AND "later, ", office_end_words(s, longest));
+    return wait_join(q, "no node leads", ": ", text);
 }
 
 /* Whether the nodes differ about the members, or need a voter that a change has added. */
@@ -192,14 +172,14 @@ static const char *campaign_words(const teller *s)
     const bool lacks_majority = sum->minority_us * TRACE_MINOR_SHARE > s->rows.us;
     const bool is_mostly = sum->minority_us * 3 >= sum->us * 2;
     const char *text = lacks_majority
-                           ? joined(q, is_mostly ? "" : "for a while", ", ",
-                                    "the nodes that can reach each other are no majority")
+                           ? wait_join(q, is_mostly ? "" : "for a while", ", ",
+                                       "the nodes that can reach each other are no majority")
                            : "";
     if (sum->failed > 1)
-        text =
-            joined(q, text, WAIT_AND,
-                   joined(q, wait_format(q, "%s campaigns fail", wait_number(q, sum->failed)),
-                          ": ", is_mostly ? "" : wait_vote_outcome(q, sum)));
+        text = wait_join(
+            q, text, WAIT_AND,
+            wait_join(q, wait_format(q, "%s campaigns fail", wait_number(q, sum->failed)), ": ",
+                      is_mostly ? "" : wait_vote_outcome(q, sum)));
     for (const trace_delay *d = sum->delays.at; d < sum->delays.at + sum->delays.n; d++) {
         const trace_fault *f = &d->leg.fault;
         bool is_brief = false;
@@ -212,12 +192,12 @@ static const char *campaign_words(const teller *s)
                                    1])
                      .set;
         if (!is_delay_told(s, d))
-            text =
-                joined(q, text, WAIT_AND,
-                       joined(q, is_brief ? "for a while" : "", ", ", wait_delay_words(q, d)));
+            text = wait_join(
+                q, text, WAIT_AND,
+                wait_join(q, is_brief ? "for a while" : "", ", ", wait_delay_words(q, d)));
     }
     if (*text || sum->us > 2 * election_timeout(q))
-        text = joined(q, text, WAIT_AND, electorate_words(s));
+        text = wait_join(q, text, WAIT_AND, electorate_words(s));
     return text;
 }
 
@@ -307,7 +287,7 @@ static const char *hidden_words(const teller *s, const wait_row *row)
     }
     const char *text = "";
     for (const trace_delay *d = found.at; d < found.at + found.n; d++)
-        text = joined(q, text, WAIT_AND, wait_delay_words(q, d));
+        text = wait_join(q, text, WAIT_AND, wait_delay_words(q, d));
     return text;
 }
 
@@ -327,18 +307,18 @@ static const char *clauses_of(const teller *s, const wait_row *row)
             (row->is_again && is_told_before(s, row, c)))
             continue;
         const bool is_brief = c->leg->fault.set && c->us * 3 < row->us * 2;
-        text = joined(
+        text = wait_join(
             q, text, WAIT_AND,
             wait_format(q, "%s%s", is_brief ? "for a while, " : "", wait_clause_words(q, c)));
     }
     if (behind)
-        text = joined(q, text, WAIT_AND, wait_catch_up_words(q, behind, row->to_us));
+        text = wait_join(q, text, WAIT_AND, wait_catch_up_words(q, behind, row->to_us));
     for (const wait_clause *c = row->clauses; !behind && c < row->clauses + row->clauses_n; c++)
         if (c->is_catching_up && c->leg->fault.set && sim_count(c->nodes) == 1 &&
             is_worth_telling(row, c))
-            text = joined(q, text, WAIT_AND,
-                          wait_replaced_snapshots(q, sim_next(c->nodes, 0), row->to_us));
-    return joined(q, text, WAIT_AND, hidden_words(s, row));
+            text = wait_join(q, text, WAIT_AND,
+                             wait_replaced_snapshots(q, sim_next(c->nodes, 0), row->to_us));
+    return wait_join(q, text, WAIT_AND, hidden_words(s, row));
 }
 
 static bool has_several(const wait_row *row)
@@ -416,13 +396,13 @@ static const char *node_words(teller *s, const wait_row *row)
     const char *text = goes_on      ? clauses
                        : is_subject ? wait_format(q, "%s, which%s", waiting_words(s, row),
                                                   clauses + strlen(name))
-                                    : joined(q, waiting_words(s, row), ": ", clauses);
+                                    : wait_join(q, waiting_words(s, row), ": ", clauses);
     sim_set lacking = 0;
     for (const wait_clause *c = row->clauses;
          row->place == WAIT_AT_LEADER && c < row->clauses + row->clauses_n; c++)
         lacking |=
             is_worth_telling(row, c) && (c->leg->fault.set || c->is_catching_up) ? c->nodes : 0;
-    text = joined(q, text, WAIT_AND, members_words(s, row, lacking));
+    text = wait_join(q, text, WAIT_AND, members_words(s, row, lacking));
     return wait_format(q, "%s%s", text, timeout_words(s, row));
 }
 
@@ -446,13 +426,13 @@ static const char *way_words(teller *s, const wait_row *row)
                 ? wait_format(q, "cannot %s %s (cut, %s)", f->node == site ? "reach" : "hear",
                               names, wait_place(q, f->set))
                 : wait_format(q, "has a slow link with %s (%s)", names, wait_place(q, f->set));
-        text = joined(q, text, ", and ", clause);
+        text = wait_join(q, text, ", and ", clause);
     }
     s->turn = row->last_turn;
     text = wait_format(q, "%s%s %s", s->subject->client,
                        site ? wait_format(q, ", at the site of %s,", wait_name(q, site)) : "",
                        text);
-    return wait_format(q, "%s%s", joined(q, text, WAIT_AND, hidden_words(s, row)),
+    return wait_format(q, "%s%s", wait_join(q, text, WAIT_AND, hidden_words(s, row)),
                        timeout_words(s, row));
 }
 
@@ -467,7 +447,7 @@ static const char *stranger_words(teller *s, const wait_clause *c, inquiry *then
         own = o->leader == id && o->ended && o->ended <= c->leg->evidence ? o : NULL;
     if (leader &&
         !sim_has(wait_voters(then, leader) | then->servers[leader].members.learners, id)) {
-        const char *since = wait_no_vote_since(then, id, leader);
+        const char *since = wait_no_vote_since(then, id);
         wait_cite_sentence(q, &then->draft);
         wait_drop_citations(then);
         return wait_format(q, "%s is no member%s", wait_name(q, id), since);
@@ -535,13 +515,13 @@ static const char *refusal_words(teller *s, const wait_clause *c)
                            SIM_SHORTENED(wait_answer(response), 60));
     }
     if (!wait_role_is(then, response->node_id, SIM_LEADER))
-        text = joined(q, text, ": ", stranger_words(s, c, then));
+        text = wait_join(q, text, ": ", stranger_words(s, c, then));
     else
         ask_refusing_leader(then, response);
     if (strcmp(wait_answer(response), "no_lease") == 0 && trace_obeys_options(q->t) &&
         !trace_model_options(then->model, response->node_id)->lease_reads)
-        text = joined(q, text, ": ", "the option lease_reads is off");
-    return joined(q, text, ": ", news_of(s, then));
+        text = wait_join(q, text, ": ", "the option lease_reads is off");
+    return wait_join(q, text, ": ", news_of(s, then));
 }
 
 static const char *retry_words(teller *s, const wait_row *row)
@@ -586,8 +566,8 @@ static const char *row_words(teller *s, const wait_row *row)
     case WAIT_AT_CLIENT:
         return retry_words(s, row);
     case WAIT_IN_SKIP:
-        return joined(s->q, "a timer that is fired by hand moves the clock", ", after ",
-                      office_end_words(s, office_before(s->q, row->from_us)));
+        return wait_join(s->q, "a timer that is fired by hand moves the clock", ", after ",
+                         office_end_words(s, office_before(s->q, row->from_us)));
     case WAIT_AT_LEADER:
     case WAIT_AT_FOLLOWER:
     case WAIT_AT_NODE:
@@ -611,10 +591,10 @@ void wait_tell_path(inquiry *q, const wait_subject *subject, const trace_path *p
         say_no_successor(&s);
     q->delays = s.elections.delays;
     for (const wait_row *row = s.rows.at; row < s.rows.at + s.rows.n; row++) {
-        const char *text = joined(q, wait_row_is_sum(&s.rows, row) ? "on and off" : "", ", ",
-                                  row_words(&s, row));
+        const char *text = wait_join(q, wait_row_is_sum(&s.rows, row) ? "on and off" : "", ", ",
+                                     row_words(&s, row));
         wait_say_row(q, row->us,
-                     joined(q, text, WAIT_AND, row == electing ? campaign_words(&s) : ""));
+                     wait_join(q, text, WAIT_AND, row == electing ? campaign_words(&s) : ""));
     }
     if (s.rows.rest_us * REST_SHARE > s.rows.us)
         wait_say_row(q, s.rows.rest_us,

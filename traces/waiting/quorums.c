@@ -1,6 +1,6 @@
 /* quorums.c - says how many servers must agree, and that no side of a cut has so many. */
+#include "sim/quorum.h"
 #include "traces/model/majorities.h"
-#include "traces/model/typed_fields.h"
 #include "traces/waiting/inquiry.h"
 
 #include <assert.h>
@@ -97,11 +97,6 @@ void wait_say_no_majority(inquiry *q, sim_set candidates)
 
 /* ---- changes of members ---- */
 
-static uint32_t quorum_of(sim_set voters)
-{
-    return (sim_count(voters) / 2) + 1;
-}
-
 /* Names the latest request that has made one of these nodes a voter, if the quorum has grown
  * with it, or if it has replaced other voters. */
 static void say_new_voters(inquiry *q, sim_id informed, sim_set voters)
@@ -119,10 +114,11 @@ static void say_new_voters(inquiry *q, sim_id informed, sim_set voters)
             continue;
         const sim_set after = e->delta->config.voters;
         const sim_set added = after & ~before & voters;
-        if (added && (quorum_of(after) > quorum_of(before) || before & ~after)) {
+        if (added && (sim_quorum_size(after, false) > sim_quorum_size(before, false) ||
+                      before & ~after)) {
             found = request;
             replacing = before & ~after ? added : 0;
-        } else if (quorum_of(after) < quorum_of(before)) {
+        } else if (sim_quorum_size(after, false) < sim_quorum_size(before, false)) {
             found = NULL;
         }
         before = after;
@@ -139,28 +135,9 @@ static void say_new_voters(inquiry *q, sim_id informed, sim_set voters)
 
 /* ---- nodes that do not count ---- */
 
-/* The latest request that made the node a learner and was not refused, or NULL. */
-static const trace_event *request_for_learner(const inquiry *q, sim_id id)
+const char *wait_no_vote_since(inquiry *q, sim_id id)
 {
-    for (const trace_event *e = q->t->events + q->seq; e-- > q->t->events;) {
-        const sim_verb verb =
-            trace_verb(e->kind == SIM_EVENT_REQUEST ? wait_command_of(q, e) : NULL);
-        sim_membership members = {0};
-        if ((verb != SIM_VERB_ADD && verb != SIM_VERB_DEMOTE) ||
-            !trace_request_change(q->t, e, &members) || !sim_has(members.learners, id))
-            continue;
-        const wait_request r = wait_request_of(q, e);
-        if (!wait_is_answered_at_once(r) || r.response->as->request.status == SIM_STATUS_OK)
-            return e;
-    }
-    return NULL;
-}
-
-const char *wait_no_vote_since(inquiry *q, sim_id id, sim_id informed)
-{
-    const trace_event *request = sim_has(q->servers[informed].members.learners, id)
-                                     ? request_for_learner(q, id)
-                                     : trace_removal_of(q->t, q->seq, id);
+    const trace_event *request = trace_removal_of(q->model, q->seq, id);
     return request ? wait_format(q, ", since `%.*s` (%s)",
                                  SIM_SHORTENED(request->as->request.command, 60),
                                  wait_place(q, request))
@@ -179,7 +156,7 @@ void wait_say_non_voters(inquiry *q)
                        (q->lacking | ~wait_reachable(q, informed, q->all, true)));
     for (sim_id id = 0; (id = sim_next(q->running & ~wait_voters(q, informed), id));) {
         const bool learns = sim_has(q->servers[informed].members.learners, id);
-        const char *since = wait_no_vote_since(q, id, informed);
+        const char *since = wait_no_vote_since(q, id);
         if (learns || *since)
             wait_say(q, WAIT_SCRIPTED, "%s is %s%s", wait_name(q, id),
                      learns ? "only a learner" : "not a voter", since);

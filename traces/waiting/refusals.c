@@ -2,7 +2,6 @@
  *
  * The reason is only a word that the engine or its adapter chose, so it is no evidence. */
 #include "traces/model/leases.h"
-#include "traces/model/typed_fields.h"
 #include "traces/waiting/inquiry.h"
 
 #include <assert.h>
@@ -56,14 +55,7 @@ static const char *doubt_transfer(const refusal *r)
 /* Some engines adopt a membership only when they apply its entry. */
 static bool has_unapplied_change(const refusal *r)
 {
-    for (uint64_t index = r->node->applied + 1; index <= r->node->last.index; index++) {
-        uint64_t term;
-        const char *text = NULL;
-        trace_model_entry(r->then->model, r->id - 1U, index, &term, &text);
-        if (trace_entry_kind(text) == SIM_ENTRY_CONFIG)
-            return true;
-    }
-    return false;
+    return trace_change_after(r->then->model, r->id, r->node->applied) != 0;
 }
 
 /* An earlier request for a change that the node has not answered, or NULL.  If a change takes
@@ -73,8 +65,7 @@ static const trace_event *open_change(const refusal *r)
     const inquiry *then = r->then;
     for (const trace_event *e = r->attempt; e-- > then->t->events;)
         if (e->kind == SIM_EVENT_REQUEST && e->node_id == r->id &&
-            trace_request_targets(then->t, e, wait_voters(then, r->id)) &&
-            trace_verb(wait_command_of(then, e)) != SIM_VERB_TRANSFER &&
+            request_record_of(then->model, e)->kind == TRACE_REQUEST_CHANGE &&
             !wait_request_of(then, e).response)
             return e;
     return NULL;

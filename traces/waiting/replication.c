@@ -2,7 +2,6 @@
  *
  * replies.c reports the usual fate of the recent calls.  If an engine does not repeat a lost
  * append or acknowledgment, these are accepted heartbeats, and the loss lies far back. */
-#include "traces/model/typed_fields.h"
 #include "traces/waiting/inquiry.h"
 
 enum { HEARTBEATS_MIN = 4 }; /* in a row, before they show that the leader sends nothing else */

@@ -224,8 +224,10 @@ static clause refusal(inquiry *q, const trace_call *call)
 
 static const char *latency_of(inquiry *q, const trace_event *send)
 {
-    const char *own = wait_slow_link(q, send);
-    return *own ? own : wait_option(q, TRACE_OPTION_latency, q->all);
+    const trace_fault slow = trace_model_transit(q->model, send, q->seq).fault;
+    return slow.kind == TRACE_FAULT_OWN_LATENCY
+               ? wait_format(q, " (link latency, %s)", wait_place(q, slow.set))
+               : wait_option(q, TRACE_OPTION_latency, q->all);
 }
 
 /* A message that is in flight, held or lost. */
@@ -302,11 +304,6 @@ const char *wait_vote_outcome(inquiry *q, const trace_election_sum *sum)
                        refusal(q, call).singular);
 }
 
-static const char *join(inquiry *q, const char *text, const char *more)
-{
-    return *text ? wait_format(q, "%s; %s", text, more) : more;
-}
-
 const char *wait_replies(inquiry *q, sim_id caller, sim_set peers, trace_call_topic topic,
                          uint64_t since, const trace_path_leg *legs, sim_set *unasked)
 {
@@ -356,12 +353,13 @@ const char *wait_replies(inquiry *q, sim_id caller, sim_set peers, trace_call_to
     for (uint32_t i = 0; i < groups_n; i++) {
         const bool all =
             topic == TRACE_CALL_VOTE && groups[i] == others && sim_count(others) > 1;
-        text = join(q, text,
-                    wait_format(q, "%s%s%s", clauses[i].before,
-                                all ? "the others" : wait_names(q, groups[i]),
-                                wait_verb(groups[i], clauses[i].singular, clauses[i].plural)));
+        text = wait_join(
+            q, text, "; ",
+            wait_format(q, "%s%s%s", clauses[i].before,
+                        all ? "the others" : wait_names(q, groups[i]),
+                        wait_verb(groups[i], clauses[i].singular, clauses[i].plural)));
         if (clauses[i].needs_settle && --to_settle == 0)
-            text = join(q, text, TRY_SETTLE);
+            text = wait_join(q, text, "; ", TRY_SETTLE);
     }
     return text;
 }

@@ -1,6 +1,5 @@
 /* request_history.c - tells what became of a request before the end of the run. */
 #include "traces/model/commits.h"
-#include "traces/model/typed_fields.h"
 #include "traces/waiting/inquiry.h"
 
 const char *wait_request_name(inquiry *q, const trace_event *attempt)
@@ -50,26 +49,18 @@ bool wait_has_ended(const inquiry *q, wait_request r)
 wait_request wait_find_write(const inquiry *q)
 {
     const wait_request r = wait_find_request(q, NULL);
-    const sim_verb verb =
-        r.response ? trace_verb(wait_command_of(q, r.attempt)) : SIM_VERB_OTHER;
-    return verb == SIM_VERB_READ || verb == SIM_VERB_TRANSFER || verb == SIM_VERB_SNAPSHOT
-               ? (wait_request){0}
-               : r;
+    const trace_request_kind kind =
+        r.response ? request_record_of(q->model, r.attempt)->kind : TRACE_REQUEST_WRITE;
+    return kind == TRACE_REQUEST_WRITE || kind == TRACE_REQUEST_CHANGE ? r : (wait_request){0};
 }
 
 wait_request wait_failed_request(const inquiry *q)
 {
-    for (uint64_t seq = wait_seq(q->request); seq; seq--) {
-        const trace_event *e = &q->t->events[seq - 1];
-        if (!wait_is_latest_attempt(q, e))
-            continue;
-        const wait_request r = wait_request_of(q, e);
-        const trace_event *named = q->named_request;
-        if (r.response && r.response->as->request.status != SIM_STATUS_OK &&
-            (!named || (e < named && e->as->request.id != named->as->request.id)))
-            return r;
-    }
-    return (wait_request){0};
+    wait_request r =
+        wait_request_before(q, q->named_request ? q->named_request->seq : q->seq + 1);
+    while (r.attempt && !r.has_failed)
+        r = wait_request_before(q, r.attempt->seq);
+    return r;
 }
 
 /* The latest message of a type outside the four calls that the request's server sent or was
@@ -146,8 +137,7 @@ bool wait_has_applied(const inquiry *q, sim_id id, wait_request r)
 {
     if (!r.index || wait_node(q, id)->applied < r.index)
         return false;
-    uint64_t term = 0;
-    trace_model_entry(q->model, id - 1U, r.index, &term, NULL);
+    const uint64_t term = trace_entry_at(q->model, id, r.index).term;
     return term ? term == r.term : wait_is_committed(q, r); /* it is in a snapshot */
 }
 
@@ -168,14 +158,6 @@ bool wait_say_failed_write(inquiry *q, wait_request r)
     wait_say(q, WAIT_OBSTACLE, "%s had a storage error (%s)", r.attempt->node,
              wait_place(q, order ? order->set : error));
     return true;
-}
-
-static sim_entry_id last_before(const trace_event *first, const trace_event *e, sim_id id)
-{
-    while (e-- > first)
-        if (e->node_id == id && e->delta->changed & SIM_STATE_LAST)
-            return e->delta->last;
-    return (sim_entry_id){0};
 }
 
 /* A target wins only if its log is as complete as the leader's (thesis 3.10). */
@@ -200,8 +182,8 @@ void wait_say_failed_transfer(inquiry *q, wait_request r)
     }
     if (order) {
         const sim_id target = trace_envelope_of(order)->head.to;
-        const sim_entry_id own = last_before(q->t->events, order, leader),
-                           theirs = last_before(q->t->events, order, target);
+        const sim_entry_id own = event_state_at(q->model, leader, LIST_LAST, order)->last,
+                           theirs = event_state_at(q->model, target, LIST_LAST, order)->last;
         wait_cite(q, order);
         if (theirs.index && trace_log_is_ahead(own, theirs))
             wait_say(

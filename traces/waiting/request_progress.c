@@ -1,5 +1,4 @@
 /* request_progress.c - tells how far a request without an answer has got. */
-#include "traces/model/typed_fields.h"
 #include "traces/waiting/inquiry.h"
 
 #include <assert.h>

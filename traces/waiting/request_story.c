@@ -1,8 +1,5 @@
 /* request_story.c - tells the path of one request, for a report and for the debugger. */
-#include "traces/model/event_lists.h"
-#include "traces/model/event_times.h"
 #include "traces/model/service.h"
-#include "traces/model/typed_fields.h"
 #include "traces/waiting/inquiry.h"
 #include "traces/waiting/request_path.h"
 
@@ -147,8 +144,7 @@ bool trace_why_request(const trace *t, uint64_t seq, trace_waiting *out)
 /* A timer that is fired by hand moves the clock too, but nobody waits for that. */
 static bool has_time_flowed(const trace *t, const trace_event *request, const trace_event *now)
 {
-    const sim_verb verb = trace_verb(wait_command_at(t, now));
-    return request->at_us < now->at_us && (verb == SIM_VERB_ADVANCE || verb == SIM_VERB_AWAIT);
+    return request->at_us < now->at_us && trace_lets_time_flow(wait_command_at(t, now));
 }
 
 bool trace_why_awaited(const trace *t, uint64_t seq, const trace_waiting *why,

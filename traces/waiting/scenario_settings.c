@@ -1,23 +1,10 @@
-/* scenario_settings.c - finds the commands that gave a link its latency, or a server its own
- * option, and names the options that no other sentence has cited. */
+/* scenario_settings.c - finds the commands that gave a server its own option, and names the
+ * options that no other sentence has cited. */
 #include "traces/waiting/inquiry.h"
 
 #include <assert.h>
 
 enum { OPTION_LINES_MAX = 3 }; /* that one sentence cites */
-
-const trace_event *wait_link_latency(const inquiry *q, const trace_event *send)
-{
-    const sim_message *m = &trace_envelope_of(send)->head;
-    trace_model_seek(q->past, send->seq);
-    return trace_model_fault(q->past, TRACE_FAULT_OWN_LATENCY, m->from, m->to);
-}
-
-const char *wait_slow_link(inquiry *q, const trace_event *send)
-{
-    const trace_event *e = wait_link_latency(q, send);
-    return e ? wait_format(q, " (link latency, %s)", wait_place(q, e)) : "";
-}
 
 const char *wait_option(inquiry *q, trace_option_id option, sim_set nodes)
 {

@@ -7,9 +7,7 @@
  * it reaches a fault, and where it ends depends on the engine.  This part starts from the
  * faults instead.  It says what each one has done, and does not claim that it is the cause.  It
  * adds nothing when a leg explains the wait. */
-#include "traces/model/fault_history.h"
 #include "traces/model/message_fields.h"
-#include "traces/model/typed_fields.h"
 #include "traces/waiting/inquiry.h"
 
 #include <assert.h>
@@ -155,7 +153,7 @@ static const char *effect_words(inquiry *q, const scripted_fault *f)
         return clock_words(q, f);
     /* differences.c explains an answer at its own moment, and the fault may have ended since.
      */
-    if (!f->ended && q->t->events[q->seq - 1].kind == SIM_EVENT_RESPONSE)
+    if (!f->ended && q->now->kind == SIM_EVENT_RESPONSE)
         return "was in force at the time of the answer";
     const effects seen = effects_of(q, f);
     const char *dormant = dormant_words(q, f, seen);

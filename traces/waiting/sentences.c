@@ -1,8 +1,6 @@
 /* sentences.c - formats the findings of an inquiry and packs them into a few lines. */
-#include "traces/model/event_times.h"
 #include "traces/model/reruns.h"
 #include "traces/model/server_logs/origin.h"
-#include "traces/model/typed_fields.h"
 #include "traces/waiting/inquiry.h"
 
 #include <stdlib.h>
@@ -24,6 +22,11 @@ const char *wait_format(inquiry *q, const char *format, ...)
     sim_text_vformat(&text, format, args);
     va_end(args);
     return keep(q, &text);
+}
+
+const char *wait_join(inquiry *q, const char *text, const char *separator, const char *more)
+{
+    return wait_format(q, "%s%s%s", text, *text && *more ? separator : "", more);
 }
 
 const char *wait_names(inquiry *q, sim_set set)
@@ -181,11 +184,7 @@ const char *wait_place(inquiry *q, const trace_event *e)
 
 const char *wait_moment(inquiry *q, const trace_event *e)
 {
-    const trace_event *command = e;
-    while (command > q->t->events && command->kind != SIM_EVENT_COMMAND)
-        command--;
-    const sim_verb verb = trace_verb(command);
-    if (verb != SIM_VERB_ADVANCE && verb != SIM_VERB_AWAIT && verb != SIM_VERB_NEVER)
+    if (!trace_lets_time_flow(wait_command_at(q->t, e)))
         return wait_place(q, e);
     wait_cite(q, e);
     return wait_format(q, "at %s", wait_instant(q, e->at_us));
@@ -260,6 +259,14 @@ static void append(trace_waiting_line *line, const char *text)
     }
 }
 
+static void remove_sentence(inquiry *q, uint32_t i)
+{
+    for (q->sentences_n--; i < q->sentences_n; i++) {
+        q->sentences[i] = q->sentences[i + 1];
+        q->ranks[i] = q->ranks[i + 1];
+    }
+}
+
 /* Joins the two neighbors that give the shortest line. */
 static void join_shortest(inquiry *q)
 {
@@ -276,11 +283,7 @@ static void join_shortest(inquiry *q)
     append(first, first->is_row ? "; " : " ");
     append(first, second->text + strspn(second->text, " "));
     add_citations(first, second);
-    q->sentences_n--;
-    for (uint32_t i = best + 1; i < q->sentences_n; i++) {
-        q->sentences[i] = q->sentences[i + 1];
-        q->ranks[i] = q->ranks[i + 1];
-    }
+    remove_sentence(q, best + 1);
 }
 
 static wait_rank place_of(wait_rank rank)
@@ -290,26 +293,16 @@ static wait_rank place_of(wait_rank rank)
 
 void wait_forget_symptoms(inquiry *q)
 {
-    uint32_t kept = 0;
-    for (uint32_t i = 0; i < q->sentences_n; i++)
-        if (q->ranks[i] != WAIT_SYMPTOM) {
-            q->sentences[kept] = q->sentences[i];
-            q->ranks[kept++] = q->ranks[i];
-        }
-    q->sentences_n = kept;
+    for (uint32_t i = q->sentences_n; i--;)
+        if (q->ranks[i] == WAIT_SYMPTOM)
+            remove_sentence(q, i);
 }
 
 void wait_retract(inquiry *q, const char *text)
 {
-    const size_t len = strlen(text);
-    uint32_t kept = 0;
-    for (uint32_t i = 0; i < q->sentences_n; i++)
-        if (strncmp(q->sentences[i].text, text, len) != 0 ||
-            strlen(q->sentences[i].text) != len + 1) {
-            q->sentences[kept] = q->sentences[i];
-            q->ranks[kept++] = q->ranks[i];
-        }
-    q->sentences_n = kept;
+    for (uint32_t i = q->sentences_n; i--;)
+        if (wait_is(q->sentences[i].text, wait_format(q, "%s.", text)))
+            remove_sentence(q, i);
 }
 
 static void add_sentence(inquiry *q, wait_rank rank, const char *text, bool is_row)

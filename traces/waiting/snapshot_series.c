@@ -1,5 +1,4 @@
 /* snapshot_series.c - finds snapshots that follow each other without progress (thesis 5.1). */
-#include "traces/model/event_lists.h"
 #include "traces/waiting/inquiry.h"
 
 typedef struct snapshot_series { /* those that a node has got since it last appended an entry */

@@ -1,14 +1,8 @@
 /* unmet.c - see traces/waiting/unmet.h. */
 #include "traces/waiting/unmet.h"
-#include "traces/model/typed_fields.h"
 #include "traces/waiting/inquiry.h"
 
 #include <assert.h>
-
-static bool is(const char *word, const char *other)
-{
-    return strcmp(word, other) == 0;
-}
 
 /* False: several parts decide the expectation. */
 static bool only_part(const trace_event *e, sim_condition_part *out)
@@ -34,10 +28,10 @@ static const trace_event *start_of_wait(const trace *t, const trace_event *e)
 static const trace_event *request_command(const trace *t, const trace_event *e)
 {
     sim_condition_part part;
-    if (!only_part(e, &part) || !is(part.subject, "pending") || !*part.about)
+    if (!only_part(e, &part) || !wait_is(part.subject, "pending") || !*part.about)
         return NULL;
     while (e-- > t->events)
-        if (e->kind == SIM_EVENT_COMMAND && is(trace_command_request(e), part.about))
+        if (e->kind == SIM_EVENT_COMMAND && wait_is(trace_command_request(e), part.about))
             return e;
     return NULL;
 }
@@ -52,14 +46,12 @@ uint64_t trace_unmet_waited_us(const trace *t, const trace_event *e)
 /* "the follower n1", as the server was when it got the request. */
 static const char *receiver_of(inquiry *q, const trace_event *attempt)
 {
-    inquiry *then = wait_open(q->t, attempt->seq - 1);
-    const trace_node *n = wait_node(then, attempt->node_id);
+    trace_model_seek(q->past, attempt->seq - 1);
+    const trace_node *n = trace_model_node(q->past, attempt->node_id);
     const char *role = n->crashed                        ? "crashed node"
                        : n->role_id == SIM_PRE_CANDIDATE ? "pre-candidate"
                                                          : n->role;
-    const char *text = wait_format(q, "the %s %s", role, n->name);
-    wait_close(then);
-    return text;
+    return wait_format(q, "the %s %s", role, n->name);
 }
 
 static const char *request_words(inquiry *q, const trace_event *command,
@@ -89,10 +81,8 @@ bool trace_unmet_request(const trace *t, const trace_event *e, sim_text *out)
         return false;
     inquiry *q = wait_open(t, e->seq);
     const wait_request r = wait_find_request(q, trace_command_request(command));
-    const bool is_pending = is(*e->as->expect.found, "pending");
-    const bool is_known =
-        wait_seq(r.attempt) > command->seq &&
-        (is_pending || (r.response && r.response->as->request.status != SIM_STATUS_OK));
+    const bool is_pending = wait_is(*e->as->expect.found, "pending");
+    const bool is_known = wait_seq(r.attempt) > command->seq && (is_pending || r.has_failed);
     if (is_known) {
         const uint64_t waited_us = e->at_us - command->at_us;
         const bool retries = trace_verb(command) == SIM_VERB_REQUEST;
@@ -134,19 +124,19 @@ static const char *state_words(inquiry *q, sim_condition_part part)
         return role == SIM_LEADER && !q->leader && q->running == q->all ? "no node leads"
                                                                         : NULL;
     const trace_node *n = wait_node(q, id);
-    if ((role != SIM_ROLE_COUNT && role != SIM_LEARNER) || is(part.subject, "follows") ||
-        is(part.subject, "term"))
+    if ((role != SIM_ROLE_COUNT && role != SIM_LEARNER) || wait_is(part.subject, "follows") ||
+        wait_is(part.subject, "term"))
         return role_words(q, id);
     if (n->crashed)
         return NULL;
-    if (is(part.subject, "commit"))
+    if (wait_is(part.subject, "commit"))
         return wait_format(q, "the commit index of %s is %" PRIu64, n->name, n->commit);
-    if (is(part.subject, "applied"))
+    if (wait_is(part.subject, "applied"))
         return wait_format(q, "%s has applied up to index %" PRIu64, n->name, n->applied);
-    if (is(part.subject, "durable"))
+    if (wait_is(part.subject, "durable"))
         return wait_format(q, "the log of %s is on disk up to index %" PRIu64, n->name,
                            n->durable);
-    if (is(part.subject, "last"))
+    if (wait_is(part.subject, "last"))
         return wait_format(q, "the log of %s ends at index %" PRIu64 " with term %" PRIu64,
                            n->name, n->last.index, n->last.term);
     return NULL;
@@ -155,7 +145,7 @@ static const char *state_words(inquiry *q, sim_condition_part part)
 bool trace_unmet_state(const trace *t, const trace_event *e, sim_text *out)
 {
     sim_condition_part part;
-    if (!only_part(e, &part) || is(part.wanted, "equal"))
+    if (!only_part(e, &part) || wait_is(part.wanted, "equal"))
         return false;
     inquiry *q = wait_open(t, e->seq);
     const char *words = state_words(q, part);

@@ -1,0 +1,66 @@
+/* node_states.h - questions about the roles and the logs of the nodes at the model's moment. */
+#ifndef TRACES_MODEL_NODE_STATES_H
+#define TRACES_MODEL_NODE_STATES_H
+#include "traces/model/typed_fields.h"
+
+#include <assert.h>
+
+static inline const trace_node *trace_model_node(const trace_model *m, sim_id id)
+{
+    uint32_t n;
+    const trace_node *nodes = trace_model_nodes(m, &n);
+    assert(id >= 1 && id <= n);
+    return &nodes[id - 1];
+}
+
+static inline bool trace_node_leads(const trace_node *n)
+{
+    return !n->crashed && n->role_id == SIM_LEADER;
+}
+
+/* The one with the highest term among these nodes, or 0.  It may be paused. */
+static inline sim_id trace_model_leader(const trace_model *m, sim_set nodes)
+{
+    sim_id best = 0;
+    for (sim_id id = 0; (id = sim_next(nodes, id));) {
+        const trace_node *n = trace_model_node(m, id);
+        if (trace_node_leads(n) && (!best || n->term > trace_model_node(m, best)->term))
+            best = id;
+    }
+    return best;
+}
+
+/* Its term is 0 if the node's log does not show it. */
+static inline sim_entry_id trace_entry_at(const trace_model *m, sim_id id, uint64_t index)
+{
+    sim_entry_id entry = {index, 0};
+    trace_model_entry(m, id - 1U, index, &entry.term, NULL);
+    return index == trace_model_node(m, id)->last.index ? trace_model_node(m, id)->last : entry;
+}
+
+/* SIM_ENTRY_KIND_COUNT if the node's log does not show it. */
+static inline sim_entry_kind trace_kind_at(const trace_model *m, sim_id id, uint64_t index)
+{
+    const char *text = NULL;
+    trace_model_entry(m, id - 1U, index, NULL, &text);
+    return trace_entry_kind(text);
+}
+
+/* Where either term is unknown, the index decides. */
+static inline bool trace_has_entry(const trace_model *m, sim_id id, sim_entry_id entry)
+{
+    const uint64_t term = trace_entry_at(m, id, entry.index).term;
+    return trace_model_node(m, id)->last.index >= entry.index &&
+           (!term || !entry.term || term == entry.term);
+}
+
+/* The index of the node's last change of members, if that comes after this index; else 0. */
+static inline uint64_t trace_change_after(const trace_model *m, sim_id id, uint64_t index)
+{
+    for (uint64_t last = trace_model_node(m, id)->last.index; last > index; last--)
+        if (trace_kind_at(m, id, last) == SIM_ENTRY_CONFIG)
+            return last;
+    return 0;
+}
+
+#endif
